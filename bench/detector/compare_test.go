@@ -13,6 +13,7 @@ import (
 	peer "github.com/hashicorp/memberlist"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/bench/detector/gossip"
 	"github.com/tenet-go/tenet/bench/detector/group"
 	"github.com/tenet-go/tenet/bench/detector/memberlist"
 	"github.com/tenet-go/tenet/bench/detector/tenet"
@@ -30,6 +31,7 @@ var (
 // scripts are the conditions.
 var scripts = map[string]group.Script{
 	"calm":   {Delay: time.Millisecond, Jitter: time.Millisecond},
+	"killed": {Delay: time.Millisecond, Jitter: time.Millisecond, Killed: true},
 	"lossy":  {Delay: 20 * time.Millisecond, Jitter: 20 * time.Millisecond, Loss: 0.1},
 	"stalls": {Delay: time.Millisecond, Jitter: time.Millisecond, Stalls: 0.1, Stall: 5 * time.Second, Pause: 5 * time.Second},
 }
@@ -37,6 +39,8 @@ var scripts = map[string]group.Script{
 // run runs a group of one of the detectors.
 func run(t *testing.T, detector string, s *group.Script) *group.Record {
 	switch detector {
+	case "gossip":
+		return gossip.Run(t, s)
 	case "memberlist":
 		return memberlist.Run(t, s, nil)
 	case "quick":
@@ -47,14 +51,14 @@ func run(t *testing.T, detector string, s *group.Script) *group.Record {
 	return record
 }
 
-var names = map[string]string{"tenet": "Tenet", "datagrams": "Tenet, datagrams", "memberlist": "memberlist", "quick": "memberlist, SuspicionMult 1"}
+var names = map[string]string{"gossip": "gossip", "tenet": "Tenet", "datagrams": "Tenet, datagrams", "memberlist": "memberlist", "quick": "memberlist, SuspicionMult 1"}
 
 // TestCompare gives the same failures to each detector, and prints how they do.
 func TestCompare(t *testing.T) {
 	group.Header(os.Stdout)
 	for _, condition := range strings.Split(*conditions, ",") {
 		script, known := scripts[condition]
-		require.True(t, known, "-conditions %s: expected calm, lossy or stalls", condition)
+		require.True(t, known, "-conditions %s: expected calm, killed, lossy or stalls", condition)
 		for _, size := range strings.Split(*sizes, ",") {
 			members, err := strconv.Atoi(size)
 			require.NoError(t, err)

@@ -27,6 +27,9 @@ type Script struct {
 	// measurement ends a Gap after the last one.
 	Crashes int
 	Gap     time.Duration
+	// Killed says that the host of a crashed member reports its ports as closed.
+	// Otherwise it is silent.
+	Killed bool
 	// Stalls is the share of members that stall again and again, each for about Stall
 	// and then not for about Pause: what they send and what comes waits meanwhile,
 	// as with Lifeguard's anomalies. They do not crash.

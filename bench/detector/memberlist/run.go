@@ -25,7 +25,7 @@ func Run(t *testing.T, s *group.Script, configure func(*memberlist.Config)) *gro
 }
 
 func run(t *testing.T, s *group.Script, configure func(*memberlist.Config)) *group.Record {
-	n := &network{begin: time.Now(), rules: group.NewNetwork(s), record: group.NewRecord(s), transports: make([]*transport, s.Members)}
+	n := &network{begin: time.Now(), killed: s.Killed, rules: group.NewNetwork(s), record: group.NewRecord(s), transports: make([]*transport, s.Members)}
 	members := make([]*memberlist.Memberlist, s.Members)
 	var joined sync.WaitGroup
 	for i := range members {

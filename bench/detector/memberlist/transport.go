@@ -16,7 +16,8 @@ import (
 // network joins the transports of a group. No socket is opened: addresses are
 // only names.
 type network struct {
-	begin time.Time
+	begin  time.Time
+	killed bool // see group.Script
 
 	mu         sync.Mutex
 	rules      *group.Network
@@ -122,7 +123,7 @@ func (t *transport) PacketCh() <-chan *memberlist.Packet { return t.packets }
 func (t *transport) StreamCh() <-chan net.Conn           { return t.streams }
 
 // DialTimeout connects after a round trip. A member that has crashed does not
-// answer.
+// answer, but its host may refuse.
 func (t *transport) DialTimeout(addr string, timeout time.Duration) (net.Conn, error) {
 	to, err := t.find(addr)
 	if err != nil {
@@ -132,6 +133,9 @@ func (t *transport) DialTimeout(addr string, timeout time.Duration) (net.Conn, e
 	failed := &net.OpError{Op: "dial", Net: "tcp", Err: fmt.Errorf("%s does not answer", addr)}
 	select {
 	case <-to.closed:
+		if t.network.killed {
+			timeout = min(timeout, roundTrip)
+		}
 		time.Sleep(timeout)
 		return nil, failed
 	default:
