@@ -81,6 +81,9 @@ func unknownCommands(p page) (faults []string) {
 		if args[0] == "help" {
 			continue
 		}
+		if end := slices.Index(args, "--"); end >= 0 {
+			args = args[:end] // a --help after it would not keep the command from running
+		}
 		if len(args) > 1 && strings.HasPrefix(args[len(args)-1], "-") {
 			args = append(args, "1") // inline code may name a flag without its value
 		}
