@@ -38,6 +38,8 @@ const (
 	heartbeatInterval = time.Second
 	// shutdownGrace is how long Shutdown waits for a resource or a log that is down.
 	shutdownGrace = 2 * time.Second
+	// closeTimeout is how long Shutdown waits for the log to close after its context ends.
+	closeTimeout = 900 * time.Millisecond
 )
 
 // Coordinator runs transactions. It is safe for concurrent use.
@@ -136,7 +138,21 @@ func (c *Coordinator) openIncarnation() {
 			c.mu.Lock()
 			c.current = newIncarnation(id, c.log)
 			c.mu.Unlock()
+			c.warnOfRemoved(l)
 			return
+		}
+	}
+}
+
+// warnOfRemoved names the resources that a crashed predecessor had and this process
+// lacks. Without a commit record, nothing else shows their prepared branches.
+func (c *Coordinator) warnOfRemoved(l *ledger) {
+	for _, id := range sortedKeys(l.incarnations) {
+		in := l.incarnations[id]
+		for _, name := range in.resources {
+			if in.kind == kindOpen && in.node == c.store.self() && c.config.Resources[name] == nil {
+				c.config.Logger.Warn("coordinator: a resource that may have prepared branches is missing from Config.Resources", "resource", name)
+			}
 		}
 	}
 }
@@ -193,7 +209,13 @@ func (c *Coordinator) Shutdown(ctx context.Context) error {
 	c.mu.Unlock()
 	c.drain(ctx)
 	c.stop(ErrClosed)
-	<-sched.Wait(c.rt, c.done)
+	if err := await(ctx, c.rt, c.done); err != nil {
+		closing, cancel := c.rt.WithTimeout(context.Background(), closeTimeout)
+		defer cancel()
+		if await(closing, c.rt, c.done) != nil {
+			return fmt.Errorf("coordinator: a disk or resource hangs, so the data directory is locked until Done: %w", err)
+		}
+	}
 	return c.closeErr
 }
 

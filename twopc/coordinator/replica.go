@@ -82,6 +82,7 @@ func (s *replicatedStore) health(ctx context.Context) host.Health {
 	l := status.Log
 	h.Problems = status.Problems()
 	h.Log = wal.Stats{Records: l.Records, Frames: l.Frames, Syncs: l.Syncs, Bytes: l.Bytes, FrameTimes: l.FrameTimes, Segments: l.Segments, Writing: l.Writing}
+	h.Log.Recovery, h.Log.Corrupt, h.Log.Truncated = l.Recovery, l.Corrupt, l.Truncated
 	if l.Problem != "" {
 		h.Log.Ahead = errors.New(l.Problem)
 	}

@@ -18,6 +18,10 @@ import (
 // gets no new ones.
 const maxRetrying = 1024
 
+// maxAdmitted is how long a transaction counts toward admission control. Otherwise
+// a deadlock or one hung resource would keep all other transactions out.
+const maxAdmitted = time.Second
+
 // Tx is a transaction in progress. It is safe for concurrent use.
 type Tx struct {
 	c   *Coordinator
@@ -84,8 +88,7 @@ func (tx *Tx) Branch(resource string) (string, error) {
 // in the background. An error matches either [ErrAborted] or [ErrUnknown]. The
 // outcome is unknown if the log or the first branch does not commit in time.
 //
-// Under overload, calls queue, or fail with [ErrOverloaded] before f is called. So
-// f should not wait for another call of Run.
+// Under overload, calls queue, or fail with [ErrOverloaded] before f is called.
 func (c *Coordinator) Run(ctx context.Context, f func(ctx context.Context, tx *Tx) error) (err error) {
 	ctx, cancel := c.bound(ctx, c.config.Timeout)
 	defer cancel()
@@ -96,7 +99,12 @@ func (c *Coordinator) Run(ctx context.Context, f func(ctx context.Context, tx *T
 	if refusal != nil {
 		return aborted(cmp.Or(c.Err(), refusal))
 	}
-	defer func() { c.admission.Leave(permit, err == nil) }()
+	overdue := c.rt.AfterFunc(maxAdmitted, func() { c.admission.Leave(permit, true) })
+	defer func() {
+		if overdue.Stop() {
+			c.admission.Leave(permit, err == nil)
+		}
+	}()
 	tx, refusal := c.begin(ctx)
 	if refusal != nil {
 		return aborted(refusal)

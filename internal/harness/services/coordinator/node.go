@@ -1,0 +1,154 @@
+// Package coordinator describes package twopc/coordinator with a replicated log to
+// the drivers, for Tenet's own tests. It checks that transactions are atomic, that
+// results are true, and that no branch stays prepared.
+//
+// All nodes share the databases, which are part of the workload. A node gets their
+// responses through its events, so it cannot be a real process.
+package coordinator
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/internal/operator"
+	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/twopc/coordinator"
+)
+
+// Description is the coordinator, with a client in each node.
+var Description = &service.Description{
+	Name:     "coordinator",
+	Settings: []service.Setting{operator.Nodes, operator.Think, service.Choice("remote-clients", "0")},
+	OnLog:    true, Membership: service.Agreed, Start: start,
+	Repair:   func(p *service.Process) error { return replicated.Repair(p.Config) },
+	Mistakes: []func(*service.Process){func(p *service.Process) { p.Config.Application = "other" }},
+	New:      func(r *service.Run) *service.Workload { return newWorkload(r).hooks() },
+	API:      []any{(*coordinator.Coordinator)(nil), (*coordinator.Tx)(nil)},
+	Uncalled: map[string]string{
+		"Coordinator.Close":   "it is Shutdown without the wait",
+		"Coordinator.Handler": "it is InDoubt and Resolve over HTTP",
+	},
+}
+
+// System is the coordinator in the simulator.
+var System = &sim.System{
+	Name: Description.Name, Description: Description,
+	Marks: cluster.Marks(), Settings: append(slices.Clone(cluster.Settings), cluster.Operator), Faults: cluster.Faults, New: simulate,
+}
+
+func simulate(world *sim.World) sim.Service {
+	var w *workload
+	d := *Description
+	d.New = func(r *service.Run) *service.Workload {
+		w = newWorkload(r)
+		return w.hooks()
+	}
+	described := world.Describe(&d)
+	return cluster.Of(described, cluster.Application{Groups: 1, Backup: w.beforeBackup, Recovered: w.rewind}).Service()
+}
+
+var databases = []string{"a", "b", "c"}
+
+type node struct {
+	*coordinator.Coordinator
+	process *service.Process
+	cpu     chan struct{} // the bottleneck of an overload
+}
+
+func start(p *service.Process) (service.Node, error) {
+	resources := map[string]coordinator.Resource{}
+	for _, name := range databases {
+		resources[name] = resource{p, name}
+	}
+	ctx, cancel := p.Starting()
+	defer cancel()
+	c, err := coordinator.Open(ctx, coordinator.Config{Resources: resources, Replicated: &p.Config, Logger: p.Config.Logger})
+	if err != nil {
+		return nil, err
+	}
+	return &node{c, p, make(chan struct{}, 1)}, nil
+}
+
+func (n *node) Groups() []*replicated.Node { return []*replicated.Node{n.Node()} }
+
+func (n *node) Health(ctx context.Context) error { return service.Healthy(n.Coordinator.Health(ctx)) }
+
+// plan describes a transaction.
+type plan struct {
+	Databases []string
+	// Faulty makes the databases slow and unreliable. With Fail, the function fails.
+	Faulty, Fail bool
+}
+
+// begun is the event of a transaction that has enlisted its branches.
+type begun struct {
+	plan
+	id       string
+	branches []string
+}
+
+// run returns the ID of the transaction, if it has enlisted its branches.
+var run = service.NewOp("coordinator.Run", func(ctx context.Context, n *node, p plan) (id string, err error) {
+	err = n.Run(ctx, func(_ context.Context, tx *coordinator.Tx) error {
+		sched.Acquire(n.process.Scheduler, n.cpu)
+		n.process.Compute()
+		<-sched.Wait(n.process.Scheduler, n.cpu)
+		event := begun{plan: p, id: tx.ID()}
+		for _, name := range p.Databases {
+			branch, err := tx.Branch(name)
+			if err != nil {
+				return err
+			}
+			event.branches = append(event.branches, branch)
+		}
+		n.process.Report(event)
+		if id = tx.ID(); p.Fail {
+			return errors.New("the function fails")
+		}
+		return nil
+	})
+	return id, err
+})
+
+// request is the event of a call to a database. The workload fills in the response.
+type request struct {
+	database, branch string
+	to               state // or "" for Recover
+
+	prepared []string
+	delay    time.Duration
+	err      error
+}
+
+var errDatabase = errors.New("no response from the database")
+
+type resource struct {
+	process *service.Process
+	name    string
+}
+
+func (r resource) call(ctx context.Context, branch string, to state) *request {
+	q := &request{database: r.name, branch: branch, to: to, err: errDatabase}
+	if r.process.Report(q); q.delay > 0 {
+		delayed, cancel := r.process.WithTimeout(ctx, q.delay)
+		defer cancel()
+		<-sched.Wait(r.process.Scheduler, delayed.Done())
+		q.err = errors.Join(q.err, ctx.Err())
+	}
+	return q
+}
+
+func (r resource) Prepare(ctx context.Context, id string) error { return r.call(ctx, id, prepared).err }
+func (r resource) Commit(ctx context.Context, id string) error  { return r.call(ctx, id, committed).err }
+func (r resource) Abort(ctx context.Context, id string) error   { return r.call(ctx, id, aborted).err }
+
+func (r resource) Recover(ctx context.Context) ([]string, error) {
+	q := r.call(ctx, "", "")
+	return q.prepared, q.err
+}

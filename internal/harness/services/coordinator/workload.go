@@ -1,0 +1,107 @@
+package coordinator
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/services/internal/operator"
+	"github.com/tenet-go/tenet/twopc/coordinator"
+)
+
+type workload struct {
+	*service.Run
+	txns     map[string]*transaction
+	branches map[string]*branch
+	open     map[string]bool // the branches that are prepared, or will be
+	restores int
+}
+
+func newWorkload(r *service.Run) *workload {
+	return &workload{Run: r, txns: map[string]*transaction{}, branches: map[string]*branch{}, open: map[string]bool{}}
+}
+
+func (w *workload) hooks() *service.Workload {
+	o := operator.Operator{Run: w.Run, BeforeBackup: w.beforeBackup}
+	probe := service.Probe{Name: "Run", Needs: o.Needs, Call: func(ctx context.Context, c *service.Client) error {
+		return w.transact(ctx, c, plan{Databases: databases[:2]})
+	}}
+	return o.Complete(&service.Workload{
+		Operate: w.operate, Attend: w.attend, Observe: w.observe, Check: w.check,
+		Probes: func() []service.Probe { return []service.Probe{probe} },
+	})
+}
+
+// A restore rewinds the log, but not the databases, so it excuses no result.
+func (w *workload) beforeBackup() func(uint64) { return w.rewind }
+func (w *workload) rewind(uint64)              { w.restores++ }
+
+func (w *workload) oneIn(n int) bool { return w.Rand().IntN(n) == 0 }
+
+func (w *workload) operate(ctx context.Context, c *service.Client) error {
+	p := plan{Faulty: !w.oneIn(3), Fail: w.oneIn(12)}
+	for _, i := range w.Rand().Perm(len(databases))[w.Rand().IntN(len(databases)):] {
+		p.Databases = append(p.Databases, databases[i])
+	}
+	return w.transact(ctx, c, p)
+}
+
+func (w *workload) transact(ctx context.Context, c *service.Client, p plan) error {
+	id, err := run.Call(ctx, c, p)
+	switch t, notApplied := w.txns[id], w.NotApplied("Run", err); {
+	case t == nil && !notApplied:
+		w.Failf(service.APIContract, "Run at %s returns %v without a transaction", c.Name, err)
+	case t == nil:
+	case err == nil:
+		w.learn(t, committed, c.Name)
+	case notApplied:
+		w.learn(t, aborted, c.Name)
+	}
+	return err
+}
+
+var inDoubt = service.NewOp("coordinator.InDoubt", func(ctx context.Context, n *node, _ service.None) ([]coordinator.Transaction, error) {
+	return n.InDoubt(ctx)
+})
+
+type resolution struct {
+	ID     string
+	Commit bool
+}
+
+var resolve = service.NewOp("coordinator.Resolve", func(ctx context.Context, n *node, r resolution) (service.None, error) {
+	return service.None{}, n.Resolve(ctx, r.ID, r.Commit)
+})
+
+// attend is an operator who resolves only transactions from before a restore.
+func (w *workload) attend(c *service.Client) {
+	for ; c.Stopping.Err() == nil; c.Linger(c.Stopping, 5*time.Second) {
+		if w.restores == 0 {
+			continue
+		}
+		list, _ := inDoubt.Call(c.Stopping, c, service.None{}) // check notices lasting errors
+		for _, found := range list {
+			if t := w.txns[found.ID]; found.State == coordinator.Unvouched && t.restores < w.restores {
+				_, _ = resolve.Call(c.Stopping, c, resolution{t.id, t.outcome == committed})
+			}
+		}
+	}
+}
+
+func (w *workload) check() {
+	w.Eventually(func() error {
+		if len(w.open) > 0 {
+			return fmt.Errorf("these branches are still prepared: %v", slices.Sorted(maps.Keys(w.open)))
+		}
+		return w.Everywhere(func(ctx context.Context, c *service.Client) error {
+			list, err := inDoubt.Call(ctx, c, service.None{})
+			if len(list) > 0 {
+				return fmt.Errorf("these transactions are in doubt: %v", list)
+			}
+			return err
+		})
+	})
+}

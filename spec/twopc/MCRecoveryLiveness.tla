@@ -1,0 +1,4 @@
+------------------------- MODULE MCRecoveryLiveness -------------------------
+\* Recovery finishes the transaction without its owner.
+EXTENDS Recovery
+=============================================================================

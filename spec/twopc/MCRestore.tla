@@ -1,0 +1,4 @@
+------------------------------ MODULE MCRestore -----------------------------
+\* The log is lost or restored, any number of times.
+EXTENDS Recovery
+=============================================================================
