@@ -1,6 +1,6 @@
 // Package twopc is the core of two-phase commit, for protocol authors;
-// applications use [github.com/tenet-go/tenet/twopc/paxoscommit/group], which
-// shares this package's errors and transaction IDs.
+// applications use [github.com/tenet-go/tenet/twopc/coordinator] or
+// [github.com/tenet-go/tenet/twopc/paxoscommit/group], which share its errors.
 //
 // A transaction takes effect at all of its participants or at none. The
 // protocol is presumed abort with read-only votes (Mohan, Lindsay and

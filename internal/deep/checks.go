@@ -199,7 +199,7 @@ func (c *catalog) verifyRuns() (all []check) {
 // services has the package that each simulated system is about. The simulator
 // imports them all, so this only tells which system is closest to a change.
 var services = map[string]string{
-	"replicated": "replicated", "persistent": "replicated", "lock": "lock/client", "kv": "kv/client",
+	"replicated": "replicated", "persistent": "replicated", "lock": "lock/client", "kv": "kv/client", "coordinator": "twopc/coordinator",
 	"shard": "kv/shard/client", "kv-cluster": "kv/cluster", "placement": "kv/cluster",
 	"counter": "counter/group", "detector": "detector/group", "gossip": "detector/gossip", "register": "paxos/group",
 	"causal": "kv/causal/group", "eventual": "kv/eventual/group",

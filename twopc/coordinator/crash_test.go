@@ -112,8 +112,8 @@ func TestCrashesAndRestores(t *testing.T) {
 				h.live(w, 21-step.Draw(t, "crash"), step.Draw(t, "backup"), txns.Draw(t, "transactions")...)
 				if rapid.IntRange(0, 2).Draw(t, "restore") == 2 {
 					w.disk, restored = h.backup, true
-					h.backup = w.backup()
 				}
+				h.backup = w.backup() // an earlier one may have a record that the crash has dropped
 			}
 			require.True(t, h.check(w) == 0 || restored, "a crash needs an operator")
 		})

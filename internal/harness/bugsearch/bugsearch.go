@@ -35,6 +35,7 @@ var byPath = []struct{ prefixes, systems string }{
 	{"paxos/register/ paxos/group/", "register"},
 	{"paxos/", "register paxoscommit replicated"},
 	{"twopc/paxoscommit/", "paxoscommit"},
+	{"twopc/coordinator/", "coordinator"},
 	{"twopc/", "paxoscommit shard"},
 	{"benor/", "benor"},
 	{"bft/", "bft"},

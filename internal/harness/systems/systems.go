@@ -5,6 +5,7 @@ package systems
 import (
 	"github.com/tenet-go/tenet/bft/group/grouptest"
 	"github.com/tenet-go/tenet/internal/harness/services/benor"
+	"github.com/tenet-go/tenet/internal/harness/services/coordinator"
 	"github.com/tenet-go/tenet/internal/harness/services/counter"
 	"github.com/tenet-go/tenet/internal/harness/services/detector"
 	"github.com/tenet-go/tenet/internal/harness/services/gossip"
@@ -42,5 +43,6 @@ func All() []*sim.System {
 		benor.System,
 		grouptest.System,
 		gossip.System,
+		coordinator.System,
 	}
 }
