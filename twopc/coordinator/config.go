@@ -50,7 +50,7 @@ type Config struct {
 	Timeout time.Duration
 	// Replicated, if not nil, replicates the log. Every node runs transactions,
 	// and finishes those of a node that has been silent for 5 s. Its Dir, Folder
-	// and Logger default to those of this Config. Witnesses are not supported.
+	// and Logger default to those of this Config.
 	Replicated *replicated.Config
 	// Logger receives log messages. The default is slog.Default().
 	Logger *slog.Logger

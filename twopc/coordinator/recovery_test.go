@@ -189,6 +189,22 @@ func TestAPausedNodeCannotCommit(t *testing.T) {
 	})
 }
 
+func TestAWitnessRunsTransactions(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		network, p := w.cluster()
+		p.must(nil)
+		w.disk = disktest.New(4)
+		witness := w.start(func(p *process) {
+			p.config.Replicated = &replicated.Config{
+				ID: 4, Join: true, Peers: replicated.Peers{1: "n1:1", 4: "n4:1"}, Network: network.Host("n4"), SegmentBytes: 64 << 10,
+			}
+		})
+		require.NoError(t, p.Node().Add(t.Context(), replicated.Member{ID: 4, Kind: replicated.Witness, Address: "n4:1"}))
+		witness.must(nil)
+		require.Empty(t, witness.inDoubt())
+	})
+}
+
 func TestLocalAndReplicatedLogsDoNotMix(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		replicate := func(p *process) {
@@ -198,8 +214,7 @@ func TestLocalAndReplicatedLogsDoNotMix(t *testing.T) {
 		p := w.process()
 		replicate(p)
 		err := p.open()
-		t.Log(err)
-		require.Error(t, err)
+		require.ErrorContains(t, err, "no file IDENTITY")
 		w.start()
 		w.expect(id, "Commit a, Commit b")
 

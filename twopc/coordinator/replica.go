@@ -18,8 +18,14 @@ import (
 // replica is the ledger as an rsm.StateMachine.
 type replica struct{ ledger *ledger }
 
+// readCommand returns the ledger to a witness, which has no replica.
+const readCommand = "read"
+
 // Apply ignores a malformed command.
 func (r *replica) Apply(_ uint64, command string) string {
+	if command == readCommand {
+		return string(r.ledger.AppendTo(nil))
+	}
 	rs, _ := decodeBatch([]byte(command))
 	return r.ledger.applyAll(rs)
 }
@@ -60,7 +66,14 @@ func (s *replicatedStore) write(ctx context.Context, rs batch) (string, error) {
 
 func (s *replicatedStore) read(ctx context.Context) (l *ledger, err error) {
 	err = s.Read(ctx, func() { l = s.replica.ledger.clone() })
-	return l, err
+	if !errors.Is(err, replicated.ErrWitness) {
+		return l, err
+	}
+	encoded, err := s.Do(ctx, readCommand)
+	if err != nil {
+		return nil, err
+	}
+	return decodeLedger([]byte(encoded))
 }
 
 func (s *replicatedStore) self() uint64 { return uint64(s.id) }
