@@ -25,9 +25,7 @@ func (c *Coordinator) survey(ctx context.Context) (_ *survey, err error) {
 	}
 	s.live = maps.Clone(c.live)
 	c.mu.Unlock()
-	reading, cancel := c.bound(ctx, max(c.config.Timeout, takeoverTimeout))
-	defer cancel()
-	s.ledger, err = c.store.read(reading)
+	s.ledger, err = c.store.read(ctx)
 	if err = cmp.Or(c.Err(), err); err != nil {
 		return nil, fmt.Errorf("coordinator: cannot read the log: %w", err)
 	}

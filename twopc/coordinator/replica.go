@@ -64,7 +64,12 @@ func (s *replicatedStore) write(ctx context.Context, rs batch) (string, error) {
 	return s.Do(ctx, string(rs.AppendTo(nil)))
 }
 
+// readTimeout also ends a read that began before the node joined as a witness.
+const readTimeout = 5 * time.Second
+
 func (s *replicatedStore) read(ctx context.Context) (l *ledger, err error) {
+	ctx, cancel := s.Scheduler().WithTimeout(ctx, readTimeout)
+	defer cancel()
 	err = s.Read(ctx, func() { l = s.replica.ledger.clone() })
 	if !errors.Is(err, replicated.ErrWitness) {
 		return l, err

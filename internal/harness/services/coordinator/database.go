@@ -77,6 +77,9 @@ func (w *workload) execute(q *request) {
 		w.Failf("only own branches are touched", "%s is to be %s at database %s", q.branch, q.to, q.database)
 		return
 	}
+	if b.txn.Faulty && q.to != prepared && q.branch != b.txn.branches[0] && w.Elapsed() < w.outage {
+		return
+	}
 	fails := b.txn.Faulty && w.oneIn(8)
 	if b.txn.Faulty {
 		q.delay = w.Jitter(150 * time.Millisecond)

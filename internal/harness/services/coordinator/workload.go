@@ -18,6 +18,9 @@ type workload struct {
 	branches map[string]*branch
 	open     map[string]bool // the branches that are prepared, or will be
 	restores int
+	// outage is until when later branches of faulty transactions cannot finish. It
+	// follows the first backup, so that a restore loses decisions that still matter.
+	outage time.Duration
 }
 
 func newWorkload(r *service.Run) *workload {
@@ -36,8 +39,14 @@ func (w *workload) hooks() *service.Workload {
 }
 
 // A restore rewinds the log, but not the databases, so it excuses no result.
-func (w *workload) beforeBackup() func(uint64) { return w.rewind }
-func (w *workload) rewind(uint64)              { w.restores++ }
+func (w *workload) beforeBackup() func(uint64) {
+	if w.outage == 0 {
+		w.outage = w.Elapsed() + 10*time.Second
+	}
+	return w.rewind
+}
+
+func (w *workload) rewind(uint64) { w.restores++ }
 
 func (w *workload) oneIn(n int) bool { return w.Rand().IntN(n) == 0 }
 
