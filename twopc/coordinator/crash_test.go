@@ -24,20 +24,20 @@ type history struct {
 
 // live starts a process, runs concurrent transactions, and cuts the power. It does
 // so before step crashAt, and reports whether that was reached. A step is a sync,
-// or a call that changes a database. The backup is taken before step backupAt.
+// or a call that changes a database. The backup is taken before call backupAt.
 func (h *history) live(w *world, crashAt, backupAt int, txns ...string) bool {
-	var steps atomic.Int64
+	var steps, calls atomic.Int64
 	p := w.process()
 	p.before = func(step string) {
 		if strings.HasPrefix(step, "Recover") || p.dead.Load() {
 			return
 		}
-		switch int(steps.Add(1)) {
-		case crashAt:
+		if step != "Sync" && int(calls.Add(1)) == backupAt {
+			h.backup = w.backup()
+		}
+		if int(steps.Add(1)) == crashAt {
 			p.dead.Store(true)
 			w.disk.Crash()
-		case backupAt:
-			h.backup = w.backup()
 		}
 	}
 	p.config.Folder, p.config.Timeout = steppedFolder{p.config.Folder, p.before}, time.Second
@@ -100,7 +100,7 @@ func TestCrashAtEveryStep(t *testing.T) {
 
 // Later processes crash during their recovery too.
 func TestCrashesAndRestores(t *testing.T) {
-	step := rapid.Map(rapid.IntRange(0, 15), func(i int) int { return (i+6)%16 + 1 }) // mostly amid transactions
+	step := rapid.Map(rapid.IntRange(0, 29), func(i int) int { return (i+12)%30 + 1 }) // mostly amid transactions
 	txns := rapid.SliceOfN(rapid.SampledFrom([]string{"ab", "ba", "bca", "c"}), 1, 3)
 	failing := rapid.SliceOfN(rapid.SampledFrom([]string{"Commit b", "Prepare a", "Abort c", "Commit a", "Recover a", "Recover b", "Abort b"}), 0, 3)
 	rapid.Check(t, func(t *rapid.T) {
@@ -110,7 +110,7 @@ func TestCrashesAndRestores(t *testing.T) {
 			h, restored := history{results: map[string]error{}, backup: w.backup()}, false
 			for range rapid.IntRange(1, 3).Draw(t, "processes") {
 				w.fail(failing.Draw(t, "failing")...)
-				h.live(w, step.Draw(t, "crash"), rapid.IntRange(2, 8).Draw(t, "backup"), txns.Draw(t, "transactions")...)
+				h.live(w, step.Draw(t, "crash"), rapid.IntRange(0, 8).Draw(t, "backup"), txns.Draw(t, "transactions")...)
 				if rapid.Bool().Draw(t, "restore") {
 					w.disk, restored = h.backup, true
 				}
