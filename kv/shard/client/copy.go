@@ -187,8 +187,14 @@ func (c *copier) fill(to *directory.Shard, commands iter.Seq[shard.Command]) (er
 			err = cmp.Or(err, <-sched.Wait(rt, results))
 		}
 	}
+	tried := false
 	for command := range commands {
 		size, commutes := describeChunk(command)
+		if !tried && size > firstChunkBytes/2 {
+			tried = true
+			await(0)
+			c.lead(to)
+		}
 		alone := !commutes || size > chunkBytes
 		if alone {
 			await(0)
@@ -212,6 +218,19 @@ func (c *copier) fill(to *directory.Shard, commands iter.Seq[shard.Command]) (er
 	}
 	await(0)
 	return err
+}
+
+// lead tries to make this node the leader of a target, so that the keys reach its
+// replicas in one hop instead of two. The sources of a merge would compete for that.
+func (c *copier) lead(to *directory.Shard) {
+	n := c.node
+	target := n.replicaOf(to.Number)
+	if target == nil || n.leads(target) || len(c.handoff.From()) > 1 {
+		return
+	}
+	ctx, cancel := n.rt.WithTimeout(n.life, 2*n.interval)
+	defer cancel()
+	_ = target.node.Transfer(ctx, n.id) // the copy works with any leader
 }
 
 // describeChunk returns the approximate size of a command of a copy, and whether

@@ -84,6 +84,23 @@ func TestSourcesServeWhileALargeValueIsCopied(t *testing.T) {
 	})
 }
 
+func TestALargeValueIsCopiedInOneHopAndBlocksNoWrite(t *testing.T) {
+	runHandoffs(t, func(ctx context.Context, t *testing.T, c *cluster) {
+		const rate, hop = 70_000, 10 * time.Second
+		s := c.stores[1]
+		c.limitBandwidth(rate)
+		require.NoError(t, execute(ctx, s, kv.Put("a", strings.Repeat("x", rate*int(hop.Seconds())))))
+		for _, key := range []string{"e", "d"} { // the first leaders of the targets differ
+			began := time.Now()
+			during(t, func() error { return s.Split(ctx, key) }, func() {
+				require.NoError(t, execute(limited(t, 2*time.Second), s, kv.Put("b", "small")))
+				time.Sleep(200 * time.Millisecond)
+			})
+			require.Less(t, time.Since(began), hop*3/2)
+		}
+	})
+}
+
 func TestALeaseExpiresWhileItsShardSplits(t *testing.T) {
 	runHandoffs(t, func(ctx context.Context, t *testing.T, c *cluster) {
 		s, leased := c.stores[1], kv.Put("a", "1")

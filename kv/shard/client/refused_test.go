@@ -50,3 +50,20 @@ func TestACopyOutlastsItsTimeoutAtAConnectedTarget(t *testing.T) {
 		require.Less(t, time.Since(began), 2*copies.timeout(0))
 	})
 }
+
+func TestAFullShardRefusesALargeWriteWithoutReplicatingIt(t *testing.T) {
+	runHandoffs(t, func(ctx context.Context, t *testing.T, c *cluster) {
+		s, large := c.stores[1], strings.Repeat("x", 200_000)
+		require.NoError(t, s.Resize(ctx, kv.Limits{Total: 500_000, History: 450_000}))
+		for _, key := range []string{"a", "a", "b"} { // the history makes room
+			require.NoError(t, execute(ctx, s, kv.Put(key, large)))
+		}
+		contents(ctx, t, s) // the local replica catches up
+		c.limitBandwidth(70_000)
+		began := time.Now()
+		a, err := s.Strong().Txn(ctx, kv.Txn{Then: []kv.Op{kv.Put("c", large)}})
+		require.ErrorIs(t, err, kv.ErrFull)
+		require.Equal(t, kv.Full, a.Outcome)
+		require.Less(t, time.Since(began), time.Second)
+	})
+}
