@@ -141,6 +141,7 @@ func (t *trial) costs(c *service.Client) (all []measure) {
 	for _, p := range t.work.Probes() {
 		least := math.MaxInt
 		for range streak {
+			t.awaitCopies()
 			sent := t.sent()
 			if err := t.probe(c, p); err == nil || errors.Is(err, context.DeadlineExceeded) { // a refusal is cheap
 				least = min(least, t.sent()-sent)
@@ -151,6 +152,19 @@ func (t *trial) costs(c *service.Client) (all []measure) {
 		}
 	}
 	return all
+}
+
+// awaitCopies demands that the service stops moving data. The clients are paused.
+func (t *trial) awaitCopies() {
+	if t.work.Copying == nil {
+		return
+	}
+	t.demand(service.Operable, "tasks finish", t.run.Within(taskBound, func() error {
+		if t.work.Copying() {
+			return fmt.Errorf("the idle service has been moving data for %v", taskBound)
+		}
+		return nil
+	}))
 }
 
 // fill stores data, if the service can.

@@ -46,6 +46,9 @@ type Workload struct {
 	// Shards returns how many there are, if their number follows the live data. It
 	// runs in the driver's thread.
 	Shards func() int
+	// Copying reports whether the service is moving data in the background, so that
+	// its traffic says nothing about the cost of a call. It runs in the driver's thread.
+	Copying func() bool
 
 	// Administer tries a random task that changes no members, such as a leadership
 	// transfer or a split. It may fail.

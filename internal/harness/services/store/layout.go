@@ -78,6 +78,14 @@ func (w *workload) running() []machine.NodeID {
 	return slices.DeleteFunc(w.Serving(), func(id machine.NodeID) bool { return w.Client(id) == nil })
 }
 
+// copying reports whether a handoff is in progress, or a replica still awaits its keys.
+func (w *workload) copying() bool {
+	filling := func(r client.Replica) bool { return r.Phase == shard.Filling }
+	return w.layout().Handoffs > 0 || slices.ContainsFunc(w.running(), func(id machine.NodeID) bool {
+		return slices.ContainsFunc(handleOf(w.Client(id)).shards.Replicas(), filling)
+	})
+}
+
 // shardsOn returns the numbers of the shards that a node must have, in order.
 func shardsOn(l client.Layout, id machine.NodeID) []int {
 	numbers := []int{0}

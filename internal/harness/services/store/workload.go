@@ -125,6 +125,7 @@ func (w *workload) hooks() *service.Workload {
 			return w.ringIsRedundant(ctx, c)
 		}
 		hooks.Shards = func() int { return len(w.layout().Shards) }
+		hooks.Copying = w.copying
 	}
 	return hooks
 }
