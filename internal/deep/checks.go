@@ -104,11 +104,15 @@ func (c *catalog) races() (all []check) {
 		}
 	}
 	for _, dir := range c.modules {
+		one := check{
+			name: "race/" + dir, command: "go test -C " + dir + " -race -short -count=1 -timeout 0 -v ./...",
+			expect: passed, inputs: c.testsBelow(dir),
+		}
+		if dir == "examples/transfer" {
+			one.command, one.needs = one.command+" -databases", []string{needsPostgres, needsMariaDB}
+		}
 		if !isBenchmark(dir) {
-			all = append(all, check{
-				name: "race/" + dir, command: "go test -C " + dir + " -race -short -count=1 -timeout 0 -v ./...",
-				expect: passed, inputs: c.testsBelow(dir),
-			})
+			all = append(all, one)
 		}
 	}
 	return all
@@ -365,7 +369,7 @@ func (c *catalog) benchmarks() (all []check) {
 		switch dir {
 		case "bench/balance":
 			one.needs = []string{"haproxy"}
-		case "bench/fence":
+		case "bench/fence", "bench/sqltx":
 			one.needs = []string{needsPostgres, needsMariaDB}
 		}
 		all = append(all, one)

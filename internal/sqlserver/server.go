@@ -1,0 +1,194 @@
+// Package sqlserver runs private PostgreSQL and MariaDB servers on loopback,
+// for Tenet's own tests and benchmarks. It works on Linux, as root or as any
+// other user. The caller imports the drivers.
+package sqlserver
+
+import (
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/loopback"
+)
+
+// ErrMissing means that a server's programs are not installed.
+var ErrMissing = errors.New("on Debian or Ubuntu, run apt-get install postgresql mariadb-server")
+
+const startTimeout = 2 * time.Minute
+
+// A Server is a database server with its data in a temporary directory. Its
+// methods must not be called concurrently.
+type Server struct {
+	// Driver and DSN are the arguments of [sql.Open] for a superuser. The DSN
+	// ends with a parameter, so that others can follow after an ampersand.
+	Driver, DSN string
+
+	dir, port, password string
+	args                []string // the command line of the server
+	process             *os.Process
+	exited              chan struct{}
+}
+
+// Postgres starts a PostgreSQL server. Settings have the form name=value.
+func Postgres(driver string, settings ...string) (*Server, error) {
+	return create(driver, settings, func(s *Server) error {
+		s.DSN = fmt.Sprintf("postgres://tenet:%s@127.0.0.1:%s/postgres?sslmode=disable", s.password, s.port)
+		// With mmap, a killed server leaves no files in /dev/shm.
+		s.args = []string{"postgres", "-D", "data", "-h", "127.0.0.1", "-p", s.port, "-k", "", "--dynamic_shared_memory_type=mmap"}
+		if err := s.write("password", s.password); err != nil {
+			return err
+		}
+		return s.run("initdb", "-D", "data", "-U", "tenet", "--pwfile=password", "--auth=md5", "--no-sync", "--no-locale", "-E", "UTF8")
+	})
+}
+
+// MariaDB starts a MariaDB server. Settings have the form name=value.
+func MariaDB(driver string, settings ...string) (*Server, error) {
+	return create(driver, settings, func(s *Server) error {
+		s.DSN = fmt.Sprintf("tenet:%s@tcp(127.0.0.1:%s)/tenet?parseTime=true", s.password, s.port)
+		data, tmp := "--datadir="+filepath.Join(s.dir, "data"), "--tmpdir="+s.dir
+		s.args = []string{"mariadbd", "--no-defaults", data, tmp, "--bind-address=127.0.0.1", "--port=" + s.port,
+			"--socket=socket", "--skip-name-resolve", "--init-file=" + filepath.Join(s.dir, "init.sql")}
+		err := s.write("init.sql", "CREATE DATABASE IF NOT EXISTS tenet;\n"+
+			"GRANT ALL ON *.* TO tenet@'127.0.0.1' IDENTIFIED BY '"+s.password+"' WITH GRANT OPTION;\n")
+		if err != nil {
+			return err
+		}
+		return s.run("mariadb-install-db", "--no-defaults", data, tmp, "--skip-test-db", "--skip-name-resolve")
+	})
+}
+
+func create(driver string, settings []string, initialize func(*Server) error) (_ *Server, err error) {
+	addresses, err := loopback.Addresses(1)
+	if err != nil {
+		return nil, err
+	}
+	s := &Server{Driver: driver, password: rand.Text()}
+	_, s.port, _ = net.SplitHostPort(addresses[0])
+	if s.dir, err = os.MkdirTemp("", "tenet-sql-"); err != nil {
+		return nil, err
+	}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, s.Close())
+		}
+	}()
+	if err := chown(s.dir); err != nil {
+		return nil, err
+	}
+	if err := initialize(s); err != nil {
+		return nil, err
+	}
+	for _, setting := range settings {
+		s.args = append(s.args, "--"+setting)
+	}
+	if err := s.Start(); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+func (s *Server) write(name, text string) error {
+	path := filepath.Join(s.dir, name)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		return err
+	}
+	return chown(path)
+}
+
+// command looks for a program in PATH, and where Debian installs it.
+func (s *Server) command(args ...string) (*exec.Cmd, error) {
+	versions, _ := filepath.Glob("/usr/lib/postgresql/*/bin/" + args[0]) // the pattern is valid
+	for _, name := range append([]string{args[0], "/usr/sbin/" + args[0]}, versions...) {
+		if path, err := exec.LookPath(name); err == nil {
+			c := exec.Command(path, args[1:]...)
+			c.Dir, c.SysProcAttr = s.dir, attributes()
+			return c, nil
+		}
+	}
+	return nil, fmt.Errorf("%s not found: %w", args[0], ErrMissing)
+}
+
+func (s *Server) run(args ...string) error {
+	c, err := s.command(args...)
+	if err != nil {
+		return err
+	}
+	if out, err := c.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w\n%s", args[0], err, out)
+	}
+	return nil
+}
+
+// Start starts the server after [Server.Kill], and waits until it accepts
+// connections.
+func (s *Server) Start() error {
+	c, err := s.command(s.args...)
+	if err != nil {
+		return err
+	}
+	log, err := os.Create(filepath.Join(s.dir, "log"))
+	if err != nil {
+		return err
+	}
+	c.Stdout, c.Stderr = log, log
+	if err := errors.Join(c.Start(), log.Close()); err != nil {
+		return err
+	}
+	s.process, s.exited = c.Process, make(chan struct{})
+	go func() {
+		_ = c.Wait() // the log has the cause
+		close(s.exited)
+	}()
+	if err := s.await(); err != nil {
+		text, _ := os.ReadFile(log.Name())
+		return fmt.Errorf("%s did not start: %w\n%s", s.args[0], err, text)
+	}
+	return nil
+}
+
+func (s *Server) await() error {
+	db, err := sql.Open(s.Driver, s.DSN)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = db.Close() }()
+	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
+	defer cancel()
+	for {
+		if err := db.PingContext(ctx); err == nil || ctx.Err() != nil {
+			return err
+		}
+		select {
+		case <-s.exited:
+			return errors.New("it exited")
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
+}
+
+// Kill sends SIGKILL to all processes of the server, and waits for their end.
+func (s *Server) Kill() {
+	if s.process != nil {
+		killWithChildren(s.process)
+		<-s.exited
+		s.process = nil
+	}
+}
+
+// Close stops the server and removes its data.
+func (s *Server) Close() error {
+	if s.process != nil && s.args[0] == "postgres" {
+		quit(s.process) // SIGKILL would leak a System V memory segment
+		<-s.exited
+	}
+	s.Kill()
+	return os.RemoveAll(s.dir)
+}

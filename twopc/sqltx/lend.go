@@ -1,0 +1,143 @@
+package sqltx
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+)
+
+var errEnded = errors.New("sqltx: the function tried to end a transaction itself: return nil to commit, or an error to roll back")
+
+// lend calls f with an [sql.Tx] for the transaction that is open on conn.
+//
+// database/sql can neither adopt a transaction nor end one by preparing it. So
+// the Tx belongs to a temporary pool, whose driver forwards statements to conn
+// and has no way to commit. Ending that Tx closes the Rows and Stmts that f
+// left open, and invalidates the Tx.
+func lend(ctx context.Context, conn *sql.Conn, d dialect, f func(*sql.Tx) error) error {
+	var result error
+	err := conn.Raw(func(raw any) error {
+		inner, ok := raw.(contextConn)
+		if !ok {
+			return fmt.Errorf("sqltx: %T does not support contexts: use a current driver", raw)
+		}
+		l := &loan{inner: inner, ctx: ctx, dialect: d}
+		pool := sql.OpenDB(l)
+		defer func() { _ = pool.Close() }() // closing a loan never fails
+		tx, err := pool.Begin()
+		if err != nil {
+			return err
+		}
+		defer func() {
+			if ended := tx.Rollback() != nil || l.refused; ended && result == nil {
+				result = errEnded
+			}
+		}()
+		result = f(tx)
+		return nil // an ErrBadConn from f may concern another connection
+	})
+	if err != nil {
+		return err
+	}
+	return result
+}
+
+type contextConn interface {
+	driver.ExecerContext
+	driver.QueryerContext
+	driver.ConnPrepareContext
+}
+
+// A loan is the connector, the connection and the transaction of the temporary
+// pool. database/sql serializes its calls.
+type loan struct {
+	inner   contextConn
+	ctx     context.Context // of the distributed transaction
+	dialect dialect
+	refused bool
+}
+
+func (l *loan) Connect(context.Context) (driver.Conn, error) { return l, nil }
+func (l *loan) Driver() driver.Driver                        { return nil }
+func (l *loan) Begin() (driver.Tx, error)                    { return l, nil }
+func (l *loan) Commit() error                                { return errEnded }
+func (l *loan) Rollback() error                              { return nil }
+func (l *loan) Close() error                                 { return nil }
+
+// bound makes a statement end with the distributed transaction at the latest,
+// whichever context the function passes.
+func (l *loan) bound(ctx context.Context) context.Context {
+	switch {
+	case ctx.Done() == l.ctx.Done():
+		return ctx
+	case ctx == context.Background():
+		return l.ctx
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	context.AfterFunc(l.ctx, cancel)
+	return ctx
+}
+
+func (l *loan) admit(query string) error {
+	if l.dialect.endsTransaction(query) {
+		l.refused = true
+		return errEnded
+	}
+	return nil
+}
+
+func (l *loan) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
+	if err := l.admit(query); err != nil {
+		return nil, err
+	}
+	return l.inner.ExecContext(l.bound(ctx), query, args)
+}
+
+func (l *loan) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
+	if err := l.admit(query); err != nil {
+		return nil, err
+	}
+	return l.inner.QueryContext(l.bound(ctx), query, args)
+}
+
+func (l *loan) Prepare(query string) (driver.Stmt, error) { return l.PrepareContext(l.ctx, query) }
+
+func (l *loan) PrepareContext(ctx context.Context, query string) (driver.Stmt, error) {
+	if err := l.admit(query); err != nil {
+		return nil, err
+	}
+	stmt, err := l.inner.PrepareContext(l.bound(ctx), query)
+	if s, ok := stmt.(contextStmt); ok && err == nil {
+		return boundStmt{s, l}, nil
+	}
+	return stmt, err
+}
+
+func (l *loan) CheckNamedValue(v *driver.NamedValue) error {
+	if checker, ok := l.inner.(driver.NamedValueChecker); ok {
+		return checker.CheckNamedValue(v)
+	}
+	return driver.ErrSkip
+}
+
+type contextStmt interface {
+	driver.Stmt
+	driver.StmtExecContext
+	driver.StmtQueryContext
+}
+
+// A boundStmt applies [loan.bound] to a prepared statement.
+type boundStmt struct {
+	contextStmt
+	loan *loan
+}
+
+func (s boundStmt) ExecContext(ctx context.Context, args []driver.NamedValue) (driver.Result, error) {
+	return s.contextStmt.ExecContext(s.loan.bound(ctx), args)
+}
+
+func (s boundStmt) QueryContext(ctx context.Context, args []driver.NamedValue) (driver.Rows, error) {
+	return s.contextStmt.QueryContext(s.loan.bound(ctx), args)
+}

@@ -1,0 +1,179 @@
+// Package sqltx commits a transaction in several SQL databases or in none, for
+// applications. It supports PostgreSQL, MySQL and MariaDB through database/sql,
+// and embeds a [coordinator.Coordinator], which recovers from crashes.
+//
+//	m, err := sqltx.Open(ctx, coordinator.Config{Dir: "data", Name: "shop"},
+//		map[string]*sql.DB{"orders": orders, "stock": stock})
+//	err = m.Run(ctx, func(ctx context.Context, tx *sqltx.Tx) error {
+//		if _, err := tx.DB["orders"].Exec("INSERT ..."); err != nil {
+//			return err
+//		}
+//		_, err := tx.DB["stock"].Exec("UPDATE ...")
+//		return err
+//	})
+//
+// Transactions are atomic, but not isolated across databases: a reader can see
+// one database committed and another not yet. Only a deadline ends a deadlock
+// across databases. See docs/build/transactions.md.
+package sqltx
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/twopc/coordinator"
+)
+
+const probeTimeout = 2 * time.Second
+
+// Manager runs transactions across databases. It is safe for concurrent use.
+// Shutdown and Close leave the pools open.
+type Manager struct {
+	*coordinator.Coordinator
+	databases map[string]*database
+	names     []string // sorted
+}
+
+// Tx is a transaction in progress. Its Branch method enlists resources other
+// than the databases.
+type Tx struct {
+	*coordinator.Tx
+	// DB has the transaction of each database, by name. It is valid until the
+	// function returns. Its Commit and Rollback abort the whole transaction.
+	DB map[string]*sql.Tx
+}
+
+// Open starts a coordinator for the databases and for any config.Resources. A
+// name must mean the same database on all nodes and across restarts. Configure
+// the pools first. One connection of each is reserved for recovery.
+//
+// Open fails if a database cannot take part, as with max_prepared_transactions
+// = 0. A database that does not respond within 2 s is checked when it does.
+func Open(ctx context.Context, config coordinator.Config, databases map[string]*sql.DB) (*Manager, error) {
+	m, err := newManager(&config, databases)
+	if err != nil {
+		return nil, err
+	}
+	if err = m.probe(ctx); err == nil {
+		m.Coordinator, err = coordinator.Open(ctx, config)
+	}
+	if err != nil {
+		m.release()
+		return nil, err
+	}
+	go func() {
+		<-m.Done()
+		m.release()
+	}()
+	return m, nil
+}
+
+// Inspect lists the transactions in doubt of a stopped application, and changes
+// nothing. See [coordinator.Inspect].
+func Inspect(ctx context.Context, config coordinator.Config, databases map[string]*sql.DB) ([]coordinator.Transaction, error) {
+	m, err := newManager(&config, databases)
+	if err != nil {
+		return nil, err
+	}
+	defer m.release()
+	return coordinator.Inspect(ctx, config)
+}
+
+// newManager adds the databases to a copy of config.Resources.
+func newManager(config *coordinator.Config, pools map[string]*sql.DB) (*Manager, error) {
+	m := &Manager{databases: map[string]*database{}, names: slices.Sorted(maps.Keys(pools))}
+	resources := map[string]coordinator.Resource{}
+	maps.Copy(resources, config.Resources)
+	seen := map[*sql.DB]bool{}
+	var wrong []error
+	for _, name := range m.names {
+		pool := pools[name]
+		switch {
+		case pool == nil:
+			wrong = append(wrong, fmt.Errorf("sqltx: database %q is nil", name))
+		case resources[name] != nil:
+			wrong = append(wrong, fmt.Errorf("sqltx: %q is also in Config.Resources: use another name", name))
+		case seen[pool]:
+			wrong = append(wrong, fmt.Errorf("sqltx: database %q shares its *sql.DB with another: list each once", name))
+		}
+		seen[pool] = true
+		m.databases[name] = newDatabase(pool)
+		resources[name] = m.databases[name]
+	}
+	config.Resources = resources
+	return m, errors.Join(wrong...)
+}
+
+func (m *Manager) probe(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	errs := make([]error, len(m.names))
+	var probes sync.WaitGroup
+	for i, name := range m.names {
+		probes.Go(func() {
+			if err := m.databases[name].probe(ctx); errors.Is(err, errUnsuitable) {
+				errs[i] = fmt.Errorf("sqltx: database %q: %w", name, err)
+			}
+		})
+	}
+	probes.Wait()
+	return errors.Join(errs...)
+}
+
+func (m *Manager) release() {
+	for _, d := range m.databases {
+		d.close()
+	}
+}
+
+// Run begins a transaction in each of the named databases, or in all if none is
+// named, and calls f once. If f returns nil, Run commits them all. If f returns
+// an error or panics, or a database cannot commit, Run rolls them all back.
+//
+// An error matches either [coordinator.ErrAborted], which is safe to retry, or
+// [coordinator.ErrUnknown]. See [coordinator.Coordinator.Run].
+//
+// The statements of f are canceled when its context ends, and f must then
+// return. Run closes the Rows and Stmts that f leaves open. f should neither
+// call Run nor use the pools, which may have no connection left.
+func (m *Manager) Run(ctx context.Context, f func(ctx context.Context, tx *Tx) error, databases ...string) error {
+	// Taking connections in one order prevents a deadlock between pools.
+	names := m.names
+	if len(databases) > 0 {
+		names = slices.Compact(slices.Sorted(slices.Values(databases)))
+	}
+	return m.Coordinator.Run(ctx, func(ctx context.Context, global *coordinator.Tx) error {
+		return m.enlist(ctx, &Tx{Tx: global, DB: map[string]*sql.Tx{}}, names, f)
+	})
+}
+
+// enlist adds the databases to tx, and calls f. It is recursive because each
+// connection is lent only for the duration of a call.
+func (m *Manager) enlist(ctx context.Context, tx *Tx, names []string, f func(context.Context, *Tx) error) error {
+	if len(names) == 0 {
+		return f(ctx, tx)
+	}
+	name := names[0]
+	d := m.databases[name]
+	if d == nil {
+		return fmt.Errorf("sqltx: unknown database %q: Open was given %q", name, m.names)
+	}
+	id, err := tx.Branch(name)
+	if err != nil {
+		return err
+	}
+	conn, err := d.begin(ctx, id)
+	if err != nil {
+		return fmt.Errorf("sqltx: begin in database %q: %w", name, err)
+	}
+	return lend(ctx, conn, d.dialect, func(local *sql.Tx) error {
+		tx.DB[name] = local
+		return m.enlist(ctx, tx, names[1:], f)
+	})
+}

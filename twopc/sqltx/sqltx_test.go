@@ -1,0 +1,86 @@
+package sqltx
+
+// The tests against real servers are in examples/transfer, with the drivers.
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"go.uber.org/goleak"
+
+	"github.com/tenet-go/tenet/twopc/coordinator"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+func TestEndsTransaction(t *testing.T) {
+	for _, query := range []string{
+		"commit", " END;", "abort", "ROLLBACK AND CHAIN", "prepare transaction 'x'", "SELECT 1;COMMIT;BEGIN",
+		"/* a /* b */ */ commit", "-- a\rcommit", `SELECT '\'; COMMIT`, `SELECT a$b$; COMMIT`, `SELECT $1; END`,
+		`SELECT E'\\'; END`, `SELECT date'\'; END`, "ROLLBACK /* TO */", "SELECT $a$ $$ $a$; END",
+	} {
+		require.True(t, postgres{}.endsTransaction(query), query)
+	}
+	for _, query := range []string{
+		"", ";", "ROLLBACK WORK TO a", "PREPARE p AS SELECT 1", "SELECT CASE WHEN a THEN 1 END", `SELECT ';COMMIT', ";END"`,
+		`SELECT E'''\';COMMIT'`, "DO $$ BEGIN NULL; END $$", "SELECT 1 -- ;COMMIT", "/* /* */ ;END */", "SELECT '", "/*", "$",
+	} {
+		require.False(t, postgres{}.endsTransaction(query), query)
+	}
+}
+
+func FuzzQuotedIDsAreData(f *testing.F) {
+	f.Add(`'; COMMIT; --`)
+	f.Add(`\'; END; \`)
+	f.Fuzz(func(t *testing.T, id string) {
+		p := postgres{}
+		p.endsTransaction(id) // it must return
+		literal := p.quote(xid{branch: id})
+		n, _ := scan(literal + " tail")
+		require.Len(t, literal, n)
+		require.Regexp(t, `^X'[0-9a-f]*',X'[0-9a-f]*',\d+$`, new(mysql).quote(xid{id, id}))
+	})
+}
+
+func TestMayHoldPrepared(t *testing.T) {
+	const status = `
+---TRANSACTION 31, ACTIVE (PREPARED) 0 sec recovered trx
+---TRANSACTION 32, ACTIVE 0 sec
+MariaDB thread id 7, OS thread handle 1
+---TRANSACTION 33, ACTIVE (PREPARED) 0 sec
+MariaDB thread id 71, OS thread handle 2
+END OF INNODB MONITOR OUTPUT`
+	require.True(t, mayHoldPrepared(status, "71"))
+	require.False(t, mayHoldPrepared(status, "7"))
+	require.True(t, mayHoldPrepared("... truncated...\n"+status, "7"))
+	require.True(t, mayHoldPrepared(strings.TrimSuffix(status, "OUTPUT"), "7"))
+}
+
+var errDown = errors.New("the server is down")
+
+type down struct{ driver.Connector }
+
+func (down) Connect(context.Context) (driver.Conn, error) { return nil, errDown }
+
+func TestOpen(t *testing.T) {
+	db := sql.OpenDB(down{})
+	defer func() { require.NoError(t, db.Close()) }()
+	config := coordinator.Config{Dir: t.TempDir(), Resources: map[string]coordinator.Resource{"a": newDatabase(db)}}
+	_, err := Open(t.Context(), config, map[string]*sql.DB{"a": db, "b": db, "c": nil})
+	require.Regexp(t, `"a" is also in.*\n.*"b" shares.*\n.*"c" is nil`, err)
+
+	m, err := Open(t.Context(), config, map[string]*sql.DB{"b": db})
+	require.NoError(t, err, "a server may be down")
+	require.Len(t, config.Resources, 1)
+	err = m.Run(t.Context(), nil)
+	require.ErrorIs(t, err, coordinator.ErrAborted)
+	require.ErrorIs(t, err, errDown)
+	require.ErrorContains(t, m.Run(t.Context(), nil, "x"), `unknown database "x"`)
+	require.NoError(t, m.Shutdown(t.Context()))
+	require.Empty(t, m.databases["b"].branches)
+}
