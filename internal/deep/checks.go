@@ -205,7 +205,7 @@ func (c *catalog) verifyRuns() (all []check) {
 var services = map[string]string{
 	"replicated": "replicated", "persistent": "replicated", "lock": "lock/client", "kv": "kv/client", "coordinator": "twopc/coordinator",
 	"shard": "kv/shard/client", "kv-cluster": "kv/cluster", "placement": "kv/cluster",
-	"counter": "counter/group", "detector": "detector/group", "gossip": "detector/gossip", "register": "paxos/group",
+	"counter": "counter/group", "counters": "counter/named/group", "detector": "detector/group", "gossip": "detector/gossip", "register": "paxos/group",
 	"causal": "kv/causal/group", "eventual": "kv/eventual/group",
 	"paxoscommit": "twopc/paxoscommit/group", "benor": "benor/group", "bft": "bft/group",
 }

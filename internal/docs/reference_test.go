@@ -45,6 +45,7 @@ var configurations = []struct{ title, file, name string }{
 	{"The etcd server", "kv/server/config.go", "Config"},
 	{"Locks", "lock/client/locks.go", "Config"},
 	{"Counter", "counter/group/group.go", "Config"},
+	{"Counters by name", "counter/named/group/group.go", "Config"},
 	{"Failure detector", "detector/group/config.go", "Config"},
 	{"Failure detection method", "detector/config.go", "Config"},
 	{"Register", "paxos/group/group.go", "Config"},

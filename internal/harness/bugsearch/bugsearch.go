@@ -29,6 +29,7 @@ var byPath = []struct{ prefixes, systems string }{
 	{"internal/rpc/", "host host host kv-cluster"},
 	{"internal/roster/ replicated/naming.go", "named"},
 	{"clock/", "causal eventual"},
+	{"counter/named/ counter/internal/named/", "counters"},
 	{"counter/", "counter"},
 	{"detector/estimate/", "detector replicated"},
 	{"detector/", "detector"},

@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/services/benor"
 	"github.com/tenet-go/tenet/internal/harness/services/coordinator"
 	"github.com/tenet-go/tenet/internal/harness/services/counter"
+	"github.com/tenet-go/tenet/internal/harness/services/counters"
 	"github.com/tenet-go/tenet/internal/harness/services/detector"
 	"github.com/tenet-go/tenet/internal/harness/services/gossip"
 	"github.com/tenet-go/tenet/internal/harness/services/kv"
@@ -44,5 +45,6 @@ func All() []*sim.System {
 		grouptest.System,
 		gossip.System,
 		coordinator.System,
+		counters.System,
 	}
 }
