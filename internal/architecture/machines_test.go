@@ -13,6 +13,10 @@ var machineRules = []rule{
 	{onlyCores, "a host must run the very machine that is explored: move the rule into the core and its spec", wrappers},
 }
 
+// hosts run a core without wrapping it. The participants of twopc/coordinator are
+// not nodes, so it cannot use package host.
+var hosts = []string{"host", "twopc/coordinator"}
+
 // mayDefineMachines reports whether a directory is a core, a checker, or an
 // example of writing a protocol.
 func mayDefineMachines(dir string) bool {
@@ -22,7 +26,7 @@ func mayDefineMachines(dir string) bool {
 
 // wrappers finds, in all other packages, the methods of machines, protocols and
 // storages, and the structs that embed one of these. Of those packages only the
-// host may call Step.
+// hosts may call Step.
 func wrappers(t *tree) []violation {
 	var found []violation
 	machines := machineTypes(t)
@@ -45,7 +49,7 @@ func wrappers(t *tree) []violation {
 				}
 			case *ast.CallExpr:
 				method, isMethod := n.Fun.(*ast.SelectorExpr)
-				if isMethod && method.Sel.Name == "Step" && len(n.Args) == 2 && f.dir() != "host" && f.importsMachine() {
+				if isMethod && method.Sel.Name == "Step" && len(n.Args) == 2 && !slices.Contains(hosts, f.dir()) && f.importsMachine() {
 					found = append(found, t.violationf(n.Pos(), "steps a machine"))
 				}
 			}
