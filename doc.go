@@ -18,6 +18,7 @@
 //	an eventually consistent store              StartEventual         kv/eventual/group
 //	locks, semaphores, leader election          StartLocks            lock/client
 //	a counter that works during partitions      StartCounter          counter/group
+//	counters by name, stock, rate limits        StartCounters         counter/named/group
 //	one linearizable value, with no leader      StartRegister         paxos/group
 //	atomic commit across my own resources       StartCommit           twopc/paxoscommit/group
 //	to know which nodes are alive               StartDetector         detector/group

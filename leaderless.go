@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	counter "github.com/tenet-go/tenet/counter/group"
+	counters "github.com/tenet-go/tenet/counter/named/group"
 	"github.com/tenet-go/tenet/detector"
 	membership "github.com/tenet-go/tenet/detector/group"
 	"github.com/tenet-go/tenet/host"
@@ -30,6 +31,13 @@ func StartCounter(ctx context.Context, node Config, c counter.Config) (*counter.
 	config.MembersChange = true
 	c.Logger = cmp.Or(c.Logger, node.Logger)
 	return start(ctx, config, counter.Start, c)
+}
+
+// StartCounters starts a node of a group of counters by name. To add a node,
+// start it with Join and call AddMember at a member. ctx applies only to the start.
+func StartCounters(ctx context.Context, node Config, c counters.Config) (*counters.Counters, error) {
+	c.Logger = cmp.Or(c.Logger, node.Logger)
+	return startDynamic(ctx, "counter/named", c.ID, node, counters.Start, c)
 }
 
 // StartCausal starts a node of a causally consistent store. To add a node, start
