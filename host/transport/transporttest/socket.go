@@ -23,7 +23,8 @@ type Socket struct {
 	closed  bool
 	changed sched.Notifier
 	process *sched.Scheduler
-	sent    func([]byte)
+
+	sent, received func(peer string, datagram []byte)
 }
 
 type datagram struct {
@@ -50,9 +51,9 @@ func (h *Host) ListenDatagrams(at string) (*Socket, error) {
 }
 
 // Simulate gives the socket to a process of Tenet's simulator, which sees each
-// datagram in sent. One datagram in 50 is then lost, and one duplicated.
-func (s *Socket) Simulate(process *sched.Scheduler, sent func([]byte)) {
-	s.process, s.sent = process, sent
+// datagram that it sends or receives. One in 50 is then lost, and one duplicated.
+func (s *Socket) Simulate(process *sched.Scheduler, sent, received func(peer string, datagram []byte)) {
+	s.process, s.sent, s.received = process, sent, received
 }
 
 // Scheduler returns the argument of Simulate, or nil.
@@ -94,7 +95,7 @@ func (s *Socket) route(addr string) (to *Host, port string) {
 // Send sends a datagram to a resolved address. Its loss is not an error.
 func (s *Socket) Send(addr string, b []byte) error {
 	if s.sent != nil {
-		s.sent(b)
+		s.sent(addr, b)
 	}
 	n := s.host.net
 	n.mu.Lock()
@@ -144,6 +145,9 @@ func (s *Socket) Receive(b []byte) (size int, source string, err error) {
 			first := s.queue[0]
 			if until = first.at; !until.After(n.rt.Now()) {
 				s.queue = s.queue[1:]
+				if s.received != nil {
+					s.received(first.source, first.bytes)
+				}
 				return copy(b, first.bytes), first.source, nil
 			}
 		}

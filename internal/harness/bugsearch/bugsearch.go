@@ -32,6 +32,7 @@ var byPath = []struct{ prefixes, systems string }{
 	{"counter/named/ counter/internal/named/", "counters"},
 	{"counter/", "counter"},
 	{"detector/estimate/", "detector replicated"},
+	{"detector/gossip/ detector/internal/mesh/", "gossip"},
 	{"detector/", "detector"},
 	{"paxos/register/ paxos/group/", "register"},
 	{"paxos/", "register paxoscommit replicated"},

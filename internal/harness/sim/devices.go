@@ -185,7 +185,10 @@ func (n network) ListenDatagrams(address string) (*transporttest.Socket, error) 
 		return nil, err
 	}
 	n.p.sockets = append(n.p.sockets, s)
-	s.Simulate(n.p.Scheduler, n.p.sending)
+	s.Simulate(n.p.Scheduler, func(to string, b []byte) {
+		n.p.sending(b)
+		n.p.drawSent(to, b)
+	}, n.p.drawReceived)
 	return s, nil
 }
 

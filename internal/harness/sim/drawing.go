@@ -86,7 +86,7 @@ func (g *drawing) finish(d *diagram.Diagram) {
 		}
 	}
 	d.Lanes, d.Arrows = g.lanes, messages.Arrows
-	d.Notes = append(d.Notes, "Steps are labeled with virtual seconds. Arrows are the messages of protocol cores, matched by content. "+
+	d.Notes = append(d.Notes, "Steps are labeled with virtual seconds. Arrows are the messages of protocol cores and datagrams, matched by content. "+
 		"Other traffic, such as forwarded commands, is not drawn.")
 }
 
@@ -169,6 +169,25 @@ func (p *Process) drawCall(action string, number int, err error) {
 		detail += ": " + err.Error()
 	}
 	p.world.draw(p.Name, diagram.Client, action, detail)
+}
+
+// datagram returns a message between two hosts, which may have ports.
+func (g *drawing) datagram(from, to string, b []byte) message {
+	from, _, _ = strings.Cut(from, ":")
+	to, _, _ = strings.Cut(to, ":")
+	return message{from + " " + to + " " + string(b), fmt.Sprint(len(b), " bytes"), g.lane(from), g.lane(to)}
+}
+
+func (p *Process) drawSent(to string, datagram []byte) {
+	if e := p.world.draw(p.Name, "", "Send", to); e != nil {
+		e.sent = []message{p.world.drawing.datagram(p.Name, to, datagram)}
+	}
+}
+
+func (p *Process) drawReceived(from string, datagram []byte) {
+	if e := p.world.draw(p.Name, "", "Receive", from); e != nil {
+		e.received = new(p.world.drawing.datagram(from, p.Name, datagram))
+	}
 }
 
 func (a *audit) message(from, to machine.NodeID, m machine.Message) message {
