@@ -16,7 +16,7 @@ import (
 // it then calls Manager.Abort for each branch that has not voted, and returns
 // when no call to the manager is running. A branch that has voted ends after the
 // next start. If such an Abort fails, Shutdown returns its error, and the next
-// start may not repeat it.
+// start may not repeat it, unless the manager is a [DurableManager].
 //
 // A transaction on which Commit has not been called yet is aborted, as is one
 // whose Commit waits for admission. Commit nevertheless returns

@@ -17,6 +17,9 @@ import (
 // of other work is that work.
 const refusedWork, verboseWork = "refused", "verbose"
 
+// errDown is the error of a manager that is failing.
+var errDown = errors.New("the database is down")
+
 // oversized returns the shortest text that is too long for work or a result.
 var oversized = sync.OnceValue(func() string { return strings.Repeat(" ", group.MaxWork+1) })
 
@@ -107,7 +110,7 @@ func (m *manager) end(call managerCall) error {
 	defer m.enter(call.Method)()
 	m.Sleep(m.Jitter(m.Settings.Duration("sync")))
 	if m.failing.Load() {
-		return errors.New("the database is down")
+		return errDown
 	}
 	delete(m.holders, m.locks[call.Txn])
 	delete(m.locks, call.Txn)

@@ -96,6 +96,9 @@ func (n *node) Shutdown(ctx context.Context) error {
 	if err == nil {
 		n.manager.Report(nodeShutDown{})
 	}
+	if errors.Is(err, errDown) { // as documented; checkOrphans still demands that the branch ends
+		return nil
+	}
 	return err
 }
 
