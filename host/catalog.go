@@ -53,6 +53,14 @@ func (c *catalog) destroyed(group uint64) bool {
 	return slices.Contains(c.Destroyed, group)
 }
 
+func (c *catalog) destroy(group uint64) {
+	delete(c.Created, group)
+	c.Passed = slices.DeleteFunc(c.Passed, func(other uint64) bool { return other == group })
+	if !c.destroyed(group) {
+		c.Destroyed = append(c.Destroyed, group)
+	}
+}
+
 func readCatalog(folder disk.Folder, id Identity) (*catalog, error) {
 	c := &catalog{}
 	if err := readJSON(folder, catalogFile, c); err != nil || c.Created != nil {
@@ -105,6 +113,8 @@ func (h *Host) changeCatalog(change func(*catalog)) error {
 // destroyed groups small. Releases without CreateGroup refuse the data directory
 // afterwards.
 func (h *Host) CreateGroup(group uint64, nodes []machine.NodeID) error {
+	h.rt.Lock(&h.creating)
+	defer h.creating.Unlock()
 	h.rt.Lock(&h.cataloging)
 	defer h.cataloging.Unlock()
 	c := h.catalog.Load()
@@ -175,26 +185,23 @@ func (h *Host) DeclareNew(first uint64) error {
 // DestroyGroup removes a group that does not run, with its records, blobs and
 // settings. After a crash, the group is either intact or destroyed. Afterwards,
 // Host.Recover fails with ErrDestroyed, even if the group never existed.
-// DestroyGroup may be repeated.
+// DestroyGroup may be repeated. Concurrent calls share a write, and delay no
+// group that starts.
 func (h *Host) DestroyGroup(group uint64) error {
+	if err := h.doom(group); err != nil {
+		return err
+	}
 	h.rt.Lock(&h.cataloging)
 	defer h.cataloging.Unlock()
-	h.mu.Lock()
-	_, wasClosed := h.closed[group]
-	if h.groups[group] != nil {
-		h.mu.Unlock()
-		return fmt.Errorf("host: group %d %w: close it first", group, ErrRunning)
-	} else if !wasClosed {
-		h.closed[group] = nil // so that it does not start meanwhile
-	}
-	h.mu.Unlock()
 	err := h.Err()
 	if !h.Destroyed(group) {
+		h.mu.Lock()
+		groups := h.doomed
+		h.doomed = nil
+		h.mu.Unlock()
 		err = h.changeCatalog(func(c *catalog) {
-			delete(c.Created, group)
-			c.Passed = slices.DeleteFunc(c.Passed, func(other uint64) bool { return other == group })
-			if !c.covers(group) {
-				c.Destroyed = append(c.Destroyed, group)
+			for _, doomed := range append(groups, group) { // a write that failed may have taken this one
+				c.destroy(doomed)
 			}
 		})
 	}
@@ -202,6 +209,22 @@ func (h *Host) DestroyGroup(group uint64) error {
 		return err // the group stays closed, because the file may have been written
 	}
 	return h.erase(group)
+}
+
+// doom keeps a group from starting, and adds it to the next write of DestroyGroup.
+func (h *Host) doom(group uint64) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.groups[group] != nil {
+		return fmt.Errorf("host: group %d %w: close it first", group, ErrRunning)
+	}
+	if _, closed := h.closed[group]; !closed {
+		h.closed[group] = nil
+	}
+	if !h.Destroyed(group) {
+		h.doomed = append(h.doomed, group)
+	}
+	return nil
 }
 
 // erase removes what a destroyed group has left.

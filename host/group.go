@@ -132,10 +132,10 @@ func (g *Group) Start(app Application) error {
 	defer h.resume()       // after the lock
 
 	// A concurrent CreateGroup may have missed this group, and skip its ID.
-	if !h.cataloging.TryLock() {
-		h.rt.Lock(&h.cataloging)
+	if !h.creating.TryLock() {
+		h.rt.Lock(&h.creating)
 	}
-	defer h.cataloging.Unlock()
+	defer h.creating.Unlock()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if err := h.vacant(g.config.ID); err != nil {
@@ -146,6 +146,7 @@ func (g *Group) Start(app Application) error {
 		return err
 	}
 	g.app = app
+	l.mediator, _ = app.(mediator)
 	h.groups[g.config.ID] = g
 	g.rt.Go(l.run)
 	g.rt.Go(g.tidy)

@@ -51,15 +51,21 @@ type Host struct {
 	// they would keep all later files of the log.
 	closed map[uint64]machine.Durable
 	serve  map[string]func(net.Conn)
+	// doomed has the groups for the next write of DestroyGroup.
+	doomed []uint64
 
 	catalog atomic.Pointer[catalog]
-	// cataloging is held while a group is created, started or destroyed. It
+	// creating is held while a group is created or started, before cataloging.
+	creating sync.Mutex
+	// cataloging is held while a group is created or destroyed. It
 	// guards cataloged, which means that the stored identity has catalogFormat.
 	cataloging sync.Mutex
 	cataloged  bool
 
 	requests requests
 	polls    sync.Map // the channel for the responses to each pending poll
+
+	groupValues sync.Map // see sharedByGroups
 
 	unopened unopened
 	failure  sync.Once
@@ -240,6 +246,10 @@ func (h *Host) Address() net.Addr { return h.network.Address() }
 
 // Peers returns the state of the connections to the other nodes.
 func (h *Host) Peers() map[machine.NodeID]transport.PeerStats { return h.network.Stats() }
+
+// Peer returns the state of the connection to one node, even if it is dialed only on
+// demand, and so is not among Peers.
+func (h *Host) Peer(id machine.NodeID) transport.PeerStats { return h.network.StatsOf(id) }
 
 // Log returns the statistics of the write-ahead log.
 func (h *Host) Log() wal.Stats { return h.log.Stats() }

@@ -22,6 +22,8 @@ type loop struct {
 	fold    fold
 	pacing  *pacing
 
+	mediator mediator // the application, if it is one
+
 	// reading is the input of a machine that reads a clock, which counts from
 	// begun.
 	clocked bool
@@ -144,8 +146,8 @@ func (l *loop) acknowledge(durable machine.Seq) {
 func (l *loop) handle(e *event) {
 	switch e.kind {
 	case receive:
-		if !l.pacing.stale(e.from, e.message) {
-			l.deliver(e.from, e.message)
+		if m := l.incoming(e.from, e.message); m != nil && !l.pacing.stale(e.from, m) {
+			l.deliver(e.from, m)
 		}
 	case arrive:
 		l.arrive(e)
@@ -200,6 +202,10 @@ func (l *loop) fire() {
 		timer, due := l.timers.due(now)
 		if !due {
 			return
+		}
+		if wait := l.postponement(timer); wait > 0 {
+			l.timers.setAt(timer, now.Add(wait), now)
+			continue
 		}
 		l.step(machine.Fire{Timer: timer})
 	}
@@ -295,5 +301,7 @@ func (l *loop) send(to machine.NodeID, m machine.Message) {
 		l.host.network.SendPart(to, channel, m, p.Length, l.blobs.opener(p))
 		return
 	}
-	l.pacing.send(to, m)
+	if m = l.outgoing(to, m); m != nil {
+		l.pacing.send(to, m)
+	}
 }

@@ -68,6 +68,10 @@ func (t *timers) set(timer machine.Timer, now time.Time) {
 	if most > least {
 		at = at.Add(t.rt.Jitter(most - least + 1))
 	}
+	t.setAt(timer, at, now)
+}
+
+func (t *timers) setAt(timer machine.Timer, at, now time.Time) {
 	if i := t.find(timer); i >= 0 {
 		t.pending[i].at = at
 	} else {

@@ -91,19 +91,33 @@ func (t *Transport) Stats() map[machine.NodeID]PeerStats {
 	defer t.peering.RUnlock()
 	all := make(map[machine.NodeID]PeerStats, len(t.peers))
 	for id, p := range t.peers {
-		if !p.kept.Load() {
-			continue
+		if p.kept.Load() {
+			all[id] = p.currentStats()
 		}
-		p.mu.Lock()
-		s := p.stats
-		p.mu.Unlock()
-		for _, from := range []source{p.messages, p.parts, p.express} {
-			queued, sent, dropped := from.counts()
-			s.Queued, s.Sent, s.Dropped = s.Queued+queued, s.Sent+sent, s.Dropped+dropped
-		}
-		all[id] = s
 	}
 	return all
+}
+
+// StatsOf returns the state of the connection to a peer, which may be a guest. It is
+// the zero value for an unknown node.
+func (t *Transport) StatsOf(id machine.NodeID) PeerStats {
+	t.peering.RLock()
+	defer t.peering.RUnlock()
+	if p := t.peers[id]; p != nil {
+		return p.currentStats()
+	}
+	return PeerStats{}
+}
+
+func (p *peer) currentStats() PeerStats {
+	p.mu.Lock()
+	s := p.stats
+	p.mu.Unlock()
+	for _, from := range []source{p.messages, p.parts, p.express} {
+		queued, sent, dropped := from.counts()
+		s.Queued, s.Sent, s.Dropped = s.Queued+queued, s.Sent+sent, s.Dropped+dropped
+	}
+	return s
 }
 
 const (

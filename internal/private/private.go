@@ -11,6 +11,8 @@ var (
 	Folders any
 	// UnlistedPeers is a method of host.Host.
 	UnlistedPeers any
+	// SharedByGroups is a method of host.Host.
+	SharedByGroups any
 	// SessionExpired is a method of rsm.Replica.
 	SessionExpired any
 	// SetAddresses is a method of replicated.Client.
