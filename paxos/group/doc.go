@@ -13,8 +13,7 @@
 // returns nil has taken effect exactly once. [Register.Move] changes the nodes
 // while the register is in use.
 //
-// Every request sends and stores the whole value. Concurrent updates on
-// different nodes preempt each other, and a node can starve under constant
-// contention. docs/internals/paxos.md has the details. The protocol is in package
+// Every request stores the whole value. Nodes with concurrent calls take turns.
+// docs/internals/paxos.md has the details. The protocol is in package
 // paxos/register.
 package group

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -70,17 +71,20 @@ type Config struct {
 const maxValue = 63 << 20
 
 // Register is one node of a replicated register. It is safe for concurrent use.
-// Requests on the same node run one at a time.
+// Calls on the same node run one at a time. A call that would queue beyond its
+// deadline fails early, with tenet.ErrOverloaded and no effect.
 type Register[T any] struct {
 	host  *host.Host
 	group *host.Group
 	first string // the fingerprint of Config.Nodes
 	retry time.Duration
 	limit int // Config.MaxValue
-	// turn holds a token during a call, which may make several requests.
-	turn chan struct{}
-	app  *application
-	// joining says that the outcome of the last Join is unknown. turn guards it.
+	// calls admits one call at a time, which may make several requests. That call
+	// owns permit and joining.
+	calls  *admission.Controller
+	permit admission.Permit
+	app    *application
+	// joining says that the outcome of the last Join is unknown.
 	joining bool
 }
 
@@ -101,7 +105,7 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	if first := c.Nodes.Members(); len(first) > 0 && !c.Nodes.Has(id) {
 		return nil, fmt.Errorf("group: this host is node %d, expected one of %v; on a node that is added later, leave Config.Nodes empty", id, first)
 	}
-	g, err := h.Recover(host.GroupConfig{ID: c.Group, Protocol: machines.Remembering(), Codec: register.Codec{}})
+	g, err := h.Recover(host.GroupConfig{ID: c.Group, Protocol: machines.Remembering(), Codec: codec{}})
 	if err != nil {
 		return nil, err
 	}
@@ -112,10 +116,12 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 		}
 	}
 	r := &Register[T]{
-		host: h, group: g, first: fingerprint(c.Nodes.Encode()), retry: cmp.Or(c.RetryInterval, 200*time.Millisecond), turn: make(chan struct{}, 1),
+		host: h, group: g, first: fingerprint(c.Nodes.Encode()), retry: cmp.Or(c.RetryInterval, 200*time.Millisecond),
 		limit: cmp.Or(c.MaxValue, maxValue),
-		app:   &application{rt: sched.Of(h), Runner: host.NewRunner(g, 1), id: id, host: h, group: g},
+		calls: admission.New(sched.Of(h), admission.Config{MaxCommands: 1, Patient: true}),
 	}
+	r.calls.Track("a register", g.Stopped())
+	r.app = newApplication(h, g, r.retry)
 	g.Decide(0, func(machine.Machine) machine.Op { return nil }) // so that Stepped is called
 	return r, g.Start(r.app)
 }
@@ -130,7 +136,7 @@ func (r *Register[T]) Join(ctx context.Context) error {
 	if err := r.begin(ctx); err != nil {
 		return err
 	}
-	defer r.end()
+	defer r.end(ctx)
 	// Join does not wait for an abandoned request, which may lack a quorum. But an
 	// abandoned Join may not be durable yet, and ErrJoined must outlast a power loss.
 	op := paxos.Join{New: true}
@@ -153,7 +159,7 @@ func (r *Register[T]) Read(ctx context.Context) (value T, err error) {
 	if err := r.begin(ctx); err != nil {
 		return value, err
 	}
-	defer r.end()
+	defer r.end(ctx)
 	answer, err := r.ask(ctx, register.Read{})
 	if err != nil {
 		return value, err
@@ -171,7 +177,7 @@ func (r *Register[T]) Delete(ctx context.Context) error {
 	if err := r.begin(ctx); err != nil {
 		return err
 	}
-	defer r.end()
+	defer r.end(ctx)
 	if _, err := r.ask(ctx, register.Delete{}); !errors.Is(err, ErrDeleted) {
 		return err
 	}
@@ -215,7 +221,7 @@ func (r *Register[T]) Update(ctx context.Context, f func(old T) (T, error)) erro
 	if err := r.begin(ctx); err != nil {
 		return err
 	}
-	defer r.end()
+	defer r.end(ctx)
 	for {
 		answer, err := r.ask(ctx, register.Change{})
 		if err != nil {

@@ -59,7 +59,7 @@ func (r *Register[T]) move(ctx context.Context, op register.Move) (quorum.System
 	if err := r.begin(ctx); err != nil {
 		return quorum.System{}, err
 	}
-	defer r.end()
+	defer r.end(ctx)
 	answer, err := r.ask(ctx, op)
 	if err != nil {
 		return quorum.System{}, err

@@ -65,6 +65,10 @@ func (a *application) survey(ctx context.Context, nodes []machine.NodeID, limit 
 
 // Tell implements host.Application.
 func (a *application) Tell(from machine.NodeID, message []byte) {
+	if n, err := decodeNotice(message); err == nil {
+		a.handleNotice(from, n)
+		return
+	}
 	r := report{from: from}
 	if json.Unmarshal(message, &r) != nil {
 		return // like one that is lost
@@ -107,6 +111,7 @@ func (a *application) connect(n *register.Node) {
 		clear(peers)
 	}
 	a.group.SetPeers(peers)
+	a.forgetAllBut(peers)
 }
 
 // introduce tells the host where nodes are. It dials them when something is sent to

@@ -5,24 +5,37 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
+	"github.com/tenet-go/tenet/quorum"
 )
 
+// begin waits for the earlier calls.
 func (r *Register[T]) begin(ctx context.Context) error {
-	select {
-	case sched.Slot(r.app.rt, r.turn) <- struct{}{}:
-		return nil
-	case <-sched.Wait(r.app.rt, ctx.Done()):
-		return fmt.Errorf("group: wait for other requests: %w", outcome.NotApplied(ctx.Err()))
+	r.app.arbiter.beginCall()
+	begun := r.app.rt.Now()
+	permit, err := r.calls.Enter(ctx, 0)
+	if err != nil {
+		r.app.arbiter.endCall(false)
+		err = fmt.Errorf("group: wait for other requests: %w", outcome.NotApplied(err))
+		r.host.Observe(begun, false, err)
+		return err
 	}
+	r.permit = permit
+	return nil
 }
 
-func (r *Register[T]) end() { <-sched.Wait(r.app.rt, r.turn) }
+// end ends a call. One that was cut short says nothing about the time of a call.
+func (r *Register[T]) end(ctx context.Context) {
+	r.app.arbiter.endCall(true)
+	r.calls.Leave(r.permit, ctx.Err() == nil)
+}
 
 // ask makes a request and waits for its response. An error is ErrUnknown if the
 // request may still change the register, and machine.ErrNotApplied otherwise.
@@ -31,7 +44,7 @@ func (r *Register[T]) end() { <-sched.Wait(r.app.rt, r.turn) }
 // request waits for an earlier one whose caller has given up.
 func (r *Register[T]) ask(ctx context.Context, op machine.Op) (machine.Result, error) {
 	reads := op == register.Read{} || op == register.Change{} || op == register.Move{}
-	result, err := r.app.Do(ctx, host.Request{Op: op, ReadOnly: reads})
+	result, err := r.app.request(ctx, host.Request{Op: op, ReadOnly: reads})
 	refused, _ := errors.AsType[host.RefusedError](err)
 	switch {
 	case result == register.Deleted{}:
@@ -53,6 +66,8 @@ type application struct {
 	*host.Runner
 	rt      *sched.Scheduler
 	surveys sync.Map // the channels of those that wait for reports
+	noticed sync.Map // the time of each peer's last notice
+	arbiter *arbiter
 
 	id    machine.NodeID
 	host  *host.Host
@@ -62,6 +77,47 @@ type application struct {
 	epoch      uint64 // and membership: what the host was told of
 	membership register.Membership
 	removed    chan struct{} // if not nil, it is closed when nothing is stored
+	nodes      quorum.System
+	values     values
+	tidying    bool // a sweep of values is planned
+}
+
+func newApplication(h *host.Host, g *host.Group, retry time.Duration) *application {
+	a := &application{Runner: host.NewRunner(g, 1), rt: sched.Of(h), id: h.Identity().Node, host: h, group: g}
+	a.arbiter = &arbiter{rt: a.rt, host: h, group: g, turns: turns{own: claim{node: a.id}, limit: retry}}
+	a.values.remember(g.Storage().(*paxos.AcceptorStorage).Vote().Value, false)
+	return a
+}
+
+// request is Runner.Do in this node's turn.
+func (a *application) request(ctx context.Context, q host.Request) (machine.Result, error) {
+	_, writes := q.Op.(register.Write)
+	_, joins := q.Op.(paxos.Join)
+	begun := a.rt.Now()
+	if err := a.arbiter.beginRequest(ctx, !writes && !joins); err != nil {
+		err = fmt.Errorf("wait for other requests: %w", outcome.NotApplied(err))
+		a.host.Observe(begun, q.ReadOnly, err)
+		return nil, err
+	}
+	submitted := false
+	q.Done = func(machine.Result, error) { submitted = true }
+	result, err := a.Do(ctx, q)
+	if !submitted {
+		a.arbiter.endRequest(false)
+	}
+	return result, err
+}
+
+// Reply implements host.Application.
+func (a *application) Reply(id machine.RequestID, result machine.Result) {
+	a.arbiter.endRequest(true)
+	a.Runner.Reply(id, result)
+}
+
+// Refused implements host.Application.
+func (a *application) Refused(id machine.RequestID, op machine.Op, m machine.Machine) {
+	a.arbiter.endRequest(false)
+	a.Runner.Refused(id, op, m)
 }
 
 // Stepped implements host.Application.
@@ -70,6 +126,9 @@ func (a *application) Stepped(m machine.Machine) {
 	if n.Epoch() != a.epoch || n.Membership() != a.membership {
 		a.connect(n)
 	}
+	a.nodes = n.Nodes()
+	a.arbiter.setNodes(a.nodes)
+	a.tidyValues(n)
 	if a.removed != nil && !n.Stores() {
 		close(a.removed)
 		a.removed = nil

@@ -3,6 +3,7 @@ package group
 import (
 	"context"
 	"errors"
+	"time"
 )
 
 // Shutdown stops the node gracefully: it waits for earlier calls to finish, and
@@ -10,12 +11,17 @@ import (
 func (r *Register[T]) Shutdown(ctx context.Context) error {
 	// A call may make several requests, so wait for the call and not only for
 	// its current request.
-	if r.Err() == nil && r.begin(ctx) == nil {
-		defer r.end()
+	if r.Err() == nil && r.begin(unhurried{ctx}) == nil {
+		defer r.end(ctx)
 		return r.app.Shutdown(ctx)
 	}
 	return errors.Join(r.app.Shutdown(ctx), ctx.Err())
 }
+
+// unhurried hides the deadline of a context from admission control.
+type unhurried struct{ context.Context }
+
+func (unhurried) Deadline() (time.Time, bool) { return time.Time{}, false }
 
 // Done returns a channel that is closed when the node has stopped.
 func (r *Register[T]) Done() <-chan struct{} { return r.group.Stopped() }
