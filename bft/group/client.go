@@ -34,7 +34,8 @@ type ClientConfig struct {
 const (
 	// maxCalls bounds the calls that wait for the next batches.
 	maxCalls = 16 * format.MaxOps
-	// retryInterval is how often a client sends an unanswered batch again.
+	// retryInterval is how often a client resends an unanswered batch, in addition
+	// to its transferTime.
 	retryInterval = time.Second
 )
 
@@ -48,6 +49,7 @@ type Client struct {
 	running sched.WaitGroup
 	wake    signal // a call has arrived, or f+1 equal responses
 	links   []*link
+	batcher batcher // belongs to run
 
 	mu    sync.Mutex
 	queue []*call
@@ -65,9 +67,10 @@ type link struct {
 
 type call struct {
 	format.Op
-	done   chan struct{}
-	result string
-	err    error
+	deadline time.Time // zero for none
+	done     chan struct{}
+	result   string
+	err      error
 	// sent means that it is in the batch in flight, and gone that its caller has
 	// returned. Both are guarded by Client.mu.
 	sent, gone bool
@@ -130,6 +133,7 @@ func (c *Client) Close() error {
 
 func (c *Client) call(ctx context.Context, op format.Op) (string, error) {
 	k := &call{Op: op, done: make(chan struct{})}
+	k.deadline, _ = ctx.Deadline()
 	if err := c.enqueue(ctx, k); err != nil {
 		return "", outcome.NotApplied(err)
 	}
@@ -187,7 +191,12 @@ func (c *Client) run(index uint32) {
 			}
 		}
 		id.Seq++
-		switch r, err := c.exchange(id, ops, calls); {
+		begun := c.rt.Now()
+		r, err := c.exchange(id, ops, calls)
+		if err == nil || len(calls) > 1 { // an abandoned batch would have taken longer still
+			c.batcher.measure(len(calls), c.rt.Since(begun))
+		}
+		switch {
 		case err != nil:
 			finish(calls, outcome.Unknown(err))
 		case r.Current != 0:
@@ -244,14 +253,11 @@ func (c *Client) awaitCalls() bool {
 func (c *Client) take() (calls []*call, ops []format.Op) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	size := 0
-	for _, k := range c.queue[:min(len(c.queue), format.MaxOps)] {
-		if size += len(k.Text); size > MaxCommand {
-			break
-		}
-		k.sent, calls, ops = true, append(calls, k), append(ops, k.Op)
+	calls = c.batcher.choose(c.rt.Now(), c.queue)
+	for _, k := range calls {
+		k.sent, ops = true, append(ops, k.Op)
 	}
-	c.queue = slices.Delete(c.queue, 0, len(calls))
+	c.queue = slices.DeleteFunc(c.queue, func(k *call) bool { return k.sent })
 	return calls, ops
 }
 
@@ -278,11 +284,13 @@ func (c *Client) deliver(calls []*call, results []format.Result) {
 // exchange sends a batch to all nodes until f+1 have sent the same response.
 // It fails after Close, or if no caller waits any more.
 func (c *Client) exchange(id format.ID, ops []format.Op, calls []*call) (format.Response, error) {
-	c.setBatch(string(c.keys.SignBatch(id, ops)), string(id.AppendTo(nil)))
+	signed := string(c.keys.SignBatch(id, ops))
+	c.setBatch(signed, string(id.AppendTo(nil)))
 	defer c.setBatch("", "")
 	c.broadcast()
 	retry := c.rt.NewTicker(retryInterval)
 	defer retry.Stop()
+	ticks, period := 0, 1+int(transferTime(len(signed))/retryInterval)
 	for {
 		select {
 		case <-sched.Case(c.rt, c.wake):
@@ -290,7 +298,9 @@ func (c *Client) exchange(id format.ID, ops []format.Op, calls []*call) (format.
 			if c.abandoned(calls) {
 				return format.Response{}, context.Canceled
 			}
-			c.broadcast()
+			if ticks++; ticks%period == 0 {
+				c.broadcast()
+			}
 		case <-sched.Wait(c.rt, c.ctx.Done()):
 			return format.Response{}, ErrClosed
 		}
@@ -344,7 +354,8 @@ func (c *Client) broadcast() {
 	}
 }
 
-// connect keeps a connection to a node until Close.
+// connect keeps a connection to a node until Close. A node closes an idle
+// connection, so an old one is replaced only when there is a batch to send.
 func (c *Client) connect(id machine.NodeID, l *link) {
 	const least = 20 * time.Millisecond
 	for pause := least; ; pause = min(2*pause, retryInterval) {
@@ -352,6 +363,10 @@ func (c *Client) connect(id machine.NodeID, l *link) {
 		conn, err := c.dial(c.ctx, id)
 		if err == nil {
 			err = fmt.Errorf("the connection ended, as it does if the node has another membership: %w", c.use(l, conn))
+		}
+		if c.rt.Since(begun) > idleTimeout/2 && c.awaitBatch(l) {
+			pause = least / 2
+			continue
 		}
 		c.mu.Lock()
 		l.err = err
@@ -365,6 +380,23 @@ func (c *Client) connect(id machine.NodeID, l *link) {
 			return
 		}
 	}
+}
+
+// awaitBatch waits until a batch is in flight. It returns false after Close.
+func (c *Client) awaitBatch(l *link) bool {
+	for c.ctx.Err() == nil {
+		c.mu.Lock()
+		sent := c.sent
+		c.mu.Unlock()
+		if sent != "" {
+			return true
+		}
+		select {
+		case <-sched.Case(c.rt, l.send):
+		case <-sched.Wait(c.rt, c.ctx.Done()):
+		}
+	}
+	return false
 }
 
 // use sends batches and receives responses until the connection fails, or until
@@ -385,7 +417,7 @@ func (c *Client) use(l *link, conn net.Conn) error {
 			c.mu.Lock()
 			sent := c.sent
 			if sent != "" && !expecting {
-				expecting, _ = true, conn.SetReadDeadline(c.rt.Now().Add(ioTimeout))
+				expecting, _ = true, conn.SetReadDeadline(c.rt.Now().Add(ioTimeout+transferTime(len(sent))))
 			}
 			c.mu.Unlock()
 			if sent != "" && c.writeFrame(conn, sent) != nil {

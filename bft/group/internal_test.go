@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -90,7 +91,7 @@ func TestAWaitingBatchIsForwardedLessAndLessOften(t *testing.T) {
 	p.add(&format.Batch{Signed: "x"})
 	var forwarded []int
 	for tick := 1; tick <= 200; tick++ {
-		if len(p.tick()) > 0 {
+		if len(p.tick(time.Second)) > 0 {
 			forwarded = append(forwarded, tick)
 		}
 	}

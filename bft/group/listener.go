@@ -36,9 +36,9 @@ type peerNetwork struct {
 func (p peerNetwork) Scheduler() *sched.Scheduler { return p.rt }
 
 // guard admits the two channels of group 0, and so no control message of the
-// host and no part of a blob.
-func guard(conn net.Conn, id machine.NodeID) net.Conn {
-	return transport.Guard(conn, id, format.MaxMessage, 2)
+// host and no part of a blob. closed is called when the connection is closed.
+func guard(conn net.Conn, id machine.NodeID, closed func()) net.Conn {
+	return transport.Guard(&peerConn{conn, closed}, id, format.MaxMessage, 2)
 }
 
 // Dial implements transport.Network.
@@ -48,7 +48,7 @@ func (p peerNetwork) Dial(ctx context.Context, address string) (net.Conn, error)
 	if err != nil {
 		return nil, err
 	}
-	return guard(conn, id), nil
+	return guard(conn, id, func() {}), nil
 }
 
 // Listen implements transport.Network.
@@ -99,7 +99,7 @@ func (l *listener) welcome(raw net.Conn) {
 		l.add("node "+string(key), raw, maxPeerConns)
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.peers = append(l.peers, guard(conn, machine.NodeID(node+1)))
+		l.peers = append(l.peers, guard(conn, machine.NodeID(node+1), func() { l.remove("node "+string(key), raw) }))
 		l.changed.Notify()
 		return
 	}

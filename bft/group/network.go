@@ -21,8 +21,14 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// ioTimeout bounds a handshake, and a write on a client's connection.
-const ioTimeout = 10 * time.Second
+const (
+	// ioTimeout bounds a handshake. With the transferTime, it bounds a write on a
+	// client's connection.
+	ioTimeout = 10 * time.Second
+	// idleTimeout is how long a node keeps a connection on which no batch arrives.
+	// Its client may have lost power.
+	idleTimeout = time.Minute
+)
 
 // endpoint is a node or a client. It makes connections whose other end has
 // proved that it holds a key of the membership.
@@ -127,7 +133,7 @@ func indexOf(keys []ed25519.PublicKey, key ed25519.PublicKey) int {
 // writeFrame writes a message on a client's connection: its length in 4 bytes,
 // and its bytes.
 func (e *endpoint) writeFrame(conn net.Conn, s string) error {
-	_ = conn.SetWriteDeadline(e.rt.Now().Add(ioTimeout)) // if it fails, so does Write
+	_ = conn.SetWriteDeadline(e.rt.Now().Add(ioTimeout + transferTime(len(s)))) // if it fails, so does Write
 	_, err := conn.Write(append(binary.BigEndian.AppendUint32(make([]byte, 0, 4+len(s)), uint32(len(s))), s...))
 	return err
 }

@@ -73,12 +73,14 @@ type Node struct {
 	checkpoints checkpoints
 
 	// mu guards the remaining fields. It is never held during a wait.
-	mu       sync.Mutex
-	pool     pool
-	sessions sessions
-	callers  map[format.Session]*caller
-	backlog  backlog
-	proofs   []bft.Equivocation
+	mu        sync.Mutex
+	pool      pool
+	sessions  sessions
+	callers   map[format.Session]*caller
+	backlog   backlog
+	proofs    []bft.Equivocation
+	postponed uint64     // the last view whose timer was postponed
+	outbound  []outbound // by node
 }
 
 // The IDs of requests to the core. Nothing waits for a reply, so they only say
@@ -162,6 +164,7 @@ func newNode(app rsm.StateMachine, c *Config) (*Node, machine.Protocol, error) {
 	n := &Node{
 		endpoint: e, id: machine.NodeID(id), logger: warnings.Logger(c.Logger), timeout: c.Timeout,
 		done: make(chan struct{}), received: make([]atomic.Int32, nodes), quorum: plain.Quorum(),
+		outbound: make([]outbound, nodes),
 		replica:  replica{app: app, interval: c.Members.checkpointBlocks()},
 		pool:     pool{entries: map[format.Signed]*pooled{}, used: make([]int, clients)},
 		sessions: make(sessions, clients), callers: map[format.Session]*caller{}, backlog: backlog{wake: newSignal()},
@@ -178,6 +181,7 @@ func (n *Node) run() {
 	for n.ctx.Err() == nil {
 		select {
 		case <-sched.Case(n.rt, ticker.C):
+			n.readmit()
 			n.forwardOverdue()
 			n.checkpoints.tick()
 		case <-sched.Case(n.rt, n.host.Done()):
@@ -193,11 +197,14 @@ func (n *Node) run() {
 // them. This node gets them too, in case its core was busy.
 func (n *Node) forwardOverdue() {
 	n.mu.Lock()
-	overdue := n.pool.tick()
+	overdue := n.pool.tick(n.timeout)
+	for i := range n.outbound {
+		n.outbound[i].tick()
+	}
 	n.mu.Unlock()
 	for _, s := range overdue {
 		n.group.Request(submitting, bft.Submit{Command: string(s)})
-		n.tellAll(format.Message{Kind: format.Forward, Data: string(s)})
+		n.forward(string(s))
 	}
 }
 
@@ -327,6 +334,7 @@ func (a application) Stepped(m machine.Machine) {
 	if core, ok := m.(interface{ View() uint64 }); ok {
 		a.view.Store(core.View())
 	}
+	a.probe()
 	for i := range a.received {
 		a.received[i].Store(0)
 	}
@@ -357,7 +365,9 @@ func (a application) Tell(from machine.NodeID, message []byte) {
 	if err != nil {
 		return
 	}
-	if m.Kind != format.Forward {
+	if m.Height == probeHeight {
+		a.handleProbe(from, m)
+	} else if m.Kind != format.Forward {
 		a.checkpoints.receive(from, m)
 	} else if b, err := format.DecodeBatch(format.Signed(m.Data)); err == nil && int(b.Client) < len(a.keys.Clients) {
 		a.admit(b, nil)

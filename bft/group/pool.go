@@ -2,6 +2,7 @@ package group
 
 import (
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/bft/group/internal/format"
 )
@@ -23,7 +24,8 @@ type pooled struct {
 	signed    format.Signed // "" after its removal
 	id        format.ID
 	committed bool
-	// It is overdue when ticks reaches limit.
+	transit   time.Duration // how long it took to arrive from its client
+	// It is overdue when ticks exceeds its transferTime by limit.
 	ticks, limit int
 }
 
@@ -59,14 +61,33 @@ func (p *pool) skip(s sessions) {
 	}
 }
 
-// tick returns uncommitted batches that have waited for two ticks, up to about
-// one block. The wait doubles with each return, up to 64 ticks: at a constant
+// transit returns the time that the uncommitted batches took to arrive.
+func (p *pool) transit() (sum time.Duration) {
+	for _, e := range p.order {
+		if e.signed != "" && !e.committed {
+			sum += e.transit
+		}
+	}
+	return sum
+}
+
+// arrived records how long a batch took to arrive.
+func (p *pool) arrived(s format.Signed, took time.Duration) {
+	if e := p.entries[s]; e != nil {
+		e.transit = min(took, transferTime(len(s)))
+	}
+}
+
+// tick returns uncommitted batches that have waited for two ticks and their
+// transferTime, up to about one block.
+//
+// The ticks double with each return, up to 64: at a constant
 // rate, the copies would fill a slow link and delay the votes without end.
-func (p *pool) tick() (overdue []format.Signed) {
+func (p *pool) tick(interval time.Duration) (overdue []format.Signed) {
 	p.order = slices.DeleteFunc(p.order, func(e *pooled) bool { return e.signed == "" })
 	room := format.MaxBlock
 	for _, e := range p.order {
-		if e.ticks++; e.ticks >= e.limit && !e.committed && room > 0 {
+		if e.ticks++; e.ticks >= e.limit+int(transferTime(len(e.signed))/interval) && !e.committed && room > 0 {
 			overdue, e.ticks, room = append(overdue, e.signed), 0, room-len(e.signed)
 			e.limit = min(2*e.limit, 64)
 		}

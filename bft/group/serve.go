@@ -2,8 +2,11 @@ package group
 
 import (
 	"bufio"
+	"cmp"
 	"context"
+	"maps"
 	"net"
+	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/bft"
@@ -18,6 +21,7 @@ type caller struct {
 	begun    time.Time // when batch first arrived
 	response string    // the latest, until it is sent
 	send     signal
+	waiting  *format.Batch // until there is a response
 }
 
 // serve reads the batches of a client until the connection fails. A client that
@@ -34,7 +38,13 @@ func (n *Node) serve(client int, conn net.Conn) {
 		n.respond(ctx, c, conn)
 	})
 	for in := bufio.NewReaderSize(conn, 1024); ; {
+		_ = conn.SetReadDeadline(n.rt.Now().Add(idleTimeout)) // if it fails, so does the read
+		if _, err := in.Peek(1); err != nil {
+			break
+		}
+		begun := n.rt.Now()
 		signed, err := readFrame(in, format.MaxBatch)
+		took := n.rt.Since(begun)
 		if err != nil {
 			break
 		}
@@ -42,6 +52,9 @@ func (n *Node) serve(client int, conn net.Conn) {
 		if err != nil || int(b.Client) != client || !n.admit(b, c) {
 			break
 		}
+		n.mu.Lock()
+		n.pool.arrived(b.Signed, took)
+		n.mu.Unlock()
 	}
 	n.mu.Lock()
 	n.forget(c)
@@ -86,6 +99,7 @@ func (n *Node) admit(b *format.Batch, c *caller) bool {
 		}
 		n.forget(c)
 		c.batch, n.callers[b.Session] = b.ID, c
+		c.waiting = b
 		n.answer(b.Session)
 	}
 	verify := wanted()
@@ -105,6 +119,30 @@ func (n *Node) admit(b *format.Batch, c *caller) bool {
 	return true
 }
 
+// readmit retries the batches for which clients wait, so that these need not resend
+// them: the pool may have had no room, or a snapshot may have brought the response.
+func (n *Node) readmit() {
+	var batches []*format.Batch
+	n.mu.Lock()
+	for _, s := range slices.SortedFunc(maps.Keys(n.callers), compareSessions) {
+		if n.answer(s); n.callers[s] != nil {
+			batches = append(batches, n.callers[s].waiting)
+		}
+	}
+	n.mu.Unlock()
+	for _, b := range batches {
+		if !n.admit(b, nil) { // its signature is checked only once
+			n.mu.Lock()
+			delete(n.callers, b.Session)
+			n.mu.Unlock()
+		}
+	}
+}
+
+func compareSessions(a, b format.Session) int {
+	return cmp.Or(cmp.Compare(a.Nonce, b.Nonce), cmp.Compare(a.Client, b.Client), cmp.Compare(a.Generation, b.Generation))
+}
+
 // answer responds to the caller that waits in a session, if its response is
 // known. The caller holds mu.
 func (n *Node) answer(s format.Session) {
@@ -120,6 +158,7 @@ func (n *Node) answer(s format.Session) {
 
 // forget ends the wait of c. The caller holds mu.
 func (n *Node) forget(c *caller) {
+	c.waiting = nil
 	if n.callers[c.batch.Session] == c {
 		delete(n.callers, c.batch.Session)
 	}
