@@ -34,12 +34,13 @@ type Config struct {
 
 // Decision is one node's part in a decision. It is safe for concurrent use.
 type Decision struct {
-	rt       *sched.Scheduler
-	host     *host.Host
-	group    *host.Group
-	proposed atomic.Bool   // keeps retries out of the group's queue
-	decided  chan struct{} // closed when yes is set
-	yes      bool
+	rt        *sched.Scheduler
+	host      *host.Host
+	group     *host.Group
+	proposals *proposals
+	proposed  atomic.Bool   // keeps retries out of the group's queue
+	decided   chan struct{} // closed when yes is set
+	yes       bool
 }
 
 // Start starts the node on h, recovering any stored vote. The voters are the
@@ -62,7 +63,7 @@ func Start(h *host.Host, c Config) (_ *Decision, err error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &Decision{rt: sched.Of(h), host: h, group: g, decided: make(chan struct{})}
+	d := &Decision{rt: sched.Of(h), host: h, group: g, proposals: proposalsOf(h), decided: make(chan struct{})}
 	if err := g.Start(application{d}); err != nil {
 		return nil, err
 	}
@@ -71,7 +72,8 @@ func Start(h *host.Host, c Config) (_ *Decision, err error) {
 
 // Propose proposes a value, unless this node has voted already, and returns the
 // decision once it is durable on this node. It may be called again, also after a
-// restart, and always returns the same decision.
+// restart, and always returns the same decision. While the host's disk is
+// overloaded, a proposal with a deadline may wait for others.
 //
 // An error wraps host.ErrClosed or the context's error. It matches
 // machine.ErrUnknown if the value may still be decided because of this call, and
@@ -80,7 +82,7 @@ func (d *Decision) Propose(ctx context.Context, yes bool) (_ bool, err error) {
 	begun := d.rt.Now()
 	defer func() { d.host.Observe(begun, false, err) }()
 	classify := outcome.NotApplied
-	if ctx.Err() == nil && !d.proposed.Swap(true) && d.group.Request(0, benor.Propose{Value: value(yes)}) {
+	if d.propose(ctx, yes) {
 		classify = outcome.Unknown
 	}
 	var why error

@@ -37,7 +37,7 @@ func (p Protocol) New(r *service.Run) *service.Workload {
 }
 
 func (w *workload) probes() []service.Probe {
-	return []service.Probe{{Name: "a new decision", Call: w.decideNew, Leaderless: true, Weight: 4, Needs: func(c *service.Client) []service.Quorum {
+	return []service.Probe{{Name: "a new decision", Call: w.decideNew, Leaderless: true, Weight: 5, Needs: func(c *service.Client) []service.Quorum {
 		_, voters := w.protocol.Roles(w.Members(), int(c.ID)-1)
 		return []service.Quorum{service.Majority(voters)}
 	}}}
