@@ -304,6 +304,12 @@ func (c *checkpoints) receive(from machine.NodeID, m format.Message) {
 	}
 }
 
+// chunkAt returns the length of a chunk of a snapshot. A simulation has smaller chunks,
+// but not so many that their round trips limit a transfer.
+func (c *checkpoints) chunkAt(offset, size uint64) uint64 {
+	return min(max(uint64(c.n.rt.Buffer(chunkBytes)), size/32), chunkBytes, size-offset)
+}
+
 // read returns a chunk for a peer, or "" if the node lacks it.
 func (c *checkpoints) read(from machine.NodeID, height, offset uint64) string {
 	n := c.n
@@ -322,7 +328,7 @@ func (c *checkpoints) read(from machine.NodeID, height, offset uint64) string {
 		p.close()
 		return ""
 	}
-	b := make([]byte, min(uint64(n.rt.Buffer(chunkBytes)), p.Size-offset))
+	b := make([]byte, c.chunkAt(offset, p.Size))
 	read, _ := p.file.ReadAt(b, int64(offset)) // the peer rejects a short chunk
 	n.mu.Lock()
 	p.idle, p, c.pins[from-1] = 0, c.pins[from-1], p
@@ -404,7 +410,7 @@ func (c *checkpoints) transfer(certificate format.Certificate) error {
 			return nil
 		}
 		data := c.request(certificate.Height, f.size)
-		if uint64(len(data)) != min(uint64(n.rt.Buffer(chunkBytes)), certificate.Size-f.size) {
+		if uint64(len(data)) != c.chunkAt(f.size, certificate.Size) {
 			return nil
 		}
 		n.rt.Reach(markChunk)

@@ -229,3 +229,10 @@ var inspect = service.NewOp("bft.inspect", func(_ context.Context, n node, _ ser
 	err := n.ReadStale(func() { i.State = n.ledger.state })
 	return i, err
 })
+
+var ready = service.NewOp("bft.ready", func(ctx context.Context, n node, _ service.None) (service.None, error) {
+	if h := n.Node.Health(ctx); !h.Ready {
+		return service.None{}, service.Healthy(h)
+	}
+	return service.None{}, nil
+})

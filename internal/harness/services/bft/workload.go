@@ -122,8 +122,12 @@ func (w *workload) quorum(*service.Client) []service.Quorum {
 // catchUp waits until a client's own node has what calls have returned so far. The
 // other nodes can serve the client without it, so only this shows that it works.
 func (w *workload) catchUp(ctx context.Context, c *service.Client) error {
-	if !w.atCorrectNode(c) {
+	if c.ID == 0 {
 		return nil
+	}
+	if !w.atCorrectNode(c) { // its state proves nothing, but it does not serve if its peers refuse it
+		_, err := ready.Call(ctx, c, service.None{})
+		return err
 	}
 	for floor := w.floor; ; c.Linger(ctx, 200*time.Millisecond) {
 		i, err := w.inspect(ctx, c)
