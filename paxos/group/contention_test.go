@@ -61,9 +61,7 @@ func (f timedFile) Sync() error {
 
 // TestContention lets clients at different nodes read and update an old register, whose
 // rounds are high, and bounds what that costs. The bounds are some times what is seen:
-// TENET_FULL=1 go test -run Contention -v prints it. Of clients that ask without a
-// pause one request in some thousand waits for seconds, since nobody is served in turn:
-// so the bound is for 99 of 100.
+// TENET_FULL=1 go test -run Contention -v prints it.
 func TestContention(t *testing.T) {
 	sample.Deep(t)
 	synctest.Test(t, func(t *testing.T) {
@@ -86,8 +84,8 @@ func TestContention(t *testing.T) {
 			most    time.Duration // for 99 % of the requests, or for all if there is a pause
 		}{
 			{1, 0, 20 * time.Millisecond},
-			{2, 0, time.Second},
-			{3, 0, time.Second},
+			{2, 0, 50 * time.Millisecond},
+			{3, 0, 50 * time.Millisecond},
 			{2, time.Second, 300 * time.Millisecond},
 			{3, time.Second, 600 * time.Millisecond},
 		} {
