@@ -49,7 +49,7 @@ func TestBadCommandsAreRefused(t *testing.T) {
 			require.Equal(t, NewTable(), table)
 		}
 	}
-	for _, bytes := range []string{"", "\x06\x00\x00\x01", "\x01\x00\x00\x01\x00", "\x02\x00\x80\x00\x01"} {
+	for _, bytes := range []string{"", "\x07\x00\x00\x01", "\x06\x00\x00\x01", "\x01\x00\x00\x01\x00", "\x02\x00\x80\x00\x01"} {
 		_, err := DecodeCommand(bytes)
 		require.Error(t, err, "%q", bytes)
 	}

@@ -25,8 +25,8 @@ type Stamp struct {
 	Wall uint64
 }
 
-// Op is the operation of a command: [Open], [Renew], [Acquire], [Release] or
-// [Close]. Acquire and Release also renew their session.
+// Op is the operation of a command: [Open], [Renew], [RenewAll], [Acquire],
+// [Release] or [Close]. Acquire and Release also renew their session.
 type Op interface {
 	kind() byte
 	appendTo(b []byte) []byte
@@ -42,6 +42,9 @@ type (
 	}
 	// Renew keeps a session alive.
 	Renew struct{ Session uint64 }
+	// RenewAll renews those of the sessions that exist. All members must run
+	// version 1 of the table: see [Table.ApplicationVersion].
+	RenewAll struct{ Sessions []uint64 }
 	// Acquire requests a lock.
 	Acquire struct {
 		Session uint64
@@ -91,17 +94,23 @@ const (
 	kindAcquire
 	kindRelease
 	kindClose
+	kindRenewAll
 )
 
-func (Open) kind() byte    { return kindOpen }
-func (Renew) kind() byte   { return kindRenew }
-func (Acquire) kind() byte { return kindAcquire }
-func (Release) kind() byte { return kindRelease }
-func (Close) kind() byte   { return kindClose }
+func (Open) kind() byte     { return kindOpen }
+func (Renew) kind() byte    { return kindRenew }
+func (Acquire) kind() byte  { return kindAcquire }
+func (Release) kind() byte  { return kindRelease }
+func (Close) kind() byte    { return kindClose }
+func (RenewAll) kind() byte { return kindRenewAll }
 
 func (o Open) appendTo(b []byte) []byte  { return binary.AppendUvarint(b, o.TTL) }
 func (o Renew) appendTo(b []byte) []byte { return binary.AppendUvarint(b, o.Session) }
 func (o Close) appendTo(b []byte) []byte { return binary.AppendUvarint(b, o.Session) }
+
+func (o RenewAll) appendTo(b []byte) []byte {
+	return wire.AppendUints(binary.AppendUvarint(b, uint64(len(o.Sessions))), o.Sessions...)
+}
 
 func (o Acquire) appendTo(b []byte) []byte {
 	b = binary.AppendUvarint(b, o.Session)
@@ -146,9 +155,10 @@ func (o Open) check() error {
 	return nil
 }
 
-func (Renew) check() error   { return nil }
-func (Release) check() error { return nil }
-func (Close) check() error   { return nil }
+func (Renew) check() error    { return nil }
+func (RenewAll) check() error { return nil }
+func (Release) check() error  { return nil }
+func (Close) check() error    { return nil }
 
 func (o Acquire) check() error {
 	var wrong []string
@@ -198,8 +208,14 @@ func DecodeCommand(s string) (Command, error) {
 		c.Op = Release{r.Uvarint("session"), r.Uvarint("request"), r.Bool("last")}
 	case kindClose:
 		c.Op = Close{r.Uvarint("session")}
+	case kindRenewAll:
+		var op RenewAll
+		for range r.CountOf("number of sessions", 1) {
+			op.Sessions = append(op.Sessions, r.Uvarint("session"))
+		}
+		c.Op = op
 	default:
-		r.Fail("the command is of kind %d, expected %d to %d", kind, kindOpen, kindClose)
+		r.Fail("the command is of kind %d, expected %d to %d", kind, kindOpen, kindRenewAll)
 	}
 	if err := r.End(); err != nil {
 		return Command{}, fmt.Errorf("lock: decode a command: %w", err)

@@ -37,6 +37,10 @@ func (m *reference) apply(c Command) Answer {
 		if m.renew(op.Session) == nil {
 			a.Outcome = Gone
 		}
+	case RenewAll:
+		for _, id := range op.Sessions {
+			m.renew(id)
+		}
 	case Acquire:
 		a = m.acquire(op)
 	case Release:

@@ -39,7 +39,8 @@ type Table struct {
 	locks    map[string]*queue // held locks only
 	origin   string            // of the last Renumber, or ""
 
-	handed []Handover
+	handed  []Handover
+	changed []string
 }
 
 // Handover records that a waiting request was granted a lock.
@@ -55,9 +56,16 @@ func NewTable() *Table { return &Table{tick: 1, locks: map[string]*queue{}} }
 // is valid until the next command and is not part of the replicated state.
 func (t *Table) Handed() []Handover { return t.handed }
 
+// Changed returns the locks whose holders the last command may have changed. Like
+// Handed, it is valid until the next command.
+func (t *Table) Changed() []string { return t.changed }
+
+// ApplicationVersion implements rsm.Versioned. Version 1 has [RenewAll].
+func (*Table) ApplicationVersion() uint64 { return 1 }
+
 // Apply implements rsm.StateMachine. It returns an encoded [Answer].
 func (t *Table) Apply(_ uint64, command string) string {
-	t.handed = t.handed[:0]
+	t.handed, t.changed = t.handed[:0], t.changed[:0]
 	c, err := DecodeCommand(command)
 	if err != nil {
 		return t.answer(Malformed).Encode()
@@ -93,6 +101,8 @@ func (t *Table) apply(c Command) Answer {
 		return t.open(op)
 	case Renew:
 		return t.renew(op)
+	case RenewAll:
+		return t.renewAll(op)
 	case Acquire:
 		return t.acquire(op)
 	case Release:
@@ -145,6 +155,13 @@ func (t *Table) renew(op Renew) Answer {
 	return t.answer(Done)
 }
 
+func (t *Table) renewAll(op RenewAll) Answer {
+	for _, id := range op.Sessions {
+		t.alive(id)
+	}
+	return t.answer(Done)
+}
+
 func (t *Table) acquire(op Acquire) Answer {
 	s := t.alive(op.Session)
 	if s == nil {
@@ -166,6 +183,7 @@ func (t *Table) acquire(op Acquire) Answer {
 	switch {
 	case len(q.waiting) == 0 && q.fits(&r):
 		a.Outcome, a.Grant = Granted, q.hold(r, t.next)
+		t.changed = append(t.changed, op.Name)
 	case op.Try:
 		return t.answer(Busy)
 	default:
@@ -219,6 +237,7 @@ func (t *Table) close(op Close) Answer {
 // handOn grants a lock to its waiters in FIFO order, as long as the first one
 // fits.
 func (t *Table) handOn(lock string) {
+	t.changed = append(t.changed, lock)
 	q := t.locks[lock]
 	if q == nil {
 		return

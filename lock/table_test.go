@@ -26,7 +26,7 @@ func drawCommand(t *rapid.T, m *reference) Command {
 		c.Seen = m.tick - rapid.SampledFrom([]uint64{0, 0, 0, 1}).Draw(t, "late")
 	}
 	request := rapid.Uint64Range(1, 6)
-	switch rapid.IntRange(0, 9).Draw(t, "op") {
+	switch rapid.IntRange(0, 10).Draw(t, "op") {
 	case 0:
 		c.Op = Open{rapid.Uint64Range(1, 5).Draw(t, "ttl")}
 	case 1:
@@ -38,6 +38,8 @@ func drawCommand(t *rapid.T, m *reference) Command {
 		}
 	case 7, 8:
 		c.Op = Release{session.Draw(t, "session"), request.Draw(t, "request"), rapid.IntRange(0, 9).Draw(t, "last") == 0}
+	case 9:
+		c.Op = RenewAll{rapid.SliceOfN(session, 1, 3).Draw(t, "sessions")}
 	default:
 		c.Op = Close{session.Draw(t, "session")}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/admission"
+	"github.com/tenet-go/tenet/internal/longpoll"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
@@ -46,6 +47,9 @@ type Node struct {
 	// counts the bytes of the requests in progress.
 	receiving *budget
 	serving   atomic.Int64
+	// longPoll is nil unless the application has long polls, which longPolls counts.
+	longPoll  longpoll.Handler
+	longPolls atomic.Int64
 	// running ends when the node has stopped.
 	running context.Context
 	// open ends when Close is called.
@@ -186,6 +190,7 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 		n.background.Go(rt, n.seekLeadership)
 	}
 	n.background.Go(rt, n.compareResults)
+	n.longPoll = longpoll.Attach(app, polledNode{n})
 	s.host.Serve(clientKind(group), n.serve)
 	n.serveTools()
 	n.background.Go(rt, renumber)

@@ -77,6 +77,10 @@ func (n *Node) serve(conn net.Conn) {
 			paused.Store(false)
 			continue
 		}
+		if wait := n.admitLongPoll(m); wait != nil {
+			answering.Go(n.rt, func() { n.serveLongPoll(ctx, f, results, m.(query), wait) })
+			continue
+		}
 		sched.Acquire(n.rt, free) // each request ends after a while, see serveOne
 		size := int64(len(b) + requestOverhead)
 		release := func() {

@@ -3,21 +3,10 @@ package client
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/rsm"
-)
-
-// A client without notifications polls, backing off from firstPause to
-// lastPause.
-const (
-	firstPause = 2 * time.Millisecond
-	lastPause  = 100 * time.Millisecond
-	// toldPause is the polling interval of a client that is notified, in case it
-	// misses a notification.
-	toldPause = 2 * lock.Tick
 )
 
 var markAbandoned = sched.NewMark("lock: a request of unknown outcome is abandoned")
@@ -28,24 +17,24 @@ func (s *session) acquire(ctx context.Context, ask lock.Acquire) (*Held, error) 
 	ask.Session, ask.Request = s.id, s.next
 	s.next++
 	s.mu.Unlock()
-	both, cancel := context.WithCancel(ctx)
-	defer cancel()
-	defer s.rt.OnDone(s.ctx, cancel)()
+	c, done := s.call(ctx)
+	defer done()
 
-	r := place{session: s, standing: lock.Standing{Session: s.id, Request: ask.Request}, first: firstPause, last: lastPause}
-	if w, is := s.log.(watcher); is && !ask.Try {
-		granted, stop := w.watch(r.standing)
+	r := place{session: s, standing: lock.Standing{Session: s.id, Request: ask.Request}}
+	if l, is := s.log.(local); is && !ask.Try {
+		notified, stop := l.service.watchers.add(r.standing)
 		defer stop()
-		r.granted, r.first, r.last = granted, toldPause, toldPause
+		r.notified = notified
 	}
-	a, err := s.send(both, ask)
+	a, err := s.send(c, ask)
 	if err != nil {
-		return nil, s.abandon(ask.Request, err)
+		s.abandon(ask.Request, err)
+		return nil, c.cause(err)
 	}
 	if a.Outcome == lock.Waiting {
-		if a.Grant, err = r.wait(both); err != nil {
+		if a.Grant, err = r.wait(c); err != nil {
 			s.owe(ask.Request)
-			return nil, s.cause(err)
+			return nil, c.cause(err)
 		}
 		a.Outcome = lock.Granted
 	}
@@ -65,56 +54,44 @@ func (s *session) acquire(ctx context.Context, ask lock.Acquire) (*Held, error) 
 	return nil, err
 }
 
-// cause returns why the session is over, or err if it is not.
-func (s *session) cause(err error) error {
-	if s.ctx.Err() != nil {
-		return context.Cause(s.ctx)
-	}
-	return err
-}
-
 // abandon gives up a request that got no response. If the request may still be
 // applied, the service must reject it from now on. The session therefore
 // accepts no more requests, and later ones use a new session.
-func (s *session) abandon(number uint64, err error) error {
+func (s *session) abandon(number uint64, err error) {
 	if errors.Is(err, rsm.ErrNotApplied) {
 		s.leave()
-		return s.cause(err)
+		return
 	}
 	s.rt.Reach(markAbandoned)
 	s.mu.Lock()
 	s.last = true
 	s.mu.Unlock()
 	s.owe(number)
-	return s.cause(err)
 }
 
 // place is a request's position in a queue.
 type place struct {
 	session  *session
 	standing lock.Standing
-	granted  <-chan lock.Grant // nil without notifications
-	// first and last are the shortest and longest polling intervals.
-	first, last time.Duration
+	notified <-chan lock.Grant // nil outside a node's process
 }
 
 // wait returns when the request holds the lock.
 func (p *place) wait(ctx context.Context) (lock.Grant, error) {
 	s := p.session
-	s.await(1)
-	defer s.await(-1)
-	for pause := p.first; ; pause = min(2*pause, p.last) {
-		timer := s.rt.NewTimer(pause)
-		select {
-		case g := <-sched.Case(s.rt, p.granted):
-			timer.Stop()
-			return g, nil
-		case <-sched.Case(s.rt, timer.C):
-		case <-sched.Wait(s.rt, ctx.Done()):
-			timer.Stop()
-			return lock.Grant{}, ctx.Err()
-		}
-		a, err := s.ask(ctx, p.standing)
+	s.count(&s.waiting, 1)
+	defer s.count(&s.waiting, -1)
+	if g := p.awaitNotification(ctx); g.Token != 0 {
+		return g, nil
+	}
+	poll := poller{rt: s.rt, log: s.log, question: p.standing}
+	polling := 0 // this request's share of s.polling
+	defer func() { s.count(&s.polling, -polling) }()
+	for ctx.Err() == nil {
+		a, err := s.learn(poll.next(ctx, awaitGrant(p.standing)))
+		short := min(poll.short, 1)
+		s.count(&s.polling, short-polling)
+		polling = short
 		switch {
 		case err != nil: // retry until ctx or the session ends
 		case a.Outcome == lock.Granted:
@@ -123,11 +100,28 @@ func (p *place) wait(ctx context.Context) (lock.Grant, error) {
 			return lock.Grant{}, ErrExpired
 		}
 	}
+	return lock.Grant{}, ctx.Err()
 }
 
-// ask queries the status of a request.
-func (s *session) ask(ctx context.Context, q lock.Standing) (lock.Answer, error) {
-	result, err := s.log.Query(ctx, q.Encode())
+// awaitNotification spares a short wait in a node's process the reads of a long
+// poll. It returns zero if no grant arrives.
+func (p *place) awaitNotification(ctx context.Context) (g lock.Grant) {
+	if p.notified == nil {
+		return g
+	}
+	rt := p.session.rt
+	timer := rt.NewTimer(2 * lock.Tick)
+	defer timer.Stop()
+	select {
+	case g = <-sched.Case(rt, p.notified):
+	case <-sched.Case(rt, timer.C):
+	case <-sched.Wait(rt, ctx.Done()):
+	}
+	return g
+}
+
+// learn decodes the status of a request, and updates the session from it.
+func (s *session) learn(result string, err error) (lock.Answer, error) {
 	if err != nil {
 		return lock.Answer{}, err
 	}
@@ -142,15 +136,4 @@ func (s *session) ask(ctx context.Context, q lock.Standing) (lock.Answer, error)
 		s.end(ErrExpired)
 	}
 	return a, nil
-}
-
-// await counts requests that wait. With the first one, the session is renewed
-// more often.
-func (s *session) await(n int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.waiting += n
-	if s.waiting == 1 && n > 0 && s.ctx.Err() == nil {
-		s.renewal.Reset(s.pause())
-	}
 }

@@ -18,6 +18,8 @@
 //	err = guard.Do(held.Token(), write) // a lock.Guard
 //	err = held.Unlock(ctx)
 //
+// For an election, use [Locks.Lead] and [Locks.Observe].
+//
 // Locks are granted in FIFO order. [Held.Context] is canceled before another
 // client can acquire the lock, provided that clock drift stays within
 // Config.Drift. A paused process can still write after it has lost the lock, so

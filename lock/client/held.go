@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync/atomic"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/lock"
@@ -26,6 +27,7 @@ func newHeld(ctx context.Context, s *session, number uint64, g lock.Grant) (*Hel
 	}
 	h := &Held{session: s, number: number, grant: g, ctx: heldContext{session: s}}
 	h.ctx.Context, h.ctx.cancel = context.WithCancelCause(joined{s.ctx, lock.WithToken(ctx, g.Token)})
+	s.count(&s.holding, 1)
 	return h, nil
 }
 
@@ -79,6 +81,19 @@ func (h *Held) Permit() int { return int(h.grant.Permit) }
 // notice the loss only when the timers fire.
 func (h *Held) Context() context.Context { return h.ctx }
 
+// Remaining returns how long the lock stays held if no further renewal succeeds,
+// or 0 if it is no longer held. Work that takes time to stop can use it to stop
+// before [Held.Context] is canceled.
+func (h *Held) Remaining() time.Duration {
+	if h.ctx.Err() != nil {
+		return 0
+	}
+	s := h.session
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return max(s.lease.Until-s.clock.now(), 0)
+}
+
 // Unlock cancels the lock's context and then releases the lock. If the lock was
 // no longer held, Unlock returns ErrLost, ErrExpired or ErrReleased. After any
 // other error the lock may still block other clients, and the release is
@@ -102,10 +117,13 @@ func (h *Held) unlock(ctx context.Context) error {
 		return ErrReleased
 	}
 	h.ctx.cancel(ErrReleased)
-	a, err := s.giveBack(ctx, lock.Release{Session: s.id, Request: h.number})
+	s.count(&s.holding, -1)
+	c, done := s.call(ctx)
+	defer done()
+	a, err := s.giveBack(c, lock.Release{Session: s.id, Request: h.number})
 	if err != nil {
 		s.owe(h.number)
-		return fmt.Errorf("the lock may still be held: %w", outcome.Unknown(err)) // retried in the background
+		return fmt.Errorf("the lock may still be held: %w", outcome.Unknown(c.cause(err))) // retried in the background
 	}
 	s.leave()
 	if a.Outcome == lock.Gone {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
 )
@@ -27,7 +28,16 @@ type Config struct {
 	Drift float64
 
 	clock clock
+	// interceptor is a pointer, so that Config is comparable.
+	interceptor *interceptor
 }
+
+// interceptor lets Tenet's own tests check and disturb the commands on all routes.
+type interceptor = func(ctx context.Context, command string, next route) (string, error)
+
+func init() { private.InterceptLocks = (*Config).intercept }
+
+func (c *Config) intercept(f interceptor) { c.interceptor = &f }
 
 const (
 	minTTL     = 2 * time.Second
@@ -67,6 +77,9 @@ type Locks struct {
 	rt     *sched.Scheduler
 	log    Log
 	config Config
+	// open ends when Close is called.
+	open context.Context
+	shut context.CancelFunc
 
 	// opening is a semaphore that allows one goroutine at a time to open a
 	// session.
@@ -76,7 +89,6 @@ type Locks struct {
 	// sessions are in the order in which they were opened. Only the last one takes
 	// requests.
 	sessions []*session
-	closed   bool
 }
 
 // New returns a client that reaches the service through log.
@@ -86,6 +98,7 @@ func New(log Log, c Config) (*Locks, error) {
 		return nil, fmt.Errorf("lock: %w", err)
 	}
 	l := &Locks{rt: rt, log: log, config: c, opening: make(chan struct{}, 1)}
+	l.open, l.shut = context.WithCancel(context.Background())
 	l.opening <- struct{}{}
 	return l, nil
 }
@@ -122,7 +135,7 @@ func (l *Locks) Acquire(ctx context.Context, name string, n int) (*Held, error) 
 }
 
 // Lead blocks until this client wins the election. note describes the leader to
-// callers of [Locks.Who], for example by its address.
+// callers of [Locks.Who] and [Locks.Observe], for example by its address.
 func (l *Locks) Lead(ctx context.Context, election, note string) (*Held, error) {
 	return l.Request(ctx, Request{Name: election, Note: note})
 }
@@ -162,14 +175,22 @@ func (l *Locks) Request(ctx context.Context, r Request) (*Held, error) {
 // Who returns the holders of a lock, or the leader of an election, with their
 // notes.
 func (l *Locks) Who(ctx context.Context, name string) (lock.Holding, error) {
-	err := lock.CheckName(name)
-	if err == nil {
-		var answer string
-		if answer, err = l.log.Query(ctx, lock.Who{Name: name}.Encode()); err == nil {
-			return lock.DecodeHolding(answer)
-		}
+	h, err := l.who(ctx, name)
+	if err != nil {
+		return h, fmt.Errorf("lock: query holders of %.100q: %w", name, err)
 	}
-	return lock.Holding{}, fmt.Errorf("lock: query holders of %.100q: %w", name, err)
+	return h, nil
+}
+
+func (l *Locks) who(ctx context.Context, name string) (lock.Holding, error) {
+	if err := lock.CheckName(name); err != nil {
+		return lock.Holding{}, err
+	}
+	result, err := l.log.Query(ctx, lock.Who{Name: name}.Encode())
+	if err != nil {
+		return lock.Holding{}, err
+	}
+	return lock.DecodeHolding(result)
 }
 
 // enter adds a request to the current session, opening one if necessary.
@@ -202,7 +223,7 @@ func (l *Locks) enter(ctx context.Context) (*session, error) {
 func (l *Locks) join() (*session, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.closed {
+	if l.open.Err() != nil {
 		return nil, ErrClosed
 	}
 	if n := len(l.sessions); n > 0 && l.sessions[n-1].join() {
@@ -217,7 +238,8 @@ func (l *Locks) join() (*session, error) {
 func (l *Locks) Close(ctx context.Context) error {
 	l.mu.Lock()
 	sessions := l.sessions
-	l.closed, l.sessions = true, nil
+	l.sessions = nil
+	l.shut()
 	l.mu.Unlock()
 	var err error
 	for _, s := range sessions {

@@ -1,21 +1,30 @@
 package client
 
 import (
+	"context"
+	"errors"
 	"time"
 
 	"github.com/tenet-go/tenet/lock"
 )
 
-// pause returns the delay until the next renewal. A waiting session sends a
-// command every tick, because only commands advance time, older nodes send
-// none, and the holder may be dead. The caller holds mu or has the only
-// reference.
+// pause returns the delay until the next renewal, which is due after a quarter of
+// the lease. A session with short polls sends a command every tick, because only
+// commands advance time, its nodes may be too old to send any, and the holder may
+// be dead. mu is held.
 func (s *session) pause() time.Duration {
-	if s.waiting > 0 || len(s.owed) > 0 {
-		return lock.Tick
+	pause := max(s.lease.Span/4-s.age(), s.minPause())
+	if s.polling > 0 || len(s.owed) > 0 {
+		return min(pause, lock.Tick)
 	}
-	return s.lease.Span / 3
+	return pause
 }
+
+// minPause is the delay after a renewal that has failed or was slow.
+func (s *session) minPause() time.Duration { return s.lease.Span / 20 }
+
+// age returns the time since the last successful command was sent. mu is held.
+func (s *session) age() time.Duration { return s.clock.now() - (s.lease.Until - s.lease.Span) }
 
 // renew is called by the timer.
 func (s *session) renew() {
@@ -28,13 +37,46 @@ func (s *session) renew() {
 	s.renewing.Add(s.rt, 1)
 	s.mu.Unlock()
 	defer s.renewing.Done(s.rt)
-	s.keep()
+	if !s.renewInBatch() {
+		s.keep()
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.renews = false
 	if s.requests > 0 && s.ctx.Err() == nil {
 		s.renewal.Reset(s.pause())
 	}
+}
+
+// onlyWaits reports whether the session's renewals are not urgent. mu is held.
+func (s *session) onlyWaits() bool { return s.waiting == s.requests && s.polling == 0 }
+
+var errNotBatched = errors.New("the node cannot batch renewals")
+
+// renewInBatch lets the node combine the renewal of a waiting session with those
+// of other clients. It returns false if the session needs a command of its own.
+func (s *session) renewInBatch() bool {
+	delay := min(s.lease.Span/10, maxBatchDelay)
+	ctx, cancel := s.rt.WithTimeout(s.ctx, 2*delay)
+	defer cancel()
+	s.mu.Lock()
+	s.leaveBatch = cancel
+	urgent := !s.onlyWaits() || s.age() > s.lease.Span/3
+	s.mu.Unlock()
+	if urgent {
+		return false
+	}
+	_, err := s.sendBy(ctx, func(ctx context.Context, _ string) (string, error) {
+		result, err := s.log.Query(ctx, batchedRenewal{s.id, delay}.encode())
+		if hasOutcome(result, lock.Malformed) {
+			return "", errNotBatched
+		}
+		return result, err
+	}, lock.Renew{Session: s.id})
+	if err == nil {
+		s.noteContact()
+	}
+	return err == nil || s.ctx.Err() != nil
 }
 
 // keep renews the session. If releases are pending, it sends those instead. A
@@ -45,7 +87,7 @@ func (s *session) keep() {
 	s.owed = nil
 	s.mu.Unlock()
 	for i, number := range owed {
-		if _, err := s.send(s.ctx, lock.Release{Session: s.id, Request: number, Last: s.sealed()}); err != nil {
+		if !s.sendHedged(lock.Release{Session: s.id, Request: number, Last: s.sealed()}) {
 			s.mu.Lock()
 			s.owed = append(s.owed, owed[i:]...)
 			s.mu.Unlock()
@@ -54,7 +96,7 @@ func (s *session) keep() {
 		s.leave()
 	}
 	if len(owed) == 0 {
-		_, _ = s.send(s.ctx, lock.Renew{Session: s.id}) // without a response, the lease expires
+		s.sendHedged(lock.Renew{Session: s.id}) // without a response, the lease expires
 	}
 }
 

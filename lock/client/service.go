@@ -3,8 +3,8 @@ package client
 import (
 	"context"
 	"io"
-	"sync"
 
+	"github.com/tenet-go/tenet/internal/longpoll"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/lock"
@@ -28,35 +28,43 @@ type Node interface {
 }
 
 // Service is the rsm.StateMachine that a cluster replicates to provide locks.
-// It wraps a [lock.Table] and wakes the waiting clients in the same process.
+// It wraps a [lock.Table] and notifies waiting clients and observers.
 type Service struct {
 	*lock.Table
 	// clock ends ticks while a lock is held.
 	clock *tick.Keeper
 	hook
+	pollHook
+	// node is nil if the service is embedded in a larger state machine.
+	node longpoll.Node
 
-	mu      sync.Mutex
-	waiting map[lock.Standing]chan lock.Grant
+	watchers watchers
+	batcher  batcher
 }
 
-type hook = tick.Hook
+type (
+	hook     = tick.Hook
+	pollHook = longpoll.Hook
+)
 
 // NewService returns an empty service.
 func NewService() *Service {
-	s := &Service{Table: lock.NewTable(), waiting: map[lock.Standing]chan lock.Grant{}}
+	s := &Service{Table: lock.NewTable()}
 	s.clock = tick.NewKeeper(s, lock.Tick, func(seen uint64) string {
 		return lock.Command{Stamp: lock.Stamp{Seen: seen}, Op: lock.Renew{}}.Encode() // session 0 does not exist
 	})
 	s.hook = tick.NewHook(s.clock)
+	s.pollHook = longpoll.NewHook(s, func(n longpoll.Node) longpoll.Handler {
+		s.node = n
+		return s.longPolls(n)
+	})
 	return s
 }
 
 // Apply implements rsm.StateMachine.
 func (s *Service) Apply(index uint64, command string) string {
 	result := s.Table.Apply(index, command)
-	if handed := s.Handed(); len(handed) > 0 {
-		s.wake(handed)
-	}
+	s.watchers.applied(s.Table)
 	s.see()
 	return result
 }
@@ -64,6 +72,7 @@ func (s *Service) Apply(index uint64, command string) string {
 // Restore implements rsm.StateMachine.
 func (s *Service) Restore(in io.Reader) error {
 	err := s.Table.Restore(in)
+	s.watchers.restored()
 	s.see()
 	return err
 }
@@ -73,18 +82,6 @@ func (s *Service) see() {
 	if s.clock != nil { // nil without NewService
 		now, locks := s.Time()
 		s.clock.See(now, locks > 0)
-	}
-}
-
-func (s *Service) wake(handed []lock.Handover) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, h := range handed {
-		key := lock.Standing{Session: h.Session, Request: h.Request}
-		if c := s.waiting[key]; c != nil {
-			c <- h.Grant // it has room for the only one
-			delete(s.waiting, key)
-		}
 	}
 }
 
@@ -112,24 +109,11 @@ func (l local) Scheduler() *sched.Scheduler { return sched.Of(l.Node) }
 
 // Query implements Log.
 func (l local) Query(ctx context.Context, question string) (answer string, err error) {
+	if wait := l.service.longPolls(l.Node)(question); wait != nil {
+		if question, err = wait(ctx); err != nil {
+			return "", err
+		}
+	}
 	err = l.Read(ctx, func() { answer = l.service.Query(question) })
 	return answer, err
-}
-
-// watcher is a Log that notifies a waiting request of its grant. Notifications
-// may be missed.
-type watcher interface {
-	watch(lock.Standing) (granted <-chan lock.Grant, stop func())
-}
-
-func (l local) watch(q lock.Standing) (granted <-chan lock.Grant, stop func()) {
-	s, c := l.service, make(chan lock.Grant, 1)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.waiting[q] = c
-	return c, func() {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		delete(s.waiting, q)
-	}
 }

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,6 +24,9 @@ type session struct {
 	id    uint64
 	log   Log
 	clock clock
+	// relay and interceptor may be nil.
+	relay       route
+	interceptor *interceptor
 	// ctx is canceled, with a cause, when the session ends.
 	ctx    context.Context
 	cancel context.CancelCauseFunc
@@ -32,9 +36,10 @@ type session struct {
 	mu    sync.Mutex
 	lease lock.Lease
 	// requests counts those that hold a lock, wait for one, or are to be
-	// released; waiting those that wait.
-	requests, waiting int
-	next              uint64 // number of a request
+	// released. holding and waiting count the first two kinds, and polling the
+	// waiters whose node has no long polls.
+	requests, holding, waiting, polling int
+	next                                uint64 // number of a request
 	// last reports that the session accepts no more requests.
 	last bool
 	// owed are requests that could not be released yet.
@@ -43,6 +48,13 @@ type session struct {
 	expiry, renewal timer
 	// renews reports that a renewal goroutine is running.
 	renews bool
+	// leaveBatch, unless it is nil, ends the wait for a batched renewal.
+	leaveBatch context.CancelFunc
+	// contact is when log last responded to a command.
+	contact time.Duration
+	// calls ends when the calls in progress must fail, at the latest with ctx.
+	calls     context.Context
+	failCalls context.CancelCauseFunc
 }
 
 // errAgain means that a request has had no effect, and may be made in another
@@ -55,23 +67,45 @@ func open(ctx context.Context, log Log, c Config) (*session, error) {
 	ttl := lock.Ticks(c.TTL)
 	s := &session{rt: sched.Of(log), log: log, clock: c.clock, next: 1, lease: lock.Lease{Span: lock.Span(ttl, c.Drift)}}
 	s.ctx, s.cancel = context.WithCancelCause(context.Background())
+	s.calls, s.failCalls = context.WithCancelCause(s.ctx)
+	s.relay, s.interceptor = relayOf(log), c.interceptor
 	a, err := s.send(ctx, lock.Open{TTL: ttl})
 	if err != nil {
 		return nil, err
 	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	s.id = a.Session
 	s.expiry = s.clock.after(s.lease.Span, s.expire)
 	s.renewal = s.clock.after(s.pause(), s.renew)
 	return s, nil
 }
 
-// send sends a command and updates the lease from the response.
+// route takes a command to the table, and returns an encoded lock.Answer.
+type route = func(ctx context.Context, command string) (string, error)
+
+// send sends a command to the session's log.
 func (s *session) send(ctx context.Context, op lock.Op) (lock.Answer, error) {
+	a, err := s.sendBy(ctx, s.log.Do, op)
+	if err == nil {
+		s.noteContact()
+	}
+	return a, err
+}
+
+func (s *session) noteContact() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.contact = s.clock.now()
+}
+
+// sendBy sends a command and updates the lease from the response.
+func (s *session) sendBy(ctx context.Context, r route, op lock.Op) (lock.Answer, error) {
 	s.mu.Lock()
 	sent := s.clock.now()
 	c := lock.Command{Stamp: lock.Stamp{Seen: s.lease.Seen(sent), Wall: uint64(max(0, s.rt.Now().UnixMicro()))}, Op: op}
 	s.mu.Unlock()
-	result, err := s.log.Do(ctx, c.Encode())
+	result, err := s.do(ctx, r, c.Encode())
 	if err != nil {
 		return lock.Answer{}, err
 	}
@@ -92,6 +126,34 @@ func (s *session) send(ctx context.Context, op lock.Op) (lock.Answer, error) {
 	}
 	return a, nil
 }
+
+func (s *session) do(ctx context.Context, r route, command string) (string, error) {
+	if s.interceptor != nil {
+		return (*s.interceptor)(ctx, command, r)
+	}
+	return r(ctx, command)
+}
+
+// call is a caller's wait for the service. Its context also ends with calls.
+type call struct {
+	context.Context
+	calls context.Context
+}
+
+func (s *session) call(ctx context.Context) (_ call, done func()) {
+	s.mu.Lock()
+	calls := s.calls
+	s.mu.Unlock()
+	ctx, cancel := context.WithCancel(ctx)
+	stop := s.rt.OnDone(calls, cancel)
+	return call{ctx, calls}, func() {
+		stop()
+		cancel()
+	}
+}
+
+// cause returns why the session has failed the call, or err if it has not.
+func (c call) cause(err error) error { return cmp.Or(context.Cause(c.calls), err) }
 
 // patience is how long a release is retried after its context is done.
 const patience = 2 * time.Second
@@ -150,6 +212,21 @@ func (s *session) leave() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.requests--
+}
+
+// count adds n to holding, waiting or polling, which determine how and when the
+// session is renewed.
+func (s *session) count(counter *int, n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	polled := s.polling > 0
+	*counter += n
+	if s.leaveBatch != nil && !s.onlyWaits() {
+		s.leaveBatch()
+	}
+	if !polled && s.polling > 0 && s.ctx.Err() == nil {
+		s.renewal.Reset(s.pause())
+	}
 }
 
 // unused reports whether nobody needs the session any more.

@@ -11,11 +11,18 @@ import (
 	"github.com/tenet-go/tenet/lock"
 )
 
-func TestRenewalIsFasterOnlyWithWaitersOrPendingReleases(t *testing.T) {
-	lease := lock.Lease{Span: time.Minute}
-	require.Equal(t, 20*time.Second, (&session{lease: lease}).pause())
-	require.Equal(t, lock.Tick, (&session{lease: lease, waiting: 1}).pause())
-	require.Equal(t, lock.Tick, (&session{lease: lease, owed: []uint64{1}}).pause())
+// stoppedClock always reads 0.
+type stoppedClock struct{ clock }
+
+func (stoppedClock) now() time.Duration { return 0 }
+
+func TestRenewalIsFasterOnlyWithShortPollsOrPendingReleases(t *testing.T) {
+	lease, clock := lock.Lease{Span: time.Minute, Until: time.Minute}, stoppedClock{}
+	require.Equal(t, 15*time.Second, (&session{clock: clock, lease: lease, waiting: 1}).pause())
+	require.Equal(t, lock.Tick, (&session{clock: clock, lease: lease, polling: 1}).pause())
+	require.Equal(t, lock.Tick, (&session{clock: clock, lease: lease, owed: []uint64{1}}).pause())
+	lease.Until -= 10 * time.Second
+	require.Equal(t, 5*time.Second, (&session{clock: clock, lease: lease}).pause(), "it counts from the send time")
 }
 
 // countingTimer counts its resets and never fires.

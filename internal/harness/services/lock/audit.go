@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/internal/timing"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/lock/client"
 	"github.com/tenet-go/tenet/machine"
@@ -23,13 +24,23 @@ const noLeakedLocks = "a client releases what its callers have given up"
 type audit struct {
 	process  *service.Process
 	ttl      time.Duration
-	next     sender
+	next     interceptor
 	sessions map[uint64]*auditedSession
 	closing  bool
 }
 
-// sender is the Do of a client.Log.
-type sender func(ctx context.Context, command string) (string, error)
+type (
+	// sender takes a command to the service: directly, in a batch or through a relay.
+	sender = func(ctx context.Context, command string) (string, error)
+	// interceptor stands between a client and its senders.
+	interceptor = func(ctx context.Context, command string, send sender) (string, error)
+)
+
+var intercept = private.InterceptLocks.(func(*client.Config, interceptor))
+
+func pass(ctx context.Context, command string, send sender) (string, error) {
+	return send(ctx, command)
+}
 
 type auditedSession struct {
 	*timing.Lease
@@ -68,11 +79,11 @@ func audited(ctx context.Context, locks *client.Locks, q client.Request) (*clien
 	return held, c, err
 }
 
-func (a *audit) do(ctx context.Context, command string) (string, error) {
+func (a *audit) do(ctx context.Context, command string, send sender) (string, error) {
 	c, _ := lock.DecodeCommand(command) // the model reports what is malformed
 	s := a.sessions[sessionOf(c.Op)]
 	if s == nil {
-		return a.open(ctx, command)
+		return a.open(ctx, command, send)
 	}
 	switch op := c.Op.(type) {
 	case lock.Acquire:
@@ -84,16 +95,16 @@ func (a *audit) do(ctx context.Context, command string) (string, error) {
 		s.End()
 	}
 	done := s.Send()
-	result, err := a.next(ctx, command)
+	result, err := a.next(ctx, command, send)
 	done(err == nil)
 	answer, _ := lock.DecodeAnswer(result) // it is zero after an error
 	s.record(c.Op, answer.Outcome, err)
 	return result, err
 }
 
-func (a *audit) open(ctx context.Context, command string) (string, error) {
+func (a *audit) open(ctx context.Context, command string, send sender) (string, error) {
 	sent := a.process.Now()
-	result, err := a.next(ctx, command)
+	result, err := a.next(ctx, command, send)
 	if answer, _ := lock.DecodeAnswer(result); err == nil {
 		s := &auditedSession{claims: map[uint64]*claim{}}
 		name, margin := fmt.Sprint("session ", answer.Session), cmp.Or(drift(a.process.Settings), defaultDrift)

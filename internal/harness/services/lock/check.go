@@ -38,6 +38,7 @@ func (w *workload) check() {
 	}
 	w.somewhere(w.drill)
 	w.somewhere(w.handOver)
+	w.somewhere(w.resign)
 	for _, q := range w.archived {
 		w.somewhere(func(ctx context.Context, c *service.Client) error {
 			found, err := w.who(ctx, c, q.Name)

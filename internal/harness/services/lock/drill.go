@@ -110,3 +110,22 @@ func (d *drill) withdraw(ctx context.Context) error {
 	}
 	return fmt.Errorf("a request that was given up still waits: %w", ctx.Err())
 }
+
+// campaign lets several clients wait for so long that their renewals are batched.
+func (w *workload) campaign(ctx context.Context, c *service.Client) error {
+	leader, err := w.takeFree(ctx, c, 0, sharedClient)
+	if err != nil {
+		return err
+	}
+	errs := make([]error, 3)
+	c.Together(len(errs), func(i int) {
+		q := leader
+		if i == 0 {
+			c.Linger(ctx, w.ttl)
+		} else if q, errs[i] = w.acquire(ctx, c, client.Request{Name: leader.Name, Note: w.note()}, ownClient); errs[i] != nil {
+			return
+		}
+		errs[i] = w.release(ctx, q)
+	})
+	return errors.Join(errs...)
+}

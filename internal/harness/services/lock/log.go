@@ -51,6 +51,10 @@ func (w *workload) observeCommand(from machine.NodeID, e applied) {
 		}
 	case lock.Renew:
 		w.renew(op.Session)
+	case lock.RenewAll:
+		for _, id := range op.Sessions {
+			w.renew(id)
+		}
 	case lock.Release:
 		w.renew(op.Session)
 	}

@@ -53,6 +53,12 @@ func (m *model) execute(c lock.Command, opened uint64) lock.Outcome {
 		m.sessions[opened] = &modelSession{ttl: open.TTL, renewed: m.tick}
 		return lock.Done
 	}
+	if all, ok := c.Op.(lock.RenewAll); ok {
+		for _, id := range all.Sessions {
+			m.execute(lock.Command{Op: lock.Renew{Session: id}}, 0)
+		}
+		return lock.Done
+	}
 	s := m.sessions[sessionOf(c.Op)]
 	if s == nil {
 		return lock.Gone

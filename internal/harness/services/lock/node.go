@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/services/internal/timing"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
+	"github.com/tenet-go/tenet/internal/longpoll"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/lock/client"
 	"github.com/tenet-go/tenet/replicated"
@@ -76,30 +77,16 @@ type node struct {
 
 func start(p *service.Process) (service.Node, error) {
 	table := observedTable{client.NewService(), p}
+	longpoll.Adopt(table)
 	ctx, cancel := p.Starting()
 	defer cancel()
 	n, err := replicated.Start(ctx, table, p.Config)
 	if err != nil {
 		return nil, err
 	}
-	log := table.At(timing.NewNode(p, n, table.Time))
-	return node{n, newProgram(p, log, func(do sender) client.Log { return table.At(reroutedNode{n, do}) })}, nil
+	table.At(timing.NewNode(p, n, table.Time)) // the first node gets the tick commands
+	return node{n, newProgram(p, table.At(n))}, nil
 }
-
-// reroutedNode and reroutedClient send their commands through a function.
-type (
-	reroutedNode struct {
-		*replicated.Node
-		do sender
-	}
-	reroutedClient struct {
-		*replicated.Client
-		do sender
-	}
-)
-
-func (n reroutedNode) Do(ctx context.Context, c string) (string, error)   { return n.do(ctx, c) }
-func (r reroutedClient) Do(ctx context.Context, c string) (string, error) { return r.do(ctx, c) }
 
 func (n node) Groups() []*replicated.Node       { return []*replicated.Node{n.Node} }
 func (n node) Health(ctx context.Context) error { return service.LogHealth(ctx, n.Node) }
@@ -120,7 +107,7 @@ func dial(ctx context.Context, p *service.Process) (service.Remote, error) {
 	if err != nil {
 		return nil, err
 	}
-	return remote{conn, newProgram(p, conn, func(do sender) client.Log { return reroutedClient{conn.Client, do} })}, nil
+	return remote{conn, newProgram(p, conn.Client)}, nil
 }
 
 func (r remote) Close() error { return errors.Join(r.closeClients(canceled()), r.Client.Close()) }

@@ -22,8 +22,6 @@ import (
 type program struct {
 	process *service.Process
 	log     client.Log
-	// through returns a log whose commands pass through a function.
-	through func(sender) client.Log
 	// archive returns a client that is never closed, and whose locks outlast the run. A
 	// restart forgets them, so the closure keeps them out of the contract's memory census.
 	archive func() *lockClient
@@ -54,13 +52,13 @@ type application interface{ self() *program }
 
 func (p *program) self() *program { return p }
 
-func newProgram(process *service.Process, log client.Log, through func(sender) client.Log) *program {
-	p := &program{process: process, log: log, through: through, holdings: map[int]holding{}}
-	p.shared = p.open(log.Do)
-	p.archive = sync.OnceValue(func() *lockClient { return p.newClient(log.Do, 48*time.Hour) })
+func newProgram(process *service.Process, log client.Log) *program {
+	p := &program{process: process, log: log, holdings: map[int]holding{}}
+	p.shared = p.open(pass)
+	p.archive = sync.OnceValue(func() *lockClient { return p.newClient(pass, 48*time.Hour) })
 	p.link = &timing.Link{Thread: service.Thread{Scheduler: process.Scheduler}, TTL: cmp.Or(process.Settings.Duration("ttl"), defaultTTL)}
-	p.unreliable = p.open(func(ctx context.Context, command string) (string, error) {
-		return timing.Call(ctx, p.link, func(ctx context.Context) (string, error) { return log.Do(ctx, command) })
+	p.unreliable = p.open(func(ctx context.Context, command string, send sender) (string, error) {
+		return timing.Call(ctx, p.link, func(ctx context.Context) (string, error) { return send(ctx, command) })
 	})
 	return p
 }
@@ -73,20 +71,22 @@ func drift(s service.Settings) float64 {
 	return float64(max(2*s.Int("drift"), s.Int("drift-margin"))) / 100
 }
 
-func (p *program) newClient(do sender, ttl time.Duration) *lockClient {
+func (p *program) newClient(do interceptor, ttl time.Duration) *lockClient {
 	var a *audit
 	if p.process.Scheduler != nil {
 		a = &audit{process: p.process, ttl: cmp.Or(ttl, defaultTTL), next: do, sessions: map[uint64]*auditedSession{}}
 		do = a.do
 	}
-	locks, err := client.New(p.through(do), client.Config{TTL: ttl, Drift: drift(p.process.Settings)})
+	config := client.Config{TTL: ttl, Drift: drift(p.process.Settings)}
+	intercept(&config, do)
+	locks, err := client.New(p.log, config)
 	if err != nil {
 		panic(err) // the settings are valid
 	}
 	return &lockClient{locks, a}
 }
 
-func (p *program) open(do sender) *lockClient {
+func (p *program) open(do interceptor) *lockClient {
 	locks := p.newClient(do, p.process.Settings.Duration("ttl"))
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -164,7 +164,7 @@ func (p *program) acquire(ctx context.Context, o order) (grant, error) {
 	locks := p.shared
 	switch o.Owner {
 	case ownClient:
-		locks = p.open(p.log.Do)
+		locks = p.open(pass)
 	case archiveClient:
 		locks = p.archive()
 	case unreliableClient:
@@ -261,11 +261,11 @@ func (p *program) send(ctx context.Context, command string) (string, error) {
 func (p *program) vanish(ctx context.Context, name string) (grant, error) {
 	var severed atomic.Bool
 	defer severed.Store(true)
-	locks := p.newClient(func(ctx context.Context, command string) (string, error) {
+	locks := p.newClient(func(ctx context.Context, command string, send sender) (string, error) {
 		if severed.Load() {
 			return "", outcome.NotApplied(timing.ErrLink)
 		}
-		return p.log.Do(ctx, command)
+		return send(ctx, command)
 	}, p.process.Settings.Duration("ttl"))
 	for range p.process.Rand().IntN(7) {
 		held, claim, err := audited(ctx, locks.Locks, client.Request{Name: name, Try: true})

@@ -149,23 +149,29 @@ func (w *workload) release(ctx context.Context, q *request) error {
 	return err
 }
 
-// who checks that Who lists each client that holds a lock throughout the call, and
-// none that had released it.
 func (w *workload) who(ctx context.Context, c *service.Client, name string) (lock.Holding, error) {
-	earlier, begun := w.grants[name], w.clock
+	check := w.holdersCheck(name)
 	found, err := who.Call(ctx, c, name)
-	if err != nil {
-		return found, err
+	if err == nil {
+		check(found)
 	}
-	for _, q := range earlier {
-		listed := slices.ContainsFunc(found.Holders, q.is)
-		if !listed && q.valid() {
-			w.Failf(service.Linearizability, "%v holds the token %d, but Who returns: %.200v", q, q.Token, found)
-		}
-		unique := q.Note != "" || !q.shared()
-		if listed && unique && !q.lost && q.released != 0 && q.released <= begun {
-			w.Failf(service.Linearizability, "%v was released, but Who returns: %.200v", q, found)
+	return found, err
+}
+
+// holdersCheck returns the check of a call that begins now. Its result must list each
+// client that holds the lock throughout the call, and none that had released it.
+func (w *workload) holdersCheck(name string) func(lock.Holding) {
+	earlier, begun := w.grants[name], w.clock
+	return func(found lock.Holding) {
+		for _, q := range earlier {
+			listed := slices.ContainsFunc(found.Holders, q.is)
+			if !listed && q.valid() {
+				w.Failf(service.Linearizability, "%v holds the token %d, but Who returns: %.200v", q, q.Token, found)
+			}
+			unique := q.Note != "" || !q.shared()
+			if listed && unique && !q.lost && q.released != 0 && q.released <= begun {
+				w.Failf(service.Linearizability, "%v was released, but Who returns: %.200v", q, found)
+			}
 		}
 	}
-	return found, nil
 }

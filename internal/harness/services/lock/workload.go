@@ -79,6 +79,10 @@ func (w *workload) note() string {
 
 func (w *workload) operate(ctx context.Context, c *service.Client) error {
 	switch kind := c.Rand().IntN(16); {
+	case kind == 0:
+		return w.follow(ctx, c, readWrite)
+	case kind == 7 && w.oneIn(3):
+		return w.campaign(ctx, c)
 	case kind < 4:
 		_, err := w.who(ctx, c, pick(w.Run, contested...).Name)
 		return err

@@ -1,0 +1,4 @@
+----------------------------- MODULE MCSlowBatch ----------------------------
+\* One session, whose batches take time to commit.
+EXTENDS Renewal
+=============================================================================
