@@ -15,6 +15,12 @@ import (
 // started starts a service and clients for a test.
 func started(tb testing.TB, start func(context.Context, string) (service, error), clients int) []locker {
 	tb.Helper()
+	_, all := startedService(tb, start, clients)
+	return all
+}
+
+func startedService(tb testing.TB, start func(context.Context, string) (service, error), clients int) (service, []locker) {
+	tb.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	s, err := start(ctx, tb.TempDir())
@@ -26,7 +32,7 @@ func started(tb testing.TB, start func(context.Context, string) (service, error)
 		require.NoError(tb, err)
 		tb.Cleanup(func() { require.NoError(tb, all[i].Close()) })
 	}
-	return all
+	return s, all
 }
 
 // TestLocksExclude: every system does the work that is measured.

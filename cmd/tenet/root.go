@@ -34,7 +34,7 @@ use an installed tenet: go run turns every failure into exit code 1.`,
 		SilenceUsage:  true,
 	}
 	root.AddCommand(newVerify(), newExplore(), newSimulate(), newReplay(), newMutants(), newSpec(), newHistory(), newDetector(), newScale(), newLimits())
-	root.AddCommand(newNode(), newKV(), newBFT(), newInDoubt())
+	root.AddCommand(newNode(), newKV(), newLock(), newBFT(), newInDoubt())
 	root.SetFlagErrorFunc(suggestFlag)
 	explainArguments(root)
 	return root

@@ -1,0 +1,147 @@
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/loopback"
+	"github.com/tenet-go/tenet/internal/sample"
+)
+
+// The test binary is the command if its first argument is "lock".
+func TestMain(m *testing.M) {
+	if len(os.Args) > 1 && os.Args[1] == "lock" {
+		main()
+	}
+	m.Run()
+}
+
+// lockProcess is a running tenet lock.
+type lockProcess struct {
+	*exec.Cmd
+	t    *testing.T
+	out  *bufio.Reader
+	errs bytes.Buffer
+}
+
+func startLock(t *testing.T, args ...string) *lockProcess {
+	self, err := os.Executable()
+	require.NoError(t, err)
+	p := &lockProcess{Cmd: exec.CommandContext(t.Context(), self, append([]string{"lock"}, args...)...), t: t}
+	out, err := p.StdoutPipe()
+	require.NoError(t, err)
+	p.out, p.Stderr = bufio.NewReader(out), &p.errs
+	require.NoError(t, p.Start())
+	t.Cleanup(func() { _ = p.Wait() })
+	return p
+}
+
+// number reads a line of the output.
+func (p *lockProcess) number() (n int) {
+	p.t.Helper()
+	_, err := fmt.Fscanln(p.out, &n)
+	require.NoError(p.t, err)
+	return n
+}
+
+// exits returns the remaining output, which ends when all processes have ended.
+func (p *lockProcess) exits(code int) string {
+	p.t.Helper()
+	rest, err := io.ReadAll(p.out)
+	require.NoError(p.t, err)
+	_ = p.Wait()
+	require.Equal(p.t, code, p.ProcessState.ExitCode(), "%s", &p.errs)
+	return string(rest)
+}
+
+// lockServer is a single-node cluster.
+type lockServer struct {
+	*lockProcess
+	address string
+}
+
+func startLockServer(t *testing.T) lockServer {
+	addresses, err := loopback.Addresses(2)
+	require.NoError(t, err)
+	p := startLock(t, "serve", "--dir", t.TempDir(), "--listen", addresses[0], "--http", addresses[1])
+	require.Eventually(t, func() bool {
+		response, err := http.Get("http://" + addresses[1] + "/ready")
+		return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
+	}, time.Minute, 20*time.Millisecond)
+	return lockServer{p, addresses[0]}
+}
+
+func (s lockServer) shell(name, script string, flags ...string) *lockProcess {
+	return startLock(s.t, slices.Concat([]string{"run", name, "--servers", s.address, "--ttl", "10m", "--grace", "10ms"}, flags, []string{"--", "sh", "-c", script})...)
+}
+
+// lockDaemon starts a process that ignores SIGTERM, leaves its parent and its
+// process group, and prints its ID.
+const lockDaemon = `(trap "" TERM; setsid sh -c 'echo $$; exec sleep 1000' &); `
+
+func TestLockRun(t *testing.T) {
+	s := startLockServer(t)
+	first := s.shell("a", `trap "exit 7" USR1; echo $TENET_LOCK_TOKEN; `+lockDaemon+`while :; do sleep 0.1; done`)
+	token, daemon := first.number(), first.number()
+	require.Empty(t, s.shell("a", "echo ran", "--wait", "0").exits(exitLockBusy))
+
+	second := s.shell("a", fmt.Sprintf(`kill -0 %d && exit; echo $TENET_LOCK_TOKEN; %s sleep 1000`, daemon, lockDaemon))
+	require.NoError(t, first.Process.Signal(syscall.SIGUSR1))
+	first.exits(7)
+	require.Greater(t, second.number(), token)
+
+	third := s.shell("a", fmt.Sprintf(`kill -0 %d && exit; echo $TENET_LOCK_NAME; kill -TERM $$`, second.number()))
+	require.NoError(t, second.Process.Kill())
+	require.Equal(t, "a\n", third.exits(exitSignaled+int(syscall.SIGTERM)))
+
+	for _, signal := range []syscall.Signal{syscall.SIGKILL, syscall.SIGSTOP} {
+		p := s.shell(signal.String(), "echo $PPID; "+lockDaemon+"sleep 1000")
+		worker, _ := p.number(), p.number()
+		require.NoError(t, syscall.Kill(worker, signal))
+		p.exits(exitLockFailed)
+	}
+	startLock(t, "run", "a", "--servers", s.address, "--", "./missing").exits(exitNotFound)
+	require.NoError(t, s.Process.Signal(syscall.SIGTERM))
+	s.exits(0)
+}
+
+func TestLockRunStopsTheCommandBeforeTheLockExpires(t *testing.T) {
+	sample.Deep(t)
+	s := startLockServer(t)
+	p := s.shell("a", `trap "echo terminated" TERM; `+lockDaemon+`while :; do sleep 0.1; done`, "--ttl", "10s", "--grace", "2s")
+	daemon := p.number()
+	require.Empty(t, s.shell("a", "echo ran", "--wait", "3s").exits(exitLockBusy))
+	require.NoError(t, s.Process.Signal(syscall.SIGSTOP))
+	require.Eventually(t, func() bool { return syscall.Kill(daemon, 0) != nil }, 10*time.Second, 10*time.Millisecond)
+	require.Equal(t, "terminated\n", p.exits(exitLockLost))
+	require.Empty(t, s.shell("a", "echo ran", "--wait", "1s").exits(exitLockFailed))
+}
+
+func TestLockUsage(t *testing.T) {
+	for line, want := range map[string]string{
+		"run a true":               "expected a lock name, then --, then a command",
+		"run a --":                 "expected a lock name, then --, then a command",
+		"run a --ttl 1s -- true":   "--ttl: lock: the time to live is 1s",
+		"run a --ttl 0 -- true":    "--ttl 0: expected at least 2s",
+		"run a --grace 3s -- true": "--grace 3s: expected 0 to 2.5s",
+		"run a --wait -1s -- true": "--wait -1s: expected 0 or more",
+		"serve":                    "--dir is not set",
+		"serve --dir d --name=":    "--name is empty",
+	} {
+		var errs bytes.Buffer
+		require.Equal(t, exitUsage, run(strings.Fields("lock "+line), nil, io.Discard, &errs), line)
+		require.Contains(t, errs.String(), want)
+	}
+}
