@@ -213,7 +213,7 @@ func (p *program) release(ctx context.Context, id int) (ending, error) {
 	if h.locks == p.shared || h.locks == p.unreliable {
 		err := h.Unlock(ctx)
 		h.claim.over = true
-		return ending{Valid: h.Context().Err() == nil, Usable: !ended(h.Unlock(ctx))}, err
+		return ending{Valid: h.Context().Err() == nil || h.Remaining() > 0, Usable: !ended(h.Unlock(ctx))}, err
 	}
 	if h.Context().Err() != nil { // Close does not report that
 		return ending{}, errors.Join(context.Cause(h.Context()), p.close(ctx, h.locks))
@@ -235,7 +235,7 @@ func (p *program) confirm(_ context.Context, id int) (service.None, error) {
 	if !ok {
 		return service.None{}, client.ErrLost
 	}
-	if h.Context().Err() != nil {
+	if h.Remaining() == 0 && h.Context().Err() != nil { // a holder may rely on either
 		return service.None{}, context.Cause(h.Context())
 	}
 	return service.None{}, nil
