@@ -4,6 +4,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"log/slog"
 	"sync"
 	"testing"
 	"time"
@@ -32,6 +33,7 @@ func TestIdleCost(t *testing.T) {
 	if *idle == 0 {
 		t.Skip("it needs -idle")
 	}
+	slog.SetDefault(slog.New(slog.DiscardHandler)) // warnings would interrupt the table
 	fmt.Println("| waiting candidates | system | log entries per second | CPU, % of a core |\n|--:|---|--:|--:|")
 	for _, candidates := range []int{0, 50, 500} {
 		for _, system := range systems[:2] { // redsync has no queue
