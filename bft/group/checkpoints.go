@@ -48,6 +48,8 @@ type checkpoints struct {
 	uncertified int           // snapshots in a row
 	source      machine.NodeID
 	slow        int // transfers that were too slow, since the node fell behind
+	// fastest is the least time for each chunk in these slow transfers.
+	fastest time.Duration
 
 	// The remaining fields are guarded by Node.mu.
 	job    *job
@@ -387,24 +389,31 @@ func (c *checkpoints) needs(certificate format.Certificate) bool {
 }
 
 // transfer fetches and installs a snapshot. It gives up if the source fails or is
-// too slow, or if the node catches up by blocks. The required rate halves after
-// f+1 slow transfers, so that a slow network is no obstacle.
+// too slow, or if the node catches up by blocks. After f+1 slow transfers, the
+// required rate drops below that of the fastest, so a slow network is no obstacle.
 func (c *checkpoints) transfer(certificate format.Certificate) error {
 	n := c.n
 	perChunk := chunkTicks * n.timeout
 	if halvings := c.slow / (n.keys.Faulty() + 1); halvings < 8 {
 		perChunk = n.timeout / chunksPerTick << halvings
+		if halvings > 0 { // the fastest of f+1 sources is no slower than a correct one
+			perChunk = max(perChunk, min(c.fastest<<(halvings+1), chunkTicks*n.timeout))
+		}
 	}
 	f, err := c.store.create(n.ctx, "fetched")
 	if err != nil {
 		return err
 	}
 	defer f.close()
-	deadline := n.rt.Now().Add(chunkTicks * n.timeout)
+	begun, chunks := n.rt.Now(), time.Duration(0)
+	deadline := begun.Add(chunkTicks * n.timeout)
 	for reported := n.rt.Now(); f.size < certificate.Size; deadline = deadline.Add(perChunk) {
 		if !c.needs(certificate) {
 			return nil
 		} else if n.rt.Now().After(deadline) {
+			if pace := n.rt.Since(begun) / max(chunks, 1); c.slow == 0 || pace < c.fastest {
+				c.fastest = pace
+			}
 			c.slow++
 			n.logger.Info("a peer sends a snapshot too slowly: trying the next peer", "from", c.source, "bytes", f.size, "of", certificate.Size)
 			return nil
@@ -413,6 +422,7 @@ func (c *checkpoints) transfer(certificate format.Certificate) error {
 		if uint64(len(data)) != c.chunkAt(f.size, certificate.Size) {
 			return nil
 		}
+		chunks++
 		n.rt.Reach(markChunk)
 		if _, err := io.WriteString(f, data); err != nil {
 			return err
