@@ -41,9 +41,9 @@ func (f Figure) Read(s *replicated.Status, value func(label string, v float64)) 
 
 const running = "tenet.node.running"
 
-// Figures returns all metrics. A histogram of durations is three counters, whose
-// names end in ".bucket", ".sum" and ".count". The label "le" of the first is the
-// bucket's upper bound in seconds.
+// Figures returns all metrics of a replicated.Node. A histogram of durations is three
+// counters, whose names end in ".bucket", ".sum" and ".count". The label "le" of the
+// first is the bucket's upper bound in seconds.
 func Figures() []Figure { return append(hostFigures((*replicated.Status).Problems), logFigures()...) }
 
 // logFigures returns the metrics of a replicated log.
@@ -101,11 +101,17 @@ func logFigures() []Figure {
 	}
 }
 
-// hostFigures returns the metrics that every service has.
-func hostFigures(problems func(*replicated.Status) []string) []Figure {
-	plain := []Figure{
+// nodeFigures returns the metrics that every service has.
+func nodeFigures(problems func(*replicated.Status) []string) []Figure {
+	return []Figure{
 		one(running, "", "1 while the node runs, 0 when it has stopped.", func(s *replicated.Status) float64 { return truth(s != nil) }),
 		one("tenet.node.problems", "", "Number of problems that the node lists at /problems.", func(s *replicated.Status) float64 { return float64(len(problems(s))) }),
+	}
+}
+
+// hostFigures returns the metrics of a service on a host.
+func hostFigures(problems func(*replicated.Status) []string) []Figure {
+	plain := []Figure{
 		count("tenet.requests.failed", "", "Requests that ended with an error at this node.", func(s *replicated.Status) uint64 { return s.Requests.Failed }),
 		count("tenet.log.records", "", "Records written to the write-ahead log.", func(s *replicated.Status) uint64 { return s.Log.Records }),
 		count("tenet.log.syncs", "", "Syncs of the write-ahead log.", func(s *replicated.Status) uint64 { return s.Log.Syncs }),
@@ -121,7 +127,7 @@ func hostFigures(problems func(*replicated.Status) []string) []Figure {
 		peer("tenet.peer.dropped.messages", "", "Messages to the peer dropped because the connection was down or the queue was full.", true,
 			func(p *replicated.PeerStatus) float64 { return float64(p.Dropped) }),
 	}
-	return slices.Concat(plain,
+	return slices.Concat(nodeFigures(problems), plain,
 		histogram("tenet.read.duration", "Histogram of the latency of read requests.", func(s *replicated.Status) wal.Histogram { return s.Requests.Reads }),
 		histogram("tenet.write.duration", "Histogram of the latency of write requests.", func(s *replicated.Status) wal.Histogram { return s.Requests.Writes }),
 		histogram("tenet.log.sync.duration", "Histogram of the time to write and sync a batch of the write-ahead log.",

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/metric"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -22,7 +23,8 @@ type Service interface {
 }
 
 // Of adapts a Service for [Handler], [Collect] and package otel. They then leave
-// out the metrics of a replicated log, and /status returns the host.Health.
+// out the metrics of a replicated log, and /status returns the host.Health. A
+// gossip.Node has metrics of its own.
 func Of(s Service) Node { return service{s} }
 
 type service struct{ Service }
@@ -36,6 +38,24 @@ func (s service) Ready(ctx context.Context) error {
 
 func (s service) Status() (replicated.Status, error) {
 	return statusOf(s.Health(context.Background())), s.Err()
+}
+
+// Figures tells package otel which metrics the service has.
+func (s service) Figures() []Figure { return s.figures(nil) }
+
+func (s service) figures(problems []string) []Figure {
+	list := func(*replicated.Status) []string { return problems }
+	samples := metric.Of(s.Service)
+	if samples == nil {
+		return hostFigures(list)
+	}
+	figures := nodeFigures(list)
+	for _, m := range samples {
+		f := one(m.Name, m.Unit, m.Help, func(*replicated.Status) float64 { return float64(m.Value) })
+		f.Counter = m.Counter
+		figures = append(figures, f)
+	}
+	return figures
 }
 
 // statusOf fills in what the figures of all services read.
@@ -65,7 +85,7 @@ type report struct {
 func inspect(ctx context.Context, n Node) (report, error) {
 	if s, ok := n.(service); ok {
 		h := s.Health(ctx)
-		return report{h, h.Problems, statusOf(h), hostFigures(func(*replicated.Status) []string { return h.Problems })}, s.Err()
+		return report{h, h.Problems, statusOf(h), s.figures(h.Problems)}, s.Err()
 	}
 	s, err := n.Status()
 	return report{s, s.Problems(), s, Figures()}, err

@@ -17,7 +17,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/monitor"
 )
 
-// Register creates an observable instrument for each of monitor.Figures. Each
+// Register creates an observable instrument for each metric of the node. Each
 // collection reads the node's status, until the registration is unregistered.
 // attributes are added to every value. If a process has several nodes, their
 // attributes must differ. For a service other than a replicated.Node, pass the
@@ -29,7 +29,11 @@ func Register(meter metric.Meter, node monitor.Node, attributes ...attribute.Key
 	var all []metric.Observable
 	instruments := map[string]metric.Float64Observable{}
 	var wrong []error
-	for _, f := range monitor.Figures() {
+	figures := monitor.Figures()
+	if service, ok := node.(interface{ Figures() []monitor.Figure }); ok { // from monitor.Of
+		figures = service.Figures()
+	}
+	for _, f := range figures {
 		instrument, err := instrumentOf(meter, f)
 		if err != nil {
 			wrong = append(wrong, fmt.Errorf("otel: instrument %s: %w", f.Name, err))

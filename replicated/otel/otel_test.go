@@ -15,7 +15,9 @@ import (
 	"go.opentelemetry.io/otel/sdk/metric"
 	"go.opentelemetry.io/otel/sdk/metric/metricdata"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/wal"
+	own "github.com/tenet-go/tenet/internal/metric"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/monitor"
 	"github.com/tenet-go/tenet/replicated/otel"
@@ -82,6 +84,22 @@ func TestInstrumentsHaveTheFigures(t *testing.T) {
 	require.NotContains(t, found, "tenet.raft.term")
 	require.NoError(t, registration.Unregister())
 	require.Empty(t, collect(t, reader))
+}
+
+// hostless is a monitor.Service with metrics of its own.
+type hostless struct {
+	*node
+	own.Source
+}
+
+func (hostless) Health(context.Context) host.Health { return host.Health{} }
+
+func TestAServiceHasItsOwnInstruments(t *testing.T) {
+	reader := metric.NewManualReader()
+	s := hostless{&node{}, func() []own.Sample { return []own.Sample{{Name: "tenet.own", Value: 1}} }}
+	_, err := otel.Register(metric.NewMeterProvider(metric.WithReader(reader)).Meter("test"), monitor.Of(s))
+	require.NoError(t, err)
+	require.Contains(t, collect(t, reader), "tenet.own")
 }
 
 // Prometheus's own parser reads what package monitor writes by hand. The test
