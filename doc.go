@@ -20,7 +20,7 @@
 //	a counter that works during partitions      StartCounter          counter/group
 //	counters by name, stock, rate limits        StartCounters         counter/named/group
 //	one linearizable value, with no leader      StartRegister         paxos/group
-//	atomic commit across my own resources       StartCommit           twopc/paxoscommit/group
+//	atomic commit with a node at each resource  StartCommit           twopc/paxoscommit/group
 //	to know which nodes are alive               StartDetector         detector/group
 //
 // A node runs one of these services. To run several on one data directory and
@@ -29,6 +29,9 @@
 // # Import a library
 //
 //	I want                                      import
+//	atomic commit across SQL databases          twopc/sqltx
+//	... or across my own resources              twopc/coordinator
+//	cluster membership, without a disk          detector/gossip
 //	to balance HTTP or gRPC requests            balance, balance/grpcbalance
 //	to compute how many replicas I need         scale
 //	to check fencing tokens in SQL or HTTP      lock/fence

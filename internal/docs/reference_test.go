@@ -48,6 +48,8 @@ var configurations = []struct{ title, file, name string }{
 	{"Counters by name", "counter/named/group/group.go", "Config"},
 	{"Failure detector", "detector/group/config.go", "Config"},
 	{"Failure detection method", "detector/config.go", "Config"},
+	{"Cluster membership", "detector/gossip/config.go", "Config"},
+	{"Transaction coordinator", "twopc/coordinator/config.go", "Config"},
 	{"Register", "paxos/group/group.go", "Config"},
 	{"Paxos Commit", "twopc/paxoscommit/group/group.go", "Config"},
 	{"Byzantine fault tolerance", "bft/group/node.go", "Config"},
