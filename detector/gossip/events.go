@@ -114,6 +114,7 @@ func (n *Node) unsubscribe(q *eventQueue) {
 
 func (n *Node) publish(e Event) {
 	if e.Change == Failed {
+		n.totals.failures++
 		n.config.Logger.Info("gossip: a member has failed", "name", e.Name, "address", e.Addr)
 	}
 	for _, q := range n.readers {

@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/replicated/monitor"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -92,6 +93,40 @@ func TestEventsAndMessages(t *testing.T) {
 	})
 }
 
+func metricsOf(t *testing.T, n *Node) map[string]int {
+	values := map[string]int{}
+	monitor.Collect(t.Context(), monitor.Of(n), func(f monitor.Figure, _ string, v float64) {
+		values[strings.TrimPrefix(f.Name, metricPrefix)] = int(v)
+	})
+	return values
+}
+
+func TestMetrics(t *testing.T) {
+	virtual(t, func(t *testing.T, on func(string, Config) *Node) {
+		a, b := on("a", Config{}), on("b", Config{})
+		require.Subset(t, metricsOf(t, a), map[string]int{"members": 2, "failures": 0, "datagrams.unreadable": 0, "tenet.node.problems": 0})
+		require.NoError(t, b.Close())
+		on("c", Config{Cluster: "other"})
+		values := metricsOf(t, a)
+		require.Subset(t, values, map[string]int{"members": 1, "suspects": 0, "failures": 1})
+		for _, name := range []string{"sent", "received", "datagrams.sent", "datagrams.received", "datagrams.unreadable", "tenet.node.problems"} {
+			require.Positive(t, values[name], name)
+		}
+		require.Equal(t, map[string]int{"tenet.node.running": 0}, metricsOf(t, b))
+	})
+}
+
+func TestAWrongAdvertiseIsNamed(t *testing.T) {
+	virtual(t, func(t *testing.T, on func(string, Config) *Node) {
+		on("a", Config{})
+		b := on("b", Config{Advertise: "nowhere:1"})
+		for range 60 {
+			require.Contains(t, fmt.Sprint(b.Health(t.Context()).Problems), "Advertise")
+			time.Sleep(time.Second)
+		}
+	})
+}
+
 func TestQueuesAreBounded(t *testing.T) {
 	virtual(t, func(t *testing.T, on func(string, Config) *Node) {
 		a, b := on("a", Config{}), on("b", Config{})
@@ -105,6 +140,8 @@ func TestQueuesAreBounded(t *testing.T) {
 			}
 		}
 		require.Positive(t, refused)
+		require.Equal(t, refused, metricsOf(t, a)["broadcasts.rejected"])
+		require.Positive(t, metricsOf(t, b)["broadcasts.dropped"])
 		require.Contains(t, fmt.Sprint(b.Health(t.Context()).Problems), "too slowly")
 		require.NoError(t, b.Close())
 		require.Len(t, b.inbox, maxUnread)

@@ -26,10 +26,12 @@ const warningPeriod = 30 * time.Second
 type warning struct {
 	err        error
 	at, logged time.Time
+	count      uint64 // of all errors of the kind
 }
 
 func (n *Node) warn(kind warningKind, err error) {
 	w := &n.warnings[kind]
+	w.count++
 	w.err, w.at = err, n.rt.Now()
 	if w.at.Sub(w.logged) >= warningPeriod {
 		w.logged = w.at

@@ -34,6 +34,7 @@ type Member struct {
 // Node is the local member of a cluster. It is safe for concurrent use, and
 // implements tenet.Service and monitor.Service.
 type Node struct {
+	metricSource
 	rt      *sched.Scheduler
 	config  Config
 	started time.Time
@@ -56,6 +57,7 @@ type Node struct {
 	hasInbox  bool           // Messages was called
 	changed   sched.Notifier // readers, inbox, err
 	warnings  [warningKinds]warning
+	totals    totals
 	err       error
 }
 
@@ -80,6 +82,7 @@ func Start(c Config) (*Node, error) {
 		rt: rt, config: c, started: rt.Now(), ready: make(chan struct{}), done: make(chan struct{}),
 		mesh: mesh.New(config), envelope: envelope, timer: rt.NewTimer(0),
 	}
+	n.metricSource = n.metrics
 	n.running, n.cancel = context.WithCancel(context.Background())
 	n.workers.Go(rt, n.receive)
 	rt.Go(n.run)
@@ -141,6 +144,7 @@ func (n *Node) Broadcast(payload []byte) error {
 	}
 	return n.call(func(time.Duration) error {
 		if !n.mesh.Broadcast(string(payload)) {
+			n.totals.rejected++
 			return ErrBusy
 		}
 		return nil

@@ -52,6 +52,7 @@ func (n *Node) receive() {
 }
 
 func (n *Node) handle(now time.Duration, source string, datagram []byte) {
+	n.totals.received.add(datagram)
 	if len(datagram) <= 1 {
 		if len(datagram) == 1 && datagram[0] == formatRejected {
 			n.mesh.Rejected(source)
@@ -127,7 +128,9 @@ func (n *Node) perform() {
 func (n *Node) send(addr string, datagram []byte) {
 	if err := n.config.Socket.Send(addr, datagram); err != nil {
 		n.warn(unsent, fmt.Errorf("cannot send to %s: %w", addr, err))
+		return
 	}
+	n.totals.sent.add(datagram)
 }
 
 func (n *Node) knock(addr string) {

@@ -44,8 +44,10 @@ type peer struct {
 	status  detector.Status
 	version uint64
 	// due is when a suspect is checked next, or a departed member forgotten.
-	due  time.Duration
-	seen window
+	due      time.Duration
+	arrived  time.Duration // when it last became live
+	evidence *evidence     // nil until it is accused
+	seen     window
 }
 
 func (p *peer) isLive() bool { return p.status <= detector.Suspect }
@@ -77,6 +79,15 @@ func (n *Node) Members() []Member {
 	}
 	slices.SortFunc(all, func(a, b Member) int { return strings.Compare(a.Name, b.Name) })
 	return all
+}
+
+// Sizes returns the number of Members, of suspects, and of queued broadcasts.
+func (n *Node) Sizes() (members, suspects, broadcasts int) {
+	members = len(n.holders)
+	if n.holders[n.self.Name] == nil {
+		members++
+	}
+	return members, len(n.suspects), len(n.outbox.queue)
 }
 
 // SetMeta changes this member's metadata, and sends it to all others.
@@ -166,7 +177,7 @@ func (n *Node) setStatus(p *peer, status detector.Status) {
 }
 
 func (n *Node) arrive(p *peer) {
-	n.departed = without(n.departed, p)
+	p.arrived, n.departed = n.now, without(n.departed, p)
 	n.live = slices.Insert(n.live, n.randomBelow(len(n.live)+1), p)
 	n.sync.toggle(p.id, p.version)
 	n.seeds.found(p.Addr)

@@ -47,6 +47,36 @@ func TestAPartitionedMemberConvincesNobody(t *testing.T) {
 	})
 }
 
+func TestVerdictsShortenASuspicion(t *testing.T) {
+	for name, c := range map[string]struct {
+		senders    string
+		age, pause time.Duration // of the cluster, and of the suspect
+		failed     int
+	}{
+		"three verdicts":       {"m2 m3 m4", time.Minute, 3 * time.Second, 1},
+		"two verdicts":         {"m2 m3 m3", time.Minute, 3 * time.Second, 0},
+		"recent arrivals":      {"m2 m3 m4", 0, 3 * time.Second, 0},
+		"the suspect responds": {"m2 m3 m4", time.Minute, time.Second, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 5)
+			w.run(c.age)
+			observer, suspect := w.at["m0"], w.at["m1"]
+			suspect.thaws = w.now + c.pause
+			verdict := detector.News{Member: detector.Member{ID: suspect.id, Incarnation: suspect.card().incarnation, Status: detector.Dead}}
+			for sender := range strings.FieldsSeq(c.senders) {
+				p := w.at[sender]
+				w.call(p, func(time.Duration) { p.sendSwim(p.peers[observer.id], detector.Tell{News: []detector.News{verdict}}) })
+			}
+			w.run(10 * time.Second)
+			w.converge(0)
+			suspect.thaws = w.now + 4*time.Second // the verdicts are refuted by now
+			w.run(10 * time.Second)
+			require.Equal(t, c.failed, w.count(Failed))
+		})
+	}
+}
+
 func TestALongPartitionHeals(t *testing.T) {
 	for name, sabotage := range map[string]func(*process){
 		"by seeds":        func(p *process) { p.Node.seeds.lost = nil },

@@ -111,6 +111,7 @@ func (n *Node) Tick(now time.Duration) {
 		return
 	}
 	n.retryGreetings()
+	n.followVerdicts() // first, so that the last check has had a tick for its response
 	n.checkSuspects()
 	n.forget()
 	n.defendName()

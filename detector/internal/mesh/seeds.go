@@ -121,11 +121,11 @@ func (n *Node) Problem() error {
 	case alone && s.rejecter != "":
 		return fmt.Errorf("the seed %s has another cluster label, key or wire version: compare Cluster and Keys", s.rejecter)
 	case alone && n.config.HasSeeds && (!s.ready || !s.includeSelf):
-		return errors.New("no seed responds: check Seeds, and that the network passes UDP")
+		return errors.New("no seed responds: check Seeds, Advertise, and that the network passes UDP")
 	case alone && slices.ContainsFunc(n.departed, func(p *peer) bool { return p.status == detector.Dead }):
 		return errors.New("all other members have failed: this one may be partitioned")
 	case !s.ready:
-		return errors.New("the member list is not complete yet")
+		return fmt.Errorf("the member list is not complete yet: if the others cannot reach %s, set Advertise", n.self.Addr)
 	case len(n.peers) >= maxPeers:
 		return fmt.Errorf("the limit of %d members is reached: further ones are ignored", maxPeers)
 	}

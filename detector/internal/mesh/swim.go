@@ -131,6 +131,7 @@ func (n *Node) screen(sender *peer, u detector.News) (_ detector.News, ok bool) 
 		// It counts as a suspicion, or confirms one. Otherwise a member that returns
 		// from a partition would convince the others of each other's deaths.
 		u.Status = detector.Suspect
+		n.countVerdict(sender, p, u.Incarnation)
 		if p.status == detector.Suspect {
 			u.By = sender.id
 		}
@@ -179,6 +180,7 @@ func (n *Node) checkSuspects() {
 		p.due = n.now + n.interval*time.Duration(1+len(n.live)/checkers)
 		n.suspects = append(slices.Delete(n.suspects, 0, 1), p)
 		n.ping(p)
+		n.evidenceOn(p).checks++
 		n.effects.Knocks = append(n.effects.Knocks, p.Addr)
 	}
 }
