@@ -71,16 +71,16 @@ func (n *Node) follow(other report) bool {
 }
 
 // expire deletes the counters whose expiry a majority of the clocks has passed.
-// So one wrong clock destroys nothing.
+// So one wrong clock destroys nothing. The horizon rises only to the last deleted
+// expiry: it never falls, and the clocks may have jumped ahead.
 func (n *Node) expire() {
 	clocks := []int64{n.now}
 	for _, p := range n.peers {
 		clocks = append(clocks, p.now)
 	}
 	slices.Sort(clocks)
-	if passed := clocks[(len(clocks)-1)/2]; n.counters.hasExpired(passed) {
-		n.raiseHorizon(passed)
-	}
+	passed := clocks[(len(clocks)-1)/2]
+	n.horizon = max(n.horizon, n.counters.expire(passed))
 }
 
 func (n *Node) raiseHorizon(to int64) {

@@ -21,7 +21,7 @@ func (n *Node) order(c *pending, reserved map[Key]bool) error {
 			return fmt.Errorf("%w: %d are left", ErrSoldOut, e.value())
 		}
 		if rights := n.obtainable(e, len(silent) == 0); rights < need {
-			return fmt.Errorf("%w: they hold the rights to all but %d of %d", ErrUnreachable, rights, e.value())
+			return fmt.Errorf("%w: %d are in stock, but the reachable nodes have the rights to %d", ErrUnreachable, e.value(), rights)
 		}
 	}
 	if e.value() >= need {

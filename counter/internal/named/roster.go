@@ -142,6 +142,8 @@ func (n *Node) checkChange(m Member) error {
 	switch {
 	case m.Status == Joining && status > Active:
 		return errors.New("its ID belongs to a former member: use a new one")
+	case m.Status == Joining && status == Joining && n.Members()[m.ID] != m.Address:
+		return fmt.Errorf("it is already joining at %q: if that is wrong, evict it, and use a new ID", n.Members()[m.ID])
 	case status >= m.Status:
 		return nil
 	case n.stale || !n.Status(n.self.node).isMember():
@@ -156,8 +158,23 @@ func (n *Node) checkChange(m Member) error {
 		return errors.New("it is the last active member: add another first")
 	case m.Status == Evicted && m.ID == n.self.node:
 		return errors.New("a node cannot evict itself: remove it instead")
-	case m.Status == Evicted && 2*len(n.Unreachable()) > members:
-		return fmt.Errorf("%w: nodes %v are a majority, and may still run: if they are dead, add new members first", ErrUnreachable, n.Unreachable())
+	case m.Status == Evicted:
+		return n.checkQuorum()
+	}
+	return nil
+}
+
+// checkQuorum returns an error unless this node reaches half of the members. A peer
+// that has never responded does not count, although it is not unreachable yet.
+func (n *Node) checkQuorum() error {
+	var silent []machine.NodeID
+	for _, p := range n.peers {
+		if !p.established || !p.reachable() {
+			silent = append(silent, p.node)
+		}
+	}
+	if 2*len(silent) > len(n.peers)+1 {
+		return fmt.Errorf("%w: nodes %v are a majority, and may still run: if they are dead, add new members first", ErrUnreachable, silent)
 	}
 	return nil
 }

@@ -91,11 +91,10 @@ func (t *table) after(seq uint64, bytes int) (entries []packed, next uint64) {
 	return entries, t.head
 }
 
-func (t *table) hasExpired(now int64) bool { return len(t.expiries) > 0 && t.expiries[0].at <= now }
-
-// expire deletes the expired counters.
-func (t *table) expire(now int64) {
-	for t.hasExpired(now) {
+// expire deletes the expired counters, and returns the last of their expiries, or 0.
+func (t *table) expire(now int64) (last int64) {
+	for len(t.expiries) > 0 && t.expiries[0].at <= now {
+		last = t.expiries[0].at
 		for slot := t.wrap(int(heap.Pop(&t.expiries).(expiry).hash)); t.index[slot].row != 0; {
 			if t.rowAt(slot).entry.key().expiredAt(now) {
 				t.delete(slot)
@@ -105,6 +104,7 @@ func (t *table) expire(now int64) {
 		}
 	}
 	t.tidy()
+	return last
 }
 
 // delete frees a slot, and moves back the keys whose probes have passed it.
