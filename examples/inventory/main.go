@@ -1,5 +1,9 @@
 // Command inventory sells from a stock that never goes below zero, for
-// applications. Start one process for each node in -peers, and then:
+// applications. Start three nodes, with N from 1 to 3:
+//
+//	go run ./examples/inventory -id N -dir /tmp/inventoryN -http localhost:800N -peers 1=localhost:7001,2=localhost:7002,3=localhost:7003
+//
+// Then:
 //
 //	curl -X POST localhost:8001/lamps/30  # a delivery
 //	curl -X POST localhost:8002/lamps/-11 # an order, at any node
@@ -15,6 +19,7 @@ import (
 	"os"
 	"os/signal"
 	"strconv"
+	"syscall"
 
 	"github.com/tenet-go/tenet"
 	"github.com/tenet-go/tenet/counter/named/group"
@@ -25,13 +30,17 @@ func main() {
 	node := replicated.Flags(flag.CommandLine)
 	address := flag.String("http", "localhost:8001", "the address of the shop")
 	flag.Parse()
-	ctx, _ := signal.NotifyContext(context.Background(), os.Interrupt)
+	ctx, _ := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	counters, err := tenet.StartCounters(ctx, *node, group.Config{})
 	if err != nil {
 		log.Fatal(err)
 	}
 	go func() { log.Fatal(http.ListenAndServe(*address, shop(counters))) }()
-	<-ctx.Done()
+	select {
+	case <-ctx.Done():
+	case <-counters.Done():
+		log.Fatal(counters.Err())
+	}
 	if err := counters.Shutdown(context.Background()); err != nil { // hands its rights over
 		log.Fatal(err)
 	}

@@ -1,7 +1,11 @@
 // Command ratelimit admits 100 requests per user and minute across several nodes,
-// for applications. Start one process for each node in -peers, and then:
+// for applications. Start three nodes, with N from 1 to 3:
 //
-//	curl localhost:8001/alice
+//	go run ./examples/ratelimit -id N -dir /tmp/ratelimitN -http localhost:800N -peers 1=localhost:7001,2=localhost:7002,3=localhost:7003
+//
+// Then:
+//
+//	curl -i localhost:8001/alice
 //
 // It limits no request while the user has made at most 100 in the minute. It may
 // admit more: at most those that the other nodes have admitted within one
@@ -10,7 +14,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"log"
 	"net/http"
@@ -45,5 +48,7 @@ func main() {
 			http.Error(w, "too many requests", http.StatusTooManyRequests)
 		}
 	})
-	log.Fatal(errors.Join(http.ListenAndServe(*address, nil), counters.Shutdown(context.Background())))
+	go func() { log.Fatal(http.ListenAndServe(*address, nil)) }()
+	<-counters.Done()
+	log.Fatal(counters.Err())
 }

@@ -52,7 +52,7 @@ func compare() error {
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(dir)
+	defer func() { _ = os.RemoveAll(dir) }() // it is temporary
 	addresses, err := loopback.Addresses(8)
 	if err != nil {
 		return err
