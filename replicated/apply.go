@@ -42,6 +42,8 @@ type applier struct {
 	// when it grows while a goroutine waits for that.
 	applied uint64
 	moved   chan struct{}
+	// witness means that the node has become one, so no index will be applied.
+	witness bool
 	// stopped is closed when no more entries are applied.
 	stopped <-chan struct{}
 }
@@ -255,6 +257,19 @@ func (a *applier) move(applied uint64) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.applied = applied
+	a.wakeWaiters()
+}
+
+// becomeWitness makes await fail, also for reads that began before the node joined.
+func (a *applier) becomeWitness() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.witness = true
+	a.wakeWaiters()
+}
+
+// wakeWaiters makes await check again. mu is held.
+func (a *applier) wakeWaiters() {
 	if a.moved != nil {
 		close(a.moved)
 		a.moved = nil
@@ -265,6 +280,10 @@ func (a *applier) move(applied uint64) {
 func (a *applier) await(ctx context.Context, index uint64) error {
 	for {
 		a.mu.Lock()
+		if a.witness {
+			a.mu.Unlock()
+			return ErrWitness
+		}
 		if a.applied >= index && a.lacking.Load() == nil {
 			a.mu.Unlock()
 			return nil

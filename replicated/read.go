@@ -157,6 +157,9 @@ func (n *Node) askIndex() (uint64, error) {
 		if err != nil {
 			return 0, err
 		}
+		if v.witness {
+			return 0, nil // the applier rejects the reads
+		}
 		ctx, cancel := n.rt.WithTimeout(context.Background(), n.config.ElectionTimeout)
 		answer, err := n.request(ctx, n.log.ReadIndex())
 		cancel()

@@ -209,7 +209,7 @@ func (n *Node) Ready(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("replicated: node %d gets no response from the leader, node %d: %w", s.ID, s.Leader, err)
 	}
-	if err := n.applier.await(ctx, index); err != nil {
+	if err := n.applier.await(ctx, index); err != nil && !errors.Is(err, ErrWitness) {
 		return fmt.Errorf("replicated: node %d has applied %d of %d entries: %w", s.ID, s.Applied, index, err)
 	}
 	_, err = n.takesPart() // these entries may have removed the node

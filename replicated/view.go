@@ -87,6 +87,9 @@ func (n *Node) adopt(v, old *view) {
 	for _, m := range slices.Concat(v.Outgoing, v.Members) {
 		v.witness = v.witness || m.ID == n.config.ID && m.Kind == Witness
 	}
+	if v.witness {
+		n.applier.becomeWitness()
+	}
 	v.promoting = n.promoting(v, old)
 	n.keepNeighbors(v)
 	if !v.Changing {

@@ -15,6 +15,9 @@ func TestWitness(t *testing.T) {
 	run(t, func(c *replicated.Config) { c.SnapshotBytes = 100 }, func(t *testing.T, c *replicatedtest.Cluster) {
 		witness, client := c.Join(), c.Dial()
 		witness.Kind = replicated.Witness
+		joiner, early := c.Node(4), make(chan error, 1)
+		ctx := limited(t, time.Minute)
+		go func() { early <- joiner.Read(ctx, func() {}) }()
 		// Other edits pass one that waits for the witness.
 		c.Isolate(4)
 		require.ErrorIs(t, client.Add(limited(t, 10*time.Second), witness), replicated.ErrNotApplied)
@@ -22,6 +25,7 @@ func TestWitness(t *testing.T) {
 		c.Rejoin(4)
 		require.NoError(t, client.Add(soon(t), witness))
 		requireMembers(t, c, "1 2 witness-4")
+		require.ErrorIs(t, <-early, replicated.ErrWitness, "a read from before the node joined")
 		for i := range 5 {
 			countTo(t, c.Node(4), i+1)
 		}
