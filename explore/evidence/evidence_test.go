@@ -61,7 +61,7 @@ func TestNoRungNeedsJava(t *testing.T) {
 		{evidence.Holds, "obligations checked in Go from certificates"},
 		{evidence.NotRun, "the protocol has no such check"},
 		{evidence.NotRun, "the protocol has no such check"},
-		{evidence.NotRun, "no application runs two-phase commit as processes"},
+		{evidence.NotRun, "needs database servers: go test -C examples/transfer -databases ."},
 	} {
 		require.Equal(t, want.outcome, all[i].Outcome, all[i].Result)
 		require.Contains(t, all[i].Result, want.result)

@@ -44,7 +44,7 @@ func Evidence() *evidence.Protocol {
 		},
 		Rules:   provedRules(),
 		Planted: planted(),
-		Missing: map[int]string{5: "no application runs two-phase commit as processes"},
+		Missing: map[int]string{5: "needs database servers: go test -C examples/transfer -databases ."},
 	}
 	for _, m := range Models {
 		p.Models = append(p.Models, bounds.Model(m.Name, System, m.Config, m.quick, m.Deep))
