@@ -18,7 +18,7 @@ import (
 // lostTransaction is of an application without a name, and of an unknown log.
 const lostTransaction = "tenet-e3b0c442-00000000-0000000000000000-1"
 
-// lostBranch is a resource with a branch of lostTransaction.
+// lostBranch is a resource with the second branch of lostTransaction.
 type lostBranch struct {
 	coordinator.Resource
 	committed, down atomic.Bool
@@ -36,7 +36,7 @@ func (r *lostBranch) Recover(context.Context) ([]string, error) {
 	case r.committed.Load():
 		return nil, nil
 	}
-	return []string{lostTransaction + "-0000"}, nil
+	return []string{lostTransaction + "-0100"}, nil
 }
 
 func TestInDoubt(t *testing.T) {

@@ -92,6 +92,9 @@ func (tx *Tx) commit() {
 	tx.setResult(errCommitting)
 	first := tx.branches[0]
 	if !tx.finish(tx.c.life, first, first.Commit, func(err error) {
+		if errors.Is(err, ErrAborted) {
+			err = errors.New(err.Error()) // it is about a transaction of the resource, and invites a retry of this one
+		}
 		if err != nil {
 			err = outcome.Unknown(fmt.Errorf("commit at resource %q, which is being retried: %w", first.name, err))
 		}
@@ -128,7 +131,7 @@ func (tx *Tx) abort() {
 func (tx *Tx) finish(ctx context.Context, b *branch, call func(context.Context, string) error, attempted func(error)) bool {
 	c := tx.c
 	attempt := func(ctx context.Context) error {
-		ctx, cancel := c.rt.WithTimeout(ctx, c.config.Timeout)
+		ctx, cancel := c.rt.WithTimeout(ctx, c.config.attemptTimeout())
 		defer cancel()
 		return call(ctx, b.id)
 	}

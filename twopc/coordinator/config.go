@@ -27,8 +27,8 @@ type Resource interface {
 	// Abort rolls back a branch, prepared or not. It returns nil if the branch
 	// does not exist.
 	Abort(ctx context.Context, branch string) error
-	// Recover lists all prepared branches that Commit and Abort can finish. It
-	// may include those of other applications and other resources.
+	// Recover lists all prepared branches. It may include those of other
+	// applications, and those of other resources if Commit and Abort can finish them.
 	Recover(ctx context.Context) ([]string, error)
 }
 
@@ -44,9 +44,9 @@ type Config struct {
 	// mean the same data on all nodes and across restarts. Otherwise a branch
 	// that is still prepared is taken for committed.
 	Resources map[string]Resource
-	// Timeout limits each call of Run, and so ends deadlocks across resources. It
-	// also limits each attempt to commit or abort a branch, and half of it limits
-	// Resource.Recover. The default is 10 s.
+	// Timeout limits each call of Run, and so ends deadlocks across resources.
+	// The default is 10 s. Each attempt to commit or abort a branch may take that
+	// long too, but at least 10 s. Resource.Recover may take half of that.
 	Timeout time.Duration
 	// Replicated, if not nil, replicates the log. Every node runs transactions,
 	// and finishes those of a node that has been silent for 5 s. Its Dir, Folder
@@ -61,6 +61,7 @@ type Config struct {
 const (
 	maxResources    = 256 // a branch ID has one byte for the index
 	maxResourceName = 255
+	defaultTimeout  = 10 * time.Second
 )
 
 // complete validates the configuration, and fills in the defaults.
@@ -72,7 +73,7 @@ func (c Config) complete() (Config, error) {
 		c.Replicated, c.Dir, c.Folder = &r, r.Dir, r.Folder
 	}
 	c.Resources = maps.Clone(c.Resources)
-	c.Timeout = cmp.Or(c.Timeout, 10*time.Second)
+	c.Timeout = cmp.Or(c.Timeout, defaultTimeout)
 	c.Logger = cmp.Or(c.Logger, slog.Default())
 
 	var wrong []error
@@ -98,6 +99,10 @@ func (c Config) complete() (Config, error) {
 	}
 	return c, nil
 }
+
+// attemptTimeout limits a commit or abort. With a Timeout that is too short to
+// reconnect to a resource, its branches would otherwise stay prepared for good.
+func (c Config) attemptTimeout() time.Duration { return max(c.Timeout, defaultTimeout) }
 
 func (c Config) names() []string { return sortedKeys(c.Resources) }
 

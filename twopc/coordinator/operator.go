@@ -122,8 +122,9 @@ func Inspect(ctx context.Context, config Config) ([]Transaction, error) {
 
 // Resolve commits or aborts a transaction that is Unvouched, or that waits for a
 // resource that is down or gone for good. The wrong choice breaks atomicity: see
-// Transaction.Reason. Resolve refuses to contradict the log, or to interfere with a
-// transaction in progress.
+// Transaction.Reason. Resolve refuses to contradict the log, to interfere with a
+// transaction in progress, or to commit one that is Unvouched while its first
+// branch is prepared.
 //
 // The decision is logged first, and also applies to branches that are found later.
 // It is safe to repeat the call.
@@ -146,19 +147,23 @@ func (c *Coordinator) resolve(ctx context.Context, id string, commit bool) error
 	if commit {
 		decision, opposite = kindForce, Aborting
 	}
-	if state, _, reason := s.classify(id); state == opposite {
+	state, _, reason := s.classify(id)
+	if state == opposite {
 		return fmt.Errorf("the transaction is %s: %s", state, reason)
 	}
 	if s.isDriven(id) {
 		return errors.New("the transaction is in progress: wait, or restart its coordinator")
 	}
-	ctx, cancel := c.bound(ctx, c.config.Timeout)
+	if commit && state == Unvouched && s.hasFirst(id) {
+		return errors.New("no branch has committed, and some may never have been prepared: abort the transaction")
+	}
+	ctx, cancel := c.bound(ctx, c.config.attemptTimeout())
 	defer cancel()
 	if err := c.log.write(ctx, s.decision(decision, id)); err != nil {
 		return fmt.Errorf("%w; list the transactions again", err)
 	}
 	c.config.Logger.Warn("coordinator: an operator has resolved a transaction", "transaction", id, "commit", commit)
-	if err := c.finishBranches(ctx, s.prepared[id], commit); err != nil {
+	if err := c.finishBranches(ctx, s.prepared[id], commit, &hungResources{}); err != nil {
 		return fmt.Errorf("the decision is logged, and will be retried: %w", err)
 	}
 	return nil

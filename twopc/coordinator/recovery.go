@@ -11,10 +11,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
-const (
-	scanInterval    = time.Second
-	recoveryWorkers = 8
-)
+const scanInterval = time.Second
 
 // survey collects the state of this process, the log and the resources.
 func (c *Coordinator) survey(ctx context.Context) (_ *survey, err error) {
@@ -35,7 +32,7 @@ func (c *Coordinator) survey(ctx context.Context) (_ *survey, err error) {
 
 // scan lists the prepared branches of all resources.
 func (s *survey) scan(ctx context.Context, rt *sched.Scheduler, c Config) {
-	ctx, cancel := rt.WithTimeout(ctx, c.Timeout/2)
+	ctx, cancel := rt.WithTimeout(ctx, c.attemptTimeout()/2)
 	defer cancel()
 	names := c.names()
 	lists, errs := make([][]string, len(names)), make([]error, len(names))
@@ -50,6 +47,7 @@ func (s *survey) scan(ctx context.Context, rt *sched.Scheduler, c Config) {
 
 // recovery is what one round remembers for the next.
 type recovery struct {
+	rounds   int
 	suspects suspects
 	seen     map[string]time.Time // when each unfinished transaction was first found
 }
@@ -85,54 +83,14 @@ func (c *Coordinator) recoverOnce(r *recovery) (again bool) {
 			rs = append(rs, s.decision(kindAbort, f.ID))
 		}
 	}
-	c.finishAll(found)
+	c.finishAll(found, r.rounds)
+	r.rounds++
 	c.report(r.problems(s, found, now))
 	var last *pending
 	for _, record := range slices.Concat(rs, s.garbage()) {
 		last = c.log.add(record)
 	}
 	return last != nil && c.log.wait(c.life, last) == nil && len(rs) > 0
-}
-
-// finishAll makes one attempt at each transaction. An error becomes its Reason.
-func (c *Coordinator) finishAll(found []finding) {
-	share := len(found)/recoveryWorkers + 1
-	parallel(c.rt, slices.Collect(slices.Chunk(found, share)), func(_ int, part []finding) {
-		for i, f := range part {
-			if f.action != commitBranches && f.action != abortBranches {
-				continue
-			}
-			if err := c.finishBranches(c.life, f.Branches, f.action == commitBranches); err != nil {
-				part[i].Reason = err.Error()
-			}
-		}
-	})
-}
-
-// finishBranches commits or aborts prepared branches, beginning with the first.
-func (c *Coordinator) finishBranches(ctx context.Context, branches map[string]string, commit bool) error {
-	call, verb := Resource.Abort, "abort"
-	if commit {
-		call, verb = Resource.Commit, "commit"
-	}
-	finish := func(id string) error {
-		ctx, cancel := c.rt.WithTimeout(ctx, c.config.Timeout)
-		defer cancel()
-		if err := call(c.config.Resources[branches[id]], ctx, id); err != nil {
-			return fmt.Errorf("%s at resource %q: %w", verb, branches[id], err)
-		}
-		return nil
-	}
-	ids := sortedKeys(branches)
-	if i := slices.IndexFunc(ids, isFirst); i >= 0 && commit {
-		if err := finish(ids[i]); err != nil {
-			return err
-		}
-		ids = slices.Delete(ids, i, i+1)
-	}
-	errs := make([]error, len(ids))
-	parallel(c.rt, ids, func(i int, id string) { errs[i] = finish(id) })
-	return cmp.Or(errs...)
 }
 
 // problems describes the resources that are down, and the transactions that have

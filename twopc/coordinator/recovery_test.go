@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -67,6 +68,75 @@ func TestRecoveryCommitsTheFirstBranchFirst(t *testing.T) {
 		w.expect(id, "Prepare a, Prepare b")
 		w.fail()
 		w.expect(id, "Commit a, Commit b")
+	})
+}
+
+func TestAnOperatorCannotCommitAPart(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		w.fail("Prepare b", "Abort a")
+		p := w.start()
+		id := p.must(ErrAborted)
+		p.kill()
+		w.fail()
+		w.disk = disktest.New(2)
+		p = w.start()
+		require.ErrorContains(t, p.Resolve(t.Context(), id, true), "abort the transaction")
+		require.NoError(t, p.Resolve(t.Context(), id, false))
+		w.expect(id, "Abort a, Abort b")
+	})
+}
+
+// guarded is a resource whose commits must pass a function first.
+type guarded struct {
+	Resource
+	guard func(ctx context.Context, branch string) error
+}
+
+func (g guarded) Commit(ctx context.Context, branch string) error {
+	if err := g.guard(ctx, branch); err != nil {
+		return err
+	}
+	return g.Resource.Commit(ctx, branch)
+}
+
+func beforeCommit(name string, guard func(context.Context, string) error) func(*process) {
+	return func(p *process) { p.config.Resources[name] = guarded{p.config.Resources[name], guard} }
+}
+
+func TestAShortTimeoutDoesNotStopRecovery(t *testing.T) {
+	inWorld(t, func(_ *testing.T, w *world) {
+		id := w.start().dieHalfway()
+		p := w.start(func(p *process) { p.config.Timeout = 100 * time.Millisecond }, beforeCommit("b", func(ctx context.Context, _ string) error {
+			sleep(ctx, nil, time.Second)
+			return ctx.Err()
+		}))
+		w.expect(id, "Commit a, Commit b")
+		w.expect(p.must(nil), "Commit a, Commit b")
+	})
+}
+
+func TestHungBranchesDoNotStopRecovery(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		w.fail("Commit b", "Commit c")
+		p := w.start()
+		for range 40 {
+			p.must(nil)
+		}
+		sameResource := p.must(nil)
+		otherResource, err := p.transact("ac")
+		require.NoError(t, err)
+		p.kill()
+		w.fail()
+		w.start(beforeCommit("b", func(ctx context.Context, branch string) error {
+			if parentOf(branch) != sameResource {
+				<-ctx.Done()
+			}
+			return ctx.Err()
+		}))
+		time.Sleep(defaultTimeout)
+		w.expect(otherResource, "Commit a, Commit c")
+		time.Sleep(time.Minute)
+		w.expect(sameResource, "Commit a, Commit b")
 	})
 }
 

@@ -64,7 +64,7 @@ func (s *replicatedStore) write(ctx context.Context, rs batch) (string, error) {
 	return s.Do(ctx, string(rs.AppendTo(nil)))
 }
 
-// readTimeout also ends a read that began before the node joined as a witness.
+// readTimeout ends a read without a quorum.
 const readTimeout = 5 * time.Second
 
 func (s *replicatedStore) read(ctx context.Context) (l *ledger, err error) {

@@ -96,6 +96,14 @@ func TestErrorsAreRetried(t *testing.T) {
 	})
 }
 
+func TestAnAbortInsideAResourceIsNotTheResult(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		_, err := w.start(beforeCommit("a", func(context.Context, string) error { return aborted(errDown) })).transact("ab")
+		require.ErrorIs(t, err, ErrUnknown)
+		require.NotErrorIs(t, err, ErrAborted)
+	})
+}
+
 func TestAHungResourceDoesNotKeepOthersOut(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		p := w.start(delay("Prepare c", time.Minute))
