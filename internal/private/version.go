@@ -1,0 +1,27 @@
+package private
+
+// Version gives one of Tenet's own state machines a version, by embedding. Unlike
+// the method of rsm.Versioned, it is not inherited by a user's state machine that
+// embeds Tenet's. The user's versions have another meaning.
+type Version struct {
+	app    any
+	number uint64
+}
+
+// NewVersion returns the Version for app, which is a pointer.
+func NewVersion(app any, number uint64) Version { return Version{app, number} }
+
+func (v *Version) ownVersion() *Version { return v }
+
+// VersionOf returns the version of any state machine, or 0 if it has none.
+func VersionOf(app any) uint64 {
+	switch a := app.(type) {
+	case interface{ ApplicationVersion() uint64 }:
+		return a.ApplicationVersion()
+	case interface{ ownVersion() *Version }:
+		if v := a.ownVersion(); v.app == app {
+			return v.number
+		}
+	}
+	return 0
+}
