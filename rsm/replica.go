@@ -71,11 +71,7 @@ func (r *Replica) checkVersion(required uint64) error {
 	if required == 0 {
 		return nil
 	}
-	own := uint64(0)
-	if app, ok := r.app.(Versioned); ok {
-		own = app.ApplicationVersion()
-	}
-	if own < required {
+	if own := private.VersionOf(r.app); own < required {
 		return fmt.Errorf("%w: this build has version %d, but the cluster requires version %d: upgrade it", ErrOutdated, own, required)
 	}
 	return nil
