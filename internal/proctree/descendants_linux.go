@@ -48,8 +48,15 @@ func parentOf(pid int) (parent int) {
 	stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid)) // scanning fails too then
 	var state string
 	afterName := stat[bytes.LastIndexByte(stat, ')')+1:]
-	if _, err := fmt.Sscan(string(afterName), &state, &parent); err != nil || state == "Z" {
+	if _, err := fmt.Sscan(string(afterName), &state, &parent); err != nil || state == "Z" && threads(pid) <= 1 {
 		return 0
 	}
 	return parent
+}
+
+// threads counts the threads of a process. A process is shown as a zombie once its
+// first thread has exited, even if others still run.
+func threads(pid int) int {
+	entries, _ := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid)) // it may have ended
+	return len(entries)
 }

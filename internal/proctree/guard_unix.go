@@ -72,8 +72,11 @@ func guard(signals <-chan os.Signal) (int, error) {
 	if group != 0 {
 		_ = syscall.Kill(-group, syscall.SIGKILL) // it may be empty
 	}
-	for killDescendants(inherited) {
+	for range 2 { // a scan can miss a process whose parent is exiting
 		time.Sleep(pollInterval)
+		for killDescendants(inherited) {
+			time.Sleep(pollInterval)
+		}
 	}
 	return 0, fmt.Errorf("the worker process ended with code %d, so the command was killed", exitCode(status))
 }
