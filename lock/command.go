@@ -42,8 +42,8 @@ type (
 	}
 	// Renew keeps a session alive.
 	Renew struct{ Session uint64 }
-	// RenewAll renews those of the sessions that exist. All members must run
-	// version 1 of the table: see [Table.ApplicationVersion].
+	// RenewAll renews those of the sessions that exist. Release d16ed477 rejects
+	// it, so nodes send it only once all members are upgraded.
 	RenewAll struct{ Sessions []uint64 }
 	// Acquire requests a lock.
 	Acquire struct {

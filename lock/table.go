@@ -60,9 +60,6 @@ func (t *Table) Handed() []Handover { return t.handed }
 // Handed, it is valid until the next command.
 func (t *Table) Changed() []string { return t.changed }
 
-// ApplicationVersion implements rsm.Versioned. Version 1 has [RenewAll].
-func (*Table) ApplicationVersion() uint64 { return 1 }
-
 // Apply implements rsm.StateMachine. It returns an encoded [Answer].
 func (t *Table) Apply(_ uint64, command string) string {
 	t.handed, t.changed = t.handed[:0], t.changed[:0]

@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -22,7 +23,7 @@ type database struct {
 }
 
 // ApplicationVersion implements rsm.Versioned.
-func (d *database) ApplicationVersion() uint64 { return applicationVersion(d.Persistent) }
+func (d *database) ApplicationVersion() uint64 { return private.VersionOf(d.Persistent) }
 
 // Restore marks the database as incomplete, until [Node.finishRestore]. The mark
 // cannot be a record, because the application may delete those.

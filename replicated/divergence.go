@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
@@ -89,7 +90,7 @@ type comparing struct {
 func (n *Node) prepareComparing() error {
 	c := &n.comparing
 	c.urgent, c.news, c.verifier = make(chan struct{}, 1), make(chan struct{}, 1), make(chan struct{}, 1)
-	c.comparer = newComparer(n.config.ID, applicationVersion(n.app), uint64(max(n.rt.Scale(resultWindow), 256)), n.rt.Rand().Uint64(),
+	c.comparer = newComparer(n.config.ID, private.VersionOf(n.app), uint64(max(n.rt.Scale(resultWindow), 256)), n.rt.Rand().Uint64(),
 		func(to machine.NodeID, m note) { n.group.Tell(to, m.answer()) })
 	switch reason, err := n.host.Quarantined(n.number); {
 	case reason == "":
@@ -100,13 +101,6 @@ func (n *Node) prepareComparing() error {
 		n.config.Logger.Error("starting a node that has diverged, because TolerateDivergence is set", "reason", reason)
 		return nil
 	}
-}
-
-func applicationVersion(app rsm.StateMachine) uint64 {
-	if app, ok := app.(rsm.Versioned); ok {
-		return app.ApplicationVersion()
-	}
-	return 0
 }
 
 // withComparer calls f with the lock held, and the members up to date.

@@ -86,8 +86,7 @@ func TestIdleCandidatesCostLittle(t *testing.T) {
 // oldTable is the service of a release without long polls and batches.
 type oldTable struct{ *lock.Table }
 
-func (oldTable) ApplicationName() string    { return "lock" }
-func (oldTable) ApplicationVersion() uint64 { return 0 }
+func (oldTable) ApplicationName() string { return "lock" }
 
 func (o oldTable) Apply(index uint64, command string) string {
 	c, _ := lock.DecodeCommand(command)

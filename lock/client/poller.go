@@ -31,7 +31,7 @@ type poller struct {
 func (p *poller) next(ctx context.Context, long longPoll) (string, error) {
 	if p.short == 0 {
 		result, err := p.log.Query(ctx, long.encode())
-		if err == nil && !hasOutcome(result, lock.Malformed) {
+		if err == nil && p.answers(result) {
 			return result, nil
 		}
 		p.short = shortPolls
@@ -42,6 +42,17 @@ func (p *poller) next(ctx context.Context, long longPoll) (string, error) {
 		return "", err
 	}
 	return p.log.Query(ctx, p.question.Encode())
+}
+
+// answers reports whether result is one of the question. A state machine that
+// embeds the table may reject a long poll with any text.
+func (p *poller) answers(result string) bool {
+	if _, is := p.question.(lock.Who); is {
+		_, err := lock.DecodeHolding(result)
+		return err == nil
+	}
+	a, err := lock.DecodeAnswer(result)
+	return err == nil && a.Outcome != lock.Malformed
 }
 
 // sleep waits for d, or returns the error of ctx.

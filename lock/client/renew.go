@@ -68,7 +68,7 @@ func (s *session) renewInBatch() bool {
 	}
 	_, err := s.sendBy(ctx, func(ctx context.Context, _ string) (string, error) {
 		result, err := s.log.Query(ctx, batchedRenewal{s.id, delay}.encode())
-		if hasOutcome(result, lock.Malformed) {
+		if err == nil && !hasOutcome(result, lock.Absent) && !hasOutcome(result, lock.Gone) {
 			return "", errNotBatched
 		}
 		return result, err

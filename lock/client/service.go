@@ -5,6 +5,7 @@ import (
 	"io"
 
 	"github.com/tenet-go/tenet/internal/longpoll"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/lock"
@@ -35,6 +36,7 @@ type Service struct {
 	clock *tick.Keeper
 	hook
 	pollHook
+	ownVersion
 	// node is nil if the service is embedded in a larger state machine.
 	node longpoll.Node
 
@@ -43,8 +45,9 @@ type Service struct {
 }
 
 type (
-	hook     = tick.Hook
-	pollHook = longpoll.Hook
+	hook       = tick.Hook
+	pollHook   = longpoll.Hook
+	ownVersion = private.Version
 )
 
 // NewService returns an empty service.
@@ -54,6 +57,7 @@ func NewService() *Service {
 		return lock.Command{Stamp: lock.Stamp{Seen: seen}, Op: lock.Renew{}}.Encode() // session 0 does not exist
 	})
 	s.hook = tick.NewHook(s.clock)
+	s.ownVersion = private.NewVersion(s, batchVersion)
 	s.pollHook = longpoll.NewHook(s, func(n longpoll.Node) longpoll.Handler {
 		s.node = n
 		return s.longPolls(n)
@@ -109,7 +113,8 @@ func (l local) Scheduler() *sched.Scheduler { return sched.Of(l.Node) }
 
 // Query implements Log.
 func (l local) Query(ctx context.Context, question string) (answer string, err error) {
-	if wait := l.service.longPolls(l.Node)(question); wait != nil {
+	// Without a clock, only the commands that accompany short polls advance time.
+	if wait := l.service.longPolls(l.Node)(question); wait != nil && l.service.clock != nil {
 		if question, err = wait(ctx); err != nil {
 			return "", err
 		}

@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/lock/client"
@@ -26,6 +27,9 @@ type observedTable struct {
 	*client.Service
 	process *service.Process
 }
+
+// ApplicationVersion implements rsm.Versioned, because a wrapper inherits no version.
+func (t observedTable) ApplicationVersion() uint64 { return private.VersionOf(t.Service) }
 
 func (t observedTable) Apply(index uint64, command string) string {
 	t.process.Compute()
