@@ -32,7 +32,7 @@ func (n *node) takeExcess() (excess []machine.NodeID) {
 
 func (p *Prober) forgetDeparted(out *machine.Output) {
 	for _, id := range p.takeExcess() {
-		p.Forget(id, out)
+		p.forget(id, out)
 	}
 }
 

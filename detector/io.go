@@ -96,7 +96,7 @@ const (
 const (
 	ActionSpread     machine.Action = "Spread"
 	ActionHandleMeet machine.Action = "HandleMeet"
-	ActionGreet      machine.Action = "Greet"
+	actionGreet      machine.Action = "Greet"
 	ActionBeat       machine.Action = "Beat"
 	ActionWatch      machine.Action = "Watch"
 	ActionHandleBeat machine.Action = "HandleBeat"

@@ -3,20 +3,23 @@ package detector
 import (
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Admit adds an unknown member as alive, without gossip about it. It is for a
+func init() { private.AdmitMember, private.ForgetMember = (*Prober).admit, (*Prober).forget }
+
+// admit adds an unknown member as alive, without gossip about it. It is for a
 // host that discovers members itself.
-func (p *Prober) Admit(id machine.NodeID, incarnation Incarnation, out *machine.Output) {
+func (p *Prober) admit(id machine.NodeID, incarnation Incarnation, out *machine.Output) {
 	if _, known := p.find(id); !known {
 		p.set(Member{id, incarnation, Alive}, out)
 	}
 }
 
-// Forget removes another member that is dead or has left. From then on the host
+// forget removes another member that is dead or has left. From then on the host
 // must withhold updates about that member, because a stale one would add it again.
-func (p *Prober) Forget(id machine.NodeID, out *machine.Output) {
+func (p *Prober) forget(id machine.NodeID, out *machine.Output) {
 	at, known := p.find(id)
 	if !known || id == p.id || p.table[at].status < Dead {
 		return

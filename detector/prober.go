@@ -95,7 +95,7 @@ func (p *Prober) Step(in machine.Input, out *machine.Output) {
 		switch op := in.Op.(type) {
 		case Leave:
 			p.leave(now, in.ID, out)
-		case Greet:
+		case greeting:
 			p.greet(now, in.ID, op, out)
 		}
 	case machine.Persisted, machine.Flush:

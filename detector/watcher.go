@@ -98,7 +98,7 @@ func (w *Watcher) Step(in machine.Input, out *machine.Output) {
 		switch op := in.Op.(type) {
 		case Leave:
 			w.leave(in.ID, out)
-		case Greet:
+		case greeting:
 			w.greet(in.ID, op, out)
 		}
 	case machine.Persisted, machine.Flush:

@@ -44,8 +44,7 @@ type Config struct {
 	// AnyPeer lets any node of the cluster connect to a host with
 	// MembersChange, even one that is not in Peers. The host advertises its own
 	// entry in Peers, and stores the addresses that such nodes advertise. It
-	// forgets former peers only if each Application has a method
-	// Listed() []machine.NodeID, which returns its members without blocking.
+	// forgets no former peers, except in a detector/group.
 	AnyPeer bool
 	// Dynamic is for groups that change their membership at run time and call
 	// Group.SetPeers. At the first start, Peers lists the initial members,

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -128,11 +129,16 @@ func (r *Runner) Do(ctx context.Context, q Request) (_ machine.Result, err error
 
 // Start submits a request without blocking, and fails if the limit of pending
 // requests is reached. After an error, Request.Done is not called.
-func (r *Runner) Start(q Request) (*Call, error) {
+func (r *Runner) Start(q Request) (*Call, error) { return r.start(context.Background(), q) }
+
+func init() { private.StartRequest = (*Runner).start }
+
+// start is Start, but accepts a context of [Runner.Enter] during Shutdown.
+func (r *Runner) start(ctx context.Context, q Request) (*Call, error) {
 	if !r.tryAcquire() {
 		return nil, outcome.NotApplied(r.full())
 	}
-	return r.submit(context.Background(), q)
+	return r.submit(ctx, q)
 }
 
 // Post submits a request whose response is ignored. It is not tracked, so the

@@ -14,7 +14,10 @@ import (
 func init() { private.Folders, private.UnlistedPeers = (*Host).folders, (*Host).unlistedPeers }
 
 // lister is an Application that knows its members. It lists none until it does.
-type lister interface{ Listed() []machine.NodeID }
+type lister interface {
+	// Listed must not block.
+	Listed(private.Key) []machine.NodeID
+}
 
 // listed returns the members according to the applications of a host with AnyPeer.
 // It reports false if there may be others.
@@ -27,7 +30,7 @@ func (h *Host) listed() (_ nodeSet, complete bool) {
 	for _, g := range groups {
 		var ids []machine.NodeID
 		if app, ok := g.app.(lister); ok {
-			ids = app.Listed()
+			ids = app.Listed(private.Key{})
 		}
 		members.add(ids)
 		complete = complete && len(ids) > 0

@@ -6,6 +6,7 @@ import (
 
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -22,7 +23,7 @@ func (a application) Apply(c machine.Command) { a.note(c.(detector.Change)) }
 func (a application) Tell(from machine.NodeID, message []byte) { a.receiveAddresses(from, message) }
 
 // Listed returns the members that the host must not forget. See host.Config.AnyPeer.
-func (a application) Listed() []machine.NodeID { return a.lastView().upTo(detector.Dead) }
+func (a application) Listed(private.Key) []machine.NodeID { return a.lastView().upTo(detector.Dead) }
 
 // withheld is a change to alive that waits for its member's address.
 type withheld struct {

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
@@ -24,6 +23,7 @@ const (
 )
 
 var (
+	greeting      = private.Greeting.(func(machine.NodeID) machine.Op)
 	folders       = private.Folders.(func(*host.Host) map[machine.NodeID]string)
 	unlistedPeers = private.UnlistedPeers.(func(*host.Host) []machine.NodeID)
 )
@@ -130,7 +130,7 @@ func (d *Detector) register(c *Config, list *memberList) {
 	ctx, cancel := d.rt.WithTimeout(context.Background(), seedTimeout)
 	defer cancel()
 	for pause := registerPause; !slices.ContainsFunc(list.Running, func(r record) bool { return r.ID == c.ID }); pause *= 2 {
-		d.runner.Post(detector.Greet{ID: list.Node})
+		d.runner.Post(greeting(list.Node))
 		d.rt.Sleep(min(pause, seedGrace))
 		var err error
 		if list, err = askSeed(ctx, d.rt, c, list.seed); err != nil {

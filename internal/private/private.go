@@ -11,6 +11,12 @@ var (
 	Folders any
 	// UnlistedPeers is a method of host.Host.
 	UnlistedPeers any
+	// StartRequest is a method of host.Runner.
+	StartRequest any
+	// AdmitMember and ForgetMember are methods of detector.Prober.
+	AdmitMember, ForgetMember any
+	// Greeting is a function of package detector.
+	Greeting any
 	// SharedByGroups is a method of host.Host.
 	SharedByGroups any
 	// SessionExpired is a method of rsm.Replica.
@@ -24,3 +30,6 @@ var (
 	// EndSync is a method of kv.State.
 	EndSync any
 )
+
+// Key is the parameter of a method that only Tenet's packages can implement.
+type Key struct{}

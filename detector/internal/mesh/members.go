@@ -131,7 +131,7 @@ func (n *Node) admit(id machine.NodeID, c card) {
 	p := &peer{Member: c.Member, id: id, status: detector.Left, version: c.version, seen: window{floor: c.broadcasts}}
 	n.peers[id] = p
 	var out machine.Output
-	n.prober.Admit(id, c.incarnation, &out)
+	admitMember(n.prober, id, c.incarnation, &out)
 	n.execute(&out)
 	// Of two processes with one name, the younger yields. Only the lower ID
 	// compares the uptimes, since two comparisons could disagree.
@@ -218,7 +218,7 @@ func (n *Node) forget() {
 		n.departed = slices.Delete(n.departed, 0, 1)
 		delete(n.peers, p.id)
 		var out machine.Output
-		n.prober.Forget(p.id, &out)
+		forgetMember(n.prober, p.id, &out)
 		n.execute(&out)
 		if p.status == detector.Dead && n.holders[p.Name] == nil {
 			n.seeds.lose(p.Addr, n.now+lostIntervals*n.interval)
