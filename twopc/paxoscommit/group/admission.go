@@ -3,6 +3,7 @@ package group
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -11,66 +12,97 @@ import (
 )
 
 // A coordinator admits calls, not transactions. So a client that is idle between
-// two calls holds no slot, and a participant that is slow or down delays only the
-// transactions that need it.
+// two calls holds no slot, and a participant that is slow or down delays no Enlist
+// at another one.
 
-// gate limits the calls in flight to as many as complete with a short queue.
-type gate struct {
-	rt         *sched.Scheduler
-	controller *admission.Controller
-}
+const (
+	// overloadMemory is how long a participant counts as overloaded after a rejection.
+	overloadMemory = time.Second
+	// maxSilence is the time without any response after which work may be lost.
+	maxSilence = 2 * time.Second
+)
 
-// gates is the admission control for one participant. Each Enlist passes all. The
-// first of a transaction passes first before that, and keeps that slot meanwhile. So
-// new transactions are rejected rather than those that have already cost work.
+// gates is the admission control for one participant. Each Enlist needs a slot of
+// calls. The first of a transaction takes a slot of newTxns before that. So new
+// transactions are rejected rather than those that have already cost work.
 type gates struct {
-	first, all gate
-	rejected   atomic.Pointer[time.Time] // when a call was last rejected
+	rt             *sched.Scheduler
+	newTxns, calls *admission.Controller
+	// rejected and responded are the times of the last rejection and response.
+	rejected, responded atomic.Pointer[time.Time]
 }
 
-// overloadMemory is how long a participant counts as overloaded after a rejection.
-const overloadMemory = time.Second
+func (n *Node) newGates() *gates {
+	return &gates{rt: n.rt, newTxns: n.newController(), calls: n.newController()}
+}
 
-func (n *Node) newGate() gate {
+func (n *Node) newController() *admission.Controller {
 	controller := admission.New(n.rt, admission.Config{Patient: true})
 	controller.Track("a coordinator", n.group.Stopped())
-	return gate{n.rt, controller}
+	return controller
 }
 
-// do makes a call once it is admitted.
-func (g gate) do(ctx context.Context, bytes int, call func() error) error {
-	permit, err := g.controller.Enter(ctx, bytes)
-	if err != nil {
-		return err
+// slots is what one Enlist holds at the gates of its participant.
+type slots struct {
+	gates *gates
+	taken []slot
+}
+
+type slot struct {
+	controller *admission.Controller
+	permit     admission.Permit
+	since      time.Time
+}
+
+// acquire waits for admission. ctx has a deadline.
+func (s *slots) acquire(ctx context.Context, first bool, bytes int) error {
+	if first {
+		if err := s.take(s.gates.hurry(ctx), s.gates.newTxns, bytes); err != nil {
+			return err
+		}
 	}
-	begun := g.rt.Now()
-	err = call()
-	overdue := errors.Is(ctx.Err(), context.DeadlineExceeded) && g.rt.Since(begun) > admission.WindowSlack
-	g.controller.Leave(permit, err == nil || overdue)
+	return s.take(ctx, s.gates.calls, bytes)
+}
+
+func (s *slots) take(ctx context.Context, controller *admission.Controller, bytes int) error {
+	permit, err := controller.Enter(ctx, bytes)
+	if err == nil {
+		s.taken = append(s.taken, slot{controller, permit, s.gates.rt.Now()})
+	}
 	return err
 }
 
-// do is gate.do for an Enlist, whose context has a deadline.
-func (g *gates) do(ctx context.Context, first bool, bytes int, call func() error) (err error) {
-	if first {
-		err = g.first.do(g.hurry(ctx), bytes, func() error { return g.all.do(ctx, bytes, call) })
-	} else {
-		err = g.all.do(ctx, bytes, call)
+// releaseIfSilent frees the slots early if the participant responds to no call.
+// Work is sent only once, so calls that are lost would block it after its return.
+func (s *slots) releaseIfSilent() {
+	if last := s.gates.responded.Load(); last != nil && s.gates.rt.Since(*last) < maxSilence {
+		return
+	}
+	for _, one := range slices.Backward(s.taken) {
+		one.controller.Leave(one.permit, false)
+	}
+	s.taken = nil
+}
+
+// finish frees the slots of a call that has returned err.
+func (s *slots) finish(ctx context.Context, err error) {
+	now := s.gates.rt.Now()
+	for _, one := range slices.Backward(s.taken) {
+		overdue := errors.Is(ctx.Err(), context.DeadlineExceeded) && now.Sub(one.since) > admission.WindowSlack
+		one.controller.Leave(one.permit, err == nil || overdue)
 	}
 	if errors.Is(err, admission.ErrOverloaded) {
-		g.rejected.Store(new(g.all.rt.Now()))
+		s.gates.rejected.Store(&now)
 	}
-	return err
 }
 
 // hurry reserves half of a transaction's time for its later calls, during an overload.
 func (g *gates) hurry(ctx context.Context) context.Context {
-	rt := g.all.rt
-	if last := g.rejected.Load(); last == nil || rt.Since(*last) > overloadMemory {
+	if last := g.rejected.Load(); last == nil || g.rt.Since(*last) > overloadMemory {
 		return ctx
 	}
 	deadline, _ := ctx.Deadline()
-	return hurried{ctx, deadline.Add(-rt.Until(deadline) / 2)}
+	return hurried{ctx, deadline.Add(-g.rt.Until(deadline) / 2)}
 }
 
 // hurried makes admission control plan with an earlier deadline.

@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
+	"github.com/tenet-go/tenet/twopc/paxoscommit/group"
 )
 
 // slow is a diary whose Enlist takes time.
@@ -103,6 +104,39 @@ func TestABurstThatFitsItsDeadlinesIsServed(t *testing.T) {
 			all.Go(func() { errs[i] = c.transact(6*time.Second, 2, 3) })
 			time.Sleep(hop)
 		}
+		all.Wait()
+		require.NoError(c, errors.Join(errs...))
+	})
+}
+
+func TestLostWorkDoesNotBlockARestartedParticipant(t *testing.T) {
+	run(t, false, func(c *cluster) {
+		var all sync.WaitGroup
+		defer all.Wait()
+		for range 40 {
+			all.Go(func() { _ = c.transact(time.Minute, 2) }) // most time out
+		}
+		time.Sleep(hop / 2)
+		c.crash(2)
+		c.start(2)
+		time.Sleep(5 * time.Second) // until they are connected
+		require.NoError(c, c.transact(time.Second, 2))
+	})
+}
+
+func TestShutdownWaitsForQueuedCommits(t *testing.T) {
+	run(t, false, func(c *cluster) {
+		var txns []*group.Txn
+		for range 50 {
+			txns = append(txns, c.begin(2))
+		}
+		errs := make([]error, len(txns))
+		var all sync.WaitGroup
+		for i, txn := range txns {
+			all.Go(func() { errs[i] = txn.Commit(c.Context()) })
+		}
+		time.Sleep(hop / 2)
+		require.NoError(c, c.at[1].Shutdown(c.Context()))
 		all.Wait()
 		require.NoError(c, errors.Join(errs...))
 	})

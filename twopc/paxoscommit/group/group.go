@@ -28,6 +28,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
@@ -142,7 +143,7 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 	peers := map[machine.NodeID]string{}
 	for _, id := range n.nodes {
 		peers[id] = h.AddressOf(id)
-		n.enlists[id] = &gates{first: n.newGate(), all: n.newGate()}
+		n.enlists[id] = n.newGates()
 	}
 	if err := g.Start((*application)(n)); err != nil {
 		return nil, err
@@ -192,7 +193,7 @@ func (n *Node) Resolve(ctx context.Context, t twopc.Txn) error {
 // describe the transaction, which may commit even if this request is not
 // applied.
 func (n *Node) decide(ctx context.Context, t twopc.Txn, op machine.Op) error {
-	c, err := n.deciderOf(t, op)
+	c, err := n.deciderOf(ctx, t, op)
 	if err == nil {
 		var result machine.Result
 		if result, err = c.Wait(ctx); err == nil {
@@ -216,9 +217,11 @@ func errorOf(op machine.Op, ended twopc.Ended) error {
 	return err
 }
 
+var startRequest = private.StartRequest.(func(*host.Runner, context.Context, host.Request) (*host.Call, error))
+
 // deciderOf returns the call that waits for the outcome of t. If there is none,
 // it submits op.
-func (n *Node) deciderOf(t twopc.Txn, op machine.Op) (*host.Call, error) {
+func (n *Node) deciderOf(ctx context.Context, t twopc.Txn, op machine.Op) (*host.Call, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if c := n.deciding[t]; c != nil {
@@ -228,7 +231,7 @@ func (n *Node) deciderOf(t twopc.Txn, op machine.Op) (*host.Call, error) {
 		// The machine does not resolve an active transaction, and aborts no other.
 		n.runner.Post(twopc.Abort{Txn: t})
 	}
-	c, err := n.runner.Start(host.Request{Op: op, Done: func(machine.Result, error) {
+	c, err := startRequest(n.runner, ctx, host.Request{Op: op, Done: func(machine.Result, error) {
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		delete(n.deciding, t)

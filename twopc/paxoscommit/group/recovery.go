@@ -75,7 +75,7 @@ func (n *Node) resolveOrphan(ctx context.Context, t twopc.Txn) error {
 	if err := n.confirm(ctx); err != nil {
 		return err
 	}
-	call, err := n.deciderOf(t, paxoscommit.Resolve{Txn: t})
+	call, err := n.deciderOf(ctx, t, paxoscommit.Resolve{Txn: t})
 	if err != nil {
 		return err
 	}

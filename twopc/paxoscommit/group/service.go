@@ -18,9 +18,9 @@ import (
 // next start. If such an Abort fails, Shutdown returns its error, and the next
 // start may not repeat it, unless the manager is a [DurableManager].
 //
-// A transaction on which Commit has not been called yet is aborted, as is one
-// whose Commit waits for admission. Commit nevertheless returns
-// twopc.ErrUnknown, because the node cannot look up the outcome.
+// A transaction on which Commit has not been called yet is aborted. A later
+// Commit nevertheless returns twopc.ErrUnknown, because the node cannot look up
+// the outcome.
 func (n *Node) Shutdown(ctx context.Context) error {
 	n.graceful.Store(true)
 	n.stopResolving()

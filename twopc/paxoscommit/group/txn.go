@@ -59,10 +59,7 @@ func (t *Txn) Enlist(ctx context.Context, at machine.NodeID, work string) (answe
 	defer interrupt()
 	first, err := t.admit(at, work, interrupt)
 	if err == nil {
-		err = t.node.enlists[at].do(waiting, first, len(work), func() (err error) {
-			answer, err = t.ask(waiting, at, work)
-			return err
-		})
+		answer, err = t.ask(waiting, at, work, first)
 	}
 	if err != nil && errors.Is(err, waiting.Err()) {
 		err = ownErr(waiting, outcome.ContextErr(waiting))
@@ -109,8 +106,13 @@ func (t *Txn) send(ctx context.Context, at machine.NodeID, work string) {
 	}
 }
 
-// ask sends work to a manager, and waits for the result.
-func (t *Txn) ask(ctx context.Context, at machine.NodeID, work string) (string, error) {
+// ask sends work to a manager once it is admitted, and waits for the result.
+func (t *Txn) ask(ctx context.Context, at machine.NodeID, work string, first bool) (_ string, err error) {
+	held := slots{gates: t.node.enlists[at]}
+	defer func() { held.finish(ctx, err) }()
+	if err := held.acquire(ctx, first, len(work)); err != nil {
+		return "", err
+	}
 	n, key, answers := t.node, branch{t.id, at}, make(chan note, 1)
 	n.mu.Lock()
 	n.enlisting[key] = answers
@@ -121,16 +123,23 @@ func (t *Txn) ask(ctx context.Context, at machine.NodeID, work string) (string, 
 		delete(n.enlisting, key)
 	}()
 	t.send(ctx, at, work)
-	select {
-	case answer := <-sched.Case(n.rt, answers):
-		if answer.kind == failed {
-			return "", errors.New(answer.text)
+	ticker := n.rt.NewTicker(maxSilence)
+	defer ticker.Stop()
+	for {
+		select {
+		case answer := <-sched.Case(n.rt, answers):
+			held.gates.responded.Store(new(n.rt.Now()))
+			if answer.kind == failed {
+				return "", errors.New(answer.text)
+			}
+			return answer.text, nil
+		case <-sched.Case(n.rt, ticker.C):
+			held.releaseIfSilent()
+		case <-sched.Case(n.rt, ctx.Done()):
+			return "", ctx.Err()
+		case <-sched.Wait(n.rt, n.group.Stopped()):
+			return "", n.group.Err()
 		}
-		return answer.text, nil
-	case <-sched.Case(n.rt, ctx.Done()):
-		return "", ctx.Err()
-	case <-sched.Wait(n.rt, n.group.Stopped()):
-		return "", n.group.Err()
 	}
 }
 
@@ -157,6 +166,11 @@ func (t *Txn) Commit(ctx context.Context) error {
 
 // commitAdmitted starts the vote once admission control allows it.
 func (t *Txn) commitAdmitted(ctx context.Context, op twopc.Commit) error {
+	draining, err := t.node.runner.Enter(ctx) // so that Shutdown waits for the queue
+	if err != nil {
+		return t.node.decide(ctx, t.id, op) // which reports that the node is closed
+	}
+	defer t.node.runner.Leave()
 	permit, err := t.node.commits.Enter(ctx, 0)
 	if err != nil {
 		t.mu.Lock()
@@ -164,7 +178,7 @@ func (t *Txn) commitAdmitted(ctx context.Context, op twopc.Commit) error {
 		t.commits--
 		return t.abort(outcome.Cause(err))
 	}
-	err = t.node.decide(ctx, t.id, op)
+	err = t.node.decide(draining, t.id, op)
 	t.node.commits.Leave(permit, err)
 	return err
 }
