@@ -57,7 +57,8 @@ const maxLeaving = 1024
 var ErrClosed = outcome.Closed("group: closed")
 
 // Join starts a member. Its error lists every invalid field of c, or describes
-// the problem with the data directory or the seeds.
+// the problem with the data directory or the seeds. Join waits up to 5 s for a
+// seed, and about as long again until that seed lists the member.
 func Join(c Config) (*Detector, error) {
 	configured, err := c.complete()
 	if err != nil {

@@ -112,7 +112,23 @@ func TestSeedsRejectAForeignDiskAndOtherSettings(t *testing.T) {
 	})
 }
 
-func TestAnOldDiskRepeatsNoIncarnation(t *testing.T) {
+// Member 2 has a seed at which another group appears later.
+func TestGroupsMergeUnlessTheirIDsCollide(t *testing.T) {
+	eachMethod(t, func(t *testing.T, config detector.Config) {
+		for founder, size := range map[machine.NodeID]int{1: 2, 3: 4} {
+			c := startSeeded(t, config, 1)
+			require.NoError(t, c.seeded(2, "node2", "node1:1", "other:1"))
+			other := &cluster{t, c.network, map[machine.NodeID]*disktest.Disk{}, map[machine.NodeID]*group.Detector{}, config, true}
+			t.Cleanup(other.close)
+			require.NoError(t, other.seeded(founder, "other"))
+			require.NoError(t, other.seeded(4, "node4", "other:1"))
+			c.agree(size)
+			other.agree(size)
+		}
+	})
+}
+
+func TestAnOldDiskIsRejected(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startSeeded(t, detector.Config{}, 3)
 		c.leave(3)

@@ -153,7 +153,7 @@ func (d *Detector) needsSeeds(c *Config, members view) bool {
 func (d *Detector) learnFromSeeds(ctx context.Context, c *Config) {
 	self := d.book.applicant(c, false)
 	lists, _ := askSeeds(ctx, d.rt, c, c.Seeds, func(list *memberList) {
-		if self.objection(list) == nil {
+		if self.objection(list) == nil && !d.collides(list) {
 			d.discover(list.Running)
 		}
 	})
@@ -163,4 +163,14 @@ func (d *Detector) learnFromSeeds(ctx context.Context, c *Config) {
 	if d.view.alone() {
 		d.rejection = err
 	}
+}
+
+// collides reports whether another node runs in a seed's group under the ID of a
+// member. Merging such groups would mix up the two nodes' addresses and statuses.
+func (d *Detector) collides(list *memberList) bool {
+	members, known := d.lastView(), folders(d.host)
+	return slices.ContainsFunc(list.Running, func(r record) bool {
+		ours, theirs := known[r.ID], list.Folders[r.ID]
+		return members.lists(r.ID) && ours != "" && theirs != "" && ours != theirs
+	})
 }
