@@ -72,7 +72,7 @@ func create(driver string, settings []string, initialize func(*Server) error) (_
 	}
 	s := &Server{Driver: driver, password: rand.Text()}
 	_, s.port, _ = net.SplitHostPort(addresses[0])
-	if s.dir, err = os.MkdirTemp("", "tenet-sql-"); err != nil {
+	if s.dir, err = os.MkdirTemp(tempDir(), "tenet-sql-"); err != nil {
 		return nil, err
 	}
 	defer func() {
@@ -95,6 +95,14 @@ func create(driver string, settings []string, initialize func(*Server) error) (_
 	return s, nil
 }
 
+// tempDir ignores the TMPDIR of root, which the servers' user may be unable to enter.
+func tempDir() string {
+	if os.Geteuid() == 0 {
+		return "/tmp"
+	}
+	return os.TempDir()
+}
+
 func (s *Server) write(name, text string) error {
 	path := filepath.Join(s.dir, name)
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
@@ -103,10 +111,11 @@ func (s *Server) write(name, text string) error {
 	return chown(path)
 }
 
-// command looks for a program in PATH, and where Debian installs it.
+// command looks for a program where Debian installs it, and then in PATH, which
+// may have directories that only the caller can enter.
 func (s *Server) command(args ...string) (*exec.Cmd, error) {
 	versions, _ := filepath.Glob("/usr/lib/postgresql/*/bin/" + args[0]) // the pattern is valid
-	for _, name := range append([]string{args[0], "/usr/sbin/" + args[0]}, versions...) {
+	for _, name := range append(versions, "/usr/sbin/"+args[0], "/usr/bin/"+args[0], args[0]) {
 		if path, err := exec.LookPath(name); err == nil {
 			c := exec.Command(path, args[1:]...)
 			c.Dir, c.SysProcAttr = s.dir, attributes()
