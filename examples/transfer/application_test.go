@@ -180,14 +180,15 @@ func report(m *sqltx.Manager, id int) {
 
 type application struct {
 	*exec.Cmd
-	lines *bufio.Scanner
+	lines    *bufio.Scanner
+	watchdog *time.Timer // kills the process
 }
 
 func (b *bank) start(j job) application {
 	j.Sources = b.sources
 	text, err := json.Marshal(j)
 	require.NoError(b, err)
-	ctx, cancel := context.WithTimeout(b.Context(), timeout)
+	ctx, cancel := context.WithCancel(b.Context())
 	c := exec.CommandContext(ctx, os.Args[0])
 	c.Env, c.Stderr = append(os.Environ(), jobVariable+"="+string(text)), os.Stderr
 	c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
@@ -196,10 +197,10 @@ func (b *bank) start(j job) application {
 	out, err := c.StdoutPipe()
 	require.NoError(b, err)
 	require.NoError(b, c.Start())
-	a := application{c, bufio.NewScanner(out)}
+	a := application{c, bufio.NewScanner(out), time.AfterFunc(timeout, cancel)}
 	b.Cleanup(func() {
 		a.kill()
-		cancel()
+		a.watchdog.Stop()
 	})
 	for range j.Paused {
 		require.True(b, a.lines.Scan(), "every transfer reaches its step")

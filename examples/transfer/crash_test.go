@@ -228,6 +228,7 @@ func TestTransfersUnderKills(t *testing.T) {
 		servers := [][]*sqlserver.Server{nil, {postgres}, {mariadb}, nil, {postgres, mariadb}}
 		kills := 0
 		for ; acknowledged < transfers; kills++ {
+			app.watchdog.Reset(timeout)
 			for next := acknowledged + 400 + rand.IntN(400); acknowledged < next; {
 				require.True(b, app.lines.Scan(), "the application makes progress")
 				note(app.lines.Text())

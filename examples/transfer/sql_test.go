@@ -232,6 +232,63 @@ func TestNoCommitWhileAttached(t *testing.T) {
 	require.Empty(t, b.audit(outcomes{halfCommitted: true}))
 }
 
+// The owner finishes its branch just before the KILL arrives, and the
+// application takes a connection from the same pool.
+func TestLateKillHitsNobodyElse(t *testing.T) {
+	b := newBank(t)
+	var paused, killing, killed atomic.Bool
+	owner, resumeOwner := context.WithCancel(t.Context())
+	defer resumeOwner()
+	killer, resumeKiller := context.WithCancel(t.Context())
+	defer resumeKiller()
+	pools := b.pools(pauseAt(halfCommitted, func() {
+		paused.Store(true)
+		<-owner.Done()
+	}))
+	m, result := b.open(b.config(""), pools), make(chan error, 1)
+	go func() { result <- move(m, 1) }()
+	b.await("the transfer pauses", paused.Load)
+
+	other := b.open(b.config(""), b.pools(func(query string, execute func(string) error) error {
+		if strings.HasPrefix(query, "KILL") {
+			killing.Store(true)
+			<-killer.Done()
+			defer killed.Store(true)
+		}
+		return execute(query)
+	}))
+	list, err := other.InDoubt(t.Context())
+	require.NoError(t, err)
+	require.Len(t, list, 1)
+	go func() { _ = other.Resolve(t.Context(), list[0].ID, true) }() // recovery retries it
+	b.await("recovery sends KILL", killing.Load)
+
+	resumeOwner()
+	require.NoError(t, <-result)
+	bystander, err := pools["b"].Conn(t.Context())
+	require.NoError(t, err)
+	resumeKiller()
+	b.await("the KILL has arrived", killed.Load)
+	require.NoError(t, errors.Join(bystander.PingContext(t.Context()), bystander.Close()))
+	require.Empty(t, b.audit(outcomes{1: true}))
+}
+
+func TestOtherHolderOfSessionLockSurvives(t *testing.T) {
+	b := newBank(t)
+	n := node{Dir: t.TempDir()}
+	b.start(job{Paused: map[int]node{halfCommitted: n}}).kill()
+	var split, locked int
+	var xid string
+	require.NoError(t, b.my.QueryRow("XA RECOVER").Scan(new(int), &split, new(int), &xid))
+	bystander, err := b.my.Conn(t.Context())
+	require.NoError(t, err)
+	require.NoError(t, bystander.QueryRowContext(t.Context(), "SELECT GET_LOCK(?, ?)", xid[split:], timeout.Seconds()).Scan(&locked))
+	require.Equal(t, 1, locked)
+	b.open(n.config(), b.pools(nil))
+	require.Empty(t, b.audit(outcomes{halfCommitted: true}))
+	require.NoError(t, errors.Join(bystander.PingContext(t.Context()), bystander.Close()))
+}
+
 type row struct {
 	db string
 	id int
@@ -320,6 +377,10 @@ func TestUnsuitableSettings(t *testing.T) {
 	pools := b.pools(nil)
 	pools["a"].SetMaxOpenConns(1)
 	require.ErrorContains(t, b.refusal(pools), "SetMaxOpenConns")
+
+	b.exec(b.my, "SET GLOBAL read_only = ON")
+	assert.ErrorContains(t, b.refusal(b.pools(nil)), "connect to the primary")
+	b.exec(b.my, "SET GLOBAL read_only = OFF")
 
 	server, err := sqlserver.Postgres("pgx")
 	require.NoError(t, err)

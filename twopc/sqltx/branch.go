@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 )
 
 // A branch keeps its connection through both phases. A caller that takes it
@@ -14,6 +15,8 @@ type branch struct {
 	run  context.Context // ends when Run returns
 	conn *sql.Conn       // nil if the branch has failed to begin
 	xid  xid
+	// preparing is when Prepare was called.
+	preparing time.Time
 	// keep cancels the release at the end of Run. It is nil until the branch is
 	// prepared.
 	keep func() bool
@@ -35,11 +38,11 @@ func (d *database) take(id string) *branch {
 
 // release gives up a branch's connection. After an error it may be in a
 // transaction, and must not return to the pool.
-func (d *database) release(b *branch, err error) {
-	if err != nil {
-		discard(b.conn)
-	} else {
+func (d *database) release(b *branch, reuse bool) {
+	if reuse {
 		_ = b.conn.Close() // it fails only if conn is closed
+	} else {
+		discard(b.conn)
 	}
 	<-d.slots
 }
@@ -70,8 +73,9 @@ func (d *database) Prepare(ctx context.Context, id string) error {
 	if b == nil {
 		return errors.New("the database has no open transaction: pass its name to Manager.Run, and not to Tx.Branch")
 	}
+	b.preparing = time.Now()
 	if err := d.dialect.prepare(ctx, b.conn, b.xid); err != nil {
-		d.release(b, err)
+		d.release(b, false)
 		return err
 	}
 	// If Run returns first, the decision may be left to another process.
@@ -80,7 +84,7 @@ func (d *database) Prepare(ctx context.Context, id string) error {
 	d.branches[id] = b
 	b.keep = context.AfterFunc(b.run, func() {
 		if d.take(id) != nil {
-			d.release(b, b.run.Err())
+			d.release(b, false)
 		}
 	})
 	return nil
@@ -96,12 +100,12 @@ func (d *database) finish(ctx context.Context, id string, v verb) error {
 	case b.conn == nil:
 		return nil
 	case b.keep == nil:
-		d.release(b, d.dialect.rollback(ctx, b.conn, b.xid))
+		d.release(b, d.dialect.rollback(ctx, b.conn, b.xid) == nil)
 		return nil // a discarded connection rolls back too
 	default:
 		b.keep()
 		err := d.dialect.finish(ctx, b.conn, b.xid, v)
-		d.release(b, err)
+		d.release(b, err == nil && d.dialect.reusable(b.preparing))
 		return err
 	}
 }

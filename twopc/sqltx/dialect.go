@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 )
 
 // errUnsuitable marks the errors that only a change of configuration ends.
@@ -25,6 +26,9 @@ type dialect interface {
 	prepare(context.Context, *sql.Conn, xid) error
 	// finish ends a prepared branch.
 	finish(context.Context, *sql.Conn, xid, verb) error
+	// reusable reports whether a connection that has just finished its branch may
+	// return to the pool. preparing is when it began to prepare the branch.
+	reusable(preparing time.Time) bool
 	// prepared lists the prepared branches.
 	prepared(context.Context, *sql.Conn) ([]xid, error)
 	// adopt lets a connection finish a branch that another one has prepared.
@@ -51,10 +55,8 @@ func detect(ctx context.Context, conn *sql.Conn) (dialect, error) {
 		return nil, fmt.Errorf("identify the server as PostgreSQL, MySQL or MariaDB: %w", err)
 	case strings.HasPrefix(version, "PostgreSQL"):
 		return postgres{}, nil
-	case strings.IndexAny(version, "123456789") == 0:
-		return &mysql{sessions: map[any]string{}}, nil
 	}
-	return nil, fmt.Errorf("%w: unsupported server %q: use PostgreSQL, MySQL or MariaDB", errUnsuitable, version)
+	return newMySQL(version)
 }
 
 // exec executes statements until one fails.

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"fmt"
 	"strings"
+	"time"
 )
 
 type postgres struct{}
@@ -51,6 +52,8 @@ func (p postgres) prepare(ctx context.Context, conn *sql.Conn, x xid) error {
 func (p postgres) finish(ctx context.Context, conn *sql.Conn, x xid, v verb) error {
 	return exec(ctx, conn, string(v)+" PREPARED "+p.quote(x))
 }
+
+func (postgres) reusable(time.Time) bool { return true }
 
 func (postgres) prepared(ctx context.Context, conn *sql.Conn) (xids []xid, err error) {
 	const query = "SELECT gid FROM pg_catalog.pg_prepared_xacts WHERE database = current_database()"

@@ -54,7 +54,8 @@ type Tx struct {
 // the pools first. One connection of each is reserved for recovery.
 //
 // Open fails if a database cannot take part, as with max_prepared_transactions
-// = 0. A database that does not respond within 2 s is checked when it does.
+// = 0. If it cannot connect within 2 s, even because of a wrong password, the
+// check is postponed, and Run and Health report the error.
 func Open(ctx context.Context, config coordinator.Config, databases map[string]*sql.DB) (*Manager, error) {
 	m, err := newManager(&config, databases)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
@@ -59,6 +60,30 @@ END OF INNODB MONITOR OUTPUT`
 	require.False(t, mayHoldPrepared(status, "7"))
 	require.True(t, mayHoldPrepared("... truncated...\n"+status, "7"))
 	require.True(t, mayHoldPrepared(strings.TrimSuffix(status, "OUTPUT"), "7"))
+}
+
+func TestVersions(t *testing.T) {
+	for version, suitable := range map[string]bool{
+		"5.7.7-log": true, "8.4.0": true, "10.5.2-MariaDB": true, "10.11.6-MariaDB-0+deb12u1": true,
+		"5.6.51": false, "10.4.34-MariaDB": false, "CockroachDB CCL v23.1.0": false, "": false,
+	} {
+		_, err := newMySQL(version)
+		require.Equal(t, !suitable, errors.Is(err, errUnsuitable), version)
+	}
+}
+
+func TestSightings(t *testing.T) {
+	at := func(n time.Duration) time.Time { return time.Unix(0, 0).Add(n * killAfter) }
+	var s sightings
+	x, y := xid{branch: "x"}, xid{branch: "y"}
+	s.note([]xid{x}, at(0), at(1))
+	s.note([]xid{x}, at(1), at(2))
+	require.False(t, s.overdue(x), "slow listings prove nothing")
+	s.note([]xid{x, y}, at(2), at(2))
+	require.True(t, s.overdue(x))
+	require.False(t, s.overdue(y))
+	s.note([]xid{y}, at(3), at(3))
+	require.False(t, s.overdue(x), "it is finished")
 }
 
 var errDown = errors.New("the server is down")

@@ -1,0 +1,131 @@
+package sqltx
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"fmt"
+	"reflect"
+	"strings"
+	"time"
+)
+
+const maxSessions = 512
+
+// KILL takes no condition, and can arrive after the session has finished its
+// branch. The session must then have no other user. So recovery kills only
+// after it has seen the branch prepared for killAfter, and the owner closes a
+// session whose branch was prepared for retireAfter.
+const (
+	retireAfter = time.Second
+	killAfter   = 2 * retireAfter
+)
+
+// reusable also reads the wall clock, since the monotonic one can stop while
+// the machine is suspended.
+func (*mysql) reusable(preparing time.Time) bool {
+	return max(time.Since(preparing), time.Since(preparing.Round(0))) < retireAfter
+}
+
+// sightings bounds from below how long branches have been prepared.
+type sightings struct {
+	first map[xid]time.Time // the end of the first listing with each branch
+	last  time.Time         // the start of the last listing
+}
+
+func (s *sightings) note(xids []xid, start, end time.Time) {
+	first := make(map[xid]time.Time, len(xids))
+	for _, x := range xids {
+		first[x] = cmp.Or(s.first[x], end)
+	}
+	s.first, s.last = first, start
+}
+
+func (s *sightings) overdue(x xid) bool {
+	first, listed := s.first[x]
+	return listed && s.last.Sub(first) >= killAfter
+}
+
+// session caches the results of nameSession.
+func (m *mysql) session(ctx context.Context, conn *sql.Conn) (string, error) {
+	var key any
+	if err := conn.Raw(func(raw any) error { key = raw; return nil }); err != nil {
+		return "", err
+	}
+	if !reflect.ValueOf(key).Comparable() {
+		return nameSession(ctx, conn)
+	}
+	m.mu.Lock()
+	name, cached := m.sessions[key]
+	m.mu.Unlock()
+	if cached {
+		return name, nil
+	}
+	name, err := nameSession(ctx, conn)
+	if err != nil {
+		return "", err
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if len(m.sessions) == maxSessions {
+		clear(m.sessions) // a pool does not report which connections it closes
+	}
+	m.sessions[key] = name
+	return name, nil
+}
+
+// nameSession returns CONNECTION_ID-NONCE, and takes a user lock of that name
+// for the rest of the session. A restarted server reuses connection IDs.
+func nameSession(ctx context.Context, conn *sql.Conn) (name string, err error) {
+	err = exec(ctx, conn, "SET @tenet_session = COALESCE(@tenet_session, CONCAT(CONNECTION_ID(), '-"+rand.Text()+"'))")
+	if err == nil {
+		err = conn.QueryRowContext(ctx, "SELECT @tenet_session, GET_LOCK(@tenet_session, 0)").Scan(&name, new(int))
+	}
+	return name, err
+}
+
+// adopt ends the branch's session, which outlives a lost or frozen client by
+// hours, and fails until InnoDB has detached the branch from it.
+//
+// MariaDB releases the XID of a closing session before InnoDB releases its
+// transaction. In between, XA COMMIT succeeds and commits nothing: the branch
+// keeps its locks, and XA RECOVER omits it until the server restarts.
+func (m *mysql) adopt(ctx context.Context, conn *sql.Conn, x xid) error {
+	var holder sql.Null[uint64]
+	if err := conn.QueryRowContext(ctx, "SELECT IS_USED_LOCK(?)", x.session).Scan(&holder); err != nil {
+		return err
+	}
+	id, _, _ := strings.Cut(x.session, "-")
+	if holder.Valid && fmt.Sprint(holder.V) == id { // any session can take a free lock
+		if !m.sightings.overdue(x) {
+			return fmt.Errorf("session %s holds the branch: recovery ends it after %v", id, killAfter)
+		}
+		if err := exec(ctx, conn, fmt.Sprint("KILL CONNECTION ", holder.V)); err != nil {
+			return fmt.Errorf("end session %d, which holds the branch: %w", holder.V, err)
+		}
+	}
+	status, err := innodbStatus(ctx, conn)
+	if err == nil && mayHoldPrepared(status, id) {
+		return fmt.Errorf("the branch may still be attached to session %s: see SHOW ENGINE INNODB STATUS", id)
+	}
+	return err
+}
+
+// innodbStatus is current, unlike information_schema.innodb_trx.
+func innodbStatus(ctx context.Context, conn *sql.Conn) (status string, err error) {
+	err = conn.QueryRowContext(ctx, "SHOW ENGINE INNODB STATUS").Scan(new(any), new(any), &status)
+	return status, err
+}
+
+// mayHoldPrepared reports whether InnoDB's status shows a prepared transaction
+// of a connection, or is incomplete.
+func mayHoldPrepared(status, connectionID string) bool {
+	for _, transaction := range strings.Split(status, "\n---TRANSACTION ")[1:] {
+		state, details, _ := strings.Cut(transaction, "\n")
+		if strings.Contains(state, "(PREPARED)") && strings.Contains(details, " thread id "+connectionID+",") {
+			return true
+		}
+	}
+	return strings.Contains(status, "... truncated...\n") || !strings.Contains(status, "END OF INNODB MONITOR OUTPUT")
+}
