@@ -19,6 +19,9 @@ type gate struct {
 	// patient means that a prediction alone rejects nothing, so that a burst which
 	// fits into its deadlines is served in full. See predict.
 	patient bool
+	// surges enables surge, from nextSurge on.
+	surges    bool
+	nextSurge time.Time
 }
 
 // ticket is a command that waits at a gate.
@@ -29,11 +32,14 @@ type ticket struct {
 	// ticket, and its user calls decided without a lock.
 	decided func(slot, Verdict)
 
-	timeout time.Duration // from the start of the wait to the deadline
+	since   time.Time // the start of the wait
 	slot    slot
 	verdict Verdict
 	element *list.Element // nil unless it is queued
 }
+
+// timeout returns the time from the start of the wait to the deadline.
+func (t *ticket) timeout() time.Duration { return t.deadline.Sub(t.since) }
 
 // Verdict is the decision about a command.
 type Verdict uint8
@@ -70,8 +76,8 @@ func (g *gate) wait(now time.Time, t *ticket) {
 	if g.queue.Len() == 0 {
 		g.drain.begin(now)
 	}
-	t.timeout = t.deadline.Sub(now)
-	if !t.deadline.IsZero() && g.predict(t, g.queue.Len()+1) > maxWait(t.timeout) {
+	t.since = now
+	if !t.deadline.IsZero() && g.predict(t, g.queue.Len()+1) > maxWait(t.timeout()) {
 		t.verdict = Late
 		return
 	}
@@ -82,17 +88,23 @@ func (g *gate) wait(now time.Time, t *ticket) {
 // predict returns how long a ticket waits for this many commands. A patient gate
 // returns 0 until a command has waited in vain for half of the ticket's timeout.
 func (g *gate) predict(t *ticket, commands int) time.Duration {
-	if g.patient && t.timeout/2 > g.drain.missed {
+	if g.patient && t.timeout()/2 > g.drain.missed {
 		return 0
 	}
 	return g.drain.predict(commands)
+}
+
+// admit moves a ticket from the queue to the window.
+func (g *gate) admit(now time.Time, t *ticket) {
+	g.remove(t, Admitted)
+	t.slot = g.window.add(now, t.bytes)
 }
 
 // reject takes a hopeless ticket out of the queue.
 func (g *gate) reject(now time.Time, t *ticket) {
 	g.remove(t, Late)
 	if g.drain.known() {
-		g.drain.missed = max(g.drain.missed, t.timeout-t.deadline.Sub(now))
+		g.drain.missed = max(g.drain.missed, now.Sub(t.since))
 	}
 }
 
@@ -114,20 +126,20 @@ func (g *gate) leave(now time.Time, s slot, served bool) (decided []*ticket) {
 	g.window.remove(s)
 	if served {
 		g.window.measure(now, s)
+		decided = g.surge(now, s)
 	}
 	if g.queue.Len() == 0 {
-		return nil
+		return decided
 	}
 	if g.drain.count(now, g.window.target()) {
-		decided = g.sweep(now)
+		decided = append(decided, g.sweep(now)...)
 	}
 	for g.queue.Len() > 0 && g.window.open(now) {
 		t := g.queue.Front().Value.(*ticket)
 		if g.hopeless(now, t, 0) {
 			g.reject(now, t)
 		} else {
-			g.remove(t, Admitted)
-			t.slot = g.window.add(now, t.bytes)
+			g.admit(now, t)
 		}
 		decided = append(decided, t)
 	}

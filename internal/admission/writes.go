@@ -23,6 +23,7 @@ type Writes struct {
 func ForWrites(h *host.Host, g *host.Group, timeout time.Duration) Writes {
 	a := New(sched.Of(h), Config{Patient: true})
 	a.gate.window.tuneForWrites(timeout)
+	a.gate.surges = true
 	a.Track("a leaderless service", g.Stopped())
 	return Writes{h, a}
 }
@@ -38,6 +39,9 @@ func (w *window) tuneForWrites(timeout time.Duration) {
 func (w Writes) Enter(ctx context.Context, bytes int) (Permit, error) {
 	begun := w.controller.rt.Now()
 	p, err := w.controller.Enter(ctx, bytes)
+	if errors.Is(err, ErrOverloaded) || errors.Is(err, context.DeadlineExceeded) {
+		w.controller.pauseSurges()
+	}
 	if err != nil {
 		err = outcome.NotApplied(err)
 		w.host.Observe(begun, false, err)
@@ -50,6 +54,9 @@ func (w Writes) Leave(p Permit, err error) {
 	measured := err == nil
 	if errors.Is(err, machine.ErrUnknown) || errors.Is(err, context.DeadlineExceeded) {
 		measured = w.controller.abandon(p)
+		if measured {
+			w.controller.pauseSurges()
+		}
 	}
 	w.controller.Leave(p, measured)
 }
