@@ -122,3 +122,21 @@ func TestInvalidFragmentsAreRefused(t *testing.T) {
 	require.ErrorContains(t, handle(fragment(maxLanes)), "messages at a time")
 	require.ErrorContains(t, handle([]byte(fragmentTag)), "invalid fragment")
 }
+
+// FuzzFragments bypasses the checksums, which stop most inputs of FuzzConnection.
+func FuzzFragments(f *testing.F) {
+	f.Add("\x01\x00\x03mes|\x02\x01\x01x|\x01\x01\x04sage")
+	f.Fuzz(func(t *testing.T, fragments string) {
+		delivered := 0
+		handle := reassembling(func(b []byte) error {
+			delivered += len(b)
+			return nil
+		})
+		for fragment := range strings.SplitSeq(fragments, "|") {
+			if handle([]byte(fragmentTag+fragment)) != nil {
+				break
+			}
+		}
+		require.LessOrEqual(t, delivered, len(fragments))
+	})
+}
