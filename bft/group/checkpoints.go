@@ -25,7 +25,7 @@ var (
 const (
 	// chunkBytes is the size of the chunks in which snapshots travel.
 	chunkBytes = 256 << 10
-	// chunkTicks is how many times Config.Timeout a chunk may take.
+	// chunkTicks is how many times Config.Timeout a chunk may take at first.
 	chunkTicks = 8
 	// chunksPerTick is the rate that a source must keep at first.
 	chunksPerTick = 32
@@ -47,9 +47,7 @@ type checkpoints struct {
 	pending     *snapshotFile // the node's newest snapshot, until it is certified
 	uncertified int           // snapshots in a row
 	source      machine.NodeID
-	slow        int // transfers that were too slow, since the node fell behind
-	// fastest is the least time for each chunk in these slow transfers.
-	fastest time.Duration
+	pace        pace
 
 	// The remaining fields are guarded by Node.mu.
 	job    *job
@@ -64,6 +62,7 @@ type checkpoints struct {
 	wanted, chunk           format.Message // the request in flight, and its response
 	wantedFrom              machine.NodeID
 	pins                    []*pin // by node
+	retention               retention
 }
 
 // job is a state of which a snapshot is due.
@@ -92,6 +91,8 @@ func (c *checkpoints) init(n *Node) {
 	*c = checkpoints{
 		n: n, wake: newSignal(), chunks: newSignal(), free: make(chan struct{}, 1),
 		votes: make([]format.Certificate, nodes), offers: make([]format.Certificate, nodes), pins: make([]*pin, nodes),
+		pace:      pace{timeout: n.timeout, sources: n.keys.Faulty() + 1},
+		retention: retention{patience: chunkTicks + int(transferTime(chunkBytes)/n.timeout), peers: make([]straggler, nodes)},
 	}
 	c.source = n.id
 	c.nextSource()
@@ -171,7 +172,7 @@ func (c *checkpoints) run() {
 			err = c.certify()
 		}
 		if due.Height <= reachable {
-			c.slow = 0
+			c.pace.slow = 0
 		} else if err == nil {
 			err = c.fetch()
 		}
@@ -262,7 +263,7 @@ func (c *checkpoints) tick() {
 	n := c.n
 	n.mu.Lock()
 	stable, vote := c.stable, c.votes[n.id-1]
-	if c.stableAtTick != c.compacted {
+	if c.retention.tick(c.stableAtTick.View) && c.stableAtTick != c.compacted {
 		c.compacted = c.stableAtTick
 		n.group.Request(compacting, bft.Compact{Checkpoint: c.compacted})
 	}
@@ -312,31 +313,39 @@ func (c *checkpoints) chunkAt(offset, size uint64) uint64 {
 	return min(max(uint64(c.n.rt.Buffer(chunkBytes)), size/32), chunkBytes, size-offset)
 }
 
-// read returns a chunk for a peer, or "" if the node lacks it.
-func (c *checkpoints) read(from machine.NodeID, height, offset uint64) string {
+// read returns a chunk for a peer, or "" if the node lacks it. Under load, a snapshot
+// is replaced before a peer can request it. Then the node pins and offers the new one.
+func (c *checkpoints) read(from machine.NodeID, height, offset uint64) (chunk string) {
 	n := c.n
 	n.mu.Lock()
 	p, stable := c.pins[from-1], c.stable.Height
 	c.pins[from-1] = nil // this call owns it now
+	c.retention.fetched(from)
 	n.mu.Unlock()
-	if (p == nil || p.Height != height) && stable == height {
+	if p == nil || p.Height != height {
 		p.close()
+		if stable < height {
+			return ""
+		}
 		certificate, file, err := c.store.load()
-		if p = (&pin{Snapshot: certificate.Snapshot, file: file}); err != nil {
-			p.Height = 0
+		if p = (&pin{Snapshot: certificate.Snapshot, file: file}); err != nil || file == nil {
+			p.close()
+			return ""
+		}
+		if p.Height != height {
+			n.tell(from, format.Message{Kind: format.Stable, Certificate: certificate})
 		}
 	}
-	if p == nil || p.Height != height || offset >= p.Size {
-		p.close()
-		return ""
+	if p.Height == height && offset < p.Size {
+		b := make([]byte, c.chunkAt(offset, p.Size))
+		read, _ := p.file.ReadAt(b, int64(offset)) // the peer rejects a short chunk
+		chunk = string(b[:read])
 	}
-	b := make([]byte, c.chunkAt(offset, p.Size))
-	read, _ := p.file.ReadAt(b, int64(offset)) // the peer rejects a short chunk
 	n.mu.Lock()
 	p.idle, p, c.pins[from-1] = 0, c.pins[from-1], p
 	n.mu.Unlock()
 	p.close()
-	return string(b[:read])
+	return chunk
 }
 
 func (p *pin) close() {
@@ -350,7 +359,7 @@ func (c *checkpoints) unpin(all bool) {
 	c.n.mu.Lock()
 	unused := slices.Clone(c.pins)
 	for i, p := range c.pins {
-		if p != nil && p.idle < chunkTicks && !all {
+		if p != nil && p.idle < c.retention.patience && !all {
 			p.idle, unused[i] = p.idle+1, nil
 		} else {
 			c.pins[i] = nil
@@ -368,14 +377,18 @@ func (c *checkpoints) fetch() error {
 	defer c.nextSource()
 	n := c.n
 	n.mu.Lock()
-	best, offer := c.best, c.offers[c.source-1]
+	best := c.best
 	n.mu.Unlock()
-	if err := c.transfer(best); err != nil {
+	slow := c.pace.slow
+	if err := c.transfer(best); err != nil || !c.needs(best) || c.pace.slow > slow {
 		return err
 	}
-	// A faulty node can complete the certificate of a snapshot that its only
-	// correct signer has discarded. Then no correct node serves best.
-	if offer.Height < best.Height && c.needs(offer) && n.keys.VerifyCertificate(offer, n.keys.Faulty()+1) {
+	// The source may have a newer snapshot by now. Or it has an older one: a faulty node
+	// can complete the certificate of a snapshot that its only correct signer has discarded.
+	n.mu.Lock()
+	offer := c.offers[c.source-1]
+	n.mu.Unlock()
+	if offer.Height != best.Height && c.needs(offer) && n.keys.VerifyCertificate(offer, n.keys.Faulty()+1) {
 		return c.transfer(offer)
 	}
 	return nil
@@ -389,36 +402,30 @@ func (c *checkpoints) needs(certificate format.Certificate) bool {
 }
 
 // transfer fetches and installs a snapshot. It gives up if the source fails or is
-// too slow, or if the node catches up by blocks. After f+1 slow transfers, the
-// required rate drops below that of the fastest, so a slow network is no obstacle.
+// too slow, or if the node catches up by blocks.
 func (c *checkpoints) transfer(certificate format.Certificate) error {
 	n := c.n
-	perChunk := chunkTicks * n.timeout
-	if halvings := c.slow / (n.keys.Faulty() + 1); halvings < 8 {
-		perChunk = n.timeout / chunksPerTick << halvings
-		if halvings > 0 { // the fastest of f+1 sources is no slower than a correct one
-			perChunk = max(perChunk, min(c.fastest<<(halvings+1), chunkTicks*n.timeout))
-		}
-	}
+	mean, most := c.pace.limits(int(c.chunkAt(0, certificate.Size)))
 	f, err := c.store.create(n.ctx, "fetched")
 	if err != nil {
 		return err
 	}
 	defer f.close()
-	begun, chunks := n.rt.Now(), time.Duration(0)
+	begun, chunks := n.rt.Now(), 0
 	deadline := begun.Add(chunkTicks * n.timeout)
-	for reported := n.rt.Now(); f.size < certificate.Size; deadline = deadline.Add(perChunk) {
+	for reported := n.rt.Now(); f.size < certificate.Size; deadline = deadline.Add(mean) {
 		if !c.needs(certificate) {
 			return nil
-		} else if n.rt.Now().After(deadline) {
-			if pace := n.rt.Since(begun) / max(chunks, 1); c.slow == 0 || pace < c.fastest {
-				c.fastest = pace
-			}
-			c.slow++
+		}
+		data, inTime := "", !n.rt.Now().After(deadline)
+		if inTime {
+			data, inTime = c.request(certificate.Height, f.size, most)
+		}
+		if !inTime {
+			c.pace.tooSlow(n.rt.Since(begun), chunks)
 			n.logger.Info("a peer sends a snapshot too slowly: trying the next peer", "from", c.source, "bytes", f.size, "of", certificate.Size)
 			return nil
 		}
-		data := c.request(certificate.Height, f.size)
 		if uint64(len(data)) != c.chunkAt(f.size, certificate.Size) {
 			return nil
 		}
@@ -450,28 +457,28 @@ func (c *checkpoints) transfer(certificate format.Certificate) error {
 	return nil
 }
 
-// request returns a chunk from the source, or "" after a timeout.
-func (c *checkpoints) request(height, offset uint64) string {
+// request returns a chunk from the source, or "" if there is none.
+func (c *checkpoints) request(height, offset uint64, limit time.Duration) (data string, inTime bool) {
 	n, m := c.n, format.Message{Kind: format.Fetch, Height: height, Offset: offset}
 	n.mu.Lock()
 	c.wanted, c.wantedFrom, c.chunk = m, c.source, format.Message{}
 	n.mu.Unlock()
 	n.tell(c.source, m)
-	timeout := n.rt.NewTimer(chunkTicks * n.timeout)
+	timeout := n.rt.NewTimer(limit)
 	defer timeout.Stop()
 	for {
 		select {
 		case <-sched.Case(n.rt, c.chunks):
 		case <-sched.Case(n.rt, timeout.C):
-			return ""
+			return "", false
 		case <-sched.Wait(n.rt, n.ctx.Done()):
-			return ""
+			return "", true
 		}
 		n.mu.Lock()
 		chunk := c.chunk
 		n.mu.Unlock()
 		if chunk.Kind == format.Chunk {
-			return chunk.Data
+			return chunk.Data, true
 		}
 	}
 }

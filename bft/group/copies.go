@@ -75,8 +75,8 @@ func (o *outbound) send(batches []string) bool {
 
 // acknowledge handles the response to a probe.
 func (o *outbound) acknowledge(number uint64) {
-	if number > o.acknowledged {
-		o.acknowledged, o.ticks = min(number, o.number), 0
+	if o.acknowledged < number && number <= o.number { // a higher one is from before a restart
+		o.acknowledged, o.ticks = number, 0
 	}
 	if number == o.number {
 		o.signature = ""
@@ -94,7 +94,12 @@ func (a application) Outgoing(to machine.NodeID, m machine.Message) machine.Mess
 }
 
 // Incoming is called by the host with each message for the core.
-func (application) Incoming(_ machine.NodeID, m machine.Message) (received, response machine.Message) {
+func (a application) Incoming(from machine.NodeID, m machine.Message) (received, response machine.Message) {
+	if status, ok := m.(bft.Status); ok {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		a.checkpoints.retention.reported(from, status.Final)
+	}
 	return m, nil
 }
 

@@ -62,3 +62,46 @@ func TestALargeBatchIsForwardedAfterItsTransferTime(t *testing.T) {
 	}
 	require.Len(t, p.tick(time.Second), 1)
 }
+
+func TestAResponseToAProbeFromBeforeARestartIsIgnored(t *testing.T) {
+	var o outbound
+	require.True(t, o.send([]string{strings.Repeat("a", largeBlock)}))
+	o.acknowledge(7)
+	o.tick()
+	o.tick()
+	o.acknowledge(1)
+	require.False(t, o.congested())
+}
+
+func TestTheRequiredRateOfASnapshotFollowsTheMeasuredOne(t *testing.T) {
+	p := pace{timeout: 320 * time.Millisecond, sources: 2}
+	after := func(took time.Duration, chunks int) []time.Duration {
+		p.tooSlow(took, chunks)
+		mean, most := p.limits(chunkBytes)
+		return []time.Duration{mean, most - chunkTicks*p.timeout}
+	}
+	require.Equal(t, []time.Duration{10 * time.Millisecond, 0}, after(3*time.Second, 0), "one source may be faulty")
+	require.Equal(t, []time.Duration{2 * time.Second, 16 * time.Second}, after(3*time.Second, 6))
+	p.slow = 1000
+	mean, most := p.limits(chunkBytes)
+	require.Equal(t, most, mean)
+}
+
+func TestAPeerDelaysTruncationWithinLimits(t *testing.T) {
+	r := retention{patience: 1, peers: make([]straggler, 4)}
+	r.reported(2, 1)
+	require.True(t, r.tick(10), "it fetches no snapshot")
+	r.fetched(2)
+	require.False(t, r.tick(10))
+	require.True(t, r.tick(10), "it makes no progress")
+
+	r.patience = 2
+	r.fetched(2)
+	for final := uint64(2); final <= 10; final++ {
+		r.reported(2, final)
+		require.Equal(t, final == 10, r.tick(10))
+	}
+	r.fetched(2)
+	r.bytes = maxRetained + 1
+	require.True(t, r.tick(20))
+}

@@ -302,6 +302,7 @@ func (a application) Apply(command machine.Command) {
 	switch c := command.(type) { // the checkpoints do without Restore and Behind
 	case bft.Commit:
 		a.backlog.add(c)
+		a.checkpoints.retention.bytes += sizeOf(c)
 		for _, s := range c.Commands {
 			if c.Height <= a.backlog.executed { // a snapshot covers it, so it is never executed
 				a.pool.remove(format.Signed(s))
