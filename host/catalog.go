@@ -31,7 +31,7 @@ type catalog struct {
 	// Passed are groups that were not created, and existed before Last passed them.
 	Passed []uint64 `json:"passed,omitempty"`
 	// Destroyed are the destroyed groups that are not between First and Last.
-	Destroyed []uint64 `json:"destroyed,omitempty"`
+	Destroyed idSet `json:"destroyed,omitempty"`
 	// NewFrom is the argument of DeclareNew since the last repair, or 0.
 	NewFrom uint64 `json:"new_from,omitempty"`
 }
@@ -50,15 +50,19 @@ func (c *catalog) destroyed(group uint64) bool {
 	if _, created := c.Created[group]; c.covers(group) {
 		return !created && !slices.Contains(c.Passed, group)
 	}
-	return slices.Contains(c.Destroyed, group)
+	return c.Destroyed.contains(group)
 }
 
-func (c *catalog) destroy(group uint64) {
-	delete(c.Created, group)
-	c.Passed = slices.DeleteFunc(c.Passed, func(other uint64) bool { return other == group })
-	if !c.destroyed(group) {
-		c.Destroyed = append(c.Destroyed, group)
+func (c *catalog) destroy(groups []uint64) {
+	var uncovered []idRange
+	for _, group := range groups {
+		delete(c.Created, group)
+		c.Passed = slices.DeleteFunc(c.Passed, func(other uint64) bool { return other == group })
+		if !c.covers(group) {
+			uncovered = append(uncovered, idRange{group, group})
+		}
 	}
+	c.Destroyed = c.Destroyed.with(uncovered)
 }
 
 func readCatalog(folder disk.Folder, id Identity) (*catalog, error) {
@@ -140,7 +144,7 @@ func (h *Host) CreateGroup(group uint64, nodes []machine.NodeID) error {
 			next.First = group
 		}
 		next.Created[group] = creation{nodes, h.identity.Origin}
-		next.Destroyed = slices.DeleteFunc(next.Destroyed, next.covers)
+		next.Destroyed = slices.DeleteFunc(next.Destroyed, func(r idRange) bool { return next.covers(r.first) && next.covers(r.last) })
 		for _, other := range existing {
 			if next.covers(other) && !c.covers(other) && !c.destroyed(other) {
 				next.Passed = append(next.Passed, other)
@@ -187,6 +191,10 @@ func (h *Host) DeclareNew(first uint64) error {
 // Host.Recover fails with ErrDestroyed, even if the group never existed.
 // DestroyGroup may be repeated. Concurrent calls share a write, and delay no
 // group that starts.
+//
+// The host stores destroyed IDs as ranges, in a file of at most 1 MiB. That is enough
+// for 20,000 ranges of any length. If the file is full, DestroyGroup fails, and the
+// group keeps its data but stays closed until the host restarts.
 func (h *Host) DestroyGroup(group uint64) error {
 	if err := h.doom(group); err != nil {
 		return err
@@ -200,9 +208,7 @@ func (h *Host) DestroyGroup(group uint64) error {
 		h.doomed = nil
 		h.mu.Unlock()
 		err = h.changeCatalog(func(c *catalog) {
-			for _, doomed := range append(groups, group) { // a write that failed may have taken this one
-				c.destroy(doomed)
-			}
+			c.destroy(append(groups, group)) // a write that failed may have taken this one
 		})
 	}
 	if err != nil {
