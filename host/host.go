@@ -247,10 +247,6 @@ func (h *Host) Address() net.Addr { return h.network.Address() }
 // Peers returns the state of the connections to the other nodes.
 func (h *Host) Peers() map[machine.NodeID]transport.PeerStats { return h.network.Stats() }
 
-// Peer returns the state of the connection to one node, even if it is dialed only on
-// demand, and so is not among Peers.
-func (h *Host) Peer(id machine.NodeID) transport.PeerStats { return h.network.StatsOf(id) }
-
 // Log returns the statistics of the write-ahead log.
 func (h *Host) Log() wal.Stats { return h.log.Stats() }
 

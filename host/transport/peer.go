@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -98,9 +99,11 @@ func (t *Transport) Stats() map[machine.NodeID]PeerStats {
 	return all
 }
 
-// StatsOf returns the state of the connection to a peer, which may be a guest. It is
+func init() { private.StatsOf = (*Transport).statsOf }
+
+// statsOf returns the state of the connection to a peer, which may be a guest. It is
 // the zero value for an unknown node.
-func (t *Transport) StatsOf(id machine.NodeID) PeerStats {
+func (t *Transport) statsOf(id machine.NodeID) PeerStats {
 	t.peering.RLock()
 	defer t.peering.RUnlock()
 	if p := t.peers[id]; p != nil {

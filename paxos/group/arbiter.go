@@ -152,7 +152,7 @@ func (a *arbiter) beginTransfer(bytes int) {
 // watchTransfer renews the turn while a send queue has a large value.
 func (a *arbiter) watchTransfer() {
 	a.update(func(now time.Time) {
-		sending := slices.ContainsFunc(a.nodes.Members(), func(id machine.NodeID) bool { return a.host.Peer(id).Queued >= largeValue })
+		sending := slices.ContainsFunc(a.nodes.Members(), func(id machine.NodeID) bool { return peerStats(a.host, id).Queued >= largeValue })
 		if !sending || !a.turns.inFlight || now.After(a.sendsTill) || a.group.Err() != nil {
 			a.sendsTill = time.Time{}
 			return
