@@ -9,12 +9,13 @@ import (
 // maxRetained is how many bytes of blocks may commit while peers delay a truncation.
 const maxRetained = checkpointBytes
 
-// retention delays the truncation of the log for peers that fetch a snapshot from
-// this node. They need the blocks after it, or they would need the next snapshot too.
-// It is deterministic.
+// retention delays the truncation of the log for peers to which this node transfers a
+// snapshot or a large block. Without the later blocks, they would need the next
+// snapshot. It is deterministic.
 type retention struct {
 	patience int         // the ticks for which a peer may make no progress
 	peers    []straggler // by node
+	view     uint64      // up to which the log is to be truncated
 	bytes    int         // committed since a truncation was last allowed
 }
 
@@ -23,29 +24,29 @@ type straggler struct {
 	ticks int    // how much longer the log is kept for it
 }
 
-// fetched records that a peer has requested a chunk.
-func (r *retention) fetched(peer machine.NodeID) { r.peers[peer-1].ticks = r.patience }
+// keepFor records a transfer to a peer.
+func (r *retention) keepFor(peer machine.NodeID) { r.peers[peer-1].ticks = r.patience }
 
 // reported records the view of a peer's last committed block.
 func (r *retention) reported(peer machine.NodeID, final uint64) {
 	p := &r.peers[peer-1]
-	if p.ticks > 0 && final > p.final {
+	if p.ticks > 0 && p.final < final && final < r.view {
 		p.ticks = r.patience
 	}
-	p.final = final
+	p.final = max(p.final, final)
 }
 
 // tick reports whether the log may be truncated up to a view.
 func (r *retention) tick(view uint64) (allowed bool) {
-	allowed = true
+	r.view, allowed = view, true
 	for i := range r.peers {
 		p := &r.peers[i]
-		if p.ticks == 0 || p.final >= view || r.bytes > maxRetained {
+		if p.ticks == 0 || r.bytes > maxRetained {
 			p.ticks = 0
 			continue
 		}
 		p.ticks--
-		allowed = false
+		allowed = allowed && p.final >= view
 	}
 	if allowed {
 		r.bytes = 0
@@ -70,15 +71,15 @@ func (p *pace) tooSlow(took time.Duration, chunks int) {
 	p.slow++
 }
 
-// limits returns how long chunks of a size may take on average, and at most. After f+1
-// slow transfers, the required rate is a quarter of their best. It then keeps halving.
-func (p *pace) limits(size int) (mean, most time.Duration) {
+// limits returns how long the chunks of a snapshot may take on average, and at most. After
+// f+1 slow transfers, the required rate is a quarter of their best. It then keeps halving.
+func (p *pace) limits(size uint64) (mean, most time.Duration) {
 	mean, most = p.timeout/chunksPerTick, chunkTicks*p.timeout
 	rounds := p.slow / p.sources
 	if rounds == 0 {
 		return mean, most
 	}
-	mean, most = max(mean, 2*p.fastest), most+transferTime(size)
+	mean, most = max(mean, 2*p.fastest), most+transferTime(int(min(size, chunkBytes)))
 	for ; rounds > 0 && mean < most; rounds-- {
 		mean *= 2
 	}

@@ -320,7 +320,7 @@ func (c *checkpoints) read(from machine.NodeID, height, offset uint64) (chunk st
 	n.mu.Lock()
 	p, stable := c.pins[from-1], c.stable.Height
 	c.pins[from-1] = nil // this call owns it now
-	c.retention.fetched(from)
+	c.retention.keepFor(from)
 	n.mu.Unlock()
 	if p == nil || p.Height != height {
 		p.close()
@@ -405,14 +405,14 @@ func (c *checkpoints) needs(certificate format.Certificate) bool {
 // too slow, or if the node catches up by blocks.
 func (c *checkpoints) transfer(certificate format.Certificate) error {
 	n := c.n
-	mean, most := c.pace.limits(int(c.chunkAt(0, certificate.Size)))
+	mean, most := c.pace.limits(certificate.Size)
 	f, err := c.store.create(n.ctx, "fetched")
 	if err != nil {
 		return err
 	}
 	defer f.close()
 	begun, chunks := n.rt.Now(), 0
-	deadline := begun.Add(chunkTicks * n.timeout)
+	deadline := begun.Add(most)
 	for reported := n.rt.Now(); f.size < certificate.Size; deadline = deadline.Add(mean) {
 		if !c.needs(certificate) {
 			return nil

@@ -87,8 +87,13 @@ func (o *outbound) acknowledge(number uint64) {
 func (a application) Outgoing(to machine.NodeID, m machine.Message) machine.Message {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if !a.outbound[to-1].admits(m) {
+	o := &a.outbound[to-1]
+	largeBlocks := o.number
+	if !o.admits(m) {
 		return nil
+	}
+	if o.number > largeBlocks {
+		a.checkpoints.retention.keepFor(to)
 	}
 	return m
 }

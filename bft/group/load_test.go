@@ -91,17 +91,17 @@ func TestAPeerDelaysTruncationWithinLimits(t *testing.T) {
 	r := retention{patience: 1, peers: make([]straggler, 4)}
 	r.reported(2, 1)
 	require.True(t, r.tick(10), "it fetches no snapshot")
-	r.fetched(2)
+	r.keepFor(2)
 	require.False(t, r.tick(10))
 	require.True(t, r.tick(10), "it makes no progress")
 
 	r.patience = 2
-	r.fetched(2)
+	r.keepFor(2)
 	for final := uint64(2); final <= 10; final++ {
 		r.reported(2, final)
 		require.Equal(t, final == 10, r.tick(10))
 	}
-	r.fetched(2)
+	r.keepFor(2)
 	r.bytes = maxRetained + 1
 	require.True(t, r.tick(20))
 }
