@@ -14,14 +14,15 @@ import (
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 )
 
-// A transfer takes 9 s, in which the other nodes take several snapshots.
+// A chunk takes more than 8 timeouts. A transfer takes 12 s, in which the other nodes
+// take several snapshots.
 func TestANodeCatchesUpUnderLoadOverASlowLink(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network, members := transporttest.New(1), grouptest.Members([]string{"node1:1", "node2:1", "node3:1", "node4:1"}, 1)
 		members.CheckpointBlocks = 4
 		start := func(id int) *group.Node {
 			name := fmt.Sprint("node", id)
-			network.Slow(name, "node4", 70_000)
+			network.Slow(name, "node4", 50_000)
 			node, err := group.Start(&tally{}, group.Config{
 				Members: members, Key: grouptest.Key("node", id), SegmentBytes: 1 << 16, Folder: disktest.New(1).Folder(), Network: network.Host(name),
 			})
