@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20261228045954-b82ff1ce311c
+	github.com/tenet-go/tenet v0.0.0-20261228091047-5462dea432f9
 	google.golang.org/grpc v1.83.2
 	google.golang.org/protobuf v1.36.12
 )
