@@ -77,7 +77,7 @@ type reader interface {
 }
 
 // waitWhile returns at once unless the result of q is unchanged. Otherwise it
-// waits for a notification, for up to maxWait (action Park in spec/lock/Watch.tla).
+// waits for a notification, for up to maxWait. See spec/lock/Watch.tla.
 func (s *Service) waitWhile(ctx context.Context, n reader, q lock.Question, unchanged func(result string) bool) error {
 	rt := sched.Of(n)
 	ctx, cancel := rt.WithTimeout(ctx, maxWait)
