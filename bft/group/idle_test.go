@@ -37,7 +37,7 @@ func TestANodeClosesIdleConnections(t *testing.T) {
 				Folder: disktest.New(1).Folder(), Network: network.Host(fmt.Sprint("node", id)),
 			})
 			require.NoError(t, err)
-			defer func() { require.NoError(t, node.Shutdown(t.Context())) }()
+			t.Cleanup(func() { require.NoError(t, node.Shutdown(context.Background())) })
 		}
 		counter := &dialCounter{Network: network.Host("client")}
 		client, err := group.NewClient(group.ClientConfig{Members: members, Key: grouptest.Key("client", 1), Network: counter})

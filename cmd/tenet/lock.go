@@ -78,7 +78,7 @@ func serveLocks(ctx context.Context, node services.Config, web string) (err erro
 		if listener, err = net.Listen("tcp", web); err != nil {
 			return fmt.Errorf("--http: %w", err)
 		}
-		defer listener.Close() //nolint:errcheck // the program is about to exit
+		defer listener.Close()
 	}
 	service, err := services.StartLocks(ctx, node, client.Config{})
 	if err != nil {

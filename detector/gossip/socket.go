@@ -123,7 +123,7 @@ func (s *udpSocket) Refuses(ctx context.Context, addr string) bool {
 	if err != nil {
 		return false
 	}
-	defer conn.Close()
+	defer conn.Close() //nolint:errcheck // the probe has its result
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
 	knock := []byte{formatKnock}
 	if _, err = conn.Write(knock); err == nil {

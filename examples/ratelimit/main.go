@@ -42,9 +42,10 @@ func main() {
 		log.Fatal(err)
 	}
 	http.HandleFunc("/{user}", func(w http.ResponseWriter, r *http.Request) {
-		if allowed, err := allow(r.Context(), counters, r.PathValue("user")); err != nil {
+		switch allowed, err := allow(r.Context(), counters, r.PathValue("user")); {
+		case err != nil:
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
-		} else if !allowed {
+		case !allowed:
 			http.Error(w, "too many requests", http.StatusTooManyRequests)
 		}
 	})

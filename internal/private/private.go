@@ -13,8 +13,10 @@ var (
 	UnlistedPeers any
 	// StartRequest is a method of host.Runner.
 	StartRequest any
-	// AdmitMember and ForgetMember are methods of detector.Prober.
-	AdmitMember, ForgetMember any
+	// AdmitMember is a method of detector.Prober.
+	AdmitMember any
+	// ForgetMember is a method of detector.Prober.
+	ForgetMember any
 	// Greeting is a function of package detector.
 	Greeting any
 	// SharedByGroups is a method of host.Host.
