@@ -5,7 +5,7 @@ go 1.26.0
 require (
 	github.com/hashicorp/raft v1.7.3
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20261228091047-5462dea432f9
+	github.com/tenet-go/tenet v0.0.0-20261228092357-54acf7f71732
 	go.etcd.io/bbolt v1.5.0
 	go.uber.org/goleak v1.3.0
 )
