@@ -308,7 +308,7 @@ func (b *bank) deadlock(rows [2]row, interrupt func(cancel func())) (errs [2]err
 				lock := func(r row) {
 					_, _ = tx.DB[r.db].Exec(fmt.Sprint("UPDATE accounts SET balance = balance WHERE id = ", r.id))
 				}
-				assert.NoError(b, book(tx, i))
+				assert.NoError(b, book(tx, i)) //nolint:testifylint // require must not run in this goroutine
 				lock(rows[i])
 				locked.Done()
 				locked.Wait()
@@ -379,7 +379,7 @@ func TestUnsuitableSettings(t *testing.T) {
 	require.ErrorContains(t, b.refusal(pools), "SetMaxOpenConns")
 
 	b.exec(b.my, "SET GLOBAL read_only = ON")
-	assert.ErrorContains(t, b.refusal(b.pools(nil)), "connect to the primary")
+	assert.ErrorContains(t, b.refusal(b.pools(nil)), "connect to the primary") //nolint:testifylint // the next line must run
 	b.exec(b.my, "SET GLOBAL read_only = OFF")
 
 	server, err := sqlserver.Postgres("pgx")
