@@ -18,7 +18,7 @@ func (p *Package) Mutants() (mutants []Mutant, dropped int) {
 		for _, d := range f.syntax.Decls {
 			if function, ok := d.(*ast.FuncDecl); ok && function.Body != nil && !forPeople(function) {
 				s.function = function
-				s.body = block{s.offset(function.Body.Lbrace) + 1, s.offset(function.Body.Rbrace), function.Type.Results != nil}
+				s.body = block{s.offset(function.Body.Lbrace) + 1, s.offset(function.Body.Rbrace), function.Type.Results != nil, redeclared(function)}
 				s.walk(function.Body)
 			}
 		}

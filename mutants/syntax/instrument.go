@@ -2,6 +2,7 @@ package syntax
 
 import (
 	"fmt"
+	"go/ast"
 	"strings"
 )
 
@@ -50,7 +51,7 @@ func (f *file) instrument(mutants []Mutant) []byte {
 		if last := len(edits) - 1; last < 0 || edits[last].start != m.body.start {
 			edits = append(edits, edit{m.body.start, m.body.start, "\nswitch plantedMutant {\n"})
 		}
-		edits[len(edits)-1].text += fmt.Sprintf("case %d:\n{%s}\n", i+1, m.changedBody(f.source))
+		edits[len(edits)-1].text += fmt.Sprintf("case %d:\n{%s%s}\n", i+1, m.body.prologue, m.changedBody(f.source))
 		if !m.body.results {
 			edits[len(edits)-1].text += "return\n"
 		}
@@ -59,6 +60,20 @@ func (f *file) instrument(mutants []Mutant) []byte {
 		edits[i].text += "}\n"
 	}
 	return apply(f.source, edits)
+}
+
+// redeclared declares a function's parameters again. In a nested copy of its body,
+// "ctx, cancel :=" then assigns to ctx, as in the function, and adds no unused variable.
+func redeclared(function *ast.FuncDecl) string {
+	var b strings.Builder
+	for _, field := range function.Type.Params.List {
+		for _, name := range field.Names {
+			if name.Name != "_" {
+				fmt.Fprintf(&b, "%[1]s := %[1]s; _ = %[1]s; ", name.Name)
+			}
+		}
+	}
+	return b.String()
 }
 
 // changedBody returns the body of the function with the mistake in it. Imports

@@ -98,6 +98,8 @@ type Mutant struct {
 type block struct {
 	start, end int
 	results    bool // the function returns something
+	// prologue begins a copy of the body: see redeclared.
+	prologue string
 }
 
 // edit replaces the bytes [start, end) of a file.
