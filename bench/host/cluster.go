@@ -2,12 +2,8 @@ package bench
 
 import (
 	"context"
-	"errors"
-	"os"
-	"path/filepath"
-	"strings"
 
-	"github.com/tenet-go/tenet/internal/loopback"
+	"github.com/lni/dragonboat/v4/plugin/tan"
 )
 
 // cluster is three nodes of one system in this process. They communicate by TCP
@@ -32,29 +28,16 @@ type system struct {
 	name string
 	// start returns a cluster that has a leader. If dir has the data of an
 	// earlier cluster, the new cluster uses it.
-	start func(ctx context.Context, dir string) (cluster, error)
+	start func(ctx context.Context, dir string, net *network) (cluster, error)
 }
 
-// systems lists the systems in the order of the tables.
-var systems = []system{
+// libraries lists the Raft libraries in the order of the tables.
+var libraries = []system{
 	{"tenet", startTenet},
 	{"hashicorp", startHashicorp},
-	{"etcd", startEtcd},
+	{"dragonboat_pebble", startDragonboat(nil)},
+	{"dragonboat_tan", startDragonboat(tan.Factory)},
 }
 
-// addresses returns a source of loopback addresses for the nodes whose data is
-// in dir. After a restart it returns the same ones.
-func addresses(dir string) func(count int) ([]string, error) {
-	file := filepath.Join(dir, "addresses")
-	return func(count int) ([]string, error) {
-		text, err := os.ReadFile(file)
-		if !errors.Is(err, os.ErrNotExist) {
-			return strings.Fields(string(text)), err
-		}
-		all, err := loopback.Addresses(count)
-		if err != nil {
-			return nil, err
-		}
-		return all, os.WriteFile(file, []byte(strings.Join(all, "\n")), 0o600)
-	}
-}
+// systems adds the etcd server.
+var systems = append(libraries, system{"etcd", startEtcd})

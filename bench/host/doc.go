@@ -3,6 +3,7 @@
 //
 //   - cluster.go: what a system must provide for the benchmarks
 //   - store.go: the application that is replicated
-//   - tenet.go, hashicorp.go, etcd.go: the systems
+//   - tenet.go, hashicorp.go, dragonboat.go, etcd.go: the systems
+//   - network.go: addresses and network delay
 //   - load.go: clients, and their measurements
 package bench

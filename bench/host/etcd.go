@@ -19,9 +19,9 @@ type etcd struct {
 	dir string
 }
 
-func startEtcd(ctx context.Context, dir string) (cluster, error) {
+func startEtcd(ctx context.Context, dir string, net *network) (cluster, error) {
 	const quota = 8 << 30 // the recommended maximum: benchmarks never compact
-	c, err := etcdcluster.Start(ctx, dir, addresses(dir), quota)
+	c, err := etcdcluster.Start(ctx, dir, net.addresses, quota)
 	return &etcd{c, dir}, err
 }
 

@@ -16,8 +16,8 @@ type hashicorp struct {
 	*hashicorpcluster.Cluster[*fsm]
 }
 
-func startHashicorp(ctx context.Context, dir string) (cluster, error) {
-	c, err := hashicorpcluster.Start(ctx, dir, addresses(dir), func() *fsm { return &fsm{} })
+func startHashicorp(ctx context.Context, dir string, net *network) (cluster, error) {
+	c, err := hashicorpcluster.StartBehind(ctx, net.listen, dir, net.addresses, func() *fsm { return &fsm{} })
 	return &hashicorp{c}, err
 }
 

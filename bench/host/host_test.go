@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -15,16 +16,32 @@ import (
 
 // Benchmark measures commands.
 func Benchmark(b *testing.B) {
+	loads := []struct{ bytes, clients, keys int }{
+		{16, 1, keys}, {16, 16, keys}, {16, 256, keys}, {16, 2048, keys},
+		{1024, 256, keys}, {100 << 10, 16, 100},
+	}
 	for _, s := range systems {
-		for _, bytes := range []int{16, 1024} {
-			for _, clients := range []int{1, 16, 256} {
-				with(b, s, bytes, keys, func(start func(testing.TB) cluster) {
-					b.Run(fmt.Sprintf("system=%s/bytes=%d/clients=%d", s.name, bytes, clients), func(b *testing.B) {
-						measure(b, clients, write(b.Context(), start(b), bytes, keys))
-					})
+		with(b, s, 0, 16, keys, func(start func(testing.TB) cluster) {
+			for _, l := range loads {
+				b.Run(fmt.Sprintf("system=%s/bytes=%d/clients=%d", s.name, l.bytes, l.clients), func(b *testing.B) {
+					measure(b, l.clients, write(b.Context(), start(b), l.bytes, l.keys))
 				})
 			}
-		}
+		})
+	}
+}
+
+// BenchmarkDelay measures commands of 16 bytes, with a one-way delay of 1 ms
+// between the nodes.
+func BenchmarkDelay(b *testing.B) {
+	for _, s := range libraries {
+		with(b, s, time.Millisecond, 16, keys, func(start func(testing.TB) cluster) {
+			for _, clients := range []int{1, 256, 2048} {
+				b.Run(fmt.Sprintf("system=%s/clients=%d", s.name, clients), func(b *testing.B) {
+					measure(b, clients, write(b.Context(), start(b), 16, keys))
+				})
+			}
+		})
 	}
 }
 
@@ -32,8 +49,8 @@ func Benchmark(b *testing.B) {
 // at the same time.
 func BenchmarkRead(b *testing.B) {
 	for _, s := range systems {
-		for _, clients := range []int{1, 16, 256} {
-			with(b, s, 1024, keys, func(start func(testing.TB) cluster) {
+		with(b, s, 0, 1024, keys, func(start func(testing.TB) cluster) {
+			for _, clients := range []int{1, 16, 256} {
 				b.Run(fmt.Sprintf("system=%s/clients=%d", s.name, clients), func(b *testing.B) {
 					c := start(b)
 					measure(b, clients, func(i int) error {
@@ -44,8 +61,8 @@ func BenchmarkRead(b *testing.B) {
 						return err
 					})
 				})
-			})
-		}
+			}
+		})
 	}
 }
 
@@ -55,7 +72,7 @@ func BenchmarkRead(b *testing.B) {
 func BenchmarkSnapshot(b *testing.B) {
 	const keys = 200_000
 	for _, s := range systems {
-		with(b, s, 1024, keys, func(start func(testing.TB) cluster) {
+		with(b, s, 0, 1024, keys, func(start func(testing.TB) cluster) {
 			b.Run(fmt.Sprintf("system=%s/snapshot=none", s.name), func(b *testing.B) {
 				measure(b, 16, write(b.Context(), start(b), 1024, keys))
 			})
@@ -100,7 +117,7 @@ func snapshots(ctx context.Context, c cluster) (stop func() (int, error)) {
 // Each call of this function returns the same cluster. The first call starts
 // it, because the benchmarks of f may not be among those that are run. The
 // cluster is stopped when f returns.
-func with(b *testing.B, s system, bytes, keys int, f func(start func(testing.TB) cluster)) {
+func with(b *testing.B, s system, delay time.Duration, bytes, keys int, f func(start func(testing.TB) cluster)) {
 	b.Helper()
 	var c cluster
 	f(func(tb testing.TB) cluster {
@@ -110,7 +127,9 @@ func with(b *testing.B, s system, bytes, keys int, f func(start func(testing.TB)
 		}
 		dir, err := os.MkdirTemp(b.TempDir(), "")
 		require.NoError(tb, err)
-		c, err = s.start(b.Context(), dir)
+		net, err := newNetwork(b.Context(), delay)
+		require.NoError(tb, err)
+		c, err = s.start(b.Context(), dir, net)
 		require.NoError(tb, err)
 		_, err = run(256, keys, write(b.Context(), c, bytes, keys))
 		require.NoError(tb, err)
@@ -144,7 +163,9 @@ func TestSystems(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 			defer cancel()
 			dir := t.TempDir()
-			c, err := s.start(ctx, dir)
+			net, err := newNetwork(ctx, 0)
+			require.NoError(t, err)
+			c, err := s.start(ctx, dir, net)
 			require.NoError(t, err)
 
 			results := make([]string, commands)
@@ -162,7 +183,7 @@ func TestSystems(t *testing.T) {
 			require.NoError(t, c.Snapshot(ctx))
 			require.NoError(t, c.Close())
 
-			c, err = s.start(ctx, dir)
+			c, err = s.start(ctx, dir, net)
 			require.NoError(t, err)
 			value, err := c.Read(ctx, key(123))
 			require.NoError(t, err)
@@ -171,6 +192,23 @@ func TestSystems(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, fmt.Sprint(commands+1), result)
 			require.NoError(t, c.Close())
+		})
+	}
+}
+
+// No library finds a way around the proxies.
+func TestCommandsWaitForARoundTrip(t *testing.T) {
+	const delay = 20 * time.Millisecond
+	for _, s := range libraries {
+		t.Run(s.name, func(t *testing.T) {
+			t.Parallel()
+			net, err := newNetwork(t.Context(), delay)
+			require.NoError(t, err)
+			c, err := s.start(t.Context(), t.TempDir(), net)
+			require.NoError(t, err)
+			took, err := run(1, 5, write(t.Context(), c, 16, keys))
+			require.NoError(t, errors.Join(err, c.Close()))
+			require.GreaterOrEqual(t, slices.Min(took), 2*delay)
 		})
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/tenet-go/tenet/bench/internal/tenetcluster"
+	"github.com/tenet-go/tenet/replicated"
 )
 
 // tenet is a cluster of package replicated.
@@ -15,8 +16,9 @@ type tenet struct {
 	dir string
 }
 
-func startTenet(ctx context.Context, dir string) (cluster, error) {
-	c, err := tenetcluster.Start(ctx, dir, addresses(dir), func() *store { return &store{} })
+func startTenet(ctx context.Context, dir string, net *network) (cluster, error) {
+	configure := func(c *replicated.Config) { c.Listen = net.listen[c.Peers[c.ID]] }
+	c, err := tenetcluster.StartWith(ctx, configure, dir, net.addresses, func() *store { return &store{} })
 	return &tenet{c, dir}, err
 }
 

@@ -34,7 +34,7 @@ type cluster struct {
 type starter func(ctx context.Context, dir string, next func() *ledger.Ledger) (cluster, error)
 
 func startTenet(ctx context.Context, dir string, next func() *ledger.Ledger) (cluster, error) {
-	c, err := tenetcluster.StartWith(ctx, replicated.Config{CommitDelay: ledger.CommitDelay}, dir, loopback.Addresses, next)
+	c, err := tenetcluster.StartWith(ctx, func(c *replicated.Config) { c.CommitDelay = ledger.CommitDelay }, dir, loopback.Addresses, next)
 	if err != nil {
 		return cluster{}, err
 	}

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -34,12 +35,13 @@ var metrics = []struct{ unit, title string }{
 }
 
 // order is the order of the columns. Ratios compare the first system with the
-// others.
-var order = []string{"tenet", "hashicorp", "etcd"}
+// fastest of the others.
+var order = []string{"tenet", "hashicorp", "dragonboat_pebble", "dragonboat_tan", "etcd"}
 
 // names maps benchmarks to their names in the tables.
 var names = map[string]string{
 	"Benchmark":         "commands",
+	"BenchmarkDelay":    "commands, 1 ms of delay",
 	"BenchmarkRead":     "reads",
 	"BenchmarkSnapshot": "commands, 205 MB of state",
 }
@@ -118,10 +120,12 @@ func (r *results) print(w io.Writer) error {
 		for _, system := range r.systems {
 			fmt.Fprintf(out, " %s |", system)
 		}
-		for _, other := range r.systems[min(1, len(r.systems)):] {
-			fmt.Fprintf(out, " %s / %s |", r.systems[0], other)
+		columns := 1 + len(r.systems)
+		if len(r.systems) > 1 {
+			fmt.Fprintf(out, " %s / fastest peer |", r.systems[0])
+			columns++
 		}
-		fmt.Fprintf(out, "\n|%s\n", strings.Repeat("---|", max(1, 2*len(r.systems))))
+		fmt.Fprintf(out, "\n|%s\n", strings.Repeat("---|", columns))
 		for _, load := range r.loads {
 			r.row(out, load, metric.unit)
 		}
@@ -131,16 +135,17 @@ func (r *results) print(w io.Writer) error {
 }
 
 // row prints the medians of all systems, and the ratio of the first system's
-// median to each of the others.
+// median to that of the peer with the most operations per second.
 func (r *results) row(w io.Writer, load, unit string) {
-	var medians []float64
+	value := func(system, unit string) float64 { return median(r.runs[run{load, system, unit}]) }
 	fmt.Fprintf(w, "| %s |", load)
 	for _, system := range r.systems {
-		medians = append(medians, median(r.runs[run{load, system, unit}]))
-		fmt.Fprintf(w, " %s |", number(medians[len(medians)-1]))
+		fmt.Fprintf(w, " %s |", number(value(system, unit)))
 	}
-	for _, other := range medians[min(1, len(medians)):] {
-		fmt.Fprintf(w, " %s |", number(medians[0]/other))
+	if len(r.systems) > 1 {
+		rate := metrics[0].unit
+		fastest := slices.MaxFunc(r.systems[1:], func(a, b string) int { return cmp.Compare(value(a, rate), value(b, rate)) })
+		fmt.Fprintf(w, " %s |", number(value(r.systems[0], unit)/value(fastest, unit)))
 	}
 	fmt.Fprintln(w)
 }

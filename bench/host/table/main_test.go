@@ -30,10 +30,16 @@ func TestTableHasMediansAndRatios(t *testing.T) {
 
 Operations per second:
 
-| load | tenet | hashicorp | tenet / hashicorp |
+| load | tenet | hashicorp | tenet / fastest peer |
 |---|---|---|---|
 | commands, 16 bytes, 1 client | 5000 | 2000 | 2.5 |
 `)
+}
+
+func TestRatiosAreToThePeerWithTheHighestRate(t *testing.T) {
+	tables := printed(t, output+"Benchmark/system=dragonboat_tan/bytes=16/clients=1-2 100 4000 ops/s 2 p99-ms\n")
+	require.Contains(t, tables, "| 5000 | 2000 | 4000 | 1.25 |\n")
+	require.Contains(t, tables, "| 0.5 | 1 | 2 | 0.25 |\n")
 }
 
 func TestTableOfOneSystemHasNoRatios(t *testing.T) {

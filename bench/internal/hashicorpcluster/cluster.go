@@ -4,9 +4,11 @@
 package hashicorpcluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"time"
@@ -49,18 +51,26 @@ func hashicorpConfig(id raft.ServerID) *raft.Config {
 // Start starts the nodes in dir, on loopback addresses that it gets from
 // addresses, and waits for a leader.
 func Start[A raft.FSM](ctx context.Context, dir string, addresses func(int) ([]string, error), newApp func() A) (*Cluster[A], error) {
-	listen, err := addresses(3)
+	return StartBehind(ctx, nil, dir, addresses, newApp)
+}
+
+// StartBehind is like Start for nodes behind proxies. listen maps the address of
+// a proxy to the listen address of its node.
+func StartBehind[A raft.FSM](
+	ctx context.Context, listen map[string]string, dir string, addresses func(int) ([]string, error), newApp func() A,
+) (*Cluster[A], error) {
+	peers, err := addresses(3)
 	if err != nil {
 		return nil, err
 	}
 	var members raft.Configuration
-	for i, address := range listen {
+	for i, address := range peers {
 		id := raft.ServerID(fmt.Sprint(i + 1))
 		members.Servers = append(members.Servers, raft.Server{ID: id, Address: raft.ServerAddress(address)})
 	}
 	c, apps := &Cluster[A]{}, []A{newApp(), newApp(), newApp()}
 	for i, member := range members.Servers {
-		node, err := startHashicorpNode(filepath.Join(dir, string(member.ID)), member, members, apps[i])
+		node, err := startHashicorpNode(filepath.Join(dir, string(member.ID)), cmp.Or(listen[peers[i]], peers[i]), member, members, apps[i])
 		if err != nil {
 			return nil, errors.Join(err, c.Close())
 		}
@@ -77,7 +87,11 @@ func Start[A raft.FSM](ctx context.Context, dir string, addresses func(int) ([]s
 	return c, nil
 }
 
-func startHashicorpNode(dir string, member raft.Server, members raft.Configuration, app raft.FSM) (*hashicorpNode, error) {
+func startHashicorpNode(dir, listen string, member raft.Server, members raft.Configuration, app raft.FSM) (*hashicorpNode, error) {
+	advertise, err := net.ResolveTCPAddr("tcp", string(member.Address))
+	if err != nil {
+		return nil, err
+	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -94,7 +108,7 @@ func startHashicorpNode(dir string, member raft.Server, members raft.Configurati
 	if err != nil {
 		return nil, errors.Join(err, log.Close())
 	}
-	transport, err := raft.NewTCPTransportWithConfig(string(member.Address), nil, &raft.NetworkTransportConfig{
+	transport, err := raft.NewTCPTransportWithConfig(listen, advertise, &raft.NetworkTransportConfig{
 		MaxPool: 3, Timeout: 10 * time.Second, Logger: hclog.NewNullLogger(),
 	})
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"path/filepath"
 	"time"
 
@@ -24,12 +25,12 @@ type Cluster[A rsm.StateMachine] struct {
 // Start starts the nodes in dir, on loopback addresses that it gets from
 // addresses, and waits for a leader.
 func Start[A rsm.StateMachine](ctx context.Context, dir string, addresses func(int) ([]string, error), newApp func() A) (*Cluster[A], error) {
-	return StartWith(ctx, replicated.Config{}, dir, addresses, newApp)
+	return StartWith(ctx, func(*replicated.Config) {}, dir, addresses, newApp)
 }
 
-// StartWith is like Start, with the settings of config.
+// StartWith is like Start, and lets configure change the settings of each node.
 func StartWith[A rsm.StateMachine](
-	ctx context.Context, config replicated.Config, dir string, addresses func(int) ([]string, error), newApp func() A,
+	ctx context.Context, configure func(*replicated.Config), dir string, addresses func(int) ([]string, error), newApp func() A,
 ) (*Cluster[A], error) {
 	listen, err := addresses(3)
 	if err != nil {
@@ -38,7 +39,8 @@ func StartWith[A rsm.StateMachine](
 	peers := replicated.Peers{1: listen[0], 2: listen[1], 3: listen[2]}
 	c, apps := &Cluster[A]{}, []A{newApp(), newApp(), newApp()}
 	for i, id := range peers.IDs() {
-		config.ID, config.Dir, config.Peers = id, filepath.Join(dir, fmt.Sprint(id)), peers
+		config := replicated.Config{ID: id, Dir: filepath.Join(dir, fmt.Sprint(id)), Peers: peers, Logger: slog.New(slog.DiscardHandler)}
+		configure(&config)
 		node, err := replicated.Start(ctx, apps[i], config)
 		if err != nil {
 			return nil, errors.Join(err, c.Close())

@@ -1,0 +1,17 @@
+#!/usr/bin/env bash
+# Measures the Raft libraries once, in about 90 seconds, and prints the tables.
+#
+# Each of $SYSTEMS runs in one process, for $BENCHTIME (700ms) per load. run.sh takes longer and varies less.
+. "$(dirname "$0")/../scratch.sh"
+need_disk
+
+go test -C "$here" -vet=off -c -o "$work/host" .
+go build -C "$here" -o "$work/table" ./table
+
+cd "$work"
+for system in ${SYSTEMS:-tenet hashicorp dragonboat_pebble dragonboat_tan}; do
+  loads="^Benchmark(Read|Delay)?\$/^system=$system\$/^(bytes=(16|1024)|clients=.*)\$"
+  TMPDIR=$work ./host -test.run '^$' -test.bench "$loads" -test.benchtime "${BENCHTIME:-700ms}" >>output ||
+    { tail -n 20 output >&2 && exit 1; }
+done
+./table <output
