@@ -21,15 +21,22 @@ const (
 // picture of the counterexample. It also fails if a goal is unreachable, or if
 // the system has no properties.
 //
+// Check fails if a step is nondeterministic. It runs the first 200 distinct
+// steps of each kind 128 times, and all others 3 times. A kind is a type of
+// input, an action and a number of messages sent.
+//
 // Check fails if the search is incomplete at depth 1,000, or at the first depth
 // with a million states in total. For other limits, call exhaustive.Check.
 func Check(t testing.TB, system *explore.System) {
 	t.Helper()
-	result, err := exhaustive.Check(t.Context(), system, exhaustive.Options{
+	tested, determinism := testDeterminism(system)
+	result, err := exhaustive.Check(t.Context(), tested, exhaustive.Options{
 		MaxWorlds: maxStates, MaxDepth: maxDepth, Interval: 10 * time.Second,
 		Progress: func(p exhaustive.Progress) { t.Logf("%s: %d states, depth %d", p.Phase, p.Distinct, p.Level) },
 	})
 	switch {
+	case determinism.err != nil:
+		t.Fatal(determinism.err)
 	case err != nil:
 		t.Fatal(err)
 	case result.Violation != nil:

@@ -26,5 +26,5 @@
 //
 // Handlers must be deterministic: no clocks, random numbers, goroutines,
 // mutable global variables, or dependence on the iteration order of a map.
-// machinetest.Run tests that.
+// [Check] tests that.
 package plain
