@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/internal/diagram"
 	"github.com/tenet-go/tenet/internal/digits"
 	"github.com/tenet-go/tenet/internal/specdiagram"
+	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/trace"
@@ -29,6 +31,8 @@ type specTraceFlags struct {
 	most     int
 	states   int
 	stutters []string
+	memory   string
+	skip     bool
 	behavior bool
 	json     bool
 	page     pictureFile
@@ -40,8 +44,9 @@ func newSpecTrace() *cobra.Command {
 		Use:   "trace --spec MODEL.cfg {TRACE.ndjson | DIRECTORY | FILE...}",
 		Args:  cobra.MinimumNArgs(1),
 		Short: "Validate a recorded trace against a specification",
-		Long: `Trace checks that some behavior of the specification matches a recorded trace. The trace has one
-JSON object per line, with the state after each event. "-" reads standard input.
+		Long: `Trace checks that some behavior of the specification matches a recorded trace and satisfies the
+model's invariants. The trace has one JSON object per line, with the state after each event. "-"
+reads standard input.
 
   {"action": "HandlePrepare", "state": {"x": 1, "log": [], "acked": {"#set": [1, 2]}}}
 
@@ -68,6 +73,8 @@ or undecided at a limit, 75 evaluation error, 150, 151 or 255 the model cannot b
 	flags.IntVar(&f.most, "max-candidates", 0, "maximum number of candidate states per event (default 100,000)")
 	flags.IntVar(&f.states, "max-states", 0, "maximum number of states to search in a recording (default 1,000,000 plus 10 per event)")
 	flags.StringSliceVar(&f.stutters, "stutters", nil, "actions that may leave the state unchanged, regardless of the specification")
+	flags.StringVar(&f.memory, "memory", "4GiB", "memory limit, such as 500MB or 8GiB (0: none)")
+	flags.BoolVar(&f.skip, "skip-invariants", false, "accept a behavior that violates the model's invariants")
 	flags.BoolVar(&f.behavior, "behavior", false, "print the matching behavior")
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON, with the behavior")
 	f.page.register(command, "a rejected trace")
@@ -87,6 +94,10 @@ type traceReport struct {
 	Why        string         `json:"why,omitempty"`
 	Behavior   []behaviorStep `json:"behavior,omitempty"`
 	Seconds    float64        `json:"seconds"`
+
+	Invariant  string   `json:"invariant,omitempty"`  // that is violated
+	Invariants []string `json:"invariants,omitempty"` // that were checked
+	Unchecked  []string `json:"unchecked,omitempty"`  // invariants and properties, with the reasons
 
 	// Only for a recording:
 	Processes int             `json:"processes,omitempty"`
@@ -123,6 +134,13 @@ func (f *specTraceFlags) run(command *cobra.Command, paths []string) error {
 	if err != nil {
 		return specFailure(command, err)
 	}
+	memory, err := (&limitFlags{memory: f.memory}).bytes()
+	if err != nil {
+		return err
+	}
+	ctx, stop := limit(command.Context(), linearizability.Options{Memory: memory})
+	defer stop()
+	command.SetContext(ctx)
 	if len(paths) > 1 || isRecording(paths[0]) {
 		return f.runRecording(command, m, paths)
 	}
@@ -136,20 +154,36 @@ func (f *specTraceFlags) run(command *cobra.Command, paths []string) error {
 		in = opened
 	}
 	begin := time.Now()
-	found, err := m.CheckTrace(command.Context(), in, trace.Options{Hidden: f.hidden, MaxCandidates: f.most, Stutters: f.stutters})
+	found, err := m.CheckTrace(ctx, in, f.options())
 	var line *trace.LineError
 	switch {
 	case errors.As(err, &line), errors.Is(err, trace.ErrEmpty):
 		return fmt.Errorf("%s: %w", file, err)
-	case errors.Is(err, trace.ErrTooManyCandidates), err != nil && command.Context().Err() != nil:
-		fmt.Fprintf(command.ErrOrStderr(), "tenet: %s: %v\n", file, err)
-		return exitCode(check.Undecided.ExitCode())
+	case errors.Is(err, trace.ErrTooManyCandidates), err != nil && ctx.Err() != nil:
+		return traceUndecided(command, file, err)
 	case err != nil:
 		return specFailure(command, fmt.Errorf("%s: %w", file, err))
 	}
 	r := f.report(file, found)
 	r.Seconds = time.Since(begin).Seconds()
 	return cmp.Or(f.print(command.OutOrStdout(), r), f.draw(command, file, m, found))
+}
+
+func (f *specTraceFlags) options() trace.Options {
+	o := trace.Options{Hidden: f.hidden, MaxCandidates: f.most, Stutters: f.stutters, MaxStates: f.states, SkipInvariants: f.skip}
+	if !f.json && !f.behavior { // these print all states
+		o.KeepStates = specdiagram.StatesOfRejection
+	}
+	return o
+}
+
+// traceUndecided reports a check that was interrupted or reached a limit.
+func traceUndecided(command *cobra.Command, name string, err error) error {
+	if cause := context.Cause(command.Context()); errors.Is(cause, linearizability.ErrMemory) {
+		err = fmt.Errorf("undecided: %w: raise --memory, or record more, so that fewer behaviors fit", cause)
+	}
+	fmt.Fprintf(command.ErrOrStderr(), "tenet: %s: %v\n", name, err)
+	return exitCode(check.Undecided.ExitCode())
 }
 
 func (f *specTraceFlags) draw(command *cobra.Command, title string, m *tla.Model, found *trace.Result) error {
@@ -160,8 +194,9 @@ func (f *specTraceFlags) report(file string, found *trace.Result) *traceReport {
 	r := &traceReport{Trace: file, Spec: f.spec, Outcome: outcomeHolds, Events: found.Events, Candidates: found.Candidates, Most: found.Most}
 	if found.Failure != nil {
 		r.Outcome, r.Line, r.Why = outcomeViolated, found.Failure.Line, found.Failure.Error()
-		r.Blocked = found.Failure.Blocked
+		r.Blocked, r.Invariant = found.Failure.Blocked, found.Failure.Invariant
 	}
+	r.Invariants, r.Unchecked = found.Invariants, found.Unchecked
 	if !f.json && !f.behavior {
 		return r
 	}
@@ -199,6 +234,12 @@ func (r *traceReport) text(behavior bool) string {
 	default:
 		fmt.Fprintf(&b, "%s: FITS %s: %s, %s at the end, at most %s at any event, %.1f s\n", r.Trace, r.Spec,
 			counted(r.Events, "event"), counted(r.Candidates, "possible state"), digits.Grouped(r.Most), r.Seconds)
+	}
+	if r.Outcome == outcomeHolds && len(r.Invariants) > 0 {
+		fmt.Fprintf(&b, "invariants that hold: %s\n", strings.Join(r.Invariants, ", "))
+	}
+	for _, line := range r.Unchecked {
+		fmt.Fprintf(&b, "not checked: %s\n", line)
 	}
 	if !behavior {
 		return b.String()

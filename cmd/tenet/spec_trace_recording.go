@@ -15,7 +15,6 @@ import (
 
 	"github.com/tenet-go/tenet/internal/digits"
 	"github.com/tenet-go/tenet/tla"
-	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/trace"
 )
 
@@ -47,17 +46,15 @@ func (f *specTraceFlags) runRecording(command *cobra.Command, m *tla.Model, path
 	recording, err := trace.ReadRecording(ctx, paths...)
 	var found *trace.Result
 	if err == nil {
-		reported := begin
-		found, err = trace.CheckRecording(ctx, m.Program, recording, trace.Options{
-			Hidden: f.hidden, MaxCandidates: f.most, Stutters: f.stutters, MaxStates: f.states,
-			Progress: func(events, states int) {
-				if time.Since(reported) >= 5*time.Second {
-					reported = time.Now()
-					fmt.Fprintf(command.ErrOrStderr(), "ordered %s of %s, searched %s\n",
-						digits.Grouped(events), counted(recording.Events, "event"), counted(states, "state"))
-				}
-			},
-		})
+		reported, options := begin, f.options()
+		options.Progress = func(events, states int) {
+			if time.Since(reported) >= 5*time.Second {
+				reported = time.Now()
+				fmt.Fprintf(command.ErrOrStderr(), "ordered %s of %s, searched %s\n",
+					digits.Grouped(events), counted(recording.Events, "event"), counted(states, "state"))
+			}
+		}
+		found, err = trace.CheckRecording(ctx, m.Program, recording, options)
 	}
 	var malformed *trace.RecordingError
 	var unreadable *fs.PathError
@@ -67,8 +64,7 @@ func (f *specTraceFlags) runRecording(command *cobra.Command, m *tla.Model, path
 	case errors.Is(err, trace.ErrEmpty):
 		return fmt.Errorf("%s: %w", name, err)
 	case errors.Is(err, trace.ErrUndecided), errors.Is(err, trace.ErrTooManyCandidates), err != nil && ctx.Err() != nil:
-		fmt.Fprintf(command.ErrOrStderr(), "tenet: %s: %v\n", name, err)
-		return exitCode(check.Undecided.ExitCode())
+		return traceUndecided(command, name, err)
 	case err != nil:
 		return specFailure(command, err)
 	}

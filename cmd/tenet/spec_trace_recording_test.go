@@ -32,6 +32,7 @@ func TestSpecTraceRecording(t *testing.T) {
 		{"--page @plain.html testdata/spec/skipping.ndjson", exitViolated, "page: "},
 		{"--json @", exitViolated, `"process": "c"`},
 		{"--max-states 2 @", 16, "undecided at the limit of 2 states"},
+		{"--memory 1KiB @", exitUsage, "at least 32MiB"},
 		{"--max-states -1 @", exitUsage, "--max-states -1"},
 		{"@b.ndjson", exitUsage, "process a, whose file is missing"},
 		{"@a.ndjson @d.ndjson", exitUsage, "d.ndjson"},
@@ -50,4 +51,15 @@ func TestSpecTraceRecording(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, string(page), `"lanes":["a","b","c"]`)
 	require.Contains(t, string(page), `{"from":0,"to":1,"sent":1,"ended":2,`)
+}
+
+func TestSpecTraceInvariants(t *testing.T) {
+	args := strings.Fields("spec trace --spec testdata/spec/Seats.cfg testdata/spec/oversold.ndjson")
+	code, out, _ := tenet(t, "", args...)
+	require.Equal(t, exitViolated, code)
+	require.Contains(t, out, "oversold.ndjson:3: Sell(2) violates the invariant NotOversold")
+
+	code, out, _ = tenet(t, "", append(args, "--skip-invariants")...)
+	require.Equal(t, exitHolds, code)
+	require.Contains(t, out, "not checked: NotOversold")
 }

@@ -15,6 +15,9 @@ import (
 // maxRecorded is how many steps before a rejection are drawn.
 const maxRecorded = 200
 
+// StatesOfRejection is how many of a behavior's last states OfRejection needs.
+const StatesOfRejection = maxRecorded + 1
+
 // OfRejection returns the diagram of a rejected trace or recording: the end of
 // the longest behavior that fits, and the events that cannot follow. A
 // recording has a lane for each process. It returns nil if there is no failure,
@@ -24,6 +27,9 @@ func OfRejection(title string, p *eval.Program, r *trace.Result) *diagram.Diagra
 		return nil
 	}
 	d := &diagram.Diagram{Title: title, Verdict: diagram.Violated, Reason: "The spec does not allow the trace.", Excerpt: r.Failure.Error()}
+	if name := r.Failure.Invariant; name != "" {
+		d.Reason = "The trace violates the invariant " + name + "."
+	}
 	lane := func(process string) int {
 		if process != "" && !slices.Contains(d.Lanes, process) {
 			d.Lanes = append(d.Lanes, process)

@@ -47,6 +47,14 @@ func (s Step) Call() string {
 // failure explains why no event can follow the longest order.
 func (s *search) failure() (*Failure, error) {
 	f := &Failure{Candidates: 1, Before: s.longest.state}
+	if n := s.violating; n != nil && n.events > s.longest.events {
+		e := n.event
+		s.longest = n.parent // as long, and it leads to the violation
+		f.Line, f.Action, f.Before = e.line, e.action, n.parent.state
+		s.invariants.blame(f)
+		f.Blocked = []Blocked{{e.process.file, e.line, e.process.name, e.String(), "it violates the invariant " + f.Invariant}}
+		return f, nil
+	}
 	f.summary = fmt.Sprintf("no order of the events is a behavior of the spec. The longest has %s of %s events, and these cannot follow it:",
 		digits.Grouped(s.longest.events), digits.Grouped(s.recording.Events))
 	for _, e := range s.frontier() {
@@ -100,7 +108,8 @@ func (s *search) undecided() error {
 		}
 	}
 	return fmt.Errorf("%w at the limit of %s states: raise it, or record more arguments and pass more tokens. The longest order so far has %s of %s events%s",
-		ErrUndecided, digits.Grouped(s.options.MaxStates), digits.Grouped(s.longest.events), digits.Grouped(s.recording.Events), listBlocked(blocked))
+		ErrUndecided, digits.Grouped(s.options.MaxStates), digits.Grouped(s.longest.events), digits.Grouped(s.recording.Events),
+		listBlocked(blocked)+s.invariants.note())
 }
 
 // why reports why an event cannot follow a state, or "" if it can.

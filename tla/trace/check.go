@@ -1,11 +1,13 @@
 package trace
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
+	"sync/atomic"
 
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/datum"
@@ -33,6 +35,12 @@ type Options struct {
 	// Progress, if set, is called by CheckRecording after every 16,384 states,
 	// with the length of the longest order found and the number of states.
 	Progress func(events, states int)
+	// SkipInvariants accepts a behavior that violates the model's invariants.
+	SkipInvariants bool
+	// KeepStates, if positive, is how many of the last steps of Result.Behavior
+	// need their State. That of earlier steps may be nil. Memory is then linear
+	// in the events if they have one order, even if the state grows.
+	KeepStates int
 }
 
 // DefaultMaxCandidates is the default of Options.MaxCandidates.
@@ -52,6 +60,9 @@ func (o *Options) validate() error {
 	}
 	if o.MaxStates < 0 {
 		return fmt.Errorf("trace: options: MaxStates is %d, expected 0 or more", o.MaxStates)
+	}
+	if o.KeepStates < 0 {
+		return fmt.Errorf("trace: options: KeepStates is %d, expected 0 or more", o.KeepStates)
 	}
 	return nil
 }
@@ -73,6 +84,9 @@ type Result struct {
 	// events before the failure. Variables names the parts of its states.
 	Behavior  []Step
 	Variables []string
+	// Invariants names the invariants that were checked. Unchecked lists the
+	// model's other invariants and properties, each as "name: reason".
+	Invariants, Unchecked []string
 }
 
 // Step is a state of a behavior, and the action that led to it.
@@ -88,10 +102,11 @@ type Step struct {
 	After []int
 }
 
-// Check looks for a behavior of a program that fits a recorded trace. If there
-// is none, this is a Failure in the result, not an error. Errors are of type
-// *LineError for lines that cannot be read, ErrEmpty, errors of evaluation,
-// ErrTooManyCandidates, and errors of the reader or the context.
+// Check looks for a behavior of a program that fits a recorded trace and
+// satisfies the invariants. If there is none, this is a Failure in the result,
+// not an error. Errors are of type *LineError for lines that cannot be read,
+// ErrEmpty, errors of evaluation, ErrTooManyCandidates, and errors of the reader
+// or the context.
 func Check(ctx context.Context, p *eval.Program, r io.Reader, o Options) (*Result, error) {
 	if err := o.validate(); err != nil {
 		return nil, err
@@ -104,6 +119,9 @@ func Check(ctx context.Context, p *eval.Program, r io.Reader, o Options) (*Resul
 		o.MaxCandidates = DefaultMaxCandidates
 	}
 	c := &checker{ctx: ctx, program: p, stepper: stepper, evaluator: p.Evaluator(eval.Host{}), options: o, result: &Result{Variables: p.Variables}}
+	var stop atomic.Bool
+	defer context.AfterFunc(ctx, func() { stop.Store(true) })()
+	c.invariants = newInvariants(p, eval.Host{Stop: &stop}, o)
 	in := newEvents(r, p.Variables)
 	for {
 		e, err := in.next()
@@ -111,7 +129,7 @@ func Check(ctx context.Context, p *eval.Program, r io.Reader, o Options) (*Resul
 			break
 		}
 		if err == nil {
-			err = c.event(e)
+			err = cmp.Or(c.event(e), ctx.Err())
 		}
 		if err != nil {
 			return nil, err
@@ -123,6 +141,7 @@ func Check(ctx context.Context, p *eval.Program, r io.Reader, o Options) (*Resul
 	if c.result.Events == 0 {
 		return nil, ErrEmpty
 	}
+	c.invariants.report(c.result)
 	c.result.Candidates = len(c.now)
 	if len(c.now) > 0 {
 		c.result.Behavior = c.now[0].behavior()
@@ -130,33 +149,16 @@ func Check(ctx context.Context, p *eval.Program, r io.Reader, o Options) (*Resul
 	return c.result, nil
 }
 
-// candidate is a state in which the specification may be, and a behavior that
-// leads to it.
-type candidate struct {
-	state  eval.State
-	parent *candidate
-	action string
-	line   int
-}
-
-func (c *candidate) behavior() []Step {
-	var steps []Step
-	for ; c != nil; c = c.parent {
-		steps = append(steps, Step{Line: c.line, Action: c.action, State: c.state})
-	}
-	slices.Reverse(steps)
-	return steps
-}
-
 // checker checks a trace event by event.
 type checker struct {
-	ctx       context.Context
-	program   *eval.Program
-	stepper   *step.Stepper
-	evaluator *eval.Evaluator
-	options   Options
-	now       []*candidate
-	result    *Result
+	ctx        context.Context
+	program    *eval.Program
+	stepper    *step.Stepper
+	evaluator  *eval.Evaluator
+	invariants *invariants
+	options    Options
+	now        []*candidate
+	result     *Result
 }
 
 // event finds the candidates after an event.
@@ -181,6 +183,9 @@ func (c *checker) event(e *event) error {
 		if len(c.now) == 0 {
 			return errors.New("the specification has no initial state")
 		}
+		if c.now = c.safe(c.now, 0, e); len(c.now) == 0 {
+			return nil
+		}
 		fallthrough
 	default:
 		after, err = c.step(e)
@@ -192,11 +197,32 @@ func (c *checker) event(e *event) error {
 	case err != nil:
 		return fmt.Errorf("at line %d of the trace: %w", e.line, err)
 	}
-	if c.result.Failure == nil {
-		c.now = after
-		c.result.Most = max(c.result.Most, len(after))
+	if c.result.Failure != nil {
+		return nil
+	}
+	if after = c.safe(after, c.result.Events, e); len(after) == 0 {
+		return nil
+	}
+	c.now = after
+	c.result.Most = max(c.result.Most, len(after))
+	if keep := c.options.KeepStates; keep > 0 && c.result.Events%keep == 0 {
+		releaseStates(c.now, keep)
 	}
 	return nil
+}
+
+// safe returns the candidates that satisfy the invariants. If there are none,
+// the trace fails at the event.
+func (c *checker) safe(all []*candidate, events int, e *event) []*candidate {
+	from := all[0].parent
+	all = slices.DeleteFunc(all, func(at *candidate) bool { return !c.invariants.allow(at.state, events, at.place) })
+	if len(all) == 0 {
+		c.result.Failure = c.invariants.blame(&Failure{Line: e.line, Action: e.action, Candidates: len(c.now)})
+		if from != nil {
+			c.result.Failure.Before = from.state
+		}
+	}
+	return all
 }
 
 // initial returns the initial states that fit an event.
@@ -293,7 +319,8 @@ func (c *checker) hidden() ([]*candidate, error) {
 		done = len(all.list)
 		for _, from := range level {
 			err := c.evaluator.Next(from.state, func(taken int, s eval.State) bool {
-				return all.add(s, from, c.program.Actions[taken].Name, 0)
+				next := candidate{parent: from, action: c.program.Actions[taken].Name}
+				return !c.invariants.allow(s, c.result.Events-1, next.place) || all.add(s, from, next.action, 0)
 			})
 			if err := errors.Join(err, all.err, c.ctx.Err()); err != nil {
 				return nil, err

@@ -1,6 +1,6 @@
 // Package trace validates recorded traces against a TLA+ specification, for
 // protocol authors. A trace is valid if some behavior of the specification
-// matches it.
+// matches it and satisfies the model's invariants.
 //
 // A trace is a text with one event per line. Each event is a JSON object:
 //

@@ -35,13 +35,26 @@ type Failure struct {
 	// Blocked is set by CheckRecording, in place of Why and Nearest. It lists
 	// the events that the clocks allow after the longest order, none of which
 	// the specification allows. Line and Action are those of the first.
-	Blocked     []Blocked
+	Blocked []Blocked
+	// Invariant is set if the event is a step of the specification, but only to
+	// states that violate an invariant. It names one. Why and Nearest are nil.
+	Invariant string
+
+	violation   string // describes Invariant, or else the behaviors that invariants ruled out
 	summary     string // of a failure with Blocked
 	differences []string
 	variables   []string
 }
 
 func (f *Failure) Error() string {
+	if f.Invariant != "" {
+		return f.violation
+	}
+	return f.mismatch() + f.violation
+}
+
+// mismatch describes an event that is not a step of the specification.
+func (f *Failure) mismatch() string {
 	if len(f.Blocked) > 0 {
 		return f.summary + listBlocked(f.Blocked)
 	}

@@ -18,9 +18,9 @@ import (
 var ErrUndecided = errors.New("undecided")
 
 // CheckRecording looks for an order of the events that the clocks allow and
-// that is a behavior of the program, from one of its initial states. If there
-// is none, the result has a Failure, and its Behavior is a longest order that
-// the specification allows.
+// that is a behavior of the program, from one of its initial states, in which
+// the invariants hold. If there is none, the result has a Failure, and its
+// Behavior is a longest order that the specification allows.
 //
 // The search is depth first. It tries events in the order of their timestamps,
 // and visits each pair of a cut and a state once, comparing them by 64-bit
@@ -50,59 +50,32 @@ func CheckRecording(ctx context.Context, p *eval.Program, r *Recording, o Option
 	defer context.AfterFunc(ctx, func() { s.stop.Store(true) })()
 	host := eval.Host{Stop: &s.stop}
 	s.judge, s.evaluator = steps.Judge(host), p.Evaluator(host)
-	err = s.run(ctx)
-	result := &Result{Candidates: 1, Most: 1, States: len(s.seen), Variables: p.Variables}
-	if err == nil && s.longest.events < r.Events {
-		result.Failure, err = s.failure()
-		if err == nil {
-			err = s.unmatched(steps, result.Failure)
-		}
+	s.invariants = newInvariants(p, host, o)
+	var result *Result
+	if err = s.run(ctx); err == nil {
+		result, err = s.result(steps)
 	}
 	if err := cmp.Or(ctx.Err(), err); err != nil {
 		return nil, err
 	}
-	result.Events, result.Behavior = s.longest.events, s.longest.behavior()
+	s.invariants.report(result)
 	return result, nil
 }
 
-// node is a state that an order of some events leads to.
-type node struct {
-	state  eval.State
-	hash   uint64 // of state
-	parent *node
-	event  *recorded // nil for an initial state and for a hidden step
-	action string
-	events int    // on the path to the node
-	hidden int    // steps since the last event
-	cut    uint64 // fingerprint of the cut
-
-	// The choices of the search, while the node is on its path.
-	pending  []*node   // successors that have not been visited
-	tried    *recorded // the last event whose successors were generated
-	expanded bool      // all successors have been generated
-}
-
-func (n *node) behavior() []Step {
-	var path []*node
-	for ; n != nil; n = n.parent {
-		path = append(path, n)
+// result describes a search that has ended.
+func (s *search) result(steps *eval.Steps) (r *Result, err error) {
+	r = &Result{Candidates: 1, Most: 1, States: len(s.seen), Variables: s.program.Variables}
+	if s.longest == nil { // every initial state violates an invariant
+		r.Failure = s.invariants.blame(&Failure{})
+		return r, nil
 	}
-	slices.Reverse(path)
-	steps, places := make([]Step, len(path)), map[int][]int{} // of each process's events
-	for i, n := range path {
-		step := &steps[i]
-		step.Action, step.State = n.action, n.state
-		if e := n.event; e != nil {
-			step.File, step.Line, step.Process, step.Args = e.process.file, e.line, e.process.name, e.args
-			for _, d := range e.after {
-				if d.count > 0 && d.process != e.process.index {
-					step.After = append(step.After, places[d.process][d.count-1])
-				}
-			}
-			places[e.process.index] = append(places[e.process.index], i)
+	if s.longest.events < s.recording.Events {
+		if r.Failure, err = s.failure(); err == nil {
+			err = s.unmatched(steps, r.Failure)
 		}
 	}
-	return steps
+	r.Events, r.Behavior = s.longest.events, s.longest.behavior()
+	return r, err
 }
 
 // visit identifies nodes that have the same future.
@@ -118,20 +91,23 @@ type signature struct {
 }
 
 type search struct {
-	recording *Recording
-	options   Options
-	program   *eval.Program
-	judge     *eval.Judge
-	evaluator *eval.Evaluator
-	stop      atomic.Bool
-	calls     map[signature]*eval.Call // nil for a stuttering action that the specification lacks
-	variables map[string]int
-	weights   []uint64 // a cut's fingerprint is the sum of the weights of its events' processes
+	recording  *Recording
+	options    Options
+	program    *eval.Program
+	judge      *eval.Judge
+	evaluator  *eval.Evaluator
+	invariants *invariants
+	stop       atomic.Bool
+	calls      map[signature]*eval.Call // nil for a stuttering action that the specification lacks
+	variables  map[string]int
+	weights    []uint64 // a cut's fingerprint is the sum of the weights of its events' processes
 
-	cut     cut // of the current node
-	seen    map[visit]struct{}
-	waiting int   // pending nodes, which MaxStates limits too
-	longest *node // the first node with the most events
+	cut       cut // of the current node
+	seen      map[visit]struct{}
+	waiting   int     // pending nodes, which MaxStates limits too
+	longest   *node   // the first node with the most events
+	violating *node   // the same among those that violate an invariant
+	path      []*node // from an initial state to the current node
 
 	tried map[string]*recorded // for each action, the last event that was tried
 }
@@ -185,7 +161,7 @@ func (s *search) run(ctx context.Context) error {
 			next := at.pending[0]
 			at.pending[0], at.pending = nil, at.pending[1:]
 			s.waiting--
-			if entered, err := s.enter(next); err != nil || next.events == s.recording.Events {
+			if entered, err := s.enter(next); err != nil || entered && next.events == s.recording.Events {
 				return err
 			} else if entered {
 				at = next
@@ -200,16 +176,24 @@ func (s *search) run(ctx context.Context) error {
 			if at.event != nil {
 				s.cut[at.event.process.index]--
 			}
+			s.path = slices.Delete(s.path, len(s.path)-1, len(s.path))
 			at = cmp.Or(at.parent, root)
 		}
 	}
 	return ctx.Err()
 }
 
-// enter moves the search to a node, unless an equal one was visited.
+// enter moves the search to a node, unless an equal one was visited or it
+// violates an invariant.
 func (s *search) enter(n *node) (bool, error) {
 	key := visit{n.cut, n.hash, n.hidden}
 	if _, ok := s.seen[key]; ok {
+		return false, nil
+	}
+	if !s.invariants.allow(n.state, n.events, n.place) {
+		if s.violating == nil || n.events > s.violating.events {
+			s.violating = n
+		}
 		return false, nil
 	}
 	if len(s.seen) == s.options.MaxStates {
@@ -222,10 +206,25 @@ func (s *search) enter(n *node) (bool, error) {
 	if s.longest == nil || n.events > s.longest.events {
 		s.longest = n
 	}
+	s.path = append(s.path, n)
+	s.releaseState()
 	if s.options.Progress != nil && len(s.seen)%(1<<14) == 0 {
 		s.options.Progress(s.longest.events, len(s.seen))
 	}
 	return true, nil
+}
+
+// releaseState drops the state that has just left the end of the path, unless
+// the search may return to it for another choice. Hidden steps are always such
+// a choice.
+func (s *search) releaseState() {
+	keep := s.options.KeepStates
+	if keep == 0 || keep >= len(s.path) || s.options.Hidden > 0 {
+		return
+	}
+	if n := s.path[len(s.path)-1-keep]; n.expanded {
+		n.state = nil
+	}
 }
 
 // earlier is the order in which the search tries the events of a cut.
@@ -258,6 +257,7 @@ func (s *search) expand(n *node) error {
 		return cmp.Or(err, s.tooMany(n))
 	}
 	n.tried, s.tried[e.action] = e, e
+	n.expanded = n.hidden == s.options.Hidden && s.nextAfter(s.cut, e) == nil
 	err := s.successors(e, n.state, func(t eval.State) bool {
 		return s.mismatches(e, t) > 0 ||
 			s.offer(n, &node{parent: n, event: e, action: e.action, events: n.events + 1, cut: n.cut + s.weights[e.process.index]}, t)

@@ -132,7 +132,7 @@ func TestRecordingAgainstBruteForce(t *testing.T) {
 		n := 7 - 4*hidden - rapid.IntRange(0, 2).Draw(t, "fewer")
 		events, files := drawRecording(t, n)
 		want := max(longest(events, make([]int, 3), tokens{pool: 1}, 0, hidden), longest(events, make([]int, 3), tokens{pool: 2}, 0, hidden))
-		r, err := m.CheckRecording(context.Background(), trace.Options{Hidden: hidden}, writeFiles(t, dir, files))
+		r, err := m.CheckRecording(context.Background(), trace.Options{Hidden: hidden, KeepStates: rapid.IntRange(0, 2).Draw(t, "keep")}, writeFiles(t, dir, files))
 		require.NoError(t, err)
 		require.Equal(t, want, r.Events)
 		require.Equal(t, want < n, r.Failure != nil)
