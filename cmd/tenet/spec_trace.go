@@ -171,8 +171,12 @@ func (f *specTraceFlags) run(command *cobra.Command, paths []string) error {
 
 func (f *specTraceFlags) options() trace.Options {
 	o := trace.Options{Hidden: f.hidden, MaxCandidates: f.most, Stutters: f.stutters, MaxStates: f.states, SkipInvariants: f.skip}
-	if !f.json && !f.behavior { // these print all states
+	switch {
+	case f.json || f.behavior: // these print all states
+	case f.page != "":
 		o.KeepStates = specdiagram.StatesOfRejection
+	default:
+		o.KeepStates = 1
 	}
 	return o
 }
