@@ -75,6 +75,11 @@ func beginIdentity(folder disk.Folder, c *Config, origin string) (Identity, erro
 	if err := writeIdentity(folder, id); err != nil {
 		return id, err
 	}
+	if c.PeersAreHints { // the node may start without them
+		if err := metafile.WriteJSON(folder, addressesFile, c.Peers); err != nil {
+			return id, err
+		}
+	}
 	_, stored := c.shared()
 	return id, writeSettings(folder, storedSettings{Host: stored})
 }
