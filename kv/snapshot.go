@@ -32,6 +32,9 @@ func (s *snapshot) Close() error {
 	return nil
 }
 
+// Keys returns a view for reads, which is valid until the snapshot is closed.
+func (s *snapshot) Keys() *Frozen { return s.keys }
+
 // WriteTo implements io.WriterTo.
 func (s *snapshot) WriteTo(out io.Writer) (int64, error) { return kvsnapshot.Write(out, s) }
 
@@ -76,6 +79,7 @@ func (s *State) Restore(in io.Reader) error {
 		return fmt.Errorf("kv: restore a snapshot: %w", err)
 	}
 	r.s.storage.Install()
+	r.s.puts = s.puts
 	*s = *r.s
 	return nil
 }

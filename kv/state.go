@@ -39,6 +39,7 @@ type State struct {
 	// that it modified, up to maxTouched. They are no part of the state.
 	before  uint64
 	touched []string
+	puts    uint64 // see Puts
 	// The rest is memory that is used again.
 	txn   Txn
 	found []*Pair
@@ -55,6 +56,10 @@ func (s *State) Revision() uint64 { return s.revision }
 
 // Usage returns the bytes in use, as counted against each field of [Limits].
 func (s *State) Usage() Limits { return Limits{s.size, s.recent} }
+
+// Puts returns how many puts this copy of the state has applied. The count is not
+// stored or replicated.
+func (s *State) Puts() uint64 { return s.puts }
 
 // Limits returns the current memory limits.
 func (s *State) Limits() Limits { return s.limits }
@@ -438,6 +443,7 @@ func (s *State) put(o *Op, size int) *Pair {
 		p.CreateRevision, p.Version = before.CreateRevision, before.Version+1
 	}
 	s.record(before, p)
+	s.puts++
 	return before
 }
 

@@ -34,6 +34,8 @@ const (
 	// needLocalAdmin is for methods that work without a quorum while Auth is
 	// disabled.
 	needLocalAdmin
+	// needKnownAdmin is for backups. Without a quorum, the local rules decide.
+	needKnownAdmin
 	// needUser is for methods whose handlers catch up and check the keys.
 	needUser
 	// needLatestUser is for methods that every user may call.
@@ -65,7 +67,7 @@ var needs = map[string]need{
 	pb.Maintenance_Defragment_FullMethodName:      needLocalAdmin,
 	pb.Maintenance_Hash_FullMethodName:            needLocalAdmin,
 	pb.Maintenance_HashKV_FullMethodName:          needLocalAdmin,
-	pb.Maintenance_Snapshot_FullMethodName:        needLocalAdmin,
+	pb.Maintenance_Snapshot_FullMethodName:        needKnownAdmin,
 	pb.Auth_UserGet_FullMethodName:                needUser,
 	pb.Auth_RoleGet_FullMethodName:                needUser,
 	pb.Auth_AuthStatus_FullMethodName:             needNothing,
@@ -89,13 +91,13 @@ func (s *Server) enter(ctx context.Context, n need) (*rules, error) {
 		return r, nil
 	}
 	if n == needAdmin || r.Enabled && n != needUser {
-		if err := s.catchUp(ctx); err != nil {
+		if err := s.catchUp(ctx); err != nil && n != needKnownAdmin {
 			return r, err
 		}
 		r = s.rules()
 	}
 	u := s.identify(ctx, r)
-	if u.unknown != nil || !u.admin && (n == needAdmin || n == needLocalAdmin) {
+	if u.unknown != nil || !u.admin && (n == needAdmin || n == needLocalAdmin || n == needKnownAdmin) {
 		return r, u.denial()
 	}
 	if !r.Enabled {

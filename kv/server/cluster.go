@@ -3,13 +3,10 @@ package server
 import (
 	"context"
 	"fmt"
-	"hash/crc64"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/tenet-go/tenet/kv"
-	"github.com/tenet-go/tenet/kv/server/internal/member"
-	"github.com/tenet-go/tenet/replicated"
 )
 
 // cluster implements etcd's Cluster and Maintenance services.
@@ -22,16 +19,6 @@ type cluster struct {
 // APIVersion is the version of etcd whose API is served. Clients choose features
 // by it.
 const APIVersion = "3.7.0"
-
-// clusterID returns the ID in response headers. Clusters that were started with
-// etcd's flags all have the same name, and differ in their first node IDs.
-func clusterID(node replicated.Status) uint64 {
-	text := "tenet " + node.Cluster
-	if len(node.FirstNodes) > 0 && node.FirstNodes[0] >= member.FirstDerivedID {
-		text += fmt.Sprintf(" %d", node.FirstNodes)
-	}
-	return crc64.Checksum([]byte(text), crc64.MakeTable(crc64.ECMA))
-}
 
 // usage returns the size that counts toward the store's limit, and that limit.
 func (s *Server) usage() (used, limit uint64) {

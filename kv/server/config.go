@@ -26,6 +26,9 @@ type Config struct {
 	// Node configures the cluster node. Its peer port gives full access to all
 	// keys, so Node.TLS is required if TLS.CA is set.
 	Node replicated.Config
+	// TrustPeerPort lifts that requirement, for a peer port that only trusted
+	// processes can reach. It has no effect if Permissions is set.
+	TrustPeerPort bool
 	// Name, ClientURLs and PeerURLs are what MemberList reports for this server,
 	// on all members. The defaults are "node" with the node ID, the address in
 	// Endpoints, and the address in Node.Peers. With Node.Naming, they are the
@@ -57,6 +60,12 @@ type Config struct {
 	AdjustTLS func(*tls.Config)
 	// PeerNames restricts the certificates that the peer port accepts.
 	PeerNames PeerNames
+	// ClientHosts, if not empty, lists DNS names and IP addresses, one of which
+	// each client certificate must have. It requires TLS.CA.
+	ClientHosts []string
+	// ClientCRL and PeerCRL are files of revoked certificates, which are reloaded
+	// like those of TLS. They require that port's CA. The peer port applies both.
+	ClientCRL, PeerCRL string
 	// Permissions restricts the keys that each user may access. It requires
 	// TLS.CA and should be the same on all servers. nil gives every client full
 	// access.
@@ -88,10 +97,10 @@ type Config struct {
 	Retention Retention
 	// ClientMemory limits the memory of responses and watchers, in bytes. One
 	// response can have about 30% of it. It must be at least 16 times MaxRequest.
-	// 0 means DefaultClientMemory.
+	// 0 means DefaultClientMemory, or that minimum if it is larger.
 	ClientMemory int
-	// MaxRequest is the maximum request size in bytes, up to 16 MiB. 0 means 1.5
-	// MiB, as in etcd.
+	// MaxRequest is the maximum request size in bytes. 0 means 1.5 MiB, as in
+	// etcd. A value above replicated.MaxCommand is lowered to it, with a warning.
 	MaxRequest int
 	// MaxOps is the maximum number of conditions or operations in a transaction,
 	// up to kv.MaxOps. 0 means 128, as in etcd.
@@ -102,6 +111,7 @@ type Config struct {
 }
 
 func (c *Config) complete() error {
+	c.Node.Logger = warnings.Logger(c.Node.Logger)
 	var wrong []error
 	if c.named() && len(c.Endpoints) > 0 {
 		wrong = append(wrong, errors.New("a named node takes no Endpoints (flag --endpoints), because node IDs change: set Listen (flag --client-listen)"))
@@ -121,18 +131,24 @@ func (c *Config) complete() error {
 	if c.Permissions != nil && c.TLS.CA == "" {
 		wrong = append(wrong, errors.New("permissions need a client CA, because users are identified by their certificates"))
 	}
+	if (c.ClientCRL != "" || len(c.ClientHosts) > 0) && c.TLS.CA == "" {
+		wrong = append(wrong, errors.New("a client CRL and allowed client names need a client CA"))
+	}
 	if c.Node.TLS == nil || c.Node.TLS.CA == "" || c.Node.TLS.Load != nil {
-		if c.TLS.CA != "" {
+		if trusted := c.TrustPeerPort && c.Node.TLS == nil && c.Permissions == nil; c.TLS.CA != "" && !trusted {
 			wrong = append(wrong, errors.New("client certificates are required, so the peer port needs TLS files too: it gives access to all keys"))
-		} else if c.PeerNames.any() {
-			wrong = append(wrong, errors.New("allowed peer names need TLS files for the peer port"))
+		} else if c.PeerNames.any() || c.PeerCRL != "" {
+			wrong = append(wrong, errors.New("a peer CRL and allowed peer names need TLS files for the peer port"))
 		}
 	}
 	if r := c.Retention; r.Period != 0 && (r.Period < time.Second || r.Revisions != 0) {
 		wrong = append(wrong, fmt.Errorf("the retention is %v and %d revisions, expected either at least 1s or a number of revisions", r.Period, r.Revisions))
 	}
-	if c.MaxRequest < 0 || c.MaxRequest > replicated.MaxCommand/2 {
-		wrong = append(wrong, fmt.Errorf("the maximum request size is %d bytes, expected 0 to %d", c.MaxRequest, replicated.MaxCommand/2))
+	if c.MaxRequest < 0 {
+		wrong = append(wrong, fmt.Errorf("the maximum request size is %d bytes, expected 0 or more", c.MaxRequest))
+	} else if c.MaxRequest > replicated.MaxCommand {
+		c.Node.Logger.Warn("the maximum request size exceeds that of a log entry", "configured", c.MaxRequest, "used", replicated.MaxCommand)
+		c.MaxRequest = replicated.MaxCommand
 	}
 	if least := max(16*cmp.Or(c.MaxRequest, 3<<19), 1<<20); c.ClientMemory != 0 && c.ClientMemory < least {
 		wrong = append(wrong, fmt.Errorf("the client memory is %d bytes, expected at least %d: 16 times the maximum request size, and 1 MiB", c.ClientMemory, least))
@@ -163,9 +179,8 @@ func (c *Config) complete() error {
 		c.ClientURLs = c.endpointURLs(c.Node.ID)
 	}
 	c.MaxRequest, c.MaxOps, c.Progress = cmp.Or(c.MaxRequest, 3<<19), cmp.Or(c.MaxOps, 128), cmp.Or(c.Progress, 10*time.Minute)
-	c.ClientMemory = cmp.Or(c.ClientMemory, DefaultClientMemory)
+	c.ClientMemory = cmp.Or(c.ClientMemory, max(DefaultClientMemory, 16*c.MaxRequest))
 	c.Node.ElectionTimeout = cmp.Or(c.Node.ElectionTimeout, time.Second)
-	c.Node.Logger = warnings.Logger(c.Node.Logger)
 	c.clamp("Progress", &c.Progress, time.Millisecond, math.MaxInt64)
 	// The server derives timers from the election timeout, so it needs the value
 	// that package replicated will use.

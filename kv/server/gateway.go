@@ -63,9 +63,12 @@ func (s *Server) newHTTP() *http.Server {
 	s.handleHealth(mux)
 	mux.Handle("GET /metrics", s.metrics.handler())
 	if !s.config.HTTP.NoGateway {
-		gateway := s.gateway(sync.OnceValues(newGatewayMux))
+		gateway := exceptOnMetricsPorts(s.gateway(sync.OnceValues(newGatewayMux)))
 		mux.Handle("/v3/", gateway)
 		mux.Handle("/v3beta/", gateway)
+	}
+	if debug := s.config.HTTP.Debug; debug != nil {
+		mux.Handle("/debug/", exceptOnMetricsPorts(debug))
 	}
 	var clients sync.Map // net.Conn to *httpClient
 	var protocols http.Protocols
@@ -92,6 +95,16 @@ func (s *Server) newHTTP() *http.Server {
 	}
 }
 
+func exceptOnMetricsPorts(next http.Handler) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if httpClientOf(r.Context()).serves == OnlyMetrics {
+			http.NotFound(w, r)
+			return
+		}
+		next.ServeHTTP(w, r)
+	}
+}
+
 // HTTP configures HTTP on the client ports.
 type HTTP struct {
 	// NoGateway disables the JSON gateway.
@@ -103,6 +116,8 @@ type HTTP struct {
 	// Hosts, if not empty, lists the host names that plaintext requests may be
 	// addressed to, or "*".
 	Hosts []string
+	// Debug, if not nil, serves the paths below /debug/ to all clients.
+	Debug http.Handler
 }
 
 // guard enforces Origins and Hosts.
@@ -151,10 +166,6 @@ func newGatewayMux() (*runtime.ServeMux, error) {
 func (s *Server) gateway(routes func() (*runtime.ServeMux, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		client := httpClientOf(r.Context())
-		if client.serves == OnlyMetrics {
-			http.NotFound(w, r)
-			return
-		}
 		if rest, beta := strings.CutPrefix(r.URL.Path, "/v3beta/"); beta {
 			r.URL.Path = "/v3/" + rest
 		}
@@ -245,7 +256,7 @@ func (m marshaler) NewDecoder(body io.Reader) runtime.Decoder {
 func (s *Server) dialAs(client *clientConn) (*grpc.ClientConn, error) {
 	dial := func(context.Context, string) (net.Conn, error) {
 		near, far := net.Pipe()
-		s.grpcConns.hand(&clientConn{Conn: far, remote: client.remote, identity: client.identity})
+		s.grpcConns.hand(&clientConn{Conn: meteredConn{far, &s.metrics.clients}, remote: client.remote, identity: client.identity})
 		return near, nil
 	}
 	return grpc.NewClient("passthrough:///gateway", grpc.WithContextDialer(dial), grpc.WithTransportCredentials(insecure.NewCredentials()),

@@ -97,6 +97,9 @@ func (s *Server) tryPublish() error {
 	if err := s.promoteSelf(); err != nil {
 		return err
 	}
+	if err := s.publishLegacyID(); err != nil {
+		return err
+	}
 	if s.config.named() {
 		if err := s.forgetFormerMembers(); err != nil {
 			return err

@@ -30,8 +30,14 @@ type metrics struct {
 	methods  map[string]*methodMetrics // by full name; read-only while serving
 	requests *prometheus.CounterVec
 
-	watchers, failedProposals atomic.Int64
-	collecting                sync.Mutex
+	watchers, pendingProposals, failedProposals atomic.Int64
+	clients, peers                              traffic
+
+	roundTrips *prometheus.HistogramVec
+	scraped    chan struct{}
+
+	collecting sync.Mutex
+	keys       keyCount
 }
 
 // methodMetrics are looked up once, to keep label hashing off the request path.
@@ -47,6 +53,14 @@ func (m *metrics) register(s *Server) {
 	m.registry.MustRegister(m, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	add, labels := promauto.With(m.registry), []string{"grpc_type", "grpc_service", "grpc_method", "grpc_code"}
 	m.requests = add.NewCounterVec(prometheus.CounterOpts{Name: "etcd_server_client_requests_total", Help: "Client requests."}, []string{"type", "client_api_version"})
+	m.scraped = make(chan struct{}, 1)
+	m.roundTrips = add.NewHistogramVec(prometheus.HistogramOpts{
+		Name: "etcd_network_peer_round_trip_time_seconds", Help: "Time to open a connection to a peer.", Buckets: prometheus.ExponentialBuckets(0.0001, 2, 16),
+	}, []string{"To"})
+	s.background.Go(m.probePeers)
+	if s.disk != nil {
+		m.registry.MustRegister(s.disk.commits)
+	}
 	started := add.NewCounterVec(prometheus.CounterOpts{Name: "grpc_server_started_total", Help: "RPCs started."}, labels[:3])
 	handled := add.NewCounterVec(prometheus.CounterOpts{Name: "grpc_server_handled_total", Help: "RPCs completed."}, labels)
 	seconds := add.NewHistogramVec(prometheus.HistogramOpts{Name: "grpc_server_handling_seconds", Help: "Latency of unary RPCs."}, labels[:3])
@@ -68,6 +82,12 @@ func (m *metrics) register(s *Server) {
 			m.methods["/"+service+"/"+method.Name] = one
 		}
 	}
+}
+
+func newCommitHistogram() prometheus.Histogram {
+	return prometheus.NewHistogram(prometheus.HistogramOpts{
+		Name: "etcd_disk_backend_commit_duration_seconds", Help: "Latency of a commit to the database, which does not sync.", Buckets: prometheus.ExponentialBuckets(0.001, 2, 14),
+	})
 }
 
 func (m *metrics) handler() http.Handler {
@@ -129,20 +149,33 @@ func (m *metrics) Collect(out chan<- prometheus.Metric) {
 	if err != nil {
 		return // the server is stopping
 	}
+	select {
+	case m.scraped <- struct{}{}:
+	default:
+	}
 	report := func(kind prometheus.ValueType, name, help string, value uint64, labels prometheus.Labels) {
 		out <- prometheus.MustNewConstMetric(prometheus.NewDesc(name, help, nil, labels), kind, float64(value))
 	}
 	gauge := func(name, help string, value uint64) { report(prometheus.GaugeValue, name, help, value, nil) }
+	counter := func(name, help string, value uint64) { report(prometheus.CounterValue, name, help, value, nil) }
 	flag := func(name, help string, set bool) { gauge(name, help, map[bool]uint64{true: 1}[set]) }
 
 	report(prometheus.GaugeValue, "etcd_server_id", "Member ID, in hexadecimal.", 1, prometheus.Labels{"server_id": fmt.Sprintf("%x", uint64(node.ID))})
+	report(prometheus.GaugeValue, "etcd_server_version", "Version of etcd's API.", 1, prometheus.Labels{"server_version": APIVersion})
 	flag("etcd_server_has_leader", "Whether a leader is known.", node.Leader != 0)
 	flag("etcd_server_is_leader", "Whether this member is the leader.", node.Leader == node.ID)
 	flag("etcd_server_is_learner", "Whether this member is a learner.", isLearner(node, node.ID))
-	report(prometheus.CounterValue, "etcd_server_leader_changes_seen_total", "Terms in which a leader was seen.", node.LeaderChanges, nil)
-	report(prometheus.CounterValue, "etcd_server_proposals_failed_total", "Writes that failed in consensus.", uint64(m.failedProposals.Load()), nil)
+	counter("etcd_server_leader_changes_seen_total", "Terms in which a leader was seen.", node.LeaderChanges)
+	counter("etcd_server_proposals_failed_total", "Writes that failed in consensus.", uint64(m.failedProposals.Load()))
+	gauge("etcd_server_proposals_pending", "Client writes that wait for their result.", uint64(m.pendingProposals.Load()))
 	gauge("etcd_server_proposals_committed_total", "Index of the last committed log entry.", node.Committed)
 	gauge("etcd_server_proposals_applied_total", "Index of the last applied log entry.", node.Applied)
+
+	counter("etcd_network_client_grpc_received_bytes_total", "Bytes received from gRPC clients.", m.clients.received.Load())
+	counter("etcd_network_client_grpc_sent_bytes_total", "Bytes sent to gRPC clients.", m.clients.sent.Load())
+	counter("etcd_network_peer_received_bytes_total", "Bytes received on all peer connections.", m.peers.received.Load())
+	counter("etcd_network_peer_sent_bytes_total", "Bytes sent on all peer connections.", m.peers.sent.Load())
+	counter("tenet_kv_rejected_connections_total", "Connections closed for lack of file descriptors.", uint64(s.conns.rejected.Load()))
 	for _, p := range node.Peers {
 		report(prometheus.CounterValue, "etcd_network_peer_sent_failures_total", "Messages to a peer that were dropped.",
 			p.Dropped, prometheus.Labels{"To": fmt.Sprintf("%x", uint64(p.ID))})
@@ -158,12 +191,15 @@ func (m *metrics) Collect(out chan<- prometheus.Metric) {
 	// Alerts compare the size with the quota, which does not count files here.
 	used, limit := s.usage()
 	gauge("etcd_mvcc_db_total_size_in_bytes", "Size of keys, values, history and leases, which the quota limits.", used)
+	gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "The same size: free space does not count toward the quota.", used)
 	gauge("etcd_server_quota_backend_bytes", "Size limit of the store.", limit)
 	if s.disk != nil {
 		gauge("tenet_kv_database_bytes", "Size of the database's files.", uint64(s.disk.db.Size()))
 	}
-	var compacted uint64
-	s.service.View(func(state *kv.State) { compacted = state.Compacted() })
+	var compacted, puts uint64
+	s.service.View(func(state *kv.State) { compacted, puts = state.Compacted(), state.Puts() })
+	counter("etcd_mvcc_put_total", "Puts that this member has applied.", puts)
+	gauge("etcd_debugging_mvcc_keys_total", "Live keys.", m.keys.get(s.service))
 	gauge("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction.", compacted)
 	gauge("etcd_debugging_mvcc_current_revision", "Current revision.", s.revision())
 	gauge("etcd_debugging_mvcc_watcher_total", "Watchers on this member.", uint64(m.watchers.Load()))

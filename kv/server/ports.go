@@ -113,8 +113,8 @@ func removeStaleSocket(path string) {
 func (s *Server) accept(p clientPort) {
 	defer p.Close()
 	defer context.AfterFunc(s.running, func() { p.Close() })()
-	for {
-		conn, err := p.Accept()
+	for limited := s.conns.forClients(p); ; {
+		conn, err := limited.Accept()
 		var temporary interface{ Temporary() bool }
 		switch {
 		case err == nil:
@@ -139,6 +139,7 @@ func (s *Server) route(raw net.Conn, p clientPort) {
 	keep()
 	switch isGRPC := err == nil && conn.isGRPC; {
 	case isGRPC && (p.serves == AllProtocols || p.serves == OnlyGRPC):
+		conn.Conn = meteredConn{conn.Conn, &s.metrics.clients}
 		s.grpcConns.hand(conn)
 	case err == nil && !isGRPC && p.serves != OnlyGRPC:
 		s.httpConns.hand(conn)

@@ -172,7 +172,9 @@ func (s *Server) do(ctx context.Context, u *user, action kv.Action) (kv.Answer, 
 	if _, renews := action.(kv.Renew); renews {
 		ctx = noDeadline{ctx}
 	}
+	s.metrics.pendingProposals.Add(1)
 	result, err := s.propose(ctx, u, c)
+	s.metrics.pendingProposals.Add(-1)
 	if err != nil {
 		if errors.Is(err, replicated.ErrUnknown) || errors.Is(err, replicated.ErrNotApplied) {
 			s.metrics.failedProposals.Add(1)
@@ -200,7 +202,11 @@ func (s *Server) propose(ctx context.Context, u *user, c kv.Command) (string, er
 		if _, revokes := c.Do.(kv.Revoke); revokes && u.admin {
 			c.User = ""
 		}
-		result, err := s.node.Do(ctx, c.Encode())
+		command := c.Encode()
+		if len(command) > replicated.MaxCommand {
+			return "", rpctypes.ErrGRPCRequestTooLarge
+		}
+		result, err := s.node.Do(ctx, command)
 		if err != nil || result != meta.Stale {
 			return result, err
 		}
@@ -246,7 +252,7 @@ func (s *Server) revision() (revision uint64) {
 
 func (s *Server) header(revision uint64) *pb.ResponseHeader {
 	_, term := s.node.Leader()
-	return &pb.ResponseHeader{ClusterId: s.cluster, MemberId: uint64(s.config.Node.ID), Revision: int64(revision), RaftTerm: term}
+	return &pb.ResponseHeader{ClusterId: s.clusterID(), MemberId: uint64(s.config.Node.ID), Revision: int64(revision), RaftTerm: term}
 }
 
 // etcdErrors are the errors that etcd's clients know, by their text.

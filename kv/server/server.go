@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,8 +21,10 @@ import (
 	healthpb "google.golang.org/grpc/health/grpc_health_v1"
 	"google.golang.org/grpc/keepalive"
 
+	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/client"
+	"github.com/tenet-go/tenet/kv/server/internal/descriptors"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -30,7 +33,7 @@ import (
 // etcd's API.
 type Server struct {
 	config  Config
-	cluster uint64 // etcd's cluster ID
+	cluster uint64 // see clusterID
 	node    *replicated.Node
 	service *client.Service
 	meta    *meta.Replica
@@ -44,6 +47,7 @@ type Server struct {
 	http     *http.Server
 	keyring  *keyring
 	metrics  metrics
+	conns    connLimit
 	// grpcConns and httpConns receive the connections of all client ports.
 	grpcConns, httpConns *handoff
 	// reconfiguring has an element during a membership change, and raising is
@@ -108,12 +112,18 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 	s.updating = make(chan struct{}, 1)
 	s.keyring, s.reconfiguring = ring, make(chan struct{}, 1)
 	s.lastLease.Store(rand.Uint64())
+	s.conns.max, s.conns.logger = int64(descriptors.Connections()), c.Node.Logger
+	s.config.Node.Network = peerNetwork{cmp.Or(c.Node.Network, transport.TCP), &s.conns, &s.metrics.peers}
+	legacy, err := c.keepLegacyID()
+	if err != nil {
+		return nil, fmt.Errorf("kv server: %w", err)
+	}
 	if err := startNode(s, ctx); err != nil {
 		return nil, err
 	}
 	s.store = client.New(s.service.At(s.node))
 	identity, _ := s.node.Status() // these fields are always set
-	s.config.Node.ID, s.cluster = identity.ID, clusterID(identity)
+	s.config.Node.ID, s.cluster = identity.ID, deriveClusterID(identity, legacy)
 	s.running, s.stop = context.WithCancelCause(context.Background())
 	s.budget = newBudget(c.ClientMemory, c.Node.Logger)
 	s.grpc = grpc.NewServer(append(c.options(), s.budget.codec(), grpc.Creds(greeted{insecure.NewCredentials()}),

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/tenet-go/tenet/host/disk"
@@ -35,9 +36,10 @@ const storeDir = "kv"
 // onDisk is the replicated application with its state in Pebble.
 type onDisk struct {
 	withMetadata
-	db     *pebblestore.DB
-	close  func() error
-	logger *slog.Logger
+	db      *pebblestore.DB
+	close   func() error
+	logger  *slog.Logger
+	commits prometheus.Histogram
 }
 
 var _ rsm.Persistent = (*onDisk)(nil)
@@ -96,7 +98,7 @@ func (s *Server) useStore(db *pebblestore.DB, state *kv.State) error {
 	}
 	s.meta.Set(table)
 	s.service = client.NewServiceOf(state)
-	s.disk = &onDisk{withMetadata{s.service, s.meta}, db, sync.OnceValue(db.Close), s.config.Node.Logger}
+	s.disk = &onDisk{withMetadata{s.service, s.meta}, db, sync.OnceValue(db.Close), s.config.Node.Logger, newCommitHistogram()}
 	return nil
 }
 
@@ -157,6 +159,7 @@ func (a *onDisk) ApplyBatch(batch []rsm.Call) error {
 }
 
 func (a *onDisk) Commit(records []rsm.Record) error {
+	defer prometheus.NewTimer(a.commits).ObserveDuration()
 	return a.db.Commit(records, a.meta.Table().Encode())
 }
 

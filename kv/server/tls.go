@@ -2,6 +2,7 @@ package server
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -50,7 +51,7 @@ func (n PeerNames) check(c *x509.Certificate) error {
 	if !n.any() || slices.Contains(n.CommonNames, c.Subject.CommonName) || slices.ContainsFunc(n.Hosts, func(h string) bool { return c.VerifyHostname(h) == nil }) {
 		return nil
 	}
-	return fmt.Errorf("the certificate %.100q has none of the allowed peer names", c.Subject.CommonName)
+	return fmt.Errorf("the certificate %.100q has none of the allowed names", c.Subject.CommonName)
 }
 
 // commonName returns the name in the verified certificate of a client, or "".
@@ -71,6 +72,9 @@ type keyring struct {
 	names   PeerNames
 	adjust  func(*tls.Config)
 	logger  *slog.Logger
+
+	clientNames        PeerNames
+	clientCRL, peerCRL string
 	// shared means that client certificates may open the peer port. After the
 	// first load it is true only if they do, so a rotation cannot introduce that.
 	shared bool
@@ -89,6 +93,7 @@ type port struct {
 	own         tls.Certificate
 	authorities []*x509.Certificate
 	pool        *x509.CertPool
+	revoked     revocations
 }
 
 func readPort(cert, key, ca string) (p port, err error) {
@@ -127,7 +132,11 @@ func awaitPort(cert, key, ca string) (p port, err error) {
 
 // newKeyring loads the TLS files, if there are any.
 func (c *Config) newKeyring() (*keyring, error) {
-	k := &keyring{clients: c.TLS, peers: c.Node.TLS, names: c.PeerNames, adjust: c.AdjustTLS, logger: c.Node.Logger, shared: c.Permissions == nil}
+	k := &keyring{
+		clients: c.TLS, peers: c.Node.TLS, names: c.PeerNames, adjust: c.AdjustTLS, logger: c.Node.Logger,
+		clientNames: PeerNames{Hosts: c.ClientHosts}, clientCRL: c.ClientCRL, peerCRL: c.PeerCRL,
+		shared: c.Permissions == nil && len(c.ClientHosts) == 0,
+	}
 	now, err := k.read(awaitPort)
 	if err == nil {
 		k.last = now
@@ -137,17 +146,25 @@ func (c *Config) newKeyring() (*keyring, error) {
 }
 
 // guardsPeers reports whether the peer port needs more checks than its own.
-func (k *keyring) guardsPeers() bool { return k.clients.CA != "" || k.names.any() }
+func (k *keyring) guardsPeers() bool {
+	return k.peers != nil && (k.clients.CA != "" || k.names.any() || k.peerCRL != "")
+}
 
 func (k *keyring) read(readPort func(cert, key, ca string) (port, error)) (_ *ports, err error) {
 	var p ports
 	if k.clients != (TLS{}) {
 		p.clients, err = readPort(k.clients.Cert, k.clients.Key, k.clients.CA)
 	}
+	if err == nil {
+		p.clients.revoked, err = readRevocations(k.clientCRL)
+	}
 	if err != nil || !k.guardsPeers() {
 		return &p, err
 	}
 	if p.peers, err = readPort(k.peers.Cert, k.peers.Key, k.peers.CA); err != nil {
+		return nil, err
+	}
+	if p.peers.revoked, err = readRevocations(k.peerCRL); err != nil {
 		return nil, err
 	}
 	overlap := p.overlap()
@@ -156,7 +173,7 @@ func (k *keyring) read(readPort func(cert, key, ca string) (port, error)) (_ *po
 			overlap.Subject, k.clients.CA, k.peers.CA, sharedCARemedy)
 	}
 	check := func(chain []*x509.Certificate) error {
-		if err := k.names.check(chain[0]); err != nil || overlap != nil {
+		if err := cmp.Or(k.names.check(chain[0]), p.peers.revoked.check(chain), p.clients.revoked.check(chain)); err != nil || overlap != nil {
 			return err
 		}
 		// A longer chain between the two CAs is in neither file, so it can only be
@@ -166,7 +183,7 @@ func (k *keyring) read(readPort func(cert, key, ca string) (port, error)) (_ *po
 	p.peers.pool = x509.NewCertPool()
 	for _, ofPeers := range p.peers.authorities {
 		// Constraints do not apply to a certificate that is itself in the pool.
-		if ofPeers.IsCA || k.names.check(ofPeers) == nil {
+		if (ofPeers.IsCA || k.names.check(ofPeers) == nil) && p.peers.revoked.check([]*x509.Certificate{ofPeers}) == nil {
 			p.peers.pool.AddCertWithConstraint(ofPeers, check)
 		}
 	}
@@ -226,6 +243,9 @@ func (k *keyring) forClients(protocols []string) *tls.Config {
 		c := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{now.clients.own}, SessionTicketsDisabled: true, NextProtos: protocols}
 		if k.clients.CA != "" {
 			c.ClientAuth, c.ClientCAs = tls.RequireAndVerifyClientCert, now.clients.pool
+			c.VerifyPeerCertificate = func(_ [][]byte, chains [][]*x509.Certificate) error {
+				return cmp.Or(k.clientNames.check(chains[0][0]), now.clients.revoked.check(slices.Concat(chains...)))
+			}
 		}
 		if k.adjust != nil {
 			k.adjust(c)

@@ -188,3 +188,27 @@ func TestOneCAForPeersAndClients(t *testing.T) {
 		require.ErrorContains(t, must(Start(ctx, config)).Wait(ctx), "clients could bypass it")
 	})
 }
+
+func TestRevokedCertificates(t *testing.T) {
+	s := secure(t, `ann read a`)
+	s.ClientCRL, s.PeerCRL = filepath.Join(t.TempDir(), "crl"), filepath.Join(t.TempDir(), "crl")
+	revoke := func(file string, ca, c *certificate) {
+		issuer := *ca.Leaf
+		issuer.KeyUsage = x509.KeyUsageCRLSign
+		list := &x509.RevocationList{Number: c.Leaf.SerialNumber}
+		list.RevokedCertificateEntries = []x509.RevocationListEntry{{SerialNumber: c.Leaf.SerialNumber, RevocationTime: time.Now()}}
+		require.NoError(t, os.WriteFile(file, must(x509.CreateRevocationList(rand.Reader, list, &issuer, ca.PrivateKey.(ed25519.PrivateKey))), 0o600))
+	}
+	ann, operator := issue(t, "ann", s.users), issue(t, "operator", s.peers)
+	revoke(s.ClientCRL, s.users, issue(t, "ann", s.users))
+	revoke(s.PeerCRL, s.peers, issue(t, "operator", s.peers))
+	simulate(t, s.Config, func(t *testing.T, c *three) {
+		get := func() error { return failure(c.dialTLS(s.showing(ann), c.leader).Get(within(t, time.Second), "a")) }
+		require.NoError(t, get())
+		require.NoError(t, s.dialPeers(c, operator))
+		revoke(s.ClientCRL, s.users, ann)
+		revoke(s.PeerCRL, s.peers, operator)
+		require.Error(t, get())
+		require.Error(t, s.dialPeers(c, operator))
+	})
+}

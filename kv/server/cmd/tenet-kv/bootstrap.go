@@ -22,6 +22,8 @@ const defaultPeerURL = "http://localhost:2380"
 type bootstrap struct {
 	name, dataDir, initialCluster, token string
 	peerURLs                             []string
+	// unnamed means that members do not know each other's names.
+	unnamed bool
 }
 
 // register adds --name, --data-dir, --initial-cluster, --initial-cluster-token
@@ -76,6 +78,9 @@ func (b *bootstrap) own(members map[string][]string) ([]string, error) {
 // id derives the node ID of an initial member. Nodes that disagree about the
 // token or the members derive different sets of IDs, and so reject each other.
 func (b *bootstrap) id(name, address string) machine.NodeID {
+	if b.unnamed {
+		name = ""
+	}
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q %q", b.token, name, address))
 	return member.FirstDerivedID + machine.NodeID(binary.BigEndian.Uint32(sum[:]))%member.FirstDerivedID
 }

@@ -17,7 +17,7 @@ import (
 )
 
 // maxValue is more than any server takes.
-const maxValue = 16 << 20
+const maxValue = 32 << 20
 
 // spanned adds the flag --prefix, and returns what makes a span of a key.
 func spanned(command *cobra.Command) func(key string) kv.Span {

@@ -9,6 +9,8 @@ import (
 	"io"
 	"log/slog"
 	"math"
+	"net/http"
+	_ "net/http/pprof" // for --enable-pprof
 	"os"
 	"slices"
 	"strconv"
@@ -34,6 +36,9 @@ type etcdFlags struct {
 	reports [][2]string
 
 	bootstrap
+	discovery                                                                discovery
+	certYears, clientHosts                                                   string
+	autoTLS, peerAutoTLS, forceNew, pprof                                    bool
 	setMemory                                                                func()
 	config                                                                   server.Config
 	peerTLS                                                                  replicated.TLS
@@ -41,7 +46,7 @@ type etcdFlags struct {
 	compactionMode, retention                                                string
 	minTLS, maxTLS, logLevel, logFormat                                      string
 	listenPeer, listenClient, listenHTTP, listenMetrics, ciphers, logOutputs []string
-	clientAuth, gateway, version                                             bool
+	clientAuth, peerAuth, gateway, version                                   bool
 	electionMillis, streams, tokenSeconds                                    uint32
 	quota                                                                    int64
 	keepalive                                                                keepalive.ServerParameters
@@ -54,9 +59,11 @@ func newEtcdFlags() *etcdFlags {
 	f.SetOutput(io.Discard)
 	f.SetNormalizeFunc(withoutExperimental)
 	e.register(f)
+	e.discovery.register(f)
 	f.StringVar(&e.configFile, "config-file", "", "YAML `file` that replaces all other flags and variables")
 	f.BoolVar(&e.version, "version", false, "print the version of etcd's API")
 	f.StringVar(&e.state, "initial-cluster-state", "new", "`state`: new, or existing to join after \"etcdctl member add\"")
+	f.BoolVar(&e.forceNew, "force-new-cluster", false, "after the loss of a majority, continue with this member's data and without the other members")
 	listVar(f, &e.listenPeer, "listen-peer-urls", []string{defaultPeerURL}, "`URLs` to listen on for peers")
 	listVar(f, &e.listenClient, "listen-client-urls", []string{"http://localhost:2379"}, "`URLs` to listen on for gRPC and HTTP")
 	listVar(f, &e.listenHTTP, "listen-client-http-urls", nil, "`URLs` that serve HTTP instead of --listen-client-urls")
@@ -83,9 +90,15 @@ func newEtcdFlags() *etcdFlags {
 	f.StringVar(&e.peerTLS.Cert, "peer-cert-file", "", "certificate `file` for https peer URLs")
 	f.StringVar(&e.peerTLS.Key, "peer-key-file", "", "private key `file` for --peer-cert-file")
 	f.StringVar(&e.peerTLS.CA, "peer-trusted-ca-file", "", "`file` with the CAs of peer certificates")
-	f.Bool("peer-client-cert-auth", false, "require peer certificates, as https peer URLs always do")
+	f.BoolVar(&e.peerAuth, "peer-client-cert-auth", false, "require peer certificates, as --peer-trusted-ca-file always does")
 	listVar(f, &c.PeerNames.CommonNames, "peer-cert-allowed-cn", nil, "common `names` that peer certificates may have")
 	listVar(f, &c.PeerNames.Hosts, "peer-cert-allowed-hostname", nil, "host `names` that peer certificates may have")
+	f.StringVar(&e.clientHosts, "client-cert-allowed-hostname", "", "host `names` that client certificates may have")
+	f.StringVar(&c.ClientCRL, "client-crl-file", "", "`file` with the revoked client certificates")
+	f.StringVar(&c.PeerCRL, "peer-crl-file", "", "`file` with the revoked peer certificates")
+	f.BoolVar(&e.autoTLS, "auto-tls", false, "without --cert-file, use a self-signed certificate for clients")
+	f.BoolVar(&e.peerAutoTLS, "peer-auto-tls", false, "without --peer-cert-file, encrypt peer connections but do not authenticate them")
+	f.StringVar(&e.certYears, "self-signed-cert-validity", "", "`years` for which a self-signed certificate is valid (default 1)")
 	f.StringVar(&e.minTLS, "tls-min-version", "TLS1.2", "lowest TLS `version` for clients; peers use TLS1.3")
 	f.StringVar(&e.maxTLS, "tls-max-version", "", "highest TLS `version` for clients")
 	listVar(f, &e.ciphers, "cipher-suites", nil, "TLS 1.2 cipher `suites` for clients")
@@ -93,6 +106,7 @@ func newEtcdFlags() *etcdFlags {
 	f.IntVar(&c.BcryptCost, "bcrypt-cost", 10, "`cost` of password hashes")
 	f.StringVar(&e.permissions, "permissions", "", "permissions `file`, as for the serve command")
 	e.setMemory = memoryFlags(f, c)
+	f.BoolVar(&e.pprof, "enable-pprof", false, "serve /debug/pprof/ to all clients, as --log-level debug does")
 	f.StringVar(&e.logLevel, "log-level", "info", "`level`: debug, info, warn or error")
 	f.StringVar(&e.logFormat, "log-format", "json", "`format`: json or console")
 	listVar(f, &e.logOutputs, "log-outputs", []string{"default"}, "`targets`: stderr, stdout or files")
@@ -264,6 +278,9 @@ func (e *etcdFlags) completeClients() error {
 		grpc.MaxConcurrentStreams(e.streams), grpc.KeepaliveParams(e.keepalive),
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: e.minPing, PermitWithoutStream: true}),
 	}
+	if e.pprof || e.logLevel == "debug" {
+		c.HTTP.Debug = http.DefaultServeMux
+	}
 	if len(e.listenClient) == 0 {
 		return errors.New("--listen-client-urls is empty, expected a URL")
 	}
@@ -283,10 +300,23 @@ func (e *etcdFlags) completeClients() error {
 	}
 	listen(e.listenHTTP, server.OnlyHTTP)
 	listen(e.listenMetrics, server.OnlyMetrics)
+	if err := (*list)(&c.ClientHosts).Set(e.clientHosts); err != nil {
+		return fmt.Errorf("--client-cert-allowed-hostname: %w", err)
+	}
 	if !secure {
 		c.TLS = server.TLS{}
-		e.ignoreSet("no client URL uses TLS", "cert-file", "key-file", "trusted-ca-file", "client-cert-auth", "tls-min-version", "tls-max-version", "cipher-suites")
+		e.ignoreSet("no client URL uses TLS", "auto-tls", "cert-file", "key-file", "trusted-ca-file", "client-cert-auth", "tls-min-version", "tls-max-version", "cipher-suites")
 		return nil
+	}
+	return e.completeClientTLS()
+}
+
+func (e *etcdFlags) completeClientTLS() (err error) {
+	c := &e.config
+	if e.autoTLS && c.TLS.Cert == "" && c.TLS.Key == "" {
+		if c.TLS.Cert, c.TLS.Key, err = e.selfSigned("client", slices.Concat(e.listenClient, e.listenHTTP, c.ClientURLs)); err != nil {
+			return err
+		}
 	}
 	if e.clientAuth && c.TLS.CA == "" {
 		return errors.New("--client-cert-auth needs --trusted-ca-file")

@@ -27,23 +27,18 @@ var ignoredFlags = map[string]string{
 	"the gateway uses each caller's certificate":          "client-cert-file client-key-file",
 	"there is no v2 API":                                  "enable-v2? enable-v2v3 v2-deprecation proxy-dial-timeout proxy-failure-wait proxy-read-timeout proxy-refresh-interval proxy-write-timeout",
 	"all metrics are always exported":                     "metrics",
-	"there is no discovery": `discovery-cacert discovery-cert discovery-dial-timeout discovery-fallback discovery-insecure-skip-tls-verify?
-		discovery-insecure-transport? discovery-keepalive-time discovery-keepalive-timeout discovery-key discovery-password discovery-proxy
-		discovery-request-timeout discovery-srv-name discovery-user`,
-	"this server does not have the feature": `feature-gates enable-pprof? logger enable-log-rotation? log-rotation-config-json max-learners
-		warning-apply-duration warning-unary-request-duration downgrade-check-time self-signed-cert-validity socket-reuse-address? socket-reuse-port?
+	"the timeouts of discovery are 10 s":                  "discovery-dial-timeout discovery-keepalive-time discovery-keepalive-timeout discovery-request-timeout",
+	"there is no v2 discovery":                            "discovery-fallback discovery-proxy",
+	"this server does not have the feature": `feature-gates logger enable-log-rotation? log-rotation-config-json max-learners
+		warning-apply-duration warning-unary-request-duration downgrade-check-time socket-reuse-address? socket-reuse-port?
 		enable-distributed-tracing? distributed-tracing-address distributed-tracing-instance-id distributed-tracing-sampling-rate distributed-tracing-service-name`,
 }
 
 // refusedFlags are etcd's flags that would be unsafe to ignore, by the remedy.
 // They are accepted with a value that turns the feature off.
 var refusedFlags = map[string]string{
-	"restore a snapshot, or see \"tenet node recover --help\"":      "force-new-cluster?",
-	"provide certificates and a CA":                                 "auto-tls? peer-auto-tls?",
-	"to revoke certificates, replace their CA":                      "client-crl-file peer-crl-file",
-	"restrict clients with --permissions or Auth":                   "client-cert-allowed-hostname",
 	"use one peer certificate for server and client authentication": "peer-client-cert-file peer-client-key-file",
-	"list the members in --initial-cluster":                         "discovery discovery-srv discovery-token discovery-endpoints",
+	"use --initial-cluster, --discovery-srv or --discovery-token":   "discovery",
 	"connect clients to the members":                                "proxy",
 	"use simple tokens, which are valid on all members":             "auth-token",
 }

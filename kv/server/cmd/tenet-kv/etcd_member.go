@@ -7,8 +7,6 @@ import (
 	"io/fs"
 	"maps"
 	"net"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/kv/server/internal/etcdsnapshot"
 	"github.com/tenet-go/tenet/kv/server/internal/member"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -41,12 +40,24 @@ func (e *etcdFlags) completePeers() error {
 	if c.Node.Listen = addresses[0]; len(addresses) > 1 {
 		c.Node.Network = severalAddresses{transport.TCP, addresses}
 	}
-	if !isSecure(e.listenPeer[0]) {
-		e.ignoreSet("no peer URL uses TLS", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file", "peer-client-cert-auth")
-	} else if c.Node.TLS = &e.peerTLS; e.peerTLS.Cert == "" || e.peerTLS.Key == "" || e.peerTLS.CA == "" {
-		return errors.New("https peer URLs need --peer-cert-file, --peer-key-file and --peer-trusted-ca-file")
+	c.TrustPeerPort = !slices.ContainsFunc(addresses, isRemote)
+	switch files := &e.peerTLS; {
+	case !isSecure(e.listenPeer[0]):
+		e.ignoreSet("no peer URL uses TLS", "peer-auto-tls", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file", "peer-client-cert-auth")
+	case files.Cert != "" && files.Key != "" && files.CA != "":
+		c.Node.TLS = files
+	case e.peerAutoTLS && !e.peerAuth && files.Cert+files.Key+files.CA == "":
+		return e.encryptPeers()
+	default:
+		return errors.New("https peer URLs need --peer-cert-file, --peer-key-file and --peer-trusted-ca-file, or only --peer-auto-tls")
 	}
 	return nil
+}
+
+// isRemote reports whether other machines may reach a valid listen address.
+func isRemote(address string) bool {
+	host, _, _ := net.SplitHostPort(address)
+	return host != "localhost" && !net.ParseIP(host).IsLoopback()
 }
 
 // completeMember finds the node ID and the peers: in the data directory, from
@@ -57,33 +68,70 @@ func (e *etcdFlags) completeMember(ctx context.Context) error {
 	if e.state != "new" && e.state != "existing" {
 		return fmt.Errorf("--initial-cluster-state is %q, expected new or existing", e.state)
 	}
+	identity, found, err := e.prepareDataDir(ctx)
+	switch {
+	case err != nil:
+		return err
+	case found:
+		err = e.restart(identity)
+	default:
+		err = e.firstStart(ctx)
+	}
+	if err == nil && !isSecure(e.listenPeer[0]) && slices.ContainsFunc(c.PeerURLs, isSecure) {
+		return errors.New("this member's peer URL is https, but --listen-peer-urls is http: peers would connect without TLS")
+	}
+	return err
+}
+
+// prepareDataDir runs a disaster recovery, if there is one, and returns
+// the identity that the data directory then has.
+func (e *etcdFlags) prepareDataDir(ctx context.Context) (_ host.Identity, found bool, _ error) {
+	identity, found, err := e.readIdentity()
+	if err == nil && (!found || identity.Unfinished) {
+		if err := e.adoptRestored(ctx); err != nil {
+			return identity, false, err
+		}
+		identity, found, err = e.readIdentity()
+	}
+	if err != nil || !e.forceNew {
+		return identity, found, err
+	}
+	if !found {
+		return identity, false, fmt.Errorf("--force-new-cluster needs a member's data, but --data-dir %s has none: check the path, or remove the flag", e.dir())
+	}
+	if err := e.forceNewCluster(); err != nil {
+		return identity, false, fmt.Errorf("--force-new-cluster: %w", err)
+	}
+	return e.readIdentity()
+}
+
+func (e *etcdFlags) readIdentity() (identity host.Identity, found bool, _ error) {
 	folder, err := disk.OS(e.dir())
 	if err != nil {
-		return fmt.Errorf("--data-dir: %w", err)
+		return identity, false, fmt.Errorf("--data-dir: %w", err)
 	}
-	identity, err := host.ReadIdentity(folder)
-	fresh := errors.Is(err, fs.ErrNotExist)
-	if _, err := os.Stat(filepath.Join(e.dir(), "member")); err == nil && fresh {
-		return e.holdsEtcdData()
+	if identity, err = host.ReadIdentity(folder); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return identity, false, fmt.Errorf("--data-dir %s: %w", e.dir(), err)
 	}
-	if err != nil && !fresh {
-		return fmt.Errorf("--data-dir %s: %w", e.dir(), err)
+	return identity, err == nil, nil
+}
+
+// firstStart configures a member that has no data.
+func (e *etcdFlags) firstStart(ctx context.Context) error {
+	if err := e.discover(ctx); err != nil {
+		return err
 	}
 	members, err := e.members()
 	if err != nil {
 		return err
 	}
-	if !fresh {
-		err = e.restart(identity, members)
-	} else if c.PeerURLs, err = e.own(members); err == nil && e.state == "existing" {
-		err = e.join(ctx, members)
-	} else if err == nil {
-		err = e.create(ctx, members)
+	if e.config.PeerURLs, err = e.own(members); err != nil {
+		return err
 	}
-	if err == nil && c.Node.TLS == nil && slices.ContainsFunc(c.PeerURLs, isSecure) {
-		return errors.New("this member's peer URL is https, but --listen-peer-urls is http: peers would connect without TLS")
+	if e.state == "existing" {
+		return e.join(ctx, members)
 	}
-	return err
+	return e.create(ctx, members)
 }
 
 func (e *etcdFlags) holdsEtcdData() error {
@@ -102,7 +150,11 @@ func (e *etcdFlags) holdsEtcdData() error {
 
 // restart configures a member that has data. As in etcd, the --initial-* flags
 // may be outdated or missing.
-func (e *etcdFlags) restart(identity host.Identity, members map[string][]string) error {
+func (e *etcdFlags) restart(identity host.Identity) error {
+	members, err := e.members()
+	if err != nil {
+		return err
+	}
 	c := &e.config
 	c.Node.ID, c.Node.Cluster, c.Node.Peers = identity.Node, identity.Cluster, replicated.Peers{}
 	for name, urls := range members {
@@ -111,7 +163,8 @@ func (e *etcdFlags) restart(identity host.Identity, members map[string][]string)
 			c.Node.Peers[id] = address
 		}
 	}
-	if e.initialCluster != "" && !identity.Joined() && (len(c.Node.Peers) != len(members) || len(members) != len(identity.Nodes)) {
+	derived := !strings.HasPrefix(identity.Origin, etcdsnapshot.AdoptedOrigin) // the IDs, from these flags
+	if e.initialCluster != "" && !identity.Joined() && (derived && len(c.Node.Peers) != len(members) || len(members) != len(identity.Nodes)) {
 		e.ignore("--initial-cluster", fmt.Sprintf("the data directory was created or restored with other members (%d in all) or another token; "+
 			"unless the members were changed since, this member belongs to a separate cluster", len(identity.Nodes)))
 	}
@@ -140,7 +193,7 @@ func (e *etcdFlags) survey(ctx context.Context, members map[string][]string, tim
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		if address, _ := member.Address(members[name]); name != e.name {
 			ctx, cancel := context.WithTimeout(ctx, timeout)
-			s, err := replicated.FetchStatus(ctx, address, replicated.ClientConfig{TLS: e.config.Node.TLS})
+			s, err := replicated.FetchStatus(ctx, address, replicated.ClientConfig{TLS: e.config.Node.TLS, Network: e.config.Node.Network})
 			cancel()
 			if failed = errors.Join(failed, err); err == nil && s.Committed >= latest.Committed {
 				latest = s

@@ -18,6 +18,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
 )
 
 func freeURL(t *testing.T) string {
@@ -102,10 +103,8 @@ func TestFlagsAtARestart(t *testing.T) {
 		e, err := parseEtcd(strings.Fields(c.flags))
 		require.NoError(t, err)
 		require.NoError(t, e.completePeers())
-		members, err := e.members()
-		require.NoError(t, err)
 		id := e.id("default", c.address)
-		err = e.restart(host.Identity{Node: id, Nodes: append(c.nodes, id)}, members)
+		err = e.restart(host.Identity{Node: id, Nodes: append(c.nodes, id)})
 		require.Equal(t, c.address, e.config.Node.Peers[id])
 		if problems := fmt.Sprint(err, e.reports); c.wrong == "" {
 			require.Equal(t, "<nil> []", problems)
@@ -122,8 +121,10 @@ func TestBadEtcdFlagsStartNoServer(t *testing.T) {
 		"--naim=a":                                                    "unknown flag: --naim",
 		"--client-cert-auth true":                                     `"true" is not a flag`,
 		"--data-dir=" + etcd:                                          "tenet-kv snapshot restore etcd.db --name default",
-		"--force-new-cluster":                                         "--force-new-cluster is not supported",
-		"--client-crl-file=a":                                         "--client-crl-file is not supported",
+		"--force-new-cluster":                                         "needs a member's data",
+		"--client-crl-file=a":                                         "need a client CA",
+		"--proxy=on":                                                  "--proxy is not supported",
+		"--discovery-token=a":                                         "must be set together",
 		"--initial-cluster=a=http://127.0.0.1:0":                      `no member "default"`,
 		"--initial-cluster=default=127.0.0.1:0":                       "expected http://HOST:PORT",
 		"--initial-cluster-state=old":                                 "expected new or existing",
@@ -173,4 +174,73 @@ func TestSourcesOfSettings(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, []byte("naim: a"), 0o600))
 	_, err = parseEtcd(nil)
 	require.ErrorContains(t, err, "naim")
+}
+
+func TestForceNewClusterWithAutomaticCertificates(t *testing.T) {
+	ctx, dir := t.Context(), t.TempDir()
+	a, b := strings.Replace(freeURL(t), "http", "https", 1), strings.Replace(freeURL(t), "http", "https", 1)
+	first, stopFirst := startMember(t, fmt.Sprintf("--peer-auto-tls --name a --data-dir %s/a --initial-cluster a=%s --listen-peer-urls %[2]s", dir, a))
+	_, err := first.Put(ctx, "key", "kept")
+	require.NoError(t, err)
+	_, err = first.MemberAddAsLearner(ctx, []string{b})
+	require.NoError(t, err)
+	flags := fmt.Sprintf("--peer-auto-tls --name b --data-dir %s/b --initial-cluster-state existing --initial-cluster a=%s,b=%s --listen-peer-urls %[3]s", dir, a, b)
+	_, stop := startMember(t, flags)
+	stop()
+	stopFirst()
+	var revisions []int64
+	for range 2 {
+		conn, stop := startMember(t, flags+" --force-new-cluster --max-request-bytes 33554432")
+		got, err := conn.Get(ctx, "key")
+		require.NoError(t, err)
+		require.Len(t, got.Kvs, 1)
+		revisions = append(revisions, got.Header.Revision)
+		stop()
+	}
+	require.Equal(t, revisions[0], revisions[1], "the second start recovers nothing")
+}
+
+// The flags are only evaluated: nothing listens at these addresses.
+func TestOnlyALoopbackPeerPortIsTrusted(t *testing.T) {
+	for urls, want := range map[string]bool{"http://localhost:1,http://[::1]:1": true, "http://127.0.0.1:1,http://a:1": false, "http://0.0.0.0:1": false} {
+		e, err := parseEtcd([]string{"--listen-peer-urls", urls})
+		require.NoError(t, err)
+		require.NoError(t, e.completePeers())
+		require.Equal(t, want, e.config.TrustPeerPort, urls)
+	}
+}
+
+// zone is a resolver with an SRV record for each of its hosts.
+type zone map[string][]string
+
+func (z zone) LookupHost(_ context.Context, host string) ([]string, error) { return z[host], nil }
+
+func (z zone) LookupSRV(_ context.Context, service, _, domain string) (_ string, records []*net.SRV, _ error) {
+	for host := range z {
+		if service == "etcd-server-ssl-blue" && domain == "test" {
+			records = append(records, &net.SRV{Target: host + ".", Port: 1})
+		}
+	}
+	return "", records, nil
+}
+
+func TestMembersFromDNSAgree(t *testing.T) {
+	discover := func(name, address string) (replicated.Config, error) {
+		e, err := parseEtcd(strings.Fields("--discovery-srv test --discovery-srv-name blue --name " + name + " --initial-advertise-peer-urls https://" + address))
+		require.NoError(t, err)
+		e.discovery.dns = zone{"a.test": {"127.0.0.1"}, "b.test": {"127.0.0.2"}, "c.test": nil}
+		if err := e.discover(t.Context()); err != nil {
+			return replicated.Config{}, err
+		}
+		return e.nodeConfig()
+	}
+	a, err := discover("first", "a.test:1")
+	require.NoError(t, err)
+	b, err := discover("second", "127.0.0.2:1")
+	require.NoError(t, err)
+	require.Len(t, a.Peers, 3)
+	require.Equal(t, a.Peers, b.Peers)
+	require.Equal(t, []string{"a.test:1", "b.test:1"}, []string{a.Peers[a.ID], a.Peers[b.ID]})
+	_, err = discover("third", "a.test:2")
+	require.ErrorContains(t, err, "0 SRV records")
 }

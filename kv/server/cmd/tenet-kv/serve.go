@@ -99,7 +99,12 @@ func memoryFlags(f *pflag.FlagSet, c *server.Config) (set func()) {
 	f.BoolVar(&c.InMemory, "in-memory", false, "keep the whole store in memory, instead of in a database in the data directory")
 	cache := f.Uint32("cache", server.DefaultCache>>20, "size of the database's block cache, in `MiB`")
 	clientMemory := f.Uint16("client-memory", server.DefaultClientMemory>>20, "limit the memory of responses and watchers, in `MiB`; one response can have 30% of it")
-	return func() { c.Cache, c.ClientMemory = int64(*cache)<<20, int(*clientMemory)<<20 }
+	return func() {
+		c.Cache = int64(*cache) << 20
+		if f.Changed("client-memory") { // the default grows with --max-request-bytes
+			c.ClientMemory = int(*clientMemory) << 20
+		}
+	}
 }
 
 func loadPermissions(command *cobra.Command, file string) (*server.Permissions, error) {

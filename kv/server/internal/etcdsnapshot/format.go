@@ -3,8 +3,8 @@
 //
 // A snapshot file is a bbolt database followed by its SHA-256. The bucket "key"
 // maps revisions to versions of keys. The server's own format has the versions
-// from before the compaction in key order, so both directions sort on disk.
-// Only leases, users and roles are held in memory.
+// from before the compaction in key order, so an import sorts them on disk, and
+// an export sorts their keys. Only leases, users and roles are held in memory.
 package etcdsnapshot
 
 import (
@@ -19,13 +19,14 @@ import (
 
 // The buckets of etcd's database, and the keys in "meta" and "auth".
 const (
-	keyBucket   = "key"
-	metaBucket  = "meta"
-	leaseBucket = "lease"
-	alarmBucket = "alarm"
-	authBucket  = "auth"
-	userBucket  = "authUsers"
-	roleBucket  = "authRoles"
+	keyBucket    = "key"
+	metaBucket   = "meta"
+	leaseBucket  = "lease"
+	alarmBucket  = "alarm"
+	memberBucket = "members"
+	authBucket   = "auth"
+	userBucket   = "authUsers"
+	roleBucket   = "authRoles"
 
 	scheduledKey    = "scheduledCompactRev"
 	finishedKey     = "finishedCompactRev"

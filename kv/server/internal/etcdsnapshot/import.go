@@ -254,6 +254,7 @@ func (im *importer) convert(w io.Writer) error {
 // checks that kvsnapshot.Read cannot make, because they need the key order.
 func (im *importer) writeBase(out kvsnapshot.Sink) error {
 	h := im.head
+	im.summary.Keys = 0
 	var last *kvsnapshot.Pair
 	// step is given each version in turn, and nil after the last one of a key.
 	step := func(next *kvsnapshot.Pair) error {

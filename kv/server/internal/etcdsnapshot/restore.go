@@ -44,11 +44,6 @@ func Restore(ctx context.Context, path string, node replicated.Config, o Options
 			return Summary{}, fmt.Errorf("the data directory %s is not empty: choose another, or remove it", node.Dir)
 		}
 	}
-	im := &importer{source: source{path: path}, progress: progress{ctx: ctx, logger: cmp.Or(node.Logger, slog.New(slog.DiscardHandler))}}
-	defer im.close()
-	if err := guarded(func() error { return im.open(o.SkipHashCheck, &im.progress) }); err != nil {
-		return Summary{}, fmt.Errorf("%s: %w", path, err)
-	}
 	if err := os.MkdirAll(node.Dir, 0o700); err != nil {
 		return Summary{}, err
 	}
@@ -57,22 +52,45 @@ func Restore(ctx context.Context, path string, node replicated.Config, o Options
 			err = errors.Join(err, undo(node.Dir, missing))
 		}
 	}()
-	file, discard, err := scratch(node.Dir)
-	if err != nil {
+	im := newImporter(ctx, path, node)
+	defer im.close()
+	if err := im.read(o); err != nil {
 		return Summary{}, err
 	}
-	defer discard()
-	im.byKey.file = file
-	if err := im.scan(o.Bump); err != nil {
-		return Summary{}, fmt.Errorf("%s: %w", path, err)
+	return im.create(node)
+}
+
+func newImporter(ctx context.Context, path string, node replicated.Config) *importer {
+	logger := cmp.Or(node.Logger, slog.New(slog.DiscardHandler))
+	return &importer{source: source{path: path}, progress: progress{ctx: ctx, logger: logger}, byKey: sorter{dir: node.Dir}}
+}
+
+func (im *importer) close() {
+	im.source.close()
+	im.byKey.close()
+}
+
+// read checks and scans the file.
+func (im *importer) read(o Options) error {
+	err := guarded(func() error { return im.open(o.SkipHashCheck, &im.progress) })
+	if err == nil {
+		err = im.scan(o.Bump)
 	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", im.path, err)
+	}
+	return nil
+}
+
+// create writes the node's files, after read.
+func (im *importer) create(node replicated.Config) (Summary, error) {
 	// The state already has the backup's origin, so the store skips no revisions.
 	node.Application, node.Logger = client.NewService().ApplicationName(), nil
-	err = pipe(
+	err := pipe(
 		func(w io.Writer) error { return replicated.WriteBackup(w, im.head.Origin, im) },
 		func(r io.Reader) error { return replicated.Restore(node, r) })
 	if im.refused != nil {
-		err = fmt.Errorf("%s: %w", path, im.refused)
+		err = fmt.Errorf("%s: %w", im.path, im.refused)
 	}
 	return im.summary, err
 }

@@ -5,12 +5,12 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"io"
 	"log/slog"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -22,6 +22,8 @@ import (
 	"go.uber.org/goleak"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/server/internal/auth"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
@@ -31,7 +33,7 @@ import (
 // bench/kv has the round trip with real etcd servers.
 
 func TestMain(m *testing.M) {
-	runBytes, windowBytes = 1000, 1000
+	runBytes, windowBytes, nodeBytes = 1000, 1000, 200
 	goleak.VerifyTestMain(m)
 }
 
@@ -45,9 +47,13 @@ func must[T any](value T, err error) T {
 var quiet = slog.New(slog.DiscardHandler)
 
 func export(t *testing.T, s *kv.State) []byte {
-	file := must(Export(t.Context(), t.TempDir(), quiet, func(w io.Writer) error { return replicated.WriteBackup(w, "test", s.Snapshot()) }))
+	file := must(Export(t.Context(), t.TempDir(), quiet, &meta.Table{}, s.Snapshot().(Store)))
 	defer file.Close()
-	return append(must(io.ReadAll(file.Database)), file.Sum...)
+	var b bytes.Buffer
+	require.NoError(t, file.Stream(&b))
+	require.EqualValues(t, file.Size(), b.Len())
+	sum := sha256.Sum256(b.Bytes())
+	return append(b.Bytes(), sum[:]...)
 }
 
 func write(t *testing.T, content []byte) string {
@@ -58,15 +64,10 @@ func write(t *testing.T, content []byte) string {
 
 // convert returns the snapshot that a restore would store.
 func convert(t *testing.T, content []byte, bump uint64) (*bytes.Buffer, error) {
-	file, discard, err := scratch(t.TempDir())
-	require.NoError(t, err)
-	defer discard()
-	im := &importer{source: source{path: write(t, content)}, progress: progress{ctx: t.Context(), logger: quiet}, byKey: sorter{file: file}}
+	im := newImporter(t.Context(), write(t, content), node(t.TempDir()))
 	defer im.close()
 	var b bytes.Buffer
-	if err = guarded(func() error { return im.open(true, &im.progress) }); err == nil {
-		err = im.scan(bump)
-	}
+	err := im.read(Options{SkipHashCheck: true, Bump: bump})
 	if err == nil {
 		_, err = im.WriteTo(&b)
 	}
@@ -141,12 +142,14 @@ func scheduled(revision uint64) entry {
 // database returns a snapshot file with the given entries.
 func database(t *testing.T, entries ...entry) []byte {
 	path := filepath.Join(t.TempDir(), "db")
-	ex := &exporter{db: must(bolt.Open(path, 0o600, &bolt.Options{NoSync: true, NoGrowSync: true})), batch: map[string][]record{metaBucket: nil}}
+	db := must(bolt.Open(path, 0o600, &bolt.Options{NoSync: true, NoGrowSync: true}))
+	tx := must(db.Begin(true))
+	must(tx.CreateBucket([]byte(metaBucket)))
 	for _, e := range entries {
-		ex.batch[e.bucket] = append(ex.batch[e.bucket], record{e.key, e.value})
+		require.NoError(t, must(tx.CreateBucketIfNotExists([]byte(e.bucket))).Put(e.key, e.value))
 	}
-	require.NoError(t, ex.commit())
-	require.NoError(t, ex.db.Close())
+	require.NoError(t, tx.Commit())
+	require.NoError(t, db.Close())
 	content := must(os.ReadFile(path))
 	sum := sha256.Sum256(content)
 	return append(content, sum[:]...)
@@ -260,4 +263,71 @@ func TestCorruptionWithoutChecksum(t *testing.T) {
 		}
 	}
 	require.Positive(t, refused)
+}
+
+// bbolt must find the pages consistent, also while it rebalances them.
+func TestBboltCanEditAnExport(t *testing.T) {
+	for _, keys := range []int{0, 1, 3, 4, 5, 17, 18, 19, 200} {
+		s := kv.NewState()
+		for i := range keys {
+			s.Apply(0, kv.Command{Do: &kv.Txn{Then: []kv.Op{kv.Put(fmt.Sprint(-i), strings.Repeat("x", i*i*i%9000))}}}.Encode())
+		}
+		s.Apply(0, kv.Command{Do: kv.Compact{Revision: 1 + s.Revision()/2}}.Encode())
+		file := export(t, s)
+		require.Equal(t, all(s, 0), all(must(load(t, file, 0)), 0))
+		db := must(bolt.Open(write(t, file), 0, &bolt.Options{NoSync: true, NoGrowSync: true}))
+		for left := keys; left >= 0; left-- {
+			tx := must(db.Begin(true))
+			require.NoError(t, <-tx.Check())
+			bucket := tx.Bucket([]byte(keyBucket))
+			require.Equal(t, left, bucket.Stats().KeyN)
+			if last, _ := bucket.Cursor().Last(); last != nil {
+				require.NoError(t, bucket.Delete(last))
+			}
+			require.NoError(t, tx.Commit())
+		}
+		require.NoError(t, db.Close())
+	}
+}
+
+func TestExportStoresNoValuesOnDisk(t *testing.T) {
+	s := kv.NewState()
+	for _, key := range []string{"c", "b", "a"} {
+		s.Apply(0, kv.Command{Do: &kv.Txn{Then: []kv.Op{kv.Put(key, strings.Repeat("x", 10*runBytes))}}}.Encode())
+	}
+	s.Apply(0, kv.Command{Do: kv.Compact{Revision: s.Revision()}}.Encode())
+	file := must(Export(t.Context(), filepath.Join(t.TempDir(), "missing"), quiet, &meta.Table{}, s.Snapshot().(Store)))
+	defer file.Close()
+	require.NoError(t, file.Stream(&bytes.Buffer{}))
+}
+
+// restored returns a data directory like etcdutl's, if term is 1.
+func restored(t *testing.T, sub string, term uint64, entries ...entry) string {
+	content := database(t, append(entries, entry{memberBucket, []byte("7"), []byte(`{"id":7,"name":"a"}`)},
+		entry{metaBucket, []byte("term"), bigEndian(term)}, entry{metaBucket, []byte("consistent_index"), bigEndian(1)})...)
+	dir := t.TempDir()
+	require.NoError(t, os.MkdirAll(filepath.Dir(databaseIn(dir, sub)), 0o700))
+	require.NoError(t, os.WriteFile(databaseIn(dir, sub), content[:len(content)-sha256.Size], 0o600))
+	return dir
+}
+
+func TestAdopt(t *testing.T) {
+	a := put("a", 2, 2, 1, 0)
+	_, err := RestoredMembers(restored(t, etcdDir, 2, a))
+	require.ErrorIs(t, err, ErrUsed)
+	origin := func(dir string) string {
+		for checks := 0; ; checks++ {
+			require.Equal(t, []Member{{ID: 7, Name: "a"}}, must(RestoredMembers(dir)))
+			summary, err := Adopt(canceledAfter{t.Context(), new(checks)}, node(dir))
+			if err == nil {
+				require.Equal(t, Summary{Revision: 2, Keys: 1}, summary)
+				require.Empty(t, must(RestoredMembers(dir)))
+				return must(host.ReadIdentity(must(disk.OS(dir)))).Origin
+			}
+			require.ErrorIs(t, err, context.Canceled)
+		}
+	}
+	first := origin(restored(t, etcdDir, 1, a))
+	require.Equal(t, first, origin(restored(t, importingDir, 1, a, entry{"cluster", []byte("other pages"), nil})))
+	require.NotEqual(t, first, origin(restored(t, etcdDir, 1, put("b", 2, 2, 1, 0))))
 }

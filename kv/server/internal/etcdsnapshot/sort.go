@@ -34,9 +34,11 @@ func scratch(dir string) (_ *os.File, discard func(), err error) {
 var runBytes = 32 << 20
 
 // sorter is a stable external merge sort. While merging, it holds one record
-// and a small buffer for each runBytes of input.
+// and a small buffer for each runBytes of input. Less input needs no file.
 type sorter struct {
+	dir     string // of file
 	file    *os.File
+	discard func()
 	pending []record
 	size    int     // of pending
 	ends    []int64 // of the sorted runs in file
@@ -53,8 +55,23 @@ func (s *sorter) add(key, value []byte) error {
 	return s.flush()
 }
 
-func (s *sorter) flush() error {
+func (s *sorter) close() {
+	if s.file != nil {
+		s.discard()
+	}
+}
+
+func (s *sorter) sortPending() {
 	slices.SortStableFunc(s.pending, func(a, b record) int { return bytes.Compare(a.key, b.key) })
+}
+
+func (s *sorter) flush() (err error) {
+	if s.file == nil {
+		if s.file, s.discard, err = scratch(s.dir); err != nil {
+			return err
+		}
+	}
+	s.sortPending()
 	w := bufio.NewWriterSize(s.file, 1<<16)
 	for _, r := range s.pending {
 		for _, field := range [][]byte{r.key, r.value} {
@@ -77,8 +94,21 @@ type run struct {
 	in     *bufio.Reader
 }
 
-// each passes all records to f in key order. f may keep them.
+// each passes all records to f in key order. f must not change them.
 func (s *sorter) each(f func(key, value []byte) error) error {
+	if s.file != nil {
+		return s.merge(f)
+	}
+	s.sortPending()
+	for _, r := range s.pending {
+		if err := f(r.key, r.value); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *sorter) merge(f func(key, value []byte) error) error {
 	if err := s.flush(); err != nil {
 		return err
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/server/internal/descriptors"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -105,6 +106,7 @@ func (db *DB) pebbleOptions() *pebble.Options {
 			DataCorruption:  func(info pebble.DataCorruptionInfo) { db.ok(info.Details) },
 		},
 	}
+	o.MaxOpenFiles = descriptors.Database()
 	o.Experimental.SpanPolicyFunc = splitTables
 	for i := range o.Levels {
 		o.Levels[i].BlockSize, o.Levels[i].IndexBlockSize, o.Levels[i].FilterPolicy = 8<<10, 64<<10, bloom.FilterPolicy(10)

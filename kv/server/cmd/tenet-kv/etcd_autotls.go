@@ -1,0 +1,95 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"net/url"
+	"path/filepath"
+	"strconv"
+
+	etcdtransport "go.etcd.io/etcd/client/pkg/v3/transport"
+	"go.uber.org/zap"
+
+	"github.com/tenet-go/tenet/host/transport"
+)
+
+// selfSigned returns the files of a certificate for the hosts of urls. It creates
+// them unless they exist, at the same place in the data directory as etcd.
+func (e *etcdFlags) selfSigned(port string, urls []string) (cert, key string, err error) {
+	years, err := strconv.ParseUint(cmp.Or(e.certYears, "1"), 10, 8)
+	if err != nil || years == 0 {
+		return "", "", fmt.Errorf("--self-signed-cert-validity is %q, expected 1 to 255 years", e.certYears)
+	}
+	var hosts []string
+	for _, text := range urls {
+		if u, err := url.Parse(text); err == nil && u.Port() != "" {
+			hosts = append(hosts, u.Host)
+		}
+	}
+	files, err := etcdtransport.SelfCert(zap.NewNop(), filepath.Join(e.dir(), "fixtures", port), hosts, uint(years))
+	if err != nil {
+		return "", "", fmt.Errorf("create a self-signed %s certificate: %w", port, err)
+	}
+	return files.CertFile, files.KeyFile, nil
+}
+
+// encryptPeers implements --peer-auto-tls.
+func (e *etcdFlags) encryptPeers() error {
+	cert, key, err := e.selfSigned("peer", e.listenPeer)
+	if err != nil {
+		return err
+	}
+	own, err := tls.LoadX509KeyPair(cert, key)
+	if err != nil {
+		return fmt.Errorf("--peer-auto-tls: %w: delete %s to get a new certificate", err, filepath.Dir(cert))
+	}
+	node := &e.config.Node
+	node.Network = encrypted{cmp.Or(node.Network, transport.TCP), &tls.Config{
+		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{own}, InsecureSkipVerify: true, SessionTicketsDisabled: true,
+	}}
+	return nil
+}
+
+// encrypted is a network with TLS that authenticates neither end. The node is not
+// told of it, and so treats its peer port as unprotected.
+type encrypted struct {
+	transport.Network
+	config *tls.Config
+}
+
+func (n encrypted) Dial(ctx context.Context, address string) (net.Conn, error) {
+	raw, err := n.Network.Dial(ctx, address)
+	if err != nil {
+		return nil, err
+	}
+	return encryptedConn{tls.Client(raw, n.config)}, nil
+}
+
+func (n encrypted) Listen(address string) (net.Listener, error) {
+	l, err := n.Network.Listen(address)
+	if err != nil {
+		return nil, err
+	}
+	return encryptedListener{l, n.config}, nil
+}
+
+type encryptedListener struct {
+	net.Listener
+	config *tls.Config
+}
+
+func (l encryptedListener) Accept() (net.Conn, error) {
+	raw, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	return encryptedConn{tls.Server(raw, l.config)}, nil
+}
+
+type encryptedConn struct{ *tls.Conn }
+
+// Close sends no alert, which could block on a dead peer.
+func (c encryptedConn) Close() error { return c.NetConn().Close() }
