@@ -5,12 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net"
 	"os"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/faultnet"
+	"github.com/tenet-go/tenet/internal/proctree"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -34,7 +37,7 @@ type Cluster struct {
 	Members []*Member
 
 	options Options
-	network *network
+	network *faultnet.Network
 	notes   *notes
 	end     context.CancelCauseFunc
 	keep    bool
@@ -50,9 +53,10 @@ type Member struct {
 	ID machine.NodeID
 
 	*Cluster
-	settings settings
-	log      *os.File
-	process  atomic.Pointer[process]
+	settings  settings
+	log       *os.File
+	process   atomic.Pointer[process]
+	listening atomic.Value // see target
 }
 
 // violation is why a run was ended.
@@ -77,36 +81,50 @@ func (c *Cluster) Elapsed() time.Duration { return time.Since(c.notes.begin) }
 func (c *Cluster) Keep() { c.keep = true }
 
 // Reset closes all connections.
-func (c *Cluster) Reset() { c.network.reset() }
+func (c *Cluster) Reset() { c.network.Reset() }
 
 func newCluster(dir string, o Options, n *notes, end context.CancelCauseFunc) (*Cluster, error) {
-	c := &Cluster{Dir: dir, options: o, notes: n, end: end}
-	var ids []machine.NodeID
-	for id := range machine.NodeID(o.Nodes) {
-		ids = append(ids, id+1)
-	}
-	var err error
-	if c.network, err = newNetwork(ids); err != nil {
-		return nil, err
-	}
-	for _, id := range ids {
+	c := &Cluster{Dir: dir, options: o, notes: n, end: end, network: faultnet.New()}
+	for i := range machine.NodeID(o.Nodes) {
+		id := i + 1
 		m := &Member{ID: id, Cluster: c}
 		m.settings = settings{
 			Program: o.Program, ID: id, Dir: dir, Folder: filepath.Join(dir, fmt.Sprintf("node-%d", id)), Peers: map[machine.NodeID]string{},
 		}
-		for _, to := range ids {
-			from := id
-			if to == id {
-				from = clients // by this address, clients find it
-			}
-			m.settings.Peers[to] = c.network.address(from, to)
-		}
+		var err error
 		if m.log, err = os.Create(m.settings.Folder + ".log"); err != nil {
 			return nil, errors.Join(err, c.close())
 		}
 		c.Members = append(c.Members, m)
 	}
+	if err := c.connect(); err != nil {
+		return nil, errors.Join(err, c.close())
+	}
 	return c, nil
+}
+
+// connect creates a proxy for each route to a node.
+func (c *Cluster) connect() error {
+	for _, from := range c.Members {
+		for _, to := range c.Members {
+			source := from.ID
+			if from == to {
+				source = faultnet.Clients // a node advertises its own address to them
+			}
+			address, err := c.network.Proxy(to.ID, to.target, func(net.Conn) machine.NodeID { return source })
+			if err != nil {
+				return err
+			}
+			from.settings.Peers[to.ID] = address
+		}
+	}
+	return nil
+}
+
+// target returns the address on which the node listens, or "".
+func (m *Member) target() string {
+	address, _ := m.listening.Load().(string)
+	return address
 }
 
 // Start starts all nodes, and returns when they run.
@@ -125,7 +143,7 @@ func (c *Cluster) close() error {
 		_ = m.log.Close()
 	}
 	c.watching.Wait()
-	return c.network.close()
+	return c.network.Close()
 }
 
 // member returns a random node.
@@ -133,10 +151,10 @@ func (c *Cluster) member(r *rand.Rand) *Member { return c.Members[r.IntN(len(c.M
 
 // Address returns the node's address for clients. It stays the same across
 // restarts.
-func (m *Member) Address() string { return m.network.address(clients, m.ID) }
+func (m *Member) Address() string { return m.settings.Peers[m.ID] }
 
 // PID returns the ID of the node's latest process.
-func (m *Member) PID() int { return m.process.Load().handle.Pid }
+func (m *Member) PID() int { return m.process.Load().handle.PID }
 
 // Ask sends a request to the node, and waits up to [AnswerTime] for the
 // response. An error matches [ErrNoEffect] or [ErrUnknown].
@@ -197,7 +215,7 @@ func (m *Member) launch(space int64) *process {
 func (m *Member) runs(ctx context.Context, p *process) bool {
 	select {
 	case address := <-p.listen:
-		m.network.lead(m.ID, address)
+		m.listening.Store(address)
 		m.Note("node %d started", m.ID)
 		return true
 	case <-p.ended:
@@ -211,12 +229,22 @@ func (m *Member) runs(ctx context.Context, p *process) bool {
 func (m *Member) watch(p *process) {
 	<-p.ended
 	if m.process.Load() == p {
-		m.network.lead(m.ID, "")
+		m.listening.Store("")
 	}
 	m.Note("node %d exited: %s", m.ID, m.state(p))
 	if !p.expected() {
 		m.blame("node %d exited unexpectedly: %s", m.ID, m.state(p))
 	}
+}
+
+// blame reports a violation by the node. It quotes the node's log, which a CI
+// system usually discards.
+func (m *Member) blame(format string, args ...any) {
+	log, err := os.ReadFile(m.settings.Folder + ".log")
+	if err != nil {
+		log = []byte(err.Error())
+	}
+	m.Violate("%s%s", fmt.Sprintf(format, args...), proctree.Excerpt(string(log)))
 }
 
 // state describes how the process exited.

@@ -1,7 +1,8 @@
 // Package processtest runs the nodes of a cluster as real processes and injects
 // faults, for protocol authors. Each node has a data directory on a real disk,
 // and the nodes are connected by TCP. The caller provides the nodes' program,
-// the clients and the checks.
+// the clients and the checks. Package faulttest runs any executable on the same
+// process and network layers, with ready workloads.
 //
 // [Run] starts the running executable once for each node. So its main function,
 // or TestMain, must begin with a call of [Main], which in those processes runs a

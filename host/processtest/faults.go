@@ -3,7 +3,11 @@ package processtest
 import (
 	"context"
 	"math/rand/v2"
+	"os"
+	"syscall"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/faultnet"
 )
 
 // Fault is a named fault. Do injects it and returns when it has healed, or soon
@@ -61,7 +65,7 @@ func powerFailure(ctx context.Context, c *Cluster, r *rand.Rand) {
 	c.Note("kill all nodes")
 	for _, m := range c.Members {
 		m.process.Load().expect(killed)
-		_ = m.process.Load().handle.Kill() // kill waits for the end
+		m.process.Load().handle.Signal(os.Kill)
 	}
 	for _, m := range c.Members {
 		<-m.process.Load().ended
@@ -76,11 +80,9 @@ func pause(ctx context.Context, c *Cluster, r *rand.Rand) {
 	m := c.member(r)
 	p, d := m.process.Load(), Between(r, 100*time.Millisecond, 3*time.Second)
 	c.Note("stop node %d for %v", m.ID, d)
-	if err := p.pause(); err != nil {
-		return // it has exited, which watch checks
-	}
+	p.handle.Pause()
 	Sleep(ctx, d)
-	_ = p.resume()
+	p.handle.Resume()
 }
 
 // fillDisk fills the disk of a node, which ends the node. Sometimes the node is
@@ -118,7 +120,7 @@ func rollingRestart(ctx context.Context, c *Cluster, r *rand.Rand) {
 		p := m.process.Load()
 		c.Note("end node %d with SIGTERM", m.ID)
 		p.expect(exitClosed)
-		_ = p.terminate() // or it has exited, which watch checks
+		p.handle.Signal(syscall.SIGTERM)
 		select {
 		case <-p.ended:
 		case <-time.After(endTime):
@@ -139,19 +141,19 @@ func (m *Member) ready(ctx context.Context) {
 }
 
 // twoMembers returns two random nodes.
-func twoMembers(c *Cluster, r *rand.Rand) route {
+func twoMembers(c *Cluster, r *rand.Rand) faultnet.Route {
 	p := r.Perm(len(c.Members))
-	return route{c.Members[p[0]].ID, c.Members[p[1]].ID}
+	return faultnet.Route{From: c.Members[p[0]].ID, To: c.Members[p[1]].ID}
 }
 
 // partitionOneWay holds back everything that a node sends to another node, or
 // to all.
 func partitionOneWay(ctx context.Context, c *Cluster, r *rand.Rand) {
-	routes := []route{twoMembers(c, r)}
+	routes := []faultnet.Route{twoMembers(c, r)}
 	if r.IntN(2) == 0 {
 		for _, m := range c.Members {
-			if id := m.ID; id != routes[0].from && id != routes[0].to {
-				routes = append(routes, route{routes[0].from, id})
+			if id := m.ID; id != routes[0].From && id != routes[0].To {
+				routes = append(routes, faultnet.Route{From: routes[0].From, To: id})
 			}
 		}
 	}
@@ -162,23 +164,23 @@ func partitionOneWay(ctx context.Context, c *Cluster, r *rand.Rand) {
 // which must then fail over although no connection breaks.
 func partition(ctx context.Context, c *Cluster, r *rand.Rand) {
 	off := c.member(r).ID
-	var routes []route
+	var routes []faultnet.Route
 	for _, m := range c.Members {
 		if id := m.ID; id != off {
-			routes = append(routes, route{off, id}, route{id, off})
+			routes = append(routes, faultnet.Between(off, id)...)
 		}
 	}
 	if r.IntN(2) == 0 {
-		routes = append(routes, route{off, clients}, route{clients, off})
+		routes = append(routes, faultnet.Between(off, faultnet.Clients)...)
 	}
 	c.hold(ctx, r, routes)
 }
 
 // hold cuts links for a while.
-func (c *Cluster) hold(ctx context.Context, r *rand.Rand, routes []route) {
+func (c *Cluster) hold(ctx context.Context, r *rand.Rand, routes []faultnet.Route) {
 	d := Between(r, 200*time.Millisecond, 3*time.Second)
 	c.Note("cut %v for %v", routes, d)
-	heal := c.network.cut(routes...)
+	heal := c.network.Cut(routes...)
 	Sleep(ctx, d)
 	heal()
 	c.Note("healed")
@@ -187,7 +189,7 @@ func (c *Cluster) hold(ctx context.Context, r *rand.Rand, routes []route) {
 func slowLink(ctx context.Context, c *Cluster, r *rand.Rand) {
 	slow, delay, d := twoMembers(c, r), Between(r, time.Millisecond, 200*time.Millisecond), Between(r, time.Second, 3*time.Second)
 	c.Note("delay %v by %v for %v", slow, delay, d)
-	heal := c.network.slow(slow, delay)
+	heal := c.network.Slow(slow, delay)
 	Sleep(ctx, d)
 	heal()
 	c.Note("healed")

@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
+
+	"github.com/tenet-go/tenet/internal/proctree"
 )
 
 const parentVariable = "TENET_PROCESSES_PARENT"
@@ -24,8 +26,8 @@ func TestMain(m *testing.M) {
 
 func needSignals(t *testing.T) {
 	t.Helper()
-	if supported != nil {
-		t.Skip(supported)
+	if err := proctree.Supported(); err != nil {
+		t.Skip(err)
 	}
 }
 
@@ -56,9 +58,7 @@ func beParent(dir string) {
 			m.log = os.Stderr
 		}
 		c.Start(ctx)
-		if err := c.Members[0].process.Load().pause(); err != nil {
-			return err
-		}
+		c.Members[0].process.Load().handle.Pause()
 		_, _ = os.Stdout.WriteString("ready")
 		time.Sleep(time.Hour) // the test kills it before
 		return nil

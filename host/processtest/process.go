@@ -8,16 +8,19 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
-	"runtime"
 	"sync"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/proctree"
 )
+
+// killed is the exit code of a process that a signal has ended.
+const killed = -1
 
 // process is a node's process, as its parent sees it.
 type process struct {
 	in     io.WriteCloser
-	handle *os.Process
+	handle *proctree.Process
 	// listen has the address when the node runs. ended is closed when the process
 	// has ended, and then code is its exit code, -1 after a signal.
 	listen chan string
@@ -44,37 +47,29 @@ func startProcess(s *settings, log io.Writer) (*process, error) {
 	if err != nil {
 		return nil, err
 	}
-	cmd := exec.Command(executable)
-	cmd.Env = append(os.Environ(), variable+"=1")
-	cmd.Stderr = log
-	cmd.SysProcAttr = attributes()
-	p := &process{listen: make(chan string, 1), ended: make(chan struct{}), waiting: map[uint64]chan response{}}
-	if p.in, err = cmd.StdinPipe(); err != nil {
-		return nil, err
-	}
-	out, err := cmd.StdoutPipe()
+	stdin, in, err := os.Pipe()
 	if err != nil {
 		return nil, err
 	}
-	started := make(chan error)
+	defer stdin.Close() //nolint:errcheck // the node has its own copy
+	out, stdout, err := os.Pipe()
+	if err != nil {
+		return nil, errors.Join(err, in.Close())
+	}
+	defer stdout.Close() //nolint:errcheck // the node has its own copy
+	handle, err := proctree.Start(proctree.Command{
+		Args: []string{executable}, Env: []string{variable + "=1"}, Stdin: stdin, Stdout: stdout, Stderr: log,
+	})
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("start a node's process: %w", err), in.Close(), out.Close())
+	}
+	p := &process{in: in, handle: handle, listen: make(chan string, 1), ended: make(chan struct{}), waiting: map[uint64]chan response{}}
 	go func() {
-		// The kernel ends the process with the thread that has started it.
-		runtime.LockOSThread()
-		defer runtime.UnlockOSThread()
-		err := cmd.Start()
-		p.handle = cmd.Process
-		started <- err
-		if err != nil {
-			return
-		}
 		p.receive(out)
-		_ = cmd.Wait() // the state says it too
-		p.code = cmd.ProcessState.ExitCode()
+		_, _ = in.Close(), out.Close() // the other ends are closed
+		p.code = handle.Wait()
 		close(p.ended)
 	}()
-	if err := <-started; err != nil {
-		return nil, fmt.Errorf("start a node's process: %w", err)
-	}
 	return p, p.write(s)
 }
 
@@ -180,6 +175,6 @@ func (p *process) over() bool {
 // kill ends the process at once, and returns when it has ended.
 func (p *process) kill() {
 	p.expect(killed, exitFull)
-	_ = p.handle.Kill() // it may have ended already
+	p.handle.Signal(os.Kill)
 	<-p.ended
 }

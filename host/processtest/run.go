@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"sync"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/proctree"
 )
 
 // ErrUnsupported means that this system has no signals for pausing processes.
@@ -49,8 +51,8 @@ type Report struct {
 // cluster or ctx ends. All processes have exited when Run returns.
 func Run(ctx context.Context, o Options, do func(context.Context, *Cluster) error) (*Report, error) {
 	report := &Report{Seed: o.Seed, Faults: map[string]int{}}
-	if supported != nil {
-		return report, fmt.Errorf("%w: %w", ErrUnsupported, supported)
+	if err := proctree.Supported(); err != nil {
+		return report, fmt.Errorf("%w: %w", ErrUnsupported, err)
 	}
 	if os.Getenv(variable) != "" {
 		panic("processtest: Run in a node's process: main or TestMain must begin with processtest.Main")

@@ -8,6 +8,6 @@ import "syscall"
 
 func adoptOrphans() error { return nil }
 
-func descendants() []int { return nil }
+func descendants(int) []int { return nil }
 
 func commandAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }

@@ -25,8 +25,8 @@ func commandAttributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }
 
-// descendants returns the live descendants of this process.
-func descendants() []int {
+// descendants returns the live descendants of a process, parents first.
+func descendants(root int) []int {
 	children := map[int][]int{}
 	entries, _ := os.ReadDir("/proc") // without it, only the process group is known
 	for _, e := range entries {
@@ -35,7 +35,7 @@ func descendants() []int {
 			children[parent] = append(children[parent], pid)
 		}
 	}
-	all := []int{os.Getpid()}
+	all := []int{root}
 	for i := 0; i < len(all); i++ {
 		all = append(all, children[all[i]]...)
 		delete(children, all[i]) // reused IDs could form a cycle

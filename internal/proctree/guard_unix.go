@@ -49,7 +49,7 @@ func Run(work func(*Tree) (code int)) (int, error) {
 
 // guard runs the worker, and kills the command's processes if the worker has not.
 func guard(signals <-chan os.Signal) (int, error) {
-	inherited := descendants() // of a shell that has executed this program
+	inherited := descendants(os.Getpid()) // of a shell that has executed this program
 	worker, reports, err := startWorker()
 	if err != nil {
 		return 0, fmt.Errorf("start the worker process: %w", err)
@@ -92,7 +92,7 @@ func lastReport(reports *os.File) (group int) {
 
 // killDescendants reports whether there was a process to kill.
 func killDescendants(except []int) (killed bool) {
-	for _, pid := range descendants() {
+	for _, pid := range descendants(os.Getpid()) {
 		if !slices.Contains(except, pid) && syscall.Kill(pid, syscall.SIGKILL) == nil {
 			killed = true
 		}

@@ -1,8 +1,8 @@
-// Package proctree runs a command whose processes must not outlive the program,
-// for tenet lock run.
+// Package proctree runs a command whose processes must not outlive the program.
+// [Start] is for the servers of a test, and [Run] for tenet lock run.
 //
-// On Unix, the program runs twice. The process that the user has started is the
-// guard: it starts the worker, which starts the command. Each is in its own
+// On Unix, Run runs the program twice. The process that the user has started is
+// the guard: it starts the worker, which starts the command. Each is in its own
 // process group, and if the guard or the worker dies, the other one kills the
 // command's processes. On Linux those are all its descendants, and on other
 // systems the members of its process group. On Windows they are in a job object,

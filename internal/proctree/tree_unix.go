@@ -69,7 +69,7 @@ func Fatal(s os.Signal) bool { return s != syscall.SIGWINCH && s != syscall.SIGC
 
 func (t *Tree) broadcast(s os.Signal) {
 	t.Forward(s)
-	for _, pid := range descendants() {
+	for _, pid := range descendants(os.Getpid()) {
 		if group, _ := syscall.Getpgid(pid); group != t.group {
 			_ = syscall.Kill(pid, s.(syscall.Signal)) // it may have exited
 		}

@@ -4,18 +4,22 @@
 package sqlserver
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
 	"database/sql"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"syscall"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/loopback"
+	"github.com/tenet-go/tenet/internal/proctree"
 )
 
 // ErrMissing means that a server's programs are not installed.
@@ -30,10 +34,10 @@ type Server struct {
 	// ends with a parameter, so that others can follow after an ampersand.
 	Driver, DSN string
 
-	dir, port, password string
-	args                []string // the command line of the server
-	process             *os.Process
-	exited              chan struct{}
+	dir            *proctree.Dir
+	port, password string
+	args           []string // the command line of the server
+	process        *proctree.Process
 }
 
 // Postgres starts a PostgreSQL server. Settings have the form name=value.
@@ -53,9 +57,9 @@ func Postgres(driver string, settings ...string) (*Server, error) {
 func MariaDB(driver string, settings ...string) (*Server, error) {
 	return create(driver, settings, func(s *Server) error {
 		s.DSN = fmt.Sprintf("tenet:%s@tcp(127.0.0.1:%s)/tenet?parseTime=true", s.password, s.port)
-		data, tmp := "--datadir="+filepath.Join(s.dir, "data"), "--tmpdir="+s.dir
+		data, tmp := "--datadir="+filepath.Join(s.dir.Path, "data"), "--tmpdir="+s.dir.Path
 		s.args = []string{"mariadbd", "--no-defaults", data, tmp, "--bind-address=127.0.0.1", "--port=" + s.port,
-			"--socket=socket", "--skip-name-resolve", "--init-file=" + filepath.Join(s.dir, "init.sql")}
+			"--socket=socket", "--skip-name-resolve", "--init-file=" + filepath.Join(s.dir.Path, "init.sql")}
 		err := s.write("init.sql", "CREATE DATABASE IF NOT EXISTS tenet;\n"+
 			"GRANT ALL ON *.* TO tenet@'127.0.0.1' IDENTIFIED BY '"+s.password+"' WITH GRANT OPTION;\n")
 		if err != nil {
@@ -72,7 +76,7 @@ func create(driver string, settings []string, initialize func(*Server) error) (_
 	}
 	s := &Server{Driver: driver, password: rand.Text()}
 	_, s.port, _ = net.SplitHostPort(addresses[0])
-	if s.dir, err = os.MkdirTemp(tempDir(), "tenet-sql-"); err != nil {
+	if s.dir, err = proctree.TempDir("tenet-sql-", true); err != nil {
 		return nil, err
 	}
 	defer func() {
@@ -80,9 +84,6 @@ func create(driver string, settings []string, initialize func(*Server) error) (_
 			err = errors.Join(err, s.Close())
 		}
 	}()
-	if err := chown(s.dir); err != nil {
-		return nil, err
-	}
 	if err := initialize(s); err != nil {
 		return nil, err
 	}
@@ -95,43 +96,34 @@ func create(driver string, settings []string, initialize func(*Server) error) (_
 	return s, nil
 }
 
-// tempDir ignores the TMPDIR of root, which the servers' user may be unable to enter.
-func tempDir() string {
-	if os.Geteuid() == 0 {
-		return "/tmp"
-	}
-	return os.TempDir()
-}
-
 func (s *Server) write(name, text string) error {
-	path := filepath.Join(s.dir, name)
+	path := filepath.Join(s.dir.Path, name)
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		return err
 	}
-	return chown(path)
+	return s.dir.Chown(path)
 }
 
-// command looks for a program where Debian installs it, and then in PATH, which
+// launch looks for a program where Debian installs it, and then in PATH, which
 // may have directories that only the caller can enter.
-func (s *Server) command(args ...string) (*exec.Cmd, error) {
+func (s *Server) launch(out io.Writer, args []string) (*proctree.Process, error) {
 	versions, _ := filepath.Glob("/usr/lib/postgresql/*/bin/" + args[0]) // the pattern is valid
 	for _, name := range append(versions, "/usr/sbin/"+args[0], "/usr/bin/"+args[0], args[0]) {
 		if path, err := exec.LookPath(name); err == nil {
-			c := exec.Command(path, args[1:]...)
-			c.Dir, c.SysProcAttr = s.dir, attributes()
-			return c, nil
+			return proctree.Start(proctree.Command{Args: append([]string{path}, args[1:]...), Dir: s.dir, Stdout: out, Stderr: out})
 		}
 	}
 	return nil, fmt.Errorf("%s not found: %w", args[0], ErrMissing)
 }
 
 func (s *Server) run(args ...string) error {
-	c, err := s.command(args...)
+	var out bytes.Buffer
+	p, err := s.launch(&out, args)
 	if err != nil {
 		return err
 	}
-	if out, err := c.CombinedOutput(); err != nil {
-		return fmt.Errorf("%s: %w\n%s", args[0], err, out)
+	if code := p.Wait(); code != 0 {
+		return fmt.Errorf("%s: exit code %d\n%s", args[0], code, &out)
 	}
 	return nil
 }
@@ -139,23 +131,14 @@ func (s *Server) run(args ...string) error {
 // Start starts the server after [Server.Kill], and waits until it accepts
 // connections.
 func (s *Server) Start() error {
-	c, err := s.command(s.args...)
+	log, err := os.Create(filepath.Join(s.dir.Path, "log"))
 	if err != nil {
 		return err
 	}
-	log, err := os.Create(filepath.Join(s.dir, "log"))
-	if err != nil {
+	s.process, err = s.launch(log, s.args)
+	if err := errors.Join(err, log.Close()); err != nil {
 		return err
 	}
-	c.Stdout, c.Stderr = log, log
-	if err := errors.Join(c.Start(), log.Close()); err != nil {
-		return err
-	}
-	s.process, s.exited = c.Process, make(chan struct{})
-	go func() {
-		_ = c.Wait() // the log has the cause
-		close(s.exited)
-	}()
 	if err := s.await(); err != nil {
 		text, _ := os.ReadFile(log.Name())
 		return fmt.Errorf("%s did not start: %w\n%s", s.args[0], err, text)
@@ -176,7 +159,7 @@ func (s *Server) await() error {
 			return err
 		}
 		select {
-		case <-s.exited:
+		case <-s.process.Done:
 			return errors.New("it exited")
 		case <-time.After(20 * time.Millisecond):
 		}
@@ -186,8 +169,7 @@ func (s *Server) await() error {
 // Kill sends SIGKILL to all processes of the server, and waits for their end.
 func (s *Server) Kill() {
 	if s.process != nil {
-		killWithChildren(s.process)
-		<-s.exited
+		s.process.Kill()
 		s.process = nil
 	}
 }
@@ -195,9 +177,9 @@ func (s *Server) Kill() {
 // Close stops the server and removes its data.
 func (s *Server) Close() error {
 	if s.process != nil && s.args[0] == "postgres" {
-		quit(s.process) // SIGKILL would leak a System V memory segment
-		<-s.exited
+		s.process.Signal(syscall.SIGQUIT) // SIGKILL would leak a System V memory segment
+		<-s.process.Done
 	}
 	s.Kill()
-	return os.RemoveAll(s.dir)
+	return s.dir.Remove()
 }

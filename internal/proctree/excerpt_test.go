@@ -1,4 +1,4 @@
-package processtest
+package proctree
 
 import (
 	"strings"
@@ -14,6 +14,6 @@ func TestExcerpt(t *testing.T) {
 		strings.Repeat("a", 5000):            "\n| " + strings.Repeat("a", excerptWidth),
 		"a\npanic: b\n\n" + strings.Repeat("c\n", 50): "\n| panic: b" + strings.Repeat("\n| c", excerptLines-1),
 	} {
-		require.Equal(t, want, excerpt(log))
+		require.Equal(t, want, Excerpt(log))
 	}
 }
