@@ -86,9 +86,13 @@ func (p *Page) chart(id string, ops []int32, times clock) *chart {
 	pl.open = func(i int32) bool {
 		return end(&p.History.Operations[i]) == history.Never || failing && p.Pending[i]
 	}
+	width := maxLabel
+	if failing && p.Explanation != "" {
+		width *= 3 // for transactions
+	}
 	pl.label = func(i int32) string {
 		op := &p.History.Operations[i]
-		s := keys[op.Key] + display.Abbreviate(label(op, pl.open(i), false), maxLabel)
+		s := keys[op.Key] + display.Abbreviate(label(op, pl.open(i), false), width)
 		if i == p.earliest() {
 			s = "✗ " + s
 		}

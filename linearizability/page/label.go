@@ -133,6 +133,9 @@ type clock struct {
 // invocation has one and they are not all the same.
 func (p *Page) times() clock {
 	c := clock{start: math.MaxInt64, end: math.MinInt64}
+	if p.Node != nil {
+		c.start = 0
+	}
 	for i := range p.History.Operations {
 		op := &p.History.Operations[i]
 		if op.CallTime == history.NoTime {

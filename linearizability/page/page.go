@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/tenet-go/tenet/internal/pageshell"
 	"github.com/tenet-go/tenet/linearizability/history"
@@ -54,6 +55,14 @@ type Page struct {
 	Pending map[int32]bool
 	// States describes the states possible just before the failing operation.
 	States []string
+	// Explanation is preformatted text about a violation that is not one of
+	// linearizability, such as a cycle of transactions. Only Write shows it.
+	Explanation string
+	// Node returns the node that a process is connected to. If it is set, Write
+	// plots the latencies and Faults of each node, and times count from 0 rather
+	// than from the first call.
+	Node   func(process int64) int
+	Faults []Fault
 	// Command reproduces the check.
 	Command string
 	// Columns is the width that Text may use; 0 means 80. Text uses no less
@@ -84,21 +93,23 @@ var (
 
 // document is the data of the template.
 type document struct {
-	Title    string
-	Verdict  string
-	Mark     string
-	Reason   string
-	Facts    []Field
-	Caption  string
-	Overview *overview
-	Charts   []*chart
-	Legend   []legend
-	Notes    []string
-	States   []string
-	More     int // states not listed
-	Failing  *table
-	Drawn    *table
-	Command  string
+	Title       string
+	Verdict     string
+	Mark        string
+	Reason      string
+	Facts       []Field
+	Caption     string
+	Explanation []string // lines
+	Latency     *latencyPlot
+	Overview    *overview
+	Charts      []*chart
+	Legend      []legend
+	Notes       []string
+	States      []string
+	More        int // states not listed
+	Failing     *table
+	Drawn       *table
+	Command     string
 }
 
 // Write writes p as one HTML page. It draws at most a few hundred operations,
@@ -136,7 +147,12 @@ func (p *Page) document() *document {
 	}
 	failing, drawn := p.failing(), p.window()
 	times := p.times()
-	d.Overview = p.overview(failing, drawn)
+	for line := range strings.Lines(p.Explanation) {
+		d.Explanation = append(d.Explanation, sentence(strings.TrimSuffix(line, "\n")))
+	}
+	if d.Latency = p.latencyPlot(times); d.Latency == nil {
+		d.Overview = p.overview(failing, drawn)
+	}
 	if len(failing) > 0 {
 		d.Charts = append(d.Charts, p.chart("failing", failing, times))
 		d.Failing = p.table(failing, times)
@@ -154,6 +170,9 @@ func (p *Page) document() *document {
 // caption says how to read the pictures.
 func (p *Page) caption() string {
 	s := "Each bar runs from an operation's call to its return. Left is earlier; lengths do not show durations."
+	if p.Explanation != "" {
+		return s
+	}
 	where := "each at a moment within its bar"
 	if p.Sequential {
 		where = "in an order that keeps that of each process"

@@ -169,6 +169,10 @@
       go(view);
     });
   }
+  for (const ring of document.querySelectorAll('.panel .ring')) {
+    ring.addEventListener('pointerenter', () => show(ring.dataset.op));
+    ring.addEventListener('click', () => focus(shown(), shown().querySelector(`[data-op="${ring.dataset.op}"]`)));
+  }
   const visited = new Set();
   const arrive = () => {
     const view = shown();
