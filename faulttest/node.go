@@ -1,0 +1,190 @@
+package faulttest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/faultnet"
+	"github.com/tenet-go/tenet/internal/loopback"
+	"github.com/tenet-go/tenet/internal/proctree"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Node is a server, across restarts of its processes.
+type Node struct {
+	// ID counts from 1.
+	ID int
+	// Dir is the working directory of the node's commands. It starts empty.
+	Dir string
+	// Cluster has all nodes, in order of their IDs.
+	Cluster []*Node
+
+	run  *run
+	args []string
+	dir  *proctree.Dir
+	log  *os.File
+	// process is nil while the node is meant to be down.
+	process atomic.Pointer[proctree.Process]
+	// starting is held until process is set, because a server may dial before that.
+	starting sync.Mutex
+	// proxied is set once a proxy has connected this node with another.
+	proxied atomic.Bool
+
+	mu             sync.Mutex
+	ports, proxies map[string]string
+}
+
+// Port returns a TCP port of 127.0.0.1 for the server to listen on. Each name,
+// such as "client", gets its own port for the whole run.
+func (n *Node) Port(name string) string {
+	return n.allocate(n.ports, name, func() (string, error) {
+		addresses, err := loopback.Addresses(1)
+		if err != nil {
+			return "", err
+		}
+		return addresses[0], nil
+	})
+}
+
+// ProxyPort returns the port of a proxy to [Node.Port] of the same name. Other
+// nodes must connect to this port, or a [Partition] does not affect them.
+func (n *Node) ProxyPort(name string) string {
+	target := "127.0.0.1:" + n.Port(name)
+	return n.allocate(n.proxies, name, func() (string, error) {
+		return n.run.network.Proxy(machine.NodeID(n.ID), func() string { return target }, n.identify)
+	})
+}
+
+func (n *Node) allocate(ports map[string]string, name string, newAddress func() (string, error)) string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if ports[name] == "" {
+		address, err := newAddress()
+		if err != nil {
+			n.run.abort(fmt.Errorf("node %d: %w", n.ID, err))
+		}
+		_, ports[name], _ = net.SplitHostPort(address)
+	}
+	return ports[name]
+}
+
+// identify returns the node that has dialed a proxy of n. All nodes share that
+// proxy, because a server such as etcd advertises one address to all its peers.
+func (n *Node) identify(c net.Conn) machine.NodeID {
+	var processes []*proctree.Process
+	for _, peer := range n.Cluster {
+		peer.starting.Lock()
+		processes = append(processes, peer.process.Load())
+		peer.starting.Unlock()
+	}
+	i := proctree.Dialer(c, processes)
+	if i < 0 {
+		return faultnet.Clients
+	}
+	peer := n.Cluster[i]
+	if peer != n {
+		n.proxied.Store(true)
+		peer.proxied.Store(true)
+	}
+	return machine.NodeID(peer.ID)
+}
+
+// create creates the node's directory and log. The log is unlinked at once, so
+// that it is neither in the server's way nor left behind.
+func (n *Node) create() (err error) {
+	if n.dir, err = proctree.TempDir("tenet-node-", n.run.Unprivileged); err != nil {
+		return err
+	}
+	n.Dir = n.dir.Path
+	if n.log, err = os.Create(filepath.Join(n.Dir, "log")); err != nil {
+		return err
+	}
+	return os.Remove(n.log.Name())
+}
+
+func (n *Node) launch(args []string) (*proctree.Process, error) {
+	p, err := proctree.Start(proctree.Command{Args: args, Dir: n.dir, Stdout: n.log, Stderr: n.log})
+	if err != nil {
+		return nil, fmt.Errorf("start node %d: %w", n.ID, err)
+	}
+	return p, nil
+}
+
+func (n *Node) initialize(ctx context.Context) error {
+	if n.run.Init == nil {
+		return nil
+	}
+	p, err := n.launch(n.run.Init(n))
+	if err != nil {
+		return err
+	}
+	defer p.Stop()
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-time.After(n.run.Recovery):
+		return n.errorf("Init did not finish within %v", n.run.Recovery)
+	case <-p.Done:
+	}
+	if code := p.Wait(); code != 0 {
+		return n.errorf("Init exited with code %d", code)
+	}
+	return nil
+}
+
+// start starts the server. It aborts the run if that fails, or if the server
+// later exits by itself.
+func (n *Node) start() {
+	n.starting.Lock()
+	defer n.starting.Unlock()
+	p, err := n.launch(n.args)
+	if err != nil {
+		n.run.abort(err)
+		return
+	}
+	n.process.Store(p)
+	n.run.watchers.Go(func() {
+		if code := p.Wait(); n.process.Load() == p {
+			n.run.abort(n.errorf("%s exited unexpectedly with code %d", n.args[0], code))
+		}
+	})
+}
+
+func (n *Node) stop() {
+	if p := n.process.Swap(nil); p != nil {
+		p.Stop()
+	}
+}
+
+// errorf returns an error that quotes the end of the node's log.
+func (n *Node) errorf(format string, args ...any) error {
+	return fmt.Errorf("node %d: %s%s", n.ID, fmt.Sprintf(format, args...), proctree.Excerpt(string(n.output())))
+}
+
+// maxLog limits how many bytes of a log are quoted from and saved.
+const maxLog = 16 << 20
+
+// output returns the end of the node's log, as far as it can be read.
+func (n *Node) output() []byte {
+	info, err := n.log.Stat()
+	if err != nil {
+		return nil
+	}
+	b := make([]byte, min(info.Size(), maxLog))
+	size, _ := n.log.ReadAt(b, info.Size()-int64(len(b)))
+	return b[:size]
+}
+
+func (n *Node) remove() error {
+	if n.dir == nil {
+		return nil
+	}
+	return errors.Join(n.log.Close(), n.dir.Remove())
+}

@@ -1,0 +1,149 @@
+package faulttest
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/faultnet"
+	"github.com/tenet-go/tenet/linearizability/page"
+)
+
+// Check calls [Run], and fails the test unless the run passes.
+func Check(t testing.TB, c Config) {
+	t.Helper()
+	report, err := Run(t.Context(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Log(report)
+}
+
+// Run runs the workload under the faults, and checks the history. The error is
+// nil only if the run passes, and its text includes the report. When Run returns,
+// all processes have ended and their directories are removed.
+func Run(ctx context.Context, c Config) (Report, error) {
+	c = c.withDefaults()
+	if err := c.validate(); err != nil {
+		return Report{Verdict: unknown}, err
+	}
+	r := newRun(c)
+	report, err := r.conclude(ctx, r.execute(ctx))
+	for _, n := range r.nodes {
+		err = errors.Join(err, n.remove())
+	}
+	return report, err
+}
+
+// run is the state of one call of Run.
+type run struct {
+	Config
+	nodes    []*Node
+	clients  []*client
+	network  *faultnet.Network
+	recorder *recorder
+	injected []page.Fault
+	// abort ends the run early. The first cause is reported.
+	abort    context.CancelCauseFunc
+	watchers sync.WaitGroup
+	generator
+}
+
+func newRun(c Config) *run {
+	r := &run{Config: c, nodes: make([]*Node, c.Nodes), network: faultnet.New(), recorder: &recorder{start: time.Now()}}
+	for i := range r.nodes {
+		r.nodes[i] = &Node{ID: i + 1, Cluster: r.nodes, run: r, ports: map[string]string{}, proxies: map[string]string{}}
+	}
+	for i := range c.Clients {
+		r.clients = append(r.clients, newClient(r, i))
+	}
+	return r
+}
+
+// execute records the history. It returns the cause if the run was aborted.
+func (r *run) execute(ctx context.Context) (err error) {
+	ctx, r.abort = context.WithCancelCause(ctx)
+	defer r.abort(nil)
+	defer func() {
+		concurrently(r.clients, (*client).disconnect)
+		concurrently(r.nodes, (*Node).stop)
+		r.watchers.Wait()
+		err = errors.Join(err, r.network.Close())
+	}()
+	if err := r.startNodes(ctx); err != nil {
+		return err
+	}
+	r.work(ctx)
+	lastKey := r.key()
+	concurrently(r.clients, func(c *client) { c.readBack(ctx, lastKey) })
+	return context.Cause(ctx)
+}
+
+func (r *run) startNodes(ctx context.Context) error {
+	if r.Command == nil {
+		return nil
+	}
+	for _, n := range r.nodes {
+		if err := n.create(); err != nil {
+			return err
+		}
+	}
+	for _, n := range r.nodes {
+		if err := n.initialize(ctx); err != nil {
+			return err
+		}
+		n.args = r.Command(n)
+		n.start()
+	}
+	return nil
+}
+
+// work runs the clients during the faults. It lets their last operations finish.
+func (r *run) work(ctx context.Context) {
+	var done atomic.Bool
+	var working sync.WaitGroup
+	for _, c := range r.clients {
+		working.Go(func() {
+			for !done.Load() && ctx.Err() == nil {
+				c.step(ctx)
+			}
+		})
+	}
+	r.injectFaults(ctx)
+	done.Store(true)
+	working.Wait()
+}
+
+// injectFaults is paced by the clients' progress, so that a slow machine makes a
+// run longer, but does not leave it with fewer faults.
+func (r *run) injectFaults(ctx context.Context) {
+	shares := (len(r.Faults) + 1) * r.Clients
+	share := int64((r.Operations + shares - 1) / shares)
+	awaitShare := func(c *client) { c.awaitSuccesses(ctx, share) }
+	concurrently(r.clients, awaitShare)
+	for _, o := range schedule(r.Config) {
+		if ctx.Err() != nil {
+			return
+		}
+		r.inject(ctx, o)
+		concurrently(r.clients, awaitShare)
+	}
+}
+
+func concurrently[T any](all []T, f func(T)) {
+	var running sync.WaitGroup
+	for _, one := range all {
+		running.Go(func() { f(one) })
+	}
+	running.Wait()
+}
+
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+}

@@ -1,0 +1,154 @@
+package faulttest
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/linearizability/page"
+)
+
+var tenet = flag.String("tenet", "", "the path of cmd/tenet, to compare its verdicts on the saved histories")
+
+var workloads = map[string]func(*store) Workload{
+	"register":    func(s *store) Workload { return Register(s.connect) },
+	"counter":     func(s *store) Workload { return Counter(s.connect) },
+	"set":         func(s *store) Workload { return Set(s.connect) },
+	"queue":       func(s *store) Workload { return Queue(s.connect) },
+	"lock":        func(s *store) Workload { return Lock(s.connect) },
+	"bank":        func(s *store) Workload { return Bank(s.connect) },
+	"list-append": func(s *store) Workload { return ListAppend("strict-serializable", s.connect) },
+}
+
+// simulate runs a workload in virtual time.
+func simulate(t *testing.T, w Workload) (report Report, err error) {
+	c := Config{Workload: w, Operations: 600, Recovery: 5 * time.Second, Dir: t.TempDir()}
+	synctest.Test(t, func(t *testing.T) { report, err = Run(t.Context(), c) })
+	return report, err
+}
+
+// requireSaved checks the evidence of a failed run.
+func requireSaved(t *testing.T, r Report, verdict string) {
+	t.Helper()
+	require.Equal(t, verdict, r.Verdict, r.String())
+	file := filepath.Join(r.Dir, historyFile)
+	require.FileExists(t, file)
+	html, err := os.ReadFile(filepath.Join(r.Dir, pageFile))
+	require.NoError(t, err)
+	require.Contains(t, string(html), `class="dots `)
+	if *tenet == "" {
+		return
+	}
+	out, _ := exec.Command(*tenet, append(strings.Fields("history check --json --page none "+r.flags), file)...).CombinedOutput()
+	var theirs struct{ Verdict string }
+	require.NoError(t, json.Unmarshal(out, &theirs), "%s", out)
+	require.Equal(t, verdict, theirs.Verdict, "%s", out)
+}
+
+func TestWorkloads(t *testing.T) {
+	for name, workload := range workloads {
+		t.Run(name+" passes a correct store", func(t *testing.T) {
+			r, err := simulate(t, workload(&store{}))
+			require.NoError(t, err)
+			require.GreaterOrEqual(t, r.OK, 600)
+			require.Positive(t, min(r.Failed, r.Unknown))
+			require.Empty(t, r.Dir)
+		})
+		t.Run(name+" catches lost writes", func(t *testing.T) {
+			r, err := simulate(t, workload(&store{lossy: true}))
+			require.ErrorContains(t, err, "check: tenet history check --model")
+			requireSaved(t, r, "invalid")
+		})
+		t.Run(name+" fails without final reads", func(t *testing.T) {
+			w := workload(&store{})
+			w.read = func(context.Context, *client, int) error { return errors.New("down") }
+			r, err := simulate(t, w)
+			require.ErrorContains(t, err, "had no success for 5s")
+			requireSaved(t, r, "valid")
+		})
+	}
+}
+
+func TestFinalReadsFindLostKeys(t *testing.T) {
+	s := &store{}
+	w := Set(s.connect)
+	read := w.read
+	w.read = func(ctx context.Context, c *client, key int) error {
+		s.mu.Lock()
+		delete(s.lists, 3)
+		s.mu.Unlock()
+		return read(ctx, c, key)
+	}
+	_, err := simulate(t, w)
+	require.ErrorContains(t, err, "key 3: ")
+}
+
+func TestNotAppliedIsChecked(t *testing.T) {
+	r, _ := simulate(t, Register((&store{lying: true}).connect))
+	requireSaved(t, r, "invalid")
+}
+
+func TestNothingObservedFails(t *testing.T) {
+	_, err := simulate(t, Bank((&store{inert: true}).connect))
+	require.ErrorContains(t, err, "no operation observed a write")
+
+	r, err := simulate(t, Register(func(context.Context, *Node) (*store, error) { return nil, errors.New("refused") }))
+	require.ErrorContains(t, err, "last error: connect: refused")
+	require.Equal(t, "unknown", r.Verdict)
+}
+
+func TestUndecidedFails(t *testing.T) {
+	w := Register((&store{}).connect)
+	decide := w.decide
+	w.decide = func(ctx context.Context, p *page.Page) error {
+		ended, cancel := context.WithCancel(ctx)
+		cancel()
+		return decide(ended, p)
+	}
+	_, err := simulate(t, w)
+	require.ErrorContains(t, err, "unknown (linearizable register)")
+}
+
+// fatal records the failure of a test.
+type fatal struct {
+	testing.TB
+	message string
+}
+
+func (f *fatal) Fatal(args ...any) { f.message = fmt.Sprint(args...) }
+
+func TestCheckListsWrongSettings(t *testing.T) {
+	f := &fatal{TB: t}
+	Check(f, Config{Clients: -1, Operations: -1, Timeout: -1, Faults: []Fault{"flood", Partition}})
+	for _, want := range []string{"no Workload", "-1 Clients", "-1 Operations", "Timeout -1ns", "without a Command", `"flood"`, "of one node"} {
+		require.Contains(t, f.message, want)
+	}
+	Check(f, Config{Workload: ListAppend("perfect", (&store{}).connect)})
+	require.Contains(t, f.message, `"perfect"`)
+}
+
+func TestSeedDeterminesFaults(t *testing.T) {
+	c := Config{Nodes: 3, Faults: slices.Repeat(allFaults, 3), Seed: 1}.withDefaults()
+	plan := schedule(c)
+	require.Equal(t, plan, schedule(c))
+	c.Seed++
+	require.NotEqual(t, plan, schedule(c))
+	targets := map[outage]bool{}
+	for _, o := range plan {
+		require.InDelta(t, 1.5, o.length.Seconds(), 0.5)
+		targets[outage{fault: o.fault, node: o.node}] = true
+	}
+	require.Len(t, targets, len(c.Faults), "each fault hits each node")
+}

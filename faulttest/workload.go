@@ -1,0 +1,63 @@
+package faulttest
+
+import (
+	"context"
+	"sync/atomic"
+
+	"github.com/tenet-go/tenet/linearizability/history"
+)
+
+// Workload is a mix of operations with the check of their history. [Register],
+// [Counter], [Set], [Queue], [Lock], [Bank] and [ListAppend] create one.
+type Workload struct {
+	checker
+	connect func(context.Context, *Node) (any, error)
+	step    func(context.Context, *client)
+	// read observes the state of a key.
+	read func(ctx context.Context, c *client, key int) error
+}
+
+// operation records calls of the user's client conn, and stops at the first error.
+type operation[C any] func(ctx context.Context, c *client, conn C, key int) error
+
+// mix returns a workload with equal shares of two operations on the current key.
+// After the faults, final runs on every key.
+func mix[C any](check checker, connect func(context.Context, *Node) (C, error), a, b, final operation[C]) Workload {
+	return Workload{
+		checker: check,
+		connect: func(ctx context.Context, n *Node) (any, error) { return connect(ctx, n) },
+		step: func(ctx context.Context, c *client) {
+			op := a
+			if c.coin() {
+				op = b
+			}
+			_ = op(ctx, c, c.conn.(C), c.run.key()) // the history has the outcome
+		},
+		read: func(ctx context.Context, c *client, key int) error { return final(ctx, c, c.conn.(C), key) },
+	}
+}
+
+// The clients move to the next key after keyBudget successful operations, which
+// keeps the search for a linearization small. An unknown outcome counts for more,
+// because it overlaps all later operations.
+const keyBudget, unknownCost = 48, 6
+
+// generator provides the keys and values of a run.
+type generator struct{ spent, values atomic.Int64 }
+
+func (g *generator) key() int { return int(g.spent.Load() / keyBudget) }
+
+func (g *generator) uniqueValue() int { return int(g.values.Add(1)) }
+
+func integer(n int) history.Value { return history.Int(int64(n)) }
+
+func integers(list []int) history.Value {
+	values := make([]history.Value, len(list))
+	for i, n := range list {
+		values[i] = integer(n)
+	}
+	return history.List(values...)
+}
+
+// observe notes whether a result shows the effect of a write.
+func (c *client) observe(effect bool, err error) { c.observed = c.observed || effect && err == nil }
