@@ -46,11 +46,8 @@ const (
 	// trailing is the number of entries that it keeps.
 	compactEvery = 4096
 	trailing     = 1024
-	// blockBytes is the size of the memory blocks for messages that keep their
-	// bytes.
-	blockBytes = 32 << 10
-	leader     = 1
-	nodes      = 3
+	leader       = 1
+	nodes        = 3
 )
 
 // Cluster is three nodes that run in turns, each in bursts. In a burst, a node
@@ -176,7 +173,6 @@ type seat[M any, D Data] struct {
 	node             Node[M, D]
 	inbox, receiving inbox[M]
 	outbox           []byte // messages encoded in a burst; the memory is used again in the next burst, when every other node has read them
-	block            []byte // for messages that keep their bytes
 	index, compacted uint64 // of the log
 	applied          uint64 // number of applied proposals
 	err              error
@@ -185,14 +181,7 @@ type seat[M any, D Data] struct {
 // inbox holds messages, or their bytes.
 type inbox[M any] struct {
 	messages []M
-	encoded  []encoded
-}
-
-// encoded holds the bytes of a message. If own is true, their memory is not
-// used again.
-type encoded struct {
-	bytes []byte
-	own   bool
+	encoded  [][]byte
 }
 
 func (s *seat[M, D]) Send(to int, m M) {
@@ -201,31 +190,9 @@ func (s *seat[M, D]) Send(to int, m M) {
 		in.messages = append(in.messages, m)
 		return
 	}
-	if size := s.cluster.core.Own(m); size > 0 {
-		in.encoded = append(in.encoded, encoded{s.encode(s.room(size), m), true})
-		return
-	}
-	in.encoded = append(in.encoded, encoded{s.encode(&s.outbox, m), false})
-}
-
-// encode appends the bytes of a message, and returns them.
-func (s *seat[M, D]) encode(b *[]byte, m M) []byte {
-	start := len(*b)
-	*b = s.cluster.core.Encode(*b, m)
-	return (*b)[start:]
-}
-
-// room returns memory for this number of bytes, which is not used again. It is
-// a part of a block. A large message gets its own block.
-func (s *seat[M, D]) room(size int) *[]byte {
-	if size > blockBytes/4 {
-		own := make([]byte, 0, size)
-		return &own
-	}
-	if cap(s.block)-len(s.block) < size {
-		s.block = make([]byte, 0, blockBytes)
-	}
-	return &s.block
+	start := len(s.outbox)
+	s.outbox = s.cluster.core.Encode(s.outbox, m)
+	in.encoded = append(in.encoded, s.outbox[start:])
 }
 
 // deliver passes the waiting messages to the node.
@@ -236,7 +203,7 @@ func (s *seat[M, D]) deliver() {
 		s.node.Receive(m)
 	}
 	for _, e := range in.encoded {
-		m, err := s.node.Decode(e.bytes, e.own)
+		m, err := s.node.Decode(e)
 		if err != nil {
 			s.fail("a message cannot be decoded: %v", err)
 			return

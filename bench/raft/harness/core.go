@@ -27,10 +27,6 @@ type Core[M any, D Data] interface {
 	Data(s string) D
 	// Encode appends the bytes of a message to b.
 	Encode(b []byte, m M) []byte
-	// Own returns the approximate number of bytes of a message if its decoder
-	// keeps them, so that their memory must not be used again. It returns 0 if
-	// the decoder keeps no bytes.
-	Own(m M) int
 }
 
 // Options say how to configure a node.
@@ -55,9 +51,8 @@ type Options struct {
 // Node is a node of a core with its storage. An input that the node refuses
 // changes nothing.
 type Node[M any, D Data] interface {
-	// Decode decodes a message. If own is true, the message may keep the bytes.
-	// The message is valid until the node decodes the next one.
-	Decode(b []byte, own bool) (M, error)
+	// Decode decodes a message, which must not keep the bytes.
+	Decode(b []byte) (M, error)
 	// Receive passes a message to the node.
 	Receive(m M)
 	// Tick advances the clock by one heartbeat interval.

@@ -12,11 +12,7 @@ import (
 )
 
 // Core is a harness.Core.
-type Core struct {
-	// Copying makes the decoder copy all data. Without it, the data of large
-	// messages is not copied.
-	Copying bool
-}
+type Core struct{}
 
 // Envelope is a message with its sender.
 type Envelope struct {
@@ -25,12 +21,7 @@ type Envelope struct {
 }
 
 // Name returns the name of the core in tables.
-func (c Core) Name() string {
-	if c.Copying {
-		return "tenet-copying"
-	}
-	return "tenet"
-}
+func (Core) Name() string { return "tenet" }
 
 // Windows returns one value. The core has its own limit of entries on their
 // way, which is so high that it is never reached here.
@@ -48,30 +39,6 @@ func (Core) Data(s string) string { return s }
 func (Core) Encode(b []byte, e Envelope) []byte {
 	return e.Message.AppendTo(append(b, byte(e.From)))
 }
-
-// Own makes the decoder keep the bytes of large messages. It returns 0 for
-// small messages, whose entries are copied: a few bytes would otherwise keep a
-// whole block of memory.
-func (c Core) Own(e Envelope) int {
-	m, ok := e.Message.(raft.AppendRequest)
-	if !ok || c.Copying {
-		return 0
-	}
-	size := headBytes
-	for i := range m.Entries {
-		size += len(m.Entries[i].Data) + entryBytes
-	}
-	if size < leastOwn {
-		return 0
-	}
-	return size
-}
-
-const (
-	leastOwn   = 1024
-	headBytes  = 64 // enough for the rest of a message
-	entryBytes = 6  // enough for the rest of an entry, while terms and data are small
-)
 
 // New returns a node with empty storage.
 func (Core) New(id int, o *harness.Options) harness.Node[Envelope, string] {
@@ -97,12 +64,6 @@ type node struct {
 	protocol *raft.Protocol
 	storage  machine.Durable
 	machine  machine.Machine
-	decoder  raft.Decoder
-
-	// Memory for inputs. Machines do not keep their inputs.
-	received  machine.Receive
-	requested machine.Request
-	persisted machine.Persisted
 
 	restarted bool
 	now       int
@@ -184,23 +145,18 @@ func (n *node) Tick() {
 // Campaign starts an election, as if the election timeout had ended.
 func (n *node) Campaign() { n.step(machine.Fire{Timer: raft.ElectionTimer}) }
 
-// Decode decodes a message.
-func (n *node) Decode(b []byte, own bool) (Envelope, error) {
+// Decode decodes a message as package host does.
+func (n *node) Decode(b []byte) (Envelope, error) {
 	if len(b) == 0 {
 		return Envelope{}, errors.New("there are no bytes")
 	}
-	decode := n.decoder.DecodeMessage
-	if own {
-		decode = n.decoder.DecodeInPlace
-	}
-	m, err := decode(b[1:])
+	m, err := raft.Codec{}.DecodeMessage(b[1:])
 	return Envelope{machine.NodeID(b[0]), m}, err
 }
 
 // Receive passes a message to the machine.
 func (n *node) Receive(e Envelope) {
-	n.received = machine.Receive{From: e.From, Message: e.Message}
-	n.step(&n.received)
+	n.step(machine.Receive{From: e.From, Message: e.Message})
 }
 
 // Propose proposes data.
@@ -214,8 +170,7 @@ func (n *node) ProposeAll(id uint64, data []string) bool {
 }
 
 func (n *node) request(id uint64, op machine.Op) bool {
-	n.requested = machine.Request{ID: machine.RequestID(id), Op: op}
-	return n.step(&n.requested)
+	return n.step(machine.Request{ID: machine.RequestID(id), Op: op})
 }
 
 // Compact takes a snapshot.
@@ -241,8 +196,8 @@ func (n *node) Flush(host harness.Host[Envelope, string]) {
 	}
 	for i := range n.burst {
 		if seq := n.outputs[i].Seq; seq > n.written {
-			n.written, n.persisted.Seq = seq, seq
-			n.step(&n.persisted)
+			n.written = seq
+			n.step(machine.Persisted{Seq: seq})
 		}
 	}
 	n.leave(host)

@@ -40,9 +40,6 @@ func (Core) Encode(b []byte, m raftpb.Message) []byte {
 	return b
 }
 
-// Own returns 0, because decoding copies the message.
-func (Core) Own(raftpb.Message) int { return 0 }
-
 // New returns a node with empty storage.
 func (Core) New(id int, o *harness.Options) harness.Node[raftpb.Message, []byte] {
 	n := &node{id: uint64(id), options: o, storage: raft.NewMemoryStorage()}
@@ -93,7 +90,7 @@ func (n *node) Restart() {
 }
 
 // Decode decodes a message.
-func (*node) Decode(b []byte, _ bool) (raftpb.Message, error) {
+func (*node) Decode(b []byte) (raftpb.Message, error) {
 	var m raftpb.Message
 	err := m.Unmarshal(b)
 	return m, err

@@ -23,8 +23,8 @@ type core struct {
 }
 
 var (
-	paxosCore = core{tenet.Core{Copying: true}, true}
-	raftCore  = core{tenet.Core{Copying: true}, false}
+	paxosCore = core{tenet.Core{}, true}
+	raftCore  = core{tenet.Core{}, false}
 )
 
 // New returns one of three nodes, with empty storage.
@@ -32,11 +32,11 @@ func (c core) New(id int, o *harness.Options) harnessNode {
 	n, ids := &node{id: machine.NodeID(id)}, []machine.NodeID{1, 2, 3}
 	if c.paxos {
 		n.log = must(multipaxos.New(multipaxos.Config{Nodes: must(quorum.Majority(ids...)), MaxMessageBytes: o.MaxMessageBytes, TrailingEntries: o.Trailing}))
-		n.decode, n.election = new(multipaxos.Decoder).DecodeMessage, multipaxos.ElectionTimer
+		n.decode, n.election = multipaxos.Codec{}.DecodeMessage, multipaxos.ElectionTimer
 		n.all = func(data []string) machine.Op { return multipaxos.ProposeAll{Data: data} }
 	} else {
 		n.log = must(raft.New(raft.Config{Voters: ids, PreVote: o.PreVote, CheckQuorum: o.CheckQuorum, MaxMessageBytes: o.MaxMessageBytes, TrailingEntries: o.Trailing}))
-		n.decode, n.election = new(raft.Decoder).DecodeMessage, raft.ElectionTimer
+		n.decode, n.election = raft.Codec{}.DecodeMessage, raft.ElectionTimer
 		n.all = func(data []string) machine.Op { return raft.ProposeAll{Data: data} }
 	}
 	n.storage = n.log.Empty(n.id)
@@ -67,8 +67,6 @@ type node struct {
 
 	out, burst machine.Output
 	written    machine.Seq
-	received   machine.Receive
-	requested  machine.Request
 	persisted  machine.Persisted
 }
 
@@ -86,8 +84,7 @@ func (n *node) step(in machine.Input) bool {
 }
 
 func (n *node) request(id uint64, op machine.Op) bool {
-	n.requested = machine.Request{ID: machine.RequestID(id), Op: op}
-	return n.step(&n.requested)
+	return n.step(machine.Request{ID: machine.RequestID(id), Op: op})
 }
 
 func (n *node) Campaign()                                { n.step(machine.Fire{Timer: n.election}) }
@@ -98,14 +95,13 @@ func (n *node) Compact(index uint64) {
 	n.request(1<<63, n.log.TakeSnapshot(machine.Blob{Index: index, Size: 1, Handle: index}))
 }
 
-func (n *node) Decode(b []byte, _ bool) (tenet.Envelope, error) {
+func (n *node) Decode(b []byte) (tenet.Envelope, error) {
 	m, err := n.decode(b[1:])
 	return tenet.Envelope{From: machine.NodeID(b[0]), Message: m}, err
 }
 
 func (n *node) Receive(e tenet.Envelope) {
-	n.received = machine.Receive{From: e.From, Message: e.Message}
-	n.step(&n.received)
+	n.step(machine.Receive{From: e.From, Message: e.Message})
 }
 
 func (n *node) Leader() (term uint64, leads bool) {
@@ -117,7 +113,7 @@ func (n *node) Flush(h host) {
 	n.step(machine.Flush{})
 	for n.persisted.Seq < n.written {
 		n.persisted.Seq++
-		n.step(&n.persisted)
+		n.step(n.persisted)
 	}
 	for _, s := range n.burst.Sends {
 		h.Send(int(s.To), tenet.Envelope{From: n.id, Message: s.Message})
