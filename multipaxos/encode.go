@@ -1,6 +1,8 @@
 package multipaxos
 
 import (
+	"slices"
+
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -267,6 +269,11 @@ func (v *Votes) appendTo(b []byte) []byte {
 }
 
 func appendEntries(b []byte, entries []Entry) []byte {
+	size := 0
+	for i := range entries {
+		size += entries[i].size()
+	}
+	b = slices.Grow(b, size)
 	b = wire.AppendUint(b, uint64(len(entries)))
 	for i := range entries {
 		e := &entries[i]

@@ -91,6 +91,7 @@ func (l *log) vote(v Votes) {
 		}
 		entries = entries[len(old):]
 	}
+	l.reserve(len(entries))
 	l.entries = append(l.entries, entries...)
 	l.mark(v.First, v.last(), v.Ballot)
 }
@@ -128,6 +129,14 @@ func (l *log) extend(last Index, b paxos.Ballot) {
 		l.spans[n-1].last = last
 	default:
 		l.spans = append(l.spans, span{last, b})
+	}
+}
+
+// reserve makes room for n more entries. It at least doubles the capacity: append
+// adds only a quarter to a long slice, and so would copy each entry four times.
+func (l *log) reserve(n int) {
+	if cap(l.entries)-len(l.entries) < n {
+		l.entries = append(make([]Entry, 0, 2*len(l.entries)+n), l.entries...)
 	}
 }
 
@@ -221,7 +230,8 @@ func (l *log) truncate(last Index) {
 }
 
 // compact drops the votes up to base, for which there must be one. It keeps room
-// for as many entries as it drops, because the log will soon be as long again.
+// for as many entries as it drops and some more, because the log will soon be
+// about as long again.
 func (l *log) compact(base Index) {
 	if base > l.base {
 		l.rebase(base, l.ballot(base))
@@ -239,7 +249,7 @@ func (l *log) install(base Index, b paxos.Ballot) {
 }
 
 func (l *log) rebase(base Index, b paxos.Ballot) {
-	l.entries = append(make([]Entry, 0, len(l.entries)), l.entries[base-l.base:]...)
+	l.entries = append(make([]Entry, 0, len(l.entries)+len(l.entries)/8), l.entries[base-l.base:]...)
 	old := l.spans
 	l.spans, l.base, l.baseBallot = nil, base, b
 	for _, s := range old {

@@ -1,8 +1,6 @@
 package multipaxos
 
 import (
-	"slices"
-
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -19,7 +17,7 @@ func (n *Node) propose(id machine.RequestID, data string, out *machine.Output) {
 // reserve makes room for that many proposals and their entries.
 func (n *Node) reserve(proposals int) {
 	proposalQueue.Reserve(&n.proposals, proposals)
-	n.log.entries = slices.Grow(n.log.entries, proposals)
+	n.log.reserve(proposals)
 }
 
 // flush votes for the entries that were added since the last flush, and sends

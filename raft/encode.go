@@ -1,6 +1,8 @@
 package raft
 
 import (
+	"slices"
+
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -306,6 +308,11 @@ func (s SnapshotMeta) extended() byte {
 }
 
 func appendEntries(b []byte, entries []Entry) []byte {
+	size := 0
+	for i := range entries {
+		size += entries[i].size()
+	}
+	b = slices.Grow(b, size)
 	b = wire.AppendUint(b, uint64(len(entries)))
 	for i := range entries {
 		b = entries[i].appendTo(b)

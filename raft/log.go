@@ -58,6 +58,20 @@ func (l *log) from(first, last Index, bytes int) (entries []Entry, size int) {
 	return l.between(first, end-1), size
 }
 
+// reserve makes room for n more entries. It at least doubles the capacity: append
+// adds only a quarter to a long slice, and so would copy each entry four times.
+func (l *log) reserve(n int) {
+	if cap(l.entries)-len(l.entries) < n {
+		l.entries = append(make([]Entry, 0, 2*len(l.entries)+n), l.entries...)
+	}
+}
+
+// add appends entries.
+func (l *log) add(entries ...Entry) {
+	l.reserve(len(entries))
+	l.entries = append(l.entries, entries...)
+}
+
 // truncate drops the entries after last.
 func (l *log) truncate(last Index) {
 	if last < l.last() {
@@ -66,13 +80,13 @@ func (l *log) truncate(last Index) {
 }
 
 // compact drops the entries up to base. It keeps room for as many entries as it
-// drops, because the log will soon be as long again.
+// drops and some more, because the log will soon be about as long again.
 func (l *log) compact(base Index) {
 	if base <= l.base {
 		return
 	}
 	term := l.term(base)
-	l.entries = append(make([]Entry, 0, len(l.entries)), l.entries[base-l.base:]...)
+	l.entries = append(make([]Entry, 0, len(l.entries)+len(l.entries)/8), l.entries[base-l.base:]...)
 	l.base, l.baseTerm = base, term
 }
 

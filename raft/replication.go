@@ -1,8 +1,6 @@
 package raft
 
 import (
-	"slices"
-
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft/progress"
 )
@@ -18,12 +16,12 @@ func (n *Node) propose(id machine.RequestID, data string, out *machine.Output) {
 // reserve makes room for that many proposals and their entries.
 func (n *Node) reserve(proposals int) {
 	proposalQueue.Reserve(&n.proposals, proposals)
-	n.log.entries = slices.Grow(n.log.entries, proposals)
+	n.log.reserve(proposals)
 }
 
 // add appends an entry to the leader's log.
 func (n *Node) add(e Entry) {
-	n.log.entries = append(n.log.entries, e)
+	n.log.add(e)
 	n.lead.uncommitted += e.size()
 }
 
@@ -115,7 +113,7 @@ func (n *Node) replace(prev Index, entries []Entry, out *machine.Output) {
 		return
 	}
 	n.log.truncate(prev)
-	n.log.entries = append(n.log.entries, entries...)
+	n.log.add(entries...)
 	out.Records = append(out.Records, Append{prev, entries})
 	n.members = n.members.with(prev, entries)
 	n.raiseBarrier()

@@ -61,7 +61,7 @@ func (s *Storage) Add(r machine.Record) error {
 	case Append:
 		if legal = s.log.has(r.PrevIndex) && r.PrevIndex >= s.snapshot.Index && ascend(s.log.term(r.PrevIndex), r.Entries, s.term); legal {
 			s.log.truncate(r.PrevIndex)
-			s.log.entries = append(s.log.entries, r.Entries...)
+			s.log.add(r.Entries...)
 		}
 	case Compact:
 		legal = max(s.snapshot.Index, 1) <= r.Snapshot.Index && s.log.matches(r.Snapshot.Index, r.Snapshot.Term) &&

@@ -3,6 +3,7 @@ package transport
 import (
 	"bytes"
 	"fmt"
+	"slices"
 
 	"github.com/tenet-go/tenet/internal/wire"
 )
@@ -53,6 +54,9 @@ func reassembling(handle func([]byte) error) func([]byte) error {
 		case last:
 			delete(incomplete, lane)
 			return handle(append(message, data...))
+		}
+		if cap(message)-len(message) < len(data) { // append would add only a quarter
+			message = slices.Grow(message, min(len(message)+len(data), maxPayload-len(message)))
 		}
 		incomplete[lane] = append(message, data...)
 		return nil

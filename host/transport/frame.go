@@ -111,6 +111,7 @@ func (f *frameReader) makeRoom(n int) {
 	switch {
 	case len(there) == 0 && len(f.buffer) > keptBuffer:
 		f.buffer = make([]byte, readSize)
+	case len(there) == 0: // start over, so that the next frame need not be moved
 	case f.start+n <= len(f.buffer), f.start == 0 && f.end < len(f.buffer):
 		return
 	case len(there) == len(f.buffer):
