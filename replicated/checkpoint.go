@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/host/blob"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/applier"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -108,7 +109,7 @@ func (n *Node) compact() {
 			return
 		}
 		logged := c.logged.Load()
-		grown, next := logged-c.covered.Load(), holding{index: min(n.applier.reached(), log.Committed), logged: logged}
+		grown, next := logged-c.covered.Load(), holding{index: min(n.applier.Reached(), log.Committed), logged: logged}
 		if !h.needed(log, true) {
 			h = holding{} // a snapshot has overtaken it
 		}
@@ -116,7 +117,7 @@ func (n *Node) compact() {
 			h = next
 		}
 		waits := h.index > 0 && h.waits(log, grown/2 < c.usual, n.connected)
-		if waits && grown >= holdLimit(c.usual, max(n.snapshots.last.Load(), int64(n.rt.Scale(minBacklog)))) {
+		if waits && grown >= holdLimit(c.usual, max(n.snapshots.last.Load(), int64(n.rt.Scale(applier.MinBacklog)))) {
 			n.config.Logger.Warn("the log is compacted although a follower still needs it: if the follower never catches up, raise SnapshotBytes", "group", n.number)
 			h, waits = next, false
 		}
@@ -164,7 +165,7 @@ func (n *Node) checkpoint(index uint64) error {
 // syncDatabase syncs the database, and returns the content of a checkpoint. A
 // failed sync stops the node, because the database may have dropped the writes.
 func (n *Node) syncDatabase() (w *blob.Writer, err error) {
-	if broken := n.applier.beside(func() { err = n.app.(rsm.Persistent).Sync() }); broken != nil {
+	if broken := n.applier.Beside(func() { err = n.app.(rsm.Persistent).Sync() }); broken != nil {
 		return nil, broken
 	}
 	if err != nil {
@@ -217,7 +218,7 @@ func (n *Node) share() {
 	if err == nil {
 		// The snapshot may have ended an open transaction. Until that is published,
 		// compact would see no index for the checkpoint that frees the snapshot.
-		_ = n.applier.await(n.running, log.Snapshot.Index) // it fails only if the node stops
+		_ = n.applier.Await(n.running, log.Snapshot.Index) // it fails only if the node stops
 	} else if n.Err() == nil {
 		problem := fmt.Sprintf("a follower needs a snapshot, which takes as much disk space as the state: %v", err)
 		n.config.Logger.Warn(problem, "group", n.number)
@@ -237,7 +238,7 @@ func (n *Node) awaitStored() error {
 	for n.checkpoints != nil {
 		log, _ := n.logNow()
 		_, err := n.request(context.Background(), n.log.(replog.Replacer).ReplaceSnapshot(log.Snapshot))
-		if err == nil || n.applier.hasStopped() || errors.Is(err, ErrClosed) {
+		if err == nil || n.applier.HasStopped() || errors.Is(err, ErrClosed) {
 			return err
 		} // a newer snapshot has arrived
 	}

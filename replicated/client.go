@@ -13,6 +13,9 @@ import (
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/backoff"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -44,7 +47,8 @@ func (c *ClientConfig) complete() {
 type Client struct {
 	rt      *sched.Scheduler
 	config  ClientConfig
-	session *session
+	tracing tracing
+	session *session.Batcher
 	// opened is set with session, at the first connection.
 	opened atomic.Bool
 	// lazy means that the client pauses the heartbeats while it is idle.
@@ -88,7 +92,7 @@ func NewClient(addresses []string, c ClientConfig) *Client {
 	c.complete()
 	rt := sched.Of(c.Network)
 	client := &Client{
-		rt: rt, config: c, lazy: true, book: addressBook{addresses: slices.Clone(addresses)},
+		rt: rt, config: c, tracing: tracing{tracer: c.Tracer, group: c.Group}, lazy: true, book: addressBook{addresses: slices.Clone(addresses)},
 		connecting: make(chan struct{}, 1), doubt: make(chan struct{}, 1), base: rt.Rand().Uint64()>>8 | 1<<48,
 	}
 	client.ctx, client.cancel = context.WithCancel(context.Background())
@@ -105,9 +109,10 @@ func (c *Client) open(l *link) error {
 	if err := checkClientLimits(l.limits); err != nil {
 		return err
 	}
-	c.session = newSession(c.rt, l.limits, c.propose)
-	c.session.closed = c.ctx.Done()
-	c.session.trackResources()
+	c.session = session.New(c.rt, session.Config{
+		Limits: l.limits, Base: c.base, Propose: c.propose, Send: c.send, Traced: c.tracing.records, Closed: c.ctx.Done(),
+	})
+	c.session.Track()
 	c.opened.Store(true)
 	c.start(c.stayInTouch)
 	return nil
@@ -119,15 +124,21 @@ func (c *Client) open(l *link) error {
 func (c *Client) Do(ctx context.Context, command string) (_ string, err error) {
 	if t := c.config.Tracer; t != nil {
 		var end func(error)
-		ctx, end = t.Start(ctx, Span{Step: StepDo, Group: c.config.Group})
+		ctx, end = t.Start(ctx, c.tracing.span(StepDo))
 		defer func() { end(err) }()
 	}
-	if !c.opened.Load() {
-		if _, err := c.connected(ctx); err != nil {
-			return "", gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, err)
-		}
+	if err := c.awaitOpen(ctx); err != nil {
+		return "", session.GaveUp(rsm.NotApplied, err)
 	}
-	return c.session.do(ctx, command)
+	return c.session.Do(ctx, command)
+}
+
+// awaitOpen makes the first connection, unless there has been one.
+func (c *Client) awaitOpen(ctx context.Context) (err error) {
+	if !c.opened.Load() {
+		_, err = c.connected(ctx)
+	}
+	return err
 }
 
 // Query runs a linearizable query: the result reflects every command
@@ -136,7 +147,7 @@ func (c *Client) Query(ctx context.Context, question string) (string, error) {
 	if len(question) > maxQuery {
 		return "", fmt.Errorf("replicated: the query has %d bytes, expected at most %d", len(question), maxQuery)
 	}
-	for retry := (backoff{}); ; {
+	for retry := (backoff.Delay{}); ; {
 		o, err := c.ask(ctx, func(id machine.RequestID) machine.Data { return query{id, question} })
 		switch {
 		case err != nil:
@@ -146,7 +157,7 @@ func (c *Client) Query(ctx context.Context, question string) (string, error) {
 		case o.Kind == rsm.Malformed:
 			return "", errors.New("replicated: the application does not support queries: it does not implement Querier; connect to a kv/cluster with cluster.Dial")
 		}
-		if err := retry.wait(ctx, c.rt, c.ctx.Done()); err != nil {
+		if err := retry.Wait(ctx, c.rt, c.ctx.Done()); err != nil {
 			return "", err
 		}
 	}
@@ -172,8 +183,8 @@ func (c *Client) Close() error {
 // which the session's first entry acknowledges. Before the client uses its
 // session on a new connection, it checks that the cluster has this
 // acknowledgment.
-func (c *Client) propose(ctx context.Context, entry []byte, deadline time.Time) (rsm.Outcome, error) {
-	e, err := decodeEntry(string(entry))
+func (c *Client) propose(ctx context.Context, entry string, deadline time.Time) (rsm.Outcome, error) {
+	e, err := proposal.Decode(entry)
 	if err != nil {
 		return rsm.Outcome{Kind: rsm.Malformed}, err
 	}
@@ -183,53 +194,60 @@ func (c *Client) propose(ctx context.Context, entry []byte, deadline time.Time) 
 	}
 	switch e := e.(type) {
 	case rsm.Command:
-		return c.proposeIn(ctx, l, e.Session, c.rebase(e), deadline)
-	case reference:
-		return c.proposeIn(ctx, l, e.Session, reference{c.rebase(e.Command)}, deadline)
+		return c.proposeIn(ctx, l, e.Session, entry, deadline)
+	case proposal.Reference:
+		return c.proposeIn(ctx, l, e.Session, entry, deadline)
 	}
-	return c.register(ctx, l, e, deadline)
+	return c.register(ctx, l, entry, deadline)
 }
 
-func (c *Client) rebase(command rsm.Command) rsm.Command {
-	command.Seq += c.base
-	command.Acknowledged += c.base
-	return command
+// send is session.Config.Send. It blocks while the connection takes no more bytes.
+// Behind a long write, commands wait alone: one that times out there is not applied.
+func (c *Client) send(session uint64, b *proposal.Batch) {
+	c.mu.Lock()
+	l := c.link
+	c.mu.Unlock()
+	if l.proven.Load() != session || l.long.Load() || c.ctx.Err() != nil {
+		b.Refuse()
+		return
+	}
+	id := c.number()
+	added, resumed := l.add(id, b)
+	if !added {
+		b.Refuse()
+		return
+	}
+	if resumed {
+		signal(c.doubt) // the node may have failed during the pause
+	}
+	for _, m := range forwardsOf(c.rt.Now(), id, b, l.features(), "") {
+		_, _ = l.write(context.Background(), m) // the reader sees that the connection is gone
+	}
 }
 
-// proposeIn proposes a rebased command of a session.
-func (c *Client) proposeIn(ctx context.Context, l *link, session uint64, command rsm.Entry, deadline time.Time) (rsm.Outcome, error) {
+// proposeIn proposes a command of a session.
+func (c *Client) proposeIn(ctx context.Context, l *link, session uint64, command string, deadline time.Time) (rsm.Outcome, error) {
 	if o, err := c.prove(ctx, l, session); err != nil || o.Kind != rsm.Freed {
 		return o, err
 	}
-	o, err := c.proposeAt(ctx, l, command, deadline)
-	if o.Seq != 0 {
-		o.Seq -= c.base
-	}
-	if o.Kind == rsm.Freed {
-		o.Kind = rsm.Expired // this client acknowledges no command that waits: the session is another's
-	}
-	return o, err
+	return c.proposeAt(ctx, l, command, deadline)
 }
 
-func (c *Client) proposeAt(ctx context.Context, l *link, e rsm.Entry, deadline time.Time) (rsm.Outcome, error) {
+func (c *Client) proposeAt(ctx context.Context, l *link, entry string, deadline time.Time) (rsm.Outcome, error) {
 	return c.askAt(ctx, l, func(id machine.RequestID) machine.Data {
-		f := newForward(c.rt, id, e.AppendTo(nil), deadline, l.timed.Load())
-		if l.traced.Load() {
-			f.trace = inject(ctx, c.config.Tracer, f.entry)
-		}
-		return f
+		return newForward(id, entry, timeoutUntil(c.rt.Now(), deadline), l.features(), c.tracing.inject(ctx, entry))
 	})
 }
 
 // register opens a session and acknowledges the base in it, by a
 // command that is too far ahead to be applied.
-func (c *Client) register(ctx context.Context, l *link, e rsm.Entry, deadline time.Time) (rsm.Outcome, error) {
-	registered, err := c.proposeAt(ctx, l, e, deadline)
+func (c *Client) register(ctx context.Context, l *link, entry string, deadline time.Time) (rsm.Outcome, error) {
+	registered, err := c.proposeAt(ctx, l, entry, deadline)
 	if err != nil || registered.Kind != rsm.Registered {
 		return registered, err
 	}
 	// Without a deadline, because a rejection would waste the session.
-	o, err := c.proposeAt(ctx, l, rsm.Command{Session: registered.Session, Seq: 2 * c.base, Acknowledged: c.base}, time.Time{})
+	o, err := c.proposeAt(ctx, l, proposal.Encode(rsm.Command{Session: registered.Session, Seq: 2 * c.base, Acknowledged: c.base}), time.Time{})
 	if err != nil || o.Kind != rsm.Crowded {
 		return rsm.Outcome{}, err // another session is registered
 	}
@@ -254,7 +272,7 @@ func (c *Client) prove(ctx context.Context, l *link, session uint64) (rsm.Outcom
 	if l.proven.Load() == session { // by another goroutine
 		return proven, nil
 	}
-	o, err := c.proposeAt(ctx, l, rsm.Command{Session: session, Seq: c.base}, time.Time{})
+	o, err := c.proposeAt(ctx, l, proposal.Encode(rsm.Command{Session: session, Seq: c.base}), time.Time{})
 	switch {
 	case err != nil:
 		return rsm.Outcome{Kind: rsm.NotApplied}, err
@@ -292,10 +310,13 @@ func (c *Client) askAt(ctx context.Context, l *link, message func(machine.Reques
 	}
 	o, ended := l.await(ctx, outcome)
 	if _, proposes := m.(forward); proposes && !ended {
-		return o, abandon(c.rt, ctx.Err(), func() {
+		done := make(chan struct{})
+		c.rt.Go(func() {
+			defer close(done)
 			l.await(context.Background(), outcome)
 			l.forget(id)
 		})
+		return o, proposal.InFlightError{Cause: ctx.Err(), Ended: done}
 	}
 	l.forget(id)
 	if !ended {
@@ -307,7 +328,7 @@ func (c *Client) askAt(ctx context.Context, l *link, message func(machine.Reques
 func (c *Client) number() machine.RequestID {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.last++
+	c.last += proposal.IDStride
 	return c.last
 }
 
@@ -450,7 +471,7 @@ func (c *Client) belongs(origin string) bool {
 // receive handles a node's messages until the connection ends or times out, as
 // it does after a power loss or partition.
 func (c *Client) receive(l *link) {
-	defer close(l.lost)
+	defer l.lose()
 	defer l.conn.Close()
 	defer c.rt.OnDone(c.ctx, func() { l.conn.Close() })()
 	for {
@@ -462,6 +483,8 @@ func (c *Client) receive(l *link) {
 		switch m, _ := decode(b); m := m.(type) {
 		case answer:
 			l.answer(m)
+		case answerAll:
+			l.settle(m.id, m.outcomes...)
 		case hello:
 			leader := *l.leader.Load()
 			c.hear(l, m)

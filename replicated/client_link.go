@@ -8,6 +8,8 @@ import (
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -20,12 +22,12 @@ type link struct {
 	leader     atomic.Pointer[string] // the address in the last hello
 	leaderless atomic.Int64           // how many hellos in a row have named no leader
 	heard      atomic.Bool            // a message has arrived since stayInTouch last looked
-	timed      atomic.Bool            // the node reads timeouts
-	traced     atomic.Bool            // the node reads spans
+	reads      atomic.Uint32          // the route.Features of the node
 	required   atomic.Uint64          // a version that the log is known to require
 
 	mu      sync.Mutex
 	waiting map[machine.RequestID]chan rsm.Outcome
+	batches proposal.Table
 	leaving bool // it closes when no request waits any more
 	paused  bool // the node sends no heartbeats
 
@@ -49,6 +51,35 @@ func (l *link) wait(id machine.RequestID, outcome chan rsm.Outcome) (resumed boo
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.waiting[id] = outcome
+	return l.resume()
+}
+
+// add is wait for a batch. It fails if the connection is gone, or about to be closed.
+func (l *link) add(id machine.RequestID, b *proposal.Batch) (added, resumed bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.leaving || !l.alive() {
+		return false, false
+	}
+	l.batches.Add(id, b)
+	return true, l.resume()
+}
+
+// lose ends all requests.
+func (l *link) lose() {
+	l.mu.Lock()
+	close(l.lost)
+	l.mu.Unlock()
+	l.batches.Abandon(l.batches.IDs()...)
+}
+
+func (l *link) features() route.Features { return route.Features(l.reads.Load()) }
+
+// idle reports whether no request is pending. mu is held.
+func (l *link) idle() bool { return len(l.waiting) == 0 && l.batches.Len() == 0 }
+
+// resume ends a pause, and reports whether there was one. mu is held.
+func (l *link) resume() (resumed bool) {
 	if resumed, l.paused = l.paused, false; resumed {
 		l.heard.Store(false)
 		l.extend()
@@ -59,7 +90,7 @@ func (l *link) wait(id machine.RequestID, outcome chan rsm.Outcome) (resumed boo
 // pause stops the node's heartbeats until the next request, unless one is pending.
 func (l *link) pause(ctx context.Context) {
 	l.mu.Lock()
-	begins := !l.paused && len(l.waiting) == 0
+	begins := !l.paused && l.idle()
 	if l.paused = l.paused || begins; l.paused {
 		l.heard.Store(true)
 		_ = l.conn.SetReadDeadline(time.Time{}) // reading fails too then
@@ -113,12 +144,21 @@ func (l *link) await(ctx context.Context, outcome <-chan rsm.Outcome) (o rsm.Out
 	return o, true
 }
 
+// settle delivers outcomes to a batch, and reports whether that was pending.
+func (l *link) settle(id machine.RequestID, outcomes ...rsm.Outcome) bool {
+	pending := l.batches.Settle(id, outcomes...)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.end()
+	return pending
+}
+
 func (l *link) answer(a answer) {
-	if a == readsTimeouts {
-		l.timed.Store(true)
+	if a.id == 0 {
+		l.reads.Or(uint32(a.feature()))
 		return
-	} else if a == readsTraces {
-		l.traced.Store(true)
+	}
+	if l.settle(a.id, a.outcome) {
 		return
 	}
 	l.mu.Lock()
@@ -138,7 +178,7 @@ func (l *link) leave() {
 }
 
 func (l *link) end() {
-	if l.leaving && len(l.waiting) == 0 {
+	if l.leaving && l.idle() {
 		l.conn.Close()
 	}
 }

@@ -167,6 +167,6 @@ func BenchmarkObserve(b *testing.B) {
 	o := rsm.Outcome{Kind: rsm.Applied, Result: string(make([]byte, 64))}
 	b.ReportAllocs()
 	for index := uint64(1); b.Loop(); index++ {
-		n.observe(index, o)
+		n.comparing.observe([]rsm.Logged{{Index: index, Outcome: o}})
 	}
 }

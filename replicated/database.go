@@ -54,7 +54,7 @@ func (d *database) Commit(records []rsm.Record) error {
 	if d.restored {
 		hashes = &resultHashes{}
 	}
-	records = hashes.appendRecords(records, d.saved, d.n.applier.replica.Applied())
+	records = hashes.appendRecords(records, d.saved, d.n.applier.Replica.Applied())
 	d.saved, d.restored = hashes.last, false
 	c.mu.Unlock()
 	return d.Persistent.Commit(records)

@@ -114,10 +114,14 @@ func (n *Node) withComparer(f func(*comparing)) {
 	f(c)
 }
 
-// observe records the outcome of an entry. The applier's goroutine calls it.
-func (n *Node) observe(index uint64, o rsm.Outcome) {
-	c := &n.comparing
-	hash := c.hasher.hash(index, o)
+// observe records the outcomes of entries. The applier's goroutine calls it.
+func (c *comparing) observe(entries []rsm.Logged) {
+	for i := range entries {
+		c.record(entries[i].Index, c.hasher.hash(entries[i].Index, entries[i].Outcome))
+	}
+}
+
+func (c *comparing) record(index, hash uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.hashes.add(index, hash)

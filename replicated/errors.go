@@ -39,12 +39,3 @@ var (
 func (n *Node) removed() error {
 	return fmt.Errorf("replicated: node %d was %w; to reuse this machine, join with an empty data directory and a new node ID", n.config.ID, ErrRemoved)
 }
-
-// gaveUp returns the error for a command whose last known outcome was known
-// when the context ended or the node stopped.
-func gaveUp(known rsm.Outcome, cause error) error {
-	if known.Kind != rsm.Unknown && known.Kind != rsm.Expired {
-		return fmt.Errorf("replicated: %w; it has had no effect", outcome.NotApplied(cause))
-	}
-	return fmt.Errorf("replicated: %w; it may have taken effect, or may yet", outcome.Unknown(cause))
-}

@@ -10,4 +10,4 @@ func RetainResults(t *testing.T, bytes uint64) {
 }
 
 // PendingProposals returns how many proposals wait for the machine of a node.
-func PendingProposals(n *Node) int { return len(n.calls.submitted()) }
+func PendingProposals(n *Node) int { return n.intake.Pending() }

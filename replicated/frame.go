@@ -10,10 +10,12 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
 )
 
 // frames are messages on the connection of a client: each is preceded by its
@@ -33,6 +35,8 @@ type frames struct {
 
 	// writing has a value while a message is written.
 	writing chan struct{}
+	// long means that the write in progress has more than one piece.
+	long atomic.Bool
 	// joining hands messages to the goroutine that is about to write.
 	joining chan machine.Data
 	// patience is the write timeout for each piece of a message, or 0 for none.
@@ -49,7 +53,7 @@ const (
 	// largest that an otherwise idle node has room to serve.
 	maxFrame   = 1 << 28
 	maxRequest = maxServing - requestOverhead
-	maxQuery   = maxRequest - sessionOverhead
+	maxQuery   = maxRequest - proposal.Overhead
 )
 
 var errFrameSize = errors.New("replicated: a message is too large")
@@ -191,6 +195,8 @@ func (f *frames) gather(out []byte, m machine.Data) []byte {
 }
 
 func (f *frames) send(b []byte) error {
+	f.long.Store(len(b) > pieceSize)
+	defer f.long.Store(false)
 	if f.patience == 0 {
 		_, err := f.conn.Write(b)
 		return err

@@ -139,7 +139,7 @@ func TestRequestsBeyondTheNodesLimitAreNotApplied(t *testing.T) {
 			want    rsm.Kind
 		}{{maxServing, rsm.NotApplied}, {-maxServing, rsm.Registered}} {
 			n.serving.Add(step.serving)
-			_, err := f.write(t.Context(), forward{id: 7, entry: rsm.Register{}.AppendTo(nil)})
+			_, err := f.write(t.Context(), forward{id: 7, entry: string(rsm.Register{}.AppendTo(nil))})
 			require.NoError(t, err)
 			for a := (answer{}); a.id != 7; {
 				b, err := f.read()

@@ -40,7 +40,7 @@ type progress struct {
 // watch transfers leadership if the leader's application makes no progress.
 // Otherwise clients would wait while the log grows.
 func (n *Node) watch(p *progress, committed uint64) {
-	applied := n.applier.reached()
+	applied := n.applier.Reached()
 	if applied != p.applied || applied >= committed {
 		p.applied, p.since = applied, 0
 		return
@@ -57,7 +57,7 @@ func (n *Node) watch(p *progress, committed uint64) {
 
 // lag returns how far the application is behind, and whether that is too far.
 func (n *Node) lag() (lag time.Duration, slow bool) {
-	lag = n.applier.lag()
+	lag = n.applier.Lag()
 	return lag, lag >= patience*n.config.ElectionTimeout
 }
 
@@ -94,7 +94,7 @@ func (n *Node) relieve(committed uint64) {
 			best, most = m.ID, s.Applied
 		}
 	}
-	applied := n.applier.reached()
+	applied := n.applier.Reached()
 	if most <= applied || 2*most < applied+committed {
 		return
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/session"
 )
 
 // Leadership is a node's knowledge of the leader, as [Node.Leader] returns it.
@@ -152,7 +153,7 @@ func (n *Node) awaitLeaders(ctx context.Context, ready func() bool) error {
 // ends; the node then remains the leader. Later errors are only logged. Call
 // Lead on every node. Concurrent calls on one node share each Term.
 func (n *Node) Lead(ctx context.Context, f func(ctx context.Context, term *Term) error) error {
-	if limit := n.config.Limits.Outstanding; limit > maxOutstanding {
+	if limit := n.config.Limits.Outstanding; limit > session.MaxOutstanding {
 		return fmt.Errorf("replicated: Limits.Outstanding is %d, and Lead needs at most 2^47; use Restore to change the limits", limit)
 	}
 	t, err := n.nextTerm(ctx, nil)

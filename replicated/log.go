@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/quorum"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/recovery/vr"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -92,6 +93,17 @@ func MultiPaxos(c LogConfig) (replog.Protocol, error) {
 		return multipaxos.NewLeased(config, lease, drift)
 	}
 	return multipaxos.New(config)
+}
+
+// proposer returns the function that makes one request of up to limit entries.
+func proposer(log replog.Protocol) (propose func(entries []string) machine.Op, limit int) {
+	switch log.Propose("").(type) {
+	case raft.Propose:
+		return func(entries []string) machine.Op { return raft.ProposeAll{Data: entries} }, proposal.MaxEntries
+	case multipaxos.Propose:
+		return func(entries []string) machine.Op { return multipaxos.ProposeAll{Data: entries} }, proposal.MaxEntries
+	}
+	return func(entries []string) machine.Op { return log.Propose(entries[0]) }, 1
 }
 
 // electionTimers returns the timer after which a follower forgets its leader,

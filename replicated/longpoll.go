@@ -48,6 +48,6 @@ func (n polledNode) Submit(ctx context.Context, version uint64, command string) 
 	if err := n.require(ctx, version); err != nil {
 		return err
 	}
-	_, err := n.session.do(ctx, command)
+	_, err := n.session.Do(ctx, command)
 	return err
 }

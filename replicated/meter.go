@@ -30,7 +30,7 @@ func (m *meter) Read(b []byte) (int, error)  { return m.pass(m.r.Read, b) }
 func (m *meter) Write(b []byte) (int, error) { return m.pass(m.w.Write, b) }
 
 func (m *meter) pass(f func([]byte) (int, error), b []byte) (int, error) {
-	if m.n.applier.hasStopped() {
+	if m.n.applier.HasStopped() {
 		return 0, ErrClosed
 	}
 	size, err := f(b)

@@ -9,11 +9,15 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/longpoll"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
+	"github.com/tenet-go/tenet/replicated/internal/applier"
+	"github.com/tenet-go/tenet/replicated/internal/intake"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/route"
+	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -29,20 +33,18 @@ type Node struct {
 	owned   bool           // the host is for this node alone
 	log     replog.Protocol
 	group   *host.Group
-	session *session
 	calls   *calls
-	applier *applier
 	reads   reads
 	contact contact
-	large   largeCommands
-	held    heldCommands
-	barrier barrier
-	// intake is the gate of all proposals to this node's machine.
-	intake *admission.Controller
-	// timed is the last view whose leader is known to read timeouts.
-	timed atomic.Pointer[view]
-	// tracing is the last view whose leader is known to read spans.
-	tracing atomic.Pointer[view]
+	tracing tracing
+
+	// The stages of a command: see connectStages.
+	session *session.Batcher
+	router  *route.Router
+	intake  *intake.Intake
+	applier *applier.Applier
+	large   proposal.LargeCommands
+
 	// receiving is the memory budget of partly received requests. serving
 	// counts the bytes of the requests in progress.
 	receiving *budget
@@ -139,28 +141,25 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	rt := s.host.Scheduler()
 	n := &Node{
 		rt: rt, config: s.config, app: app, host: s.host, roster: s.roster, number: group, owned: s.owned, log: log,
-		calls: newCalls(rt), applier: newApplier(rt, replica, s.config.SnapshotBytes), closed: make(chan struct{}),
+		calls: newCalls(rt), tracing: tracing{s.config.Tracer, group, s.config.ID}, closed: make(chan struct{}),
 	}
 	n.editing = make(chan struct{}, 1)
 	n.open, n.shut = context.WithCancel(context.Background())
-	n.intake = admission.New(rt, admission.Config{Bounded: true, Rejection: markOverloaded})
 	first := &view{version: 1, changed: make(chan struct{})}
 	if _, ok := log.(replog.Changeable); !ok {
 		first.Members = replog.Voters(id.Nodes...)
 	}
 	n.view.Store(first)
-	n.session = newSession(rt, s.config.Limits, n.propose)
 	if n.group, err = s.host.Recover(host.GroupConfig{ID: group, Protocol: log, Codec: log.Codec()}); err != nil {
 		return nil, s.explain(group, err)
 	}
+	connectStages(n, replica)
 	if err := s.claim(n); err != nil {
 		return nil, err
 	}
 	if err := n.prepareComparing(); err != nil {
 		return nil, err
 	}
-	n.applier.stopped, n.session.closed = n.group.Stopped(), n.group.Stopped()
-	n.applier.batch = newBatch(app, min(s.config.CommitDelay, s.config.ElectionTimeout/2))
 	if err := n.resume(); err != nil {
 		return nil, err
 	}
@@ -178,6 +177,7 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	n.background.Go(rt, func() {
 		defer stop()
 		n.remind()
+		n.router.Observe(0, 0)
 	})
 	n.background.Go(rt, n.scrub)
 	if n.checkpoints != nil {
@@ -206,6 +206,9 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 // if leadership changes. Every error matches ErrNotApplied or ErrUnknown, and
 // wraps its cause.
 //
+// Concurrent calls are batched, without waiting for a batch to fill. Each keeps its
+// own deadline, result and log index. See also [Node.DoBatch].
+//
 // If commands arrive faster than they are applied, calls queue in order. A call
 // that would queue too long to meet the deadline of ctx fails immediately, with
 // an error that matches both ErrNotApplied and ErrOverloaded. A call without a
@@ -216,20 +219,20 @@ func (n *Node) Do(ctx context.Context, command string) (_ string, err error) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
 		defer n.rt.OnDone(n.running, cancel)()
-		return n.session.apply(ctx, command) // a queue would slow down the service's time
+		return n.session.Apply(ctx, command) // a queue would slow down the service's time
 	}
 	begun := n.rt.Now()
 	defer func() { n.host.Observe(begun, false, err) }()
 	if t := n.config.Tracer; t != nil {
 		var end func(error)
-		ctx, end = t.Start(ctx, n.span(StepDo))
+		ctx, end = t.Start(ctx, n.tracing.span(StepDo))
 		defer func() { end(err) }()
 	}
 	if err := n.enter(); err != nil {
 		return "", fmt.Errorf("%w: %w", ErrNotApplied, err)
 	}
 	defer n.doing.Done(n.rt)
-	return n.session.do(ctx, command)
+	return n.session.Do(ctx, command)
 }
 
 // enter counts a call that Close waits for.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -39,12 +40,12 @@ func TestScenarioR05_ReadsWaitForTheApplication(t *testing.T) {
 		_, err := n.Do(t.Context(), "command")
 		require.NoError(t, err)
 		synctest.Wait() // the command is answered before the index moves
-		applied := n.applier.reached()
-		n.applier.move(applied - 1) // as if the command were yet to be applied
+		applied := n.applier.Reached()
+		n.applier.Move(applied - 1) // as if the command were yet to be applied
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		require.ErrorIs(t, n.Read(ctx, func() {}), context.DeadlineExceeded)
-		n.applier.move(applied)
+		n.applier.Move(applied)
 		require.NoError(t, n.Read(t.Context(), func() {}))
 	})
 }
@@ -53,13 +54,15 @@ func TestScenarioR05_ReadsWaitForTheApplication(t *testing.T) {
 // expire.
 func TestClocksOfClientsAreNotBelieved(t *testing.T) {
 	alone(t, func(t *testing.T, n *Node) {
-		ahead := now(nil) + uint64(10*365*24*time.Hour/time.Millisecond)
+		ahead := session.Now(nil) + uint64(10*365*24*time.Hour/time.Millisecond)
 		v, err := n.awaitLeader(t.Context())
 		require.NoError(t, err)
-		propose := func(e rsm.Entry) rsm.Outcome { return n.proposeFor(t.Context(), v, e.AppendTo(nil), time.Time{}) }
-		other := propose(rsm.Register{Now: now(nil)}).Session
+		propose := func(e rsm.Entry) rsm.Outcome {
+			return n.proposeFor(t.Context(), v, string(e.AppendTo(nil)), time.Time{})
+		}
+		other := propose(rsm.Register{Now: session.Now(nil)}).Session
 		early := propose(rsm.Register{Now: ahead}).Session
 		require.Equal(t, rsm.Applied, propose(rsm.Command{Session: early, Seq: 1, Now: ahead}).Kind)
-		require.Equal(t, rsm.Applied, propose(rsm.Command{Session: other, Seq: 1, Now: now(nil)}).Kind)
+		require.Equal(t, rsm.Applied, propose(rsm.Command{Session: other, Seq: 1, Now: session.Now(nil)}).Kind)
 	})
 }

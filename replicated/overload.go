@@ -1,9 +1,6 @@
 package replicated
 
-import (
-	"github.com/tenet-go/tenet/internal/admission"
-	"github.com/tenet-go/tenet/rsm"
-)
+import "github.com/tenet-go/tenet/internal/admission"
 
 // A command passes two gates. The session's gate bounds what one node or client
 // has on the links to the leader. The leader's gate bounds what all sessions
@@ -14,7 +11,3 @@ import (
 // long to meet its deadline. The error also matches ErrNotApplied. Retry later,
 // or reduce the load.
 var ErrOverloaded = admission.ErrOverloaded
-
-// overloaded is the outcome of an attempt that the leader rejects as late.
-// Released nodes and clients ignore the result, and retry.
-var overloaded = rsm.Outcome{Kind: rsm.NotApplied, Result: "overloaded"}

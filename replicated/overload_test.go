@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/tick"
+	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -47,7 +48,9 @@ func TestOverloadDoesNotStarveTicks(t *testing.T) {
 		load, stop := context.WithCancel(t.Context())
 		for range 300 { // 6 s of work at the session's gate, and as much at the leader's
 			calls.Go(func() { _, _ = n.Do(load, "command") })
-			calls.Go(func() { _, _ = newSession(nil, DefaultLimits, n.propose).do(load, "command") })
+			calls.Go(func() {
+				_, _ = session.New(nil, session.Config{Limits: DefaultLimits, Propose: n.propose, Send: n.send}).Do(load, "command")
+			})
 		}
 		app.keeper.Start(n)
 		app.keeper.See(0, true)
@@ -59,80 +62,6 @@ func TestOverloadDoesNotStarveTicks(t *testing.T) {
 	})
 }
 
-// Calls must be rejected at the gate, not wait for a number until their deadlines.
-func TestOverloadFailsFastWithFewOutstandingCommands(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		limits, applying := DefaultLimits, make(chan struct{}, 1)
-		limits.Outstanding = 1
-		s := newSession(nil, limits, func(context.Context, []byte, time.Time) (rsm.Outcome, error) {
-			applying <- struct{}{}
-			time.Sleep(40 * time.Millisecond) // virtual
-			<-applying
-			return rsm.Outcome{Kind: rsm.Applied}, nil
-		})
-		s.client = rsm.NewClient(1, limits)
-		var calls sync.WaitGroup
-		for i := range 750 {
-			calls.Go(func() {
-				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-				defer cancel()
-				if _, err := s.do(ctx, "command"); err != nil && i >= 500 {
-					assert.ErrorIs(t, err, ErrOverloaded)
-				}
-			})
-			time.Sleep(4 * time.Millisecond) // virtual
-		}
-		calls.Wait()
-	})
-}
-
-func TestRetriesBackOff(t *testing.T) {
-	var b backoff
-	var delays []time.Duration
-	for range 9 {
-		delays = append(delays, b.next(0)/time.Millisecond)
-	}
-	require.Equal(t, []time.Duration{0, 5, 10, 20, 40, 80, 160, 250, 250}, delays)
-	b.failures = 1000
-	require.InEpsilon(t, maxRetryDelay, b.next(0.999), 0.01)
-}
-
-func TestRejectionIsFinalOnlyIfNoAttemptIsInDoubt(t *testing.T) {
-	applied := rsm.Outcome{Kind: rsm.Applied}
-	for _, test := range []struct {
-		name     string
-		deadline bool
-		outcomes []rsm.Outcome // the last one repeats
-		want     []error
-	}{
-		{"rejected", true, []rsm.Outcome{overloaded}, []error{ErrNotApplied, ErrOverloaded}},
-		{"no deadline", false, []rsm.Outcome{overloaded, applied}, nil},
-		{"in doubt, then applied", true, []rsm.Outcome{{}, overloaded, applied}, nil},
-		{"in doubt", true, []rsm.Outcome{{}, overloaded}, []error{ErrUnknown, context.DeadlineExceeded}},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				outcomes, attempts := append([]rsm.Outcome{{Kind: rsm.Registered, Session: 1}}, test.outcomes...), 0
-				s := newSession(nil, DefaultLimits, func(context.Context, []byte, time.Time) (rsm.Outcome, error) {
-					attempts++
-					return outcomes[min(attempts, len(outcomes))-1], nil
-				})
-				ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
-				defer cancel()
-				if !test.deadline {
-					ctx = t.Context()
-				}
-				_, err := s.do(ctx, "command")
-				require.Equal(t, test.want == nil, err == nil, err)
-				for _, want := range test.want {
-					require.ErrorIs(t, err, want)
-				}
-				require.Less(t, attempts, 20, "retries back off")
-			})
-		})
-	}
-}
-
 // A goroutine that outlives Close fails a test in virtual time.
 func TestCloseEndsABackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -141,9 +70,11 @@ func TestCloseEndsABackoff(t *testing.T) {
 		c, err := Dial(t.Context(), []string{"host1:1"}, ClientConfig{Network: network.Host("client")})
 		require.NoError(t, err)
 		var ended atomic.Int32
-		n.session.propose = func(context.Context, []byte, time.Time) (rsm.Outcome, error) { return rsm.Outcome{}, n.Err() }
+		failing := session.New(nil, session.Config{Limits: DefaultLimits, Closed: n.Done(), Propose: func(context.Context, string, time.Time) (rsm.Outcome, error) {
+			return rsm.Outcome{}, n.Err()
+		}})
 		n.serving.Add(maxServing) // rejects all requests
-		for _, call := range []func(context.Context, string) (string, error){c.Do, c.Query, n.session.do} {
+		for _, call := range []func(context.Context, string) (string, error){c.Do, c.Query, failing.Do} {
 			go func() {
 				_, _ = call(t.Context(), "")
 				ended.Add(1)
@@ -155,16 +86,4 @@ func TestCloseEndsABackoff(t *testing.T) {
 		synctest.Wait()
 		require.EqualValues(t, 3, ended.Load())
 	})
-}
-
-// A leader of release 20c9781 drops a forward with a timeout. Viewstamped
-// Replication starts in term 0, and two Multi-Paxos leaders may share a term.
-func TestTimeoutsGoOnlyToTheLeaderThatReadsThem(t *testing.T) {
-	n, v := &Node{}, &view{leader: 2}
-	n.view.Store(v)
-	require.False(t, n.sendsTimeouts(v))
-	application{n}.Tell(2, readsTimeouts.AppendTo(nil))
-	require.True(t, n.sendsTimeouts(&view{leader: 2}))
-	require.False(t, n.sendsTimeouts(&view{leader: 3}))
-	require.False(t, n.sendsTimeouts(&view{leader: 2, term: 1}))
 }

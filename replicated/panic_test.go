@@ -65,7 +65,7 @@ func TestPanicInApplyIsReportedAndCanBeSkipped(t *testing.T) {
 		require.Contains(t, first.Stack, "fragile.Apply")
 
 		// A read or backup that has its index already must not see the state.
-		require.Error(t, n.applier.look(func() { t.Error("the state was read") }))
+		require.Error(t, n.applier.Look(func() { t.Error("the state was read") }))
 		_, err = n.snapshot().WriteTo(io.Discard)
 		require.Error(t, err)
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -85,7 +86,7 @@ func (n *Node) outranks(v *view, timeouts int) bool {
 func (n *Node) commitsPromptly() bool {
 	ctx, cancel := n.rt.WithTimeout(n.open, n.config.ElectionTimeout)
 	defer cancel()
-	o, err := n.propose(ctx, probe, time.Time{})
+	o, err := n.propose(ctx, proposal.Probe, time.Time{})
 	return err == nil && o.Kind == rsm.Expired
 }
 

@@ -3,215 +3,125 @@ package replicated
 import (
 	"context"
 	"fmt"
-	"math"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/applier"
+	"github.com/tenet-go/tenet/replicated/internal/backoff"
+	"github.com/tenet-go/tenet/replicated/internal/intake"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/route"
+	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
+
+// A command passes these stages, each in a package under internal:
+//
+//	session.Batcher  admits and numbers the commands of concurrent callers
+//	route.Router     sends their batch to the leader
+//	intake.Intake    admits the batches of all sessions to the log
+//	applier.Applier  applies the committed entries, and returns the outcomes
 
 // MaxCommand is the maximum size of a command in bytes. Results should be no
 // larger, because a result that exceeds one message cannot reach a caller on
 // another node.
-const MaxCommand = 32 << 20
+const MaxCommand = proposal.MaxCommand
 
-// sessionOverhead is more than what a session adds to a command.
-const sessionOverhead = 1 << 10
+// patience is how many election timeouts to wait for another node before
+// suspecting that the request or response was lost.
+const patience = 3
 
-const (
-	// patience is how many election timeouts to wait for another node before
-	// suspecting that the request or response was lost.
-	patience = 3
-	// pause is how long a refused proposal waits if the leader does not change.
-	pause = 10 * time.Millisecond
-)
-
-// probe is an entry without an effect: its session never exists. See probing.
-var probe = rsm.Command{Session: math.MaxUint64, Seq: 1}.AppendTo(nil)
-
-// abandonedError is the error of a context that ended while an attempt was in
-// flight. The attempt takes resources until ended is closed.
-type abandonedError struct {
-	error
-	ended <-chan struct{}
-}
-
-func (e abandonedError) Unwrap() error { return e.error }
-
-// abandon calls finish in the background, which waits for the end of an attempt.
-func abandon(rt *sched.Scheduler, cause error, finish func()) error {
-	ended := make(chan struct{})
-	rt.Go(func() {
-		defer close(ended)
-		finish()
+// connectStages creates the stages of a node whose group is recovered.
+func connectStages(n *Node, replica *rsm.Replica) {
+	c, stopped := &n.config, n.group.Stopped()
+	n.applier = applier.New(n.rt, applier.Config{
+		Owner: applierOwner{n}, App: n.app, Replica: replica, Trace: n.tracing.applies(n), Stopped: stopped, Closed: ErrClosed,
+		SnapshotBytes: c.SnapshotBytes, CommitDelay: min(c.CommitDelay, c.ElectionTimeout/2),
 	})
-	return abandonedError{cause, ended}
+	propose, maxAppend := proposer(n.log)
+	n.intake = intake.New(n.rt, intake.Config{
+		IDs: n.calls.ids, MaxAppend: maxAppend, Expired: n.applier.Expired, Timeout: patience * c.ElectionTimeout, Stopped: stopped,
+		Append: func(id machine.RequestID, b *proposal.Batch) { n.submit(id, propose(b.Entries), b.Term) },
+	})
+	n.router = route.New(n.rt, route.Config{
+		Self: c.ID, IDs: n.calls.ids, Admit: n.intake.Admit, ProbeAfter: patience * c.ElectionTimeout,
+		Wake: func() { n.wake(n.view.Load()) },
+		Forward: func(to machine.NodeID, reads route.Features, id machine.RequestID, b *proposal.Batch) {
+			for _, m := range forwardsOf(n.rt.Now(), id, b, reads, n.tracing.encode(b.Trace)) {
+				n.group.Tell(to, m)
+			}
+		},
+	})
+	n.session = session.New(n.rt, session.Config{Limits: c.Limits, Propose: n.propose, Send: n.send, Traced: n.tracing.records, Closed: stopped})
 }
 
-// proposal is an attempt that waits for the leader's response.
-type proposal struct {
-	id      machine.RequestID
-	leader  machine.NodeID
-	outcome chan rsm.Outcome
-	// withdraw is not nil if the attempt had to wait at this node's gate.
-	withdraw func() bool
-
-	// If the leader is another node:
-	probing probing
-	probe   machine.RequestID
-	probed  chan rsm.Outcome
+// send is session.Config.Send.
+func (n *Node) send(_ uint64, b *proposal.Batch) {
+	if n.renumbering.holdsBack() || n.view.Load().Removed || n.applier.HasStopped() {
+		b.Refuse()
+	} else {
+		n.router.Send(b)
+	}
 }
 
 // propose waits for a leader, proposes an entry there once, and returns the
 // outcome. If the error is nil and the entry was neither applied nor
 // registered, the caller may retry. deadline is for the leader's gate; zero
 // means none.
-func (n *Node) propose(ctx context.Context, entry []byte, deadline time.Time) (rsm.Outcome, error) {
+func (n *Node) propose(ctx context.Context, entry string, deadline time.Time) (rsm.Outcome, error) {
 	view, err := n.awaitLeader(ctx)
 	if err != nil {
 		return rsm.Outcome{Kind: rsm.NotApplied}, err
 	}
-	return n.proposeIn(ctx, view, entry, deadline)
+	return n.proposeIn(ctx, view, entry, deadline, nil)
 }
 
-// proposeIn is propose for a view that has a leader.
-func (n *Node) proposeIn(ctx context.Context, view *view, entry []byte, deadline time.Time) (o rsm.Outcome, _ error) {
-	if len(entry) > MaxCommand+sessionOverhead {
-		return rsm.Outcome{Kind: rsm.NotApplied}, fmt.Errorf("replicated: the log entry has %d bytes, expected at most %d", len(entry), MaxCommand+sessionOverhead)
+// proposeIn is propose for a view that has a leader. term is as in proposal.Options.
+func (n *Node) proposeIn(ctx context.Context, view *view, entry string, deadline time.Time, term *uint64) (rsm.Outcome, error) {
+	if limit := MaxCommand + proposal.Overhead; len(entry) > limit {
+		return rsm.Outcome{Kind: rsm.NotApplied}, fmt.Errorf("replicated: the log entry has %d bytes, expected at most %d", len(entry), limit)
 	}
 	if err := ctx.Err(); err != nil {
 		return rsm.Outcome{Kind: rsm.NotApplied}, err // the entry was certainly not proposed
 	}
-	entry = n.large.strip(entry)
-	p := proposal{leader: view.leader, outcome: n.calls.outcomes.Get().(chan rsm.Outcome)}
-	var trace *traced
-	if inject(ctx, n.config.Tracer, entry) != "" {
-		trace = &traced{ctx: ctx}
-	}
+	entry = n.large.Strip(entry)
+	trace := n.tracing.attempt(ctx, entry, view.leader)
+	p := proposal.NewSingle(entry, deadline, proposal.Options{Term: term, Urgent: tick.FromKeeper(ctx), Trace: trace.ctx})
+	n.router.Send(&p.Batch)
+	o, err := p.Wait(ctx, n.rt)
+	trace.finish(o)
 	switch {
-	case p.leader == n.config.ID && tick.FromKeeper(ctx):
-		n.submit(call{outcome: p.outcome, term: view.only}, string(entry), admission.Permit{})
-	case p.leader == n.config.ID:
-		p.withdraw = n.admit(call{outcome: p.outcome, term: view.only, trace: trace}, string(entry), deadline)
-	default:
-		p.id, p.probing = n.calls.add(call{outcome: p.outcome}), newProbing(n.rt.Now(), n.config.ElectionTimeout)
-		f := newForward(n.rt, p.id, entry, deadline, n.sendsTimeouts(view))
-		if trace != nil {
-			f.trace = n.traceForward(trace, view)
-			defer func() { trace.finish(o) }()
+	case err != nil:
+	case o.Kind == rsm.NotApplied:
+		err = n.pause(ctx, view)
+	case o.Kind == rsm.Unknown:
+		err = n.Err()
+	}
+	return o, err
+}
+
+// submit passes a proposal to the machine. Unless term is nil, the machine must still
+// lead in that term. The view cannot decide this, because it lags behind the machine.
+func (n *Node) submit(id machine.RequestID, op machine.Op, term *uint64) {
+	if term == nil {
+		n.group.Request(id, op)
+		return
+	}
+	n.group.Decide(id, func(m machine.Machine) machine.Op {
+		if leader, current := m.(replog.Node).Reign(); leader != n.config.ID || current != *term {
+			n.intake.Refuse(id)
+			return nil
 		}
-		n.group.Tell(p.leader, f)
-	}
-	o, ended := n.await(ctx, view, &p)
-	switch {
-	case o.Kind == rsm.Unknown && p.withdraw != nil && p.withdraw():
-		o.Kind = rsm.NotApplied
-	case !ended:
-		p := p // only this copy escapes to the heap
-		return o, abandon(n.rt, ctx.Err(), func() { n.await(context.Background(), n.view.Load(), &p) })
-	}
-	switch o.Kind {
-	case rsm.NotApplied:
-		return o, n.pause(ctx, view)
-	case rsm.Unknown:
-		return o, n.Err()
-	}
-	return o, nil
-}
-
-// await waits for the leader's response. The outcome is Unknown if the leader is
-// replaced, a message was lost, or the node stops. If ctx ends first, the attempt
-// has not ended, and await may be called again.
-func (n *Node) await(ctx context.Context, v *view, p *proposal) (o rsm.Outcome, ended bool) {
-	for v.leader == p.leader && !ended {
-		n.wake(v)
-		select {
-		case o = <-sched.Case(n.rt, p.outcome):
-			n.calls.outcomes.Put(p.outcome)
-			ended = true
-		case probed := <-sched.Case(n.rt, p.probed):
-			// A rejection may overtake earlier responses, so it shows nothing.
-			p.probed, ended = nil, probed.Kind != rsm.NotApplied && len(p.outcome) == 0
-		case <-sched.Case(n.rt, v.changed):
-			if v = n.view.Load(); p.id != 0 && v.leader == p.leader && p.probing.next(n.rt.Now()) {
-				n.sendProbe(v, p)
-			}
-		case <-sched.Case(n.rt, ctx.Done()):
-			return o, false
-		case <-sched.Wait(n.rt, n.group.Stopped()):
-			ended = true
-		}
-	}
-	// A call at this node's gate stays until the machine answers it and so frees
-	// its slot.
-	if p.id != 0 {
-		n.calls.take(p.id)
-		n.calls.take(p.probe)
-	}
-	return o, true
-}
-
-// sendsTimeouts reports whether the leader of v is known to read timeouts.
-func (n *Node) sendsTimeouts(v *view) bool {
-	timed := n.timed.Load()
-	return timed != nil && timed.leader == v.leader && timed.term == v.term
-}
-
-// sendProbe sends a probe, or repeats one that has no response yet.
-func (n *Node) sendProbe(v *view, p *proposal) {
-	n.rt.Reach(markProbe)
-	if p.probed == nil {
-		p.probed = make(chan rsm.Outcome, 1)
-		p.probe = n.calls.add(call{outcome: p.probed})
-	}
-	n.group.Tell(p.leader, newForward(n.rt, p.probe, probe, time.Time{}, n.sendsTimeouts(v)))
-}
-
-// admit proposes an entry to this node's machine once it has passed the gate.
-// If the entry has to wait, withdraw is not nil, and reports whether it has
-// removed the entry in time.
-func (n *Node) admit(c call, entry string, deadline time.Time) (withdraw func() bool) {
-	entry, ok := n.held.resolve(entry)
-	if !ok {
-		n.tell(c, rsm.Outcome{Kind: rsm.Malformed})
-		return nil
-	}
-	if len(entry) >= largeCommand && c.term == nil && !isControl(entry) {
-		c.large = entry
-	}
-	if p, ok := n.intake.Pass(len(entry)); ok {
-		n.submit(c, entry, p)
-		return nil
-	}
-	return n.intake.Wait(len(entry), deadline, func(p admission.Permit, v admission.Verdict) {
-		switch v {
-		case admission.Admitted:
-			n.submit(c, entry, p)
-		case admission.Late:
-			n.tell(c, overloaded)
-		default:
-			n.tell(c, rsm.Outcome{Kind: rsm.NotApplied})
-		}
+		return op
 	})
-}
-
-func (n *Node) submit(c call, entry string, p admission.Permit) {
-	c.permit, c.submitted = p, true
-	switch n.barrier.enter(submission{c, entry}) {
-	case 0:
-		n.appendEntry(submission{c, entry})
-	case 1:
-		first := submission{c, entry} // only this copy escapes to the heap
-		n.rt.Go(func() { n.passBarrier(first) })
-	}
 }
 
 // pause waits until it makes sense to propose a refused entry again.
 func (n *Node) pause(ctx context.Context, v *view) error {
-	timer := n.rt.NewTimer(pause)
+	timer := n.rt.NewTimer(backoff.Pause)
 	defer timer.Stop()
 	select {
 	case <-sched.Case(n.rt, v.changed):
@@ -222,44 +132,4 @@ func (n *Node) pause(ctx context.Context, v *view) error {
 		return n.Err()
 	}
 	return nil
-}
-
-// settle completes a local or forwarded proposal.
-func (n *Node) settle(id machine.RequestID, o rsm.Outcome) {
-	if c, ok := n.calls.take(id); ok {
-		n.tell(c, o)
-	}
-}
-
-// abandonProposals completes the proposals to this node's machine, once another
-// node leads. The machine responds to each only when the log reaches its index,
-// which an idle log never does. The new view has already ended the attempts of
-// local callers. A node that has forwarded an entry retries it, as it would on
-// learning of the new leader.
-func (n *Node) abandonProposals() {
-	for _, id := range n.calls.submitted() {
-		n.settle(id, rsm.Outcome{Kind: rsm.Unknown})
-	}
-}
-
-// tell delivers the outcome of a proposal.
-func (n *Node) tell(c call, o rsm.Outcome) {
-	c.trace.finish(o)
-	if c.registers {
-		n.barrier.endRegistration()
-	}
-	if o.Kind == rsm.Expired && c.large != "" {
-		o.Result = n.held.hold(n.rt, c.large)
-	}
-	if c.permit != (admission.Permit{}) {
-		// Entries that do not reach Apply, such as registrations, are too cheap to
-		// show the capacity.
-		n.intake.Leave(c.permit, o.Kind == rsm.Applied && !o.Cached)
-	}
-	switch {
-	case c.outcome != nil:
-		c.outcome <- o
-	default:
-		n.group.Tell(c.from, answer{c.id, o})
-	}
 }

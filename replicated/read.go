@@ -54,7 +54,7 @@ func (n *Node) Read(ctx context.Context, f func()) (err error) {
 	defer func() { n.host.Observe(begun, true, err) }()
 	index, err := n.readIndex(ctx)
 	if err == nil {
-		err = n.applier.await(ctx, index)
+		err = n.applier.Await(ctx, index)
 	}
 	if err != nil {
 		return err

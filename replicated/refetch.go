@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/applier"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -26,11 +27,11 @@ func stateKind(group uint64) string { return fmt.Sprintf("state of group %d", gr
 var errNoState = errors.New("the application's database is unusable, so the node serves no reads until it has the state of another member")
 
 // lacksState reports whether the node waits for a snapshot to replace its database.
-func (n *Node) lacksState() bool { return n.applier.lacking.Load() != nil && !n.view.Load().witness }
+func (n *Node) lacksState() bool { return n.applier.Lacking.Load() != nil && !n.view.Load().witness }
 
 // lackState records why the node has no state.
 func (n *Node) lackState(why error) {
-	n.applier.lacking.Store(new(fmt.Sprintf("%v: %v", errNoState, why)))
+	n.applier.Lacking.Store(new(fmt.Sprintf("%v: %v", errNoState, why)))
 }
 
 func (n *Node) serveState(conn net.Conn) {
@@ -45,15 +46,16 @@ func (n *Node) serveState(conn net.Conn) {
 	})
 }
 
-// refetch precedes all other work of the applier. It returns when the state is
-// restored, the log has queued a snapshot, or the node has stopped.
-func (n *Node) refetch() error {
+// refetch precedes all other work of the applier. It returns the state of another
+// member, or nil if that is not needed, the log has queued a snapshot, or the node has
+// stopped.
+func (n *Node) refetch() applier.Snapshot {
 	for failures := 0; n.lacksState(); n.sleepFor(n.config.ElectionTimeout << min(failures, 3) / pollsPerTimeout) {
 		log, running := n.logNow()
 		if !running {
 			<-sched.Wait(n.rt, n.Done()) // so that the applier skips its queue
 		}
-		if !running || n.applier.hasSnapshot() {
+		if !running || n.applier.HasSnapshot() {
 			break
 		}
 		if log.Committed == 0 { // the log accepts no snapshot yet
@@ -62,8 +64,7 @@ func (n *Node) refetch() error {
 		w, err := n.fetchFromAny(max(log.Snapshot.Index, 1), stuck*n.config.ElectionTimeout<<min(failures, 3))
 		if err == nil {
 			n.rt.Reach(markRefetched)
-			signal(n.applier.wake) // to become idle afterwards
-			return n.carryOut(&w)
+			return w
 		}
 		if failures++; failures%30 == patience { // the first attempts may precede the connections
 			n.config.Logger.Warn("the state could not be fetched from another member yet", "group", n.number, "error", err)
@@ -74,7 +75,7 @@ func (n *Node) refetch() error {
 }
 
 // fetchFromAny tries each member that has applied the log up to index.
-func (n *Node) fetchFromAny(index uint64, silence time.Duration) (w work, err error) {
+func (n *Node) fetchFromAny(index uint64, silence time.Duration) (w applier.Snapshot, err error) {
 	err = fmt.Errorf("no reachable member has applied the log up to index %d: start one, or restore a backup", index)
 	for _, m := range n.Members() {
 		if m.ID == n.config.ID || m.Kind == Witness || !n.connected(m.ID) {
@@ -99,12 +100,12 @@ func (s Status) disputed() bool {
 	})
 }
 
-// fetchFrom makes a member's state the snapshot of the log, and returns the work
-// of restoring it. It fails if the member sends nothing for the given time.
-func (n *Node) fetchFrom(id machine.NodeID, silence time.Duration) (work, error) {
+// fetchFrom makes a member's state the snapshot of the log, and opens it.
+// It fails if the member sends nothing for the given time.
+func (n *Node) fetchFrom(id machine.NodeID, silence time.Duration) (applier.Snapshot, error) {
 	w, err := n.group.CreateBlob()
 	if err != nil {
-		return work{}, err
+		return nil, err
 	}
 	var index uint64
 	err = fetchWithin(n.running, silence, n.host.AddressOf(id), n.config.Client(n.number), stateKind, func(r io.Reader) (err error) {
@@ -113,12 +114,11 @@ func (n *Node) fetchFrom(id machine.NodeID, silence time.Duration) (work, error)
 	})
 	if err != nil {
 		w.Abort()
-		return work{}, err
+		return nil, err
 	}
 	b, err := n.announce(w, index)
 	if err != nil {
-		return work{}, err
+		return nil, err
 	}
-	in, err := n.group.OpenBlob(b)
-	return work{snapshot: in, blob: b, item: backlogItem{added: n.rt.Now()}}, err
+	return openSnapshot(n, b)
 }

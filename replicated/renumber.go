@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -38,6 +39,16 @@ type renumbering struct {
 	err  error // set before done is closed
 }
 
+// holdsBack reports whether a call would have to wait, or fail.
+func (r *renumbering) holdsBack() bool {
+	select {
+	case <-r.done:
+		return r.err != nil
+	default:
+		return r.done != nil
+	}
+}
+
 // renumberingKey marks the context of the one proposal that is not held back.
 type renumberingKey struct{}
 
@@ -53,8 +64,8 @@ func (n *Node) prepareRenumbering() (run func()) {
 		defer close(n.renumbering.done)
 		ctx := context.WithValue(context.Background(), renumberingKey{}, true)
 		for o := (rsm.Outcome{}); o.Kind != rsm.Malformed && n.renumbering.err == nil; {
-			entry := binary.BigEndian.AppendUint64([]byte(renumberTag), now(n.rt))
-			o, n.renumbering.err = n.propose(ctx, append(entry, id.Origin...), time.Time{})
+			entry := binary.BigEndian.AppendUint64([]byte(renumberTag), session.Now(n.rt))
+			o, n.renumbering.err = n.propose(ctx, string(entry)+id.Origin, time.Time{})
 		}
 	}
 }
@@ -73,9 +84,9 @@ func (n *Node) awaitRenumbering(ctx context.Context) error {
 }
 
 // renumber applies a control entry. The applier's lock is held.
-func (n *Node) renumber(entry string) {
+func renumber(app rsm.StateMachine, entry string) {
 	rest, tagged := strings.CutPrefix(entry, renumberTag)
-	if app, ok := n.app.(Renumberer); ok && tagged && len(rest) > 8 {
+	if app, ok := app.(Renumberer); ok && tagged && len(rest) > 8 {
 		app.Renumber(rest[8:], time.UnixMilli(int64(binary.BigEndian.Uint64([]byte(rest[:8])))))
 	}
 }

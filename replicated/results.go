@@ -1,6 +1,9 @@
 package replicated
 
-import "github.com/tenet-go/tenet/rsm"
+import (
+	"github.com/tenet-go/tenet/replicated/internal/session"
+	"github.com/tenet-go/tenet/rsm"
+)
 
 // retention bounds the results that sessions keep for clients that were closed or
 // have crashed, and so never acknowledge their last commands. It has room for
@@ -14,10 +17,10 @@ func (n *Node) retention() rsm.Retention {
 // maxReclaimed is how many sessions are freed in one election timeout.
 const maxReclaimed = 4096
 
-// boundResults starts reclaim if the sessions keep too much. The applier's lock is
+// Publishing starts reclaim if the sessions keep too much. The applier's lock is
 // held.
-func (n *Node) boundResults() {
-	if n.applier.replica.ResultBytes() > n.retention().Bytes && n.snapshots.reclaiming.CompareAndSwap(false, true) {
+func (n applierOwner) Publishing() {
+	if n.applier.Replica.ResultBytes() > n.retention().Bytes && n.snapshots.reclaiming.CompareAndSwap(false, true) {
 		n.rt.Reach(markReclaimed)
 		n.background.Go(n.rt, n.reclaim)
 	}
@@ -29,18 +32,18 @@ func (n *Node) reclaim() {
 	retention := n.retention()
 	for done := false; !done && n.sleep(); {
 		var entries []rsm.Command
-		err := n.applier.look(func() {
-			replica := n.applier.replica
+		err := n.applier.Look(func() {
+			replica := n.applier.Replica
 			if done = replica.ResultBytes() <= retention.Bytes; done {
 				n.snapshots.reclaiming.Store(false) // before the next entry is applied
 			}
-			entries = replica.Reclaim(retention, now(n.rt), maxReclaimed)
+			entries = replica.Reclaim(retention, session.Now(n.rt), maxReclaimed)
 		})
 		if err != nil {
 			return // the node stops
 		}
 		// While entries wait to be applied, these may be among them.
-		if s, ok := n.logNow(); ok && s.Last-n.applier.reached() < maxReclaimed {
+		if s, ok := n.logNow(); ok && s.Last-n.applier.Reached() < maxReclaimed {
 			for _, e := range entries {
 				n.proposeOwn(string(e.AppendTo(nil)))
 			}
@@ -51,18 +54,6 @@ func (n *Node) reclaim() {
 // proposeOwn proposes an entry if this node leads. No caller waits for the outcome.
 func (n *Node) proposeOwn(entry string) {
 	if leader, _ := n.Leader(); leader == n.config.ID {
-		id := n.calls.add(call{})
-		n.calls.take(id)
-		n.group.Request(id, n.log.Propose(entry))
+		n.group.Request(n.calls.ids.Next(), n.log.Propose(entry))
 	}
-}
-
-// reclaimed returns an outcome as a session must take it. A session never
-// acknowledges a command that waits. So Freed means that the leader has reclaimed
-// its results, and no retry in this session would succeed.
-func reclaimed(o rsm.Outcome) rsm.Outcome {
-	if o.Kind == rsm.Freed {
-		o.Kind = rsm.Expired
-	}
-	return o
 }

@@ -51,7 +51,7 @@ func (n *Node) resume() error {
 
 	n.database = &database{Persistent: app, n: n}
 	id, a := n.identity(), n.applier
-	a.replica, _ = rsm.NewReplica(n.database, n.config.Limits) // the limits were checked
+	a.Replica, _ = rsm.NewReplica(n.database, n.config.Limits) // the limits were checked
 
 	directory := fmt.Sprintf(directoryFormat, id.Node, n.number, id.Folder)
 	discarded, err := n.host.Discarded(n.number)
@@ -82,9 +82,9 @@ func (n *Node) resume() error {
 	case stored != "" && stored != owner && (id.Repaired || hasOthers(recovered, id.Node)): // reseed would split the cluster
 		err, canRefetch = fmt.Errorf("%w: it is a copy from before the cluster was recovered", ErrDatabase), false
 	default:
-		err = a.replica.Resume(owner)
+		err = a.Replica.Resume(owner)
 	}
-	applied := a.replica.Applied()
+	applied := a.Replica.Applied()
 	switch {
 	case errors.Is(err, rsm.ErrRecords):
 		err = fmt.Errorf("%w: %w", ErrDatabase, err)
@@ -107,16 +107,15 @@ func (n *Node) resume() error {
 	case applied == 0:
 		return nil
 	}
-	a.batch.last = applied
 	if stored != owner {
-		a.replica.SetOwner(stored)
+		a.Replica.SetOwner(stored)
 		if err := n.reseed(log.Term, owner); err != nil {
 			return fmt.Errorf("replicated: continue the recovered log from the application's database: %w", err)
 		}
 	}
-	a.move(a.batch.last)
+	a.Resume()
 	n.rt.Reach(markResumed)
-	n.config.Logger.Info("resuming from the application's database", "group", n.number, "index", a.batch.last)
+	n.config.Logger.Info("resuming from the application's database", "group", n.number, "index", a.Reached())
 	return nil
 }
 
@@ -139,7 +138,7 @@ func (n *Node) isForeign(owner string) bool {
 // it. A node that joins records that, because it is no longer new after a restart.
 // Other nodes can still be restarted with the right database.
 func (n *Node) discardDatabase(owner string, why error, joins bool) error {
-	n.applier.replica.Reset(owner)
+	n.applier.Replica.Reset(owner)
 	n.lackState(why)
 	if joins {
 		return n.host.SetIncomplete(n.number, true)
@@ -159,19 +158,14 @@ func hasOthers(log replog.Node, self machine.NodeID) bool {
 // the log begins anew from the database. The new owner marks that as done.
 func (n *Node) reseed(term uint64, owner string) error {
 	a := n.applier
-	for _, c := range storedEntries(n.group.Storage()) {
-		if err := n.applyEntries(c); err != nil {
-			return err
-		}
-	}
-	if err := n.publish(true); err != nil {
+	if err := a.Replay(storedEntries(n.group.Storage())); err != nil {
 		return err
 	}
 	w, err := n.syncDatabase()
 	if err != nil {
 		return err
 	}
-	b, err := n.group.CommitBlob(w, a.batch.last)
+	b, err := n.group.CommitBlob(w, a.Reached())
 	if err != nil {
 		return err
 	}
@@ -179,8 +173,8 @@ func (n *Node) reseed(term uint64, owner string) error {
 	if err := n.group.Reseed(n.log.Seed(b, max(term, 1))); err != nil {
 		return err
 	}
-	a.replica.SetOwner(owner)
-	if err := a.replica.Commit(); err != nil {
+	a.Replica.SetOwner(owner)
+	if err := a.Replica.Commit(); err != nil {
 		return err
 	}
 	return n.app.(rsm.Persistent).Sync()

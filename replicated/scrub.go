@@ -116,7 +116,7 @@ func (n *Node) replace(bad machine.Blob, why error, rejected bool) {
 	for attempt := 0; ; attempt++ {
 		// The log accepts only a snapshot of a later index. One of the same index
 		// still restores the file, if the application writes the same bytes.
-		applied := n.applier.reached()
+		applied := n.applier.Reached()
 		if applied > bad.Index || applied == bad.Index && attempt == 0 && !rejected {
 			if err := n.takeNow(); err != nil && applied > bad.Index {
 				n.config.Logger.Warn("the unusable snapshot could not be replaced yet", "group", n.number, "error", err)
@@ -147,7 +147,7 @@ func (n *Node) takeNow() error {
 	}
 	defer n.snapshots.taking.Store(false)
 	if n.checkpoints != nil {
-		return n.checkpoint(n.applier.reached())
+		return n.checkpoint(n.applier.Reached())
 	}
 	return n.take(n.snapshot())
 }

@@ -6,10 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/backoff"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -35,6 +40,8 @@ const (
 	maxServing = 256 << 20
 	// requestOverhead is the memory of a request besides its bytes.
 	requestOverhead = 8 << 10
+	// entryOverhead is that of each further entry of a batch.
+	entryOverhead = 512
 	// maxResults is how many results of queries one connection has in memory.
 	maxResults = 32
 )
@@ -81,11 +88,16 @@ func (n *Node) serve(conn net.Conn) {
 			answering.Go(n.rt, func() { n.serveLongPoll(ctx, f, results, m.(query), wait) })
 			continue
 		}
-		sched.Acquire(n.rt, free) // each request ends after a while, see serveOne
-		size := int64(len(b) + requestOverhead)
+		requests := requestsIn(m)
+		for range requests {
+			sched.Acquire(n.rt, free) // each request ends after a while, see serveOne
+		}
+		size := int64(len(b) + requestOverhead + (requests-1)*entryOverhead)
 		release := func() {
 			n.serving.Add(-size)
-			<-sched.Wait(n.rt, free)
+			for range requests {
+				<-sched.Wait(n.rt, free)
+			}
 		}
 		if n.serving.Add(size) > int64(n.rt.Scale(maxServing)) {
 			release()
@@ -102,19 +114,30 @@ func (n *Node) serve(conn net.Conn) {
 	}
 }
 
+// requestsIn returns for how many requests a message counts.
+func requestsIn(m any) int {
+	if f, ok := m.(forwardAll); ok {
+		return len(f.entries)
+	}
+	return 1
+}
+
 // reject responds that a request was not applied. It pauses first, because
 // released clients retry immediately.
 func reject(ctx context.Context, f *frames, m any) {
-	a := answer{outcome: rsm.Outcome{Kind: rsm.NotApplied}}
+	refused := rsm.Outcome{Kind: rsm.NotApplied}
+	var a machine.Data = answer{outcome: refused}
 	switch m := m.(type) {
 	case forward:
-		a.id = m.id
+		a = answer{m.id, refused}
+	case forwardAll:
+		a = answerAll{m.id, slices.Repeat([]rsm.Outcome{refused}, len(m.entries))}
 	case query:
-		a.id = m.id
+		a = answer{m.id, refused}
 	case edit:
-		a.id = m.id
+		a = answer{m.id, refused}
 	}
-	f.rt.Sleep(pause)
+	f.rt.Sleep(backoff.Pause)
 	_, _ = f.write(ctx, a) // the reader sees that the connection is gone
 }
 
@@ -172,10 +195,9 @@ func (n *Node) tellLeader(ctx context.Context, f *frames, paused *atomic.Bool) {
 			}
 		}
 		if !announced { // after the first hello, which clients expect first
-			if n.config.Tracer != nil {
-				_, _ = f.write(ctx, readsTraces)
+			for _, a := range announcements(n.config.Tracer) {
+				_, _ = f.write(ctx, a) // the reader sees that the connection is gone
 			}
-			_, _ = f.write(ctx, readsTimeouts) // the reader sees that the connection is gone
 		}
 		due, announced = false, true
 		select {
@@ -201,8 +223,8 @@ func (n *Node) serveOne(connected context.Context, f *frames, results chan struc
 		a.id = m.id
 		begun := n.rt.Now()
 		deadline := m.deadline(begun)
-		trace := n.continueTrace(connected, m, StepServe)
-		if trace != nil {
+		trace := n.tracing.resume(connected, m, StepServe)
+		if trace.ctx != nil {
 			connected = trace.ctx
 		}
 		if v, err := n.awaitLeader(ctx); err != nil {
@@ -214,6 +236,9 @@ func (n *Node) serveOne(connected context.Context, f *frames, results chan struc
 		if !managesSession(a.outcome) {
 			n.host.Observe(begun, false, a.outcome.Err())
 		}
+	case forwardAll:
+		n.serveBatch(connected, f, m)
+		return
 	case query:
 		if v := n.view.Load(); v.witness {
 			_ = n.pause(ctx, v)
@@ -238,6 +263,42 @@ func (n *Node) serveOne(connected context.Context, f *frames, results chan struc
 	_, _ = f.write(context.Background(), a) // the reader sees that the connection is gone
 }
 
+// serveBatch proposes a client's commands with the time of this node, like proposeFor,
+// and sends their outcomes as they come. Without a leader it refuses them: the client
+// then retries each in a request that waits.
+func (n *Node) serveBatch(connected context.Context, f *frames, m forwardAll) {
+	begun, now := n.rt.Now(), session.Now(n.rt)
+	for i, entry := range m.entries {
+		c, ok := proposal.Command(entry)
+		if !ok {
+			_, _ = f.write(connected, answerAll{m.id, slices.Repeat([]rsm.Outcome{{Kind: rsm.Malformed}}, len(m.entries))})
+			return
+		}
+		c.Now = now
+		m.entries[i] = proposal.Encode(c)
+	}
+	answers := make(chan answerAll, len(m.entries))
+	b := m.batch(begun, func(a answerAll) { answers <- answerAll{a.id, slices.Clone(a.outcomes)} })
+	n.send(0, b)
+	for pending := len(m.entries); pending > 0; {
+		select {
+		case a := <-sched.Case(n.rt, answers):
+			pending -= len(a.outcomes)
+			for _, o := range a.outcomes {
+				if !managesSession(o) {
+					n.host.Observe(begun, false, o.Err())
+				}
+			}
+			_, _ = f.write(context.Background(), a) // the reader sees that the connection is gone
+		case <-sched.Wait(n.rt, connected.Done()):
+			for i := range m.entries {
+				b.Withdraw(i)
+			}
+			return
+		}
+	}
+}
+
 // managesSession reports whether an outcome is a step by which a client opens,
 // checks or replaces its session, and so neither a write nor a failure.
 func managesSession(o rsm.Outcome) bool {
@@ -247,8 +308,8 @@ func managesSession(o rsm.Outcome) bool {
 // proposeFor proposes a client's entry with the time of this node instead of
 // the client's. Otherwise one client whose clock is ahead would make the
 // sessions of all others expire.
-func (n *Node) proposeFor(ctx context.Context, v *view, entry []byte, deadline time.Time) rsm.Outcome {
-	e, err := decodeEntry(string(entry))
+func (n *Node) proposeFor(ctx context.Context, v *view, entry string, deadline time.Time) rsm.Outcome {
+	e, err := proposal.Decode(entry)
 	if err != nil {
 		return rsm.Outcome{Kind: rsm.Malformed}
 	}
@@ -256,16 +317,16 @@ func (n *Node) proposeFor(ctx context.Context, v *view, entry []byte, deadline t
 	case rsm.RequireVersion:
 		return n.requireFor(ctx, stamped.Version)
 	case rsm.Register:
-		stamped.Now = now(n.rt)
+		stamped.Now = session.Now(n.rt)
 		e = stamped
 	case rsm.Command:
-		stamped.Now = now(n.rt)
+		stamped.Now = session.Now(n.rt)
 		e = stamped
-	case reference:
-		stamped.Now = now(n.rt)
+	case proposal.Reference:
+		stamped.Now = session.Now(n.rt)
 		e = stamped
 	}
-	outcome, _ := n.proposeIn(ctx, v, e.AppendTo(nil), deadline) // the client knows its own limits
+	outcome, _ := n.proposeIn(ctx, v, string(e.AppendTo(nil)), deadline, nil) // the client knows its own limits
 	return outcome
 }
 

@@ -7,20 +7,19 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
 )
 
 const (
-	// maxOutstanding is below the numbers with which a Client marks its session.
-	maxOutstanding = 1 << 47
 	// shortIdle is in milliseconds. A session must outlive the commit of an entry.
 	shortIdle = 100
 )
 
 // checkNewLimits validates the limits that replace those of a backup.
 func checkNewLimits(l rsm.Limits) error {
-	if l.Outstanding > maxOutstanding {
-		return fmt.Errorf("the value of Limits.Outstanding is %d, expected 1 to %d", l.Outstanding, uint64(maxOutstanding))
+	if l.Outstanding > session.MaxOutstanding {
+		return fmt.Errorf("the value of Limits.Outstanding is %d, expected 1 to %d", l.Outstanding, uint64(session.MaxOutstanding))
 	}
 	return nil
 }
@@ -28,8 +27,8 @@ func checkNewLimits(l rsm.Limits) error {
 // checkClientLimits returns an error if a Client cannot work with the limits of a
 // cluster: the entry that marks its session would be applied as a command.
 func checkClientLimits(l rsm.Limits) error {
-	if l.Outstanding > maxOutstanding {
-		return fmt.Errorf("replicated: the cluster's Limits.Outstanding is %d, and clients need at most %d: restore a backup with other limits", l.Outstanding, uint64(maxOutstanding))
+	if l.Outstanding > session.MaxOutstanding {
+		return fmt.Errorf("replicated: the cluster's Limits.Outstanding is %d, and clients need at most %d: restore a backup with other limits", l.Outstanding, uint64(session.MaxOutstanding))
 	}
 	return nil
 }
@@ -49,7 +48,7 @@ func (c *Config) checkFirstStart(id host.Identity) error {
 	if c.Limits.Idle < shortIdle { // which tests may want
 		c.Logger.Warn("Limits.Idle is so short that sessions may expire during a command", "milliseconds", c.Limits.Idle)
 	}
-	if c.Limits.Outstanding > maxOutstanding {
+	if c.Limits.Outstanding > session.MaxOutstanding {
 		c.Logger.Warn("Limits.Outstanding is above 2^47, so remote clients and Lead will be refused", "outstanding", c.Limits.Outstanding)
 	}
 	if c.Check != nil {
@@ -80,7 +79,7 @@ func (n *Node) describe(s *Status) {
 		s.Warnings = append(s.Warnings, err.Error())
 	}
 	s.SnapshotsReplaced = n.snapshots.replaced.Load()
-	for _, problem := range []*string{n.snapshots.problem.Load(), n.snapshots.failure.Load(), n.applier.lacking.Load()} {
+	for _, problem := range []*string{n.snapshots.problem.Load(), n.snapshots.failure.Load(), n.applier.Lacking.Load()} {
 		if problem != nil && !n.view.Load().witness {
 			s.Warnings = append(s.Warnings, *problem)
 		}

@@ -34,15 +34,11 @@ type snapshots struct {
 	reclaiming atomic.Bool
 }
 
-// entryOverhead is how many bytes an entry takes in the log in addition to its
-// data.
-const entryOverhead = 16
-
-// grow records that this many bytes of entries were applied. It starts a
+// Published records that this many bytes of entries were applied. It starts a
 // snapshot when the log has grown by the size of the last one, so the cost per
 // command does not depend on the size of the state. A snapshot transfer
 // postpones it.
-func (n *Node) grow(bytes int64) {
+func (n applierOwner) Published(bytes int64) {
 	if n.checkpoints != nil {
 		n.checkpoints.grow(bytes)
 		return
@@ -98,7 +94,7 @@ func (n *Node) Compact() error {
 	defer n.background.Done(n.rt)
 	if log, running := n.logNow(); !running {
 		return ErrClosed
-	} else if min(n.applier.reached(), log.Committed) <= log.Snapshot.Index {
+	} else if min(n.applier.Reached(), log.Committed) <= log.Snapshot.Index {
 		return nil // the log would refuse the snapshot
 	}
 	return n.takeNow()
@@ -128,13 +124,11 @@ func (n *Node) take(snapshot *rsm.Snapshot) error {
 // snapshot returns the current state, which can be written while the
 // application continues.
 func (n *Node) snapshot() *rsm.Snapshot {
-	a := n.applier
-	a.rt.Lock(&a.lock)
-	defer a.lock.Unlock()
-	if err := n.commit(); err != nil {
-		n.group.Fail(err) // the replica is now one whose snapshots fail
+	s, err := n.applier.Snapshot()
+	if err != nil {
+		n.group.Fail(err)
 	}
-	return a.replica.Snapshot()
+	return s
 }
 
 // writeSnapshot writes a snapshot, until the node stops.

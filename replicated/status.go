@@ -141,7 +141,7 @@ const glance = 500 * time.Millisecond
 
 // Status returns the node's current status. It fails if the node has stopped.
 func (n *Node) Status() (Status, error) {
-	applied := n.applier.reached()
+	applied := n.applier.Reached()
 	seen := make(chan Status, 1)
 	ctx, cancel := n.rt.WithTimeout(context.Background(), glance)
 	defer cancel()
@@ -161,7 +161,7 @@ func (n *Node) Status() (Status, error) {
 	s.ID, s.Cluster, s.Priority, s.Applied = n.config.ID, n.config.Cluster, n.config.Priority, applied
 	s.Committed = max(s.Committed, applied) // a database can be ahead of the log after a restart
 	s.ApplyLag, s.Slow = n.lag()
-	s.Overloaded = n.intake.Rejected() + n.session.admission.Rejected()
+	s.Overloaded = n.intake.Gate.Rejected() + n.session.Gate.Rejected()
 	v := n.view.Load()
 	s.Members, s.Changing, s.Removed, s.Quiet = memberStatus(n.located(v.Members)), v.Changing, v.Removed, v.quiet
 	for i, m := range s.Members {
@@ -209,7 +209,7 @@ func (n *Node) Ready(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("replicated: node %d gets no response from the leader, node %d: %w", s.ID, s.Leader, err)
 	}
-	if err := n.applier.await(ctx, index); err != nil && !errors.Is(err, ErrWitness) {
+	if err := n.applier.Await(ctx, index); err != nil && !errors.Is(err, ErrWitness) {
 		return fmt.Errorf("replicated: node %d has applied %d of %d entries: %w", s.ID, s.Applied, index, err)
 	}
 	_, err = n.takesPart() // these entries may have removed the node

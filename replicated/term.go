@@ -6,9 +6,9 @@ import (
 	"math"
 	"time"
 
-	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
-	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // Proposing a command only while the node leads in its term is enough for Raft,
@@ -39,7 +39,7 @@ var ErrNotLeader = errors.New("this node is no longer the leader in that term")
 type Term struct {
 	node          *Node
 	number, index uint64
-	session       *session
+	session       *session.Batcher
 	// leading ends when the node has lost leadership.
 	leading context.Context
 	end     context.CancelCauseFunc
@@ -48,8 +48,9 @@ type Term struct {
 func newTerm(n *Node, number uint64) *Term {
 	t := &Term{node: n, number: number}
 	t.leading, t.end = context.WithCancelCause(context.Background())
-	t.session = newSession(n.rt, n.config.Limits, t.propose)
-	t.session.closed = t.leading.Done()
+	t.session = session.New(n.rt, session.Config{
+		Limits: n.config.Limits, Base: termOpen, Propose: t.propose, Send: t.send, Traced: n.tracing.records, Closed: t.leading.Done(),
+	})
 	return t
 }
 
@@ -74,27 +75,56 @@ func (t *Term) Do(ctx context.Context, command string) (string, error) {
 
 // DoVersion is like [Term.Do], for a command that needs at least this version of
 // the application. See [Node.DoVersion].
-func (t *Term) DoVersion(ctx context.Context, version uint64, command string) (result string, err error) {
+func (t *Term) DoVersion(ctx context.Context, version uint64, command string) (string, error) {
+	if err := t.require(ctx, version); err != nil {
+		return "", session.GaveUp(rsm.NotApplied, err)
+	}
+	r := t.DoBatch(ctx, []string{command})[0]
+	return r.Value, r.Err
+}
+
+// require is Node.require, until the term ends.
+func (t *Term) require(ctx context.Context, version uint64) error {
+	if version == 0 {
+		return nil
+	}
+	err := t.during(ctx, func(ctx context.Context) error { return t.node.require(ctx, version) })
+	if t.canceled(err) {
+		return ErrNotLeader
+	}
+	return err
+}
+
+// during runs a call that Close waits for, and cancels it when the term ends.
+func (t *Term) during(ctx context.Context, call func(context.Context) error) error {
 	n := t.node
 	if err := n.enter(); err != nil {
-		return "", gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, err)
+		return err
 	}
 	defer n.doing.Done(n.rt)
+	if t.leading.Err() != nil {
+		return ErrNotLeader
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer n.rt.OnDone(t.leading, cancel)()
-	if err = n.require(ctx, version); err != nil {
-		err = gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, err)
-	} else {
-		result, err = t.session.do(ctx, command)
-	}
+	return call(ctx)
+}
+
+// canceled reports whether the end of the term may have caused an error.
+func (t *Term) canceled(err error) bool {
+	return errors.Is(err, context.Canceled) && t.leading.Err() != nil
+}
+
+// blame returns the error of a command, with ErrNotLeader in place of a cancellation.
+func (t *Term) blame(err error) error {
 	switch {
-	case !errors.Is(err, context.Canceled) || t.leading.Err() == nil:
-		return result, err
+	case !t.canceled(err):
+		return err
 	case errors.Is(err, ErrUnknown):
-		return "", gaveUp(rsm.Outcome{Kind: rsm.Unknown}, ErrNotLeader)
+		return session.GaveUp(rsm.Unknown, ErrNotLeader)
 	}
-	return "", gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, ErrNotLeader)
+	return session.GaveUp(rsm.NotApplied, ErrNotLeader)
 }
 
 // run starts the term and calls f. It returns an error only if the term goes on.
@@ -108,7 +138,7 @@ func (t *Term) run(ctx context.Context, f func(context.Context, *Term) error) er
 	ended := func() bool { return errors.Join(ctx.Err(), t.leading.Err(), n.open.Err(), n.Err()) != nil }
 	err := n.awaitRenumbering(ctx)
 	if err == nil {
-		err = t.session.register(ctx)
+		err = t.session.Register(ctx)
 	}
 	if err == nil {
 		err = n.Read(ctx, func() {}) // a Persistent application commits its transaction
@@ -128,36 +158,31 @@ func (t *Term) run(ctx context.Context, f func(context.Context, *Term) error) er
 	return nil
 }
 
-// propose is the proposer of the term's session, whose sequence numbers it
-// shifts by termOpen.
-func (t *Term) propose(ctx context.Context, entry []byte, deadline time.Time) (rsm.Outcome, error) {
-	e, err := rsm.DecodeEntry(string(entry))
-	if err != nil {
-		return rsm.Outcome{Kind: rsm.NotApplied}, err
-	}
-	c, ok := e.(rsm.Command)
-	if !ok {
+// propose is session.Config.Propose.
+func (t *Term) propose(ctx context.Context, entry string, deadline time.Time) (rsm.Outcome, error) {
+	if proposal.IsRegistration(entry) {
 		return t.open(ctx, entry)
 	}
-	c.Seq, c.Acknowledged = c.Seq+termOpen, c.Acknowledged+termOpen
-	o, err := t.attempt(ctx, encode(c), deadline)
-	if o.Seq != 0 {
-		o.Seq -= termOpen
-	}
-	return o, err
+	return t.attempt(ctx, entry, deadline)
+}
+
+// send is session.Config.Send.
+func (t *Term) send(id uint64, b *proposal.Batch) {
+	b.Term = &t.number
+	t.node.send(id, b)
 }
 
 // open registers and marks a session, and closes those of earlier terms. Unless
 // the outcome is Registered, the caller starts over. open is called again if
 // the session expires during the term.
-func (t *Term) open(ctx context.Context, register []byte) (rsm.Outcome, error) {
+func (t *Term) open(ctx context.Context, register string) (rsm.Outcome, error) {
 	own, err := t.attempt(ctx, register, time.Time{})
 	if own.Kind != rsm.Registered {
 		return own, err
 	}
 	var earlier []uint64
 	a := t.node.applier
-	if err := a.look(func() { earlier = a.replica.SessionsBetween(termOpen, termClosed) }); err != nil {
+	if err := a.Look(func() { earlier = a.Replica.SessionsBetween(termOpen, termClosed) }); err != nil {
 		return rsm.Outcome{}, err
 	}
 	for _, id := range earlier {
@@ -176,14 +201,14 @@ func (t *Term) open(ctx context.Context, register []byte) (rsm.Outcome, error) {
 
 // acknowledge proposes an entry whose only effect is an acknowledgment: its own
 // sequence number is too far ahead, so its outcome is Crowded.
-func (t *Term) acknowledge(ctx context.Context, session, seq uint64) (rsm.Outcome, error) {
-	return t.attempt(ctx, encode(rsm.Command{Session: session, Seq: math.MaxUint64, Acknowledged: seq, Now: now(t.node.rt)}), time.Time{})
+func (t *Term) acknowledge(ctx context.Context, id, seq uint64) (rsm.Outcome, error) {
+	return t.attempt(ctx, proposal.Encode(rsm.Command{Session: id, Seq: math.MaxUint64, Acknowledged: seq, Now: session.Now(t.node.rt)}), time.Time{})
 }
 
 // attempt proposes an entry once, to this node's machine.
-func (t *Term) attempt(ctx context.Context, entry []byte, deadline time.Time) (rsm.Outcome, error) {
+func (t *Term) attempt(ctx context.Context, entry string, deadline time.Time) (rsm.Outcome, error) {
 	n := t.node
-	v := *n.view.Load()
+	v := n.view.Load()
 	if v.leader != n.config.ID || v.term != t.number || v.Removed {
 		t.end(ErrNotLeader) // noteLeader may be about to
 		return rsm.Outcome{Kind: rsm.NotApplied}, ErrNotLeader
@@ -191,19 +216,5 @@ func (t *Term) attempt(ctx context.Context, entry []byte, deadline time.Time) (r
 	if err := n.Err(); err != nil {
 		return rsm.Outcome{Kind: rsm.NotApplied}, err
 	}
-	v.only = t
-	return n.proposeIn(ctx, &v, entry, deadline)
-}
-
-// submit passes a proposal to the machine if that still leads in the term. The
-// view cannot decide this, because it lags behind the machine.
-func (t *Term) submit(id machine.RequestID, entry string) {
-	n := t.node
-	n.group.Decide(id, func(m machine.Machine) machine.Op {
-		if leader, term := m.(replog.Node).Reign(); leader != n.config.ID || term != t.number {
-			n.settle(id, rsm.Outcome{Kind: rsm.NotApplied})
-			return nil
-		}
-		return n.log.Propose(entry)
-	})
+	return n.proposeIn(ctx, v, entry, deadline, &t.number)
 }

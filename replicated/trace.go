@@ -1,10 +1,11 @@
 package replicated
 
 import (
+	"cmp"
 	"context"
-	"errors"
 
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -40,7 +41,7 @@ type Step string
 // The steps of a command, each within the one before. A command has only those
 // that it needs, and repeats them if it is retried.
 const (
-	// StepDo is a call of Node.Do or Client.Do.
+	// StepDo is a call of Do or DoBatch, of a Node or a Client.
 	StepDo Step = "Do"
 	// StepServe is a node's work on the request of a Client.
 	StepServe Step = "serve"
@@ -59,98 +60,103 @@ const maxTrace = 512
 // tagTraced. Other nodes and clients ignore it, like readsTimeouts.
 var readsTraces = answer{outcome: rsm.Outcome{Seq: noteFormat + 1}}
 
-// inject returns the encoded span for an entry, or "". Only commands are traced.
-func inject(ctx context.Context, t Tracer, entry []byte) string {
-	if t == nil {
-		return ""
-	}
-	encoded := t.Inject(ctx)
-	if encoded == "" || len(encoded) > maxTrace {
-		return ""
-	}
-	e, _ := rsm.DecodeEntry(string(entry))
-	if c, ok := e.(rsm.Command); !ok || c.Data == "" { // without data, it only checks a session
-		return ""
-	}
-	return encoded
+// tracing makes the spans of a node or a client. tracer may be nil.
+type tracing struct {
+	tracer Tracer
+	group  uint64
+	node   machine.NodeID
 }
 
-// traceForward begins the span of a forward to the leader of v. It returns the
-// encoded span, or "" if that leader may not read it.
-func (n *Node) traceForward(t *traced, v *view) string {
-	span := n.span(StepForward)
-	span.Leader = v.leader
-	t.ctx, t.end = n.config.Tracer.Start(t.ctx, span)
-	if known := n.tracing.Load(); known == nil || known.leader != v.leader || known.term != v.term {
+func (t tracing) span(step Step) Span { return Span{Step: step, Group: t.group, Node: t.node} }
+
+// encode returns the span of ctx for another process, or "". ctx may be nil.
+func (t tracing) encode(ctx context.Context) string {
+	if t.tracer == nil || ctx == nil {
 		return ""
 	}
-	if encoded := n.config.Tracer.Inject(t.ctx); len(encoded) <= maxTrace {
+	if encoded := t.tracer.Inject(ctx); len(encoded) <= maxTrace {
 		return encoded
 	}
 	return ""
 }
 
-func (n *Node) span(step Step) Span { return Span{Step: step, Group: n.number, Node: n.config.ID} }
+// records reports whether the trace of ctx is recorded.
+func (t tracing) records(ctx context.Context) bool { return t.encode(ctx) != "" }
 
-// traced is the trace of a proposal to this node's machine.
+// inject returns the encoded span for an entry, or "". Only commands are traced.
+func (t tracing) inject(ctx context.Context, entry string) string {
+	encoded := t.encode(ctx)
+	if encoded == "" {
+		return ""
+	}
+	if c, ok := proposal.Command(entry); !ok || c.Data == "" { // without data, it only checks a session
+		return ""
+	}
+	return encoded
+}
+
+// traced is the trace of a proposal. The zero value is none.
 type traced struct {
 	ctx context.Context
 	end func(error) // nil if the span is the caller's
 }
 
-// continueTrace begins the span for a request from another process. It returns nil
-// if that is not traced.
-func (n *Node) continueTrace(ctx context.Context, f forward, step Step) *traced {
-	t := n.config.Tracer
-	if t == nil || f.trace == "" {
-		return nil
-	}
-	ctx, end := t.Start(t.Extract(ctx, f.trace), n.span(step))
-	return &traced{ctx, end}
-}
-
-// finish ends the span, if t is not nil and has one.
-func (t *traced) finish(o rsm.Outcome) {
-	if t != nil && t.end != nil {
+// finish ends the span, if t has one.
+func (t traced) finish(o rsm.Outcome) {
+	if t.end != nil {
 		t.end(o.Err())
 	}
 }
 
-// traceApply begins the spans of the traced commands in the applier's batch, and
-// returns the function that ends them.
-func (n *Node) traceApply() (end func(error)) {
-	var ends []func(error)
-	b := &n.applier.batch
-	for i, id := range b.requests {
-		if t := n.calls.trace(id); t != nil {
-			span := n.span(StepApply)
-			span.Index = b.entries[i].Index
-			_, end := n.config.Tracer.Start(t.ctx, span)
-			ends = append(ends, end)
-		}
+// attempt returns the trace for proposing an entry. It begins a span if another node leads.
+func (t tracing) attempt(ctx context.Context, entry string, leader machine.NodeID) traced {
+	switch {
+	case t.inject(ctx, entry) == "":
+		return traced{}
+	case leader == t.node:
+		return traced{ctx: ctx}
 	}
-	return func(err error) {
-		for _, end := range ends {
-			end(err)
-		}
-	}
+	span := t.span(StepForward)
+	span.Leader = leader
+	ctx, end := t.tracer.Start(ctx, span)
+	return traced{ctx, end}
 }
 
-// applyBatch applies the applier's batch, within spans if there is a Tracer.
-func (n *Node) applyBatch() (err error) {
-	if n.config.Tracer != nil {
-		end := n.traceApply()
-		defer func() { end(err) }()
-		err = errPanicked // unless it returns
+// resume begins the span for a request from another process, if that is traced.
+func (t tracing) resume(ctx context.Context, f forward, step Step) traced {
+	if t.tracer == nil || f.trace == "" {
+		return traced{}
 	}
-	return n.applier.replica.ApplyBatch(n.applier.batch.entries)
+	ctx, end := t.tracer.Start(t.tracer.Extract(ctx, f.trace), t.span(step))
+	return traced{ctx, end}
 }
 
-var errPanicked = errors.New("the application panicked")
+// batch runs a call of DoBatch in one span, which ends with the first error.
+func (t tracing) batch(ctx context.Context, do func(context.Context) []Result[string]) []Result[string] {
+	if t.tracer == nil {
+		return do(ctx)
+	}
+	ctx, end := t.tracer.Start(ctx, t.span(StepDo))
+	results := do(ctx)
+	var first error
+	for _, r := range results {
+		first = cmp.Or(first, r.Err)
+	}
+	end(first)
+	return results
+}
 
-// trace returns the trace of a pending call, or nil.
-func (c *calls) trace(id machine.RequestID) *traced {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.waiting[id].trace
+// applies returns applier.Config.Trace for a node.
+func (t tracing) applies(n *Node) func(machine.RequestID, uint64) func(error) {
+	if t.tracer == nil {
+		return nil
+	}
+	return func(id machine.RequestID, index uint64) (end func(error)) {
+		if ctx := n.intake.Trace(id); ctx != nil {
+			span := t.span(StepApply)
+			span.Index = index
+			_, end = t.tracer.Start(ctx, span)
+		}
+		return end
+	}
 }

@@ -87,11 +87,23 @@ func (t Typed[C, R]) Query(ctx context.Context, client *Client, query C) (R, err
 }
 
 func (t Typed[C, R]) call(command C, send func(string) (string, error)) (none R, _ error) {
+	encoded, err := t.encode(command)
+	if err != nil {
+		return none, err
+	}
+	return t.decode(send(encoded))
+}
+
+func (t Typed[C, R]) encode(command C) (string, error) {
 	encoded, err := t.commands().Encode(command)
 	if err != nil {
-		return none, fmt.Errorf("replicated: cannot encode the command: %w", outcome.NotApplied(err))
+		return "", fmt.Errorf("replicated: cannot encode the command: %w", outcome.NotApplied(err))
 	}
-	result, err := send(encoded)
+	return encoded, nil
+}
+
+// decode converts what an untyped call has returned.
+func (t Typed[C, R]) decode(result string, err error) (none R, _ error) {
 	if err != nil {
 		return none, err
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/backoff"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -91,9 +92,9 @@ func (n *Node) Verify(ctx context.Context) (v Verification, err error) {
 	}
 	var index uint64
 	var epochs []uint64
-	for retry := (backoff{}); err == nil && index == 0; {
+	for retry := (backoff.Delay{}); err == nil && index == 0; {
 		if index, epochs, err = n.proposeVerify(ctx); err == nil && index == 0 {
-			err = retry.wait(ctx, n.rt, n.Done())
+			err = retry.Wait(ctx, n.rt, n.Done())
 		}
 	}
 	if err != nil {
@@ -134,7 +135,7 @@ func (n *Node) proposeVerify(ctx context.Context) (index uint64, epochs []uint64
 	if err != nil {
 		return 0, nil, err
 	}
-	if _, err := n.propose(ctx, entry, time.Time{}); err != nil {
+	if _, err := n.propose(ctx, string(entry), time.Time{}); err != nil {
 		return 0, nil, err
 	}
 	if err := n.Read(ctx, func() {}); err != nil {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/backoff"
+	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -36,7 +38,7 @@ func (versionError) Unwrap() error   { return ErrVersion }
 // version stops instead of applying further entries.
 func (n *Node) DoVersion(ctx context.Context, version uint64, command string) (string, error) {
 	if err := n.require(ctx, version); err != nil {
-		return "", gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, err)
+		return "", session.GaveUp(rsm.NotApplied, err)
 	}
 	return n.Do(ctx, command)
 }
@@ -44,7 +46,7 @@ func (n *Node) DoVersion(ctx context.Context, version uint64, command string) (s
 // require returns nil once a committed entry requires at least this version.
 func (n *Node) require(ctx context.Context, version uint64) error {
 	required := &n.comparing.required
-	for retry := (backoff{}); required.Load() < version; {
+	for retry := (backoff.Delay{}); required.Load() < version; {
 		// This node may be behind, and know neither the requirement nor the members.
 		if err := n.Read(ctx, func() {}); err != nil && !errors.Is(err, ErrWitness) {
 			return err
@@ -55,20 +57,24 @@ func (n *Node) require(ctx context.Context, version uint64) error {
 		if err := n.checkVersions(ctx, version); err != nil {
 			return err
 		}
-		o, err := n.propose(ctx, rsm.RequireVersion{Version: version}.AppendTo(nil), time.Time{})
+		o, err := n.propose(ctx, requirement(version), time.Time{})
 		if o.Kind == rsm.Applied {
 			raise(required, version)
 		} else if err != nil {
 			return err
-		} else if err := retry.wait(ctx, n.rt, n.Done()); err != nil {
+		} else if err := retry.Wait(ctx, n.rt, n.Done()); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+func requirement(version uint64) string {
+	return string(rsm.RequireVersion{Version: version}.AppendTo(nil))
+}
+
 // observeVersion records the version that the applied entries require.
-func (n *Node) observeVersion() { raise(&n.comparing.required, n.applier.replica.Version()) }
+func (n *Node) observeVersion() { raise(&n.comparing.required, n.applier.Replica.Version()) }
 
 // raise sets a to value, unless it is greater.
 func raise(a *atomic.Uint64, value uint64) {
@@ -198,19 +204,19 @@ func (n *Node) requireFor(ctx context.Context, version uint64) rsm.Outcome {
 // checks the versions.
 func (c *Client) DoVersion(ctx context.Context, version uint64, command string) (string, error) {
 	if err := c.require(ctx, version); err != nil {
-		return "", gaveUp(rsm.Outcome{Kind: rsm.NotApplied}, err)
+		return "", session.GaveUp(rsm.NotApplied, err)
 	}
 	return c.Do(ctx, command)
 }
 
 func (c *Client) require(ctx context.Context, version uint64) error {
-	for retry := (backoff{}); ; {
+	for retry := (backoff.Delay{}); ; {
 		l, err := c.connected(ctx)
 		if err != nil || l.required.Load() >= version {
 			return err
 		}
 		// A node of 20c9781 cannot decode the entry, and so does not propose it.
-		switch o, err := c.proposeAt(ctx, l, rsm.RequireVersion{Version: version}, time.Time{}); {
+		switch o, err := c.proposeAt(ctx, l, requirement(version), time.Time{}); {
 		case err != nil:
 			return err
 		case o.Kind == rsm.Applied:
@@ -221,7 +227,7 @@ func (c *Client) require(ctx context.Context, version uint64) error {
 		case o.Kind == rsm.Malformed:
 			return versionError(o.Result)
 		}
-		if err := retry.wait(ctx, c.rt, c.ctx.Done()); err != nil {
+		if err := retry.Wait(ctx, c.rt, c.ctx.Done()); err != nil {
 			return err
 		}
 	}

@@ -28,8 +28,6 @@ type view struct {
 	quiet   bool // the machine has no timer
 	cold    bool // this node is a standby that applies nothing unless it is read
 	sparse  bool // not all members are neighbors
-	// only is set in a copy of the view, whose proposals are bound to that term.
-	only *Term
 	// changed is closed when another view replaces this one. Unless the view is
 	// quiet, this happens once in each election timeout, even if nothing has
 	// changed.
@@ -62,7 +60,7 @@ func (n application) Stepped(m machine.Machine) {
 		n.keepNeighbors(&v)
 	}
 	if v.leader != old.leader || v.term != old.term {
-		n.intake.Reset() // proposals of an earlier term may be answered late
+		n.intake.Gate.Reset() // proposals of an earlier term may be answered late
 		n.reads.hurry()
 	}
 	if v.leader != 0 && (v.term != v.elected || v.elections == 0) {
@@ -74,7 +72,7 @@ func (n application) Stepped(m machine.Machine) {
 	n.mark(&v, old)
 	n.show(v)
 	if v.leader != old.leader && v.leader != 0 && v.leader != n.config.ID {
-		n.abandonProposals()
+		n.intake.Abandon()
 	}
 }
 
@@ -88,7 +86,7 @@ func (n *Node) adopt(v, old *view) {
 		v.witness = v.witness || m.ID == n.config.ID && m.Kind == Witness
 	}
 	if v.witness {
-		n.applier.becomeWitness()
+		n.applier.Refuse(ErrWitness)
 	}
 	v.promoting = n.promoting(v, old)
 	n.keepNeighbors(v)
@@ -128,7 +126,11 @@ func (v *view) votes(id machine.NodeID) bool {
 // show replaces the view by another one. It is called by the group's goroutine.
 func (n *Node) show(v view) {
 	v.changed = make(chan struct{})
+	n.router.Observe(v.leader, v.term)
 	close(n.view.Swap(&v).changed)
+	if v.quiet && n.router.Pending() > 0 {
+		n.wake(&v)
+	}
 	n.noteLeader(&v)
 }
 
@@ -145,9 +147,7 @@ func (n application) PeerChanged(id machine.NodeID) {
 // ignored.
 func (n *Node) wake(v *view) {
 	if v.quiet {
-		id := n.calls.add(call{})
-		n.calls.take(id)
-		n.group.Request(id, n.log.ReadIndex())
+		n.group.Request(n.calls.ids.Next(), n.log.ReadIndex())
 	}
 }
 

@@ -7,9 +7,10 @@ import (
 	"math"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -25,6 +26,9 @@ const (
 	tagLeave   byte = 6 // a hello from a node that was removed
 	tagTimed   byte = 7 // a forward with a timeout
 	tagTraced  byte = 8 // a forward with a span and a timeout
+
+	tagForwardAll byte = 9
+	tagAnswerAll  byte = 10
 )
 
 // readsTimeouts announces that its sender understands tagTimed. Released nodes
@@ -46,7 +50,7 @@ type (
 	// forward asks the leader to propose an entry.
 	forward struct {
 		id    machine.RequestID
-		entry []byte
+		entry string
 		// If timed is true, timeout is how long the caller still waits, 0 for no
 		// limit. It is sent in microseconds.
 		timed   bool
@@ -81,24 +85,41 @@ func (a answer) String() string  { return fmt.Sprintf("answer %d: %v", a.id, a.o
 func (q query) String() string   { return fmt.Sprintf("query %d: %q", q.id, q.question) }
 func (h hello) String() string   { return fmt.Sprintf("hello, the leader is at %q", h.leader) }
 
-// newForward returns a forward. timed means that the receiver reads timeouts.
-func newForward(rt *sched.Scheduler, id machine.RequestID, entry []byte, deadline time.Time, timed bool) forward {
-	f := forward{id: id, entry: entry, timed: timed}
-	if timed && !deadline.IsZero() {
-		f.timeout = min(max(rt.Until(deadline), time.Microsecond), maxTimeout)
+// newForward returns a forward with those fields that its receiver reads.
+func newForward(id machine.RequestID, entry string, timeout time.Duration, reads route.Features, trace string) forward {
+	f := forward{id: id, entry: entry, timed: reads&route.Timeouts != 0, timeout: timeout}
+	if reads&route.Traces != 0 {
+		f.trace = trace
 	}
 	return f
 }
 
-// deadline returns the caller's deadline on the receiver's clock, or zero.
-func (f forward) deadline(now time.Time) time.Time {
-	switch {
-	case !f.timed:
-		return now.Add(assumedTimeout)
-	case f.timeout == 0:
+// timeoutUntil converts a deadline for a message, and deadlineAfter converts it back.
+// Zero means none.
+func timeoutUntil(now, deadline time.Time) time.Duration {
+	if deadline.IsZero() {
+		return 0
+	}
+	return min(max(deadline.Sub(now), time.Microsecond), maxTimeout)
+}
+
+func deadlineAfter(now time.Time, timeout time.Duration) time.Time {
+	if timeout == 0 {
 		return time.Time{}
 	}
-	return now.Add(f.timeout)
+	return now.Add(timeout)
+}
+
+func readTimeout(r *wire.Reader) time.Duration {
+	return time.Duration(min(r.Uvarint("the timeout"), uint64(maxTimeout.Microseconds()))) * time.Microsecond
+}
+
+// deadline returns the caller's deadline on the receiver's clock, or zero.
+func (f forward) deadline(now time.Time) time.Time {
+	if !f.timed {
+		return now.Add(assumedTimeout)
+	}
+	return deadlineAfter(now, f.timeout)
 }
 
 // AppendTo appends the encoding to b.
@@ -117,14 +138,19 @@ func (f forward) AppendTo(b []byte) []byte {
 
 // AppendTo appends the encoding to b.
 func (a answer) AppendTo(b []byte) []byte {
-	o := a.outcome
-	b = binary.AppendUvarint(append(b, tagAnswer), uint64(a.id))
-	b = binary.AppendUvarint(binary.AppendUvarint(append(b, byte(o.Kind)), o.Session), o.Seq)
-	b = append(b, 0)
-	if o.Cached {
-		b[len(b)-1] = 1
+	return appendOutcome(binary.AppendUvarint(append(b, tagAnswer), uint64(a.id)), a.outcome)
+}
+
+func appendOutcome(b []byte, o rsm.Outcome) []byte {
+	b = wire.AppendUints(append(b, byte(o.Kind)), o.Session, o.Seq)
+	return wire.AppendString(wire.AppendBool(b, o.Cached), o.Result)
+}
+
+func readOutcome(r *wire.Reader) rsm.Outcome {
+	return rsm.Outcome{
+		Kind: rsm.Kind(r.Byte("the outcome")), Session: r.Uvarint("the session"), Seq: r.Uvarint("the command"),
+		Cached: r.Bool("whether it was applied before"), Result: r.String("the result"),
 	}
-	return wire.AppendString(b, o.Result)
 }
 
 // AppendTo appends the encoding to b.
@@ -186,15 +212,16 @@ func decode(b []byte) (any, error) {
 			}
 		}
 		if f.timed {
-			f.timeout = time.Duration(min(r.Uvarint("the timeout"), uint64(maxTimeout.Microseconds()))) * time.Microsecond
+			f.timeout = readTimeout(r)
 		}
-		f.id, f.entry = machine.RequestID(r.Uvarint("the request")), []byte(r.String("the entry"))
+		f.id, f.entry = machine.RequestID(r.Uvarint("the request")), r.String("the entry")
 		m = f
 	case tagAnswer:
-		m = answer{machine.RequestID(r.Uvarint("the request")), rsm.Outcome{
-			Kind: rsm.Kind(r.Byte("the outcome")), Session: r.Uvarint("the session"), Seq: r.Uvarint("the command"),
-			Cached: r.Bool("whether it was applied before"), Result: r.String("the result"),
-		}}
+		m = answer{machine.RequestID(r.Uvarint("the request")), readOutcome(r)}
+	case tagForwardAll:
+		m = readForwardAll(r)
+	case tagAnswerAll:
+		m = readAnswerAll(r)
 	case tagQuery:
 		m = query{machine.RequestID(r.Uvarint("the request")), r.String("the question")}
 	case tagHello, tagLeave:
@@ -223,24 +250,43 @@ func (n application) Tell(from machine.NodeID, message []byte) {
 	}
 	switch m := m.(type) {
 	case forward:
-		if !m.timed {
-			if n.config.Tracer != nil {
-				n.group.Tell(from, readsTraces)
-			}
-			n.group.Tell(from, readsTimeouts)
-		}
-		n.admit(call{from: from, id: m.id, trace: n.continueTrace(context.Background(), m, StepPropose)}, string(n.large.strip(m.entry)), m.deadline(n.rt.Now()))
+		n.forwarded(from, m)
+	case forwardAll:
+		n.intake.Admit(m.batch(n.rt.Now(), func(a answerAll) { n.group.Tell(from, a) }))
 	case edit:
 		n.leadFor(from, m)
 	case answer:
-		if m.id != 0 {
-			n.settle(m.id, m.outcome)
-		} else if m != readsTimeouts && m != readsTraces {
-			n.receiveNote(from, m.outcome)
-		} else if v := n.view.Load(); v.leader == from && m == readsTraces {
-			n.tracing.Store(v)
-		} else if v.leader == from {
-			n.timed.Store(v)
+		n.answered(from, m)
+	case answerAll:
+		n.router.Answer(m.id, m.outcomes...)
+	}
+}
+
+func (n application) forwarded(from machine.NodeID, f forward) {
+	if !f.timed {
+		for _, a := range announcements(n.config.Tracer) {
+			n.group.Tell(from, a)
 		}
+	}
+	trace := n.tracing.resume(context.Background(), f, StepPropose)
+	n.intake.Admit(&proposal.Batch{
+		Entries: []string{n.large.Strip(f.entry)}, Deadlines: []time.Time{f.deadline(n.rt.Now())}, Options: proposal.Options{Trace: trace.ctx},
+		Receive: func(_ int, outcomes []rsm.Outcome) {
+			trace.finish(outcomes[0])
+			n.group.Tell(from, answer{f.id, outcomes[0]})
+		},
+	})
+}
+
+func (n application) answered(from machine.NodeID, a answer) {
+	switch c, _ := n.calls.take(a.id); {
+	case c.outcome != nil:
+		c.outcome <- a.outcome
+	case a.id != 0:
+		n.router.Answer(a.id, a.outcome)
+	case a.feature() != 0:
+		n.router.Announce(from, a.feature())
+	default:
+		n.receiveNote(from, a.outcome)
 	}
 }

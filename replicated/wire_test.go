@@ -2,10 +2,12 @@ package replicated
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -34,9 +36,11 @@ func FuzzMessage(f *testing.F) {
 	members := []Member{{ID: 4, Address: "a:1"}}
 	f.Add(hello{leader: "a:1", version: 3, members: members}.AppendTo(nil))
 	f.Add(hello{members: members, removed: true}.AppendTo(nil))
-	f.Add(forward{id: 1, entry: []byte("e")}.AppendTo(nil))
-	f.Add(forward{id: 1, entry: []byte("e"), timed: true, timeout: maxTimeout}.AppendTo(nil))
-	f.Add(forward{id: 1, entry: []byte("e"), timed: true, trace: "span"}.AppendTo(nil))
+	f.Add(forward{id: 1, entry: "e"}.AppendTo(nil))
+	f.Add(forward{id: 1, entry: "e", timed: true, timeout: maxTimeout}.AppendTo(nil))
+	f.Add(forward{id: 1, entry: "e", timed: true, trace: "span"}.AppendTo(nil))
+	f.Add(forwardAll{1, []string{"e", ""}, []time.Duration{0, maxTimeout}}.AppendTo(nil))
+	f.Add(answerAll{1, []rsm.Outcome{{}, {Kind: rsm.Applied, Session: 1, Seq: 2, Cached: true, Result: "r"}}}.AppendTo(nil))
 	for v := range transferLead + 2 {
 		f.Add(edit{id: 1, verb: v, version: 2, members: members}.AppendTo(nil))
 		f.Add(edit{verb: v}.AppendTo(nil))

@@ -175,6 +175,14 @@ func (c *Client) find(seq uint64) *waiting {
 // place returns the position of a command in waiting, or where it would be.
 // waiting is sorted by number.
 func (c *Client) place(seq uint64) (at int, found bool) {
+	if last := len(c.waiting) - 1; last >= 0 { // commands begin at the end, and most complete at the front
+		switch seq {
+		case c.waiting[0].seq:
+			return 0, true
+		case c.waiting[last].seq:
+			return last, true
+		}
+	}
 	return slices.BinarySearchFunc(c.waiting, seq, func(w waiting, seq uint64) int { return cmp.Compare(w.seq, seq) })
 }
 

@@ -83,6 +83,22 @@ func (a *Controller) Pass(bytes int) (Permit, bool) {
 	return Permit{s, a.gate}, ok
 }
 
+// PassAll admits the first of n commands, up to one that would have to wait, and
+// appends their permits.
+func (a *Controller) PassAll(permits []Permit, n int, bytes func(i int) int) []Permit {
+	now := a.rt.Now()
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for i := range n {
+		s, ok := a.gate.pass(now, bytes(i))
+		if !ok {
+			break
+		}
+		permits = append(permits, Permit{s, a.gate})
+	}
+	return permits
+}
+
 // Wait queues a command. decided is called once, possibly before Wait returns,
 // unless cancel succeeds first. It must not block.
 func (a *Controller) Wait(bytes int, deadline time.Time, decided func(Permit, Verdict)) (cancel func() bool) {
@@ -141,11 +157,19 @@ func (a *Controller) Enter(ctx context.Context, bytes int) (Permit, error) {
 
 // Leave frees a slot. See gate.leave.
 func (a *Controller) Leave(p Permit, served bool) {
+	a.LeaveAll([]Permit{p}, func(int) bool { return served })
+}
+
+// LeaveAll is Leave for commands that have completed together.
+func (a *Controller) LeaveAll(permits []Permit, served func(i int) bool) {
+	var decided []*ticket
 	now := a.rt.Now()
 	a.mu.Lock()
-	decided := p.gate.leave(now, p.slot, served)
-	if !a.config.Bounded {
-		a.rt.Observe(sched.Admitted, p.gate.window.commands)
+	for i, p := range permits {
+		decided = append(decided, p.gate.leave(now, p.slot, served(i))...)
+		if !a.config.Bounded {
+			a.rt.Observe(sched.Admitted, p.gate.window.commands)
+		}
 	}
 	a.mu.Unlock()
 	a.announce(decided...)

@@ -45,12 +45,12 @@ var wallClock = []string{"Unix", "UnixMilli", "UnixMicro", "UnixNano", "UTC", "L
 
 // wallClockFiles are where the wall clock may be read. Idle sessions expire by it,
 // and it gives the age of a cluster, since both outlive processes.
-var wallClockFiles = []string{"replicated/session.go", "host/dates.go"}
+var wallClockFiles = []string{"replicated/internal/session/session.go", "host/dates.go"}
 
 func wallTimes(t *tree) []violation {
 	var found []violation
 	for _, f := range t.source() {
-		if !under(f.dir(), "host") && f.dir() != "replicated" || contains(wallClockFiles, f.path) {
+		if !under(f.dir(), "host") && f.dir() != "replicated" && !under(f.dir(), "replicated/internal") || contains(wallClockFiles, f.path) {
 			continue
 		}
 		ast.Inspect(f.syntax, func(n ast.Node) bool {

@@ -81,14 +81,25 @@ const maxRefusals = 15
 
 // checkRetries counts how often the log refuses the same command.
 func (r *watcher) checkRetries(in machine.Input) {
-	var entry rsm.Entry
+	var entries []string
 	request, _ := in.(machine.Request)
 	switch op := request.Op.(type) {
 	case raft.Propose:
-		entry, _ = rsm.DecodeEntry(op.Data)
+		entries = []string{op.Data}
 	case multipaxos.Propose:
-		entry, _ = rsm.DecodeEntry(op.Data)
+		entries = []string{op.Data}
+	case raft.ProposeAll:
+		entries = op.Data
+	case multipaxos.ProposeAll:
+		entries = op.Data
 	}
+	for _, data := range entries {
+		r.countRefusal(data)
+	}
+}
+
+func (r *watcher) countRefusal(data string) {
+	entry, _ := rsm.DecodeEntry(data)
 	if c, ok := entry.(rsm.Command); ok && c.Data != "" { // probes have no data, and share their numbers
 		key, now := [2]uint64{c.Session, c.Seq}, r.c.w.Elapsed()
 		r.refusals[key] = append(slices.DeleteFunc(r.refusals[key], func(at time.Duration) bool { return now-at > time.Second }), now)

@@ -1,4 +1,4 @@
-package replicated
+package applier
 
 import (
 	"time"
@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// minBacklog is the smallest limit of a backlog, in bytes.
-	minBacklog = 1 << 20
+	// MinBacklog is the smallest limit of a backlog, in bytes.
+	MinBacklog = 1 << 20
 	// queuedOverhead is the memory of a queued entry besides its data.
 	queuedOverhead = 128
 	// uncountedLag is the lag up to which entries are not counted, which keeps a
@@ -38,7 +38,7 @@ type backlogItem struct {
 // probably replaced that much of its log by a snapshot, which is the faster way
 // to catch up.
 func newBacklog(rt *sched.Scheduler, snapshotBytes int64) backlog {
-	return backlog{limit: max(2*min(snapshotBytes, 1<<60), int64(rt.Scale(minBacklog)))}
+	return backlog{limit: max(2*min(snapshotBytes, 1<<60), int64(rt.Scale(MinBacklog)))}
 }
 
 // add records committed entries, or a snapshot if entries is nil.

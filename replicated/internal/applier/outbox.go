@@ -1,0 +1,77 @@
+package applier
+
+import (
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// maxHold is how long an outcome waits for later commands of its request.
+const maxHold = time.Millisecond
+
+// outbox collects the outcomes for consecutive request IDs, so that commands which
+// were proposed together complete together. A timer keeps a slow command from
+// delaying those before it.
+type outbox struct {
+	rt     *sched.Scheduler
+	settle func(first machine.RequestID, outcomes []rsm.Outcome)
+
+	mu       sync.Mutex
+	first    machine.RequestID
+	outcomes []rsm.Outcome
+	timer    *sched.Timer // nil unless it runs
+}
+
+// add takes an outcome, unless id is 0.
+func (o *outbox) add(id machine.RequestID, outcome rsm.Outcome) {
+	if id == 0 {
+		return
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if !o.continues(id) {
+		o.send()
+		o.first = id
+	}
+	o.outcomes = append(o.outcomes, outcome)
+}
+
+// expect must precede work of unknown duration for an entry. id may be 0.
+func (o *outbox) expect(id machine.RequestID) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if !o.continues(id) {
+		o.send()
+	} else if o.timer == nil {
+		o.timer = new(o.rt.AfterFunc(maxHold, o.flush))
+	}
+}
+
+// flush delivers all outcomes.
+func (o *outbox) flush() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.send()
+}
+
+// continues reports whether id follows the outcomes so far. mu is held.
+func (o *outbox) continues(id machine.RequestID) bool {
+	return len(o.outcomes) > 0 && id == o.first+machine.RequestID(len(o.outcomes))
+}
+
+// send is flush with mu held.
+func (o *outbox) send() {
+	if len(o.outcomes) == 0 {
+		return
+	}
+	if o.timer != nil {
+		o.timer.Stop()
+		o.timer = nil
+	}
+	o.settle(o.first, o.outcomes)
+	clear(o.outcomes)
+	o.outcomes = o.outcomes[:0]
+}

@@ -1,0 +1,97 @@
+package applier
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+
+	"github.com/tenet-go/tenet/internal/sched"
+)
+
+// Progress is the index up to which the log is applied, for which reads wait.
+type Progress struct {
+	// Lacking, unless it is nil, reports that the database must be replaced before
+	// it is used. Await waits for that too.
+	Lacking atomic.Pointer[string]
+
+	rt      *sched.Scheduler
+	stopped <-chan struct{}
+	closed  error
+	// demand, unless it is nil, is signaled when a goroutine begins to wait.
+	demand chan struct{}
+
+	mu      sync.Mutex
+	applied uint64
+	// moved is closed when applied grows. It is nil unless a goroutine waits for that.
+	moved   chan struct{}
+	refusal error
+}
+
+// Reached returns the index.
+func (p *Progress) Reached() uint64 {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.applied
+}
+
+// Move sets the index.
+func (p *Progress) Move(applied uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.applied = applied
+	p.wakeWaiters()
+}
+
+// Refuse makes Await fail, also where it is already waiting.
+func (p *Progress) Refuse(why error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.refusal = why
+	p.wakeWaiters()
+}
+
+// wakeWaiters makes Await check again. mu is held.
+func (p *Progress) wakeWaiters() {
+	if p.moved != nil {
+		close(p.moved)
+		p.moved = nil
+	}
+}
+
+// Await waits until the log is applied up to index.
+func (p *Progress) Await(ctx context.Context, index uint64) error {
+	for {
+		moved, err := p.check(index)
+		if moved == nil {
+			return err
+		}
+		select {
+		case <-sched.Case(p.rt, moved):
+		case <-sched.Case(p.rt, ctx.Done()):
+			return ctx.Err()
+		case <-sched.Wait(p.rt, p.stopped):
+			return p.closed
+		}
+	}
+}
+
+// check returns the channel for which Await must wait, or nil and its result.
+func (p *Progress) check(index uint64) (<-chan struct{}, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.refusal != nil || p.applied >= index && p.Lacking.Load() == nil {
+		return nil, p.refusal
+	}
+	if p.moved == nil {
+		p.moved = make(chan struct{})
+		signal(p.demand)
+	}
+	return p.moved, nil
+}
+
+// awaited reports whether a goroutine waits in Await.
+func (p *Progress) awaited() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.moved != nil
+}

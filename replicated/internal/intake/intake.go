@@ -1,0 +1,141 @@
+// Package intake is the leader's side of package replicated's command path. It admits
+// the batches of all sessions to the log, and returns their outcomes.
+package intake
+
+import (
+	"context"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/admission"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// Config connects an Intake to its node.
+type Config struct {
+	IDs *proposal.IDs
+	// Append passes at most MaxAppend entries to the log, in one request. It must
+	// not block. The responses go to Intake.Settle or Intake.Refuse.
+	Append    func(id machine.RequestID, b *proposal.Batch)
+	MaxAppend int
+	// Expired reports whether a session is known to have ended. Unless wait is set,
+	// it returns false instead of waiting for Apply.
+	Expired func(session uint64, wait bool) bool
+	// Timeout is how long a large command waits for registrations in flight.
+	Timeout time.Duration
+	Stopped <-chan struct{}
+}
+
+// Intake is safe for concurrent use.
+type Intake struct {
+	// Gate bounds what all sessions together have in the log and in front of Apply.
+	Gate *admission.Controller
+
+	rt       *sched.Scheduler
+	config   Config
+	held     held
+	barrier  barrier
+	appended proposal.Table
+}
+
+// New returns an Intake without batches.
+func New(rt *sched.Scheduler, c Config) *Intake {
+	in := &Intake{rt: rt, config: c, Gate: admission.New(rt, admission.Config{Bounded: true, Rejection: proposal.MarkOverloaded})}
+	in.barrier = barrier{rt: rt, config: &in.config, pass: in.append}
+	return in
+}
+
+// Admit proposes the entries of a batch, and does not block. Those for which the
+// gate has room go together. Each of the others waits with its own deadline.
+func (in *Intake) Admit(b *proposal.Batch) {
+	entries, ok := in.held.resolve(b.Entries)
+	if !ok {
+		b.Settle(0, rsm.Outcome{Kind: rsm.Malformed})
+		return
+	}
+	if b.Urgent {
+		for i := range entries {
+			in.submit(b, i, entries[i:i+1], nil)
+		}
+		return
+	}
+	permits := in.Gate.PassAll(make([]admission.Permit, 0, len(entries)), len(entries), func(i int) int { return len(entries[i]) })
+	for from := 0; from < len(permits); from += in.config.MaxAppend {
+		to := min(from+in.config.MaxAppend, len(permits))
+		in.submit(b, from, entries[from:to], permits[from:to])
+	}
+	for i := len(permits); i < len(entries); i++ {
+		b.Queued(i, in.Gate.Wait(len(entries[i]), b.Deadlines[i], func(p admission.Permit, v admission.Verdict) {
+			switch v {
+			case admission.Admitted:
+				in.submit(b, i, entries[i:i+1], []admission.Permit{p})
+			case admission.Late:
+				b.Settle(i, proposal.Overloaded)
+			default:
+				b.Settle(i, rsm.Outcome{Kind: rsm.NotApplied})
+			}
+		}))
+	}
+}
+
+// submit proposes the entries of b from offset on. They form a batch of their own,
+// which keeps its permits until the log responds, even if b is abandoned.
+func (in *Intake) submit(b *proposal.Batch, offset int, entries []string, permits []admission.Permit) {
+	part := &proposal.Batch{Entries: entries, Options: b.Options}
+	part.Receive = func(first int, outcomes []rsm.Outcome) {
+		in.barrier.leave(part)
+		if o := outcomes[0]; o.Kind == rsm.Expired && isLarge(part) {
+			o.Result = in.held.hold(in.rt, entries[0])
+			outcomes = []rsm.Outcome{o}
+		}
+		if permits != nil {
+			// Entries that do not reach Apply, such as registrations, are too cheap to
+			// show the capacity.
+			in.Gate.LeaveAll(permits[first:first+len(outcomes)], func(i int) bool { return outcomes[i].Kind == rsm.Applied && !outcomes[i].Cached })
+		}
+		b.Settle(offset+first, outcomes...)
+	}
+	in.barrier.enter(part)
+}
+
+// isLarge reports whether a batch is a command that is held if its session has expired.
+func isLarge(b *proposal.Batch) bool {
+	return len(b.Entries) == 1 && len(b.Entries[0]) >= proposal.Large && b.Term == nil && !proposal.IsControl(b.Entries[0])
+}
+
+func (in *Intake) append(b *proposal.Batch) {
+	id := in.config.IDs.Next()
+	in.appended.Add(id, b)
+	in.config.Append(id, b)
+}
+
+// Settle delivers the outcomes of the entries from a request ID on. It reports
+// whether they were awaited.
+func (in *Intake) Settle(id machine.RequestID, outcomes ...rsm.Outcome) bool {
+	return in.appended.Settle(id, outcomes...)
+}
+
+// Refuse ends a request that the log has refused.
+func (in *Intake) Refuse(id machine.RequestID) {
+	if b := in.appended.Find(id); b != nil {
+		b.Refuse()
+	}
+}
+
+// Abandon ends all requests, once another node leads. The log responds to each only
+// when it reaches its index, which an idle log never does. A node that has forwarded
+// an entry retries it, as it would on learning of the new leader.
+func (in *Intake) Abandon() { in.appended.Abandon(in.appended.IDs()...) }
+
+// Trace returns the trace of a pending entry, or nil.
+func (in *Intake) Trace(id machine.RequestID) context.Context {
+	if b := in.appended.Find(id); b != nil {
+		return b.Trace
+	}
+	return nil
+}
+
+// Pending returns the number of requests that wait for the log.
+func (in *Intake) Pending() int { return in.appended.Len() }

@@ -1,0 +1,78 @@
+package proposal
+
+import (
+	"encoding/binary"
+	"math"
+	"strings"
+
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+const (
+	// MaxCommand is the maximum size of a command in bytes.
+	MaxCommand = 32 << 20
+	// Overhead is more than what a session adds to a command.
+	Overhead = 1 << 10
+	// Large is the size of an entry from which a copy costs more than a round trip.
+	Large = 64 << 10
+)
+
+var (
+	// Probe is an entry without an effect: its session never exists.
+	Probe = Encode(rsm.Command{Session: math.MaxUint64, Seq: 1})
+	// Overloaded is the outcome of an attempt that the leader rejects as late.
+	// Released nodes and clients ignore the result, and retry.
+	Overloaded = rsm.Outcome{Kind: rsm.NotApplied, Result: "overloaded"}
+	// MarkOverloaded is reached when a session or the leader rejects a command.
+	MarkOverloaded = sched.NewMark("replicated: a command is rejected under overload")
+
+	registerTag = string(rsm.Register{}.AppendTo(nil)[:1])
+)
+
+// Encode encodes a command with one allocation. Entries share no memory, because an
+// application may keep a part of one command for long.
+func Encode(c rsm.Command) string {
+	data := c.Data
+	c.Data = ""
+	head := c.AppendTo(make([]byte, 0, 1+5*binary.MaxVarintLen64))
+	head = binary.AppendUvarint(head[:len(head)-1], uint64(len(data))) // in place of the length 0
+	return string(head) + data
+}
+
+// IsRegistration reports whether an entry is an rsm.Register.
+func IsRegistration(entry string) bool { return strings.HasPrefix(entry, registerTag) }
+
+// IsControl reports whether an entry is one of the node's own. rsm finds such an
+// entry malformed, so a node that does not know it ignores it.
+func IsControl(entry string) bool { return strings.HasPrefix(entry, "\xff") }
+
+// referenceTag precedes the rsm.Command of a Reference.
+const referenceTag = "\xfe"
+
+// Reference is a command whose Data is a token for data that the leader holds. See
+// package intake.
+type Reference struct{ rsm.Command }
+
+// AppendTo appends the encoding to b.
+func (r Reference) AppendTo(b []byte) []byte { return r.Command.AppendTo(append(b, referenceTag...)) }
+
+// IsReference reports whether an entry claims to be a Reference.
+func IsReference(entry string) bool { return strings.HasPrefix(entry, referenceTag) }
+
+// Decode is rsm.DecodeEntry for an entry that may be a Reference.
+func Decode(entry string) (rsm.Entry, error) {
+	if rest, tagged := strings.CutPrefix(entry, referenceTag); tagged {
+		if c, ok := Command(rest); ok {
+			return Reference{c}, nil
+		}
+	}
+	return rsm.DecodeEntry(entry)
+}
+
+// Command decodes an entry if it is an rsm.Command. It does not copy the data.
+func Command(entry string) (c rsm.Command, ok bool) {
+	e, _ := rsm.DecodeEntry(entry) // nil if it is malformed
+	c, ok = e.(rsm.Command)
+	return c, ok
+}

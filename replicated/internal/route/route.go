@@ -1,0 +1,154 @@
+// Package route sends a node's batches to the leader, and ends those whose responses
+// will not arrive.
+package route
+
+import (
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+var markProbe = sched.NewMark("replicated: a forwarded command is probed")
+
+// Features is a set of message formats that a node has announced to understand.
+type Features uint32
+
+// The features.
+const (
+	Timeouts Features = 1 << iota
+	Traces
+	Batches
+)
+
+// Config connects a Router to its node. The functions must not block.
+type Config struct {
+	Self machine.NodeID
+	IDs  *proposal.IDs
+	// Admit takes a batch while this node leads.
+	Admit func(*proposal.Batch)
+	// Forward sends a batch to another node.
+	Forward func(to machine.NodeID, reads Features, id machine.RequestID, b *proposal.Batch)
+	// Wake is called for each batch, so that an idle node resumes its calls of Observe.
+	Wake func()
+	// ProbeAfter is how long a forwarded batch waits before it is first probed.
+	ProbeAfter time.Duration
+}
+
+// Router has no goroutine and no timer: Observe drives it. It is safe for
+// concurrent use.
+type Router struct {
+	rt      *sched.Scheduler
+	config  Config
+	pending proposal.Table
+
+	mu     sync.Mutex
+	leader machine.NodeID // 0 if it is not known
+	term   uint64
+	reads  Features // of leader in term
+	// forwarded has the batches in pending that went to another node.
+	forwarded map[machine.RequestID]*probing
+}
+
+// New returns a Router that knows no leader.
+func New(rt *sched.Scheduler, c Config) *Router {
+	return &Router{rt: rt, config: c, forwarded: map[machine.RequestID]*probing{}}
+}
+
+// Send passes a batch to the leader, or refuses it if there is none.
+func (r *Router) Send(b *proposal.Batch) {
+	id := r.config.IDs.Next()
+	switch leader, reads := r.add(id, b); leader {
+	case 0:
+		b.Refuse()
+		return
+	case r.config.Self:
+		r.config.Admit(b)
+	default:
+		r.config.Forward(leader, reads, id, b)
+	}
+	r.config.Wake()
+}
+
+// add records a batch, and returns where it goes, or 0.
+func (r *Router) add(id machine.RequestID, b *proposal.Batch) (machine.NodeID, Features) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	forwards := r.leader != r.config.Self
+	if r.leader == 0 || b.Term != nil && (forwards || *b.Term != r.term) {
+		return 0, 0
+	}
+	r.pending.Add(id, b)
+	if forwards {
+		r.forwarded[id] = newProbing(r.rt.Now(), r.config.ProbeAfter)
+	}
+	return r.leader, r.reads
+}
+
+// Answer takes the leader's response, which has at least one outcome.
+func (r *Router) Answer(id machine.RequestID, outcomes ...rsm.Outcome) {
+	offset := id % proposal.IDStride
+	if offset != probeOffset {
+		r.pending.Settle(id, outcomes...)
+	} else if outcomes[0].Kind != rsm.NotApplied { // a rejection may overtake earlier responses
+		r.pending.Abandon(id)
+	}
+	if r.pending.Find(id) == nil {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		delete(r.forwarded, id-offset)
+	}
+}
+
+// Announce records what a node understands. That holds only while it leads in the
+// current term, because it may restart with another release.
+func (r *Router) Announce(from machine.NodeID, reads Features) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if from == r.leader {
+		r.reads |= reads
+	}
+}
+
+// Observe takes the leader, which is 0 if there is none or the node has stopped. It
+// must be called for each change, and regularly while batches are pending.
+func (r *Router) Observe(leader machine.NodeID, term uint64) {
+	var lost []machine.RequestID
+	r.mu.Lock()
+	if leader != r.leader || term != r.term {
+		r.reads = 0
+	}
+	if leader != r.leader {
+		lost = r.pending.IDs()
+		clear(r.forwarded)
+	}
+	r.leader, r.term = leader, term
+	due, reads := r.due(), r.reads
+	r.mu.Unlock()
+	r.pending.Abandon(lost...)
+	for _, id := range due {
+		r.rt.Reach(markProbe)
+		r.config.Forward(leader, reads, id+probeOffset, probe)
+	}
+}
+
+// due returns the batches that need a probe. mu is held.
+func (r *Router) due() (ids []machine.RequestID) {
+	for _, id := range r.pending.IDs() {
+		if p := r.forwarded[id]; p != nil && p.next(r.rt.Now()) {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// Pending returns the number of batches in flight.
+func (r *Router) Pending() int { return r.pending.Len() }
+
+// Track tells a simulation what an idle Router must have given back.
+func (r *Router) Track(stopped <-chan struct{}) {
+	r.rt.Track("batches that wait for the leader", stopped, func() int { return max(r.Pending(), len(r.forwarded)) })
+}

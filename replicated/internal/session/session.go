@@ -1,0 +1,282 @@
+// Package session is the caller's side of package replicated's command path. A
+// [Session] applies a command exactly once, however often it has to be proposed. A
+// [Batcher] in front of it lets concurrent commands share their first attempt.
+package session
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/admission"
+	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated/internal/backoff"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+var markExpired = sched.NewMark("replicated: a session has expired")
+
+var notApplied = rsm.Outcome{Kind: rsm.NotApplied}
+
+// Config connects a Session to a log.
+type Config struct {
+	Limits rsm.Limits
+	// Base is added to all sequence numbers in the log.
+	Base uint64
+	// Propose waits for a leader, and makes one attempt to propose an entry. An error
+	// means that the context has ended or the owner is closed, and the outcome is
+	// then what is known about this attempt.
+	Propose func(ctx context.Context, entry string, deadline time.Time) (rsm.Outcome, error)
+	// Send begins one attempt for commands of a session. Where Propose would wait for
+	// a leader or fail, it refuses the batch.
+	Send func(session uint64, b *proposal.Batch)
+	// Traced, unless it is nil, reports whether the context of a command must reach
+	// Propose.
+	Traced func(context.Context) bool
+	// Closed is closed when the owner has stopped.
+	Closed <-chan struct{}
+}
+
+// Session numbers and retries the commands of a node, a remote client or a term. It
+// registers when it is first used, and again when it has expired. It is safe for
+// concurrent use.
+type Session struct {
+	rt     *sched.Scheduler
+	config Config
+
+	mu     sync.Mutex
+	client *rsm.Client // nil before the first command
+	// registering has a value while no goroutine registers.
+	registering chan struct{}
+	// answered is closed when a command completes while others wait for room.
+	answered chan struct{}
+}
+
+// command is the state of one command.
+type command struct {
+	data string
+	// client is nil while the command has no sequence number.
+	client *rsm.Client
+	seq    uint64
+	// known combines the outcomes of the attempts with that number.
+	known rsm.Outcome
+}
+
+func newSession(rt *sched.Scheduler, c Config) *Session {
+	s := &Session{rt: rt, config: c, registering: make(chan struct{}, 1)}
+	s.registering <- struct{}{}
+	return s
+}
+
+// Now returns the time in the unit of Limits.Idle.
+func Now(rt *sched.Scheduler) uint64 { return uint64(rt.Now().UnixMilli()) }
+
+// GaveUp returns the error for a command whose last known outcome was of this kind
+// when the context ended or the node stopped.
+func GaveUp(known rsm.Kind, cause error) error {
+	if known != rsm.Unknown && known != rsm.Expired {
+		return fmt.Errorf("replicated: %w; it has had no effect", outcome.NotApplied(cause))
+	}
+	return fmt.Errorf("replicated: %w; it may have taken effect, or may yet", outcome.Unknown(cause))
+}
+
+// Apply applies a command by itself, without admission control.
+func (s *Session) Apply(ctx context.Context, data string) (string, error) {
+	return s.apply(ctx, &command{data: data})
+}
+
+// apply completes a command, which may have had an attempt.
+func (s *Session) apply(ctx context.Context, c *command) (string, error) {
+	var sent upload
+	for {
+		if err := s.begin(ctx, c); err != nil {
+			return "", err
+		}
+		err := s.attempts(ctx, c, &sent)
+		s.giveUp(c)
+		switch {
+		case err != nil:
+			return "", GaveUp(c.known.Kind, err)
+		case c.known.Kind == rsm.Applied:
+			return c.known.Result, nil
+		case c.known.Kind != rsm.NotApplied:
+			return "", c.known.Err()
+		} // the session has expired, and the command was not applied: try again in another session
+	}
+}
+
+// attempts proposes a command until it is applied, or its session has ended.
+func (s *Session) attempts(ctx context.Context, c *command, sent *upload) error {
+	deadline, _ := ctx.Deadline()
+	for retry := (backoff.Delay{}); ; {
+		s.mu.Lock()
+		e, ok := c.client.Attempt(c.seq, Now(s.rt))
+		s.mu.Unlock()
+		if !ok {
+			return nil
+		}
+		outcome, err := s.config.Propose(ctx, sent.encode(s.rebase(e)), deadline)
+		s.mu.Lock()
+		over := s.settle(c, sent.settle(outcome))
+		s.mu.Unlock()
+		if err != nil || c.known.Kind == rsm.Applied || over {
+			return err
+		}
+		if c.rejected(deadline) {
+			return admission.ErrOverloaded
+		}
+		if err := retry.Wait(ctx, s.rt, s.config.Closed); err != nil {
+			return err
+		}
+		if outcome.Kind == rsm.Unknown && len(e.Data) >= proposal.Large {
+			switch expired, err := s.awaitLog(ctx, e.Session); {
+			case err != nil:
+				return err
+			case expired:
+				c.known = rsm.Outcome{Kind: rsm.Expired, Session: e.Session, Seq: c.seq}
+				return nil
+			}
+		}
+	}
+}
+
+// rejected reports whether the leader's rejection is final. known is the last
+// attempt's outcome only if no attempt is in doubt. Otherwise only another attempt
+// can determine whether the command was applied.
+func (c *command) rejected(deadline time.Time) bool {
+	return c.known == proposal.Overloaded && !deadline.IsZero()
+}
+
+func (s *Session) rebase(e rsm.Command) rsm.Command {
+	e.Seq += s.config.Base
+	e.Acknowledged += s.config.Base
+	return e
+}
+
+// settle records the outcome of an attempt, and reports whether the command's
+// session has ended. mu is held.
+func (s *Session) settle(c *command, o rsm.Outcome) (over bool) {
+	if o.Seq != 0 {
+		o.Seq -= s.config.Base
+	}
+	// A session never acknowledges a command that waits. So Freed means that the
+	// leader has reclaimed its results, or that its ID is another client's.
+	if o.Kind == rsm.Freed {
+		o.Kind = rsm.Expired
+	}
+	c.known = c.client.Settle(c.seq, o)
+	if over = c.client.Over(); over {
+		s.rt.Reach(markExpired)
+	}
+	return over
+}
+
+// giveUp releases the number of a command.
+func (s *Session) giveUp(c *command) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	c.client.GiveUp(c.seq)
+	c.client = nil
+	s.madeRoom()
+}
+
+// madeRoom wakes the commands that wait in begin. mu is held.
+func (s *Session) madeRoom() {
+	if s.answered != nil {
+		close(s.answered)
+		s.answered = nil
+	}
+}
+
+// open reports whether there is a session that is not known to have ended. mu is held.
+func (s *Session) open() bool { return s.client != nil && !s.client.Over() }
+
+// number gives a command its number, unless there is no session, or no room in it.
+// mu is held.
+func (s *Session) number(c *command) bool {
+	if !s.open() {
+		return false
+	}
+	seq, err := s.client.Begin(c.data)
+	if errors.Is(err, rsm.ErrOutstanding) { // an open session has no other error
+		return false
+	}
+	c.client, c.seq, c.known = s.client, seq, notApplied
+	return true
+}
+
+// begin waits until a command has a number.
+func (s *Session) begin(ctx context.Context, c *command) error {
+	for c.client == nil {
+		if err := s.Register(ctx); err != nil {
+			return err
+		}
+		if room := s.numberOrRoom(c); room != nil {
+			select {
+			case <-sched.Case(s.rt, room):
+			case <-sched.Wait(s.rt, ctx.Done()):
+				return GaveUp(rsm.NotApplied, ctx.Err())
+			}
+		}
+	}
+	return nil
+}
+
+// numberOrRoom tries to number a command. If the session is full, it returns a
+// channel that is closed when another command completes.
+func (s *Session) numberOrRoom(c *command) <-chan struct{} {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.number(c) || !s.open() {
+		return nil
+	}
+	if s.answered == nil {
+		s.answered = make(chan struct{})
+	}
+	return s.answered
+}
+
+func (s *Session) registered() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.open()
+}
+
+// Register opens a session, unless there is one.
+func (s *Session) Register(ctx context.Context) error {
+	if s.registered() {
+		return nil
+	}
+	select {
+	case <-sched.Case(s.rt, s.registering):
+	case <-sched.Wait(s.rt, ctx.Done()):
+		return GaveUp(rsm.NotApplied, ctx.Err())
+	}
+	defer func() { s.registering <- struct{}{} }()
+	if s.registered() { // by another goroutine
+		return nil
+	}
+	deadline, _ := ctx.Deadline()
+	for retry := (backoff.Delay{}); ; {
+		outcome, err := s.config.Propose(ctx, string(rsm.Register{Now: Now(s.rt)}.AppendTo(nil)), deadline)
+		switch {
+		case outcome.Kind == rsm.Registered:
+			s.mu.Lock()
+			s.client = rsm.NewClient(outcome.Session, s.config.Limits)
+			s.mu.Unlock()
+			return nil
+		case err != nil:
+		case outcome == proposal.Overloaded && !deadline.IsZero():
+			err = admission.ErrOverloaded
+		default:
+			err = retry.Wait(ctx, s.rt, s.config.Closed)
+		}
+		if err != nil {
+			return GaveUp(rsm.NotApplied, err) // a session without commands has no effect
+		}
+	}
+}
