@@ -7,10 +7,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/replicated/internal/route"
 )
 
 func TestLeadershipReportsLagInsteadOfAGap(t *testing.T) {
-	n := &Node{config: Config{ID: 1, Logger: slog.New(slog.DiscardHandler)}, group: &host.Group{}}
+	n := &Node{router: route.New(nil, route.Config{}), config: Config{ID: 1, Logger: slog.New(slog.DiscardHandler)}, group: &host.Group{}}
 	n.view.Store(&view{changed: make(chan struct{})})
 	var term, next uint64
 	for change, err := range n.Leadership(t.Context()) {

@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
 )
 
 func init() {
@@ -37,6 +39,11 @@ var (
 	})
 	get = service.NewOp("kv.Get", func(ctx context.Context, s Store, q query) (kv.Answer, error) { return s.Get(ctx, q.Op, q.Age) })
 )
+
+// batcher is a node or a remote client whose log the workload can reach.
+type batcher interface {
+	DoBatch(context.Context, []string) []replicated.Result[string]
+}
 
 // userLog adds a user to each command, as a server with authentication does.
 type userLog struct {
@@ -154,7 +161,37 @@ func (s *checked) Txn(ctx context.Context, t kv.Txn) (kv.Answer, error) {
 }
 
 func (s *checked) Do(ctx context.Context, action kv.Action) (kv.Answer, error) {
-	w, command := s.w, kv.Command{Do: action, User: s.user}
+	command := kv.Command{Do: action, User: s.user}
+	end := s.begin(command)
+	a, err := do.Call(ctx, s.c, command)
+	end(a, err)
+	return a, err
+}
+
+// doBatch sends valid transactions in one call of the log. It returns the first error.
+func (s *checked) doBatch(ctx context.Context, log batcher, txns []kv.Txn) (first error) {
+	var commands []string
+	var ends []func(kv.Answer, error)
+	for i := range txns {
+		command := kv.Command{Do: &txns[i]}
+		commands, ends = append(commands, command.Encode()), append(ends, s.begin(command))
+	}
+	var results []replicated.Result[string]
+	s.c.Block(func() { results = log.DoBatch(ctx, commands) })
+	for i, r := range results {
+		a, err := kv.DecodeAnswer(r.Value)
+		if err = cmp.Or(r.Err, err); err == nil && a.Err() != nil {
+			err = outcome.NotApplied(a.Err()) // as in package client
+		}
+		ends[i](a, err)
+		first = cmp.Or(first, unserved(err))
+	}
+	return first
+}
+
+// begin records a write, and returns the function that checks its response.
+func (s *checked) begin(command kv.Command) (end func(kv.Answer, error)) {
+	w, action := s.w, command.Do
 	if s.inDoubt {
 		w.Failf(service.APIContract, "%s repeats a write whose outcome is unknown: %s", s.c.Name, showAction(action))
 	}
@@ -163,21 +200,21 @@ func (s *checked) Do(ctx context.Context, action kv.Action) (kv.Answer, error) {
 	w.requests[text] = r
 	r.sent++
 	earlier := len(r.effects)
-	a, err := do.Call(ctx, s.c, command)
-	switch notApplied := w.NotApplied("a write", err); {
-	case unserved(err) == nil:
-		r.answered++
-		w.operations++
-		s.checkWrite(action, r.effects[earlier:], a, err)
-	case notApplied:
-		r.refused++
-	default:
-		s.inDoubt = true
-		w.operations++
-		w.unknown++
+	return func(a kv.Answer, err error) {
+		switch notApplied := w.NotApplied("a write", err); {
+		case unserved(err) == nil:
+			r.answered++
+			w.operations++
+			s.checkWrite(action, r.effects[earlier:], a, err)
+		case notApplied:
+			r.refused++
+		default:
+			s.inDoubt = true
+			w.operations++
+			w.unknown++
+		}
+		w.checkCount(r)
 	}
-	w.checkCount(r)
-	return a, err
 }
 
 // checkWrite demands that a response is that of an execution during its call.

@@ -92,6 +92,11 @@ type Node struct {
 // Groups implements cluster.Grouped.
 func (n Node) Groups() []*replicated.Node { return []*replicated.Node{n.Log} }
 
+// DoBatch is that of the log.
+func (n Node) DoBatch(ctx context.Context, commands []string) []replicated.Result[string] {
+	return n.Log.DoBatch(ctx, commands)
+}
+
 // Scheduler is for package discovery.
 func (n Node) Scheduler() *sched.Scheduler { return n.Log.Scheduler() }
 

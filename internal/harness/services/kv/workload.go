@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -71,6 +72,7 @@ func (w *workload) hooks() *service.Workload {
 const readAge = time.Second
 
 func (w *workload) operate(ctx context.Context, c *service.Client) (err error) {
+	log, batches := c.Local.(batcher)
 	switch choice := w.Rand().IntN(32); {
 	case choice < 8:
 		_, err = w.at(c).Get(ctx, w.drawGet(), pick(w, 0, 0, readAge, readAge>>w.Rand().IntN(8)))
@@ -84,6 +86,9 @@ func (w *workload) operate(ctx context.Context, c *service.Client) (err error) {
 		err = w.useLease(ctx, c)
 	case choice == 18 && c.Local != nil:
 		err = w.useRegistration(ctx, c)
+	case choice >= 30 && batches && !w.etcd:
+		txns := []kv.Txn{w.drawTxn(2), w.drawTxn(2), w.drawTxn(2), {Then: []kv.Op{kv.Put(probed, w.unique())}}}
+		err = w.at(c).doBatch(ctx, log, slices.DeleteFunc(txns, func(t kv.Txn) bool { return writesTwice(&t) }))
 	case choice == 19:
 		c.Go(func() { w.watchBriefly(c) })
 		fallthrough

@@ -66,7 +66,11 @@ func applyTyped(encoded string, apply func(string) string) string {
 func doTyped(ctx context.Context, to replicated.Doer, version uint64, encoded string) (string, error) {
 	t := typed
 	t.Version = func([]byte) uint64 { return version }
-	result, err := t.Do(ctx, to, []byte(encoded))
+	return untyped(t.Do(ctx, to, []byte(encoded)))
+}
+
+// untyped returns the response that applyTyped has wrapped.
+func untyped(result []byte, err error) (string, error) {
 	if errors.Is(err, errOdd) {
 		return strings.TrimPrefix(err.Error(), errOdd.Error()), nil
 	}

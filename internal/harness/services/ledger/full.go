@@ -26,7 +26,7 @@ type full struct {
 
 // caller is what a replicated.Node and a replicated.Client have in common.
 type caller interface {
-	replicated.Doer
+	replicated.BatchDoer
 	Verify(context.Context) (replicated.Verification, error)
 	Change(context.Context, ...replicated.Member) error
 	Add(context.Context, replicated.Member) error
@@ -51,6 +51,7 @@ func (v variant) newFull(r *service.Run) *full {
 func (w *full) hooks() *service.Workload {
 	h := w.withOperator(w.Hooks())
 	h.Operate, h.Attend, h.Finish = w.operate, w.lead, w.finish
+	h.Probes = w.withBatchProbe(h.Probes)
 	h.Check = func() {
 		w.checkLead()
 		w.checkReplicas()
@@ -84,6 +85,9 @@ func (w *full) ownApp() bool { return w.ledgers[0].app == &checksums }
 
 // do sends a command by any method.
 func (w *full) do(ctx context.Context, c *service.Client, cmd command) error {
+	if w.oneIn(8) {
+		return w.doBatch(ctx, c, callerOf(c, cmd.Group), append([]command{cmd}, w.newCommands(cmd.Group, 1+w.Rand().IntN(4))...))
+	}
 	to, version := callerOf(c, cmd.Group), w.drawVersion(cmd)
 	switch {
 	case w.ownApp() && cmd.Padding < 16 && w.oneIn(4): // its encoding makes commands and results larger

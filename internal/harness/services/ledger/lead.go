@@ -121,6 +121,12 @@ func (w *full) doInTerm(group int, own *term, t *replicated.Term) {
 	ctx, cancel := c.WithTimeout(context.Background(), c.Jitter(5*w.Election()))
 	defer cancel()
 	w.ledgers[group].terms.of[cmd.ID] = own
+	if w.oneIn(8) {
+		other := w.newCommand(group, 0)
+		w.ledgers[group].terms.of[other.ID] = own
+		w.chase(group, w.doBatch(ctx, c, t, []command{cmd, other}))
+		return
+	}
 	version := w.drawVersion(cmd)
 	err := w.sendBy(c, cmd, func(text string) (string, error) {
 		if version > 0 {

@@ -2,11 +2,14 @@ package lock
 
 import (
 	"context"
+	"maps"
+	"slices"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/internal/timing"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/lock/client"
+	"github.com/tenet-go/tenet/replicated"
 )
 
 // attend lets some programs use their unreliable client, on locks of their own. Its
@@ -56,16 +59,45 @@ const rawFirst, rawSecond = "raw1", "raw2"
 // reordered requests with mixed limits, in sessions that expire together. The model
 // checks the results.
 func (w *workload) sendRaw(ctx context.Context, c *service.Client) error {
+	if log, ok := c.Local.(replicated.BatchDoer); ok && w.oneIn(4) {
+		return w.sendRawBatch(ctx, c, log)
+	}
 	for range 8 {
 		result, err := send.Call(ctx, c, lock.Command{Op: w.drawRaw()}.Encode())
 		if err != nil {
 			return err
 		}
-		if a, _ := lock.DecodeAnswer(result); a.Session != 0 {
-			w.raw[w.Rand().IntN(len(w.raw))] = a.Session
-		}
+		w.noteRaw(result)
 	}
 	return nil
+}
+
+// sendRawBatch is sendRaw in one call. Each result must be one that the log has for
+// its command.
+func (w *workload) sendRawBatch(ctx context.Context, c *service.Client, log replicated.BatchDoer) error {
+	commands := make([]string, 8)
+	for i := range commands {
+		commands[i] = lock.Command{Op: w.drawRaw()}.Encode()
+	}
+	var results []replicated.Result[string]
+	c.Block(func() { results = log.DoBatch(ctx, commands) })
+	logged := slices.Collect(maps.Values(w.log))
+	for i, r := range results {
+		if r.Err != nil {
+			return r.Err
+		}
+		if !slices.ContainsFunc(logged, func(e applied) bool { return e.Command == commands[i] && e.Result == r.Value }) {
+			w.Failf(service.APIContract, "command %d of a batch returns %q to %s, which no replica has computed for it", i, r.Value, c.Name)
+		}
+		w.noteRaw(r.Value)
+	}
+	return nil
+}
+
+func (w *workload) noteRaw(result string) {
+	if a, _ := lock.DecodeAnswer(result); a.Session != 0 {
+		w.raw[w.Rand().IntN(len(w.raw))] = a.Session
+	}
 }
 
 func (w *workload) drawRaw() lock.Op {
