@@ -2,15 +2,19 @@ package kv
 
 import "iter"
 
-// Frozen is a read-only view of the keys of a [State] at one moment. It is safe
+// Frozen is a read-only view of a [State] at one moment. It is safe
 // for concurrent use, and neither blocks the State nor changes with it, not even
 // by a compaction. Use it for long reads.
 type Frozen struct{ state State }
 
-// Freeze returns a view of the current state, in constant time. Like Apply, it
-// must not run concurrently with other methods. The caller must close the view.
+// Freeze returns a view of the current state, in constant time. It may run
+// concurrently with reads. The caller must close the view.
 func (s *State) Freeze() *Frozen {
-	return &Frozen{State{tick: s.tick, revision: s.revision, compacted: s.compacted, storage: s.storage.Freeze()}}
+	return &Frozen{State{
+		tick: s.tick, revision: s.revision, compacted: s.compacted, origin: s.origin,
+		limits: s.limits, rules: s.rules, size: s.size, recent: s.recent, versions: s.versions,
+		storage: s.storage.Freeze(), leases: s.leases.Freeze(),
+	}}
 }
 
 // Close releases the view, which must not be used afterwards.
@@ -27,6 +31,10 @@ func (f *Frozen) Look(t *Txn) Answer { return f.state.Look(t) }
 
 // Changes is [State.Changes].
 func (f *Frozen) Changes(c Changes) Answer { return f.state.Changes(c) }
+
+// Read calls read with the view as a State, for the methods that Frozen lacks.
+// read must neither modify nor retain it.
+func (f *Frozen) Read(read func(*State)) { read(&f.state) }
 
 // Pairs is [State.Pairs].
 func (f *Frozen) Pairs(o Op) iter.Seq2[Pair, error] { return f.state.Pairs(o) }

@@ -1,6 +1,10 @@
 package kv
 
-import "sort"
+import (
+	"sort"
+
+	"github.com/tenet-go/tenet/internal/kvindex"
+)
 
 // history is a key with its versions since the compaction. Pairs are never
 // changed, and older only grows at its end or is replaced, so that copies of a
@@ -9,6 +13,28 @@ type history struct {
 	key    string
 	newest *Pair
 	older  []*Pair
+}
+
+// Key and Summary implement kvindex.Item.
+func (h history) Key() kvindex.Key { return kvindex.Key{Text: h.key} }
+
+func (h history) Summary() kvindex.Summary {
+	oldest := h.newest
+	if len(h.older) > 0 {
+		oldest = h.older[0]
+	}
+	return kvindex.Summary{Live: min(h.newest.Version, 1), First: oldest.ModRevision, Last: h.newest.ModRevision}
+}
+
+// next returns the revision of the first version in revision from or later, or 0.
+func (h *history) next(from uint64) uint64 {
+	if h.newest.ModRevision < from {
+		return 0
+	}
+	if i := sort.Search(len(h.older), func(i int) bool { return h.older[i].ModRevision >= from }); i < len(h.older) {
+		return h.older[i].ModRevision
+	}
+	return h.newest.ModRevision
 }
 
 // add adds a version.
@@ -21,7 +47,7 @@ func (h *history) add(p *Pair) {
 
 // at returns the last version up to a revision, or nil.
 func (h *history) at(revision uint64) *Pair {
-	if h == nil {
+	if h.newest == nil {
 		return nil
 	}
 	if h.newest.ModRevision <= revision {

@@ -1,10 +1,10 @@
 package kv
 
 import (
-	"cmp"
 	"iter"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/kvindex"
 	"github.com/tenet-go/tenet/internal/kvsnapshot"
 )
 
@@ -15,16 +15,16 @@ type lease struct {
 	user    string
 }
 
-func leaseOf(l kvsnapshot.Lease) *lease { return &lease{l.ID, l.TTL, l.Renewed, l.User} }
+func leaseOf(l kvsnapshot.Lease) lease { return lease{l.ID, l.TTL, l.Renewed, l.User} }
 
-func (l *lease) record() kvsnapshot.Lease {
+func (l lease) record() kvsnapshot.Lease {
 	return kvsnapshot.Lease{ID: l.id, TTL: l.ttl, Renewed: l.renewed, User: l.user}
 }
 
 // leaseOverhead is what a lease is counted for, in bytes.
 const leaseOverhead = 256
 
-func (l *lease) size() uint64 { return leaseOverhead + uint64(len(l.user)) }
+func (l lease) size() uint64 { return leaseOverhead + uint64(len(l.user)) }
 
 // LeaseState describes a lease.
 type LeaseState struct {
@@ -36,35 +36,39 @@ type LeaseState struct {
 	User string
 }
 
-func (l *lease) state(tick uint64) LeaseState {
+func (l lease) state(tick uint64) LeaseState {
 	return LeaseState{l.id, l.ttl, l.renewed + l.ttl - tick, l.user}
 }
 
-// over reports whether a lease has expired. The tick in which it was renewed does
-// not count: it may have ended right after.
-func (l *lease) over(tick uint64) bool { return tick-l.renewed > l.ttl }
+// lastTick returns the tick at whose end a lease expires. The tick in which it was
+// renewed does not count: it may have ended right after.
+func (l lease) lastTick() uint64 { return l.renewed + l.ttl }
 
-func (s *State) findLease(id uint64) (at int, found bool) {
-	return slices.BinarySearchFunc(s.leases, id, func(l *lease, id uint64) int { return cmp.Compare(l.id, id) })
+// Key and Summary implement kvindex.Item.
+func (l lease) Key() kvindex.Key         { return kvindex.Key{Lease: l.id} }
+func (l lease) Summary() kvindex.Summary { return kvindex.Summary{Due: l.lastTick()} }
+
+func (s *State) lease(id uint64) (lease, bool) { return s.leases.Get(kvindex.Key{Lease: id}) }
+
+func (s *State) hasLease(id uint64) bool {
+	_, found := s.lease(id)
+	return found
 }
 
-// lease returns a lease, or nil.
-func (s *State) lease(id uint64) *lease {
-	if at, found := s.findLease(id); found {
-		return s.leases[at]
-	}
-	return nil
-}
+func (s *State) allLeases() iter.Seq[lease] { return s.leases.All(kvindex.Everything, kvindex.Any) }
 
 // foreign reports whether there is such a lease, and the user may not use it.
 func (s *State) foreign(id uint64, user string) bool {
-	l := s.lease(id)
-	return l != nil && user != "" && l.user != user
+	if user == "" {
+		return false
+	}
+	l, found := s.lease(id)
+	return found && l.user != user
 }
 
 // Lease returns the state of a lease and reports whether it exists.
 func (s *State) Lease(id uint64) (LeaseState, bool) {
-	if l := s.lease(id); l != nil {
+	if l, found := s.lease(id); found {
 		return l.state(s.tick), true
 	}
 	return LeaseState{}, false
@@ -72,9 +76,9 @@ func (s *State) Lease(id uint64) (LeaseState, bool) {
 
 // Leases returns all leases, sorted by ID.
 func (s *State) Leases() []LeaseState {
-	all := make([]LeaseState, len(s.leases))
-	for i, l := range s.leases {
-		all[i] = l.state(s.tick)
+	all := make([]LeaseState, 0, s.leases.Len())
+	for l := range s.allLeases() {
+		all = append(all, l.state(s.tick))
 	}
 	return all
 }
@@ -88,76 +92,91 @@ func (s *State) LeaseKeys(id uint64) []string {
 // AttachedKeys yields what [State.LeaseKeys] returns, one key at a time.
 func (s *State) AttachedKeys(id uint64) iter.Seq[string] { return s.storage.LeaseKeys(id) }
 
-// pass advances to the next tick if seen is the current one, and revokes the
-// leases that have then expired.
+// expiryBatch is the number of leases and keys after which a command stops
+// revoking expired leases, under Rules.PacedExpiry.
+const expiryBatch = 1000
+
+// pass ends the tick if seen is the current one. It first revokes the leases that
+// expire with it, by ID.
 func (s *State) pass(seen uint64) {
 	if seen != s.tick {
 		return
 	}
-	s.tick++
-	for i := 0; i < len(s.leases); {
-		if l := s.leases[i]; l.over(s.tick) {
-			s.revoke(l.id)
-		} else {
-			i++
+	for removed := 0; !s.rules.PacedExpiry || removed < expiryBatch; {
+		l, found := s.leases.First(kvindex.Everything, kvindex.DueBefore(s.tick+1))
+		if !found {
+			s.tick++
+			return
 		}
+		removed += 1 + s.removeLease(l)
 	}
 }
 
 func (s *State) grant(g Grant, user string) Outcome {
-	l := &lease{id: g.Lease, ttl: g.TTL, renewed: s.tick, user: user}
-	at, found := s.findLease(g.Lease)
+	l := lease{id: g.Lease, ttl: g.TTL, renewed: s.tick, user: user}
 	switch {
-	case found:
+	case s.hasLease(g.Lease):
 		return LeaseExists
-	case !s.makeRoom(l.size()):
+	case !s.makeRoom(s.counted(l.size(), 0, 1)):
 		return Full
 	}
-	s.addLease(at, l)
+	s.addLease(l)
 	return Done
 }
 
-func (s *State) addLease(at int, l *lease) {
+func (s *State) addLease(l lease) {
 	s.size += l.size()
-	s.leases = slices.Insert(s.leases, at, l)
+	s.setLease(l)
+}
+
+func (s *State) setLease(l lease) {
+	s.leases.Set(l)
 	s.storage.SetLease(l.record())
 }
 
 func (s *State) renew(id uint64) Outcome {
-	l := s.lease(id)
-	if l == nil {
+	l, found := s.lease(id)
+	if !found {
 		return NoLease
 	}
-	l.renewed = s.tick
-	s.storage.SetLease(l.record())
+	if l.renewed != s.tick {
+		l.renewed = s.tick
+		s.setLease(l)
+	}
 	return Done
 }
 
 // Postpone gives a lease that is in its last tick one more, for package
 // kv/shard. It has no effect on other leases.
 func (s *State) Postpone(id uint64) {
-	if l := s.lease(id); l != nil && l.over(s.tick+1) {
+	if l, found := s.lease(id); found && l.lastTick() == s.tick {
 		l.renewed++
-		s.storage.SetLease(l.record())
+		s.setLease(l)
 	}
 }
 
-// revoke ends a lease and deletes its keys, in one revision.
 func (s *State) revoke(id uint64) Outcome {
-	at, found := s.findLease(id)
+	l, found := s.lease(id)
 	if !found {
 		return NoLease
 	}
+	s.removeLease(l)
+	return Done
+}
+
+// removeLease ends a lease and deletes its keys, in one revision.
+func (s *State) removeLease(l lease) (keys int) {
 	next := s.revision + 1
-	for key := range s.storage.LeaseKeys(id) {
+	for key := range s.storage.LeaseKeys(l.id) {
 		s.revision = next
 		s.delete(key)
+		keys++
 	}
 	s.storage.Seal()
-	s.storage.SetLease(kvsnapshot.Lease{ID: id})
-	s.size -= s.leases[at].size()
-	s.leases = slices.Delete(s.leases, at, at+1)
-	return Done
+	s.storage.SetLease(kvsnapshot.Lease{ID: l.id})
+	s.size -= l.size()
+	s.leases.Delete(l.Key())
+	return keys
 }
 
 // attach moves a key from the lease of the pair before, which may be nil, to that
@@ -172,4 +191,4 @@ func (s *State) attach(before, after *Pair) {
 }
 
 // Time returns the current tick and the number of leases.
-func (s *State) Time() (tick uint64, leases int) { return s.tick, len(s.leases) }
+func (s *State) Time() (tick uint64, leases int) { return s.tick, s.leases.Len() }

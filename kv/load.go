@@ -27,7 +27,7 @@ func (s *State) Load(after uint64, leases []LeaseState, pairs []Pair) bool {
 	}
 	for i := range pairs {
 		p := &pairs[i]
-		if !p.valid() || !granted[p.Lease] && s.lease(p.Lease) == nil {
+		if !p.valid() || !granted[p.Lease] && !s.hasLease(p.Lease) {
 			return false
 		}
 		after = max(after, p.ModRevision)
@@ -36,8 +36,8 @@ func (s *State) Load(after uint64, leases []LeaseState, pairs []Pair) bool {
 		return false
 	}
 	for _, l := range leases {
-		if at, found := s.findLease(l.Lease); !found {
-			s.addLease(at, &lease{id: l.Lease, ttl: l.TTL, renewed: s.tick, user: l.User})
+		if !s.hasLease(l.Lease) {
+			s.addLease(lease{id: l.Lease, ttl: l.TTL, renewed: s.tick, user: l.User})
 		}
 	}
 	for _, p := range pairs {
@@ -50,6 +50,7 @@ func (s *State) Load(after uint64, leases []LeaseState, pairs []Pair) bool {
 	}
 	s.origin, s.revision = cmp.Or(s.origin, loadOrigin), max(s.revision, after+1)
 	s.before, s.compacted = s.revision, s.revision
+	s.countVersions()
 	s.save()
 	return true
 }

@@ -2,67 +2,78 @@ package kv
 
 import (
 	"iter"
-	"maps"
 	"slices"
 	"sort"
 
+	"github.com/tenet-go/tenet/internal/kvindex"
 	"github.com/tenet-go/tenet/internal/kvsnapshot"
 )
 
 // memory is the Storage in memory.
 type memory struct {
-	index index
+	kvindex.Attached
+	index kvindex.Tree[history]
 	// changes only grows at its end or is replaced, so frozen copies can share it.
-	changes  []*Pair
-	attached map[uint64]map[string]struct{}
-	edited   *history
+	changes []*Pair
+	garbage uint64
+	edited  history
 }
 
-func newMemory() *memory {
-	return &memory{index: newIndex(), attached: map[uint64]map[string]struct{}{}}
+var _ indexed = (*memory)(nil)
+
+func newMemory() *memory { return &memory{} }
+
+// history returns the versions of a key, which may be none.
+func (m *memory) history(key string) history {
+	h, _ := m.index.Get(kvindex.Key{Text: key})
+	return h
 }
 
 func (m *memory) Find(key string, revision uint64, _ bool) *Pair {
-	return m.index.get(key).at(revision)
+	h := m.history(key)
+	return h.at(revision)
 }
 
 func (m *memory) Scan(span Span, revision uint64, _ bool) Cursor {
-	in, at, _ := m.index.find(span.Key)
-	return &keyCursor{m.index.pieces[in].keys[at:], m.index.pieces[in+1:], span, revision}
+	return &keyCursor{m.index.Cursor(kvindex.Span(span.Key, span.End), kvindex.Any), revision}
+}
+
+func (m *memory) Live(span Span, revision uint64, _ bool) Cursor {
+	return &keyCursor{m.index.Cursor(kvindex.Span(span.Key, span.End), kvindex.LiveAt(revision)), revision}
 }
 
 type keyCursor struct {
-	keys     []history
-	pieces   []piece
-	span     Span
+	keys     kvindex.Cursor[history]
 	revision uint64
 }
 
 func (c *keyCursor) Next() *Pair {
-	for {
-		for len(c.keys) == 0 && len(c.pieces) > 0 {
-			c.keys, c.pieces = c.pieces[0].keys, c.pieces[1:]
-		}
-		if len(c.keys) == 0 || c.span.endsBefore(c.keys[0].key) {
-			return nil
-		}
-		p := c.keys[0].at(c.revision)
-		if c.keys = c.keys[1:]; p != nil {
+	for h := c.keys.Next(); h != nil; h = c.keys.Next() {
+		if p := h.at(c.revision); p != nil {
 			return p
 		}
 	}
+	return nil
 }
 
 func (*keyCursor) Close() {}
 
-func (m *memory) Count(span Span, revision uint64) (count uint64) {
-	for h := range m.index.within(span) {
-		if p := h.at(revision); p != nil && p.Version != 0 {
-			count++
-		}
-	}
-	return count
+func (m *memory) Count(span Span, revision uint64) uint64 {
+	return m.index.Count(kvindex.Span(span.Key, span.End), revision, func(h history) bool { return h.at(revision).Version != 0 })
 }
+
+func (m *memory) ChangedKeys(span Span, from uint64) iter.Seq[string] {
+	return m.index.Changed(kvindex.Span(span.Key, span.End), from)
+}
+
+func (m *memory) NextChange(key string, from uint64) uint64 {
+	h := m.history(key)
+	return h.next(from)
+}
+
+func (m *memory) Position(revision uint64) uint64 { return uint64(m.changed(revision)) }
+func (m *memory) KeyAt(_, position uint64) string { return m.changes[position].Key }
+func (m *memory) Garbage(uint64) uint64           { return m.garbage }
 
 func (m *memory) Changes(from uint64, _ Span) Cursor {
 	return &changeCursor{m.changes[m.changed(from):]}
@@ -84,22 +95,26 @@ func (m *memory) changed(revision uint64) int {
 	return sort.Search(len(m.changes), func(i int) bool { return m.changes[i].ModRevision >= revision })
 }
 
-func (m *memory) LeaseKeys(lease uint64) iter.Seq[string] {
-	return slices.Values(slices.Sorted(maps.Keys(m.attached[lease])))
-}
-
 func (m *memory) Edit(key string, _ bool) *Pair {
-	m.edited = m.index.change(key)
+	m.edited = m.history(key)
 	return m.edited.newest
 }
 
-func (m *memory) Add(p *Pair, _ uint64) {
+func (m *memory) Add(p *Pair, size uint64) {
+	if replaced := m.edited.newest; replaced != nil && replaced.Version != 0 {
+		m.garbage += replaced.size()
+	}
+	if p.Version == 0 {
+		m.garbage += size
+	}
 	m.edited.key = p.Key
 	m.edited.add(p)
+	m.index.Set(m.edited)
+	m.edited = history{}
 	m.changes = append(m.changes, p)
 }
 
-func (m *memory) AddBase(p *Pair, _ uint64) { m.index.change(p.Key).add(p) }
+func (m *memory) AddBase(p *Pair, _ uint64) { m.index.Set(history{key: p.Key, newest: p}) }
 
 func (m *memory) Middle(uint64) uint64 {
 	if len(m.changes) == 0 {
@@ -110,18 +125,17 @@ func (m *memory) Middle(uint64) uint64 {
 
 func (m *memory) Compact(_, revision uint64) (freed Limits) {
 	for _, p := range m.changes[:m.changed(revision+1)] {
-		h := m.index.get(p.Key)
-		if h == nil {
+		h := m.history(p.Key)
+		if h.newest == nil {
 			continue
 		}
-		compacted := *h
-		size := compacted.compact(revision)
-		freed.Total += size
+		size := h.compact(revision)
+		freed.Total, m.garbage = freed.Total+size, m.garbage-size
 		switch {
-		case compacted.newest == nil:
-			m.index.remove(p.Key)
+		case h.newest == nil:
+			m.index.Delete(h.Key())
 		case size > 0:
-			*m.index.change(p.Key) = compacted
+			m.index.Set(h)
 		}
 	}
 	left := m.changed(revision)
@@ -132,26 +146,15 @@ func (m *memory) Compact(_, revision uint64) (freed Limits) {
 	return freed
 }
 
-func (m *memory) Attach(lease uint64, key string) {
-	if m.attached[lease] == nil {
-		m.attached[lease] = map[string]struct{}{}
-	}
-	m.attached[lease][key] = struct{}{}
+func (m *memory) Freeze() Storage {
+	return &memory{Attached: m.Attached.Freeze(), index: m.index.Freeze(), changes: m.changes}
 }
 
-func (m *memory) Detach(lease uint64, key string) { delete(m.attached[lease], key) }
-
-func (m *memory) SetLease(l kvsnapshot.Lease) {
-	if l.TTL == 0 {
-		delete(m.attached, l.ID)
-	}
-}
-
-func (m *memory) Freeze() Storage { return &memory{index: m.index.freeze(), changes: m.changes} }
-func (*memory) Blank() Storage    { return newMemory() }
+func (*memory) Blank() Storage { return newMemory() }
 
 // The State itself has the only copy of its counters and leases.
 func (*memory) Load() (_ kvsnapshot.Header, _ Limits, _ []kvsnapshot.Lease) { return }
+func (*memory) SetLease(kvsnapshot.Lease)                                   {}
 func (*memory) Save(kvsnapshot.Header, Limits)                              {}
 
 func (*memory) Err() error { return nil }

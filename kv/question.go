@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
@@ -27,7 +28,7 @@ const (
 )
 
 // A response to Changes ends with the revision in which it exceeds maxTold
-// bytes or maxLooked scanned changes.
+// bytes or maxLooked changes.
 const (
 	maxTold   = 1 << 20
 	maxLooked = 1 << 14
@@ -61,6 +62,14 @@ func (s *State) Query(question string) string {
 	}
 	return s.answer(Malformed).Encode()
 }
+
+// readsOneKey reports whether a question is a get of a single key.
+func readsOneKey(question string) bool {
+	r := wire.OfString(question)
+	return r.Byte("kind of question") == askGet && readOp(r, &nesting{}).End == ""
+}
+
+func init() { private.ReadsOneKey = readsOneKey }
 
 // head returns the response to a read without its result.
 func (s *State) head(o *Op) Answer {
@@ -172,9 +181,9 @@ func (s *State) EachChange(c Changes, f func(change, previous *Pair) bool) Answe
 		return a
 	}
 	var looked, last uint64
-	for p := range s.changes(c.From, c.Span) {
+	for p := range s.changesOf(c.Span, c.From) {
 		stop := looked > maxLooked && last < p.ModRevision
-		if looked, last = looked+1, p.ModRevision; !stop && c.Contains(p.Key) {
+		if looked, last = looked+1, p.ModRevision; !stop {
 			var before *Pair
 			if c.Previous {
 				before = s.find(p.Key, p.ModRevision-1, true)

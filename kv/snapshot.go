@@ -10,20 +10,15 @@ import (
 
 // snapshot is a state that stays as it is.
 type snapshot struct {
-	head   kvsnapshot.Header
-	leases []kvsnapshot.Lease
-	keys   *Frozen
+	head kvsnapshot.Header
+	keys *Frozen
 }
 
-// Snapshot implements rsm.StateMachine. It copies only the leases; the rest of
+// Snapshot implements rsm.StateMachine. It takes constant time, because
 // the state is copied on write. The result is also an io.Closer, which must be
 // closed if the state is on disk.
 func (s *State) Snapshot() io.WriterTo {
-	leases := make([]kvsnapshot.Lease, len(s.leases))
-	for i, l := range s.leases {
-		leases[i] = l.record()
-	}
-	return &snapshot{s.header(), leases, s.Freeze()}
+	return &snapshot{s.header(), s.Freeze()}
 }
 
 // Close implements io.Closer.
@@ -41,12 +36,13 @@ func (s *snapshot) WriteTo(out io.Writer) (int64, error) { return kvsnapshot.Wri
 // Send implements kvsnapshot.Source.
 func (s *snapshot) Send(sink kvsnapshot.Sink) error {
 	state, all := &s.keys.state, Span{End: Last}
-	err := sink.Header(s.head)
-	for i := 0; err == nil && i < len(s.leases); i++ {
-		err = sink.Lease(s.leases[i])
-	}
-	if err != nil {
+	if err := sink.Header(s.head); err != nil {
 		return err
+	}
+	for l := range state.allLeases() {
+		if err := sink.Lease(l.record()); err != nil {
+			return err
+		}
 	}
 	if state.compacted > 0 {
 		for p := range state.pairs(all, state.compacted-1, true) {
@@ -73,6 +69,7 @@ func (s *State) Restore(in io.Reader) error {
 	err := kvsnapshot.Read(in, r)
 	if err == nil {
 		err = r.attach()
+		r.s.SetRules(s.rules)
 	}
 	r.s.save()
 	if err := cmp.Or(r.s.Err(), err); err != nil {
@@ -97,10 +94,7 @@ func (r *restorer) Header(h kvsnapshot.Header) error {
 }
 
 func (r *restorer) Lease(record kvsnapshot.Lease) error {
-	l := leaseOf(record)
-	r.s.leases = append(r.s.leases, l)
-	r.s.size += l.size()
-	r.s.storage.SetLease(record)
+	r.s.addLease(leaseOf(record))
 	return nil
 }
 
@@ -129,7 +123,7 @@ func (r *restorer) Change(record kvsnapshot.Pair) error {
 func (r *restorer) attach() error {
 	for p := range r.s.pairs(Span{End: Last}, latest, false) {
 		if p.Lease != 0 {
-			if r.s.lease(p.Lease) == nil {
+			if !r.s.hasLease(p.Lease) {
 				return fmt.Errorf("key %.100q refers to lease %d, which does not exist", p.Key, p.Lease)
 			}
 			r.s.attach(nil, p)

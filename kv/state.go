@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/kvindex"
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
@@ -28,10 +29,12 @@ import (
 type State struct {
 	tick, revision, compacted uint64
 	limits                    Limits
-	// size is what counts for Limits.Total, and recent what counts for History.
+	rules                     Rules
+	// size is that of all versions and leases, and recent that of the changes.
 	size, recent uint64
+	versions     versionCounts
 	storage      Storage
-	leases       []*lease // by number
+	leases       kvindex.Tree[lease]
 	// origin is that of the last Renumber, or "".
 	origin string
 
@@ -41,9 +44,10 @@ type State struct {
 	touched []string
 	puts    uint64 // see Puts
 	// The rest is memory that is used again.
-	txn   Txn
-	found []*Pair
-	out   []byte
+	lastTally tally
+	txn       Txn
+	found     []*Pair
+	out       []byte
 }
 
 // NewState returns an empty state.
@@ -53,9 +57,6 @@ func NewState() *State {
 
 // Revision returns the latest revision.
 func (s *State) Revision() uint64 { return s.revision }
-
-// Usage returns the bytes in use, as counted against each field of [Limits].
-func (s *State) Usage() Limits { return Limits{s.size, s.recent} }
 
 // Puts returns how many puts this copy of the state has applied. The count is not
 // stored or replicated.
@@ -287,7 +288,7 @@ func (s *State) prepare(ops []Op, user string) (changes bool, refused Outcome) {
 		o := &ops[i]
 		switch o.Kind {
 		case KindPut:
-			if o.Lease != 0 && s.lease(o.Lease) == nil {
+			if o.Lease != 0 && !s.hasLease(o.Lease) {
 				return false, NoLease
 			}
 			if s.foreign(o.Lease, user) {
@@ -301,13 +302,17 @@ func (s *State) prepare(ops []Op, user string) (changes bool, refused Outcome) {
 				o.keep(before)
 			}
 			changes = true
-			room += pairOverhead + uint64(len(o.Key)+len(o.Value))
+			room += s.roomFor(o)
 		case KindDelete:
 			changes = changes || s.any(o.Span)
 		}
 	}
 	if !s.answerFits(ops) {
 		return false, TooLarge
+	}
+	readsHistory := func(o Op) bool { return o.Kind == KindGet && o.Revision != 0 }
+	if room > 0 && s.rules.CleanRejections && !s.fits(room) && slices.ContainsFunc(ops, readsHistory) {
+		return false, Full // the read might fail after the compaction
 	}
 	if room > 0 && !s.makeRoom(room) {
 		return false, Full
@@ -450,7 +455,7 @@ func (s *State) put(o *Op, size int) *Pair {
 // keep clones s if it would otherwise pin a much larger command of the given
 // size in memory.
 func keep(s string, size int) string {
-	if size-len(s) > pairOverhead/4 {
+	if size-len(s) > max(pairOverhead/4, len(s)/64) {
 		return strings.Clone(s)
 	}
 	return s
@@ -474,42 +479,5 @@ func (s *State) add(p *Pair) {
 	s.storage.Add(p, p.size())
 	s.size += p.size()
 	s.recent += p.size()
-}
-
-// makeRoom forgets old changes until there is room for something new.
-func (s *State) makeRoom(size uint64) bool {
-	for s.size+size > s.limits.Total && s.forget() {
-	}
-	return s.size+size <= s.limits.Total
-}
-
-// trim forgets old changes until no more are left than the limits allow.
-func (s *State) trim() {
-	for s.recent > s.limits.History && s.forget() {
-	}
-}
-
-// forget forgets the older half of the changes, and reports whether there were
-// some.
-func (s *State) forget() bool {
-	if s.compacted == s.revision {
-		return false
-	}
-	to := s.storage.Middle(s.compacted)
-	if to == 0 {
-		return false
-	}
-	if to <= s.compacted { // one revision has most of them
-		to = s.revision
-	}
-	s.compact(to)
-	return true
-}
-
-// compact discards the versions that reads at revision or later do not need. It
-// keeps the changes of revision itself, so a client that read the previous
-// revision can watch from there.
-func (s *State) compact(revision uint64) {
-	freed := s.storage.Compact(s.compacted, revision)
-	s.size, s.recent, s.compacted = s.size-freed.Total, s.recent-freed.History, revision
+	s.versions.changes++
 }

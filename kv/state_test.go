@@ -7,6 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"github.com/tenet-go/tenet/internal/kvindex"
 )
 
 func decoded(t require.TestingT, s string) Answer {
@@ -105,12 +107,12 @@ func drawCommand(t *rapid.T, m *reference) Command {
 
 // audit counts what the state holds.
 func audit(t require.TestingT, s *State) {
-	size, recent := uint64(len(s.leases))*leaseOverhead, uint64(0)
-	for _, l := range s.leases {
+	size, recent := uint64(s.leases.Len())*leaseOverhead, uint64(0)
+	for l := range s.allLeases() {
 		size += uint64(len(l.user))
 	}
 	before := ""
-	for h := range s.storage.(*memory).index.within(Span{End: Last}) {
+	for h := range s.storage.(*memory).index.All(kvindex.Everything, kvindex.Any) {
 		require.Greater(t, h.key, before)
 		before = h.key
 		for _, p := range append(h.older[:len(h.older):len(h.older)], h.newest) {

@@ -15,7 +15,7 @@ import (
 // are also listed in revision order, as changes. A method with a values
 // parameter may leave Pair.Value empty if it is false. Pairs are immutable.
 //
-// Only Err, Find, Scan, Count, Changes and LeaseKeys may run concurrently.
+// Only Err, Find, Scan, Count, Changes, LeaseKeys and Freeze may run concurrently.
 type Storage interface {
 	// Err returns the first failure. After a failure, the other methods return
 	// arbitrary results, which State discards.
@@ -69,6 +69,23 @@ type Storage interface {
 	Install()
 }
 
+// indexed has the reads of a [Storage] whose cost does not grow with the history.
+// Only the storage of an older kv/server lacks them, which sets no [Rules].
+type indexed interface {
+	// Live is Scan, but may omit deletions.
+	Live(span Span, revision uint64, values bool) Cursor
+	// ChangedKeys yields the keys of a span that have changed in revision from or
+	// later. NextChange returns the first such revision for a key, or 0.
+	ChangedKeys(span Span, from uint64) iter.Seq[string]
+	NextChange(key string, from uint64) uint64
+	// Position returns the number of changes before a revision, plus an offset that
+	// only Compact changes. KeyAt returns the key of a revision's change.
+	Position(revision uint64) uint64
+	KeyAt(revision, position uint64) string
+	// Garbage returns the total size of the deletions and the replaced puts.
+	Garbage(compacted uint64) uint64
+}
+
 // Cursor iterates over the pairs of a [Storage].
 type Cursor interface {
 	// Next returns the next pair, or nil at the end.
@@ -89,7 +106,7 @@ func OpenState(storage Storage) (*State, error) {
 		s.size, s.recent = usage.Total, usage.History
 	}
 	for _, l := range leases {
-		s.leases = append(s.leases, leaseOf(l))
+		s.leases.Set(leaseOf(l))
 	}
 	return s, storage.Err()
 }
@@ -116,7 +133,7 @@ func (s *State) setHeader(h kvsnapshot.Header) {
 	s.limits, s.origin = Limits{h.Total, h.History}, h.Origin
 }
 
-func (s *State) save() { s.storage.Save(s.header(), s.Usage()) }
+func (s *State) save() { s.storage.Save(s.header(), Limits{s.size, s.recent}) }
 
 // find returns the pair of key at revision, or nil. Below the compaction it sees
 // only the versions that the compaction has kept, however lazily the storage
@@ -140,21 +157,15 @@ func (s *State) scan(span Span, revision uint64, values bool, yield func(*Pair) 
 		}
 		return
 	}
-	c := s.storage.Scan(span, max(revision, s.compacted), values)
+	scan := s.storage.Scan
+	if x, is := s.storage.(indexed); is {
+		scan = x.Live
+	}
+	c := scan(span, max(revision, s.compacted), values)
 	defer c.Close()
 	for p := c.Next(); p != nil; p = c.Next() {
 		if p.Version != 0 && p.ModRevision <= revision && !yield(p) {
 			return
-		}
-	}
-}
-
-// changes yields the changes of revision from and later.
-func (s *State) changes(from uint64, values Span) iter.Seq[*Pair] {
-	return func(yield func(*Pair) bool) {
-		c := s.storage.Changes(from, values)
-		defer c.Close()
-		for p := c.Next(); p != nil && yield(p); p = c.Next() {
 		}
 	}
 }

@@ -50,12 +50,12 @@ func nextLive(c Cursor) *Pair {
 	}
 }
 
-// skipShared moves two cursors past a piece of the index that their views share.
+// skipShared moves two cursors past a leaf of the index that their views share.
 func skipShared(a, b Cursor) {
 	x, _ := a.(*keyCursor)
 	y, _ := b.(*keyCursor)
-	if x != nil && y != nil && len(x.keys) > 0 && len(y.keys) > 0 && &x.keys[0] == &y.keys[0] {
-		x.keys, y.keys = nil, nil
+	if x != nil && y != nil {
+		x.keys.SkipShared(&y.keys)
 	}
 }
 
@@ -77,8 +77,8 @@ func (s *State) sync(revision uint64, leases []LeaseState, pairs []Pair) bool {
 	}
 	s.syncLeases(leases)
 	for _, p := range pairs {
-		if at, found := s.findLease(p.Lease); !found && p.Lease != 0 {
-			s.addLease(at, &lease{id: p.Lease, ttl: 1, renewed: s.tick, user: placeholderUser})
+		if p.Lease != 0 && !s.hasLease(p.Lease) {
+			s.addLease(lease{id: p.Lease, ttl: 1, renewed: s.tick, user: placeholderUser})
 		}
 		p.Key, p.Value = strings.Clone(p.Key), strings.Clone(p.Value) // or they would pin the whole command
 		before := s.storage.Edit(p.Key, false)
@@ -99,20 +99,24 @@ func (s *State) syncLeases(leases []LeaseState) {
 	}
 	s.skipTo(tick)
 	for _, l := range leases {
-		synced := &lease{id: l.Lease, ttl: l.TTL, renewed: tick - (l.TTL - l.Left), user: strings.Clone(l.User)}
-		at, found := s.findLease(l.Lease)
-		if !found {
-			s.addLease(at, synced)
-		} else if old := s.leases[at]; old.user == placeholderUser || old.state(tick).Left < l.Left {
-			s.leases[at], s.size = synced, s.size-old.size()+synced.size()
+		synced := lease{id: l.Lease, ttl: l.TTL, renewed: tick - (l.TTL - l.Left), user: strings.Clone(l.User)}
+		if old, found := s.lease(l.Lease); !found {
+			s.addLease(synced)
+		} else if old.user == placeholderUser || old.state(tick).Left < l.Left {
+			s.size -= old.size()
+			s.addLease(synced)
 		}
 	}
 }
 
 // skipTo advances the tick without taking time from any lease.
 func (s *State) skipTo(tick uint64) {
-	for _, l := range s.leases {
+	if tick == s.tick {
+		return
+	}
+	for l := range s.allLeases() {
 		l.renewed += tick - s.tick
+		s.setLease(l)
 	}
 	s.tick = tick
 }
@@ -121,7 +125,7 @@ func (s *State) skipTo(tick uint64) {
 // ended during the copy. It also begins a tick. The current one began before the
 // leases arrived, so its end would shorten them.
 func (s *State) endSync() {
-	for _, l := range slices.Clone(s.leases) {
+	for _, l := range slices.Collect(s.allLeases()) {
 		if l.user == placeholderUser {
 			s.revoke(l.id)
 		}

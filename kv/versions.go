@@ -99,7 +99,7 @@ func (s *State) MakeRoom(ops []Op) bool {
 	room := uint64(0)
 	for i := range ops {
 		if o := &ops[i]; o.Kind == KindPut {
-			room += pairOverhead + uint64(len(o.Key)+len(o.Value))
+			room += s.roomFor(o)
 		}
 	}
 	defer s.save()

@@ -29,6 +29,8 @@ var (
 	SessionExpired any
 	// SetAddresses is a method of replicated.Client.
 	SetAddresses any
+	// ReadsOneKey is a function of package kv.
+	ReadsOneKey any
 	// Diff is a method of kv.Frozen.
 	Diff any
 	// Sync is a method of kv.State.

@@ -27,6 +27,10 @@ type reader interface {
 // each after a random delay, so that mostly one command ends a tick. Further
 // commands for the same tick have no effect.
 type Keeper struct {
+	// Unfinished, if set before Start, reports whether a command has done only a
+	// part of the work that ends a tick. The next one then follows at once.
+	Unfinished func(tick uint64, result string) bool
+
 	app    any
 	length time.Duration
 	end    func(tick uint64) string
@@ -94,7 +98,7 @@ func (k *Keeper) propose() {
 	seen := k.clock
 	k.mu.Unlock()
 	due := seen.needed && k.rt.Since(seen.since) >= k.length
-	if due && !k.send(k.end(seen.tick), seen.retry) {
+	if due && !k.send(seen.tick, seen.retry) {
 		return
 	}
 	k.mu.Lock()
@@ -106,14 +110,17 @@ func (k *Keeper) propose() {
 	k.schedule()
 }
 
-// send proposes a command, and reports whether the node still runs.
-func (k *Keeper) send(command string, retry bool) bool {
+// send proposes the end of a tick, and reports whether the node still runs.
+func (k *Keeper) send(tick uint64, retry bool) bool {
 	if n, ok := k.node.(interface{ Err() error }); ok && n.Err() != nil {
 		return false
 	}
 	ctx, cancel := k.rt.WithTimeout(context.WithValue(context.Background(), keeperKey{}, true), 10*k.length)
 	defer cancel()
-	_, err := k.node.Do(deadline.Hide(ctx), command)
+	result, err := k.node.Do(deadline.Hide(ctx), k.end(tick))
+	for err == nil && k.Unfinished != nil && k.Unfinished(tick, result) {
+		result, err = k.node.Do(deadline.Hide(ctx), k.end(tick))
+	}
 	if n, ok := k.node.(reader); ok && retry && err == nil {
 		// A standby of recovery.Replay applies its log only for a read. Without one, it
 		// would never see that the tick has ended, or that nothing can expire.

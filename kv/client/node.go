@@ -61,7 +61,7 @@ func (l *local) Query(ctx context.Context, question string) (answer string, err 
 // get reads the local state: immediately if it is known to be fresh enough, and
 // otherwise after catching up with the leader.
 func (l *local) get(ctx context.Context, o kv.Op, age time.Duration) (a kv.Answer, err error) {
-	view := func() { l.service.View(func(s *kv.State) { a = s.Get(o) }) }
+	view := func() { l.service.read(o.End == "", func(s *kv.State) { a = s.Get(o) }) }
 	now := l.rt.Now()
 	l.mu.Lock()
 	fresh := l.fresh
@@ -84,7 +84,7 @@ func (l *local) get(ctx context.Context, o kv.Op, age time.Duration) (a kv.Answe
 func (l *local) changes(ctx context.Context, ask kv.Changes) (kv.Answer, error) {
 	for {
 		var a kv.Answer
-		l.service.View(func(state *kv.State) { a = state.Changes(ask) })
+		l.service.read(false, func(state *kv.State) { a = state.Changes(ask) })
 		if a.Err() != nil || len(a.Results[0].Pairs) > 0 {
 			return a, nil
 		}

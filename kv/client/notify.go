@@ -30,39 +30,44 @@ type watcher struct {
 	tell func(from uint64)
 }
 
-// watchers is the set of waiting watchers. Each command costs time for every
-// distinct watched range, but not for single keys that it does not modify.
+// watchers is the set of waiting watchers. The cost of a command is logarithmic in
+// the number of those that it does not wake.
 type watchers struct {
-	mu           sync.Mutex
-	keys, ranges bySpan
+	mu     sync.Mutex
+	bySpan map[kv.Span]map[*watcher]struct{}
+	// ranges has the spans that are not single keys.
+	ranges *intervals
 	// touched has up to maxTouched keys that wakeRanges has yet to look at.
 	touched []string
 }
 
 const maxTouched = 1024
 
-type bySpan map[kv.Span]map[*watcher]struct{}
-
 func (ws *watchers) add(span kv.Span, w *watcher) (remove func()) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
-	if ws.keys == nil {
-		ws.keys, ws.ranges = bySpan{}, bySpan{}
+	if ws.bySpan == nil {
+		ws.bySpan = map[kv.Span]map[*watcher]struct{}{}
 	}
-	in := ws.ranges
-	if span.End == "" {
-		in = ws.keys
+	if ws.bySpan[span] == nil {
+		ws.bySpan[span] = map[*watcher]struct{}{}
+		if span.End != "" {
+			ws.ranges = ws.ranges.with(span)
+		}
 	}
-	if in[span] == nil {
-		in[span] = map[*watcher]struct{}{}
-	}
-	in[span][w] = struct{}{}
+	ws.bySpan[span][w] = struct{}{}
 	return func() {
 		ws.mu.Lock()
 		defer ws.mu.Unlock()
-		if delete(in[span], w); len(in[span]) == 0 {
-			delete(in, span)
+		if delete(ws.bySpan[span], w); len(ws.bySpan[span]) == 0 {
+			ws.forget(span)
 		}
+	}
+}
+
+func (ws *watchers) forget(span kv.Span) {
+	if delete(ws.bySpan, span); span.End != "" {
+		ws.ranges = ws.ranges.without(span)
 	}
 }
 
@@ -72,10 +77,10 @@ func (ws *watchers) wakeTouched(revision uint64, state *kv.State) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
 	for key := range state.TouchedKeys() {
-		if len(ws.keys) == 0 && len(ws.ranges) == 0 {
+		if len(ws.bySpan) == 0 {
 			break
 		}
-		ws.keys.wake(kv.Span{Key: key}, revision)
+		ws.wake(kv.Span{Key: key}, revision)
 		if ws.touched = append(ws.touched, key); len(ws.touched) == maxTouched {
 			ws.wakeRanges(revision)
 		}
@@ -87,10 +92,8 @@ func (ws *watchers) wakeTouched(revision uint64, state *kv.State) {
 // and empties it.
 func (ws *watchers) wakeRanges(revision uint64) {
 	slices.Sort(ws.touched)
-	for span := range ws.ranges {
-		if i, _ := slices.BinarySearch(ws.touched, span.Key); i < len(ws.touched) && span.Contains(ws.touched[i]) {
-			ws.ranges.wake(span, revision)
-		}
+	for _, span := range ws.ranges.containing(ws.touched, nil) {
+		ws.wake(span, revision)
 	}
 	ws.touched = slices.Delete(ws.touched, 0, len(ws.touched))
 }
@@ -98,16 +101,14 @@ func (ws *watchers) wakeRanges(revision uint64) {
 func (ws *watchers) wakeAll(revision uint64) {
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
-	for _, in := range [...]bySpan{ws.keys, ws.ranges} {
-		for span := range in {
-			in.wake(span, revision)
-		}
+	for span := range ws.bySpan {
+		ws.wake(span, revision)
 	}
 }
 
-func (in bySpan) wake(span kv.Span, revision uint64) {
-	for w := range in[span] {
+func (ws *watchers) wake(span kv.Span, revision uint64) {
+	for w := range ws.bySpan[span] {
 		w.tell(max(w.from, revision))
 	}
-	delete(in, span)
+	ws.forget(span)
 }

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/lock"
@@ -33,6 +34,10 @@ func NewService() *Service { return NewServiceOf(kv.NewState()) }
 func NewServiceOf(state *kv.State) *Service {
 	s := &Service{state: state}
 	s.clock = tick.NewKeeper(s, lock.Tick, func(seen uint64) string { return kv.Command{Seen: seen, Do: kv.Pass{}}.Encode() })
+	s.clock.Unfinished = func(seen uint64, result string) bool {
+		a, err := kv.DecodeAnswer(result)
+		return err == nil && a.Tick == seen
+	}
 	s.hook = tick.NewHook(s.clock)
 	if _, leases := state.Time(); leases > 0 {
 		s.see()
@@ -82,9 +87,16 @@ func (s *Service) Snapshot() io.WriterTo {
 // Freeze returns a view of the local state for a long read, which does not block
 // commands as View would. The caller must close it.
 func (s *Service) Freeze() *kv.Frozen {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.state.Freeze()
+}
+
+// SetRules is [kv.State.SetRules].
+func (s *Service) SetRules(r kv.Rules) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.state.Freeze()
+	s.state.SetRules(r)
 }
 
 // Restore implements rsm.StateMachine.
@@ -104,10 +116,22 @@ func (s *Service) Restore(r io.Reader) error {
 }
 
 // Query implements replicated.Querier.
-func (s *Service) Query(question string) string {
-	s.mu.RLock()
-	defer s.mu.RUnlock()
-	return s.state.Query(question)
+func (s *Service) Query(question string) (answer string) {
+	s.read(readsOneKey(question), func(state *kv.State) { answer = state.Query(question) })
+	return answer
+}
+
+var readsOneKey = private.ReadsOneKey.(func(question string) bool)
+
+// read is View for a short read. Others get a frozen copy, and block no command.
+func (s *Service) read(short bool, f func(*kv.State)) {
+	if short {
+		s.View(f)
+		return
+	}
+	frozen := s.Freeze()
+	defer frozen.Close()
+	frozen.Read(f)
 }
 
 // View calls f with the local state, which may be stale. f must not modify the

@@ -110,7 +110,7 @@ func TestWatchersEndWithTheirContextAndTheirNode(t *testing.T) {
 		e := last(near, t.Context())
 		c.Stop(1)
 		require.Error(t, <-e)
-		require.Empty(t, near.near.service.watchers.keys)
+		require.Empty(t, near.near.service.watchers.bySpan)
 		require.Empty(t, near.near.service.watchers.ranges)
 	})
 }

@@ -86,6 +86,10 @@ type Config struct {
 	// KeepLargerLimits makes Memory only raise the store's limits, so that a
 	// default does not shrink a store that a restore has enlarged.
 	KeepLargerLimits bool
+	// EtcdSizes makes the store count its size like etcd, so that the data that fit
+	// a quota of etcd fit the same Memory.Total. Once a server has set it, it
+	// applies to all, permanently. See kv.Rules.
+	EtcdSizes bool
 	// InMemory keeps the whole store in memory, instead of in a Pebble database in
 	// Node.Dir. It is implied if Node.Folder is set, or if Node.Log is neither Raft
 	// nor MultiPaxos. The servers of a cluster may differ in it.

@@ -125,17 +125,15 @@ type reporting struct {
 }
 
 func (a reporting) ApplyBatch(batch []rsm.Call) error {
-	for _, c := range batch {
+	for i, c := range batch {
 		if !meta.IsSwap(c.Command) {
-			kvservice.ReportCommand(a.p, c.Index, c.Command)
+			kvservice.ReportCommand(a.p, c.Index, c.Command, rulesOf(a.meta.Table()))
 		}
-	}
-	if err := a.onDisk.ApplyBatch(batch); err != nil {
-		return err
-	}
-	for _, c := range batch {
+		if err := a.onDisk.ApplyBatch(batch[i : i+1]); err != nil {
+			return err
+		}
 		if !meta.IsSwap(c.Command) {
-			kvservice.ReportResult(a.p, c.Index, c.Result)
+			kvservice.ReportResult(a.p, c.Index, batch[i].Result)
 		}
 	}
 	return nil

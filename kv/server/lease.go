@@ -122,7 +122,7 @@ func (s leases) LeaseTimeToLive(ctx context.Context, r *pb.LeaseTimeToLiveReques
 	h, u := s.budget.hold(ctx), s.user(ctx)
 	defer h.release()
 	err = h.fit(func() (denied error) {
-		err := s.read(ctx, false, func(state *kv.State) { response, denied = s.timeToLive(h, u, state, r) })
+		err := s.readFrozen(ctx, func(state *kv.State) { response, denied = s.timeToLive(h, u, state, r) })
 		return cmp.Or(err, denied)
 	})
 	if err != nil {
@@ -166,7 +166,7 @@ func (s leases) LeaseLeases(ctx context.Context, _ *pb.LeaseLeasesRequest) (*pb.
 	defer h.release()
 	var all []kv.LeaseState
 	if err := h.fit(func() error {
-		return s.read(ctx, false, func(state *kv.State) {
+		return s.readFrozen(ctx, func(state *kv.State) {
 			if _, n := state.Time(); h.add(n * leaseCost) {
 				response.Header, all = s.header(state.Revision()), state.Leases()
 			}

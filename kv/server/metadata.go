@@ -20,10 +20,11 @@ type withMetadata struct {
 	meta *meta.Replica
 }
 
-func (withMetadata) ApplicationVersion() uint64 { return meta.Version }
+func (withMetadata) ApplicationVersion() uint64 { return rulesVersion }
 
 func (a withMetadata) Apply(index uint64, command string) string {
 	if result, handled := a.meta.Apply(command); handled {
+		a.followRules()
 		return result
 	}
 	return a.Service.Apply(index, command)
@@ -35,7 +36,10 @@ func (a withMetadata) Recognizes(command string) bool {
 
 func (a withMetadata) Snapshot() io.WriterTo { return a.meta.Snapshot(a.Service.Snapshot()) }
 
-func (a withMetadata) Restore(r io.Reader) error { return a.meta.Restore(r, a.Service.Restore) }
+func (a withMetadata) Restore(r io.Reader) error {
+	defer a.followRules()
+	return a.meta.Restore(r, a.Service.Restore)
+}
 
 // catchUp waits until the local state, including s.meta.Table(), has every
 // change that any member had acknowledged before the call.

@@ -26,9 +26,23 @@ func (s *Server) view(ranges bool, f func(reader)) {
 		s.service.View(func(state *kv.State) { f(state) })
 		return
 	}
+	s.viewFrozen(func(state *kv.State) { f(state) })
+}
+
+// viewFrozen calls f with a frozen copy of the local state.
+func (s *Server) viewFrozen(f func(*kv.State)) {
 	frozen := s.service.Freeze()
 	defer frozen.Close()
-	f(frozen)
+	frozen.Read(f)
+}
+
+// readFrozen is a linearizable read that does not block writes.
+func (s *Server) readFrozen(ctx context.Context, f func(*kv.State)) error {
+	if err := s.read(ctx, false, func(*kv.State) {}); err != nil {
+		return err
+	}
+	s.viewFrozen(f)
+	return s.storeErr()
 }
 
 // prepareRange checks a request, and waits until the local state can serve it.

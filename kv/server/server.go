@@ -142,6 +142,7 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 	s.background.Go(s.prepare)
 	s.background.Go(s.stopOnFailure)
 	s.background.Go(s.publish)
+	s.background.Go(s.enableRules)
 	if c.Retention != (Retention{}) {
 		s.background.Go(s.compact)
 	}
@@ -215,6 +216,9 @@ func (s *Server) prepare() {
 				s.service.View(func(state *kv.State) {
 					limits = kv.Limits{Total: max(limits.Total, state.Limits().Total), History: max(limits.History, state.Limits().History)}
 				})
+			}
+			if used, _ := s.usage(); s.config.EtcdSizes && used > limits.Total {
+				_ = s.tryEnableRules() // imported data may fit only with them; enableRules retries
 			}
 			_, err = s.store.Do(s.running, kv.Resize{Limits: limits})
 		}

@@ -68,7 +68,7 @@ func (s *Server) startNode(ctx context.Context) (err error) {
 	dir := filepath.Join(c.Node.Dir, storeDir)
 	_, missing := os.Stat(dir)
 	_, missingParent := os.Stat(c.Node.Dir)
-	db, state, err := pebblestore.Open(pebblestore.Options{Dir: dir, Logger: c.Node.Logger, Cache: cmp.Or(c.Cache, DefaultCache), MemTable: 32 << 20, Recent: 8 << 20})
+	db, state, err := pebblestore.Open(pebblestore.Options{Dir: dir, Logger: c.Node.Logger, Cache: cmp.Or(c.Cache, DefaultCache), MemTable: 8 << 20, Recent: 4 << 20})
 	if errors.Is(err, disk.ErrLocked) || errors.Is(err, fs.ErrPermission) {
 		return fmt.Errorf("kv server: %w", err)
 	} else if err != nil {
@@ -99,6 +99,7 @@ func (s *Server) useStore(db *pebblestore.DB, state *kv.State) error {
 	s.meta.Set(table)
 	s.service = client.NewServiceOf(state)
 	s.disk = &onDisk{withMetadata{s.service, s.meta}, db, sync.OnceValue(db.Close), s.config.Node.Logger, newCommitHistogram()}
+	s.disk.followRules()
 	return nil
 }
 

@@ -244,7 +244,7 @@ func (s *Server) permitLeases(ctx context.Context, u *user, allowed prefixes, le
 	if u.account == "" || len(leases) == 0 || allowed.cover(kv.Span{Key: "\x00", End: kv.Last}) {
 		return nil
 	}
-	err := s.read(ctx, false, func(state *kv.State) {
+	err := s.readFrozen(ctx, func(state *kv.State) {
 		for _, lease := range leases {
 			for key := range state.AttachedKeys(lease) {
 				if !allowed.cover(kv.Span{Key: key}) {

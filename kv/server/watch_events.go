@@ -79,7 +79,7 @@ func (s *watchStream) look(h *hold, in interest, now uint64) (b batch, err error
 		room = min(fragmentedBytes, s.config.ClientMemory/16)
 	}
 	var a kv.Answer
-	s.service.View(func(state *kv.State) {
+	s.viewFrozen(func(state *kv.State) {
 		a = state.EachChange(in.Changes, func(p, previous *kv.Pair) bool {
 			if p.ModRevision > now || room < 0 && p.ModRevision > last {
 				return false

@@ -13,6 +13,8 @@ type execution struct {
 	created []*revision
 	// user is that of the command. It is empty while leases expire.
 	user string
+	// rules has no EtcdSizes.
+	rules kv.Rules
 }
 
 func (e *execution) execute(c kv.Command) kv.Answer {
@@ -50,12 +52,18 @@ func (e *execution) commit(v *revision) {
 }
 
 func (e *execution) endTick() {
-	e.tick++
+	const batch = 1000
+	removed := 0
 	for _, l := range e.leases {
-		if l.renewed+l.ttl < e.tick {
+		if l.renewed+l.ttl <= e.tick {
+			removed += 1 + len(e.latest().attached(l.id))
 			e.revoke(l.id)
 		}
+		if e.rules.PacedExpiry && removed >= batch {
+			return
+		}
 	}
+	e.tick++
 }
 
 func (e *execution) grant(g kv.Grant) kv.Outcome {
@@ -136,7 +144,11 @@ func (e *execution) trim() {
 
 func (e *execution) makeRoom(room uint64) kv.Outcome {
 	fits := func(u kv.Limits) bool { return room == 0 || u.Total+room <= e.limits.Total }
+	before := e.model
 	if e.shrink(fits); !fits(e.usage()) {
+		if e.rules.CleanRejections {
+			e.model = before
+		}
 		return kv.Full
 	}
 	return kv.Done
@@ -157,6 +169,10 @@ func (e *execution) admit(ops []kv.Op) kv.Outcome {
 		case o.Kind == kv.KindPut:
 			room += size(&kv.Pair{Key: o.Key, Value: o.Value})
 		}
+	}
+	readsHistory := slices.ContainsFunc(ops, func(o kv.Op) bool { return o.Revision != 0 })
+	if e.rules.CleanRejections && readsHistory && room > 0 && e.usage().Total+room > e.limits.Total {
+		return kv.Full
 	}
 	outcome := e.makeRoom(room)
 	for i := 0; i < len(ops) && outcome == kv.Done; i++ {

@@ -70,7 +70,7 @@ func (w *workload) extend(from machine.NodeID, e applying) {
 		w.Failf(service.Linearizability, "at index %d, node %d applies %s, which no client has sent", e.Index, from, showCommand(e.Command))
 	}
 	before := w.now()
-	next := execution{model: *before}
+	next := execution{model: *before, rules: e.Rules}
 	a := next.execute(c)
 	w.byIndex[e.Index] = &entry{e.Index, e.Command, a.Encode(), next.model}
 	w.log, w.revisions = append(w.log, w.byIndex[e.Index]), append(w.revisions, next.created...)

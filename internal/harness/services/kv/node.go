@@ -138,6 +138,7 @@ type (
 	applying struct {
 		Index   uint64
 		Command string
+		Rules   kv.Rules
 	}
 	applied struct {
 		Index  uint64
@@ -150,8 +151,8 @@ type (
 )
 
 // ReportCommand reports that a replica is about to apply a command.
-func ReportCommand(p *service.Process, index uint64, command string) {
-	p.Report(applying{index, command})
+func ReportCommand(p *service.Process, index uint64, command string, rules kv.Rules) {
+	p.Report(applying{index, command, rules})
 }
 
 // ReportResult reports the result of such a command.
@@ -169,7 +170,7 @@ type reporter struct {
 
 func (r reporter) Apply(index uint64, command string) string {
 	r.p.Compute()
-	ReportCommand(r.p, index, command)
+	ReportCommand(r.p, index, command, kv.Rules{})
 	checkSnapshot := r.probeSnapshot(command)
 	result := r.Service.Apply(index, command)
 	checkSnapshot()

@@ -348,6 +348,7 @@ func (e *etcdFlags) completeStore() (err error) {
 		quota = 1 << 60
 	}
 	e.config.Memory, e.config.KeepLargerLimits = kv.Limits{Total: quota, History: quota}, e.quota == 0
+	e.config.EtcdSizes = true
 	e.setMemory()
 	keep := &e.config.Retention
 	n, err := strconv.ParseUint(cmp.Or(e.retention, "0"), 10, 63)

@@ -40,14 +40,20 @@ type DB struct {
 	options Options
 	pebble  *pebble.DB
 	// current is the store of the state, and last the highest generation in use.
-	current   atomic.Pointer[store]
-	last      atomic.Uint32
-	committed atomic.Pointer[committed]
+	current atomic.Pointer[store]
+	last    atomic.Uint32
+	// committed is the horizon of the last Commit, and swept that of the sweeper.
+	committed, swept atomic.Pointer[horizon]
 	// metadata is the committed metadata table.
 	metadata string
 
-	// writing is held while a store's batch is applied.
-	writing    sync.Mutex
+	// writing guards buffer and batch.
+	writing sync.Mutex
+	buffer  buffer
+	batch   *pebble.Batch
+
+	pins       pins
+	retries    retries
 	sweeper    sweeper
 	wake       chan struct{}
 	closing    chan struct{}
@@ -65,7 +71,8 @@ func Open(o Options) (*DB, *kv.State, error) {
 	if db.pebble, err = pebble.Open(o.Dir, db.pebbleOptions()); err != nil {
 		return nil, nil, fmt.Errorf("open the store in %s: %w", o.Dir, err)
 	}
-	root, current := tables{0, db, db.pebble}, generation(1)
+	db.batch, db.pins.count = db.pebble.NewBatch(), map[horizon]int{}
+	root, current := tables{0, db}, generation(1)
 	root.get(root.key(tableRoot), func(b []byte) {
 		r := wire.NewReader(b)
 		if found := r.Uvarint("format"); found != format {
@@ -76,17 +83,14 @@ func Open(o Options) (*DB, *kv.State, error) {
 	})
 	root.get(root.key(tableMetadata), func(b []byte) { db.metadata = string(b) })
 	s := db.newStore(current)
-	s.set(root.key(tableRoot), wire.AppendUints(nil, format, current))
-	interrupted := root.entries((current + 1).key(0), []byte{0xff})
-	if interrupted.next() { // the generation of a restore that was not committed
-		db.ok(s.batch.DeleteRange((current + 1).key(0), []byte{0xff}, nil))
-	}
-	interrupted.Close()
-	s.Seal()
+	db.write(func(b *buffer) { b.set(root.key(tableRoot), wire.AppendUints(nil, format, current)) })
+	db.drop(current+1, math.MaxUint32) // restores that were not committed
 	s.recover()
+	s.loadIndex()
 	s.Install()
 	db.last.Store(uint32(current))
-	db.committed.Store(&committed{current, s.head.Compacted})
+	db.committed.Store(new(s.horizon()))
+	db.swept.Store(&horizon{})
 	state, err := kv.OpenState(s)
 	if err != nil {
 		return nil, nil, errors.Join(err, db.pebble.Close())
@@ -97,14 +101,11 @@ func Open(o Options) (*DB, *kv.State, error) {
 
 func (db *DB) pebbleOptions() *pebble.Options {
 	o := &pebble.Options{
-		FS: cmp.Or[vfs.FS](db.options.FS, dataFS{vfs.Default}), Logger: logger{db.options.Logger}, FormatMajorVersion: pebble.FormatTableFormatV6, DisableWAL: true,
+		FS: retryingFS{cmp.Or[vfs.FS](db.options.FS, dataFS{vfs.Default}), db}, Logger: logger{db.options.Logger}, EventListener: db.listener(),
+		FormatMajorVersion: pebble.FormatTableFormatV6, DisableWAL: true,
 		// Pebble takes the write buffers out of the cache.
 		CacheSize: db.options.Cache + 2*db.options.MemTable, MemTableSize: uint64(db.options.MemTable), MemTableStopWritesThreshold: 4,
 		L0StopWritesThreshold: 100, FlushSplitBytes: 16 << 20, CompactionConcurrencyRange: func() (int, int) { return 1, 3 },
-		EventListener: &pebble.EventListener{
-			BackgroundError: func(err error) { db.ok(err) },
-			DataCorruption:  func(info pebble.DataCorruptionInfo) { db.ok(info.Details) },
-		},
 	}
 	o.MaxOpenFiles = descriptors.Database()
 	o.Experimental.SpanPolicyFunc = splitTables
@@ -166,8 +167,8 @@ func (db *DB) ok(err error) bool {
 	return false
 }
 
-// Err returns the first failure of a read or write, including those in the
-// background. After it, the DB neither reads nor writes.
+// Err returns the first failure of a read or write, except those that are
+// retried. After it, the DB neither reads nor writes.
 func (db *DB) Err() error {
 	if err := db.err.Load(); err != nil {
 		return *err
@@ -178,47 +179,35 @@ func (db *DB) Err() error {
 // Failed is closed when Err is not nil.
 func (db *DB) Failed() <-chan struct{} { return db.failed }
 
-// apply writes and resets a batch.
-func (db *DB) apply(batch *pebble.Batch) {
-	if db.Err() == nil {
-		db.ok(db.pebble.Apply(batch, pebble.NoSync))
-	}
-	batch.Reset()
-}
-
 // Commit commits the commands or the restore since the last call, together with
 // the records and the metadata table.
 func (db *DB) Commit(records []rsm.Record, metadata string) error {
 	const root = generation(0)
 	s, before := db.current.Load(), *db.committed.Load()
-	batch := db.pebble.NewBatch()        // a concurrent read would seal the store's batch
-	defer func() { _ = batch.Close() }() // it only frees memory
-	s.commit(batch)
-	for _, r := range records {
-		db.ok(batch.Set(root.key(tableRecords, uint64(r.Key)), []byte(r.Value), nil))
-	}
-	if metadata != db.metadata {
-		db.ok(batch.Set(root.key(tableMetadata), []byte(metadata), nil))
-		db.metadata = metadata
-	}
-	if s.generation != before.generation {
-		db.ok(batch.Set(root.key(tableRoot), wire.AppendUints(nil, format, s.generation), nil))
-		db.ok(batch.DeleteRange(generation(1).key(0), s.key(0), nil))
-	}
-	db.apply(batch)
-	if now := (committed{s.generation, s.head.Compacted}); now != before {
-		db.committed.Store(&committed{now.generation, now.compacted})
-		select {
-		case db.wake <- struct{}{}:
-		default:
+	db.write(func(b *buffer) {
+		s.commit(b)
+		for _, r := range records {
+			b.share(root.key(tableRecords, uint64(r.Key)), r.Value)
 		}
+		if metadata != db.metadata {
+			b.share(root.key(tableMetadata), metadata)
+			db.metadata = metadata
+		}
+		if s.generation != before.generation {
+			b.set(root.key(tableRoot), wire.AppendUints(nil, format, s.generation))
+		}
+	})
+	if s.horizon() != before {
+		db.committed.Store(new(s.horizon()))
+		db.wakeSweeper()
 	}
 	return db.Err()
 }
 
 // Record returns a committed record, or "".
 func (db *DB) Record(key uint32) (value string, err error) {
-	root := tables{0, db, db.pebble}
+	db.flush()
+	root := tables{0, db}
 	root.get(root.key(tableRecords, uint64(key)), func(b []byte) { value = string(b) })
 	return value, db.Err()
 }
@@ -228,7 +217,7 @@ func (db *DB) Metadata() string { return db.metadata }
 
 // Sync makes the earlier commits durable.
 func (db *DB) Sync() error {
-	if db.Err() != nil {
+	if db.flush(); db.Err() != nil {
 		return db.Err()
 	}
 	if flushed, err := db.pebble.AsyncFlush(); db.ok(err) {

@@ -45,10 +45,7 @@ func TestPebbleRefinesSpec(t *testing.T) {
 	models := slices.Clone(kvtest.Models)
 	t.Cleanup(func() {
 		kvtest.Models = models
-		require.NoError(t, db.pebble.Flush())
-		close(db.closing)
-		db.background.Wait()
-		require.ErrorContains(t, db.pebble.Close(), "leaked snapshots", "replicas never release theirs")
+		require.NoError(t, db.Close())
 	})
 	for i := range kvtest.Models {
 		kvtest.Models[i].Config.NewState = func() *kv.State {
@@ -121,7 +118,6 @@ func TestFailuresAreNeverResults(t *testing.T) {
 			_, err := snapshot.WriteTo(io.Discard)
 			return err != nil
 		}},
-		"sync": {errorfs.OpCreate, func(db *DB, s *kv.State) bool { return db.Commit(nil, "new") == nil && db.Sync() != nil }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			fs := vfs.NewMem()
@@ -153,18 +149,36 @@ func TestFailuresAreNeverResults(t *testing.T) {
 	}
 }
 
-func BenchmarkPut(b *testing.B) {
-	db, state, err := Open(Options{Dir: b.TempDir(), Logger: discard, Cache: 128 << 20, MemTable: 32 << 20, Recent: 8 << 20})
+// BenchmarkStore uses 100,000 keys, which are written in a scattered order.
+func BenchmarkStore(b *testing.B) {
+	const keys = 100_000
+	db, state, err := Open(Options{Dir: b.TempDir(), Logger: discard, Cache: 128 << 20, MemTable: 8 << 20, Recent: 4 << 20})
 	require.NoError(b, err)
-	commands := make([]string, 100_000)
-	for i := range commands {
-		commands[i] = kv.Command{Do: then(kv.Put(fmt.Sprintf("registry/pods/%09d", i*7919%len(commands)), strings.Repeat("v", 256)))}.Encode()
-	}
-	b.ReportAllocs()
-	for i := 0; b.Loop(); i++ {
-		if state.Apply(0, commands[i%len(commands)]); i%16 == 0 {
+	do(b, state, kv.Resize{Limits: kv.Limits{Total: 1 << 40, History: 1 << 40}})
+	key := func(i int) string { return fmt.Sprintf("registry/pods/%09d", i*7919%keys) }
+	noise := make([]byte, 1<<20)
+	_, _ = rand.Read(noise) // it never fails
+	values := string(noise)
+	put := func(i, size int) {
+		if state.Apply(0, kv.Command{Do: then(kv.Put(key(i), values[i*263%(1<<19):][:size]))}.Encode()); i%16 == 0 {
 			require.NoError(b, db.Commit(nil, ""))
 		}
 	}
+	for i := range keys {
+		put(i, 256)
+	}
+	run := func(name string, f func(i int)) {
+		b.Run(name, func(b *testing.B) {
+			b.ReportAllocs()
+			for i := 0; b.Loop(); i++ {
+				f(i)
+			}
+		})
+	}
+	run("get", func(i int) { state.Get(kv.Get(kv.Span{Key: key(i * 31)})) })
+	run("page of 100", func(i int) { state.Get(kv.Op{Kind: kv.KindGet, Span: kv.Span{Key: key(i), End: kv.Last}, Limit: 100}) })
+	run("put", func(i int) { put(i, 256) })
+	run("put of 100 KiB", func(i int) { put(i, 100<<10) })
+	b.Log(db.pebble.Metrics())
 	require.NoError(b, db.Close())
 }

@@ -104,7 +104,7 @@ func (d draw) command() string {
 		c.Do = kv.Resize{Limits: kv.Limits{Total: pick[uint64](d, 4000, 9000, 1<<30), History: pick[uint64](d, 0, 3000, 9000, 1<<30)}}
 	default:
 		t := &kv.Txn{Else: []kv.Op{d.op()}}
-		for range pick(d, 1, 1, 2, 3, manyEdits+1) {
+		for range pick(d, 1, 1, 2, 3, 5) {
 			t.Then = append(t.Then, d.op())
 		}
 		if d.IntN(3) == 0 {
@@ -116,8 +116,8 @@ func (d draw) command() string {
 	return c.Encode()
 }
 
-// entry is a command, a renumbering or a restore.
-type entry func(*kv.State) string
+// logEntry is a command, a renumbering or a restore.
+type logEntry func(*kv.State) string
 
 // TestPebbleEqualsMemory applies one log to both storages, and compares every
 // result, the accounting, reads and snapshots. Pebble is restarted and crashes
@@ -138,14 +138,17 @@ func differ(t *testing.T, seed uint64, reached map[string]int) {
 	recent := pick(d, 0, 2000, 1<<20)
 	db, disk := open(t, fs, recent)
 	defer func() { require.NoError(t, db.Close()) }()
-	var log []entry
+	rules := []kv.Rules{allRules, {}}[seed%2]
+	memory.SetRules(rules)
+	disk.SetRules(rules)
+	var log []logEntry
 	var results []string
 	images, committed, synced := [][]byte{image(t, memory)}, 0, 0
 	commit := func() {
 		committed = len(log)
 		require.NoError(t, db.Commit([]rsm.Record{{Key: 7, Value: strconv.Itoa(committed)}}, strconv.Itoa(committed)))
 	}
-	apply := func(e entry) string {
+	apply := func(e logEntry) string {
 		log, results = append(log, e), append(results, e(memory))
 		images = append(images, image(t, memory))
 		require.Equal(t, results[len(log)-1], e(disk), "entry %d", len(log))
@@ -159,6 +162,7 @@ func differ(t *testing.T, seed uint64, reached map[string]int) {
 		require.NoError(t, err)
 		if a.Err() != nil {
 			reached[a.Err().Error()]++
+			require.True(t, !rules.CleanRejections || memory.Compacted() == compacted, "a rejected command has compacted")
 		} else if len(a.Results) > 0 && a.Compacted > compacted {
 			reached["automatic compaction"]++
 		}
@@ -197,6 +201,7 @@ func differ(t *testing.T, seed uint64, reached map[string]int) {
 				reached["undone change"]++
 			}
 			db, disk = open(t, fs, recent)
+			disk.SetRules(rules)
 			record, err := db.Record(7)
 			require.NoError(t, err)
 			require.Equal(t, record, db.Metadata())
@@ -228,13 +233,14 @@ func differ(t *testing.T, seed uint64, reached map[string]int) {
 	defer func() { require.NoError(t, fresh.Close()) }()
 	require.NoError(t, state.Restore(bytes.NewReader(images[len(log)])))
 	require.NoError(t, fresh.Commit([]rsm.Record{{Key: 7}}, "metadata"))
+	require.NoError(t, fresh.Sync())
 	require.Equal(t, census(fresh), census(db))
 }
 
 // census counts the entries of each table, in all generations.
 func census(db *DB) map[string]int {
 	count := map[string]int{}
-	e := (&tables{0, db, db.pebble}).entries([]byte{0}, []byte{0xff})
+	e := (&tables{0, db}).entries([]byte{0}, []byte{0xff})
 	defer e.Close()
 	for e.next() {
 		count[string(e.it.Key()[4:5])]++

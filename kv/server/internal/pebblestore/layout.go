@@ -1,5 +1,13 @@
 // Package pebblestore implements kv.Storage on Pebble.
 //
+// # Index
+//
+// An index in memory has every key with its newest version, without large values.
+// Writes, counts and lists of keys never read Pebble, and no read has to skip the
+// entries that Pebble keeps for overwritten and deleted keys. A frozen view is a
+// copy of the index. It needs no Pebble snapshot, because what it reads from Pebble
+// never changes, and is not swept while the view is open.
+//
 // # Transactions
 //
 // Pebble's write-ahead log is off, because the replicated log takes its place.
@@ -80,7 +88,7 @@ func splitTables(start []byte) (_ pebble.SpanPolicy, end []byte, _ error) {
 }
 
 // maxInline is the size of the largest value that is stored with its version.
-// Larger values would slow down scans of the keys.
+// Such values are also in the index.
 const maxInline = 128
 
 // version is a pair without its key.

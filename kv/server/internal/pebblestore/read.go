@@ -1,338 +1,213 @@
 package pebblestore
 
 import (
-	"encoding/binary"
-	"errors"
+	"bytes"
 	"fmt"
 	"iter"
-	"sort"
-	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
-
+	"github.com/tenet-go/tenet/internal/kvindex"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
 )
 
-// tables reads one generation. It reports errors to the DB, and reads nothing
-// once the DB has failed.
-type tables struct {
-	generation
-	db   *DB
-	from pebble.Reader
+// flushThrough makes the versions up to a sequence number visible in Pebble.
+func (s *store) flushThrough(sequence uint64) {
+	if sequence > s.flushed.Load() {
+		s.db.flush()
+		s.flushed.Store(s.totals.sequence)
+	}
 }
 
-// get passes the value of a Pebble key to f, and reports whether it exists.
-func (t *tables) get(key []byte, f func([]byte)) bool {
-	if t.db.Err() != nil {
-		return false
-	}
-	value, closer, err := t.from.Get(key)
-	if err == nil {
-		f(value)
-		err = closer.Close()
-	} else if errors.Is(err, pebble.ErrNotFound) {
-		return false
-	}
-	return t.db.ok(err)
-}
-
-// entries is a Pebble iterator, or nil after a failure.
-type entries struct {
-	db      *DB
-	it      *pebble.Iterator
-	started bool
-}
-
-// entries iterates over the Pebble keys in [lower, upper).
-func (t *tables) entries(lower, upper []byte) entries {
-	e := entries{db: t.db}
-	if t.db.Err() == nil && string(lower) < string(upper) {
-		var err error
-		e.it, err = t.from.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upper})
-		t.db.ok(err)
-	}
-	return e
-}
-
-func (e *entries) next() bool { return e.step((*pebble.Iterator).First, (*pebble.Iterator).Next) }
-func (e *entries) prev() bool { return e.step((*pebble.Iterator).Last, (*pebble.Iterator).Prev) }
-
-func (e *entries) step(first, next func(*pebble.Iterator) bool) bool {
-	if e.it == nil || e.db.Err() != nil {
-		return false
-	}
-	if !e.started {
-		e.started, next = true, first
-	}
-	if next(e.it) {
-		return true
-	}
-	e.db.ok(e.it.Error())
-	return false
-}
-
-// key returns the key within the table.
-func (e *entries) key() []byte { return e.it.Key()[prefixLength:] }
-
-func (e *entries) value() []byte {
-	value, err := e.it.ValueAndErr()
-	e.db.ok(err)
-	return value
-}
-
-func (e *entries) change() change {
-	r := wire.NewReader(e.value())
-	c := readChange(r)
-	e.db.ok(r.End())
-	return c
+// reader reads what the index lacks: older versions and large values. It looks up
+// only Pebble keys that exist and were written once, so it never has to skip
+// obsolete entries. Its lookups share iterators.
+type reader struct {
+	s                *store
+	versions, values entries
+	// lastValue is the key of the value that it has last read from Pebble, and
+	// visible the sequence number up to which values sees them.
+	lastValue, visible uint64
 }
 
 // Close implements kv.Cursor.
-func (e *entries) Close() {
-	if e.it != nil {
-		e.db.ok(e.it.Close())
-		e.it = nil
-	}
+func (r *reader) Close() {
+	r.versions.Close()
+	r.values.Close()
 }
 
-func (t *tables) decode(b []byte) version {
-	r := wire.NewReader(b)
-	v := readVersion(r)
-	t.db.ok(r.End())
-	return v
+// older positions r.versions on the older versions of a key in [from, to).
+func (r *reader) older(key string, from, to uint64) *entries {
+	r.s.flushThrough(r.s.totals.sequence)
+	if lower, upper := r.s.older(key, from), r.s.older(key, to); r.versions.it == nil {
+		r.versions = r.s.entries(lower, upper)
+	} else {
+		r.versions.restart(lower, upper)
+	}
+	return &r.versions
 }
 
-// version returns the version under a Pebble key, or zero.
-func (t *tables) version(key []byte) (v version) {
-	t.get(key, func(b []byte) { v = t.decode(b) })
-	return v
-}
-
-// at returns the last version of a key up to revision, given its newest one.
-func (t *tables) at(key string, newest version, revision uint64) version {
-	if newest.mod <= revision {
-		return newest
+// at returns the last version of a key up to revision, or zero.
+func (r *reader) at(e entry, revision uint64) version {
+	switch {
+	case e.mod <= revision:
+		return e.newest()
+	case e.first <= revision && r.older(e.key(), 0, revision+1).prev():
+		return r.s.decode(r.versions.value())
 	}
-	e := t.entries(t.older(key, 0), t.older(key, revision+1))
-	defer e.Close()
-	if !e.prev() {
-		return version{}
-	}
-	return t.decode(e.value())
+	return version{}
 }
 
 // pair returns nil for the zero version.
-func (t *tables) pair(key string, v version, withValue bool) *kv.Pair {
+func (r *reader) pair(key string, v version, withValue bool) *kv.Pair {
 	if v.mod == 0 {
 		return nil
 	}
-	p := v.pair(key)
-	if withValue && v.value != 0 && !t.get(t.key(tableValues, v.value), func(b []byte) { p.Value = string(b) }) {
-		t.db.ok(fmt.Errorf("the value of key %.100q at revision %d is missing", key, v.mod))
+	if !withValue || v.value == 0 {
+		return v.pair(key)
+	}
+	if p := r.s.recent.find(v.value); p != nil {
+		return p
+	}
+	p, found := v.pair(key), false
+	if p.Value, found = r.value(v.value); !found {
+		r.s.db.ok(fmt.Errorf("the value of key %.100q at revision %d is missing", key, v.mod))
 	}
 	return p
 }
 
-func (t *tables) keys(span kv.Span) entries {
-	if span.End == kv.Last {
-		return t.entries(t.newest(span.Key), t.key(tableNewest+1))
+func (r *reader) value(sequence uint64) (value string, found bool) {
+	s, key, last := r.s, r.s.key(tableValues, sequence), r.lastValue
+	r.lastValue = sequence
+	switch {
+	case last == 0: // an iterator does not pay for one value
+		s.flushThrough(sequence)
+		found = s.get(key, func(b []byte) { value = string(b) })
+		return value, found
+	case r.values.it == nil || sequence > r.visible:
+		s.flushThrough(sequence)
+		r.values.Close()
+		r.visible = s.flushed.Load()
+		r.values = s.entries(s.key(tableValues), s.key(tableValues+1))
+		found = r.values.seek(key)
+	case sequence == last+1:
+		found = r.values.next()
+	default:
+		found = r.values.seek(key)
 	}
-	return t.entries(t.newest(span.Key), t.newest(span.End))
-}
-
-func (t *tables) changes(from uint64) entries {
-	return t.entries(t.key(tableChanges, from), t.key(tableChanges+1))
+	if !found || !bytes.Equal(r.values.it.Key(), key) {
+		return "", false
+	}
+	return string(r.values.value()), true
 }
 
 // Find implements kv.Storage.
 func (s *store) Find(key string, revision uint64, values bool) *kv.Pair {
-	if !s.frozen {
-		if hot, is := s.recent.live[key]; is && hot.mod <= revision {
-			return hot.whole
-		}
-	}
-	s.Seal()
-	return s.pair(key, s.at(key, s.version(s.newest(key)), revision), values)
+	r, e := reader{s: s}, s.entry(key)
+	defer r.Close()
+	return r.pair(e.key(), r.at(e, revision), values)
 }
 
 // Scan implements kv.Storage.
 func (s *store) Scan(span kv.Span, revision uint64, values bool) kv.Cursor {
-	s.Seal()
-	return &keyCursor{s.keys(span), s, revision, values}
+	return &keyCursor{reader{s: s}, s.index.Cursor(kvindex.Span(span.Key, span.End), kvindex.Any), revision, values}
+}
+
+// Live is Scan without the keys that were deleted by revision and not put again.
+func (s *store) Live(span kv.Span, revision uint64, values bool) kv.Cursor {
+	return &keyCursor{reader{s: s}, s.index.Cursor(kvindex.Span(span.Key, span.End), kvindex.LiveAt(revision)), revision, values}
 }
 
 type keyCursor struct {
-	entries
-	s        *store
-	revision uint64
-	values   bool
+	reader
+	keys       kvindex.Cursor[entry]
+	revision   uint64
+	withValues bool
 }
 
 func (c *keyCursor) Next() *kv.Pair {
-	for c.next() {
-		key, newest := string(c.key()), c.s.decode(c.value())
-		if p := c.s.pair(key, c.s.at(key, newest, c.revision), c.values); p != nil {
+	for e := c.keys.Next(); e != nil; e = c.keys.Next() {
+		if p := c.pair(e.key(), c.at(*e, c.revision), c.withValues); p != nil {
 			return p
 		}
 	}
 	return nil
 }
 
+// count returns how many keys of a span exist at revision.
+func (s *store) count(span kv.Span, revision uint64) uint64 {
+	r := reader{s: s}
+	defer r.Close()
+	return s.index.Count(kvindex.Span(span.Key, span.End), revision, func(e entry) bool {
+		return e.created <= revision || r.at(e, revision).version != 0
+	})
+}
+
+// ChangedKeys yields the keys of a span that have changed in revision from or later.
+func (s *store) ChangedKeys(span kv.Span, from uint64) iter.Seq[string] {
+	return s.index.Changed(kvindex.Span(span.Key, span.End), from)
+}
+
+// NextChange returns the revision of a key's first change in revision from or
+// later, or 0.
+func (s *store) NextChange(key string, from uint64) uint64 {
+	r, e := reader{s: s}, s.entry(key)
+	defer r.Close()
+	switch {
+	case e.mod < from:
+		return 0
+	case e.first >= from:
+		return e.first
+	case r.older(key, from, e.mod).next():
+		return s.decode(r.versions.value()).mod
+	}
+	return e.mod
+}
+
+// changes iterates over the changes of revision from and later.
+func (s *store) changes(from uint64) entries {
+	s.flushThrough(s.totals.sequence)
+	if s.frozen {
+		return s.entries(s.key(tableChanges, from), s.key(tableChanges, s.head.Revision+1))
+	}
+	return s.entries(s.key(tableChanges, from), s.key(tableChanges+1))
+}
+
 // Changes implements kv.Storage.
 func (s *store) Changes(from uint64, values kv.Span) kv.Cursor {
-	if r := &s.recent; from >= r.from {
-		return &recentCursor{r.changes[sort.Search(len(r.changes), func(i int) bool { return r.changes[i].ModRevision >= from }):]}
+	if from >= s.recent.from {
+		return s.recent.since(from)
 	}
-	s.Seal()
-	return &changeCursor{s.changes(from), s, values}
+	return &changeCursor{reader{s: s}, s.changes(from), values}
 }
 
 type changeCursor struct {
-	entries
-	s      *store
-	values kv.Span
+	reader
+	changes    entries
+	withValues kv.Span
 }
 
 func (c *changeCursor) Next() *kv.Pair {
-	if !c.next() {
+	if !c.changes.next() {
 		return nil
 	}
-	one := c.change()
-	return c.s.pair(one.key, one.version, c.values.Contains(one.key))
+	one := c.changes.change()
+	return c.pair(one.key, one.version, c.withValues.Contains(one.key))
 }
 
-// recent holds the latest changes in memory, for the watchers that keep up and
-// for the keys that are written often.
-type recent struct {
-	// changes is complete from revision from on. It only grows at its end or is
-	// replaced, so frozen copies can share it.
-	changes []*kv.Pair
-	from    uint64
-	size    int
-	// live has the changes that are the newest version of an existing key. Frozen
-	// copies must not use it.
-	live map[string]hotKey
+func (c *changeCursor) Close() {
+	c.changes.Close()
+	c.reader.Close()
 }
 
-type hotKey struct {
-	version
-	whole *kv.Pair
-}
+// Position returns the last sequence number before a revision.
+func (s *store) Position(revision uint64) uint64 { return s.before(revision).sequence }
 
-// add appends a change. Beyond limit bytes, it keeps what fits into half as many.
-func (r *recent) add(p *kv.Pair, v version, limit int) {
-	size := func(p *kv.Pair) int { return len(p.Key) + len(p.Value) + 256 }
-	if delete(r.live, p.Key); p.Version != 0 {
-		r.live[p.Key] = hotKey{v, p}
+// KeyAt returns the key of the change that follows a sequence number.
+func (s *store) KeyAt(revision, position uint64) (key string) {
+	if p := s.recent.find(position + 1); p != nil {
+		return p.Key
 	}
-	r.changes = append(r.changes, p)
-	if r.size += size(p); r.size <= limit {
-		return
-	}
-	for ; r.size > limit/2; r.changes = r.changes[1:] {
-		old := r.changes[0]
-		if r.size, r.from = r.size-size(old), old.ModRevision+1; r.live[old.Key].whole == old {
-			delete(r.live, old.Key)
-		}
-	}
-	r.changes = append([]*kv.Pair(nil), r.changes...)
-}
-
-type recentCursor struct{ left []*kv.Pair }
-
-func (c *recentCursor) Next() (p *kv.Pair) {
-	if len(c.left) > 0 {
-		p, c.left = c.left[0], c.left[1:]
-	}
-	return p
-}
-
-func (*recentCursor) Close() {}
-
-// LeaseKeys implements kv.Storage.
-func (s *store) LeaseKeys(lease uint64) iter.Seq[string] {
-	return func(yield func(string) bool) {
-		s.Seal()
-		e := s.entries(s.attached(lease, ""), s.attached(lease+1, ""))
-		defer e.Close()
-		for e.next() && yield(string(e.key()[8:])) {
-		}
-	}
-}
-
-// Count implements kv.Storage. A paginated list counts the rest of its range for
-// every page. All but the first count are derived from the page before.
-func (s *store) Count(span kv.Span, revision uint64) uint64 {
-	s.Seal()
-	if revision > s.head.Revision && !s.frozen { // a command may be running
-		return s.count(span, revision)
-	}
-	c := counted{span, min(revision, s.head.Revision), 0}
-	at, before := s.counts.before(c)
-	switch {
-	case at < 0:
-		c.count = s.count(span, c.revision)
-	case before.Key == span.Key:
-		return before.count
-	default:
-		c.count = before.count - s.count(kv.Span{Key: before.Key, End: span.Key}, c.revision)
-	}
-	s.counts.add(at, c)
-	return c.count
-}
-
-func (t *tables) count(span kv.Span, revision uint64) (count uint64) {
-	e := t.keys(span)
-	defer e.Close()
-	for e.next() {
-		b := e.value()
-		mod, n := binary.Uvarint(b)
-		exists := n > 0 && n < len(b) && b[n] != 0
-		if n <= 0 || mod > revision {
-			exists = t.at(string(e.key()), t.decode(b), revision).version != 0
-		}
-		if exists {
-			count++
-		}
-	}
-	return count
-}
-
-// counted is the number of keys in a span at a revision, which never changes.
-type counted struct {
-	kv.Span
-	revision, count uint64
-}
-
-// counts remembers the latest counts.
-type counts struct {
-	mu   sync.Mutex
-	all  [64]counted
-	next int
-}
-
-// before finds the count of the shortest span that extends c's to the left. at is
-// -1 if there is none.
-func (cs *counts) before(c counted) (at int, best counted) {
-	cs.mu.Lock()
-	defer cs.mu.Unlock()
-	at = -1
-	for i, b := range cs.all {
-		// The key "\x00" would stand for kv.Last as the end of the difference.
-		if b.End == c.End && b.revision == c.revision && b.Contains(c.Key) && b.Key >= best.Key && (c.Key != kv.Last || b.Key == c.Key) {
-			at, best = i, b
-		}
-	}
-	return at, best
-}
-
-// add stores c at an index, or in place of the oldest count if that is -1.
-func (cs *counts) add(at int, c counted) {
-	cs.mu.Lock()
-	defer cs.mu.Unlock()
-	if at < 0 {
-		at, cs.next = cs.next, (cs.next+1)%len(cs.all)
-	}
-	cs.all[at] = c
+	s.flushThrough(position + 1)
+	s.get(s.key(tableChanges, revision, position+1), func(b []byte) { key = readChange(wire.NewReader(b)).key })
+	return key
 }

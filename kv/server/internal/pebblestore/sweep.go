@@ -5,6 +5,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/cockroachdb/pebble/v2"
 )
 
 // sweeper removes what the committed compaction has freed. It goes through the
@@ -13,13 +15,60 @@ type sweeper struct {
 	mu sync.Mutex
 	// next is the Pebble key at which the sweep up to target continues.
 	next   []byte
-	target committed
+	target horizon
 }
 
-// committed is what Commit has last written.
-type committed struct {
+// horizon is the oldest data that a store can read.
+type horizon struct {
 	generation
 	compacted uint64
+}
+
+// pins counts the frozen views by their horizon.
+type pins struct {
+	mu    sync.Mutex
+	count map[horizon]int
+}
+
+// pin changes the number of views that keep the sweeper from passing h.
+func (db *DB) pin(h horizon, delta int) {
+	db.pins.mu.Lock()
+	defer db.pins.mu.Unlock()
+	if db.pins.count[h] += delta; db.pins.count[h] > 0 {
+		return
+	}
+	if delete(db.pins.count, h); h != *db.committed.Load() {
+		db.wakeSweeper()
+	}
+}
+
+// sweepable returns the oldest horizon of the last Commit and the frozen views.
+func (db *DB) sweepable() horizon {
+	db.pins.mu.Lock()
+	defer db.pins.mu.Unlock()
+	oldest := *db.committed.Load()
+	for h := range db.pins.count {
+		if h.generation < oldest.generation || h.generation == oldest.generation && h.compacted < oldest.compacted {
+			oldest = h
+		}
+	}
+	return oldest
+}
+
+func (db *DB) wakeSweeper() {
+	select {
+	case db.wake <- struct{}{}:
+	default:
+	}
+}
+
+// drop removes the generations in [from, to).
+func (db *DB) drop(from, to generation) {
+	e := (&tables{0, db}).entries(from.key(0), to.key(0))
+	defer e.Close()
+	if e.next() {
+		db.ok(db.pebble.DeleteRange(from.key(0), to.key(0), pebble.NoSync))
+	}
 }
 
 // sweepBatch is the number of changes that are swept at once.
@@ -47,9 +96,13 @@ func (db *DB) sweep() (more bool) {
 	w := &db.sweeper
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	target := *db.committed.Load()
-	t := tables{target.generation, db, db.pebble}
+	target := db.sweepable()
+	if target != w.target {
+		db.flush() // the Commit must reach Pebble before the removals
+	}
+	t := tables{target.generation, db}
 	if target.generation != w.target.generation {
+		db.drop(1, target.generation)
 		w.next = t.key(tableChanges)
 	} else if again := t.key(tableChanges, w.target.compacted); target != w.target && bytes.Compare(again, w.next) < 0 {
 		w.next = again // the changes of the compacted revision itself were kept
@@ -58,13 +111,13 @@ func (db *DB) sweep() (more bool) {
 
 	batch := db.pebble.NewBatch()
 	defer func() { _ = batch.Close() }() // it only frees memory
-	e := t.entries(w.next, t.key(tableChanges, target.compacted+1))
+	e := t.entries(bytes.Clone(w.next), t.key(tableChanges, target.compacted+1))
 	defer e.Close()
 	var deletions []change
-	n := 0
+	n, swept := 0, target
 	for ; n < sweepBatch && e.next(); n++ {
 		c := e.change()
-		w.next = append(bytes.Clone(e.it.Key()), 0)
+		w.next, swept.compacted = append(append(w.next[:0], e.it.Key()...), 0), c.mod
 		if c.previous.mod != 0 {
 			db.ok(batch.Delete(t.older(c.key, c.previous.mod), nil))
 		}
@@ -78,17 +131,26 @@ func (db *DB) sweep() (more bool) {
 			}
 		}
 	}
-	if len(deletions) > 0 {
-		db.writing.Lock() // a key must not be put between the check and its removal
-		defer db.writing.Unlock()
+	db.apply(batch)
+	db.sweepKeys(target.generation, deletions)
+	if n < sweepBatch {
+		swept = target
 	}
-	for _, c := range deletions {
-		if key := t.newest(c.key); t.version(key).mod == c.mod {
-			db.ok(batch.Delete(key, nil))
+	db.swept.Store(&swept)
+	return n == sweepBatch
+}
+
+// sweepKeys removes the keys that have not been put since their deletions.
+func (db *DB) sweepKeys(g generation, deletions []change) {
+	if s := db.current.Load(); s.generation == g {
+		for _, c := range deletions {
+			db.write(func(b *buffer) {
+				if s.entry(c.key).mod == c.mod {
+					b.delete(s.newest(c.key))
+				}
+			})
 		}
 	}
-	db.apply(batch)
-	return n == sweepBatch
 }
 
 // Defragment removes what compactions have freed, and rewrites Pebble's files

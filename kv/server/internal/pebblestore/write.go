@@ -1,11 +1,10 @@
 package pebblestore
 
 import (
-	"bytes"
 	"sort"
+	"sync/atomic"
 
-	"github.com/cockroachdb/pebble/v2"
-
+	"github.com/tenet-go/tenet/internal/kvindex"
 	"github.com/tenet-go/tenet/internal/kvsnapshot"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
@@ -20,112 +19,77 @@ type store struct {
 	totals totals
 	recent recent
 	counts *counts
-	// frozen means that tables reads a Pebble snapshot.
+	// index changes only within DB.write, where the sweeper may read it.
+	index kvindex.Tree[entry]
+	kvindex.Attached
+	// flushed is a sequence number up to which Pebble has the versions.
+	flushed *atomic.Uint64
+	// frozen means that the store is a view that has not been released.
 	frozen bool
 
-	// batch has the writes since the last Seal, and leases the leases that have
-	// changed since the last Commit.
-	batch  *pebble.Batch
+	// leases has the leases that have changed since the last Commit.
 	leases map[uint64]kvsnapshot.Lease
-	// edited is the version that Edit has returned.
-	edited version
-	// edits counts the calls of Edit since the last Seal. After manyEdits, they
-	// share an iterator, which is faster for the ascending keys of a large delete.
-	edits  int
-	shared entries
-	buffer []byte
+	// edited is what Edit has found, and added counts the changes since Save.
+	edited  entry
+	added   int
+	scratch []byte
 }
 
-// maxBatch is the size at which writes go to Pebble before the revision ends.
-const maxBatch = 1 << 20
-
-const manyEdits = 4
-
 func (db *DB) newStore(g generation) *store {
-	return &store{tables: tables{g, db, db.pebble}, recent: recent{live: map[string]hotKey{}}, counts: &counts{}, batch: db.pebble.NewBatch(), leases: map[uint64]kvsnapshot.Lease{}}
+	return &store{tables: tables{g, db}, counts: &counts{}, flushed: new(atomic.Uint64), leases: map[uint64]kvsnapshot.Lease{}}
 }
 
 // Err implements kv.Storage.
 func (s *store) Err() error { return s.db.Err() }
 
-func (s *store) set(key, value []byte) { s.db.ok(s.batch.Set(key, value, nil)) }
-func (s *store) delete(key []byte)     { s.db.ok(s.batch.Delete(key, nil)) }
-
-// Seal implements kv.Storage. It makes the writes visible to reads.
-func (s *store) Seal() {
-	if s.edits > 0 {
-		s.edits = 0
-		s.shared.Close()
-	}
-	if !s.frozen && !s.batch.Empty() {
-		s.db.writing.Lock()
-		defer s.db.writing.Unlock()
-		s.db.apply(s.batch)
-	}
-}
-
-// spill bounds the batch. It is called between changes, so that Open finds each
-// one whole.
-func (s *store) spill() {
-	if s.batch.Len() > maxBatch {
-		s.Seal()
-	}
-}
+// Seal implements kv.Storage.
+func (*store) Seal() {}
 
 // Edit implements kv.Storage.
 func (s *store) Edit(key string, values bool) *kv.Pair {
-	if hot, is := s.recent.live[key]; is {
-		s.edited = hot.version
-		return hot.whole
-	}
-	if s.edits++; s.edits == manyEdits {
-		s.shared = s.keys(kv.Span{End: kv.Last})
-	}
-	switch at, it := s.newest(key), s.shared.it; {
-	case it == nil:
-		s.edited = s.version(at)
-	case it.SeekGE(at) && bytes.Equal(it.Key(), at):
-		s.edited = s.decode(s.shared.value())
-	default:
-		s.edited = version{}
-		s.db.ok(it.Error())
-	}
-	return s.pair(key, s.edited, values)
+	r := reader{s: s}
+	defer r.Close()
+	s.edited = s.entry(key)
+	return r.pair(s.edited.key(), s.edited.newest(), values)
 }
 
 // AddBase implements kv.Storage.
-func (s *store) AddBase(p *kv.Pair, size uint64) { s.put(p, size) }
+func (s *store) AddBase(p *kv.Pair, size uint64) {
+	s.db.write(func(b *buffer) { s.put(b, entry{}, p, size) })
+}
 
 // put makes p the newest version of its key.
-func (s *store) put(p *kv.Pair, size uint64) version {
-	s.spill()
+func (s *store) put(b *buffer, before entry, p *kv.Pair, size uint64) version {
 	s.totals.sequence++
 	v := version{mod: p.ModRevision, version: p.Version, create: p.CreateRevision, lease: p.Lease, size: size}
 	if len(p.Value) <= maxInline {
 		v.inline = p.Value
 	} else {
 		v.value = s.totals.sequence
-		key := s.key(tableValues, v.value)
-		op := s.batch.SetDeferred(len(key), len(p.Value))
-		copy(op.Key, key)
-		copy(op.Value, p.Value)
-		s.db.ok(op.Finish())
+		b.share(s.key(tableValues, v.value), p.Value)
 	}
-	s.buffer = v.append(s.buffer[:0])
-	s.set(s.newest(p.Key), s.buffer)
+	s.scratch = v.append(s.scratch[:0])
+	b.set(s.newest(p.Key), s.scratch)
+	e := newEntry(p.Key, &v, s.scratch)
+	if before.mod != 0 {
+		b.share(s.older(p.Key, before.mod), before.encoded())
+		if e.first = before.first; e.deleted {
+			e.created = before.created
+		}
+	}
+	s.index.Set(e)
 	return v
 }
 
 // Add implements kv.Storage.
 func (s *store) Add(p *kv.Pair, size uint64) {
-	c := change{before: s.totals, key: p.Key, previous: s.edited}
-	c.version = s.put(p, size)
-	s.buffer = c.append(s.buffer[:0])
-	s.set(s.key(tableChanges, c.mod, s.totals.sequence), s.buffer)
-	if c.previous.mod != 0 {
-		s.buffer = c.previous.append(s.buffer[:0])
-		s.set(s.older(p.Key, c.previous.mod), s.buffer)
-	}
+	c := change{before: s.totals, key: p.Key, previous: s.edited.newest()}
+	s.db.write(func(b *buffer) {
+		c.version = s.put(b, s.edited, p, size)
+		s.scratch = c.append(s.scratch[:0])
+		b.set(s.key(tableChanges, c.mod, s.totals.sequence), s.scratch)
+	})
+	s.added++
 	s.totals.changed += size
 	if c.previous.version != 0 {
 		s.totals.replaced += c.previous.size
@@ -133,12 +97,11 @@ func (s *store) Add(p *kv.Pair, size uint64) {
 	if p.Version == 0 {
 		s.totals.deleted += size
 	}
-	s.recent.add(p, c.version, s.db.options.Recent)
+	s.recent.add(p, s.totals.sequence, s.db.options.Recent)
 }
 
 // before returns the totals of the changes before a revision.
 func (s *store) before(revision uint64) totals {
-	s.Seal()
 	e := s.changes(revision)
 	defer e.Close()
 	if !e.next() {
@@ -149,7 +112,6 @@ func (s *store) before(revision uint64) totals {
 
 // Middle implements kv.Storage.
 func (s *store) Middle(compacted uint64) uint64 {
-	s.Seal()
 	e := s.changes(compacted)
 	defer e.Close()
 	if !e.next() {
@@ -171,35 +133,44 @@ func (s *store) Compact(from, to uint64) kv.Limits {
 	return kv.Limits{Total: replaced + now.deleted - old.deleted, History: now.changed - old.changed}
 }
 
+// Garbage returns the total size of the deletions and the replaced puts.
+func (s *store) Garbage(compacted uint64) uint64 {
+	return s.totals.replaced - s.before(compacted+1).replaced + s.totals.deleted - s.before(compacted).deleted
+}
+
 // Attach implements kv.Storage.
 func (s *store) Attach(lease uint64, key string) {
-	s.set(s.attached(lease, key), nil)
-	s.spill()
+	s.Attached.Attach(lease, key)
+	s.db.write(func(b *buffer) { b.set(s.attached(lease, key), nil) })
 }
 
 // Detach implements kv.Storage.
-func (s *store) Detach(lease uint64, key string) { s.delete(s.attached(lease, key)) }
+func (s *store) Detach(lease uint64, key string) {
+	s.Attached.Detach(lease, key)
+	s.db.write(func(b *buffer) { b.delete(s.attached(lease, key)) })
+}
 
 // SetLease implements kv.Storage.
 func (s *store) SetLease(l kvsnapshot.Lease) { s.leases[l.ID] = l }
 
 // Save implements kv.Storage.
 func (s *store) Save(head kvsnapshot.Header, usage kv.Limits) {
-	s.Seal()
-	s.head, s.usage = head, usage
+	s.prune(pruneBatch + s.added)
+	s.head, s.usage, s.added = head, usage, 0
 }
 
-// commit adds the counters and the changed leases to a batch.
-func (s *store) commit(batch *pebble.Batch) {
+// commit writes the counters and the changed leases.
+func (s *store) commit(b *buffer) {
 	if s.head.Tick != 0 {
-		b := s.totals.append(wire.AppendUints(nil, s.usage.Total, s.usage.History))
-		s.db.ok(batch.Set(s.key(tableCounters), wire.AppendString(b, string(s.head.Append(nil))), nil))
+		s.scratch = s.totals.append(wire.AppendUints(s.scratch[:0], s.usage.Total, s.usage.History))
+		s.scratch = wire.AppendString(s.scratch, string(s.head.Append(make([]byte, 0, 64))))
+		b.set(s.key(tableCounters), s.scratch)
 	}
 	for id, l := range s.leases {
 		if l.TTL == 0 {
-			s.db.ok(batch.Delete(s.key(tableLeases, id), nil))
+			b.delete(s.key(tableLeases, id))
 		} else {
-			s.db.ok(batch.Set(s.key(tableLeases, id), l.Append(nil), nil))
+			b.set(s.key(tableLeases, id), l.Append(s.scratch[:0]))
 		}
 	}
 	if len(s.leases) > 0 {
@@ -222,29 +193,31 @@ func (s *store) recover() {
 	e := s.changes(s.head.Revision + 1)
 	defer e.Close()
 	for e.prev() {
-		c := e.change()
-		s.delete(e.it.Key())
-		s.delete(s.key(tableValues, c.value))
-		s.Detach(c.lease, c.key)
-		s.delete(s.newest(c.key))
-		older := s.older(c.key, c.previous.mod)
-		if v := s.version(older); v.mod != 0 {
-			s.delete(older)
-			s.set(s.newest(c.key), v.append(nil))
-			if v.lease != 0 {
-				s.Attach(v.lease, c.key)
-			}
-		}
-		s.spill()
+		s.db.write(func(b *buffer) {
+			b.delete(e.it.Key())
+			s.undo(b, e.change())
+		})
 	}
-	s.Seal()
+	s.db.flush()
+}
+
+func (s *store) undo(b *buffer, c change) {
+	b.delete(s.key(tableValues, c.value))
+	b.delete(s.attached(c.lease, c.key))
+	b.delete(s.newest(c.key))
+	older := s.older(c.key, c.previous.mod)
+	if v := s.version(older); v.mod != 0 {
+		b.delete(older)
+		b.set(s.newest(c.key), v.append(nil))
+		if v.lease != 0 {
+			b.set(s.attached(v.lease, c.key), nil)
+		}
+	}
 }
 
 // Load implements kv.Storage.
 func (s *store) Load() (head kvsnapshot.Header, usage kv.Limits, leases []kvsnapshot.Lease) {
-	e := s.entries(s.key(tableLeases), s.key(tableLeases+1))
-	defer e.Close()
-	for e.next() {
+	for e := range s.table(tableLeases) {
 		l, err := kvsnapshot.DecodeLease(e.value())
 		s.db.ok(err)
 		leases = append(leases, l)
@@ -254,20 +227,22 @@ func (s *store) Load() (head kvsnapshot.Header, usage kv.Limits, leases []kvsnap
 
 // Freeze implements kv.Storage.
 func (s *store) Freeze() kv.Storage {
-	frozen := &store{tables: tables{s.generation, s.db, nil}, head: s.head, recent: s.recent, counts: s.counts, frozen: true}
-	if s.Err() == nil {
-		frozen.from = s.db.pebble.NewSnapshot()
+	s.db.pin(s.horizon(), 1)
+	return &store{
+		tables: s.tables, head: s.head, totals: s.totals, recent: s.recent, counts: s.counts,
+		index: s.index.Freeze(), Attached: s.Attached.Freeze(), flushed: s.flushed, frozen: true,
 	}
-	return frozen
 }
 
 // Release implements kv.Storage.
 func (s *store) Release() {
-	if s.from != nil {
-		s.db.ok(s.from.Close())
-		s.from = nil
+	if s.frozen {
+		s.frozen = false
+		s.db.pin(s.horizon(), -1)
 	}
 }
+
+func (s *store) horizon() horizon { return horizon{s.generation, s.head.Compacted} }
 
 // Blank implements kv.Storage.
 func (s *store) Blank() kv.Storage { return s.db.newStore(generation(s.db.last.Add(1))) }
