@@ -3,11 +3,13 @@ package server
 import (
 	"context"
 	"log/slog"
+	"math"
 	"slices"
 	"sync"
 	"time"
 
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/mem"
 	"google.golang.org/grpc/status"
 )
 
@@ -19,6 +21,8 @@ const DefaultClientMemory = 320 << 20
 const (
 	smallPool = iota
 	largePool
+	// oversizePool holds one response that exceeds the large pool.
+	oversizePool
 	watchPool
 	pools
 )
@@ -29,6 +33,9 @@ const (
 	uncounted = 4 << 10
 	// maxSmall is the largest cost of a small response.
 	maxSmall = 256 << 10
+	// maxOversize and maxWatching are the limits of the oversize pool and the watch
+	// pool, unless the budget is strict. The former is the cost of gRPC's largest message.
+	maxOversize, maxWatching = min(4<<30, math.MaxInt/4), min(2<<30, math.MaxInt/4)
 	// maxWait is how long a request waits for its turn.
 	maxWait = time.Minute
 	// While requests wait, a client has stallTimeout to receive a response, plus
@@ -72,7 +79,23 @@ type waiter struct {
 func newBudget(size int, logger *slog.Logger) *budget {
 	b := &budget{logger: logger, sending: map[*connection]map[*hold]time.Time{}}
 	b.pools[smallPool].limit, b.pools[largePool].limit, b.pools[watchPool].limit = size/10, size/10*6, size/10*3
+	if size >= DefaultClientMemory {
+		b.pools[oversizePool].limit, b.pools[watchPool].limit = maxOversize, max(b.pools[watchPool].limit, maxWatching)
+	}
 	return b
+}
+
+// strict reports whether the budget is below the default, and so refuses what
+// exceeds it. Other budgets serve what etcd serves, since its clients cannot adapt.
+func (b *budget) strict() bool { return b.pools[oversizePool].limit == 0 }
+
+// reservation returns what to reserve for need bytes that may grow to want. An
+// oversize response takes its whole pool.
+func (b *budget) reservation(need, want int) int {
+	if limit := b.pools[largePool].limit; need <= limit {
+		return min(want, limit)
+	}
+	return max(need, b.pools[oversizePool].limit)
 }
 
 // hold is a part of the budget. One goroutine uses it, until it belongs to a
@@ -86,6 +109,8 @@ type hold struct {
 	pool, size, need, free int
 	// short reports that add has failed, and waited that the hold had its turn.
 	short, waited bool
+	// fields are encoded fields, which the codec adds to a unary response.
+	fields mem.BufferSlice
 }
 
 // hold returns an empty hold for a unary response. The caller must release it.
@@ -127,6 +152,9 @@ func (h *hold) poolFor(size int) int {
 	if limit := h.budget.pools[smallPool].limit; size <= min(maxSmall, limit) && h.conn.held[smallPool] < limit/8 {
 		return smallPool
 	}
+	if size > h.budget.pools[largePool].limit && !h.budget.strict() {
+		return oversizePool
+	}
 	return largePool
 }
 
@@ -137,7 +165,7 @@ func (h *hold) add(n int) bool {
 	}
 	h.lock()
 	defer h.unlock()
-	size := max(h.need, min(h.need+h.need/4, h.budget.pools[largePool].limit))
+	size := h.budget.reservation(h.need, h.need+h.need/4)
 	to := h.poolFor(size)
 	p, own := &h.budget.pools[to], 0
 	if to == h.pool {
@@ -158,11 +186,10 @@ func (h *hold) fit(build func() error) error {
 		if err := build(); err != nil || !h.short {
 			return err
 		}
-		limit := h.budget.pools[largePool].limit
-		if h.need > limit {
+		if h.need > max(h.budget.pools[largePool].limit, h.budget.pools[oversizePool].limit) {
 			return errResponseTooLarge
 		}
-		if err := h.wait(min(4*h.need, limit)); err != nil {
+		if err := h.wait(h.budget.reservation(h.need, 4*h.need)); err != nil {
 			return err
 		}
 	}
@@ -223,7 +250,7 @@ func (b *budget) stalled(w *waiter) (all []*connection) {
 		return nil
 	}
 	for c, holds := range b.sending {
-		allowed := stallTimeout + time.Duration(c.held[smallPool]+c.held[largePool])*(time.Second/minRate)
+		allowed := stallTimeout + time.Duration(c.held[smallPool]+c.held[largePool]+c.held[oversizePool])*(time.Second/minRate)
 		for h, since := range holds {
 			if h.pool == w.pool && time.Since(since) > allowed {
 				all = append(all, c)
@@ -259,11 +286,12 @@ func (h *hold) split(n int) *hold {
 	return part
 }
 
-// awaitClient marks the whole reservation as waiting for the client to receive it.
+// awaitClient marks the counted bytes as waiting for the client to receive it.
 // Only encode and release may follow.
 func (h *hold) awaitClient() {
 	h.lock()
 	defer h.unlock()
+	h.move(h.pool, min(h.size, h.need))
 	if sending := h.budget.sending[h.conn]; sending != nil {
 		sending[h] = time.Now()
 	}

@@ -23,7 +23,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sample"
 )
 
-// tight has room for one response with the 40 pairs of fillRange.
+// tight has room for 40 pairs of 25 KB in one sorted response, or in two that are in key order.
 var tight = Config{ClientMemory: 4 << 20, MaxRequest: 64 << 10}
 
 func fillRange(t *testing.T, conn *clientv3.Client, prefix string, n, size int) {
@@ -45,12 +45,12 @@ func used(s *Server) (all [pools]int) {
 
 // stall sends requests on a new connection, reads no response, and returns the
 // last stream.
-func (c *three) stall(s *Server, times int, method string, request any) (stream grpc.ClientStream) {
+func (c *three) stall(s *Server, times int, method string, request any, options ...grpc.CallOption) (stream grpc.ClientStream) {
 	conn := must(grpc.NewClient("passthrough:///"+s.config.Listen, grpc.WithContextDialer(c.net.Host("client").Dial),
 		grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithStaticStreamWindowSize(64<<10)))
 	c.t.Cleanup(func() { _ = conn.Close() })
 	for range times {
-		stream = must(conn.NewStream(c.t.Context(), &grpc.StreamDesc{ServerStreams: true}, method))
+		stream = must(conn.NewStream(c.t.Context(), &grpc.StreamDesc{ServerStreams: true}, method, options...))
 		require.NoError(c.t, stream.SendMsg(request))
 	}
 	return stream
@@ -65,8 +65,9 @@ func TestScenarioH45_LargeRangesAreServedInTurnOrRefused(t *testing.T) {
 			all.Go(func() { assert.Len(t, must(conn.Get(ctx, "a", clientv3.WithPrefix())).Kvs, 40) })
 		}
 		all.Wait()
-		fillRange(t, conn, "ab", 20, 25_000)
-		require.ErrorContains(t, failure(conn.Get(ctx, "a", clientv3.WithPrefix())), "use a limit or RangeStream")
+		fillRange(t, conn, "ab", 20, 60_000)
+		fillRange(t, conn, "b", 10, 60_000)
+		require.ErrorContains(t, failure(conn.Get(ctx, "a", clientv3.WithFromKey())), "use a limit or RangeStream")
 		require.ErrorContains(t, failure(conn.Get(ctx, "a", clientv3.WithPrefix(), clientv3.WithSort(clientv3.SortByModRevision, clientv3.SortAscend))), "--client-memory")
 		last := must(conn.Get(ctx, "a", clientv3.WithLastRev()...))
 		require.Equal(t, []any{"ab019", int64(60), true}, []any{string(last.Kvs[0].Key), last.Count, last.More})
@@ -123,7 +124,7 @@ func TestRequestsWithShortDeadlinesDisconnectAStalledClient(t *testing.T) {
 	simulate(t, tight, func(t *testing.T, c *three) {
 		conn := c.dial(c.leader)
 		fillRange(t, conn, "a", 40, 25_000)
-		c.stall(c.leader, 1, pb.KV_Range_FullMethodName, &pb.RangeRequest{Key: []byte("a"), RangeEnd: []byte("b")})
+		c.stall(c.leader, 2, pb.KV_Range_FullMethodName, &pb.RangeRequest{Key: []byte("a"), RangeEnd: []byte("b")})
 		time.Sleep(2 * stallTimeout)
 		require.Error(t, failure(conn.Get(within(t, 100*time.Millisecond), "a", clientv3.WithPrefix())))
 		require.NoError(t, failure(conn.Get(within(t, 100*time.Millisecond), "a", clientv3.WithPrefix())))

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/encoding"
+	_ "google.golang.org/grpc/encoding/gzip" // for requests
 	grpcproto "google.golang.org/grpc/encoding/proto"
 	"google.golang.org/grpc/mem"
 	"google.golang.org/grpc/peer"
@@ -27,6 +28,15 @@ func (b *budget) codec() grpc.ServerOption {
 	return grpc.ForceServerCodecV2(codec{encoding.GetCodecV2(grpcproto.Name), b})
 }
 
+// respondUncompressed keeps gRPC from compressing the responses to a compressed
+// request. It would queue copies that the budget cannot count.
+func respondUncompressed(ctx context.Context) error {
+	if stream, is := grpc.ServerTransportStreamFromContext(ctx).(interface{ RecvCompress() string }); is && stream.RecvCompress() != "" {
+		return grpc.SetSendCompressor(ctx, encoding.Identity)
+	}
+	return nil
+}
+
 // encoded is a message that is the concatenation of buffers. Sending it does not
 // take over the sender's references.
 type encoded mem.BufferSlice
@@ -43,17 +53,18 @@ func (c codec) Marshal(v any) (mem.BufferSlice, error) {
 	h := attached.(*hold)
 	defer h.release()
 	buffer, err := h.encode(v.(proto.Message), 1)
-	return mem.BufferSlice{buffer}, err
+	return append(h.fields, buffer), err // gRPC frees them in this order
 }
 
 // attach passes the reservation on to the response of a unary request.
 func attach[M proto.Message](h *hold, response M) M {
-	if max(h.need, h.size) <= h.free {
+	if max(h.need, h.size) <= h.free && h.fields == nil {
 		return response
 	}
 	h.lock()
 	part := h.split(h.need)
 	h.unlock()
+	part.fields = h.fields
 	h.budget.attached.Store(response, part)
 	context.AfterFunc(h.ctx, func() { part.budget.discard(response) })
 	return response
@@ -81,13 +92,17 @@ func (h *hold) encode(m proto.Message, messages int) (mem.Buffer, error) {
 	if err != nil {
 		return nil, err
 	}
+	fields := 0
+	if h.fields != nil {
+		fields = h.size
+	}
 	h.lock()
 	defer h.unlock()
 	sending := h.budget.sending[h.conn]
 	if sending == nil { // the connection is closed, so gRPC drops the message
 		return mem.SliceBuffer(data), nil
 	}
-	part := h.split(cap(data) + min(messages, maxQueued)*queuedCost)
+	part := h.split(fields + cap(data) + min(messages, maxQueued)*queuedCost)
 	sending[part] = time.Now()
 	// gRPC never frees a buffer that it queues just as the stream is canceled.
 	return mem.NewBuffer(&data, releaser{part, runtime.AddCleanup(&data, (*hold).release, part)}), nil

@@ -99,8 +99,9 @@ type Config struct {
 	Cache int64
 	// Retention configures automatic compaction.
 	Retention Retention
-	// ClientMemory limits the memory of responses and watchers, in bytes. One
-	// response can have about 30% of it. It must be at least 16 times MaxRequest.
+	// ClientMemory limits the memory of responses and watchers, in bytes. Below
+	// the default, the limit is strict. Otherwise watchers and one response at a
+	// time may exceed it. It must be at least 16 times MaxRequest.
 	// 0 means DefaultClientMemory, or that minimum if it is larger.
 	ClientMemory int
 	// MaxRequest is the maximum request size in bytes. 0 means 1.5 MiB, as in

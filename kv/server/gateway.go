@@ -30,8 +30,8 @@ import (
 )
 
 const (
-	// maxGatewayResponse bounds a message before it is converted to JSON.
-	maxGatewayResponse = 64 << 20
+	// maxGatewayResponse bounds a message before it is converted to JSON, as in etcd.
+	maxGatewayResponse = 1<<31 - 1
 	// requestTimeout bounds the time to receive an HTTP request, except for the
 	// body of a stream, and to send a response that is not the gateway's.
 	requestTimeout = 30 * time.Second

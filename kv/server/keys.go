@@ -105,6 +105,9 @@ func (s keys) Txn(ctx context.Context, r *pb.TxnRequest) (*pb.TxnResponse, error
 	var a kv.Answer
 	if !t.ReadOnly() || (kv.Command{Do: t}).Check() != nil || !s.user(ctx).may(t) {
 		a, err = s.write(h, t) // write also reports why it is rejected
+		if errors.Is(err, kv.ErrTooLarge) && !s.budget.strict() {
+			a, err = s.writeLarge(h, t)
+		}
 	} else {
 		a, err = s.look(h, t, serializable(r))
 	}
@@ -147,6 +150,9 @@ func (s keys) look(h *hold, t *kv.Txn, serializable bool) (a kv.Answer, err erro
 		return a, err
 	}
 	s.view(hasRange(t), func(state reader) { a = state.Look(t) })
+	if a.Outcome == kv.TooLarge {
+		return s.lookLarge(h, t)
+	}
 	h.need = resultsCost(a)
 	return a, cmp.Or(s.storeErr(), a.Err())
 }

@@ -64,6 +64,9 @@ func (s keys) Range(ctx context.Context, r *pb.RangeRequest) (*pb.RangeResponse,
 	}
 	h := s.budget.hold(ctx)
 	defer h.release()
+	if get.End != "" && plain(r) && !r.CountOnly {
+		return s.rangeInOrder(h, r, get)
+	}
 	revision, read, err := s.gather(h, r, get)
 	if err != nil {
 		return nil, err

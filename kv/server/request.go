@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -23,7 +24,7 @@ import (
 
 // unary intercepts every unary request.
 func (s *Server) unary(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
-	if err := s.admit(ctx); err != nil {
+	if err := cmp.Or(s.admit(ctx), respondUncompressed(ctx)); err != nil {
 		return nil, err
 	}
 	if proto.Size(request.(proto.Message)) > s.config.MaxRequest {
@@ -41,7 +42,7 @@ func (s *Server) streaming(service any, stream grpc.ServerStream, info *grpc.Str
 	if err := s.awaitElection(stream.Context()); err != nil {
 		return err
 	}
-	handled, err := false, s.admit(stream.Context())
+	handled, err := false, cmp.Or(s.admit(stream.Context()), respondUncompressed(stream.Context()))
 	if err == nil {
 		err = etcdError(s.guarded(stream, info.FullMethod, func(stream grpc.ServerStream) error {
 			handled = true
@@ -140,9 +141,12 @@ func receive[R any](ctx context.Context, fail context.CancelCauseFunc, next func
 	return requests
 }
 
-// limited bounds how long a request waits for a majority.
+// timeout returns how long a request waits for a majority.
+func (s *Server) timeout() time.Duration { return 5*time.Second + 2*s.config.Node.ElectionTimeout }
+
+// limited returns a context that ends after the timeout.
 func (s *Server) limited(ctx context.Context) (context.Context, context.CancelFunc) {
-	return context.WithTimeoutCause(ctx, 5*time.Second+2*s.config.Node.ElectionTimeout, rpctypes.ErrGRPCTimeout)
+	return context.WithTimeoutCause(ctx, s.timeout(), rpctypes.ErrGRPCTimeout)
 }
 
 // blame replaces an error by the reason why ctx has ended, if it has.
@@ -167,9 +171,18 @@ func (s *Server) do(ctx context.Context, u *user, action kv.Action) (kv.Answer, 
 	} else if err != nil {
 		return kv.Answer{}, status.Error(codes.InvalidArgument, err.Error())
 	}
-	ctx, cancel := s.limited(ctx)
+	size := payload(action)
+	ctx, cancel := context.WithTimeoutCause(ctx, s.timeout()+uploadTime(size), rpctypes.ErrGRPCTimeout)
 	defer cancel()
-	if _, renews := action.(kv.Renew); renews {
+	if size >= largeWrite {
+		done, err := s.awaitUpload(ctx, size)
+		if err != nil {
+			s.metrics.failedProposals.Add(1)
+			return kv.Answer{}, err
+		}
+		defer done()
+	}
+	if _, renews := action.(kv.Renew); renews || size >= largeWrite {
 		ctx = noDeadline{ctx}
 	}
 	s.metrics.pendingProposals.Add(1)

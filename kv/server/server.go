@@ -16,6 +16,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb"
+	"golang.org/x/sync/semaphore"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	healthpb "google.golang.org/grpc/health/grpc_health_v1"
@@ -41,6 +42,7 @@ type Server struct {
 	store   *client.Store
 	grpc    *grpc.Server
 	budget  *budget
+	uploads *semaphore.Weighted // bytes of large writes
 	access  access
 	// updating is held by the one call of updateMetadata that runs.
 	updating chan struct{}
@@ -111,6 +113,7 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 	s.exporting = make(chan struct{}, 1)
 	s.updating = make(chan struct{}, 1)
 	s.keyring, s.reconfiguring = ring, make(chan struct{}, 1)
+	s.uploads = semaphore.NewWeighted(maxUploads)
 	s.lastLease.Store(rand.Uint64())
 	s.conns.max, s.conns.logger = int64(descriptors.Connections()), c.Node.Logger
 	s.config.Node.Network = peerNetwork{cmp.Or(c.Node.Network, transport.TCP), &s.conns, &s.metrics.peers}

@@ -98,7 +98,7 @@ serves etcd's API.`,
 func memoryFlags(f *pflag.FlagSet, c *server.Config) (set func()) {
 	f.BoolVar(&c.InMemory, "in-memory", false, "keep the whole store in memory, instead of in a database in the data directory")
 	cache := f.Uint32("cache", server.DefaultCache>>20, "size of the database's block cache, in `MiB`")
-	clientMemory := f.Uint16("client-memory", server.DefaultClientMemory>>20, "limit the memory of responses and watchers, in `MiB`; one response can have 30% of it")
+	clientMemory := f.Uint16("client-memory", server.DefaultClientMemory>>20, "limit the memory of responses and watchers, in `MiB`; unless it is below the default, watchers and one response at a time may exceed it")
 	return func() {
 		c.Cache = int64(*cache) << 20
 		if f.Changed("client-memory") { // the default grows with --max-request-bytes
