@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
@@ -16,6 +17,8 @@ type connection interface {
 	get(ctx context.Context, key string) (size int, err error)
 	// watch tells the revisions in which a key changes, until it fails.
 	watch(ctx context.Context, key string, from int64, tell func(revision int64)) error
+	// api returns etcd's client, for all other requests.
+	api() *clientv3.Client
 	Close() error
 }
 
@@ -26,6 +29,8 @@ func dialTheirs(_ context.Context, c *cluster, node int) (connection, error) {
 	conn, err := dial(c.endpoints[node])
 	return theirs{conn}, err
 }
+
+func (c theirs) api() *clientv3.Client { return c.Client }
 
 func (c theirs) put(ctx context.Context, key, value string) (int64, error) {
 	r, err := c.Put(ctx, key, value)
@@ -57,14 +62,24 @@ func (c theirs) watch(ctx context.Context, key string, from int64, tell func(int
 
 // ours is package kv/client, at the port of the peers.
 type ours struct {
-	*replicated.Client
+	theirs
+	peer  *replicated.Client
 	store *client.Store
 }
 
 func dialOurs(ctx context.Context, c *cluster, node int) (connection, error) {
 	conn, err := replicated.Dial(ctx, c.peers[node:node+1], replicated.ClientConfig{})
-	return ours{conn, client.New(conn)}, err
+	if err != nil {
+		return nil, err
+	}
+	api, err := dial(c.endpoints[node])
+	if err != nil {
+		return nil, errors.Join(err, conn.Close())
+	}
+	return ours{theirs{api}, conn, client.New(conn)}, nil
 }
+
+func (c ours) Close() error { return errors.Join(c.peer.Close(), c.theirs.Close()) }
 
 func (c ours) put(ctx context.Context, key, value string) (int64, error) {
 	a, err := c.store.Txn(ctx, kv.Txn{Then: []kv.Op{kv.Put(key, value)}})

@@ -11,6 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -94,14 +96,23 @@ func TestFaults(t *testing.T) {
 			}
 			require.NoError(t, err)
 			require.Empty(t, seen.Violation, "see %s", seen.Evidence)
-			t.Logf("faults: %v", seen.Faults)
+			t.Logf("faults: %v; successful requests: %v", seen.Faults, r.succeeded())
 
-			// The judges can fail: the second read misses the first put.
+			// The checkers can fail. The numbers are those of the operations of prologue.
 			ops := r.reports[0].KeyValue
-			ops[2].Output = ops[0].Output
-			ours, theirs := r.judge(t, t.TempDir())
-			require.Equal(t, engine.Invalid, ours)
-			require.Equal(t, validate.Failure, theirs.Linearization.Status)
+			for name, falsify := range map[string]func([]porcupine.Operation){
+				"a stale read": func(ops []porcupine.Operation) { ops[3].Output = ops[0].Output },
+				"a revocation of another lease": func(ops []porcupine.Operation) {
+					ops[4].Input = etcdmodel.EtcdRequest{Type: etcdmodel.LeaseRevoke, LeaseRevoke: &etcdmodel.LeaseRevokeRequest{LeaseID: 1}}
+				},
+				"a read of a compacted revision": func(ops []porcupine.Operation) { ops[7].Output = ops[5].Output },
+			} {
+				r.reports[0].KeyValue = slices.Clone(ops)
+				falsify(r.reports[0].KeyValue)
+				ours, theirs := r.judge(t, t.TempDir())
+				require.Equal(t, engine.Invalid, ours, name)
+				require.Equal(t, validate.Failure, theirs.Linearization.Status, name)
+			}
 		})
 	}
 }
@@ -110,6 +121,9 @@ func TestFaults(t *testing.T) {
 type record struct {
 	reports []report.ClientReport
 	changes []etcdmodel.EtcdRequest
+	granted []int64 // the leases in changes
+	// followed is the last revision in changes. No compaction goes beyond it.
+	followed atomic.Int64
 }
 
 func (r *record) suffer(ctx context.Context, c *processtest.Cluster) error {
@@ -122,21 +136,19 @@ func (r *record) suffer(ctx context.Context, c *processtest.Cluster) error {
 	for _, m := range c.Members {
 		endpoints = append(endpoints, "unix://"+socket(c.Dir, m.ID))
 	}
-	first := must(clients.NewClient(endpoints))
-	if err := errors.Join(failure(first.Get(ctx, "a")), failure(first.Put(ctx, "a", "first")), failure(first.Get(ctx, "a"))); err != nil {
+	following, stop := context.WithCancel(ctx)
+	var follower sync.WaitGroup
+	defer follower.Wait()
+	defer stop()
+	follower.Go(func() { r.follow(following, endpoints) })
+	if err := r.prologue(ctx, must(clients.NewClient(endpoints))); err != nil {
 		return err
 	}
 	var working []func(context.Context)
 	for i := range 2 * nodes {
-		w := &worker{RecordingClient: must(clients.NewClient(endpoints[i%nodes:][:1])), Rand: c.Random(uint64(100 + i))}
+		w := &worker{RecordingClient: must(clients.NewClient(endpoints[i%nodes:][:1])), Rand: c.Random(uint64(100 + i)), followed: &r.followed}
 		watcher := must(clients.NewClient(endpoints[i%nodes:]))
-		working = append(working, w.work, func(ctx context.Context) {
-			for range watcher.Watch(ctx, "a"[:i%2], 1, true, true, true) {
-				if rand.IntN(10) == 0 {
-					_ = watcher.RequestProgress(ctx) // it fails with the server
-				}
-			}
-		})
+		working = append(working, w.work, func(ctx context.Context) { keepWatching(ctx, watcher, "a"[:i%2]) })
 	}
 	c.Suffer(ctx, *faultTime, c.AllDecks(), working...)
 	last := must(clients.NewClient(endpoints))
@@ -144,35 +156,117 @@ func (r *record) suffer(ctx context.Context, c *processtest.Cluster) error {
 	if err != nil {
 		return fmt.Errorf("the faults are over, and a read fails: %w", err)
 	}
-	err = r.readChanges(ctx, endpoints, end.Header.Revision)
+	err = r.await(ctx, end.Header.Revision)
+	stop()
+	follower.Wait()
 	r.reports = clients.Reports()
 	r.dropLost()
+	r.addUncertainCompactions()
 	return err
+}
+
+// prologue makes eight requests before the faults, among them one of each type.
+func (r *record) prologue(ctx context.Context, c *recording.RecordingClient) error {
+	if _, err := c.Get(ctx, "a"); err != nil {
+		return err
+	}
+	lease, err := c.LeaseGrant(ctx, leaseTTL)
+	if err != nil {
+		return err
+	}
+	err = errors.Join(failure(c.PutWithLease(ctx, "a", "first", int64(lease.ID))), failure(c.Get(ctx, "a")), failure(c.LeaseRevoke(ctx, int64(lease.ID))),
+		failure(c.Get(ctx, "a", clientv3.WithRev(2))), r.await(ctx, 3), failure(c.Compact(ctx, 3)))
+	_, _ = c.Get(ctx, "a", clientv3.WithRev(2)) // it is recorded
+	return err
+}
+
+// await waits until follow has read a revision.
+func (r *record) await(ctx context.Context, revision int64) error {
+	for r.followed.Load() < revision {
+		if processtest.Sleep(ctx, 10*time.Millisecond); ctx.Err() != nil {
+			return fmt.Errorf("a watch has delivered revision %d, expected %d", r.followed.Load(), revision)
+		}
+	}
+	return nil
+}
+
+// keepWatching resumes at the compacted revision whenever a compaction ends the watch.
+func keepWatching(ctx context.Context, c *recording.RecordingClient, prefix string) {
+	for from := int64(1); ctx.Err() == nil; {
+		for response := range c.Watch(ctx, prefix, from, true, true, true) {
+			if from = max(from, response.CompactRevision); rand.IntN(10) == 0 {
+				_ = c.RequestProgress(ctx) // it fails with the server
+			}
+		}
+	}
 }
 
 func failure[T any](_ T, err error) error { return err }
 
-// readChanges reads the history of the store, where etcd's tests read its log.
-func (r *record) readChanges(ctx context.Context, endpoints []string, last int64) error {
+// follow reads the history of the store, where etcd's tests read its log.
+func (r *record) follow(ctx context.Context, endpoints []string) {
 	conn := must(dial(endpoints...))
 	defer func() { _ = conn.Close() }()
-	for response := range conn.Watch(ctx, "", clientv3.WithPrefix(), clientv3.WithRev(1)) {
-		for _, e := range response.Events {
-			if int(e.Kv.ModRevision) == len(r.changes)+2 {
-				r.changes = append(r.changes, etcdmodel.EtcdRequest{Type: etcdmodel.Txn, Txn: &etcdmodel.TxnRequest{}})
+	for response := range conn.Watch(ctx, "", clientv3.WithPrefix(), clientv3.WithRev(1), clientv3.WithPrevKV()) {
+		for events := response.Events; len(events) > 0; {
+			revision, n := events[0].Kv.ModRevision, 1
+			for n < len(events) && events[n].Kv.ModRevision == revision {
+				n++
 			}
-			op := etcdmodel.EtcdOperation{Type: etcdmodel.DeleteOperation, Delete: etcdmodel.DeleteOptions{Key: string(e.Kv.Key)}}
-			if e.Type == clientv3.EventTypePut {
-				op = etcdmodel.EtcdOperation{Type: etcdmodel.PutOperation, Put: etcdmodel.PutOptions{Key: string(e.Kv.Key), Value: etcdmodel.ToValueOrHash(string(e.Kv.Value))}}
-			}
-			txn := r.changes[e.Kv.ModRevision-2].Txn
-			txn.OperationsOnSuccess = append(txn.OperationsOnSuccess, op)
-		}
-		if len(r.changes)+1 >= int(last) {
-			return nil
+			r.addRevision(events[:n])
+			r.followed.Store(revision)
+			events = events[n:]
 		}
 	}
-	return fmt.Errorf("a watch has told %d of %d revisions", len(r.changes), last-1)
+}
+
+// addRevision adds the requests behind the events of a revision. Only a revocation
+// begins with a delete.
+func (r *record) addRevision(events []*clientv3.Event) {
+	if e := events[0]; e.Type == clientv3.EventTypeDelete {
+		r.changes = append(r.changes, etcdmodel.EtcdRequest{Type: etcdmodel.LeaseRevoke, LeaseRevoke: &etcdmodel.LeaseRevokeRequest{LeaseID: e.PrevKv.GetLease()}})
+		return
+	}
+	txn := &etcdmodel.TxnRequest{}
+	for _, e := range events {
+		key, lease := string(e.Kv.Key), e.Kv.Lease
+		op := etcdmodel.EtcdOperation{Type: etcdmodel.DeleteOperation, Delete: etcdmodel.DeleteOptions{Key: key}}
+		if e.Type == clientv3.EventTypePut {
+			op = etcdmodel.EtcdOperation{Type: etcdmodel.PutOperation, Put: etcdmodel.PutOptions{Key: key, Value: etcdmodel.ToValueOrHash(string(e.Kv.Value)), LeaseID: lease}}
+		}
+		if lease != 0 && !slices.Contains(r.granted, lease) {
+			r.granted = append(r.granted, lease)
+			r.changes = append(r.changes, etcdmodel.EtcdRequest{Type: etcdmodel.LeaseGrant, LeaseGrant: &etcdmodel.LeaseGrantRequest{LeaseID: lease}})
+		}
+		txn.OperationsOnSuccess = append(txn.OperationsOnSuccess, op)
+	}
+	r.changes = append(r.changes, etcdmodel.EtcdRequest{Type: etcdmodel.Txn, Txn: txn})
+}
+
+// addUncertainCompactions lists each compaction without a response as a change.
+// Events do not show whether it happened, and etcd's checker would assume that it
+// did not. Now it considers both.
+func (r *record) addUncertainCompactions() {
+	for _, client := range r.reports {
+		for _, op := range client.KeyValue {
+			if request := op.Input.(etcdmodel.EtcdRequest); request.Compact != nil && op.Output.(etcdmodel.MaybeEtcdResponse).Error != "" {
+				r.changes = append(r.changes, request)
+			}
+		}
+	}
+}
+
+// succeeded counts the successful requests of each type.
+func (r *record) succeeded() map[etcdmodel.RequestType]int {
+	counts := map[etcdmodel.RequestType]int{}
+	for _, client := range r.reports {
+		for _, op := range client.KeyValue {
+			if response := op.Output.(etcdmodel.MaybeEtcdResponse); response.Error == "" && response.ClientError == "" {
+				counts[op.Input.(etcdmodel.EtcdRequest).Type]++
+			}
+		}
+	}
+	return counts
 }
 
 // dropLost removes the transactions without an answer whose values the store has
@@ -181,6 +275,9 @@ func (r *record) readChanges(ctx context.Context, endpoints []string, last int64
 func (r *record) dropLost() {
 	put := map[etcdmodel.PutOptions]bool{}
 	for _, change := range r.changes {
+		if change.Txn == nil {
+			continue
+		}
 		for _, op := range change.Txn.OperationsOnSuccess {
 			put[op.Put] = op.Type == etcdmodel.PutOperation
 		}
@@ -214,16 +311,18 @@ func (r *record) judge(t *testing.T, dir string) (ours engine.Outcome, theirs va
 	theirs = validate.ValidateAndReturnVisualize(zap.NewNop(), validate.Config{}, r.reports, r.changes, 3*time.Minute)
 	if v.Outcome == engine.Valid {
 		t.Logf("%d operations (%d answered), %d revisions, %d events told; ours: %v; Porcupine: %v; watches: %v; old revisions: %v",
-			v.Operations, v.Known, len(r.changes), events, v.Outcome, theirs.Linearization.Result, theirs.Watch, theirs.Serializable)
+			v.Operations, v.Known, r.followed.Load(), events, v.Outcome, theirs.Linearization.Result, theirs.Watch, theirs.Serializable)
 	}
 	return v.Outcome, theirs
 }
 
-// worker reads and changes four keys at one server. Each change puts a value of
-// its own, by which dropLost knows it.
+// worker reads and changes four keys at one server. Each transaction puts a value
+// of its own, by which dropLost knows it.
 type worker struct {
 	*recording.RecordingClient
 	*rand.Rand
+	followed *atomic.Int64
+	lease    int64 // or 0
 }
 
 func (w *worker) work(ctx context.Context) {
@@ -242,13 +341,17 @@ func (w *worker) step(ctx context.Context, value string) error {
 	if err != nil {
 		return err
 	}
-	switch w.IntN(5) {
+	switch w.IntN(8) {
 	case 0:
-		return failure(w.Range(ctx, "a", "z", 1+w.Int64N(read.Header.Revision), 0, false))
+		return failure(w.Range(ctx, "a", "z", max(1, read.Header.Revision-w.Int64N(30)), 0, false))
 	case 1:
 		return failure(w.Txn(ctx).Then(clientv3.OpGet(key), clientv3.OpGet(other)).Commit())
 	case 2:
 		return failure(w.Put(ctx, key, value))
+	case 3:
+		return failure(w.Compact(ctx, max(1, w.followed.Load()-w.Int64N(30))))
+	case 4, 5:
+		return w.useLease(ctx, key, other, value)
 	}
 	revision := int64(0)
 	if len(read.Kvs) > 0 && string(read.Kvs[0].Key) == key {
@@ -256,4 +359,26 @@ func (w *worker) step(ctx context.Context, value string) error {
 	}
 	return failure(w.Txn(ctx).If(clientv3.Compare(clientv3.ModRevision(key), "=", revision)).
 		Then(clientv3.OpPut(key, value), clientv3.OpDelete(other)).Else(clientv3.OpGet(key), clientv3.OpPut(other, value)).Commit())
+}
+
+// useLease attaches two keys to the worker's lease, and may then revoke it. No
+// lease expires, since etcd's model has no time.
+func (w *worker) useLease(ctx context.Context, key, other, value string) error {
+	if w.lease == 0 {
+		granted, err := w.LeaseGrant(ctx, leaseTTL)
+		if err != nil {
+			return err
+		}
+		w.lease = int64(granted.ID)
+	}
+	for _, key := range []string{key, other} {
+		if _, err := w.PutWithLease(ctx, key, value, w.lease); err != nil {
+			return err
+		}
+	}
+	if w.IntN(2) == 0 {
+		return nil
+	}
+	defer func() { w.lease = 0 }()
+	return failure(w.LeaseRevoke(ctx, w.lease))
 }

@@ -6,74 +6,113 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
-	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/tenet-go/tenet/bench/internal/drive"
 )
 
 const (
-	keyCount = 1024
-	watchers = 1000
+	keyCount   = 100_000
+	valueBytes = 256
+	watchers   = 1000
 	// changes is how many puts each watcher is told.
 	changes = 300
 )
 
-var value = strings.Repeat("v", 256)
+// noise is large enough that values taken from it do not compress.
+var noise = sync.OnceValue(func() string {
+	b := make([]byte, 8<<20)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(b) // it never fails
+	return string(b)
+})
 
-func keyOf(i int) string { return "keys/" + strconv.Itoa(i) }
+func randomValue(size int) string { return noise()[rand.IntN(len(noise())-size):][:size] }
 
-// sample is what a load has measured.
+// keyOf returns keys of equal length, in the order of their numbers.
+func keyOf(i int) string { return "keys/" + strconv.Itoa(10*keyCount+i) }
+
+// sample is what a load has measured. Latencies are those of successful requests.
 type sample struct {
 	latencies []time.Duration
+	failures  []error
 	took, cpu time.Duration
 }
 
 func (s sample) rate() float64 { return float64(len(s.latencies)) / s.took.Seconds() }
 
-// cpuPerOp is in seconds.
-func (s sample) cpuPerOp() float64 { return s.cpu.Seconds() / float64(len(s.latencies)) }
+func (s sample) failed() float64 { return float64(len(s.failures)) }
 
-func (s sample) p99() time.Duration {
+// cpuPerOp is in microseconds.
+func (s sample) cpuPerOp() float64 { return s.cpu.Seconds() * 1e6 / float64(len(s.latencies)) }
+
+// p99 is in milliseconds.
+func (s sample) p99() float64 {
 	slices.Sort(s.latencies)
-	return s.latencies[len(s.latencies)*99/100]
+	return s.latencies[len(s.latencies)*99/100].Seconds() * 1e3
 }
 
-func put(ctx context.Context, c connection, key string) error {
-	_, err := c.put(ctx, key, value)
+func put(ctx context.Context, c connection, n int) error {
+	_, err := c.put(ctx, keyOf(n), randomValue(valueBytes))
 	return err
 }
 
-func get(ctx context.Context, c connection, key string) error {
-	size, err := c.get(ctx, key)
-	if err == nil && size != len(value) {
-		err = fmt.Errorf("%s has %d bytes, expected %d", key, size, len(value))
+func putLarge(ctx context.Context, c connection, n int) error {
+	_, err := c.put(ctx, "large/"+strconv.Itoa(n%1000), randomValue(100<<10))
+	return err
+}
+
+func get(ctx context.Context, c connection, n int) error {
+	size, err := c.get(ctx, keyOf(n))
+	if err == nil && size != valueBytes {
+		err = fmt.Errorf("%s has %d bytes, expected %d", keyOf(n), size, valueBytes)
+	}
+	return err
+}
+
+func getRange(ctx context.Context, c connection, n int) error {
+	const size = 100
+	n = min(n, keyCount-size)
+	r, err := c.api().Get(ctx, keyOf(n), clientv3.WithRange(keyOf(n+size)))
+	if err == nil && len(r.Kvs) != size {
+		err = fmt.Errorf("the range from %s has %d keys, expected %d", keyOf(n), len(r.Kvs), size)
 	}
 	return err
 }
 
 type load func(ctx context.Context, conns []connection) (sample, error)
 
-// repeat has clients make one request after the other, for random keys.
-func repeat(clients int, request func(context.Context, connection, string) error) load {
+// repeat has clients make one request after the other, for random keys. Each client
+// uses the connections in turn, so that all members get the same load.
+func repeat(clients int, request func(ctx context.Context, c connection, key int) error) load {
 	return func(ctx context.Context, conns []connection) (sample, error) {
-		began, latencies := time.Now(), make([][]time.Duration, clients)
-		err := drive.Together(ctx, clients, func(ctx context.Context, i int) (err error) {
-			for err == nil && (latencies[i] == nil || time.Since(began) < *duration) {
+		began, latencies, failures := time.Now(), make([][]time.Duration, clients), make([][]error, clients)
+		err := drive.Together(ctx, clients, func(ctx context.Context, i int) error {
+			for n := i; n == i || time.Since(began) < *duration && ctx.Err() == nil; n++ {
 				sent := time.Now()
-				err = request(ctx, conns[i%len(conns)], keyOf(rand.IntN(keyCount)))
-				latencies[i] = append(latencies[i], time.Since(sent))
+				if err := request(ctx, conns[n%len(conns)], rand.IntN(keyCount)); err != nil {
+					failures[i] = append(failures[i], err)
+				} else {
+					latencies[i] = append(latencies[i], time.Since(sent))
+				}
 			}
-			return err
+			return nil
 		})
-		return sample{took: time.Since(began), latencies: slices.Concat(latencies...)}, err
+		got := sample{took: time.Since(began), latencies: slices.Concat(latencies...), failures: slices.Concat(failures...)}
+		if len(got.latencies) == 0 {
+			return got, got.failures[0]
+		}
+		return got, err
 	}
 }
 
 // fanOut puts one key again and again, and measures from the start of each put
 // until each watcher is told. Watchers are ready when they are told a first put.
 func fanOut(ctx context.Context, conns []connection) (sample, error) {
+	value := randomValue(valueBytes)
 	first, err := conns[0].put(ctx, "watched", value)
 	if err != nil {
 		return sample{}, err
@@ -89,7 +128,7 @@ func fanOut(ctx context.Context, conns []connection) (sample, error) {
 		}
 		for i := 0; i < changes && err == nil; i++ {
 			sent[i].Store(new(time.Now()))
-			err = put(ctx, conns[0], "watched")
+			_, err = conns[i%len(conns)].put(ctx, "watched", value)
 		}
 		return err
 	}
@@ -133,14 +172,14 @@ func recovery(ctx context.Context, s *system) (_ time.Duration, err error) {
 		return 0, err
 	}
 	defer func() { _ = conn.Close() }()
-	if err := put(ctx, conn, "a"); err != nil {
+	if err := put(ctx, conn, 0); err != nil {
 		return 0, err
 	}
 	began := time.Now()
 	s.cluster.kill(leader)
 	for ctx.Err() == nil && time.Since(began) < time.Minute {
 		attempt, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
-		err = put(attempt, conn, "a")
+		err = put(attempt, conn, 0)
 		cancel()
 		if took := time.Since(began); err == nil {
 			return took, s.cluster.start(ctx, leader)

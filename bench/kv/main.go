@@ -15,17 +15,16 @@ import (
 	"strings"
 	"syscall"
 	"time"
-
-	"github.com/tenet-go/tenet/bench/internal/drive"
 )
 
 var (
 	duration    = flag.Duration("time", 1500*time.Millisecond, "how long each load runs")
-	connections = flag.Uint("connections", 4, "how many connections the clients share")
+	connections = flag.Uint("connections", 6, "how many connections the clients share")
 	kills       = flag.Uint("kills", 3, "how often the leader is killed")
 	serve       = flag.String("serve", "", "further `flags` for Tenet's servers, such as --log=multipaxos or --leases")
-	only        = flag.String("only", "", "run only the loads with this `text` in their name")
-	named       = flag.String("system", "", "run only the systems with this `text` in their name; ratios are to the first one")
+	only        = flag.String("only", "", "run only the rows that match this `regexp`, such as \"fresh put\"")
+	own         = flag.Bool("own-client", false, "send Tenet's puts, gets and watches through kv/client instead of etcd's client")
+	named       = flag.String("system", "", "run only the system with this `name`: etcd or Tenet")
 	programs    = flag.String("programs", "", "do not build the servers, but run \"server\" (etcd) and \"tenet-kv\" from this absolute `directory`")
 	fill        = flag.Uint("fill", 0, "instead of the loads, put this many `MB` of new keys, and print the longest pause")
 )
@@ -38,15 +37,6 @@ type system struct {
 	name, program string
 	dial          func(ctx context.Context, c *cluster, node int) (connection, error)
 	cluster       *cluster
-}
-
-var loads = []struct {
-	name string
-	run  load
-}{
-	{"put, 1 client", repeat(1, put)}, {"put, 16 clients", repeat(16, put)}, {"put, 256 clients", repeat(256, put)},
-	{"get, 1 client", repeat(1, get)}, {"get, 16 clients", repeat(16, get)}, {"get, 256 clients", repeat(256, get)},
-	{"events to 1,000 watchers", fanOut},
 }
 
 func main() {
@@ -75,8 +65,14 @@ func run(ctx context.Context) (err error) {
 	if *size > 0 {
 		return compareSizes(ctx, dir)
 	}
-	systems := []*system{{"etcd", etcd, dialTheirs, nil}, {"Tenet, etcd's client", tenet, dialTheirs, nil}, {"Tenet, own client", tenet, dialOurs, nil}}
+	systems := []*system{{"etcd", etcd, dialTheirs, nil}, {"Tenet", tenet, dialTheirs, nil}}
+	if *own {
+		systems[1].dial = dialOurs
+	}
 	systems = slices.DeleteFunc(systems, func(s *system) bool { return !strings.Contains(s.name, *named) })
+	if len(systems) == 0 {
+		return fmt.Errorf("-system is %q, expected etcd or Tenet", *named)
+	}
 	var started []*cluster
 	defer func() {
 		for _, c := range started {
@@ -90,63 +86,12 @@ func run(ctx context.Context) (err error) {
 		started = append(started, s.cluster)
 	}
 	if *fill > 0 {
-		return compareFills(ctx, systems[:min(2, len(systems))], *fill)
+		return compareFills(ctx, systems, *fill)
 	}
 	if err := compareLoads(ctx, systems); err != nil || *kills == 0 {
 		return err
 	}
 	return compareRecovery(ctx, systems)
-}
-
-func compareLoads(ctx context.Context, systems []*system) error {
-	fmt.Println("| load | system | per second | × etcd | p99, ms | × etcd | servers' CPU per op, µs | × etcd |\n|---|---|--:|--:|--:|--:|--:|--:|")
-	for _, l := range loads {
-		if !strings.Contains(l.name, *only) {
-			continue
-		}
-		var base sample
-		name := l.name
-		for i, s := range systems {
-			got, err := measure(ctx, s, l.run)
-			if err != nil {
-				return fmt.Errorf("%s: %s: %w", s.name, l.name, err)
-			}
-			if i == 0 {
-				base = got
-			}
-			fmt.Printf("| %s | %s | %.0f | %.1f | %.2f | %.2f | %.1f | %.2f |\n", name, s.name, got.rate(), got.rate()/base.rate(),
-				got.p99().Seconds()*1e3, got.p99().Seconds()/base.p99().Seconds(), got.cpuPerOp()*1e6, got.cpuPerOp()/base.cpuPerOp())
-			name = ""
-		}
-	}
-	return nil
-}
-
-// measure connects to the leader, puts all keys, and runs a load.
-func measure(ctx context.Context, s *system, run load) (sample, error) {
-	ctx, cancel := context.WithTimeout(ctx, *duration+2*time.Minute)
-	defer cancel()
-	leader, err := s.cluster.leader(ctx)
-	if err != nil {
-		return sample{}, err
-	}
-	var conns []connection
-	for range max(*connections, 1) {
-		conn, err := s.dial(ctx, s.cluster, leader)
-		if err != nil {
-			return sample{}, err
-		}
-		context.AfterFunc(ctx, func() { _ = conn.Close() })
-		conns = append(conns, conn)
-	}
-	// A server on a slow machine sheds load if all keys are put at once.
-	if err := drive.Share(fillClients, keyCount, func(_, i int) error { return put(ctx, conns[i%len(conns)], keyOf(i)) }); err != nil {
-		return sample{}, err
-	}
-	before := s.cluster.cpu()
-	got, err := run(ctx, conns)
-	got.cpu = s.cluster.cpu() - before
-	return got, err
 }
 
 func compareRecovery(ctx context.Context, systems []*system) error {

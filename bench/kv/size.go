@@ -153,13 +153,17 @@ func serveAlone(ctx context.Context, c *cluster) (*clientv3.Client, time.Duratio
 	return conn, time.Since(began), err
 }
 
-// peak returns the first server's highest RSS in bytes, or 0 where there is no
-// /proc.
+// peak returns the highest RSS that a running server has had, in bytes, or 0 where
+// there is no /proc.
 func (c *cluster) peak() (bytes int64) {
-	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", c.running[0].Process.Pid))
-	_, rest, _ := strings.Cut(string(text), "VmHWM:")
-	_, _ = fmt.Sscan(rest, &bytes)
-	return bytes << 10
+	for _, command := range c.running[:len(c.commands)] {
+		text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", command.Process.Pid))
+		_, rest, _ := strings.Cut(string(text), "VmHWM:")
+		var kib int64
+		_, _ = fmt.Sscan(rest, &kib)
+		bytes = max(bytes, kib<<10)
+	}
+	return bytes
 }
 
 // diskUsage skips the files that disappear while it counts.

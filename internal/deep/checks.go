@@ -387,6 +387,7 @@ func (c *catalog) benchmarks() (all []check) {
 		check{name: "peers/etcd-tests", command: "bench/kv/etcd-tests.sh", expect: `\| all \| [1-9]`, inputs: server},
 		check{name: "peers/etcd-versions", command: "bench/kv/etcd-versions.sh", expect: "the round trip holds", needs: []string{"micromamba"}, inputs: server},
 		check{name: "peers/k8s-storage", command: "bench/kv/k8s-storage.sh", expect: `\| etcd3 \| [1-9].*\n\| cacher \| [1-9]`, inputs: server},
+		check{name: "peers/k8s-restart", command: "bench/kv/k8s-restart.sh", expect: "ready again with 1000 secrets", needs: []string{"micromamba", "openssl", "curl", "jq"}, inputs: server},
 		check{name: "peers/k8s-migration", command: "bench/kv/k8s-migration.sh", expect: "has moved there and back", needs: []string{"micromamba", "curl", "jq"}, inputs: server},
 		check{
 			name: "peers/etcd-raft-faults", expect: passed, inputs: c.testsBelow("bench/raft"),
