@@ -32,12 +32,18 @@ func FuzzCheck(f *testing.F) {
 		name := model.Names()[int(number)%len(model.Names())]
 		m := modelOf(t, name, bits)
 		h := historyOf(text, name)
-		if inferrer, ok := m.(model.Inferrer); ok {
-			m, _ = inferrer.InferInit(h)
-		}
-		if !understood(m, h) {
-			_, err := linearizability.Check(context.Background(), m, h, linearizability.Options{})
+		h.Readings = "defaults"
+		read, err := linearizability.Check(context.Background(), m, h, linearizability.Options{NoExplanation: true, Memory: -1})
+		if err != nil {
 			require.ErrorAs(t, err, new(*history.Error))
+			if understood(m, h) {
+				require.Regexp(t, "without a value|no operation has a value|pair", err.Error())
+			}
+			return
+		}
+		m, h = read.Model, read.History
+		if read.Vacuous() {
+			require.Equal(t, engine.Valid, bruteForce(t, m, h))
 			return
 		}
 		if bits&4 != 0 {
@@ -85,6 +91,7 @@ func understood(m model.Model, h *history.History) bool {
 
 // bruteForce decides h.
 func bruteForce(t *testing.T, m model.Model, h *history.History) engine.Outcome {
+	m = model.Product(m) // Check may have found keys in the values
 	var ops []certificate.Op
 	for i := range h.Operations {
 		op := &h.Operations[i]

@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/engine/sequential"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
@@ -20,7 +21,8 @@ import (
 // if Options.Consistency is Sequential. It returns an error for invalid
 // options, and a *history.Error for an operation that the model does not
 // understand. If a limit is reached or ctx ends first, the outcome is
-// Undecided.
+// Undecided. It is also Undecided if no operation succeeded, or if h supports
+// readings with different outcomes, which [history.Readings] settles.
 func Check(ctx context.Context, m model.Model, h *history.History, o Options) (*Verdict, error) {
 	o, err := o.withDefaults()
 	if err != nil {
@@ -40,16 +42,22 @@ func Check(ctx context.Context, m model.Model, h *history.History, o Options) (*
 	}
 	ctx, stop := WithMemoryLimit(ctx, o.Memory)
 	defer stop()
-	c := &check{options: o, history: h, verdict: &Verdict{Model: m, Consistency: o.Consistency}}
-	if inferrer, ok := m.(model.Inferrer); ok {
-		c.verdict.Model, c.verdict.InitWhy = inferrer.InferInit(h)
+	v, err := checkReadings(ctx, m, h, o)
+	if err != nil {
+		return nil, err
 	}
+	v.Elapsed = time.Since(start)
+	return v, nil
+}
+
+// checkReading decides one reading of a history.
+func checkReading(ctx context.Context, r account.Reading, o Options) (*Verdict, error) {
+	c := &check{options: o, history: r.History, verdict: &Verdict{Model: r.Model, InitWhy: r.InitWhy, History: r.History, Consistency: o.Consistency}}
 	if err := c.divide(); err != nil {
 		return nil, err
 	}
 	c.decideAll(ctx)
 	c.conclude(ctx)
-	c.verdict.Elapsed = time.Since(start)
 	return c.verdict, nil
 }
 
@@ -266,6 +274,10 @@ func (c *check) conclude(ctx context.Context) {
 			}
 			return
 		}
+	}
+	if v.Known == 0 {
+		v.doubt(account.NothingSucceeded("operation"))
+		return
 	}
 	v.Outcome, v.Certified = engine.Valid, true
 }

@@ -161,10 +161,11 @@ func TestOperationsMustBeTheModels(t *testing.T) {
 	require.Equal(t, 3, flaw.Line)
 }
 
-func TestEmptyHistoriesAreValid(t *testing.T) {
+func TestEmptyHistoriesAreUndecided(t *testing.T) {
 	v := check(t, newModel(t, "queue", model.Options{}), &history.History{}, linearizability.Options{})
-	require.Equal(t, engine.Valid, v.Outcome)
-	require.True(t, v.Certified)
+	require.Equal(t, engine.Undecided, v.Outcome)
+	require.True(t, v.Vacuous())
+	require.False(t, v.Certified)
 }
 
 // hard returns a history that no engine decides in reasonable time: many
@@ -217,7 +218,7 @@ func TestEveryEngineDecidesSomething(t *testing.T) {
 			m := newModel(t, name, smallOptions(name))
 			for _, o := range []linearizability.Options{{}, {Engines: []string{"porcupine"}}, {Engines: []string{"frontier"}}, {Consistency: linearizability.Sequential}} {
 				v := check(t, m, h, o)
-				require.NotEqual(t, engine.Undecided, v.Outcome, v.Why)
+				require.Equal(t, v.Known == 0, v.Outcome == engine.Undecided, v.Why)
 				used[v.EnginesUsed()] = true
 			}
 			for _, e := range linearizability.EngineNames() {

@@ -13,7 +13,8 @@
 // Porcupine model.
 //
 // The problem is NP-complete, so a check can end undecided when it reaches its
-// time or memory limit. A valid verdict covers only the recorded operations.
+// time or memory limit. A valid verdict covers only the recorded operations,
+// and holds under [Verdict.Assumptions].
 //
 // The subpackages for applications are:
 //

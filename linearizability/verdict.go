@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/explain"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
@@ -19,6 +20,13 @@ type Verdict struct {
 	// value was inferred from the history, InitWhy gives the reason.
 	Model   model.Model
 	InitWhy string
+	// History is the history as Check read it. Positions in the verdict refer to
+	// it. They equal those in the argument of Check, unless processes that only do
+	// maintenance were skipped.
+	History *history.History
+	// Assumptions lists what the reader and the model dropped or guessed. The
+	// outcome holds under these assumptions.
+	Assumptions []history.Assumption
 	// Operations counts the operations that were checked: those that the model
 	// did not skip.
 	Operations int
@@ -42,9 +50,9 @@ type Verdict struct {
 	Elapsed time.Duration
 }
 
-// Vacuous reports whether the outcome is Valid only because no operation has a
+// Vacuous reports whether the outcome is Undecided because no operation has a
 // known outcome. Such a history is no evidence about the system.
-func (v *Verdict) Vacuous() bool { return v.Outcome == engine.Valid && v.Known == 0 }
+func (v *Verdict) Vacuous() bool { return v.Why == account.NothingSucceeded("operation") }
 
 // Part is the verdict on one independent object.
 type Part struct {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
-	"github.com/tenet-go/tenet/linearizability/model"
 	"github.com/tenet-go/tenet/linearizability/transaction"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal"
 	"github.com/tenet-go/tenet/linearizability/transaction/txn"
@@ -32,13 +31,6 @@ func (f *checkFlags) checkCausal(ctx context.Context, r *report, info format.Inf
 	if err != nil {
 		return nil, err
 	}
-	register, err := model.New(r.Model, model.Options{})
-	if err == nil {
-		err = valuesUsed(r, register)
-	}
-	if err != nil {
-		return nil, err
-	}
 	o := transaction.OperationsOptions{Model: m, Init: info.Init, InitIfUnwritten: true}
 	if values.HasInit {
 		o.Init, o.InitIfUnwritten = values.Init, false
@@ -47,6 +39,7 @@ func (f *checkFlags) checkCausal(ctx context.Context, r *report, info format.Inf
 	if err != nil {
 		return nil, err
 	}
+	r.assume(v.Assumptions)
 	return newOperationsReport(ctx, r, v), nil
 }
 
@@ -58,10 +51,7 @@ func newOperationsReport(ctx context.Context, r *report, v *transaction.Operatio
 	}
 	t := newTransactionReport(r, v.History, v.Outcome, v.Model.String(), findings)
 	t.Certified, t.Why, t.Seconds = v.Outcome != engine.Undecided, v.Why, v.Elapsed.Seconds()
-	switch {
-	case v.Outcome == engine.Valid && v.Vacuous():
-		t.nothingShown("operation")
-	case v.Outcome == engine.Valid:
+	if v.Outcome == engine.Valid {
 		t.Why = together(ctx, v.History, v.Model)
 	}
 	return t

@@ -60,7 +60,9 @@ Maelstrom run. Several files are merged by time.
 Withdraw(amount, result) for withdraw. docs/check/conformance.md describes the convention.
 
 On a violation, check prints the reason and the failing operations, and writes an HTML page.
-"Certified" means that an independent checker verified the verdict.
+"Certified" means that an independent checker verified the verdict, under the assumptions that the
+output lists. If the input has two readings with different verdicts, it is undecided until --reading
+chooses one.
 
 Exit codes: 0 valid, 1 violation, 2 usage error or bad input, 3 undecided.`,
 		Example: `  tenet history check store/latest
@@ -135,7 +137,7 @@ func (f *checkFlags) load(ctx context.Context, command *cobra.Command, paths []s
 		if err := history.Independent(h); err != nil {
 			return nil, info, err
 		}
-		r.note("inferred --independent: the values are pairs [key value]")
+		h.Assume(0, "inferred --independent: the values are pairs [key value]")
 	}
 	if err := f.chooseModel(command, r, info, paths); err != nil {
 		return nil, info, err
@@ -143,7 +145,7 @@ func (f *checkFlags) load(ctx context.Context, command *cobra.Command, paths []s
 	if f.kind(r.Model) != kindTransactions {
 		h.Unpack()
 	}
-	f.skipMaintenance(r)
+	h.Readings = f.model.chosenReadings()
 	return r, info, nil
 }
 
@@ -279,13 +281,6 @@ func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *re
 	if err != nil {
 		return err
 	}
-	if strings.HasSuffix(r.Model, "mutex") && f.kind(r.Model) == kindLinearizable {
-		for i := range h.Operations { // a client still holds its lock after a timeout
-			if first, additional := h.SameClient[h.Operations[i].Process]; additional {
-				h.Operations[i].Process = first
-			}
-		}
-	}
 	if len(h.Operations) >= largeHistory && o.Memory > 0 {
 		if debug.SetGCPercent(largeGCPercent); f.isAlternative {
 			runtime.GC() // frees the memory of the first check
@@ -313,7 +308,7 @@ func (f *checkFlags) newModel(r *report) (model.Model, error) {
 	}
 	if r.Format == string(format.KVLog) && r.Model == "kv" && !o.HasInit && !readsNil(r.history) && !beginsInUse(r.history) {
 		o.Init, o.HasInit = history.String(""), true
-		r.note(`keys start as "", as in Porcupine; --init overrides this`)
+		r.assume([]history.Assumption{{Text: `keys start as "", as in Porcupine; --init overrides this`}})
 	}
 	return model.New(r.Model, o)
 }

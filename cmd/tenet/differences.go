@@ -78,6 +78,9 @@ func (f *checkFlags) alternatives(r *report, decoded *txn.History) []alternative
 	return all
 }
 
+// hasNil reports whether v is nil, or a template that the result fills in.
+func hasNil(v history.Value) bool { return v.IsNil() || slices.ContainsFunc(v.Elems(), hasNil) }
+
 // initialValues returns a few values whose reads an initial value could explain.
 func initialValues(r *report, decoded *txn.History) []history.Value {
 	var values []history.Value

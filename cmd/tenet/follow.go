@@ -6,12 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/internal/maintenance"
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/follow"
@@ -142,100 +141,41 @@ func (f *followFlags) run(ctx context.Context, command *cobra.Command, c *checkF
 	if err != nil {
 		return nil, err
 	}
-	checker, err := follow.New(m, follow.Options{Name: r.File, Window: f.window})
+	checker, err := follow.New(m, follow.Options{Name: r.File, Window: f.window, Readings: c.model.chosenReadings()})
 	if err != nil {
 		return nil, err
 	}
 	line := newBar(command, "events", 0)
 	defer line.end()
-	events := &followed{
-		reader: reader, independent: c.input.independent, open: map[int64]history.Operation{}, owners: map[string]int64{},
-		use: valueUse{report: &report{File: r.File, history: &history.History{Name: r.File}}, model: m, settled: map[[2]string]bool{}},
+	var events format.EventReader = reader
+	if c.input.independent {
+		events = independentEvents{reader, r.File}
 	}
 	err = follow.Follow(ctx, checker, events, follow.Loop{All: c.all, Report: func(s follow.Status) { line.at(s.Events) }})
-	events.mu.Lock()
-	defer events.mu.Unlock()
-	r.Notes = append(append(r.Notes, notesOf(reader.Notes())...), events.use.report.Notes...)
-	f.doubt = cmp.Or(events.doubt, f.doubt)
-	if err != nil {
-		return checker, cmp.Or(events.doubt, err)
-	}
-	if events.doubt != nil && checker.Status().Outcome != engine.Invalid {
-		warn(command, "%v", events.doubt)
-	}
-	if events.use.complete() != nil {
-		err = errNoValues(r)
-	}
+	r.Notes = append(r.Notes, notesOf(reader.Notes())...)
 	return checker, err
 }
 
-// followed reads events for --follow. It applies --independent, and inspects the
-// values of each operation as check does for a whole history.
-type followed struct {
-	reader      *format.Reader
-	independent bool
-
-	mu     sync.Mutex // Follow reads in another goroutine, which may outlive it
-	use    valueUse
-	open   map[int64]history.Operation
-	owners map[string]int64 // the process of each named client of a mutex
-	doubt  error            // the first reason for followFlags.doubt in the input
+// independentEvents applies --independent to each event.
+type independentEvents struct {
+	*format.Reader
+	name string
 }
 
-func (f *followed) Read() (history.Event, error) {
-	e, err := f.reader.Read()
-	if err != nil || e.External {
-		return e, err
+func (r independentEvents) Read() (history.Event, error) {
+	e, err := r.Reader.Read()
+	if err == nil && !e.External && (e.Client == "" || !maintenance.Is(e.F, !e.Value.IsNil())) {
+		err = e.Independent(r.name)
 	}
-	name := f.use.report.File
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if _, mayOwn := f.owners[e.Client]; e.Client != "" && !mayOwn && isMaintenance(f.use.model.Name(), e.F, e.Value) {
-		f.use.report.note(skippedNote, e.F)
-		e.External = true
-		return e, nil
-	}
-	if f.independent {
-		if err := e.Independent(name); err != nil {
-			return e, err
-		}
-	}
-	if e.Type == history.EventInvoke {
-		op := history.Operation{F: e.F, Key: e.Key, Input: e.Value, CallLine: int32(e.Line)}
-		if f.doubt == nil && !f.independent && f.use.model.Shape() == model.Register && e.Value.Len() > 1 && history.NamesKeys(&history.History{Operations: []history.Operation{op}}) {
-			f.doubt = &history.Error{Name: name, Line: e.Line, Msg: fmt.Sprintf("%s of %.60s names a key: use --independent", e.F, e.Value)}
-		}
-		if e.Client != "" && strings.HasSuffix(f.use.model.Name(), "mutex") {
-			if first, known := f.owners[e.Client]; known && first != e.Process {
-				return e, &history.Error{Name: name, Line: e.Line, Msg: fmt.Sprintf("client %q continues after an unknown outcome, and may still hold the mutex: check the history without --follow", e.Client)}
-			}
-			f.owners[e.Client] = e.Process
-		}
-		f.open[e.Process] = op
-		return e, nil
-	}
-	op, isOpen := f.open[e.Process]
-	delete(f.open, e.Process)
-	if op.Status, op.Output, op.ReturnLine = history.OK, e.Value, int32(e.Line); !isOpen || e.Type != history.EventOK {
-		return e, nil
-	}
-	if !e.HasProcess { // the invocation is not known
-		f.use.anyValue = f.use.anyValue || !op.Input.IsNil() || !e.Value.IsNil()
-		if f.doubt == nil && strings.HasSuffix(f.use.model.Name(), "mutex") {
-			f.doubt = &history.Error{Name: name, Line: e.Line, Msg: "the event names no client: a mutex needs the client to identify its owner"}
-		}
-		return e, nil
-	}
-	return e, f.use.inspect(&op)
+	return e, err
 }
 
 // fillStatus sets the fields of the report from the status of a follow.Checker.
 func (r *report) fillStatus(s follow.Status) {
 	r.Verdict, r.Why, r.Init = s.Outcome.String(), s.Why, s.InitWhy
 	r.Operations, r.Objects, r.Ignored, r.Engine = int(s.Operations), s.Objects, int(s.Ignored), streamEngine
+	r.assume(s.Assumptions)
 	switch {
-	case s.Outcome == engine.Valid && s.Succeeded == 0:
-		r.nothingShown("operation")
 	case len(s.Violations) > 0:
 		r.Reason = s.Violations[0].Sentence
 		r.violation(s.Model, s.Violations[0])
@@ -271,11 +211,13 @@ const recentTime = 20 * time.Second
 // explain and certify the violation like any other. It is called if these are
 // all operations of the object. The verdict does not depend on it.
 func (r *report) certifyRecent(m model.Model) {
+	r.history.Readings = "defaults" // the checker has compared the others
 	v, err := linearizability.Check(context.Background(), m, r.history, linearizability.Options{Timeout: recentTime, Memory: -1})
 	if err != nil || v.Outcome != engine.Invalid {
 		return
 	}
 	operations, objects, seconds := r.Operations, r.Objects, r.Seconds
+	v.Assumptions = nil // the checker has listed those of all objects
 	r.fill(v)
 	r.Engine, r.Operations, r.Objects, r.Seconds = streamEngine, operations, objects, seconds
 }

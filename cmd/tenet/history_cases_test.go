@@ -7,14 +7,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
 // TestHistoryCases runs the commands of testdata/histories/cases.txt, whose
-// first lines describe its format, and those of accepted.txt.
+// first lines describe its format, and those of accepted.txt and readings.txt.
 func TestHistoryCases(t *testing.T) {
 	t.Run("cases", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "cases.txt"), 100) })
 	t.Run("accepted", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "accepted.txt"), 50) })
+	t.Run("readings", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "readings.txt"), 50) })
 }
 
 // runHistoryCases runs the commands of a file, and returns their number.
@@ -38,16 +40,16 @@ func runHistoryCases(t *testing.T, name string) int {
 			files[file] += rest + "\n"
 			require.NoError(t, os.WriteFile(file, []byte(files[file]), 0o600))
 		case "+":
-			require.Contains(t, output, rest, command)
+			assert.Contains(t, output, rest, command)
 		case "-":
-			require.NotContains(t, output, rest, command)
+			assert.NotContains(t, output, rest, command)
 		default:
 			args, input, _ := strings.Cut(rest, " < ")
 			stdin, _ := os.ReadFile(input)
 			code, out, errs := tenet(t, string(stdin), strings.Fields("history "+args)...)
 			command, output = rest, out+errs
 			commands++
-			require.Equal(t, marker, strconv.Itoa(code), "%s\n%s", command, output)
+			assert.Equal(t, marker, strconv.Itoa(code), "%s\n%s", command, output)
 			require.False(t, strings.ContainsAny(output, "\x1b\u009b\u202e"), "%s\n%q", command, output)
 		}
 	}

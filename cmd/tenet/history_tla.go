@@ -28,7 +28,7 @@ func (f *checkFlags) newChecker(r *report) (checker, error) {
 		}
 		return func(ctx context.Context, o linearizability.Options) (*linearizability.Verdict, error) {
 			return linearizability.Check(ctx, m, r.history, o)
-		}, valuesUsed(r, m)
+		}, nil
 	}
 	if f.model.init != "" || f.model.failedCAS != "not-applied" || f.model.nilReads != "value" {
 		return nil, fmt.Errorf("--init, --failed-cas and --nil-reads do not apply to --model %s: the module defines the initial state and the operations", r.Model)

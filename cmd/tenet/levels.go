@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
+	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/transaction"
 	"github.com/tenet-go/tenet/linearizability/transaction/explain"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
@@ -35,9 +36,10 @@ type levelsReport struct {
 	// Verdict is valid if all levels hold, and invalid if one does not.
 	Verdict string     `json:"verdict"`
 	Levels  []levelRow `json:"levels"`
-	// Note and Notes are as in report.
-	Note  string   `json:"note,omitempty"`
-	Notes []string `json:"notes,omitempty"`
+	// Note, Notes and Assumptions are as in report.
+	Note        string               `json:"note,omitempty"`
+	Notes       []string             `json:"notes,omitempty"`
+	Assumptions []history.Assumption `json:"assumptions,omitempty"`
 }
 
 // levelRow is the verdict on one level.
@@ -72,6 +74,7 @@ func (f *checkFlags) checkLevels(ctx context.Context, command *cobra.Command, r 
 		return nil, fmt.Errorf("--consistency %q: expected at least one level", f.consistency)
 	}
 	t.Verdict, t.Note, t.Notes = engine.Valid.String(), r.Note, r.Notes
+	t.Assumptions = r.Assumptions
 	for _, worse := range []string{engine.Undecided.String(), engine.Invalid.String()} {
 		if slices.ContainsFunc(t.Levels, func(l levelRow) bool { return l.Verdict == worse }) {
 			t.Verdict = worse
@@ -164,8 +167,6 @@ func (f *checkFlags) transactionLevel(v *transaction.Verdict, name string) (leve
 	row := levelRow{Level: name, Verdict: known.Outcome.String(), Certified: known.Certified, Why: known.Why}
 	breaks := func(i int) bool { return level.Implies(v.Findings[i].RulesOut) }
 	switch {
-	case v.Vacuous():
-		return levelRow{Level: name, Verdict: engine.Undecided.String(), Why: nothingShown("transaction")}, nil
 	case repeatable && known.Outcome == engine.Valid && v.RepeatableRead() == engine.Invalid:
 		row.Verdict = engine.Invalid.String()
 		breaks = func(i int) bool { return v.Findings[i].Anomaly == "non-repeatable-read" }
@@ -211,6 +212,7 @@ func (f *checkFlags) objectLevels(ctx context.Context, command *cobra.Command, r
 			}
 		}
 		rows, r.Note, r.Notes = append(rows, row), cmp.Or(r.Note, forLevel(name, note)), of.Notes
+		r.Assumptions = of.Assumptions
 	}
 	return rows, nil
 }

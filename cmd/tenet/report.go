@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -10,7 +11,6 @@ import (
 
 	"github.com/tenet-go/tenet/internal/digits"
 	"github.com/tenet-go/tenet/linearizability"
-	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/page"
 )
@@ -42,6 +42,8 @@ type report struct {
 	Note string `json:"note,omitempty"`
 	// Notes lists what was inferred, skipped or ignored in the input.
 	Notes []string `json:"notes,omitempty"`
+	// Assumptions has the notes on which the verdict and its certificate rest.
+	Assumptions []history.Assumption `json:"assumptions,omitempty"`
 	// Key is the object that is in violation, if there are several objects.
 	Key string `json:"key,omitempty"`
 	// Earliest is the first operation after which no valid order exists.
@@ -96,6 +98,26 @@ func (r *report) note(format string, args ...any) {
 	}
 }
 
+// assume adds the assumptions of a verdict.
+func (r *report) assume(assumptions []history.Assumption) {
+	for _, a := range assumptions {
+		if !slices.Contains(r.Assumptions, a) {
+			r.Assumptions = append(r.Assumptions, a)
+		}
+		if a.Text != r.Init { // which has a line of its own
+			r.note("%s", a)
+		}
+	}
+}
+
+// noteLabel returns the label of a note in the text of a report.
+func noteLabel(note string, assumptions []history.Assumption) string {
+	if slices.ContainsFunc(assumptions, func(a history.Assumption) bool { return a.String() == note }) {
+		return "assumes"
+	}
+	return "input"
+}
+
 // notesOf splits format.Info.Notes.
 func notesOf(text string) []string {
 	return strings.FieldsFunc(text, func(r rune) bool { return r == '\n' })
@@ -119,14 +141,12 @@ func (r *report) operations(ops []int32) []operation {
 
 // fill sets the fields of the report from the verdict of linearizability.Check.
 func (r *report) fill(v *linearizability.Verdict) {
-	r.verdict = v
+	r.verdict, r.history = v, cmp.Or(v.History, r.history)
 	r.Verdict, r.Engine, r.Operations, r.Objects = v.Outcome.String(), v.EnginesUsed(), v.Operations, len(v.Parts)
 	r.Consistency = v.Consistency.String()
 	r.Ignored, r.Certified, r.Init, r.Why, r.Seconds = r.history.Ignored, v.Certified, v.InitWhy, v.Why, v.Elapsed.Seconds()
 	r.earliest = -1
-	if v.Vacuous() {
-		r.nothingShown("operation")
-	}
+	r.assume(v.Assumptions)
 	if v.Failed == nil {
 		return
 	}
@@ -147,16 +167,6 @@ func (r *report) fill(v *linearizability.Verdict) {
 		}
 		r.Witness = r.operations(w.Ops)
 	}
-}
-
-// nothingShown changes the verdict to "unknown" because nothing succeeded in
-// the history. Such a history cannot contradict any system.
-func (r *report) nothingShown(what string) {
-	r.Verdict, r.Why, r.Certified = engine.Undecided.String(), nothingShown(what), false
-}
-
-func nothingShown(what string) string {
-	return "no " + what + " succeeded, so there is nothing to check"
 }
 
 // width returns the number of columns if w is a terminal, otherwise 0.
@@ -191,7 +201,7 @@ func (r *report) writeText(w io.Writer, columns int) error {
 	line("note", r.Note)
 	line("initial", r.Init)
 	for _, note := range r.Notes {
-		line("input", note)
+		line(noteLabel(note, r.Assumptions), note)
 	}
 	line("checked", r.checked())
 	for _, s := range r.stats {

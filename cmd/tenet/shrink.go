@@ -77,6 +77,11 @@ func (f *checkFlags) shrink(command *cobra.Command, paths []string) (*history.Hi
 		return nil, exitCode(exitUndecided)
 	}
 	fmt.Fprintf(command.ErrOrStderr(), "%s: %d of %d operations, %s: %s\n", path, len(r.evidence), len(h.Operations), certainty(r), r.Reason)
+	for _, a := range r.Assumptions {
+		if strings.HasPrefix(a.Reading, "add-results=") && a.Reading != "add-results=ignored" { // a few results may look like echoes
+			fmt.Fprintf(command.ErrOrStderr(), "check the result with --reading %s\n", strings.Replace(a.Reading, "unit", "new", 1))
+		}
+	}
 	if r.verdict == nil {
 		return explain.SubHistory(h, r.evidence, history.Never), nil
 	}

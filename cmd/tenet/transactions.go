@@ -59,7 +59,11 @@ func (f *checkFlags) checkTransactions(ctx context.Context, command *cobra.Comma
 	line := newStatusLine(command)
 	defer line.end()
 	o.Progress = func(doing string) { line.draw(func() string { return "checking: " + doing }) }
-	return await(ctx, func() (*transaction.Verdict, error) { return transaction.Check(ctx, r.history, o) })
+	v, err := await(ctx, func() (*transaction.Verdict, error) { return transaction.Check(ctx, r.history, o) })
+	if err == nil {
+		r.assume(v.Assumptions)
+	}
+	return v, err
 }
 
 // isRepeatableRead reports whether the flags ask for DBCop's repeatable read.

@@ -38,17 +38,18 @@ type transactionReport struct {
 	Certified bool `json:"certified"`
 	// Holds has the strongest levels that hold. Violated has the weakest levels
 	// that do not hold.
-	Holds     []string        `json:"holds,omitempty"`
-	Violated  []string        `json:"violated,omitempty"`
-	Undecided []string        `json:"undecided,omitempty"`
-	Levels    []levelReport   `json:"levels,omitempty"`
-	Anomalies []anomalyReport `json:"anomalies,omitempty"`
-	Omitted   int             `json:"omitted,omitempty"`
-	Why       string          `json:"why,omitempty"`
-	Note      string          `json:"note,omitempty"`
-	Notes     []string        `json:"notes,omitempty"`
-	Page      string          `json:"page,omitempty"`
-	Seconds   float64         `json:"seconds"`
+	Holds       []string             `json:"holds,omitempty"`
+	Violated    []string             `json:"violated,omitempty"`
+	Undecided   []string             `json:"undecided,omitempty"`
+	Levels      []levelReport        `json:"levels,omitempty"`
+	Anomalies   []anomalyReport      `json:"anomalies,omitempty"`
+	Omitted     int                  `json:"omitted,omitempty"`
+	Why         string               `json:"why,omitempty"`
+	Note        string               `json:"note,omitempty"`
+	Notes       []string             `json:"notes,omitempty"`
+	Assumptions []history.Assumption `json:"assumptions,omitempty"`
+	Page        string               `json:"page,omitempty"`
+	Seconds     float64              `json:"seconds"`
 
 	history  *txn.History
 	findings []foundAnomaly
@@ -135,7 +136,7 @@ type edgeReport struct {
 func newTransactionReport(r *report, h *txn.History, outcome engine.Outcome, consistency string, findings []foundAnomaly) *transactionReport {
 	t := &transactionReport{
 		File: r.File, Format: r.Format, Model: r.Model, Verdict: outcome.String(), Consistency: consistency,
-		Sessions: len(h.Sessions), Ignored: h.Source.Ignored, history: h, findings: findings, result: outcome, Notes: r.Notes, command: r.command,
+		Sessions: len(h.Sessions), Ignored: h.Source.Ignored, history: h, findings: findings, result: outcome, Notes: r.Notes, Assumptions: r.Assumptions, command: r.command,
 	}
 	for i := range h.Txns {
 		switch txn := &h.Txns[i]; {
@@ -169,7 +170,7 @@ func newLevelsReport(r *report, v *transaction.Verdict) *transactionReport {
 		t.lattice = append(t.lattice, page.Level{Level: l.Level, Name: v.Model.LevelName(l.Level), Outcome: l.Outcome, Asked: l.Level == v.Level, Note: l.Why})
 	}
 	if v.Vacuous() {
-		t.nothingShown("transaction")
+		t.Undecided = nil
 	}
 	if slices.ContainsFunc(v.Findings, func(f transaction.Finding) bool { return f.Anomaly == isolation.GarbageRead }) && r.Format == string(format.AwditText) {
 		t.Note = "as in AWDIT, keys in this format have no initial value; use --init 0 if they start as 0"
@@ -180,23 +181,12 @@ func newLevelsReport(r *report, v *transaction.Verdict) *transactionReport {
 // repeatableRead changes the report to one about DBCop's repeatable read.
 func (t *transactionReport) repeatableRead(v *transaction.Verdict) {
 	t.Consistency = transaction.RepeatableReadName
-	if v.Vacuous() || v.Outcome != engine.Valid || v.RepeatableRead() != engine.Invalid {
+	if v.Outcome != engine.Valid || v.RepeatableRead() != engine.Invalid {
 		return
 	}
 	t.result, t.Verdict = engine.Invalid, engine.Invalid.String()
 	for i := range t.findings {
 		t.findings[i].asked = t.findings[i].Anomaly == isolation.NonRepeatableRead
-	}
-}
-
-// nothingShown changes the verdicts to "unknown" because nothing succeeded in
-// the history.
-func (t *transactionReport) nothingShown(what string) {
-	t.result, t.Verdict, t.Certified, t.Why = engine.Undecided, engine.Undecided.String(), false, nothingShown(what)
-	t.Holds, t.Undecided = nil, nil
-	for i := range t.Levels {
-		t.Levels[i] = levelReport{Level: t.Levels[i].Level, Verdict: t.Verdict, Why: t.Why}
-		t.lattice[i].Outcome, t.lattice[i].Note = t.result, t.Why
 	}
 }
 
@@ -363,7 +353,7 @@ func (t *transactionReport) writeText(w io.Writer, columns int) error {
 	line("why", t.Why)
 	line("note", t.Note)
 	for _, note := range t.Notes {
-		line("input", note)
+		line(noteLabel(note, t.Assumptions), note)
 	}
 	parts := []string{counted(t.Transactions, "transaction"), counted(t.Sessions, "session")}
 	if t.Failed > 0 {

@@ -36,9 +36,6 @@ func (f *workloadFlags) register(command *cobra.Command) {
 // runWorkload runs a workload check.
 func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
 	h := r.history
-	if lacksValues(h) {
-		return errNoValues(r)
-	}
 	check, err := workload.New(r.Model)
 	if err != nil {
 		return err
@@ -68,6 +65,7 @@ func (f *checkFlags) runWorkload(ctx context.Context, r *report) error {
 	r.Seconds = time.Since(start).Seconds()
 	r.Verdict, r.Why, r.Omitted, r.Operations, r.Ignored, r.earliest = v.Outcome.String(), v.Why, v.Omitted, len(h.Operations), h.Ignored, -1
 	r.Engine = "workload"
+	r.assume(v.Assumptions)
 	r.Note = strings.Join(append(v.Notes, workloadDifference(r.Model, v)...), "; ")
 	for _, found := range v.Findings {
 		r.Findings = append(r.Findings, finding{found.Kind, found.Sentence, r.operations(found.Ops)})
@@ -103,16 +101,6 @@ func initialTotal(text string) (sum int64, known bool) {
 		sum += n
 	}
 	return sum, len(balances) > 0
-}
-
-// lacksValues reports whether no operation has a value, although one has
-// succeeded that needs a value. A read may find nothing.
-func lacksValues(h *history.History) bool {
-	hasValue := func(op history.Operation) bool { return !op.Input.IsNil() || !op.Output.IsNil() }
-	needsValue := func(op history.Operation) bool {
-		return op.Status == history.OK && !slices.Contains([]string{"read", "dequeue", "drain"}, op.F)
-	}
-	return !slices.ContainsFunc(h.Operations, hasValue) && slices.ContainsFunc(h.Operations, needsValue)
 }
 
 // workloadFlagsApply returns an error if the flags ask a question that a

@@ -8,7 +8,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
@@ -18,14 +20,17 @@ type Checker struct {
 	options Options
 	status  Status // without the fields that Status computes
 	model   model.Model
+	reading
+	anyKnown bool // the model has used an operation of known outcome
 
 	pairing *pairing
 	objects []*object // in order of their first operations
 	byKey   map[history.Value]*object
 
-	// begin holds the events so far, while the initial state may be inferred
-	// from them.
+	// begin holds the events so far, while keeps is true. They serve to infer
+	// the initial state, and to check other readings.
 	begin      []history.Event
+	keeps      bool
 	mayInfer   bool
 	toBeJudged []history.Event // events to judge again, after the initial state was inferred
 	closed     bool
@@ -43,15 +48,23 @@ func New(m model.Model, o Options) (*Checker, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, infers := m.(model.Inferrer)
-	c := &Checker{options: o, mayInfer: infers && o.Infer > 0}
-	c.reset(m)
+	a, err := account.New(o.Name, o.Readings, account.Subject{Model: m, Infer: true})
+	if err != nil {
+		return nil, err
+	}
+	if m.Name() == "etcd" {
+		a.Assume(0, "reads of old revisions may not be checked without the whole history")
+	}
+	c := &Checker{options: o, keeps: o.Infer > 0, mayInfer: true}
+	c.reading = reading{account: a, answers: a.Default(), owners: map[string]int64{}}
+	c.restart(a.Model(c.answers), "")
 	return c, nil
 }
 
-// reset begins from the beginning, with m.
-func (c *Checker) reset(m model.Model) {
-	c.model, c.status = m, Status{Model: m}
+// restart begins from the first event, with m.
+func (c *Checker) restart(m model.Model, initWhy string) {
+	c.model, c.status, c.toBeJudged = m, Status{Model: m, InitWhy: initWhy}, c.begin
+	c.anyKnown, c.compared, c.disagreement = false, engine.Undecided, ""
 	c.pairing, c.objects, c.byKey = newPairing(c.options.Name), nil, map[history.Value]*object{}
 }
 
@@ -67,10 +80,16 @@ func (c *Checker) Add(ctx context.Context, e history.Event) error {
 	if c.closed {
 		return ErrClosed
 	}
-	if c.mayInfer {
+	if err := c.admit(&e); err != nil {
+		return c.keep(err)
+	}
+	if c.keeps {
 		c.begin = append(c.begin, e)
 		if len(c.begin) > c.options.Infer {
-			c.mayInfer, c.begin = false, nil
+			c.keeps, c.begin, c.toBeJudged = false, nil, nil
+			if c.status.Judged > 0 && len(c.status.Violations) == 0 {
+				c.account.Confirm()
+			}
 		}
 	}
 	if err := c.take(ctx, e); err != nil {
@@ -83,6 +102,9 @@ func (c *Checker) Add(ctx context.Context, e history.Event) error {
 func (c *Checker) keep(err error) error {
 	var flaw *history.Error
 	if errors.As(err, &flaw) {
+		if c.unsound != nil { // the likely cause
+			err = c.unsound
+		}
 		c.err = err
 	}
 	return err
@@ -114,7 +136,9 @@ func (c *Checker) take(ctx context.Context, e history.Event) error {
 		op.object = c.objectOf(op.Key)
 		op.object.add(moment{op: op})
 		c.status.Operations++
-	} else if err := c.complete(op, e.Type); err != nil {
+	} else if restarted, err := c.interpret(&op.Operation); restarted || err != nil {
+		return err
+	} else if err := c.complete(op); err != nil {
 		return err
 	}
 	o := op.object
@@ -137,15 +161,15 @@ func (c *Checker) objectOf(key history.Value) *object {
 }
 
 // complete settles an operation with its outcome, unless it was given up before.
-func (c *Checker) complete(op *operation, t history.EventType) error {
-	switch t {
-	case history.EventInfo:
+func (c *Checker) complete(op *operation) error {
+	switch op.Status {
+	case history.Info:
 		c.status.Unknown++
-	case history.EventOK:
+	case history.OK:
 		c.status.Succeeded++
 	}
 	switch {
-	case op.givenUp && t != history.EventInfo:
+	case op.givenUp && op.Status != history.Info:
 		c.status.Late++
 		return nil
 	case op.givenUp:
@@ -154,7 +178,7 @@ func (c *Checker) complete(op *operation, t history.EventType) error {
 	if err := c.settle(op, &op.Operation); err != nil {
 		return err
 	}
-	if t != history.EventInfo {
+	if op.Status != history.Info {
 		op.object.add(moment{op, true})
 	}
 	return nil
@@ -180,6 +204,7 @@ func (c *Checker) settle(op *operation, as *history.Operation) error {
 		return &history.Error{Name: c.options.Name, Line: int(op.CallLine), Msg: fmt.Sprintf("model %s: %v", c.model.Name(), err)}
 	}
 	op.action, op.settled = action, true
+	c.anyKnown = c.anyKnown || action.Known
 	op.object.advance()
 	return nil
 }
@@ -200,9 +225,13 @@ func (c *Checker) judge(ctx context.Context, o *object, least int) error {
 		if c.infer() {
 			return nil
 		}
+		if c.unsound != nil {
+			return c.unsound
+		}
 		v := c.violation(o, death)
 		if death.Certain {
 			c.status.Violations = append(c.status.Violations, v)
+			c.compare(ctx, engine.Invalid)
 		} else {
 			c.status.Doubts = append(c.status.Doubts, v)
 		}
@@ -213,27 +242,21 @@ func (c *Checker) judge(ctx context.Context, o *object, least int) error {
 
 // infer begins again with another initial state if the events so far show one.
 func (c *Checker) infer() bool {
-	if !c.mayInfer {
+	if !c.mayInfer || !c.keeps {
 		return false
 	}
 	c.mayInfer = false
-	events := c.begin
-	c.begin = nil
 	b := history.Builder{Name: c.options.Name}
-	for _, e := range events {
+	for _, e := range c.begin {
 		if b.Add(e) != nil {
 			return false // impossible, since c.pairing accepted the event
 		}
 	}
-	m, why := c.model.(model.Inferrer).InferInit(b.History())
-	if why == "" {
+	r := c.account.Read(b.History(), c.answers)
+	if r.InitWhy == "" {
 		return false
 	}
-	closed := c.closed
-	c.reset(m)
-	c.closed = closed
-	c.status.InitWhy = why
-	c.toBeJudged = events
+	c.restart(r.Model, r.InitWhy)
 	return true
 }
 
@@ -281,7 +304,11 @@ func (c *Checker) Close(ctx context.Context) error {
 			return err
 		}
 		if c.pairing == before { // else the initial state was inferred, and operations are open again
-			return nil
+			break
 		}
 	}
+	if len(c.status.Violations) == 0 {
+		c.compare(ctx, engine.Valid)
+	}
+	return c.keep(c.account.Complete())
 }

@@ -114,6 +114,9 @@ func TestAgainstBruteForce(t *testing.T) {
 				if bruteForce(t, m, h) {
 					want = engine.Valid
 				}
+				if !slices.ContainsFunc(h.Operations, func(op history.Operation) bool { a, _ := m.Decode(&op); return a.Known }) {
+					want = engine.Undecided
+				}
 				require.Equal(t, want, s.Outcome, "seed %d: %v", seed, h.Operations)
 				require.Zero(t, s.Open*int(s.GivenUp)+s.Waiting+len(s.Doubts))
 				verdicts[s.Outcome]++

@@ -38,6 +38,11 @@ func Follow(ctx context.Context, c *Checker, r format.EventReader, l Loop) error
 		l.Report = func(Status) {}
 	}
 	err := l.run(ctx, c, r)
+	if reader, ok := r.(interface{ Assumptions() []history.Assumption }); ok {
+		for _, a := range reader.Assumptions() {
+			c.account.Assume(a.Line, "%s", a.Text)
+		}
+	}
 	l.Report(c.Status())
 	return err
 }

@@ -3,6 +3,8 @@ package follow
 import (
 	"errors"
 	"fmt"
+
+	"github.com/tenet-go/tenet/linearizability/history"
 )
 
 // Options adjust a Checker. The zero Options are good defaults.
@@ -31,7 +33,10 @@ type Options struct {
 	// a violation in these events; linearizability.Check does the same with the
 	// whole history. The events are kept until there are more. 0 means 10,000;
 	// a negative number means that nothing is inferred.
+	// Other readings of the history are checked only within these events.
 	Infer int
+	// Readings settles how ambiguous operations are read.
+	Readings history.Readings
 }
 
 // withDefaults checks the options and fills in the defaults. The error lists

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
@@ -20,6 +21,9 @@ type Status struct {
 	// was inferred from the history.
 	Model   model.Model
 	InitWhy string
+	// Assumptions lists what the reader and the model dropped or guessed. The
+	// outcome holds under these assumptions.
+	Assumptions []history.Assumption
 	// Events counts the events of clients so far, and Ignored the others.
 	Events, Ignored int64
 	// Judged counts the events that were checked. After a violation, no more
@@ -32,8 +36,7 @@ type Status struct {
 	// not completed.
 	Operations int64
 	Open       int
-	// Succeeded counts the operations that returned ok. If there are none, a Valid
-	// outcome shows nothing.
+	// Succeeded counts the operations that returned ok.
 	Succeeded int64
 	// Unknown counts the operations whose completion says that their outcome is
 	// unknown (:info).
@@ -79,9 +82,13 @@ func (c *Checker) Status() Status {
 		s.doubt("%d operations count as of unknown outcome because they completed too late, after more than %d events of their object, "+
 			"or were too many at once: violations may be missed", s.Late, c.options.Window)
 	}
+	if !c.anyKnown {
+		s.doubt("%s", account.NothingSucceeded("operation"))
+	}
 	if len(s.Violations) > 0 {
 		s.Outcome, s.Why = engine.Invalid, ""
 	}
+	c.qualify(&s)
 	return s
 }
 

@@ -59,6 +59,7 @@ type stepBack struct {
 
 func newAudit(name string, decoder eventDecoder, opts *Options) *audit {
 	a := &audit{name: name, order: opts.Order, chosen: opts.Fields, clients: opts.clients, shared: opts.clients != nil}
+	a.ignored.chosen = opts.Fields
 	if !a.shared {
 		a.clients = &clients{}
 	}
@@ -99,6 +100,11 @@ func (a *audit) next(e *history.Event, err error) error {
 	}
 	if err := a.checkFields(e); err != nil {
 		return err
+	}
+	if a.log != nil && !a.log.failure.IsNil() && e.Type != history.EventInvoke {
+		var s signals
+		s.add(a.ignored.add(history.Keyword("error")).signal(a.log.failure))
+		e.Hint = s.hintOfEvent(e)
 	}
 	switch {
 	case a.order == OrderTime:
@@ -212,41 +218,4 @@ func (info *Info) note(text string) {
 	if text != "" && !slices.Contains(strings.Split(info.Notes, "\n"), text) {
 		info.Notes = strings.TrimPrefix(info.Notes+"\n"+text, "\n")
 	}
-}
-
-// ignoredFields lists the first names of fields that have no role.
-type ignoredFields struct {
-	keys  []history.Value
-	roles []role // that each key probably has
-	more  bool
-}
-
-// add records a key and returns the role that it probably has.
-func (f *ignoredFields) add(key history.Value) role {
-	const maxKeys = 16
-	if at := slices.Index(f.keys, key); at >= 0 {
-		return f.roles[at]
-	}
-	name, _ := key.Text()
-	r := misnamed(name)
-	if len(f.keys) < maxKeys {
-		f.keys, f.roles = append(f.keys, key), append(f.roles, r)
-	} else {
-		f.more = true
-	}
-	return r
-}
-
-func (f *ignoredFields) note() string {
-	if len(f.keys) == 0 {
-		return ""
-	}
-	names := make([]string, len(f.keys))
-	for i, key := range f.keys {
-		names[i] = opfield.Short(key)
-	}
-	if f.more {
-		names = append(names, "and more")
-	}
-	return "ignored fields: " + strings.Join(names, ", ")
 }

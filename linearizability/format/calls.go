@@ -16,6 +16,9 @@ import (
 type record struct {
 	cells [roleFinal + 1]history.Value
 	line  int
+	// signals and duration come from the fields that have no role.
+	signals  signals
+	duration history.Value
 }
 
 // calls collects the records of CallsCSV and CallsJSON.
@@ -28,11 +31,12 @@ type calls struct {
 	ignored ignoredFields
 	saysOK  bool // the status of some call is a word for success
 	info    Info
+	listed  map[unusedCell]bool
 }
 
 // readCalls reads one record per call. The operations are not yet in order.
 func readCalls(r io.Reader, format Format, name string, opts *Options) (*history.History, Info, error) {
-	c := &calls{name: name, opts: opts, info: Info{Format: format}}
+	c := &calls{name: name, opts: opts, info: Info{Format: format}, ignored: ignoredFields{chosen: opts.Fields}, listed: map[unusedCell]bool{}}
 	read := c.readJSON
 	if format == CallsCSV {
 		read = c.readCSV
@@ -72,6 +76,7 @@ func (c *calls) requireColumns() error {
 		case c.column[r] != "":
 		case chosen != "" && chosen != "-":
 			return fail(c.name, 0, fmt.Sprintf("--field %s=%s: the input has no such field%s", name, chosen, others))
+		case r == roleEnd && c.usesDuration():
 		case r == roleOp || r == roleStart || r == roleEnd:
 			return fail(c.name, 0, fmt.Sprintf("no field for %q%s: expected op, start and end for each call; choose one with --field %[1]s=NAME", name, others))
 		}
@@ -83,9 +88,13 @@ func (c *calls) history() (*history.History, error) {
 	if err := c.requireColumns(); err != nil {
 		return nil, err
 	}
+	if c.usesDuration() {
+		c.ignored.keys = slices.DeleteFunc(c.ignored.keys, func(key history.Value) bool { return key == c.ignored.duration })
+	}
 	c.resultIsStatus()
 	c.saysOK = slices.ContainsFunc(c.records, func(r record) bool {
-		return !r.cells[roleStatus].IsNil() && statuses[canonical(r.cells[roleStatus].String())] == history.OK
+		status, _ := statusOf(r.cells[roleStatus])
+		return status == history.OK
 	})
 	clocks := c.clocks()
 	h := &history.History{Name: c.name, Operations: make([]history.Operation, len(c.records)), OneValue: c.oneValue()}
@@ -95,6 +104,7 @@ func (c *calls) history() (*history.History, error) {
 		if wrong := cmp.Or(c.setOp(op, r), c.setTimes(op, r, clocks), c.setStatus(op, r), c.setValues(op, r)); wrong != "" {
 			return nil, fail(c.name, r.line, wrong)
 		}
+		c.account(h, op, r)
 		if op.Status == history.Info {
 			unknown++
 		} else if slices.Contains(readers, op.F) {
@@ -206,6 +216,9 @@ func (c *calls) setTimes(op *history.Operation, r *record, clocks [2]*opfield.Cl
 	if op.CallTime, wrong = clocks[0].Time(r.cells[roleStart]); wrong != "" {
 		return fmt.Sprintf("%q: %s", c.column[roleStart], wrong)
 	}
+	if c.usesDuration() && !r.duration.IsNil() {
+		return c.setEnd(op, r.duration, clocks[0])
+	}
 	if op.ReturnTime = history.NoTime; r.cells[roleEnd].IsNil() {
 		return ""
 	}
@@ -224,6 +237,15 @@ var statuses = map[string]history.Status{
 	"error": history.Info, "err": history.Info, "failed": history.Info, "failure": history.Info, "false": history.Info,
 }
 
+// statusOf interprets a word or an HTTP status code.
+func statusOf(v history.Value) (status history.Status, known bool) {
+	if status, known = httpStatus(v); known || v.IsNil() {
+		return status, known
+	}
+	status, known = statuses[canonical(v.String())]
+	return status, known
+}
+
 // isUnset reports whether a cell is empty, false or 0.
 func isUnset(v history.Value) bool {
 	return v.IsNil() || v == history.String("") || v == history.Bool(false) || v == history.Int(0)
@@ -232,7 +254,7 @@ func isUnset(v history.Value) bool {
 func (c *calls) setStatus(op *history.Operation, r *record) (wrong string) {
 	status, failure := r.cells[roleStatus], r.cells[roleError]
 	if status.IsNil() || status == history.String("") {
-		if op.ReturnTime == history.NoTime || !isUnset(failure) {
+		if op.ReturnTime == history.NoTime || !isNoError(failure) {
 			return ""
 		}
 		if op.Status = history.OK; c.saysOK {
@@ -241,10 +263,10 @@ func (c *calls) setStatus(op *history.Operation, r *record) (wrong string) {
 		return ""
 	}
 	var known bool
-	if op.Status, known = statuses[canonical(status.String())]; !known {
-		return fmt.Sprintf("the status is %s: expected ok, fail (no effect), or unknown, error or timeout (unknown outcome)", opfield.Short(status))
+	if op.Status, known = statusOf(status); !known {
+		return fmt.Sprintf("the status is %s: expected ok, fail (no effect), or unknown, error or timeout (unknown outcome), or an HTTP status code", opfield.Short(status))
 	}
-	if op.Status == history.OK && !isUnset(failure) {
+	if op.Status == history.OK && !isNoError(failure) {
 		return fmt.Sprintf("the status is %s, but the error is %s: expected one outcome; ignore a field with --field error=- or --field status=-", opfield.Short(status), opfield.Short(failure))
 	}
 	return ""
@@ -272,13 +294,65 @@ func (c *calls) setValues(op *history.Operation, r *record) (wrong string) {
 				op.F, opfield.Short(value), opfield.Short(op.Output))
 		}
 		op.Output = cmp.Or(op.Output, value)
+	case isAddition(op.F) && c.column[roleOutput] != "":
+		op.Input = cmp.Or(value, to)
 	default:
 		op.Input, op.Output = cmp.Or(value, to), cmp.Or(op.Output, value)
+	}
+	return ""
+}
+
+// unusedCell is a column that calls of one function do not use.
+type unusedCell struct {
+	f    string
+	role role
+}
+
+// account lists each cell of a record that is not in its operation, and sets the
+// operation's hint.
+func (c *calls) account(h *history.History, op *history.Operation, r *record) {
+	for at, v := range r.cells {
+		if cell := (unusedCell{op.F, role(at)}); !v.IsNil() && !uses(op, cell.role, v) && !c.listed[cell] {
+			c.listed[cell] = true
+			h.Assume(r.line, "the value of %q is not checked for %s, such as %s", c.column[at], op.F, opfield.Short(v))
+		}
+	}
+	status, failure := r.cells[roleStatus], r.cells[roleError]
+	if op.Status != history.OK {
+		r.signals.add(cmp.Or(signalOf(failure), signalOf(status)))
+	}
+	hasResult := slices.Contains(readers, op.F) && !isUnset(op.Output) && op.Output != op.Input
+	switch op.Hint = r.signals.hint(op.F, op.Status, op.Output); {
+	case op.ReturnTime < op.CallTime: // it has no end
+		op.Hint = history.NoHint
+	case op.Hint != history.NoHint:
+	case op.Status == history.Info && hasResult && status.IsNil() && !r.signals.has(failed) && failure.Kind() != history.KindBool:
+		op.Hint = history.HintAnswered
+		return
+	case op.Status == history.OK && r.cells[roleOutput].Kind() == history.KindInt && isAddition(op.F):
+		op.Hint = history.HintResult
 	}
 	if op.Status == history.Info {
 		op.Output = history.Nil
 	}
-	return ""
+}
+
+// uses reports whether op holds all that a cell says.
+func uses(op *history.Operation, r role, v history.Value) bool {
+	switch r {
+	case roleClient, roleOp, roleKey, roleStart, roleEnd, roleStatus, roleFinal:
+		return true
+	case roleError:
+		return isNoError(v)
+	}
+	return v == op.Input || v == op.Output || v == history.String("") || isCAS(op.F) && slices.Contains(op.Input.Elems(), v)
+}
+
+// ignore takes a field of a record that has no role.
+func (c *calls) ignore(r *record, key, v history.Value) {
+	if r.signals.add(c.ignored.add(key).signal(v)); key == c.ignored.duration {
+		r.duration = v
+	}
 }
 
 func isCAS(f string) bool { return strings.HasPrefix(f, "cas") || strings.HasPrefix(f, "compare") }
@@ -287,7 +361,7 @@ func isCAS(f string) bool { return strings.HasPrefix(f, "cas") || strings.HasPre
 func (c *calls) setCAS(op *history.Operation, r *record) (wrong string) {
 	value, from, to := r.cells[roleValue], r.cells[roleOld], r.cells[roleNew]
 	argument := cmp.Or(to, op.Input, value)
-	if value != argument && value.Kind() == history.KindBool && op.Output.IsNil() { // whether it swapped
+	if value != argument && (value.Kind() == history.KindBool || to.IsNil()) && op.Output.IsNil() { // whether it swapped
 		op.Output, value = value, history.Nil
 	}
 	switch {

@@ -63,6 +63,12 @@ func (c *calls) readTable(r io.Reader) error {
 	for _, row := range t.Sample {
 		numbers.Learn(row.Cell(slices.Index(columns, roleEnd)))
 	}
+	keys := make([]history.Value, len(columns)) // the name of each column, or else its number
+	for at, name := range t.Header {
+		if keys[at] = history.String(name); name == "" {
+			keys[at] = history.Int(int64(at + 1))
+		}
+	}
 	for row, err := range t.All() {
 		if err != nil {
 			return err
@@ -70,7 +76,9 @@ func (c *calls) readTable(r io.Reader) error {
 		rec := record{line: row.Line}
 		for at, r := range columns {
 			switch text := row.Cell(at); {
-			case r == noRole || isNull(text):
+			case isNull(text):
+			case r == noRole:
+				c.ignore(&rec, keys[at], valueCell(text))
 			case r == roleStart || r == roleEnd:
 				if rec.cells[r], err = timeCell(text, numbers, c.opts.TimeFormat); err != nil {
 					return table.Errorf(row.Line, "%q: %w", t.Header[at], err)
@@ -83,7 +91,7 @@ func (c *calls) readTable(r io.Reader) error {
 				rec.cells[r] = valueCell(text)
 			}
 		}
-		if n := len(row.Cells); n < len(columns) && !rec.cells[roleEnd].IsNil() && slices.Min(columns[n:]) != noRole {
+		if n := len(row.Cells); n < len(columns) && (!rec.cells[roleEnd].IsNil() || c.usesDuration() && !rec.duration.IsNil()) && slices.Min(columns[n:]) != noRole {
 			return table.Errorf(row.Line, "%d columns, expected %d", n, len(columns))
 		}
 		if err := c.add(rec); err != nil {

@@ -144,8 +144,11 @@ func typeRole(name string, hasOp bool, v history.Value, chosen map[string]string
 
 func (j *jsonCalls) set(c column, e history.Entry) error {
 	if c.role == noRole {
-		j.ignored.add(e.Key)
+		j.ignore(&j.record, e.Key, e.Value)
 		return nil
+	}
+	if earlier := j.cells[c.role]; !earlier.IsNil() && earlier != e.Value {
+		j.info.note(fmt.Sprintf("a call has two values for %q; the last one is used", roles[c.role].name))
 	}
 	j.cells[c.role] = e.Value
 	return j.claim(c.role, c.name, c.unit, j.line)

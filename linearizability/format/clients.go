@@ -96,6 +96,8 @@ func (c *clients) assign(p int64, name string) {
 	c.name[p], c.next = name, max(c.next, p+1)
 }
 
+const legendPrefix = "processes and their clients: "
+
 // legend returns a note with the clients of the first assigned processes.
 func (c *clients) legend() string {
 	const maxNames = 12
@@ -110,5 +112,5 @@ func (c *clients) legend() string {
 		}
 		parts = append(parts, fmt.Sprintf("%d is %s", p, opfield.Short(history.String(c.name[p]))))
 	}
-	return "processes and their clients: " + strings.Join(parts, ", ")
+	return legendPrefix + strings.Join(parts, ", ")
 }

@@ -96,6 +96,8 @@ func (d *dbcopReader) transaction(session int64) error {
 			d.micros = append(d.micros, m)
 		case m.Write:
 			d.undos = append(d.undos, m)
+		default:
+			d.out.history.Assume(0, "reads that are marked as failed are left out")
 		}
 	}
 	status := history.Fail

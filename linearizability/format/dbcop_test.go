@@ -50,6 +50,8 @@ func TestReadDbcopOfToday(t *testing.T) {
 	} {
 		h, info, err := format.Read(context.Background(), strings.NewReader(c.text), "x", format.Options{})
 		require.NoError(t, err)
+		require.Equal(t, strings.Contains(c.text, `"params"`), strings.Contains(info.Notes, `ignored field "params"`))
+		info.Notes = ""
 		require.Equal(t, format.Info{Format: c.format, Model: "transactions", Init: history.Int(0), Bytes: int64(len(c.text))}, info)
 		require.True(t, h.Untimed)
 		require.NoError(t, h.Validate())

@@ -1,12 +1,14 @@
 package format
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"sort"
+	"strings"
 
 	"github.com/tenet-go/tenet/linearizability/format/internal/scan"
 	"github.com/tenet-go/tenet/linearizability/history"
@@ -115,6 +117,7 @@ func (d *dbcopJSON) wrapped() (found bool, err error) {
 			return found, err
 		}
 		if key != "data" {
+			d.out.history.Assume(0, "ignored field %.40q", key)
 			var skipped json.RawMessage
 			if err := d.in.Decode(&skipped); err != nil {
 				return found, err
@@ -168,7 +171,11 @@ func (d *dbcopJSON) transaction(session int64) error {
 		Events    *[]json.RawMessage
 		Committed *bool
 	}
-	if err := d.in.Decode(&t); err != nil {
+	var text json.RawMessage
+	if err := d.in.Decode(&text); err != nil {
+		return err
+	}
+	if err := d.unmarshal(text, &t); err != nil {
 		return err
 	}
 	if t.Events == nil || t.Committed == nil {
@@ -188,6 +195,18 @@ func (d *dbcopJSON) transaction(session int64) error {
 	return d.out.addNamed(d.names, session, micros, status, d.lines.line(d.in.InputOffset()))
 }
 
+// unmarshal is json.Unmarshal, but lists the first field that it drops.
+func (d *dbcopJSON) unmarshal(text []byte, v any) error {
+	strict := json.NewDecoder(bytes.NewReader(text))
+	strict.DisallowUnknownFields()
+	unknown := strict.Decode(v)
+	if unknown == nil {
+		return nil
+	}
+	d.out.history.Assume(0, "ignored %.60s", strings.TrimPrefix(unknown.Error(), "json: unknown "))
+	return json.Unmarshal(text, v)
+}
+
 // event reads one event in either form.
 func (d *dbcopJSON) event(text json.RawMessage) (m micro, err error) {
 	wrong := expected(fmt.Sprintf(`an event {"Read": {"variable": 0, "version": 1}}, {"Write": {...}}, ["r", 0, 1] or ["w", 0, 1], found %s`, scan.Brief(text)))
@@ -202,7 +221,7 @@ func (d *dbcopJSON) event(text json.RawMessage) (m micro, err error) {
 		if !m.Write && string(list[0]) != `"r"` {
 			return m, wrong
 		}
-	case json.Unmarshal(text, &named) != nil || (named.Read == nil) == (named.Write == nil):
+	case d.unmarshal(text, &named) != nil || (named.Read == nil) == (named.Write == nil):
 		return m, wrong
 	case named.Read != nil:
 		f = named.Read
@@ -216,6 +235,9 @@ func (d *dbcopJSON) event(text json.RawMessage) (m micro, err error) {
 	if m.Nothing = string(f.Version) == "null" || len(f.Version) == 0; m.Nothing {
 		if m.Write {
 			return m, wrong
+		}
+		if len(f.Version) == 0 {
+			d.out.history.Assume(0, "a read without a version found the initial value")
 		}
 		return m, nil
 	}

@@ -23,6 +23,8 @@ type logDecoder struct {
 	found  bool
 	// skipped counts the lines that are neither operations nor empty.
 	skipped int
+	// failure is the text after the value of the last event, or nil.
+	failure history.Value
 }
 
 func newLogDecoder(r io.Reader, limits scan.Limits) *logDecoder {
@@ -47,7 +49,7 @@ func (d *logDecoder) DecodeEvent(e *history.Event) error {
 			d.skipped += min(len(bytes.TrimSpace(line)), 1)
 			continue
 		}
-		d.found = true
+		d.found, d.failure = true, history.Nil
 		*e = history.Event{Line: number, Time: history.NoTime}
 		return d.event(e, line, op)
 	}
@@ -149,6 +151,9 @@ func (d *logDecoder) event(e *history.Event, line []byte, op logged) error {
 	if trimmed := bytes.TrimLeft(rest, " "); len(trimmed) > 0 && trimmed[0] != '\t' && (op.tabs || len(rest) == len(trimmed)) {
 		return &scan.Error{Line: e.Line, Column: len(line) - len(trimmed) + 1,
 			Msg: fmt.Sprintf("expected a tab or the end of the line after the value, found %q", scan.Brief(trimmed))}
+	}
+	if text := bytes.TrimSpace(rest); len(text) > 0 {
+		d.failure = history.String(string(text))
 	}
 	return nil
 }

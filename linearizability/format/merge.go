@@ -63,6 +63,9 @@ func OpenAll(ctx context.Context, paths []string, opts Options) (*history.Histor
 			}
 		}
 		all.Operations, all.Ignored = append(all.Operations, h.Operations...), all.Ignored+h.Ignored
+		for _, a := range h.Assumptions {
+			all.Assume(0, "%s of %q", a, path)
+		}
 		all.OneValue = all.OneValue || h.OneValue && len(h.Operations) > 0
 		ends = append(ends, len(all.Operations))
 		total.Format, total.Model = cmp.Or(total.Format, info.Format), cmp.Or(total.Model, info.Model)
@@ -95,7 +98,8 @@ func OpenAll(ctx context.Context, paths []string, opts Options) (*history.Histor
 		return nil, total, fmt.Errorf("%w (%s)", err, lines)
 	}
 	total.note(opts.clients.legend())
-	all.SameClient = opts.clients.first
+	all.SameClient, all.Anonymous = opts.clients.first, total.Anonymous
+	total.share(all)
 	return all, total, nil
 }
 
@@ -150,7 +154,11 @@ func sortByTime(h *history.History, info *Info, c *clients) error {
 	}
 	events := make([]event, 0, 2*len(ops))
 	for i := range ops {
-		for isReturn, time := range []int64{ops[i].CallTime, end(&ops[i])} {
+		returned := end(&ops[i])
+		if ops[i].Hint != history.NoHint { // in another reading, the outcome is known
+			returned = max(ops[i].CallTime, ops[i].ReturnTime)
+		}
+		for isReturn, time := range []int64{ops[i].CallTime, returned} {
 			e := event{time, int8(2 * isReturn), 2*i + isReturn}
 			if p, some := ordered[time]; some && p == ops[i].Process {
 				e.phase = 1
@@ -166,6 +174,8 @@ func sortByTime(h *history.History, info *Info, c *clients) error {
 			op.Call, op.Return = int64(position), history.Never
 		} else if op.Status != history.Info {
 			op.Return = int64(position)
+		} else if op.Hint != history.NoHint {
+			op.Span = int32(int64(position) - op.Call)
 		}
 	}
 	slices.SortFunc(ops, func(a, b history.Operation) int { return cmp.Compare(a.Call, b.Call) })

@@ -92,7 +92,8 @@ func TestReadTransactionsWithoutTimes(t *testing.T) {
 			if c.format == format.AwditText {
 				init = history.Nil
 			}
-			require.Equal(t, format.Info{Format: c.format, Model: "transactions", Init: init, Bytes: int64(len(c.text))}, info)
+			notes := map[format.Format]string{format.Dbcop: "reads that are marked as failed are left out"}[c.format]
+			require.Equal(t, format.Info{Format: c.format, Model: "transactions", Notes: notes, Init: init, Bytes: int64(len(c.text))}, info)
 			require.True(t, h.Untimed)
 			require.NoError(t, h.Validate())
 			require.Equal(t, c.want, told(h), c.format)

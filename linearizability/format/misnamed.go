@@ -18,6 +18,7 @@ type misnamedFields struct {
 	key    history.Value  // the value of the first misnamed key
 	time   history.Value  // the value of the latest misnamed time
 	result string         // the field from which true was read as a result
+	sums   bool           // the result of an addition was read from another field than value
 	clock  opfield.Clock
 }
 
@@ -40,8 +41,14 @@ func (a *audit) checkFields(e *history.Event) error {
 	if awaitsResult {
 		a.readValue = a.fields.Seen&opfield.Value != 0
 	}
+	var s signals
+	var result history.Value
 	for i, key := range a.fields.Extra {
-		r, v := a.ignored.add(key), a.fields.ExtraValues[i]
+		field, v := a.ignored.add(key), a.fields.ExtraValues[i]
+		r := field.role
+		if s.add(field.signal(v)); field.isResult && a.chosen["value"] == "" {
+			result = v
+		}
 		name, _ := key.Text()
 		if awaitsResult && !v.IsNil() && a.mayBeResult(r, name) {
 			a.readExtra = true
@@ -52,6 +59,13 @@ func (a *audit) checkFields(e *history.Event) error {
 		if err := a.checkMisnamed(e, r, name, v); err != nil {
 			return err
 		}
+	}
+	if e.Type != history.EventInvoke {
+		e.Hint = s.hintOfEvent(e)
+	}
+	if e.Type == history.EventOK && e.Hint == history.NoHint && result.Kind() == history.KindInt && isAddition(e.F) {
+		a.misnamed.sums = true
+		e.Value, e.Hint = result, history.HintResult
 	}
 	return nil
 }
@@ -110,7 +124,9 @@ func (a *audit) checkMisnamed(e *history.Event, r role, name string, v history.V
 		e.Value, a.misnamed.result = v, name
 		return nil
 	case r == roleValue && e.Type == history.EventOK:
-		matters = !acknowledges(e.F, v)
+		if matters = !acknowledges(e.F, v); !matters && v.Kind() == history.KindInt {
+			e.Value = v // the check decides whether the number matters
+		}
 	case !invokes:
 		return nil
 	case r == roleValue:
@@ -204,6 +220,9 @@ func fieldFlag(r role, name string) string { return "--field " + roles[r].name +
 func (m *misnamedFields) warn(info *Info) {
 	if m.result != "" {
 		info.note(fmt.Sprintf("warning: true in the field %q is read as the result of an update", m.result))
+	}
+	if m.sums {
+		info.note("warning: the integer result of an addition is read from a field other than value")
 	}
 	for r := range noRole {
 		if name := m.names[r]; name != "" {

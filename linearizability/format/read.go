@@ -120,6 +120,10 @@ func (r *Reader) Notes() string {
 	return r.audit.notes()
 }
 
+// Assumptions returns what the reader has dropped or guessed so far. Like Notes, it
+// is safe to call during Read.
+func (r *Reader) Assumptions() []history.Assumption { return assumptionsOf(r.Notes()) }
+
 // Info returns the information about the input so far.
 func (r *Reader) Info() Info {
 	info := r.info
@@ -144,7 +148,8 @@ func Read(ctx context.Context, r io.Reader, name string, opts Options) (*history
 		return nil, info, err
 	}
 	info.note(opts.clients.legend())
-	h.SameClient = opts.clients.first
+	h.SameClient, h.Anonymous = opts.clients.first, info.Anonymous
+	info.share(h)
 	return h, info, nil
 }
 

@@ -70,7 +70,7 @@ func openDirectory(ctx context.Context, path string, opts *Options) (*history.Hi
 	if opts.Format == "" || opts.Format == Dbcop {
 		h, found, err := openDbcop(ctx, path, opts)
 		if found {
-			return h, wholes[Dbcop].info(Dbcop, 0), err
+			return h, directoryInfo(Dbcop, h), err
 		}
 		if opts.Format == Dbcop {
 			return nil, Info{}, fail(path, 0, "expected a directory with a "+dbcopFile)
@@ -81,7 +81,15 @@ func openDirectory(ctx context.Context, path string, opts *Options) (*history.Hi
 	}
 	h, err := readEtcdDir(ctx, path)
 	h, err = limited(h, err, opts)
-	return h, wholes[EtcdJSON].info(EtcdJSON, 0), err
+	return h, directoryInfo(EtcdJSON, h), err
+}
+
+func directoryInfo(f Format, h *history.History) Info {
+	info := wholes[f].info(f, 0)
+	if h != nil {
+		info.share(h)
+	}
+	return info
 }
 
 func limited(h *history.History, err error, opts *Options) (*history.History, error) {

@@ -130,6 +130,9 @@ func event(h *history.History, index int, m moment) history.Event {
 	default:
 		e.Type, e.Value = history.EventInfo, op.Input
 	}
+	if !m.isCall {
+		e.Hint = op.Hint
+	}
 	return e
 }
 
@@ -199,6 +202,9 @@ func appendEDN(b []byte, format Format, name string, e *history.Event) ([]byte, 
 		b = e.Key.AppendEDN(append(b, ", :key "...))
 	}
 	b = e.Value.AppendEDN(append(b, ", :value "...))
+	if name, v := hintField(e); name != "" {
+		b = v.AppendEDN(append(b, ", :"+name+" "...))
+	}
 	if e.Final {
 		b = append(b, ", :final? true"...)
 	}
@@ -235,6 +241,9 @@ func appendJSON(b []byte, e *history.Event) []byte {
 		b = e.Key.AppendJSON(append(b, `,"key":`...))
 	}
 	b = e.Value.AppendJSON(append(b, `,"value":`...))
+	if name, v := hintField(e); name != "" {
+		b = v.AppendJSON(append(b, `,"`+name+`":`...))
+	}
 	if e.Final {
 		b = append(b, `,"final?":true`...)
 	}

@@ -32,6 +32,8 @@ type Event struct {
 	// Final marks a read that was made after the system had time to converge
 	// (Jepsen's :final?).
 	Final bool
+	// Hint is set in a completion that supports another reading.
+	Hint Hint
 	// F is the function; it may be empty in a completion.
 	F string
 	// Key is the independent object, if the format has a field for it.

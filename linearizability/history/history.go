@@ -62,6 +62,10 @@ type Operation struct {
 	// Final marks a read that was made after the system had time to converge
 	// (Jepsen's :final?). Checks of eventual consistency use it.
 	Final bool
+	// Hint is set if the record of the operation supports another reading. If
+	// Status is Info, Call plus Span is then its Return in that reading.
+	Hint Hint
+	Span int32
 }
 
 // History is a record of the operations of concurrent clients.
@@ -86,6 +90,14 @@ type History struct {
 	// Ignored counts the events that do not come from clients, such as those of
 	// a nemesis.
 	Ignored int
+	// Anonymous is true if the source names no clients, so that each operation
+	// has a process of its own.
+	Anonymous bool
+	// Assumptions lists what the reader dropped or guessed. Checks copy them to
+	// their verdicts.
+	Assumptions []Assumption
+	// Readings is set by the user, to settle how checks read ambiguous operations.
+	Readings Readings
 }
 
 // Validate returns an error of type *Error if the operations are not in the

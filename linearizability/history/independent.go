@@ -41,9 +41,11 @@ func Independent(h *History) error {
 	return nil
 }
 
-// needsKey reports whether a result must repeat the key. An update may return just true.
+// needsKey reports whether a result must repeat the key. An update may return just
+// a boolean or an integer.
 func needsKey(op *Operation) bool {
-	return op.Status == OK && op.Output != Nil && (op.Output != Bool(true) || op.F == "read" || op.F == "get")
+	isBare := op.Output.Kind() == KindBool || op.Output.Kind() == KindInt
+	return op.Status == OK && op.Output != Nil && (!isBare || op.F == "read" || op.F == "get")
 }
 
 func hasKey(f string, key Value) string {

@@ -68,7 +68,7 @@ var entries = []entry{
 		takesPermits, newSemaphore,
 	},
 	{
-		Info{"counter", "an integer of 64 bits to add to, which wraps", []string{"add [N] (inc, incr, increment)", "dec [N] (decr, decrement, sub, subtract)", "read -> N (get, r)"}},
+		Info{"counter", "an integer of 64 bits to add to, which wraps", []string{"add [N] [-> NEW] (inc, incr, increment)", "dec [N] [-> NEW] (decr, decrement, sub, subtract)", "read -> N (get, r)"}},
 		takesInit | initIsInt, newCounter,
 	},
 	{

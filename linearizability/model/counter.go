@@ -51,8 +51,8 @@ func (m counter) After(actions []Action) Model {
 }
 
 // Decode puts the number to add in A: the argument, or 1, negated for
-// decrements. The result of an addition is ignored, since systems repeat the
-// argument there.
+// decrements. The result of an addition is ignored, since Jepsen repeats the
+// argument there; [WithSums] checks it.
 func (counter) Decode(op *history.Operation) (Action, error) {
 	verb, err := counterVerbs.find(op.F, "add, inc, dec or read")
 	if err != nil || op.Status == history.Fail {
@@ -100,6 +100,9 @@ func (s *counterState) Step(a Action) (State, bool) {
 	case Read:
 		return s, n == s.n
 	case Other:
+		if found, hasResult := a.B.Int(); hasResult && a.Known && found != s.n {
+			return s, false
+		}
 		return &counterState{s.n + n}, true
 	}
 	return s, false

@@ -2,6 +2,7 @@ package model
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -156,6 +157,7 @@ func (m *kv) InferInit(h *history.History) (Model, string) {
 		return m, ""
 	}
 	c := newClues()
+	var blanks blankClues
 	appends := map[history.Value]int64{} // key -> the earliest call of an append, after which the key could hold any text
 	for i := range h.Operations {
 		op := &h.Operations[i]
@@ -164,6 +166,7 @@ func (m *kv) InferInit(h *history.History) (Model, string) {
 			attempt.Status = history.Info
 		}
 		a, err := m.Decode(&attempt)
+		blanks.note(a)
 		switch {
 		case err != nil:
 		case a.Op == Other:
@@ -182,10 +185,33 @@ func (m *kv) InferInit(h *history.History) (Model, string) {
 	inferred := *m
 	var why string
 	inferred.inits, why = c.initials("key")
+	if blanks.emptyIsMissing(inferred.inits) {
+		inferred.init, inferred.missing = emptyText, emptyText
+		c.reads = slices.DeleteFunc(c.reads, func(r earlyRead) bool { return inferred.inits[r.register] == emptyText })
+		inferred.inits, why = c.initials("key")
+		why = strings.TrimSuffix(`a missing key reads as "": no operation found nil, and one found "" that nothing had written; `+why, "; ")
+	}
 	if why == "" {
 		return m, ""
 	}
 	return &inferred, why
+}
+
+var emptyText = history.String("")
+
+// blankClues holds what a history shows about the value of a missing key, which
+// is "" for most clients in Go.
+type blankClues struct{ findsNil, findsEmpty, writesEmpty bool }
+
+func (b *blankClues) note(a Action) {
+	if a.Op == Read || a.Op == CAS {
+		b.findsNil, b.findsEmpty = b.findsNil || a.A.IsNil(), b.findsEmpty || a.Known && a.A == emptyText
+	}
+	b.writesEmpty = b.writesEmpty || a.Op == CAS && a.B == emptyText || (a.Op == Write || a.Op == Other) && a.A == emptyText
+}
+
+func (b *blankClues) emptyIsMissing(inits map[history.Value]history.Value) bool {
+	return b.findsEmpty && !b.findsNil && (!b.writesEmpty || slices.Contains(slices.Collect(maps.Values(inits)), emptyText))
 }
 
 // InferInit takes 0 for the initial value, unless h begins with a read of

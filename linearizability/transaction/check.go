@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/transaction/certificate"
 	"github.com/tenet-go/tenet/linearizability/transaction/dependency"
 	"github.com/tenet-go/tenet/linearizability/transaction/execution"
@@ -24,7 +25,8 @@ import (
 // Check decides which levels of isolation explain the history h. It returns an
 // error if the options are wrong, or if an operation is not a transaction of
 // the model (*history.Error). When the time or ctx ends, the verdict says what
-// is known so far.
+// is known so far. A level is also undecided if no transaction succeeded, or if h
+// supports readings with different outcomes, which [history.Readings] settles.
 func Check(ctx context.Context, h *history.History, o Options) (*Verdict, error) {
 	start := time.Now()
 	level, err := o.level(!h.Untimed)
@@ -36,6 +38,16 @@ func Check(ctx context.Context, h *history.History, o Options) (*Verdict, error)
 		ctx, cancel = context.WithTimeout(ctx, o.Timeout)
 		defer cancel()
 	}
+	v, err := checkReadings(ctx, h, level, o)
+	if err != nil {
+		return nil, err
+	}
+	v.Elapsed = time.Since(start)
+	return v, nil
+}
+
+// checkReading decides one reading of a history.
+func checkReading(ctx context.Context, h *history.History, level isolation.Level, o Options) (*Verdict, error) {
 	c := &check{options: o, table: newTable(o.Model.Levels(!h.Untimed))}
 	c.doing("decoding")
 	decoded, err := txn.Decode(h, txn.Options{Model: o.Model.decoded(), Init: o.Init, InitIfUnwritten: o.InitIfUnwritten})
@@ -45,7 +57,11 @@ func Check(ctx context.Context, h *history.History, o Options) (*Verdict, error)
 	c.verdict = &Verdict{Model: o.Model, Level: level, History: decoded}
 	c.run(ctx)
 	c.conclude()
-	c.verdict.Elapsed = time.Since(start)
+	if c.verdict.Vacuous() {
+		for i := range c.verdict.Levels {
+			c.verdict.doubt(i, account.NothingSucceeded("transaction"))
+		}
+	}
 	return c.verdict, nil
 }
 

@@ -234,11 +234,14 @@ func (s *small) askCheck() error {
 		if s.truth.Holds(row.Level) {
 			want = engine.Valid
 		}
-		if row.Outcome != want || !row.Certified {
+		if want == engine.Valid && v.Vacuous() {
+			want = engine.Undecided
+		}
+		if row.Outcome != want || row.Certified == v.Vacuous() {
 			return fmt.Errorf("Check says that %s is %s (certified: %t, by %s, %s), the brute force that it is %s", row.Level, row.Outcome, row.Certified, row.Engine, row.Why, want)
 		}
 	}
-	if v.Why != "" {
+	if v.Why != "" && !v.Vacuous() {
 		return fmt.Errorf("Check decides every level, and yet says: %s", v.Why)
 	}
 	return nil

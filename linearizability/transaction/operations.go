@@ -6,6 +6,7 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal/certificate"
 	"github.com/tenet-go/tenet/linearizability/transaction/proof"
@@ -23,11 +24,14 @@ type OperationsOptions struct {
 // OperationsVerdict is the result of CheckOperations.
 type OperationsVerdict struct {
 	Model causal.Model
-	// Outcome is Undecided if there was not enough time, or if the proof of
-	// another outcome did not verify.
+	// Outcome is Undecided if there was not enough time, no operation succeeded,
+	// readings of the history disagree, or a proof did not verify.
 	Outcome engine.Outcome
 	// Why gives the reason if the outcome is Undecided.
 	Why string
+	// Assumptions lists what the reader and the model dropped or guessed. The
+	// outcome holds under these assumptions.
+	Assumptions []history.Assumption
 	// Violation is a forbidden pattern with the operations that show it, if the
 	// outcome is Invalid. Package causal/certificate has verified it. If the
 	// outcome is Valid, that package has verified the proof of this.
@@ -38,8 +42,7 @@ type OperationsVerdict struct {
 	Elapsed time.Duration
 }
 
-// Vacuous reports whether no operation succeeded. Every guarantee then holds,
-// but nothing has been shown.
+// Vacuous reports whether no operation succeeded. The outcome is then Undecided.
 func (v *OperationsVerdict) Vacuous() bool { return vacuous(v.History) }
 
 // CheckOperations decides whether a history of single reads and writes of
@@ -48,6 +51,16 @@ func (v *OperationsVerdict) Vacuous() bool { return vacuous(v.History) }
 // a write (*history.Error), or if the model is unknown.
 func CheckOperations(ctx context.Context, h *history.History, o OperationsOptions) (*OperationsVerdict, error) {
 	start := time.Now()
+	v, err := checkOperationReadings(ctx, h, o)
+	if err != nil {
+		return nil, err
+	}
+	v.Elapsed = time.Since(start)
+	return v, nil
+}
+
+// checkOperations decides one reading of a history.
+func checkOperations(ctx context.Context, h *history.History, o OperationsOptions) (*OperationsVerdict, error) {
 	decoded, err := txn.Decode(h, txn.Options{Single: true, Init: o.Init, InitIfUnwritten: o.InitIfUnwritten})
 	if err != nil {
 		return nil, err
@@ -66,6 +79,8 @@ func CheckOperations(ctx context.Context, h *history.History, o OperationsOption
 	if err != nil {
 		v.Outcome, v.Violation, v.Why = engine.Undecided, nil, refusal("causal", r.Outcome, err).Error()
 	}
-	v.Elapsed = time.Since(start)
+	if v.Vacuous() {
+		v.Outcome, v.Why = engine.Undecided, account.NothingSucceeded("operation")
+	}
 	return v, nil
 }

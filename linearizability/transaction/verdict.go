@@ -23,6 +23,9 @@ type Verdict struct {
 	Certified bool
 	// Why gives the reason if the outcome is Undecided or not certified.
 	Why string
+	// Assumptions lists what the reader and the model dropped or guessed. The
+	// outcome holds under these assumptions.
+	Assumptions []history.Assumption
 	// Levels has the outcomes of all levels of the model. If one level implies
 	// another, the weaker one comes first.
 	Levels []LevelVerdict
@@ -65,8 +68,8 @@ type Finding struct {
 // MaxFindings is the largest number of findings with one name in a Verdict.
 const MaxFindings = 4
 
-// Vacuous reports whether no transaction succeeded. Every level then holds, but
-// nothing has been shown.
+// Vacuous reports whether no transaction succeeded. Every level is then
+// undecided.
 func (v *Verdict) Vacuous() bool { return vacuous(v.History) }
 
 // vacuous reports whether no transaction of h succeeded.

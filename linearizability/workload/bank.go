@@ -78,7 +78,7 @@ func (r *run) bankStandard(reads []int32) (*standard, error) {
 }
 
 func (r *run) balances(i int32) ([]history.Entry, error) {
-	v := r.op(i).Output
+	v := r.result(i)
 	if k := v.Kind(); k != history.KindMap && k != history.KindNil {
 		return nil, r.errorf(i, "read of a bank: expected a map of accounts to balances, found the %s %s", k, brief(v))
 	}

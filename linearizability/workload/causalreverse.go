@@ -44,6 +44,8 @@ func judgeCausalReverse(r *run) error {
 			seen[v] = true
 			if w, known := written[v]; known && w > last { // writes are in order of their calls
 				last = w
+			} else if !known {
+				r.ignoreElement(i, v)
 			}
 		}
 		if last == none {

@@ -39,7 +39,7 @@ func judgeCounter(r *run) error {
 	errors := 0
 	for _, i := range reads {
 		op := r.op(i)
-		value, isInt := op.Output.Int()
+		value, isInt := r.result(i).Int()
 		if !isInt {
 			return r.errorf(i, "read of a counter: expected a 64-bit integer, found the %s %s", op.Output.Kind(), brief(op.Output))
 		}

@@ -21,7 +21,7 @@ func judgeEcho(r *run) error {
 		if op.Output == op.Input && op.Output.Kind() != history.KindMap {
 			return r.errorf(i, "echo: expected the whole response, a map with the field echo, found %s", brief(op.Output))
 		}
-		got, found := op.Output.Lookup(history.Keyword("echo"))
+		got, found := r.result(i).Lookup(history.Keyword("echo"))
 		if !found {
 			got, found = op.Output.Lookup(history.String("echo"))
 		}

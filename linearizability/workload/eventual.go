@@ -122,7 +122,7 @@ func judgeEventualCounter(r *run, negative bool) error {
 		r.undecided("no read that is marked final (:final? true) succeeded")
 	}
 	for _, read := range finals {
-		value, isInt := r.op(read).Output.Int()
+		value, isInt := r.result(read).Int()
 		if !isInt {
 			return r.errorf(read, "read of a counter: expected a 64-bit integer, found %s", brief(r.op(read).Output))
 		}

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -144,7 +145,7 @@ func requireEvidence(t require.TestingT, c Check, h *history.History, o Options,
 	for _, f := range v.Findings {
 		require.NotEmpty(t, f.Sentence)
 		require.NotEmpty(t, f.Ops)
-		alone := &history.History{Name: h.Name}
+		alone := &history.History{Name: h.Name, Readings: h.Readings}
 		for k, i := range f.Ops {
 			if k > 0 {
 				require.Less(t, f.Ops[k-1], i, "operations in increasing order, none twice")
@@ -152,6 +153,10 @@ func requireEvidence(t require.TestingT, c Check, h *history.History, o Options,
 			alone.Operations = append(alone.Operations, h.Operations[i])
 		}
 		again, err := c.Run(alone, o)
+		if err != nil && !slices.ContainsFunc(alone.Operations, func(op history.Operation) bool { return !op.Input.IsNil() || !op.Output.IsNil() }) {
+			require.ErrorContains(t, err, "no operation has a value")
+			continue
+		}
 		require.NoError(t, err)
 		require.Equal(t, engine.Invalid, again.Outcome, "%s: %s", f.Kind, f.Sentence)
 		var kinds []string

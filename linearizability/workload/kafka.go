@@ -119,7 +119,7 @@ func (p *kafkaPass) decode(i int32) error {
 	case op.F != "poll" || op.Status != history.OK:
 		return nil
 	}
-	polls, ok := microOps(op.Output, "poll", 1)
+	polls, ok := microOps(p.result(i), "poll", 1)
 	for _, poll := range polls {
 		ok = ok && (poll[0].Kind() == history.KindMap || poll[0].IsNil())
 		for _, log := range poll[0].Entries() {
@@ -141,7 +141,7 @@ func (p *kafkaPass) decodeSend(i int32) error {
 	if !ok {
 		return p.callErrorf(i, "send: expected [[:send key message]], found %s", brief(op.Input))
 	}
-	done, _ := microOps(op.Output, "send", 2)
+	done, _ := microOps(p.result(i), "send", 2)
 	for k, send := range sends {
 		t := p.topic(logKey(send[0]))
 		if first, twice := t.sends[send[1]]; twice {

@@ -116,7 +116,7 @@ func (r *run) transaction(i int32) ([]access, error) {
 	op := r.op(i)
 	v, errorf := op.Input, r.callErrorf
 	if op.Status == history.OK {
-		v, errorf = op.Output, r.errorf
+		v, errorf = r.result(i), r.errorf
 	}
 	if v.Kind() != history.KindList {
 		return nil, errorf(i, "expected a transaction such as [[:r 1 nil] [:r 2 nil]] or [[:w 1 1]], found the %s %s", v.Kind(), brief(v))

@@ -79,7 +79,7 @@ func (r *run) passages() ([]*passage, error) {
 func (r *run) removed(i int32) ([]history.Value, error) {
 	op := r.op(i)
 	switch {
-	case op.Status != history.OK, op.Output.IsNil():
+	case op.Status != history.OK, r.result(i).IsNil():
 		return nil, nil
 	case op.F == "dequeue":
 		return []history.Value{op.Output}, nil

@@ -12,11 +12,12 @@ import (
 
 // run is one run of a check, on the operations of one key.
 type run struct {
-	history *history.History
-	options Options
-	key     history.Value
-	ops     []int32 // of this key, in order of their Call
-	verdict *Verdict
+	history  *history.History
+	options  Options
+	key      history.Value
+	ops      []int32 // of this key, in order of their Call
+	verdict  *Verdict
+	examined []bool // by operation; see result
 }
 
 func (r *run) op(i int32) *history.Operation { return &r.history.Operations[i] }

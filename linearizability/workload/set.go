@@ -89,7 +89,7 @@ func (r *run) judgeAdds(final int32, present map[history.Value]bool) map[history
 
 // elements returns what a read of a set returned; nil is the empty set.
 func (r *run) elements(i int32) ([]history.Value, error) {
-	v := r.op(i).Output
+	v := r.result(i)
 	switch v.Kind() {
 	case history.KindSet, history.KindList:
 		return v.Elems(), nil

@@ -150,6 +150,7 @@ func (p *setFullPass) lookAt(read int32, latest int64) error {
 		at, added := p.index[v]
 		if !added {
 			p.unexpected[v] = read
+			p.ignoreElement(read, v)
 			continue
 		}
 		e := &p.elements[at]

@@ -19,7 +19,7 @@ func judgeUniqueIDs(r *run) error {
 	calls := make(map[history.Value][]int32, len(acknowledged))
 	var duplicated []history.Value
 	for _, i := range acknowledged {
-		id := r.op(i).Output
+		id := r.result(i)
 		if id.IsNil() {
 			return r.errorf(i, "generate: expected an id, found nil")
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/account"
 )
 
 // Check verifies histories of one workload. Checks are stateless and safe for
@@ -56,6 +57,9 @@ type Verdict struct {
 	// Notes are sentences about observations that are not violations, at most
 	// MaxFindings.
 	Notes []string
+	// Assumptions lists what the reader and the model dropped or guessed. The
+	// outcome holds under these assumptions.
+	Assumptions []history.Assumption
 	// Stats count what the check has seen.
 	Stats []Stat
 }
@@ -128,6 +132,11 @@ func (c *check) Run(h *history.History, o Options) (Verdict, error) {
 	if h.Untimed && !c.untimed {
 		return Verdict{}, &history.Error{Name: h.Name, Msg: fmt.Sprintf("the history has no real-time order, which the check %s needs: expected invocations and completions", c.name)}
 	}
+	return c.runReadings(h, o)
+}
+
+// runReading checks one reading of a history, and marks the results that it examines.
+func (c *check) runReading(h *history.History, o Options, examined []bool) (Verdict, error) {
 	skipped, doubtful, err := c.unknownOperations(h)
 	if err != nil {
 		return Verdict{}, err
@@ -140,7 +149,7 @@ func (c *check) Run(h *history.History, o Options) (Verdict, error) {
 	total.Outcome = engine.Valid
 	succeeded := false
 	for i, key := range keys {
-		r := &run{history: h, options: o, key: key, ops: parts[i], verdict: &total}
+		r := &run{history: h, options: o, key: key, ops: parts[i], verdict: &total, examined: examined}
 		succeeded = succeeded || slices.ContainsFunc(parts[i], func(i int32) bool { return r.op(i).Status == history.OK })
 		if err := c.judge(r); err != nil {
 			return Verdict{}, err
@@ -155,8 +164,12 @@ func (c *check) Run(h *history.History, o Options) (Verdict, error) {
 	if len(total.Findings) > 0 {
 		total.Outcome, total.Why = engine.Invalid, ""
 	}
-	if total.Outcome == engine.Valid && !succeeded {
-		total.Outcome, total.Why = engine.Undecided, "no operation succeeded, so there is nothing to check"
+	switch {
+	case total.Outcome != engine.Valid:
+	case !succeeded:
+		total.Outcome, total.Why = engine.Undecided, account.NothingSucceeded("operation")
+	case slices.Contains(c.functions, "read") && !slices.Contains(examined, true):
+		total.Outcome, total.Why = engine.Undecided, account.NothingSucceeded("read")
 	}
 	return total, nil
 }

@@ -21,11 +21,11 @@ func checkList(ctx context.Context, c *processtest.Cluster, h *history.History) 
 		return "", err
 	}
 	v, err := linearizability.Check(context.WithoutCancel(ctx), m, h, linearizability.Options{Timeout: time.Minute})
-	if err != nil || v.Outcome == engine.Valid && ctx.Err() == nil {
+	if err != nil || (v.Outcome == engine.Valid || v.Vacuous()) && ctx.Err() == nil { // a short round may complete no call
 		return "", err
 	}
 	switch {
-	case v.Outcome == engine.Undecided:
+	case v.Outcome == engine.Undecided && !v.Vacuous():
 		undecided = v.Why
 		c.Keep()
 	case v.Outcome == engine.Invalid && v.Explanation != nil:

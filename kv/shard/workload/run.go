@@ -133,7 +133,7 @@ func (w *workload) check(ctx context.Context) (Verdict, error) {
 	}
 	v.Outcome, v.Why = found.Outcome, found.Why
 	switch {
-	case v.Outcome == engine.Valid && v.Done == 0:
+	case found.Vacuous() || v.Outcome == engine.Valid && v.Done == 0:
 		v.Outcome, v.Why = engine.Undecided, "no transaction was answered"
 	case v.Outcome == engine.Valid && !found.Certified:
 		v.Outcome = engine.Undecided

@@ -77,7 +77,7 @@ func linearizable(w *explore.World) error {
 		return err
 	case verdict.Outcome == engine.Invalid && verdict.Explanation != nil:
 		return fmt.Errorf("%v", verdict.Explanation)
-	case verdict.Outcome != engine.Valid:
+	case verdict.Outcome != engine.Valid && !verdict.Vacuous(): // faults may prevent every response
 		return fmt.Errorf("the history is %v: %s", verdict.Outcome, verdict.Why)
 	}
 	return nil

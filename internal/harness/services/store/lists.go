@@ -313,7 +313,7 @@ func (l *lists) checkHistory() {
 	if err != nil {
 		panic(err) // the history is well-formed
 	}
-	if v.Outcome == engine.Valid {
+	if v.Outcome == engine.Valid || v.Vacuous() { // availability is another promise
 		return
 	}
 	var why strings.Builder

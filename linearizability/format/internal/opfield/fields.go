@@ -72,6 +72,10 @@ func (c *Clock) Kind() string {
 	return "dates without a time zone"
 }
 
+// HasUnit reports whether the times so far are dates, or numbers whose unit was
+// not guessed.
+func (c *Clock) HasUnit() bool { return c.dates != nil || c.kind == withUnit }
+
 // Expect announces a later time. If it has a fraction, then all numbers are
 // seconds, or a smaller unit if they are too large for seconds since 1970.
 // Otherwise integers are nanoseconds.

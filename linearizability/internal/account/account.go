@@ -1,0 +1,199 @@
+// Package account stands between a history and every check, so that each
+// recorded value is used or listed.
+//
+// An [Account] observes each operation. A model does not declare what it ignores:
+// the account decodes the operation with and without a value, and the value is
+// dropped if the actions are equal. A dropped value, or a reader's
+// [history.Hint], may raise a question of [history.Questions]. The check then
+// decides the default [Reading], and [Account.Compare] has it decide the others
+// that the history supports.
+package account
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/display"
+	"github.com/tenet-go/tenet/linearizability/model"
+)
+
+// Subject describes a check. The zero value is a check of transactions, whose
+// decoder uses or rejects every part of a result.
+type Subject struct {
+	// Model decodes the operations, if the check has a model.
+	Model model.Model
+	// Infer allows the model to infer its initial state.
+	Infer bool
+	// Updates lists the functions whose results a workload check never examines.
+	// It is nil for other checks.
+	Updates []string
+}
+
+// Account is what the operations of one history have shown so far.
+type Account struct {
+	subject Subject
+	chosen  history.Readings
+	// builtIn is the name of the model, if package model defines it.
+	builtIn string
+	// listed holds the assumptions that raise no question, and describes the input.
+	listed history.History
+
+	functions []*function // in the order of their first calls
+	byName    map[string]*function
+	hints     [history.HintResult + 1]hinted
+	counter   counterEvidence
+	// ones is true if a dropped result is 1, so that 0 may be its opposite.
+	ones bool
+	// repairs is true if the model needs the result of an operation in another form.
+	repairs bool
+	// borrowed is a read whose value is inferred as initial, and was written to
+	// another key.
+	borrowed *history.Operation
+
+	statuses       [history.Fail + 1]int
+	anyValue       bool
+	valueless      *history.Operation // a write before any value
+	keyed, keyless bool
+	scratch        history.Operation
+}
+
+// hinted describes the operations with one hint.
+type hinted struct {
+	first     *history.Operation
+	succeeded bool // one of them has the status OK
+}
+
+// New returns an empty account of the named input.
+func New(name string, chosen history.Readings, s Subject) (*Account, error) {
+	a := &Account{subject: s, chosen: chosen, listed: history.History{Name: name}, byName: map[string]*function{}}
+	if s.Model != nil {
+		if m, err := model.New(s.Model.Name(), model.Options{}); err == nil && reflect.TypeOf(m) == reflect.TypeOf(s.Model) {
+			a.builtIn = m.Name()
+		}
+	}
+	return a, chosen.Validate()
+}
+
+// Of returns the account of a whole history, and the history to pass to Read.
+// It does not change h.
+func Of(h *history.History, s Subject) (*Account, *history.History, error) {
+	a, err := New(h.Name, h.Readings, s)
+	if err != nil {
+		return nil, nil, err
+	}
+	a.listed.Assumptions, a.listed.OneValue = slices.Clone(h.Assumptions), h.OneValue
+	if h, err = a.prepare(h); err != nil {
+		return nil, nil, err
+	}
+	for i := range h.Operations {
+		if err := a.Observe(&h.Operations[i]); err != nil {
+			return nil, nil, err
+		}
+	}
+	return a, h, a.Complete()
+}
+
+// Assume lists an assumption, like [history.History.Assume].
+func (a *Account) Assume(line int, format string, args ...any) {
+	a.listed.Assume(line, format, args...)
+}
+
+// Observe accounts for an operation. It returns an error if the model would miss
+// the value that the operation wrote.
+func (a *Account) Observe(op *history.Operation) error {
+	if int(op.Status) >= len(a.statuses) || int(op.Hint) >= len(a.hints) {
+		return a.errorf(op.CallLine, "%s has the status %d and the hint %d: expected constants of package history", op.F, op.Status, op.Hint)
+	}
+	a.statuses[op.Status]++
+	if h := &a.hints[op.Hint]; op.Hint != history.NoHint {
+		keep(&h.first, op)
+		h.succeeded = h.succeeded || op.Status == history.OK
+	}
+	if !a.keyed || !a.keyless {
+		if a.keyed, a.keyless = a.keyed || !op.Key.IsNil(), a.keyless || op.Key.IsNil(); a.keyed && a.keyless {
+			a.Assume(0, "only some operations have a key (see line %d); those without a key are checked together as a separate object", op.CallLine)
+		}
+	}
+	a.anyValue = a.anyValue || !op.Input.IsNil() || !op.Output.IsNil()
+	if !a.anyValue && a.writesValue(op) {
+		keep(&a.valueless, op)
+	}
+	if op.Status != history.OK || a.subject.Model == nil && !slices.Contains(a.subject.Updates, op.F) {
+		return nil
+	}
+	f := a.function(op.F)
+	a.observeArgument(f, op)
+	return a.observeResult(f, op)
+}
+
+// Complete returns an error if the history has ended without the values that
+// its writes need.
+func (a *Account) Complete() error {
+	if a.valueless == nil || a.anyValue {
+		return nil
+	}
+	parts := []string{`no operation has a value: expected the field "value", or --field value=NAME`}
+	for _, assumed := range a.listed.Assumptions {
+		parts = append(parts, assumed.String())
+	}
+	return a.errorf(a.valueless.CallLine, "%s", strings.Join(parts, "; "))
+}
+
+// writesValue reports whether op makes no sense without an argument.
+func (a *Account) writesValue(op *history.Operation) bool {
+	if a.builtIn == "" {
+		return op.Status == history.OK && slices.Contains(a.subject.Updates, op.F)
+	}
+	action, _ := a.subject.Model.Decode(op)
+	return (action.Op == model.Write || action.Op == model.Append) && !deletes(op.F)
+}
+
+// Assumptions lists what the verdict on a reading assumes.
+func (a *Account) Assumptions(r Reading) []history.Assumption {
+	all := history.History{Assumptions: slices.Clone(a.listed.Assumptions)}
+	for _, f := range a.functions {
+		if op := f.dropped; op != nil {
+			all.Assume(int(op.ReturnLine), "the model ignores the results of %s, such as %.60s", op.F, op.Output)
+		}
+	}
+	if n := a.statuses[history.Fail]; n > 0 {
+		all.Assume(0, "%s recorded as failed had no effect", display.Plural(n, "operation"))
+	}
+	if n := a.statuses[history.Info]; n > 0 {
+		all.Assume(0, "%s of unknown outcome may have had any result", display.Plural(n, "operation"))
+	}
+	if r.InitWhy != "" {
+		all.Assume(0, "%s", r.InitWhy)
+	}
+	for _, q := range a.questions() {
+		if q.example != nil {
+			all.Assumptions = append(all.Assumptions, q.assumption(r.Answers[q.topic]))
+		}
+	}
+	return all.Assumptions
+}
+
+// NothingSucceeded is the reason why a history without an observation is undecided.
+func NothingSucceeded(what string) string {
+	return "no " + what + " succeeded, so there is nothing to check"
+}
+
+// NoClients is the error of a check whose verdict could be different if the input
+// named its clients.
+func NoClients(h *history.History, check string) error {
+	return &history.Error{Name: h.Name, Msg: "the input names no clients, which " + check + " needs: add a client to each operation, or use --field client=NAME"}
+}
+
+func (a *Account) errorf(line int32, format string, args ...any) error {
+	return &history.Error{Name: a.listed.Name, Line: int(line), Msg: fmt.Sprintf(format, args...)}
+}
+
+// keep stores a copy of op as an example, unless there is one.
+func keep(example **history.Operation, op *history.Operation) {
+	if *example == nil {
+		*example = new(*op)
+	}
+}

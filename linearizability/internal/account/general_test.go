@@ -1,0 +1,209 @@
+package account_test
+
+import (
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/linearizability"
+	"github.com/tenet-go/tenet/linearizability/engine"
+	"github.com/tenet-go/tenet/linearizability/follow"
+	"github.com/tenet-go/tenet/linearizability/format"
+	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/model"
+	"github.com/tenet-go/tenet/linearizability/transaction"
+	"github.com/tenet-go/tenet/linearizability/transaction/causal"
+	"github.com/tenet-go/tenet/linearizability/workload"
+)
+
+func checks() []string {
+	return slices.Concat(model.Names(), transaction.ModelNames(), workload.Names(), []string{"cc"})
+}
+
+// answer is what all verdicts have in common. An error is Undecided.
+type answer struct {
+	outcome     engine.Outcome
+	why         string
+	assumptions []history.Assumption
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// decide runs a check through its public entry point.
+func decide(t *testing.T, check string, h *history.History) answer {
+	var err error
+	switch {
+	case slices.Contains(model.Names(), check):
+		var v *linearizability.Verdict
+		if v, err = linearizability.Check(t.Context(), must(model.New(check, model.Options{})), h, linearizability.Options{Memory: -1}); err == nil {
+			require.Equal(t, v.Outcome != engine.Undecided, v.Certified, v.Why)
+			return answer{v.Outcome, v.Why, v.Assumptions}
+		}
+	case slices.Contains(workload.Names(), check):
+		var v workload.Verdict
+		if v, err = must(workload.New(check)).Run(h, workload.Options{}); err == nil {
+			return answer{v.Outcome, v.Why, v.Assumptions}
+		}
+	case check == "cc":
+		var v *transaction.OperationsVerdict
+		if v, err = transaction.CheckOperations(t.Context(), h, transaction.OperationsOptions{Model: causal.CC}); err == nil {
+			return answer{v.Outcome, v.Why, v.Assumptions}
+		}
+	default:
+		var v *transaction.Verdict
+		if v, err = transaction.Check(t.Context(), h, transaction.Options{Model: must(transaction.ParseModel(check))}); err == nil {
+			return answer{v.Outcome, v.Why, v.Assumptions}
+		}
+	}
+	return answer{why: err.Error()}
+}
+
+// decideFile checks a whole file and, if package follow can check it, its stream.
+func decideFile(t *testing.T, check string, f format.Format, file, readings string) []answer {
+	h, _, err := format.Read(t.Context(), strings.NewReader(file), "sample", format.Options{Format: f})
+	if err != nil {
+		return []answer{{why: err.Error()}}
+	}
+	h.Readings = history.Readings(readings)
+	whole := decide(t, check, h)
+	events, err := format.NewReader(t.Context(), strings.NewReader(file), "sample", format.Options{Format: f})
+	if err != nil || !slices.Contains(model.Names(), check) {
+		return []answer{whole}
+	}
+	c := must(follow.New(must(model.New(check, model.Options{})), follow.Options{Readings: h.Readings}))
+	if err := follow.Follow(t.Context(), c, events, follow.Loop{All: true}); err != nil {
+		return []answer{whole, {why: "follow: " + err.Error()}}
+	}
+	s := c.Status()
+	return []answer{whole, {s.Outcome, "follow: " + s.Why, s.Assumptions}}
+}
+
+// variant is a sample, perhaps with one impossible result.
+type variant struct {
+	name  string
+	calls []call
+	want  engine.Outcome
+}
+
+func variants(calls []call) []variant {
+	all := []variant{{"unchanged", calls, engine.Valid}}
+	for i, c := range calls {
+		for _, result := range c.impossible {
+			changed := slices.Clone(calls)
+			changed[i].output = result
+			all = append(all, variant{fmt.Sprintf("%s %s -> %s", c.f, c.input, result), changed, engine.Invalid})
+		}
+	}
+	return all
+}
+
+// TestEveryModelFormatAndSpelling requires that no way to write a history gives
+// the wrong verdict, and that each gives the right one once its readings are chosen.
+func TestEveryModelFormatAndSpelling(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(2000)) // each file allocates the buffers of a large one
+	files, n := map[string]int{}, 0
+	for _, check := range checks() {
+		all := variants(parseSample(t, samples[check]))
+		require.Greater(t, len(all), 1, "%s needs a sample with an impossible result", check)
+		for _, f := range format.Formats() {
+			require.Contains(t, layouts, f, "the format needs a layout")
+			seen := map[string]bool{"": true}
+			for _, s := range spellings {
+				if n++; s.name != "plain" && !sample.Has(n/len(spellings)+n) {
+					continue
+				}
+				for _, v := range all {
+					if file := layouts[f](check, v.calls, s); !seen[file] {
+						seen[file] = true
+						files[string(f)]++
+						files[s.name]++
+						files["all"]++
+						verify(t, check, f, s, v, file)
+					}
+				}
+			}
+		}
+	}
+	require.Len(t, files, len(format.Formats())+len(spellings)+1, "a format or spelling was never used")
+	t.Logf("%d checks, %d files", len(checks()), files["all"])
+}
+
+func verify(t *testing.T, check string, f format.Format, s spelling, v variant, file string) {
+	where := fmt.Sprintf("%s | %s | %s | %s", check, s.name, v.name, f)
+	decided := true
+	for _, a := range decideFile(t, check, f, file, "") {
+		if a.outcome == engine.Undecided {
+			decided = false
+		} else if a.outcome != v.want {
+			t.Errorf("%s: wrong verdict %s %s\n%s", where, a.outcome, a.why, file)
+		}
+	}
+	if decided {
+		return
+	}
+	readings := strings.Trim(s.readings+",results=outcome", ",")
+	for _, a := range decideFile(t, check, f, file, readings) {
+		if a.outcome != v.want {
+			t.Errorf("%s: %s with %s: %s\n%s", where, a.outcome, readings, a.why, file)
+		}
+	}
+}
+
+// TestEveryResultIsUsedOrListed replaces each result with values that no sample has.
+func TestEveryResultIsUsedOrListed(t *testing.T) {
+	for _, check := range checks() {
+		calls := parseSample(t, samples[check])
+		for i, c := range calls {
+			if c.f == "generate" || c.f == "acquire" { // any fresh ID or greater token is right
+				continue
+			}
+			for _, foreign := range []history.Value{history.Int(987654), text("v987654"), history.List(history.Int(987654))} {
+				changed := slices.Clone(calls)
+				changed[i].output = foreign
+				if a := decide(t, check, historyOf(changed)); a.outcome == engine.Valid {
+					assert.Contains(t, fmt.Sprint(a.assumptions), "987654", "%s: %s %s -> %s", check, c.f, c.input, foreign)
+				}
+			}
+		}
+	}
+}
+
+// TestEveryFieldIsUsedOrListed adds a field to each record.
+func TestEveryFieldIsUsedOrListed(t *testing.T) {
+	calls := parseSample(t, registerSample)
+	for _, field := range []string{"color", "old", "new", "latency"} {
+		s := spelling{change: func(_ call, r record) { r[field] = history.Int(987654) }}
+		for _, f := range []format.Format{format.CallsCSV, format.CallsJSON, format.JepsenEDN, format.JepsenJSON, format.KVLog} {
+			for _, a := range decideFile(t, "register", f, layouts[f]("register", calls, s), "") {
+				assert.Equal(t, engine.Valid, a.outcome, a.why)
+				assert.Contains(t, fmt.Sprint(a.assumptions), field, f)
+			}
+		}
+	}
+	file := `[[{"events":[{"Write":{"variable":0,"version":1,"size":1}}],"committed":true,"color":1}]]`
+	assert.Regexp(t, "color.*size", fmt.Sprint(decideFile(t, "transactions", format.DbcopJSON, file, "")[0].assumptions))
+}
+
+func TestNothingObservedIsNotValid(t *testing.T) {
+	for _, check := range checks() {
+		calls := parseSample(t, samples[check])
+		for i := range calls {
+			calls[i].output = timeout
+		}
+		assert.Equal(t, engine.Undecided, decide(t, check, historyOf(nil)).outcome, check)
+		for _, a := range decideFile(t, check, format.JepsenEDN, written(format.JepsenEDN)(calls), "") {
+			assert.Equal(t, engine.Undecided, a.outcome, check)
+		}
+	}
+}

@@ -1,0 +1,62 @@
+package account_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/linearizability/engine"
+	"github.com/tenet-go/tenet/linearizability/follow"
+	"github.com/tenet-go/tenet/linearizability/format"
+	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/model"
+)
+
+func TestIncrementReturnsANumberTwice(t *testing.T) {
+	r := history.NewRecorder()
+	c := r.Client()
+	for _, n := range []int64{1, 2, 2} {
+		c.Invoke("incr", history.Nil, history.Nil)
+		c.OK(history.Int(n))
+	}
+	require.Equal(t, engine.Invalid, decide(t, "counter", r.History()).outcome)
+}
+
+func TestServerWasNeverUp(t *testing.T) {
+	r := history.NewRecorder()
+	c := r.Client()
+	c.Invoke("write", history.Nil, history.Int(1))
+	c.Info()
+	a := decide(t, "register", r.History())
+	require.Equal(t, engine.Undecided, a.outcome)
+	require.Contains(t, a.why, "no operation succeeded")
+}
+
+func TestReadingLeavesTheHistoryUnchanged(t *testing.T) {
+	h := historyOf(parseSample(t, `[write [1 5] [1 5]] [write [2 6] [2 6]] [cas [1 [7 8]] 0] [read [1 nil] [1 5]]`))
+	before := slices.Clone(h.Operations)
+	require.Contains(t, decide(t, "cas-register", h).why, "valid with --reading results=outcome")
+	h.Readings = "results=outcome"
+	require.Equal(t, engine.Valid, decide(t, "cas-register", h).outcome)
+	require.Equal(t, before, h.Operations)
+}
+
+func TestFollowDoesNotGuessAfterReleasingEvents(t *testing.T) {
+	for _, c := range []struct {
+		check, calls string
+		readings     history.Readings
+	}{
+		{"cas-register", `[write 5 nil] [read nil 5] [cas [5 6] 0] [read nil 6]`, "results=outcome"},
+		{"counter", `[add 1 1] [add 1 1] [add 1 3]`, "add-results=new,initial=default"},
+	} {
+		for readings, want := range map[history.Readings]engine.Outcome{"": engine.Undecided, c.readings: engine.Invalid} {
+			file := written(format.JepsenEDN)(parseSample(t, c.calls))
+			checker := must(follow.New(must(model.New(c.check, model.Options{})), follow.Options{Infer: 2, Readings: readings}))
+			events := must(format.NewReader(t.Context(), strings.NewReader(file), "sample", format.Options{}))
+			require.NoError(t, follow.Follow(t.Context(), checker, events, follow.Loop{}))
+			require.Equal(t, want, checker.Status().Outcome, "%s with %q", c.check, readings)
+		}
+	}
+}

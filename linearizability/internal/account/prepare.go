@@ -1,0 +1,84 @@
+package account
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tenet-go/tenet/internal/maintenance"
+	"github.com/tenet-go/tenet/linearizability/history"
+)
+
+// prepare applies the conventions of Jepsen's histories, except for a model of
+// the user's, which may give any meaning to a pair or a name.
+func (a *Account) prepare(h *history.History) (*history.History, error) {
+	if h.Packed != nil || a.subject.Model != nil && a.builtIn == "" {
+		return h, nil
+	}
+	if history.NamesKeys(h) {
+		h = clone(h)
+		if err := history.Independent(h); err != nil {
+			return nil, err
+		}
+		a.Assume(0, "inferred --independent: the values are pairs [key value]")
+	}
+	return a.withoutMaintenance(h), nil
+}
+
+func clone(h *history.History) *history.History {
+	c := *h
+	c.Operations = slices.Clone(h.Operations)
+	return &c
+}
+
+// withoutMaintenance removes the processes that only do maintenance, such as a
+// fault injector that is not called nemesis.
+func (a *Account) withoutMaintenance(h *history.History) *history.History {
+	if !slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return a.SkipMaintenance(op.F, op.Input) }) {
+		return h
+	}
+	isClient := map[int64]bool{}
+	for i := range h.Operations {
+		if op := &h.Operations[i]; !a.SkipMaintenance(op.F, op.Input) {
+			isClient[op.Process] = true
+		}
+	}
+	if len(isClient) > 0 {
+		h = clone(h)
+		h.Operations = slices.DeleteFunc(h.Operations, func(op history.Operation) bool { return !isClient[op.Process] })
+	}
+	return h
+}
+
+// SkipMaintenance reports whether a call neither reads nor changes the object,
+// and if so lists it. Workload checks and etcd know their maintenance calls.
+func (a *Account) SkipMaintenance(f string, value history.Value) bool {
+	switch {
+	case a.subject.Updates != nil, a.subject.Model != nil && (a.builtIn == "" || a.builtIn == "etcd"):
+		return false
+	case a.subject.Model == nil && value.Kind() == history.KindList: // a transaction, whatever its name
+		return false
+	case !maintenance.Is(f, !value.IsNil()):
+		return false
+	}
+	a.Assume(0, "warning: skipped operations such as %.40q, which neither read nor change the object", f)
+	return true
+}
+
+// HasOwner reports whether the model is a lock that only its holder can release.
+func (a *Account) HasOwner() bool { return strings.HasSuffix(a.builtIn, "mutex") }
+
+// ByClient returns h with one process for each client, since a client still holds
+// its lock after a timeout.
+func ByClient(h *history.History) *history.History {
+	if len(h.SameClient) == 0 {
+		return h
+	}
+	h = clone(h)
+	for i := range h.Operations {
+		if first, additional := h.SameClient[h.Operations[i].Process]; additional {
+			h.Operations[i].Process = first
+		}
+	}
+	h.SameClient = nil
+	return h
+}

@@ -1,0 +1,224 @@
+package account
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/tenet-go/tenet/linearizability/engine"
+	"github.com/tenet-go/tenet/linearizability/history"
+)
+
+// topic identifies one of history.Questions.
+type topic int
+
+const (
+	notFound topic = iota
+	refusals
+	errorFields
+	errorTexts
+	results
+	addResults
+	initial
+)
+
+var topics = [...]string{"not-found", "refusals", "error-fields", "error-texts", "results", "add-results", "initial"}
+
+// Answers has the answer to each question.
+type Answers [len(topics)]string
+
+// meanings has a sentence for each answer.
+var meanings = map[string]string{
+	"not-found=ignored":    `"not found" and the like say nothing about the object`,
+	"not-found=absent":     `"not found" and the like mean that a read found nothing`,
+	"refusals=ignored":     "a status, error or unused field does not say whether a condition held",
+	"refusals=false":       "a status, error or unused field says that a condition did not hold",
+	"error-fields=ignored": "a call succeeded although an unused field looks like an error",
+	"error-fields=unknown": "an error in an unused field means an unknown outcome",
+	"error-texts=unknown":  "a read with an error text has an unknown outcome, although it has a result",
+	"error-texts=ok":       "a read with a result succeeded, although it has an error text",
+	"results=ignored":      "an update took effect whatever it returned",
+	"results=outcome":      "the result of an update says whether it took effect",
+	"results=previous":     "a compare-and-set returns the value that it found",
+	"add-results=new":      "an addition returns the new value",
+	"add-results=old":      "an addition returns the old value",
+	"add-results=ignored":  "the result of an addition is not the counter's value",
+	"add-results=unit":     "the value of an addition is its result, and its amount is 1",
+	"initial=inferred":     "a first result shows the initial value",
+	"initial=default":      "a first result does not show the initial value",
+}
+
+// question is a topic with the answers that a history supports.
+type question struct {
+	topic topic
+	// example raised the question. It is nil if no operation did.
+	example *history.Operation
+	usual   string
+	others  []offer
+}
+
+// offer is an answer other than the default.
+type offer struct {
+	answer string
+	when   relevance
+}
+
+// relevance says which verdict an answer may overturn. An answer that only adds
+// constraints cannot remove a violation. Other answers have no support but that
+// the default reading fails.
+type relevance uint8
+
+const (
+	always relevance = iota
+	ifValid
+	ifInvalid
+)
+
+func (r relevance) appliesTo(o engine.Outcome) bool {
+	return r == always || (r == ifValid) == (o == engine.Valid)
+}
+
+func (q *question) offer(answer string, when relevance, supported bool) {
+	if supported && q.example != nil {
+		q.others = append(q.others, offer{answer, when})
+	}
+}
+
+func (q *question) assumption(answer string) history.Assumption {
+	reading, call := topics[q.topic]+"="+answer, q.example.F
+	if q.example.Status == history.OK {
+		call += fmt.Sprintf(" -> %.60s", q.example.Output)
+	}
+	return history.Assumption{Text: meanings[reading] + ", as for " + call, Line: int(q.example.ReturnLine), Reading: reading}
+}
+
+// questions returns each question, in the order of topics, with the user's answers.
+func (a *Account) questions() []question {
+	sums := a.settle(a.sumQuestion())
+	return []question{
+		a.settle(a.hintQuestion(notFound, history.HintAbsent, "ignored", "absent")),
+		a.settle(a.hintQuestion(refusals, history.HintRefused, "ignored", "false")),
+		a.settle(a.hintQuestion(errorFields, history.HintFailed, "ignored", "unknown")),
+		a.settle(a.hintQuestion(errorTexts, history.HintAnswered, "unknown", "ok")),
+		a.settle(a.resultQuestion()),
+		sums,
+		a.settle(a.initialQuestion(a.builtIn == "counter" && sums.usual != "ignored")),
+	}
+}
+
+func (a *Account) settle(q question) question {
+	if answer, settled := a.chosen.Answer(topics[q.topic]); settled {
+		q.usual, q.others = cmp.Or(answer, q.usual), nil
+	}
+	return q
+}
+
+func (a *Account) hintQuestion(t topic, hint history.Hint, usual, other string) question {
+	q, when := question{topic: t, example: a.hints[hint].first, usual: usual}, ifValid
+	if a.hints[hint].succeeded {
+		when = always
+	}
+	q.offer(other, when, true)
+	return q
+}
+
+func (a *Account) resultQuestion() question {
+	var telling, expected *history.Operation
+	for _, f := range a.functions {
+		telling, expected = cmp.Or(telling, f.telling), cmp.Or(expected, f.expected)
+		if a.zeroRefuses(f) {
+			telling = cmp.Or(telling, f.zero)
+		}
+		if f.nilRefuses() {
+			telling = cmp.Or(telling, f.empty)
+		}
+	}
+	q := question{topic: results, example: telling, usual: "ignored"}
+	q.offer("outcome", always, true)
+	q.offer("previous", always, expected != nil)
+	return q
+}
+
+func (a *Account) initialQuestion(checksSums bool) question {
+	if checksSums {
+		q := question{topic: initial, example: a.counter.first, usual: "default"}
+		q.offer("inferred", ifInvalid, !a.counter.confirmed)
+		return q
+	}
+	q := question{topic: initial, example: a.borrowed, usual: "inferred"}
+	q.offer("default", ifValid, true)
+	return q
+}
+
+// Default returns the user's answers, and the default for the other questions.
+func (a *Account) Default() Answers {
+	var answers Answers
+	for _, q := range a.questions() {
+		answers[q.topic] = q.usual
+	}
+	return answers
+}
+
+// maxReadings limits the combinations of answers that are checked, including the
+// default one.
+const maxReadings = 16
+
+// Compare takes the outcome of the default reading, and calls check for each other
+// combination of supported answers. It returns "" if all agree, and otherwise the
+// reason why the history is undecided. An error of check means that the model
+// rejects the reading, which then does not count.
+func (a *Account) Compare(outcome engine.Outcome, check func(Answers) (engine.Outcome, error)) string {
+	if outcome == engine.Undecided {
+		return ""
+	}
+	all := []Answers{a.Default()}
+	for _, q := range a.questions() {
+		before := all
+		for _, o := range q.others {
+			if !o.when.appliesTo(outcome) {
+				continue
+			}
+			for _, answers := range before {
+				answers[q.topic] = o.answer
+				all = append(all, answers)
+			}
+		}
+	}
+	usual := all[0]
+	if len(all) > maxReadings {
+		return fmt.Sprintf("the history has %d readings, and at most %d are checked: it is %s with %s; %s",
+			len(all), maxReadings, outcome, usual.flag(all[len(all)-1]), remedy)
+	}
+	for _, answers := range all[1:] {
+		if other, err := check(answers); err == nil && other != outcome {
+			return fmt.Sprintf("the history is %s with %s, but %s with %s (%s); %s",
+				outcome, usual.flag(answers), other, answers.flag(usual), answers.meaning(usual), remedy)
+		}
+	}
+	return ""
+}
+
+const remedy = "choose with that flag (in Go, history.Readings)"
+
+// beyond returns the entries of history.Readings in which the answers differ from others.
+func (answers Answers) beyond(others Answers) []string {
+	var entries []string
+	for t, answer := range answers {
+		if answer != others[t] {
+			entries = append(entries, topics[t]+"="+answer)
+		}
+	}
+	return entries
+}
+
+func (answers Answers) flag(others Answers) string {
+	return "--reading " + strings.Join(answers.beyond(others), ",")
+}
+
+func (answers Answers) meaning(others Answers) string {
+	entries := answers.beyond(others)
+	for i, entry := range entries {
+		entries[i] = meanings[entry]
+	}
+	return strings.Join(entries, "; ")
+}

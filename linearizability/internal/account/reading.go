@@ -1,0 +1,188 @@
+package account
+
+import (
+	"cmp"
+
+	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/model"
+)
+
+// Reading is a history and a model without open questions.
+type Reading struct {
+	Answers Answers
+	History *history.History
+	Model   model.Model
+	// InitWhy gives the reason if the model's initial state was inferred.
+	InitWhy string
+}
+
+// Read returns h as the answers interpret it. Operations keep their positions,
+// and are copied only if one changes.
+func (a *Account) Read(h *history.History, answers Answers) Reading {
+	r := Reading{Answers: answers, History: a.rewriteAll(h, &answers), Model: a.Model(answers)}
+	inferrer, infers := r.Model.(model.Inferrer)
+	if !infers || !a.subject.Infer || answers[initial] == "default" && !a.checksSums(&answers) {
+		return r
+	}
+	if r.Model, r.InitWhy = inferrer.InferInit(r.History); r.InitWhy != "" && answers == a.Default() {
+		a.borrowed = borrowed(r.Model, r.History)
+	}
+	return r
+}
+
+// Model returns the model of a reading, without an inferred initial state.
+func (a *Account) Model(answers Answers) model.Model {
+	if !a.checksSums(&answers) {
+		return a.subject.Model
+	}
+	return model.WithSums(a.subject.Model, model.Sums{Before: answers[addResults] == "old", InferInit: answers[initial] == "inferred"})
+}
+
+func (a *Account) rewriteAll(h *history.History, answers *Answers) *history.History {
+	read := h
+	var op history.Operation
+	everyResult := a.rewritesResults(answers)
+	for i := range h.Operations {
+		if !everyResult && h.Operations[i].Hint == history.NoHint {
+			continue
+		}
+		op = h.Operations[i]
+		if a.Rewrite(&op, answers); op == h.Operations[i] {
+			continue
+		}
+		if read == h {
+			read = clone(h)
+		}
+		read.Operations[i] = op
+	}
+	if read != h && len(h.SameClient) > 0 {
+		rejoin(read, h)
+	}
+	return read
+}
+
+func (a *Account) rewritesResults(answers *Answers) bool {
+	return a.repairs || answers[results] != "ignored" || a.checksSums(answers)
+}
+
+// Rewrite changes an observed operation to what the answers make of it.
+func (a *Account) Rewrite(op *history.Operation, answers *Answers) {
+	switch {
+	case op.Hint == history.HintAbsent && answers[notFound] == "absent":
+		succeed(op, a.absent())
+	case op.Hint == history.HintRefused && answers[refusals] == "false":
+		succeed(op, history.Bool(false))
+	case op.Hint == history.HintAnswered && answers[errorTexts] == "ok":
+		succeed(op, op.Output)
+	case op.Hint == history.HintFailed && answers[errorFields] == "unknown":
+		forget(op)
+	case op.Status == history.OK && a.rewritesResults(answers):
+		a.rewriteResult(op, answers)
+	}
+}
+
+func succeed(op *history.Operation, output history.Value) {
+	if op.Status == history.Info {
+		op.Return = op.Call + int64(op.Span)
+	}
+	op.Status, op.Output, op.Hint, op.Span = history.OK, output, history.NoHint, 0
+}
+
+func forget(op *history.Operation) {
+	op.Status, op.Output, op.Return, op.Hint = history.Info, history.Nil, history.Never, history.NoHint
+}
+
+// absent returns the result of a read that finds nothing.
+func (a *Account) absent() history.Value {
+	if a.builtIn == "counter" {
+		return history.Int(0)
+	}
+	if a.builtIn == "kv" {
+		return a.action(&history.Operation{F: "delete", Status: history.OK}).A
+	}
+	return history.Nil
+}
+
+func (a *Account) rewriteResult(op *history.Operation, answers *Answers) {
+	f := a.byName[op.F]
+	op.Output = a.repaired(op)
+	switch {
+	case f == nil:
+	case a.checksSums(answers) && op.Output.Kind() == history.KindInt:
+		a.rewriteSum(f, op, answers)
+	case answers[results] == "outcome":
+		a.applyOutcome(op, a.outcomeOfCall(f, op))
+	case answers[results] == "previous" && f.conditional && op.Output != op.Input:
+		if action := a.action(op); action.Op == model.CAS || action.Op == model.Read {
+			op.Output = history.Bool(op.Output == action.A)
+		}
+	}
+}
+
+// outcomeOfCall returns what the result of op says, if the model drops it.
+func (a *Account) outcomeOfCall(f *function, op *history.Operation) outcome {
+	isInt := op.Output.Kind() == history.KindInt
+	counts := isInt && !f.numbers && cmp.Or(f.zero, f.telling) != nil // even if it equals the argument
+	switch {
+	case op.Output.IsNil() && op.Hint == history.NoHint && f.nilRefuses():
+		return notDone
+	case isBlank(op.Output), isAcknowledgment(op.Output), op.Output == op.Input && !counts,
+		op.Output == history.Int(0) && !a.zeroRefuses(f), !a.ignores(op, op.Input, history.Nil):
+		return unrelated
+	}
+	return f.outcomeOf(op.Output)
+}
+
+func (a *Account) applyOutcome(op *history.Operation, o outcome) {
+	switch {
+	case o == unrelated:
+	case o == unknown:
+		forget(op)
+	case !a.ignores(op, op.Input, history.Bool(o == done)):
+		op.Output = history.Bool(o == done)
+	case o == done:
+	case a.builtIn == "kv" && deletes(op.F): // it found nothing to delete
+		op.F, op.Input, op.Output = "get", history.Nil, a.absent()
+	default:
+		op.Status = history.Fail
+	}
+}
+
+// Rules summarizes the evidence that decides how Rewrite treats the default
+// reading. When it changes, earlier operations may have been misread.
+func (a *Account) Rules() (rules uint64) {
+	chosen, _ := a.chosen.Answer(topics[results])
+	sums, _ := a.chosen.Answer(topics[addResults])
+	for i, f := range a.functions {
+		if sums == "" && f.sums.likely() || chosen == "outcome" && (!f.conditional && a.zeroRefuses(f) || f.nilRefuses()) {
+			rules ^= 1 << (i % 64)
+		}
+	}
+	return rules
+}
+
+// rejoin continues the process of a client after each operation whose outcome is
+// unknown in the recorded history, but known in h. The reader has given such a
+// client a new process, which would end its session.
+func rejoin(h, recorded *history.History) {
+	process := map[int64]int64{}
+	last := map[int64]*history.Operation{} // by client: the operation to continue from
+	for i := range h.Operations {
+		op := &h.Operations[i]
+		client, additional := h.SameClient[op.Process]
+		if !additional {
+			client = op.Process
+		}
+		if _, seen := process[op.Process]; !seen {
+			process[op.Process] = op.Process
+			if before := last[client]; before != nil && before.Return < op.Call {
+				process[op.Process] = before.Process
+				delete(last, client)
+			}
+		}
+		op.Process = process[op.Process]
+		if op.Status != history.Info && recorded.Operations[i].Status == history.Info {
+			last[client] = op
+		}
+	}
+}

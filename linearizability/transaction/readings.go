@@ -1,0 +1,96 @@
+package transaction
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tenet-go/tenet/linearizability"
+	"github.com/tenet-go/tenet/linearizability/engine"
+	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/account"
+	"github.com/tenet-go/tenet/linearizability/model"
+	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
+)
+
+// checkReadings checks the default reading of h. A level is undecided if another
+// reading that h supports has another outcome.
+func checkReadings(ctx context.Context, h *history.History, level isolation.Level, o Options) (*Verdict, error) {
+	a, h, err := account.Of(h, account.Subject{})
+	if err != nil {
+		return nil, err
+	}
+	assumeInit(a, o.Init, o.InitIfUnwritten)
+	usual := a.Read(h, a.Default())
+	v, err := checkReading(ctx, usual.History, level, o)
+	if err != nil {
+		return nil, err
+	}
+	v.Assumptions = a.Assumptions(usual)
+	others := map[account.Answers]*Verdict{}
+	for i := range v.Levels {
+		v.doubt(i, a.Compare(v.Levels[i].Outcome, func(answers account.Answers) (engine.Outcome, error) {
+			if others[answers] == nil {
+				if others[answers], err = checkReading(ctx, a.Read(h, answers).History, level, o); err != nil {
+					return engine.Undecided, err
+				}
+			}
+			return others[answers].Levels[i].Outcome, nil
+		}))
+	}
+	return v, nil
+}
+
+// assumeInit lists the initial value that a format implies.
+func assumeInit(a *account.Account, init history.Value, ifUnwritten bool) {
+	if ifUnwritten && !init.IsNil() {
+		a.Assume(0, "keys start as %s", init)
+	}
+}
+
+// doubt makes Levels[i] undecided, unless why is empty.
+func (v *Verdict) doubt(i int, why string) {
+	if why == "" {
+		return
+	}
+	level := v.Levels[i].Level
+	v.Levels[i] = LevelVerdict{Level: level, Why: why}
+	v.Findings = slices.DeleteFunc(v.Findings, func(f Finding) bool { return level.Implies(f.RulesOut) })
+	if level == v.Level {
+		v.Outcome, v.Certified, v.Why = engine.Undecided, false, why
+	}
+}
+
+// checkOperationReadings is checkReadings for single operations.
+func checkOperationReadings(ctx context.Context, h *history.History, o OperationsOptions) (*OperationsVerdict, error) {
+	register, err := model.New("register", model.Options{Init: o.Init, HasInit: true})
+	if err != nil {
+		return nil, err
+	}
+	a, h, err := account.Of(h, account.Subject{Model: register})
+	if err != nil {
+		return nil, err
+	}
+	assumeInit(a, o.Init, o.InitIfUnwritten)
+	usual := a.Read(h, a.Default())
+	v, err := checkOperations(ctx, usual.History, o)
+	if err != nil {
+		return nil, err
+	}
+	if h.Anonymous && v.Outcome == engine.Valid { // only linearizability implies the model for any sessions
+		if l, err := linearizability.Check(ctx, register, h, linearizability.Options{NoExplanation: true}); err != nil || l.Outcome != engine.Valid {
+			return nil, account.NoClients(h, o.Model.String())
+		}
+	}
+	v.Assumptions = a.Assumptions(usual)
+	why := a.Compare(v.Outcome, func(answers account.Answers) (engine.Outcome, error) {
+		other, err := checkOperations(ctx, a.Read(h, answers).History, o)
+		if err != nil {
+			return engine.Undecided, err
+		}
+		return other.Outcome, nil
+	})
+	if why != "" {
+		v.Outcome, v.Violation, v.Why = engine.Undecided, nil, why
+	}
+	return v, nil
+}
