@@ -56,6 +56,19 @@ func (c codec) Marshal(v any) (mem.BufferSlice, error) {
 	return append(h.fields, buffer), err // gRPC frees them in this order
 }
 
+// requestBuffers has the sizes that gRPC's pool lacks. That would clear 1 MiB for
+// each request above 32 KiB.
+var requestBuffers = mem.NewTieredBufferPool(4<<10, 16<<10, 32<<10, 64<<10, 128<<10, 256<<10, 512<<10)
+
+func (c codec) Unmarshal(data mem.BufferSlice, v any) error {
+	if len(data) == 1 {
+		return c.CodecV2.Unmarshal(data, v)
+	}
+	whole := data.MaterializeToBuffer(requestBuffers)
+	defer whole.Free()
+	return c.CodecV2.Unmarshal(mem.BufferSlice{whole}, v)
+}
+
 // attach passes the reservation on to the response of a unary request.
 func attach[M proto.Message](h *hold, response M) M {
 	if max(h.need, h.size) <= h.free && h.fields == nil {

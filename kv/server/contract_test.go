@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
@@ -127,16 +128,26 @@ type reporting struct {
 func (a reporting) ApplyBatch(batch []rsm.Call) error {
 	for i, c := range batch {
 		if !meta.IsSwap(c.Command) {
-			kvservice.ReportCommand(a.p, c.Index, c.Command, rulesOf(a.meta.Table()))
+			kvservice.ReportCommand(a.p, c.Index, strings.TrimPrefix(c.Command, withTTLTag), rulesOf(a.meta.Table()))
 		}
 		if err := a.onDisk.ApplyBatch(batch[i : i+1]); err != nil {
 			return err
 		}
 		if !meta.IsSwap(c.Command) {
-			kvservice.ReportResult(a.p, c.Index, batch[i].Result)
+			kvservice.ReportResult(a.p, c.Index, storeResult(batch[i]))
 		}
 	}
 	return nil
+}
+
+// storeResult returns a result without the TTL that the server may have added.
+func storeResult(c rsm.Call) string {
+	if !strings.HasPrefix(c.Command, withTTLTag) {
+		return c.Result
+	}
+	a := must(kv.DecodeAnswer(c.Result))
+	a.Results = nil
+	return a.Encode()
 }
 
 func (a reporting) Renumber(origin string, now time.Time) {

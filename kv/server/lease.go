@@ -3,7 +3,6 @@ package server
 import (
 	"cmp"
 	"context"
-	"errors"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -103,19 +102,6 @@ func (s leases) LeaseKeepAlive(stream pb.Lease_LeaseKeepAliveServer) error {
 		}
 	}
 	return nil
-}
-
-// renew responds with a TTL of 0 if the user has no such lease. An error would
-// end the stream, and with it the renewals of the client's other leases.
-func (s leases) renew(ctx context.Context, id int64) (*pb.LeaseKeepAliveResponse, error) {
-	var l kv.LeaseState
-	a, err := s.do(ctx, s.user(ctx), kv.Renew{Lease: uint64(id)})
-	if err == nil {
-		err = s.read(ctx, false, func(state *kv.State) { l, _ = state.Lease(uint64(id)) })
-	} else if errors.Is(err, kv.ErrNoLease) || errors.Is(err, kv.ErrNotOwner) {
-		err = nil
-	}
-	return &pb.LeaseKeepAliveResponse{Header: s.header(a.Revision), ID: id, TTL: seconds(l.TTL)}, err
 }
 
 func (s leases) LeaseTimeToLive(ctx context.Context, r *pb.LeaseTimeToLiveRequest) (response *pb.LeaseTimeToLiveResponse, err error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"strings"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -23,6 +24,9 @@ type withMetadata struct {
 func (withMetadata) ApplicationVersion() uint64 { return rulesVersion }
 
 func (a withMetadata) Apply(index uint64, command string) string {
+	if renewal, tagged := strings.CutPrefix(command, withTTLTag); tagged {
+		return a.applyWithTTL(index, renewal)
+	}
 	if result, handled := a.meta.Apply(command); handled {
 		a.followRules()
 		return result
@@ -31,7 +35,7 @@ func (a withMetadata) Apply(index uint64, command string) string {
 }
 
 func (a withMetadata) Recognizes(command string) bool {
-	return meta.IsSwap(command) || a.Service.Recognizes(command)
+	return meta.IsSwap(command) || a.Service.Recognizes(strings.TrimPrefix(command, withTTLTag))
 }
 
 func (a withMetadata) Snapshot() io.WriterTo { return a.meta.Snapshot(a.Service.Snapshot()) }

@@ -43,7 +43,7 @@ func parseRange(r *pb.RangeRequest) (kv.Op, error) {
 }
 
 func parsePut(r *pb.PutRequest) (kv.Op, error) {
-	o := kv.Put(string(r.Key), string(r.Value))
+	o := kv.Put(immutable(r.Key), immutable(r.Value))
 	o.Lease, o.Previous = uint64(r.Lease), r.PrevKv
 	if r.IgnoreValue {
 		o.Keep |= kv.KeepValue

@@ -157,12 +157,6 @@ func blame(ctx context.Context, err error) error {
 	return err
 }
 
-// noDeadline hides a context's deadline. An overloaded cluster then lets the
-// command wait, instead of rejecting it.
-type noDeadline struct{ context.Context }
-
-func (noDeadline) Deadline() (time.Time, bool) { return time.Time{}, false }
-
 // do executes an action through the log, if the user has permission.
 func (s *Server) do(ctx context.Context, u *user, action kv.Action) (kv.Answer, error) {
 	c := kv.Command{Do: action}
@@ -171,28 +165,11 @@ func (s *Server) do(ctx context.Context, u *user, action kv.Action) (kv.Answer, 
 	} else if err != nil {
 		return kv.Answer{}, status.Error(codes.InvalidArgument, err.Error())
 	}
-	size := payload(action)
-	ctx, cancel := context.WithTimeoutCause(ctx, s.timeout()+uploadTime(size), rpctypes.ErrGRPCTimeout)
-	defer cancel()
-	if size >= largeWrite {
-		done, err := s.awaitUpload(ctx, size)
-		if err != nil {
-			s.metrics.failedProposals.Add(1)
-			return kv.Answer{}, err
-		}
-		defer done()
-	}
-	if _, renews := action.(kv.Renew); renews || size >= largeWrite {
-		ctx = noDeadline{ctx}
-	}
 	s.metrics.pendingProposals.Add(1)
-	result, err := s.propose(ctx, u, c)
+	result, err := s.submit(ctx, u, c)
 	s.metrics.pendingProposals.Add(-1)
 	if err != nil {
-		if errors.Is(err, replicated.ErrUnknown) || errors.Is(err, replicated.ErrNotApplied) {
-			s.metrics.failedProposals.Add(1)
-		}
-		return kv.Answer{}, blame(ctx, err)
+		return kv.Answer{}, err
 	}
 	a, err := kv.DecodeAnswer(result)
 	if err != nil {
@@ -215,7 +192,7 @@ func (s *Server) propose(ctx context.Context, u *user, c kv.Command) (string, er
 		if _, revokes := c.Do.(kv.Revoke); revokes && u.admin {
 			c.User = ""
 		}
-		command := c.Encode()
+		command := s.encode(c)
 		if len(command) > replicated.MaxCommand {
 			return "", rpctypes.ErrGRPCRequestTooLarge
 		}
@@ -228,6 +205,15 @@ func (s *Server) propose(ctx context.Context, u *user, c kv.Command) (string, er
 		}
 		u = s.user(ctx)
 	}
+}
+
+// encode returns a command for the log, with one copy of its values.
+func (s *Server) encode(c kv.Command) string {
+	b := make([]byte, 0, payload(c.Do)+64)
+	if _, renews := c.Do.(kv.Renew); renews && s.meta.Table().Get(rulesKey) != "" {
+		b = append(b, withTTLTag...)
+	}
+	return immutable(c.AppendTo(b))
 }
 
 // read calls f with a state that includes every write acknowledged by any

@@ -21,6 +21,9 @@ func keyValue(p *kv.Pair) *mvccpb.KeyValue {
 
 func readOnly(s string) []byte { return unsafe.Slice(unsafe.StringData(s), len(s)) }
 
+// immutable returns b as a string, without a copy. b must not be modified again.
+func immutable(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+
 // cost returns the memory that a pair takes in a response: as it was read, as a
 // message, and encoded.
 func cost(p *kv.Pair) int { return 2*(len(p.Key)+len(p.Value)) + 320 }

@@ -105,6 +105,7 @@ func TestOverloadDoesNotRejectRenewals(t *testing.T) {
 		}
 		require.ErrorIs(t, err, replicated.ErrOverloaded)
 		require.NoError(t, failure(leases{Server: c.leader}.renew(t.Context(), int64(lease))))
+		require.NoError(t, failure(conn.Put(t.Context(), "a", "")), "nor a write without a deadline")
 	})
 }
 

@@ -30,6 +30,10 @@ import (
 // DefaultCache is the default of Config.Cache.
 const DefaultCache = 128 << 20
 
+// checkpointBytes is the default of Node.SnapshotBytes for a store on disk. The log
+// is kept in memory, and a checkpoint costs only a flush.
+const checkpointBytes = 16 << 20
+
 // storeDir is the subdirectory of the data directory that holds the database.
 const storeDir = "kv"
 
@@ -65,6 +69,7 @@ func (s *Server) startNode(ctx context.Context) (err error) {
 		s.node, err = replicated.Start(ctx, withMetadata{s.service, s.meta}, c.Node)
 		return err
 	}
+	c.Node.SnapshotBytes = cmp.Or(c.Node.SnapshotBytes, checkpointBytes)
 	dir := filepath.Join(c.Node.Dir, storeDir)
 	_, missing := os.Stat(dir)
 	_, missingParent := os.Stat(c.Node.Dir)
