@@ -46,7 +46,7 @@ func (s *State) Pairs(o Op) iter.Seq2[Pair, error] {
 		err := s.head(&o).Err()
 		if err == nil && o.Without != WithoutPairs {
 			n := uint64(0)
-			for found := range s.pairs(o.Span, o.at(), o.Without == WithoutNothing) {
+			for found := range s.pairsOf(&o) {
 				p := *found
 				if o.Without != WithoutNothing {
 					p.Value = ""

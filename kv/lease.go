@@ -3,6 +3,7 @@ package kv
 import (
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/tenet-go/tenet/internal/kvindex"
 	"github.com/tenet-go/tenet/internal/kvsnapshot"
@@ -113,7 +114,7 @@ func (s *State) pass(seen uint64) {
 }
 
 func (s *State) grant(g Grant, user string) Outcome {
-	l := lease{id: g.Lease, ttl: g.TTL, renewed: s.tick, user: user}
+	l := lease{id: g.Lease, ttl: g.TTL, renewed: s.tick, user: strings.Clone(user)}
 	switch {
 	case s.hasLease(g.Lease):
 		return LeaseExists

@@ -38,7 +38,7 @@ func (m *memory) Scan(span Span, revision uint64, _ bool) Cursor {
 	return &keyCursor{m.index.Cursor(kvindex.Span(span.Key, span.End), kvindex.Any), revision}
 }
 
-func (m *memory) Live(span Span, revision uint64, _ bool) Cursor {
+func (m *memory) Live(span Span, revision, _ uint64, _ bool) Cursor {
 	return &keyCursor{m.index.Cursor(kvindex.Span(span.Key, span.End), kvindex.LiveAt(revision)), revision}
 }
 

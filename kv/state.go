@@ -112,7 +112,10 @@ func (s *State) finish(result string) string {
 }
 
 func (s *State) execute(command string) string {
-	c, err := decodeCommand(wire.InPlace([]byte(command)), &s.txn)
+	if _, retains := s.storage.(*memory); retains {
+		command = strings.Clone(command) // it may be part of a larger buffer
+	}
+	c, err := decodeCommand(wire.OfString(command), &s.txn)
 	if err != nil {
 		return s.answer(Malformed).Encode()
 	}
@@ -340,7 +343,7 @@ func (s *State) answerFits(ops []Op) bool {
 				o.Limit = 0
 			}
 			n := uint64(0)
-			for p := range s.pairs(o.Span, o.at(), o.Without == WithoutNothing) {
+			for p := range s.pairsOf(&o) {
 				if size += numbers + len(p.Key); o.Without == WithoutNothing {
 					size += len(p.Value)
 				}
@@ -420,7 +423,7 @@ func (o *Op) at() uint64 {
 // read appends the pairs that a read returns, and counts all that there are.
 func (s *State) read(o *Op, found []*Pair) (pairs []*Pair, count int) {
 	if o.End == "" || o.Without != WithoutPairs {
-		for p := range s.pairs(o.Span, o.at(), o.Without == WithoutNothing) {
+		for p := range s.pairsOf(o) {
 			if count++; o.Without != WithoutPairs {
 				found = append(found, p)
 			}

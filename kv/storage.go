@@ -72,8 +72,9 @@ type Storage interface {
 // indexed has the reads of a [Storage] whose cost does not grow with the history.
 // Only the storage of an older kv/server lacks them, which sets no [Rules].
 type indexed interface {
-	// Live is Scan, but may omit deletions.
-	Live(span Span, revision uint64, values bool) Cursor
+	// Live is Scan, but may omit deletions. The caller needs at most limit pairs,
+	// unless that is 0.
+	Live(span Span, revision, limit uint64, values bool) Cursor
 	// ChangedKeys yields the keys of a span that have changed in revision from or
 	// later. NextChange returns the first such revision for a key, or 0.
 	ChangedKeys(span Span, from uint64) iter.Seq[string]
@@ -147,21 +148,27 @@ func (s *State) find(key string, revision uint64, values bool) *Pair {
 
 // pairs yields what find returns for the keys of a span, in key order.
 func (s *State) pairs(span Span, revision uint64, values bool) iter.Seq[*Pair] {
-	return func(yield func(*Pair) bool) { s.scan(span, revision, values, yield) }
+	return func(yield func(*Pair) bool) { s.scan(span, revision, 0, values, yield) }
 }
 
-func (s *State) scan(span Span, revision uint64, values bool, yield func(*Pair) bool) {
+// pairsOf is pairs for what an operation returns. The caller enforces its limit.
+func (s *State) pairsOf(o *Op) iter.Seq[*Pair] {
+	return func(yield func(*Pair) bool) { s.scan(o.Span, o.at(), o.Limit, o.Without == WithoutNothing, yield) }
+}
+
+func (s *State) scan(span Span, revision, limit uint64, values bool, yield func(*Pair) bool) {
 	if span.End == "" {
 		if p := s.find(span.Key, revision, values); p != nil {
 			yield(p)
 		}
 		return
 	}
-	scan := s.storage.Scan
+	var c Cursor
 	if x, is := s.storage.(indexed); is {
-		scan = x.Live
+		c = x.Live(span, max(revision, s.compacted), limit, values)
+	} else {
+		c = s.storage.Scan(span, max(revision, s.compacted), values)
 	}
-	c := scan(span, max(revision, s.compacted), values)
 	defer c.Close()
 	for p := c.Next(); p != nil; p = c.Next() {
 		if p.Version != 0 && p.ModRevision <= revision && !yield(p) {

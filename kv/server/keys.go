@@ -202,6 +202,9 @@ func (s keys) Compact(ctx context.Context, r *pb.CompactionRequest) (*pb.Compact
 	if err == nil {
 		err = s.read(ctx, false, func(*kv.State) {}) // so that watches here see it
 	}
+	if err == nil && r.Physical && s.disk != nil {
+		err = s.disk.db.Sweep(ctx)
+	}
 	if err != nil {
 		return nil, err
 	}

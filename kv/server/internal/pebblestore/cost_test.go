@@ -58,8 +58,7 @@ func (s *subject) settle(restart bool) {
 		require.NoError(s, s.db.Close())
 		s.open()
 	}
-	for s.db.sweep() {
-	}
+	require.NoError(s, s.db.Sweep(s.Context()))
 }
 
 func (s *subject) must(action kv.Action) kv.Answer {

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
@@ -58,6 +59,8 @@ type DB struct {
 	wake       chan struct{}
 	closing    chan struct{}
 	background sync.WaitGroup
+	// defragmenting counts the running calls of Defragment.
+	defragmenting atomic.Int32
 
 	err    atomic.Pointer[error]
 	failed chan struct{}
@@ -102,13 +105,21 @@ func Open(o Options) (*DB, *kv.State, error) {
 func (db *DB) pebbleOptions() *pebble.Options {
 	o := &pebble.Options{
 		FS: retryingFS{cmp.Or[vfs.FS](db.options.FS, dataFS{vfs.Default}), db}, Logger: logger{db.options.Logger}, EventListener: db.listener(),
-		FormatMajorVersion: pebble.FormatTableFormatV6, DisableWAL: true,
+		FormatMajorVersion: pebble.FormatValueSeparation, DisableWAL: true,
 		// Pebble takes the write buffers out of the cache.
 		CacheSize: db.options.Cache + 2*db.options.MemTable, MemTableSize: uint64(db.options.MemTable), MemTableStopWritesThreshold: 4,
-		L0StopWritesThreshold: 100, FlushSplitBytes: 16 << 20, CompactionConcurrencyRange: func() (int, int) { return 1, 3 },
+		L0CompactionThreshold: 8, L0StopWritesThreshold: 100, FlushSplitBytes: 16 << 20, CompactionConcurrencyRange: func() (int, int) { return 1, 3 },
 	}
 	o.MaxOpenFiles = descriptors.Database()
 	o.Experimental.SpanPolicyFunc = splitTables
+	// Pebble's compactions do not rewrite the values in blob files. Those files have
+	// values of consecutive writes, so a table may refer to any number of them.
+	o.Experimental.ValueSeparationPolicy = func() pebble.ValueSeparationPolicy {
+		return pebble.ValueSeparationPolicy{
+			Enabled: db.defragmenting.Load() == 0, MinimumSize: max(int(db.options.MemTable>>10), maxInline),
+			MaxBlobReferenceDepth: 1000, RewriteMinimumAge: time.Minute, TargetGarbageRatio: 0.2,
+		}
+	}
 	for i := range o.Levels {
 		o.Levels[i].BlockSize, o.Levels[i].IndexBlockSize, o.Levels[i].FilterPolicy = 8<<10, 64<<10, bloom.FilterPolicy(10)
 		o.TargetFileSizes[i] = 32 << 20
@@ -235,7 +246,8 @@ func (db *DB) Size() int64 {
 	if db.Err() != nil {
 		return 0
 	}
-	return int64(db.pebble.Metrics().Table.Local.LiveSize)
+	m := db.pebble.Metrics()
+	return int64(m.Table.Local.LiveSize + m.BlobFiles.LiveSize)
 }
 
 // Close syncs and closes the database. The next Open undoes uncommitted commands.

@@ -97,6 +97,24 @@ func TestDefragmentReturnsSpace(t *testing.T) {
 	require.NoError(t, db.Close())
 }
 
+func TestACorruptBlobFileIsAFailure(t *testing.T) {
+	fs := vfs.NewMem()
+	db, state := open(t, fs, 0)
+	fill(t, state, 10, 1000)
+	require.NoError(t, db.Commit(nil, ""))
+	require.NoError(t, db.Close())
+	names, err := fs.List("kv")
+	require.NoError(t, err)
+	blob := names[slices.IndexFunc(names, func(name string) bool { return strings.HasSuffix(name, ".blob") })]
+	data, err := fs.UnsafeGetFileDataBuffer("kv/" + blob)
+	require.NoError(t, err)
+	data[10]++
+
+	db, state = open(t, fs, 0)
+	require.Error(t, state.Get(kv.Get(kv.Prefix(""))).Err())
+	require.ErrorContains(t, db.Close(), "checksum")
+}
+
 func TestFailuresAreNeverResults(t *testing.T) {
 	all := kv.Get(kv.Prefix(""))
 	for name, c := range map[string]struct {
@@ -179,6 +197,5 @@ func BenchmarkStore(b *testing.B) {
 	run("page of 100", func(i int) { state.Get(kv.Op{Kind: kv.KindGet, Span: kv.Span{Key: key(i), End: kv.Last}, Limit: 100}) })
 	run("put", func(i int) { put(i, 256) })
 	run("put of 100 KiB", func(i int) { put(i, 100<<10) })
-	b.Log(db.pebble.Metrics())
 	require.NoError(b, db.Close())
 }

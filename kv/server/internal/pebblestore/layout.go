@@ -107,8 +107,8 @@ func readVersion(r *wire.Reader) version {
 	return version{r.Uvarint("revision"), r.Uvarint("version"), r.Uvarint("creation"), r.Uvarint("lease"), r.Uvarint("size"), r.Uvarint("value"), r.String("value")}
 }
 
-func (v *version) pair(key string) *kv.Pair {
-	return &kv.Pair{Key: key, Value: v.inline, CreateRevision: v.create, ModRevision: v.mod, Version: v.version, Lease: v.lease}
+func (v *version) pair(key string) kv.Pair {
+	return kv.Pair{Key: key, Value: v.inline, CreateRevision: v.create, ModRevision: v.mod, Version: v.version, Lease: v.lease}
 }
 
 // totals are sums over all changes up to some point.

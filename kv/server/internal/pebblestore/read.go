@@ -2,6 +2,7 @@ package pebblestore
 
 import (
 	"bytes"
+	"encoding/binary"
 	"fmt"
 	"iter"
 
@@ -27,6 +28,8 @@ type reader struct {
 	// lastValue is the key of the value that it has last read from Pebble, and
 	// visible the sequence number up to which values sees them.
 	lastValue, visible uint64
+	// valueKey is the prefix of tableValues, with room for a key.
+	valueKey []byte
 }
 
 // Close implements kv.Cursor.
@@ -62,21 +65,29 @@ func (r *reader) pair(key string, v version, withValue bool) *kv.Pair {
 	if v.mod == 0 {
 		return nil
 	}
-	if !withValue || v.value == 0 {
-		return v.pair(key)
+	p := v.pair(key)
+	if withValue && v.value != 0 {
+		r.fill(&p, v.value)
 	}
-	if p := r.s.recent.find(v.value); p != nil {
-		return p
+	return &p
+}
+
+// fill gives p the value with a sequence number.
+func (r *reader) fill(p *kv.Pair, sequence uint64) {
+	if recent := r.s.recent.find(sequence); recent != nil {
+		p.Value = recent.Value
+	} else if value, found := r.value(sequence); found {
+		p.Value = value
+	} else {
+		r.s.db.ok(fmt.Errorf("the value of key %.100q at revision %d is missing", p.Key, p.ModRevision))
 	}
-	p, found := v.pair(key), false
-	if p.Value, found = r.value(v.value); !found {
-		r.s.db.ok(fmt.Errorf("the value of key %.100q at revision %d is missing", key, v.mod))
-	}
-	return p
 }
 
 func (r *reader) value(sequence uint64) (value string, found bool) {
-	s, key, last := r.s, r.s.key(tableValues, sequence), r.lastValue
+	if r.valueKey == nil {
+		r.valueKey = r.s.key(tableValues)
+	}
+	s, key, last := r.s, binary.BigEndian.AppendUint64(r.valueKey, sequence), r.lastValue
 	r.lastValue = sequence
 	switch {
 	case last == 0: // an iterator does not pay for one value
@@ -105,32 +116,6 @@ func (s *store) Find(key string, revision uint64, values bool) *kv.Pair {
 	r, e := reader{s: s}, s.entry(key)
 	defer r.Close()
 	return r.pair(e.key(), r.at(e, revision), values)
-}
-
-// Scan implements kv.Storage.
-func (s *store) Scan(span kv.Span, revision uint64, values bool) kv.Cursor {
-	return &keyCursor{reader{s: s}, s.index.Cursor(kvindex.Span(span.Key, span.End), kvindex.Any), revision, values}
-}
-
-// Live is Scan without the keys that were deleted by revision and not put again.
-func (s *store) Live(span kv.Span, revision uint64, values bool) kv.Cursor {
-	return &keyCursor{reader{s: s}, s.index.Cursor(kvindex.Span(span.Key, span.End), kvindex.LiveAt(revision)), revision, values}
-}
-
-type keyCursor struct {
-	reader
-	keys       kvindex.Cursor[entry]
-	revision   uint64
-	withValues bool
-}
-
-func (c *keyCursor) Next() *kv.Pair {
-	for e := c.keys.Next(); e != nil; e = c.keys.Next() {
-		if p := c.pair(e.key(), c.at(*e, c.revision), c.withValues); p != nil {
-			return p
-		}
-	}
-	return nil
 }
 
 // count returns how many keys of a span exist at revision.

@@ -2,6 +2,7 @@ package pebblestore
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -153,10 +154,21 @@ func (db *DB) sweepKeys(g generation, deletions []change) {
 	}
 }
 
+// Sweep removes what the committed compactions have freed, without pauses, except
+// what frozen views still need.
+func (db *DB) Sweep(ctx context.Context) error {
+	for ctx.Err() == nil && db.sweep() {
+	}
+	return cmp.Or(db.Err(), ctx.Err())
+}
+
 // Defragment removes what compactions have freed, and rewrites Pebble's files
 // without it. It blocks neither reads nor writes.
 func (db *DB) Defragment(ctx context.Context) error {
-	for ctx.Err() == nil && db.sweep() {
+	db.defragmenting.Add(1)
+	defer db.defragmenting.Add(-1)
+	if err := db.Sweep(ctx); err != nil {
+		return err
 	}
 	if err := db.Sync(); err != nil {
 		return err

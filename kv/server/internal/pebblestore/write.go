@@ -2,6 +2,7 @@ package pebblestore
 
 import (
 	"sort"
+	"strings"
 	"sync/atomic"
 
 	"github.com/tenet-go/tenet/internal/kvindex"
@@ -140,7 +141,7 @@ func (s *store) Garbage(compacted uint64) uint64 {
 
 // Attach implements kv.Storage.
 func (s *store) Attach(lease uint64, key string) {
-	s.Attached.Attach(lease, key)
+	s.Attached.Attach(lease, strings.Clone(key)) // or it would pin its command
 	s.db.write(func(b *buffer) { b.set(s.attached(lease, key), nil) })
 }
 
