@@ -12,7 +12,7 @@
 //
 // Pebble's write-ahead log is off, because the replicated log takes its place.
 // A crash therefore loses a suffix of the writes. Versions are written as they
-// are made, so a command of any size needs constant memory. [DB.Commit] then
+// are made, so a command of any size needs only a small buffer. [DB.Commit] then
 // writes the counters, the leases and the replica's records in one batch. [Open]
 // undoes the changes that the stored counters do not cover.
 //
