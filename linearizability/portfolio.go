@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/linearizability/engine/appends"
 	"github.com/tenet-go/tenet/linearizability/engine/container"
 	"github.com/tenet-go/tenet/linearizability/engine/frontier"
+	"github.com/tenet-go/tenet/linearizability/engine/revisions"
 	"github.com/tenet-go/tenet/linearizability/engine/sequential"
 	"github.com/tenet-go/tenet/linearizability/engine/transactions"
 	"github.com/tenet-go/tenet/linearizability/engine/wgl"
@@ -69,6 +70,8 @@ func engines(s model.Shape, memory int64) portfolio {
 		f.quick = []engine.Engine{frontier.Counter(most)}
 	case model.Transactions:
 		f.searches = slices.Insert(f.searches, 0, transactions.Engine())
+	case model.Revisions:
+		f.searches = slices.Insert(f.searches, 0, revisions.Engine(share))
 	case model.Bag:
 		f.quick = []engine.Engine{container.Bag()}
 	}
@@ -78,7 +81,7 @@ func engines(s model.Shape, memory int64) portfolio {
 // EngineNames returns the names of all engines.
 func EngineNames() []string {
 	names := []string{sequential.Engine(0).Name()}
-	for s := model.Opaque; s <= model.Transactions; s++ {
+	for s := model.Opaque; s <= model.Revisions; s++ {
 		f := engines(s, 0)
 		for _, e := range slices.Concat(f.quick, f.searches) {
 			names = append(names, e.Name())

@@ -277,6 +277,9 @@ func (o *etcdObject) response(f string) history.Value {
 		}
 		return object(entries...)
 	}
+	if o.boolean("PartialResponse") { // how older reports say Persisted
+		return object(entry("persisted", history.Bool(true)), entry("revision", history.Int(o.integer("Revision"))))
+	}
 	if refused := o.text("ClientError"); refused != "" {
 		return object(entry("client-error", history.String(refused)))
 	}
@@ -292,6 +295,9 @@ func (o *etcdObject) response(f string) history.Value {
 	if !o.has(field) {
 		o.fail(fmt.Errorf("the response to a %s has no %s, ClientError, Persisted or Error", f, field))
 		return history.Nil
+	}
+	if f != "compact" && f != "defragment" {
+		o.require("Revision")
 	}
 	part := o.object(field)
 	switch f {
@@ -318,9 +324,15 @@ func (o *etcdObject) result() history.Value {
 // found translates a RangeResponse. An empty response has no fields.
 func (o *etcdObject) found() (entries []history.Entry) {
 	pairs := o.each("KVs", func(kv *etcdObject) history.Value {
-		return history.List(kv.str("Key"), kv.content("Value"), history.Int(kv.integer("ModRevision")), history.Int(kv.integer("Version")))
+		kv.require("ModRevision")
+		pair := []history.Value{kv.str("Key"), kv.content("Value"), history.Int(kv.integer("ModRevision"))}
+		if kv.has("Version") { // older reports have none
+			pair = append(pair, history.Int(kv.integer("Version")))
+		}
+		return history.List(pair...)
 	})
 	if pairs.Len() > 0 {
+		o.require("Count")
 		entries = append(entries, entry("kvs", pairs))
 	}
 	if count := o.integer("Count"); count != 0 {
@@ -348,6 +360,13 @@ func (o *etcdObject) field(name string) history.Value {
 }
 
 func (o *etcdObject) has(name string) bool { return !o.field(name).IsNil() }
+
+// require records an error if a field is missing that cannot be zero.
+func (o *etcdObject) require(name string) {
+	if !o.has(name) {
+		o.fail(fmt.Errorf("the response has no %s: expected the one that etcd returned", name))
+	}
+}
 
 // expect records an error if a field is present but does not have the expected
 // type.

@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/tenet-go/tenet/linearizability/history"
@@ -15,6 +16,8 @@ type etcdStore struct {
 	keys      map[history.Value]etcdEntry
 	leases    map[history.Value]bool
 	granted   int64
+	// past has the keys of each revision, from revision 1 on.
+	past []map[history.Value]etcdEntry
 }
 
 type etcdEntry struct {
@@ -110,6 +113,9 @@ func (o *etcdStore) invoke(r *run, _ *client) (string, history.Value) {
 }
 
 func (o *etcdStore) apply(op *history.Operation) (history.Value, result) {
+	if int64(len(o.past)) < o.revision {
+		o.past = append(o.past, maps.Clone(o.keys))
+	}
 	switch op.F {
 	case "range":
 		if at := number(lookup(op.Input, "revision")); at != 0 && at < o.compacted {
@@ -145,12 +151,16 @@ func (o *etcdStore) apply(op *history.Operation) (history.Value, result) {
 	return record("revision", o.revision), done
 }
 
-// span reads the current revision of a key, or of all keys.
+// span reads a key, or all keys.
 func (o *etcdStore) span(request history.Value) (pairs history.Value, count int64) {
 	limit, to := number(lookup(request, "limit")), lookup(request, "end")
+	keys := o.keys
+	if at := number(lookup(request, "revision")); at != 0 {
+		keys = o.past[at-1]
+	}
 	var found []history.Value
 	for _, key := range slices.SortedFunc(slices.Values(o.names), history.Compare) {
-		e, exists := o.keys[key]
+		e, exists := keys[key]
 		if !exists || to.IsNil() && key != lookup(request, "key") {
 			continue
 		}

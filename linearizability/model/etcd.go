@@ -30,10 +30,18 @@ import (
 // them. Any operation may return {"client-error" TEXT}, which compact does if
 // it is refused. It may also return {"persisted" true}, with or without a
 // "revision": the response was lost, but the operation is known to have taken
-// effect. Results read at an old revision are not checked, since the model
-// keeps no old revisions. The current revision in such a response is checked.
+// effect. An entry without a VERSION matches any version.
+//
+// Only the model that InferInit returns checks results read at an old revision,
+// and only if that revision is not older than the recording.
 type etcd struct {
-	start     *etcdStart // nil for an empty store
+	start *etcdStart // nil for an empty store
+	past  etcdPast
+	*etcdParser
+}
+
+// etcdParser holds the parsed requests and responses.
+type etcdParser struct {
 	requests  memo[*etcdRequest]
 	responses memo[*etcdResponse]
 }
@@ -59,20 +67,26 @@ var etcdVerbs = verbs{
 	"compact": etcdCompact, "defragment": etcdDefragment,
 }
 
-func newEtcd(Options) Model { return &etcd{} }
+func newEtcd(Options) Model { return &etcd{etcdParser: &etcdParser{}} }
 
 func (m *etcd) Name() string { return "etcd" }
 
 // Init returns the store with which the recording begins. If that is an empty
 // store its revision is 1, as in etcd. Revision 0 can be compacted, once.
 func (m *etcd) Init() State {
+	s := m.initial()
+	s.evaluatePast()
+	return s
+}
+
+func (m *etcd) initial() *etcdState {
 	if s := m.start; s != nil {
 		return &etcdState{model: m, revision: s.revision, compacted: s.compacted, keys: s.keys, leases: s.leases}
 	}
 	return &etcdState{model: m, revision: 1, compacted: -1}
 }
 
-func (m *etcd) Shape() Shape { return Opaque }
+func (m *etcd) Shape() Shape { return Revisions }
 
 func (m *etcd) Decode(op *history.Operation) (Action, error) {
 	verb, err := etcdVerbs.find(op.F, etcdExpects)
@@ -145,6 +159,9 @@ func (c *memo[T]) get(key etcdKey, parse func() (T, error)) (T, error) {
 	if c.known == nil {
 		c.known = map[etcdKey]T{}
 	}
+	if first, ok := c.known[key]; ok {
+		return first, nil
+	}
 	c.known[key] = parsed
 	return parsed, nil
 }
@@ -152,3 +169,6 @@ func (c *memo[T]) get(key etcdKey, parse func() (T, error)) (T, error) {
 // noRevision marks responses whose revision says nothing about the order of
 // operations.
 const noRevision = math.MinInt64
+
+// noVersion marks an entry whose version was not recorded.
+const noVersion = math.MinInt64

@@ -30,13 +30,15 @@ func (m *etcd) InferInit(h *history.History) (Model, string) {
 	s := etcdSeen{model: m, revision: math.MaxInt64, granted: map[int64]int64{}, asked: map[int64]int64{}, others: map[int64]int{}, shown: map[etcdPair]bool{}, conditions: map[etcdPair]bool{}, changed: map[int64]bool{}}
 	s.collect(h)
 	if s.first == nil || s.compacted < 0 && len(s.leases) == 0 && s.mayBeginEmpty() {
-		return m, ""
+		return m.withPast(h), ""
 	}
+	// An entry of an earlier revision may have changed before h began.
+	s.entries = slices.DeleteFunc(s.entries, func(e etcdSighting) bool { return e.at != 0 && e.at < s.revision })
 	start := &etcdStart{revision: s.revision, compacted: s.compacted}
 	keys := 0
 	for _, e := range s.entries {
 		if known, any := start.keys.get(e.key); e.modified <= s.revision && (!any || known.value == history.String("")) {
-			start.keys = start.keys.with(e.key, etcdValue{value: e.value, modified: e.modified, version: e.version})
+			start.keys = start.keys.with(e.key, etcdValue{value: e.value, modified: e.modified, version: max(e.version, 1)})
 			if !any {
 				keys++
 			}
@@ -50,7 +52,8 @@ func (m *etcd) InferInit(h *history.History) (Model, string) {
 	if s.first.ReturnLine > 0 {
 		where = fmt.Sprintf(" (line %d)", s.first.ReturnLine)
 	}
-	return &etcd{start: start}, fmt.Sprintf("the store was in use before the recording began: at revision %d, with %d keys that were seen; the first to see that revision is process %d%s",
+	inUse := &etcd{start: start, etcdParser: m.etcdParser}
+	return inUse.withPast(h), fmt.Sprintf("the store was in use before the recording began: at revision %d, with %d keys that were seen; the first to see that revision is process %d%s",
 		s.revision, keys, s.first.Process, where)
 }
 
@@ -61,7 +64,7 @@ type etcdSeen struct {
 	// operation with a response took effect; first is that operation.
 	revision  int64
 	first     *history.Operation
-	entries   []etcdPair
+	entries   []etcdSighting
 	puts      []etcdPut
 	changed   map[int64]bool // revisions that puts made
 	others    map[int64]int  // revision -> number of lease operations that may have made it
@@ -75,6 +78,13 @@ type etcdSeen struct {
 	conditions map[etcdPair]bool
 	compacted  int64
 	compacts   int64 // call of the first compaction that may have taken effect
+}
+
+// etcdSighting is an entry that a client read at a revision, which is 0 for the
+// current one.
+type etcdSighting struct {
+	etcdPair
+	at int64
 }
 
 // etcdPut is a change of a key whose revision is known.
@@ -115,7 +125,7 @@ func (s *etcdSeen) collect(h *history.History) {
 		}
 		for _, result := range response.results {
 			for _, e := range result.pairs {
-				s.entries = append(s.entries, e)
+				s.entries = append(s.entries, etcdSighting{e, request.revision})
 				s.shown[etcdPair{key: e.key, value: e.value, modified: e.modified}] = true
 			}
 		}
@@ -299,7 +309,7 @@ func (s *etcdSeen) overwritten(start *etcdStart) int {
 	first := map[history.Value]etcdPair{} // the oldest entry of each key
 	for _, e := range s.entries {
 		if known, any := first[e.key]; !any || e.modified < known.modified {
-			first[e.key] = e
+			first[e.key] = e.etcdPair
 		}
 	}
 	changes := map[history.Value]int64{} // changes of a key, up to its oldest entry
@@ -316,7 +326,7 @@ func (s *etcdSeen) overwritten(start *etcdStart) int {
 		}
 	}
 	for key, e := range first {
-		if version := e.version - changes[key]; version > 0 && len(s.uncertain) == 0 {
+		if version := e.version - changes[key]; e.version != noVersion && version > 0 && len(s.uncertain) == 0 {
 			add(key, version)
 		}
 	}

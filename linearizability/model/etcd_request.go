@@ -162,14 +162,17 @@ func parseEtcdResult(v history.Value) (etcdResult, error) {
 }
 
 func parseEtcdPair(v history.Value) (etcdPair, error) {
-	if e := v.Elems(); v.Kind() == history.KindList && len(e) == 4 {
+	if e := v.Elems(); v.Kind() == history.KindList && (len(e) == 3 || len(e) == 4) {
 		modified, isInt := e[2].Int()
-		version, isInt2 := e[3].Int()
+		version, isInt2 := int64(noVersion), true
+		if len(e) == 4 {
+			version, isInt2 = e[3].Int()
+		}
 		if isInt && isInt2 {
 			return etcdPair{e[0], e[1], modified, version}, nil
 		}
 	}
-	return etcdPair{}, fmt.Errorf("entry %s: expected [KEY VALUE MOD-REVISION VERSION]", clip(v))
+	return etcdPair{}, fmt.Errorf("entry %s: expected [KEY VALUE MOD-REVISION VERSION], with or without VERSION", clip(v))
 }
 
 // fields reads the fields of a map and keeps the first error.

@@ -16,6 +16,7 @@ type etcdState struct {
 	compacted int64 // the revision below which there is no history; -1 at first
 	keys      *treap[etcdValue]
 	leases    *treap[struct{}]
+	misread   *treap[struct{}] // see etcdPast
 }
 
 // etcdValue is the state of a key.
@@ -32,22 +33,26 @@ const (
 )
 
 func (s *etcdState) Step(a Action) (State, bool) {
-	request, err := s.model.request(a)
+	x, err := s.model.exchange(a)
 	if err != nil || a.Op != Other {
 		return s, false
 	}
-	next, expected, possible := s.apply(request)
-	if !a.Known {
-		return next, true
+	return s.step(x)
+}
+
+func (s *etcdState) step(x etcdExchange) (*etcdState, bool) {
+	next, expected, possible := s.apply(x.request)
+	if next.revision != s.revision {
+		next.evaluatePast()
 	}
-	seen, err := s.model.response(a)
-	if err != nil {
-		return s, false
+	seen := x.response
+	if seen == nil {
+		return next, true
 	}
 	if seen.persisted {
 		return next, seen.revision == 0 || seen.revision == next.revision
 	}
-	matches := possible && expected.matches(seen)
+	matches := possible && expected.matches(seen) && !s.refutes(x)
 	return next, matches
 }
 
@@ -70,7 +75,14 @@ func (r *etcdResponse) matches(seen *etcdResponse) bool {
 }
 
 func (r etcdResult) equals(other etcdResult) bool {
-	return r.count == other.count && r.deleted == other.deleted && slices.Equal(r.pairs, other.pairs)
+	return r.count == other.count && r.deleted == other.deleted && slices.EqualFunc(r.pairs, other.pairs, etcdPair.matches)
+}
+
+func (p etcdPair) matches(seen etcdPair) bool {
+	if seen.version == noVersion {
+		seen.version = p.version
+	}
+	return p == seen
 }
 
 // apply returns the state after a request and the response to it. The results
@@ -237,6 +249,7 @@ func (s *etcdState) AppendKey(b []byte) []byte {
 		b = binary.AppendVarint(binary.AppendVarint(b, v.modified), v.version)
 		b = binary.AppendVarint(b, v.lease)
 	})
+	s.misread.each(func(read history.Value, _ struct{}) { b = read.AppendBinary(append(b, 2)) })
 	b = append(b, 0)
 	s.leases.each(func(lease history.Value, _ struct{}) { b = lease.AppendBinary(b) })
 	return b

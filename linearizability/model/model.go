@@ -48,6 +48,7 @@ const (
 	Bag                        // Insert, Remove, RemoveEmpty: any value
 	Counter                    // Read, and Other, which adds the integer A; states are Summed
 	Transactions               // Other, of a Transactor: several registers at once
+	Revisions                  // Other, of a Revisioned store
 )
 
 // Op is what an action does, in the terms of its model's shape.
