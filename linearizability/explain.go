@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability/certificate"
 	"github.com/tenet-go/tenet/linearizability/engine"
+	"github.com/tenet-go/tenet/linearizability/engine/zones"
 	"github.com/tenet-go/tenet/linearizability/explain"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
@@ -18,6 +19,8 @@ const (
 	certifyTime = 20 * time.Second
 )
 
+const explanationsOff = "uncertified: explanations are turned off"
+
 // explain finds out why a part is not linearizable, and verifies the
 // explanation. If the explanation is refuted, the engine was wrong, and the
 // part becomes undecided. If a part in violation is not certified, its Why
@@ -28,7 +31,7 @@ func (c *check) explain(ctx context.Context, part *Part) *explain.Explanation {
 		return nil
 	}
 	if c.options.NoExplanation {
-		part.Why = "uncertified: explanations are turned off"
+		part.Why = explanationsOff
 		return nil
 	}
 	e, err := c.findWitness(ctx, part)
@@ -43,6 +46,13 @@ func (c *check) explain(ctx context.Context, part *Part) *explain.Explanation {
 		part.Why, part.Witness = "uncertified: "+stopped(cause), nil
 		return nil
 	}
+	part.recordCertificate(verdict, err)
+	return e
+}
+
+// recordCertificate records what certificate.CheckWitness says about the part's
+// witness.
+func (part *Part) recordCertificate(verdict certificate.Verdict, err error) {
 	switch verdict {
 	case certificate.Certified:
 		part.Certified = true
@@ -51,7 +61,6 @@ func (c *check) explain(ctx context.Context, part *Part) *explain.Explanation {
 	case certificate.Uncertified:
 		part.Why = fmt.Sprintf("uncertified: the brute force gave up on the %d operations of the failing part", len(part.Witness.Ops))
 	}
-	return e
 }
 
 // findWitness finds an explanation, and sets the part's witness.
@@ -71,8 +80,27 @@ func (c *check) findWitness(ctx context.Context, part *Part) (*explain.Explanati
 	if err != nil {
 		return nil, err
 	}
+	if part.Engine == zones.Engine().Name() {
+		retell(ctx, p, e)
+	}
 	part.Witness = &e.Part
 	return e, nil
+}
+
+// retell lets engine zones describe the failing part of a register. Its first
+// description may name operations that are not in that part.
+func retell(ctx context.Context, p *engine.Problem, e *explain.Explanation) {
+	small, err := engine.NewProblem(p.Model, explain.SubHistory(p.History, e.Part.Ops, e.Part.Cut))
+	if err != nil {
+		return
+	}
+	for _, register := range small.Split() {
+		// A lone read seems to return a value that was never written, but the
+		// write may come after the cut.
+		if w := zones.Engine().Solve(ctx, register).Witness; w != nil && len(w.Ops) > 1 {
+			e.Pattern, e.Sentence = w.Pattern, w.Reason
+		}
+	}
 }
 
 // decideQuietly decides a problem for package explain.

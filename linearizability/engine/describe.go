@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/tenet-go/tenet/linearizability/internal/display"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
@@ -22,10 +23,4 @@ func (p *Problem) Describe(i int32) string {
 
 // Shorten keeps sentences about long values readable: of more than 80 bytes it
 // keeps the two ends.
-func Shorten(s string) string {
-	const longest = 80
-	if len(s) <= longest {
-		return s
-	}
-	return strings.ToValidUTF8(s[:longest/2], "") + "..." + strings.ToValidUTF8(s[len(s)-longest/2:], "")
-}
+func Shorten(s string) string { return display.Shorten(s) }

@@ -2,19 +2,22 @@ package explain
 
 import (
 	"context"
+	"slices"
 	"sort"
+	"strings"
 
 	"github.com/tenet-go/tenet/linearizability/certificate"
 	"github.com/tenet-go/tenet/linearizability/engine"
 )
 
-// Explanation says why a history is not linearizable.
+// Explanation says why a history is not linearizable. If the history has
+// several violations, all fields are about the same one.
 type Explanation struct {
 	// Earliest is the operation at whose return no order exists, as a position
 	// in History.Operations. Exact is true if an order existed until then. If
 	// Exact is false, there may be an earlier operation, since some prefix was
-	// not decided; or the history was too large to search for the earliest
-	// operation, and Earliest is the operation of Part that returned last.
+	// not decided; or the earliest violation was too hard to find or to
+	// certify, and Earliest is the operation of Part that returned last.
 	Earliest int32
 	Exact    bool
 	// Part is a small part of the history that proves that the whole history is
@@ -49,19 +52,30 @@ func Explain(ctx context.Context, p *engine.Problem, decide Decide, w *engine.Wi
 	if err != nil {
 		return nil, err
 	}
-	e := &Explanation{Earliest: p.Index[f.earliest], Exact: f.exact, Part: f.part.witness(p)}
-	e.Begins = f.part.begins(p)
 	failing := f.failing
 	if failing < 0 {
 		failing = f.earliest
 	}
+	e := &Explanation{Earliest: p.Index[failing], Exact: f.exact && failing == f.earliest, Part: f.part.witness(p)}
+	e.Begins = f.part.begins(p)
 	states := e.findStates(ctx, p, f)
-	if f.fromWitness && w.Reason != "" {
+	if f.fromWitness && describes(p, w, f.part) {
 		e.Pattern, e.Sentence = w.Pattern, w.Reason
 	} else {
 		e.Sentence = sentence(p, f.part, failing, states, e.WholeStates)
 	}
 	return e, nil
+}
+
+// describes reports whether the engine's reason is about the part that remains
+// of its witness. Outside the part it may name only writes that were called
+// after the cut, too late to explain a result.
+func describes(p *engine.Problem, w *engine.Witness, s part) bool {
+	return w.Reason != "" && !slices.ContainsFunc(w.Ops, func(i int32) bool {
+		_, kept := slices.BinarySearch(s.ops, i)
+		tooLate := p.Operation(i).Call > s.cut && !p.Action(i).ReadOnly
+		return !kept && !tooLate && strings.Contains(w.Reason, p.Describe(i))
+	})
 }
 
 // findStates finds the possible states of the object. It first uses all

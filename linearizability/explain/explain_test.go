@@ -268,13 +268,6 @@ func TestSubHistory(t *testing.T) {
 	require.Equal(t, want, sub.Operations[1])
 }
 
-func TestList(t *testing.T) {
-	require.Equal(t, "1", list([]string{"1"}))
-	require.Equal(t, "1 or 2", list([]string{"1", "2"}))
-	require.Equal(t, "1, 2, 3, 4 or 5", list([]string{"1", "2", "3", "4", "5"}))
-	require.Equal(t, "1, 2, 3, 4, 5 or 2 others", list([]string{"1", "2", "3", "4", "5", "6", "7"}))
-}
-
 func TestShorten(t *testing.T) {
 	require.Equal(t, "short", engine.Shorten("short"))
 	long := "begin" + string(make([]byte, 200)) + "end"

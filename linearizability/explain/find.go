@@ -19,15 +19,12 @@ type found struct {
 	exact            bool
 	part             part
 	failing          int32 // the operation at whose return the part is cut; -1 if unknown
-	fromWitness      bool  // the engine's witness proves the violation
+	fromWitness      bool  // the part comes from the engine's witness
 }
 
 // find finds the earliest operation and a small part.
 func find(ctx context.Context, p *engine.Problem, decide Decide, w *engine.Witness) (*found, error) {
-	all := make([]int32, p.Len())
-	for i := range all {
-		all[i] = int32(i)
-	}
+	all := operations(p)
 	f := &found{}
 	s := &shrinker{ctx: ctx, p: p, decide: decide, part: part{ops: all, cut: history.Never}, failing: -1}
 	if raw, sure := s.asFound(w); sure {
@@ -97,15 +94,41 @@ func (s *shrinker) startFrom(f *found, raw part) error {
 		return err
 	}
 	f.earliest, f.moment, f.exact = earliest, moment, true
-	early := cutAt(s.p, raw.ops, moment)
-	if early.cut >= raw.cut {
+	if early := cutAt(s.p, raw.ops, moment); early.cut < raw.cut && slices.Contains(early.ops, earliest) {
+		verdict, _ := certificate.CheckWitness(s.ctx, s.p.Model, s.p.History, s.p.Index, early.witness(s.p), quickBudget)
+		if verdict == certificate.Certified {
+			s.part, s.failing = early, earliest
+		}
+	}
+	if s.failing == earliest {
 		return nil
 	}
-	verdict, _ := certificate.CheckWitness(s.ctx, s.p.Model, s.p.History, s.p.Index, early.witness(s.p), quickBudget)
-	if verdict == certificate.Certified {
-		s.part, s.failing = early, earliest
+	return s.preferEarliest(ctx, f)
+}
+
+// preferEarliest replaces the witness of a later violation with a part that ends
+// at the earliest operation, if the brute force can certify a small one.
+func (s *shrinker) preferEarliest(ctx context.Context, f *found) error {
+	early := &shrinker{ctx: ctx, p: s.p, decide: s.decide, failing: f.earliest}
+	if accepted, err := early.accept(cutAt(s.p, operations(s.p), f.moment)); !accepted {
+		return err
+	}
+	if err := early.run(); err != nil {
+		return err
+	}
+	if early.certifiable && len(early.part.ops) <= max(len(s.part.ops), recentLen) {
+		s.part, s.failing, f.fromWitness = early.part, f.earliest, false
 	}
 	return nil
+}
+
+// operations lists all operations of p.
+func operations(p *engine.Problem) []int32 {
+	all := make([]int32, p.Len())
+	for i := range all {
+		all[i] = int32(i)
+	}
+	return all
 }
 
 // wrongBy returns a moment at which p is in violation according to w, or
@@ -145,14 +168,14 @@ func (s *shrinker) start(f *found, prefix part, w *engine.Witness) error {
 				early.ops = append(early.ops, i)
 			}
 		}
-		if f.fromWitness && s.holds(early) {
+		if f.fromWitness && slices.Contains(early.ops, f.earliest) && s.holds(early) {
 			s.part, s.failing, s.certifiable = early, f.earliest, s.isQuick(early)
 			return nil
 		}
 	}
 	if !f.fromWitness || len(prefix.ops) <= largePrefix {
 		if accepted, err := s.accept(prefix); accepted || err != nil {
-			s.failing = f.earliest
+			s.failing, f.fromWitness = f.earliest, false
 			return err
 		}
 	}

@@ -134,8 +134,11 @@ func (e *explorer) result() possible {
 	}
 	sort.Strings(keys)
 	var r possible
+	listed := map[string]bool{}
 	for _, key := range keys {
-		r.states = append(r.states, e.states[key].String())
+		if text := e.states[key].String(); !listed[text] {
+			r.states, listed[text] = append(r.states, text), true
+		}
 		if _, allowed := e.states[key].Step(e.action); allowed {
 			r.accepting = true
 		}
