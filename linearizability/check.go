@@ -265,6 +265,11 @@ func (c *check) conclude(ctx context.Context) {
 		v.Outcome = engine.Invalid
 		return
 	}
+	v.concludeWithoutViolation()
+}
+
+// concludeWithoutViolation makes the verdict if no part is in violation.
+func (v *Verdict) concludeWithoutViolation() {
 	v.Failed, v.Explanation = nil, nil
 	for i := range v.Parts {
 		if part := &v.Parts[i]; part.Outcome == engine.Undecided {

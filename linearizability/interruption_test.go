@@ -16,7 +16,7 @@ import (
 func TestALimitThatOnlyTheStepHasSeenStopsTheCheck(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(context.Background())
 	cancel(ErrMemory)
-	a := &adapter{ctx: ctx, numbers: map[uint64][]int{}, ops: make([]porcupine.Operation, 1), model: porcupine.Model{
+	a := &adapter{ctx: ctx, ops: make([]porcupineOp, 1), model: porcupine.Model{
 		Init:        func() any { return 0 },
 		StepContext: func(_ context.Context, state, _, _ any) (bool, any) { return false, state },
 	}}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime/metrics"
+	"sync"
 	"time"
 )
 
@@ -27,31 +28,47 @@ func WithMemoryLimit(ctx context.Context, bytes int64) (limited context.Context,
 		return ctx, func() {}
 	}
 	limited, cancel := context.WithCancelCause(ctx)
-	stopped, done := make(chan struct{}), make(chan struct{})
-	go func() {
-		defer close(done)
-		ticker := time.NewTicker(memoryInterval)
-		defer ticker.Stop()
-		samples := []metrics.Sample{
-			{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"},
-		}
-		for {
-			select {
-			case <-stopped:
-				return
-			case <-ticker.C:
-			}
-			metrics.Read(samples)
-			live, held := samples[0].Value.Uint64(), samples[1].Value.Uint64()-samples[2].Value.Uint64()
-			if live > uint64(bytes)/4*3 || held > uint64(bytes)/20*19 {
-				cancel(fmt.Errorf("%w: %d MB", ErrMemory, bytes>>20))
-				return
-			}
-		}
-	}()
+	// Most checks end before the first look, and need no goroutine.
+	var watcher sync.WaitGroup
+	watcher.Add(1)
+	timer := time.AfterFunc(memoryInterval, func() {
+		defer watcher.Done()
+		cancel(watchMemory(limited, bytes))
+	})
 	return limited, func() {
-		close(stopped)
-		<-done
 		cancel(nil)
+		if timer.Stop() {
+			watcher.Done()
+		}
+		watcher.Wait()
 	}
+}
+
+// watchMemory returns ErrMemory when the limit is reached, or nil when ctx ends.
+func watchMemory(ctx context.Context, bytes int64) error {
+	ticker := time.NewTicker(memoryInterval)
+	defer ticker.Stop()
+	for {
+		if err := checkMemory(bytes); err != nil {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-ticker.C:
+		}
+	}
+}
+
+// checkMemory returns ErrMemory if there is a limit and it is reached.
+func checkMemory(bytes int64) error {
+	samples := []metrics.Sample{
+		{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"},
+	}
+	metrics.Read(samples)
+	live, held := samples[0].Value.Uint64(), samples[1].Value.Uint64()-samples[2].Value.Uint64()
+	if bytes > 0 && (live > uint64(bytes)/4*3 || held > uint64(bytes)/20*19) {
+		return fmt.Errorf("%w: %d MB", ErrMemory, bytes>>20)
+	}
+	return nil
 }

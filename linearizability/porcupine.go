@@ -3,227 +3,270 @@ package linearizability
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"math"
 	"reflect"
 	"slices"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/anishathalye/porcupine"
 
 	"github.com/tenet-go/tenet/linearizability/history"
-	"github.com/tenet-go/tenet/linearizability/model"
 )
 
 // CheckPorcupine is like Check, but takes a Porcupine model and history. It has
-// the same engines, limits and certificates. If the model has a Partition
-// function, each partition becomes a part of the verdict, with the partition's
-// number as its key. As in Porcupine itself, every operation must take effect,
-// even if its Return is far in the future. Operations in the verdict are
-// positions in ops or, if the model has a Partition, positions in the
-// concatenated partitions.
+// the same limits and certificates. If the model has a Partition function, each
+// partition becomes a part of the verdict, with the partition's number as its
+// key. As in Porcupine itself, every operation must take effect, even if its
+// Return is far in the future. Operations in the verdict are positions in ops
+// or, if the model has a Partition, positions in the concatenated partitions.
+//
+// The search tries orders in the same sequence as Porcupine. The engines of
+// Check run only if that search outgrows its share of the memory, or if the
+// options name engines or another consistency.
 //
 // The limits also apply while a step runs. The context passed to StepContext
 // ends when a limit is reached, and a result returned after that is discarded.
-// A Step cannot be interrupted: CheckPorcupine returns without waiting for it,
-// and its goroutine ends when the Step returns.
+// A Step cannot be interrupted: if ctx ends or the timeout expires,
+// CheckPorcupine returns without waiting for it, and its goroutine ends when
+// the Step returns.
 func CheckPorcupine(ctx context.Context, m porcupine.Model, ops []porcupine.Operation, o Options) (*Verdict, error) {
+	a, err := newAdapter(m, len(ops))
+	if err != nil {
+		return nil, err
+	}
+	partitions := [][]porcupine.Operation{ops}
+	if m.Partition != nil {
+		partitions, a.keyed = m.Partition(ops), true
+	}
+	for n, partition := range partitions {
+		for i := range partition {
+			op := &partition[i]
+			c := porcupineOp{
+				input: op.Input, output: op.Output, client: op.ClientId, partition: int32(n), position: int32(len(a.ops)),
+				start: min(op.Call, history.Never-1), end: min(op.Return, history.Never-1),
+			}
+			if op.Return < op.Call {
+				return nil, fmt.Errorf("operation %s of client %d returns at %d, before its call at %d", a.describe(&c), op.ClientId, op.Return, op.Call)
+			}
+			a.ops = append(a.ops, c)
+		}
+		sortByCall(a.ops[len(a.ops)-len(partition):])
+	}
+	return a.check(ctx, o)
+}
+
+// CheckPorcupineEvents is CheckPorcupine for a history of events, which the
+// model's PartitionEvent divides. Each call needs one later return with the same
+// Id. Operations in the verdict are the positions of their calls in events or,
+// if the model has a PartitionEvent, in the concatenated partitions.
+func CheckPorcupineEvents(ctx context.Context, m porcupine.Model, events []porcupine.Event, o Options) (*Verdict, error) {
+	a, err := newAdapter(m, len(events)/2)
+	if err != nil {
+		return nil, err
+	}
+	partitions := [][]porcupine.Event{events}
+	if m.PartitionEvent != nil {
+		if o.Consistency == Sequential {
+			return nil, errors.New("porcupine model: PartitionEvent loses the order of each client, which sequential consistency needs: use CheckPorcupine")
+		}
+		partitions, a.keyed = m.PartitionEvent(events), true
+	}
+	offset := 0
+	for n, partition := range partitions {
+		if err := a.addEvents(partition, int32(n), offset); err != nil {
+			return nil, err
+		}
+		offset += len(partition)
+	}
+	return a.check(ctx, o)
+}
+
+// porcupineOp is an operation of a Porcupine history.
+type porcupineOp struct {
+	input, output any
+	start, end    int64
+	client        int
+	partition     int32
+	position      int32 // its number in the verdict
+}
+
+func sortByCall(ops []porcupineOp) {
+	slices.SortFunc(ops, func(a, b porcupineOp) int {
+		return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.position, b.position))
+	})
+}
+
+func newAdapter(m porcupine.Model, operations int) (*adapter, error) {
 	if m.Init == nil || m.Step == nil && m.StepContext == nil {
 		return nil, errors.New("porcupine model: expected Init, and Step or StepContext")
 	}
-	if t := reflect.TypeOf(m.Init()); m.Equal == nil && t != nil && !t.Comparable() {
-		return nil, fmt.Errorf("porcupine model: its states, of type %v, cannot be compared by ==: expected Equal", t)
-	}
-	a := &adapter{model: m, numbers: map[uint64][]int{}}
-	partitions := [][]porcupine.Operation{ops}
-	if m.Partition != nil {
-		partitions = m.Partition(ops)
-	}
-	h := &history.History{Name: "porcupine"}
-	for n, partition := range partitions {
-		for _, op := range partition {
-			if op.Return < op.Call {
-				return nil, fmt.Errorf("operation %s of client %d returns at %d, before its call at %d", a.describe(op), op.ClientId, op.Return, op.Call)
-			}
-			key := history.Nil
-			if m.Partition != nil {
-				key = history.Int(int64(n))
-			}
-			h.Operations = append(h.Operations, history.Operation{
-				Process: int64(op.ClientId), F: a.describe(op), Key: key, Input: history.Int(int64(len(a.ops))),
-				Call: op.Call, Return: min(op.Return, math.MaxInt64-1),
-				CallTime: history.NoTime, ReturnTime: history.NoTime, Status: history.OK,
-			})
-			a.ops = append(a.ops, op)
+	if m.Equal == nil {
+		if t := reflect.TypeOf(m.Init()); t != nil && !t.Comparable() {
+			return nil, fmt.Errorf("porcupine model: its states, of type %v, cannot be compared by ==: expected Equal", t)
 		}
 	}
-	slices.SortStableFunc(h.Operations, func(a, b history.Operation) int { return cmp.Compare(a.Call, b.Call) })
-	return a.check(ctx, h, o)
+	return &adapter{model: m, ops: make([]porcupineOp, 0, operations)}, nil
 }
 
-// stepGrace is the time that Check gets to return by itself after a limit was
+// addEvents pairs the calls and returns of a partition, whose first event has
+// the position offset.
+func (a *adapter) addEvents(events []porcupine.Event, partition int32, offset int) error {
+	open := map[int]int{} // Id -> index in a.ops
+	for i := range events {
+		e, position := &events[i], offset+i
+		op, called := open[e.Id]
+		switch {
+		case e.Kind == porcupine.CallEvent && called:
+			return fmt.Errorf("event %d is a second call with Id %d: expected a unique Id for each operation", position, e.Id)
+		case e.Kind == porcupine.CallEvent:
+			open[e.Id] = len(a.ops)
+			a.ops = append(a.ops, porcupineOp{input: e.Value, start: int64(position), client: e.ClientId, partition: partition, position: int32(position)})
+		case called:
+			a.ops[op].output, a.ops[op].end = e.Value, int64(position)
+			delete(open, e.Id)
+		default:
+			return fmt.Errorf("event %d is a return with Id %d: expected a call with that Id before it", position, e.Id)
+		}
+	}
+	if len(open) == 0 {
+		return nil
+	}
+	first := len(a.ops)
+	for _, op := range open {
+		first = min(first, op)
+	}
+	return fmt.Errorf("event %d is a call without a return: if its outcome is unknown, add a return at the end of the history", a.ops[first].position)
+}
+
+// stepGrace is the time that a check gets to return by itself after a limit was
 // reached.
 const stepGrace = 500 * time.Millisecond
 
-// check is Check, except that it does not wait for a step after a limit was
-// reached.
-func (a *adapter) check(ctx context.Context, h *history.History, o Options) (*Verdict, error) {
+// check runs decide under the limits.
+func (a *adapter) check(ctx context.Context, o Options) (*Verdict, error) {
 	o, err := o.withDefaults()
 	if err != nil {
 		return nil, err
 	}
-	start := time.Now()
-	if o.Timeout > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, o.Timeout)
-		defer cancel()
+	a.options = o
+	start, decide := time.Now(), a.decideOrAbandon
+	if ctx.Done() == nil && o.Timeout == 0 {
+		decide = a.decideInPlace
 	}
-	ctx, stop := WithMemoryLimit(ctx, o.Memory)
+	v, err := decide(ctx)
+	if err == nil {
+		v.Elapsed = time.Since(start)
+	}
+	return v, err
+}
+
+func (a *adapter) decideInPlace(ctx context.Context) (*Verdict, error) {
+	ctx, stop := WithMemoryLimit(ctx, a.options.Memory)
 	defer stop()
 	a.ctx = ctx
-	type answer struct {
+	return a.decide()
+}
+
+// decideOrAbandon runs decide in a goroutine, so that it need not wait for a
+// step after a limit was reached.
+func (a *adapter) decideOrAbandon(ctx context.Context) (*Verdict, error) {
+	steps, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+	defer cancel(nil)
+	if ctx.Err() != nil {
+		cancel(context.Cause(ctx))
+	}
+	a.ctx = steps
+	var result struct {
 		verdict *Verdict
 		err     error
 	}
-	answers := make(chan answer, 1)
+	done := make(chan struct{})
 	go func() {
-		v, err := Check(ctx, a, h, o)
-		answers <- answer{v, err}
+		growStack(0)
+		result.verdict, result.err = a.decide()
+		close(done)
 	}()
-	select {
-	case r := <-answers:
-		return r.verdict, r.err
-	case <-ctx.Done():
+	limit := a.await(ctx, done)
+	if limit == nil {
+		return result.verdict, result.err
 	}
+	cancel(limit)
 	select {
-	case r := <-answers:
-		return r.verdict, r.err
+	case <-done:
+		return result.verdict, result.err
 	case <-time.After(stepGrace):
 	}
 	return &Verdict{
-		Model: a, Consistency: o.Consistency, Operations: len(h.Operations), Known: len(h.Operations),
-		Why: stopped(context.Cause(ctx)) + " within a step of the model", Elapsed: time.Since(start),
+		Model: a, Consistency: a.options.Consistency, Operations: len(a.ops), Known: len(a.ops),
+		Why: stopped(limit) + " within a step of the model",
 	}, nil
 }
 
-// interruption returns the limit that cut a step short, or nil. Results found
-// after that prove nothing. The adapter's context ends a moment before those
-// that Check derives from it, so only the adapter can tell.
-func (c *check) interruption() error {
-	if a, ok := c.verdict.Model.(*adapter); ok && a.interrupted.Load() {
-		return context.Cause(a.ctx)
-	}
-	return nil
-}
-
-// adapter makes a Porcupine model a model.Model. The A of an action is the
-// number of its operation.
-type adapter struct {
-	model porcupine.Model
-	ctx   context.Context // for steps
-	// interrupted is set if a step returned false after ctx had ended.
-	interrupted atomic.Bool
-	ops         []porcupine.Operation
-
-	// States have numbers, because Porcupine's states need not be comparable.
-	// Equal states have equal numbers.
-	mu      sync.Mutex
-	states  []any
-	numbers map[uint64][]int // hash -> numbers of states
-}
-
-func (a *adapter) Name() string { return "object" }
-
-func (a *adapter) Shape() model.Shape { return model.Opaque }
-
-func (a *adapter) Init() model.State { return a.number(a.model.Init()) }
-
-func (a *adapter) Decode(op *history.Operation) (model.Action, error) {
-	return model.Action{Op: model.Other, Known: op.Status == history.OK, A: op.Input}, nil
-}
-
-// Describe uses the model's own description if it has one.
-func (a *adapter) Describe(action model.Action) string {
-	i, _ := action.A.Int()
-	return a.describe(a.ops[i])
-}
-
-func (a *adapter) describe(op porcupine.Operation) string {
-	if a.model.DescribeOperation != nil {
-		return a.model.DescribeOperation(op.Input, op.Output)
-	}
-	return fmt.Sprintf("%v -> %v", op.Input, op.Output)
-}
-
-func (a *adapter) number(state any) model.State {
-	var hash uint64
-	if a.model.Hash != nil {
-		hash = a.model.Hash(state)
-	}
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	for _, n := range a.numbers[hash] {
-		if a.equal(a.states[n], state) {
-			return adapterState{a, n}
+// await returns nil when done is closed, or the limit that was reached before.
+// It has a single timer, because a context for each limit would cost more than
+// checking a tiny history.
+func (a *adapter) await(ctx context.Context, done <-chan struct{}) error {
+	start, timeout := time.Now(), cmp.Or(a.options.Timeout, math.MaxInt64)
+	for left := timeout; left > 0; left = timeout - time.Since(start) {
+		select {
+		case <-done:
+			return nil
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-time.After(min(left, memoryInterval)):
+		}
+		if err := checkMemory(a.options.Memory); err != nil {
+			return err
 		}
 	}
-	n := len(a.states)
-	a.states = append(a.states, state)
-	a.numbers[hash] = append(a.numbers[hash], n)
-	return adapterState{a, n}
+	return context.DeadlineExceeded
 }
 
-func (a *adapter) equal(x, y any) bool {
-	if a.model.Equal != nil {
-		return a.model.Equal(x, y)
-	}
-	return x == y
+// growStack grows the stack of a new goroutine while it is nearly empty. Copying
+// a deep stack takes longer than checking a tiny history.
+//
+//go:noinline
+func growStack(i int) byte {
+	var frame [4 << 10]byte
+	return frame[i]
 }
 
-type adapterState struct {
-	adapter *adapter
-	number  int
-}
-
-func (s adapterState) value() any {
-	s.adapter.mu.Lock()
-	defer s.adapter.mu.Unlock()
-	return s.adapter.states[s.number]
-}
-
-// Step calls the model's step. Package explain also asks for operations of
-// unknown outcome: these either take effect with the output that was recorded,
-// or do not take effect.
-func (s adapterState) Step(action model.Action) (model.State, bool) {
-	i, _ := action.A.Int()
-	op := s.adapter.ops[i]
-	var ok bool
-	var next any
-	if m := s.adapter.model; m.StepContext != nil {
-		ok, next = m.StepContext(s.adapter.ctx, s.value(), op.Input, op.Output)
-	} else {
-		ok, next = m.Step(s.value(), op.Input, op.Output)
-	}
-	if !ok {
-		if s.adapter.model.StepContext != nil && s.adapter.ctx.Err() != nil {
-			s.adapter.interrupted.Store(true)
+// decide returns the verdict of the direct search or, failing that, of Check.
+func (a *adapter) decide() (*Verdict, error) {
+	if o := &a.options; o.Consistency == Linearizable && len(o.Engines) == 0 && len(a.ops) > 0 {
+		if v, ok := a.searchAll(); ok {
+			a.renumber(v)
+			return v, nil
 		}
-		return nil, false
 	}
-	return s.adapter.number(next), true
+	sortByCall(a.ops)
+	a.record()
+	v, err := Check(a.ctx, a, a.history, a.options)
+	if err == nil {
+		a.renumber(v)
+	}
+	return v, err
 }
 
-func (s adapterState) AppendKey(b []byte) []byte {
-	return binary.AppendUvarint(b, uint64(s.number))
-}
-
-func (s adapterState) String() string {
-	if describe := s.adapter.model.DescribeState; describe != nil {
-		return describe(s.value())
+// renumber replaces the indexes of a.ops in v with the caller's positions.
+func (a *adapter) renumber(v *Verdict) {
+	replace := func(ops []int32) []int32 {
+		for k, i := range ops {
+			ops[k] = a.ops[i].position
+		}
+		return ops
 	}
-	return fmt.Sprint(s.value())
+	for i := range v.Parts {
+		part := &v.Parts[i]
+		replace(part.Order)
+		slices.Sort(replace(part.Index))
+		if part.Witness != nil { // it is the Part of the explanation
+			slices.Sort(replace(part.Witness.Ops))
+		}
+	}
+	if e := v.Explanation; e != nil {
+		e.Earliest = a.ops[e.Earliest].position
+	}
 }
