@@ -15,7 +15,9 @@ import (
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/model"
 	"github.com/tenet-go/tenet/linearizability/transaction"
+	"github.com/tenet-go/tenet/linearizability/transaction/causal"
 	"github.com/tenet-go/tenet/linearizability/transaction/explain"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
 )
@@ -136,6 +138,7 @@ func (f *checkFlags) transactionLevels(ctx context.Context, command *cobra.Comma
 		if row.Anomaly == string(isolation.GarbageRead) && r.Note == "" && len(rows) == 0 {
 			r.Note = forLevel(name, one.hint(ctx, command, r, info, v.History))
 		}
+		one.noteLevel(r, m)
 		rows = append(rows, row)
 	}
 	return rows, nil
@@ -181,9 +184,10 @@ func (f *checkFlags) transactionLevel(v *transaction.Verdict, name string) (leve
 	return row, nil
 }
 
-// objectLevels checks each consistency that was asked for, one after the other.
+// objectLevels checks each consistency that was asked for. They share the time
+// limit, so the cheap ones go first.
 func (f *checkFlags) objectLevels(ctx context.Context, command *cobra.Command, r *report, info format.Info) ([]levelRow, error) {
-	there := []string{linearizability.Linearizable.String(), linearizability.Sequential.String()}
+	there := searchedLevels
 	if slices.Contains(causalModels, r.Model) {
 		there = objectConsistencies()
 	}
@@ -196,10 +200,15 @@ func (f *checkFlags) objectLevels(ctx context.Context, command *cobra.Command, r
 			}
 		}
 	}
-	var rows []levelRow
-	for _, name := range f.asked(there) {
-		one, of := *f, *r
+	names := f.asked(there)
+	rows, notes := make([]levelRow, len(names)), make([]string, len(names))
+	for _, name := range slices.SortedStableFunc(slices.Values(names), byCost) {
+		one, of, at := *f, *r, slices.Index(names, name)
 		one.consistency, of.Note = name, ""
+		if row, ok := one.impliedViolation(of, rows); ok {
+			rows[at] = row
+			continue
+		}
 		v, err := one.decideSoundly(ctx, command, &of, info)
 		if err != nil {
 			return nil, err
@@ -211,10 +220,42 @@ func (f *checkFlags) objectLevels(ctx context.Context, command *cobra.Command, r
 				row.Anomaly = t.Anomalies[0].Anomaly
 			}
 		}
-		rows, r.Note, r.Notes = append(rows, row), cmp.Or(r.Note, forLevel(name, note)), of.Notes
 		r.Assumptions = of.Assumptions
+		rows[at], notes[at], r.Notes = row, forLevel(name, note), of.Notes
 	}
+	r.Note = cmp.Or(r.Note, cmp.Or(notes...))
 	return rows, nil
+}
+
+// searchedLevels are the consistencies that may take exponential time, the
+// cheaper one first. The causal ones take polynomial time.
+var searchedLevels = []string{linearizability.Linearizable.String(), linearizability.Sequential.String()}
+
+func byCost(a, b string) int {
+	return slices.Index(searchedLevels, a) - slices.Index(searchedLevels, b)
+}
+
+// impliedViolation returns the row for sequential consistency if a causal level,
+// which it implies, is violated. That does not follow if the two checks may
+// assume different initial values.
+func (f *checkFlags) impliedViolation(r report, rows []levelRow) (levelRow, bool) {
+	weaker := slices.IndexFunc(rows, func(l levelRow) bool {
+		return l.Verdict == engine.Invalid.String() && !slices.Contains(searchedLevels, l.Level)
+	})
+	if weaker < 0 || f.kind(r.Model) != kindSequential {
+		return levelRow{}, false
+	}
+	m, err := f.newModel(&r)
+	if err != nil || rows[weaker].Anomaly == string(causal.ThinAirRead) {
+		return levelRow{}, false
+	}
+	if inferrer, ok := m.(model.Inferrer); ok {
+		if _, why := inferrer.InferInit(r.history); why != "" {
+			return levelRow{}, false
+		}
+	}
+	why := fmt.Sprintf("it implies %s, which is violated", rows[weaker].Level)
+	return levelRow{Level: f.consistency, Verdict: engine.Invalid.String(), Certified: rows[weaker].Certified, Why: why}, true
 }
 
 // verdictWords has the words for verdicts in the table.

@@ -296,6 +296,9 @@ func (r *report) page() page.Page {
 	if p.Reason == "" {
 		p.Reason = r.Why
 	}
+	if r.Key != "" {
+		p.Reason = fmt.Sprintf("Key %s: %s", r.Key, p.Reason)
+	}
 	p.Summary = append(p.Summary, page.Field{Name: "operations", Value: operationCounts(len(r.history.Operations), r.Operations)})
 	if r.Objects > 1 {
 		p.Summary = append(p.Summary, page.Field{Name: "objects", Value: fmt.Sprint(r.Objects)})

@@ -43,11 +43,28 @@ func (f *checkFlags) reportTransactions(ctx context.Context, command *cobra.Comm
 	if err != nil {
 		return nil, err
 	}
+	f.noteLevel(r, v.Model)
 	t := newLevelsReport(r, v)
 	if f.isRepeatableRead(v.Model) {
 		t.repeatableRead(v)
 	}
+	if asked := isolation.Canonical(f.consistency); asked != t.Consistency {
+		t.Asked = asked
+	}
 	return t, nil
+}
+
+// noteLevel adds a note if databases mean another level by the name that the
+// flags ask for.
+func (f *checkFlags) noteLevel(r *report, m transaction.Model) {
+	if isolation.Canonical(f.consistency) != transaction.RepeatableReadName {
+		return
+	}
+	meaning := "Adya's level, which equals serializable without predicates"
+	if f.isRepeatableRead(m) {
+		meaning = "DBCop's level"
+	}
+	r.note("repeatable-read is %s; for PostgreSQL's REPEATABLE READ, use --consistency snapshot-isolation", meaning)
 }
 
 // checkTransactions checks the isolation levels of a history of transactions.

@@ -27,6 +27,8 @@ type transactionReport struct {
 	Model   string `json:"model"`
 	// Consistency is the level that the verdict is about.
 	Consistency string `json:"consistency"`
+	// Asked is the name by which the user asked for that level, if it differs.
+	Asked string `json:"asked,omitempty"`
 	// Transactions counts the transactions that took effect.
 	Transactions int `json:"transactions"`
 	// Failed counts the transactions that failed. Unseen counts those with an
@@ -277,13 +279,17 @@ func (l *anomalyList) refutation(r *proof.Refutation) *refutationReport {
 }
 
 func (t *transactionReport) headline() string {
+	level := t.Consistency
+	if t.Asked != "" {
+		level = t.Asked + " = " + level
+	}
 	switch t.Verdict {
 	case engine.Valid.String():
-		return fmt.Sprintf("valid: %s holds (%s)", t.Consistency, t.Model)
+		return fmt.Sprintf("valid: %s holds (%s)", level, t.Model)
 	case engine.Invalid.String():
-		return fmt.Sprintf("VIOLATION: %s does not hold (%s)", t.Consistency, t.Model)
+		return fmt.Sprintf("VIOLATION: %s does not hold (%s)", level, t.Model)
 	}
-	return fmt.Sprintf("unknown: %s is undecided (%s)", t.Consistency, t.Model)
+	return fmt.Sprintf("unknown: %s is undecided (%s)", level, t.Model)
 }
 
 // certification says how the verdict was certified.
