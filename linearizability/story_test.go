@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"strconv"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -28,7 +29,8 @@ func TestTheFirstOfTwoViolationsIsExplained(t *testing.T) {
 }
 
 // The marked operation is in the failing part, and so is every operation that
-// the sentence names, unless it was called after the cut.
+// the sentence names, unless it was called after the cut or is only further
+// evidence.
 func TestAnExplanationIsAboutOneViolation(t *testing.T) {
 	lines := regexp.MustCompile(`line (\d+)`)
 	synctest.Test(t, func(t *testing.T) {
@@ -48,7 +50,8 @@ func TestAnExplanationIsAboutOneViolation(t *testing.T) {
 				}
 				explained++
 				require.Contains(t, e.Part.Ops, e.Earliest, "%s, seed %d", name, seed)
-				for _, match := range lines.FindAllStringSubmatch(e.Sentence, -1) {
+				claim, _, _ := strings.Cut(e.Sentence, ", as ")
+				for _, match := range lines.FindAllStringSubmatch(claim, -1) {
 					if line, _ := strconv.Atoi(match[1]); h.Operations[line-1].Call <= e.Part.Cut {
 						require.Contains(t, e.Part.Ops, int32(line-1), "%s, seed %d: %s", name, seed, e.Sentence)
 					}
