@@ -51,8 +51,7 @@ func (c *check) explain(ctx context.Context, part *Part) *explain.Explanation {
 	return e
 }
 
-// recordCertificate records what certificate.CheckWitness says about the part's
-// witness.
+// recordCertificate records the result of verifying the part's witness.
 func (part *Part) recordCertificate(verdict certificate.Verdict, err error) {
 	switch verdict {
 	case certificate.Certified:

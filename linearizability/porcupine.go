@@ -16,7 +16,7 @@ import (
 )
 
 // CheckPorcupine is like Check, but takes a Porcupine model and history. It has
-// the same limits and certificates. If the model has a Partition function, each
+// the same limits, and certifies its verdicts. With a Partition function, each
 // partition becomes a part of the verdict, with the partition's number as its
 // key. As in Porcupine itself, every operation must take effect, even if its
 // Return is far in the future. Operations in the verdict are positions in ops

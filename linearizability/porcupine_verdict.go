@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/explain"
 	"github.com/tenet-go/tenet/linearizability/internal/display"
+	"github.com/tenet-go/tenet/linearizability/internal/prefixproof"
 )
 
 const (
@@ -193,20 +194,31 @@ func (s *search) explain() *explain.Explanation {
 		e.Sentence = display.NoOrder(name, called)
 	}
 	part.Witness = &e.Part
-	verdict, err := certificate.Uncertified, error(nil)
-	if s.certifiable() {
-		ops := make([]certificate.Interval, len(s.own))
-		for i := range ops {
-			ops[i] = certificate.Interval{Call: s.own[i].start, Return: s.own[i].end}
-		}
-		verdict, err = certificate.CheckPrefix(s.ctx, root, s.after, ops, failing.end, s.options.Budget)
-	}
+	verdict, err := s.certifyPrefix(failing.end)
 	if s.ctx.Err() != nil {
 		part.Why = "uncertified: " + stopped(context.Cause(s.ctx))
 		return e
 	}
 	part.recordCertificate(verdict, err)
 	return e
+}
+
+// certifyPrefix verifies that no order gets past the moment cut.
+func (s *search) certifyPrefix(cut int64) (certificate.Verdict, error) {
+	if !s.certifiable() {
+		return certificate.Uncertified, nil
+	}
+	ops := make([]prefixproof.Interval, len(s.own))
+	for i := range ops {
+		ops[i] = prefixproof.Interval{Call: s.own[i].start, Return: s.own[i].end}
+	}
+	switch certified, err := prefixproof.Check(s.ctx, root, s.after, ops, cut, s.options.Budget); {
+	case err != nil:
+		return certificate.Refuted, err
+	case certified:
+		return certificate.Certified, nil
+	}
+	return certificate.Uncertified, nil
 }
 
 // statesBefore describes the states in which operation reach may have

@@ -8,7 +8,6 @@
 //     history linearizable or sequentially consistent.
 //   - [CheckWitness] verifies that a part of a history proves a violation,
 //     using [BruteForce].
-//   - [CheckPrefix] does the same for a prefix, if the states have numbers.
 //   - [CheckPartition] verifies that the parts of a history are independent
 //     objects.
 //

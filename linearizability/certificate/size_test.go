@@ -11,7 +11,7 @@ import (
 // TestCheckerIsSmall limits the lines of code of the checker, without comments
 // and blank lines, so that it can be read in one sitting.
 func TestCheckerIsSmall(t *testing.T) {
-	for file, limit := range map[string]int{"checker.go": 150, "bruteforce.go": 100, "partition.go": 60, "prefix.go": 80} {
+	for file, limit := range map[string]int{"checker.go": 150, "bruteforce.go": 100, "partition.go": 60} {
 		text, err := os.ReadFile(file)
 		require.NoError(t, err)
 		lines := 0

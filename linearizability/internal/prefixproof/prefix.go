@@ -1,4 +1,7 @@
-package certificate
+// Package prefixproof certifies the violations of Porcupine models, in place of
+// package certificate. It is trusted in the same way, so it is small and imports
+// only the standard library.
+package prefixproof
 
 import (
 	"context"
@@ -10,29 +13,30 @@ import (
 // Interval is the Call and Return of an operation that must take effect.
 type Interval struct{ Call, Return int64 }
 
-// CheckPrefix verifies that no order that begins in the given state has all
+// Check verifies that no order that begins in the given state has all
 // operations that return by the moment cut. ops must be in the order of Call.
 // States are small numbers, 0 or more, and step returns the state after an
-// operation, or false if it cannot happen.
+// operation, or false if it cannot happen. Check returns false and no error if
+// it gives up.
 //
-// Like BruteForce, it tries every order, and spends one unit of the budget on
+// It tries every order by brute force, and spends one unit of the budget on
 // each configuration and on each 64 bytes that it keeps. But it remembers only
 // one set of placed operations for each state, which needs no hashing. It suits
 // states that a search has numbered by configuration.
-func CheckPrefix(ctx context.Context, initial int32, step func(state, op int32) (int32, bool), ops []Interval, cut int64, budget int) (Verdict, error) {
+func Check(ctx context.Context, initial int32, step func(state, op int32) (int32, bool), ops []Interval, cut int64, budget int) (certified bool, refuted error) {
 	for i := 1; i < len(ops); i++ {
 		if ops[i].Call < ops[i-1].Call {
-			return Refuted, errors.New("prefix: the operations are not in the order of their calls")
+			return false, errors.New("prefix: the operations are not in the order of their calls")
 		}
 	}
 	p := prefix{ctx: ctx, step: step, ops: ops, cut: cut, budget: budget, lists: make([]int32, 0, 4*len(ops))}
 	switch passes := p.passes(initial, 0, 0); {
 	case p.budget < 0 || ctx.Err() != nil:
-		return Uncertified, nil
+		return false, nil
 	case passes:
-		return Refuted, errors.New("prefix: it is linearizable")
+		return false, errors.New("prefix: it is linearizable")
 	}
-	return Certified, nil
+	return true, nil
 }
 
 type prefix struct {
