@@ -71,6 +71,17 @@ func TestEtcdCases(t *testing.T) {
 	}
 }
 
+func TestEtcdReaderListsItsAssumptions(t *testing.T) {
+	h, err := openEdited(t, "etcd-no-version.json", `"Count":1`, `"Count":1,"More":true,"Header":{"Term":0}`)
+	require.NoError(t, err)
+	v, err := Check(t.Context(), namedModel(t, "etcd"), h, Options{})
+	require.NoError(t, err)
+	require.Equal(t, []history.Assumption{
+		{Text: "any version matches an entry without a Version", Line: 2},
+		{Text: `ignored field "More"`, Line: 2},
+	}, v.Assumptions)
+}
+
 // alter changes one number or string somewhere in v.
 func alter(r *rand.Rand, v history.Value) history.Value {
 	switch kind := v.Kind(); {

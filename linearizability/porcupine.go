@@ -21,6 +21,7 @@ import (
 // key. As in Porcupine itself, every operation must take effect, even if its
 // Return is far in the future. Operations in the verdict are positions in ops
 // or, if the model has a Partition, positions in the concatenated partitions.
+// The verdict has no History.
 //
 // The search tries orders in the same sequence as Porcupine. The engines of
 // Check run only if that search outgrows its share of the memory, or if the
@@ -252,6 +253,7 @@ func (a *adapter) decide() (*Verdict, error) {
 
 // renumber replaces the indexes of a.ops in v with the caller's positions.
 func (a *adapter) renumber(v *Verdict) {
+	v.History = nil // it is in another order
 	replace := func(ops []int32) []int32 {
 		for k, i := range ops {
 			ops[k] = a.ops[i].position

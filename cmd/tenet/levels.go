@@ -15,7 +15,6 @@ import (
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/history"
-	"github.com/tenet-go/tenet/linearizability/model"
 	"github.com/tenet-go/tenet/linearizability/transaction"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal"
 	"github.com/tenet-go/tenet/linearizability/transaction/explain"
@@ -202,10 +201,11 @@ func (f *checkFlags) objectLevels(ctx context.Context, command *cobra.Command, r
 	}
 	names := f.asked(there)
 	rows, notes := make([]levelRow, len(names)), make([]string, len(names))
+	sameStart := false // the model begins as the causal checks assume: nothing is inferred
 	for _, name := range slices.SortedStableFunc(slices.Values(names), byCost) {
 		one, of, at := *f, *r, slices.Index(names, name)
 		one.consistency, of.Note = name, ""
-		if row, ok := one.impliedViolation(of, rows); ok {
+		if row, ok := impliedViolation(name, rows); ok && sameStart {
 			rows[at] = row
 			continue
 		}
@@ -220,7 +220,7 @@ func (f *checkFlags) objectLevels(ctx context.Context, command *cobra.Command, r
 				row.Anomaly = t.Anomalies[0].Anomaly
 			}
 		}
-		r.Assumptions = of.Assumptions
+		r.Assumptions, sameStart = of.Assumptions, of.verdict != nil && of.Init == ""
 		rows[at], notes[at], r.Notes = row, forLevel(name, note), of.Notes
 	}
 	r.Note = cmp.Or(r.Note, cmp.Or(notes...))
@@ -236,26 +236,17 @@ func byCost(a, b string) int {
 }
 
 // impliedViolation returns the row for sequential consistency if a causal level,
-// which it implies, is violated. That does not follow if the two checks may
-// assume different initial values.
-func (f *checkFlags) impliedViolation(r report, rows []levelRow) (levelRow, bool) {
+// which it implies, is violated. A read of an unwritten value does not count:
+// that value may be the model's initial one.
+func impliedViolation(name string, rows []levelRow) (levelRow, bool) {
 	weaker := slices.IndexFunc(rows, func(l levelRow) bool {
-		return l.Verdict == engine.Invalid.String() && !slices.Contains(searchedLevels, l.Level)
+		return l.Verdict == engine.Invalid.String() && l.Anomaly != "" && l.Anomaly != string(causal.ThinAirRead)
 	})
-	if weaker < 0 || f.kind(r.Model) != kindSequential {
+	if weaker < 0 || name != linearizability.Sequential.String() {
 		return levelRow{}, false
-	}
-	m, err := f.newModel(&r)
-	if err != nil || rows[weaker].Anomaly == string(causal.ThinAirRead) {
-		return levelRow{}, false
-	}
-	if inferrer, ok := m.(model.Inferrer); ok {
-		if _, why := inferrer.InferInit(r.history); why != "" {
-			return levelRow{}, false
-		}
 	}
 	why := fmt.Sprintf("it implies %s, which is violated", rows[weaker].Level)
-	return levelRow{Level: f.consistency, Verdict: engine.Invalid.String(), Certified: rows[weaker].Certified, Why: why}, true
+	return levelRow{Level: name, Verdict: engine.Invalid.String(), Certified: rows[weaker].Certified, Why: why}, true
 }
 
 // verdictWords has the words for verdicts in the table.

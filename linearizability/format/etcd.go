@@ -55,12 +55,18 @@ func readEtcdDir(ctx context.Context, dir string) (*history.History, error) {
 	if err != nil {
 		return nil, err
 	}
+	if watches, _ := filepath.Glob(filepath.Join(escapeGlob(dir), "client-*", "watch.json")); len(watches) > 0 {
+		h.Assume(0, "the events in watch.json are not checked")
+	}
 	if len(paths) == 1 {
 		h.Name = paths[0]
 		return h, nil
 	}
 	for i := range h.Operations {
 		h.Operations[i].CallLine, h.Operations[i].ReturnLine = 0, 0
+	}
+	for i := range h.Assumptions {
+		h.Assumptions[i].Line = 0
 	}
 	return h, nil
 }
@@ -77,6 +83,11 @@ func escapeGlob(path string) string {
 type etcdReader struct {
 	ops   []history.Operation
 	files []string // the file of each operation
+	// objects has the fields of each object of the current operation.
+	objects [][]etcdField
+	// result collects the assumptions. line is the line that they name.
+	result history.History
+	line   int
 }
 
 func (e *etcdReader) readFile(ctx context.Context, path string) error {
@@ -105,13 +116,36 @@ func (e *etcdReader) read(ctx context.Context, r io.Reader, name string) error {
 		if err != nil {
 			return explain(name, err)
 		}
-		op, err := etcdOperation(v)
+		e.line = line
+		op, err := e.operation(v)
 		if err != nil {
 			return fail(name, line, err.Error())
 		}
+		e.listUnused()
 		op.CallLine, op.ReturnLine = int32(line), int32(line)
 		e.ops, e.files = append(e.ops, op), append(e.files, name)
 	}
+}
+
+// listUnused lists the fields of the current operation that have content, but
+// were not translated.
+func (e *etcdReader) listUnused() {
+	for _, fields := range e.objects {
+		for _, f := range fields {
+			if !f.used && !isGoZero(f.value) {
+				e.result.Assume(e.line, "ignored field %.40q", f.name)
+			}
+		}
+	}
+	e.objects = e.objects[:0]
+}
+
+// isGoZero reports whether v is the JSON of a zero value of Go.
+func isGoZero(v history.Value) bool {
+	if v.Kind() == history.KindMap {
+		return !slices.ContainsFunc(v.Entries(), func(e history.Entry) bool { return !isGoZero(e.Value) })
+	}
+	return v.IsNil() || v == history.Int(0) || v == history.Bool(false) || v == history.String("") || v == history.List()
 }
 
 // history sorts the operations. Those of one client must not overlap.
@@ -126,7 +160,7 @@ func (e *etcdReader) history(name string) (*history.History, error) {
 		}
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(e.ops[a].Call, e.ops[b].Call) })
-	h := &history.History{Name: name, Operations: make([]history.Operation, 0, len(order))}
+	h := &history.History{Name: name, Assumptions: e.result.Assumptions, Operations: make([]history.Operation, 0, len(order))}
 	last := map[int64]int{}
 	for _, i := range order {
 		op := e.ops[i]
@@ -143,12 +177,12 @@ func (e *etcdReader) history(name string) (*history.History, error) {
 	return h, nil
 }
 
-// etcdOperation translates one object of operations.json.
-func etcdOperation(v history.Value) (history.Operation, error) {
+// operation translates one object of operations.json.
+func (e *etcdReader) operation(v history.Value) (history.Operation, error) {
 	if v.Kind() != history.KindMap {
 		return history.Operation{}, fmt.Errorf("found a %s: expected one object with ClientId, Input, Call, Output and Return after another", v.Kind())
 	}
-	o := etcdObject{value: v}
+	o := e.open(v)
 	op := history.Operation{
 		Process: o.integer("ClientId"), Call: o.integer("Call"), Return: o.integer("Return"),
 	}
@@ -298,6 +332,8 @@ func (o *etcdObject) response(f string) history.Value {
 	}
 	if f != "compact" && f != "defragment" {
 		o.require("Revision")
+	} else if o.integer("Revision") > 0 {
+		o.assume("the revision in the response to " + f + " is not checked")
 	}
 	part := o.object(field)
 	switch f {
@@ -328,6 +364,8 @@ func (o *etcdObject) found() (entries []history.Entry) {
 		pair := []history.Value{kv.str("Key"), kv.content("Value"), history.Int(kv.integer("ModRevision"))}
 		if kv.has("Version") { // older reports have none
 			pair = append(pair, history.Int(kv.integer("Version")))
+		} else {
+			kv.assume("any version matches an entry without a Version")
 		}
 		return history.List(pair...)
 	})
@@ -344,9 +382,29 @@ func (o *etcdObject) found() (entries []history.Entry) {
 // etcdObject is a JSON object; it keeps the first error. Missing fields are
 // zero, as in Go.
 type etcdObject struct {
-	value history.Value
-	err   error
+	reader *etcdReader
+	fields []etcdField
+	err    error
 }
+
+type etcdField struct {
+	name  string
+	value history.Value
+	used  bool
+}
+
+func (e *etcdReader) open(v history.Value) etcdObject {
+	entries := v.Entries()
+	fields := make([]etcdField, len(entries))
+	for i, entry := range entries {
+		fields[i].name, _ = entry.Key.Text()
+		fields[i].value = entry.Value
+	}
+	e.objects = append(e.objects, fields)
+	return etcdObject{reader: e, fields: fields}
+}
+
+func (o *etcdObject) assume(text string) { o.reader.result.Assume(o.reader.line, "%s", text) }
 
 func (o *etcdObject) fail(err error) {
 	if o.err == nil {
@@ -355,8 +413,13 @@ func (o *etcdObject) fail(err error) {
 }
 
 func (o *etcdObject) field(name string) history.Value {
-	v, _ := o.value.Lookup(history.String(name))
-	return v
+	for i := range o.fields {
+		if f := &o.fields[i]; f.name == name {
+			f.used = true
+			return f.value
+		}
+	}
+	return history.Nil
 }
 
 func (o *etcdObject) has(name string) bool { return !o.field(name).IsNil() }
@@ -399,7 +462,7 @@ func (o *etcdObject) str(name string) history.Value { return history.String(o.te
 func (o *etcdObject) object(name string) etcdObject {
 	v := o.field(name)
 	o.expect(name, "an object", v.Kind() == history.KindMap)
-	return etcdObject{value: v}
+	return o.reader.open(v)
 }
 
 // each translates the objects of an array.
@@ -407,7 +470,7 @@ func (o *etcdObject) each(name string, translate func(*etcdObject) history.Value
 	o.expect(name, "an array", o.field(name).Kind() == history.KindList)
 	elems := o.field(name).Elems()
 	for i, e := range elems {
-		part := etcdObject{value: e}
+		part := o.reader.open(e)
 		if e.Kind() != history.KindMap {
 			o.fail(fmt.Errorf("%s: expected objects, got %s", name, e.Kind()))
 		}

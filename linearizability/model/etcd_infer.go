@@ -52,6 +52,9 @@ func (m *etcd) InferInit(h *history.History) (Model, string) {
 	if s.first.ReturnLine > 0 {
 		where = fmt.Sprintf(" (line %d)", s.first.ReturnLine)
 	}
+	if s.oldestRead < s.revision {
+		where += "; results read at earlier revisions are not checked"
+	}
 	inUse := &etcd{start: start, etcdParser: m.etcdParser}
 	return inUse.withPast(h), fmt.Sprintf("the store was in use before the recording began: at revision %d, with %d keys that were seen; the first to see that revision is process %d%s",
 		s.revision, keys, s.first.Process, where)
@@ -76,6 +79,7 @@ type etcdSeen struct {
 	shown     map[etcdPair]bool    // the entries, without their versions
 	// conditions are the keys and revisions of conditions that held.
 	conditions map[etcdPair]bool
+	oldestRead int64 // the lowest revision that a range asked for
 	compacted  int64
 	compacts   int64 // call of the first compaction that may have taken effect
 }
@@ -95,7 +99,7 @@ type etcdPut struct {
 }
 
 func (s *etcdSeen) collect(h *history.History) {
-	s.compacted, s.compacts = -1, math.MaxInt64
+	s.compacted, s.compacts, s.oldestRead = -1, math.MaxInt64, math.MaxInt64
 	// Whether a transaction changed anything depends on the entries that
 	// clients saw and on the leases that were granted. So transactions come
 	// last.
@@ -128,6 +132,9 @@ func (s *etcdSeen) collect(h *history.History) {
 				s.entries = append(s.entries, etcdSighting{e, request.revision})
 				s.shown[etcdPair{key: e.key, value: e.value, modified: e.modified}] = true
 			}
+		}
+		if (etcdExchange{request, response}).readsPast() {
+			s.oldestRead = min(s.oldestRead, request.revision)
 		}
 		call := etcdCall{op, request, response}
 		if request.verb == etcdTxn {

@@ -92,6 +92,6 @@ type Summed interface{ Sum() int64 }
 type Inferrer interface {
 	// InferInit returns the model with the initial values that h shows, and a
 	// sentence with the reason. If h shows none, or the options set an initial
-	// value, it returns the model itself and "".
+	// value, it returns a model with the same initial state, and "".
 	InferInit(h *history.History) (m Model, why string)
 }

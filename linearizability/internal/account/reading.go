@@ -21,10 +21,14 @@ type Reading struct {
 func (a *Account) Read(h *history.History, answers Answers) Reading {
 	r := Reading{Answers: answers, History: a.rewriteAll(h, &answers), Model: a.Model(answers)}
 	inferrer, infers := r.Model.(model.Inferrer)
-	if !infers || !a.subject.Infer || answers[initial] == "default" && !a.checksSums(&answers) {
+	if !infers || !a.subject.Infer {
 		return r
 	}
-	if r.Model, r.InitWhy = inferrer.InferInit(r.History); r.InitWhy != "" && answers == a.Default() {
+	inferred, why := inferrer.InferInit(r.History)
+	if why != "" && answers[initial] == "default" && !a.checksSums(&answers) {
+		return r
+	}
+	if r.Model, r.InitWhy = inferred, why; why != "" && answers == a.Default() {
 		a.borrowed = borrowed(r.Model, r.History)
 	}
 	return r
