@@ -12,6 +12,7 @@
 //	err = node.Read(ctx, func() { total = app.total })
 //	err = node.Close(ctx)
 //
+// [Node.DoBatch] submits many commands from one goroutine.
 // [Typed] encodes commands and results, and [Node.Lead] runs work on the leader.
 // [Dial] connects a remote client, and [Open] runs several applications in one
 // process. Package [github.com/tenet-go/tenet/replicated/replicatedtest] runs

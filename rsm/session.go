@@ -1,6 +1,9 @@
 package rsm
 
-import "sort"
+import (
+	"slices"
+	"sort"
+)
 
 // session is what the replicas remember about one client.
 type session struct {
@@ -41,13 +44,20 @@ func (s *session) acknowledge(seq uint64) (bytes uint64) {
 	s.acknowledged = seq
 	freed, _ := s.place(seq + 1)
 	bytes = sizeOf(s.results[:freed])
-	clear(s.results[:freed])
-	s.results = s.results[freed:]
+	if 4*freed >= len(s.results) { // as after a batch: moving the rest is cheaper than growing again
+		s.results = slices.Delete(s.results, 0, freed)
+	} else {
+		clear(s.results[:freed])
+		s.results = s.results[freed:]
+	}
 	return bytes
 }
 
 // place returns where the result of seq is, or would be.
 func (s *session) place(seq uint64) (at int, found bool) {
+	if n := len(s.results); n == 0 || s.results[n-1].seq < seq { // a new command
+		return n, false
+	}
 	at = sort.Search(len(s.results), func(i int) bool { return s.results[i].seq >= seq })
 	return at, at < len(s.results) && s.results[at].seq == seq
 }

@@ -157,16 +157,17 @@ func (a *Controller) Enter(ctx context.Context, bytes int) (Permit, error) {
 
 // Leave frees a slot. See gate.leave.
 func (a *Controller) Leave(p Permit, served bool) {
-	a.LeaveAll([]Permit{p}, func(int) bool { return served })
+	a.LeaveAll(1, func(int) (Permit, bool) { return p, served })
 }
 
-// LeaveAll is Leave for commands that have completed together.
-func (a *Controller) LeaveAll(permits []Permit, served func(i int) bool) {
+// LeaveAll is Leave for n commands that have completed together.
+func (a *Controller) LeaveAll(n int, command func(i int) (_ Permit, served bool)) {
 	var decided []*ticket
 	now := a.rt.Now()
 	a.mu.Lock()
-	for i, p := range permits {
-		decided = append(decided, p.gate.leave(now, p.slot, served(i))...)
+	for i := range n {
+		p, served := command(i)
+		decided = append(decided, p.gate.leave(now, p.slot, served)...)
 		if !a.config.Bounded {
 			a.rt.Observe(sched.Admitted, p.gate.window.commands)
 		}

@@ -93,7 +93,9 @@ func (in *Intake) submit(b *proposal.Batch, offset int, entries []string, permit
 		if permits != nil {
 			// Entries that do not reach Apply, such as registrations, are too cheap to
 			// show the capacity.
-			in.Gate.LeaveAll(permits[first:first+len(outcomes)], func(i int) bool { return outcomes[i].Kind == rsm.Applied && !outcomes[i].Cached })
+			in.Gate.LeaveAll(len(outcomes), func(i int) (admission.Permit, bool) {
+				return permits[first+i], outcomes[i].Kind == rsm.Applied && !outcomes[i].Cached
+			})
 		}
 		b.Settle(offset+first, outcomes...)
 	}

@@ -34,6 +34,7 @@ func (b *Batcher) startSender() {
 
 // send is the sender's goroutine.
 func (b *Batcher) send() {
+	b.rt.Yield() // so that callers which are ready to run join the first batch
 	for {
 		b.mu.Lock()
 		if b.sending = b.due(); !b.sending {
@@ -143,25 +144,22 @@ func (b *Batcher) seal(calls []*call) (session uint64, _ *proposal.Batch) {
 
 // receive takes the outcomes of calls that were sent. It overwrites calls.
 func (b *Batcher) receive(calls []*call, outcomes []rsm.Outcome) {
-	applied, served := calls[:0], make([]admission.Permit, 0, len(calls))
-	var unused []admission.Permit
+	applied := calls[:0]
+	var canceled []*call
 	b.mu.Lock()
 	for i, c := range calls {
-		switch {
-		case c.stage != sent && outcomes[i].Kind == rsm.NotApplied: // it was canceled
-			unused = append(unused, c.permit)
-		case c.stage != sent:
-			served = append(served, c.permit)
-		case b.settleSent(c, outcomes[i]):
-			applied, served = append(applied, c), append(served, c.permit)
+		if c.stage != sent {
+			c.known, canceled = outcomes[i], append(canceled, c)
+		} else if b.settleSent(c, outcomes[i]) {
+			applied = append(applied, c)
 		}
 	}
 	b.madeRoom()
 	b.mu.Unlock()
-	for _, p := range unused {
-		b.Gate.Leave(p, false)
+	for _, c := range canceled {
+		b.Gate.Leave(c.permit, c.known.Kind != rsm.NotApplied)
 	}
-	b.Gate.LeaveAll(served, func(int) bool { return true })
+	b.Gate.LeaveAll(len(applied), func(i int) (admission.Permit, bool) { return applied[i].permit, true })
 	b.complete(applied...)
 }
 

@@ -1,0 +1,63 @@
+package replicated
+
+import (
+	"math"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/route"
+	"github.com/tenet-go/tenet/replicated/internal/session"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+func TestAnOlderNodeGetsABatchAsSingleForwards(t *testing.T) {
+	now := time.Now()
+	b := &proposal.Batch{Entries: []string{"a", "b"}, Deadlines: []time.Time{{}, now.Add(time.Second)}}
+	require.Equal(t, []machine.Data{forward{id: 8, entry: "a", timed: true}, forward{id: 9, entry: "b", timed: true, timeout: time.Second}},
+		forwardsOf(now, 8, b, route.Timeouts, ""))
+	all := forwardsOf(now, 8, b, route.Timeouts|route.Batches, "")
+	require.Len(t, all, 1)
+	m, err := decode(all[0].AppendTo(nil))
+	require.NoError(t, err)
+	require.Equal(t, b.Deadlines, m.(forwardAll).batch(now, nil).Deadlines)
+}
+
+func TestLargeResultsOfABatchGoInSeveralMessages(t *testing.T) {
+	var sent []answerAll
+	outcomes := []rsm.Outcome{{}, {Result: strings.Repeat("x", pieceSize)}, {}}
+	forwardAll{id: 8, entries: make([]string, 4)}.batch(time.Time{}, func(a answerAll) { sent = append(sent, a) }).Settle(1, outcomes...)
+	require.Equal(t, []answerAll{{9, outcomes[:2]}, {11, outcomes[2:]}}, sent)
+}
+
+func TestBatchesOnTheWireAreBounded(t *testing.T) {
+	for _, entries := range [][]string{nil, make([]string, proposal.MaxEntries+1), {strings.Repeat("x", maxBatchBytes), "x"}} {
+		_, err := decode(forwardAll{1, entries, make([]time.Duration, len(entries))}.AppendTo(nil))
+		require.ErrorContains(t, err, "the batch has")
+	}
+}
+
+func TestTheClockInAClientsBatchIsReplaced(t *testing.T) {
+	alone(t, func(t *testing.T, n *Node) {
+		o, err := n.propose(t.Context(), string(rsm.Register{Now: session.Now(nil)}.AppendTo(nil)), time.Time{})
+		require.NoError(t, err)
+		near, far := net.Pipe()
+		defer far.Close()
+		for entry, want := range map[string]rsm.Kind{
+			proposal.Encode(rsm.Command{Session: o.Session, Seq: 1, Now: math.MaxUint64}): rsm.Applied,
+			renumberTag: rsm.Malformed,
+		} {
+			go n.serveBatch(t.Context(), newFrames(near), forwardAll{1, []string{entry}, []time.Duration{0}})
+			b, err := newFrames(far).read()
+			require.NoError(t, err)
+			m, err := decode(b)
+			require.NoError(t, err)
+			require.Equal(t, want, m.(answerAll).outcomes[0].Kind)
+		}
+	})
+}
