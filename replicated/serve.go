@@ -40,8 +40,8 @@ const (
 	maxServing = 256 << 20
 	// requestOverhead is the memory of a request besides its bytes.
 	requestOverhead = 8 << 10
-	// entryOverhead is that of each further entry of a batch.
-	entryOverhead = 512
+	// batchedOverhead is that of each further entry of a batch.
+	batchedOverhead = 512
 	// maxResults is how many results of queries one connection has in memory.
 	maxResults = 32
 )
@@ -92,7 +92,7 @@ func (n *Node) serve(conn net.Conn) {
 		for range requests {
 			sched.Acquire(n.rt, free) // each request ends after a while, see serveOne
 		}
-		size := int64(len(b) + requestOverhead + (requests-1)*entryOverhead)
+		size := int64(len(b) + requestOverhead + (requests-1)*batchedOverhead)
 		release := func() {
 			n.serving.Add(-size)
 			for range requests {

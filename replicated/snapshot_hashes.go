@@ -5,6 +5,7 @@ import (
 	"io/fs"
 
 	"github.com/tenet-go/tenet/host/blob"
+	"github.com/tenet-go/tenet/replicated/internal/applier"
 )
 
 // A node without a database restarts from its snapshot, and does not compute the
@@ -18,7 +19,7 @@ const minNoted, maxNoted = 1 << 10, 1 << 16
 // noteOfHashes encodes the hashes up to index that a neighbor has not confirmed.
 // It returns nil if there are none.
 func (n *Node) noteOfHashes(index uint64) []byte {
-	room := uint64(min(max(n.config.SnapshotBytes/entryOverhead, minNoted), maxNoted))
+	room := uint64(min(max(n.config.SnapshotBytes/applier.EntryOverhead, minNoted), maxNoted))
 	var p hashPage
 	n.withComparer(func(c *comparing) {
 		to := min(index, c.hashes.last)

@@ -102,10 +102,20 @@ func (a *Controller) PassAll(permits []Permit, n int, bytes func(i int) int) []P
 // Wait queues a command. decided is called once, possibly before Wait returns,
 // unless cancel succeeds first. It must not block.
 func (a *Controller) Wait(bytes int, deadline time.Time, decided func(Permit, Verdict)) (cancel func() bool) {
+	return a.WaitWith(nil, bytes, deadline, decided)
+}
+
+// Group is the commands of one call. Once one of them is queued, the others are rejected
+// only if they would miss their deadline. Otherwise a queue at its limit would take the
+// first command of each call, and no call would succeed as a whole.
+type Group struct{ queued bool }
+
+// WaitWith is Wait for a command of a group, which may be nil.
+func (a *Controller) WaitWith(group *Group, bytes int, deadline time.Time, decided func(Permit, Verdict)) (cancel func() bool) {
 	now := a.rt.Now()
 	a.mu.Lock()
 	g := a.gate
-	t := &ticket{bytes: bytes, deadline: deadline, decided: func(s slot, v Verdict) { decided(Permit{s, g}, v) }}
+	t := &ticket{bytes: bytes, deadline: deadline, follows: group != nil && group.queued, decided: func(s slot, v Verdict) { decided(Permit{s, g}, v) }}
 	var ok bool
 	switch t.slot, ok = g.pass(now, bytes); {
 	case ok:
@@ -116,6 +126,9 @@ func (a *Controller) Wait(bytes int, deadline time.Time, decided func(Permit, Ve
 		g.wait(now, t)
 	}
 	waits := t.verdict == queued
+	if waits && group != nil {
+		group.queued = true
+	}
 	if waits && a.config.Bounded {
 		a.rt.Observe(sched.Queued, g.queue.Len())
 		a.rt.Observe(sched.QueuedBytes, g.bytes-bytes)

@@ -28,6 +28,7 @@ type gate struct {
 type ticket struct {
 	bytes    int
 	deadline time.Time // zero for none
+	follows  bool      // an earlier command of its Group was queued
 	// decided receives the decision. The gate never calls it: it returns the
 	// ticket, and its user calls decided without a lock.
 	decided func(slot, Verdict)
@@ -77,7 +78,7 @@ func (g *gate) wait(now time.Time, t *ticket) {
 		g.drain.begin(now)
 	}
 	t.since = now
-	if !t.deadline.IsZero() && g.predict(t, g.queue.Len()+1) > maxWait(t.timeout()) {
+	if !t.follows && !t.deadline.IsZero() && g.predict(t, g.queue.Len()+1) > maxWait(t.timeout()) {
 		t.verdict = Late
 		return
 	}

@@ -18,8 +18,8 @@ const (
 	maxBatch, maxBatchBytes = 1024, 4 << 20
 	// A transaction ends once it has this many bytes of entries.
 	maxTransaction = 16 << 20
-	// entryOverhead is how many bytes an entry takes in the log in addition to its data.
-	entryOverhead = 16
+	// EntryOverhead is how many bytes an entry takes in the log in addition to its data.
+	EntryOverhead = 16
 )
 
 // batch has the entries that are waiting to be applied. Only the applier's
@@ -121,7 +121,7 @@ func (a *Applier) add(e replog.Entry) error {
 	if b.unpublished == 0 && b.limit > 1 {
 		b.since = a.rt.Now()
 	}
-	b.unpublished += int64(len(e.Data)) + entryOverhead
+	b.unpublished += int64(len(e.Data)) + EntryOverhead
 	if e.Index <= b.last {
 		a.rt.Reach(markAhead)
 		a.outbox.add(e.Request, rsm.Outcome{Kind: rsm.Unknown})

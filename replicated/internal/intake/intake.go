@@ -66,8 +66,12 @@ func (in *Intake) Admit(b *proposal.Batch) {
 		to := min(from+in.config.MaxAppend, len(permits))
 		in.submit(b, from, entries[from:to], permits[from:to])
 	}
+	var group admission.Group
 	for i := len(permits); i < len(entries); i++ {
-		b.Queued(i, in.Gate.Wait(len(entries[i]), b.Deadlines[i], func(p admission.Permit, v admission.Verdict) {
+		if i > 0 && !b.Deadlines[i].Equal(b.Deadlines[i-1]) { // so it is another call
+			group = admission.Group{}
+		}
+		b.Queued(i, in.Gate.WaitWith(&group, len(entries[i]), b.Deadlines[i], func(p admission.Permit, v admission.Verdict) {
 			switch v {
 			case admission.Admitted:
 				in.submit(b, i, entries[i:i+1], []admission.Permit{p})

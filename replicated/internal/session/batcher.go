@@ -70,6 +70,7 @@ type caller struct {
 	deadline time.Time
 	traced   bool
 	calls    []call
+	group    admission.Group
 	// pending counts the calls that have not completed. The last one fills done.
 	pending atomic.Int64
 	done    chan struct{}

@@ -141,3 +141,32 @@ func TestResultsReachTheirOwnCallers(t *testing.T) {
 		require.Empty(t, m.queue)
 	})
 }
+
+func TestOverloadRejectsWholeBatches(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m, applying := newManual(), make(chan struct{}, 1)
+		m.config.Send = func(_ uint64, b *proposal.Batch) {
+			go func() {
+				applying <- struct{}{}
+				for i := range b.Entries {
+					time.Sleep(20 * time.Millisecond) // virtual
+					b.Settle(i, rsm.Outcome{Kind: rsm.Applied})
+				}
+				<-applying
+			}()
+		}
+		var calls []<-chan response
+		for range 1000 {
+			calls = append(calls, m.start(time.Second, "a", "b"))
+			time.Sleep(4*time.Millisecond + time.Microsecond) // virtual
+		}
+		time.Sleep(5 * time.Second) // virtual: all commands end
+		whole := 0
+		for _, responses := range calls[500:] {
+			if first, second := <-responses, <-responses; first.err == nil && second.err == nil {
+				whole++
+			}
+		}
+		require.Greater(t, whole, 40, "of the 50 that fit into 2 s")
+	})
+}

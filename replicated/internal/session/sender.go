@@ -89,7 +89,9 @@ func (b *Batcher) admit(calls []*call) (admitted, waiting []*call) {
 
 // wait queues a call at the gate.
 func (b *Batcher) wait(c *call) {
-	dequeue := b.Gate.Wait(len(c.data), c.caller.deadline, func(p admission.Permit, v admission.Verdict) { b.decided(c, p, v == admission.Admitted) })
+	dequeue := b.Gate.WaitWith(&c.caller.group, len(c.data), c.caller.deadline, func(p admission.Permit, v admission.Verdict) {
+		b.decided(c, p, v == admission.Admitted)
+	})
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if c.stage == gated {
