@@ -120,7 +120,7 @@ func (t *Txn) Read(ctx context.Context, s Span) ([]Pair, error) {
 			}
 		}
 		if w.Kind == KindPut {
-			pairs = append(pairs, Pair{Key: w.Key, Value: w.Value, CreateRevision: Pending, ModRevision: Pending, Version: 1})
+			pairs = append(pairs, pendingPair(w))
 		}
 	}
 	return append(pairs, stored...), nil

@@ -9,6 +9,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"os/signal"
 	"runtime/pprof"
@@ -43,6 +44,7 @@ var parts = []part{
 }
 
 func main() {
+	slog.SetLogLoggerLevel(slog.LevelError) // nodes warn about peers that start later or stop earlier
 	runIfNode()
 	b := &bench{out: os.Stdout}
 	flag.IntVar(&b.turns, "turns", 3, "of how many turns a figure is the median")

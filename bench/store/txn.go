@@ -71,15 +71,13 @@ func (s setup) bank(splits ...string) func(context.Context, string) (bank, error
 }
 
 func (b tenet) update(ctx context.Context, keys [2]string, change func([2]string) [2]string) (tries int, err error) {
-	err = b.store.Txn(ctx, func(t *kv.Txn) (err error) {
+	err = b.store.Txn(ctx, func(t *kv.Txn) error {
 		tries++
-		var values [2]string
-		for i, key := range keys {
-			if values[i], err = t.Value(ctx, key); err != nil && !errors.Is(err, kv.ErrNotFound) {
-				return err
-			}
+		pairs, err := t.ReadKeys(ctx, keys[:]...)
+		if err != nil {
+			return err
 		}
-		values = change(values)
+		values := change([2]string{pairs[0].Value, pairs[1].Value})
 		return errors.Join(t.Put(keys[0], values[0]), t.Put(keys[1], values[1]))
 	})
 	return tries, err

@@ -20,8 +20,7 @@ const (
 	// Claiming and Waiting place claims and wait for conflicting transactions.
 	Claiming
 	Waiting
-	// Reading reads from one shard, and Checking revalidates earlier reads in the
-	// others.
+	// Reading executes reads, and Checking revalidates all but the last one.
 	Reading
 	Checking
 	// Spreading advances all shards to the latest era seen.
@@ -79,8 +78,9 @@ type Driver struct {
 	Era, Reached uint64
 	// Visits are sorted by shard.
 	Visits []Visit
-	// Get is the read in progress, or zero.
-	Get kv.Op
+	// Get is the read in progress, or zero. MoreKeys are read along with it.
+	Get      kv.Op
+	MoreKeys []string
 	// Home is the shard that decides, and Epoch is its last known epoch. Epoch is
 	// 0 until Commit is called.
 	Home  int
@@ -169,25 +169,6 @@ func (d *Driver) ask(stage Stage, command func(*Visit) Command) bool {
 func (d *Driver) claims() bool  { return d.Again && !d.View }
 func (d *Driver) recalls() bool { return d.Again && d.View }
 
-// Read starts a read within one shard. All reads of an attempt see the same
-// state of the whole store. A retried view uses only get.Span and ignores the
-// other fields.
-func (d *Driver) Read(get kv.Op) {
-	d.Get, d.Result = get, kv.Answer{}
-	v := d.visit(d.owner(get.Key))
-	if d.View || v.Touched.Reads.has(get.Span) {
-		d.proceed()
-		return
-	}
-	v.Touched.Reads = v.Touched.Reads.With(get.Span)
-	if !d.claims() {
-		d.proceed()
-		return
-	}
-	v.Claimed = true
-	d.Stage, d.Requests = Claiming, []Request{{v.Shard, Claim{d.ID, Footprint{Reads: SpansOf(get.Span)}}}}
-}
-
 // Commit starts to commit t, which is empty if the function wrote nothing.
 // Unless t and all earlier reads are within one shard, t must have only Then,
 // with plain puts and deletes. epoch returns the last known epoch of a shard.
@@ -241,6 +222,7 @@ func (d *Driver) touch(v *Visit) Command {
 // Retry begins the next attempt. The transaction keeps its age.
 func (d *Driver) Retry() {
 	d.Again, d.Get, d.Home, d.Epoch, d.Result = true, kv.Op{}, 0, 0, kv.Answer{}
+	d.MoreKeys = nil
 	if d.View {
 		// Each shard has reached the era of whatever ended before the view began, and
 		// one of them has answered since.
@@ -296,6 +278,10 @@ func (d *Driver) AppendTo(b []byte) []byte {
 		if b = wire.AppendBool(b, v.Txn != nil); v.Txn != nil {
 			b = appendAction(b, v.Txn)
 		}
+	}
+	b = wire.AppendUint(b, len(d.MoreKeys))
+	for _, key := range d.MoreKeys {
+		b = wire.AppendString(b, key)
 	}
 	b = Answer{Keys: d.Result, Sends: d.Requests}.AppendTo(Look{Get: d.Get}.AppendTo(b))
 	return wire.AppendString(Answer{Sends: d.Owed}.AppendTo(b), fmt.Sprint(d.Err))

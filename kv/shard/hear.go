@@ -24,7 +24,7 @@ func (d *Driver) Hear(answers []Answer) {
 	case Claiming, Waiting:
 		d.wait(asked, answers)
 	case Reading:
-		d.read(asked[0], &answers[0])
+		d.read(asked, answers)
 	case Checking:
 		d.checked(asked, answers)
 	case Spreading:
@@ -79,31 +79,13 @@ func (d *Driver) wait(asked []Request, answers []Answer) {
 
 // proceed begins the read or the commit that the function has asked for, if any.
 func (d *Driver) proceed() {
-	switch reads := d.Get != (kv.Op{}); {
-	case reads && d.recalls():
-		d.Stage, d.Requests = Reading, []Request{{d.owner(d.Get.Key), Recall{d.Get.Span, d.Era}}}
-	case reads:
-		v := d.visited(d.owner(d.Get.Key))
-		d.Stage, d.Requests = Reading, []Request{{v.Shard, Look{v.Seen, d.Get}}}
+	switch {
+	case d.Get != kv.Op{}:
+		d.fetch()
 	case d.Epoch == 0:
 		d.Stage = Running
 	case !d.ask(Preparing, d.prepare):
 		d.commit(nil)
-	}
-}
-
-func (d *Driver) read(asked Request, a *Answer) {
-	switch {
-	case a.Outcome == Blocked && d.recalls():
-		d.Requests = []Request{asked}
-	case a.Outcome != Done:
-		d.fail()
-	case d.recalls():
-		d.Stage, d.Get, d.Result = Running, kv.Op{}, a.Keys
-	default:
-		v := d.visit(asked.Shard)
-		v.Seen, d.Result = Seen{v.Seen.Spans.With(d.Get.Span), a.Keys.Revision}, a.Keys
-		d.spread()
 	}
 }
 
@@ -129,28 +111,8 @@ func (d *Driver) afterSpreading() {
 	case d.Get == kv.Op{}:
 		d.Stage = Running
 	case !d.ask(Checking, d.check):
-		d.Stage, d.Get = Running, kv.Op{}
+		d.endRead()
 	}
-}
-
-// check asks a shard whether earlier reads are unchanged. If all are, they held
-// at the moment of the last read.
-func (d *Driver) check(v *Visit) Command {
-	if v.Seen.Spans.Len() == 0 || v.Shard == d.owner(d.Get.Key) {
-		return nil
-	}
-	return Look{Seen: v.Seen}
-}
-
-func (d *Driver) checked(asked []Request, answers []Answer) {
-	if slices.ContainsFunc(answers, func(a Answer) bool { return a.Outcome != Done }) {
-		d.fail()
-		return
-	}
-	for i := range answers {
-		d.visit(asked[i].Shard).Seen.Revision = answers[i].Keys.Revision
-	}
-	d.Stage, d.Get = Running, kv.Op{}
 }
 
 func (d *Driver) part(v *Visit) Part {

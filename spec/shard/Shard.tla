@@ -17,7 +17,8 @@ EXTENDS Integers, Sequences, FiniteSets
 
 CONSTANTS
     Shards,
-    Program,        \* for each transaction its kind, the keys that it reads in their order, and those that it writes
+    Program,        \* for each transaction its kind, the keys that it reads in their order, and those that it writes;
+                    \* it reads the last "together" keys in one call, and has "stale" replicas of some shards
     Helpers,        \* how many errands of a shard may be under way
     MaxEpoch,       \* a driver gives up when its home has a later epoch
     MaxCrashes      \* how many drivers may die
@@ -151,7 +152,7 @@ Blank ==
     [stage |-> "idle", again |-> FALSE, era |-> 0, reached |-> 0,
      seen |-> {}, revision |-> [s \in Shards |-> 0],    \* what this attempt has read
      touched |-> Nothing, claimed |-> {},               \* what all attempts have touched, and the shards that may have a claim
-     key |-> 0, value |-> 0,                            \* the read that is under way
+     key |-> 0, more |-> << >>, values |-> << >>,       \* the reads that are under way
      epoch |-> 0, known |-> 1,                          \* the epoch of this commit, and the last one that the home has told
      requests |-> << >>, answers |-> << >>, owed |-> << >>,
      saw |-> << >>]                                     \* the values that the function has got in this run
@@ -188,18 +189,24 @@ Committing(t, d, asked, yes) ==
 
 Looks(d, s, key) == [type |-> "look", reads |-> In(s, d.seen), revision |-> d.revision[s], key |-> key]
 
+\* The first read in each shard also validates the earlier reads there.
+Fetching(t, d) ==
+    LET keys == <<d.key>> \o d.more
+        Of(i) == IF Recalls(t, d) THEN [type |-> "recall", key |-> keys[i], era |-> d.era]
+                 ELSE Looks(IF \E j \in 1..(i - 1) : ShardOf(keys[j]) = ShardOf(keys[i]) THEN Blank ELSE d, ShardOf(keys[i]), keys[i])
+    IN Asks(d, "reading", [i \in DOMAIN keys |-> [to |-> ShardOf(keys[i]), command |-> Of(i)]])
+
 \* The read or the commit that the function has asked for.
 Proceeding(t, d) ==
     LET others == Parts(t, d) \ {Home(t)}
         Of(s) == [type |-> "prepare", txn |-> [home |-> Home(t), epoch |-> d.epoch, id |-> t], part |-> Part(t, d, s)]
-    IN IF d.key # 0
-       THEN Asks(d, "reading", To(ShardOf(d.key), IF Recalls(t, d) THEN [type |-> "recall", key |-> d.key, era |-> d.era]
-                                                  ELSE Looks(d, ShardOf(d.key), d.key)))
+    IN IF d.key # 0 THEN Fetching(t, d)
        ELSE IF others = {} THEN Committing(t, d, {}, {}) ELSE Asks(d, "preparing", ToEach(others, Of))
 
-Reading(t, d, k) ==
-    LET e == [d EXCEPT !.key = k, !.touched.reads = IF IsView(t) THEN @ ELSE @ \cup {k}]
-    IN IF Claims(t, d) /\ k \notin d.touched.reads THEN Claiming(t, e, {ShardOf(k)}, [reads |-> {k}, writes |-> {}]) ELSE Proceeding(t, e)
+Reading(t, d, keys) ==
+    LET e == [d EXCEPT !.key = Head(keys), !.more = Tail(keys), !.touched.reads = IF IsView(t) THEN @ ELSE @ \cup Range(keys)]
+        new == Range(keys) \ d.touched.reads
+    IN IF Claims(t, d) /\ new # {} THEN Claiming(t, e, ShardsOf(new), [reads |-> new, writes |-> {}]) ELSE Proceeding(t, e)
 
 Writing(t, d) ==
     LET e == [d EXCEPT !.epoch = d.known, !.touched.writes = Program[t].writes]
@@ -207,10 +214,11 @@ Writing(t, d) ==
 
 \* The function has its turn.
 Running(t, d) ==
-    IF Len(d.saw) < Len(Program[t].reads) THEN Reading(t, d, Program[t].reads[Len(d.saw) + 1])
-    ELSE IF Program[t].writes = {} THEN Tidying(t, d) ELSE Writing(t, d)
+    LET rest == SubSeq(Program[t].reads, Len(d.saw) + 1, Len(Program[t].reads))
+    IN IF rest # << >> THEN Reading(t, d, IF Len(rest) = Program[t].together THEN rest ELSE <<Head(rest)>>)
+       ELSE IF Program[t].writes = {} THEN Tidying(t, d) ELSE Writing(t, d)
 
-Shown(t, d) == Running(t, [d EXCEPT !.saw = Append(@, d.value), !.key = 0, !.value = 0])
+Shown(t, d) == Running(t, [d EXCEPT !.saw = @ \o d.values, !.key = 0, !.more = << >>, !.values = << >>])
 
 Retrying(t, d) ==
     LET e == [Blank EXCEPT !.again = TRUE, !.era = d.era, !.reached = d.reached, !.touched = d.touched, !.known = d.known]
@@ -218,15 +226,24 @@ Retrying(t, d) ==
        ELSE IF IsView(t) THEN Spreading([e EXCEPT !.era = @ + 1])
        ELSE Claiming(t, e, ShardsOf(d.touched.reads \cup d.touched.writes), d.touched)
 
-\* All shards have the era.  Only then earlier reads are checked, or the caller is told.
+\* All shards have the era.  Only then earlier reads are checked, or the caller is told.  Of concurrent
+\* reads, any may be an earlier one.
 AfterSpreading(t, d) ==
-    LET others == ShardsOf(d.seen) \ {ShardOf(d.key)}
+    LET others == IF d.more = << >> THEN ShardsOf(d.seen) \ {ShardOf(d.key)} ELSE ShardsOf(d.seen)
         Of(s) == Looks(d, s, 0)
     IN IF d.epoch # 0 THEN Tidying(t, d)
        ELSE IF d.key = 0 THEN Running(t, d)
        ELSE IF others = {} THEN Shown(t, d) ELSE Asks(d, "checking", ToEach(others, Of))
 
 Spread(t, d) == IF d.era = d.reached THEN AfterSpreading(t, d) ELSE Spreading(d)
+
+\* Reads of one shard may find different revisions.  They are validated from the lowest one on.
+Fetched(t, d) ==
+    LET got == [d EXCEPT !.values = [i \in DOMAIN d.answers |-> d.answers[i].value]]
+        Found(s) == {d.answers[i].revision : i \in {j \in DOMAIN d.answers : d.requests[j].to = s}}
+    IN IF Recalls(t, d) THEN Shown(t, got)
+       ELSE Spread(t, [got EXCEPT !.seen = @ \cup {d.key} \cup Range(d.more),
+                                  !.revision = [s \in Shards |-> IF Found(s) = {} THEN d.revision[s] ELSE Least(Found(s))]])
 
 \* All answers are there.
 Heard(t, before) ==
@@ -242,9 +259,8 @@ Heard(t, before) ==
                 IF With("blocked") # {} THEN Asks(d, "waiting", ToEach(With("blocked"), Waits))
                 ELSE IF d.key = 0 /\ d.epoch = 0 THEN Running(t, d) ELSE Proceeding(t, d)
          [] d.stage = "reading" ->
-                IF Recalls(t, d) THEN IF a.outcome = "done" THEN Shown(t, [d EXCEPT !.value = a.value]) ELSE Proceeding(t, d)
-                ELSE IF a.outcome # "done" THEN Retrying(t, d)
-                ELSE Spread(t, [d EXCEPT !.seen = @ \cup {d.key}, !.revision[ShardOf(d.key)] = a.revision, !.value = a.value])
+                IF \A b \in Range(answers) : b.outcome = "done" THEN Fetched(t, d)
+                ELSE IF Recalls(t, d) THEN Proceeding(t, d) ELSE Retrying(t, d)
          [] d.stage = "spreading" -> AfterSpreading(t, d)
          [] d.stage = "checking" ->
                 IF With("done") # asked THEN Retrying(t, d)
@@ -281,13 +297,19 @@ Begin(t) ==
     /\ GoesOn(t, IF Program[t].kind = "snapshot" THEN Retrying(t, Blank) ELSE Running(t, Blank), sent)
     /\ UNCHANGED <<shard, crashes>>
 
+\* The concurrent reads of a first attempt are tentative.  A stale replica that executes one has applied nothing.
+Received(t, s) ==
+    IF driver[t].stage = "reading" /\ driver[t].more # << >> /\ ~driver[t].again /\ s \in Program[t].stale
+    THEN [Head(sent[t][s]) EXCEPT !.outcome = "done", !.era = 0, !.revision = 1, !.value = 0]
+    ELSE Head(sent[t][s])
+
 \* An answer of shard s arrives at the driver of t.
 \* Go: handleAnswer
 HandleAnswer(t, s) ==
     /\ sent[t][s] # << >>
     /\ driver[t].stage # "gone"
     /\ LET i == Least({k \in DOMAIN driver[t].answers : driver[t].requests[k].to = s /\ driver[t].answers[k].outcome = "none"})
-           d == [driver[t] EXCEPT !.answers[i] = Head(sent[t][s])]
+           d == [driver[t] EXCEPT !.answers[i] = Received(t, s)]
        IN IF \E a \in Range(d.answers) : a.outcome = "none"
           THEN driver' = [driver EXCEPT ![t] = d] /\ sent' = Taken(t, s) /\ UNCHANGED returned
           ELSE GoesOn(t, Heard(t, d), Taken(t, s))

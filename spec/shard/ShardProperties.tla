@@ -1,9 +1,11 @@
 --------------------------- MODULE ShardProperties ---------------------------
 EXTENDS Shard, Serial
 
-Txn(reads, writes) == [kind |-> "txn", reads |-> reads, writes |-> writes]
-View(reads) == [kind |-> "view", reads |-> reads, writes |-> {}]
-Snapshot(reads) == [kind |-> "snapshot", reads |-> reads, writes |-> {}]
+Txn(reads, writes) == [kind |-> "txn", reads |-> reads, writes |-> writes, together |-> 0, stale |-> {}]
+View(reads) == [kind |-> "view", reads |-> reads, writes |-> {}, together |-> 0, stale |-> {}]
+Snapshot(reads) == [kind |-> "snapshot", reads |-> reads, writes |-> {}, together |-> 0, stale |-> {}]
+Together(n, program) == [program EXCEPT !.together = n]
+Stale(shards, program) == [program EXCEPT !.stale = shards]
 
 Keys == UNION {Range(Program[t].reads) \cup Program[t].writes : t \in Txns}
 Committed(t) == \E s \in Shards : \E e \in Range(shard[s].log) : e.by = t

@@ -31,6 +31,8 @@ type replica struct {
 	// changed is closed by the next command, if wanted shows a waiter.
 	changed chan struct{}
 	wanted  atomic.Bool
+	// onWait, if it is not nil, is called before each wait for a change.
+	onWait func()
 
 	// clock ends ticks while the shard has leases.
 	clock *tick.Keeper
@@ -169,6 +171,9 @@ func (r *replica) until(ctx context.Context, f func(*shard.State) bool) error {
 		})
 		if changed == nil {
 			return nil
+		}
+		if r.onWait != nil {
+			r.onWait()
 		}
 		select {
 		case <-sched.Case(r.rt, changed):

@@ -116,20 +116,27 @@ func (r *route) advance(ctx context.Context, c shard.Advance) (shard.Answer, err
 // do applies a command, exactly once.
 func (r *route) do(ctx context.Context, c shard.Command) (shard.Answer, error) {
 	if local := r.local(); local != nil {
-		if r.needsVersion(c) {
-			return r.doVersion(ctx, local.node, c)
-		}
-		return local.do(ctx, c)
+		return r.doAt(ctx, local.node, c)
 	}
 	client, err := r.acquire()
 	if err != nil {
 		return shard.Answer{}, notApplied(err)
 	}
 	defer r.release()
+	return r.doAt(ctx, client, c)
+}
+
+// shardLog is a replicated.Node or a replicated.Client.
+type shardLog interface {
+	replicated.BatchDoer
+	versioned
+}
+
+func (r *route) doAt(ctx context.Context, log shardLog, c shard.Command) (shard.Answer, error) {
 	if r.needsVersion(c) {
-		return r.doVersion(ctx, client, c)
+		return r.doVersion(ctx, log, c)
 	}
-	result, err := propose(ctx, r.store.tap, client, c)
+	result, err := propose(ctx, r.store.tap, r.proposerOf(c, log), c)
 	if err != nil {
 		return shard.Answer{}, err
 	}

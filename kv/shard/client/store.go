@@ -56,8 +56,8 @@ type Store struct {
 	mu            sync.Mutex
 	closing       bool
 	spreading     spreading
-	// untidy has the requests that the next chore of each shard will execute.
-	untidy map[int][]shard.Request
+	// untidy has the queued cleanup of each shard.
+	untidy map[int]*cleanup
 	// lessors has a *lessor for the ID of each lease that has not ended.
 	lessors sync.Map
 
@@ -66,7 +66,7 @@ type Store struct {
 }
 
 func newStore(rt *sched.Scheduler, c replicated.ClientConfig) *Store {
-	s := &Store{rt: rt, dial: c, untidy: map[int][]shard.Request{}, opened: make(chan struct{}), done: make(chan struct{})}
+	s := &Store{rt: rt, dial: c, untidy: map[int]*cleanup{}, opened: make(chan struct{}), done: make(chan struct{})}
 	s.number.Store(rt.Rand().Uint64())
 	s.calls = rpc.NewClient(rpc.Config{Cluster: c.Cluster, Kind: callKind(c.Group), TLS: c.TLS, Network: c.Network})
 	s.life, s.fail = context.WithCancelCause(context.Background())

@@ -115,9 +115,15 @@ func (c *Config) driverValue(client *Client) value.Value {
 		}
 		return answerValue(a)
 	})
+	var values []int
+	if d.Get.Key != "" { // otherwise Result is that of the commit
+		values = valuesOf(d.Result)
+	}
+	more := specmap.Tuple(d.MoreKeys, func(key string) value.Value { return value.Number(number(key)) })
 	return value.RecordOf("stage", value.String(stage), "again", value.Bool(d.Again), "era", value.Number(d.Era), "reached", value.Number(d.Reached),
 		"seen", value.Numbers(seen), "revision", value.Function(revisions...), "touched", footprint(reads, writes), "claimed", value.Set(claimed...),
-		"key", value.Number(number(d.Get.Key)), "value", value.Number(valueOf(d.Result)), "epoch", value.Number(d.Epoch), "known", value.Number(client.known),
+		"key", value.Number(number(d.Get.Key)), "more", more, "values", specmap.Tuple(values, value.Number[int]),
+		"epoch", value.Number(d.Epoch), "known", value.Number(client.known),
 		"requests", requestsValue(d.Requests), "answers", value.Tuple(answers...), "owed", requestsValue(d.Owed), "saw", specmap.Tuple(client.saw, value.Number[int]))
 }
 
@@ -145,7 +151,7 @@ func answerValue(a *shard.Answer) value.Value {
 	if a.Epoch != 0 {
 		revision = 0
 	} else if len(a.Keys.Results) > 0 {
-		read = valueOf(a.Keys)
+		read = valuesOf(a.Keys)[0]
 	}
 	return value.RecordOf("outcome", value.String(a.Outcome.String()), "era", value.Number(a.Era), "epoch", value.Number(a.Epoch),
 		"revision", value.Number(revision), "value", value.Number(read), "sends", requestsValue(a.Sends))

@@ -58,14 +58,14 @@ func (c *Client) begin(out *machine.Output) {
 // (action HandleAnswer in spec/shard/Shard.tla).
 func (c *Client) handleAnswer(from int, a shard.Answer, out *machine.Output) {
 	d := &c.driver
-	at := 0
-	for at < len(c.answers) && (d.Requests[at].Shard != from || c.answers[at] != nil) {
-		at++
-	}
-	if at == len(c.answers) {
+	at := c.unanswered(from)
+	if at < 0 {
 		return // the request was one of an earlier life
 	}
 	out.Action = ActionHandleAnswer
+	if d.Tentative() && slices.Contains(c.program().Stale, int(nodeOf(from))) {
+		a = shard.Answer{Outcome: shard.Done, Keys: kv.NewState().Get(d.Get)}
+	}
 	c.answers = slices.Clone(c.answers)
 	if c.answers[at] = &a; slices.Contains(c.answers, nil) {
 		return
@@ -79,13 +79,23 @@ func (c *Client) handleAnswer(from int, a shard.Answer, out *machine.Output) {
 	}
 	reading, returned := d.Get != kv.Op{}, d.Stage == shard.Tidying
 	if d.Hear(all); reading && d.Stage == shard.Running {
-		c.saw = append(slices.Clip(c.saw), valueOf(d.Result))
+		c.saw = append(slices.Clip(c.saw), valuesOf(d.Result)...)
 	}
 	if returned {
 		c.send(out)
 	} else {
 		c.goOn(out)
 	}
+}
+
+// unanswered returns the first request to a shard that has no response, or -1.
+func (c *Client) unanswered(shard int) int {
+	for at, a := range c.answers {
+		if a == nil && c.driver.Requests[at].Shard == shard {
+			return at
+		}
+	}
+	return -1
 }
 
 // goOn runs the function until the driver has requests, or has ended.
@@ -97,6 +107,12 @@ func (c *Client) goOn(out *machine.Output) {
 	case d.Stage == shard.Failed:
 		c.saw = nil
 		d.Retry()
+	case d.Stage == shard.Running && p.Together > 0 && len(c.saw)+p.Together == len(p.Reads):
+		var keys []string
+		for _, key := range p.Reads[len(c.saw):] {
+			keys = append(keys, spanOf(key).Key)
+		}
+		d.ReadKeys(keys)
 	case d.Stage == shard.Running && len(c.saw) < len(p.Reads):
 		d.Read(kv.Get(spanOf(p.Reads[len(c.saw)])))
 	case d.Stage == shard.Running:

@@ -48,13 +48,25 @@ const (
 type Program struct {
 	Kind          Kind
 	Reads, Writes []int
+	// Together is how many of the last reads are made in one call.
+	Together int
+	// Stale are the shards, such as 10, at which its tentative reads find a replica
+	// that has applied nothing.
+	Stale []int
 }
 
 func (p Program) String() string {
-	if p.Kind != Txn {
-		return fmt.Sprintf("a %s of %v", p.Kind, p.Reads)
+	reads := fmt.Sprint(p.Reads)
+	if p.Together > 1 {
+		reads += fmt.Sprintf(" (the last %d in one call)", p.Together)
 	}
-	return fmt.Sprintf("reads %v and writes %v", p.Reads, p.Writes)
+	if len(p.Stale) > 0 {
+		reads += fmt.Sprintf(" at stale replicas of %v", p.Stale)
+	}
+	if p.Kind != Txn {
+		return fmt.Sprintf("a %s of %v", p.Kind, reads)
+	}
+	return fmt.Sprintf("reads %v and writes %v", reads, p.Writes)
 }
 
 // System validates the configuration, and returns the system to explore.
@@ -92,6 +104,7 @@ func (c *Config) check() error {
 		for _, key := range slices.Concat(p.Reads, p.Writes) {
 			wrong.Require(key%10 != 0 && key > 10 && key/10 <= c.Shards, "transaction %d has key %d, expected one of a shard, such as 11", i+1, key)
 		}
+		wrong.Require(0 <= p.Together && p.Together <= len(p.Reads), "transaction %d reads %d keys together, expected 0 to %d", i+1, p.Together, len(p.Reads))
 		wrong.Require(p.Kind == Txn || len(p.Writes) == 0, "transaction %d is a %s, and writes", i+1, p.Kind)
 	}
 	for _, name := range c.Shows {
@@ -129,10 +142,13 @@ func number(text string) int {
 	return n
 }
 
-// valueOf returns the value that a read has found, or 0.
-func valueOf(a kv.Answer) int {
-	if len(a.Results) == 0 || len(a.Results[0].Pairs) == 0 {
-		return 0
+// valuesOf returns the value that each read has found, or 0.
+func valuesOf(a kv.Answer) []int {
+	values := make([]int, len(a.Results))
+	for i, r := range a.Results {
+		if len(r.Pairs) > 0 {
+			values[i] = number(r.Pairs[0].Value)
+		}
 	}
-	return number(a.Results[0].Pairs[0].Value)
+	return values
 }

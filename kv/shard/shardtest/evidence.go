@@ -23,7 +23,7 @@ func Evidence() *evidence.Protocol {
 		Drawn:    bounds.Bind(System, deadly(3, skew[0], skew[1], view)),
 		Specification: evidence.Specification{
 			Files: spec.Files, Folder: "shard", Library: "abstract", Liveness: []string{"MCLiveness", "MCFreed"},
-			Large: []string{"MCEras", "MCSkew"},
+			Large: []string{"MCEras", "MCKeys", "MCSkew"},
 		},
 		Schedules: evidence.Amount{Default: 100, Deep: 20_000},
 		Simulated: evidence.Simulated{

@@ -13,13 +13,23 @@ type Model struct {
 
 func keys(all ...int) []int { return all }
 
+func program(kind Kind, reads, writes []int) Program {
+	return Program{Kind: kind, Reads: reads, Writes: writes}
+}
+
+// together returns p with its last n reads in one call.
+func together(n int, p Program, stale ...int) Program {
+	p.Together, p.Stale = n, stale
+	return p
+}
+
 var (
-	skew     = []Program{{Txn, keys(21), keys(11)}, {Txn, keys(11), keys(21)}}
-	both     = Program{Txn, nil, keys(11, 21)}
-	view     = Program{View, keys(21, 11), nil}
-	snapshot = Program{Snapshot, keys(11, 21), nil}
-	first    = Program{Txn, nil, keys(11)}
-	second   = Program{Txn, nil, keys(21)}
+	skew     = []Program{program(Txn, keys(21), keys(11)), program(Txn, keys(11), keys(21))}
+	both     = program(Txn, nil, keys(11, 21))
+	view     = program(View, keys(21, 11), nil)
+	snapshot = program(Snapshot, keys(11, 21), nil)
+	first    = program(Txn, nil, keys(11))
+	second   = program(Txn, nil, keys(21))
 )
 
 // calm returns a configuration without errands and crashes.
@@ -37,10 +47,16 @@ func deadly(epochs uint64, programs ...Program) Config {
 var Models = []Model{
 	{Name: "MCSkew", Quick: true, Config: calm(2, skew, Waits, Aborts)},
 	{Name: "MCDeath", Quick: true, Config: deadly(1, both)},
-	{Name: "MCView", Quick: true, Config: calm(2, []Program{view, {Txn, keys(11), keys(11, 21)}}, Recalls, CommitLate)},
+	{Name: "MCView", Quick: true, Config: calm(2, []Program{view, program(Txn, keys(11), keys(11, 21))}, Recalls, CommitLate)},
 	{Name: "MCEras", Quick: true, Config: calm(2, []Program{snapshot, first, second}, Recalls)},
-	{Name: "MCThree", Config: calm(3, []Program{{Txn, nil, keys(11, 21, 31)}, {Txn, nil, keys(21, 31)}}, Waits, Aborts)},
-	{Name: "MCTransfer", Config: calm(2, []Program{{Txn, keys(11, 21), keys(11, 21)}, {Txn, keys(21, 11), keys(11, 21)}}, Waits)},
+	{Name: "MCKeys", Quick: true, Config: calm(2, []Program{together(2, view, 20), both}, Recalls)},
+	{Name: "MCKeysInShard", Quick: true, Config: calm(2, []Program{
+		together(2, program(Txn, keys(13, 11, 12), keys(11))), program(Txn, nil, keys(11, 12)),
+	})},
+	{Name: "MCKeysClaimed", Deep: true, Config: calm(2, []Program{together(2, program(Txn, keys(21, 11, 22), keys(11))), both}, Waits)},
+	{Name: "MCKeysEras", Deep: true, Config: calm(2, []Program{snapshot, first, together(2, program(Txn, keys(11, 21), keys(21)), 10, 20)}, Recalls)},
+	{Name: "MCThree", Config: calm(3, []Program{program(Txn, nil, keys(11, 21, 31)), program(Txn, nil, keys(21, 31))}, Waits, Aborts)},
+	{Name: "MCTransfer", Config: calm(2, []Program{program(Txn, keys(11, 21), keys(11, 21)), program(Txn, keys(21, 11), keys(11, 21))}, Waits)},
 	{Name: "MCAgain", Config: deadly(2, both)},
 	{Name: "MCRescue", Deep: true, Config: deadly(1, view, both)},
 	{Name: "MCFork", Deep: true, Config: calm(2, []Program{snapshot, first, second, view}, Recalls)},
@@ -51,8 +67,8 @@ var Models = []Model{
 // transactions on four keys in three shards.
 func crowd(helpers int) Config {
 	return Config{Shards: 3, Helpers: helpers, MaxEpoch: 1 << 20, Programs: []Program{
-		{Txn, keys(11, 21), keys(11, 21)}, {View, keys(11, 21, 31), nil}, {Txn, keys(31), keys(21)},
-		{Txn, keys(21, 12), keys(31)}, {Txn, nil, keys(11)}, {View, keys(31, 12, 11), nil},
-		{Txn, nil, keys(12, 21, 31)}, {Txn, keys(31), keys(31)}, {Txn, keys(21, 11), nil},
+		program(Txn, keys(11, 21), keys(11, 21)), program(View, keys(11, 21, 31), nil), program(Txn, keys(31), keys(21)),
+		together(2, program(Txn, keys(21, 12), keys(31)), 10), program(Txn, nil, keys(11)), together(3, program(View, keys(31, 12, 11), nil)),
+		program(Txn, nil, keys(12, 21, 31)), program(Txn, keys(31), keys(31)), program(Txn, keys(21, 11), nil),
 	}, Shows: []string{AllReturn, Waits, Aborts, Recalls, CommitLate, Fenced, Rescued}}
 }

@@ -99,8 +99,12 @@ var situations = map[string]func(*Config, *explore.World) bool{
 			for k := range w.Inboxes[i].Len() {
 				e, d := w.Inboxes[i].At(k), &clientOf(w.Nodes[i]).driver
 				if a := e.Message.(Told); d.View && d.Again && d.Stage == shard.Reading && a.Outcome == shard.Done {
-					writers := c.writers(w, number(d.Get.Key))
-					if len(writers) > 0 && writers[len(writers)-1] != valueOf(a.Keys) {
+					at := clientOf(w.Nodes[i]).unanswered(shardOf(int(e.From)))
+					if at < 0 || !isNext(w.Inboxes[i], k) {
+						continue
+					}
+					writers := c.writers(w, number(d.Requests[at].Command.(shard.Recall).Span.Key))
+					if len(writers) > 0 && writers[len(writers)-1] != valuesOf(a.Keys)[0] {
 						return true
 					}
 				}
@@ -146,4 +150,14 @@ func clientOf(n *explore.Node) *Client {
 
 func (c *Config) shard(w *explore.World, i int) *Shard {
 	return w.Nodes[len(c.Programs)+i].Innermost().(*Shard)
+}
+
+// isNext reports whether message k of an inbox is the first one from its sender.
+func isNext(inbox explore.Inbox, k int) bool {
+	for before := range k {
+		if inbox.At(before).From == inbox.At(k).From {
+			return false
+		}
+	}
+	return true
 }

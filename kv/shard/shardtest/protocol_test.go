@@ -29,7 +29,7 @@ func TestBadConfigurations(t *testing.T) {
 	_, err := System(Config{Shards: 10})
 	require.ErrorContains(t, err, "10 shards and 0 transactions, expected 1 to 9 of each")
 	require.ErrorContains(t, err, "MaxEpoch is 0")
-	_, err = System(Config{Shards: 1, MaxEpoch: 1, Programs: []Program{{View, keys(21), keys(11)}}, Shows: []string{"snow"}})
+	_, err = System(Config{Shards: 1, MaxEpoch: 1, Programs: []Program{program(View, keys(21), keys(11))}, Shows: []string{"snow"}})
 	require.ErrorContains(t, err, "transaction 1 has key 21, expected one of a shard")
 	require.ErrorContains(t, err, "transaction 1 is a view, and writes")
 	require.ErrorContains(t, err, `unknown reachability goal "snow"`)

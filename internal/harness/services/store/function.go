@@ -19,6 +19,9 @@ type function struct {
 	Steps []step
 	// View runs it as a view, and Decline makes it fail after its last step.
 	View, Decline bool
+	// Together is how many of the last steps read their keys in one call, instead
+	// of their spans.
+	Together int
 }
 
 type step struct {
@@ -60,14 +63,16 @@ var transact = service.NewOp("store.Txn", func(ctx context.Context, h *handle, f
 })
 
 func (f function) run(ctx context.Context, p *service.Process, t *kv.Txn) (pairs []kv.Pair, _ error) {
-	for _, s := range f.Steps {
-		found, err := t.Read(ctx, s.Span)
-		if err != nil {
-			return pairs, err
+	for i, s := range f.Steps {
+		if i == len(pairs) {
+			lists, err := f.read(ctx, t, f.Steps[i:])
+			if err != nil {
+				return pairs, err
+			}
+			pairs = append(pairs, lists...)
 		}
-		list := find(found, s.Key)
-		if pairs = append(pairs, list); s.Element != 0 {
-			if err := s.write(ctx, t, fmt.Sprint(list.Value, " ", s.Element)); err != nil {
+		if s.Element != 0 {
+			if err := s.write(ctx, t, fmt.Sprint(pairs[i].Value, " ", s.Element)); err != nil {
 				return pairs, err
 			}
 		}
@@ -79,6 +84,19 @@ func (f function) run(ctx context.Context, p *service.Process, t *kv.Txn) (pairs
 		return pairs, errDeclined
 	}
 	return pairs, nil
+}
+
+// read returns the list of the first of the remaining steps, or those of all.
+func (f function) read(ctx context.Context, t *kv.Txn, rest []step) ([]kv.Pair, error) {
+	if len(rest) != f.Together {
+		found, err := t.Read(ctx, rest[0].Span)
+		return []kv.Pair{find(found, rest[0].Key)}, err
+	}
+	var keys []string
+	for _, s := range rest {
+		keys = append(keys, s.Key)
+	}
+	return t.ReadKeys(ctx, keys...)
 }
 
 func (s step) write(ctx context.Context, t *kv.Txn, list string) error {

@@ -167,6 +167,9 @@ func (l *lists) draw(keys []string, writes int) (f function) {
 		}
 		f.Steps = append(f.Steps, s)
 	}
+	if len(keys) > 1 && l.Rand().IntN(3) == 0 {
+		f.Together = 2 + l.Rand().IntN(len(keys)-1)
+	}
 	return f
 }
 
