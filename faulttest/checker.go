@@ -102,7 +102,7 @@ func isolated(name string) checker {
 		}
 		var text strings.Builder
 		err = explain.Text(&text, v.History, []proof.Finding{finding}, 120)
-		p.Reason, p.Explanation = story.Title()+": "+explain.Meaning(finding.Anomaly), text.String()
+		p.Reason, p.Explanation = explain.Meaning(finding.Anomaly), text.String()
 		return err
 	}
 	return checker{level.String() + " list-append", "--model list-append --consistency " + level.String(), decide, err}

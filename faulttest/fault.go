@@ -105,7 +105,8 @@ func (r *run) isolate(n *Node) (heal func()) {
 	return func() {
 		reconnect()
 		if !n.proxied.Load() {
-			r.abort(fmt.Errorf("the partition of node %d had no effect, because no proxy connects it with another node: use Node.ProxyPort", n.ID))
+			r.abort(fmt.Errorf("the partition of node %d had no effect, because no proxy has identified a connection with a peer: "+
+				"use Node.ProxyPort, on a system with sock_diag and a readable /proc/PID/fd", n.ID))
 		}
 	}
 }

@@ -108,10 +108,17 @@ func TestPauseLosesNothing(t *testing.T) {
 
 func TestPartitionSeparatesOnlyOneNode(t *testing.T) {
 	r := newRun(servers(t, 3).withDefaults())
+	server := r.Command
+	r.Command = func(n *Node) []string {
+		if n.ID == 3 { // a child process dials
+			return append([]string{"sh", "-c", `"$@"; exit`, "sh"}, server(n)...)
+		}
+		return server(n)
+	}
 	r.abort = func(err error) { t.Error(err) }
 	t.Cleanup(func() {
 		for _, n := range r.nodes {
-			n.stop()
+			kill([]*Node{n})
 			require.NoError(t, n.remove())
 		}
 		require.NoError(t, r.network.Close())

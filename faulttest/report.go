@@ -108,7 +108,7 @@ func (r *run) report(p *page.Page) Report {
 		count[op.Status]++
 	}
 	return Report{
-		Verdict: p.Verdict, Reason: p.Reason, Seed: r.Seed, OK: count[history.OK], Failed: count[history.Fail], Unknown: count[history.Info],
+		Verdict: p.Verdict, Reason: strings.TrimSpace(p.Reason + "\n" + p.Explanation), Seed: r.Seed, OK: count[history.OK], Failed: count[history.Fail], Unknown: count[history.Info],
 		property: r.Workload.property, flags: r.Workload.flags,
 	}
 }

@@ -53,7 +53,7 @@ type run struct {
 }
 
 func newRun(c Config) *run {
-	r := &run{Config: c, nodes: make([]*Node, c.Nodes), network: faultnet.New(), recorder: &recorder{start: time.Now()}}
+	r := &run{Config: c, nodes: make([]*Node, c.Nodes), network: faultnet.New(), recorder: &recorder{}}
 	for i := range r.nodes {
 		r.nodes[i] = &Node{ID: i + 1, Cluster: r.nodes, run: r, ports: map[string]string{}, proxies: map[string]string{}}
 	}
@@ -76,6 +76,7 @@ func (r *run) execute(ctx context.Context) (err error) {
 	if err := r.startNodes(ctx); err != nil {
 		return err
 	}
+	r.recorder.start = time.Now()
 	r.work(ctx)
 	lastKey := r.key()
 	concurrently(r.clients, func(c *client) { c.readBack(ctx, lastKey) })

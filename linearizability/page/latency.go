@@ -59,6 +59,7 @@ type panel struct {
 type band struct {
 	X, Width    int
 	Own         bool
+	Narrow      bool // the name is written upwards
 	Name, Title string
 }
 
@@ -101,7 +102,10 @@ func (p *Page) latencyPlot(times clock) *latencyPlot {
 	}
 	l.Height += 14
 	l.addGrid()
-	l.Legend = []legend{{"ok", "ok"}, {"fail", "failed: took no effect"}, {"info", "outcome unknown"}, {"own", "fault of this node"}, {"other", "fault of another node"}}
+	l.Legend = []legend{{"ok", "ok"}, {"fail", "failed: took no effect"}, {"info", "outcome unknown"}, {"own", "fault of this node"}}
+	if len(l.Panels) > 1 {
+		l.Legend = append(l.Legend, legend{"other", "fault of another node"})
+	}
 	return l
 }
 
@@ -134,9 +138,7 @@ func (l *latencyPlot) bands(faults []Fault, node int) []band {
 		start, end, name := int64(f.Start), int64(f.End), display.Cut(display.Clean(f.Name), maxLabel)
 		b := band{X: l.x(start), Width: max(1, l.x(end)-l.x(start)), Own: f.Node == node}
 		b.Title = fmt.Sprintf("node %d: %s from %s to %s", f.Node, name, l.times.at(start), l.times.at(end))
-		if b.Own && px(charWidth*float64(display.Width(name))) <= b.Width {
-			b.Name = name
-		}
+		b.Name, b.Narrow = name, px(charWidth*float64(display.Width(name)+1)) > b.Width
 		bands = append(bands, b)
 	}
 	return bands
