@@ -45,6 +45,7 @@
 //
 //	I want                                      import
 //	to simulate my state machine under faults   replicated/replicatedtest
+//	to kill, pause and partition real servers   faulttest
 //	to test Go code against a TLA+ spec         tla/drive
 //	to record a service for a TLA+ spec check   tla/record
 //	to check a history for linearizability      linearizability
