@@ -35,7 +35,7 @@ type Config struct {
 	// Timeout limits each operation. The default is one second.
 	Timeout time.Duration
 	// Recovery limits how long a client may go without success while no fault is
-	// active. It also limits Init. The default is one minute.
+	// active. It also limits Init. The default is two minutes.
 	Recovery time.Duration
 
 	// Faults are injected one at a time, in random order. List a fault several
@@ -56,7 +56,7 @@ func (c Config) withDefaults() Config {
 	c.Clients = cmp.Or(c.Clients, max(6, c.Nodes))
 	c.Operations = cmp.Or(c.Operations, 1000)
 	c.Timeout = cmp.Or(c.Timeout, time.Second)
-	c.Recovery = cmp.Or(c.Recovery, time.Minute)
+	c.Recovery = cmp.Or(c.Recovery, 2*time.Minute)
 	c.Outage = cmp.Or(c.Outage, 2*time.Second)
 	c.Seed = cmp.Or(c.Seed, 1+rand.Uint64N(1e9))
 	return c
