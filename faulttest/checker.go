@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/linearizability"
+	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
 	"github.com/tenet-go/tenet/linearizability/page"
 	"github.com/tenet-go/tenet/linearizability/transaction"
@@ -34,7 +35,13 @@ func linearizable(name string, o model.Options) checker {
 	if o.HasInit {
 		flags += " --init " + o.Init.String()
 	}
+	var readings history.Readings
+	if name == "counter" {
+		readings = "add-results=new"
+		flags += " --reading " + string(readings)
+	}
 	decide := func(ctx context.Context, p *page.Page) error {
+		p.History.Readings = readings
 		v, err := linearizability.Check(ctx, m, p.History, linearizability.Options{})
 		if err != nil {
 			return err

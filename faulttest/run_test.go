@@ -109,6 +109,20 @@ func TestNothingObservedFails(t *testing.T) {
 	require.Equal(t, "unknown", r.Verdict)
 }
 
+// miscounting stores the right count, but every increment returns 1.
+type miscounting struct{ *store }
+
+func (m miscounting) Increment(ctx context.Context, key int) (int, error) {
+	_, err := m.store.Increment(ctx, key)
+	return 1, err
+}
+
+func TestResultsOfIncrementsAreChecked(t *testing.T) {
+	m := miscounting{&store{}}
+	r, _ := simulate(t, Counter(func(context.Context, *Node) (miscounting, error) { return m, nil }))
+	requireSaved(t, r, "invalid")
+}
+
 func TestUndecidedFails(t *testing.T) {
 	w := Register((&store{}).connect)
 	decide := w.decide
