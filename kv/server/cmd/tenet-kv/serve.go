@@ -15,6 +15,7 @@ import (
 	"github.com/coreos/go-systemd/v22/daemon"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"golang.org/x/net/netutil"
 
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/kv"
@@ -141,7 +142,8 @@ func serve(command *cobra.Command, c server.Config, web string) (err error) {
 	}
 	if l != nil {
 		h := &http.Server{Handler: monitor.Handler(s.Node()), ReadHeaderTimeout: 10 * time.Second}
-		go h.Serve(l) //nolint:errcheck // it ends with the listener
+		h.SetKeepAlivesEnabled(false)            // so that few file descriptors suffice
+		go h.Serve(netutil.LimitListener(l, 16)) //nolint:errcheck // it ends with the listener
 	}
 	if s.Ready(ctx) == nil {
 		node, _ := s.Node().Status() // the ID is always set

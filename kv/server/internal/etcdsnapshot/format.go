@@ -4,7 +4,8 @@
 // A snapshot file is a bbolt database followed by its SHA-256. The bucket "key"
 // maps revisions to versions of keys. The server's own format has the versions
 // from before the compaction in key order, so an import sorts them on disk, and
-// an export sorts their keys. Only leases, users and roles are held in memory.
+// an export sorts their keys. Only leases, users and roles are held
+// in memory.
 package etcdsnapshot
 
 import (
