@@ -37,7 +37,6 @@ type metrics struct {
 	scraped    chan struct{}
 
 	collecting sync.Mutex
-	keys       keyCount
 }
 
 // methodMetrics are looked up once, to keep label hashing off the request path.
@@ -199,7 +198,11 @@ func (m *metrics) Collect(out chan<- prometheus.Metric) {
 	var compacted, puts uint64
 	s.service.View(func(state *kv.State) { compacted, puts = state.Compacted(), state.Puts() })
 	counter("etcd_mvcc_put_total", "Puts that this member has applied.", puts)
-	gauge("etcd_debugging_mvcc_keys_total", "Live keys.", m.keys.get(s.service))
+	keys := s.service.Freeze()
+	defer keys.Close()
+	if a := keys.Get(kv.Op{Kind: kv.KindGet, Span: kv.Prefix(""), Without: kv.WithoutPairs}); a.Err() == nil {
+		gauge("etcd_debugging_mvcc_keys_total", "Live keys.", a.Results[0].Count)
+	}
 	gauge("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction.", compacted)
 	gauge("etcd_debugging_mvcc_current_revision", "Current revision.", s.revision())
 	gauge("etcd_debugging_mvcc_watcher_total", "Watchers on this member.", uint64(m.watchers.Load()))

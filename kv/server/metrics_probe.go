@@ -9,32 +9,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/tenet-go/tenet/host/transport"
-	"github.com/tenet-go/tenet/kv"
-	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/replicated"
 )
-
-// The metrics in this file cost work, which is done only if they are scraped.
-
-// keyCount caches the number of live keys, so that counting them takes at most
-// 2% of the time.
-type keyCount struct {
-	keys, revision uint64
-	expires        time.Time
-}
-
-func (c *keyCount) get(service *client.Service) uint64 {
-	began := time.Now()
-	state := service.Freeze()
-	defer state.Close()
-	if state.Revision() == c.revision || began.Before(c.expires) {
-		return c.keys
-	}
-	if a := state.Get(kv.Op{Kind: kv.KindGet, Span: kv.Prefix(""), Without: kv.WithoutPairs}); a.Err() == nil {
-		*c = keyCount{a.Results[0].Count, state.Revision(), began.Add(50 * time.Since(began))}
-	}
-	return c.keys
-}
 
 // probeInterval is the minimum time between two probes of a peer.
 const probeInterval = 15 * time.Second
