@@ -32,11 +32,15 @@ start() {
 }
 
 secrets=/api/v1/namespaces/kube-system/secrets
-head -c 1000000 /dev/urandom | base64 -w0 >value
-echo '{"metadata": {"generateName": "s"}, "data": {"a": "'"$(cat value)"'"}}' >secret.json
+head -c 1000000 /dev/urandom >value
+# {"metadata": {"generateName": "s"}, "data": {"a": VALUE}} as protobuf, which costs kube-apiserver much less than JSON
+printf 'k8s\0\x0a\x0c\x0a\x02v1\x12\x06Secret\x12\xd0\x84\x3d\x0a\x03\x12\x01s\x12\xc7\x84\x3d\x0a\x01a\x12\xc0\x84\x3d' | cat - value >secret
 start
-api "$secrets?fieldManager=m[1-$count]" --fail-early -H 'Content-Type: application/json' -H 'Accept: application/vnd.kubernetes.protobuf' \
-  --data-binary @secret.json >/dev/null || fail "store the secrets"
+for ((stored = 0; stored < count; stored += 100)); do
+  echo "# $stored secrets after $SECONDS s"
+  api "$secrets?fieldManager=m[1-$((count - stored < 100 ? count - stored : 100))]" --http1.1 --fail-early --data-binary @secret \
+    -H 'Content-Type: application/vnd.kubernetes.protobuf' -H 'Accept: application/vnd.kubernetes.protobuf' >/dev/null || fail "store the secrets"
+done
 kill -9 "$apiserver" "$store"
 wait 2>/dev/null
 began=$SECONDS
@@ -46,5 +50,5 @@ took=$((SECONDS - began))
 # With resourceVersion=0, the response comes from the cache that kube-apiserver has filled at its start.
 api "$secrets?resourceVersion=0" -H 'Accept: application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1' | jq -r '.items[].metadata.name' >names
 [ "$(wc -l <names)" = "$count" ] || fail "$(wc -l <names) secrets, expected $count"
-api "$secrets/$(tail -n 1 names)?resourceVersion=0" | jq -j .data.a | cmp - value || fail "the last secret differs"
+api "$secrets/$(tail -n 1 names)?resourceVersion=0" | jq -j .data.a | base64 -d | cmp - value || fail "the last secret differs"
 echo "# ready again with $count secrets of 1 MB after $took s; peak RSS of the store: $(awk '/VmHWM/ { print int($2 / 1024) }' "/proc/$store/status") MiB"
