@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Stores 1 GB of secrets through kube-apiserver, kills it and tenet-kv, and restarts both. It fails unless kube-apiserver gets ready
-# with all secrets. The store has default settings. It needs Go, micromamba, openssl, curl, jq and 8 GB of memory.
+# with all secrets. The store has default settings. It needs Go, micromamba, openssl, curl, jq and 12 GB of memory.
 #
 #   bench/kv/k8s-restart.sh     # it listens at the three ports after PORT (19390)
 #
