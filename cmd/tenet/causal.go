@@ -39,7 +39,7 @@ func (f *checkFlags) checkCausal(ctx context.Context, r *report, info format.Inf
 	if err != nil {
 		return nil, err
 	}
-	r.assume(v.Assumptions)
+	r.assume(v.Assumptions())
 	return newOperationsReport(ctx, r, v), nil
 }
 

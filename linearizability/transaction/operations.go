@@ -29,9 +29,6 @@ type OperationsVerdict struct {
 	Outcome engine.Outcome
 	// Why gives the reason if the outcome is Undecided.
 	Why string
-	// Assumptions lists what the reader and the model dropped or guessed. The
-	// outcome holds under these assumptions.
-	Assumptions []history.Assumption
 	// Violation is a forbidden pattern with the operations that show it, if the
 	// outcome is Invalid. Package causal/certificate has verified it. If the
 	// outcome is Valid, that package has verified the proof of this.
@@ -40,6 +37,17 @@ type OperationsVerdict struct {
 	History *txn.History
 	// Elapsed is the time that checking took.
 	Elapsed time.Duration
+
+	assumptions *[]history.Assumption // a pointer keeps the type comparable
+}
+
+// Assumptions lists what the reader and the model dropped or guessed. The outcome
+// holds under these assumptions.
+func (v *OperationsVerdict) Assumptions() []history.Assumption {
+	if v.assumptions == nil {
+		return nil
+	}
+	return *v.assumptions
 }
 
 // Vacuous reports whether no operation succeeded. The outcome is then Undecided.

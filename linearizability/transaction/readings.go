@@ -81,7 +81,7 @@ func checkOperationReadings(ctx context.Context, h *history.History, o Operation
 			return nil, account.NoClients(h, o.Model.String())
 		}
 	}
-	v.Assumptions = a.Assumptions(usual)
+	v.assumptions = new(a.Assumptions(usual))
 	why := a.Compare(v.Outcome, func(answers account.Answers) (engine.Outcome, error) {
 		other, err := checkOperations(ctx, a.Read(h, answers).History, o)
 		if err != nil {

@@ -58,7 +58,7 @@ func decide(t *testing.T, check string, h *history.History) answer {
 	case check == "cc":
 		var v *transaction.OperationsVerdict
 		if v, err = transaction.CheckOperations(t.Context(), h, transaction.OperationsOptions{Model: causal.CC}); err == nil {
-			return answer{v.Outcome, v.Why, v.Assumptions}
+			return answer{v.Outcome, v.Why, v.Assumptions()}
 		}
 	default:
 		var v *transaction.Verdict
