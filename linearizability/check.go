@@ -56,9 +56,41 @@ func checkReading(ctx context.Context, r account.Reading, o Options) (*Verdict, 
 	if err := c.divide(); err != nil {
 		return nil, err
 	}
+	if v := c.refuteWeaker(ctx, r); v != nil {
+		return v, nil
+	}
 	c.decideAll(ctx)
 	c.conclude(ctx)
 	return c.verdict, nil
+}
+
+// weakener is a model that can find a weaker one which a history violates.
+type weakener interface {
+	Weaken(h *history.History) model.Model
+}
+
+// refuteWeaker returns the violation of a weaker model, which needs no long
+// search, or nil.
+func (c *check) refuteWeaker(ctx context.Context, r account.Reading) *Verdict {
+	m, ok := r.Model.(weakener)
+	if !ok || c.options.Consistency == Sequential || c.options.All && len(c.verdict.Parts) > 1 {
+		return nil
+	}
+	if r.Model = m.Weaken(r.History); r.Model == nil {
+		return nil
+	}
+	v, err := checkReading(ctx, r, c.options)
+	if err != nil || v.Outcome != engine.Invalid {
+		return nil
+	}
+	v.Operations, v.Known = c.verdict.Operations, c.verdict.Known
+	for i := range v.Parts {
+		if &v.Parts[i] != v.Failed { // that the weaker model holds shows nothing
+			v.Parts[i] = c.verdict.Parts[i]
+			v.Parts[i].Why = stopped(errViolation)
+		}
+	}
+	return v
 }
 
 // check is the state of one call of Check.
