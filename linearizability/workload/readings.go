@@ -37,7 +37,7 @@ func (c *check) runReadings(h *history.History, o Options) (Verdict, error) {
 	}
 	v.Assumptions = append(a.Assumptions(usual), v.Assumptions...)
 	why := a.Compare(v.Outcome, func(answers account.Answers) (engine.Outcome, error) {
-		other, err := c.runReading(a.Read(h, answers).History, o, make([]bool, len(examined)))
+		other, err := c.runReading(a.Read(h, answers).History, o, examined)
 		return other.Outcome, err
 	})
 	if why != "" {

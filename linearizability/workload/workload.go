@@ -164,12 +164,8 @@ func (c *check) runReading(h *history.History, o Options, examined []bool) (Verd
 	if len(total.Findings) > 0 {
 		total.Outcome, total.Why = engine.Invalid, ""
 	}
-	switch {
-	case total.Outcome != engine.Valid:
-	case !succeeded:
+	if total.Outcome == engine.Valid && !succeeded {
 		total.Outcome, total.Why = engine.Undecided, account.NothingSucceeded("operation")
-	case slices.Contains(c.functions, "read") && !slices.Contains(examined, true):
-		total.Outcome, total.Why = engine.Undecided, account.NothingSucceeded("read")
 	}
 	return total, nil
 }

@@ -33,7 +33,8 @@ type initialRead struct {
 }
 
 // initialReads returns, by value, each key's first read of its initial value,
-// unless the key was given that value before.
+// unless the key was given that value before. It omits 0 and empty values, with
+// which keys commonly start.
 func initialReads(m model.Model, h *history.History) map[history.Value][]initialRead {
 	byValue, settled := map[history.Value][]initialRead{}, map[history.Value]bool{}
 	for i := range h.Operations {
@@ -46,7 +47,7 @@ func initialReads(m model.Model, h *history.History) map[history.Value][]initial
 			if settled[e.Key] || !startsWith(m, e) {
 				continue
 			}
-			if settled[e.Key] = true; k < len(reads) && !isBlank(e.Value) {
+			if settled[e.Key] = true; k < len(reads) && !isBlank(e.Value) && e.Value != history.Int(0) {
 				byValue[e.Value] = append(byValue[e.Value], initialRead{e.Key, op})
 			}
 		}
