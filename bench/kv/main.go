@@ -18,7 +18,7 @@ import (
 )
 
 var (
-	duration    = flag.Duration("time", 1500*time.Millisecond, "how long each load runs")
+	duration    = flag.Duration("time", time.Second, "how long each load runs")
 	connections = flag.Uint("connections", 6, "how many connections the clients share")
 	kills       = flag.Uint("kills", 3, "how often the leader is killed")
 	serve       = flag.String("serve", "", "further `flags` for Tenet's servers, such as --log=multipaxos or --leases")

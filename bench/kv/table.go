@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"regexp"
@@ -144,23 +145,22 @@ func prepare(ctx context.Context, systems []*system, f func(context.Context, []c
 
 // populate puts all keys, and grants all leases.
 func populate(ctx context.Context, conns []connection) error {
-	if err := putAll(ctx, conns, keyOf); err != nil {
+	if err := putAll(ctx, conns, keyCount, keyOf); err != nil {
 		return err
 	}
 	return grantAll(ctx, conns)
 }
 
-// age overwrites all keys, and every 500th another 500 times. It puts and deletes
-// a key after each, and compacts the history.
+// age overwrites every 4th key once, and every 1,000th 500 times. It puts and
+// deletes a key after every 4th, and compacts the history.
 func age(ctx context.Context, conns []connection) error {
-	hot := func(i int) string { return keyOf(i * 500 % keyCount) }
-	gone := func(i int) string { return keyOf(i) + "/gone" }
-	for _, key := range []func(int) string{keyOf, hot, gone} {
-		if err := putAll(ctx, conns, key); err != nil {
-			return err
-		}
-	}
-	if err := writeAll(ctx, conns, func(i int) clientv3.Op { return clientv3.OpDelete(gone(i)) }); err != nil {
+	gone := func(i int) string { return keyOf(4*i) + "/gone" }
+	if err := errors.Join(
+		putAll(ctx, conns, keyCount/4, func(i int) string { return keyOf(4 * i) }),
+		putAll(ctx, conns, keyCount/2, func(i int) string { return keyOf(1000 * i % keyCount) }),
+		putAll(ctx, conns, keyCount/4, gone),
+		writeAll(ctx, conns, keyCount/4, func(i int) clientv3.Op { return clientv3.OpDelete(gone(i)) }),
+	); err != nil {
 		return err
 	}
 	revision, err := conns[0].put(ctx, "a", "")
@@ -170,14 +170,14 @@ func age(ctx context.Context, conns []connection) error {
 	return err
 }
 
-func putAll(ctx context.Context, conns []connection, key func(int) string) error {
-	return writeAll(ctx, conns, func(i int) clientv3.Op { return clientv3.OpPut(key(i), randomValue(valueBytes)) })
+func putAll(ctx context.Context, conns []connection, count int, key func(int) string) error {
+	return writeAll(ctx, conns, count, func(i int) clientv3.Op { return clientv3.OpPut(key(i), randomValue(valueBytes)) })
 }
 
-// writeAll executes keyCount operations, in transactions of 100.
-func writeAll(ctx context.Context, conns []connection, op func(int) clientv3.Op) error {
+// writeAll executes count operations, in transactions of 100.
+func writeAll(ctx context.Context, conns []connection, count int, op func(int) clientv3.Op) error {
 	const size = 100
-	return drive.Share(len(conns), keyCount/size, func(client, n int) error {
+	return drive.Share(len(conns), count/size, func(client, n int) error {
 		var ops [size]clientv3.Op
 		for i := range ops {
 			ops[i] = op(n*size + i)
