@@ -139,8 +139,21 @@ func prepare(ctx context.Context, systems []*system, f func(context.Context, []c
 		if err := s.connected(ctx, f); err != nil {
 			return fmt.Errorf("%s: prepare the store: %w", s.name, err)
 		}
+		s.cluster.settle(ctx)
 	}
 	return nil
+}
+
+// settle waits for up to 15 s until the servers use less than a fifth of a core, so
+// that their background work does not slow the other system.
+func (c *cluster) settle(ctx context.Context) {
+	const interval = 500 * time.Millisecond
+	for range 30 {
+		before := c.cpu()
+		if drive.Sleep(ctx, interval) != nil || c.cpu()-before < interval/5 {
+			return
+		}
+	}
 }
 
 // populate puts all keys, and grants all leases.
