@@ -3,6 +3,7 @@ package browsertest
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -38,8 +39,8 @@ func New(t *testing.T) *Browser {
 		"--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
 		"--disable-sync", "--remote-debugging-pipe", "--window-size=1280,1000", "--user-data-dir=" + t.TempDir(),
 	}
-	if os.Geteuid() == 0 {
-		args = append(args, "--no-sandbox") // Chromium's sandbox refuses root
+	if os.Geteuid() == 0 || os.Getenv("CI") != "" {
+		args = append(args, "--no-sandbox") // Chromium's sandbox refuses root, and Ubuntu's runners deny it user namespaces
 	}
 	commands, in, err := os.Pipe()
 	must(t, err)
@@ -48,10 +49,17 @@ func New(t *testing.T) *Browser {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	t.Cleanup(cancel)
 	chromium := exec.CommandContext(ctx, "chromium", args...)
+	// With a pipe as stderr, Wait also waits for the child processes, which write to the profile.
+	var log bytes.Buffer
+	chromium.Stderr, chromium.WaitDelay = &log, time.Minute
 	chromium.ExtraFiles = []*os.File{commands, responses}
 	must(t, errors.Join(chromium.Start(), commands.Close(), responses.Close()))
 	// Chromium exits when its pipe closes.
-	t.Cleanup(func() { must(t, errors.Join(in.Close(), chromium.Wait(), out.Close())) })
+	t.Cleanup(func() {
+		if err := errors.Join(in.Close(), chromium.Wait(), out.Close()); err != nil {
+			t.Errorf("chromium: %v\n%s", err, &log)
+		}
+	})
 
 	b := &Browser{t: t, in: in, out: bufio.NewReader(out)}
 	target := b.Call("Target.createTarget", object{"url": "about:blank"})["targetId"]
