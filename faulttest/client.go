@@ -3,8 +3,10 @@ package faulttest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"math/rand/v2"
+	"runtime"
 	"sync/atomic"
 	"time"
 
@@ -22,6 +24,8 @@ const (
 	tick = 10 * time.Millisecond
 	// reconnectDelay follows an unknown outcome or a failed attempt to connect.
 	reconnectDelay = 100 * time.Millisecond
+	// probeTimeout limits the read that precedes the start of the servers.
+	probeTimeout = 500 * time.Millisecond
 	// maxErrors is the number of consecutive errors after which a client reconnects.
 	maxErrors = 10
 )
@@ -40,6 +44,8 @@ type client struct {
 	errors  int
 	// observed is set once a result has shown the effect of a write.
 	observed bool
+	// hung is set if a call was abandoned.
+	hung error
 
 	successes atomic.Int64
 	lastError atomic.Value // a string
@@ -64,33 +70,34 @@ func (c *client) step(ctx context.Context) {
 // readBack reads the client's share of the keys, which exposes lost writes.
 func (c *client) readBack(ctx context.Context, lastKey int) {
 	for key := c.index; key <= lastKey; key += c.run.Clients {
-		deadline := time.Now().Add(c.run.Recovery)
-		for ctx.Err() == nil {
-			if c.connect(ctx) && c.run.Workload.read(ctx, c, key) == nil {
-				break
-			}
-			c.awaitTickBefore(ctx, deadline)
-		}
+		c.await(ctx, func() bool { return c.connect(ctx) && c.run.Workload.read(ctx, c, key) == nil })
 	}
+}
+
+// probe aborts the run if a read succeeds before any server has started. Such a
+// client would write to somebody else's server, which no fault affects.
+func (c *client) probe(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	if c.connect(ctx) && c.run.Workload.read(ctx, c, 0) == nil {
+		c.run.abort(errors.New("a read succeeded before any server was started, so the client uses another server: connect to Node.Port"))
+	}
+	c.disconnect()
 }
 
 // awaitSuccesses waits in another goroutine until n more operations have succeeded.
 func (c *client) awaitSuccesses(ctx context.Context, n int64) {
 	before := c.successes.Load()
 	for i := range n {
-		deadline := time.Now().Add(c.run.Recovery)
-		for ctx.Err() == nil && c.successes.Load() <= before+i {
-			c.awaitTickBefore(ctx, deadline)
-		}
+		c.await(ctx, func() bool { return c.successes.Load() > before+i })
 	}
 }
 
-// awaitTickBefore is awaitTick, but aborts the run after the deadline.
-func (c *client) awaitTickBefore(ctx context.Context, deadline time.Time) {
-	if time.Now().After(deadline) {
+// await aborts the run unless the client succeeds in time.
+func (c *client) await(ctx context.Context, succeeded func() bool) {
+	if c.run.timesOut(ctx, succeeded) {
 		c.run.abort(c.node.errorf("client %d had no success for %v with no fault active; last error: %s", c.index, c.run.Recovery, c.lastError.Load()))
 	}
-	c.awaitTick(ctx)
 }
 
 func (c *client) awaitTick(ctx context.Context) { sleep(ctx, tick-c.run.recorder.elapsed()%tick) }
@@ -102,9 +109,7 @@ func (c *client) connect(ctx context.Context) bool {
 	if c.conn != nil {
 		return true
 	}
-	limited, cancel := context.WithTimeout(ctx, c.run.Timeout)
-	defer cancel()
-	conn, err := c.run.Workload.connect(limited, c.node)
+	conn, err := invoke(ctx, c, "connect", func(ctx context.Context) (any, error) { return c.run.Workload.connect(ctx, c.node) })
 	if err != nil {
 		c.logError("connect", err)
 		sleep(ctx, reconnectDelay)
@@ -126,16 +131,36 @@ func (c *client) logError(call string, err error) {
 	c.run.recorder.logf("node %d: process %d: %s: %v", c.node.ID, c.process, call, err)
 }
 
+// invoke calls the user's code under the timeout. If the call hangs, invoke aborts
+// the run and ends the client's goroutine, whose variables the call may still use.
+func invoke[T any](ctx context.Context, c *client, name string, f func(context.Context) (T, error)) (result T, err error) {
+	ctx, cancel := context.WithTimeout(ctx, c.run.Timeout)
+	returned := make(chan struct{})
+	go func() {
+		defer cancel()
+		result, err = f(ctx)
+		close(returned)
+	}()
+	<-ctx.Done()
+	select {
+	case <-returned:
+	case <-time.After(max(c.run.Outage, c.run.Recovery)):
+		c.conn = nil
+		c.hung = fmt.Errorf("client %d hangs in %s: a call must return when its context ends", c.index, name)
+		c.run.abort(errors.New("a client hangs"))
+		runtime.Goexit()
+	}
+	return result, err
+}
+
 // call runs and records an operation. After an error, the client may be
 // disconnected.
 func (c *client) call(ctx context.Context, f string, key, input history.Value, do func(context.Context) (history.Value, error)) error {
 	record := func(t history.EventType, v history.Value) {
 		c.run.recorder.add(history.Event{Type: t, Process: c.process, HasProcess: true, F: f, Key: key, Value: v})
 	}
-	limited, cancel := context.WithTimeout(ctx, c.run.Timeout)
-	defer cancel()
 	record(history.EventInvoke, input)
-	output, err := do(limited)
+	output, err := invoke(ctx, c, f, do)
 	if err == nil {
 		record(history.EventOK, output)
 		c.run.spent.Add(1)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"runtime"
 	"slices"
 	"time"
@@ -35,7 +36,8 @@ type Config struct {
 	// Timeout limits each operation. The default is one second.
 	Timeout time.Duration
 	// Recovery limits how long a client may go without success while no fault is
-	// active. It also limits Init. The default is two minutes.
+	// active. It also limits Init, and the wait for traffic in a Partition. The
+	// default is two minutes.
 	Recovery time.Duration
 
 	// Faults are injected one at a time, in random order. List a fault several
@@ -58,6 +60,7 @@ func (c Config) withDefaults() Config {
 	c.Timeout = cmp.Or(c.Timeout, time.Second)
 	c.Recovery = cmp.Or(c.Recovery, 2*time.Minute)
 	c.Outage = cmp.Or(c.Outage, 2*time.Second)
+	c.Dir = cmp.Or(c.Dir, os.TempDir())
 	c.Seed = cmp.Or(c.Seed, 1+rand.Uint64N(1e9))
 	return c
 }
@@ -73,7 +76,8 @@ func (c Config) validate() error {
 	refuse(c.Workload.err != nil, "%w", c.Workload.err)
 	refuse(c.Nodes < 0 || c.Operations < 0, "%d Nodes and %d Operations: neither may be negative", c.Nodes, c.Operations)
 	refuse(c.Clients < c.Nodes, "%d Clients for %d Nodes: each node needs a client", c.Clients, c.Nodes)
-	refuse(min(c.Timeout, c.Recovery, c.Outage) < 0, "Timeout %v, Recovery %v and Outage %v: none may be negative", c.Timeout, c.Recovery, c.Outage)
+	refuse(min(c.Timeout, c.Recovery, c.Outage) < time.Millisecond,
+		"Timeout %v, Recovery %v and Outage %v: each must be at least 1ms", c.Timeout, c.Recovery, c.Outage)
 	refuse(c.Command == nil && (len(c.Faults) > 0 || c.Init != nil), "Faults or Init without a Command: set Command")
 	for _, f := range c.Faults {
 		refuse(!slices.Contains(allFaults, f), "unknown fault %q: expected one of %q", f, allFaults)

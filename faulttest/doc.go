@@ -23,7 +23,7 @@
 //   - An error means that the outcome is unknown, unless it matches
 //     [ErrNotApplied]. A client must not retry a write of unknown outcome.
 //   - A call must return when its context ends.
-//   - One goroutine uses each client. After an unknown outcome or repeated
+//   - A client gets one call at a time. After an unknown outcome or repeated
 //     errors, the client is closed if it is an [io.Closer], and replaced.
 //
 // # Limits

@@ -2,8 +2,10 @@ package faulttest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/faultnet"
@@ -69,7 +71,7 @@ func (r *run) inject(ctx context.Context, o outage) {
 		p.Pause()
 		heal = p.Resume
 	case Partition:
-		heal = r.isolate(n)
+		heal = r.isolate(ctx, n)
 	}
 	sleep(ctx, o.length)
 	heal()
@@ -94,7 +96,15 @@ func kill(nodes []*Node) (restart func()) {
 	}
 }
 
-func (r *run) isolate(n *Node) (heal func()) {
+// isolate partitions a node from its peers. Healing waits until the partition has
+// held back some traffic.
+func (r *run) isolate(ctx context.Context, n *Node) (heal func()) {
+	if !slices.ContainsFunc(r.nodes, (*Node).hasProxy) {
+		r.abort(errors.New("a Partition without proxies: use Node.ProxyPort in the addresses of peers"))
+	}
+	if err := n.process.Load().Identifiable(); err != nil {
+		r.abort(fmt.Errorf("a Partition cannot work on this system: %w", err))
+	}
 	var routes []faultnet.Route
 	for _, peer := range r.nodes {
 		if peer != n {
@@ -103,10 +113,9 @@ func (r *run) isolate(n *Node) (heal func()) {
 	}
 	reconnect := r.network.Cut(routes...)
 	return func() {
-		reconnect()
-		if !n.proxied.Load() {
-			r.abort(fmt.Errorf("the partition of node %d had no effect, because no proxy has identified a connection with a peer: "+
-				"use Node.ProxyPort, on a system with sock_diag and a readable /proc/PID/fd", n.ID))
+		if r.timesOut(ctx, func() bool { return slices.ContainsFunc(routes, r.network.Holding) }) {
+			r.abort(fmt.Errorf("the partition of node %d held back no traffic for %v: peers must advertise and dial only Node.ProxyPort", n.ID, r.Recovery))
 		}
+		reconnect()
 	}
 }

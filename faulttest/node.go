@@ -34,8 +34,6 @@ type Node struct {
 	process atomic.Pointer[proctree.Process]
 	// starting is held until process is set, because a server may dial before that.
 	starting sync.Mutex
-	// proxied is set once a proxy has connected this node with another.
-	proxied atomic.Bool
 
 	mu             sync.Mutex
 	ports, proxies map[string]string
@@ -75,6 +73,12 @@ func (n *Node) allocate(ports map[string]string, name string, newAddress func() 
 	return ports[name]
 }
 
+func (n *Node) hasProxy() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return len(n.proxies) > 0
+}
+
 // identify returns the node that has dialed a proxy of n. All nodes share that
 // proxy, because a server such as etcd advertises one address to all its peers.
 func (n *Node) identify(c net.Conn) machine.NodeID {
@@ -88,12 +92,7 @@ func (n *Node) identify(c net.Conn) machine.NodeID {
 	if i < 0 {
 		return faultnet.Clients
 	}
-	peer := n.Cluster[i]
-	if peer != n {
-		n.proxied.Store(true)
-		peer.proxied.Store(true)
-	}
-	return machine.NodeID(peer.ID)
+	return machine.NodeID(n.Cluster[i].ID)
 }
 
 // create creates the node's directory and log. The log is unlinked at once, so
@@ -152,9 +151,19 @@ func (n *Node) start() {
 	n.process.Store(p)
 	n.run.watchers.Go(func() {
 		if code := p.Wait(); n.process.Load() == p {
-			n.run.abort(n.errorf("%s exited unexpectedly with code %d", n.args[0], code))
+			n.run.abort(n.errorf("%s %s", n.args[0], describeExit(code)))
 		}
 	})
+}
+
+func describeExit(code int) string {
+	switch code {
+	case -1:
+		return "was ended by a signal that the test did not send"
+	case 0:
+		return "exited with code 0: a server must stay in the foreground"
+	}
+	return fmt.Sprint("exited unexpectedly with code ", code)
 }
 
 func (n *Node) stop() {

@@ -13,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
+
+	"github.com/tenet-go/tenet/internal/faultnet"
 )
 
 func TestMain(m *testing.M) {
@@ -131,13 +133,20 @@ func TestPartitionSeparatesOnlyOneNode(t *testing.T) {
 		return err == nil
 	}
 	require.Eventually(t, func() bool { return reaches(0, 1, time.Minute) && reaches(0, 2, time.Minute) }, time.Minute, tick)
-	heal := r.isolate(r.nodes[0])
+	heal := r.isolate(t.Context(), r.nodes[0])
 	require.False(t, reaches(0, 1, 200*time.Millisecond))
 	require.False(t, reaches(2, 0, 200*time.Millisecond))
 	require.True(t, reaches(1, 2, time.Minute))
 	require.True(t, reaches(0, 0, time.Minute))
 	heal()
 	require.True(t, reaches(0, 1, time.Minute))
+
+	var cause error
+	r.Recovery, r.abort = tick, func(err error) { cause = err }
+	require.NoError(t, r.network.Close())
+	r.network = faultnet.New() // without connections that are still closing
+	r.isolate(t.Context(), r.nodes[0])()
+	require.ErrorContains(t, cause, "held back no traffic")
 }
 
 func TestBrokenSetupFails(t *testing.T) {
@@ -146,6 +155,8 @@ func TestBrokenSetupFails(t *testing.T) {
 		"sh exited unexpectedly with code 3\n| bad flag": func(c *Config) { c.Command = crash },
 		"Init exited with code 3\n| bad flag":            func(c *Config) { c.Init = crash },
 		"executable file not found":                      func(c *Config) { c.Command = func(*Node) []string { return []string{"tenet-no-such-program"} } },
+		"must stay in the foreground":                    func(c *Config) { c.Command = func(*Node) []string { return []string{"true"} } },
+		"the client uses another server":                 func(c *Config) { c.Workload = Register((&store{}).connect) },
 		"use Node.ProxyPort":                             func(c *Config) { c.Nodes, c.Faults = 2, []Fault{Partition} },
 	} {
 		c := servers(t, 1)

@@ -108,7 +108,8 @@ func (r *run) report(p *page.Page) Report {
 		count[op.Status]++
 	}
 	return Report{
-		Verdict: p.Verdict, Reason: strings.TrimSpace(p.Reason + "\n" + p.Explanation), Seed: r.Seed, OK: count[history.OK], Failed: count[history.Fail], Unknown: count[history.Info],
+		Verdict: p.Verdict, Reason: strings.TrimSpace(p.Reason + "\n" + p.Explanation), Seed: r.Seed,
+		OK: count[history.OK], Failed: count[history.Fail], Unknown: count[history.Info],
 		property: r.Workload.property, flags: r.Workload.flags,
 	}
 }
@@ -127,6 +128,7 @@ func describe(p *page.Page, report Report, problem error) {
 }
 
 func (r *run) save(file []byte, p *page.Page) (string, error) {
+	_ = os.MkdirAll(r.Dir, 0o755) // MkdirTemp fails too then
 	dir, err := os.MkdirTemp(r.Dir, "tenet-faulttest-")
 	if err != nil {
 		return "", fmt.Errorf("save the history: %w", err)

@@ -3,6 +3,7 @@ package faulttest
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -25,17 +26,18 @@ func Check(t testing.TB, c Config) {
 // Run runs the workload under the faults, and checks the history. The error is
 // nil only if the run passes, and its text includes the report. When Run returns,
 // all processes have ended and their directories are removed.
-func Run(ctx context.Context, c Config) (Report, error) {
+func Run(ctx context.Context, c Config) (_ Report, err error) {
 	c = c.withDefaults()
 	if err := c.validate(); err != nil {
 		return Report{Verdict: unknown}, err
 	}
 	r := newRun(c)
-	report, err := r.conclude(ctx, r.execute(ctx))
-	for _, n := range r.nodes {
-		err = errors.Join(err, n.remove())
-	}
-	return report, err
+	defer func() {
+		for _, n := range r.nodes {
+			err = errors.Join(err, n.remove())
+		}
+	}()
+	return r.conclude(ctx, r.execute(ctx))
 }
 
 // run is the state of one call of Run.
@@ -49,11 +51,13 @@ type run struct {
 	// abort ends the run early. The first cause is reported.
 	abort    context.CancelCauseFunc
 	watchers sync.WaitGroup
+	// writes counts the successful writes of all clients.
+	writes atomic.Int64
 	generator
 }
 
 func newRun(c Config) *run {
-	r := &run{Config: c, nodes: make([]*Node, c.Nodes), network: faultnet.New(), recorder: &recorder{}}
+	r := &run{Config: c, nodes: make([]*Node, c.Nodes), network: faultnet.New(), recorder: &recorder{start: time.Now()}}
 	for i := range r.nodes {
 		r.nodes[i] = &Node{ID: i + 1, Cluster: r.nodes, run: r, ports: map[string]string{}, proxies: map[string]string{}}
 	}
@@ -72,11 +76,13 @@ func (r *run) execute(ctx context.Context) (err error) {
 		concurrently(r.nodes, (*Node).stop)
 		r.watchers.Wait()
 		err = errors.Join(err, r.network.Close())
+		for _, c := range r.clients {
+			err = errors.Join(err, c.hung)
+		}
 	}()
 	if err := r.startNodes(ctx); err != nil {
 		return err
 	}
-	r.recorder.start = time.Now()
 	r.work(ctx)
 	lastKey := r.key()
 	concurrently(r.clients, func(c *client) { c.readBack(ctx, lastKey) })
@@ -97,6 +103,14 @@ func (r *run) startNodes(ctx context.Context) error {
 			return err
 		}
 		n.args = r.Command(n)
+		if n.ID == 1 {
+			r.recorder.start = time.Now() // the page omits the time of Init
+			// Every client needs its own goroutine: see invoke.
+			concurrently(r.clients[:1], func(c *client) { c.probe(ctx) })
+		}
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
 		n.start()
 	}
 	return nil
@@ -121,17 +135,36 @@ func (r *run) work(ctx context.Context) {
 // injectFaults is paced by the clients' progress, so that a slow machine makes a
 // run longer, but does not leave it with fewer faults.
 func (r *run) injectFaults(ctx context.Context) {
-	shares := (len(r.Faults) + 1) * r.Clients
-	share := int64((r.Operations + shares - 1) / shares)
-	awaitShare := func(c *client) { c.awaitSuccesses(ctx, share) }
-	concurrently(r.clients, awaitShare)
+	r.awaitProgress(ctx)
 	for _, o := range schedule(r.Config) {
 		if ctx.Err() != nil {
 			return
 		}
 		r.inject(ctx, o)
-		concurrently(r.clients, awaitShare)
+		r.awaitProgress(ctx)
 	}
+}
+
+// awaitProgress waits for each client's share of the operations, and for a write.
+// Any client's write counts, because some nodes may be read-only replicas.
+func (r *run) awaitProgress(ctx context.Context) {
+	shares, before := (len(r.Faults)+1)*r.Clients, r.writes.Load()
+	share := int64((r.Operations + shares - 1) / shares)
+	concurrently(r.clients, func(c *client) { c.awaitSuccesses(ctx, share) })
+	if r.timesOut(ctx, func() bool { return r.writes.Load() > before }) {
+		r.abort(fmt.Errorf("no write succeeded for %v with no fault active; last error of client 0: %s", r.Recovery, r.clients[0].lastError.Load()))
+	}
+}
+
+// timesOut polls a condition until it holds or the run ends. It reports whether
+// Recovery has passed first.
+func (r *run) timesOut(ctx context.Context, condition func() bool) bool {
+	for start := time.Now(); ctx.Err() == nil && !condition(); sleep(ctx, tick) {
+		if time.Since(start) > r.Recovery {
+			return true
+		}
+	}
+	return false
 }
 
 func concurrently[T any](all []T, f func(T)) {

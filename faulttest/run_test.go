@@ -6,6 +6,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -34,7 +35,7 @@ var workloads = map[string]func(*store) Workload{
 
 // simulate runs a workload in virtual time.
 func simulate(t *testing.T, w Workload) (report Report, err error) {
-	c := Config{Workload: w, Operations: 600, Recovery: 5 * time.Second, Dir: t.TempDir()}
+	c := Config{Workload: w, Operations: 600, Recovery: 5 * time.Second, Dir: filepath.Join(t.TempDir(), "new")}
 	synctest.Test(t, func(t *testing.T) { report, err = Run(t.Context(), c) })
 	return report, err
 }
@@ -107,6 +108,31 @@ func TestNothingObservedFails(t *testing.T) {
 	r, err := simulate(t, Register(func(context.Context, *Node) (*store, error) { return nil, errors.New("refused") }))
 	require.ErrorContains(t, err, "last error: connect: refused")
 	require.Equal(t, "unknown", r.Verdict)
+}
+
+// failing is a store whose writes call fail instead.
+type failing struct {
+	*store
+	fail func() error
+}
+
+func (f failing) connect(context.Context, *Node) (failing, error) { return f, nil }
+func (f failing) Write(context.Context, int, int) error           { return f.fail() }
+
+func TestReadsAloneAreNotProgress(t *testing.T) {
+	_, err := simulate(t, Register(failing{&store{}, func() error { return io.EOF }}.connect))
+	require.ErrorContains(t, err, "no write succeeded for 5s")
+}
+
+func TestHangingClientFails(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		release := make(chan error)
+		defer close(release)
+		w := Register(failing{&store{}, func() error { return <-release }}.connect)
+		r, err := Run(t.Context(), Config{Workload: w, Recovery: time.Second, Dir: t.TempDir()})
+		require.ErrorContains(t, err, "hangs in write")
+		require.FileExists(t, filepath.Join(r.Dir, pageFile))
+	})
 }
 
 // miscounting stores the right count, but every increment returns 1.

@@ -72,19 +72,28 @@ func ListAppend[C interface {
 		})
 	}
 	random := func(ctx context.Context, c *client, conn C, key int) error {
-		steps := make([]Step, 1+c.random.IntN(maxSteps))
-		for i := range steps {
-			steps[i].Key = max(0, key-c.random.IntN(activeKeys))
-			if c.coin() {
-				steps[i].Append = c.run.uniqueValue()
-			}
-		}
+		return transact(ctx, c, conn, c.randomSteps(key))
+	}
+	write := func(ctx context.Context, c *client, conn C, key int) error {
+		steps := c.randomSteps(key)
+		steps[len(steps)-1].Append = c.run.uniqueValue()
 		return transact(ctx, c, conn, steps)
 	}
 	read := func(ctx context.Context, c *client, conn C, key int) error {
 		return transact(ctx, c, conn, []Step{{Key: key}})
 	}
-	return mix(isolated(level), connect, random, random, read)
+	return mix(isolated(level), connect, write, random, read)
+}
+
+func (c *client) randomSteps(latestKey int) []Step {
+	steps := make([]Step, 1+c.random.IntN(maxSteps))
+	for i := range steps {
+		steps[i].Key = max(0, latestKey-c.random.IntN(activeKeys))
+		if c.coin() {
+			steps[i].Append = c.run.uniqueValue()
+		}
+	}
+	return steps
 }
 
 // readsFromOthers reports whether a list starts with another transaction's element.

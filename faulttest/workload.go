@@ -22,16 +22,16 @@ type operation[C any] func(ctx context.Context, c *client, conn C, key int) erro
 
 // mix returns a workload with equal shares of two operations on the current key.
 // After the faults, final runs on every key.
-func mix[C any](check checker, connect func(context.Context, *Node) (C, error), a, b, final operation[C]) Workload {
+func mix[C any](check checker, connect func(context.Context, *Node) (C, error), write, other, final operation[C]) Workload {
 	return Workload{
 		checker: check,
 		connect: func(ctx context.Context, n *Node) (any, error) { return connect(ctx, n) },
 		step: func(ctx context.Context, c *client) {
-			op := a
-			if c.coin() {
-				op = b
+			if conn, key := c.conn.(C), c.run.key(); c.coin() {
+				_ = other(ctx, c, conn, key) // the history has the outcome
+			} else if write(ctx, c, conn, key) == nil {
+				c.run.writes.Add(1)
 			}
-			_ = op(ctx, c, c.conn.(C), c.run.key()) // the history has the outcome
 		},
 		read: func(ctx context.Context, c *client, key int) error { return final(ctx, c, c.conn.(C), key) },
 	}

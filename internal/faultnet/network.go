@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/machine"
@@ -38,6 +39,7 @@ type link struct {
 	mu    sync.Mutex
 	open  chan struct{} // closed while bytes pass
 	delay time.Duration // of each piece of at most pieceBytes
+	held  atomic.Int64  // pieces that wait for the end of a cut
 }
 
 const pieceBytes = 16 << 10
@@ -65,6 +67,7 @@ func (n *Network) Proxy(to machine.NodeID, target func() string, source func(net
 				return
 			}
 			if err != nil {
+				time.Sleep(10 * time.Millisecond) // descriptors may have run out
 				continue
 			}
 			far, err := net.Dial("tcp", target())
@@ -159,6 +162,13 @@ func (l *link) pass(closed <-chan struct{}) bool {
 	select {
 	case <-open:
 		return true
+	default:
+	}
+	l.held.Add(1)
+	defer l.held.Add(-1)
+	select {
+	case <-open:
+		return true
 	case <-closed:
 		return false
 	}
@@ -175,6 +185,9 @@ func (n *Network) Cut(routes ...Route) (heal func()) {
 	}
 	return func() { close(again) }
 }
+
+// Holding reports whether a cut is holding back traffic on a route.
+func (n *Network) Holding(r Route) bool { return n.link(r).held.Load() > 0 }
 
 // Slow delays all bytes on a route until heal is called.
 func (n *Network) Slow(r Route, delay time.Duration) (heal func()) {

@@ -2,6 +2,7 @@ package proctree
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -23,6 +24,21 @@ func Dialer(c net.Conn, commands []*Process) int {
 		return i
 	}
 	return slices.IndexFunc(commands, func(p *Process) bool { return p != nil && slices.ContainsFunc(descendants(p.supervisor), owns) })
+}
+
+// Identifiable returns an error if [Dialer] cannot recognize the command's connections.
+func (p *Process) Identifiable() error {
+	if _, err := os.Readlink(fmt.Sprintf("/proc/%d/fd/1", p.PID)); errors.Is(err, os.ErrPermission) {
+		return fmt.Errorf("%w: run the test as the server's user, or with CAP_SYS_PTRACE", err)
+	}
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return err
+	}
+	if socketInode(l.Addr().(*net.TCPAddr), &net.TCPAddr{}) == 0 {
+		err = errors.New("sock_diag does not find TCP sockets: use a kernel with CONFIG_INET_DIAG, and allow netlink sockets")
+	}
+	return errors.Join(err, l.Close())
 }
 
 func hasOpen(pid int, file string) bool {

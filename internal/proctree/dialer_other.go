@@ -2,7 +2,13 @@
 
 package proctree
 
-import "net"
+import (
+	"errors"
+	"net"
+)
 
 // Dialer returns -1, because it needs the /proc of Linux.
 func Dialer(net.Conn, []*Process) int { return -1 }
+
+// Identifiable returns an error, because [Dialer] recognizes no connection.
+func (*Process) Identifiable() error { return errors.ErrUnsupported }

@@ -57,6 +57,7 @@ func supervise() {
 	}()
 	code := reapUntil(p.PID)
 	p.send(-p.PID, syscall.SIGKILL)
+	close(p.Done) // its ID is free for reuse
 	for reapEnded() {
 		killDescendants(nil)
 		time.Sleep(pollInterval)
@@ -86,7 +87,7 @@ func startCommand(control io.Reader) (_ *Process, err error) {
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
-	return &Process{PID: cmd.Process.Pid, supervisor: os.Getpid()}, nil
+	return &Process{PID: cmd.Process.Pid, Done: make(chan struct{}), supervisor: os.Getpid()}, nil
 }
 
 // reapUntil reaps children until that one has ended, and returns its exit code.
