@@ -45,6 +45,9 @@ type Node struct {
 	applier *applier.Applier
 	large   proposal.LargeCommands
 
+	// peerChanges counts the connections to other nodes that were made or lost.
+	peerChanges atomic.Uint64
+
 	// receiving is the memory budget of partly received requests. serving
 	// counts the bytes of the requests in progress.
 	receiving *budget

@@ -135,8 +135,10 @@ func (n *Node) show(v view) {
 }
 
 // PeerChanged wakes a quiet machine whose leader or follower has gone or come
-// back.
+// back. The peer may come back with an older release.
 func (n application) PeerChanged(id machine.NodeID) {
+	n.router.Forget(id)
+	n.peerChanges.Add(1)
 	signal(n.comparing.urgent)
 	if v := n.view.Load(); v.leader == id || v.leader == n.config.ID {
 		n.wake(v)

@@ -252,7 +252,7 @@ func (n application) Tell(from machine.NodeID, message []byte) {
 	case forward:
 		n.forwarded(from, m)
 	case forwardAll:
-		n.intake.Admit(m.batch(n.rt.Now(), func(a answerAll) { n.group.Tell(from, a) }))
+		n.intake.Admit(m.batch(n.rt.Now(), responder(&n.peerChanges, func(a machine.Data) { n.group.Tell(from, a) })))
 	case edit:
 		n.leadFor(from, m)
 	case answer:

@@ -3,6 +3,7 @@ package replicated
 import (
 	"encoding/binary"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/wire"
@@ -14,7 +15,7 @@ import (
 
 // A batch needs no new kind of log entry, so only the two ends of a link must know
 // its messages. A forwardAll goes only to a node that has announced readsBatches, and an
-// answerAll only in response to one.
+// answerAll only in response to one. Both hold only for the present connection.
 
 // readsBatches announces that its sender understands tagForwardAll. Other nodes and
 // clients ignore it, like readsTimeouts.
@@ -98,6 +99,21 @@ func (f forwardAll) batch(now time.Time, respond func(answerAll)) *proposal.Batc
 		}
 	}
 	return b
+}
+
+// responder returns the function that responds to a node's forwardAll. Once a
+// connection has changed, it sends single answers, which all releases read.
+func responder(peerChanges *atomic.Uint64, send func(machine.Data)) func(answerAll) {
+	seen := peerChanges.Load()
+	return func(a answerAll) {
+		if peerChanges.Load() == seen {
+			send(a)
+			return
+		}
+		for i, o := range a.outcomes {
+			send(answer{a.id + machine.RequestID(i), o})
+		}
+	}
 }
 
 // AppendTo appends the encoding to b.

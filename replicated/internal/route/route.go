@@ -113,6 +113,16 @@ func (r *Router) Announce(from machine.NodeID, reads Features) {
 	}
 }
 
+// Forget drops the announcements of a node whose connection was lost or replaced.
+// The node may have restarted, long before this one learns of another term.
+func (r *Router) Forget(id machine.NodeID) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if id == r.leader {
+		r.reads = 0
+	}
+}
+
 // Observe takes the leader, which is 0 if there is none or the node has stopped. It
 // must be called for each change, and regularly while batches are pending.
 func (r *Router) Observe(leader machine.NodeID, term uint64) {
