@@ -160,17 +160,17 @@ func (b *Batcher) enqueue(w *caller) bool {
 }
 
 // complete wakes the callers that have waited only for these calls, which must not be
-// used afterwards.
+// used afterwards. It overwrites calls.
 func (b *Batcher) complete(calls ...*call) {
-	callers := make([]*caller, 0, 16)
+	last := calls[:0] // of each caller
 	for _, c := range calls {
-		if w := c.caller; w.pending.Add(-1) == 0 {
-			callers = append(callers, w)
+		if c.caller.pending.Add(-1) == 0 {
+			last = append(last, c)
 		}
 	}
-	b.waking.Add(int64(len(callers)))
-	for _, w := range callers {
-		w.done <- struct{}{}
+	b.waking.Add(int64(len(last)))
+	for _, c := range last {
+		c.caller.done <- struct{}{}
 	}
 }
 
