@@ -95,12 +95,13 @@ func MultiPaxos(c LogConfig) (replog.Protocol, error) {
 	return multipaxos.New(config)
 }
 
-// proposer returns the function that makes one request of up to limit entries.
+// proposer returns the function that makes one request of up to limit entries. A
+// custom log that rewrites its proposals gets them one by one.
 func proposer(log replog.Protocol) (propose func(entries []string) machine.Op, limit int) {
-	switch log.Propose("").(type) {
-	case raft.Propose:
+	switch log.Propose(proposal.Probe) {
+	case raft.Propose{Data: proposal.Probe}:
 		return func(entries []string) machine.Op { return raft.ProposeAll{Data: entries} }, proposal.MaxEntries
-	case multipaxos.Propose:
+	case multipaxos.Propose{Data: proposal.Probe}:
 		return func(entries []string) machine.Op { return multipaxos.ProposeAll{Data: entries} }, proposal.MaxEntries
 	}
 	return func(entries []string) machine.Op { return log.Propose(entries[0]) }, 1

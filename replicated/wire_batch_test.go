@@ -4,16 +4,19 @@ import (
 	"math"
 	"net"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 func TestAnOlderNodeGetsABatchAsSingleForwards(t *testing.T) {
@@ -26,6 +29,33 @@ func TestAnOlderNodeGetsABatchAsSingleForwards(t *testing.T) {
 	m, err := decode(all[0].AppendTo(nil))
 	require.NoError(t, err)
 	require.Equal(t, b.Deadlines, m.(forwardAll).batch(now, nil).Deadlines)
+}
+
+func TestANodeThatMayHaveRestartedGetsSingleAnswers(t *testing.T) {
+	var peerChanges atomic.Uint64
+	var sent []machine.Data
+	respond := responder(&peerChanges, func(m machine.Data) { sent = append(sent, m) })
+	outcomes := []rsm.Outcome{{Result: "a"}, {Result: "b"}}
+	respond(answerAll{8, outcomes})
+	peerChanges.Add(1)
+	respond(answerAll{10, outcomes})
+	require.Equal(t, []machine.Data{answerAll{8, outcomes}, answer{10, outcomes[0]}, answer{11, outcomes[1]}}, sent)
+}
+
+// prefixing is a custom log that wraps Raft.
+type prefixing struct {
+	replog.Protocol
+	prefix string
+}
+
+func (p prefixing) Propose(data string) machine.Op { return raft.Propose{Data: p.prefix + data} }
+
+func TestALogThatRewritesProposalsSeesEachEntry(t *testing.T) {
+	_, limit := proposer(prefixing{})
+	require.Equal(t, proposal.MaxEntries, limit)
+	propose, limit := proposer(prefixing{prefix: "p"})
+	require.Equal(t, 1, limit)
+	require.Equal(t, raft.Propose{Data: "pa"}, propose([]string{"a"}))
 }
 
 func TestLargeResultsOfABatchGoInSeveralMessages(t *testing.T) {

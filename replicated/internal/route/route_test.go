@@ -86,6 +86,11 @@ func TestFeaturesHoldOnlyForTheLeaderThatAnnouncedThem(t *testing.T) {
 	require.Zero(t, reads(3, 0))
 	n.Announce(3, Batches)
 	require.Zero(t, reads(3, 1))
+	n.Announce(3, Batches)
+	n.Forget(2)
+	require.Equal(t, Batches, reads(3, 1))
+	n.Forget(3)
+	require.Zero(t, reads(3, 1))
 }
 
 func TestABatchIsLostOnlyIfItsProbeOvertakesIt(t *testing.T) {
