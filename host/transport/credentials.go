@@ -46,6 +46,10 @@ type TLS struct {
 	// that it has reached a node. Each end decides for itself, so a cluster can
 	// switch one node at a time. See docs/operate/certificates.md.
 	Roles bool
+	// ClientCert and ClientKey, if set, are the PEM files that this end presents
+	// when it dials, also with Load. Cert then needs to be valid only for server
+	// authentication. While these files are invalid, dialing fails.
+	ClientCert, ClientKey string
 
 	mu   sync.Mutex
 	last *credentials
@@ -63,8 +67,24 @@ func (c *TLS) check() error {
 	if c.Load == nil && (c.Cert == "" || c.Key == "" || c.CA == "") {
 		return errors.New("the files Cert, Key and CA (flags -cert, -key and -ca) are all required, unless Load is set")
 	}
-	_, err := c.await(context.Background())
+	now, err := c.await(context.Background())
+	if err != nil {
+		return err
+	}
+	_, err = c.clientCertificate(now)
 	return err
+}
+
+// clientCertificate returns the certificate for an outgoing connection.
+func (c *TLS) clientCertificate(now *credentials) (tls.Certificate, error) {
+	if c.ClientCert == "" && c.ClientKey == "" {
+		return now.own, nil
+	}
+	own, err := tls.LoadX509KeyPair(c.ClientCert, c.ClientKey)
+	if err != nil {
+		return own, fmt.Errorf("read the client certificate %q with the key %q: %w", c.ClientCert, c.ClientKey, err)
+	}
+	return own, nil
 }
 
 // await is like load, but waits for a replacement of the files to finish if
@@ -126,9 +146,13 @@ func (c *TLS) client(ctx context.Context, raw net.Conn) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
+	own, err := c.clientCertificate(now)
+	if err != nil {
+		return nil, err
+	}
 	conn := tls.Client(raw, &tls.Config{
 		MinVersion:   tls.VersionTLS13,
-		Certificates: []tls.Certificate{now.own},
+		Certificates: []tls.Certificate{own},
 		// Package tls cannot verify the chain without the name of the host, so
 		// it is done here.
 		InsecureSkipVerify: true,
