@@ -51,8 +51,14 @@ func (s *snapshot) Send(sink kvsnapshot.Sink) error {
 			}
 		}
 	}
-	for p := range state.changes(state.compacted, all) {
-		if err := sink.Change(kvsnapshot.Pair(*p)); err != nil {
+	return s.SendChanges(sink.Change)
+}
+
+// SendChanges is the last part of Send.
+func (s *snapshot) SendChanges(change func(kvsnapshot.Pair) error) error {
+	state := &s.keys.state
+	for p := range state.changes(state.compacted, Span{End: Last}) {
+		if err := change(kvsnapshot.Pair(*p)); err != nil {
 			return err
 		}
 	}

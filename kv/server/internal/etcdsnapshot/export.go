@@ -27,6 +27,7 @@ type Store interface {
 	kvsnapshot.Source
 	io.Closer
 	Keys() *kv.Frozen
+	SendChanges(func(kvsnapshot.Pair) error) error
 }
 
 // File is the database of a snapshot file, which is generated from the store
@@ -71,7 +72,11 @@ func (f *File) prepare(table *meta.Table) (err error) {
 	for _, records := range f.buckets {
 		slices.SortFunc(records, func(a, b record) int { return bytes.Compare(a.key, b.key) })
 	}
-	blank := func(_ string, size uint64) ([]byte, error) { return make([]byte, size), nil }
+	var zeros []byte
+	blank := func(_ string, size uint64) ([]byte, error) {
+		zeros = slices.Grow(zeros, int(size))
+		return zeros[:size], nil
+	}
 	f.layout, err = f.writeBuckets(&pageWriter{out: &f.progress, next: firstNodeID}, blank)
 	return err
 }
@@ -138,7 +143,7 @@ func (f *File) writeVersions(w *versionWriter, load baseLoader) error {
 	if err != nil {
 		return err
 	}
-	if err := f.store.Send(w); err != nil || f.head.Revision <= max(w.latest, 1) {
+	if err := f.store.SendChanges(w.change); err != nil || f.head.Revision <= max(w.latest, 1) {
 		return err
 	}
 	// etcdutl takes the revision from the last entry. This mark is the one that
@@ -197,8 +202,7 @@ func (x indexer) Base(p kvsnapshot.Pair) error {
 
 func (indexer) Change(kvsnapshot.Pair) error { return errIndexed }
 
-// versionWriter fills the bucket "key". As a kvsnapshot.Sink it takes only the
-// changes, which arrive in revision order.
+// versionWriter fills the bucket "key", in revision order.
 type versionWriter struct {
 	bucket *tree
 	// count serves as the sub-revision, which only has to increase within a revision.
@@ -210,11 +214,7 @@ func (w *versionWriter) put(revision uint64, deleted bool, value []byte) error {
 	return w.bucket.put(revisionKey(revision, w.count, deleted), value)
 }
 
-func (*versionWriter) Header(kvsnapshot.Header) error { return nil }
-func (*versionWriter) Lease(kvsnapshot.Lease) error   { return nil }
-func (*versionWriter) Base(kvsnapshot.Pair) error     { return nil }
-
-func (w *versionWriter) Change(p kvsnapshot.Pair) error {
+func (w *versionWriter) change(p kvsnapshot.Pair) error {
 	m := keyValue(p)
 	if p.Version == 0 {
 		m = &mvccpb.KeyValue{Key: m.Key}

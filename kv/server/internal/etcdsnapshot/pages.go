@@ -95,7 +95,7 @@ type tree struct {
 	buffer  []byte
 }
 
-// put takes ownership of key and value.
+// put retains key and value, and does not modify them.
 func (t *tree) put(key, value []byte) error {
 	t.add(element{record: record{key, value}})
 	return t.pages.err
