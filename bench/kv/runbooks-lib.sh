@@ -60,7 +60,7 @@ add() {
 }
 
 sign() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$1" -keyout "$1.key" -out "$1.crt" "${@:2}"; }
-issue() { sign "$1" -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE -addext "subjectAltName=$2"; }
+issue() { sign "$1" -CA ca.crt -CAkey ca.key -addext basicConstraints=CA:FALSE -addext "subjectAltName=$2" "${@:3}"; }
 certificates() {
   sign ca
   for name; do issue "$name" IP:127.0.0.1,DNS:localhost; done

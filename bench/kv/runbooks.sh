@@ -4,7 +4,7 @@
 #
 #   bench/kv/runbooks.sh [RUNBOOK...]     # SERVERS=tenet-kv skips the control; BIN names a directory that has the four programs
 set -uo pipefail
-runbooks=(clustering discovery configuration client_tls peer_tls automatic_tls authentication maintenance monitoring
+runbooks=(clustering discovery configuration client_tls peer_tls two_peer_certificates automatic_tls authentication jwt maintenance monitoring
   reconfiguration failures corruption restore force_new_cluster proxies kubernetes descriptors)
 here=$(cd "$(dirname "$0")" && pwd) work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -101,6 +101,13 @@ peer_tls() {
   roll
 }
 
+two_peer_certificates() {
+  sign ca
+  for end in server client; do issue $end IP:127.0.0.1 -addext extendedKeyUsage=${end}Auth; done
+  peers=https
+  cluster --peer-{client-cert-auth,trusted-ca-file=ca.crt,cert-file=server.crt,key-file=server.key,client-cert-file=client.crt,client-key-file=client.key}
+}
+
 automatic_tls() {
   clients=https peers=https
   export ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true
@@ -133,6 +140,19 @@ authentication() {
   ctl 1 user delete bob
   ctl 1 role delete reader
   ctl 1 --user root:secret auth disable
+}
+
+jwt() {
+  openssl genrsa -out jwt.key 2048
+  openssl rsa -in jwt.key -pubout -out jwt.pub
+  single --auth-token jwt,pub-key=jwt.pub,priv-key=jwt.key,sign-method=RS512,ttl=10m --bcrypt-cost 4
+  ctl 1 user add root:secret
+  ctl 1 auth enable
+  token=$(web "$(client 1)/v3/auth/authenticate" -d '{"name":"root","password":"secret"}' | grep -o 'eyJ[^"]*')
+  prints kept ctl 1 --auth-jwt-token "$token" get a
+  for role in first second; do ctl 1 --auth-jwt-token "$token" role add $role; done
+  fails 'revision of auth store is old' ctl 1 --auth-jwt-token "$token" get a
+  prints kept ctl 1 --user root:secret get a
 }
 
 maintenance() {
@@ -172,13 +192,14 @@ monitoring() {
 }
 
 reconfiguration() {
-  cluster
+  cluster --max-learners 1
   ctl 1 member update "$(id 3)" --peer-urls "$(peer 5)"
   stop 3
   launch 3 --listen-peer-urls "$(peer 5)" --initial-advertise-peer-urls "$(peer 5)" --advertise-client-urls "$(client 5)"
   serves 3
   await prints "m3, $(peer 5), $(client 5)" ctl 1 member list
   await ctl 1 member add m4 --peer-urls "$(peer 4)" --learner >added
+  fails 'too many learner' ctl 1 member add m6 --peer-urls "$(peer 6)" --learner
   fails 'in sync with leader' ctl 1 member promote "$(id 4)"
   join 4
   await ctl 1 member promote "$(id 4)"

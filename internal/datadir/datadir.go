@@ -17,10 +17,10 @@ const ErasedFile = "NODE-ERASED"
 
 // The exact names that packages host, wal and blob create. INCOMPLETE-N is not
 // listed: it describes the application's database, which outlives the node.
-// LEGACY-CLUSTER-ID is kv/server's addition to the identity.
+// LEGACY-CLUSTER-ID and FORCED-NEW-CLUSTER are kv/server's additions to the identity.
 var (
 	identityFile = regexp.MustCompile(`^IDENTITY(\.copy)?(\.new)?$`)
-	topFile      = regexp.MustCompile(`^((IDENTITY|PEERS|ADDRESSES|NODE-(SETTINGS|GROUPS|HISTORY))(\.copy)?|LEGACY-CLUSTER-ID|(QUARANTINE|DISCARDED)-\d+)(\.new)?$`)
+	topFile      = regexp.MustCompile(`^((IDENTITY|PEERS|ADDRESSES|NODE-(SETTINGS|GROUPS|HISTORY))(\.copy)?|LEGACY-CLUSTER-ID|FORCED-NEW-CLUSTER|(QUARANTINE|DISCARDED)-\d+)(\.new)?$`)
 	logFile      = regexp.MustCompile(`^([0-9a-f]{8}\.(wal|spare)|new)$`)
 	blobFile     = regexp.MustCompile(`^([0-9a-f]{16}-[0-9a-f]{16}-[0-9a-f]+\.(blob|part|note|note\.new)|\d+\.writing)$`)
 	blobFolder   = regexp.MustCompile(`^blobs-\d+$`)

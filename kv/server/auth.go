@@ -24,9 +24,15 @@ type accounts struct {
 	*Server
 }
 
+func (c *Config) newTokens() (auth.Tokens, error) {
+	if c.JWT != "" {
+		return auth.JWT(c.JWT)
+	}
+	return auth.Simple(cmp.Or(c.TokenTTL, 5*time.Minute)), nil
+}
+
 // startAuth registers the Auth service, and logs when Auth is enabled or disabled.
 func (s *Server) startAuth() {
-	s.access.expiry.TTL = cmp.Or(s.config.TokenTTL, 5*time.Minute)
 	s.access.hasher = auth.NewHasher(cmp.Or(s.config.BcryptCost, 10), max(runtime.GOMAXPROCS(0)/4, 1))
 	pb.RegisterAuthServer(s.grpc, accounts{Server: s})
 	log, enabled := s.config.Node.Logger, false
@@ -97,7 +103,8 @@ func (s accounts) Authenticate(ctx context.Context, r *pb.AuthenticateRequest) (
 	if err := s.access.hasher.Check(ctx, rules.State, r.Name, r.Password); err != nil {
 		return nil, err
 	}
-	return &pb.AuthenticateResponse{Header: s.header(s.revision()), Token: rules.Token(r.Name, time.Now())}, nil
+	token, err := s.access.tokens.Issue(rules.State, r.Name, time.Now())
+	return &pb.AuthenticateResponse{Header: s.header(s.revision()), Token: token}, err
 }
 
 func (s accounts) AuthStatus(ctx context.Context, _ *pb.AuthStatusRequest) (*pb.AuthStatusResponse, error) {

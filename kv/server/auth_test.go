@@ -177,11 +177,12 @@ func TestEtcdsClientResumesOnlyThePermittedWatches(t *testing.T) {
 }
 
 func TestTokensExpireWithoutUse(t *testing.T) {
-	withAuth(t, func(t *testing.T, c *three, conn *clientv3.Client, root, ann context.Context) {
+	simulate(t, Config{BcryptCost: 4, TokenTTL: 3 * time.Second}, func(t *testing.T, c *three) {
+		ctx, conn := t.Context(), c.dial(c.leader)
+		addAccounts(ctx, conn)
+		must(conn.AuthEnable(ctx))
+		root, ann := login(ctx, conn, "root"), login(ctx, conn, "ann")
 		watch := watchKey(root, conn, "a")
-		for _, s := range c.servers {
-			s.access.expiry.TTL = 3 * time.Second
-		}
 		for range 3 {
 			time.Sleep(2 * time.Second) // of virtual time
 			must(conn.Put(ann, "a", ""))

@@ -43,6 +43,10 @@ const (
 	needNothing
 )
 
+func (n need) administrative() bool {
+	return n == needAdmin || n == needLocalAdmin || n == needKnownAdmin
+}
+
 var needs = map[string]need{
 	pb.KV_Range_FullMethodName:                    needUser,
 	pb.KV_RangeStream_FullMethodName:              needLatestUser,
@@ -97,16 +101,14 @@ func (s *Server) enter(ctx context.Context, n need) (*rules, error) {
 		r = s.rules()
 	}
 	u := s.identify(ctx, r)
-	if u.unknown != nil || !u.admin && (n == needAdmin || n == needLocalAdmin || n == needKnownAdmin) {
+	if u.unknown != nil || !u.admin && n.administrative() {
 		return r, u.denial()
 	}
 	if !r.Enabled {
 		return r, nil
 	}
 	if token := token(ctx); token != "" {
-		if _, issued := r.Verify(token); !s.access.expiry.Use(token, issued, time.Now()) {
-			return r, rpctypes.ErrGRPCInvalidAuthToken
-		}
+		return r, s.access.tokens.Admit(r.State, token, time.Now(), n.administrative())
 	}
 	return r, nil
 }

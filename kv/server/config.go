@@ -63,8 +63,9 @@ type Config struct {
 	// ClientHosts, if not empty, lists DNS names and IP addresses, one of which
 	// each client certificate must have. It requires TLS.CA.
 	ClientHosts []string
-	// ClientCRL and PeerCRL are files of revoked certificates, which are reloaded
-	// like those of TLS. They require that port's CA. The peer port applies both.
+	// ClientCRL and PeerCRL are files of revoked certificates, which are read for
+	// each connection. While a file is invalid, its port rejects new connections.
+	// They require that port's CA. A peer port that is open to clients applies both.
 	ClientCRL, PeerCRL string
 	// Permissions restricts the keys that each user may access. It requires
 	// TLS.CA and should be the same on all servers. nil gives every client full
@@ -76,6 +77,10 @@ type Config struct {
 	// TokenTTL is how long a token of the Auth service stays valid without use.
 	// 0 means 5 minutes, as in etcd.
 	TokenTTL time.Duration
+	// JWT, if not empty, makes the Auth service use JSON Web Tokens, to which
+	// TokenTTL does not apply. It has the options of etcd's --auth-token, such as
+	// "sign-method=RS256,priv-key=FILE,ttl=5m", and must be equal on all servers.
+	JWT string
 	// BcryptCost is the cost of new password hashes, from 4 to 16. 0 means 10, as
 	// in etcd.
 	BcryptCost int
@@ -110,6 +115,9 @@ type Config struct {
 	// MaxOps is the maximum number of conditions or operations in a transaction,
 	// up to kv.MaxOps. 0 means 128, as in etcd.
 	MaxOps int
+	// MaxLearners is the number of learners at which MemberAdd rejects another.
+	// 0 means no limit, and a negative value allows none.
+	MaxLearners int
 	// Progress is the interval between progress notifications to idle watchers
 	// that request them. 0 means 10 minutes, as in etcd.
 	Progress time.Duration
@@ -175,6 +183,12 @@ func (c *Config) complete() error {
 	}
 	if len(wrong) > 0 {
 		return fmt.Errorf("kv server: configuration: %w", errors.Join(wrong...))
+	}
+	if c.TLS.CA != "" && c.Node.TLS == nil {
+		c.Node.Logger.Warn("clients need certificates, but the peer port does not: every process that reaches it has full access; set a peer CA")
+	}
+	if c.HTTP.Debug != nil {
+		c.Node.Logger.Warn("the client ports serve /debug/ without checking users")
 	}
 	if c.Memory != (kv.Limits{}) {
 		c.Memory = kv.Limits{Total: cmp.Or(c.Memory.Total, kv.DefaultLimits.Total), History: cmp.Or(c.Memory.History, kv.DefaultLimits.History)}

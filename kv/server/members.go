@@ -215,6 +215,9 @@ func (s cluster) MemberAdd(ctx context.Context, r *pb.MemberAddRequest) (*pb.Mem
 			if added.Address, err = s.freeAddress(r.PeerURLs, 0); err != nil {
 				return nil, err
 			}
+			if limit := s.config.MaxLearners; r.IsLearner && limit != 0 && s.countLearners(t) >= limit {
+				return nil, rpctypes.ErrGRPCTooManyLearners
+			}
 			last, _ := strconv.ParseUint(t.Get(lastAddedKey), 10, 32) // 0 at first
 			for taken := true; taken; last = uint64(added.ID) {
 				added.ID = max(machine.NodeID(last+1), member.FirstAddedID)
@@ -236,6 +239,16 @@ func (s cluster) MemberAdd(ctx context.Context, r *pb.MemberAddRequest) (*pb.Mem
 		Header: s.header(s.revision()), Members: s.members(),
 		Member: &pb.Member{ID: uint64(added.ID), PeerURLs: r.PeerURLs, IsLearner: r.IsLearner},
 	}, nil
+}
+
+// countLearners leaves out the members that were added as voters.
+func (s *Server) countLearners(t *meta.Table) (n int) {
+	for _, m := range s.node.Members() {
+		if r, _ := readMember(t, m.ID); m.Kind == replicated.Learner && !r.Promote {
+			n++
+		}
+	}
+	return n
 }
 
 // addClaimed adds a member that has claimed its address. Requests at different

@@ -46,6 +46,16 @@ func TestMemberChanges(t *testing.T) {
 	})
 }
 
+func TestLearnerLimit(t *testing.T) {
+	simulate(t, Config{MaxLearners: 1}, func(t *testing.T, c *three) {
+		ctx, conn := t.Context(), c.dial(c.follower)
+		must(conn.MemberAdd(ctx, []string{"http://node4:2380"}))
+		must(conn.MemberAddAsLearner(ctx, []string{"http://node5:2380"}))
+		require.ErrorIs(t, failure(conn.MemberAddAsLearner(ctx, []string{"http://node6:2380"})), rpctypes.ErrTooManyLearners)
+		must(conn.MemberAdd(ctx, []string{"http://node6:2380"}))
+	})
+}
+
 // The leader dies as soon as a server reports the third voter.
 func TestAReportedVoterCounts(t *testing.T) {
 	for _, log := range []string{"raft", "multipaxos"} {

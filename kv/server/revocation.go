@@ -1,6 +1,7 @@
 package server
 
 import (
+	"bytes"
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
@@ -32,18 +33,34 @@ func readRevocations(file string) (all revocations, err error) {
 		}
 		all = append(all, list)
 	}
+	if len(all) < bytes.Count(text, []byte("-----BEGIN")) { // pem.Decode skips such blocks
+		return nil, fmt.Errorf("the CRL file %s has a truncated or malformed PEM block", file)
+	}
 	return all, nil
+}
+
+// has reports whether a certificate is revoked. As in etcd, its serial number
+// decides. Different issuers may use the same numbers, so the issuer must match
+// too if the certificate is a CA's, or if there are several lists.
+func (all revocations) has(c *x509.Certificate) bool {
+	for _, list := range all {
+		if (c.IsCA || len(all) > 1) && c.Issuer.String() != list.Issuer.String() {
+			continue
+		}
+		for _, entry := range list.RevokedCertificateEntries {
+			if c.SerialNumber.Cmp(entry.SerialNumber) == 0 {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // check rejects a chain with a revoked certificate.
 func (all revocations) check(chain []*x509.Certificate) error {
-	for _, list := range all {
-		for _, entry := range list.RevokedCertificateEntries {
-			for _, c := range chain {
-				if c.SerialNumber.Cmp(entry.SerialNumber) == 0 && c.Issuer.String() == list.Issuer.String() {
-					return fmt.Errorf("the certificate %.100q is revoked", c.Subject.CommonName)
-				}
-			}
+	for _, c := range chain {
+		if all.has(c) {
+			return fmt.Errorf("the certificate %.100q is revoked", c.Subject.CommonName)
 		}
 	}
 	return nil

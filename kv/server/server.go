@@ -93,6 +93,10 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 	if err != nil {
 		return nil, fmt.Errorf("kv server: %w", err)
 	}
+	tokens, err := c.newTokens()
+	if err != nil {
+		return nil, fmt.Errorf("kv server: JWT (flag --auth-token): %w", err)
+	}
 	c.Node.TLS = ring.forPeers()
 	given := c.Listener
 	ports, err := c.listen()
@@ -110,6 +114,7 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 		c.ClientURLs = []string{c.advertisedURL(ports[0])}
 	}
 	s := &Server{config: c, meta: meta.NewReplica(), ready: make(chan struct{})}
+	s.access.tokens = tokens
 	s.exporting = make(chan struct{}, 1)
 	s.updating = make(chan struct{}, 1)
 	s.keyring, s.reconfiguring = ring, make(chan struct{}, 1)

@@ -51,10 +51,11 @@ func (s cluster) Snapshot(_ *pb.SnapshotRequest, stream pb.Maintenance_SnapshotS
 	return blame(ctx, err)
 }
 
-// catchUpForBackup settles for the local state if there is no majority.
+// catchUpForBackup settles for the local state if there is no majority. A member
+// that knows a leader is only slow or behind, and fails instead.
 func (s *Server) catchUpForBackup(ctx context.Context) error {
 	err := s.catchUp(ctx)
-	if err == nil || ctx.Err() != nil {
+	if leader, _ := s.node.Leader(); err == nil || ctx.Err() != nil || leader != 0 {
 		return err
 	}
 	select {

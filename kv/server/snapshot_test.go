@@ -47,6 +47,15 @@ func TestSnapshotOfTheLastMember(t *testing.T) {
 	})
 }
 
+func TestSnapshotOfTheLastLeader(t *testing.T) {
+	simulate(t, Config{}, func(t *testing.T, c *three) {
+		conn := c.dial(c.leader)
+		must(conn.Put(t.Context(), "a", "the value"))
+		c.isolate(c.leader)
+		require.Contains(t, must(saveSnapshot(t, conn)), "the value")
+	})
+}
+
 func TestNoSnapshotBeforeTheMemberHasCaughtUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, config := unstarted(t, Config{})

@@ -93,7 +93,6 @@ type port struct {
 	own         tls.Certificate
 	authorities []*x509.Certificate
 	pool        *x509.CertPool
-	revoked     revocations
 }
 
 func readPort(cert, key, ca string) (p port, err error) {
@@ -137,6 +136,11 @@ func (c *Config) newKeyring() (*keyring, error) {
 		clientNames: PeerNames{Hosts: c.ClientHosts}, clientCRL: c.ClientCRL, peerCRL: c.PeerCRL,
 		shared: c.Permissions == nil && len(c.ClientHosts) == 0,
 	}
+	for _, file := range []string{k.clientCRL, k.peerCRL} {
+		if _, err := readRevocations(file); err != nil {
+			return nil, err
+		}
+	}
 	now, err := k.read(awaitPort)
 	if err == nil {
 		k.last = now
@@ -155,16 +159,10 @@ func (k *keyring) read(readPort func(cert, key, ca string) (port, error)) (_ *po
 	if k.clients != (TLS{}) {
 		p.clients, err = readPort(k.clients.Cert, k.clients.Key, k.clients.CA)
 	}
-	if err == nil {
-		p.clients.revoked, err = readRevocations(k.clientCRL)
-	}
 	if err != nil || !k.guardsPeers() {
 		return &p, err
 	}
 	if p.peers, err = readPort(k.peers.Cert, k.peers.Key, k.peers.CA); err != nil {
-		return nil, err
-	}
-	if p.peers.revoked, err = readRevocations(k.peerCRL); err != nil {
 		return nil, err
 	}
 	overlap := p.overlap()
@@ -172,22 +170,36 @@ func (k *keyring) read(readPort func(cert, key, ca string) (port, error)) (_ *po
 		return nil, fmt.Errorf("clients of the CA %q in %s could use the peer port, which trusts %s and gives access to all keys: %s",
 			overlap.Subject, k.clients.CA, k.peers.CA, sharedCARemedy)
 	}
+	return &p, nil
+}
+
+// peerPool returns the CAs of the peer port, constrained by names and CRLs.
+func (k *keyring) peerPool(p *ports) *x509.CertPool {
+	pool, overlap := x509.NewCertPool(), p.overlap()
+	var revokedClients revocations
+	revoked, err := readRevocations(k.peerCRL)
+	if err == nil && p.shared {
+		revokedClients, err = readRevocations(k.clientCRL)
+	}
+	if err != nil { // if it were returned, the transport would use the previous pool
+		k.logger.Error("rejecting new peer connections", "error", err)
+		return pool
+	}
 	check := func(chain []*x509.Certificate) error {
-		if err := cmp.Or(k.names.check(chain[0]), p.peers.revoked.check(chain), p.clients.revoked.check(chain)); err != nil || overlap != nil {
+		if err := cmp.Or(k.names.check(chain[0]), revoked.check(chain), revokedClients.check(chain)); err != nil || overlap != nil {
 			return err
 		}
 		// A longer chain between the two CAs is in neither file, so it can only be
 		// detected in the handshake.
 		return p.refuseClients(chain)
 	}
-	p.peers.pool = x509.NewCertPool()
 	for _, ofPeers := range p.peers.authorities {
 		// Constraints do not apply to a certificate that is itself in the pool.
-		if (ofPeers.IsCA || k.names.check(ofPeers) == nil) && p.peers.revoked.check([]*x509.Certificate{ofPeers}) == nil {
-			p.peers.pool.AddCertWithConstraint(ofPeers, check)
+		if (ofPeers.IsCA || k.names.check(ofPeers) == nil) && !revoked.has(ofPeers) && !revokedClients.has(ofPeers) {
+			pool.AddCertWithConstraint(ofPeers, check)
 		}
 	}
-	return &p, nil
+	return pool
 }
 
 // overlap returns a client CA that is a peer CA or is signed by one, or nil.
@@ -244,7 +256,8 @@ func (k *keyring) forClients(protocols []string) *tls.Config {
 		if k.clients.CA != "" {
 			c.ClientAuth, c.ClientCAs = tls.RequireAndVerifyClientCert, now.clients.pool
 			c.VerifyPeerCertificate = func(_ [][]byte, chains [][]*x509.Certificate) error {
-				return cmp.Or(k.clientNames.check(chains[0][0]), now.clients.revoked.check(slices.Concat(chains...)))
+				revoked, err := readRevocations(k.clientCRL)
+				return cmp.Or(err, k.clientNames.check(chains[0][0]), revoked.check(slices.Concat(chains...)))
 			}
 		}
 		if k.adjust != nil {
@@ -264,7 +277,7 @@ func (k *keyring) forPeers() *replicated.TLS {
 		if err != nil {
 			return tls.Certificate{}, nil, err
 		}
-		return now.peers.own, now.peers.pool, nil
+		return now.peers.own, k.peerPool(now), nil
 	}
 	return peers
 }

@@ -26,13 +26,13 @@ type certificate struct {
 	cert, key string
 }
 
-// issue makes a certificate that is good for everything. Without a parent, it signs
-// itself.
-func issue(t *testing.T, name string, parent *certificate) *certificate {
+// issue makes a certificate that is good for everything, unless usages are given.
+// Without a parent, it signs itself.
+func issue(t *testing.T, name string, parent *certificate, usages ...x509.ExtKeyUsage) *certificate {
 	public, private, err := ed25519.GenerateKey(nil)
 	require.NoError(t, err)
 	template := &x509.Certificate{
-		Subject: pkix.Name{CommonName: name}, DNSNames: []string{"node1", "node2", "node3"},
+		Subject: pkix.Name{CommonName: name}, DNSNames: []string{"node1", "node2", "node3"}, ExtKeyUsage: usages,
 		NotBefore: time.Unix(0, 0), NotAfter: time.Now().AddDate(1, 0, 0), IsCA: true, BasicConstraintsValid: true,
 	}
 	if parent == nil {
@@ -206,9 +206,28 @@ func TestRevokedCertificates(t *testing.T) {
 		get := func() error { return failure(c.dialTLS(s.showing(ann), c.leader).Get(within(t, time.Second), "a")) }
 		require.NoError(t, get())
 		require.NoError(t, s.dialPeers(c, operator))
+
+		require.NoError(t, os.Truncate(s.ClientCRL, 10))
+		require.Error(t, get())
+		require.NoError(t, s.dialPeers(c, operator))
+		require.NoError(t, os.Remove(s.PeerCRL))
+		require.Error(t, s.dialPeers(c, operator))
+
+		require.NoError(t, os.Remove(s.TLS.Key)) // the last valid key is used, but not the last CRLs
 		revoke(s.ClientCRL, s.users, ann)
 		revoke(s.PeerCRL, s.peers, operator)
 		require.Error(t, get())
 		require.Error(t, s.dialPeers(c, operator))
+		require.NoError(t, s.dialPeers(c, issue(t, "operator", s.peers)))
+	})
+}
+
+func TestPeersDialWithASeparateCertificate(t *testing.T) {
+	s := secure(t, `ann read a`)
+	server, client := issue(t, "node", s.peers, x509.ExtKeyUsageServerAuth), issue(t, "node", s.peers, x509.ExtKeyUsageClientAuth)
+	s.Node.TLS = &replicated.TLS{Cert: server.cert, Key: server.key, CA: s.peers.cert, ClientCert: client.cert, ClientKey: client.key}
+	simulate(t, s.Config, func(t *testing.T, c *three) {
+		require.NoError(t, c.follower.catchUp(t.Context()))
+		require.Error(t, s.dialPeers(c, server))
 	})
 }

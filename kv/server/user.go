@@ -41,7 +41,7 @@ var anybody = &user{read: prefixes{kv.Prefix("")}, write: prefixes{kv.Prefix("")
 
 // access is a server's state for the Auth service.
 type access struct {
-	expiry auth.Expiry
+	tokens auth.Tokens
 	hasher *auth.Hasher
 	mu     sync.Mutex // held to replace rules
 	rules  atomic.Pointer[rules]
@@ -106,7 +106,7 @@ func (s *Server) identify(ctx context.Context, r *rules) *user {
 	}
 	if r.Enabled {
 		var err error
-		if id.account, err = r.account(ctx, s.config.TokensOnly); err != nil {
+		if id.account, err = r.account(ctx, s.access.tokens, s.config.TokensOnly); err != nil {
 			return &user{unknown: err}
 		}
 	}
@@ -125,12 +125,12 @@ func (s *Server) identify(ctx context.Context, r *rules) *user {
 
 // account returns the user of a request's token or, without a token and unless
 // tokensOnly is set, the common name of its certificate.
-func (r *rules) account(ctx context.Context, tokensOnly bool) (string, error) {
+func (r *rules) account(ctx context.Context, tokens auth.Tokens, tokensOnly bool) (string, error) {
 	switch token, name := token(ctx), commonName(ctx); {
 	case r.corrupt != nil:
 		return "", r.corrupt
 	case token != "":
-		if name, _ = r.Verify(token); name == "" {
+		if name = tokens.User(r.State, token); name == "" {
 			return "", rpctypes.ErrGRPCInvalidAuthToken
 		}
 		return name, nil

@@ -10,7 +10,7 @@ import (
 	"log/slog"
 	"math"
 	"net/http"
-	_ "net/http/pprof" // for --enable-pprof
+	"net/http/pprof"
 	"os"
 	"slices"
 	"strconv"
@@ -37,7 +37,7 @@ type etcdFlags struct {
 
 	bootstrap
 	discovery                                                                discovery
-	certYears, clientHosts                                                   string
+	certYears, clientHosts, authToken, maxLearners                           string
 	autoTLS, peerAutoTLS, forceNew, pprof                                    bool
 	setMemory                                                                func()
 	config                                                                   server.Config
@@ -69,6 +69,7 @@ func newEtcdFlags() *etcdFlags {
 	listVar(f, &e.listenHTTP, "listen-client-http-urls", nil, "`URLs` that serve HTTP instead of --listen-client-urls")
 	listVar(f, &e.listenMetrics, "listen-metrics-urls", nil, "`URLs` that serve only metrics and health checks")
 	listVar(f, &c.ClientURLs, "advertise-client-urls", nil, "client `URLs` in the member list (default --listen-client-urls)")
+	f.StringVar(&e.maxLearners, "max-learners", "", "maximum `number` of learners (default: no limit)")
 	f.Uint32Var(&e.electionMillis, "election-timeout", 1000, "election timeout in `milliseconds`")
 	f.Int64Var(&e.quota, "quota-backend-bytes", 0, "size limit of the store in `bytes`, for all members (default: at least 2 GiB)")
 	f.StringVar(&e.compactionMode, "auto-compaction-mode", "periodic", "`mode`: periodic or revision")
@@ -89,6 +90,8 @@ func newEtcdFlags() *etcdFlags {
 	f.BoolVar(&e.clientAuth, "client-cert-auth", false, "take a client certificate's common name as the user; needs --trusted-ca-file")
 	f.StringVar(&e.peerTLS.Cert, "peer-cert-file", "", "certificate `file` for https peer URLs")
 	f.StringVar(&e.peerTLS.Key, "peer-key-file", "", "private key `file` for --peer-cert-file")
+	f.StringVar(&e.peerTLS.ClientCert, "peer-client-cert-file", "", "certificate `file` for dialing peers (default --peer-cert-file)")
+	f.StringVar(&e.peerTLS.ClientKey, "peer-client-key-file", "", "private key `file` for --peer-client-cert-file")
 	f.StringVar(&e.peerTLS.CA, "peer-trusted-ca-file", "", "`file` with the CAs of peer certificates")
 	f.BoolVar(&e.peerAuth, "peer-client-cert-auth", false, "require peer certificates, as --peer-trusted-ca-file always does")
 	listVar(f, &c.PeerNames.CommonNames, "peer-cert-allowed-cn", nil, "common `names` that peer certificates may have")
@@ -102,6 +105,7 @@ func newEtcdFlags() *etcdFlags {
 	f.StringVar(&e.minTLS, "tls-min-version", "TLS1.2", "lowest TLS `version` for clients; peers use TLS1.3")
 	f.StringVar(&e.maxTLS, "tls-max-version", "", "highest TLS `version` for clients")
 	listVar(f, &e.ciphers, "cipher-suites", nil, "TLS 1.2 cipher `suites` for clients")
+	f.StringVar(&e.authToken, "auth-token", "", "`kind` of tokens: simple (default), or jwt,sign-method=ALG,priv-key=FILE,pub-key=FILE,ttl=5m")
 	f.Uint32Var(&e.tokenSeconds, "auth-token-ttl", 300, "`seconds` for which an unused token stays valid")
 	f.IntVar(&c.BcryptCost, "bcrypt-cost", 10, "`cost` of password hashes")
 	f.StringVar(&e.permissions, "permissions", "", "permissions `file`, as for the serve command")
@@ -251,7 +255,7 @@ func (e *etcdFlags) complete(command *cobra.Command) (err error) {
 	e.set.Visit(func(f *pflag.Flag) {
 		if reason := e.ignored[f.Name]; reason != "" {
 			e.ignore("--"+f.Name, reason)
-		} else if remedy := e.refused[f.Name]; remedy != "" && !slices.Contains([]string{"", "false", "off", "simple"}, f.Value.String()) {
+		} else if remedy := e.refused[f.Name]; remedy != "" && !isOff(f.Value.String()) {
 			wrong = append(wrong, fmt.Errorf("--%s is not supported: %s", f.Name, remedy))
 		}
 	})
@@ -259,7 +263,7 @@ func (e *etcdFlags) complete(command *cobra.Command) (err error) {
 	if e.set.Changed("permissions") {
 		c.Permissions, err = loadPermissions(command, e.permissions)
 	}
-	if err := errors.Join(append(wrong, err, e.completeClients(), e.completePeers(), e.completeStore())...); err != nil {
+	if err := errors.Join(append(wrong, err, e.completeTokens(), e.completeLearners(), e.completeClients(), e.completePeers(), e.completeStore())...); err != nil {
 		return err
 	}
 	err = e.completeMember(command.Context())
@@ -271,6 +275,42 @@ func (e *etcdFlags) complete(command *cobra.Command) (err error) {
 	return err
 }
 
+func (e *etcdFlags) completeTokens() error {
+	switch kind, options, _ := strings.Cut(e.authToken, ","); {
+	case kind == "jwt" && options != "":
+		e.config.JWT = options
+		e.ignoreSet("a JWT has the ttl of --auth-token", "auth-token-ttl")
+	case e.authToken != "simple" && !isOff(e.authToken):
+		return fmt.Errorf("--auth-token is %q, expected simple or jwt,sign-method=ALG,priv-key=FILE", e.authToken)
+	}
+	return nil
+}
+
+func isOff(value string) bool { return value == "" || value == "false" || value == "off" }
+
+func (e *etcdFlags) completeLearners() error {
+	if e.maxLearners == "" {
+		return nil
+	}
+	n, err := strconv.Atoi(e.maxLearners)
+	if err != nil {
+		return fmt.Errorf("--max-learners is %q, expected a number", e.maxLearners)
+	}
+	e.config.MaxLearners = cmp.Or(n, -1) // as in etcd, 0 allows none
+	return nil
+}
+
+// profiles serves pprof. http.DefaultServeMux would also serve whatever other
+// packages have registered.
+func profiles() http.Handler {
+	mux := http.NewServeMux()
+	mux.HandleFunc("/debug/pprof/", pprof.Index)
+	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
+	mux.HandleFunc("/debug/pprof/symbol", pprof.Symbol)
+	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
+	return mux
+}
+
 func (e *etcdFlags) completeClients() error {
 	c := &e.config
 	c.HTTP.NoGateway, c.TokensOnly, c.TokenTTL = !e.gateway, !e.clientAuth, time.Duration(e.tokenSeconds)*time.Second
@@ -279,7 +319,7 @@ func (e *etcdFlags) completeClients() error {
 		grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: e.minPing, PermitWithoutStream: true}),
 	}
 	if e.pprof || e.logLevel == "debug" {
-		c.HTTP.Debug = http.DefaultServeMux
+		c.HTTP.Debug = profiles()
 	}
 	if len(e.listenClient) == 0 {
 		return errors.New("--listen-client-urls is empty, expected a URL")

@@ -33,6 +33,9 @@ func (e *etcdFlags) selfSigned(port string, urls []string) (cert, key string, er
 	if err != nil {
 		return "", "", fmt.Errorf("create a self-signed %s certificate: %w", port, err)
 	}
+	if _, err := tls.LoadX509KeyPair(files.CertFile, files.KeyFile); err != nil { // a crash may have truncated them
+		return "", "", fmt.Errorf("read the self-signed %s certificate: %w: delete %s to get a new one", port, err, filepath.Dir(files.CertFile))
+	}
 	return files.CertFile, files.KeyFile, nil
 }
 
@@ -44,9 +47,10 @@ func (e *etcdFlags) encryptPeers() error {
 	}
 	own, err := tls.LoadX509KeyPair(cert, key)
 	if err != nil {
-		return fmt.Errorf("--peer-auto-tls: %w: delete %s to get a new certificate", err, filepath.Dir(cert))
+		return fmt.Errorf("--peer-auto-tls: %w", err)
 	}
 	node := &e.config.Node
+	node.Logger.Warn("--peer-auto-tls authenticates nobody: anyone who reaches the peer port has full access")
 	node.Network = encrypted{cmp.Or(node.Network, transport.TCP), &tls.Config{
 		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{own}, InsecureSkipVerify: true, SessionTicketsDisabled: true,
 	}}

@@ -47,7 +47,7 @@ func (d *discovery) register(f *pflag.FlagSet) {
 	f.BoolVar(&d.secure.InsecureTransport, "discovery-insecure-transport", false, "set it to false to use TLS for --discovery-endpoints without a scheme")
 	f.StringVar(&d.login.Username, "discovery-user", "", "`user` for --discovery-endpoints")
 	f.StringVar(&d.login.Password, "discovery-password", "", "`password` of --discovery-user")
-	d.secure.InsecureTransport = true
+	d.secure.InsecureTransport = true // as in etcd; the declared default is that of earlier releases
 }
 
 // discover sets --initial-cluster for a first start, if discovery is configured.

@@ -29,7 +29,7 @@ var ignoredFlags = map[string]string{
 	"all metrics are always exported":                     "metrics",
 	"the timeouts of discovery are 10 s":                  "discovery-dial-timeout discovery-keepalive-time discovery-keepalive-timeout discovery-request-timeout",
 	"there is no v2 discovery":                            "discovery-fallback discovery-proxy",
-	"this server does not have the feature": `feature-gates logger enable-log-rotation? log-rotation-config-json max-learners
+	"this server does not have the feature": `feature-gates logger enable-log-rotation? log-rotation-config-json
 		warning-apply-duration warning-unary-request-duration downgrade-check-time socket-reuse-address? socket-reuse-port?
 		enable-distributed-tracing? distributed-tracing-address distributed-tracing-instance-id distributed-tracing-sampling-rate distributed-tracing-service-name`,
 }
@@ -37,10 +37,8 @@ var ignoredFlags = map[string]string{
 // refusedFlags are etcd's flags that would be unsafe to ignore, by the remedy.
 // They are accepted with a value that turns the feature off.
 var refusedFlags = map[string]string{
-	"use one peer certificate for server and client authentication": "peer-client-cert-file peer-client-key-file",
-	"use --initial-cluster, --discovery-srv or --discovery-token":   "discovery",
-	"connect clients to the members":                                "proxy",
-	"use simple tokens, which are valid on all members":             "auth-token",
+	"use --initial-cluster, --discovery-srv or --discovery-token": "discovery",
+	"connect clients to the members":                              "proxy",
 }
 
 // registerUnsupported adds hidden flags, and returns the text of each.

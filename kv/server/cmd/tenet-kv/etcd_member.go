@@ -43,10 +43,11 @@ func (e *etcdFlags) completePeers() error {
 	c.TrustPeerPort = !slices.ContainsFunc(addresses, isRemote)
 	switch files := &e.peerTLS; {
 	case !isSecure(e.listenPeer[0]):
-		e.ignoreSet("no peer URL uses TLS", "peer-auto-tls", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file", "peer-client-cert-auth")
+		e.ignoreSet("no peer URL uses TLS", "peer-auto-tls", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file", "peer-client-cert-auth",
+			"peer-client-cert-file", "peer-client-key-file")
 	case files.Cert != "" && files.Key != "" && files.CA != "":
 		c.Node.TLS = files
-	case e.peerAutoTLS && !e.peerAuth && files.Cert+files.Key+files.CA == "":
+	case e.peerAutoTLS && !e.peerAuth && files.Cert+files.Key+files.CA+files.ClientCert+files.ClientKey == "":
 		return e.encryptPeers()
 	default:
 		return errors.New("https peer URLs need --peer-cert-file, --peer-key-file and --peer-trusted-ca-file, or only --peer-auto-tls")
@@ -87,17 +88,16 @@ func (e *etcdFlags) completeMember(ctx context.Context) error {
 // the identity that the data directory then has.
 func (e *etcdFlags) prepareDataDir(ctx context.Context) (_ host.Identity, found bool, _ error) {
 	identity, found, err := e.readIdentity()
-	if err == nil && (!found || identity.Unfinished) {
-		if err := e.adoptRestored(ctx); err != nil {
-			return identity, false, err
-		}
-		identity, found, err = e.readIdentity()
+	if err != nil {
+		return identity, false, err
 	}
-	if err != nil || !e.forceNew {
-		return identity, found, err
+	if found && !identity.Unfinished {
+		err = etcdsnapshot.CheckAdopted(e.dir())
+	} else {
+		err = e.adoptRestored(ctx)
 	}
-	if !found {
-		return identity, false, fmt.Errorf("--force-new-cluster needs a member's data, but --data-dir %s has none: check the path, or remove the flag", e.dir())
+	if err != nil {
+		return identity, false, err
 	}
 	if err := e.forceNewCluster(); err != nil {
 		return identity, false, fmt.Errorf("--force-new-cluster: %w", err)

@@ -2,11 +2,15 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
+	"io/fs"
+	"path/filepath"
 	"strings"
 
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/kv/server/internal/etcdsnapshot"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -46,20 +50,78 @@ func (e *etcdFlags) adoptRestored(ctx context.Context) error {
 	return nil
 }
 
-// forceNewCluster makes this member the only one. It changes nothing if that is
-// so already, and completes an earlier call that was interrupted.
+// forcedFile holds a forcing, from a start with --force-new-cluster until the next
+// start without it.
+const forcedFile = "FORCED-NEW-CLUSTER"
+
+// forcing is the progress of --force-new-cluster.
+type forcing struct {
+	// Origin is that of the old cluster. A recovery replaces it before the log.
+	Origin string `json:"origin"`
+	Done   bool   `json:"done"`
+}
+
+func readForcing(dir disk.Folder) (f forcing, found bool, _ error) {
+	text, err := metafile.ReadPlain(dir, forcedFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return f, false, nil
+	} else if err != nil {
+		return f, false, err
+	}
+	err = json.Unmarshal(text, &f)
+	return f, true, err
+}
+
+func (f forcing) write(dir disk.Folder) error {
+	text, _ := json.Marshal(f) // it has only a string and a boolean
+	return errors.Join(metafile.WritePlain(dir, forcedFile, text), dir.Sync())
+}
+
+// forceNewCluster makes this member the only one, if the flag is newly set. A flag
+// that stays in a unit file must not split off the members that were added since.
 func (e *etcdFlags) forceNewCluster() error {
-	node := replicated.Config{Dir: e.dir(), Logger: e.config.Node.Logger}
-	left, err := replicated.Inspect(node)
+	identity, hasData, err := e.readIdentity()
 	if err != nil {
 		return err
 	}
-	node.Logger.Warn("--force-new-cluster removes all other members at every start: remove the flag before you add any")
-	hasOthers := func(g replicated.GroupLeft) bool {
-		return slices.ContainsFunc(g.Members, func(m replicated.MemberStatus) bool { return m.ID != left.Node })
+	if e.forceNew && !hasData {
+		return fmt.Errorf("it needs a member's data, but --data-dir %s has none: check the path, or remove the flag", e.dir())
 	}
-	if len(left.Nodes) == 1 && left.Restored && !left.Joined() && !slices.ContainsFunc(left.Groups, hasOthers) {
+	dir, err := disk.OS(e.dir())
+	if err != nil {
+		return err
+	}
+	path := filepath.Join(e.dir(), forcedFile)
+	last, begun, err := readForcing(dir)
+	switch {
+	case err != nil:
+		return fmt.Errorf("read %s: %w: delete the file, and set the flag only to force a new cluster now", path, err)
+	case e.forceNew && last.Done:
+		e.ignore("--force-new-cluster", "it took effect at an earlier start: remove the flag or, to force a new cluster again, delete "+path)
 		return nil
+	case e.forceNew && begun:
+		return e.recoverAlone(dir, last)
+	case e.forceNew:
+		return e.recoverAlone(dir, forcing{Origin: identity.Origin})
+	case begun && !last.Done && last.Origin != identity.Origin:
+		return errors.New("an earlier start with this flag was interrupted: start with it once more")
+	case begun:
+		return errors.Join(metafile.RemovePlain(dir, forcedFile), dir.Sync())
 	}
-	return replicated.Recover(node)
+	return nil
+}
+
+// recoverAlone can be repeated after a crash, because it needs no other survivor
+// and the log of the one group is replaced atomically.
+func (e *etcdFlags) recoverAlone(dir disk.Folder, f forcing) error {
+	if err := f.write(dir); err != nil {
+		return err
+	}
+	logger := e.config.Node.Logger
+	if err := replicated.Recover(replicated.Config{Folder: dir, Logger: logger}); err != nil {
+		return err
+	}
+	logger.Warn("--force-new-cluster has removed all other members: writes that only they had are lost")
+	f.Done = true
+	return f.write(dir)
 }

@@ -17,6 +17,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -123,6 +124,9 @@ func TestBadEtcdFlagsStartNoServer(t *testing.T) {
 		"--data-dir=" + etcd:                                          "tenet-kv snapshot restore etcd.db --name default",
 		"--force-new-cluster":                                         "needs a member's data",
 		"--client-crl-file=a":                                         "need a client CA",
+		"--auth-token=jwt":                                            "expected simple or jwt,",
+		"--auth-token=jwt,sign-method=HS256":                          "priv-key is missing",
+		"--max-learners=few":                                          "expected a number",
 		"--proxy=on":                                                  "--proxy is not supported",
 		"--discovery-token=a":                                         "must be set together",
 		"--initial-cluster=a=http://127.0.0.1:0":                      `no member "default"`,
@@ -188,16 +192,34 @@ func TestForceNewClusterWithAutomaticCertificates(t *testing.T) {
 	_, stop := startMember(t, flags)
 	stop()
 	stopFirst()
-	var revisions []int64
-	for range 2 {
-		conn, stop := startMember(t, flags+" --force-new-cluster --max-request-bytes 33554432")
+
+	// A crash between the new identity and the new log.
+	folder, err := disk.OS(dir + "/b")
+	require.NoError(t, err)
+	identity, err := host.ReadIdentity(folder)
+	require.NoError(t, err)
+	require.NoError(t, forcing{Origin: identity.Origin}.write(folder))
+	require.NoError(t, host.Adopt(host.Config{ID: identity.Node, Cluster: identity.Cluster, Folder: folder}))
+	_, out := output(ctx, strings.Fields(flags+" --listen-client-urls http://127.0.0.1:0")...)
+	require.Contains(t, out, "was interrupted")
+
+	for i, start := range []struct {
+		force   bool
+		members int
+	}{{true, 1}, {true, 2}, {false, 2}, {true, 1}} {
+		conn, stop := startMember(t, fmt.Sprintf("%s --force-new-cluster=%t --max-request-bytes 33554432", flags, start.force))
 		got, err := conn.Get(ctx, "key")
 		require.NoError(t, err)
 		require.Len(t, got.Kvs, 1)
-		revisions = append(revisions, got.Header.Revision)
+		list, err := conn.MemberList(ctx)
+		require.NoError(t, err)
+		require.Len(t, list.Members, start.members, "start %d", i)
+		if i == 0 {
+			_, err = conn.MemberAddAsLearner(ctx, []string{a})
+			require.NoError(t, err)
+		}
 		stop()
 	}
-	require.Equal(t, revisions[0], revisions[1], "the second start recovers nothing")
 }
 
 // The flags are only evaluated: nothing listens at these addresses.

@@ -8,8 +8,40 @@ import (
 	"sync"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+
 	"github.com/tenet-go/tenet/internal/wire"
 )
+
+// Tokens issues and checks one kind of token. Its errors are for clients.
+type Tokens interface {
+	Issue(s *State, user string, now time.Time) (string, error)
+	// User returns the user of a token, or "" if it is invalid. It ignores expiry.
+	User(s *State, token string) string
+	// Admit checks that a token for which User succeeds may begin a call.
+	Admit(s *State, token string, now time.Time, administrative bool) error
+}
+
+// Simple returns the tokens of [State.Token], which expire if unused for ttl.
+func Simple(ttl time.Duration) Tokens { return &simple{Expiry{TTL: ttl}} }
+
+type simple struct{ expiry Expiry }
+
+func (*simple) Issue(s *State, user string, now time.Time) (string, error) {
+	return s.Token(user, now), nil
+}
+
+func (*simple) User(s *State, token string) string {
+	user, _ := s.Verify(token)
+	return user
+}
+
+func (t *simple) Admit(s *State, token string, now time.Time, _ bool) error {
+	if _, issued := s.Verify(token); !t.expiry.Use(token, issued, now) {
+		return rpctypes.ErrGRPCInvalidAuthToken
+	}
+	return nil
+}
 
 // Token returns a token for a user. It holds the name and the time, signed with
 // the cluster's secret, so every member can verify it without a record of it.

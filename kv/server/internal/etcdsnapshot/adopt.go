@@ -84,6 +84,20 @@ func Adopt(ctx context.Context, node replicated.Config) (Summary, error) {
 	return summary, renameIn(node.Dir, importingDir, importedDir)
 }
 
+// CheckAdopted must precede each start on a directory with a node's data. It
+// completes an Adopt that has crashed before its last step, so that the old files
+// are never imported again. It fails if the node would ignore a new restore.
+func CheckAdopted(dir string) error {
+	if findEtcd(dir) == importingDir {
+		return renameIn(dir, importingDir, importedDir)
+	}
+	if members, _ := RestoredMembers(dir); len(members) > 0 { // an error means other files
+		return fmt.Errorf("the data directory %s has both a member's data and, in the subdirectory %s, a restore of etcdutl: "+
+			"to use the restore, move everything else away; otherwise remove that subdirectory", dir, etcdDir)
+	}
+	return nil
+}
+
 func adopt(ctx context.Context, node replicated.Config) (Summary, error) {
 	im := newImporter(ctx, databaseIn(node.Dir, importingDir), node)
 	defer im.close()

@@ -331,3 +331,13 @@ func TestAdopt(t *testing.T) {
 	require.Equal(t, first, origin(restored(t, importingDir, 1, a, entry{"cluster", []byte("other pages"), nil})))
 	require.NotEqual(t, first, origin(restored(t, etcdDir, 1, put("b", 2, 2, 1, 0))))
 }
+
+func TestEtcdsFilesBesideANodesData(t *testing.T) {
+	dir := restored(t, etcdDir, 1, put("a", 2, 2, 1, 0))
+	must(Adopt(t.Context(), node(dir)))
+	require.NoError(t, renameIn(dir, importedDir, importingDir)) // a crash before the last step
+	require.NoError(t, CheckAdopted(dir))
+	require.Empty(t, must(RestoredMembers(dir)))
+	require.NoError(t, renameIn(dir, importedDir, etcdDir)) // an operator moves a restore in
+	require.ErrorContains(t, CheckAdopted(dir), "move everything else away")
+}
