@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/timeline"
 )
 
 // etcdTimeline is the Timeline of etcd. Each of its facts holds in every
@@ -49,7 +50,8 @@ type etcdView struct {
 	revision int64
 }
 
-func (m *etcd) Timeline(actions []Action) (Timeline, error) {
+// Timeline analyzes the actions of all operations of a problem.
+func (m *etcd) Timeline(actions []Action) (timeline.Timeline[State], error) {
 	t := &etcdTimeline{
 		model: m, first: m.initial().revision, actions: make([]etcdAction, len(actions)),
 		writers: map[etcdContent][]int32{}, shown: map[etcdContent]bool{}, maker: map[int64]int32{}, written: map[int64][]history.Value{},

@@ -48,7 +48,7 @@ const (
 	Bag                        // Insert, Remove, RemoveEmpty: any value
 	Counter                    // Read, and Other, which adds the integer A; states are Summed
 	Transactions               // Other, of a Transactor: several registers at once
-	Revisions                  // Other, of a Revisioned store
+	Revisions                  // Other, of model etcd
 )
 
 // Op is what an action does, in the terms of its model's shape.

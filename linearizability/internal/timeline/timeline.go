@@ -1,15 +1,11 @@
-package model
-
-// Revisioned is a Model of a store that numbers its changes with increasing
-// revisions, and reports them in its responses.
-type Revisioned interface {
-	// Timeline analyzes the actions of all operations of a problem.
-	Timeline(actions []Action) (Timeline, error)
-}
+// Package timeline is the interface between engine revisions and the model of a
+// store that numbers its changes, and reports the numbers in its responses.
+package timeline
 
 // Timeline is what the responses of a problem imply for each of its
 // linearizations. Its methods take positions in the list of actions.
-type Timeline interface {
+// State is model.State, which this package cannot import.
+type Timeline[State any] interface {
 	// Revision returns the revision of the store after action i, if every
 	// linearization has that action with the same revision.
 	Revision(i int32) (revision int64, ok bool)

@@ -1,10 +1,9 @@
 // Package revisions is the engine for stores that number their changes, such as
-// etcd, for protocol authors; applications use
-// [github.com/tenet-go/tenet/linearizability].
+// etcd.
 //
 // The revisions in the responses order the operations of known outcome. What
 // remains is to choose the writes of unknown outcome that made the other
-// revisions. The engine does so depth first, and the [model.Timeline] rejects a
+// revisions. The engine does so depth first, and the model's timeline rejects a
 // choice as soon as any later response contradicts it. The time is about linear
 // if reads show which write made each revision, and exponential at worst.
 package revisions
@@ -17,6 +16,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/linearizability/engine"
+	"github.com/tenet-go/tenet/linearizability/internal/timeline"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
@@ -24,12 +24,17 @@ import (
 // given number of bytes.
 func Engine(bytes int64) engine.Engine { return solver{bytes} }
 
+// revisioned is a model that the engine supports.
+type revisioned interface {
+	Timeline(actions []model.Action) (timeline.Timeline[model.State], error)
+}
+
 type solver struct{ bytes int64 }
 
 func (solver) Name() string { return "revisions" }
 
 func (e solver) Solve(ctx context.Context, p *engine.Problem) engine.Result {
-	m, ok := p.Model.(model.Revisioned)
+	m, ok := p.Model.(revisioned)
 	if !ok {
 		return engine.Result{Why: "the model has no revisions"}
 	}
@@ -57,7 +62,7 @@ func (e solver) Solve(ctx context.Context, p *engine.Problem) engine.Result {
 
 type search struct {
 	p        *engine.Problem
-	timeline model.Timeline
+	timeline timeline.Timeline[model.State]
 	// next links the unplaced operations in a ring, in the order of their calls.
 	next   []int32
 	head   int32
