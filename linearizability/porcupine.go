@@ -29,9 +29,8 @@ import (
 //
 // The limits also apply while a step runs. The context passed to StepContext
 // ends when a limit is reached, and a result returned after that is discarded.
-// A Step cannot be interrupted: if ctx ends or the timeout expires,
-// CheckPorcupine returns without waiting for it, and its goroutine ends when
-// the Step returns.
+// A Step cannot be interrupted: CheckPorcupine returns without waiting for it,
+// and its goroutine ends when the Step returns.
 func CheckPorcupine(ctx context.Context, m porcupine.Model, ops []porcupine.Operation, o Options) (*Verdict, error) {
 	a, err := newAdapter(m, len(ops))
 	if err != nil {
@@ -152,22 +151,12 @@ func (a *adapter) check(ctx context.Context, o Options) (*Verdict, error) {
 		return nil, err
 	}
 	a.options = o
-	start, decide := time.Now(), a.decideOrAbandon
-	if ctx.Done() == nil && o.Timeout == 0 {
-		decide = a.decideInPlace
-	}
-	v, err := decide(ctx)
+	start := time.Now()
+	v, err := a.decideOrAbandon(ctx)
 	if err == nil {
 		v.Elapsed = time.Since(start)
 	}
 	return v, err
-}
-
-func (a *adapter) decideInPlace(ctx context.Context) (*Verdict, error) {
-	ctx, stop := WithMemoryLimit(ctx, a.options.Memory)
-	defer stop()
-	a.ctx = ctx
-	return a.decide()
 }
 
 // decideOrAbandon runs decide in a goroutine, so that it need not wait for a

@@ -180,3 +180,17 @@ func TestPorcupineStepSeesTheMemoryLimit(t *testing.T) {
 		require.Contains(t, v.Why, "memory limit reached")
 	}
 }
+
+func TestPorcupineMemoryLimitAbandonsAStep(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := plainRegister()
+		m.Step = func(state, _, _ any) (bool, any) {
+			<-t.Context().Done()
+			return true, state
+		}
+		v, err := CheckPorcupine(context.Background(), m, sequentialWrites(1), Options{Memory: 1 << 16})
+		require.NoError(t, err)
+		require.Equal(t, engine.Undecided, v.Outcome)
+		require.Regexp(t, "memory limit reached.* within a step", v.Why)
+	})
+}
