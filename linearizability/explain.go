@@ -3,7 +3,6 @@ package linearizability
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/linearizability/certificate"
@@ -81,16 +80,15 @@ func (c *check) findWitness(ctx context.Context, part *Part) (*explain.Explanati
 		return nil, err
 	}
 	if part.Engine == zones.Engine().Name() {
-		retell(ctx, p, e, part.found.Reason)
+		retell(ctx, p, e)
 	}
 	part.Witness = &e.Part
 	return e, nil
 }
 
 // retell lets engine zones describe the failing part of a register. Its first
-// description may be about another violation, and stays only if it says the same
-// with more evidence.
-func retell(ctx context.Context, p *engine.Problem, e *explain.Explanation, first string) {
+// description may name operations that are not in that part.
+func retell(ctx context.Context, p *engine.Problem, e *explain.Explanation) {
 	small, err := engine.NewProblem(p.Model, explain.SubHistory(p.History, e.Part.Ops, e.Part.Cut))
 	if err != nil {
 		return
@@ -100,9 +98,6 @@ func retell(ctx context.Context, p *engine.Problem, e *explain.Explanation, firs
 		// write may come after the cut.
 		if w := zones.Engine().Solve(ctx, register).Witness; w != nil && len(w.Ops) > 1 {
 			e.Pattern, e.Sentence = w.Pattern, w.Reason
-			if strings.HasPrefix(first, strings.TrimSuffix(w.Reason, ".")) {
-				e.Sentence = first
-			}
 		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"strconv"
-	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -29,8 +28,7 @@ func TestTheFirstOfTwoViolationsIsExplained(t *testing.T) {
 }
 
 // The marked operation is in the failing part, and so is every operation that
-// the sentence names, unless it was called after the cut or is only further
-// evidence.
+// the sentence names, unless it was called after the cut.
 func TestAnExplanationIsAboutOneViolation(t *testing.T) {
 	lines := regexp.MustCompile(`line (\d+)`)
 	synctest.Test(t, func(t *testing.T) {
@@ -50,8 +48,7 @@ func TestAnExplanationIsAboutOneViolation(t *testing.T) {
 				}
 				explained++
 				require.Contains(t, e.Part.Ops, e.Earliest, "%s, seed %d", name, seed)
-				claim, _, _ := strings.Cut(e.Sentence, ", as ")
-				for _, match := range lines.FindAllStringSubmatch(claim, -1) {
+				for _, match := range lines.FindAllStringSubmatch(e.Sentence, -1) {
 					if line, _ := strconv.Atoi(match[1]); h.Operations[line-1].Call <= e.Part.Cut {
 						require.Contains(t, e.Part.Ops, int32(line-1), "%s, seed %d: %s", name, seed, e.Sentence)
 					}
