@@ -41,6 +41,10 @@ func (s *etcdState) Step(a Action) (State, bool) {
 }
 
 func (s *etcdState) step(x etcdExchange) (*etcdState, bool) {
+	// Most steps of a search fail here, before a costly range is evaluated.
+	if x.answered() && x.request.verb == etcdRange && x.response.revision != s.revision {
+		return s, false
+	}
 	next, expected, possible := s.apply(x.request)
 	if next.revision != s.revision {
 		next.evaluatePast()
