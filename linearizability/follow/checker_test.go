@@ -269,3 +269,8 @@ func TestFewConfigurations(t *testing.T) {
 		require.Greater(t, outcomes[kind], 10, "%s in %v", kind, outcomes)
 	}
 }
+
+func TestOldRevisionsAreListedAsUnchecked(t *testing.T) {
+	c := newChecker(t, newModel(t, "etcd", model.Options{}), Options{})
+	require.Contains(t, fmt.Sprint(c.Status().Assumptions), "old revisions")
+}
