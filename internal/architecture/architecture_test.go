@@ -116,6 +116,8 @@ var importFixtures = []fixture{
 		importing("certificate", "fmt", "~/linearizability/history", "~/linearizability/model")), nil},
 	{certificateSees, "an engine", one("linearizability/certificate/a.go",
 		importing("certificate", "~/linearizability/engine")), []string{"certificate/a.go:3"}},
+	{certificateSees, "the proof of a prefix", one(prefixProofDir+"/a.go",
+		importing("prefixproof", "~/linearizability/engine")), []string{"prefixproof/a.go:3"}},
 	{certificateSees, "a third-party module", one("linearizability/certificate/a.go",
 		importing("certificate", "example.com/x")), []string{"certificate/a.go:3"}},
 	{proofsSee, "what they may import", one("linearizability/transaction/causal/certificate/a.go",
@@ -187,6 +189,8 @@ var sizeFixtures = []fixture{
 	}, []string{"linearizability/certificate has 150 lines of code"}},
 	{certificateSize, "the whole package", one(partitionFile, goFile("certificate", "var (", strings.Repeat("\t_ = 1\n", 298), ")")),
 		[]string{"linearizability/certificate has 300 lines of code in all"}},
+	{certificateSize, "the proof of a prefix", one(prefixProofDir+"/a.go", goFile("prefixproof", "var (", strings.Repeat("\t_ = 1\n", 73), ")")),
+		[]string{"prefixproof has 75 lines of code"}},
 	{certificateSize, "the brute force", one(bruteForceFile, goFile("certificate", "var (", strings.Repeat("\t_ = 1\n", 200), ")")), nil},
 
 	{isRaced, "listed", map[string]string{racePackages: "# why\n\nhost\n", "host/a.go": goFile("host", "func f() { go f() }")}, nil},

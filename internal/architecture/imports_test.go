@@ -193,7 +193,8 @@ var importRules = []rule{
 		"the checker of certificates shares no code with the engines",
 		func(f *file, importPath string) string {
 			dir, _ := local(importPath)
-			if f.dir() != certificateDir || isStandard(importPath) || contains([]string{"linearizability/history", "linearizability/model"}, dir) {
+			trusted := f.dir() == certificateDir || f.dir() == prefixProofDir
+			if !trusted || isStandard(importPath) || contains([]string{"linearizability/history", "linearizability/model"}, dir) {
 				return ""
 			}
 			return "the checker of certificates may import history, model and the standard library"

@@ -12,6 +12,8 @@ import (
 
 const (
 	certificateDir = "linearizability/certificate"
+	// prefixProofDir replaces the brute force for Porcupine models.
+	prefixProofDir = "linearizability/internal/prefixproof"
 	// bruteForceFile decides small problems again, and partitionFile verifies
 	// that the parts of a history are independent. They are read apart from the
 	// checker of orders and witnesses, which must stay small enough to be
@@ -20,6 +22,7 @@ const (
 	partitionFile       = certificateDir + "/partition.go"
 	maxCertificateLines = 150 // of code, without these two
 	maxCertificateAll   = 300 // of code, with them
+	maxPrefixProofLines = 75  // of code
 	maxFileLines        = 600
 	racePackages        = ".ci/race-packages"
 )
@@ -48,8 +51,14 @@ var sizeRules = []rule{
 		return found
 	}},
 	{"the checker of certificates has less than 150 lines of code", "all trust ends in it, so it must be readable in one sitting", func(t *tree) []violation {
-		checker, all, last := 0, 0, token.NoPos
+		checker, all, prefix, last := 0, 0, 0, token.NoPos
+		var found []violation
 		for _, f := range t.source() {
+			if f.dir() == prefixProofDir {
+				if prefix += codeLines(f); prefix >= maxPrefixProofLines {
+					found = append(found, t.violationf(f.syntax.Pos(), "%s has %d lines of code", prefixProofDir, prefix))
+				}
+			}
 			if f.dir() != certificateDir {
 				continue
 			}
@@ -59,7 +68,6 @@ var sizeRules = []rule{
 				checker += n
 			}
 		}
-		var found []violation
 		if checker >= maxCertificateLines {
 			found = append(found, t.violationf(last, "%s has %d lines of code, without %s and %s", certificateDir, checker, path.Base(bruteForceFile), path.Base(partitionFile)))
 		}

@@ -15,6 +15,9 @@
 // uses Decode, Step, AppendKey, the flag ReadOnly of actions, PartitionKey if
 // there is one, and model.LeaveOut with the methods that it calls.
 //
+// For a Porcupine model, the search's memo of allowed steps is trusted too, and
+// package internal/prefixproof takes the place of CheckWitness.
+//
 // Real time: an operation a is before an operation b if a.Return < b.Call, both
 // as recorded in history.Operation. Intervals are closed, so operations that
 // share a clock reading are concurrent. An operation of status Info never
