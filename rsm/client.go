@@ -15,7 +15,7 @@ type Client struct {
 	last        uint64 // the number of the last command
 	waiting     []waiting
 	over        bool
-	// buffer, unless it is nil, is the array through which waiting slides.
+	// buffer is the array through which waiting slides.
 	buffer []waiting
 }
 
@@ -178,7 +178,9 @@ func (c *Client) Waiting() []uint64 {
 // Clone returns an independent copy.
 func (c *Client) Clone() *Client {
 	copied := *c
-	copied.waiting, copied.buffer = slices.Clone(c.waiting), nil
+	copied.buffer = slices.Clone(c.buffer)
+	first, end := len(c.buffer)-cap(c.waiting), len(c.buffer)
+	copied.waiting = copied.buffer[first : first+len(c.waiting) : end]
 	return &copied
 }
 
