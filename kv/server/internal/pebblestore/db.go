@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
@@ -69,11 +68,13 @@ type DB struct {
 // Open opens or creates a database, and returns its state as of the last Commit
 // that has survived.
 func Open(o Options) (*DB, *kv.State, error) {
+	o.FS = cmp.Or[vfs.FS](o.FS, dataFS{vfs.Default})
 	db := &DB{options: o, wake: make(chan struct{}, 1), closing: make(chan struct{}), failed: make(chan struct{})}
 	var err error
 	if db.pebble, err = pebble.Open(o.Dir, db.pebbleOptions()); err != nil {
 		return nil, nil, fmt.Errorf("open the store in %s: %w", o.Dir, err)
 	}
+	db.ok(db.checkBlobSizes())
 	db.batch, db.pins.count = db.pebble.NewBatch(), map[horizon]int{}
 	root, current := tables{0, db}, generation(1)
 	root.get(root.key(tableRoot), func(b []byte) {
@@ -104,22 +105,18 @@ func Open(o Options) (*DB, *kv.State, error) {
 
 func (db *DB) pebbleOptions() *pebble.Options {
 	o := &pebble.Options{
-		FS: retryingFS{cmp.Or[vfs.FS](db.options.FS, dataFS{vfs.Default}), db}, Logger: logger{db.options.Logger}, EventListener: db.listener(),
+		FS: blobFS{retryingFS{db.options.FS, db}}, Logger: logger{db.options.Logger}, EventListener: db.listener(),
 		FormatMajorVersion: pebble.FormatValueSeparation, DisableWAL: true,
 		// Pebble takes the write buffers out of the cache.
 		CacheSize: db.options.Cache + 2*db.options.MemTable, MemTableSize: uint64(db.options.MemTable), MemTableStopWritesThreshold: 4,
 		L0CompactionThreshold: 8, L0StopWritesThreshold: 100, FlushSplitBytes: 16 << 20, CompactionConcurrencyRange: func() (int, int) { return 1, 3 },
 	}
+	// Tables of values do not overlap, so only their number gets them compacted.
+	// Until then, the blob files keep the values that have been swept.
+	o.L0CompactionFileThreshold = 32
 	o.MaxOpenFiles = descriptors.Database()
 	o.Experimental.SpanPolicyFunc = splitTables
-	// Pebble's compactions do not rewrite the values in blob files. Those files have
-	// values of consecutive writes, so a table may refer to any number of them.
-	o.Experimental.ValueSeparationPolicy = func() pebble.ValueSeparationPolicy {
-		return pebble.ValueSeparationPolicy{
-			Enabled: db.defragmenting.Load() == 0, MinimumSize: max(int(db.options.MemTable>>10), maxInline),
-			MaxBlobReferenceDepth: 1000, RewriteMinimumAge: time.Minute, TargetGarbageRatio: 0.2,
-		}
-	}
+	o.Experimental.ValueSeparationPolicy = db.blobPolicy
 	for i := range o.Levels {
 		o.Levels[i].BlockSize, o.Levels[i].IndexBlockSize, o.Levels[i].FilterPolicy = 8<<10, 64<<10, bloom.FilterPolicy(10)
 		o.TargetFileSizes[i] = 32 << 20

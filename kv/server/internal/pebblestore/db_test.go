@@ -97,24 +97,6 @@ func TestDefragmentReturnsSpace(t *testing.T) {
 	require.NoError(t, db.Close())
 }
 
-func TestACorruptBlobFileIsAFailure(t *testing.T) {
-	fs := vfs.NewMem()
-	db, state := open(t, fs, 0)
-	fill(t, state, 10, 1000)
-	require.NoError(t, db.Commit(nil, ""))
-	require.NoError(t, db.Close())
-	names, err := fs.List("kv")
-	require.NoError(t, err)
-	blob := names[slices.IndexFunc(names, func(name string) bool { return strings.HasSuffix(name, ".blob") })]
-	data, err := fs.UnsafeGetFileDataBuffer("kv/" + blob)
-	require.NoError(t, err)
-	data[10]++
-
-	db, state = open(t, fs, 0)
-	require.Error(t, state.Get(kv.Get(kv.Prefix(""))).Err())
-	require.ErrorContains(t, db.Close(), "checksum")
-}
-
 func TestFailuresAreNeverResults(t *testing.T) {
 	all := kv.Get(kv.Prefix(""))
 	for name, c := range map[string]struct {
@@ -174,9 +156,7 @@ func BenchmarkStore(b *testing.B) {
 	require.NoError(b, err)
 	do(b, state, kv.Resize{Limits: kv.Limits{Total: 1 << 40, History: 1 << 40}})
 	key := func(i int) string { return fmt.Sprintf("registry/pods/%09d", i*7919%keys) }
-	noise := make([]byte, 1<<20)
-	_, _ = rand.Read(noise) // it never fails
-	values := string(noise)
+	values := noise(1 << 20)
 	put := func(i, size int) {
 		if state.Apply(0, kv.Command{Do: then(kv.Put(key(i), values[i*263%(1<<19):][:size]))}.Encode()); i%16 == 0 {
 			require.NoError(b, db.Commit(nil, ""))

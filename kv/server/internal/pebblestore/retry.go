@@ -27,6 +27,8 @@ type retries struct {
 	// first and last are the times of the latest series of errors.
 	first, last          time.Time
 	flushFailed, stalled bool
+	// nextRewrite is the earliest time for the rewrite of a blob file.
+	nextRewrite time.Time
 }
 
 func (r *retries) set(field *bool, value bool) {
@@ -38,11 +40,12 @@ func (r *retries) set(field *bool, value bool) {
 func (db *DB) listener() *pebble.EventListener {
 	r := &db.retries
 	return &pebble.EventListener{
-		BackgroundError: db.backgroundError,
-		DataCorruption:  func(info pebble.DataCorruptionInfo) { db.ok(info.Details) },
-		FlushEnd:        func(info pebble.FlushInfo) { r.set(&r.flushFailed, info.Err != nil) },
-		WriteStallBegin: func(pebble.WriteStallBeginInfo) { r.set(&r.stalled, true) },
-		WriteStallEnd:   func() { r.set(&r.stalled, false) },
+		BackgroundError:    db.backgroundError,
+		BlobFileRewriteEnd: db.blobRewritten,
+		DataCorruption:     func(info pebble.DataCorruptionInfo) { db.ok(info.Details) },
+		FlushEnd:           func(info pebble.FlushInfo) { r.set(&r.flushFailed, info.Err != nil) },
+		WriteStallBegin:    func(pebble.WriteStallBeginInfo) { r.set(&r.stalled, true) },
+		WriteStallEnd:      func() { r.set(&r.stalled, false) },
 	}
 }
 
