@@ -115,18 +115,27 @@ func (k *Keeper) send(tick uint64, retry bool) bool {
 	if n, ok := k.node.(interface{ Err() error }); ok && n.Err() != nil {
 		return false
 	}
+	for {
+		if unfinished, err := k.sendOnce(tick, retry); !unfinished {
+			return !errors.Is(err, outcome.Closed("closed"))
+		}
+	}
+}
+
+// sendOnce proposes one command, with a timeout of its own.
+func (k *Keeper) sendOnce(tick uint64, retry bool) (unfinished bool, err error) {
 	ctx, cancel := k.rt.WithTimeout(context.WithValue(context.Background(), keeperKey{}, true), 10*k.length)
 	defer cancel()
 	result, err := k.node.Do(deadline.Hide(ctx), k.end(tick))
-	for err == nil && k.Unfinished != nil && k.Unfinished(tick, result) {
-		result, err = k.node.Do(deadline.Hide(ctx), k.end(tick))
+	if err == nil && k.Unfinished != nil && k.Unfinished(tick, result) {
+		return true, nil
 	}
 	if n, ok := k.node.(reader); ok && retry && err == nil {
 		// A standby of recovery.Replay applies its log only for a read. Without one, it
 		// would never see that the tick has ended, or that nothing can expire.
 		err = n.Read(ctx, func() {})
 	}
-	return !errors.Is(err, outcome.Closed("closed"))
+	return false, err
 }
 
 type keeperKey struct{}

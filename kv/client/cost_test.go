@@ -60,11 +60,15 @@ func TestAPutSkipsOtherWatchers(t *testing.T) {
 	require.Less(t, kvindex.Measure(func() { s.Apply(0, putting("2500/a")) }), uint64(200))
 }
 
+// commitTime is so long that a mass expiry outlasts the timeout of one command.
+const commitTime = 3 * lock.Tick
+
 // direct is a node without replication.
 type direct struct{ *Service }
 
-func (d direct) Do(_ context.Context, command string) (string, error) {
-	return d.Apply(0, command), nil
+func (d direct) Do(ctx context.Context, command string) (string, error) {
+	time.Sleep(commitTime)
+	return d.Apply(0, command), ctx.Err()
 }
 
 func TestPacedExpiryDoesNotWaitForTicks(t *testing.T) {
@@ -75,7 +79,7 @@ func TestPacedExpiryDoesNotWaitForTicks(t *testing.T) {
 			s.Apply(0, kv.Command{Do: kv.Grant{Lease: id + 1, TTL: 1}}.Encode())
 		}
 		s.clock.Start(direct{s})
-		time.Sleep(lock.Tick * 5 / 2)
+		time.Sleep(lock.Tick*5/2 + 6*commitTime)
 		s.View(func(state *kv.State) { require.Empty(t, state.Leases()) })
 	})
 }
