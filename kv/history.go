@@ -61,14 +61,14 @@ func (h *history) at(revision uint64) *Pair {
 }
 
 // compact drops the versions that reads at revision or later do not need, and
-// returns the bytes freed. It keeps the changes of revision itself, including
-// deletions, because watches still deliver them.
-func (h *history) compact(revision uint64) (freed uint64) {
+// reports whether there were any. It keeps the changes of revision itself,
+// including deletions, because watches still deliver them.
+func (h *history) compact(revision uint64) bool {
 	keep := sort.Search(len(h.older), func(i int) bool { return h.older[i].ModRevision > revision })
 	last := h.newest
 	if h.newest.ModRevision > revision {
 		if keep == 0 {
-			return 0
+			return false
 		}
 		keep--
 		last = h.older[keep]
@@ -76,14 +76,10 @@ func (h *history) compact(revision uint64) (freed uint64) {
 	if last.Version == 0 && last.ModRevision < revision {
 		keep++
 	}
-	for _, p := range h.older[:min(keep, len(h.older))] {
-		freed += p.size()
-	}
 	if keep > len(h.older) {
-		freed += h.newest.size()
 		h.newest, h.older = nil, nil
 	} else if keep > 0 {
 		h.older = append([]*Pair(nil), h.older[keep:]...)
 	}
-	return freed
+	return keep > 0
 }

@@ -41,7 +41,7 @@ func (s *State) Load(after uint64, leases []LeaseState, pairs []Pair) bool {
 		}
 	}
 	for _, p := range pairs {
-		if s.storage.Find(p.Key, latest, false) == nil {
+		if s.lastVersion(p.Key) == nil {
 			p.Key, p.Value = strings.Clone(p.Key), strings.Clone(p.Value) // or they would pin the whole command
 			s.storage.AddBase(&p, p.size())
 			s.size += p.size()

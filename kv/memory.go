@@ -15,8 +15,17 @@ type memory struct {
 	index kvindex.Tree[history]
 	// changes only grows at its end or is replaced, so frozen copies can share it.
 	changes []*Pair
-	garbage uint64
-	edited  history
+	// replaced has, for each change, the size of the put that compacting it frees.
+	replaced []uint64
+	garbage  uint64
+	edited   history
+
+	// unswept has the changes whose keys may have versions that the compaction
+	// at revision compacted has freed.
+	unswept   []*Pair
+	compacted uint64
+	// added is the size of the changes since the last Save.
+	added uint64
 }
 
 var _ indexed = (*memory)(nil)
@@ -101,9 +110,13 @@ func (m *memory) Edit(key string, _ bool) *Pair {
 }
 
 func (m *memory) Add(p *Pair, size uint64) {
-	if replaced := m.edited.newest; replaced != nil && replaced.Version != 0 {
-		m.garbage += replaced.size()
+	var replaced uint64
+	if before := m.edited.newest; before != nil && before.Version != 0 {
+		replaced = before.size()
 	}
+	m.replaced = append(m.replaced, replaced)
+	m.added += size
+	m.garbage += replaced
 	if p.Version == 0 {
 		m.garbage += size
 	}
@@ -123,27 +136,57 @@ func (m *memory) Middle(uint64) uint64 {
 	return m.changes[len(m.changes)/2].ModRevision
 }
 
+// Compact frees a put once it reaches the change that replaced it, and a deletion
+// once it has passed it. The following commands finish a large sweep.
 func (m *memory) Compact(_, revision uint64) (freed Limits) {
-	for _, p := range m.changes[:m.changed(revision+1)] {
-		h := m.history(p.Key)
-		if h.newest == nil {
-			continue
+	for i, p := range m.changes[:m.changed(revision+1)] {
+		if m.replaced[i] > 0 || p.Version == 0 {
+			m.unswept = append(m.unswept, p)
 		}
-		size := h.compact(revision)
-		freed.Total, m.garbage = freed.Total+size, m.garbage-size
-		switch {
-		case h.newest == nil:
-			m.index.Delete(h.Key())
-		case size > 0:
-			m.index.Set(h)
-		}
+		freed.Total += m.replaced[i]
+		m.replaced[i] = 0
 	}
 	left := m.changed(revision)
 	for _, p := range m.changes[:left] {
 		freed.History += p.size()
+		if p.Version == 0 {
+			freed.Total += p.size()
+		}
 	}
-	m.changes = slices.Clone(m.changes[left:])
+	m.changes, m.replaced = slices.Clone(m.changes[left:]), slices.Clone(m.replaced[left:])
+	m.garbage, m.compacted = m.garbage-freed.Total, revision
+	m.sweep(firstSweep)
 	return freed
+}
+
+// A compaction sweeps firstSweep changes itself, and each command laterSweep.
+const firstSweep, laterSweep = 4096, 64
+
+// Save also sweeps in proportion to what the command has added, so that the memory
+// does not grow while a sweep is unfinished.
+func (m *memory) Save(kvsnapshot.Header, Limits) {
+	m.sweep(laterSweep + int(m.added/pairOverhead))
+	m.added = 0
+}
+
+// sweep removes the freed versions for up to limit changes.
+func (m *memory) sweep(limit int) {
+	batch := m.unswept[:min(limit, len(m.unswept))]
+	for _, p := range batch {
+		h := m.history(p.Key)
+		if h.newest == nil || !h.compact(m.compacted) {
+			continue
+		}
+		if h.newest == nil {
+			m.index.Delete(h.Key())
+		} else {
+			m.index.Set(h)
+		}
+	}
+	clear(batch)
+	if m.unswept = m.unswept[len(batch):]; len(m.unswept) == 0 {
+		m.unswept = nil
+	}
 }
 
 func (m *memory) Freeze() Storage {
@@ -155,7 +198,6 @@ func (*memory) Blank() Storage { return newMemory() }
 // The State itself has the only copy of its counters and leases.
 func (*memory) Load() (_ kvsnapshot.Header, _ Limits, _ []kvsnapshot.Lease) { return }
 func (*memory) SetLease(kvsnapshot.Lease)                                   {}
-func (*memory) Save(kvsnapshot.Header, Limits)                              {}
 
 func (*memory) Err() error { return nil }
 func (*memory) Seal()      {}

@@ -34,8 +34,8 @@ func (s *State) ChangedSince(span Span, revision uint64) bool {
 		return false
 	}
 	if span.End == "" {
-		p := s.storage.Find(span.Key, latest, false)
-		if p == nil || p.Version == 0 && p.ModRevision < s.compacted {
+		p := s.lastVersion(span.Key)
+		if p == nil {
 			return revision < s.compacted
 		}
 		return p.ModRevision > revision
@@ -46,6 +46,16 @@ func (s *State) ChangedSince(span Span, revision uint64) bool {
 		}
 	}
 	return revision < s.compacted
+}
+
+// lastVersion returns the last version of a key, or nil if there is none or it is
+// a deletion that has been compacted.
+func (s *State) lastVersion(key string) *Pair {
+	p := s.storage.Find(key, latest, false)
+	if p != nil && p.Version == 0 && p.ModRevision < s.compacted {
+		return nil
+	}
+	return p
 }
 
 // newest yields the last version of each key of a span, including the deletions

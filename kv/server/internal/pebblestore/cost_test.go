@@ -1,6 +1,7 @@
 package pebblestore
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -205,7 +206,7 @@ func TestCostFollowsLiveKeys(t *testing.T) {
 				if compact := func() { s.must(kv.Compact{Revision: s.Revision()}) }; s.db != nil {
 					check(request{"compaction", 0, compact})
 				} else {
-					compact() // it frees the memory at once
+					compact() // it includes the first batch of the sweep
 				}
 				s.settle(false)
 				_, leases := s.Time() // each has one of the remaining keys
@@ -291,6 +292,35 @@ func TestAFullStoreCompactsOnlyToSucceed(t *testing.T) {
 		s.put("c", room, 0)
 		require.EqualValues(s, 1000, s.Usage().Total)
 	})
+}
+
+func TestALargeCompactionInMemoryIsPaced(t *testing.T) {
+	const keys = 20_000
+	s := &subject{T: t, State: kv.NewState()}
+	s.SetRules(allRules)
+	puts := make([]kv.Op, keys)
+	for i := range puts {
+		puts[i] = kv.Put(fmt.Sprint(i), "")
+	}
+	s.must(then(puts...))
+	s.must(then(kv.Delete(kv.Prefix(""))))
+	s.put("9999", 0, 0)
+	require.Less(t, s.measure(func() { s.must(kv.Compact{Revision: s.Revision()}) }), 2*keys, "sweeping a key takes 6 steps or more")
+
+	// A restored copy has nothing to sweep, and must not differ.
+	restored := &subject{T: t, State: kv.NewState()}
+	restored.SetRules(allRules)
+	require.NoError(t, restored.Restore(bytes.NewReader(image(t, s.State))))
+	for i := range 300 {
+		txn := then(puts[i*61], kv.Delete(puts[i/2*61+1830].Span), kv.Get(kv.Prefix("99")))
+		require.Equal(t, do(t, restored.State, txn), do(t, s.State, txn))
+		if compact := (kv.Compact{Revision: s.Revision() - 1}); i%100 == 50 {
+			require.Equal(t, restored.must(compact), s.must(compact))
+		}
+		require.Equal(t, restored.Usage(), s.Usage())
+	}
+	require.Equal(t, image(t, restored.State), image(t, s.State))
+	require.Less(t, s.measure(s.pass), 10, "the sweep has ended")
 }
 
 func TestTheIndexForgetsCompactedKeys(t *testing.T) {
