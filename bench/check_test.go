@@ -217,6 +217,7 @@ func TestPorcupineAgrees(t *testing.T) {
 			require.NoError(t, err)
 			m, err := model.New(r.model, model.Options{})
 			require.NoError(t, err)
+			h.Readings = "defaults" // the only reading that Porcupine checks
 			v, err := linearizability.Check(context.Background(), m, h, linearizability.Options{})
 			require.NoError(t, err)
 			result := porcupineVerdict(r.model, h)

@@ -28,13 +28,20 @@ func checkReadings(ctx context.Context, m model.Model, h *history.History, o Opt
 		return nil, err
 	}
 	o.NoExplanation, o.All, o.Progress = true, false, nil
+	check := func(answers account.Answers) (engine.Outcome, error) {
+		return outcomeOf(checkReading(ctx, a.Read(h, answers), o))
+	}
+	if v.Outcome == engine.Invalid && a.Adopt(check) {
+		usual = a.Read(h, a.Default())
+		if v, err = checkReading(ctx, usual, o); err != nil {
+			return nil, err
+		}
+	}
 	if h.Anonymous && !standsWithoutClients(ctx, v.Outcome, usual, a.HasOwner(), o) {
 		return nil, account.NoClients(h, "a "+o.Consistency.String()+" "+m.Name())
 	}
 	v.Assumptions = a.Assumptions(usual)
-	v.doubt(a.Compare(v.Outcome, func(answers account.Answers) (engine.Outcome, error) {
-		return outcomeOf(checkReading(ctx, a.Read(h, answers), o))
-	}))
+	v.doubt(a.Compare(v.Outcome, check))
 	return v, nil
 }
 

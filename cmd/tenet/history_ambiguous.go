@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -22,34 +20,89 @@ type checkFunc func(*checkFlags, context.Context, *cobra.Command, *report, forma
 // that contradict the order of the file, is checked in both of its readings, and
 // is refused unless the verdicts agree. The report is nil if reading failed.
 func (f *checkFlags) loadAndCheck(ctx context.Context, command *cobra.Command, paths []string, check checkFunc) (*report, printed, error) {
-	r, info, err := f.load(ctx, command, paths)
-	if err == nil {
-		v, err := check(f, ctx, command, r, info)
+	given, _ := f.input.options() // load reports errors
+	var (
+		flags = f // of the current reading
+		reads int
+		r     *report
+		info  format.Info
+		v     printed
+	)
+	read := func(o format.Options) (*history.History, error) {
+		if reads++; reads > 1 {
+			if !f.input.canReadAgain(paths) {
+				return nil, errors.ErrUnsupported
+			}
+			flags = new(*f)
+			flags.isAlternative = f.isAlternative || usesMore(o, given)
+		}
+		flags.input.reading = &o
+		var err error
+		if r, info, err = flags.load(ctx, command, paths); err != nil {
+			r = nil
+			return nil, err
+		}
+		return r.history, nil
+	}
+	_, err := format.Decide(given, read, func(*history.History) (verdict string, err error) {
+		if v, err = check(flags, ctx, command, r, info); err != nil {
+			return "", err
+		}
+		return strings.Join(verdicts(v), ","), nil
+	})
+	if reads == 1 {
 		return r, v, err
 	}
-	readings, ok := f.input.readings(err, paths)
-	// If values are misnamed, each reading may lose some, and both may be wrong.
-	if !ok || readings[0].flags == "--field value=-" {
+	if err != nil {
 		return nil, nil, err
 	}
-	literal, other := *f, *f
-	literal.input, other.input, other.isAlternative = readings[0].input, readings[1].input, true
-	second, want, otherErr := other.loadAndCheck(ctx, command, paths, check)
-	if otherErr != nil || readings[0].flags == "--field key=-" && lacksKey(second.history) {
-		return nil, nil, err
+	for _, text := range ambiguities(r.history) {
+		f.warn(command, "%s", text)
 	}
-	r, v, literalErr := literal.loadAndCheck(ctx, command, paths, check)
-	if literalErr != nil || !slices.Equal(verdicts(v), verdicts(want)) {
-		return nil, nil, err
-	}
-	f.warn(command, "the input is ambiguous, and was read with %s; %s gives the same verdict", readings[0].flags, readings[1].flags)
 	return r, v, nil
 }
 
-// lacksKey reports whether an operation has no key, as happens if keys are in
-// fields of two names.
-func lacksKey(h *history.History) bool {
-	return slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return op.Key.IsNil() })
+// readLiterally reads a history, and ignores doubtful fields with a warning.
+func (f *inputFlags) readLiterally(command *cobra.Command, paths []string) (h *history.History, info format.Info, err error) {
+	given, _ := f.options() // read reports errors
+	read := func(o format.Options) (_ *history.History, err error) {
+		switch {
+		case f.reading != nil && !f.canReadAgain(paths):
+			return nil, errors.ErrUnsupported
+		case usesMore(o, given): // nothing is compared
+			return &history.History{}, nil
+		}
+		f.reading = &o
+		h, info, err = f.read(command.Context(), command, paths)
+		return h, err
+	}
+	if _, err := format.Decide(given, read, func(*history.History) (bool, error) { return true, nil }); err != nil {
+		return nil, info, err
+	}
+	for _, text := range ambiguities(h) {
+		warn(command, "%s", strings.Replace(text, "gives the same verdict", "may give other figures", 1))
+	}
+	return h, info, nil
+}
+
+// ambiguities returns the assumptions that format.Decide has added.
+func ambiguities(h *history.History) (texts []string) {
+	for _, a := range h.Assumptions {
+		if strings.HasPrefix(a.Text, "the input is ambiguous") {
+			texts = append(texts, a.Text)
+		}
+	}
+	return texts
+}
+
+// usesMore reports whether o uses times or a field that the given options do not.
+func usesMore(o, given format.Options) bool {
+	for role, name := range o.Fields {
+		if name != "-" && given.Fields[role] == "" {
+			return true
+		}
+	}
+	return o.Order == format.OrderTime && given.Order != o.Order
 }
 
 // verdicts returns the verdict of a report, or those of a table of levels.
@@ -63,49 +116,14 @@ func verdicts(p printed) []string {
 	return all
 }
 
-// reading is one way to read ambiguous input.
-type reading struct {
-	flags string
-	input inputFlags
-}
-
-// remedies matches the end of package format's errors about ambiguous input: the
-// flags that use the doubtful field, and those that ignore it.
-var remedies = regexp.MustCompile(`; use (--.+?)(?: if [^,]+)?, or (--.+) to ignore (?:it|the times)$`)
-
-// readings returns the literal reading and the other one, if err is about
-// ambiguous input that can be read again.
-func (f *inputFlags) readings(err error, paths []string) (both [2]reading, ok bool) {
-	flaw, isFlaw := errors.AsType[*history.Error](err)
-	if !isFlaw || len(paths) > 1 || !f.canReadAgain(paths[0]) {
-		return both, false
+func (f *inputFlags) canReadAgain(paths []string) bool {
+	if len(paths) > 1 {
+		return false
 	}
-	match := remedies.FindStringSubmatch(flaw.Msg)
-	if match == nil {
-		return both, false
-	}
-	use, ignore := match[1], match[2]
-	for i, flags := range []string{ignore, use} {
-		var more inputFlags
-		parser := &cobra.Command{}
-		more.register(parser)
-		if parser.ParseFlags(strings.Fields(flags)) != nil || parser.Flags().NArg() > 0 {
-			return both, false // the name of a field has a space
-		}
-		both[i] = reading{flags, *f}
-		both[i].input.fields = slices.Concat(f.fields, more.fields)
-		if more.order != "" {
-			both[i].input.order = more.order
-		}
-	}
-	return both, true
-}
-
-func (f *inputFlags) canReadAgain(path string) bool {
-	if path == "-" {
+	if paths[0] == "-" {
 		return !f.stdin.overflowed
 	}
-	return sizeOf(path) > 0 // unlike a named pipe
+	return sizeOf(paths[0]) > 0 // unlike a named pipe
 }
 
 // rewindable keeps up to maxRewind bytes of a stream, to read it again.

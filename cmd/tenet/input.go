@@ -24,8 +24,9 @@ type inputFlags struct {
 	fields      []string
 	order       string
 	timeFormat  string
-	packed      bool        // transactions may come packed
-	stdin       *rewindable // set when standard input is first read
+	packed      bool            // transactions may come packed
+	stdin       *rewindable     // set when standard input is first read
+	reading     *format.Options // from format.Decide; overrides the flags
 }
 
 func (f *inputFlags) register(command *cobra.Command) {
@@ -73,6 +74,9 @@ func (f *inputFlags) read(ctx context.Context, command *cobra.Command, paths []s
 	options, err := f.options()
 	if err != nil {
 		return nil, format.Info{}, err
+	}
+	if f.reading != nil {
+		options = *f.reading
 	}
 	bar := newBar(command, "reading", sizeOf(paths[0]))
 	options.Progress, options.Packed = bar.at, f.packed && !f.independent

@@ -47,11 +47,7 @@ func newStats() *cobra.Command {
 		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeFiles,
 		RunE: func(command *cobra.Command, args []string) error {
-			h, info, err := input.read(command.Context(), command, args)
-			if readings, ambiguous := input.readings(err, args); ambiguous {
-				warn(command, "the input is ambiguous, and was read with %s; %s may give other figures", readings[0].flags, readings[1].flags)
-				h, info, err = readings[0].input.read(command.Context(), command, args)
-			}
+			h, info, err := input.readLiterally(command, args)
 			if err != nil {
 				return err
 			}

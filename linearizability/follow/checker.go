@@ -222,14 +222,18 @@ func (c *Checker) judge(ctx context.Context, o *object, least int) error {
 		if death == nil {
 			continue
 		}
-		if c.infer() {
+		if c.infer() || c.adopt(ctx) {
 			return nil
 		}
 		if c.unsound != nil {
 			return c.unsound
 		}
 		v := c.violation(o, death)
-		if death.Certain {
+		inUse := v.Complete && c.options.Infer > 0 && c.account.ShowsOtherInit(c.model, v.Recent, o.key, c.answers)
+		if inUse {
+			v.Sentence = of(o.key) + "a first result may show an initial value, too late to infer it: use --init, or check the history without --follow"
+		}
+		if death.Certain && !inUse {
 			c.status.Violations = append(c.status.Violations, v)
 			c.compare(ctx, engine.Invalid)
 		} else {

@@ -70,8 +70,7 @@ func (c *Checker) interpret(op *history.Operation) (restarted bool, err error) {
 		}
 		if rules := c.account.Rules(); rules != c.rules {
 			if c.rules, c.misread = rules, !c.keeps; c.keeps {
-				c.answers, c.mayInfer = c.account.Default(), true
-				c.restart(c.account.Model(c.answers), "")
+				c.reread()
 				return true, nil
 			}
 		}
@@ -86,7 +85,27 @@ func (c *Checker) compare(ctx context.Context, outcome engine.Outcome) {
 	if c.alternative || c.compared == engine.Invalid && c.disagreement == "" {
 		return
 	}
-	c.compared, c.disagreement = outcome, c.account.Compare(outcome, func(answers account.Answers) (engine.Outcome, error) {
+	c.compared, c.disagreement = outcome, c.account.Compare(outcome, c.replay(ctx))
+}
+
+// adopt starts again if another convention explains the results of a counter.
+func (c *Checker) adopt(ctx context.Context) bool {
+	if c.alternative || !c.account.Adopt(c.replay(ctx)) {
+		return false
+	}
+	c.reread()
+	return true
+}
+
+// reread starts again with the account's default answers.
+func (c *Checker) reread() {
+	c.answers, c.mayInfer = c.account.Default(), true
+	c.restart(c.account.Model(c.answers), "")
+}
+
+// replay returns a function that checks another reading of the events so far.
+func (c *Checker) replay(ctx context.Context) func(account.Answers) (engine.Outcome, error) {
+	return func(answers account.Answers) (engine.Outcome, error) {
 		if !c.keeps {
 			return engine.Undecided, nil
 		}
@@ -98,7 +117,7 @@ func (c *Checker) compare(ctx context.Context, outcome engine.Outcome) {
 			return engine.Undecided, nil
 		}
 		return other.Status().Outcome, err
-	})
+	}
 }
 
 // qualify adds the assumptions to a status, and withdraws an outcome that depends

@@ -1,6 +1,7 @@
 package format
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -16,13 +17,14 @@ import (
 // misnamed fields, and times that contradict the order of the file. It also
 // numbers named clients, and collects notes about what was skipped.
 type audit struct {
-	name    string
-	order   Order
-	chosen  map[string]string // Options.Fields
-	fields  *opfield.Fields   // nil if the format has no named fields
-	log     *logDecoder       // nil unless the format is JepsenLog
-	clients *clients
-	shared  bool // clients belongs to the caller, who adds the legend
+	name      string
+	order     Order
+	chosen    map[string]string // Options.Fields
+	fields    *opfield.Fields   // nil if the format has no named fields
+	log       *logDecoder       // nil unless the format is JepsenLog
+	clients   *clients
+	shared    bool       // clients belongs to the caller, who adds the legend
+	ambiguity *ambiguity // set with a refusal
 
 	seen     opfield.Field // in any event
 	ignored  ignoredFields
@@ -59,7 +61,7 @@ type stepBack struct {
 
 func newAudit(name string, decoder eventDecoder, opts *Options) *audit {
 	a := &audit{name: name, order: opts.Order, chosen: opts.Fields, clients: opts.clients, shared: opts.clients != nil}
-	a.ignored.chosen = opts.Fields
+	a.ignored.chosen, a.ambiguity = opts.Fields, cmp.Or(opts.ambiguity, &ambiguity{})
 	if !a.shared {
 		a.clients = &clients{}
 	}
@@ -170,12 +172,10 @@ func (a *audit) checkJitter(spanKnown bool) error {
 	return nil
 }
 
-// errStepBack names two remedies, which tenet history finds in the text and tries.
+// errStepBack names two remedies, which Decide tries.
 func (a *audit) errStepBack(s stepBack) error {
-	byTime := "--order time"
-	if name := a.misnamed.names[roleTime]; name != "" {
-		byTime += " " + fieldFlag(roleTime, name)
-	}
+	byTime := choice{OrderTime, roleTime, a.misnamed.names[roleTime]}
+	*a.ambiguity = ambiguity{byTime, choice{order: OrderFile}}
 	return fail(a.name, s.line, fmt.Sprintf("the time goes back by %v from line %d: expected events in the order in which they happened; "+
 		"use %s if these are joined logs with one clock, or --order file to ignore the times", time.Duration(s.by), s.after, byTime))
 }

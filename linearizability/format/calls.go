@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -16,9 +17,9 @@ import (
 type record struct {
 	cells [roleFinal + 1]history.Value
 	line  int
-	// signals and duration come from the fields that have no role.
-	signals  signals
-	duration history.Value
+	// These come from the fields that have no role; see ignoredField.
+	signals                         signals
+	duration, result, object, scope history.Value
 }
 
 // calls collects the records of CallsCSV and CallsJSON.
@@ -104,6 +105,7 @@ func (c *calls) history() (*history.History, error) {
 		if wrong := cmp.Or(c.setOp(op, r), c.setTimes(op, r, clocks), c.setStatus(op, r), c.setValues(op, r)); wrong != "" {
 			return nil, fail(c.name, r.line, wrong)
 		}
+		c.setExtras(h, op, r)
 		c.account(h, op, r)
 		if op.Status == history.Info {
 			unknown++
@@ -280,7 +282,7 @@ func (c *calls) setValues(op *history.Operation, r *record) (wrong string) {
 	op.Input, op.Output = r.cells[roleInput], r.cells[roleOutput]
 	if word, isText := op.Output.Text(); isText && op.Status == history.OK && c.opts.Fields["output"] == "" && !slices.Contains(readers, op.F) && op.Output != cmp.Or(op.Input, value) {
 		if status, known := statuses[canonical(word)]; known && status != history.OK {
-			return fmt.Sprintf("%s has the result %s, which looks like a status: expected it in a status field; if it is a result, confirm with --field output=NAME", op.F, opfield.Short(op.Output))
+			return fmt.Sprintf("%s has the result %s, which looks like a status: expected it in a status field; if it is a result, confirm with --field output=NAME --reading results=ignored", op.F, opfield.Short(op.Output))
 		}
 	}
 	switch {
@@ -350,8 +352,46 @@ func uses(op *history.Operation, r role, v history.Value) bool {
 
 // ignore takes a field of a record that has no role.
 func (c *calls) ignore(r *record, key, v history.Value) {
-	if r.signals.add(c.ignored.add(key).signal(v)); key == c.ignored.duration {
+	field := c.ignored.add(key)
+	r.signals.add(field.signal(v))
+	switch {
+	case key == c.ignored.duration:
 		r.duration = v
+	case field.isResult:
+		r.result = v
+	case field.isObject:
+		r.object = withoutServer(v)
+	case field.isScope && r.scope.IsNil():
+		r.scope = v
+	case field.isScope:
+		r.scope = history.List(r.scope, v)
+	}
+}
+
+// withoutServer returns the path of a URL, and any other value unchanged.
+func withoutServer(v history.Value) history.Value {
+	text, _ := v.Text()
+	if u, err := url.Parse(text); err == nil && strings.HasPrefix(u.Path, "/") {
+		return history.String(u.Path)
+	}
+	return v
+}
+
+// setExtras passes on the fields without a role that may be part of the key, or
+// the result of an addition, compare-and-set or lock.
+func (c *calls) setExtras(h *history.History, op *history.Operation, r *record) {
+	scope := r.scope
+	if op.Key.IsNil() && c.opts.Fields["key"] == "" {
+		scope = cmp.Or(r.object, scope)
+	}
+	if !scope.IsNil() {
+		op.Scope = new(scope)
+	}
+	hasResult := c.column[roleOutput] != "" || c.opts.Fields["output"] != "" || !op.Output.IsNil() && op.Output != op.Input
+	matters := isConditional(op.F) || isAddition(op.F) && r.result.Kind() != history.KindBool
+	if !hasResult && matters && !r.result.IsNil() {
+		op.Output, r.cells[roleOutput] = r.result, r.result
+		h.Assume(r.line, "the result of %s is read from an otherwise ignored field", op.F)
 	}
 }
 

@@ -14,16 +14,18 @@ import (
 type signal uint8
 
 const (
-	silent   signal = iota
-	absent          // the key does not exist
-	refused         // a condition did not hold
-	failed          // the call ended with an error
-	negative        // false: any of the three
+	silent     signal = iota
+	absent            // the key does not exist
+	refused           // a condition did not hold
+	failed            // the call ended with an error
+	negative          // false: any of the three
+	rolledBack        // an update was not committed
 )
 
 // Words are in canonical form.
 var (
-	noErrors     = strings.Fields("ok success succeeded none nil null noerror errnone na false 0")
+	noErrors     = strings.Fields("ok success succeeded none nil null noerror errnone na false 0 00000")
+	falseWords   = strings.Fields("false f no n 0")
 	absenceWords = strings.Fields("notfound nokey nosuch notexist doesntexist nonode noent norows nodocuments missing absent cachemiss redisnil nilreturned empty")
 	// otherSubjects are things other than a key that an error may miss.
 	otherSubjects = strings.Fields("host leader route session lease region shard response reply")
@@ -32,9 +34,10 @@ var (
 
 	errorNames     = strings.Fields("err exception failure failed timeout timedout")
 	statusNames    = strings.Fields("status code outcome")
+	codeNames      = strings.Fields("sqlstate pgcode rc exitcode exitstatus returncode grpccode grpcstatus")
 	presenceNames  = strings.Fields("found exists present hit")
-	conditionNames = strings.Fields("swapped applied acquired matched updated modified rows affected rowsaffected rowcount")
-	successNames   = strings.Fields("ok success succeeded committed acked acknowledged")
+	conditionNames = strings.Fields("swapped applied acquired granted obtained matched updated modified rows affected rowsaffected rowcount")
+	successNames   = strings.Fields("ok success succeeded acked acknowledged")
 )
 
 func containsAny(text string, words []string) bool {
@@ -94,7 +97,7 @@ func errorSignal(v history.Value) signal {
 func interpreterOf(name string, chosen map[string]string) func(history.Value) signal {
 	ifFalse := func(s signal) func(history.Value) signal {
 		return func(v history.Value) signal {
-			if v == history.Bool(false) || v == history.Int(0) {
+			if slices.Contains(falseWords, canonical(v.String())) {
 				return s
 			}
 			return silent
@@ -108,8 +111,12 @@ func interpreterOf(name string, chosen map[string]string) func(history.Value) si
 		return ifFalse(absent)
 	case slices.Contains(conditionNames, name):
 		return ifFalse(refused)
+	case name == "committed":
+		return ifFalse(rolledBack)
 	case slices.Contains(successNames, name):
 		return ifFalse(negative)
+	case slices.Contains(codeNames, name):
+		return errorSignal
 	case containsAny(name, statusNames) || r == roleOutput:
 		return signalOf
 	case containsAny(name, errorNames):
@@ -142,7 +149,6 @@ func (s signals) hint(f string, status history.Status, output history.Value) his
 		return history.NoHint
 	}
 	reads := slices.Contains(readers, f)
-	conditional := isCAS(f) || strings.Contains(f, "lock") || strings.Contains(f, "acquire")
 	switch {
 	case status == history.OK && s.has(failed):
 		return history.HintFailed
@@ -151,10 +157,14 @@ func (s signals) hint(f string, status history.Status, output history.Value) his
 		if status != history.OK || !output.IsNil() {
 			return history.HintAbsent
 		}
-	case conditional && (s.has(refused) || s.has(negative)):
+	case isConditional(f) && (s.has(refused) || s.has(negative)):
 		if status != history.Fail && output != history.Bool(false) {
 			return history.HintRefused
 		}
+	case strings.HasPrefix(f, "del") && s.has(absent) && status != history.OK: // a struct may have found=false in every update
+		return history.HintAbsent
+	case status == history.OK && !reads && s.has(rolledBack) && output != history.Bool(false):
+		return history.HintRefused
 	case status == history.OK && !reads && (s.has(negative) || s.has(refused)):
 		return history.HintFailed
 	}
@@ -164,6 +174,10 @@ func (s signals) hint(f string, status history.Status, output history.Value) his
 func (s signals) hintOfEvent(e *history.Event) history.Hint {
 	statuses := [...]history.Status{history.EventOK: history.OK, history.EventFail: history.Fail, history.EventInfo: history.Info}
 	return s.hint(e.F, statuses[e.Type], e.Value)
+}
+
+func isConditional(f string) bool {
+	return isCAS(f) || strings.Contains(f, "lock") || strings.Contains(f, "acquire")
 }
 
 // isAddition reports whether f may add to a counter.
@@ -179,6 +193,9 @@ func hintField(e *history.Event) (name string, v history.Value) {
 	case history.HintAbsent:
 		return "error", history.String("not found")
 	case history.HintRefused:
+		if !isConditional(e.F) {
+			return "committed", history.Bool(false)
+		}
 		return "error", history.String("condition not met")
 	case history.HintFailed:
 		return "error", history.String("unknown")

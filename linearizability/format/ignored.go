@@ -20,10 +20,18 @@ type ignoredFields struct {
 
 // ignoredField is what the name of a field suggests.
 type ignoredField struct {
-	role      role // that it probably has
-	isResult  bool
-	interpret func(history.Value) signal // may be nil
+	role     role // that it probably has
+	isResult bool
+	// isObject and isScope mark a field that may be the key, or a part of it.
+	isObject, isScope bool
+	interpret         func(history.Value) signal // may be nil
 }
+
+var (
+	resultNames = slices.Concat(roles[roleOutput].names, strings.Fields("reply resp res out retval newtotal newcount"))
+	objectNames = strings.Fields("path url uri object resource account pk rowid keyname lock queue topic")
+	scopeNames  = strings.Fields("bucket table collection namespace keyspace tenant field")
+)
 
 func (f ignoredField) signal(v history.Value) signal {
 	if f.interpret == nil || v.IsNil() {
@@ -39,7 +47,13 @@ func (f *ignoredFields) add(key history.Value) ignoredField {
 		return field
 	}
 	name, _ := key.Text()
-	field := ignoredField{misnamed(name), slices.Contains(roles[roleOutput].names, canonical(name)), interpreterOf(name, f.chosen)}
+	field := ignoredField{
+		role:      misnamed(name),
+		isResult:  slices.Contains(resultNames, canonical(name)),
+		isObject:  slices.Contains(objectNames, canonical(name)),
+		isScope:   slices.Contains(scopeNames, canonical(name)),
+		interpret: interpreterOf(name, f.chosen),
+	}
 	if f.fields == nil {
 		f.fields = map[history.Value]ignoredField{}
 	}

@@ -208,8 +208,11 @@ func padded(text string) string {
 	return digitRun.ReplaceAllStringFunc(text, func(number string) string { return zeros(number) + number })
 }
 
-// errMisnamed names two remedies, which tenet history finds in the text and tries.
+// errMisnamed names two remedies, which Decide tries.
 func (a *audit) errMisnamed(line int, r role, name string) error {
+	if a.chosen[roles[r].name] == "" {
+		*a.ambiguity = ambiguity{choice{role: r, field: name}, choice{role: r, field: "-"}}
+	}
 	return fail(a.name, line, fmt.Sprintf("the event has no field %q, but has %q: expected Jepsen's field names; use %s, or %s to ignore it",
 		jepsenNames[r], name, fieldFlag(r, name), fieldFlag(r, "-")))
 }

@@ -55,6 +55,8 @@ type Options struct {
 	// size is the size of the input in bytes, or 0 if it is unknown. It helps to
 	// allocate memory once.
 	size int64
+	// ambiguity, if not nil, receives the choices that a refusal offers.
+	ambiguity *ambiguity
 }
 
 // Order selects the file order or the times as the order of events.

@@ -53,10 +53,10 @@ type Hint uint8
 const (
 	// NoHint means that the record has one reading.
 	NoHint Hint = iota
-	// HintAbsent marks a read that may have found nothing, such as one with the
-	// error "key not found".
+	// HintAbsent marks a read or delete that may have found nothing, such as one
+	// with the error "key not found".
 	HintAbsent
-	// HintRefused marks a compare-and-set or lock that may have returned false.
+	// HintRefused marks an update, such as a compare-and-set, that may have been refused.
 	HintRefused
 	// HintFailed marks a successful operation with an error in an unused field.
 	HintFailed
@@ -85,6 +85,8 @@ var questions = []string{
 	"results=ignored|outcome|previous",
 	"add-results=new|old|ignored|unit",
 	"initial=inferred|default",
+	"replies=literal|decoded",
+	"scopes=ignored|keys",
 }
 
 // Questions returns what Readings can settle, as QUESTION=ANSWER|ANSWER....

@@ -66,6 +66,9 @@ type Operation struct {
 	// Status is Info, Call plus Span is then its Return in that reading.
 	Hint Hint
 	Span int32
+	// Scope, if not nil, is an unused field that may be part of the key, such as
+	// a bucket.
+	Scope *Value
 }
 
 // History is a record of the operations of concurrent clients.

@@ -37,7 +37,7 @@ func judgeCounter(r *run) error {
 	}
 	reads := r.completed("read")
 	errors := 0
-	for _, i := range reads {
+	for _, i := range slices.Concat(reads, r.addsWithSums()) {
 		op := r.op(i)
 		value, isInt := r.result(i).Int()
 		if !isInt {
@@ -46,7 +46,18 @@ func judgeCounter(r *run) error {
 		must := sort.Search(len(acknowledged.times), func(k int) bool { return acknowledged.times[k] >= op.Call })
 		may := sort.Search(len(invoked.times), func(k int) bool { return invoked.times[k] > op.Return })
 		lower, upper := acknowledged.sums[must], invoked.sums[may]
+		if op.F == "add" {
+			n, _ := op.Input.Int()
+			if _, before := r.answers.Sums(); before {
+				upper -= n
+			} else {
+				lower += n
+			}
+		}
 		switch {
+		case op.F == "add" && (value < lower || value > upper):
+			errors++
+			r.find("wrong-sum", slices.Clone(invoked.ops[:may]), "%s returned %d, but the other adds allow only %d to %d", r.name(i), value, lower, upper)
 		case value < lower:
 			errors++
 			r.find("too-low", append([]int32{i}, acknowledged.ops[:must]...),
@@ -62,6 +73,14 @@ func judgeCounter(r *run) error {
 	r.count("reads", len(reads))
 	r.count("out of bounds", errors)
 	return nil
+}
+
+// addsWithSums returns the adds whose results are read as values of the counter.
+func (r *run) addsWithSums() []int32 {
+	if returned, _ := r.answers.Sums(); !returned {
+		return nil
+	}
+	return slices.DeleteFunc(r.completed("add"), func(i int32) bool { return r.op(i).Output.Kind() != history.KindInt })
 }
 
 // tallies returns the adds that did not fail, in order of their Call, and the

@@ -98,6 +98,7 @@ var (
 
 func judgeEventualCounter(r *run, negative bool) error {
 	var adds []int32
+	var reach span        // of the sums of any adds
 	magnitude := int64(0) // bounds all sums
 	for _, i := range r.ops {
 		if r.op(i).F != "add" {
@@ -113,6 +114,13 @@ func judgeEventualCounter(r *run, negative bool) error {
 		}
 		if r.op(i).Status != history.Fail {
 			adds = append(adds, i)
+			reach = span{reach.low + min(n, 0), reach.high + max(n, 0)}
+		}
+	}
+	for _, i := range r.addsWithSums() { // a replica may have seen any of the other adds
+		if value, _ := r.result(i).Int(); value < reach.low || value > reach.high {
+			r.find("wrong-sum", slices.Clone(adds), "%s returned %d, but the adds allow only %d to %d", r.name(i), value, reach.low, reach.high)
+			break
 		}
 	}
 	finals := slices.DeleteFunc(r.completed("read"), func(i int32) bool { return !r.op(i).Final })

@@ -1,12 +1,14 @@
 package workload
 
 import (
+	"strings"
+
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/account"
 )
 
-// updates are the functions whose results no check examines.
+// updates are the functions whose results are not examined by default.
 var updates = []string{"add", "broadcast", "enqueue", "insert", "transfer", "write"}
 
 // runReadings checks the default reading of h, and compares its outcome with those
@@ -18,12 +20,12 @@ func (c *check) runReadings(h *history.History, o Options) (Verdict, error) {
 	if _, _, err := c.unknownOperations(h); err != nil {
 		return Verdict{}, err
 	}
-	a, h, err := account.Of(h, account.Subject{Updates: updates})
+	a, h, err := account.Of(h, account.Subject{Updates: updates, Counter: strings.HasSuffix(c.name, "counter")})
 	if err != nil {
 		return Verdict{}, err
 	}
 	usual, examined := a.Read(h, a.Default()), make([]bool, len(h.Operations))
-	v, err := c.runReading(usual.History, o, examined)
+	v, err := c.runReading(usual, o, examined)
 	if err != nil {
 		return Verdict{}, err
 	}
@@ -37,7 +39,7 @@ func (c *check) runReadings(h *history.History, o Options) (Verdict, error) {
 	}
 	v.Assumptions = append(a.Assumptions(usual), v.Assumptions...)
 	why := a.Compare(v.Outcome, func(answers account.Answers) (engine.Outcome, error) {
-		other, err := c.runReading(a.Read(h, answers).History, o, examined)
+		other, err := c.runReading(a.Read(h, answers), o, examined)
 		return other.Outcome, err
 	})
 	if why != "" {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/internal/display"
 )
 
@@ -17,6 +18,7 @@ type run struct {
 	key      history.Value
 	ops      []int32 // of this key, in order of their Call
 	verdict  *Verdict
+	answers  account.Answers
 	examined []bool // by operation; see result
 }
 

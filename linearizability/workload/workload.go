@@ -136,7 +136,9 @@ func (c *check) Run(h *history.History, o Options) (Verdict, error) {
 }
 
 // runReading checks one reading of a history, and marks the results that it examines.
-func (c *check) runReading(h *history.History, o Options, examined []bool) (Verdict, error) {
+func (c *check) runReading(reading account.Reading, o Options, examined []bool) (Verdict, error) {
+	h := reading.History
+	clear(examined)
 	skipped, doubtful, err := c.unknownOperations(h)
 	if err != nil {
 		return Verdict{}, err
@@ -149,7 +151,7 @@ func (c *check) runReading(h *history.History, o Options, examined []bool) (Verd
 	total.Outcome = engine.Valid
 	succeeded := false
 	for i, key := range keys {
-		r := &run{history: h, options: o, key: key, ops: parts[i], verdict: &total, examined: examined}
+		r := &run{history: h, options: o, key: key, ops: parts[i], verdict: &total, answers: reading.Answers, examined: examined}
 		succeeded = succeeded || slices.ContainsFunc(parts[i], func(i int32) bool { return r.op(i).Status == history.OK })
 		if err := c.judge(r); err != nil {
 			return Verdict{}, err
@@ -167,7 +169,19 @@ func (c *check) runReading(h *history.History, o Options, examined []bool) (Verd
 	if total.Outcome == engine.Valid && !succeeded {
 		total.Outcome, total.Why = engine.Undecided, account.NothingSucceeded("operation")
 	}
+	if total.Outcome == engine.Valid && !slices.Contains(examined, true) && c.needsRead(h) {
+		total.Outcome, total.Why = engine.Undecided, account.NothingSucceeded("read")
+	}
 	return total, nil
+}
+
+// needsRead reports whether h is undecided without a successful read. A counter
+// that no client tried to read passes, as elle-cli's tests expect.
+func (c *check) needsRead(h *history.History) bool {
+	if c == &jepsenCounter {
+		return slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return op.F == "read" })
+	}
+	return slices.Contains(c.functions, "read") || slices.Contains(c.functions, "dequeue")
 }
 
 // split returns the operations of each key, in the order in which the keys

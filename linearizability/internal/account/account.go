@@ -30,6 +30,8 @@ type Subject struct {
 	// Updates lists the functions whose results a workload check never examines.
 	// It is nil for other checks.
 	Updates []string
+	// Counter is true for a workload check that can examine the results of additions.
+	Counter bool
 }
 
 // Account is what the operations of one history have shown so far.
@@ -45,6 +47,8 @@ type Account struct {
 	byName    map[string]*function
 	hints     [history.HintResult + 1]hinted
 	counter   counterEvidence
+	replies   replyEvidence
+	scopes    scopeEvidence
 	// ones is true if a dropped result is 1, so that 0 may be its opposite.
 	ones bool
 	// repairs is true if the model needs the result of an operation in another form.
@@ -117,6 +121,8 @@ func (a *Account) Observe(op *history.Operation) error {
 			a.Assume(0, "only some operations have a key (see line %d); those without a key are checked together as a separate object", op.CallLine)
 		}
 	}
+	a.observeReply(op)
+	a.scopes.observe(op)
 	a.anyValue = a.anyValue || !op.Input.IsNil() || !op.Output.IsNil()
 	if !a.anyValue && a.writesValue(op) {
 		keep(&a.valueless, op)

@@ -3,6 +3,7 @@ package account
 import (
 	"slices"
 
+	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
@@ -30,6 +31,53 @@ type counterEvidence struct {
 	amounts bool
 	// confirmed is set by Confirm.
 	confirmed bool
+	// step is the greatest amount of an addition with a result, or 0.
+	step int64
+	// convention is set by Adopt.
+	convention
+}
+
+// convention is how a counter differs from a new one that returns its new value.
+type convention struct{ returnsOld, inUse bool }
+
+func (a *Account) isCounter() bool { return a.builtIn == "counter" || a.subject.Counter }
+
+// Adopt is called if the default reading has a violation. It looks for a convention
+// that explains every result of a counter. If there is one, it becomes the default,
+// and Adopt returns true.
+func (a *Account) Adopt(check func(Answers) (engine.Outcome, error)) bool {
+	c := &a.counter
+	if !a.hasSums() || c.convention != (convention{}) {
+		return false
+	}
+	usual := a.Default()
+	for _, c.convention = range c.conventions() {
+		if answers := a.Default(); answers != usual {
+			if outcome, err := check(answers); err == nil && outcome == engine.Valid {
+				return true
+			}
+		}
+	}
+	c.convention = convention{}
+	return false
+}
+
+// conventions returns those that one lost or repeated addition cannot imitate.
+func (c *counterEvidence) conventions() []convention {
+	if c.results.least == c.results.greatest {
+		return nil
+	}
+	var all []convention
+	if c.results.least <= 0 && c.results.greatest >= 0 || c.reads.least != c.reads.greatest {
+		all = append(all, convention{returnsOld: true})
+	}
+	if c.results.least-c.step > c.step || c.step == 0 && c.results.greatest > 0 {
+		all = append(all, convention{inUse: true})
+		if !c.reads.some {
+			all = append(all, convention{returnsOld: true, inUse: true})
+		}
+	}
+	return all
 }
 
 // interval is the range of some integers.
@@ -48,16 +96,19 @@ func (r *interval) add(n int64) {
 // observeCounter reports whether op is an addition with an integer result.
 func (a *Account) observeCounter(f *function, op *history.Operation) bool {
 	n, isInt := op.Output.Int()
-	if a.builtIn != "counter" || !isInt {
+	if !a.isCounter() || !isInt {
 		return false
 	}
 	c := &a.counter
-	if a.action(op).Op == model.Read {
+	action := a.action(op)
+	if action.Op == model.Read {
 		c.reads.add(n)
 		return false
 	}
 	keep(&c.first, op)
 	c.results.add(n)
+	amount, _ := action.A.Int()
+	c.step = max(c.step, amount)
 	c.amounts = c.amounts || n != 1 && !slices.Contains([]string{"add", "sub", "subtract"}, op.F)
 	f.sums.results.add(n)
 	f.sums.differs = f.sums.differs || op.Output != op.Input
@@ -67,7 +118,7 @@ func (a *Account) observeCounter(f *function, op *history.Operation) bool {
 
 // Confirm reports that the default reading has explained a long prefix of the
 // history. The results of additions then support no other reading.
-func (a *Account) Confirm() { a.counter.confirmed = a.hasSums() }
+func (a *Account) Confirm() { a.counter.confirmed = a.hasSums() && !a.counter.inUse }
 
 func (a *Account) hasSums() bool {
 	return slices.ContainsFunc(a.functions, func(f *function) bool { return f.sums.likely() })
@@ -76,14 +127,23 @@ func (a *Account) hasSums() bool {
 func (a *Account) sumQuestion() question {
 	c := &a.counter
 	q := question{topic: addResults, example: c.first, usual: "ignored"}
+	areCodes := c.results.least == c.results.greatest || c.results.least == 0 && c.results.greatest == 1
+	areSuccesses := c.results.greatest == c.results.least && slices.Contains([]int64{0, 200, 201, 204}, c.results.least)
 	switch {
+	case a.subject.Counter:
+		differs := slices.ContainsFunc(a.functions, func(f *function) bool { return f.sums.differs })
+		areSums := a.hasSums() && (!areCodes || !differs)
+		q.offer("new", ifValid, areSums && c.results.least != 0)
+		q.offer("old", ifValid, areSums && c.results.least == 0)
 	case a.hasSums():
-		q.usual = "new"
+		if q.usual = "new"; c.returnsOld {
+			q.usual = "old"
+		}
+		q.offer("new", ifInvalid, !c.confirmed)
 		q.offer("old", ifInvalid, !c.confirmed)
 		// Without reads, nothing would be left to check.
-		areCodes := c.results.least == c.results.greatest || c.results.least == 0 && c.results.greatest == 1
 		areApart := c.reads.greatest < c.results.least || c.reads.least > c.results.greatest
-		q.offer("ignored", ifInvalid, !c.confirmed && c.reads.some && (areCodes || areApart))
+		q.offer("ignored", ifInvalid, !c.confirmed && (areSuccesses || c.reads.some && (areCodes || areApart)))
 	case a.hints[history.HintResult].first != nil:
 		q.offer("new", ifValid, true)
 	default:
@@ -108,4 +168,10 @@ func (a *Account) rewriteSum(f *function, op *history.Operation, answers *Answer
 			op.Output = history.Nil
 		}
 	}
+}
+
+// Sums reports whether additions return the counter's value, and whether that is
+// the value before the addition.
+func (answers Answers) Sums() (returned, before bool) {
+	return answers[addResults] != "ignored", answers[addResults] == "old"
 }

@@ -60,3 +60,31 @@ func TestFollowDoesNotGuessAfterReleasingEvents(t *testing.T) {
 		}
 	}
 }
+
+func TestFollowDoubtsALateInitialValue(t *testing.T) {
+	for _, options := range []model.Options{{}, {HasInit: true}} {
+		c := must(follow.New(must(model.New("kv", options)), follow.Options{Infer: 2}))
+		for key, f := range []string{"put", "put", "get"} {
+			for _, kind := range []history.EventType{history.EventInvoke, history.EventOK} {
+				n := history.Int(int64(key))
+				require.NoError(t, c.Add(t.Context(), history.Event{Type: kind, HasProcess: true, F: f, Key: n, Value: n}))
+			}
+		}
+		require.NoError(t, c.Close(t.Context()))
+		require.Equal(t, map[bool]engine.Outcome{false: engine.Undecided, true: engine.Invalid}[options.HasInit], c.Status().Outcome)
+	}
+}
+
+func TestLibraryComparesBackwardTimes(t *testing.T) {
+	const joined = `{:type :invoke :f :write :value 1 :process 0 :time 30} {:type :ok :f :write :value 1 :process 0 :time 40}
+		{:type :invoke :f :write :value 2 :process 1 :time 10} {:type :ok :f :write :value 2 :process 1 :time 20}`
+	outcome := func(file string) (engine.Outcome, error) {
+		return format.Decide(format.Options{}, func(o format.Options) (*history.History, error) {
+			h, _, err := format.Read(t.Context(), strings.NewReader(file), "sample", o)
+			return h, err
+		}, func(h *history.History) (engine.Outcome, error) { return decide(t, "register", h).outcome, nil })
+	}
+	require.Equal(t, engine.Valid, must(outcome(joined)))
+	_, err := outcome(joined + `{:type :invoke :f :read :process 1 :time 50} {:type :ok :f :read :value 2 :process 1 :time 60}`)
+	require.ErrorContains(t, err, "the time goes back")
+}

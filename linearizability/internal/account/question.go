@@ -20,9 +20,11 @@ const (
 	results
 	addResults
 	initial
+	replies
+	scopes
 )
 
-var topics = [...]string{"not-found", "refusals", "error-fields", "error-texts", "results", "add-results", "initial"}
+var topics = [...]string{"not-found", "refusals", "error-fields", "error-texts", "results", "add-results", "initial", "replies", "scopes"}
 
 // Answers has the answer to each question.
 type Answers [len(topics)]string
@@ -30,7 +32,7 @@ type Answers [len(topics)]string
 // meanings has a sentence for each answer.
 var meanings = map[string]string{
 	"not-found=ignored":    `"not found" and the like say nothing about the object`,
-	"not-found=absent":     `"not found" and the like mean that a read found nothing`,
+	"not-found=absent":     `"not found" and the like mean that a call found nothing`,
 	"refusals=ignored":     "a status, error or unused field does not say whether a condition held",
 	"refusals=false":       "a status, error or unused field says that a condition did not hold",
 	"error-fields=ignored": "a call succeeded although an unused field looks like an error",
@@ -39,13 +41,17 @@ var meanings = map[string]string{
 	"error-texts=ok":       "a read with a result succeeded, although it has an error text",
 	"results=ignored":      "an update took effect whatever it returned",
 	"results=outcome":      "the result of an update says whether it took effect",
-	"results=previous":     "a compare-and-set returns the value that it found",
+	"results=previous":     "a write or compare-and-set returns the value that it found",
 	"add-results=new":      "an addition returns the new value",
 	"add-results=old":      "an addition returns the old value",
 	"add-results=ignored":  "the result of an addition is not the counter's value",
 	"add-results=unit":     "the value of an addition is its result, and its amount is 1",
 	"initial=inferred":     "a first result shows the initial value",
 	"initial=default":      "a first result does not show the initial value",
+	"replies=literal":      "a result that looks like a printed reply is itself the value",
+	"replies=decoded":      "a result that looks like a printed reply stands for a value, nil or an error",
+	"scopes=ignored":       "an unused field such as a path or bucket does not name the object",
+	"scopes=keys":          "an unused field such as a path or bucket is part of the key",
 }
 
 // question is a topic with the answers that a history supports.
@@ -79,7 +85,7 @@ func (r relevance) appliesTo(o engine.Outcome) bool {
 }
 
 func (q *question) offer(answer string, when relevance, supported bool) {
-	if supported && q.example != nil {
+	if supported && q.example != nil && answer != q.usual {
 		q.others = append(q.others, offer{answer, when})
 	}
 }
@@ -103,6 +109,8 @@ func (a *Account) questions() []question {
 		a.settle(a.resultQuestion()),
 		sums,
 		a.settle(a.initialQuestion(a.builtIn == "counter" && sums.usual != "ignored")),
+		a.settle(a.replyQuestion()),
+		a.settle(a.scopes.question()),
 	}
 }
 
@@ -123,9 +131,10 @@ func (a *Account) hintQuestion(t topic, hint history.Hint, usual, other string) 
 }
 
 func (a *Account) resultQuestion() question {
-	var telling, expected *history.Operation
+	var telling, expected, swaps *history.Operation
 	for _, f := range a.functions {
 		telling, expected = cmp.Or(telling, f.telling), cmp.Or(expected, f.expected)
+		swaps = cmp.Or(swaps, f.swaps)
 		if a.zeroRefuses(f) {
 			telling = cmp.Or(telling, f.zero)
 		}
@@ -133,15 +142,18 @@ func (a *Account) resultQuestion() question {
 			telling = cmp.Or(telling, f.empty)
 		}
 	}
-	q := question{topic: results, example: telling, usual: "ignored"}
-	q.offer("outcome", always, true)
-	q.offer("previous", always, expected != nil)
+	q := question{topic: results, example: cmp.Or(telling, swaps), usual: "ignored"}
+	q.offer("outcome", always, telling != nil)
+	q.offer("previous", always, cmp.Or(expected, swaps) != nil)
 	return q
 }
 
 func (a *Account) initialQuestion(checksSums bool) question {
 	if checksSums {
 		q := question{topic: initial, example: a.counter.first, usual: "default"}
+		if a.counter.inUse {
+			q.usual = "inferred"
+		}
 		q.offer("inferred", ifInvalid, !a.counter.confirmed)
 		return q
 	}

@@ -34,6 +34,21 @@ func (a *Account) Read(h *history.History, answers Answers) Reading {
 	return r
 }
 
+// ShowsOtherInit reports whether h, which has all operations of one key, shows
+// another initial value for that key than m has.
+func (a *Account) ShowsOtherInit(m model.Model, h *history.History, key history.Value, answers Answers) bool {
+	if chosen, _ := a.chosen.Answer(topics[initial]); chosen == "default" || a.builtIn != "kv" && !a.counter.confirmed {
+		return false
+	}
+	answers[initial] = "inferred"
+	inferrer, infers := a.Model(answers).(model.Inferrer)
+	if !infers {
+		return false
+	}
+	inferred, why := inferrer.InferInit(h)
+	return why != "" && model.OfKey(inferred, key).Init().String() != model.OfKey(m, key).Init().String()
+}
+
 // Model returns the model of a reading, without an inferred initial state.
 func (a *Account) Model(answers Answers) model.Model {
 	if !a.checksSums(&answers) {
@@ -45,7 +60,7 @@ func (a *Account) Model(answers Answers) model.Model {
 func (a *Account) rewriteAll(h *history.History, answers *Answers) *history.History {
 	read := h
 	var op history.Operation
-	everyResult := a.rewritesResults(answers)
+	everyResult := a.rewritesResults(answers) || answers[replies] == "decoded" || answers[scopes] == "keys"
 	for i := range h.Operations {
 		if !everyResult && h.Operations[i].Hint == history.NoHint {
 			continue
@@ -71,11 +86,19 @@ func (a *Account) rewritesResults(answers *Answers) bool {
 
 // Rewrite changes an observed operation to what the answers make of it.
 func (a *Account) Rewrite(op *history.Operation, answers *Answers) {
+	if op.Scope != nil && answers[scopes] == "keys" {
+		rewriteScope(op)
+	}
+	if op.Status == history.OK && answers[replies] == "decoded" {
+		a.rewriteReply(op)
+	}
 	switch {
+	case op.Hint == history.HintAbsent && answers[notFound] == "absent" && deletes(op.F):
+		a.refuse(op)
 	case op.Hint == history.HintAbsent && answers[notFound] == "absent":
 		succeed(op, a.absent())
 	case op.Hint == history.HintRefused && answers[refusals] == "false":
-		succeed(op, history.Bool(false))
+		a.refuse(op)
 	case op.Hint == history.HintAnswered && answers[errorTexts] == "ok":
 		succeed(op, op.Output)
 	case op.Hint == history.HintFailed && answers[errorFields] == "unknown":
@@ -90,6 +113,22 @@ func succeed(op *history.Operation, output history.Value) {
 		op.Return = op.Call + int64(op.Span)
 	}
 	op.Status, op.Output, op.Hint, op.Span = history.OK, output, history.NoHint, 0
+}
+
+// refuse makes op an update that completed without effect.
+func (a *Account) refuse(op *history.Operation) {
+	absent := op.Hint == history.HintAbsent
+	succeed(op, op.Output)
+	switch {
+	case a.HasOwner() || a.builtIn == "semaphore":
+		op.Output = history.Bool(false)
+	case absent || a.function(op.F).conditional:
+		a.applyOutcome(op, notDone)
+	case a.builtIn == "" && !a.ignores(op, op.Input, history.Bool(false)):
+		op.Output = history.Bool(false)
+	default:
+		op.Status = history.Fail
+	}
 }
 
 func forget(op *history.Operation) {
@@ -116,6 +155,8 @@ func (a *Account) rewriteResult(op *history.Operation, answers *Answers) {
 		a.rewriteSum(f, op, answers)
 	case answers[results] == "outcome":
 		a.applyOutcome(op, a.outcomeOfCall(f, op))
+	case answers[results] == "previous" && a.maySwap(op) && f.swaps != nil && op.Output != op.Input:
+		op.F, op.Input, op.Output = "cas", history.List(cmp.Or(op.Output, a.absent()), op.Input), history.Bool(true)
 	case answers[results] == "previous" && f.conditional && op.Output != op.Input:
 		if action := a.action(op); action.Op == model.CAS || action.Op == model.Read {
 			op.Output = history.Bool(op.Output == action.A)
@@ -158,8 +199,15 @@ func (a *Account) Rules() (rules uint64) {
 	chosen, _ := a.chosen.Answer(topics[results])
 	sums, _ := a.chosen.Answer(topics[addResults])
 	for i, f := range a.functions {
-		if sums == "" && f.sums.likely() || chosen == "outcome" && (!f.conditional && a.zeroRefuses(f) || f.nilRefuses()) {
+		if sums == "" && f.sums.likely() || chosen == "outcome" && (!f.conditional && a.zeroRefuses(f) || f.nilRefuses()) || chosen == "previous" && f.swaps != nil {
 			rules ^= 1 << (i % 64)
+		}
+	}
+	if decodes, _ := a.chosen.Answer(topics[replies]); decodes == "decoded" {
+		for f, op := range a.replies.returned {
+			if op != a.replies.example(form(f)) {
+				rules ^= 1 << (63 - f)
+			}
 		}
 	}
 	return rules

@@ -22,9 +22,13 @@ type function struct {
 	// These have a dropped result that may be the outcome: a word, 0, nil, or the
 	// value that a compare-and-set expected.
 	telling, zero, empty, expected *history.Operation
+	// swaps is a write that returned last, the key and value of the write before it.
+	swaps *history.Operation
+	last  history.Entry
 
 	acknowledges bool // a result is true, 1, "ok" or the like
 	refuses      bool // a result is false, and the model uses it
+	repaired     bool // a result is read in another form
 	numbers      bool // a result is an integer other than 0 and 1
 
 	sums sumEvidence
@@ -87,8 +91,11 @@ func (a *Account) observeArgument(f *function, op *history.Operation) {
 func (a *Account) observeResult(f *function, op *history.Operation) error {
 	if repaired := a.repaired(op); repaired != op.Output {
 		a.repairs = true
-		a.Assume(int(op.ReturnLine), "the result %s of %s counts as %s", op.Output, op.F, repaired)
-		return nil
+		if !f.repaired {
+			a.Assume(int(op.ReturnLine), "the result %.60s of %s counts as %s", op.Output, op.F, repaired)
+		}
+		f.repaired, op = true, new(*op)
+		op.Output, op.Hint = repaired, history.HintResult
 	}
 	isSum := a.observeCounter(f, op)
 	n, isInt := op.Output.Int()
@@ -111,6 +118,7 @@ func (a *Account) observeResult(f *function, op *history.Operation) error {
 	case a.builtIn != "" && op.Output.Kind() != history.KindBool: // it treats all results of a kind alike
 		f.usedResults |= kind
 	}
+	f.last = history.Entry{Key: op.Key, Value: op.Input}
 	return nil
 }
 
@@ -122,6 +130,10 @@ func (a *Account) drop(f *function, op *history.Operation, isSum bool) {
 		keep(&f.expected, op)
 	}
 	isInt := op.Output.Kind() == history.KindInt
+	mayBeRevision := isInt && f.empty == nil
+	if f.last == (history.Entry{Key: op.Key, Value: op.Output}) && !mayBeRevision && a.maySwap(op) {
+		keep(&f.swaps, op)
+	}
 	switch {
 	case op.Output == history.Int(0):
 		keep(&f.zero, op)
@@ -133,9 +145,18 @@ func (a *Account) drop(f *function, op *history.Operation, isSum bool) {
 	}
 }
 
+// maySwap reports whether op is a write that the model could check as a
+// compare-and-set.
+func (a *Account) maySwap(op *history.Operation) bool {
+	return (a.builtIn == "kv" || a.builtIn == "cas-register") && a.writesValue(op)
+}
+
 // repaired returns the result of op in the form that the model needs, if it can
 // have only one meaning.
 func (a *Account) repaired(op *history.Operation) history.Value {
+	if n, isSpelled := a.spelledInteger(op); isSpelled {
+		return n
+	}
 	var v history.Value
 	switch {
 	case a.builtIn == "counter" && op.Output.IsNil(): // it does not exist yet
@@ -181,6 +202,7 @@ var outcomeWords = map[string]outcome{
 	"true": done, "t": done, "yes": done, "y": done, "1": done,
 	"false": notDone, "f": notDone, "no": notDone, "n": notDone, "0": notDone, "fail": notDone, "failed": notDone, "aborted": notDone,
 	"rejected": notDone, "refused": notDone, "denied": notDone, "conflict": notDone, "mismatch": notDone, "busy": notDone, "full": notDone,
+	"(nil)": notDone, "not_stored": notDone, "rollback": notDone,
 	"error": unknown, "err": unknown, "timeout": unknown, "unknown": unknown,
 }
 

@@ -1,0 +1,43 @@
+package account
+
+import "github.com/tenet-go/tenet/linearizability/history"
+
+// scopeEvidence describes the values of history.Operation.Scope.
+type scopeEvidence struct {
+	function map[history.Value]string // the first one of each scope
+	// shared has the scope of another function, unlike the paths /get and /put.
+	shared *history.Operation
+}
+
+func (s *scopeEvidence) observe(op *history.Operation) {
+	if op.Scope == nil {
+		return
+	}
+	if s.function == nil {
+		s.function = map[history.Value]string{}
+	}
+	if f, seen := s.function[*op.Scope]; !seen {
+		s.function[*op.Scope] = op.F
+	} else if f != op.F {
+		keep(&s.shared, op)
+	}
+}
+
+func (s *scopeEvidence) question() question {
+	q := question{topic: scopes, usual: "ignored"}
+	if len(s.function) > 1 {
+		q.example = s.shared
+	}
+	q.offer("keys", always, true)
+	return q
+}
+
+// rewriteScope makes the scope of op part of its key.
+func rewriteScope(op *history.Operation) {
+	if op.Key.IsNil() {
+		op.Key = *op.Scope
+	} else {
+		op.Key = history.List(*op.Scope, op.Key)
+	}
+	op.Scope = nil
+}
