@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"slices"
 
 	"github.com/lni/dragonboat/v4/plugin/tan"
 )
@@ -40,4 +41,4 @@ var libraries = []system{
 }
 
 // systems adds the etcd server.
-var systems = append(libraries, system{"etcd", startEtcd})
+var systems = slices.Concat(libraries, []system{{"etcd", startEtcd}})

@@ -11,8 +11,10 @@ import (
 var markPiggybacked = sched.NewMark("shard: cleanup is sent with a later write")
 
 // piggyback is a proposer that takes a shard's queued cleanup along. Each command
-// has a log entry of its own, so replicas need no support for it, and safety does
-// not depend on their order.
+// has a log entry of its own, so replicas need no support for it.
+//
+// The commands may be applied in any order. Cleanup belongs to transactions that have
+// ended, so a write that overtakes it at worst finds their locks, and is retried.
 type piggyback struct {
 	route *route
 	log   replicated.BatchDoer
@@ -40,6 +42,7 @@ func (p piggyback) Do(ctx context.Context, command string) (string, error) {
 	for _, r := range queued {
 		commands = append(commands, encode(r.Command))
 	}
+	// The chore begins before the write, which may outlast it. See awaitWrite.
 	var rest []shard.Request
 	returned := make(chan struct{})
 	defer close(returned)

@@ -33,22 +33,28 @@ func (t *transaction) ReadKeys(ctx context.Context, keys []string) ([]kv.Pair, e
 }
 
 // readTentatively executes tentative reads without confirming leadership, if this
-// node leads all their shards. A follower's lag would often fail the attempt.
-func (t *transaction) readTentatively() ([]shard.Answer, bool) {
-	if !t.Tentative() {
+// node leads all their shards. A follower's lag would often fail the attempt. If it
+// reports false, the requests must be executed as usual.
+func (t *transaction) readTentatively(ctx context.Context) ([]shard.Answer, bool) {
+	if !t.Tentative() || slices.ContainsFunc(t.Requests, t.needsRoute) {
 		return nil, false
 	}
 	answers := make([]shard.Answer, len(t.Requests))
 	for i, r := range t.Requests {
-		look, local := r.Command.(shard.Look), t.table.routes[r.Shard].local()
-		if _, large := look.Peek(); large || local == nil || !t.store.node.leads(local) {
+		a, err := t.table.routes[r.Shard].replica.ask(ctx, r.Command.(shard.Question))
+		if err != nil || a.Outcome != shard.Done {
 			return nil, false
 		}
-		local.view(func(s *shard.State) { answers[i], _ = s.Ask(look) })
-		if answers[i].Outcome != shard.Done {
-			return nil, false
-		}
+		answers[i] = a
 	}
 	t.store.rt.Reach(markTentative)
 	return answers, true
+}
+
+// needsRoute reports whether a read is for a shard that this node does not lead, or
+// has a read set so large that the route's shard.Peek is cheaper.
+func (t *transaction) needsRoute(r shard.Request) bool {
+	look, local := r.Command.(shard.Look), t.table.routes[r.Shard].local()
+	_, large := look.Peek()
+	return large || local == nil || !t.store.node.leads(local)
 }

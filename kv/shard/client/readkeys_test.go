@@ -46,6 +46,27 @@ func TestReadKeysAcrossShards(t *testing.T) {
 	})
 }
 
+// Each transaction finds the locks of the one before, whose cleanup is delayed.
+func TestTentativeReadsWaitForLocksAndCountAsLoad(t *testing.T) {
+	run(t, nil, func(ctx context.Context, t *testing.T, c *cluster) {
+		contents(ctx, t, c.stores[1])
+		leader, _ := c.stores[1].Nodes()[2].Leader()
+		s := c.stores[leader]
+		before := s.replicaOf(2).reads.Load()
+		var seen []string
+		for i := range 3 {
+			require.NoError(t, s.Txn(ctx, func(txn *kv.Txn) error {
+				pairs, err := txn.ReadKeys(ctx, "x", "y")
+				require.NoError(t, err)
+				seen = append(seen, pairs[0].Value)
+				return errors.Join(txn.Put("a", ""), txn.Put("x", fmt.Sprint(i)))
+			}))
+		}
+		require.Equal(t, []string{"", "0", "1"}, seen)
+		require.EqualValues(t, 3*3, s.replicaOf(2).reads.Load()-before, "two reads and a validation each")
+	})
+}
+
 func TestTentativeReadsNeedAMajority(t *testing.T) {
 	run(t, nil, func(ctx context.Context, t *testing.T, c *cluster) {
 		contents(ctx, t, c.stores[1])

@@ -63,7 +63,7 @@ func (c *Client) handleAnswer(from int, a shard.Answer, out *machine.Output) {
 		return // the request was one of an earlier life
 	}
 	out.Action = ActionHandleAnswer
-	if d.Tentative() && slices.Contains(c.program().Stale, int(nodeOf(from))) {
+	if d.Tentative() && slices.Contains(c.program().stale, int(nodeOf(from))) {
 		a = shard.Answer{Outcome: shard.Done, Keys: kv.NewState().Get(d.Get)}
 	}
 	c.answers = slices.Clone(c.answers)
@@ -107,7 +107,7 @@ func (c *Client) goOn(out *machine.Output) {
 	case d.Stage == shard.Failed:
 		c.saw = nil
 		d.Retry()
-	case d.Stage == shard.Running && p.Together > 0 && len(c.saw)+p.Together == len(p.Reads):
+	case d.Stage == shard.Running && p.together > 0 && len(c.saw)+p.together == len(p.Reads):
 		var keys []string
 		for _, key := range p.Reads[len(c.saw):] {
 			keys = append(keys, spanOf(key).Key)

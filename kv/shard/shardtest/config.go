@@ -48,20 +48,20 @@ const (
 type Program struct {
 	Kind          Kind
 	Reads, Writes []int
-	// Together is how many of the last reads are made in one call.
-	Together int
-	// Stale are the shards, such as 10, at which its tentative reads find a replica
+	// together is how many of the last reads are made in one call.
+	together int
+	// stale are the shards, such as 10, at which its tentative reads find a replica
 	// that has applied nothing.
-	Stale []int
+	stale []int
 }
 
 func (p Program) String() string {
 	reads := fmt.Sprint(p.Reads)
-	if p.Together > 1 {
-		reads += fmt.Sprintf(" (the last %d in one call)", p.Together)
+	if p.together > 1 {
+		reads += fmt.Sprintf(" (the last %d in one call)", p.together)
 	}
-	if len(p.Stale) > 0 {
-		reads += fmt.Sprintf(" at stale replicas of %v", p.Stale)
+	if len(p.stale) > 0 {
+		reads += fmt.Sprintf(" at stale replicas of %v", p.stale)
 	}
 	if p.Kind != Txn {
 		return fmt.Sprintf("a %s of %v", p.Kind, reads)
@@ -104,7 +104,6 @@ func (c *Config) check() error {
 		for _, key := range slices.Concat(p.Reads, p.Writes) {
 			wrong.Require(key%10 != 0 && key > 10 && key/10 <= c.Shards, "transaction %d has key %d, expected one of a shard, such as 11", i+1, key)
 		}
-		wrong.Require(0 <= p.Together && p.Together <= len(p.Reads), "transaction %d reads %d keys together, expected 0 to %d", i+1, p.Together, len(p.Reads))
 		wrong.Require(p.Kind == Txn || len(p.Writes) == 0, "transaction %d is a %s, and writes", i+1, p.Kind)
 	}
 	for _, name := range c.Shows {

@@ -19,7 +19,7 @@ func program(kind Kind, reads, writes []int) Program {
 
 // together returns p with its last n reads in one call.
 func together(n int, p Program, stale ...int) Program {
-	p.Together, p.Stale = n, stale
+	p.together, p.stale = n, stale
 	return p
 }
 
