@@ -15,8 +15,6 @@ type Client struct {
 	last        uint64 // the number of the last command
 	waiting     []waiting
 	over        bool
-	// buffer is the array through which waiting slides.
-	buffer []waiting
 }
 
 // waiting is a pending command.
@@ -55,25 +53,9 @@ func (c *Client) Begin(data string) (seq uint64, err error) {
 		o.Kind = Crowded
 		return 0, o.Err()
 	}
-	c.makeRoom()
 	c.last++
 	c.waiting = append(c.waiting, waiting{seq: c.last, data: data})
 	return c.last, nil
-}
-
-// makeRoom moves waiting to the start of the buffer once it has reached the end,
-// so that a steady load allocates nothing.
-func (c *Client) makeRoom() {
-	n := len(c.waiting)
-	if n < cap(c.waiting) {
-		return
-	}
-	if len(c.buffer) <= 2*n {
-		c.buffer = make([]waiting, 3*n+1)
-	}
-	copy(c.buffer, c.waiting) // they do not overlap
-	clear(c.waiting)
-	c.waiting = c.buffer[:n]
 }
 
 // acknowledged returns the largest sequence number up to which no command is
@@ -178,9 +160,7 @@ func (c *Client) Waiting() []uint64 {
 // Clone returns an independent copy.
 func (c *Client) Clone() *Client {
 	copied := *c
-	copied.buffer = slices.Clone(c.buffer)
-	first, end := len(c.buffer)-cap(c.waiting), len(c.buffer)
-	copied.waiting = copied.buffer[first : first+len(c.waiting) : end]
+	copied.waiting = slices.Clone(c.waiting)
 	return &copied
 }
 
