@@ -56,6 +56,7 @@ type DB struct {
 	retries    retries
 	sweeper    sweeper
 	wake       chan struct{}
+	hurry      chan struct{} // see store.pace
 	closing    chan struct{}
 	background sync.WaitGroup
 	// defragmenting counts the running calls of Defragment.
@@ -95,6 +96,7 @@ func Open(o Options) (*DB, *kv.State, error) {
 	db.last.Store(uint32(current))
 	db.committed.Store(new(s.horizon()))
 	db.swept.Store(&horizon{})
+	db.hurry = make(chan struct{}, maxHurry)
 	state, err := kv.OpenState(s)
 	if err != nil {
 		return nil, nil, errors.Join(err, db.pebble.Close())
@@ -114,6 +116,9 @@ func (db *DB) pebbleOptions() *pebble.Options {
 	// Tables of values do not overlap, so only their number gets them compacted.
 	// Until then, the blob files keep the values that have been swept.
 	o.L0CompactionFileThreshold = 32
+	// Reads seldom scan over tombstones, so removing those is not urgent.
+	o.Experimental.TombstoneDenseCompactionThreshold = -1
+	o.Experimental.CompactionGarbageFractionForMaxConcurrency = func() float64 { return 0 }
 	o.MaxOpenFiles = descriptors.Database()
 	o.Experimental.SpanPolicyFunc = splitTables
 	o.Experimental.ValueSeparationPolicy = db.blobPolicy

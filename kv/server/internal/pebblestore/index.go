@@ -86,7 +86,7 @@ func (s *store) loadIndex() {
 }
 
 // pruneBatch is how many entries a command prunes, beyond one for each change.
-const pruneBatch = 16
+const pruneBatch = 1
 
 // prune removes up to limit deleted keys from the index that have been swept.
 func (s *store) prune(limit int) {

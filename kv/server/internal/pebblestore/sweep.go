@@ -72,22 +72,41 @@ func (db *DB) drop(from, to generation) {
 	}
 }
 
-// sweepBatch is the number of changes that are swept at once.
-const sweepBatch = 256
+const (
+	// sweepBatch is the number of changes that are swept at once.
+	sweepBatch = 256
+	// The sweeper pauses pauseFactor times as long as a batch took, up to maxPause.
+	pauseFactor, maxPause = 30, 250 * time.Millisecond
+	// bytesPerChange is how many written bytes count as one more change in pace.
+	bytesPerChange = 1 << 10
+	// maxHurry is how many pauses a burst of writes can cancel in advance.
+	maxHurry = 16
+)
 
-// sweepInBackground sweeps after each Commit that moves the compaction.
+// sweepInBackground sweeps after each Commit that moves the compaction. It takes
+// a small share of the time, or what it needs to keep up with the writes.
 func (db *DB) sweepInBackground() {
 	for {
 		began, wake := time.Now(), db.wake
 		var pause <-chan time.Time
 		if db.sweep() {
-			wake, pause = nil, time.After(time.Since(began)/2) // leave time for commands
+			wake, pause = db.hurry, time.After(min(pauseFactor*time.Since(began), maxPause))
 		}
 		select {
 		case <-wake:
 		case <-pause:
 		case <-db.closing:
 			return
+		}
+	}
+}
+
+// pace counts a change, and cancels one of the sweeper's pauses for each batch.
+func (s *store) pace(size uint64) {
+	for s.unpaced += 1 + size/bytesPerChange; s.unpaced >= sweepBatch; s.unpaced -= sweepBatch {
+		select {
+		case s.db.hurry <- struct{}{}:
+		default:
 		}
 	}
 }

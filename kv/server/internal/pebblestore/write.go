@@ -34,6 +34,8 @@ type store struct {
 	edited  entry
 	added   int
 	scratch []byte
+	// unpaced is what pace has counted toward the next batch.
+	unpaced uint64
 }
 
 func (db *DB) newStore(g generation) *store {
@@ -91,6 +93,7 @@ func (s *store) Add(p *kv.Pair, size uint64) {
 		b.set(s.key(tableChanges, c.mod, s.totals.sequence), s.scratch)
 	})
 	s.added++
+	s.pace(size)
 	s.totals.changed += size
 	if c.previous.version != 0 {
 		s.totals.replaced += c.previous.size
