@@ -42,6 +42,9 @@ const (
 	// the time that all its pending responses take at minRate bytes per second.
 	stallTimeout = 5 * time.Second
 	minRate      = 4 << 20
+	// For an oversize response that is minutes. So its client must also not be idle
+	// for maxIdle, or the waiting requests would fail.
+	maxIdle = maxWait / 2
 )
 
 var (
@@ -252,7 +255,8 @@ func (b *budget) stalled(w *waiter) (all []*connection) {
 	for c, holds := range b.sending {
 		allowed := stallTimeout + time.Duration(c.held[smallPool]+c.held[largePool]+c.held[oversizePool])*(time.Second/minRate)
 		for h, since := range holds {
-			if h.pool == w.pool && time.Since(since) > allowed {
+			idle := c.held[oversizePool] > 0 && c.idle(since) > maxIdle
+			if h.pool == w.pool && (idle || time.Since(since) > allowed) {
 				all = append(all, c)
 				break
 			}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"runtime"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -79,7 +80,11 @@ func attach[M proto.Message](h *hold, response M) M {
 	h.unlock()
 	part.fields = h.fields
 	h.budget.attached.Store(response, part)
-	context.AfterFunc(h.ctx, func() { part.budget.discard(response) })
+	// gRPC may still send a response after its context has ended. It must then have
+	// its fields, so only the codec or a retry releases those.
+	if h.fields == nil {
+		context.AfterFunc(h.ctx, func() { part.budget.discard(response) })
+	}
 	return response
 }
 
@@ -174,6 +179,28 @@ type connection struct {
 	net.Conn
 	budget *budget
 	held   [pools]int // guarded by budget.mu
+	// progressed is the time of the last write of minProgress bytes, or nil.
+	progressed atomic.Pointer[time.Time]
+}
+
+// minProgress is more than pings and other control frames take.
+const minProgress = 4 << 10
+
+func (c *connection) Write(b []byte) (int, error) {
+	n, err := c.Conn.Write(b)
+	if n >= minProgress {
+		c.progressed.Store(new(time.Now()))
+	}
+	return n, err
+}
+
+// idle returns for how long the client has received nothing of a response that
+// was queued at the given time.
+func (c *connection) idle(queued time.Time) time.Duration {
+	if last := c.progressed.Load(); last != nil && last.After(queued) {
+		return time.Since(*last)
+	}
+	return time.Since(queued)
 }
 
 // localAddr lets a handler find its connection.

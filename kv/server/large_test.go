@@ -1,12 +1,16 @@
 package server
 
 import (
+	"context"
 	"fmt"
+	"io"
 	"log/slog"
 	"math/rand/v2"
+	"net"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -14,6 +18,7 @@ import (
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/encoding"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/tenet-go/tenet/internal/sample"
@@ -68,6 +73,37 @@ func TestOversizeResponsesAreServedOneAtATime(t *testing.T) {
 		stream := watching(ctx, conn, &pb.WatchCreateRequest{Key: []byte("a"), RangeEnd: []byte("b"), PrevKv: true, StartRevision: deleted.Header.Revision})
 		must(stream.Recv())
 		require.Len(t, must(stream.Recv()).Events, 40)
+	})
+}
+
+func TestOnlyAnIdleClientLosesTheOversizePool(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBudget(DefaultClientMemory, slog.New(slog.DiscardHandler))
+		near, far := net.Pipe()
+		conn, served := b.track(near), make(chan error, 1)
+		defer conn.Close()
+		go func() { _, _ = io.Copy(io.Discard, far) }()
+		conn.charge(1 << 28)
+		began := time.Now()
+		go func() { served <- b.hold(t.Context()).wait(maxOversize) }()
+		time.Sleep(maxIdle / 2)
+		must(conn.Write(make([]byte, minProgress)))
+		require.NoError(t, <-served)
+		require.Greater(t, time.Since(began), maxIdle/2+maxIdle)
+	})
+}
+
+func TestARangeKeepsItsPairsAfterItsDeadline(t *testing.T) {
+	simulate(t, Config{}, func(t *testing.T, c *three) {
+		fillRange(t, c.dial(c.leader), "a", 3, 10)
+		ctx, cancel := context.WithCancel(t.Context())
+		response := must(keys{Server: c.leader}.Range(ctx, &pb.RangeRequest{Key: []byte("a"), RangeEnd: []byte("b")}))
+		cancel()
+		synctest.Wait()
+		sent := must(codec{encoding.GetCodecV2("proto"), c.leader.budget}.Marshal(response))
+		require.NoError(t, proto.Unmarshal(sent.Materialize(), response))
+		require.Len(t, response.Kvs, 3)
+		require.Zero(t, used(c.leader))
 	})
 }
 
