@@ -16,7 +16,6 @@ import (
 )
 
 const (
-	keyCount   = 100_000
 	valueBytes = 256
 	watchers   = 1000
 	// changes is how many puts each watcher is told.
@@ -33,7 +32,7 @@ var noise = sync.OnceValue(func() string {
 func randomValue(size int) string { return noise()[rand.IntN(len(noise())-size):][:size] }
 
 // keyOf returns keys of equal length, in the order of their numbers.
-func keyOf(i int) string { return "keys/" + strconv.Itoa(10*keyCount+i) }
+func keyOf(i int) string { return "keys/" + strconv.Itoa(1_000_000_000+i) }
 
 // sample is what a load has measured. Latencies are those of successful requests.
 type sample struct {
@@ -75,7 +74,7 @@ func get(ctx context.Context, c connection, n int) error {
 
 func getRange(ctx context.Context, c connection, n int) error {
 	const size = 100
-	n = min(n, keyCount-size)
+	n = min(n, *keyCount-size)
 	r, err := c.api().Get(ctx, keyOf(n), clientv3.WithRange(keyOf(n+size)))
 	if err == nil && len(r.Kvs) != size {
 		err = fmt.Errorf("the range from %s has %d keys, expected %d", keyOf(n), len(r.Kvs), size)
@@ -93,7 +92,7 @@ func repeat(clients int, request func(ctx context.Context, c connection, key int
 		err := drive.Together(ctx, clients, func(ctx context.Context, i int) error {
 			for n := i; n == i || time.Since(began) < *duration && ctx.Err() == nil; n++ {
 				sent := time.Now()
-				if err := request(ctx, conns[n%len(conns)], rand.IntN(keyCount)); err != nil {
+				if err := request(ctx, conns[n%len(conns)], rand.IntN(*keyCount)); err != nil {
 					failures[i] = append(failures[i], err)
 				} else {
 					latencies[i] = append(latencies[i], time.Since(sent))

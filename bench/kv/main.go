@@ -20,6 +20,7 @@ import (
 var (
 	duration    = flag.Duration("time", time.Second, "how long each load runs")
 	connections = flag.Uint("connections", 6, "how many connections the clients share")
+	keyCount    = flag.Int("keys", 100_000, "how many keys the store has, a multiple of 200")
 	kills       = flag.Uint("kills", 3, "how often the leader is killed")
 	serve       = flag.String("serve", "", "further `flags` for Tenet's servers, such as --log=multipaxos or --leases")
 	only        = flag.String("only", "", "run only the rows that match this `regexp`, such as \"fresh put\"")
@@ -51,6 +52,9 @@ func main() {
 }
 
 func run(ctx context.Context) (err error) {
+	if *keyCount <= 0 || *keyCount%200 != 0 {
+		return fmt.Errorf("-keys is %d, expected a positive multiple of 200", *keyCount)
+	}
 	dir, err := os.MkdirTemp("", "bench-kv")
 	if err != nil {
 		return err

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"regexp"
@@ -139,41 +138,29 @@ func prepare(ctx context.Context, systems []*system, f func(context.Context, []c
 		if err := s.connected(ctx, f); err != nil {
 			return fmt.Errorf("%s: prepare the store: %w", s.name, err)
 		}
-		s.cluster.settle(ctx)
 	}
 	return nil
 }
 
-// settle waits for up to 15 s until the servers use less than a fifth of a core, so
-// that their background work does not slow the other system.
-func (c *cluster) settle(ctx context.Context) {
-	const interval = 500 * time.Millisecond
-	for range 30 {
-		before := c.cpu()
-		if drive.Sleep(ctx, interval) != nil || c.cpu()-before < interval/5 {
-			return
-		}
-	}
-}
-
 // populate puts all keys, and grants all leases.
 func populate(ctx context.Context, conns []connection) error {
-	if err := putAll(ctx, conns, keyCount, keyOf); err != nil {
+	if err := putAll(ctx, conns, keyOf); err != nil {
 		return err
 	}
 	return grantAll(ctx, conns)
 }
 
-// age overwrites every 4th key once, and every 1,000th 500 times. It puts and
-// deletes a key after every 4th, and compacts the history.
+// age overwrites all keys, and spreads as many overwrites over 200 of them. It puts
+// and deletes a key after each, and compacts the history.
 func age(ctx context.Context, conns []connection) error {
-	gone := func(i int) string { return keyOf(4*i) + "/gone" }
-	if err := errors.Join(
-		putAll(ctx, conns, keyCount/4, func(i int) string { return keyOf(4 * i) }),
-		putAll(ctx, conns, keyCount/2, func(i int) string { return keyOf(1000 * i % keyCount) }),
-		putAll(ctx, conns, keyCount/4, gone),
-		writeAll(ctx, conns, keyCount/4, func(i int) clientv3.Op { return clientv3.OpDelete(gone(i)) }),
-	); err != nil {
+	hot := func(i int) string { return keyOf(i % 200 * (*keyCount / 200)) }
+	gone := func(i int) string { return keyOf(i) + "/gone" }
+	for _, key := range []func(int) string{keyOf, hot, gone} {
+		if err := putAll(ctx, conns, key); err != nil {
+			return err
+		}
+	}
+	if err := writeAll(ctx, conns, func(i int) clientv3.Op { return clientv3.OpDelete(gone(i)) }); err != nil {
 		return err
 	}
 	revision, err := conns[0].put(ctx, "a", "")
@@ -183,14 +170,14 @@ func age(ctx context.Context, conns []connection) error {
 	return err
 }
 
-func putAll(ctx context.Context, conns []connection, count int, key func(int) string) error {
-	return writeAll(ctx, conns, count, func(i int) clientv3.Op { return clientv3.OpPut(key(i), randomValue(valueBytes)) })
+func putAll(ctx context.Context, conns []connection, key func(int) string) error {
+	return writeAll(ctx, conns, func(i int) clientv3.Op { return clientv3.OpPut(key(i), randomValue(valueBytes)) })
 }
 
-// writeAll executes count operations, in transactions of 100.
-func writeAll(ctx context.Context, conns []connection, count int, op func(int) clientv3.Op) error {
+// writeAll executes one operation for each key, in transactions of 100.
+func writeAll(ctx context.Context, conns []connection, op func(int) clientv3.Op) error {
 	const size = 100
-	return drive.Share(len(conns), count/size, func(client, n int) error {
+	return drive.Share(len(conns), *keyCount/size, func(client, n int) error {
 		var ops [size]clientv3.Op
 		for i := range ops {
 			ops[i] = op(n*size + i)
