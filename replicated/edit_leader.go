@@ -48,8 +48,12 @@ func (n *Node) lead(ctx context.Context, e edit) rsm.Outcome {
 	result, planned := make(chan answered, 1), make(chan rsm.Outcome, 1)
 	id := n.calls.add(call{result: result})
 	defer n.calls.take(id)
+	underWay := make(chan []Member, 1)
 	n.group.Decide(id, func(m machine.Machine) machine.Op {
 		op, o := n.plan(m.(replog.Node), e)
+		if op == nil && o.Kind == rsm.Unknown {
+			underWay <- catchingUpTo(m)
+		}
 		planned <- o
 		return op
 	})
@@ -57,6 +61,9 @@ func (n *Node) lead(ctx context.Context, e edit) rsm.Outcome {
 	for o.Kind == rsm.Unknown {
 		select {
 		case o = <-sched.Case(n.rt, planned):
+			if len(underWay) > 0 {
+				return n.awaitGoal(ctx, <-sched.Wait(n.rt, underWay), o)
+			}
 		case r := <-sched.Case(n.rt, result):
 			if len(planned) > 0 {
 				o = <-sched.Wait(n.rt, planned)
@@ -75,6 +82,25 @@ func (n *Node) lead(ctx context.Context, e edit) rsm.Outcome {
 		}
 	}
 	return o
+}
+
+// awaitGoal waits for a change that an earlier attempt has begun. It returns
+// pending unless the change completes in time.
+func (n *Node) awaitGoal(ctx context.Context, goal []Member, pending rsm.Outcome) rsm.Outcome {
+	v := n.view.Load()
+	for ; v.Changing; v = n.view.Load() {
+		select {
+		case <-sched.Case(n.rt, v.changed):
+		case <-sched.Case(n.rt, ctx.Done()):
+			return pending
+		case <-sched.Wait(n.rt, n.group.Stopped()):
+			return pending
+		}
+	}
+	if !slices.Equal(v.Members, goal) {
+		return pending
+	}
+	return rsm.Outcome{Kind: rsm.Applied}
 }
 
 // findWitnesses checks that the new witnesses among members are running. A
@@ -109,7 +135,8 @@ func refusal(why error) rsm.Outcome {
 }
 
 // plan returns either the outcome of an edit, or the request that executes it
-// and the outcome Unknown. It runs in the group's goroutine.
+// and the outcome Unknown. A change that is already under way needs no request. plan
+// runs in the group's goroutine.
 func (n *Node) plan(m replog.Node, e edit) (machine.Op, rsm.Outcome) {
 	application{n}.Stepped(m)
 	v := n.view.Load()
@@ -152,7 +179,13 @@ func (n *Node) plan(m replog.Node, e edit) (machine.Op, rsm.Outcome) {
 	if 2*len(away) >= len(voters) {
 		return nil, refusal(fmt.Errorf("the new members would have no majority: %s", strings.Join(away, "; ")))
 	}
-	return log.Change(after), rsm.Outcome{Result: strings.Join(append([]string{"the change waits for nodes to catch up"}, away...), "; ")}
+	waits := rsm.Outcome{Result: strings.Join(append([]string{"the change waits for nodes to catch up"}, away...), "; ")}
+	// A repeated change would discard the progress of the new nodes, and move the
+	// index that they must reach. Over a slow link they might never catch up.
+	if slices.Equal(catchingUpTo(m), after) {
+		return nil, waits
+	}
+	return log.Change(after), waits
 }
 
 // correcting is the result of an attempt that only corrects addresses.

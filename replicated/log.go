@@ -176,3 +176,14 @@ func LogNamed(name string) (Log, error) {
 	}
 	return nil, fmt.Errorf("replicated: unknown log %q, expected raft or multipaxos", name)
 }
+
+// catchingUpTo returns the goal of a Raft node's membership change while that waits
+// for nodes to catch up, or nil. The leader completes it without another request.
+func catchingUpTo(m machine.Machine) []Member {
+	if node, is := m.(*raft.Node); is {
+		if c, _ := node.Configuration(); c.Phase == raft.CatchingUp {
+			return c.New
+		}
+	}
+	return nil
+}

@@ -71,6 +71,26 @@ func TestScenarioH42_LargeMessagesOnSlowLinks(t *testing.T) {
 	}
 }
 
+// The caller retries a change in each election timeout. That must not restart it.
+func TestANewMemberReceivesTheLogOnce(t *testing.T) {
+	withCost(t, 0, nil, func(t *testing.T, c *replicatedtest.Cluster) {
+		const size, link = 1 << 20, 8 * time.Second
+		id := c.Leader()
+		for range 2 {
+			_, err := c.Node(id).Do(soon(t), strings.Repeat(" ", size))
+			require.NoError(t, err)
+		}
+		added := c.Join()
+		c.Network.Slow(replicatedtest.Host(id), replicatedtest.Host(added.ID), size/int(link/time.Second))
+		before, err := c.Node(id).Status()
+		require.NoError(t, err)
+		require.NoError(t, c.Node(id).Change(limited(t, 2*link+link/2), replicated.Member{ID: id%3 + 1}, added))
+		after, err := c.Node(added.ID).Status()
+		require.NoError(t, err)
+		require.Less(t, after.Committed-before.Committed, uint64(10))
+	})
+}
+
 // The leader goes quiet while its response is still on the link. That must not make
 // the follower resend its command.
 func TestLargeResponseInQuietGroup(t *testing.T) {
