@@ -24,7 +24,8 @@ type Checker struct {
 	anyKnown bool // the model has used an operation of known outcome
 
 	pairing *pairing
-	objects []*object // in order of their first operations
+	current *operation // of the latest event
+	objects []*object  // in order of their first operations
 	byKey   map[history.Value]*object
 
 	// begin holds the events so far, while keeps is true. They serve to infer
@@ -55,9 +56,9 @@ func New(m model.Model, o Options) (*Checker, error) {
 	if m.Name() == "etcd" {
 		a.Assume(0, "reads of old revisions may not be checked without the whole history")
 	}
-	c := &Checker{options: o, keeps: o.Infer > 0, mayInfer: true}
-	c.reading = reading{account: a, answers: a.Default(), owners: map[string]int64{}}
-	c.restart(a.Model(c.answers), "")
+	c := &Checker{options: o, keeps: o.Infer > 0}
+	c.reading = reading{account: a, owners: map[string]int64{}}
+	c.reread()
 	return c, nil
 }
 
@@ -83,14 +84,11 @@ func (c *Checker) Add(ctx context.Context, e history.Event) error {
 	if err := c.admit(&e); err != nil {
 		return c.keep(err)
 	}
+	if c.keeps && len(c.begin) >= c.options.Infer {
+		c.release(ctx)
+	}
 	if c.keeps {
 		c.begin = append(c.begin, e)
-		if len(c.begin) > c.options.Infer {
-			c.keeps, c.begin, c.toBeJudged = false, nil, nil
-			if c.status.Judged > 0 && len(c.status.Violations) == 0 {
-				c.account.Confirm()
-			}
-		}
 	}
 	if err := c.take(ctx, e); err != nil {
 		return c.keep(err)
@@ -127,17 +125,34 @@ func (c *Checker) take(ctx context.Context, e history.Event) error {
 		c.status.Ignored++
 		return nil
 	}
-	op, err := c.pairing.add(e)
-	if err != nil {
+	if err := c.pair(e); err != nil {
 		return err
 	}
-	c.status.Events++
-	if e.Type == history.EventInvoke {
+	c.eachOther(func(other *Checker) error { return other.pair(e) })
+	if e.Type != history.EventInvoke {
+		if restarted, err := c.observe(); restarted || err != nil {
+			return err
+		}
+	}
+	c.eachOther(func(other *Checker) error { return other.apply(ctx, e.Type) })
+	return c.apply(ctx, e.Type)
+}
+
+// pair makes the operation of e the current one.
+func (c *Checker) pair(e history.Event) (err error) {
+	if c.current, err = c.pairing.add(e); err == nil {
+		c.status.Events++
+	}
+	return err
+}
+
+// apply passes an event of the current operation to its object.
+func (c *Checker) apply(ctx context.Context, event history.EventType) error {
+	op := c.current
+	if event == history.EventInvoke {
 		op.object = c.objectOf(op.Key)
 		op.object.add(moment{op: op})
 		c.status.Operations++
-	} else if restarted, err := c.interpret(&op.Operation); restarted || err != nil {
-		return err
 	} else if err := c.complete(op); err != nil {
 		return err
 	}
@@ -162,6 +177,7 @@ func (c *Checker) objectOf(key history.Value) *object {
 
 // complete settles an operation with its outcome, unless it was given up before.
 func (c *Checker) complete(op *operation) error {
+	c.account.Rewrite(&op.Operation, &c.answers)
 	switch op.Status {
 	case history.Info:
 		c.status.Unknown++
@@ -267,6 +283,11 @@ func (c *Checker) infer() bool {
 // Flush checks all events that can be checked, however few. Its errors are those
 // of Add.
 func (c *Checker) Flush(ctx context.Context) error {
+	for _, other := range c.others {
+		if err := other.Flush(ctx); err != nil && other.err == nil {
+			return err
+		}
+	}
 	for {
 		if err := c.goOn(ctx); err != nil {
 			return err
@@ -313,6 +334,8 @@ func (c *Checker) Close(ctx context.Context) error {
 	}
 	if len(c.status.Violations) == 0 {
 		c.compare(ctx, engine.Valid)
+	} else {
+		c.compare(ctx, engine.Invalid)
 	}
 	return c.keep(c.account.Complete())
 }

@@ -10,6 +10,7 @@
 // Memory holds the open operations, the waiting events and, for each key, the
 // search state and the latest operations. It grows with the number of keys and
 // of operations with an unknown outcome, but not with the other operations.
+// An ambiguous history needs this memory for each of at most 16 readings.
 //
 // A valid verdict has no certificate. A violation comes with the latest
 // operations only, and these prove it only if they are all operations on the

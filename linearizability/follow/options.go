@@ -33,7 +33,9 @@ type Options struct {
 	// a violation in these events; linearizability.Check does the same with the
 	// whole history. The events are kept until there are more. 0 means 10,000;
 	// a negative number means that nothing is inferred.
-	// Other readings of the history are checked only within these events.
+	//
+	// Other readings of the history are checked to its end. A reading is undecided
+	// if a result after these events changes what it makes of earlier operations.
 	Infer int
 	// Readings settles how ambiguous operations are read.
 	Readings history.Readings

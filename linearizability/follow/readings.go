@@ -3,6 +3,7 @@ package follow
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
@@ -17,10 +18,13 @@ type reading struct {
 	// alternative is true for a Checker of another reading than the default one.
 	// It shares the account, and adds nothing to it.
 	alternative bool
+	// others check the other readings, once the first events are released.
+	others []*Checker
 	// observed is the number of events that the account has seen, and rules the
 	// result of its Rules at that time.
 	observed int64
-	rules    uint64
+	rules    []string
+	scratch  []string // for the next rules
 	// misread is true if the rules changed after the first events were released.
 	misread bool
 	// compared is the outcome that was last compared with other readings, and
@@ -60,23 +64,40 @@ func (c *Checker) admit(e *history.Event) error {
 	return nil
 }
 
-// interpret accounts for a completed operation and rewrites it. If the operation
-// changes the meaning of earlier ones, the check starts again.
-func (c *Checker) interpret(op *history.Operation) (restarted bool, err error) {
-	if !c.alternative && c.status.Events > c.observed {
-		c.observed = c.status.Events
-		if err := c.account.Observe(op); err != nil {
-			return false, err
-		}
-		if rules := c.account.Rules(); rules != c.rules {
-			if c.rules, c.misread = rules, !c.keeps; c.keeps {
-				c.reread()
-				return true, nil
-			}
-		}
+// observe accounts for the current operation, which has completed. If it changes
+// the meaning of earlier ones, the check starts again.
+func (c *Checker) observe() (restarted bool, err error) {
+	if c.alternative || c.status.Events <= c.observed {
+		return false, nil
 	}
-	c.account.Rewrite(op, &c.answers)
+	c.observed = c.status.Events
+	if err := c.account.Observe(&c.current.Operation); err != nil {
+		return false, err
+	}
+	if !c.rulesChanged() && !slices.ContainsFunc(c.others, (*Checker).rulesChanged) {
+		return false, nil
+	}
+	rules := c.account.Rules(nil, &c.answers)
+	switch {
+	case !c.keeps:
+		c.misread = !c.fits(rules)
+		c.branch()
+	case !c.fits(rules):
+		c.reread()
+		return true, nil
+	}
+	c.rules = rules
 	return false, nil
+}
+
+func (c *Checker) rulesChanged() bool {
+	c.scratch = c.account.Rules(c.scratch[:0], &c.answers)
+	return !slices.Equal(c.rules, c.scratch)
+}
+
+// fits reports whether rules treat the earlier operations as c did.
+func (c *Checker) fits(rules []string) bool {
+	return !c.misread && slices.EqualFunc(c.rules, rules[:len(c.rules)], func(was, is string) bool { return was == "" || was == is })
 }
 
 // compare checks the other readings of the events so far, unless an earlier
@@ -85,12 +106,12 @@ func (c *Checker) compare(ctx context.Context, outcome engine.Outcome) {
 	if c.alternative || c.compared == engine.Invalid && c.disagreement == "" {
 		return
 	}
-	c.compared, c.disagreement = outcome, c.account.Compare(outcome, c.replay(ctx))
+	c.compared, c.disagreement = outcome, c.account.Compare(outcome, c.decider(ctx))
 }
 
 // adopt starts again if another convention explains the results of a counter.
 func (c *Checker) adopt(ctx context.Context) bool {
-	if c.alternative || !c.account.Adopt(c.replay(ctx)) {
+	if c.alternative || !c.keeps || !c.account.Adopt(c.decider(ctx)) {
 		return false
 	}
 	c.reread()
@@ -100,18 +121,22 @@ func (c *Checker) adopt(ctx context.Context) bool {
 // reread starts again with the account's default answers.
 func (c *Checker) reread() {
 	c.answers, c.mayInfer = c.account.Default(), true
+	c.rules = c.account.Rules(nil, &c.answers)
 	c.restart(c.account.Model(c.answers), "")
 }
 
-// replay returns a function that checks another reading of the events so far.
-func (c *Checker) replay(ctx context.Context) func(account.Answers) (engine.Outcome, error) {
+// decider returns a function that checks another reading of the events so far.
+func (c *Checker) decider(ctx context.Context) func(account.Answers) (engine.Outcome, error) {
 	return func(answers account.Answers) (engine.Outcome, error) {
-		if !c.keeps {
+		other := c.other(answers)
+		switch {
+		case c.keeps:
+			other = c.fromStart(answers)
+		case other == nil:
 			return engine.Undecided, nil
+		case !c.closed:
+			other = other.fork(answers)
 		}
-		other := &Checker{options: c.options, begin: c.begin, keeps: true, mayInfer: true}
-		other.reading = reading{account: c.account, answers: answers, alternative: true}
-		other.restart(c.account.Model(answers), "")
 		err := other.Close(ctx)
 		if ctx.Err() != nil {
 			return engine.Undecided, nil
@@ -135,7 +160,7 @@ func (c *Checker) qualify(s *Status) {
 	}
 	why := c.disagreement
 	if c.compared != s.Outcome {
-		why = c.account.Compare(s.Outcome, func(account.Answers) (engine.Outcome, error) { return engine.Undecided, nil })
+		why = c.account.Compare(s.Outcome, c.outcomeSoFar)
 	}
 	if c.misread {
 		why = "late results change the meaning of earlier ones: check the history without --follow, or for a counter use --reading add-results=new"

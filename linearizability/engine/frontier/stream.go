@@ -55,7 +55,8 @@ type Death struct {
 // keeps only the most promising configurations. These still prove that an order
 // exists, but a death then proves nothing.
 //
-// A Stream is for one goroutine at a time.
+// A Stream is for one goroutine at a time. A copy continues independently, since
+// Sweep replaces the slices and never changes their elements.
 type Stream struct {
 	model  model.Model
 	most   int

@@ -2,6 +2,7 @@ package account
 
 import (
 	"cmp"
+	"strconv"
 
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
@@ -166,8 +167,7 @@ func (a *Account) rewriteResult(op *history.Operation, answers *Answers) {
 
 // outcomeOfCall returns what the result of op says, if the model drops it.
 func (a *Account) outcomeOfCall(f *function, op *history.Operation) outcome {
-	isInt := op.Output.Kind() == history.KindInt
-	counts := isInt && !f.numbers && cmp.Or(f.zero, f.telling) != nil // even if it equals the argument
+	counts := op.Output.Kind() == history.KindInt && f.counts()
 	switch {
 	case op.Output.IsNil() && op.Hint == history.NoHint && f.nilRefuses():
 		return notDone
@@ -193,22 +193,41 @@ func (a *Account) applyOutcome(op *history.Operation, o outcome) {
 	}
 }
 
-// Rules summarizes the evidence that decides how Rewrite treats the default
-// reading. When it changes, earlier operations may have been misread.
-func (a *Account) Rules() (rules uint64) {
-	chosen, _ := a.chosen.Answer(topics[results])
+// Rules appends an entry for each kind of operation, which says how the answers and
+// the evidence so far treat it. The entry is empty until such an operation is
+// observed, and keeps its position. A check of the operations so far thus holds
+// for any answers and later evidence that leave its nonempty entries unchanged.
+func (a *Account) Rules(rules []string, answers *Answers) []string {
+	rule := func(observed, applies bool) {
+		entry := ""
+		if observed {
+			entry = strconv.FormatBool(applies)
+		}
+		rules = append(rules, entry)
+	}
 	sums, _ := a.chosen.Answer(topics[addResults])
-	for i, f := range a.functions {
-		if sums == "" && f.sums.likely() || chosen == "outcome" && (!f.conditional && a.zeroRefuses(f) || f.nilRefuses()) || chosen == "previous" && f.swaps != nil {
-			rules ^= 1 << (i % 64)
+	rules = append(rules, answers[addResults], answers[initial], answers[scopes]) // these affect every operation
+	rule(true, sums == "" && a.hasSums())
+	rule(a.hints[history.HintAbsent].first != nil, answers[notFound] == "absent")
+	rule(a.hints[history.HintRefused].first != nil, answers[refusals] == "false")
+	rule(a.hints[history.HintFailed].first != nil, answers[errorFields] == "unknown")
+	rule(a.hints[history.HintAnswered].first != nil, answers[errorTexts] == "ok")
+	for f := range forms {
+		returned, decodes := a.replies.returned[f] != nil, answers[replies] == "decoded" && a.replies.example(f) != nil
+		rule(returned, decodes)
+		if f == quoted || f == envelope {
+			rule(returned, decodes && a.replies.writesIntegers)
 		}
 	}
-	if decodes, _ := a.chosen.Answer(topics[replies]); decodes == "decoded" {
-		for f, op := range a.replies.returned {
-			if op != a.replies.example(form(f)) {
-				rules ^= 1 << (63 - f)
-			}
-		}
+	isOutcome, isPrevious := answers[results] == "outcome", answers[results] == "previous"
+	for _, f := range a.functions {
+		rule(f.sums.results.some, sums == "" && f.sums.likely())
+		rule(true, isPrevious && (f.conditional || f.swaps != nil))
+		rule(f.telling != nil || f.affirms, isOutcome)
+		rule(f.zero != nil, isOutcome && a.zeroRefuses(f))
+		rule(f.empty != nil, isOutcome && f.nilRefuses())
+		rule(f.echoesZero, isOutcome && f.counts() && a.zeroRefuses(f))
+		rule(f.echoesOne, isOutcome && f.counts())
 	}
 	return rules
 }

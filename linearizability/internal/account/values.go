@@ -31,6 +31,10 @@ type function struct {
 	repaired     bool // a result is read in another form
 	numbers      bool // a result is an integer other than 0 and 1
 
+	// These results raise no question, but matter as outcomes: a success that the
+	// model would check, and a 0 or such a 1 that equals the argument.
+	affirms, echoesZero, echoesOne bool
+
 	sums sumEvidence
 }
 
@@ -100,6 +104,10 @@ func (a *Account) observeResult(f *function, op *history.Operation) error {
 	isSum := a.observeCounter(f, op)
 	n, isInt := op.Output.Int()
 	f.numbers = f.numbers || isInt && n != 0 && n != 1
+	if isInt && !f.numbers && op.Output == op.Input && a.ignores(op, op.Input, history.Nil) {
+		f.echoesZero = f.echoesZero || n == 0
+		f.echoesOne = f.echoesOne || n == 1 && !a.ignores(op, op.Input, history.Bool(true))
+	}
 	kind := uint32(1) << op.Output.Kind()
 	switch {
 	case op.Output.IsNil() && op.Hint == history.NoHint:
@@ -126,6 +134,7 @@ func (a *Account) observeResult(f *function, op *history.Operation) error {
 func (a *Account) drop(f *function, op *history.Operation, isSum bool) {
 	o := f.outcomeOf(op.Output)
 	f.acknowledges, a.ones = f.acknowledges || o == done, a.ones || op.Output == history.Int(1)
+	f.affirms = f.affirms || o == done && !isAcknowledgment(op.Output) && !a.ignores(op, op.Input, history.Bool(true))
 	if action := a.action(op); action.Op == model.CAS && action.A == op.Output {
 		keep(&f.expected, op)
 	}
@@ -187,6 +196,9 @@ func (a *Account) zeroRefuses(f *function) bool {
 func (f *function) nilRefuses() bool {
 	return f.empty != nil && f.conditional && f.acknowledges && !f.refuses && f.zero == nil && f.telling == nil
 }
+
+// counts reports whether 0 and 1 may be outcomes even if they equal the argument.
+func (f *function) counts() bool { return !f.numbers && (f.zero != nil || f.telling != nil) }
 
 // outcome is what a result would say about its call.
 type outcome uint8

@@ -1,0 +1,88 @@
+package follow
+
+import (
+	"math/rand/v2"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/linearizability"
+	"github.com/tenet-go/tenet/linearizability/engine"
+	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/model"
+)
+
+// ambiguous returns events of a register, some of which are wrong or raise a
+// question. Some writes return one of results.
+func ambiguous(rng *rand.Rand, results []history.Value) []history.Event {
+	s := newSystem(rng.Uint64(), 4)
+	events := make([]history.Event, 40)
+	for i := range events {
+		e := s.event()
+		switch n := rng.IntN(16); {
+		case e.Type != history.EventOK:
+		case n == 0:
+			e.Hint = history.HintFailed
+		case e.F == "write" && n == 1:
+			e.Hint = history.HintRefused
+		case e.F == "write" && n < 6:
+			e.Value = results[rng.IntN(len(results))]
+		case e.F == "write":
+			e.Value = history.Nil
+		case n == 1:
+			e.Type, e.Hint, e.Value = history.EventFail, history.HintAbsent, history.Nil
+		case n == 2:
+			e.Value = []history.Value{history.Int(1), history.String("(nil)"), history.String("ERR timeout")}[rng.IntN(3)]
+		}
+		events[i] = e
+	}
+	return events
+}
+
+func TestReadingsAgreeWithCheck(t *testing.T) {
+	m := newModel(t, "register", model.Options{HasInit: true})
+	verdicts := map[engine.Outcome]int{}
+	for seed := range uint64(1000) {
+		rng := rand.New(rand.NewPCG(seed, 5))
+		results := []history.Value{history.String("ok"), history.String("no"), history.String("timeout")}
+		retroactive := seed%4 == 0 // the first 1 makes each earlier 0 a refusal
+		if retroactive {
+			results = []history.Value{history.Int(0), history.Int(1)}
+		}
+		c := newChecker(t, m, Options{Infer: []int{-1, 2, 10, 25}[rng.IntN(4)], Batch: 1 + rng.IntN(8)})
+		var b history.Builder
+		for _, e := range ambiguous(rng, results) {
+			require.NoError(t, b.Add(e))
+			require.NoError(t, c.Add(t.Context(), e))
+			if c.Status().Outcome == engine.Invalid {
+				break
+			}
+		}
+		require.NoError(t, c.Close(t.Context()))
+		want, err := linearizability.Check(t.Context(), m, b.History(), linearizability.Options{NoExplanation: true})
+		require.NoError(t, err)
+		got := c.Status()
+		if got.Outcome != engine.Undecided || !retroactive {
+			require.Equal(t, want.Outcome, got.Outcome, "seed %d: Check: %s; Checker: %s", seed, want.Why, got.Why)
+		}
+		if len(c.others) > 0 {
+			verdicts[got.Outcome]++
+		}
+	}
+	for _, outcome := range []engine.Outcome{engine.Valid, engine.Invalid, engine.Undecided} {
+		require.Greater(t, verdicts[outcome], 50, "ambiguous histories that are %s", outcome)
+	}
+}
+
+func TestStatusComparesRunningReadings(t *testing.T) {
+	c := newChecker(t, newModel(t, "register", model.Options{}), Options{Infer: 2})
+	call := func(f string, input, output history.Value) engine.Outcome {
+		require.NoError(t, c.Add(t.Context(), history.Event{Type: history.EventInvoke, F: f, Value: input, HasProcess: true}))
+		require.NoError(t, c.Add(t.Context(), history.Event{Type: history.EventOK, F: f, Value: output, HasProcess: true}))
+		require.NoError(t, c.Flush(t.Context()))
+		return c.Status().Outcome
+	}
+	require.Equal(t, engine.Valid, call("write", history.Int(5), history.Int(1)))
+	require.Equal(t, engine.Valid, call("write", history.Int(6), history.Int(0)))
+	require.Equal(t, engine.Undecided, call("read", history.Nil, history.Int(6)))
+}
