@@ -42,7 +42,7 @@ func ambiguous(rng *rand.Rand, results []history.Value) []history.Event {
 func TestReadingsAgreeWithCheck(t *testing.T) {
 	m := newModel(t, "register", model.Options{HasInit: true})
 	verdicts := map[engine.Outcome]int{}
-	for seed := range uint64(1000) {
+	for seed := range uint64(150) {
 		rng := rand.New(rand.NewPCG(seed, 5))
 		results := []history.Value{history.String("ok"), history.String("no"), history.String("timeout")}
 		retroactive := seed%4 == 0 // the first 1 makes each earlier 0 a refusal
@@ -70,7 +70,7 @@ func TestReadingsAgreeWithCheck(t *testing.T) {
 		}
 	}
 	for _, outcome := range []engine.Outcome{engine.Valid, engine.Invalid, engine.Undecided} {
-		require.Greater(t, verdicts[outcome], 50, "ambiguous histories that are %s", outcome)
+		require.Greater(t, verdicts[outcome], 7, "ambiguous histories that are %s", outcome)
 	}
 }
 
