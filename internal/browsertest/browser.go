@@ -89,7 +89,7 @@ func (b *Browser) receive() (id int, result object) {
 }
 
 // Call calls a method of the DevTools protocol, and returns its result.
-func (b *Browser) Call(method string, params object) object {
+func (b *Browser) Call(method string, params map[string]any) map[string]any {
 	b.id++
 	request := object{"id": b.id, "method": method, "params": params}
 	if b.session != "" {

@@ -63,7 +63,7 @@ func TestTreeIsASortedSet(t *testing.T) {
 		for step := range 4 * universe {
 			i, round := order(step%universe), step/universe
 			got, _ := tree.Get(keyOf(i))
-			require.True(t, got == model[i])
+			require.Equal(t, model[i], got)
 			if deletions := [...]int{1, 3, 9, 10}[round]; random.IntN(10) < deletions {
 				model[i] = item{}
 				tree.Delete(keyOf(i))

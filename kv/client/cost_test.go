@@ -44,7 +44,7 @@ func TestAPutWakesExactlyItsWatchers(t *testing.T) {
 		a, b := key(), key()+"!"
 		s.Apply(0, putting(a, b))
 		for span, waits := range waiting {
-			if require.True(t, waits != (span.Contains(a) || span.Contains(b)), span); !waits {
+			if require.NotEqual(t, span.Contains(a) || span.Contains(b), waits, span); !waits {
 				delete(waiting, span)
 			}
 		}

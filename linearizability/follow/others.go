@@ -46,7 +46,7 @@ func (c *Checker) release(ctx context.Context) {
 // branch continues each other reading from a Checker that has read the earlier
 // operations in the same way. A reading without one is undecided.
 func (c *Checker) branch() {
-	running := append(c.others, c)
+	running := append(slices.Clip(c.others), c)
 	c.others = nil
 	for _, answers := range c.otherAnswers() {
 		rules := c.account.Rules(nil, &answers)

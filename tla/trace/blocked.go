@@ -51,7 +51,7 @@ func (s *search) failure() (*Failure, error) {
 		e := n.event
 		s.longest = n.parent // as long, and it leads to the violation
 		f.Line, f.Action, f.Before = e.line, e.action, n.parent.state
-		s.invariants.blame(f)
+		f = s.invariants.blame(f)
 		f.Blocked = []Blocked{{e.process.file, e.line, e.process.name, e.String(), "it violates the invariant " + f.Invariant}}
 		return f, nil
 	}

@@ -65,7 +65,7 @@ func TestDelayedCleanup(t *testing.T) {
 		go func() { done <- s.Txn(ctx, func(txn *kv.Txn) error { return txn.Put("y", "") }) }()
 		require.False(t, delayed())
 		require.NoError(t, s.Close(ctx))
-		<-done
+		t.Log("the write may fail:", <-done)
 		require.Empty(t, c.errands(ctx, 2), "after Close during the write")
 	})
 }

@@ -27,7 +27,7 @@ func TestCheckAgreesWithBruteForce(t *testing.T) {
 		}
 		step := func(state, op int32) (int32, bool) { // many configurations have the same state
 			value, _ := ops[op].Action.A.Int()
-			return int32(value), ops[op].Action.Op == model.Write || int32(value) == state
+			return int32(value), ops[op].Action.Op == model.Write || value == int64(state)
 		}
 		_, linearizable, _ := certificate.BruteForce(t.Context(), m, ops, certificate.DefaultBudget)
 		certified, err := Check(t.Context(), 0, step, intervals, cut, certificate.DefaultBudget)

@@ -191,7 +191,7 @@ func (a *Applier) applyBatch() error {
 func (a *Applier) applyTraced() (err error) {
 	for i, id := range a.batch.requests {
 		if end := a.config.Trace(id, a.batch.entries[i].Index); end != nil {
-			defer func() { end(err) }()
+			defer func() { end(err) }() //nolint:gocritic // each span lasts as long as the batch
 		}
 	}
 	err = errPanicked // unless it returns

@@ -112,7 +112,7 @@ func (b *Batch) Queued(i int, dequeue func() bool) {
 // reports whether it did.
 func (b *Batch) Withdraw(i int) bool {
 	b.mu.Lock()
-	withdrawn := b.dequeues != nil && b.dequeues[i] != nil && b.dequeues[i]()
+	withdrawn := i < len(b.dequeues) && b.dequeues[i] != nil && b.dequeues[i]()
 	b.mu.Unlock()
 	if withdrawn {
 		b.Settle(i, rsm.Outcome{Kind: rsm.NotApplied})
