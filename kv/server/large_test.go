@@ -81,7 +81,7 @@ func TestOnlyAnIdleClientLosesTheOversizePool(t *testing.T) {
 		b := newBudget(DefaultClientMemory, slog.New(slog.DiscardHandler))
 		near, far := net.Pipe()
 		conn, served := b.track(near), make(chan error, 1)
-		defer conn.Close()
+		defer func() { _ = conn.Close() }()
 		go func() { _, _ = io.Copy(io.Discard, far) }()
 		conn.charge(1 << 28)
 		began := time.Now()

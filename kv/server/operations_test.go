@@ -22,7 +22,7 @@ func TestClientsLeaveConnectionsForProbesAndPeers(t *testing.T) {
 	accept := func(limited func(net.Listener) net.Listener) (open []net.Conn) {
 		port := newHandoff(&net.TCPAddr{})
 		go func() {
-			defer port.Close()
+			defer func() { _ = port.Close() }()
 			for range 20 {
 				conn, _ := net.Pipe()
 				port.hand(&clientConn{Conn: conn})
@@ -64,21 +64,21 @@ func TestDashboardMetrics(t *testing.T) {
 		must(conn.Delete(ctx, "b"))
 		must(conn.Get(ctx, "a"))
 		require.NoError(t, c.follower.catchUp(ctx))
-		require.EqualValues(t, 3, value(c.follower, "mvcc_put_total"))
-		require.EqualValues(t, 1, value(c.follower, "debugging_mvcc_keys_total"))
+		require.InDelta(t, 3, value(c.follower, "mvcc_put_total"), 0)
+		require.InDelta(t, 1, value(c.follower, "debugging_mvcc_keys_total"), 0)
 		require.InEpsilon(t, 3*size, value(c.leader, "network_client_grpc_received_bytes_total"), 0.05)
 		require.InEpsilon(t, size, value(c.leader, "network_client_grpc_sent_bytes_total"), 0.05)
 		require.Greater(t, value(c.leader, "network_peer_sent_bytes_total"), 3.0*size)
 		require.Greater(t, value(c.follower, "network_peer_received_bytes_total"), 3.0*size)
 		time.Sleep(time.Second) // virtual
-		require.EqualValues(t, 1, value(c.leader, "network_peer_round_trip_time_seconds_count"))
+		require.InDelta(t, 1, value(c.leader, "network_peer_round_trip_time_seconds_count"), 0)
 
 		require.Zero(t, value(c.leader, "server_proposals_pending"))
 		c.isolate(c.leader)
 		go func() { _, _ = conn.Put(ctx, "a", "") }()
 		time.Sleep(100 * time.Millisecond)
 		synctest.Wait()
-		require.EqualValues(t, 1, value(c.leader, "server_proposals_pending"))
+		require.InDelta(t, 1, value(c.leader, "server_proposals_pending"), 0)
 	})
 }
 

@@ -28,7 +28,7 @@ func TestViewsAreReadDuringCommands(t *testing.T) {
 				for range 5 {
 					var got bytes.Buffer
 					_, err := view.WriteTo(&got)
-					assert.NoError(s, err)
+					assert.NoError(s, err) //nolint:testifylint // not on the goroutine of the test
 					assert.Equal(s, want, got.Bytes())
 				}
 				assert.NoError(s, view.(io.Closer).Close())
