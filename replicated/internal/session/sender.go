@@ -76,7 +76,7 @@ func (b *Batcher) admit(calls []*call) (admitted, waiting []*call) {
 	if slices.ContainsFunc(calls, (*call).admitted) {
 		fresh = slices.DeleteFunc(slices.Clone(calls), (*call).admitted)
 	}
-	b.permits = b.Gate.PassAll(b.permits[:0], len(fresh), func(i int) int { return len(fresh[i].data) })
+	b.permits = b.Gate.PassAll(b.permits, len(fresh), func(i int) int { return len(fresh[i].data) })
 	for i, p := range b.permits {
 		fresh[i].permit = p
 	}
@@ -84,6 +84,8 @@ func (b *Batcher) admit(calls []*call) (admitted, waiting []*call) {
 		c.stage, c.caller.retained = gated, true
 		waiting = append(waiting, c)
 	}
+	clear(b.permits) // they refer to the gate
+	b.permits = b.permits[:0]
 	return slices.DeleteFunc(calls, func(c *call) bool { return c.stage == gated }), waiting
 }
 
