@@ -144,7 +144,7 @@ func TestRevisionsAgreesWithBruteForceAndPorcupine(t *testing.T) {
 func TestEtcdReports(t *testing.T) {
 	pattern := os.Getenv("TENET_ETCD_REPORTS")
 	if pattern == "" {
-		t.Skip("TENET_ETCD_REPORTS is not set")
+		t.Skip("TENET_ETCD_REPORTS is not set: docs/check/porcupine.md says where to get the reports")
 	}
 	dirs, err := filepath.Glob(pattern)
 	require.NoError(t, err)
