@@ -1,0 +1,18 @@
+// Package proof is the vocabulary in which proofs of Go code are written. A
+// proof is ordinary Go beside the code that it describes, in files with the
+// build tag "proof". The verifier (internal/verifier) executes it symbolically,
+// for all arguments. It also runs as compiled code, with a Runtime.
+//
+// Directives in doc comments tell the verifier what a function is for. F is a
+// function as go/ssa names it, such as (*log).term or pending.Resolve.
+//
+//	//proof:theorem        prove it for all arguments
+//	//proof:loop F N       the invariant of the Nth loop of F
+//	//proof:contract F     prove it once, and use it in place of F
+//	//proof:trusted F WHY  use it in place of F, and list it as an assumption
+//	//proof:around F       run it in place of F, which it calls
+//	//proof:split F        prove each branch of F as a case of its own
+//	//proof:wraps F        integers may wrap around in F
+//
+// docs/check/code-proofs.md describes the method.
+package proof
