@@ -64,8 +64,8 @@ func LeaveOutTemporal() Option {
 }
 
 // WithTemporal makes [Model.Check] check temporal properties too, under the
-// specification's fairness conditions. All states and steps then stay in
-// memory: see [check.RunTemporal].
+// specification's fairness conditions. All states and steps are then
+// recorded: see [check.RunTemporal].
 func WithTemporal() Option {
 	return func(l *loading) { l.temporal = true }
 }

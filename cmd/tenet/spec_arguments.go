@@ -21,12 +21,12 @@ var tlcOptions = map[string]struct {
 	// An option without a remedy cannot change the verdict, and gets a warning.
 	remedy string
 }{
-	"aril": {1, ""}, "checkpoint": {1, ""}, "fp": {1, ""}, "fpbits": {1, ""}, "fpmem": {1, ""}, "lncheck": {1, ""}, "maxSetSize": {1, ""},
-	"metadir": {1, ""}, "teSpecOutDir": {1, ""}, "cleanup": {}, "debug": {}, "difftrace": {}, "gzip": {}, "modelcheck": {}, "noTE": {},
+	"aril": {1, ""}, "fp": {1, ""}, "fpbits": {1, ""}, "fpmem": {1, ""}, "lncheck": {1, ""}, "maxSetSize": {1, ""},
+	"teSpecOutDir": {1, ""}, "cleanup": {}, "debug": {}, "difftrace": {}, "gzip": {}, "modelcheck": {}, "noTE": {},
 	"noGenerateSpecTE": {}, "noTEBin": {}, "nowarning": {}, "terse": {}, "view": {},
 
 	"continue": {0, "the check stops at the first violation"}, "dfid": {1, "the search is breadth-first"},
-	"recover": {1, "there are no checkpoints"}, "generate": {0, "use -simulate"}, "tool": {0, "use --json"},
+	"generate": {0, "use -simulate"}, "tool": {0, "use --json"},
 	"dumpTrace": {2, "use --json, which includes the trace"}, "generateSpecTE": {0, "use --json, which includes the trace"},
 	"userFile": {1, "redirect standard error"}, "debugger": {0, "run TLC itself"},
 	"inv": {1, "add an INVARIANT to the configuration"}, "postCondition": {1, "add a POSTCONDITION to the configuration"},
@@ -70,6 +70,12 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 			add("--library", strings.Join(filepath.SplitList(library), ","))
 		case name == "deadlock":
 			add("--no-deadlock")
+		case name == "checkpoint", name == "recover", name == "metadir":
+			value := next()
+			if value == "" || singleDash.MatchString(value) {
+				return nil, fmt.Errorf("the option %s needs a value", arg)
+			}
+			add("--"+name, value)
 		case name == "coverage":
 			if len(args) > 0 && strings.Trim(args[0], "0123456789") == "" {
 				root.PrintErrf("warning: -coverage %s: coverage is printed once, at the end\n", next())
@@ -137,7 +143,7 @@ func (f *specCheckFlags) model(arg string) (config string, err error) {
 	} else {
 		f.directories = append(f.directories, ".")
 	}
-	f.temporal = f.temporal || !f.leaveOut && f.simulate == 0 && f.memory == "0"
+	f.temporal = f.temporal || !f.leaveOut && f.simulate == 0
 	if config = cmp.Or(f.config, strings.TrimSuffix(module, ".tla")); filepath.Ext(config) != ".tla" {
 		config = strings.TrimSuffix(config, ".cfg") + ".cfg"
 	}

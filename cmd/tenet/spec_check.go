@@ -10,7 +10,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
@@ -39,13 +38,13 @@ var engines = []string{engineGo, engineTLC, engineBoth}
 // specCheckFlags are the flags of tenet spec check.
 type specCheckFlags struct {
 	libraryFlags
+	storageFlags
 	engine     string
 	module     string
 	config     string
 	serve      string
 	dump       string
 	workers    int
-	memory     string
 	noDeadlock bool
 	leaveOut   bool
 	temporal   bool
@@ -57,8 +56,7 @@ type specCheckFlags struct {
 	quiet      bool
 	page       pictureFile
 
-	bytes  int64 // the value of memory in bytes
-	seeded bool  // the flag seed was given
+	seeded bool // the flag seed was given
 }
 
 func newSpecCheck() *cobra.Command {
@@ -76,7 +74,11 @@ assumptions and postconditions that the configuration names, and checks for dead
               after the module, and liveness properties are checked.
 
 TLC's options work too: -config, -workers N|auto, -deadlock, -simulate [num=N], -depth, -seed,
--coverage, -dump and -DTLA-Library. Any other option of TLC gets a warning or an error.
+-coverage, -dump, -checkpoint, -recover, -metadir and -DTLA-Library. Any other option of TLC gets a
+warning or an error.
+
+What exceeds --memory goes to disk. With --checkpoint, a check that is interrupted or killed can be
+resumed: repeat its command with --recover and the directory that it printed.
 
 A specification can read JSON, CSV and text files. It cannot write files or start programs.
 
@@ -90,9 +92,10 @@ Exit codes are TLC's, except those marked *:
    12  invariant violated                    151  the configuration does not match the module
    13  property violated                     255  any other error
    14  Assert failed                         *16  interrupted, or a limit was reached
-   *2  usage error, or TLC is unavailable    *17  the engines disagree`,
+   *2  usage or disk error, or no TLC        *17  the engines disagree`,
 		Example: `  tenet spec check spec/twopc/MCOneTransaction.cfg
   tenet spec check -workers auto -deadlock -config models/Small.cfg Lamp.tla
+  tenet spec check --memory 8GiB --checkpoint 30m spec/twopc/MCTwoPhaseCommit.cfg
   tenet spec check --engine both spec/twopc/MCOneParticipant.cfg
   tenet spec check --simulate 1000 --depth 50 spec/twopc/MCTwoPhaseCommit.cfg
   tenet spec check --engine tlc --dump graph.dot spec/twopc/MCOneTransaction.cfg`,
@@ -103,10 +106,10 @@ Exit codes are TLC's, except those marked *:
 	flags.StringVar(&f.module, "module", "", moduleUsage)
 	flags.StringVar(&f.config, "config", "", "configuration `file` for MODULE.tla")
 	flags.IntVar(&f.workers, "workers", 0, "number of threads (default: one per processor); with 1, results are reproducible")
-	flags.StringVar(&f.memory, "memory", "0", "memory limit for states, or for the Java heap, such as 8GiB (0: no limit)")
+	f.registerStorage(command)
 	flags.BoolVar(&f.noDeadlock, "no-deadlock", false, "do not check for deadlock")
 	flags.BoolVar(&f.leaveOut, "leave-out-temporal", false, "skip temporal properties, such as liveness")
-	flags.BoolVar(&f.temporal, "temporal", false, "check temporal properties too; keeps all states in memory")
+	flags.BoolVar(&f.temporal, "temporal", false, "check temporal properties too, such as liveness")
 	flags.BoolVar(&f.coverage, "coverage", false, "print how often each action was taken")
 	flags.Int64Var(&f.simulate, "simulate", 0, "take this many random walks instead of a full search")
 	flags.IntVar(&f.depth, "depth", 0, "maximum number of states in a random walk (default 100)")
@@ -125,9 +128,9 @@ Exit codes are TLC's, except those marked *:
 }
 
 // validate returns an error if the flags are not valid.
-func (f *specCheckFlags) validate() (err error) {
-	if f.bytes, err = parseBytes(f.memory); err != nil {
-		return fmt.Errorf("--memory %q: expected a size such as 500MB or 8GiB", f.memory)
+func (f *specCheckFlags) validate() error {
+	if err := f.validateStorage(); err != nil {
+		return err
 	}
 	switch f.engine {
 	case engineGo, engineTLC, engineBoth:
@@ -153,8 +156,8 @@ func (f *specCheckFlags) validate() (err error) {
 		return errors.New("--page needs --engine go or both")
 	case f.coverage && f.engine == engineTLC:
 		return errors.New("--coverage needs --engine go or both")
-	case f.temporal && (f.leaveOut || f.simulate > 0 || f.bytes > 0):
-		return errors.New("--temporal keeps all states in memory, and does not work with --leave-out-temporal, --simulate or --memory")
+	case f.temporal && (f.leaveOut || f.simulate > 0):
+		return errors.New("--temporal does not work with --leave-out-temporal or --simulate")
 	case f.leaveOut && f.engine != engineGo:
 		return fmt.Errorf("--leave-out-temporal does not work with --engine %s: remove the properties from the configuration", f.engine)
 	}
@@ -167,6 +170,14 @@ func (f *specCheckFlags) run(command *cobra.Command, arg string) error {
 		return err
 	}
 	if err := f.validate(); err != nil {
+		return err
+	}
+	if f.engine == engineTLC {
+		err = f.ignoreStorage(command, "--engine tlc")
+	} else if f.simulate > 0 {
+		err = f.ignoreStorage(command, "--simulate")
+	}
+	if err != nil {
 		return err
 	}
 	r := &specReport{Model: config, Engine: f.engine}
@@ -230,7 +241,7 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 		r.Properties, r.unnamed, r.beyondTLC = m.Checked(), unnamed(m.Program), beyondTLC(m.Config)
 		r.uncounted = m.Program.View != nil && len(m.Program.Symmetry) > 0
 		r.loaded = m
-		r.Result, err = f.search(command, m)
+		r.Result, err = f.search(command, config, m)
 	}
 	var load *tla.LoadError
 	var temporal *tla.TemporalError
@@ -260,9 +271,11 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 }
 
 // search checks a loaded model, or simulates it.
-func (f *specCheckFlags) search(command *cobra.Command, m *tla.Model) (*check.Result, error) {
-	if debug.SetGCPercent(gcPercent); f.bytes > 0 {
-		debug.SetMemoryLimit(f.bytes + f.bytes/4) // the additional memory is for evaluation, which needs it only for a short time
+func (f *specCheckFlags) search(command *cobra.Command, config string, m *tla.Model) (*check.Result, error) {
+	memory, restore := f.limitMemory()
+	defer restore()
+	if f.temporal && len(m.Program.Temporal) > 0 {
+		defer paceCollector()()
 	}
 	line := newStatusLine(command)
 	defer line.end()
@@ -276,8 +289,19 @@ func (f *specCheckFlags) search(command *cobra.Command, m *tla.Model) (*check.Re
 			Traces: f.simulate, Depth: f.depth, Seed: f.seed, Workers: f.workers, Out: out, Progress: progress, Interval: interval,
 		})
 	}
+	checkpoints, err := f.checkpoints(config)
+	if err != nil {
+		return nil, err
+	}
+	defer removeCheckpointDir(checkpoints.Dir)
+	if !f.quiet {
+		checkpoints.Notify = func(text string) {
+			line.clear()
+			command.PrintErrln(text)
+		}
+	}
 	return m.Check(command.Context(), check.Options{
-		Workers: f.workers, Memory: f.bytes, Out: out, Progress: progress, Interval: interval,
+		Workers: f.workers, Memory: memory, Dir: f.metadir, Checkpoints: checkpoints, Out: out, Progress: progress, Interval: interval,
 	})
 }
 

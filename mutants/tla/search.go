@@ -54,5 +54,5 @@ var searchPatches = []matrix.Patch{
 		Before:  "if !known || s.models() {", After: "if !known {"},
 	{Name: "check: a cycle of views is a behavior", File: "tla/check/temporal.go",
 		Mistake: "a counterexample that was found with a VIEW is not replayed",
-		Before:  "g.confirm(ctx, lasso, &found)", After: "_ = lasso"},
+		Before:  "g.confirm(ctx, notes[l.Initial], hops[:len(l.Prefix)], hops[len(l.Prefix):], r)", After: "_ = hops"},
 }

@@ -52,8 +52,7 @@ type shortcut struct {
 func (w *worker) takeShortcut() {
 	w.changed = eval.AllVariables
 	s := w.s.spec
-	_, graph := w.watch.(*graphWatcher) // it needs only fingerprints, too
-	if w.watch != nil && !graph || len(s.StepProperties)+len(s.ActionConstraints) > 0 || !w.fps.additive() || !steady(s.Constraints) {
+	if w.watch != nil && w.graph == nil || len(s.StepProperties)+len(s.ActionConstraints) > 0 || !w.fps.additive() || !steady(s.Constraints) {
 		return
 	}
 	next, _ := w.next.(deferring)
@@ -124,6 +123,8 @@ func (w *worker) deferred(action int, x *eval.Successor) bool {
 			c.changed = w.fps.changed
 			x.Save(&c.saved, c.changed)
 		}
+	} else if w.graph != nil {
+		x.Save(&c.saved, w.fps.changed)
 	}
 	return len(w.batch) < cap(w.batch) || w.flush()
 }
@@ -144,9 +145,8 @@ func (w *worker) flush() bool {
 		case c.known && c.cut >= 0:
 			w.cuts[c.cut]++
 		case c.known || w.s.seen.has(c.fp):
-			if w.recent.add(c.fp); w.watch != nil {
-				w.last, w.fresh = c.fp, false
-				w.watch.Step(c.action, nil)
+			if w.recent.add(c.fp); w.graph != nil {
+				w.graph.again(c)
 			}
 		default:
 			ok = w.unseen(c)

@@ -3,8 +3,8 @@ package check
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"fmt"
-	"sync"
 	"sync/atomic"
 
 	"github.com/tenet-go/tenet/tla/datum"
@@ -14,35 +14,30 @@ import (
 // chunkStates is how many states a worker takes at a time.
 const chunkStates = 64
 
-// chunk holds some states of a level: as values, as bytes in memory, or as
-// bytes on disk, depending on the memory that is left. Bytes take a fraction of
-// the memory of values, and cost the garbage collector no time.
+// chunk holds some states of a level: as values or as bytes, depending on the
+// memory that is left. Bytes take a fraction of the memory of values, and cost
+// the garbage collector no time.
 type chunk struct {
 	count   int
 	numbers []number
 	values  []datum.Datum // of the states, one after the other; nil if they are packed
-	packed  []byte        // nil if they are on disk
-	offset  int64
-	size    int   // in bytes, if packed
-	weight  int64 // estimated bytes of the states as values
+	packed  []byte
+	weight  int64 // the bytes that count as alive or packed in the frontier
 }
+
+// chunkOverhead is about the memory of a packed chunk besides its bytes.
+const chunkOverhead = 160
 
 // frontier holds the states of two levels: the states to be expanded, and the
 // states that were found.
 type frontier struct {
-	width int   // values in a state
-	live  int64 // limit of the bytes of states as values
-	limit int64 // limit of the bytes of all states, 0 for no limit
-	disks [2]*spool
+	width int              // values in a state
+	live  int64            // limit of the bytes of states as values
+	limit int64            // limit of the bytes of packed states in memory, 0 for no limit
 	parts datum.Dictionary // of packed states
 
-	current []*chunk
-	taken   atomic.Int64
-	next    struct {
-		sync.Mutex
-		chunks []*chunk
-	}
-	level  int
+	current, next *queue
+
 	alive  atomic.Int64 // estimated bytes of the states that are held as values
 	packed atomic.Int64 // bytes of packed states in memory
 	// spilled counts the states that were written to disk.
@@ -62,40 +57,32 @@ func (f *frontier) put(c *chunk, s eval.State, n number) (*chunk, error) {
 	return nil, f.seal(c)
 }
 
-// seal adds a chunk to the next level.
+// seal adds a chunk to the next level, and decides how it is held.
 func (f *frontier) seal(c *chunk) error {
 	if c == nil {
 		return nil
 	}
-	if err := f.store(c); err != nil {
-		return err
+	c.weight = f.weight(c)
+	// An infinite set has no encoding, so states with one stay as values.
+	if f.alive.Add(c.weight) <= f.live || f.shrink(c) != nil || f.limit == 0 || f.packed.Load() <= f.limit {
+		f.next.push(c)
+		return nil
 	}
-	f.next.Lock()
-	f.next.chunks = append(f.next.chunks, c)
-	f.next.Unlock()
-	return nil
+	f.packed.Add(-c.weight)
+	f.spilled.Add(int64(c.count))
+	return f.next.spill(c)
 }
 
-// store decides how the chunk is held.
-func (f *frontier) store(c *chunk) error {
-	c.weight = f.weight(c)
-	if f.alive.Add(c.weight) <= f.live {
-		return nil
-	}
+// shrink replaces the values of a chunk by their packed form.
+func (f *frontier) shrink(c *chunk) error {
 	packed, err := f.pack(c)
 	if err != nil {
-		return nil // An infinite set has no encoding, so the states stay as values.
+		return err
 	}
 	f.alive.Add(-c.weight)
-	c.size, c.values, c.numbers, c.weight = len(packed), nil, nil, 0
-	if f.packed.Add(int64(c.size)); f.limit == 0 || f.packed.Load() <= f.limit/4 {
-		c.packed = packed
-		return nil
-	}
-	f.packed.Add(-int64(c.size))
-	f.spilled.Add(int64(c.count))
-	c.offset, err = f.disks[(f.level+1)%2].write(packed)
-	return err
+	*c = chunk{count: c.count, packed: packed, weight: int64(len(packed)) + chunkOverhead}
+	f.packed.Add(c.weight)
+	return nil
 }
 
 // weight estimates the bytes that the states of a chunk take as values: several
@@ -145,54 +132,57 @@ func appendState(b []byte, s eval.State) (_ []byte, err error) {
 	return b, nil
 }
 
-// take returns a chunk of the current level that no worker has taken, or nil.
-func (f *frontier) take() *chunk {
-	at := f.taken.Add(1) - 1
-	if at >= int64(len(f.current)) {
-		return nil
+// take returns a chunk of the current level with its values, or nil if no chunk
+// is left.
+func (f *frontier) take() (*chunk, error) {
+	c, err := f.current.pop()
+	switch {
+	case c == nil:
+		return nil, err
+	case c.packed == nil:
+		f.alive.Add(-c.weight)
+		return c, nil
 	}
-	c := f.current[at]
-	f.current[at] = nil
-	return c
+	f.packed.Add(-c.weight)
+	if err := f.unpack(c, f.parts.Decode); err != nil {
+		return nil, fmt.Errorf("check: a state that was packed cannot be read: %w", err)
+	}
+	return c, nil
 }
 
-// load brings the states of a chunk into memory after take.
-func (f *frontier) load(c *chunk) error {
-	if c.values != nil {
-		f.alive.Add(-c.weight)
-		return nil
+// giveBack undoes take for the states of a chunk from an index on.
+func (f *frontier) giveBack(c *chunk, from int) {
+	if from < c.count {
+		f.current.unpop(&chunk{count: c.count - from, numbers: c.numbers[from:], values: c.values[from*f.width:]})
 	}
+}
+
+// decoder reads a value, and returns the bytes after it.
+type decoder func([]byte) (datum.Datum, []byte, error)
+
+var errMalformed = errors.New("the encoding of a state is malformed")
+
+// unpack replaces the packed form of a chunk by its values.
+func (f *frontier) unpack(c *chunk, decode decoder) (err error) {
 	packed := c.packed
-	if packed != nil {
-		f.packed.Add(-int64(c.size))
-	} else {
-		packed = make([]byte, c.size)
-		if err := f.disks[f.level%2].read(packed, c.offset); err != nil {
-			return err
-		}
-	}
-	c.packed = nil
-	c.numbers, c.values = make([]number, c.count), make([]datum.Datum, c.count*f.width)
+	c.packed, c.numbers, c.values = nil, make([]number, c.count), make([]datum.Datum, c.count*f.width)
 	for i := range c.numbers {
 		n, read := binary.Uvarint(packed)
+		if read <= 0 {
+			return errMalformed
+		}
 		c.numbers[i], packed = number(n), packed[read:]
 	}
-	return f.unpack(c, packed)
-}
-
-// unpack decodes the values of the states of a chunk.
-func (f *frontier) unpack(c *chunk, packed []byte) (err error) {
 	for variable := range f.width {
 		for i := range c.count {
-			at := i*f.width + variable
-			back := int(packed[0])
-			packed = packed[1:]
-			if back > 0 {
-				c.values[at] = c.values[at-back*f.width]
-				continue
+			if len(packed) == 0 || int(packed[0]) > i {
+				return errMalformed
 			}
-			if c.values[at], packed, err = f.parts.Decode(packed); err != nil {
-				return fmt.Errorf("check: a state that was packed cannot be read: %w", err)
+			at, back := i*f.width+variable, int(packed[0])
+			if packed = packed[1:]; back > 0 {
+				c.values[at] = c.values[at-back*f.width]
+			} else if c.values[at], packed, err = decode(packed); err != nil {
+				return err
 			}
 		}
 	}
@@ -204,14 +194,14 @@ func (f *frontier) state(c *chunk, i int) eval.State {
 	return c.values[i*f.width : (i+1)*f.width : (i+1)*f.width]
 }
 
-// advance makes the next level the current one, and reports whether it has any
-// states. All chunks must be sealed.
-func (f *frontier) advance() (bool, error) {
-	if err := f.disks[f.level%2].reset(); err != nil {
-		return false, err
-	}
-	f.current, f.next.chunks = f.next.chunks, nil
-	f.taken.Store(0)
-	f.level++
-	return len(f.current) > 0, nil
+// advance makes the next level the current one. All chunks of the current level
+// must be taken, and all of the next level sealed.
+func (f *frontier) advance() error {
+	f.current, f.next = f.next, f.current
+	return f.next.file.Reset()
+}
+
+func (f *frontier) close() {
+	f.current.file.Close()
+	f.next.file.Close()
 }

@@ -1,6 +1,6 @@
 package check
 
-import "encoding/binary"
+import "github.com/tenet-go/tenet/tla/internal/paged"
 
 // number identifies a distinct state in a search. The low bits are the worker
 // that found the state. The other bits count the states that this worker found
@@ -56,38 +56,34 @@ func (o origin) ordinal() uint64 {
 // history holds the origin of each state that one worker found. Full parts can
 // be on disk.
 type history struct {
-	parts   [][]origin
+	parts   [][]uint64
 	offsets []int64 // of the parts on disk, whose slice is nil
 	count   uint64
 }
 
-const partSize = 1 << 14
+const partSize = 1 << 12
 
 // add stores an origin and returns its index. If disk is not nil, full parts
 // are written to it.
-func (h *history) add(o origin, disk *spool) (uint64, error) {
+func (h *history) add(o origin, disk *paged.File) (uint64, error) {
 	if h.count%partSize == 0 {
 		if disk != nil && h.count > 0 {
 			if err := h.spill(disk); err != nil {
 				return 0, err
 			}
 		}
-		h.parts, h.offsets = append(h.parts, make([]origin, 0, partSize)), append(h.offsets, 0)
+		h.parts, h.offsets = append(h.parts, make([]uint64, 0, partSize)), append(h.offsets, 0)
 	}
 	last := len(h.parts) - 1
-	h.parts[last] = append(h.parts[last], o)
+	h.parts[last] = append(h.parts[last], uint64(o))
 	h.count++
 	return h.count - 1, nil
 }
 
 // spill writes the last part to disk.
-func (h *history) spill(disk *spool) error {
+func (h *history) spill(disk *paged.File) error {
 	last := len(h.parts) - 1
-	b := make([]byte, 0, partSize*8)
-	for _, o := range h.parts[last] {
-		b = binary.LittleEndian.AppendUint64(b, uint64(o))
-	}
-	offset, err := disk.write(b)
+	offset, err := disk.Append(paged.Bytes(h.parts[last]))
 	if err != nil {
 		return err
 	}
@@ -95,15 +91,21 @@ func (h *history) spill(disk *spool) error {
 	return nil
 }
 
+// part returns a part, which it reads if it is on disk.
+func (h *history) part(i uint64, disk *paged.File) ([]uint64, error) {
+	if h.parts[i] != nil {
+		return h.parts[i], nil
+	}
+	part := make([]uint64, partSize)
+	return part, disk.Read(paged.Bytes(part), h.offsets[i])
+}
+
 // at returns the origin with an index.
-func (h *history) at(local uint64, disk *spool) (origin, error) {
-	part := h.parts[local/partSize]
-	if part != nil {
-		return part[local%partSize], nil
+func (h *history) at(local uint64, disk *paged.File) (origin, error) {
+	if part := h.parts[local/partSize]; part != nil {
+		return origin(part[local%partSize]), nil
 	}
-	var b [8]byte
-	if err := disk.read(b[:], h.offsets[local/partSize]+int64(local%partSize)*8); err != nil {
-		return 0, err
-	}
-	return origin(binary.LittleEndian.Uint64(b[:])), nil
+	var word [1]uint64
+	err := disk.Read(paged.Bytes(word[:]), h.offsets[local/partSize]+int64(local%partSize)*8)
+	return origin(word[0]), err
 }

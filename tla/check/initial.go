@@ -86,6 +86,8 @@ func (w *worker) initialState(t eval.State) bool {
 	}
 	if fresh && in {
 		w.enqueue(t, n)
+		w.limitHistory()
+		w.s.limitSeen() // only this worker works, so the search need not pause
 	}
 	if most := w.s.o.MaxStates; most > 0 && w.s.distinct() >= most {
 		w.s.end(limitOfStates(most), false)

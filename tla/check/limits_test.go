@@ -111,12 +111,11 @@ func TestSpillingChangesNothing(t *testing.T) {
 	}
 }
 
-func TestFingerprintsMustFitIntoMemory(t *testing.T) {
-	r := run(t, grid(3, 100), check.Options{Memory: 1})
-	require.Equal(t, check.Undecided, r.Verdict)
-	require.Contains(t, r.Limit, "take more than the memory of 1 bytes")
-	require.Greater(t, r.Stats.Distinct, int64(check.LeastMemory/8/2))
-	require.Less(t, r.Stats.Distinct, int64(check.LeastMemory/8))
+func TestFingerprintsSpill(t *testing.T) {
+	r := run(t, grid(3, 59), check.Options{Memory: 1})
+	require.Equal(t, check.OK, r.Verdict)
+	require.Equal(t, int64(60*60*60), r.Stats.Distinct)
+	require.Greater(t, r.Stats.Distinct, int64(check.LeastMemory/8))
 }
 
 func TestFilesThatCannotBeWrittenAreAnError(t *testing.T) {

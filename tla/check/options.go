@@ -23,17 +23,20 @@ type Options struct {
 	// MaxDepth is the greatest level of states that the search finds. Initial
 	// states have level 1. 0 is no limit.
 	MaxDepth int
-	// Memory is approximately how many bytes the search may take for states,
-	// not counting the memory of the evaluation; 0 is no limit. If necessary,
-	// states that wait to be expanded are written to disk. Fingerprints, about
-	// 12 bytes for each distinct state, stay in memory: the search ends when
-	// they take more than both Memory and LeastMemory.
+	// Memory is approximately how many bytes the search may take for
+	// fingerprints, the queue, the parents of states and the graph for liveness;
+	// 0 is no limit. What exceeds it goes to temporary files. The memory of the
+	// evaluation does not count, and nor do states with infinite values, which
+	// cannot be written.
 	Memory int64
 	// Seed is the seed of random operators such as RandomElement. They give the
 	// same results each time they are evaluated for the same state.
 	Seed uint64
 	// Dir is the directory for temporary files; "" is the system's default.
 	Dir string
+	// Checkpoints, if its Dir is set, lets the search be resumed by another
+	// process.
+	Checkpoints Checkpoints
 	// Progress is called at intervals, from one goroutine at a time. Interval
 	// is the time between two calls; 0 stands for one minute, as in TLC.
 	Progress func(Progress)
@@ -59,27 +62,6 @@ type Watcher interface {
 	Step(action int, t eval.State)
 }
 
-// LeastMemory is the number of bytes that fingerprints may always take.
-const LeastMemory = 1 << 20
-
-// packAbove is the estimated number of bytes up to which states are held as
-// values. Above it, packing costs less time than the garbage collector.
-const packAbove = 24 << 20
-
-// roomAbove is the number of distinct states from which makeRoom allocates
-// memory. This takes time, so small searches do without it.
-const roomAbove = 1 << 14
-
-// roomFor returns how much memory makeRoom may allocate for a search with this
-// limit of memory.
-func roomFor(memory int64) int64 {
-	const most = 64 << 20
-	if memory == 0 {
-		return most
-	}
-	return min(most, memory/4)
-}
-
 func (o *Options) validate() error {
 	var wrong []error
 	if o.Workers < 0 || o.Workers > MaxWorkers {
@@ -88,10 +70,17 @@ func (o *Options) validate() error {
 	for _, field := range []struct {
 		name  string
 		value int64
-	}{{"MaxStates", o.MaxStates}, {"MaxDepth", int64(o.MaxDepth)}, {"Memory", o.Memory}, {"Interval", int64(o.Interval)}} {
+	}{{"MaxStates", o.MaxStates}, {"MaxDepth", int64(o.MaxDepth)}, {"Memory", o.Memory}, {"Interval", int64(o.Interval)},
+		{"Checkpoints.Interval", int64(o.Checkpoints.Interval)}} {
 		if field.value < 0 {
 			wrong = append(wrong, fmt.Errorf("%s is %d, expected 0 or more", field.name, field.value))
 		}
+	}
+	if c := o.Checkpoints; c.Dir == "" && (c.Recover || c.Interval != 0) {
+		wrong = append(wrong, errors.New("Checkpoints.Dir is empty, expected a directory"))
+	}
+	if o.Checkpoints.Recover && o.Watch != nil {
+		wrong = append(wrong, errors.New("Checkpoints.Recover and Watch are set: the watchers would miss the states before the checkpoint"))
 	}
 	if len(wrong) > 0 {
 		return fmt.Errorf("check: options: %w", errors.Join(wrong...))

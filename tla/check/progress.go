@@ -12,11 +12,17 @@ type Progress struct {
 	// Generated and distinct states per minute, since the last call.
 	GeneratedRate, DistinctRate int64
 	Elapsed                     time.Duration
+	// Visited is the number of nodes that the check of liveness has visited. It
+	// begins when the queue is empty, and may visit a state several times.
+	Visited int64
 }
 
 // String returns the line that TLC prints about its progress, without the time
 // of day.
 func (p Progress) String() string {
+	if p.Visited > 0 {
+		return fmt.Sprintf("Progress(%d): checking liveness of %s distinct states, %s nodes visited.", p.Depth, grouped(p.Distinct), grouped(p.Visited))
+	}
 	return fmt.Sprintf("Progress(%d): %s states generated (%s s/min), %s distinct states found (%s ds/min), %s states left on queue.",
 		p.Depth, grouped(p.Generated), grouped(p.GeneratedRate), grouped(p.Distinct), grouped(p.DistinctRate), grouped(p.Queue))
 }
@@ -40,11 +46,11 @@ func tell(report func(Progress), interval time.Duration, current func() Progress
 		interval = time.Minute
 	}
 	ended, done := make(chan struct{}), make(chan struct{})
+	last := current() // a resumed search does not begin at 0
 	go func() {
 		defer close(done)
 		ticker := time.NewTicker(interval)
 		defer ticker.Stop()
-		var last Progress
 		for {
 			select {
 			case <-ended:

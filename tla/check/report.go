@@ -28,6 +28,9 @@ func Report(w io.Writer, r *Result) error {
 	if r.Limit != "" {
 		fmt.Fprintf(out, "The search ended early: %s.\n", r.Limit)
 	}
+	if r.Checkpoint != "" {
+		fmt.Fprintf(out, "To resume it, repeat the command with --recover %s\n", r.Checkpoint)
+	}
 	if s := r.Simulation; s != nil {
 		fmt.Fprintf(out, "The number of states generated: %d\nSimulation using seed %d: %d traces, the longest of %d states.\n",
 			r.Stats.Generated, s.Seed, s.Traces, s.Longest)

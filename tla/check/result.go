@@ -17,6 +17,9 @@ type Result struct {
 	// its walks has no Limit.
 	Complete bool   `json:"complete"`
 	Limit    string `json:"limit,omitempty"`
+	// Checkpoint is the directory from which a search that ended early can be
+	// resumed, if it has a checkpoint.
+	Checkpoint string `json:"checkpoint,omitempty"`
 	// Property is the name of the invariant, property, assumption or constraint
 	// that is violated or cannot be evaluated. File and Span are its place.
 	Property string      `json:"property,omitempty"`
@@ -67,10 +70,10 @@ type Stats struct {
 	Initial   int64         `json:"initial"`   // states that Init yielded
 	Generated int64         `json:"generated"` // states that Init and Next yielded
 	Distinct  int64         `json:"distinct"`
-	Queue     int64         `json:"queue"` // distinct states that were not expanded
-	Depth     int           `json:"depth"` // length in states of the longest of all shortest behaviors to a state, at least 1
-	Spilled   int64         `json:"spilled,omitempty"`
-	Duration  time.Duration `json:"-"` // in seconds in JSON
+	Queue     int64         `json:"queue"`             // distinct states that were not expanded
+	Depth     int           `json:"depth"`             // length in states of the longest of all shortest behaviors to a state, at least 1
+	Spilled   int64         `json:"spilled,omitempty"` // queued states that were written to disk
+	Duration  time.Duration `json:"-"`                 // in seconds in JSON
 }
 
 // MarshalJSON writes the duration in seconds.
@@ -138,12 +141,14 @@ type Collision struct {
 	Actual float64 `json:"actual,omitempty"`
 }
 
-func collision(generated, distinct int64, fps *seen) *Collision {
+func collision(generated, distinct int64, fps *seen) (*Collision, error) {
 	c := &Collision{Optimistic: float64(distinct) * float64(generated-distinct) / (1 << 64)}
-	if c.Optimistic >= 1e-10 {
-		if least := fps.closest(); least > 0 {
-			c.Actual = 1 / float64(least)
-		}
+	if c.Optimistic < 1e-10 {
+		return c, nil
 	}
-	return c
+	least, err := fps.closest()
+	if least > 0 {
+		c.Actual = 1 / float64(least)
+	}
+	return c, err
 }

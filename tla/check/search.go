@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"runtime"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/tla/eval"
+	"github.com/tenet-go/tenet/tla/internal/paged"
 	"github.com/tenet-go/tenet/tla/syntax"
 )
 
@@ -19,11 +21,18 @@ type search struct {
 	formulas []*eval.Predicate // that every state must obey
 	start    time.Time
 
+	budget   budget
 	seen     seen
 	frontier frontier
-	past     spool // of histories
-	workers  []*worker
-	out      printer
+	// histories has those of the workers. After a recovery with fewer workers
+	// than before, it has more.
+	histories []*history
+	past      paged.File  // of histories
+	graph     *stateGraph // nil if liveness is not checked
+	keeper    *keeper     // nil without checkpoints
+	level     int         // that is being expanded
+	workers   []*worker
+	out       printer
 
 	initial  atomic.Int64 // states that Init yielded
 	diameter atomic.Int64 // the greatest level at which a state was found, at least 1
@@ -35,6 +44,8 @@ type search struct {
 	// search. All workers get the values that it writes to registers.
 	alone bool
 
+	// pause asks the workers to return once their states are expanded.
+	pause   atomic.Bool
 	stopped atomic.Bool
 	// canceled is true after the context has ended.
 	canceled atomic.Bool
@@ -64,22 +75,62 @@ type finding struct {
 
 // Run visits the reachable states of a specification. If the context ends, the
 // search ends, and the result says what was done until then. Run returns an
-// error only for invalid options and for files that cannot be written. Errors
-// of the specification are in the result.
+// error only for invalid options, for files that cannot be written or read, and
+// for a checkpoint that cannot be recovered. Errors of the specification are in
+// the result.
 func Run(ctx context.Context, spec *Spec, o Options) (*Result, error) {
+	return check(ctx, spec, nil, o)
+}
+
+// check is Run, and RunTemporal if b is not nil.
+func check(ctx context.Context, spec *Spec, b *eval.Behaviors, o Options) (r *Result, err error) {
 	if err := o.validate(); err != nil {
 		return nil, err
 	}
-	s := newSearch(spec, o)
+	s := newSearch(spec, b, o)
 	defer s.close()
-	defer context.AfterFunc(ctx, func() {
+	if o.Checkpoints.Dir != "" {
+		if s.keeper, err = newKeeper(s); err != nil {
+			return nil, err
+		}
+		defer func() { r, err = s.keeper.close(r, err) }()
+	}
+	defer s.follow(ctx)()
+	s.begin(ctx)
+	defer tell(o.Progress, o.Interval, s.progress)()
+	s.run(ctx)
+	if r, err = s.result(); err != nil {
+		return nil, err
+	}
+	if s.graph != nil && (r.Verdict == OK || r.Complete) {
+		if err := s.checkLiveness(ctx, r); err != nil {
+			return nil, err
+		}
+	}
+	r.Stats.Duration = time.Since(s.start)
+	return r, nil
+}
+
+// follow makes the search end with a context, until the returned function is
+// called. With checkpoints, the workers first get some time to finish their
+// states, because a checkpoint cannot hold half an expansion.
+func (s *search) follow(ctx context.Context) (stop func()) {
+	ended := make(chan struct{})
+	unwatch := context.AfterFunc(ctx, func() {
+		if s.keeper != nil {
+			s.pause.Store(true)
+			select {
+			case <-ended:
+			case <-time.After(interruptGrace):
+			}
+		}
 		s.end(interrupted(ctx), false)
 		s.canceled.Store(true)
-	})()
-	stop := tell(o.Progress, o.Interval, s.progress)
-	s.run(ctx)
-	stop()
-	return s.result()
+	})
+	return func() {
+		unwatch()
+		close(ended)
+	}
 }
 
 // interrupted returns the reason in Result.Limit if the context ended the run.
@@ -87,79 +138,126 @@ func interrupted(ctx context.Context) string {
 	return fmt.Sprintf("interrupted: %v", context.Cause(ctx))
 }
 
-func newSearch(spec *Spec, o Options) *search {
+func newSearch(spec *Spec, b *eval.Behaviors, o Options) *search {
 	s := &search{spec: spec, o: o, formulas: spec.stateFormulas(), start: time.Now(), out: printer{w: o.Out}, vacuity: newVacuity(spec)}
-	s.past.dir = o.Dir
-	s.frontier.width, s.frontier.limit, s.frontier.live = len(spec.Variables), o.Memory, packAbove
+	s.budget, s.past.Dir, s.seen.fail = newBudget(o.Memory, b != nil), o.Dir, s.fail
 	if o.Memory > 0 {
-		s.frontier.live = min(o.Memory/4, packAbove)
+		s.seen.limit(s.budget.seen, o.Dir)
 	}
-	for i := range s.frontier.disks {
-		s.frontier.disks[i] = &spool{dir: o.Dir}
+	s.frontier.width, s.frontier.live, s.frontier.limit = len(spec.Variables), s.budget.values, s.budget.packed
+	s.frontier.current, s.frontier.next = newQueue(o.Dir), newQueue(o.Dir)
+	if b != nil {
+		s.graph = newStateGraph(s, b)
 	}
 	s.diameter.Store(1)
 	for id := range workers(o.Workers) {
-		s.workers = append(s.workers, newWorker(s, id))
+		w := newWorker(s, id)
+		s.workers, s.histories = append(s.workers, w), append(s.histories, &w.past)
 	}
 	return s
 }
 
 func (s *search) close() {
 	runtime.KeepAlive(s.room)
-	s.past.close()
-	for _, disk := range s.frontier.disks {
-		disk.close()
+	s.forget()
+	if s.graph != nil {
+		s.graph.pool.Close()
 	}
 }
 
-func (s *search) run(ctx context.Context) {
-	if ctx.Err() != nil {
+// forget frees what only the search for states needs.
+func (s *search) forget() {
+	s.seen.close()
+	s.frontier.close()
+	s.past.Close()
+	for _, h := range s.histories {
+		*h = history{}
+	}
+}
+
+// begin checks the assumptions, and fills the frontier with the initial states
+// or from a checkpoint.
+func (s *search) begin(ctx context.Context) {
+	switch first := s.workers[0]; {
+	case ctx.Err() != nil:
 		s.end(interrupted(ctx), false)
-		return
+	case !first.assumptions():
+	case s.o.Checkpoints.Recover:
+		s.keeper.recover(ctx)
+	default:
+		first.initial()
 	}
-	first := s.workers[0]
-	if !first.assumptions() {
-		return
+}
+
+// run expands the levels. The workers return at the end of a level, and when the
+// search must pause.
+func (s *search) run(ctx context.Context) {
+	for s.advance() {
+		s.expand()
+		s.limitSeen()
+		if s.keeper != nil {
+			s.keeper.tend(ctx)
+		}
 	}
-	first.initial()
-	for level := 1; s.advance(level); level++ {
-		s.expand(level)
+	if s.keeper != nil && s.graph != nil {
+		s.keeper.save() // the check of liveness writes none
 	}
 	if !s.stopped.Load() || s.exited() {
-		first.postcondition()
+		s.workers[0].postcondition()
 	}
 }
 
-// advance goes on to a level, and reports whether it has any work.
-func (s *search) advance(level int) bool {
-	for _, w := range s.workers {
-		if err := s.frontier.seal(w.out); err != nil {
-			s.fail(err)
-		}
-		w.out = nil
+// pausing reports whether the workers should return, so that the search can
+// spill fingerprints or write a checkpoint.
+func (s *search) pausing() bool { return s.pause.Load() || s.seen.full.Load() }
+
+// limitSeen spills the fingerprints if they have used up their memory. No other
+// worker may run.
+func (s *search) limitSeen() {
+	if !s.seen.full.Load() || s.stopped.Load() {
+		return
 	}
-	any, err := s.frontier.advance()
-	if err != nil {
+	if err := s.seen.spill(); err != nil {
 		s.fail(err)
 	}
-	s.makeRoom()
-	if any && level == s.o.MaxDepth {
-		s.end(fmt.Sprintf("depth %d", level), false)
+}
+
+// advance goes on to the next level if the current one is finished, and reports
+// whether there is any work.
+func (s *search) advance() bool {
+	if s.frontier.current.len() == 0 {
+		if err := cmp.Or(s.seal(), s.frontier.advance()); err != nil {
+			s.fail(err)
+		}
+		s.level++
+		s.makeRoom()
+	}
+	any := s.frontier.current.len() > 0
+	if any && s.o.MaxDepth > 0 && s.level >= s.o.MaxDepth {
+		s.end(fmt.Sprintf("depth %d", s.level), false)
 	}
 	return any && !s.stopped.Load()
 }
 
+// seal adds the workers' unfinished chunks to the next level.
+func (s *search) seal() (err error) {
+	for _, w := range s.workers {
+		err, w.out = cmp.Or(err, s.frontier.seal(w.out)), nil
+	}
+	return err
+}
+
 // makeRoom allocates memory that is never used, so that the heap has at least
-// the size that roomFor allows. The garbage collector runs each time the heap
+// the size that the budget allows. The garbage collector runs each time the heap
 // has doubled, and it counts this memory. With a small heap it would take a
 // third of the processors' time.
 func (s *search) makeRoom() {
 	distinct := s.distinct()
-	if distinct < roomAbove {
+	if distinct < roomAbove || s.budget.room == 0 {
 		return
 	}
 	used := s.seen.bytes() + distinct*8 + s.frontier.alive.Load() + s.frontier.packed.Load()
-	want := max(0, roomFor(s.o.Memory)-used)
+	want := max(0, s.budget.room-used)
 	if s.room == nil || int64(len(s.room)) > 2*want {
 		s.room = make([]byte, want)
 	}
@@ -167,12 +265,12 @@ func (s *search) makeRoom() {
 
 // expand lets the workers expand the current level. It starts at most one
 // worker for each chunk.
-func (s *search) expand(level int) {
+func (s *search) expand() {
 	var wg sync.WaitGroup
-	for _, w := range s.workers[1:min(len(s.workers), len(s.frontier.current))] {
-		wg.Go(func() { w.work(level) })
+	for _, w := range s.workers[1:min(int64(len(s.workers)), s.frontier.current.len())] {
+		wg.Go(func() { w.work(s.level) })
 	}
-	s.workers[0].work(level)
+	s.workers[0].work(s.level)
 	wg.Wait()
 }
 
@@ -239,32 +337,23 @@ func (s *search) queue() (n int64) {
 }
 
 func (s *search) progress() Progress {
-	return Progress{
+	p := Progress{
 		Depth: int(s.diameter.Load()), Generated: s.generated(), Distinct: s.distinct(), Queue: s.queue(), Elapsed: time.Since(s.start),
 	}
-}
-
-// overMemory ends the search if the fingerprints take more memory than allowed.
-// It reports whether histories should be written to disk.
-func (s *search) overMemory() bool {
-	if s.o.Memory == 0 {
-		return false
+	if s.graph != nil {
+		p.Visited = s.graph.Visited.Load()
 	}
-	fps := s.seen.bytes()
-	if fps > max(s.o.Memory, LeastMemory) {
-		s.end(fmt.Sprintf("the fingerprints of %d distinct states take more than the memory of %d bytes", s.distinct(), s.o.Memory), false)
-	}
-	return fps+s.distinct()*8 > s.o.Memory/2
+	return p
 }
 
 func (s *search) result() (*Result, error) {
 	s.mu.Lock()
-	found, err := s.found, s.err
+	found, limit, exit, err := s.found, s.limit, s.exit, s.err
 	s.mu.Unlock()
 	if err != nil {
 		return nil, err
 	}
-	r := &Result{Limit: s.limit, Actions: s.actions(), variables: s.spec.Variables}
+	r := &Result{Limit: limit, Actions: s.actions(), variables: s.spec.Variables}
 	r.Stats = Stats{
 		Initial: s.initial.Load(), Generated: s.generated(), Distinct: s.distinct(), Queue: s.queue(),
 		Depth: int(s.diameter.Load()), Spilled: s.frontier.spilled.Load(),
@@ -275,18 +364,19 @@ func (s *search) result() (*Result, error) {
 		if err := s.trace(r, found); err != nil {
 			return nil, err
 		}
-		r.Complete = found.concluding && s.limit == ""
-	case s.limit == "":
+		r.Complete = found.concluding && limit == ""
+	case limit == "":
 		r.Complete = true
-	case !s.exit:
+	case !exit:
 		r.Verdict = Undecided
 	}
 	if r.Complete {
-		r.Collision = collision(r.Stats.Generated, r.Stats.Distinct, &s.seen)
+		if r.Collision, err = collision(r.Stats.Generated, r.Stats.Distinct, &s.seen); err != nil {
+			return nil, err
+		}
 		r.Warnings = s.vacuity.warnings(r)
 	}
 	r.Actions = s.spec.undivided(r.Actions)
-	r.Stats.Duration = time.Since(s.start)
 	return r, nil
 }
 

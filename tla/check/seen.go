@@ -12,12 +12,18 @@ import (
 // bits of a fingerprint choose its shard. Each shard is an open-addressed table
 // with its own lock. Greater fingerprints have later slots, except after
 // collisions. Shards grow one at a time, so that growing needs little
-// additional memory.
+// additional memory. When the tables have reached their limit, the search pauses
+// and calls spill.
 type seen struct {
 	shards [1 << shardBits]shard
 	// tables has the slots of each shard for readers without the lock. It is
 	// apart from the shards, whose cache lines change with each addition.
 	tables [1 << shardBits]atomic.Pointer[[]uint64]
+
+	maxSlots int // of a shard; 0 is no limit
+	full     atomic.Bool
+	old      archive
+	fail     func(error) // receives the errors of lookups in old
 }
 
 type shard struct {
@@ -32,16 +38,25 @@ const (
 	initialSlots = 64
 )
 
+// limit lets the set take about this many bytes, and keep its files in dir.
+func (s *seen) limit(memory int64, dir string) {
+	s.old.dir, s.old.memory = dir, memory/3
+	s.maxSlots = int(min(max(initialSlots, (memory-s.old.memory)/8>>shardBits), math.MaxInt32/2))
+}
+
 // add adds a fingerprint and reports whether it is new.
 func (s *seen) add(fp uint64) bool {
 	if fp == 0 {
 		fp = 1
 	}
+	if s.old.runs != nil && s.has(fp) {
+		return false
+	}
 	sh := &s.shards[fp>>(64-shardBits)]
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	if sh.count*5 >= len(sh.slots)*4 {
-		s.tables[fp>>(64-shardBits)].Store(sh.grow())
+		s.makeRoom(fp >> (64 - shardBits))
 	}
 	if !insert(sh.slots, fp) {
 		return false
@@ -50,12 +65,42 @@ func (s *seen) add(fp uint64) bool {
 	return true
 }
 
+// makeRoom makes a table larger by half. If it doubled the table, half of the
+// table would be empty on average. A table exceeds its limit only if it would
+// overflow before the search can pause.
+func (s *seen) makeRoom(shard uint64) {
+	sh := &s.shards[shard]
+	size := max(initialSlots, len(sh.slots)+len(sh.slots)/2)
+	switch {
+	case s.maxSlots == 0:
+	case len(sh.slots) < s.maxSlots:
+		size = min(size, s.maxSlots)
+	default:
+		if s.full.Store(true); sh.count*10 < len(sh.slots)*9 {
+			return
+		}
+	}
+	s.tables[shard].Store(sh.grow(size))
+}
+
 // has reports whether a fingerprint was added. It takes no lock, so it may miss
 // one that another goroutine adds at the same time.
 func (s *seen) has(fp uint64) bool {
 	if fp == 0 {
 		fp = 1
 	}
+	return s.inMemory(fp) || s.old.runs != nil && s.onDisk(fp)
+}
+
+func (s *seen) onDisk(fp uint64) bool {
+	found, err := s.old.has(fp)
+	if err != nil {
+		s.fail(err)
+	}
+	return found
+}
+
+func (s *seen) inMemory(fp uint64) bool {
 	table := s.tables[fp>>(64-shardBits)].Load()
 	if table == nil {
 		return false
@@ -84,10 +129,8 @@ func (s *seen) load(fp uint64) uint64 {
 	return atomic.LoadUint64(&(*table)[home(*table, fp)])
 }
 
-// grow makes the table larger by half. If it doubled the table, half of the
-// table would be empty on average.
-func (sh *shard) grow() *[]uint64 {
-	slots := make([]uint64, max(initialSlots, len(sh.slots)+len(sh.slots)/2))
+func (sh *shard) grow(size int) *[]uint64 {
+	slots := make([]uint64, size)
 	for _, fp := range sh.slots {
 		if fp != 0 {
 			insert(slots, fp)
@@ -129,28 +172,92 @@ func (s *seen) bytes() int64 {
 	return size
 }
 
-// closest returns the least distance between two fingerprints, or 0 if there
-// are fewer than two. No fingerprints may be added during the call.
-func (s *seen) closest() uint64 {
-	least, last, any := uint64(math.MaxUint64), uint64(0), false
-	var sorted []uint64
+// The methods below need exclusive access.
+
+// spill moves the fingerprints from the tables to the archive.
+func (s *seen) spill() error {
+	count := int64(0)
 	for i := range s.shards {
-		sorted = sorted[:0]
-		for _, fp := range s.shards[i].slots {
-			if fp != 0 {
-				sorted = append(sorted, fp)
+		count += int64(s.shards[i].count)
+	}
+	if err := s.old.add(s.sortedTables(), count); err != nil {
+		return err
+	}
+	for i := range s.shards {
+		sh := &s.shards[i]
+		clear(sh.slots)
+		if sh.count = 0; len(sh.slots) > s.maxSlots {
+			s.tables[i].Store(sh.grow(s.maxSlots))
+		}
+	}
+	s.full.Store(false)
+	return nil
+}
+
+// restore fills an empty set with count fingerprints.
+func (s *seen) restore(next cursor, count int64) error {
+	if s.maxSlots > 0 && count > int64(s.maxSlots)<<shardBits*3/4 {
+		return s.old.add(next, count)
+	}
+	for {
+		fp, err := next()
+		if fp == 0 || err != nil {
+			return err
+		}
+		// Sorted fingerprints would crowd the first slots of a growing table.
+		if shard := fp >> (64 - shardBits); s.shards[shard].slots == nil {
+			s.tables[shard].Store(s.shards[shard].grow(initialSlots + int(count>>shardBits*4/3)))
+		}
+		s.add(fp)
+	}
+}
+
+// sorted returns a cursor over all fingerprints.
+func (s *seen) sorted() cursor {
+	all := s.sortedTables()
+	for _, r := range slices.Backward(s.old.runs) {
+		all = merged(all, r.cursor())
+	}
+	return all
+}
+
+func (s *seen) sortedTables() cursor {
+	var sorted []uint64
+	shard := 0
+	return refilled(func() ([]uint64, error) {
+		for sorted = sorted[:0]; len(sorted) == 0 && shard < len(s.shards); shard++ {
+			for _, fp := range s.shards[shard].slots {
+				if fp != 0 {
+					sorted = append(sorted, fp)
+				}
 			}
 		}
 		slices.Sort(sorted)
-		for _, fp := range sorted {
-			if any {
-				least = min(least, fp-last)
-			}
-			last, any = fp, true
+		return sorted, nil
+	})
+}
+
+// closest returns the least distance between two fingerprints, or 0 if there
+// are fewer than two.
+func (s *seen) closest() (least uint64, err error) {
+	next := s.sorted()
+	for last := uint64(0); ; {
+		fp, err := next()
+		if fp == 0 || err != nil {
+			return least, err
 		}
+		if last != 0 && (least == 0 || fp-last < least) {
+			least = fp - last
+		}
+		last = fp
 	}
-	if least == math.MaxUint64 {
-		return 0
+}
+
+// close frees the memory and the files.
+func (s *seen) close() {
+	s.old.close()
+	for i := range s.shards {
+		s.shards[i].slots = nil
+		s.tables[i].Store(nil)
 	}
-	return least
 }

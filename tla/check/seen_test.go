@@ -2,13 +2,62 @@ package check
 
 import (
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/tla/internal/paged"
 )
+
+func closest(t *testing.T, s *seen) uint64 {
+	least, err := s.closest()
+	require.NoError(t, err)
+	return least
+}
+
+func TestSeenOnDiskIsASet(t *testing.T) {
+	const memory = 48 << 10
+	s := &seen{fail: func(err error) { t.Error(err) }}
+	s.limit(memory, t.TempDir())
+	defer s.close()
+	dice := rand.New(rand.NewPCG(5, 6))
+	known := map[uint64]bool{}
+	var all []uint64
+	mostRuns := 0
+	for range 60_000 {
+		fp := dice.Uint64() | 2
+		switch dice.IntN(4) {
+		case 0:
+			fp = append(all, fp)[dice.IntN(len(all)+1)]
+		case 1:
+			fp = append(all, fp)[dice.IntN(len(all)+1)] ^ 1<<20 // a neighbor, which passes the filter
+		}
+		if s.has(fp) != known[fp] || s.add(fp) == known[fp] {
+			require.Failf(t, "wrong answer", "%x was added before: %v", fp, known[fp])
+		}
+		if !known[fp] {
+			known[fp], all = true, append(all, fp)
+		}
+		if s.full.Load() {
+			require.NoError(t, s.spill())
+			mostRuns = max(mostRuns, len(s.old.runs))
+			require.LessOrEqual(t, s.bytes()+int64(8*len(s.old.filter)), int64(memory))
+		}
+	}
+	require.Contains(t, []int{2, 3, 4}, mostRuns, "there are several runs, but few")
+	slices.Sort(all)
+	var listed []uint64
+	for next := s.sorted(); len(listed) <= len(all); {
+		fp, err := next()
+		require.NoError(t, err)
+		listed = append(listed, fp)
+	}
+	require.True(t, slices.Equal(append(all, 0), listed))
+	require.Equal(t, uint64(1<<20), closest(t, s))
+}
 
 func TestSeenIsASet(t *testing.T) {
 	var s seen
@@ -31,7 +80,7 @@ func TestSeenIsASet(t *testing.T) {
 			require.Failf(t, "wrong answer", "%x was never added", fp)
 		}
 	}
-	require.Equal(t, uint64(1), s.closest())
+	require.Equal(t, uint64(1), closest(t, &s))
 	require.Positive(t, s.bytes())
 }
 
@@ -57,17 +106,17 @@ func TestOneOfManyAdders(t *testing.T) {
 
 func TestClosest(t *testing.T) {
 	var s seen
-	require.Zero(t, s.closest())
+	require.Zero(t, closest(t, &s))
 	s.add(1 << 63)
-	require.Zero(t, s.closest())
+	require.Zero(t, closest(t, &s))
 	s.add(1<<63 - 70) // in another shard
 	s.add(1<<63 + 90)
-	require.Equal(t, uint64(70), s.closest())
+	require.Equal(t, uint64(70), closest(t, &s))
 }
 
 func TestHistoryOnDisk(t *testing.T) {
-	disk := &spool{dir: t.TempDir()}
-	defer disk.close()
+	disk := &paged.File{Dir: t.TempDir()}
+	defer disk.Close()
 	var h history
 	of := func(i int) origin {
 		if i%3 == 0 {
@@ -77,7 +126,7 @@ func TestHistoryOnDisk(t *testing.T) {
 	}
 	const n = 3*partSize + 5
 	for i := range n {
-		var to *spool
+		var to *paged.File
 		if i > partSize+7 {
 			to = disk
 		}

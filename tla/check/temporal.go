@@ -1,15 +1,15 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"runtime"
 	"slices"
-	"sync"
-	"sync/atomic"
-	"time"
 
-	"github.com/tenet-go/tenet/tla/datum"
 	"github.com/tenet-go/tenet/tla/eval"
+	"github.com/tenet-go/tenet/tla/internal/fairpath"
+	"github.com/tenet-go/tenet/tla/internal/paged"
 	"github.com/tenet-go/tenet/tla/liveness"
 )
 
@@ -21,272 +21,142 @@ const viewWarning = "Liveness was checked with a VIEW. A view hides violations i
 
 // RunTemporal is like Run. If all states were visited without an error, it then
 // checks the properties about whole behaviors. A violation of these is reported
-// in preference to a postcondition that fails. RunTemporal keeps all states and
-// steps in memory, so Options.Memory and Options.Watch must not be set.
+// in preference to a postcondition that fails. RunTemporal records all states
+// and steps, within Options.Memory. Options.Watch must not be set.
 func RunTemporal(ctx context.Context, spec *Spec, b *eval.Behaviors, o Options) (*Result, error) {
-	if o.Memory != 0 || o.Watch != nil {
-		return nil, errors.New("check: options: Memory or Watch is set, expected neither for properties about whole behaviors")
+	if o.Watch != nil {
+		return nil, errors.New("check: options: Watch is set, expected nil for properties about whole behaviors")
 	}
-	start := time.Now()
-	g := &stateGraph{spec: spec, atoms: b.Atoms, numbers: map[uint64]int{}, targets: map[int][]eval.State{}}
-	if o.Workers == 1 && slices.ContainsFunc(b.Atoms, func(a eval.Atom) bool { return a.ObservesRun }) {
-		g.queues = map[int]int64{}
+	return check(ctx, spec, b, o)
+}
+
+// checkLiveness checks the graph that the search has recorded, and changes the
+// search's result accordingly.
+func (s *search) checkLiveness(ctx context.Context, r *Result) (err error) {
+	defer paged.Catch(&err)
+	if err := s.recordRest(); err != nil {
+		return err
 	}
-	var watchers []*graphWatcher
-	o.Watch = func() Watcher {
-		watchers = append(watchers, &graphWatcher{g: g, from: -1})
-		return watchers[len(watchers)-1]
+	s.forget()
+	if r.Stats.Distinct >= roomAbove {
+		runtime.GC() // so that the next phase reuses that memory
 	}
-	r, err := Run(ctx, spec, o)
-	if err != nil || r.Verdict != OK && !r.Complete {
-		return r, err
-	}
-	for _, w := range watchers {
-		w.link()
-	}
-	if g.label(ctx, r) {
-		g.judge(ctx, b, r)
+	g := s.graph
+	g.pool.Allow(s.budget.paths)
+	if f := g.failure.Load(); f != nil {
+		a := g.b.Atoms[f.atom]
+		r.Verdict, r.Property, r.File, r.Span, r.Err = SpecFailed, a.Name, a.File, a.Span, f.err
+	} else if err := g.link(ctx, s.budget.links); err != nil {
+		r.Verdict, r.Property, r.Err = SpecFailed, "VIEW", err
+	} else if err := g.judge(ctx, r); err != nil {
+		return err
 	}
 	if ctx.Err() != nil && r.Verdict != TemporalViolated {
 		*r = Result{Verdict: Undecided, Limit: interrupted(ctx), Stats: r.Stats}
 	}
-	r.Stats.Duration = time.Since(start)
-	return r, nil
+	return nil
 }
 
-// stutter is the action of the first step of each state, which changes nothing.
-const stutter = -1
-
-// stateGraph has all states and steps. With a view, a node stands for all states
-// with that view, and has the steps of the one that the search expanded.
-type stateGraph struct {
-	liveness.Graph
-	spec  *Spec
-	atoms []eval.Atom
-
-	mu      sync.Mutex
-	numbers map[uint64]int
-	states  []eval.State
-	// targets has, with a view, the end state of each step of a node except the
-	// first. Actions are evaluated on it: the state of its node may differ.
-	targets map[int][]eval.State
-	// queues has TLCGet("queue") of each node with a nonzero value: the number of
-	// queued states after its expansion. It is nil with several workers.
-	queues map[int]int64
-}
-
-// get returns TLCGet in a node.
-func (g *stateGraph) get(what string, node int) (datum.Datum, bool) {
-	return datum.Int(g.queues[node]), what == "queue" && g.queues != nil
-}
-
-// number returns the number of a state. The caller holds the lock.
-func (g *stateGraph) number(s eval.State, fp uint64) int {
-	n, known := g.numbers[fp]
-	if !known {
-		n = len(g.states)
-		g.numbers[fp], g.states, g.Steps = n, append(g.states, slices.Clone(s)), append(g.Steps, []liveness.Step{{To: n, Action: stutter}})
-	}
-	return n
-}
-
-// target returns the end state of the k-th step of a node.
-func (g *stateGraph) target(from, k int) eval.State {
-	if g.spec.View != nil && k > 0 {
-		return g.targets[from][k-1]
-	}
-	return g.states[g.Steps[from][k].To]
-}
-
-// graphWatcher records the steps that one worker finds. It identifies their end
-// states by fingerprints, so that only a new state needs the lock of the graph.
-type graphWatcher struct {
-	g        *stateGraph
-	worker   *worker
-	from     int
-	expanded []expansion
-	// The steps of several states share these allocations.
-	steps []liveness.Step
-	ends  []uint64
-}
-
-// expansion has the steps of a node before link has set their field To.
-type expansion struct {
-	from    int
-	steps   []liveness.Step
-	ends    []uint64     // the fingerprint of the end state of each step
-	targets []eval.State // with a view: the end state of each step
-}
-
-// number returns the number of a state.
-func (w *graphWatcher) number(s eval.State, fp uint64) int {
-	w.g.mu.Lock()
-	defer w.g.mu.Unlock()
-	return w.g.number(s, fp)
-}
-
-// Initial needs no lock for g.Initial: one worker generates all initial states.
-func (w *graphWatcher) Initial(s eval.State) {
-	w.g.Initial = append(w.g.Initial, w.number(s, w.worker.last))
-}
-
-func (w *graphWatcher) From(s eval.State) {
-	if w.g.queues != nil {
-		w.g.queues[w.from] = w.worker.counts.queued.Load() + 1 // s was queued too
-	}
-	fp, _ := w.worker.fps.of(s, w.worker.judge) // the search has computed it without an error
-	w.g.mu.Lock()
-	w.from = w.g.number(s, fp)
-	copy(w.g.states[w.from], s)
-	w.g.mu.Unlock()
-	if n := len(w.expanded); n > 0 && len(w.expanded[n-1].steps) < cap(w.steps) {
-		used := len(w.expanded[n-1].steps)
-		w.steps, w.ends = w.steps[used:used], w.ends[used:used]
-	} else {
-		w.steps, w.ends = make([]liveness.Step, 0, 1<<10), make([]uint64, 0, 1<<10)
-	}
-	w.expanded = append(w.expanded, expansion{from: w.from, steps: w.steps, ends: w.ends})
-	w.add(stutter, s, fp)
-}
-
-// Step reads t only if it is new, or if there is a view. Otherwise t may be nil.
-func (w *graphWatcher) Step(action int, t eval.State) {
-	fp, x := w.worker.last, &w.expanded[len(w.expanded)-1]
-	if w.worker.fresh {
-		w.number(t, fp)
-	}
-	for k, end := range x.ends {
-		if end == fp && (w.g.spec.View == nil || identical(x.targets[k], t)) {
-			return
-		}
-	}
-	w.add(action, t, fp)
-}
-
-// add adds a step to the state that is being expanded.
-func (w *graphWatcher) add(action int, t eval.State, fp uint64) {
-	x := &w.expanded[len(w.expanded)-1]
-	x.steps, x.ends = append(x.steps, liveness.Step{Action: action}), append(x.ends, fp)
-	if w.g.spec.View != nil {
-		x.targets = append(x.targets, slices.Clone(t))
-	}
-}
-
-// link moves the steps to the graph, after the search has numbered all states.
-func (w *graphWatcher) link() {
-	for _, x := range w.expanded {
-		for k, end := range x.ends {
-			x.steps[k].To = w.g.numbers[end]
-		}
-		if w.g.Steps[x.from] = x.steps; x.targets != nil {
-			w.g.targets[x.from] = x.targets[1:]
-		}
-	}
-	w.expanded = nil
-}
-
-// identical reports whether two states are known to be equal.
-func identical(s, t eval.State) bool {
-	return slices.EqualFunc(s, t, func(a, b datum.Datum) bool { return !changes(a, b) })
-}
-
-// label evaluates the atoms for each step, and reports whether it could. It notes
-// a failure in r.
-func (g *stateGraph) label(ctx context.Context, r *Result) bool {
-	var stop atomic.Bool
-	defer context.AfterFunc(ctx, func() { stop.Store(true) })()
-	from := 0
-	host := eval.Host{Stop: &stop, Get: func(what string) (datum.Datum, bool) { return g.get(what, from) }}
-	e, label := g.spec.New(host), make([]byte, len(g.atoms))
-	labels := map[liveness.Label]liveness.Label{} // steps share equal labels
-	for ; from < len(g.states) && !stop.Load(); from++ {
-		for k := range g.Steps[from] {
-			if a, err := g.labelStep(e, label, g.states[from], g.target(from, k), k == 0); err != nil {
-				r.Verdict, r.Property, r.File, r.Span, r.Err = SpecFailed, a.Name, a.File, a.Span, err
-				return false
+// recordRest adds the states that are still queued if the specification has ended
+// the search. They can only stutter.
+func (s *search) recordRest() error {
+	w := s.workers[0]
+	for w.level = s.level; w.level <= s.level+1; w.level++ {
+		for w.host.level = w.level; s.frontier.current.len() > 0; {
+			c, err := s.frontier.take()
+			if err != nil {
+				return err
 			}
-			shared, known := labels[liveness.Label(label)]
-			if !known {
-				shared = liveness.Label(label)
-				labels[shared] = shared
+			for i := range c.count {
+				w.graph.From(s.frontier.state(c, i))
+				w.graph.finish()
 			}
-			g.Steps[from][k].Label = shared
+		}
+		if err := cmp.Or(s.seal(), s.frontier.advance()); err != nil {
+			return err
 		}
 	}
-	return !stop.Load()
-}
-
-// labelStep writes the label of a step. Atoms about states are evaluated only for
-// the stuttering step, so that step must be labeled first. It returns the atom
-// that cannot be evaluated, if any.
-func (g *stateGraph) labelStep(e Evaluator, label []byte, s, t eval.State, stutters bool) (*eval.Predicate, error) {
-	for i, a := range g.atoms {
-		if !stutters && !a.OfSteps {
-			continue
-		}
-		if label[i] = 0; a.Taken && (stutters || label[i-1] == 0) {
-			continue
-		}
-		holds, err := e.Holds(a.Predicate, s, t)
-		if err != nil {
-			return a.Predicate, err
-		}
-		if holds {
-			label[i] = 1
-		}
-	}
-	return nil, nil
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.err
 }
 
 // judge searches for a behavior that violates a property, and notes it in r. A
 // property that cannot be decided does not hide the violation of a later one.
-func (g *stateGraph) judge(ctx context.Context, b *eval.Behaviors, r *Result) {
-	assumed := liveness.And(b.Assumed...)
+func (g *stateGraph) judge(ctx context.Context, r *Result) error {
+	assumed := liveness.And(g.b.Assumed...)
+	var fair []fairpath.Fairness
+	for _, f := range g.b.Fairness {
+		fair = append(fair, fairpath.Fairness(f))
+	}
 	undecided := false
-	for i, property := range b.Properties {
-		lasso, err := liveness.Find(ctx, &g.Graph, b.Fairness, liveness.And(assumed, liveness.Not(property)))
+	for i, property := range g.b.Properties {
+		lasso, err := fairpath.Find(ctx, g.Graph, fair, (*fairpath.Formula)(liveness.And(assumed, liveness.Not(property))))
 		if lasso == nil && err == nil {
 			continue
 		}
 		f, found := g.spec.Temporal[i], *r
 		found.Verdict, found.Property, found.File, found.Span, found.Err = SpecFailed, f.Property, f.File, f.Span, err
 		if lasso != nil {
-			found.Verdict = TemporalViolated
-			found.Trace, found.Loop = g.trace(lasso)
-			if g.spec.View != nil {
-				g.confirm(ctx, lasso, &found)
+			if err := g.explain(ctx, lasso, &found); err != nil {
+				return err
 			}
 		}
 		if found.Verdict == TemporalViolated {
 			*r = found
-			return
+			return nil
 		} else if !undecided {
 			*r, undecided = found, true
 		}
 	}
 	if undecided || !r.Complete {
-		return
+		return nil
 	}
 	if g.spec.View != nil {
 		r.Warnings = append(r.Warnings, viewWarning)
 	}
-	if lasso, err := liveness.Find(ctx, &g.Graph, b.Fairness, assumed); lasso == nil && err == nil {
+	if some, err := fairpath.Exists(ctx, g.Graph, fair, (*fairpath.Formula)(assumed)); !some && err == nil {
 		r.Warnings = append(r.Warnings, NoFairBehavior)
 	} else if len(g.spec.Constraints)+len(g.spec.ActionConstraints) > 0 {
 		r.Warnings = append(r.Warnings, "Properties about whole behaviors were checked only for behaviors that stay within the constraints.")
 	}
+	return nil
 }
 
-// trace returns the states of a lasso without its stuttering steps, and Result.Loop.
-func (g *stateGraph) trace(l *liveness.Lasso) (trace []Step, loop int) {
-	trace = []Step{g.spec.step(-1, g.states[l.Initial])}
-	for i, s := range slices.Concat(l.Prefix, l.Loop) {
-		if i == len(l.Prefix) {
-			loop = len(trace)
-		}
-		if s.Action != stutter {
-			trace = append(trace, g.spec.step(s.Action, g.states[s.To]))
-		}
+// hop is a step of a counterexample.
+type hop struct {
+	action int
+	label  []byte
+	fp     uint64 // of its end
+	end    note
+}
+
+// explain notes the violation in r. The trace has the states of the lasso without
+// its stuttering steps.
+func (g *stateGraph) explain(ctx context.Context, l *fairpath.Lasso, r *Result) error {
+	steps, nodes := slices.Concat(l.Prefix, l.Loop), []uint64{l.Initial}
+	for _, step := range steps {
+		nodes = append(nodes, g.End(step))
 	}
-	return trace, loop
+	notes, err := g.notesOf(nodes)
+	if err != nil {
+		return err
+	}
+	r.Verdict, r.Trace = TemporalViolated, []Step{g.spec.step(-1, notes[l.Initial].state)}
+	var hops []hop
+	for i, step := range steps {
+		if i == len(l.Prefix) {
+			r.Loop = len(r.Trace)
+		}
+		h := hop{action: stutter, label: g.Label(step), fp: g.fps.At(nodes[i+1]), end: notes[nodes[i+1]]}
+		if first, _ := g.Steps(nodes[i]); step > first {
+			h.action = notes[nodes[i]].actions[step-first-1]
+			r.Trace = append(r.Trace, g.spec.step(h.action, h.end.state))
+		}
+		hops = append(hops, h)
+	}
+	if g.spec.View != nil {
+		g.confirm(ctx, notes[l.Initial], hops[:len(l.Prefix)], hops[len(l.Prefix):], r)
+	}
+	return nil
 }

@@ -57,7 +57,7 @@ type waypoint struct {
 func (s *search) way(n number, level int) ([]waypoint, error) {
 	way := make([]waypoint, 0, level)
 	for {
-		o, err := s.workers[n.worker()].past.at(n.local(), &s.past)
+		o, err := s.histories[n.worker()].at(n.local(), &s.past)
 		if err != nil {
 			return nil, err
 		}

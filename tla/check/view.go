@@ -1,13 +1,13 @@
 package check
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
 
 	"github.com/tenet-go/tenet/tla/datum"
 	"github.com/tenet-go/tenet/tla/eval"
-	"github.com/tenet-go/tenet/tla/liveness"
 )
 
 // A cycle of views need not be a behavior: a view that leaves out a bounded
@@ -29,25 +29,25 @@ type replay struct {
 	g           *stateGraph
 	next, judge Evaluator
 	fps         *fingerprinter
-	level       int // for a view that uses TLCGet("level")
-	node        int // of the last state of the trace
+	level       int  // for a view that uses TLCGet("level")
+	node        note // of the last state of the trace
 	trace       []Step
 	stuck       error // the result if no step matches
 }
 
 // confirm replaces the trace in r by a behavior that follows the lasso. If there
 // is none, or no whole state repeats, the check fails without a violation.
-func (g *stateGraph) confirm(ctx context.Context, l *liveness.Lasso, r *Result) {
-	p := &replay{g: g, fps: newFingerprinter(g.spec), node: l.Initial, trace: r.Trace[:1:1]}
+func (g *stateGraph) confirm(ctx context.Context, initial note, prefix, loop []hop, r *Result) {
+	p := &replay{g: g, fps: newFingerprinter(g.spec), node: initial, trace: r.Trace[:1:1]}
 	p.stuck = unconfirmed(r, "the VIEW merges states that have different futures: a counterexample that was found with it cannot be replayed")
 	host := eval.Host{Get: func(what string) (datum.Datum, bool) {
 		if what == "level" {
 			return datum.Int(int64(p.level)), true
 		}
-		return g.get(what, p.node)
+		return g.get(what, &p.node)
 	}}
 	p.next, p.judge = g.spec.New(host), g.spec.New(host)
-	err := p.follow(l.Prefix)
+	err := p.follow(prefix)
 	var rounds []int // the length of the trace at the start of each round of the loop
 	for err == nil {
 		last := p.trace[len(p.trace)-1].State
@@ -62,22 +62,22 @@ func (g *stateGraph) confirm(ctx context.Context, l *liveness.Lasso, r *Result) 
 			return
 		}
 		rounds = append(rounds, len(p.trace))
-		err = p.follow(l.Loop)
+		err = p.follow(loop)
 	}
 	r.Verdict, r.Err, r.Trace, r.Loop = SpecFailed, err, nil, 0
 }
 
 // follow extends the trace by steps with the same views and labels as the given
 // ones.
-func (p *replay) follow(steps []liveness.Step) error {
-	label := make([]byte, len(p.g.atoms))
+func (p *replay) follow(steps []hop) error {
+	label := make([]byte, len(p.g.b.Atoms))
 	for _, want := range steps {
 		s := p.trace[len(p.trace)-1].State
-		if _, err := p.g.labelStep(p.judge, label, s, s, true); err != nil {
-			return err
+		if failure := p.g.labelStep(p.judge, label, s, s, true); failure != nil {
+			return failure.err
 		}
-		found := want.Action == stutter && liveness.Label(label) == want.Label
-		if want.Action != stutter {
+		found := want.action == stutter && bytes.Equal(label, want.label)
+		if want.action != stutter {
 			p.level = len(p.trace)
 			err := p.next.Next(s, func(action int, t eval.State) bool {
 				if found = p.matches(s, t, want, label); found {
@@ -92,20 +92,16 @@ func (p *replay) follow(steps []liveness.Step) error {
 		if !found {
 			return p.stuck
 		}
-		p.node = want.To
+		p.node = want.end
 	}
 	return nil
 }
 
 // matches reports whether the step from s to t has the view and the label of a
 // step of the graph.
-func (p *replay) matches(s, t eval.State, want liveness.Step, label []byte) bool {
+func (p *replay) matches(s, t eval.State, want hop, label []byte) bool {
 	p.level++
 	fp, err := p.fps.of(t, p.judge)
 	p.level--
-	if to, known := p.g.numbers[fp]; err != nil || !known || to != want.To {
-		return false
-	}
-	_, err = p.g.labelStep(p.judge, label, s, t, false)
-	return err == nil && liveness.Label(label) == want.Label
+	return err == nil && fp == want.fp && p.g.labelStep(p.judge, label, s, t, false) == nil && bytes.Equal(label, want.label)
 }

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/tenet-go/tenet/tla/eval"
+	"github.com/tenet-go/tenet/tla/internal/paged"
 )
 
 // worker expands states. Only one goroutine uses it, except for its counts and
@@ -17,10 +18,11 @@ type worker struct {
 	next  Evaluator // yields states
 	judge Evaluator // checks these states at the same time
 	fps   *fingerprinter
-	watch Watcher // nil if there is no watcher
+	watch Watcher   // nil if there is no watcher
+	graph *recorder // the watcher, if it records the graph for liveness
 	past  history
-	disk  *spool // for the history, when memory is short
-	out   *chunk // states of the next level
+	disk  *paged.File // for the history, when memory is short
+	out   *chunk      // states of the next level
 
 	shortcut
 
@@ -35,7 +37,6 @@ type worker struct {
 
 	composed int64  // the last value of Composed
 	last     uint64 // the fingerprint of the state that remember got last
-	fresh    bool   // that state was new
 
 	_      [64]byte // other goroutines read the fields below
 	counts struct {
@@ -52,14 +53,16 @@ func newWorker(s *search, id int) *worker {
 	if s.o.Watch != nil {
 		w.watch = s.o.Watch()
 	}
-	if g, ok := w.watch.(*graphWatcher); ok {
-		g.worker = w
+	if s.graph != nil {
+		w.graph = newRecorder(s.graph, w)
+		w.watch = w.graph
 	}
 	w.takeShortcut()
 	return w
 }
 
-// work expands chunks of the current level until there are no more.
+// work expands chunks of the current level until there are no more, or the
+// search pauses.
 func (w *worker) work(level int) {
 	s := w.s
 	defer func() {
@@ -69,20 +72,38 @@ func (w *worker) work(level int) {
 		clear(w.cuts)
 	}()
 	for !s.stopped.Load() {
-		c := s.frontier.take()
+		c, err := s.frontier.take()
+		if err != nil {
+			s.fail(err)
+		}
 		if c == nil {
 			return
 		}
-		if err := s.frontier.load(c); err != nil {
-			s.fail(err)
+		w.limitHistory()
+		if !w.expandChunk(c, level) {
 			return
 		}
-		if s.overMemory() {
-			w.disk = &s.past
+	}
+}
+
+// expandChunk expands the states of a chunk, and reports whether the worker
+// should go on. If not, it gives back the states that are left.
+func (w *worker) expandChunk(c *chunk, level int) bool {
+	s := w.s
+	for i := range c.count {
+		if w.expand(s.frontier.state(c, i), c.numbers[i], level); s.stopped.Load() || s.pausing() {
+			s.frontier.giveBack(c, i+1)
+			return false
 		}
-		for i := 0; i < c.count && !s.stopped.Load(); i++ {
-			w.expand(s.frontier.state(c, i), c.numbers[i], level)
-		}
+	}
+	return true
+}
+
+// limitHistory sends the worker's history to disk once histories have used up
+// their memory.
+func (w *worker) limitHistory() {
+	if limit := w.s.budget.history; w.disk == nil && limit > 0 && w.s.distinct()*8 > limit {
+		w.disk = &w.s.past
 	}
 }
 
@@ -93,6 +114,9 @@ func (w *worker) expand(from eval.State, n number, level int) {
 	if w.watch != nil {
 		w.host.level = level
 		w.watch.From(from)
+	}
+	if w.graph != nil {
+		defer w.graph.finish()
 	}
 	err := w.yieldNext(n)
 	if len(w.batch) > 0 && !w.flush() {
@@ -241,7 +265,7 @@ func (w *worker) remember(t eval.State, action int, o origin) (fresh bool, n num
 		w.failed(f)
 		return false, 0, false
 	}
-	if w.fresh = w.s.seen.add(w.last); !w.fresh {
+	if !w.s.seen.add(w.last) {
 		return false, 0, true
 	}
 	w.counts.distinct.Add(1)

@@ -12,6 +12,8 @@ import "sync/atomic"
 // once.
 type Dictionary struct {
 	words [dictionaryDepths * dictionaryWords]atomic.Pointer[Node]
+	// foreign is set if another process made the encodings: see ImportTables.
+	foreign *tables
 }
 
 const (

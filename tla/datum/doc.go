@@ -41,5 +41,6 @@
 //     they are needed
 //   - print.go, convert.go, encode.go: text as TLC prints it, value.Value, bytes
 //   - dictionary.go: fewer bytes for values that have parts in common
+//   - tables.go: reading these bytes in another process
 //   - permute.go: replacing model values, for SYMMETRY
 package datum

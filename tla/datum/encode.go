@@ -178,7 +178,7 @@ func (d *decoder) number() uint64 {
 }
 
 func (d *decoder) named(node *Node, number uint64) Datum {
-	n, known := withNumber(number)
+	n, known := d.dictionary.name(number)
 	if !known {
 		return d.fail(errUnknown)
 	}
@@ -209,7 +209,7 @@ func (d *decoder) fill(elems []Datum, depth int) {
 
 // function reads the values of a function on an interned domain.
 func (d *decoder) function(number uint64, depth int) Datum {
-	dom, known := domainWithNumber(number)
+	dom, known := d.dictionary.domain(number)
 	if !known {
 		return d.fail(errUnknown)
 	}

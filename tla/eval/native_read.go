@@ -32,6 +32,7 @@ type files struct {
 
 	mu       sync.Mutex
 	values   map[string]datum.Datum
+	digests  map[string]string // by the name that the specification gave
 	warnings []string
 }
 
@@ -89,7 +90,7 @@ func (c *call) read(operator string, i int, options string, parse func(f *files,
 	if v, ok := f.values[key]; ok {
 		return v
 	}
-	text, err := f.text(name)
+	text, err := f.digested(name)
 	v, err := parse(f, name, text, err)
 	if err != nil {
 		panic(&failure{Unsupported, c.at, fmt.Sprintf("%s cannot read %s: %v", operator, name, err)})

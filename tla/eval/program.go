@@ -41,6 +41,8 @@ type Program struct {
 	Temporal []Formula
 
 	files              *files
+	spec               *semantic.Spec
+	model              *config.Config
 	sites              []place
 	siteNumbers        map[place]site
 	recalls            int  // the number of pieces of code that remember results
@@ -86,8 +88,8 @@ func CompileWithFiles(spec *semantic.Spec, model *config.Config, fsys fs.FS) (p 
 			panic(reason)
 		}
 	}()
-	p = &Program{CheckDeadlock: true, sites: []place{{}}, siteNumbers: map[place]site{}}
-	p.files = &files{fsys: fsys, dir: path.Dir(spec.Root.Syntax.File), values: map[string]datum.Datum{}}
+	p = &Program{CheckDeadlock: true, spec: spec, model: model, sites: []place{{}}, siteNumbers: map[place]site{}}
+	p.files = &files{fsys: fsys, dir: path.Dir(spec.Root.Syntax.File), values: map[string]datum.Datum{}, digests: map[string]string{}}
 	c := newCompiler(p, spec)
 	p.compiler = c
 	b := &builder{compiler: c, program: p, spec: spec, model: model}

@@ -56,7 +56,8 @@ func (p *Program) Behaviors() (_ *Behaviors, err error) {
 type temporalCompiler struct {
 	compiler *compiler
 	Behaviors
-	name string // of what is being compiled
+	name       string // of what is being compiled
+	unfoldings int    // of recursive operators, so far
 }
 
 func (t *temporalCompiler) formula(e syntax.Expr, sc *scope) *liveness.Formula {
@@ -96,7 +97,9 @@ func (t *temporalCompiler) compound(e syntax.Expr, sc *scope) *liveness.Formula 
 	case *syntax.Junction:
 		return liveness.Or(t.formulas(arguments(e.Items, sc))...)
 	case *syntax.If:
-		return ifThenElse(t.formula(e.Cond, sc), t.formula(e.Then, sc), t.formula(e.Else, sc))
+		return t.branch(e, sc)
+	case *syntax.Case:
+		return t.arm(e, sc)
 	case *syntax.Quantifier:
 		if e.Op != `\E` || e.Bounds[0].Set == nil {
 			break
@@ -108,6 +111,9 @@ func (t *temporalCompiler) compound(e syntax.Expr, sc *scope) *liveness.Formula 
 		use := t.compiler.info.Uses[e]
 		if o := use.Object; o != nil && o.Kind == semantic.Builtin && slices.Contains(connectives, o.Name) {
 			return connect(o.Name, t.formulas(arguments(use.Args, sc)))
+		}
+		if use.Object != nil && use.Sub == nil {
+			return t.unfolded(e, use, sc)
 		}
 	}
 	return nil

@@ -2,14 +2,9 @@
 // temporal formula, for protocol authors who build their own checks. With the
 // negation of a property, such a path is a counterexample. The package knows no
 // TLA+: each step is labeled with the atoms that are true of it. Package
-// tla/check applies it to specifications.
+// tla/check applies the same search to specifications.
 //
 // It follows Manna and Pnueli's tableau method. The graph is multiplied by what
 // the formula still demands. A path exists if and only if this product has a
 // strongly connected part that is fair, and that puts off no Eventually forever.
-//
-//   - formula.go: formulas, and what they demand after a step
-//   - product.go: graphs, and their product with a formula
-//   - component.go: strongly connected parts that are fair
-//   - lasso.go: [Find], and the path that it returns
 package liveness

@@ -1,48 +1,36 @@
 package liveness
 
-import "slices"
+import "github.com/tenet-go/tenet/tla/internal/fairpath"
 
 // Formula is a formula about infinite paths. Only atoms are negated in it.
-type Formula struct {
-	op    operator
-	atom  int
-	parts []*Formula
-}
+type Formula fairpath.Formula
 
-// operator is the kind of a formula. The dual of op is op^1.
-type operator uint8
-
-const (
-	isTrue operator = iota
-	isFalse
-	and
-	or
-	always
-	eventually
-)
+// MostOperators is how many Always and Eventually a formula may have.
+const MostOperators = fairpath.MaxOperators
 
 // Atom is true of a path whose first step has this atom in its label.
-func Atom(number int) *Formula { return &Formula{op: isTrue, atom: number} }
+func Atom(number int) *Formula { return (*Formula)(fairpath.Atom(number)) }
 
 // And is true if all parts are true.
-func And(parts ...*Formula) *Formula { return &Formula{op: and, parts: parts} }
+func And(parts ...*Formula) *Formula { return (*Formula)(fairpath.And(inner(parts)...)) }
 
 // Or is true if at least one part is true.
-func Or(parts ...*Formula) *Formula { return &Formula{op: or, parts: parts} }
+func Or(parts ...*Formula) *Formula { return (*Formula)(fairpath.Or(inner(parts)...)) }
 
 // Always is []f: f is true from each step on.
-func Always(f *Formula) *Formula { return &Formula{op: always, parts: []*Formula{f}} }
+func Always(f *Formula) *Formula { return (*Formula)(fairpath.Always((*fairpath.Formula)(f))) }
 
 // Eventually is <>f: f is true from some step on.
-func Eventually(f *Formula) *Formula { return &Formula{op: eventually, parts: []*Formula{f}} }
+func Eventually(f *Formula) *Formula { return (*Formula)(fairpath.Eventually((*fairpath.Formula)(f))) }
 
 // Not is true if f is false.
-func Not(f *Formula) *Formula {
-	dual := &Formula{op: f.op ^ 1, atom: f.atom}
-	for _, part := range f.parts {
-		dual.parts = append(dual.parts, Not(part))
+func Not(f *Formula) *Formula { return (*Formula)(fairpath.Not((*fairpath.Formula)(f))) }
+
+func inner(parts []*Formula) (all []*fairpath.Formula) {
+	for _, f := range parts {
+		all = append(all, (*fairpath.Formula)(f))
 	}
-	return dual
+	return all
 }
 
 // Fairness is WF or SF of an action.
@@ -60,79 +48,4 @@ func (f Fairness) Formula() *Formula {
 		return Or(Eventually(Always(disabled)), taken)
 	}
 	return Or(Always(Eventually(disabled)), taken)
-}
-
-// demands is a set of formulas that must be true of the rest of a path. Bit i
-// stands for formula i of a tableau.
-type demands uint64
-
-// MostOperators is how many Always and Eventually a formula may have.
-const MostOperators = 63
-
-// tableau lists what can be demanded: the whole formula, and then its parts of
-// the forms []f and <>f.
-type tableau []*Formula
-
-func (t *tableau) collect(f *Formula) {
-	if f.op >= always && !slices.Contains(*t, f) {
-		*t = append(*t, f)
-	}
-	for _, part := range f.parts {
-		t.collect(part)
-	}
-}
-
-// after returns the ways in which a path can meet demands if it begins with a
-// step with this label. Each way is what the rest of the path must meet.
-func (t tableau) after(d demands, label Label) []demands {
-	ways := []demands{0}
-	for i, f := range t {
-		if d&(1<<i) != 0 {
-			ways = both(ways, t.ways(f, label))
-		}
-	}
-	return ways
-}
-
-// ways is like after, for one formula.
-func (t tableau) ways(f *Formula, label Label) (ways []demands) {
-	switch f.op {
-	case isTrue, isFalse:
-		if label.Has(f.atom) == (f.op == isTrue) {
-			ways = []demands{0}
-		}
-	case and:
-		ways = []demands{0}
-		for _, part := range f.parts {
-			ways = both(ways, t.ways(part, label))
-		}
-	case or:
-		for _, part := range f.parts {
-			ways = either(ways, t.ways(part, label)...)
-		}
-	case always:
-		ways = both(t.ways(f.parts[0], label), []demands{1 << slices.Index(t, f)})
-	case eventually:
-		ways = either(t.ways(f.parts[0], label), 1<<slices.Index(t, f))
-	}
-	return ways
-}
-
-func both(a, b []demands) (ways []demands) {
-	for _, x := range a {
-		for _, y := range b {
-			ways = either(ways, x|y)
-		}
-	}
-	return ways
-}
-
-// either adds ways, and leaves out those that demand more than another one.
-func either(ways []demands, more ...demands) []demands {
-	for _, d := range more {
-		if !slices.ContainsFunc(ways, func(w demands) bool { return w&^d == 0 }) {
-			ways = append(slices.DeleteFunc(ways, func(w demands) bool { return d&^w == 0 }), d)
-		}
-	}
-	return ways
 }

@@ -2,8 +2,10 @@ package liveness
 
 import (
 	"context"
-	"fmt"
 	"slices"
+
+	"github.com/tenet-go/tenet/tla/internal/fairpath"
+	"github.com/tenet-go/tenet/tla/internal/paged"
 )
 
 // Lasso is an infinite path. It begins in the state Initial, takes the steps of
@@ -17,60 +19,41 @@ type Lasso struct {
 // need not be the shortest one. Find returns an error if the context ends, or if
 // f has more than MostOperators temporal operators.
 func Find(ctx context.Context, g *Graph, fair []Fairness, f *Formula) (*Lasso, error) {
-	t := tableau{And(f)}
-	if t.collect(f); len(t)-1 > MostOperators {
-		return nil, fmt.Errorf("the formula has %d operators [] and <>, expected at most %d", len(t)-1, MostOperators)
+	steps := slices.Concat(g.Steps...)
+	atoms := (*fairpath.Formula)(f).Atoms()
+	for _, s := range steps {
+		atoms = max(atoms, len(s.Label))
 	}
-	p := multiply(ctx, g, t)
-	duties := p.duties(t, fair)
-	component := p.fairComponent(ctx, p.edges, duties)
-	if component == nil {
-		return nil, context.Cause(ctx)
+	var conditions []fairpath.Fairness
+	for _, c := range fair {
+		conditions = append(conditions, fairpath.Fairness(c))
 	}
-	entry := component[0].from // it is no initial node: no edge leads to those
-	enters := func(e edge) bool { return e.to == entry }
-	prefix := shortest(leaving(p.edges), p.initial, enters)
-
-	var loop []edge
-	inside, at := leaving(component), entry
-	for _, d := range duties {
-		if !slices.ContainsFunc(loop, d.answers) && slices.ContainsFunc(component, d.asks) {
-			loop = append(loop, shortest(inside, []int{at}, d.answers)...)
-			at = loop[len(loop)-1].to
-		}
+	found, err := fairpath.Find(ctx, g.packed(atoms), conditions, (*fairpath.Formula)(f))
+	if found == nil {
+		return nil, err
 	}
-	if at != entry || loop == nil {
-		loop = append(loop, shortest(inside, []int{at}, enters)...)
+	l := &Lasso{Initial: int(found.Initial)}
+	for _, number := range found.Prefix {
+		l.Prefix = append(l.Prefix, steps[number])
 	}
-	return &Lasso{p.nodes[prefix[0].from].state, steps(prefix), steps(loop)}, nil
+	for _, number := range found.Loop {
+		l.Loop = append(l.Loop, steps[number])
+	}
+	return l, nil
 }
 
-// shortest returns a shortest path that ends with a wanted edge. There must be one.
-func shortest(out map[int][]edge, from []int, wanted func(edge) bool) []edge {
-	reached := map[int]*edge{}
-	for _, n := range from {
-		reached[n] = nil
+// packed returns the graph in the form that is searched. Its pool has no limit,
+// so it needs no file and cannot fail.
+func (g *Graph) packed(atoms int) *fairpath.Graph {
+	p := fairpath.NewGraph(paged.NewPool("", 0), atoms)
+	for _, state := range g.Initial {
+		p.AddInitial(uint64(state))
 	}
-	for queue := slices.Clone(from); ; queue = queue[1:] {
-		for _, e := range out[queue[0]] {
-			if wanted(e) {
-				var path []edge
-				for at := &e; at != nil; at = reached[at.from] {
-					path = append(path, *at)
-				}
-				slices.Reverse(path)
-				return path
-			}
-			if _, known := reached[e.to]; !known {
-				reached[e.to], queue = &e, append(queue, e.to)
-			}
+	for _, steps := range g.Steps {
+		for _, s := range steps {
+			p.AddStep(uint64(s.To), []byte(s.Label))
 		}
+		p.AddState()
 	}
-}
-
-func steps(path []edge) (all []Step) {
-	for _, e := range path {
-		all = append(all, *e.step)
-	}
-	return all
+	return p
 }

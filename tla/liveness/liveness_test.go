@@ -9,30 +9,55 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// holds evaluates a formula by its definition, from step i of a path whose steps
-// from loop on are repeated.
-func holds(f *Formula, path []Step, loop, i int) bool {
-	switch f.op {
-	case isTrue, isFalse:
-		return path[i].Label.Has(f.atom) == (f.op == isTrue)
-	case and:
-		return !slices.ContainsFunc(f.parts, func(g *Formula) bool { return !holds(g, path, loop, i) })
-	case or:
-		return slices.ContainsFunc(f.parts, func(g *Formula) bool { return holds(g, path, loop, i) })
-	}
-	for j := min(i, loop); j < len(path); j++ {
-		if holds(f.parts[0], path, loop, j) == (f.op == eventually) {
-			return f.op == eventually
+// formula is a Formula with its meaning: whether it is true from step i of a path
+// whose steps from loop on are repeated.
+type formula struct {
+	*Formula
+	holds func(path []Step, loop, i int) bool
+}
+
+func atom(n int) formula {
+	return formula{Atom(n), func(path []Step, _, i int) bool { return path[i].Label.Has(n) }}
+}
+
+func not(f formula) formula {
+	return formula{Not(f.Formula), func(path []Step, loop, i int) bool { return !f.holds(path, loop, i) }}
+}
+
+func and(f, g formula) formula {
+	return formula{And(f.Formula, g.Formula), func(path []Step, loop, i int) bool { return f.holds(path, loop, i) && g.holds(path, loop, i) }}
+}
+
+func or(f, g formula) formula {
+	return formula{Or(f.Formula, g.Formula), not(and(not(f), not(g))).holds}
+}
+
+func eventually(f formula) formula {
+	return formula{Eventually(f.Formula), func(path []Step, loop, i int) bool {
+		for j := min(i, loop); j < len(path); j++ {
+			if f.holds(path, loop, j) {
+				return true
+			}
 		}
+		return false
+	}}
+}
+
+func always(f formula) formula { return formula{Always(f.Formula), not(eventually(not(f))).holds} }
+
+func fairness(f Fairness) formula {
+	disabled := always(eventually(not(atom(f.Enabled))))
+	if f.Strong {
+		disabled = eventually(always(not(atom(f.Enabled))))
 	}
-	return f.op == always
+	return formula{f.Formula(), or(disabled, always(eventually(atom(f.Taken)))).holds}
 }
 
 // bruteForce tries all lassos of up to 7 steps.
-func bruteForce(g *Graph, f *Formula, states []int, path []Step) bool {
+func bruteForce(g *Graph, f formula, states []int, path []Step) bool {
 	last := states[len(path)]
 	for loop := range path {
-		if states[loop] == last && holds(f, path, loop, 0) {
+		if states[loop] == last && f.holds(path, loop, 0) {
 			return true
 		}
 	}
@@ -41,14 +66,17 @@ func bruteForce(g *Graph, f *Formula, states []int, path []Step) bool {
 	})
 }
 
-const atoms = 4
+// atoms are on both sides of the boundaries between the words of a packed step.
+var atoms = []int{0, 23, 24, 88}
 
-func drawFormula(r *rand.Rand, depth int) *Formula {
+func drawAtom(r *rand.Rand) int { return atoms[r.IntN(len(atoms))] }
+
+func drawFormula(r *rand.Rand, depth int) formula {
 	if depth == 0 {
-		return Atom(r.IntN(atoms))
+		return atom(drawAtom(r))
 	}
 	a, b := drawFormula(r, depth-1), drawFormula(r, r.IntN(depth))
-	return []*Formula{Not(a), And(a, b), Or(a, b), Always(a), Eventually(a)}[r.IntN(5)]
+	return []formula{not(a), and(a, b), or(a, b), always(a), eventually(a)}[r.IntN(5)]
 }
 
 func drawGraph(r *rand.Rand) *Graph {
@@ -56,8 +84,8 @@ func drawGraph(r *rand.Rand) *Graph {
 	g.Initial = []int{0, r.IntN(len(g.Steps))}
 	for from := range g.Steps {
 		for range min(r.IntN(6), 2) {
-			label := make([]byte, atoms)
-			for i := range label {
+			label := make([]byte, slices.Max(atoms)+1)
+			for _, i := range atoms {
 				label[i] = byte(r.IntN(2))
 			}
 			g.Steps[from] = append(g.Steps[from], Step{To: r.IntN(len(g.Steps)), Label: Label(label)})
@@ -75,11 +103,16 @@ func TestFindAgreesWithTheDefinitions(t *testing.T) {
 		whole := f
 		var fair []Fairness
 		for i := range r.IntN(4) {
-			fair = append(fair, Fairness{r.IntN(atoms), r.IntN(atoms), r.IntN(2) == 0})
-			whole = And(whole, fair[i].Formula())
+			fair = append(fair, Fairness{drawAtom(r), drawAtom(r), r.IntN(2) == 0})
+			whole = and(whole, fairness(fair[i]))
 		}
-		l, err := Find(t.Context(), g, fair, f)
+		l, err := Find(t.Context(), g, fair, f.Formula)
 		require.NoError(t, err)
+		if len(fair) < 3 {
+			same, err := Find(t.Context(), g, nil, whole.Formula)
+			require.NoError(t, err)
+			require.Equal(t, l == nil, same == nil, "seed %d: fairness as a formula", seed)
+		}
 		if l == nil {
 			for _, initial := range g.Initial {
 				require.False(t, bruteForce(g, whole, []int{initial}, nil), "seed %d", seed)
@@ -95,8 +128,7 @@ func TestFindAgreesWithTheDefinitions(t *testing.T) {
 		}
 		require.NotEmpty(t, l.Loop, "seed %d", seed)
 		require.Equal(t, states[len(l.Prefix)], states[len(path)], "seed %d", seed)
-		require.True(t, holds(whole, path, len(l.Prefix), 0), "seed %d", seed)
-		require.False(t, holds(Not(whole), path, len(l.Prefix), 0), "seed %d", seed)
+		require.True(t, whole.holds(path, len(l.Prefix), 0), "seed %d", seed)
 	}
 	require.InDelta(t, cases/2, found, cases/4, "both answers are frequent")
 }

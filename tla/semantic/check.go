@@ -62,8 +62,10 @@ func (l *leveler) checkDefinition(o *Object, home *frame) {
 			args[i].level = ActionLevel
 		}
 	}
-	if c := l.call(o, args, home); c.problem != nil {
-		l.fail(o.Body, "the parameters of a RECURSIVE operator cannot be primed: for arguments of action level, %s", c.problem)
+	// As in SANY, it is no error if an action would make a temporal formula ill
+	// formed. That is reported where an action is passed.
+	if c := l.call(o, args, home); c.problem != nil && c.problem.excess != nil {
+		l.fail(o.Body, "the parameters of a RECURSIVE operator cannot be primed: for arguments of action level, %s", c.problem.excess)
 	}
 }
 

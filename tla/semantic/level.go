@@ -32,6 +32,10 @@ type problem struct {
 	at     syntax.Pos
 	module string
 	text   string
+	// excess is the first error, this one or a later one, in which a level is
+	// above what its place allows. The others are about forms that are not
+	// temporal formulas, such as <>A for an action A.
+	excess *problem
 }
 
 func (p *problem) String() string {
@@ -152,12 +156,33 @@ func (in *Info) Level(e syntax.Expr, names func(*Object) (Level, bool)) Level {
 func (l *leveler) fail(at syntax.Node, format string, args ...any) {
 	switch {
 	case l.inside > 0:
-		if l.trial == nil {
-			l.trial = &problem{at: at.Place().Start, text: fmt.Sprintf(format, args...)}
-		}
+		l.note(&problem{at: at.Place().Start, text: fmt.Sprintf(format, args...)})
 	case l.report != nil:
 		l.failures++
 		l.report(at, format, args...)
+	}
+}
+
+// exceed is fail for a level that is above what its place allows.
+func (l *leveler) exceed(at syntax.Node, format string, args ...any) {
+	if l.inside == 0 {
+		l.fail(at, format, args...)
+		return
+	}
+	p := &problem{at: at.Place().Start, text: fmt.Sprintf(format, args...)}
+	p.excess = p
+	l.note(p)
+}
+
+// note notes an error inside of a definition, unless p is nil.
+func (l *leveler) note(p *problem) {
+	switch {
+	case p == nil:
+	case l.trial == nil:
+		l.trial = p
+	case l.trial.excess == nil && p.excess != nil:
+		first := *l.trial // the result of a call may share it
+		first.excess, l.trial = p.excess, &first
 	}
 }
 

@@ -43,8 +43,8 @@ func (l *leveler) callAt(x syntax.Node, o *Object, args []meaning, f *frame) Lev
 func (l *leveler) blame(x syntax.Node, what string, p *problem) {
 	if l.inside == 0 {
 		l.fail(x, "%s%s", what, p)
-	} else if l.trial == nil {
-		l.trial = p
+	} else {
+		l.note(p)
 	}
 }
 
@@ -173,9 +173,7 @@ func (l *leveler) highest(args []meaning) Level {
 
 // through returns the level of a call and notes its error.
 func (l *leveler) through(c *call) Level {
-	if c.problem != nil && l.trial == nil {
-		l.trial = c.problem
-	}
+	l.note(c.problem)
 	return c.level
 }
 
@@ -197,9 +195,7 @@ func (l *leveler) body(o *Object, inside *frame) Level {
 func (l *leveler) instance(inst *Instance, args []meaning, home *frame) *frame {
 	for _, c := range home.insts[inst] {
 		if slices.EqualFunc(c.args, args, func(a, b meaning) bool { return same(a, b, false) }) {
-			if c.problem != nil && l.trial == nil {
-				l.trial = c.problem
-			}
+			l.note(c.problem)
 			return c.frame
 		}
 	}
@@ -215,9 +211,7 @@ func (l *leveler) instance(inst *Instance, args []meaning, home *frame) *frame {
 		l.substitute(inst, f, outside, false)
 		return ConstantLevel
 	})
-	if p != nil && l.trial == nil {
-		l.trial = p
-	}
+	l.note(p)
 	if home.insts == nil {
 		home.insts = map[*Instance][]*call{}
 	}

@@ -80,7 +80,7 @@ func (l *leveler) kind(e syntax.Expr, f *frame) Level {
 func (l *leveler) limit(e syntax.Expr, limit Level, f *frame) Level {
 	level := l.expr(e, f)
 	if level > limit {
-		l.fail(e, "an expression of %s level stands where at most %s level is allowed", level, limit)
+		l.exceed(e, "an expression of %s level stands where at most %s level is allowed", level, limit)
 	}
 	return level
 }
@@ -228,7 +228,7 @@ func (l *leveler) limited(at syntax.Node, o *Object, levels []Level) Level {
 	op := operators[o.Name]
 	for i, level := range levels {
 		if level > op.limits[i] {
-			l.fail(at, "%s is applied to an expression of %s level, and at most %s level is allowed", o.Name, level, op.limits[i])
+			l.exceed(at, "%s is applied to an expression of %s level, and at most %s level is allowed", o.Name, level, op.limits[i])
 		}
 	}
 	switch o.Name {
