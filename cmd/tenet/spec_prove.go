@@ -29,6 +29,8 @@ type specProveFlags struct {
 	smt.Options
 	solver, module, scripts     string
 	save, weaken, verbose, json bool
+
+	infer inferFlags
 }
 
 func newSpecProve() *cobra.Command {
@@ -68,6 +70,7 @@ model or on a reachable state has the same exit code as in tenet spec check.`,
 	flags.IntVar(&f.Workers, "workers", 0, "number of obligations to prove in parallel (default: one per processor)")
 	flags.BoolVarP(&f.verbose, "verbose", "v", false, "print each obligation with its time")
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON")
+	f.infer.register(command)
 	complete(command, "solver", []string{"z3", "cvc5", engineGo})
 	return command
 }
@@ -127,6 +130,9 @@ func (f *specProveFlags) run(command *cobra.Command, config string) error {
 	m, err := tla.Load(disk{}, filepath.ToSlash(config), options...)
 	if err != nil {
 		return specFailure(command, err)
+	}
+	if f.infer.enabled {
+		return f.runInfer(command, config, m)
 	}
 	r, begin, ctx := proofReport{Model: config, Solver: "the prover in Go"}, time.Now(), command.Context()
 	if f.Solver != nil {

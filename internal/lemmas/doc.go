@@ -1,0 +1,2 @@
+// Package lemmas finds inductive invariants, for tenet spec prove --infer.
+package lemmas
