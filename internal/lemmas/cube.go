@@ -42,6 +42,19 @@ func (c cube) usable() bool {
 	return !slices.ContainsFunc(c.literals, func(l literal) bool { return l.atom.unusable })
 }
 
+// byReadiness groups the literals by how many of the first variables they need.
+func (c cube) byReadiness() [][]literal {
+	ready := make([][]literal, len(c.sorts)+1)
+	for _, l := range c.literals {
+		need := 0
+		for _, x := range l.args {
+			need = max(need, x+1)
+		}
+		ready[need] = append(ready[need], l)
+	}
+	return ready
+}
+
 // normal returns the cube with its premises first, and with only the variables
 // that it uses, numbered in the order of their use.
 func (c cube) normal() cube {
@@ -101,6 +114,7 @@ type lemma struct {
 	// text is the formula on one line, and lines is the same for reading.
 	text, lines string
 	reads       eval.Variables
+	ready       [][]literal
 	// before and after say whether it holds in the two states of each
 	// counterexample. They are extended on demand.
 	before, after []bool
@@ -111,7 +125,7 @@ const lineWidth = 84
 
 // newLemma writes a lemma as an implication from the true literals of its cube.
 func newLemma(c cube, root *semantic.Module) *lemma {
-	l := &lemma{cube: c}
+	l := &lemma{cube: c, ready: c.byReadiness()}
 	var variables []*variable
 	for _, s := range c.sorts {
 		variables = append(variables, s.variable())
@@ -128,13 +142,7 @@ func newLemma(c cube, root *semantic.Module) *lemma {
 			conclusions = append(conclusions, t)
 		}
 	}
-	if last := len(premises) - 1; len(conclusions) == 0 {
-		premises, conclusions = premises[:last], []*term{not(premises[last])}
-	}
-	body := join(`\/`, conclusions)
-	if len(premises) > 0 {
-		body = binary(join(`/\`, premises), "=>", body)
-	}
+	body := clause(premises, conclusions)
 	p, head := newPrinter(root), ""
 	if len(variables) > 0 {
 		head = `\A ` + p.bounds(variables) + " : "
@@ -146,19 +154,24 @@ func newLemma(c cube, root *semantic.Module) *lemma {
 	return l
 }
 
-// holds reports whether a lemma is true in a state.
-func (in *instance) holds(l *lemma, s eval.State) bool {
-	d, err := in.evaluate(l.text, s)
-	return err == nil && d.IsBool() && d.Bool()
-}
-
-// satisfies reports whether some lemmas are true in a state, given that they are
-// in one which differs only in the changed variables.
-func (in *instance) satisfies(lemmas []*lemma, s eval.State, changed eval.Variables) bool {
-	for _, l := range lemmas {
-		if l.reads&changed != 0 && !in.holds(l, s) {
-			return false
-		}
+// clause returns the implication from all premises to some conclusion.
+func clause(premises, conclusions []*term) *term {
+	if last := len(premises) - 1; len(conclusions) == 0 {
+		premises, conclusions = premises[:last], []*term{not(premises[last])}
 	}
-	return true
+	if len(premises) == 0 && len(conclusions) > 1 {
+		// x # {} => p reads better than x = {} \/ p.
+		i := 0
+		for j, t := range conclusions {
+			if t.is(infix, "=") && t.args[1].form != bound {
+				i = j
+			}
+		}
+		premises = []*term{not(conclusions[i])}
+		conclusions = slices.Delete(conclusions, i, i+1)
+	}
+	if len(premises) == 0 {
+		return conclusions[0]
+	}
+	return binary(join(`/\`, premises), "=>", join(`\/`, conclusions))
 }

@@ -106,19 +106,29 @@ func (t *term) printable() bool {
 }
 
 func (p *printer) binder(t *term) string {
-	set := p.text(t.args[0])
-	name := p.name(t.v, t.v.name, false)
-	defer delete(p.taken, name)
-	head, body := name+` \in `+set, p.text(t.args[1])
-	switch t.form {
+	head := ""
+	for {
+		set := p.text(t.args[0])
+		name := p.name(t.v, t.v.name, false)
+		defer delete(p.taken, name)
+		head += name + ` \in ` + set
+		// One quantifier binds several names, unless a set depends on one of them.
+		inner := t.args[1]
+		if t.form != quantifier || !inner.is(quantifier, t.op) || len(inner.args[0].free()) > 0 {
+			break
+		}
+		head, t = head+", ", inner
+	}
+	switch body := p.text(t.args[1]); t.form {
 	case filter:
 		return "{" + head + " : " + body + "}"
 	case image:
 		return "{" + body + " : " + head + "}"
 	case function:
 		return "[" + head + " |-> " + body + "]"
+	default:
+		return t.op + " " + head + " : " + body
 	}
-	return t.op + " " + head + " : " + body
 }
 
 // Strengths with which operators bind. They are coarser than the precedences of

@@ -187,6 +187,12 @@ func (y *typing) constant(set *term) *shape {
 	s := &sort{id: len(y.sorts), set: set, letter: "i", ordered: all(datum.Datum.IsInt), ofSets: all(datum.Datum.IsSet)}
 	if set.form == call && unicode.IsLetter(rune(set.op[0])) {
 		s.letter = strings.ToLower(set.op[:1])
+		// Request and Response become req and res.
+		for _, o := range y.sorts {
+			if o.set.form == call && o.set.op[0] == set.op[0] && !o.ofSets && !s.ofSets {
+				o.letter, s.letter = abbreviation(o.set.op), abbreviation(set.op)
+			}
+		}
 	}
 	if s.ofSets {
 		s.letter = strings.ToUpper(s.letter)
@@ -194,6 +200,8 @@ func (y *typing) constant(set *term) *shape {
 	y.sorts, y.byText[key] = append(y.sorts, s), s
 	return &shape{kind: sorted, sort: s}
 }
+
+func abbreviation(name string) string { return strings.ToLower(name[:min(3, len(name))]) }
 
 // maxPatterns limits the ways to write the values of one shape.
 const maxPatterns = 128

@@ -3,85 +3,7 @@ package lemmas
 import (
 	"math/bits"
 	"slices"
-
-	"github.com/tenet-go/tenet/tla/datum"
-	"github.com/tenet-go/tenet/tla/eval"
 )
-
-// A fact is an atom with elements of an instance for its parameters.
-type fact struct {
-	atom     *atom
-	elements []int // places in the sorts of the parameters
-}
-
-// layout numbers the facts of an instance.
-type layout struct {
-	sizes  []int // by sort
-	atoms  []*atom
-	texts  []string // by atom: a function from its parameters to its value
-	firsts []int    // by atom: the number of its first fact
-	facts  []fact
-}
-
-// Limits of the facts of one instance.
-const (
-	maxFactsOfAtom = 1024
-	maxFacts       = 20_000
-)
-
-// count returns the number of facts of an atom.
-func (l *layout) count(a *atom) int {
-	n := 1
-	for _, x := range a.params {
-		n *= l.sizes[x.sort.id]
-	}
-	return n
-}
-
-// measure sets the sizes of the sorts. It reports whether all are small.
-func (in *instance) measure(sorts []*sort) bool {
-	in.sizes = nil
-	for _, s := range sorts {
-		elements, ok := in.enumerate(s.set)
-		if !ok {
-			return false
-		}
-		in.sizes = append(in.sizes, len(elements))
-	}
-	return true
-}
-
-// arrange numbers the facts of some atoms, and empties the tables.
-func (in *instance) arrange(atoms []*atom) {
-	in.layout, in.reached, in.conceded = layout{sizes: in.sizes, atoms: atoms}, table{}, table{}
-	for _, a := range atoms {
-		p := newPrinter(in.model.Spec.Root)
-		text := ""
-		if len(a.params) > 0 {
-			text = "[" + p.bounds(a.params) + " |-> " + p.text(a.body) + "]"
-		} else {
-			text = "<<" + p.text(a.body) + ">>"
-		}
-		in.texts, in.firsts = append(in.texts, text), append(in.firsts, len(in.facts))
-		for n := range in.count(a) {
-			elements := make([]int, len(a.params))
-			for i, x := range slices.Backward(a.params) {
-				elements[i], n = n%in.sizes[x.sort.id], n/in.sizes[x.sort.id]
-			}
-			in.facts = append(in.facts, fact{a, elements})
-		}
-	}
-}
-
-// number returns the number of the fact of an atom whose parameter i is the
-// element values[args[i]].
-func (l *layout) number(a *atom, args, values []int) int {
-	n := 0
-	for i, x := range a.params {
-		n = n*l.sizes[x.sort.id] + values[args[i]]
-	}
-	return l.firsts[a.id] + n
-}
 
 // row is a set of facts.
 type row []uint64
@@ -112,28 +34,6 @@ func (r row) hash() (h uint64) {
 func mix(hash, word uint64) uint64 {
 	high, low := bits.Mul64(hash^word^0x9e3779b97f4a7c15, 0xd6e8feb86659fd93)
 	return high ^ low
-}
-
-// row returns the facts that are true in a state. An atom that has no truth
-// value there becomes unusable.
-func (in *instance) row(s eval.State) row {
-	r := in.emptyRow()
-	for i, a := range in.atoms {
-		if a.unusable {
-			continue
-		}
-		f, err := in.evaluate(in.texts[i], s)
-		var values []datum.Datum
-		a.unusable = err != nil || safely(func() { values = datum.Values(datum.Forced(f)) }) != nil
-		for j, value := range values {
-			if !value.IsBool() {
-				a.unusable = true
-			} else if value.Bool() {
-				r.set(in.firsts[i] + j)
-			}
-		}
-	}
-	return r
 }
 
 // lanes has one bit for each row of a block.
@@ -176,8 +76,7 @@ type match struct {
 // matcher looks for values of a cube's variables, one variable after the other.
 type matcher struct {
 	*layout
-	sorts []*sort
-	// ready has the literals by the number of variables that they need.
+	sorts  []*sort
 	ready  [][]literal
 	values []int
 	block  []lanes
@@ -185,14 +84,7 @@ type matcher struct {
 
 // match returns a row of an instance in which a cube is true, or nil.
 func (in *instance) match(c cube) *match {
-	m := matcher{layout: &in.layout, sorts: c.sorts, ready: make([][]literal, len(c.sorts)+1), values: make([]int, len(c.sorts))}
-	for _, l := range c.literals {
-		need := 0
-		for _, x := range l.args {
-			need = max(need, x+1)
-		}
-		m.ready[need] = append(m.ready[need], l)
-	}
+	m := matcher{layout: &in.layout, sorts: c.sorts, ready: c.byReadiness(), values: make([]int, len(c.sorts))}
 	for _, t := range []*table{&in.reached, &in.conceded} {
 		for b, block := range t.blocks {
 			var used lanes

@@ -1,0 +1,211 @@
+package lemmas_test
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/tla/syntax"
+)
+
+var keep = flag.String("corpus.keep", "", "write the generated models to this directory")
+
+// budget is the processor time for one spec, with that of the solver.
+const budget = time.Minute
+
+// TestCorpusProved proves public specs with their own inductive invariants.
+func TestCorpusProved(t *testing.T) {
+	all, examples := benchmarks(t), checkout(t, "TENET_TLA_EXAMPLES", "github.com/tlaplus/Examples")
+	c := newCorpus(t)
+	for _, b := range all {
+		t.Run(b.name, func(t *testing.T) {
+			config := write(t, c.directory("proved", b.name), "Model.cfg", b.model("IndAuto"))
+			c.run(t, config, "--module", b.path("_IndProofs.tla"))
+		})
+	}
+	c.summarize(t, "endive, proved unchanged", notProved)
+	for _, example := range [][2]string{
+		{"Paxos/MCVoting", "MCVoting"}, {"allocator/SimpleAllocator", "SimpleAllocator"},
+		{"KeyValueStore/MCKVSSafetySmall", "MCKVS"}, {"LearnProofs/MCFindHighest", "MCFindHighest"},
+	} {
+		t.Run(filepath.Base(example[0]), func(t *testing.T) {
+			c.run(t, filepath.Join(examples, "specifications", example[0]+".cfg"), "--module", example[1])
+		})
+	}
+	c.summarize(t, "tlaplus/Examples, proved unchanged", notProved)
+}
+
+// TestCorpusInferred infers the invariants of endive's benchmarks, from modules
+// that have nothing but the protocol, its types, its property and the ASSUMEs.
+func TestCorpusInferred(t *testing.T) {
+	all := benchmarks(t)
+	c := newCorpus(t)
+	for _, b := range all {
+		t.Run(b.name, func(t *testing.T) {
+			directory := c.directory("inferred", b.name)
+			write(t, directory, b.name+".tla", b.withoutInvariants(t))
+			c.run(t, write(t, directory, b.name+".cfg", b.model(b.TypeOK+" "+b.Safety)), "--infer", "--infer-timeout", (3 * budget / 2).String())
+		})
+	}
+	c.summarize(t, "endive, inferred", notInferred)
+}
+
+// The specs that may fail. Any other failure is a regression.
+var (
+	notProved   = []string{}
+	notInferred = []string{}
+)
+
+func checkout(t *testing.T, variable, repository string) string {
+	directory := os.Getenv(variable)
+	if directory == "" {
+		t.Skipf("set %s to the absolute path of a checkout of %s", variable, repository)
+	}
+	return directory
+}
+
+// benchmark has all that the tests take from a configuration of endive.
+type benchmark struct {
+	directory, name string
+	Constants       any // a text, or its lines
+	Safety, TypeOK  string
+}
+
+func benchmarks(t *testing.T) (all []benchmark) {
+	directory := filepath.Join(checkout(t, "TENET_ENDIVE", "github.com/will62794/endive"), "benchmarks")
+	files, err := filepath.Glob(filepath.Join(directory, "*_IndProofs.tla"))
+	require.NoError(t, err)
+	require.Len(t, files, 26, "the benchmarks with proofs in %s", directory)
+	for _, file := range files {
+		b := benchmark{directory: directory, name: strings.TrimSuffix(filepath.Base(file), "_IndProofs.tla")}
+		text, err := os.ReadFile(b.path(".config.json"))
+		require.NoError(t, err)
+		require.NoError(t, json.Unmarshal(text, &b))
+		// TypeOKRandom is no invariant: it draws some states for TLC.
+		b.TypeOK = strings.TrimSuffix(b.TypeOK, "Random")
+		all = append(all, b)
+	}
+	return all
+}
+
+func (b benchmark) path(suffix string) string { return filepath.Join(b.directory, b.name+suffix) }
+
+// model returns a configuration with the benchmark's constants. It omits a
+// replacement of Nat by a few numbers, with which the types would be violated.
+func (b benchmark) model(invariants string) string {
+	lines, _ := b.Constants.([]any)
+	text, _ := b.Constants.(string)
+	for _, line := range lines {
+		if !strings.HasPrefix(fmt.Sprint(line), "Nat <-") {
+			text += fmt.Sprintln(line)
+		}
+	}
+	return "INIT Init\nNEXT Next\nINVARIANTS " + invariants + "\n" + text
+}
+
+// withoutInvariants returns the benchmark's module with the ASSUMEs of its proof,
+// without theorems, and without the definitions that its model does not use.
+func (b benchmark) withoutInvariants(t *testing.T) string {
+	m, proof := parse(t, b.path(".tla")), parse(t, b.path("_IndProofs.tla"))
+	for _, name := range proof.Extends {
+		if name.Text != b.name && !slices.ContainsFunc(m.Extends, func(n syntax.Name) bool { return n.Text == name.Text }) {
+			m.Extends = append(m.Extends, name)
+		}
+	}
+	for _, u := range proof.Units {
+		if _, ok := u.(*syntax.Assume); ok {
+			m.Units = append(m.Units, u)
+		}
+	}
+	used := map[string]bool{"Init": true, "Next": true, b.TypeOK: true, b.Safety: true}
+	var kept []syntax.Unit
+	for _, u := range slices.Backward(m.Units) {
+		_, theorem := u.(*syntax.Theorem)
+		if d, ok := u.(*syntax.OperatorDef); theorem || ok && !used[d.Name.Text] {
+			continue
+		}
+		kept = append(kept, u)
+		syntax.Inspect(u, func(n syntax.Node) bool {
+			if use, ok := n.(*syntax.Apply); ok {
+				used[use.Name.Text] = true
+			}
+			return true
+		})
+	}
+	slices.Reverse(kept)
+	m.Units = kept
+	var text strings.Builder
+	require.NoError(t, syntax.Print(&text, m))
+	return text.String()
+}
+
+func parse(t *testing.T, file string) *syntax.Module {
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	m, err := syntax.Parse(file, text)
+	require.NoError(t, err)
+	return m
+}
+
+func write(t *testing.T, directory, name, text string) string {
+	require.NoError(t, os.MkdirAll(directory, 0o755))
+	require.NoError(t, os.WriteFile(filepath.Join(directory, name), []byte(text), 0o644))
+	return filepath.Join(directory, name)
+}
+
+// corpus runs the command, and counts.
+type corpus struct {
+	tenet, root string
+	times       []time.Duration // of the proved specs
+	failed      []string
+}
+
+func newCorpus(t *testing.T) *corpus {
+	c := &corpus{tenet: filepath.Join(t.TempDir(), "tenet.exe"), root: cmp.Or(*keep, t.TempDir())}
+	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", c.tenet, "github.com/tenet-go/tenet/cmd/tenet").CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	return c
+}
+
+func (c *corpus) directory(kind, name string) string { return filepath.Join(c.root, kind, name) }
+
+func (c *corpus) run(t *testing.T, config string, flags ...string) {
+	ctx, cancel := context.WithTimeout(t.Context(), 2*budget)
+	defer cancel()
+	command := exec.CommandContext(ctx, c.tenet, append([]string{"spec", "prove", config, "--workers", "1"}, flags...)...)
+	// An interrupt lets the command end its solver.
+	command.Cancel, command.WaitDelay = func() error { return command.Process.Signal(os.Interrupt) }, 10*time.Second
+	out, err := command.CombinedOutput()
+	require.NotNil(t, command.ProcessState, "%v", err)
+	// On Unix, these times include the children that the process has waited for.
+	used := command.ProcessState.UserTime() + command.ProcessState.SystemTime()
+	if err == nil && used <= budget && bytes.Contains(out, []byte("proved for any size")) {
+		c.times = append(c.times, used)
+	} else {
+		c.failed = append(c.failed, filepath.Base(t.Name()))
+	}
+	t.Logf("exit code %d after %.1f CPU-seconds\n%s", command.ProcessState.ExitCode(), used.Seconds(), out)
+}
+
+// summarize reports the runs since the last summary.
+func (c *corpus) summarize(t *testing.T, title string, mayFail []string) {
+	if slices.Sort(c.times); len(c.times) > 0 {
+		t.Logf("%s: %d of %d; median %.1f, longest %.1f CPU-seconds; not: %v", title, len(c.times), len(c.times)+len(c.failed),
+			c.times[len(c.times)/2].Seconds(), c.times[len(c.times)-1].Seconds(), c.failed)
+	}
+	assert.Subset(t, mayFail, c.failed, title)
+	c.times, c.failed = nil, nil
+}
