@@ -1,6 +1,7 @@
 package tla_test
 
 import (
+	"bytes"
 	"flag"
 	"os"
 	"path/filepath"
@@ -109,6 +110,49 @@ func TestTemporalFormsThatAreRefused(t *testing.T) {
 		require.ErrorAs(t, err, &refused, property)
 		require.Equal(t, tla.Support, refused.Part, property)
 	}
+}
+
+func TestRecursiveTemporalOperators(t *testing.T) {
+	const definitions = `
+RECURSIVE Visits(_), Some(_), Then(_, _), Each(_), Fair(_), Endless(_)
+Visits(k) == IF k = 0 THEN <>(x = 0) ELSE <>(x = k) /\ Visits(k - 1)
+Some(k) == CASE k = 0 -> FALSE [] OTHER -> <>[](x = k) \/ Some(k - 1)
+Then(k, last) == IF k > last THEN TRUE ELSE <>(x = k /\ Then(k + 1, last))
+Each(S) == IF S = {} THEN TRUE ELSE LET k == CHOOSE n \in S : TRUE IN (x = k ~> x = 2) /\ Each(S \ {k})
+Fair(k) == IF k = 0 THEN TRUE ELSE SF_x(x < 2 /\ x' = k /\ (Flip \/ Leave)) /\ Fair(k - 1)
+Endless(k) == IF x = k THEN TRUE ELSE <>Endless(k + 1)
+Local(n) == LET RECURSIVE V(_)
+                V(k) == IF k < 0 THEN TRUE ELSE <>(x = k) /\ V(k - 1)
+            IN V(n)
+`
+	files := func(fairness, property string) fstest.MapFS {
+		all := flipper(fairness, property, "")
+		all["M.tla"].Data = bytes.Replace(all["M.tla"].Data, []byte("\nSpec =="), []byte(definitions+"Spec =="), 1)
+		return all
+	}
+	for _, c := range []struct {
+		fairness, property string
+		want               check.Verdict
+	}{
+		{strong, "Visits(2)", check.OK},
+		{strong, "Visits(3)", check.TemporalViolated},
+		{weak, "Visits(2)", check.TemporalViolated},
+		{strong, "Some(2)", check.OK},
+		{strong, "Some(1)", check.TemporalViolated},
+		{strong, "Then(0, 2)", check.OK},
+		{weak, "Then(0, 2)", check.TemporalViolated},
+		{strong, "Each({0, 1})", check.OK},
+		{weak, "Each({0, 1})", check.TemporalViolated},
+		{strong, "Local(2)", check.OK},
+		{strong, "Local(3)", check.TemporalViolated},
+		{"WF_x(Flip) /\\ Fair(2)", "<>(x = 2)", check.OK},
+		{"WF_x(Flip) /\\ Fair(1)", "<>(x = 2)", check.TemporalViolated},
+	} {
+		r, report := checkTemporal(t, files(c.fairness, c.property))
+		require.Equal(t, c.want, r.Verdict, "%v\n%s", c, report)
+	}
+	_, err := tla.Load(files(weak, "Endless(0)"), "M.cfg", tla.WithTemporal())
+	require.ErrorContains(t, err, "Endless defines a temporal formula, and has not ended after 1000 calls")
 }
 
 func TestTemporalFairnessOfInstances(t *testing.T) {

@@ -22,7 +22,7 @@ import (
 
 // The test binary is the command if its first argument is "lock".
 func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && os.Args[1] == "lock" {
+	if len(os.Args) > 1 && (os.Args[1] == "lock" || os.Args[1] == "spec") {
 		main()
 	}
 	m.Run()

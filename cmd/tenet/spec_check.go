@@ -181,6 +181,7 @@ func (f *specCheckFlags) run(command *cobra.Command, arg string) error {
 		return err
 	}
 	r := &specReport{Model: config, Engine: f.engine}
+	defer func() { f.tidy(r.printed && r.obsolete) }() // a kill before the report must not lose the checkpoint
 	if f.engine != engineTLC {
 		if err := f.checkGo(command, config, r); err != nil {
 			return err
@@ -199,6 +200,11 @@ func (f *specCheckFlags) run(command *cobra.Command, arg string) error {
 			r.checkPlusCal(command.Context(), f.rootModule(config))
 		}
 	}
+	return f.print(command, r)
+}
+
+// print prints a report, and returns its exit code as an error.
+func (f *specCheckFlags) print(command *cobra.Command, r *specReport) (err error) {
 	if r.Properties == nil {
 		r.Properties = []string{}
 	}
@@ -208,14 +214,14 @@ func (f *specCheckFlags) run(command *cobra.Command, arg string) error {
 	} else {
 		err = r.write(out, f.coverage)
 	}
-	if r.ExitCode != 0 {
+	if r.printed = err == nil; r.ExitCode != 0 {
 		err = errors.Join(err, exitCode(r.ExitCode))
 	}
 	return cmp.Or(err, f.page.write(command, func() *diagram.Diagram {
 		if r.Result == nil || len(r.Result.Trace) == 0 {
 			return nil
 		}
-		return specdiagram.Of(config, r.loaded, r.Result)
+		return specdiagram.Of(r.Model, r.loaded, r.Result)
 	}))
 }
 
@@ -272,11 +278,8 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 
 // search checks a loaded model, or simulates it.
 func (f *specCheckFlags) search(command *cobra.Command, config string, m *tla.Model) (*check.Result, error) {
-	memory, restore := f.limitMemory()
+	memory, restore := f.limitMemory(f.temporal && len(m.Program.Temporal) > 0)
 	defer restore()
-	if f.temporal && len(m.Program.Temporal) > 0 {
-		defer paceCollector()()
-	}
 	line := newStatusLine(command)
 	defer line.end()
 	progress, interval := f.progress(command, line)
@@ -293,7 +296,6 @@ func (f *specCheckFlags) search(command *cobra.Command, config string, m *tla.Mo
 	if err != nil {
 		return nil, err
 	}
-	defer removeCheckpointDir(checkpoints.Dir)
 	if !f.quiet {
 		checkpoints.Notify = func(text string) {
 			line.clear()

@@ -7,17 +7,12 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"runtime"
-	"runtime/debug"
-	"runtime/metrics"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/tenet-go/tenet/internal/sysmem"
 	"github.com/tenet-go/tenet/tla/check"
 )
 
@@ -30,13 +25,11 @@ type storageFlags struct {
 
 	bytes    int64         // the value of memory
 	interval time.Duration // the value of checkpoint
+	dir      string        // of this check's checkpoints
 }
 
 // defaultMetadir has the directories of checkpoints, as in TLC.
 const defaultMetadir = "states"
-
-// leastHeadroom is the memory that evaluation may always take above --memory.
-const leastHeadroom = 16 << 20
 
 func (f *storageFlags) registerStorage(command *cobra.Command) {
 	flags := command.Flags()
@@ -80,43 +73,6 @@ func (f *storageFlags) ignoreStorage(command *cobra.Command, reason string) erro
 	return nil
 }
 
-// limitMemory configures the garbage collector, and returns the memory for states.
-func (f *storageFlags) limitMemory() (states int64, restore func()) {
-	before := debug.SetMemoryLimit(-1) // from GOMEMLIMIT
-	states, heap := f.bytes, before
-	switch {
-	case f.memory == "":
-		available := min(sysmem.Limit(), before)
-		states, heap = available/2, available/4*3
-	case states > 0 && states < math.MaxInt64/2:
-		heap = states + max(states/4, leastHeadroom) // evaluation needs its memory only for a short time
-	}
-	debug.SetGCPercent(gcPercent)
-	debug.SetMemoryLimit(heap)
-	return states, func() { debug.SetMemoryLimit(before) }
-}
-
-// paceCollector allows garbage in proportion to the part of the heap with pointers,
-// until stop is called. The graph for liveness has none and costs the collector
-// no time, so a larger graph is no reason to collect less often.
-func paceCollector() (stop func()) {
-	const leastPercent, scannedPercent = 5, 200
-	var stopped atomic.Bool
-	var afterCollection func(struct{})
-	afterCollection = func(struct{}) {
-		if stopped.Load() {
-			return
-		}
-		heap := []metrics.Sample{{Name: "/gc/scan/heap:bytes"}, {Name: "/gc/heap/live:bytes"}}
-		metrics.Read(heap)
-		percent := scannedPercent * heap[0].Value.Uint64() / max(heap[1].Value.Uint64(), 1)
-		debug.SetGCPercent(int(min(max(percent, leastPercent), gcPercent)))
-		runtime.AddCleanup(new(*int), afterCollection, struct{}{})
-	}
-	afterCollection(struct{}{})
-	return func() { stopped.Store(true) }
-}
-
 // checkpoints creates the directories for the check of a model. As in TLC, each
 // check has its own directory, so that no checkpoint is overwritten.
 func (f *storageFlags) checkpoints(config string) (c check.Checkpoints, err error) {
@@ -133,19 +89,21 @@ func (f *storageFlags) checkpoints(config string) (c check.Checkpoints, err erro
 	if err != nil {
 		return c, fmt.Errorf("%w; choose another directory with --metadir", err)
 	}
+	f.dir = c.Dir
 	return c, nil
 }
 
-// removeCheckpointDir removes a directory in which a search has left only its
-// lock file.
-func removeCheckpointDir(dir string) {
-	if left, _ := os.ReadDir(dir); len(left) != 1 || left[0].Name() != "LOCK" {
+// tidy removes the directory of checkpoints, unless it has a checkpoint that is
+// still needed. It leaves files that the search has not written.
+func (f *storageFlags) tidy(finished bool) {
+	// Nothing of value stays if a removal fails.
+	if f.dir == "" || !finished && (f.recover != "" || isFile(filepath.Join(f.dir, "checkpoint"))) {
 		return
 	}
-	// Nothing of value stays if these fail.
-	_ = os.Remove(filepath.Join(dir, "LOCK"))
-	_ = os.Remove(dir)
-	if filepath.Dir(filepath.Clean(dir)) == defaultMetadir {
+	for _, name := range []string{"checkpoint", "LOCK", ""} {
+		_ = os.Remove(filepath.Join(f.dir, name))
+	}
+	if filepath.Dir(filepath.Clean(f.dir)) == defaultMetadir {
 		_ = os.Remove(defaultMetadir) // only if it is empty
 	}
 }

@@ -49,6 +49,8 @@ type specReport struct {
 	unnamed   string     // what is checked although no property is named
 	uncounted bool       // the model has VIEW and SYMMETRY, so the counts of the engines may differ
 	beyondTLC []string   // keywords of the configuration that TLC 2.18 does not have
+	obsolete  bool       // the check has a verdict, and a checkpoint that it no longer needs
+	printed   bool
 }
 
 // opinion is the result of one engine for a model.
@@ -67,6 +69,9 @@ type opinion struct {
 func (r *specReport) fill(found *check.Result) {
 	r.Generated, r.Distinct, r.Depth = found.Stats.Generated, found.Stats.Distinct, int64(found.Stats.Depth)
 	r.ExitCode, r.Warnings = found.Verdict.ExitCode(), found.Warnings
+	if found.Checkpoint != "" && found.Verdict != check.Undecided {
+		r.obsolete, found.Checkpoint = true, ""
+	}
 	switch found.Verdict {
 	case check.OK:
 		r.Outcome = outcomeHolds

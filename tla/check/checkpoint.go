@@ -16,7 +16,8 @@ import (
 // Checkpoints configures the checkpoints of a search. A checkpoint is one file
 // with all that the search knows, and replaces the one before it atomically. The
 // search writes one at intervals, when its context ends, and before it checks
-// liveness. It removes the checkpoint when it has a verdict.
+// liveness. The last one stays even if the search has a verdict, so that the
+// caller can first record that verdict, and then remove Result.Checkpoint.
 type Checkpoints struct {
 	// Dir is the directory of the checkpoint. The search creates and locks it.
 	// It must have a checkpoint if Recover is set, and none otherwise.
@@ -39,7 +40,7 @@ const (
 	interruptGrace = 5 * time.Second
 )
 
-// keeper decides when a search writes, reads and removes its checkpoint.
+// keeper decides when a search writes and reads its checkpoint.
 type keeper struct {
 	Checkpoints
 	s     *search
@@ -134,8 +135,7 @@ func (k *keeper) notify(format string, args ...any) {
 	}
 }
 
-// close removes the checkpoint if the search has a verdict. Otherwise it adds
-// the checkpoint to the search's result or error.
+// close unlocks the directory, and adds it to the search's result or error.
 func (k *keeper) close(r *Result, err error) (*Result, error) {
 	k.timer.Stop()
 	defer k.store.Close()
@@ -144,12 +144,8 @@ func (k *keeper) close(r *Result, err error) (*Result, error) {
 	case err != nil && !k.unread:
 		err = fmt.Errorf("%w; the search can be recovered from %s", err, k.Dir)
 	case err != nil:
-	case r.Verdict == Undecided:
+	case !k.unread || r.Verdict == Undecided:
 		r.Checkpoint = k.Dir
-	case !k.unread:
-		if err := k.store.Discard(); err != nil {
-			r.Warnings = append(r.Warnings, fmt.Sprintf("The checkpoint was not removed: %v.", err))
-		}
 	}
 	return r, err
 }

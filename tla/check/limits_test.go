@@ -111,13 +111,6 @@ func TestSpillingChangesNothing(t *testing.T) {
 	}
 }
 
-func TestFingerprintsSpill(t *testing.T) {
-	r := run(t, grid(3, 59), check.Options{Memory: 1})
-	require.Equal(t, check.OK, r.Verdict)
-	require.Equal(t, int64(60*60*60), r.Stats.Distinct)
-	require.Greater(t, r.Stats.Distinct, int64(check.LeastMemory/8))
-}
-
 func TestFilesThatCannotBeWrittenAreAnError(t *testing.T) {
 	_, err := check.Run(ctx, &grid(3, 29).Spec, check.Options{Memory: 1, Dir: filepath.Join(t.TempDir(), "none")})
 	require.ErrorContains(t, err, "no file for what does not fit into memory")

@@ -17,8 +17,8 @@ type Result struct {
 	// its walks has no Limit.
 	Complete bool   `json:"complete"`
 	Limit    string `json:"limit,omitempty"`
-	// Checkpoint is the directory from which a search that ended early can be
-	// resumed, if it has a checkpoint.
+	// Checkpoint is the directory from which the search can be resumed, if it
+	// has a checkpoint.
 	Checkpoint string `json:"checkpoint,omitempty"`
 	// Property is the name of the invariant, property, assumption or constraint
 	// that is violated or cannot be evaluated. File and Span are its place.

@@ -36,12 +36,15 @@ type shard struct {
 const (
 	shardBits    = 6
 	initialSlots = 64
+	// leastSlots is the least limit at which a full table has an empty slot, which
+	// ends a lookup.
+	leastSlots = 16
 )
 
 // limit lets the set take about this many bytes, and keep its files in dir.
 func (s *seen) limit(memory int64, dir string) {
 	s.old.dir, s.old.memory = dir, memory/3
-	s.maxSlots = int(min(max(initialSlots, (memory-s.old.memory)/8>>shardBits), math.MaxInt32/2))
+	s.maxSlots = int(min(max(leastSlots, (memory-s.old.memory)/8>>shardBits), math.MaxInt32/2))
 }
 
 // add adds a fingerprint and reports whether it is new.

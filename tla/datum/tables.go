@@ -50,14 +50,14 @@ func ImportTables(b []byte) (decode func([]byte) (Datum, []byte, error), err err
 	}
 	for n := d.number(); n > 0 && d.err == nil; n-- {
 		set := d.value(0)
-		if set.Kind() != KindSet || domainOf(set) == nil {
+		if d.err != nil || set.Kind() != KindSet || domainOf(set) == nil {
 			return nil, errUnknown
 		}
 		t.domains = append(t.domains, domainOf(set))
 	}
 	for len(d.rest) > 0 {
 		number, word := d.number(), d.value(0)
-		if number >= uint64(len(y.words)) || word.Kind() < KindSet {
+		if d.err != nil || number >= uint64(len(y.words)) || word.Kind() < KindSet {
 			return nil, errUnknown
 		}
 		y.words[number].Store(word.node)

@@ -35,6 +35,16 @@ R == F(LAMBDA y : y)`), []string{
 F(x) == IF x = 1 THEN x' ELSE F(x)`), []string{
 			`3:9: the parameters of a RECURSIVE operator cannot be primed: for arguments of action level, at 3:23 of module M, ' is applied to an expression of action level, and at most state level is allowed`,
 		}},
+		{"recursive operator that primes its parameter after a temporal formula", module(`RECURSIVE F(_)
+F(x) == <>(x = 1) /\ [][x' = 1]_<<>> /\ F(x)`), []string{
+			`3:9: the parameters of a RECURSIVE operator cannot be primed: for arguments of action level, at 3:25, ' is applied to an expression of action level, and at most state level is allowed`,
+		}},
+		{"action for a recursive temporal operator", module(`VARIABLE y
+RECURSIVE F(_)
+F(x) == <>(x = 1) /\ F(x)
+P == F(y) /\ F(y')`), []string{
+			`5:14: F cannot be used like this: at 4:9 of module M, an action after <> has to be of the form <<A>>_v`,
+		}},
 		{"prime in another module", module(`EXTENDS A
 VARIABLE x
 P == Next(x) /\ Next(x')`), []string{

@@ -33,7 +33,7 @@ func Open(dir disk.Folder) (*Store, error) {
 	}
 	s := &Store{dir: dir, unlock: unlock}
 	names, err := dir.Names()
-	if err = cmp.Or(err, s.remove(partialName)); err != nil {
+	if err = cmp.Or(err, s.removePartial()); err != nil {
 		s.Close()
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (s *Store) Save(write func(*Writer) error) error {
 		err = s.dir.Rename(partialName, Name)
 	}
 	if err != nil {
-		_ = s.remove(partialName) // or else the next Open does
+		_ = s.removePartial() // or else the next Open does
 		return err
 	}
 	s.has = true
@@ -82,17 +82,8 @@ func (s *Store) Load(ctx context.Context, read func(*Reader)) error {
 	return r.close()
 }
 
-// Discard removes the checkpoint.
-func (s *Store) Discard() error {
-	if err := s.remove(Name); err != nil {
-		return err
-	}
-	s.has = false
-	return nil
-}
-
-func (s *Store) remove(name string) error {
-	if err := s.dir.Remove(name); !errors.Is(err, fs.ErrNotExist) {
+func (s *Store) removePartial() error {
+	if err := s.dir.Remove(partialName); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil

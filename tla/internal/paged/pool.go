@@ -58,12 +58,6 @@ func (p *Pool) Allow(limit int64) {
 	p.limit = max(p.limit, 1, int(min(limit/8>>p.shift, math.MaxInt32)))
 }
 
-// Size returns the number of bytes of pages in memory.
-func (p *Pool) Size() int64 { return int64(len(p.frames)-1) * 8 << p.shift }
-
-// Spilled reports whether a page was written to disk.
-func (p *Pool) Spilled() bool { return p.slots > 0 }
-
 // Close removes the file.
 func (p *Pool) Close() { p.file.Close() }
 
