@@ -35,8 +35,10 @@
 // package.
 //
 // Files: search.go and worker.go are the search, and deferred.go passes over
-// states that were seen before. seen.go, history.go and frontier.go are the
-// memory of the search. trace.go makes counterexamples. temporal.go has
-// [RunTemporal], which checks properties about whole behaviors too, and view.go
-// replays the counterexamples that it finds with a VIEW.
+// states that were seen before. seen.go, archive.go, history.go, frontier.go and
+// queue.go are the memory of the search, which memory.go divides among them.
+// checkpoint.go, snapshot.go and header.go save and restore it. trace.go makes
+// counterexamples. temporal.go has [RunTemporal], which checks properties about
+// whole behaviors too, on the graph of graph.go and recorder.go. view.go replays
+// the counterexamples that it finds with a VIEW.
 package check
