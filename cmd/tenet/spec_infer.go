@@ -96,8 +96,10 @@ func (r *inferReport) write(w *strings.Builder, verbose bool) (code int) {
 	case r.Violation != nil:
 		r.Verdict = "violated"
 		fmt.Fprintf(w, "%s: not proved: the test on reachable states fails", r.Model)
-		if len(r.Constants) > 0 {
-			fmt.Fprintf(w, " with other constants that satisfy the ASSUMEs: %s", strings.Join(r.Constants, ", "))
+		separator := " with other constants that satisfy the ASSUMEs: "
+		for _, c := range r.Constants {
+			fmt.Fprintf(w, "%s%s = %s", separator, c.Name, c.Value)
+			separator = ", "
 		}
 		w.WriteString(".\n")
 		_ = check.Report(w, r.Violation) // a Builder does not fail

@@ -2,7 +2,6 @@ package lemmas
 
 import (
 	"context"
-	"slices"
 
 	"github.com/tenet-go/tenet/tla/eval"
 )
@@ -95,54 +94,5 @@ func (f *inference) start(in *instance, lemmas []*lemma) eval.State {
 			}
 		}
 	}
-	return in.states[in.random.IntN(len(in.states))]
-}
-
-// judge evaluates lemmas on the counterexamples that they have not seen.
-func (f *inference) judge(lemmas []*lemma) {
-	for _, l := range lemmas {
-		for _, c := range f.counterexamples[len(l.before):] {
-			l.before, l.after = append(l.before, c.in.holds(l, c.before)), append(l.after, c.in.holds(l, c.after))
-		}
-	}
-}
-
-// refutes reports whether a stored counterexample applies to some lemmas.
-func (f *inference) refutes(i int, lemmas []*lemma) bool {
-	return !slices.ContainsFunc(lemmas, func(l *lemma) bool { return !l.before[i] }) &&
-		(f.counterexamples[i].wrong || slices.ContainsFunc(lemmas, func(l *lemma) bool { return !l.after[i] }))
-}
-
-// survivors returns the largest subset of some lemmas that no stored
-// counterexample refutes (Flanagan and Leino, "Houdini", FME 2001). ok is false
-// if even the empty set is refuted.
-func (f *inference) survivors(lemmas []*lemma) (_ []*lemma, ok bool) {
-	for again := true; again; {
-		again = false
-		for i, c := range f.counterexamples {
-			if !f.refutes(i, lemmas) {
-				continue
-			}
-			if c.wrong {
-				return nil, false
-			}
-			lemmas, again = slices.DeleteFunc(slices.Clone(lemmas), func(l *lemma) bool { return !l.after[i] }), true
-		}
-	}
-	return lemmas, true
-}
-
-// minimal returns a subset of some lemmas, simplest first, that no stored
-// counterexample refutes, while one refutes each of its proper subsets.
-func (f *inference) minimal(lemmas []*lemma) []*lemma {
-	lemmas = slices.Clone(lemmas)
-	slices.SortStableFunc(lemmas, func(a, b *lemma) int { return a.cost() - b.cost() })
-	for _, dropped := range slices.Backward(slices.Clone(lemmas)) {
-		if i := slices.Index(lemmas, dropped); i >= 0 {
-			if rest, ok := f.survivors(slices.Delete(slices.Clone(lemmas), i, i+1)); ok {
-				lemmas = rest
-			}
-		}
-	}
-	return lemmas
+	return in.reachable()
 }

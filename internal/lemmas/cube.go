@@ -115,9 +115,11 @@ type lemma struct {
 	text, lines string
 	reads       eval.Variables
 	ready       [][]literal
-	// before and after say whether it holds in the two states of each
-	// counterexample. They are extended on demand.
-	before, after []bool
+	challenges  int
+	// before and after have a bit for each of the first judged counterexamples:
+	// whether the lemma holds in its first and in its second state.
+	before, after row
+	judged        int
 }
 
 // lineWidth is the length from which a lemma is written on several lines.

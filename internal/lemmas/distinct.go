@@ -41,7 +41,7 @@ func distinct(ctx context.Context, atoms []*atom, instances []*instance, shapes 
 		in.arrange(atoms)
 		columns[i] = make([]lanes, len(in.facts))
 		for lane := 0; lane < probes && ctx.Err() == nil; lane++ {
-			s, _ := in.mutated(shapes, in.states[in.random.IntN(len(in.states))], lane%4*3*len(shapes))
+			s, _ := in.mutated(shapes, in.reachable(), lane%4*3*len(shapes))
 			for _, f := range in.row(s).members() {
 				columns[i][f][lane>>6] |= 1 << (lane & 63)
 			}

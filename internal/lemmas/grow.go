@@ -2,12 +2,14 @@ package lemmas
 
 import (
 	"context"
-	"fmt"
+	"maps"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/config"
-	"github.com/tenet-go/tenet/tla/semantic"
+	"github.com/tenet-go/tenet/tla/datum"
 	"github.com/tenet-go/tenet/tla/smt"
 )
 
@@ -15,71 +17,71 @@ import (
 const maxInstances = 12
 
 // larger returns values for the constants of an instance: one more element for
-// each set of model values, and each number plus one, where the ASSUMEs allow.
-// Lemmas that hold only because a set is small are false there.
-func (f *inference) larger(in *instance) []config.Constant {
-	constants := in.model.Config.Constants
-	for i, c := range constants {
-		if o := f.model.Spec.Root.Lookup(c.Name.Text); o == nil || o.Kind != semantic.Constant || c.Value == nil || len(c.Args) > 0 {
+// each set of model values or numbers, and each number plus one, where the
+// ASSUMEs allow. Lemmas that hold only because a set is small are false there.
+func (f *inference) larger(in *instance) []smt.Assignment {
+	constants := in.constants
+	for _, c := range f.model.Spec.Root.Constants {
+		value := ""
+		if c.Arity > 0 || safely(func() { value = successor(in.value(newTerm(call, c.Name))) }) != nil || value == "" {
 			continue
 		}
-		value := *c.Value
-		switch {
-		case value.Kind == config.Number:
-			value.Number++
-		case value.Kind == config.Set && len(value.Elems) > 0 && value.Elems[0].Kind == config.Model:
-			name := fmt.Sprintf("%s_%d", c.Name.Text, len(value.Elems)+1)
-			if first := value.Elems[0].Text; len(first) > 2 && first[1] == '_' { // a typed model value
-				name = first[:2] + name
-			} else if len(c.Name.Text) == 1 {
-				name = "new" + name
-			}
-			value.Elems = append(slices.Clip(value.Elems), &config.Value{Kind: config.Model, Text: name})
-		default:
-			continue
-		}
-		grown := slices.Clone(constants)
-		if grown[i].Value = &value; f.instance(grown) != nil {
+		if grown := append(slices.Clip(constants), smt.Assignment{Name: c.Name, Value: value}); f.instance(grown) != nil {
 			constants = grown
 		}
 	}
 	return constants
 }
 
-// constantsOf returns the model's constants with the values that the prover has
-// chosen, as far as a configuration can express them.
-func (f *inference) constantsOf(assignments []smt.Assignment) []config.Constant {
-	constants := slices.Clone(f.model.Config.Constants)
-	for _, a := range assignments {
-		parsed, err := config.Parse("", []byte("CONSTANT "+a.Name+" = "+a.Value))
-		i := slices.IndexFunc(constants, func(c config.Constant) bool { return c.Name.Text == a.Name })
-		if err == nil && i >= 0 && len(parsed.Constants) == 1 {
-			constants[i] = parsed.Constants[0]
-		}
+// successor returns the next larger value of a constant, or "".
+func successor(d datum.Datum) string {
+	if d.IsInt() {
+		return datum.Int(d.Int() + 1).String()
 	}
-	return constants
+	if !d.IsSet() || !datum.IsFinite(d) || datum.IsLarge(d) || datum.IsEmpty(d) {
+		return ""
+	}
+	var texts []string
+	elements := datum.Elements(d)
+	for _, e := range elements {
+		texts = append(texts, e.String())
+	}
+	switch last := elements[len(elements)-1]; last.Kind() {
+	case datum.KindInt:
+		texts = append(texts, successor(last))
+	case datum.KindModel: // n3 is followed by n4
+		stem, n := strings.TrimRight(last.Text(), "0123456789"), len(texts)+1
+		for slices.Contains(texts, stem+strconv.Itoa(n)) {
+			n++
+		}
+		texts = append(texts, stem+strconv.Itoa(n))
+	default:
+		return ""
+	}
+	return "{" + strings.Join(texts, ", ") + "}"
 }
 
-// instance compiles the model with other constants. It returns nil unless they
-// satisfy the ASSUMEs.
-func (f *inference) instance(constants []config.Constant) *instance {
-	c := *f.model.Config
-	c.Constants, c.Symmetry = constants, nil
+// instance compiles the model with other values for some constants, as far as a
+// configuration can express them. It returns nil unless they satisfy the ASSUMEs.
+func (f *inference) instance(assignments []smt.Assignment) *instance {
+	c, values := *f.model.Config, map[string]string{}
+	c.Constants, c.Symmetry = slices.Clone(c.Constants), nil
+	for _, a := range assignments {
+		parsed, err := config.Parse("", []byte("CONSTANT "+a.Name+" = "+a.Value))
+		i := slices.IndexFunc(c.Constants, func(old config.Constant) bool { return old.Name.Text == a.Name })
+		if err == nil && i >= 0 && len(parsed.Constants) == 1 {
+			c.Constants[i], values[a.Name] = parsed.Constants[0], a.Value
+		}
+	}
 	m, err := tla.Compile(f.model.Spec, &c)
 	if err != nil {
 		return nil
 	}
 	in := newInstance(m, f.host)
-	for i, constant := range constants {
-		if old := f.model.Config.Constants[i].Value; constant.Value != nil && constant.Value != old {
-			text := ""
-			if safely(func() { text = constant.Value.Datum().String() }) != nil {
-				return nil
-			}
-			in.constants = append(in.constants, constant.Name.Text+" = "+text)
-		}
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		in.constants = append(in.constants, smt.Assignment{Name: name, Value: values[name]})
 	}
-	if holds, _ := in.assumed(); !holds {
+	if possibly, _ := in.assumed(); !possibly {
 		return nil
 	}
 	return in
@@ -100,7 +102,7 @@ func (in *instance) assumed() (possibly, surely bool) {
 
 // admit adds an instance, and returns it, or nil if it is of no use. If a
 // reachable state of it violates the model, the error is a *violation.
-func (f *inference) admit(ctx context.Context, constants []config.Constant) (*instance, error) {
+func (f *inference) admit(ctx context.Context, constants []smt.Assignment) (*instance, error) {
 	in := f.instance(constants)
 	if in == nil {
 		return nil, nil
@@ -118,11 +120,9 @@ func (f *inference) admit(ctx context.Context, constants []config.Constant) (*in
 	if total > 2*maxFacts {
 		return nil, nil
 	}
-	report, err := in.explore(ctx)
-	if _, surely := in.assumed(); report != nil && surely {
-		return nil, &violation{report, in.constants}
-	}
-	if report != nil || err != nil {
+	if wrong, ok := in.explore(ctx); wrong != nil {
+		return nil, f.violated(ctx, in, wrong)
+	} else if !ok {
 		return nil, context.Cause(ctx)
 	}
 	f.instances = append(f.instances, in)
@@ -131,4 +131,17 @@ func (f *inference) admit(ctx context.Context, constants []config.Constant) (*in
 		f.forget()
 	}
 	return in, nil
+}
+
+// violated returns the violation at the end of a path. It returns nil if an ASSUME
+// that the engine cannot evaluate may exclude constants that the user did not choose.
+func (f *inference) violated(ctx context.Context, in *instance, end *visit) error {
+	if _, surely := in.assumed(); !surely && in.constants != nil {
+		return nil
+	}
+	report, err := in.report(ctx, end)
+	if err != nil {
+		return err
+	}
+	return &violation{report, in.constants}
 }

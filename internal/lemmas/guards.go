@@ -116,6 +116,8 @@ func (v *vocabulary) predicate(t *term) {
 		v.add(t, written)
 		v.value(t.args[0])
 		v.predicate(t.args[1])
+	case t.is(infix, "=") && t.args[1].unfolded().form == function:
+		v.effect(t.args[0], t.args[1]) // a lemma speaks of points
 	default:
 		v.add(t, written)
 		v.value(t)

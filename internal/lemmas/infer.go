@@ -42,8 +42,8 @@ type Result struct {
 	Limit string `json:"limit,omitempty"`
 	// Violation is an error on a reachable state. Constants has the assignments
 	// with which it occurs, where they are not those of the model.
-	Violation *check.Result `json:"violation,omitempty"`
-	Constants []string      `json:"constants,omitempty"`
+	Violation *check.Result    `json:"violation,omitempty"`
+	Constants []smt.Assignment `json:"constants,omitempty"`
 
 	Atoms           int `json:"atoms"`
 	Instances       int `json:"instances"`
@@ -60,7 +60,7 @@ func (e *InputError) Error() string { return e.Message }
 // violation ends an inference that has found an error in the spec.
 type violation struct {
 	report    *check.Result
-	constants []string
+	constants []smt.Assignment
 }
 
 func (v *violation) Error() string { return v.report.Verdict.String() }
@@ -188,19 +188,13 @@ func (f *inference) prepare(ctx context.Context) error {
 	}
 	f.progress("sampling reachable states")
 	base := newInstance(f.model, f.host)
-	explore := base.explore
 	if possibly, _ := base.assumed(); !possibly {
-		explore = func(ctx context.Context) (*check.Result, error) { return base.report(ctx, nil) }
+		return f.violated(ctx, base, nil)
 	}
-	if report, err := explore(ctx); report != nil {
-		return &violation{report: report}
-	} else if err != nil {
-		return err
+	if wrong, ok := base.explore(ctx); !ok {
+		return f.violated(ctx, base, wrong)
 	}
-	y, err := newTyping(base, invariants)
-	if err != nil {
-		return err
-	}
+	y := newTyping(base, invariants)
 	atoms := collect(y, slices.Concat(invariants, others))
 	f.sorts, f.shapes, f.instances = y.sorts, y.variables, []*instance{base}
 	base.measure(f.sorts)
@@ -225,7 +219,7 @@ func (f *inference) tabulate(ctx context.Context, in *instance) {
 		if i%blockRows == 0 {
 			f.progress(fmt.Sprintf("evaluating %d atoms: %d of %d states", len(f.atoms), i, len(in.states)))
 		}
-		in.reached.add(in.row(in.states[i]))
+		in.reached.add(in.row(in.states[i].to))
 	}
 }
 
@@ -237,13 +231,17 @@ func (f *inference) search(ctx context.Context) error {
 		for _, in := range f.instances {
 			in.conceded = table{}
 		}
-		for f.strengthen(ctx, baseChains) {
+		for {
+			found, err := f.strengthen(ctx)
+			if err != nil {
+				return err
+			}
+			if !found {
+				break
+			}
 			if done, err := f.attempt(ctx); done || err != nil {
 				return err
 			}
-		}
-		if ctx.Err() != nil {
-			return context.Cause(ctx)
 		}
 	}
 	return limit(fmt.Sprintf("no inductive invariant was found among lemmas of up to %d literals", f.language.literals))

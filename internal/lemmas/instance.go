@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/datum"
 	"github.com/tenet-go/tenet/tla/eval"
+	"github.com/tenet-go/tenet/tla/smt"
 )
 
 // instance is a model of the spec with small constants.
@@ -16,13 +17,14 @@ type instance struct {
 	engine *eval.Evaluator
 	random *rand.Rand
 	// constants has the assignments in which it differs from the user's model.
-	constants []string
+	constants []smt.Assignment
 
 	compiled map[string]*eval.Expression
 	values   map[*term]datum.Datum
 
-	// states are reachable.
-	states []eval.State
+	// states are reachable. complete says that they are all within the constraints.
+	states   []*visit
+	complete bool
 	layout
 	// reached has the rows of states. conceded has rows that no invariant in the
 	// current language excludes, although they may be unreachable.

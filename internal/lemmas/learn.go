@@ -15,19 +15,57 @@ const (
 	maxLearned = 400
 	// concededSteps is the length of the walks from a conceded state.
 	concededSteps = 120
+	// A lemma is tested on so many walks of so many steps in each instance.
+	maxChallenges, challengeSteps = 3, 1000
 )
 
 // strengthen looks for lemmas in the current language to which sampling finds no
 // counterexample, and sets f.best to them. It reports whether there are some.
-func (f *inference) strengthen(ctx context.Context, chains int) bool {
+func (f *inference) strengthen(ctx context.Context) (bool, error) {
 	for f.learn(ctx) {
-		f.best = f.minimal(f.known)
+		best := f.minimal(f.known)
+		if refuted, err := f.challenge(ctx, best); err != nil {
+			return false, err
+		} else if refuted {
+			continue
+		}
+		f.best = best
 		f.progress(fmt.Sprintf("%d lemmas of up to %d literals, after %d counterexamples", len(f.best), f.language.literals, len(f.counterexamples)))
-		if !f.sample(ctx, f.best, chains) {
-			return ctx.Err() == nil
+		if !f.sample(ctx, f.best, baseChains) {
+			return true, context.Cause(ctx)
 		}
 	}
-	return false
+	return false, context.Cause(ctx)
+}
+
+// challenge looks for reachable states that violate some lemmas, and reports
+// whether it found one. A false lemma that the sample misses would draw more
+// false lemmas after it, to make it inductive.
+func (f *inference) challenge(ctx context.Context, lemmas []*lemma) (refuted bool, err error) {
+	lemmas = slices.DeleteFunc(slices.Clone(lemmas), func(l *lemma) bool { return l.challenges >= maxChallenges })
+	for _, in := range f.instances {
+		if in.complete || len(lemmas) == 0 {
+			continue
+		}
+		x := in.explorer()
+		x.walk(ctx, in.states, challengeSteps, func(v *visit) {
+			if !in.satisfies(lemmas, v.to, v.changed) {
+				in.reached.add(in.row(v.to))
+				in.states, refuted = append(in.states, v), true
+				lemmas = slices.DeleteFunc(lemmas, func(l *lemma) bool { return !in.holds(l, v.to) })
+			}
+		})
+		if x.wrong != nil {
+			if err := f.violated(ctx, in, x.wrong); err != nil {
+				return false, err
+			}
+		}
+	}
+	for _, l := range lemmas {
+		l.challenges++
+	}
+	f.forget()
+	return refuted, nil
 }
 
 // learn changes the known lemmas until no stored counterexample refutes them. It
@@ -35,17 +73,11 @@ func (f *inference) strengthen(ctx context.Context, chains int) bool {
 func (f *inference) learn(ctx context.Context) bool {
 	f.known = slices.DeleteFunc(f.known, func(l *lemma) bool { return f.rejected[l] || !l.usable() })
 	for f.learned < maxLearned && len(f.counterexamples) < maxStored && ctx.Err() == nil {
-		f.judge(f.known)
-		var open []int
-		for i := range f.counterexamples {
-			if len(open) < batch && f.refutes(i, f.known) {
-				open = append(open, i)
-			}
-		}
+		open := f.refuting(f.known)
 		if len(open) == 0 {
 			return true
 		}
-		if !f.exclude(ctx, open) {
+		if !f.exclude(ctx, open[:min(len(open), batch)]) {
 			return false
 		}
 	}
@@ -58,7 +90,7 @@ func (f *inference) exclude(ctx context.Context, open []int) bool {
 	searches := map[int]*exclusion{}
 	for literals := 1; literals <= f.language.literals; literals++ {
 		for _, i := range open {
-			if !f.refutes(i, f.known) {
+			if !slices.Contains(f.refuting(f.known), i) {
 				continue
 			}
 			c := f.counterexamples[i]
@@ -67,7 +99,6 @@ func (f *inference) exclude(ctx context.Context, open []int) bool {
 			}
 			if l := searches[i].best(ctx, literals); l != nil {
 				f.known, f.learned = append(f.known, l), f.learned+1
-				f.judge(f.known)
 			} else if literals == f.language.literals {
 				return f.concede(ctx, c)
 			}
@@ -84,11 +115,11 @@ func (f *inference) concede(ctx context.Context, c *counterexample) bool {
 		return false
 	}
 	x := c.in.explorer()
-	if x.walk(ctx, []*visit{{step: step{to: c.after}}}, concededSteps); x.wrong != nil {
+	if x.walk(ctx, []*visit{{step: step{to: c.after}}}, concededSteps, x.record); x.wrong != nil {
 		return false
 	}
-	for _, s := range x.states() {
-		c.in.conceded.add(c.in.row(s))
+	for _, v := range x.found {
+		c.in.conceded.add(c.in.row(v.to))
 	}
 	f.forget()
 	f.learned++

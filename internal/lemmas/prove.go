@@ -100,7 +100,7 @@ func (f *inference) study(ctx context.Context, proof *smt.Result) (bool, error) 
 		return false, nil
 	}
 	example := proof.Obligations[i].Counterexample
-	in, err := f.admit(ctx, f.constantsOf(example.Constants))
+	in, err := f.admit(ctx, example.Constants)
 	if in == nil {
 		return false, err
 	}

@@ -15,7 +15,9 @@ const (
 	keptInitial   = 300     // a uniform sample of those
 	breadthStates = 1500    // of the breadth-first search
 	walkSteps     = 6000    // of all random walks
-	walkLength    = 60
+	walkLength    = 30
+	// stepsPerUnit is the number of successors from which a step counts twice.
+	stepsPerUnit = 64
 )
 
 // visit is a state with a path to it.
@@ -29,14 +31,16 @@ type explorer struct {
 	*instance
 	seen  map[uint64]bool
 	found []*visit
+	work  int
 	// wrong ends a path that violates a formula of the model.
 	wrong *visit
 }
 
 func (in *instance) explorer() *explorer { return &explorer{instance: in, seen: map[uint64]bool{}} }
 
-// explore fills in.states. It returns the model checker's report if it meets an error.
-func (in *instance) explore(ctx context.Context) (*check.Result, error) {
+// explore fills in.states. It returns the path to an error if it meets one, and
+// whether it has found states and no error.
+func (in *instance) explore(ctx context.Context) (wrong *visit, ok bool) {
 	x := in.explorer()
 	initial := x.initial()
 	for _, v := range initial {
@@ -44,27 +48,22 @@ func (in *instance) explore(ctx context.Context) (*check.Result, error) {
 	}
 	i := 0
 	for ; i < len(x.found) && len(x.found) < breadthStates && x.wrong == nil && ctx.Err() == nil; i++ {
-		for _, v := range x.expand(x.found[i]) {
-			x.record(v)
+		for _, next := range x.expand(x.found[i]) {
+			if v := x.take(x.found[i], next); v != nil {
+				x.record(v)
+			}
 		}
 	}
-	if i < len(x.found) {
-		x.walk(ctx, initial, walkSteps)
+	if in.complete = i == len(x.found) && len(initial) < keptInitial; !in.complete {
+		x.walk(ctx, initial, walkSteps, x.record)
 	}
-	if x.wrong != nil || len(initial) == 0 {
-		return in.report(ctx, x.wrong)
-	}
-	in.states = x.states()
-	return nil, context.Cause(ctx)
+	in.states = x.found
+	in.random.Shuffle(len(x.found), func(i, j int) { x.found[i], x.found[j] = x.found[j], x.found[i] })
+	return x.wrong, x.wrong == nil && len(initial) > 0 && ctx.Err() == nil
 }
 
-func (x *explorer) states() (all []eval.State) {
-	for _, v := range x.found {
-		all = append(all, v.to)
-	}
-	x.random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-	return all
-}
+// reachable returns a random reachable state.
+func (in *instance) reachable() eval.State { return in.states[in.random.IntN(len(in.states))].to }
 
 func (x *explorer) initial() (kept []*visit) {
 	count := 0
@@ -93,52 +92,71 @@ func (x *explorer) record(v *visit) {
 	}
 }
 
-// expand returns the successors of a state within the model's constraints.
-func (x *explorer) expand(v *visit) (all []*visit) {
+// expand returns the successors of a state.
+func (x *explorer) expand(v *visit) []step {
 	steps, undefined := x.steps(v.to)
-	if undefined {
+	if x.work += 1 + len(steps)/stepsPerUnit; undefined {
 		x.wrong = v
 		return nil
 	}
-	for _, next := range steps {
-		if !x.allowed(v.to, next) {
-			x.wrong = &visit{next, v}
-			return nil
-		}
-		if x.bounded(next.to) && x.all(x.model.Program.ActionConstraints, v.to, next.to) {
-			all = append(all, &visit{next, v})
-		}
-	}
-	return all
+	return steps
 }
 
-// walk takes random steps. Each walk has its own weights for the actions, so
-// that some get far although a crash or an abort is always possible.
-func (x *explorer) walk(ctx context.Context, starts []*visit, steps int) {
+// take returns the state after a step, or nil if it is wrong or outside the
+// model's constraints.
+func (x *explorer) take(v *visit, next step) *visit {
+	if !x.allowed(v.to, next) {
+		x.wrong = &visit{next, v}
+		return nil
+	}
+	if !x.bounded(next.to) || !x.all(x.model.Program.ActionConstraints, v.to, next.to) {
+		return nil
+	}
+	return &visit{next, v}
+}
+
+// walk takes about so many random steps. Uniform walks rarely get far when a crash
+// or an abort is always possible. So each walk has its own weights for the
+// actions, favors rare ones, and often continues after an earlier step of one.
+func (x *explorer) walk(ctx context.Context, starts []*visit, steps int, arrive func(*visit)) {
 	weights := make([]float64, len(x.model.Program.Actions))
-	for steps > 0 && x.wrong == nil && ctx.Err() == nil {
+	after := make([][]*visit, len(weights))
+	for _, v := range starts {
+		after[v.action] = append(after[v.action], v)
+	}
+	for end := x.work + steps; x.work < end && x.wrong == nil && ctx.Err() == nil; {
 		for i := range weights {
-			weights[i] = 1 / float64(int(1)<<x.random.IntN(8))
+			weights[i] = 1 / float64((1+len(after[i]))<<x.random.IntN(8))
 		}
-		v := starts[x.random.IntN(len(starts))]
+		from := after[x.random.IntN(len(after))]
+		if len(from) == 0 || x.random.IntN(4) == 0 {
+			from = starts
+		}
+		v := from[x.random.IntN(len(from))]
 		for i := 0; v != nil && i < walkLength; i++ {
-			x.record(v)
-			v, steps = x.choose(x.expand(v), weights), steps-1
+			arrive(v)
+			all := x.expand(v)
+			if len(all) == 0 {
+				break
+			}
+			if v = x.take(v, x.choose(all, weights)); v != nil {
+				after[v.action] = append(after[v.action], v)
+			}
 		}
 	}
 }
 
-// choose returns a step, or nil if there is none. An action has its weight
-// however many steps it has.
-func (x *explorer) choose(all []*visit, weights []float64) (chosen *visit) {
+// choose returns one of some steps. An action has its weight however many steps
+// it has.
+func (x *explorer) choose(all []step, weights []float64) (chosen step) {
 	counts, sum := make([]float64, len(weights)), 0.0
-	for _, v := range all {
-		counts[v.action]++
+	for _, next := range all {
+		counts[next.action]++
 	}
-	for _, v := range all {
-		weight := weights[v.action] / counts[v.action]
+	for _, next := range all {
+		weight := weights[next.action] / counts[next.action]
 		if sum += weight; x.random.Float64()*sum < weight {
-			chosen = v
+			chosen = next
 		}
 	}
 	return chosen
@@ -166,6 +184,8 @@ func (in *instance) report(ctx context.Context, end *visit) (*check.Result, erro
 		return nil, errors.Join(err, context.Cause(ctx))
 	case result.Verdict != check.OK && result.Verdict != check.Undecided:
 		return result, nil
+	case end == nil && result.Verdict == check.Undecided:
+		return nil, &InputError{"the engine cannot enumerate the initial states: " + result.Limit}
 	case end == nil:
 		return nil, &InputError{"the model has no initial state: choose constants with which Init can be true"}
 	}

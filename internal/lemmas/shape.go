@@ -1,7 +1,6 @@
 package lemmas
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"unicode"
@@ -55,8 +54,8 @@ type typing struct {
 }
 
 // newTyping takes the shapes of the variables from conjuncts x \in S and
-// x \subseteq S of the invariants.
-func newTyping(base *instance, conjuncts []*term) (*typing, error) {
+// x \subseteq S of the invariants, or else from their reachable values.
+func newTyping(base *instance, conjuncts []*term) *typing {
 	m := base.model
 	y := &typing{base: base, byText: map[string]*sort{}, variables: make([]*shape, len(m.Program.Variables))}
 	for _, c := range m.Spec.Root.Constants {
@@ -76,11 +75,16 @@ func newTyping(base *instance, conjuncts []*term) (*typing, error) {
 			y.variables[i] = &shape{kind: sets, parts: []*shape{y.variables[i]}}
 		}
 	}
-	if i := slices.Index(y.variables, nil); i >= 0 {
-		return nil, &InputError{fmt.Sprintf(`the variable %[1]s has no type: add an invariant, such as TypeOK, with a conjunct %[1]s \in S or %[1]s \subseteq S`,
-			m.Program.Variables[i])}
+	for i := range y.variables {
+		if y.variables[i] == nil {
+			var values []datum.Datum
+			for _, s := range base.states {
+				values = append(values, s.to[i])
+			}
+			y.variables[i] = y.observed(values)
+		}
 	}
-	return y, nil
+	return y
 }
 
 // elements returns the shape of the elements of a set.
@@ -134,8 +138,8 @@ func (y *typing) members(s *shape) *shape {
 	case s.kind == sorted && s.sort.ofSets:
 		var all []datum.Datum
 		_ = safely(func() { all = datum.Elements(datum.UnionAll(y.base.value(s.sort.set))) }) // or else none
-		if i := slices.IndexFunc(y.sorts, func(o *sort) bool { return y.base.includes(o, all) }); i >= 0 {
-			return &shape{kind: sorted, sort: y.sorts[i]}
+		if members := y.sortOf(all); members != nil {
+			return &shape{kind: sorted, sort: members}
 		}
 	}
 	return &shape{}
@@ -181,10 +185,7 @@ func (y *typing) constant(set *term) *shape {
 		}
 		return &shape{}
 	}
-	all := func(is func(datum.Datum) bool) bool {
-		return len(elements) > 0 && !slices.ContainsFunc(elements, func(d datum.Datum) bool { return !is(d) })
-	}
-	s := &sort{id: len(y.sorts), set: set, letter: "i", ordered: all(datum.Datum.IsInt), ofSets: all(datum.Datum.IsSet)}
+	s := &sort{id: len(y.sorts), set: set, letter: "i", ordered: every(elements, datum.Datum.IsInt), ofSets: every(elements, datum.Datum.IsSet)}
 	if set.form == call && unicode.IsLetter(rune(set.op[0])) {
 		s.letter = strings.ToLower(set.op[:1])
 		// Request and Response become req and res.
