@@ -1,0 +1,154 @@
+// Command verifier proves that the Go code of a package follows the proved rules
+// of its protocol. docs/check/code-proofs.md describes the method.
+//
+//	go run -C internal/verifier . [flags] ./paxos
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/tenet-go/tenet/internal/verifier/symbolic"
+)
+
+// The exit codes.
+const (
+	proved    = 0
+	notProved = 1
+	badInput  = 2
+)
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	code := run(ctx, os.Args[1:], os.Stdout, os.Stderr)
+	stop()
+	os.Exit(code)
+}
+
+// command is a parsed command line.
+type command struct {
+	symbolic.Options
+	patch, script string
+	verbose       bool
+	packages      []string
+}
+
+func parse(args []string, stderr io.Writer) (c command, err error) {
+	flags := flag.NewFlagSet("verifier", flag.ContinueOnError)
+	flags.SetOutput(stderr)
+	pattern := func(into **regexp.Regexp) func(string) error {
+		return func(text string) (err error) {
+			*into, err = regexp.Compile(text)
+			return err
+		}
+	}
+	flags.Func("run", "prove only the theorems and contracts that match `regexp`", pattern(&c.Run))
+	flags.Func("case", "prove only the cases that match `regexp`", pattern(&c.Case))
+	flags.IntVar(&c.Failures, "failures", 1, "stop after `n` failures")
+	flags.IntVar(&c.Limit, "limit", symbolic.DefaultLimit, "the solver's limit for one obligation, in its `units` of work")
+	flags.StringVar(&c.patch, "patch", "", "prove the code as the patch in `file` would change it")
+	flags.StringVar(&c.script, "script", "", "write what the solver is asked to `file`")
+	flags.BoolVar(&c.verbose, "v", false, "list the cases, slow obligations and functions")
+	err = flags.Parse(args)
+	c.packages = flags.Args()
+	return c, err
+}
+
+func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	c, err := parse(args, stderr)
+	if err != nil {
+		return badInput
+	}
+	ok, err := c.run(ctx, stdout)
+	switch {
+	case err != nil:
+		fmt.Fprintln(stderr, "verifier:", err)
+		return badInput
+	case !ok:
+		return notProved
+	}
+	return proved
+}
+
+func (c command) run(ctx context.Context, out io.Writer) (ok bool, err error) {
+	source := symbolic.Source{}
+	if source.Dir, err = findRoot(); err != nil {
+		return false, err
+	}
+	source.Specs = os.DirFS(filepath.Join(source.Dir, "spec"))
+	if c.patch != "" {
+		if source.Overlay, err = patched(ctx, source.Dir, c.patch); err != nil {
+			return false, err
+		}
+	}
+	if c.Progress = out; c.verbose {
+		c.Details = out
+	}
+	if c.script != "" {
+		file, err := os.Create(c.script)
+		if err != nil {
+			return false, err
+		}
+		defer file.Close()
+		c.Script = file
+	}
+	ok = true
+	for _, source.Package = range c.packages {
+		program, err := symbolic.Load(ctx, source)
+		if err != nil {
+			return false, err
+		}
+		report, err := program.Prove(ctx, c.Options)
+		if err != nil {
+			return false, err
+		}
+		c.print(out, source.Package, report)
+		ok = ok && len(report.Failures) == 0
+	}
+	return ok, nil
+}
+
+// findRoot returns the checkout that the current directory is in.
+func findRoot() (string, error) {
+	dir, err := os.Getwd()
+	for ; err == nil; dir = filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, "internal", "proof")); err == nil {
+			return dir, nil
+		}
+		if dir == filepath.Dir(dir) {
+			err = errors.New("the current directory is not in a checkout of Tenet")
+		}
+	}
+	return "", err
+}
+
+func (c command) print(out io.Writer, name string, r *symbolic.Report) {
+	for _, f := range r.Failures {
+		fmt.Fprintf(out, "\n%v\n", f)
+	}
+	if len(r.Failures) > 0 {
+		return
+	}
+	fmt.Fprintf(out, "%s: proved %d theorems in %d cases: %d functions, %.0f paths, %d obligations, %d lines of proof\n",
+		name, r.Theorems, r.Cases, len(r.Functions()), r.Paths, r.Obligations, r.Lines())
+	list := func(title string, items []string) { fmt.Fprintf(out, "%s: %s\n", title, strings.Join(items, ", ")) }
+	if c.verbose {
+		list("functions", r.Functions())
+	}
+	list("rules applied", slices.Sorted(maps.Keys(r.Rules)))
+	list("invariants of the rules used", slices.Sorted(maps.Keys(r.Invariants)))
+	list("models of the standard library", slices.Sorted(maps.Keys(r.Models)))
+	for _, a := range r.Assumptions() {
+		fmt.Fprintln(out, "assumes:", a)
+	}
+}

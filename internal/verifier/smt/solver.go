@@ -1,0 +1,208 @@
+// Package smt asks Z3 whether formulas of package term are satisfiable.
+//
+// It turns quantified formulas into clauses, and chooses their triggers. Each
+// step preserves satisfiability, so an answer of Unsat is about the formulas
+// that were asserted.
+package smt
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/big"
+	"os/exec"
+	"strings"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/verifier/term"
+)
+
+// Answer is the result of a check.
+type Answer string
+
+// The answers. Saturated means that the solver has a model of all instances that
+// the triggers give; Unknown that it has reached its limit.
+const (
+	Unsat     Answer = "unsat"
+	Sat       Answer = "sat"
+	Saturated Answer = "saturated"
+	Unknown   Answer = "unknown"
+)
+
+// Quantifiers says how a solver treats quantified formulas.
+type Quantifiers int
+
+// The treatments, from the weakest to the strongest.
+const (
+	Ignore Quantifiers = iota
+	Triggers
+	Models // triggers, and model-based instantiation
+)
+
+// Options configure a solver.
+type Options struct {
+	Quantifiers Quantifiers
+	// Limit bounds a check in Z3's units of work, which do not depend on the
+	// machine or its load.
+	Limit int
+	// Timeout bounds it too, unless it is 0: Z3 does not count all of its work.
+	Timeout time.Duration
+	Seed    int
+	// Log receives the script, unless it is nil.
+	Log io.Writer
+}
+
+// ErrMissing means that Z3 is not installed.
+var ErrMissing = errors.New("z3 is not on the PATH; install it, for example with `apt-get install z3` or `brew install z3`")
+
+// Solver is a Z3 process. After an error, all checks answer Unknown, and Close
+// returns the error.
+type Solver struct {
+	options Options
+	cmd     *exec.Cmd
+	pipe    io.WriteCloser
+	in      *bufio.Writer
+	out     *bufio.Reader
+	err     error
+
+	defined map[any]string // what the solver has been told, and its name there
+	order   []any          // the keys of defined
+	scopes  []int          // len(order) at each Push
+	pending []*term.Term   // definitions that are yet to be asserted
+}
+
+// Start starts Z3.
+func Start(ctx context.Context, o Options) (*Solver, error) {
+	if _, err := exec.LookPath("z3"); err != nil {
+		return nil, ErrMissing
+	}
+	s := &Solver{options: o, cmd: exec.CommandContext(ctx, "z3", "-in", "-memory:4096"), defined: map[any]string{}}
+	var err error
+	if s.pipe, err = s.cmd.StdinPipe(); err != nil {
+		return nil, err
+	}
+	out, err := s.cmd.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	s.in, s.out = bufio.NewWriter(s.pipe), bufio.NewReader(out)
+	if o.Log != nil {
+		s.in = bufio.NewWriter(io.MultiWriter(s.pipe, o.Log))
+	}
+	s.send("(set-option :auto_config false)\n(set-option :smt.mbqi %t)", o.Quantifiers == Models)
+	s.send("(set-option :smt.random_seed %d)\n(set-option :smt.arith.solver 2)", o.Seed)
+	s.send("(set-option :smt.qi.eager_threshold 10)\n(set-option :smt.qi.lazy_threshold 20)")
+	s.Push() // selects the incremental solver
+	return s, s.cmd.Start()
+}
+
+// Close ends the process.
+func (s *Solver) Close() error {
+	s.ask("") // reads the errors of the last commands
+	return errors.Join(s.err, s.pipe.Close(), s.cmd.Wait())
+}
+
+func (s *Solver) send(format string, args ...any) { fmt.Fprintf(s.in, format+"\n", args...) }
+
+// ask sends a command and returns the response. An error in any earlier command
+// shows up here.
+func (s *Solver) ask(command string) string {
+	if s.err != nil {
+		return ""
+	}
+	s.send("%s\n(echo \"end\")", command)
+	s.err = s.in.Flush()
+	var response string
+	for s.err == nil {
+		var line string
+		if line, s.err = s.out.ReadString('\n'); strings.TrimSpace(line) == "end" {
+			break
+		}
+		response += line
+	}
+	if strings.Contains(response, "(error") {
+		s.err = fmt.Errorf("z3: %s", response)
+		return ""
+	}
+	return strings.TrimSpace(response)
+}
+
+// Push opens a scope, and returns what PopTo needs to close it.
+func (s *Solver) Push() int {
+	s.send("(push)")
+	s.scopes = append(s.scopes, len(s.order))
+	return len(s.scopes) - 1
+}
+
+// PopTo takes back what was asserted since a Push.
+func (s *Solver) PopTo(scope int) {
+	s.send("(pop %d)", len(s.scopes)-scope)
+	for _, key := range s.order[s.scopes[scope]:] {
+		delete(s.defined, key)
+	}
+	s.order, s.scopes = s.order[:s.scopes[scope]], s.scopes[:scope]
+}
+
+// define notes a key, and reports whether it is new.
+func (s *Solver) define(key any, name string) bool {
+	if _, known := s.defined[key]; known {
+		return false
+	}
+	s.defined[key], s.order = name, append(s.order, key)
+	return true
+}
+
+// Assert adds a formula. It holds for all values of its free variables.
+func (s *Solver) Assert(t *term.Term) {
+	s.pending = append(s.pending, term.Bind(t, term.Vars(t.Free)...))
+	for len(s.pending) > 0 {
+		next := s.pending[0]
+		s.pending = s.pending[1:]
+		s.assertClosed(next)
+	}
+}
+
+// Check reports whether the assertions are satisfiable.
+func (s *Solver) Check() Answer {
+	// The limit also counts for the other commands, so it is set only here.
+	s.send("(set-option :rlimit %d)\n(set-option :timeout %d)", s.options.Limit, s.options.Timeout.Milliseconds())
+	answer := Answer(s.ask("(check-sat)\n(set-option :rlimit 0)\n(set-option :timeout 0)"))
+	switch {
+	case answer == Sat || answer == Unsat:
+		return answer
+	case strings.Contains(s.ask("(get-info :reason-unknown)"), "incomplete"):
+		return Saturated
+	}
+	return Unknown
+}
+
+// Value returns the constant that t is in the model of the last check, which
+// answered Sat or Saturated. t has neither variables nor quantifiers.
+func (s *Solver) Value(t *term.Term) *term.Term {
+	t = t.Map(s.Value)
+	if t.Op != term.OpApply {
+		return t
+	}
+	var text string
+	if name, declared := s.defined[t.Func]; declared {
+		var args []string
+		for _, a := range t.Args {
+			args = append(args, number(a.Num))
+		}
+		text = s.ask(fmt.Sprintf("(eval %s :completion true)", call(name, args...)))
+	}
+	if t.Bool {
+		return term.Bool(text == "true")
+	}
+	n, ok := new(big.Int).SetString(strings.NewReplacer("(", "", ")", "", " ", "").Replace(text), 10)
+	if !ok || t.Range.Has(term.Big(n)) != term.True {
+		// The assertions say nothing about t.
+		n = new(big.Int)
+		if t.Range.Has(term.Big(n)) != term.True {
+			n = t.Range.Lo
+		}
+	}
+	return term.Big(n)
+}

@@ -1,0 +1,186 @@
+package symbolic
+
+import (
+	"go/types"
+	"reflect"
+	"slices"
+
+	"github.com/tenet-go/tenet/internal/verifier/term"
+)
+
+// A contract is a function that calls its target once. Where it is used, what comes
+// before that call is proved, and what comes after it is assumed. Where it is
+// proved, it is the other way round.
+
+// wrapping is a call of a function that stands in for another.
+type wrapping struct {
+	directive *directive
+	args      tuple
+	modifies  []area
+	result    value
+	// While the target of a contract is being proved, inside is set.
+	inside bool
+	start  mark
+}
+
+// wrap calls what stands in for a function.
+func (x *executor) wrap(d *directive, args tuple) value {
+	x.report.used[d] = true
+	w := &wrapping{directive: d, args: args}
+	if d.kind == "around" {
+		for _, p := range d.fn.Params[len(args):] {
+			v := x.lookup(p.Name(), p.Type())
+			if v == nil {
+				panic(refuse("%s needs a variable %s of type %s", d.fn.Name(), p.Name(), typeName(p.Type())))
+			}
+			args = append(slices.Clip(args), v)
+		}
+		x.inline(d.fn, args, nil, w)
+		return w.result
+	}
+	context := x.context
+	defer func() { x.context = context }()
+	x.context = "contract " + d.fn.Name() + ": "
+	x.inMode(false, func() { x.inline(d.fn, args, nil, w) })
+	return w.result
+}
+
+// wrapped is the call of the target in what stands in for it.
+func (x *executor) wrapped(w *wrapping, args tuple) value {
+	d := w.directive
+	if !reflect.DeepEqual(args, w.args) {
+		panic(refuse("%s must pass its arguments on unchanged", d.fn.Name()))
+	}
+	switch {
+	case d.kind == "around":
+		w.result = x.inline(d.target, args, nil, nil)
+	case w == x.proving:
+		before := x.rules
+		x.assuming, w.inside, w.start = false, true, x.mark()
+		w.result = x.execute(d.target, args, nil)
+		w.inside = false
+		x.needPlain(x.plain(resultType(d.target.Signature), w.result))
+		if !x.dead() && !sameRules(before, x.rules) {
+			panic(refuse("a function with a contract applies a rule"))
+		}
+	default:
+		w.result = x.abstract(w)
+		x.assuming = true
+	}
+	return w.result
+}
+
+// abstract has the effect of any function within the frame of a contract.
+func (x *executor) abstract(w *wrapping) value {
+	// The contract was proved for the arguments that unknown stands for.
+	for i, p := range w.directive.fn.Params {
+		if !x.plain(p.Type(), w.args[i]) {
+			x.separate(w, i)
+		}
+	}
+	x.reserve()
+	for _, a := range w.modifies {
+		s := x.fresh(a.leaf.name)
+		x.write(a, func(index *term.Term) value {
+			at := s
+			if !a.single() {
+				at.args = append(slices.Clip(s.args), index)
+			}
+			return x.unknown(a.leaf.typ, at)
+		})
+	}
+	return x.unknown(resultType(w.directive.target.Signature), x.fresh(w.directive.target.Name()))
+}
+
+// separate refuses a pointer to a field, such as &n.log, if another argument can
+// reach the object around it. The proof of the contract does not cover that alias.
+func (x *executor) separate(w *wrapping, argument int) {
+	c, _ := w.args[argument].(choice)
+	for _, o := range c {
+		inner, ok := o.kind.(*place)
+		if !ok {
+			panic(refuse("an interface with a pointer to a field is passed to a contract"))
+		}
+		for i, p := range w.directive.fn.Params {
+			if i != argument && x.overlaps(p.Type(), w.args[i], inner) {
+				panic(refuse("two arguments of the contract %s overlap", w.directive.fn.Name()))
+			}
+		}
+	}
+	if c == nil {
+		panic(refuse("a value with a pointer to a field is passed to a contract"))
+	}
+}
+
+// overlaps reports whether v, of type t, may reach a place that is larger than
+// inner and contains it, or a part of inner.
+func (x *executor) overlaps(t types.Type, v value, inner *place) bool {
+	touches := func(p *place) bool {
+		return p != inner && slices.ContainsFunc(p.leaves, func(leaf *place) bool { return slices.Contains(inner.leaves, leaf) })
+	}
+	if c, ok := v.(choice); ok && slices.ContainsFunc(c, func(o option) bool { p, ok := o.kind.(*place); return ok && touches(p) }) {
+		return true
+	}
+	seen := map[*place]bool{}
+	var reaches func(t types.Type) bool
+	reaches = func(t types.Type) bool {
+		switch t.Underlying().(type) {
+		case *types.Pointer, *types.Slice:
+			p := x.root(element(t))
+			if seen[p] {
+				return false
+			}
+			seen[p] = true
+			return touches(p) || reaches(p.typ)
+		}
+		all, _, _ := parts(t)
+		return slices.ContainsFunc(all, reaches)
+	}
+	return reaches(t)
+}
+
+// modifies implements proof.Modifies.
+func modifies(x *executor, c invocation) value {
+	f := x.frame
+	for f != nil && f.wrapping == nil {
+		f = f.caller
+	}
+	if f == nil {
+		panic(refuse("Modifies outside a contract"))
+	}
+	w := f.wrapping
+	for _, arg := range x.list(c.typ(0), c.args[0]) {
+		t, v := unbox(arg)
+		var areas []area
+		if s, ok := v.(slice); ok {
+			for _, leaf := range x.root(element(t)).leaves {
+				areas = append(areas, area{leaf, s.ref, s.offset, term.Add(s.offset, s.cap), term.True})
+			}
+		} else {
+			for _, at := range x.targets(v) {
+				areas = append(areas, at.areas(element(t))...)
+			}
+		}
+		for _, a := range areas {
+			a.when = term.And(a.when, x.condition())
+			w.modifies = append(w.modifies, a)
+		}
+	}
+	return tuple{}
+}
+
+// checkFrame demands that the contract that is being proved allows a write.
+func (x *executor) checkFrame(a area, plain bool) {
+	w := x.proving
+	if w == nil || !w.inside || w.start.since(a.ref) == term.True {
+		return
+	}
+	x.needPlain(plain)
+	allowed := term.Or(term.Not(a.when), w.start.since(a.ref), term.Le(a.to, a.from))
+	for _, m := range w.modifies {
+		if m.leaf == a.leaf {
+			allowed = term.Or(allowed, term.And(m.when, term.Eq(a.ref, m.ref), term.Le(m.from, a.from), term.Le(a.to, m.to)))
+		}
+	}
+	x.demand("Modifies of "+w.directive.fn.Name()+" lists "+a.leaf.name, allowed)
+}

@@ -1,0 +1,230 @@
+// Package symbolic proves theorems about Go code: it executes their SSA form for
+// arbitrary arguments, and has a solver check each obligation on the way.
+//
+// Branches are merged where they meet, calls are inlined or replaced by proved
+// contracts, and loops are executed by induction. A construct that the package does
+// not know becomes the obligation that it is unreachable.
+package symbolic
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/constant"
+	"go/token"
+	"go/types"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/packages"
+	"golang.org/x/tools/go/ssa"
+	"golang.org/x/tools/go/ssa/ssautil"
+
+	"github.com/tenet-go/tenet/internal/proof"
+	"github.com/tenet-go/tenet/internal/verifier/rules"
+)
+
+// Source says which package to load.
+type Source struct {
+	// Dir is the root of the module, and Package a pattern such as ./paxos.
+	Dir, Package string
+	// Overlay replaces Go files, by absolute path.
+	Overlay map[string][]byte
+	// Specs is the directory spec.
+	Specs fs.FS
+}
+
+// Program is a package with its proofs.
+type Program struct {
+	source     Source
+	ssa        *ssa.Program
+	root       *packages.Package
+	rules      *rules.Module
+	declared   proof.Rules
+	directives []*directive
+	functions  map[*ssa.Function]*function
+	assigned   map[*ssa.Global]bool // other than by their initializers
+	proofFiles map[string]*ast.File
+}
+
+// Load reads a package, with the build tag "proof".
+func Load(ctx context.Context, s Source) (*Program, error) {
+	all, root, err := loadPackages(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	p := &Program{source: s, root: root, functions: map[*ssa.Function]*function{}, assigned: map[*ssa.Global]bool{}, proofFiles: map[string]*ast.File{}}
+	p.ssa, _ = ssautil.Packages(all, ssa.InstantiateGenerics|ssa.GlobalDebug)
+	p.ssa.Build()
+	for fn := range ssautil.AllFunctions(p.ssa) {
+		p.noteAssignments(fn)
+	}
+	for _, pkg := range all {
+		for _, file := range pkg.Syntax {
+			if len(file.Comments) > 0 && file.Comments[0].List[0].Text == "//go:build proof" {
+				p.proofFiles[p.ssa.Fset.File(file.Pos()).Name()] = file
+				err = errors.Join(err, p.readDirectives(pkg, file))
+			}
+		}
+	}
+	return p, errors.Join(err, p.readRules())
+}
+
+// loadPackages returns the source of the package and of what it imports, except
+// for most of the standard library.
+func loadPackages(ctx context.Context, s Source) (all []*packages.Package, root *packages.Package, err error) {
+	config := &packages.Config{
+		Context: ctx, Dir: s.Dir, BuildFlags: []string{"-tags=proof"}, Env: append(os.Environ(), "GOWORK=off"),
+		Mode: packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedModule, Overlay: s.Overlay,
+	}
+	roots, err := packages.Load(config, s.Package)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(roots) != 1 {
+		return nil, nil, fmt.Errorf("%s matches %d packages, expected one", s.Package, len(roots))
+	}
+	paths := []string{s.Package}
+	for pkg := range packages.Postorder(roots) {
+		if pkg.Module != nil || pkg.PkgPath == "slices" || pkg.PkgPath == "cmp" {
+			paths = append(paths, pkg.PkgPath)
+		}
+	}
+	config.Mode = packages.LoadSyntax
+	if all, err = packages.Load(config, paths...); err != nil {
+		return nil, nil, err
+	}
+	slices.SortFunc(all, func(a, b *packages.Package) int { return strings.Compare(a.PkgPath, b.PkgPath) })
+	for _, pkg := range all {
+		for _, e := range pkg.Errors {
+			err = errors.Join(err, e)
+		}
+		if pkg.ID == roots[0].ID {
+			root = pkg
+		}
+	}
+	return all, root, err
+}
+
+func (p *Program) noteAssignments(fn *ssa.Function) {
+	if fn.Synthetic != "" && fn.Name() == "init" {
+		return
+	}
+	for _, b := range fn.Blocks {
+		for _, instr := range b.Instrs {
+			if store, ok := instr.(*ssa.Store); ok {
+				if g, ok := base(store.Addr).(*ssa.Global); ok {
+					p.assigned[g] = true
+				}
+			}
+		}
+	}
+}
+
+// readRules loads what the package's variable of type proof.Rules names.
+func (p *Program) readRules() (err error) {
+	for _, init := range p.root.TypesInfo.InitOrder {
+		literal, ok := init.Rhs.(*ast.CompositeLit)
+		if !ok || !isVocabulary(init.Lhs[0].Type(), "Rules") {
+			continue
+		}
+		fields := map[string]string{}
+		for _, e := range literal.Elts {
+			field, ok := e.(*ast.KeyValueExpr)
+			if !ok || p.root.TypesInfo.Types[field.Value].Value == nil {
+				return fmt.Errorf("%s: expected the name of a field and a constant", p.position(e.Pos()))
+			}
+			fields[types.ExprString(field.Key)] = constant.StringVal(p.root.TypesInfo.Types[field.Value].Value)
+		}
+		p.declared = proof.Rules{Config: fields["Config"], Constants: fields["Constants"], Definitions: fields["Definitions"]}
+		p.rules, err = rules.Load(p.source.Specs, p.declared)
+	}
+	return err
+}
+
+// position returns a file and a line.
+func (p *Program) position(pos token.Pos) string {
+	at := p.ssa.Fset.Position(pos)
+	name, err := filepath.Rel(p.source.Dir, at.Filename)
+	if err != nil || !filepath.IsLocal(name) {
+		name = filepath.Join(filepath.Base(filepath.Dir(at.Filename)), filepath.Base(at.Filename))
+	}
+	return fmt.Sprintf("%s:%d", filepath.ToSlash(name), at.Line)
+}
+
+// line returns the source text at a position.
+func (p *Program) line(pos token.Pos) string {
+	at := p.ssa.Fset.Position(pos)
+	text, patched := p.source.Overlay[at.Filename]
+	if !patched {
+		text, _ = os.ReadFile(at.Filename) // only for messages
+	}
+	if lines := strings.Split(string(text), "\n"); at.Line > 0 && at.Line <= len(lines) {
+		return strings.TrimSpace(lines[at.Line-1])
+	}
+	return ""
+}
+
+// function is a function with what the directives say about it.
+type function struct {
+	*ssa.Function
+	*flow      // nil without source
+	name       string
+	path       string // the package's path, the receiver's type, and the name
+	proof      bool   // it is part of a proof
+	wraps      bool
+	splitIn    []*ssa.Function // theorems
+	invariants []*directive
+	wrapper    *directive
+}
+
+func (f *function) splits(theorem *ssa.Function) bool { return slices.Contains(f.splitIn, theorem) }
+
+func (p *Program) function(fn *ssa.Function) *function {
+	if f := p.functions[fn]; f != nil {
+		return f
+	}
+	f := &function{Function: fn, name: shortName(fn, p.root.Types)}
+	f.path = strings.NewReplacer("(", "", ")", "", "*", "").Replace(withoutTypeArguments(fn.String()))
+	f.proof = p.proofFiles[p.ssa.Fset.Position(fn.Pos()).Filename] != nil || strings.HasPrefix(f.path, vocabularyPath+".")
+	if len(fn.Blocks) > 0 {
+		f.flow = newFlow(fn)
+	}
+	for _, d := range p.directives {
+		switch {
+		case d.target == fn:
+			f.wrapper = d
+		case d.name != shortName(fn, d.fn.Pkg.Pkg):
+		case d.kind == "wraps":
+			f.wraps = true
+		case d.kind == "split":
+			f.splitIn = append(f.splitIn, d.fn)
+		case d.kind == "loop":
+			f.invariants = append(f.invariants, d)
+		}
+	}
+	p.functions[fn] = f
+	return f
+}
+
+var (
+	typeArguments = regexp.MustCompile(`\[[^\[\]]*\]`)
+	directories   = regexp.MustCompile(`[\w./-]*/`)
+)
+
+func withoutTypeArguments(name string) string {
+	for typeArguments.MatchString(name) {
+		name = typeArguments.ReplaceAllString(name, "")
+	}
+	return name
+}
+
+// shortName returns what the directives of a package call a function.
+func shortName(fn *ssa.Function, from *types.Package) string {
+	return directories.ReplaceAllString(withoutTypeArguments(fn.RelString(from)), "")
+}

@@ -1,0 +1,226 @@
+package symbolic
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"go/token"
+	"io"
+	"regexp"
+	"strings"
+	"time"
+
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/tenet-go/tenet/internal/verifier/smt"
+	"github.com/tenet-go/tenet/internal/verifier/term"
+)
+
+// Options configure a proof.
+type Options struct {
+	// Run selects theorems and contracts by name, and Case their cases. If either is
+	// set, the checks of the whole proof are left out.
+	Run, Case *regexp.Regexp
+	// Failures is the number of failures after which the proof stops.
+	Failures int
+	// Limit is the solver's limit for one obligation. See smt.Options.
+	Limit int
+	// Progress gets a line for each theorem, Details one for each case and each slow
+	// obligation, and Script what the solver is asked. Each may be nil.
+	Progress, Details, Script io.Writer
+}
+
+// DefaultLimit is some seconds of work.
+const DefaultLimit = 20_000_000
+
+// The timeouts of an obligation's first and second attempt. A proof that needs the
+// second may fail on a loaded machine; Details lists such obligations.
+const (
+	timeout      = time.Minute
+	retryTimeout = 5 * time.Second
+)
+
+// pruneLimit is for questions whose answer only makes formulas smaller.
+const pruneLimit = 500_000
+
+func logf(w io.Writer, format string, args ...any) {
+	if w != nil {
+		fmt.Fprintf(w, format+"\n", args...)
+	}
+}
+
+// prover proves the theorems of one package.
+type prover struct {
+	*Report
+	Options
+	ctx            context.Context
+	pruner, solver *smt.Solver
+}
+
+// Prove proves the package's theorems and all contracts.
+func (p *Program) Prove(ctx context.Context, o Options) (*Report, error) {
+	pr := &prover{Report: newReport(p), Options: o, ctx: ctx}
+	for _, d := range p.directives {
+		isTheorem := d.kind == "theorem" && d.fn.Pkg.Pkg == p.root.Types
+		if !isTheorem && d.kind != "contract" || o.Run != nil && !o.Run.MatchString(d.fn.Name()) {
+			continue
+		}
+		if err := pr.theorem(d); err != nil || pr.enough() {
+			return pr.Report, err
+		}
+	}
+	if pr.Theorems == 0 {
+		return nil, fmt.Errorf("%s has no such theorem; see docs/check/code-proofs.md", p.source.Package)
+	}
+	if o.Run == nil && o.Case == nil {
+		pr.finish()
+	}
+	return pr.Report, nil
+}
+
+func (pr *prover) enough() bool { return len(pr.Report.Failures) >= max(pr.Options.Failures, 1) }
+
+func (pr *prover) theorem(d *directive) error {
+	began, before, failures := time.Now(), pr.Counts, len(pr.Report.Failures)
+	pr.Theorems++
+	pr.Report.theorem = d.fn
+	end := site{d.fn.Pos(), "the end of " + d.fn.Name()}
+	pr.reached[end] = false
+	for scripts := [][]int{nil}; len(scripts) > 0 && !pr.enough(); {
+		others, err := pr.oneCase(d, scripts[len(scripts)-1], end)
+		if err = errors.Join(pr.ctx.Err(), err); err != nil {
+			return err
+		}
+		scripts = append(scripts[:len(scripts)-1], others...)
+	}
+	verdict := "ok  "
+	switch {
+	case len(pr.Report.Failures) > failures:
+		verdict = "FAIL"
+	case !pr.reached[end] && pr.Case == nil:
+		verdict = "FAIL"
+		pr.Report.Failures = append(pr.Report.Failures, Failure{Theorem: d.fn.Name(), Name: "the hypotheses contradict each other"})
+	}
+	logf(pr.Progress, "%s %-28s %3d cases %5d obligations %5d queries %6.1f s",
+		verdict, d.fn.Name(), pr.Cases-before.Cases, pr.Obligations-before.Obligations, pr.Queries-before.Queries, time.Since(began).Seconds())
+	return nil
+}
+
+// oneCase executes and proves a case, and returns the scripts of further ones.
+func (pr *prover) oneCase(d *directive, script []int, end site) (others [][]int, err error) {
+	began := time.Now()
+	term.Reset()
+	if pr.pruner, err = smt.Start(pr.ctx, smt.Options{Quantifiers: smt.Ignore, Limit: pruneLimit}); err != nil {
+		return nil, err
+	}
+	x := pr.newExecutor(script)
+	args := x.theorem(d)
+	if !x.dead() {
+		x.events = append(x.events, &event{kind: witness, formula: term.True, name: end.name, stack: []token.Pos{end.position}})
+	}
+	label, executed := strings.Join(x.label, "; "), time.Since(began)
+	if err := pr.pruner.Close(); err != nil || pr.Case != nil && !pr.Case.MatchString(label) {
+		return x.others, err
+	}
+	pr.Cases++
+	err = pr.discharge(x, label, args)
+	logf(pr.Details, "     case %q: %d events, executed in %.1f s, solved in %.1f s", label, len(x.events), executed.Seconds(), (time.Since(began) - executed).Seconds())
+	return x.others, err
+}
+
+func (pr *prover) newExecutor(script []int) *executor {
+	return &executor{
+		program: pr.program, report: pr.Report, pruner: pr.pruner, script: script, next: power(64),
+		start: map[*place]*history{}, globals: map[*ssa.Global]*place{}, origins: map[*term.Term][]*term.Term{}, possible: map[*term.Term]bool{},
+		known: knowledge{map[*term.Term][]*event{}, map[*term.Term][]*term.Term{}}, searches: map[[3]*term.Term]*term.Term{},
+	}
+}
+
+// theorem executes a theorem or a contract, and returns its arguments.
+func (x *executor) theorem(d *directive) (args tuple) {
+	x.frame = &frame{fn: x.program.function(d.fn)}
+	for _, p := range d.fn.Params {
+		args = append(args, x.unknown(p.Type(), x.fresh(p.Name())))
+	}
+	if d.kind == "contract" {
+		x.proving, x.assuming = &wrapping{directive: d, args: args}, true
+	}
+	x.attempt(func() value {
+		x.beginRules()
+		return x.inline(d.fn, args, nil, x.proving)
+	})
+	return args
+}
+
+// discharge asks the solver about the events in order.
+func (pr *prover) discharge(x *executor, label string, args tuple) (err error) {
+	if pr.solver, err = smt.Start(pr.ctx, smt.Options{Quantifiers: smt.Triggers, Limit: pr.Limit, Timeout: timeout, Log: pr.Script}); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, pr.solver.Close()) }()
+	for i, e := range x.events {
+		switch {
+		case pr.enough() || err != nil:
+			return err
+		case e.kind == fact:
+			pr.solver.Assert(e.formula)
+		case e.kind == witness:
+			if s := (site{e.stack[0], e.name}); !pr.reached[s] {
+				pr.reached[s] = check(pr.solver, e.formula) != smt.Unsat
+			}
+		case e.kind == goal && (i >= x.proved || pr.Case != nil):
+			err = pr.goal(x, i, label, args)
+		}
+	}
+	return err
+}
+
+func check(s *smt.Solver, formula *term.Term) smt.Answer {
+	defer s.PopTo(s.Push())
+	s.Assert(formula)
+	return s.Check()
+}
+
+// goal proves event i. If the triggers do not suffice, a new solver tries harder.
+func (pr *prover) goal(x *executor, i int, label string, args tuple) (err error) {
+	e, began := x.events[i], time.Now()
+	pr.Queries++
+	first := check(pr.solver, term.Not(e.formula))
+	answer := first
+	if answer != smt.Unsat && answer != smt.Sat {
+		s, err := pr.restart(x.events[:i], smt.Models)
+		if err != nil {
+			return err
+		}
+		answer = check(s, term.Not(e.formula))
+		if err := s.Close(); err != nil {
+			return err
+		}
+	}
+	if took := time.Since(began); took > time.Second/2 || first != answer {
+		logf(pr.Details, "     %.1f s, %s, then %s: %s at %s", took.Seconds(), first, answer, e.name, pr.program.position(e.stack[0]))
+	}
+	if answer == smt.Unsat {
+		return nil
+	}
+	f := Failure{Theorem: pr.Report.theorem.Name(), Case: label, Name: e.name, Stack: pr.program.describe(e.stack...)}
+	f.Answer = map[bool]string{true: "refuted", false: "not proved: " + string(first)}[answer == smt.Sat]
+	if first != smt.Unknown {
+		f.Example = x.example(pr.solver, x.events[:i+1], args)
+	}
+	pr.Report.Failures = append(pr.Report.Failures, f)
+	return nil
+}
+
+func (pr *prover) restart(events []*event, q smt.Quantifiers) (*smt.Solver, error) {
+	s, err := smt.Start(pr.ctx, smt.Options{Quantifiers: q, Limit: pr.Limit, Timeout: retryTimeout, Seed: 1})
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range events {
+		if e.kind == fact {
+			s.Assert(e.formula)
+		}
+	}
+	return s, nil
+}

@@ -1,0 +1,172 @@
+package symbolic
+
+import (
+	"fmt"
+	"go/token"
+	"maps"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/ssa"
+)
+
+// Counts measure a proof.
+type Counts struct {
+	Theorems, Cases int
+	// Obligations includes those that need no solver, and Queries does not.
+	Obligations, Queries int
+	// Paths counts the paths through the production code that the theorems call,
+	// with one iteration for each loop. Not all of them are feasible.
+	Paths float64
+}
+
+// Report is the result of proving a package.
+type Report struct {
+	Counts
+	Failures []Failure
+	// Assumed has the texts of proof.Assume, Models the trusted models of the standard
+	// library, Invariants those of proof.Use, and Rules those of proof.Rule.
+	Assumed, Models, Invariants, Rules map[string]bool
+
+	program    *Program
+	theorem    *ssa.Function // the current one
+	blocks     map[*function]map[*ssa.BasicBlock]bool
+	used       map[*directive]bool
+	unbound    map[*directive]string
+	hypotheses map[hypothesis]bool // whether it was proved anywhere
+	reached    map[site]bool
+}
+
+// hypothesis is a call of proof.Assert.
+type hypothesis struct {
+	position token.Pos
+	name     string
+}
+
+// site is a point that must be reachable.
+type site = hypothesis
+
+// Failure is an obligation that was not proved.
+type Failure struct {
+	Theorem, Case, Name string
+	// Answer is that of the solver, if it was asked.
+	Answer string
+	// Stack has positions with their source, innermost first.
+	Stack   []string
+	Example *Example
+}
+
+func (f Failure) String() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "FAIL %s: %s", f.Theorem, f.Name)
+	if f.Answer != "" {
+		fmt.Fprintf(&b, " (%s)", f.Answer)
+	}
+	if f.Case != "" {
+		fmt.Fprintf(&b, "\n  case: %s", f.Case)
+	}
+	for _, at := range f.Stack {
+		fmt.Fprintf(&b, "\n  at %s", at)
+	}
+	if f.Example != nil {
+		fmt.Fprintf(&b, "\n%s", f.Example)
+	}
+	return b.String()
+}
+
+func newReport(p *Program) *Report {
+	return &Report{
+		Assumed: map[string]bool{}, Models: map[string]bool{}, Invariants: map[string]bool{}, Rules: map[string]bool{},
+		program: p, blocks: map[*function]map[*ssa.BasicBlock]bool{}, used: map[*directive]bool{}, unbound: map[*directive]string{},
+		hypotheses: map[hypothesis]bool{}, reached: map[site]bool{},
+	}
+}
+
+func (r *Report) cover(f *function, b *ssa.BasicBlock) {
+	if f.proof || f.Syntax() == nil || !strings.Contains(f.path, "/") {
+		return
+	}
+	if r.blocks[f] == nil {
+		r.blocks[f] = map[*ssa.BasicBlock]bool{}
+	}
+	r.blocks[f][b] = true
+}
+
+// Functions returns the production functions that were executed.
+func (r *Report) Functions() []string {
+	names := map[string]bool{}
+	for f := range r.blocks {
+		names[f.name] = true
+	}
+	return slices.Sorted(maps.Keys(names))
+}
+
+// Lines counts the lines of the package's proof files, without comments and empty
+// lines.
+func (r *Report) Lines() (n int) {
+	for _, file := range r.program.root.Syntax {
+		in := r.program.ssa.Fset.File(file.Pos())
+		if r.program.proofFiles[in.Name()] == nil {
+			continue
+		}
+		for i := range in.LineCount() {
+			if line := r.program.line(in.LineStart(i + 1)); line != "" && !strings.HasPrefix(line, "//") {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+// Assumptions returns all that the package's proof takes for granted, beyond what
+// every proof does.
+func (r *Report) Assumptions() (all []string) {
+	all = slices.Collect(maps.Keys(r.Assumed))
+	for h, proved := range r.hypotheses {
+		if !proved {
+			all = append(all, h.name)
+		}
+	}
+	for d := range r.used {
+		if d.kind == "trusted" {
+			all = append(all, fmt.Sprintf("assumed contract of `%s`: %s", d.name, d.reason))
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// finish adds the failures that only all theorems together show.
+func (r *Report) finish() {
+	p := r.program
+	for _, d := range p.directives {
+		if d.kind != "loop" || r.used[d] || d.fn.Pkg.Pkg != p.root.Types {
+			continue
+		}
+		why := r.unbound[d]
+		if why == "" {
+			why = "no theorem reaches such a loop"
+		}
+		r.Failures = append(r.Failures, Failure{
+			Theorem: d.fn.Name(), Stack: p.describe(d.fn.Pos()),
+			Name: fmt.Sprintf("update or remove this invariant of loop %d of %s: %s", d.loop, d.name, why),
+		})
+	}
+	if len(r.Failures) > 0 {
+		return // a false obligation makes what follows it unreachable
+	}
+	for _, s := range slices.SortedFunc(maps.Keys(r.reached), func(a, b site) int { return int(a.position - b.position) }) {
+		if !r.reached[s] {
+			r.Failures = append(r.Failures, Failure{Theorem: "vacuity", Name: s.name + " is unreachable", Stack: p.describe(s.position)})
+		}
+	}
+}
+
+func (p *Program) describe(stack ...token.Pos) (lines []string) {
+	for _, pos := range stack {
+		if pos.IsValid() {
+			lines = append(lines, p.position(pos)+": "+p.line(pos))
+		}
+	}
+	return lines
+}

@@ -1,0 +1,212 @@
+// Package term builds formulas of first-order logic with integers and
+// uninterpreted functions. Terms are simplified and interned, so equal pointers
+// mean equal terms. The table is global: the package is for one goroutine.
+package term
+
+import (
+	"encoding/binary"
+	"fmt"
+	"math/big"
+	"strings"
+)
+
+// Op is the kind of a term.
+type Op uint8
+
+// The kinds. The others are written with these: false is Not(And()).
+const (
+	OpSum    Op = iota // Num plus the sum of Coefs[i] * Args[i]
+	OpVar              // the bound variable of Level, an integer
+	OpApply            // Func(Args...)
+	OpMul              // Args[0] * Args[1]
+	OpDiv              // Args[0] / Num, rounded down
+	OpIte              // if Args[0] then Args[1] else Args[2]
+	OpZero             // Args[0] = 0
+	OpAtMost           // Args[0] <= 0
+	OpNot
+	OpAnd
+	OpForall // binds the variable of Level in Args[0]
+)
+
+// Term is an integer or a formula. It is immutable.
+type Term struct {
+	ID    int
+	Op    Op
+	Args  []*Term
+	Coefs []*big.Int
+	Num   *big.Int
+	Func  *Func
+	Level int
+
+	Bool       bool
+	Range      Range  // of an integer
+	Free       uint64 // the levels of its free variables
+	Quantified bool   // it has a quantifier
+	Newest     int    // the highest Func.Serial in it
+}
+
+// Range is an interval with both ends. A nil end is unbounded.
+type Range struct{ Lo, Hi *big.Int }
+
+// Func is an uninterpreted function from integers.
+type Func struct {
+	Name   string
+	Serial int
+	Bool   bool
+	Range  Range
+	// Blockwise says that a result is at most the BlockEnd of the first argument.
+	Blockwise bool
+	// Skolem says that the function names the witness of a quantifier.
+	Skolem bool
+	// Axiom, if set, returns a fact about an application.
+	Axiom func(application *Term) *Term
+}
+
+// The truth values.
+var (
+	True  = &Term{ID: 0, Op: OpAnd, Bool: true}
+	False = &Term{ID: 1, Op: OpNot, Bool: true, Args: []*Term{True}}
+)
+
+type table struct {
+	terms   map[string]*Term
+	funcs   map[string]*Func
+	strings map[string]int64
+	texts   []string
+	serial  int
+	depth   int
+}
+
+var all table
+
+func init() { Reset() }
+
+// Reset forgets all terms, so that a problem does not depend on earlier ones.
+func Reset() {
+	all = table{terms: map[string]*Term{}, funcs: map[string]*Func{}, strings: map[string]int64{"": 0}, texts: []string{""}}
+}
+
+// Serial returns the serial number of the newest function that Fresh has made.
+func Serial() int { return all.serial }
+
+// Fresh returns a new function like f.
+func Fresh(f Func) *Func {
+	all.serial++
+	f.Name, f.Serial = fmt.Sprintf("%s!%d", f.Name, all.serial), all.serial
+	return &f
+}
+
+// Declare returns the function with the name of f, which is f at the first call.
+func Declare(f Func) *Func {
+	if all.funcs[f.Name] == nil {
+		all.funcs[f.Name] = &f
+	}
+	return all.funcs[f.Name]
+}
+
+// Apply returns f(args...).
+func (f *Func) Apply(args ...*Term) *Term {
+	t := Term{Op: OpApply, Func: f, Args: args, Bool: f.Bool, Range: f.Range, Newest: f.Serial}
+	if f.Blockwise && args[0].Range.Hi != nil {
+		t.Range.Hi = BlockEnd(args[0].Range.Hi)
+	}
+	return intern(t)
+}
+
+// BlockEnd returns the last number in n's aligned block of 2^64 numbers.
+func BlockEnd(n *big.Int) *big.Int { return new(big.Int).Or(n, new(big.Int).SetUint64(1<<64-1)) }
+
+// String returns the number that stands for a string. That of "" is 0.
+func String(s string) *Term {
+	if _, known := all.strings[s]; !known {
+		all.strings[s] = int64(len(all.texts))
+		all.texts = append(all.texts, s)
+	}
+	return Int(all.strings[s])
+}
+
+// Text is the inverse of String.
+func Text(n *big.Int) (string, bool) {
+	if !n.IsInt64() || n.Sign() < 0 || n.Int64() >= int64(len(all.texts)) {
+		return "", false
+	}
+	return all.texts[n.Int64()], true
+}
+
+func intern(t Term) *Term {
+	key := []byte{byte(t.Op), byte(t.Level)}
+	key = binary.AppendUvarint(key, uint64(len(t.Args)))
+	for _, a := range t.Args {
+		key = binary.AppendUvarint(key, uint64(a.ID))
+	}
+	for _, c := range t.Coefs {
+		key = append(c.Append(key, 32), ',')
+	}
+	if t.Num != nil {
+		key = t.Num.Append(key, 32)
+	}
+	if t.Func != nil {
+		key = append(key, t.Func.Name...)
+	}
+	if known := all.terms[string(key)]; known != nil {
+		return known
+	}
+	for _, a := range t.Args {
+		t.Free |= a.Free
+		t.Quantified = t.Quantified || a.Quantified
+		t.Newest = max(t.Newest, a.Newest)
+	}
+	if t.Op == OpForall {
+		t.Free &^= 1 << t.Level
+		t.Quantified = true
+	}
+	t.ID = len(all.terms) + 2
+	all.terms[string(key)] = &t
+	return &t
+}
+
+// Walk calls visit once for each distinct subterm. It skips the parts of those
+// for which visit returns false.
+func (t *Term) Walk(visit func(*Term) bool) {
+	seen := map[*Term]bool{}
+	var walk func(*Term)
+	walk = func(t *Term) {
+		if seen[t] {
+			return
+		}
+		seen[t] = true
+		if visit(t) {
+			for _, a := range t.Args {
+				walk(a)
+			}
+		}
+	}
+	walk(t)
+}
+
+// String returns the top levels of the term, for messages.
+func (t *Term) String() string { return t.text(6) }
+
+func (t *Term) text(depth int) string {
+	if depth == 0 && len(t.Args) > 0 {
+		return "..."
+	}
+	var parts []string
+	for _, a := range t.Args {
+		parts = append(parts, a.text(depth-1))
+	}
+	switch t.Op {
+	case OpSum:
+		for i, c := range t.Coefs {
+			parts[i] = fmt.Sprintf("%v*%s", c, parts[i])
+		}
+		return strings.Join(append(parts, t.Num.String()), " + ")
+	case OpVar:
+		return fmt.Sprint("v", t.Level)
+	case OpApply:
+		return t.Func.Name + "(" + strings.Join(parts, ", ") + ")"
+	default:
+		names := [...]string{OpMul: "mul", OpDiv: "div", OpIte: "ite", OpZero: "zero", OpAtMost: "atMost0", OpNot: "not", OpAnd: "and", OpForall: "forall"}
+		return names[t.Op] + "(" + strings.Join(parts, ", ") + ")"
+	}
+}
