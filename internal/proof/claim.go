@@ -12,6 +12,10 @@ func Given(hypothesis func()) { running.Given(hypothesis) }
 // must be a constant.
 func Assume(what string, ok bool) { running.Assume(what, ok) }
 
+// Separately calls body. An assertion with a quantifier in it is proved as
+// usual, but is not known afterwards, which keeps the solver's problems small.
+func Separately(body func()) { body() }
+
 // Each makes the assertions of claim for all i with lo <= i < hi.
 func Each[I Integer](lo, hi I, claim func(i I)) {
 	for i := lo; i < hi; i++ {

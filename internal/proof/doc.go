@@ -7,6 +7,7 @@
 // function as go/ssa names it, such as (*log).term or pending.Resolve.
 //
 //	//proof:theorem        prove it for all arguments
+//	//proof:lemma          likewise; a call proves its Given, and assumes the rest
 //	//proof:loop F N       the invariant of the Nth loop of F
 //	//proof:contract F     prove it once, and use it in place of F
 //	//proof:trusted F WHY  use it in place of F, and list it as an assumption

@@ -41,4 +41,8 @@ func Fresh[S ~[]E, E any](since Moment, s S) bool { panic(symbolicOnly) }
 // it allocates: the targets of pointers, and slices up to their capacity.
 func Modifies(places ...any) { panic(symbolicOnly) }
 
+// BeforeSort returns the index that element i had before the latest call of
+// slices.Sort.
+func BeforeSort(i int) int { panic(symbolicOnly) }
+
 const symbolicOnly = "proof: only the verifier can execute this function"

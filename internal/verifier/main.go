@@ -15,6 +15,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"regexp"
+	"runtime/debug"
 	"slices"
 	"strings"
 
@@ -29,6 +30,7 @@ const (
 )
 
 func main() {
+	debug.SetGCPercent(400)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	code := run(ctx, os.Args[1:], os.Stdout, os.Stderr)
 	stop()
@@ -39,6 +41,7 @@ func main() {
 type command struct {
 	symbolic.Options
 	patch, script string
+	cache         string
 	verbose       bool
 	packages      []string
 }
@@ -58,6 +61,7 @@ func parse(args []string, stderr io.Writer) (c command, err error) {
 	flags.IntVar(&c.Limit, "limit", symbolic.DefaultLimit, "the solver's limit for one obligation, in its `units` of work")
 	flags.StringVar(&c.patch, "patch", "", "prove the code as the patch in `file` would change it")
 	flags.StringVar(&c.script, "script", "", "write what the solver is asked to `file`")
+	flags.StringVar(&c.cache, "cache", "", "while writing a proof, skip the queries that `file` remembers as proved")
 	flags.BoolVar(&c.verbose, "v", false, "list the cases, slow obligations and functions")
 	err = flags.Parse(args)
 	c.packages = flags.Args()
@@ -102,6 +106,12 @@ func (c command) run(ctx context.Context, out io.Writer) (ok bool, err error) {
 		defer file.Close()
 		c.Script = file
 	}
+	if c.cache != "" {
+		if c.Cache, err = symbolic.OpenCache(c.cache); err != nil {
+			return false, err
+		}
+		defer func() { err = errors.Join(err, c.Cache.Close()) }()
+	}
 	ok = true
 	for _, source.Package = range c.packages {
 		program, err := symbolic.Load(ctx, source)
@@ -141,6 +151,9 @@ func (c command) print(out io.Writer, name string, r *symbolic.Report) {
 	}
 	fmt.Fprintf(out, "%s: proved %d theorems in %d cases: %d functions, %.0f paths, %d obligations, %d lines of proof\n",
 		name, r.Theorems, r.Cases, len(r.Functions()), r.Paths, r.Obligations, r.Lines())
+	if r.Cached > 0 {
+		fmt.Fprintf(out, "%d queries were taken from the cache: run again without -cache before you rely on this\n", r.Cached)
+	}
 	list := func(title string, items []string) { fmt.Fprintf(out, "%s: %s\n", title, strings.Join(items, ", ")) }
 	if c.verbose {
 		list("functions", r.Functions())

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"io"
 	"math/big"
+	"os"
 	"os/exec"
 	"strings"
 	"time"
@@ -79,6 +80,9 @@ func Start(ctx context.Context, o Options) (*Solver, error) {
 		return nil, ErrMissing
 	}
 	s := &Solver{options: o, cmd: exec.CommandContext(ctx, "z3", "-in", "-memory:4096"), defined: map[any]string{}}
+	// Z3 frees and allocates much for each check. Without this, the C library gives
+	// the memory back to the system each time, which costs a third of the time.
+	s.cmd.Env = append(os.Environ(), "GLIBC_TUNABLES=glibc.malloc.trim_threshold=1073741824:glibc.malloc.mmap_threshold=33554432")
 	var err error
 	if s.pipe, err = s.cmd.StdinPipe(); err != nil {
 		return nil, err

@@ -90,6 +90,9 @@ func (x *executor) call(fn *ssa.Function, args, captured tuple) value {
 			return nil
 		}
 	}
+	if f.lemma {
+		return x.cite(fn, args)
+	}
 	if w := x.frame.wrapping; w != nil && w.directive.target == fn {
 		return x.wrapped(w, args)
 	}

@@ -27,6 +27,7 @@ const (
 	goal
 	witness
 	quiet // a fact that the solver does not need
+	local // a fact that ends with its quantifier
 )
 
 // knowledge indexes the facts, so that much is decided without the solver.
@@ -121,6 +122,9 @@ func (x *executor) learn(kind eventKind, c *term.Term) {
 			x.local = append(x.local, local)
 			x.known.add(c, local)
 		}
+		if kind == local {
+			continue
+		}
 		e := &event{kind: kind, formula: term.Implies(term.And(outer...), formula), guard: outer}
 		x.events = append(x.events, e)
 		x.known.add(formula, e)
@@ -164,7 +168,14 @@ func (x *executor) demand(name string, c *term.Term) {
 // prove demands c, and knows it from then on.
 func (x *executor) prove(name string, c *term.Term) {
 	x.demand(name, c)
-	x.assume(c)
+	switch {
+	case !x.apart:
+		x.assume(c)
+	case len(term.Scope()) > 0:
+		x.learn(local, c)
+	default:
+		x.assume(term.And(slices.DeleteFunc(slices.Clone(c.Conjuncts()), func(c *term.Term) bool { return c.Quantified })...))
+	}
 }
 
 // safe states a condition without which the program panics or overflows. In a
@@ -251,13 +262,28 @@ func (x *executor) checkpoint() (undo func()) {
 	}
 }
 
+// script selects a case of a theorem: it has the result of each call of pick.
+type script []decision
+
+type decision struct {
+	stack  []token.Pos
+	result int
+}
+
+// diverged guards the claim that the cases are exhaustive.
+const diverged = "symbolic: a case does not repeat the execution from which it was split"
+
 // pick returns a number below n. The theorem is executed once for each of those
 // that are possible.
 func (x *executor) pick(n int, possible func(i int) bool) int {
 	if len(x.picked) < len(x.script) {
-		x.picked = append(x.picked, x.script[len(x.picked)])
+		d := x.script[len(x.picked)]
+		if !slices.Equal(d.stack, x.stack()) {
+			panic(diverged)
+		}
+		x.picked = append(x.picked, d)
 		x.proved = len(x.events) // an earlier case has had the same events
-		return x.picked[len(x.picked)-1]
+		return d.result
 	}
 	first := -1
 	for i := range n {
@@ -266,10 +292,10 @@ func (x *executor) pick(n int, possible func(i int) bool) int {
 		case first < 0:
 			first = i
 		default:
-			x.others = append(x.others, append(slices.Clone(x.picked), i))
+			x.others = append(x.others, append(slices.Clone(x.picked), decision{x.stack(), i}))
 		}
 	}
-	x.picked = append(x.picked, max(first, 0))
+	x.picked = append(x.picked, decision{x.stack(), max(first, 0)})
 	return max(first, 0)
 }
 

@@ -10,7 +10,8 @@ import (
 
 // A contract is a function that calls its target once. Where it is used, what comes
 // before that call is proved, and what comes after it is assumed. Where it is
-// proved, it is the other way round.
+// proved, it is the other way round. It is proved for all values of any further
+// parameters, so a use may take them from the callers' variables.
 
 // wrapping is a call of a function that stands in for another.
 type wrapping struct {
@@ -26,15 +27,15 @@ type wrapping struct {
 // wrap calls what stands in for a function.
 func (x *executor) wrap(d *directive, args tuple) value {
 	x.report.used[d] = true
+	for _, p := range d.fn.Params[len(args):] {
+		v := x.lookup(p.Name(), p.Type())
+		if v == nil {
+			panic(refuse("%s needs a variable %s of type %s", d.fn.Name(), p.Name(), typeName(p.Type())))
+		}
+		args = append(slices.Clip(args), v)
+	}
 	w := &wrapping{directive: d, args: args}
 	if d.kind == "around" {
-		for _, p := range d.fn.Params[len(args):] {
-			v := x.lookup(p.Name(), p.Type())
-			if v == nil {
-				panic(refuse("%s needs a variable %s of type %s", d.fn.Name(), p.Name(), typeName(p.Type())))
-			}
-			args = append(slices.Clip(args), v)
-		}
 		x.inline(d.fn, args, nil, w)
 		return w.result
 	}
@@ -48,7 +49,7 @@ func (x *executor) wrap(d *directive, args tuple) value {
 // wrapped is the call of the target in what stands in for it.
 func (x *executor) wrapped(w *wrapping, args tuple) value {
 	d := w.directive
-	if !reflect.DeepEqual(args, w.args) {
+	if !reflect.DeepEqual(args, w.args[:len(args)]) {
 		panic(refuse("%s must pass its arguments on unchanged", d.fn.Name()))
 	}
 	switch {

@@ -54,7 +54,7 @@ func (p *Program) newDirective(fn *ssa.Function, words []string) (d *directive, 
 	d = &directive{kind: words[0], name: words[1], fn: fn}
 	rest := strings.TrimSpace(strings.Join(words[2:], " "))
 	switch {
-	case d.kind == "theorem" && d.name == "":
+	case (d.kind == "theorem" || d.kind == "lemma") && d.name == "":
 	case (d.kind == "split" || d.kind == "wraps") && d.name != "" && rest == "":
 	case d.kind == "loop":
 		d.loop, err = strconv.Atoi(rest)
@@ -91,7 +91,7 @@ func (p *Program) findTarget(d *directive) error {
 			return fmt.Errorf("the function calls %s in a loop", d.name)
 		}
 	}
-	if n := len(calls[0].Call.Args); len(d.fn.Params) < n || len(d.fn.Params) > n && d.kind != "around" {
+	if len(d.fn.Params) < len(calls[0].Call.Args) {
 		return fmt.Errorf("expected the parameters of %s", d.name)
 	}
 	if slices.ContainsFunc(p.directives, func(other *directive) bool { return other.target == d.target }) {

@@ -37,6 +37,8 @@ type executor struct {
 	local    []*event // the facts about the variables of the current quantifiers
 	known    knowledge
 	assuming bool
+	citing   *citation
+	apart    bool   // see proof.Separately
 	context  string // begins the names of goals
 	pruner   *smt.Solver
 	told     int // events
@@ -44,8 +46,8 @@ type executor struct {
 	searches map[[3]*term.Term]*term.Term // see bisect
 
 	// Cases: see pick.
-	script, picked []int
-	others         [][]int
+	script, picked script
+	others         []script
 	proved         int // events
 	label          []string
 
@@ -55,6 +57,7 @@ type executor struct {
 	moments  []moment
 	loops    []int // the moments at which the current loops were entered
 	proving  *wrapping
+	sorted   func(*term.Term) *term.Term // see proof.BeforeSort
 }
 
 // frame is a call that has not returned.

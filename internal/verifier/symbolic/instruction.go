@@ -98,6 +98,9 @@ func (x *executor) variable(t types.Type, private bool) choice {
 // isPrivateVariable reports whether the address of a variable is only used to
 // access it. A wrong guess leads to a refusal: see plain.
 func isPrivateVariable(v *ssa.Alloc) bool {
+	if v.Comment == "varargs" && isAny(element(element(v.Type()))) {
+		return true
+	}
 	return !slices.ContainsFunc(*v.Referrers(), func(user ssa.Instruction) bool {
 		switch user := user.(type) {
 		case *ssa.FieldAddr, *ssa.UnOp, *ssa.DebugRef, *ssa.MakeClosure:

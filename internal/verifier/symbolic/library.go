@@ -184,7 +184,7 @@ func (x *executor) without(c invocation, dropped func(i *term.Term) *term.Term) 
 
 func sortSlice(x *executor, c invocation) value {
 	needIntegers(c)
-	x.rearrange(c, c.slice(0).len, func(*term.Term) *term.Term { return term.True })
+	x.sorted = x.rearrange(c, c.slice(0).len, func(*term.Term) *term.Term { return term.True })
 	x.assume(ascending(c.slice(0).len, func(i, j *term.Term) *term.Term { return term.Le(scalar(x.item(c, 0, i)), scalar(x.item(c, 0, j))) }))
 	return tuple{}
 }

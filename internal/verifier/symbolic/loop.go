@@ -182,7 +182,7 @@ func (x *executor) invariant(l *loop, all []boundInvariant, when string) {
 		}
 		before := x.state
 		x.context = fmt.Sprintf("loop invariant %s, %s: ", b.fn.Name(), when)
-		x.inMode(when == "", func() { x.inline(b.fn, args, nil, nil) })
+		x.inMode(when == "" || x.citing != nil, func() { x.inline(b.fn, args, nil, nil) })
 		x.memory, x.rules, x.paths = before.memory, before.rules, before.paths
 	}
 }

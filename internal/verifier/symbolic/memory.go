@@ -252,6 +252,13 @@ func (x *executor) reserve() {
 	x.next.Add(x.next, big.NewInt(1))
 }
 
+// align skips some references, so that those of later allocations stay the same
+// when a hypothesis allocates more. That keeps the cache valid.
+func (x *executor) align() {
+	x.next = new(big.Int).Or(x.next, big.NewInt(1<<16-1))
+	x.next.Add(x.next, big.NewInt(1))
+}
+
 // mark is the state of the counters at some time.
 type mark struct {
 	next    *big.Int

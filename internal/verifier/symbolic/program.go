@@ -178,6 +178,7 @@ type function struct {
 	path       string // the package's path, the receiver's type, and the name
 	proof      bool   // it is part of a proof
 	wraps      bool
+	lemma      bool
 	splitIn    []*ssa.Function // theorems
 	invariants []*directive
 	wrapper    *directive
@@ -199,6 +200,8 @@ func (p *Program) function(fn *ssa.Function) *function {
 		switch {
 		case d.target == fn:
 			f.wrapper = d
+		case d.kind == "lemma":
+			f.lemma = f.lemma || d.fn == fn
 		case d.name != shortName(fn, d.fn.Pkg.Pkg):
 		case d.kind == "wraps":
 			f.wraps = true

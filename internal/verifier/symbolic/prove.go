@@ -28,6 +28,8 @@ type Options struct {
 	// Progress gets a line for each theorem, Details one for each case and each slow
 	// obligation, and Script what the solver is asked. Each may be nil.
 	Progress, Details, Script io.Writer
+	// Cache may be nil.
+	Cache *Cache
 }
 
 // DefaultLimit is some seconds of work.
@@ -61,7 +63,7 @@ type prover struct {
 func (p *Program) Prove(ctx context.Context, o Options) (*Report, error) {
 	pr := &prover{Report: newReport(p), Options: o, ctx: ctx}
 	for _, d := range p.directives {
-		isTheorem := d.kind == "theorem" && d.fn.Pkg.Pkg == p.root.Types
+		isTheorem := d.kind == "theorem" && d.fn.Pkg.Pkg == p.root.Types || d.kind == "lemma"
 		if !isTheorem && d.kind != "contract" || o.Run != nil && !o.Run.MatchString(d.fn.Name()) {
 			continue
 		}
@@ -86,7 +88,7 @@ func (pr *prover) theorem(d *directive) error {
 	pr.Report.theorem = d.fn
 	end := site{d.fn.Pos(), "the end of " + d.fn.Name()}
 	pr.reached[end] = false
-	for scripts := [][]int{nil}; len(scripts) > 0 && !pr.enough(); {
+	for scripts := []script{nil}; len(scripts) > 0 && !pr.enough(); {
 		others, err := pr.oneCase(d, scripts[len(scripts)-1], end)
 		if err = errors.Join(pr.ctx.Err(), err); err != nil {
 			return err
@@ -107,14 +109,17 @@ func (pr *prover) theorem(d *directive) error {
 }
 
 // oneCase executes and proves a case, and returns the scripts of further ones.
-func (pr *prover) oneCase(d *directive, script []int, end site) (others [][]int, err error) {
+func (pr *prover) oneCase(d *directive, picks script, end site) (others []script, err error) {
 	began := time.Now()
 	term.Reset()
 	if pr.pruner, err = smt.Start(pr.ctx, smt.Options{Quantifiers: smt.Ignore, Limit: pruneLimit}); err != nil {
 		return nil, err
 	}
-	x := pr.newExecutor(script)
+	x := pr.newExecutor(picks)
 	args := x.theorem(d)
+	if len(x.picked) < len(x.script) {
+		panic(diverged)
+	}
 	if !x.dead() {
 		x.events = append(x.events, &event{kind: witness, formula: term.True, name: end.name, stack: []token.Pos{end.position}})
 	}
@@ -128,9 +133,9 @@ func (pr *prover) oneCase(d *directive, script []int, end site) (others [][]int,
 	return x.others, err
 }
 
-func (pr *prover) newExecutor(script []int) *executor {
+func (pr *prover) newExecutor(picks script) *executor {
 	return &executor{
-		program: pr.program, report: pr.Report, pruner: pr.pruner, script: script, next: power(64),
+		program: pr.program, report: pr.Report, pruner: pr.pruner, script: picks, next: power(64),
 		start: map[*place]*history{}, globals: map[*ssa.Global]*place{}, origins: map[*term.Term][]*term.Term{}, possible: map[*term.Term]bool{},
 		known: knowledge{map[*term.Term][]*event{}, map[*term.Term][]*term.Term{}}, searches: map[[3]*term.Term]*term.Term{},
 	}
@@ -158,21 +163,41 @@ func (pr *prover) discharge(x *executor, label string, args tuple) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, pr.solver.Close()) }()
+	known, told := pr.Cache.recall(), 0
+	tell := func(until int) {
+		assertFacts(pr.solver, x.events[told:until])
+		told = until
+	}
 	for i, e := range x.events {
 		switch {
 		case pr.enough() || err != nil:
 			return err
 		case e.kind == fact:
-			pr.solver.Assert(e.formula)
+			known.learn(e.formula)
 		case e.kind == witness:
 			if s := (site{e.stack[0], e.name}); !pr.reached[s] {
-				pr.reached[s] = check(pr.solver, e.formula) != smt.Unsat
+				pr.reached[s] = known.reachable(e.formula, func() bool { tell(i); return check(pr.solver, e.formula) != smt.Unsat })
 			}
-		case e.kind == goal && (i >= x.proved || pr.Case != nil):
-			err = pr.goal(x, i, label, args)
+		case e.kind != goal || i < x.proved && pr.Case == nil:
+		case known.has(e.formula):
+			pr.Cached++
+		default:
+			failures := len(pr.Report.Failures)
+			tell(i)
+			if err = pr.goal(x, i, label, args); err == nil && len(pr.Report.Failures) == failures {
+				known.note(e.formula)
+			}
 		}
 	}
 	return err
+}
+
+func assertFacts(s *smt.Solver, events []*event) {
+	for _, e := range events {
+		if e.kind == fact {
+			s.Assert(e.formula)
+		}
+	}
 }
 
 func check(s *smt.Solver, formula *term.Term) smt.Answer {
@@ -217,10 +242,6 @@ func (pr *prover) restart(events []*event, q smt.Quantifiers) (*smt.Solver, erro
 	if err != nil {
 		return nil, err
 	}
-	for _, e := range events {
-		if e.kind == fact {
-			s.Assert(e.formula)
-		}
-	}
+	assertFacts(s, events)
 	return s, nil
 }

@@ -15,6 +15,8 @@ type Counts struct {
 	Theorems, Cases int
 	// Obligations includes those that need no solver, and Queries does not.
 	Obligations, Queries int
+	// Cached counts the queries that the cache has answered instead.
+	Cached int
 	// Paths counts the paths through the production code that the theorems call,
 	// with one iteration for each loop. Not all of them are feasible.
 	Paths float64

@@ -88,15 +88,19 @@ func use(x *executor, c invocation) value {
 		if !slices.Contains(x.needRules().Invariants, name) {
 			panic(refuse("%q is not an invariant of the rules' proof", name))
 		}
-		x.report.Invariants[name] = true
-		x.assume(x.evaluate(nil, name, nil, true))
+		if x.report.Invariants[name] = true; x.citing == nil {
+			x.assume(x.evaluate(nil, name, nil, true))
+		}
 	}
 	return tuple{}
 }
 
 func applyRule(x *executor, c invocation) value {
 	step := x.needRules().Call(x.rules, c.text(0), x.formulaArguments(c))
-	x.report.Rules[step.Rule.Name()] = true
+	if x.report.Rules[step.Rule.Name()] = true; x.citing != nil {
+		x.take(step)
+		return tuple{}
+	}
 	for _, g := range step.Guards {
 		x.prove("rule "+step.Rule.Name()+": "+g.Text, g.Holds)
 	}

@@ -25,9 +25,11 @@ func init() {
 			return tuple{}
 		},
 		"Given": func(x *executor, c invocation) value {
-			x.inMode(true, func() { x.test(c, 0) })
+			x.hypothesis(func() { x.test(c, 0) })
+			x.align()
 			return tuple{}
 		},
+		"Separately": separately, "BeforeSort": beforeSort,
 		"Each":   func(x *executor, c invocation) value { return each(x, c) },
 		"Forall": func(x *executor, c invocation) value { return each(x, c) },
 		"Exists": func(x *executor, c invocation) value {

@@ -6,6 +6,7 @@ package term
 import (
 	"encoding/binary"
 	"fmt"
+	"hash/crc32"
 	"math/big"
 	"strings"
 )
@@ -43,6 +44,8 @@ type Term struct {
 	Free       uint64 // the levels of its free variables
 	Quantified bool   // it has a quantifier
 	Newest     int    // the highest Func.Serial in it
+
+	digest Digest // computed on demand
 }
 
 // Range is an interval with both ends. A nil end is unbounded.
@@ -69,12 +72,12 @@ var (
 )
 
 type table struct {
-	terms   map[string]*Term
-	funcs   map[string]*Func
-	strings map[string]int64
-	texts   []string
-	serial  int
-	depth   int
+	terms  map[string]*Term
+	funcs  map[string]*Func
+	texts  map[int64]string
+	named  map[string]int // how many functions Fresh has made of each name
+	serial int
+	depth  int
 }
 
 var all table
@@ -83,7 +86,7 @@ func init() { Reset() }
 
 // Reset forgets all terms, so that a problem does not depend on earlier ones.
 func Reset() {
-	all = table{terms: map[string]*Term{}, funcs: map[string]*Func{}, strings: map[string]int64{"": 0}, texts: []string{""}}
+	all = table{terms: map[string]*Term{}, funcs: map[string]*Func{}, texts: map[int64]string{0: ""}, named: map[string]int{}}
 }
 
 // Serial returns the serial number of the newest function that Fresh has made.
@@ -92,7 +95,8 @@ func Serial() int { return all.serial }
 // Fresh returns a new function like f.
 func Fresh(f Func) *Func {
 	all.serial++
-	f.Name, f.Serial = fmt.Sprintf("%s!%d", f.Name, all.serial), all.serial
+	all.named[f.Name]++
+	f.Name, f.Serial = fmt.Sprintf("%s!%d", f.Name, all.named[f.Name]), all.serial
 	return &f
 }
 
@@ -116,21 +120,24 @@ func (f *Func) Apply(args ...*Term) *Term {
 // BlockEnd returns the last number in n's aligned block of 2^64 numbers.
 func BlockEnd(n *big.Int) *big.Int { return new(big.Int).Or(n, new(big.Int).SetUint64(1<<64-1)) }
 
-// String returns the number that stands for a string. That of "" is 0.
+// String returns the number that stands for a string. That of "" is 0. The
+// others are hashes, so that a formula does not depend on unrelated strings.
 func String(s string) *Term {
-	if _, known := all.strings[s]; !known {
-		all.strings[s] = int64(len(all.texts))
-		all.texts = append(all.texts, s)
+	if s == "" {
+		return Int(0)
 	}
-	return Int(all.strings[s])
+	for n := 1<<30 | int64(crc32.ChecksumIEEE([]byte(s))>>2); ; n++ {
+		if other, taken := all.texts[n]; !taken || other == s {
+			all.texts[n] = s
+			return Int(n)
+		}
+	}
 }
 
 // Text is the inverse of String.
 func Text(n *big.Int) (string, bool) {
-	if !n.IsInt64() || n.Sign() < 0 || n.Int64() >= int64(len(all.texts)) {
-		return "", false
-	}
-	return all.texts[n.Int64()], true
+	text, known := all.texts[n.Int64()]
+	return text, known && n.IsInt64()
 }
 
 func intern(t Term) *Term {

@@ -1,0 +1,60 @@
+package symbolic
+
+import (
+	"golang.org/x/tools/go/ssa"
+)
+
+// A lemma is a theorem that others call. It is proved for all arguments, so a
+// call needs to prove only what the lemma is given. The call has the lemma's
+// effects and learns its assertions, but not the invariants that it uses.
+
+// citation is a call of a lemma that has not returned.
+type citation struct {
+	outer    *citation
+	assuming bool // the mode of the caller
+}
+
+func (x *executor) cite(fn *ssa.Function, args tuple) (result value) {
+	if x.prune(); x.dead() {
+		return nil
+	}
+	for i, p := range fn.Params {
+		if !x.plain(p.Type(), args[i]) {
+			panic(refuse("a pointer to a field or to a local variable is passed to a lemma"))
+		}
+	}
+	c, context := &citation{x.citing, x.assuming}, x.context
+	defer func() { x.citing, x.context = c.outer, context }()
+	x.citing, x.context = c, "lemma "+fn.Name()+": "
+	x.inMode(true, func() { result = x.inline(fn, args, nil, nil) })
+	return result
+}
+
+// hypothesis implements proof.Given.
+func (x *executor) hypothesis(body func()) {
+	c := x.citing
+	if c == nil {
+		x.inMode(true, body)
+		return
+	}
+	defer func() { x.citing = c }()
+	x.citing = c.outer
+	x.inMode(c.assuming, body)
+}
+
+func separately(x *executor, c invocation) value {
+	defer func(before bool) { x.apart = before }(x.apart)
+	x.apart = true
+	x.test(c, 0)
+	return tuple{}
+}
+
+// beforeSort only names a function. All that is known of it comes from sortSlice.
+func beforeSort(x *executor, c invocation) value {
+	if x.sorted == nil {
+		panic(refuse("BeforeSort without a call of slices.Sort"))
+	}
+	i := x.sorted(c.number(0))
+	x.safe("the index was sorted", lengths.Has(i))
+	return i
+}
