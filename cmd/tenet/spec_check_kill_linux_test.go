@@ -102,6 +102,15 @@ func TestSpecCheckSurvivesKills(t *testing.T) {
 	}
 }
 
+// Not even root can create a file in /proc.
+func TestSpecCheckRefusesAnUnwritableMetadirAtOnce(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeSquare(t, 5)
+	code, _, errs := tenet(t, "", "spec", "check", "--metadir", "/proc", "Square.tla")
+	require.Equal(t, exitUsage, code)
+	require.Contains(t, errs, "choose another directory with --metadir")
+}
+
 func TestSpecCheckInterruptAndFullDisk(t *testing.T) {
 	sample.Deep(t)
 	t.Chdir(t.TempDir())

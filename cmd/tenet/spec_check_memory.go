@@ -13,8 +13,8 @@ import (
 // limitMemory configures the garbage collector for a search, until restore is
 // called. It returns the memory for states.
 func (f *storageFlags) limitMemory(liveness bool) (states int64, restore func()) {
-	before := debug.SetMemoryLimit(-1) // from GOMEMLIMIT
-	available := min(sysmem.Limit(), before)
+	before := debug.SetMemoryLimit(-1)                    // from GOMEMLIMIT
+	available := min(sysmem.Limit(), before, math.MaxInt) // a 32-bit process cannot address more
 	p := &pacer{liveness: liveness, wanted: before, most: before}
 	switch states = f.bytes; {
 	case f.memory == "":

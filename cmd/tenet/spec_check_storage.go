@@ -78,7 +78,7 @@ func (f *storageFlags) ignoreStorage(command *cobra.Command, reason string) erro
 func (f *storageFlags) checkpoints(config string) (c check.Checkpoints, err error) {
 	c = check.Checkpoints{Dir: f.recover, Interval: f.interval, Recover: f.recover != ""}
 	if f.metadir != "" {
-		err = os.MkdirAll(f.metadir, 0o750)
+		err = makeWritable(f.metadir)
 	}
 	if f.interval > 0 && !c.Recover && err == nil {
 		parent, name := cmp.Or(f.metadir, defaultMetadir), strings.TrimSuffix(filepath.Base(config), filepath.Ext(config))
@@ -91,6 +91,19 @@ func (f *storageFlags) checkpoints(config string) (c check.Checkpoints, err erro
 	}
 	f.dir = c.Dir
 	return c, nil
+}
+
+// makeWritable creates a directory if necessary, and tries to write to it. The
+// search would find out only at its first spill, which may be hours later.
+func makeWritable(dir string) error {
+	if err := os.MkdirAll(dir, 0o750); err != nil {
+		return err
+	}
+	probe, err := os.CreateTemp(dir, "tenet-check-*")
+	if err != nil {
+		return err
+	}
+	return errors.Join(probe.Close(), os.Remove(probe.Name()))
 }
 
 // tidy removes the directory of checkpoints, unless it has a checkpoint that is

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/tla/check"
 )
 
 // writeSquare writes a model of side*side states to the working directory.
@@ -61,6 +62,25 @@ func TestSpecCheckStorageFlags(t *testing.T) {
 	left, err := os.ReadDir("meta")
 	require.NoError(t, err)
 	require.Empty(t, left)
+}
+
+// A specification may end its search after some time, and that is no verdict.
+func TestSpecReportKeepsTheCheckpointOfAnUnfinishedSearch(t *testing.T) {
+	for _, c := range []struct {
+		found check.Result
+		kept  bool
+	}{
+		{check.Result{Verdict: check.Undecided, Limit: "interrupted"}, true},
+		{check.Result{Verdict: check.OK, Limit: `TLCSet("exit", TRUE)`}, true},
+		{check.Result{Verdict: check.OK, Complete: true}, false},
+		{check.Result{Verdict: check.Deadlock}, false},
+	} {
+		var r specReport
+		c.found.Checkpoint = "states/M"
+		r.fill(&c.found)
+		require.Equal(t, c.kept, !r.obsolete, c.found)
+		require.Equal(t, c.kept, strings.Contains(r.Text, "--recover states/M"), c.found)
+	}
 }
 
 func TestSpecCheckLargerThanMemory(t *testing.T) {

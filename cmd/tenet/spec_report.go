@@ -69,7 +69,8 @@ type opinion struct {
 func (r *specReport) fill(found *check.Result) {
 	r.Generated, r.Distinct, r.Depth = found.Stats.Generated, found.Stats.Distinct, int64(found.Stats.Depth)
 	r.ExitCode, r.Warnings = found.Verdict.ExitCode(), found.Warnings
-	if found.Checkpoint != "" && found.Verdict != check.Undecided {
+	unfinished := found.Verdict == check.Undecided || found.Verdict == check.OK && !found.Complete
+	if found.Checkpoint != "" && !unfinished {
 		r.obsolete, found.Checkpoint = true, ""
 	}
 	switch found.Verdict {

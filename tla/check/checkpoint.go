@@ -23,7 +23,8 @@ type Checkpoints struct {
 	// It must have a checkpoint if Recover is set, and none otherwise.
 	Dir string
 	// Interval is the time from the end of one checkpoint to the start of the
-	// next; 0 stands for 30 minutes, as in TLC.
+	// next; 0 stands for 30 minutes, as in TLC. If a checkpoint took longer than
+	// that, the search goes on for as long as it took.
 	Interval time.Duration
 	// Recover resumes the search from the checkpoint. The specification and
 	// Seed must be the same as before. The other options may differ, except
@@ -65,7 +66,7 @@ func newKeeper(s *search) (*keeper, error) {
 	case errors.Is(err, disk.ErrLocked):
 		return nil, fmt.Errorf("cannot use the checkpoints in %s: %w; stop that process first", k.Dir, disk.ErrLocked)
 	case err != nil:
-		return nil, fmt.Errorf("cannot keep checkpoints in %s: %w", k.Dir, err)
+		return nil, fmt.Errorf("cannot keep checkpoints in %s: %w; the directory must be writable", k.Dir, err)
 	case k.store.Has() && !k.Recover:
 		k.store.Close()
 		return nil, fmt.Errorf("%s has a checkpoint already: recover from it, or remove it", k.Dir)
@@ -81,8 +82,9 @@ func (k *keeper) tend(ctx context.Context) {
 	if !k.s.pause.Swap(false) && ctx.Err() == nil {
 		return
 	}
+	begin := time.Now()
 	k.save()
-	k.timer.Reset(k.Interval)
+	k.timer.Reset(max(k.Interval, time.Since(begin))) // or a short interval would starve the search
 	if ctx.Err() != nil {
 		k.s.end(interrupted(ctx), false)
 	}

@@ -8,12 +8,14 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/datum"
+	"github.com/tenet-go/tenet/tla/eval"
 )
 
 var updateCheckpoint = flag.Bool("update-checkpoint", false, "write testdata/checkpoint again, after checkpointFormat was raised")
@@ -108,6 +110,22 @@ Ends == <>(x > 0)`
 	require.Len(t, r.Trace, 22)
 }
 
+func TestCheckpointDependsOnConstants(t *testing.T) {
+	named := func(variable string) model {
+		return load(t, moduleFiles(`EXTENDS Naturals, IOUtils
+CONSTANT Variable
+VARIABLE x
+Spec == x = 0 /\ [][x < atoi(IOEnv[Variable]) /\ x' = x + 1]_x`, `SPECIFICATION Spec CONSTANT Variable = "`+variable+`"`))
+	}
+	t.Setenv("LAST", "20")
+	dir := interrupt(t, named("LAST"), 5)
+	_, err := named("PAST").check(recovering(dir), 0)
+	require.ErrorContains(t, err, "differs in the configuration")
+	t.Setenv("LAST", "2")
+	_, err = named("LAST").check(recovering(dir), 0)
+	require.ErrorContains(t, err, "differs in the environment variable LAST;")
+}
+
 func TestCorruptCheckpointIsRefused(t *testing.T) {
 	m := load(t, gridFiles(60, "PROPERTY Ends"))
 	dir := interrupt(t, m, 3000)
@@ -178,6 +196,41 @@ func TestCheckpointsAreWrittenAtIntervals(t *testing.T) {
 	require.Equal(t, copied, r.Checkpoint)
 	require.Len(t, lines, 3)
 	require.Equal(t, strings.TrimPrefix(lines[1], "Checkpoint written to "+dir), strings.TrimPrefix(lines[2], "Recovered from "+copied))
+}
+
+// slow is a Watcher that makes each state take a second of synctest's clock.
+type slow struct{}
+
+func (slow) Initial(eval.State)   { time.Sleep(time.Second) }
+func (slow) From(eval.State)      { time.Sleep(time.Second) }
+func (slow) Step(int, eval.State) {}
+
+func slowOptions() check.Options {
+	return check.Options{Workers: 1, Watch: func() check.Watcher { return slow{} }}
+}
+
+func TestSlowCheckpointsLeaveTimeForTheSearch(t *testing.T) {
+	m, o, written := load(t, gridFiles(9, "")), slowOptions(), 0
+	o.Checkpoints = check.Checkpoints{Dir: t.TempDir(), Interval: time.Millisecond, Notify: func(string) {
+		written++
+		time.Sleep(time.Minute)
+	}}
+	synctest.Test(t, func(t *testing.T) {
+		_, err := m.check(o, 0)
+		require.NoError(t, err)
+	})
+	require.Equal(t, 2, written, "one after the first state, and one in the 99 seconds of the others")
+}
+
+func TestInitialStatesShowProgress(t *testing.T) {
+	m, o := load(t, moduleFiles("EXTENDS Naturals\nVARIABLE x\nInit == x \\in 1..100\nNext == x' = x", "INIT Init NEXT Next")), slowOptions()
+	var found []int64
+	o.Progress = func(p check.Progress) { found = append(found, p.Distinct) }
+	synctest.Test(t, func(t *testing.T) {
+		_, err := m.check(o, 0)
+		require.NoError(t, err)
+	})
+	require.Less(t, found[0], int64(100))
 }
 
 func TestInfiniteSetsGetNoCheckpoint(t *testing.T) {

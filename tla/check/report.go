@@ -28,7 +28,7 @@ func Report(w io.Writer, r *Result) error {
 	if r.Limit != "" {
 		fmt.Fprintf(out, "The search ended early: %s.\n", r.Limit)
 	}
-	if r.Checkpoint != "" && r.Verdict == Undecided {
+	if r.Checkpoint != "" && (r.Verdict == Undecided || r.Verdict == OK && !r.Complete) {
 		fmt.Fprintf(out, "To resume it, repeat the command with --recover %s\n", r.Checkpoint)
 	}
 	if s := r.Simulation; s != nil {

@@ -45,7 +45,9 @@ type search struct {
 	alone bool
 
 	// pause asks the workers to return once their states are expanded.
-	pause   atomic.Bool
+	pause atomic.Bool
+	// paused is set while the search spills fingerprints or writes a checkpoint.
+	paused  atomic.Bool
 	stopped atomic.Bool
 	// canceled is true after the context has ended.
 	canceled atomic.Bool
@@ -97,7 +99,7 @@ func check(ctx context.Context, spec *Spec, b *eval.Behaviors, o Options) (r *Re
 	}
 	defer s.follow(ctx)()
 	s.begin(ctx)
-	defer tell(o.Progress, o.Interval, s.progress)()
+	defer tell(o.Progress, o.Interval, s.progress)() // its rates leave out what was recovered
 	s.run(ctx)
 	if r, err = s.result(); err != nil {
 		return nil, err
@@ -119,10 +121,7 @@ func (s *search) follow(ctx context.Context) (stop func()) {
 	unwatch := context.AfterFunc(ctx, func() {
 		if s.keeper != nil {
 			s.pause.Store(true)
-			select {
-			case <-ended:
-			case <-time.After(interruptGrace):
-			}
+			s.awaitWorkers(ended)
 		}
 		s.end(interrupted(ctx), false)
 		s.canceled.Store(true)
@@ -130,6 +129,18 @@ func (s *search) follow(ctx context.Context) (stop func()) {
 	return func() {
 		unwatch()
 		close(ended)
+	}
+}
+
+// awaitWorkers returns when the search has ended, or the workers' time is up. The
+// time for the disk is not theirs: a large spill would cost the last checkpoint.
+func (s *search) awaitWorkers(ended <-chan struct{}) {
+	for waiting := true; waiting; waiting = s.paused.Load() {
+		select {
+		case <-ended:
+			return
+		case <-time.After(interruptGrace):
+		}
 	}
 }
 
@@ -178,6 +189,7 @@ func (s *search) forget() {
 // begin checks the assumptions, and fills the frontier with the initial states
 // or from a checkpoint.
 func (s *search) begin(ctx context.Context) {
+	defer tell(s.o.Progress, s.o.Interval, s.progress)()
 	switch first := s.workers[0]; {
 	case ctx.Err() != nil:
 		s.end(interrupted(ctx), false)
@@ -194,16 +206,24 @@ func (s *search) begin(ctx context.Context) {
 func (s *search) run(ctx context.Context) {
 	for s.advance() {
 		s.expand()
-		s.limitSeen()
-		if s.keeper != nil {
-			s.keeper.tend(ctx)
-		}
+		s.useDisk(ctx)
 	}
 	if s.keeper != nil && s.graph != nil {
 		s.keeper.save() // the check of liveness writes none
 	}
 	if !s.stopped.Load() || s.exited() {
 		s.workers[0].postcondition()
+	}
+}
+
+// useDisk spills fingerprints and writes a checkpoint, if these are due. No
+// worker may run.
+func (s *search) useDisk(ctx context.Context) {
+	s.paused.Store(true)
+	defer s.paused.Store(false)
+	s.limitSeen()
+	if s.keeper != nil {
+		s.keeper.tend(ctx)
 	}
 }
 

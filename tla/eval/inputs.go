@@ -13,8 +13,8 @@ const fileInput = "the file "
 
 // Inputs returns a digest of each input that the program's results depend on:
 // modules, the configuration, the files that it has read so far, and, if it
-// uses IOEnv, the environment variables whose names occur in its modules. The
-// keys describe the inputs, as in "the module Counter".
+// uses IOEnv, the environment variables whose names occur in its modules or its
+// configuration. The keys describe the inputs, as in "the module Counter".
 //
 // earlier may be the result in another process. Its files are read too, so that
 // the two results are equal if no input has changed.
@@ -27,7 +27,7 @@ func (p *Program) Inputs(earlier map[string]string) map[string]string {
 	model.File = ""
 	text, _ := json.Marshal(model) // it has only texts, numbers and slices
 	inputs["the configuration"] = digest(text)
-	var own []string
+	own := []string{string(text)}
 	for name, m := range p.spec.Modules {
 		if inputs["the module "+name] = digest([]byte(strings.Join(m.Syntax.Lines, "\n"))); !m.Standard {
 			own = append(own, m.Syntax.Lines...)
