@@ -49,12 +49,15 @@ func withSolver(t *testing.T, name string) *smt.Solver {
 func TestCertificatesAreCurrent(t *testing.T) {
 	sample.Deep(t)
 	eachProof(t, func(t *testing.T, m *tla.Model, o smt.Options) {
+		o.NoTest = false
 		r, err := smt.Prove(t.Context(), m, o)
 		require.NoError(t, err)
 		for _, x := range r.Obligations {
 			assert.False(t, x.Searched, "%s: run tenet spec prove --save", x.Name)
 		}
 		require.True(t, r.Proved)
+		require.Empty(t, r.Assumed, "add them as ASSUMEs")
+		require.Empty(t, r.NotProved)
 		require.Len(t, o.Certificates, r.Count(smt.Proved))
 	})
 }
@@ -72,16 +75,21 @@ func TestProofsAreAboutTheRules(t *testing.T) {
 	})
 }
 
+// TestSecondOpinion has a solver confirm each certificate, so that no obligation
+// rests on the certificate checker alone.
 func TestSecondOpinion(t *testing.T) {
-	cvc5 := withSolver(t, "cvc5")
-	eachProof(t, func(t *testing.T, m *tla.Model, o smt.Options) {
-		o.Solver = cvc5
-		r, err := smt.Prove(t.Context(), m, o)
-		require.NoError(t, err)
-		require.True(t, r.Proved)
-		t.Logf("%d obligations; left to the certificates: %q", r.Count(smt.Proved), r.Certified())
-		require.Less(t, 10*len(r.Certified()), r.Count(smt.Proved), "cvc5 decides nine in ten")
-	})
+	for _, name := range []string{"z3", "cvc5"} {
+		t.Run(name, func(t *testing.T) {
+			solver := withSolver(t, name)
+			eachProof(t, func(t *testing.T, m *tla.Model, o smt.Options) {
+				o.Solver = solver
+				r, err := smt.Prove(t.Context(), m, o)
+				require.NoError(t, err)
+				require.True(t, r.Proved)
+				require.Empty(t, r.Certified(), "%s has not confirmed these", name)
+			})
+		})
+	}
 }
 
 // TestSearchFindsTheProofs shows that the certificates can be made again.

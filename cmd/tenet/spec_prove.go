@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -40,15 +41,17 @@ func newSpecProve() *cobra.Command {
 		Args:  cobra.ExactArgs(1),
 		Short: "Prove the invariants of a model for constants of any size",
 		Long: `Prove shows that the conjunction of a model's INVARIANTS is inductive: it holds initially, and every
-action preserves it. The proof covers all constant values that satisfy the ASSUMEs. The values in
-the configuration are used only for a preliminary test on reachable states, in which every action
-must be taken.
+action preserves it. It also shows that the spec is well-defined: that no function is applied outside
+its domain, for example. The proof covers all constant values that satisfy the ASSUMEs. The values in
+the configuration are used for a preliminary test on reachable states, in which every action must be
+taken. The report names anything else that the proof assumes, and the THEOREMs that it does not cover.
 
 Types come from the ASSUMEs and from invariants such as TypeOK. docs/check/proofs.md is the guide.
 
 The default solver is $SMT_SOLVER, z3 or cvc5. Without a solver, or with --solver go, the prover in
 Go checks the certificates in MODEL.cert and searches for missing certificates. That prover prints
-no counterexamples. It also takes over the obligations that a solver does not decide within seconds.
+no counterexamples, and knows little arithmetic. It also takes over the obligations that a solver
+does not decide within seconds, and the solver then confirms its certificates.
 
 Exit codes: 0 proved, 18 not proved, 16 undecided or interrupted, 2 usage error. An error in the
 model or on a reachable state has the same exit code as in tenet spec check.`,
@@ -108,17 +111,6 @@ func (f *specProveFlags) prepare(config string) (err error) {
 
 func certificateFile(config string) string { return strings.TrimSuffix(config, ".cfg") + ".cert" }
 
-// proofReport is what tenet spec prove prints.
-type proofReport struct {
-	Model  string `json:"model"`
-	Solver string `json:"solver"`
-	*smt.Result
-	// LeftToGo are the obligations that the prover in Go has proved in the solver's place.
-	LeftToGo []string        `json:"left_to_go,omitempty"`
-	Weakened []smt.Weakening `json:"weakened,omitempty"`
-	Seconds  float64         `json:"seconds"`
-}
-
 func (f *specProveFlags) run(command *cobra.Command, config string) error {
 	if err := f.prepare(config); err != nil {
 		return err
@@ -134,156 +126,106 @@ func (f *specProveFlags) run(command *cobra.Command, config string) error {
 	if f.infer.enabled {
 		return f.runInfer(command, config, m)
 	}
-	r, begin, ctx := proofReport{Model: config, Solver: "the prover in Go"}, time.Now(), command.Context()
-	if f.Solver != nil {
-		r.Solver = filepath.Base(f.Solver.String())
+	r, err := f.prove(command, config, m)
+	interrupted := command.Context().Err() != nil
+	if err != nil && !interrupted {
+		return specFailure(command, err)
 	}
-	line := newStatusLine(command)
+	code := 0
+	if r.Result != nil && (!interrupted || len(r.Obligations) > 0) {
+		if code, err = f.report(command.OutOrStdout(), r); err != nil {
+			return err
+		}
+	}
+	if interrupted {
+		fmt.Fprintf(command.ErrOrStderr(), "tenet: the proof ended early: %v\n", causeOf(context.Cause(command.Context())))
+		code = check.Undecided.ExitCode()
+	}
+	if code != 0 {
+		return exitCode(code)
+	}
+	return nil
+}
+
+// prove prints the outcomes of obligations as they come. After an interrupt, the
+// report has the results so far.
+func (f *specProveFlags) prove(command *cobra.Command, config string, m *tla.Model) (r *proofReport, err error) {
+	r = &proofReport{Model: config, Solver: "the prover in Go", printed: map[string]smt.Status{}}
+	begin, ctx, line := time.Now(), command.Context(), newStatusLine(command)
+	defer line.end()
 	f.Progress = func(done, total int) { line.show(fmt.Sprintf("%d of %d", done, total)) }
 	proof := f.Options
 	if f.weaken {
 		proof.Only = ""
 	}
-	if r.Result, err = smt.Prove(ctx, m, proof); err == nil && f.weaken && r.Proved {
+	proof.Decided = func(o smt.Obligation) {
+		if r.printed[o.Name] = o.Status; !f.json && isListed(o, f.verbose) {
+			line.clear()
+			writeObligation(command.OutOrStdout(), o)
+		}
+	}
+	r.Result, err = smt.Prove(ctx, m, proof)
+	r.Interrupted = err != nil && ctx.Err() != nil
+	if err == nil && f.weaken && r.Proved {
 		weak := f.Options
 		if f.solver == "" { // the prover in Go finds that a proof fails much sooner
 			weak.Solver = nil
 		}
 		r.Weakened, err = smt.Weaken(ctx, m, weak)
+		r.Weakened = slices.DeleteFunc(r.Weakened, func(x smt.Weakening) bool { return x.Status == "" })
 	}
-	line.end()
-	if ctx.Err() != nil {
-		fmt.Fprintf(command.ErrOrStderr(), "tenet: the proof ended early: %v\n", causeOf(context.Cause(ctx)))
-		return exitCode(check.Undecided.ExitCode())
+	if r.Seconds = time.Since(begin).Seconds(); f.Solver != nil && r.Result != nil {
+		r.Solver, r.LeftToGo = filepath.Base(f.Solver.String()), r.Certified()
 	}
-	if err != nil {
-		return specFailure(command, err)
-	}
-	if r.Seconds = time.Since(begin).Seconds(); f.Solver != nil {
-		r.LeftToGo = r.Certified()
-	}
-	if err := f.writeFiles(config, r.Result); err != nil {
-		return err
+	return r, err
+}
+
+// report writes the files and the report, and returns the exit code.
+func (f *specProveFlags) report(out io.Writer, r *proofReport) (code int, err error) {
+	if err := errors.Join(f.writeCertificates(r), f.writeScripts(r.Result)); err != nil {
+		return 0, err
 	}
 	var text strings.Builder
-	code := r.write(&text, f.verbose)
-	if f.json {
-		err = writeIndented(command.OutOrStdout(), r)
-	} else {
-		_, err = io.WriteString(command.OutOrStdout(), text.String())
+	if code = r.write(&text, f.verbose); f.json {
+		return code, writeIndented(out, r)
 	}
-	if code != 0 {
-		err = errors.Join(err, exitCode(code))
-	}
-	return err
+	_, err = io.WriteString(out, text.String())
+	return code, err
 }
 
-func (f *specProveFlags) writeFiles(config string, r *smt.Result) (err error) {
-	if f.save && r.Proved {
-		err = os.WriteFile(certificateFile(config), []byte(r.Certificates()), 0o644)
+// writeCertificates saves a whole proof. After an interrupt it saves the new
+// certificates with the old ones, so that the next run goes on from there.
+func (f *specProveFlags) writeCertificates(r *proofReport) error {
+	if !f.save || !r.Proved && !r.Interrupted {
+		return nil
 	}
+	all := &smt.Result{Obligations: slices.Clone(r.Obligations)}
+	for i, o := range all.Obligations {
+		if o.Status == smt.Undecided {
+			all.Obligations[i].Certificate = f.Certificates[o.Name]
+		}
+	}
+	return os.WriteFile(certificateFile(r.Model), []byte(all.Certificates()), 0o644)
+}
+
+// unsafeInFileName matches what the names of obligations can have, and those of
+// files cannot on some system.
+var unsafeInFileName = regexp.MustCompile(`[\s!/\\:*?"<>|]`)
+
+func (f *specProveFlags) writeScripts(r *smt.Result) error {
 	if f.scripts == "" {
-		return err
+		return nil
 	}
-	err = errors.Join(err, os.MkdirAll(f.scripts, 0o755))
+	err, uses := os.MkdirAll(f.scripts, 0o755), map[string]int{}
 	for _, o := range r.Obligations {
-		if err == nil && o.Script != "" {
-			name := strings.NewReplacer(" ", "-", "(", "", ")", "", "!", "-").Replace(o.Name)
-			err = os.WriteFile(filepath.Join(f.scripts, name+".smt2"), []byte(o.Script), 0o644)
-		}
-	}
-	return err
-}
-
-// write prints the report, and returns the exit code.
-func (r *proofReport) write(w *strings.Builder, verbose bool) int {
-	if t := r.Test; t != nil && t.Verdict != check.OK {
-		fmt.Fprintf(w, "%s: not proved: the test on reachable states fails.\n", r.Model)
-		_ = check.Report(w, t) // a Builder does not fail
-		return t.Verdict.ExitCode()
-	}
-	if len(r.NotTaken) > 0 {
-		fmt.Fprintf(w, "%s: not proved: the test on reachable states never took %s.\nA proof says nothing about an action "+
-			"that cannot happen. Correct the action, or choose constants with which the test reaches it sooner.\n", r.Model, strings.Join(r.NotTaken, ", "))
-		return exitNotProved
-	}
-	outside := 0
-	for _, o := range r.Obligations {
-		if o.Cycle != "" {
-			outside++
-		}
-		if o.Status == smt.Unchanged || o.Status == smt.Proved && !verbose {
+		if err != nil || o.Script == "" {
 			continue
 		}
-		fmt.Fprintf(w, "%-9s %s (%.2f s)\n", o.Status, o.Name, o.Duration.Seconds())
-		if o.Cycle != "" && o.Status != smt.Failed {
-			fmt.Fprintf(w, "          outside the decidable fragment: %s\n", o.Cycle)
+		name := unsafeInFileName.ReplaceAllString(strings.NewReplacer("(", "", ")", "").Replace(o.Name), "-")
+		if uses[name]++; uses[name] > 1 {
+			name += fmt.Sprint(".", uses[name])
 		}
+		err = os.WriteFile(filepath.Join(f.scripts, name+".smt2"), []byte(o.Script), 0o644)
 	}
-	if i := slices.IndexFunc(r.Obligations, func(o smt.Obligation) bool { return o.Counterexample != nil }); i >= 0 {
-		writeCounterexample(w, r.Obligations[i])
-	} else if r.Count(smt.Failed) > 0 {
-		w.WriteString("No counterexample is printed. Printing one needs z3 or cvc5, and a counterexample with at most 7 elements of each sort.\n")
-	}
-	verdict, code := "proved for any size", 0
-	switch {
-	case r.Count(smt.Failed) > 0:
-		verdict, code = "not proved", exitNotProved
-	case r.Count(smt.Undecided) > 0:
-		verdict, code = "undecided", check.Undecided.ExitCode()
-	case !r.Proved:
-		verdict = "only a part was tried, which holds"
-	}
-	fmt.Fprintf(w, "%s: %s (%s, %.1f s).\nLemmas: %d. Actions: %d. Obligations: %d proved, %d unchanged, %d failed, %d undecided; "+
-		"%d outside the decidable fragment.\n", r.Model, verdict, r.Solver, r.Seconds, r.Lemmas, r.Actions,
-		r.Count(smt.Proved), r.Count(smt.Unchanged), r.Count(smt.Failed), r.Count(smt.Undecided), outside)
-	if len(r.LeftToGo) > 0 {
-		fmt.Fprintf(w, "%s did not decide these obligations in time; they are proved by certificates: %s.\n", r.Solver, strings.Join(r.LeftToGo, ", "))
-	}
-	if r.Test != nil {
-		fmt.Fprintf(w, "Tested first on %d states of the model, in which every action was taken.\n", r.Tested)
-	} else {
-		w.WriteString("Not tested: the ASSUMEs may contradict each other, and actions may be impossible or leave a variable unset.\n")
-	}
-	if len(r.Overridden) > 0 {
-		fmt.Fprintf(w, "The proof uses the module's own %s, not the model's replacement.\n", strings.Join(r.Overridden, ", "))
-	}
-	for _, x := range r.Weakened {
-		outcome := fmt.Sprintf("%s: %s", x.Status, x.Obligation)
-		if x.Status == smt.Proved {
-			outcome, code = "NOT NEEDED: the proof passes", exitNotProved
-		}
-		fmt.Fprintf(w, "%s without %s (%s)\n    %s\n", x.Definition, x.Text, x.Place, outcome)
-	}
-	return code
-}
-
-func writeCounterexample(w *strings.Builder, o smt.Obligation) {
-	c := o.Counterexample
-	list := func(all []smt.Assignment) (text string) {
-		for i, a := range all {
-			text += []string{" with ", ", "}[min(i, 1)] + a.Name + " = " + a.Value
-		}
-		return text
-	}
-	state := func(title string, all, omitted []smt.Assignment) {
-		fmt.Fprintf(w, "\n%s\n", title)
-		for _, a := range all {
-			if !slices.Contains(omitted, a) {
-				fmt.Fprintf(w, "/\\ %s = %s\n", a.Name, a.Value)
-			}
-		}
-	}
-	state("Smallest counterexample to \""+o.Name+"\". Constants:", c.Constants, nil)
-	state("State 1:", c.State, nil)
-	if c.Next != nil {
-		state("State 2, after "+o.Action+list(c.Parameters)+" (other variables are unchanged):", c.Next, c.State)
-	}
-	if o.Lemma != "" {
-		fmt.Fprintf(w, "\n%s is false%s.\n", o.Lemma, list(c.Witnesses))
-	}
-	if o.Action != "Init" {
-		w.WriteString("State 1 satisfies the lemmas that this obligation may use. If it is not reachable, add a lemma that excludes it.\n")
-	}
-	w.WriteString("\n")
+	return err
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -41,13 +42,16 @@ func TestSpecProve(t *testing.T) {
 		{all, "", nil, 0, "proved for any size"},
 		{all, "--weaken", nil, 0, "Vote without \\A d \\in Node : <<n, d>> \\notin votes (Election.tla:10)\n    failed: Vote preserves OneVote"},
 		{all, "--weaken", []string{"UNCHANGED votes", `UNCHANGED votes /\ c \notin leaders`}, 18, "NOT NEEDED"},
-		{all, "--no-test", nil, 0, "Not tested: the ASSUMEs may contradict each other"},
-		{all + " CONSTANT Size = 2", "", []string{"VARIABLES", "Size == 3 VARIABLES"}, 0, "the module's own Size"},
+		{all, "--no-test", nil, 0, "Not tested: some actions may be impossible"},
+		{all + " CONSTANT Size = 2", "", []string{"VARIABLES", "Size == 3 VARIABLES"}, 0, "both the module's own Size and the model's replacement"},
+		{all + " CONSTANT Size = {1}", "", []string{"VARIABLES", "Size == {1, 2} VARIABLES"}, 0, "the module's own Size, and only the test"},
+		{all, "", []string{"====", "THEOREM Empty == leaders = {}\n===="}, 0, "Not proved: THEOREM Empty (Election.tla:21)"},
+		{all, "--no-test", []string{`leaders \cup {c}`, `leaders \cup {CHOOSE n \in leaders \cap {c} : TRUE}`}, 18, "no element may fit"},
 		{all, "--only Vote", nil, 0, "only a part was tried"},
 		{all, "-v", nil, 0, "outside the decidable fragment: Quorum -> Node (ASSUME.2 at Election.tla:4)"},
 		{all, "", []string{`\notin votes`, `\notin {}`}, 12, "the test on reachable states fails"},
 		{all, "", []string{"UNCHANGED votes", `UNCHANGED votes /\ c \in leaders`}, 18, "never took Lead"},
-		{all, "", []string{`\A n \in Q :`, `\A n \in DOMAIN Q :`}, 150, "Election.tla:20:58: DOMAIN has no translation"},
+		{all, "", []string{`\A n \in Q :`, `\A n \in Q : ENABLED Vote(n, c) /\`}, 150, "ENABLED has no translation"},
 		{all, "--only Nothing", nil, 255, `no obligation has "Nothing"`},
 		{all, "--solver no-such-solver", nil, 2, "no-such-solver is no program"},
 		{all, "--save --only Vote", nil, 2, "--save needs the whole proof"},
@@ -74,6 +78,48 @@ func TestSpecProveSavesCertificates(t *testing.T) {
 	require.Contains(t, errs, "Election.cert: line 1")
 	code, _, errs = tenet(t, "", "spec", "prove", model, "--save")
 	require.Zero(t, code, errs)
+}
+
+func TestSpecProveWritesEachScript(t *testing.T) {
+	dir := t.TempDir()
+	model := guideModel(t, "Elected OneVote", `leaders \cup {c}`, `leaders \cup {CHOOSE n \in Node : n = c /\ TRUE}`)
+	code, out, errs := tenet(t, "", "spec", "prove", model, "--solver=go", "--json", "--scripts", dir)
+	require.Zero(t, code, errs)
+	var r smt.Result
+	require.NoError(t, json.Unmarshal([]byte(out), &struct{ Obligations *[]smt.Obligation }{&r.Obligations}))
+	files, err := filepath.Glob(filepath.Join(dir, "*.smt2"))
+	require.NoError(t, err)
+	require.Len(t, files, r.Count(smt.Proved))
+}
+
+// interrupter ends a command once it has printed some lines.
+type interrupter struct {
+	strings.Builder
+	lines  int
+	cancel context.CancelFunc
+}
+
+func (w *interrupter) Write(p []byte) (int, error) {
+	if w.lines--; w.lines == 0 {
+		w.cancel()
+	}
+	return w.Builder.Write(p)
+}
+
+func TestSpecProveKeepsResultsAfterAnInterrupt(t *testing.T) {
+	model := guideModel(t, "Elected OneVote")
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	out, errs, command := &interrupter{lines: 3, cancel: cancel}, &strings.Builder{}, newSpecProve()
+	command.SetArgs([]string{model, "--save", "-v", "--workers=1"})
+	command.SetOut(out)
+	command.SetErr(errs)
+	require.ErrorIs(t, command.ExecuteContext(ctx), exitCode(16))
+	require.Contains(t, errs.String(), "the proof ended early")
+	require.Contains(t, out.String(), "Obligations: 3 proved")
+	saved, err := os.ReadFile(certificateFile(model))
+	require.NoError(t, err)
+	require.Equal(t, 3, strings.Count(string(saved), "\n"))
 }
 
 func TestSpecProvePrintsACounterexample(t *testing.T) {

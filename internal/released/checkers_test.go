@@ -3,8 +3,10 @@ package released
 import (
 	"encoding/json"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -30,7 +32,8 @@ func forEachArchive(t *testing.T, name string, test func(t *testing.T, dir strin
 	}
 }
 
-// A saved certificate proves the saved spec without a new search.
+// Each saved certificate proves its obligation without a new search. Only those
+// for well-definedness, which that release did not have, are searched for.
 func TestProofCertificates(t *testing.T) {
 	forEachArchive(t, "proof.zip", func(t *testing.T, dir string) {
 		files := os.DirFS(dir)
@@ -41,10 +44,12 @@ func TestProofCertificates(t *testing.T) {
 		result, err := smt.Prove(t.Context(), model, smt.Options{Certificates: certificates, NoTest: true})
 		require.NoError(t, err)
 		require.True(t, result.Proved)
-		require.Len(t, result.Certified(), len(certificates))
 		for _, o := range result.Obligations {
-			require.False(t, o.Searched, "the certificate of %q was rejected", o.Name)
+			if !o.Searched && o.Certificate == certificates[o.Name] {
+				delete(certificates, o.Name)
+			}
 		}
+		require.Empty(t, slices.Sorted(maps.Keys(certificates)), "these certificates were not used")
 	})
 }
 

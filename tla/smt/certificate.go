@@ -1,13 +1,8 @@
 package smt
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"strings"
-	"time"
-
-	"github.com/tenet-go/tenet/tla/smt/internal/ground"
 )
 
 // Certificates are proofs that need no solver to be checked, by the names of
@@ -38,29 +33,4 @@ func (r *Result) Certificates() string {
 		}
 	}
 	return b.String()
-}
-
-// certify proves the obligation by the stored certificate, or by a new one.
-func (o *Obligation) certify(ctx context.Context, stored string, timeout time.Duration) error {
-	if stored != "" && ground.Check(o.Script, stored) == nil {
-		o.Status, o.Certificate = Proved, stored
-		return nil
-	}
-	limited, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	found, err := ground.Find(limited, o.Script)
-	switch {
-	case errors.Is(err, ground.ErrSatisfiable):
-		o.Status = Failed
-	case errors.Is(err, ground.ErrGaveUp) || err != nil && limited.Err() != nil:
-		o.Status = Undecided
-	case err != nil:
-		return fmt.Errorf("%s: %w", o.Name, err)
-	default:
-		if err := ground.Check(o.Script, found); err != nil {
-			return fmt.Errorf("%s: the search has found a wrong certificate: %w", o.Name, err)
-		}
-		o.Status, o.Certificate, o.Searched = Proved, found, true
-	}
-	return context.Cause(ctx)
 }

@@ -37,7 +37,7 @@ func (th *Theory) Compare(m *tla.Model) (*Comparison, error) {
 // about so many random steps of the model. Each state before a step is paired
 // with the state after it, and with those after the neighboring steps.
 func CompareOnWalks(ctx context.Context, m *tla.Model, steps int) (*Comparison, error) {
-	p, err := translate(m, nil)
+	p, err := translate(m, variant{})
 	if err != nil {
 		return nil, err
 	}
@@ -75,6 +75,9 @@ func (th *Theory) compare(m *tla.Model, states, others []eval.State, after func(
 	}
 	evaluator := m.Program.Evaluator(eval.Host{})
 	for _, d := range th.definitions {
+		if d.source.expr == nil || d.source.names != nil { // it has no text in the root module
+			continue
+		}
 		expr, err := m.Spec.Expr(d.text())
 		if err != nil {
 			return nil, err
@@ -84,7 +87,7 @@ func (th *Theory) compare(m *tla.Model, states, others []eval.State, after func(
 			return nil, err
 		}
 		translated := s.compile(d.formula, nil)
-		current := d.formula.has(func(x *term) bool { return x.is(declared) && x.symbol.place.variable && !x.primed() })
+		current := d.formula.has(func(x *term) bool { return x.isVariable() && !x.primed() })
 		next := d.formula.has((*term).primed)
 		for i := 0; i < len(states) && (current || i == 0); i++ {
 			successors := after(i)
@@ -122,6 +125,9 @@ func (th *Theory) structure(m *tla.Model, states []eval.State, from, to *eval.St
 	s, constants := &structure{elements: map[string][]datum.Datum{}}, map[string]datum.Datum{}
 	used := signatureOf(th.definitions)
 	for _, x := range used.symbols {
+		if x.role == parameter {
+			return nil, errors.New(`CHOOSE x : x \notin S cannot be compared: declare a CONSTANT instead`)
+		}
 		if x.role == literal {
 			s.add(x.sort, fixedMeaning(x)(nil))
 		}
@@ -174,6 +180,9 @@ func (th *Theory) structure(m *tla.Model, states []eval.State, from, to *eval.St
 			}
 			next := func() (arg datum.Datum) { arg, args = args[0], args[1:]; return arg }
 			for _, k := range p.path {
+				if k.datum == nil {
+					return datum.Int(int64(datum.Len(d)))
+				}
 				if d.IsSet() {
 					return datum.Bool(datum.Contains(d, k.datum(next)))
 				}
@@ -199,6 +208,9 @@ func (s *structure) collect(of *valueType, d datum.Datum) {
 			s.collect(of.of, e)
 		}
 	case functions:
+		if of.sequence {
+			s.add(of.from, datum.Int(int64(datum.Len(d))))
+		}
 		for _, x := range datum.Elements(datum.Domain(d)) {
 			y, _ := datum.Apply(d, x)
 			s.collect(of.from, x)

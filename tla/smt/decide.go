@@ -3,88 +3,130 @@ package smt
 import (
 	"cmp"
 	"context"
+	"errors"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/tenet-go/tenet/tla/smt/internal/opinion"
 )
 
 // batchSize is how many obligations share a solver's process. To start one takes
 // longer than most proofs.
 const batchSize = 32
 
+// decideAll returns a result for each obligation, also with an error.
 func (o Options) decideAll(ctx context.Context, all []obligation) ([]Obligation, error) {
-	results := make([]Obligation, len(all))
+	results, done := make([]Obligation, len(all)), o.counter(len(all))
 	var todo []int
 	for i, x := range all {
-		if results[i] = x.result(); !x.unchanged {
+		if results[i] = x.result(); x.unchanged || x.limit != "" {
+			done(&results[i])
+		} else {
 			todo = append(todo, i)
 		}
 	}
-	// The time of a solver varies widely with its seed, so short attempts come first.
-	for seed := 0; seed < 2 && o.Solver != nil; seed++ {
-		a := attempt{cmp.Or(o.Timeout, limit) / 60, seed, seed == 0}
+	if o.Solver != nil {
 		batches := slices.Collect(slices.Chunk(todo, batchSize))
-		err := o.each(ctx, len(batches), func(ctx context.Context, b int) error { return o.tryBatch(ctx, a, batches[b], all, results) })
+		err := o.each(ctx, len(batches), func(ctx context.Context, b int) error {
+			err := o.tryBatch(ctx, batches[b], all, results)
+			for _, i := range batches[b] {
+				if results[i].Status == Proved {
+					done(&results[i])
+				}
+			}
+			return err
+		})
 		if err != nil {
-			return nil, err
+			return results, err
 		}
 		todo = slices.DeleteFunc(todo, func(i int) bool { return results[i].Status == Proved })
 	}
-	return results, o.each(ctx, len(todo), func(ctx context.Context, i int) error { return o.decide(ctx, &results[todo[i]]) })
+	return results, o.each(ctx, len(todo), func(ctx context.Context, i int) error {
+		err := o.decide(ctx, all[todo[i]], &results[todo[i]])
+		if err == nil {
+			done(&results[todo[i]])
+		}
+		return err
+	})
+}
+
+// counter returns what reports that one of so many tasks is done. Its argument
+// is nil unless the task is an obligation.
+func (o Options) counter(total int) func(*Obligation) {
+	var mu sync.Mutex
+	done := 0
+	return func(r *Obligation) {
+		mu.Lock()
+		defer mu.Unlock()
+		if r != nil && o.Decided != nil {
+			o.Decided(*r)
+		}
+		if done++; o.Progress != nil {
+			o.Progress(done, total)
+		}
+	}
 }
 
 // result returns the outcome of an obligation that has not been tried.
 func (x obligation) result() Obligation {
-	r := Obligation{Name: x.name, Action: x.action, Lemma: x.lemma, Status: Unchanged}
-	if !x.unchanged {
-		r.Status, r.Script, r.Cycle = Undecided, script(x.facts), cycle(x.facts)
+	r := Obligation{Name: x.name, Action: x.action, Lemma: x.lemma, Status: Undecided, Reason: x.limit}
+	if x.unchanged {
+		r.Status = Unchanged
+	} else if x.limit == "" {
+		r.Script, r.Cycle = script(x.facts), cycle(x.facts)
 	}
 	return r
 }
 
-// tryBatch gives each obligation one short attempt. Where a certificate names the
-// facts that a proof needs, the solver gets only those.
-func (o Options) tryBatch(ctx context.Context, a attempt, batch []int, all []obligation, results []Obligation) error {
-	text, begin := logic, time.Now()
-	for _, i := range batch {
-		names, _, certified := strings.Cut(o.Certificates[all[i].name], ";")
-		facts := slices.DeleteFunc(slices.Clone(all[i].facts), func(d definition) bool {
-			if certified {
-				return !slices.Contains(strings.Fields(names), "%"+d.name)
-			}
-			return slices.Contains(all[i].unlikely, d.name)
-		})
-		text += "(push 1)\n" + strings.TrimPrefix(script(facts), logic) + "(pop 1)\n"
-	}
-	answers, err := o.Solver.run(ctx, text, a)
-	for j := 0; err == nil && len(answers) == len(batch) && j < len(batch); j++ {
-		if r := &results[batch[j]]; answers[j] == Unsat {
-			r.Status, r.Duration = Proved, time.Since(begin)/time.Duration(len(batch))
+// likely returns the facts that a proof probably needs: those that an outdated
+// certificate names, or else all but the unlikely ones.
+func (x obligation) likely(certificate string) []definition {
+	names, _, certified := strings.Cut(certificate, ";")
+	return slices.DeleteFunc(slices.Clone(x.facts), func(d definition) bool {
+		if certified {
+			return !slices.Contains(strings.Fields(names), "%"+d.name)
 		}
-	}
-	return err
+		return slices.Contains(x.unlikely, d.name)
+	})
 }
 
-// decide tries an obligation by itself. If a Solver does not decide it soon, the
-// prover in Go tries, and then the Solver for longer.
-func (o Options) decide(ctx context.Context, r *Obligation) (err error) {
-	defer func(begin time.Time) { r.Duration = time.Since(begin) }(time.Now())
+// tryBatch gives each obligation one short attempt. For one with a valid
+// certificate, the solver gets the certificate's instances.
+func (o Options) tryBatch(ctx context.Context, batch []int, all []obligation, results []Obligation) error {
+	text, begin, certified := logic, time.Now(), make([]bool, len(batch))
+	for j, i := range batch {
+		stored := o.Certificates[all[i].name]
+		query, err := "", errors.ErrUnsupported
+		if stored != "" {
+			query, err = opinion.Script(results[i].Script, stored)
+		}
+		if certified[j] = err == nil; !certified[j] {
+			query = strings.TrimPrefix(script(all[i].likely(stored)), logic)
+		}
+		text += "(push 1)\n" + query + "(pop 1)\n"
+	}
+	// Z3 does not always keep to its limit. What it has answered by the deadline counts.
 	timeout := cmp.Or(o.Timeout, limit)
-	solve := func(a attempt) {
-		if o.Solver != nil && err == nil && r.Status == Undecided {
-			var answer Answer
-			answer, _, err = o.Solver.decide(ctx, r.Script, a)
-			r.Status = map[Answer]Status{Unsat: Proved, Sat: Failed, Unknown: Undecided}[answer]
+	limited, cancel := context.WithTimeoutCause(ctx, timeout/10+time.Second, errOverdue)
+	defer cancel()
+	answers, err := o.Solver.run(limited, text, attempt{timeout / 60, 0, true})
+	if errors.Is(err, errOverdue) {
+		err = nil
+	} else if len(answers) != len(batch) {
+		return err
+	}
+	for j := 0; err == nil && j < min(len(answers), len(batch)); j++ {
+		if r := &results[batch[j]]; answers[j] == Unsat {
+			r.Status, r.Duration = Proved, time.Since(begin)/time.Duration(len(batch))
+			if r.Confirmed = certified[j]; r.Confirmed {
+				r.Certificate = o.Certificates[r.Name]
+			}
 		}
 	}
-	if solve(attempt{timeout / 30, 2, true}); err == nil && r.Status == Undecided {
-		err = r.certify(ctx, o.Certificates[r.Name], timeout)
-	}
-	solve(attempt{timeout / 4, 3, false})
-	solve(attempt{timeout, 4, true})
 	return err
 }
 
@@ -95,8 +137,6 @@ func (o Options) each(ctx context.Context, n int, task func(ctx context.Context,
 	var (
 		workers sync.WaitGroup
 		next    atomic.Int64
-		mu      sync.Mutex
-		done    int
 	)
 	for range min(cmp.Or(max(o.Workers, 0), runtime.GOMAXPROCS(0)), n) {
 		workers.Go(func() {
@@ -104,11 +144,6 @@ func (o Options) each(ctx context.Context, n int, task func(ctx context.Context,
 				if err := task(ctx, i); err != nil {
 					cancel(err)
 				}
-				mu.Lock()
-				if done++; o.Progress != nil {
-					o.Progress(done, n)
-				}
-				mu.Unlock()
 			}
 		})
 	}

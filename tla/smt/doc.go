@@ -14,22 +14,24 @@
 // # Soundness of the translation
 //
 // A set such as Node is a predicate on a sort, which may have more elements. A
-// sort of numbers stands for all integers, of which the solver knows the order,
-// the literals and the successor. So each behavior of the specification gives a
-// model of the formulas, and "unsat" holds for all of them. The converse is
-// false: a proof that needs more arithmetic fails.
+// sort of numbers stands for all integers, of which a script states the order,
+// the literals and the successor. Sums, cardinalities and sets as values are
+// symbols with axioms that are true of them. So each behavior of the specification
+// gives a model of the formulas, and "unsat" holds for all of them.
 //
-// Theories do not know the domains of functions, and [S -> T] only says which
-// values they have. [Prove] refuses a function whose domain is not written as in
-// its type. A specification must not apply a function outside of its domain,
-// have a CASE without OTHER in which no arm fits, or leave a variable without a
-// value in a step. The engines report these on reachable states.
+// The converse is false. So "sat" makes an obligation fail only if the formulas
+// have none of these approximations, or are still true when the model is
+// completed to the integers and to all subsets. Otherwise a Solver tries again
+// with its theory of integers, and if that does not decide the obligation, it is
+// undecided.
 //
-// CHOOSE is translated in the initial predicate and in actions only, as "there
-// is such an element, and". This allows more than TLA+, which always means the
-// same element. It would be wrong if there were none, so a further query asks
-// for a proof that the element exists. Solvers do not know that a finite set of
-// numbers has a greatest element: [Induction.Given] can tell them.
+// An ill-defined expression, such as a function applied outside its domain, has
+// an arbitrary value, and the lemmas must be inductive whichever it is. Further
+// obligations show that no such expression is evaluated in a state that satisfies
+// the lemmas, in the order in which the model checker evaluates.
+//
+// CHOOSE is a function of the free names of its predicate, whose value satisfies
+// the predicate if any element does.
 //
 // [Theory.Compare] and [CompareOnWalks] check the translation against the engine
 // of package tla.

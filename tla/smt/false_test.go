@@ -24,9 +24,9 @@ func TestFalseInvariants(t *testing.T) {
 			name: "a part of a definition", text: `Up == /\ x' = 1` + "\n" + `      /\ x = 5`,
 			inv: `x \in {0}`, init: `x = 0`, next: `Up!1`, err: "is a part of a definition",
 		},
-		{name: "not an integer", text: `ASSUME None \notin Int`, inv: `x \in {0}`, init: `x = 1`, err: "None has no type"},
+		{name: "not an integer", text: `ASSUME None \notin Int`, inv: `x \in {0}`, init: `x = 1`},
 		{name: "not a natural number", text: `ASSUME None \notin Nat`, inv: `x \in Int`, init: `x = None`, err: "None has no type"},
-		{name: "not a Boolean", text: `ASSUME None \notin BOOLEAN`, inv: `x \in {0}`, init: `x = 1`, err: "None has no type"},
+		{name: "not a Boolean", text: `ASSUME None \notin BOOLEAN`, inv: `x \in {0}`, init: `x = 1`},
 		{
 			name: "another string", text: `ASSUME None \notin {"a"}`, inv: `x \in {"a"}`, init: `x = "a"`,
 			next: `\E v \in {"a", None} : x' = v`, err: "None has no type",
@@ -55,7 +55,7 @@ func TestFalseInvariants(t *testing.T) {
 			name: "@ in a LET", inv: `x \in {0}`, init: `x = 0`,
 			next: `x' = [<<1>> EXCEPT ![1] = LET old == @ IN [<<0>> EXCEPT ![1] = old][1]][1]`,
 		},
-		{name: "a computed index", inv: `x \in {0}`, init: `x = <<0, 1>>[[[s \in {"a"} |-> 0] EXCEPT !["a"] = 1]["a"] + 1]`, err: "a computed index"},
+		{name: "a computed index", inv: `x \in {0}`, init: `x = <<0, 1>>[[[s \in {"a"} |-> 0] EXCEPT !["a"] = 1]["a"] + 1]`},
 		{name: "nothing to choose", inv: `x \in {0}`, init: `x = CHOOSE n \in Nat : FALSE`, err: "no element fits"},
 		{
 			name: "induction with equal names", text: "T == x \\in Nat\nL == \\A i, j \\in Nat : i # j\nTHEOREM ByInduction == T => L",

@@ -54,7 +54,7 @@ func describe(cycle []edge) string {
 	for _, e := range cycle {
 		where := e.formula.name
 		if p := e.formula.source; p.expr != nil {
-			where = fmt.Sprintf("%s at %s.tla:%d", where, p.module.Name, p.expr.Place().Start.Line)
+			where = where + " at " + p.place()
 		}
 		steps = append(steps, fmt.Sprintf("%s -> %s (%s)", e.from, e.to, where))
 	}

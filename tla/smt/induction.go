@@ -5,10 +5,14 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/tla/semantic"
+	"github.com/tenet-go/tenet/tla/syntax"
 )
 
 // Induction says what is to be proven of a specification: that a formula holds
 // in the beginning, that each step preserves it, and what follows from it.
+//
+// Its types have no domains, so unlike [Prove] it does not show that the
+// specification is well-defined, except that an action's CHOOSE has an element.
 type Induction struct {
 	Spec *semantic.Spec
 	// Types has the type of each constant and variable, by name.
@@ -26,7 +30,7 @@ type Induction struct {
 	Possible []string
 	// Given names definitions that are true in each state for a reason which no
 	// formula of first order can say: that sets are finite. The solver uses them
-	// to prove that there is an element which CHOOSE can name.
+	// to prove that a CHOOSE in Init or Next has an element.
 	Given []string
 }
 
@@ -48,10 +52,18 @@ func (in *Induction) Theory() (th *Theory, err error) {
 		}
 	}()
 	defer w.catch(&err)
-	w.declare()
+	for _, o := range slices.Concat(w.root.Constants, w.root.Variables) {
+		w.declare(o)
+	}
+	for _, p := range w.assumptions() {
+		th.assumptions = append(th.assumptions, definition{p.name, p, w.formula(p, false)})
+	}
 	invariant, preserved := w.define(`/\`, false, in.Invariant), w.define(`/\`, true, in.Invariant)
 	given := w.define("", false, in.Given)
-	begin, actions := w.premises("", w.whole(cmp.Or(in.Init, "Init")), given), w.premises(`\/`, w.whole(cmp.Or(in.Next, "Next")), given)
+	begin, actions := w.initial([]part{w.whole(cmp.Or(in.Init, "Init"))}), w.actions(w.whole(cmp.Or(in.Next, "Next")))
+	for _, name := range slices.Concat(begin, actions) {
+		w.proveChoices(th.definition(name), given)
+	}
 	for _, p := range invariant {
 		th.prove("Init implies "+p, begin, p)
 	}
@@ -66,5 +78,23 @@ func (in *Induction) Theory() (th *Theory, err error) {
 	for _, f := range slices.Concat(begin, actions, w.define("", false, in.Possible)) {
 		th.find(f+" is possible", append([]string{f}, invariant...)...)
 	}
+	if w.counted != nil {
+		refuse("IsFiniteSet and Cardinality of a sort's elements are translated only by Prove")
+	}
 	return th, nil
+}
+
+// proveChoices asks for a proof that each CHOOSE in a formula has an element.
+func (w *writer) proveChoices(d definition, given []string) {
+	if !d.formula.has(func(x *term) bool { return x.op == chooseOp }) {
+		return
+	}
+	defined := definition{name: d.name + ".any", formula: yes}
+	for _, c := range w.conditions(d.source) {
+		if _, ok := c.source.expr.(*syntax.Choose); ok {
+			defined.formula = and(defined.formula, c.formula)
+		}
+	}
+	w.theory.definitions = append(w.theory.definitions, defined)
+	w.theory.prove(d.name+" finds what it chooses", given, defined.name)
 }

@@ -14,39 +14,160 @@ import (
 type inference struct {
 	w *writer
 	// typing has the formula that gives each name its type.
-	typing map[*semantic.Object]part
+	typing map[*semantic.Object]typing
 	types  map[*semantic.Object]*valueType // nil while it is being inferred
 }
 
-// infer makes the writer take types from the assumptions and from these
-// conjuncts of invariants. It returns the conjuncts that give types.
-func infer(w *writer, invariants []part) (typing []part) {
-	in := &inference{w, map[*semantic.Object]part{}, map[*semantic.Object]*valueType{}}
-	var assumptions []part
-	for _, o := range w.root.Assumptions {
-		assumptions = append(assumptions, w.parts(`/\`, part{"ASSUME", o.Module, o.Body})...)
-	}
-	in.find(assumptions, semantic.Constant, `\in`, `\subseteq`)
-	in.find(assumptions, semantic.Constant, `\notin`)
-	w.typeOf = in.typeOf
-	return in.find(invariants, semantic.Variable, `\in`, `\subseteq`)
+// typing says that a name is an element of a set, after SUBSET is applied to the
+// set so many times.
+type typing struct {
+	source   part
+	set      argument
+	subsets  int
+	excluded bool // the name is outside the set instead
+	// initial says that the formula is of the initial predicate, and equals that
+	// the name is the value of set instead of an element.
+	initial, equals bool
 }
 
-func (in *inference) find(formulas []part, kind semantic.Kind, operators ...string) (found []part) {
-	for _, p := range formulas {
-		e, ok := p.expr.(*syntax.Apply)
-		if !ok || !slices.Contains(operators, e.Name.Text) {
-			continue
-		}
-		name, ok := e.Args[0].(*syntax.Apply)
-		if !ok {
-			continue
-		}
-		if o := in.w.info.Uses[name].Object; o.Kind == kind && in.typing[o].expr == nil {
-			in.typing[o], found = p, append(found, p)
+// newInference makes the writer take types from the assumptions, from the
+// conjuncts of invariants, or else from those of the initial predicate.
+func newInference(w *writer, assumptions, invariants, init []part) *inference {
+	in := &inference{w, map[*semantic.Object]typing{}, map[*semantic.Object]*valueType{}}
+	in.find(assumptions, semantic.Constant, false)
+	in.find(assumptions, semantic.Constant, true)
+	in.find(invariants, semantic.Variable, false)
+	for _, whole := range init {
+		for _, p := range w.parts(`/\`, whole) {
+			in.findInitial(p)
 		}
 	}
+	w.typeOf = in.typeOf
+	return in
+}
+
+func (in *inference) find(formulas []part, kind semantic.Kind, excluded bool) {
+	for _, p := range formulas {
+		// A formula that cannot be unfolded gives no type.
+		_ = in.w.attempt(func() {
+			o, t := in.typingIn(p)
+			if _, known := in.typing[o]; o != nil && o.Kind == kind && t.excluded == excluded && !known {
+				in.typing[o] = t
+			}
+		})
+	}
+}
+
+// findInitial reads x = e and x \in S for a variable that has no type.
+func (in *inference) findInitial(p part) {
+	op, args := in.w.applied(p.expr)
+	if op != "=" && op != `\in` {
+		return
+	}
+	o, _ := in.w.declaration(args[0], p.scope)
+	if _, known := in.typing[o]; o != nil && o.Kind == semantic.Variable && !known {
+		in.typing[o] = typing{source: p, set: argument{args[1], p.scope}, initial: true, equals: op == "="}
+	}
+}
+
+// initialType returns the type of a variable that has this type at first, or nil.
+// No lemma says that the variable keeps it. So it may say only what the
+// translation of each action enforces: the kind of value, and a constant domain.
+func initialType(t *valueType) *valueType {
+	if t == nil {
+		return nil
+	}
+	c := *t
+	switch t.kind {
+	case enumerations:
+		c.open = true
+	case sets:
+		if t.of == nil || slices.ContainsFunc(t.of.sorts(), func(s *valueType) bool { return s.kind == enumerations }) || t.of.kind == unions {
+			return nil
+		}
+	case functions:
+		if c.to = initialType(t.to); c.to == nil || t.sequence || t.in == nil || some(t.from, t.in).has((*term).isVariable) {
+			return nil
+		}
+	case records:
+		c.parts = nil
+		for _, part := range t.parts {
+			c.parts = append(c.parts, initialType(part))
+		}
+		if c.parts == nil || slices.Contains(c.parts, nil) {
+			return nil
+		}
+	default:
+		return t
+	}
+	return &c
+}
+
+// wholeTypeOf is typeOf with the domains and values of functions.
+func wholeTypeOf(x value) *valueType {
+	t := typeOf(x)
+	switch x := x.(type) {
+	case function:
+		t.in, t.sequence = x.domain, false
+		if args := instances("x", x.from); len(args) > 0 && x.at != nil {
+			t.to = wholeTypeOf(x.at(args[0].value))
+		}
+	case record:
+		for i, field := range x.fields {
+			t.parts[i] = wholeTypeOf(field)
+		}
+	}
+	return t
+}
+
+// typingIn returns the name to which a formula gives a type, or nil. Besides the
+// usual forms it reads \A Q \in Quorum : Q \subseteq S.
+func (in *inference) typingIn(p part) (*semantic.Object, typing) {
+	w, t, e := in.w, typing{source: p}, p.expr
+	q, forAll := e.(*syntax.Quantifier)
+	if forAll = forAll && q.Op == `\A` && len(q.Bounds) == 1 && len(q.Bounds[0].Names) == 1 && q.Bounds[0].Set != nil; forAll {
+		e = withoutParentheses(q.Body)
+	}
+	op, args := w.applied(e)
+	if op != `\in` && op != `\subseteq` && op != `\notin` {
+		return nil, t
+	}
+	name := args[0]
+	if t.set, t.excluded = (argument{args[1], p.scope}), op == `\notin`; op == `\subseteq` {
+		t.subsets++
+	}
+	if forAll {
+		member := w.info.Bounds[&q.Bounds[0].Names[0]]
+		if use, ok := name.(*syntax.Apply); !ok || w.info.Uses[use].Object != member || t.excluded || w.uses(args[1], member) {
+			return nil, t
+		}
+		name, t.subsets = q.Bounds[0].Set, t.subsets+1
+	}
+	o, _ := w.declaration(name, p.scope)
+	if forAll && (o == nil || o.Kind != semantic.Constant) {
+		return nil, t
+	}
+	return o, t
+}
+
+// uses reports whether the text of an expression has a name.
+func (t *translator) uses(e syntax.Expr, o *semantic.Object) (found bool) {
+	syntax.Inspect(e, func(n syntax.Node) bool {
+		use, ok := n.(*syntax.Apply)
+		found = found || ok && t.info.Uses[use].Object == o
+		return !found
+	})
 	return found
+}
+
+// isTyping reports whether a formula gives a name its type.
+func (in *inference) isTyping(p part) bool {
+	for _, t := range in.typing {
+		if t.source.is(p) && !t.initial {
+			return true
+		}
+	}
+	return false
 }
 
 func (in *inference) typeOf(o *semantic.Object) *valueType {
@@ -57,20 +178,21 @@ func (in *inference) typeOf(o *semantic.Object) *valueType {
 		return t
 	case begun:
 		refuse("the type of %s depends on itself", o.Name)
-	case !typed && o.Kind == semantic.Variable:
-		refuse(`the variable %[1]s has no type: add an invariant, such as TypeOK, with a conjunct %[1]s \in S or %[1]s \subseteq S`, o.Name)
+	case !typed && o.Kind == semantic.Constant:
+		refuse(`the constant %[1]s has no type: add ASSUME %[1]s \in S, for a set of functions or records S`, o.Name)
 	case !typed:
-		in.types[o] = setType(&valueType{kind: elements, name: o.Name})
-		return in.types[o]
+		refuseUntyped(o)
 	}
 	in.types[o] = nil
-	e := p.expr.(*syntax.Apply)
+	defer func() {
+		if in.types[o] == nil { // a refusal, which another use of the name repeats
+			delete(in.types, o)
+		}
+	}()
 	at, module := in.w.at, in.w.module
-	in.w.at, in.w.module = e, p.module
-	if t = setOf(in.w.expr(e.Args[1], scope{module: p.module})).of; e.Name.Text == `\subseteq` {
-		t = setType(t)
-	}
-	if e.Name.Text == `\notin` && t != nil && t.kind != elements {
+	in.w.at, in.w.module = p.source.expr, p.source.module
+	t = in.typeFrom(o, p)
+	if p.excluded && t != nil && t.kind != elements {
 		refuse(`%[1]s has no type: \notin gives one only next to a CONSTANT set of model values; `+
 			`use a string or a number instead, or ASSUME %[1]s \in S for a larger set S`, o.Name)
 	}
@@ -87,6 +209,28 @@ func (in *inference) typeOf(o *semantic.Object) *valueType {
 	return t
 }
 
+func (in *inference) typeFrom(o *semantic.Object, p typing) (t *valueType) {
+	if x := in.w.expr(p.set.expr, p.set.of); p.equals {
+		t = wholeTypeOf(x)
+	} else {
+		t = setOf(x).of
+	}
+	for range p.subsets {
+		t = setType(t)
+	}
+	if !p.initial {
+		return t
+	}
+	if t = initialType(t); t == nil {
+		refuseUntyped(o)
+	}
+	return t
+}
+
+func refuseUntyped(o *semantic.Object) {
+	refuse(`the variable %[1]s has no type: add an invariant, such as TypeOK, with a conjunct %[1]s \in S or %[1]s \subseteq S`, o.Name)
+}
+
 // named returns a type in which sets of sets have a sort for their elements. It
 // calls name for each sort that has no name yet.
 func named(t *valueType, key bool, name func(*valueType)) *valueType {
@@ -98,7 +242,7 @@ func named(t *valueType, key bool, name func(*valueType)) *valueType {
 		return t
 	case t.scalar():
 		return t
-	case t.kind == functions && !key && t.in == nil:
+	case t.kind == functions && !key && t.in == nil && !t.sequence:
 		refuse("a set of functions in a type must have one domain: write it as [S -> T]")
 	case t.kind == sets && key && t.of != nil && t.of.kind <= numbers:
 		sort := &valueType{kind: setElements, of: t.of}

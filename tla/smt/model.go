@@ -1,8 +1,9 @@
 package smt
 
 import (
+	"math/bits"
 	"slices"
-	"strings"
+	"sync"
 
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/semantic"
@@ -15,9 +16,19 @@ type proof struct {
 	// init and actions name definitions of the theory.
 	init    []string
 	actions []string
+	next    part
 	lemmas  []*lemma
-	// properties are the formulas [A]_v that each step must satisfy.
-	properties []definition
+	// initially are what the initial states must satisfy, and properties what each
+	// step must. Those with a problem say that the others are well-defined.
+	initially, properties []condition
+	// constantConditions must follow from the assumptions, and stateConditions
+	// from those and the lemmas.
+	constantConditions, stateConditions []condition
+
+	knownFinite []*semantic.Object // the constants of which an ASSUME says so
+	// assumed is what the proof takes from the model, unused are the ASSUMEs that
+	// have no translation, and notProved what the specification claims besides.
+	assumed, unused, notProved []string
 }
 
 // lemma is a conjunct of an invariant.
@@ -32,47 +43,144 @@ type lemma struct {
 	derived, byInduction bool
 }
 
-// translate translates a model, without one guard unless dropped is nil.
-func translate(m *tla.Model, dropped syntax.Expr) (p *proof, err error) {
-	w := &writer{translator: translator{info: m.Spec.Info, dropped: dropped}, theory: &Theory{module: m.Spec.Root.Name}, root: m.Spec.Root, deep: true}
+// variant says how a translation differs from the module as it is written.
+type variant struct {
+	dropped  syntax.Expr // a guard that is translated as TRUE
+	replaced map[*semantic.Object]*semantic.Object
+}
+
+// reading is held while a model is read. Evaluating its constants adds to its
+// semantic.Info, which other proofs of that model read.
+var reading sync.Mutex
+
+// maxStructured limits the constants for which translate tries two types.
+const maxStructured = 6
+
+// translate translates a model. The elements of a set such as {1, 2, 3} may be
+// numbers or mere names, and only the formulas tell. Names assume less, so
+// translate takes as few sets for more than names as it can.
+func translate(m *tla.Model, v variant) (*proof, error) {
+	reading.Lock()
+	defer reading.Unlock()
+	p, candidates, err := translateWith(m, v, 0)
+	choices := make([]uint, 1<<min(candidates, maxStructured))
+	for i := range choices {
+		choices[i] = uint(i)
+	}
+	slices.SortStableFunc(choices, func(a, b uint) int { return bits.OnesCount(a) - bits.OnesCount(b) })
+	for i := 1; i < len(choices) && err != nil; i++ {
+		p, _, err = translateWith(m, v, choices[i])
+	}
+	return p, err
+}
+
+// translateWith has a bit in structured for each candidate: see untyped.infer.
+func translateWith(m *tla.Model, v variant, structured uint) (p *proof, candidates int, err error) {
+	w := &writer{translator: translator{info: m.Spec.Info, variant: v}, theory: &Theory{module: m.Spec.Root.Name}, root: m.Spec.Root, deep: true}
 	defer w.catch(&err)
 	p = &proof{writer: w}
-	for _, c := range m.Config.Constants {
-		if o := w.root.Lookup(c.Name.Text); o != nil && o.Kind == semantic.Definition && o.Level > semantic.ConstantLevel {
-			refuse("%s replaces the definition %s, but a proof is about the module as it is written: remove the replacement", m.Config.File, o.Name)
+	assumptions := w.assumptions()
+	invariants, properties := p.claims(m)
+	init, next := p.specification(m)
+	types := newInference(w, assumptions, invariants, init)
+	var constants []*untyped
+	for _, o := range w.root.Constants {
+		if _, typed := types.typing[o]; typed || o.Arity > 0 {
+			continue
 		}
+		u := &untyped{object: o, value: modelValue(m, o)}
+		if u.value.IsFunction() {
+			continue
+		}
+		if u.infer(u.isStructured() && structured>>candidates&1 == 1); u.isStructured() {
+			candidates++
+		}
+		constants, types.types[o] = append(constants, u), u.of
 	}
-	var conjuncts []part
-	for _, name := range m.Config.Invariants {
-		for _, c := range w.parts(`/\`, w.whole(name.Text)) {
-			if !slices.ContainsFunc(conjuncts, func(d part) bool { return d.expr == c.expr }) {
-				conjuncts = append(conjuncts, c)
+	p.declarations(assumptions)
+	for _, c := range invariants {
+		l := &lemma{now: w.add(c, false), next: w.add(c, true), typing: types.isTyping(c)}
+		p.lemmas, c.name = append(p.lemmas, l), l.now.name
+		p.stateConditions = append(p.stateConditions, w.conditions(c)...)
+	}
+	p.behavior(init, next)
+	for _, c := range properties {
+		p.property(c)
+	}
+	p.theorems(w.root, map[*semantic.Module]bool{})
+	p.assumeFromModel(constants)
+	return p, candidates, nil
+}
+
+// claims returns the conjuncts of the invariants, and of the other properties. A
+// property []P is the invariant P.
+func (p *proof) claims(m *tla.Model) (invariants, properties []part) {
+	add := func(whole part) {
+		for _, c := range p.parts(`/\`, whole) {
+			if !slices.ContainsFunc(invariants, c.is) {
+				invariants = append(invariants, c)
 			}
 		}
 	}
-	if len(conjuncts) == 0 {
+	for _, name := range m.Config.Invariants {
+		add(p.whole(name.Text))
+	}
+	for _, name := range m.Config.Properties {
+		for _, c := range p.parts(`/\`, p.whole(name.Text)) {
+			if op, args := p.applied(c.expr); op == "[]" && p.info.Levels[args[0]] <= semantic.StateLevel {
+				add(part{c.name, c.scope, args[0]})
+			} else {
+				properties = append(properties, c)
+			}
+		}
+	}
+	if len(invariants) == 0 {
 		refuse("%s has no INVARIANT, so there is nothing to prove: list TypeOK, the properties and the lemmas", m.Config.File)
 	}
-	typing := infer(w, conjuncts)
-	w.declare()
-	for _, c := range conjuncts {
-		p.lemmas = append(p.lemmas, &lemma{now: w.refuseChoose(c, w.add(c, false)), next: w.add(c, true), typing: slices.Contains(typing, c)})
-	}
-	init, next := p.behavior(m)
-	for _, part := range init {
-		p.init = append(p.init, w.premises("", part, nil)...)
-	}
-	p.actions = w.premises(`\/`, next, nil)
-	for _, name := range m.Config.Properties {
-		p.property(w.whole(name.Text))
-	}
-	p.theorems(w.root, map[*semantic.Module]bool{})
-	return p, nil
+	return invariants, properties
 }
 
-// behavior returns the conjuncts of the initial predicate, and the next-state
-// relation. Fairness does not matter to invariants.
-func (p *proof) behavior(m *tla.Model) (init []part, next part) {
+// declarations declares the constants and variables, and translates the ASSUMEs.
+// A proof that can do without an ASSUME or a constant shows more, so one that has
+// no translation is left out.
+func (p *proof) declarations(assumptions []part) {
+	for _, o := range p.root.Constants {
+		_ = p.attempt(func() { p.declare(o) }) // a use of the constant repeats the error
+	}
+	for _, o := range p.root.Variables {
+		p.declare(o)
+	}
+	for _, a := range assumptions {
+		if err := p.attempt(func() { p.assumption(a) }); err != nil {
+			p.unused = append(p.unused, "ASSUME "+shortText(a.expr)+" ("+a.place()+")")
+		}
+	}
+}
+
+func (p *proof) assumption(a part) {
+	counted := p.counted
+	f, conditions := p.formula(a, false), p.conditions(a)
+	if op, args := p.applied(a.expr); op == "IsFiniteSet" {
+		o, _ := p.declaration(args[0], a.scope)
+		p.knownFinite, p.counted = append(p.knownFinite, o), counted
+	}
+	p.theory.assumptions = append(p.theory.assumptions, definition{a.name, a, f})
+	p.constantConditions = append(p.constantConditions, conditions...)
+}
+
+// behavior translates the initial predicate and the next-state relation.
+func (p *proof) behavior(init []part, next part) {
+	p.next, p.init, p.actions = next, p.initial(init), p.writer.actions(next)
+	p.constantConditions = append(p.constantConditions, p.stepConditions("Init", init, p.root.Variables, false)...)
+	for _, name := range p.actions {
+		action := p.theory.definition(name).source
+		p.stateConditions = append(p.stateConditions, p.stepConditions(name, []part{action}, p.root.Variables, true)...)
+	}
+}
+
+// specification returns the conjuncts of the initial predicate, and the
+// next-state relation. Fairness does not matter to invariants.
+func (p *proof) specification(m *tla.Model) (init []part, next part) {
 	c := m.Config
 	if c.Specification == nil {
 		if c.Init == nil || c.Next == nil {
@@ -83,13 +191,10 @@ func (p *proof) behavior(m *tla.Model) (init []part, next part) {
 	for _, conjunct := range p.parts(`/\`, p.whole(c.Specification.Text)) {
 		switch box := always(conjunct.expr); {
 		case box != nil && next.expr == nil:
-			next = part{"Next", conjunct.module, box.Action}
-			listed := p.listed(box.Subscript)
-			for _, v := range p.root.Variables {
-				if !slices.Contains(listed, v) {
-					p.refuseAt(part{"", conjunct.module, box.Subscript}, "the subscript does not list the variable "+
-						v.Name+", so a step may change it in any way: use a tuple of all variables")
-				}
+			next = part{"Next", conjunct.scope, box.Action}
+			if v := p.unlisted(box, conjunct.scope); v != nil {
+				p.refuseAt(part{"", conjunct.scope, box.Subscript}, "the subscript does not list the variable "+
+					v.Name+", so a step may change it in any way: use a tuple of all variables")
 			}
 		case p.info.Levels[conjunct.expr] <= semantic.StateLevel:
 			init = append(init, conjunct)
@@ -101,23 +206,17 @@ func (p *proof) behavior(m *tla.Model) (init []part, next part) {
 	return init, next
 }
 
-// listed returns the names in a tuple, through definitions and nested tuples.
-func (p *proof) listed(e syntax.Expr) (all []*semantic.Object) {
-	switch e := e.(type) {
-	case *syntax.Paren:
-		return p.listed(e.X)
-	case *syntax.Tuple:
-		for _, elem := range e.Elems {
-			all = append(all, p.listed(elem)...)
-		}
-	case *syntax.Apply:
-		o := p.info.Uses[e].Object
-		if isAbbreviation(e, o) {
-			return p.listed(o.Body)
-		}
-		return []*semantic.Object{o}
+// unlisted returns a variable that the subscript of [A]_v lacks, or nil.
+func (p *proof) unlisted(box *syntax.Box, c scope) *semantic.Object {
+	var listed []*semantic.Object
+	for _, x := range p.components(box.Subscript, c) {
+		o, _ := p.declaration(x.expr, x.of)
+		listed = append(listed, o)
 	}
-	return all
+	if i := slices.IndexFunc(p.root.Variables, func(v *semantic.Object) bool { return !slices.Contains(listed, v) }); i >= 0 {
+		return p.root.Variables[i]
+	}
+	return nil
 }
 
 // always returns [A]_v if e is [][A]_v.
@@ -130,73 +229,17 @@ func always(e syntax.Expr) *syntax.Box {
 	return nil
 }
 
-func (p *proof) property(whole part) {
-	for _, c := range p.parts(`/\`, whole) {
-		box := always(c.expr)
-		if box == nil {
-			p.refuseAt(c, "only invariants and properties of the form [][A]_v can be proved: move this one to another model")
-		}
-		c.expr = box
-		p.properties = append(p.properties, p.refuseChoose(c, p.add(c, false)))
-	}
-}
-
-// theorems reads the THEOREMs that say what the proof of a lemma uses:
-// A /\ B => C and A /\ B /\ Next => C'. It ignores all others.
-func (p *proof) theorems(m *semantic.Module, visited map[*semantic.Module]bool) {
-	if visited[m] {
+// property translates a conjunct of a property: a formula about the initial
+// state, or [][A]_v. Any other is not proved.
+func (p *proof) property(c part) {
+	goals := &p.initially
+	if box := always(c.expr); box != nil {
+		goals, c.expr = &p.properties, box
+	} else if p.info.Levels[c.expr] > semantic.StateLevel {
+		p.notProved = append(p.notProved, "the temporal property "+c.name+" ("+c.place()+")")
 		return
 	}
-	visited[m] = true
-	for _, extended := range m.Extends {
-		p.theorems(extended, visited)
-	}
-	for _, o := range m.Theorems {
-		e, ok := o.Body.(*syntax.Apply)
-		if !ok || e.Name.Text != "=>" || p.info.Levels[e] == semantic.TemporalLevel {
-			continue
-		}
-		conclusion, step := e.Args[1], false
-		if c, ok := conclusion.(*syntax.Apply); ok && c.Name.Text == "'" {
-			conclusion, step = c.Args[0], true
-		}
-		var uses []*lemma
-		var missing []part
-		for _, c := range p.parts(`/\`, part{"", m, e.Args[0]}) {
-			if l := p.lemma(c); l != nil {
-				uses = append(uses, l)
-			} else if !step || p.info.Levels[c.expr] != semantic.ActionLevel {
-				missing = append(missing, part{c.name, m, e})
-			}
-		}
-		for _, c := range p.parts(`/\`, part{"", m, conclusion}) {
-			switch l := p.lemma(c); {
-			case l == nil || l.typing:
-			case missing != nil:
-				p.refuseAt(missing[0], "the THEOREM uses "+missing[0].name+", which is not among the model's INVARIANTS")
-			case l.restricted:
-				p.refuseAt(part{"", m, e}, "a second THEOREM says how to prove "+l.now.name)
-			case step:
-				l.uses, l.restricted = append(slices.Clip(uses), l), true
-			case !slices.Contains(uses, l):
-				l.uses, l.restricted, l.derived, l.byInduction = uses, true, true, strings.HasSuffix(o.Name, "ByInduction")
-				if l.follows(l) {
-					p.refuseAt(part{"", m, e}, "the THEOREMs derive "+l.now.name+" from itself")
-				}
-			}
-		}
-	}
-}
-
-// follows reports whether l is derived from another lemma, directly or not.
-func (l *lemma) follows(from *lemma) bool {
-	return l.derived && slices.ContainsFunc(l.uses, func(u *lemma) bool { return u == from || u.follows(from) })
-}
-
-// lemma returns the lemma that a conjunct is, or nil.
-func (p *proof) lemma(c part) *lemma {
-	if i := slices.IndexFunc(p.lemmas, func(l *lemma) bool { return l.now.source.expr == c.expr }); i >= 0 {
-		return p.lemmas[i]
-	}
-	return nil
+	d := p.add(c, false)
+	c.name = d.name
+	*goals = append(append(*goals, condition{definition: d}), p.conditions(c)...)
 }

@@ -9,6 +9,11 @@ import (
 // obligation is a part of a proof: its facts cannot all be true.
 type obligation struct {
 	name, action, lemma string
+	// problem says what is wrong if an obligation of well-definedness fails.
+	problem string
+	// limit, unless it is empty, says why the obligation cannot be tried.
+	limit string
+	proof *proof
 	// facts are what the solver gets. A variable that the step defines by an
 	// equation is replaced in them.
 	facts []definition
@@ -24,19 +29,34 @@ type obligation struct {
 }
 
 // obligations returns all that must be shown.
-func (p *proof) obligations() (all []obligation) {
-	th := p.theory
-	for _, q := range th.Queries { // that CHOOSE finds an element
-		o := obligation{name: q.Name, action: q.False, step: slices.Contains(p.actions, q.False)}
-		o.facts = slices.Concat(th.assumptions, []definition{th.definition(q.True[0])})
-		if o.step {
-			o.facts = append(o.facts, p.hypotheses(nil)...)
+func (p *proof) obligations() []obligation {
+	all := p.initialObligations()
+	for _, name := range p.actions {
+		for _, c := range casesOf(p.theory.definition(name), true) {
+			all = append(all, p.stepObligations(c)...)
 		}
-		o.facts = append(o.facts, definition{name: "goal", formula: not(th.definition(q.False).formula)})
-		o.original = o.facts
-		all = append(all, o)
 	}
-	init := definition{name: "Init", formula: yes}
+	for _, l := range p.lemmas {
+		if l.derived {
+			all = append(all, p.derivation(l))
+		}
+	}
+	for _, c := range p.constantConditions {
+		all = append(all, p.wellDefined(c, nil))
+	}
+	// The lemmas hold whatever an ill-defined expression means, so a condition may
+	// use them all, even the lemma that it is about.
+	for _, c := range p.stateConditions {
+		all = append(all, p.wellDefined(c, p.hypotheses(nil)))
+	}
+	for i := range all {
+		all[i].proof = p
+	}
+	return all
+}
+
+func (p *proof) initialObligations() (all []obligation) {
+	th, init := p.theory, definition{name: "Init", formula: yes}
 	for _, name := range p.init {
 		init.formula = and(init.formula, th.definition(name).formula)
 	}
@@ -46,35 +66,68 @@ func (p *proof) obligations() (all []obligation) {
 				all = append(all, c.obligation(c.name+" implies "+l.now.name, th.assumptions, l.now.name, l.now.formula))
 			}
 		}
-	}
-	for _, name := range p.actions {
-		for _, c := range casesOf(th.definition(name), true) {
-			for _, l := range p.lemmas {
-				if l.derived {
-					continue
-				}
-				o := obligation{name: c.name + " preserves " + l.now.name, action: name, lemma: l.now.name}
-				if o.unchanged = c.replace(l.next.formula).String() == l.now.formula.String(); !o.unchanged {
-					o = c.obligation(o.name, slices.Concat(th.assumptions, p.hypotheses(l)), o.lemma, l.next.formula)
-				}
-				for _, h := range p.lemmas {
-					if l.typing && !h.typing {
-						o.unlikely = append(o.unlikely, h.now.name)
-					}
-				}
-				all = append(all, o)
-			}
-			for _, d := range p.properties {
-				all = append(all, c.obligation(c.name+" satisfies "+d.name, slices.Concat(th.assumptions, p.hypotheses(nil)), d.name, d.formula))
-			}
-		}
-	}
-	for _, l := range p.lemmas {
-		if l.derived {
-			all = append(all, p.derivation(l))
+		for _, goal := range p.initially {
+			all = append(all, c.satisfies(goal, th.assumptions))
 		}
 	}
 	return all
+}
+
+func (p *proof) stepObligations(c *stepCase) (all []obligation) {
+	for _, l := range p.lemmas {
+		if l.derived {
+			continue
+		}
+		o := obligation{name: c.name + " preserves " + l.now.name, action: c.action, lemma: l.now.name}
+		if o.unchanged = c.replace(l.next.formula).String() == l.now.formula.String(); !o.unchanged {
+			o = c.obligation(o.name, slices.Concat(p.theory.assumptions, p.hypotheses(l)), o.lemma, l.next.formula)
+		}
+		if l.typing {
+			o.unlikely = p.besidesTypes()
+		}
+		all = append(all, o)
+	}
+	for _, goal := range p.properties {
+		// The lemmas hold after the step too, which a refinement often needs.
+		var after []definition
+		for _, l := range p.lemmas {
+			after = append(after, definition{l.next.name, l.next.source, c.replace(l.next.formula)})
+		}
+		o := c.satisfies(goal, slices.Concat(p.theory.assumptions, p.hypotheses(nil), after))
+		for _, d := range after {
+			o.unlikely = append(o.unlikely, d.name)
+		}
+		all = append(all, o)
+	}
+	return all
+}
+
+// satisfies returns the obligation of a property, or of one of its conditions.
+func (c *stepCase) satisfies(goal condition, hypotheses []definition) obligation {
+	if goal.problem == "" {
+		return c.obligation(c.name+" satisfies "+goal.name, hypotheses, goal.name, goal.formula)
+	}
+	o := c.obligation("after "+c.name+", "+goal.name, hypotheses, "", goal.formula)
+	o.problem = goal.source.place() + ": " + goal.problem
+	return o
+}
+
+// wellDefined returns the obligation of a condition.
+func (p *proof) wellDefined(c condition, lemmas []definition) obligation {
+	o := obligation{name: c.name, problem: c.source.place() + ": " + c.problem, unlikely: p.besidesTypes()}
+	o.facts = slices.Concat(p.theory.assumptions, lemmas, []definition{{name: "goal", formula: open(not(c.formula), "goal", &o.witnesses)}})
+	o.original = o.facts
+	return o
+}
+
+// besidesTypes returns the names of the lemmas that give no type.
+func (p *proof) besidesTypes() (names []string) {
+	for _, l := range p.lemmas {
+		if !l.typing {
+			names = append(names, l.now.name)
+		}
+	}
+	return names
 }
 
 // hypotheses returns the lemmas that the proof of l may use. nil may use all.
@@ -192,7 +245,7 @@ const maxSplit = 32
 // casesOf splits an action at the disjunctions and conditions around its
 // equations. Unless step is set, it is the initial predicate.
 func casesOf(d definition, step bool) (all []*stepCase) {
-	defined := func(x *term) bool { return x.is(declared) && x.symbol.place.variable && x.primed() == step }
+	defined := func(x *term) bool { return x.isVariable() && x.primed() == step }
 	for todo := []*stepCase{{whole: d.formula}}; len(todo) > 0; {
 		c := todo[0]
 		todo = todo[1:]

@@ -1,79 +1,39 @@
 package smt
 
 import (
+	"slices"
+
 	"github.com/tenet-go/tenet/tla/semantic"
 	"github.com/tenet-go/tenet/tla/syntax"
 )
 
-// apply translates the use of a name.
+// apply translates the use of a name that stands for no other expression.
 func (t *translator) apply(e *syntax.Apply, c scope) value {
 	use := t.info.Uses[e]
 	o := use.Object
-	if len(e.Selectors) > 0 || o.Inner != nil || o.Function != nil || o.Recursive {
-		refuse("%s has no translation: it is a part of a definition, comes from an INSTANCE, is defined as a function, or is recursive", o.Name)
-	}
 	switch {
-	case o.Kind == semantic.Builtin || o.Module != nil && o.Module.Standard:
+	case o.Kind == semantic.Bound:
+		return c.find(o).value
+	case o.Kind != semantic.Constant && o.Kind != semantic.Variable:
 		return t.operator(e.Name.Text, use.Args, c)
-	case o.Kind == semantic.Bound || o.Kind == semantic.Param:
-		return t.lookup(o, c)
-	case o.Kind == semantic.Definition:
-		return t.expand(o, use.Args, c)
-	}
-	if len(use.Args) > 0 {
+	case len(use.Args) > 0:
 		refuse("the constant operator %s has no translation: declare a function or a set of tuples", o.Name)
 	}
 	p := place{root: o.Name, variable: o.Kind == semantic.Variable}
 	p.primed = p.variable && c.primed
 	p.assigned = p.variable && t.assignsNow || p.primed && t.assignsNext
+	p.unset = p.assigned && !t.compares && !slices.ContainsFunc(t.before, func(f *term) bool {
+		return f.has(func(x *term) bool { return x.is(declared) && x.symbol.place.root == p.root && x.primed() == p.primed })
+	})
 	return p.value(t.typeOf(o))
 }
 
-// expand translates a definition where it is used. Its parameters stand for the
-// text of the arguments, as in TLA+, so that priming reaches them.
-func (t *translator) expand(o *semantic.Object, args []syntax.Expr, c scope) value {
-	inner := c
-	for n := c.names; n != nil; n = n.outer {
-		if n.object == o { // of a LET: @ means what it means there
-			inner.names = n.of.names
-			break
-		}
-	}
-	for i, p := range o.Params {
-		if p.Arity > 0 {
-			refuse("%s takes an operator as an argument, which has no translation", o.Name)
-		}
-		inner.names = &names{object: p, arg: args[i], of: c, outer: inner.names}
-	}
-	if o.Module != nil {
-		inner.module = o.Module
-	}
-	return t.expr(o.Body, inner)
-}
-
-// lookup returns what a bound name means, or @ if o is nil.
-func (t *translator) lookup(o *semantic.Object, c scope) value {
-	for n := c.names; n != nil; n = n.outer {
-		switch {
-		case n.object != o:
-		case n.value != nil:
-			return n.value
-		default:
-			of := n.of
-			of.primed = of.primed || c.primed
-			return t.expr(n.arg, of)
-		}
-	}
-	refuse("a name is used outside of what binds it")
-	return nil
-}
-
-// operator translates the operators of TLA+ and of module Integers.
+// operator translates the operators of TLA+ and of the standard modules.
 func (t *translator) operator(name string, args []syntax.Expr, c scope) value {
 	next := c
 	next.primed = true
 	switch name {
-	case "TRUE":
+	case "TRUE", "Assert", "PrintT": // that an Assert holds is a separate obligation
 		return yes
 	case "FALSE":
 		return no
@@ -99,6 +59,15 @@ func (t *translator) operator(name string, args []syntax.Expr, c scope) value {
 		return set{of: zero.of, has: func(x value) *term { return or(truth(name == "Int"), atMost(zero, numberOf(x), 0)) }}
 	case "-.":
 		return plus(scalar{of: someNumbers()}, numberOf(t.expr(args[0], c)), -1)
+	case "Cardinality":
+		return t.cardinality(setOf(t.expr(args[0], c)))
+	case "IsFiniteSet":
+		return t.finite(setOf(t.expr(args[0], c)))
+	case "SubSeq":
+		return subSequence(sequenceOf(t.expr(args[0], c)), numberOf(t.expr(args[1], c)), numberOf(t.expr(args[2], c)))
+	}
+	if prefix, ok := prefixes[name]; ok && len(args) == 1 {
+		return prefix(t.expr(args[0], c))
 	}
 	if relation, ok := relations[name]; ok {
 		return relation(t.expr(args[0], c), t.expr(args[1], c))
@@ -123,31 +92,60 @@ var relations = map[string]func(x, y value) *term{
 	">":         func(x, y value) *term { return atMost(numberOf(y), numberOf(x), -1) },
 }
 
-// infixes are the operators that make a set or a number of two values.
-var infixes = map[string]func(x, y value) value{
-	"+": func(x, y value) value { return plus(numberOf(x), numberOf(y), 1) },
-	"-": func(x, y value) value { return plus(numberOf(x), numberOf(y), -1) },
-	"..": func(x, y value) value {
-		low, high := numberOf(x), numberOf(y)
-		return set{of: join(low.of, high.of), has: func(x value) *term {
-			return and(atMost(low, numberOf(x), 0), atMost(numberOf(x), high, 0))
-		}}
-	},
-	`\cup`: func(x, y value) value { return joined(x, y, func(x, y *term) *term { return or(x, y) }) },
-	`\cap`: func(x, y value) value { return joined(x, y, func(x, y *term) *term { return and(x, y) }) },
-	`\`:    func(x, y value) value { return joined(x, y, func(x, y *term) *term { return and(x, not(y)) }) },
+// prefixes are the operators of one value.
+var prefixes = map[string]func(x value) value{
+	"UNION":  func(x value) value { return union(setOf(x)) },
+	"DOMAIN": func(x value) value { return domainOf(x) },
+	"Seq":    func(x value) value { return sequenceSet(setOf(x)) },
+	"Len":    func(x value) value { return *sequenceOf(x).length },
+	"Head":   func(x value) value { return lookUp(x, numeric(1)) },
+	"Tail":   func(x value) value { return tail(sequenceOf(x)) },
 }
 
-// plus adds a number of the text to x, or subtracts it.
-func plus(x, y scalar, sign int) value {
-	if x.term == nil && sign > 0 {
-		x, y = y, x
+// infixes are the operators that make a set, number or sequence of two values.
+var infixes = map[string]func(x, y value) value{
+	"+":      func(x, y value) value { return plus(numberOf(x), numberOf(y), 1) },
+	"-":      func(x, y value) value { return plus(numberOf(x), numberOf(y), -1) },
+	"*":      func(x, y value) value { return arithmetic(timesOp, numberOf(x), numberOf(y)) },
+	`\div`:   func(x, y value) value { return arithmetic(divOp, numberOf(x), numberOf(y)) },
+	"%":      func(x, y value) value { return arithmetic(modOp, numberOf(x), numberOf(y)) },
+	"..":     func(x, y value) value { return interval(numberOf(x), numberOf(y)) },
+	`\o`:     func(x, y value) value { return concatenation(sequenceOf(x), sequenceOf(y)) },
+	"Append": func(x, y value) value { return appended(sequenceOf(x), y) },
+	`\cup`:   func(x, y value) value { return joined(x, y, func(x, y *term) *term { return or(x, y) }) },
+	`\cap`:   func(x, y value) value { return joined(x, y, func(x, y *term) *term { return and(x, y) }) },
+	`\`:      func(x, y value) value { return joined(x, y, func(x, y *term) *term { return and(x, not(y)) }) },
+}
+
+// union translates UNION.
+func union(sets set) (s set) {
+	if sets.some == nil {
+		sets.some = func(fits func(value) *term) *term {
+			return some(sets.of, func(x value) *term { return and(sets.has(x), fits(x)) })
+		}
 	}
-	if y.term != nil || x.of.kind != numbers || y.of.kind != numbers {
-		refuse("only a literal can be added to a number or subtracted from it: the solver knows no other arithmetic")
+	sets.some(func(x value) *term { s.of = join(s.of, setOf(x).of); return no })
+	s.has = func(x value) *term { return sets.some(func(y value) *term { return setOf(y).has(x) }) }
+	return s
+}
+
+// domainOf translates DOMAIN.
+func domainOf(x value) set {
+	if r, ok := x.(record); ok && !isTuple(r.labels) {
+		var fields []value
+		for _, label := range r.labels {
+			fields = append(fields, text(label))
+		}
+		return enumerated(fields)
 	}
-	x.offset += sign * y.offset
-	return x
+	f := functionOf(x)
+	switch {
+	case f.length != nil:
+		return interval(numeric(1), *f.length)
+	case f.domain == nil:
+		refuse("DOMAIN has no translation for a function whose type is given in Go")
+	}
+	return set{of: f.from, has: f.domain}
 }
 
 // joined is the set whose elements follow from whether they are in x and in y.

@@ -1,6 +1,7 @@
 package smt
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,16 +10,16 @@ import (
 
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
-	"github.com/tenet-go/tenet/tla/semantic"
 )
 
 // Options say how to prove a model. The zero value needs only Go.
 type Options struct {
 	// Solver decides the obligations. The prover in Go takes those that it does
-	// not decide within seconds, or all if it is nil.
+	// not decide within seconds, or all if it is nil. The Solver then gets the
+	// quantifier instances of their certificates, for a second opinion.
 	Solver *Solver
 	// Certificates spare the prover in Go its search. One that is missing or
-	// stale is searched for again. A Solver first tries the lemmas that they name.
+	// stale is searched for again. A Solver first tries the instances that they list.
 	Certificates Certificates
 	// NoTest skips the test on reachable states.
 	NoTest bool
@@ -30,6 +31,10 @@ type Options struct {
 	Workers int
 	// Progress, unless it is nil, is called after each obligation, by one goroutine at a time.
 	Progress func(done, total int)
+	// Decided, unless it is nil, gets each obligation when its attempts have ended,
+	// in the same way. A counterexample is found later, and can turn Undecided
+	// into Failed.
+	Decided func(Obligation)
 }
 
 // Result is the outcome of Prove.
@@ -41,14 +46,24 @@ type Result struct {
 	Tested   int64    `json:"tested"`
 	NotTaken []string `json:"not_taken,omitempty"`
 
-	// Overridden are the definitions that the model replaces, for the test only.
+	// Overridden are the definitions that the model replaces. The proof is about
+	// the module's own. Unless a replacement only makes a set smaller, the
+	// obligations cover the replacement too, and Changed names it.
 	Overridden []string `json:"overridden,omitempty"`
+	Changed    []string `json:"changed,omitempty"`
+	// Assumed is what the proof relies on besides the ASSUMEs, such as
+	// "IsFiniteSet(Node)".
+	Assumed []string `json:"assumed,omitempty"`
+	// NotProved names the THEOREMs and temporal properties that the proof does not
+	// cover, even if it passes.
+	NotProved []string `json:"not_proved,omitempty"`
 
 	Lemmas      int          `json:"lemmas"`
 	Actions     int          `json:"actions"`
 	Obligations []Obligation `json:"obligations"`
-	// Proved says that all invariants hold for all constants that satisfy the
-	// assumptions. It is false if Options.Only has left out an obligation.
+	// Proved says that the specification is well-defined, and that all invariants
+	// hold, for all constants that satisfy the assumptions. It is false if
+	// Options.Only has left out an obligation.
 	Proved bool `json:"proved"`
 }
 
@@ -59,8 +74,8 @@ type Status string
 const (
 	Proved    Status = "proved"
 	Unchanged Status = "unchanged" // the action changes nothing that the lemma reads
-	Failed    Status = "failed"    // the formulas have a counterexample
-	Undecided Status = "undecided" // the prover has given up
+	Failed    Status = "failed"    // there is a counterexample
+	Undecided Status = "undecided" // the provers have reached a limit
 )
 
 // Obligation is a part of a proof, such as "Vote preserves OneVote".
@@ -69,6 +84,9 @@ type Obligation struct {
 	Action string `json:"action,omitempty"`
 	Lemma  string `json:"lemma,omitempty"`
 	Status Status `json:"status"`
+	// Reason says what is ill-defined if the obligation has failed, or which limit
+	// has left it undecided. It may be empty.
+	Reason string `json:"reason,omitempty"`
 	// Cycle names the formulas that put the obligation outside the decidable
 	// fragment, or is "". A proof is valid in both cases.
 	Cycle string `json:"cycle,omitempty"`
@@ -82,6 +100,11 @@ type Obligation struct {
 	// is not the one in the Options.
 	Certificate string `json:"-"`
 	Searched    bool   `json:"searched,omitempty"`
+	// Confirmed says that a Solver has refuted the instances of the Certificate.
+	Confirmed bool `json:"confirmed,omitempty"`
+	// Arithmetic says that a Solver has proved it with its theory of integers,
+	// which the certificate checker does not have.
+	Arithmetic bool `json:"arithmetic,omitempty"`
 }
 
 // Count returns the number of obligations with a status.
@@ -94,10 +117,11 @@ func (r *Result) Count(s Status) (n int) {
 	return n
 }
 
-// Certified returns the names of the obligations that the prover in Go has proved.
+// Certified returns the names of the obligations that the prover in Go has proved,
+// and no Solver has confirmed.
 func (r *Result) Certified() (names []string) {
 	for _, o := range r.Obligations {
-		if o.Certificate != "" {
+		if o.Certificate != "" && !o.Confirmed {
 			names = append(names, o.Name)
 		}
 	}
@@ -107,42 +131,100 @@ func (r *Result) Certified() (names []string) {
 // Prove proves that the invariants of a model hold for all values of the
 // constants that satisfy the assumptions. The package comment says how a model
 // states types and lemmas. An error about a place in the specification is of
-// type *syntax.Error. That the proof fails is not an error.
+// type *syntax.Error. That the proof fails is not an error. If ctx ends during
+// the obligations, Prove returns the results so far together with its error.
 func Prove(ctx context.Context, m *tla.Model, o Options) (*Result, error) {
-	p, err := translate(m, nil)
+	reading.Lock()
+	replaced, err := replacementsOf(m)
+	reading.Unlock()
 	if err != nil {
 		return nil, err
 	}
-	r := &Result{Lemmas: len(p.lemmas), Actions: len(p.actions)}
-	for _, c := range m.Config.Constants {
-		if d := m.Spec.Root.Lookup(c.Name.Text); d == nil || d.Kind != semantic.Constant {
-			r.Overridden = append(r.Overridden, c.Name.Text)
-		}
+	p, err := translate(m, variant{})
+	if err != nil {
+		return nil, err
+	}
+	r := &Result{
+		Lemmas: len(p.lemmas), Actions: len(p.actions), Assumed: p.assumed, NotProved: p.notProved,
+		Overridden: namesOf(slices.Concat(replaced.bounds, replaced.changes)),
 	}
 	if !o.NoTest {
 		if err := r.test(ctx, m); err != nil || r.Test.Verdict != check.OK || len(r.NotTaken) > 0 {
 			return r, err
 		}
 	}
+	if !replaced.satisfiesAssumptions() {
+		if consistent, err := r.checkAssumptions(ctx, p, o); !consistent {
+			return r, err
+		}
+	}
 	all := p.obligations()
+	all = append(all, r.cover(m, replaced, all)...)
 	chosen := slices.DeleteFunc(slices.Clone(all), func(x obligation) bool { return !strings.Contains(x.name, o.Only) })
 	if len(chosen) == 0 {
 		return nil, fmt.Errorf("no obligation has %q in its name, as %q has", o.Only, all[0].name)
 	}
 	if r.Obligations, err = o.decideAll(ctx, chosen); err != nil {
-		return nil, err
+		return r, err
 	}
 	r.Proved = r.Count(Proved)+r.Count(Unchanged) == len(all)
-	i := slices.IndexFunc(r.Obligations, func(x Obligation) bool { return x.Status == Failed })
-	most := maxElements
+	return r, r.explain(ctx, o.Solver, chosen)
+}
+
+// checkAssumptions asks the provers whether the ASSUMEs contradict each other,
+// for a model whose constants do not show that they can be true. It reports
+// whether the proof may go on.
+func (r *Result) checkAssumptions(ctx context.Context, p *proof, o Options) (ok bool, err error) {
+	x := obligation{name: "the ASSUMEs can all be true", facts: p.theory.assumptions, original: p.theory.assumptions, proof: p}
+	result := x.result()
+	o.Timeout = cmp.Or(o.Timeout, limit) / 10
+	if err := o.decide(ctx, x, &result); err != nil {
+		return false, err
+	}
+	switch result.Status { // of the search for a contradiction
+	case Proved:
+		r.Obligations = []Obligation{{Name: x.name, Status: Failed, Duration: result.Duration,
+			Reason: "they contradict each other, at least without the model's replacements, so anything would follow"}}
+		if o.Decided != nil {
+			o.Decided(r.Obligations[0])
+		}
+		return false, nil
+	case Undecided:
+		r.Assumed = append(r.Assumed, x.name+" (neither the model nor a prover shows it)")
+	}
+	return true, nil
+}
+
+// cover returns the obligations for the definitions that the model changes. If
+// they have no translation, only a test of all reachable states can stand in.
+func (r *Result) cover(m *tla.Model, replaced replacements, own []obligation) []obligation {
+	if replaced.changes == nil {
+		return nil
+	}
+	more, err := replaced.obligations(m, own)
+	switch {
+	case err == nil:
+		r.Changed = namesOf(replaced.changes)
+		return more
+	case r.Test != nil && r.Test.Complete:
+		return nil
+	}
+	return []obligation{{name: "the invariants hold" + replaced.suffix(), limit: err.Error()}}
+}
+
+// explain looks for a smallest counterexample to the first obligation that has
+// failed, or else to the first that is undecided.
+func (r *Result) explain(ctx context.Context, s *Solver, all []obligation) (err error) {
+	i, most := slices.IndexFunc(r.Obligations, func(x Obligation) bool { return x.Status == Failed }), maxElements
 	if i < 0 {
 		i, most = slices.IndexFunc(r.Obligations, func(x Obligation) bool { return x.Status == Undecided }), few
 	}
-	if i >= 0 && o.Solver != nil {
-		x := &r.Obligations[i]
-		if x.Counterexample, err = p.counterexample(ctx, o.Solver, chosen[i], most); x.Counterexample != nil {
-			x.Status = Failed
-		}
+	if i < 0 || s == nil || all[i].limit != "" {
+		return nil
 	}
-	return r, err
+	x := &r.Obligations[i]
+	if x.Counterexample, err = all[i].counterexample(ctx, s, most); x.Counterexample != nil {
+		all[i].refuted(x)
+	}
+	return err
 }

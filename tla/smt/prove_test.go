@@ -255,13 +255,9 @@ func TestProveErrors(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
 		{"TypeOK OneVote", "OneVote", "the variable votes has no type"},
 		{"INVARIANTS TypeOK OneVote Elected OneLeader", "", "has no INVARIANT"},
-		{"[][leaders \\subseteq leaders']_vars", "<>(leaders # {})", "only invariants and properties of the form [][A]_v"},
 		{"{[from |-> n, to |-> c]}", "{[from |-> n]}", "found an element of [from : Node], expected one of [from : Node, to : Node]"},
 		{`leaders \subseteq Node`, `leaders \subseteq [Node -> Node]`, "is not a type of first order"},
 		{`leaders \subseteq Node`, `leaders \subseteq leaders`, "the type of leaders depends on itself"},
-		{"====", "THEOREM OneVote => Elected\nTHEOREM Elected => OneVote\n====", "the THEOREMs derive OneVote from itself"},
-		{"====", "THEOREM OneVote => Elected\nTHEOREM OneLeader => Elected\n====", "a second THEOREM"},
-		{"====", "Never == FALSE\nTHEOREM Never => Elected\n====", "uses Never, which is not among the model's INVARIANTS"},
 	} {
 		t.Run(c.want, func(t *testing.T) {
 			_, err := smt.Prove(t.Context(), edited(t, c.old, c.new), smt.Options{})

@@ -12,9 +12,9 @@ import (
 type signature struct {
 	sorts   []*valueType
 	symbols []*symbol
-	// steps are the terms x + 1 and x - 1.
-	steps []*term
-	seen  map[string]bool
+	// computed are the applications of the built-in functions of numbers.
+	computed []*term
+	seen     map[string]bool
 }
 
 func signatureOf(all []definition) *signature {
@@ -43,7 +43,7 @@ func (s *signature) add(f *term) {
 		for _, b := range x.bound {
 			s.addSorts(b.sort)
 		}
-		if x.symbol == nil || x.is(variable) {
+		if s.addSorts(x.sort); x.symbol == nil || x.is(variable) {
 			return
 		}
 		if s.first(x.symbol.String()) {
@@ -51,8 +51,8 @@ func (s *signature) add(f *term) {
 			s.addSorts(x.symbol.sort)
 			s.symbols = append(s.symbols, x.symbol)
 		}
-		if x.is(builtin) && x.symbol.sort != nil {
-			s.steps = append(s.steps, x)
+		if x.is(builtin) && x.symbol.sort != nil && !x.isBuiltin(sizeOp) {
+			s.computed = append(s.computed, x)
 		}
 	})
 }
@@ -70,93 +70,55 @@ func (s *symbol) number() int {
 	return n
 }
 
-// axioms returns what the solver knows of strings and integers, as far as the
-// formulas use them. The signature gains the symbols that this needs.
-func (s *signature) axioms() (all []definition) {
-	add := func(name string, f *term) {
-		if f != yes {
-			all = append(all, definition{name: name, formula: f})
-			s.add(f)
-		}
-	}
-	for _, t := range s.sorts {
-		if t.kind == enumerations {
-			var different []*term
-			for i, literals := 0, s.literals(t); i < len(literals); i++ {
-				for _, other := range literals[:i] {
-					different = append(different, connect("not", connect("=", literals[i].of(), other.of())))
-				}
-			}
-			add("strings.differ", and(different...))
-		}
-		if t.kind != numbers {
-			continue
-		}
-		name := t.sort()
-		x, y, z := numberVariable(t), numberVariable(t), numberVariable(t)
-		forall := func(f *term, bound ...*term) *term {
-			var names []*symbol
-			for _, b := range bound {
-				names = append(names, b.symbol)
-			}
-			return quantified("forall", names, f)
-		}
-		atMost := func(x, y *term) *term { return relate(atMostOp, t, x, y) }
-		uses := func(op string) bool { return s.seen[sortName(t)+"."+op] }
-		var facts []*term
-		for i, literals := 1, s.literals(t); i < len(literals); i++ {
-			a, b := literals[i-1], literals[i]
-			if facts = append(facts, not(atMost(b.of(), a.of()))); a.number()+1 == b.number() {
-				facts = append(facts, relate(followsOp, t, a.of(), b.of()))
-			}
-		}
-		for _, step := range s.steps {
-			if step.symbol.sort.sort() != name {
-				continue
-			}
-			// An axiom for all numbers would leave the decidable fragment.
-			from, bound := step.args[0], []*term(nil)
-			if from.has(func(x *term) bool { return x.is(variable) }) {
-				from, bound = x, []*term{x}
-			}
-			a, b := from, step.symbol.of(from)
-			if step.symbol.name == previousOp {
-				a, b = b, a
-			}
-			if f := forall(relate(followsOp, t, a, b), bound...); s.first(f.String()) {
-				facts = append(facts, f)
-			}
-		}
-		add(name+".arithmetic", and(facts...))
-		if uses(followsOp) {
-			between := or(atMost(z, x), atMost(y, z))
-			add(name+".successor", forall(implies(relate(followsOp, t, x, y), and(not(atMost(y, x)), forall(between, z))), x, y))
-		}
-		if uses(atMostOp) {
-			add(name+".total", forall(or(atMost(x, y), atMost(y, x)), x, y))
-			add(name+".antisymmetric", forall(implies(and(atMost(x, y), atMost(y, x)), same(x, y)), x, y))
-			add(name+".transitive", forall(implies(and(atMost(x, y), atMost(y, z)), atMost(x, z)), x, y, z))
-		}
-	}
-	return all
-}
-
-func numberVariable(t *valueType) *term { return (&symbol{role: variable, name: "x", sort: t}).of() }
-
-// declarations declares the sorts and symbols.
-func (s *signature) declarations() string {
+// declarations declares the sorts and symbols. If exact is set, numbers are the
+// solver's integers.
+func (s *signature) declarations(exact bool) string {
 	var b strings.Builder
 	for _, t := range s.sorts {
-		fmt.Fprintf(&b, "(declare-sort %s 0)\n", sortName(t))
+		if exact && t.kind == numbers {
+			fmt.Fprintf(&b, "(define-sort %s () Int)\n", sortName(t))
+		} else {
+			fmt.Fprintf(&b, "(declare-sort %s 0)\n", sortName(t))
+		}
 	}
 	for _, x := range s.symbols {
-		var args []string
-		for _, t := range x.args {
-			args = append(args, sortName(t))
+		var sorts, names, parameters []string
+		for i, t := range x.args {
+			sorts, names = append(sorts, sortName(t)), append(names, "x"+strconv.Itoa(i))
+			parameters = append(parameters, "("+names[i]+" Int)")
 		}
-		fmt.Fprintf(&b, "(declare-fun %s (%s) %s)\n", x, strings.Join(args, " "), sortName(x.sort))
+		if meaning := x.inIntegers(names); exact && meaning != "" {
+			fmt.Fprintf(&b, "(define-fun %s (%s) %s %s)\n", x, strings.Join(parameters, " "), sortName(x.sort), meaning)
+		} else {
+			fmt.Fprintf(&b, "(declare-fun %s (%s) %s)\n", x, strings.Join(sorts, " "), sortName(x.sort))
+		}
 	}
 	return b.String()
+}
+
+// inIntegers returns the application of a literal number or an operator of
+// numbers in SMT-LIB's theory of integers, and "" for other symbols.
+func (s *symbol) inIntegers(args []string) string {
+	switch {
+	case s.role == literal && s.sort.kind == numbers:
+		return numeral(s.number())
+	case s.role != builtin || s.args[0].kind != numbers:
+		return ""
+	case s.name == followsOp:
+		return "(= (+ " + args[0] + " 1) " + args[1] + ")"
+	case s.name == nextOp:
+		return "(+ " + args[0] + " 1)"
+	case s.name == previousOp:
+		return "(- " + args[0] + " 1)"
+	}
+	return "(" + s.name + " " + strings.Join(args, " ") + ")"
+}
+
+func numeral(n int) string {
+	if n < 0 {
+		return fmt.Sprintf("(- %d)", -n)
+	}
+	return strconv.Itoa(n)
 }
 
 func assertions(all []definition) string {
@@ -169,20 +131,47 @@ func assertions(all []definition) string {
 	return b.String()
 }
 
-// withAxioms returns the formulas after the axioms that they need, and the
-// signature of both.
+// withAxioms returns the formulas in first order, after the axioms that they
+// need, and the signature of both.
 func withAxioms(facts []definition) ([]definition, *signature) {
-	s := signatureOf(facts)
-	return slices.Concat(s.axioms(), facts), s
+	return withLaws(facts, (*signature).countingAxioms, (*signature).stringAxioms, (*signature).remainderAxioms, (*signature).numberAxioms)
 }
 
-// script returns a script that asks whether all facts can be true.
+// withLaws is withAxioms for some kinds of axioms.
+func withLaws(facts []definition, kinds ...func(*signature) []definition) ([]definition, *signature) {
+	axioms, facts := lift(facts)
+	s := signatureOf(slices.Concat(facts, axioms))
+	for _, kind := range kinds {
+		for _, d := range kind(s) {
+			axioms = append(axioms, d)
+			s.add(d.formula)
+		}
+	}
+	return slices.Concat(axioms, facts), s
+}
+
+// script returns a script that asks whether all facts can be true. It has only
+// uninterpreted symbols, so the certificate checker can read it.
 func script(facts []definition) string {
 	facts, s := withAxioms(facts)
-	return logic + s.declarations() + assertions(facts) + "(check-sat)\n"
+	return logic + s.declarations(false) + assertions(facts) + "(check-sat)\n"
 }
 
-const logic = "(set-logic UF)\n"
+// exactScript is script with the solver's theory of integers.
+func exactScript(facts []definition) string {
+	facts, s := withLaws(facts, (*signature).countingAxioms, (*signature).stringAxioms)
+	return exactLogic + s.declarations(true) + assertions(facts) + "(check-sat)\n"
+}
+
+const (
+	logic      = "(set-logic UF)\n"
+	exactLogic = "(set-logic ALL)\n"
+)
+
+// hasSort reports whether the formulas use a sort of some kind.
+func (s *signature) hasSort(k kind) bool {
+	return slices.ContainsFunc(s.sorts, func(t *valueType) bool { return t.kind == k })
+}
 
 // allAmong says that a sort has no other elements than these.
 func allAmong(t *valueType, elems []*symbol) *term {

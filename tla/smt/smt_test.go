@@ -91,7 +91,7 @@ func TestOperators(t *testing.T) {
 		require.Positive(t, c.True[name], name)
 		require.Less(t, c.True[name], c.States, name)
 	}
-	for _, action := range []string{"Next!1", "Next!2", "Next!3", "Next!3.any", "Next!4"} {
+	for _, action := range []string{"Next!1", "Next!2", "Next!3", "Next!4"} {
 		require.Positive(t, c.True[action], action)
 	}
 }
@@ -99,7 +99,6 @@ func TestOperators(t *testing.T) {
 // TestRefusals checks that what has no translation is an error that says where.
 func TestRefusals(t *testing.T) {
 	for _, c := range []struct{ formula, want string }{
-		{`n + n = n`, `only a literal can be added`},
 		{`\E p \in People : age[p] = age[n]`, `found an element of Number, expected one of Person`},
 		{`n \in People`, `found an element of`},
 		{`1 \in People`, `found an element of Int, expected one of Person`},
@@ -111,22 +110,14 @@ func TestRefusals(t *testing.T) {
 		{`n[1] = 2`, `expected a function`},
 		{`\A x : x = n`, `x is bound without a set`},
 		{`\E f \in [People -> People] : TRUE`, `f would be any of [Person -> Person]`},
-		{`\E x \in {} : x = 1`, `which type x has`},
 		{`DOMAIN age = People`, `DOMAIN has no translation`},
-		{`-n = n`, `only a literal can be added`},
-		{`n * 2 = 2`, `* has no translation`},
 		{`n = 1.5`, `found the number 1.5, expected an integer`},
 		{`n = 99999999999999999999`, `expected an integer`},
-		{`(CHOOSE p \in People : TRUE) \in team`, `CHOOSE is translated only in the initial predicate and in actions`},
-		{`LET f[x \in People] == x IN f = f`, `f has no translation: it is a part`},
-		{`LET F2(G(_)) == G(n) IN F2(LAMBDA x : x = n)`, `F2 takes an operator as an argument`},
 		{`[age EXCEPT !.a = 1] = age`, `found an element of {"a"}, expected one of Person`},
 		{`[p, q \in People |-> n] = age`, `found an element of (Person \X Person), expected one of Person`},
-		{`F0!1`, `F0 has no translation`},
+		{`F0!1`, `F0!1 has no translation`},
 		{`<<n, n>> = n`, `expected a tuple`},
-		{`n + 9 <= Last`, `found the offset -9, expected at most 8`},
 		{`[a |-> n].b = n`, `[a : Number] has no field b`},
-		{`<<n, n>>[n] = n`, `found a computed index`},
 		{`n = "a"`, `found an element of Number, expected one of {"a"}`},
 		{`\E <<p, q>> \in People : p = q`, `expected a tuple`},
 		{`(IF n = 0 THEN [a |-> n] ELSE [b |-> n]) = [a |-> n]`, `expected equal fields`},
@@ -154,10 +145,6 @@ func TestWrongInductions(t *testing.T) {
 		{"a definition with parameters", "UNCHANGED vars", func(in *smt.Induction) { in.Invariant = []string{"Same"} }, "module M has no definition Same without parameters"},
 		{"sets of sets", "UNCHANGED vars", func(in *smt.Induction) { in.Types["Teams"] = smt.Set(smt.Set(smt.Sort("Person"))) }, "SUBSET SUBSET Person is not a type of first order"},
 		{"two types of one name", "UNCHANGED vars", func(in *smt.Induction) { in.Types["n"] = smt.Numbers("Number") }, "two types have the name Number"},
-		{"CHOOSE below a negation", `~(n = CHOOSE k \in 0..Last : TRUE) /\ UNCHANGED vars`, func(*smt.Induction) {}, "M.tla:12:9: CHOOSE is not translated where a formula is negated"},
-		{"CHOOSE on the left of =>", `(n = CHOOSE k \in 0..Last : TRUE) => UNCHANGED vars`, func(*smt.Induction) {}, "M.tla:12:9: CHOOSE is not translated where a formula is negated"},
-		{"CHOOSE in a condition", `IF n = CHOOSE k \in 0..Last : TRUE THEN UNCHANGED vars ELSE n' = 0`, func(*smt.Induction) {}, "CHOOSE is not translated where a formula is negated"},
-		{"CHOOSE in a set for all of which something holds", `\A k \in {j \in 0..Last : j = CHOOSE i \in 0..Last : TRUE} : n' = k`, func(*smt.Induction) {}, "CHOOSE is not translated where a formula is negated"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			in := induction(t, head+"Same(x) == x = n\nNext == "+c.next+"\n====")

@@ -119,13 +119,13 @@ func (s *Solver) output(ctx context.Context, script string, a attempt) (string, 
 	var complaints bytes.Buffer
 	cmd.Stderr = &complaints
 	out, err := cmd.Output()
-	if ctx.Err() != nil {
-		return "", context.Cause(ctx)
-	}
 	for line := range strings.Lines(string(out)) {
 		if strings.HasPrefix(line, "(error") {
 			return string(out), fmt.Errorf("%s: %s", s, strings.TrimSpace(line))
 		}
+	}
+	if ctx.Err() != nil {
+		return string(out), context.Cause(ctx)
 	}
 	if err != nil {
 		return string(out), fmt.Errorf("%s: %w: %s", s, err, strings.TrimSpace(complaints.String()))

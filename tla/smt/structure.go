@@ -12,8 +12,17 @@ type structure struct {
 	elements map[string][]datum.Datum // of each sort
 	// meaning returns what computes a constant, a variable or a parameter.
 	meaning func(s *symbol) func(args []datum.Datum) datum.Datum
+	// domain, unless it is nil, returns what a name ranges over instead of the
+	// elements of its sort. depth counts the binders of numbers around the name.
+	domain func(sort *valueType, depth int) []datum.Datum
+	// last makes CHOOSE take the last value that fits, instead of the first.
+	last bool
 	// bound has the values of bound names during an evaluation.
 	bound []datum.Datum
+	depth int // during a compilation
+	// stop, unless it is nil, is called for each value of a bound name. Once it
+	// reports true, evaluations end early and their results mean nothing.
+	stop func() bool
 }
 
 // code computes a term.
@@ -22,12 +31,12 @@ type code func() datum.Datum
 // compile turns a term into code. around are the names that are bound around it.
 func (s *structure) compile(x *term, around []*symbol) code {
 	switch {
-	case x.bound != nil:
-		body := s.compile(x.args[0], slices.Concat(around, x.bound))
-		for i, b := range slices.Backward(x.bound) {
-			body = s.each(b.sort.sort(), len(around)+i, x.op == "exists", body)
-		}
-		return body
+	case x.isDescription():
+		return s.description(x, around)
+	case x.op == "exists":
+		return s.search(x.bound, x.args[0].conjuncts(), around, nil)
+	case x.op == "forall":
+		return connective("not", []code{s.search(x.bound, not(x.args[0]).conjuncts(), around, nil)})
 	case x.is(variable):
 		i := slices.Index(around, x.symbol)
 		return func() datum.Datum { return s.bound[i] }
@@ -51,17 +60,88 @@ func (s *structure) compile(x *term, around []*symbol) code {
 	}
 }
 
+// search returns code that reports whether some values of the bound names satisfy
+// all conditions. It tests each condition as soon as its names have values. If
+// visit is not nil, it gets all such values instead.
+func (s *structure) search(bound []*symbol, conditions []*term, around []*symbol, visit func(values []datum.Datum)) code {
+	depth := s.depth
+	defer func() { s.depth = depth }()
+	if slices.ContainsFunc(bound, func(b *symbol) bool { return b.sort.kind == numbers }) {
+		s.depth++
+	}
+	tests := make([][]code, len(bound))
+	for _, f := range conditions {
+		last := 0
+		for _, name := range free(f) {
+			last = max(last, slices.Index(bound, name))
+		}
+		tests[last] = append(tests[last], s.compile(f, slices.Concat(around, bound[:last+1])))
+	}
+	body := func() datum.Datum {
+		if visit != nil {
+			visit(s.bound[len(around) : len(around)+len(bound)])
+		}
+		return datum.Bool(visit == nil)
+	}
+	for i, b := range slices.Backward(bound) {
+		values := s.elements[b.sort.sort()]
+		if s.domain != nil {
+			values = s.domain(b.sort, depth)
+		}
+		body = s.anyOf(values, len(around)+i, connective("and", append(tests[i], body)))
+	}
+	return body
+}
+
+// anyOf binds some values in turn, until the body is true.
+func (s *structure) anyOf(values []datum.Datum, at int, body code) code {
+	return func() datum.Datum {
+		for _, v := range values {
+			if s.stop != nil && s.stop() {
+				break
+			}
+			if s.bound = append(s.bound[:at], v); body().Bool() {
+				return datum.Bool(true)
+			}
+		}
+		return datum.Bool(false)
+	}
+}
+
+// description compiles a set or a CHOOSE.
+func (s *structure) description(x *term, around []*symbol) code {
+	var found []datum.Datum
+	collect := s.search(x.bound, x.args[0].conjuncts(), around, func(values []datum.Datum) {
+		if x.op == setOp {
+			found = append(found, values[0])
+		} else {
+			found = append(found, datum.Tuple(slices.Clone(values)))
+		}
+	})
+	return func() datum.Datum {
+		found = nil
+		if collect(); x.op == setOp {
+			return datum.Set(found)
+		}
+		chosen := s.any(x.sort)
+		datum.EachInOrder(datum.Set(found), func(d datum.Datum) bool { chosen = datum.At(d, x.index); return s.last })
+		return chosen
+	}
+}
+
 // fixedMeaning returns the meaning of a literal or built-in symbol, and nil for others.
 func fixedMeaning(s *symbol) func(args []datum.Datum) datum.Datum {
 	switch {
 	case s.role == literal:
 		d := datum.Int(int64(s.number()))
-		if s.sort.kind == enumerations {
+		if s.sort.kind != numbers {
 			d = datum.String(s.name)
 		}
 		return func([]datum.Datum) datum.Datum { return d }
 	case s.role != builtin:
 		return nil
+	case s.isArithmetic():
+		return func(x []datum.Datum) datum.Datum { return datum.Int(compute(s.name, x[0].Int(), x[1].Int())) }
 	}
 	return map[string]func(x []datum.Datum) datum.Datum{
 		atMostOp:   func(x []datum.Datum) datum.Datum { return datum.Bool(x[0].Int() <= x[1].Int()) },
@@ -69,6 +149,7 @@ func fixedMeaning(s *symbol) func(args []datum.Datum) datum.Datum {
 		nextOp:     func(x []datum.Datum) datum.Datum { return datum.Int(x[0].Int() + 1) },
 		previousOp: func(x []datum.Datum) datum.Datum { return datum.Int(x[0].Int() - 1) },
 		hasOp:      func(x []datum.Datum) datum.Datum { return datum.Bool(datum.Contains(x[0], x[1])) },
+		sizeOp:     func(x []datum.Datum) datum.Datum { return datum.Int(int64(len(datum.Elements(x[0])))) },
 	}[s.name]
 }
 
@@ -99,20 +180,6 @@ func connective(op string, args []code) code {
 	}
 }
 
-// each binds the elements of a sort in turn, until the body is decisive.
-func (s *structure) each(sort string, at int, decisive bool, body code) code {
-	elements := s.elements[sort]
-	return func() datum.Datum {
-		for _, e := range elements {
-			s.bound = append(s.bound[:at], e)
-			if body().Bool() == decisive {
-				return datum.Bool(decisive)
-			}
-		}
-		return datum.Bool(!decisive)
-	}
-}
-
 // add makes a value an element of a sort.
 func (s *structure) add(sort *valueType, d datum.Datum) {
 	if name := sort.sort(); !slices.ContainsFunc(s.elements[name], func(e datum.Datum) bool { return datum.Equal(e, d) }) {
@@ -127,6 +194,10 @@ func (s *structure) any(sort *valueType) datum.Datum {
 		return datum.Bool(false)
 	case sort.kind == enumerations:
 		return datum.String(sort.labels[0])
+	case len(s.elements[sort.sort()]) > 0:
+		return s.elements[sort.sort()][0]
+	case sort.kind == setElements:
+		return datum.EmptySet
 	}
-	return s.elements[sort.sort()][0]
+	return datum.Int(0)
 }

@@ -16,8 +16,6 @@ type symbol struct {
 	name string
 	args []*valueType
 	sort *valueType // of the result; nil for a relation
-	// chosen says that a bound name is what a CHOOSE means.
-	chosen bool
 	// place is the part of a TLA+ constant or variable that the symbol stands for.
 	place *place
 }
@@ -30,6 +28,7 @@ const (
 	parameter             // a constant that replaces a bound name
 	literal               // a number or string
 	builtin               // an operator of the sort of its first argument
+	lifted                // a function that replaces a description
 )
 
 // Names of built-in operators.
@@ -38,7 +37,14 @@ const (
 	followsOp  = "succ" // the second number is the first plus 1
 	nextOp     = "+1"
 	previousOp = "-1."
+	plusOp     = "+"
+	minusOp    = "-"
+	timesOp    = "*"
+	divOp      = "div"
+	modOp      = "mod"
 	hasOp      = "has"
+	sizeOp     = "size"
+	majorityOp = "majority" // the first set is more than half as large as the second
 )
 
 // of applies the symbol.
@@ -51,7 +57,7 @@ func (s *symbol) String() string {
 	case builtin:
 		return sortName(s.args[0]) + "." + s.name
 	case literal:
-		if s.sort.kind == enumerations {
+		if s.sort.kind != numbers {
 			return sortName(s.sort) + "." + escaped(s.name)
 		}
 		return sortName(s.sort) + "." + s.name
@@ -104,6 +110,8 @@ type place struct {
 	// assigned says that the formula gives the variable its value. That the value
 	// has its type is yet to be proved, so no case may be dropped for that reason.
 	assigned bool
+	// unset says that no earlier conjunct has given the variable that value.
+	unset bool
 }
 
 // key is a step of a path: a field, the argument of a function, or an element
@@ -113,7 +121,8 @@ type key struct {
 	name  string
 	args  []*term
 	sorts []*valueType
-	// datum makes the key from the values of args, which next returns in turn.
+	// datum makes the key from the values of args, which next returns in turn. It
+	// is nil for the length of a sequence.
 	datum func(next func() datum.Datum) datum.Datum
 }
 
@@ -155,7 +164,7 @@ func (p place) value(t *valueType) value {
 			return or(any...)
 		}}
 	case functions:
-		return function{from: t.from, domain: t.in, stored: true, assigned: p.assigned, at: func(x value) (v value) {
+		at := func(x value) (v value) {
 			for _, k := range keys(x, t.from) {
 				if w := p.at(k).value(t.to); v == nil {
 					v = w
@@ -164,7 +173,13 @@ func (p place) value(t *valueType) value {
 				}
 			}
 			return v
-		}}
+		}
+		f := function{from: t.from, domain: t.in, stored: true, at: at}
+		if t.sequence {
+			f = sequence(scalar{of: t.from, term: p.at(key{when: yes, name: "/Len."}).term(t.from)}, at)
+		}
+		f.unset = p.unset
+		return f
 	case records:
 		r := record{labels: t.labels, assigned: p.assigned}
 		for i, label := range t.labels {
@@ -172,7 +187,7 @@ func (p place) value(t *valueType) value {
 		}
 		return r
 	case enumerations:
-		t = &valueType{kind: enumerations, labels: t.labels, open: p.assigned}
+		t = &valueType{kind: enumerations, labels: t.labels, open: p.assigned || t.open}
 	}
 	return element(t, p.term(t))
 }
@@ -194,7 +209,7 @@ func keys(x value, t *valueType) (all []key) {
 		all = []key{constantKey(f, "+T", datum.Bool(true)), constantKey(not(f), "+F", datum.Bool(false))}
 	case enumerations:
 		s := numberOf(x)
-		if len(join(s.of, t).labels) > len(t.labels) {
+		if s.of.kind != enumerations || len(join(s.of, t).labels) > len(t.labels) {
 			refuse("found an element of %v, expected one of %v", s.of, t)
 		}
 		if !s.of.open {

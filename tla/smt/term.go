@@ -7,13 +7,24 @@ import (
 )
 
 // term is a term or formula of SMT-LIB: a symbol or a connective with its
-// arguments, or a quantifier whose one argument is its body.
+// arguments, or a quantifier whose one argument is its body. Sets and CHOOSE
+// bind names too, until lift replaces them with symbols.
 type term struct {
-	op     string  // the connective or quantifier
+	op     string  // the connective, quantifier or description
 	symbol *symbol // if there is no op
 	bound  []*symbol
 	args   []*term
+	sort   *valueType // of a description
+	index  int        // of the bound name whose value a CHOOSE is
 }
+
+// Descriptions are terms that bind names.
+const (
+	setOp    = "set"    // the set of the elements that satisfy the body
+	chooseOp = "choose" // a value that satisfies the body, if any does
+)
+
+func (x *term) isDescription() bool { return x.op == setOp || x.op == chooseOp }
 
 var (
 	yes = &term{op: "true"}
@@ -149,7 +160,7 @@ func quantified(op string, bound []*symbol, body *term) *term {
 		for side := 0; g.op == "=" && side < 2; side++ {
 			name, other := g.args[side].symbol, g.args[1-side]
 			i := slices.Index(bound, name)
-			if i >= 0 && !name.chosen && other.is(variable) && other.symbol != name {
+			if i >= 0 && other.is(variable) && other.symbol != name {
 				return quantified(op, slices.Delete(slices.Clone(bound), i, i+1), body.with([]*symbol{name}, []*term{other}))
 			}
 		}
@@ -170,7 +181,7 @@ func (x *term) rewrite(replace func(s *symbol, args []*term) *term) *term {
 			c := *b
 			fresh[i] = &c
 		}
-		return quantified(x.op, fresh, x.args[0].rewrite(func(s *symbol, args []*term) *term {
+		return x.binding(fresh, x.args[0].rewrite(func(s *symbol, args []*term) *term {
 			if i := slices.Index(x.bound, s); i >= 0 {
 				return fresh[i].of()
 			}
@@ -180,6 +191,41 @@ func (x *term) rewrite(replace func(s *symbol, args []*term) *term) *term {
 	args := make([]*term, len(x.args))
 	for i, arg := range x.args {
 		args[i] = arg.rewrite(replace)
+	}
+	if x.symbol != nil {
+		if y := replace(x.symbol, args); y != nil {
+			return y
+		}
+	}
+	return x.rebuilt(args)
+}
+
+// binding returns a quantifier or description like x, with other names and
+// another body.
+func (x *term) binding(bound []*symbol, body *term) *term {
+	if !x.isDescription() {
+		return quantified(x.op, bound, body)
+	}
+	return &term{op: x.op, bound: bound, args: []*term{body}, sort: x.sort, index: x.index}
+}
+
+// transform rebuilds a term from the leaves up, and passes each rebuilt part
+// through change. Bound names stay the same.
+func (x *term) transform(change func(*term) *term) *term {
+	args := make([]*term, len(x.args))
+	for i, arg := range x.args {
+		args[i] = arg.transform(change)
+	}
+	if slices.Equal(args, x.args) {
+		return change(x)
+	}
+	return change(x.rebuilt(args))
+}
+
+// rebuilt returns x with other arguments.
+func (x *term) rebuilt(args []*term) *term {
+	if x.bound != nil {
+		return x.binding(x.bound, args[0])
 	}
 	switch x.op {
 	case "not":
@@ -195,9 +241,6 @@ func (x *term) rewrite(replace func(s *symbol, args []*term) *term) *term {
 	case "ite":
 		return choose(args[0], args[1], args[2])
 	case "":
-		if y := replace(x.symbol, args); y != nil {
-			return y
-		}
 		return x.symbol.of(args...)
 	}
 	return x
@@ -228,28 +271,12 @@ func identical(x, y *term) bool {
 		for _, b := range x.bound {
 			names = append(names, b.of())
 		}
-		return x.op == y.op && identical(x.args[0], y.args[0].with(y.bound, names))
+		return x.op == y.op && x.index == y.index && identical(x.args[0], y.args[0].with(y.bound, names))
 	}
 	if x.symbol != y.symbol && (x.symbol == nil || y.symbol == nil || x.is(variable) || y.is(variable) || x.symbol.String() != y.symbol.String()) {
 		return false
 	}
 	return x.op == y.op && x.bound == nil && slices.EqualFunc(x.args, y.args, identical)
-}
-
-// holdsForSome reports whether the formula says that it holds for some of the
-// elements that a CHOOSE could mean, and never that it holds for all of them.
-func (x *term) holdsForSome(positive bool) bool {
-	if x.bindsChosen() && (x.op == "exists") != positive {
-		return false
-	}
-	for i, arg := range x.args {
-		for _, sign := range x.signs(i, positive) {
-			if !arg.holdsForSome(sign) {
-				return false
-			}
-		}
-	}
-	return true
 }
 
 // signs returns the polarities of an argument, given that of x.
@@ -261,10 +288,6 @@ func (x *term) signs(i int, positive bool) []bool {
 		return []bool{true, false}
 	}
 	return []bool{positive}
-}
-
-func (x *term) bindsChosen() bool {
-	return slices.ContainsFunc(x.bound, func(b *symbol) bool { return b.chosen })
 }
 
 // String returns the term in SMT-LIB. Bound names are numbered by their depth,
@@ -285,6 +308,8 @@ func (x *term) write(b *strings.Builder, around []*symbol) {
 	head := x.op
 	if x.symbol != nil {
 		head = name(x.symbol)
+	} else if x.op == chooseOp {
+		head += "." + strconv.Itoa(x.index)
 	}
 	if len(x.args) == 0 {
 		b.WriteString(head)

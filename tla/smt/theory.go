@@ -30,6 +30,9 @@ type definition struct {
 
 // text returns the formula in TLA+.
 func (d definition) text() string {
+	if d.source.expr == nil {
+		return d.name
+	}
 	if strings.HasSuffix(d.source.name, nextState) {
 		return "(\n" + syntax.PrintExpr(d.source.expr) + ")'" // bulleted lists keep their columns
 	}
@@ -106,11 +109,11 @@ func (th *Theory) String() string { return th.Script(th.Queries...) }
 func (th *Theory) Script(queries ...Query) string {
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	s := signatureOf(slices.Concat(th.assumptions, th.definitions))
-	axioms := s.axioms()
+	all, s := withAxioms(slices.Concat(th.assumptions, th.definitions))
+	asserted := len(all) - len(th.definitions)
 	line("; %s.tla as formulas of first order, written by the Go package tla/smt.\n(set-logic UF)", th.module)
-	line("%s%s", s.declarations(), assertions(slices.Concat(axioms, th.assumptions)))
-	for _, d := range th.definitions {
+	line("%s%s", s.declarations(false), assertions(all[:asserted]))
+	for _, d := range all[asserted:] {
 		line("; %s", strings.ReplaceAll(d.text(), "\n", "\n; "))
 		line("(define-fun %%%s () Bool\n  %s)\n", d.name, d.formula)
 	}

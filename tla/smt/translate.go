@@ -13,47 +13,30 @@ import (
 // translator turns expressions of TLA+ into terms.
 type translator struct {
 	info *semantic.Info
+	variant
 	// typeOf returns the type of a constant or variable.
 	typeOf func(*semantic.Object) *valueType
-	// chosen are the elements that CHOOSE has named since the innermost formula
-	// began around which they can be bound.
-	chosen []chosen
-	// lenient says that CHOOSE may name any element if none fits. Otherwise the
-	// formula around it is false then.
-	lenient bool
+	// instances has one list of names for each instance, so that equal scopes
+	// compare as equal.
+	instances map[instanceKey]*names
+	// outsiders are the constants that stand for CHOOSE x : x \notin S.
+	outsiders []outsider
+	// counts is the type of cardinalities. counted are the types of the elements
+	// whose sets are taken to be finite.
+	counts  *valueType
+	counted []*valueType
 	// assignsNow and assignsNext say that the formula is the initial predicate or
 	// an action: see place.assigned.
 	assignsNow, assignsNext bool
+	// before are the conjuncts to the left of the expression, which may have
+	// assigned variables.
+	before []*term
+	// compares says that no equation is translated as an assignment.
+	compares bool
 
-	dropped syntax.Expr      // a guard that is translated as TRUE
-	at      syntax.Expr      // the innermost expression, for errors
-	module  *semantic.Module // where it stands
-}
-
-type chosen struct {
-	bound []*symbol
-	which *term
-}
-
-// scope is what the names around an expression mean.
-type scope struct {
-	module *semantic.Module
-	names  *names
-	primed bool
-}
-
-// names are a list of bound names, the innermost first.
-type names struct {
-	object *semantic.Object // nil for @
-	value  value            // nil if the name stands for an argument
-	arg    syntax.Expr
-	of     scope // of the argument, or of a definition in a LET
-	outer  *names
-}
-
-func (c scope) bind(o *semantic.Object, v value) scope {
-	c.names = &names{object: o, value: v, outer: c.names}
-	return c
+	at     syntax.Expr      // the innermost expression, for errors
+	module *semantic.Module // where it stands
+	depth  int              // of that expression
 }
 
 // nextState is what follows the name of a variable or definition that is meant
@@ -62,8 +45,8 @@ const nextState = ".next"
 
 // formula translates a formula.
 func (t *translator) formula(p part, primed bool) *term {
-	t.at, t.module = p.expr, p.module
-	return t.truth(p.expr, scope{module: p.module, primed: primed})
+	t.at, t.module, p.primed = p.expr, p.module, primed
+	return t.truth(p.expr, p.scope)
 }
 
 // catch, when deferred, turns a refusal into an error at the innermost expression.
@@ -83,26 +66,21 @@ func (t *translator) catch(err *error) {
 	}
 }
 
-// truth translates a formula inside of an expression.
-func (t *translator) truth(e syntax.Expr, c scope) *term {
-	return t.closed(func() *term { return formula(t.expr(e, c)) })
+// attempt runs a translation, and returns its refusal, if any.
+func (t *translator) attempt(translate func()) (err error) {
+	defer func(at syntax.Expr, module *semantic.Module, depth int) {
+		t.at, t.module, t.depth = at, module, depth
+	}(t.at, t.module, t.depth)
+	defer t.catch(&err)
+	translate()
+	return nil
 }
 
-// closed makes a formula, and binds in it what CHOOSE has named there. t may be
-// nil if making the formula translates nothing.
-func (t *translator) closed(make func() *term) *term {
-	if t == nil {
-		return make()
-	}
-	outer := t.chosen
-	t.chosen = nil
-	f := make()
-	for _, x := range slices.Backward(t.chosen) {
-		f = quantified("exists", x.bound, and(x.which, f))
-	}
-	t.chosen = outer
-	return f
-}
+// truth translates a formula inside of an expression.
+func (t *translator) truth(e syntax.Expr, c scope) *term { return formula(t.expr(e, c)) }
+
+// maxDepth limits the nesting of expressions and definitions.
+const maxDepth = 2000
 
 // expr translates an expression.
 func (t *translator) expr(e syntax.Expr, c scope) value {
@@ -111,8 +89,11 @@ func (t *translator) expr(e syntax.Expr, c scope) value {
 	}
 	at, module := t.at, t.module
 	t.at, t.module = e, c.module
+	if t.depth++; t.depth > maxDepth {
+		refuse("definitions are nested deeper than %d", maxDepth)
+	}
 	v := t.meaning(e, c)
-	t.at, t.module = at, module
+	t.at, t.module, t.depth = at, module, t.depth-1
 	return v
 }
 
@@ -134,18 +115,10 @@ func single(values []value) value {
 }
 
 func (t *translator) meaning(e syntax.Expr, c scope) value {
+	if body, inner, ok := t.unfold(e, c); ok {
+		return t.expr(body, inner)
+	}
 	switch e := e.(type) {
-	case *syntax.Paren:
-		return t.expr(e.X, c)
-	case *syntax.Labeled:
-		return t.expr(e.Body, c)
-	case *syntax.Let:
-		for _, d := range e.Defs {
-			if o := t.info.LetDefs[d]; o != nil {
-				c.names = &names{object: o, of: c, outer: c.names}
-			}
-		}
-		return t.expr(e.Body, c)
 	case *syntax.Number:
 		n, err := strconv.ParseInt(e.Text, 10, 31)
 		if err != nil {
@@ -198,7 +171,7 @@ func (t *translator) meaning(e syntax.Expr, c scope) value {
 			return or(t.truth(e.Action, c), formula(t.operator("UNCHANGED", []syntax.Expr{e.Subscript}, c)))
 		}
 	case *syntax.At:
-		return t.lookup(nil, c)
+		return c.find(nil).value
 	}
 	refuse("%s has no translation", syntax.PrintExpr(e))
 	return nil
@@ -221,15 +194,19 @@ func (t *translator) junction(op string, items []syntax.Expr, c scope) value {
 	if op == `/\` {
 		connective, decisive = and, no
 	}
+	defer func(before []*term) { t.before = before }(t.before)
 	f := connective()
 	for i := 0; i < len(items) && f != decisive; i++ {
-		f = connective(f, t.truth(items[i], c))
+		item := t.truth(items[i], c)
+		if f = connective(f, item); op == `/\` {
+			t.before = append(slices.Clip(t.before), item)
+		}
 	}
 	return f
 }
 
-// cases translates IF and CASE. As in TLC, the first arm that fits counts. A
-// CASE without OTHER must have one.
+// cases translates IF and CASE. As in TLC, the first arm that fits counts. That
+// a CASE without OTHER has one is a separate obligation.
 func (t *translator) cases(arms []*syntax.Arm, other syntax.Expr, c scope) value {
 	if len(arms) == 0 {
 		return t.expr(other, c)
@@ -316,52 +293,28 @@ func (t *translator) quantifier(op string, bounds []*syntax.Bound, c scope, body
 	return each(cases...)
 }
 
-// choose gives the element that CHOOSE means a name. The formula around it says
-// that there is such an element: see the package comment.
-func (t *translator) choose(e *syntax.Choose, c scope) value {
-	from := t.from(e.Bound, c)
-	fits := func(v value) *term { return and(from.has(v), t.truth(e.Body, t.bind(e.Bound, 0, v, c))) }
-	all := instances(e.Bound.Names[0].Text, from.of)
-	if len(all) != 1 || len(all[0].bound) == 0 {
-		refuse("CHOOSE is not translated for Booleans and strings")
-	}
-	for _, s := range all[0].bound {
-		s.chosen = true
-	}
-	which := fits(all[0].value)
-	if which == no {
-		refuse("no element fits this CHOOSE")
-	}
-	if t.lenient {
-		which = implies(some(from.of, fits), which)
-	}
-	t.chosen = append(t.chosen, chosen{all[0].bound, which})
-	return all[0].value
-}
-
 func enumerated(elems []value) (s set) {
 	for _, x := range elems {
 		s.of = join(s.of, typeOf(x))
 	}
-	s.has = func(x value) *term {
+	s.some = func(fits func(value) *term) *term {
 		var any []*term
 		for _, elem := range elems {
-			any = append(any, equal(x, elem))
+			any = append(any, fits(elem))
 		}
 		return or(any...)
 	}
+	s.has = func(x value) *term { return s.some(func(elem value) *term { return equal(x, elem) }) }
 	return s
 }
 
 // image translates {e : x \in S}.
 func (t *translator) image(e *syntax.SetMap, c scope) (s set) {
-	some := func(fits func(value) *term) *term {
-		return t.quantifier(`\E`, e.Bounds, c, func(c scope) *term {
-			return t.closed(func() *term { return fits(t.expr(e.Body, c)) })
-		})
+	s.some = func(fits func(value) *term) *term {
+		return t.quantifier(`\E`, e.Bounds, c, func(c scope) *term { return fits(t.expr(e.Body, c)) })
 	}
-	some(func(y value) *term { s.of = join(s.of, typeOf(y)); return no })
-	s.has = func(x value) *term { return some(func(y value) *term { return equal(y, x) }) }
+	s.some(func(y value) *term { s.of = join(s.of, typeOf(y)); return no })
+	s.has = func(x value) *term { return s.some(func(y value) *term { return equal(y, x) }) }
 	return s
 }
 
@@ -400,7 +353,7 @@ func (t *translator) rule(e *syntax.FunctionMap, c scope) value {
 		}
 		domain = recordSet(tuple(sets...))
 	}
-	return function{from: domain.of, domain: domain.has, in: domain.has, by: t, at: func(x value) value {
+	return function{from: domain.of, domain: domain.has, in: domain.has, length: domain.length(), at: func(x value) value {
 		inner := c
 		for i, b := range binders {
 			arg := x
@@ -417,10 +370,10 @@ func (t *translator) rule(e *syntax.FunctionMap, c scope) value {
 // checked on the text.
 func functionSet(domain, to set) set {
 	return set{of: &valueType{kind: functions, from: domain.of, to: to.of, in: domain.has}, has: func(f value) *term {
-		g := as[function](f, "a function")
+		g := functionOf(f)
 		commonDomain(g, function{from: domain.of, domain: domain.has, stored: true})
 		return all(domain.of, func(x value) *term {
-			return g.by.closed(func() *term { return guarded(implication, domain.has(x), func() *term { return to.has(g.at(x)) }) })
+			return guarded(implication, domain.has(x), func() *term { return to.has(g.at(x)) })
 		})
 	}}
 }
@@ -428,15 +381,22 @@ func functionSet(domain, to set) set {
 func (t *translator) except(e *syntax.Except, c scope) value {
 	f := t.expr(e.Function, c)
 	for _, u := range e.Updates {
-		var path []value
-		for _, index := range u.Path {
-			if index.Args == nil {
-				path = append(path, text(index.Field.Text))
-			} else {
-				path = append(path, t.argument(index.Args, c))
-			}
-		}
-		f = updated(f, path, func(at value) value { return t.expr(u.Value, c.bind(nil, at)) })
+		f = t.update(f, u, c)
 	}
 	return f
+}
+
+func (t *translator) update(f value, u *syntax.Update, c scope) value {
+	return updated(f, t.path(u, c), func(at value) value { return t.expr(u.Value, c.bind(nil, at)) })
+}
+
+func (t *translator) path(u *syntax.Update, c scope) (path []value) {
+	for _, index := range u.Path {
+		if index.Args == nil {
+			path = append(path, text(index.Field.Text))
+		} else {
+			path = append(path, t.argument(index.Args, c))
+		}
+	}
+	return path
 }

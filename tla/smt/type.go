@@ -15,14 +15,18 @@ type valueType struct {
 	to   *valueType // of the values of a function
 	// in is the domain of a function, if it is known.
 	in func(value) *term
+	// sequence says that the domain of a function is 1..n, for any n.
+	sequence bool
 	// labels are the strings of an enumeration, or the sorted fields of a record.
 	labels []string
-	// open says that a string may be none of the labels: see place.assigned.
+	// open says that a string may be none of the labels: see place.assigned
+	// and initialType.
 	open bool
 	// parts are the types of a record's fields, or the records of a union.
 	parts []*valueType
-	// Numbers that were inferred share a sort once they are compared. merged is
-	// then the type that stands for both.
+	// Numbers or elements that were inferred share a sort once they are compared.
+	// merged is then the type that stands for both. A declared type gives the
+	// sort its name, if there is a choice.
 	inferred, declared bool
 	merged             *valueType
 }
@@ -92,6 +96,8 @@ func (t *valueType) String() string {
 		return "BOOLEAN"
 	case t.kind == sets:
 		return fmt.Sprintf("SUBSET %v", t.of)
+	case t.sequence:
+		return fmt.Sprintf("Seq(%v)", t.to)
 	case t.kind == functions:
 		return fmt.Sprintf("[%v -> %v]", t.from, t.to)
 	}
@@ -135,20 +141,30 @@ func join(x, y *valueType) *valueType {
 			return y
 		}
 		return setType(of)
+	case x.kind == enumerations && y.kind == elements && y.inferred:
+		return y
+	case x.kind == elements && x.inferred && y.kind == enumerations:
+		return x
 	case x.kind != y.kind:
 	case x.kind == booleans:
 		return x
 	case x.kind == enumerations:
 		return &valueType{kind: enumerations, open: x.open || y.open, labels: slices.Compact(slices.Sorted(slices.Values(slices.Concat(x.labels, y.labels))))}
 	case x.kind == functions:
-		return functionType(join(x.from, y.from), join(x.to, y.to))
-	case x.kind == numbers && (x.root().inferred || y.root().inferred):
+		both := functionType(join(x.from, y.from), join(x.to, y.to))
+		both.sequence = x.sequence && y.sequence
+		return both
+	case x.kind <= numbers && (x.root().inferred || y.root().inferred):
 		keep, other := x.root(), y.root()
 		if keep.inferred && (!other.inferred || keep.name == "" || other.declared && !keep.declared) {
 			keep, other = other, keep
 		}
 		other.merged = keep
 		return x
+	}
+	if x.kind == elements && x.inferred || y.kind == elements && y.inferred {
+		refuse("found an element of %v, expected one of %v: a model value can stand only beside model values and strings; "+
+			"beside numbers use one such as -1, and beside records use a set of at most one record", x, y)
 	}
 	refuse("found an element of %v, expected one of %v", x, y)
 	return nil

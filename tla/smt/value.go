@@ -1,7 +1,6 @@
 package smt
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -29,16 +28,22 @@ type (
 		// sort and term are nil unless the set is an element of a sort.
 		sort *valueType
 		term *term
+		// some says that an element fits. It is nil unless the text lists the
+		// elements, which may then be of any type.
+		some func(fits func(value) *term) *term
+		// low and high are nil unless the set is low..high.
+		low, high *scalar
 	}
 	function struct {
 		from *valueType
 		in   func(value) *term // whether an argument is in the domain; nil if the type says it
 		at   func(value) value
-		by   *translator // which translates the values when they are needed, or nil
+		// length is nil unless the function is a sequence. An empty tuple has no at.
+		length *scalar
 		// domain is in, or what the type says. It is nil for a type given in Go.
-		domain   func(value) *term
-		stored   bool // it may be a constant or variable, whose domain only its type says
-		assigned bool // see place.assigned
+		domain func(value) *term
+		stored bool // it may be a constant or variable, whose domain only its type says
+		unset  bool // see place.unset
 	}
 	// record is a record with sorted labels, or a tuple with the labels 1, 2, ...
 	record struct {
@@ -136,7 +141,9 @@ func typeOf(x value) *valueType {
 		}
 		return t
 	}
-	return functionType(x.(function).from, nil)
+	t := functionType(x.(function).from, nil)
+	t.sequence = x.(function).length != nil
+	return t
 }
 
 // isOf reports whether the set is an element of a type's sort.
@@ -144,83 +151,50 @@ func (s set) isOf(t *valueType) bool {
 	return s.sort != nil && t != nil && t.kind == setElements && s.sort.name == t.name && join(s.of, t.of) != nil
 }
 
-// maxOffset limits the literal that is added to a number.
-const maxOffset = 8
-
 // termOf returns the term of an element of a sort.
 func termOf(x value, of *valueType) *term {
 	if s, ok := x.(set); ok && of.kind == setElements {
-		if !s.isOf(of) {
-			refuse("found a computed set, expected a bound name or a variable that is an element of %v", of)
-		}
-		return s.term
+		return s.as(of)
 	}
 	s := numberOf(x)
 	join(s.of, of)
-	if s.term == nil {
-		return number(of, s.offset)
-	}
-	op, steps := nextOp, s.offset
-	if steps < 0 {
-		op, steps = previousOp, -steps
-	}
-	if steps > maxOffset {
-		refuse("found the offset %d, expected at most %d: the solver knows only which number follows which", s.offset, maxOffset)
-	}
-	for range steps {
-		s.term = (&symbol{role: builtin, name: op, args: []*valueType{of}, sort: of}).of(s.term)
+	switch {
+	case of.kind == numbers:
+		return s.number(of)
+	case of.kind == elements && s.of.kind == enumerations:
+		return s.among(of)
 	}
 	return s.term
 }
 
-// balanced moves the offsets of x and of y + distance to one side: to a
-// literal, or else to y.
-func balanced(x, y scalar, distance int) (scalar, scalar) {
-	if of := join(x.of, y.of); of.kind != numbers {
-		refuse("elements of %v are not numbers, and have no order", of)
+// as returns the set as an element of a sort.
+func (s set) as(sort *valueType) *term {
+	if s.isOf(sort) {
+		return s.term
 	}
-	if x.term == nil {
-		x.offset, y.offset = x.offset-y.offset-distance, 0
-	} else {
-		x.offset, y.offset = 0, y.offset+distance-x.offset
-	}
-	return x, y
+	join(s.of, sort.of)
+	x := &symbol{role: variable, name: "x", sort: sort.of}
+	return &term{op: setOp, sort: sort, bound: []*symbol{x}, args: []*term{s.has(element(sort.of, x.of()))}}
 }
 
-// atMost says that x <= y + distance. With distance 0 and -1 this is <= and <.
-func atMost(x, y scalar, distance int) *term {
-	if x.term == nil && y.term == nil {
-		return truth(x.offset <= y.offset+distance)
+// among returns a string as an element of a sort of model values, as "none" is
+// in Node \cup {"none"}.
+func (s scalar) among(sort *valueType) (x *term) {
+	if s.of.open {
+		refuse("found an element of %v, expected one of %v", sort, s.of)
 	}
-	if distance == -1 {
-		return not(atMost(y, x, 0))
-	}
-	if x, y = balanced(x, y, 0); y.term != nil && y.offset == -1 {
-		return not(relate(atMostOp, x.of, y.term, termOf(x, x.of)))
-	}
-	return relate(atMostOp, x.of, termOf(x, x.of), termOf(y, x.of))
-}
-
-func equalScalars(x, y scalar) *term {
-	if of := join(x.of, y.of); of.kind != numbers {
-		return same(x.term, y.term)
-	}
-	if x.term == nil && y.term == nil {
-		return truth(x.offset == y.offset)
-	}
-	// A relation, unlike the function +1, stays in the decidable fragment. But a
-	// variable of the next state is better defined by a term.
-	x, y = balanced(x, y, 0)
-	if x.term != nil && y.term != nil && !x.term.primed() {
-		switch y.offset {
-		case 1:
-			return relate(followsOp, x.of, y.term, x.term)
-		case -1:
-			return relate(followsOp, x.of, x.term, y.term)
+	for _, label := range s.of.labels {
+		y := (&symbol{role: literal, name: label, sort: sort}).of()
+		if x == nil {
+			x = y
 		}
+		x = choose(same(s.term, text(label).term), y, x)
 	}
-	return same(termOf(x, x.of), termOf(y, x.of))
+	return x
 }
+
+// isVariable reports whether x applies a variable of the specification.
+func (x *term) isVariable() bool { return x.is(declared) && x.symbol.place.variable }
 
 // primed reports whether x applies a variable of the next state.
 func (x *term) primed() bool { return x.is(declared) && x.symbol.place.primed }
@@ -228,11 +202,16 @@ func (x *term) primed() bool { return x.is(declared) && x.symbol.place.primed }
 // equal says that two values are equal. Sets are if they have the same
 // elements, and functions if they have the same values.
 func equal(x, y value) *term {
-	switch x := x.(type) {
+	switch x, y := alike(x, y); x := x.(type) {
 	case *term:
 		return same(x, formula(y))
 	case scalar:
-		return equalScalars(x, numberOf(y))
+		y := numberOf(y)
+		of := join(x.of, y.of)
+		if of.kind == numbers {
+			return equalNumbers(x, y)
+		}
+		return same(termOf(x, of), termOf(y, of))
 	case set:
 		y := setOf(y)
 		if x.isOf(y.sort) {
@@ -240,23 +219,7 @@ func equal(x, y value) *term {
 		}
 		return all(join(x.of, y.of), func(e value) *term { return same(x.has(e), y.has(e)) })
 	case function:
-		y := as[function](y, "a function")
-		domain := commonDomain(x, y)
-		return all(join(x.from, y.from), func(e value) *term {
-			within := and(x.defined(e), y.defined(e))
-			// An assignment copies the values outside the domain too, which makes it
-			// an equation for the symbol. A comparison must ignore them.
-			if within == yes && domain != nil && !x.assigned && !y.assigned {
-				within = domain(e)
-			}
-			f := guarded(implication, within, func() *term {
-				return cmp.Or(x.by, y.by).closed(func() *term { return equal(x.at(e), y.at(e)) })
-			})
-			if domain == nil && x.in != nil && y.in != nil {
-				f = and(same(x.in(e), y.in(e)), f)
-			}
-			return f
-		})
+		return equalFunctions(x, as[function](y, "a function"))
 	}
 	a, b := x.(record), as[record](y, "a tuple or record")
 	parts := []*term{truth(a.hasLabels(b.labels) || b.hasLabels(a.labels))}
@@ -264,6 +227,30 @@ func equal(x, y value) *term {
 		parts = append(parts, equal(a.fields[i], b.fields[i]))
 	}
 	return and(parts...)
+}
+
+// equalFunctions compares the values in the domain. An assignment copies the
+// values outside the domain too, which makes it an equation for the symbol. That
+// is sound because no well-defined formula reads them.
+func equalFunctions(x, y function) *term {
+	if x.length != nil && y.length != nil {
+		return equalSequences(x, y)
+	}
+	if x.unset && x.length != nil {
+		refuse("a sequence gets a function whose domain is not written as 1..n")
+	}
+	domain := commonDomain(x, y)
+	return all(join(x.from, y.from), func(e value) *term {
+		within := and(x.defined(e), y.defined(e))
+		if within == yes && domain != nil && !x.unset && !y.unset {
+			within = domain(e)
+		}
+		f := guarded(implication, within, func() *term { return equal(x.at(e), y.at(e)) })
+		if domain == nil && x.in != nil && y.in != nil {
+			f = and(same(x.in(e), y.in(e)), f)
+		}
+		return f
+	})
 }
 
 // commonDomain returns the domain of two functions, if it is known to be the same.
@@ -301,8 +288,8 @@ func instances(name string, of *valueType) (all []instance) {
 		of = &valueType{kind: setElements, of: of.of}
 	}
 	switch {
-	case of == nil:
-		refuse("the set does not say which type %s has", name)
+	case of == nil: // only empty sets have no type
+		return nil
 	case of.kind == booleans:
 		return []instance{{value: yes}, {value: no}}
 	case of.kind == enumerations && of.open:
@@ -361,7 +348,7 @@ func (f function) defined(x value) *term {
 
 // pick is x if the condition holds, and otherwise y.
 func pick(condition *term, x, y value) value {
-	switch x := x.(type) {
+	switch x, y := alike(x, y); x := x.(type) {
 	case *term:
 		return choose(condition, x, formula(y))
 	case scalar:
@@ -375,7 +362,10 @@ func pick(condition *term, x, y value) value {
 		return set{of: join(x.of, y.of), has: func(e value) *term { return choose(condition, x.has(e), y.has(e)) }}
 	case function:
 		y := as[function](y, "a function")
-		f := function{from: join(x.from, y.from), by: cmp.Or(x.by, y.by), at: func(e value) value { return pick(condition, x.at(e), y.at(e)) }}
+		if x.length != nil && y.length != nil {
+			return pickSequence(condition, x, y)
+		}
+		f := function{from: join(x.from, y.from), at: func(e value) value { return pick(condition, x.at(e), y.at(e)) }}
 		if x.in != nil || y.in != nil {
 			f.in = func(e value) *term { return choose(condition, x.defined(e), y.defined(e)) }
 		}
@@ -385,6 +375,9 @@ func pick(condition *term, x, y value) value {
 		return f
 	}
 	a, b := x.(record), as[record](y, "a tuple or record")
+	if len(a.labels) != len(b.labels) && isTuple(a.labels) && isTuple(b.labels) {
+		return pickSequence(condition, sequenceOf(a), sequenceOf(b))
+	}
 	if !slices.Equal(a.labels, b.labels) {
 		refuse("found a choice between %v and %v, expected equal fields", typeOf(a), typeOf(b))
 	}
@@ -397,10 +390,15 @@ func pick(condition *term, x, y value) value {
 
 // lookUp returns f[x].
 func lookUp(f, x value) value {
+	f = indexed(f, x)
 	if r, ok := f.(record); ok {
 		return r.fields[r.index(x)]
 	}
-	return as[function](f, "a function").at(x)
+	g := as[function](f, "a function")
+	if g.at == nil {
+		refuse("the empty sequence has no elements")
+	}
+	return g.at(x)
 }
 
 // updated returns [f EXCEPT !path = change(@)].
@@ -408,6 +406,7 @@ func updated(f value, path []value, change func(value) value) value {
 	if len(path) == 0 {
 		return change(f)
 	}
+	f = indexed(f, path[0])
 	v := updated(lookUp(f, path[0]), path[1:], change)
 	if r, ok := f.(record); ok {
 		r.fields = slices.Clone(r.fields)
@@ -415,6 +414,7 @@ func updated(f value, path []value, change func(value) value) value {
 		return r
 	}
 	before, after := f.(function), f.(function)
+	after.unset = false
 	after.at = func(x value) value { return pick(equal(x, path[0]), v, before.at(x)) }
 	return after
 }

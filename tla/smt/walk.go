@@ -15,18 +15,23 @@ import (
 
 // Bounds of the test on reachable states.
 const (
-	testStates   = 1000   // of the breadth-first search
-	testSteps    = 1500   // of the walks, at least
-	maxTestSteps = 50_000 // of the walks, while an action has not been taken
-	walkLength   = 25
+	testStates    = 1000   // of the breadth-first search
+	boundedStates = 50_000 // of that search, if the model replaces definitions
+	testSteps     = 1500   // of the walks, at least
+	maxTestSteps  = 50_000 // of the walks, while an action has not been taken
+	walkLength    = 25
 )
 
 // test checks the invariants in the states near the initial ones, and on random walks.
 func (r *Result) test(ctx context.Context, m *tla.Model) (err error) {
+	states := int64(testStates)
+	if r.Overridden != nil {
+		states = boundedStates
+	}
 	program := *m.Program
 	program.CheckDeadlock = false
 	spec := check.Of(&program)
-	if r.Test, err = check.Run(ctx, spec, check.Options{MaxStates: testStates, Workers: 1}); err != nil {
+	if r.Test, err = check.Run(ctx, spec, check.Options{MaxStates: states, Workers: 1}); err != nil {
 		return err
 	}
 	if r.Tested = r.Test.Stats.Distinct; r.Test.Verdict == check.Undecided {

@@ -3,7 +3,6 @@ package smt
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -30,7 +29,7 @@ type Weakening struct {
 // of them: only obligations that change are tried again. Options.Only selects
 // guards by their definition.
 func Weaken(ctx context.Context, m *tla.Model, o Options) ([]Weakening, error) {
-	p, err := translate(m, nil)
+	p, err := translate(m, variant{})
 	if err != nil {
 		return nil, err
 	}
@@ -47,13 +46,15 @@ func Weaken(ctx context.Context, m *tla.Model, o Options) ([]Weakening, error) {
 		whole[script(x.facts)] = true
 	}
 	all := make([]Weakening, len(guards))
+	done := o.counter(len(guards))
 	return all, o.each(ctx, len(guards), func(ctx context.Context, i int) error {
+		defer done(nil)
 		g := guards[i]
 		all[i] = Weakening{
-			Definition: g.name, Place: fmt.Sprintf("%s.tla:%d", g.module.Name, g.expr.Place().Start.Line),
+			Definition: g.name, Place: g.place(),
 			Text: strings.Join(strings.Fields(syntax.PrintExpr(g.expr)), " "), Status: Proved,
 		}
-		weak, err := translate(m, g.expr)
+		weak, err := translate(m, variant{dropped: g.expr})
 		if err != nil { // as when the guard selected the records that have a field
 			all[i].Status, all[i].Obligation = Undecided, "the translation"
 			return nil
@@ -67,7 +68,7 @@ func Weaken(ctx context.Context, m *tla.Model, o Options) ([]Weakening, error) {
 			if ground.Check(r.Script, o.Certificates[r.Name]) == nil {
 				continue
 			}
-			err := o.decide(ctx, &r)
+			err := o.decide(ctx, x, &r)
 			if r.Status != Proved {
 				all[i].Status, all[i].Obligation = r.Status, r.Name
 			}
@@ -95,14 +96,18 @@ func (p *proof) guards(action part, all *[]part) {
 	case *syntax.Junction:
 		inner, conjunction = e.Items, e.Op == `/\`
 	case *syntax.Apply:
-		if o := p.info.Uses[e].Object; o.Kind == semantic.Definition && o.Body != nil && o.Module != nil && !o.Module.Standard {
-			p.guards(part{o.Name, o.Module, o.Body}, all)
+		o := p.info.Uses[e].Object
+		for o.Inner != nil {
+			o = o.Inner
+		}
+		if o.Kind == semantic.Definition && o.Body != nil && o.Module != nil && !o.Module.Standard {
+			p.guards(part{o.Name, scope{module: o.Module}, o.Body}, all)
 		} else if conjunction = e.Name.Text == `/\`; conjunction || e.Name.Text == `\/` {
 			inner = e.Args
 		}
 	}
 	for _, e := range inner {
-		x := part{action.name, action.module, e}
+		x := part{action.name, action.scope, e}
 		nested, ok := e.(*syntax.Apply)
 		switch {
 		case p.isAction(e) || conjunction && ok && nested.Name.Text == `/\`:

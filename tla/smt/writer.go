@@ -15,30 +15,36 @@ type writer struct {
 	theory *Theory
 	root   *semantic.Module
 	deep   bool // disjunctions are divided through definitions too, and nested lists are one
+	// quantified says that the formula that is being divided is below an \E.
+	quantified bool
 }
 
 // part is a part of a definition, with the name that the theory gives it.
 type part struct {
-	name   string
-	module *semantic.Module
-	expr   syntax.Expr
+	name string
+	scope
+	expr syntax.Expr
 }
 
-// declare declares the constants and variables, and translates the assumptions.
-func (w *writer) declare() {
-	for _, o := range w.root.Constants {
-		w.theory.declare(o.Name, w.typeOf(o))
-	}
-	for _, o := range w.root.Variables {
+// is reports whether two parts are the same text with the same meaning.
+func (p part) is(other part) bool { return p.expr == other.expr && p.names == other.names }
+
+// declare declares a constant or variable.
+func (w *writer) declare(o *semantic.Object) {
+	if w.theory.declare(o.Name, w.typeOf(o)); o.Kind == semantic.Variable {
 		w.theory.variables = append(w.theory.variables, o.Name)
-		w.theory.declare(o.Name, w.typeOf(o))
 	}
+}
+
+// assumptions returns the conjuncts of the ASSUMEs, numbered.
+func (w *writer) assumptions() (all []part) {
 	for _, o := range w.root.Assumptions {
-		for _, p := range w.parts(`/\`, part{"ASSUME", o.Module, o.Body}) {
-			name := fmt.Sprintf("ASSUME.%d", len(w.theory.assumptions)+1)
-			w.theory.assumptions = append(w.theory.assumptions, w.refuseChoose(p, definition{name, p, w.formula(p, false)}))
+		for _, p := range w.parts(`/\`, part{"ASSUME", scope{module: o.Module}, o.Body}) {
+			p.name = fmt.Sprintf("ASSUME.%d", len(all)+1)
+			all = append(all, p)
 		}
 	}
+	return all
 }
 
 // define translates definitions, and returns the names of their parts. If they
@@ -46,38 +52,29 @@ func (w *writer) declare() {
 func (w *writer) define(op string, primed bool, definitions []string) (names []string) {
 	for _, name := range definitions {
 		for _, p := range w.parts(op, w.whole(name)) {
-			names = append(names, w.refuseChoose(p, w.add(p, primed)).name)
+			names = append(names, w.add(p, primed).name)
 		}
 	}
 	return names
 }
 
-func (w *writer) refuseChoose(p part, d definition) definition {
-	if d.formula.has((*term).bindsChosen) {
-		w.refuseAt(p, "CHOOSE is translated only in the initial predicate and in actions")
+// initial translates the conjuncts of the initial predicate.
+func (w *writer) initial(conjuncts []part) (names []string) {
+	w.assignsNow = true
+	defer func() { w.assignsNow, w.before = false, nil }()
+	for _, c := range conjuncts {
+		d := w.add(w.parts("", c)[0], false)
+		names, w.before = append(names, d.name), append(w.before, d.formula)
 	}
-	return d
+	return names
 }
 
-// premises translates the initial predicate or the next-state relation. No query
-// asks to prove them. So they may allow more than in TLA+, and CHOOSE may name
-// any element that fits. The solver is asked to prove that there is one.
-func (w *writer) premises(op string, whole part, given []string) (names []string) {
-	w.assignsNow, w.assignsNext = op == "", op != ""
-	defer func() { w.assignsNow, w.assignsNext = false, false }()
-	for _, p := range w.parts(op, whole) {
-		d := w.add(p, false)
-		names = append(names, d.name)
-		if !d.formula.has((*term).bindsChosen) {
-			continue
-		}
-		if !d.formula.holdsForSome(true) {
-			w.refuseAt(p, "CHOOSE is not translated where a formula is negated")
-		}
-		w.lenient = true
-		lenient := w.add(part{p.name + ".any", p.module, p.expr}, false)
-		w.lenient = false
-		w.theory.prove(d.name+" finds what it chooses", append([]string{lenient.name}, given...), d.name)
+// actions translates the disjuncts of the next-state relation.
+func (w *writer) actions(next part) (names []string) {
+	w.assignsNext = true
+	defer func() { w.assignsNext = false }()
+	for _, p := range w.parts(`\/`, next) {
+		names = append(names, w.add(p, false).name)
 	}
 	return names
 }
@@ -85,10 +82,11 @@ func (w *writer) premises(op string, whole part, given []string) (names []string
 // whole returns a definition that has no parameters.
 func (w *writer) whole(name string) part {
 	o := w.root.Lookup(name)
-	if o == nil || o.Kind != semantic.Definition || o.Body == nil || len(o.Params) > 0 {
+	if o == nil || o.Kind != semantic.Definition || isNative(o) || len(o.Params) > 0 {
 		refuse("module %s has no definition %s without parameters", w.root.Name, name)
 	}
-	return part{name, o.Module, o.Body}
+	body, c, _ := w.call(o, nil, scope{module: w.root})
+	return part{name, c, body}
 }
 
 // refuseAt ends the translation with an error at a part.
@@ -120,7 +118,7 @@ func (w *writer) parts(op string, whole part) (all []part) {
 	var items []syntax.Expr
 	switch e := whole.expr.(type) {
 	case *syntax.Paren:
-		return w.parts(op, part{whole.name, whole.module, e.X})
+		return w.parts(op, part{whole.name, whole.scope, e.X})
 	case *syntax.Junction:
 		if e.Op == op {
 			items = e.Items
@@ -129,10 +127,12 @@ func (w *writer) parts(op string, whole part) (all []part) {
 		if op != `\/` || e.Op != `\E` {
 			break
 		}
-		for _, p := range w.parts(op, part{whole.name, whole.module, e.Body}) {
+		defer func(outer bool) { w.quantified = outer }(w.quantified)
+		w.quantified = true
+		for _, p := range w.parts(op, part{whole.name, whole.scope, e.Body}) {
 			some := *e
 			some.Body = p.expr
-			all = append(all, part{p.name, p.module, &some})
+			all = append(all, part{p.name, p.scope, &some})
 		}
 		return all
 	case *syntax.Apply:
@@ -140,12 +140,13 @@ func (w *writer) parts(op string, whole part) (all []part) {
 		switch {
 		case e.Name.Text == op:
 			items = e.Args
-		case o.Kind != semantic.Definition || o.Module == nil || o.Module.Standard:
+		case o.Kind != semantic.Definition && o.Kind != semantic.Statement || o.Module == nil || o.Module.Standard:
 		case strings.ContainsAny(o.Name, `\|#:()`): // an infix operator that is no symbol of SMT-LIB
-		case (op == `/\` || op == `\/` && w.deep) && isAbbreviation(e, o):
-			return w.parts(op, part{o.Name, o.Module, o.Body})
+		case (op == `/\` || op == `\/` && w.deep) && w.isAbbreviation(e, o):
+			body, c, _ := w.unfold(e, whole.scope)
+			return w.parts(op, part{o.Name, c, body})
 		default:
-			return []part{{o.Name, whole.module, e}}
+			return []part{{o.Name, whole.scope, e}}
 		}
 	}
 	if items == nil {
@@ -155,14 +156,16 @@ func (w *writer) parts(op string, whole part) (all []part) {
 		items = flattened(op, items)
 	}
 	for i, item := range items {
-		all = append(all, w.parts(op, part{fmt.Sprintf("%s!%d", whole.name, i+1), whole.module, item})...)
+		all = append(all, w.parts(op, part{fmt.Sprintf("%s!%d", whole.name, i+1), whole.scope, item})...)
 	}
 	return all
 }
 
 // isAbbreviation reports whether e, a use of o, means the same as o's body.
-func isAbbreviation(e *syntax.Apply, o *semantic.Object) bool {
-	return o.Body != nil && len(o.Params) == 0 && len(e.Selectors) == 0 && o.Function == nil && !o.Recursive
+// Below a quantifier, whose sets are outside the instance, an instance's
+// definition stays whole.
+func (w *writer) isAbbreviation(e *syntax.Apply, o *semantic.Object) bool {
+	return (o.Inner == nil || !w.quantified) && w.replaced[o] == nil && len(o.Params) == 0 && len(e.Selectors) == 0 && o.Function == nil && !o.Recursive
 }
 
 // flattened replaces each item that is a op b with a and b.

@@ -27,7 +27,8 @@ const Bool = 0
 // A Symbol is the head of an expression. Each quantifier of the script has its
 // own symbol, which is applied to the quantifier's free variables.
 type Symbol struct {
-	ID          int // index in Script.Symbols
+	ID          int    // index in Script.Symbols
+	Name        string // of a Function or Variable
 	Op          Op
 	Sort        int
 	Free, Bound []*Symbol // of a Forall
@@ -46,6 +47,7 @@ type Expr struct {
 type Script struct {
 	Symbols []*Symbol
 	Sorts   int                // including Bool
+	SortOf  map[string]int     // by name
 	Names   []string           // of the assertions, with _ for white space
 	Named   map[string][]*Expr // assertions without a name are named _
 }
@@ -83,7 +85,7 @@ func Parse(text string) (script *Script, err error) {
 	}()
 	for p.command() {
 	}
-	p.Sorts = len(p.sorts)
+	p.Sorts, p.SortOf = len(p.sorts), p.sorts
 	return &p.Script, nil
 }
 
@@ -162,7 +164,7 @@ func (p *parser) command() bool {
 				f.params = append(f.params, p.sort(false))
 			}
 		}
-		f.Sort, p.scope[name] = p.sort(true), f
+		f.Name, f.Sort, p.scope[name] = name, p.sort(true), f
 	case "assert":
 		e, name := p.expr(0)
 		demand(sortOf(e) == Bool, "assertion %s is not a formula", name)
@@ -215,7 +217,7 @@ func (p *parser) quantifier(head string, depth int) *Expr {
 			outer[name] = p.scope[name]
 		}
 		p.scope[name] = p.symbol(Variable, p.sort(false))
-		q.Bound = append(q.Bound, p.scope[name])
+		p.scope[name].Name, q.Bound = name, append(q.Bound, p.scope[name])
 	}
 	q.Body, _ = p.expr(depth + 1)
 	demand(len(q.Bound) > 0 && sortOf(q.Body) == Bool, "%s needs variables and a formula", head)

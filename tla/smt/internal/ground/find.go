@@ -36,8 +36,8 @@ var maxWork = 500_000_000
 // Check returns nil only if certificate proves that script is unsatisfiable.
 func Check(script, certificate string) error { return checker.Check(script, certificate) }
 
-// Find returns a certificate that Check accepts, or ErrSatisfiable, ErrGaveUp,
-// the error of ctx, or a syntax error. The result depends only on the script.
+// Find returns a certificate that Check accepts, or a *Model, ErrGaveUp, the
+// error of ctx, or a syntax error. The result depends only on the script.
 func Find(ctx context.Context, script string) (certificate string, err error) {
 	parsed, err := checker.Parse(script)
 	if err != nil {
@@ -186,7 +186,7 @@ func (s *search) run(ctx context.Context) error {
 			m.instantiate()
 		}
 		if len(s.Clauses) == len(s.loaded) && s.working() {
-			return ErrSatisfiable
+			return &Model{m}
 		}
 		// Atoms that the model did not need fall back to false. Orders stay.
 		s.solver.Reset(func(v ref) bool {

@@ -1,0 +1,160 @@
+package smt
+
+import (
+	"slices"
+
+	"github.com/tenet-go/tenet/tla/semantic"
+	"github.com/tenet-go/tenet/tla/syntax"
+)
+
+// stepConditions returns the conditions of an action or, unless primed, of the
+// conjuncts of the initial predicate. They include that each variable gets a
+// value, and gets it before it is read.
+func (t *translator) stepConditions(name string, conjuncts []part, variables []*semantic.Object, primed bool) []condition {
+	d := &definedness{translator: t, owner: name, variables: variables, primed: primed}
+	t.assignsNow, t.assignsNext, t.compares = !primed, primed, true
+	defer func() { t.assignsNow, t.assignsNext, t.compares = false, false, false }()
+	routes := []route{{known: yes}}
+	for _, p := range conjuncts {
+		routes = d.then(routes, p.expr, p.scope)
+	}
+	for _, r := range routes {
+		for _, o := range variables {
+			if d.isUnset(o, primed, r) {
+				d.add(name+" assigns "+o.Name, conjuncts[0], r, no, name+" may leave the variable "+o.Name+" without a value")
+			}
+		}
+	}
+	return d.conditions
+}
+
+// isUnset reports whether o is a variable that still needs a value.
+func (d *definedness) isUnset(o *semantic.Object, primed bool, r route) bool {
+	return primed == d.primed && slices.Contains(d.variables, o) && !slices.Contains(r.assigned, o)
+}
+
+// maxRoutes limits the ways through an action that assign different variables.
+const maxRoutes = 1024
+
+// then continues each route with a conjunct.
+func (d *definedness) then(routes []route, e syntax.Expr, c scope) (after []route) {
+	for _, r := range routes {
+		if after = append(after, d.step(e, c, r)...); len(after) > maxRoutes {
+			refuse("more than %d ways through this action assign different variables", maxRoutes)
+		}
+	}
+	return after
+}
+
+// step adds the conditions of a part of an action, and returns the routes after
+// it. As in TLC, all disjuncts are evaluated until every variable has a value.
+func (d *definedness) step(e syntax.Expr, c scope, r route) []route {
+	if r.known == no {
+		return nil
+	}
+	if e == d.dropped {
+		return []route{r}
+	}
+	d.at, d.module = e, c.module
+	if body, inner, ok := d.unfold(e, c); ok {
+		return d.step(body, inner, r)
+	}
+	if len(r.assigned) == len(d.variables) {
+		return d.test(e, c, r)
+	}
+	switch name, args := d.applied(e); name {
+	case `/\`:
+		routes := []route{r}
+		for _, item := range args {
+			routes = d.then(routes, item, c)
+		}
+		return routes
+	case "UNCHANGED":
+		return d.unchanged(e, args[0], c, r)
+	case "=", `\in`, `\subseteq`:
+		if o, primed := d.declaration(args[0], c); d.isUnset(o, primed, r) && !r.repeated {
+			d.value(args[1], c, r)
+			r.assigned = append(slices.Clip(r.assigned), o)
+			return []route{r.with(d.truth(e, c))}
+		}
+	}
+	if ways, ok := d.branches(e, c, r); ok {
+		return d.merged(ways, e, c, r)
+	}
+	return d.test(e, c, r)
+}
+
+// test is step for a formula that assigns nothing.
+func (d *definedness) test(e syntax.Expr, c scope, r route) []route {
+	d.value(e, c, r)
+	return []route{r.with(d.truth(e, c))}
+}
+
+func (d *definedness) unchanged(whole, tuple syntax.Expr, c scope, r route) []route {
+	for _, x := range d.components(tuple, c) {
+		next := x.of
+		next.primed = true
+		if o, _ := d.declaration(x.expr, x.of); d.isUnset(o, true, r) && !r.repeated {
+			r.assigned = append(slices.Clip(r.assigned), o)
+			continue
+		}
+		d.value(x.expr, x.of, r)
+		d.value(x.expr, next, r)
+	}
+	if box, ok := whole.(*syntax.Box); ok {
+		return []route{r.with(formula(d.operator("UNCHANGED", []syntax.Expr{box.Subscript}, c)))}
+	}
+	return []route{r.with(d.truth(whole, c))}
+}
+
+// branches is step for a formula that can be true in several ways. It reports
+// whether e is one.
+func (d *definedness) branches(e syntax.Expr, c scope, r route) (ways []route, ok bool) {
+	take := func(e syntax.Expr, r route) { ways = append(ways, d.step(e, c, r)...) }
+	switch name, args := d.applied(e); name {
+	case `\/`:
+		for _, item := range args {
+			take(item, r)
+		}
+		return ways, true
+	case "=>":
+		d.value(args[0], c, r)
+		premise := d.truth(args[0], c)
+		take(args[1], r.with(premise))
+		return append(ways, r.with(not(premise))), true
+	}
+	switch e := e.(type) {
+	case *syntax.If:
+		d.arms(e, []*syntax.Arm{{Cond: e.Cond, Body: e.Then}}, e.Else, c, r, take)
+	case *syntax.Case:
+		d.arms(e, e.Arms, e.Other, c, r, take)
+	case *syntax.Box:
+		take(e.Action, r)
+		ways = append(ways, d.unchanged(e, e.Subscript, c, r)...)
+	case *syntax.Quantifier:
+		d.each(e.Bounds, c, r, func(c scope, r route) {
+			r.repeated = r.repeated || e.Op == `\A`
+			ways = append(ways, d.step(e.Body, c, r)...)
+		})
+		if e.Op == `\A` {
+			return []route{r}, true
+		}
+	default:
+		return nil, false
+	}
+	return ways, true
+}
+
+// merged returns the routes after a formula. If all ways through it assign the
+// same variables, they become one route, on which the formula is true.
+func (d *definedness) merged(ways []route, e syntax.Expr, c scope, r route) []route {
+	ways = slices.DeleteFunc(ways, func(w route) bool { return w.known == no })
+	differs := func(w route) bool {
+		return len(w.assigned) != len(ways[0].assigned) || slices.ContainsFunc(w.assigned, func(o *semantic.Object) bool { return !slices.Contains(ways[0].assigned, o) })
+	}
+	if len(ways) == 0 || slices.ContainsFunc(ways, differs) {
+		return ways
+	}
+	r.assigned = ways[0].assigned
+	return []route{r.with(d.truth(e, c))}
+}
