@@ -14,7 +14,6 @@ import (
 	"github.com/tenet-go/tenet/internal/lemmas"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
-	"github.com/tenet-go/tenet/tla/smt"
 )
 
 // inferFlags are the flags of tenet spec prove --infer.
@@ -38,27 +37,48 @@ type inferReport struct {
 	Verdict string `json:"verdict"`
 	*lemmas.Result
 	Proof   *proofReport `json:"proof,omitempty"`
-	Error   string       `json:"error,omitempty"`
 	Seconds float64      `json:"seconds"`
 
-	module string // the file of the root module
+	module  string // the file of the root module
+	stopped bool   // by an interrupt or by --infer-timeout
+	solver  bool   // z3 or cvc5 was used
 }
 
 func (f *specProveFlags) runInfer(command *cobra.Command, config string, m *tla.Model) error {
 	if err := atLeast("infer-timeout", f.infer.timeout, 0); err != nil {
 		return err
 	}
-	ctx, begin := command.Context(), time.Now()
+	r, err := f.inferLemmas(command, config, m)
+	if err != nil {
+		return specFailure(command, err)
+	}
+	var text strings.Builder
+	code := r.write(&text, f.verbose)
+	if f.json {
+		err = writeIndented(command.OutOrStdout(), r)
+	} else {
+		_, err = io.WriteString(command.OutOrStdout(), text.String())
+	}
+	if code != 0 {
+		return errors.Join(err, exitCode(code))
+	}
+	return err
+}
+
+func (f *specProveFlags) inferLemmas(command *cobra.Command, config string, m *tla.Model) (*inferReport, error) {
+	ctx, begin, line := command.Context(), time.Now(), newStatusLine(command)
+	defer line.end()
 	if f.infer.timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeoutCause(ctx, f.infer.timeout, fmt.Errorf("reached --infer-timeout %v", f.infer.timeout))
 		defer cancel()
 	}
-	line := newStatusLine(command)
-	result, failure := lemmas.Infer(ctx, m, lemmas.Options{Prover: f.Options, Progress: line.show})
-	line.end()
-	r := inferReport{Model: config, Result: result, Seconds: time.Since(begin).Seconds(), module: m.Spec.Root.Syntax.File}
-	if r.Limit != "" && ctx.Err() != nil {
+	result, err := lemmas.Infer(ctx, m, lemmas.Options{Prover: f.Options, Progress: line.show})
+	if err != nil {
+		return nil, err
+	}
+	r := &inferReport{Model: config, Result: result, Seconds: time.Since(begin).Seconds(), module: m.Spec.Root.Syntax.File, solver: f.Solver != nil}
+	if r.stopped = r.Limit != "" && ctx.Err() != nil; r.stopped {
 		r.Limit = causeOf(context.Cause(ctx)).Error()
 	}
 	if result.Proof != nil {
@@ -67,57 +87,40 @@ func (f *specProveFlags) runInfer(command *cobra.Command, config string, m *tla.
 			r.Proof.Solver, r.Proof.LeftToGo = filepath.Base(f.Solver.String()), result.Proof.Certified()
 		}
 	}
-	if failure != nil {
-		if len(r.Lemmas) == 0 {
-			return specFailure(command, failure)
-		}
-		r.Error, r.Limit = failure.Error(), "the prover does not accept the spec"
-	}
-	var text strings.Builder
-	var err error
-	code := r.write(&text, f.verbose)
-	if f.json {
-		err = writeIndented(command.OutOrStdout(), r)
-	} else {
-		_, err = io.WriteString(command.OutOrStdout(), text.String())
-	}
-	switch {
-	case failure != nil:
-		return errors.Join(err, specFailure(command, failure))
-	case code != 0:
-		return errors.Join(err, exitCode(code))
-	}
-	return err
+	return r, nil
 }
 
 // write prints the report, sets its verdict, and returns the exit code.
-func (r *inferReport) write(w *strings.Builder, verbose bool) (code int) {
+func (r *inferReport) write(w *strings.Builder, verbose bool) int {
 	switch {
 	case r.Violation != nil:
 		r.Verdict = "violated"
-		fmt.Fprintf(w, "%s: not proved: the test on reachable states fails", r.Model)
-		separator := " with other constants that satisfy the ASSUMEs: "
-		for _, c := range r.Constants {
-			fmt.Fprintf(w, "%s%s = %s", separator, c.Name, c.Value)
-			separator = ", "
-		}
-		w.WriteString(".\n")
-		_ = check.Report(w, r.Violation) // a Builder does not fail
+		r.writeViolation(w)
 		return r.Violation.Verdict.ExitCode()
 	case r.Limit != "":
-		r.Verdict, code = "undecided", check.Undecided.ExitCode()
+		r.Verdict = "undecided"
 		r.writeUndecided(w)
-	case r.Proof.Proved:
-		r.Verdict = "proved"
-		r.writeLemmas(w)
-		code = r.Proof.write(w, verbose)
-	default:
+		return check.Undecided.ExitCode()
+	case !r.Proof.Proved:
 		r.Verdict = "not proved"
 		return r.Proof.write(w, verbose)
 	}
-	fmt.Fprintf(w, "Inference used %d atoms, %d reachable states of %d instances, and %d counterexamples to induction.\n",
-		r.Atoms, r.States, r.Instances, r.Counterexamples)
+	r.Verdict = "proved"
+	r.writeLemmas(w)
+	code := r.Proof.write(w, verbose)
+	r.writeEffort(w)
 	return code
+}
+
+func (r *inferReport) writeViolation(w *strings.Builder) {
+	fmt.Fprintf(w, "%s: not proved: the test on reachable states fails", r.Model)
+	separator := " with other constants that satisfy the ASSUMEs: "
+	for _, c := range r.Constants {
+		fmt.Fprintf(w, "%s%s = %s", separator, c.Name, c.Value)
+		separator = ", "
+	}
+	w.WriteString(".\n")
+	_ = check.Report(w, r.Violation) // a Builder does not fail
 }
 
 func (r *inferReport) writeLemmas(w *strings.Builder) {
@@ -125,7 +128,7 @@ func (r *inferReport) writeLemmas(w *strings.Builder) {
 		w.WriteString("The invariants need no lemma.\n")
 		return
 	}
-	fmt.Fprintf(w, "Add to %s:\n\n", r.module)
+	fmt.Fprintf(w, "Add to the end of the module in %s:\n\n", r.module)
 	var names []string
 	for _, l := range r.Lemmas {
 		fmt.Fprintln(w, l.Definition)
@@ -134,21 +137,40 @@ func (r *inferReport) writeLemmas(w *strings.Builder) {
 	fmt.Fprintf(w, "\nAdd to %s:\n\nINVARIANTS %s\n\n", r.Model, strings.Join(names, " "))
 }
 
+func (r *inferReport) writeEffort(w *strings.Builder) {
+	fmt.Fprintf(w, "Predicates: %d. Instances: %d. Sampled states: %d. Counterexamples to induction: %d.\n",
+		r.Atoms, r.Instances, r.States, r.Counterexamples)
+}
+
 func (r *inferReport) writeUndecided(w *strings.Builder) {
 	if len(r.Lemmas) > 0 {
-		w.WriteString("The best lemmas so far are true in all sampled reachable states, but are not proved:\n\n")
+		w.WriteString("The best lemmas so far are not proved, and may be false:\n\n")
 		for _, l := range r.Lemmas {
 			fmt.Fprintln(w, l.Definition)
 		}
 		w.WriteString("\n")
 	}
 	if r.Proof != nil {
-		w.WriteString("The engine finds no counterexample to induction, but the prover leaves these obligations:\n")
+		w.WriteString("The prover leaves these obligations:\n")
 		for _, o := range r.Proof.Obligations {
-			if o.Status != smt.Proved && o.Status != smt.Unchanged {
-				fmt.Fprintf(w, "%-9s %s\n", o.Status, o.Name)
+			if isListed(o, false) {
+				writeObligation(w, o)
 			}
 		}
 	}
 	fmt.Fprintf(w, "%s: undecided: %s (%.1f s).\n", r.Model, r.Limit, r.Seconds)
+	r.writeEffort(w)
+	w.WriteString("What to try:\n")
+	if r.stopped {
+		w.WriteString("- Give it more time (--infer-timeout), or choose smaller constants.\n")
+	}
+	if r.Proof != nil && !r.solver {
+		w.WriteString("- Use z3 or cvc5 (--solver). They know arithmetic, and inference learns from their counterexamples.\n")
+	}
+	if r.Proof != nil {
+		w.WriteString("- Remove any THEOREM that lists the invariants as premises: it keeps the prover from using other lemmas.\n")
+	}
+	w.WriteString(`- Run tenet spec check, also with larger constants: an invariant may be false in a state that was not sampled.
+- Run without --infer to see a counterexample to induction. Add a lemma that excludes it to INVARIANTS, and infer the rest.
+`)
 }

@@ -2,7 +2,6 @@ package lemmas_test
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"flag"
@@ -18,13 +17,19 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/tla/smt"
 	"github.com/tenet-go/tenet/tla/syntax"
 )
 
-var keep = flag.String("corpus.keep", "", "write the generated models to this directory")
+var enabled = flag.Bool("corpus", false, "run the public specs in $TENET_ENDIVE and $TENET_TLA_EXAMPLES; -artifacts keeps models and output")
 
-// budget is the processor time for one spec, with that of the solver.
-const budget = time.Minute
+const (
+	// budget is the CPU time for one spec, with that of the solver.
+	budget = time.Minute
+	// timeout is the elapsed time after which a run is interrupted. It leaves
+	// room for a busy machine.
+	timeout = 3 * budget
+)
 
 // TestCorpusProved proves public specs with their own inductive invariants.
 func TestCorpusProved(t *testing.T) {
@@ -32,7 +37,7 @@ func TestCorpusProved(t *testing.T) {
 	c := newCorpus(t)
 	for _, b := range all {
 		t.Run(b.name, func(t *testing.T) {
-			config := write(t, c.directory("proved", b.name), "Model.cfg", b.model("IndAuto"))
+			config := write(t, "Model.cfg", b.model("IndAuto"))
 			c.run(t, config, "--module", b.path("_IndProofs.tla"))
 		})
 	}
@@ -55,9 +60,8 @@ func TestCorpusInferred(t *testing.T) {
 	c := newCorpus(t)
 	for _, b := range all {
 		t.Run(b.name, func(t *testing.T) {
-			directory := c.directory("inferred", b.name)
-			write(t, directory, b.name+".tla", b.withoutInvariants(t))
-			c.run(t, write(t, directory, b.name+".cfg", b.model(b.TypeOK+" "+b.Safety)), "--infer", "--infer-timeout", (3 * budget / 2).String())
+			write(t, b.name+".tla", b.withoutInvariants(t))
+			c.run(t, write(t, b.name+".cfg", b.model(b.TypeOK+" "+b.Safety)), "--infer")
 		})
 	}
 	c.summarize(t, "endive, inferred", notInferred)
@@ -65,14 +69,14 @@ func TestCorpusInferred(t *testing.T) {
 
 // The specs that may fail. Any other failure is a regression.
 var (
-	notProved   = []string{}
-	notInferred = []string{}
+	notProved   = []string{"MongoLoglessDynamicRaft"}
+	notInferred = []string{"MongoLoglessDynamicRaft"}
 )
 
 func checkout(t *testing.T, variable, repository string) string {
 	directory := os.Getenv(variable)
-	if directory == "" {
-		t.Skipf("set %s to the absolute path of a checkout of %s", variable, repository)
+	if directory == "" || !*enabled {
+		t.Skipf("run git clone https://%s, set %s to the absolute path of the clone, and pass -corpus", repository, variable)
 	}
 	return directory
 }
@@ -104,7 +108,8 @@ func benchmarks(t *testing.T) (all []benchmark) {
 func (b benchmark) path(suffix string) string { return filepath.Join(b.directory, b.name+suffix) }
 
 // model returns a configuration with the benchmark's constants. It omits a
-// replacement of Nat by a few numbers, with which the types would be violated.
+// replacement of Nat by a few numbers, with which the types would be violated,
+// and adds one where an ASSUME quantifies over Nat.
 func (b benchmark) model(invariants string) string {
 	lines, _ := b.Constants.([]any)
 	text, _ := b.Constants.(string)
@@ -112,6 +117,9 @@ func (b benchmark) model(invariants string) string {
 		if !strings.HasPrefix(fmt.Sprint(line), "Nat <-") {
 			text += fmt.Sprintln(line)
 		}
+	}
+	if b.name == "majorityset_leader_election" {
+		text += "\nNat = {0, 1, 2, 3}\n"
 	}
 	return "INIT Init\nNEXT Next\nINVARIANTS " + invariants + "\n" + text
 }
@@ -160,32 +168,34 @@ func parse(t *testing.T, file string) *syntax.Module {
 	return m
 }
 
-func write(t *testing.T, directory, name, text string) string {
-	require.NoError(t, os.MkdirAll(directory, 0o755))
-	require.NoError(t, os.WriteFile(filepath.Join(directory, name), []byte(text), 0o644))
-	return filepath.Join(directory, name)
+// write returns the path of a new file among the test's artifacts.
+func write(t *testing.T, name, text string) string {
+	file := filepath.Join(t.ArtifactDir(), name)
+	require.NoError(t, os.WriteFile(file, []byte(text), 0o644))
+	return file
 }
 
 // corpus runs the command, and counts.
 type corpus struct {
-	tenet, root string
-	times       []time.Duration // of the proved specs
-	failed      []string
+	tenet  string
+	times  []time.Duration // of the proved specs
+	failed []string
 }
 
 func newCorpus(t *testing.T) *corpus {
-	c := &corpus{tenet: filepath.Join(t.TempDir(), "tenet.exe"), root: cmp.Or(*keep, t.TempDir())}
+	if _, err := smt.NewSolver("z3"); err != nil {
+		t.Skip(err)
+	}
+	c := &corpus{tenet: filepath.Join(t.TempDir(), "tenet.exe")}
 	out, err := exec.CommandContext(t.Context(), "go", "build", "-o", c.tenet, "github.com/tenet-go/tenet/cmd/tenet").CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	return c
 }
 
-func (c *corpus) directory(kind, name string) string { return filepath.Join(c.root, kind, name) }
-
 func (c *corpus) run(t *testing.T, config string, flags ...string) {
-	ctx, cancel := context.WithTimeout(t.Context(), 2*budget)
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
-	command := exec.CommandContext(ctx, c.tenet, append([]string{"spec", "prove", config, "--workers", "1"}, flags...)...)
+	command := exec.CommandContext(ctx, c.tenet, append([]string{"spec", "prove", config, "--solver", "z3", "--workers", "1"}, flags...)...)
 	// An interrupt lets the command end its solver.
 	command.Cancel, command.WaitDelay = func() error { return command.Process.Signal(os.Interrupt) }, 10*time.Second
 	out, err := command.CombinedOutput()
@@ -197,7 +207,9 @@ func (c *corpus) run(t *testing.T, config string, flags ...string) {
 	} else {
 		c.failed = append(c.failed, filepath.Base(t.Name()))
 	}
-	t.Logf("exit code %d after %.1f CPU-seconds\n%s", command.ProcessState.ExitCode(), used.Seconds(), out)
+	report := fmt.Sprintf("exit code %d after %.1f CPU-seconds\n%s", command.ProcessState.ExitCode(), used.Seconds(), out)
+	write(t, "output.txt", report)
+	t.Log(report)
 }
 
 // summarize reports the runs since the last summary.

@@ -63,13 +63,7 @@ func (in *instance) arrange(atoms []*atom) {
 	in.layout, in.reached, in.conceded = layout{sizes: in.sizes, atoms: atoms, current: make([][]bool, len(atoms))}, table{}, table{}
 	for _, a := range atoms {
 		p := newPrinter(in.model.Spec.Root)
-		text := ""
-		if len(a.params) > 0 {
-			text = "[" + p.bounds(a.params) + " |-> " + p.text(a.body) + "]"
-		} else {
-			text = "<<" + p.text(a.body) + ">>"
-		}
-		in.texts, in.firsts = append(in.texts, text), append(in.firsts, len(in.facts))
+		in.texts, in.firsts = append(in.texts, p.function(a)), append(in.firsts, len(in.facts))
 		for n := range in.count(a) {
 			elements := make([]int, len(a.params))
 			for i, x := range slices.Backward(a.params) {

@@ -14,7 +14,7 @@ import (
 )
 
 // maxInstances limits the instances of one inference.
-const maxInstances = 12
+const maxInstances = 8
 
 // larger returns values for the constants of an instance: one more element for
 // each set of model values or numbers, and each number plus one, where the

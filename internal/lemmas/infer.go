@@ -1,6 +1,7 @@
 package lemmas
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,9 +35,10 @@ type Lemma struct {
 // Result is the outcome of Infer.
 type Result struct {
 	// Lemmas make the model's invariants inductive if Proof says so. Otherwise
-	// they are the last attempt, and are true in all sampled reachable states.
+	// they are the best attempt, and may be false.
 	Lemmas []Lemma `json:"lemmas"`
-	// Proof is the prover's result for these lemmas, if it has tried them.
+	// Proof is the prover's result for these lemmas, if it has tried them, or
+	// names the actions that the model never takes.
 	Proof *smt.Result `json:"-"`
 	// Limit says why the search ended without a proof or a violation.
 	Limit string `json:"limit,omitempty"`
@@ -45,17 +47,11 @@ type Result struct {
 	Violation *check.Result    `json:"violation,omitempty"`
 	Constants []smt.Assignment `json:"constants,omitempty"`
 
-	Atoms           int `json:"atoms"`
+	Atoms           int `json:"predicates"`
 	Instances       int `json:"instances"`
 	States          int `json:"states"`
 	Counterexamples int `json:"counterexamples"`
-	Proofs          int `json:"proofs"`
 }
-
-// InputError reports a model from which nothing can be inferred.
-type InputError struct{ Message string }
-
-func (e *InputError) Error() string { return e.Message }
 
 // violation ends an inference that has found an error in the spec.
 type violation struct {
@@ -87,31 +83,29 @@ type inference struct {
 	language language
 	learned  int // lemmas and concessions in this language
 	byText   map[string]*lemma
-	// known are true in all rows of the tables, and best is a minimal part of them.
+	// known are true in all rows of the tables. best is a minimal part of them.
 	known, best []*lemma
-	// rejected are the lemmas with which the prover has not coped.
+	// rejected are the lemmas that the prover refuses or does not prove.
 	rejected map[*lemma]bool
 
 	timeout time.Duration // of an attempt at an obligation
-	proofs  int
-	proof   *smt.Result // of proved
-	proved  []*lemma
+	// proof is the prover's result for the lemmas in tried.
+	proof *smt.Result
+	tried []*lemma
 }
 
 // Infer looks for lemmas that make the invariants of a model inductive, and has
 // smt.Prove prove them. If ctx ends, the result has the best lemmas so far, and
-// the cause as its Limit. An error is an *InputError or comes from the prover;
-// the result is not nil even then. Infer adds expressions to m.
+// the cause as its Limit. An error says that the model has nothing to prove, or
+// comes from the prover. Infer adds expressions to m.
 func Infer(ctx context.Context, m *tla.Model, o Options) (*Result, error) {
+	o.Prover.Timeout = cmp.Or(o.Prover.Timeout, time.Minute)
 	f := &inference{
-		model: m, options: o, host: eval.Host{Stop: new(atomic.Bool)}, timeout: firstTimeout,
+		model: m, options: o, host: eval.Host{Stop: new(atomic.Bool)}, timeout: min(firstTimeout, o.Prover.Timeout),
 		equalities: map[*sort]*atom{}, byText: map[string]*lemma{}, rejected: map[*lemma]bool{},
 	}
 	defer context.AfterFunc(ctx, func() { f.host.Stop.Store(true) })()
-	err := f.prepare(ctx)
-	if err == nil {
-		err = f.search(ctx)
-	}
+	err := f.run(ctx)
 	r := f.result()
 	var found *violation
 	var reached limit
@@ -124,19 +118,47 @@ func Infer(ctx context.Context, m *tla.Model, o Options) (*Result, error) {
 	case errors.As(err, &reached):
 		r.Limit = string(reached)
 	default:
-		return r, err
+		return nil, err
 	}
 	return r, nil
 }
 
+// run returns nil once f.proof is the final result.
+func (f *inference) run(ctx context.Context) error {
+	if err := f.model.Program.Missing; err != nil {
+		return err
+	}
+	invariants, others := f.formulas()
+	if len(invariants) == 0 {
+		return fmt.Errorf("%s has no INVARIANT, so there is nothing to prove: list TypeOK and the safety property", f.model.Config.File)
+	}
+	if err := f.screen(ctx); err != nil || f.proof != nil {
+		return err
+	}
+	if err := f.prepare(ctx, invariants, others); err != nil {
+		return err
+	}
+	err := f.search(ctx)
+	if !errors.As(err, new(limit)) {
+		return err
+	}
+	// A search also fails if an invariant is false in a state outside the sample.
+	f.progress("model checking")
+	r, failure := f.instances[0].check(ctx, nil)
+	if failure == nil && isError(r) {
+		return &violation{report: r}
+	}
+	return cmp.Or(failure, err)
+}
+
 func (f *inference) result() *Result {
-	r := &Result{Atoms: len(f.atoms), Instances: len(f.instances), Counterexamples: len(f.counterexamples), Proofs: f.proofs}
+	r := &Result{Atoms: len(f.atoms), Instances: len(f.instances), Counterexamples: len(f.counterexamples)}
 	for _, in := range f.instances {
 		r.States += len(in.states)
 	}
 	// Lemmas that only the prover has failed on are better than a later attempt.
 	if r.Lemmas = f.named(f.best); f.proof != nil {
-		r.Lemmas, r.Proof = f.named(f.proved), f.proof
+		r.Lemmas, r.Proof = f.named(f.tried), f.proof
 	}
 	return r
 }
@@ -178,14 +200,7 @@ func (f *inference) formulas() (invariants, others []*term) {
 }
 
 // prepare samples the reachable states, and evaluates the atoms on them.
-func (f *inference) prepare(ctx context.Context) error {
-	if err := f.model.Program.Missing; err != nil {
-		return err
-	}
-	invariants, others := f.formulas()
-	if len(invariants) == 0 || len(f.model.Program.Variables) == 0 {
-		return &InputError{f.model.Config.File + " has no INVARIANT about a variable, so there is nothing to prove: list TypeOK and the properties"}
-	}
+func (f *inference) prepare(ctx context.Context, invariants, others []*term) error {
 	f.progress("sampling reachable states")
 	base := newInstance(f.model, f.host)
 	if possibly, _ := base.assumed(); !possibly {
@@ -193,6 +208,9 @@ func (f *inference) prepare(ctx context.Context) error {
 	}
 	if wrong, ok := base.explore(ctx); !ok {
 		return f.violated(ctx, base, wrong)
+	}
+	if len(f.model.Program.Variables) == 0 {
+		return errors.New("the spec has no VARIABLE, so there is no invariant to infer: omit --infer")
 	}
 	y := newTyping(base, invariants)
 	atoms := collect(y, slices.Concat(invariants, others))
@@ -223,8 +241,7 @@ func (f *inference) tabulate(ctx context.Context, in *instance) {
 	}
 }
 
-// search tries the languages in turn. It returns nil once the prover has the
-// last word.
+// search tries the languages in turn. It returns nil if the proof has passed.
 func (f *inference) search(ctx context.Context) error {
 	for _, f.language = range languages {
 		f.known, f.learned = nil, 0
@@ -244,35 +261,8 @@ func (f *inference) search(ctx context.Context) error {
 			}
 		}
 	}
-	return limit(fmt.Sprintf("no inductive invariant was found among lemmas of up to %d literals", f.language.literals))
-}
-
-// attempt has the prover try the best lemmas. Unless that ends the search, it
-// makes sure that they do not come up again in the same way.
-func (f *inference) attempt(ctx context.Context) (done bool, err error) {
-	proof, err := f.prove(ctx)
-	if proof == nil || err != nil {
-		return false, err
+	if len(f.counterexamples) >= maxStored {
+		return limit(fmt.Sprintf("reached the limit of %d counterexamples to induction", maxStored))
 	}
-	if proof.Proved || len(proof.NotTaken) > 0 {
-		f.proof, f.proved = proof, f.best
-		return true, nil
-	}
-	if refuted, err := f.study(ctx, proof); refuted || err != nil {
-		return false, err
-	}
-	if _, err := f.admit(ctx, f.larger(f.instances[len(f.instances)-1])); err != nil || f.outdated() {
-		return false, err
-	}
-	if f.sample(ctx, f.best, 4*baseChains) {
-		return false, nil
-	}
-	if f.proof == nil {
-		f.proof, f.proved = proof, f.best
-	}
-	if len(f.best) == 0 {
-		return false, limit("the prover does not prove the invariants, and the engine finds no counterexample to learn from")
-	}
-	f.blame(proof)
-	return false, nil
+	return limit(fmt.Sprintf("the search found no inductive invariant with lemmas of up to %d literals", f.language.literals))
 }

@@ -21,16 +21,22 @@ func newPrinter(root *semantic.Module) *printer {
 
 func number(n int) *term { return newTerm(call, strconv.Itoa(n)) }
 
-// name gives v the first free name among stem, stem2, stem3 and so on. With
-// numbered, the first is stem1.
+// name gives v a fresh name.
 func (p *printer) name(v *variable, stem string, numbered bool) string {
+	p.names[v] = p.fresh(stem, numbered)
+	return p.names[v]
+}
+
+// fresh takes the first free name among stem, stem2, stem3 and so on. With
+// numbered, the first is stem1.
+func (p *printer) fresh(stem string, numbered bool) string {
 	for i := 1; ; i++ {
 		name := stem + strconv.Itoa(i)
 		if i == 1 && !numbered {
 			name = stem
 		}
 		if !p.taken[name] && p.root.Lookup(name) == nil {
-			p.names[v], p.taken[name] = name, true
+			p.taken[name] = true
 			return name
 		}
 	}
@@ -51,6 +57,14 @@ func (p *printer) bounds(all []*variable) string {
 		groups = append(groups, strings.Join(names, ", ")+` \in `+p.text(first.sort.set))
 	}
 	return strings.Join(groups, ", ")
+}
+
+// function writes the function from the parameters of an atom to its value.
+func (p *printer) function(a *atom) string {
+	if len(a.params) == 0 {
+		return "<<" + p.text(a.body) + ">>"
+	}
+	return "[" + p.bounds(a.params) + " |-> " + p.text(a.body) + "]"
 }
 
 func (p *printer) list(all []*term) string {

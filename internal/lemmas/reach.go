@@ -1,6 +1,7 @@
 package lemmas
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -18,6 +19,8 @@ const (
 	walkLength    = 30
 	// stepsPerUnit is the number of successors from which a step counts twice.
 	stepsPerUnit = 64
+	// maxChecked limits the states of a run of the model checker.
+	maxChecked = 2 * maxInitial
 )
 
 // visit is a state with a path to it.
@@ -162,34 +165,42 @@ func (x *explorer) choose(all []step, weights []float64) (chosen step) {
 	return chosen
 }
 
-// report has the model checker follow a path, so that the error at its end is
-// reported as usual. Without a path, it checks the initial states.
-func (in *instance) report(ctx context.Context, end *visit) (*check.Result, error) {
+// check runs the model checker on at most maxChecked states. Unless only is nil,
+// it expands no states but those with these hashes.
+func (in *instance) check(ctx context.Context, only map[uint64]bool) (*check.Result, error) {
 	program := *in.model.Program
 	program.CheckDeadlock, program.Symmetry, program.View = false, nil, nil
 	program.Assumptions = slices.DeleteFunc(slices.Clone(program.Assumptions), func(p *eval.Predicate) bool {
 		_, err := in.engine.Holds(p, nil, nil)
 		return inconclusive(err)
 	})
+	spec := check.Of(&program)
+	if whole := spec.New; only != nil {
+		spec.New = func(h eval.Host) check.Evaluator { return restricted{whole(h), only} }
+	}
+	result, err := check.Run(ctx, spec, check.Options{Workers: 1, MaxStates: maxChecked})
+	return result, cmp.Or(context.Cause(ctx), err)
+}
+
+func isError(r *check.Result) bool { return r.Verdict != check.OK && r.Verdict != check.Undecided }
+
+// report has the model checker follow a path, so that the error at its end is
+// reported as usual. Without a path, it checks the initial states.
+func (in *instance) report(ctx context.Context, end *visit) (*check.Result, error) {
 	onPath := map[uint64]bool{}
 	for v := end; v != nil; v = v.before {
 		onPath[v.to.Hash()] = true
 	}
-	spec := check.Of(&program)
-	whole := spec.New
-	spec.New = func(h eval.Host) check.Evaluator { return restricted{whole(h), onPath} }
-	result, err := check.Run(ctx, spec, check.Options{Workers: 1, MaxStates: 2 * maxInitial})
+	result, err := in.check(ctx, onPath)
 	switch {
-	case err != nil || ctx.Err() != nil:
-		return nil, errors.Join(err, context.Cause(ctx))
-	case result.Verdict != check.OK && result.Verdict != check.Undecided:
-		return result, nil
-	case end == nil && result.Verdict == check.Undecided:
-		return nil, &InputError{"the engine cannot enumerate the initial states: " + result.Limit}
+	case err != nil || isError(result):
+		return result, err
+	case result.Verdict == check.Undecided:
+		return nil, errors.New("the model checker cannot sample the model: " + result.Limit)
 	case end == nil:
-		return nil, &InputError{"the model has no initial state: choose constants with which Init can be true"}
+		return nil, errors.New("the model has no initial state: choose constants with which Init can be true")
 	}
-	return nil, &InputError{"a formula of the model failed once and held on the same states later: inference needs formulas that depend only on the state"}
+	return nil, errors.New("a formula of the model failed once and held on the same states later: inference needs formulas that depend only on the state")
 }
 
 // restricted is an evaluator that expands only some states.
