@@ -86,14 +86,14 @@ func inquiries(out *machine.Output) {
 func acceptorStarts(rounds disks, p Protocol, id machine.NodeID, out *machine.Output) *acceptorNode {
 	proof.Assume("`Acceptors` has the acceptors, and no proposer", proof.Holds(`$1 \in Acceptors`, id) &&
 		proof.Forall(0, len(p.proposers), func(i int) bool { return p.proposers[i] != id }))
-	lists(p.acceptors.Members(), id)
+	lists(p.acceptors.Listed(), id)
 	return recoverAcceptor(rounds, &p, id, *p.Empty(id).(*AcceptorStorage), out)
 }
 
 //proof:theorem
 func acceptorRecovers(rounds disks, n acceptorNode, out *machine.Output) *acceptorNode {
 	proof.Given(n.invariant)
-	lists(n.protocol.acceptors.Members(), n.id)
+	lists(n.protocol.acceptors.Listed(), n.id)
 	return recoverAcceptor(rounds, n.protocol, n.id, n.after(n.synced), out)
 }
 

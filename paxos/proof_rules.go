@@ -100,7 +100,7 @@ func phase2Quorums(s quorum.System, votes quorum.Set) bool {
 
 // among returns the nodes that the bits of a set stand for.
 func among(s quorum.System, votes quorum.Set) func(machine.NodeID) bool {
-	members := s.Members()
+	members := s.Listed()
 	return func(id machine.NodeID) bool {
 		return proof.Exists(0, len(members), func(i int) bool { return members[i] == id && proof.Bit(votes, i) })
 	}

@@ -16,6 +16,10 @@ func Assume(what string, ok bool) { running.Assume(what, ok) }
 // usual, but is not known afterwards, which keeps the solver's problems small.
 func Separately(body func()) { body() }
 
+// Hide calls body. What it asserts or assumes is kept from the solver, so it
+// proves only the very same formula later. That keeps the solver's problems small.
+func Hide(body func()) { body() }
+
 // Each makes the assertions of claim for all i with lo <= i < hi.
 func Each[I Integer](lo, hi I, claim func(i I)) {
 	for i := lo; i < hi; i++ {

@@ -40,10 +40,10 @@ func main() {
 // command is a parsed command line.
 type command struct {
 	symbolic.Options
-	patch, script string
-	cache         string
-	verbose       bool
-	packages      []string
+	patch, script   string
+	cache           string
+	verbose, replay bool
+	packages        []string
 }
 
 func parse(args []string, stderr io.Writer) (c command, err error) {
@@ -62,6 +62,8 @@ func parse(args []string, stderr io.Writer) (c command, err error) {
 	flags.StringVar(&c.patch, "patch", "", "prove the code as the patch in `file` would change it")
 	flags.StringVar(&c.script, "script", "", "write what the solver is asked to `file`")
 	flags.StringVar(&c.cache, "cache", "", "while writing a proof, skip the queries that `file` remembers as proved")
+	flags.BoolVar(&c.Examples, "example", true, "print a counterexample for each failure")
+	flags.BoolVar(&c.replay, "replay", true, "replay each counterexample on the compiled code")
 	flags.BoolVar(&c.verbose, "v", false, "list the cases, slow obligations and functions")
 	err = flags.Parse(args)
 	c.packages = flags.Args()
@@ -122,6 +124,17 @@ func (c command) run(ctx context.Context, out io.Writer) (ok bool, err error) {
 		if err != nil {
 			return false, err
 		}
+		for _, f := range report.Failures {
+			fmt.Fprintf(out, "\n%v\n", f)
+			if f.Example == nil || f.Example.Call == nil || !c.replay {
+				continue
+			}
+			text, err := replayed(ctx, source, f.Example.Call)
+			if err != nil {
+				text = "  cannot be replayed: " + err.Error()
+			}
+			fmt.Fprintln(out, text)
+		}
 		c.print(out, source.Package, report)
 		ok = ok && len(report.Failures) == 0
 	}
@@ -143,9 +156,6 @@ func findRoot() (string, error) {
 }
 
 func (c command) print(out io.Writer, name string, r *symbolic.Report) {
-	for _, f := range r.Failures {
-		fmt.Fprintf(out, "\n%v\n", f)
-	}
 	if len(r.Failures) > 0 {
 		return
 	}

@@ -256,10 +256,22 @@ func (s scope) enter(use semantic.Use) scope {
 }
 
 var arithmetic = map[string]func(a, b *term.Term) *term.Term{
-	"+": term.Add, "-": term.Sub, "*": term.Mul, "<": term.Lt, "<=": term.Le, "=<": term.Le, `\leq`: term.Le,
+	"+": sum, "-": term.Sub, "*": term.Mul, "<": term.Lt, "<=": term.Le, "=<": term.Le, `\leq`: term.Le,
 	">":    func(a, b *term.Term) *term.Term { return term.Lt(b, a) },
 	">=":   func(a, b *term.Term) *term.Term { return term.Le(b, a) },
 	`\geq`: func(a, b *term.Term) *term.Term { return term.Le(b, a) },
+}
+
+// sum returns a + b. A number that encodes a pair, such as a ballot, becomes a
+// function of the pair, so that the solver finds equal ones without arithmetic.
+func sum(a, b *term.Term) *term.Term {
+	args, coefs, num := a.Linear()
+	if len(args) != 1 || coefs[0].BitLen() <= 16 || num.Sign() != 0 {
+		return term.Add(a, b)
+	}
+	return term.Declare(term.Func{Name: "pair" + coefs[0].String(), Axiom: func(pair *term.Term) *term.Term {
+		return term.Eq(pair, term.Add(term.Mul(term.Big(coefs[0]), pair.Args[0]), pair.Args[1]))
+	}}).Apply(args[0], b)
 }
 
 func builtin(name string, args []Value) Value {

@@ -182,10 +182,29 @@ func (s *Solver) Check() Answer {
 	return Unknown
 }
 
-// Value returns the constant that t is in the model of the last check, which
-// answered Sat or Saturated. t has neither variables nor quantifiers.
-func (s *Solver) Value(t *term.Term) *term.Term {
-	t = t.Map(s.Value)
+// Model returns the constant that each term without variables is in the model of
+// the last check, which answered Sat or Saturated.
+func (s *Solver) Model() (value func(*term.Term) *term.Term) {
+	known := map[*term.Term]*term.Term{}
+	value = func(t *term.Term) *term.Term {
+		switch {
+		case known[t] != nil:
+		case t.Op == term.OpIte && value(t.Args[0]) == term.True:
+			known[t] = value(t.Args[1])
+		case t.Op == term.OpIte:
+			known[t] = value(t.Args[2])
+		case t.Op == term.OpForall:
+			known[t] = term.Bool(s.defined[t] != "" && s.ask("(eval "+s.defined[t]+" :completion true)") == "true")
+		default:
+			known[t] = s.applied(t.Map(value))
+		}
+		return known[t]
+	}
+	return value
+}
+
+// applied returns the value of a constant, or of a function for constants.
+func (s *Solver) applied(t *term.Term) *term.Term {
 	if t.Op != term.OpApply {
 		return t
 	}

@@ -92,9 +92,9 @@ func triggers(c *term.Term) (found []trigger) {
 // arguments may be such terms too.
 func applications(c *term.Term, nested bool) (parts []trigger) {
 	c.Walk(func(t *term.Term) bool {
-		// A witness has no applications before the clause has instances.
+		// A witness has no applications before a clause with it has instances.
 		offsets := map[*term.Term]*term.Term{}
-		if t.Op == term.OpApply && t.Free != 0 && !t.Func.Skolem && matchable(t, nested, offsets) {
+		if t.Op == term.OpApply && t.Free != 0 && (nested || !t.Func.Skolem) && matchable(t, nested, offsets) {
 			parts = append(parts, trigger{[]*term.Term{t}, offsets, t.Free})
 		}
 		return t.Free != 0 && t.Op != term.OpForall

@@ -31,7 +31,7 @@ func rangeOf(t types.Type) term.Range {
 
 // fit returns the exact result n of an operation as a t.
 func (x *executor) fit(t types.Type, n *term.Term) *term.Term {
-	if x.frame.fn.wraps {
+	if x.frame.fn.wraps || x.observing {
 		return wrap(t, n)
 	}
 	x.safe("the result fits "+typeName(t.Underlying()), rangeOf(t).Has(n))

@@ -38,7 +38,7 @@ func (x *executor) apply(t types.Type, f value, args ...value) value {
 			panic(refuse("a call of an unknown function"))
 		}
 		key := append([]*term.Term{scalar(c[i].value)}, numbers(args[0])...)
-		return x.unknown(returned, source{name: typeName(t), args: key})
+		return x.unknown(returned, source{name: typeName(x.dynamic(t).typ), args: key}) // aliases share the name
 	})
 	if result == nil {
 		return zero(returned)
@@ -101,7 +101,7 @@ func (x *executor) call(fn *ssa.Function, args, captured tuple) value {
 	}
 	if m := library[f.path]; m != nil {
 		x.report.Models[f.path] = true
-		return m(x, invocation{fn, args})
+		return x.settled(m(x, invocation{fn, args}))
 	}
 	return x.execute(fn, args, captured)
 }
@@ -112,7 +112,7 @@ func (x *executor) execute(fn *ssa.Function, args, captured tuple) value {
 		return x.inline(fn, args, captured, nil)
 	}
 	x.paths = 1
-	result := x.inline(fn, args, captured, nil)
+	result := x.trace(fn, args, func() value { return x.inline(fn, args, captured, nil) })
 	if x.frame.fn.Function == x.report.theorem || !x.assuming && len(term.Scope()) == 0 && x.paths > 1 {
 		x.report.Paths += x.paths
 	}

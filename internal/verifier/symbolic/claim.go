@@ -1,6 +1,7 @@
 package symbolic
 
 import (
+	"cmp"
 	"go/token"
 	"slices"
 
@@ -112,6 +113,9 @@ func (x *executor) closed(c *term.Term) (formula *term.Term, outer []*term.Term)
 
 // learn adds the fact that c holds here.
 func (x *executor) learn(kind eventKind, c *term.Term) {
+	if x.hiding && kind == fact && c != term.False {
+		kind = quiet
+	}
 	for _, c := range c.Conjuncts() {
 		if x.dead() || x.decide(c) == term.True {
 			continue
@@ -253,8 +257,11 @@ func (x *executor) prune() {
 func (x *executor) checkpoint() (undo func()) {
 	x.tell()
 	events, local, scope, counted := len(x.events), len(x.local), x.pruner.Push(), x.report.Counts
+	calls, tracing := len(x.calls), cmp.Or(x.tracing, &traced{})
+	branches := len(tracing.branches)
 	return func() {
 		x.pruner.PopTo(scope)
+		x.calls, tracing.branches = x.calls[:calls], tracing.branches[:branches]
 		for _, e := range slices.Concat(x.events[events:], x.local[local:]) {
 			e.dropped = true
 		}

@@ -2,69 +2,123 @@ package symbolic
 
 import (
 	"fmt"
+	"go/token"
 	"go/types"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
+	"golang.org/x/tools/go/ssa"
+
+	"github.com/tenet-go/tenet/internal/proof/replay"
 	"github.com/tenet-go/tenet/internal/verifier/smt"
 	"github.com/tenet-go/tenet/internal/verifier/term"
 )
 
 // Example has arguments of a theorem for which an obligation fails in the solver's
-// model. With quantifiers, the model may violate a hypothesis.
+// model. They need not be reachable, and unless the answer is "refuted", they may
+// violate a hypothesis with a quantifier.
 type Example struct {
 	Names     []string
-	Arguments []*Concrete
-	// Rules has the parts of the rules' first state that the obligation reads.
+	Arguments []*replay.Value
+	// Rules has the parts of the rules' state that the obligation reads.
 	Rules []string
+	// Call is the last call of the production code before the obligation, or nil.
+	Call *Call
 }
 
-// Concrete is a Go value.
-type Concrete struct {
-	Type types.Type
-	// Literal is that of an integer, a Boolean or a string, or "nil".
-	Literal string
-	// Parts are the fields or elements, the target of a pointer, or the content of an
-	// interface.
-	Parts []*Concrete
-	// Address identifies the target of a pointer or the first element of a slice.
-	Object string
-	Index  int64
-	Cap    int64
+// Call is a call of a function of the package, in the solver's model.
+type Call struct {
+	// Function is an expression in the package, such as (*Acceptor).Step.
+	Function string
+	Package  *types.Package
+	// Names are those of the parameters. Before has their values, and After their
+	// values after the call and its results, unless the obligation is in the call.
+	Names         []string
+	Before, After []*replay.Value
+	// Types are the dynamic types in Before.
+	Types []types.Type
+	// Path has the branches that the call takes.
+	Path []string
 }
 
-// Limits of what an example shows.
-const (
-	maxShownElements = 8
-	maxShownDepth    = 6
-)
+// traced is a call of one of entryPoints.
+type traced struct {
+	fn            *ssa.Function
+	args          tuple
+	result        value
+	before, after state
+	began, ended  int // events
+	branches      []branch
+}
+
+// entryPoints are the methods that a host calls.
+var entryPoints = []string{"Step", "Recover", "Add"}
+
+type branch struct {
+	guard     []*term.Term
+	condition *term.Term
+	position  token.Pos
+	events    int
+}
+
+// trace runs a call of the production code, and notes it for examples.
+func (x *executor) trace(fn *ssa.Function, args tuple, run func() value) value {
+	proved := x.proving != nil && x.proving.directive.target == fn
+	if x.tracing != nil || x.assuming || len(term.Scope()) > 0 || fn.Pkg == nil || fn.Pkg.Pkg != x.program.root.Types ||
+		!proved && !slices.Contains(entryPoints, fn.Name()) {
+		return run()
+	}
+	t := &traced{fn: fn, args: args, before: x.state, began: len(x.events)}
+	x.calls, x.tracing = append(x.calls, t), t
+	defer func() { x.tracing = nil }()
+	t.result = run()
+	t.after, t.ended = x.state, len(x.events)
+	return t.result
+}
+
+func (x *executor) traceBranch(c *term.Term) {
+	if f := x.frame.fn; x.tracing != nil && len(term.Scope()) == 0 && !f.proof && f.Pkg == x.tracing.fn.Pkg {
+		x.tracing.branches = append(x.tracing.branches, branch{x.guard, c, x.frame.position, len(x.events)})
+	}
+}
 
 // example returns a counterexample for the last event, with small values if it can.
 func (x *executor) example(s *smt.Solver, events []*event, args tuple) *Example {
 	failed := events[len(events)-1].formula
 	defer s.PopTo(s.Push())
 	s.Assert(term.Not(failed))
-	for _, wish := range wishes(events) {
-		scope := s.Push()
-		s.Assert(wish)
-		if answer := s.Check(); answer == smt.Unsat || answer == smt.Unknown {
-			s.PopTo(scope)
-		}
+	for _, all := range wishes(events) {
+		wish(s, all, 3)
 	}
 	if answer := s.Check(); answer == smt.Unsat || answer == smt.Unknown {
 		return nil
 	}
-	e := &Example{Rules: x.readsOfRules(s, failed)}
+	r := &reader{executor: x, model: s.Model()}
+	e := &Example{Rules: r.readsOfRules(failed), Call: r.lastCall(len(events) - 1)}
 	for i, p := range x.report.theorem.Params {
-		e.Names, e.Arguments = append(e.Names, p.Name()), append(e.Arguments, x.concrete(s, p.Type(), args[i], 0))
+		e.Names, e.Arguments = append(e.Names, p.Name()), append(e.Arguments, r.value(nil, p.Type(), args[i], 0))
 	}
 	return e
 }
 
-// wishes returns formulas that make a model easier to read.
-func wishes(events []*event) []*term.Term {
+// wish asserts the formulas if they are satisfiable, and otherwise tries their halves.
+func wish(s *smt.Solver, formulas []*term.Term, depth int) {
+	scope := s.Push()
+	s.Assert(term.And(formulas...))
+	answer := s.Check()
+	if answer == smt.Unsat || answer == smt.Unknown {
+		s.PopTo(scope)
+	}
+	if half := len(formulas) / 2; answer == smt.Unsat && depth > 0 && half > 0 {
+		wish(s, formulas[:half], depth-1)
+		wish(s, formulas[half:], depth-1)
+	}
+}
+
+// wishes returns groups of formulas that make a model easier to read.
+func wishes(events []*event) [][]*term.Term {
 	var all []*term.Term
 	for _, e := range events {
 		all = append(all, e.formula)
@@ -80,128 +134,192 @@ func wishes(events []*event) []*term.Term {
 		}
 		return true
 	})
-	return []*term.Term{term.And(short...), term.And(shorter...), term.And(small...)}
+	return [][]*term.Term{short, {term.And(shorter...)}, small}
 }
 
-func (x *executor) readsOfRules(s *smt.Solver, failed *term.Term) []string {
+// reader reads values from a model.
+type reader struct {
+	*executor
+	model func(*term.Term) *term.Term
+	types []types.Type // the dynamic types that it has read
+}
+
+func (r *reader) holds(all ...*term.Term) bool {
+	return !slices.ContainsFunc(all, func(t *term.Term) bool { return r.model(t) != term.True })
+}
+
+func (r *reader) show(t *term.Term) string {
+	if t.Bool {
+		return strconv.FormatBool(r.holds(t))
+	}
+	return r.model(t).Num.String()
+}
+
+func (r *reader) readsOfRules(failed *term.Term) []string {
 	reads := map[string]bool{}
 	failed.Walk(func(t *term.Term) bool {
-		if t.Op != term.OpApply || t.Free != 0 || t.Quantified {
+		if t.Op != term.OpApply || t.Free != 0 {
 			return true
 		}
-		if name, _, _ := strings.Cut(t.Func.Name, "!"); x.rules[name] != nil {
+		if name, _, _ := strings.Cut(t.Func.Name, "!"); r.rules[name] != nil {
 			var args []string
 			for _, a := range t.Args {
-				args = append(args, literal(s.Value(a)))
+				args = append(args, r.show(a))
 			}
-			reads[fmt.Sprintf("%s(%s) = %s", name, strings.Join(args, ", "), literal(s.Value(t)))] = true
+			reads[fmt.Sprintf("%s(%s) = %s", name, strings.Join(args, ", "), r.show(t))] = true
 		}
 		return true
 	})
 	return slices.Sorted(maps.Keys(reads))
 }
 
-func literal(constant *term.Term) string {
-	if constant.Bool {
-		return strconv.FormatBool(constant == term.True)
+// lastCall returns the last call that the model takes before an event.
+func (r *reader) lastCall(event int) *Call {
+	for _, t := range slices.Backward(r.calls) {
+		if t.began > event || !r.holds(t.before.guard...) {
+			continue
+		}
+		c := &Call{Function: t.fn.RelString(t.fn.Pkg.Pkg), Package: t.fn.Pkg.Pkg, Path: r.path(t, event), Before: r.arguments(t, t.before.memory)}
+		for _, p := range t.fn.Params {
+			c.Names = append(c.Names, p.Name())
+		}
+		if c.Types = r.types; t.ended > event {
+			return c
+		}
+		c.After = r.arguments(t, t.after.memory)
+		if results := r.value(t.after.memory, resultType(t.fn.Signature), t.result, 0); t.fn.Signature.Results().Len() == 1 {
+			c.After = append(c.After, results)
+		} else {
+			c.After = append(c.After, results.Parts...)
+		}
+		return c
 	}
-	return constant.Num.String()
+	return nil
 }
 
-// concrete returns what v is in the model, with the memory at the start.
-func (x *executor) concrete(s *smt.Solver, t types.Type, v value, depth int) *Concrete {
-	c := &Concrete{Type: t}
+func (r *reader) arguments(t *traced, m memory) (all []*replay.Value) {
+	for i, p := range t.fn.Params {
+		all = append(all, r.value(m, p.Type(), t.args[i], 0))
+	}
+	return all
+}
+
+// path returns the lines at which a call branches, each with its last condition.
+func (r *reader) path(t *traced, event int) (lines []string) {
+	last := ""
+	for _, b := range t.branches {
+		if b.events > event || !b.position.IsValid() || !r.holds(b.guard...) {
+			continue
+		}
+		line := r.program.describe(b.position)[0]
+		if line == last {
+			lines = lines[:len(lines)-1]
+		}
+		last = line
+		if taken := r.holds(b.condition); taken || !strings.Contains(line, ": case ") {
+			lines = append(lines, fmt.Sprintf("%s  // %t", line, taken))
+		} else {
+			last = ""
+		}
+	}
+	return lines
+}
+
+// Limits of what an example shows.
+const (
+	maxShownElements = 8
+	maxShownDepth    = 8
+	maxSharedIndex   = 1 << 16
+)
+
+// value returns what v is in the model, with the memory m.
+func (r *reader) value(m memory, t types.Type, v value, depth int) *replay.Value {
 	switch v := v.(type) {
 	case *term.Term:
-		if c.Literal = literal(s.Value(v)); is(t, types.IsString) {
-			known, ok := text(s.Value(v))
-			if !ok {
-				known = "s" + c.Literal
-			}
-			c.Literal = strconv.Quote(known)
+		literal := r.show(v)
+		if is(t, types.IsString) {
+			known, ok := text(r.model(v))
+			literal = strconv.Quote(map[bool]string{true: known, false: "s" + literal}[ok])
 		}
-		return c
+		return &replay.Value{Kind: replay.Scalar, Literal: literal}
 	case tuple:
-		all, _, _ := parts(t)
-		for i := range v {
-			c.Parts = append(c.Parts, x.concrete(s, all[i], v[i], depth))
+		all, names, _ := parts(t)
+		whole := &replay.Value{Kind: replay.List}
+		if _, ok := t.Underlying().(*types.Struct); ok {
+			whole.Kind = replay.Struct
 		}
-		return c
+		for i := range v {
+			whole.Parts = append(whole.Parts, r.value(m, all[i], v[i], depth))
+			whole.Parts[i].Field = names[i]
+		}
+		return whole
 	case slice:
-		if s.Value(v.made) == term.True && depth < maxShownDepth {
-			c.Object, c.Index, c.Cap = literal(s.Value(v.ref)), s.Value(v.offset).Num.Int64(), s.Value(v.cap).Num.Int64()
-			for i := range min(s.Value(v.len).Num.Int64(), maxShownElements) {
-				c.Parts = append(c.Parts, x.concrete(s, element(t), x.at(nil, x.root(element(t)), v, term.Int(i)), depth+1))
-			}
-			return c
+		if r.holds(v.made) && depth < maxShownDepth {
+			return r.slice(m, element(t), v, depth+1)
 		}
 	case choice:
-		if len(v) == 1 && s.Value(v[0].when) == term.True && depth < maxShownDepth && x.concreteOption(s, c, v[0], depth) {
-			return c
+		if at := slices.IndexFunc(v, func(o option) bool { return r.holds(o.when) }); at >= 0 && depth < maxShownDepth {
+			return r.option(m, t, v[at], depth+1)
 		}
 	}
-	c.Literal = "nil"
-	return c
+	return &replay.Value{}
 }
 
-func (x *executor) concreteOption(s *smt.Solver, c *Concrete, o option, depth int) bool {
-	if p, ok := o.kind.(*place); ok {
+// address returns a value at an address, without its parts.
+func (r *reader) address(kind replay.Kind, ref, index *term.Term) *replay.Value {
+	if r.holds(term.Between(term.Int(0), index, term.Int(maxSharedIndex))) {
+		return &replay.Value{Kind: kind, Object: r.show(ref), Index: int(r.model(index).Num.Int64())}
+	}
+	return &replay.Value{Kind: kind}
+}
+
+func (r *reader) slice(m memory, element types.Type, s slice, depth int) *replay.Value {
+	shown := func(n *term.Term) int64 { return max(0, min(r.model(n).Num.Int64(), maxShownElements)) }
+	list := r.address(replay.List, s.ref, s.offset)
+	list.Spare = int(shown(term.Sub(s.cap, s.len)))
+	for i := range shown(s.len) {
+		list.Parts = append(list.Parts, r.value(m, element, r.at(m, r.root(element), s, term.Int(i)), depth))
+	}
+	return list
+}
+
+func (r *reader) option(m memory, t types.Type, o option, depth int) *replay.Value {
+	if p, ok := o.kind.(*place); ok && types.Identical(p.typ.Underlying(), element(t).Underlying()) {
 		ref, index := scalar(o.value.(tuple)[0]), scalar(o.value.(tuple)[1])
-		c.Object, c.Index = literal(s.Value(ref)), s.Value(index).Num.Int64()
-		c.Parts = []*Concrete{x.concrete(s, element(c.Type), x.read(nil, p, ref, index), depth+1)}
-		return true
+		pointer := r.address(replay.Pointer, ref, index)
+		pointer.Parts = []*replay.Value{r.value(m, element(t), r.read(m, p, ref, index), depth)}
+		return pointer
 	}
-	methods, ok := c.Type.Underlying().(*types.Interface)
-	for _, d := range x.tagged {
-		if ok && d.tag == s.Value(tagOf(o.value)) && !types.IsInterface(d.typ) && types.Implements(d.typ, methods) {
-			_, held := x.holding(choice{o}, d)
-			c.Parts = []*Concrete{x.concrete(s, d.typ, held, depth+1)}
-			return true
+	methods, isInterface := t.Underlying().(*types.Interface)
+	if isError(t) {
+		return &replay.Value{Kind: replay.Error}
+	}
+	for _, d := range r.tagged {
+		if !isInterface || types.IsInterface(d.typ) || !types.Implements(d.typ, methods) {
+			continue
+		}
+		if ok, held := r.holding(choice{o}, d); r.holds(ok) {
+			r.types = append(r.types, d.typ)
+			return &replay.Value{Kind: replay.Interface, Type: d.typ.String(), Parts: []*replay.Value{r.value(m, d.typ, held, depth)}}
 		}
 	}
-	return false
+	return &replay.Value{}
 }
 
-func (c *Concrete) isZero() bool {
-	if _, _, composite := parts(c.Type); composite {
-		return !slices.ContainsFunc(c.Parts, func(part *Concrete) bool { return !part.isZero() })
-	}
-	_, isSlice := c.Type.Underlying().(*types.Slice)
-	return slices.Contains([]string{"0", "false", `""`, "nil"}, c.Literal) || isSlice && len(c.Parts) == 0
-}
-
-// String returns the value much as Go source, without fields that are zero.
-func (c *Concrete) String() string {
-	if c.Literal != "" {
-		return c.Literal
-	}
-	var texts []string
-	switch t := c.Type.Underlying().(type) {
-	case *types.Pointer:
-		return "&" + c.Parts[0].String()
-	case *types.Interface:
-		return typeName(c.Parts[0].Type) + c.Parts[0].String()
-	case *types.Struct:
-		for i, part := range c.Parts {
-			if !part.isZero() {
-				texts = append(texts, t.Field(i).Name()+": "+part.String())
-			}
-		}
-		return "{" + strings.Join(texts, ", ") + "}"
-	}
-	for _, part := range c.Parts {
-		texts = append(texts, part.String())
-	}
-	return "[" + strings.Join(texts, ", ") + "]"
-}
+func isError(t types.Type) bool { return types.Identical(t, types.Universe.Lookup("error").Type()) }
 
 func (e *Example) String() string {
 	lines := []string{"  for example, with"}
 	for i, name := range e.Names {
-		lines = append(lines, fmt.Sprintf("    %s = %v", name, e.Arguments[i]))
+		if e.Arguments[i].Kind != replay.Nil {
+			lines = append(lines, fmt.Sprintf("    %s = %v", name, e.Arguments[i]))
+		}
 	}
 	if len(e.Rules) > 0 {
 		lines = append(lines, "    in the rules: "+strings.Join(e.Rules, ", "))
+	}
+	if e.Call != nil && len(e.Call.Path) > 0 {
+		lines = append(lines, "  "+e.Call.Function+" takes the path\n    "+strings.Join(e.Call.Path, "\n    "))
 	}
 	return strings.Join(lines, "\n")
 }

@@ -39,6 +39,7 @@ type executor struct {
 	assuming bool
 	citing   *citation
 	apart    bool   // see proof.Separately
+	hiding   bool   // see proof.Hide
 	context  string // begins the names of goals
 	pruner   *smt.Solver
 	told     int // events
@@ -50,6 +51,10 @@ type executor struct {
 	others         []script
 	proved         int // events
 	label          []string
+
+	calls     []*traced
+	tracing   *traced
+	observing bool // see Repeat
 
 	theory   *rules.Theory
 	step     *rules.Step // of proof.AnyStep

@@ -22,7 +22,8 @@ func (x *executor) instruction(instr ssa.Instruction) value {
 	case *ssa.Jump:
 		x.jump(0, x.state)
 	case *ssa.If:
-		c := x.decide(scalar(x.value(instr.Cond)))
+		c := x.settle(x.decide(scalar(x.value(instr.Cond))))
+		x.traceBranch(c)
 		if x.frame.fn.splits(x.report.theorem) {
 			c = x.split(c)
 		}

@@ -49,6 +49,13 @@ func separately(x *executor, c invocation) value {
 	return tuple{}
 }
 
+func hide(x *executor, c invocation) value {
+	defer func(before bool) { x.hiding = before }(x.hiding)
+	x.hiding = true
+	x.test(c, 0)
+	return tuple{}
+}
+
 // beforeSort only names a function. All that is known of it comes from sortSlice.
 func beforeSort(x *executor, c invocation) value {
 	if x.sorted == nil {

@@ -3,6 +3,7 @@ package symbolic
 import (
 	"go/types"
 	"math/big"
+	"math/bits"
 
 	"github.com/tenet-go/tenet/internal/verifier/term"
 )
@@ -56,6 +57,10 @@ func someError(x *executor, c invocation) value {
 }
 
 func bitCount(_ *executor, c invocation) value {
+	if n := c.number(0); n.Constant() {
+		count := map[string]func(uint64) int{"OnesCount64": bits.OnesCount64, "TrailingZeros64": bits.TrailingZeros64}[c.fn.Name()]
+		return term.Int(int64(count(n.Num.Uint64())))
+	}
 	return term.Declare(term.Func{Name: c.fn.Name(), Range: term.Range{Lo: new(big.Int), Hi: big.NewInt(64)}}).Apply(c.number(0))
 }
 

@@ -21,6 +21,10 @@ func (x *executor) loop(l *loop, entry edge) {
 	if x.prune(); x.dead() {
 		return
 	}
+	if x.observing {
+		x.unroll(l, entry)
+		return
+	}
 	invariants := x.invariants(l)
 	_, bound := l.counter()
 	if len(invariants) == 0 && bound != nil {
@@ -105,7 +109,12 @@ func (x *executor) unroll(l *loop, entry edge) {
 	f, results, after := x.frame, l.results(x.frame.fn.flow), map[ssa.Value]value{}
 	x.loops = append(x.loops, x.now())
 	defer func() { x.loops = x.loops[:len(x.loops)-1] }()
-	for f.incoming[l.header] = []edge{entry}; len(f.incoming[l.header]) > 0; {
+	f.incoming[l.header] = []edge{entry}
+	defer delete(f.incoming, l.header)
+	for i := 0; len(f.incoming[l.header]) > 0; i++ {
+		if i > maxIterations {
+			panic(refuse("more than %d iterations", maxIterations))
+		}
 		before := maps.Clone(f.incoming)
 		x.run(l)
 		exit := term.False

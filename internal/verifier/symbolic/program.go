@@ -37,6 +37,8 @@ type Source struct {
 	Overlay map[string][]byte
 	// Specs is the directory spec.
 	Specs fs.FS
+	// Plain leaves the proof files out.
+	Plain bool
 }
 
 // Program is a package with its proofs.
@@ -82,6 +84,9 @@ func loadPackages(ctx context.Context, s Source) (all []*packages.Package, root 
 		Context: ctx, Dir: s.Dir, BuildFlags: []string{"-tags=proof"}, Env: append(os.Environ(), "GOWORK=off"),
 		Mode: packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedModule, Overlay: s.Overlay,
 	}
+	if s.Plain {
+		config.BuildFlags = nil
+	}
 	roots, err := packages.Load(config, s.Package)
 	if err != nil {
 		return nil, nil, err
@@ -111,14 +116,20 @@ func loadPackages(ctx context.Context, s Source) (all []*packages.Package, root 
 	return all, root, err
 }
 
+// noteAssignments finds the package variables that a function may change: those of
+// which it uses the address for anything but to read.
 func (p *Program) noteAssignments(fn *ssa.Function) {
 	if fn.Synthetic != "" && fn.Name() == "init" {
 		return
 	}
 	for _, b := range fn.Blocks {
 		for _, instr := range b.Instrs {
-			if store, ok := instr.(*ssa.Store); ok {
-				if g, ok := base(store.Addr).(*ssa.Global); ok {
+			switch instr.(type) {
+			case *ssa.FieldAddr, *ssa.IndexAddr, *ssa.UnOp, *ssa.DebugRef:
+				continue
+			}
+			for _, operand := range instr.Operands(nil) {
+				if g, ok := base(*operand).(*ssa.Global); ok {
 					p.assigned[g] = true
 				}
 			}

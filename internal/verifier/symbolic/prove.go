@@ -28,6 +28,8 @@ type Options struct {
 	// Progress gets a line for each theorem, Details one for each case and each slow
 	// obligation, and Script what the solver is asked. Each may be nil.
 	Progress, Details, Script io.Writer
+	// Examples asks for a counterexample with each failure.
+	Examples bool
 	// Cache may be nil.
 	Cache *Cache
 }
@@ -230,7 +232,7 @@ func (pr *prover) goal(x *executor, i int, label string, args tuple) (err error)
 	}
 	f := Failure{Theorem: pr.Report.theorem.Name(), Case: label, Name: e.name, Stack: pr.program.describe(e.stack...)}
 	f.Answer = map[bool]string{true: "refuted", false: "not proved: " + string(first)}[answer == smt.Sat]
-	if first != smt.Unknown {
+	if first != smt.Unknown && pr.Examples {
 		f.Example = x.example(pr.solver, x.events[:i+1], args)
 	}
 	pr.Report.Failures = append(pr.Report.Failures, f)

@@ -29,7 +29,7 @@ func init() {
 			x.align()
 			return tuple{}
 		},
-		"Separately": separately, "BeforeSort": beforeSort,
+		"Separately": separately, "Hide": hide, "BeforeSort": beforeSort,
 		"Each":   func(x *executor, c invocation) value { return each(x, c) },
 		"Forall": func(x *executor, c invocation) value { return each(x, c) },
 		"Exists": func(x *executor, c invocation) value {
@@ -65,7 +65,9 @@ func isAtom(t types.Type) bool { return isVocabulary(t, "Atom") }
 
 func assert(x *executor, c invocation) value {
 	site := hypothesis{x.frame.position, c.text(0)}
-	x.report.hypotheses[site] = x.report.hypotheses[site] || !x.assuming
+	if w := x.frame.wrapping; w == nil || w.directive.kind != "trusted" { // that is listed as a whole
+		x.report.hypotheses[site] = x.report.hypotheses[site] || !x.assuming
+	}
 	if x.assuming {
 		x.assume(c.number(1))
 	} else {

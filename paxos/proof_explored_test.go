@@ -1,0 +1,51 @@
+//go:build proof
+
+package paxos_test
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/explore/walk"
+	"github.com/tenet-go/tenet/internal/proof/prooftest"
+	"github.com/tenet-go/tenet/paxos"
+	"github.com/tenet-go/tenet/paxos/paxostest"
+	"github.com/tenet-go/tenet/quorum"
+)
+
+// maxRound bounds the ballots of the rules in simulations.
+const maxRound = 40
+
+func TestTheoremsHoldInRuns(t *testing.T) {
+	var all prooftest.Coverage
+	for _, m := range paxostest.Models {
+		if slices.Contains([]string{"MCOneBallot", "MCRestart"}, m.Name) {
+			system, options := proved(t, m.Config)
+			all.Search(t, system, options)
+		}
+	}
+	system, options := proved(t, paxostest.Workload(3, 2, 3))
+	all.Simulate(t, system, options, walk.Options{Runs: 30, Events: 200, Timing: paxostest.Timing, AskEvery: paxostest.AskEvery})
+	all.Check(t)
+}
+
+func proved(t *testing.T, c paxostest.Config) (*explore.System, prooftest.Options) {
+	t.Helper()
+	system, err := paxostest.System(c)
+	require.NoError(t, err)
+	nodes := system.Nodes
+	acceptors, err := quorum.Majority(nodes[:c.Acceptors]...)
+	require.NoError(t, err)
+	p, err := paxos.New(paxos.Config{Acceptors: acceptors, Proposers: nodes[c.Acceptors:]})
+	require.NoError(t, err)
+	return system, paxos.ProofOptions(p, map[string]string{
+		"Acceptors": fmt.Sprint("1..", c.Acceptors), "Values": fmt.Sprint("1..", c.Clients+1),
+		"Phase1Quorums": "Majorities_(Acceptors)", "Phase2Quorums": "Majorities_(Acceptors)",
+		"Span": fmt.Sprint(len(nodes) + 1), "Last": fmt.Sprint(int(cmp.Or(c.Rounds, maxRound)+2) * (len(nodes) + 1)),
+	})
+}
