@@ -30,12 +30,14 @@ jobs:
         run: |
           git clone --depth 1 https://github.com/tlaplus/Examples
           git clone --depth 1 https://github.com/tlaplus/tlaplus
+          git clone --depth 1 https://github.com/will62794/endive
           "$GITHUB_WORKSPACE/internal/histories/download.sh" histories
       - run: .ci/run nightly
         env:
           SHARD: ${{ strategy.job-index }}/${{ strategy.job-total }}
           TENET_HISTORIES: ${{ runner.temp }}/histories
           TENET_TLA_EXAMPLES: ${{ runner.temp }}/Examples
+          TENET_ENDIVE: ${{ runner.temp }}/endive
           TENET_SANY_CORPUS: ${{ runner.temp }}/tlaplus/tlatools/org.lamport.tlatools/test/tla2sany/corpus
       - name: Keep the inputs that failed a fuzz target
         if: failure()
