@@ -72,16 +72,95 @@ func (d *definedness) step(e syntax.Expr, c scope, r route) []route {
 	case "UNCHANGED":
 		return d.unchanged(e, args[0], c, r)
 	case "=", `\in`, `\subseteq`:
-		if o, primed := d.declaration(args[0], c); d.isUnset(o, primed, r) && !r.repeated {
+		if o, primed := d.target(args[0], c); d.isUnset(o, primed, r) {
 			d.value(args[1], c, r)
-			r.assigned = append(slices.Clip(r.assigned), o)
-			return []route{r.with(d.truth(e, c))}
+			return []route{r.assigning(o).with(d.truth(e, c))}
 		}
 	}
 	if ways, ok := d.branches(e, c, r); ok {
 		return d.merged(ways, e, c, r)
 	}
+	if e, ok := e.(*syntax.FunctionApply); ok {
+		d.enter(e.Function, c, r)
+	}
 	return d.test(e, c, r)
+}
+
+// enter adds the conditions of a function whose value is a part of an action. The
+// model checker takes its body for an action, and so evaluates all disjuncts.
+func (d *definedness) enter(function syntax.Expr, c scope, r route) {
+	e, c := d.unfolded(function, c)
+	if f, ok := e.(*syntax.FunctionMap); ok {
+		r.repeated = true
+		d.each(f.Bounds, c, r, func(c scope, r route) { d.step(f.Body, c, r) })
+	}
+}
+
+// assigning returns the route after an assignment.
+func (r route) assigning(o *semantic.Object) route {
+	if r.repeated {
+		refuse(`an assignment to %s below \A or in a function has no translation: make it a conjunct of its own`, o.Name)
+	}
+	r.assigned = append(slices.Clip(r.assigned), o)
+	return r
+}
+
+// target is declaration for the left side of an assignment. The model checker
+// sees a variable only through some kinds of names: x' = 1 assigns x, and
+// Id(x)' = 1 reads it.
+func (d *definedness) target(e syntax.Expr, c scope) (o *semantic.Object, primed bool) {
+	if d.primed {
+		e, c = d.through(e, c, func(o *semantic.Object, _ bool) bool { return o.Inner == nil })
+		name, args := d.applied(e)
+		if name != "'" {
+			return nil, false
+		}
+		e = args[0]
+	}
+	e, _ = d.through(e, c, func(o *semantic.Object, inLet bool) bool { return o.Inner == nil && !inLet })
+	return d.variable(e), d.primed
+}
+
+// kept is components for the variables that UNCHANGED assigns.
+func (d *definedness) kept(e syntax.Expr, c scope) (all []argument) {
+	e, c = d.through(e, c, func(_ *semantic.Object, inLet bool) bool { return !inLet })
+	tuple, ok := e.(*syntax.Tuple)
+	if !ok {
+		return []argument{{e, c}}
+	}
+	for _, elem := range tuple.Elems {
+		all = append(all, d.kept(elem, c)...)
+	}
+	return all
+}
+
+// through unfolds parentheses, parameters, and the definitions without arguments
+// that follows accepts.
+func (d *definedness) through(e syntax.Expr, c scope, follows func(o *semantic.Object, inLet bool) bool) (syntax.Expr, scope) {
+	for {
+		e = withoutParentheses(e)
+		use, ok := e.(*syntax.Apply)
+		if !ok || len(d.info.Uses[use].Args) > 0 {
+			return e, c
+		}
+		o := d.info.Uses[use].Object
+		if n := c.find(o); (n == nil || n.arg == nil) && (d.replaced[o] != nil || !follows(o, n != nil)) {
+			return e, c
+		}
+		body, inner, ok := d.unfold(e, c)
+		if !ok {
+			return e, c
+		}
+		e, c = body, inner
+	}
+}
+
+// variable returns the variable that e is without any unfolding, or nil.
+func (d *definedness) variable(e syntax.Expr) *semantic.Object {
+	if use, ok := e.(*syntax.Apply); ok && d.info.Uses[use].Object.Kind == semantic.Variable {
+		return d.info.Uses[use].Object
+	}
+	return nil
 }
 
 // test is step for a formula that assigns nothing.
@@ -91,11 +170,11 @@ func (d *definedness) test(e syntax.Expr, c scope, r route) []route {
 }
 
 func (d *definedness) unchanged(whole, tuple syntax.Expr, c scope, r route) []route {
-	for _, x := range d.components(tuple, c) {
+	for _, x := range d.kept(tuple, c) {
 		next := x.of
 		next.primed = true
-		if o, _ := d.declaration(x.expr, x.of); d.isUnset(o, true, r) && !r.repeated {
-			r.assigned = append(slices.Clip(r.assigned), o)
+		if o := d.variable(x.expr); d.isUnset(o, true, r) {
+			r = r.assigning(o)
 			continue
 		}
 		d.value(x.expr, x.of, r)

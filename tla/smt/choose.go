@@ -11,7 +11,7 @@ import (
 func (t *translator) choose(e *syntax.Choose, c scope) value {
 	if e.Bound.Set == nil {
 		if excluded := t.excluded(e); excluded != nil {
-			return t.outsider(setOf(t.expr(excluded, c)))
+			return t.outsider(e, setOf(t.expr(excluded, c)))
 		}
 	}
 	from := t.from(e.Bound, c)
@@ -25,8 +25,24 @@ func (t *translator) choose(e *syntax.Choose, c scope) value {
 		refuse("no element fits this CHOOSE")
 	}
 	return substituted(x.value, func(s *symbol) *term {
-		return &term{op: chooseOp, bound: x.bound, args: []*term{fits}, sort: s.sort, index: slices.Index(x.bound, s)}
+		return &term{op: chooseOp, bound: x.bound, args: []*term{fits}, sort: s.sort, index: slices.Index(x.bound, s), shape: shapeOf(x.value)}
 	})
+}
+
+// shapeOf returns what the bound names of an instance do not say: the fields of
+// its records, and its strings. CHOOSE may differ where these do.
+func shapeOf(x value) (shape string) {
+	switch x := x.(type) {
+	case scalar:
+		if x.term.is(literal) {
+			return "=" + escaped(x.term.symbol.name)
+		}
+	case record:
+		for i, label := range x.labels {
+			shape += "<" + label + shapeOf(x.fields[i]) + ">"
+		}
+	}
+	return shape
 }
 
 // fits says that a CHOOSE may name x.
@@ -67,14 +83,16 @@ func (t *translator) excluded(e *syntax.Choose) syntax.Expr {
 	return args[1]
 }
 
-// outsider is a constant that is not in a set. TLA+ has one for each set.
+// outsider is a constant that is not in a set. TLA+ has one for each set, but a
+// model gives each definition a value of its own. So two may or may not differ.
 type outsider struct {
-	value scalar
+	source *syntax.Choose
+	value  scalar
 	// set identifies the set, and fact says that the value is not in it.
 	set, fact *term
 }
 
-func (t *translator) outsider(s set) value {
+func (t *translator) outsider(e *syntax.Choose, s set) value {
 	if s.of == nil || s.of.kind != elements {
 		refuse(`CHOOSE x : x \notin S is translated only for a set S of model values`)
 	}
@@ -83,12 +101,12 @@ func (t *translator) outsider(s set) value {
 		refuse(`CHOOSE x : x \notin S is translated only for a constant set S`)
 	}
 	for _, o := range t.outsiders {
-		if identical(o.set, whole) {
+		if o.source == e && identical(o.set, whole) {
 			return o.value
 		}
 	}
 	name := fmt.Sprintf("outsider.%d", len(t.outsiders)+1)
 	x := scalar{of: s.of, term: (&symbol{role: parameter, name: name, sort: s.of}).of()}
-	t.outsiders = append(t.outsiders, outsider{x, whole, not(s.has(x))})
+	t.outsiders = append(t.outsiders, outsider{e, x, whole, not(s.has(x))})
 	return x
 }

@@ -78,7 +78,7 @@ func (u *untyped) translated() value { return place{root: u.object.Name}.value(u
 func (p *proof) assumeFromModel(constants []*untyped) {
 	used := signatureOf(slices.Concat(p.theory.assumptions, p.theory.definitions))
 	for _, u := range constants {
-		if mentions(used, u.object) {
+		if p.read[u.object] {
 			p.assumeKind(u)
 			p.assumeFinite(u)
 		}
@@ -124,12 +124,14 @@ func (p *proof) assumeKind(u *untyped) {
 
 // assumeFinite assumes that a set is finite if formulas count its subsets.
 func (p *proof) assumeFinite(u *untyped) {
-	if u.of.kind != sets || slices.Contains(p.knownFinite, u.object) {
+	if u.of.kind != sets {
 		return
 	}
 	of, text := u.of.of, u.object.Name
 	if of.kind == setElements {
 		of, text = of.of, "UNION "+text
+	} else if slices.Contains(p.knownFinite, u.object) {
+		return
 	}
 	if slices.ContainsFunc(p.counted, func(t *valueType) bool { return t.root() == of.root() }) {
 		p.assume(yes, "IsFiniteSet(%s)", text)

@@ -37,7 +37,8 @@ type route struct {
 	bound    []*symbol
 	known    *term
 	assigned []*semantic.Object
-	// repeated says that the expression is the body of an \A, and assigns nothing.
+	// repeated says that the expression is the body of an \A or of a function,
+	// where an assignment is refused.
 	repeated bool
 }
 
@@ -112,11 +113,11 @@ func (d *definedness) value(e syntax.Expr, c scope, r route) {
 	case *syntax.Quantifier:
 		d.each(e.Bounds, c, r, body(e.Body))
 	case *syntax.SetFilter:
-		d.each([]*syntax.Bound{e.Bound}, c, r, body(e.Body))
+		d.each([]*syntax.Bound{e.Bound}, c, r, func(c scope, r route) { formula(d.computed(e.Body, c, r)) })
 	case *syntax.SetMap:
 		d.each(e.Bounds, c, r, body(e.Body))
 	case *syntax.FunctionMap:
-		d.each(e.Bounds, c, r, body(e.Body))
+		d.each(e.Bounds, c, r, func(c scope, r route) { d.computed(e.Body, c, r) })
 	case *syntax.Choose:
 		d.choice(e, c, r)
 	case *syntax.FunctionApply:
@@ -134,6 +135,14 @@ func (d *definedness) value(e syntax.Expr, c scope, r route) {
 	default:
 		d.children(e, c, r)
 	}
+}
+
+// computed is value for an expression that the formula may not ask for, such as
+// the values in DOMAIN [x \in S |-> e]. Only its translation finds a wrong type.
+func (d *definedness) computed(e syntax.Expr, c scope, r route) value {
+	x := d.expr(e, c)
+	d.value(e, c, r)
+	return x
 }
 
 // children adds the conditions of the expressions in a node.
@@ -176,7 +185,11 @@ func (d *definedness) operation(e syntax.Expr, c scope, r route) {
 		d.value(args[0], next, r)
 	default:
 		for _, arg := range args {
-			d.value(arg, c, r)
+			if name == "PrintT" || name == "Assert" {
+				d.computed(arg, c, r)
+			} else {
+				d.value(arg, c, r)
+			}
 		}
 		if f, problem := d.precondition(name, args, c); f != nil {
 			d.require(e, c, r, f, problem)

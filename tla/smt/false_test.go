@@ -3,10 +3,16 @@ package smt_test
 import (
 	"cmp"
 	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/tla"
+	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/smt"
 )
 
@@ -61,9 +67,53 @@ func TestFalseInvariants(t *testing.T) {
 			name: "induction with equal names", text: "T == x \\in Nat\nL == \\A i, j \\in Nat : i # j\nTHEOREM ByInduction == T => L",
 			inv: `T /\ L`, init: `x = 0`,
 		},
+		{
+			name: "a choice of functions that differ outside the domain", text: `ASSUME None \notin S` + "\n" + `Zero == [n \in S |-> 0]`,
+			inv: `x \in [S -> {0}] /\ (IF None \notin S THEN x ELSE Zero) # [x EXCEPT ![None] = @ + 1]`, init: `x = Zero`,
+		},
+		{
+			name: "equal sequences from different operators", inv: `x \in Seq({0})`, init: `x = <<>>`,
+			next: `x' \in {Append(<<>>, 1)} \cap {Tail(<<2, 1>>)}`,
+		},
+		{
+			name: "an assignment that says nothing", text: `ASSUME None \notin S`, inv: `x \in [f : [S -> Int], n : {0}]`,
+			init: `x = [f |-> [n \in S |-> 0], n |-> 0]`,
+			next: `x' \in [f : [S -> Int], n : Int] /\ IF x'.f = x.f THEN x' = [x EXCEPT !.f[None] = @ + 1, !.n = 1] ELSE FALSE`,
+		},
+		{name: "a tuple of any length", inv: `x \in {0} \X {0}`, init: `x = <<0, 0>>`, next: `x' \in Seq({0})`, err: "another length"},
+		{name: "a string as an index", inv: `x \in {0}`, init: `x = <<0>>["1"]`, err: "has no field 1"},
+		{name: "a wrong value that is not read", inv: `x \in {1}`, init: `x = Len([i \in 1..1 |-> [a |-> 1].b])`, err: "has no field b"},
+		{name: "a wrong filter that is not read", inv: `x \in {0} /\ IsFiniteSet({n \in S : 1})`, init: `x = 0`, err: "expected a formula"},
+		{name: "a wrong value that is printed", inv: `x \in {0} /\ PrintT(1 + TRUE)`, init: `x = 0`, err: "expected a number"},
+		{name: "a range of strings", inv: `x \in {0} /\ IsFiniteSet("a".."b")`, init: `x = 0`, err: "are not numbers"},
+		{name: "an empty tuple and a function", inv: `x \in {0} /\ [i \in {1} |-> 0] = <<>>`, init: `x = 0`},
+		{name: "an empty tuple in a set of functions", inv: `x \in {0} /\ <<>> \notin [1..0 -> S]`, init: `x = 0`},
+		{name: "an empty tuple or a function", inv: `x \in {0} /\ (IF x = 1 THEN [i \in {1} |-> 0] ELSE <<>>)[1] = 0`, init: `x = 0`},
+		{
+			name: "two values outside a set", text: "A == CHOOSE v : v \\notin S\nB == CHOOSE v : v \\notin S",
+			inv: `x \in {0} /\ A = B`, init: `x = 0`, config: "A = A B = B",
+		},
+		{
+			name: "CHOOSE from different sets", text: `ASSUME S # {}`, init: `x = 0`,
+			inv: `x \in {0} /\ (CHOOSE m \in [from : S] : TRUE).from = CHOOSE n \in S : TRUE`,
+		},
+		{name: "a variable behind an operator", text: "Id(v) == v", inv: `x \in {0}`, init: `x = 0`, next: `Id(x') = 0`},
+		{name: "a variable behind an operator at first", text: "Id(v) == v", inv: `x \in {0}`, init: `Id(x) = 0`},
+		{name: "a variable behind a LET", inv: `x \in {0}`, init: `x = 0`, next: `LET v == x IN UNCHANGED v`},
+		{name: "an assignment for each element", inv: `x \in {0}`, init: `x = 0`, next: `\A n \in S : x' = 0`, err: "a conjunct of its own"},
+		{
+			name: "a disjunction in a function", text: `Ready[i \in {0}] == x = 0 \/ 1 \div x = 1`,
+			inv: `x \in {0}`, init: `x = 0`, next: `Ready[0] /\ x' = 0`,
+		},
+		{name: "a replacement that is plainly false", text: "A == 0\nB == 1", inv: `x \in {0}`, init: `x = A`, config: "A <- B"},
+		{name: "a larger Nat", text: "Some == -1..1", inv: `x \in Int /\ x >= 0`, init: `x \in Nat`, config: "Nat <- Some"},
+		{
+			name: "other sequences", text: "Sevens(s) == {<<7>>}", config: "Seq <- Sevens",
+			inv: `x \in {0}`, init: `x = IF <<7>> \in Seq({0}) THEN 1 ELSE 0`,
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			m := load(t, fmt.Sprintf("---- MODULE M ----\nEXTENDS Integers\nCONSTANTS S, None\nVARIABLE x\n%s\n"+
+			m := load(t, fmt.Sprintf("---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets, TLC\nCONSTANTS S, None\nVARIABLE x\n%s\n"+
 				"Inv == %s\nInit == %s\nNext == %s\nSpec == Init /\\ [][Next]_%s\n====",
 				c.text, c.inv, c.init, cmp.Or(c.next, "UNCHANGED x"), cmp.Or(c.subscript, "x")),
 				"SPECIFICATION Spec INVARIANT Inv CONSTANTS S = {} None = None "+c.config)
@@ -76,6 +126,80 @@ func TestFalseInvariants(t *testing.T) {
 			require.False(t, r.Proved)
 		})
 	}
+}
+
+// counter returns a model in which x stays 0.
+func counter(t *testing.T, text, inv, config string) *tla.Model {
+	return load(t, "---- MODULE M ----\nEXTENDS Integers, FiniteSets\nCONSTANTS S, N, Q\nVARIABLE x\n"+text+
+		"\nInv == x \\in {0} /\\ "+inv+"\nInit == x = 0\nNext == UNCHANGED x\n====",
+		"INIT Init NEXT Next INVARIANT Inv CONSTANTS S = {a} N = 2 Q = {{a}} "+config)
+}
+
+// TestNothingIsAssumedInSilence has invariants that are false for some constants.
+func TestNothingIsAssumedInSilence(t *testing.T) {
+	for _, c := range []struct{ text, inv, config, assumed string }{
+		{inv: `N \in Int`, assumed: `N \in Nat`},
+		{inv: `IsFiniteSet(S)`, assumed: `IsFiniteSet(S)`},
+		{text: `ASSUME IsFiniteSet(Q)`, inv: `\A q \in Q : Cardinality(q) >= 0`, assumed: `IsFiniteSet(UNION Q)`},
+		{text: "A == TRUE\nB == N >= 0", inv: `A`, config: "A <- B", assumed: `N \in Nat`},
+	} {
+		r, err := smt.Prove(t.Context(), counter(t, c.text, c.inv, c.config), smt.Options{NoTest: true})
+		require.NoError(t, err, c.inv)
+		require.True(t, r.Proved, c.inv)
+		require.Equal(t, []string{c.assumed}, r.Assumed, c.inv)
+	}
+}
+
+// TestTrueInvariantsDoNotFail has witnesses that lie far from all literals.
+func TestTrueInvariantsDoNotFail(t *testing.T) {
+	for _, inv := range []string{
+		`\E k \in 0..100 : k \div 2 = 35`,
+		`(N = 20 => \E k \in Nat : k = N + 20)`,
+		`\E T \in SUBSET (1..5) : \E k \in T : k > 1 /\ k < 5`,
+	} {
+		r, err := smt.Prove(t.Context(), counter(t, "", inv, ""), smt.Options{NoTest: true})
+		require.NoError(t, err, inv)
+		require.Zero(t, r.Count(smt.Failed), inv)
+	}
+}
+
+// TestReplacementsInOtherModules has models that make x start at 1.
+func TestReplacementsInOtherModules(t *testing.T) {
+	const inner = "---- MODULE Inner ----\nCONSTANT C\nLimit == 0\nGet == IF C = 2 THEN 0 ELSE Limit\n===="
+	for _, c := range []struct{ text, init, config string }{
+		{"CONSTANT C\nI == INSTANCE Inner\nLimit == 1", `I!Get`, "Limit <- [Inner]Limit"},
+		// One means the root module's C, also where the instance uses it.
+		{"EXTENDS Inner\nASSUME C = 1\nI == INSTANCE Inner WITH C <- 0\nOne == C", `I!Get`, "Limit <- One"},
+	} {
+		m, err := tla.Load(fstest.MapFS{
+			"Inner.tla": {Data: []byte(inner)},
+			"M.tla":     {Data: []byte("---- MODULE M ----\n" + c.text + "\nVARIABLE x\nInv == x \\in {0}\nInit == x = " + c.init + "\nNext == x' = x\n====")},
+			"M.cfg":     {Data: []byte("INIT Init NEXT Next INVARIANT Inv CONSTANTS C = 1 " + c.config)},
+		}, "M.cfg")
+		require.NoError(t, err)
+		found, err := m.Check(t.Context(), check.Options{})
+		require.NoError(t, err)
+		require.Equal(t, check.InvariantViolated, found.Verdict, c.config)
+		r, err := smt.Prove(t.Context(), m, smt.Options{NoTest: true})
+		require.NoError(t, err)
+		require.False(t, r.Proved, c.config)
+	}
+}
+
+// TestCanceledPush has a solver that reaches its time limit in a push, after which
+// its answers mean nothing.
+func TestCanceledPush(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("the solver is a shell script: run the test on Unix")
+	}
+	path := filepath.Join(t.TempDir(), "z3")
+	script := "#!/bin/sh\ncat >/dev/null\necho '(error \"line 2 column 7: push canceled\")'\necho unsat\necho unsat\necho unsat\n"
+	require.NoError(t, os.WriteFile(path, []byte(script), 0o700))
+	s, err := smt.NewSolver(path)
+	require.NoError(t, err)
+	r, err := smt.Prove(t.Context(), counter(t, "", `x = N`, ""), smt.Options{Solver: s, NoTest: true})
+	require.NoError(t, err)
+	require.Equal(t, 1, r.Count(smt.Failed))
 }
 
 // TestScriptsAreWellFormed has false invariants that a solver must refute, and

@@ -20,6 +20,8 @@ const (
 	maxEvaluation = 20_000_000 // values of bound names
 	maxMembers    = 8          // of a sort whose subsets a formula ranges over
 	maxGap        = 32         // between numbers, up to which all are tried
+	maxComputed   = 64         // new numbers of one evaluation
+	maxRounds     = 4          // of evaluations that compute new numbers
 )
 
 // partial returns the value of a symbol, and whether a model has one for these
@@ -31,6 +33,10 @@ type partial func(s *symbol) func(args []datum.Datum) (datum.Datum, bool)
 // A name ranges over the integers near those of the model, and one that is bound
 // further inside reaches further out, so that no number is the last. For new
 // arguments a relation is false, and a function has its value at the nearest ones.
+//
+// Arithmetic can tell distant numbers apart, as in \E k \in Nat : k \div 50 = N.
+// So an evaluation counts only if it computes with no numbers but the model's.
+// Otherwise it is repeated with the new ones.
 func satisfies(ctx context.Context, elements map[string][]datum.Datum, meaning partial, facts []definition) bool {
 	s, work, tooLarge := &structure{elements: maps.Clone(elements)}, 0, false
 	for _, x := range signatureOf(facts).symbols {
@@ -53,15 +59,59 @@ func satisfies(ctx context.Context, elements map[string][]datum.Datum, meaning p
 			return s.elements[t.sort()]
 		}
 		members := s.elements[t.of.sort()]
+		if t.of.kind == numbers && t.name == "" { // as in SUBSET (1..5)
+			members = around(members, 0)
+		}
 		if tooLarge = tooLarge || len(members) > maxMembers; tooLarge {
 			return nil
 		}
 		return datum.Elements(datum.Powerset(datum.Set(slices.Clone(members))))
 	}
 	for _, s.last = range []bool{false, true} {
-		holds := !slices.ContainsFunc(facts, func(d definition) bool { return !s.compile(d.formula, nil)().Bool() })
-		if holds && !tooLarge && work <= maxEvaluation && ctx.Err() == nil {
+		if s.settles(facts) && !tooLarge && work <= maxEvaluation && ctx.Err() == nil {
 			return true
+		}
+	}
+	return false
+}
+
+// settles reports whether the facts are true in an evaluation that computes no new
+// number. The structure gains the numbers of the evaluations before it.
+func (s *structure) settles(facts []definition) bool {
+	type number struct {
+		sort  string
+		value int64
+	}
+	var found map[number]bool
+	note := func(t *valueType, values ...datum.Datum) {
+		for i := 0; i < len(values) && t.kind == numbers; i++ {
+			found[number{t.sort(), values[i].Int()}] = true
+		}
+	}
+	s.computes = func(x *symbol, args []datum.Datum, result datum.Datum) {
+		if note(x.sort, result); x.name == sizeOp {
+			note(x.args[0].of, datum.Elements(args[0])...)
+		} else {
+			note(x.sort, args...)
+		}
+	}
+	for range maxRounds {
+		found = map[number]bool{}
+		if slices.ContainsFunc(facts, func(d definition) bool { return !s.compile(d.formula, nil)().Bool() }) {
+			return false
+		}
+		for sort, known := range s.elements {
+			for _, d := range known {
+				if d.IsInt() {
+					delete(found, number{sort, d.Int()})
+				}
+			}
+		}
+		if len(found) == 0 || len(found) > maxComputed {
+			return len(found) == 0
+		}
+		for n := range found {
+			s.elements[n.sort] = append(slices.Clip(s.elements[n.sort]), datum.Int(n.value))
 		}
 	}
 	return false

@@ -77,6 +77,7 @@ func translate(m *tla.Model, v variant) (*proof, error) {
 // translateWith has a bit in structured for each candidate: see untyped.infer.
 func translateWith(m *tla.Model, v variant, structured uint) (p *proof, candidates int, err error) {
 	w := &writer{translator: translator{info: m.Spec.Info, variant: v}, theory: &Theory{module: m.Spec.Root.Name}, root: m.Spec.Root, deep: true}
+	w.read = map[*semantic.Object]bool{}
 	defer w.catch(&err)
 	p = &proof{writer: w}
 	assumptions := w.assumptions()

@@ -55,6 +55,18 @@ func (p *proof) obligations() []obligation {
 	return all
 }
 
+// scriptsOf returns the scripts of the obligations that need a proof. The others
+// have no facts, like an obligation that is plainly false.
+func scriptsOf(all []obligation) map[string]bool {
+	scripts := map[string]bool{}
+	for _, x := range all {
+		if !x.unchanged {
+			scripts[script(x.facts)] = true
+		}
+	}
+	return scripts
+}
+
 func (p *proof) initialObligations() (all []obligation) {
 	th, init := p.theory, definition{name: "Init", formula: yes}
 	for _, name := range p.init {

@@ -22,10 +22,22 @@ func (t *translator) apply(e *syntax.Apply, c scope) value {
 	p := place{root: o.Name, variable: o.Kind == semantic.Variable}
 	p.primed = p.variable && c.primed
 	p.assigned = p.variable && t.assignsNow || p.primed && t.assignsNext
-	p.unset = p.assigned && !t.compares && !slices.ContainsFunc(t.before, func(f *term) bool {
-		return f.has(func(x *term) bool { return x.is(declared) && x.symbol.place.root == p.root && x.primed() == p.primed })
-	})
+	p.unset = p.assigned && !t.compares && !slices.Contains(t.before, o)
+	if p.assigned {
+		t.touched = append(t.touched, o)
+	}
+	if t.read != nil {
+		t.read[o] = true
+	}
 	return p.value(t.typeOf(o))
+}
+
+// compared translates an expression that may be compared with several values,
+// as x' is in x' \in {f} \cap {g}. None of these comparisons is an assignment.
+func (t *translator) compared(e syntax.Expr, c scope) value {
+	defer func(outer bool) { t.compares = outer }(t.compares)
+	t.compares = true
+	return t.expr(e, c)
 }
 
 // operator translates the operators of TLA+ and of the standard modules.
@@ -45,6 +57,8 @@ func (t *translator) operator(name string, args []syntax.Expr, c scope) value {
 		return guarded(implication, t.truth(args[0], c), func() *term { return t.truth(args[1], c) })
 	case "<=>":
 		return same(t.truth(args[0], c), t.truth(args[1], c))
+	case `\in`:
+		return relations[name](t.compared(args[0], c), t.expr(args[1], c))
 	case "'":
 		return t.expr(args[0], next)
 	case "UNCHANGED":

@@ -201,11 +201,16 @@ func (r *Result) cover(m *tla.Model, replaced replacements, own []obligation) []
 	if replaced.changes == nil {
 		return nil
 	}
-	more, err := replaced.obligations(m, own)
+	p, err := replaced.translate(m)
 	switch {
 	case err == nil:
 		r.Changed = namesOf(replaced.changes)
-		return more
+		for _, text := range p.assumed {
+			if !slices.Contains(r.Assumed, text) {
+				r.Assumed = append(r.Assumed, text)
+			}
+		}
+		return replaced.obligations(p, own)
 	case r.Test != nil && r.Test.Complete:
 		return nil
 	}

@@ -34,7 +34,7 @@ func replacedBy(m *tla.Model, c config.Constant) *semantic.Object {
 		module = m.Spec.Modules[c.Module]
 	}
 	o := module.Lookup(c.Name.Text)
-	if o == nil || o.Kind == semantic.Constant && slices.Contains(m.Spec.Root.Constants, o) || c.Replacement != nil && c.Replacement.Text == o.Name {
+	if o == nil || o.Kind == semantic.Constant && slices.Contains(m.Spec.Root.Constants, o) || c.Replacement != nil && m.Spec.Root.Lookup(c.Replacement.Text) == o {
 		return nil
 	}
 	// None = None is how a model writes None == CHOOSE x : x \notin S.
@@ -73,14 +73,22 @@ func replacementsOf(m *tla.Model) (r replacements, err error) {
 // isBound reports whether a replacement is a subset of what it replaces.
 func (r replacements) isBound(m *tla.Model, c config.Constant) bool {
 	name := c.Name.Text
+	plain, replacement := r.plain, name
 	if isNative(replacedBy(m, c)) && (name == "Nat" || name == "Int" || name == "Seq") {
-		return true
-	}
-	if r.plain == nil || c.Module != "" {
+		if plain, _ = tla.Calculator(); c.Replacement != nil { // the root module may not see the name
+			replacement = c.Replacement.Text
+		}
+		if name == "Seq" { // one argument stands for all
+			name, replacement = name+`({"any"})`, replacement+`({"any"})`
+		}
+	} else if c.Module != "" {
 		return false
 	}
-	own, err := r.plain.Evaluate(name)
-	other, otherErr := m.Evaluate(name)
+	if plain == nil {
+		return false
+	}
+	own, err := plain.Evaluate(name)
+	other, otherErr := m.Evaluate(replacement)
 	return err == nil && otherErr == nil && own.IsSet() && other.IsSet() && isSubset(other, own)
 }
 
@@ -140,26 +148,24 @@ func (r replacements) definitions(m *tla.Model) (map[*semantic.Object]*semantic.
 	return all, nil
 }
 
-// obligations returns those of the specification with the model's changes, as
-// far as they differ from the module's own.
-func (r replacements) obligations(m *tla.Model, own []obligation) ([]obligation, error) {
+// translate translates the specification with the model's changes.
+func (r replacements) translate(m *tla.Model) (*proof, error) {
 	replaced, err := r.definitions(m)
 	if err != nil {
 		return nil, err
 	}
-	p, err := translate(m, variant{replaced: replaced})
-	if err != nil {
-		return nil, err
-	}
-	known := map[string]bool{}
-	for _, x := range own {
-		known[script(x.facts)] = true
-	}
+	return translate(m, variant{replaced: replaced})
+}
+
+// obligations returns those of that translation, as far as they differ from the
+// module's own.
+func (r replacements) obligations(p *proof, own []obligation) []obligation {
+	known := scriptsOf(own)
 	changed := slices.DeleteFunc(p.obligations(), func(x obligation) bool { return x.unchanged || known[script(x.facts)] })
 	for i := range changed {
 		changed[i].name += r.suffix()
 	}
-	return changed, nil
+	return changed
 }
 
 func (r replacements) suffix() string {

@@ -99,6 +99,7 @@ func (t *translator) call(o *semantic.Object, args []argument, c scope) (syntax.
 		if o = other; o.Kind == semantic.Builtin || o.Kind == semantic.Constant {
 			refuse("a definition is replaced by %s, which is not a definition", o.Name)
 		}
+		c.names = nil // it is of the root module, where no INSTANCE substitutes
 	}
 	n := c.find(o)
 	switch {
@@ -113,6 +114,8 @@ func (t *translator) call(o *semantic.Object, args []argument, c scope) (syntax.
 		return nil, c, false
 	case o.Recursive:
 		refuse("%s has no translation: it is recursive", o.Name)
+	case o.Inner != nil && t.replaced[o.Inner] != nil:
+		refuse("%s is replaced and also used through an INSTANCE, where the replacement may not apply", o.Inner.Name)
 	case o.Inner != nil:
 		own := len(o.Instance.Params)
 		return t.call(o.Inner, args[own:], t.instance(o.Instance, c.pass(o.Instance.Params, args)))

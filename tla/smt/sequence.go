@@ -75,6 +75,9 @@ func indexed(f, index value) value {
 func sequenceSet(of set) set {
 	t := &valueType{kind: functions, from: someNumbers(), to: of.of, sequence: true}
 	return set{of: t, has: func(x value) *term {
+		if r, ok := x.(record); ok && r.assigned {
+			refuse("a variable whose type is a tuple may get a sequence of another length: give it the type Seq(S)")
+		}
 		s := sequenceOf(x)
 		return and(atMost(numeric(0), *s.length, 0), all(s.from, func(i value) *term {
 			if s.at == nil {

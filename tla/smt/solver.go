@@ -119,8 +119,15 @@ func (s *Solver) output(ctx context.Context, script string, a attempt) (string, 
 	var complaints bytes.Buffer
 	cmd.Stderr = &complaints
 	out, err := cmd.Output()
+	var before strings.Builder
 	for line := range strings.Lines(string(out)) {
-		if strings.HasPrefix(line, "(error") {
+		switch {
+		case !strings.HasPrefix(line, "(error"):
+			before.WriteString(line)
+		case strings.Contains(line, "canceled"):
+			// Z3's limit can also end a push. Later answers are then about other facts.
+			return before.String(), errOverdue
+		default:
 			return string(out), fmt.Errorf("%s: %s", s, strings.TrimSpace(line))
 		}
 	}

@@ -23,6 +23,8 @@ type structure struct {
 	// stop, unless it is nil, is called for each value of a bound name. Once it
 	// reports true, evaluations end early and their results mean nothing.
 	stop func() bool
+	// computes, unless it is nil, gets each application of arithmetic or Cardinality.
+	computes func(s *symbol, args []datum.Datum, result datum.Datum)
 }
 
 // code computes a term.
@@ -52,11 +54,16 @@ func (s *structure) compile(x *term, around []*symbol) code {
 	if apply == nil {
 		apply = s.meaning(x.symbol)
 	}
+	reported := s.computes != nil && (x.symbol.isArithmetic() || x.isBuiltin(sizeOp))
 	return func() datum.Datum {
 		for i, arg := range args {
 			values[i] = arg()
 		}
-		return apply(values)
+		result := apply(values)
+		if reported {
+			s.computes(x.symbol, values, result)
+		}
+		return result
 	}
 }
 

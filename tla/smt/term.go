@@ -16,6 +16,7 @@ type term struct {
 	args   []*term
 	sort   *valueType // of a description
 	index  int        // of the bound name whose value a CHOOSE is
+	shape  string     // of the values among which a CHOOSE chooses: see shapeOf
 }
 
 // Descriptions are terms that bind names.
@@ -206,7 +207,7 @@ func (x *term) binding(bound []*symbol, body *term) *term {
 	if !x.isDescription() {
 		return quantified(x.op, bound, body)
 	}
-	return &term{op: x.op, bound: bound, args: []*term{body}, sort: x.sort, index: x.index}
+	return &term{op: x.op, bound: bound, args: []*term{body}, sort: x.sort, index: x.index, shape: x.shape}
 }
 
 // transform rebuilds a term from the leaves up, and passes each rebuilt part
@@ -271,7 +272,7 @@ func identical(x, y *term) bool {
 		for _, b := range x.bound {
 			names = append(names, b.of())
 		}
-		return x.op == y.op && x.index == y.index && identical(x.args[0], y.args[0].with(y.bound, names))
+		return x.op == y.op && x.index == y.index && x.shape == y.shape && identical(x.args[0], y.args[0].with(y.bound, names))
 	}
 	if x.symbol != y.symbol && (x.symbol == nil || y.symbol == nil || x.is(variable) || y.is(variable) || x.symbol.String() != y.symbol.String()) {
 		return false
@@ -309,7 +310,7 @@ func (x *term) write(b *strings.Builder, around []*symbol) {
 	if x.symbol != nil {
 		head = name(x.symbol)
 	} else if x.op == chooseOp {
-		head += "." + strconv.Itoa(x.index)
+		head += "." + strconv.Itoa(x.index) + x.shape
 	}
 	if len(x.args) == 0 {
 		b.WriteString(head)

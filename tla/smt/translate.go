@@ -28,9 +28,12 @@ type translator struct {
 	// assignsNow and assignsNext say that the formula is the initial predicate or
 	// an action: see place.assigned.
 	assignsNow, assignsNext bool
-	// before are the conjuncts to the left of the expression, which may have
-	// assigned variables.
-	before []*term
+	// touched lists each use of a variable that the formula assigns, and before
+	// those in the conjuncts to the left of the expression.
+	touched, before []*semantic.Object
+	// read has the constants that a formula uses, even if no trace of them is left
+	// in its translation, as in N \in Int.
+	read map[*semantic.Object]bool
 	// compares says that no equation is translated as an assignment.
 	compares bool
 
@@ -194,15 +197,24 @@ func (t *translator) junction(op string, items []syntax.Expr, c scope) value {
 	if op == `/\` {
 		connective, decisive = and, no
 	}
-	defer func(before []*term) { t.before = before }(t.before)
+	defer func(before []*semantic.Object) { t.before = before }(t.before)
 	f := connective()
 	for i := 0; i < len(items) && f != decisive; i++ {
-		item := t.truth(items[i], c)
-		if f = connective(f, item); op == `/\` {
-			t.before = append(slices.Clip(t.before), item)
+		begin := len(t.touched)
+		if f = connective(f, t.truth(items[i], c)); op == `/\` {
+			t.passed(begin)
 		}
 	}
 	return f
+}
+
+// passed notes that a conjunct may have assigned the variables in touched[begin:].
+func (t *translator) passed(begin int) {
+	for _, o := range t.touched[begin:] {
+		if !slices.Contains(t.before, o) {
+			t.before = append(slices.Clip(t.before), o)
+		}
+	}
 }
 
 // cases translates IF and CASE. As in TLC, the first arm that fits counts. That
@@ -358,7 +370,7 @@ func (t *translator) rule(e *syntax.FunctionMap, c scope) value {
 		for i, b := range binders {
 			arg := x
 			if len(binders) > 1 {
-				arg = lookUp(x, scalar{offset: i + 1})
+				arg = lookUp(x, numeric(i+1))
 			}
 			inner = t.bind(b.bound, b.index, arg, inner)
 		}
@@ -372,6 +384,9 @@ func functionSet(domain, to set) set {
 	return set{of: &valueType{kind: functions, from: domain.of, to: to.of, in: domain.has}, has: func(f value) *term {
 		g := functionOf(f)
 		commonDomain(g, function{from: domain.of, domain: domain.has, stored: true})
+		if g.at == nil {
+			return yes
+		}
 		return all(domain.of, func(x value) *term {
 			return guarded(implication, domain.has(x), func() *term { return to.has(g.at(x)) })
 		})

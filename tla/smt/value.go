@@ -116,7 +116,7 @@ func (r record) index(label value) int {
 		refuse("found a computed index of a tuple or record, expected a literal")
 	}
 	i := slices.Index(r.labels, name)
-	if i < 0 {
+	if i < 0 || isTuple(r.labels) && x.term != nil && x.of.kind != numbers {
 		refuse("%v has no field %s", typeOf(r), name)
 	}
 	return i
@@ -242,10 +242,13 @@ func equalFunctions(x, y function) *term {
 	domain := commonDomain(x, y)
 	return all(join(x.from, y.from), func(e value) *term {
 		within := and(x.defined(e), y.defined(e))
-		if within == yes && domain != nil && !x.unset && !y.unset {
+		if (within == yes || x.stored && y.stored) && domain != nil && !x.unset && !y.unset {
 			within = domain(e)
 		}
-		f := guarded(implication, within, func() *term { return equal(x.at(e), y.at(e)) })
+		f := yes
+		if x.at != nil && y.at != nil {
+			f = guarded(implication, within, func() *term { return equal(x.at(e), y.at(e)) })
+		}
 		if domain == nil && x.in != nil && y.in != nil {
 			f = and(same(x.in(e), y.in(e)), f)
 		}
@@ -365,7 +368,7 @@ func pick(condition *term, x, y value) value {
 		if x.length != nil && y.length != nil {
 			return pickSequence(condition, x, y)
 		}
-		f := function{from: join(x.from, y.from), at: func(e value) value { return pick(condition, x.at(e), y.at(e)) }}
+		f := function{from: join(x.from, y.from), at: either(func(value) *term { return condition }, x.at, y.at)}
 		if x.in != nil || y.in != nil {
 			f.in = func(e value) *term { return choose(condition, x.defined(e), y.defined(e)) }
 		}

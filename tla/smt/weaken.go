@@ -41,10 +41,7 @@ func Weaken(ctx context.Context, m *tla.Model, o Options) ([]Weakening, error) {
 	if len(guards) == 0 {
 		return nil, errors.New("found no guard to drop")
 	}
-	whole := map[string]bool{}
-	for _, x := range p.obligations() {
-		whole[script(x.facts)] = true
-	}
+	whole := scriptsOf(p.obligations())
 	all := make([]Weakening, len(guards))
 	done := o.counter(len(guards))
 	return all, o.each(ctx, len(guards), func(ctx context.Context, i int) error {

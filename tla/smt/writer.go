@@ -63,8 +63,9 @@ func (w *writer) initial(conjuncts []part) (names []string) {
 	w.assignsNow = true
 	defer func() { w.assignsNow, w.before = false, nil }()
 	for _, c := range conjuncts {
-		d := w.add(w.parts("", c)[0], false)
-		names, w.before = append(names, d.name), append(w.before, d.formula)
+		begin := len(w.touched)
+		names = append(names, w.add(w.parts("", c)[0], false).name)
+		w.passed(begin)
 	}
 	return names
 }
