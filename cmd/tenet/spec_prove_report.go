@@ -44,7 +44,9 @@ func (r *proofReport) write(w *strings.Builder, verbose bool) int {
 	outside := len(r.names(func(o smt.Obligation) bool { return o.Cycle != "" }))
 	fmt.Fprintf(w, "%s: %s (%s, %.1f s).\n", r.Model, verdict, r.Solver, r.Seconds)
 	writeIfAny(w, "Assumed besides the ASSUMEs: %s.", r.Assumed)
-	writeIfAny(w, "Not proved: %s.", r.NotProved)
+	for _, claim := range r.NotProved {
+		fmt.Fprintf(w, "Not proved: %s.\n", claim)
+	}
 	fmt.Fprintf(w, "Lemmas: %d. Actions: %d. Obligations: %d proved, %d unchanged, %d failed, %d undecided; %d outside the decidable fragment.\n",
 		r.Lemmas, r.Actions, r.Count(smt.Proved), r.Count(smt.Unchanged), r.Count(smt.Failed), r.Count(smt.Undecided), outside)
 	r.writeBasis(w)
