@@ -84,12 +84,15 @@ func inquiries(out *machine.Output) {
 //
 //proof:theorem
 func acceptorStarts(rounds disks, p Protocol, id machine.NodeID, out *machine.Output) *acceptorNode {
-	proof.Assume("`Acceptors` has the acceptors, and no proposer", proof.Holds(`$1 \in Acceptors`, id) &&
+	proof.Assume(configured, proof.Holds(`$1 \in Acceptors`, id) &&
 		proof.Forall(0, len(p.proposers), func(i int) bool { return p.proposers[i] != id }))
 	lists(p.acceptors.Listed(), id)
 	return recoverAcceptor(rounds, &p, id, *p.Empty(id).(*AcceptorStorage), out)
 }
 
+// acceptorRecovers covers a crash, which loses the records in flight and the
+// messages that wait for them.
+//
 //proof:theorem
 func acceptorRecovers(rounds disks, n acceptorNode, out *machine.Output) *acceptorNode {
 	proof.Given(n.invariant)
@@ -101,7 +104,8 @@ func recoverAcceptor(rounds disks, p *Protocol, id machine.NodeID, storage Accep
 	offer(nil, out, &machine.Journal{}, 0)
 	n := &acceptorNode{disk: newDisk(storage)}
 	n.Acceptor = *p.Recover(id, &storage, out).(*Acceptor)
-	n.disk.write(&machine.Journal{}, &n.journal, out, n.state)
+	n.note(&machine.Journal{}, &n.journal, out, n.state)
+	proof.Assert("the acceptor has its ID and Protocol", n.id == id && n.protocol == p)
 	n.invariant()
 	n.emits(rounds, out)
 	return n
@@ -125,9 +129,10 @@ func acceptorSteps(rounds disks, n *acceptorNode, waiting machine.Send, in machi
 		proof.Assume("an acceptor that has lost a promise is not asked to `Join` with `New`",
 			in.Op != Join{New: true} || n.state.standing != Silent || n.hasNeverPromised(issued))
 	}
-	before := n.journal
+	before := n.Acceptor
 	n.Step(in, out)
-	n.disk.write(&before, &n.journal, out, n.state)
+	n.note(&before.journal, &n.journal, out, n.state)
+	proof.Assert("the acceptor keeps its ID and Protocol", n.id == before.id && n.protocol == before.protocol)
 	n.invariant()
 	n.holds(rounds, waiting)
 	n.emits(rounds, out)
@@ -157,6 +162,9 @@ func acceptorSyncs(rounds disks, n *acceptorNode, waiting machine.Send) {
 	n.holds(rounds, waiting)
 }
 
+// othersPreserveAcceptor covers the steps of all other nodes. Only acceptorSyncs
+// applies a rule for this acceptor.
+//
 //proof:theorem
 func othersPreserveAcceptor(rounds, later disks, n *acceptorNode, waiting machine.Send) {
 	proof.Given(func() {

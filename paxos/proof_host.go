@@ -41,8 +41,8 @@ func fits[S comparable, P durable[S]](d disk[S], j *machine.Journal, state S) {
 	})
 }
 
-// write notes the batch of a step that began with the journal before.
-func (d *disk[S]) write(before, j *machine.Journal, out *machine.Output, state S) {
+// note adds the batch of a step that began with the journal before.
+func (d *disk[S]) note(before, j *machine.Journal, out *machine.Output, state S) {
 	last, _ := before.Counts()
 	issued, _ := j.Counts()
 	if len(out.Records) == 0 {
@@ -61,7 +61,7 @@ const maxCount = 1 << 63
 func offer(in machine.Input, out *machine.Output, j *machine.Journal, synced machine.Seq) (value machine.Input) {
 	const contract = "the host keeps the contract of package `machine`"
 	proof.Assume(contract, out != nil && out.Empty())
-	proof.Given(func() { value = machine.Value(in) }) // in is no nil pointer
+	proof.Given(func() { value = machine.Value(in) }) // the contract excludes a nil pointer
 	issued, acknowledged := j.Counts()
 	proof.Assume("a node writes fewer than 2^63 batches", issued < maxCount)
 	if p, ok := value.(machine.Persisted); ok {
@@ -70,7 +70,7 @@ func offer(in machine.Input, out *machine.Output, j *machine.Journal, synced mac
 	return value
 }
 
-const configured = "the Protocol is from `New`, and lists the node"
+const configured = "all nodes have the same `Config`, which `New` has accepted and which lists them"
 
 // lists assumes that a node is in a list of the configuration.
 func lists(nodes []machine.NodeID, id machine.NodeID) {
@@ -82,5 +82,6 @@ func lists(nodes []machine.NodeID, id machine.NodeID) {
 
 // begins is the hypothesis of a cluster's first start.
 func begins(rounds disks) {
-	proof.Assume("the cluster begins with empty storage", proof.Holds(`Init`) && proof.All(func(id machine.NodeID) bool { return rounds(id) == 0 }))
+	proof.Assume("the cluster begins with empty storage, and no proposer loses its disk",
+		proof.Holds(`Init`) && proof.All(func(id machine.NodeID) bool { return rounds(id) == 0 }))
 }

@@ -108,6 +108,9 @@ func decisions(p *Proposer, out *machine.Output) {
 	})
 }
 
+// proposerStarts covers the first start. It has no effects, so a proposer that
+// starts late is like one that has been idle.
+//
 //proof:theorem
 func proposerStarts(rounds disks, p Protocol, id machine.NodeID, out *machine.Output) *proposerNode {
 	begins(rounds)
@@ -127,7 +130,8 @@ func recoverProposer(rounds disks, p *Protocol, id machine.NodeID, storage Propo
 	offer(nil, out, &machine.Journal{}, 0)
 	n := &proposerNode{disk: newDisk(storage)}
 	n.Proposer = *p.Recover(id, &storage, out).(*Proposer)
-	n.write(&machine.Journal{}, &n.journal, out, ProposerStorage{n.round})
+	n.note(&machine.Journal{}, &n.journal, out, ProposerStorage{n.round})
+	proof.Assert("the proposer has its ID and Protocol", n.id == id && n.protocol == p)
 	n.invariant(rounds)
 	n.emits(rounds, out)
 	return n
@@ -148,8 +152,8 @@ func proposerSteps(rounds disks, n *proposerNode, waiting machine.Send, in machi
 	proof.Given(func() { sent(rounds, received.From, received.Message) })
 	before := n.Proposer
 	n.Step(in, out)
-	n.write(&before.journal, &n.journal, out, ProposerStorage{n.round})
-	proof.Assert("the proposer keeps its ID", n.id == before.id)
+	n.note(&before.journal, &n.journal, out, ProposerStorage{n.round})
+	proof.Assert("the proposer keeps its ID and Protocol", n.id == before.id && n.protocol == before.protocol)
 	if proof.Split(before.phase == Preparing && n.phase == Accepting) {
 		before.hasQuorum(received.From, received.Message.(Promise))
 		proof.Rule(`Phase2a(Number($1), $2)`, n.Ballot(), proof.Name(n.vote.Value))
@@ -192,6 +196,9 @@ func proposerSyncs(rounds disks, n *proposerNode, waiting machine.Send) (later d
 	return later
 }
 
+// othersPreserveProposer covers the steps of all other nodes. Only proposerSteps
+// proposes in this proposer's ballots.
+//
 //proof:theorem
 func othersPreserveProposer(rounds, later disks, n *proposerNode, waiting machine.Send) {
 	proof.Given(func() {

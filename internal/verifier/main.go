@@ -1,7 +1,10 @@
 // Command verifier proves that the Go code of a package follows the proved rules
 // of its protocol. docs/check/code-proofs.md describes the method.
 //
-//	go run -C internal/verifier . [flags] ./paxos
+//	go run -C internal/verifier . [flags] [./paxos ...]
+//
+// Packages are relative to the root of the checkout. The default is all that have
+// a complete proof. The exit code is 1 if a proof fails, and 2 for bad input.
 package main
 
 import (
@@ -19,6 +22,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/internal/verifier/symbolic"
 )
 
@@ -66,7 +70,11 @@ func parse(args []string, stderr io.Writer) (c command, err error) {
 	flags.BoolVar(&c.replay, "replay", true, "replay each counterexample on the compiled code")
 	flags.BoolVar(&c.verbose, "v", false, "list the cases, slow obligations and functions")
 	err = flags.Parse(args)
-	c.packages = flags.Args()
+	if c.packages = flags.Args(); len(c.packages) == 0 {
+		for _, core := range proof.Proved {
+			c.packages = append(c.packages, "./"+core)
+		}
+	}
 	return c, err
 }
 
@@ -170,8 +178,15 @@ func (c command) print(out io.Writer, name string, r *symbolic.Report) {
 	}
 	list("rules applied", slices.Sorted(maps.Keys(r.Rules)))
 	list("invariants of the rules used", slices.Sorted(maps.Keys(r.Invariants)))
-	list("models of the standard library", slices.Sorted(maps.Keys(r.Models)))
-	for _, a := range r.Assumptions() {
+	for _, a := range assumptions(r) {
 		fmt.Fprintln(out, "assumes:", a)
 	}
+}
+
+// assumptions returns what the README lists for a core.
+func assumptions(r *symbolic.Report) []string {
+	if len(r.Models) == 0 {
+		return r.Assumptions()
+	}
+	return append(r.Assumptions(), "the verifier's models of `"+strings.Join(slices.Sorted(maps.Keys(r.Models)), "`, `")+"`")
 }

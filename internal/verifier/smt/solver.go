@@ -168,6 +168,12 @@ func (s *Solver) Assert(t *term.Term) {
 	}
 }
 
+// AssertOpaque adds a formula without the meaning of its quantified parts, which
+// are mere Boolean constants to the solver.
+func (s *Solver) AssertOpaque(t *term.Term) {
+	s.send("(assert %s)", s.print(term.Bind(t, term.Vars(t.Free)...)))
+}
+
 // Check reports whether the assertions are satisfiable.
 func (s *Solver) Check() Answer {
 	// The limit also counts for the other commands, so it is set only here.

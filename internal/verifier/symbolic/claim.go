@@ -19,6 +19,7 @@ type event struct {
 	// dropped is set if the fact was taken back, or its quantifier has ended.
 	dropped bool
 	guard   []*term.Term // of a fact: under which it is known
+	hidden  bool         // see proof.Hide
 }
 
 type eventKind int
@@ -113,9 +114,6 @@ func (x *executor) closed(c *term.Term) (formula *term.Term, outer []*term.Term)
 
 // learn adds the fact that c holds here.
 func (x *executor) learn(kind eventKind, c *term.Term) {
-	if x.hiding && kind == fact && c != term.False {
-		kind = quiet
-	}
 	for _, c := range c.Conjuncts() {
 		if x.dead() || x.decide(c) == term.True {
 			continue
@@ -129,7 +127,7 @@ func (x *executor) learn(kind eventKind, c *term.Term) {
 		if kind == local {
 			continue
 		}
-		e := &event{kind: kind, formula: term.Implies(term.And(outer...), formula), guard: outer}
+		e := &event{kind: kind, formula: term.Implies(term.And(outer...), formula), guard: outer, hidden: x.hiding}
 		x.events = append(x.events, e)
 		x.known.add(formula, e)
 	}
@@ -148,9 +146,11 @@ func (x *executor) demand(name string, c *term.Term) {
 	x.report.Obligations++
 	goals := []*term.Term{term.True} // the first has all that is without quantifiers
 	for _, c := range c.Conjuncts() {
-		formula, _ := x.closed(c)
+		formula, outer := x.closed(c)
 		switch {
 		case x.decide(c) == term.True || x.decide(formula) == term.True:
+		case x.hiding: // in the form in which it may be known
+			x.events = append(x.events, &event{kind: goal, formula: term.Implies(term.And(outer...), formula), name: x.context + name, stack: x.stack()})
 		case c.Quantified:
 			goals = append(goals, c)
 		default:

@@ -17,6 +17,7 @@ import (
 type wrapping struct {
 	directive *directive
 	args      tuple
+	outside   int // the length of the guard at the call
 	modifies  []area
 	result    value
 	// While the target of a contract is being proved, inside is set.
@@ -34,7 +35,7 @@ func (x *executor) wrap(d *directive, args tuple) value {
 		}
 		args = append(slices.Clip(args), v)
 	}
-	w := &wrapping{directive: d, args: args}
+	w := &wrapping{directive: d, args: args, outside: len(x.guard)}
 	if d.kind == "around" {
 		x.inline(d.fn, args, nil, w)
 		return w.result
@@ -163,7 +164,7 @@ func modifies(x *executor, c invocation) value {
 			}
 		}
 		for _, a := range areas {
-			a.when = term.And(a.when, x.condition())
+			a.when = term.And(a.when, term.And(x.guard[w.outside:]...))
 			w.modifies = append(w.modifies, a)
 		}
 	}

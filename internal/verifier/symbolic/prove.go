@@ -76,6 +76,9 @@ func (p *Program) Prove(ctx context.Context, o Options) (*Report, error) {
 	if pr.Theorems == 0 {
 		return nil, fmt.Errorf("%s has no such theorem; see docs/check/code-proofs.md", p.source.Package)
 	}
+	if pr.Cases == 0 {
+		return nil, fmt.Errorf("%s has no such case; -v lists the cases", p.source.Package)
+	}
 	if o.Run == nil && o.Case == nil {
 		pr.finish()
 	}
@@ -196,7 +199,9 @@ func (pr *prover) discharge(x *executor, label string, args tuple) (err error) {
 
 func assertFacts(s *smt.Solver, events []*event) {
 	for _, e := range events {
-		if e.kind == fact {
+		if e.kind == fact && e.hidden {
+			s.AssertOpaque(e.formula)
+		} else if e.kind == fact {
 			s.Assert(e.formula)
 		}
 	}
@@ -230,7 +235,7 @@ func (pr *prover) goal(x *executor, i int, label string, args tuple) (err error)
 	if answer == smt.Unsat {
 		return nil
 	}
-	f := Failure{Theorem: pr.Report.theorem.Name(), Case: label, Name: e.name, Stack: pr.program.describe(e.stack...)}
+	f := Failure{Theorem: pr.Report.theorem.Name(), Case: label, Name: e.name, Stack: pr.program.describe(e.stack...), Hints: pr.hints()}
 	f.Answer = map[bool]string{true: "refuted", false: "not proved: " + string(first)}[answer == smt.Sat]
 	if first != smt.Unknown && pr.Examples {
 		f.Example = x.example(pr.solver, x.events[:i+1], args)

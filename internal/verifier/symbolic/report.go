@@ -1,6 +1,7 @@
 package symbolic
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"maps"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"golang.org/x/tools/go/ssa"
+	"golang.org/x/tools/go/ssa/ssautil"
 )
 
 // Counts measure a proof.
@@ -54,7 +56,9 @@ type Failure struct {
 	// Answer is that of the solver, if it was asked.
 	Answer string
 	// Stack has positions with their source, innermost first.
-	Stack   []string
+	Stack []string
+	// Hints name the loop invariants that no longer fit the code.
+	Hints   []string
 	Example *Example
 }
 
@@ -69,6 +73,9 @@ func (f Failure) String() string {
 	}
 	for _, at := range f.Stack {
 		fmt.Fprintf(&b, "\n  at %s", at)
+	}
+	for _, hint := range f.Hints {
+		fmt.Fprintf(&b, "\n  %s", hint)
 	}
 	if f.Example != nil {
 		fmt.Fprintf(&b, "\n%s", f.Example)
@@ -145,13 +152,8 @@ func (r *Report) finish() {
 		if d.kind != "loop" || r.used[d] || d.fn.Pkg.Pkg != p.root.Types {
 			continue
 		}
-		why := r.unbound[d]
-		if why == "" {
-			why = "no theorem reaches such a loop"
-		}
 		r.Failures = append(r.Failures, Failure{
-			Theorem: d.fn.Name(), Stack: p.describe(d.fn.Pos()),
-			Name: fmt.Sprintf("update or remove this invariant of loop %d of %s: %s", d.loop, d.name, why),
+			Theorem: d.fn.Name(), Stack: p.describe(d.fn.Pos()), Name: outdated(d, cmp.Or(r.unbound[d], "no theorem reaches such a loop")),
 		})
 	}
 	if len(r.Failures) > 0 {
@@ -162,6 +164,33 @@ func (r *Report) finish() {
 			r.Failures = append(r.Failures, Failure{Theorem: "vacuity", Name: s.name + " is unreachable", Stack: p.describe(s.position)})
 		}
 	}
+}
+
+func outdated(d *directive, why string) string {
+	return fmt.Sprintf("update or remove the invariant %s of loop %d of %s: %s", d.fn.Name(), d.loop, d.name, why)
+}
+
+// hints explains a failure after a refactoring.
+func (r *Report) hints() (all []string) {
+	for _, d := range r.program.directives {
+		switch {
+		case d.kind != "loop" || r.used[d]:
+		case r.unbound[d] != "":
+			all = append(all, outdated(d, r.unbound[d]))
+		case !r.program.hasLoop(d):
+			all = append(all, outdated(d, "there is no such loop"))
+		}
+	}
+	return all
+}
+
+func (p *Program) hasLoop(d *directive) bool {
+	for fn := range ssautil.AllFunctions(p.ssa) {
+		if len(fn.Blocks) > 0 && strings.HasSuffix(d.name, withoutTypeArguments(fn.Name())) && shortName(fn, d.fn.Pkg.Pkg) == d.name {
+			return len(newFlow(fn).loops) >= d.loop
+		}
+	}
+	return false
 }
 
 func (p *Program) describe(stack ...token.Pos) (lines []string) {

@@ -1,0 +1,57 @@
+package main
+
+import (
+	"bytes"
+	"flag"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/proof"
+	"github.com/tenet-go/tenet/internal/verifier/symbolic"
+)
+
+var proofs = flag.Bool("proofs", false, "run the complete proofs")
+
+// TestProofs is what CI counts as the proof of the code. It uses no cache.
+func TestProofs(t *testing.T) {
+	if !*proofs {
+		t.Skip("this takes minutes: add -proofs")
+	}
+	readme, err := os.ReadFile(filepath.Join(root(t), "README.md"))
+	require.NoError(t, err)
+	require.Equal(t, len(proof.Proved), bytes.Count(readme, []byte("<!-- assumptions of ")), "the README has a list for each of proof.Proved")
+	for _, core := range proof.Proved {
+		t.Run(core, func(t *testing.T) {
+			report, err := load(t, symbolic.Source{Package: "./" + core}).Prove(t.Context(), symbolic.Options{Limit: symbolic.DefaultLimit, Progress: t.Output()})
+			require.NoError(t, err)
+			require.Empty(t, report.Failures)
+			command{}.print(t.Output(), core, report)
+
+			_, listed, _ := strings.Cut(string(readme), "<!-- assumptions of "+core+" -->")
+			listed, _, _ = strings.Cut(strings.TrimSpace(listed), "\n\n")
+			expected := "- " + strings.Join(assumptions(report), "\n- ")
+			require.Equal(t, strings.Fields(expected), strings.Fields(listed), "the README must list:\n%s", expected)
+		})
+	}
+}
+
+func TestBadInput(t *testing.T) {
+	root(t)
+	for _, test := range []struct{ args, complaint string }{
+		{"-run ( ./paxos", "missing closing )"},
+		{"-patch go.mod ./paxos", "go.mod does not apply"},
+		{"-patch missing.patch ./paxos", "missing.patch"},
+		{"-run misspelled ./paxos", "./paxos has no such theorem"},
+		{"-run acceptorStarts -case misspelled ./paxos", "./paxos has no such case"},
+		{"./missing", "missing"},
+		{"./machine/...", "matches 2 packages"},
+	} {
+		var out, complaint bytes.Buffer
+		require.Equal(t, badInput, run(t.Context(), strings.Fields(test.args), &out, &complaint), test.args)
+		require.Contains(t, complaint.String(), test.complaint)
+	}
+}

@@ -1,0 +1,254 @@
+//go:build proof
+
+// Package generated has small theorems. A comment "fails:" has the start of the
+// first failure of the theorem below it. The others must be proved.
+package generated
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/tenet-go/tenet/internal/proof"
+)
+
+var _ = proof.Rules{Config: "paxos/Proof.cfg", Constants: "Last = 9"}
+
+// fails: the result fits uint64 (refuted)
+//
+//proof:theorem
+func overflow(a uint64) uint64 { return a + 1 }
+
+//proof:theorem
+func noOverflow(a uint64) uint64 { return min(a, 1<<62) + 1 }
+
+// fails: the result fits uint32 (refuted)
+//
+//proof:theorem
+func lossyConversion(a uint64) uint32 { return uint32(a) }
+
+// fails: the panic is unreachable (refuted)
+//
+//proof:theorem
+func panics(a int) {
+	if a == 1<<40 {
+		panic("rare")
+	}
+}
+
+// fails: unchanged (refuted)
+//
+//proof:theorem
+func pointersMayAlias(p, q *int) {
+	proof.Assume("not nil", p != nil && q != nil)
+	before := *q
+	*p = 1
+	proof.Assert("unchanged", *q == before)
+}
+
+// fails: unchanged (refuted)
+//
+//proof:theorem
+func appendMayOverwrite(s, t []int) {
+	proof.Assume("apart", len(t) > 0 && proof.Disjoint(s, t))
+	before := t[0]
+	_ = append(s, 1)
+	proof.Assert("unchanged", t[0] == before)
+}
+
+//proof:theorem
+func appendToClipped(s, t []int) {
+	proof.Assume("not empty", len(t) > 0)
+	before := t[0]
+	_ = append(slices.Clip(s), 1)
+	proof.Assert("unchanged", t[0] == before)
+}
+
+// fails: the verifier cannot execute this: make map
+//
+//proof:theorem
+func unknownConstruct() map[int]int { return map[int]int{} }
+
+// fails: the verifier cannot execute this: a call of strconv.Itoa
+//
+//proof:theorem
+func unknownFunction(a int) string { return strconv.Itoa(a) }
+
+// fails: the verifier cannot execute this: go
+//
+//proof:theorem
+func goroutine() { go func() {}() }
+
+// fails: the verifier cannot execute this: recursion
+//
+//proof:theorem
+func recursion() { recursion() }
+
+//proof:theorem
+func unknownButUnreachable(a uint) {
+	if a/2 > a {
+		_ = map[int]int{}
+	}
+}
+
+var counter int
+
+func count() *int { return &counter }
+
+// fails: the verifier cannot execute this: the package variable counter
+//
+//proof:theorem
+func changedVariable() { proof.Assert("zero", counter == 0) }
+
+// The solver cannot decide this, and it is true.
+//
+// fails: no sum of cubes (not proved
+//
+//proof:theorem
+func undecided(a, b, c uint16) {
+	x, y, z := uint64(a)+1, uint64(b)+1, uint64(c)+1
+	proof.Assert("no sum of cubes", x*x*x+y*y*y != z*z*z)
+}
+
+// fails: the hypotheses contradict each other
+//
+//proof:theorem
+func vacuous(a int) {
+	proof.Assume("both", a > 3 && a-1 < 2)
+}
+
+func fill(s []int, last int) {
+	for i := range s {
+		s[i] = min(i, last)
+	}
+}
+
+//proof:loop fill 1
+func filled(s []int, done int) {
+	proof.Each(0, done, func(i int) { proof.Assert("in order", s[i] == i) })
+}
+
+//proof:theorem
+func loop(s []int) {
+	fill(s, len(s))
+	proof.Assert("the last", len(s) == 0 || s[len(s)-1] == len(s)-1)
+}
+
+// No bounded unrolling would find this.
+//
+// fails: loop invariant filled, after an iteration: in order
+//
+//proof:theorem
+func loopFailsLate(s []int) { fill(s, 1_000_000) }
+
+// fails: unchanged (refuted)
+//
+//proof:theorem
+func loopForgetsWhatItWrites(s []*int, p *int) {
+	proof.Assume("zero", p != nil && *p == 0)
+	for _, q := range s {
+		if q != nil {
+			*q = 1
+		}
+	}
+	proof.Assert("unchanged", *p == 0)
+}
+
+func set(p, q *int) { *p, *q = 1, 1 }
+
+// fails: Modifies of frame lists int
+//
+//proof:contract set
+func frame(p, q *int) {
+	proof.Assert("not nil", p != nil && q != nil)
+	proof.Modifies(p)
+	set(p, q)
+}
+
+// fails: contract frame: not nil (refuted)
+//
+//proof:theorem
+func precondition(p *int) { set(p, new(int)) }
+
+//proof:lemma
+func halves(a int) {
+	proof.Given(func() { proof.Assert("positive", a > 0) })
+	proof.Assert("smaller", a/2 < a)
+}
+
+// fails: lemma halves: positive (refuted)
+//
+//proof:theorem
+func lemmaNeedsItsHypothesis(a int) { halves(a) }
+
+// fails: smaller (refuted)
+//
+//proof:lemma
+func falseLemma(a int) { proof.Assert("smaller", a/2 < a) }
+
+// fails: all are zero
+//
+//proof:theorem
+func separately(s []int) {
+	proof.Separately(func() { proof.Each(0, len(s), func(i int) { proof.Assert("all are zero", s[i] == 0) }) })
+}
+
+// fails: in the second case (refuted)
+//
+//proof:theorem
+func split(a int) {
+	if !proof.Split(a > 0) {
+		proof.Assert("in the second case", a < 0)
+	}
+}
+
+//proof:theorem
+func sorts(s []int) {
+	proof.Assume("two", len(s) > 1)
+	then := proof.Now()
+	slices.Sort(s)
+	proof.Assert("ordered", s[0] <= s[1])
+	proof.Assert("moved", s[0] == proof.At(then, func() int { return s[proof.BeforeSort(0)] }))
+}
+
+// fails: found (
+//
+//proof:theorem
+func searchNeedsOrder(s []int) {
+	proof.Assume("not empty", len(s) > 0)
+	_, found := slices.BinarySearch(s, s[0])
+	proof.Assert("found", found)
+}
+
+//proof:theorem
+func rule(a, b int) {
+	proof.Assume("higher", proof.Holds(`$1 \in Acceptors /\ $2 \in Ballots /\ $2 > promised[$1]`, a, b))
+	proof.Rule(`Phase1b($1, $2)`, a, b)
+	proof.Assert("promised", proof.Holds(`promised[$1] = $2`, a, b))
+}
+
+// fails: rule Phase1b: b > promised[a]
+//
+//proof:theorem
+func guard(a, b int) {
+	proof.Assume("not lower", proof.Holds(`$1 \in Acceptors /\ $2 \in Ballots /\ $2 >= promised[$1]`, a, b))
+	proof.Rule(`Phase1b($1, $2)`, a, b)
+}
+
+// fails: the verifier cannot translate this: Chosen(1) is not a disjunct of Next
+//
+//proof:theorem
+func noRule() { proof.Rule(`Chosen(1)`) }
+
+// fails: the verifier cannot execute this: "Inductive" is not an invariant
+//
+//proof:theorem
+func unprovedInvariant() { proof.Use("Inductive") }
+
+// fails: stable (
+//
+//proof:theorem
+func otherSteps(a int) {
+	proof.Assume("none", proof.Holds(`promised[$1] = 0`, a))
+	proof.AnyStep().Take()
+	proof.Assert("stable", proof.Holds(`promised[$1] = 0`, a))
+}
