@@ -16,8 +16,8 @@ func Assume(what string, ok bool) { running.Assume(what, ok) }
 // usual, but is not known afterwards, which keeps the solver's problems small.
 func Separately(body func()) { body() }
 
-// Hide calls body. What it asserts or assumes is kept from the solver, so it
-// proves only the very same formula later. That keeps the solver's problems small.
+// Hide calls body. The solver does not look into the quantified formulas that it
+// asserts or assumes, so they prove only the very same formulas later.
 func Hide(body func()) { body() }
 
 // Each makes the assertions of claim for all i with lo <= i < hi.

@@ -197,6 +197,11 @@ func (x *executor) implementing(c choice, static types.Type, methods *types.Inte
 		} else if does == term.False {
 			name := fmt.Sprint("implements#", x.dynamic(methods).tag.Num)
 			does = term.Declare(term.Func{Name: name, Bool: true}).Apply(tagOf(o.value))
+			for _, d := range x.tagged {
+				if !types.IsInterface(d.typ) {
+					does = term.Ite(x.decide(term.Eq(tagOf(o.value), d.tag)), term.Bool(types.Implements(d.typ, methods)), does)
+				}
+			}
 		}
 		ok = term.Or(ok, term.And(o.when, does))
 	}
