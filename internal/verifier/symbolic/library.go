@@ -152,11 +152,12 @@ func (x *executor) rearrange(c invocation, n *term.Term, stays func(i *term.Term
 		return term.And(term.Between(term.Int(0), from(k), s.len), stays(from(k)), term.Eq(to(from(k)), k))
 	}))
 	x.assume(below(s.len, func(i *term.Term) *term.Term {
-		// The equation of the elements makes a read of the old one a trigger.
+		// The equation of the elements makes a read of the old one a trigger. A
+		// permutation does without: there the instances would have no end.
 		p := x.root(element(c.typ(0)))
 		same := term.True
 		for _, leaf := range p.leaves {
-			if old, ok := x.at(before, leaf, s, i).(*term.Term); ok {
+			if old, ok := x.at(before, leaf, s, i).(*term.Term); ok && n != s.len {
 				same = term.And(same, term.Eq(old, scalar(x.at(before, leaf, s, from(to(i))))))
 			}
 		}

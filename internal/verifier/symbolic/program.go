@@ -129,12 +129,39 @@ func (p *Program) noteAssignments(fn *ssa.Function) {
 				continue
 			}
 			for _, operand := range instr.Operands(nil) {
-				if g, ok := base(*operand).(*ssa.Global); ok {
+				if g, ok := base(*operand).(*ssa.Global); ok && !passedToReader(instr, *operand) {
 					p.assigned[g] = true
 				}
 			}
 		}
 	}
+}
+
+// passedToReader reports whether instr passes an address to a function that only
+// reads from it, as a method with a pointer receiver may.
+func passedToReader(instr ssa.Instruction, address ssa.Value) bool {
+	call, ok := instr.(*ssa.Call)
+	if !ok || call.Call.StaticCallee() == nil || len(call.Call.StaticCallee().Blocks) == 0 {
+		return false
+	}
+	for i, parameter := range call.Call.StaticCallee().Params {
+		if call.Call.Args[i] == address && !onlyRead(parameter) {
+			return false
+		}
+	}
+	return true
+}
+
+func onlyRead(address ssa.Value) bool {
+	return !slices.ContainsFunc(*address.Referrers(), func(user ssa.Instruction) bool {
+		switch user := user.(type) {
+		case *ssa.UnOp, *ssa.DebugRef:
+			return false
+		case *ssa.FieldAddr:
+			return !onlyRead(user)
+		}
+		return true
+	})
 }
 
 // readRules loads what the package's variable of type proof.Rules names.
