@@ -49,6 +49,8 @@ of protocols by checks. Failures are always printed in full. The checks:
   code        exhaustive search of the Go code, within each model's bounds
   refinement  every step of that search is a step of the spec, and vice versa
   rules       steps of the code, in searches and simulations, follow the proved rules
+  code proof  the proof that the core's Go code follows these rules, for any state and
+              input; only with --deep or --only, in a checkout, with Go and Z3
   schedules   random schedules of the models
   simulation  simulated clusters under random faults
   processes   real processes under faults
@@ -71,7 +73,7 @@ interrupted.`,
 	}
 	command.Flags().BoolVar(&f.deep, "deep", false, "add the large models and long runs: takes hours and 10 GB of temporary files")
 	command.Flags().IntVar(&f.shorten, "shorten", 1, "with --deep, divide the number of random runs and the run time of real processes by this factor")
-	command.Flags().StringVar(&f.only, "only", "", "run only the checks that match this `regexp`: PROTOCOL/MODEL, /proof, /rules, /schedules, /simulation, /processes or /planted")
+	command.Flags().StringVar(&f.only, "only", "", "run only the checks that match this `regexp`: PROTOCOL/MODEL, /proof, /rules, /code-proof, /schedules, /simulation, /processes or /planted")
 	command.Flags().BoolVar(&f.json, "json", false, "print the result as JSON")
 	command.Flags().Uint64Var(&f.seed, "seed", 1, "seed of the random schedules and simulations")
 	command.Flags().BoolVar(&f.details, "details", false, "print each check with its bounds and figures (default if one protocol is named)")

@@ -21,7 +21,10 @@ var wholeNodes = &evidence.Protocol{Name: "cluster", Title: "whole nodes under d
 // checksOf returns the names of the selected checks.
 func checksOf(p *evidence.Protocol, o evidence.Options) (names []string) {
 	if p != wholeNodes {
-		return p.Checks(o)
+		if names = p.Checks(o); hasCodeProof(p, o) {
+			names = append(names, p.Name+"/"+codeProofCheck)
+		}
+		return names
 	}
 	for _, s := range systems.All() {
 		if name := p.Name + "/" + s.Name; o.Only == nil || o.Only(name) {
@@ -38,17 +41,24 @@ const quickClusterRuns, deepClusterRuns, deepScenarioRuns = 2, 2000, 20
 // runChecks runs the selected checks. alone says that no other protocol is selected.
 func runChecks(ctx context.Context, p *evidence.Protocol, o evidence.Options, alone bool) *evidence.Ladder {
 	if p != wholeNodes {
-		return p.Climb(ctx, o)
+		l := p.Climb(ctx, o)
+		if hasCodeProof(p, o) {
+			addCheck(l, proveCode(ctx, p.Name, o), o)
+		}
+		return l
 	}
 	l := &evidence.Ladder{Protocol: p.Name, Summary: p.Title, Outcome: evidence.Holds, Partial: o.Only != nil}
 	for _, system := range systems.All() {
 		if slices.Contains(checksOf(p, o), p.Name+"/"+system.Name) {
-			r := verifySystem(ctx, system, o, runsOf(system, o, alone))
-			o.Report(r)
-			l.Rungs, l.Outcome, l.Seconds = append(l.Rungs, r), l.Outcome.Worse(r.Outcome), l.Seconds+r.Seconds
+			addCheck(l, verifySystem(ctx, system, o, runsOf(system, o, alone)), o)
 		}
 	}
 	return l
+}
+
+func addCheck(l *evidence.Ladder, r evidence.Rung, o evidence.Options) {
+	o.Report(r)
+	l.Rungs, l.Outcome, l.Seconds = append(l.Rungs, r), l.Outcome.Worse(r.Outcome), l.Seconds+r.Seconds
 }
 
 // runsOf returns the fixed settings of each run of a system.

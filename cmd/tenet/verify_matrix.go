@@ -17,8 +17,8 @@ type verifyColumn struct{ name, unit, figure string }
 
 var verifyColumns = []verifyColumn{
 	{"spec", "states", "distinct"}, {"proof", "lemmas", "lemmas"}, {"code", "states", "worlds"},
-	{"refinement", "edges", "edges"}, {"rules", "steps", ""}, {"schedules", "runs", "schedules"},
-	{"simulation", "runs", "runs"}, {"processes", "", ""}, {"bugs", "found", "bugs"},
+	{"refinement", "edges", "edges"}, {"rules", "steps", ""}, {codeProofName, "theorems", "theorems"},
+	{"schedules", "runs", "schedules"}, {"simulation", "runs", "runs"}, {"processes", "", ""}, {"bugs", "found", "bugs"},
 }
 
 // columnOf returns the name of a check's column.

@@ -101,9 +101,9 @@ func TestVerifyMatrix(t *testing.T) {
 	m := &verifyMatrix{out: &out}
 	m.row(interrupted)
 	m.summary([]*evidence.Ladder{interrupted}, 3, false, time.Second)
-	require.Equal(t, `             spec     proof    code     refinement rules    schedules simulation processes bugs
-             states   lemmas   states   edges      steps    runs      runs                 found
-paxoscommit  ok 1.2M  ok 12    ok 999k  -          ok 1.0k  -         partly     -         ok 7
+	require.Equal(t, `             spec     proof    code     refinement rules    code proof schedules simulation processes bugs
+             states   lemmas   states   edges      steps    theorems   runs      runs                 found
+paxoscommit  ok 1.2M  ok 12    ok 999k  -          ok 1.0k  -          -         partly     -         ok 7
 
 not run: paxoscommit simulation: why
 interrupted: paxoscommit: its row has only the checks that finished
@@ -123,7 +123,7 @@ func TestVerifyMatrixShowsInterruptedChecks(t *testing.T) {
 	m := &verifyMatrix{out: &out}
 	m.row(l)
 	m.summary([]*evidence.Ladder{l}, 1, false, time.Second)
-	require.Regexp(t, `(?m)^paxos( +\?){7} +not run +\?$`, out.String())
+	require.Regexp(t, `(?m)^paxos( +\?){5} +-( +\?){2} +not run +\?$`, out.String())
 	require.Contains(t, out.String(), "interrupted: paxos: spec, code, refinement, proof, rules, schedules, simulation, bugs\n")
 }
 

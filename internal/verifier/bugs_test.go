@@ -139,7 +139,7 @@ func TestCounterexampleIsReplayed(t *testing.T) {
 	for _, part := range []string{
 		`FAIL acceptorSteps: the vote of an Accepted is durable`,
 		`\n    in = &?machine.Receive\{.*Message: paxos.Accept\{`,
-		`\n    paxos/acceptor.go:\d+: case Accept:  // true\n`,
+		`\n    paxos/acceptor.go:\d+: out.Action = ActionPhase2b\n`,
 		`replayed on the compiled \(\*Acceptor\).Step, which ends as the solver predicts`,
 		`\n    out = &\{Action: "Phase2b", .*Message: paxos.Accepted\{Ballot: \{[^}]*\}\}\}\]`, // without After
 	} {

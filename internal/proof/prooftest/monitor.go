@@ -7,7 +7,6 @@ import (
 	"maps"
 	"reflect"
 	"runtime/debug"
-	"sync"
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/internal/proof"
@@ -48,7 +47,8 @@ type Options struct {
 	Cluster Cluster
 }
 
-// Monitor is an explore.Monitor that follows each step with the theorems.
+// Monitor is an explore.Monitor that follows each step with the theorems. Because
+// of proof.Run, only one goroutine of the process may use monitors.
 type Monitor struct {
 	// Asserted, Assumed and Applied count the evaluations of each assertion,
 	// assumption and rule, and Steps the steps.
@@ -145,12 +145,7 @@ func agree(c Cluster, n *explore.Node) {
 	}
 }
 
-// running is held during proof.Run.
-var running sync.Mutex
-
 func (m *Monitor) run(before state, theorems func(Cluster)) (after state, err error) {
-	running.Lock()
-	defer running.Unlock()
 	defer func() {
 		switch cause := recover().(type) {
 		case nil:

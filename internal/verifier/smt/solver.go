@@ -175,9 +175,12 @@ func (s *Solver) AssertOpaque(t *term.Term) {
 }
 
 // Check reports whether the assertions are satisfiable.
-func (s *Solver) Check() Answer {
+func (s *Solver) Check() Answer { return s.CheckWithin(s.options.Limit) }
+
+// CheckWithin is Check with another limit.
+func (s *Solver) CheckWithin(limit int) Answer {
 	// The limit also counts for the other commands, so it is set only here.
-	s.send("(set-option :rlimit %d)\n(set-option :timeout %d)", s.options.Limit, s.options.Timeout.Milliseconds())
+	s.send("(set-option :rlimit %d)\n(set-option :timeout %d)", limit, s.options.Timeout.Milliseconds())
 	answer := Answer(s.ask("(check-sat)\n(set-option :rlimit 0)\n(set-option :timeout 0)"))
 	switch {
 	case answer == Sat || answer == Unsat:

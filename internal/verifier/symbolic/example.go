@@ -39,7 +39,7 @@ type Call struct {
 	Before, After []*replay.Value
 	// Types are the dynamic types in Before.
 	Types []types.Type
-	// Path has the branches that the call takes.
+	// Path has the lines at which the call enters a branch or a function.
 	Path []string
 }
 
@@ -56,11 +56,11 @@ type traced struct {
 // entryPoints are the methods that a host calls.
 var entryPoints = []string{"Step", "Recover", "Add"}
 
+// branch is a basic block that a call may execute.
 type branch struct {
-	guard     []*term.Term
-	condition *term.Term
-	position  token.Pos
-	events    int
+	guard    []*term.Term
+	position token.Pos
+	events   int
 }
 
 // trace runs a call of the production code, and notes it for examples.
@@ -78,9 +78,15 @@ func (x *executor) trace(fn *ssa.Function, args tuple, run func() value) value {
 	return t.result
 }
 
-func (x *executor) traceBranch(c *term.Term) {
-	if f := x.frame.fn; x.tracing != nil && len(term.Scope()) == 0 && !f.proof && f.Pkg == x.tracing.fn.Pkg {
-		x.tracing.branches = append(x.tracing.branches, branch{x.guard, c, x.frame.position, len(x.events)})
+func (x *executor) traceBranch(b *ssa.BasicBlock) {
+	if f := x.frame.fn; x.tracing == nil || len(term.Scope()) > 0 || f.proof || f.Pkg != x.tracing.fn.Pkg {
+		return
+	}
+	for _, instr := range b.Instrs[len(phis(b)):] {
+		if instr.Pos().IsValid() {
+			x.tracing.branches = append(x.tracing.branches, branch{x.guard, instr.Pos(), len(x.events)})
+			return
+		}
 	}
 }
 
@@ -89,10 +95,7 @@ func (x *executor) example(s *smt.Solver, events []*event, args tuple) *Example 
 	failed := events[len(events)-1].formula
 	defer s.PopTo(s.Push())
 	s.Assert(term.Not(failed))
-	for _, all := range wishes(events) {
-		wish(s, all, 3)
-	}
-	if answer := s.Check(); answer == smt.Unsat || answer == smt.Unknown {
+	if !slices.ContainsFunc(wishes(events), func(wish *term.Term) bool { return grant(s, wish) }) {
 		return nil
 	}
 	r := &reader{executor: x, model: s.Model()}
@@ -103,22 +106,24 @@ func (x *executor) example(s *smt.Solver, events []*event, args tuple) *Example 
 	return e
 }
 
-// wish asserts the formulas if they are satisfiable, and otherwise tries their halves.
-func wish(s *smt.Solver, formulas []*term.Term, depth int) {
-	scope := s.Push()
-	s.Assert(term.And(formulas...))
-	answer := s.Check()
-	if answer == smt.Unsat || answer == smt.Unknown {
-		s.PopTo(scope)
+// wishLimit bounds the search for a model with small values.
+const wishLimit = 2_000_000
+
+// grant asserts a formula if the solver then finds a model.
+func grant(s *smt.Solver, wish *term.Term) bool {
+	scope, check := s.Push(), s.Check
+	if s.Assert(wish); wish != term.True {
+		check = func() smt.Answer { return s.CheckWithin(wishLimit) }
 	}
-	if half := len(formulas) / 2; answer == smt.Unsat && depth > 0 && half > 0 {
-		wish(s, formulas[:half], depth-1)
-		wish(s, formulas[half:], depth-1)
+	if answer := check(); answer == smt.Sat || answer == smt.Saturated {
+		return true
 	}
+	s.PopTo(scope)
+	return false
 }
 
-// wishes returns groups of formulas that make a model easier to read.
-func wishes(events []*event) [][]*term.Term {
+// wishes returns formulas that make a model easier to read, the best first.
+func wishes(events []*event) []*term.Term {
 	var all []*term.Term
 	for _, e := range events {
 		all = append(all, e.formula)
@@ -134,7 +139,7 @@ func wishes(events []*event) [][]*term.Term {
 		}
 		return true
 	})
-	return [][]*term.Term{short, {term.And(shorter...)}, small}
+	return []*term.Term{term.And(slices.Concat(shorter, small)...), term.And(slices.Concat(short, small)...), term.And(short...), term.True}
 }
 
 // reader reads values from a model.
@@ -204,23 +209,19 @@ func (r *reader) arguments(t *traced, m memory) (all []*replay.Value) {
 	return all
 }
 
-// path returns the lines at which a call branches, each with its last condition.
+// path returns the first line of each block that a call executes, without
+// repetitions and without the cases that a switch only tries.
 func (r *reader) path(t *traced, event int) (lines []string) {
-	last := ""
+	isCase := func(line string) bool { return strings.Contains(line, ": case ") }
 	for _, b := range t.branches {
-		if b.events > event || !b.position.IsValid() || !r.holds(b.guard...) {
+		line := r.program.describe(b.position)[0]
+		if b.events > event || slices.Contains(lines, line) || !r.holds(b.guard...) {
 			continue
 		}
-		line := r.program.describe(b.position)[0]
-		if line == last {
-			lines = lines[:len(lines)-1]
+		if last := len(lines) - 1; isCase(line) && last >= 0 && isCase(lines[last]) {
+			lines = lines[:last]
 		}
-		last = line
-		if taken := r.holds(b.condition); taken || !strings.Contains(line, ": case ") {
-			lines = append(lines, fmt.Sprintf("%s  // %t", line, taken))
-		} else {
-			last = ""
-		}
+		lines = append(lines, line)
 	}
 	return lines
 }

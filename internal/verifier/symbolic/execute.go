@@ -136,6 +136,7 @@ func (x *executor) enter(b *ssa.BasicBlock, e edge) {
 func (x *executor) block(b *ssa.BasicBlock) {
 	f := x.frame
 	x.report.cover(f.fn, b)
+	x.traceBranch(b)
 	for _, instr := range b.Instrs {
 		if f.current = instr; instr.Pos().IsValid() {
 			f.position = instr.Pos()

@@ -23,7 +23,6 @@ func (x *executor) instruction(instr ssa.Instruction) value {
 		x.jump(0, x.state)
 	case *ssa.If:
 		c := x.settle(x.decide(scalar(x.value(instr.Cond))))
-		x.traceBranch(c)
 		if x.frame.fn.splits(x.report.theorem) {
 			c = x.split(c)
 		}

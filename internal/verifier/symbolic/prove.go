@@ -7,6 +7,7 @@ import (
 	"go/token"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -235,7 +236,7 @@ func (pr *prover) goal(x *executor, i int, label string, args tuple) (err error)
 	if answer == smt.Unsat {
 		return nil
 	}
-	f := Failure{Theorem: pr.Report.theorem.Name(), Case: label, Name: e.name, Stack: pr.program.describe(e.stack...), Hints: pr.hints()}
+	f := Failure{Theorem: pr.Report.theorem.Name(), Case: label, Name: e.name, Stack: slices.Compact(pr.program.describe(e.stack...)), Hints: pr.hints()}
 	f.Answer = map[bool]string{true: "refuted", false: "not proved: " + string(first)}[answer == smt.Sat]
 	if first != smt.Unknown && pr.Examples {
 		f.Example = x.example(pr.solver, x.events[:i+1], args)

@@ -192,6 +192,18 @@ func separately(s []int) {
 	proof.Separately(func() { proof.Each(0, len(s), func(i int) { proof.Assert("all are zero", s[i] == 0) }) })
 }
 
+// fails: still zero (
+//
+//proof:theorem
+func hiddenFactsExpire(s []int) {
+	zeros := func() { proof.Each(0, len(s), func(i int) { proof.Assert("still zero", s[i] == 0) }) }
+	proof.Hide(func() { proof.Given(zeros) })
+	proof.Hide(zeros)
+	proof.Assume("not empty", len(s) > 0)
+	s[0] = 1
+	proof.Hide(zeros)
+}
+
 // fails: in the second case (refuted)
 //
 //proof:theorem
@@ -202,12 +214,11 @@ func split(a int) {
 }
 
 //proof:theorem
-func sorts(s []int) {
-	proof.Assume("two", len(s) > 1)
-	then := proof.Now()
+func sorts(a, b int) {
+	before, s := []int{a, b}, []int{a, b}
 	slices.Sort(s)
+	proof.Assert("moved", s[0] == before[proof.BeforeSort(0)] && s[1] == before[proof.BeforeSort(1)])
 	proof.Assert("ordered", s[0] <= s[1])
-	proof.Assert("moved", s[0] == proof.At(then, func() int { return s[proof.BeforeSort(0)] }))
 }
 
 // fails: found (
