@@ -28,6 +28,12 @@ func (f *inferFlags) register(command *cobra.Command) {
 	for _, other := range []string{"only", "weaken", "save", "scripts"} {
 		command.MarkFlagsMutuallyExclusive("infer", other)
 	}
+	command.PreRunE = func(command *cobra.Command, _ []string) error {
+		if !f.enabled && command.Flags().Changed("infer-timeout") {
+			return errors.New("--infer-timeout limits only inference: add --infer")
+		}
+		return atLeast("infer-timeout", f.timeout, 0)
+	}
 }
 
 // inferReport is what tenet spec prove --infer prints.
@@ -45,9 +51,6 @@ type inferReport struct {
 }
 
 func (f *specProveFlags) runInfer(command *cobra.Command, config string, m *tla.Model) error {
-	if err := atLeast("infer-timeout", f.infer.timeout, 0); err != nil {
-		return err
-	}
 	r, err := f.inferLemmas(command, config, m)
 	if err != nil {
 		return specFailure(command, err)
@@ -94,7 +97,9 @@ func (f *specProveFlags) inferLemmas(command *cobra.Command, config string, m *t
 func (r *inferReport) write(w *strings.Builder, verbose bool) int {
 	switch {
 	case r.Violation != nil:
-		r.Verdict = "violated"
+		if r.Verdict = "violated"; r.Violation.Verdict == check.Undecided {
+			r.Verdict = "undecided" // the model checker has reached a limit
+		}
 		r.writeViolation(w)
 		return r.Violation.Verdict.ExitCode()
 	case r.Limit != "":

@@ -61,6 +61,7 @@ func TestSpecInferWithoutAProof(t *testing.T) {
 		{"--infer-timeout=1ns", nil, 16, "undecided", "What to try:\n- Give it more time"},
 		{"", []string{"INVARIANTS TypeOK Atomic", ""}, 255, "", "Commit.cfg has no INVARIANT"},
 		{"--infer-timeout=-1s", nil, 2, "", "--infer-timeout -1s"},
+		{"--infer=false --infer-timeout=1m", nil, 2, "", "add --infer"},
 		{"--save", nil, 2, "", "[infer save]"},
 	} {
 		writeCommit(t, guide, c.edit...)
