@@ -190,7 +190,10 @@ func (x *executor) without(c invocation, dropped func(i *term.Term) *term.Term) 
 
 func sortSlice(x *executor, c invocation) value {
 	needIntegers(c)
-	x.sorted = x.rearrange(c, c.slice(0).len, func(*term.Term) *term.Term { return term.True })
-	x.assume(ascending(c.slice(0).len, func(i, j *term.Term) *term.Term { return term.Le(scalar(x.item(c, 0, i)), scalar(x.item(c, 0, j))) }))
+	s, before := c.slice(0), x.memory
+	from := x.rearrange(c, s.len, func(*term.Term) *term.Term { return term.True })
+	sorted := func(i *term.Term) *term.Term { return scalar(x.at(before, x.root(element(c.typ(0))), s, from(i))) }
+	x.assume(ascending(s.len, func(i, j *term.Term) *term.Term { return term.Le(sorted(i), sorted(j)) }))
+	x.sorted = from
 	return tuple{}
 }
