@@ -1,0 +1,118 @@
+//go:build proof
+
+package twopc
+
+import "github.com/tenet-go/tenet/internal/proof"
+
+// element is what a table holds.
+type element[E any] interface {
+	key() Txn
+	// same reports whether all that the proof relies on is equal.
+	same(E) bool
+}
+
+func (b Branch) same(c Branch) bool { return b.State == c.State && b.ReadOnly == c.ReadOnly }
+
+func (r CommitRecord) same(q CommitRecord) bool { return proof.Same(r.Yes, q.Yes) }
+
+func (t Transaction) same(u Transaction) bool {
+	return t.Phase == u.Phase && proof.Same(t.Waiting, u.Waiting) && proof.Same(t.Yes, u.Yes) && proof.Same(t.Acked, u.Acked)
+}
+
+// sorted is the invariant of a table.
+func sorted[E element[E]](s table[E]) {
+	proof.Each(0, len(s), func(j int) {
+		proof.Each(0, j, func(i int) { proof.Assert("a table is sorted", precedes(s[i].key(), s[j].key())) })
+	})
+}
+
+// staysSorted is sorted for theorems that only pass it on to contracts.
+func staysSorted[E element[E]](s table[E]) { proof.Hide(func() { sorted(s) }) }
+
+func precedes(t, u Txn) bool {
+	return t.Coordinator < u.Coordinator || t.Coordinator == u.Coordinator && (t.Epoch < u.Epoch || t.Epoch == u.Epoch && t.Number < u.Number)
+}
+
+// lookUp returns the element of t, or the zero value.
+func lookUp[E element[E]](s table[E], t Txn) (e E, found bool) {
+	if at, found := s.place(t); found {
+		return s[at], true
+	}
+	return e, false
+}
+
+// onePlace says that searches for the same transaction agree.
+func onePlace[E element[E]](s table[E], t, u Txn) {
+	proof.Given(func() { sorted(s) })
+	i, _ := s.place(t)
+	j, _ := s.place(u)
+	proof.Assert("a transaction has one place", t != u || i == j)
+}
+
+//proof:lemma
+func oneTransaction(s table[Transaction], t, u Txn) { onePlace(s, t, u) }
+
+//proof:lemma
+func oneBranch(s table[Branch], t, u Txn) { onePlace(s, t, u) }
+
+// changes is the contract of a change of the element of t, as seen by a search
+// for u. It states the precondition, and returns the postcondition.
+func changes[E element[E]](s *table[E], t, u Txn) (to func(e E, present bool)) {
+	proof.Assert("the table exists", s != nil)
+	sorted(*s)
+	proof.Modifies(s, *s)
+	then, before := proof.Now(), *s
+	want, wanted := lookUp(before, u)
+	return func(e E, present bool) {
+		if u == t {
+			want, wanted = e, present
+		}
+		proof.Assert("a table stays in its memory, or moves to new memory", proof.Fresh(then, *s) ||
+			cap(*s) <= cap(before) && proof.Same((*s)[:0], before[cap(before)-cap(*s):][:0]))
+		got, found := lookUp(*s, u)
+		proof.Assert("only the element of the transaction changes", found == wanted && (!found || got.same(want)))
+		staysSorted(*s)
+	}
+}
+
+//proof:contract (*table).put
+func putBranch(s *table[Branch], e Branch, u Txn) {
+	to := changes(s, e.Txn, u)
+	s.put(e)
+	to(e, true)
+}
+
+//proof:contract (*table).drop
+func dropBranch(s *table[Branch], t, u Txn) {
+	to := changes(s, t, u)
+	s.drop(t)
+	to(Branch{}, false)
+}
+
+//proof:contract (*table).put
+func putTransaction(s *table[Transaction], e Transaction, u Txn) {
+	to := changes(s, e.Txn, u)
+	s.put(e)
+	to(e, true)
+}
+
+//proof:contract (*table).drop
+func dropTransaction(s *table[Transaction], t, u Txn) {
+	to := changes(s, t, u)
+	s.drop(t)
+	to(Transaction{}, false)
+}
+
+//proof:contract (*table).put
+func putCommit(s *table[CommitRecord], e CommitRecord, u Txn) {
+	to := changes(s, e.Txn, u)
+	s.put(e)
+	to(e, true)
+}
+
+//proof:contract (*table).drop
+func dropCommit(s *table[CommitRecord], t, u Txn) {
+	to := changes(s, t, u)
+	s.drop(t)
+	to(CommitRecord{}, false)
+}
