@@ -163,12 +163,12 @@ Undefined == <>(1 \div (IF x = 2 THEN 0 ELSE 1) = 7)`
 		"Random INVARIANT Below":                            check.InvariantViolated,
 	} {
 		m := load(t, moduleFiles(body, "CHECK_DEADLOCK FALSE SPECIFICATION "+config))
-		want, err := m.check(check.Options{Workers: 1}, 0)
+		whole, err := m.check(check.Options{Workers: 1}, 0)
 		require.NoError(t, err)
-		require.Equal(t, verdict, want.Verdict, config)
+		require.Equal(t, verdict, whole.Verdict, config)
 		got, err := m.check(recovering(interrupt(t, m, 10)), 0)
 		require.NoError(t, err)
-		require.Equal(t, report(t, want), report(t, got), config)
+		require.Equal(t, report(t, whole), report(t, got), config)
 	}
 }
 

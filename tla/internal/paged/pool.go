@@ -64,7 +64,7 @@ func (p *Pool) Close() { p.file.Close() }
 // failure is the value of a panic that Catch recovers.
 type failure struct{ err error }
 
-// Catch, when it is deferred, turns the failure of a pool into an error.
+// Catch turns the failure of a pool into an error. It must be deferred.
 func Catch(err *error) {
 	switch reason := recover().(type) {
 	case nil:
