@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"go/token"
 	"slices"
+	"strings"
 
 	"github.com/tenet-go/tenet/internal/verifier/smt"
 	"github.com/tenet-go/tenet/internal/verifier/term"
@@ -316,6 +317,9 @@ func (x *executor) split(c *term.Term) *term.Term {
 	x.assume(cases[i])
 	if i == 0 {
 		x.label = append(x.label, x.program.line(x.frame.position))
+	}
+	if label := strings.Join(x.label, "; "); !strings.HasPrefix(label, x.wanted) && !strings.HasPrefix(x.wanted, label) {
+		x.assume(term.False) // Options.Case matches none of the cases below this one
 	}
 	return term.Bool(i == 0)
 }

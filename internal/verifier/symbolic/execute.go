@@ -51,6 +51,7 @@ type executor struct {
 	others         []script
 	proved         int // events
 	label          []string
+	wanted         string // begins the label of each case that is to be proved
 
 	calls     []*traced
 	tracing   *traced

@@ -96,7 +96,7 @@ func (pr *prover) theorem(d *directive) error {
 	pr.reached[end] = false
 	for scripts := []script{nil}; len(scripts) > 0 && !pr.enough(); {
 		others, err := pr.oneCase(d, scripts[len(scripts)-1], end)
-		if err = errors.Join(pr.ctx.Err(), err); err != nil {
+		if err := errors.Join(pr.ctx.Err(), err); err != nil {
 			return err
 		}
 		scripts = append(scripts[:len(scripts)-1], others...)
@@ -122,6 +122,7 @@ func (pr *prover) oneCase(d *directive, picks script, end site) (others []script
 		return nil, err
 	}
 	x := pr.newExecutor(picks)
+	x.wanted = commonPrefix(pr.Case)
 	args := x.theorem(d)
 	if len(x.picked) < len(x.script) {
 		panic(diverged)
@@ -137,6 +138,20 @@ func (pr *prover) oneCase(d *directive, picks script, end site) (others []script
 	err = pr.discharge(x, label, args)
 	logf(pr.Details, "     case %q: %d events, executed in %.1f s, solved in %.1f s", label, len(x.events), executed.Seconds(), (time.Since(began) - executed).Seconds())
 	return x.others, err
+}
+
+// commonPrefix returns a text with which all that a pattern matches begins.
+func commonPrefix(pattern *regexp.Regexp) string {
+	if pattern == nil || strings.Contains(pattern.String(), "|") {
+		return ""
+	}
+	rest, anchored := strings.CutPrefix(pattern.String(), "^")
+	unanchored, err := regexp.Compile(rest)
+	if !anchored || err != nil {
+		return ""
+	}
+	prefix, _ := unanchored.LiteralPrefix()
+	return prefix
 }
 
 func (pr *prover) newExecutor(picks script) *executor {

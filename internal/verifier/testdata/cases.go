@@ -169,6 +169,41 @@ func frame(p, q *int) {
 //proof:theorem
 func precondition(p *int) { set(p, new(int)) }
 
+func erase(s []int, i int) { s[i] = 0 }
+
+//proof:contract erase
+func erases(s []int, i, other int) {
+	proof.Assert("in range", 0 <= i && i < len(s) && 0 <= other && other < len(s))
+	proof.Modifies(s)
+	was := s[other]
+	erase(s, i)
+	proof.Assert("the other stays", other == i || s[other] == was)
+}
+
+// fails: only the named element is known (refuted)
+//
+//proof:theorem
+func ghostParameter(other int) {
+	proof.Assume("the second", other == 1)
+	s := []int{5, 6, 7}
+	erase(s, 0)
+	proof.Assert("the named element is known", s[1] == 6)
+	proof.Assert("only the named element is known", s[2] == 7)
+}
+
+// fails: after a write (refuted)
+//
+//proof:theorem
+func searchesRepeat(s []int, x int) {
+	proof.Assume("not empty", len(s) > 0)
+	first, _ := slices.BinarySearch(s, x)
+	second, _ := slices.BinarySearch(s, x)
+	proof.Assert("without a write", first == second)
+	s[0] = x
+	third, _ := slices.BinarySearch(s, x)
+	proof.Assert("after a write", first == third)
+}
+
 //proof:lemma
 func halves(a int) {
 	proof.Given(func() { proof.Assert("positive", a > 0) })
