@@ -73,7 +73,7 @@ func runVerifier(ctx context.Context, dir, core string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(temporary)
+	defer os.RemoveAll(temporary) //nolint:errcheck // a temporary directory
 	program := filepath.Join(temporary, "verifier.exe")
 	if output, err := exec.CommandContext(ctx, "go", "build", "-C", dir, "-o", program).CombinedOutput(); err != nil {
 		return output, err

@@ -30,7 +30,7 @@ type expectation struct {
 func expectations(t *testing.T, core string) (names []string, all map[string]expectation) {
 	t.Helper()
 	dir := filepath.Join(root(t), core)
-	table, err := os.ReadFile(filepath.Join(dir, "testdata/proof/expected.txt"))
+	table, err := os.ReadFile(filepath.Join(dir, "testdata", "proof", "expected.txt"))
 	require.NoError(t, err)
 	patches := patchesOf(t, dir)
 	all = map[string]expectation{}
@@ -65,9 +65,9 @@ func expectations(t *testing.T, core string) (names []string, all map[string]exp
 func patchesOf(t *testing.T, dir string) []string {
 	t.Helper()
 	core := filepath.Base(dir)
-	own, err := filepath.Glob(filepath.Join(dir, "testdata/proof/*.patch"))
+	own, err := filepath.Glob(filepath.Join(dir, "testdata", "proof", "*.patch"))
 	require.NoError(t, err)
-	injected, err := filepath.Glob(filepath.Join(dir, core+"test/testdata/bugs/*.patch"))
+	injected, err := filepath.Glob(filepath.Join(dir, core+"test", "testdata", "bugs", "*.patch"))
 	require.NoError(t, err)
 	inCore := regexp.MustCompile(`(?m)^\+\+\+ b/` + core + `/\w+\.go`)
 	return append(own, slices.DeleteFunc(injected, func(name string) bool {
@@ -131,7 +131,7 @@ func inject(t *testing.T, core string, e expectation, cache *symbolic.Cache) {
 }
 
 func TestCounterexampleIsReplayed(t *testing.T) {
-	patch := filepath.Join(root(t), "paxos/testdata/proof/a-vote-is-sent-before-it-is-durable.patch")
+	patch := filepath.Join(root(t), "paxos", "testdata", "proof", "a-vote-is-sent-before-it-is-durable.patch")
 	var out, complaint bytes.Buffer
 	code := run(t.Context(), []string{"-patch", patch, "-run", "acceptorSteps", "-case", "Accept:.*MaxRound", "./paxos"}, &out, &complaint)
 	require.Equal(t, notProved, code, &complaint)

@@ -70,6 +70,10 @@ func parse(args []string, stderr io.Writer) (c command, err error) {
 	flags.BoolVar(&c.replay, "replay", true, "replay each counterexample on the compiled code")
 	flags.BoolVar(&c.verbose, "v", false, "list the cases, slow obligations and functions")
 	err = flags.Parse(args)
+	if err == nil && (c.Limit < 1 || c.Failures < 1) {
+		err = errors.New("-limit and -failures must be 1 or more")
+		fmt.Fprintln(stderr, "verifier:", err)
+	}
 	if c.packages = flags.Args(); len(c.packages) == 0 {
 		for _, core := range proof.Proved {
 			c.packages = append(c.packages, "./"+core)
@@ -113,7 +117,7 @@ func (c command) run(ctx context.Context, out io.Writer) (ok bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		defer file.Close()
+		defer func() { err = errors.Join(err, file.Close()) }()
 		c.Script = file
 	}
 	if c.cache != "" {

@@ -23,7 +23,7 @@ func patched(ctx context.Context, root, patch string) (map[string][]byte, error)
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(dir)
+	defer os.RemoveAll(dir) //nolint:errcheck // a temporary directory
 	names := patchedFile.FindAllStringSubmatch(string(text), -1)
 	for _, match := range names {
 		if !filepath.IsLocal(match[1]) || filepath.Ext(match[1]) != ".go" {

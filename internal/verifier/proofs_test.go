@@ -43,6 +43,7 @@ func TestBadInput(t *testing.T) {
 	root(t)
 	for _, test := range []struct{ args, complaint string }{
 		{"-run ( ./paxos", "missing closing )"},
+		{"-limit 0 ./paxos", "must be 1 or more"},
 		{"-patch go.mod ./paxos", "go.mod does not apply"},
 		{"-patch missing.patch ./paxos", "missing.patch"},
 		{"-run misspelled ./paxos", "./paxos has no such theorem"},

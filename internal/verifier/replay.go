@@ -81,7 +81,7 @@ func goRun(ctx context.Context, root, command string, files map[string][]byte, i
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(dir)
+	defer os.RemoveAll(dir) //nolint:errcheck // a temporary directory
 	replace := map[string]string{}
 	for name, text := range files {
 		replace[name] = filepath.Join(dir, fmt.Sprint(len(replace), ".go"))

@@ -111,10 +111,10 @@ func (t *Theory) newConstant(o *semantic.Object) Value {
 	}
 	for _, a := range t.spec.Root.Assumptions {
 		for _, e := range t.operands(`/\`, a.Body) {
-			if args := t.uses(`\in`, e); args != nil && t.object(args[0]) == o {
+			if args := t.uses(`\in`, e); len(args) == 2 && t.object(args[0]) == o {
 				return term.Declare(term.Func{Name: o.Name}).Apply()
 			}
-			if args := t.uses(`\subseteq`, e); args != nil && t.object(args[0]) == o && t.uses("SUBSET", args[1]) != nil {
+			if args := t.uses(`\subseteq`, e); len(args) == 2 && t.object(args[0]) == o && t.uses("SUBSET", args[1]) != nil {
 				return family(o.Name)
 			}
 		}
@@ -137,7 +137,7 @@ func (t *Theory) Unknown(variable string) Value {
 	s := scope{Theory: t}
 	defer s.locate(typeOK)
 	is := func(args []syntax.Expr) bool {
-		return args != nil && t.object(args[0]) == t.spec.Root.Lookup(variable)
+		return len(args) == 2 && t.object(args[0]) == t.spec.Root.Lookup(variable)
 	}
 	for _, e := range t.operands(`/\`, typeOK) {
 		if args := t.uses(`\in`, e); is(args) {

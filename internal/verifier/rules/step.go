@@ -145,7 +145,7 @@ func (s scope) act(action syntax.Expr, step *Step) (determined []string) {
 			determined = append(determined, s.act(let.Body, step)...)
 		case s.uses("UNCHANGED", e) != nil:
 			determined = append(determined, s.variables(s.uses("UNCHANGED", e)[0])...)
-		case equation != nil && s.uses("'", equation[0]) != nil:
+		case len(equation) == 2 && s.uses("'", equation[0]) != nil:
 			primed := s.object(s.uses("'", equation[0])[0])
 			if primed == nil || primed.Kind != semantic.Variable {
 				panic(refuse("%s: expected a primed variable", oneLine(e)))

@@ -138,7 +138,7 @@ func (r *Report) Assumptions() (all []string) {
 	}
 	for d := range r.used {
 		if d.kind == "trusted" {
-			all = append(all, fmt.Sprintf("assumed contract of `%s`: %s", d.name, d.reason))
+			all = append(all, fmt.Sprintf("assumed contract of %#q: %s", d.name, d.reason))
 		}
 	}
 	slices.Sort(all)
