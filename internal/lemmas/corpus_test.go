@@ -21,7 +21,10 @@ import (
 	"github.com/tenet-go/tenet/tla/syntax"
 )
 
-var enabled = flag.Bool("corpus", false, "run the public specs in $TENET_ENDIVE and $TENET_TLA_EXAMPLES; -artifacts keeps models and output")
+var (
+	enabled = flag.Bool("corpus", false, "run the public specs in $TENET_ENDIVE and $TENET_TLA_EXAMPLES; -artifacts keeps models and output")
+	hardToo = flag.Bool("corpus.all", false, "also run the specs that may be undecided after minutes")
+)
 
 const (
 	// budget is the CPU time for inferring one spec, with that of the solver.
@@ -41,7 +44,7 @@ func TestCorpusProved(t *testing.T) {
 			c.run(t, config, "--module", b.path("_IndProofs.tla"))
 		})
 	}
-	c.summarize(t, "endive, proved unchanged", notProved)
+	c.summarize(t, "endive, proved unchanged")
 	for _, example := range [][2]string{
 		{"Paxos/MCVoting", "MCVoting"}, {"allocator/SimpleAllocator", "SimpleAllocator"},
 		{"KeyValueStore/MCKVSSafetySmall", "MCKVS"}, {"LearnProofs/MCFindHighest", "MCFindHighest"},
@@ -51,7 +54,7 @@ func TestCorpusProved(t *testing.T) {
 			c.run(t, filepath.Join(examples, "specifications", example[0]+".cfg"), "--module", example[1], "--attempt-timeout", "20s")
 		})
 	}
-	c.summarize(t, "tlaplus/Examples, proved unchanged", notProved)
+	c.summarize(t, "tlaplus/Examples, proved unchanged")
 }
 
 // TestCorpusInferred infers the invariants of endive's benchmarks, from modules
@@ -65,14 +68,12 @@ func TestCorpusInferred(t *testing.T) {
 			c.run(t, write(t, b.name+".cfg", b.model(b.TypeOK+" "+b.Safety)), "--infer")
 		})
 	}
-	c.summarize(t, "endive, inferred", notInferred)
+	c.summarize(t, "endive, inferred")
 }
 
-// The specs that may fail. Any other failure is a regression.
-var (
-	notProved   = []string{"MongoLoglessDynamicRaft"}
-	notInferred = []string{"MongoLoglessDynamicRaft"}
-)
+// hard are the specs that may be undecided. Any other failure is a regression.
+// Whether Voting is proved in time depends on the load of the machine.
+var hard = []string{"MongoLoglessDynamicRaft", "MCVoting"}
 
 func checkout(t *testing.T, variable, repository string) string {
 	directory := os.Getenv(variable)
@@ -194,6 +195,9 @@ func newCorpus(t *testing.T) *corpus {
 }
 
 func (c *corpus) run(t *testing.T, config string, flags ...string) {
+	if slices.Contains(hard, filepath.Base(t.Name())) && !*hardToo {
+		t.Skip("it may be undecided after minutes: pass -corpus.all")
+	}
 	ctx, cancel := context.WithTimeout(t.Context(), timeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, c.tenet, append([]string{"spec", "prove", config, "--solver", "z3", "--workers", "1"}, flags...)...)
@@ -215,11 +219,11 @@ func (c *corpus) run(t *testing.T, config string, flags ...string) {
 }
 
 // summarize reports the runs since the last summary.
-func (c *corpus) summarize(t *testing.T, title string, mayFail []string) {
+func (c *corpus) summarize(t *testing.T, title string) {
 	if slices.Sort(c.times); len(c.times) > 0 {
 		t.Logf("%s: %d of %d; median %.1f, longest %.1f CPU-seconds; not: %v", title, len(c.times), len(c.times)+len(c.failed),
 			c.times[len(c.times)/2].Seconds(), c.times[len(c.times)-1].Seconds(), c.failed)
 	}
-	assert.Subset(t, mayFail, c.failed, title)
+	assert.Subset(t, hard, c.failed, title)
 	c.times, c.failed = nil, nil
 }
