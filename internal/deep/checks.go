@@ -297,7 +297,16 @@ func (c *catalog) outsideTests() []check {
 		c.publicHistories(),
 		goTest("corpus/syntax", "./tla/syntax ./tla/semantic ./tla/config", "$TENET_TLA_EXAMPLES", "$TENET_SANY_CORPUS"),
 		goTest("corpus/examples", "./tla -run TestExamples", "$TENET_TLA_EXAMPLES"),
+		publicProofs("corpus/proofs", "TestCorpusProved", "$TENET_TLA_EXAMPLES"),
+		publicProofs("corpus/inference", "TestCorpusInferred"),
 	}
+}
+
+// publicProofs runs a test that gives endive's benchmarks to tenet spec prove.
+func publicProofs(name, test string, needs ...string) check {
+	one := goTest(name, "./internal/lemmas -run "+test+" -corpus", append(needs, "$TENET_ENDIVE", "z3")...)
+	one.inputs = append(one.inputs, files("cmd/tenet/spec_prove.go"), files("cmd/tenet/spec_infer.go"))
+	return one
 }
 
 // publicHistories runs the tests that read the public histories.
