@@ -56,6 +56,8 @@ func (d *definedness) step(e syntax.Expr, c scope, r route) []route {
 		return []route{r}
 	}
 	d.at, d.module = e, c.module
+	d.descend()
+	defer func() { d.depth-- }()
 	if body, inner, ok := d.unfold(e, c); ok {
 		return d.step(body, inner, r)
 	}

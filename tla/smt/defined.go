@@ -98,6 +98,9 @@ func (d *definedness) value(e syntax.Expr, c scope, r route) {
 		return
 	}
 	d.at, d.module = e, c.module
+	// A replacement can lead back to itself where no formula asks for the value.
+	d.descend()
+	defer func() { d.depth-- }()
 	if body, inner, ok := d.unfold(e, c); ok {
 		d.value(body, inner, r)
 		return

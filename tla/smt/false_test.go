@@ -106,6 +106,10 @@ func TestFalseInvariants(t *testing.T) {
 			inv: `x \in {0}`, init: `x = 0`, next: `Ready[0] /\ x' = 0`,
 		},
 		{name: "a replacement that is plainly false", text: "A == 0\nB == 1", inv: `x \in {0}`, init: `x = A`, config: "A <- B"},
+		{
+			name: "a replacement that uses itself", text: "A == TRUE\nB == DOMAIN [n \\in S |-> A] # S",
+			inv: `x \in {0} /\ A`, init: `x = 0`, config: "A <- B",
+		},
 		{name: "a larger Nat", text: "Some == -1..1", inv: `x \in Int /\ x >= 0`, init: `x \in Nat`, config: "Nat <- Some"},
 		{
 			name: "other sequences", text: "Sevens(s) == {<<7>>}", config: "Seq <- Sevens",
@@ -150,11 +154,13 @@ func TestNothingIsAssumedInSilence(t *testing.T) {
 	}
 }
 
-// TestTrueInvariantsDoNotFail has witnesses that lie far from all literals.
+// TestTrueInvariantsDoNotFail has witnesses that lie far from all literals, and
+// a number that overflows.
 func TestTrueInvariantsDoNotFail(t *testing.T) {
 	for _, inv := range []string{
 		`\E k \in 0..100 : k \div 2 = 35`,
 		`(N = 20 => \E k \in Nat : k = N + 20)`,
+		`1000000000 * 1000000000 * 1000000000 > 0`,
 		`\E T \in SUBSET (1..5) : \E k \in T : k > 1 /\ k < 5`,
 	} {
 		r, err := smt.Prove(t.Context(), counter(t, "", inv, ""), smt.Options{NoTest: true})

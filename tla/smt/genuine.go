@@ -83,9 +83,11 @@ func (s *structure) settles(facts []definition) bool {
 		value int64
 	}
 	var found map[number]bool
+	overflows := false
 	note := func(t *valueType, values ...datum.Datum) {
 		for i := 0; i < len(values) && t.kind == numbers; i++ {
-			found[number{t.sort(), values[i].Int()}] = true
+			n := values[i].Int()
+			found[number{t.sort(), n}], overflows = true, overflows || n != int64(int32(n))
 		}
 	}
 	s.computes = func(x *symbol, args []datum.Datum, result datum.Datum) {
@@ -97,7 +99,7 @@ func (s *structure) settles(facts []definition) bool {
 	}
 	for range maxRounds {
 		found = map[number]bool{}
-		if slices.ContainsFunc(facts, func(d definition) bool { return !s.compile(d.formula, nil)().Bool() }) {
+		if slices.ContainsFunc(facts, func(d definition) bool { return !s.compile(d.formula, nil)().Bool() }) || overflows {
 			return false
 		}
 		for sort, known := range s.elements {

@@ -85,6 +85,12 @@ func (t *translator) truth(e syntax.Expr, c scope) *term { return formula(t.expr
 // maxDepth limits the nesting of expressions and definitions.
 const maxDepth = 2000
 
+func (t *translator) descend() {
+	if t.depth++; t.depth > maxDepth {
+		refuse("definitions are nested deeper than %d", maxDepth)
+	}
+}
+
 // expr translates an expression.
 func (t *translator) expr(e syntax.Expr, c scope) value {
 	if e == t.dropped {
@@ -92,9 +98,7 @@ func (t *translator) expr(e syntax.Expr, c scope) value {
 	}
 	at, module := t.at, t.module
 	t.at, t.module = e, c.module
-	if t.depth++; t.depth > maxDepth {
-		refuse("definitions are nested deeper than %d", maxDepth)
-	}
+	t.descend()
 	v := t.meaning(e, c)
 	t.at, t.module, t.depth = at, module, t.depth-1
 	return v
