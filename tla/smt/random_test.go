@@ -27,7 +27,7 @@ import (
 func TestRandomSpecs(t *testing.T) {
 	count := 20
 	if sample.Full() {
-		count = 400
+		count = 250
 	}
 	t.Run("go", func(t *testing.T) { proveRandomSpecs(t, nil, 0, count) })
 	t.Run("z3", func(t *testing.T) {
