@@ -1,6 +1,7 @@
 package lemmas
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -120,11 +121,12 @@ func (t *term) printable() bool {
 }
 
 func (p *printer) binder(t *term) string {
-	head := ""
+	// The names are free again after the binder.
+	head, outer := "", maps.Clone(p.taken)
+	defer func() { p.taken = outer }()
 	for {
 		set := p.text(t.args[0])
 		name := p.name(t.v, t.v.name, false)
-		defer delete(p.taken, name)
 		head += name + ` \in ` + set
 		// One quantifier binds several names, unless a set depends on one of them.
 		inner := t.args[1]
