@@ -13,6 +13,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/harness/systems"
+	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/internal/protocols"
 	"github.com/tenet-go/tenet/internal/protocols/models"
 	"github.com/tenet-go/tenet/raft/rafttest"
@@ -63,7 +64,7 @@ func (c *catalog) checks() ([]check, error) {
 	}
 	return slices.Concat(
 		c.fullTests(), c.races(), largeModels(), largeRaft(), c.verifyRuns(), c.clusterRuns(), c.longTests(),
-		c.tlcModels(all), engineModels(all), c.outsideTests(), injected, c.fuzzTargets(), otherSystems(), installation(), c.benchmarks(),
+		c.tlcModels(all), engineModels(all), c.outsideTests(), c.codeProofs(), injected, c.fuzzTargets(), otherSystems(), installation(), c.benchmarks(),
 	), nil
 }
 
@@ -111,7 +112,7 @@ func (c *catalog) races() (all []check) {
 		if dir == "examples/transfer" {
 			one.command, one.needs = one.command+" -databases", []string{needsPostgres, needsMariaDB}
 		}
-		if !isBenchmark(dir) {
+		if !isBenchmark(dir) && dir != verifierDir { // the verifier has one goroutine
 			all = append(all, one)
 		}
 	}
@@ -307,6 +308,25 @@ func publicProofs(name, test string, needs ...string) check {
 	one := goTest(name, "./internal/lemmas -run "+test+" -corpus", append(needs, "$TENET_ENDIVE", "z3")...)
 	one.inputs = append(one.inputs, files("cmd/tenet/spec_prove.go"), files("cmd/tenet/spec_infer.go"))
 	return one
+}
+
+const verifierDir = "internal/verifier"
+
+// codeProofs checks the verifier and the proofs of the Go code, which the section
+// code of .ci/run runs.
+func (c *catalog) codeProofs() []check {
+	const test = "go test -C " + verifierDir + " . -count=1 -v -timeout 0 "
+	all := []check{{
+		name: "proof/verifier", expect: passed, needs: []string{"z3"}, inputs: []input{tests(verifierDir)},
+		command: fmt.Sprintf(test+"-run AgreeWithCompiledCode -programs %d -steps %d", 2000/c.shorten(20), 100/c.shorten(20)),
+	}}
+	for _, core := range proof.Proved {
+		all = append(all, check{
+			name: "proof/bugs/" + core, command: test + "-run TestInjectedBugs -bugs " + core, expect: passed, needs: []string{"z3"},
+			inputs: []input{tests(verifierDir), tests(core), files(core + "/" + core + "test/testdata/bugs"), files("spec/" + core)},
+		})
+	}
+	return all
 }
 
 // publicHistories runs the tests that read the public histories.
