@@ -61,10 +61,10 @@ func changes[E element[E]](s *table[E], t, u Txn) (to func(e E, present bool)) {
 	proof.Assert("the table exists", s != nil)
 	sorted(*s)
 	proof.Modifies(s, *s)
-	then, before := proof.Now(), *s
+	then, before, affected := proof.Now(), *s, u == t
 	want, wanted := lookUp(before, u)
 	return func(e E, present bool) {
-		if u == t {
+		if affected {
 			want, wanted = e, present
 		}
 		proof.Assert("a table stays in its memory, or moves to new memory", proof.Fresh(then, *s) ||
