@@ -156,9 +156,9 @@ func (n *Node) addVote(id machine.NodeID) {
 	n.votes = slices.Insert(slices.Clone(n.votes), at, id)
 }
 
-func (n *Node) won() bool {
-	return n.quorum().Holds(func(id machine.NodeID) bool { return slices.Contains(n.votes, id) })
-}
+func (n *Node) won() bool { return n.quorum().Holds(n.isElector) }
+
+func (n *Node) isElector(id machine.NodeID) bool { return slices.Contains(n.votes, id) }
 
 func (n *Node) countVote(from machine.NodeID, out *machine.Output) {
 	n.addVote(from)

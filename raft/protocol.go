@@ -87,7 +87,7 @@ type Config struct {
 }
 
 // Protocol makes the nodes of a cluster. It is a machine.Protocol.
-type Protocol struct{ config Config }
+type Protocol struct{ config *Config }
 
 // New returns the protocol of a cluster, or an error that lists all that is
 // wrong with the configuration.
@@ -112,7 +112,7 @@ func New(c Config) (*Protocol, error) {
 	c.Contacts = slices.Clone(c.Contacts)
 	first := union(ofKind(replog.Voter, c.Voters), ofKind(replog.Witness, c.Witnesses))
 	c.first = newMembers(Configuration{Phase: Final, Old: first, New: first}, 0, nil)
-	return &Protocol{c}, nil
+	return &Protocol{&c}, nil
 }
 
 func ofKind(kind replog.Kind, ids []machine.NodeID) (members []replog.Member) {
@@ -183,7 +183,7 @@ func (p *Protocol) Recover(id machine.NodeID, storage machine.Durable, out *mach
 	if !ok {
 		panic(fmt.Sprintf("raft: node %d cannot recover from a %T", id, storage))
 	}
-	return recoverNode(&p.config, id, s, out)
+	return recoverNode(p.config, id, s, out)
 }
 
 func (p *Protocol) mustHave(id machine.NodeID) {

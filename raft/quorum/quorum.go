@@ -51,7 +51,12 @@ type Joint []Majority
 
 // Voters returns the voters of all majorities, in order.
 func (j Joint) Voters() []machine.NodeID {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(j...))))
+	var all []machine.NodeID
+	for _, m := range j {
+		all = append(all, m...)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // Has reports whether a node is a voter of any majority.
@@ -61,7 +66,12 @@ func (j Joint) Has(id machine.NodeID) bool {
 
 // Holds reports whether a quorum of each majority says yes.
 func (j Joint) Holds(yes func(id machine.NodeID) bool) bool {
-	return !slices.ContainsFunc(j, func(m Majority) bool { return !m.Holds(yes) })
+	for _, m := range j {
+		if !m.Holds(yes) {
+			return false
+		}
+	}
+	return true
 }
 
 // Committed returns the largest index up to which a quorum of each majority has
