@@ -1,0 +1,192 @@
+//go:build proof
+
+package raft
+
+// The records in flight, and what the disk will become.
+
+import (
+	"github.com/tenet-go/tenet/internal/proof"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// image is a state that the disk has or will have.
+type image struct {
+	term     Term
+	votedFor machine.NodeID
+	snapshot SnapshotMeta
+	incoming Incoming
+	base     Index
+	end      position
+}
+
+func (s *Storage) image() image {
+	return image{s.term, s.votedFor, s.snapshot, s.incoming, s.log.base, s.log.at(s.log.last())}
+}
+
+// image returns the state of the disk after all records in flight.
+func (n *Node) image() image {
+	return image{n.currentTerm, n.votedFor, n.snapshot, n.incoming, n.log.base, n.log.at(n.written())}
+}
+
+func (v image) isOnDisk(id machine.NodeID) {
+	proof.Assert("the disk has the term of the rules", proof.Holds(`diskTerm[$1] = $2`, id, v.term))
+	proof.Assert("the disk has the snapshot of the rules", proof.Holds(`snapshot[$1] = $2`, id, v.snapshot.Index))
+	proof.Assert("the disk has the log of the rules", proof.Holds(`Ends(diskLog[$1], $2, $3)`, id, v.end.index, v.end.term))
+	proof.Assert("the disk has the vote that the node gave in its term",
+		proof.Holds(`\A <<n, t, c>> \in votes : n = $1 /\ t = $2 => c = $3 /\ c # 0`, id, v.term, v.votedFor))
+	proof.Assert("a node that requested votes has voted for itself",
+		proof.Holds(`\A <<c, t, i, u>> \in requests : c = $1 /\ t = $2 => c = $3 /\ c # 0`, id, v.term, v.votedFor))
+}
+
+// follows says that record r takes a disk from image v to next, by steps of the
+// rules. It stays true until the node crashes.
+func (next image) follows(id machine.NodeID, v image, r machine.Record) {
+	proof.Assert("a leader has created the image's last entry", v.end.covers(v.end))
+	switch r := r.(type) {
+	case HardState:
+		v.takesVote(id, r)
+		v.term, v.votedFor = r.Term, r.VotedFor
+	case Append:
+		v.takesEntries(r)
+		v.end = r.end()
+	case Compact:
+		v.takesSnapshot(r)
+		v.snapshot, v.base = r.Snapshot, r.Base
+	case Chunk:
+		proof.Assert("a chunk continues its snapshot", v.incoming.wants(r.Snapshot) < r.Offset && r.Offset < r.Snapshot.Size)
+		v.incoming = Incoming(r)
+	case Install:
+		s := r.Snapshot
+		s.isCommitted(v.term)
+		proof.Assert("an installed snapshot is newer", v.snapshot.Index < s.Index)
+		if !v.end.covers(s.end()) {
+			v.end = s.end()
+		}
+		v.snapshot, v.base, v.incoming = s, s.Index, Incoming{}
+	default:
+		proof.Assert("no record is about removal or repair", false)
+	}
+	proof.Assert("the records lead to the state in memory", next == v)
+}
+
+func (v image) takesVote(id machine.NodeID, r HardState) {
+	proof.Assert("a term has one vote", r.Term > v.term || r.Term == v.term && v.votedFor == None)
+	proof.Assert("the disk is not ahead of the node", proof.Holds(`$2 <= term[$1]`, id, r.Term))
+	if r.VotedFor == id {
+		proof.Assert("a node votes for itself only in a new term", r.Term > v.term && id != None)
+		proof.Assert("a candidate keeps its log", proof.Holds(
+			`role[$1] = "candidate" /\ term[$1] = $2 => <<$3, $4>> \in log[$1]`, id, r.Term, v.end.index, v.end.term))
+	}
+}
+
+func (v image) takesEntries(r Append) {
+	proof.Assert("entries are written after the snapshot", len(r.Entries) > 0 && r.PrevIndex >= v.snapshot.Index)
+	areLeaders(v.term, r.PrevIndex, r.Entries)
+	proof.Assert("entries are written after a matching one", v.end.matches(v.term, r.PrevIndex))
+	proof.Assert("only new entries are written", !v.end.covers(r.end()))
+}
+
+func (v image) takesSnapshot(r Compact) {
+	s := r.Snapshot
+	proof.Assert("the snapshot has no members", s.isPlain())
+	proof.Assert("a snapshot covers what is dropped", max(v.snapshot.Index, 1) <= s.Index && v.base <= r.Base && r.Base <= s.Index)
+	proof.Assert("the log has the snapshot's last entry", v.end.covers(s.end()))
+	s.end().isSettled(v.term)
+}
+
+// advances applies the rules of a record that has reached the disk.
+//
+//proof:lemma
+//proof:split (image).advances
+func (v image) advances(id machine.NodeID, next image, r machine.Record) {
+	proof.Given(func() {
+		v.isOnDisk(id)
+		requestsAreCurrent(id)
+		next.follows(id, v, r)
+	})
+	proof.Use("TypeOK", "DisksAreInherited")
+	switch r := r.(type) {
+	case HardState:
+		v.syncVote(id, r)
+	case Append:
+		proof.Rule(`SyncEntries($1, $2, $3)`, id, r.PrevIndex, r.end().index)
+	case Install:
+		if !v.end.covers(r.Snapshot.end()) {
+			proof.Rule(`SyncEntries($1, 0, $2)`, id, r.Snapshot.Index)
+		}
+		proof.Rule(`SyncSnapshot($1, $2)`, id, r.Snapshot.Index)
+	case Compact:
+		proof.Rule(`SyncSnapshot($1, $2)`, id, r.Snapshot.Index)
+	}
+	next.isOnDisk(id)
+	requestsAreCurrent(id)
+	if next.campaigns(id, r) {
+		sent(id, None, VoteRequest{Term: next.term, LastIndex: next.end.index, LastTerm: next.end.term})
+		sent(id, id, VoteResponse{Term: next.term, Granted: true})
+	}
+}
+
+func (v image) syncVote(id machine.NodeID, r HardState) {
+	proof.Use("VotesAreDurable", "TermsAscend")
+	if r.Term != v.term {
+		proof.Rule(`SyncTerm($1, $2)`, id, r.Term)
+	}
+	if r.VotedFor == id { // a candidate sends itself no messages
+		proof.Rule(`RequestVotes($1, $2, $3, $4)`, id, r.Term, v.end.index, v.end.term)
+		proof.Rule(`Vote($1, $2, $1)`, id, r.Term)
+	}
+}
+
+// campaigns reports whether r, which has led to v, is the node's vote for itself.
+func (v image) campaigns(id machine.NodeID, r machine.Record) bool {
+	hard, ok := r.(HardState)
+	return ok && hard == HardState{v.term, id}
+}
+
+// owes says that a disk with image v backs a vote or an acknowledgment.
+func (v image) owes(to machine.NodeID, m machine.Message) {
+	switch m := m.(type) {
+	case VoteResponse:
+		proof.Assert("the disk will have the vote", m.Term == v.term && to == v.votedFor && to != None)
+		proof.Assert("the candidate's log is up to date", proof.Holds(
+			`\E <<c, t, i, u>> \in requests : c = $1 /\ t = $2 /\ ($4 < u \/ ($4 = u /\ $3 <= i))`, to, m.Term, v.end.index, v.end.term))
+	case AppendResponse:
+		proof.Assert("the disk will have the acknowledged entries", m.Term == v.term && v.end.matches(v.term, m.Index))
+	default:
+		proof.Assert("only votes and acknowledgments are owed", false)
+	}
+}
+
+// writes says that the records of a step lead from the node's old image to its
+// new one, and that their batch means no more than that image backs.
+func (n *Node) writes(was *past, out *machine.Output) {
+	v, now := was.image, n.image()
+	switch len(out.Records) {
+	case 0:
+		proof.Assert("all changes are written", now == v)
+		return
+	case 1:
+	case 2:
+		between := v
+		between.term, between.votedFor = now.term, now.votedFor
+		between.follows(n.id, v, out.Records[0])
+		v = between
+	default:
+		proof.Assert("a step writes at most two records", false)
+	}
+	now.follows(n.id, v, lastRecord(out))
+	b := n.batches[len(n.batches)-1]
+	if b.voted {
+		proof.Assert("a batch counts as a vote only if it has the vote", b.term == now.term && now.campaigns(n.id, lastRecord(out)))
+	}
+	if b.written > 0 {
+		now.owes(n.id, AppendResponse{Term: b.term, Index: b.written})
+	}
+}
+
+func lastRecord(out *machine.Output) machine.Record {
+	if len(out.Records) == 0 {
+		return nil
+	}
+	return out.Records[len(out.Records)-1]
+}

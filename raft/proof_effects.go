@@ -1,0 +1,216 @@
+//go:build proof
+
+package raft
+
+// What is true of a node's inputs, and must be true of its effects.
+
+import (
+	"github.com/tenet-go/tenet/internal/proof"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// sent is true of every message in the network, from the time when it is sent.
+// Messages that it does not mention may have any content.
+func sent(from, to machine.NodeID, m machine.Message) {
+	switch m := m.(type) {
+	case VoteRequest:
+		proof.Assert("a request for a vote is one of the rules",
+			m.Pre || proof.Holds(`<<$1, $2, $3, $4>> \in requests`, from, m.Term, m.LastIndex, m.LastTerm))
+	case VoteResponse:
+		proof.Assert("a granted vote is one of the rules",
+			m.Pre || !m.Granted || proof.Holds(`<<$1, $2, $3>> \in votes`, from, m.Term, to))
+	case AppendRequest:
+		proof.Assert("the leader has the entry before those that it sends", leaderHas(m.Term, position{m.PrevIndex, m.PrevTerm}))
+		areLeaders(m.Term, m.PrevIndex, m.Entries)
+		proof.Assert("the leader sends a commit index that was reached", proof.Holds(`Announced($1, $2)`, m.Term, m.Commit))
+	case AppendResponse:
+		proof.Assert("an acknowledgment is one of the rules",
+			m.Rejected || proof.Holds(`Reaches($2, $3) /\ Acked($1, $2, $3)`, from, m.Term, m.Index))
+	case SnapshotRequest:
+		m.Snapshot.isCommitted(m.Term)
+	case Heartbeat:
+		proof.Assert("a heartbeat's round has begun", proof.Holds(`$2 <= round[$1]`, m.Term, m.Round))
+	case HeartbeatResponse:
+		proof.Assert("a response to a heartbeat is one of the rules", proof.Holds(`$3 <= echoed[$1][$2]`, from, m.Term, m.Round))
+	case ReadRequest:
+		proof.Assert("a forwarded read has begun", proof.Holds(`HasBegun($1)`, readOf(from, m.ID)))
+	case ReadResponse:
+		proof.Assert("a leader has confirmed the read", proof.Holds(`<<$1, $2>> \in answers`, readOf(to, m.ID), m.Index))
+	case BareSnapshot, Dismissal, RepairRequest:
+		proof.Assert("no message is about witnesses, removal or repair", false)
+	case *AppendRequest, *AppendResponse:
+		proof.Assert("messages are sent as values", false)
+	}
+}
+
+func (s SnapshotMeta) isCommitted(t Term) {
+	bounded(s.Index)
+	proof.Assert("the snapshot has no members", s.isPlain())
+	proof.Assert("the leader has the snapshot's last entry", leaderHas(t, s.end()))
+	proof.Assert("the snapshot is committed", proof.Holds(`Announced($1, $2)`, t, s.Index))
+}
+
+// takes describes the inputs that a host may give.
+func (n *Node) takes(in machine.Input, others neighbors) {
+	switch in := unwrapped(in).(type) {
+	case machine.Receive:
+		m := decoded(in.Message)
+		sent(in.From, n.id, m)
+		others.lends(&n.log, entriesOf(m))
+	case machine.Request:
+		_, changes := in.Op.(ChangeMembers)
+		proof.Assume("no client asks to change the members", !changes)
+	case machine.Persisted:
+		issued, durable := n.journal.Counts()
+		hosted(in.Seq == durable+1 && in.Seq <= issued)
+		n.batches[0].isDurable(n.id)
+	}
+}
+
+func unwrapped(in machine.Input) machine.Input {
+	_, in = machine.Reading(in)
+	return machine.Value(in)
+}
+
+// decoded returns a message as it was sent.
+func decoded(m machine.Message) machine.Message {
+	switch m := m.(type) {
+	case *AppendRequest:
+		return *m
+	case *AppendResponse:
+		return *m
+	}
+	return m
+}
+
+// isDurable treats the meaning of a batch as messages of a node to itself.
+func (b batch) isDurable(id machine.NodeID) {
+	if b.voted {
+		sent(id, id, VoteResponse{Term: b.term, Granted: true})
+	}
+	if b.written > 0 {
+		sent(id, id, AppendResponse{Term: b.term, Index: b.written})
+	}
+}
+
+// numbers says that batches are numbered in order, and that Node.batches is a
+// queue of their meanings.
+func (n *Node) numbers(was *past, in machine.Input, out *machine.Output) {
+	issued, durable := n.journal.Counts()
+	if len(out.Records) > 0 {
+		proof.Assert("a batch has the next number", out.Seq == issued && issued == was.issued+1)
+	} else {
+		proof.Assert("only a batch has a number", issued == was.issued)
+	}
+	gone := 0
+	if _, persisted := unwrapped(in).(machine.Persisted); persisted {
+		gone = 1
+	}
+	proof.Assert("only the host makes a batch durable", durable == was.durable+machine.Seq(gone))
+	proof.Each(gone, len(was.batches), func(i int) {
+		proof.Assert("batches in flight keep their meanings", n.batches[i-gone] == was.batches[i])
+	})
+}
+
+// effects is true of the messages and results of a step.
+func (n *Node) effects(out *machine.Output) {
+	proof.Each(0, len(out.Sends), func(i int) { n.maySend(out.Sends[i], out) })
+	proof.Each(0, len(out.Replies), func(i int) {
+		if r, ok := out.Replies[i].Result.(ReadAt); ok {
+			n.mayAnswer(out.Replies[i].ID, r.Index)
+		}
+	})
+}
+
+func (n *Node) maySend(s machine.Send, out *machine.Output) {
+	if !needsDisk(s.Message) {
+		n.maySendNow(s.To, s.Message)
+		return
+	}
+	issued, durable := n.journal.Counts()
+	proof.Assert("votes and acknowledgments wait for the disk", s.After == issued || issued == durable)
+	v := n.image()
+	if m, ok := s.Message.(VoteRequest); ok {
+		proof.Assert("a request for a vote waits for the candidate's own", v.campaigns(n.id, lastRecord(out)))
+		proof.Assert("a candidate names its last entry", m.Term == v.term && position{m.LastIndex, m.LastTerm} == v.end)
+		return
+	}
+	v.owes(s.To, s.Message)
+}
+
+func needsDisk(m machine.Message) bool {
+	switch m := m.(type) {
+	case VoteRequest:
+		return !m.Pre
+	case VoteResponse:
+		return !m.Pre && m.Granted
+	case AppendResponse:
+		return !m.Rejected
+	}
+	return false
+}
+
+// maySendNow describes the messages that do not wait for the disk.
+func (n *Node) maySendNow(to machine.NodeID, m machine.Message) {
+	switch m := m.(type) {
+	case AppendRequest, SnapshotRequest, Heartbeat, ReadResponse:
+		n.leads(to, m)
+	case HeartbeatResponse:
+		proof.Assert("a node responds to a round of its term", m.Term == n.currentTerm && proof.Holds(`$2 <= round[$1]`, m.Term, m.Round))
+	default:
+		sent(n.id, to, m)
+	}
+}
+
+// leads describes the messages of a leader.
+func (n *Node) leads(to machine.NodeID, m machine.Message) {
+	proof.Assert("only a leader sends this message", n.lead != nil)
+	switch m := m.(type) {
+	case AppendRequest:
+		proof.Assert("a leader sends its term, its commit index and written entries of its log",
+			m.Term == n.currentTerm && m.Commit == n.commitIndex && n.hasWritten(m))
+	case SnapshotRequest:
+		proof.Assert("a leader sends its snapshot", m.Term == n.currentTerm && m.Snapshot == n.snapshot)
+	case Heartbeat:
+		proof.Assert("a leader sends its round", m == Heartbeat{n.currentTerm, n.lead.reads.Round})
+	case ReadResponse:
+		proof.Assert("a quorum has confirmed a forwarded read", n.confirms(to, m.ID, m.Index))
+	default:
+		proof.Assert("a leader's loops send nothing else", false)
+	}
+}
+
+func (n *Node) hasWritten(m AppendRequest) bool {
+	l, count := &n.log, Index(len(m.Entries))
+	return l.matches(m.PrevIndex, m.PrevTerm) && m.PrevIndex+count <= n.lead.written &&
+		(count == 0 || proof.Same(m.Entries, l.between(m.PrevIndex+1, m.PrevIndex+count)))
+}
+
+func (n *Node) mayAnswer(id machine.RequestID, i Index) {
+	proof.Assert("a quorum has confirmed a read",
+		proof.Holds(`<<$1, $2>> \in answers`, readOf(n.id, id), i) || n.lead != nil && n.confirms(n.id, id, i))
+}
+
+func (n *Node) confirms(from machine.NodeID, id machine.RequestID, i Index) bool {
+	return i <= n.commitIndex &&
+		proof.Holds(`Confirmed($1, $2, $3, $4, $5)`, n.id, n.currentTerm, readOf(from, id), i, n.lead.reads.Round)
+}
+
+// applies says that a step takes the application from the old commit index to
+// the new one, without a gap.
+func (n *Node) applies(old Index, out *machine.Output) {
+	if len(out.Applies) == 0 {
+		proof.Assert("the application gets all that is committed", n.commitIndex == old)
+		return
+	}
+	proof.Assert("a step has one command for the application", len(out.Applies) == 1 && n.commitIndex > old)
+	switch c := out.Applies[0].Command.(type) {
+	case ApplyEntries:
+		proof.Assert("the application gets the newly committed entries of the log",
+			c.First == old+1 && old >= n.log.base && proof.Same(c.Entries, n.log.between(old+1, n.commitIndex)))
+	case RestoreSnapshot:
+		proof.Assert("the restored snapshot ends at the commit index", c.Snapshot == n.snapshot && c.Snapshot.Index == n.commitIndex)
+	default:
+		proof.Assert("the application gets entries or a snapshot", false)
+	}
+}

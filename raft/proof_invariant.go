@@ -1,0 +1,147 @@
+//go:build proof
+
+package raft
+
+// The coupling invariants, which tie a node and its storage to the rules.
+
+import (
+	"github.com/tenet-go/tenet/internal/pending"
+	"github.com/tenet-go/tenet/internal/proof"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/raft/progress"
+	"github.com/tenet-go/tenet/raft/quorum"
+)
+
+// supports states the settings that the proof covers. All others, such as
+// PreVote, CheckQuorum, Quiet and the limits, may have any value.
+func (p *Protocol) supports(id machine.NodeID) {
+	proof.Assume("the Protocol is from `New`, and lists the node", p != nil && p.config != nil && p.config.first != nil &&
+		id != None && proof.Exists(0, len(p.config.first.all), func(i int) bool { return p.config.first.all[i].ID == id }))
+	proof.Assume("the cluster has no leases and no witnesses, and no node joins or is repaired", p.config.isPlain())
+}
+
+func (c *Config) isPlain() bool {
+	m := c.first
+	return c.lease == 0 && c.leaseWait == 0 && c.Join == 0 &&
+		m.index == 0 && m.Phase == Final && len(m.Gone) == 0 && len(m.witnesses) == 0 &&
+		len(m.quorum) == 1 && len(m.all) > 0 && len(m.all) == len(c.voters()) &&
+		proof.Forall(0, len(m.all), func(i int) bool { return m.all[i].ID == c.voters()[i] })
+}
+
+func (c *Config) voters() quorum.Majority { return c.first.quorum[0] }
+
+func (s *Storage) invariant(id machine.NodeID) {
+	proof.Assert("the node takes part", s.standing == Standing{})
+	s.log.isWellFormed(s.snapshot)
+	s.log.descends(s.log.last())
+	s.image().isOnDisk(id)
+}
+
+func (n *Node) invariant() {
+	n.isWellFormed()
+	n.log.descends(n.written())
+	n.view().invariant()
+	n.countsVotes()
+	if n.lead == nil {
+		return
+	}
+	proof.Assert("a leader counts only its durable entries", n.lead.stable <= n.lead.written && n.isAckedBy(n.id, n.lead.stable))
+	proof.Assert("a leader counts few idle timeouts", n.lead.idle <= idleTimeouts)
+	n.unwrittenAreOwn()
+	n.hasFollowers()
+	proof.Each(0, len(n.lead.followers), func(i int) {
+		f := &n.lead.followers[i]
+		n.tracks(f)
+		n.hasMatch(f)
+		n.hasRound(f)
+	})
+	n.readsWait()
+}
+
+// isWellFormed is the part of the invariant that does not mention the rules.
+func (n *Node) isWellFormed() {
+	n.hasFirstMembers()
+	proof.Assert("the node takes part", n.id != None && n.standing == Standing{} && n.readmitted == 0 && n.barrier == 0)
+	proof.Assert("exactly a leader has a leadership", n.role <= Leader && (n.role == Leader) == (n.lead != nil))
+	proof.Assert("a candidate or leader has voted for itself", n.role < Candidate || n.currentTerm > 0 && n.votedFor == n.id)
+	issued, durable := n.journal.Counts()
+	bounded(max(uint64(n.currentTerm), uint64(issued), n.Round()))
+	proof.Assert("each batch in flight has a meaning", durable <= issued && uint64(issued-durable) == uint64(len(n.batches)))
+	n.log.isWellFormed(n.snapshot)
+	proof.Assert("the commit index is in the written log",
+		n.snapshot.Index <= n.commitIndex && n.commitIndex <= n.written() && n.written() <= n.log.last())
+}
+
+func (n *Node) hasFirstMembers() {
+	proof.Assert("the members are the first ones", n.members == n.config.first)
+	proof.Assert("the configuration stays", n.config.isPlain())
+}
+
+func (n *Node) countsVotes() {
+	if n.role == Candidate {
+		proof.Each(0, len(n.votes), func(i int) {
+			proof.Assert("a candidate counts only votes of its term", n.hasVoteOf(n.votes[i]))
+		})
+	}
+}
+
+func (n *Node) hasVoteOf(id machine.NodeID) bool {
+	return view{id: n.id, term: n.currentTerm}.hasVoteOf(id)
+}
+
+func (n *Node) isAckedBy(id machine.NodeID, i Index) bool {
+	return view{term: n.currentTerm}.isAckedBy(id, i)
+}
+
+func (n *Node) unwrittenAreOwn() {
+	proof.Each(n.lead.written-n.log.base, Index(len(n.log.entries)), func(k Index) {
+		e := n.log.entries[k]
+		proof.Assert("unwritten entries have the leader's term and no members", e.Term == n.currentTerm && e.isPlain())
+	})
+}
+
+func (n *Node) hasFollowers() {
+	all := n.config.first.all
+	proof.Each(0, len(all), func(i int) {
+		proof.Assert("the other voters are followers", all[i].ID == n.id || isFollower(n.lead.followers, all[i].ID))
+	})
+}
+
+func isFollower(followers []progress.Follower, id machine.NodeID) bool {
+	return proof.Exists(0, len(followers), func(k int) bool { return followers[k].ID == id })
+}
+
+func (n *Node) tracks(f *progress.Follower) {
+	proof.Assert("a follower's progress is well formed, and in the written log", f.Next <= n.lead.written+1 &&
+		f.State <= progress.Snapshot && (f.State == progress.Snapshot || f.Next > 0) && f.Inflight.InBounds())
+}
+
+func (n *Node) hasMatch(f *progress.Follower) {
+	proof.Assert("a follower has acknowledged its match index", f.Match <= n.lead.written && n.isAckedBy(f.ID, f.Match))
+}
+
+func (n *Node) hasRound(f *progress.Follower) {
+	proof.Assert("a follower has responded to its round", proof.Holds(`Echoed($1, $2, $3)`, f.ID, n.currentTerm, f.Round))
+}
+
+func (n *Node) readsWait() {
+	reads := &n.lead.reads
+	proof.Each(0, len(reads.Waiting), func(i int) {
+		r := reads.Waiting[i]
+		proof.Assert("a read waits for a round after its arrival",
+			proof.Holds(`<<$1, $2, $3, $4>> \in waiting`, readOf(r.From, r.ID), n.currentTerm, r.Index, arrival(r, reads.Round)))
+	})
+}
+
+// arrival returns the round in which a read arrived.
+func arrival(r pending.Read, current uint64) uint64 {
+	if r.Round == 0 {
+		return current
+	}
+	return r.Round - 1
+}
+
+// readOf names a read by the node of its client and its ID.
+func readOf(node machine.NodeID, id machine.RequestID) proof.Atom {
+	return proof.Name([2]uint64{uint64(node), uint64(id)})
+}

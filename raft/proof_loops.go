@@ -1,0 +1,310 @@
+//go:build proof
+
+package raft
+
+// The invariants of loops, and the contracts of helpers. A loop that has none
+// needs none: the verifier forgets what it writes. Other helpers are inlined.
+
+import (
+	"github.com/tenet-go/tenet/internal/pending"
+	"github.com/tenet-go/tenet/internal/proof"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/raft/progress"
+	"github.com/tenet-go/tenet/raft/quorum"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// Sums of bytes and request IDs may wrap around. Safety does not depend on them.
+//
+//proof:wraps (*Node).add
+//proof:wraps (*Node).request
+//proof:wraps (*Node).Check
+//proof:wraps (*Node).checkProposal
+//proof:wraps (*Node).becomeLeader
+//proof:wraps (*Node).advanceCommit
+//proof:wraps (*Node).sendChunk
+//proof:wraps (*log).from
+//proof:wraps (*log).before
+//proof:wraps (*progress.Inflight).Add
+//proof:wraps (*progress.Inflight).Free
+//proof:wraps (*progress.Follower).Full
+func _() {}
+
+func atEntry[T any](read func() T) T { return proof.At(proof.Entry(), read) }
+
+// isAppendedTo says that a loop leaves a slice in its memory, or in new memory.
+func isAppendedTo[T any](read func() []T) {
+	proof.Assert("a slice is only appended to", proof.Fresh(proof.Entry(), read()) || proof.Same(read()[:0], atEntry(read)[:0]))
+}
+
+// The members.
+
+//proof:around decodedMembers
+func aroundDecodedMembers(data string, index Index, before *members) *members {
+	proof.Assert("no entry and no snapshot has members", false)
+	return decodedMembers(data, index, before)
+}
+
+//proof:around checkConfiguration
+func aroundCheckConfiguration(data string) error {
+	proof.Assert("no entry and no snapshot has members", false)
+	return checkConfiguration(data)
+}
+
+//proof:contract (*Node).isWitness
+func isWitnessContract(n *Node, id machine.NodeID) bool {
+	proof.Assert("there is no witness", len(n.members.witnesses) == 0)
+	is := n.isWitness(id)
+	proof.Assert("no node is a witness", !is)
+	return is
+}
+
+//proof:contract (*Node).isGone
+func isGoneContract(n *Node, id machine.NodeID) bool {
+	proof.Assert("the members have not changed", n.members.index == 0 && len(n.members.Gone) == 0)
+	is := n.isGone(id)
+	proof.Assert("no node was removed", !is)
+	return is
+}
+
+//proof:contract (quorum.Joint).Voters
+func votersContract(j quorum.Joint) []machine.NodeID {
+	then := proof.Now()
+	voters := j.Voters()
+	proof.Assert("the voters are a copy", proof.Fresh(then, voters))
+	return voters
+}
+
+//proof:loop (*members).at 1
+//proof:loop (*members).with 1
+func membersLoop(m, m0 *members) { proof.Assert("the members stay", m == m0) }
+
+//proof:contract replog.Find
+func findContract(members []replog.Member, id machine.NodeID) (replog.Member, bool) {
+	m, ok := replog.Find(members, id)
+	if !ok {
+		findLoop(members, id, len(members))
+	}
+	return m, ok
+}
+
+//proof:loop replog.Find 1
+func findLoop(members []replog.Member, id machine.NodeID, done int) {
+	proof.Each(0, done, func(k int) { proof.Assert("the member is not among those before", members[k].ID != id) })
+}
+
+//proof:loop (*leadership).follower 1
+func followerLoop(l *leadership, id machine.NodeID, done int) {
+	proof.Each(0, done, func(k int) { proof.Assert("the follower is not among those before", l.followers[k].ID != id) })
+}
+
+//proof:loop (*Node).enlist 1
+func enlistLoop(n *Node, all []replog.Member, followers []progress.Follower, done int) {
+	proof.Each(0, len(followers), func(k int) {
+		f := &followers[k]
+		proof.Assert("a new follower has acknowledged nothing", f.Match == 0 && f.Round == 0)
+		proof.Assert("a new follower is probed", f.State == progress.Probe && f.Next == n.lead.written+1 && f.Inflight.InBounds())
+	})
+	proof.Each(0, done, func(k int) {
+		isLast := len(followers) > 0 && followers[len(followers)-1].ID == all[k].ID // names a witness
+		proof.Assert("the other voters become followers", all[k].ID == n.id || isLast || isFollower(followers, all[k].ID))
+	})
+}
+
+// The log.
+
+//proof:loop (*Node).becomeLeader 1
+//proof:loop (*Node).advanceCommit 1
+func uncommittedLoop(i, i0 Index) { proof.Assert("the index grows", i >= i0) }
+
+//proof:loop (*log).lastOf 1
+func lastOfLoop(i, i0 Index) { proof.Assert("the index falls", i <= i0) }
+
+//proof:loop (*log).before 1
+func beforeLoop(at, i Index) { proof.Assert("the index falls", at <= i) }
+
+//proof:loop (*log).from 1
+func fromLoop(first, end, last Index) {
+	proof.Assert("the end is in the range", first <= end && end <= last+1)
+}
+
+//proof:loop ascend 1
+func ascendLoop(before, before0 Term, entries []Entry, done int) {
+	proof.Assert("before is the term of the previous entry", done == 0 && before == before0 || done > 0 && before == entries[done-1].Term)
+}
+
+//proof:loop (*Node).replace 1
+func replaceLoop(n *Node, prev, prev0 Index, entries, entries0 []Entry) {
+	proof.Assert("entries are skipped", prev0 <= prev && prev-prev0 <= Index(len(entries0)) && proof.Same(entries, entries0[prev-prev0:]))
+	proof.Assert("the log has the last skipped entry", prev == prev0 || n.log.matches(prev, entries0[prev-prev0-1].Term))
+}
+
+//proof:loop (*Node).request 1
+func proposeAllLoop(n *Node, others neighbors) {
+	proof.Assert("the written log stays", n.written() <= n.log.last() && n.view() == atEntry(n.view))
+	n.log.isWellFormed(n.snapshot)
+	n.log.descends(n.written())
+	n.unwrittenAreOwn()
+	others.apart(&n.log)
+	proof.Assert("entries that others hold do not change", others.watch() == atEntry(others.watch))
+}
+
+// The proposals.
+
+//proof:loop (*pending.Proposals).Settle 1
+func settleLoop(q []Proposal, n int) {
+	proof.Assert("the count is in the queue", 0 <= n && n <= len(q))
+}
+
+//proof:loop (*pending.Proposals).DropUnwritten 1
+func dropLoop(q []Proposal, kept int) {
+	proof.Assert("the count is in the queue", 0 <= kept && kept <= len(q))
+}
+
+//proof:loop (*pending.Proposals).Settle 2
+//proof:loop (*pending.Proposals).Abandon 1
+//proof:loop (*pending.Proposals).DropUnwritten 2
+//proof:loop (*pending.Reads).Fail 1
+func repliesLoop(out *machine.Output) {
+	proof.Each(0, len(out.Replies), func(i int) {
+		_, read := out.Replies[i].Result.(ReadAt)
+		proof.Assert("no read is answered", !read)
+	})
+}
+
+// The messages.
+
+//proof:loop pending.Resolve 1
+func resolveLoop(out *machine.Output, last machine.Seq, done int) {
+	proof.Each(0, len(out.Sends), func(i int) {
+		after := atEntry(func() machine.Seq { return out.Sends[i].After })
+		if i < done && after == waits {
+			after = last
+		}
+		proof.Assert("messages that wait get the last batch", out.Sends[i].After == after)
+	})
+}
+
+//proof:loop (*Node).campaign 1
+func campaignLoop(n *Node, out *machine.Output) {
+	proof.Each(0, len(out.Sends), func(i int) {
+		m, ok := out.Sends[i].Message.(VoteRequest)
+		proof.Assert("a request for a vote waits for the disk", out.Sends[i].After == waits)
+		proof.Assert("a candidate names its last entry", ok && m.Term == n.currentTerm && m.LastIndex == n.log.last() && m.LastTerm == n.log.lastTerm())
+	})
+}
+
+//proof:loop (*Node).electionTimeout 1
+func preVoteLoop(out *machine.Output) {
+	proof.Each(0, len(out.Sends), func(i int) {
+		m, ok := out.Sends[i].Message.(VoteRequest)
+		proof.Assert("only pre-votes are requested", ok && m.Pre)
+	})
+}
+
+//proof:loop (*Node).call 1
+//proof:loop (*Node).sleep 1
+func quietLoop(out *machine.Output) {
+	old := atEntry(func() int { return len(out.Sends) })
+	proof.Each(0, len(out.Sends), func(i int) {
+		switch m := out.Sends[i].Message.(type) {
+		case Call, SleepRequest:
+		case ReadRequest:
+			proof.Assert("a forwarded read stays", i < old && atEntry(func() bool { return out.Sends[i].Message == machine.Message(m) }))
+		default:
+			proof.Assert("a quiet node sends nothing else", false)
+		}
+	})
+}
+
+//proof:loop (*Node).sendHeartbeats 1
+func heartbeatsLoop(n *Node, out *machine.Output) {
+	isAppendedTo(func() []machine.Send { return out.Sends })
+	n.hasLed(out)
+}
+
+//proof:loop (*Node).flush 1
+//proof:loop (*Node).replicate 1
+//proof:loop (*Node).heartbeatTimeout 1
+//proof:loop (*Node).quorumTimeout 1
+//proof:loop (*Node).takeSnapshot 1
+func followersLoop(n *Node, out *machine.Output) {
+	proof.Each(0, len(n.lead.followers), func(i int) { n.tracks(&n.lead.followers[i]) })
+	n.hasLed(out)
+}
+
+//proof:loop (*Node).replicate 1
+func replicateLoop(n *Node, f *progress.Follower) {
+	proof.Assert("the log has the follower's next entry", f.Next > n.log.base)
+}
+
+//proof:loop (*progress.Inflight).Free 1
+func freeLoop(w *progress.Inflight) { proof.Assert("answered messages were sent", w.InBounds()) }
+
+//proof:contract (*Node).sendAppend
+func sendAppendContract(n *Node, f *progress.Follower, prev Index, entries []Entry, out *machine.Output) {
+	n.beginsSending(out)
+	proof.Assert("a leader sends written entries of its log",
+		f != nil && n.log.has(prev) && n.hasWritten(AppendRequest{PrevIndex: prev, PrevTerm: n.log.term(prev), Entries: entries}))
+	n.sendAppend(f, prev, entries, out)
+	n.hasLed(out)
+}
+
+//proof:contract (*Node).sendChunk
+func sendChunkContract(n *Node, f *progress.Follower, out *machine.Output) {
+	n.beginsSending(out)
+	proof.Assert("there is a follower", f != nil && n.config != nil)
+	n.sendChunk(f, out)
+	n.hasLed(out)
+}
+
+//proof:contract (*Node).sendHeartbeats
+func sendHeartbeatsContract(n *Node, out *machine.Output) {
+	n.beginsSending(out)
+	n.sendHeartbeats(out)
+	n.hasLed(out)
+}
+
+// beginsSending begins the contract of a function with which a leader sends.
+func (n *Node) beginsSending(out *machine.Output) {
+	bounded(n.log.base)
+	proof.Assert("a leader without witnesses sends", n.lead != nil && n.lead.written <= n.log.last() && len(n.members.witnesses) == 0)
+	n.hasLed(out)
+	proof.Modifies(&out.Sends, out.Sends)
+}
+
+// hasLed is true of what a leader has sent so far in a step.
+func (n *Node) hasLed(out *machine.Output) {
+	proof.Each(0, len(out.Sends), func(i int) { n.leads(out.Sends[i].To, out.Sends[i].Message) })
+}
+
+// The reads.
+
+//proof:loop (*pending.Reads).BeginRound 1
+func beginRoundLoop(rs *pending.Reads, done int) {
+	proof.Each(0, len(rs.Waiting), func(i int) {
+		round := atEntry(func() uint64 { return rs.Waiting[i].Round })
+		if i < done && round == 0 {
+			round = rs.Round
+		}
+		proof.Assert("reads without a round get the new one", rs.Waiting[i].Round == round)
+	})
+}
+
+//proof:loop (*pending.Reads).Serve 1
+func serveLoop(n *Node, rs *pending.Reads, waiting []pending.Read, out *machine.Output, done int) {
+	proof.Assert("the reads are filtered in place", len(waiting) <= done && proof.Same(waiting, rs.Waiting[:len(waiting)]))
+	isAppendedTo(func() []machine.Send { return out.Sends })
+	isAppendedTo(func() []machine.Reply { return out.Replies })
+	n.readsWait()
+	n.hasLed(out)
+	n.hasAnswered(out)
+}
+
+func (n *Node) hasAnswered(out *machine.Output) {
+	proof.Each(0, len(out.Replies), func(i int) {
+		if r, ok := out.Replies[i].Result.(ReadAt); ok {
+			proof.Assert("a quorum has confirmed a read", n.confirms(n.id, out.Replies[i].ID, r.Index))
+		}
+	})
+}
