@@ -151,6 +151,9 @@ func (f *specProveFlags) run(command *cobra.Command, config string) error {
 // report has the results so far.
 func (f *specProveFlags) prove(command *cobra.Command, config string, m *tla.Model) (r *proofReport, err error) {
 	r = &proofReport{Model: config, Solver: "the prover in Go", printed: map[string]smt.Status{}}
+	for _, module := range m.Spec.Modules {
+		r.theorems = r.theorems || !module.Standard && len(module.Theorems) > 0
+	}
 	begin, ctx, line := time.Now(), command.Context(), newStatusLine(command)
 	defer line.end()
 	f.Progress = func(done, total int) { line.show(fmt.Sprintf("%d of %d", done, total)) }

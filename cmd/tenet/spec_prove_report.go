@@ -25,6 +25,8 @@ type proofReport struct {
 
 	// printed has the outcomes that were reported during the proof, by name.
 	printed map[string]smt.Status
+	// theorems says that the spec has THEOREMs.
+	theorems bool
 }
 
 // write prints the report, and returns the exit code.
@@ -105,6 +107,9 @@ func (r *proofReport) writeBasis(w io.Writer) {
 		fmt.Fprintf(w, "Tested first on %d states of the model, in which every action was taken.\n", r.Tested)
 	} else {
 		fmt.Fprintln(w, "Not tested: some actions may be impossible.")
+	}
+	if r.theorems {
+		fmt.Fprintln(w, `The types are premises of each THEOREM, and C is one of A /\ Next => C'.`)
 	}
 	own := slices.DeleteFunc(slices.Clone(r.Overridden), func(name string) bool { return slices.Contains(r.Changed, name) })
 	writeIfAny(w, "The proof uses the module's own %s, and only the test uses the model's replacement.", own)

@@ -46,6 +46,7 @@ func TestSpecProve(t *testing.T) {
 		{all + " CONSTANT Size = 2", "", []string{"VARIABLES", "Size == 3 VARIABLES"}, 0, "both the module's own Size and the model's replacement"},
 		{all + " CONSTANT Size = {1}", "", []string{"VARIABLES", "Size == {1, 2} VARIABLES"}, 0, "the module's own Size, and only the test"},
 		{all, "", []string{"====", "THEOREM Empty == leaders = {}\n===="}, 0, "Not proved: THEOREM Empty (Election.tla:21)"},
+		{all, "", []string{"====", "THEOREM Next => OneVote'\n===="}, 0, "The types are premises of each THEOREM, and C"},
 		{all, "--no-test", []string{`leaders \cup {c}`, `leaders \cup {CHOOSE n \in leaders \cap {c} : TRUE}`}, 18, "no element may fit"},
 		{all, "--only Vote", nil, 0, "only a part was tried"},
 		{all, "-v", nil, 0, "outside the decidable fragment: Quorum -> Node (ASSUME.2 at Election.tla:4)"},

@@ -251,6 +251,17 @@ func TestWeaken(t *testing.T) {
 	}, all)
 }
 
+func TestExponentialDefinitions(t *testing.T) {
+	sample.Deep(t)
+	module := "---- MODULE M ----\nVARIABLE x\nD0 == x\n"
+	for i := range 40 {
+		module += fmt.Sprintf("D%d == D%d <=> D%[2]d\n", i+1, i)
+	}
+	m := load(t, module+"Inv == x \\in BOOLEAN /\\ D40\nInit == x = TRUE\nNext == x' = x\n====", "INIT Init NEXT Next INVARIANT Inv")
+	_, err := smt.Prove(t.Context(), m, smt.Options{NoTest: true})
+	require.ErrorContains(t, err, "the definitions expand to more than")
+}
+
 func TestProveErrors(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
 		{"TypeOK OneVote", "OneVote", "the variable votes has no type"},

@@ -40,6 +40,7 @@ type translator struct {
 	at     syntax.Expr      // the innermost expression, for errors
 	module *semantic.Module // where it stands
 	depth  int              // of that expression
+	seen   int              // expressions so far
 }
 
 // nextState is what follows the name of a variable or definition that is meant
@@ -82,12 +83,18 @@ func (t *translator) attempt(translate func()) (err error) {
 // truth translates a formula inside of an expression.
 func (t *translator) truth(e syntax.Expr, c scope) *term { return formula(t.expr(e, c)) }
 
-// maxDepth limits the nesting of expressions and definitions.
-const maxDepth = 2000
+// Limits of a translation, in which each use of a definition counts anew.
+const (
+	maxDepth       = 2000
+	maxExpressions = 2_000_000
+)
 
 func (t *translator) descend() {
 	if t.depth++; t.depth > maxDepth {
 		refuse("definitions are nested deeper than %d", maxDepth)
+	}
+	if t.seen++; t.seen > maxExpressions {
+		refuse("the definitions expand to more than %d expressions: nest fewer that use another one twice", maxExpressions)
 	}
 }
 
