@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/explore/walk"
 	"github.com/tenet-go/tenet/internal/proof/prooftest"
 	"github.com/tenet-go/tenet/paxos"
@@ -32,6 +33,17 @@ func TestTheoremsHoldInRuns(t *testing.T) {
 	system, options := proved(t, paxostest.Workload(3, 2, 3))
 	all.Simulate(t, system, options, walk.Options{Runs: 30, Events: 200, Timing: paxostest.Timing, AskEvery: paxostest.AskEvery})
 	all.Check(t)
+}
+
+func TestRunsRefuteOtherQuorums(t *testing.T) {
+	system, options := proved(t, paxostest.Config{Acceptors: 3, Proposers: 1, Clients: 1, Rounds: 1})
+	options.Constants["Phase1Quorums"] = "{Acceptors}"
+	monitor, err := prooftest.NewMonitor(options)
+	require.NoError(t, err)
+	system.Monitor = monitor
+	result, err := exhaustive.CheckMonitor(t.Context(), system, exhaustive.Options{})
+	require.NoError(t, err)
+	require.ErrorContains(t, result.Violation, "it is false that the set is a quorum of phase 1")
 }
 
 func proved(t *testing.T, c paxostest.Config) (*explore.System, prooftest.Options) {

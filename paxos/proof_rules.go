@@ -87,14 +87,14 @@ func grown(before, after disks) {
 //proof:trusted (quorum.System).Phase1 each set that it accepts intersects each that `Phase2` accepts
 func phase1Quorums(s quorum.System, votes quorum.Set) bool {
 	ok := s.Phase1(votes)
-	proof.Assert("", !ok || proof.Holds(`$1 \in Phase1Quorums`, among(s, votes)))
+	proof.Assert("the set is a quorum of phase 1", !ok || proof.Holds(`$1 \in Phase1Quorums`, among(s, votes)))
 	return ok
 }
 
 //proof:trusted (quorum.System).Phase2 it has no effects, and the sets that it accepts are the quorums of phase 2
 func phase2Quorums(s quorum.System, votes quorum.Set) bool {
 	ok := s.Phase2(votes)
-	proof.Assert("", !ok || proof.Holds(`$1 \in Phase2Quorums`, among(s, votes)))
+	proof.Assert("the set is a quorum of phase 2", !ok || proof.Holds(`$1 \in Phase2Quorums`, among(s, votes)))
 	return ok
 }
 

@@ -52,7 +52,7 @@ func expectations(t *testing.T, core string) (names []string, all map[string]exp
 			}
 		}
 		require.Greater(t, len(names), matched, "no patch of the core is left for: %s", line)
-		require.Len(t, e.fields, map[string]int{"fails": 3, "passes": 1, "outside": 1}[e.verdict], line)
+		require.Contains(t, map[string][]int{"fails": {3}, "passes": {1, 2}, "outside": {1}}[e.verdict], len(e.fields), line)
 	}
 	for _, patch := range patches {
 		require.Contains(t, all, strings.TrimSuffix(filepath.Base(patch), ".patch"), "add a line to expected.txt")
@@ -61,7 +61,7 @@ func expectations(t *testing.T, core string) (names []string, all map[string]exp
 }
 
 // patchesOf returns the patches of the proof, and the injected bugs that change a
-// file of the core.
+// file of the core, or of the packages that its steps call.
 func patchesOf(t *testing.T, dir string) []string {
 	t.Helper()
 	core := filepath.Base(dir)
@@ -69,7 +69,7 @@ func patchesOf(t *testing.T, dir string) []string {
 	require.NoError(t, err)
 	injected, err := filepath.Glob(filepath.Join(dir, core+"test", "testdata", "bugs", "*.patch"))
 	require.NoError(t, err)
-	inCore := regexp.MustCompile(`(?m)^\+\+\+ b/` + core + `/\w+\.go`)
+	inCore := regexp.MustCompile(`(?m)^\+\+\+ b/(` + core + `(/progress|/quorum)?|quorum|internal/pending)/\w+\.go`)
 	return append(own, slices.DeleteFunc(injected, func(name string) bool {
 		text, err := os.ReadFile(name)
 		require.NoError(t, err)
@@ -116,7 +116,7 @@ func inject(t *testing.T, core string, e expectation, cache *symbolic.Cache) {
 		return regexp.MustCompile(text)
 	}
 	o := symbolic.Options{Run: pattern(e.fields[0]), Limit: symbolic.DefaultLimit, Cache: cache}
-	if e.verdict == "fails" {
+	if len(e.fields) > 1 {
 		o.Case = pattern(e.fields[1])
 	}
 	report, err := load(t, symbolic.Source{Package: "./" + core, Overlay: overlay}).Prove(t.Context(), o)

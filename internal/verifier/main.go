@@ -171,8 +171,8 @@ func (c command) print(out io.Writer, name string, r *symbolic.Report) {
 	if len(r.Failures) > 0 {
 		return
 	}
-	fmt.Fprintf(out, "%s: proved %d theorems in %d cases: %d functions, %.0f paths, %d obligations, %d lines of proof\n",
-		name, r.Theorems, r.Cases, len(r.Functions()), r.Paths, r.Obligations, r.Lines())
+	fmt.Fprintf(out, "%s: proved %d theorems in %d cases: %d functions, %.0f paths, %d solver queries, %d lines of proof\n",
+		name, r.Theorems, r.Cases, len(r.Functions()), r.Paths, r.Queries, r.Lines())
 	if r.Cached > 0 {
 		fmt.Fprintf(out, "%d queries were taken from the cache: run again without -cache before you rely on this\n", r.Cached)
 	}
