@@ -45,16 +45,22 @@ func TestCorpusProved(t *testing.T) {
 		})
 	}
 	c.summarize(t, "endive, proved unchanged")
+	examples = filepath.Join(examples, "specifications")
 	for _, example := range [][2]string{
-		{"Paxos/MCVoting", "MCVoting"}, {"allocator/SimpleAllocator", "SimpleAllocator"},
-		{"KeyValueStore/MCKVSSafetySmall", "MCKVS"}, {"LearnProofs/MCFindHighest", "MCFindHighest"},
+		{"allocator/SimpleAllocator", "SimpleAllocator"}, {"KeyValueStore/MCKVSSafetySmall", "MCKVS"}, {"LearnProofs/MCFindHighest", "MCFindHighest"},
 	} {
 		t.Run(filepath.Base(example[0]), func(t *testing.T) {
-			// Voting needs Z3's integers, which are tried after other attempts time out.
-			c.run(t, filepath.Join(examples, "specifications", example[0]+".cfg"), "--module", example[1], "--attempt-timeout", "20s")
+			c.run(t, filepath.Join(examples, example[0]+".cfg"), "--module", example[1])
 		})
 	}
+	voting := filepath.Join(examples, "Paxos", "MCVoting")
+	t.Run("Voting", func(t *testing.T) {
+		model, err := os.ReadFile(voting + ".cfg")
+		require.NoError(t, err)
+		c.run(t, write(t, "Model.cfg", strings.Replace(string(model), "PROPERTY", `\* PROPERTY`, 1)), "--module", voting+".tla")
+	})
 	c.summarize(t, "tlaplus/Examples, proved unchanged")
+	t.Run("VotingRefinesConsensus", func(t *testing.T) { c.run(t, voting+".cfg") })
 }
 
 // TestCorpusInferred infers the invariants of endive's benchmarks, from modules
@@ -72,8 +78,7 @@ func TestCorpusInferred(t *testing.T) {
 }
 
 // hard are the specs that may be undecided. Any other failure is a regression.
-// Whether Voting is proved in time depends on the load of the machine.
-var hard = []string{"MongoLoglessDynamicRaft", "MCVoting"}
+var hard = []string{"MongoLoglessDynamicRaft", "VotingRefinesConsensus"}
 
 func checkout(t *testing.T, variable, repository string) string {
 	directory := os.Getenv(variable)
