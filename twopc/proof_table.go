@@ -55,13 +55,14 @@ func oneTransaction(s table[Transaction], t, u Txn) { onePlace(s, t, u) }
 //proof:lemma
 func oneBranch(s table[Branch], t, u Txn) { onePlace(s, t, u) }
 
-// changes is the contract of a change of the element of t, as seen by a search
-// for u. It states the precondition, and returns the postcondition.
-func changes[E element[E]](s *table[E], t, u Txn) (to func(e E, present bool)) {
+// changes is the contract of a change of one element, as seen by a search for
+// u. affected says whether that is the element of u. It states the
+// precondition, and returns the postcondition.
+func changes[E element[E]](s *table[E], u Txn, affected bool) (to func(e E, present bool)) { //nolint:unparam // compiled code ends at Modifies
 	proof.Assert("the table exists", s != nil)
 	sorted(*s)
 	proof.Modifies(s, *s)
-	then, before, affected := proof.Now(), *s, u == t
+	then, before := proof.Now(), *s
 	want, wanted := lookUp(before, u)
 	return func(e E, present bool) {
 		if affected {
@@ -77,42 +78,42 @@ func changes[E element[E]](s *table[E], t, u Txn) (to func(e E, present bool)) {
 
 //proof:contract (*table).put
 func putBranch(s *table[Branch], e Branch, u Txn) {
-	to := changes(s, e.Txn, u)
+	to := changes(s, u, u == e.Txn)
 	s.put(e)
 	to(e, true)
 }
 
 //proof:contract (*table).drop
 func dropBranch(s *table[Branch], t, u Txn) {
-	to := changes(s, t, u)
+	to := changes(s, u, u == t)
 	s.drop(t)
 	to(Branch{}, false)
 }
 
 //proof:contract (*table).put
 func putTransaction(s *table[Transaction], e Transaction, u Txn) {
-	to := changes(s, e.Txn, u)
+	to := changes(s, u, u == e.Txn)
 	s.put(e)
 	to(e, true)
 }
 
 //proof:contract (*table).drop
 func dropTransaction(s *table[Transaction], t, u Txn) {
-	to := changes(s, t, u)
+	to := changes(s, u, u == t)
 	s.drop(t)
 	to(Transaction{}, false)
 }
 
 //proof:contract (*table).put
 func putCommit(s *table[CommitRecord], e CommitRecord, u Txn) {
-	to := changes(s, e.Txn, u)
+	to := changes(s, u, u == e.Txn)
 	s.put(e)
 	to(e, true)
 }
 
 //proof:contract (*table).drop
 func dropCommit(s *table[CommitRecord], t, u Txn) {
-	to := changes(s, t, u)
+	to := changes(s, u, u == t)
 	s.drop(t)
 	to(CommitRecord{}, false)
 }
