@@ -43,7 +43,7 @@ func TestVerifyFailsIfACheckFails(t *testing.T) {
 
 		code, out, errs = tenet(t, "", "verify")
 		require.Equal(t, c.code, code, errs)
-		require.Regexp(t, `(?m)^toy +not run +- +- +- +- +not run +not run +`+regexp.QuoteMeta(c.cell)+` +not run$`, out)
+		require.Regexp(t, `(?m)^toy +not run +- +- +- +- +- +not run +not run +`+regexp.QuoteMeta(c.cell)+` +not run$`, out)
 		require.Contains(t, out, "not run: toy spec: the protocol has no such check\n")
 		require.Contains(t, out, "Result: "+c.headline)
 		require.Equal(t, c.outcome != evidence.Holds, strings.Contains(out, "a result\n      line 1\n      line 2\n"), "only failures are printed in full")
