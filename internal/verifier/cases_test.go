@@ -71,6 +71,19 @@ func TestSmallTheorems(t *testing.T) {
 	}
 }
 
+func TestNoFileIsSkipped(t *testing.T) {
+	for text, complaint := range map[string]string{
+		"//go:build !proof\n\npackage generated":                                                          "other.go is left out of the proof",
+		"// A comment.\n\n" + generatedStart + "\n//proof:theorem\nfunc f() {\nproof.Assert(``, false) }": "must begin with //go:build proof",
+	} {
+		dir := filepath.Join(root(t), generated)
+		_, err := symbolic.Load(t.Context(), symbolic.Source{Dir: root(t), Package: generated, Overlay: map[string][]byte{
+			filepath.Join(dir, "cases.go"): []byte("package generated"), filepath.Join(dir, "other.go"): []byte(text),
+		}})
+		require.ErrorContains(t, err, complaint)
+	}
+}
+
 func TestReportListsWhatIsNotProved(t *testing.T) {
 	program := loadText(t, generatedStart+`
 func positive(a int) { proof.Assert("proved elsewhere", a > 0) }

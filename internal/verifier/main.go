@@ -173,6 +173,9 @@ func (c command) print(out io.Writer, name string, r *symbolic.Report) {
 	}
 	fmt.Fprintf(out, "%s: proved %d theorems in %d cases: %d functions, %.0f paths, %d solver queries, %d lines of proof\n",
 		name, r.Theorems, r.Cases, len(r.Functions()), r.Paths, r.Queries, r.Lines())
+	if c.Run != nil || c.Case != nil {
+		fmt.Fprintln(out, "this is part of the proof: it takes the lemmas, contracts and cases that were left out for granted")
+	}
 	if r.Cached > 0 {
 		fmt.Fprintf(out, "%d queries were taken from the cache: run again without -cache before you rely on this\n", r.Cached)
 	}

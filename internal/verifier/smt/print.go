@@ -117,7 +117,7 @@ func (p *printer) sum(t *term.Term, coefficient func(*big.Int) *big.Int) string 
 
 // application declares the function, and asserts what is known of its results.
 func (p *printer) application(t *term.Term, args []string) string {
-	name := "|" + strings.NewReplacer("|", "/", "\\", "/").Replace(t.Func.Name) + "|"
+	name := "|" + strings.NewReplacer("%", "%25", "|", "%7C", "\\", "%5C").Replace(t.Func.Name) + "|"
 	if p.define(t.Func, name) {
 		p.send("(declare-fun %s (%s) %s)", name, strings.Repeat("Int ", len(args)), sort(t.Bool))
 	}

@@ -20,7 +20,8 @@ type wrapping struct {
 	outside   int // the length of the guard at the call
 	modifies  []area
 	result    value
-	// While the target of a contract is being proved, inside is set.
+	// While the target of a contract is being proved, inside is set. start is when
+	// the contract began, or its target began or returned.
 	inside bool
 	start  mark
 }
@@ -60,7 +61,7 @@ func (x *executor) wrapped(w *wrapping, args tuple) value {
 		before := x.rules
 		x.assuming, w.inside, w.start = false, true, x.mark()
 		w.result = x.execute(d.target, args, nil)
-		w.inside = false
+		w.inside, w.start = false, x.mark()
 		x.needPlain(x.plain(resultType(d.target.Signature), w.result))
 		if !x.dead() && !sameRules(before, x.rules) {
 			panic(refuse("a function with a contract applies a rule"))
@@ -95,50 +96,67 @@ func (x *executor) abstract(w *wrapping) value {
 }
 
 // separate refuses a pointer to a field, such as &n.log, if another argument can
-// reach the object around it. The proof of the contract does not cover that alias.
+// reach the object around it, or if the function can keep it. The proof of the
+// contract covers neither alias.
 func (x *executor) separate(w *wrapping, argument int) {
 	c, _ := w.args[argument].(choice)
+	if c == nil {
+		panic(refuse("a value with a pointer to a field is passed to a contract"))
+	}
+	params := w.directive.fn.Params
 	for _, o := range c {
 		inner, ok := o.kind.(*place)
 		if !ok {
 			panic(refuse("an interface with a pointer to a field is passed to a contract"))
 		}
-		for i, p := range w.directive.fn.Params {
-			if i != argument && x.overlaps(p.Type(), w.args[i], inner) {
+		_, isArray := spread(element(params[argument].Type()), inner)
+		for i, p := range params {
+			if i != argument && x.overlaps(p.Type(), w.args[i], inner, isArray) {
 				panic(refuse("two arguments of the contract %s overlap", w.directive.fn.Name()))
 			}
 		}
 	}
-	if c == nil {
-		panic(refuse("a value with a pointer to a field is passed to a contract"))
+	pointee := x.root(element(params[argument].Type()))
+	keeps := func(t types.Type) bool { return x.reaches(t, func(p *place) bool { return p == pointee }) }
+	if keeps(resultType(w.directive.target.Signature)) || slices.ContainsFunc(w.modifies, func(a area) bool { return keeps(a.leaf.typ) }) {
+		panic(refuse("the contract %s may keep a pointer to a field", w.directive.fn.Name()))
 	}
 }
 
 // overlaps reports whether v, of type t, may reach a place that is larger than
-// inner and contains it, or a part of inner.
-func (x *executor) overlaps(t types.Type, v value, inner *place) bool {
+// inner and contains it, or a part of inner. For an array, inner is the place of
+// its elements, which are parts too.
+func (x *executor) overlaps(t types.Type, v value, inner *place, isArray bool) bool {
 	touches := func(p *place) bool {
-		return p != inner && slices.ContainsFunc(p.leaves, func(leaf *place) bool { return slices.Contains(inner.leaves, leaf) })
+		return (p != inner || isArray) && slices.ContainsFunc(p.leaves, func(leaf *place) bool { return slices.Contains(inner.leaves, leaf) })
 	}
 	if c, ok := v.(choice); ok && slices.ContainsFunc(c, func(o option) bool { p, ok := o.kind.(*place); return ok && touches(p) }) {
 		return true
 	}
+	return x.reaches(t, touches)
+}
+
+// reaches reports whether a value of type t may lead to a wanted object. An
+// interface may lead to any.
+func (x *executor) reaches(t types.Type, wanted func(*place) bool) bool {
 	seen := map[*place]bool{}
-	var reaches func(t types.Type) bool
-	reaches = func(t types.Type) bool {
+	var visit func(t types.Type) bool
+	visit = func(t types.Type) bool {
 		switch t.Underlying().(type) {
+		case *types.Interface:
+			return true
 		case *types.Pointer, *types.Slice:
 			p := x.root(element(t))
 			if seen[p] {
 				return false
 			}
 			seen[p] = true
-			return touches(p) || reaches(p.typ)
+			return wanted(p) || visit(p.typ)
 		}
 		all, _, _ := parts(t)
-		return slices.ContainsFunc(all, reaches)
+		return slices.ContainsFunc(all, visit)
 	}
-	return reaches(t)
+	return visit(t)
 }
 
 // modifies implements proof.Modifies.
@@ -174,11 +192,15 @@ func modifies(x *executor, c invocation) value {
 // checkFrame demands that the contract that is being proved allows a write.
 func (x *executor) checkFrame(a area, plain bool) {
 	w := x.proving
-	if w == nil || !w.inside || w.start.since(a.ref) == term.True {
+	if w == nil || w.start.since(a.ref) == term.True || !w.inside && isPrivate(a.ref) {
+		return
+	}
+	allowed := term.Or(term.Not(a.when), w.start.since(a.ref), term.Le(a.to, a.from))
+	if !w.inside { // a use would have this effect, which the real call has not
+		x.demand("the contract itself leaves "+a.leaf.name+" unchanged", allowed)
 		return
 	}
 	x.needPlain(plain)
-	allowed := term.Or(term.Not(a.when), w.start.since(a.ref), term.Le(a.to, a.from))
 	for _, m := range w.modifies {
 		if m.leaf == a.leaf {
 			allowed = term.Or(allowed, term.And(m.when, term.Eq(a.ref, m.ref), term.Le(m.from, a.from), term.Le(a.to, m.to)))

@@ -25,7 +25,7 @@ type directive struct {
 func (p *Program) readDirectives(pkg *packages.Package, file *ast.File) (err error) {
 	owners := map[*ast.CommentGroup]*ssa.Function{}
 	for _, decl := range file.Decls {
-		if decl, ok := decl.(*ast.FuncDecl); ok {
+		if decl, ok := decl.(*ast.FuncDecl); ok && decl.Doc != nil {
 			owners[decl.Doc] = p.ssa.FuncValue(pkg.TypesInfo.Defs[decl.Name].(*types.Func))
 		}
 	}
@@ -34,6 +34,9 @@ func (p *Program) readDirectives(pkg *packages.Package, file *ast.File) (err err
 			text, ok := strings.CutPrefix(comment.Text, "//proof:")
 			if !ok {
 				continue
+			}
+			if p.proofFiles[p.ssa.Fset.File(file.Pos()).Name()] == nil {
+				return fmt.Errorf("%s: a file with directives must begin with %s", p.position(comment.Pos()), proofConstraint)
 			}
 			d, wrong := p.newDirective(owners[group], strings.Fields(text))
 			if wrong != nil {

@@ -119,10 +119,16 @@ func (l *loop) counter() (*ssa.Phi, ssa.Value) {
 			if !l.blocks[l.header.Preds[i]] {
 				continue
 			}
-			// The builder's own comparison comes before any of the program.
-			instrs := next.(*ssa.BinOp).Block().Instrs
-			test := instrs[slices.Index(instrs, ssa.Instruction(next.(*ssa.BinOp)))+1].(*ssa.BinOp)
-			return phi, test.Y
+			// The builder's own comparison comes right after its increment. For a variable
+			// of the program that has the counter's name, a DebugRef does.
+			step, ok := next.(*ssa.BinOp)
+			if !ok {
+				break
+			}
+			instrs := step.Block().Instrs
+			if test, ok := instrs[slices.Index(instrs, ssa.Instruction(step))+1].(*ssa.BinOp); ok {
+				return phi, test.Y
+			}
 		}
 	}
 	return nil, nil

@@ -100,7 +100,9 @@ func (x *executor) forgetChange(c change, before memory) {
 	}, func(ref, index *term.Term) value {
 		at := s
 		if at.args = append(slices.Clip(s.args), index); c.ref == anywhere() {
-			at.args = append(at.args, ref)
+			// This also covers blocks that are reserved later, and those may refer to
+			// later objects.
+			at.args, at.blockwise = append([]*term.Term{ref}, at.args...), true
 		}
 		return x.unknown(c.leaf.typ, at)
 	})

@@ -4,6 +4,7 @@ import (
 	"go/types"
 	"math/big"
 	"math/bits"
+	"slices"
 
 	"github.com/tenet-go/tenet/internal/verifier/term"
 )
@@ -34,7 +35,7 @@ func init() {
 		"sort.Search": func(x *executor, c invocation) value {
 			return x.bisect(c.number(0), func(i *term.Term) *term.Term { return x.test(c, 1, i) })
 		},
-		"slices.DeleteFunc": func(x *executor, c invocation) value { return x.without(c, x.satisfying(c)) },
+		"slices.DeleteFunc": func(x *executor, c invocation) value { return x.without(c, x.deleted(c)) },
 		"slices.Compact": func(x *executor, c invocation) value {
 			return x.without(c, func(i *term.Term) *term.Term {
 				return term.And(term.Lt(term.Int(0), i), x.equal(element(c.typ(0)), x.item(c, 0, i), x.item(c, 0, term.Sub(i, term.Int(1)))))
@@ -75,6 +76,23 @@ func (x *executor) equalTo(c invocation) func(i *term.Term) *term.Term {
 
 func (x *executor) satisfying(c invocation) func(i *term.Term) *term.Term {
 	return func(i *term.Term) *term.Term { return x.test(c, 1, x.item(c, 0, i)) }
+}
+
+// deleted is satisfying for DeleteFunc, which moves elements between the calls of
+// its function. So that function sees unknown ones if it reads the slice.
+func (x *executor) deleted(c invocation) func(i *term.Term) *term.Term {
+	return func(i *term.Term) *term.Term {
+		s, item := c.slice(0), x.item(c, 0, i)
+		for _, leaf := range x.root(element(c.typ(0))).leaves {
+			moved := x.fresh("moved")
+			x.overlay(leaf, area{leaf, s.ref, s.offset, term.Add(s.offset, s.len), term.True}.has, func(_, index *term.Term) value {
+				at := moved
+				at.args = append(slices.Clip(moved.args), index)
+				return x.unknown(leaf.typ, at)
+			})
+		}
+		return x.test(c, 1, item)
+	}
 }
 
 func equalSlices(x *executor, c invocation) value {

@@ -210,6 +210,9 @@ func (x *executor) lookup(name string, t types.Type) value {
 		default:
 			return f.values[v]
 		}
+		if f.fn.lemma {
+			break // it was proved without its callers
+		}
 	}
 	return nil
 }

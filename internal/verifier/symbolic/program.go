@@ -68,13 +68,43 @@ func Load(ctx context.Context, s Source) (*Program, error) {
 	}
 	for _, pkg := range all {
 		for _, file := range pkg.Syntax {
-			if len(file.Comments) > 0 && file.Comments[0].List[0].Text == "//go:build proof" {
+			if len(file.Comments) > 0 && file.Comments[0].List[0].Text == proofConstraint {
 				p.proofFiles[p.ssa.Fset.File(file.Pos()).Name()] = file
-				err = errors.Join(err, p.readDirectives(pkg, file))
 			}
+			err = errors.Join(err, p.readDirectives(pkg, file))
+		}
+		if !s.Plain {
+			err = errors.Join(err, s.checkExcluded(pkg))
 		}
 	}
 	return p, errors.Join(err, p.readRules())
+}
+
+// proofConstraint is the first comment of each file of a proof.
+const proofConstraint = "//go:build proof"
+
+var mentionsProof = regexp.MustCompile(`(?m)^//go:build .*\bproof\b`)
+
+// checkExcluded refuses a file that the tag "proof" may replace with another: users
+// would run code that was not proved.
+func (s Source) checkExcluded(pkg *packages.Package) error {
+	for _, name := range pkg.IgnoredFiles {
+		text, err := s.read(name)
+		if err != nil {
+			return err
+		}
+		if !strings.HasSuffix(name, "_test.go") && mentionsProof.Match(text) {
+			return fmt.Errorf("%s is left out of the proof: remove the tag proof from its build constraint", name)
+		}
+	}
+	return nil
+}
+
+func (s Source) read(name string) ([]byte, error) {
+	if text, patched := s.Overlay[name]; patched {
+		return text, nil
+	}
+	return os.ReadFile(name)
 }
 
 // loadPackages returns the source of the package and of what it imports, except
@@ -119,16 +149,18 @@ func loadPackages(ctx context.Context, s Source) (all []*packages.Package, root 
 // noteAssignments finds the package variables that a function may change: those of
 // which it uses the address for anything but to read.
 func (p *Program) noteAssignments(fn *ssa.Function) {
-	if fn.Synthetic != "" && fn.Name() == "init" {
-		return
-	}
+	initializer := fn.Synthetic != "" && fn.Name() == "init"
 	for _, b := range fn.Blocks {
 		for _, instr := range b.Instrs {
 			switch instr.(type) {
 			case *ssa.FieldAddr, *ssa.IndexAddr, *ssa.UnOp, *ssa.DebugRef:
 				continue
 			}
-			for _, operand := range instr.Operands(nil) {
+			operands := instr.Operands(nil)
+			if store, ok := instr.(*ssa.Store); ok && initializer {
+				operands = []*ssa.Value{&store.Val} // initialValue executes the store itself
+			}
+			for _, operand := range operands {
 				if g, ok := base(*operand).(*ssa.Global); ok && !passedToReader(instr, *operand) {
 					p.assigned[g] = true
 				}
@@ -198,10 +230,7 @@ func (p *Program) position(pos token.Pos) string {
 // line returns the source text at a position.
 func (p *Program) line(pos token.Pos) string {
 	at := p.ssa.Fset.Position(pos)
-	text, patched := p.source.Overlay[at.Filename]
-	if !patched {
-		text, _ = os.ReadFile(at.Filename) // only for messages
-	}
+	text, _ := p.source.read(at.Filename) // only for messages
 	if lines := strings.Split(string(text), "\n"); at.Line > 0 && at.Line <= len(lines) {
 		return strings.TrimSpace(lines[at.Line-1])
 	}

@@ -169,7 +169,7 @@ func (x *executor) theorem(d *directive) (args tuple) {
 		args = append(args, x.unknown(p.Type(), x.fresh(p.Name())))
 	}
 	if d.kind == "contract" {
-		x.proving, x.assuming = &wrapping{directive: d, args: args}, true
+		x.proving, x.assuming = &wrapping{directive: d, args: args, start: x.mark()}, true
 	}
 	x.attempt(func() value {
 		x.beginRules()

@@ -213,6 +213,8 @@ type source struct {
 	// args[0] bounds the references among them; otherwise limit does.
 	funcs map[string]*term.Func
 	limit *big.Int
+	// blockwise lets args[0] raise the limit.
+	blockwise bool
 }
 
 func (s source) symbol(path string, f term.Func) *term.Term {
@@ -227,13 +229,13 @@ func (s source) symbol(path string, f term.Func) *term.Term {
 }
 
 func (s source) reference(path string) *term.Term {
-	return s.symbol(path+".ref", term.Func{Range: term.Range{Lo: big.NewInt(1), Hi: s.limit}, Blockwise: s.funcs == nil})
+	return s.symbol(path+".ref", term.Func{Range: term.Range{Lo: big.NewInt(1), Hi: s.limit}, Blockwise: s.funcs == nil || s.blockwise})
 }
 
 // fresh returns a source of new symbols. In a quantifier they depend on the bound
 // variables.
 func (x *executor) fresh(name string) source {
-	return source{name, term.Scope(), map[string]*term.Func{}, new(big.Int).Sub(x.next, big.NewInt(1))}
+	return source{name: name, args: term.Scope(), funcs: map[string]*term.Func{}, limit: new(big.Int).Sub(x.next, big.NewInt(1))}
 }
 
 // maxLength bounds slices and strings. It is more than any machine can address.

@@ -57,7 +57,8 @@ type Func struct {
 	Serial int
 	Bool   bool
 	Range  Range
-	// Blockwise says that a result is at most the BlockEnd of the first argument.
+	// Blockwise says that a result is at most the BlockEnd of the first argument, or
+	// Range.Hi if that is higher.
 	Blockwise bool
 	// Skolem says that the function names the witness of a quantifier.
 	Skolem bool
@@ -111,7 +112,11 @@ func Declare(f Func) *Func {
 // Apply returns f(args...).
 func (f *Func) Apply(args ...*Term) *Term {
 	t := Term{Op: OpApply, Func: f, Args: args, Bool: f.Bool, Range: f.Range, Newest: f.Serial}
-	if f.Blockwise && args[0].Range.Hi != nil {
+	switch {
+	case !f.Blockwise:
+	case args[0].Range.Hi == nil:
+		t.Range.Hi = nil
+	case f.Range.Hi == nil || f.Range.Hi.Cmp(args[0].Range.Hi) < 0:
 		t.Range.Hi = BlockEnd(args[0].Range.Hi)
 	}
 	return intern(t)

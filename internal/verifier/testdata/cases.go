@@ -298,3 +298,169 @@ func otherSteps(a int) {
 	proof.AnyStep().Take()
 	proof.Assert("stable", proof.Holds(`promised[$1] = 0`, a))
 }
+
+type cell struct{ value int }
+
+type holder struct{ cell cell }
+
+func itself(c *cell) *cell { return c }
+
+//proof:contract itself
+func returnsItself(c *cell) { proof.Assert("the same", itself(c) == c) }
+
+// fails: contract returnsItself: the verifier cannot execute this: the contract returnsItself may keep a pointer
+//
+//proof:theorem
+func contractReturnsField(h *holder) {
+	if h != nil {
+		itself(&h.cell).value = 1
+		proof.Assert("two", h.cell.value == 2)
+	}
+}
+
+func setBoth(a *[1]int, p *int) { a[0], *p = 1, 2 }
+
+//proof:contract setBoth
+func setsBoth(a *[1]int, p *int) {
+	proof.Assert("not nil", a != nil && p != nil)
+	proof.Modifies(a, p)
+	setBoth(a, p)
+	proof.Assert("both are set", a[0] == 1 && *p == 2)
+}
+
+// fails: contract setsBoth: the verifier cannot execute this: two arguments of the contract setsBoth overlap
+//
+//proof:theorem
+func contractGetsArrayAndElement(alias bool) {
+	if a := new([1]int); alias {
+		setBoth(a, &a[0])
+		proof.Assert("one", a[0] == 1)
+	}
+}
+
+func setInside(c *cell, around any) {
+	c.value = 1
+	if h, ok := around.(*holder); ok && h != nil {
+		h.cell.value = 2
+	}
+}
+
+//proof:contract setInside
+func setsInside(c *cell, around any) {
+	proof.Assert("not nil", c != nil)
+	proof.Modifies(c)
+	if h, ok := around.(*holder); ok && h != nil {
+		proof.Modifies(h)
+	}
+	setInside(c, around)
+	proof.Assert("set", c.value == 1)
+}
+
+// fails: contract setsInside: the verifier cannot execute this: two arguments of the contract setsInside overlap
+//
+//proof:theorem
+func contractGetsObjectInInterface(h *holder) {
+	if h != nil {
+		setInside(&h.cell, h)
+		proof.Assert("one", h.cell.value == 1)
+	}
+}
+
+func idle(*int) {}
+
+// fails: the contract itself leaves int
+//
+//proof:contract idle
+func writesItself(p *int) {
+	proof.Assert("not nil", p != nil)
+	idle(p)
+	*p = 1
+}
+
+func spin(n int) {
+	for range n {
+	}
+}
+
+//proof:loop spin 1
+func onlyForCallers(secret int) { proof.Assert("never proved", secret == 0) }
+
+//proof:lemma
+func spins(n int) { spin(n) }
+
+// fails: zero (refuted)
+//
+//proof:theorem
+func lemmaHasNoInvariantsOfCallers(secret int) {
+	spins(20)
+	proof.Assert("zero", secret == 0)
+}
+
+type link struct{ next *int }
+
+func linksTo(p *int) []link { return []link{{p}} }
+
+//proof:contract linksTo
+func linksInNewMemory(p *int) {
+	s := linksTo(p)
+	proof.Assert("linked", len(s) == 1 && s[0].next == p)
+}
+
+// fails: unreachable (refuted)
+//
+//proof:theorem
+func loopForgetsNoLaterObjects(s []*link, reached bool) {
+	for _, l := range s {
+		if l != nil {
+			l.next = nil
+		}
+	}
+	if reached {
+		linksTo(new(int))
+		proof.Assert("unreachable", false)
+	}
+}
+
+var (
+	incremented int
+	_           = increment(&incremented)
+)
+
+func increment(p *int) int { *p++; return 0 }
+
+// fails: the verifier cannot execute this: the package variable incremented
+//
+//proof:theorem
+func changedByInitializer() { proof.Assert("zero", incremented == 0) }
+
+// The compiled call leaves 2 and 1: it compares the last element with 2.
+//
+// fails: no 1 is left (
+//
+//proof:theorem
+func deletionReadsItsSlice() {
+	s := []int{1, 2, 1}
+	left := slices.DeleteFunc(s, func(n int) bool { return n == s[0] })
+	proof.Assert("no 1 is left", len(left) < 2 || left[1] != 1)
+}
+
+//proof:theorem
+func deletionReadsAnotherSlice(s []int) {
+	proof.Assume("not empty", len(s) > 0)
+	left := slices.DeleteFunc(slices.Clone(s), func(n int) bool { return n == s[0] })
+	proof.Assert("the first is gone", len(left) == 0 || left[0] != s[0])
+}
+
+// fails: equal (
+//
+//proof:theorem
+func operatorsHaveTheirOwnNames(a, b uint64) { proof.Assert("equal", b == 0 || a|b == a/b) }
+
+// fails: the index is in range
+//
+//proof:theorem
+func namedLikeACounter(s [3]int) {
+	for rangeindex := 0; rangeindex < 9; rangeindex++ {
+		_ = s[rangeindex]
+	}
+}
