@@ -150,10 +150,13 @@ func proposerSteps(rounds disks, n *proposerNode, waiting machine.Send, in machi
 	proof.Assume("a proposer's round and its count of failed ballots are below 2^63", n.round < maxCount && n.failed < maxCount)
 	received, _ := offer(in, out, &n.journal, n.synced).(machine.Receive)
 	proof.Given(func() { sent(rounds, received.From, received.Message) })
-	before := n.Proposer
+	before, acceptors, members := n.Proposer, n.protocol.acceptors, n.protocol.acceptors.Members()
 	n.Step(in, out)
 	n.note(&before.journal, &n.journal, out, ProposerStorage{n.round})
-	proof.Assert("the proposer keeps its ID and Protocol", n.id == before.id && n.protocol == before.protocol)
+	proof.Assert("the proposer keeps its ID and Protocol", n.id == before.id && n.protocol == before.protocol && n.protocol.acceptors.Same(acceptors))
+	proof.Separately(func() {
+		proof.Each(0, len(members), func(i int) { proof.Assert("the acceptors stay the same", acceptors.Listed()[i] == members[i]) })
+	})
 	if proof.Split(before.phase == Preparing && n.phase == Accepting) {
 		before.hasQuorum(received.From, received.Message.(Promise))
 		proof.Rule(`Phase2a(Number($1), $2)`, n.Ballot(), proof.Name(n.vote.Value))

@@ -82,17 +82,19 @@ func grown(before, after disks) {
 }
 
 // The quorums of the rules are by definition the sets that the quorum.System
-// accepts.
+// of the Config accepts. proposerSteps calls it acceptors.
 
 //proof:trusted (quorum.System).Phase1 each set that it accepts intersects each that `Phase2` accepts
-func phase1Quorums(s quorum.System, votes quorum.Set) bool {
+func phase1Quorums(s quorum.System, votes quorum.Set, acceptors quorum.System) bool {
+	proof.Assert("the quorums are those of the Config", s.Same(acceptors))
 	ok := s.Phase1(votes)
 	proof.Assert("the set is a quorum of phase 1", !ok || proof.Holds(`$1 \in Phase1Quorums`, among(s, votes)))
 	return ok
 }
 
 //proof:trusted (quorum.System).Phase2 it has no effects, and the sets that it accepts are the quorums of phase 2
-func phase2Quorums(s quorum.System, votes quorum.Set) bool {
+func phase2Quorums(s quorum.System, votes quorum.Set, acceptors quorum.System) bool {
+	proof.Assert("the quorums are those of the Config", s.Same(acceptors))
 	ok := s.Phase2(votes)
 	proof.Assert("the set is a quorum of phase 2", !ok || proof.Holds(`$1 \in Phase2Quorums`, among(s, votes)))
 	return ok

@@ -93,8 +93,8 @@ func (c *provedCluster) Finish(s *explore.Step) {
 	// Only the verifier calls trusted contracts.
 	if n := c.proposers[s.Event.Node]; n != nil {
 		for _, a := range c.protocol.acceptors.Members() {
-			phase1Quorums(c.protocol.acceptors, c.protocol.acceptors.Add(n.answers, a))
-			phase2Quorums(c.protocol.acceptors, c.protocol.acceptors.Add(n.answers, a))
+			phase1Quorums(c.protocol.acceptors, c.protocol.acceptors.Add(n.answers, a), c.protocol.acceptors)
+			phase2Quorums(c.protocol.acceptors, c.protocol.acceptors.Add(n.answers, a), c.protocol.acceptors)
 		}
 	}
 }

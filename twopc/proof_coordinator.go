@@ -128,7 +128,11 @@ func (n *coordinatorNode) emits(out *machine.Output) {
 		n.wrote(out.Seq, out.Records[0])
 	}
 	proof.Each(0, len(out.Sends), func(i int) { n.holdsSend(out.Sends[i]) })
-	proof.Each(0, len(out.Replies), func(i int) { n.holdsReply(out.Replies[i]) })
+	proof.Each(0, len(out.Replies), func(i int) {
+		_, isID := out.Replies[i].Result.(Began)
+		proof.Assert("only the rule Begin hands out an ID", !isID || i == 0 && out.Action == ActionBegin)
+		n.holdsReply(out.Replies[i])
+	})
 }
 
 // holds is all that the theorems preserve.
