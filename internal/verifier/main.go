@@ -74,6 +74,12 @@ func parse(args []string, stderr io.Writer) (c command, err error) {
 		err = errors.New("-limit and -failures must be 1 or more")
 		fmt.Fprintln(stderr, "verifier:", err)
 	}
+	for _, name := range flags.Args() {
+		if err == nil && !strings.HasPrefix(name, "./") {
+			err = fmt.Errorf("%s: expected a package such as ./paxos, after all flags", name)
+			fmt.Fprintln(stderr, "verifier:", err)
+		}
+	}
 	if c.packages = flags.Args(); len(c.packages) == 0 {
 		for _, core := range proof.Proved {
 			c.packages = append(c.packages, "./"+core)
@@ -89,6 +95,9 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	}
 	ok, err := c.run(ctx, stdout)
 	switch {
+	case err != nil && ctx.Err() != nil:
+		fmt.Fprintln(stderr, "verifier: interrupted; the proof is incomplete")
+		return badInput
 	case err != nil:
 		fmt.Fprintln(stderr, "verifier:", err)
 		return badInput

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"flag"
 	"os"
 	"path/filepath"
@@ -49,10 +50,21 @@ func TestBadInput(t *testing.T) {
 		{"-run misspelled ./paxos", "./paxos has no such theorem"},
 		{"-run acceptorStarts -case misspelled ./paxos", "./paxos has no such case"},
 		{"./missing", "missing"},
+		{"paxos", "expected a package such as ./paxos"},
+		{"./paxos -run acceptorStarts", "after all flags"},
 		{"./machine/...", "matches 2 packages"},
 	} {
 		var out, complaint bytes.Buffer
 		require.Equal(t, badInput, run(t.Context(), strings.Fields(test.args), &out, &complaint), test.args)
 		require.Contains(t, complaint.String(), test.complaint)
 	}
+}
+
+func TestInterrupt(t *testing.T) {
+	root(t)
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	var out, complaint bytes.Buffer
+	require.Equal(t, badInput, run(ctx, []string{"./paxos"}, &out, &complaint))
+	require.Equal(t, "verifier: interrupted; the proof is incomplete\n", complaint.String())
 }
