@@ -153,7 +153,7 @@ func proposerSteps(rounds disks, n *proposerNode, waiting machine.Send, in machi
 	before, acceptors, members := n.Proposer, n.protocol.acceptors, n.protocol.acceptors.Members()
 	n.Step(in, out)
 	n.note(&before.journal, &n.journal, out, ProposerStorage{n.round})
-	proof.Assert("the proposer keeps its ID and Protocol", n.id == before.id && n.protocol == before.protocol && n.protocol.acceptors.Same(acceptors))
+	proof.Assert("the proposer keeps its ID and Protocol", n.id == before.id && n.protocol == before.protocol && isCopy(n.protocol.acceptors, acceptors))
 	proof.Separately(func() {
 		proof.Each(0, len(members), func(i int) { proof.Assert("the acceptors stay the same", acceptors.Listed()[i] == members[i]) })
 	})

@@ -86,7 +86,7 @@ func grown(before, after disks) {
 
 //proof:trusted (quorum.System).Phase1 each set that it accepts intersects each that `Phase2` accepts
 func phase1Quorums(s quorum.System, votes quorum.Set, acceptors quorum.System) bool {
-	proof.Assert("the quorums are those of the Config", s.Same(acceptors))
+	proof.Assert("the quorums are those of the Config", isCopy(s, acceptors))
 	ok := s.Phase1(votes)
 	proof.Assert("the set is a quorum of phase 1", !ok || proof.Holds(`$1 \in Phase1Quorums`, among(s, votes)))
 	return ok
@@ -94,10 +94,14 @@ func phase1Quorums(s quorum.System, votes quorum.Set, acceptors quorum.System) b
 
 //proof:trusted (quorum.System).Phase2 it has no effects, and the sets that it accepts are the quorums of phase 2
 func phase2Quorums(s quorum.System, votes quorum.Set, acceptors quorum.System) bool {
-	proof.Assert("the quorums are those of the Config", s.Same(acceptors))
+	proof.Assert("the quorums are those of the Config", isCopy(s, acceptors))
 	ok := s.Phase2(votes)
 	proof.Assert("the set is a quorum of phase 2", !ok || proof.Holds(`$1 \in Phase2Quorums`, among(s, votes)))
 	return ok
+}
+
+func isCopy(s, t quorum.System) bool {
+	return proof.Same(s.Listed(), t.Listed()) && proof.Same(s.Rules(), t.Rules())
 }
 
 // among returns the nodes that the bits of a set stand for.
