@@ -104,6 +104,9 @@ func uninterpreted(op token.Token, t types.Type, a, b *term.Term, axiom func(*te
 func (x *executor) divide(op token.Token, t types.Type, a, b *term.Term) *term.Term {
 	x.safe("the divisor is not 0", term.Not(term.Eq(b, term.Int(0))))
 	if !b.Constant() || b.Num.Sign() == 0 {
+		if op == token.QUO && !is(t, types.IsUnsigned) { // a / -1 is -a
+			x.fit(t, term.Ite(term.Eq(b, term.Int(-1)), term.Sub(term.Int(0), a), term.Int(0)))
+		}
 		return uninterpreted(op, t, a, b, nil)
 	}
 	k, minus := new(big.Int).Abs(b.Num), func(n *term.Term) *term.Term { return term.Sub(term.Int(0), n) }

@@ -21,6 +21,16 @@ func overflow(a uint64) uint64 { return a + 1 }
 //proof:theorem
 func noOverflow(a uint64) uint64 { return min(a, 1<<62) + 1 }
 
+// fails: the result fits int (refuted)
+//
+//proof:theorem
+func quotientOverflows(a, b int) int {
+	if b == 0 {
+		return 0
+	}
+	return a / b
+}
+
 // fails: the result fits uint32 (refuted)
 //
 //proof:theorem
