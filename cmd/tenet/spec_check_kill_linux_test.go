@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -37,16 +38,17 @@ func signaled(t *testing.T, args []string, text string, delay time.Duration, sig
 	errs, err := p.StderrPipe()
 	require.NoError(t, err)
 	require.NoError(t, p.Start())
-	send := func() { _ = p.Process.Signal(signal) } // it may have ended
-	armed := text == ""
-	if armed {
-		defer time.AfterFunc(delay, send).Stop()
+	arm := sync.OnceFunc(func() {
+		timer := time.AfterFunc(delay, func() { _ = p.Process.Signal(signal) }) // it may have ended
+		t.Cleanup(func() { timer.Stop() })
+	})
+	if text == "" {
+		arm()
 	}
 	for lines := bufio.NewScanner(errs); lines.Scan(); {
 		require.NotContains(t, lines.Text(), "tenet:")
-		if !armed && strings.Contains(lines.Text(), text) {
-			armed = true
-			defer time.AfterFunc(delay, send).Stop()
+		if strings.Contains(lines.Text(), text) {
+			arm()
 		}
 	}
 	_ = p.Wait() // the exit code tells

@@ -17,9 +17,9 @@ func (f *storageFlags) limitMemory(liveness bool) (states int64, restore func())
 	available := min(sysmem.Limit(), before, math.MaxInt) // a 32-bit process cannot address more
 	p := &pacer{liveness: liveness, wanted: before, most: before}
 	switch states = f.bytes; {
-	case f.memory == "":
+	case states == 0:
 		states, p.wanted, p.most = available/2, available/4*3, available/8*7
-	case states > 0 && states < math.MaxInt64/2:
+	case states < math.MaxInt64/2:
 		p.wanted = states + states/4 // the additional memory is for evaluation
 		p.most = max(p.wanted, available/8*7)
 	}

@@ -33,8 +33,8 @@ const defaultMetadir = "states"
 
 func (f *storageFlags) registerStorage(command *cobra.Command) {
 	flags := command.Flags()
-	flags.StringVar(&f.memory, "memory", "",
-		"spill states to disk above this `size`, such as 8GiB (default: half of the memory; 0: never); for TLC, the Java heap")
+	flags.StringVar(&f.memory, "memory", "0",
+		"spill states to disk above this `size`, such as 8GiB (0: half of the machine's memory); for TLC, the Java heap")
 	flags.StringVar(&f.checkpoint, "checkpoint", "",
 		"write a checkpoint at this `interval`, such as 30m, and on an interrupt; a plain number is minutes (0: never)")
 	flags.StringVar(&f.recover, "recover", "", "resume from the checkpoint in this `directory`")
@@ -43,7 +43,7 @@ func (f *storageFlags) registerStorage(command *cobra.Command) {
 }
 
 func (f *storageFlags) validateStorage() (err error) {
-	if f.bytes, err = parseBytes(cmp.Or(f.memory, "0")); err != nil {
+	if f.bytes, err = parseBytes(f.memory); err != nil {
 		return fmt.Errorf("--memory %q: expected a size such as 500MB or 8GiB", f.memory)
 	}
 	interval := cmp.Or(f.checkpoint, "0")
