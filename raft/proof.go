@@ -181,7 +181,7 @@ func syncs(id machine.NodeID, s *Storage, r machine.Record, next image, others n
 	proof.Given(func() {
 		s.invariant(id)
 		requestsAreCurrent(id)
-		next.follows(id, s.image(), r)
+		s.image().leadsTo(id, next, r)
 		others.apart(&s.log)
 		others.lends(&s.log, entriesOf(r))
 	})

@@ -38,9 +38,9 @@ func (v image) isOnDisk(id machine.NodeID) {
 		proof.Holds(`\A <<c, t, i, u>> \in requests : c = $1 /\ t = $2 => c = $3 /\ c # 0`, id, v.term, v.votedFor))
 }
 
-// follows says that record r takes a disk from image v to next, by steps of the
+// leadsTo says that record r takes a disk from image v to next, by steps of the
 // rules. It stays true until the node crashes.
-func (next image) follows(id machine.NodeID, v image, r machine.Record) {
+func (v image) leadsTo(id machine.NodeID, next image, r machine.Record) {
 	proof.Assert("a leader has created the image's last entry", v.end.covers(v.end))
 	switch r := r.(type) {
 	case HardState:
@@ -102,7 +102,7 @@ func (v image) advances(id machine.NodeID, next image, r machine.Record) {
 	proof.Given(func() {
 		v.isOnDisk(id)
 		requestsAreCurrent(id)
-		next.follows(id, v, r)
+		v.leadsTo(id, next, r)
 	})
 	proof.Use("TypeOK", "DisksAreInherited")
 	switch r := r.(type) {
@@ -169,12 +169,12 @@ func (n *Node) writes(was *past, out *machine.Output) {
 	case 2:
 		between := v
 		between.term, between.votedFor = now.term, now.votedFor
-		between.follows(n.id, v, out.Records[0])
+		v.leadsTo(n.id, between, out.Records[0])
 		v = between
 	default:
 		proof.Assert("a step writes at most two records", false)
 	}
-	now.follows(n.id, v, lastRecord(out))
+	v.leadsTo(n.id, now, lastRecord(out))
 	b := n.batches[len(n.batches)-1]
 	if b.voted {
 		proof.Assert("a batch counts as a vote only if it has the vote", b.term == now.term && now.campaigns(n.id, lastRecord(out)))

@@ -242,6 +242,7 @@ func replicateLoop(n *Node, f *progress.Follower) {
 func freeLoop(w *progress.Inflight) { proof.Assert("answered messages were sent", w.InBounds()) }
 
 //proof:contract (*Node).sendAppend
+//nolint:unparam // it takes proof.Modifies for a panic
 func sendAppendContract(n *Node, f *progress.Follower, prev Index, entries []Entry, out *machine.Output) {
 	n.beginsSending(out)
 	proof.Assert("a leader sends written entries of its log",
@@ -251,6 +252,7 @@ func sendAppendContract(n *Node, f *progress.Follower, prev Index, entries []Ent
 }
 
 //proof:contract (*Node).sendChunk
+//nolint:unparam // it takes proof.Modifies for a panic
 func sendChunkContract(n *Node, f *progress.Follower, out *machine.Output) {
 	n.beginsSending(out)
 	proof.Assert("there is a follower", f != nil && n.config != nil)

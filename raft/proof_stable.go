@@ -63,13 +63,13 @@ func diskIsStable(id machine.NodeID, s *Storage) {
 
 //proof:theorem
 func recordsAreStable(id machine.NodeID, v, next image, r machine.Record) {
-	proof.Given(func() { next.follows(id, v, r) })
+	proof.Given(func() { v.leadsTo(id, next, r) })
 	step := anyStep()
 	if step.Rule == "Crash" && step.Holds("n = $1", id) {
 		return
 	}
 	step.Take()
-	next.follows(id, v, r)
+	v.leadsTo(id, next, r)
 }
 
 //proof:theorem
