@@ -2,4 +2,4 @@ package proof
 
 // Proved lists the packages whose proofs are complete. CI proves them, tenet verify
 // reports them, and the README lists their assumptions.
-var Proved = []string{"paxos", "twopc"}
+var Proved = []string{"paxos", "twopc", "raft"}
