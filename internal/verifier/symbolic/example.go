@@ -107,7 +107,7 @@ func (x *executor) example(s *smt.Solver, events []*event, args tuple) *Example 
 }
 
 // wishLimit bounds the search for a model with small values.
-const wishLimit = 2_000_000
+const wishLimit = DefaultLimit
 
 // grant asserts a formula if the solver then finds a model.
 func grant(s *smt.Solver, wish *term.Term) bool {
