@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,6 +16,9 @@ import (
 // tenet runs the command line and returns what it printed.
 func tenet(t *testing.T, stdin string, args ...string) (code int, out, errs string) {
 	t.Helper()
+	if slices.Contains(args, "--memory") {
+		debug.FreeOSMemory() // the limit counts the whole process, with the garbage of other tests
+	}
 	var o, e bytes.Buffer
 	code = run(args, strings.NewReader(stdin), &o, &e)
 	return code, o.String(), e.String()

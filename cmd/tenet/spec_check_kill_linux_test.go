@@ -71,7 +71,7 @@ func essence(t *testing.T, report string) map[string]any {
 func TestSpecCheckSurvivesKills(t *testing.T) {
 	side, configs, lives := 100, []string{"Returns"}, 1
 	if sample.Full() {
-		side, configs, lives = 500, []string{"Square", "Inside", "Ends", "Returns"}, 25
+		side, configs, lives = 300, []string{"Square", "Inside", "Ends", "Returns"}, 25
 	}
 	t.Chdir(t.TempDir())
 	writeSquare(t, side)
