@@ -93,15 +93,15 @@ func (d *definedness) step(e syntax.Expr, c scope, r route) []route {
 func (d *definedness) enter(function syntax.Expr, c scope, r route) {
 	e, c := d.unfolded(function, c)
 	if f, ok := e.(*syntax.FunctionMap); ok {
-		r.repeated = true
+		r.inFunction = true
 		d.each(f.Bounds, c, r, func(c scope, r route) { d.step(f.Body, c, r) })
 	}
 }
 
 // assigning returns the route after an assignment.
 func (r route) assigning(o *semantic.Object) route {
-	if r.repeated {
-		refuse(`an assignment to %s below \A or in a function has no translation: make it a conjunct of its own`, o.Name)
+	if r.inFunction {
+		refuse(`an assignment to %s in a function has no translation: make it a conjunct of its own`, o.Name)
 	}
 	r.assigned = append(slices.Clip(r.assigned), o)
 	return r
@@ -213,17 +213,34 @@ func (d *definedness) branches(e syntax.Expr, c scope, r route) (ways []route, o
 		take(e.Action, r)
 		ways = append(ways, d.unchanged(e, e.Subscript, c, r)...)
 	case *syntax.Quantifier:
-		d.each(e.Bounds, c, r, func(c scope, r route) {
-			r.repeated = r.repeated || e.Op == `\A`
-			ways = append(ways, d.step(e.Body, c, r)...)
-		})
+		d.each(e.Bounds, c, r, func(c scope, r route) { ways = append(ways, d.step(e.Body, c, r)...) })
 		if e.Op == `\A` {
-			return []route{r}, true
+			return d.afterAll(ways, e, c, r), true
 		}
 	default:
 		return nil, false
 	}
 	return ways, true
+}
+
+// afterAll returns the routes after an \A, given the ways through its body. Unless
+// its sets are empty, it assigns what all of those assign.
+func (d *definedness) afterAll(ways []route, e *syntax.Quantifier, c scope, r route) []route {
+	entered := r
+	for _, o := range d.variables {
+		unset := func(w route) bool { return w.known != no && !slices.Contains(w.assigned, o) }
+		if len(ways) > 0 && unset(r) && !slices.ContainsFunc(ways, unset) {
+			entered = entered.assigning(o)
+		}
+	}
+	if len(entered.assigned) == len(r.assigned) {
+		return []route{r}
+	}
+	hasElements := yes
+	for _, b := range d.binders(e.Bounds, c) {
+		hasElements = and(hasElements, some(b.from.of, b.from.has))
+	}
+	return []route{entered.with(and(hasElements, d.truth(e, c))), r.with(not(hasElements))}
 }
 
 // merged returns the routes after a formula. If all ways through it assign the

@@ -37,9 +37,9 @@ type route struct {
 	bound    []*symbol
 	known    *term
 	assigned []*semantic.Object
-	// repeated says that the expression is the body of an \A or of a function,
-	// where an assignment is refused.
-	repeated bool
+	// inFunction says that the expression is the body of a function, where an
+	// assignment is refused.
+	inFunction bool
 }
 
 func (r route) with(f *term) route {

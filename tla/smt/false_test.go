@@ -100,7 +100,7 @@ func TestFalseInvariants(t *testing.T) {
 		{name: "a variable behind an operator", text: "Id(v) == v", inv: `x \in {0}`, init: `x = 0`, next: `Id(x') = 0`},
 		{name: "a variable behind an operator at first", text: "Id(v) == v", inv: `x \in {0}`, init: `Id(x) = 0`},
 		{name: "a variable behind a LET", inv: `x \in {0}`, init: `x = 0`, next: `LET v == x IN UNCHANGED v`},
-		{name: "an assignment for each element", inv: `x \in {0}`, init: `x = 0`, next: `\A n \in S : x' = 0`, err: "a conjunct of its own"},
+		{name: "an assignment for each element", inv: `x \in {0}`, init: `x = 0`, next: `\A n \in S : x' = 0`},
 		{
 			name: "a disjunction in a function", text: `Ready[i \in {0}] == x = 0 \/ 1 \div x = 1`,
 			inv: `x \in {0}`, init: `x = 0`, next: `Ready[0] /\ x' = 0`,

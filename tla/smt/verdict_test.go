@@ -61,6 +61,21 @@ func TestOrdinarySpecifications(t *testing.T) {
 	}
 }
 
+func TestAssignmentForEachElement(t *testing.T) {
+	for guard, want := range map[string][]string{"S # {}": nil, "TRUE": {"failed: Next assigns x"}} {
+		m := load(t, `---- MODULE M ----
+CONSTANT S
+VARIABLE x
+TypeOK == x \in BOOLEAN
+Init == x = FALSE
+Next == `+guard+` /\ \A n \in S : x' = TRUE
+====`, "INIT Init NEXT Next CONSTANT S = {a} INVARIANT TypeOK")
+		r, err := smt.Prove(t.Context(), m, smt.Options{})
+		require.NoError(t, err)
+		require.Equal(t, want, failed(r), guard)
+	}
+}
+
 func TestArithmeticRestsOnTheSolver(t *testing.T) {
 	eachSolver(t, func(t *testing.T, s *smt.Solver) {
 		o := smt.Options{Solver: s, Only: "Next preserves Conserved"}
