@@ -11,6 +11,8 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/internal/corrupt"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/tap"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // drive is the speed of a node's disks. The node's own goroutines read it.
@@ -30,10 +32,20 @@ type folder struct {
 	p          *process
 	drive      *drive
 	bottleneck *bottleneck
+	root       disk.Folder
 }
 
 func (t *trial) mount(p *process, n *node, d *disktest.Disk) disk.Folder {
-	return folder{p.Mount(d), p, &n.drive, &t.bottleneck}
+	root := p.Mount(d)
+	return folder{root, p, &n.drive, &t.bottleneck, root}
+}
+
+// Tap lets the platform draw the steps of a group.
+func (f folder) Tap(group uint64, recovered machine.Durable) tap.Group {
+	if source, ok := f.root.(tap.Source); ok {
+		return source.Tap(group, recovered)
+	}
+	return nil
 }
 
 func (f folder) Scheduler() *sched.Scheduler         { return f.p.Scheduler }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -23,7 +24,8 @@ const (
 // draws no random number, so it does not change the run.
 type drawing struct {
 	lanes             []string
-	groups            []string // the names of the states
+	hosts             map[machine.NodeID]string // of the nodes of a scenario
+	groups            []string                  // the names of the states
 	landmarks, window []*event
 	// before has the states at the beginning of the window.
 	before  []diagram.State
@@ -45,7 +47,7 @@ type message struct {
 
 // Diagram runs a plan, and draws the run up to its violation or its end.
 func (s *System) Diagram(p Plan) (*diagram.Diagram, *Result) {
-	g := &drawing{}
+	g := &drawing{hosts: map[machine.NodeID]string{}}
 	r := s.runWith(context.Background(), p, io.Discard, g)
 	d := &diagram.Diagram{
 		Title: fmt.Sprintf("%s, seed %d", s.Name, p.Seed), Verdict: diagram.NoViolation, Reason: "All checks of this run have passed.",
@@ -190,10 +192,27 @@ func (p *Process) drawReceived(from string, datagram []byte) {
 	}
 }
 
+// sketch draws the steps and messages of a group that is not audited.
+type sketch struct{ of *audit }
+
+func (s sketch) Stepped(in machine.Input, m machine.Machine, out *machine.Output) {
+	s.of.drawStep(in, m, out)
+}
+func (s sketch) Sends(to machine.NodeID, m machine.Message) { s.of.drawSend(to, m) }
+func (sketch) Wrote(machine.Seq, []machine.Record)          {}
+func (sketch) Persisted(machine.Seq)                        {}
+
+// id returns the ID by which the drawing knows the node. A scenario's machines have none.
+func (a *audit) id() machine.NodeID { return cmp.Or(a.p.Machine.ID, a.node) }
+
 func (a *audit) message(from, to machine.NodeID, m machine.Message) message {
 	g := a.p.world.drawing
 	key := m.AppendTo(fmt.Appendf(nil, "%d %d %d ", a.group, from, to))
-	return message{string(key), fmt.Sprint(m), g.lane(fmt.Sprint("node", from)), g.lane(fmt.Sprint("node", to))}
+	return message{string(key), fmt.Sprint(m), g.laneOf(from), g.laneOf(to)}
+}
+
+func (g *drawing) laneOf(id machine.NodeID) int {
+	return g.lane(cmp.Or(g.hosts[id], fmt.Sprint("node", id)))
 }
 
 func (a *audit) drawStep(in machine.Input, m machine.Machine, out *machine.Output) {
@@ -205,9 +224,9 @@ func (a *audit) drawStep(in machine.Input, m machine.Machine, out *machine.Outpu
 	action, detail := string(out.Action), ""
 	switch _, in = machine.Reading(in); in := in.(type) {
 	case machine.Receive:
-		received = new(a.message(in.From, a.p.Machine.ID, in.Message))
+		received = new(a.message(in.From, a.id(), in.Message))
 	case *machine.Receive:
-		received = new(a.message(in.From, a.p.Machine.ID, in.Message))
+		received = new(a.message(in.From, a.id(), in.Message))
 	case machine.Request:
 		detail = fmt.Sprint(in.Op)
 	case *machine.Request:
@@ -250,5 +269,5 @@ func (a *audit) drawSend(to machine.NodeID, m machine.Message) {
 		e = w.draw(a.p.Name, "", "Send", fmt.Sprint(m))
 		e.by = a
 	}
-	e.sent = append(e.sent, a.message(a.p.Machine.ID, to, m))
+	e.sent = append(e.sent, a.message(a.id(), to, m))
 }

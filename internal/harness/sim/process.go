@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -108,13 +109,28 @@ func (m *Machine) Tool(f func(*Process) error) error {
 }
 
 // Mount returns the root directory of a further disk, whose groups are not audited.
-func (p *Process) Mount(d *disktest.Disk) disk.Folder {
-	type scheduled interface {
-		disk.Folder
-		syncer
-		Scheduler() *sched.Scheduler
+func (p *Process) Mount(d *disktest.Disk) disk.Folder { return mounted{folder{d.Folder(), p}, p} }
+
+// mounted is the root directory of such a disk.
+type mounted struct {
+	scheduled
+	p *Process
+}
+
+type scheduled interface {
+	disk.Folder
+	syncer
+	Scheduler() *sched.Scheduler
+}
+
+// Tap returns nil unless the run is being drawn.
+func (f mounted) Tap(group uint64, _ machine.Durable) tap.Group {
+	if !f.p.world.isDrawing() {
+		return nil
 	}
-	return struct{ scheduled }{folder{d.Folder(), p}}
+	id, _ := host.ReadIdentity(f) // the host has just read it
+	f.p.world.drawing.hosts[id.Node] = f.p.Name
+	return sketch{&audit{p: f.p, group: group, node: id.Node}}
 }
 
 // Kill ends a process outside the cluster. For a node, use Machine.Kill.
