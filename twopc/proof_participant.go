@@ -90,7 +90,7 @@ func (n *participantNode) written(t Txn, kind string) machine.Seq {
 	return seq
 }
 
-// inOrder reports whether a branch has these records on its way to a state.
+// inOrder reports whether a branch writes these records before it reaches a state.
 func (w branchBatches) inOrder(s BranchState) bool {
 	return (w.committed == 0 || w.prepared < w.committed && w.aborted == 0 && (s == BranchCommitting || s == BranchCommitted || w.forgotten != 0)) &&
 		(w.aborted == 0 || w.prepared < w.aborted && (s == BranchAborted || w.forgotten != 0)) &&
