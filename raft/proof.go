@@ -6,7 +6,8 @@ package raft
 // voters, terms and entries. docs/check/code-proofs.md explains the method.
 //
 // This file has the theorems. They are about one node, whose host keeps two
-// queues: the records in flight, and the messages that wait for them.
+// queues: the records in flight, and the messages that wait for them. An image
+// is a state that the disk has or will have.
 //
 //   - starts and recovers establish the invariants of the disk and of the node.
 //   - steps keeps the invariant of the node. Its records lead from the node's
@@ -15,7 +16,9 @@ package raft
 //   - syncs takes the oldest record to the disk, which then has the next image.
 //   - A message that waits is owed at the image for which it waits. When the disk
 //     has that image, releases shows that the message may be sent.
+//     A request for a vote, and a candidate's own vote, follow from syncs.
 //   - All other effects are due at once, and the theorems emits... execute them.
+//     A host that sends a message or a reply later is like a slow network.
 //   - The theorems in proof_stable.go show that no step of the rules in between,
 //     at any node, falsifies what the next theorem is given.
 
@@ -53,10 +56,13 @@ func bounded(x uint64) {
 func hosted(ok bool) { proof.Assume("the host keeps the contract of package `machine`", ok) }
 
 //proof:theorem
-func starts(p *Protocol, id machine.NodeID) *Storage {
+func starts(p *Protocol, id machine.NodeID, founders roster) *Storage {
 	p.supports(id)
-	proof.Assume("the cluster begins with empty storage", proof.Holds("Init"))
+	proof.Given(func() { p.config.keeps(founders) })
+	proof.Assume("the cluster begins with empty storage, and no node loses its disk", proof.Holds("Init"))
 	s := p.Empty(id).(*Storage)
+	p.config.keeps(founders)
+	proof.Assert("an empty log shares no memory", cap(s.log.entries) == 0)
 	s.invariant(id)
 	roundsHaveLeaders()
 	return s
@@ -66,20 +72,32 @@ func starts(p *Protocol, id machine.NodeID) *Storage {
 // messages that wait for them.
 //
 //proof:theorem
-func recovers(p *Protocol, id machine.NodeID, s *Storage, out *machine.Output) *Node {
+func recovers(p *Protocol, id machine.NodeID, s *Storage, out *machine.Output, others neighbors, founders roster) *Node {
 	p.supports(id)
 	proof.Given(func() {
 		s.invariant(id)
 		roundsHaveLeaders()
+		others.apart(&s.log)
+		p.config.keeps(founders)
 	})
 	empty(out)
+	was, watched := s.image(), others.watch()
 	proof.Rule(`Crash($1)`, id)
+
 	n := p.Recover(id, s, out).(*Node)
+
+	proof.Assert("recovery leaves the disk as it is", s.image() == was)
+	s.invariant(id)
 	n.invariant()
+	n.config.keeps(founders)
 	proof.Assert("the node has its ID and configuration", n.id == id && n.config == p.config)
-	proof.Assert("the node begins with the image of its disk", n.image() == s.image())
-	proof.Assert("recovery writes nothing", len(out.Records) == 0 && len(n.batches) == 0)
+	proof.Assert("the node begins with the image of its disk", n.image() == was)
+	issued, _ := n.journal.Counts()
+	proof.Assert("recovery writes nothing, and the next batch is the first", len(out.Records) == 0 && issued == 0)
 	proof.Assert("the log has no room in the disk's memory", len(n.log.entries) == cap(n.log.entries))
+	proof.Assert("entries that others hold do not change", others.watch() == watched)
+	others.apart(&s.log)
+	others.lends(&s.log, n.log.entries)
 	n.effects(out)
 	n.applies(0, out)
 	return n
@@ -93,11 +111,12 @@ func empty(out *machine.Output) {
 
 //proof:theorem
 //proof:split classify
-func steps(n *Node, in machine.Input, out *machine.Output, others neighbors) {
+func steps(n *Node, in machine.Input, out *machine.Output, others neighbors, founders roster) {
 	proof.Given(func() {
 		n.isWellFormed()
 		classify(n, in)
 		n.invariant()
+		n.config.keeps(founders)
 		others.apart(&n.log)
 		n.takes(in, others)
 	})
@@ -109,6 +128,7 @@ func steps(n *Node, in machine.Input, out *machine.Output, others neighbors) {
 		n.Step(in, out)
 
 		proof.Assert("the node keeps its ID and configuration", n.id == was.view.id && n.config == was.config)
+		n.config.keeps(founders)
 		others.apart(&n.log)
 		proof.Assert("entries that others hold do not change", others.watch() == watched)
 		n.shares(out, others)
@@ -207,12 +227,14 @@ func syncs(id machine.NodeID, s *Storage, r machine.Record, next image, others n
 	})
 }
 
+// releases applies the rule of a vote or an acknowledgment that the disk backs.
+//
 //proof:theorem
 //proof:split releases
-func releases(id machine.NodeID, v image, to machine.NodeID, m machine.Message) {
+func releases(id machine.NodeID, s *Storage, to machine.NodeID, m machine.Message) {
 	proof.Given(func() {
-		v.isOnDisk(id)
-		v.owes(to, m)
+		s.invariant(id)
+		s.image().owes(to, m)
 	})
 	proof.Use("TypeOK", "TermsAscend", "DisksAreInherited")
 	switch m := m.(type) {
@@ -221,7 +243,7 @@ func releases(id machine.NodeID, v image, to machine.NodeID, m machine.Message) 
 	case AppendResponse:
 		proof.Rule(`Acknowledge($1, $2, $3)`, id, m.Term, m.Index)
 	}
-	v.isOnDisk(id)
+	s.invariant(id)
 	sent(id, to, m)
 }
 

@@ -204,6 +204,7 @@ func (n *Node) applies(old Index, out *machine.Output) {
 		return
 	}
 	proof.Assert("a step has one command for the application", len(out.Applies) == 1 && n.commitIndex > old)
+	proof.Assert("a command does not wait for the disk, so none overtakes it", out.Applies[0].After == 0)
 	switch c := out.Applies[0].Command.(type) {
 	case ApplyEntries:
 		proof.Assert("the application gets the newly committed entries of the log",

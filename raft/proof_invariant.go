@@ -18,6 +18,14 @@ func (p *Protocol) supports(id machine.NodeID) {
 	proof.Assume("the Protocol is from `New`, and lists the node", p != nil && p.config != nil && p.config.first != nil &&
 		id != None && proof.Exists(0, len(p.config.first.all), func(i int) bool { return p.config.first.all[i].ID == id }))
 	proof.Assume("the cluster has no leases and no witnesses, and no node joins or is repaired", p.config.isPlain())
+	proof.Assume("`New` makes the first members from `Config.Voters`, and rejects duplicates", p.config.hasVoters())
+}
+
+func (c *Config) hasVoters() bool {
+	voters := c.voters()
+	return len(voters) == len(c.Voters) && proof.Forall(0, len(voters), func(i int) bool {
+		return voters[i] == c.Voters[i] && proof.Forall(0, i, func(k int) bool { return voters[k] != voters[i] })
+	})
 }
 
 func (c *Config) isPlain() bool {

@@ -14,7 +14,9 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// Sums of bytes and request IDs may wrap around. Safety does not depend on them.
+// Sums of bytes, offsets in snapshots and request IDs may wrap around. The
+// directive covers all arithmetic of a function, also that on indexes. The
+// theorems hold for the wrapped results, so safety does not depend on them.
 //
 //proof:wraps (*Node).add
 //proof:wraps (*Node).request
@@ -106,7 +108,7 @@ func enlistLoop(n *Node, all []replog.Member, followers []progress.Follower, don
 		proof.Assert("a new follower is probed", f.State == progress.Probe && f.Next == n.lead.written+1 && f.Inflight.InBounds())
 	})
 	proof.Each(0, done, func(k int) {
-		isLast := len(followers) > 0 && followers[len(followers)-1].ID == all[k].ID // names a witness
+		isLast := len(followers) > 0 && followers[len(followers)-1].ID == all[k].ID // spares the solver a search
 		proof.Assert("the other voters become followers", all[k].ID == n.id || isLast || isFollower(followers, all[k].ID))
 	})
 }

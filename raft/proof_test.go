@@ -45,20 +45,20 @@ func (c provedCluster) Clone() prooftest.Cluster {
 
 func (c provedCluster) Start(n *explore.Node) {
 	config := n.Innermost().(*Node).config
-	c[n.ID] = &provedNode{Node: &Node{config: config}, disk: starts(&Protocol{config}, n.ID)}
+	c[n.ID] = &provedNode{Node: &Node{config: config}, disk: starts(&Protocol{config}, n.ID, config.roster(0))}
 	c.Recover(n.ID)
 }
 
 func (c provedCluster) Recover(id machine.NodeID) {
 	n, out := c[id], &machine.Output{}
-	n.Node, n.flight = recovers(&Protocol{n.config}, id, n.disk, out), nil
+	n.Node, n.flight = recovers(&Protocol{n.config}, id, n.disk, out, neighbors{}, n.config.roster(0)), nil
 	n.emit(out)
 }
 
 func (c provedCluster) Step(id machine.NodeID, in machine.Input) {
 	n, out := c[id], &machine.Output{}
 	between := n.image()
-	steps(n.Node, in, out, neighbors{owned: n.disk.log.spare()})
+	steps(n.Node, in, out, neighbors{owned: n.disk.log.spare()}, n.config.roster(0))
 	between.term, between.votedFor = n.currentTerm, n.votedFor
 	for _, r := range out.Records {
 		n.flight = append(n.flight, inFlight{record: r, next: between})
@@ -96,7 +96,7 @@ func (n *provedNode) emit(out *machine.Output) {
 
 func (n *provedNode) owe(s machine.Send) {
 	if len(n.flight) == 0 {
-		releases(n.id, n.disk.image(), s.To, s.Message)
+		releases(n.id, n.disk, s.To, s.Message)
 		return
 	}
 	last := &n.flight[len(n.flight)-1]
@@ -110,7 +110,7 @@ func (c provedCluster) Sync(id machine.NodeID, r machine.Record) {
 	n.flight = n.flight[1:]
 	syncs(id, n.disk, oldest.record, oldest.next, neighbors{seen: n.log.entries, owned: n.log.spare()})
 	for _, s := range oldest.owed {
-		releases(id, n.disk.image(), s.To, s.Message)
+		releases(id, n.disk, s.To, s.Message)
 	}
 }
 
