@@ -102,8 +102,10 @@ func acceptorRecovers(rounds disks, n acceptorNode, out *machine.Output) *accept
 
 func recoverAcceptor(rounds disks, p *Protocol, id machine.NodeID, storage AcceptorStorage, out *machine.Output) *acceptorNode {
 	offer(nil, out, &machine.Journal{}, 0)
-	n := &acceptorNode{disk: newDisk(storage)}
+	n, isUnchanged := &acceptorNode{disk: newDisk(storage)}, p.watch()
 	n.Acceptor = *p.Recover(id, &storage, out).(*Acceptor)
+	proof.Assert("recovery leaves the disk as it is", storage == n.after(0))
+	isUnchanged()
 	n.note(&machine.Journal{}, &n.journal, out, n.state)
 	proof.Assert("the acceptor has its ID and Protocol", n.id == id && n.protocol == p)
 	n.invariant()
@@ -129,10 +131,11 @@ func acceptorSteps(rounds disks, n *acceptorNode, waiting machine.Send, in machi
 		proof.Assume("an acceptor that has lost a promise is not asked to `Join` with `New`",
 			in.Op != Join{New: true} || n.state.standing != Silent || n.hasNeverPromised(issued))
 	}
-	before := n.Acceptor
+	before, isUnchanged := n.Acceptor, n.protocol.watch()
 	n.Step(in, out)
 	n.note(&before.journal, &n.journal, out, n.state)
 	proof.Assert("the acceptor keeps its ID and Protocol", n.id == before.id && n.protocol == before.protocol)
+	isUnchanged()
 	n.invariant()
 	n.holds(rounds, waiting)
 	n.emits(rounds, out)

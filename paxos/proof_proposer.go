@@ -128,8 +128,10 @@ func proposerRecovers(rounds disks, n proposerNode, out *machine.Output) *propos
 
 func recoverProposer(rounds disks, p *Protocol, id machine.NodeID, storage ProposerStorage, out *machine.Output) *proposerNode {
 	offer(nil, out, &machine.Journal{}, 0)
-	n := &proposerNode{disk: newDisk(storage)}
+	n, isUnchanged := &proposerNode{disk: newDisk(storage)}, p.watch()
 	n.Proposer = *p.Recover(id, &storage, out).(*Proposer)
+	proof.Assert("recovery leaves the disk as it is", storage == n.after(0))
+	isUnchanged()
 	n.note(&machine.Journal{}, &n.journal, out, ProposerStorage{n.round})
 	proof.Assert("the proposer has its ID and Protocol", n.id == id && n.protocol == p)
 	n.invariant(rounds)
@@ -150,13 +152,12 @@ func proposerSteps(rounds disks, n *proposerNode, waiting machine.Send, in machi
 	proof.Assume("a proposer's round and its count of failed ballots are below 2^63", n.round < maxCount && n.failed < maxCount)
 	received, _ := offer(in, out, &n.journal, n.synced).(machine.Receive)
 	proof.Given(func() { sent(rounds, received.From, received.Message) })
-	before, acceptors, members := n.Proposer, n.protocol.acceptors, n.protocol.acceptors.Members()
+	before, acceptors, isUnchanged := n.Proposer, n.protocol.acceptors, n.protocol.watch()
+	_ = acceptors // for the contracts of Phase1 and Phase2
 	n.Step(in, out)
 	n.note(&before.journal, &n.journal, out, ProposerStorage{n.round})
-	proof.Assert("the proposer keeps its ID and Protocol", n.id == before.id && n.protocol == before.protocol && isCopy(n.protocol.acceptors, acceptors))
-	proof.Separately(func() {
-		proof.Each(0, len(members), func(i int) { proof.Assert("the acceptors stay the same", acceptors.Listed()[i] == members[i]) })
-	})
+	proof.Assert("the proposer keeps its ID and Protocol", n.id == before.id && n.protocol == before.protocol)
+	isUnchanged()
 	if proof.Split(before.phase == Preparing && n.phase == Accepting) {
 		before.hasQuorum(received.From, received.Message.(Promise))
 		proof.Rule(`Phase2a(Number($1), $2)`, n.Ballot(), proof.Name(n.vote.Value))

@@ -100,6 +100,18 @@ func phase2Quorums(s quorum.System, votes quorum.Set, acceptors quorum.System) b
 	return ok
 }
 
+// watch returns a predicate: nothing has written to the acceptors since. Nodes
+// in one process share their Protocol, so each kind of node proves it.
+func (p *Protocol) watch() (isUnchanged func()) {
+	acceptors, members := p.acceptors, p.acceptors.Members()
+	return func() {
+		proof.Assert("the Protocol keeps its quorums", isCopy(p.acceptors, acceptors))
+		proof.Separately(func() {
+			proof.Each(0, len(members), func(i int) { proof.Assert("the acceptors stay the same", acceptors.Listed()[i] == members[i]) })
+		})
+	}
+}
+
 func isCopy(s, t quorum.System) bool {
 	return proof.Same(s.Listed(), t.Listed()) && proof.Same(s.Rules(), t.Rules())
 }
