@@ -29,6 +29,9 @@ type check struct {
 	// expect is a regular expression that the output must match, so that a
 	// command that checks nothing fails.
 	expect string
+	// longer, if set, is an environment variable with its value, for a second run
+	// if the first succeeds but ends before the expected output.
+	longer string
 	// needs are programs, the constants below, and environment variables as $NAME.
 	needs []string
 	// inputs are what the command runs or reads, without their dependencies.
@@ -357,6 +360,7 @@ func (c *catalog) fuzzTargets() (all []check) {
 			one.needs, seconds = []string{needsTLC}, 10*seconds
 		}
 		length := fmt.Sprint(seconds, "s")
+		one.longer = fmt.Sprintf("FUZZTIME=%ds", 10*seconds) // on a slow machine, the seeds can take all the time
 		if inputs, counted := shortFuzzInputs[t.name]; counted && !c.full {
 			length = fmt.Sprint(inputs, "x")
 		}

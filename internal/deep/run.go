@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"time"
 )
 
@@ -57,6 +58,9 @@ func (r *runner) run(ctx context.Context, checks []check) (ok bool, err error) {
 			continue
 		}
 		result, output := r.execute(ctx, c)
+		if c.longer != "" && result.note == c.mismatch() {
+			result, output = r.execute(ctx, c, c.longer)
+		}
 		if ctx.Err() != nil {
 			fmt.Fprintln(r.out, "interrupted")
 			return false, nil
@@ -81,15 +85,15 @@ func (r *runner) run(ctx context.Context, checks []check) (ok bool, err error) {
 	return failed == nil, nil
 }
 
-// execute runs one check.
-func (r *runner) execute(ctx context.Context, c *check) (res result, output tail) {
+// execute runs one check, with env added to its environment.
+func (r *runner) execute(ctx context.Context, c *check, env ...string) (res result, output tail) {
 	res = result{time: time.Now(), seed: r.seed(c), length: r.length}
 	limit := cmp.Or(c.cutoff, r.limit(c))
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	command := exec.CommandContext(ctx, "bash", "-c", c.command)
 	command.Env = append(os.Environ(), fmt.Sprint("TENET_SEED=", res.seed), fmt.Sprint("RAPID_SEED=", res.seed))
-	command.Env = append(command.Env, r.env...)
+	command.Env = slices.Concat(command.Env, r.env, env)
 	command.Stdout, command.Stderr, command.WaitDelay = &output, &output, 10*time.Second
 	hangs := func() bool { return c.cutoff == 0 && errors.Is(ctx.Err(), context.DeadlineExceeded) }
 	defer inGroup(command, hangs)()

@@ -23,10 +23,13 @@ func plainVerdict(c *check, output []byte, err error) (outcome, string) {
 	case err != nil:
 		return fail, err.Error()
 	case !regexp.MustCompile(c.expect).Match(output):
-		return fail, fmt.Sprintf("the output does not match %q", c.expect)
+		return fail, c.mismatch()
 	}
 	return pass, ""
 }
+
+// mismatch is the note of a command that succeeds without the expected output.
+func (c *check) mismatch() string { return fmt.Sprintf("the output does not match %q", c.expect) }
 
 // fuzzDeadline is how Go's fuzzer sometimes reports that -fuzztime is over,
 // without any failing input: go.dev/issue/75804, fixed in Go 1.27.
