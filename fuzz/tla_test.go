@@ -28,28 +28,23 @@ func FuzzExpressions(f *testing.F) {
 	})
 }
 
-// FuzzExpressionsAgainstTLC makes some expressions from any bytes, and lets the
-// engine and TLC evaluate them. Each takes TLC a second or more.
+// FuzzExpressionsAgainstTLC makes an expression from any bytes, and lets the
+// engine and TLC evaluate it. Go's fuzzer takes an input that needs 10 seconds
+// for a crash. That leaves no time for several expressions, because TLC must
+// start again after each one that fails.
 func FuzzExpressionsAgainstTLC(f *testing.F) {
 	referee := findTLC(f)
 	for _, seed := range seeds {
 		f.Add([]byte(seed + seed + seed))
 	}
 	f.Fuzz(func(t *testing.T, bytes []byte) {
-		var exprs []string
-		for len(exprs) == 0 || len(bytes) > 0 && len(exprs) < 20 {
-			n := min(len(bytes), 60)
-			exprs = append(exprs, difftest.Expression(bytes[:n]))
-			bytes = bytes[n:]
-		}
+		exprs := []string{difftest.Expression(bytes[:min(len(bytes), 60)])}
 		ours, err := difftest.Engine(exprs)
 		require.NoError(t, err)
 		theirs, known, err := difftest.Referee(t.Context(), referee, exprs)
 		require.NoError(t, err)
-		for i, e := range exprs {
-			if known[i] {
-				require.Equal(t, theirs[i], ours[i], "TLC, and the engine: %s", e)
-			}
+		if known[0] {
+			require.Equal(t, theirs[0], ours[0], "TLC, and the engine: %s", exprs[0])
 		}
 	})
 }
