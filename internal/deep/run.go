@@ -60,6 +60,7 @@ func (r *runner) run(ctx context.Context, checks []check) (ok bool, err error) {
 		result, output := r.execute(ctx, c)
 		if c.longer != "" && result.note == c.mismatch() {
 			result, output = r.execute(ctx, c, c.longer)
+			result.note = cmp.Or(result.note, "ran again with "+c.longer)
 		}
 		if ctx.Err() != nil {
 			fmt.Fprintln(r.out, "interrupted")

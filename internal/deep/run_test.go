@@ -49,7 +49,7 @@ func TestOutcomes(t *testing.T) {
 		{check: check{command: "echo $TENET_SEED $RAPID_SEED", expect: "^5 5"}, ok: true, recorded: pass, out: "2 passed, 0 failed, 0 skipped"},
 		{check: check{command: "echo '--- PASS: A'; echo why; exit 3"}, recorded: fail, out: "exit status 3\n$ echo '--- PASS: A'; echo why; exit 3\nwhy\n"},
 		{check: check{command: "echo no tests to run", expect: passed}, recorded: fail, out: "the output does not match"},
-		{check: check{command: "echo $LENGTH", expect: "long", longer: "LENGTH=long"}, ok: true, recorded: pass},
+		{check: check{command: "echo $LENGTH", expect: "long", longer: "LENGTH=long"}, ok: true, recorded: pass, out: "ran again with LENGTH=long"},
 		{check: check{command: "echo $LENGTH", expect: "longest", longer: "LENGTH=long"}, recorded: fail, out: "the output does not match"},
 		{check: check{command: `test -n "$LENGTH"`, longer: "LENGTH=long"}, recorded: fail, out: "exit status 1"},
 		{check: check{command: "exit 1", needs: []string{"no-such-program", "$NO_SUCH"}}, ok: true, out: "SKIPPED: it needs [no-such-program $NO_SUCH]"},
