@@ -112,23 +112,23 @@ func decisions(p *Proposer, out *machine.Output) {
 // starts late is like one that has been idle.
 //
 //proof:theorem
-func proposerStarts(rounds disks, p Protocol, id machine.NodeID, out *machine.Output) *proposerNode {
+func proposerStarts(rounds disks, p Protocol, id machine.NodeID, out *machine.Output, place int) *proposerNode {
 	begins(rounds)
 	lists(p.proposers, id)
 	proof.Assume(configured, len(p.acceptors.Listed()) <= quorum.MostMembers)
-	return recoverProposer(rounds, &p, id, *p.Empty(id).(*ProposerStorage), out)
+	return recoverProposer(rounds, &p, id, *p.Empty(id).(*ProposerStorage), out, place)
 }
 
 //proof:theorem
-func proposerRecovers(rounds disks, n proposerNode, out *machine.Output) *proposerNode {
+func proposerRecovers(rounds disks, n proposerNode, out *machine.Output, place int) *proposerNode {
 	proof.Given(func() { n.invariant(rounds) })
 	lists(n.protocol.proposers, n.id)
-	return recoverProposer(rounds, n.protocol, n.id, n.after(n.synced), out)
+	return recoverProposer(rounds, n.protocol, n.id, n.after(n.synced), out, place)
 }
 
-func recoverProposer(rounds disks, p *Protocol, id machine.NodeID, storage ProposerStorage, out *machine.Output) *proposerNode {
+func recoverProposer(rounds disks, p *Protocol, id machine.NodeID, storage ProposerStorage, out *machine.Output, place int) *proposerNode {
 	offer(nil, out, &machine.Journal{}, 0)
-	n, isUnchanged := &proposerNode{disk: newDisk(storage)}, p.watch()
+	n, isUnchanged := &proposerNode{disk: newDisk(storage)}, p.watch(place)
 	n.Proposer = *p.Recover(id, &storage, out).(*Proposer)
 	proof.Assert("recovery leaves the disk as it is", storage == n.after(0))
 	isUnchanged()
@@ -144,7 +144,7 @@ func recoverProposer(rounds disks, p *Protocol, id machine.NodeID, storage Propo
 //proof:theorem
 //proof:split (*Proposer).Step
 //proof:split (*Proposer).receive
-func proposerSteps(rounds disks, n *proposerNode, waiting machine.Send, in machine.Input, out *machine.Output) {
+func proposerSteps(rounds disks, n *proposerNode, waiting machine.Send, in machine.Input, out *machine.Output, place int) {
 	proof.Given(func() {
 		n.invariant(rounds)
 		n.holds(rounds, waiting)
@@ -152,7 +152,7 @@ func proposerSteps(rounds disks, n *proposerNode, waiting machine.Send, in machi
 	proof.Assume("a proposer's round and its count of failed ballots are below 2^63", n.round < maxCount && n.failed < maxCount)
 	received, _ := offer(in, out, &n.journal, n.synced).(machine.Receive)
 	proof.Given(func() { sent(rounds, received.From, received.Message) })
-	before, acceptors, isUnchanged := n.Proposer, n.protocol.acceptors, n.protocol.watch()
+	before, acceptors, isUnchanged := n.Proposer, n.protocol.acceptors, n.protocol.watch(place)
 	_ = acceptors // for the contracts of Phase1 and Phase2
 	n.Step(in, out)
 	n.note(&before.journal, &n.journal, out, ProposerStorage{n.round})

@@ -100,16 +100,23 @@ func phase2Quorums(s quorum.System, votes quorum.Set, acceptors quorum.System) b
 	return ok
 }
 
-// watch returns a predicate: nothing has written to the acceptors since. Nodes
-// in one process share their Protocol, so each kind of node proves it.
-func (p *Protocol) watch() (isUnchanged func()) {
-	acceptors, members := p.acceptors, p.acceptors.Members()
+// watch returns a predicate: the Protocol still has its quorum.System, and that
+// has the same acceptor at a place. The theorems hold for any place, and so for
+// all acceptors. Nodes in one process share their Protocol, so each kind of node
+// proves it.
+func (p *Protocol) watch(place int) (isUnchanged func()) {
+	acceptors, member := p.acceptors, p.acceptorAt(place)
 	return func() {
 		proof.Assert("the Protocol keeps its quorums", isCopy(p.acceptors, acceptors))
-		proof.Separately(func() {
-			proof.Each(0, len(members), func(i int) { proof.Assert("the acceptors stay the same", acceptors.Listed()[i] == members[i]) })
-		})
+		proof.Assert("the acceptors stay the same", p.acceptorAt(place) == member)
 	}
+}
+
+func (p *Protocol) acceptorAt(place int) machine.NodeID {
+	if members := p.acceptors.Listed(); 0 <= place && place < len(members) {
+		return members[place]
+	}
+	return 0
 }
 
 func isCopy(s, t quorum.System) bool {
