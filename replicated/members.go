@@ -35,7 +35,8 @@ func (n *Node) Leader() (id machine.NodeID, term uint64) {
 }
 
 // Members returns the latest membership known to this node, sorted by node ID.
-// It does not block, so the result may be stale.
+// It does not block, so the result may be stale. After a successful Read, it
+// includes every change that had completed when that call began.
 func (n *Node) Members() []Member { return n.located(n.view.Load().Members) }
 
 // located returns a copy of members, with addresses for those that have none.

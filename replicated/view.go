@@ -3,11 +3,14 @@ package replicated
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/multipaxos"
+	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -34,8 +37,29 @@ type view struct {
 	changed chan struct{}
 }
 
-// Stepped looks for a change of the view after each burst of inputs.
+// Stepped updates the view after each burst of inputs, and then releases the
+// reads that it is recent enough for.
 func (n application) Stepped(m machine.Machine) {
+	n.updateView(m)
+	n.applier.Show(membersKnownTo(m))
+}
+
+// membersKnownTo returns the index up to which a machine knows all changes of
+// the members. It avoids State, which allocates.
+func membersKnownTo(m machine.Machine) uint64 {
+	switch m := m.(type) {
+	case *raft.Node:
+		return m.Commit()
+	case *multipaxos.Node:
+		return m.Chosen()
+	case replog.ChangeableNode:
+		return m.State().Committed
+	}
+	return math.MaxUint64 // the members are fixed
+}
+
+// updateView shows another view if the machine's has changed.
+func (n *Node) updateView(m machine.Machine) {
 	old := n.view.Load()
 	if old.Removed {
 		return

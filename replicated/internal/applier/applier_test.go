@@ -60,6 +60,7 @@ func start(t *testing.T, commands ...string) *node {
 		c.Requests = append(c.Requests, raft.Proposal{Index: raft.Index(i + 2), ID: machine.RequestID(i + 1)})
 	}
 	n.Put(c)
+	n.Show(uint64(len(c.Entries)))
 	go func() { n.ended <- n.Run(nil) }()
 	return n
 }
@@ -91,6 +92,25 @@ func TestRefuseEndsAWait(t *testing.T) {
 		time.AfterFunc(time.Second, func() { p.Refuse(io.EOF) })
 		require.ErrorIs(t, p.Await(t.Context(), 1), io.EOF)
 	})
+}
+
+func TestAWaitEndsWhenItsIndexIsAppliedAndShown(t *testing.T) {
+	for name, steps := range map[string][]func(*Progress, uint64){
+		"applied first": {(*Progress).Move, (*Progress).Show},
+		"shown first":   {(*Progress).Show, (*Progress).Move},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var p Progress
+				begun := time.Now()
+				time.AfterFunc(1*time.Second, func() { steps[0](&p, 9) })
+				time.AfterFunc(2*time.Second, func() { steps[1](&p, 4) })
+				time.AfterFunc(3*time.Second, func() { steps[1](&p, 5) })
+				require.NoError(t, p.Await(t.Context(), 5))
+				require.Equal(t, 3*time.Second, time.Since(begun))
+			})
+		})
+	}
 }
 
 func TestASnapshotSupersedesQueuedEntries(t *testing.T) {

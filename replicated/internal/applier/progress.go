@@ -22,7 +22,8 @@ type Progress struct {
 
 	mu      sync.Mutex
 	applied uint64
-	// moved is closed when applied grows. It is nil unless a goroutine waits for that.
+	shown   uint64 // see Show
+	// moved is closed when a wait may be over. It is nil unless a goroutine waits.
 	moved   chan struct{}
 	refusal error
 }
@@ -42,6 +43,18 @@ func (p *Progress) Move(applied uint64) {
 	p.wakeWaiters()
 }
 
+// Show records that the node shows the members as of this index, or later ones.
+// The application can get there first: it runs beside the burst of inputs that
+// commits an entry, and a database or a snapshot can be ahead of the log.
+func (p *Progress) Show(index uint64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.shown < min(index, p.applied) {
+		p.wakeWaiters()
+	}
+	p.shown = index
+}
+
 // Refuse makes Await fail, also where it is already waiting.
 func (p *Progress) Refuse(why error) {
 	p.mu.Lock()
@@ -58,7 +71,7 @@ func (p *Progress) wakeWaiters() {
 	}
 }
 
-// Await waits until the log is applied up to index.
+// Await waits until the log is applied and shown up to index.
 func (p *Progress) Await(ctx context.Context, index uint64) error {
 	for {
 		moved, err := p.check(index)
@@ -79,7 +92,7 @@ func (p *Progress) Await(ctx context.Context, index uint64) error {
 func (p *Progress) check(index uint64) (<-chan struct{}, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.refusal != nil || p.applied >= index && p.Lacking.Load() == nil {
+	if p.refusal != nil || min(p.applied, p.shown) >= index && p.Lacking.Load() == nil {
 		return nil, p.refusal
 	}
 	if p.moved == nil {
