@@ -80,6 +80,13 @@ var histories = map[string]func(n *node) [2][]string{
 		n.log.Replace(1, texts("summary"))
 		return [2][]string{append([]string{"summary"}, n.fill(1, 1, 1)...), {"idle"}}
 	},
+	"a summary in a segment that has only staged frames": func(n *node) [2][]string {
+		n.log.Append(2, 1, texts("idle"))
+		n.fill(3000)
+		summary := strings.Repeat("s", 1000)
+		n.log.Replace(1, texts(summary))
+		return [2][]string{{summary}, {"idle"}}
+	},
 	"a frame that was first acknowledged after a restart": func(n *node) [2][]string {
 		n.disk.FailSync("*.wal")
 		records := n.fill(600)

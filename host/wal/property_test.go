@@ -1,15 +1,19 @@
 package wal
 
 import (
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 
+	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/corrupt"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -86,16 +90,46 @@ func (b *laboratory) open() {
 	log.mu.Unlock()
 	b.log = log
 	for _, group := range laboratoryGroups {
-		var found []string
-		if err := log.Replay(group, func(r []byte) error { found = append(found, string(r)); return nil }); err != nil {
-			b.Fatalf("replay: %v", err)
-		}
-		p := b.groups[group]
-		if !slices.ContainsFunc(p.bases, func(x base) bool { return x.allows(found) }) {
-			b.Fatalf("group %d has %q, expected one of %+v", group, found, p.bases)
-		}
 		// Records that were read must not be lost later.
-		*p = promise{bases: []base{{first: found}}}
+		*b.groups[group] = promise{bases: []base{{first: b.check(log, group, "no deletion")}}}
+	}
+}
+
+// check returns the records of a group, which the model must allow.
+func (b *laboratory) check(log *Log, group uint64, after string) (found []string) {
+	if err := log.Replay(group, func(r []byte) error { found = append(found, string(r)); return nil }); err != nil {
+		b.Fatalf("after %s: replay: %v", after, err)
+	}
+	if bases := b.groups[group].bases; !slices.ContainsFunc(bases, func(x base) bool { return x.allows(found) }) {
+		b.Fatalf("after %s: group %d has %q, expected one of %+v", after, group, found, bases)
+	}
+	return found
+}
+
+// tryDeletions opens copies of a stopped log that lack its oldest or its newest
+// segments. Each must be refused, or have lost nothing.
+func (b *laboratory) tryDeletions() {
+	image, err := corrupt.Read(b.disk.Folder())
+	require.NoError(b, err)
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(image)), func(name string) bool { return !strings.HasSuffix(name, segmentSuffix) })
+	for i := 1; i < len(names); i++ {
+		b.openWithout(image, names[:i])
+		b.openWithout(image, names[i:])
+	}
+}
+
+func (b *laboratory) openWithout(image corrupt.Image, names []string) {
+	image, d := maps.Clone(image), disktest.New(1)
+	maps.DeleteFunc(image, func(name string, _ []byte) bool { return slices.Contains(names, name) })
+	require.NoError(b, image.Write(d.Folder()))
+	log, err := Open(d.Folder(), Options{SegmentBytes: 2048, Existing: true})
+	if errors.As(err, new(*DamageError)) {
+		return
+	}
+	require.NoError(b, err)
+	defer log.Close()
+	for _, group := range laboratoryGroups {
+		b.check(log, group, fmt.Sprint("the deletion of ", names))
 	}
 }
 
@@ -171,14 +205,15 @@ func (b *laboratory) restart(how string) {
 		}
 	}
 	b.disk.Kill() // pending faults must not hit the next process
-	b.open()      // on a disk that is still full, if it was
+	b.tryDeletions()
+	b.open() // on a disk that is still full, if it was
 	b.disk.Limit(0)
 }
 
 // TestWhatACrashKeeps runs random calls, faults and restarts, and compares what
 // the log holds with the model whenever it is opened: nothing that was
 // acknowledged or read is lost, nothing appears that was not appended, and the
-// order of each group holds.
+// order of each group holds. No deletion of segments goes unnoticed.
 func TestWhatACrashKeeps(t *testing.T) {
 	seen := map[string]int{}
 	synctest.Test(t, func(t *testing.T) {

@@ -239,8 +239,9 @@ func (l *Log) place(s *segment, f *frame) (protected bool, err error) {
 	return protected, s.sync()
 }
 
-// advance continues the log in the segment after s. It marks that in s first,
-// so that the loss of the newest segments is detected.
+// advance continues the log in the segment after s. It marks that in both first:
+// in s, so that the loss of the newest segments is detected, and in the next one
+// for the loss of the older ones. Frames may not bring a mark for a long time.
 func (l *Log) advance(s *segment) (*segment, error) {
 	if err := l.unstage(s); err != nil {
 		return nil, err
@@ -260,7 +261,10 @@ func (l *Log) advance(s *segment) (*segment, error) {
 		return nil, err
 	}
 	l.end = at(next.number, framesBegin)
-	return next, l.writeMark(s, l.progress())
+	if err := l.writeMark(s, l.progress()); err != nil {
+		return nil, err
+	}
+	return next, l.writeMark(next, l.progress())
 }
 
 // summarize requests summaries after the log has moved to another segment. It
