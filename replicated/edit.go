@@ -129,6 +129,15 @@ func (attempt editor) do(ctx context.Context, e edit, effect error) (string, err
 	}
 }
 
+func (attempt editor) members(ctx context.Context) ([]Member, error) {
+	list, err := attempt.do(ctx, edit{verb: listMembers}, ErrNotApplied)
+	if err != nil {
+		return nil, err
+	}
+	members, _, err := replog.CutMembers(list)
+	return members, err
+}
+
 func (attempt editor) one(ctx context.Context, v verb, m Member) error {
 	_, err := attempt.do(ctx, edit{verb: v, members: []Member{m}}, ErrNotApplied)
 	return err

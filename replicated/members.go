@@ -106,12 +106,7 @@ func (n *Node) Transfer(ctx context.Context, to machine.NodeID) error {
 
 // Members fetches the membership from the leader, sorted by node ID.
 func (c *Client) Members(ctx context.Context) ([]Member, error) {
-	list, err := editor(c.attempt).do(ctx, edit{verb: listMembers}, ErrNotApplied)
-	if err != nil {
-		return nil, err
-	}
-	members, _, err := replog.CutMembers(list)
-	return members, err
+	return editor(c.attempt).members(ctx)
 }
 
 // Change replaces the membership. See [Node.Change].

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -48,7 +49,11 @@ func (n *Node) require(ctx context.Context, version uint64) error {
 	required := &n.comparing.required
 	for retry := (backoff.Delay{}); required.Load() < version; {
 		// This node may be behind, and know neither the requirement nor the members.
-		if err := n.Read(ctx, func() {}); err != nil && !errors.Is(err, ErrWitness) {
+		err := n.Read(ctx, func() {})
+		if errors.Is(err, ErrWitness) {
+			err = n.learnMembers(ctx)
+		}
+		if err != nil {
 			return err
 		}
 		if required.Load() >= version {
@@ -67,6 +72,20 @@ func (n *Node) require(ctx context.Context, version uint64) error {
 		}
 	}
 	return nil
+}
+
+// learnMembers waits until this node knows the leader's members. It is for a
+// witness, which cannot read.
+func (n *Node) learnMembers(ctx context.Context) error {
+	for retry := (backoff.Delay{}); ; {
+		members, err := editor(n.attempt).members(ctx)
+		if err != nil || slices.EqualFunc(members, n.Members(), func(a, b Member) bool { return a.ID == b.ID }) {
+			return err
+		}
+		if err := retry.Wait(ctx, n.rt, n.Done()); err != nil {
+			return err
+		}
+	}
 }
 
 func requirement(version uint64) string {

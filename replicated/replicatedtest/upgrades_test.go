@@ -56,24 +56,26 @@ type fleet struct {
 
 func onEachFleet(t *testing.T, f func(*testing.T, *fleet)) {
 	for _, l := range logs {
-		t.Run(l.name, func(t *testing.T) {
-			c := &fleet{next: release{version: 1, digests: new(atomic.Int64)}, change: func(*replicated.Config) {}}
-			replicatedtest.Run(t, replicatedtest.Config{
-				App: func() rsm.StateMachine { app := c.next; return &app },
-				Change: func(config *replicated.Config) {
-					config.Log = l.log
-					c.change(config)
-					c.config = *config
-				},
-			}, func(t *testing.T, cluster *replicatedtest.Cluster) {
-				c.Cluster = cluster
-				for i := range 5 {
-					countTo(t, c.Node(1), i+1)
-				}
-				f(t, c)
-			})
-		})
+		t.Run(l.name, func(t *testing.T) { runFleet(t, l.log, f) })
 	}
+}
+
+func runFleet(t *testing.T, log replicated.Log, f func(*testing.T, *fleet)) {
+	c := &fleet{next: release{version: 1, digests: new(atomic.Int64)}, change: func(*replicated.Config) {}}
+	replicatedtest.Run(t, replicatedtest.Config{
+		App: func() rsm.StateMachine { app := c.next; return &app },
+		Change: func(config *replicated.Config) {
+			config.Log = log
+			c.change(config)
+			c.config = *config
+		},
+	}, func(t *testing.T, cluster *replicatedtest.Cluster) {
+		c.Cluster = cluster
+		for i := range 5 {
+			countTo(t, c.Node(1), i+1)
+		}
+		f(t, c)
+	})
 }
 
 // restart restarts a node with a version, and with a value that it has kept.

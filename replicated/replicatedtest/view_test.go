@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -47,4 +48,29 @@ func TestAReadWaitsForTheMembers(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAWitnessChecksTheVersionsOfNewMembers(t *testing.T) {
+	runFleet(t, replicated.Raft, func(t *testing.T, c *fleet) {
+		for id := range machine.NodeID(3) {
+			c.restart(id+1, 2, 0)
+		}
+		witness := c.Join()
+		c.next.version = 1
+		learner := c.Join()
+		witness.Kind, learner.Kind = replicated.Witness, replicated.Learner
+		leader := c.Node(c.Leader())
+		require.NoError(t, leader.Add(soon(t), witness))
+		c.settled(t, 4)
+		c.Isolate(4)
+		require.NoError(t, leader.Add(soon(t), learner))
+		time.AfterFunc(3*time.Second, func() { c.Rejoin(4) })
+		_, err := c.Node(4).DoVersion(soon(t), 2, "double")
+		require.ErrorIs(t, err, replicated.ErrVersion)
+		require.ErrorContains(t, err, "node 5 runs version 1")
+
+		c.restart(5, 2, 0)
+		_, err = c.Node(4).DoVersion(soon(t), 2, "0")
+		require.NoError(t, err)
+	})
 }

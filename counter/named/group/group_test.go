@@ -180,3 +180,24 @@ func TestRefusalsReachAClient(t *testing.T) {
 		}
 	})
 }
+
+func TestANewMemberHasItsAddressAtOnce(t *testing.T) {
+	run(t, func(ctx context.Context, c *cluster) {
+		c.start(4)
+		n := c.nodes[1]
+		var members map[machine.NodeID]string
+		var calls sync.WaitGroup
+		stall := func() { group.Stall(n, time.Millisecond) }
+		for _, call := range []func(){ // the first stall gathers the others in one burst
+			stall,
+			func() { assert.NoError(c, n.AddMember(ctx, 4, "node4:1")) },
+			func() { members, _ = n.Members(ctx) },
+			stall,
+		} {
+			calls.Go(call)
+			synctest.Wait()
+		}
+		calls.Wait()
+		require.Equal(c, "node4:1", members[4])
+	})
+}

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -77,8 +78,8 @@ func (c *Counters) complete(ctx context.Context, m named.Member, goal named.Stat
 // those that are joining or leaving.
 func (c *Counters) Members(ctx context.Context) (map[machine.NodeID]string, error) {
 	members, err := look(ctx, c, (*named.Node).Members)
-	for id := range members {
-		members[id] = c.host.AddressOf(id)
+	for id, stored := range members {
+		members[id] = cmp.Or(c.host.AddressOf(id), stored) // the host learns it after the burst
 	}
 	return members, err
 }
