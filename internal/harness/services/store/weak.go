@@ -283,27 +283,67 @@ func (k *weakKeys) converge(keys []*weakKey, bound time.Duration) {
 // compare lists the keys at a node. It reads a sample, and each key that is
 // listed or missing against expectation, or was wrong in an earlier attempt.
 func (k *weakKeys) compare(ctx context.Context, c *service.Client, keys []*weakKey, wrong map[*weakKey]bool) error {
-	const sample = 12
 	list, err := weakList.Call(ctx, c, weakRequest{Level: k.level, Write: kv.Write{Key: pick(k.Run, "", "key")}})
-	if err != nil {
+	if err != nil && k.level == kv.Eventual && !k.canList() {
+		return k.compareServed(ctx, c, keys, wrong)
+	} else if err != nil {
 		return err
 	}
 	for _, key := range keys {
 		_, listed := slices.BinarySearch(list.Found.Values, key.name)
 		plausible := slices.ContainsFunc(key.states[k.kept(key):], func(state []string) bool { return listed == (len(state) > 0) })
-		if plausible && !wrong[key] && k.Rand().IntN(len(keys)) >= sample && (k.level == kv.Eventual && !k.sloppy || key.spread == key.acknowledged) {
+		if plausible && !wrong[key] && k.Rand().IntN(len(keys)) >= sampledKeys && (k.level == kv.Eventual && !k.sloppy || key.spread == key.acknowledged) {
 			continue
 		}
-		r, err := weakRead.Call(ctx, c, weakRequest{Level: k.level, Write: kv.Write{Key: key.name}})
-		if err := cmp.Or(err, k.explain(key, r.Found.Values, key.acknowledged)); err != nil {
-			wrong[key] = true
+		values, err := k.compareKey(ctx, c, key, wrong)
+		if err != nil {
 			return err
 		}
 		if !plausible {
-			return fmt.Errorf("the list of %v keys is wrong about %s, which has %.12q", k.level, key.name, r.Found.Values)
+			return fmt.Errorf("the list of %v keys is wrong about %s, which has %.12q", k.level, key.name, values)
 		}
 	}
 	return nil
+}
+
+// sampledKeys is about how many keys a comparison reads without a reason.
+const sampledKeys = 12
+
+// compareServed is compare while eventual keys cannot be listed. It samples the
+// partitions that have a quorum.
+func (k *weakKeys) compareServed(ctx context.Context, c *service.Client, keys []*weakKey, wrong map[*weakKey]bool) error {
+	for _, key := range keys {
+		if k.hasQuorum(k.currentRing().Partition(key.name)) && (wrong[key] || k.Rand().IntN(len(keys)) < sampledKeys) {
+			if _, err := k.compareKey(ctx, c, key, wrong); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (k *weakKeys) compareKey(ctx context.Context, c *service.Client, key *weakKey, wrong map[*weakKey]bool) ([]string, error) {
+	r, err := weakRead.Call(ctx, c, weakRequest{Level: k.level, Write: kv.Write{Key: key.name}})
+	if err = cmp.Or(err, k.explain(key, r.Found.Values, key.acknowledged)); err != nil {
+		wrong[key] = true
+	}
+	return r.Found.Values, err
+}
+
+// canList reports whether each partition has a quorum. Scenarios keep only that
+// of the probes.
+func (k *weakKeys) canList() bool {
+	for p := range k.currentRing().Partitions() {
+		if !k.hasQuorum(p) {
+			return false
+		}
+	}
+	return true
+}
+
+func (k *weakKeys) hasQuorum(partition int) bool {
+	q := service.Majority(k.currentRing().Owners(partition))
+	return len(slices.DeleteFunc(slices.Clone(q.Nodes), func(id machine.NodeID) bool { return !slices.Contains(k.Serving(), id) })) >= q.Count
 }
 
 // probe creates a key. An eventual one is in partition 0.
