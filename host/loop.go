@@ -87,6 +87,7 @@ func (l *loop) run() {
 		l.fire()
 		l.step(machine.Flush{})
 		l.sending.Store(l.sender != nil && l.sender.SendingSnapshot())
+		l.rt.Preempt() // others may act on the burst's effects before Stepped has run
 		l.app.Stepped(l.machine)
 	}
 }

@@ -61,6 +61,15 @@ func (s *Scheduler) Yield() {
 	s.sim.await(func() bool { return true })
 }
 
+// Preempt marks a place where the Go runtime could expose a race, although the
+// goroutine does not wait. A simulation with Lag sometimes runs all other
+// goroutines there, until each waits for time to pass. Otherwise it does nothing.
+func (s *Scheduler) Preempt() {
+	if s != nil && s.sim.Lag > 0 && s.Rand().IntN(4) == 0 {
+		s.Sleep(time.Nanosecond)
+	}
+}
+
 // Rand returns a source of random numbers that goroutines may share.
 func (s *Scheduler) Rand() *rand.Rand {
 	if s == nil {

@@ -189,6 +189,19 @@ func (c *Cluster) reach(after []replicated.Member, do func(context.Context, edit
 	for _, m := range leaving {
 		m.Retire()
 	}
+	c.checkKnown(after[len(after)-1].ID)
+}
+
+// checkKnown demands that a node which serves a read knows the members after the
+// last change. A new learner is still catching up at this time.
+func (c *Cluster) checkKnown(id machine.NodeID) {
+	_ = c.At(id, func(ctx context.Context, n *Node) error { // a fault may prevent the read
+		g := n.Groups[0]
+		if g.Read(ctx, func() {}) == nil && !c.expected(g.Members()) {
+			c.w.Failf("a read waits for the members", "node %d has the members %v after a read, expected %v", id, g.Members(), c.members)
+		}
+		return nil
+	})
 }
 
 // recruit starts a node that joins. It may fail to start while it
