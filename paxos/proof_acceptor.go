@@ -83,26 +83,26 @@ func inquiries(out *machine.Output) {
 // acceptorStarts covers the first start, and any start after the loss of the disk.
 //
 //proof:theorem
-func acceptorStarts(rounds disks, p Protocol, id machine.NodeID, out *machine.Output, place int) *acceptorNode {
+func acceptorStarts(rounds disks, p Protocol, id machine.NodeID, out *machine.Output, at place) *acceptorNode {
 	proof.Assume(configured, proof.Holds(`$1 \in Acceptors`, id) &&
 		proof.Forall(0, len(p.proposers), func(i int) bool { return p.proposers[i] != id }))
 	lists(p.acceptors.Listed(), id)
-	return recoverAcceptor(rounds, &p, id, *p.Empty(id).(*AcceptorStorage), out, place)
+	return recoverAcceptor(rounds, &p, id, *p.Empty(id).(*AcceptorStorage), out, at)
 }
 
 // acceptorRecovers covers a crash, which loses the records in flight and the
 // messages that wait for them.
 //
 //proof:theorem
-func acceptorRecovers(rounds disks, n acceptorNode, out *machine.Output, place int) *acceptorNode {
+func acceptorRecovers(rounds disks, n acceptorNode, out *machine.Output, at place) *acceptorNode {
 	proof.Given(n.invariant)
 	lists(n.protocol.acceptors.Listed(), n.id)
-	return recoverAcceptor(rounds, n.protocol, n.id, n.after(n.synced), out, place)
+	return recoverAcceptor(rounds, n.protocol, n.id, n.after(n.synced), out, at)
 }
 
-func recoverAcceptor(rounds disks, p *Protocol, id machine.NodeID, storage AcceptorStorage, out *machine.Output, place int) *acceptorNode {
+func recoverAcceptor(rounds disks, p *Protocol, id machine.NodeID, storage AcceptorStorage, out *machine.Output, at place) *acceptorNode {
 	offer(nil, out, &machine.Journal{}, 0)
-	n, isUnchanged := &acceptorNode{disk: newDisk(storage)}, p.watch(place)
+	n, isUnchanged := &acceptorNode{disk: newDisk(storage)}, p.watch(at)
 	n.Acceptor = *p.Recover(id, &storage, out).(*Acceptor)
 	proof.Assert("recovery leaves the disk as it is", storage == n.after(0))
 	isUnchanged()
@@ -118,7 +118,7 @@ func recoverAcceptor(rounds disks, p *Protocol, id machine.NodeID, storage Accep
 //proof:theorem
 //proof:split (*Acceptor).Step
 //proof:split (*Acceptor).receive
-func acceptorSteps(rounds disks, n *acceptorNode, waiting machine.Send, in machine.Input, out *machine.Output, place int) {
+func acceptorSteps(rounds disks, n *acceptorNode, waiting machine.Send, in machine.Input, out *machine.Output, at place) {
 	proof.Given(func() {
 		n.invariant()
 		n.holds(rounds, waiting)
@@ -131,7 +131,7 @@ func acceptorSteps(rounds disks, n *acceptorNode, waiting machine.Send, in machi
 		proof.Assume("an acceptor that has lost a promise is not asked to `Join` with `New`",
 			in.Op != Join{New: true} || n.state.standing != Silent || n.hasNeverPromised(issued))
 	}
-	before, isUnchanged := n.Acceptor, n.protocol.watch(place)
+	before, isUnchanged := n.Acceptor, n.protocol.watch(at)
 	n.Step(in, out)
 	n.note(&before.journal, &n.journal, out, n.state)
 	proof.Assert("the acceptor keeps its ID and Protocol", n.id == before.id && n.protocol == before.protocol)

@@ -17,6 +17,10 @@ type proposerNode struct {
 
 func (n *proposerNode) invariant(rounds disks) {
 	proof.Assert("the proposer is configured", n.protocol != nil && len(n.protocol.acceptors.Listed()) <= quorum.MostMembers)
+	decisive := n.protocol.acceptors.Rules()
+	proof.Each(0, len(decisive), func(i int) { // Go can convert between pointers to their elements
+		proof.Assert("the requests share no memory with a rule", proof.Disjoint(n.requests[:cap(n.requests)], decisive.Rows(i)))
+	})
 	fits(n.disk, &n.journal, ProposerStorage{n.round})
 	proof.Assert("the round on the disk is known, and not ahead", rounds(n.id) == n.after(n.synced).round && rounds(n.id) <= n.round)
 	issued, _ := n.journal.Counts()
@@ -112,23 +116,23 @@ func decisions(p *Proposer, out *machine.Output) {
 // starts late is like one that has been idle.
 //
 //proof:theorem
-func proposerStarts(rounds disks, p Protocol, id machine.NodeID, out *machine.Output, place int) *proposerNode {
+func proposerStarts(rounds disks, p Protocol, id machine.NodeID, out *machine.Output, at place) *proposerNode {
 	begins(rounds)
 	lists(p.proposers, id)
 	proof.Assume(configured, len(p.acceptors.Listed()) <= quorum.MostMembers)
-	return recoverProposer(rounds, &p, id, *p.Empty(id).(*ProposerStorage), out, place)
+	return recoverProposer(rounds, &p, id, *p.Empty(id).(*ProposerStorage), out, at)
 }
 
 //proof:theorem
-func proposerRecovers(rounds disks, n proposerNode, out *machine.Output, place int) *proposerNode {
+func proposerRecovers(rounds disks, n proposerNode, out *machine.Output, at place) *proposerNode {
 	proof.Given(func() { n.invariant(rounds) })
 	lists(n.protocol.proposers, n.id)
-	return recoverProposer(rounds, n.protocol, n.id, n.after(n.synced), out, place)
+	return recoverProposer(rounds, n.protocol, n.id, n.after(n.synced), out, at)
 }
 
-func recoverProposer(rounds disks, p *Protocol, id machine.NodeID, storage ProposerStorage, out *machine.Output, place int) *proposerNode {
+func recoverProposer(rounds disks, p *Protocol, id machine.NodeID, storage ProposerStorage, out *machine.Output, at place) *proposerNode {
 	offer(nil, out, &machine.Journal{}, 0)
-	n, isUnchanged := &proposerNode{disk: newDisk(storage)}, p.watch(place)
+	n, isUnchanged := &proposerNode{disk: newDisk(storage)}, p.watch(at)
 	n.Proposer = *p.Recover(id, &storage, out).(*Proposer)
 	proof.Assert("recovery leaves the disk as it is", storage == n.after(0))
 	isUnchanged()
@@ -144,7 +148,7 @@ func recoverProposer(rounds disks, p *Protocol, id machine.NodeID, storage Propo
 //proof:theorem
 //proof:split (*Proposer).Step
 //proof:split (*Proposer).receive
-func proposerSteps(rounds disks, n *proposerNode, waiting machine.Send, in machine.Input, out *machine.Output, place int) {
+func proposerSteps(rounds disks, n *proposerNode, waiting machine.Send, in machine.Input, out *machine.Output, at place) {
 	proof.Given(func() {
 		n.invariant(rounds)
 		n.holds(rounds, waiting)
@@ -152,7 +156,7 @@ func proposerSteps(rounds disks, n *proposerNode, waiting machine.Send, in machi
 	proof.Assume("a proposer's round and its count of failed ballots are below 2^63", n.round < maxCount && n.failed < maxCount)
 	received, _ := offer(in, out, &n.journal, n.synced).(machine.Receive)
 	proof.Given(func() { sent(rounds, received.From, received.Message) })
-	before, acceptors, isUnchanged := n.Proposer, n.protocol.acceptors, n.protocol.watch(place)
+	before, acceptors, isUnchanged := n.Proposer, n.protocol.acceptors, n.protocol.watch(at)
 	_ = acceptors // for the contracts of Phase1 and Phase2
 	n.Step(in, out)
 	n.note(&before.journal, &n.journal, out, ProposerStorage{n.round})

@@ -100,21 +100,29 @@ func phase2Quorums(s quorum.System, votes quorum.Set, acceptors quorum.System) b
 	return ok
 }
 
-// watch returns a predicate: the Protocol still has its quorum.System, and that
-// has the same acceptor at a place. The theorems hold for any place, and so for
-// all acceptors. Nodes in one process share their Protocol, so each kind of node
+// place is an index into each list of a Protocol, and one into the list of a rule.
+type place struct{ inList, inRule int }
+
+// watch returns a predicate: the Protocol still has its lists, and they have the
+// same elements at a place. The theorems hold for any place, and so for all
+// elements. Nodes in one process share their Protocol, so each kind of node
 // proves it.
-func (p *Protocol) watch(place int) (isUnchanged func()) {
-	acceptors, member := p.acceptors, p.acceptorAt(place)
+func (p *Protocol) watch(at place) (isUnchanged func()) {
+	old := *p
+	rule := old.acceptors.Rules().Sample(at.inList, at.inRule)
+	acceptor, proposer := at.node(old.acceptors.Listed()), at.node(old.proposers)
 	return func() {
-		proof.Assert("the Protocol keeps its quorums", isCopy(p.acceptors, acceptors))
-		proof.Assert("the acceptors stay the same", p.acceptorAt(place) == member)
+		proof.Assert("the Protocol keeps its quorums", isCopy(p.acceptors, old.acceptors))
+		proof.Assert("the rules of the quorums stay the same", p.acceptors.Rules().Sample(at.inList, at.inRule) == rule)
+		proof.Assert("the acceptors stay the same", at.node(p.acceptors.Listed()) == acceptor)
+		proof.Assert("the proposers stay the same", proof.Same(p.proposers, old.proposers) && at.node(p.proposers) == proposer)
 	}
 }
 
-func (p *Protocol) acceptorAt(place int) machine.NodeID {
-	if members := p.acceptors.Listed(); 0 <= place && place < len(members) {
-		return members[place]
+// node returns the node at the place, or 0.
+func (at place) node(list []machine.NodeID) machine.NodeID {
+	if 0 <= at.inList && at.inList < len(list) {
+		return list[at.inList]
 	}
 	return 0
 }

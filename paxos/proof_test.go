@@ -43,10 +43,10 @@ func (c *provedCluster) Clone() prooftest.Cluster {
 
 func (c *provedCluster) Start(n *explore.Node) {
 	if c.protocol.proposes(n.ID) {
-		c.proposers[n.ID] = proposerStarts(c.rounds, *c.protocol, n.ID, &machine.Output{}, 0)
+		c.proposers[n.ID] = proposerStarts(c.rounds, *c.protocol, n.ID, &machine.Output{}, place{})
 		return
 	}
-	c.acceptors[n.ID] = acceptorStarts(c.rounds, *c.protocol, n.ID, &machine.Output{}, 0)
+	c.acceptors[n.ID] = acceptorStarts(c.rounds, *c.protocol, n.ID, &machine.Output{}, place{})
 	// The explorer's acceptors have joined before its first state.
 	c.Step(n.ID, machine.Request{Op: Join{New: true}})
 	c.Sync(n.ID, JoinRecord{New: true})
@@ -55,9 +55,9 @@ func (c *provedCluster) Start(n *explore.Node) {
 
 func (c *provedCluster) Step(id machine.NodeID, in machine.Input) {
 	if n := c.acceptors[id]; n != nil {
-		acceptorSteps(c.rounds, n, machine.Send{}, in, &machine.Output{}, 0)
+		acceptorSteps(c.rounds, n, machine.Send{}, in, &machine.Output{}, place{})
 	} else {
-		proposerSteps(c.rounds, c.proposers[id], machine.Send{}, in, &machine.Output{}, 0)
+		proposerSteps(c.rounds, c.proposers[id], machine.Send{}, in, &machine.Output{}, place{})
 	}
 }
 
@@ -74,9 +74,9 @@ func (c *provedCluster) Sync(id machine.NodeID, r machine.Record) {
 
 func (c *provedCluster) Recover(id machine.NodeID) {
 	if n := c.acceptors[id]; n != nil {
-		c.acceptors[id] = acceptorRecovers(c.rounds, *n, &machine.Output{}, 0)
+		c.acceptors[id] = acceptorRecovers(c.rounds, *n, &machine.Output{}, place{})
 	} else {
-		c.proposers[id] = proposerRecovers(c.rounds, *c.proposers[id], &machine.Output{}, 0)
+		c.proposers[id] = proposerRecovers(c.rounds, *c.proposers[id], &machine.Output{}, place{})
 	}
 }
 

@@ -4,10 +4,10 @@ import "reflect"
 
 // Disjoint reports whether a and b share no element. To include the spare
 // capacity of a, pass a[:cap(a)].
-func Disjoint[S ~[]E, E any](a, b S) bool {
-	size := reflect.TypeFor[E]().Size()
+func Disjoint[S ~[]E, T ~[]F, E, F any](a S, b T) bool {
+	sizeA, sizeB := reflect.TypeFor[E]().Size(), reflect.TypeFor[F]().Size()
 	x, y := reflect.ValueOf(a).Pointer(), reflect.ValueOf(b).Pointer()
-	return len(a) == 0 || len(b) == 0 || x+uintptr(len(a))*size <= y || y+uintptr(len(b))*size <= x
+	return len(a) == 0 || len(b) == 0 || x+uintptr(len(a))*sizeA <= y || y+uintptr(len(b))*sizeB <= x
 }
 
 // Same reports whether a and b have the same length and capacity, and unless
