@@ -213,7 +213,8 @@ func (b *laboratory) restart(how string) {
 // TestWhatACrashKeeps runs random calls, faults and restarts, and compares what
 // the log holds with the model whenever it is opened: nothing that was
 // acknowledged or read is lost, nothing appears that was not appended, and the
-// order of each group holds. No deletion of segments goes unnoticed.
+// order of each group holds. If the oldest or the newest segments are deleted,
+// the same is true or the log does not open.
 func TestWhatACrashKeeps(t *testing.T) {
 	seen := map[string]int{}
 	synctest.Test(t, func(t *testing.T) {
