@@ -127,7 +127,7 @@ func (b *laboratory) openWithout(image corrupt.Image, names []string) {
 		return
 	}
 	require.NoError(b, err)
-	defer log.Close()
+	defer func() { require.NoError(b, log.Close()) }()
 	for _, group := range laboratoryGroups {
 		b.check(log, group, fmt.Sprint("the deletion of ", names))
 	}
