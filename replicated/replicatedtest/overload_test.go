@@ -166,6 +166,16 @@ func (o *offered) requireTrueOutcomes(t *testing.T, c *replicatedtest.Cluster) {
 	}))
 }
 
+// failedWith counts the calls whose error matches target.
+func (o *offered) failedWith(target error) (calls int) {
+	for _, err := range o.errs {
+		if errors.Is(err, target) {
+			calls++
+		}
+	}
+	return calls
+}
+
 func percentile(sorted []time.Duration, p int) time.Duration {
 	if len(sorted) == 0 {
 		return 0
@@ -192,7 +202,7 @@ func TestOverloadDegradesGracefully(t *testing.T) {
 			withCost(t, 20*time.Millisecond, nil, func(t *testing.T, c *replicatedtest.Cluster) {
 				o := offer(t, c, origin.callers(c), 500, 0, time.Second, 8*time.Second)
 				o.requireGraceful(t, 400)
-				require.ErrorIs(t, errors.Join(o.errs["3000"], o.errs["3001"], o.errs["3002"]), replicated.ErrOverloaded)
+				require.Greater(t, o.failedWith(replicated.ErrOverloaded), len(o.errs)*8/10, "excess calls name the cause")
 			})
 		})
 	}
