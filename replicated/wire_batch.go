@@ -67,14 +67,22 @@ func (a answer) feature() route.Features {
 	return 0
 }
 
+// forwardBytes is the size at which a forwardAll is full. The leader acts only on
+// whole messages, so on a slow link a larger one would leave its own links idle.
+const forwardBytes = 8 << 10
+
 // forwardsOf returns the messages for a batch, in formats that their receiver reads.
 func forwardsOf(now time.Time, id machine.RequestID, b *proposal.Batch, reads route.Features, trace string) (all []machine.Data) {
 	if len(b.Entries) > 1 && reads&route.Batches != 0 {
-		f := forwardAll{id, b.Entries, make([]time.Duration, len(b.Entries))}
-		for i, deadline := range b.Deadlines {
-			f.timeouts[i] = timeoutUntil(now, deadline)
+		timeouts, from, bytes := make([]time.Duration, len(b.Entries)), 0, 0
+		for i, entry := range b.Entries {
+			timeouts[i] = timeoutUntil(now, b.Deadlines[i])
+			if bytes += len(entry); bytes >= forwardBytes || i == len(b.Entries)-1 {
+				all = append(all, forwardAll{id + machine.RequestID(from), b.Entries[from : i+1], timeouts[from : i+1]})
+				from, bytes = i+1, 0
+			}
 		}
-		return []machine.Data{f}
+		return all
 	}
 	for i, entry := range b.Entries {
 		all = append(all, newForward(id+machine.RequestID(i), entry, timeoutUntil(now, b.Deadlines[i]), reads, trace))

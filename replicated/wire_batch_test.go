@@ -31,6 +31,13 @@ func TestAnOlderNodeGetsABatchAsSingleForwards(t *testing.T) {
 	require.Equal(t, b.Deadlines, m.(forwardAll).batch(now, nil).Deadlines)
 }
 
+func TestALargeBatchIsForwardedInParts(t *testing.T) {
+	half := string(make([]byte, forwardBytes/2))
+	b := &proposal.Batch{Entries: []string{half, half, "c"}, Deadlines: make([]time.Time, 3)}
+	require.Equal(t, []machine.Data{forwardAll{8, b.Entries[:2], make([]time.Duration, 2)}, forwardAll{10, b.Entries[2:], make([]time.Duration, 1)}},
+		forwardsOf(time.Now(), 8, b, route.Batches, ""))
+}
+
 func TestANodeThatMayHaveRestartedGetsSingleAnswers(t *testing.T) {
 	var peerChanges atomic.Uint64
 	var sent []machine.Data
