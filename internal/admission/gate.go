@@ -132,7 +132,7 @@ func (g *gate) leave(now time.Time, s slot, served bool) (decided []*ticket) {
 	if g.queue.Len() == 0 {
 		return decided
 	}
-	if g.drain.count(now, g.window.target()) {
+	if g.drain.count(now, g.window.target()) && !g.outgrewRate() {
 		decided = append(decided, g.sweep(now)...)
 	}
 	for g.queue.Len() > 0 && g.window.open(now) {
@@ -145,6 +145,19 @@ func (g *gate) leave(now time.Time, s slot, served bool) (decided []*ticket) {
 		decided = append(decided, t)
 	}
 	return decided
+}
+
+// outgrewRate forgets the drain rate after an interval in which a large window has
+// grown by a third. That window was the bottleneck, so the queue is about to move
+// faster.
+func (g *gate) outgrewRate() bool {
+	before, limit := g.drain.limit, g.window.limit
+	g.drain.limit = limit
+	if g.patient || before == 0 || limit < smallBatch || 3*limit < 4*before {
+		return false
+	}
+	g.drain.intervals = 0
+	return true
 }
 
 // hopeless reports whether a command that is admitted after wait would probably
@@ -196,6 +209,7 @@ type drain struct {
 	since     time.Time // start of the current interval
 	completed int       // in the current interval
 	last      time.Time // of the last completion that was counted
+	limit     int       // of the window after the last interval
 	// missed is the longest time that a command has waited before it was rejected.
 	missed time.Duration
 }

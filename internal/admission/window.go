@@ -130,7 +130,7 @@ func (w *window) measure(now time.Time, s slot) {
 	w.bursts.count(now, w.latency/time.Duration(load))
 	// base rises only where a smaller window could hardly have helped. Otherwise a
 	// standing queue would raise it, and with it the target, without end.
-	if !w.measured || w.latency < w.base || s.position <= minWindow && load <= smallBatch {
+	if !w.measured || w.latency < w.base || s.position <= minWindow && load <= initialWindow {
 		w.base, w.measured = w.latency, true
 	} else if load <= w.floor() {
 		w.base = max(w.base, w.latency*2/3) // on average, it has waited for half of the previous burst
@@ -138,7 +138,7 @@ func (w *window) measure(now time.Time, s slot) {
 	// By Little's law, this many commands complete within the target.
 	fit := func(commands int) int64 { return int64(commands) * int64(w.target()) / int64(w.expected()) }
 	if w.latency > w.target() {
-		w.limit = min(w.limit, max(int(fit(load)), w.floor()))
+		w.limit = max(min(w.limit, int(fit(load))), w.floor()) // the floor grows during a burst
 	} else {
 		w.limit = max(w.limit, int(min(fit(s.position), int64(max(2*s.position, initialWindow)))))
 	}
