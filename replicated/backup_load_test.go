@@ -25,7 +25,7 @@ func backupUnderLoad(t *testing.T, s sums) {
 	}
 	var asked, acknowledged atomic.Int64
 	var clients sync.WaitGroup
-	over := make(chan struct{})
+	over, progress := make(chan struct{}), make(chan struct{}, 1)
 	for i := range 6 {
 		clients.Go(func() {
 			for {
@@ -40,6 +40,10 @@ func backupUnderLoad(t *testing.T, s sums) {
 					return
 				}
 				acknowledged.Add(1)
+				select {
+				case progress <- struct{}{}:
+				default:
+				}
 			}
 		})
 	}
@@ -49,6 +53,9 @@ func backupUnderLoad(t *testing.T, s sums) {
 	}
 	backups := make([]taken, 9)
 	for i := range backups {
+		for i > 0 && acknowledged.Load() <= backups[i-1].most { // so that each has other contents
+			<-progress
+		}
 		b := &backups[i]
 		b.least = acknowledged.Load()
 		_, err := replicated.FetchBackup(t.Context(), []string{"host1:1", "host2:1", "host3:1"}[i%3], s.client(), &b.backup)
