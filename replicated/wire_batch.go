@@ -71,13 +71,17 @@ func (a answer) feature() route.Features {
 // whole messages, so on a slow link a larger one would leave its own links idle.
 const forwardBytes = 8 << 10
 
+// admittedTogether reports whether two entries must share a message: the leader
+// takes equal deadlines for one call, and queues that as a whole.
+func admittedTogether(a, b time.Time) bool { return !a.IsZero() && a.Equal(b) }
+
 // forwardsOf returns the messages for a batch, in formats that their receiver reads.
 func forwardsOf(now time.Time, id machine.RequestID, b *proposal.Batch, reads route.Features, trace string) (all []machine.Data) {
 	if len(b.Entries) > 1 && reads&route.Batches != 0 {
 		timeouts, from, bytes := make([]time.Duration, len(b.Entries)), 0, 0
 		for i, entry := range b.Entries {
 			timeouts[i] = timeoutUntil(now, b.Deadlines[i])
-			if bytes += len(entry); bytes >= forwardBytes || i == len(b.Entries)-1 {
+			if bytes += len(entry); i == len(b.Entries)-1 || bytes >= forwardBytes && !admittedTogether(b.Deadlines[i], b.Deadlines[i+1]) {
 				all = append(all, forwardAll{id + machine.RequestID(from), b.Entries[from : i+1], timeouts[from : i+1]})
 				from, bytes = i+1, 0
 			}

@@ -36,6 +36,10 @@ func TestALargeBatchIsForwardedInParts(t *testing.T) {
 	b := &proposal.Batch{Entries: []string{half, half, "c"}, Deadlines: make([]time.Time, 3)}
 	require.Equal(t, []machine.Data{forwardAll{8, b.Entries[:2], make([]time.Duration, 2)}, forwardAll{10, b.Entries[2:], make([]time.Duration, 1)}},
 		forwardsOf(time.Now(), 8, b, route.Batches, ""))
+
+	deadline := time.Now().Add(time.Second)
+	b.Deadlines = []time.Time{deadline, deadline, deadline}
+	require.Len(t, forwardsOf(time.Now(), 8, b, route.Batches, ""), 1, "one call stays whole")
 }
 
 func TestANodeThatMayHaveRestartedGetsSingleAnswers(t *testing.T) {
