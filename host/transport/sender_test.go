@@ -52,11 +52,13 @@ func TestADepartedGuestIsForgotten(t *testing.T) {
 		require.Nil(t, one.peer(2))
 
 		c.start(2)
-		for range 2 { // the second attempt goes to the fallback
-			c.send(1, 2, "again")
+		// Only the second attempt goes to the fallback. The first one discards
+		// its message, unless it fails before that is queued.
+		for _, message := range []string{"first", "second"} {
+			c.send(1, 2, message)
 			time.Sleep(time.Second)
 		}
-		require.Len(t, c.received(2), 1)
+		require.Contains(t, c.received(2), "1 on 0: second")
 	})
 }
 
