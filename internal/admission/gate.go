@@ -147,12 +147,13 @@ func (g *gate) leave(now time.Time, s slot, served bool) (decided []*ticket) {
 	return decided
 }
 
-// outgrewRate forgets the drain rate after an interval in which a large window has
-// grown by a third. That window was the bottleneck, so the queue is about to move
-// faster.
+// outgrewRate forgets the drain rate once a large window exceeds its largest limit
+// so far by a third. That window was the bottleneck, so the queue is about to move
+// faster. A window that only oscillates must not count: the rate would rarely be
+// known.
 func (g *gate) outgrewRate() bool {
 	before, limit := g.drain.limit, g.window.limit
-	g.drain.limit = limit
+	g.drain.limit = max(before, limit)
 	if g.patient || before == 0 || limit < smallBatch || 3*limit < 4*before {
 		return false
 	}
@@ -209,7 +210,7 @@ type drain struct {
 	since     time.Time // start of the current interval
 	completed int       // in the current interval
 	last      time.Time // of the last completion that was counted
-	limit     int       // of the window after the last interval
+	limit     int       // the largest of the window at the end of an interval
 	// missed is the longest time that a command has waited before it was rejected.
 	missed time.Duration
 }

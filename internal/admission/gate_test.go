@@ -1,6 +1,7 @@
 package admission
 
 import (
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -206,4 +207,33 @@ func TestPatientGateKeepsAShortQueueUnderLastingOverload(t *testing.T) {
 	rejected, backlog := offer(40*time.Second, 10*time.Second)
 	require.InDelta(t, 39_000, rejected, 500)
 	require.Less(t, backlog, 1100)
+}
+
+// Syncs of varying length make the window oscillate. The server completes about 200
+// commands a second, and 500 arrive.
+func TestAnOscillatingWindowStillRejectsEarly(t *testing.T) {
+	const gap, cost = 2 * time.Millisecond, 5 * time.Millisecond
+	for seed := range uint64(3) {
+		g, random, synced := newGate(nil), rand.New(rand.NewPCG(seed, 0)), epoch
+		var syncing, waiting []slot
+		for now := epoch; now.Sub(epoch) < 30*time.Second; now = now.Add(gap) {
+			if !now.Before(synced) {
+				for _, s := range syncing {
+					for _, c := range g.leave(now, s, true) {
+						if c.verdict == Admitted {
+							waiting = append(waiting, c.slot)
+						}
+					}
+				}
+				syncing, waiting = waiting, nil
+				synced = now.Add(time.Duration(float64(len(syncing)) * float64(cost) * (0.5 + random.Float64())))
+			}
+			if s, ok := g.pass(now, 1); ok {
+				waiting = append(waiting, s)
+			} else {
+				g.wait(now, &ticket{deadline: now.Add(10 * time.Second)})
+			}
+		}
+		require.Less(t, g.queue.Len(), 400, "two seconds of work, with seed %d", seed)
+	}
 }
