@@ -67,13 +67,17 @@ func (a answer) feature() route.Features {
 	return 0
 }
 
-// forwardBytes is the size at which a forwardAll is full. The leader acts only on
-// whole messages, so on a slow link a larger one would leave its own links idle.
+// forwardBytes is the size from which a forwardAll ends as soon as it can. The
+// leader acts only on whole messages, so on a slow link a larger one would leave
+// its own links idle.
 const forwardBytes = 8 << 10
 
-// admittedTogether reports whether two entries must share a message: the leader
-// takes equal deadlines for one call, and queues that as a whole.
-func admittedTogether(a, b time.Time) bool { return !a.IsZero() && a.Equal(b) }
+// staysWithPrevious reports whether an entry must share a message with the one
+// before. The leader queues or rejects a call as a whole only within a message. It
+// rejects no call without a deadline.
+func staysWithPrevious(b *proposal.Batch, i int) bool {
+	return b.Continues != nil && b.Continues[i] && !b.Deadlines[i].IsZero()
+}
 
 // forwardsOf returns the messages for a batch, in formats that their receiver reads.
 func forwardsOf(now time.Time, id machine.RequestID, b *proposal.Batch, reads route.Features, trace string) (all []machine.Data) {
@@ -81,7 +85,7 @@ func forwardsOf(now time.Time, id machine.RequestID, b *proposal.Batch, reads ro
 		timeouts, from, bytes := make([]time.Duration, len(b.Entries)), 0, 0
 		for i, entry := range b.Entries {
 			timeouts[i] = timeoutUntil(now, b.Deadlines[i])
-			if bytes += len(entry); i == len(b.Entries)-1 || bytes >= forwardBytes && !admittedTogether(b.Deadlines[i], b.Deadlines[i+1]) {
+			if bytes += len(entry); i == len(b.Entries)-1 || bytes >= forwardBytes && !staysWithPrevious(b, i+1) {
 				all = append(all, forwardAll{id + machine.RequestID(from), b.Entries[from : i+1], timeouts[from : i+1]})
 				from, bytes = i+1, 0
 			}

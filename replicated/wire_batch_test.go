@@ -36,10 +36,32 @@ func TestALargeBatchIsForwardedInParts(t *testing.T) {
 	b := &proposal.Batch{Entries: []string{half, half, "c"}, Deadlines: make([]time.Time, 3)}
 	require.Equal(t, []machine.Data{forwardAll{8, b.Entries[:2], make([]time.Duration, 2)}, forwardAll{10, b.Entries[2:], make([]time.Duration, 1)}},
 		forwardsOf(time.Now(), 8, b, route.Batches, ""))
+}
 
-	deadline := time.Now().Add(time.Second)
-	b.Deadlines = []time.Time{deadline, deadline, deadline}
-	require.Len(t, forwardsOf(time.Now(), 8, b, route.Batches, ""), 1, "one call stays whole")
+func TestOnlyACallWithADeadlineIsForwardedWhole(t *testing.T) {
+	full, now := string(make([]byte, forwardBytes)), time.Now()
+	for _, test := range []struct {
+		name      string
+		deadline  time.Time
+		continues []bool
+		sizes     []int // of the messages, in entries
+	}{
+		{"one call", now.Add(time.Second), []bool{false, true, true}, []int{3}},
+		{"two calls", now.Add(time.Second), []bool{false, true, false}, []int{2, 1}},
+		{"three calls", now.Add(time.Second), []bool{false, false, false}, []int{1, 1, 1}},
+		{"no deadline", time.Time{}, []bool{false, true, true}, []int{1, 1, 1}},
+	} {
+		b := &proposal.Batch{
+			Entries:   []string{full, full, full},
+			Deadlines: []time.Time{test.deadline, test.deadline, test.deadline},
+			Continues: test.continues,
+		}
+		var sizes []int
+		for _, m := range forwardsOf(now, 8, b, route.Batches, "") {
+			sizes = append(sizes, len(m.(forwardAll).entries))
+		}
+		require.Equal(t, test.sizes, sizes, test.name)
+	}
 }
 
 func TestANodeThatMayHaveRestartedGetsSingleAnswers(t *testing.T) {

@@ -247,6 +247,31 @@ func TestOverloadOfALink(t *testing.T) {
 	}
 }
 
+// The link carries 1,200 commands in this time. Workers that share a context have
+// equal deadlines, but their commands are separate calls.
+func TestWorkersWithOneDeadlineFillALink(t *testing.T) {
+	sample.Deep(t)
+	withCost(t, 0, nil, func(t *testing.T, c *replicatedtest.Cluster) {
+		throttle(c, 10)
+		follower, ctx, command := c.Node(c.Leader()%3+1), limited(t, time.Minute), strings.Repeat(" ", 8<<10)
+		var completed atomic.Int64
+		var workers sync.WaitGroup
+		defer workers.Wait()
+		end := time.Now().Add(8 * time.Second) // virtual
+		for range 64 {
+			workers.Go(func() {
+				for time.Now().Before(end) {
+					_, err := follower.Do(ctx, command)
+					assert.NoError(t, err)
+					completed.Add(1)
+				}
+			})
+		}
+		time.Sleep(time.Until(end))
+		require.Greater(t, completed.Load(), int64(1080))
+	})
+}
+
 // A retry that the leader rejects says nothing about an earlier attempt.
 func TestOutcomesAreTrueWhenLeadersChangeUnderOverload(t *testing.T) {
 	sample.Deep(t)

@@ -26,6 +26,9 @@ type Batch struct {
 	Entries []string
 	// Deadlines has each entry's deadline for the leader's gate, or zero for none.
 	Deadlines []time.Time
+	// Continues, unless it is nil, tells for each entry whether it belongs to the
+	// same call as the one before.
+	Continues []bool
 	// Receive gets the outcomes of consecutive entries. It must neither block nor
 	// keep the slice, and may be called concurrently.
 	Receive func(first int, outcomes []rsm.Outcome)

@@ -84,6 +84,20 @@ func TestCallersShareABatchButNotTheirDeadlines(t *testing.T) {
 	})
 }
 
+func TestABatchTellsCallsWithEqualDeadlinesApart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := newManual()
+		m.start(time.Hour, "blocks the sender")
+		m.start(time.Hour, "a", "b")
+		m.start(time.Hour, "c")
+		m.start(time.Hour, "d", "e")
+		echo(<-m.batches)
+		b := <-m.batches
+		defer echo(b)
+		require.Equal(t, []bool{false, true, false, false, true}, b.Continues)
+	})
+}
+
 func TestEachCommandOfABatchHasItsOwnOutcome(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := newManual()

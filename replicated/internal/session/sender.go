@@ -125,7 +125,11 @@ func (b *Batcher) decided(c *call, p admission.Permit, admitted bool) {
 // seal numbers admitted calls, and returns their batch, or nil if all of them continue
 // alone. mu is held.
 func (b *Batcher) seal(calls []*call) (session uint64, _ *proposal.Batch) {
-	batch := &proposal.Batch{Entries: make([]string, 0, len(calls)), Deadlines: make([]time.Time, 0, len(calls))}
+	batch := &proposal.Batch{
+		Entries:   make([]string, 0, len(calls)),
+		Deadlines: make([]time.Time, 0, len(calls)),
+		Continues: make([]bool, 0, len(calls)),
+	}
 	shared, now := calls[:0], Now(b.rt)
 	for _, c := range calls {
 		if c.caller.traced || len(c.data) >= proposal.Large-proposal.Overhead || !b.number(&c.command) {
@@ -135,6 +139,7 @@ func (b *Batcher) seal(calls []*call) (session uint64, _ *proposal.Batch) {
 		e, _ := c.client.Attempt(c.seq, now) // it has just begun
 		c.stage, c.batch, c.index = sent, batch, len(shared)
 		batch.Entries, batch.Deadlines = append(batch.Entries, proposal.Encode(b.rebase(e))), append(batch.Deadlines, c.caller.deadline)
+		batch.Continues = append(batch.Continues, len(shared) > 0 && shared[len(shared)-1].caller == c.caller)
 		shared = append(shared, c)
 	}
 	if len(shared) == 0 {
