@@ -198,6 +198,8 @@ func TestEveryViewIsReleased(t *testing.T) {
 		c.Folder, c.SnapshotBytes = d.Folder(), 1
 		n, err := replicated.Start(t.Context(), app, c)
 		require.NoError(t, err)
+		// A command starts no snapshot while that of the first entries is written.
+		time.Sleep(time.Second) // virtual
 		released := func(what string, f func()) {
 			before := app.made.Load()
 			f()
