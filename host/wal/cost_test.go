@@ -1,6 +1,7 @@
 package wal
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -38,6 +39,46 @@ func TestSummariesCostAConstantFactor(t *testing.T) {
 		require.Positive(t, summaries)
 		require.Less(t, factor, 2.0)
 		require.Less(t, most, 3*live*size/4096+6, "the log does not grow")
+	})
+}
+
+// On a slow disk the parts are small. Here each takes a segment of its own, so a
+// summary alone spans more segments than twice its size would fill.
+func TestASummaryDoesNotCauseTheNextOne(t *testing.T) {
+	scenario(t, func(n *node) {
+		const live, size = 100, 150
+		n.segmentBytes = leastSegmentBytes
+		n.load(nil)
+		n.log.partBytes = 2 * size
+		record := strings.Repeat("r", size)
+		for round := range 3 {
+			before := n.log.Stats().Bytes
+			for n.asked = nil; len(n.asked) == 0; {
+				n.append(record)
+				require.Less(t, n.log.Stats().Segments, live+10, "the log does not grow")
+			}
+			if round > 0 {
+				require.Greater(t, n.log.Stats().Bytes-before, uint64(live*size))
+			}
+			n.log.Replace(1, texts(slices.Repeat([]string{record}, live)...))
+			synctest.Wait()
+		}
+	})
+}
+
+func TestReplacementsAloneMoveAnIdleGroupAlong(t *testing.T) {
+	scenario(t, func(n *node) {
+		state := texts(slices.Repeat([]string{strings.Repeat("r", 1000)}, 10)...)
+		n.log.Replace(2, state)
+		for range 50 {
+			n.log.Replace(1, state)
+			synctest.Wait()
+			if slices.Contains(n.asked, 2) {
+				n.log.Replace(2, state)
+			}
+			n.asked = nil
+			require.Less(t, n.log.Stats().Segments, 20, "the log does not grow")
+		}
 	})
 }
 

@@ -16,8 +16,11 @@ type summary struct {
 	records []machine.Record // that are not in a frame yet
 	// optional reports that Close need not finish the summary.
 	optional bool
-	size     int64
-	home     *segment // where it was begun
+	// requested reports that Options.Summarize has asked for it.
+	requested bool
+	size      int64
+	home      *segment // where it was begun
+	appended  int64    // Log.appended at that time
 }
 
 // encoded is a record that was encoded in advance.
@@ -66,6 +69,7 @@ func (l *Log) begin(id uint64, s *summary) {
 		return
 	}
 	s.group = l.group(id)
+	s.requested, s.group.requested = s.group.requested, false
 	s.group.recovered = nil
 	s.group.pending++
 	l.mark(kindBegin, s.group, s)
@@ -143,6 +147,9 @@ func (l *Log) writeWithParts(f *frame) error {
 	}
 	parts := len(f.buf) - frameHeader - appends
 	err := l.write(f)
+	if appends > 0 {
+		l.appended += aligned(int64(frameHeader + appends))
+	}
 	l.pacer.record(begun, l.rt.Now(), appends, parts)
 	return err
 }

@@ -269,8 +269,9 @@ func (l *Log) advance(s *segment) (*segment, error) {
 
 // summarize requests summaries after the log has moved to another segment. It
 // picks the groups whose records start so far back that the log is more than
-// twice the size of all summaries. So a summary follows at least as many bytes
-// of records, and the amortized cost per record is constant. On a full disk it
+// twice the size of all summaries. A summary must also follow at least as many
+// bytes of appends, so that the amortized cost per record is constant. That
+// matters only if frames leave half of each segment unused. On a full disk it
 // picks the groups that pin the oldest segment, which can then be recycled.
 func (l *Log) summarize() {
 	l.mu.Lock()
@@ -287,8 +288,9 @@ func (l *Log) summarize() {
 		if g.home == nil || g.pending > 0 {
 			continue
 		}
-		if last.number-g.home.number >= keep || short && g.home == l.segments[0] && g.home != last {
-			asked = append(asked, g.id)
+		due := last.number-g.home.number >= keep && l.appended >= g.amortized
+		if due || short && g.home == l.segments[0] && g.home != last {
+			asked, g.requested = append(asked, g.id), true
 		}
 	}
 	l.mu.Unlock()
@@ -317,13 +319,17 @@ func (l *Log) finish(f *frame) {
 	for _, c := range f.changes {
 		if c.summary != nil {
 			c.summary.home = s
+			c.summary.appended = l.appended
 		} else {
 			l.settle(c.group, nil)
 		}
 	}
 	for _, e := range f.ends {
 		e.group.pending--
-		e.group.summary = e.size
+		e.group.summary, e.group.amortized = e.size, e.appended+e.size
+		if !e.requested {
+			l.appended += e.size
+		}
 		l.settle(e.group, e.home)
 	}
 	l.stats.Frames++
