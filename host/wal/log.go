@@ -112,7 +112,6 @@ type Log struct {
 	end, synced position
 	summaries   []*summary
 	pacer       pacer
-	appended    int64  // bytes since Open, without the summaries that were requested
 	slot        int    // has the newest copy of a frame
 	scratch     []byte // the contents of that slot
 	staged      []byte // the frames before end that are not written in place yet
@@ -130,10 +129,8 @@ type group struct {
 	// that are not durable yet.
 	summary int64
 	pending int
-	// amortized is the value of Log.appended from which the next summary is
-	// worth its cost.
-	amortized int64
-	requested bool // by Options.Summarize, since the last summary began
+	// summarizedAt is Stats.Bytes when the last summary was begun.
+	summarizedAt uint64
 	// recovered locates the records, until the first Append.
 	recovered *recovered
 }

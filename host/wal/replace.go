@@ -16,11 +16,8 @@ type summary struct {
 	records []machine.Record // that are not in a frame yet
 	// optional reports that Close need not finish the summary.
 	optional bool
-	// requested reports that Options.Summarize has asked for it.
-	requested bool
-	size      int64
-	home      *segment // where it was begun
-	appended  int64    // Log.appended at that time
+	size     int64
+	home     *segment // where it was begun
 }
 
 // encoded is a record that was encoded in advance.
@@ -69,7 +66,6 @@ func (l *Log) begin(id uint64, s *summary) {
 		return
 	}
 	s.group = l.group(id)
-	s.requested, s.group.requested = s.group.requested, false
 	s.group.recovered = nil
 	s.group.pending++
 	l.mark(kindBegin, s.group, s)
@@ -94,12 +90,14 @@ func (l *Log) Reclaimable(id uint64) bool {
 }
 
 // summarySegments returns how many segments twice the last summaries fill.
-func (l *Log) summarySegments() uint32 {
-	var sum int64
+func (l *Log) summarySegments() uint32 { return uint32(2 * l.summaryBytes() / l.o.SegmentBytes) }
+
+// summaryBytes returns the size of the last summaries of all groups.
+func (l *Log) summaryBytes() (sum int64) {
 	for _, g := range l.groups {
 		sum += g.summary
 	}
-	return uint32(2 * sum / l.o.SegmentBytes)
+	return sum
 }
 
 // writable returns the oldest summary that has parts to write, or nil.
@@ -147,9 +145,6 @@ func (l *Log) writeWithParts(f *frame) error {
 	}
 	parts := len(f.buf) - frameHeader - appends
 	err := l.write(f)
-	if appends > 0 {
-		l.appended += aligned(int64(frameHeader + appends))
-	}
 	l.pacer.record(begun, l.rt.Now(), appends, parts)
 	return err
 }

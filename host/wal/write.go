@@ -269,9 +269,8 @@ func (l *Log) advance(s *segment) (*segment, error) {
 
 // summarize requests summaries after the log has moved to another segment. It
 // picks the groups whose records start so far back that the log is more than
-// twice the size of all summaries. A summary must also follow at least as many
-// bytes of appends, so that the amortized cost per record is constant. That
-// matters only if frames leave half of each segment unused. On a full disk it
+// twice the size of all summaries. So a summary follows at least as many bytes
+// of records, and the amortized cost per record is constant. On a full disk it
 // picks the groups that pin the oldest segment, which can then be recycled.
 func (l *Log) summarize() {
 	l.mu.Lock()
@@ -284,13 +283,16 @@ func (l *Log) summarize() {
 	var asked []uint64
 	last := l.segments[len(l.segments)-1]
 	keep := fewSegments + l.summarySegments()
+	// Frames may leave most of a small segment unused. By the count of segments
+	// alone, a summary could then cause the next one.
+	least := 2 * uint64(l.summaryBytes())
 	for _, g := range l.groups {
 		if g.home == nil || g.pending > 0 {
 			continue
 		}
-		due := last.number-g.home.number >= keep && l.appended >= g.amortized
+		due := last.number-g.home.number >= keep && l.stats.Bytes-g.summarizedAt >= least
 		if due || short && g.home == l.segments[0] && g.home != last {
-			asked, g.requested = append(asked, g.id), true
+			asked = append(asked, g.id)
 		}
 	}
 	l.mu.Unlock()
@@ -318,18 +320,14 @@ func (l *Log) finish(f *frame) {
 	}
 	for _, c := range f.changes {
 		if c.summary != nil {
-			c.summary.home = s
-			c.summary.appended = l.appended
+			c.summary.home, c.group.summarizedAt = s, l.stats.Bytes
 		} else {
 			l.settle(c.group, nil)
 		}
 	}
 	for _, e := range f.ends {
 		e.group.pending--
-		e.group.summary, e.group.amortized = e.size, e.appended+e.size
-		if !e.requested {
-			l.appended += e.size
-		}
+		e.group.summary = e.size
 		l.settle(e.group, e.home)
 	}
 	l.stats.Frames++
