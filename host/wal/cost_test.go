@@ -82,6 +82,26 @@ func TestReplacementsAloneMoveAnIdleGroupAlong(t *testing.T) {
 	})
 }
 
+// Each run writes less than twice the state.
+func TestFrequentRestartsDoNotPostponeSummaries(t *testing.T) {
+	scenario(t, func(n *node) {
+		record := strings.Repeat("r", 1000)
+		state := texts(slices.Repeat([]string{record}, 10)...)
+		n.log.Replace(1, state)
+		for range 10 {
+			for range 15 {
+				if n.append(record); len(n.asked) > 0 {
+					n.asked = nil
+					n.log.Replace(1, state)
+					synctest.Wait()
+				}
+			}
+			require.Less(t, n.log.Stats().Segments, 15, "the log does not grow")
+			n.restart(n.disk.Kill)
+		}
+	})
+}
+
 func TestAppendDoesNotAllocate(t *testing.T) {
 	scenario(t, func(n *node) {
 		n.log.o.Persisted = nil // must not be called: the disk hangs

@@ -129,7 +129,8 @@ type group struct {
 	// that are not durable yet.
 	summary int64
 	pending int
-	// summarizedAt is Stats.Bytes when the last summary was begun.
+	// summarizedAt is Stats.Bytes when the last summary was begun, or 0 if none
+	// was since Open.
 	summarizedAt uint64
 	// recovered locates the records, until the first Append.
 	recovered *recovered

@@ -290,7 +290,8 @@ func (l *Log) summarize() {
 		if g.home == nil || g.pending > 0 {
 			continue
 		}
-		due := last.number-g.home.number >= keep && l.stats.Bytes-g.summarizedAt >= least
+		recent := g.summarizedAt > 0 && l.stats.Bytes-g.summarizedAt < least
+		due := last.number-g.home.number >= keep && !recent
 		if due || short && g.home == l.segments[0] && g.home != last {
 			asked = append(asked, g.id)
 		}
