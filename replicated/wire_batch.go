@@ -76,7 +76,7 @@ const forwardBytes = 8 << 10
 // before. The leader queues or rejects a call as a whole only within a message. It
 // rejects no call without a deadline.
 func staysWithPrevious(b *proposal.Batch, i int) bool {
-	return b.Continues != nil && b.Continues[i] && !b.Deadlines[i].IsZero()
+	return i < len(b.Continues) && b.Continues[i] && !b.Deadlines[i].IsZero()
 }
 
 // forwardsOf returns the messages for a batch, in formats that their receiver reads.

@@ -261,8 +261,9 @@ func TestWorkersWithOneDeadlineFillALink(t *testing.T) {
 		for range 64 {
 			workers.Go(func() {
 				for time.Now().Before(end) {
-					_, err := follower.Do(ctx, command)
-					assert.NoError(t, err)
+					if _, err := follower.Do(ctx, command); !assert.NoError(t, err) {
+						return
+					}
 					completed.Add(1)
 				}
 			})
