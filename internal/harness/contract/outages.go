@@ -99,7 +99,10 @@ func (t *trial) deaths() {
 	if !t.replacing { // it need not regain redundancy, but must not wait for the dead
 		t.demandService(service.SelfHealing)
 	}
-	t.demandBackup(service.SelfHealing)
+	// Without replacement, the dead may have taken a quorum that no probe needs.
+	if t.replacing || t.work.CanBackUp == nil || t.work.CanBackUp() {
+		t.demandBackup(service.SelfHealing)
+	}
 	if t.changeable() {
 		t.change(service.SelfHealing, t.healthy())
 	}

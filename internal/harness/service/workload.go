@@ -60,6 +60,9 @@ type Workload struct {
 	Members func(context.Context, *Client) ([]machine.NodeID, error)
 	// Backup takes a backup.
 	Backup func(context.Context, *Client) (*Backup, error)
+	// CanBackUp reports whether the serving members have the quorums that a backup
+	// needs, if those are more than the probes need.
+	CanBackUp func() bool
 	// Spare keeps the given members in reserve, if the service needs to be told.
 	Spare func(ctx context.Context, c *Client, spares []machine.NodeID) error
 	// Redundant returns nil if all data and duties have their full number of

@@ -116,6 +116,7 @@ func (w *workload) hooks() *service.Workload {
 	}
 	if w.mixed {
 		hooks.Backup, hooks.Redundant = w.backup, w.ringIsRedundant
+		hooks.CanBackUp = w.weak[1].canList
 	}
 	if w.factor > 0 {
 		hooks.Redundant = func(ctx context.Context, c *service.Client) error {
