@@ -7,8 +7,12 @@ import (
 )
 
 // Timeout returns the shortest and the longest time for which a timer runs,
-// according to Config. It makes Protocol a machine.Timed.
+// according to Config. It makes Protocol a machine.Timed. The zero Protocol
+// returns 0 for both.
 func (p *Protocol) Timeout(t machine.Timer) (least, most time.Duration) {
+	if p.config == nil {
+		return 0, 0
+	}
 	timeout := p.config.ElectionTimeout
 	switch t {
 	case ElectionTimer:

@@ -164,8 +164,13 @@ func orElse[N int | uint64 | time.Duration](n *N, byDefault N) {
 	}
 }
 
-// Voters returns the first voters, in order.
-func (p *Protocol) Voters() []machine.NodeID { return slices.Clone(p.config.Voters) }
+// Voters returns the first voters, in order. The zero Protocol has none.
+func (p *Protocol) Voters() []machine.NodeID {
+	if p.config == nil {
+		return nil
+	}
+	return slices.Clone(p.config.Voters)
+}
 
 // Empty returns the storage of a node that has never written. Before Recover,
 // the host adds to it what the node has written, record by record. Empty panics

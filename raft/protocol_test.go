@@ -172,3 +172,14 @@ func TestOneEntryIsSentHoweverLargeItIs(t *testing.T) {
 	give(n, machine.Receive{From: 2, Message: raft.AppendResponse{Term: 1, Index: 2}})
 	require.Equal(t, []int{1}, sentTo(give(n, machine.Flush{}), 2))
 }
+
+// Release d16ed477 returned zero values here, so programs may rely on them.
+func TestZeroProtocolHasNoVotersAndNoTimeouts(t *testing.T) {
+	var zero raft.Protocol
+	require.Empty(t, zero.Voters())
+	for _, timer := range []machine.Timer{raft.ElectionTimer, raft.LeaderTimer, raft.HeartbeatTimer, raft.QuorumTimer} {
+		least, most := zero.Timeout(timer)
+		require.Zero(t, least, "timer %v", timer)
+		require.Zero(t, most, "timer %v", timer)
+	}
+}
