@@ -3,7 +3,7 @@ package causaltest
 import (
 	"context"
 
-	"github.com/tenet-go/tenet/kv/causal/group/processes"
+	"github.com/tenet-go/tenet/internal/protocols/ccv"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
@@ -38,5 +38,5 @@ func (g *Ghost) judge() error {
 			recorder.Client().Invoke("write", key, history.Int(int64(k+1)))
 		}
 	}
-	return processes.Judge(context.Background(), recorder.History())
+	return ccv.Check(context.Background(), recorder.History())
 }

@@ -2,16 +2,13 @@ package weak
 
 import (
 	"context"
-	"fmt"
 	"math/big"
 	"slices"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/protocols/ccv"
 	"github.com/tenet-go/tenet/kv"
-	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
-	"github.com/tenet-go/tenet/linearizability/transaction/causal"
-	"github.com/tenet-go/tenet/linearizability/transaction/txn"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -102,7 +99,7 @@ func (w *causalWorkload) checkSessions() {
 	for _, s := range slices.Concat(w.ended, w.sessions) {
 		s.record(recorder)
 	}
-	if err := Judge(context.Background(), recorder.History()); err != nil {
+	if err := ccv.Check(context.Background(), recorder.History()); err != nil {
 		w.Failf("causal consistency", "%v", err)
 	}
 }
@@ -126,24 +123,4 @@ func (s *session) record(recorder *history.Recorder) {
 			recorder.Client().Invoke("write", key, value)
 		}
 	}
-}
-
-// Judge returns an error unless it can show that a history of single reads and
-// writes is causally consistent, with one order of all writes (causal.CCv). That
-// includes the four session guarantees.
-func Judge(ctx context.Context, h *history.History) error {
-	decoded, err := txn.Decode(h, txn.Options{Single: true})
-	if err != nil {
-		return err
-	}
-	result, err := causal.Check(ctx, decoded, causal.CCv, causal.Options{Memory: 256 << 20, WithoutHolds: true})
-	switch {
-	case err != nil:
-		return err
-	case result.Outcome == engine.Invalid:
-		return fmt.Errorf("the history is not causally consistent: %s: %s", result.Violation.Anomaly, result.Violation.Sentence)
-	case result.Outcome != engine.Valid:
-		return fmt.Errorf("cannot decide whether the history is causally consistent: %s", result.Why)
-	}
-	return nil
 }

@@ -3,11 +3,11 @@ package processes
 import (
 	"context"
 
-	"github.com/tenet-go/tenet/internal/harness/services/weak"
+	"github.com/tenet-go/tenet/internal/protocols/ccv"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
 // Judge returns an error unless it can show that a history of single reads and
 // writes is causally consistent, with one order of all writes (causal.CCv). That
 // includes the four session guarantees.
-func Judge(ctx context.Context, h *history.History) error { return weak.Judge(ctx, h) }
+func Judge(ctx context.Context, h *history.History) error { return ccv.Check(ctx, h) }
