@@ -22,9 +22,6 @@ func TestProofs(t *testing.T) {
 	if !*proofs {
 		t.Skip("this takes minutes: add -proofs")
 	}
-	readme, err := os.ReadFile(filepath.Join(root(t), "README.md"))
-	require.NoError(t, err)
-	require.Equal(t, len(proof.Proved), bytes.Count(readme, []byte("<!-- assumptions of ")), "the README has a list for each of proof.Proved")
 	for _, core := range proof.Proved {
 		t.Run(core, func(t *testing.T) {
 			report, err := load(t, symbolic.Source{Package: "./" + core}).Prove(t.Context(), symbolic.Options{Limit: symbolic.DefaultLimit, Progress: t.Output()})
@@ -32,10 +29,13 @@ func TestProofs(t *testing.T) {
 			require.Empty(t, report.Failures)
 			command{}.print(t.Output(), core, report)
 
-			_, listed, _ := strings.Cut(string(readme), "<!-- assumptions of "+core+" -->")
-			listed, _, _ = strings.Cut(strings.TrimSpace(listed), "\n\n")
+			// A test of internal/docs compares the README with this file. So the proofs
+			// need not run again when the README changes.
+			file := filepath.Join("testdata", "assumptions", core+".txt")
+			listed, err := os.ReadFile(file)
+			require.NoError(t, err)
 			expected := "- " + strings.Join(assumptions(report), "\n- ")
-			require.Equal(t, strings.Fields(expected), strings.Fields(listed), "the README must list:\n%s", expected)
+			require.Equal(t, strings.Fields(expected), strings.Fields(string(listed)), "%s must list:\n%s", file, expected)
 		})
 	}
 }
