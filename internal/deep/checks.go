@@ -9,7 +9,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/harness/systems"
@@ -18,34 +17,6 @@ import (
 	"github.com/tenet-go/tenet/internal/protocols/models"
 	"github.com/tenet-go/tenet/raft/rafttest"
 )
-
-// check is one command of the deep tier.
-type check struct {
-	// name is the kind of the check, a slash, and its subject.
-	name string
-	// command is a line of bash for the root of the checkout. It gets its seed
-	// as $TENET_SEED.
-	command string
-	// expect is a regular expression that the output must match, so that a
-	// command that checks nothing fails.
-	expect string
-	// longer, if set, is an environment variable with its value, for a second run
-	// if the first succeeds but ends before the expected output.
-	longer string
-	// needs are programs, the constants below, and environment variables as $NAME.
-	needs []string
-	// inputs are what the command runs or reads, without their dependencies.
-	inputs []input
-	// parameters is anything else that the result depends on.
-	parameters string
-	// interpret, if set, replaces the verdict by exit code and expect.
-	interpret func(c *check, output []byte, err error) (outcome, string)
-	// cutoff, if set, is the time after which the command is interrupted.
-	cutoff time.Duration
-	// once means that the result depends on nothing but the inputs. While it is
-	// current, only -only runs the check again.
-	once bool
-}
 
 // catalog makes the checks of a checkout.
 type catalog struct {
@@ -66,9 +37,35 @@ func (c *catalog) checks() ([]check, error) {
 		return nil, err
 	}
 	return slices.Concat(
-		c.fullTests(), c.races(), largeModels(), largeRaft(), c.verifyRuns(), c.clusterRuns(), c.longTests(),
-		c.tlcModels(all), engineModels(all), c.outsideTests(), c.codeProofs(), injected, c.fuzzTargets(), otherSystems(), installation(), c.benchmarks(),
+		random(c.fullTests()...),
+		random(c.races()...),
+		largeModels(),
+		largeRaft(),
+		random(c.verifyRuns()...),
+		random(c.clusterRuns()...),
+		random(c.longTests()...),
+		[]check{goTest("long/wal-spec", "./host/wal -run AllBehaviors -large")},
+		c.tlcModels(all),
+		engineModels(all),
+		c.outsideTests(),
+		random(c.randomOutsideTests()...),
+		random(c.verifierTest()),
+		injectedProofBugs(),
+		injected,
+		random(c.fuzzTargets()...),
+		otherSystems(),
+		installation(),
+		c.benchmarks(),
+		random(c.etcdRaftFaults()),
 	), nil
+}
+
+// random marks checks as random searches.
+func random(checks ...check) []check {
+	for i := range checks {
+		checks[i].random = true
+	}
+	return checks
 }
 
 // shorten returns the divisor that makes a long run fit a slice: n, or 1 for
@@ -83,11 +80,14 @@ func (c *catalog) shorten(n int) int {
 // passed is what go test -v prints for a test that was not skipped.
 const passed = `(?m)^--- PASS`
 
+// pageReaders are the packages whose deep tests read pages that they do not name.
+var pageReaders = []string{"internal/docs", "internal/limits"}
+
 // fullTests runs what the quick tier skips or samples.
 func (c *catalog) fullTests() (all []check) {
 	for _, dir := range c.sampled {
 		one := goTest("full/"+dir, "./"+dir)
-		if dir == "internal/docs" || dir == "internal/limits" { // their deep tests read pages
+		if slices.Contains(pageReaders, dir) {
 			one.inputs = append(one.inputs, markdown)
 		}
 		all = append(all, one)
@@ -131,7 +131,7 @@ func testPackage(p *evidence.Protocol) string { return path.Join(p.Folder(), p.N
 
 // protocolInputs stand for the command tenet, which imports all protocols.
 func protocolInputs(p *evidence.Protocol) []input {
-	return []input{code(testPackage(p)), files("cmd/tenet/verify.go"), files("cmd/tenet/explore.go")}
+	return []input{code(testPackage(p)), source("cmd/tenet/verify.go"), source("cmd/tenet/explore.go")}
 }
 
 var allProtocols = protocols.All()
@@ -157,7 +157,10 @@ func largeModels() (all []check) {
 		quick, inputs := p.Checks(evidence.Options{}), protocolInputs(p)
 		for _, name := range p.Checks(evidence.Options{Deep: true}) {
 			if !slices.Contains(quick, name) {
-				all = append(all, check{name: "model/" + name, command: verify(name, ""), expect: held, inputs: inputs})
+				all = append(all, check{
+					name: "model/" + name, command: verify(name, ""), expect: held,
+					inputs: inputs, coreOnly: true,
+				})
 			}
 		}
 		for _, m := range p.Models {
@@ -166,7 +169,10 @@ func largeModels() (all []check) {
 				command += " --reduce"
 			}
 			if m.Huge || m.CodeOnly && !m.Quick && !m.Reduced { // tenet verify does not search these
-				all = append(all, check{name: "model/" + p.Name + "/" + m.Name, command: command, expect: "HOLDS", inputs: inputs})
+				all = append(all, check{
+					name: "model/" + p.Name + "/" + m.Name, command: command, expect: "HOLDS",
+					inputs: inputs, coreOnly: true,
+				})
 			}
 		}
 	}
@@ -179,10 +185,11 @@ func largeRaft() (all []check) {
 	for _, l := range rafttest.Large {
 		name := strings.ReplaceAll(l.Config.Name, " ", "_")
 		all = append(all, check{
-			name:    "large/raft/" + name,
-			command: fmt.Sprintf("go test -count=1 -v ./raft/rafttest -run 'TestLarge$' -large '^%s$' -timeout 0", regexp.QuoteMeta(l.Config.Name)),
-			expect:  "--- PASS: TestLarge/",
-			inputs:  []input{tests("raft/rafttest")},
+			name:     "large/raft/" + name,
+			command:  fmt.Sprintf("go test -count=1 -v ./raft/rafttest -run 'TestLarge$' -large '^%s$' -timeout 0", regexp.QuoteMeta(l.Config.Name)),
+			expect:   "--- PASS: TestLarge/",
+			inputs:   []input{tests("raft/rafttest")},
+			coreOnly: true,
 		})
 	}
 	return all
@@ -197,11 +204,21 @@ func (c *catalog) verifyRuns() (all []check) {
 		for _, p := range allProtocols {
 			if name := p.Name + "/" + run.kind; slices.Contains(p.Checks(evidence.Options{Deep: true}), name) {
 				flags := fmt.Sprintf(" --seed $TENET_SEED --shorten %d", c.shorten(run.divisor))
-				all = append(all, check{name: run.kind + "/" + p.Name, command: verify(name, flags), expect: held, inputs: protocolInputs(p)})
+				all = append(all, check{
+					name: run.kind + "/" + p.Name, command: verify(name, flags), expect: held,
+					inputs: protocolInputs(p), coreOnly: !startsNodes(name),
+				})
 			}
 		}
 	}
 	return all
+}
+
+// startsNodes reports whether a check of tenet verify, such as "raft/rules", runs
+// more than a protocol's core.
+func startsNodes(name string) bool {
+	// The simulation of bft runs its package group on simulated hosts too.
+	return path.Base(name) == "processes" || name == "bft/simulation"
 }
 
 // services has the package that each simulated system is about. The simulator
@@ -253,10 +270,6 @@ func (c *catalog) longTests() (all []check) {
 		})
 	}
 	all = append(all, check{
-		name: "long/reductions", expect: passed, inputs: []input{tests("mutants")},
-		command: fmt.Sprintf("go test -count=1 -v ./mutants -run ReductionsFind -reductions %d -timeout 0", c.shorten(20)),
-	})
-	all = append(all, check{
 		name: "long/kv-pebble", expect: passed, inputs: []input{tests("kv/server/internal/pebblestore")},
 		command: fmt.Sprintf("TENET_FULL=1 go test -C kv/server -count=1 -v -timeout 0 ./internal/pebblestore -runs %d -seed $TENET_SEED", 400/c.shorten(20)),
 	})
@@ -266,9 +279,11 @@ func (c *catalog) longTests() (all []check) {
 			command: "go test -count=1 -v -timeout 0 ./internal/harness/services/store -run TestScaling -nodes " + sizes,
 		})
 	}
-	return append(all,
-		goTest("long/wal-spec", "./host/wal -run AllBehaviors -large"),
-		goTest("long/multipaxos-leases", "./multipaxos -run WithLeases -leases"))
+	reductions := check{
+		name: "long/reductions", expect: passed, inputs: []input{tests("mutants")},
+		command: fmt.Sprintf("go test -count=1 -v ./mutants -run ReductionsFind -reductions %d -timeout 0", c.shorten(20)),
+	}
+	return append(all, reductions, goTest("long/multipaxos-leases", "./multipaxos -run WithLeases -leases"))
 }
 
 // goTest returns a check that runs go test. Its inputs are the packages among
@@ -289,44 +304,79 @@ func (c *catalog) outsideTests() []check {
 		goTest("tlc/exit-codes", "./cmd/tenet -run 'AreTLCs|TestSpecCheckDistributed' -tlc", needsTLC),
 		goTest("tlc/driver", "./tla/tlc ./tla/modules ./tla/graph -run 'TestCheck|TLC'", needsTLC),
 		goTest("tlc/temporal", "./tla -run TestTemporalProperties -temporal.tlc", needsTLC),
-		goTest("tlc/generated", fmt.Sprintf("./tla/difftest -run ByTLC -tlc -tlc-every %d -tlc-seed $TENET_SEED", c.shorten(20)), needsTLC),
-		goTest("tlc/graph-raft", "./raft/rafttest -run TestCodeRefinesSpec -models '^MCRestriction$' -dumped .", needsTLC),
-		goTest("tlc/graph-twopc", "./twopc/twopctest -run TestCodeRefinesSpec -models '^MCOneParticipant$' -dumped .", needsTLC),
+		dumpedGraph("raft", "MCRestriction"),
+		dumpedGraph("twopc", "MCOneParticipant"),
 		goTest("tlc/mutants", "./spec -run TestMutantsAreCaught -deep", needsTLC),
 		goTest("proof/paxos", "./spec/paxos/proof", "z3"),
-		goTest("proof/solver", "./tla/smt ./tla/smt/internal/opinion", "z3", "cvc5"),
-		goTest("proof/cvc5", "./spec -run TestSecondOpinion/cvc5 -deep", "cvc5"),
-		goTest("proof/weakened", "./spec -run TestGuardsAreNeeded -deep"),
+		ruleProofs("proof/cvc5", "TestSecondOpinion/cvc5", "cvc5"),
+		ruleProofs("proof/weakened", "TestGuardsAreNeeded"),
 		goTest("browser/pictures", "./explore/picture -run TestBrowser -browser", "chromium"),
 		c.publicHistories(),
-		goTest("corpus/syntax", "./tla/syntax ./tla/semantic ./tla/config", "$TENET_TLA_EXAMPLES", "$TENET_SANY_CORPUS"),
 		goTest("corpus/examples", "./tla -run TestExamples", "$TENET_TLA_EXAMPLES"),
 		publicProofs("corpus/proofs", "TestCorpusProved", "$TENET_TLA_EXAMPLES"),
 		publicProofs("corpus/inference", "TestCorpusInferred"),
 	}
 }
 
+// randomOutsideTests are those among such tests that also generate input.
+func (c *catalog) randomOutsideTests() []check {
+	generated := fmt.Sprintf("./tla/difftest -run ByTLC -tlc -tlc-every %d -tlc-seed $TENET_SEED", c.shorten(20))
+	return []check{
+		goTest("tlc/generated", generated, needsTLC),
+		goTest("proof/solver", "./tla/smt ./tla/smt/internal/opinion", "z3", "cvc5"),
+		goTest("corpus/syntax", "./tla/syntax ./tla/semantic ./tla/config", "$TENET_TLA_EXAMPLES", "$TENET_SANY_CORPUS"),
+	}
+}
+
+// dumpedGraph compares a core with the state graph that TLC finds for a model.
+func dumpedGraph(core, model string) check {
+	args := fmt.Sprintf("./%s/%[1]stest -run TestCodeRefinesSpec -models '^%s$' -dumped .", core, model)
+	one := goTest("tlc/graph-"+core, args, needsTLC)
+	one.coreOnly = true
+	return one
+}
+
+// ruleProofInputs are those of the tests in spec/proof_test.go. The other tests of
+// that package read the patches of every protocol, and so depend on everything.
+var ruleProofInputs = []input{source("spec/proof_test.go")}
+
+// ruleProofs runs a test of the proofs of the rules.
+func ruleProofs(name, test string, needs ...string) check {
+	one := goTest(name, "./spec -run "+test+" -deep", needs...)
+	one.inputs = ruleProofInputs
+	return one
+}
+
 // publicProofs runs a test that gives endive's benchmarks to tenet spec prove.
 func publicProofs(name, test string, needs ...string) check {
 	one := goTest(name, "./internal/lemmas -run "+test+" -corpus", append(needs, "$TENET_ENDIVE", "z3")...)
-	one.inputs = append(one.inputs, files("cmd/tenet/spec_prove.go"), files("cmd/tenet/spec_infer.go"))
+	one.inputs = append(one.inputs, source("cmd/tenet/spec_prove.go"), source("cmd/tenet/spec_prove_report.go"), source("cmd/tenet/spec_infer.go"))
 	return one
 }
 
 const verifierDir = "internal/verifier"
 
-// codeProofs checks the verifier and the proofs of the Go code, which the section
-// code of .ci/run runs.
-func (c *catalog) codeProofs() []check {
-	const test = "go test -C " + verifierDir + " . -count=1 -v -timeout 0 "
-	all := []check{{
-		name: "proof/verifier", expect: passed, needs: []string{"z3"}, inputs: []input{tests(verifierDir)},
-		command: fmt.Sprintf(test+"-run AgreeWithCompiledCode -programs %d -steps %d", 2000/c.shorten(20), 100/c.shorten(20)),
-	}}
+const testVerifier = "go test -C " + verifierDir + " . -count=1 -v -timeout 0 "
+
+// verifierTest compares the verifier with compiled code, on random programs.
+func (c *catalog) verifierTest() check {
+	flags := fmt.Sprintf("-programs %d -steps %d", 2000/c.shorten(20), 100/c.shorten(20))
+	return check{
+		name: "proof/verifier", command: testVerifier + "-run AgreeWithCompiledCode " + flags,
+		expect: passed, needs: []string{"z3"},
+		inputs: []input{tests(verifierDir)}, coreOnly: true,
+	}
+}
+
+// injectedProofBugs shows that the proofs of the Go code, which the section code of
+// .ci/run runs, fail with a bug in the code.
+func injectedProofBugs() (all []check) {
 	for _, core := range proof.Proved {
+		bugs := core + "/" + core + "test/testdata/bugs"
 		all = append(all, check{
-			name: "proof/bugs/" + core, command: test + "-run TestInjectedBugs -bugs " + core, expect: passed, needs: []string{"z3"},
-			inputs: []input{tests(verifierDir), tests(core), files(core + "/" + core + "test/testdata/bugs"), files("spec/" + core)},
+			name: "proof/bugs/" + core, command: testVerifier + "-run TestInjectedBugs -bugs " + core,
+			expect: passed, needs: []string{"z3"},
+			inputs: []input{tests(verifierDir), tests(core), files(bugs), files("spec/" + core)}, coreOnly: true,
 		})
 	}
 	return all
@@ -346,35 +396,6 @@ func (c *catalog) publicHistories() check {
 	return one
 }
 
-// shortFuzzInputs has the length of a short check, in inputs, for the targets
-// whose seeds alone can take all of its seconds.
-var shortFuzzInputs = map[string]int{"FuzzSteps": 1000, "FuzzNodes": 100}
-
-// fuzzTargets runs each fuzz target. Go's fuzzer takes no seed: it saves a
-// failing input under testdata, and the output says how to rerun it.
-func (c *catalog) fuzzTargets() (all []check) {
-	for _, t := range c.targets {
-		one := check{name: "fuzz/" + path.Join(t.dir, t.name), expect: "now fuzzing with", inputs: []input{tests(t.dir)}, interpret: fuzzVerdict}
-		seconds := 120 / c.shorten(30)
-		if strings.HasSuffix(t.name, "AgainstTLC") { // each input takes seconds
-			one.needs, seconds = []string{needsTLC}, 10*seconds
-		}
-		length := fmt.Sprint(seconds, "s")
-		one.longer = fmt.Sprintf("FUZZTIME=%ds", 10*seconds) // on a slow machine, the seeds can take all the time
-		if inputs, counted := shortFuzzInputs[t.name]; counted && !c.full {
-			length = fmt.Sprint(inputs, "x")
-		}
-		tags := ""
-		if path.Dir(t.dir) == "fuzz" && t.name == "FuzzSteps" {
-			tags = " -tags core"
-		}
-		// The corpus that Go keeps of earlier runs could take all the time.
-		one.command = fmt.Sprintf(`go test -C %s -run '^$' -fuzz '^%s$' -fuzztime "${FUZZTIME:-%s}" -timeout 0 -test.fuzzcachedir "$(mktemp -d -p "${SCRATCH:-/tmp}")"`, t.dir+tags, t.name, length)
-		all = append(all, one)
-	}
-	return all
-}
-
 // otherSystems compiles what the section cross of .ci/run type-checks.
 func otherSystems() (all []check) {
 	for _, target := range []string{"windows/amd64", "darwin/arm64", "linux/386"} {
@@ -387,46 +408,3 @@ func otherSystems() (all []check) {
 func installation() []check {
 	return []check{{name: "install/modules", command: ".ci/install", expect: "installed from", inputs: []input{everything}}}
 }
-
-// benchmarks lints and tests each benchmark that compares Tenet with its peers,
-// and runs etcd's clients against the server.
-func (c *catalog) benchmarks() (all []check) {
-	const ok = `(?m)^ok `
-	lint := []input{files(".ci/run"), files(".golangci.yml")}
-	for _, name := range c.benches {
-		dir := "bench/" + name
-		one := check{name: "peers/" + dir, command: ".ci/run module bench ./" + name + "/...", expect: ok, inputs: append(c.testsBelow(dir), lint...)}
-		if slices.Contains(c.modules, dir) {
-			one.command = ".ci/run module " + dir
-		}
-		switch dir {
-		case "bench/balance":
-			one.needs = []string{"haproxy"}
-		case "bench/fence", "bench/sqltx":
-			one.needs = []string{needsPostgres, needsMariaDB}
-		}
-		all = append(all, one)
-	}
-	server := []input{tests("bench/kv"), code("kv/server/cmd/tenet-kv"), files("bench/scratch.sh")}
-	top := append(c.testsBelow("bench/internal"), tests("bench"), tests("bench/stateright"), code("cmd/tenet"))
-	return append(all,
-		// The top package, and the directories that have no tests.
-		check{name: "peers/bench", command: ".ci/run module bench . ./internal/... ./stateright", expect: ok, inputs: append(top, lint...)},
-		check{name: "peers/tidy", command: ".ci/tidy bench", expect: "tidy: bench", inputs: append(c.testsBelow("bench"), files(".ci/tidy"))},
-		check{name: "peers/store-with-peers", command: "go test -C bench/store -count=1 -tags peers .", expect: ok, inputs: []input{tests("bench/store")}},
-		check{name: "peers/etcdctl", command: "bench/kv/etcdctl.sh", expect: "has all 40 keys", inputs: server},
-		check{name: "peers/etcd-procedures", command: "bench/kv/operate.sh", expect: "all procedures worked", needs: []string{"openssl", "curl"}, inputs: server},
-		check{name: "peers/etcd-runbooks", command: "bench/kv/runbooks.sh", expect: "all runbooks worked", needs: []string{"openssl", "curl"}, inputs: server},
-		check{name: "peers/patroni", command: "bench/kv/patroni.sh", expect: "has all 3 rows", needs: []string{"python3", needsPostgres}, inputs: server},
-		check{name: "peers/etcd-tests", command: "bench/kv/etcd-tests.sh", expect: `\| all \| [1-9]`, inputs: server},
-		check{name: "peers/etcd-versions", command: "bench/kv/etcd-versions.sh", expect: "the round trip holds", needs: []string{"micromamba"}, inputs: server},
-		check{name: "peers/k8s-storage", command: "bench/kv/k8s-storage.sh", expect: `\| etcd3 \| [1-9].*\n\| cacher \| [1-9]`, inputs: server},
-		check{name: "peers/k8s-restart", command: "bench/kv/k8s-restart.sh", expect: "ready again with 1000 secrets", needs: []string{"micromamba", "openssl", "curl", "jq"}, inputs: server},
-		check{name: "peers/k8s-migration", command: "bench/kv/k8s-migration.sh", expect: "has moved there and back", needs: []string{"micromamba", "curl", "jq"}, inputs: server},
-		check{
-			name: "peers/etcd-raft-faults", expect: passed, inputs: c.testsBelow("bench/raft"),
-			command: fmt.Sprintf("go test -C bench/raft -count=1 -v -timeout 0 -run Faults . -args -runs %d", 1000/c.shorten(10)),
-		})
-}
-
-func isBenchmark(dir string) bool { return dir == "bench" || strings.HasPrefix(dir, "bench/") }

@@ -4,6 +4,7 @@
 //
 //	go run ./internal/deep -status
 //	go run ./internal/deep -stale -budget 20m
+//	go run ./internal/deep -search -budget 1h
 //	go run ./internal/deep -only '^tlc/raft/'
 //
 // It exits with 1 if a check fails, and with 2 for a usage error. The manual is
@@ -16,10 +17,13 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"os/exec"
 	"os/signal"
+	"slices"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -49,6 +53,9 @@ func (o *options) main(ctx context.Context, out, notes io.Writer) (ok bool, err 
 	if err := o.validate(flag.CommandLine); err != nil {
 		return false, err
 	}
+	if o.gate {
+		return true, o.listGate(ctx, out)
+	}
 	d, err := readTier(ctx)
 	if err != nil {
 		return false, err
@@ -64,7 +71,7 @@ func (o *options) main(ctx context.Context, out, notes io.Writer) (ok bool, err 
 		return false, err
 	}
 	planned := chosen
-	if o.budget > 0 {
+	if o.budget > 0 && !o.search {
 		planned = d.within(chosen, o.budget)
 		fmt.Fprintf(notes, "%d of %d checks are expected to fit into %v.\n", len(planned), len(chosen), o.budget)
 		if long := keep(chosen, func(c *check) bool { return d.duration(c) > o.budget }); len(long) > 0 {
@@ -106,16 +113,18 @@ func readTier(ctx context.Context) (*tier, error) {
 }
 
 func listInputs(out io.Writer, d *tier, checks []check) {
-	var union check
+	union := map[string]bool{}
 	for i := range checks {
-		union.inputs = append(union.inputs, checks[i].inputs...)
+		for _, file := range d.filesOf(&checks[i]) {
+			union[file] = true
+		}
 	}
-	for _, file := range d.filesOf(&union) {
+	for _, file := range slices.Sorted(maps.Keys(union)) {
 		fmt.Fprintln(out, file)
 	}
 }
 
-// run builds the command tenet for the checks, and runs them.
+// run builds the commands that the checks need, and runs them.
 func (o *options) run(ctx context.Context, out io.Writer, d *tier, checks []check) (ok bool, err error) {
 	bin, err := os.MkdirTemp("", "deep")
 	if err != nil {
@@ -123,6 +132,12 @@ func (o *options) run(ctx context.Context, out io.Writer, d *tier, checks []chec
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(bin)) }()
 	r := o.runner(out, d, bin)
+	// The user may have set GOFLAGS with go env -w, which the variable would hide.
+	goFlags, err := exec.CommandContext(ctx, "go", "env", "GOFLAGS").Output()
+	if err != nil {
+		return false, fmt.Errorf("go env GOFLAGS: %w", err)
+	}
+	r.goFlags = strings.TrimSpace(string(goFlags))
 	if o.record {
 		if r.record, err = newRecorder(ctx, out, d); err != nil {
 			return false, err
@@ -136,12 +151,18 @@ func (o *options) run(ctx context.Context, out io.Writer, d *tier, checks []chec
 		checks = others
 	}
 	if len(checks) > 0 {
-		output, err := exec.CommandContext(ctx, "go", "build", "-o", bin, "./cmd/tenet").CombinedOutput()
+		build := exec.CommandContext(ctx, "go", "build", "-ldflags=-s -w", "-o", bin, "./cmd/tenet", "./internal/deep/cputime")
+		output, err := build.CombinedOutput()
 		if err != nil && ctx.Err() == nil {
 			return false, fmt.Errorf("building cmd/tenet: %w\n%s", err, output)
 		}
 	}
-	if ok, err = r.run(ctx, checks); err != nil || !o.record {
+	if o.search {
+		ok, err = r.search(ctx, d, checks)
+	} else {
+		ok, err = r.run(ctx, checks)
+	}
+	if err != nil || !o.record {
 		return ok, err
 	}
 	if d, err = readTier(context.WithoutCancel(ctx)); err != nil {
@@ -151,21 +172,22 @@ func (o *options) run(ctx context.Context, out io.Writer, d *tier, checks []chec
 	return ok, nil
 }
 
-// runner returns a runner that finds the command tenet in the directory bin,
+// runner returns a runner that finds its commands in the directory bin,
 // and records nothing.
 func (o *options) runner(out io.Writer, d *tier, bin string) *runner {
-	begin, fresh := time.Now(), 1+rand.Uint64N(1<<30)
+	begin := time.Now()
 	return &runner{
-		out: out, strict: o.strict, length: o.length(),
-		env: []string{"PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH"), "SCRATCH=" + bin},
+		out: out, strict: o.strict, length: o.length(), scratch: bin,
 		seed: func(c *check) uint64 {
 			switch {
 			case o.seed != 0:
 				return o.seed
 			case d.state(c) == isFailed:
 				return d.results[c.name].seed
+			case !c.random: // so that its result depends only on its inputs
+				return 1
 			}
-			return fresh
+			return 1 + rand.Uint64N(1<<30)
 		},
 		fits: func(c *check) bool { return o.budget == 0 || time.Since(begin)+d.duration(c) <= o.budget },
 		limit: func(c *check) time.Duration {

@@ -9,6 +9,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/mutants"
 	"github.com/tenet-go/tenet/mutants/matrix"
 )
@@ -26,7 +27,10 @@ func (c *catalog) mutants() (all []check, err error) {
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, check{name: "mutants/" + s.Name, command: "tenet mutants " + s.Name + " --group scenario,spec --first", inputs: inputs})
+		all = append(all, check{
+			name: "mutants/" + s.Name, command: "tenet mutants " + s.Name + " --group scenario,spec --first",
+			inputs: inputs, coreOnly: isCore(s),
+		})
 		if len(s.Packages) == 0 {
 			continue
 		}
@@ -34,9 +38,21 @@ func (c *catalog) mutants() (all []check, err error) {
 		if !c.full {
 			command, ceiling = command+" --sample 15 --by-name", 0
 		}
-		all = append(all, check{name: "syntax/" + s.Name, command: command, inputs: inputs, parameters: fmt.Sprint(survivorCeiling), interpret: survivorsUpTo(ceiling)})
+		all = append(all, check{
+			name: "syntax/" + s.Name, command: command, interpret: survivorsUpTo(ceiling),
+			inputs: inputs, coreOnly: isCore(s), parameters: fmt.Sprint(survivorCeiling),
+		})
 	}
 	return all, nil
+}
+
+// testedWithNodes are the protocols whose unit tests or scenarios start nodes.
+var testedWithNodes = []string{"kv", "lock", "recovery", "shard"}
+
+// isCore reports whether the bugs of a subject are searched without any node.
+func isCore(s *matrix.Subject) bool {
+	isProtocol := slices.ContainsFunc(allProtocols, func(p *evidence.Protocol) bool { return p.Name == s.Name })
+	return isProtocol && !slices.Contains(testedWithNodes, s.Name)
 }
 
 // subjectInputs returns a subject's bugs, what they change, and the tests that

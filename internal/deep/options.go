@@ -19,6 +19,7 @@ const noSlice = -1
 type options struct {
 	list, needs, status, inputs bool
 	stale, full, strict, record bool
+	search, gate                bool
 	only, changed, shard        string
 	slice                       int
 	budget                      time.Duration
@@ -30,7 +31,9 @@ func (o *options) register(flags *flag.FlagSet) {
 	flags.BoolVar(&o.list, "list", false, "print the selected checks with state, seconds and command, and run nothing")
 	flags.BoolVar(&o.inputs, "inputs", false, "print the files on which the selected checks depend, and run nothing")
 	flags.BoolVar(&o.needs, "needs", false, "print the programs that the selected checks need and that are missing, and run nothing")
-	flags.BoolVar(&o.stale, "stale", false, "select the checks without a current result")
+	flags.BoolVar(&o.gate, "gate", false, "print the parts of .ci/run with the hashes of their inputs, and run nothing; takes -only, -changed and -inputs")
+	flags.BoolVar(&o.stale, "stale", false, "select the checks without a result for today's inputs")
+	flags.BoolVar(&o.search, "search", false, "share the -budget among the selected random searches, with a fresh seed for each run")
 	flags.StringVar(&o.changed, "changed", "", "select the checks that depend on a path listed in this `file`, closest first")
 	flags.IntVar(&o.slice, "slice", noSlice, "select the slice with this `number`, modulo the number of slices")
 	flags.StringVar(&o.only, "only", "", "keep the checks whose names match this `regexp`")
@@ -55,7 +58,13 @@ func (o *options) validate(flags *flag.FlagSet) error {
 		return errors.New("-budget with -full: only the times of the short forms are known, so leave one out")
 	case len(modes) > 1:
 		return errors.New("-status, -list, -inputs and -needs exclude each other: give one")
-	case len(modes) == 0 && o.record && os.Getenv("FUZZTIME") != "":
+	case o.gate && (o.status || o.needs || o.stale || o.search):
+		return errors.New("-gate has no results and runs nothing: combine it only with -only, -changed or -inputs")
+	case o.search && o.budget == 0:
+		return errors.New("-search never ends by itself: give a -budget, such as 1h")
+	case o.search && o.seed != 0:
+		return errors.New("-search with -seed would repeat the same runs: leave one out")
+	case len(modes) == 0 && !o.gate && o.record && os.Getenv("FUZZTIME") != "":
 		return errors.New("FUZZTIME changes the length of checks: unset it, or give -record=false")
 	}
 	return nil
@@ -82,6 +91,11 @@ func (o *options) choose(notes io.Writer, d *tier, checks []check) (chosen []che
 	}
 	if chosen, err = o.byShard(chosen); err != nil {
 		return nil, err
+	}
+	if o.search {
+		if chosen = keep(chosen, func(c *check) bool { return c.random }); len(chosen) == 0 {
+			return nil, errors.New("-search: no selected check is a random search: leave out -search")
+		}
 	}
 	if o.stale {
 		chosen = d.sweep(chosen, o.length())

@@ -16,7 +16,7 @@ import (
 const resultsFile = "internal/deep/results.txt"
 
 const resultsHeader = `# Written by go run ./internal/deep. Do not edit. See docs/internals/testing.md.
-# check outcome seconds inputs commit time seed length note
+# check outcome seconds inputs commit time seed length [cpu= seeds= failed=] note
 `
 
 // outcome is how a run of a check ended.
@@ -59,6 +59,9 @@ type result struct {
 	time   time.Time
 	seed   uint64
 	length length
+	// effort is empty unless the check is a random search. It includes the earlier
+	// runs with the same inputs.
+	effort effort
 	// note has what the check counted, or why it failed.
 	note string
 }
@@ -112,7 +115,8 @@ func parseResult(fields []string) (r result, err error) {
 	if len(fields) < 7 {
 		return r, errors.New("too few columns")
 	}
-	r.inputs, r.commit, r.note = fields[2], fields[3], strings.Join(fields[7:], " ")
+	r.inputs = fields[2]
+	r.commit = fields[3]
 	if r.time, err = time.Parse(time.RFC3339, fields[4]); err != nil {
 		return r, fmt.Errorf("%q is not a time", fields[4])
 	}
@@ -122,7 +126,10 @@ func parseResult(fields []string) (r result, err error) {
 	if r.length = length(fields[6]); r.length != shortLength && r.length != fullLength {
 		return r, fmt.Errorf("unknown length %q", fields[6])
 	}
-	return r, nil
+	var note []string
+	r.effort, note, err = parseEffort(fields[7:])
+	r.note = strings.Join(note, " ")
+	return r, err
 }
 
 func (all results) format() string {
@@ -133,6 +140,7 @@ func (all results) format() string {
 		fields := []string{name, string(r.outcome), strconv.Itoa(r.seconds)}
 		if r.outcome != unrecorded {
 			fields = append(fields, r.inputs, r.commit, r.time.UTC().Format(time.RFC3339), fmt.Sprint(r.seed), string(r.length))
+			fields = append(fields, r.effort.format()...)
 			fields = append(fields, strings.Fields(r.note)...)
 		}
 		fmt.Fprintln(&b, strings.Join(fields, " "))
@@ -158,10 +166,20 @@ func updateResults(file string, change func(results)) error {
 // add stores a result and reports true, unless the stored one says more. Only a
 // run with the same seed and at least the same length replaces a failure. A
 // search that was cut off replaces no longer search of the same model.
+//
+// The effort of a random search adds up while its inputs stay the same.
 func (all results) add(name string, r result) bool {
 	old := all[name]
+	sameInputs := r.inputs == old.inputs && r.inputs != changedInputs
+	if sameInputs {
+		r.effort = old.effort.plus(r.effort)
+	}
 	switch {
 	case old.outcome == fail && (r.seed != old.seed || !r.length.covers(old.length)):
+		if sameInputs {
+			old.effort = r.effort
+			all[name] = old
+		}
 		return false
 	case r.outcome == partial && r.inputs == old.inputs && (old.outcome != partial || !r.length.covers(old.length)):
 		return false

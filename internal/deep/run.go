@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"time"
@@ -23,8 +24,10 @@ const shownOutput = 16 << 10
 // both cores, and some much memory.
 type runner struct {
 	out io.Writer
-	// env is added to the environment of the checks.
-	env []string
+	// scratch is a temporary directory. It has the commands tenet and cputime.
+	scratch string
+	// goFlags are the user's GOFLAGS.
+	goFlags string
 	// limit returns how long a check may take.
 	limit func(*check) time.Duration
 	// strict makes a check fail if something that it needs is missing.
@@ -37,75 +40,134 @@ type runner struct {
 	record func(*check, result) error
 }
 
+// tally counts the runs of checks.
+type tally struct {
+	passed, cutOff, skipped, beyondBudget int
+	failed                                []string
+}
+
+// print prints the counts, and reports whether no check has failed.
+func (t *tally) print(out io.Writer) (ok bool) {
+	for _, name := range t.failed {
+		fmt.Fprintln(out, "FAILED:", name)
+	}
+	if t.cutOff+t.beyondBudget > 0 {
+		fmt.Fprintf(out, "%d checks were cut off, and %d did not fit into the budget.\n", t.cutOff, t.beyondBudget)
+	}
+	fmt.Fprintf(out, "deep: %d passed, %d failed, %d skipped\n", t.passed, len(t.failed), t.skipped)
+	return t.failed == nil
+}
+
 // run runs all checks that fit, also after a failure, and reports whether none
-// failed. A check that is interrupted or cannot start has no result.
+// failed.
 func (r *runner) run(ctx context.Context, checks []check) (ok bool, err error) {
-	var failed []string
-	count, skipped := map[outcome]int{}, 0
+	var t tally
 	for i := range checks {
-		c := &checks[i]
-		if !r.fits(c) {
+		if !r.fits(&checks[i]) {
+			t.beyondBudget++
 			continue
 		}
-		fmt.Fprintf(r.out, "%4d/%d %-58s ", i+1, len(checks), c.name)
-		if missing := c.missing(ctx); missing != nil {
-			fmt.Fprintf(r.out, "SKIPPED: it needs %v: see docs/internals/testing.md\n", missing)
-			if r.strict {
-				failed = append(failed, c.name)
-			} else {
-				skipped++
-			}
-			continue
-		}
-		result, output := r.execute(ctx, c)
-		if c.longer != "" && result.note == c.mismatch() {
-			result, output = r.execute(ctx, c, c.longer)
-			result.note = cmp.Or(result.note, "ran again with "+c.longer)
-		}
-		if ctx.Err() != nil {
-			fmt.Fprintln(r.out, "interrupted")
-			return false, nil
-		}
-		fmt.Fprintf(r.out, "%-7s %4d s  %s\n", result.outcome, result.seconds, result.note)
-		count[result.outcome]++
-		if result.outcome == fail {
-			fmt.Fprintf(r.out, "$ %s\n%s\nTo repeat it: %s\n", c.command, excerpt(output), repeat(c.name, result.seed, r.length))
-			failed = append(failed, c.name)
-		}
-		if err := r.record(c, result); err != nil {
+		position := fmt.Sprintf("%4d/%d ", i+1, len(checks))
+		if _, err := r.runOne(ctx, &checks[i], &t, position); err != nil || ctx.Err() != nil {
 			return false, err
 		}
 	}
-	for _, name := range failed {
-		fmt.Fprintln(r.out, "FAILED:", name)
-	}
-	if left := len(checks) - count[pass] - count[partial] - len(failed) - skipped; left+count[partial] > 0 {
-		fmt.Fprintf(r.out, "%d checks were cut off, and %d did not fit into the budget.\n", count[partial], left)
-	}
-	fmt.Fprintf(r.out, "deep: %d passed, %d failed, %d skipped\n", count[pass], len(failed), skipped)
-	return failed == nil, nil
+	return t.print(r.out), nil
 }
 
-// execute runs one check, with env added to its environment.
-func (r *runner) execute(ctx context.Context, c *check, env ...string) (res result, output tail) {
-	res = result{time: time.Now(), seed: r.seed(c), length: r.length}
+// runOne runs a check, and prints, counts and records its result. A check that is
+// interrupted or cannot start has no result.
+func (r *runner) runOne(ctx context.Context, c *check, t *tally, position string) (result, error) {
+	fmt.Fprintf(r.out, "%s%-58s ", position, c.name)
+	if missing := c.missing(ctx); missing != nil {
+		fmt.Fprintf(r.out, "SKIPPED: it needs %v: see docs/internals/testing.md\n", missing)
+		if r.strict {
+			t.failed = append(t.failed, c.name)
+		} else {
+			t.skipped++
+		}
+		return result{}, nil
+	}
+	res, output, err := r.execute(ctx, c)
+	if err == nil && c.longer != "" && res.note == c.mismatch() {
+		res, output, err = r.execute(ctx, c, c.longer)
+		res.note = cmp.Or(res.note, "ran again with "+c.longer)
+	}
+	if err != nil {
+		return result{}, err
+	}
+	if ctx.Err() != nil {
+		fmt.Fprintln(r.out, "interrupted")
+		return result{}, nil
+	}
+	fmt.Fprintf(r.out, "%-7s %4d s  %s\n", res.outcome, res.seconds, res.note)
+	switch res.outcome {
+	case pass:
+		t.passed++
+	case partial:
+		t.cutOff++
+	default:
+		fmt.Fprintf(r.out, "$ %s\n%s\nTo repeat it: %s\n", c.command, excerpt(output), repeat(c.name, res.seed, r.length))
+		t.failed = append(t.failed, c.name)
+	}
+	return res, r.record(c, res)
+}
+
+// execute runs the command of a check, with env added to its environment. A
+// failure of the command is an outcome, and not an error.
+func (r *runner) execute(ctx context.Context, c *check, env ...string) (result, tail, error) {
+	res := result{time: time.Now(), seed: r.seed(c), length: r.length}
 	limit := cmp.Or(c.cutoff, r.limit(c))
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+
+	var output tail
 	command := exec.CommandContext(ctx, "bash", "-c", c.command)
-	command.Env = append(os.Environ(), fmt.Sprint("TENET_SEED=", res.seed), fmt.Sprint("RAPID_SEED=", res.seed))
-	command.Env = slices.Concat(command.Env, r.env, env)
-	command.Stdout, command.Stderr, command.WaitDelay = &output, &output, 10*time.Second
+	command.Env = slices.Concat(os.Environ(), r.environment(c, res.seed), env)
+	command.Stdout = &output
+	command.Stderr = &output
+	command.WaitDelay = 10 * time.Second
 	hangs := func() bool { return c.cutoff == 0 && errors.Is(ctx.Err(), context.DeadlineExceeded) }
 	defer inGroup(command, hangs)()
-	err := command.Run()
+	failure := command.Run()
 	res.seconds = int(time.Since(res.time).Seconds()) + 1
 	if ctx.Err() != nil {
-		err = fmt.Errorf("%w after %v", errTimeout, limit)
+		failure = fmt.Errorf("%w after %v", errTimeout, limit)
 	}
-	res.outcome, res.note = c.verdict(output, err)
-	return res, output
+	res.outcome, res.note = c.verdict(output, failure)
+	if !c.random {
+		return res, output, nil
+	}
+
+	cpu, measured, err := takeCPULog(r.cpuLog())
+	// Without go test, the command is tenet itself, which compiles nothing.
+	if !measured && failure == nil {
+		cpu = command.ProcessState.UserTime() + command.ProcessState.SystemTime()
+	}
+	res.effort = effortOf(res.seed, res.outcome, cpu)
+	return res, output, err
 }
+
+// environment returns the variables that a check gets.
+func (r *runner) environment(c *check, seed uint64) []string {
+	// The section lint of .ci/run runs vet. Here it would type-check all
+	// dependencies again for each kind of build: plain, race and fuzz.
+	flags := r.goFlags + " -vet=off"
+	if c.random {
+		flags += " -exec=cputime"
+	}
+	return []string{
+		fmt.Sprint("TENET_SEED=", seed),
+		fmt.Sprint("RAPID_SEED=", seed),
+		"PATH=" + r.scratch + string(os.PathListSeparator) + os.Getenv("PATH"),
+		"SCRATCH=" + r.scratch,
+		"GOFLAGS=" + flags,
+		"CPUTIME_GOFLAGS=" + r.goFlags,
+		"CPUTIME_LOG=" + r.cpuLog(),
+	}
+}
+
+func (r *runner) cpuLog() string { return filepath.Join(r.scratch, "cputime.log") }
 
 // tail keeps at least the last keptOutput bytes, and at most twice as many.
 type tail []byte

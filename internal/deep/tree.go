@@ -42,7 +42,7 @@ type target struct{ dir, name string }
 var (
 	fuzzTarget = regexp.MustCompile(`\nfunc (Fuzz\w*)\(\w+ \*testing\.F\)`)
 	// listed matches a directory in .ci/race-packages.
-	listed = regexp.MustCompile(`(?m)^[a-z]\S*$`)
+	listed = regexp.MustCompile(`(?m)^[^#\s]\S*$`)
 	// samples matches the import of a package that reads TENET_FULL.
 	samples = regexp.MustCompile(`\t"github\.com/tenet-go/tenet/(internal/sample|explore/evidence/evidencetest|internal/harness/faultrun/faultruntest|internal/harness/servicetest)"\r?\n`)
 )

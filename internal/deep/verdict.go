@@ -30,14 +30,3 @@ func plainVerdict(c *check, output []byte, err error) (outcome, string) {
 
 // mismatch is the note of a command that succeeds without the expected output.
 func (c *check) mismatch() string { return fmt.Sprintf("the output does not match %q", c.expect) }
-
-// fuzzDeadline is how Go's fuzzer sometimes reports that -fuzztime is over,
-// without any failing input: go.dev/issue/75804, fixed in Go 1.27.
-var fuzzDeadline = regexp.MustCompile(`\n--- FAIL: Fuzz\w+ \([\d.]+s\)\n +context deadline exceeded\nFAIL\n`)
-
-func fuzzVerdict(c *check, output []byte, err error) (outcome, string) {
-	if fuzzDeadline.Match(output) {
-		err = nil
-	}
-	return plainVerdict(c, output, err)
-}

@@ -1,0 +1,120 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// gate returns the parts of .ci/run that it may skip, as checks without commands.
+// A part is a section, or a section's share for one package or module, such as
+// race/host. .ci/run has the commands, and records the hashes that have passed.
+func (c *catalog) gate() []check {
+	published := c.publishedCode()
+	tenet := code("cmd/tenet")
+	tenetKV := code("kv/server/cmd/tenet-kv")
+
+	all := []check{
+		part("cross", published, files(".ci/cross")),
+		part("histories", c.publicHistories().inputs, code("internal/deep")),
+		part("databases", c.testsBelow("examples/transfer")),
+		part("servers/faulttest", nil, tests("faulttest"), tenet),
+		part("servers/page", nil, tests("linearizability/page")),
+		part("servers/examples", c.testsBelow("examples/faults"), tenetKV),
+		part("manual", nil, everything, markdown),
+		part("verify", nil, tenet),
+		part("prove", ruleProofInputs),
+		c.codeProofs(),
+		part("install", published, files(".ci/install")),
+		part("upgrade", published, c.ownFiles("internal/released")...),
+		part("deploy", c.ownFiles("internal/kubetest"), files("deploy"), code("examples/counter"), tenetKV),
+	}
+	for _, dir := range c.modules {
+		if isPublished(dir) {
+			all = append(all, part("nested/"+dir, c.testsBelow(dir)))
+		}
+	}
+	for _, dir := range c.raced {
+		if !slices.Contains(c.racedDeep, dir) {
+			all = append(all, part("race/"+dir, nil, tests(dir)))
+		}
+	}
+	return all
+}
+
+// scripts have the commands of the parts, with their flags.
+var scripts = []input{files(".ci/run"), files(".ci/modules.sh"), files(".ci/programs.sh")}
+
+func part(name string, inputs []input, more ...input) check {
+	return check{name: name, inputs: slices.Concat(inputs, more, scripts)}
+}
+
+// isPublished reports whether a directory belongs to a published module.
+func isPublished(dir string) bool {
+	return !isBenchmark(dir) && !strings.HasPrefix(dir+"/", verifierDir+"/")
+}
+
+// publishedCode returns all packages of the published modules.
+func (c *catalog) publishedCode() (all []input) {
+	for _, dir := range c.packages {
+		if isPublished(dir) {
+			all = append(all, code(dir))
+		}
+	}
+	return all
+}
+
+// ownFiles returns the files of a package, and what its Go files import. It stands
+// for tests that name the root of the checkout only to build programs there, and
+// that would otherwise depend on everything.
+func (c *catalog) ownFiles(dir string) []input {
+	all := []input{files(dir)}
+	for _, name := range c.names {
+		if path.Dir(name) == dir && path.Ext(name) == ".go" {
+			all = append(all, source(name))
+		}
+	}
+	return all
+}
+
+var proofTag = regexp.MustCompile(`(?m)^//go:build proof\r?$`)
+
+// codeProofs returns the section code, which lints and tests the verifier and the
+// packages with proofs, and runs the proofs.
+func (c *catalog) codeProofs() check {
+	inputs := c.testsBelow(verifierDir)
+	for _, name := range c.names {
+		dir := path.Dir(name)
+		if path.Ext(name) == ".go" && slices.Contains(c.packages, dir) && proofTag.Match(c.content[name]) {
+			inputs = append(inputs, tests(dir))
+		}
+	}
+	one := part("code", inputs, files("spec"), files(".ci/tidy"), files(".golangci.yml"), files("staticcheck.conf"))
+	one.coreOnly = true
+	return one
+}
+
+// listGate prints the selected parts of .ci/run, each with the hash of its inputs.
+func (o *options) listGate(ctx context.Context, out io.Writer) error {
+	t, err := readCheckout(ctx)
+	if err != nil {
+		return err
+	}
+	d := newTier(t, (&catalog{tree: t}).gate(), nil)
+	parts, err := o.choose(io.Discard, d, d.checks)
+	if err != nil {
+		return err
+	}
+	if o.inputs {
+		listInputs(out, d, parts)
+		return nil
+	}
+	for i := range parts {
+		fmt.Fprintln(out, parts[i].name, d.hashes[parts[i].name])
+	}
+	return nil
+}
