@@ -1,5 +1,6 @@
-# What golangci-lint checks beyond the defaults of vet and staticcheck, which .ci/run also runs by
-# themselves. A finding is mended; where it is wrong, the line says //nolint:linter // why.
+# What golangci-lint checks. .ci/run also runs gofmt, go vet and staticcheck (see staticcheck.conf),
+# so their analyzers are left out here. A finding is fixed; where it is wrong, the line says
+# //nolint:linter // why.
 version: "2"
 
 run:
@@ -11,16 +12,14 @@ linters:
     - errcheck      # errors that nobody looks at
     - errorlint     # comparisons of errors that wrapping breaks
     - gocritic      # small mistakes; the chosen checks are below
-    - govet
+    - govet         # only the analyzers that go vet lacks
     - ineffassign   # assignments that nothing reads
     - misspell      # American spelling
     - nolintlint    # a suppressed finding names its linter and says why
     - revive        # doc comments on what is exported
-    - staticcheck
     - testifylint   # assertions that say less than they could
     - unconvert     # conversions to the same type
     - unparam       # parameters and results that never vary
-    - unused
   settings:
     errcheck:
       exclude-functions: # to a buffer, or to the terminal whose loss nobody can be told
@@ -39,6 +38,42 @@ linters:
       disable:
         - fieldalignment # fields stand in the order in which they are read
         - shadow         # err in an inner scope is an idiom
+        # go vet runs the rest: go tool vet help lists them.
+        - appends
+        - asmdecl
+        - assign
+        - atomic
+        - bools
+        - buildtag
+        - cgocall
+        - composites
+        - copylocks
+        - defers
+        - directive
+        - errorsas
+        - framepointer
+        - hostport
+        - httpresponse
+        - ifaceassert
+        - loopclosure
+        - lostcancel
+        - nilfunc
+        - printf
+        - shift
+        - sigchanyzer
+        - slog
+        - stdmethods
+        - stdversion
+        - stringintconv
+        - structtag
+        - testinggoroutine
+        - tests
+        - timeformat
+        - unmarshal
+        - unreachable
+        - unsafeptr
+        - unusedresult
+        - waitgroup
     misspell:
       locale: US
     nolintlint:
@@ -57,15 +92,6 @@ linters:
         - name: receiver-naming
         - name: unexported-return
         - name: var-naming
-    staticcheck:
-      checks:
-        - all
-        - -ST1000 # revive's package-comments asks for the same
-        - -ST1016 # revive's receiver-naming asks for the same
-        - -ST1020 # revive's exported asks for the same, and knows what belongs together
-        - -ST1021
-        - -ST1022
-        - -QF* # rewritings that some prefer, no findings
     testifylint:
       enable-all: true
   exclusions:
@@ -75,10 +101,6 @@ linters:
         linters: [unparam]
       - path: _test\.go
         text: fieldalignment
-
-formatters:
-  enable:
-    - gofmt
 
 issues:
   max-issues-per-linter: 0
