@@ -93,6 +93,17 @@ func TestChecksAreWellFormed(t *testing.T) {
 	require.Equal(t, names(d.checks), names(full))
 }
 
+func TestACheckThatTakesASeedIsARandomSearch(t *testing.T) {
+	for _, c := range ours(t).checks {
+		switch kind, _, _ := strings.Cut(c.name, "/"); {
+		case strings.Contains(c.command, "TENET_SEED"), kind == "fuzz", kind == "race", kind == "full":
+			require.True(t, c.random, c.name)
+		case kind == "model", kind == "large", kind == "engine", c.once:
+			require.False(t, c.random, c.name)
+		}
+	}
+}
+
 // Whatever tenet verify --deep does, and each model of a specification, belongs
 // to the quick tier or to a check.
 func TestNothingIsInNoTier(t *testing.T) {

@@ -25,15 +25,26 @@ func (c *catalog) fuzzTargets() (all []check) {
 		if inputs, counted := shortFuzzInputs[t.name]; counted && !c.full {
 			length = fmt.Sprint(inputs, "x")
 		}
-		tags := ""
-		if path.Dir(t.dir) == "fuzz" && t.name == "FuzzSteps" {
-			tags = " -tags core"
-		}
-		// The corpus that Go keeps of earlier runs could take all the time.
-		one.command = fmt.Sprintf(`go test -C %s -run '^$' -fuzz '^%s$' -fuzztime "${FUZZTIME:-%s}" -timeout 0 -test.fuzzcachedir "$(mktemp -d -p "${SCRATCH:-/tmp}")"`, t.dir+tags, t.name, length)
+		one.command = fuzzCommand(t, length)
 		all = append(all, one)
 	}
 	return all
+}
+
+// fuzzCommand does what go test -fuzz does, in two steps. Linking takes as long as
+// a short run, so the targets of a package share one binary.
+func fuzzCommand(t target, length string) string {
+	tags := ""
+	if path.Dir(t.dir) == "fuzz" && t.name == "FuzzSteps" {
+		tags = " -tags core"
+	}
+	binary := fmt.Sprintf(`"${SCRATCH:-/tmp}/%s.fuzz"`, strings.ReplaceAll(t.dir, "/", "+"))
+	build := fmt.Sprintf("go test -c -fuzz . -ldflags='-s -w'%s -o %s", tags, binary)
+	// The corpus that Go keeps of earlier runs could take all the time.
+	const emptyCorpus = `"$(mktemp -d -p "${SCRATCH:-/tmp}")"`
+	fuzz := fmt.Sprintf(`$CPUTIME %s -test.paniconexit0 -test.run '^$' -test.fuzz '^%s$' -test.fuzztime "${FUZZTIME:-%s}" -test.fuzzcachedir %s`,
+		binary, t.name, length, emptyCorpus)
+	return fmt.Sprintf("(cd %s && %s && %s)", t.dir, build, fuzz)
 }
 
 // fuzzDeadline is how Go's fuzzer sometimes reports that -fuzztime is over,

@@ -20,7 +20,8 @@ func smallTree(edits map[string][]byte) *tree {
 	content := map[string][]byte{
 		"go.mod":               nil,
 		"app/app.go":           []byte(`package app; import "` + modulePath + `/lib"`),
-		"app/app_test.go":      []byte(`package app; import "` + modulePath + `/aid"; const line = "check ../spec/a/MC.cfg"`),
+		"app/app_test.go":      []byte(`package app; import "` + modulePath + `/aid"; const line, page = "check ../spec/a/MC.cfg", "USAGE.md"`),
+		"app/census.go":        []byte(`package app; const prefix, one = "` + modulePath + `/", "` + modulePath + `/other"`),
 		"lib/lib.go":           []byte("package lib\n//go:embed *.css\nvar style string // \"" + modulePath + "/other\""),
 		"lib/lib_test.go":      []byte(`package lib; import "` + modulePath + `/other"`),
 		"spec/a/MC.tla":        []byte("EXTENDS Naturals,\n  Base"),
@@ -38,11 +39,11 @@ func TestWhatACheckDependsOn(t *testing.T) {
 	for file, want := range map[string]bool{
 		"app/app.go": true, "app/new_test.go": true, "app/testdata/x/y": true, "app/App.tla": true,
 		"lib/new.go": true, "lib/page.css": true, "aid/aid.go": true, "go.mod": true, "go.sum": true,
-		"spec/a/MC.cfg": true, "spec/a/Base.tla": true, "spec/abstract/Log.tla": true,
+		"spec/a/MC.cfg": true, "spec/a/Base.tla": true, "spec/abstract/Log.tla": true, "app/USAGE.md": true,
 
 		"lib/lib_test.go": false, "lib/testdata/x.go": false, "lib/page.js": false, "app/sub/sub.go": false,
 		"other/other.go": false, "other/go.mod": false, "spec/a/MCSibling.tla": false,
-		"app/README.md": false, resultsFile: false,
+		"root.go": false, "app/README.md": false, resultsFile: false,
 	} {
 		d := newTier(smallTree(map[string][]byte{file: []byte("edited")}), []check{c}, nil)
 		require.Equal(t, want, d.hashes[c.name] != before, file)
@@ -54,12 +55,49 @@ func TestWhatACheckDependsOn(t *testing.T) {
 	}
 }
 
+func TestTheInputsOfACoreEndAtTheNodes(t *testing.T) {
+	g := newGraph(smallTree(map[string][]byte{
+		"app/evidence.go":    []byte(`package app; import "` + modulePath + `/app/processes"`),
+		"app/processes/p.go": []byte(`package processes; import "` + modulePath + `/other"`),
+		"other/other.go":     nil,
+	}))
+	whole := g.filesOf(&check{inputs: []input{code("app")}})
+	require.Subset(t, whole, []string{"lib/lib.go", "app/processes/p.go", "other/other.go"})
+
+	core := g.filesOf(&check{inputs: []input{code("app")}, coreOnly: true})
+	require.Contains(t, core, "lib/lib.go")
+	require.NotContains(t, core, "app/processes/p.go")
+	require.NotContains(t, core, "other/other.go")
+}
+
+// Model checks and proofs take hours, and would never be current if the runtime
+// or a service were among their inputs.
+func TestTheRuntimeSelectsNoModelCheck(t *testing.T) {
+	d := ours(t)
+	changed := []string{
+		"host/loop.go", "replicated/client.go", "counter/named/group/group.go", "lock/client/doc.go",
+		"internal/harness/contract/census.go", "linearizability/format/read.go", "service.go",
+	}
+	for _, file := range changed {
+		require.FileExists(t, path.Join(root, file))
+	}
+	selected := names(d.affected(d.checks, changed))
+	require.Contains(t, selected, "processes/raft")
+	for _, name := range selected {
+		require.NotRegexp(t, `^(model|large|engine|proof|rules|schedules)/|^tlc/\w+/`, name)
+	}
+}
+
 func TestWhatAChangeSelects(t *testing.T) {
 	sample.Deep(t)
 	d := ours(t)
 	for _, c := range []struct{ file, selects, leaves string }{
-		{"host/loop.go", "cluster/replicated processes/raft mutants/host mutants/simulator race/kv/server", "tlc/raft/MCWindow engine/raft long/histories"},
-		{"raft/commit.go", "rules/raft mutants/raft syntax/raft cluster/kv model/raft/MCTwoLeadersCrash", "schedules/twopc"},
+		{"host/loop.go", "cluster/replicated processes/raft mutants/host mutants/simulator race/kv/server", "tlc/raft/MCWindow engine/raft long/histories mutants/raft"},
+		{"counter/named/group/group.go", "cluster/counters full/cmd/tenet", "processes/raft mutants/raft race/kv/server"},
+		{"counter/counter.go", "model/counter/MCAway mutants/counter cluster/counter", "model/raft/MCTerms"},
+		{"bft/group/client.go", "simulation/bft processes/bft", "rules/bft"},
+		{"kv/server/members.go", "peers/bench/kv race/kv/server", "cluster/kv"},
+		{"raft/commit.go", "rules/raft mutants/raft syntax/raft cluster/kv model/raft/MCTwoLeadersCrash proof/bugs/raft", "schedules/twopc"},
 		{"bft/voting.go", "rules/bft cluster/bft mutants/bft", "rules/raft"},
 		{"kv/shard/handoff.go", "rules/handoff cluster/placement", "rules/raft"},
 		{"spec/raft/Raft.tla", "tlc/raft/MCWindow engine/raft rules/raft mutants/raft", "engine/paxos rules/twopc"},

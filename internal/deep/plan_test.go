@@ -100,6 +100,10 @@ func TestChoose(t *testing.T) {
 		{changed: "/lib/lib.go", err: "is absolute"},
 		{flags: "-budget -1s", err: "expected a positive duration"},
 		{flags: "-budget 1s -full", err: "leave one out"},
+		{flags: "-search", err: "give a -budget"},
+		{flags: "-search -budget 1s -seed 3", err: "would repeat the same runs"},
+		{flags: "-search -budget 1s", err: "no selected check is a random search"},
+		{flags: "-gate -stale", err: "has no results"},
 		{flags: "raft", err: "unexpected argument"},
 	} {
 		args := strings.Fields(c.flags)
@@ -147,9 +151,24 @@ func TestStatus(t *testing.T) {
 	d := smallTier()
 	var out strings.Builder
 	require.False(t, d.status(&out, d.checks))
-	require.Contains(t, out.String(), "7 checks: 1 current, 1 partial, 3 stale (2 outdated, 1 unrecorded), 1 failed, 1 new")
+	require.Contains(t, out.String(), "7 deterministic checks: 1 current, 1 partial, 3 stale (2 outdated, 1 unrecorded), 1 failed, 1 new")
 	require.Contains(t, out.String(), "-only '^c/failed$' -seed 7 -full")
 	for _, c := range d.checks {
 		require.Equal(t, c.name != "c/failed" && c.name != "c/new", d.status(io.Discard, []check{c}), c.name)
 	}
+}
+
+func TestARandomSearchIsNeverCurrent(t *testing.T) {
+	d := newTier(smallTree(nil), random(check{name: "a/today"}, check{name: "a/before"}), nil)
+	tried := effort{cpu: 2 * time.Minute, seeds: []uint64{1, 2, 3}, failed: []uint64{2}}
+	d.results = results{
+		"a/today":  {outcome: pass, seconds: 1, inputs: d.hashes["a/today"], effort: tried},
+		"a/before": {outcome: pass, seconds: 1, inputs: "other", effort: tried},
+	}
+	var out strings.Builder
+	require.True(t, d.status(&out, d.checks))
+	require.Contains(t, out.String(), "0 deterministic checks: 0 current")
+	require.Contains(t, out.String(), "2 random searches: 1 searched, 1 stale")
+	require.Contains(t, out.String(), "have run 3 seeds in 2 CPU-minutes, and 1 seeds have failed")
+	require.Equal(t, []string{"a/before"}, names(d.sweep(d.checks, shortLength)))
 }

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -150,21 +151,27 @@ func (r *runner) execute(ctx context.Context, c *check, env ...string) (result, 
 
 // environment returns the variables that a check gets.
 func (r *runner) environment(c *check, seed uint64) []string {
-	// The section lint of .ci/run runs vet. Here it would type-check all
-	// dependencies again for each kind of build: plain, race and fuzz.
-	flags := r.goFlags + " -vet=off"
-	if c.random {
-		flags += " -exec=cputime"
-	}
-	return []string{
+	env := []string{
 		fmt.Sprint("TENET_SEED=", seed),
 		fmt.Sprint("RAPID_SEED=", seed),
 		"PATH=" + r.scratch + string(os.PathListSeparator) + os.Getenv("PATH"),
 		"SCRATCH=" + r.scratch,
-		"GOFLAGS=" + flags,
-		"CPUTIME_GOFLAGS=" + r.goFlags,
-		"CPUTIME_LOG=" + r.cpuLog(),
 	}
+	// The section lint of .ci/run runs vet. Here it would analyze all dependencies
+	// again for each kind of build: plain, race and fuzz.
+	flags := r.goFlags + " -vet=off"
+	if !c.random || !strings.Contains(c.command, "go test") {
+		return append(env, "GOFLAGS="+flags)
+	}
+	return append(env,
+		"GOFLAGS="+flags+" -exec=cputime",
+		"GOGC=400", // it saves the compiler a third of its time
+		"CPUTIME=cputime",
+		"CPUTIME_LOG="+r.cpuLog(),
+		// cputime gives the tests the user's settings back.
+		"CPUTIME_GOFLAGS="+r.goFlags,
+		"CPUTIME_GOGC="+os.Getenv("GOGC"),
+	)
 }
 
 func (r *runner) cpuLog() string { return filepath.Join(r.scratch, "cputime.log") }

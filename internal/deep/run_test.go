@@ -82,6 +82,70 @@ func TestAFailedCheckGetsItsSeedAgain(t *testing.T) {
 	require.True(t, run(t, r, check{name: "c/failed", command: "echo $TENET_SEED", expect: "^7\n"}), out)
 }
 
+func TestOnlyARandomSearchGetsFreshSeeds(t *testing.T) {
+	r, _, _ := newRunner(t, options{})
+	require.Equal(t, uint64(1), r.seed(&check{}))
+	seeds := map[uint64]bool{}
+	for range 5 {
+		seeds[r.seed(&check{random: true})] = true
+	}
+	require.Greater(t, len(seeds), 1)
+}
+
+func TestTheEffortIsTheTimeOfTheTestBinaries(t *testing.T) {
+	r, out, recorded := newRunner(t, options{seed: 5})
+	goCommand(t, "build", "-o", r.scratch, "./internal/deep/cputime")
+	checks := random(
+		check{name: "two binaries", command: `printf '1m\n2.5s\n' >"$CPUTIME_LOG"`},
+		check{name: "measured", command: `cputime sh -c 'echo "[$GOFLAGS$GOGC]"' && test -s "$CPUTIME_LOG" && echo $GOFLAGS`, expect: `^\[\]\n.*-exec=cputime`},
+		check{name: "failing", command: "cputime sh -c 'exit 3'"},
+		check{name: "killed", command: "cputime sh -c 'kill -9 $$'"},
+	)
+	for i := range checks {
+		checks[i].command += " # stands for go test"
+	}
+	t.Setenv("GOGC", "")
+	require.False(t, run(t, r, append(checks, check{name: "deterministic", command: "true"})...))
+	require.Equal(t, effort{cpu: 62500 * time.Millisecond, seeds: []uint64{5}}, recorded["two binaries"].effort)
+	require.Equal(t, pass, recorded["measured"].outcome, out)
+	require.Equal(t, "exit status 3", recorded["failing"].note)
+	require.Equal(t, []uint64{5}, recorded["failing"].effort.failed)
+	require.Equal(t, fail, recorded["killed"].outcome)
+	require.Zero(t, recorded["deterministic"].effort)
+}
+
+func TestSearchesShareTheBudget(t *testing.T) {
+	d := newTier(smallTree(nil), random(
+		check{name: "ahead", command: "true"},
+		check{name: "recent", command: "true"},
+		check{name: "old", command: "true"},
+		check{name: "fails", command: "false"},
+		check{name: "failed", command: "true"},
+		check{name: "skipped", command: "true", needs: []string{"no-such-program"}},
+	), nil)
+	d.results = results{
+		"ahead":  {outcome: pass, seconds: 1000, inputs: d.hashes["ahead"], effort: effort{seeds: []uint64{1}}},
+		"recent": {outcome: pass, time: time.Unix(2, 0)},
+		"old":    {outcome: pass, time: time.Unix(1, 0)},
+		"failed": {outcome: fail},
+	}
+	r, out, _ := newRunner(t, options{})
+	var order []string
+	r.record = func(c *check, _ result) error {
+		order = append(order, c.name)
+		return nil
+	}
+	r.fits = func(*check) bool { return len(order) < 5 }
+
+	ok, err := r.search(t.Context(), d, d.checks)
+	require.NoError(t, err)
+	require.False(t, ok)
+	require.Len(t, order, 5)
+	require.Equal(t, []string{"fails", "old", "recent"}, order[:3], "those without effort come first")
+	require.Subset(t, []string{"old", "recent"}, order[3:])
+	require.Contains(t, out.String(), "4 passed, 1 failed, 1 skipped")
+}
+
 func TestACheckBeyondTheBudgetDoesNotStart(t *testing.T) {
 	r, out, recorded := newRunner(t, options{budget: sliceTime * time.Second})
 	require.True(t, run(t, r, check{name: "c/failed", command: "false"}, check{name: "a/recent", command: "true"}))

@@ -6,6 +6,9 @@
 //
 // It appends one line to the file, with the time of the program and of the
 // children that the program has waited for. It exits as the program did.
+//
+// GOFLAGS and GOGC are meant for the go command that builds the program. The
+// program gets the values of CPUTIME_GOFLAGS and CPUTIME_GOGC instead.
 package main
 
 import (
@@ -31,8 +34,7 @@ func main() {
 	program.Stdin = os.Stdin
 	program.Stdout = os.Stdout
 	program.Stderr = os.Stderr
-	// A go command that the program starts must not measure its tests again.
-	program.Env = append(os.Environ(), "GOFLAGS="+os.Getenv("CPUTIME_GOFLAGS"))
+	program.Env = append(os.Environ(), "GOFLAGS="+os.Getenv("CPUTIME_GOFLAGS"), "GOGC="+os.Getenv("CPUTIME_GOGC"))
 	err := program.Run()
 	state := program.ProcessState
 	if state == nil {
