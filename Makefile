@@ -1,6 +1,6 @@
 # Shortcuts. docs/internals/testing.md describes the checks.
 
-.PHONY: help build test test-full changed verify verify-deep deep sweep tlc race lint fuzz differential differential-transactions mutants bench vuln ci clean
+.PHONY: help build test test-full changed verify verify-deep deep sweep search tlc race lint fuzz differential differential-transactions mutants bench vuln ci clean
 .DEFAULT_GOAL := help
 
 DEEP = go run ./internal/deep
@@ -31,6 +31,9 @@ deep: ## run the deep tier with its long runs shortened: hours
 
 sweep: ## run stale deep checks for 20 minutes, and record their results
 	.ci/run sweep
+
+search: ## share an hour among the random searches, and record their effort
+	.ci/run search
 
 tlc: ## compare the Go engine with TLC on every model: needs Java
 	$(DEEP) -only '^(tlc|engine)/'

@@ -15,7 +15,7 @@ concurrency:
 jobs:
   run:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 120 # for a run with empty caches
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,6 +24,15 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
+      - name: Keep the recorded passes and the linters' caches between runs
+        uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cache/tenet-ci
+            ~/.cache/golangci-lint
+            ~/.cache/staticcheck
+          key: ci-${{ github.sha }}
+          restore-keys: ci-
       - uses: mamba-org/setup-micromamba@v2
       - run: |
           # A forced push or a first push has no previous commit.

@@ -46,6 +46,22 @@ jobs:
           name: fuzz-${{ matrix.shard }}
           path: "**/testdata/fuzz"
 
+  # The merge gate skips what has passed before. This also finds what a new version
+  # of a server or a solver breaks.
+  all:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache-dependency-path: "**/go.sum"
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/run all
+
   vulnerabilities:
     runs-on: ubuntu-latest
     timeout-minutes: 30
