@@ -1,6 +1,7 @@
 package released
 
 import (
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/kv"
 	kvclient "github.com/tenet-go/tenet/kv/client"
@@ -67,5 +70,48 @@ func TestBackupIsRenumbered(t *testing.T) {
 		require.Greater(e, a.Revision, uint64(time.Now().UnixMicro()))
 		require.NotEmpty(e, a.Results[0].Pairs)
 		require.Contains(e, e.read("backup.txt"), showPairs("key", a))
+	})
+}
+
+// Recovery finishes the transactions that the release has left in doubt.
+func TestLocalCoordinatorLog(t *testing.T) {
+	forEach(t, "coordinator-replicated", func(e *env) {
+		require.Equal(e, e.read("coordinator-local.txt"), e.openLocalCoordinator())
+	})
+}
+
+// Only the stored names tell the others whom an empty node replaces, because its
+// predecessor never runs with this version.
+func TestNamedNodeReplacesItsPredecessor(t *testing.T) {
+	forEach(t, "named-journal", func(e *env) {
+		e.unpack(e.path(e.name + ".zip"))
+		lost := e.config(3).Dir
+		predecessor := must(host.ReadIdentity(must(disk.OS(lost)))).Node
+		require.NoError(e, os.RemoveAll(lost))
+		e.run(func(s service) {
+			// This is virtual time, and far less than the 5 minutes after which the
+			// others would remove a silent voter without knowing its name.
+			time.Sleep(30 * time.Second)
+			require.NoError(e, s.nodes[2].Ready(e.ctx()))
+			members := s.nodes[0].Members()
+			require.Len(e, members, 3)
+			for _, m := range members {
+				require.Equal(e, replicated.Voter, m.Kind)
+				require.NotEqual(e, predecessor, m.ID)
+			}
+			s.dump()
+			require.Contains(e, e.out.String(), "snapshot;tail;")
+		})
+	})
+}
+
+func TestNamedNodeKeepsItsName(t *testing.T) {
+	forEach(t, "named-journal", func(e *env) {
+		e.unpack(e.path(e.name + ".zip"))
+		c := e.namedConfig(1)
+		c.Naming.Name = "node2"
+		_, err := replicated.Start(e.ctx(), &journal{}, c)
+		require.ErrorIs(e, err, host.ErrIdentity)
+		require.ErrorContains(e, err, `"node1"`)
 	})
 }

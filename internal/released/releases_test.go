@@ -23,15 +23,15 @@ type release struct {
 	currentDependencies []string
 }
 
-// A writer is the test files of a package that write its fixtures, in a test
-// named TestWrite.
+// A writer is the test files of a package that write its fixtures, in tests
+// whose names begin with TestWrite.
 type writer struct {
 	module, dir string   // from the root of the repository
 	files       []string // from dir
 }
 
 var (
-	releases = []release{release20c9781, releaseD16ed477}
+	releases = []release{release20c9781, releaseD16ed477, release81f45b62}
 
 	release20c9781 = release{
 		name: "20c9781", commit: "20c9781858779bb43e62259d94118f27bdbd3abb",
@@ -47,12 +47,28 @@ var (
 		writers: []writer{
 			{".", "internal/released", []string{
 				"transcript_test.go", "services_test.go", "services_d16ed477_test.go", "journal_test.go",
-				"testdata/writer/write_test.go", "testdata/writer/d16ed477_test.go",
+				"testdata/writer/write_test.go", "testdata/writer/since_d16ed477_test.go", "testdata/writer/d16ed477_test.go",
 			}},
-			{"kv/server", "kv/server", []string{"released_test.go", "testdata/writer/d16ed477_test.go"}},
-			{"replicated/hashicorp", "replicated/hashicorp", []string{"released_test.go", "testdata/writer/d16ed477_test.go"}},
+			{"kv/server", "kv/server", []string{"released_test.go", "testdata/writer/write_test.go"}},
+			{"replicated/hashicorp", "replicated/hashicorp", []string{"released_test.go", "testdata/writer/write_test.go"}},
 		},
 		currentDependencies: []string{"replicated/hashicorp"}, // avoids hashicorp/raft v1.8.0
+	}
+	release81f45b62 = release{
+		name: "81f45b62", commit: "81f45b6269aaeef33ec29dac7b05cd3b22ad403e",
+		fixtures: slices.Concat(fixtures, fixturesSinceD16ed477, fixturesSince81f45b62),
+		writers: []writer{
+			{".", "internal/released", []string{
+				"transcript_test.go", "services_test.go", "services_d16ed477_test.go", "journal_test.go",
+				"services_81f45b62_test.go", "transactions_test.go",
+				"testdata/writer/write_test.go", "testdata/writer/since_d16ed477_test.go",
+				"testdata/writer/since_81f45b62_test.go", "testdata/writer/81f45b62_test.go",
+			}},
+			{"kv/server", "kv/server", []string{
+				"released_test.go", "released_blob_test.go", "testdata/writer/write_test.go", "testdata/writer/blob_test.go",
+			}},
+			{"replicated/hashicorp", "replicated/hashicorp", []string{"released_test.go", "testdata/writer/write_test.go"}},
+		},
 	}
 )
 
@@ -68,9 +84,9 @@ func TestWriteFixtures(t *testing.T) {
 	for _, w := range releases[i].writers {
 		t.Run(filepath.Base(w.dir), func(t *testing.T) {
 			program := old.compile(t, w.module, "test", "-c", "-vet=off", "-overlay", w.overlay(t, old), modulePath+"/"+w.dir)
-			cmd := exec.Command(program.path, "-test.run=^TestWrite$", "-test.v", "-test.timeout=5m")
+			cmd := exec.Command(program.path, "-test.run=^TestWrite", "-test.v", "-test.timeout=5m")
 			cmd.Dir, cmd.Stdout, cmd.Stderr = filepath.Join(checkout.dir, w.dir), t.Output(), t.Output()
-			cmd.Env = append(cmd.Environ(), "TENET_RELEASE_TREE="+old.dir)
+			cmd.Env = append(cmd.Environ(), "TENET_RELEASE="+old.name, "TENET_RELEASE_TREE="+old.dir)
 			output := filepath.Join(cmd.Dir, "testdata", old.name)
 			require.NoError(t, os.MkdirAll(output, 0o755))
 			require.NoError(t, os.WriteFile(filepath.Join(output, ".gitattributes"), []byte("* -text\n"), 0o644))

@@ -1,12 +1,13 @@
 package hashicorp_test
 
 // TestWriteFixtures in internal/released compiles this file and released_test.go
-// with the code of the release.
+// with the code of a release. They must use only the API of d16ed477.
 
 import (
 	"archive/zip"
 	"bytes"
 	"os"
+	"path/filepath"
 	"testing"
 	"testing/synctest"
 
@@ -17,6 +18,7 @@ import (
 )
 
 func TestWrite(t *testing.T) {
+	output := filepath.Join("testdata", os.Getenv("TENET_RELEASE"))
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
 		config, logs := fixtureConfig(dir), raft.NewInmemStore()
@@ -34,11 +36,11 @@ func TestWrite(t *testing.T) {
 			require.NoError(t, f.Node().Compact())
 			synctest.Wait()
 			f.write("tail")
-			require.NoError(t, os.WriteFile("testdata/d16ed477/server.txt", []byte(f.state()), 0o644))
+			require.NoError(t, os.WriteFile(filepath.Join(output, "server.txt"), []byte(f.state()), 0o644))
 		})
 		w := zip.NewWriter(&archive)
 		require.NoError(t, w.AddFS(os.DirFS(dir)))
 		require.NoError(t, w.Close())
-		require.NoError(t, os.WriteFile("testdata/d16ed477/server.zip", archive.Bytes(), 0o644))
+		require.NoError(t, os.WriteFile(filepath.Join(output, "server.zip"), archive.Bytes(), 0o644))
 	})
 }

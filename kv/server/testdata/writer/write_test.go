@@ -1,7 +1,7 @@
 package server_test
 
 // TestWriteFixtures in internal/released compiles this file and released_test.go
-// with the code of the release.
+// with the code of a release. They must use only the API of d16ed477.
 
 import (
 	"archive/zip"
@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-const thisRelease = "d16ed477"
+var thisRelease = os.Getenv("TENET_RELEASE")
 
 func TestWrite(t *testing.T) {
 	f := newFixture(t, thisRelease)
@@ -26,11 +26,7 @@ func TestWrite(t *testing.T) {
 		must(f.conn.Put(f.with(token), "shared", "compacted"))
 		f.write("checkpoint", 1)
 		must(f.conn.Compact(f.with(token), 3))
-		node := f.server.Node()
-		last := must(node.Status()).Last
-		require.Eventually(t, func() bool {
-			return node.Compact() == nil && must(node.Status()).Snapshot >= last
-		}, time.Minute, 10*time.Millisecond)
+		f.compactLog()
 	})
 	var written string
 	f.run(func() {
@@ -48,6 +44,15 @@ func TestWrite(t *testing.T) {
 		require.Contains(t, transcript, written, name)
 		f.save(name+".txt", transcript)
 	}
+}
+
+// compactLog waits until the database is durable for all writes so far.
+func (f *fixture) compactLog() {
+	node := f.server.Node()
+	last := must(node.Status()).Last
+	require.Eventually(f, func() bool {
+		return node.Compact() == nil && must(node.Status()).Snapshot >= last
+	}, time.Minute, 10*time.Millisecond)
 }
 
 func (f *fixture) save(name, content string) {
