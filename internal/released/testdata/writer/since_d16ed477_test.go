@@ -190,7 +190,11 @@ func shortPlan(system *simSystem) simPlan {
 		p := system.Draw(seed)
 		timed := len(slices.DeleteFunc(slices.Clone(p.Faults), func(f simFault) bool { return f.On != "" }))
 		small := p.Duration < 10*time.Second && len(p.Faults) < 20
-		if small && timed >= 5 && timed < len(p.Faults) {
+		if !small || timed < 5 || timed == len(p.Faults) {
+			continue
+		}
+		// Not every fault applies to every system: gossip has no disk.
+		if system.Run(p, nil).Injected() >= 3 {
 			return p
 		}
 	}
