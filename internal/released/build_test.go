@@ -3,6 +3,7 @@ package released
 import (
 	"archive/zip"
 	"bytes"
+	"crypto/sha256"
 	"fmt"
 	"io/fs"
 	"os"
@@ -22,6 +23,9 @@ type tree struct {
 	currentDependencies []string // as in release
 }
 
+// cacheDir has the releases' files and programs.
+func cacheDir() string { return filepath.Join(must(os.UserCacheDir()), "tenet") }
+
 var checkout = tree{name: "current", dir: must(filepath.Abs("../.."))}
 
 // export returns the files of the released commit. Their path is stable, so
@@ -31,7 +35,7 @@ func (r release) export(t *testing.T) tree {
 	git.Stderr = t.Output()
 	archive, err := git.Output()
 	require.NoError(t, err, "cannot export commit %s: install git and use a full clone (git fetch --unshallow)", r.commit)
-	dir := filepath.Join(must(os.UserCacheDir()), "tenet", r.commit)
+	dir := filepath.Join(cacheDir(), r.commit)
 	files := must(zip.NewReader(bytes.NewReader(archive), int64(len(archive))))
 	if _, err := os.Stat(dir); err != nil {
 		require.NoError(t, os.MkdirAll(filepath.Dir(dir), 0o755))
@@ -53,6 +57,66 @@ func (r release) export(t *testing.T) tree {
 // A program is an executable, with the name of the tree that it was built from.
 type program struct{ version, path string }
 
+// A target is the source of a program.
+type target struct {
+	module string // from the root of the repository
+	pkg    string // a main package of the module, or else
+	file   string // the main file of a program in testdata/programs
+}
+
+// args returns the arguments for go build.
+func (p target) args() []string {
+	if p.file == "" {
+		return []string{p.pkg}
+	}
+	dir := filepath.Join(checkout.dir, "internal", "released", "testdata", "programs")
+	return []string{filepath.Join(dir, p.file), filepath.Join(dir, "serve.go")}
+}
+
+// program returns a program of the release from the cache, and builds it if it
+// is not there. Go's build cache is not enough: it keeps no linked programs, and
+// needs the exported files to find its entries.
+func (r release) program(t *testing.T, p target) program {
+	path := filepath.Join(cacheDir(), "programs", fmt.Sprintf("%s-%x.exe", r.name, r.fingerprint(t, p)))
+	if _, err := os.Stat(path); err == nil {
+		return program{r.name, path}
+	}
+	built := r.export(t).build(t, p)
+	// The rename keeps a concurrent or later run from finding a partial file.
+	require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
+	unfinished := filepath.Join(must(os.MkdirTemp(filepath.Dir(path), "build")), "program.exe")
+	require.NoError(t, os.WriteFile(unfinished, must(os.ReadFile(built.path)), 0o755))
+	require.NoError(t, os.Rename(unfinished, path))
+	require.NoError(t, os.Remove(filepath.Dir(unfinished)))
+	return program{r.name, path}
+}
+
+// fingerprint is a hash of the inputs of a release's program.
+func (r release) fingerprint(t *testing.T, p target) []byte {
+	toolchain, err := exec.Command("go", "env", "GOVERSION", "GOOS", "GOARCH", "GOFLAGS", "GOEXPERIMENT", "CGO_ENABLED").Output()
+	require.NoError(t, err)
+	hash := sha256.New()
+	fmt.Fprintf(hash, "%q %q %q %q\n", r.commit, p, buildFlags, toolchain)
+	var fromCheckout []string
+	if p.file != "" {
+		fromCheckout = p.args()
+	}
+	if slices.Contains(r.currentDependencies, p.module) {
+		fromCheckout = append(fromCheckout, filepath.Join(checkout.dir, p.module, "go.mod"))
+	}
+	for _, file := range fromCheckout {
+		fmt.Fprintf(hash, "%q\n", must(os.ReadFile(file)))
+	}
+	return hash.Sum(nil)[:12]
+}
+
+func (s tree) build(t *testing.T, p target) program {
+	if p == etcdClient { // it has none of Tenet's code, which compile looks for
+		return program{s.name, s.goCommand(t, p.module, "build", p.args()...)}
+	}
+	return s.compile(t, p.module, "build", p.args()...)
+}
+
 // compile runs go build or go test -c in a module, and checks that the program
 // has this tree's root module.
 func (s tree) compile(t *testing.T, module, verb string, args ...string) program {
@@ -62,12 +126,14 @@ func (s tree) compile(t *testing.T, module, verb string, args ...string) program
 	return p
 }
 
+// buildFlags change only the link step, so the programs share compiled packages
+// with ordinary builds.
+var buildFlags = []string{"-trimpath=false", "-buildvcs=false", "-ldflags=-s -w"}
+
 // goCommand returns the path of the executable that the go command has built.
-// Its flags change only the link step, so it shares compiled packages with
-// ordinary builds.
 func (s tree) goCommand(t *testing.T, module, verb string, args ...string) string {
 	output := filepath.Join(t.TempDir(), "program.exe")
-	flags := []string{verb, "-trimpath=false", "-buildvcs=false", "-ldflags=-s -w", "-o", output}
+	flags := slices.Concat([]string{verb, "-o", output}, buildFlags)
 	if module != "." {
 		flags = append(flags, "-mod=mod", "-modfile", s.modfile(t, module))
 	}

@@ -1,5 +1,5 @@
 // Package released checks compatibility with the released commits 5532a5b,
-// 20c9781 and d16ed477, for Tenet's own tests.
+// 20c9781, d16ed477 and 81f45b62, for Tenet's own tests.
 //
 // # Fixtures
 //
@@ -12,12 +12,12 @@
 // service on a copy, print its state, write more, restart it, and print the
 // state again. The transcript must equal the text file that the release produced
 // in the same way. The modules kv/server and replicated/hashicorp have fixtures
-// of their own, which their TestReleasedData opens.
+// of their own, which their tests named TestReleasedData... open.
 //
 // This command writes a release's fixtures in all modules. It compiles the files
 // in testdata/writer with the code of that release:
 //
-//	go test ./internal/released -run TestWriteFixtures -write d16ed477
+//	go test ./internal/released -run TestWriteFixtures -write 81f45b62
 //
 // The bytes differ between runs, because IDs, salts and timeouts are random.
 //
@@ -25,16 +25,18 @@
 //
 // TestRollingUpgrade builds tenet-kv and testdata/programs at the releases and
 // from the checkout, and upgrades clusters of processes one node at a time under
-// load. It runs only on request:
+// load. It also mixes members of detector/gossip. It runs only on request:
 //
 //	go test ./internal/released -run TestRollingUpgrade -upgrade -v
 //
 // Both commands need git and the released commits, which they export to the
-// directory tenet in os.UserCacheDir.
+// directory tenet in os.UserCacheDir. Its subdirectory programs keeps the
+// releases' executables, so each is built once for each version of Go. It is safe
+// to delete the directory.
 //
 // # Adding a release
 //
-// Add it to releases_test.go, to TestRollingUpgrade and to each
-// TestReleasedData, and give it a file in each testdata/writer. Services that
-// need its API go into a new file, which the older writers leave out.
+// Add it to releases_test.go, to upgradeCases and to each TestReleasedData, and
+// give it a file in this package's testdata/writer. Services that need its API go
+// into a new file, which the older writers leave out.
 package released

@@ -3,6 +3,7 @@ package released
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -21,27 +22,47 @@ import (
 type load struct {
 	registers    []loadRegister
 	recorder     *history.Recorder
-	rounds       []*atomic.Int64 // with a successful read and write, by client
-	acknowledged sync.Map        // values and their revisions
+	acknowledged sync.Map // values and their revisions
 	stop         func()
+	goal         atomic.Pointer[goal] // nil unless progress is waiting
+	// goalRounds is how many rounds, each with a successful read and write,
+	// progress requires of each client.
+	goalRounds int
+}
+
+// A goal is one call of progress.
+type goal struct {
+	missing []int         // rounds, by client
+	reached chan int      // gets each client that has completed its rounds
+	ended   chan struct{} // is closed when progress returns
+}
+
+// count counts a successful round. A client that has reached the goal waits for
+// the others, because its load would only delay them.
+func (g *goal) count(client int) {
+	g.missing[client]--
+	if g.missing[client] == 0 {
+		g.reached <- client
+		<-g.ended
+	}
 }
 
 // startLoad starts a client on each register.
 func startLoad(t *testing.T, registers []loadRegister) *load {
 	var clients sync.WaitGroup
 	var stopped atomic.Bool
-	l := &load{registers: registers, recorder: history.NewRecorder(), stop: func() {
+	l := &load{registers: registers, goalRounds: 5, recorder: history.NewRecorder(), stop: func() {
 		stopped.Store(true)
 		clients.Wait()
 	}}
 	t.Cleanup(l.stop)
 	for i, r := range registers {
-		record, rounds := l.recorder.Client(), new(atomic.Int64)
-		l.rounds = append(l.rounds, rounds)
+		record := l.recorder.Client()
 		clients.Go(func() {
 			for n := 0; !stopped.Load(); n++ {
-				if l.round(t.Context(), r, record, fmt.Sprintf("%d.%d", i, n)) {
-					rounds.Add(1)
+				succeeded := l.round(t.Context(), r, record, fmt.Sprintf("%d.%d", i, n))
+				if g := l.goal.Load(); g != nil && succeeded {
+					g.count(i)
 				}
 				time.Sleep(20 * time.Millisecond)
 			}
@@ -77,17 +98,24 @@ func (l *load) round(ctx context.Context, r loadRegister, record *history.Client
 	return true
 }
 
-// progress waits until each client has completed 5 more rounds.
+// progress waits until each client has completed goalRounds more rounds.
 func (l *load) progress(ctx context.Context) error {
-	var goals []int64
-	for _, rounds := range l.rounds {
-		goals = append(goals, rounds.Load()+5)
+	clients := len(l.registers)
+	g := &goal{
+		missing: slices.Repeat([]int{l.goalRounds}, clients),
+		reached: make(chan int, clients),
+		ended:   make(chan struct{}),
 	}
-	for i, rounds := range l.rounds {
-		for ; rounds.Load() < goals[i]; time.Sleep(5 * time.Millisecond) {
-			if ctx.Err() != nil {
-				return fmt.Errorf("client %d makes no progress", i)
-			}
+	l.goal.Store(g)
+	defer close(g.ended)
+	defer l.goal.Store(nil)
+	var reached []int
+	for len(reached) < clients {
+		select {
+		case client := <-g.reached:
+			reached = append(reached, client)
+		case <-ctx.Done():
+			return fmt.Errorf("of %d clients, only %v make progress", clients, reached)
 		}
 	}
 	return nil

@@ -60,8 +60,11 @@ func kill(p *process) error {
 }
 
 // processes is a cluster of programs that take the flags of replicated.Flags.
+// Its methods and maps take the keys of peers. These are the node IDs, unless
+// named nodes have drawn their own.
 type processes struct {
 	*testing.T
+	named            bool // nodes start with names instead of IDs
 	dir              string
 	peers, endpoints replicated.Peers
 	args             func(machine.NodeID) []string // the program's own arguments
@@ -71,7 +74,7 @@ type processes struct {
 }
 
 func newProcesses(t *testing.T, nodes int) *processes {
-	c := &processes{T: t, dir: t.TempDir(), peers: replicated.Peers{}, endpoints: replicated.Peers{}, running: map[machine.NodeID]*process{}}
+	c := &processes{T: t, dir: clusterDir(t), peers: replicated.Peers{}, endpoints: replicated.Peers{}, running: map[machine.NodeID]*process{}}
 	addresses := must(loopback.Addresses(2 * nodes))
 	for i := range nodes {
 		id := machine.NodeID(i + 1)
@@ -96,24 +99,31 @@ func (c *processes) startAll(p program) {
 func (c *processes) dataDir(id machine.NodeID) string { return filepath.Join(c.dir, fmt.Sprint(id)) }
 
 func (c *processes) start(id machine.NodeID, p program) {
-	args := append(c.args(id), "--id", fmt.Sprint(id), "--dir", c.dataDir(id), "--peers", c.peers.String())
+	args := append(c.args(id), "--dir", c.dataDir(id))
+	if c.named {
+		args = append(args, "--name", fmt.Sprint("node-", id), "--founders", "node-1,node-2,node-3", "--insecure-join")
+		args = append(args, "--advertise", c.peers[id], "--seeds", strings.Join(c.addresses(), ","))
+	} else {
+		args = append(args, "--id", fmt.Sprint(id), "--peers", c.peers.String())
+	}
 	c.running[id] = startProcess(c.T, p, args...)
 }
 
 // stop stops a node, while it leads if it is a voter.
 func (c *processes) stop(id machine.NodeID, how func(*process) error) {
 	c.await("a leadership transfer", func(ctx context.Context) error {
-		if !c.votes(id) {
+		s := c.status(id)
+		if !votes(s) {
 			return nil
 		}
-		return c.client.Transfer(ctx, id)
+		return c.client.Transfer(ctx, s.ID)
 	})
 	require.NoError(c, how(c.running[id]))
 	delete(c.running, id)
 }
 
-func (c *processes) votes(id machine.NodeID) bool {
-	return slices.ContainsFunc(c.status(id).Members, func(m replicated.MemberStatus) bool { return m.ID == id && m.Kind == "voter" })
+func votes(s replicated.Status) bool {
+	return slices.ContainsFunc(s.Members, func(m replicated.MemberStatus) bool { return m.ID == s.ID && m.Kind == "voter" })
 }
 
 // await retries f until it succeeds.
@@ -130,6 +140,18 @@ func (c *processes) await(what string, f func(context.Context) error) {
 			c.Fatalf("timed out waiting for %s: %v", what, err)
 		}
 	}
+}
+
+// awaitResponse repeats a request until it has the response.
+func (c *processes) awaitResponse(e endpoint, path, request, want string) {
+	c.Helper()
+	c.await(fmt.Sprint(e, path, " ", request), func(ctx context.Context) error {
+		got, err := e.post(ctx, path, request)
+		if err == nil && got != want {
+			err = fmt.Errorf("the response is %q, expected %q", got, want)
+		}
+		return err
+	})
 }
 
 // awaitSnapshots waits until a node's process has loaded n snapshots.
@@ -183,25 +205,32 @@ func (c *processes) pad(n int) {
 // rotateLeadership lets each voter lead for a term in which every client
 // completes writes and reads.
 func (c *processes) rotateLeadership() {
-	var versions []string
 	for _, id := range c.peers.IDs() {
-		versions = append(versions, c.running[id].version)
 		c.await(fmt.Sprint("operations while node ", id, " leads"), func(ctx context.Context) error {
-			if !c.votes(id) {
+			s := c.status(id)
+			if !votes(s) {
 				return c.load.progress(ctx)
 			}
-			if err := c.client.Transfer(ctx, id); err != nil {
+			if err := c.client.Transfer(ctx, s.ID); err != nil {
 				return err
 			}
 			before := c.status(id)
 			if err := c.load.progress(ctx); err != nil {
 				return err
 			}
-			if after := c.status(id); before.Leader != id || after.Leader != id || after.Term != before.Term {
+			if after := c.status(id); before.Leader != s.ID || after.Leader != s.ID || after.Term != before.Term {
 				return fmt.Errorf("leadership changed: %v, then %v", before, after)
 			}
 			return nil
 		})
 	}
-	c.Logf("%v: all clients succeeded under each leader", versions)
+	c.Logf("%v: all clients succeeded under each leader", c.versions())
+}
+
+// versions returns those of the running nodes, in order.
+func (c *processes) versions() (all []string) {
+	for _, id := range slices.Sorted(maps.Keys(c.running)) {
+		all = append(all, c.running[id].version)
+	}
+	return all
 }
