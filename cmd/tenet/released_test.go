@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"log/slog"
 	"maps"
 	"net"
 	"net/http/httptest"
@@ -25,12 +26,13 @@ import (
 	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/monitor"
+	"github.com/tenet-go/tenet/twopc/coordinator"
 )
 
 // releases are the directories in testdata that record a release, oldest first.
 // To add one, copy the last commands.txt, add lines for new commands, and run the
 // tests named TestRecorded... with -record at the commit of the release.
-var releases = []string{"20c9781", "d16ed477"}
+var releases = []string{"20c9781", "d16ed477", "81f45b62"}
 
 var record = flag.String("record", "", "rewrite the files of this `release` in testdata")
 
@@ -122,7 +124,7 @@ func recordedLines(t *testing.T, release, name string, today []string) []string 
 // name, shorthand, type and default.
 func describe(command *cobra.Command) []string {
 	lines := []string{command.CommandPath()}
-	command.Flags().VisitAll(func(f *pflag.Flag) {
+	command.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		lines = append(lines, fmt.Sprintf("%s --%s %q %s %q", command.CommandPath(), f.Name, f.Shorthand, f.Value.Type(), f.DefValue))
 	})
 	for _, sub := range command.Commands() {
@@ -177,8 +179,10 @@ func TestRecordedCommands(t *testing.T) {
 //
 // Until the line "stop", a node runs at $NODE with the data directory $TMP/node.
 // A line "GET PATH" is a request to its monitor.Handler, with the HTTP status
-// as the code. The line "store" starts a kv/cluster of one node at $STORE. A
-// line that begins with "deep" runs only in the deep tier.
+// as the code. The line "store" starts a kv/cluster of one node at $STORE,
+// "locks" a lock server at $LOCKS, and "coordinator" a coordinator at
+// $COORDINATOR, with the transaction $TXN in doubt. $TENET is the program. A line
+// that begins with "deep" runs only in the deep tier.
 type script struct {
 	node      *replicated.Node
 	variables map[string]string
@@ -214,6 +218,10 @@ func (s *script) run(t *testing.T, line string) commandResult {
 		require.NoError(t, s.node.Close(t.Context()))
 	case "store":
 		s.startStore(t)
+	case "coordinator":
+		s.startCoordinator(t)
+	case "locks", "lock":
+		s.runLock(t, args, &r)
 	case "GET":
 		response := httptest.NewRecorder()
 		monitor.Handler(s.node).ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), args[0], args[1], nil))
@@ -239,6 +247,20 @@ func (s *script) startStore(t *testing.T) {
 	t.Cleanup(func() { _ = store.Close(t.Context()) }) // the context has ended
 	_, err = kv.In[int](store, "").Put(t.Context(), "x", 7)
 	require.NoError(t, err)
+}
+
+func (s *script) startCoordinator(t *testing.T) {
+	c, err := coordinator.Open(t.Context(), coordinator.Config{
+		Dir:       filepath.Join(s.variables["TMP"], "coordinator"),
+		Resources: map[string]coordinator.Resource{"stock": &lostBranch{}},
+		Logger:    slog.New(slog.DiscardHandler),
+	})
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, c.Close()) })
+	server := httptest.NewServer(c.Handler())
+	t.Cleanup(server.Close)
+	s.variables["COORDINATOR"] = server.URL
+	s.variables["TXN"] = lostTransaction
 }
 
 // fieldsOf returns the paths of the fields in JSON, or the names of metrics.
