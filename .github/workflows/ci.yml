@@ -24,11 +24,12 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
-      - name: Keep the recorded passes and the linters' caches between runs
+      - name: Keep the recorded passes, the releases' programs and the linters' caches
         uses: actions/cache@v4
         with:
           path: |
             ~/.cache/tenet-ci
+            ~/.cache/tenet/programs
             ~/.cache/golangci-lint
             ~/.cache/staticcheck
           key: ci-${{ github.sha }}

@@ -15,24 +15,23 @@ import (
 // race/host. .ci/run has the commands, and records the hashes that have passed.
 func (c *catalog) gate() []check {
 	published := c.publishedCode()
-	tenet := code("cmd/tenet")
 	tenetKV := code("kv/server/cmd/tenet-kv")
 
 	all := []check{
 		part("cross", published, files(".ci/cross")),
-		part("histories", c.publicHistories().inputs, code("internal/deep")),
+		part("histories", c.publicHistories().inputs, files("internal/deep")),
 		part("databases", c.testsBelow("examples/transfer")),
-		part("servers/faulttest", nil, tests("faulttest"), tenet),
+		part("servers/faulttest", nil, tests("faulttest"), code("cmd/tenet")),
 		part("servers/page", nil, tests("linearizability/page")),
 		part("servers/examples", c.testsBelow("examples/faults"), tenetKV),
 		part("manual", nil, everything, markdown),
-		part("verify", nil, tenet),
 		part("prove", ruleProofInputs),
 		c.codeProofs(),
 		part("install", published, files(".ci/install")),
 		part("upgrade", published, c.ownFiles("internal/released")...),
 		part("deploy", c.ownFiles("internal/kubetest"), files("deploy"), code("examples/counter"), tenetKV),
 	}
+	all = append(all, verifyParts()...)
 	for _, dir := range c.modules {
 		if isPublished(dir) {
 			all = append(all, part("nested/"+dir, c.testsBelow(dir)))
@@ -46,11 +45,20 @@ func (c *catalog) gate() []check {
 	return all
 }
 
-// scripts have the commands of the parts, with their flags.
-var scripts = []input{files(".ci/run"), files(".ci/modules.sh"), files(".ci/programs.sh")}
-
+// part adds the scripts that have a part's commands to its inputs.
 func part(name string, inputs []input, more ...input) check {
+	section, _, _ := strings.Cut(name, "/")
+	scripts := []input{files(".ci/sections/" + section + ".sh"), files(".ci/modules.sh"), files(".ci/programs.sh")}
 	return check{name: name, inputs: slices.Concat(inputs, more, scripts)}
+}
+
+// verifyParts returns the section verify: each protocol, and the whole nodes.
+func verifyParts() (all []check) {
+	command := []input{files("cmd/tenet"), files("internal/protocols/protocols.go")}
+	for _, p := range allProtocols {
+		all = append(all, part("verify/"+p.Name, protocolInputs(p), command...))
+	}
+	return append(all, part("verify/cluster", command, source("cmd/tenet/verify_cluster.go")))
 }
 
 // isPublished reports whether a directory belongs to a published module.
@@ -81,6 +89,12 @@ func (c *catalog) ownFiles(dir string) []input {
 	return all
 }
 
+// lintInputs decide how a module is linted.
+var lintInputs = []input{
+	files(".ci/sections/lint.sh"), files(".ci/programs.sh"), files(".ci/tidy"),
+	files(".golangci.yml"), files("staticcheck.conf"),
+}
+
 var proofTag = regexp.MustCompile(`(?m)^//go:build proof\r?$`)
 
 // codeProofs returns the section code, which lints and tests the verifier and the
@@ -93,7 +107,7 @@ func (c *catalog) codeProofs() check {
 			inputs = append(inputs, tests(dir))
 		}
 	}
-	one := part("code", inputs, files("spec"), files(".ci/tidy"), files(".golangci.yml"), files("staticcheck.conf"))
+	one := part("code", slices.Concat(inputs, lintInputs), files("spec"))
 	one.coreOnly = true
 	return one
 }

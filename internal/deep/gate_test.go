@@ -43,7 +43,7 @@ func TestThePartsAreThoseOfTheScripts(t *testing.T) {
 	for _, dir := range bashList(t, d, ".ci/modules.sh", "nested") {
 		require.Contains(t, names(parts), "nested/"+dir)
 	}
-	for _, found := range regexp.MustCompile(`(?m)^servers_(\w+)\(\)`).FindAllSubmatch(d.content[".ci/run"], -1) {
+	for _, found := range regexp.MustCompile(`(?m)^servers_(\w+)\(\)`).FindAllSubmatch(d.content[".ci/sections/servers.sh"], -1) {
 		require.Contains(t, names(parts), "servers/"+string(found[1]))
 	}
 	everyRun, _, _ := strings.Cut(string(d.content[".ci/race-packages"]), "# Deep tier")
@@ -57,18 +57,20 @@ func TestThePartsAreThoseOfTheScripts(t *testing.T) {
 func TestWhichPartsAChangeSelects(t *testing.T) {
 	d, parts := ourGate(t)
 	for _, c := range []struct{ file, selects, leaves string }{
-		{"host/loop.go", "databases servers/examples deploy upgrade verify race/host nested/kv/server", "code prove servers/page"},
-		{"raft/commit.go", "code databases deploy upgrade verify race/replicated", "prove"},
-		{"counter/named/group/group.go", "upgrade verify race/. race/counter/named/group", "code prove databases deploy race/host"},
-		{"kv/server/members.go", "nested/kv/server servers/examples deploy upgrade install manual", "verify code databases"},
+		{"host/loop.go", "databases servers/examples deploy upgrade verify/cluster race/host nested/kv/server", "code prove servers/page"},
+		{"raft/commit.go", "code databases deploy upgrade verify/raft verify/cluster race/replicated", "prove"},
+		{"counter/named/group/group.go", "upgrade verify/cluster race/. race/counter/named/group", "code prove databases deploy race/host verify/raft"},
+		{"kv/server/members.go", "nested/kv/server servers/examples deploy upgrade install manual", "verify/cluster code databases"},
 		{"twopc/sqltx/doc.go", "databases race/twopc/sqltx", "code deploy"},
-		{"spec/raft/Rules.tla", "prove code verify", "deploy"},
+		{"spec/raft/Rules.tla", "prove code verify/raft", "deploy"},
 		{"tla/smt/prove.go", "prove", "deploy"},
-		{"deploy/tenet-kv/kubernetes.yaml", "deploy", "verify upgrade"},
-		{"internal/released/testdata/programs/new.go", "upgrade", "verify"},
-		{"internal/verifier/testdata/assumptions/raft.txt", "code", "verify upgrade"},
-		{"examples/faults/README.md", "servers/examples manual", "verify"},
-		{"kv/server/go.sum", "nested/kv/server deploy install", "code verify"},
+		{"deploy/tenet-kv/kubernetes.yaml", "deploy", "verify/cluster upgrade"},
+		{"internal/released/testdata/programs/new.go", "upgrade", "verify/cluster"},
+		{"internal/verifier/testdata/assumptions/raft.txt", "code", "verify/cluster upgrade"},
+		{"examples/faults/README.md", "servers/examples manual", "verify/cluster"},
+		{"kv/server/go.sum", "nested/kv/server deploy install", "code verify/cluster"},
+		{".ci/sections/deploy.sh", "deploy", "upgrade"},
+		{"cmd/tenet/verify_matrix.go", "verify/raft verify/cluster", "deploy"},
 	} {
 		selected := names(d.affected(parts, []string{c.file}))
 		for name := range strings.FieldsSeq(c.selects) {
@@ -79,5 +81,5 @@ func TestWhichPartsAChangeSelects(t *testing.T) {
 		}
 	}
 	require.Equal(t, []string{"manual"}, names(d.affected(parts, []string{"README.md", "docs/internals/raft.md"})))
-	require.Len(t, d.affected(parts, []string{".ci/run"}), len(parts))
+	require.Len(t, d.affected(parts, []string{".ci/modules.sh"}), len(parts))
 }
