@@ -21,6 +21,8 @@ fail() {
   exit 1
 }
 
+[[ $cache == /* ]] || fail "TENET_CI_CACHE=$cache is relative: give an absolute path outside of the checkout"
+
 # use_local_git makes the go command, in this process only, fetch Tenet from a
 # temporary repository whose branch main is the HEAD of this checkout. Git may
 # use no other URL. The workspace is off, as it is for users.

@@ -7,9 +7,11 @@
 # the checkout, so all clones on a machine share it.
 # shellcheck shell=bash disable=SC2154
 
-# settings prints what the results depend on, besides the checkout.
+# settings prints what the results of all parts depend on.
 settings() {
   go env GOVERSION GOOS GOARCH CGO_ENABLED GOEXPERIMENT GOFLAGS
+  # Whatever version the nested modules pin, the workspace builds the checkout.
+  grep -v "^replace $module " go.work
   # The location of the record and of the histories does not matter.
   env | grep -E '^(TENET|RAPID)_' | grep -vE '^TENET_(CI_CACHE|HISTORIES)=' | LC_ALL=C sort
   if [ -n "${TENET_HISTORIES:-}" ]; then
@@ -19,8 +21,10 @@ settings() {
 
 # open_record sets passes to the directory of the passes with today's settings.
 open_record() {
+  [ -z "${TENET_HISTORIES:-}" ] || [ -d "$TENET_HISTORIES" ] ||
+    fail "TENET_HISTORIES=$TENET_HISTORIES is not a directory: correct it, or unset it"
   passes=$cache/passes/$(settings | git hash-object --stdin)
-  mkdir -p "$passes"
+  mkdir -p "$passes" || fail "cannot keep the record of passes in $cache: set TENET_CI_CACHE to another directory"
   find "$cache/passes" -type f -mtime +30 -delete
 }
 
@@ -30,6 +34,22 @@ pass_of() { echo "$passes/${1//\//+}@$2"; }
 # hash_parts SECTION prints each part of a section with the hash of its inputs.
 hash_parts() { "$bin/deep" -gate -only "^$1(/|\$)"; }
 
+# inputs_of SECTION prints the files that its parts depend on.
+inputs_of() { "$bin/deep" -gate -only "^$1(/|\$)" -inputs; }
+
+# check_unedited SECTION calls incomplete if an input has been edited since the file
+# $work/started was created. The section may then have run an earlier version of
+# its script, or have seen an edit that is undone by now.
+check_unedited() {
+  local file
+  hash_parts "$1" >"$work/after"
+  cmp -s "$work/before" "$work/after" || incomplete "its inputs have changed meanwhile"
+  inputs_of "$1" >"$work/inputs"
+  while read -r file; do
+    [ ! "$file" -nt "$work/started" ] || incomplete "$file was edited meanwhile"
+  done <"$work/inputs"
+}
+
 # incomplete REASON keeps the running section off the record, because it does not
 # check all that it should.
 incomplete() { incomplete_because=$*; }
@@ -37,11 +57,13 @@ incomplete() { incomplete_because=$*; }
 # unless_passed SECTION runs a section for those of its parts that have no pass
 # on record, or for all of them if $use_record is false. It sets outcome.
 unless_passed() {
-  local part hash parts=() count
+  local part hash pass count parts=() due=()
   hash_parts "$1" >"$work/before"
   while read -r part hash; do
-    if ! $use_record || [ ! -f "$(pass_of "$part" "$hash")" ]; then
+    pass=$(pass_of "$part" "$hash")
+    if ! $use_record || [ ! -f "$pass" ]; then
       parts+=("$part")
+      due+=("$pass")
     fi
   done <"$work/before"
   if [ ${#parts[@]} -eq 0 ]; then
@@ -49,34 +71,26 @@ unless_passed() {
     return
   fi
 
-  # If the section fails, its passes with the same inputs are in doubt.
-  while read -r part hash; do
-    [[ " ${parts[*]} " != *" $part "* ]] || rm -f "$(pass_of "$part" "$hash")"
-  done <"$work/before"
+  rm -f "${due[@]}" # if the section fails, an earlier pass is in doubt
   incomplete_because=
   "run_$1" "${parts[@]#"$1/"}"
+  check_unedited "$1"
 
   outcome=passed
   count=$(grep -c . "$work/before")
   [ "$count" -eq 1 ] || outcome+=" (${#parts[@]} of $count parts ran)"
-  if [ -n "$incomplete_because" ]; then
+  if [ -z "$incomplete_because" ]; then
+    touch "${due[@]}"
+  else
     outcome+=", but is not recorded: $incomplete_because"
-    return
   fi
-  # A part whose inputs were edited meanwhile has passed with neither version.
-  hash_parts "$1" >"$work/after"
-  while read -r part hash; do
-    if grep -qxF "$part $hash" "$work/after"; then
-      touch "$(pass_of "$part" "$hash")"
-    fi
-  done <"$work/before"
 }
 
 is_clean() { [ -z "$(git --no-optional-locks status --porcelain)" ]; }
 
-# record_commit notes that the checks of the section deep have passed for all
-# changes up to HEAD.
-record_commit() { touch "$(pass_of deep "$(git rev-parse HEAD)")"; }
+# record_commit COMMIT notes that the section deep has passed for all changes up to
+# that commit.
+record_commit() { touch "$(pass_of deep "$1")"; }
 
 # last_recorded_commit prints the newest such commit among the last 200, if any.
 last_recorded_commit() {

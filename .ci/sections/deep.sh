@@ -23,21 +23,20 @@ run_results() {
 # last_checked_commit prints the newest commit at which the section deep has passed.
 # Without one, it prints the last commit that is four hours older than HEAD.
 last_checked_commit() {
-  local commit=''
-  if $use_record; then
-    commit=$(last_recorded_commit)
-  fi
+  local commit
+  commit=$(last_recorded_commit)
   [ -n "$commit" ] || commit=$(git rev-list -1 --before="@$(($(git log -1 --format=%ct) - 4 * 3600))" HEAD)
   echo "${commit:-HEAD}"
 }
 
 run_deep() {
-  local from
+  local from head
   if [ -n "${SLICE:-}" ]; then
     heading "deep tier: slice $SLICE"
     deep -seed "$TENET_SEED" -slice "$SLICE"
     return
   fi
+  head=$(git rev-parse HEAD)
   from=$(base "$(last_checked_commit)")
   heading "deep tier: the stale checks of what changed since ${from:0:7}"
   changes "$from" >"$work/changes"
@@ -45,7 +44,8 @@ run_deep() {
   is_clean || incomplete "there are uncommitted changes"
   [ -z "${BASE:-}${BUDGET:-}" ] || incomplete "BASE or BUDGET is set"
   deep -seed "$TENET_SEED" -stale -changed "$work/changes" -budget "${BUDGET:-4m}"
-  [ -n "$incomplete_because" ] || record_commit
+  is_clean && [ "$(git rev-parse HEAD)" = "$head" ] || incomplete "the checkout has changed meanwhile"
+  [ -n "$incomplete_because" ] || record_commit "$head"
 }
 
 # run_sweep and run_search record results, for a machine that is otherwise idle.

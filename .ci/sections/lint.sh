@@ -4,8 +4,8 @@
 run_format() {
   local files
   heading gofmt
-  files=$(find . -name '*.go' -not -path './.tools/*' -print0 | xargs -0 gofmt -l)
-  [ -z "$files" ] || fail "not formatted, run gofmt -w on:"$'\n'"$files"
+  files=$(find . -name '*.go' -not -path './.tools/*' -print0 | xargs -0 gofmt -s -l)
+  [ -z "$files" ] || fail "not formatted, run gofmt -s -w on:"$'\n'"$files"
 }
 
 # lint_module DIR [PACKAGE...]. No analyzer runs twice: see .golangci.yml.

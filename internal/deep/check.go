@@ -24,7 +24,7 @@ type check struct {
 	coreOnly bool
 	// random means that the check is a search: a seed, the fuzzer or the order of
 	// threads decides what it tries, so another run can always find something new.
-	// Any other check gives the same result for the same inputs.
+	// Any other check tries the same in every run.
 	random bool
 	// parameters is anything else that the result depends on.
 	parameters string

@@ -27,7 +27,7 @@ func (c *catalog) gate() []check {
 		part("manual", nil, everything, markdown),
 		part("prove", ruleProofInputs),
 		c.codeProofs(),
-		part("install", published, files(".ci/install")),
+		c.installationPart(),
 		part("upgrade", published, c.ownFiles("internal/released")...),
 		part("deploy", c.ownFiles("internal/kubetest"), files("deploy"), code("examples/counter"), tenetKV),
 	}
@@ -50,6 +50,14 @@ func part(name string, inputs []input, more ...input) check {
 	section, _, _ := strings.Cut(name, "/")
 	scripts := []input{files(".ci/sections/" + section + ".sh"), files(".ci/modules.sh"), files(".ci/programs.sh")}
 	return check{name: name, inputs: slices.Concat(inputs, more, scripts)}
+}
+
+// installationPart returns the section install. It downloads the modules, which
+// fails if any file in them has a name that Go does not allow.
+func (c *catalog) installationPart() check {
+	one := part("install", c.publishedCode(), files(".ci/install"))
+	one.parameters = strings.Join(c.names, "\n")
+	return one
 }
 
 // verifyParts returns the section verify: each protocol, and the whole nodes.
@@ -117,6 +125,9 @@ func (o *options) listGate(ctx context.Context, out io.Writer) error {
 	t, err := readCheckout(ctx)
 	if err != nil {
 		return err
+	}
+	if t.content[resultsFile] == nil {
+		return fmt.Errorf("%s is missing: run this in the root of a checkout", resultsFile)
 	}
 	d := newTier(t, (&catalog{tree: t}).gate(), nil)
 	parts, err := o.choose(io.Discard, d, d.checks)

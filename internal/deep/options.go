@@ -58,7 +58,7 @@ func (o *options) validate(flags *flag.FlagSet) error {
 		return errors.New("-budget with -full: only the times of the short forms are known, so leave one out")
 	case len(modes) > 1:
 		return errors.New("-status, -list, -inputs and -needs exclude each other: give one")
-	case o.gate && (o.status || o.needs || o.stale || o.search):
+	case o.gate && (o.status || o.needs || o.stale || o.search || o.slice != noSlice || o.shard != "" || o.budget > 0):
 		return errors.New("-gate has no results and runs nothing: combine it only with -only, -changed or -inputs")
 	case o.search && o.budget == 0:
 		return errors.New("-search never ends by itself: give a -budget, such as 1h")

@@ -10,7 +10,7 @@ import (
 // and runs etcd's clients against the server.
 func (c *catalog) benchmarks() (all []check) {
 	const ok = `(?m)^ok `
-	lint := append([]input{files(".ci/run")}, lintInputs...)
+	lint := append([]input{files(".ci/run"), files(".ci/modules.sh")}, lintInputs...)
 	for _, name := range c.benches {
 		dir := "bench/" + name
 		one := check{name: "peers/" + dir, command: ".ci/run module bench ./" + name + "/...", expect: ok, inputs: append(c.testsBelow(dir), lint...)}

@@ -59,6 +59,8 @@ func (d *tier) state(c *check) state {
 		return isOutdated
 	case r.outcome == partial:
 		return isPartial
+	case c.random && len(r.effort.seeds) == 0: // the result does not say what was searched
+		return isOutdated
 	case c.random:
 		return isSearched
 	}
