@@ -63,7 +63,9 @@ func TestCoreChecksRunOnlyTheirInputs(t *testing.T) {
 	// not among the inputs of a check of the protocol's core.
 	outside := func(p *evidence.Protocol, checks []string) (all []string) {
 		inputs := d.filesOf(&check{inputs: protocolInputs(p), coreOnly: true})
-		for block := range executed(t, tenet, "verify", "--only", "^("+strings.Join(checks, "|")+")$") {
+		only := "^(" + strings.Join(checks, "|") + ")$"
+		// These are the checks of the deep tier, with few runs each.
+		for block := range executed(t, tenet, "verify", "--deep", "--shorten", "2000", "--only", only) {
 			file, _, _ := strings.Cut(strings.TrimPrefix(block, modulePath+"/"), ":")
 			// The rest of the command finds the protocol, and prints the result.
 			isCommand := path.Dir(file) == "cmd/tenet"
