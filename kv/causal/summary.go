@@ -51,6 +51,9 @@ func (r *Replica) replayable() (before clock.Vector, tail []*Update) {
 		if survives != shown || u.Dot.Count != r.seen.Count(u.Dot.Node)-taken[u.Dot.Node] {
 			break
 		}
+		if r.contradicts(u) {
+			break
+		}
 		later.Merge(u.Replaces)
 		replaced[u.Key] = later
 		taken[u.Dot.Node]++
@@ -63,4 +66,22 @@ func (r *Replica) replayable() (before clock.Vector, tail []*Update) {
 		}
 	}
 	return before, tail
+}
+
+// contradicts reports whether an update of the log disagrees with a shown value, so
+// that replaying the update would change or remove that value. The log and the
+// values are stored apart, and nothing checks that they agree.
+func (r *Replica) contradicts(u *Update) bool {
+	for _, v := range r.values.get(u.Key) {
+		if v.Dot != u.Dot {
+			if u.Replaces.Has(v.Dot) {
+				return true
+			}
+			continue
+		}
+		if v.Value != u.Value || v.Replaces.Compare(u.Replaces) != clock.Equal {
+			return true
+		}
+	}
+	return false
 }
