@@ -200,7 +200,14 @@ func (d *Decoder) dict(namespace string) (history.Value, error) {
 	}
 	d.entries = d.entries[:0]
 	for i := 0; i < len(flat); i += 2 {
-		d.entries = append(d.entries, history.Entry{Key: qualified(namespace, flat[i]), Value: flat[i+1]})
+		key := flat[i]
+		if namespace != "" {
+			key = qualified(namespace, key)
+			if key != flat[i] && !isName(key) {
+				return history.Nil, d.w.Errorf(d.w.Pos-1, "expected keys that make valid names in a map #:%s, found %s", namespace, short(flat[i]))
+			}
+		}
+		d.entries = append(d.entries, history.Entry{Key: key, Value: flat[i+1]})
 	}
 	v := history.Map(d.entries...)
 	if v.Len() != len(d.entries) {
@@ -217,9 +224,6 @@ func (d *Decoder) dict(namespace string) (history.Value, error) {
 // qualified returns a key of a map #:namespace{...}. The namespace _ means none.
 func qualified(namespace string, key history.Value) history.Value {
 	name, _ := key.Text()
-	if namespace == "" {
-		return key
-	}
 	bare, none := strings.CutPrefix(name, "_/")
 	if !none && strings.Contains(name, "/") {
 		return key
@@ -234,6 +238,13 @@ func qualified(namespace string, key history.Value) history.Value {
 		return history.Symbol(bare)
 	}
 	return key
+}
+
+// isName reports whether a keyword or a symbol can be written in EDN. The symbol
+// 0/a cannot, because it would be read as a malformed ratio.
+func isName(v history.Value) bool {
+	again, err := Decode([]byte(v.String()))
+	return err == nil && again == v
 }
 
 // repeated returns a value that occurs twice.
