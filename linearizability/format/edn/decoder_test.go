@@ -215,7 +215,7 @@ func FuzzDecode(f *testing.F) {
 		}
 		require.NoError(t, slowErr)
 		require.Equal(t, v, slow)
-		printed := v.String()
+		printed := string(v.AppendEDN(nil)) // String escapes unprintable characters, also in names
 		again, err := edn.Decode([]byte(printed))
 		require.NoError(t, err, printed)
 		require.Equal(t, v, again, printed)

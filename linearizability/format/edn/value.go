@@ -243,7 +243,7 @@ func qualified(namespace string, key history.Value) history.Value {
 // isName reports whether a keyword or a symbol can be written in EDN. The symbol
 // 0/a cannot, because it would be read as a malformed ratio.
 func isName(v history.Value) bool {
-	again, err := Decode([]byte(v.String()))
+	again, err := Decode(v.AppendEDN(nil))
 	return err == nil && again == v
 }
 
