@@ -142,9 +142,6 @@ func TestDecodeErrors(t *testing.T) {
 		{"#1", 1, 1, "expected a tag"},
 		{"#tag", 1, 5, "expected a value after the tag #tag"},
 		{"#: {}", 1, 3, "expected a namespace"},
-		{"#:0{a 1}", 1, 8, "expected keys that make valid names in a map #:0, found a"},
-		{"#:a{_/nil 1}", 1, 12, "expected keys that make valid names in a map #:a, found _/nil"},
-		{"#:a{:_/ 1}", 1, 10, "expected keys that make valid names in a map #:a, found :_/"},
 		{"#:a [1]", 1, 5, "expected a map after #:a"},
 		{"#_", 1, 3, "the input ends, expected a value"},
 		{"^", 1, 2, "the input ends, expected a value"},
@@ -199,6 +196,21 @@ func TestReadErrorsAreKept(t *testing.T) {
 	_, err := d.Decode()
 	require.ErrorIs(t, err, io.ErrUnexpectedEOF)
 	require.ErrorContains(t, err, "line 2: reading")
+}
+
+func TestANamespacedKeyThatIsNoValidNameCanBeWritten(t *testing.T) {
+	for text, want := range map[string]string{
+		"#:0{a 1}":     `{#symbol "0/a" 1}`,
+		"#:a{_/nil 1}": `{#symbol "nil" 1}`,
+		"#:a{:_/ 1}":   `{#keyword "" 1}`,
+	} {
+		v, err := edn.Decode([]byte(text))
+		require.NoError(t, err, text)
+		require.Equal(t, want, string(v.AppendEDN(nil)))
+		again, err := edn.Decode([]byte(want))
+		require.NoError(t, err, want)
+		require.Equal(t, v, again, want)
+	}
 }
 
 func FuzzDecode(f *testing.F) {

@@ -203,8 +203,8 @@ func (d *Decoder) dict(namespace string) (history.Value, error) {
 		key := flat[i]
 		if namespace != "" {
 			key = qualified(namespace, key)
-			if key != flat[i] && !isName(key) {
-				return history.Nil, d.w.Errorf(d.w.Pos-1, "expected keys that make valid names in a map #:%s, found %s", namespace, short(flat[i]))
+			if key != flat[i] {
+				key = writable(key)
 			}
 		}
 		d.entries = append(d.entries, history.Entry{Key: key, Value: flat[i+1]})
@@ -240,11 +240,15 @@ func qualified(namespace string, key history.Value) history.Value {
 	return key
 }
 
-// isName reports whether a keyword or a symbol can be written in EDN. The symbol
-// 0/a cannot, because it would be read as a malformed ratio.
-func isName(v history.Value) bool {
-	again, err := Decode(v.AppendEDN(nil))
-	return err == nil && again == v
+// writable returns a keyword or a symbol in a form that can be written in EDN. The
+// symbol 0/a would be read as a malformed ratio, so it becomes #symbol "0/a".
+func writable(name history.Value) history.Value {
+	again, err := Decode(name.AppendEDN(nil))
+	if err == nil && again == name {
+		return name
+	}
+	text, _ := name.Text()
+	return history.Tagged(name.Kind().String(), history.String(text))
 }
 
 // repeated returns a value that occurs twice.
