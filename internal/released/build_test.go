@@ -74,7 +74,7 @@ func (p target) args() []string {
 }
 
 // program returns a program of the release from the cache, and builds it if it
-// is not there. Go's build cache is not enough: it keeps no linked programs, and
+// is missing. Go's build cache is not enough: it keeps no linked programs, and
 // needs the exported files to find its entries.
 func (r release) program(t *testing.T, p target) program {
 	path := filepath.Join(cacheDir(), "programs", fmt.Sprintf("%s-%x.exe", r.name, r.fingerprint(t, p)))

@@ -32,18 +32,15 @@ type load struct {
 
 // A goal is one call of progress.
 type goal struct {
-	missing []int         // rounds, by client
-	reached chan int      // gets each client that has completed its rounds
-	ended   chan struct{} // is closed when progress returns
+	missing []int    // rounds, by client
+	reached chan int // gets each client that has completed its rounds
 }
 
-// count counts a successful round. A client that has reached the goal waits for
-// the others, because its load would only delay them.
+// count counts a successful round.
 func (g *goal) count(client int) {
 	g.missing[client]--
 	if g.missing[client] == 0 {
 		g.reached <- client
-		<-g.ended
 	}
 }
 
@@ -104,10 +101,8 @@ func (l *load) progress(ctx context.Context) error {
 	g := &goal{
 		missing: slices.Repeat([]int{l.goalRounds}, clients),
 		reached: make(chan int, clients),
-		ended:   make(chan struct{}),
 	}
 	l.goal.Store(g)
-	defer close(g.ended)
 	defer l.goal.Store(nil)
 	var reached []int
 	for len(reached) < clients {

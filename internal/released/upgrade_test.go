@@ -173,7 +173,6 @@ func upgradePlaced(rounds int) func(t *testing.T, old, current program) {
 			return err
 		})
 		t.Cleanup(func() { _ = admin.Close(t.Context()) })
-		c.lastShard() // the first placement takes seconds, and involves only the release
 		var registers []loadRegister
 		for _, e := range c.localAndRemote() {
 			registers = append(registers, e)
