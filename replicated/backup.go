@@ -10,12 +10,16 @@ import (
 	"io"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/rsm"
 )
 
 // Backup writes the application's state to w. The backup includes every command
 // acknowledged before the call, and the node keeps serving while it is written.
 // Use [Restore] to create a cluster from it.
+//
+// The error matches errors.ErrUnsupported if Config.NoBackup is set, or if the
+// application is one of several shards of a store.
 func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	if n.config.NoBackup != "" {
 		return fmt.Errorf("replicated: backup: %w: %s", errors.ErrUnsupported, n.config.NoBackup)
@@ -24,6 +28,11 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 		return fmt.Errorf("replicated: backup: %w", err)
 	}
 	snapshot := n.snapshot()
+	// Check after the snapshot, because a shard can split until then.
+	if reason := n.partialState(); reason != "" {
+		err := fmt.Errorf("replicated: backup: %w: %s", errors.ErrUnsupported, reason)
+		return errors.Join(err, snapshot.Close())
+	}
 	err := writeBackupHead(w, BackupInfo{
 		Cluster: n.config.Cluster, Origin: n.rt.Text(), Group: n.number, Index: snapshot.Index(), Term: n.view.Load().term,
 		Application: n.config.Application,
@@ -35,6 +44,15 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 		return fmt.Errorf("replicated: backup: %w", err)
 	}
 	return nil
+}
+
+// partialState returns why the application holds only a part of its service's
+// state, or "" if it holds all of it.
+func (n *Node) partialState() string {
+	if app, ok := n.app.(interface{ PartialState(private.Key) string }); ok {
+		return app.PartialState(private.Key{})
+	}
+	return ""
 }
 
 // Restore creates a node's data directory from a backup. The directory must be

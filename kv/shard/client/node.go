@@ -121,6 +121,7 @@ func (n *node) reopen(ctx context.Context) error {
 func (n *node) startReplica(number int, start func(group uint64, r *replica) (*replicated.Node, error)) (err error) {
 	r := newReplica()
 	r.rt, r.tap, r.number = n.rt, n.tap, number
+	r.hasSplits = len(n.config.Splits) > 0
 	r.onWait = func() { n.flush(number) }
 	r.refreshInterval = n.interval / 2 // well below the timeout of pin
 	if r.node, err = start(n.config.FirstGroup+uint64(number), r); err != nil {

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/kv/internal/directory"
@@ -23,6 +24,8 @@ type replica struct {
 	node   *replicated.Node
 	tap    tap
 	number int // of the shard
+	// hasSplits means that the store is configured with several shards.
+	hasSplits bool
 	// refreshInterval is the time between the reads of untilFresh.
 	refreshInterval time.Duration
 
@@ -104,6 +107,21 @@ func (r *replica) Snapshot() io.WriterTo {
 		snapshot = withSection{registerFormat, []byte(value), snapshot}
 	}
 	return snapshot
+}
+
+// PartialState makes replicated.Node.Backup fail unless this shard is the whole
+// store. A restore takes one backup, so it would lose the other shards' keys.
+func (r *replica) PartialState(private.Key) string {
+	const reason = "this group is only one part of a sharded store: " +
+		"read all keys through Store.Snapshot, or run the store as a kv/cluster, which has backups"
+	if r.hasSplits || r.number != 0 {
+		return reason
+	}
+	// After the first handoff, the first shard holds only the directory.
+	if d := r.directory.Load(); d != nil && !d.Serves(0) {
+		return reason
+	}
+	return ""
 }
 
 // Restore implements rsm.StateMachine.

@@ -148,6 +148,7 @@ func (s *Store) disconnect() {
 // Nodes returns the local replicas by shard number, for status. The first is that
 // of shard 0, whose members are the nodes of the store. Only a static store allows
 // membership changes through the others. A Store from [Dial] has none.
+// Their method Backup fails unless the first shard has all keys.
 func (s *Store) Nodes() (nodes []*replicated.Node) {
 	_, replicas := s.replicas()
 	for _, r := range replicas {
