@@ -36,7 +36,8 @@ func withRemedy(name string, err error) error {
 	}
 	remedy := "delete both files, and the node will learn their content again"
 	if name == identityFile || name == catalogFile {
-		remedy = "replace the node by one with a new node ID"
+		remedy = "replace the node by one with a new node ID, " +
+			`or, if the members are fixed, see "Other services" in docs/operate/failures.md`
 	}
 	return fmt.Errorf("host: %w: %s", err, remedy)
 }

@@ -115,6 +115,10 @@ type Config struct {
 	// NoBackup, if not empty, makes Backup fail with this reason. It is meant
 	// for a Server whose applications are useless without each other.
 	NoBackup string
+	// NoRepair, if not empty, tells the operator what to do instead of a repair.
+	// A DivergedError names it as the remedy, and Repair fails with it. It is
+	// meant for a Server whose host also runs machines that cannot be repaired.
+	NoRepair string
 	// TolerateDivergence keeps a node running, and lets it start, although its
 	// results or state differ from those of a majority. It then serves wrong
 	// data, and only reports the difference. See DivergedError.

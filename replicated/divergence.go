@@ -1,9 +1,11 @@
 package replicated
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -21,6 +23,7 @@ var ErrDiverged = errors.New("the replicas of the application differ")
 // DivergedError reports that a node differs from a majority of the voters, which
 // agree with each other. The node stops, Node.Err and Node.Wait return this
 // error, and Start fails with ErrDiverged until the node is repaired.
+// If the node cannot be repaired, the message names what to do instead.
 type DivergedError struct {
 	// Node has diverged in the application with this group ID.
 	Node  machine.NodeID
@@ -35,7 +38,14 @@ type DivergedError struct {
 	Log bool
 	// Peers are the nodes that agree with each other.
 	Peers []machine.NodeID
+
+	// noRepair is the remedy for a node that cannot be repaired, or empty.
+	noRepair string
 }
+
+// repairRemedy is the remedy for a node that can be repaired. Quarantine files
+// of earlier releases contain this text for every kind of node.
+const repairRemedy = `delete the application's database on this node, and run "tenet node repair"`
 
 func (e *DivergedError) Error() string {
 	if e.Log {
@@ -47,8 +57,8 @@ func (e *DivergedError) Error() string {
 		what = "state"
 	}
 	return fmt.Sprintf("replicated: node %d has diverged: its %s at log index %d of group %d differs from that of nodes %v; "+
-		"fix the cause, delete the application's database on this node, and run \"tenet node repair\" (see docs/operate/failures.md)",
-		e.Node, what, e.Index, e.Group, e.Peers)
+		"fix the cause, %s (see docs/operate/failures.md)",
+		e.Node, what, e.Index, e.Group, e.Peers, cmp.Or(e.noRepair, repairRemedy))
 }
 
 // Unwrap returns ErrDiverged, or host.ErrDiverged if Log is set.
@@ -96,6 +106,10 @@ func (n *Node) prepareComparing() error {
 	case reason == "":
 		return err
 	case !n.config.TolerateDivergence:
+		if remedy := n.config.insteadOfRepair(n.log); remedy != "" {
+			// An earlier release may have stored the reason.
+			reason = strings.Replace(reason, repairRemedy, remedy, 1)
+		}
 		return fmt.Errorf("%w, so this node does not start: %s", ErrDiverged, reason)
 	default:
 		n.config.Logger.Error("starting a node that has diverged, because TolerateDivergence is set", "reason", reason)
@@ -216,6 +230,7 @@ func (n *Node) quarantine(e DivergedError) {
 		n.group.Fail(&e)
 		return
 	}
+	e.noRepair = n.config.insteadOfRepair(n.log)
 	if err := n.host.Quarantine(n.number, e.Error()); err != nil {
 		n.config.Logger.Error("cannot record that the node has diverged: do not restart it before it is repaired", "error", err)
 	}

@@ -1,17 +1,33 @@
 package replicated
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // repairable is a log whose nodes can rejoin after losing records.
 type repairable interface {
 	Repair(own machine.Durable, nonce uint64) []machine.Record
+}
+
+// insteadOfRepair returns what to do with a node that cannot be repaired. It
+// returns "" if Repair works for this configuration and log.
+func (c *Config) insteadOfRepair(log replog.Protocol) string {
+	if c.NoRepair != "" {
+		return c.NoRepair
+	}
+	if _, ok := log.(repairable); ok {
+		return ""
+	}
+	if _, ok := log.(replog.Changeable); ok {
+		return "remove the node, and add one with a new node ID"
+	}
+	// The members are fixed, so the node cannot be replaced either.
+	return "leave the node stopped, and create a new cluster with Node.Backup and replicated.Restore"
 }
 
 // nonce returns a random number that is not 0.
@@ -37,11 +53,10 @@ func Repair(c Config) error {
 		if err != nil {
 			return nil, err
 		}
-		r, ok := log.(repairable)
-		if !ok {
-			return nil, errors.New("this log does not support repair: remove the node, and add one with a new node ID")
+		if remedy := c.insteadOfRepair(log); remedy != "" {
+			return nil, fmt.Errorf("this node does not support repair: %s", remedy)
 		}
-		return r.Repair(log.Empty(id.Node), nonce(sched.Of(c.Folder))), nil
+		return log.(repairable).Repair(log.Empty(id.Node), nonce(sched.Of(c.Folder))), nil
 	})
 	if err != nil {
 		return fmt.Errorf("replicated: repair a node: %w", err)

@@ -113,3 +113,17 @@ func TestMistakesAreRefused(t *testing.T) {
 		require.Contains(t, s.Warnings[0], "ReadQuorum is 2 at node 1, but 1 at node 3")
 	})
 }
+
+func TestANodeThatHasDivergedIsNotSentToRepair(t *testing.T) {
+	simulate(t, 1, small, func(t *testing.T, w *world) {
+		// Earlier releases have stored this text, which suggests a repair.
+		stored := &replicated.DivergedError{Node: 3, Group: 1, Index: 7}
+		require.NoError(t, w.at(3).server.Host().Quarantine(1, stored.Error()))
+		w.crash(3)
+
+		_, err := Start(t.Context(), w.config(3))
+		require.ErrorIs(t, err, replicated.ErrDiverged)
+		require.ErrorContains(t, err, "tenet node add --replace")
+		require.NotContains(t, err.Error(), "tenet node repair")
+	})
+}

@@ -105,6 +105,7 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	if c.ReplicationFactor > 0 {
 		node.ReplaceDead, node.Priority = 0, 0 // the placement policy replaces nodes, and places leaders
 	}
+	node.NoRepair = `leave the node stopped, and replace it under a new node ID with "tenet node add --replace"`
 	node.Application, node.Check = cmp.Or(c.Application, "kv/shard"), c.check
 	node.NoBackup = "this group is one shard of a kv/cluster: back up the whole store with cluster.Client.Backup, or with tenet node backup without --group"
 	opened, names, err := roster.OpenServer(ctx, node)
@@ -264,7 +265,9 @@ func (s *Store) Err() error {
 // immediately. Other calls in flight fail.
 //
 // A named node that is not a founder first leaves the store, and waits up to 5 minutes
-// for its data to move. See docs/operate/names.md.
+// for its data to move. See [docs/operate/names.md].
+//
+// [docs/operate/names.md]: https://github.com/tenet-go/tenet/blob/main/docs/operate/names.md
 func (s *Store) Close(ctx context.Context) error {
 	leaves := s.named != nil && s.unready() == nil && ctx.Err() == nil
 	if leaves {

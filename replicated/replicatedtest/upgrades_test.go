@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/recovery"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 	"github.com/tenet-go/tenet/rsm"
@@ -276,4 +277,30 @@ func TestVerifyComparesStates(t *testing.T) {
 		_, err := c.Dial().Verify(soon(t))
 		require.ErrorContains(t, err, "does not implement rsm.Digester")
 	})
+}
+
+func TestNodeThatCannotBeRepairedNamesAnotherRemedy(t *testing.T) {
+	for remedy, change := range map[string]func(*replicated.Config){
+		"tenet node repair":    func(*replicated.Config) {},
+		"replace the machine":  func(c *replicated.Config) { c.NoRepair = "replace the machine" },
+		"create a new cluster": func(c *replicated.Config) { c.Log = recovery.PrimaryBackup.Log(nil) },
+	} {
+		var config replicated.Config
+		change(&config)
+		runFleet(t, config.Log, func(t *testing.T, c *fleet) {
+			c.change = change
+			c.settled(t, 1)
+			c.restart(2, 1, 5)
+			message := c.diverged(t, 2).Error()
+			require.Contains(t, message, remedy)
+
+			c.config.Folder = c.Disk(2).Folder()
+			err := replicated.Repair(c.config)
+			if strings.Contains(message, "tenet node repair") {
+				require.NoError(t, err)
+			} else {
+				require.ErrorContains(t, err, remedy)
+			}
+		})
+	}
 }
