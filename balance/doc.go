@@ -8,9 +8,11 @@
 //
 // [Transport] balances an HTTP client, [Proxy] is a reverse proxy, and the
 // module balance/grpcbalance is the adapter for gRPC. [Pool.Watch] runs active
-// health checks. See docs/build/balance.md to choose a policy.
+// health checks. See [docs/build/balance.md] to choose a policy.
 //
 // All decisions are made by package [choose], which is checked against
 // spec/balance/Balance.tla. A pool counts only its own requests, and does not
 // retry them.
+//
+// [docs/build/balance.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/balance.md
 package balance

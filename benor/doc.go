@@ -16,6 +16,8 @@
 //     once it is durable, and again after each restart.
 //
 // The requests get no replies. The spec is spec/benor/BenOr.tla, and
-// docs/internals/benor.md lists the differences from the paper: M. Ben-Or, "Another
-// Advantage of Free Choice", PODC 1983.
+// [docs/internals/benor.md] lists the differences from the paper: M. Ben-Or,
+// "Another Advantage of Free Choice", PODC 1983.
+//
+// [docs/internals/benor.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/benor.md
 package benor

@@ -36,5 +36,7 @@
 // # Limits
 //
 // Reads may be stale; for linearizable reads, use a replicated state machine.
-// There is no access control. See docs/build/counter.md.
+// There is no access control. See [docs/build/counter.md].
+//
+// [docs/build/counter.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/counter.md
 package counter

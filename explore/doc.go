@@ -1,6 +1,6 @@
 // Package explore turns a protocol's state machines into a transition system,
 // for protocol authors. Its subpackages search, simulate and fuzz that system;
-// docs/check/own-protocol.md has a complete example.
+// [docs/check/own-protocol.md] has a complete example.
 //
 // A [System] defines the protocol, its nodes and clients, the network, the
 // bounds on faults, and the properties. [System.Initial] returns the first
@@ -19,4 +19,6 @@
 // timers), an inbox per node, the client model with its history variables (a
 // [Ghost]), and the number of crashes so far. States are immutable: a step
 // returns a new one.
+//
+// [docs/check/own-protocol.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/own-protocol.md
 package explore

@@ -12,7 +12,7 @@
 // A run passes only if its history is valid, an operation has observed a write,
 // no server has exited by itself, and every client succeeds after every fault.
 // Otherwise it saves the history, the logs, and a page with the faults and
-// latencies. See docs/check/real-servers.md.
+// latencies. See [docs/check/real-servers.md].
 //
 // # Clients
 //
@@ -35,4 +35,6 @@
 // Each server runs under a supervisor, which stops it even if the test binary is
 // killed. The supervisor is a second process of the test binary, in which some
 // init functions run, but not TestMain.
+//
+// [docs/check/real-servers.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/real-servers.md
 package faulttest

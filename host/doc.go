@@ -32,6 +32,9 @@
 //   - The monotonic clock drives timers, and supplies the clock readings of a
 //     machine.Clocked protocol.
 //   - A node stops with [ErrTwoClusters] or [ErrRejected] if its peers show that
-//     it does not belong to their cluster. docs/operate/failures.md has the limits.
+//     it does not belong to their cluster. [docs/operate/failures.md] has the
+//     limits.
 //   - A snapshot is durable before the records that refer to it.
+//
+// [docs/operate/failures.md]: https://github.com/tenet-go/tenet/blob/main/docs/operate/failures.md
 package host

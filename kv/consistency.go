@@ -8,8 +8,10 @@ import (
 )
 
 // Consistency is a consistency level. Each level has its own key space: the
-// Causal key "a" is unrelated to the Strong key "a". docs/build/consistency.md
-// compares the levels.
+// Causal key "a" is unrelated to the Strong key "a".
+// [docs/build/consistency.md] compares the levels.
+//
+// [docs/build/consistency.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/consistency.md
 type Consistency uint8
 
 // The consistency levels.

@@ -23,5 +23,8 @@
 // [State] is the deterministic state machine behind a store. Applications
 // rarely use it directly.
 //
-// See docs/build/kv.md and docs/build/consistency.md.
+// See [docs/build/kv.md] and [docs/build/consistency.md].
+//
+// [docs/build/kv.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/kv.md
+// [docs/build/consistency.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/consistency.md
 package kv

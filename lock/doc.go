@@ -16,5 +16,7 @@
 // advance its time. [Lease] computes how long a client may rely on its session.
 // Mutual exclusion assumes bounded clock drift, but fencing does not.
 //
-// See docs/build/lock.md, and the specification in spec/lock.
+// See [docs/build/lock.md], and the specification in spec/lock.
+//
+// [docs/build/lock.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/lock.md
 package lock

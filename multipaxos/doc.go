@@ -44,6 +44,8 @@
 //
 // Start with node.go, which dispatches inputs to handlers. Phase 1 is in
 // election.go, and phase 2 in proposer.go and acceptor.go. Each handler is
-// named after its action in spec/multipaxos/MultiPaxos.tla. docs/internals/multipaxos.md
-// lists the differences from the papers.
+// named after its action in spec/multipaxos/MultiPaxos.tla.
+// [docs/internals/multipaxos.md] lists the differences from the papers.
+//
+// [docs/internals/multipaxos.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/multipaxos.md
 package multipaxos

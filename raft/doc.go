@@ -36,6 +36,8 @@
 //
 // Start with node.go, which dispatches inputs to handlers. Each handler is
 // named after its action in spec/raft/Raft.tla, and package rafttest checks the
-// code against that spec. docs/internals/raft.md maps features to files, and lists the
-// host's duties and the differences from the paper.
+// code against that spec. [docs/internals/raft.md] maps features to files, and
+// lists the host's duties and the differences from the paper.
+//
+// [docs/internals/raft.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/raft.md
 package raft

@@ -13,6 +13,8 @@
 // With every strategy, acknowledged commands survive the loss of a minority of
 // the nodes, and an isolated primary cannot acknowledge a command. All
 // strategies need a majority of the nodes to make progress, and only Consensus
-// supports membership changes. docs/build/recovery.md compares the costs of the
-// strategies.
+// supports membership changes. [docs/build/recovery.md] compares the costs of
+// the strategies.
+//
+// [docs/build/recovery.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/recovery.md
 package recovery

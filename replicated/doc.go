@@ -32,6 +32,9 @@
 // bytes. A node ID is never reused. Byzantine faults are not tolerated, and
 // without [Config.TLS] anyone who can reach the port is trusted.
 //
-// See docs/build/replicated.md for the developer's guide, and docs/operate for
-// the operator's guide.
+// See [docs/build/replicated.md] for the developer's guide, and
+// [docs/operate/cluster.md] for the operator's guide.
+//
+// [docs/build/replicated.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/replicated.md
+// [docs/operate/cluster.md]: https://github.com/tenet-go/tenet/blob/main/docs/operate/cluster.md
 package replicated

@@ -20,7 +20,9 @@ import (
 // name and address. A named node gets a new node ID for each empty data
 // directory. It then founds the cluster, joins it as a voter, or replaces its
 // predecessor of the same name. A node that is not a founder gives up its vote
-// when it shuts down. See docs/operate/names.md.
+// when it shuts down. See [docs/operate/names.md].
+//
+// [docs/operate/names.md]: https://github.com/tenet-go/tenet/blob/main/docs/operate/names.md
 type Naming struct {
 	// Name is unique in the cluster, such as the name of a pod or host. It has 1
 	// to 253 letters, digits, dots, hyphens or underscores.

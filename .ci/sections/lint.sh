@@ -8,6 +8,18 @@ run_format() {
   [ -z "$files" ] || fail "not formatted, run gofmt -s -w on:"$'\n'"$files"
 }
 
+# check_static PACKAGE... runs staticcheck, and drops one kind of report. The
+# packages that only test Tenet are deprecated to keep users away from them, and
+# Tenet itself must import them. Any other use of something deprecated fails.
+check_static() {
+  local reports
+  local own=': github\.com/tenet-go/tenet/[^ ]+ is deprecated: This package exists only to test Tenet itself\. .*\(SA1019\)$'
+  # With this -fail, SA1019 is printed but leaves the exit status alone.
+  reports=$(lazy "$bin/staticcheck" -fail all,-SA1019 "$@" | sed -E "\#$own#d") ||
+    fail "staticcheck failed:"$'\n'"$reports"
+  [ -z "$reports" ] || fail "staticcheck failed:"$'\n'"$reports"
+}
+
 # lint_module DIR [PACKAGE...]. No analyzer runs twice: see .golangci.yml.
 lint_module() {
   heading "go vet, staticcheck, golangci-lint ($1)"
@@ -17,7 +29,7 @@ lint_module() {
     cd "$1"
     shift
     lazy go vet "${@:-./...}"
-    lazy "$bin/staticcheck" "${@:-./...}"
+    check_static "${@:-./...}"
     lazy "$bin/golangci-lint" run --allow-parallel-runners "${@:-./...}"
   )
 }

@@ -1,5 +1,8 @@
 // Package benortest defines the models and properties of package benor, for
 // Tenet's own tests.
+//
+// Deprecated: This package exists only to test Tenet itself. To run its checks,
+// use the command tenet verify benor.
 package benortest
 
 import (

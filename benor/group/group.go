@@ -6,7 +6,9 @@
 //	yes, err := d.Propose(ctx, true) // the same result on every node
 //
 // The result is a value that some node proposed, and need not be that of the
-// majority. A majority of the nodes must run. See docs/internals/benor.md.
+// majority. A majority of the nodes must run. See [docs/internals/benor.md].
+//
+// [docs/internals/benor.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/benor.md
 package group
 
 import (

@@ -5,6 +5,9 @@
 // as it is durable, and it sends through the client model, whose requests carry
 // its messages. A search therefore covers all of these choices within its
 // bounds, and a simulation draws some of them.
+//
+// Deprecated: This package exists only to test Tenet itself. To run its checks,
+// use the command tenet verify bft.
 package bfttest
 
 import (

@@ -1,6 +1,6 @@
 // Package group runs an [rsm.StateMachine] on 3f+1 nodes of which f may lie, for
 // applications. It uses the log of package [github.com/tenet-go/tenet/bft], and
-// needs only the standard library. docs/build/bft-group.md is the manual.
+// needs only the standard library. [docs/build/bft-group.md] is the manual.
 //
 //	members, err := group.ReadMembership("members.json")
 //	key, err := group.ReadKey("node-1.key")
@@ -28,6 +28,8 @@
 // The [Membership] is fixed: the nodes, the clients and their keys. The state is
 // in memory, and equal states must write equal snapshots. A client may sign any
 // command, so the state machine must handle malformed ones.
+//
+// [docs/build/bft-group.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/bft-group.md
 package group
 
 import (

@@ -9,7 +9,9 @@
 //	err = h.Close()
 //
 // Reads are local and may be stale. If a node loses its disk, updates that had
-// not reached another node are lost. See docs/build/counter.md.
+// not reached another node are lost. See [docs/build/counter.md].
+//
+// [docs/build/counter.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/counter.md
 package group
 
 import (

@@ -20,5 +20,7 @@
 // time. Members are trusted, and without [Config.Keys] anybody who reaches the port
 // can become one.
 //
-// The manual is docs/build/gossip.md.
+// The manual is [docs/build/gossip.md].
+//
+// [docs/build/gossip.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/gossip.md
 package gossip

@@ -16,5 +16,8 @@
 // [Detector.Quality] measures detection times and false positives.
 //
 // A slow member can be declared dead, so do not use the detector alone to
-// decide which node may write. See docs/build/detector.md for guarantees and limits.
+// decide which node may write. See [docs/build/detector.md] for guarantees and
+// limits.
+//
+// [docs/build/detector.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/detector.md
 package group

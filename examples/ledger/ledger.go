@@ -2,7 +2,9 @@
 // accounts and a journal in bbolt, replicated with package replicated.
 //
 // ledger.go has the commands, store.go implements [rsm.Persistent], and http.go
-// is the API. README.md shows how to run three nodes.
+// is the API. [README.md] shows how to run three nodes.
+//
+// [README.md]: https://github.com/tenet-go/tenet/blob/main/examples/ledger/README.md
 package ledger
 
 import (

@@ -1,6 +1,8 @@
 // Package ownprotocol is a complete example of a verified protocol, for
 // protocol authors: a register that a primary replicates to its backups. See
-// docs/check/own-protocol.md.
+// [docs/check/own-protocol.md].
+//
+// [docs/check/own-protocol.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/own-protocol.md
 package ownprotocol
 
 import (

@@ -1,6 +1,8 @@
 // Command shop is an example for applications: it keeps strong stock, eventual
-// carts and causal comments in one store. docs/build/consistency.md shows how to run
-// three nodes.
+// carts and causal comments in one store. [docs/build/consistency.md] shows how
+// to run three nodes.
+//
+// [docs/build/consistency.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/consistency.md
 package main
 
 import (

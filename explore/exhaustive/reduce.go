@@ -11,7 +11,9 @@ import (
 
 // Reductions is a set of state space reductions. Each preserves the verdicts on
 // the contract and on Always and Reachable properties, under the conditions of
-// [explore.Reducible]. docs/internals/reductions.md has the arguments.
+// [explore.Reducible]. [docs/internals/reductions.md] has the arguments.
+//
+// [docs/internals/reductions.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/reductions.md
 type Reductions uint8
 
 const (

@@ -1,6 +1,6 @@
 // Package picture draws runs of an explore.System as self-contained HTML pages,
 // and serves an interactive explorer, for protocol authors. See
-// docs/check/pictures.md.
+// [docs/check/pictures.md].
 //
 // A page has a lane for each node, an arrow for each message, and the state
 // after each step:
@@ -17,4 +17,6 @@
 // the context ends. It prints the URL to out, and returns an error:
 //
 //	picture.Serve(ctx, system, "127.0.0.1:0", os.Stdout)
+//
+// [docs/check/pictures.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/pictures.md
 package picture

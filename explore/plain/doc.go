@@ -1,6 +1,6 @@
 // Package plain model-checks a protocol that is written with plain Go structs,
-// for protocol authors. docs/check/own-protocol.md begins with a
-// complete example.
+// for protocol authors. [docs/check/own-protocol.md] begins with a complete
+// example.
 //
 // A node is a struct with the methods of [Node], and a message is any Go value.
 // [System] turns them into an ordinary explore.System, for [Check] or any other
@@ -27,4 +27,6 @@
 // Handlers must be deterministic: no clocks, random numbers, goroutines,
 // mutable global variables, or dependence on the iteration order of a map.
 // [Check] tests that.
+//
+// [docs/check/own-protocol.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/own-protocol.md
 package plain

@@ -44,7 +44,8 @@ type TLS struct {
 	//
 	// A node does not start unless its own certificate names it. A client checks
 	// that it has reached a node. Each end decides for itself, so a cluster can
-	// switch one node at a time. See docs/operate/certificates.md.
+	// switch one node at a time. See
+	// https://github.com/tenet-go/tenet/blob/main/docs/operate/certificates.md.
 	Roles bool
 	// ClientCert and ClientKey, if set, are the PEM files that this end presents
 	// when it dials, also with Load. Cert then needs to be valid only for server

@@ -23,5 +23,7 @@
 // neither is, a crash tore both, the frame was never acknowledged, and it is
 // dropped. A frame that is too large for a slot gets a mark there instead, with
 // a second sync. Marks also name the oldest and newest segment, so that missing
-// files are detected. docs/internals/wal.md has the details and the limits.
+// files are detected. [docs/internals/wal.md] has the details and the limits.
+//
+// [docs/internals/wal.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/wal.md
 package wal

@@ -2,15 +2,12 @@ package docs
 
 import (
 	"go/doc"
-	"go/parser"
-	"go/token"
 	"path"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 )
 
 var (
@@ -18,19 +15,41 @@ var (
 	audience = regexp.MustCompile(`for (applications|protocol authors|Tenet's own tests)`)
 )
 
-func TestPackagesNameTheirAudience(t *testing.T) {
-	synopses := map[string]string{}
-	for file, text := range files(t, ".go") {
-		if unlisted.MatchString(file) || strings.HasSuffix(file, "_test.go") {
-			continue
-		}
-		parsed, err := parser.ParseFile(token.NewFileSet(), file, text, parser.PackageClauseOnly|parser.ParseComments)
-		require.NoError(t, err)
+// packageComments returns the comment of each importable package, by directory.
+func packageComments(t *testing.T) map[string]string {
+	comments := map[string]string{}
+	for file, parsed := range publicFiles(t) {
 		if parsed.Name.Name != "main" {
-			synopses[path.Dir(file)] += new(doc.Package).Synopsis(parsed.Doc.Text())
+			comments[path.Dir(file)] += parsed.Doc.Text()
 		}
 	}
-	for dir, synopsis := range synopses {
-		assert.True(t, audience.MatchString(synopsis), "%s: the first sentence must match %q: %s", dir, audience, synopsis)
+	return comments
+}
+
+func firstSentence(text string) string { return new(doc.Package).Synopsis(text) }
+
+func TestPackagesNameTheirAudience(t *testing.T) {
+	for dir, text := range packageComments(t) {
+		assert.Regexp(t, audience, firstSentence(text), "%s: the first sentence must name the audience", dir)
+	}
+}
+
+// The lint section lets Tenet import a deprecated package only if the notice
+// begins with these words.
+const testOnlyNotice = "This package exists only to test Tenet itself."
+
+func TestPackagesForOwnTestsAreDeprecated(t *testing.T) {
+	assert.Contains(t, read(t, ".ci/sections/lint.sh"), regexp.QuoteMeta(testOnlyNotice))
+	const paragraph = "\n\nDeprecated: " + testOnlyNotice
+	for dir, text := range packageComments(t) {
+		forOwnTests := strings.Contains(firstSentence(text), "for Tenet's own tests")
+		// Users run the fuzz targets, although they do not import them.
+		isFuzz := dir == "fuzz" || strings.HasPrefix(dir, "fuzz/")
+		marked := strings.Contains(text, paragraph)
+		if forOwnTests && !isFuzz {
+			assert.True(t, marked, "%s: add a paragraph that begins with %q", dir, strings.TrimSpace(paragraph))
+		} else {
+			assert.False(t, marked, "%s: a package for users must not be deprecated as test-only", dir)
+		}
 	}
 }

@@ -32,5 +32,8 @@
 // Every node holds all keys in memory. A write affects one key. Nodes trust
 // each other, so a malicious peer can change any value.
 //
-// See docs/internals/causal.md. Each handler names its action in spec/causal/Causal.tla.
+// See [docs/internals/causal.md]. Each handler names its action in
+// spec/causal/Causal.tla.
+//
+// [docs/internals/causal.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/causal.md
 package causal

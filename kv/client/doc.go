@@ -21,5 +21,7 @@
 // in order. A write that fails with replicated.ErrUnknown may still take
 // effect. Every node holds all keys in memory.
 //
-// See docs/build/kv.md.
+// See [docs/build/kv.md].
+//
+// [docs/build/kv.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/kv.md
 package client

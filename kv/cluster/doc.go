@@ -26,5 +26,8 @@
 // [Dial] connects a client in another process. [Store.Backup] and [Restore]
 // copy a whole store.
 //
-// See docs/build/consistency.md and docs/operate/cluster.md.
+// See [docs/build/consistency.md] and [docs/operate/cluster.md].
+//
+// [docs/build/consistency.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/consistency.md
+// [docs/operate/cluster.md]: https://github.com/tenet-go/tenet/blob/main/docs/operate/cluster.md
 package cluster

@@ -16,5 +16,7 @@
 // server that has died stays registered until its lease expires. Combine
 // discovery with the pool's health checks.
 //
-// See docs/build/kv.md.
+// See [docs/build/kv.md].
+//
+// [docs/build/kv.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/kv.md
 package discovery

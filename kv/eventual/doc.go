@@ -31,5 +31,8 @@
 // All data is held in memory. A node that has lost its storage must rejoin with
 // a new node ID.
 //
-// See docs/internals/eventual.md, and the specification in spec/eventual/Eventual.tla.
+// See [docs/internals/eventual.md], and the specification in
+// spec/eventual/Eventual.tla.
+//
+// [docs/internals/eventual.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/eventual.md
 package eventual

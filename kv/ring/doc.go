@@ -26,5 +26,7 @@
 // A ring does not move data or track which nodes are up. Nodes have no weights.
 // The load bound counts partitions, not bytes or requests.
 //
-// See docs/internals/eventual.md.
+// See [docs/internals/eventual.md].
+//
+// [docs/internals/eventual.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/eventual.md
 package ring

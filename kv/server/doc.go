@@ -15,5 +15,7 @@
 // Without [Permissions] or etcd's Auth, every client has full access. The
 // server is a separate module, so that the library does not depend on gRPC.
 //
-// See docs/etcd/server.md.
+// See [docs/etcd/server.md].
+//
+// [docs/etcd/server.md]: https://github.com/tenet-go/tenet/blob/main/docs/etcd/server.md
 package server

@@ -34,5 +34,7 @@
 // before it releases its locks, and a driver advances all shards to an era
 // before it exposes any result from that era.
 //
-// See docs/build/shard.md.
+// See [docs/build/shard.md].
+//
+// [docs/build/shard.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/shard.md
 package shard

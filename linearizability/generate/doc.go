@@ -4,4 +4,8 @@
 //
 // The simulated objects are implemented independently of package model. The
 // same seed gives the same history.
+//
+// Deprecated: This package exists only to test Tenet itself. To record a
+// history of your own system, use
+// [github.com/tenet-go/tenet/linearizability/history].
 package generate

@@ -23,5 +23,8 @@
 // history, failed operations and other keys, since no other reduction is sound
 // for every object. Certificates trust the TLA+ evaluator.
 //
-// docs/check/conformance.md describes the conversion of values, and the limits.
+// [docs/check/conformance.md] describes the conversion of values, and the
+// limits.
+//
+// [docs/check/conformance.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/conformance.md
 package tlamodel

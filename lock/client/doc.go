@@ -26,5 +26,7 @@
 // the resource must check the fencing token with [lock.Guard] or package
 // lock/fence.
 //
-// See docs/build/lock.md.
+// See [docs/build/lock.md].
+//
+// [docs/build/lock.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/lock.md
 package client

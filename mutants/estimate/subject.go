@@ -1,6 +1,9 @@
 // Package estimate defines the mutants of package detector/estimate and the
 // checks that must catch them, for Tenet's own tests. tenet mutants estimate
 // runs them.
+//
+// Deprecated: This package exists only to test Tenet itself. To run the
+// mutants, use the command tenet mutants.
 package estimate
 
 import "github.com/tenet-go/tenet/mutants/matrix"

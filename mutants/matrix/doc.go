@@ -6,4 +6,7 @@
 // A [Rung] is one check, such as a set of tests. [Run] runs the checks and
 // returns a [Report]. A mutant that survives all checks needs a justification;
 // see [Survivor].
+//
+// Deprecated: This package exists only to test Tenet itself. To run the
+// mutants, use the command tenet mutants.
 package matrix

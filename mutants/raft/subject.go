@@ -1,6 +1,7 @@
 // Package raft defines the mutants of Raft, for Tenet's own tests.
 //
-// Deprecated: use [github.com/tenet-go/tenet/mutants].
+// Deprecated: This package exists only to test Tenet itself. To run the
+// mutants, use the command tenet mutants.
 package raft
 
 import (

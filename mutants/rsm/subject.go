@@ -1,5 +1,8 @@
 // Package rsm defines the mutants of package rsm and the checks that must catch
 // them, for Tenet's own tests. tenet mutants rsm runs them.
+//
+// Deprecated: This package exists only to test Tenet itself. To run the
+// mutants, use the command tenet mutants.
 package rsm
 
 import (

@@ -24,4 +24,7 @@
 //   - the number of a batch in a call of Persist or Acknowledge: package
 //     machine panics if it is wrong
 //   - test files
+//
+// Deprecated: This package exists only to test Tenet itself. To run the
+// mutants, use the command tenet mutants.
 package syntax

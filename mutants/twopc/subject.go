@@ -1,6 +1,7 @@
 // Package twopc defines the mutants of two-phase commit, for Tenet's own tests.
 //
-// Deprecated: use [github.com/tenet-go/tenet/mutants].
+// Deprecated: This package exists only to test Tenet itself. To run the
+// mutants, use the command tenet mutants.
 package twopc
 
 import (

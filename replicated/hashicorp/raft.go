@@ -4,7 +4,9 @@
 // and [Restore] move an existing cluster's data.
 //
 // The nodes do not speak hashicorp/raft's protocol, so the whole cluster moves
-// at once. docs/build/hashicorp.md has the steps, and lists what differs.
+// at once. [docs/build/hashicorp.md] has the steps, and lists what differs.
+//
+// [docs/build/hashicorp.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/hashicorp.md
 package hashicorp
 
 import (

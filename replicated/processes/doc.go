@@ -19,4 +19,7 @@
 //
 // The timeouts of the last two are generous, to distinguish a stuck cluster from
 // a slow one.
+//
+// Deprecated: This package exists only to test Tenet itself. To test your own
+// servers under faults, use [github.com/tenet-go/tenet/faulttest].
 package processes

@@ -30,7 +30,9 @@ import (
 //
 // A failing input is shrunk and saved in testdata/fuzz/TESTNAME, where go test
 // replays it. Go's own minimizer is off unless -fuzzminimizetime is given. See
-// docs/check/simulation.md.
+// [docs/check/simulation.md].
+//
+// [docs/check/simulation.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/simulation.md
 func Fuzz[A rsm.StateMachine](f *testing.F, s Simulation[A]) {
 	f.Helper()
 	runner, err := s.runner()

@@ -53,7 +53,9 @@ type Simulation[A rsm.StateMachine] struct {
 // When a run fails, Simulate shrinks its plan (the input that reproduces the
 // run) and saves it in testdata/simulation/TESTNAME. Later calls replay the
 // saved plans first. The environment variable TENET_SEED is the first seed, by
-// default 1. See docs/check/simulation.md.
+// default 1. See [docs/check/simulation.md].
+//
+// [docs/check/simulation.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/simulation.md
 func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	t.Helper()
 	if s.App == nil || s.Command == nil || s.Runs < 0 {

@@ -11,4 +11,7 @@
 //     mapping, and with liveness under a VIEW
 //   - infinite.txt: generated questions about infinite sets, with TLC's results
 //     for equivalent finite sets
+//
+// Deprecated: This package exists only to test Tenet itself. To run TLC on your
+// own spec, use [github.com/tenet-go/tenet/tla/tlc].
 package difftest

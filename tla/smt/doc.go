@@ -6,7 +6,8 @@
 // invariants such as TypeOK, translates the specification to first-order logic,
 // and has each obligation decided by a [Solver] (Z3 or cvc5) or by a prover in Go,
 // whose [Certificates] a small checker verifies. [Weaken] shows that the proof needs
-// each guard. The guide, docs/check/proofs.md, lists what is translated and trusted.
+// each guard. The guide, [docs/check/proofs.md], lists what is translated and
+// trusted.
 //
 // [Induction] is the lower level: the caller gives the types in Go, and gets a
 // [Theory] with the queries of the proof.
@@ -35,4 +36,6 @@
 //
 // [Theory.Compare] and [CompareOnWalks] check the translation against the engine
 // of package tla.
+//
+// [docs/check/proofs.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/proofs.md
 package smt

@@ -26,5 +26,7 @@
 // Transactions are atomic, but not isolated across resources. While the resource
 // of a first branch is down, the other prepared branches keep their locks. Never
 // run two copies of a data directory, or return to one that a copy has replaced.
-// See docs/internals/twopc.md.
+// See [docs/internals/twopc.md].
+//
+// [docs/internals/twopc.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/twopc.md
 package coordinator

@@ -14,7 +14,9 @@
 //
 // Transactions are atomic, but not isolated across databases: a reader can see
 // one database committed and another not yet. Only a deadline ends a deadlock
-// across databases. See docs/build/transactions.md.
+// across databases. See [docs/build/transactions.md].
+//
+// [docs/build/transactions.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/transactions.md
 package sqltx
 
 import (

@@ -8,4 +8,7 @@
 //
 // In the spec, a manager may prepare, abort or decide at any time. Here each of
 // these steps is a request, because a state machine acts only on an input.
+//
+// Deprecated: This package exists only to test Tenet itself. To commit
+// transactions, use [github.com/tenet-go/tenet/twopc/coordinator].
 package textbook

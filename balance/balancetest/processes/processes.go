@@ -10,6 +10,9 @@
 // The timeouts are generous, so that a slow machine causes no violation.
 //
 // A program that calls [Evidence] must begin with processtest.Main.
+//
+// Deprecated: This package exists only to test Tenet itself. To test your own
+// servers under faults, use [github.com/tenet-go/tenet/faulttest].
 package processes
 
 import (

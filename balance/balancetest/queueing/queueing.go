@@ -1,6 +1,9 @@
 // Package queueing simulates backends with queues behind load balancers, for
 // Tenet's own tests. It runs in virtual time. A seed determines the arrivals
 // and the cost of each request, so all balancers get the same trace.
+//
+// Deprecated: This package exists only to test Tenet itself. To balance
+// requests, use [github.com/tenet-go/tenet/balance].
 package queueing
 
 import (

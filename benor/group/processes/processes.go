@@ -1,6 +1,9 @@
 // Package processes runs decisions of package benor/group as real processes
 // under faults, for Tenet's own tests. A program that calls [Evidence] must
 // begin with processtest.Main.
+//
+// Deprecated: This package exists only to test Tenet itself. To test your own
+// servers under faults, use [github.com/tenet-go/tenet/faulttest].
 package processes
 
 import (

@@ -1,5 +1,8 @@
 // Package grouptest has a faulty node and the whole-node simulation of package
 // [github.com/tenet-go/tenet/bft/group], for Tenet's own tests.
+//
+// Deprecated: This package exists only to test Tenet itself. To run a group,
+// use [github.com/tenet-go/tenet/bft/group].
 package grouptest
 
 import (

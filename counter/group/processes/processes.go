@@ -6,6 +6,9 @@
 //     acknowledged updates and of some with unknown outcome.
 //
 // A program that calls [Evidence] must begin with processtest.Main.
+//
+// Deprecated: This package exists only to test Tenet itself. To test your own
+// servers under faults, use [github.com/tenet-go/tenet/faulttest].
 package processes
 
 import (

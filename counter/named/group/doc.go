@@ -12,5 +12,7 @@
 // never goes below zero. Its updates need one other node, and no majority.
 //
 // Reads are local, and may be stale. Every node holds all counters in memory.
-// Programs outside the group use a [Client]. See docs/build/counter.md.
+// Programs outside the group use a [Client]. See [docs/build/counter.md].
+//
+// [docs/build/counter.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/counter.md
 package group

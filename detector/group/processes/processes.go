@@ -11,6 +11,9 @@
 //
 // A program that calls [Evidence] must begin with processtest.Main.
 //
+// Deprecated: This package exists only to test Tenet itself. To test your own
+// servers under faults, use [github.com/tenet-go/tenet/faulttest].
+//
 // [quality]: https://pkg.go.dev/github.com/tenet-go/tenet/detector/quality
 package processes
 

@@ -14,7 +14,9 @@
 // node. A read is a map lookup under a lock and does not wait for the disk.
 //
 // Every node holds all keys in memory. If a node loses its disk, writes that
-// had not reached another node are lost. See docs/internals/causal.md.
+// had not reached another node are lost. See [docs/internals/causal.md].
+//
+// [docs/internals/causal.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/causal.md
 package group
 
 import (

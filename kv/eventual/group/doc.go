@@ -14,5 +14,7 @@
 // accepting writes.
 //
 // All data is held in memory. For typed access, use package kv/cluster. See
-// docs/internals/eventual.md.
+// [docs/internals/eventual.md].
+//
+// [docs/internals/eventual.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/eventual.md
 package group

@@ -8,4 +8,7 @@
 // arbitrarily late.
 //
 // [Evidence] returns everything that tenet verify checks.
+//
+// Deprecated: This package exists only to test Tenet itself. To run its checks,
+// use the command tenet verify handoff.
 package handofftest

@@ -37,7 +37,9 @@ type Config struct {
 }
 
 // Placement configures how shards are spread over the nodes. Except for Zone and
-// Region, set the same values on all nodes. See docs/operate/placement.md.
+// Region, set the same values on all nodes. See [docs/operate/placement.md].
+//
+// [docs/operate/placement.md]: https://github.com/tenet-go/tenet/blob/main/docs/operate/placement.md
 type Placement struct {
 	// ReplicationFactor is the number of nodes that hold each strong key. With 0,
 	// the store is static: it has the shards of Splits, each on all nodes. Any

@@ -19,6 +19,9 @@
 //
 // All data is held in memory. By default every node stores every shard. With a
 // [Placement], shards split, merge and move, and each is on a few of the nodes.
-// [Dial] connects a client in another process. See docs/build/shard.md and
-// docs/operate/placement.md.
+// [Dial] connects a client in another process. See [docs/build/shard.md] and
+// [docs/operate/placement.md].
+//
+// [docs/build/shard.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/shard.md
+// [docs/operate/placement.md]: https://github.com/tenet-go/tenet/blob/main/docs/operate/placement.md
 package client

@@ -10,6 +10,9 @@
 //
 // [Growth] checks the same while nodes join and leave, and shards split, merge
 // and move. A program that calls either must begin with processtest.Main.
+//
+// Deprecated: This package exists only to test Tenet itself. To test your own
+// servers under faults, use [github.com/tenet-go/tenet/faulttest].
 package processes
 
 import (

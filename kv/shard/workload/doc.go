@@ -12,4 +12,7 @@
 //     operations outside transactions.
 //
 // Clients and nodes exchange text, so they can run in different processes.
+//
+// Deprecated: This package exists only to test Tenet itself. To check your own
+// transactions, use [github.com/tenet-go/tenet/linearizability/transaction].
 package workload

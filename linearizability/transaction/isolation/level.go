@@ -4,7 +4,9 @@ package isolation
 type Base uint8
 
 // The levels that are decided, weaker ones first if one implies the other.
-// docs/check/checking-histories.md lists them with their sources.
+// [docs/check/checking-histories.md] lists them with their sources.
+//
+// [docs/check/checking-histories.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/checking-histories.md
 const (
 	// ReadUncommitted, PL-1: versions of all keys are in one order (Adya: no G0).
 	ReadUncommitted Base = iota

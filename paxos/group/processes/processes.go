@@ -12,6 +12,9 @@
 // be a proposed value, and must not change when all nodes restart.
 //
 // A program that calls [Evidence] must begin with processtest.Main.
+//
+// Deprecated: This package exists only to test Tenet itself. To test your own
+// servers under faults, use [github.com/tenet-go/tenet/faulttest].
 package processes
 
 import (

@@ -14,7 +14,9 @@
 // twopc.ErrCommitted.
 //
 // Isolation is up to the [Manager]. The acceptors are fixed, and a node that
-// has lost its data cannot rejoin. docs/internals/twopc.md has the details.
+// has lost its data cannot rejoin. [docs/internals/twopc.md] has the details.
+//
+// [docs/internals/twopc.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/twopc.md
 package group
 
 import (

@@ -11,6 +11,9 @@
 //     three entries per key with a value: no hints and no tombstones.
 //
 // A program that calls [Evidence] must begin with processtest.Main.
+//
+// Deprecated: This package exists only to test Tenet itself. To test your own
+// servers under faults, use [github.com/tenet-go/tenet/faulttest].
 package processes
 
 import (

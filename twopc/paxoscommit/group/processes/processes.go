@@ -7,6 +7,9 @@
 //   - After all faults heal, no lock is held, and the nodes forget all transactions.
 //
 // A program that calls [Evidence] must begin with processtest.Main.
+//
+// Deprecated: This package exists only to test Tenet itself. To test your own
+// servers under faults, use [github.com/tenet-go/tenet/faulttest].
 package processes
 
 import (
