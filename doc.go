@@ -65,8 +65,11 @@
 //	to model-check, simulate and fuzz it        explore, explore/evidence
 //	to run it on a disk and a network           host
 //
-// The first sentence of every package says whether it is for applications, for
-// protocol authors, or for Tenet's own tests.
+// The documentation of each protocol, such as raft or lock, begins with an
+// example that starts and uses its service, and then describes the core. The
+// first sentence of every other package says whether it is for applications,
+// for protocol authors, or for Tenet's own tests. The last kind is deprecated,
+// except for the fuzz targets.
 //
 // # Errors
 //

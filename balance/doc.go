@@ -1,10 +1,15 @@
 // Package balance is a client-side load balancer, for applications. It spreads
 // requests over backends, and avoids backends that are slow or failing.
 //
-//	pool := balance.New(balance.Backends("10.0.0.1:80", "10.0.0.2:80"), balance.PeakEWMA)
-//	b, done := pool.Pick(ctx)
+// Pick a backend for each request, and report how the request ended:
+//
+//	import "github.com/tenet-go/tenet/balance"
+//
+//	pool := balance.New(balance.Backends("10.0.0.1:80", "10.0.0.2:80"),
+//		balance.PeakEWMA)
+//	b, done := pool.Pick(ctx) // b is nil only if the pool is empty
 //	err := call(ctx, b.Address)
-//	done(err)
+//	done(err) // the pool learns the latency and the outcome
 //
 // [Transport] balances an HTTP client, [Proxy] is a reverse proxy, and the
 // module balance/grpcbalance is the adapter for gRPC. [Pool.Watch] runs active

@@ -1,6 +1,27 @@
-// Package benor is Ben-Or's randomized consensus on one binary value, as a
-// state machine without I/O, for protocol authors. Applications import
-// [github.com/tenet-go/tenet/benor/group].
+// Package benor implements Ben-Or's randomized consensus, with which the nodes
+// of a cluster make one durable yes-or-no decision, without a leader or
+// timeouts.
+//
+// Package [github.com/tenet-go/tenet/benor/group] runs it on a disk and a
+// network (error checks omitted):
+//
+//	import (
+//		"github.com/tenet-go/tenet/benor/group"
+//		"github.com/tenet-go/tenet/host"
+//	)
+//
+//	// One node. In a cluster, also set Listen and Peers.
+//	h, err := host.Open(host.Config{ID: 1, Cluster: "shop", Dir: dir})
+//	decision, err := group.Start(h, group.Config{ID: 1})
+//
+//	yes, err := decision.Propose(ctx, true) // the same result on every node
+//	fmt.Println(yes) // true
+//	err = h.Close()
+//
+// # The core
+//
+// This package is the protocol as a state machine without I/O, for protocol
+// authors.
 //
 // There is no leader and no timeout. Nodes vote in rounds of three phases, and
 // a phase ends when a majority has voted in it. If a round favors neither

@@ -1,7 +1,28 @@
-// Package bft is a Byzantine fault tolerant replicated log as a pure state
-// machine, for protocol authors. It implements Simplex (Chan and Pass, TCC
-// 2023) for a fixed set of n nodes, of which f = (n-1)/3 may behave
-// arbitrarily. Package bft/group runs it for applications.
+// Package bft implements Byzantine fault tolerant replication, which keeps your
+// state machine correct and available on 3f+1 nodes, even if f of them lie.
+//
+// Package [github.com/tenet-go/tenet/bft/group] runs it on a disk and a network
+// (error checks omitted):
+//
+//	import "github.com/tenet-go/tenet/bft/group"
+//
+//	// On each of four nodes. members has all addresses and public keys.
+//	config := group.Config{Members: members, Key: key, Dir: dataDir}
+//	app := new(tally) // your rsm.StateMachine; this one counts commands
+//	node, err := group.Start(app, config)
+//
+//	// ... then, in a client:
+//	config := group.ClientConfig{Members: members, Key: clientKey}
+//	client, err := group.NewClient(config)
+//	count, err := client.Do(ctx, "count") // f+1 nodes sent this result
+//	fmt.Println(count) // 1
+//	err = client.Close()
+//
+// # The core
+//
+// This package is the replicated log as a pure state machine, for protocol
+// authors. It implements Simplex (Chan and Pass, TCC 2023) for a fixed set of n
+// nodes, of which f = (n-1)/3 may behave arbitrarily.
 //
 // # Protocol
 //

@@ -1,9 +1,31 @@
-// Package counter is a CRDT counter without I/O, for protocol authors;
-// applications use [github.com/tenet-go/tenet/counter/group], which adds
-// storage and networking.
+// Package counter implements a replicated counter that works during partitions.
+// Every replica accepts updates. Once replicas can communicate, they converge
+// on a value that counts each update exactly once.
 //
-// Every replica accepts updates, even while partitioned. Once replicas can
-// communicate, they converge on a value that counts each update exactly once.
+// Start a node of a counter, and add to it (error checks omitted):
+//
+//	import (
+//		"github.com/tenet-go/tenet"
+//		countergroup "github.com/tenet-go/tenet/counter/group"
+//	)
+//
+//	// One node. In a cluster, Peers lists the addresses of all nodes.
+//	peers := tenet.Peers{1: "127.0.0.1:0"}
+//	config := tenet.Config{ID: 1, Dir: dir, Peers: peers}
+//	likes, err := tenet.StartCounter(ctx, config, countergroup.Config{})
+//
+//	err = likes.Add(ctx, 2) // needs no other node
+//	n, err := likes.Value(ctx)
+//	fmt.Println(n) // 2
+//	err = likes.Shutdown(ctx)
+//
+// Package [github.com/tenet-go/tenet/counter/group] documents the calls. For
+// many counters by name, use [github.com/tenet-go/tenet/counter/named/group].
+//
+// # The core
+//
+// This package is the counter as a CRDT without I/O, for protocol authors who
+// bring their own storage and network:
 //
 //	c := counter.New(counter.Replica{Node: 1, Incarnation: 3})
 //	err := c.Add(5)

@@ -1,6 +1,35 @@
-// Package detector is the state machine of a failure detector, for protocol
-// authors; applications use [github.com/tenet-go/tenet/detector/gossip] or
+// Package detector implements failure detection, which tells each node of a
+// cluster which other nodes are running.
+//
+// Package [github.com/tenet-go/tenet/detector/gossip] runs it on one UDP port,
+// without a disk (error checks omitted):
+//
+//	import "github.com/tenet-go/tenet/detector/gossip"
+//
+//	config := gossip.Config{Name: "a", Listen: "127.0.0.1:0"}
+//	a, err := gossip.Start(config)
+//
+//	// A member joins through any running member, usually on another host.
+//	config.Name = "b"
+//	config.Seeds = []string{a.Self().Addr}
+//	b, err := gossip.Start(config)
+//
+//	// Events reports each member that joins, leaves or fails.
+//	for event := range a.Events(ctx) {
+//		if event.Name == "b" {
+//			fmt.Println(event.Name, event.Change) // b joined
+//			break
+//		}
+//	}
+//	err = b.Shutdown(ctx)
+//	err = a.Shutdown(ctx)
+//
+// For nodes with node IDs and data directories, use
 // [github.com/tenet-go/tenet/detector/group].
+//
+// # The core
+//
+// This package holds the state machines of the detectors, for protocol authors.
 //
 // [New] returns a [Protocol], whose machines run on package host, in the
 // explorer and in simulations. [Config] selects one of two kinds of machine.

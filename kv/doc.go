@@ -1,8 +1,26 @@
-// Package kv is the typed API and data model of Tenet's key-value stores, for
+// Package kv is the API of Tenet's replicated key-value stores, for
 // applications. It follows etcd's semantics: ordered keys, conditional
 // transactions, revisions, watches, leases and compaction.
 //
-// To run a store, use one of these packages:
+// Start a node of a store, then write and read a key (error checks omitted):
+//
+//	import (
+//		"github.com/tenet-go/tenet"
+//		"github.com/tenet-go/tenet/kv"
+//	)
+//
+//	// One node. In a cluster, Peers lists the addresses of all nodes.
+//	peers := tenet.Peers{1: "127.0.0.1:0"}
+//	config := tenet.Config{ID: 1, Dir: dir, Peers: peers}
+//	store, err := tenet.StartKV(ctx, config)
+//
+//	stock := kv.In[int](store, "stock/") // the keys under a prefix
+//	_, err = stock.Put(ctx, "hat", 3)
+//	hats, err := stock.Get(ctx, "hat")
+//	fmt.Println(hats.Value) // 3
+//	err = store.Shutdown(ctx)
+//
+// These packages run a store:
 //
 //   - [github.com/tenet-go/tenet/kv/client]: one replicated log, with watches
 //     and leases.
@@ -10,7 +28,10 @@
 //     and transactions across shards.
 //   - [github.com/tenet-go/tenet/kv/server]: a server for etcd's gRPC API.
 //
-// [In] gives typed access to the keys under a prefix:
+// # Typed keys
+//
+// This package holds the typed API and the data model that the stores share.
+// [In] gives typed access to the keys under a prefix, for values of any type:
 //
 //	users := kv.In[User](store, "users/")
 //	revision, err := users.Put(ctx, "ann", User{Name: "Ann"})

@@ -3,9 +3,32 @@
 // appears to take effect at one instant between its call and its return
 // (Herlihy and Wing 1990).
 //
-//	h, _, err := format.Open(ctx, "history.edn", format.Options{})
-//	m, err := model.New("cas-register", model.Options{})
-//	verdict, err := linearizability.Check(ctx, m, h, linearizability.Options{})
+// Record what the clients saw, and check it against a model (error checks
+// omitted):
+//
+//	import (
+//		"github.com/tenet-go/tenet/linearizability"
+//		"github.com/tenet-go/tenet/linearizability/history"
+//		"github.com/tenet-go/tenet/linearizability/model"
+//	)
+//
+//	r := history.NewRecorder()
+//	a, b := r.Client(), r.Client()
+//	a.Invoke("write", history.Nil, history.Int(1))
+//	a.OK(history.Nil)
+//	b.Invoke("read", history.Nil, history.Nil)
+//	b.OK(history.Nil) // a stale read
+//
+//	m, err := model.New("register", model.Options{})
+//	v, err := linearizability.Check(context.Background(), m, r.History(),
+//		linearizability.Options{})
+//	fmt.Println(v.Outcome, v.Certified) // invalid true
+//	fmt.Println(v.Explanation.Sentence) // names the read and the write
+//
+// To check a file, such as a history of Jepsen, read it with
+// [github.com/tenet-go/tenet/linearizability/format.Open].
+//
+// # How it checks
 //
 // [Check] splits the history into independent objects and runs the engines that
 // suit the model. Package certificate, which shares no code with the engines,
@@ -26,5 +49,4 @@
 //   - workload: the checks of Jepsen's and Maelstrom's workloads.
 //   - follow: online checking of a growing history.
 //   - page: a timeline of a violation, as text or HTML.
-//   - generate: random histories.
 package linearizability

@@ -1,16 +1,39 @@
-// Package lock is the state machine of a lock service, for protocol authors;
-// applications take locks with [github.com/tenet-go/tenet/lock/client].
+// Package lock implements distributed locks: exclusive and shared locks,
+// semaphores and leader election, granted in FIFO order. Each grant comes with
+// a fencing [Token], with which a resource rejects a holder that has lost the
+// lock.
 //
-// The service offers exclusive and shared locks, semaphores and leader
-// election, granted in FIFO order. Each grant comes with a fencing [Token].
+// Start a node of the lock service, and take a lock (error checks omitted):
 //
-// Applications use this package for [Guard], which protects a resource in the
-// same process from holders that have lost the lock:
+//	import (
+//		"github.com/tenet-go/tenet"
+//		"github.com/tenet-go/tenet/lock"
+//		lockclient "github.com/tenet-go/tenet/lock/client"
+//	)
 //
+//	// One node. In a cluster, Peers lists the addresses of all nodes.
+//	peers := tenet.Peers{1: "127.0.0.1:0"}
+//	config := tenet.Config{ID: 1, Dir: dir, Peers: peers}
+//	locks, err := tenet.StartLocks(ctx, config, lockclient.Config{})
+//
+//	held, err := locks.Lock(ctx, "nightly-report") // waits for its turn
+//	// A paused holder can lose the lock, so the resource checks the token.
 //	var guard lock.Guard
-//	err := guard.Do(held.Token(), write) // ErrOldToken if the token is stale
+//	err = guard.Do(held.Token(), func() error {
+//		fmt.Println("writing the report")
+//		return nil
+//	})
+//	err = held.Unlock(ctx)
+//	err = locks.Shutdown(ctx)
 //
-// For databases and HTTP services, use [github.com/tenet-go/tenet/lock/fence].
+// Package [github.com/tenet-go/tenet/lock/client] documents the calls. [Guard]
+// protects a resource in the same process. For databases and HTTP services, use
+// [github.com/tenet-go/tenet/lock/fence].
+//
+// # The core
+//
+// Besides [Guard] and [Token], which are for applications, this package holds
+// the core of the service, for protocol authors.
 //
 // [Table] is the deterministic rsm.StateMachine. It reads no clock; commands
 // advance its time. [Lease] computes how long a client may rely on its session.

@@ -1,5 +1,27 @@
-// Package multipaxos is the core of a Multi-Paxos replicated log, for protocol
-// authors; applications use [github.com/tenet-go/tenet/replicated].
+// Package multipaxos implements Multi-Paxos, which keeps copies of your state
+// machine on several nodes. All nodes apply the same commands in the same
+// order, and the cluster is available while a majority is up.
+//
+// Package [github.com/tenet-go/tenet/replicated] runs it in place of Raft
+// (error checks omitted):
+//
+//	import "github.com/tenet-go/tenet/replicated"
+//
+//	// One node. In a cluster, Peers lists the addresses of all nodes.
+//	peers := replicated.Peers{1: "127.0.0.1:0"}
+//	config := replicated.Config{ID: 1, Dir: dir, Peers: peers}
+//	config.Log = replicated.MultiPaxos
+//	app := new(adder) // your rsm.StateMachine; this one adds numbers
+//	node, err := replicated.Start(ctx, app, config)
+//
+//	sum, err := node.Do(ctx, "5") // applied once, on every node
+//	fmt.Println(sum) // 5
+//	err = node.Shutdown(ctx)
+//
+// # The core
+//
+// This package is the core of the replicated log, for protocol authors who
+// bring their own storage and network.
 //
 // It follows section 3 of Lamport's "Paxos Made Simple" (2001, cited as PMS).
 // Each log slot is an instance of Paxos, and one phase 1 covers all slots, so a

@@ -1,5 +1,31 @@
-// Package paxos is the core of single-decree Paxos, for protocol authors;
-// applications use [github.com/tenet-go/tenet/paxos/group].
+// Package paxos implements Paxos, with which several nodes agree on a value
+// without a leader, even if a minority of them fails.
+//
+// Applications use it as a register: one linearizable value that any node can
+// read and update (error checks omitted):
+//
+//	import (
+//		"github.com/tenet-go/tenet"
+//		paxosgroup "github.com/tenet-go/tenet/paxos/group"
+//	)
+//
+//	// One node. In a cluster, Peers lists the addresses of all nodes.
+//	peers := tenet.Peers{1: "127.0.0.1:0"}
+//	config := tenet.Config{ID: 1, Dir: dir, Peers: peers}
+//	stock, err := tenet.StartRegister[int](ctx, config, paxosgroup.Config{})
+//	err = stock.Join(ctx) // once on each node, when the cluster is created
+//
+//	err = stock.Update(ctx, func(n int) (int, error) { return n + 3, nil })
+//	n, err := stock.Read(ctx)
+//	fmt.Println(n) // 3
+//	err = stock.Shutdown(ctx)
+//
+// Package [github.com/tenet-go/tenet/paxos/group] documents the register.
+//
+// # The core
+//
+// This package is the core of single-decree Paxos, which chooses a value once,
+// for protocol authors.
 //
 // It implements the Synod protocol of Lamport's "Paxos Made Simple" (2001,
 // cited as PMS) as two pure state machines. A [Proposer] serves clients and is

@@ -1,10 +1,29 @@
-// Package raft is the core of the Raft consensus algorithm, for protocol
-// authors; applications use [github.com/tenet-go/tenet/replicated].
+// Package raft implements Raft, which keeps copies of your state machine on
+// several nodes. All nodes apply the same commands in the same order, and the
+// cluster is available while a majority is up.
 //
-// Raft is a replicated log: all nodes apply the same entries in the same order,
-// and the log is available while a majority is up. The core is a pure state
-// machine without I/O, clocks or goroutines. [Protocol] creates a [Node] for
-// each member, and package machine describes how a host drives it.
+// Package [github.com/tenet-go/tenet/replicated] runs it on a disk and a
+// network (error checks omitted):
+//
+//	import "github.com/tenet-go/tenet/replicated"
+//
+//	// One node. In a cluster, Peers lists the addresses of all nodes.
+//	peers := replicated.Peers{1: "127.0.0.1:0"}
+//	config := replicated.Config{ID: 1, Dir: dir, Peers: peers}
+//	app := new(adder) // your rsm.StateMachine; this one adds numbers
+//	node, err := replicated.Start(ctx, app, config)
+//
+//	sum, err := node.Do(ctx, "5") // applied once, on every node
+//	fmt.Println(sum) // 5
+//	err = node.Read(ctx, func() { fmt.Println(app.total) }) // linearizable
+//	err = node.Shutdown(ctx)
+//
+// # The core
+//
+// This package is the core of the algorithm, for protocol authors who bring
+// their own storage and network. It is a pure state machine without I/O, clocks
+// or goroutines. [Protocol] creates a [Node] for each member, and package
+// machine describes how a host drives it.
 //
 // The implementation follows Ongaro and Ousterhout, "In Search of an
 // Understandable Consensus Algorithm" (2014, cited as "Raft"), and Ongaro's

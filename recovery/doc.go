@@ -2,12 +2,24 @@
 // applications. It offers four replication strategies behind one interface:
 // [PrimaryBackup], [Chain], [Replay] and [Consensus].
 //
-//	node, err := recovery.Start(ctx, recovery.Chain, app, replicated.Config{
-//		ID: 1, Dir: "data/1", Peers: peers,
-//	})
-//	result, err := node.Do(ctx, command)
+// Call [Start] on each node (error checks omitted):
 //
-// The result is a [replicated.Node], with the same sessions, reads, snapshots,
+//	import (
+//		"github.com/tenet-go/tenet/recovery"
+//		"github.com/tenet-go/tenet/replicated"
+//	)
+//
+//	// One node. In a cluster, Peers lists the addresses of all nodes.
+//	peers := replicated.Peers{1: "127.0.0.1:0"}
+//	config := replicated.Config{ID: 1, Dir: dir, Peers: peers}
+//	app := new(counter) // your rsm.StateMachine; this one counts commands
+//	node, err := recovery.Start(ctx, recovery.Chain, app, config)
+//
+//	count, err := node.Do(ctx, "count")
+//	fmt.Println(count) // 1
+//	err = node.Shutdown(ctx)
+//
+// Start returns a [replicated.Node], with the same sessions, reads, snapshots,
 // clients and backups. Failure detection, failover and catch-up are automatic.
 //
 // With every strategy, acknowledged commands survive the loss of a minority of

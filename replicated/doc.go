@@ -3,14 +3,21 @@
 // or Multi-Paxos. The package provides the write-ahead log, snapshots and
 // transport, and depends only on the standard library.
 //
-// Implement [rsm.StateMachine], and call [Start] on each node:
+// Implement [rsm.StateMachine], and call [Start] on each node (error checks
+// omitted):
 //
-//	node, err := replicated.Start(ctx, app, replicated.Config{
-//		ID: 1, Dir: "data/1", Peers: peers,
-//	})
-//	result, err := node.Do(ctx, command)
-//	err = node.Read(ctx, func() { total = app.total })
-//	err = node.Close(ctx)
+//	import "github.com/tenet-go/tenet/replicated"
+//
+//	// One node. In a cluster, Peers lists the addresses of all nodes.
+//	peers := replicated.Peers{1: "127.0.0.1:0"}
+//	config := replicated.Config{ID: 1, Dir: dir, Peers: peers}
+//	app := new(adder) // your rsm.StateMachine; this one adds numbers
+//	node, err := replicated.Start(ctx, app, config)
+//
+//	sum, err := node.Do(ctx, "5") // applied once, on every node
+//	fmt.Println(sum) // 5
+//	err = node.Read(ctx, func() { fmt.Println(app.total) }) // linearizable
+//	err = node.Shutdown(ctx)
 //
 // [Node.DoBatch] submits many commands from one goroutine.
 // [Typed] encodes commands and results, and [Node.Lead] runs work on the leader.

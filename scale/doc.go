@@ -1,9 +1,16 @@
 // Package scale is an autoscaling policy, for applications. It decides how many
 // replicas a service needs, and explains each decision.
 //
-//	policy := scale.New(70, 1, 50) // target load of 70 per replica, 1 to 50 replicas
-//	history = append(policy.Trim(history), scale.Sample{At: now, Replicas: 4, Load: 410})
+// Record a sample of the load at regular times, and ask for a decision:
+//
+//	import "github.com/tenet-go/tenet/scale"
+//
+//	policy := scale.New(70, 1, 50) // a load of 70 each, on 1 to 50 replicas
+//
+//	sample := scale.Sample{At: now, Replicas: 4, Load: 410}
+//	history = append(policy.Trim(history), sample)
 //	decision := policy.Decide(now, history)
+//	fmt.Println(decision.Replicas) // 6
 //
 // The rules are those of Kubernetes' horizontal pod autoscaler (HPA), plus
 // prediction and scale to zero. Apart from prediction, they are modeled in

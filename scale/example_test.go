@@ -27,3 +27,16 @@ func Example() {
 	// Stay at 10, because a sample in the last 2m0s does not allow fewer.
 	// Go from 10 to 3, because a load of 300 needs that many at 100 per replica.
 }
+
+func ExamplePolicy_Decide() {
+	var history scale.History
+	now := time.Now()
+
+	policy := scale.New(70, 1, 50) // a load of 70 each, on 1 to 50 replicas
+
+	sample := scale.Sample{At: now, Replicas: 4, Load: 410}
+	history = append(policy.Trim(history), sample)
+	decision := policy.Decide(now, history)
+	fmt.Println(decision.Replicas)
+	// Output: 6
+}

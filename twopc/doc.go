@@ -1,9 +1,40 @@
-// Package twopc is the core of two-phase commit, for protocol authors;
-// applications use [github.com/tenet-go/tenet/twopc/coordinator] or
-// [github.com/tenet-go/tenet/twopc/paxoscommit/group], which share its errors.
+// Package twopc implements two-phase commit, which makes a transaction take
+// effect at several databases or other resources, or at none of them.
 //
-// A transaction takes effect at all of its participants or at none. The
-// protocol is presumed abort with read-only votes (Mohan, Lindsay and
+// Package [github.com/tenet-go/tenet/twopc/coordinator] runs it in your process
+// (error checks omitted):
+//
+//	import "github.com/tenet-go/tenet/twopc/coordinator"
+//
+//	// Each resource can prepare, commit and abort its part of the work.
+//	resources := map[string]coordinator.Resource{
+//		"invoices": invoices,
+//		"labels":   labels,
+//	}
+//	c, err := coordinator.Open(ctx, coordinator.Config{
+//		Dir: dataDir, Name: "shop", Resources: resources,
+//	})
+//
+//	// Both take effect, or neither. write gets its branch from tx.Branch.
+//	err = c.Run(ctx, func(_ context.Context, tx *coordinator.Tx) error {
+//		if err := write(tx, "invoices", "$20"); err != nil {
+//			return err
+//		}
+//		return write(tx, "labels", "1 Main Street")
+//	})
+//	fmt.Println("committed:", err == nil)
+//	err = c.Shutdown(ctx)
+//
+// For SQL databases, [github.com/tenet-go/tenet/twopc/sqltx] provides the
+// resources. To finish transactions while their coordinator is down, use
+// [github.com/tenet-go/tenet/twopc/paxoscommit/group].
+//
+// # The core
+//
+// This package is the core of the protocol, for protocol authors. The packages
+// above share its errors.
+//
+// The protocol is presumed abort with read-only votes (Mohan, Lindsay and
 // Obermarck, "Transaction Management in the R* Distributed Database Management
 // System", 1986). With cooperative termination, a participant in doubt also
 // queries the other participants (Bernstein, Hadzilacos and Goodman,

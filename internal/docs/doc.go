@@ -11,8 +11,11 @@
 //   - The blocks that open with "sh run" are executed by bash, in a directory
 //     that holds a copy of spec and that the blocks of a page share. A command
 //     must succeed, or end its line with "# exits with N".
-//   - The first sentence of each importable package names its audience.
-//     Packages for Tenet's own tests are deprecated, except the fuzz targets.
+//   - The comment of each protocol's package begins with an excerpt of an Example
+//     that has an Output, and names its audience later. The excerpt omits error
+//     checks. Every other importable package names its audience in its first
+//     sentence.
+//   - Packages for Tenet's own tests are deprecated, except the fuzz targets.
 //   - A doc comment of a public package names a page only as a link.
 //   - No line outside a code block is wider than 160 columns, and the words that
 //     docs/start/glossary.md replaces do not occur.

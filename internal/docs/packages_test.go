@@ -30,7 +30,14 @@ func firstSentence(text string) string { return new(doc.Package).Synopsis(text) 
 
 func TestPackagesNameTheirAudience(t *testing.T) {
 	for dir, text := range packageComments(t) {
-		assert.Regexp(t, audience, firstSentence(text), "%s: the first sentence must name the audience", dir)
+		if _, isProtocol := startCalls[dir]; !isProtocol {
+			assert.Regexp(t, audience, firstSentence(text), "%s: the first sentence must name the audience", dir)
+			continue
+		}
+		// Users look up a protocol by its name, and must not be turned away.
+		assert.NotContains(t, firstSentence(text), "protocol authors", "%s: first say what the protocol does for a user", dir)
+		unwrapped := strings.ReplaceAll(text, "\n", " ")
+		assert.Regexp(t, audience, unwrapped, "%s: the comment must name the audience", dir)
 	}
 }
 

@@ -1,11 +1,36 @@
-// Package causal is the state machine of a causally consistent key-value store,
-// for protocol authors; applications use
-// [github.com/tenet-go/tenet/kv/causal/group] or
+// Package causal implements a causally consistent key-value store, which stays
+// available during partitions. Each node serves reads and writes locally, and
+// makes a write visible only after the writes it depends on.
+//
+// Start a node of the store, then write and read a key (error checks omitted):
+//
+//	import (
+//		"github.com/tenet-go/tenet"
+//		"github.com/tenet-go/tenet/kv"
+//		causalgroup "github.com/tenet-go/tenet/kv/causal/group"
+//	)
+//
+//	// One node. In a cluster, Peers lists the addresses of all nodes.
+//	peers := tenet.Peers{1: "127.0.0.1:0"}
+//	config := tenet.Config{ID: 1, Dir: dir, Peers: peers}
+//	store, err := tenet.StartCausal(ctx, config, causalgroup.Config{})
+//
+//	// A session sees its own writes, at any node.
+//	ctx = kv.WithSession(ctx, &kv.Session{})
+//	err = store.Write(ctx, kv.Write{Key: "cart", Value: "milk"})
+//	cart, err := store.Read(ctx, "cart")
+//	fmt.Println(cart.Values) // [milk]
+//	err = store.Shutdown(ctx)
+//
+// Package [github.com/tenet-go/tenet/kv/causal/group] documents the calls. For
+// causal and strong keys in one store, use
 // [github.com/tenet-go/tenet/kv/cluster].
 //
-// Each node serves reads and writes locally, and makes a write visible only
-// after the writes it depends on (causal+ consistency: Lloyd et al., "Don't
-// Settle for Eventual", 2011).
+// # The core
+//
+// This package is the state machine of the store, for protocol authors. It
+// provides causal+ consistency (Lloyd et al., "Don't Settle for Eventual",
+// 2011).
 //
 // Each write is an [Update], identified by a dot. A node's visible state is a
 // [Replica]: a version vector and the values that no update in that vector has

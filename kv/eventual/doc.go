@@ -1,7 +1,34 @@
-// Package eventual is the state machine of a leaderless key-value store in the
-// style of Dynamo (DeCandia et al., 2007), for protocol authors; applications
-// use [github.com/tenet-go/tenet/kv/eventual/group] or
+// Package eventual implements a leaderless, eventually consistent key-value
+// store in the style of Dynamo (DeCandia et al., 2007). Any node accepts
+// writes, and the store keeps all values that were written concurrently.
+//
+// Start a node of the store, then write and read a key (error checks omitted):
+//
+//	import (
+//		"github.com/tenet-go/tenet"
+//		"github.com/tenet-go/tenet/kv"
+//		eventualgroup "github.com/tenet-go/tenet/kv/eventual/group"
+//	)
+//
+//	// One node. In a cluster, Peers lists the addresses of all nodes.
+//	peers := tenet.Peers{1: "127.0.0.1:0"}
+//	config := tenet.Config{ID: 1, Dir: dir, Peers: peers}
+//	store, err := tenet.StartEventual(ctx, config, eventualgroup.Config{})
+//
+//	// Neither write has the context of a read, so the store keeps both.
+//	err = store.Write(ctx, kv.Write{Key: "cart", Value: "milk"})
+//	err = store.Write(ctx, kv.Write{Key: "cart", Value: "tea"})
+//	cart, err := store.Read(ctx, "cart")
+//	fmt.Println(cart.Values) // [milk tea]
+//	err = store.Shutdown(ctx)
+//
+// Package [github.com/tenet-go/tenet/kv/eventual/group] documents the calls.
+// For eventual and strong keys in one store, use
 // [github.com/tenet-go/tenet/kv/cluster].
+//
+// # The core
+//
+// This package is the state machine of the store, for protocol authors.
 //
 // Each key has N owners. A write waits for W of them and a read for R.
 // Concurrent writes leave siblings, which a read returns together with a

@@ -1,6 +1,39 @@
-// Package shard is the state machine of strictly serializable transactions
-// across shards, for protocol authors; applications use
-// [github.com/tenet-go/tenet/kv/shard/client].
+// Package shard implements strictly serializable transactions across the shards
+// of a key-value store. Transactions take effect atomically, in an order that
+// respects real time.
+//
+// Package [github.com/tenet-go/tenet/kv/shard/client] runs the store (error
+// checks omitted):
+//
+//	import (
+//		"github.com/tenet-go/tenet/kv"
+//		"github.com/tenet-go/tenet/kv/shard/client"
+//		"github.com/tenet-go/tenet/replicated"
+//	)
+//
+//	// One node. In a cluster, Peers lists the addresses of all nodes.
+//	peers := replicated.Peers{1: "127.0.0.1:0"}
+//	config := replicated.Config{ID: 1, Dir: dir, Peers: peers}
+//	server, err := replicated.Open(config)
+//	// Two shards: the keys before "m", and the others.
+//	shards := client.Config{Splits: []string{"m"}}
+//	store, err := client.Start(ctx, server, shards)
+//
+//	// Both keys are written, or neither.
+//	err = store.Txn(ctx, func(t *kv.Txn) error {
+//		if err := t.Put("ann", "30"); err != nil {
+//			return err
+//		}
+//		return t.Put("zoe", "70")
+//	})
+//	fmt.Println("committed:", err == nil)
+//	err = store.Shutdown(ctx)
+//	err = server.Close()
+//
+// # The core
+//
+// This package holds the state machines of the transactions, for protocol
+// authors.
 //
 // A shard is a key range with its own replicated log. [State] is the replicated
 // state of one shard, and [Driver] runs the client side of one transaction.

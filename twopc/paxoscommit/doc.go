@@ -1,5 +1,33 @@
-// Package paxoscommit is the core of Paxos Commit, for protocol authors;
-// applications use [github.com/tenet-go/tenet/twopc/paxoscommit/group].
+// Package paxoscommit implements Paxos Commit, which makes a transaction take
+// effect at several nodes or at none, and finishes it even if its coordinator
+// fails.
+//
+// Start a node at each resource, and run a transaction (error checks omitted):
+//
+//	import (
+//		"github.com/tenet-go/tenet"
+//		"github.com/tenet-go/tenet/twopc/paxoscommit/group"
+//	)
+//
+//	// On each node. manager is your group.Manager, here a bank account.
+//	config := tenet.Config{ID: id, Dir: dataDir, Peers: peers}
+//	commit := group.Config{Manager: manager}
+//	node, err := tenet.StartCommit(ctx, config, commit)
+//
+//	// ... then, on any node: move 70 from node 2 to node 3.
+//	txn, err := node.Begin(ctx)
+//	defer txn.Abort() // releases the locks if Commit is not reached
+//	_, err = txn.Enlist(ctx, 2, "-70")
+//	_, err = txn.Enlist(ctx, 3, "70")
+//	err = txn.Commit(ctx)
+//	fmt.Println("committed:", err == nil)
+//
+// Package [github.com/tenet-go/tenet/twopc/paxoscommit/group] documents the
+// calls.
+//
+// # The core
+//
+// This package is the core of the protocol, for protocol authors.
 //
 // Paxos Commit is atomic commitment that does not block when the coordinator
 // fails (Gray and Lamport, "Consensus on Transaction Commit", 2006). An
