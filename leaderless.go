@@ -20,9 +20,13 @@ import (
 	commit "github.com/tenet-go/tenet/twopc/paxoscommit/group"
 )
 
-// StartCounter starts a node of a counter that accepts increments during
+// StartCounter starts a node of a single counter that accepts increments during
 // partitions. To add or replace a node, restart the others with the new Peers.
 // ctx applies only to the start.
+//
+// Most applications want [StartCounters], which runs many counters by name.
+// Choose StartCounter for one bounded counter that an isolated node must be
+// able to decrement.
 func StartCounter(ctx context.Context, node Config, c counter.Config) (*counter.Counter, error) {
 	if err := check("counter", node, setting{"Join", node.Join}); err != nil {
 		return nil, err
@@ -34,7 +38,13 @@ func StartCounter(ctx context.Context, node Config, c counter.Config) (*counter.
 }
 
 // StartCounters starts a node of a group of counters by name. To add a node,
-// start it with Join and call AddMember at a member. ctx applies only to the start.
+// start it with Join and call AddMember at a member. ctx applies only to the
+// start.
+//
+// Choose it for likes, stock and rate limits, even if you need only one
+// counter. Each update of a bounded counter needs one other node. If an
+// isolated node must be able to decrement, use [StartCounter], which runs a
+// single counter.
 func StartCounters(ctx context.Context, node Config, c counters.Config) (*counters.Counters, error) {
 	c.Logger = cmp.Or(c.Logger, node.Logger)
 	return startDynamic(ctx, "counter/named", c.ID, node, counters.Start, c)
