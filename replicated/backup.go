@@ -21,16 +21,15 @@ import (
 // The error matches errors.ErrUnsupported if Config.NoBackup is set, or if the
 // application is one of several shards of a store.
 func (n *Node) Backup(ctx context.Context, w io.Writer) error {
-	if n.config.NoBackup != "" {
-		return fmt.Errorf("replicated: backup: %w: %s", errors.ErrUnsupported, n.config.NoBackup)
+	if err := n.refuseBackup(); err != nil {
+		return err
 	}
 	if err := n.Read(ctx, func() {}); err != nil {
 		return fmt.Errorf("replicated: backup: %w", err)
 	}
 	snapshot := n.snapshot()
-	// Check after the snapshot, because a shard can split until then.
-	if reason := n.partialState(); reason != "" {
-		err := fmt.Errorf("replicated: backup: %w: %s", errors.ErrUnsupported, reason)
+	// Check again, because a shard can split until the snapshot is taken.
+	if err := n.refuseBackup(); err != nil {
 		return errors.Join(err, snapshot.Close())
 	}
 	err := writeBackupHead(w, BackupInfo{
@@ -46,13 +45,17 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	return nil
 }
 
-// partialState returns why the application holds only a part of its service's
-// state, or "" if it holds all of it.
-func (n *Node) partialState() string {
-	if app, ok := n.app.(interface{ PartialState(private.Key) string }); ok {
-		return app.PartialState(private.Key{})
+// refuseBackup returns an error if the application holds only a part of its
+// service's state.
+func (n *Node) refuseBackup() error {
+	reason := n.config.NoBackup
+	if app, ok := n.app.(interface{ PartialState(private.Key) string }); ok && reason == "" {
+		reason = app.PartialState(private.Key{})
 	}
-	return ""
+	if reason == "" {
+		return nil
+	}
+	return fmt.Errorf("replicated: backup: %w: %s", errors.ErrUnsupported, reason)
 }
 
 // Restore creates a node's data directory from a backup. The directory must be

@@ -21,7 +21,8 @@ func newNodeVerify() *cobra.Command {
 		Short: "Compare the application's state on all members",
 		Long: `Verify makes all voters and learners hash their state at the same log index, and prints the digests.
 The cluster keeps serving. The application must implement rsm.Digester. In a kv/cluster, verify
-compares the replicas of each shard in turn, unless --group selects one.
+compares the replicas of each shard in turn, unless --group selects one. In any other cluster, it
+compares only the group that --group selects.
 
 A member that differs from a majority of the voters stops. The exit code is 2 if the digests differ,
 or if a member has none. See docs/build/upgrades.md.`,

@@ -14,8 +14,8 @@
 // while the register is in use.
 //
 // Every request stores the whole value. Nodes with concurrent calls take turns.
-// [docs/internals/paxos.md] has the details. The protocol is in package
+// [docs/build/register.md] has the details. The protocol is in package
 // paxos/register.
 //
-// [docs/internals/paxos.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/paxos.md
+// [docs/build/register.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/register.md
 package group
