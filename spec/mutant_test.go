@@ -67,6 +67,9 @@ func TestEveryPropertyCatchesAMutant(t *testing.T) {
 		if strings.HasSuffix(config, "Proof.cfg") {
 			continue // tenet spec prove --weaken shows that proofs can fail
 		}
+		if config == filepath.Join("bft", "Simplex.cfg") {
+			continue // it checks two invariants of the proof
+		}
 		names, err := tlc.Properties(config)
 		require.NoError(t, err)
 		require.NotEmpty(t, names, config)

@@ -1,5 +1,7 @@
 // Package spec embeds Tenet's TLA+ specifications, for protocol authors and for
-// the tenet command. README.md lists them, and explains how to check them.
+// the tenet command. [README.md] lists them, and explains how to check them.
+//
+// [README.md]: https://github.com/tenet-go/tenet/blob/main/spec/README.md
 package spec
 
 import (
@@ -8,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 )
+
+//go:generate go test -run TestCopiesEqualTheAbstractSpecs -update
 
 // Files holds the modules, model configurations and proof certificates, by
 // their paths relative to this directory.

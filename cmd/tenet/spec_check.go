@@ -93,7 +93,8 @@ Exit codes are TLC's, except those marked *:
    13  property violated                     255  any other error
    14  Assert failed                         *16  interrupted, or a limit was reached
    *2  usage or disk error, or no TLC        *17  the engines disagree`,
-		Example: `  tenet spec check spec/twopc/MCOneTransaction.cfg
+		Example: `  tenet spec check spec/raft/Raft.tla
+  tenet spec check spec/twopc/MCOneTransaction.cfg
   tenet spec check -workers auto -deadlock -config models/Small.cfg Lamp.tla
   tenet spec check --memory 8GiB --checkpoint 30m spec/twopc/MCTwoPhaseCommit.cfg
   tenet spec check --engine both spec/twopc/MCOneParticipant.cfg
@@ -190,7 +191,7 @@ func (f *specCheckFlags) run(command *cobra.Command, arg string) error {
 	if f.engine == engineTLC || f.engine == engineBoth && r.Outcome != outcomeUndecided && r.Outcome != outcomeSingle {
 		o, err := f.checkTLC(command, config)
 		if err != nil {
-			return err
+			return fmt.Errorf("%w%s", err, nearbyModels(config))
 		}
 		if f.engine == engineBoth {
 			r.compare(o)
@@ -199,6 +200,9 @@ func (f *specCheckFlags) run(command *cobra.Command, arg string) error {
 			r.Properties, _ = tlc.Properties(config) // TLC has just read this file, or reported an error in it
 			r.checkPlusCal(command.Context(), f.rootModule(config))
 		}
+	}
+	if r.Outcome == outcomeFailed {
+		r.Text += nearbyModels(config)
 	}
 	return f.print(command, r)
 }

@@ -307,6 +307,7 @@ func (c *catalog) outsideTests() []check {
 		dumpedGraph("raft", "MCRestriction"),
 		dumpedGraph("twopc", "MCOneParticipant"),
 		goTest("tlc/mutants", "./spec -run TestMutantsAreCaught -deep", needsTLC),
+		defaultModels(),
 		goTest("proof/paxos", "./spec/paxos/proof", "z3"),
 		ruleProofs("proof/cvc5", "TestSecondOpinion/cvc5", "cvc5"),
 		ruleProofs("proof/weakened", "TestGuardsAreNeeded"),
@@ -326,6 +327,14 @@ func (c *catalog) randomOutsideTests() []check {
 		goTest("proof/solver", "./tla/smt ./tla/smt/internal/opinion", "z3", "cvc5"),
 		goTest("corpus/syntax", "./tla/syntax ./tla/semantic ./tla/config", "$TENET_TLA_EXAMPLES", "$TENET_SANY_CORPUS"),
 	}
+}
+
+// defaultModels runs TLC on each spec as a user does, without flags.
+func defaultModels() check {
+	one := goTest("tlc/defaults", "./spec -run TestTLCChecksTheDefaultModels -deep", needsTLC)
+	// The other tests of the package depend on everything.
+	one.inputs = []input{source("spec/default_test.go"), files("spec")}
+	return one
 }
 
 // dumpedGraph compares a core with the state graph that TLC finds for a model.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/protocols"
+	"github.com/tenet-go/tenet/internal/protocols/models"
 )
 
 const root = "../.."
@@ -132,7 +133,7 @@ func TestNothingIsInNoTier(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, configs)
 	for _, config := range configs {
-		if !strings.HasSuffix(config, "Proof.cfg") {
+		if models.NeedsRow(config) {
 			require.Contains(t, listed, "tlc/"+strings.TrimSuffix(strings.TrimPrefix(config, "spec/"), ".cfg"))
 			require.Contains(t, listed, "engine/"+path.Base(path.Dir(config)))
 		}

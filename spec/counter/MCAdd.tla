@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCAdd --------------------------------
 \* Two nodes count.
-EXTENDS CounterProperties
+EXTENDS Counter
 
 MCOps == <<[node |-> 1, kind |-> "add", amount |-> 1, to |-> 0], [node |-> 2, kind |-> "add", amount |-> 4, to |-> 0]>>
 MCLinks == {<<1, 2>>, <<2, 1>>}

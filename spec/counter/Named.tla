@@ -150,4 +150,8 @@ FinalIsComplete ==
 
 \* The right is never stranded, unless its node is refused and must be evicted.
 GetsSold == <>(node[Victim].stale \/ \E u \in node[1].known : u.to = Nobody)
+
+-----------------------------------------------------------------------------
+\* Values of the default model, Named.cfg, that a configuration file cannot express.
+DefaultChanges == {<<1, 2, Joining>>, <<2, 1, Leaving>>}
 =============================================================================

@@ -9,7 +9,7 @@
 (* of the clocks, what nodes remember of time moves, back by 1: so time    *)
 (* goes on for ever, and there are finitely many states.                   *)
 (***************************************************************************)
-EXTENDS DetectorProperties
+EXTENDS Detector
 
 Arriving == HandlePing \/ HandleAck \/ HandleAsk \/ HandleTell
 

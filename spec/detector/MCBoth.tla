@@ -1,4 +1,4 @@
 ------------------------------- MODULE MCBoth -------------------------------
 \* Two members that watch each other.
-EXTENDS DetectorProperties
+EXTENDS Detector
 =============================================================================

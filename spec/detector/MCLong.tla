@@ -1,4 +1,4 @@
 ------------------------------- MODULE MCLong -------------------------------
 \* Node 1 watches node 2 for longer.
-EXTENDS DetectorProperties
+EXTENDS Detector
 =============================================================================

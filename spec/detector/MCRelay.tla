@@ -1,4 +1,4 @@
 ------------------------------ MODULE MCRelay -------------------------------
 \* Node 1 watches two others, who help it.
-EXTENDS DetectorProperties
+EXTENDS Detector
 =============================================================================

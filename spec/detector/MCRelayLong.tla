@@ -1,4 +1,4 @@
 ---------------------------- MODULE MCRelayLong -----------------------------
 \* Node 1 watches two others, who help it, and accuses one.
-EXTENDS DetectorProperties
+EXTENDS Detector
 =============================================================================

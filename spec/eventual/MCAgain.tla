@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCAgain -------------------------------
 \* A key is written again after its tombstone was removed.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1, 2>>>>
 MCOps == <<

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCBehind ------------------------------
 \* The old owner writes while the new one takes two keys from it.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1>>, <<2>>>>
 MCOps == <<

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCBothWays -----------------------------
 \* As MCDelete, with anti-entropy in both directions.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1, 2>>>>
 MCOps == <<

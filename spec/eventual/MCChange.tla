@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCChange ------------------------------
 \* The owner is replaced while a write is on its way.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1>>, <<2>>>>
 MCOps == <<

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCCrash -------------------------------
 \* Two writes at one node, and a crash.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1, 2>>>>
 MCOps == <<

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCDelete ------------------------------
 \* A value is deleted at another node, whose tombstone is removed while old messages still arrive.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1, 2>>>>
 MCOps == <<

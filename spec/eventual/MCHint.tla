@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCHint -------------------------------
 \* A hint is handed over before or after its value is deleted.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1, 2, 3>>>>
 MCOps == <<

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCLeave -------------------------------
 \* The owner is replaced, and hands over what it has.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1>>, <<2>>>>
 MCOps == <<

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCLiveness -----------------------------
 \* In the end a deleted value and its tombstone are gone.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1, 2>>>>
 MCOps == <<

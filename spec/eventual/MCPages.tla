@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCPages -------------------------------
 \* Anti-entropy brings two keys, one after the other.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1, 2>>>>
 MCOps == <<

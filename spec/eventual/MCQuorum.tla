@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCQuorum ------------------------------
 \* A write, and then a read at another node.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1, 2, 3>>>>
 MCOps == <<

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCRepair ------------------------------
 \* Two reads, one after the other, while a write is on its way.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1, 2, 3>>>>
 MCOps == <<

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCReplace ------------------------------
 \* One of three owners is replaced while a write is on its way.  Another never hears of that.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1, 2, 3>>, <<4, 2, 3>>>>
 MCOps == <<

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCSalvage ------------------------------
 \* A new owner needs both previous owners.  It gives one up, and salvages the partition from the other.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1, 2>>, <<3, 2>>>>
 MCOps == <<

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCSiblings -----------------------------
 \* Two owners write while they are cut off, and compare.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1, 2>>>>
 MCOps == <<

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCStandIn ------------------------------
 \* A node that is cut off writes a key that it does not own, twice, and hands it over at any time.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1, 2>>>>
 MCOps == <<

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCTwice -------------------------------
 \* A second change does not wait for the first.
-EXTENDS EventualProperties
+EXTENDS Eventual
 
 MCRings == <<<<1>>, <<2>>, <<3>>>>
 MCOps == <<

@@ -330,4 +330,10 @@ NeverBack ==
 AllEnd ==
     <>[](/\ directory.handoffs = {} /\ directory.retired = {}
          /\ \A s \in directory.serving : shard[s].phase = "serving" /\ shard[s].branches = {} /\ shard[s].decided = {})
+
+-----------------------------------------------------------------------------
+\* Values of the default model, Handoff.cfg, that a configuration file cannot express.
+DefaultFounders == <<{1}>>
+DefaultPlans == <<Plan({1}, 0), Plan({1}, 0)>>
+DefaultOps == <<1 :> 1>>
 =============================================================================

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCCommands -----------------------------
 \* Transactions and compactions at one replica.
-EXTENDS KVProperties
+EXTENDS KV
 
 MCChoices == <<
     {"put", "put both", "clear", "move", "compact more"},

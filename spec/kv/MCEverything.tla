@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCEverything ----------------------------
 \* All of it together.
-EXTENDS KVProperties
+EXTENDS KV
 
 MCChoices == <<
     {"grant"},

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCLeases ------------------------------
 \* A lease and its keys at one replica.
-EXTENDS KVProperties
+EXTENDS KV
 
 MCChoices == <<
     {"grant", "attach"},

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCLiveness -----------------------------
 \* A watcher catches up at a replica that crashes.
-EXTENDS KVProperties
+EXTENDS KV
 
 MCChoices == <<
     {"put both"},

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCReplicas -----------------------------
 \* A reader and a watcher of one key go from replica to replica.
-EXTENDS KVProperties
+EXTENDS KV
 
 MCChoices == <<
     {"put", "put both"},

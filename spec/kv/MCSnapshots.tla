@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCSnapshots ----------------------------
 \* A replica starts from a snapshot, its own or another, while a watcher goes on.
-EXTENDS KVProperties
+EXTENDS KV
 
 MCChoices == <<
     {"grant"},

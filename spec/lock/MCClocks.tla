@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCClocks ------------------------------
 \* Client 1 is silent after it has got the lock, and client 2 waits for it.
-EXTENDS LockProperties
+EXTENDS Lock
 
 MCGets == <<1, 2>>
 =============================================================================

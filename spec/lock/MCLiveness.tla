@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCLiveness -----------------------------
 \* Client 1 gives the lock back, and client 2 gets it.
-EXTENDS LockProperties
+EXTENDS Lock
 
 MCGets == <<1, 1>>
 =============================================================================

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCRenew -------------------------------
 \* Client 1 renews its session once.
-EXTENDS LockProperties
+EXTENDS Lock
 
 MCGets == <<2, 2>>
 =============================================================================

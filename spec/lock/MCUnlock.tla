@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCUnlock ------------------------------
 \* Client 1 writes and gives the lock back.
-EXTENDS LockProperties
+EXTENDS Lock
 
 MCGets == <<1, 1>>
 =============================================================================

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCWrite -------------------------------
 \* The same, and both write, client 1 maybe late.
-EXTENDS LockProperties
+EXTENDS Lock
 
 MCGets == <<1, 2>>
 =============================================================================

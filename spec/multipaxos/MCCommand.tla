@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCCommand ------------------------------
 \* A leader has one command chosen.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == <<1>>
 MCChanges == << >>

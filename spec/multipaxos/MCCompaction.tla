@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCCompaction ----------------------------
 \* Both applications take snapshots.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == <<1>>
 MCChanges == << >>

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCCrash -------------------------------
 \* A follower crashes.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == <<1>>
 MCChanges == << >>

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCElection -----------------------------
 \* Two nodes want to lead, and forget silent leaders.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == << >>

@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCGap --------------------------------
 \* A proposer finds votes after slots without any, one in each message.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == << >>

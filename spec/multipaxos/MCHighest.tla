@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCHighest ------------------------------
 \* A proposer finds different votes for a slot, of which the highest is chosen.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == << >>

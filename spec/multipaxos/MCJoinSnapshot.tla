@@ -1,6 +1,6 @@
 --------------------------- MODULE MCJoinSnapshot ---------------------------
 \* A new voter gets its roster with a snapshot.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 With2 == [NoRoster EXCEPT !.index = 1, !.voters = {1, 2}, !.members = {1, 2}, !.outgoing = {1}, !.seats = {<<1, 0>>, <<2, 1>>}]
 MCSession == << >>

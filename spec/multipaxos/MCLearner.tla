@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCLearner -----------------------------
 \* A learner is added.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == <<[voters |-> {1}, members |-> {1, 2}, phase2 |-> 0]>>

@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCLease ------------------------------
 \* A leader is asked to read, with a lease and without.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == << >>

@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCLeaseChange ---------------------------
 \* A leader with a lease is asked to read, and removes itself.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == <<[voters |-> {2}, members |-> {2}, phase2 |-> 0]>>

@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCLeaseCrash ----------------------------
 \* A node that has granted a lease crashes.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == << >>

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCLeaseEnds ----------------------------
 \* A lease runs out while clocks drift, and the other node leads.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == << >>

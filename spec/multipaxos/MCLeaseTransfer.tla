@@ -1,6 +1,6 @@
 --------------------------- MODULE MCLeaseTransfer --------------------------
 \* A leader renews its lease and hands over.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == << >>

@@ -5,7 +5,7 @@
 (* came before is what storage holds at first: node 2 has a vote that was  *)
 (* not chosen, after a slot without one.  Node 3 is cut off for good.      *)
 (***************************************************************************)
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == <<1>>
 MCChanges == << >>

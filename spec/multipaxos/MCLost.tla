@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCLost -------------------------------
 \* One of three voters has lost its storage with a vote for what is chosen, and gets a seat again.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == << >>

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCPipeline -----------------------------
 \* Two commands follow each other without waiting; some are lost.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == <<1, 2>>
 MCChanges == << >>

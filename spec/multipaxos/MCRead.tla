@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCRead -------------------------------
 \* A read at either node.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == << >>

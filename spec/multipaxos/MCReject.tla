@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCReject ------------------------------
 \* A leader is told of a higher ballot.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == <<1>>
 MCChanges == << >>

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCRemove ------------------------------
 \* A voter is removed, and is told so.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == <<[voters |-> {1}, members |-> {1}, phase2 |-> 0]>>

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCReplace -----------------------------
 \* A node joins, and the only voter removes itself.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == <<[voters |-> {2}, members |-> {2}, phase2 |-> 0]>>

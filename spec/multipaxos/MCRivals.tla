@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCRivals ------------------------------
 \* Two nodes lead, and are cut off from each other.  One has an entry chosen, the other is asked to read.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == << >>

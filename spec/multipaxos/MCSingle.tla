@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCSingle ------------------------------
 \* One node, which crashes.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == <<1, 1>>
 MCChanges == << >>

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCSnapshot -----------------------------
 \* A follower needs a snapshot, and has a vote after it.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == << >>

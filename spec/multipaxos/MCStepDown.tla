@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCStepDown -----------------------------
 \* A leader that no quorum answers steps down.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == <<1>>
 MCChanges == << >>

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCTakeOver -----------------------------
 \* The leader hands over to the other node after a command, which that one may have to propose again.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == <<1>>
 MCChanges == << >>

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCThree -------------------------------
 \* A leader of three nodes has one command chosen.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == <<1>>
 MCChanges == << >>

@@ -1,6 +1,6 @@
 -------------------------- MODULE MCThreeElection ---------------------------
 \* Of three nodes, two want to lead.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == << >>

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCTransfer -----------------------------
 \* A leader hands over to the other node.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == << >>
 MCChanges == << >>

@@ -1,6 +1,6 @@
 --------------------------- MODULE MCTwoAttempts ----------------------------
 \* Either of two nodes leads, and a command is proposed twice.
-EXTENDS MultiPaxosProperties
+EXTENDS MultiPaxos
 
 MCSession == <<1>>
 MCChanges == << >>

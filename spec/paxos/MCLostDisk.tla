@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCLostDisk ------------------------------
 \* Two proposers, and an acceptor that may lose its disk.
-EXTENDS SynodProperties
+EXTENDS Synod
 
 MCPhase1Quorums == {{1, 2}}
 MCPhase2Quorums == {{1}, {2}}

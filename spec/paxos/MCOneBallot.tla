@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCOneBallot -----------------------------
 \* One proposer and its only ballot.
-EXTENDS SynodProperties
+EXTENDS Synod
 
 MCPhase1Quorums == {{1, 2}, {1, 3}, {2, 3}}
 MCPhase2Quorums == {{1, 2}, {1, 3}, {2, 3}}

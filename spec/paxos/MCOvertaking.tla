@@ -1,6 +1,6 @@
 --------------------------- MODULE MCOvertaking ---------------------------
 \* Two proposers that overtake each other.
-EXTENDS SynodProperties
+EXTENDS Synod
 
 MCPhase1Quorums == {{1}}
 MCPhase2Quorums == {{1}}

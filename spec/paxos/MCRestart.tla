@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCRestart ------------------------------
 \* A proposer that begins again, and a crash of any node.
-EXTENDS SynodProperties
+EXTENDS Synod
 
 MCPhase1Quorums == {{1}}
 MCPhase2Quorums == {{1}}

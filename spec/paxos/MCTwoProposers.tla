@@ -1,6 +1,6 @@
 --------------------------- MODULE MCTwoProposers ----------------------------
 \* Two proposers, and a crash of any node.
-EXTENDS SynodProperties
+EXTENDS Synod
 
 MCPhase1Quorums == {{1, 2}}
 MCPhase2Quorums == {{1}, {2}}

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCBranches -----------------------------
 \* Two participants that may only read, give up and forget.
-EXTENDS PaxosCommitProperties
+EXTENDS PaxosCommit
 
 MCScope == <<{1, 2}>>
 MCCut == {}

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCCrash -------------------------------
 \* Either node crashes at any moment, also while it writes.
-EXTENDS PaxosCommitProperties
+EXTENDS PaxosCommit
 
 MCScope == <<{2}>>
 MCCut == {}

@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCDuel -------------------------------
 \* Two leaders outbid each other.
-EXTENDS PaxosCommitProperties
+EXTENDS PaxosCommit
 
 MCScope == <<{1}>>
 MCCut == {}

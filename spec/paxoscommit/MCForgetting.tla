@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCForgetting ----------------------------
 \* The acceptor forgets while a participant takes over and a client asks.
-EXTENDS PaxosCommitProperties
+EXTENDS PaxosCommit
 
 MCScope == <<{2}>>
 MCCut == {}

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCLiveness -----------------------------
 \* The bounds of MCLeaderDies, under fairness.
-EXTENDS PaxosCommitProperties
+EXTENDS PaxosCommit
 
 MCScope == <<{2}>>
 MCCut == {<<1, 4>>, <<2, 4>>}

@@ -1,6 +1,6 @@
 ------------------------ MODULE MCLivenessForgetting ------------------------
 \* The bounds of MCForgetting, under fairness.
-EXTENDS PaxosCommitProperties
+EXTENDS PaxosCommit
 
 MCScope == <<{2}>>
 MCCut == {}

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCOrphan ------------------------------
 \* The coordinator loses a transaction in a crash, and its horizon passes a participant in doubt.
-EXTENDS PaxosCommitProperties
+EXTENDS PaxosCommit
 
 MCScope == <<{2}>>
 MCCut == {}

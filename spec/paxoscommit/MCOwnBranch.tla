@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCOwnBranch -----------------------------
 \* The coordinator is the participant, and is asked for its horizon while it writes its commit.
-EXTENDS PaxosCommitProperties
+EXTENDS PaxosCommit
 
 MCScope == <<{1}>>
 MCCut == {}

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCRecovery -----------------------------
 \* Both nodes take over and the acceptor forgets, through a crash.
-EXTENDS PaxosCommitProperties
+EXTENDS PaxosCommit
 
 MCScope == <<{2}>>
 MCCut == {}

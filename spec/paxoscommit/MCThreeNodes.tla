@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCThreeNodes ----------------------------
 \* Three acceptors, of which one is the coordinator and dies for ever.
-EXTENDS PaxosCommitProperties
+EXTENDS PaxosCommit
 
 MCScope == <<{3}>>
 MCCut == {}

@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCTwoLeaders ----------------------------
 \* Two leaders of higher ballots at three acceptors.
-EXTENDS PaxosCommitProperties
+EXTENDS PaxosCommit
 
 MCScope == <<{1}>>
 MCCut == {<<1, 3>>}

@@ -1,6 +1,6 @@
 ------------------------- MODULE MCTwoTransactions --------------------------
 \* Two transactions, their names and their horizon, through a crash.
-EXTENDS PaxosCommitProperties
+EXTENDS PaxosCommit
 
 MCScope == <<{1}, {1}>>
 MCCut == {}

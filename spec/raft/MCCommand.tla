@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCCommand ------------------------------
 \* One command at three nodes.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == <<1>>
 MCDisk == [i \in Servers |-> EmptyDisk]

@@ -1,6 +1,6 @@
 --------------------------- MODULE MCCommandCrash ---------------------------
 \* One command at three nodes, of which one crashes.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == <<1>>
 MCDisk == [i \in Servers |-> EmptyDisk]

@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCCompaction ----------------------------
 \* Snapshots of both nodes, while a command is replicated.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == <<1>>
 MCDisk == [i \in Servers |-> EmptyDisk]

@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCFailedRead ----------------------------
 \* A read at a leader that steps down without a quorum.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == [i \in Servers |-> EmptyDisk]

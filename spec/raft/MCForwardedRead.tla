@@ -1,6 +1,6 @@
 -------------------------- MODULE MCForwardedRead ---------------------------
 \* A read at a follower.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == [i \in Servers |-> EmptyDisk]

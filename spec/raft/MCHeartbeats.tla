@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCHeartbeats ----------------------------
 \* One command at two nodes, with heartbeats: what is lost is sent again.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == <<1>>
 MCDisk == [i \in Servers |-> EmptyDisk]

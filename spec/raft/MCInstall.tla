@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCInstall -----------------------------
 \* As MCSnapshot, but node 2 is cut off.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == <<Snapshotted(Disk(2, None, <<1, 2>>), 1, 2), Disk(2, None, <<1, 2>>), Disk(2, None, <<1, 1, 1>>)>>

@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCJoint ------------------------------
 \* 2 nodes restart in a joint configuration that only the old voter has; both campaign; terms to 3; 1 crash; prompt.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 Phase(phase) == Configuration(phase, Cluster({1}, {}, {}), Cluster({2}, {}, {}), {})
 With(phases) == [Disk(1, None, << >>) EXCEPT !.log = [k \in DOMAIN phases |-> MembersEntry(1, Phase(phases[k]))]]

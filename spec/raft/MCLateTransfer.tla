@@ -1,6 +1,6 @@
 --------------------------- MODULE MCLateTransfer ---------------------------
 \* The target of a transfer restarts in the next term, and then receives the request again; prompt.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == [i \in Servers |-> EmptyDisk]

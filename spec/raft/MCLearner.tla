@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCLearner -----------------------------
 \* A learner gets the members from a snapshot; it crashes once.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 Grown == Configuration("final", Cluster({1}, {}, {}), Cluster({1}, {2}, {}), {})
 MCSession == << >>

@@ -6,7 +6,7 @@
 (* not committed, and another one of an earlier term in its place at node  *)
 (* 2.  Node 3 is cut off for good.                                         *)
 (***************************************************************************)
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == <<1>>
 MCDisk == <<Disk(2, None, <<1, 2>>), Disk(2, None, <<1, 1>>), EmptyDisk>>

@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCLongerLog -----------------------------
 \* A follower that has more entries than its leader, which are not of the leader's log, and heartbeats.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == <<Disk(2, None, <<1>>), Disk(2, None, <<1, 2>>), Disk(2, None, <<1>>)>>

@@ -1,6 +1,6 @@
 -------------------------- MODULE MCPreVoteSilence --------------------------
 \* Two candidates with pre-vote that hear nothing of each other, and leaders that are silent.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == <<EmptyDisk, Disk(1, 2, << >>), EmptyDisk>>

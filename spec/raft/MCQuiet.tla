@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCQuiet ------------------------------
 \* 2 nodes go quiet, and the restart of the follower wakes them; prompt.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == [i \in Servers |-> EmptyDisk]

@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCRead -------------------------------
 \* A read at the leader.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == [i \in Servers |-> EmptyDisk]

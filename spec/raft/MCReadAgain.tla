@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCReadAgain -----------------------------
 \* A node that steps down and leads again, and late answers to its rounds.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == [i \in Servers |-> EmptyDisk]

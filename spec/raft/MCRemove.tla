@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCRemove ------------------------------
 \* 2 nodes; the follower is removed or made a learner, and campaigns; prompt.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == <<EmptyDisk, Disk(1, None, << >>)>>

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCRepair ------------------------------
 \* Node 3 elects the leader, and loses its storage; prompt.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == <<EmptyDisk, Disk(1, 2, << >>), EmptyDisk>>

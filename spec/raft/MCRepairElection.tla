@@ -1,6 +1,6 @@
 -------------------------- MODULE MCRepairElection --------------------------
 \* Candidates 1 and 2 in one term; node 3 loses its storage; prompt.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == [i \in Servers |-> EmptyDisk]

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCReplace -----------------------------
 \* The only voter is replaced by a node with an empty disk: readmission, all phases, handing over.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == <<EmptyDisk, [EmptyDisk EXCEPT !.repair = 1]>>

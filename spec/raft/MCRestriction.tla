@@ -1,6 +1,6 @@
 --------------------------- MODULE MCRestriction ----------------------------
 \* A node with a longer log than others, but of an earlier term, must not be elected.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == <<Disk(2, None, <<1, 1, 1>>), Disk(2, None, <<1, 2>>), Disk(2, None, <<1, 2>>)>>

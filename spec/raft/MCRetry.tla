@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCRetry -------------------------------
 \* A command that is proposed twice.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == <<1>>
 MCDisk == [i \in Servers |-> EmptyDisk]

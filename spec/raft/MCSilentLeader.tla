@@ -1,6 +1,6 @@
 --------------------------- MODULE MCSilentLeader ---------------------------
 \* Two candidates, and leaders that are silent.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == [i \in Servers |-> EmptyDisk]

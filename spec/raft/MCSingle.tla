@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCSingle ------------------------------
 \* A single node, which crashes.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == <<1, 2>>
 MCDisk == [i \in Servers |-> EmptyDisk]

@@ -1,6 +1,6 @@
 ------------------------ MODULE MCSnapshotHeartbeats ------------------------
 \* A snapshot is sent, and its chunks again.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == <<Snapshotted(Disk(2, None, <<1, 2>>), 1, 2), Disk(2, None, <<1, 2>>), Disk(2, None, <<1, 1, 1>>)>>

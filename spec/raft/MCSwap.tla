@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCSwap -------------------------------
 \* Members {1, 2} become {2, 3}; node 2 campaigns at any time; prompt.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == <<EmptyDisk, EmptyDisk, Disk(1, None, << >>)>>

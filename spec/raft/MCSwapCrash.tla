@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCSwapCrash ----------------------------
 \* Members {1, 2} become {2, 3}; all campaign; 1 crash of node 1; prompt.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == <<EmptyDisk, EmptyDisk, Disk(1, None, << >>)>>

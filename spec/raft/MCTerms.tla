@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCTerms -------------------------------
 \* One candidate in two terms, and a crash of a voter.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == [i \in Servers |-> EmptyDisk]

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCTimers ------------------------------
 \* 2 nodes with pre-vote and check-quorum, all timers; the candidate has missed a term; prompt.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == <<EmptyDisk, Disk(1, None, << >>)>>

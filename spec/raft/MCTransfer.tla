@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCTransfer -----------------------------
 \* A leader hands over to the other node, which hears it, and runs check-quorum.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == [i \in Servers |-> EmptyDisk]

@@ -1,6 +1,6 @@
 -------------------------- MODULE MCTwoCandidates ---------------------------
 \* Check-quorum with two candidates and leaders that are silent.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == [i \in Servers |-> EmptyDisk]

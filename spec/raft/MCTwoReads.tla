@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCTwoReads -----------------------------
 \* Two reads, each in a round of its own.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == [i \in Servers |-> EmptyDisk]

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCWindow ------------------------------
 \* Two commands at two nodes, and room for one entry on its way.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == <<1, 2>>
 MCDisk == [i \in Servers |-> EmptyDisk]

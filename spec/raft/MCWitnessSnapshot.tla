@@ -1,6 +1,6 @@
 -------------------------- MODULE MCWitnessSnapshot -------------------------
 \* 2 voters and a witness; the leader takes snapshots; prompt.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == << >>
 MCDisk == [i \in Servers |-> EmptyDisk]

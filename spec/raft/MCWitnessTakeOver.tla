@@ -1,6 +1,6 @@
 -------------------------- MODULE MCWitnessTakeOver -------------------------
 \* 2 voters that are cut off from each other and a witness; 1 command; terms to 2; prompt.
-EXTENDS RaftProperties
+EXTENDS Raft
 
 MCSession == <<1>>
 MCDisk == <<EmptyDisk, Disk(1, 2, << >>), EmptyDisk>>

@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCChain ------------------------------
 \* A command passes a chain of three.
-EXTENDS RecoveryProperties
+EXTENDS Recovery
 
 MCBounds == [Nothing EXCEPT
     !.views = {View(1, <<1, 2, 3>>, {1, 2, 3})},

@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCChainCrash ----------------------------
 \* Any member of a chain crashes, and any is read.
-EXTENDS RecoveryProperties
+EXTENDS Recovery
 
 MCBounds == [Nothing EXCEPT
     !.views = {View(1, <<1, 2, 3>>, {1, 2, 3})},

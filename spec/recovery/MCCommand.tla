@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCCommand -----------------------------
 \* Two commands, in one message or two, and a primary that may resign.
-EXTENDS RecoveryProperties
+EXTENDS Recovery
 
 MCBounds == [Nothing EXCEPT
     !.views = {View(1, << >>, {1, 2})},

@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCCrash ------------------------------
 \* Any node crashes during two views.
-EXTENDS RecoveryProperties
+EXTENDS Recovery
 
 MCBounds == [Nothing EXCEPT
     !.views = {View(1, << >>, {1, 3}), View(2, << >>, {2, 3})},

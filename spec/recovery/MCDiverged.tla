@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCDiverged -----------------------------
 \* A standby takes over with the longer log, and must take the later one.  The other standby is read.
-EXTENDS RecoveryProperties
+EXTENDS Recovery
 
 MCBounds == [Nothing EXCEPT
     !.views = {View(4, << >>, {1, 2})},

@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCDropped -----------------------------
 \* The head is dropped from the chain, and is read twice.
-EXTENDS RecoveryProperties
+EXTENDS Recovery
 
 MCBounds == [Nothing EXCEPT
     !.views = {View(1, <<1, 2, 3>>, {1, 2}), View(2, <<2, 3>>, {2, 3})},

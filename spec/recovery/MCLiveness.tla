@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCLiveness -----------------------------
 \* A chain begins whose head lacks an entry.  If no other view begins, a command is answered.
-EXTENDS RecoveryProperties
+EXTENDS Recovery
 
 MCBounds == [Nothing EXCEPT
     !.views = {View(3, <<1, 2>>, {1, 2})},

@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCLocal ------------------------------
 \* A second read at the head uses the lease of the first, clean or dirty.
-EXTENDS RecoveryProperties
+EXTENDS Recovery
 
 MCBounds == [Nothing EXCEPT
     !.views = {View(3, <<1, 2>>, {1, 2})},

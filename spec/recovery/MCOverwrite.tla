@@ -1,7 +1,7 @@
 ----------------------------- MODULE MCOverwrite ----------------------------
 \* A backup with a log that lost gets committed entries or a snapshot, may crash before it has the rest, and begins the
 \* next view.
-EXTENDS RecoveryProperties
+EXTENDS Recovery
 
 MCBounds == [Nothing EXCEPT
     !.views = {View(4, << >>, {1, 2}), View(5, << >>, {2, 3})},

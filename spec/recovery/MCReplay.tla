@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCReplay ------------------------------
 \* A standby gets the log or a snapshot, and takes over.
-EXTENDS RecoveryProperties
+EXTENDS Recovery
 
 MCBounds == [Nothing EXCEPT
     !.views = {View(3, << >>, {1, 2}), View(4, << >>, {1, 2})},

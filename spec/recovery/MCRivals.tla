@@ -1,6 +1,6 @@
 ------------------------------ MODULE MCRivals ------------------------------
 \* An old primary is asked to write and to read while a new one takes over.
-EXTENDS RecoveryProperties
+EXTENDS Recovery
 
 MCBounds == [Nothing EXCEPT
     !.views = {View(1, << >>, {1, 3}), View(2, << >>, {2, 3})},

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCTransfer -----------------------------
 \* A backup that has a committed entry, and does not know it, fetches the log of a new view and crashes.
-EXTENDS RecoveryProperties
+EXTENDS Recovery
 
 MCBounds == [Nothing EXCEPT
     !.views = {View(4, << >>, {1, 2})},

@@ -1,4 +1,4 @@
 ---------------------------- MODULE MCOneSession ----------------------------
 \* Logs with one session at a time, whose client has more commands on their way.
-EXTENDS MCSessions
+EXTENDS Sessions
 =============================================================================

@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCAgain ------------------------------
 \* As MCDeath, and the transaction is tried again in a later epoch.
-EXTENDS ShardProperties
+EXTENDS Shard
 
 MCProgram == <<Txn(<< >>, {11, 21})>>
 =============================================================================

@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCDeath ------------------------------
 \* A transaction writes in two shards. Errands may abort it, and its driver may die.
-EXTENDS ShardProperties
+EXTENDS Shard
 
 MCProgram == <<Txn(<< >>, {11, 21})>>
 =============================================================================

@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCFreed ------------------------------
 \* Nothing is left of the transaction of MCDeath.
-EXTENDS ShardProperties
+EXTENDS Shard
 
 MCProgram == <<Txn(<< >>, {11, 21})>>
 =============================================================================

@@ -1,6 +1,6 @@
 ------------------------------- MODULE MCThree ------------------------------
 \* A transaction writes in three shards, and another one in two of them.
-EXTENDS ShardProperties
+EXTENDS Shard
 
 MCProgram == <<Txn(<< >>, {11, 21, 31}), Txn(<< >>, {21, 31})>>
 =============================================================================

@@ -1,6 +1,6 @@
 --------------------------- MODULE MCAllFeatures ----------------------------
 \* Two participants and all that branches and clients may do, without crashes.
-EXTENDS TwoPhaseCommitProperties
+EXTENDS TwoPhaseCommit
 
 MCScope == <<{1, 2}>>
 =============================================================================

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCLiveness -----------------------------
 \* One transaction, and the fairness under which all transactions end.
-EXTENDS TwoPhaseCommitProperties
+EXTENDS TwoPhaseCommit
 
 MCScope == <<{1, 2}>>
 =============================================================================

@@ -1,6 +1,6 @@
 ----------------------------- MODULE MCOneCrash -----------------------------
 \* Two participants, with one crash.
-EXTENDS TwoPhaseCommitProperties
+EXTENDS TwoPhaseCommit
 
 MCScope == <<{1, 2}>>
 =============================================================================

@@ -1,6 +1,6 @@
 -------------------------- MODULE MCOneTransaction --------------------------
 \* One transaction over two participants, with everything that may happen to it.
-EXTENDS TwoPhaseCommitProperties
+EXTENDS TwoPhaseCommit
 
 MCScope == <<{1, 2}>>
 =============================================================================

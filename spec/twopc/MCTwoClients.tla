@@ -1,6 +1,6 @@
 ---------------------------- MODULE MCTwoClients ----------------------------
 \* Two transactions at one participant, without crashes.
-EXTENDS TwoPhaseCommitProperties
+EXTENDS TwoPhaseCommit
 
 MCScope == <<{1}, {1}>>
 =============================================================================

@@ -1,6 +1,6 @@
 ------------------------- MODULE MCTwoTransactions --------------------------
 \* Two transactions that share their one participant, and its log.
-EXTENDS TwoPhaseCommitProperties
+EXTENDS TwoPhaseCommit
 
 MCScope == <<{1}, {1}>>
 =============================================================================

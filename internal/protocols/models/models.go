@@ -23,9 +23,19 @@ type Model struct {
 
 var row = regexp.MustCompile("^\\| `(MC\\w+)`([^|]*)\\|.*\\| ([\\d,]+) \\| ([\\d,]+) \\| ([\\d,]*) ?\\|$")
 
-// Read returns a model for each configuration file in the subdirectories of
-// spec, except for proofs (*Proof.cfg). A file without a row, or a row without a
-// file, is an error.
+// IsDefault reports whether a configuration file is the default model of a
+// spec, such as raft/Raft.cfg. It states its own count, and has no row.
+func IsDefault(config string) bool {
+	return !NeedsRow(config) && !strings.HasSuffix(config, "Proof.cfg")
+}
+
+// NeedsRow reports whether a configuration file must have a row in its README.
+func NeedsRow(config string) bool {
+	return strings.HasPrefix(path.Base(config), "MC")
+}
+
+// Read returns a model for each configuration file MC*.cfg in the subdirectories
+// of spec. A file without a row, or a row without a file, is an error.
 func Read(spec fs.FS) ([]Model, error) {
 	configs, err := fs.Glob(spec, "*/*.cfg")
 	if err != nil {
@@ -59,7 +69,7 @@ func Read(spec fs.FS) ([]Model, error) {
 		}
 	}
 	for _, config := range configs {
-		if !listed[strings.TrimSuffix(config, ".cfg")] && !strings.HasSuffix(config, "Proof.cfg") {
+		if NeedsRow(config) && !listed[strings.TrimSuffix(config, ".cfg")] {
 			return nil, fmt.Errorf("%s is not in the table of %s/README.md: add a row with its state counts", config, path.Dir(config))
 		}
 	}

@@ -6,6 +6,9 @@
 // counterexample when a rule is wrong:
 //
 //	TENET_FULL=1 go test ./spec/paxos/proof -v
+//
+// Deprecated: This package exists only to test Tenet itself. To prove your own
+// spec, use [github.com/tenet-go/tenet/tla/smt].
 package proof
 
 import (
