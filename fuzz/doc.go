@@ -1,6 +1,8 @@
 // Package fuzz holds the fuzz targets that span several packages, for Tenet's
-// own tests. Run one target at a time:
+// own tests. The first command fuzzes the main protocols in turn, and the second
+// runs another target:
 //
+//	go test -fuzz Fuzz ./fuzz
 //	go test -run '^$' -fuzz FuzzCheck -fuzztime 1m ./fuzz
 //
 // Each target starts from the seeds in its source and in testdata/fuzz. "make
@@ -8,9 +10,10 @@
 //
 // # Protocols
 //
-// The targets in the subdirectories compile faster, and find more: see
-// docs/check/fuzzing.md.
+// To fuzz one protocol, use its own package, as in "go test ./raft -fuzz .". See
+// https://github.com/tenet-go/tenet/blob/main/docs/check/fuzzing.md.
 //
+//   - FuzzProtocols runs the targets of those packages. An input selects one.
 //   - Each Fuzz...Schedules target, such as FuzzRaftSchedules, turns its input
 //     into a schedule of one protocol, including faults, and checks the safety
 //     properties after each step.

@@ -115,3 +115,15 @@ func FuzzGenerate(f *testing.F) {
 		}
 	})
 }
+
+// tape deals out bytes one by one, and zeros when there are none left.
+type tape []byte
+
+func (b *tape) next() int {
+	if len(*b) == 0 {
+		return 0
+	}
+	c := (*b)[0]
+	*b = (*b)[1:]
+	return int(c)
+}

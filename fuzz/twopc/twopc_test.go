@@ -3,19 +3,8 @@ package twopc
 import (
 	"testing"
 
-	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/fuzztest"
-	"github.com/tenet-go/tenet/twopc/twopctest"
+	"github.com/tenet-go/tenet/internal/fuzzing/twopcfuzz"
 )
 
-func FuzzSteps(f *testing.F) { fuzztest.Steps(f, target) }
-
-var target = fuzztest.Target{System: system}
-
-func system(choose func(int) int) (*explore.System, error) {
-	clients, participants, coordinators := 1+choose(4), []int{2, 2, 3, 1}[choose(4)], []int{1, 1, 2}[choose(3)]
-	c := twopctest.Workload(clients, participants, coordinators)
-	c.ReadOnly, c.Forget, c.Repeat, c.Abort = choose(2) == 1, choose(2) == 1, choose(3) == 1, choose(3) == 1
-	c.Crashes = 1000 // no run has that many
-	return twopctest.System(c)
-}
+func FuzzSteps(f *testing.F) { fuzztest.Steps(f, twopcfuzz.Target) }

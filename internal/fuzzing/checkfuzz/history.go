@@ -1,4 +1,4 @@
-package fuzz
+package checkfuzz
 
 import (
 	"math/rand/v2"

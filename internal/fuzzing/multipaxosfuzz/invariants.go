@@ -1,10 +1,10 @@
-package multipaxos
+package multipaxosfuzz
 
 import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/fuzz/internal/logstate"
+	"github.com/tenet-go/tenet/internal/fuzzing/logstate"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/paxos"

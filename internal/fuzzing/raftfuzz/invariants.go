@@ -1,10 +1,10 @@
-package raft
+package raftfuzz
 
 import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/fuzz/internal/logstate"
+	"github.com/tenet-go/tenet/internal/fuzzing/logstate"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/raft/rafttest"
 	"github.com/tenet-go/tenet/rsm/replog"

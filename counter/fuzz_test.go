@@ -1,0 +1,18 @@
+package counter_test
+
+import (
+	"testing"
+
+	"github.com/tenet-go/tenet/counter/countertest"
+	"github.com/tenet-go/tenet/internal/fuzzing"
+	"github.com/tenet-go/tenet/internal/protocols/drawntest"
+)
+
+func TestMain(m *testing.M) {
+	fuzzing.Prefer("FuzzCounter")
+	m.Run()
+}
+
+// FuzzCounter lets the fuzzer choose the requests and faults of a cluster. The
+// safety properties are checked after every event.
+func FuzzCounter(f *testing.F) { drawntest.Fuzz(f, countertest.Evidence().Drawn) }

@@ -1,0 +1,110 @@
+package fuzz
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/counter/countertest"
+	"github.com/tenet-go/tenet/detector/detectortest"
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/explore/fuzztest"
+	"github.com/tenet-go/tenet/internal/feedback"
+	"github.com/tenet-go/tenet/internal/fuzzing"
+	"github.com/tenet-go/tenet/internal/fuzzing/lockfuzz"
+	"github.com/tenet-go/tenet/internal/fuzzing/multipaxosfuzz"
+	"github.com/tenet-go/tenet/internal/fuzzing/paxosfuzz"
+	"github.com/tenet-go/tenet/internal/fuzzing/raftfuzz"
+	"github.com/tenet-go/tenet/internal/fuzzing/twopcfuzz"
+	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/internal/steps"
+	"github.com/tenet-go/tenet/kv/kvtest"
+)
+
+func TestMain(m *testing.M) {
+	fuzzing.Prefer("FuzzProtocols")
+	m.Run()
+}
+
+// mainProtocol is a protocol that FuzzProtocols fuzzes.
+type mainProtocol struct {
+	// dir is its package, which has a fuzz target for it alone.
+	dir    string
+	target fuzztest.Target
+}
+
+// mainProtocols returns the protocols in the order in which an input selects
+// them. Saved inputs depend on that order.
+func mainProtocols(f *testing.F) []mainProtocol {
+	f.Helper()
+	return []mainProtocol{
+		{"raft", raftfuzz.Target},
+		{"paxos", paxosfuzz.Target},
+		{"multipaxos", multipaxosfuzz.Target},
+		{"twopc", twopcfuzz.Target},
+		{"lock", lockfuzz.Target},
+		{"counter", drawnTarget(f, countertest.Evidence())},
+		{"kv", drawnTarget(f, kvtest.Evidence())},
+		{"detector", drawnTarget(f, detectortest.Evidence())},
+	}
+}
+
+// drawnTarget returns the target of a protocol that has one fixed cluster.
+func drawnTarget(f *testing.F, p *evidence.Protocol) fuzztest.Target {
+	f.Helper()
+	system, err := p.Drawn()
+	require.NoError(f, err)
+	return fuzztest.Target{
+		System: func(func(int) int) (*explore.System, error) { return system, nil },
+	}
+}
+
+// FuzzProtocols fuzzes the main protocols in turn. An input is the number of a
+// protocol, and the steps that fuzztest.Steps would run on it.
+func FuzzProtocols(f *testing.F) {
+	protocols := mainProtocols(f)
+	feedback.NoMinimizing()
+
+	// The fuzzer takes its inputs in turn, so equal numbers of seeds give each
+	// protocol its share. An ordinary go test runs one seed of each.
+	rounds := 1
+	if flag.Lookup("test.fuzz").Value.String() != "" {
+		rounds = 32
+		announce(protocols)
+	}
+	random := rand.New(rand.NewPCG(sample.Seed(f), 1))
+	for range rounds {
+		for number := range protocols {
+			f.Add(uint8(number), steps.Random(random))
+		}
+	}
+
+	f.Fuzz(func(t *testing.T, number uint8, data []byte) {
+		p := protocols[int(number)%len(protocols)]
+		failure, err := steps.Target(p.target).Run(steps.Decode(data))
+		require.NoError(t, err, p.dir)
+		if failure == nil {
+			return
+		}
+		// The fuzzer kills a worker after 10 s.
+		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+		defer cancel()
+		failure.Shrink(ctx)
+		t.Fatalf("%s: %s", p.dir, failure.Report())
+	})
+}
+
+// announce prints what is fuzzed. The output of the fuzzer's workers is discarded.
+func announce(protocols []mainProtocol) {
+	fmt.Print("The protocols are")
+	for _, p := range protocols {
+		fmt.Print(" ", p.dir)
+	}
+	fmt.Println(". To fuzz one: go test ./raft -fuzz .")
+}

@@ -1,0 +1,19 @@
+// Package twopcfuzz describes the systems on which two-phase commit is fuzzed.
+package twopcfuzz
+
+import (
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/explore/fuzztest"
+	"github.com/tenet-go/tenet/twopc/twopctest"
+)
+
+// Target lets an input choose the cluster and its features.
+var Target = fuzztest.Target{System: system}
+
+func system(choose func(int) int) (*explore.System, error) {
+	clients, participants, coordinators := 1+choose(4), []int{2, 2, 3, 1}[choose(4)], []int{1, 1, 2}[choose(3)]
+	c := twopctest.Workload(clients, participants, coordinators)
+	c.ReadOnly, c.Forget, c.Repeat, c.Abort = choose(2) == 1, choose(2) == 1, choose(3) == 1, choose(3) == 1
+	c.Crashes = 1000 // no run has that many
+	return twopctest.System(c)
+}

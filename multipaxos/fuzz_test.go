@@ -1,0 +1,12 @@
+package multipaxos_test
+
+import (
+	"testing"
+
+	"github.com/tenet-go/tenet/explore/fuzztest"
+	"github.com/tenet-go/tenet/internal/fuzzing/multipaxosfuzz"
+)
+
+// FuzzMultiPaxos lets the fuzzer choose a cluster, its requests and its faults. The
+// safety properties are checked after every event.
+func FuzzMultiPaxos(f *testing.F) { fuzztest.Steps(f, multipaxosfuzz.Target) }
