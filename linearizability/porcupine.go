@@ -21,7 +21,8 @@ import (
 // key. As in Porcupine itself, every operation must take effect, even if its
 // Return is far in the future. Operations in the verdict are positions in ops
 // or, if the model has a Partition, positions in the concatenated partitions.
-// The verdict has no History.
+// The verdict has no History. Print it for a sentence, or draw it with
+// [Verdict.WritePage].
 //
 // The search tries orders in the same sequence as Porcupine. The engines of
 // Check run only if that search outgrows its share of the memory, or if the

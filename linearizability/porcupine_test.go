@@ -139,8 +139,8 @@ func ExampleCheckPorcupine() {
 		return
 	}
 	fmt.Println(v.Outcome, v.Certified)
-	fmt.Println(v.Explanation.Sentence)
+	fmt.Println(v)
 	// Output:
 	// invalid true
-	// x -> 0 (process 1) cannot be placed: when it ran, the object could only be 1.
+	// The history of 2 operations is not linearizable: x -> 0 (process 1) cannot be placed: when it ran, the object could only be 1.
 }
