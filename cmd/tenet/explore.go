@@ -115,6 +115,9 @@ func newExploreProtocol(p *evidence.Protocol) *cobra.Command {
 		command.MarkFlagsMutuallyExclusive("serve", search)
 	}
 	command.RunE = func(command *cobra.Command, _ []string) error {
+		if f.serve && len(chosen()) == 0 {
+			return servePlayground(command, p, f.listen)
+		}
 		system, err := p.System(chosen()...)
 		if err != nil {
 			return err

@@ -121,6 +121,11 @@ type Menu struct {
 	// Groups has the enabled events. If there are none, Why is the reason.
 	Groups []Group
 	Why    string
+	// Shortcut, if not "", links to the run in which all messages have arrived.
+	Shortcut string
+	// Story tells what has happened in a guided tour, and Guides continue tours.
+	Story  string
+	Guides []Choice
 }
 
 // Group is the enabled events of one node.

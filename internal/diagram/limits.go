@@ -68,10 +68,13 @@ func (d *Diagram) printable() *Diagram {
 		s.States = each(s.States, func(s State) State { return State{text(s.Name), lines(s.Lines)} })
 		return s
 	})
-	if m := d.Menu; m != nil {
-		p.Menu = &Menu{Back: m.Back, Why: m.Why, Groups: each(m.Groups, func(g Group) Group {
+	if d.Menu != nil {
+		// Only the groups have text from a user's system.
+		menu := *d.Menu
+		menu.Groups = each(menu.Groups, func(g Group) Group {
 			return Group{text(g.Name), each(g.Choices, func(c Choice) Choice { return Choice{text(c.Action), text(c.Detail), c.Link} })}
-		})}
+		})
+		p.Menu = &menu
 	}
 	return &p
 }
