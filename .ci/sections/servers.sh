@@ -24,6 +24,12 @@ servers_page() {
   go test -vet=off -count=1 ./linearizability/page -run TestBrowser -browser
 }
 
+servers_demo() {
+  heading "tenet demo, in Chromium"
+  command -v chromium >/dev/null || provide chromium
+  go test -vet=off -count=1 ./internal/demo -run TestBrowser -browser
+}
+
 servers_examples() {
   local prefix=$root/.tools/etcd-$etcd path
   heading "PostgreSQL, Redis, etcd and tenet-kv under faults"

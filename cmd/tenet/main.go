@@ -11,6 +11,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/tenet-go/tenet/internal/demo"
 	"github.com/tenet-go/tenet/internal/terminal"
 	"github.com/tenet-go/tenet/replicated/processes"
 )
@@ -31,6 +32,7 @@ func (e exitCode) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
 
 func main() {
 	processes.Main() // runs a node, if tenet verify started this process as one
+	demo.Main()      // likewise for tenet demo
 	os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
 

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"runtime/debug"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -11,33 +10,47 @@ import (
 	"github.com/tenet-go/tenet/internal/spelling"
 )
 
+// The help lists commands in the order in which they are added, the main ones first.
+func init() { cobra.EnableCommandSorting = false }
+
 func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "tenet",
-		Short: "Verify protocols, and check histories of concurrent systems",
-		Long: `Tenet model-checks distributed protocols against their TLA+ specs, simulates
-clusters under faults, and checks recorded histories of any concurrent system.
+		Short: "Run and verify distributed protocols, and check histories of any system",
+		Long: `Tenet is a library of distributed protocols. This program shows them running,
+re-runs their correctness checks, and checks your own specs and histories.
 
 Exit codes: 0 holds, 1 violated, 2 usage error or bad input, 3 undecided within
 the time and memory limits. tenet spec uses the exit codes of TLC. In scripts,
 use an installed tenet: go run turns every failure into exit code 1.`,
-		Example: `  tenet verify
-  tenet explore twopc --model MCOneTransaction
-  tenet simulate twopc --seed 7
-  tenet spec check spec/twopc/MCOneTransaction.cfg
-  tenet history check --model cas-register history.edn
-  tenet history check --model queue --json history.json
-  tenet history stats history.edn
+		Example: `  tenet demo
+  tenet verify
+  tenet spec check spec/raft/Raft.tla
+  tenet history check history.edn
+  tenet explore raft --serve
   tenet node status 10.0.0.1:7001 10.0.0.2:7001 10.0.0.3:7001`,
 		Version:       version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
 	}
-	root.AddCommand(newVerify(), newExplore(), newSimulate(), newReplay(), newMutants(), newSpec(), newHistory(), newDetector(), newScale(), newLimits())
-	root.AddCommand(newNode(), newKV(), newLock(), newBFT(), newInDoubt())
+	addGroup(root, "Start here", newDemo(), newVerify())
+	addGroup(root, "Check your own system", newHistory(), newSpec())
+	addGroup(root, "Search the protocols for bugs", newExplore(), newSimulate(), newReplay(), newMutants())
+	addGroup(root, "Run and operate a cluster", newKV(), newLock(), newNode(), newInDoubt(), newBFT())
+	addGroup(root, "Compare designs and settings", newDetector(), newScale(), newLimits())
+	root.AddCommand(newVersion())
 	root.SetFlagErrorFunc(suggestFlag)
 	explainArguments(root)
 	return root
+}
+
+// addGroup adds commands that the help lists under one title.
+func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: title, Title: title + ":"})
+	for _, command := range commands {
+		command.GroupID = title
+		root.AddCommand(command)
+	}
 }
 
 // explainArguments adds the usage line to errors about the number of arguments,
@@ -87,13 +100,4 @@ func suggestFlag(command *cobra.Command, err error) error {
 		return fmt.Errorf("%w (did you mean --%s?)", err, closest)
 	}
 	return err
-}
-
-// version returns the version that the Go toolchain recorded in this build.
-func version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok || info.Main.Version == "" {
-		return "(devel)"
-	}
-	return info.Main.Version
 }

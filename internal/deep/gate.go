@@ -23,6 +23,7 @@ func (c *catalog) gate() []check {
 		part("databases", c.testsBelow("examples/transfer")),
 		part("servers/faulttest", nil, tests("faulttest"), code("cmd/tenet")),
 		part("servers/page", nil, tests("linearizability/page")),
+		part("servers/demo", nil, tests("internal/demo")),
 		part("servers/examples", c.testsBelow("examples/faults"), tenetKV),
 		part("manual", nil, everything, markdown),
 		part("prove", ruleProofInputs),

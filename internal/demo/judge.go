@@ -1,0 +1,141 @@
+package demo
+
+import (
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/tenet-go/tenet/linearizability"
+	"github.com/tenet-go/tenet/linearizability/engine"
+	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/model"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// checkTimeout limits the check of one key. It also limits how many keys can
+// pile up in the ledger.
+const checkTimeout = 2 * time.Second
+
+// violation is the proof that a key's history is not linearizable.
+type violation struct {
+	// Node has returned the result that cannot be explained.
+	Node machine.NodeID `json:"node"`
+	// Sentence is the checker's explanation.
+	Sentence string `json:"sentence"`
+	// Certified means that brute force has confirmed that Ops have no order.
+	Certified bool       `json:"certified"`
+	Ops       []provenOp `json:"ops"`
+}
+
+// provenOp is an operation of a proof.
+type provenOp struct {
+	Client int            `json:"client"`
+	Node   machine.NodeID `json:"node"`
+	Text   string         `json:"text"`
+	// Start and End are seconds. If Open is set, the end does not count.
+	Start   float64 `json:"start"`
+	End     float64 `json:"end"`
+	Open    bool    `json:"open"`
+	Culprit bool    `json:"culprit"`
+}
+
+// judgment is the result of checking one key.
+type judgment struct {
+	outcome engine.Outcome
+	// why is set if the outcome is Undecided, and violation if it is Invalid.
+	why       string
+	violation *violation
+}
+
+// judge checks the operations of one key, which is a register that starts at 0.
+func judge(ctx context.Context, ops []operation) judgment {
+	// A read without a result, and a write without an effect, constrain nothing.
+	ops = slices.DeleteFunc(slices.Clone(ops), func(op operation) bool {
+		return op.status == history.Fail || op.status == history.Info && op.call.Kind != write
+	})
+	register, err := model.New("register", model.Options{HasInit: true, Init: history.Int(0)})
+	if err != nil {
+		return judgment{outcome: engine.Undecided, why: err.Error()}
+	}
+	v, err := linearizability.Check(ctx, register, historyOf(ops), linearizability.Options{Timeout: checkTimeout, Workers: 1})
+	if err != nil {
+		return judgment{outcome: engine.Undecided, why: err.Error()}
+	}
+	if v.Outcome == engine.Invalid {
+		return judgment{outcome: engine.Invalid, violation: violationOf(v, ops)}
+	}
+	return judgment{outcome: v.Outcome, why: v.Why}
+}
+
+func historyOf(ops []operation) *history.History {
+	h := &history.History{Name: "demo"}
+	// A process has one open operation at most, and a write of unknown outcome
+	// stays open. So its client continues as another process.
+	var unknown [clientCount]int
+	for _, op := range ops {
+		recorded := history.Operation{
+			Process:    int64(op.client + 1 + unknown[op.client]*clientCount),
+			Status:     op.status,
+			Call:       int64(op.start),
+			Return:     int64(op.end),
+			CallTime:   history.NoTime,
+			ReturnTime: history.NoTime,
+		}
+		if op.call.Kind == write {
+			recorded.F = "write"
+			recorded.Input = history.Int(op.call.Value)
+			recorded.Output = recorded.Input
+		} else {
+			recorded.F = "read"
+			recorded.Output = history.Int(op.result)
+		}
+		if op.status == history.Info {
+			recorded.Return = history.Never
+			unknown[op.client]++
+		}
+		h.Operations = append(h.Operations, recorded)
+	}
+	return h
+}
+
+var processName = regexp.MustCompile(`process \d+`)
+
+// nameClients replaces the processes of historyOf in a text with their clients.
+func nameClients(text string) string {
+	return processName.ReplaceAllStringFunc(text, func(name string) string {
+		process, _ := strconv.Atoi(strings.TrimPrefix(name, "process ")) // it has only digits
+		return fmt.Sprint("client ", (process-1)%clientCount+1)
+	})
+}
+
+// violationOf converts an invalid verdict on ops.
+func violationOf(v *linearizability.Verdict, ops []operation) *violation {
+	found := &violation{Sentence: v.String(), Certified: v.Certified, Ops: []provenOp{}}
+	e := v.Explanation
+	if e == nil {
+		return found
+	}
+	found.Sentence = nameClients(e.Sentence)
+	found.Node = ops[e.Earliest].node
+	for _, i := range slices.Sorted(slices.Values(e.Part.Ops)) {
+		op := &ops[i]
+		shown := provenOp{
+			Client:  op.client + 1,
+			Node:    op.node,
+			Text:    fmt.Sprintf("%s → %d", op.call.Kind, op.result),
+			Start:   op.start.Seconds(),
+			End:     op.end.Seconds(),
+			Open:    op.status == history.Info || int64(op.end) > e.Part.Cut,
+			Culprit: i == e.Earliest,
+		}
+		if op.call.Kind == write {
+			shown.Text = fmt.Sprintf("write %d", op.call.Value)
+		}
+		found.Ops = append(found.Ops, shown)
+	}
+	return found
+}

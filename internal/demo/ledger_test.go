@@ -1,0 +1,145 @@
+package demo
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet"
+)
+
+// script plays clients against a ledger, on a correct store.
+type script struct {
+	*ledger
+	now    time.Duration
+	values map[string]int64
+}
+
+func newScript() *script { return &script{ledger: &ledger{}, values: map[string]int64{}} }
+
+func (s *script) tick() time.Duration {
+	s.now += time.Millisecond
+	return s.now
+}
+
+// onEachKey runs one operation for each active key, and returns them.
+func (s *script) onEachKey(isWrite bool, outcome func(op *operation) (int64, error)) (ops []*operation) {
+	for client := range activeKeys {
+		op := s.begin(client, 4, isWrite, s.tick())
+		if outcome != nil {
+			value, err := outcome(op)
+			s.end(op, value, err, s.tick())
+		}
+		ops = append(ops, op)
+	}
+	return ops
+}
+
+func (s *script) correctly(op *operation) (int64, error) {
+	if op.call.Kind == write {
+		s.values[op.call.Key] = op.call.Value
+	}
+	return s.values[op.call.Key], nil
+}
+
+func returning(value int64, err error) func(*operation) (int64, error) {
+	return func(*operation) (int64, error) { return value, err }
+}
+
+func TestNoOperationIsNoEvidence(t *testing.T) {
+	s := newScript()
+	s.onEachKey(true, returning(0, errors.New("timeout")))
+	require.Nil(t, s.check(t.Context()))
+	assert.Equal(t, verdict{}, s.verdict())
+}
+
+func TestAStaleReadIsProvedByFewOperations(t *testing.T) {
+	s := newScript()
+	require.True(t, s.setLocalReads(true))
+	for range 50 {
+		s.onEachKey(true, s.correctly)
+		s.onEachKey(false, s.correctly)
+	}
+	require.Nil(t, s.check(t.Context()))
+	assert.Equal(t, 100*activeKeys, s.verdict().Linearizable)
+
+	s.onEachKey(false, returning(1, nil))
+	found := s.check(t.Context())
+	require.NotNil(t, found)
+	assert.True(t, found.Certified)
+	assert.EqualValues(t, 4, found.Node)
+	require.LessOrEqual(t, len(found.Ops), 3)
+	last := found.Ops[len(found.Ops)-1]
+	assert.Equal(t, "local read → 1", last.Text)
+	assert.True(t, last.Culprit)
+	assert.Contains(t, found.Sentence, fmt.Sprintf("(client %d)", last.Client))
+
+	assert.Nil(t, s.check(t.Context()), "a violation is reported once")
+	assert.Same(t, found, s.verdict().Violation)
+	require.True(t, s.setLocalReads(false))
+	assert.Equal(t, verdict{}, s.verdict())
+}
+
+func TestAReadMaySeeAWriteUnlessThatWasNotApplied(t *testing.T) {
+	for name, c := range map[string]struct {
+		outcome  func(*operation) (int64, error)
+		violates bool
+	}{
+		"open":        {nil, false},
+		"unknown":     {returning(0, errors.New("timeout")), false},
+		"not applied": {returning(0, tenet.ErrNotApplied), true},
+	} {
+		s := newScript()
+		s.onEachKey(true, c.outcome)
+		s.onEachKey(false, returning(1, nil))
+		assert.Equal(t, c.violates, s.check(t.Context()) != nil, name)
+	}
+}
+
+func TestClientsMayOvertakeEachOther(t *testing.T) {
+	s := newScript()
+	s.now = time.Second
+	first := s.onEachKey(true, nil)
+	s.now = 0
+	second := s.onEachKey(true, nil)
+	for _, op := range slices.Concat(first, second) {
+		s.end(op, 0, nil, 2*time.Second)
+	}
+	require.Nil(t, s.check(t.Context()))
+	assert.Equal(t, verdict{Linearizable: 2 * activeKeys}, s.verdict())
+}
+
+func TestFullKeysAreForgottenAfterTheirLastOperation(t *testing.T) {
+	s := newScript()
+	slow := s.onEachKey(false, nil)
+	for range 3 * opsPerKey {
+		s.onEachKey(true, s.correctly)
+	}
+	require.Nil(t, s.check(t.Context()))
+	assert.LessOrEqual(t, len(s.keys), 2*activeKeys)
+	assert.Equal(t, keyName(1), s.oldestKey(), "an open operation needs its key")
+
+	// The result of an operation is checked however late it comes.
+	for _, op := range slow {
+		s.end(op, -1, nil, s.tick())
+	}
+	require.NotNil(t, s.check(t.Context()))
+	assert.LessOrEqual(t, len(s.keys), activeKeys)
+}
+
+func TestChartsAndStoryHaveFixedSizes(t *testing.T) {
+	d := &demo{meter: &meter{}}
+	for i := range 2 * maxSamples {
+		d.meter.record(time.Millisecond, nil)
+		d.meter.sample(time.Duration(i+1) * time.Second)
+		d.tell(progress, "event %d", i)
+	}
+	require.Len(t, d.meter.recent(), maxSamples)
+	assert.Equal(t, sample{At: float64(2 * maxSamples), Succeeded: 1, Median: 1, Slowest: 1}, d.meter.recent()[maxSamples-1])
+	assert.Len(t, d.story.events, maxEvents)
+}

@@ -1,0 +1,84 @@
+// @ts-check
+// Fetches the state four times a second, and sends the user's actions.
+import { drawCharts } from './charts.js';
+import { byId, clock, element, setText } from './draw.js';
+import { drawNetwork, drawTable } from './nodes.js';
+import { drawVerdict, showOutcome } from './verdict.js';
+
+/**
+ * @typedef {import('./draw.js').View} View
+ * @typedef {import('./draw.js').Happening} Happening
+ */
+
+const localReads = /** @type {HTMLInputElement} */ (byId('local-reads'));
+
+/** The time of the last event that is drawn. */
+let drawnUntil = -1;
+
+/** @param {Happening[]} events */
+function drawStory(events) {
+  const last = events.at(-1);
+  if (!last || last.at === drawnUntil) {
+    return;
+  }
+  drawnUntil = last.at;
+  byId('story').className = last.tone;
+  setText(byId('story'), last.text);
+  setText(byId('refused'), '');
+  const items = events.map((e) => element('li', e.tone, element('time', '', clock(e.at)), element('span', '', e.text)));
+  byId('events').replaceChildren(...items.reverse());
+}
+
+/** @param {View} view */
+function draw(view) {
+  drawStory(view.events);
+  drawVerdict(view.verdict);
+  drawTable(view.nodes);
+  drawNetwork(view.nodes);
+  drawCharts(view);
+  localReads.checked = view.verdict.localReads;
+  /** @type {HTMLButtonElement} */ (byId('heal')).disabled = !view.nodes.some((node) => node.apart);
+}
+
+/**
+ * Returns the JSON of a response, or null if the demo does not respond.
+ * @param {string} path
+ * @param {RequestInit} [request]
+ * @returns {Promise<any>}
+ */
+async function load(path, request) {
+  try {
+    const response = await fetch(path, request);
+    return await response.json();
+  } catch {
+    // A verdict that stayed green would claim more than is known.
+    showOutcome('waiting', 'No connection', 'the demo has stopped: run tenet demo again');
+    return null;
+  }
+}
+
+async function refresh() {
+  const view = await load('state');
+  if (view) {
+    draw(view);
+  }
+  setTimeout(refresh, 250);
+}
+
+/**
+ * @param {string} name
+ * @param {number} node 0 is the leader
+ */
+async function act(name, node) {
+  const result = await load('action', { method: 'POST', body: JSON.stringify({ name, node }) });
+  setText(byId('refused'), result?.refused ? `Not possible: ${result.refused}.` : '');
+}
+
+document.addEventListener('click', (click) => {
+  const { action, node } = /** @type {HTMLElement} */ (click.target).dataset;
+  if (action) {
+    act(action, Number(node));
+  }
+});
+localReads.addEventListener('change', () => act(localReads.checked ? 'local-reads' : 'leader-reads', 0));
+refresh();
