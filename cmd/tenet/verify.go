@@ -11,7 +11,6 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -39,9 +38,11 @@ func newVerify() *cobra.Command {
 		Use:       "verify [PROTOCOL...]",
 		Args:      cobra.ArbitraryArgs,
 		ValidArgs: protocolNames(verified),
-		Short:     "Run all checks for each protocol, and print the results",
-		Long: `Verify runs the checks of all protocols, or of the named ones, and prints a matrix
-of protocols by checks. Failures are always printed in full. The checks:
+		Short:     "Re-run the correctness checks of the protocols",
+		Long: `Verify runs the checks of all protocols, or of the named ones. It starts with
+the main protocols, and prints a sentence for each as it ends: what holds, and within
+which bounds. A matrix of protocols by checks follows. Failures are always printed in
+full. The checks:
 
   spec        model checking of the TLA+ spec, within each model's bounds
   proof       the proof of the protocol's rules for any cluster size, checked in Go;
@@ -54,7 +55,7 @@ of protocols by checks. Failures are always printed in full. The checks:
   schedules   random schedules of the models
   simulation  simulated clusters under random faults
   processes   real processes under faults
-  bugs        each injected bug is found by the expected property
+  mutants     each bug that we inject on purpose is caught by the expected property
 
 The name cluster selects the deterministic simulation of whole nodes. On its own, it
 also runs each scenario of the service contract, which takes a few minutes, and prints
@@ -113,9 +114,9 @@ func (f *verifyFlags) options() (evidence.Options, error) {
 // choose returns the protocols that the arguments name, and their parts,
 // without those that have no selected check.
 func (f *verifyFlags) choose(args []string, o evidence.Options) ([]*evidence.Protocol, error) {
-	chosen := slices.Clone(verified)
-	if len(args) > 0 {
-		chosen = nil
+	var chosen []*evidence.Protocol
+	if len(args) == 0 {
+		chosen = slices.Clone(verified)
 	}
 	for _, arg := range args {
 		p, err := evidence.Find(verified, arg)
@@ -164,99 +165,39 @@ func (f *verifyFlags) run(command *cobra.Command, args []string) error {
 		out = io.Discard
 	}
 	progress := newVerifyProgress(command, len(chosen), f.json || f.details)
-	// On a terminal, each row appears as soon as it is known. Otherwise the matrix
-	// comes last, so that no details or progress lines interrupt it.
-	var held bytes.Buffer
-	table := &verifyMatrix{out: &held}
-	if progress.line.out != nil && !f.details {
-		table.out = out
+	// The JSON keeps the order of chosen, whatever the order of the runs.
+	order := chosen
+	if len(args) == 0 {
+		order = mainFirst(chosen)
 	}
-	ladders := []*evidence.Ladder{}
-	for _, v := range start(command.Context(), chosen, o, progress) {
-		if l := f.follow(out, v, progress); l != nil {
-			ladders = append(ladders, l)
-			progress.print(func() { table.row(l) })
-		}
-	}
+	ladders := f.runAll(command.Context(), out, order, o, progress)
 	progress.line.end()
+
+	// The matrix is collected first, so that one write reports any error.
+	var report bytes.Buffer
+	table := &verifyMatrix{out: &report}
+	for _, l := range ladders {
+		table.row(l)
+	}
 	for _, l := range ladders {
 		if l.Protocol == wholeNodes.Name {
 			writeContract(table.out, l, len(chosen) == 1 || f.deep)
 		}
 	}
 	table.summary(ladders, len(chosen), f.details, time.Since(progress.line.start))
-	if _, err := held.WriteTo(out); err != nil {
+	if _, err := report.WriteTo(out); err != nil {
 		return err
 	}
 	if f.json {
+		names := protocolNames(chosen)
+		slices.SortFunc(ladders, func(a, b *evidence.Ladder) int {
+			return slices.Index(names, a.Protocol) - slices.Index(names, b.Protocol)
+		})
 		if err := writeIndented(command.OutOrStdout(), ladders); err != nil {
 			return err
 		}
 	}
 	return verdictCode(command.Context(), ladders)
-}
-
-// verification is the run of one protocol's checks.
-type verification struct {
-	protocol *evidence.Protocol
-	// checks is closed after result is set. result stays nil if the command
-	// was interrupted before this protocol started.
-	checks chan evidence.Rung
-	result *evidence.Ladder
-}
-
-// start starts to verify the protocols, in order. One protocol often waits for
-// its processes or uses one core, so three run at a time, unless large models
-// need the memory.
-func start(ctx context.Context, chosen []*evidence.Protocol, o evidence.Options, progress *verifyProgress) []*verification {
-	const maxChecks = 1024 // with more, a protocol waits until its results are read
-	all, turns := make([]*verification, len(chosen)), make(chan *verification, len(chosen))
-	for i, p := range chosen {
-		all[i] = &verification{protocol: p, checks: make(chan evidence.Rung, maxChecks)}
-		turns <- all[i]
-	}
-	close(turns)
-	worker := func() {
-		for v := range turns {
-			if v == all[0] || ctx.Err() == nil {
-				own := o
-				own.Progress = func(what string) { progress.show(v.protocol, what) }
-				own.Report = func(r evidence.Rung) { v.checks <- r }
-				v.result = runChecks(ctx, v.protocol, own, len(chosen) == 1)
-			}
-			close(v.checks)
-		}
-	}
-	go worker()
-	if !o.Deep {
-		go worker()
-		go worker()
-	}
-	return all
-}
-
-// follow waits for a protocol's result, which is nil if it did not start. With
-// --details, it prints each check as it ends.
-func (f *verifyFlags) follow(out io.Writer, v *verification, progress *verifyProgress) *evidence.Ladder {
-	if !f.details {
-		out = io.Discard
-	}
-	progress.follow(v.protocol)
-	title := sync.OnceFunc(func() { fmt.Fprintf(out, "%s: %s\n", v.protocol.Name, v.protocol.Title) })
-	model := ""
-	for r := range v.checks {
-		progress.print(func() {
-			title()
-			writeCheck(out, &r, r.Model != model)
-		})
-		model = r.Model
-	}
-	if l := v.result; l != nil {
-		summary := fmt.Sprintf("%s: %s, %.0f s", l.Protocol, l.Headline(), l.Seconds)
-		progress.print(func() { fmt.Fprintf(out, "%s\n\n", summary) })
-		progress.finished(summary)
-	}
-	return v.result
 }
 
 func verdictCode(ctx context.Context, ladders []*evidence.Ladder) error {

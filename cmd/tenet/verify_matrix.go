@@ -18,15 +18,25 @@ type verifyColumn struct{ name, unit, figure string }
 var verifyColumns = []verifyColumn{
 	{"spec", "states", "distinct"}, {"proof", "lemmas", "lemmas"}, {"code", "states", "worlds"},
 	{"refinement", "edges", "edges"}, {"rules", "steps", ""}, {codeProofName, "theorems", "theorems"},
-	{"schedules", "runs", "schedules"}, {"simulation", "runs", "runs"}, {"processes", "", ""}, {"bugs", "found", "bugs"},
+	{"schedules", "runs", "schedules"}, {"simulation", "runs", "runs"}, {"processes", "", ""}, {"mutants", "caught", "bugs"},
 }
+
+// verifyLegend explains the matrix.
+const verifyLegend = `ok: holds (with the amount checked)   ?: undecided   -: no such check, or not selected
+spec, code   every state of the TLA+ spec, and of the Go code, within small bounds (see --details)
+refinement   the code and the spec take the same steps in those states
+proof, rules short TLA+ rules are safe for any size, and the code's checked steps follow them
+code proof   the Go code follows those rules in any state
+schedules, simulation, processes   random faults: in the models, in virtual time, and for real
+mutants      bugs that we injected on purpose, to show that the checks can fail
+`
 
 // columnOf returns the name of a check's column.
 func columnOf(r *evidence.Rung) string {
 	if r.Rung <= 2 {
 		return r.Name
 	}
-	return [...]string{3: "schedules", "simulation", "processes", "bugs"}[r.Rung]
+	return [...]string{3: "schedules", "simulation", "processes", "mutants"}[r.Rung]
 }
 
 // count returns the column's figure of a check, or 0 if it has none.
@@ -109,7 +119,8 @@ func (m *verifyMatrix) row(l *evidence.Ladder) {
 // summary prints the checks that did not hold, unless the details had them, and
 // the overall result. total counts the protocols that were selected.
 func (m *verifyMatrix) summary(ladders []*evidence.Ladder, total int, details bool, elapsed time.Duration) {
-	fmt.Fprintln(m.out)
+	fmt.Fprintf(m.out, "\n%s\n", verifyLegend)
+	var unproved []string
 	all := evidence.Ladder{Outcome: evidence.Holds}
 	for _, l := range ladders {
 		all.Outcome, all.Partial, all.Rungs = all.Outcome.Worse(l.Outcome), l.Partial, append(all.Rungs, l.Rungs...)
@@ -119,6 +130,8 @@ func (m *verifyMatrix) summary(ladders []*evidence.Ladder, total int, details bo
 			case details || r.Outcome == evidence.Holds:
 			case r.Outcome == evidence.Undecided && r.Result == "interrupted":
 				interrupted = append(interrupted, columnOf(r))
+			case r.Outcome == evidence.NotRun && r.Name == codeProofName && !l.Partial:
+				unproved = append(unproved, l.Protocol)
 			case r.Outcome == evidence.NotRun:
 				fmt.Fprintf(m.out, "not run: %s %s: %s\n", l.Protocol, columnOf(r), r.Result)
 			default:
@@ -136,8 +149,9 @@ func (m *verifyMatrix) summary(ladders []*evidence.Ladder, total int, details bo
 		all.Outcome = all.Outcome.Worse(evidence.Undecided)
 		fmt.Fprintf(m.out, "interrupted: %d of %d protocols did not start\n", total-len(ladders), total)
 	}
-	if !details {
-		fmt.Fprintln(m.out, "ok: holds, ?: undecided, -: no such check or not selected. --details prints the bounds.")
+	if unproved != nil {
+		fmt.Fprintf(m.out, "To prove the Go code of %s (in a checkout, with Z3): tenet verify --only %s\n",
+			strings.Join(unproved, ", "), codeProofCheck)
 	}
 	fmt.Fprintf(m.out, "Result: %s, %.0f s\n", all.Headline(), elapsed.Seconds())
 }

@@ -12,8 +12,7 @@ import (
 )
 
 // verifyProgress reports the progress of tenet verify on standard error: in a
-// status line on a terminal, and otherwise with a line per finished protocol and
-// at least one per progressPause.
+// status line on a terminal, and otherwise with a line per progressPause.
 type verifyProgress struct {
 	line  *statusLine
 	log   io.Writer
@@ -55,14 +54,6 @@ func (p *verifyProgress) show(protocol *evidence.Protocol, what string) {
 		p.logged = time.Now()
 		fmt.Fprintln(p.log, text())
 	}
-}
-
-// finished reports the result of the current protocol.
-func (p *verifyProgress) finished(summary string) {
-	p.print(func() {
-		p.logged = time.Now()
-		fmt.Fprintf(p.log, "[%d/%d] %s\n", p.number, p.total, summary)
-	})
 }
 
 // print calls write while the status line is hidden.

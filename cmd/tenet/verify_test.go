@@ -47,7 +47,7 @@ func TestVerifyFailsIfACheckFails(t *testing.T) {
 		require.Contains(t, out, "not run: toy spec: the protocol has no such check\n")
 		require.Contains(t, out, "Result: "+c.headline)
 		require.Equal(t, c.outcome != evidence.Holds, strings.Contains(out, "a result\n      line 1\n      line 2\n"), "only failures are printed in full")
-		require.Contains(t, errs, "[1/1] toy: "+c.headline)
+		require.Regexp(t, `^toy: `+c.headline, out)
 
 		code, out, errs = tenet(t, "", "verify", "--json")
 		require.Equal(t, c.code, code, errs)
@@ -101,14 +101,14 @@ func TestVerifyMatrix(t *testing.T) {
 	m := &verifyMatrix{out: &out}
 	m.row(interrupted)
 	m.summary([]*evidence.Ladder{interrupted}, 3, false, time.Second)
-	require.Equal(t, `             spec     proof    code     refinement rules    code proof schedules simulation processes bugs
-             states   lemmas   states   edges      steps    theorems   runs      runs                 found
+	require.Equal(t, `             spec     proof    code     refinement rules    code proof schedules simulation processes mutants
+             states   lemmas   states   edges      steps    theorems   runs      runs                 caught
 paxoscommit  ok 1.2M  ok 12    ok 999k  -          ok 1.0k  -          -         partly     -         ok 7
 
+`+verifyLegend+`
 not run: paxoscommit simulation: why
 interrupted: paxoscommit: its row has only the checks that finished
 interrupted: 2 of 3 protocols did not start
-ok: holds, ?: undecided, -: no such check or not selected. --details prints the bounds.
 Result: undecided, 1 s
 `, out.String())
 }
@@ -124,7 +124,7 @@ func TestVerifyMatrixShowsInterruptedChecks(t *testing.T) {
 	m.row(l)
 	m.summary([]*evidence.Ladder{l}, 1, false, time.Second)
 	require.Regexp(t, `(?m)^paxos( +\?){5} +-( +\?){2} +not run +\?$`, out.String())
-	require.Contains(t, out.String(), "interrupted: paxos: spec, code, refinement, proof, rules, schedules, simulation, bugs\n")
+	require.Contains(t, out.String(), "interrupted: paxos: spec, code, refinement, proof, rules, schedules, simulation, mutants\n")
 }
 
 func TestSimulateWarnsOfUnlikelyFlags(t *testing.T) {
@@ -154,7 +154,7 @@ func TestVerifyRunsTheParts(t *testing.T) {
 	verifying(t, protocol("whole", "", func() { <-second }), protocol("other", "", func() {}), protocol("part", "whole", func() { close(second) }))
 	code, out, errs := tenet(t, "", "verify", "whole", "part", "--details")
 	require.Equal(t, exitHolds, code, errs)
-	require.Equal(t, []string{"whole:", "whole:", "part:", "part:", "Result:"}, regexp.MustCompile(`(?m)^\w+:`).FindAllString(out, -1))
+	require.Equal(t, []string{"whole:", "whole:", "part:", "part:", "ok:", "Result:"}, regexp.MustCompile(`(?m)^\w+:`).FindAllString(out, -1))
 }
 
 func TestVerifySelectsChecks(t *testing.T) {
