@@ -1,5 +1,6 @@
-// Command hello is the README's first program, for applications: it counts its
-// own runs in a key-value store of one node, in the directory data.
+// Command hello is the README's first program, for applications: three nodes
+// replicate a key, and it survives the loss of one. Their data directories are
+// in the current directory.
 package main
 
 import (
@@ -13,20 +14,27 @@ import (
 
 func main() {
 	ctx := context.Background()
-	store, err := tenet.StartKV(ctx, tenet.Config{
-		ID: 1, Dir: "data", Peers: tenet.Peers{1: "localhost:7401"}, // list 3 or 5 to replicate
-	})
-	if err != nil {
-		log.Fatal(err)
+	peers := tenet.Peers{1: "localhost:7401", 2: "localhost:7402", 3: "localhost:7403"}
+	var nodes []*tenet.KV
+	for id := range peers { // in production, each node has its own machine
+		node, err := tenet.StartKV(ctx, tenet.Config{ID: id, Dir: fmt.Sprint("data-", id), Peers: peers})
+		check(err)
+		nodes = append(nodes, node)
 	}
-	runs, err := kv.In[int](store, "stats/").Update(ctx, "runs", func(n int) (int, error) {
-		return n + 1, nil
-	})
+
+	_, err := kv.In[string](nodes[0], "greetings/").Put(ctx, "en", "hello")
+	check(err)
+	check(nodes[0].Shutdown(ctx)) // the other two are a majority
+
+	greeting, err := kv.In[string](nodes[1], "greetings/").Get(ctx, "en")
+	check(err)
+	fmt.Println(greeting.Value) // hello
+	check(nodes[1].Shutdown(ctx))
+	check(nodes[2].Shutdown(ctx))
+}
+
+func check(err error) {
 	if err != nil {
-		log.Fatal(err)
-	}
-	fmt.Println("run", runs.Value)
-	if err := store.Shutdown(ctx); err != nil {
 		log.Fatal(err)
 	}
 }

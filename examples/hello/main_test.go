@@ -8,7 +8,7 @@ import (
 	"go.uber.org/goleak"
 )
 
-func TestCountSurvivesARestart(t *testing.T) {
+func TestTheKeySurvivesTheLossOfANode(t *testing.T) {
 	defer goleak.VerifyNone(t)
 	t.Chdir(t.TempDir())
 	out, err := os.Create("out")
@@ -16,9 +16,9 @@ func TestCountSurvivesARestart(t *testing.T) {
 	defer func(stdout *os.File) { os.Stdout = stdout }(os.Stdout)
 	os.Stdout = out
 	main()
-	main()
+	main() // on the same data directories
 	require.NoError(t, out.Close())
 	printed, err := os.ReadFile("out")
 	require.NoError(t, err)
-	require.Equal(t, "run 1\nrun 2\n", string(printed))
+	require.Equal(t, "hello\nhello\n", string(printed))
 }

@@ -10,14 +10,14 @@ import (
 )
 
 // The verifier's TestProofs compares the same files with what the proofs assume.
-func TestTheREADMEListsTheAssumptionsOfTheCodeProofs(t *testing.T) {
+func TestTheManualListsTheAssumptionsOfTheCodeProofs(t *testing.T) {
 	const marker = "<!-- assumptions of "
-	readme := read(t, "README.md")
-	require.Equal(t, len(proof.Proved), strings.Count(readme, marker), "the README has a list for each of proof.Proved")
+	page := read(t, "docs/check/code-proofs.md")
+	require.Equal(t, len(proof.Proved), strings.Count(page, marker), "code-proofs.md has a list for each of proof.Proved")
 	for _, core := range proof.Proved {
 		expected := read(t, "internal/verifier/testdata/assumptions/"+core+".txt")
-		_, rest, _ := strings.Cut(readme, marker+core+" -->")
+		_, rest, _ := strings.Cut(page, marker+core+" -->")
 		listed, _, _ := strings.Cut(strings.TrimSpace(rest), "\n\n")
-		require.Equal(t, strings.Fields(expected), strings.Fields(listed), "the README must list:\n%s", expected)
+		require.Equal(t, strings.Fields(expected), strings.Fields(listed), "code-proofs.md must list:\n%s", expected)
 	}
 }

@@ -199,7 +199,7 @@ func (c command) print(out io.Writer, name string, r *symbolic.Report) {
 	}
 }
 
-// assumptions returns what the README lists for a core.
+// assumptions returns what docs/check/code-proofs.md lists for a core.
 func assumptions(r *symbolic.Report) []string {
 	if len(r.Models) == 0 {
 		return r.Assumptions()
