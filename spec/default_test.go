@@ -70,7 +70,7 @@ func TestEveryModelLoadsWithoutALibrary(t *testing.T) {
 
 func TestEverySpecHasADefaultModel(t *testing.T) {
 	exempt := []string{
-		"abstract/ReplicatedLog", // TLC cannot enumerate its steps without the model's help
+		"abstract/ReplicatedLog",                             // TLC cannot enumerate its steps without the model's help
 		"detector/DetectorLiveness", "paxos/RegisterHistory", // they only add to a spec
 	}
 	modules, err := filepath.Glob("*/MC*.tla")
@@ -95,6 +95,11 @@ func TestDefaultModelsNameProperties(t *testing.T) {
 	}
 }
 
+// partlyVacuous are properties with several conjuncts, of which some concern a
+// feature that the default model switches off, such as snapshots. TLC gives no
+// warning, so no other property of a default model may be vacuous.
+var partlyVacuous = []string{"TypeOK", "StateMachineSafety", "Bounded", "NoGap"}
+
 func TestDefaultModelsHold(t *testing.T) {
 	for _, m := range defaultModels(t) {
 		t.Run(m.config, func(t *testing.T) {
@@ -107,6 +112,12 @@ func TestDefaultModelsHold(t *testing.T) {
 			require.Equal(t, check.OK, result.Verdict, "%v", result.Property)
 			require.True(t, result.Complete)
 			require.Equal(t, m.distinct, result.Stats.Distinct)
+			for _, warning := range result.Warnings {
+				if property, _, isVacuous := strings.Cut(warning, " holds vacuously"); isVacuous {
+					assert.Contains(t, partlyVacuous, property, "choose other bounds, or leave the property out")
+				}
+				assert.NotContains(t, warning, "action Propose ", "a default model needs a client")
+			}
 		})
 	}
 }

@@ -31,7 +31,10 @@ func TestSpecCheckTakesTheDefaultModelOfASpec(t *testing.T) {
 	code, out, errs := tenet(t, "", "spec", "check", "../../spec/raft/Raft.tla")
 	require.Equal(t, exitHolds, code, errs)
 	assert.Contains(t, out, "ElectionSafety")
-	assert.Contains(t, out, "5,254")
+	assert.Contains(t, out, "17,253")
+	assert.Contains(t, out, "warning: these actions are never enabled in this model: ")
+	assert.NotContains(t, out, "Propose,")
+	assert.Less(t, strings.Count(out, "\n"), 15, "the verdict must stay on the screen")
 }
 
 func TestSpecCheckListsNearbyModels(t *testing.T) {
@@ -40,6 +43,18 @@ func TestSpecCheckListsNearbyModels(t *testing.T) {
 	assert.Contains(t, out, "has no configuration")
 	assert.Contains(t, out, "Lock, Renewal, Watch, MCBatch,")
 	assert.Regexp(t, `To check one: tenet spec check \S+Lock\.tla\n`, out)
+}
+
+func TestTheLikeliestModelIsSuggested(t *testing.T) {
+	names := []string{"Duel", "Paxos", "Register", "MCLog"}
+	for file, want := range map[string]string{
+		"a/Log.tla":           "MCLog",
+		"a/RegisterRules.tla": "Register",
+		"paxos/Voting.tla":    "Paxos",
+		"a/Other.tla":         "Duel",
+	} {
+		assert.Equal(t, want, likeliest(file, names), file)
+	}
 }
 
 func TestListOfNamesIsLimited(t *testing.T) {

@@ -111,7 +111,7 @@ Exit codes are TLC's, except those marked *:
 	flags.BoolVar(&f.noDeadlock, "no-deadlock", false, "do not check for deadlock")
 	flags.BoolVar(&f.leaveOut, "leave-out-temporal", false, "skip temporal properties, such as liveness")
 	flags.BoolVar(&f.temporal, "temporal", false, "check temporal properties too, such as liveness")
-	flags.BoolVar(&f.coverage, "coverage", false, "print how often each action was taken")
+	flags.BoolVar(&f.coverage, "coverage", false, "print how often each action was taken, and each warning in full")
 	flags.Int64Var(&f.simulate, "simulate", 0, "take this many random walks instead of a full search")
 	flags.IntVar(&f.depth, "depth", 0, "maximum number of states in a random walk (default 100)")
 	flags.Uint64Var(&f.seed, "seed", 1, "random seed of the walks")

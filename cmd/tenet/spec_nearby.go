@@ -37,13 +37,28 @@ func nearbyModels(file string) string {
 			defaults = append(defaults, name)
 		}
 	}
-	// A model with the name of a spec is the likeliest one to be meant.
 	names := slices.Concat(defaults, others)
 	if len(names) == 0 {
 		return ""
 	}
 	return fmt.Sprintf("\nThese modules in %s have a model:\n%s\nTo check one: tenet spec check %s",
-		dir, listNames(names), filepath.Join(dir, names[0]+".tla"))
+		dir, listNames(names), filepath.Join(dir, likeliest(file, names)+".tla"))
+}
+
+// likeliest returns the model that a user who has named a module probably wants.
+func likeliest(file string, names []string) string {
+	module := strings.TrimSuffix(filepath.Base(file), ".tla")
+	directory := filepath.Base(filepath.Dir(file))
+	for _, fits := range []func(name string) bool{
+		func(name string) bool { return name == "MC"+module },
+		func(name string) bool { return strings.HasPrefix(module, name) }, // Raft for RaftState
+		func(name string) bool { return strings.EqualFold(name, directory) },
+	} {
+		if i := slices.IndexFunc(names, fits); i >= 0 {
+			return names[i]
+		}
+	}
+	return names[0]
 }
 
 // listNames returns the first maxNearby names in indented lines.

@@ -165,9 +165,7 @@ func (r *specReport) write(w io.Writer, coverage bool) error {
 	case r.Outcome != outcomeSingle:
 		r.writeOne(&b)
 	}
-	for _, warning := range r.Warnings {
-		fmt.Fprintf(&b, "  warning: %s\n", warning)
-	}
+	writeWarnings(&b, r.Warnings, coverage)
 	if coverage && r.Result != nil {
 		if err := check.ReportCoverage(&b, r.Result); err != nil {
 			return err

@@ -320,7 +320,7 @@ RefinesReplicatedLog == Log!Init /\ [][Log!Next \/ AskedAndAnswered]_(Log!vars)
 
 -----------------------------------------------------------------------------
 \* Values of the default model, MultiPaxos.cfg, that a configuration file cannot express.
-DefaultSession == << >>
+DefaultSession == <<1>>
 DefaultChanges == << >>
 DefaultDisk == [i \in Servers |-> IF i = 2 THEN Disk(Ballot(1, 2), 0, <<Vote(Ballot(1, 2), Ballot(1, 2))>>) ELSE Disk(Ballot(1, 2), 0, << >>)]
 DefaultCommitted == << >>

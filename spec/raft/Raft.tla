@@ -380,7 +380,8 @@ RefinesReplicatedLog == Log!Init /\ [][ReadAtOnce \/ Log!Next]_(Log!vars)
 
 -----------------------------------------------------------------------------
 \* Values of the default model, Raft.cfg, that a configuration file cannot express.
-DefaultSession == << >>
-DefaultDisk == <<EmptyDisk, Disk(1, 2, << >>), EmptyDisk>>
+DefaultSession == <<1>>
+DefaultSides == <<{1, 2}, {2, 3}>>
+DefaultDisk == [i \in Servers |-> EmptyDisk]
 DefaultCommitted == << >>
 =============================================================================
