@@ -90,15 +90,25 @@ func (d *demo) strike(p place, what string, inject func()) {
 	d.story.returning[p] = false
 
 	old := &d.cluster.nodes[leader]
-	keepsLeader := hadLeader && old.condition == running && d.cluster.runningOnSide(old.apart) >= majority
+	keepsLeader := hadLeader && old.condition == running && !old.joining && d.cluster.runningOnSide(old.apart) >= majority
 	consequence := "A majority remains, so the cluster goes on."
 	switch {
 	case !d.cluster.hasMajority():
-		consequence = "No majority is left, so writes fail until one is back."
+		consequence = "No majority is left, so calls fail until three voters reach each other."
 	case !keepsLeader:
 		consequence = "The majority will time out, and elect a new leader."
 	}
 	d.tell(fault, "%s %s. %s", subject, what, consequence)
+}
+
+// welcome tells that a node is back, and whether that suffices.
+func (d *demo) welcome(p place, what string) {
+	d.story.returning[p] = true
+	if d.cluster.hasMajority() {
+		d.tell(progress, "%s %s.", d.subject(p), what)
+	} else {
+		d.tell(fault, "%s %s. But no three voters reach each other, so calls fail.", d.subject(p), what)
+	}
 }
 
 // expect returns an error unless a node is in a condition.
@@ -125,8 +135,7 @@ func (d *demo) restart(p place) error {
 	if err := d.cluster.start(p); err != nil {
 		return err
 	}
-	d.story.returning[p] = true
-	d.tell(progress, "%s has restarted from its log on disk.", d.subject(p))
+	d.welcome(p, "has restarted from its log on disk")
 	return nil
 }
 
@@ -143,8 +152,7 @@ func (d *demo) resume(p place) error {
 		return err
 	}
 	d.cluster.resume(p)
-	d.story.returning[p] = true
-	d.tell(progress, "%s runs again, and does not know that time has passed.", d.subject(p))
+	d.welcome(p, "runs again, and does not know that time has passed")
 	return nil
 }
 
@@ -167,8 +175,7 @@ func (d *demo) reconnect(p place) error {
 	}
 	n.apart = false
 	d.cluster.partition()
-	d.story.returning[p] = true
-	d.tell(progress, "%s is back from behind the partition.", d.subject(p))
+	d.welcome(p, "is back from behind the partition")
 	return nil
 }
 

@@ -26,7 +26,7 @@ type tab struct {
 // await waits until a JavaScript condition holds.
 func (b tab) await(condition string, args ...any) {
 	b.t.Helper()
-	for deadline := time.Now().Add(patience); b.Eval("Boolean("+condition+")", args...) != "true"; {
+	for deadline := time.Now().Add(testTimeout); b.Eval("Boolean("+condition+")", args...) != "true"; {
 		require.False(b.t, time.Now().After(deadline), "%s\n%s", fmt.Sprintf(condition, args...), b.Text("#verdict, #proof, #events li"))
 		time.Sleep(50 * time.Millisecond)
 	}
@@ -90,6 +90,7 @@ func TestBrowser(t *testing.T) {
 	b.await("document.querySelectorAll('#network .replicating').length === 3")
 	b.Click("#local-reads")
 	b.awaitElement("#verdict.invalid")
+	b.awaitText("#events", "has returned from behind the partition")
 	b.awaitText("#proof .culprit", "local read")
 	b.linger()
 	b.screenshot("demo-violation.png")

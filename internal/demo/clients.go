@@ -48,10 +48,11 @@ func (r *router) note(p place, kind callKind, err error) {
 func (d *demo) operate(ctx context.Context, client int, router *router) {
 	p := router.choose(client)
 	d.mu.Lock()
-	id := d.cluster.nodes[p].config.ID
+	n := &d.cluster.nodes[p]
+	via := route{client: client, node: n.config.ID, partitioned: n.apart}
 	d.mu.Unlock()
 
-	op := d.ledger.begin(client, id, rand.N(2) == 0, d.now())
+	op := d.ledger.begin(via, rand.N(2) == 0, d.now())
 	value, err := d.caller.call(ctx, d.addresses[p], op.call)
 	end := d.now()
 	d.ledger.end(op, value, err, end)
@@ -62,7 +63,7 @@ func (d *demo) operate(ctx context.Context, client int, router *router) {
 	}
 }
 
-// check checks the history, and reports its first violation.
+// check checks the history, and reports the violation that the page shows.
 func (d *demo) check(ctx context.Context) {
 	found := d.ledger.check(ctx)
 	if found == nil {
@@ -70,7 +71,11 @@ func (d *demo) check(ctx context.Context) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.tell(fault, "The history is not linearizable: no order of the operations explains what node %d has returned.", found.Node)
+	cause := "from behind the partition"
+	if !found.partitioned {
+		cause = "while it was not partitioned"
+	}
+	d.tell(fault, "The history is not linearizable: no order of the operations explains what node %d has returned %s.", found.Node, cause)
 }
 
 // discardOldKeys deletes the keys that the ledger has finished with.

@@ -46,6 +46,8 @@ type node struct {
 	condition condition
 	// apart means that a partition separates the node from those that are not apart.
 	apart bool
+	// joining means that the node has replaced another one, and has no vote yet.
+	joining bool
 	// status is the last one that the node has reported, and responds says whether
 	// it has responded to the last request for it.
 	status   replicated.Status
@@ -76,13 +78,13 @@ func startCluster() (*cluster, error) {
 		return nil, fmt.Errorf("the nodes need a temporary directory: set TMPDIR to a writable one: %w", err)
 	}
 	c := &cluster{dir: dir, network: faultnet.New(), reconnect: func() {}}
-	if err := c.found(); err != nil {
+	if err := c.startFounders(); err != nil {
 		return nil, errors.Join(err, c.close())
 	}
 	return c, nil
 }
 
-func (c *cluster) found() error {
+func (c *cluster) startFounders() error {
 	for p := range place(nodeCount) {
 		if err := c.connect(p); err != nil {
 			return err
@@ -125,7 +127,7 @@ func (c *cluster) assignID(p place) {
 	c.lastID++
 	config := &c.nodes[p].config
 	config.ID = c.lastID
-	config.Dir = filepath.Join(c.dir.Path, fmt.Sprint(c.lastID))
+	config.Dir = fmt.Sprint(c.lastID) // the nodes run in c.dir
 }
 
 func (c *cluster) peers() replicated.Peers {
@@ -189,10 +191,11 @@ func (c *cluster) resume(p place) {
 func (c *cluster) wipe(p place) error {
 	c.kill(p)
 	n := &c.nodes[p]
-	if err := os.RemoveAll(n.config.Dir); err != nil {
+	if err := os.RemoveAll(filepath.Join(c.dir.Path, n.config.Dir)); err != nil {
 		return err
 	}
 	c.assignID(p)
+	n.joining = true
 	n.config.Join = true
 	n.config.Peers = c.peers()
 	n.status = replicated.Status{}
@@ -231,11 +234,12 @@ func (c *cluster) leader() (leader place, found bool) {
 	return leader, found
 }
 
-// runningOnSide counts the running nodes on one side of the partition.
+// runningOnSide counts the running voters on one side of the partition.
 func (c *cluster) runningOnSide(apart bool) int {
 	count := 0
 	for p := range c.nodes {
-		if c.nodes[p].condition == running && c.nodes[p].apart == apart {
+		n := &c.nodes[p]
+		if n.condition == running && !n.joining && n.apart == apart {
 			count++
 		}
 	}

@@ -26,8 +26,8 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// patience is generous: it only tells a stuck cluster from a slow one.
-const patience = 2 * time.Minute
+// testTimeout is generous: it only tells a stuck cluster from a slow one.
+const testTimeout = 2 * time.Minute
 
 // user operates a running demo through its HTTP interface.
 type user struct {
@@ -113,7 +113,7 @@ func (u *user) do(name string, node machine.NodeID) {
 // await returns the first view that meets a condition.
 func (u *user) await(what string, holds func(view) bool) view {
 	u.t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); ; time.Sleep(20 * time.Millisecond) {
 		v := u.view()
 		if holds(v) {
 			return v
@@ -184,13 +184,32 @@ func TestTheClusterSurvivesEveryButton(t *testing.T) {
 	u.awaitService()
 }
 
+func TestAnEmptyNodeDoesNotCountTowardAMajority(t *testing.T) {
+	u := startDemo(t)
+	leader := u.awaitLeader(0)
+	u.do("kill", leader%nodeCount+1)
+	u.do("kill", (leader+1)%nodeCount+1)
+	u.awaitLeader(0)
+	u.do("replace", (leader+2)%nodeCount+1)
+	events := u.view().Events
+	at := slices.IndexFunc(events, func(e event) bool { return strings.Contains(e.Text, "has lost its disk") })
+	assert.Contains(t, events[at].Text, "No majority is left")
+
+	u.do("restart", leader%nodeCount+1)
+	u.awaitEvent("Node 6 has copied the data")
+	u.awaitService()
+}
+
 func TestLocalReadsOfAPartitionedNodeAreCaught(t *testing.T) {
 	u := startDemo(t)
 	leader := u.awaitLeader(0)
 	u.awaitService()
-	u.do("partition", leader%nodeCount+1)
+	follower := leader%nodeCount + 1
+	u.do("partition", follower)
 	u.do("local-reads", 0)
-	found := u.await("a violation", func(v view) bool { return v.Verdict.Violation != nil }).Verdict.Violation
+	found := u.await("a violation of the partitioned node", func(v view) bool {
+		return v.Verdict.Violation != nil && v.Verdict.Violation.Node == follower
+	}).Verdict.Violation
 	assert.True(t, found.Certified)
 	assert.NotEmpty(t, found.Ops)
 

@@ -41,15 +41,22 @@ type ledger struct {
 type key struct {
 	name string
 	ops  []*operation
-	// judgment is that of the last check, which had this many successful operations.
-	judgment  judgment
+	// result is that of the last check, which had this many successful operations.
+	result    keyResult
 	succeeded int
+}
+
+// route says who has called whom.
+type route struct {
+	client int
+	node   machine.NodeID
+	// partitioned means that the node was behind the partition at the call.
+	partitioned bool
 }
 
 // operation is a client's read or write. Each write has its own value.
 type operation struct {
-	client     int
-	node       machine.NodeID
+	route
 	call       call
 	start, end time.Duration
 	open       bool
@@ -85,7 +92,7 @@ func (l *ledger) setLocalReads(on bool) (changed bool) {
 
 // begin records the start of an operation. The caller must send it only
 // afterwards, or a read could return a value whose write is not yet recorded.
-func (l *ledger) begin(client int, node machine.NodeID, isWrite bool, now time.Duration) *operation {
+func (l *ledger) begin(via route, isWrite bool, now time.Duration) *operation {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	k := l.nextKey()
@@ -95,7 +102,7 @@ func (l *ledger) begin(client int, node machine.NodeID, isWrite bool, now time.D
 	if len(k.ops) > 0 {
 		now = max(now, k.ops[len(k.ops)-1].start)
 	}
-	op := &operation{client: client, node: node, start: now, open: true, status: history.Info}
+	op := &operation{route: via, start: now, open: true, status: history.Info}
 	switch {
 	case isWrite:
 		op.call = call{Kind: write, Key: k.name, Value: int64(len(k.ops) + 1)}
@@ -153,20 +160,20 @@ func (l *ledger) oldestKey() string {
 	return l.keys[0].name
 }
 
-// check checks each key. It returns a violation if that is the history's first.
-func (l *ledger) check(ctx context.Context) (first *violation) {
+// check checks each key. It returns a violation if the verdict now shows that one.
+func (l *ledger) check(ctx context.Context) (shown *violation) {
 	l.mu.Lock()
 	keys := slices.Clone(l.keys)
 	l.mu.Unlock()
 	for _, k := range keys {
 		// The clients go on meanwhile, so the checker gets a copy.
 		ops := l.copyOps(k)
-		j := judge(ctx, ops)
-		if l.conclude(k, ops, j) {
-			first = j.violation
+		result := checkKey(ctx, ops)
+		if l.conclude(k, ops, result) {
+			shown = result.violation
 		}
 	}
-	return first
+	return shown
 }
 
 func (l *ledger) copyOps(k *key) []operation {
@@ -179,16 +186,16 @@ func (l *ledger) copyOps(k *key) []operation {
 	return ops
 }
 
-// conclude records the judgment on the operations of a key, and reports whether
-// it has the history's first violation.
-func (l *ledger) conclude(k *key, ops []operation, j judgment) bool {
+// conclude records the result for the operations of a key, and reports whether
+// the verdict now shows its violation.
+func (l *ledger) conclude(k *key, ops []operation, result keyResult) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	at := slices.Index(l.keys, k)
 	if at < 0 {
 		return false // a new history has begun during the check
 	}
-	k.judgment = j
+	k.result = result
 	k.succeeded = 0
 	isComplete := len(ops) == opsPerKey
 	for _, op := range ops {
@@ -203,10 +210,15 @@ func (l *ledger) conclude(k *key, ops []operation, j judgment) bool {
 		l.forgotten.add(k)
 		l.keys = slices.Delete(l.keys, at, at+1)
 	}
-	if j.violation == nil || l.violation != nil {
+	if result.violation == nil {
 		return false
 	}
-	l.violation = j.violation
+	// The first violation stays, unless it is that of a follower that has lagged for
+	// a moment. A user who has made a partition wants to see its effect.
+	if l.violation != nil && (l.violation.partitioned || !result.violation.partitioned) {
+		return false
+	}
+	l.violation = result.violation
 	return true
 }
 
@@ -224,11 +236,11 @@ type verdict struct {
 
 func (v *verdict) add(k *key) {
 	switch {
-	case k.judgment.outcome == engine.Valid:
+	case k.result.outcome == engine.Valid:
 		v.Linearizable += k.succeeded
-	case k.judgment.outcome == engine.Undecided && k.succeeded > 0:
+	case k.result.outcome == engine.Undecided && k.succeeded > 0:
 		v.Undecided += k.succeeded
-		v.Why = k.judgment.why
+		v.Why = k.result.why
 	}
 }
 

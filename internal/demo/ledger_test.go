@@ -16,8 +16,9 @@ import (
 // script plays clients against a ledger, on a correct store.
 type script struct {
 	*ledger
-	now    time.Duration
-	values map[string]int64
+	now         time.Duration
+	values      map[string]int64
+	partitioned bool
 }
 
 func newScript() *script { return &script{ledger: &ledger{}, values: map[string]int64{}} }
@@ -30,7 +31,7 @@ func (s *script) tick() time.Duration {
 // onEachKey runs one operation for each active key, and returns them.
 func (s *script) onEachKey(isWrite bool, outcome func(op *operation) (int64, error)) (ops []*operation) {
 	for client := range activeKeys {
-		op := s.begin(client, 4, isWrite, s.tick())
+		op := s.begin(route{client, 4, s.partitioned}, isWrite, s.tick())
 		if outcome != nil {
 			value, err := outcome(op)
 			s.end(op, value, err, s.tick())
@@ -83,6 +84,25 @@ func TestAStaleReadIsProvedByFewOperations(t *testing.T) {
 	assert.Same(t, found, s.verdict().Violation)
 	require.True(t, s.setLocalReads(false))
 	assert.Equal(t, verdict{}, s.verdict())
+}
+
+func TestAViolationBehindThePartitionReplacesAnother(t *testing.T) {
+	s := newScript()
+	// A key's check finds its earliest violation, so each gets keys of its own.
+	violate := func(partitioned bool) *violation {
+		s.partitioned = partitioned
+		for range 2 * opsPerKey {
+			s.onEachKey(true, s.correctly)
+		}
+		s.onEachKey(false, returning(-1, nil))
+		return s.check(t.Context())
+	}
+	require.NotNil(t, violate(false))
+	assert.Nil(t, violate(false))
+	require.NotNil(t, violate(true))
+	assert.Nil(t, violate(true))
+	assert.Nil(t, violate(false))
+	assert.True(t, s.verdict().Violation.partitioned)
 }
 
 func TestAReadMaySeeAWriteUnlessThatWasNotApplied(t *testing.T) {

@@ -12,8 +12,9 @@ import (
 // replacement is the manual's procedure for a lost disk: remove the node, and add
 // one with a new ID.
 type replacement struct {
-	old machine.NodeID
-	new replicated.Member
+	place place
+	old   machine.NodeID
+	new   replicated.Member
 }
 
 // replace erases a node's disk. It refuses if the cluster might never recover.
@@ -26,13 +27,14 @@ func (d *demo) replace(p place) error {
 		return errNoLeader
 	}
 	n := &d.cluster.nodes[p]
-	subject := d.subject(p)
 	old := n.config.ID
-	err := d.cluster.wipe(p)
+	var err error
+	what := fmt.Sprintf("has lost its disk and its votes, so the empty node %d takes its place", d.cluster.lastID+1)
+	d.strike(p, what, func() { err = d.cluster.wipe(p) })
+	// Even after an error, the place may have its new ID. Restart then continues.
 	if n.config.ID != old {
-		d.replacement = &replacement{old: old, new: replicated.Member{ID: n.config.ID, Kind: replicated.Voter, Address: n.proxy}}
-		d.story.returning[p] = false
-		d.tell(fault, "%s has lost its disk, and with it its votes. It must not return, so the empty node %d takes its place.", subject, n.config.ID)
+		member := replicated.Member{ID: n.config.ID, Kind: replicated.Voter, Address: n.proxy}
+		d.replacement = &replacement{place: p, old: old, new: member}
 	}
 	return err
 }
@@ -72,6 +74,7 @@ func (d *demo) nextStep() (c call, leader place, due bool) {
 	c, done := r.next(&d.cluster.nodes[leader].status)
 	if done {
 		d.replacement = nil
+		d.cluster.nodes[r.place].joining = false
 		d.tell(progress, "Node %d has copied the data from the leader, and votes in place of node %d.", r.new.ID, r.old)
 	}
 	return c, leader, !done

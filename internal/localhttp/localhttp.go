@@ -30,7 +30,11 @@ func Listen(address string) (net.Listener, error) {
 	if strings.EqualFold(host, "localhost") {
 		host = "127.0.0.1" // whatever the resolver returns
 	}
-	return net.Listen("tcp", net.JoinHostPort(host, port))
+	listener, err := net.Listen("tcp", net.JoinHostPort(host, port))
+	if err != nil {
+		return nil, fmt.Errorf("%w: choose another port, or port 0 for a free one", err)
+	}
+	return listener, nil
 }
 
 // Serve serves handler until ctx ends, and then returns nil. It refuses the

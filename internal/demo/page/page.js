@@ -48,11 +48,11 @@ function draw(view) {
  */
 async function load(path, request) {
   try {
-    const response = await fetch(path, request);
+    const response = await fetch(path, { ...request, signal: AbortSignal.timeout(5000) });
     return await response.json();
   } catch {
     // A verdict that stayed green would claim more than is known.
-    showOutcome('waiting', 'No connection', 'the demo has stopped: run tenet demo again');
+    showOutcome('waiting', 'No connection', 'tenet demo has stopped, or does not respond');
     return null;
   }
 }
@@ -76,7 +76,8 @@ async function act(name, node) {
 
 document.addEventListener('click', (click) => {
   const { action, node } = /** @type {HTMLElement} */ (click.target).dataset;
-  if (action) {
+  // The second click of a double click would undo the first: Restart becomes Kill.
+  if (action && click.detail <= 1) {
     act(action, Number(node));
   }
 });

@@ -24,6 +24,8 @@ const checkTimeout = 2 * time.Second
 type violation struct {
 	// Node has returned the result that cannot be explained.
 	Node machine.NodeID `json:"node"`
+	// partitioned means that Node was behind the partition.
+	partitioned bool
 	// Sentence is the checker's explanation.
 	Sentence string `json:"sentence"`
 	// Certified means that brute force has confirmed that Ops have no order.
@@ -43,32 +45,32 @@ type provenOp struct {
 	Culprit bool    `json:"culprit"`
 }
 
-// judgment is the result of checking one key.
-type judgment struct {
+// keyResult is the result of checking one key.
+type keyResult struct {
 	outcome engine.Outcome
 	// why is set if the outcome is Undecided, and violation if it is Invalid.
 	why       string
 	violation *violation
 }
 
-// judge checks the operations of one key, which is a register that starts at 0.
-func judge(ctx context.Context, ops []operation) judgment {
+// checkKey checks the operations of one key, which is a register that starts at 0.
+func checkKey(ctx context.Context, ops []operation) keyResult {
 	// A read without a result, and a write without an effect, constrain nothing.
 	ops = slices.DeleteFunc(slices.Clone(ops), func(op operation) bool {
 		return op.status == history.Fail || op.status == history.Info && op.call.Kind != write
 	})
 	register, err := model.New("register", model.Options{HasInit: true, Init: history.Int(0)})
 	if err != nil {
-		return judgment{outcome: engine.Undecided, why: err.Error()}
+		return keyResult{outcome: engine.Undecided, why: err.Error()}
 	}
 	v, err := linearizability.Check(ctx, register, historyOf(ops), linearizability.Options{Timeout: checkTimeout, Workers: 1})
 	if err != nil {
-		return judgment{outcome: engine.Undecided, why: err.Error()}
+		return keyResult{outcome: engine.Undecided, why: err.Error()}
 	}
 	if v.Outcome == engine.Invalid {
-		return judgment{outcome: engine.Invalid, violation: violationOf(v, ops)}
+		return keyResult{outcome: engine.Invalid, violation: violationOf(v, ops)}
 	}
-	return judgment{outcome: v.Outcome, why: v.Why}
+	return keyResult{outcome: v.Outcome, why: v.Why}
 }
 
 func historyOf(ops []operation) *history.History {
@@ -121,6 +123,7 @@ func violationOf(v *linearizability.Verdict, ops []operation) *violation {
 	}
 	found.Sentence = nameClients(e.Sentence)
 	found.Node = ops[e.Earliest].node
+	found.partitioned = ops[e.Earliest].partitioned
 	for _, i := range slices.Sorted(slices.Values(e.Part.Ops)) {
 		op := &ops[i]
 		shown := provenOp{
