@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -68,9 +67,9 @@ func TestRaftToursArePlayedByClicking(t *testing.T) {
 		for range 5 {
 			page = click(t, site, page, tour)
 		}
-		assert.True(t, strings.Contains(page, ending), "%s does not end", tour)
-		assert.True(t, strings.Contains(page, "All safety properties hold"), tour)
-		assert.False(t, strings.Contains(page, "▶"), "%s goes on", tour)
+		assert.Contains(t, page, ending, "%s does not end", tour)
+		assert.Contains(t, page, "All safety properties hold", tour)
+		assert.NotContains(t, page, "▶", "%s goes on", tour)
 	}
 }
 
@@ -84,7 +83,7 @@ func TestARaftFailoverIsPlayedWithoutATour(t *testing.T) {
 	} {
 		page = click(t, site, page, text)
 	}
-	assert.True(t, strings.Contains(page, "leader, term 2, vote 3"), "node 3 does not lead")
+	assert.Contains(t, page, "leader, term 2, vote 3", "node 3 does not lead")
 }
 
 func TestNodesCanCrashInEveryPlayground(t *testing.T) {

@@ -44,19 +44,22 @@ func (f *verifyFlags) runAll(ctx context.Context, out io.Writer, order []*eviden
 	}
 	// Without details, a sentence appears as soon as its protocol ends. With them,
 	// it must wait until the details of all earlier protocols are printed.
-	atEnd, afterDetails := conclude, func(*evidence.Ladder) {}
+	atEnd := conclude
 	details := io.Discard
 	if f.details {
-		atEnd, afterDetails = afterDetails, atEnd
+		atEnd = func(*evidence.Ladder) {}
 		details = out
 	}
 	ladders := []*evidence.Ladder{}
 	for _, v := range start(ctx, order, o, progress, atEnd) {
 		v.follow(details, progress)
-		if v.result != nil {
-			afterDetails(v.result)
-			ladders = append(ladders, v.result)
+		if v.result == nil {
+			continue
 		}
+		if f.details {
+			conclude(v.result)
+		}
+		ladders = append(ladders, v.result)
 	}
 	return ladders
 }

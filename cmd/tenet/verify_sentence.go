@@ -95,6 +95,12 @@ var claims = map[string]claim{
 	},
 }
 
+// outsideProof names the parts of a claim that its protocol's proof does not cover.
+var outsideProof = map[string]string{
+	"lock":  " without leases and clocks",
+	"paxos": " without the register's moves",
+}
+
 // sentence says what holds for a protocol, and within which bounds. It makes no
 // claim unless all checks were selected, and all that ran hold.
 func sentence(l *evidence.Ladder) string {
@@ -126,7 +132,7 @@ func (c claim) grounds(l *evidence.Ladder) string {
 		text += fmt.Sprintf("; %s simulations passed", abbreviate(runs))
 	}
 	if total(l, "proof") > 0 {
-		text += "; its TLA+ rules are proved for any size"
+		text += "; TLA+ rules" + outsideProof[l.Protocol] + " are proved for any size"
 	}
 	return text
 }

@@ -51,7 +51,7 @@ func TestASentenceClaimsOnlyWhatHolds(t *testing.T) {
 	}}
 	assert.Equal(t, "twopc: no transaction commits at one participant and aborts at another; "+
 		"checked in all 1.2k states of the Go code in 2 models with up to 2 participants; 16 simulations passed; "+
-		"its TLA+ rules are proved for any size, 3 s", sentence(&l))
+		"TLA+ rules are proved for any size, 3 s", sentence(&l))
 
 	l.Rungs[2].Outcome = evidence.NotRun
 	assert.NotContains(t, sentence(&l), "proved")

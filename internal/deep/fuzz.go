@@ -9,7 +9,12 @@ import (
 
 // shortFuzzInputs has the length of a short check, in inputs, for the targets
 // whose seeds alone can take all of its seconds.
-var shortFuzzInputs = map[string]int{"FuzzSteps": 1000, "FuzzNodes": 100}
+var shortFuzzInputs = map[string]int{
+	"FuzzNodes": 100,
+	"FuzzSteps": 1000, "FuzzProtocols": 1000,
+	"FuzzRaft": 1000, "FuzzPaxos": 1000, "FuzzMultiPaxos": 1000, "FuzzTwoPhaseCommit": 1000,
+	"FuzzLock": 1000, "FuzzKV": 1000, "FuzzCounter": 1000, "FuzzDetector": 1000,
+}
 
 // fuzzTargets runs each fuzz target. Go's fuzzer takes no seed: it saves a
 // failing input under testdata, and the output says how to rerun it.

@@ -121,7 +121,8 @@ func (e *explorer) follow(path []string) (*diagram.Diagram, error) {
 	}
 	if v != nil {
 		d := rundiagram.OfViolation(e.system, v)
-		d.Menu, menu.Why = menu, "The run ends at the violation."
+		d.Menu = menu
+		menu.Why = "The run ends at the violation."
 		return d, nil
 	}
 	if len(path) == maxPath {
@@ -131,7 +132,9 @@ func (e *explorer) follow(path []string) (*diagram.Diagram, error) {
 	}
 	run := course.Run()
 	d := rundiagram.OfRun(e.system, &run)
-	d.Menu, d.Verdict, d.Reason = menu, diagram.NoViolation, "All safety properties hold on this path."
+	d.Menu = menu
+	d.Verdict = diagram.NoViolation
+	d.Reason = "All safety properties hold on this path."
 	menu.Story, menu.Guides = guides(e.tours, path)
 	// This comes last, because it continues the course.
 	if longer := e.settle(course, path); len(longer) > len(path)+1 {
