@@ -11,6 +11,8 @@
 //	err := call(ctx, b.Address)
 //	done(err) // the pool learns the latency and the outcome
 //
+// The complete program is [ExamplePool_Pick].
+//
 // [Transport] balances an HTTP client, [Proxy] is a reverse proxy, and the
 // module balance/grpcbalance is the adapter for gRPC. [Pool.Watch] runs active
 // health checks. See [docs/build/balance.md] to choose a policy.
@@ -20,4 +22,5 @@
 // retry them.
 //
 // [docs/build/balance.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/balance.md
+// [ExamplePool_Pick]: https://github.com/tenet-go/tenet/blob/main/balance/example_test.go
 package balance

@@ -39,7 +39,6 @@ func (r recipe) verdict() string {
 	return "valid"
 }
 
-// README.md has the floor for each of these histories.
 var (
 	registerUnique  = recipe{name: "register-unique", model: "register", ops: 1_000_000, clients: 20, seeds: one}
 	register5       = recipe{name: "register-5-values", model: "register", ops: 1_000_000, clients: 20, values: 5, seeds: one}

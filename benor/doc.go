@@ -18,6 +18,8 @@
 //	fmt.Println(yes) // true
 //	err = h.Close()
 //
+// The complete program is [ExampleStart].
+//
 // # The core
 //
 // This package is the protocol as a state machine without I/O, for protocol
@@ -41,4 +43,5 @@
 // "Another Advantage of Free Choice", PODC 1983.
 //
 // [docs/internals/benor.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/benor.md
+// [ExampleStart]: https://github.com/tenet-go/tenet/blob/main/benor/group/example_test.go
 package benor

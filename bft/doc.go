@@ -18,6 +18,8 @@
 //	fmt.Println(count) // 1
 //	err = client.Close()
 //
+// The complete program is [Example].
+//
 // # The core
 //
 // This package is the replicated log as a pure state machine, for protocol
@@ -62,4 +64,6 @@
 //
 // An idle cluster sends nothing and writes nothing, except for a periodic
 // [Status] to each peer that has not acknowledged the last block.
+//
+// [Example]: https://github.com/tenet-go/tenet/blob/main/bft/group/example_test.go
 package bft

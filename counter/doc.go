@@ -19,6 +19,8 @@
 //	fmt.Println(n) // 2
 //	err = likes.Shutdown(ctx)
 //
+// The complete program is [ExampleStartCounter].
+//
 // Package [github.com/tenet-go/tenet/counter/group] documents the calls. For
 // many counters by name, use [github.com/tenet-go/tenet/counter/named/group].
 //
@@ -61,4 +63,5 @@
 // There is no access control. See [docs/build/counter.md].
 //
 // [docs/build/counter.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/counter.md
+// [ExampleStartCounter]: https://github.com/tenet-go/tenet/blob/main/example_services_test.go
 package counter

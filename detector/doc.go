@@ -24,6 +24,8 @@
 //	err = b.Shutdown(ctx)
 //	err = a.Shutdown(ctx)
 //
+// The complete program is [Example].
+//
 // For nodes with node IDs and data directories, use
 // [github.com/tenet-go/tenet/detector/group].
 //
@@ -61,4 +63,6 @@
 // A failure detector can be wrong: a member that responds too late may be
 // alive. Do not rely on it to keep two nodes from writing at the same time.
 // Members are trusted; Byzantine faults are not tolerated.
+//
+// [Example]: https://github.com/tenet-go/tenet/blob/main/detector/gossip/example_test.go
 package detector

@@ -20,6 +20,8 @@
 //	fmt.Println(hats.Value) // 3
 //	err = store.Shutdown(ctx)
 //
+// The complete program is [ExampleStartKV_typed].
+//
 // These packages run a store:
 //
 //   - [github.com/tenet-go/tenet/kv/client]: one replicated log, with watches
@@ -48,4 +50,5 @@
 //
 // [docs/build/kv.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/kv.md
 // [docs/build/consistency.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/consistency.md
+// [ExampleStartKV_typed]: https://github.com/tenet-go/tenet/blob/main/example_services_test.go
 package kv

@@ -14,7 +14,7 @@ import (
 
 // String returns the verdict as a sentence. For a violation, it names the
 // operation that cannot be placed.
-func (v *Verdict) String() string {
+func (v Verdict) String() string {
 	property := "linearizable"
 	if v.Consistency == Sequential {
 		property = "sequentially consistent"
@@ -42,7 +42,7 @@ func (v *Verdict) String() string {
 func (v *Verdict) violation() string {
 	sentence := "no order of the operations explains their results."
 	if v.Explanation != nil {
-		sentence = v.Explanation.Sentence
+		sentence = display.Clean(v.Explanation.Sentence) // it quotes the history
 	}
 	// The key of a Porcupine partition is only its number.
 	_, isPorcupine := v.Model.(*adapter)
@@ -126,11 +126,20 @@ func (v *Verdict) drawnHistory() (*history.History, func(position int32) int32) 
 		// The page omits an output that equals the input, so this is the whole label.
 		label := history.Symbol(a.describe(op))
 		drawn.Operations = append(drawn.Operations, history.Operation{
-			Process: int64(op.client), Key: a.key(op), Status: history.OK,
+			Process: int64(op.client), Key: partitionName(a, op), Status: history.OK,
 			Input: label, Output: label,
 			Call: op.start, Return: op.end,
 			CallTime: history.NoTime, ReturnTime: history.NoTime,
 		})
 	}
 	return drawn, func(position int32) int32 { return indexes[position] }
+}
+
+// partitionName returns the key under which the page shows a Porcupine partition.
+// A bare number would look like a position in the order.
+func partitionName(a *adapter, op *porcupineOp) history.Value {
+	if !a.keyed {
+		return history.Nil
+	}
+	return history.Symbol(fmt.Sprint("partition ", op.partition))
 }

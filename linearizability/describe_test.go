@@ -54,6 +54,7 @@ func TestPorcupineVerdictsAreSentencesAndPages(t *testing.T) {
 		v, err := linearizability.CheckPorcupine(t.Context(), tally, c.ops, linearizability.Options{})
 		require.NoError(t, err)
 		require.Regexp(t, c.sentence, fmt.Sprint(v))
+		require.Equal(t, fmt.Sprint(v), fmt.Sprint(*v))
 		require.Contains(t, pageOf(t, v), c.drawn)
 	}
 }

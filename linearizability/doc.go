@@ -25,6 +25,8 @@
 //	fmt.Println(v.Outcome, v.Certified) // invalid true
 //	fmt.Println(v.Explanation.Sentence) // names the read and the write
 //
+// The complete program is [ExampleCheck].
+//
 // To check a file, such as a history of Jepsen, read it with
 // [github.com/tenet-go/tenet/linearizability/format.Open].
 //
@@ -49,4 +51,6 @@
 //   - workload: the checks of Jepsen's and Maelstrom's workloads.
 //   - follow: online checking of a growing history.
 //   - page: a timeline of a violation, as text or HTML.
+//
+// [ExampleCheck]: https://github.com/tenet-go/tenet/blob/main/linearizability/check_test.go
 package linearizability

@@ -26,6 +26,8 @@
 //	err = held.Unlock(ctx)
 //	err = locks.Shutdown(ctx)
 //
+// The complete program is [ExampleStartLocks_fencing].
+//
 // Package [github.com/tenet-go/tenet/lock/client] documents the calls. [Guard]
 // protects a resource in the same process. For databases and HTTP services, use
 // [github.com/tenet-go/tenet/lock/fence].
@@ -42,4 +44,5 @@
 // See [docs/build/lock.md], and the specification in spec/lock.
 //
 // [docs/build/lock.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/lock.md
+// [ExampleStartLocks_fencing]: https://github.com/tenet-go/tenet/blob/main/example_services_test.go
 package lock

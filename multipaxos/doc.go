@@ -18,6 +18,8 @@
 //	fmt.Println(sum) // 5
 //	err = node.Shutdown(ctx)
 //
+// The complete program is [ExampleStart_multiPaxos].
+//
 // # The core
 //
 // This package is the core of the replicated log, for protocol authors who
@@ -70,4 +72,5 @@
 // [docs/internals/multipaxos.md] lists the differences from the papers.
 //
 // [docs/internals/multipaxos.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/multipaxos.md
+// [ExampleStart_multiPaxos]: https://github.com/tenet-go/tenet/blob/main/replicated/example_start_test.go
 package multipaxos

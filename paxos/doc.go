@@ -1,8 +1,8 @@
 // Package paxos implements Paxos, with which several nodes agree on a value
 // without a leader, even if a minority of them fails.
 //
-// Applications use it as a register: one linearizable value that any node can
-// read and update (error checks omitted):
+// Applications use the register, which has a core of its own (CASPaxos): one
+// linearizable value that any node can read and update (error checks omitted):
 //
 //	import (
 //		"github.com/tenet-go/tenet"
@@ -19,6 +19,8 @@
 //	n, err := stock.Read(ctx)
 //	fmt.Println(n) // 3
 //	err = stock.Shutdown(ctx)
+//
+// The complete program is [ExampleStartRegister].
 //
 // Package [github.com/tenet-go/tenet/paxos/group] documents the register.
 //
@@ -53,4 +55,6 @@
 // Start with proposer.go and acceptor.go. Each handler is named after its
 // action in spec/paxos/Synod.tla, and package paxostest checks the code against
 // that spec.
+//
+// [ExampleStartRegister]: https://github.com/tenet-go/tenet/blob/main/example_services_test.go
 package paxos

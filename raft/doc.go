@@ -18,6 +18,8 @@
 //	err = node.Read(ctx, func() { fmt.Println(app.total) }) // linearizable
 //	err = node.Shutdown(ctx)
 //
+// The complete program is [ExampleStart].
+//
 // # The core
 //
 // This package is the core of the algorithm, for protocol authors who bring
@@ -59,4 +61,5 @@
 // lists the host's duties and the differences from the paper.
 //
 // [docs/internals/raft.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/raft.md
+// [ExampleStart]: https://github.com/tenet-go/tenet/blob/main/replicated/example_start_test.go
 package raft

@@ -19,6 +19,8 @@
 //	fmt.Println(count) // 1
 //	err = node.Shutdown(ctx)
 //
+// The complete program is [Example].
+//
 // Start returns a [replicated.Node], with the same sessions, reads, snapshots,
 // clients and backups. Failure detection, failover and catch-up are automatic.
 //
@@ -29,4 +31,5 @@
 // the strategies.
 //
 // [docs/build/recovery.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/recovery.md
+// [Example]: https://github.com/tenet-go/tenet/blob/main/recovery/example_start_test.go
 package recovery

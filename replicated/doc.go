@@ -19,6 +19,8 @@
 //	err = node.Read(ctx, func() { fmt.Println(app.total) }) // linearizable
 //	err = node.Shutdown(ctx)
 //
+// The complete program is [ExampleStart].
+//
 // [Node.DoBatch] submits many commands from one goroutine.
 // [Typed] encodes commands and results, and [Node.Lead] runs work on the leader.
 // [Dial] connects a remote client, and [Open] runs several applications in one
@@ -44,4 +46,5 @@
 //
 // [docs/build/replicated.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/replicated.md
 // [docs/operate/cluster.md]: https://github.com/tenet-go/tenet/blob/main/docs/operate/cluster.md
+// [ExampleStart]: https://github.com/tenet-go/tenet/blob/main/replicated/example_start_test.go
 package replicated

@@ -12,6 +12,8 @@
 //	decision := policy.Decide(now, history)
 //	fmt.Println(decision.Replicas) // 6
 //
+// The complete program is [ExamplePolicy_Decide].
+//
 // The rules are those of Kubernetes' horizontal pod autoscaler (HPA), plus
 // prediction and scale to zero. Apart from prediction, they are modeled in
 // spec/scale/Scale.tla.
@@ -22,4 +24,6 @@
 //
 // The caller collects the metrics and starts the replicas. Package
 // [github.com/tenet-go/tenet/scale/simulate] replays a recorded load.
+//
+// [ExamplePolicy_Decide]: https://github.com/tenet-go/tenet/blob/main/scale/example_test.go
 package scale

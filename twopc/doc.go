@@ -25,6 +25,8 @@
 //	fmt.Println("committed:", err == nil)
 //	err = c.Shutdown(ctx)
 //
+// The complete program is [ExampleOpen].
+//
 // For SQL databases, [github.com/tenet-go/tenet/twopc/sqltx] provides the
 // resources. To finish transactions while their coordinator is down, use
 // [github.com/tenet-go/tenet/twopc/paxoscommit/group].
@@ -67,4 +69,6 @@
 // Start with coordinator.go and participant.go. Each handler is named after its
 // action in spec/twopc/TwoPhaseCommit.tla, and package twopctest checks the
 // code against that spec.
+//
+// [ExampleOpen]: https://github.com/tenet-go/tenet/blob/main/twopc/coordinator/example_start_test.go
 package twopc

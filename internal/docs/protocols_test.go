@@ -49,6 +49,8 @@ var (
 
 // example is an Example function that go test runs.
 type example struct {
+	name    string
+	file    string
 	imports map[string]string // paths by name
 	body    string            // tokens, without error checks
 }
@@ -73,7 +75,7 @@ func imports(t *testing.T, file *ast.File) map[string]string {
 
 // runnableExamples returns the Example functions of a test file that have an
 // Output. The others are only compiled.
-func runnableExamples(t *testing.T, source string) (all []example) {
+func runnableExamples(t *testing.T, name, source string) (all []example) {
 	file := parseGo(t, "example_test.go", source)
 	for _, e := range doc.Examples(file) {
 		if e.Output == "" {
@@ -81,7 +83,7 @@ func runnableExamples(t *testing.T, source string) (all []example) {
 		}
 		code := source[e.Code.Pos()-file.FileStart : e.Code.End()-file.FileStart]
 		body := tokens(errorCheck.ReplaceAllString(code, ""))
-		all = append(all, example{imports(t, file), body})
+		all = append(all, example{"Example" + e.Name, name, imports(t, file), body})
 	}
 	return all
 }
@@ -119,21 +121,27 @@ func firstExample(text string) string {
 
 func TestProtocolsBeginWithARunnableExample(t *testing.T) {
 	var examples []example
-	for _, source := range files(t, "_test.go") {
+	for name, source := range files(t, "_test.go") {
 		if strings.Contains(source, "\nfunc Example") {
-			examples = append(examples, runnableExamples(t, source)...)
+			examples = append(examples, runnableExamples(t, name, source)...)
 		}
 	}
 	comments := packageComments(t)
 	for dir, start := range startCalls {
 		code := firstExample(comments[dir])
 		assert.Contains(t, tokens(code), tokens(start), "%s: begin with an example that calls %s", dir, start)
-		assert.True(t, isExcerpt(t, code, examples), "%s: no Example with an Output has this code and these imports:\n%s", dir, code)
+		at := slices.IndexFunc(examples, func(e example) bool { return isExcerpt(t, code, []example{e}) })
+		if !assert.GreaterOrEqual(t, at, 0, "%s: no Example with an Output has this code and these imports:\n%s", dir, code) {
+			continue
+		}
+		link := "[" + examples[at].name + "]: " + repository + examples[at].file
+		isLinked := strings.Contains(comments[dir], link)
+		assert.True(t, isLinked, "%s: link to the complete program with %s", dir, link)
 	}
 }
 
 func TestFaultyExcerptsAreNoticed(t *testing.T) {
-	examples := runnableExamples(t, `package p_test
+	examples := runnableExamples(t, "example_test.go", `package p_test
 
 import "github.com/tenet-go/tenet/kv"
 

@@ -22,6 +22,8 @@
 //	fmt.Println(cart.Values) // [milk]
 //	err = store.Shutdown(ctx)
 //
+// The complete program is [ExampleStartCausal].
+//
 // Package [github.com/tenet-go/tenet/kv/causal/group] documents the calls. For
 // causal and strong keys in one store, use
 // [github.com/tenet-go/tenet/kv/cluster].
@@ -61,4 +63,5 @@
 // spec/causal/Causal.tla.
 //
 // [docs/internals/causal.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/causal.md
+// [ExampleStartCausal]: https://github.com/tenet-go/tenet/blob/main/example_services_test.go
 package causal

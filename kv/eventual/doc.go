@@ -22,6 +22,8 @@
 //	fmt.Println(cart.Values) // [milk tea]
 //	err = store.Shutdown(ctx)
 //
+// The complete program is [ExampleStartEventual].
+//
 // Package [github.com/tenet-go/tenet/kv/eventual/group] documents the calls.
 // For eventual and strong keys in one store, use
 // [github.com/tenet-go/tenet/kv/cluster].
@@ -62,4 +64,5 @@
 // spec/eventual/Eventual.tla.
 //
 // [docs/internals/eventual.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/eventual.md
+// [ExampleStartEventual]: https://github.com/tenet-go/tenet/blob/main/example_services_test.go
 package eventual

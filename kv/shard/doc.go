@@ -30,6 +30,8 @@
 //	err = store.Shutdown(ctx)
 //	err = server.Close()
 //
+// The complete program is [ExampleStart].
+//
 // # The core
 //
 // This package holds the state machines of the transactions, for protocol
@@ -70,4 +72,5 @@
 // See [docs/build/shard.md].
 //
 // [docs/build/shard.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/shard.md
+// [ExampleStart]: https://github.com/tenet-go/tenet/blob/main/kv/shard/client/example_start_test.go
 package shard

@@ -22,6 +22,8 @@
 //	err = txn.Commit(ctx)
 //	fmt.Println("committed:", err == nil)
 //
+// The complete program is [Example_realDisks].
+//
 // Package [github.com/tenet-go/tenet/twopc/paxoscommit/group] documents the
 // calls.
 //
@@ -71,4 +73,6 @@
 // Start with node.go; each role has its own file. Each handler is named after
 // its action in spec/paxoscommit/PaxosCommit.tla, and package paxoscommittest
 // checks the code against that spec.
+//
+// [Example_realDisks]: https://github.com/tenet-go/tenet/blob/main/twopc/paxoscommit/group/example_start_test.go
 package paxoscommit
