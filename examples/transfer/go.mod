@@ -7,7 +7,7 @@ require (
 	github.com/jackc/pgx/v5 v5.13.0
 	github.com/lib/pq v1.12.3
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20261229153303-c56a12692a93
+	github.com/tenet-go/tenet v0.0.0-20261229192927-e259199865e3
 	go.uber.org/goleak v1.3.0
 )
 
