@@ -101,7 +101,18 @@ func (m *kv) Describe(a Action) string {
 // Touches returns the same as for a register, for the same reason. If there is
 // an append no value may be removed, since the result of an append depends on
 // everything that the key held before.
-func (m *kv) Touches(a Action) ([]history.Value, bool) { return touchesRegister(a) }
+//
+// Nil and the empty text count as one value, because they do in Trace, which
+// verifies what was left out.
+func (m *kv) Touches(a Action) ([]history.Value, bool) {
+	values, ok := touchesRegister(a)
+	for i, v := range values {
+		if v == emptyText {
+			values[i] = history.Nil
+		}
+	}
+	return values, ok
+}
 
 // kvState is the value of a key. A string is kept as text, so that appending to
 // it need not intern it.
