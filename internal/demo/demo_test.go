@@ -200,6 +200,16 @@ func TestAnEmptyNodeDoesNotCountTowardAMajority(t *testing.T) {
 	u.awaitService()
 }
 
+func TestANewNodeBehindThePartitionKeepsTrying(t *testing.T) {
+	u := startDemo(t)
+	follower := u.awaitLeader(0)%nodeCount + 1
+	u.do("partition", follower)
+	u.do("replace", follower)
+	u.awaitEvent("It tries again")
+	u.do("heal", 0)
+	u.awaitEvent("Node 6 has copied the data")
+}
+
 func TestLocalReadsOfAPartitionedNodeAreCaught(t *testing.T) {
 	u := startDemo(t)
 	leader := u.awaitLeader(0)

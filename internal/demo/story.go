@@ -3,6 +3,7 @@ package demo
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/tenet-go/tenet/internal/proctree"
 	"github.com/tenet-go/tenet/replicated"
@@ -80,6 +81,11 @@ func hasExited(p *proctree.Process) bool {
 func (d *demo) reportExit(p place) {
 	n := &d.cluster.nodes[p]
 	d.cluster.kill(p)
+	// A new node gives up if no member responds. A supervisor would start it again.
+	if n.joining && strings.Contains(n.log.String(), "cannot join") && d.cluster.start(p) == nil {
+		d.tell(fault, "Node %d has reached no member, so it could not join. It tries again.", n.config.ID)
+		return
+	}
 	d.tell(fault, "Node %d has exited unexpectedly. The terminal shows the end of its log.", n.config.ID)
 	fmt.Fprintf(d.warnings, "node %d has exited unexpectedly:%s\n", n.config.ID, proctree.Excerpt(n.log.String()))
 }
