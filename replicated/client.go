@@ -68,6 +68,11 @@ type Client struct {
 	book   addressBook
 	last   machine.RequestID
 	closed bool
+	// cluster changes when the client finds that its cluster was replaced.
+	cluster knownCluster
+	// restoredAt is when a search for a node first met a restored cluster. It is
+	// zero again once a node of the client's cluster responds.
+	restoredAt time.Time
 	// connecting has a value while no goroutine connects.
 	connecting chan struct{}
 }
@@ -96,6 +101,7 @@ func NewClient(addresses []string, c ClientConfig) *Client {
 		connecting: make(chan struct{}, 1), doubt: make(chan struct{}, 1), base: rt.Rand().Uint64()>>8 | 1<<48,
 	}
 	client.ctx, client.cancel = context.WithCancel(context.Background())
+	client.cluster = newKnownCluster(client.ctx)
 	client.connecting <- struct{}{}
 	return client
 }
@@ -333,7 +339,8 @@ func (c *Client) number() machine.RequestID {
 }
 
 // connected returns the current connection, and dials if there is none. It
-// fails when all addresses in a row have permanently rejected the client.
+// fails when all addresses in a row have permanently rejected the client, or
+// when only nodes of a restored cluster respond.
 func (c *Client) connected(ctx context.Context) (*link, error) {
 	select {
 	case <-sched.Case(c.rt, c.connecting):
@@ -376,9 +383,15 @@ func (c *Client) connected(ctx context.Context) (*link, error) {
 			}
 			continue
 		}
-		if !forGood(err) {
+		if forGood(err) {
+			refusals++
+		} else {
 			refusals = 0
-		} else if refusals++; refusals >= known {
+		}
+		if errors.Is(err, errOtherOrigin) && c.meetRestored(refusals >= known) {
+			return nil, fmt.Errorf("replicated: connect to %s: %w", address, ErrReplaced)
+		}
+		if refusals >= known {
 			return nil, fmt.Errorf("replicated: connect to %s: %w", address, err)
 		}
 		select {
@@ -453,21 +466,6 @@ func (c *Client) start(f func()) bool {
 	return !c.closed
 }
 
-// errOtherOrigin is for nodes that do not know the client's session, or have
-// given its number to another client.
-var errOtherOrigin = errors.New("replicated: the cluster was restored or recovered after this client connected: call Dial again")
-
-// belongs reports whether a node's data have the same origin as those of the
-// first node.
-func (c *Client) belongs(origin string) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.origin == nil {
-		c.origin = &origin
-	}
-	return *c.origin == origin
-}
-
 // receive handles a node's messages until the connection ends or times out, as
 // it does after a power loss or partition.
 func (c *Client) receive(l *link) {
@@ -482,6 +480,9 @@ func (c *Client) receive(l *link) {
 		l.heard.Store(true)
 		switch m, _ := decode(b); m := m.(type) {
 		case answer:
+			if reported := m.founders(); reported != nil {
+				c.meetFounders(reported)
+			}
 			l.answer(m)
 		case answerAll:
 			l.settle(m.id, m.outcomes...)

@@ -125,6 +125,7 @@ func (c *Client) replace(old, next *link) bool {
 	current := c.link == old
 	if current {
 		c.link = next
+		c.restoredAt = time.Time{}
 	}
 	c.mu.Unlock()
 	if current {

@@ -21,7 +21,19 @@ var (
 	// ErrClosed means that the node or client was closed. With errors.Is, it
 	// matches the ErrClosed of every other Tenet service.
 	ErrClosed = outcome.Closed("replicated: closed")
+	// ErrReplaced means that a client's cluster was restored or recovered after the
+	// client connected. Close the client, and call Dial again. The error also
+	// matches ErrClosed, because retries are useless. See [Client.SameCluster].
+	ErrReplaced error = replacedError{}
 )
+
+type replacedError struct{}
+
+func (replacedError) Error() string {
+	return "the cluster was restored, recovered or founded again after this client connected: call Dial again"
+}
+
+func (replacedError) Unwrap() error { return ErrClosed }
 
 // Membership errors, for use with errors.Is.
 var (

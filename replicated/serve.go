@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"slices"
 	"sync/atomic"
@@ -174,6 +175,7 @@ func (n *Node) tellLeader(ctx context.Context, f *frames, paused *atomic.Bool) {
 	defer ticker.Stop()
 	told := hello{limits: n.config.Limits, origin: n.host.Identity().Origin}
 	var members replog.Membership
+	var toldFounders founders
 	for due, announced, ticks := true, false, 0; ; {
 		v := n.view.Load()
 		address := n.host.AddressOf(v.leader)
@@ -192,6 +194,13 @@ func (n *Node) tellLeader(ctx context.Context, f *frames, paused *atomic.Bool) {
 			if _, err := f.write(ctx, told); err != nil || v.Removed {
 				f.conn.Close() // the client tries another node
 				return
+			}
+		}
+		// A node without a leader may be on an empty disk that its peers will reject.
+		if address != "" && (due || toldFounders == nil) {
+			if known := n.founders(); !maps.Equal(known, toldFounders) {
+				toldFounders = known
+				_, _ = f.write(ctx, known.announcement()) // the reader sees that the connection is gone
 			}
 		}
 		if !announced { // after the first hello, which clients expect first

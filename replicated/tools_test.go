@@ -271,6 +271,7 @@ func clientsDialAnew(t *testing.T, s sums) {
 	defer cancel()
 	_, err = old.Do(ctx, "1000")
 	require.ErrorIs(t, err, replicated.ErrNotApplied)
+	require.ErrorIs(t, err, replicated.ErrReplaced)
 	require.ErrorContains(t, err, "call Dial again")
 	result, err = next.Do(t.Context(), "7")
 	require.NoError(t, err)

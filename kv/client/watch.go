@@ -2,12 +2,14 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/replicated"
 )
 
 // A client outside the cluster polls for changes, backing off from firstPause
@@ -40,7 +42,7 @@ func (s *Store) watch(ctx context.Context, span kv.Span, from uint64, tell func(
 		}
 		from = now.Revision + 1
 	}
-	next := s.poll
+	next := s.poller()
 	if s.near != nil {
 		next = s.near.changes
 	}
@@ -67,10 +69,23 @@ func (s *Store) watch(ctx context.Context, span kv.Span, from uint64, tell func(
 	}
 }
 
+// poller returns a function that polls the current cluster for changes.
+func (s *Store) poller() func(context.Context, kv.Changes) (kv.Answer, error) {
+	cluster := context.Background()
+	if remote, ok := s.log.(interface{ SameCluster() context.Context }); ok {
+		cluster = remote.SameCluster()
+	}
+	return func(ctx context.Context, ask kv.Changes) (kv.Answer, error) { return s.poll(ctx, cluster, ask) }
+}
+
 // poll queries for changes until there are some.
-func (s *Store) poll(ctx context.Context, ask kv.Changes) (kv.Answer, error) {
+func (s *Store) poll(ctx, cluster context.Context, ask kv.Changes) (kv.Answer, error) {
 	for pause := firstPause; ; pause = min(2*pause, lastPause) {
 		a, err := answered(s.log.Query(ctx, ask.Encode()))
+		if err == nil && errors.Is(context.Cause(cluster), replicated.ErrReplaced) {
+			// The revisions begin again, so the watcher would miss changes.
+			return kv.Answer{}, fmt.Errorf("the cluster was founded again on empty disks: %w", kv.ErrCompacted)
+		}
 		if err != nil || len(a.Results[0].Pairs) > 0 {
 			return a, err
 		}

@@ -12,8 +12,8 @@ import (
 )
 
 // Feed keeps the backends of a pool equal to the [balance.Backend] values under
-// a prefix, until stop is called or the store is closed. It returns after the
-// first update; ctx applies only until then.
+// a prefix, until stop is called or [Follow] ends. It returns after the first
+// update; ctx applies only until then.
 //
 // Feed passes the errors of [Follow] to report, one at a time. A backend without
 // an address is an invalid value. While the store is unreachable, the pool keeps

@@ -33,8 +33,8 @@ func (e *ValueError) Unwrap() error { return e.Err }
 //
 // An error comes with a nil map, and Follow continues after it. A value that
 // cannot be decoded yields a [*ValueError] and is left out of the maps. The
-// sequence ends when ctx is done or the store is closed, and yields that error
-// last.
+// sequence ends when ctx is done, when the store is closed, or when a remote
+// store was restored (replicated.ErrReplaced). It yields that error last.
 func Follow[T any](ctx context.Context, store kv.Source, prefix string) iter.Seq2[map[string]T, error] {
 	return followPrefix(ctx, store, prefix, kv.JSON[T]{}.Decode)
 }

@@ -106,7 +106,7 @@ func newClient(addresses []string, c replicated.ClientConfig) (s *Store, open fu
 	}
 }
 
-var errRestored = errors.New("the store was restored or recovered after this client connected: call Dial again")
+var errRestored = replicated.ErrReplaced
 
 // fetchLayout fails with errRestored at a node of another origin, whose versions,
 // shard numbers and eras are unrelated to those of this process.

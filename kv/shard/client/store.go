@@ -84,7 +84,7 @@ func (s *Store) closed(err error) error {
 	case s.life.Err() == nil:
 		return err
 	case errors.Is(context.Cause(s.life), errRestored):
-		return fmt.Errorf("%w: %w", replicated.ErrClosed, errRestored)
+		return errRestored
 	}
 	return replicated.ErrClosed
 }
