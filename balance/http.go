@@ -25,8 +25,9 @@ var errResponse = errors.New("balance: the response counts as a failure")
 // set the scheme.
 //
 // A request counts as open until its response body is fully read or closed, or
-// its context is done. A failed request or a protocol upgrade ends when the
-// response header arrives.
+// its context is done. A failed request ends when the response header arrives.
+// An upgraded connection, such as a WebSocket, counts as open until it is closed
+// or a read fails. Its latency is that of the handshake.
 type Transport struct {
 	Pool *Pool
 	// Base sends the requests. Nil means [http.DefaultTransport].
@@ -67,7 +68,7 @@ func (t *Transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	case resp.Body == nil, resp.Body == http.NoBody:
 		x.end(nil)
 	case resp.StatusCode == http.StatusSwitchingProtocols:
-		x.end(nil) // the body is a connection, and must stay writable
+		resp.Body = x.upgraded(resp.Body)
 	default:
 		resp.Body = download{resp.Body, x}
 	}
@@ -232,6 +233,31 @@ func (d download) Read(p []byte) (int, error) {
 func (d download) Close() error {
 	d.x.end(nil)
 	return d.ReadCloser.Close()
+}
+
+// upgraded returns the body of a response with the status 101.
+func (x *exchange) upgraded(body io.ReadCloser) io.ReadCloser {
+	// The connection outlives the context, which often limits only the handshake.
+	x.stop()
+	x.upgrade()
+	if w, ok := body.(io.Writer); ok {
+		return connection{download{body, x}, w}
+	}
+	return download{body, x}
+}
+
+// connection is an upgraded connection, which must stay writable.
+type connection struct {
+	download
+	io.Writer
+}
+
+// CloseWrite lets a reverse proxy pass on that its client has finished writing.
+func (c connection) CloseWrite() error {
+	if half, ok := c.Writer.(interface{ CloseWrite() error }); ok {
+		return half.CloseWrite()
+	}
+	return fmt.Errorf("balance: CloseWrite: %w", http.ErrNotSupported)
 }
 
 // Proxy returns a reverse proxy to the backends of a pool. It preserves the

@@ -150,7 +150,7 @@ func TestProxy(t *testing.T) {
 	require.NoError(t, err)
 	fmt.Fprint(resp.Body.(io.Writer), "ping")
 	require.Equal(t, "101 ping <nil>", read(resp, nil))
-	require.Zero(t, p.Status()[0].Open)
+	require.Zero(t, p.Status()[0].Open, "the proxy has read the end before its client")
 }
 
 func TestHTTPProbe(t *testing.T) {

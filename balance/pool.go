@@ -111,6 +111,14 @@ func (r *request) done(err error) {
 	p.mu.Unlock()
 }
 
+// upgrade records the success of a request that stays open as a connection.
+func (r *request) upgrade() {
+	p := r.pool
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	r.ticket = p.table.Upgrade(p.now(), r.ticket)
+}
+
 // now is read under the lock, so that the table never sees time go back.
 func (p *Pool) now() time.Duration { return time.Since(p.start) }
 

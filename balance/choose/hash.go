@@ -80,23 +80,66 @@ func (t *Table) newRing() (r ring) {
 // Thorup and Zadimoghaddam, Consistent Hashing with Bounded Loads, 2018). The
 // bound counts this request and is rounded up, so some backend has room.
 func (t *Table) bounded(key uint64) int {
-	points := t.ring.points
-	at := int(t.ring.first[below(key, len(points))])
-	for at < len(points) && points[at]>>32 < key>>32 {
-		at++
-	}
+	points, at := t.ring.points, t.ring.find(key)
+	overflows := false
 	allowed := t.config.LoadFactor * float64(t.open+1)
 	for range points {
 		if at == len(points) {
 			at = 0
 		}
 		i := t.listed[uint32(points[at])]
-		if m := &t.members[i]; m.takes(key+points[at]>>32) && float64(m.open)*t.weight < allowed*m.weight {
+		switch m := &t.members[i]; {
+		case !m.takes(key + points[at]>>32):
+		case !m.hasRoom(allowed, t.weight):
+			overflows = true
+		case overflows && m.failures > 0:
+			// A backend that fails at once always has room, and would get all overflow.
+			return t.boundedAmongWorking(key, i)
+		default:
 			return i
 		}
 		at++
 	}
 	return t.search() // only a backend in a slow start has room, and it has refused at every point
+}
+
+// boundedAmongWorking is bounded for a pool without the backends whose last
+// request has failed. It returns fallback if no other backend takes the key.
+func (t *Table) boundedAmongWorking(key uint64, fallback int) int {
+	open, weight := 0, 0.0
+	for _, i := range t.serving {
+		if m := &t.members[i]; m.failures == 0 {
+			open += m.open
+			weight += m.weight
+		}
+	}
+	if weight == 0 {
+		return fallback
+	}
+	allowed := t.config.LoadFactor * float64(open+1)
+	points, first := t.ring.points, t.ring.find(key)
+	for step := range points {
+		point := points[(first+step)%len(points)]
+		i := t.listed[uint32(point)]
+		if m := &t.members[i]; m.failures == 0 && m.takes(key+point>>32) && m.hasRoom(allowed, weight) {
+			return i
+		}
+	}
+	return fallback
+}
+
+// hasRoom reports whether a backend is below its part of the allowed requests.
+func (m *member) hasRoom(allowed, totalWeight float64) bool {
+	return float64(m.open)*totalWeight < allowed*m.weight
+}
+
+// find returns the first point that is not before a key, or len(r.points).
+func (r *ring) find(key uint64) int {
+	at := int(r.first[below(key, len(r.points))])
+	for at < len(r.points) && r.points[at]>>32 < key>>32 {
+		at++
+	}
+	return at
 }
 
 // rendezvous returns the backend with the highest score for the key (Thaler and

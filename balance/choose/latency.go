@@ -63,10 +63,11 @@ func (t *Table) average(now time.Duration, m *member, toward float64) {
 
 // fade lowers the latency of idle backends until they are tried again. It
 // decays to half the usual latency and not to 0, or the backend would get all
-// requests until its first response.
+// requests until its first response. A backend that has only upgraded
+// connections is idle too, because those measure nothing.
 func (t *Table) fade(now time.Duration) {
 	for _, i := range t.serving {
-		if m := &t.members[i]; m.open == 0 && m.measured <= t.faded {
+		if m := &t.members[i]; m.open == m.upgraded && m.measured <= t.faded {
 			t.average(now, m, t.usual/2)
 			m.recent = min(m.recent, m.latency)
 			t.rebid(i)

@@ -54,6 +54,8 @@ type member struct {
 	hash   uint64  // of the address
 	seat   int     // in the tournaments
 
+	upgraded int // how many of the open requests are upgraded connections
+
 	backend               *Backend
 	listed, down, ejected bool
 	failures              int           // in a row
@@ -136,7 +138,7 @@ func (t *Table) remove(wanted map[string]Backend) (places map[string]int, free [
 			places[m.backend.Address] = i
 			continue
 		}
-		*m = member{backend: m.backend, open: m.open, admission: m.admission}
+		*m = member{backend: m.backend, open: m.open, upgraded: m.upgraded, admission: m.admission}
 		if m.open == 0 {
 			free = append(free, i)
 		}
@@ -152,6 +154,7 @@ type Ticket struct {
 	place     int
 	admission uint64
 	began     time.Duration
+	upgraded  bool
 }
 
 // Timed reports whether Pick and Done use the time. If it returns false, the
@@ -196,7 +199,7 @@ func (t *Table) Pick(now time.Duration, key uint64) Ticket {
 		t.pace(m)
 	}
 	t.rebid(i)
-	return Ticket{m.backend, i, m.admission, now}
+	return Ticket{Backend: m.backend, place: i, admission: m.admission, began: now}
 }
 
 // Outcome is the result of a request.
@@ -220,6 +223,9 @@ func (t *Table) Done(now time.Duration, k Ticket, outcome Outcome) {
 	t.Advance(now)
 	m := &t.members[k.place]
 	m.open--
+	if k.upgraded {
+		m.upgraded--
+	}
 	if m.share > 0 {
 		t.open--
 	}
@@ -227,6 +233,25 @@ func (t *Table) Done(now time.Duration, k Ticket, outcome Outcome) {
 		t.judge(now, m, now-k.began, outcome)
 	}
 	t.rebid(k.place)
+}
+
+// Upgrade records the success of a request that has become a long-lived
+// connection, such as a WebSocket. The connection counts as an open request
+// until the returned ticket, which replaces k, is passed to Done. Its lifetime
+// is no latency, and its outcome has no effect.
+func (t *Table) Upgrade(now time.Duration, k Ticket) Ticket {
+	if k.Backend == nil || k.upgraded {
+		return k
+	}
+	t.Advance(now)
+	m := &t.members[k.place]
+	if t.Counts(k) {
+		t.judge(now, m, now-k.began, Succeeded)
+	}
+	m.upgraded++
+	t.rebid(k.place)
+	k.upgraded = true
+	return k
 }
 
 // judge records the outcome of a request in its backend's state.
@@ -245,9 +270,9 @@ func (t *Table) judge(now time.Duration, m *member, took time.Duration, outcome 
 
 // Counts reports whether the outcome of an open request will affect its
 // backend. It will not if the backend is removed or ejected, or was readmitted
-// after the request began.
+// after the request began, or after [Table.Upgrade].
 func (t *Table) Counts(k Ticket) bool {
-	if k.Backend == nil {
+	if k.Backend == nil || k.upgraded {
 		return false
 	}
 	m := &t.members[k.place]
