@@ -51,9 +51,13 @@ type Locks struct {
 }
 
 // StartLocks starts a node of a lock service. It does not wait for a leader;
-// requests do. ctx applies only to the start.
+// requests do. ctx applies only to the start. With c.LongestTTL, StartLocks
+// first waits that long if the data directory is empty.
 func StartLocks(ctx context.Context, node Config, c lock.Config) (*Locks, error) {
 	if _, err := lock.New(nil, c); err != nil { // before the first start stores anything
+		return nil, err
+	}
+	if err := awaitEarlierHolders(ctx, node, c.LongestTTL); err != nil {
 		return nil, err
 	}
 	service := lock.NewService()

@@ -31,9 +31,15 @@ func (s *session) acquire(ctx context.Context, ask lock.Acquire) (*Held, error) 
 		s.abandon(ask.Request, err)
 		return nil, c.cause(err)
 	}
+	if a.Outcome == lock.Granted {
+		s.contended.remove(ask.Name)
+	}
 	if a.Outcome == lock.Waiting {
 		if a.Grant, err = r.wait(c); err != nil {
-			s.owe(ask.Request)
+			s.withdraw(ask.Request)
+			if ctx.Err() != nil {
+				s.contended.add(ask.Name)
+			}
 			return nil, c.cause(err)
 		}
 		a.Outcome = lock.Granted
@@ -66,7 +72,7 @@ func (s *session) abandon(number uint64, err error) {
 	s.mu.Lock()
 	s.last = true
 	s.mu.Unlock()
-	s.owe(number)
+	s.withdraw(number)
 }
 
 // place is a request's position in a queue.
@@ -122,6 +128,7 @@ func (p *place) awaitNotification(ctx context.Context) (g lock.Grant) {
 
 // learn decodes the status of a request, and updates the session from it.
 func (s *session) learn(result string, err error) (lock.Answer, error) {
+	_ = s.check() // the query may have met another cluster
 	if err != nil {
 		return lock.Answer{}, err
 	}

@@ -14,8 +14,8 @@ var (
 	// keep the session a little longer. Once the session expires, other clients
 	// can acquire the lock.
 	ErrLost = errors.New("contact with the lock service was lost")
-	// ErrExpired means that the service has ended the session. Another client may
-	// already hold the lock.
+	// ErrExpired means that the service has ended the session, or that another
+	// cluster has taken its place. Another client may already hold the lock.
 	ErrExpired = errors.New("the session has expired")
 	// ErrReleased means that Unlock or Close was called.
 	ErrReleased = errors.New("the lock was released")

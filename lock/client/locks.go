@@ -26,6 +26,11 @@ type Config struct {
 	// at least 1-Drift seconds. Drift must be at most 0.5. Zero means 0.01, which
 	// is 20 times the maximum frequency error under NTP.
 	Drift float64
+	// LongestTTL makes tenet.StartLocks wait this long before it starts a node on
+	// an empty data directory. Set it on all nodes to the longest TTL of any client.
+	// A cluster that has lost all its disks then grants no lock that an earlier
+	// holder still relies on. 0 means no wait. [New] only validates it.
+	LongestTTL time.Duration
 
 	clock clock
 	// interceptor is a pointer, so that Config is comparable.
@@ -64,6 +69,9 @@ func (c *Config) complete(rt *sched.Scheduler) error {
 	if !(c.Drift > 0 && c.Drift <= maxDrift) {
 		err = errors.Join(err, fmt.Errorf("the drift is %v, expected more than 0 and at most %v", c.Drift, maxDrift))
 	}
+	if c.LongestTTL < 0 || lock.Ticks(c.LongestTTL) > lock.MaxTTL {
+		err = errors.Join(err, fmt.Errorf("the longest time to live is %v, expected 0 to %v", c.LongestTTL, lock.MaxTTL*lock.Tick))
+	}
 	return err
 }
 
@@ -84,6 +92,8 @@ type Locks struct {
 	// opening is a semaphore that allows one goroutine at a time to open a
 	// session.
 	opening chan struct{}
+
+	contended contendedLocks
 
 	mu sync.Mutex
 	// sessions are in the order in which they were opened. Only the last one takes
@@ -109,6 +119,10 @@ func New(log Log, c Config) (*Locks, error) {
 // If the client loses its place in the queue, Lock returns ErrLost or
 // ErrExpired and can be retried. If ctx is done first, Lock returns ctx's
 // error.
+//
+// If the lock is overloaded and its queue is too long for the deadline of ctx,
+// Lock fails early. That error matches replicated.ErrOverloaded,
+// replicated.ErrNotApplied and context.DeadlineExceeded.
 func (l *Locks) Lock(ctx context.Context, name string) (*Held, error) {
 	return l.Request(ctx, Request{Name: name})
 }
@@ -156,6 +170,9 @@ type Request struct {
 func (l *Locks) Request(ctx context.Context, r Request) (*Held, error) {
 	ask := lock.Acquire{Request: 1, Name: r.Name, Limit: max(r.Limit, 1), Try: r.Try, Note: r.Note}
 	err := (lock.Command{Op: ask}).Check()
+	if err == nil && !r.Try {
+		err = l.admit(ctx, r.Name)
+	}
 	for err == nil {
 		var s *session
 		if s, err = l.enter(ctx); err != nil {
@@ -213,6 +230,7 @@ func (l *Locks) enter(ctx context.Context) (*session, error) {
 		if err != nil {
 			return nil, fmt.Errorf("open a session: %w", err)
 		}
+		s.contended = &l.contended
 		l.mu.Lock()
 		l.sessions = append(slices.DeleteFunc(l.sessions, (*session).unused), s)
 		l.mu.Unlock()

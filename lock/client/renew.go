@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/lock"
@@ -79,24 +80,37 @@ func (s *session) renewInBatch() bool {
 	return err == nil || s.ctx.Err() != nil
 }
 
-// keep renews the session. If releases are pending, it sends those instead. A
-// command is retried until it gets a response or the session ends.
+// keep renews the session. If a release is pending, it sends that instead, so
+// that no renewal keeps a request alive that its caller has given up. A command
+// is retried until it gets a response or the session ends.
 func (s *session) keep() {
 	s.mu.Lock()
 	owed := s.owed
 	s.owed = nil
+	withdrawing := slices.Clone(s.withdrawing)
 	s.mu.Unlock()
-	for i, number := range owed {
-		if !s.sendHedged(lock.Release{Session: s.id, Request: number, Last: s.sealed()}) {
-			s.mu.Lock()
-			s.owed = append(s.owed, owed[i:]...)
-			s.mu.Unlock()
-			return
-		}
-		s.leave()
-	}
-	if len(owed) == 0 {
+	switch {
+	case len(owed) > 0:
+		s.repay(owed)
+	case len(withdrawing) > 0:
+		s.sendHedged(s.withdrawalOf(withdrawing[0])) // a second copy has no effect
+	default:
 		s.sendHedged(lock.Renew{Session: s.id}) // without a response, the lease expires
+	}
+}
+
+// repay sends releases that have failed before. The first one finds out whether
+// the service responds again, and the others then follow together.
+func (s *session) repay(owed []uint64) {
+	if !s.sendHedged(s.withdrawalOf(owed[0])) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.owed = append(s.owed, owed...)
+		return
+	}
+	s.leave()
+	for _, number := range owed[1:] {
+		s.withdraw(number)
 	}
 }
 

@@ -42,6 +42,7 @@ type Service struct {
 
 	watchers watchers
 	batcher  batcher
+	meter    meter
 }
 
 type (
@@ -60,6 +61,7 @@ func NewService() *Service {
 	s.ownVersion = private.NewVersion(s, batchVersion)
 	s.pollHook = longpoll.NewHook(s, func(n longpoll.Node) longpoll.Handler {
 		s.node = n
+		s.meter.start(n.Scheduler())
 		return s.longPolls(n)
 	})
 	return s
@@ -69,14 +71,29 @@ func NewService() *Service {
 func (s *Service) Apply(index uint64, command string) string {
 	result := s.Table.Apply(index, command)
 	s.watchers.applied(s.Table)
+	s.meter.applied(s.Table, command, result)
 	s.see()
 	return result
+}
+
+// Query implements replicated.Querier. Besides the questions of [lock.Table.Query],
+// it tells a client whether the queue of a lock is too long to join.
+func (s *Service) Query(question string) string {
+	check, is := decodeQueueCheck(question)
+	if !is {
+		return s.Table.Query(question)
+	}
+	if s.meter.refuses(s.Table, check) {
+		return lock.Answer{Outcome: lock.Busy}.Encode()
+	}
+	return lock.Answer{Outcome: lock.Done}.Encode()
 }
 
 // Restore implements rsm.StateMachine.
 func (s *Service) Restore(in io.Reader) error {
 	err := s.Table.Restore(in)
 	s.watchers.restored()
+	s.meter.restored()
 	s.see()
 	return err
 }
@@ -99,6 +116,7 @@ func (s *Service) At(n Node) Log {
 	if s.clock != nil { // nil without NewService
 		s.clock.Start(n)
 	}
+	s.meter.start(sched.Of(n))
 	return local{n, s}
 }
 

@@ -30,8 +30,12 @@ type session struct {
 	// ctx is canceled, with a cause, when the session ends.
 	ctx    context.Context
 	cancel context.CancelCauseFunc
-	// renewing counts goroutines of the timer.
+	// cluster, unless it is nil, ends when the session's cluster is replaced.
+	cluster context.Context
+	// renewing counts the goroutines of the timers and of withdrawals.
 	renewing sched.WaitGroup
+	// contended belongs to the client, and outlives the session.
+	contended *contendedLocks
 
 	mu    sync.Mutex
 	lease lock.Lease
@@ -44,10 +48,15 @@ type session struct {
 	last bool
 	// owed are requests that could not be released yet.
 	owed []uint64
+	// withdrawing are requests whose withdrawal is in flight.
+	withdrawing []uint64
 	// expiry ends the session when it was not renewed, renewal renews it.
 	expiry, renewal timer
 	// renews reports that a renewal goroutine is running.
 	renews bool
+	// probing reports that prober is set, or that its query is in flight.
+	probing bool
+	prober  timer
 	// leaveBatch, unless it is nil, ends the wait for a batched renewal.
 	leaveBatch context.CancelFunc
 	// contact is when log last responded to a command.
@@ -69,6 +78,7 @@ func open(ctx context.Context, log Log, c Config) (*session, error) {
 	s.ctx, s.cancel = context.WithCancelCause(context.Background())
 	s.calls, s.failCalls = context.WithCancelCause(s.ctx)
 	s.relay, s.interceptor = relayOf(log), c.interceptor
+	s.cluster = clusterOf(log)
 	a, err := s.send(ctx, lock.Open{TTL: ttl})
 	if err != nil {
 		return nil, err
@@ -105,6 +115,9 @@ func (s *session) sendBy(ctx context.Context, r route, op lock.Op) (lock.Answer,
 	sent := s.clock.now()
 	c := lock.Command{Stamp: lock.Stamp{Seen: s.lease.Seen(sent), Wall: uint64(max(0, s.rt.Now().UnixMicro()))}, Op: op}
 	s.mu.Unlock()
+	if _, is := op.(withdrawal); is {
+		c.Wall = 0
+	}
 	result, err := s.do(ctx, r, c.Encode())
 	if err != nil {
 		return lock.Answer{}, err
@@ -184,6 +197,9 @@ func (s *session) check() error {
 	if s.ctx.Err() == nil && s.clock.now() >= s.lease.Until {
 		s.end(ErrLost)
 	}
+	if s.replaced() {
+		s.end(ErrExpired)
+	}
 	return context.Cause(s.ctx)
 }
 
@@ -221,6 +237,7 @@ func (s *session) count(counter *int, n int) {
 	defer s.mu.Unlock()
 	polled := s.polling > 0
 	*counter += n
+	s.scheduleProbe()
 	if s.leaveBatch != nil && !s.onlyWaits() {
 		s.leaveBatch()
 	}
@@ -258,6 +275,9 @@ func (s *session) close(ctx context.Context) error {
 	s.end(ErrReleased)
 	s.expiry.Stop()
 	s.renewal.Stop()
+	if s.probing {
+		s.prober.Stop()
+	}
 	s.mu.Unlock()
 	s.renewing.Wait(s.rt)
 	if _, err := s.giveBack(ctx, lock.Close{Session: s.id}); err != nil {

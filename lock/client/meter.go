@@ -1,0 +1,132 @@
+package client
+
+import (
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/lock"
+)
+
+// In a FIFO queue that is longer than the deadlines, the first waiter is always
+// about to give up. The lock then passes from one such waiter to the next, and
+// serves nobody. Faster withdrawals do not help; only a shorter queue does.
+
+// paceSamples is about how many turns the pace is averaged over.
+const paceSamples = 32
+
+// meter measures how fast the queues of locks move, as one node applies the log.
+// It is not replicated, and never affects how a command is applied.
+type meter struct {
+	mu sync.Mutex
+	rt *sched.Scheduler
+	// queues has the locks that have passed to a waiter since they last had no
+	// waiter. It is nil until start is called.
+	queues map[string]*queueMeter
+}
+
+// queueMeter is what a node has seen of one lock's queue.
+type queueMeter struct {
+	// moved is when the queue last moved.
+	moved time.Time
+	// pace is the mean time from one move to the next Unlock, and samples is the
+	// number of values in it.
+	pace    time.Duration
+	samples int
+	// overloaded reports that the lock has passed to a waiter that had given up.
+	overloaded bool
+}
+
+// start gives the meter its clock. Only the first call counts.
+func (m *meter) start(rt *sched.Scheduler) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.queues == nil {
+		m.rt = rt
+		m.queues = map[string]*queueMeter{}
+	}
+}
+
+// restored forgets all measurements.
+func (m *meter) restored() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	clear(m.queues)
+}
+
+// applied records the effects of the table's last command.
+func (m *meter) applied(t *lock.Table, command, result string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	changed := t.Changed()
+	handed := len(t.Handed()) > 0
+	if m.queues == nil || len(changed) == 0 || len(m.queues) == 0 && !handed {
+		return // no lock is contended
+	}
+	if !handed {
+		m.forgetEmpty(t, changed)
+	}
+	c, err := lock.DecodeCommand(command)
+	if _, releases := c.Op.(lock.Release); err != nil || !releases || !hasOutcome(result, lock.Done) {
+		m.forgetEmpty(t, changed)
+		return
+	}
+	// The locks of the sessions that have just expired come before the released one.
+	last := len(changed) - 1
+	m.forgetEmpty(t, changed[:last])
+	m.released(changed[last], isWithdrawal(c), handed)
+}
+
+// forgetEmpty ends the measurement of those locks for which nobody waits.
+func (m *meter) forgetEmpty(t *lock.Table, names []string) {
+	for _, name := range names {
+		if m.queues[name] != nil && waiters(t, name) == 0 {
+			delete(m.queues, name)
+		}
+	}
+}
+
+// released records a release. handed reports that it has let a waiter in.
+func (m *meter) released(name string, withdrawn, handed bool) {
+	q := m.queues[name]
+	switch {
+	case q == nil && handed:
+		q = &queueMeter{overloaded: withdrawn}
+		m.queues[name] = q
+	case q == nil || withdrawn && !handed:
+		return // the queue has not moved
+	case withdrawn:
+		// This turn has served nobody, so it says nothing about the pace.
+		q.overloaded = true
+	default:
+		q.samples = min(q.samples+1, paceSamples)
+		q.pace += (m.rt.Since(q.moved) - q.pace) / time.Duration(q.samples)
+	}
+	q.moved = m.rt.Now()
+}
+
+// refuses reports whether a request should stay out of a lock's queue.
+func (m *meter) refuses(t *lock.Table, check queueCheck) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	q := m.queues[check.name]
+	if q == nil || !q.overloaded {
+		return false
+	}
+	// Behind a holder that stays for long, such as a leader, the pace predicts nothing.
+	if m.rt.Since(q.moved) > check.timeout {
+		return false
+	}
+	ahead := waiters(t, check.name)
+	if q.samples == 0 {
+		return ahead > 0 // every turn so far was wasted
+	}
+	// The other half is for requests in flight, and for turns that take longer.
+	return float64(ahead)*q.pace.Seconds() > check.timeout.Seconds()/2
+}
+
+// waiters returns the length of a lock's queue.
+func waiters(t *lock.Table, name string) uint64 {
+	h, _ := lock.DecodeHolding(t.Query(lock.Who{Name: name}.Encode())) // the table has encoded it
+	return h.Waiting
+}

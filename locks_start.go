@@ -1,0 +1,57 @@
+package tenet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"time"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/lock"
+)
+
+// awaitEarlierHolders waits for ttl if a lock server's data directory is empty.
+//
+// Such a node cannot know whether an earlier cluster has granted locks. Every
+// majority of that cluster shares a machine with every majority of the new one.
+// So once a majority has waited, each earlier lock has expired for its holder.
+// The wait comes before anything is stored, so that a crash does not shorten it.
+func awaitEarlierHolders(ctx context.Context, node Config, ttl time.Duration) error {
+	if ttl == 0 {
+		return nil
+	}
+	if empty, err := lacksIdentity(node); err != nil || !empty {
+		return err
+	}
+	wait := time.Duration(lock.Ticks(ttl)) * lock.Tick // clients round their TTL up too
+	if node.Logger != nil {
+		node.Logger.Info("the data directory is empty: waiting until the locks of an earlier cluster have expired", "wait", wait)
+	}
+	rt := sched.Of(node.Folder, node.Network)
+	timer := rt.NewTimer(wait)
+	defer timer.Stop()
+	select {
+	case <-sched.Case(rt, timer.C):
+		return nil
+	case <-sched.Wait(rt, ctx.Done()):
+		return fmt.Errorf("lock: wait %v before the first start: %w", wait, ctx.Err())
+	}
+}
+
+// lacksIdentity reports whether no node has used the data directory yet.
+func lacksIdentity(node Config) (_ bool, err error) {
+	folder := node.Folder
+	if folder == nil && node.Dir == "" {
+		return false, nil // replicated.Start reports that
+	}
+	if folder == nil {
+		if folder, err = disk.OS(node.Dir); err != nil {
+			return false, fmt.Errorf("lock: open the data directory: %w", err)
+		}
+	}
+	_, err = host.ReadIdentity(folder) // replicated.Start reports any other error
+	return errors.Is(err, fs.ErrNotExist), nil
+}
