@@ -13,8 +13,8 @@ import (
 	"github.com/tenet-go/tenet/lock"
 )
 
-// ErrLost means that a lease could not be renewed in time, so its keys may have
-// been deleted.
+// ErrLost means that a lease could not be renewed in time, or that its cluster
+// was replaced, so its keys may have been deleted.
 var ErrLost = errors.New("the lease could not be renewed in time")
 
 // drift bounds the relative clock drift between nodes and clients. See
@@ -64,8 +64,32 @@ func grantLease(ctx context.Context, rt *sched.Scheduler, s Lessor, ttl time.Dur
 	l := &Lease{id: grant.Lease, rt: rt, store: s, ended: make(chan struct{}), began: began}
 	l.until.Store(int64(belief.Until))
 	l.ctx, l.cancel = context.WithCancelCause(ctx)
-	rt.Go(func() { l.keep(belief) })
+	stop := l.endWithCluster()
+	rt.Go(func() {
+		defer stop()
+		l.keep(belief)
+	})
 	return l, nil
+}
+
+// endWithCluster ends the lease when a remote client meets another cluster, which
+// may not have the lease or its keys. The next renewal could be much later.
+func (l *Lease) endWithCluster() (stop func() bool) {
+	var log Log
+	if s, ok := l.store.(*Store); ok {
+		log = s.log
+	}
+	remote, ok := log.(interface{ SameCluster() context.Context })
+	if !ok {
+		return func() bool { return false }
+	}
+	cluster := remote.SameCluster()
+	return l.rt.OnDone(cluster, func() {
+		// A connection that was only closed says nothing about the lease.
+		if !errors.Is(context.Cause(cluster), context.Canceled) {
+			l.cancel(ErrLost)
+		}
+	})
 }
 
 // ID returns the lease ID, for kv.Map.WithLease and kv.Op.Lease.
