@@ -28,9 +28,9 @@ func newLock() *cobra.Command {
 		Use:   "lock",
 		Args:  cobra.NoArgs,
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
-		Short: "Run a lock server, or run a command under a lock",
+		Short: "Run a lock server, run a command under a lock, or show who holds one",
 	}
-	command.AddCommand(newLockServe(), newLockRun())
+	command.AddCommand(newLockServe(), newLockRun(), newLockWho())
 	return command
 }
 
@@ -54,6 +54,8 @@ See docs/operate/names.md.`,
 	flags.AddGoFlagSet(shared)
 	flags.DurationVar(&node.ElectionTimeout, "election-timeout", time.Second, "how long to wait for the leader before starting an election")
 	flags.UintVar(&node.Priority, "priority", 0, "take over from a leader whose priority is below this `number`")
+	var locks client.Config
+	flags.DurationVar(&locks.LongestTTL, "longest-ttl", 0, "with an empty --dir, wait this long before starting, so that the locks of a lost cluster expire first")
 	web := flags.String("http", "", "serve /live, /ready, /problems, /status and /metrics at this `address`, without authentication")
 	command.RunE = func(command *cobra.Command, _ []string) error {
 		if node.Dir == "" {
@@ -62,17 +64,20 @@ See docs/operate/names.md.`,
 		if flags.Changed("name") && node.Naming.Name == "" { // an unset shell variable must not start a separate cluster
 			return errors.New("--name is empty, expected this server's name")
 		}
+		if _, err := client.New(nil, locks); err != nil {
+			return fmt.Errorf("--longest-ttl: %w", err)
+		}
 		if len(node.Peers) == 0 && !roster.Naming(node.Naming).Set() {
 			node.ID = cmp.Or(node.ID, 1)
 			node.Peers = replicated.Peers{node.ID: cmp.Or(node.Listen, defaultLockServer)}
 		}
 		node.Logger = slog.New(slog.NewTextHandler(command.ErrOrStderr(), nil))
-		return serveLocks(command.Context(), *node, *web)
+		return serveLocks(command.Context(), *node, locks, *web)
 	}
 	return command
 }
 
-func serveLocks(ctx context.Context, node services.Config, web string) (err error) {
+func serveLocks(ctx context.Context, node services.Config, locks client.Config, web string) (err error) {
 	var listener net.Listener
 	if web != "" { // before the first start stores the members
 		if listener, err = net.Listen("tcp", web); err != nil {
@@ -80,7 +85,7 @@ func serveLocks(ctx context.Context, node services.Config, web string) (err erro
 		}
 		defer listener.Close()
 	}
-	service, err := services.StartLocks(ctx, node, client.Config{})
+	service, err := services.StartLocks(ctx, node, locks)
 	if err != nil {
 		return err
 	}

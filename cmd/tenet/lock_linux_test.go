@@ -117,6 +117,36 @@ func TestLockRun(t *testing.T) {
 	s.exits(0)
 }
 
+func TestLockRunWaitsForChildren(t *testing.T) {
+	s := startLockServer(t)
+	who := func(flags ...string) string {
+		return startLock(t, slices.Concat([]string{"who", "a", "--servers", s.address}, flags)...).exits(0)
+	}
+	// The child leaves the process group, and prints its ID once the command has ended.
+	const script = `echo $TENET_LOCK_TOKEN
+		setsid sh -c 'trap "echo finished; exit" USR1; while kill -0 $0; do sleep 0.01; done; echo $$; while :; do sleep 0.01; done' $$ &
+		exit 7`
+	for _, signalsTenet := range []bool{false, true} {
+		p := s.shell("a", script, "--wait-children", "--note", "host\n1")
+		token, receiver := p.number(), p.number()
+		require.Equal(t, fmt.Sprintf("\"a\" is held, with 0 waiting\n  token %d, permit 0, note \"host\\n1\"\n", token), who())
+		require.JSONEq(t, fmt.Sprintf(`{"name":"a","holders":[{"token":"%d","permit":0,"note":"host\n1"}],"waiting":0}`, token), who("--json"))
+		if signalsTenet {
+			receiver = p.Process.Pid
+		}
+		require.NoError(t, syscall.Kill(receiver, syscall.SIGUSR1))
+		require.Equal(t, "finished\n", p.exits(7))
+		require.Equal(t, "\"a\" is free\n", who())
+	}
+	require.JSONEq(t, `{"name":"a","holders":[],"waiting":0}`, who("--json"))
+
+	// The children do not outlive tenet.
+	p := s.shell("a", script, "--wait-children")
+	_, child := p.number(), p.number()
+	require.NoError(t, p.Process.Kill())
+	s.shell("a", fmt.Sprintf("! kill -0 %d", child)).exits(0)
+}
+
 func TestLockRunStopsTheCommandBeforeTheLockExpires(t *testing.T) {
 	sample.Deep(t)
 	s := startLockServer(t)
@@ -131,14 +161,16 @@ func TestLockRunStopsTheCommandBeforeTheLockExpires(t *testing.T) {
 
 func TestLockUsage(t *testing.T) {
 	for line, want := range map[string]string{
-		"run a true":               "expected a lock name, then --, then a command",
-		"run a --":                 "expected a lock name, then --, then a command",
-		"run a --ttl 1s -- true":   "--ttl: lock: the time to live is 1s",
-		"run a --ttl 0 -- true":    "--ttl 0: expected at least 2s",
-		"run a --grace 3s -- true": "--grace 3s: expected 0 to 2.5s",
-		"run a --wait -1s -- true": "--wait -1s: expected 0 or more",
-		"serve":                    "--dir is not set",
-		"serve --dir d --name=":    "--name is empty",
+		"run a true":                      "expected a lock name, then --, then a command",
+		"run a --":                        "expected a lock name, then --, then a command",
+		"run a --ttl 1s -- true":          "--ttl: lock: the time to live is 1s",
+		"run a --ttl 0 -- true":           "--ttl 0: expected at least 2s",
+		"run a --grace 3s -- true":        "--grace 3s: expected 0 to 2.5s",
+		"run a --wait -1s -- true":        "--wait -1s: expected 0 or more",
+		"who":                             "1 arg",
+		"serve --dir d --longest-ttl -1s": "--longest-ttl: lock: the longest time to live is -1s",
+		"serve":                           "--dir is not set",
+		"serve --dir d --name=":           "--name is empty",
 	} {
 		var errs bytes.Buffer
 		require.Equal(t, exitUsage, run(strings.Fields("lock "+line), nil, io.Discard, &errs), line)

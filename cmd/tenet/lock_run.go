@@ -38,6 +38,7 @@ type lockRunner struct {
 	servers          []string
 	request          client.Request
 	ttl, grace, wait time.Duration
+	waitChildren     bool
 	args             []string
 }
 
@@ -46,9 +47,11 @@ func newLockRun() *cobra.Command {
 	command := &cobra.Command{
 		Use:   "run NAME [flags] -- COMMAND [ARGUMENT...]",
 		Short: "Run a command while holding a lock",
-		Long: `Run waits for an exclusive lock, runs the command, and releases the lock when the command and its
-child processes have ended. The command gets the fencing token in $TENET_LOCK_TOKEN, the lock's name
-in $TENET_LOCK_NAME, and the signals that are sent to tenet.
+		Long: `Run waits for an exclusive lock, runs the command, and releases the lock. The command gets the fencing
+token in $TENET_LOCK_TOKEN, the lock's name in $TENET_LOCK_NAME, and the signals that are sent to tenet.
+
+Processes that the command leaves behind are stopped before the lock is released. With
+--wait-children, the lock is held until they have ended by themselves.
 
 If the lock cannot be renewed, the processes get SIGTERM, and after --grace SIGKILL, both before the
 lock expires. They are also killed if tenet is. See docs/build/lock.md for the limits.
@@ -66,7 +69,8 @@ found, 2 usage error.`,
 	flags.DurationVar(&r.wait, "wait", 0, "how long to wait for the lock; with 0, fail if it is held (default: no limit)")
 	flags.DurationVar(&r.ttl, "ttl", 10*time.Second, "how long the lock stays held if this machine fails")
 	flags.DurationVar(&r.grace, "grace", 0, "time between SIGTERM and SIGKILL, at most a quarter of --ttl (default: a tenth)")
-	flags.StringVar(&r.request.Note, "note", "", "text that observers of the lock see, such as an address")
+	flags.BoolVar(&r.waitChildren, "wait-children", false, "hold the lock until the command's child processes have ended, instead of stopping them")
+	flags.StringVar(&r.request.Note, "note", "", "text that tenet lock who and other observers see, such as a host name")
 	return command
 }
 
@@ -205,14 +209,26 @@ func (r *lockRunner) acquire(ctx context.Context, locks *client.Locks) (*client.
 // system a twentieth of the TTL to end them.
 func (r *lockRunner) untilKill(held *client.Held) time.Duration { return held.Remaining() - r.ttl/20 }
 
-// supervise forwards signals until the command has exited or must be stopped.
+// supervise forwards signals until the command has exited or must be stopped. With
+// --wait-children, it goes on until all processes have ended.
 func (r *lockRunner) supervise(tree *proctree.Tree, held *client.Held) (int, error) {
+	var code int
+	var childrenEnded <-chan struct{} // nil while the command runs
 	for r.untilKill(held) > r.grace {
 		select {
-		case code := <-tree.Exited:
+		case code = <-tree.Exited:
+			if !r.waitChildren {
+				return code, nil
+			}
+			childrenEnded = tree.Empty
+		case <-childrenEnded:
 			return code, nil
 		case s := <-tree.Signals:
-			tree.Forward(s)
+			if childrenEnded == nil {
+				tree.Forward(s)
+			} else {
+				tree.Broadcast(s) // no command is left to pass it on to a daemon
+			}
 		case <-tree.Orphaned:
 			tree.Broadcast(os.Kill)
 			return exitLockFailed, errors.New("tenet was killed, so the command was killed too")
