@@ -38,7 +38,8 @@ type Config struct {
 	// ID is the group ID on the host. Each counter needs its own.
 	ID uint64
 	// Bounded keeps the counter from going below zero. See
-	// [counter.Counter.Rights].
+	// [counter.Counter.Rights]. A node refuses updates with counter.ErrOther once a
+	// majority of the nodes has reported the other value.
 	Bounded bool
 	// Interval is the gossip interval, clamped to between 100 µs and 2 years; 0
 	// means 100 ms. See [counter.Config].
@@ -55,12 +56,13 @@ var ErrUnknown = machine.ErrUnknown
 
 // Counter is one node of a counter. It is safe for concurrent use.
 type Counter struct {
-	group    *host.Group
-	runner   *host.Runner
-	writes   admission.Writes
-	host     *host.Host
-	receipts *receipts
-	logger   *slog.Logger
+	group     *host.Group
+	runner    *host.Runner
+	writes    admission.Writes
+	host      *host.Host
+	receipts  *receipts
+	agreement *agreement
+	logger    *slog.Logger
 	// stopping rejects requests during Shutdown, and callers counts those in flight.
 	stopping atomic.Bool
 	callers  atomic.Int64
@@ -84,11 +86,18 @@ func Start(h *host.Host, c Config) (_ *Counter, err error) {
 	if err != nil {
 		return nil, err
 	}
-	app := &application{Runner: host.NewRunner(g, maxPending), changed: c.Changed}
+	agreed := &agreement{
+		rt: sched.Of(h), group: g, self: h.Identity().Node, nodes: h.Identity().Nodes,
+		bounded: c.Bounded, differing: map[machine.NodeID]bool{},
+	}
+	app := &application{Runner: host.NewRunner(g, maxPending), agreement: agreed, changed: c.Changed}
 	if err := g.Start(app); err != nil {
 		return nil, err
 	}
-	return &Counter{group: g, runner: app.Runner, writes: admission.ForWrites(h, g, 0), host: h, receipts: r, logger: logger.With("group", c.ID)}, nil
+	return &Counter{
+		group: g, runner: app.Runner, writes: admission.ForWrites(h, g, 0), host: h,
+		receipts: r, agreement: agreed, logger: logger.With("group", c.ID),
+	}, nil
 }
 
 // Add adds n, which may be negative, and returns once the update is durable on
@@ -128,6 +137,9 @@ func (c *Counter) submit(ctx context.Context, op machine.Op) error {
 	defer c.callers.Add(-1)
 	if c.stopping.Load() {
 		return outcome.NotApplied(host.ErrClosed)
+	}
+	if outvoted, err := c.agreement.conflict(); outvoted {
+		return outcome.NotApplied(err)
 	}
 	_, err := c.writes.Do(ctx, c.runner, op, 0)
 	return err
@@ -178,15 +190,22 @@ func look[T any](ctx context.Context, g *host.Group, f func(n *counter.Node) T) 
 // Close stops the counter. Its data stays on the host.
 func (c *Counter) Close() { c.group.Close() }
 
-// application reports changes of the value.
+// application reports changes of the value, and compares Bounded with the peers.
 type application struct {
 	*host.Runner
-	changed func(int64)
-	value   int64
+	agreement *agreement
+	changed   func(int64)
+	value     int64
+}
+
+// Tell implements host.Application.
+func (a *application) Tell(from machine.NodeID, message []byte) {
+	a.agreement.receive(from, announcement(message))
 }
 
 // Stepped implements host.Application.
 func (a *application) Stepped(m machine.Machine) {
+	a.agreement.announce()
 	value, err := m.(*counter.Node).Value()
 	if err != nil || value == a.value {
 		return

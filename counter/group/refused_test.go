@@ -70,6 +70,12 @@ func TestAllNodesAreBoundedOrNone(t *testing.T) {
 		}
 		time.Sleep(time.Minute) // virtual
 		s.requireValues(t, 2, 2, 1)
+		err = s.nodes[3].Add(t.Context(), 1)
+		require.ErrorIs(t, err, counter.ErrOther, "the node is outvoted")
+		require.ErrorIs(t, err, machine.ErrNotApplied)
+		require.False(t, s.nodes[3].Health(t.Context()).Ready)
+		require.True(t, s.nodes[1].Health(t.Context()).Ready)
+		require.Contains(t, s.nodes[1].Health(t.Context()).Problems[0], "nodes [3] run another counter")
 		const found = "it has Bounded: false, and this node has Bounded: true"
 		require.Equal(t, 2, strings.Count(log.text.String(), found), "%s", &log.text)
 		require.Regexp(t, "from=1 .*"+found, log.text.String())
@@ -84,6 +90,29 @@ func TestAllNodesAreBoundedOrNone(t *testing.T) {
 		require.ErrorContains(t, err, "Bounded cannot be changed")
 		_, err = group.Start(h, group.Config{Bounded: true})
 		require.NoError(t, err)
+	})
+}
+
+// No node has an update, so no delta shows the difference.
+func TestAnOutvotedNodeCanBeCorrected(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newCluster(t, group.Config{Bounded: true})
+		restart := func(c group.Config) {
+			require.NoError(t, s.hosts[3].Close())
+			h, err := host.Open(s.config(3))
+			require.NoError(t, err)
+			s.hosts[3] = h
+			s.nodes[3], err = group.Start(h, c)
+			require.NoError(t, err)
+			time.Sleep(10 * time.Second) // virtual
+		}
+		restart(group.Config{})
+		require.ErrorIs(t, s.nodes[3].Add(t.Context(), -50), counter.ErrOther)
+		require.NoError(t, s.nodes[1].Add(t.Context(), 10))
+
+		restart(group.Config{Bounded: true})
+		require.Empty(t, s.nodes[1].Health(t.Context()).Problems)
+		s.requireValues(t, 10, 10, 10)
 	})
 }
 

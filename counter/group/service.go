@@ -33,7 +33,7 @@ func (c *Counter) Err() error { return c.runner.Err() }
 // Health reports the node's readiness, problems and metrics. The node is ready
 // while it accepts updates, for which it needs no peer.
 func (c *Counter) Health(ctx context.Context) host.Health {
-	return c.group.Health(ctx, func(m machine.Machine) error {
+	health := c.group.Health(ctx, func(m machine.Machine) error {
 		if c.stopping.Load() {
 			return host.ErrClosed
 		}
@@ -42,4 +42,10 @@ func (c *Counter) Health(ctx context.Context) host.Health {
 		}
 		return nil
 	})
+	if outvoted, err := c.agreement.conflict(); outvoted {
+		health.Fail(err)
+	} else if err != nil {
+		health.Problems = append(health.Problems, err.Error())
+	}
+	return health
 }

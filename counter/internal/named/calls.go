@@ -59,6 +59,8 @@ func (n *Node) checkCall(c Call) error {
 	switch err := n.Ready(); {
 	case err != nil:
 		return err
+	case c.Key.expiredAt(n.horizon) && !c.Key.expiredAt(n.now) && n.ClockProblem() != nil:
+		return fmt.Errorf("%w: %w", ErrExpired, n.ClockProblem())
 	case c.Key.expiredAt(max(n.now, n.horizon)):
 		return ErrExpired
 	case c.Replicated && len(n.peers) > 0 && !slices.ContainsFunc(n.peers, n.canWitness):

@@ -7,5 +7,5 @@
 // Nodes stream their changed counters to each other (stream.go). After a start
 // or a change of the members (roster.go), they finalize an epoch (epoch.go). That
 // lets them fold the cells of past writers into one, and inherit their rights
-// to decrement (rights.go).
+// to decrement (rights.go). Rights also spread out by themselves (spread.go).
 package named

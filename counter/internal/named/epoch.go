@@ -1,6 +1,10 @@
 package named
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+	"time"
+)
 
 // report is a node's progress through the epochs. A peer's report counts only
 // with all counters that the peer had at the time.
@@ -81,6 +85,21 @@ func (n *Node) expire() {
 	slices.Sort(clocks)
 	passed := clocks[(len(clocks)-1)/2]
 	n.horizon = max(n.horizon, n.counters.expire(passed))
+}
+
+// maxSkew is how far the horizon may be ahead of a correct clock, in milliseconds.
+const maxSkew = 10_000
+
+// ClockProblem returns why keys that expire in the future are refused, or nil.
+// The horizon cannot fall: a late copy of a deleted counter would return without
+// its last updates, and a bounded one could oversell.
+func (n *Node) ClockProblem() error {
+	if n.now == 0 || n.horizon-n.now <= maxSkew {
+		return nil
+	}
+	return fmt.Errorf("keys that expire by %s are refused, because a majority of the clocks has passed that time: "+
+		"if this node's clock is behind, correct it; if they were ahead, use later expiries or another group ID until then",
+		time.UnixMilli(n.horizon).UTC().Format(time.RFC3339))
 }
 
 func (n *Node) raiseHorizon(to int64) {

@@ -76,6 +76,8 @@ type Node struct {
 	ticket  uint64    // a Lamport clock, for tickets and request IDs
 	replies []machine.Reply
 	drain   drain
+
+	spreading spreading
 }
 
 // Step implements machine.Machine.
@@ -140,12 +142,14 @@ func (n *Node) tick(t Tick) {
 		n.calls[i].age++
 	}
 	n.expire()
+	n.tickSpreading()
 }
 
 func (n *Node) flush(out *machine.Output) {
 	n.advance()
 	n.sweep()
 	n.serve()
+	n.spread()
 	n.persist(out)
 	after := n.journal.Last()
 	for _, r := range n.replies {
@@ -166,6 +170,7 @@ func (n *Node) flush(out *machine.Output) {
 		}
 		busy = busy || n.canStream(p)
 	}
+	busy = busy || n.canSpread()
 	if busy && !n.timing {
 		n.timing = true
 		out.SetTimer(batchTimer)
@@ -237,6 +242,7 @@ func (n *Node) Clone() machine.Machine {
 	c.replies, c.dismissed = slices.Clone(n.replies), slices.Clone(n.dismissed)
 	for i, p := range c.peers {
 		c.peers[i].responses = slices.Clone(p.responses)
+		c.peers[i].asks = slices.Clone(p.asks)
 	}
 	for i, call := range c.calls {
 		c.calls[i].responded = slices.Clone(call.responded)

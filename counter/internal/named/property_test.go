@@ -81,6 +81,7 @@ func (h *history) act(r *rand.Rand) {
 	case choice < 25 && len(h.late) > 0:
 		h.deliver(h.late[r.IntN(len(h.late))])
 	case choice < 28:
+		p.spreading.age = spreadTicks // so that rights spread during the faults
 		h.tick()
 	case choice < 30:
 		h.sync(id)

@@ -107,7 +107,8 @@ func (n *Node) sweep() {
 			n.gather(p.unpack(), to)
 		}
 	}
-	if finished && n.drain.begun {
+	// Rights that are still in flight must be passed on too.
+	if finished && n.drain.begun && !n.awaitsRights() {
 		n.drain.swept, n.drain.end = true, n.counters.head
 		n.announce()
 	}

@@ -133,3 +133,27 @@ func TestExpiryRecoversFromAClockJump(t *testing.T) {
 	w.node(1).skew = 0
 	require.NoError(t, w.add(1, Key{Name: "window", Expires: 10000}, 1))
 }
+
+func TestAHorizonAheadOfTheClockIsReported(t *testing.T) {
+	const ahead = 8 * 3600_000
+	w := newWorld(t, 3)
+	for _, p := range w.nodes {
+		p.skew = ahead
+	}
+	require.NoError(t, w.add(1, Key{Name: "window", Expires: ahead + 5000}, 1))
+	w.run(20)
+	require.NoError(t, w.node(1).ClockProblem())
+
+	for _, p := range w.nodes {
+		p.skew = 0
+	}
+	w.restart(1, w.node(1).disk)
+	err := w.add(1, Key{Name: "window", Expires: w.now + 60_000}, 1)
+	require.ErrorIs(t, err, ErrExpired)
+	require.ErrorContains(t, w.node(1).ClockProblem(), "1970-01-01T08:00:05Z")
+	require.NoError(t, w.add(1, Key{Name: "window", Expires: ahead + 60_000}, 1), "a later expiry works")
+
+	w.now += ahead
+	w.run(1)
+	require.NoError(t, w.node(1).ClockProblem())
+}

@@ -34,6 +34,11 @@ type peer struct {
 	due, streaming bool
 	requested      uint64 // the last request ID that was sent
 	responses      []response
+
+	// asks are unsent requests for a share of the rights, and asked is the number
+	// of the last packet that had some.
+	asks  []request
+	asked uint64
 }
 
 func (p *peer) reachable() bool { return p.silence < maxSilence }
@@ -76,6 +81,7 @@ func (n *Node) canStream(p *peer) bool {
 // packetFor returns the next packet for a peer, or nil.
 func (n *Node) packetFor(p *peer) *packet {
 	requests, streams := n.requestsFor(p), p.streaming && n.canStream(p)
+	requests = append(requests, p.asks...)
 	if !p.due && !streams && len(requests)+len(p.responses) == 0 {
 		return nil
 	}
@@ -93,6 +99,10 @@ func (n *Node) packetFor(p *peer) *packet {
 	}
 	if m.to, m.complete = p.sent, p.sent == n.counters.head; m.complete {
 		p.offered = p.sent
+	}
+	if len(p.asks) > 0 {
+		p.asked = n.number
+		p.asks = nil
 	}
 	p.due, p.responses = false, nil
 	return m

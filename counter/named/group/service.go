@@ -76,6 +76,9 @@ func (c *Counters) problems(n *named.Node) (problems []string) {
 	if n.Ready() == nil && !n.Settled() {
 		problems = append(problems, "not all members have synchronized since the last start or membership change, so some rights may be unavailable")
 	}
+	if err := n.ClockProblem(); err != nil {
+		problems = append(problems, err.Error())
+	}
 	if n.Len() >= c.config.MaxCounters {
 		problems = append(problems, fmt.Sprintf("the node has %d counters, and creates no more: raise MaxCounters", n.Len()))
 	}
