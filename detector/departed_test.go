@@ -33,3 +33,19 @@ func TestOnlyALargeGroupForgets(t *testing.T) {
 		require.Len(t, p.Members(), kept, "stale deaths add no members")
 	}
 }
+
+// Of 1,000 members, all but a few have left.
+func TestDepartedMembersDoNotCrowdOutTheOthers(t *testing.T) {
+	p := prober(t, 1000, Config{})
+	var news Tell
+	for _, m := range p.Members()[4:] {
+		news.News = append(news.News, News{Member: Member{m.ID, first, Left}})
+	}
+	news.News = append(news.News, News{Member: Member{4, first, Dead}})
+	give(p, 0, machine.Receive{From: 2, Message: news})
+	for now := time.Second; now < time.Minute; now += time.Second {
+		alive := p.pick(now, fanout, func(e *entry) bool { return e.status == Alive && e.id != p.id })
+		require.ElementsMatch(t, []machine.NodeID{2, 3}, alive, "as relays, and as targets of gossip")
+		require.Equal(t, []machine.NodeID{4}, p.lost(now), "it may only be partitioned")
+	}
+}

@@ -26,7 +26,7 @@ const (
 	part = 200
 	// meetings is how many members a newcomer asks for all they know.
 	meetings = 3
-	// reach is how many members are looked at to find some.
+	// reach is how many members are drawn at random before the table is searched.
 	reach = 64
 )
 
@@ -201,6 +201,16 @@ func (p *Prober) pick(now time.Duration, count int, wanted func(*entry) bool) []
 			picked = append(picked, e.id)
 		}
 	}
+	if p.small() {
+		return picked
+	}
+	// Random draws miss the wanted members if most of the table has departed.
+	first := int(mixed(uint64(now)^uint64(p.id)<<32, reach+1) % uint64(len(p.table)))
+	for i := 0; i < len(p.table) && len(picked) < count; i++ {
+		if e := &p.table[(first+i)%len(p.table)]; wanted(e) && !slices.Contains(picked, e.id) {
+			picked = append(picked, e.id)
+		}
+	}
 	return picked
 }
 
@@ -246,7 +256,12 @@ func (p *Prober) lost(now time.Duration) []machine.NodeID {
 	if p.dead == 0 {
 		return nil
 	}
-	living := len(p.table) - p.dead
+	living := 0 // members that have left call nobody
+	for i := range p.table {
+		if p.table[i].status <= Suspect {
+			living++
+		}
+	}
 	once := uint64(min(max(living/(callers*p.dead), 1), seldom))
 	if !p.small() && mixed(uint64(now)^uint64(p.id)<<32, reach)%once != 0 {
 		return nil

@@ -91,7 +91,8 @@ func Start(c Config) (*Node, error) {
 
 // Ready waits until this member has joined a cluster, and knows the members that
 // respond. A member starts a cluster instead if it has no seeds, or if it is a seed
-// itself and no other responds. If ctx ends first, the error says what is missing.
+// itself, no other responds, and no member greets it within 2 intervals. If ctx ends
+// first, the error says what is missing, unless only those intervals are left.
 func (n *Node) Ready(ctx context.Context) error {
 	select {
 	case <-sched.Case(n.rt, n.ready):
@@ -100,7 +101,7 @@ func (n *Node) Ready(ctx context.Context) error {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if err := n.closing(); err != nil || n.mesh.Ready() {
+	if err := n.closing(); err != nil || n.mesh.Ready() || n.mesh.Listening() {
 		return err
 	}
 	return fmt.Errorf("gossip: %w: %w", ctx.Err(), errors.Join(n.mesh.Problem(), n.recent(unresolved), n.recent(unsent)))

@@ -190,6 +190,10 @@ func (n *Node) handleIntro(source string, p *packet) {
 	}
 	n.respond(source, p, &packet{kind: welcome, card: n.card()})
 	n.admit(p.from, p.card)
+	// A seed that has restarted gets the member list from a member that greets it.
+	if peer := n.peers[p.from]; peer != nil && n.seeds.includeSelf && !n.sync.listed {
+		n.startPull(peer)
+	}
 }
 
 func (n *Node) handleWelcome(g *greeting, p *packet) {

@@ -194,6 +194,7 @@ func (n *Node) arrive(p *peer) {
 func (n *Node) depart(p *peer) {
 	p.due = n.now + retention*n.interval
 	n.live, n.departed = without(n.live, p), append(n.departed, p)
+	n.missSeed(p)
 	n.sync.toggle(p.id, p.version)
 	if n.holders[p.Name] != p {
 		return

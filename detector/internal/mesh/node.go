@@ -117,6 +117,7 @@ func (n *Node) Tick(now time.Duration) {
 	n.defendName()
 	n.updateReadiness()
 	n.reseed()
+	n.recallSeed()
 }
 
 // Receive handles a packet, and returns an error if it is malformed. Its source

@@ -14,6 +14,12 @@ const (
 	// is alone, and for any other.
 	aloneIntervals  = 3
 	reseedIntervals = 15
+	// listenIntervals is how long a seed waits for a greeting before it starts a
+	// cluster. It may have restarted while the other members kept running.
+	listenIntervals = 2
+	// eagerGreeters is the largest number of members that all greet a missing seed
+	// without a pause. More of them take turns.
+	eagerGreeters = 4
 	// seedsPerRound limits the addresses that a round greets.
 	seedsPerRound = 16
 	// The last maxLost members that failed serve as seeds for lostIntervals, so that
@@ -26,6 +32,10 @@ type seedState struct {
 	next        time.Duration // of the next round
 	lost        []lostMember
 	includeSelf bool
+	// resolved has the last addresses of the seeds, and missing is the last of them
+	// whose member has departed, or "".
+	resolved []string
+	missing  string
 	// rejecter is a seed that could not read a hello of this round, or "".
 	rejecter string
 	ready    bool
@@ -69,6 +79,7 @@ func (n *Node) Resolved(now time.Duration, addrs []string) {
 		return
 	}
 	n.now, n.seeds.rejecter = now, ""
+	n.seeds.resolved = slices.Clone(addrs)
 	n.seeds.includeSelf = n.seeds.includeSelf || slices.Contains(addrs, n.self.Addr)
 	first := n.randomBelow(len(addrs))
 	for i := range min(len(addrs), seedsPerRound) {
@@ -77,11 +88,43 @@ func (n *Node) Resolved(now time.Duration, addrs []string) {
 	n.updateReadiness()
 }
 
+// missSeed notes the departure of a member, which may be a seed.
+func (n *Node) missSeed(p *peer) {
+	s := &n.seeds
+	if !slices.Contains(s.resolved, p.Addr) || slices.ContainsFunc(s.resolved, n.isMember) {
+		return
+	}
+	s.missing = p.Addr
+	if p.status == detector.Dead { // its successor may have reported the death
+		n.greetSeed(p.Addr)
+	}
+}
+
+// recallSeed keeps greeting the last seed that has departed, while no seed is a
+// member. When it restarts, it has no other way to find the cluster.
+func (n *Node) recallSeed() {
+	s := &n.seeds
+	if s.missing == "" {
+		return
+	}
+	if !slices.Contains(s.resolved, s.missing) || slices.ContainsFunc(s.resolved, n.isMember) {
+		s.missing = ""
+		return
+	}
+	// In a cluster of any size, about one greeting begins in each tick.
+	if members := len(n.live) + 1; members <= eagerGreeters || n.randomBelow(members) == 0 {
+		n.greetSeed(s.missing)
+	}
+}
+
 func (n *Node) greetSeed(addr string) {
-	isMember := addr == n.self.Addr || slices.ContainsFunc(n.live, func(p *peer) bool { return p.Addr == addr })
-	if !isMember && !n.isGreeting(addr) {
+	if !n.isMember(addr) && !n.isGreeting(addr) {
 		n.startGreeting(&greeting{addr: addr})
 	}
+}
+
+func (n *Node) isMember(addr string) bool {
+	return addr == n.self.Addr || slices.ContainsFunc(n.live, func(p *peer) bool { return p.Addr == addr })
 }
 
 func (n *Node) isGreeting(addr string) bool {
@@ -97,16 +140,25 @@ func (n *Node) Rejected(addr string) {
 }
 
 // updateReadiness makes the node ready once it has tried to greet everybody on a
-// member's list. A node that is a seed itself is also ready if no other responds.
+// member's list. A node that is a seed itself is also ready if no other responds,
+// and no member greets it.
 func (n *Node) updateReadiness() {
 	switch s, gs := &n.seeds, &n.greetings; {
 	case s.ready || n.holders[n.self.Name] != nil: // a name conflict is settled first
 	case len(n.live) == 0:
-		s.ready = s.includeSelf && s.rejecter == "" && len(gs.active) == 0
+		s.ready = n.Listening() && n.now >= listenIntervals*n.interval
 	default:
 		untried := func(g *greeting) bool { return g.id != 0 && g.attempts <= directAttempts }
 		s.ready = n.sync.listed && len(gs.waiting) == 0 && !slices.ContainsFunc(gs.active, untried)
 	}
+}
+
+// Listening reports whether the node is a seed that has found no other, and only
+// waits for a greeting before it starts a cluster.
+func (n *Node) Listening() bool {
+	s := &n.seeds
+	alone := len(n.live) == 0 && len(n.greetings.active) == 0
+	return !s.ready && alone && s.includeSelf && s.rejecter == ""
 }
 
 // Ready reports whether the node has joined a cluster, or has started one.
@@ -120,6 +172,8 @@ func (n *Node) Problem() error {
 		return errors.New("forged gossip has exhausted this member's incarnations: restart it, and set Keys")
 	case alone && s.rejecter != "":
 		return fmt.Errorf("the seed %s has another cluster label, key or wire version: compare Cluster and Keys", s.rejecter)
+	case n.Listening():
+		return errors.New("this seed has just started, and waits for the members of a running cluster")
 	case alone && n.config.HasSeeds && (!s.ready || !s.includeSelf):
 		return errors.New("no seed responds: check Seeds, Advertise, and that the network passes UDP")
 	case alone && slices.ContainsFunc(n.departed, func(p *peer) bool { return p.status == detector.Dead }):

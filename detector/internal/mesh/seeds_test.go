@@ -1,0 +1,34 @@
+package mesh
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestTheOnlySeedIsReadyOnlyWithItsCluster(t *testing.T) {
+	stops := map[string]func(w *world, seed *process){
+		"leaves": func(w *world, seed *process) {
+			w.call(seed, seed.Leave)
+			w.run(2 * time.Second)
+		},
+		"is killed":   (*world).kill,
+		"loses power": (*world).powerOff,
+	}
+	for name, stop := range stops {
+		for _, size := range []int{2, 5, 20} {
+			for _, down := range []time.Duration{3 * time.Second, 50 * time.Second} {
+				w := newWorld(t, size)
+				w.run(10 * time.Second)
+				stop(w, w.at["m0"])
+				w.run(down)
+				seed := w.join("m0")
+				for begun := w.now; !seed.Ready(); w.run(10 * time.Millisecond) {
+					require.Less(t, w.now-begun, time.Minute)
+				}
+				require.Len(t, seed.Members(), size, "the seed %s, and is down for %v", name, down)
+			}
+		}
+	}
+}
