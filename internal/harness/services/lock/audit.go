@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/lock/client"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
 )
 
 const noLeakedLocks = "a client releases what its callers have given up"
@@ -23,6 +24,7 @@ const noLeakedLocks = "a client releases what its callers have given up"
 // for the simulator only.
 type audit struct {
 	process  *service.Process
+	log      client.Log
 	ttl      time.Duration
 	next     interceptor
 	sessions map[uint64]*auditedSession
@@ -48,6 +50,14 @@ type auditedSession struct {
 	claims map[uint64]*claim
 	// needless counts the consecutive renewals that no caller needs.
 	needless int
+	// cluster ends when the connection meets a cluster other than the session's.
+	cluster context.Context
+}
+
+// hasRequests reports whether the client must still renew or release a request. A
+// cluster that was replaced has taken the session's requests with it.
+func (s *auditedSession) hasRequests() bool {
+	return len(s.claims) > 0 && !errors.Is(context.Cause(s.cluster), replicated.ErrReplaced)
 }
 
 // claim is a call that requests a lock. Its context carries it to the audit.
@@ -104,11 +114,15 @@ func (a *audit) do(ctx context.Context, command string, send sender) (string, er
 
 func (a *audit) open(ctx context.Context, command string, send sender) (string, error) {
 	sent := a.process.Now()
+	cluster := context.Background()
+	if remote, ok := a.log.(*replicated.Client); ok {
+		cluster = remote.SameCluster()
+	}
 	result, err := a.next(ctx, command, send)
 	if answer, _ := lock.DecodeAnswer(result); err == nil {
-		s := &auditedSession{claims: map[uint64]*claim{}}
+		s := &auditedSession{claims: map[uint64]*claim{}, cluster: cluster}
 		name, margin := fmt.Sprint("session ", answer.Session), cmp.Or(drift(a.process.Settings), defaultDrift)
-		s.Lease = timing.NewLease(a.process, name, sent, a.ttl, margin, func() bool { return len(s.claims) > 0 && !a.closing })
+		s.Lease = timing.NewLease(a.process, name, sent, a.ttl, margin, func() bool { return s.hasRequests() && !a.closing })
 		a.sessions[answer.Session] = s
 	}
 	return result, err
@@ -161,7 +175,7 @@ func (a *audit) close(ctx context.Context, locks *client.Locks) error {
 	a.closing = true
 	err := locks.Close(ctx)
 	for _, id := range slices.Sorted(maps.Keys(a.sessions)) {
-		if s := a.sessions[id]; s.Live() && len(s.claims) > 0 {
+		if s := a.sessions[id]; s.Live() && s.hasRequests() {
 			timing.Failf(a.process, noLeakedLocks, "Close skips session %d, which has %d requests, and returns: %v", id, len(s.claims), err)
 		}
 	}

@@ -74,7 +74,7 @@ func drift(s service.Settings) float64 {
 func (p *program) newClient(do interceptor, ttl time.Duration) *lockClient {
 	var a *audit
 	if p.process.Scheduler != nil {
-		a = &audit{process: p.process, ttl: cmp.Or(ttl, defaultTTL), next: do, sessions: map[uint64]*auditedSession{}}
+		a = &audit{process: p.process, log: p.log, ttl: cmp.Or(ttl, defaultTTL), next: do, sessions: map[uint64]*auditedSession{}}
 		do = a.do
 	}
 	config := client.Config{TTL: ttl, Drift: drift(p.process.Settings)}
