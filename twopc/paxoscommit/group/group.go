@@ -93,6 +93,7 @@ type Node struct {
 	unresolved []string                 // describes the orphans that stay open
 	deciding   map[twopc.Txn]*host.Call // the calls that wait for an outcome
 	enlisting  map[branch]chan note
+	committing map[twopc.Txn]bool // the first Commit is in progress, perhaps still queued
 }
 
 // maxPending limits the requests that wait for the disk or for a decision.
@@ -135,7 +136,7 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 		rt: sched.Of(h), id: identity.Node, nodes: protocol.Nodes(), acceptors: protocol.Acceptors(), group: g, manager: c.Manager,
 		enlists: map[machine.NodeID]*gates{}, wake: make(chan struct{}, 1), done: make(chan struct{}),
 		runner: host.NewRunner(g, maxPending), deciding: map[twopc.Txn]*host.Call{}, enlisting: map[branch]chan note{},
-		open: map[twopc.Txn]bool{},
+		open: map[twopc.Txn]bool{}, committing: map[twopc.Txn]bool{},
 	}
 	n.confirm = func(ctx context.Context) error { return h.Confirm(ctx, c.ID) }
 	n.patience, _ = protocol.Timeout(paxoscommit.Timer{Kind: paxoscommit.WorkTimer})

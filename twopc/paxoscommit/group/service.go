@@ -8,7 +8,9 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
+	"github.com/tenet-go/tenet/twopc/paxoscommit"
 )
 
 // Shutdown stops the node gracefully: it rejects new requests and waits for
@@ -18,15 +20,40 @@ import (
 // next start. If such an Abort fails, Shutdown returns its error, and the next
 // start may not repeat it, unless the manager is a [DurableManager].
 //
-// A transaction on which Commit has not been called yet is aborted. A later
-// Commit nevertheless returns twopc.ErrUnknown, because the node cannot look up
-// the outcome.
+// A transaction on which Commit has not been called yet is aborted, and the other
+// nodes are notified, so that they free its locks. A later Commit nevertheless
+// returns twopc.ErrUnknown, because the node cannot look up the outcome.
 func (n *Node) Shutdown(ctx context.Context) error {
 	n.graceful.Store(true)
 	n.stopResolving()
+	n.releaseActive(ctx)
 	err := n.runner.Shutdown(ctx)
 	n.Close()
 	return errors.Join(err, n.abortErr)
+}
+
+// releaseActive tells the other nodes to abort the transactions that this node has
+// begun, and on which Commit has not been called. Only a Txn knows its
+// participants, so all nodes are told. One without such a branch ignores that.
+func (n *Node) releaseActive(ctx context.Context) {
+	// This comes first: a Commit that ends meanwhile has left the phase Active.
+	n.mu.Lock()
+	committing := maps.Clone(n.committing)
+	n.mu.Unlock()
+	var txns []paxoscommit.Transaction // not read after an error: the function may still be called
+	if n.group.Look(ctx, func(m machine.Machine) { txns = m.(*paxoscommit.Node).Transactions() }) != nil {
+		return // the branches end by their timeouts
+	}
+	for _, t := range txns {
+		if t.Phase != paxoscommit.Active || committing[t.Txn] {
+			continue
+		}
+		for _, id := range n.nodes {
+			if id != n.id { // abortUnvoted ends this node's branches
+				n.tell(id, note{kind: abort, txn: t.Txn})
+			}
+		}
+	}
 }
 
 // abortUnvoted aborts the open branches that cannot commit, since the next start

@@ -100,7 +100,8 @@ func (t *Txn) admit(at machine.NodeID, work string, interrupt context.CancelFunc
 func (t *Txn) send(ctx context.Context, at machine.NodeID, work string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if ctx.Err() == nil {
+	// During Shutdown, the work would arrive after the abort and keep its locks.
+	if ctx.Err() == nil && !t.node.graceful.Load() {
 		t.contacted = t.contacted.With(at)
 		t.node.tell(at, note{enlist, t.id, work})
 	}
@@ -154,7 +155,9 @@ func (t *Txn) Commit(ctx context.Context) error {
 	}
 	op := twopc.Commit{Txn: t.id, Participants: participants}
 	if first {
+		t.node.setCommitting(t.id, true)
 		err = t.commitAdmitted(ctx, op)
+		t.node.setCommitting(t.id, false)
 	} else {
 		err = t.node.decide(ctx, t.id, op)
 	}
@@ -162,6 +165,17 @@ func (t *Txn) Commit(ctx context.Context) error {
 		t.release(participants) // the coordinator may have given up before it knew them
 	}
 	return err
+}
+
+// setCommitting keeps Shutdown from aborting a transaction whose Commit is queued.
+func (n *Node) setCommitting(t twopc.Txn, committing bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if committing {
+		n.committing[t] = true
+	} else {
+		delete(n.committing, t)
+	}
 }
 
 // commitAdmitted starts the vote once admission control allows it.
