@@ -116,14 +116,11 @@ func amount(load float64) string {
 	return strconv.FormatFloat(load, 'g', 3, 64)
 }
 
-// recommend returns the replica count that one sample needs. Missing data is
-// assumed to oppose a change: when scaling up, starting and silent replicas
-// count as idle; when scaling down, silent ones count as being at the target or
-// at their request.
+// recommend returns the replica count that a sample with a known load needs.
+// Missing data is assumed to oppose a change: when scaling up, starting and
+// silent replicas count as idle; when scaling down, silent ones count as being
+// at the target or at their request.
 func (p *Policy) recommend(s *Sample) int {
-	if !s.known() {
-		return s.Replicas
-	}
 	least := s.Load / p.Target
 	most := least + float64(s.Missing)*(max(p.Request, p.Target)/p.Target)
 	switch {
@@ -146,20 +143,25 @@ func (p *Policy) follow(d *Decision, s *Sample) {
 	}
 }
 
-// stabilize takes the smallest change that a sample of the window recommends.
+// stabilize takes the smallest change that a sample of the window recommends. A
+// sample without a load recommends nothing: it is a gap, which hesitate checks.
 func (p *Policy) stabilize(d *Decision, h History) {
 	n, current := d.Replicas, h.latest().Replicas
 	switch {
 	case n > current:
 		for _, s := range h.window(p.Up.Window) {
-			n = min(n, max(p.recommend(&s), current))
+			if s.known() {
+				n = min(n, max(p.recommend(&s), current))
+			}
 		}
 		if n != d.Replicas {
 			d.set(n, Stabilized, "more replicas were not needed throughout the last %v", p.Up.Window)
 		}
 	case n < current:
 		for _, s := range h.window(p.Down.Window) {
-			n = max(n, min(p.recommend(&s), current))
+			if s.known() {
+				n = max(n, min(p.recommend(&s), current))
+			}
 		}
 		if n != d.Replicas {
 			d.set(n, Stabilized, "a sample in the last %v does not allow fewer", p.Down.Window)
@@ -227,6 +229,10 @@ func (p *Policy) stayAwake(d *Decision, h History) {
 
 // idle reports whether it is known that there was no load for the time Idle.
 func (p *Policy) idle(h History) bool {
-	busy := func(s Sample) bool { return s.Load > 0 || !s.whole() }
+	busy := func(s Sample) bool {
+		hasLoad := s.Load > 0 && finite(s.Load)
+		mayHideLoad := s.known() && s.Missing > 0
+		return hasLoad || mayHideLoad
+	}
 	return !slices.ContainsFunc(h.window(p.Idle), busy) && h.covers(p.Idle, p.MaxAge)
 }

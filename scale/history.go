@@ -1,6 +1,7 @@
 package scale
 
 import (
+	"slices"
 	"sort"
 	"time"
 )
@@ -16,7 +17,7 @@ type Sample struct {
 	// Load is the sum of the metric over the replicas that are neither Starting
 	// nor Missing. The metric may be, for example, requests per second or CPU
 	// cores. With zero replicas, it is the load that is waiting to be served. A
-	// negative, infinite or NaN load counts as unknown.
+	// negative, infinite or NaN load counts as unknown, like a missed sample.
 	Load float64
 }
 
@@ -38,7 +39,13 @@ func (p Policy) Trim(h History) History {
 		return h
 	}
 	reach := max(p.Up.reach(), p.Down.reach(), p.Idle, p.StartTimeout, p.Predict.reach())
-	return h.around(reach)
+	kept := h.around(reach)
+	if kept[0].known() {
+		return kept
+	}
+	// An earlier sample may bridge the gap at the beginning of a window.
+	earlier := h[:len(h)-len(kept)+1]
+	return h[len(earlier)-len(earlier.around(p.MaxAge)):]
 }
 
 func (r *Rules) reach() time.Duration {
@@ -71,15 +78,23 @@ func (h History) window(d time.Duration) History { return h[min(h.older(d), len(
 // around returns the shortest end of h that reaches back by d, or all of h.
 func (h History) around(d time.Duration) History { return h[max(h.older(d)-1, 0):] }
 
-// covers reports whether the samples reach back by d without a longer gap.
+// covers reports whether the samples with a known load reach back by d without
+// a longer gap.
 func (h History) covers(d, gap time.Duration) bool {
-	h = h.around(d)
-	for i := 1; i < len(h); i++ {
-		if h[i].At.Sub(h[i-1].At) > gap {
+	later := h.latest().At
+	for _, s := range slices.Backward(h) {
+		if !s.known() {
+			continue
+		}
+		if later.Sub(s.At) > gap {
 			return false
 		}
+		if h.latest().At.Sub(s.At) >= d {
+			return true
+		}
+		later = s.At
 	}
-	return h.latest().At.Sub(h[0].At) >= d
+	return false // the history is too short
 }
 
 // rose reports whether replicas were added less than d ago.

@@ -1,6 +1,7 @@
 package scale
 
 import (
+	"math"
 	"testing"
 	"time"
 
@@ -83,4 +84,27 @@ func TestScenarioB14_NoDataAfterABurst(t *testing.T) {
 	require.Equal(t, 20, l.run(5*time.Minute, Sample{Load: 100}), "the gap is not a quiet hour")
 	require.Equal(t, 1, l.run(tick, Sample{Load: 100}))
 	require.Equal(t, 20, l.Decide(l.now.Add(time.Hour), l.history).Replicas, "an old sample removes nothing")
+}
+
+// A failed scrape means the same whether it is reported or left out.
+func TestFailedScrapesBlockNothing(t *testing.T) {
+	for _, failed := range []Sample{{Load: math.NaN()}, {Load: -1}, {Load: math.Inf(1)}, {Missing: 100}} {
+		for load, want := range map[float64]int{5000: 50, 100: 1, 0: 0} {
+			l := settled()
+			l.Min, l.Up.Window = 0, 2*time.Minute
+			for range 30 {
+				l.run(tick, failed)
+				l.run(3*tick, Sample{Load: load})
+			}
+			require.Equal(t, want, l.Replicas, "%+v: %s", failed, l.Why)
+		}
+	}
+}
+
+func TestFailedScrapesAreAGapBeyondMaxAge(t *testing.T) {
+	l := settled()
+	l.run(l.MaxAge, Sample{Load: math.NaN()})
+	require.Equal(t, 10, l.run(l.Down.Window, Sample{Load: 100}))
+	require.Equal(t, ShortHistory, l.Rule)
+	require.Equal(t, 1, l.run(tick, Sample{Load: 100}))
 }

@@ -44,12 +44,14 @@ Recommended(s) ==
     ELSE s.replicas
 
 Window(h, ticks) == {i \in 1..ticks : h[i] # Gap}
-Covers(h, ticks) == \A i \in 1..ticks + 1 : h[i] # Gap
+\* An earlier sample without a load counts as a gap. Decision handles the latest one.
+Measured(h, ticks) == {i \in 1..ticks : i = 1 \/ Known(h[i])}
+Covers(h, ticks) == \A i \in 1..ticks + 1 : Known(h[i])
 Rose(h, ticks) == \E i, j \in Window(h, ticks) : i < j /\ h[i].replicas > h[j].replicas
 
 Stabilized(h) ==
-    LET low == Min({Recommended(h[i]) : i \in Window(h, UpWindow)})
-        high == Max({Recommended(h[i]) : i \in Window(h, DownWindow)})
+    LET low == Min({Recommended(h[i]) : i \in Measured(h, UpWindow)})
+        high == Max({Recommended(h[i]) : i \in Measured(h, DownWindow)})
     IN Min({Max({replicas, low}), high})
 
 Hesitates(h) ==
@@ -119,10 +121,10 @@ SafeFall == Fell => \A i \in 1..DownWindow :
     /\ past[i] # Gap /\ Known(past[i])
     /\ past[i].load <= 2 * (replicas - past[i].missing)
 
-\* A rise beyond the first replica was needed by every sample of the window, or
-\* only restores what there was.
+\* A rise beyond the first replica was needed by every sample of the window that has
+\* a load, or only restores what there was.
 NeededRise == past[1] # Gap /\ replicas > Max({1, past[1].replicas}) =>
-    \A i \in Window(past, UpWindow) : replicas <= Max({Needed(past[i].load), past[i].replicas})
+    \A i \in Measured(past, UpWindow) : replicas <= Max({Needed(past[i].load), past[i].replicas})
 
 \* As in the HPA, a change is measured from the beginning of the period.
 RateLimit == past[1] # Gap /\ past[Period] # Gap =>
