@@ -20,6 +20,7 @@ var (
 // drive runs both phases. It returns when all branches are finished, or left to
 // recovery. ctx is that of Run. See spec/twopc/Recovery.tla for the order.
 func (tx *Tx) drive(ctx context.Context, failure error) {
+	tx.leaders = 1
 	if failure != nil || len(tx.branches) == 0 {
 		tx.in.abandon(tx.txn)
 		if failure == nil {
@@ -28,10 +29,7 @@ func (tx *Tx) drive(ctx context.Context, failure error) {
 		tx.abort()
 		return
 	}
-	failure = tx.prepare(ctx, tx.branches[:1])
-	if failure == nil {
-		failure = tx.prepare(ctx, tx.branches[1:])
-	}
+	failure = tx.prepareAll(ctx)
 	if !tx.beginDecision(ctx) {
 		tx.in.abandon(tx.txn)
 		tx.abort()
@@ -73,6 +71,19 @@ func (tx *Tx) beginDecision(ctx context.Context) bool {
 	return true
 }
 
+// prepareAll prepares the leaders one at a time, and then the others.
+func (tx *Tx) prepareAll(ctx context.Context) error {
+	if err := tx.appointDeputy(ctx); err != nil {
+		return err
+	}
+	for i := range tx.leaders {
+		if err := tx.prepare(ctx, tx.branches[i:i+1]); err != nil {
+			return err
+		}
+	}
+	return tx.prepare(ctx, tx.branches[tx.leaders:])
+}
+
 // prepare collects votes, and returns the reason for a no.
 func (tx *Tx) prepare(ctx context.Context, branches []*branch) error {
 	errs := make([]error, len(branches))
@@ -86,37 +97,63 @@ func (tx *Tx) prepare(ctx context.Context, branches []*branch) error {
 	return cmp.Or(errs...)
 }
 
-// commit commits the first branch before any other, and before Run reports success.
-// Until then, recovery from an old copy of the log may abort the transaction.
+// commit commits the leaders before any other branch, and before Run reports
+// success. Until then, recovery from an old copy of the log may abort the
+// transaction.
 func (tx *Tx) commit() {
 	tx.setResult(errCommitting)
-	first := tx.branches[0]
-	if !tx.finish(tx.c.life, first, first.Commit, func(err error) {
-		if errors.Is(err, ErrAborted) {
-			err = errors.New(err.Error()) // it is about a transaction of the resource, and invites a retry of this one
+	leaders := tx.branches[:tx.leaders]
+	for _, b := range leaders {
+		if !tx.finish(tx.c.life, b, tx.committer(b), func(err error) { tx.leaderAttempted(b, err) }) {
+			return
 		}
-		if err != nil {
-			err = outcome.Unknown(fmt.Errorf("commit at resource %q, which is being retried: %w", first.name, err))
-		}
-		tx.setResult(err)
-	}) {
-		return
 	}
 	tx.setResult(nil)
-	tx.attempted(nil)
-	tx.in.acknowledge(tx, first)
-	parallel(tx.c.rt, tx.branches[1:], func(_ int, b *branch) {
-		if tx.finish(tx.c.life, b, b.Commit, tx.attempted) {
+	for _, b := range leaders {
+		tx.attempted(nil)
+		tx.in.acknowledge(tx, b)
+	}
+	parallel(tx.c.rt, tx.branches[tx.leaders:], func(_ int, b *branch) {
+		if tx.finish(tx.c.life, b, tx.committer(b), tx.attempted) {
 			tx.in.acknowledge(tx, b)
 		}
 	})
 }
 
-// abort aborts all branches. If others may be prepared, the first branch is the
+// leaderAttempted lets Run name the error that it has been waiting on.
+func (tx *Tx) leaderAttempted(b *branch, err error) {
+	if err == nil {
+		return
+	}
+	if errors.Is(err, ErrAborted) {
+		err = errors.New(err.Error()) // it is about a transaction of the resource, and invites a retry of this one
+	}
+	tx.setResult(outcome.Unknown(fmt.Errorf("commit at resource %q, which is being retried: %w", b.name, err)))
+}
+
+// committer returns the call that commits a branch. No retry brings a lost
+// branch back, so that one is finished as soon as the log has its note.
+func (tx *Tx) committer(b *branch) func(context.Context, string) error {
+	return func(ctx context.Context, id string) error {
+		failure := b.Commit(ctx, id)
+		if !errors.Is(failure, ErrBranchLost) {
+			return failure
+		}
+		lost, err := tx.c.recordLoss(b.name, id, failure)
+		if lost {
+			tx.mu.Lock()
+			defer tx.mu.Unlock()
+			tx.loss = fmt.Errorf("resource %q: %w", b.name, failure)
+		}
+		return err
+	}
+}
+
+// abort aborts all branches. If others may be prepared, a leader is the
 // evidence that they can be aborted, so an abort record must replace it.
 func (tx *Tx) abort() {
 	parallel(tx.c.rt, tx.branches, func(i int, b *branch) {
-		isEvidence := i == 0 && b.vote == twopc.Yes && len(tx.branches) > 1
+		isEvidence := i < tx.leaders && b.vote == twopc.Yes && len(tx.branches) > 1
 		if isEvidence && tx.c.log.write(tx.c.life, tx.record(kindAbort)) != nil {
 			return
 		}
@@ -133,7 +170,9 @@ func (tx *Tx) finish(ctx context.Context, b *branch, call func(context.Context, 
 	attempt := func(ctx context.Context) error {
 		ctx, cancel := c.rt.WithTimeout(ctx, c.config.attemptTimeout())
 		defer cancel()
-		return call(ctx, b.id)
+		err := call(ctx, b.id)
+		c.setFailure(b, err)
+		return err
 	}
 	err := attempt(ctx)
 	if err != nil {
@@ -147,6 +186,17 @@ func (tx *Tx) finish(ctx context.Context, b *branch, call func(context.Context, 
 		err = attempt(c.life)
 	}
 	return err == nil
+}
+
+// setFailure keeps the result of an attempt to finish a branch, for Health.
+func (c *Coordinator) setFailure(b *branch, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err == nil {
+		delete(c.failures, b.id)
+		return
+	}
+	c.failures[b.id] = fmt.Errorf("retrying at resource %q: %w", b.name, err)
 }
 
 // attempted lets Run return once each branch has had an attempt.

@@ -17,12 +17,21 @@ import (
 // Resource is a participant in transactions, such as a database. A branch is its
 // part of one transaction. The methods are called concurrently, and must return
 // when their context ends. Errors of all but Prepare are retried.
+//
+// A resource that can forget a prepared branch without changes, as MySQL does,
+// needs one more method, which may be called before Prepare. It must return
+// true only if the branch has no changes.
+//
+//	Unchanged(ctx context.Context, branch string) bool
 type Resource interface {
 	// Prepare makes a branch durable, so that it can commit even after a crash.
 	// It is called at most once for a branch. An error aborts the transaction.
 	Prepare(ctx context.Context, branch string) error
 	// Commit durably commits a prepared branch, which another process may have
-	// prepared. It returns nil if the branch does not exist.
+	// prepared. The call is repeated after a crash, so it returns nil if the branch
+	// has committed before, once that commit is durable. It returns [ErrBranchLost]
+	// if the branch is known to be gone without a commit. A resource that cannot
+	// tell the two apart returns nil if the branch does not exist.
 	Commit(ctx context.Context, branch string) error
 	// Abort rolls back a branch, prepared or not. It returns nil if the branch
 	// does not exist.

@@ -30,6 +30,11 @@ var (
 	// ErrOverloaded means that the transaction would have queued too long to meet
 	// its deadline.
 	ErrOverloaded = admission.ErrOverloaded
+	// ErrBranchLost means that a resource has lost a prepared branch of a committed
+	// transaction, as when an administrator rolls it back. The other branches
+	// commit, and the transaction is reported as [Damaged]. If Run learns of it in
+	// time, its error matches both ErrBranchLost and ErrUnknown.
+	ErrBranchLost = errors.New("the prepared branch is lost")
 	// ErrClosed means that the coordinator was closed.
 	ErrClosed = outcome.Closed("coordinator: closed")
 )
@@ -66,6 +71,9 @@ type Coordinator struct {
 	closing  context.Context // of the first Shutdown, or nil
 	problems []string        // of the last round of recovery
 	requests host.RequestStats
+
+	// failures has the last error of each branch that a goroutine is retrying.
+	failures map[string]error
 }
 
 // Open starts a coordinator, which recovers earlier transactions in the
@@ -78,7 +86,7 @@ func Open(ctx context.Context, config Config) (*Coordinator, error) {
 	}
 	c := &Coordinator{
 		config: config, names: config.names(), retrying: make([]atomic.Int64, len(config.Resources)),
-		live: map[string]bool{}, done: make(chan struct{}),
+		live: map[string]bool{}, failures: map[string]error{}, done: make(chan struct{}),
 	}
 	if err := c.openStore(ctx); err != nil {
 		return nil, fmt.Errorf("coordinator: data directory %q: %w", config.Dir, err)

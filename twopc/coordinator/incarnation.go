@@ -91,6 +91,9 @@ func (in *incarnation) acknowledge(tx *Tx, b *branch) {
 	in.step(machine.Receive{From: b.node(), Message: twopc.Ack{Txn: tx.txn}})
 	if len(in.out.Records) > 0 {
 		in.log.add(record{kind: kindEnd, id: tx.id})
+		if tx.noted {
+			in.log.add(record{kind: kindExpire, id: noteDeputy.id(tx.id)})
+		}
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 // State is the state of a transaction in doubt.
 type State string
 
-// The states. Only Unvouched needs an operator's decision.
+// The states. Only Unvouched and Damaged need an operator.
 const (
 	// Undecided waits for its coordinator, or for the resource of its first branch.
 	Undecided State = "undecided"
@@ -23,6 +23,9 @@ const (
 	// Unvouched means that the log cannot tell the outcome, as after a lost or
 	// restored data directory. The branches keep their locks until Resolve.
 	Unvouched State = "unvouched"
+	// Damaged means that the transaction is committed, but a resource has lost its
+	// branch. It holds no locks, and is reported until Resolve.
+	Damaged State = "damaged"
 )
 
 // Transaction describes a transaction in doubt.
@@ -80,8 +83,13 @@ func (s *survey) unvouched() (ids []string) {
 func (s *survey) list() ([]Transaction, error) {
 	list := []Transaction{}
 	for _, f := range s.findings() {
+		// A commit record that only awaits its confirmation holds no locks.
+		if f.action == commitBranches && f.Branches == nil && s.plan(f.ID, true).complete {
+			continue
+		}
 		list = append(list, f.Transaction)
 	}
+	list = append(list, s.damaged()...)
 	var errs []error
 	for _, name := range sortedKeys(s.scans) {
 		if err := s.scans[name]; err != nil {
@@ -128,6 +136,8 @@ func Inspect(ctx context.Context, config Config) ([]Transaction, error) {
 //
 // The decision is logged first, and also applies to branches that are found later.
 // It is safe to repeat the call.
+//
+// For a transaction that is Damaged, commit ends the report and changes no data.
 func (c *Coordinator) Resolve(ctx context.Context, id string, commit bool) error {
 	if err := c.resolve(ctx, id, commit); err != nil {
 		return fmt.Errorf("coordinator: resolve %q: %w", id, err)
@@ -139,6 +149,14 @@ func (c *Coordinator) resolve(ctx context.Context, id string, commit bool) error
 	s, err := c.confirmedSurvey(ctx)
 	if err != nil {
 		return err
+	}
+	if notes := s.losses()[id]; notes != nil {
+		if !commit {
+			return fmt.Errorf("the transaction is %s: %s", Damaged, describeLoss(notes))
+		}
+		ctx, cancel := c.bound(ctx, c.config.attemptTimeout())
+		defer cancel()
+		return c.dismiss(ctx, notes)
 	}
 	if _, decided := s.ledger.decisions[id]; !decided && s.prepared[id] == nil {
 		return errors.New("no such transaction is in doubt: use an ID from the list")
@@ -163,7 +181,7 @@ func (c *Coordinator) resolve(ctx context.Context, id string, commit bool) error
 		return fmt.Errorf("%w; list the transactions again", err)
 	}
 	c.config.Logger.Warn("coordinator: an operator has resolved a transaction", "transaction", id, "commit", commit)
-	if err := c.finishBranches(ctx, s.prepared[id], commit, &hungResources{}); err != nil {
+	if err := c.finishBranches(ctx, s.plan(id, commit), &hungResources{}); err != nil {
 		return fmt.Errorf("the decision is logged, and will be retried: %w", err)
 	}
 	return nil

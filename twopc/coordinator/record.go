@@ -18,7 +18,7 @@ const (
 
 	// Records about a transaction.
 	kindCommit // the core's decision
-	kindAbort  // lets recovery abort branches after the first one is gone
+	kindAbort  // lets recovery abort branches after the first one is gone; or a note
 	kindForce  // an operator's decision to commit
 	kindEnd    // forgets a commit record
 	kindExpire // forgets an abort or force record

@@ -21,6 +21,12 @@ func (c *Coordinator) survey(ctx context.Context) (_ *survey, err error) {
 		s.own, s.core = c.current.id, c.current.snapshot()
 	}
 	s.live = maps.Clone(c.live)
+	s.failures = map[string]error{}
+	for _, branch := range sortedKeys(c.failures) {
+		if txn := parentOf(branch); c.live[txn] {
+			s.failures[txn] = c.failures[branch]
+		}
+	}
 	c.mu.Unlock()
 	s.ledger, err = c.store.read(ctx)
 	if err = cmp.Or(c.Err(), err); err != nil {
@@ -83,11 +89,17 @@ func (c *Coordinator) recoverOnce(r *recovery) (again bool) {
 			rs = append(rs, s.decision(kindAbort, f.ID))
 		}
 	}
-	c.finishAll(found, r.rounds)
+	c.finishAll(s, found, r.rounds)
+	var ends batch
+	for _, f := range found {
+		if f.ended {
+			ends = append(ends, record{kind: kindEnd, id: f.ID})
+		}
+	}
 	r.rounds++
 	c.report(r.problems(s, found, now))
 	var last *pending
-	for _, record := range slices.Concat(rs, s.garbage()) {
+	for _, record := range slices.Concat(rs, ends, s.garbage()) {
 		last = c.log.add(record)
 	}
 	return last != nil && c.log.wait(c.life, last) == nil && len(rs) > 0
@@ -101,12 +113,15 @@ func (r *recovery) problems(s *survey, found []finding, now time.Time) (problems
 			problems = append(problems, why)
 		}
 	}
-	seen, stuck := map[string]time.Time{}, map[State][]finding{}
+	seen, stuck := map[string]time.Time{}, map[State][]Transaction{}
 	for _, f := range found {
 		seen[f.ID] = cmp.Or(r.seen[f.ID], now)
-		if now.Sub(seen[f.ID]) >= scanInterval {
-			stuck[f.State] = append(stuck[f.State], f)
+		if !f.ended && now.Sub(seen[f.ID]) >= scanInterval {
+			stuck[f.State] = append(stuck[f.State], f.Transaction)
 		}
+	}
+	for _, t := range s.damaged() {
+		stuck[Damaged] = append(stuck[Damaged], t)
 	}
 	r.seen = seen
 	for _, state := range sortedKeys(stuck) {

@@ -30,12 +30,17 @@ type Tx struct {
 	id  string
 	// settled is signaled when Run need not wait any longer.
 	settled chan struct{}
+	// leaders is the number of branches that are prepared and committed one at a
+	// time, before the others: the first branch, and its deputy if it has one.
+	leaders int
+	noted   bool // the log may have a noteDeputy
 
 	mu       sync.Mutex
-	branches []*branch // constant once sealed
+	branches []*branch // once sealed, only drive uses the elements
 	sealed   bool
 	attempts int   // the branches that have had an attempt to finish them
 	result   error // what Run returns if it stops waiting now
+	loss     error // of a lost branch; it replaces result
 }
 
 type branch struct {
@@ -192,6 +197,9 @@ func (tx *Tx) complete(ctx context.Context, failure error) error {
 	_ = await(ctx, c.rt, tx.settled) // the result is valid at any time
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
+	if tx.loss != nil {
+		return outcome.Unknown(fmt.Errorf("coordinator: transaction %s is committed only in part: %w", tx.id, tx.loss))
+	}
 	if errors.Is(tx.result, ErrUnknown) {
 		return fmt.Errorf("coordinator: the outcome of transaction %s is unknown: %w", tx.id, tx.result)
 	}

@@ -20,12 +20,14 @@ const (
 // survey is the input of a round of recovery, whose decisions are pure functions
 // of it. Its parts are collected in the order of the fields. In particular, the
 // log is read before the resources, so a missing branch of a committed transaction
-// is finished, and not yet to be prepared.
+// is not one that is yet to be prepared.
 type survey struct {
 	// This process: its open incarnation, if any, and the transactions it drives.
 	own  string
 	core *twopc.Coordinator
 	live map[string]bool
+	// failures has an error for each live transaction that is retrying a branch.
+	failures map[string]error
 
 	ledger *ledger
 
@@ -58,6 +60,28 @@ func (s *survey) resourceAt(txn string, index int) string {
 	return ""
 }
 
+// branchAt returns the ID of a transaction's branch at a resource, or "" if the
+// log lacks the indexes.
+func (s *survey) branchAt(txn, first, resource string) string {
+	names := s.ledger.incarnations[parentOf(txn)].resources
+	i, j := slices.Index(names, first), slices.Index(names, resource)
+	if i < 0 || j < 0 {
+		return ""
+	}
+	return branchID(txn, i, j)
+}
+
+// deputy returns the resource of a transaction's deputy, if it has one.
+func (s *survey) deputy(txn string) []string {
+	return s.ledger.decisions[noteDeputy.id(txn)].resources
+}
+
+func (s *survey) isDeputy(branch string) bool {
+	txn := parentOf(branch)
+	_, index := indexesOf(branch)
+	return slices.Contains(s.deputy(txn), s.resourceAt(txn, index))
+}
+
 // unscanned returns why the branches of one of these resources are unknown, or "".
 func (s *survey) unscanned(resources ...string) string {
 	for _, name := range resources {
@@ -84,15 +108,20 @@ const (
 type finding struct {
 	Transaction
 	action action
+	// ended means that each resource in the commit record has confirmed its commit.
+	ended bool
 }
 
 // findings returns the unfinished transactions, sorted by ID.
 func (s *survey) findings() []finding {
 	unfinished := maps.Clone(s.prepared)
 	for id, d := range s.ledger.decisions {
-		if d.kind == kindCommit && s.unscanned(d.resources...) != "" {
+		if d.kind == kindCommit && (s.unscanned(d.resources...) != "" || !s.isDriven(id) || s.failures[id] != nil) {
 			unfinished[id] = s.prepared[id]
 		}
+	}
+	for id := range s.failures {
+		unfinished[id] = s.prepared[id]
 	}
 	var found []finding
 	for _, id := range sortedKeys(unfinished) {
@@ -100,9 +129,21 @@ func (s *survey) findings() []finding {
 		if s.isDriven(id) {
 			action = leave
 		}
-		found = append(found, finding{Transaction{id, state, reason, s.prepared[id]}, action})
+		if err := s.failures[id]; err != nil {
+			reason += "; " + err.Error()
+		}
+		found = append(found, finding{Transaction: Transaction{id, state, reason, s.prepared[id]}, action: action})
 	}
 	return found
+}
+
+// damaged returns the transactions that have lost a branch, sorted by ID.
+func (s *survey) damaged() (list []Transaction) {
+	losses := s.losses()
+	for _, id := range sortedKeys(losses) {
+		list = append(list, Transaction{ID: id, State: Damaged, Reason: describeLoss(losses[id])})
+	}
+	return list
 }
 
 // isDriven reports whether a transaction is the job of its own goroutine, or of
@@ -125,6 +166,8 @@ func (s *survey) classify(txn string) (State, action, string) {
 		return Committing, commitBranches, "an operator has committed it"
 	case d.kind == kindCommit && !s.hasFirst(txn) && s.unscanned(d.resources[0]) != "":
 		return Committing, leave, "the first branch must commit first, but " + s.unscanned(d.resources[0])
+	case d.kind == kindCommit && s.unscanned(s.deputy(txn)...) != "":
+		return Committing, leave, "the first branch with changes must commit first, but " + s.unscanned(s.deputy(txn)...)
 	case d.kind == kindCommit:
 		return Committing, commitBranches, cmp.Or(s.unscanned(d.resources...), "the log has a commit record")
 	case s.isDriven(txn):
@@ -152,8 +195,13 @@ func (s *survey) classifyOrphan(txn string) (State, action, string) {
 	if s.hasFirst(txn) {
 		return Aborting, logAbort, "it has no commit record, and no branch has committed"
 	}
-	first, _ := indexesOf(sortedKeys(s.prepared[txn])[0])
-	if why := s.unscanned(s.resourceAt(txn, first)); why != "" {
+	branches := sortedKeys(s.prepared[txn])
+	_, firstIsUnchanged := s.ledger.decisions[noteDeputy.id(txn)]
+	if firstIsUnchanged && (s.deputy(txn) == nil || slices.ContainsFunc(branches, s.isDeputy)) {
+		return Aborting, logAbort, "it has no commit record, and no branch with changes has committed"
+	}
+	first, _ := indexesOf(branches[0])
+	if why := cmp.Or(s.unscanned(s.resourceAt(txn, first)), s.unscanned(s.deputy(txn)...)); why != "" {
 		return Undecided, leave, "the outcome depends on the first branch, but " + why
 	}
 	return Unvouched, leave, "the log lacks its decision: the data directory may be an old copy; " + s.advice(txn)
@@ -167,6 +215,9 @@ func (s *survey) hasFirst(txn string) bool {
 func (s *survey) advice(txn string) string {
 	if s.hasFirst(txn) {
 		return "no branch has committed, so abort it if its coordinator is gone for good"
+	}
+	if deputy := s.deputy(txn); deputy != nil {
+		return fmt.Sprintf("commit it if the changes of its branch at %q exist, and otherwise abort it", deputy[0])
 	}
 	return "its first branch was not found, so commit it if that branch's changes exist, and otherwise abort it"
 }
@@ -187,15 +238,10 @@ func (s *survey) busy() map[string]bool {
 
 // garbage returns the records that remove what the log no longer needs.
 func (s *survey) garbage() batch {
-	var rs batch
 	var decisions, incarnations []entry
 	for _, id := range sortedKeys(s.ledger.decisions) {
-		switch d := s.ledger.decisions[id]; {
-		case s.prepared[id] != nil || s.unscanned(d.resources...) != "":
-		case d.kind != kindCommit:
+		if d := s.ledger.decisions[id]; !s.needs(d) {
 			decisions = append(decisions, d)
-		case !s.isDriven(id):
-			rs = append(rs, record{kind: kindEnd, id: id})
 		}
 	}
 	busy := s.busy()
@@ -204,7 +250,21 @@ func (s *survey) garbage() batch {
 			incarnations = append(incarnations, in)
 		}
 	}
-	return slices.Concat(rs, dropOldest(decisions, keptDecisions, kindExpire), dropOldest(incarnations, keptIncarnations, kindRetire))
+	return slices.Concat(dropOldest(decisions, keptDecisions, kindExpire), dropOldest(incarnations, keptIncarnations, kindRetire))
+}
+
+// needs reports whether a decision or note must stay, however old it is.
+func (s *survey) needs(d entry) bool {
+	switch txn := subjectOf(d.id); {
+	case d.kind == kindCommit:
+		return true // until its resources confirm it
+	case noteLost.marks(d.id):
+		return true // until an operator has seen it
+	case noteDeputy.marks(d.id):
+		everywhere := s.ledger.incarnations[parentOf(txn)].resources
+		return s.prepared[txn] != nil || s.unscanned(everywhere...) != "" || s.isDriven(txn) || s.ledger.decisions[txn].kind == kindCommit
+	}
+	return s.prepared[d.id] != nil || s.unscanned(d.resources...) != ""
 }
 
 func dropOldest(entries []entry, keep int, k kind) (rs batch) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/twopc/coordinator"
 )
 
 const atomicity = "atomicity"
@@ -25,6 +26,8 @@ type transaction struct {
 	// outcome is the first that a client or database has seen, and witness is which.
 	outcome state
 	witness string
+	// lost means that it has lost a branch, and reported that an operator has seen it.
+	lost, reported bool
 }
 
 type branch struct {
@@ -32,6 +35,13 @@ type branch struct {
 	database string
 	// visible is when its prepare request takes effect.
 	visible time.Duration
+	// empty means that it has no changes, so its database may forget it.
+	empty bool
+	// local means that it has committed, but not on the standby. Unless a commit
+	// request confirms it before visible, a failover makes it prepared again.
+	local bool
+	// lost means that someone else has rolled it back.
+	lost bool
 }
 
 // foreignBranch belongs to another application. Every database lists it.
@@ -45,8 +55,10 @@ func (w *workload) observe(_ machine.NodeID, event any) {
 		}
 		w.txns[e.id] = &transaction{begun: e, restores: w.restores}
 		for i, id := range e.branches {
-			w.branches[id] = &branch{txn: w.txns[e.id], database: e.Databases[i]}
+			w.branches[id] = &branch{txn: w.txns[e.id], database: e.Databases[i], empty: i == 0 && e.EmptyFirst}
 		}
+	case *emptiness:
+		e.empty = w.branches[e.branch].empty
 	case *request:
 		if e.to == "" {
 			w.list(e)
@@ -63,9 +75,15 @@ func (w *workload) isPrepared(id string) bool {
 func (w *workload) list(q *request) {
 	q.prepared, q.err = []string{foreignBranch}, nil
 	for _, id := range slices.Sorted(maps.Keys(w.open)) {
-		if w.branches[id].database == q.database && w.isPrepared(id) {
-			q.prepared, q.delay = append(q.prepared, id), w.Jitter(100*time.Millisecond)
+		b := w.branches[id]
+		if b.database != q.database || !w.isPrepared(id) {
+			continue
 		}
+		if b.empty && b.txn.Faulty && w.oneIn(2) {
+			delete(w.open, id) // the database has restarted
+			continue
+		}
+		q.prepared, q.delay = append(q.prepared, id), w.Jitter(100*time.Millisecond)
 	}
 }
 
@@ -78,6 +96,9 @@ func (w *workload) execute(q *request) {
 		return
 	}
 	if b.txn.Faulty && q.to != prepared && q.branch != b.txn.branches[0] && w.Elapsed() < w.outage {
+		return
+	}
+	if q.to == committed && b.txn.Faulty && w.disturbCommit(q, b) {
 		return
 	}
 	fails := b.txn.Faulty && w.oneIn(8)
@@ -95,10 +116,34 @@ func (w *workload) execute(q *request) {
 	case q.to == prepared:
 		w.open[q.branch] = true
 		b.txn.votes++
-	case w.isPrepared(q.branch):
+	case w.isPrepared(q.branch) || q.to == committed && b.local && w.open[q.branch]:
 		delete(w.open, q.branch)
-		w.learn(b.txn, q.to, "database "+q.database)
+		if !b.empty {
+			w.learn(b.txn, q.to, "database "+q.database)
+		}
 	}
+}
+
+// disturbCommit reports whether a commit request fails because of the database's
+// standby or administrator.
+func (w *workload) disturbCommit(q *request, b *branch) bool {
+	switch isPrepared := w.isPrepared(q.branch); {
+	case b.lost:
+		q.err = coordinator.ErrBranchLost
+	case isPrepared && w.oneIn(200):
+		delete(w.open, q.branch)
+		b.lost = true
+		b.txn.lost = true
+		q.err = coordinator.ErrBranchLost
+	case isPrepared && w.oneIn(16):
+		b.local = true
+		b.visible = w.Elapsed() + w.Jitter(3*time.Second)
+	case !isPrepared && b.local && w.open[q.branch]:
+		return !w.oneIn(8) // the standby is slow to return
+	default:
+		return false
+	}
+	return true
 }
 
 func (w *workload) learn(t *transaction, outcome state, witness string) {

@@ -84,6 +84,8 @@ type plan struct {
 	Databases []string
 	// Faulty makes the databases slow and unreliable. With Fail, the function fails.
 	Faulty, Fail bool
+	// EmptyFirst means that the first branch has no changes.
+	EmptyFirst bool
 }
 
 // begun is the event of a transaction that has enlisted its branches.
@@ -126,6 +128,12 @@ type request struct {
 	err      error
 }
 
+// emptiness is the event of a call of Unchanged.
+type emptiness struct {
+	branch string
+	empty  bool
+}
+
 var errDatabase = errors.New("no response from the database")
 
 type resource struct {
@@ -147,6 +155,12 @@ func (r resource) call(ctx context.Context, branch string, to state) *request {
 func (r resource) Prepare(ctx context.Context, id string) error { return r.call(ctx, id, prepared).err }
 func (r resource) Commit(ctx context.Context, id string) error  { return r.call(ctx, id, committed).err }
 func (r resource) Abort(ctx context.Context, id string) error   { return r.call(ctx, id, aborted).err }
+
+func (r resource) Unchanged(_ context.Context, id string) bool {
+	q := &emptiness{branch: id}
+	r.process.Report(q)
+	return q.empty
+}
 
 func (r resource) Recover(ctx context.Context) ([]string, error) {
 	q := r.call(ctx, "", "")

@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -51,7 +52,7 @@ func (w *workload) rewind(uint64) { w.restores++ }
 func (w *workload) oneIn(n int) bool { return w.Rand().IntN(n) == 0 }
 
 func (w *workload) operate(ctx context.Context, c *service.Client) error {
-	p := plan{Faulty: !w.oneIn(3), Fail: w.oneIn(12)}
+	p := plan{Faulty: !w.oneIn(3), Fail: w.oneIn(12), EmptyFirst: w.oneIn(4)}
 	for _, i := range w.Rand().Perm(len(databases))[w.Rand().IntN(len(databases)):] {
 		p.Databases = append(p.Databases, databases[i])
 	}
@@ -85,10 +86,11 @@ var resolve = service.NewOp("coordinator.Resolve", func(ctx context.Context, n *
 	return service.None{}, n.Resolve(ctx, r.ID, r.Commit)
 })
 
-// attend is an operator who resolves only transactions from before a restore.
+// attend is an operator who resolves only transactions from before a restore,
+// and those that have lost a branch.
 func (w *workload) attend(c *service.Client) {
 	for ; c.Stopping.Err() == nil; c.Linger(c.Stopping, 5*time.Second) {
-		if w.restores == 0 {
+		if w.restores == 0 && !w.hasLosses() {
 			continue
 		}
 		list, _ := inDoubt.Call(c.Stopping, c, service.None{}) // check notices lasting errors
@@ -97,7 +99,38 @@ func (w *workload) attend(c *service.Client) {
 				_, _ = resolve.Call(c.Stopping, c, resolution{t.id, t.outcome == committed})
 			}
 		}
+		w.dismiss(c.Stopping, c, list)
 	}
+}
+
+func (w *workload) hasLosses() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(w.txns)), func(t *transaction) bool { return t.lost })
+}
+
+// dismiss ends the reports of lost branches.
+func (w *workload) dismiss(ctx context.Context, c *service.Client, list []coordinator.Transaction) {
+	for _, found := range list {
+		if found.State != coordinator.Damaged {
+			continue
+		}
+		t := w.txns[found.ID]
+		if !t.lost {
+			w.Failf(atomicity, "%s is reported as damaged, but has lost no branch", t.id)
+		}
+		t.reported = true
+		_, _ = resolve.Call(ctx, c, resolution{t.id, true}) // the next list has it again
+	}
+}
+
+// unreported returns an error for a lost branch that no operator has seen. A
+// restore may have discarded the report.
+func (w *workload) unreported() error {
+	for _, id := range slices.Sorted(maps.Keys(w.txns)) {
+		if t := w.txns[id]; t.lost && !t.reported && t.restores == w.restores {
+			return fmt.Errorf("%s has lost a branch, and is not reported", id)
+		}
+	}
+	return nil
 }
 
 func (w *workload) check() {
@@ -105,12 +138,14 @@ func (w *workload) check() {
 		if len(w.open) > 0 {
 			return fmt.Errorf("these branches are still prepared: %v", slices.Sorted(maps.Keys(w.open)))
 		}
-		return w.Everywhere(func(ctx context.Context, c *service.Client) error {
+		err := w.Everywhere(func(ctx context.Context, c *service.Client) error {
 			list, err := inDoubt.Call(ctx, c, service.None{})
 			if len(list) > 0 {
+				w.dismiss(ctx, c, list)
 				return fmt.Errorf("these transactions are in doubt: %v", list)
 			}
 			return err
 		})
+		return cmp.Or(err, w.unreported())
 	})
 }

@@ -1,0 +1,122 @@
+package coordinator
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+)
+
+// A note is a fact about a transaction that is not its decision.
+//
+// The log stores a note as the abort record of a transaction that never runs:
+// its number is that of the note's subject, with high bits set. So the log has
+// one format, and a node that does not know notes ignores them.
+type note uint64
+
+const (
+	// noteDeputy means that the first branch has no changes, so its resource may
+	// forget it. The record names the resource of the deputy: the branch that is
+	// prepared and committed next, and that serves as the evidence instead. It
+	// names no resource if no branch has changes.
+	noteDeputy note = 1 << 63
+	// noteLost means that a branch of a committed transaction did not commit.
+	// The record names its resource.
+	noteLost note = 1 << 62
+
+	// Several branches can be lost, so the ID of noteLost has the index of the
+	// resource, above the bits of the transaction's number.
+	numberBits = 48
+)
+
+// id returns the ID under which the log has this note about a transaction.
+func (n note) id(txn string) string {
+	return transactionID(parentOf(txn), numberOf(txn)|uint64(n))
+}
+
+// marks reports whether a record's ID is that of such a note.
+func (n note) marks(id string) bool { return numberOf(id)&uint64(n) != 0 }
+
+// subjectOf returns the transaction that a decision or a note is about.
+func subjectOf(id string) string {
+	return transactionID(parentOf(id), numberOf(id)&(1<<numberBits-1))
+}
+
+// isUnchanged reports whether a branch is known to have no changes, at a
+// resource that may therefore forget it.
+func (b *branch) isUnchanged(ctx context.Context) bool {
+	r, ok := b.Resource.(interface {
+		Unchanged(ctx context.Context, branch string) bool
+	})
+	return ok && r.Unchanged(ctx, b.id)
+}
+
+// appointDeputy makes sure that the transaction has a branch whose presence
+// outlasts a restart of its resource. A deputy becomes the second branch.
+func (tx *Tx) appointDeputy(ctx context.Context) error {
+	if len(tx.branches) == 1 || !tx.branches[0].isUnchanged(ctx) {
+		return nil
+	}
+	r := record{kind: kindAbort, id: noteDeputy.id(tx.id)}
+	i := slices.IndexFunc(tx.branches[1:], func(b *branch) bool { return !b.isUnchanged(ctx) })
+	if i >= 0 {
+		others := tx.branches[1:]
+		others[0], others[i] = others[i], others[0]
+		tx.leaders = 2
+		r.resources = []string{others[0].name}
+	}
+	tx.noted = true
+	if err := tx.c.log.write(ctx, r); err != nil {
+		return fmt.Errorf("log that the first branch has no changes: %w", err)
+	}
+	return nil
+}
+
+// recordLoss handles an ErrBranchLost from the commit of a branch. It reports
+// whether the branch is lost, which is then in the log.
+func (c *Coordinator) recordLoss(resource, branch string, loss error) (lost bool, err error) {
+	txn := parentOf(branch)
+	// Some resources know only that another party has finished the branch. After
+	// a fence, that party is the node that has taken over, which has committed it.
+	var unsure interface{ MayHaveCommitted() bool }
+	if errors.As(loss, &unsure) && unsure.MayHaveCommitted() {
+		if c.log.write(c.life, record{kind: kindHeartbeat, id: parentOf(txn)}) != nil {
+			return false, c.Err()
+		}
+	}
+	c.config.Logger.Error("coordinator: a committed transaction has lost a branch", "resource", resource, "branch", branch, "error", loss)
+	_, index := indexesOf(branch)
+	n := noteLost | note(index)<<numberBits
+	return true, c.log.write(c.life, record{kind: kindAbort, id: n.id(txn), resources: []string{resource}})
+}
+
+// losses returns the notes of lost branches, by transaction.
+func (s *survey) losses() map[string][]entry {
+	losses := map[string][]entry{}
+	for _, id := range sortedKeys(s.ledger.decisions) {
+		if noteLost.marks(id) {
+			txn := subjectOf(id)
+			losses[txn] = append(losses[txn], s.ledger.decisions[id])
+		}
+	}
+	return losses
+}
+
+func describeLoss(notes []entry) string {
+	var resources []string
+	for _, n := range notes {
+		resources = append(resources, n.resources...)
+	}
+	return fmt.Sprintf("it is committed, but its branches at %q were lost or finished by someone else: "+
+		"check and repair their data, and then resolve it with commit", resources)
+}
+
+// dismiss removes the notes of lost branches, which an operator has seen.
+func (c *Coordinator) dismiss(ctx context.Context, notes []entry) error {
+	for _, n := range notes {
+		if err := c.log.write(ctx, record{kind: kindExpire, id: n.id}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
