@@ -13,8 +13,13 @@ import (
 // from its database has exclusive use of it.
 type branch struct {
 	run  context.Context // ends when Run returns
-	conn *sql.Conn       // nil if the branch has failed to begin
+	conn *sql.Conn       // nil if the branch has failed to begin, or has given it up
 	xid  xid
+	// wrote means that a statement has reported changed rows.
+	wrote bool
+	// abandoned means that the connection was closed before the branch was
+	// prepared, and that its session may still run.
+	abandoned bool
 	// preparing is when Prepare was called.
 	preparing time.Time
 	// keep cancels the release at the end of Run. It is nil until the branch is
@@ -47,7 +52,7 @@ func (d *database) release(b *branch, reuse bool) {
 	<-d.slots
 }
 
-func (d *database) begin(ctx context.Context, id string) (_ *sql.Conn, err error) {
+func (d *database) begin(ctx context.Context, id, modes string) (_ *branch, err error) {
 	b := &branch{run: ctx}
 	defer d.put(id, b) // also after an error, so that Abort needs no server
 	if err := d.probe(ctx); err != nil {
@@ -59,29 +64,43 @@ func (d *database) begin(ctx context.Context, id string) (_ *sql.Conn, err error
 		return nil, fmt.Errorf("wait for one of %d connections: %w", cap(d.slots), ctx.Err())
 	}
 	b.conn, err = d.connect(ctx, func(conn *sql.Conn) (err error) {
-		b.xid, err = d.dialect.begin(ctx, conn, id)
+		b.xid, err = d.dialect.begin(ctx, conn, id, modes)
 		return err
 	})
 	if err != nil {
 		<-d.slots
 	}
-	return b.conn, err
+	return b, err
+}
+
+// Unchanged is the optional method of a coordinator.Resource.
+func (d *database) Unchanged(ctx context.Context, id string) bool {
+	b := d.take(id)
+	if b == nil {
+		return false
+	}
+	defer d.put(id, b)
+	return b.conn != nil && !b.wrote && d.dialect.forgets(ctx, b.conn, b.xid)
 }
 
 func (d *database) Prepare(ctx context.Context, id string) error {
 	b := d.take(id)
-	if b == nil {
+	if b == nil || b.conn == nil {
 		return errors.New("the database has no open transaction: pass its name to Manager.Run, and not to Tx.Branch")
 	}
 	b.preparing = time.Now()
-	if err := d.dialect.prepare(ctx, b.conn, b.xid); err != nil {
+	r, err := d.dialect.prepare(ctx, b.conn, b.xid)
+	if err != nil {
 		d.release(b, false)
+		d.put(id, &branch{xid: b.xid, preparing: b.preparing, abandoned: true})
 		return err
 	}
 	// If Run returns first, the decision may be left to another process.
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.branches[id] = b
+	d.receipts[id] = r
+	d.latest = r.server
 	b.keep = context.AfterFunc(b.run, func() {
 		if d.take(id) != nil {
 			d.release(b, false)
@@ -93,44 +112,129 @@ func (d *database) Prepare(ctx context.Context, id string) error {
 func (d *database) Commit(ctx context.Context, id string) error { return d.finish(ctx, id, commit) }
 func (d *database) Abort(ctx context.Context, id string) error  { return d.finish(ctx, id, rollback) }
 
-func (d *database) finish(ctx context.Context, id string, v verb) error {
+func (d *database) finish(ctx context.Context, id string, v verb) (err error) {
 	switch b := d.take(id); {
 	case b == nil:
-		return d.finishDetached(ctx, id, v)
+		err = d.finishDetached(ctx, id, v)
+	case b.abandoned:
+		err = d.terminate(ctx, id, b)
 	case b.conn == nil:
-		return nil
 	case b.keep == nil:
-		d.release(b, d.dialect.rollback(ctx, b.conn, b.xid) == nil)
-		return nil // a discarded connection rolls back too
+		err = d.abortOpen(ctx, id, b)
 	default:
-		b.keep()
-		err := d.dialect.finish(ctx, b.conn, b.xid, v)
-		d.release(b, err == nil && d.dialect.reusable(b.preparing))
+		err = d.finishAttached(ctx, id, b, v)
+	}
+	if err == nil || errors.Is(err, errLost) {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		delete(d.receipts, id)
+	}
+	return err
+}
+
+// abortOpen rolls back a branch that is not prepared.
+func (d *database) abortOpen(ctx context.Context, id string, b *branch) error {
+	if d.dialect.rollback(ctx, b.conn, b.xid) == nil {
+		d.release(b, true)
+		return nil
+	}
+	// The slot is held meanwhile, so that sessions do not pile up at the server.
+	defer func() { <-d.slots }()
+	discard(b.conn)
+	return d.terminate(ctx, id, &branch{xid: b.xid, abandoned: true})
+}
+
+// terminate ends an abandoned branch at the server, with its statement and locks.
+func (d *database) terminate(ctx context.Context, id string, b *branch) error {
+	if d.dialect.leavesSessions() {
+		err := d.withReserve(ctx, func(conn *sql.Conn) error { return d.dialect.terminate(ctx, conn, b.xid) })
+		if err != nil {
+			d.put(id, b) // for the retry
+			return err
+		}
+	}
+	if b.preparing.IsZero() {
+		return nil
+	}
+	// A prepare request that has failed may still have taken effect.
+	return d.finishDetached(ctx, id, rollback)
+}
+
+// finishAttached finishes a branch on the connection that has prepared it.
+func (d *database) finishAttached(ctx context.Context, id string, b *branch, v verb) error {
+	b.keep()
+	r := d.receipt(id)
+	err := d.dialect.finish(ctx, b.conn, b.xid, r, v)
+	d.release(b, err == nil && d.dialect.reusable(b.preparing))
+	if err == nil || !d.dialect.isNotFound(err) {
 		return err
 	}
+	// No earlier request can explain that the branch is gone.
+	r.refused = true
+	d.setReceipt(id, r)
+	return d.finishDetached(ctx, id, v)
+}
+
+func (d *database) setReceipt(id string, r receipt) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.receipts[id] = r
+}
+
+// receipt returns the zero value for a branch of another process.
+func (d *database) receipt(id string) receipt {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.receipts[id]
 }
 
 // finishDetached finishes a branch that has no connection in this process. Only
-// the server's list shows that a branch is gone: XAER_NOTA also means "attached
+// the primary's list shows that a branch is gone: XAER_NOTA also means "attached
 // to another session". The commit of a read-only XA branch fails but removes
 // the branch, so its retry succeeds.
 func (d *database) finishDetached(ctx context.Context, id string, v verb) error {
+	r := d.receipt(id)
 	return d.withReserve(ctx, func(conn *sql.Conn) error {
-		xids, err := d.dialect.prepared(ctx, conn)
-		i := slices.IndexFunc(xids, func(x xid) bool { return x.branch == id })
-		if err != nil || i < 0 {
+		xids, err := d.list(ctx, conn)
+		if err != nil {
 			return err
+		}
+		i := slices.IndexFunc(xids, func(x xid) bool { return x.branch == id })
+		switch {
+		case i < 0 && v == commit:
+			return d.dialect.confirm(ctx, conn, r)
+		case i < 0:
+			return nil
+		case r.refused:
+			// Nobody has finished it: the request went to another server.
+			r.refused = false
+			d.setReceipt(id, r)
 		}
 		if err := d.dialect.adopt(ctx, conn, xids[i]); err != nil {
 			return err
 		}
-		return d.dialect.finish(ctx, conn, xids[i], v)
+		// The receipt is about another session, and perhaps another server.
+		return d.dialect.finish(ctx, conn, xids[i], receipt{hasRole: true, hasStandbys: true}, v)
 	})
+}
+
+// list returns the prepared branches of the primary.
+func (d *database) list(ctx context.Context, conn *sql.Conn) ([]xid, error) {
+	xids, err := d.dialect.prepared(ctx, conn)
+	if err != nil {
+		return nil, err
+	}
+	// The server was the primary when the connection was reserved. If it has been
+	// demoted since, its list lacks the branches of its successor.
+	if _, err := d.inspect(ctx, conn); err != nil {
+		return nil, err
+	}
+	return xids, nil
 }
 
 func (d *database) Recover(ctx context.Context) (ids []string, err error) {
 	err = d.withReserve(ctx, func(conn *sql.Conn) error {
-		xids, err := d.dialect.prepared(ctx, conn)
+		xids, err := d.list(ctx, conn)
 		for _, x := range xids {
 			ids = append(ids, x.branch)
 		}

@@ -4,9 +4,25 @@ import (
 	"context"
 	"database/sql"
 	"database/sql/driver"
+	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
+)
+
+const (
+	// renewAfter is how long recovery keeps one connection. The pool's limits on
+	// the lifetime of a connection apply only when it returns.
+	renewAfter = 2 * time.Second
+	// spareTimeout limits the wait for a connection that is not essential.
+	spareTimeout = 500 * time.Millisecond
+	// poolerSize is PgBouncer's default_pool_size, which a client cannot query.
+	poolerSize = 20
+
+	poolerAdvice = "behind a pooler, transactions that wait for a prepared branch can take all server connections: " +
+		"keep the sum of SetMaxOpenConns of all clients within default_pool_size"
 )
 
 // A database is a pool as a coordinator.Resource. This file manages its
@@ -14,23 +30,36 @@ import (
 type database struct {
 	pool *sql.DB
 
-	probed  atomic.Bool // dialect and slots are set
+	probed  atomic.Bool // dialect, slots and pooled are set
 	dialect dialect
 	slots   chan struct{} // an element for each branch with a connection
+	pooled  bool          // a pooler multiplexes the connections
 
-	// reserve holds the connection for recovery, or nil, while that is idle.
-	// Without it, transactions that wait for the locks of a prepared branch
-	// could take all connections that might finish the branch.
-	reserve chan *sql.Conn
+	// reserve holds the connection for recovery while that is idle. Without it,
+	// transactions that wait for the locks of a prepared branch could take all
+	// connections that might finish the branch.
+	reserve chan reserved
 	closed  bool // guarded by reserve
 
 	mu       sync.Mutex
 	branches map[string]*branch
+	receipts map[string]receipt // of the unfinished branches that this process has prepared
+	// latest is the server that has prepared the last branch. It is "" once
+	// recovery has followed it there.
+	latest string
+	risks  []string // of the server that recovery has seen last
+}
+
+// reserved is the connection for recovery.
+type reserved struct {
+	conn   *sql.Conn // nil if there is none
+	server string
+	since  time.Time
 }
 
 func newDatabase(pool *sql.DB) *database {
-	d := &database{pool: pool, reserve: make(chan *sql.Conn, 1), branches: map[string]*branch{}}
-	d.reserve <- nil
+	d := &database{pool: pool, reserve: make(chan reserved, 1), branches: map[string]*branch{}, receipts: map[string]receipt{}}
+	d.reserve <- reserved{}
 	return d
 }
 
@@ -59,24 +88,83 @@ func discard(conn *sql.Conn) {
 }
 
 // withReserve calls f with the connection for recovery.
-func (d *database) withReserve(ctx context.Context, f func(*sql.Conn) error) (err error) {
-	var conn *sql.Conn
+func (d *database) withReserve(ctx context.Context, f func(*sql.Conn) error) error {
+	var r reserved
 	select {
-	case conn = <-d.reserve:
+	case r = <-d.reserve:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	if conn == nil {
-		conn, err = d.connect(ctx, func(conn *sql.Conn) error { return d.check(ctx, conn) })
+	defer func() { d.reserve <- r }()
+
+	r, err := d.renew(ctx, r)
+	if err != nil {
+		return d.explain(ctx, err)
 	}
-	if err == nil {
-		if err = f(conn); d.closed || err != nil && conn.PingContext(ctx) != nil {
-			discard(conn)
-			conn = nil
-		}
+	err = f(r.conn)
+	if d.closed || errors.Is(err, errUnsuitable) || err != nil && r.conn.PingContext(ctx) != nil {
+		discard(r.conn)
+		r = reserved{}
 	}
-	d.reserve <- conn
+	return d.explain(ctx, err)
+}
+
+// explain names the likely cause of a timeout behind a pooler.
+func (d *database) explain(ctx context.Context, err error) error {
+	if err != nil && d.pooled && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return fmt.Errorf("%w (%s)", err, poolerAdvice)
+	}
 	return err
+}
+
+// renew returns the connection that recovery should use next. It follows the
+// pool to another server, as after a switchover.
+func (d *database) renew(ctx context.Context, old reserved) (reserved, error) {
+	d.mu.Lock()
+	latest := d.latest
+	d.latest = ""
+	d.mu.Unlock()
+
+	if old.conn != nil && latest != "" && latest != old.server {
+		discard(old.conn)
+		old = reserved{}
+	}
+	if old.conn == nil {
+		return d.reserveAt(ctx, latest)
+	}
+	stats := d.pool.Stats()
+	if time.Since(old.since) < renewAfter || stats.InUse == stats.MaxOpenConnections {
+		return old, nil
+	}
+	// The old connection is kept until there is another, since the application
+	// may take the last one.
+	waiting, cancel := context.WithTimeout(ctx, spareTimeout)
+	defer cancel()
+	next, err := d.reserveAt(waiting, latest)
+	if err != nil {
+		old.since = time.Now()
+		return old, nil //nolint:nilerr // the old connection still serves
+	}
+	_ = old.conn.Close() // it fails only if conn is closed
+	return next, nil
+}
+
+// reserveAt takes a connection to a primary. Unless preferred is "", it closes
+// the idle connections to other servers that it meets. A new connection may
+// lead anywhere, because the address decides which server is the database.
+func (d *database) reserveAt(ctx context.Context, preferred string) (r reserved, err error) {
+	idle := d.pool.Stats().Idle
+	r.conn, err = d.connect(ctx, func(conn *sql.Conn) error {
+		s, err := d.check(ctx, conn)
+		idle--
+		if err == nil && idle >= 0 && preferred != "" && s.id != preferred {
+			return errors.New("the connection leads to an earlier server")
+		}
+		r.server = s.id
+		return err
+	})
+	r.since = time.Now()
+	return r, err
 }
 
 // probe checks the server, unless a check has succeeded before.
@@ -88,31 +176,63 @@ func (d *database) probe(ctx context.Context) error {
 }
 
 // check validates the settings. Its first success sets dialect and slots.
-func (d *database) check(ctx context.Context, conn *sql.Conn) error {
-	dialect, err := detect(ctx, conn)
+func (d *database) check(ctx context.Context, conn *sql.Conn) (server, error) {
+	if d.probed.Load() {
+		return d.inspect(ctx, conn)
+	}
+	dialect, err := detect(ctx, d.pool, conn)
 	if err != nil {
-		return err
+		return server{}, err
 	}
-	slots, err := dialect.capacity(ctx, conn)
-	if err != nil || d.probed.Load() {
-		return err
+	if err := dialect.checkPrivileges(ctx, conn); err != nil {
+		return server{}, err
 	}
+	d.dialect = dialect
+	d.pooled = dialect == postgres{pooled: true}
+	s, err := d.inspect(ctx, conn)
+	if err != nil {
+		return s, err
+	}
+	slots := s.capacity
 	if limit := d.pool.Stats().MaxOpenConnections; limit > 0 {
 		slots = min(slots, limit-1)
+	} else if d.pooled {
+		slots = min(slots, poolerSize-1)
 	}
 	if slots < 1 {
-		return fmt.Errorf("%w: recovery needs a connection of its own: set SetMaxOpenConns and max_connections to at least 2", errUnsuitable)
+		return s, fmt.Errorf("%w: recovery needs a connection of its own: set SetMaxOpenConns and max_connections to at least 2", errUnsuitable)
 	}
-	d.dialect, d.slots = dialect, make(chan struct{}, slots)
+	d.slots = make(chan struct{}, slots)
 	d.probed.Store(true)
-	return nil
+	return s, nil
+}
+
+// inspect fails unless conn leads to a primary, and keeps its risks for Health.
+func (d *database) inspect(ctx context.Context, conn *sql.Conn) (server, error) {
+	s, err := d.dialect.inspect(ctx, conn)
+	if err != nil {
+		return s, err
+	}
+	if d.pooled && d.pool.Stats().MaxOpenConnections == 0 {
+		s.risks = append(s.risks, fmt.Sprintf("SetMaxOpenConns is not set, so %d is assumed; %s", poolerSize, poolerAdvice))
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.risks = s.risks
+	return s, nil
+}
+
+func (d *database) knownRisks() []string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return slices.Clone(d.risks)
 }
 
 // close returns the reserved connection to the pool.
 func (d *database) close() {
-	if conn := <-d.reserve; conn != nil {
-		_ = conn.Close() // it fails only if conn is closed
+	if r := <-d.reserve; r.conn != nil {
+		_ = r.conn.Close() // it fails only if conn is closed
 	}
 	d.closed = true
-	d.reserve <- nil
+	d.reserve <- reserved{}
 }

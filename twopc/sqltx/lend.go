@@ -6,42 +6,43 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
+	"strings"
 )
 
 var errEnded = errors.New("sqltx: the function tried to end a transaction itself: return nil to commit, or an error to roll back")
 
-// lend calls f with an [sql.Tx] for the transaction that is open on conn.
+// lend calls f with an [sql.Tx] for the transaction of a branch.
 //
 // database/sql can neither adopt a transaction nor end one by preparing it. So
-// the Tx belongs to a temporary pool, whose driver forwards statements to conn
-// and has no way to commit. Ending that Tx closes the Rows and Stmts that f
-// left open, and invalidates the Tx.
-func lend(ctx context.Context, conn *sql.Conn, d dialect, f func(*sql.Tx) error) error {
-	var result error
-	err := conn.Raw(func(raw any) error {
-		inner, ok := raw.(contextConn)
-		if !ok {
+// the Tx runs on a loan: a driver that forwards statements to the branch, and
+// has no way to commit. Ending that Tx closes the Rows and Stmts that f left
+// open, and invalidates the Tx.
+func lend(ctx context.Context, b *branch, d dialect, f func(*sql.Tx) error) (result error) {
+	l := &loan{ctx: ctx, dialect: d}
+	err := b.conn.Raw(func(raw any) error {
+		var ok bool
+		if l.inner, ok = raw.(contextConn); !ok {
 			return fmt.Errorf("sqltx: %T does not support contexts: use a current driver", raw)
 		}
-		l := &loan{inner: inner, ctx: ctx, dialect: d}
-		pool := sql.OpenDB(l)
-		defer func() { _ = pool.Close() }() // closing a loan never fails
-		tx, err := pool.Begin()
-		if err != nil {
-			return err
-		}
-		defer func() {
-			if ended := tx.Rollback() != nil || l.refused; ended && result == nil {
-				result = errEnded
-			}
-		}()
-		result = f(tx)
-		return nil // an ErrBadConn from f may concern another connection
+		return nil
 	})
 	if err != nil {
 		return err
 	}
-	return result
+	tx, undo, err := interpose(b.conn, l)
+	if err != nil {
+		undo()
+		return err
+	}
+	defer func() {
+		endedByF := tx.Rollback() != nil
+		undo()
+		if (endedByF || l.refused) && result == nil {
+			result = errEnded
+		}
+		b.wrote = l.wrote && !l.undid
+	}()
+	return f(tx)
 }
 
 type contextConn interface {
@@ -50,13 +51,19 @@ type contextConn interface {
 	driver.ConnPrepareContext
 }
 
-// A loan is the connector, the connection and the transaction of the temporary
-// pool. database/sql serializes its calls.
+// A loan is the connector, the connection and the transaction behind a lent Tx.
+// database/sql serializes its calls.
 type loan struct {
 	inner   contextConn
 	ctx     context.Context // of the distributed transaction
 	dialect dialect
 	refused bool
+	// ended means that the function has returned. A statement of the pool that
+	// was prepared through the loan stays in use.
+	ended bool
+	// wrote means that a statement has changed rows, and undid that one may have
+	// rolled back to a savepoint. They spare most branches a query for changes.
+	wrote, undid bool
 }
 
 func (l *loan) Connect(context.Context) (driver.Conn, error) { return l, nil }
@@ -70,7 +77,7 @@ func (l *loan) Close() error                                 { return nil }
 // whichever context the function passes.
 func (l *loan) bound(ctx context.Context) context.Context {
 	switch {
-	case ctx.Done() == l.ctx.Done():
+	case l.ended || ctx.Done() == l.ctx.Done():
 		return ctx
 	case ctx == context.Background():
 		return l.ctx
@@ -85,14 +92,28 @@ func (l *loan) admit(query string) error {
 		l.refused = true
 		return errEnded
 	}
+	if strings.Contains(query, "ROLLBACK") || strings.Contains(query, "rollback") {
+		l.undid = true
+	}
 	return nil
+}
+
+// observe passes on the result of a statement.
+func (l *loan) observe(result driver.Result, err error) (driver.Result, error) {
+	if err != nil || l.wrote || l.ended {
+		return result, err
+	}
+	if n, err := result.RowsAffected(); err == nil && n > 0 {
+		l.wrote = true
+	}
+	return result, nil
 }
 
 func (l *loan) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
 	if err := l.admit(query); err != nil {
 		return nil, err
 	}
-	return l.inner.ExecContext(l.bound(ctx), query, args)
+	return l.observe(l.inner.ExecContext(l.bound(ctx), query, args))
 }
 
 func (l *loan) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
@@ -135,7 +156,7 @@ type boundStmt struct {
 }
 
 func (s boundStmt) ExecContext(ctx context.Context, args []driver.NamedValue) (driver.Result, error) {
-	return s.contextStmt.ExecContext(s.loan.bound(ctx), args)
+	return s.loan.observe(s.contextStmt.ExecContext(s.loan.bound(ctx), args))
 }
 
 func (s boundStmt) QueryContext(ctx context.Context, args []driver.NamedValue) (driver.Rows, error) {

@@ -18,7 +18,7 @@ type mysql struct {
 	sightings sightings // guarded by database.reserve
 
 	mu       sync.Mutex
-	sessions map[any]string // a cache of names, by driver connection
+	sessions map[any]session // a cache, by driver connection
 }
 
 func newMySQL(version string) (dialect, error) {
@@ -26,15 +26,21 @@ func newMySQL(version string) (dialect, error) {
 	if strings.Contains(version, "MariaDB") {
 		oldest = []int{10, 5, 2}
 	}
-	v := make([]int, 3)
-	if _, err := fmt.Sscanf(version, "%d.%d.%d", &v[0], &v[1], &v[2]); err != nil {
+	v, err := parseVersion(version)
+	if err != nil {
 		return nil, fmt.Errorf("%w: unsupported server %q: use PostgreSQL, MySQL or MariaDB", errUnsuitable, version)
 	}
 	if slices.Compare(v, oldest) < 0 {
 		return nil, fmt.Errorf("%w: version %s rolls back a prepared branch when its client disconnects: upgrade to %d.%d.%d or later",
 			errUnsuitable, version, oldest[0], oldest[1], oldest[2])
 	}
-	return &mysql{sessions: map[any]string{}}, nil
+	return &mysql{sessions: map[any]session{}}, nil
+}
+
+func parseVersion(version string) ([]int, error) {
+	v := make([]int, 3)
+	_, err := fmt.Sscanf(version, "%d.%d.%d", &v[0], &v[1], &v[2])
+	return v, err
 }
 
 // quote returns literals that do not depend on sql_mode.
@@ -42,33 +48,72 @@ func (*mysql) quote(x xid) string {
 	return fmt.Sprintf("X'%x',X'%x',%d", x.branch, x.session, formatID)
 }
 
-func (m *mysql) capacity(ctx context.Context, conn *sql.Conn) (int, error) {
+func (m *mysql) checkPrivileges(ctx context.Context, conn *sql.Conn) error {
 	_, err := m.prepared(ctx, conn)
 	if err == nil {
 		_, err = innodbStatus(ctx, conn)
 	}
 	if err != nil && conn.PingContext(ctx) == nil {
-		return 0, fmt.Errorf("%w: %w: grant PROCESS, and on MySQL also XA_RECOVER_ADMIN", errUnsuitable, err)
+		return fmt.Errorf("%w: %w: grant PROCESS, and on MySQL also XA_RECOVER_ADMIN", errUnsuitable, err)
 	}
-	if err != nil {
-		return 0, err
-	}
-	var connections int
-	var readOnly string // a number or a word, depending on the version
-	err = conn.QueryRowContext(ctx, "SELECT @@max_connections, @@read_only").Scan(&connections, &readOnly)
-	if err == nil && readOnly != "0" && readOnly != "OFF" { // a branch that a replica lacks would be taken for finished
-		return 0, fmt.Errorf("%w: the server is read-only: connect to the primary", errUnsuitable)
-	}
-	return connections / 2, err
+	return err
 }
 
-func (m *mysql) begin(ctx context.Context, conn *sql.Conn, branch string) (xid, error) {
-	session, err := m.session(ctx, conn)
+// mysqlServer identifies a server among those of a replication topology.
+const mysqlServer = "CONCAT_WS(':', @@server_id, @@hostname, @@port)"
+
+func (*mysql) inspect(ctx context.Context, conn *sql.Conn) (s server, err error) {
+	// LIMIT overrides the session's sql_select_limit.
+	const query = "SELECT " + mysqlServer + ", @@max_connections, @@read_only, version(), " +
+		"@@innodb_flush_log_at_trx_commit, @@log_bin LIMIT 1"
+	var connections int
+	var readOnly, version, flush, binaryLog string
+	if err := conn.QueryRowContext(ctx, query).Scan(&s.id, &connections, &readOnly, &version, &flush, &binaryLog); err != nil {
+		return s, err
+	}
+	if isOn(readOnly) { // a branch that a replica lacks would be taken for finished
+		return s, fmt.Errorf("%w: the server is read-only: connect to the primary", errUnsuitable)
+	}
+	s.capacity = connections / 2
+	s.risks = mysqlRisks(version, flush, isOn(binaryLog))
+	return s, nil
+}
+
+// isOn takes a number or a word, depending on the version.
+func isOn(setting string) bool { return setting != "0" && setting != "OFF" }
+
+func mysqlRisks(version, flush string, binaryLog bool) (risks []string) {
+	if flush == "0" || flush == "2" {
+		risks = append(risks, "innodb_flush_log_at_trx_commit is "+flush+", so a crash can lose a prepared branch: set it to 1")
+	}
+	v, _ := parseVersion(version) // an unknown version counts as old
+	if binaryLog && !strings.Contains(version, "MariaDB") && slices.Compare(v, []int{8, 0, 30}) < 0 {
+		risks = append(risks, "in MySQL "+version+" with log_bin, a crash inside an XA statement can leave the binary log "+
+			"and the data in disagreement: upgrade to 8.0.30 or later")
+	}
+	return risks
+}
+
+func (m *mysql) begin(ctx context.Context, conn *sql.Conn, branch, modes string) (xid, error) {
+	s, err := m.session(ctx, conn)
 	if err != nil {
 		return xid{}, err
 	}
-	x := xid{branch, session}
+	if modes != "" {
+		// It applies only to the next transaction.
+		if err := exec(ctx, conn, "SET TRANSACTION "+modes); err != nil {
+			return xid{}, err
+		}
+	}
+	x := xid{branch, s.name}
 	return x, exec(ctx, conn, "XA START "+m.quote(x))
+}
+
+// InnoDB keeps a prepared transaction in its undo log, which one without
+// changes does not have.
+func (*mysql) forgets(ctx context.Context, conn *sql.Conn, x xid) bool {
+	status, err := innodbStatus(ctx, conn)
+	return err == nil && !mayHaveChanges(status, x.connectionID())
 }
 
 // Inside an XA branch, the server refuses COMMIT, ROLLBACK and DDL.
@@ -76,17 +121,56 @@ func (*mysql) endsTransaction(string) bool { return false }
 
 func (m *mysql) rollback(ctx context.Context, conn *sql.Conn, x xid) error {
 	_ = exec(ctx, conn, "XA END "+m.quote(x)) // it fails after a deadlock
-	return m.finish(ctx, conn, x, rollback)
+	return exec(ctx, conn, "XA ROLLBACK "+m.quote(x))
 }
 
-func (m *mysql) prepare(ctx context.Context, conn *sql.Conn, x xid) error {
+func (m *mysql) prepare(ctx context.Context, conn *sql.Conn, x xid) (receipt, error) {
 	id := m.quote(x)
-	return exec(ctx, conn, "XA END "+id, "XA PREPARE "+id)
+	if err := exec(ctx, conn, "XA END "+id); err != nil {
+		return receipt{}, err
+	}
+	s, err := m.session(ctx, conn)
+	if err != nil {
+		return receipt{}, err
+	}
+	return receipt{server: s.server}, exec(ctx, conn, "XA PREPARE "+id)
 }
 
-func (m *mysql) finish(ctx context.Context, conn *sql.Conn, x xid, v verb) error {
-	return exec(ctx, conn, "XA "+string(v)+" "+m.quote(x))
+func (m *mysql) finish(ctx context.Context, conn *sql.Conn, x xid, _ receipt, v verb) error {
+	statement := "XA " + string(v) + " " + m.quote(x)
+	err := exec(ctx, conn, statement)
+	if err == nil || !strings.Contains(err.Error(), "XAER_OUTSIDE") && !strings.Contains(err.Error(), "XAER_RMFAIL") {
+		return err
+	}
+	// A session can finish a detached branch only outside of a transaction, and
+	// with autocommit. Setting that would commit what the application has left.
+	if exec(ctx, conn, "ROLLBACK AND NO CHAIN NO RELEASE", "SET @tenet_autocommit = @@autocommit", "SET autocommit = 1") != nil {
+		return err
+	}
+	err = exec(ctx, conn, statement)
+	if exec(ctx, conn, "SET autocommit = @tenet_autocommit") != nil {
+		discard(conn) // the application must not get it with another setting
+	}
+	return err
 }
+
+func (*mysql) isNotFound(err error) bool { return strings.Contains(err.Error(), "XAER_NOTA") }
+
+// The server keeps no outcomes. So a lost response to a commit looks the same
+// as a rollback by someone else, and counts as a commit.
+func (*mysql) confirm(_ context.Context, _ *sql.Conn, r receipt) error {
+	if r.refused {
+		return finishedElsewhere{fmt.Errorf("%w: someone else has finished it", errLost)}
+	}
+	return nil
+}
+
+// finishedElsewhere tells the coordinator that a branch is not lost if another
+// node has taken over its transaction.
+type finishedElsewhere struct{ error }
+
+func (e finishedElsewhere) Unwrap() error        { return e.error }
+func (finishedElsewhere) MayHaveCommitted() bool { return true }
 
 func (m *mysql) prepared(ctx context.Context, conn *sql.Conn) (xids []xid, err error) {
 	var format int64

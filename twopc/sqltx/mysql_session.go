@@ -47,42 +47,85 @@ func (s *sightings) overdue(x xid) bool {
 	return listed && s.last.Sub(first) >= killAfter
 }
 
+// A session is the server's side of a connection.
+type session struct {
+	name   string // CONNECTION_ID-NONCE
+	server string
+}
+
+func (x xid) connectionID() string {
+	id, _, _ := strings.Cut(x.session, "-")
+	return id
+}
+
 // session caches the results of nameSession.
-func (m *mysql) session(ctx context.Context, conn *sql.Conn) (string, error) {
+func (m *mysql) session(ctx context.Context, conn *sql.Conn) (session, error) {
 	var key any
 	if err := conn.Raw(func(raw any) error { key = raw; return nil }); err != nil {
-		return "", err
+		return session{}, err
 	}
 	if !reflect.ValueOf(key).Comparable() {
 		return nameSession(ctx, conn)
 	}
 	m.mu.Lock()
-	name, cached := m.sessions[key]
+	s, cached := m.sessions[key]
 	m.mu.Unlock()
 	if cached {
-		return name, nil
+		return s, nil
 	}
-	name, err := nameSession(ctx, conn)
+	s, err := nameSession(ctx, conn)
 	if err != nil {
-		return "", err
+		return session{}, err
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if len(m.sessions) == maxSessions {
 		clear(m.sessions) // a pool does not report which connections it closes
 	}
-	m.sessions[key] = name
-	return name, nil
+	m.sessions[key] = s
+	return s, nil
 }
 
-// nameSession returns CONNECTION_ID-NONCE, and takes a user lock of that name
-// for the rest of the session. A restarted server reuses connection IDs.
-func nameSession(ctx context.Context, conn *sql.Conn) (name string, err error) {
+// nameSession takes a user lock with the session's name, for the rest of the
+// session. The name has a nonce, since a restarted server reuses connection IDs.
+func nameSession(ctx context.Context, conn *sql.Conn) (s session, err error) {
 	err = exec(ctx, conn, "SET @tenet_session = COALESCE(@tenet_session, CONCAT(CONNECTION_ID(), '-"+rand.Text()+"'))")
 	if err == nil {
-		err = conn.QueryRowContext(ctx, "SELECT @tenet_session, GET_LOCK(@tenet_session, 0)").Scan(&name, new(int))
+		const query = "SELECT @tenet_session, GET_LOCK(@tenet_session, 0), " + mysqlServer
+		err = conn.QueryRowContext(ctx, query).Scan(&s.name, new(int), &s.server)
 	}
-	return name, err
+	return s, err
+}
+
+// isAlive reports whether the session that began a branch still exists.
+func isAlive(ctx context.Context, conn *sql.Conn, x xid) (bool, error) {
+	var holder sql.Null[uint64]
+	if err := conn.QueryRowContext(ctx, "SELECT IS_USED_LOCK(?)", x.session).Scan(&holder); err != nil {
+		return false, err
+	}
+	return holder.Valid && fmt.Sprint(holder.V) == x.connectionID(), nil // any session can take a free lock
+}
+
+// kill ends a session for which isAlive has held, so its ID is a number.
+func kill(ctx context.Context, conn *sql.Conn, x xid) error {
+	if err := exec(ctx, conn, "KILL CONNECTION "+x.connectionID()); err != nil {
+		return fmt.Errorf("end session %s, which holds the branch: %w", x.connectionID(), err)
+	}
+	return nil
+}
+
+// To cancel a statement, the driver only closes its socket. The server does not
+// notice that while the statement runs or waits for a lock.
+func (*mysql) leavesSessions() bool { return true }
+
+// terminate ends a session whose connection this process has closed. Nobody else
+// can be using it.
+func (*mysql) terminate(ctx context.Context, conn *sql.Conn, x xid) error {
+	alive, err := isAlive(ctx, conn, x)
+	if err != nil || !alive {
+		return err
+	}
+	return kill(ctx, conn, x)
 }
 
 // adopt ends the branch's session, which outlives a lost or frozen client by
@@ -92,17 +135,17 @@ func nameSession(ctx context.Context, conn *sql.Conn) (name string, err error) {
 // transaction. In between, XA COMMIT succeeds and commits nothing: the branch
 // keeps its locks, and XA RECOVER omits it until the server restarts.
 func (m *mysql) adopt(ctx context.Context, conn *sql.Conn, x xid) error {
-	var holder sql.Null[uint64]
-	if err := conn.QueryRowContext(ctx, "SELECT IS_USED_LOCK(?)", x.session).Scan(&holder); err != nil {
+	alive, err := isAlive(ctx, conn, x)
+	if err != nil {
 		return err
 	}
-	id, _, _ := strings.Cut(x.session, "-")
-	if holder.Valid && fmt.Sprint(holder.V) == id { // any session can take a free lock
+	id := x.connectionID()
+	if alive {
 		if !m.sightings.overdue(x) {
 			return fmt.Errorf("session %s holds the branch: recovery ends it after %v", id, killAfter)
 		}
-		if err := exec(ctx, conn, fmt.Sprint("KILL CONNECTION ", holder.V)); err != nil {
-			return fmt.Errorf("end session %d, which holds the branch: %w", holder.V, err)
+		if err := kill(ctx, conn, x); err != nil {
+			return err
 		}
 	}
 	status, err := innodbStatus(ctx, conn)
@@ -127,5 +170,21 @@ func mayHoldPrepared(status, connectionID string) bool {
 			return true
 		}
 	}
+	return isIncomplete(status)
+}
+
+// mayHaveChanges reports whether InnoDB's status shows changes in the
+// transaction of a connection, or is incomplete.
+func mayHaveChanges(status, connectionID string) bool {
+	for _, transaction := range strings.Split(status, "\n---TRANSACTION ")[1:] {
+		counters, _, found := strings.Cut(transaction, " thread id "+connectionID+",")
+		if found && strings.Contains(counters, "undo log entries") {
+			return true
+		}
+	}
+	return isIncomplete(status)
+}
+
+func isIncomplete(status string) bool {
 	return strings.Contains(status, "... truncated...\n") || !strings.Contains(status, "END OF INNODB MONITOR OUTPUT")
 }

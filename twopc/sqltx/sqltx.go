@@ -29,6 +29,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/twopc/coordinator"
 )
 
@@ -146,19 +147,41 @@ func (m *Manager) release() {
 // return. Run closes the Rows and Stmts that f leaves open. f should neither
 // call Run nor use the pools, which may have no connection left.
 func (m *Manager) Run(ctx context.Context, f func(ctx context.Context, tx *Tx) error, databases ...string) error {
+	return m.RunTx(ctx, sql.TxOptions{}, f, databases...)
+}
+
+// RunTx is like [Manager.Run], and begins each branch with the options. The
+// isolation level applies within each database, and not across them.
+func (m *Manager) RunTx(ctx context.Context, options sql.TxOptions, f func(ctx context.Context, tx *Tx) error, databases ...string) error {
 	// Taking connections in one order prevents a deadlock between pools.
 	names := m.names
 	if len(databases) > 0 {
 		names = slices.Compact(slices.Sorted(slices.Values(databases)))
 	}
 	return m.Coordinator.Run(ctx, func(ctx context.Context, global *coordinator.Tx) error {
-		return m.enlist(ctx, &Tx{Tx: global, DB: map[string]*sql.Tx{}}, names, f)
+		modes, err := modesOf(options)
+		if err != nil {
+			return err
+		}
+		return m.enlist(ctx, &Tx{Tx: global, DB: map[string]*sql.Tx{}}, names, modes, f)
 	})
+}
+
+// Health is [coordinator.Coordinator.Health]. Its problems also name the settings
+// of each database that put atomicity at risk, or can keep a branch prepared.
+func (m *Manager) Health(ctx context.Context) host.Health {
+	h := m.Coordinator.Health(ctx)
+	for _, name := range m.names {
+		for _, risk := range m.databases[name].knownRisks() {
+			h.Problems = append(h.Problems, fmt.Sprintf("database %q: %s", name, risk))
+		}
+	}
+	return h
 }
 
 // enlist adds the databases to tx, and calls f. It is recursive because each
 // connection is lent only for the duration of a call.
-func (m *Manager) enlist(ctx context.Context, tx *Tx, names []string, f func(context.Context, *Tx) error) error {
+func (m *Manager) enlist(ctx context.Context, tx *Tx, names []string, modes string, f func(context.Context, *Tx) error) error {
 	if len(names) == 0 {
 		return f(ctx, tx)
 	}
@@ -171,12 +194,12 @@ func (m *Manager) enlist(ctx context.Context, tx *Tx, names []string, f func(con
 	if err != nil {
 		return err
 	}
-	conn, err := d.begin(ctx, id)
+	b, err := d.begin(ctx, id, modes)
 	if err != nil {
 		return fmt.Errorf("sqltx: begin in database %q: %w", name, err)
 	}
-	return lend(ctx, conn, d.dialect, func(local *sql.Tx) error {
+	return lend(ctx, b, d.dialect, func(local *sql.Tx) error {
 		tx.DB[name] = local
-		return m.enlist(ctx, tx, names[1:], f)
+		return m.enlist(ctx, tx, names[1:], modes, f)
 	})
 }

@@ -62,6 +62,46 @@ END OF INNODB MONITOR OUTPUT`
 	require.True(t, mayHoldPrepared(strings.TrimSuffix(status, "OUTPUT"), "7"))
 }
 
+func TestMayHaveChanges(t *testing.T) {
+	const status = `
+---TRANSACTION 32, ACTIVE 0 sec
+2 lock struct(s), heap size 1128, 1 row lock(s)
+MariaDB thread id 7, OS thread handle 1
+---TRANSACTION 33, ACTIVE 0 sec
+2 lock struct(s), heap size 1128, 1 row lock(s), undo log entries 1
+MySQL thread id 71, OS thread handle 2
+END OF INNODB MONITOR OUTPUT`
+	require.True(t, mayHaveChanges(status, "71"))
+	require.False(t, mayHaveChanges(status, "7"))
+	require.False(t, mayHaveChanges(status, "8"), "it has used no table")
+	require.True(t, mayHaveChanges("... truncated...\n"+status, "7"))
+}
+
+func TestRisks(t *testing.T) {
+	require.Regexp(t, "upgrade to 8.0.30", mysqlRisks("8.0.29", "1", true))
+	require.Regexp(t, "innodb_flush_log_at_trx_commit is 2", mysqlRisks("8.4.2", "2", true))
+	require.Empty(t, mysqlRisks("5.7.44", "1", false))
+	require.Empty(t, mysqlRisks("8.0.30", "1", true))
+	require.Empty(t, mysqlRisks("10.11.6-MariaDB", "1", true))
+}
+
+func TestRequiredStandbys(t *testing.T) {
+	for names, want := range map[string]int{"*": 1, "a, b": 1, "any2": 1, "2 (a, b)": 2, "FIRST 3(*)": 3, " any 2 (a, b, c)": 2} {
+		require.Equal(t, want, requiredStandbys(names), names)
+	}
+}
+
+// It fails if database/sql changes the field that statements of the pool need.
+func TestDriverField(t *testing.T) {
+	l := &loan{}
+	pool := sql.OpenDB(l)
+	conn, err := pool.Conn(t.Context())
+	require.NoError(t, err)
+	require.NotNil(t, driverField(conn))
+	require.Same(t, l, *driverField(conn))
+	require.NoError(t, errors.Join(conn.Close(), pool.Close()))
+}
+
 func TestVersions(t *testing.T) {
 	for version, suitable := range map[string]bool{
 		"5.7.7-log": true, "8.4.0": true, "10.5.2-MariaDB": true, "10.11.6-MariaDB-0+deb12u1": true,
