@@ -98,7 +98,7 @@ func (n *Node) ClockProblem() error {
 		return nil
 	}
 	return fmt.Errorf("keys that expire by %s are refused, because a majority of the clocks has passed that time: "+
-		"if this node's clock is behind, correct it; if they were ahead, use later expiries or another group ID until then",
+		"if this node's clock is behind, correct it; if they were ahead, use later expiries until then, or a new group",
 		time.UnixMilli(n.horizon).UTC().Format(time.RFC3339))
 }
 
