@@ -33,7 +33,7 @@ func TestLockServerWaitsOutTheLongestTTL(t *testing.T) {
 		server, err = start(short)
 		require.NoError(t, err, "a restart with its data does not wait")
 		conn := replicated.NewClient([]string{"server:1"}, replicated.ClientConfig{Network: network.Host("client")})
-		defer conn.Close()
+		defer func() { require.NoError(t, conn.Close()) }()
 		holder, err := lock.New(conn, lock.Config{TTL: ttl})
 		require.NoError(t, err)
 		held, err := holder.Lock(background, "a")

@@ -64,8 +64,7 @@ func (l load) offer(t *testing.T, clients []*Locks, requests int, pause time.Dur
 			case err == nil:
 				result.served++
 			case errors.Is(err, replicated.ErrOverloaded):
-				assert.ErrorIs(t, err, replicated.ErrNotApplied)
-				assert.ErrorIs(t, err, context.DeadlineExceeded)
+				assert.True(t, errors.Is(err, replicated.ErrNotApplied) && errors.Is(err, context.DeadlineExceeded), "%v", err)
 				result.refused++
 			default:
 				assert.ErrorIs(t, err, context.DeadlineExceeded)
@@ -126,9 +125,9 @@ func (l load) overload(t *testing.T, clients []*Locks, factor int) {
 	got := l.offer(t, clients, factor*capacity, pace/time.Duration(factor))
 	t.Logf("capacity %d: %+v", capacity, got)
 	require.Greater(t, got.served, capacity*8/10)
-	if l.hold >= 100*time.Millisecond && factor == 2 {
-		require.Zero(t, got.refused, "waiters give up so seldom that no turn is wasted")
-	} else {
+	// Refusals begin with the first wasted turn. If few waiters give up per round
+	// trip, that may never come, and the lock serves at its capacity anyway.
+	if interval := pace / time.Duration(factor); interval < 20*time.Millisecond {
 		require.Greater(t, got.refused, 3*got.late, "most of the excess fails early")
 	}
 

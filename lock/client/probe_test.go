@@ -38,7 +38,7 @@ func TestAHolderGivesUpWhenItMeetsAnotherCluster(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			cluster(t, func(t *testing.T, c *replicatedtest.Cluster) {
 				conn := replicated.NewClient([]string{"node1:7000"}, replicated.ClientConfig{Network: c.Network.Host("client")})
-				defer conn.Close()
+				defer func() { require.NoError(t, conn.Close()) }()
 				var log Log = conn
 				if test.wrapped {
 					log = wrapped{conn}
@@ -74,7 +74,7 @@ func TestAHolderGivesUpWhenItMeetsAnotherCluster(t *testing.T) {
 func TestAnIdleHolderMeetsAnotherCluster(t *testing.T) {
 	cluster(t, func(t *testing.T, c *replicatedtest.Cluster) {
 		conn := replicated.NewClient([]string{"node1:7000"}, replicated.ClientConfig{Network: c.Network.Host("client")})
-		defer conn.Close()
+		defer func() { require.NoError(t, conn.Close()) }()
 		l, err := New(conn, Config{TTL: time.Hour})
 		require.NoError(t, err)
 		done := must(t, l, "a").Context().Done()
