@@ -27,7 +27,10 @@ import (
 	"github.com/tenet-go/tenet/twopc/sqltx"
 )
 
-var databases = flag.Bool("databases", false, "run the tests that start PostgreSQL and MariaDB")
+var (
+	databases = flag.Bool("databases", false, "run the tests that start PostgreSQL, MariaDB and PgBouncer")
+	useMySQL  = flag.Bool("mysql", false, "with -databases, start MySQL in place of MariaDB; see "+sqlserver.MySQLVariable)
+)
 
 const (
 	accounts = 200
@@ -77,8 +80,17 @@ func needServers(t *testing.T) {
 		postgres, err = sqlserver.Postgres("pgx", "max_prepared_transactions=100")
 	}
 	if mariadb == nil && err == nil {
-		mariadb, err = sqlserver.MariaDB("mysql")
+		start := sqlserver.MariaDB
+		if *useMySQL {
+			start = sqlserver.MySQL
+		}
+		mariadb, err = start("mysql")
 	}
+	requireServer(t, err)
+}
+
+// requireServer checks the start of a server. Only CI must have all programs.
+func requireServer(t *testing.T, err error) {
 	if errors.Is(err, sqlserver.ErrMissing) && os.Getenv("CI") == "" {
 		t.Skip(err)
 	}
@@ -116,7 +128,10 @@ func eachBank(t *testing.T, test func(*bank)) {
 
 func newBank(t *testing.T) *bank {
 	needServers(t)
-	pg, my := source{"pgx", postgres.DSN}, source{"mysql", mariadb.DSN}
+	return newBankAt(t, source{"pgx", postgres.DSN}, source{"mysql", mariadb.DSN})
+}
+
+func newBankAt(t *testing.T, pg, my source) *bank {
 	b := &bank{t, [2]source{pg, my}, pg.open(t), my.open(t)}
 	require.Zero(t, b.prepared(), "left by an earlier test")
 	var rows []string

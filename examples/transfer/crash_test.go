@@ -208,43 +208,63 @@ func TestReplicatedCoordinatorLosesNode(t *testing.T) {
 func TestTransfersUnderKills(t *testing.T) {
 	eachBank(t, func(b *bank) {
 		transfers := map[string]int{"pgx": 10_000, "mysql": 3_000}[b.sources[0].Driver]
-		if testing.Short() {
-			transfers = 2_000
-		}
-		want, acknowledged := outcomes{}, 0
-		note := func(lines ...string) {
-			for _, line := range lines {
-				var id int
-				var committed bool
-				_, err := fmt.Sscan(line, &id, &committed)
-				require.NoError(b, err, line)
-				if want[id] = committed; committed {
-					acknowledged++
-				}
+		b.transferUnder(transfers, []fault{
+			{killsApplication: true, do: func() {}},
+			{do: func() { b.crash(postgres) }},
+			{do: func() { b.crash(mariadb) }},
+			{killsApplication: true, do: func() {}},
+			{killsApplication: true, do: func() { b.crash(postgres, mariadb) }},
+		})
+	})
+}
+
+type fault struct {
+	killsApplication bool // it is down during do
+	do               func()
+}
+
+// transferUnder runs transfers in another process, injects the next fault after
+// every 400 to 800, and audits the bank.
+func (b *bank) transferUnder(transfers int, faults []fault) {
+	if testing.Short() {
+		transfers = 2_000
+	}
+	want, acknowledged := outcomes{}, 0
+	note := func(lines ...string) {
+		for _, line := range lines {
+			var id int
+			var committed bool
+			_, err := fmt.Sscan(line, &id, &committed)
+			require.NoError(b, err, line)
+			if want[id] = committed; committed {
+				acknowledged++
 			}
 		}
-		n := node{Dir: b.TempDir()}
-		app := b.start(job{Busy: &n})
-		servers := [][]*sqlserver.Server{nil, {postgres}, {mariadb}, nil, {postgres, mariadb}}
-		kills := 0
-		for ; acknowledged < transfers; kills++ {
-			app.watchdog.Reset(timeout)
-			for next := acknowledged + 400 + rand.IntN(400); acknowledged < next; {
-				require.True(b, app.lines.Scan(), "the application makes progress")
-				note(app.lines.Text())
-			}
-			victims := servers[kills%len(servers)]
-			if len(victims) == 1 {
-				b.crash(victims...)
-				continue
-			}
-			note(app.kill()...)
-			b.crash(victims...)
-			app = b.start(job{Busy: &n, First: (kills + 1) * 1_000_000})
+	}
+	n := node{Dir: b.TempDir()}
+	app := b.start(job{Busy: &n})
+	count := 0
+	for ; acknowledged < transfers; count++ {
+		app.watchdog.Reset(timeout)
+		for next := acknowledged + 400 + rand.IntN(400); acknowledged < next; {
+			require.True(b, app.lines.Scan(), "the application makes progress")
+			note(app.lines.Text())
+		}
+		f := faults[count%len(faults)]
+		if !f.killsApplication {
+			f.do()
+			continue
 		}
 		note(app.kill()...)
-		b.open(n.config(), b.pools(nil))
-		require.Empty(b, b.audit(want))
-		b.Logf("%d transfers acknowledged, %d aborted, %d kills: equal sums and journals, nothing prepared", acknowledged, len(want)-acknowledged, kills+1)
+		f.do()
+		app = b.start(job{Busy: &n, First: (count + 1) * 1_000_000})
+	}
+	note(app.kill()...)
+	m := b.open(n.config(), b.pools(nil))
+	require.Empty(b, b.audit(want))
+	b.await("nothing is in doubt or damaged", func() bool {
+		list, err := m.InDoubt(b.Context())
+		return err == nil && len(list) == 0
 	})
+	b.Logf("%d transfers acknowledged, %d aborted, %d faults: equal sums and journals, nothing prepared", acknowledged, len(want)-acknowledged, count+1)
 }

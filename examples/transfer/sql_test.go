@@ -214,6 +214,9 @@ func TestRecoveryWithFullPool(t *testing.T) {
 // session is closing. Here no KILL takes effect until recovery has repeated it,
 // and no commit may be sent before that.
 func TestNoCommitWhileAttached(t *testing.T) {
+	if *useMySQL {
+		t.Skip("MySQL detaches a branch from its session when it is prepared")
+	}
 	b := newBank(t)
 	n, copied := node{Dir: t.TempDir()}, node{Dir: t.TempDir()}
 	app := b.start(job{Paused: map[int]node{halfCommitted: n}})

@@ -113,7 +113,7 @@ func (c *catalog) races() (all []check) {
 			expect: passed, inputs: c.testsBelow(dir),
 		}
 		if dir == "examples/transfer" {
-			one.command, one.needs = one.command+" -databases", []string{needsPostgres, needsMariaDB}
+			one.command, one.needs = one.command+" -databases", []string{needsPostgres, needsMariaDB, "pgbouncer"}
 		}
 		if !isBenchmark(dir) && dir != verifierDir { // the verifier has one goroutine
 			all = append(all, one)

@@ -1,5 +1,5 @@
-// Package sqlserver runs private PostgreSQL and MariaDB servers on loopback,
-// for Tenet's own tests and benchmarks. It works on Linux, as root or as any
+// Package sqlserver runs private PostgreSQL, MariaDB, MySQL and PgBouncer
+// servers on loopback, for Tenet's own tests and benchmarks. It works on Linux, as root or as any
 // other user. The caller imports the drivers.
 package sqlserver
 
@@ -15,6 +15,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -23,7 +25,7 @@ import (
 )
 
 // ErrMissing means that a server's programs are not installed.
-var ErrMissing = errors.New("on Debian or Ubuntu, run apt-get install postgresql mariadb-server")
+var ErrMissing = errors.New("on Debian or Ubuntu, run apt-get install postgresql mariadb-server pgbouncer")
 
 const startTimeout = 2 * time.Minute
 
@@ -68,6 +70,71 @@ func MariaDB(driver string, settings ...string) (*Server, error) {
 		return s.run("mariadb-install-db", "--no-defaults", data, tmp, "--skip-test-db", "--skip-name-resolve")
 	})
 }
+
+// MySQLVariable is the environment variable with the path of MySQL's mysqld.
+// Debian's program of that name is MariaDB.
+const MySQLVariable = "TENET_MYSQLD"
+
+// MySQL starts a MySQL server. Settings have the form name=value.
+func MySQL(driver string, settings ...string) (*Server, error) {
+	program := os.Getenv(MySQLVariable)
+	if program == "" {
+		return nil, fmt.Errorf("%w; install mysql-server from conda-forge, and set %s to its mysqld", ErrMissing, MySQLVariable)
+	}
+	return create(driver, settings, func(s *Server) error {
+		s.DSN = fmt.Sprintf("tenet:%s@tcp(127.0.0.1:%s)/tenet?parseTime=true", s.password, s.port)
+		common := []string{program, "--no-defaults", "--datadir=" + filepath.Join(s.dir.Path, "data"), "--tmpdir=" + s.dir.Path}
+		s.args = slices.Concat(common, []string{"--bind-address=127.0.0.1", "--port=" + s.port, "--mysqlx=off",
+			"--socket=socket", "--skip-name-resolve", "--init-file=" + filepath.Join(s.dir.Path, "init.sql")})
+		err := s.write("init.sql", "CREATE DATABASE IF NOT EXISTS tenet;\n"+
+			"CREATE USER IF NOT EXISTS tenet@'127.0.0.1' IDENTIFIED BY '"+s.password+"';\n"+
+			"GRANT ALL ON *.* TO tenet@'127.0.0.1' WITH GRANT OPTION;\n")
+		if err != nil {
+			return err
+		}
+		return s.run(append(common, "--initialize-insecure")...)
+	})
+}
+
+// Standby starts a streaming replica of a PostgreSQL server, with the same
+// settings and users. SELECT pg_promote() makes it a primary.
+func (s *Server) Standby() (*Server, error) {
+	return create(s.Driver, nil, func(standby *Server) error {
+		standby.follow(s)
+		standby.args = slices.Clone(s.args)
+		standby.args[slices.Index(s.args, "-p")+1] = standby.port
+		return standby.run("pg_basebackup", "-D", "data", "-d", s.DSN, "--write-recovery-conf", "--checkpoint=fast", "--no-sync")
+	})
+}
+
+// PgBouncer starts a pooler in transaction mode, with otherwise default
+// settings. It leads to an address at which this PostgreSQL server is reached.
+func (s *Server) PgBouncer(address string) (*Server, error) {
+	return create(s.Driver, nil, func(pooler *Server) error {
+		pooler.follow(s)
+		if s.Driver == "pgx" {
+			// Before version 1.21, PgBouncer does not support prepared statements.
+			pooler.DSN += "&default_query_exec_mode=simple_protocol"
+		}
+		pooler.args = []string{"pgbouncer", "pgbouncer.ini"}
+		host, port, err := net.SplitHostPort(address)
+		if err != nil {
+			return err
+		}
+		settings := fmt.Sprintf("[databases]\npostgres = host=%s port=%s\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = %s\n"+
+			"unix_socket_dir =\nauth_file = users\npool_mode = transaction\n", host, port, pooler.port)
+		return errors.Join(pooler.write("pgbouncer.ini", settings), pooler.write("users", fmt.Sprintf("%q %q\n", "tenet", s.password)))
+	})
+}
+
+// follow gives s the credentials of another server.
+func (s *Server) follow(other *Server) {
+	s.password = other.password
+	s.DSN = strings.Replace(other.DSN, other.Address(), s.Address(), 1)
+}
+
+// Address returns the host and port on which the server listens.
+func (s *Server) Address() string { return "127.0.0.1:" + s.port }
 
 func create(driver string, settings []string, initialize func(*Server) error) (_ *Server, err error) {
 	addresses, err := loopback.Addresses(1)

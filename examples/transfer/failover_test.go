@@ -1,0 +1,239 @@
+//go:build linux
+
+package transfer
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sqlserver"
+	"github.com/tenet-go/tenet/twopc/coordinator"
+)
+
+// own returns a function that checks the start of a server, and stops it at the
+// end of the test.
+func own(t *testing.T) func(*sqlserver.Server, error) *sqlserver.Server {
+	return func(s *sqlserver.Server, err error) *sqlserver.Server {
+		requireServer(t, err)
+		t.Cleanup(func() { assert.NoError(t, s.Close()) })
+		return s
+	}
+}
+
+func direct(s *sqlserver.Server) source { return source{s.Driver, s.DSN} }
+
+// A balancer is the address of a database. It sends new connections to the
+// current primary, and leaves the others where they are.
+type balancer struct {
+	source
+	address string
+	primary atomic.Pointer[sqlserver.Server]
+}
+
+func newBalancer(t *testing.T, primary *sqlserver.Server) *balancer {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	b := &balancer{address: l.Addr().String()}
+	b.source = source{primary.Driver, strings.Replace(primary.DSN, primary.Address(), b.address, 1)}
+	b.primary.Store(primary)
+	t.Cleanup(func() { _ = l.Close() })
+	go func() {
+		for client, err := l.Accept(); err == nil; client, err = l.Accept() {
+			go b.forward(client)
+		}
+	}()
+	return b
+}
+
+func (b *balancer) forward(client net.Conn) {
+	defer func() { _ = client.Close() }()
+	server, err := net.Dial("tcp", b.primary.Load().Address())
+	if err != nil {
+		return
+	}
+	go func() {
+		_, _ = io.Copy(server, client)
+		_ = server.Close()
+	}()
+	_, _ = io.Copy(client, server)
+}
+
+// A postgresPair is a primary with a synchronous standby.
+type postgresPair struct {
+	*balancer
+	t       *testing.T
+	standby *sqlserver.Server
+}
+
+func newPostgresPair(t *testing.T) *postgresPair {
+	needServers(t)
+	primary := own(t)(sqlserver.Postgres("pgx", "max_prepared_transactions=100", "synchronous_standby_names=*"))
+	return &postgresPair{newBalancer(t, primary), t, own(t)(primary.Standby())}
+}
+
+// failOver kills the primary, promotes the standby, and gives it a standby.
+func (p *postgresPair) failOver(standbyIsDown bool) {
+	p.primary.Load().Kill()
+	if standbyIsDown {
+		require.NoError(p.t, p.standby.Start())
+	}
+	_, err := direct(p.standby).open(p.t).Exec("SELECT pg_promote()")
+	require.NoError(p.t, err)
+	p.primary.Store(p.standby)
+	p.standby = own(p.t)(p.standby.Standby())
+}
+
+// The standby dies after the prepare, so the commit of the first branch stays
+// local when its wait is canceled. Then the primary dies.
+func TestFailoverAfterALocalCommit(t *testing.T) {
+	const cancelWaits = "SELECT pg_cancel_backend(pid)::int FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
+	for name, c := range map[string]struct {
+		driver, parameter  string
+		operator, restarts bool
+	}{
+		"statement_timeout":             {driver: "pgx", parameter: "&statement_timeout=500"},
+		"statement_timeout and restart": {driver: "postgres", parameter: "&statement_timeout=500", restarts: true},
+		"an operator cancels all waits": {driver: "pgx", operator: true, restarts: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			pair := newPostgresPair(t)
+			b := newBankAt(t, pair.source, direct(mariadb))
+			b.sources[0] = source{c.driver, pair.DSN + c.parameter}
+			config := b.config("")
+			m := b.open(config, b.pools(before("COMMIT PREPARED", func(string) bool {
+				pair.standby.Kill()
+				return true
+			})))
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+			defer cancel()
+			result := make(chan error, 1)
+			go func() { result <- moveWithin(ctx, m, 1) }()
+			b.await("Run returns", func() bool {
+				if c.operator {
+					b.ints(b.pg, cancelWaits)
+				}
+				return len(result) > 0
+			})
+			require.ErrorIs(t, <-result, coordinator.ErrUnknown)
+			require.Equal(t, []int{1}, b.ints(b.pg, "SELECT id FROM journal"), "the commit is local")
+			if c.restarts {
+				require.NoError(t, m.Close())
+				b.open(config, b.pools(nil))
+				time.Sleep(2 * time.Second) // recovery finds the first branch unlisted
+			}
+			require.Empty(t, b.ints(b.my, "SELECT id FROM journal"), "the other branch waits")
+			pair.failOver(true)
+			require.Empty(t, b.audit(outcomes{1: true}))
+		})
+	}
+}
+
+// A standby that was not synchronous lacks the branch.
+func TestFailoverThatLosesABranch(t *testing.T) {
+	needServers(t)
+	primary := own(t)(sqlserver.Postgres("pgx", "max_prepared_transactions=100"))
+	pair := &postgresPair{balancer: newBalancer(t, primary), t: t}
+	b := newBankAt(t, pair.source, direct(mariadb))
+	pair.standby = own(t)(primary.Standby())
+	pair.standby.Kill()
+	m := b.open(b.config(""), b.pools(before("COMMIT PREPARED", func(string) bool {
+		pair.failOver(true)
+		return false
+	})))
+	require.ErrorIs(t, move(m, 1), coordinator.ErrBranchLost)
+	b.expectDamage(m)
+}
+
+// A mariaDBPair is a primary with a replica. Its source is a user whom read_only
+// applies to.
+type mariaDBPair struct {
+	*balancer
+	replica   *sqlserver.Server
+	old, next *sql.DB
+}
+
+func newMariaDBPair(t *testing.T) *mariaDBPair {
+	needServers(t)
+	primary := own(t)(sqlserver.MariaDB("mysql", "log-bin=log", "server-id=1"))
+	p := &mariaDBPair{balancer: newBalancer(t, primary), replica: own(t)(sqlserver.MariaDB("mysql", "server-id=2"))}
+	p.old, p.next = direct(primary).open(t), direct(p.replica).open(t)
+	b := &bank{T: t}
+	b.exec(p.old, "RESET MASTER", "CREATE USER app@'127.0.0.1' IDENTIFIED BY 'app'",
+		"GRANT PROCESS, REPLICATION SLAVE ON *.* TO app@'127.0.0.1'", "GRANT ALL ON tenet.* TO app@'127.0.0.1'")
+	_, port, _ := strings.Cut(primary.Address(), ":")
+	b.exec(p.next, "CHANGE MASTER TO MASTER_HOST='127.0.0.1', MASTER_PORT="+port+
+		", MASTER_USER='app', MASTER_PASSWORD='app', MASTER_USE_GTID=slave_pos", "START SLAVE")
+	_, address, _ := strings.Cut(p.DSN, "@")
+	p.DSN = "app:app@" + address
+	return p
+}
+
+// switchOver promotes the replica without loss. The old primary stays up, with
+// its connections.
+func (p *mariaDBPair) switchOver(b *bank) {
+	b.exec(p.old, "SET GLOBAL read_only = ON")
+	b.await("the open transactions have ended", func() bool {
+		return len(b.ints(p.old, "SELECT 1 FROM information_schema.innodb_trx WHERE trx_rows_modified > 0")) <= len(b.ints(p.old, "XA RECOVER"))
+	})
+	var position string
+	require.NoError(b, p.old.QueryRow("SELECT @@gtid_binlog_pos").Scan(&position))
+	require.Equal(b, []int{0}, b.ints(p.next, fmt.Sprintf("SELECT MASTER_GTID_WAIT('%s', 100)", position)))
+	b.exec(p.next, "STOP SLAVE", "RESET SLAVE ALL")
+	p.primary.Store(p.replica)
+}
+
+// After a switchover, one connection breaks during a commit. The old primary
+// does not list that branch.
+func TestRecoveryFollowsSwitchover(t *testing.T) {
+	for _, name := range []string{"the old primary is read-only", "it is writable again"} {
+		t.Run(name, func(t *testing.T) {
+			pair := newMariaDBPair(t)
+			b := newBankAt(t, direct(postgres), pair.source)
+			b.sources = [2]source{b.sources[1], b.sources[0]}
+			pools := b.pools(before("XA COMMIT", func(string) bool { return false }))
+			pools["a"].SetMaxIdleConns(0)
+			config := b.config("")
+			m := b.open(config, pools)
+			pair.switchOver(b)
+			if strings.Contains(name, "writable") {
+				b.exec(pair.old, "SET GLOBAL read_only = OFF")
+			}
+			require.NoError(t, move(m, 1))
+			require.Equal(t, []int{1}, b.ints(b.my, "SELECT id FROM journal"))
+			require.NoError(t, m.Shutdown(t.Context()))
+			b.open(config, b.pools(nil))
+			require.Empty(t, b.audit(outcomes{1: true}))
+		})
+	}
+}
+
+func TestTransfersUnderFailovers(t *testing.T) {
+	for _, name := range []string{"direct", "behind PgBouncer"} {
+		t.Run(name, func(t *testing.T) {
+			pg, my := newPostgresPair(t), newMariaDBPair(t)
+			b := newBankAt(t, pg.source, my.source)
+			if name != "direct" {
+				b.sources[0] = direct(own(t)(pg.primary.Load().PgBouncer(pg.address)))
+			}
+			b.transferUnder(10_000, []fault{
+				{do: sync.OnceFunc(func() { my.switchOver(b) })},
+				{do: func() { pg.failOver(false) }},
+				{killsApplication: true, do: func() {}},
+				{do: func() { b.crash(my.replica) }},
+				{killsApplication: true, do: func() { b.crash(pg.primary.Load()) }},
+				{killsApplication: true, do: func() { pg.failOver(false) }},
+			})
+		})
+	}
+}
