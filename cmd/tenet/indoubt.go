@@ -38,7 +38,7 @@ func newInDoubtList(timeout *time.Duration) *cobra.Command {
 		Use:   "list URL",
 		Short: "List the transactions that have prepared branches",
 		Long: `List prints each unfinished transaction with its state, the reason and its prepared branches. That
-includes transactions in progress. Only the state unvouched needs an operator's decision.
+includes transactions in progress. Only the states unvouched and damaged need an operator.
 
 If a database is down, the list is incomplete, and the exit code is 2.`,
 		Example: `  tenet indoubt list http://localhost:8080/transactions`,
