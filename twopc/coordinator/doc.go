@@ -21,6 +21,10 @@
 // transaction with neither a record nor that evidence is [Unvouched], and waits
 // for [Coordinator.Resolve].
 //
+// A branch that a resource does not list has not thereby committed. A commit
+// record stays until Commit has succeeded at each resource. If one reports
+// [ErrBranchLost], the transaction is [Damaged].
+//
 // # Limits
 //
 // Transactions are atomic, but not isolated across resources. While the resource

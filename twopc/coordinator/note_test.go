@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host/transport/transporttest"
 )
 
 // empty is a resource whose branches have no changes.
@@ -37,10 +39,7 @@ func dieAt(last string) func(*process) {
 }
 
 func TestAForgottenFirstBranchNeedsNoOperator(t *testing.T) {
-	for names, want := range map[string]string{
-		"a":     "Forgotten a, Abort b, Work c",
-		"a b c": "Forgotten a, Abort b, Work c",
-	} {
+	for _, names := range []string{"a", "a b c"} {
 		inWorld(t, func(t *testing.T, w *world) {
 			p := w.start(unchanged(strings.Fields(names)...), func(p *process) {
 				p.before = func(step string) {
@@ -55,7 +54,7 @@ func TestAForgottenFirstBranchNeedsNoOperator(t *testing.T) {
 			p.kill()
 			w.set(branchID(id, 0, 0), "Forgotten")
 			p = w.start()
-			w.expect(id, want)
+			w.expect(id, "Forgotten a, Abort b, Work c")
 			require.Empty(t, p.problems())
 		})
 	}
@@ -137,6 +136,28 @@ func TestALostBranchIsReportedUntilResolved(t *testing.T) {
 			require.ErrorContains(t, p.Resolve(t.Context(), id, false), "is damaged")
 			require.NoError(t, p.Resolve(t.Context(), id, true))
 			require.Empty(t, p.inDoubt())
+		})
+	}
+}
+
+// finishedElsewhere is a loss that a commit by another node would explain.
+type finishedElsewhere struct{}
+
+func (finishedElsewhere) Error() string          { return "someone else has finished it" }
+func (finishedElsewhere) Unwrap() error          { return ErrBranchLost }
+func (finishedElsewhere) MayHaveCommitted() bool { return true }
+
+func TestATakeoverIsNoLoss(t *testing.T) {
+	for pause, want := range map[time.Duration]error{0: ErrBranchLost, 5 * takeoverTimeout: nil} {
+		inWorld(t, func(t *testing.T, w *world) {
+			var network *transporttest.Net
+			network, p := w.cluster(beforeCommit("a", func(context.Context, string) error {
+				network.Isolate("n1")
+				time.Sleep(pause)
+				network.Rejoin("n1")
+				return finishedElsewhere{}
+			}))
+			p.must(want)
 		})
 	}
 }
