@@ -29,12 +29,31 @@ type meter struct {
 type queueMeter struct {
 	// moved is when the queue last moved.
 	moved time.Time
-	// pace is the mean time from one move to the next Unlock, and samples is the
-	// number of values in it.
-	pace    time.Duration
-	samples int
+	// served has the times from one move to the next Unlock, and wasted those to
+	// the next withdrawal that has let a waiter in.
+	served, wasted turns
 	// overloaded reports that the lock has passed to a waiter that had given up.
 	overloaded bool
+}
+
+// turns is a moving average of the duration of turns.
+type turns struct {
+	mean    time.Duration
+	samples int
+}
+
+func (t *turns) add(duration time.Duration) {
+	t.samples = min(t.samples+1, paceSamples)
+	t.mean += (duration - t.mean) / time.Duration(t.samples)
+}
+
+// pace returns the expected duration of a turn. A wasted turn is shorter than one
+// that serves somebody, so it counts only while there is no other.
+func (q *queueMeter) pace() time.Duration {
+	if q.served.samples == 0 {
+		return q.wasted.mean
+	}
+	return q.served.mean
 }
 
 // start gives the meter its clock. Only the first call counts.
@@ -96,11 +115,10 @@ func (m *meter) released(name string, withdrawn, handed bool) {
 	case q == nil || withdrawn && !handed:
 		return // the queue has not moved
 	case withdrawn:
-		// This turn has served nobody, so it says nothing about the pace.
 		q.overloaded = true
+		q.wasted.add(m.rt.Since(q.moved))
 	default:
-		q.samples = min(q.samples+1, paceSamples)
-		q.pace += (m.rt.Since(q.moved) - q.pace) / time.Duration(q.samples)
+		q.served.add(m.rt.Since(q.moved))
 	}
 	q.moved = m.rt.Now()
 }
@@ -118,11 +136,8 @@ func (m *meter) refuses(t *lock.Table, check queueCheck) bool {
 		return false
 	}
 	ahead := waiters(t, check.name)
-	if q.samples == 0 {
-		return ahead > 0 // every turn so far was wasted
-	}
 	// The other half is for requests in flight, and for turns that take longer.
-	return float64(ahead)*q.pace.Seconds() > check.timeout.Seconds()/2
+	return float64(ahead)*q.pace().Seconds() > check.timeout.Seconds()/2
 }
 
 // waiters returns the length of a lock's queue.

@@ -203,3 +203,45 @@ func TestMeter(t *testing.T) {
 		require.Empty(t, s.meter.queues)
 	})
 }
+
+// One grant crosses a cancellation, before any turn has been measured.
+func TestOneWastedTurnRefusesNoPatientRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := NewService()
+		s.meter.start(nil)
+		apply := func(wall uint64, op lock.Op) lock.Answer {
+			a, err := lock.DecodeAnswer(s.Apply(0, lock.Command{Stamp: lock.Stamp{Wall: wall}, Op: op}.Encode()))
+			require.NoError(t, err)
+			return a
+		}
+		session := apply(1, lock.Open{TTL: 20}).Session
+		refuses := func(timeout time.Duration) bool {
+			return hasOutcome(s.Query(queueCheck{"a", timeout}.encode()), lock.Busy)
+		}
+		for request := range uint64(13) {
+			apply(1, lock.Acquire{Session: session, Request: request + 1, Name: "a", Limit: 1})
+		}
+		apply(1, lock.Release{Session: session, Request: 1})
+		time.Sleep(10 * time.Millisecond) // virtual
+		apply(0, lock.Release{Session: session, Request: 2})
+
+		require.False(t, refuses(time.Hour))
+		require.True(t, refuses(100*time.Millisecond), "10 waiters take 100 ms, even if all turns are wasted")
+	})
+}
+
+// The queue is as long as the timeout before the lock passes on for the first time.
+func TestAHotLockRecoversAfterALongHolder(t *testing.T) {
+	sample.Deep(t)
+	hotCluster(t, 1, func(t *testing.T, clients []*Locks) {
+		l := load{hold: 15 * time.Millisecond, timeout: 500 * time.Millisecond}
+		held := must(t, clients[0], "hot")
+		time.AfterFunc(time.Second, func() { assert.NoError(t, held.Unlock(t.Context())) })
+
+		// The remaining 4 s have room for 200 turns of 20 ms. Those of the first
+		// timeout are wasted, which leaves 175.
+		got := l.offer(t, clients, 2500, 2*time.Millisecond)
+		t.Logf("%+v", got)
+		require.Greater(t, got.served, 175*8/10)
+	})
+}
