@@ -86,6 +86,9 @@ func serveLocks(ctx context.Context, node services.Config, locks client.Config, 
 		defer listener.Close()
 	}
 	service, err := services.StartLocks(ctx, node, locks)
+	if ctx.Err() != nil && errors.Is(err, context.Canceled) {
+		return nil // a signal during the wait of --longest-ttl is an ordinary stop
+	}
 	if err != nil {
 		return err
 	}

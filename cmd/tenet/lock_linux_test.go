@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -145,6 +146,32 @@ func TestLockRunWaitsForChildren(t *testing.T) {
 	_, child := p.number(), p.number()
 	require.NoError(t, p.Process.Kill())
 	s.shell("a", fmt.Sprintf("! kill -0 %d", child)).exits(0)
+}
+
+func TestLockRunNamesAnotherCluster(t *testing.T) {
+	s := startLockServer(t)
+	p := s.shell("a", "echo $$; exec sleep 1000")
+	p.number()
+	require.NoError(t, s.Process.Kill())
+	_ = s.Wait() // it was killed
+
+	startLock(t, "serve", "--dir", t.TempDir(), "--listen", s.address)
+	p.exits(exitLockLost)
+	require.Contains(t, p.errs.String(), "another cluster")
+}
+
+func TestLockServerStopsCleanlyWhileItWaits(t *testing.T) {
+	addresses, err := loopback.Addresses(1)
+	require.NoError(t, err)
+	dir := filepath.Join(t.TempDir(), "data")
+	p := startLock(t, "serve", "--dir", dir, "--listen", addresses[0], "--longest-ttl", "1h")
+	// The server handles signals before it creates the directory.
+	require.Eventually(t, func() bool {
+		_, err := os.Stat(dir)
+		return err == nil
+	}, time.Minute, 20*time.Millisecond)
+	require.NoError(t, p.Process.Signal(syscall.SIGTERM))
+	p.exits(0)
 }
 
 func TestLockRunStopsTheCommandBeforeTheLockExpires(t *testing.T) {

@@ -236,6 +236,11 @@ func (r *lockRunner) supervise(tree *proctree.Tree, held *client.Held) (int, err
 		case <-time.After(r.untilKill(held) - r.grace):
 		}
 	}
+	// The operator must know this case: the next holder may have started already.
+	if errors.Is(context.Cause(held.Context()), client.ErrExpired) {
+		return exitLockLost, fmt.Errorf("the lock %q has expired, or another cluster has replaced the servers, so the command was killed; "+
+			"another holder may have overlapped with it", r.request.Name)
+	}
 	return exitLockLost, fmt.Errorf("the lock %q could not be renewed, so the command was stopped", r.request.Name)
 }
 
