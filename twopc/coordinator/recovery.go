@@ -120,8 +120,8 @@ func (r *recovery) problems(s *survey, found []finding, now time.Time) (problems
 			stuck[f.State] = append(stuck[f.State], f.Transaction)
 		}
 	}
-	for _, t := range s.damaged() {
-		stuck[Damaged] = append(stuck[Damaged], t)
+	if damaged := s.damaged(); damaged != nil {
+		stuck[Damaged] = damaged
 	}
 	r.seen = seen
 	for _, state := range sortedKeys(stuck) {
