@@ -388,8 +388,10 @@ func (c *Client) connected(ctx context.Context) (*link, error) {
 		} else {
 			refusals = 0
 		}
-		if errors.Is(err, errOtherOrigin) && c.meetRestored(refusals >= known) {
-			return nil, fmt.Errorf("replicated: connect to %s: %w", address, ErrReplaced)
+		if errors.Is(err, errOtherOrigin) {
+			if replaced := c.meetRestored(refusals >= known); replaced != nil {
+				return nil, fmt.Errorf("replicated: connect to %s: %w", address, replaced)
+			}
 		}
 		if refusals >= known {
 			return nil, fmt.Errorf("replicated: connect to %s: %w", address, err)

@@ -83,20 +83,23 @@ var errOtherOrigin = errors.New("the node belongs to a restored or recovered clu
 // looking for its own.
 const restoredTimeout = 10 * time.Second
 
-// meetRestored records that a search has met a node of another origin, and
-// reports whether the client's cluster counts as replaced. A restored cluster
+// meetRestored records that a search has met a node of another origin. It returns
+// an error that matches ErrReplaced if the search should end. A restored cluster
 // may have fewer nodes, so the client cannot wait until all addresses refuse it.
-func (c *Client) meetRestored(allRefuse bool) (replaced bool) {
+func (c *Client) meetRestored(allRefuse bool) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.restoredAt.IsZero() {
 		c.restoredAt = c.rt.Now()
 	}
 	if !allRefuse && c.rt.Since(c.restoredAt) < restoredTimeout {
-		return false
+		return nil
 	}
 	c.forgetCluster()
-	return true
+	if allRefuse {
+		return ErrReplaced
+	}
+	return maybeReplacedError{}
 }
 
 // founders has the IDs of the data directories of a cluster's initial members.

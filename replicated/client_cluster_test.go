@@ -87,7 +87,7 @@ func TestClientOfAClusterThatWasRestoredOnFewerNodes(t *testing.T) {
 			}
 		}
 		require.ErrorIs(t, err, replicated.ErrReplaced)
-		require.ErrorIs(t, err, replicated.ErrClosed)
+		require.NotErrorIs(t, err, replicated.ErrClosed, "the two silent nodes may return")
 		require.ErrorIs(t, context.Cause(same), replicated.ErrReplaced)
 		require.NoError(t, client.Close())
 		require.NoError(t, restored.Close(t.Context()))

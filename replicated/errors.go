@@ -22,8 +22,9 @@ var (
 	// matches the ErrClosed of every other Tenet service.
 	ErrClosed = outcome.Closed("replicated: closed")
 	// ErrReplaced means that a client's cluster was restored or recovered after the
-	// client connected. Close the client, and call Dial again. The error also
-	// matches ErrClosed, because retries are useless. See [Client.SameCluster].
+	// client connected. Close the client, and call Dial again. If all addresses have
+	// refused the client, the error also matches ErrClosed. Otherwise some are
+	// silent, and the client's own cluster may return. See [Client.SameCluster].
 	ErrReplaced error = replacedError{}
 )
 
@@ -34,6 +35,16 @@ func (replacedError) Error() string {
 }
 
 func (replacedError) Unwrap() error { return ErrClosed }
+
+// maybeReplacedError matches ErrReplaced, but not ErrClosed. It rests on the
+// silence of some addresses, so it must not end a caller's retries for good.
+type maybeReplacedError struct{}
+
+func (maybeReplacedError) Error() string {
+	return "only nodes of a restored or recovered cluster respond: if that has replaced this client's cluster, call Dial again"
+}
+
+func (maybeReplacedError) Is(target error) bool { return target == ErrReplaced }
 
 // Membership errors, for use with errors.Is.
 var (

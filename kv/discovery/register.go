@@ -113,7 +113,7 @@ func (r *Registration) report(err error) {
 
 // Err returns nil while the key is registered, and otherwise why it may be
 // missing, such as [client.ErrLost]. It suits a readiness check. After an error
-// that matches replicated.ErrReplaced or ErrClosed, the registration has stopped.
+// that matches replicated.ErrClosed, the registration has stopped.
 func (r *Registration) Err() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
