@@ -9,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
 )
@@ -25,6 +26,10 @@ func awaitEarlierHolders(ctx context.Context, node Config, ttl time.Duration) er
 	}
 	if empty, err := lacksIdentity(node); err != nil || !empty {
 		return err
+	}
+	// Start would report this mistake only after the wait.
+	if !roster.Naming(node.Naming).Set() && node.Peers[node.ID] == "" {
+		return fmt.Errorf("lock: no address for this node (ID %d) in Peers %q: add it", node.ID, node.Peers)
 	}
 	wait := time.Duration(lock.Ticks(ttl)) * lock.Tick // clients round their TTL up too
 	if node.Logger != nil {

@@ -53,3 +53,9 @@ func TestLockServerWaitsOutTheLongestTTL(t *testing.T) {
 		require.NoError(t, server.Shutdown(background))
 	})
 }
+
+func TestAWrongIDIsReportedBeforeTheWait(t *testing.T) {
+	node := tenet.Config{ID: 2, Peers: tenet.Peers{1: "server:1"}, Folder: disktest.New(1).Folder()}
+	_, err := tenet.StartLocks(t.Context(), node, lock.Config{LongestTTL: time.Hour})
+	require.ErrorContains(t, err, "no address for this node (ID 2)")
+}

@@ -141,6 +141,12 @@ func TestLockRunWaitsForChildren(t *testing.T) {
 	}
 	require.JSONEq(t, `{"name":"a","holders":[],"waiting":0}`, who("--json"))
 
+	// A stop signal that ends the command also reaches a child outside its group.
+	daemon := s.shell("a", `setsid sh -c 'echo $$; exec sleep 1000' & exec sleep 1000`, "--wait-children")
+	daemon.number()
+	require.NoError(t, daemon.Process.Signal(syscall.SIGTERM))
+	daemon.exits(128 + int(syscall.SIGTERM))
+
 	// The children do not outlive tenet.
 	p := s.shell("a", script, "--wait-children")
 	_, child := p.number(), p.number()

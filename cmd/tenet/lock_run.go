@@ -214,6 +214,7 @@ func (r *lockRunner) untilKill(held *client.Held) time.Duration { return held.Re
 func (r *lockRunner) supervise(tree *proctree.Tree, held *client.Held) (int, error) {
 	var code int
 	var childrenEnded <-chan struct{} // nil while the command runs
+	var stopSignal os.Signal          // one that came while the command ran
 	for r.untilKill(held) > r.grace {
 		select {
 		case code = <-tree.Exited:
@@ -221,9 +222,16 @@ func (r *lockRunner) supervise(tree *proctree.Tree, held *client.Held) (int, err
 				return code, nil
 			}
 			childrenEnded = tree.Empty
+			// The signal has reached only the command's process group, not a daemon.
+			if stopSignal != nil {
+				tree.Broadcast(stopSignal)
+			}
 		case <-childrenEnded:
 			return code, nil
 		case s := <-tree.Signals:
+			if s == syscall.SIGTERM || s == os.Interrupt {
+				stopSignal = s
+			}
 			if childrenEnded == nil {
 				tree.Forward(s)
 			} else {

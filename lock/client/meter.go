@@ -15,6 +15,9 @@ import (
 // paceSamples is about how many turns the pace is averaged over.
 const paceSamples = 32
 
+// calmTurns is how many turns without waste or refusal end an overload.
+const calmTurns = 256
+
 // meter measures how fast the queues of locks move, as one node applies the log.
 // It is not replicated, and never affects how a command is applied.
 type meter struct {
@@ -34,6 +37,8 @@ type queueMeter struct {
 	served, wasted turns
 	// overloaded reports that the lock has passed to a waiter that had given up.
 	overloaded bool
+	// calm counts the served turns since the last wasted turn or refusal.
+	calm int
 }
 
 // turns is a moving average of the duration of turns.
@@ -116,9 +121,15 @@ func (m *meter) released(name string, withdrawn, handed bool) {
 		return // the queue has not moved
 	case withdrawn:
 		q.overloaded = true
+		q.calm = 0
 		q.wasted.add(m.rt.Since(q.moved))
 	default:
 		q.served.add(m.rt.Since(q.moved))
+		// A fixed pool of workers may never empty the queue.
+		q.calm++
+		if q.calm >= calmTurns {
+			q.overloaded = false
+		}
 	}
 	q.moved = m.rt.Now()
 }
@@ -137,7 +148,11 @@ func (m *meter) refuses(t *lock.Table, check queueCheck) bool {
 	}
 	ahead := waiters(t, check.name)
 	// The other half is for requests in flight, and for turns that take longer.
-	return float64(ahead)*q.pace().Seconds() > check.timeout.Seconds()/2
+	if float64(ahead)*q.pace().Seconds() <= check.timeout.Seconds()/2 {
+		return false
+	}
+	q.calm = 0
+	return true
 }
 
 // waiters returns the length of a lock's queue.
