@@ -44,6 +44,8 @@ type Config struct {
 	// small, and its target does not grow with the callers' timeouts.
 	SlowStart bool
 	// Timeout, unless it is 0, is how long the service gives an admitted command.
+	// A call that would wait longer has a slow start, at a gate of its own: it can
+	// time out in flight, but not in the queue.
 	Timeout time.Duration
 	// Rejection, unless it is empty, is reached for each command that is Late.
 	Rejection sched.Mark
@@ -55,19 +57,31 @@ type Controller struct {
 	config   Config
 	mu       sync.Mutex
 	gate     *gate
+	patient  *gate // of the calls that would wait beyond Config.Timeout
 	rejected atomic.Uint64
 }
 
 // New returns a Controller without commands.
 func New(rt *sched.Scheduler, c Config) *Controller {
-	return &Controller{rt: rt, config: c, gate: newGate(rt, c)}
+	a := &Controller{rt: rt, config: c, gate: newGate(rt, c)}
+	c.SlowStart = true
+	a.patient = newGate(rt, c)
+	return a
+}
+
+// gateFor returns the gate of a call. mu is held.
+func (a *Controller) gateFor(now, deadline time.Time) *gate {
+	if timeout := a.config.Timeout; timeout > 0 && (deadline.IsZero() || deadline.Sub(now) > timeout) {
+		return a.patient
+	}
+	return a.gate
 }
 
 // Track tells a simulation what an idle owner must have given back.
 func (a *Controller) Track(owner string, stopped <-chan struct{}) {
-	a.rt.Track("bytes queued at "+owner, stopped, func() int { return a.gate.bytes })
-	a.rt.Track("commands in the window of "+owner, stopped, func() int { return a.gate.window.commands })
-	a.rt.Track("bytes in the window of "+owner, stopped, func() int { return a.gate.window.bytes })
+	a.rt.Track("bytes queued at "+owner, stopped, func() int { return a.gate.bytes + a.patient.bytes })
+	a.rt.Track("commands in the window of "+owner, stopped, func() int { return a.gate.window.commands + a.patient.window.commands })
+	a.rt.Track("bytes in the window of "+owner, stopped, func() int { return a.gate.window.bytes + a.patient.window.bytes })
 }
 
 // Rejected returns the number of commands that were Late.
@@ -76,8 +90,7 @@ func (a *Controller) Rejected() uint64 { return a.rejected.Load() }
 // Permit is a slot and its gate, which Reset may have replaced since.
 type Permit struct {
 	slot
-	gate       *gate
-	controller *Controller
+	gate *gate
 }
 
 // pass admits a command that does not have to wait.
@@ -85,8 +98,9 @@ func (a *Controller) pass(bytes int, deadline time.Time) (Permit, bool) {
 	now := a.rt.Now()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	s, ok := a.gate.pass(now, bytes, deadline)
-	return Permit{s, a.gate, a}, ok
+	g := a.gateFor(now, deadline)
+	s, ok := g.pass(now, bytes, deadline)
+	return Permit{s, g}, ok
 }
 
 // PassAll admits the first of n commands, up to one that would have to wait, and
@@ -100,7 +114,7 @@ func (a *Controller) PassAll(permits []Permit, n int, bytes func(i int) int) []P
 		if !ok {
 			break
 		}
-		permits = append(permits, Permit{s, a.gate, a})
+		permits = append(permits, Permit{s, a.gate})
 	}
 	return permits
 }
@@ -115,8 +129,8 @@ type Group struct{ queued bool }
 func (a *Controller) WaitWith(group *Group, bytes int, deadline time.Time, decided func(Permit, Verdict)) (cancel func() bool) {
 	now := a.rt.Now()
 	a.mu.Lock()
-	g := a.gate
-	t := &ticket{bytes: bytes, deadline: deadline, follows: group != nil && group.queued, decided: func(s slot, v Verdict) { decided(Permit{s, g, a}, v) }}
+	g := a.gateFor(now, deadline)
+	t := &ticket{bytes: bytes, deadline: deadline, follows: group != nil && group.queued, decided: func(s slot, v Verdict) { decided(Permit{s, g}, v) }}
 	var ok bool
 	switch t.slot, ok = g.pass(now, bytes, deadline); {
 	case ok:
@@ -187,11 +201,15 @@ func (a *Controller) LeaveAll(n int, command func(i int) (_ Permit, ok bool)) {
 
 // Finish frees the slot of a call that has returned err.
 func (a *Controller) Finish(p Permit, err error) {
-	if errors.Is(err, machine.ErrUnknown) || errors.Is(err, context.DeadlineExceeded) {
+	if timedOut(err) {
 		a.Expire(p)
 	} else {
 		a.Leave(p, err == nil)
 	}
+}
+
+func timedOut(err error) bool {
+	return errors.Is(err, machine.ErrUnknown) || errors.Is(err, context.DeadlineExceeded)
 }
 
 // Expire frees the slot of a command whose caller has run out of time.
@@ -225,6 +243,10 @@ func (a *Controller) Hold(p Permit, silence time.Duration) (finish func(error)) 
 		free := held
 		held = false
 		timer.Stop()
+		if !free && timedOut(err) {
+			// The silence may be that of a queue in which every call misses its deadline.
+			p.gate.measure(a.rt.Now(), p.slot, expired)
+		}
 		a.mu.Unlock()
 		if free {
 			a.Finish(p, err)
@@ -247,7 +269,7 @@ func (a *Controller) leave(n int, command func(i int) (Permit, ending)) {
 	a.announce(decided...)
 }
 
-// Reset defers all queued commands, and forgets those in flight.
+// Reset defers all queued commands, and forgets those in flight. Config.Timeout is 0.
 func (a *Controller) Reset() {
 	a.mu.Lock()
 	decided := a.gate.flush()

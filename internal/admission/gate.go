@@ -32,8 +32,8 @@ type gate struct {
 	// queue. peak is the most commands in flight since it did.
 	calm time.Time
 	peak int
-	// served is when a command was last served.
-	served time.Time
+	// served is when a command was last served, and swept when sweep last ran.
+	served, swept time.Time
 }
 
 // ticket is a command that waits at a gate.
@@ -126,13 +126,16 @@ func (g *gate) wait(now time.Time, t *ticket) {
 // overloaded reports whether a new call with this timeout is rejected at once.
 // That keeps the queue short, so that service is normal soon after an overload.
 func (g *gate) overloaded(timeout time.Duration) bool {
-	// The failure of a much shorter call says nothing about this one.
-	if g.missed < timeout/2 {
+	if !g.missedLike(timeout) {
 		return false
 	}
 	maxWait := min(max(timeout/10, time.Second), timeout/2)
 	return g.pace*time.Duration(g.queue.Len()+1) > maxWait
 }
+
+// missedLike reports whether a call with about this timeout has waited in vain. The
+// failure of a much shorter call says nothing about a long one.
+func (g *gate) missedLike(timeout time.Duration) bool { return g.missed >= timeout/2 }
 
 // remove takes a ticket out of the queue. It reports false if the ticket was
 // decided before.
@@ -153,9 +156,11 @@ func (g *gate) leave(now time.Time, s slot, how ending) (decided []*ticket) {
 	if how != skipped {
 		g.measure(now, s, how)
 	}
+	late := false
 	for g.queue.Len() > 0 && g.window.open() {
 		t := g.queue.Front().Value.(*ticket)
 		if g.hopeless(now, t) {
+			late = true
 			g.remove(t, Late)
 			g.missed = max(g.missed, now.Sub(t.since))
 		} else {
@@ -165,6 +170,27 @@ func (g *gate) leave(now time.Time, s slot, how ending) (decided []*ticket) {
 		}
 		g.calm = now
 		decided = append(decided, t)
+	}
+	if late && now.Sub(g.swept) >= WindowSlack { // a sweep reads the whole queue
+		decided = append(decided, g.sweep(now)...)
+	}
+	return decided
+}
+
+// sweep rejects the tickets whose turn would come too late. They were queued before
+// the overload was known, and their callers would give up without an answer.
+func (g *gate) sweep(now time.Time) (decided []*ticket) {
+	g.swept = now
+	turn := now
+	for e := g.queue.Front(); e != nil; {
+		t := e.Value.(*ticket)
+		e = e.Next()
+		if g.hopeless(turn, t) && g.missedLike(t.deadline.Sub(t.since)) {
+			g.remove(t, Late)
+			decided = append(decided, t)
+		} else {
+			turn = turn.Add(g.pace)
+		}
 	}
 	return decided
 }
@@ -200,10 +226,10 @@ func (g *gate) measure(now time.Time, s slot, how ending) {
 	g.pace = latency / time.Duration(w.load(s))
 }
 
-// hopeless reports whether a command that starts now would probably complete after
-// its deadline, and so waste its slot.
-func (g *gate) hopeless(now time.Time, t *ticket) bool {
-	return !t.deadline.IsZero() && t.deadline.Sub(now) < g.latency*3/2
+// hopeless reports whether a command that starts at a time would probably complete
+// after its deadline, and so waste its slot.
+func (g *gate) hopeless(start time.Time, t *ticket) bool {
+	return !t.deadline.IsZero() && t.deadline.Sub(start) < g.latency*3/2
 }
 
 // flush defers all tickets.

@@ -96,8 +96,12 @@ func (t *trial) demandNoRefusal(c *service.Client, load service.Probe, limit *at
 	const property = "nothing is refused without overload"
 	gap, cost := window/time.Duration(sustained), limit.Load()
 
-	t.tell("overload", "a burst at ten times the load, with the work of %v", window)
-	t.demand(service.Overload, property, t.serveAll(c, load, sustained, gap/10, func(int) {}))
+	work := window
+	if t.run.Setting("tuning") == "drawn" { // the service's own timeouts may end a longer burst
+		work = min(work, 3*t.run.Duration("election-timeout"))
+	}
+	t.tell("overload", "a burst at ten times the load, with the work of %v", work)
+	t.demand(service.Overload, property, t.serveAll(c, load, int(work/gap), gap/10, func(int) {}))
 
 	slow := 10 * cost
 	if limit == &t.bottleneck.perByte { // at which one call alone can take a quarter of its deadline
