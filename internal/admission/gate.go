@@ -109,6 +109,8 @@ func (g *gate) forget(now time.Time) {
 	g.window.limit = max(min(g.window.limit, 2*g.peak), g.window.initialLimit())
 	g.peak = g.window.commands
 	g.missed = 0
+	g.window.period.jammed = false
+	g.window.period.unfair = false
 	g.calm = now
 }
 
@@ -206,24 +208,28 @@ func (g *gate) measure(now time.Time, s slot, how ending) {
 		if !overtaken {
 			w.newest = s.since
 		}
+		w.noticeJam(now, s)
 	}
 	slow := latency > w.target(s.timeout)
 	switch {
-	case slow && overtaken:
+	case slow && overtaken && !w.period.unfair:
 		return // it was slow for a reason of its own
 	case slow:
 		w.shrink(s, latency)
 	case how == expired:
 		return // its deadline was too short to show anything
-	default:
+	case !w.period.jammed:
 		w.grow(s, latency)
-		if g.queue.Len() == 0 && g.missed == 0 { // no queue is left, on either side of the gate
+		if g.queue.Len() == 0 && g.missed == 0 && !w.period.unfair { // no queue is left, on either side of the gate
 			w.limit = max(w.limit, w.initialLimit())
 		}
 	}
 	// A longer latency may be that of an outage, which later commands do not have.
 	g.latency = min(latency, s.target)
 	g.pace = latency / time.Duration(w.load(s))
+	if w.period.unfair { // one latency is a matter of luck
+		g.pace = w.period.pace
+	}
 }
 
 // hopeless reports whether a command that starts at a time would probably complete

@@ -164,6 +164,28 @@ func TestMixedLatenciesDelayNothing(t *testing.T) {
 	}
 }
 
+// goodputInRandomOrder overloads a server that takes a random one of the commands
+// that wait, as database/sql does.
+func goodputInRandomOrder(length time.Duration) int {
+	r, busy, turns := rand.New(rand.NewPCG(5, 6)), epoch, []*time.Time{}
+	random := func(now time.Time) *time.Time {
+		turns = slices.DeleteFunc(turns, func(end *time.Time) bool { return end.Sub(now) < 20*ms })
+		busy = slices.MaxFunc([]time.Time{now, busy}, time.Time.Compare).Add(20 * ms)
+		own := new(busy)
+		turns = append(turns, own)
+		other := turns[r.IntN(len(turns))]
+		*own, *other = *other, *own
+		return own
+	}
+	return newModel(Config{}).offer(random, 500, length, 2*time.Second).goodput
+}
+
+func TestAQueueThatIsNotFIFOIsLimited(t *testing.T) {
+	const warmUp = 4 * time.Second // as in the contract
+	goodput := goodputInRandomOrder(warmUp+20*time.Second) - goodputInRandomOrder(warmUp)
+	require.Greater(t, goodput, 800, "of 1,000")
+}
+
 func TestARiseInLatencyRejectsNothing(t *testing.T) {
 	bothStarts(t, func(t *testing.T, m *model) {
 		m.offer(parallel(always(2*ms)), 200, time.Second, 10*time.Second)

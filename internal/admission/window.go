@@ -32,6 +32,7 @@ type window struct {
 	// base is the latency without a queue, or 0 if no command has been served.
 	base   time.Duration
 	bursts bursts
+	period period
 }
 
 // slot is the place of one command in a window.
@@ -135,6 +136,10 @@ func (w *window) learn(now time.Time, s slot, latency time.Duration) {
 // grow raises the limit after a command has met the target. By Little's law, the
 // number of commands that fit into the target is proportional to it.
 func (w *window) grow(s slot, latency time.Duration) {
+	if w.period.unfair { // the command may have been lucky
+		w.limit = max(w.limit, s.position+1)
+		return
+	}
 	room := min(float64(w.target(s.timeout))/float64(latency), 2)
 	w.limit = max(w.limit, int(math.Ceil(room*float64(s.position))))
 }
@@ -144,6 +149,40 @@ func (w *window) shrink(s slot, latency time.Duration) {
 	room := float64(w.target(s.timeout)) / float64(latency)
 	fit := int(room * float64(w.load(s)))
 	w.limit = max(min(w.limit, fit), w.bursts.floor())
+}
+
+// period finds a queue that is not FIFO, such as that of a connection pool. Some
+// commands overtake the others there, but too few for all to complete in time.
+type period struct {
+	start           time.Time
+	earlier, served int // commands in flight at start, and served since
+	// jammed is the verdict on the previous period. unfair means that it was true
+	// since the gate last forgot its queue: overtaking then proves nothing.
+	jammed, unfair bool
+	// pace is the time between two completions in the previous period.
+	pace time.Duration
+}
+
+// noticeJam counts a served command. After each target latency, it stops the growth
+// of the window if the commands in flight would take longer than their timeout.
+func (w *window) noticeJam(now time.Time, s slot) {
+	p := &w.period
+	p.served++
+	elapsed := now.Sub(p.start)
+	if elapsed < w.target(s.timeout) {
+		return
+	}
+	overtaken := p.earlier > p.served && w.newest.After(p.start)
+	capacity := float64(p.served) * float64(s.timeout) / float64(elapsed)
+	p.jammed = overtaken && float64(w.commands) > max(capacity, smallWindow)
+	if p.jammed {
+		p.unfair = true
+		w.limit = min(w.limit, w.commands)
+	}
+	p.pace = elapsed / time.Duration(p.served)
+	p.start = now
+	p.earlier = w.commands
+	p.served = 0
 }
 
 // bursts counts the commands that complete together, as those of one sync do.
