@@ -45,7 +45,9 @@ func (s *survey) plan(txn string, commit bool) plan {
 				p.complete = false
 				continue
 			}
-			p.branches[id] = cmp.Or(p.branches[id], name)
+			if !s.isConfirmed(txn) {
+				p.branches[id] = cmp.Or(p.branches[id], name)
+			}
 		}
 	}
 	ids := sortedKeys(p.branches)

@@ -185,3 +185,21 @@ func TestAnUnlistedBranchIsNotTakenForCommitted(t *testing.T) {
 		require.Empty(t, p.ledger().decisions)
 	})
 }
+
+// The end record is queued without a sync, so recovery still finds the commit record.
+func TestWithoutAFaultEachBranchGetsOneCommit(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		var commits atomic.Int64
+		p := w.start(func(p *process) {
+			p.before = func(step string) {
+				if strings.HasPrefix(step, "Commit") {
+					commits.Add(1)
+				}
+			}
+		})
+		id := p.must(nil)
+		w.expect(id, "Commit a, Commit b")
+		require.EqualValues(t, 2, commits.Load())
+		require.Empty(t, p.ledger().decisions)
+	})
+}

@@ -156,6 +156,17 @@ func (s *survey) isDriven(txn string) bool {
 	return s.live[txn] || s.ledger.incarnations[in].kind == kindOpen
 }
 
+// isConfirmed reports whether this incarnation remembers that Commit has
+// succeeded for each branch. The end record reaches the log only later.
+func (s *survey) isConfirmed(txn string) bool {
+	if parentOf(txn) != s.own {
+		return false
+	}
+	t := twopc.Txn{Coordinator: coreID, Epoch: s.core.Epoch(), Number: numberOf(txn)}
+	// The core keeps a committed transaction until the last acknowledgment.
+	return s.core.Outcome(t) == twopc.Committed && s.core.Phase(t) == twopc.Absent
+}
+
 func (s *survey) classify(txn string) (State, action, string) {
 	d := s.ledger.decisions[txn]
 	_, known := s.ledger.incarnations[parentOf(txn)]
