@@ -162,6 +162,32 @@ func TestRoles(t *testing.T) {
 	require.Empty(t, b.audit(want))
 }
 
+// All sessions behind the pooler have a role, as with its connect_query.
+func TestRoleOfAllSessionsBehindPgBouncer(t *testing.T) {
+	b := newBank(t)
+	b.exec(b.pg, "CREATE ROLE worker", "GRANT ALL ON accounts, journal TO worker")
+	defer b.exec(b.pg, "DROP OWNED BY worker", "DROP ROLE worker")
+	b.sources[0] = direct(own(t)(postgres.PgBouncer(postgres.Address())))
+
+	// Each open transaction occupies another session.
+	setup := b.sources[0].open(t)
+	var sessions []*sql.Tx
+	for range 5 {
+		tx, err := setup.Begin()
+		require.NoError(t, err)
+		_, err = tx.Exec("SET ROLE worker")
+		require.NoError(t, err)
+		sessions = append(sessions, tx)
+	}
+	for _, tx := range sessions {
+		require.NoError(t, tx.Commit())
+	}
+
+	m := b.open(b.config(""), b.pools(nil))
+	require.NoError(t, move(m, 1))
+	require.Empty(t, b.audit(outcomes{1: true}))
+}
+
 func TestSessionSettingsOfMySQL(t *testing.T) {
 	for _, settings := range []string{"&autocommit=0", "&autocommit=0&completion_type=1", "&sql_select_limit=1"} {
 		t.Run(settings, func(t *testing.T) {

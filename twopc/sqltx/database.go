@@ -188,7 +188,8 @@ func (d *database) check(ctx context.Context, conn *sql.Conn) (server, error) {
 		return server{}, err
 	}
 	d.dialect = dialect
-	d.pooled = dialect == postgres{pooled: true}
+	p, isPostgres := dialect.(postgres)
+	d.pooled = isPostgres && p.pooled
 	s, err := d.inspect(ctx, conn)
 	if err != nil {
 		return s, err

@@ -111,7 +111,7 @@ func detect(ctx context.Context, pool *sql.DB, conn *sql.Conn) (dialect, error) 
 	case err != nil:
 		return nil, fmt.Errorf("identify the server as PostgreSQL, MySQL or MariaDB: %w", err)
 	case strings.HasPrefix(version, "PostgreSQL"):
-		return postgres{pooled: isPooled(ctx, pool, conn)}, nil
+		return newPostgres(ctx, pool, conn)
 	}
 	return newMySQL(version)
 }

@@ -14,6 +14,19 @@ import (
 type postgres struct {
 	// pooled means that a pooler shares the server's sessions among clients.
 	pooled bool
+	// role is the role of the pooler's sessions, as its connect_query may set it.
+	role string
+}
+
+func newPostgres(ctx context.Context, pool *sql.DB, conn *sql.Conn) (dialect, error) {
+	if !isPooled(ctx, pool, conn) {
+		return postgres{}, nil
+	}
+	p := postgres{pooled: true}
+	if err := conn.QueryRowContext(ctx, "SELECT current_setting('role')").Scan(&p.role); err != nil {
+		return nil, err
+	}
+	return p, nil
 }
 
 var escaper = strings.NewReplacer(`'`, `''`, `\`, `\\`)
@@ -80,7 +93,7 @@ func (p postgres) prepare(ctx context.Context, conn *sql.Conn, x xid) (r receipt
 	if r.hasRole {
 		// Only the role that prepares a transaction may finish it, so return to
 		// the role of a new session. Deferred triggers run under the current one.
-		statements += "SET CONSTRAINTS ALL IMMEDIATE; SET LOCAL role TO DEFAULT; "
+		statements += "SET CONSTRAINTS ALL IMMEDIATE; SET LOCAL role TO " + p.sessionRole() + "; "
 	}
 	err = exec(ctx, conn, statements+"PREPARE TRANSACTION "+p.quote(x))
 	if err != nil && strings.Contains(err.Error(), "prepared transactions") { // drivers omit the server's hint
@@ -90,6 +103,15 @@ func (p postgres) prepare(ctx context.Context, conn *sql.Conn, x xid) (r receipt
 		err = awaitStandbys(ctx, conn)
 	}
 	return r, err
+}
+
+// sessionRole returns the role of a new session, in the syntax of SET. Behind a
+// pooler, finish cannot change its role, so it must be the one that finish meets.
+func (p postgres) sessionRole() string {
+	if p.pooled {
+		return literal(p.role)
+	}
+	return "DEFAULT"
 }
 
 func (p postgres) finish(ctx context.Context, conn *sql.Conn, x xid, r receipt, v verb) error {
