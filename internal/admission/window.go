@@ -163,13 +163,13 @@ type period struct {
 	pace time.Duration
 }
 
-// noticeJam counts a served command. After each target latency, it stops the growth
+// noticeJam counts a served command. Twice per target latency, it stops the growth
 // of the window if the commands in flight would take longer than their timeout.
 func (w *window) noticeJam(now time.Time, s slot) {
 	p := &w.period
 	p.served++
 	elapsed := now.Sub(p.start)
-	if elapsed < w.target(s.timeout) {
+	if elapsed < w.target(s.timeout)/2 {
 		return
 	}
 	overtaken := p.earlier > p.served && w.newest.After(p.start)
