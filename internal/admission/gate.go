@@ -28,6 +28,9 @@ type gate struct {
 	// missed is the longest that a command has waited in vain. It is the evidence
 	// that the queue is an overload, and not a burst.
 	missed time.Duration
+	// rejections and completions count commands since counted.
+	rejections, completions int
+	counted                 time.Time
 	// calm is when a command last had to wait, or when the gate last forgot its
 	// queue. peak is the most commands in flight since it did.
 	calm time.Time
@@ -91,7 +94,11 @@ func (g *gate) pass(now time.Time, bytes int, deadline time.Time) (slot, bool) {
 		g.forget(now)
 	}
 	timeout := timeoutOf(now, deadline)
-	g.window.noticeStall(now, timeout)
+	if g.window.commands == 0 && g.queue.Len() == 0 && g.missed == 0 {
+		// No queue stands in an idle service, however slow its last command was.
+		g.window.limit = max(g.window.limit, g.window.initialLimit())
+	}
+	g.window.noticeStall(now)
 	if g.queue.Len() > 0 || !g.window.open() {
 		g.calm = now
 		return slot{}, false
@@ -117,12 +124,30 @@ func (g *gate) forget(now time.Time) {
 // wait queues a command that did not pass, or rejects it as late.
 func (g *gate) wait(now time.Time, t *ticket) {
 	t.since = now
+	g.noticeRelief(now)
 	if !t.follows && !t.deadline.IsZero() && g.overloaded(t.deadline.Sub(now)) {
+		g.rejections++
 		t.verdict = Late
 		return
 	}
 	t.element = g.queue.PushBack(t)
 	g.bytes += t.bytes
+}
+
+// noticeRelief ends an overload after a second in which few commands were rejected.
+// A pool of callers without deadlines can keep a queue forever, so the end of the
+// queue is not enough.
+func (g *gate) noticeRelief(now time.Time) {
+	const completionsPerRejection = 10
+	if now.Sub(g.counted) < memory {
+		return
+	}
+	if g.rejections*completionsPerRejection < g.completions {
+		g.missed = 0
+	}
+	g.rejections = 0
+	g.completions = 0
+	g.counted = now
 }
 
 // overloaded reports whether a new call with this timeout is rejected at once.
@@ -149,6 +174,9 @@ func (g *gate) remove(t *ticket, v Verdict) bool {
 	g.bytes -= t.bytes
 	t.element = nil
 	t.verdict = v
+	if v == Late {
+		g.rejections++
+	}
 	return true
 }
 
@@ -204,6 +232,7 @@ func (g *gate) measure(now time.Time, s slot, how ending) {
 	overtaken := s.since.Before(w.newest)
 	if how == served {
 		g.served = now
+		g.completions++
 		w.learn(now, s, latency)
 		if !overtaken {
 			w.newest = s.since

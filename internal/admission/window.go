@@ -24,15 +24,23 @@ type window struct {
 	config          Config
 	limit, maxBytes int
 	commands, bytes int // in flight
-	// starts has the start times of the commands that are later than all that
-	// have left, in ascending order.
-	starts []time.Time
+	// timeouts is the sum of the timeouts of the commands in flight.
+	timeouts time.Duration
+	// starts has the commands that have started later than all that have left, in
+	// ascending order.
+	starts []start
 	// newest is the latest start time of a command that was served.
 	newest time.Time
 	// base is the latency without a queue, or 0 if no command has been served.
 	base   time.Duration
 	bursts bursts
 	period period
+}
+
+// start is when a command has started, and the timeout by which it is judged.
+type start struct {
+	at      time.Time
+	timeout time.Duration
 }
 
 // slot is the place of one command in a window.
@@ -69,8 +77,11 @@ func (w *window) target(timeout time.Duration) time.Duration {
 
 // noticeStall stops the growth of the window if a command is overdue and has not
 // been overtaken. A long sync shows its queue in this way before it completes.
-func (w *window) noticeStall(now time.Time, timeout time.Duration) {
-	if w.base == 0 || len(w.starts) == 0 || now.Sub(w.starts[0]) <= w.target(timeout) {
+func (w *window) noticeStall(now time.Time) {
+	if w.base == 0 || len(w.starts) == 0 {
+		return
+	}
+	if oldest := w.starts[0]; now.Sub(oldest.at) <= w.target(oldest.timeout) {
 		return
 	}
 	// A few more may start. If one overtakes the others, there is no queue.
@@ -89,8 +100,9 @@ func (w *window) open() bool {
 func (w *window) add(now time.Time, bytes int, timeout time.Duration) slot {
 	w.commands++
 	w.bytes += bytes
-	if n := len(w.starts); n == 0 || now.After(w.starts[n-1]) {
-		w.starts = append(w.starts, now)
+	w.timeouts += timeout
+	if n := len(w.starts); n == 0 || now.After(w.starts[n-1].at) {
+		w.starts = append(w.starts, start{now, timeout})
 	}
 	return slot{since: now, bytes: bytes, timeout: timeout, target: w.target(timeout), position: w.commands}
 }
@@ -99,7 +111,8 @@ func (w *window) add(now time.Time, bytes int, timeout time.Duration) slot {
 func (w *window) remove(s slot) {
 	w.commands--
 	w.bytes -= s.bytes
-	for len(w.starts) > 0 && !w.starts[0].After(s.since) {
+	w.timeouts -= s.timeout
+	for len(w.starts) > 0 && !w.starts[0].at.After(s.since) {
 		if len(w.starts) == 1 {
 			w.starts = w.starts[:0] // keeps the memory for the next command
 		} else {
@@ -173,7 +186,9 @@ func (w *window) noticeJam(now time.Time, s slot) {
 		return
 	}
 	overtaken := p.earlier > p.served && w.newest.After(p.start)
-	capacity := float64(p.served) * float64(s.timeout) / float64(elapsed)
+	// The commands in flight may be far more patient than the one just served.
+	timeout := w.timeouts / time.Duration(max(w.commands, 1))
+	capacity := float64(p.served) * float64(timeout) / float64(elapsed)
 	p.jammed = overtaken && float64(w.commands) > max(capacity, smallWindow)
 	if p.jammed {
 		p.unfair = true

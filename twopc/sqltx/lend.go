@@ -92,7 +92,7 @@ func (l *loan) admit(query string) error {
 		l.refused = true
 		return errEnded
 	}
-	if strings.Contains(query, "ROLLBACK") || strings.Contains(query, "rollback") {
+	if strings.Contains(strings.ToLower(query), "rollback") {
 		l.undid = true
 	}
 	return nil
