@@ -1,14 +1,6 @@
-// Package admission is the admission control of Tenet's services. All follow one
-// rule, which docs/build/replicated.md states under "Overload":
-//
-//  1. A call starts at once, unless a queue is standing.
-//  2. A queue is standing if a call is overdue, and no later call has overtaken it.
-//  3. Then only as many calls run as complete in time. The others wait in order.
-//  4. A waiting call is rejected if its turn comes too late for its deadline.
-//  5. From then until the queue is gone, a call that would wait long is rejected at once.
-//
-// A window implements lines 1 to 3, and a gate lines 4 and 5. A [Controller] makes
-// them safe for concurrent use.
+// Package admission is the admission control of Tenet's services. A [Controller]
+// limits the commands in flight to as many as the bottleneck completes with a short
+// queue, and rejects those that would wait too long for their deadlines.
 package admission
 
 import (
@@ -20,7 +12,6 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
-	"github.com/tenet-go/tenet/machine"
 )
 
 // ErrOverloaded means that a command would have queued too long to meet its deadline.
@@ -39,14 +30,8 @@ type Config struct {
 	Bounded bool
 	// MaxCommands, unless it is 0, caps the window.
 	MaxCommands uint64
-	// SlowStart is for commands that are safer in the queue than in flight. A log,
-	// for example, cannot drop an entry whose caller has gone. The window then starts
-	// small, and its target does not grow with the callers' timeouts.
-	SlowStart bool
-	// Timeout, unless it is 0, is how long the service gives an admitted command.
-	// A call that would wait longer has a slow start, at a gate of its own: it can
-	// time out in flight, but not in the queue.
-	Timeout time.Duration
+	// Patient means that a burst which fits into its deadlines is served in full.
+	Patient bool
 	// Rejection, unless it is empty, is reached for each command that is Late.
 	Rejection sched.Mark
 }
@@ -57,31 +42,27 @@ type Controller struct {
 	config   Config
 	mu       sync.Mutex
 	gate     *gate
-	patient  *gate // of the calls that would wait beyond Config.Timeout
 	rejected atomic.Uint64
 }
 
 // New returns a Controller without commands.
 func New(rt *sched.Scheduler, c Config) *Controller {
-	a := &Controller{rt: rt, config: c, gate: newGate(rt, c)}
-	c.SlowStart = true
-	a.patient = newGate(rt, c)
+	a := &Controller{rt: rt, config: c}
+	a.replaceGate()
 	return a
 }
 
-// gateFor returns the gate of a call. mu is held.
-func (a *Controller) gateFor(now, deadline time.Time) *gate {
-	if timeout := a.config.Timeout; timeout > 0 && (deadline.IsZero() || deadline.Sub(now) > timeout) {
-		return a.patient
-	}
-	return a.gate
+func (a *Controller) replaceGate() {
+	a.gate = newGate(a.rt)
+	a.gate.window.maxCommands = a.config.MaxCommands
+	a.gate.patient = a.config.Patient
 }
 
 // Track tells a simulation what an idle owner must have given back.
 func (a *Controller) Track(owner string, stopped <-chan struct{}) {
-	a.rt.Track("bytes queued at "+owner, stopped, func() int { return a.gate.bytes + a.patient.bytes })
-	a.rt.Track("commands in the window of "+owner, stopped, func() int { return a.gate.window.commands + a.patient.window.commands })
-	a.rt.Track("bytes in the window of "+owner, stopped, func() int { return a.gate.window.bytes + a.patient.window.bytes })
+	a.rt.Track("bytes queued at "+owner, stopped, func() int { return a.gate.bytes })
+	a.rt.Track("commands in the window of "+owner, stopped, func() int { return a.gate.window.commands })
+	a.rt.Track("bytes in the window of "+owner, stopped, func() int { return a.gate.window.bytes })
 }
 
 // Rejected returns the number of commands that were Late.
@@ -93,14 +74,13 @@ type Permit struct {
 	gate *gate
 }
 
-// pass admits a command that does not have to wait.
-func (a *Controller) pass(bytes int, deadline time.Time) (Permit, bool) {
+// Pass admits a command that does not have to wait.
+func (a *Controller) Pass(bytes int) (Permit, bool) {
 	now := a.rt.Now()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	g := a.gateFor(now, deadline)
-	s, ok := g.pass(now, bytes, deadline)
-	return Permit{s, g}, ok
+	s, ok := a.gate.pass(now, bytes)
+	return Permit{s, a.gate}, ok
 }
 
 // PassAll admits the first of n commands, up to one that would have to wait, and
@@ -110,7 +90,7 @@ func (a *Controller) PassAll(permits []Permit, n int, bytes func(i int) int) []P
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for i := range n {
-		s, ok := a.gate.pass(now, bytes(i), time.Time{})
+		s, ok := a.gate.pass(now, bytes(i))
 		if !ok {
 			break
 		}
@@ -119,20 +99,25 @@ func (a *Controller) PassAll(permits []Permit, n int, bytes func(i int) int) []P
 	return permits
 }
 
+// Wait queues a command. decided is called once, possibly before Wait returns,
+// unless cancel succeeds first. It must not block.
+func (a *Controller) Wait(bytes int, deadline time.Time, decided func(Permit, Verdict)) (cancel func() bool) {
+	return a.WaitWith(nil, bytes, deadline, decided)
+}
+
 // Group is the commands of one call. Once one of them is queued, the others are rejected
 // only if they would miss their deadline. Otherwise a queue at its limit would take the
 // first command of each call, and no call would succeed as a whole.
 type Group struct{ queued bool }
 
-// WaitWith queues a command of a group, which may be nil. decided is called once,
-// possibly before WaitWith returns, unless cancel succeeds first. It must not block.
+// WaitWith is Wait for a command of a group, which may be nil.
 func (a *Controller) WaitWith(group *Group, bytes int, deadline time.Time, decided func(Permit, Verdict)) (cancel func() bool) {
 	now := a.rt.Now()
 	a.mu.Lock()
-	g := a.gateFor(now, deadline)
+	g := a.gate
 	t := &ticket{bytes: bytes, deadline: deadline, follows: group != nil && group.queued, decided: func(s slot, v Verdict) { decided(Permit{s, g}, v) }}
 	var ok bool
-	switch t.slot, ok = g.pass(now, bytes, deadline); {
+	switch t.slot, ok = g.pass(now, bytes); {
 	case ok:
 		t.verdict = Admitted
 	case a.config.Bounded && (g.queue.Len() >= a.rt.Scale(maxQueued) || g.bytes >= a.rt.Scale(maxQueuedBytes)):
@@ -162,12 +147,12 @@ func (a *Controller) WaitWith(group *Group, bytes int, deadline time.Time, decid
 // Enter blocks until a command is admitted. It returns ErrOverloaded or the
 // context's error.
 func (a *Controller) Enter(ctx context.Context, bytes int) (Permit, error) {
-	deadline, _ := ctx.Deadline()
-	if p, ok := a.pass(bytes, deadline); ok {
+	if p, ok := a.Pass(bytes); ok {
 		return p, nil
 	}
+	deadline, _ := ctx.Deadline()
 	decision := make(chan Permit, 1)
-	cancel := a.WaitWith(nil, bytes, deadline, func(p Permit, _ Verdict) { decision <- p })
+	cancel := a.Wait(bytes, deadline, func(p Permit, _ Verdict) { decision <- p })
 	var p Permit
 	select {
 	case p = <-sched.Case(a.rt, decision):
@@ -183,84 +168,19 @@ func (a *Controller) Enter(ctx context.Context, bytes int) (Permit, error) {
 	return p, nil
 }
 
-// Leave frees a slot. ok is false if the command was not executed.
-func (a *Controller) Leave(p Permit, ok bool) {
-	a.LeaveAll(1, func(int) (Permit, bool) { return p, ok })
+// Leave frees a slot. See gate.leave.
+func (a *Controller) Leave(p Permit, served bool) {
+	a.LeaveAll(1, func(int) (Permit, bool) { return p, served })
 }
 
 // LeaveAll is Leave for n commands that have completed together.
-func (a *Controller) LeaveAll(n int, command func(i int) (_ Permit, ok bool)) {
-	a.leave(n, func(i int) (Permit, ending) {
-		p, ok := command(i)
-		if !ok {
-			return p, skipped
-		}
-		return p, served
-	})
-}
-
-// Finish frees the slot of a call that has returned err.
-func (a *Controller) Finish(p Permit, err error) {
-	if timedOut(err) {
-		a.Expire(p)
-	} else {
-		a.Leave(p, err == nil)
-	}
-}
-
-func timedOut(err error) bool {
-	return errors.Is(err, machine.ErrUnknown) || errors.Is(err, context.DeadlineExceeded)
-}
-
-// Expire frees the slot of a command whose caller has run out of time.
-func (a *Controller) Expire(p Permit) {
-	a.leave(1, func(int) (Permit, ending) { return p, expired })
-}
-
-// Hold returns Finish for a call that may hang. The slot is freed early once no call
-// has been served for the duration of silence, since a queue would move.
-func (a *Controller) Hold(p Permit, silence time.Duration) (finish func(error)) {
-	var timer sched.Timer
-	held := true // a.mu guards both
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	timer = a.rt.AfterFunc(silence, func() {
-		a.mu.Lock()
-		remaining := silence - a.rt.Since(p.gate.served)
-		free := held && remaining <= 0
-		if free {
-			held = false
-		} else if held {
-			timer.Reset(remaining)
-		}
-		a.mu.Unlock()
-		if free {
-			a.Leave(p, false)
-		}
-	})
-	return func(err error) {
-		a.mu.Lock()
-		free := held
-		held = false
-		timer.Stop()
-		if !free && timedOut(err) {
-			// The silence may be that of a queue in which every call misses its deadline.
-			p.gate.measure(a.rt.Now(), p.slot, expired)
-		}
-		a.mu.Unlock()
-		if free {
-			a.Finish(p, err)
-		}
-	}
-}
-
-func (a *Controller) leave(n int, command func(i int) (Permit, ending)) {
+func (a *Controller) LeaveAll(n int, command func(i int) (_ Permit, served bool)) {
 	var decided []*ticket
 	now := a.rt.Now()
 	a.mu.Lock()
 	for i := range n {
-		p, how := command(i)
-		decided = append(decided, p.gate.leave(now, p.slot, how)...)
+		p, served := command(i)
+		decided = append(decided, p.gate.leave(now, p.slot, served)...)
 		if !a.config.Bounded {
 			a.rt.Observe(sched.Admitted, p.gate.window.commands)
 		}
@@ -269,11 +189,11 @@ func (a *Controller) leave(n int, command func(i int) (Permit, ending)) {
 	a.announce(decided...)
 }
 
-// Reset defers all queued commands, and forgets those in flight. Config.Timeout is 0.
+// Reset defers all queued commands, and forgets those in flight.
 func (a *Controller) Reset() {
 	a.mu.Lock()
 	decided := a.gate.flush()
-	a.gate = newGate(a.rt, a.config)
+	a.replaceGate()
 	a.mu.Unlock()
 	a.announce(decided...)
 }

@@ -7,36 +7,21 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
-const (
-	// memory is how long a gate remembers a queue that is gone.
-	memory = time.Second
-	// maxTimeout caps the timeouts that a window plans with. It also stands for
-	// that of a call without a deadline.
-	maxTimeout = 10 * time.Second
-)
-
-// gate is a window, and a FIFO queue of the commands that wait for it. It is
-// deterministic: methods take the time as an argument.
+// gate is admission control: a window, and a FIFO queue of commands that wait
+// for it. It rejects a command as soon as it predicts that the wait is too
+// long for the command's deadline. It is deterministic: methods take the time
+// as an argument.
 type gate struct {
 	window window
 	queue  list.List // of *ticket
 	bytes  int       // of the queue
-
-	// latency is what an admitted command can expect, and pace the time between
-	// two completions.
-	latency, pace time.Duration
-	// missed is the longest that a command has waited in vain. It is the evidence
-	// that the queue is an overload, and not a burst.
-	missed time.Duration
-	// rejections and completions count commands since counted.
-	rejections, completions int
-	counted                 time.Time
-	// calm is when a command last had to wait, or when the gate last forgot its
-	// queue. peak is the most commands in flight since it did.
-	calm time.Time
-	peak int
-	// served is when a command was last served, and swept when sweep last ran.
-	served, swept time.Time
+	drain  drain
+	// patient means that a prediction alone rejects nothing, so that a burst which
+	// fits into its deadlines is served in full. See predict.
+	patient bool
+	// surges enables surge, from nextSurge on.
+	surges    bool
+	nextSurge time.Time
 }
 
 // ticket is a command that waits at a gate.
@@ -54,6 +39,9 @@ type ticket struct {
 	element *list.Element // nil unless it is queued
 }
 
+// timeout returns the time from the start of the wait to the deadline.
+func (t *ticket) timeout() time.Duration { return t.deadline.Sub(t.since) }
+
 // Verdict is the decision about a command.
 type Verdict uint8
 
@@ -65,68 +53,32 @@ const (
 	Deferred         // it may be tried again: the queue is full, or was flushed
 )
 
-// ending is how a command has left the window.
-type ending uint8
-
-const (
-	skipped ending = iota // it was not executed, so its latency means nothing
-	served
-	expired // its caller has given up, so its latency is a lower bound
-)
-
-func newGate(rt *sched.Scheduler, c Config) *gate {
-	g := &gate{window: window{config: c, maxBytes: rt.Scale(WindowBytes)}}
-	g.window.limit = g.window.initialLimit()
-	return g
+func newGate(rt *sched.Scheduler) *gate {
+	return &gate{window: window{limit: initialWindow, maxBytes: rt.Scale(WindowBytes)}}
 }
 
-// timeoutOf returns the timeout that the window plans with.
-func timeoutOf(since, deadline time.Time) time.Duration {
-	if deadline.IsZero() {
-		return maxTimeout
-	}
-	return min(deadline.Sub(since), maxTimeout)
+// maxWait returns the longest predicted wait that a caller accepts, given the
+// time until its deadline: a tenth of that, but at least a second, and at most
+// half of it.
+func maxWait(remaining time.Duration) time.Duration {
+	return min(max(remaining/10, time.Second), remaining/2)
 }
 
 // pass admits a command that does not have to wait.
-func (g *gate) pass(now time.Time, bytes int, deadline time.Time) (slot, bool) {
-	if g.queue.Len() == 0 && now.Sub(g.calm) >= memory {
-		g.forget(now)
-	}
-	timeout := timeoutOf(now, deadline)
-	if g.window.commands == 0 && g.queue.Len() == 0 && g.missed == 0 {
-		// No queue stands in an idle service, however slow its last command was.
-		g.window.limit = max(g.window.limit, g.window.initialLimit())
-	}
-	g.window.noticeStall(now)
-	if g.queue.Len() > 0 || !g.window.open() {
-		g.calm = now
+func (g *gate) pass(now time.Time, bytes int) (slot, bool) {
+	if g.queue.Len() > 0 || !g.window.open(now) {
 		return slot{}, false
 	}
-	g.peak = max(g.peak, g.window.commands+1)
-	return g.window.add(now, bytes, timeout), true
-}
-
-// forget starts afresh after a time without a queue. Later commands may have
-// another cost, so only the part of the limit that is in use remains.
-func (g *gate) forget(now time.Time) {
-	if now.Sub(g.calm) >= 2*memory { // the peak is out of date
-		g.peak = g.window.commands
-	}
-	g.window.limit = max(min(g.window.limit, 2*g.peak), g.window.initialLimit())
-	g.peak = g.window.commands
-	g.missed = 0
-	g.window.period.jammed = false
-	g.window.period.unfair = false
-	g.calm = now
+	return g.window.add(now, bytes), true
 }
 
 // wait queues a command that did not pass, or rejects it as late.
 func (g *gate) wait(now time.Time, t *ticket) {
+	if g.queue.Len() == 0 {
+		g.drain.begin(now)
+	}
 	t.since = now
-	g.noticeRelief(now)
-	if !t.follows && !t.deadline.IsZero() && g.overloaded(t.deadline.Sub(now)) {
-		g.rejections++
+	if !t.follows && !t.deadline.IsZero() && g.predict(t, g.queue.Len()+1) > maxWait(t.timeout()) {
 		t.verdict = Late
 		return
 	}
@@ -134,35 +86,28 @@ func (g *gate) wait(now time.Time, t *ticket) {
 	g.bytes += t.bytes
 }
 
-// noticeRelief ends an overload after a second in which few commands were rejected.
-// A pool of callers without deadlines can keep a queue forever, so the end of the
-// queue is not enough.
-func (g *gate) noticeRelief(now time.Time) {
-	const completionsPerRejection = 10
-	if now.Sub(g.counted) < memory {
-		return
+// predict returns how long a ticket waits for this many commands. A patient gate
+// returns 0 until a command has waited in vain for half of the ticket's timeout.
+func (g *gate) predict(t *ticket, commands int) time.Duration {
+	if g.patient && t.timeout()/2 > g.drain.missed {
+		return 0
 	}
-	if g.rejections*completionsPerRejection < g.completions {
-		g.missed = 0
-	}
-	g.rejections = 0
-	g.completions = 0
-	g.counted = now
+	return g.drain.predict(commands)
 }
 
-// overloaded reports whether a new call with this timeout is rejected at once.
-// That keeps the queue short, so that service is normal soon after an overload.
-func (g *gate) overloaded(timeout time.Duration) bool {
-	if !g.missedLike(timeout) {
-		return false
-	}
-	maxWait := min(max(timeout/10, time.Second), timeout/2)
-	return g.pace*time.Duration(g.queue.Len()+1) > maxWait
+// admit moves a ticket from the queue to the window.
+func (g *gate) admit(now time.Time, t *ticket) {
+	g.remove(t, Admitted)
+	t.slot = g.window.add(now, t.bytes)
 }
 
-// missedLike reports whether a call with about this timeout has waited in vain. The
-// failure of a much shorter call says nothing about a long one.
-func (g *gate) missedLike(timeout time.Duration) bool { return g.missed >= timeout/2 }
+// reject takes a hopeless ticket out of the queue.
+func (g *gate) reject(now time.Time, t *ticket) {
+	g.remove(t, Late)
+	if g.drain.known() {
+		g.drain.missed = max(g.drain.missed, now.Sub(t.since))
+	}
+}
 
 // remove takes a ticket out of the queue. It reports false if the ticket was
 // decided before.
@@ -172,99 +117,75 @@ func (g *gate) remove(t *ticket, v Verdict) bool {
 	}
 	g.queue.Remove(t.element)
 	g.bytes -= t.bytes
-	t.element = nil
-	t.verdict = v
-	if v == Late {
-		g.rejections++
-	}
+	t.element, t.verdict = nil, v
 	return true
 }
 
-// leave frees a slot, and returns the tickets that this decides.
-func (g *gate) leave(now time.Time, s slot, how ending) (decided []*ticket) {
+// leave frees a slot, and returns the tickets that this decides. served is
+// false if the command was not executed: then its latency means nothing.
+func (g *gate) leave(now time.Time, s slot, served bool) (decided []*ticket) {
 	g.window.remove(s)
-	if how != skipped {
-		g.measure(now, s, how)
+	if served {
+		g.window.measure(now, s)
+		decided = g.surge(now, s)
 	}
-	late := false
-	for g.queue.Len() > 0 && g.window.open() {
-		t := g.queue.Front().Value.(*ticket)
-		if g.hopeless(now, t) {
-			late = true
-			g.remove(t, Late)
-			g.missed = max(g.missed, now.Sub(t.since))
-		} else {
-			g.remove(t, Admitted)
-			t.slot = g.window.add(now, t.bytes, timeoutOf(t.since, t.deadline))
-			g.peak = max(g.peak, g.window.commands)
-		}
-		g.calm = now
-		decided = append(decided, t)
+	if g.queue.Len() == 0 {
+		return decided
 	}
-	if late && now.Sub(g.swept) >= WindowSlack { // a sweep reads the whole queue
+	if g.drain.count(now, g.window.target()) && !g.outgrewRate() {
 		decided = append(decided, g.sweep(now)...)
+	}
+	for g.queue.Len() > 0 && g.window.open(now) {
+		t := g.queue.Front().Value.(*ticket)
+		if g.hopeless(now, t, 0) {
+			g.reject(now, t)
+		} else {
+			g.admit(now, t)
+		}
+		decided = append(decided, t)
 	}
 	return decided
 }
 
-// sweep rejects the tickets whose turn would come too late. They were queued before
-// the overload was known, and their callers would give up without an answer.
+// outgrewRate forgets the drain rate once a large window exceeds its largest limit
+// so far by a third. That window was the bottleneck, so the queue is about to move
+// faster. A window that only oscillates must not count: the rate would rarely be
+// known.
+func (g *gate) outgrewRate() bool {
+	before, limit := g.drain.limit, g.window.limit
+	g.drain.limit = max(before, limit)
+	if g.patient || before == 0 || limit < smallBatch || 3*limit < 4*before {
+		return false
+	}
+	g.drain.intervals = 0
+	return true
+}
+
+// hopeless reports whether a command that is admitted after wait would probably
+// complete after its deadline, and so waste its slot. Until the queue has been
+// moving, the last latency may be that of an outage, and does not count.
+func (g *gate) hopeless(now time.Time, t *ticket, wait time.Duration) bool {
+	if g.drain.known() {
+		wait += min(g.window.expected(), g.window.target()) * 3 / 2
+	}
+	return !t.deadline.IsZero() && t.deadline.Sub(now) < wait
+}
+
+// sweep rejects the hopeless tickets, which were queued before the drain rate
+// was known or while it was higher.
 func (g *gate) sweep(now time.Time) (decided []*ticket) {
-	g.swept = now
-	turn := now
+	position := 0
 	for e := g.queue.Front(); e != nil; {
 		t := e.Value.(*ticket)
 		e = e.Next()
-		if g.hopeless(turn, t) && g.missedLike(t.deadline.Sub(t.since)) {
-			g.remove(t, Late)
+		if g.hopeless(now, t, g.predict(t, position)) {
+			g.reject(now, t)
 			decided = append(decided, t)
 		} else {
-			turn = turn.Add(g.pace)
+			position++
 		}
 	}
 	return decided
-}
-
-// measure adapts the window to the latency of a command that has left it.
-func (g *gate) measure(now time.Time, s slot, how ending) {
-	w := &g.window
-	latency := max(now.Sub(s.since), 1)
-	overtaken := s.since.Before(w.newest)
-	if how == served {
-		g.served = now
-		g.completions++
-		w.learn(now, s, latency)
-		if !overtaken {
-			w.newest = s.since
-		}
-		w.noticeJam(now, s)
-	}
-	slow := latency > w.target(s.timeout)
-	switch {
-	case slow && overtaken && !w.period.unfair:
-		return // it was slow for a reason of its own
-	case slow:
-		w.shrink(s, latency)
-	case how == expired:
-		return // its deadline was too short to show anything
-	case !w.period.jammed:
-		w.grow(s, latency)
-		if g.queue.Len() == 0 && g.missed == 0 && !w.period.unfair { // no queue is left, on either side of the gate
-			w.limit = max(w.limit, w.initialLimit())
-		}
-	}
-	// A longer latency may be that of an outage, which later commands do not have.
-	g.latency = min(latency, s.target)
-	g.pace = latency / time.Duration(w.load(s))
-	if w.period.unfair { // one latency is a matter of luck
-		g.pace = w.period.pace
-	}
-}
-
-// hopeless reports whether a command that starts at a time would probably complete
-// after its deadline, and so waste its slot.
-func (g *gate) hopeless(start time.Time, t *ticket) bool {
-	return !t.deadline.IsZero() && t.deadline.Sub(start) < g.latency*3/2
 }
 
 // flush defers all tickets.
@@ -275,4 +196,55 @@ func (g *gate) flush() (decided []*ticket) {
 		decided = append(decided, t)
 	}
 	return decided
+}
+
+// drainMemory is how long a drain rate stays valid without a queue.
+const drainMemory = time.Second
+
+// drain estimates how fast a queue moves. It counts completions only while
+// there is a queue, because only then do they show the capacity. Its errors are
+// on the side of waiting: a single stall, such as an election, predicts nothing.
+type drain struct {
+	rate      float64   // commands per second
+	intervals int       // that rate is based on
+	since     time.Time // start of the current interval
+	completed int       // in the current interval
+	last      time.Time // of the last completion that was counted
+	limit     int       // the largest of the window at the end of an interval
+	// missed is the longest time that a command has waited before it was rejected.
+	missed time.Duration
+}
+
+// begin records that a queue forms.
+func (d *drain) begin(now time.Time) {
+	if now.Sub(d.last) > drainMemory {
+		*d = drain{}
+	}
+	d.since, d.completed = now, 0
+}
+
+// count records a completion, and reports whether it has ended an interval.
+func (d *drain) count(now time.Time, interval time.Duration) bool {
+	d.completed++
+	d.last = now
+	elapsed := now.Sub(d.since)
+	if elapsed < interval {
+		return false
+	}
+	d.rate = max(float64(d.completed)/elapsed.Seconds(), d.rate/2)
+	d.intervals++
+	d.since, d.completed = now, 0
+	return true
+}
+
+// known reports whether the queue has moved for long enough to have a rate.
+func (d *drain) known() bool { return d.intervals >= 2 }
+
+// predict returns the time in which this many commands complete, or 0 if that
+// is not known.
+func (d *drain) predict(commands int) time.Duration {
+	if !d.known() {
+		return 0
+	}
+	return time.Duration(float64(commands) / d.rate * float64(time.Second))
 }

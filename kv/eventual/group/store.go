@@ -60,8 +60,7 @@ type Store struct {
 
 	writes admission.Writes
 	// queued maps keys to their *queuedWrite.
-	queued  sync.Map
-	running runningWrites
+	queued sync.Map
 	// stuck is set from a timeout of an admitted write until the next success.
 	stuck atomic.Bool
 	// joins is that of the node's last heartbeat.
