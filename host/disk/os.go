@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 )
 
 // lockName is the file that is locked instead of its directory.
@@ -18,7 +19,7 @@ func OS(path string) (Folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := makeFolder(path); err != nil {
+	if err := makeFolder(path, syncFolder); err != nil {
 		return nil, err
 	}
 	return folder(path), nil
@@ -26,16 +27,15 @@ func OS(path string) (Folder, error) {
 
 // makeFolder makes a directory and those above it, each synced into the one
 // above.
-func makeFolder(path string) error {
+func makeFolder(path string, sync func(dir string) error) error {
 	above := filepath.Dir(path)
 	info, err := os.Stat(path)
 	if err == nil {
 		if !info.IsDir() {
 			return &fs.PathError{Op: "open directory", Path: path, Err: fmt.Errorf("it is a file: %w", fs.ErrExist)}
 		}
-		// A process may have made it and died before it synced it. A process
-		// that may not read the directory above has not made it.
-		if err := syncFolder(above); err != nil && !errors.Is(err, fs.ErrPermission) {
+		// A process may have made it and died before it synced it.
+		if err := sync(above); err != nil && !neverSyncs(err) {
 			return err
 		}
 		return nil
@@ -43,14 +43,23 @@ func makeFolder(path string) error {
 	if above == path {
 		return err
 	}
-	if err := makeFolder(above); err != nil {
+	if err := makeFolder(above, sync); err != nil {
 		return err
 	}
 	// Another process may make it at the same time.
 	if err := os.Mkdir(path, 0o750); err != nil && !os.IsExist(err) {
 		return err
 	}
-	return syncFolder(above)
+	return sync(above)
+}
+
+// neverSyncs reports whether the error of a directory's sync is permanent: the
+// process may not read the directory, or its file system is read-only or has no
+// sync, like squashfs. Then makeFolder cannot have succeeded in that directory,
+// so its entries are someone else's, such as the mount point of a volume.
+func neverSyncs(err error) bool {
+	return errors.Is(err, fs.ErrPermission) || errors.Is(err, errors.ErrUnsupported) ||
+		errors.Is(err, syscall.EINVAL) || errors.Is(err, syscall.EROFS)
 }
 
 type folder string
@@ -124,7 +133,7 @@ func (f folder) Sub(name string) (Folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := makeFolder(path); err != nil {
+	if err := makeFolder(path, syncFolder); err != nil {
 		return nil, err
 	}
 	return folder(path), nil
