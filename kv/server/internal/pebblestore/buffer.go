@@ -97,6 +97,7 @@ func (db *DB) flushLocked() {
 
 // apply writes and resets a batch.
 func (db *DB) apply(batch *pebble.Batch) {
+	db.awaitRoom(batch)
 	if db.Err() == nil {
 		db.ok(db.pebble.Apply(batch, pebble.NoSync))
 	}

@@ -54,6 +54,7 @@ type DB struct {
 
 	pins       pins
 	retries    retries
+	backlog    backlog
 	sweeper    sweeper
 	wake       chan struct{}
 	hurry      chan struct{} // see store.pace
@@ -110,8 +111,10 @@ func (db *DB) pebbleOptions() *pebble.Options {
 		FS: blobFS{retryingFS{db.options.FS, db}}, Logger: logger{db.options.Logger}, EventListener: db.listener(),
 		FormatMajorVersion: pebble.FormatValueSeparation, DisableWAL: true,
 		// Pebble takes the write buffers out of the cache.
-		CacheSize: db.options.Cache + 2*db.options.MemTable, MemTableSize: uint64(db.options.MemTable), MemTableStopWritesThreshold: 4,
-		L0CompactionThreshold: 8, L0StopWritesThreshold: 100, FlushSplitBytes: 16 << 20, CompactionConcurrencyRange: func() (int, int) { return 1, 3 },
+		CacheSize: db.options.Cache + 2*db.options.MemTable, MemTableSize: uint64(db.options.MemTable),
+		L0CompactionThreshold: 8, FlushSplitBytes: 16 << 20, CompactionConcurrencyRange: func() (int, int) { return 1, 3 },
+		// Writes wait in awaitRoom instead.
+		MemTableStopWritesThreshold: neverStall, L0StopWritesThreshold: neverStall,
 	}
 	// Tables of values do not overlap, so only their number gets them compacted.
 	// Until then, the blob files keep the values that have been swept.

@@ -1,6 +1,7 @@
 package pebblestore
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"sync"
@@ -24,28 +25,40 @@ const (
 // retries tracks the errors of flushes and compactions, which Pebble retries.
 type retries struct {
 	mu sync.Mutex
-	// first and last are the times of the latest series of errors.
-	first, last          time.Time
-	flushFailed, stalled bool
+	// first and last are the times of the latest series of errors, and err is the
+	// last error.
+	first, last time.Time
+	err         error
+	// flushFailed is when the first flush failed since one succeeded, or zero.
+	flushFailed time.Time
 	// nextRewrite is the earliest time for the rewrite of a blob file.
 	nextRewrite time.Time
 }
 
-func (r *retries) set(field *bool, value bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	*field = value
-}
-
 func (db *DB) listener() *pebble.EventListener {
-	r := &db.retries
 	return &pebble.EventListener{
 		BackgroundError:    db.backgroundError,
 		BlobFileRewriteEnd: db.blobRewritten,
+		CompactionEnd:      func(pebble.CompactionInfo) { db.backlog.notify() },
 		DataCorruption:     func(info pebble.DataCorruptionInfo) { db.ok(info.Details) },
-		FlushEnd:           func(info pebble.FlushInfo) { r.set(&r.flushFailed, info.Err != nil) },
-		WriteStallBegin:    func(pebble.WriteStallBeginInfo) { r.set(&r.stalled, true) },
-		WriteStallEnd:      func() { r.set(&r.stalled, false) },
+		FlushEnd:           db.flushEnded,
+	}
+}
+
+// emptyFlush is the text of the unexported error with which Pebble reports a
+// successful flush that had no output.
+const emptyFlush = "pebble: empty table"
+
+func (db *DB) flushEnded(info pebble.FlushInfo) {
+	db.backlog.notify()
+	r := &db.retries
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch {
+	case info.Err == nil, info.Err.Error() == emptyFlush:
+		r.flushFailed = time.Time{}
+	case r.flushFailed.IsZero():
+		r.flushFailed = time.Now()
 	}
 }
 
@@ -58,12 +71,31 @@ func (db *DB) backgroundError(err error) {
 		db.options.Logger.Warn("a flush or compaction of the store failed, and will be retried", "dir", db.options.Dir, "error", err)
 	}
 	r.last = time.Now()
+	r.err = err
+
+	// Failed compactions alone block nothing, however long they have failed.
+	blocked := cmp.Or(r.flushFailed, db.backlog.stalledSince())
 	switch {
-	case pebble.IsCorruptionError(err), r.flushFailed && db.isClosing():
+	case pebble.IsCorruptionError(err):
 		db.ok(err)
-	case (r.flushFailed || r.stalled) && time.Since(r.first) > retryTimeout:
+	case blocked.IsZero():
+	case db.isClosing():
+		db.ok(err)
+	case min(time.Since(blocked), time.Since(r.first)) > retryTimeout:
 		db.ok(fmt.Errorf("writes have failed for %v: %w", retryTimeout, err))
 	}
+}
+
+// Problem returns the error of the flushes or compactions that are being retried,
+// or nil.
+func (db *DB) Problem() error {
+	r := &db.retries
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.err == nil || r.flushFailed.IsZero() && time.Since(r.last) > retryGap {
+		return nil
+	}
+	return fmt.Errorf("the store cannot write to the disk of %s: %w", db.options.Dir, r.err)
 }
 
 // backOff pauses after an error. Pebble itself retries at once.
@@ -94,7 +126,11 @@ func (fs retryingFS) Unwrap() vfs.FS { return fs.FS }
 
 func (fs retryingFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	fs.db.retries.backOff()
-	return fs.retry(func() (vfs.File, error) { return fs.FS.Create(name, category) })
+	file, err := fs.retry(func() (vfs.File, error) { return fs.FS.Create(name, category) })
+	if err != nil || !isOutput(name) {
+		return file, err
+	}
+	return newOutput(fs.db, name, file)
 }
 
 func (fs retryingFS) Open(name string, options ...vfs.OpenOption) (vfs.File, error) {
