@@ -94,3 +94,13 @@ func (n *Node) serviceProblem() error {
 	}
 	return nil
 }
+
+// storeProblem returns why the database of one of Tenet's own services cannot
+// write, or nil. Unlike a serviceProblem, it leaves the node ready, because the
+// database still serves reads and retries the writes.
+func (n *Node) storeProblem() (full bool, err error) {
+	if app, ok := n.app.(interface{ StoreProblem() (bool, error) }); ok {
+		return app.StoreProblem()
+	}
+	return false, nil
+}

@@ -78,6 +78,10 @@ func (n *Node) describe(s *Status) {
 	if err := n.serviceProblem(); err != nil {
 		s.Warnings = append(s.Warnings, err.Error())
 	}
+	if full, err := n.storeProblem(); err != nil {
+		s.Warnings = append(s.Warnings, err.Error())
+		s.StoreFull = full
+	}
 	s.SnapshotsReplaced = n.snapshots.replaced.Load()
 	for _, problem := range []*string{n.snapshots.problem.Load(), n.snapshots.failure.Load(), n.applier.Lacking.Load()} {
 		if problem != nil && !n.view.Load().witness {

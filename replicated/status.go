@@ -92,6 +92,9 @@ type Status struct {
 	// Warnings describes problems with the configuration or the snapshot. The
 	// result of Status.Problems includes these warnings.
 	Warnings []string `json:"warnings,omitempty"`
+	// StoreFull means that the application's database cannot write for lack of
+	// disk space. Warnings has the details. Only Tenet's own stores report it.
+	StoreFull bool `json:"store_full,omitempty"`
 	// SnapshotsReplaced counts the corrupt or missing snapshots that the node has
 	// replaced since its start.
 	SnapshotsReplaced uint64 `json:"snapshots_replaced,omitempty"`

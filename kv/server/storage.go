@@ -173,6 +173,12 @@ func (a *onDisk) Record(key uint32) (string, error) { return a.db.Record(key) }
 
 func (a *onDisk) Sync() error { return a.db.Sync() }
 
+// StoreProblem adds the failures that the store retries to the node's status.
+func (a *onDisk) StoreProblem() (full bool, err error) {
+	err = a.db.Problem()
+	return pebblestore.IsFull(err), err
+}
+
 // Restore also migrates a data directory that has a snapshot but no database.
 func (a *onDisk) Restore(snapshot io.Reader) error {
 	a.logger.Info("loading a snapshot into the store on disk")
