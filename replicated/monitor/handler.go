@@ -21,8 +21,9 @@ type Node interface {
 }
 
 // catchUp is how long /ready waits until the application has applied everything
-// that was committed at the time of the request.
-const catchUp = 250 * time.Millisecond
+// that was committed at the time of the request. That takes a follower two round
+// trips, which may cross continents. The response is in time for a probe of 2 s.
+const catchUp = 1500 * time.Millisecond
 
 // Handler serves GET requests for /live, /ready, /problems, /status and
 // /metrics. It has no authentication, and its responses reveal the addresses of

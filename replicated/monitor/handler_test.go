@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -52,6 +54,7 @@ func TestHandler(t *testing.T) {
 		{"metrics of a stopped node", "/metrics", node{err: full}, 200, "tenet_node_running 0\n"},
 		{"problems", "/problems", node{status: busy}, 200, "\nno connection to node 3: no response yet\n"},
 		{"number of problems", "/metrics", node{status: busy}, 200, "tenet_node_problems 2\n"},
+		{"a full database", "/metrics", node{status: replicated.Status{StoreFull: true}}, 200, "tenet_log_space_missing 1\n"},
 		{"elsewhere", "/", node{}, 404, ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -69,4 +72,32 @@ func TestStatusIsWholeAsJSON(t *testing.T) {
 	var read replicated.Status
 	require.NoError(t, json.Unmarshal(w.Body.Bytes(), &read))
 	require.Equal(t, busy, read)
+}
+
+// distant is a follower that needs two round trips to show that it is ready.
+type distant struct {
+	node
+	roundTrip time.Duration
+}
+
+func (d distant) Ready(ctx context.Context) error {
+	select {
+	case <-time.After(2 * d.roundTrip):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func TestDistantFollowersGetReady(t *testing.T) {
+	for roundTrip, code := range map[time.Duration]int{140 * time.Millisecond: 200, 600 * time.Millisecond: 200, time.Hour: 503} {
+		synctest.Test(t, func(t *testing.T) {
+			probe, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+			defer cancel()
+			w := httptest.NewRecorder()
+			Handler(distant{roundTrip: roundTrip}).ServeHTTP(w, httptest.NewRequestWithContext(probe, http.MethodGet, "/ready", http.NoBody))
+			require.Equal(t, code, w.Code, roundTrip)
+			require.NoError(t, probe.Err(), "the probe gets the response")
+		})
+	}
 }
