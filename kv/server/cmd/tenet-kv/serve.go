@@ -7,15 +7,14 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"net/http"
 	"os"
 	"runtime"
 	"time"
 
+	"github.com/KimMachineGun/automemlimit/memlimit"
 	"github.com/coreos/go-systemd/v22/daemon"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"golang.org/x/net/netutil"
 
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/kv"
@@ -128,6 +127,7 @@ func serve(command *cobra.Command, c server.Config, web string) (err error) {
 	// requests. Memory that is never touched makes the heap look larger. The
 	// process keeps that much more garbage.
 	defer runtime.KeepAlive(make([]byte, 24<<20))
+	limitMemory(c, memlimit.FromCgroup)
 	ctx := command.Context()
 	var l net.Listener
 	if web != "" { // before the first start stores the members
@@ -141,9 +141,7 @@ func serve(command *cobra.Command, c server.Config, web string) (err error) {
 		return err
 	}
 	if l != nil {
-		h := &http.Server{Handler: monitor.Handler(s.Node()), ReadHeaderTimeout: 10 * time.Second}
-		h.SetKeepAlivesEnabled(false)            // so that few file descriptors suffice
-		go h.Serve(netutil.LimitListener(l, 16)) //nolint:errcheck // it ends with the listener
+		go serveMonitor(l, monitor.Handler(s.Node()))
 	}
 	if s.Ready(ctx) == nil {
 		node, _ := s.Node().Status() // the ID is always set
