@@ -6,6 +6,7 @@
 # Each subdirectory of DIR has the files of one Secret. The CAs are in DIR itself
 # and are reused, so a second run renews the certificates. Each namespace has its
 # own CAs, because a pod can get the former address of a pod of another cluster.
+# Set CLUSTER_DOMAIN if the cluster's DNS domain is not cluster.local.
 set -euo pipefail
 [ $# -eq 3 ] || { echo "usage: $0 NAME NAMESPACE DIR" >&2 && exit 2; }
 name=$1 namespace=$2
@@ -28,5 +29,12 @@ issue() {
 issue peer peer-ca serverAuth,clientAuth "URI:tenet://cluster/$name/peer"
 issue admin peer-ca clientAuth "URI:tenet://cluster/$name/admin"
 # The client port of tenet-kv has its own CA, because the peer port gives access to all keys.
-issue server client-ca serverAuth "DNS:$name,DNS:$name.$namespace.svc,DNS:*.$name-peers.$namespace.svc,DNS:localhost"
+# It has every name under which a pod's search path finds the Service, the headless Service, or a pod.
+names=DNS:localhost
+for host in "$name" "$name-peers" "*.$name-peers"; do
+  for suffix in "" ".$namespace" ".$namespace.svc" ".$namespace.svc.${CLUSTER_DOMAIN:-cluster.local}"; do
+    names+=,DNS:$host$suffix
+  done
+done
+issue server client-ca serverAuth "$names"
 issue client client-ca clientAuth
