@@ -269,3 +269,18 @@ func FuzzEnvelope(f *testing.F) {
 		}
 	})
 }
+
+// A lone seed first listens for the members of a running cluster.
+func TestALoneSeedIsReadyWithinThreeSeconds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		socket, err := transporttest.New(1).Host("a").ListenDatagrams(":1")
+		require.NoError(t, err)
+		seed := start(t, Config{Name: "a", Socket: socket, Seeds: []string{"a:1"}})
+
+		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+		defer cancel()
+		require.NoError(t, seed.Ready(ctx), "a short deadline is no failure")
+		time.Sleep(2900 * time.Millisecond) // virtual
+		require.True(t, seed.Health(t.Context()).Ready)
+	})
+}

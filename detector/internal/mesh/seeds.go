@@ -17,6 +17,9 @@ const (
 	// listenIntervals is how long a seed waits for a greeting before it starts a
 	// cluster. It may have restarted while the other members kept running.
 	listenIntervals = 2
+	// recallIntervals is how long the members keep greeting a seed that has departed.
+	// It may be gone for good, so only the usual rounds greet it after that.
+	recallIntervals = 5 * 60
 	// eagerGreeters is the largest number of members that all greet a missing seed
 	// without a pause. More of them take turns.
 	eagerGreeters = 4
@@ -36,6 +39,8 @@ type seedState struct {
 	// whose member has departed, or "".
 	resolved []string
 	missing  string
+	// recallUntil is when the members give up on the missing seed.
+	recallUntil time.Duration
 	// rejecter is a seed that could not read a hello of this round, or "".
 	rejecter string
 	ready    bool
@@ -95,6 +100,7 @@ func (n *Node) missSeed(p *peer) {
 		return
 	}
 	s.missing = p.Addr
+	s.recallUntil = n.now + recallIntervals*n.interval
 	if p.status == detector.Dead { // its successor may have reported the death
 		n.greetSeed(p.Addr)
 	}
@@ -107,7 +113,7 @@ func (n *Node) recallSeed() {
 	if s.missing == "" {
 		return
 	}
-	if !slices.Contains(s.resolved, s.missing) || slices.ContainsFunc(s.resolved, n.isMember) {
+	if n.now >= s.recallUntil || !slices.Contains(s.resolved, s.missing) || slices.ContainsFunc(s.resolved, n.isMember) {
 		s.missing = ""
 		return
 	}

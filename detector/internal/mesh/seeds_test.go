@@ -32,3 +32,32 @@ func TestTheOnlySeedIsReadyOnlyWithItsCluster(t *testing.T) {
 		}
 	}
 }
+
+func TestASeedThatStaysAwayIsGreetedRarely(t *testing.T) {
+	const members = 3
+	w := newWorld(t, members+1)
+	w.run(10 * time.Second)
+	seed := w.at["m0"]
+	w.call(seed, seed.Leave)
+	w.run(2 * time.Second)
+	w.powerOff(seed)
+	w.at["m0"] = &process{} // so that cut sees the packets
+	sent := 0
+	w.cut = func(_, to string) bool {
+		if to == "m0" {
+			sent++
+		}
+		return to == "m0"
+	}
+	w.run(recallIntervals * time.Second)
+
+	sent = 0
+	const rounds = 10
+	w.run(rounds * reseedIntervals * time.Second)
+	require.Positive(t, sent)
+	require.LessOrEqual(t, sent, members*(rounds+1)*maxAttempts)
+
+	w.cut = nil
+	w.join("m0")
+	w.converge(2 * reseedIntervals * time.Second)
+}
