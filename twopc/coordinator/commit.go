@@ -139,12 +139,13 @@ func (tx *Tx) committer(b *branch) func(context.Context, string) error {
 		if !errors.Is(failure, ErrBranchLost) {
 			return failure
 		}
-		lost, err := tx.c.recordLoss(b.name, id, failure)
-		if lost {
-			tx.mu.Lock()
-			defer tx.mu.Unlock()
-			tx.loss = fmt.Errorf("resource %q: %w", b.name, failure)
+		if tx.c.isExplainedByTakeover(id, failure) {
+			return tx.c.Err()
 		}
+		err := tx.c.recordLoss(b.name, id, failure)
+		tx.mu.Lock()
+		defer tx.mu.Unlock()
+		tx.loss = fmt.Errorf("resource %q: %w", b.name, failure)
 		return err
 	}
 }

@@ -96,7 +96,10 @@ func (c *Coordinator) finishBranches(ctx context.Context, p plan, hung *hungReso
 		defer cancel()
 		err := call(c.config.Resources[name], ctx, id)
 		if p.commit && errors.Is(err, ErrBranchLost) {
-			_, err = c.recordLoss(name, id, err)
+			if c.isExplainedByTakeover(id, err) {
+				return c.Err()
+			}
+			err = c.recordLoss(name, id, err)
 		}
 		if err == nil {
 			return nil

@@ -72,22 +72,28 @@ func (tx *Tx) appointDeputy(ctx context.Context) error {
 	return nil
 }
 
-// recordLoss handles an ErrBranchLost from the commit of a branch. It reports
-// whether the branch is lost, which is then in the log.
-func (c *Coordinator) recordLoss(resource, branch string, loss error) (lost bool, err error) {
-	txn := parentOf(branch)
-	// Some resources know only that another party has finished the branch. After
-	// a fence, that party is the node that has taken over, which has committed it.
+// isExplainedByTakeover reports whether an ErrBranchLost means no loss. Some
+// resources know only that another party has finished the branch. After a fence,
+// that party is the node that has taken over, which has committed it.
+//
+// It also reports true if the coordinator has stopped, so check [Coordinator.Err].
+func (c *Coordinator) isExplainedByTakeover(branch string, loss error) bool {
 	var unsure interface{ MayHaveCommitted() bool }
-	if errors.As(loss, &unsure) && unsure.MayHaveCommitted() {
-		if c.log.write(c.life, record{kind: kindHeartbeat, id: parentOf(txn)}) != nil {
-			return false, c.Err()
-		}
+	if !errors.As(loss, &unsure) || !unsure.MayHaveCommitted() {
+		return false
 	}
+	// The log rejects the heartbeat of a fenced incarnation.
+	incarnation := parentOf(parentOf(branch))
+	rejection := c.log.write(c.life, record{kind: kindHeartbeat, id: incarnation})
+	return rejection != nil
+}
+
+// recordLoss writes the note of a lost branch.
+func (c *Coordinator) recordLoss(resource, branch string, loss error) error {
 	c.config.Logger.Error("coordinator: a committed transaction has lost a branch", "resource", resource, "branch", branch, "error", loss)
 	_, index := indexesOf(branch)
 	n := noteLost | note(index)<<numberBits
-	return true, c.log.write(c.life, record{kind: kindAbort, id: n.id(txn), resources: []string{resource}})
+	return c.log.write(c.life, record{kind: kindAbort, id: n.id(parentOf(branch)), resources: []string{resource}})
 }
 
 // losses returns the notes of lost branches, by transaction.
