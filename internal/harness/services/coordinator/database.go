@@ -44,6 +44,13 @@ type branch struct {
 	lost bool
 }
 
+// A formerPrimary is what a switchover leaves: a read-only server that gets no
+// further changes.
+type formerPrimary struct {
+	prepared []string      // at the switchover
+	until    time.Duration // when no connection leads to it any more
+}
+
 // foreignBranch belongs to another application. Every database lists it.
 const foreignBranch = "tenet-00000000-00000000-0000000000000000-1-0000"
 
@@ -60,11 +67,48 @@ func (w *workload) observe(_ machine.NodeID, event any) {
 	case *emptiness:
 		e.empty = w.branches[e.branch].empty
 	case *request:
-		if e.to == "" {
+		switch {
+		case w.reachesFormerPrimary(e):
+			w.former[e.database].respond(e)
+		case e.to == "":
 			w.list(e)
-		} else {
+		default:
 			w.execute(e)
 		}
+	}
+}
+
+// switchOver promotes a replica that has all branches.
+func (w *workload) switchOver(database string) {
+	former := formerPrimary{until: w.Elapsed() + w.Jitter(2*time.Second)}
+	for _, id := range slices.Sorted(maps.Keys(w.open)) {
+		if w.branches[id].database == database && w.isPrepared(id) {
+			former.prepared = append(former.prepared, id)
+		}
+	}
+	w.former[database] = former
+}
+
+// reachesFormerPrimary spares the transactions that are not faulty, which must succeed.
+func (w *workload) reachesFormerPrimary(q *request) bool {
+	if w.Elapsed() >= w.former[q.database].until {
+		return false
+	}
+	b := w.branches[q.branch]
+	isExposed := q.to == "" || b != nil && b.database == q.database && b.txn.Faulty
+	return isExposed && w.oneIn(2)
+}
+
+// respond refuses all writes. A branch that was prepared after the switchover
+// looks finished.
+func (f formerPrimary) respond(q *request) {
+	q.readOnly = true
+	switch {
+	case q.to == "":
+		q.prepared = f.prepared
+		q.err = nil
+	case q.to != prepared && !slices.Contains(f.prepared, q.branch):
+		q.err = nil
 	}
 }
 
@@ -94,6 +138,9 @@ func (w *workload) execute(q *request) {
 	if b == nil || b.database != q.database {
 		w.Failf("only own branches are touched", "%s is to be %s at database %s", q.branch, q.to, q.database)
 		return
+	}
+	if b.txn.Faulty && q.to == prepared && w.oneIn(50) {
+		w.switchOver(q.database)
 	}
 	if b.txn.Faulty && q.to != prepared && q.branch != b.txn.branches[0] && w.Elapsed() < w.outage {
 		return

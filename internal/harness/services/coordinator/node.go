@@ -39,12 +39,12 @@ var Description = &service.Description{
 // System is the coordinator in the simulator.
 var System = &sim.System{
 	Name: Description.Name, Description: Description,
-	Marks: cluster.Marks(), Settings: append(slices.Clone(cluster.Settings), cluster.Operator), Faults: cluster.Faults, New: simulate,
+	Marks: cluster.Marks(), Settings: append(slices.Clone(cluster.Settings), cluster.Operator), Faults: cluster.Faults,
+	New: func(world *sim.World) sim.Service { return simulate(world, *Description) },
 }
 
-func simulate(world *sim.World) sim.Service {
+func simulate(world *sim.World, d service.Description) sim.Service {
 	var w *workload
-	d := *Description
 	d.New = func(r *service.Run) *service.Workload {
 		w = newWorkload(r)
 		return w.hooks()
@@ -61,10 +61,15 @@ type node struct {
 	cpu     chan struct{} // the bottleneck of an overload
 }
 
-func start(p *service.Process) (service.Node, error) {
+func start(p *service.Process) (service.Node, error) { return startWith(resource{process: p}) }
+
+// startWith gives each database a copy of r.
+func startWith(r resource) (service.Node, error) {
+	p := r.process
 	resources := map[string]coordinator.Resource{}
 	for _, name := range databases {
-		resources[name] = resource{p, name}
+		r.name = name
+		resources[name] = r
 	}
 	ctx, cancel := p.Starting()
 	defer cancel()
@@ -126,6 +131,8 @@ type request struct {
 	prepared []string
 	delay    time.Duration
 	err      error
+	// readOnly means that the response is of a former primary.
+	readOnly bool
 }
 
 // emptiness is the event of a call of Unchanged.
@@ -134,11 +141,16 @@ type emptiness struct {
 	empty  bool
 }
 
-var errDatabase = errors.New("no response from the database")
+var (
+	errDatabase = errors.New("no response from the database")
+	errReadOnly = errors.New("the server is read-only")
+)
 
 type resource struct {
 	process *service.Process
 	name    string
+	// trustsAnyServer is an injected bug, which shows that the switchovers matter.
+	trustsAnyServer bool
 }
 
 func (r resource) call(ctx context.Context, branch string, to state) *request {
@@ -148,6 +160,10 @@ func (r resource) call(ctx context.Context, branch string, to state) *request {
 		defer cancel()
 		<-sched.Wait(r.process.Scheduler, delayed.Done())
 		q.err = errors.Join(q.err, ctx.Err())
+	}
+	// As in sqltx, only the primary's response counts.
+	if q.readOnly && !r.trustsAnyServer {
+		q.err = errReadOnly
 	}
 	return q
 }

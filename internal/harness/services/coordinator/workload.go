@@ -17,7 +17,8 @@ type workload struct {
 	*service.Run
 	txns     map[string]*transaction
 	branches map[string]*branch
-	open     map[string]bool // the branches that are prepared, or will be
+	open     map[string]bool          // the branches that are prepared, or will be
+	former   map[string]formerPrimary // by database
 	restores int
 	// outage is until when later branches of faulty transactions cannot finish. It
 	// follows the first backup, so that a restore loses decisions that still matter.
@@ -25,7 +26,10 @@ type workload struct {
 }
 
 func newWorkload(r *service.Run) *workload {
-	return &workload{Run: r, txns: map[string]*transaction{}, branches: map[string]*branch{}, open: map[string]bool{}}
+	return &workload{
+		Run: r, txns: map[string]*transaction{}, branches: map[string]*branch{},
+		open: map[string]bool{}, former: map[string]formerPrimary{},
+	}
 }
 
 func (w *workload) hooks() *service.Workload {
