@@ -39,6 +39,8 @@ type balancer struct {
 	source
 	address string
 	primary atomic.Pointer[sqlserver.Server]
+	// admits, if set, sees each request. If it returns false, the connection is lost.
+	admits atomic.Pointer[func(request string) bool]
 }
 
 func newBalancer(t *testing.T, primary *sqlserver.Server) *balancer {
@@ -63,11 +65,26 @@ func (b *balancer) forward(client net.Conn) {
 		return
 	}
 	go func() {
-		_, _ = io.Copy(server, client)
+		_, _ = io.Copy(gate{b, server}, client)
 		_ = server.Close()
 	}()
 	_, _ = io.Copy(client, server)
 }
+
+// A gate passes the requests that its balancer admits.
+type gate struct {
+	*balancer
+	server io.Writer
+}
+
+func (g gate) Write(request []byte) (int, error) {
+	if admits := g.admits.Load(); admits != nil && !(*admits)(string(request)) {
+		return 0, errLost
+	}
+	return g.server.Write(request)
+}
+
+func (b *balancer) admit(f func(request string) bool) { b.admits.Store(&f) }
 
 // A postgresPair is a primary with a synchronous standby.
 type postgresPair struct {
@@ -153,6 +170,107 @@ func TestFailoverThatLosesABranch(t *testing.T) {
 	})))
 	require.ErrorIs(t, move(m, 1), coordinator.ErrBranchLost)
 	b.expectDamage(m)
+}
+
+// The primary dies after it has committed the first branch, and before its
+// response. Its successor commits other transactions before sqltx reaches it.
+func TestFailoverThatReusesTheTransactionID(t *testing.T) {
+	for name, c := range map[string]struct {
+		driver         string
+		lags, restarts bool
+	}{
+		"the standby has the commit": {driver: "postgres"},
+		"it lacks the branch":        {driver: "postgres", lags: true},
+		"it also restarts":           {driver: "pgx", lags: true, restarts: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			needServers(t)
+			primary := own(t)(sqlserver.Postgres(c.driver, "max_prepared_transactions=100"))
+			address := newBalancer(t, primary)
+			b := newBankAt(t, address.source, direct(mariadb))
+			standby := own(t)(primary.Standby())
+			next := direct(standby).open(t)
+			next.SetMaxIdleConns(0)
+			if c.lags {
+				standby.Kill()
+			}
+			committing, failedOver := make(chan struct{}), make(chan struct{})
+			resume := sync.OnceFunc(func() { close(failedOver) })
+			defer resume()
+			address.admit(func(request string) bool {
+				if !strings.Contains(request, "COMMIT PREPARED") {
+					return true
+				}
+				address.admits.Store(nil)
+				close(committing)
+				<-failedOver
+				return false
+			})
+			m, result := b.open(b.config(""), b.pools(nil)), make(chan error, 1)
+			go func() { result <- move(m, 1) }()
+			<-committing
+			var gid string
+			var number int
+			require.NoError(t, b.pg.QueryRow("SELECT gid, transaction::text FROM pg_prepared_xacts").Scan(&gid, &number))
+			b.exec(b.pg, "COMMIT PREPARED '"+gid+"'")
+			if !c.lags {
+				b.await("the standby has the commit", func() bool { return b.ints(next, "SELECT id FROM journal") != nil })
+			}
+			primary.Kill()
+			if c.lags {
+				require.NoError(t, standby.Start())
+			}
+			b.exec(next, "SELECT pg_promote()")
+			// Its log passes the position of the branch too.
+			b.exec(next, "CREATE TABLE other AS SELECT 1", "SELECT pg_switch_wal()", "INSERT INTO other VALUES (1)", "SELECT pg_switch_wal()")
+			for b.ints(next, "INSERT INTO other VALUES (1) RETURNING txid_current()")[0] < number {
+			}
+			require.Len(t, b.ints(next, fmt.Sprintf("SELECT 1 WHERE txid_status(%d) = 'committed'", number)), 1)
+			if c.restarts {
+				b.crash(standby)
+			}
+			address.primary.Store(standby)
+			resume()
+
+			if !c.lags {
+				require.NoError(t, <-result)
+				require.Empty(t, b.audit(outcomes{1: true}))
+				return
+			}
+			require.ErrorIs(t, <-result, coordinator.ErrBranchLost)
+			b.expectDamage(m)
+		})
+	}
+}
+
+// A user without pg_read_all_stats sees only the names of the standbys. The one
+// that is connected is not synchronous.
+func TestFailoverWithHiddenStandbys(t *testing.T) {
+	needServers(t)
+	primary := own(t)(sqlserver.Postgres("pgx", "max_prepared_transactions=100"))
+	b := newBankAt(t, direct(primary), direct(mariadb))
+	b.exec(b.pg, "CREATE USER app PASSWORD 'app'", "GRANT ALL ON accounts, journal TO app")
+	own(t)(primary.Standby())
+	b.await("the standby is connected", func() bool { return b.ints(b.pg, "SELECT 1 FROM pg_stat_replication") != nil })
+	_, address, _ := strings.Cut(primary.DSN, "@")
+	b.sources[0].DSN = "postgres://app:app@" + address
+	m := b.open(b.config(""), b.pools(nil))
+
+	b.exec(b.pg, "ALTER SYSTEM SET synchronous_standby_names = 'absent'", "SELECT pg_reload_conf()")
+	b.expectProblem(m, "grant pg_read_all_stats")
+	result := make(chan error, 1)
+	go func() { result <- move(m, 1) }()
+	b.await("Run returns", func() bool {
+		b.ints(b.pg, "SELECT pg_cancel_backend(pid)::int FROM pg_stat_activity WHERE wait_event = 'SyncRep'")
+		return len(result) > 0 || b.ints(b.pg, "SELECT id FROM journal") != nil
+	})
+	require.ErrorContains(t, <-result, "only 0 of synchronous_standby_names")
+
+	b.exec(b.pg, "ALTER SYSTEM SET synchronous_standby_names = 'walreceiver'", "SELECT pg_reload_conf()")
+	require.Empty(t, b.audit(outcomes{1: false}))
+	require.NoError(t, move(m, 2))
+	b.exec(b.pg, "GRANT pg_read_all_stats TO app")
+	b.await("Health is clean", func() bool { return len(m.Health(t.Context()).Problems) == 0 })
 }
 
 // A mariaDBPair is a primary with a replica. Its source is a user whom read_only

@@ -97,13 +97,16 @@ func TestCrashWithUnchangedFirstBranch(t *testing.T) {
 		"read":        {"SELECT balance FROM accounts WHERE id = 1 FOR UPDATE"},
 		"same value":  {"UPDATE accounts SET balance = balance WHERE id = 1"},
 		"rolled back": {"SAVEPOINT s", "INSERT INTO journal VALUES (1)", "ROLLBACK TO s"},
+		"found rows":  {"UPDATE accounts SET balance = balance WHERE id = 1"},
+		"variable":    {"SELECT balance INTO @balance FROM accounts WHERE id = 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newBank(t)
 			b.sources = [2]source{b.sources[1], b.sources[0]}
+			b.sources[0].DSN += fmt.Sprint("&clientFoundRows=", name == "found rows")
 			config := b.config("")
 			var m *sqltx.Manager
-			m = b.open(config, b.pools(func(query string, execute func(string) error) error {
+			pools := b.pools(func(query string, execute func(string) error) error {
 				if m.Err() != nil {
 					return errLost
 				}
@@ -112,7 +115,13 @@ func TestCrashWithUnchangedFirstBranch(t *testing.T) {
 					err = errors.Join(errLost, m.Close())
 				}
 				return err
-			}))
+			})
+			if name == "found rows" {
+				// A hook hides the driver's configuration.
+				require.NoError(t, pools["a"].Close())
+				pools["a"] = b.sources[0].open(t)
+			}
+			m = b.open(config, pools)
 			require.Error(t, m.Run(t.Context(), func(_ context.Context, tx *sqltx.Tx) error {
 				for _, s := range statements {
 					_, err := tx.DB["a"].Exec(s)
@@ -131,11 +140,17 @@ func TestCrashWithUnchangedFirstBranch(t *testing.T) {
 }
 
 func TestRoles(t *testing.T) {
+	for _, driver := range []string{"pgx", "postgres"} {
+		t.Run(driver, func(t *testing.T) { testRoles(t, driver) })
+	}
+}
+
+func testRoles(t *testing.T, driver string) {
 	b := newBank(t)
 	b.exec(b.pg, "CREATE USER app PASSWORD 'app'", `CREATE ROLE "Tenant"`, `GRANT "Tenant" TO app`, `GRANT ALL ON accounts, journal TO "Tenant"`)
 	defer b.exec(b.pg, `DROP OWNED BY "Tenant"`, `DROP ROLE app, "Tenant"`)
 	_, address, _ := strings.Cut(postgres.DSN, "@")
-	b.sources[0].DSN = "postgres://app:app@" + address
+	b.sources[0] = source{driver, "postgres://app:app@" + address}
 	want := outcomes{}
 	for _, set := range []string{"SET LOCAL ROLE", "SET ROLE"} {
 		for _, h := range []hook{nil, loseCommits()} {
@@ -153,13 +168,43 @@ func TestRoles(t *testing.T) {
 	// Recovery also finishes a branch that belongs to the other role.
 	want[9] = true
 	m := b.open(b.config("owner"), b.pools(func(query string, execute func(string) error) error {
-		return execute(strings.Replace(query, "SET LOCAL role TO DEFAULT;", "", 1))
+		return execute(strings.Replace(query, "SET LOCAL role TO E'none';", "", 1))
 	}))
 	require.NoError(t, m.Run(t.Context(), func(_ context.Context, tx *sqltx.Tx) error {
 		_, err := tx.DB["a"].Exec(`SET LOCAL ROLE "Tenant"`)
 		return errors.Join(err, book(tx, 9))
 	}))
 	require.Empty(t, b.audit(want))
+}
+
+// The application sets a role on each connection. A node of release 81f45b62 sends
+// COMMIT PREPARED on such a connection, and nothing else.
+func TestAnOlderNodeCanFinishABranchUnderItsRole(t *testing.T) {
+	b := newBank(t)
+	b.exec(b.pg, "CREATE USER app PASSWORD 'app'", "CREATE ROLE worker", "GRANT worker TO app", "GRANT ALL ON accounts, journal TO worker")
+	defer b.exec(b.pg, "DROP OWNED BY worker", "DROP ROLE app, worker")
+	_, address, _ := strings.Cut(postgres.DSN, "@")
+	b.sources[0].DSN = "postgres://app:app@" + address
+	older := b.sources[0].open(t)
+	pools := b.pools(before("COMMIT PREPARED", func(query string) bool {
+		_, err := older.Exec(query)
+		assert.NoError(t, err)
+		return true
+	}))
+	setRole := func(db *sql.DB, connections int) {
+		db.SetMaxOpenConns(connections)
+		for range connections {
+			conn, err := db.Conn(t.Context())
+			require.NoError(t, err)
+			defer func() { require.NoError(t, conn.Close()) }()
+			_, err = conn.ExecContext(t.Context(), "SET ROLE worker")
+			require.NoError(t, err)
+		}
+	}
+	setRole(older, 1)
+	setRole(pools["a"], 2)
+	require.NoError(t, move(b.open(b.config(""), pools), 1))
+	require.Empty(t, b.audit(outcomes{1: true}))
 }
 
 // All sessions behind the pooler have a role, as with its connect_query.
@@ -229,6 +274,53 @@ func TestHotRowBehindPgBouncer(t *testing.T) {
 		}
 		require.NoError(t, m.Shutdown(t.Context()))
 	}
+}
+
+// Only transactions that are all open at once can finish.
+func TestLargePoolerWithoutALimit(t *testing.T) {
+	const callers = 40
+	b := newBank(t)
+	b.sources[0] = direct(own(t)(postgres.PgBouncer(postgres.Address(), "default_pool_size=45")))
+	m := b.open(b.config(""), b.pools(nil))
+	b.expectProblem(m, "default_pool_size")
+	ctx, cancel := context.WithTimeout(t.Context(), timeout/2)
+	defer cancel()
+	var open atomic.Int64
+	all := make(chan struct{})
+	want := outcomes{}
+	var calls sync.WaitGroup
+	for id := range callers {
+		want[id] = true
+		calls.Go(func() {
+			assert.NoError(t, m.Run(ctx, func(ctx context.Context, tx *sqltx.Tx) error {
+				if open.Add(1) == callers {
+					close(all)
+				}
+				select {
+				case <-all:
+					return book(tx, id)
+				case <-ctx.Done():
+					return ctx.Err()
+				}
+			}))
+		})
+	}
+	calls.Wait()
+	require.Empty(t, b.audit(want))
+}
+
+// With one connection, Open cannot tell an idle pooler from a server.
+func TestAPoolerIsFoundAfterOpen(t *testing.T) {
+	b := newBank(t)
+	b.sources[0] = direct(own(t)(postgres.PgBouncer(postgres.Address())))
+	pools := b.pools(nil)
+	pools["a"].SetMaxOpenConns(2)
+	busy, err := pools["a"].Conn(t.Context())
+	require.NoError(t, err)
+	m := b.open(b.config(""), pools)
+	require.NoError(t, busy.Close())
+	pools["a"].SetMaxOpenConns(0)
+	b.expectProblem(m, "default_pool_size")
 }
 
 // A statement waits for a row, or runs, beyond its deadline. Its transaction has

@@ -107,9 +107,9 @@ func (s *Server) Standby() (*Server, error) {
 	})
 }
 
-// PgBouncer starts a pooler in transaction mode, with otherwise default
-// settings. It leads to an address at which this PostgreSQL server is reached.
-func (s *Server) PgBouncer(address string) (*Server, error) {
+// PgBouncer starts a pooler in transaction mode. It leads to an address at which
+// this PostgreSQL server is reached. Further settings have the form name=value.
+func (s *Server) PgBouncer(address string, further ...string) (*Server, error) {
 	return create(s.Driver, nil, func(pooler *Server) error {
 		pooler.follow(s)
 		if s.Driver == "pgx" {
@@ -123,6 +123,7 @@ func (s *Server) PgBouncer(address string) (*Server, error) {
 		}
 		settings := fmt.Sprintf("[databases]\npostgres = host=%s port=%s\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = %s\n"+
 			"unix_socket_dir =\nauth_file = users\npool_mode = transaction\n", host, port, pooler.port)
+		settings += strings.Join(further, "\n") + "\n"
 		return errors.Join(pooler.write("pgbouncer.ini", settings), pooler.write("users", fmt.Sprintf("%q %q\n", "tenet", s.password)))
 	})
 }

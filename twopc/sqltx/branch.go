@@ -4,19 +4,22 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
+	"maps"
 	"slices"
 	"time"
 )
 
+// keptReceipts is the number of receipts that outlast their branches. It is far
+// more than one failover can lose at the default settings of a server.
+const keptReceipts = 1024
+
 // A branch keeps its connection through both phases. A caller that takes it
 // from its database has exclusive use of it.
 type branch struct {
-	run  context.Context // ends when Run returns
-	conn *sql.Conn       // nil if the branch has failed to begin, or has given it up
-	xid  xid
-	// wrote means that a statement has reported changed rows.
-	wrote bool
+	run     context.Context // ends when Run returns
+	conn    *sql.Conn       // nil if the branch has failed to begin, or has given it up
+	xid     xid
+	counted counted
 	// abandoned means that the connection was closed before the branch was
 	// prepared, and that its session may still run.
 	abandoned bool
@@ -58,10 +61,8 @@ func (d *database) begin(ctx context.Context, id, modes string) (_ *branch, err 
 	if err := d.probe(ctx); err != nil {
 		return nil, err
 	}
-	select {
-	case d.slots <- struct{}{}:
-	case <-ctx.Done():
-		return nil, fmt.Errorf("wait for one of %d connections: %w", cap(d.slots), ctx.Err())
+	if err := d.takeSlot(ctx); err != nil {
+		return nil, err
 	}
 	b.conn, err = d.connect(ctx, func(conn *sql.Conn) (err error) {
 		b.xid, err = d.dialect.begin(ctx, conn, id, modes)
@@ -80,7 +81,7 @@ func (d *database) Unchanged(ctx context.Context, id string) bool {
 		return false
 	}
 	defer d.put(id, b)
-	return b.conn != nil && !b.wrote && d.dialect.forgets(ctx, b.conn, b.xid)
+	return b.conn != nil && d.dialect.forgets(ctx, b.conn, b.xid, b.counted)
 }
 
 func (d *database) Prepare(ctx context.Context, id string) error {
@@ -95,6 +96,7 @@ func (d *database) Prepare(ctx context.Context, id string) error {
 		d.put(id, &branch{xid: b.xid, preparing: b.preparing, abandoned: true})
 		return err
 	}
+	r.preparing = b.preparing
 	// If Run returns first, the decision may be left to another process.
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -195,7 +197,7 @@ func (d *database) receipt(id string) receipt {
 func (d *database) finishDetached(ctx context.Context, id string, v verb) error {
 	r := d.receipt(id)
 	return d.withReserve(ctx, func(conn *sql.Conn) error {
-		xids, err := d.list(ctx, conn)
+		xids, s, err := d.list(ctx, conn)
 		if err != nil {
 			return err
 		}
@@ -205,9 +207,11 @@ func (d *database) finishDetached(ctx context.Context, id string, v verb) error 
 			return d.dialect.confirm(ctx, conn, r)
 		case i < 0:
 			return nil
-		case r.refused:
-			// Nobody has finished it: the request went to another server.
+		case r.server != "":
+			// This server has the branch, so nobody has finished it, and its
+			// transaction ID is valid here.
 			r.refused = false
+			r.server = s.id
 			d.setReceipt(id, r)
 		}
 		if err := d.dialect.adopt(ctx, conn, xids[i]); err != nil {
@@ -219,26 +223,50 @@ func (d *database) finishDetached(ctx context.Context, id string, v verb) error 
 }
 
 // list returns the prepared branches of the primary.
-func (d *database) list(ctx context.Context, conn *sql.Conn) ([]xid, error) {
+func (d *database) list(ctx context.Context, conn *sql.Conn) ([]xid, server, error) {
 	xids, err := d.dialect.prepared(ctx, conn)
 	if err != nil {
-		return nil, err
+		return nil, server{}, err
 	}
 	// The server was the primary when the connection was reserved. If it has been
 	// demoted since, its list lacks the branches of its successor.
-	if _, err := d.inspect(ctx, conn); err != nil {
-		return nil, err
+	s, err := d.inspect(ctx, conn)
+	if err != nil {
+		return nil, server{}, err
 	}
-	return xids, nil
+	return xids, s, nil
 }
 
 func (d *database) Recover(ctx context.Context) (ids []string, err error) {
 	err = d.withReserve(ctx, func(conn *sql.Conn) error {
-		xids, err := d.list(ctx, conn)
+		xids, _, err := d.list(ctx, conn)
 		for _, x := range xids {
 			ids = append(ids, x.branch)
 		}
 		return err
 	})
+	if err == nil {
+		d.dropReceipts(ids)
+	}
 	return ids, err
+}
+
+// dropReceipts bounds the receipts of the branches that are not listed.
+//
+// If another node finishes a branch, no call removes its receipt here. But a
+// lost branch is not listed either, and its Commit needs the receipt. So the
+// newest ones stay.
+func (d *database) dropReceipts(listed []string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	unlisted := maps.Clone(d.receipts)
+	for _, id := range listed {
+		delete(unlisted, id)
+	}
+	oldestFirst := slices.SortedFunc(maps.Keys(unlisted), func(a, b string) int {
+		return unlisted[a].preparing.Compare(unlisted[b].preparing)
+	})
+	for _, id := range oldestFirst[:max(0, len(oldestFirst)-keptReceipts)] {
+		delete(d.receipts, id)
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -18,11 +19,6 @@ const (
 	renewAfter = 2 * time.Second
 	// spareTimeout limits the wait for a connection that is not essential.
 	spareTimeout = 500 * time.Millisecond
-	// poolerSize is PgBouncer's default_pool_size, which a client cannot query.
-	poolerSize = 20
-
-	poolerAdvice = "behind a pooler, transactions that wait for a prepared branch can take all server connections: " +
-		"keep the sum of SetMaxOpenConns of all clients within default_pool_size"
 )
 
 // A database is a pool as a coordinator.Resource. This file manages its
@@ -30,10 +26,13 @@ const (
 type database struct {
 	pool *sql.DB
 
-	probed  atomic.Bool // dialect, slots and pooled are set
+	probed  atomic.Bool // dialect and slots are set
 	dialect dialect
 	slots   chan struct{} // an element for each branch with a connection
-	pooled  bool          // a pooler multiplexes the connections
+	pooled  atomic.Bool   // a pooler is known to multiplex the connections
+	limit   poolerLimit
+	// findDriver is driverField, except in tests.
+	findDriver func(*sql.Conn) *driver.Conn
 
 	// reserve holds the connection for recovery while that is idle. Without it,
 	// transactions that wait for the locks of a prepared branch could take all
@@ -59,6 +58,9 @@ type reserved struct {
 
 func newDatabase(pool *sql.DB) *database {
 	d := &database{pool: pool, reserve: make(chan reserved, 1), branches: map[string]*branch{}, receipts: map[string]receipt{}}
+	d.findDriver = driverField
+	d.limit.sessions = poolerSize
+	d.limit.wake = make(chan struct{}, 1)
 	d.reserve <- reserved{}
 	return d
 }
@@ -109,9 +111,10 @@ func (d *database) withReserve(ctx context.Context, f func(*sql.Conn) error) err
 	return d.explain(ctx, err)
 }
 
-// explain names the likely cause of a timeout behind a pooler.
+// explain names the likely cause of a timeout behind a pooler, and lowers the limit.
 func (d *database) explain(ctx context.Context, err error) error {
-	if err != nil && d.pooled && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+	if err != nil && d.pooled.Load() && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		d.resetLimit()
 		return fmt.Errorf("%w (%s)", err, poolerAdvice)
 	}
 	return err
@@ -145,6 +148,7 @@ func (d *database) renew(ctx context.Context, old reserved) (reserved, error) {
 		old.since = time.Now()
 		return old, nil //nolint:nilerr // the old connection still serves
 	}
+	d.lookForPooler(ctx, next.conn, old.conn)
 	_ = old.conn.Close() // it fails only if conn is closed
 	return next, nil
 }
@@ -180,7 +184,7 @@ func (d *database) check(ctx context.Context, conn *sql.Conn) (server, error) {
 	if d.probed.Load() {
 		return d.inspect(ctx, conn)
 	}
-	dialect, err := detect(ctx, d.pool, conn)
+	dialect, err := detect(ctx, conn, &d.pooled)
 	if err != nil {
 		return server{}, err
 	}
@@ -188,8 +192,7 @@ func (d *database) check(ctx context.Context, conn *sql.Conn) (server, error) {
 		return server{}, err
 	}
 	d.dialect = dialect
-	p, isPostgres := dialect.(postgres)
-	d.pooled = isPostgres && p.pooled
+	d.firstLookForPooler(ctx, conn)
 	s, err := d.inspect(ctx, conn)
 	if err != nil {
 		return s, err
@@ -197,8 +200,6 @@ func (d *database) check(ctx context.Context, conn *sql.Conn) (server, error) {
 	slots := s.capacity
 	if limit := d.pool.Stats().MaxOpenConnections; limit > 0 {
 		slots = min(slots, limit-1)
-	} else if d.pooled {
-		slots = min(slots, poolerSize-1)
 	}
 	if slots < 1 {
 		return s, fmt.Errorf("%w: recovery needs a connection of its own: set SetMaxOpenConns and max_connections to at least 2", errUnsuitable)
@@ -214,8 +215,11 @@ func (d *database) inspect(ctx context.Context, conn *sql.Conn) (server, error) 
 	if err != nil {
 		return s, err
 	}
-	if d.pooled && d.pool.Stats().MaxOpenConnections == 0 {
-		s.risks = append(s.risks, fmt.Sprintf("SetMaxOpenConns is not set, so %d is assumed; %s", poolerSize, poolerAdvice))
+	if d.lacksPoolerLimit() {
+		s.risks = append(s.risks, fmt.Sprintf("SetMaxOpenConns is not set, so at least %d is assumed; %s", poolerSize, poolerAdvice))
+	}
+	if d.findDriver(conn) == nil {
+		s.risks = append(s.risks, "with "+runtime.Version()+", statements of the pool fail in Tx.Stmt: prepare them on the Tx, or upgrade Tenet")
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -231,6 +235,7 @@ func (d *database) knownRisks() []string {
 
 // close returns the reserved connection to the pool.
 func (d *database) close() {
+	d.stopCounter()
 	if r := <-d.reserve; r.conn != nil {
 		_ = r.conn.Close() // it fails only if conn is closed
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/twopc/coordinator"
@@ -28,7 +29,7 @@ type dialect interface {
 	begin(ctx context.Context, conn *sql.Conn, branch, modes string) (xid, error)
 	// forgets reports whether an open branch is known to have no changes, at a
 	// server that does not keep such a branch across a restart.
-	forgets(context.Context, *sql.Conn, xid) bool
+	forgets(context.Context, *sql.Conn, xid, counted) bool
 	// endsTransaction reports whether the server would let a query of the
 	// application end the branch.
 	endsTransaction(query string) bool
@@ -71,15 +72,18 @@ type server struct {
 
 // A receipt is what a process knows about a branch that it has prepared.
 type receipt struct {
-	server string
+	server    string
+	preparing time.Time
 	// refused means that the server had no such branch when the first request to
 	// finish it arrived. So someone else has finished it.
 	refused bool
 
 	// The other fields are for PostgreSQL.
-	number      int64 // the transaction ID, or 0 if it is unknown
-	hasRole     bool  // the session's role may not be the branch's owner
-	hasStandbys bool  // the server may have synchronous standbys
+	number      int64  // the transaction ID, or 0 if it is unknown
+	timeline    int64  // of the write-ahead log
+	position    string // the end of that log before the prepare, or "" if it is unknown
+	hasRole     bool   // the session's role may not be the branch's owner
+	hasStandbys bool   // the server may have synchronous standbys
 }
 
 type verb string
@@ -105,13 +109,13 @@ func modesOf(options sql.TxOptions) (string, error) {
 	return strings.Join(modes, ", "), nil
 }
 
-func detect(ctx context.Context, pool *sql.DB, conn *sql.Conn) (dialect, error) {
+func detect(ctx context.Context, conn *sql.Conn, pooled *atomic.Bool) (dialect, error) {
 	var version string
 	switch err := conn.QueryRowContext(ctx, "SELECT version()").Scan(&version); {
 	case err != nil:
 		return nil, fmt.Errorf("identify the server as PostgreSQL, MySQL or MariaDB: %w", err)
 	case strings.HasPrefix(version, "PostgreSQL"):
-		return newPostgres(ctx, pool, conn)
+		return newPostgres(ctx, conn, pooled)
 	}
 	return newMySQL(version)
 }

@@ -13,10 +13,12 @@ import (
 // Tx.Stmt accepts only statements of the Tx's own pool, and database/sql has no
 // way to wrap one connection of a pool. So the loan takes the place of the
 // driver's connection inside conn, which is an unexported field. If a version
-// of Go lacks that field, the Tx belongs to a temporary pool, and only
-// statements of the application's pool fail.
-func interpose(conn *sql.Conn, l *loan) (tx *sql.Tx, undo func(), err error) {
-	field := driverField(conn)
+// of Go lacks that field, field is nil, and the Tx belongs to a temporary pool.
+// Then only statements of the application's pool fail, and Health reports that.
+//
+// A Tx that the driver itself begins is no alternative: its Commit would commit
+// the branch alone.
+func interpose(conn *sql.Conn, field *driver.Conn, l *loan) (tx *sql.Tx, undo func(), err error) {
 	if field == nil {
 		pool := sql.OpenDB(l)
 		tx, err = pool.Begin()

@@ -17,8 +17,8 @@ var errEnded = errors.New("sqltx: the function tried to end a transaction itself
 // the Tx runs on a loan: a driver that forwards statements to the branch, and
 // has no way to commit. Ending that Tx closes the Rows and Stmts that f left
 // open, and invalidates the Tx.
-func lend(ctx context.Context, b *branch, d dialect, f func(*sql.Tx) error) (result error) {
-	l := &loan{ctx: ctx, dialect: d}
+func (d *database) lend(ctx context.Context, b *branch, f func(*sql.Tx) error) (result error) {
+	l := &loan{ctx: ctx, dialect: d.dialect}
 	err := b.conn.Raw(func(raw any) error {
 		var ok bool
 		if l.inner, ok = raw.(contextConn); !ok {
@@ -29,7 +29,7 @@ func lend(ctx context.Context, b *branch, d dialect, f func(*sql.Tx) error) (res
 	if err != nil {
 		return err
 	}
-	tx, undo, err := interpose(b.conn, l)
+	tx, undo, err := interpose(b.conn, d.findDriver(b.conn), l)
 	if err != nil {
 		undo()
 		return err
@@ -40,9 +40,51 @@ func lend(ctx context.Context, b *branch, d dialect, f func(*sql.Tx) error) (res
 		if (endedByF || l.refused) && result == nil {
 			result = errEnded
 		}
-		b.wrote = l.wrote && !l.undid
+		if !l.undid {
+			b.counted = l.counted
+		}
 	}()
 	return f(tx)
+}
+
+// counted is what the row counts of a branch's statements show. It spares most
+// branches a query for their changes.
+type counted uint8
+
+const (
+	countedNothing counted = iota
+	// countedMatches means that rows were updated. Depending on the connection,
+	// the count includes the rows that have kept their values.
+	countedMatches
+	countedChanges
+)
+
+// countOf returns what a statement shows by a positive count of rows. That of
+// SELECT INTO or CALL shows nothing.
+func countOf(query string) counted {
+	switch firstWord(query) {
+	case "DELETE":
+		return countedChanges
+	case "UPDATE", "REPLACE":
+		return countedMatches
+	case "INSERT":
+		if strings.Contains(strings.ToUpper(query), "DUPLICATE") {
+			return countedMatches
+		}
+		return countedChanges
+	}
+	return countedNothing
+}
+
+func firstWord(query string) string {
+	for query != "" {
+		n, significant := scan(query)
+		if significant {
+			return strings.ToUpper(query[:n])
+		}
+		query = query[n:]
+	}
+	return ""
 }
 
 type contextConn interface {
@@ -60,10 +102,10 @@ type loan struct {
 	refused bool
 	// ended means that the function has returned. A statement of the pool that
 	// was prepared through the loan stays in use.
-	ended bool
-	// wrote means that a statement has changed rows, and undid that one may have
-	// rolled back to a savepoint. They spare most branches a query for changes.
-	wrote, undid bool
+	ended   bool
+	counted counted
+	// undid means that a statement may have rolled back to a savepoint.
+	undid bool
 }
 
 func (l *loan) Connect(context.Context) (driver.Conn, error) { return l, nil }
@@ -98,22 +140,25 @@ func (l *loan) admit(query string) error {
 	return nil
 }
 
-// observe passes on the result of a statement.
-func (l *loan) observe(result driver.Result, err error) (driver.Result, error) {
-	if err != nil || l.wrote || l.ended {
-		return result, err
+// observe notes the count of rows of a statement that has succeeded.
+func (l *loan) observe(query string, result driver.Result) {
+	if l.counted == countedChanges || l.ended {
+		return
 	}
 	if n, err := result.RowsAffected(); err == nil && n > 0 {
-		l.wrote = true
+		l.counted = max(l.counted, countOf(query))
 	}
-	return result, nil
 }
 
 func (l *loan) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
 	if err := l.admit(query); err != nil {
 		return nil, err
 	}
-	return l.observe(l.inner.ExecContext(l.bound(ctx), query, args))
+	result, err := l.inner.ExecContext(l.bound(ctx), query, args)
+	if err == nil {
+		l.observe(query, result)
+	}
+	return result, err
 }
 
 func (l *loan) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
@@ -131,7 +176,7 @@ func (l *loan) PrepareContext(ctx context.Context, query string) (driver.Stmt, e
 	}
 	stmt, err := l.inner.PrepareContext(l.bound(ctx), query)
 	if s, ok := stmt.(contextStmt); ok && err == nil {
-		return boundStmt{s, l}, nil
+		return boundStmt{s, l, query}, nil
 	}
 	return stmt, err
 }
@@ -152,11 +197,16 @@ type contextStmt interface {
 // A boundStmt applies [loan.bound] to a prepared statement.
 type boundStmt struct {
 	contextStmt
-	loan *loan
+	loan  *loan
+	query string
 }
 
 func (s boundStmt) ExecContext(ctx context.Context, args []driver.NamedValue) (driver.Result, error) {
-	return s.loan.observe(s.contextStmt.ExecContext(s.loan.bound(ctx), args))
+	result, err := s.contextStmt.ExecContext(s.loan.bound(ctx), args)
+	if err == nil {
+		s.loan.observe(s.query, result)
+	}
+	return result, err
 }
 
 func (s boundStmt) QueryContext(ctx context.Context, args []driver.NamedValue) (driver.Rows, error) {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 )
 
@@ -16,9 +15,7 @@ const formatID = 0x544e54 // "TNT"
 // attached to its session, so its qualifier names that session: see adopt.
 type mysql struct {
 	sightings sightings // guarded by database.reserve
-
-	mu       sync.Mutex
-	sessions map[any]session // a cache, by driver connection
+	sessions  connCache[session]
 }
 
 func newMySQL(version string) (dialect, error) {
@@ -34,7 +31,7 @@ func newMySQL(version string) (dialect, error) {
 		return nil, fmt.Errorf("%w: version %s rolls back a prepared branch when its client disconnects: upgrade to %d.%d.%d or later",
 			errUnsuitable, version, oldest[0], oldest[1], oldest[2])
 	}
-	return &mysql{sessions: map[any]session{}}, nil
+	return &mysql{}, nil
 }
 
 func parseVersion(version string) ([]int, error) {
@@ -111,7 +108,13 @@ func (m *mysql) begin(ctx context.Context, conn *sql.Conn, branch, modes string)
 
 // InnoDB keeps a prepared transaction in its undo log, which one without
 // changes does not have.
-func (*mysql) forgets(ctx context.Context, conn *sql.Conn, x xid) bool {
+func (m *mysql) forgets(ctx context.Context, conn *sql.Conn, x xid, c counted) bool {
+	if c == countedChanges {
+		return false
+	}
+	if s, err := m.session(ctx, conn); err == nil && c == countedMatches && s.countsChanges {
+		return false
+	}
 	status, err := innodbStatus(ctx, conn)
 	return err == nil && !mayHaveChanges(status, x.connectionID())
 }

@@ -11,8 +11,6 @@ import (
 	"time"
 )
 
-const maxSessions = 512
-
 // KILL takes no condition, and can arrive after the session has finished its
 // branch. The session must then have no other user. So recovery kills only
 // after it has seen the branch prepared for killAfter, and the owner closes a
@@ -51,6 +49,9 @@ func (s *sightings) overdue(x xid) bool {
 type session struct {
 	name   string // CONNECTION_ID-NONCE
 	server string
+	// countsChanges means that the count of an UPDATE is known to omit the rows
+	// that have kept their values.
+	countsChanges bool
 }
 
 func (x xid) connectionID() string {
@@ -60,30 +61,25 @@ func (x xid) connectionID() string {
 
 // session caches the results of nameSession.
 func (m *mysql) session(ctx context.Context, conn *sql.Conn) (session, error) {
-	var key any
-	if err := conn.Raw(func(raw any) error { key = raw; return nil }); err != nil {
-		return session{}, err
+	return m.sessions.get(conn, func() (session, error) {
+		s, err := nameSession(ctx, conn)
+		s.countsChanges = countsChanges(conn)
+		return s, err
+	})
+}
+
+// countsChanges reports whether clientFoundRows is known to be off. The server
+// does not show that flag, so this reads the driver's configuration. With another
+// driver or a wrapper, forgets queries the server instead.
+func countsChanges(conn *sql.Conn) bool {
+	v := structOf(conn, "github.com/go-sql-driver/mysql")
+	for _, name := range []string{"cfg", "ClientFoundRows"} {
+		if v.Kind() != reflect.Struct {
+			return false
+		}
+		v = reflect.Indirect(v.FieldByName(name))
 	}
-	if !reflect.ValueOf(key).Comparable() {
-		return nameSession(ctx, conn)
-	}
-	m.mu.Lock()
-	s, cached := m.sessions[key]
-	m.mu.Unlock()
-	if cached {
-		return s, nil
-	}
-	s, err := nameSession(ctx, conn)
-	if err != nil {
-		return session{}, err
-	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if len(m.sessions) == maxSessions {
-		clear(m.sessions) // a pool does not report which connections it closes
-	}
-	m.sessions[key] = s
-	return s, nil
+	return v.Kind() == reflect.Bool && !v.Bool()
 }
 
 // nameSession takes a user lock with the session's name, for the rest of the
@@ -173,16 +169,25 @@ func mayHoldPrepared(status, connectionID string) bool {
 	return isIncomplete(status)
 }
 
-// mayHaveChanges reports whether InnoDB's status shows changes in the
-// transaction of a connection, or is incomplete.
+// mayHaveChanges reports false only if InnoDB's status has the complete list of
+// transactions, and each one with changes belongs to someone else. A session that
+// has used no table is not in that list.
 func mayHaveChanges(status, connectionID string) bool {
-	for _, transaction := range strings.Split(status, "\n---TRANSACTION ")[1:] {
-		counters, _, found := strings.Cut(transaction, " thread id "+connectionID+",")
-		if found && strings.Contains(counters, "undo log entries") {
+	_, list, found := strings.Cut(status, "\nLIST OF TRANSACTIONS FOR EACH SESSION:")
+	if !found || isIncomplete(status) {
+		return true
+	}
+	for _, transaction := range strings.Split(list, "\n---TRANSACTION ")[1:] {
+		// The text of a statement follows the thread ID.
+		counters, thread, hasThread := strings.Cut(transaction, " thread id ")
+		// A transaction without a session is prepared, or left by a crash.
+		isDetached := strings.Contains(counters, "(PREPARED)") || strings.Contains(counters, "recovered trx")
+		isOthers := isDetached || hasThread && !strings.HasPrefix(thread, connectionID+",")
+		if strings.Contains(counters, "undo log entries") && !isOthers {
 			return true
 		}
 	}
-	return isIncomplete(status)
+	return false
 }
 
 func isIncomplete(status string) bool {

@@ -9,7 +9,7 @@ import (
 // transaction. PostgreSQL would execute it, and commit each later statement at
 // once. Procedures and DO blocks need no check: the server refuses their COMMIT
 // inside a transaction block.
-func (postgres) endsTransaction(query string) bool {
+func (*postgres) endsTransaction(query string) bool {
 	head := make([]string, 0, 3) // the first tokens of a statement
 	for query != "" {
 		n, significant := scan(query)

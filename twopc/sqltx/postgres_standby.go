@@ -6,8 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
+	"strings"
 )
+
+// standbysAreHidden is true if the server waits for standbys, and pg_stat_replication
+// does not show their progress to this user.
+const standbysAreHidden = "current_setting('synchronous_standby_names') <> '' AND NOT EXISTS " +
+	"(SELECT FROM pg_catalog.pg_roles WHERE rolname = 'pg_read_all_stats' AND pg_has_role(oid, 'USAGE'))"
 
 // awaitStandbys returns nil once all that the server has logged so far is as
 // durable as its settings promise.
@@ -34,12 +41,19 @@ func awaitStandbys(ctx context.Context, conn *sql.Conn) error {
 	if level == "remote_write" {
 		progress = "write_lsn"
 	}
-	// Without pg_read_all_stats, a standby's state is null. The write is then the
-	// only evidence, which assumes that nobody else has canceled it.
-	query := "SELECT count(*) FROM pg_catalog.pg_stat_replication " +
+	// Without pg_read_all_stats, only a standby's name is visible. The write is then
+	// the only evidence, which assumes that nobody else has canceled it. Health
+	// reports that.
+	query := "SELECT COALESCE(application_name, '') FROM pg_catalog.pg_stat_replication " +
 		"WHERE state IS NULL OR sync_priority > 0 AND " + progress + " >= " + literal(position)
+	var name string
 	var confirmed int
-	if err := conn.QueryRowContext(ctx, query).Scan(&confirmed); err != nil {
+	err := forEachRow(ctx, conn, query, []any{&name}, func() {
+		if isListed(name, names) {
+			confirmed++
+		}
+	})
+	if err != nil {
 		return err
 	}
 	if confirmed < requiredStandbys(names) {
@@ -48,7 +62,21 @@ func awaitStandbys(ctx context.Context, conn *sql.Conn) error {
 	return nil
 }
 
-var standbyCount = regexp.MustCompile(`(?i)^\s*(?:first|any)?\s*(\d+)\s*\(`)
+var (
+	standbyCount = regexp.MustCompile(`(?i)^\s*(?:first|any)?\s*(\d+)\s*\(`)
+	standbyName  = regexp.MustCompile(`(?:"[^"]*")+|[^\s,()"]+`)
+)
+
+// isListed reports whether a value of synchronous_standby_names matches a standby.
+func isListed(standby, names string) bool {
+	list := standbyCount.ReplaceAllString(names, "")
+	return slices.ContainsFunc(standbyName.FindAllString(list, -1), func(name string) bool {
+		if name[0] == '"' {
+			name = strings.ReplaceAll(name[1:len(name)-1], `""`, `"`)
+		}
+		return name == "*" || strings.EqualFold(name, standby)
+	})
+}
 
 // requiredStandbys returns the number in a value of synchronous_standby_names,
 // such as "ANY 2 (a, b, c)". A plain list means 1.

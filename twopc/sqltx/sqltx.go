@@ -198,7 +198,7 @@ func (m *Manager) enlist(ctx context.Context, tx *Tx, names []string, modes stri
 	if err != nil {
 		return fmt.Errorf("sqltx: begin in database %q: %w", name, err)
 	}
-	return lend(ctx, b, d.dialect, func(local *sql.Tx) error {
+	return d.lend(ctx, b, func(local *sql.Tx) error {
 		tx.DB[name] = local
 		return m.enlist(ctx, tx, names[1:], modes, f)
 	})

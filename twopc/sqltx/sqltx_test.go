@@ -7,6 +7,7 @@ import (
 	"database/sql"
 	"database/sql/driver"
 	"errors"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -25,13 +26,13 @@ func TestEndsTransaction(t *testing.T) {
 		"/* a /* b */ */ commit", "-- a\rcommit", `SELECT '\'; COMMIT`, `SELECT a$b$; COMMIT`, `SELECT $1; END`,
 		`SELECT E'\\'; END`, `SELECT date'\'; END`, "ROLLBACK /* TO */", "SELECT $a$ $$ $a$; END",
 	} {
-		require.True(t, postgres{}.endsTransaction(query), query)
+		require.True(t, new(postgres).endsTransaction(query), query)
 	}
 	for _, query := range []string{
 		"", ";", "ROLLBACK WORK TO a", "PREPARE p AS SELECT 1", "SELECT CASE WHEN a THEN 1 END", `SELECT ';COMMIT', ";END"`,
 		`SELECT E'''\';COMMIT'`, "DO $$ BEGIN NULL; END $$", "SELECT 1 -- ;COMMIT", "/* /* */ ;END */", "SELECT '", "/*", "$",
 	} {
-		require.False(t, postgres{}.endsTransaction(query), query)
+		require.False(t, new(postgres).endsTransaction(query), query)
 	}
 }
 
@@ -39,7 +40,7 @@ func FuzzQuotedIDsAreData(f *testing.F) {
 	f.Add(`'; COMMIT; --`)
 	f.Add(`\'; END; \`)
 	f.Fuzz(func(t *testing.T, id string) {
-		p := postgres{}
+		p := new(postgres)
 		p.endsTransaction(id) // it must return
 		literal := p.quote(xid{branch: id})
 		n, _ := scan(literal + " tail")
@@ -64,6 +65,9 @@ END OF INNODB MONITOR OUTPUT`
 
 func TestMayHaveChanges(t *testing.T) {
 	const status = `
+LIST OF TRANSACTIONS FOR EACH SESSION:
+---TRANSACTION 31, ACTIVE (PREPARED) 0 sec recovered trx
+2 lock struct(s), heap size 1128, 1 row lock(s), undo log entries 1
 ---TRANSACTION 32, ACTIVE 0 sec
 2 lock struct(s), heap size 1128, 1 row lock(s)
 MariaDB thread id 7, OS thread handle 1
@@ -75,6 +79,60 @@ END OF INNODB MONITOR OUTPUT`
 	require.False(t, mayHaveChanges(status, "7"))
 	require.False(t, mayHaveChanges(status, "8"), "it has used no table")
 	require.True(t, mayHaveChanges("... truncated...\n"+status, "7"))
+	for _, word := range []string{"thread id", "LIST OF"} {
+		require.True(t, mayHaveChanges(strings.ReplaceAll(status, word, "other"), "8"), "a format without %q proves nothing", word)
+	}
+}
+
+func TestCountOf(t *testing.T) {
+	for query, want := range map[string]counted{
+		"-- name: Add :exec\ninsert INTO t VALUES (1)": countedChanges,
+		"DELETE FROM t":              countedChanges,
+		"/* a */ UPDATE t SET a = a": countedMatches,
+		"INSERT INTO t VALUES (1) on duplicate key update a = a": countedMatches,
+		"SELECT 1 INTO @a": countedNothing,
+		"CALL p()":         countedNothing,
+		"":                 countedNothing,
+	} {
+		require.Equal(t, want, countOf(query), query)
+	}
+}
+
+func TestHistory(t *testing.T) {
+	r := receipt{server: "a", timeline: 3}
+	for h, isValid := range map[history]bool{
+		{server: "a", timeline: 3}:                                   true,
+		{server: "b", timeline: 3}:                                   true,
+		{server: "b", timeline: 3, fallsShort: true}:                 false,
+		{server: "b", timeline: 4, promoted: true}:                   true,
+		{server: "b", timeline: 4, promoted: true, fallsShort: true}: false,
+		{server: "b", timeline: 4}:                                   false,
+		{server: "b", timeline: 5, promoted: true}:                   false,
+		{server: "b", timeline: 2}:                                   false,
+	} {
+		require.Equal(t, !isValid, errors.Is(h.check(r), errLost), "%+v", h)
+	}
+}
+
+// Other nodes have finished all branches but the oldest.
+func TestReceiptsAreBounded(t *testing.T) {
+	d := newDatabase(nil)
+	for i := range 2 * keptReceipts {
+		d.setReceipt(strconv.Itoa(i), receipt{preparing: time.Unix(int64(i), 0)})
+	}
+	d.dropReceipts([]string{"0"})
+	require.Len(t, d.receipts, 1+keptReceipts)
+	require.Contains(t, d.receipts, "0")
+	require.Contains(t, d.receipts, strconv.Itoa(keptReceipts))
+}
+
+func TestIsListed(t *testing.T) {
+	for names, want := range map[string]bool{
+		"*": true, "b, ANY": true, `FIRST 1 ("any", b)`: true, "2(*)": true,
+		"b": false, "ANY 1 (b, c)": false, `"b, any"`: false, `"b""any"`: false,
+	} {
+		require.Equal(t, want, isListed("any", names), names)
+	}
 }
 
 func TestRisks(t *testing.T) {

@@ -1,0 +1,83 @@
+//go:build linux
+
+package transfer
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/twopc/coordinator"
+	"github.com/tenet-go/tenet/twopc/sqltx"
+)
+
+// Each request costs a tenth of a transfer: see bench/sqltx. Recovery sends requests
+// meanwhile, so the smallest count is that of the transfer.
+func TestRequestsOfATransfer(t *testing.T) {
+	for driver, inPostgres := range map[string]int64{"postgres": 5, "pgx": 6} {
+		t.Run(driver, func(t *testing.T) {
+			needServers(t)
+			pg, my := newBalancer(t, postgres), newBalancer(t, mariadb)
+			b := newBankAt(t, source{driver, pg.DSN}, my.source)
+			b.sources = [2]source{b.sources[1], b.sources[0]}
+			var requests atomic.Int64
+			for _, address := range []*balancer{pg, my} {
+				address.admit(func(string) bool { return requests.Add(1) > 0 })
+			}
+			m := b.open(b.config(""), b.pools(nil))
+			fewest := int64(100)
+			for id := range 20 {
+				requests.Store(0)
+				require.NoError(t, move(m, id))
+				fewest = min(fewest, requests.Load())
+			}
+			const inMySQL = 6 // XA START, two statements, XA END, XA PREPARE, XA COMMIT
+			require.Equal(t, inPostgres+inMySQL, fewest)
+		})
+	}
+}
+
+// The count of an UPDATE shows that the first branch has changes.
+func TestAnUpdateNeedsNoStatusOfInnoDB(t *testing.T) {
+	needServers(t)
+	my := newBalancer(t, mariadb)
+	b := newBankAt(t, direct(postgres), my.source)
+	b.sources = [2]source{b.sources[1], b.sources[0]}
+	m := b.open(b.config(""), b.pools(nil))
+	require.NoError(t, move(m, 1))
+	var queried atomic.Bool
+	my.admit(func(request string) bool {
+		queried.CompareAndSwap(false, strings.Contains(request, "INNODB STATUS"))
+		return true
+	})
+	require.NoError(t, m.Run(t.Context(), func(_ context.Context, tx *sqltx.Tx) error {
+		_, err := tx.DB["a"].Exec("UPDATE accounts SET balance = balance + ? WHERE id = 1", 1)
+		return err
+	}))
+	require.False(t, queried.Load())
+}
+
+// With lib/pq, one request has the statement for the receipt and the prepare.
+func TestFailuresInsideOneRequest(t *testing.T) {
+	b := newBank(t)
+	b.sources[0].Driver = "postgres"
+	b.exec(b.pg, "CREATE FUNCTION divide() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM 1 / NEW.id; RETURN NULL; END'",
+		"CREATE CONSTRAINT TRIGGER divide AFTER INSERT ON journal INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION divide()")
+	defer b.exec(b.pg, "DROP FUNCTION divide CASCADE")
+	m := b.open(b.config(""), b.pools(nil))
+
+	err := move(m, 0)
+	require.ErrorIs(t, err, coordinator.ErrAborted)
+	require.ErrorContains(t, err, "division by zero")
+
+	require.NoError(t, m.Run(t.Context(), func(_ context.Context, tx *sqltx.Tx) error {
+		_, err := tx.DB["a"].Exec("DEALLOCATE ALL")
+		return errors.Join(err, book(tx, 1))
+	}))
+	require.NoError(t, move(m, 2))
+	require.Empty(t, b.audit(outcomes{0: false, 1: true, 2: true}))
+}

@@ -1,0 +1,217 @@
+package sqltx
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// poolerSize is PgBouncer's default_pool_size, which a client cannot query.
+	poolerSize = 20
+	// countPause is the time between two counts of a pooler's sessions.
+	countPause = 250 * time.Millisecond
+
+	poolerAdvice = "behind a pooler, transactions that wait for a prepared branch can take all server connections: " +
+		"keep the sum of SetMaxOpenConns of all clients within default_pool_size"
+)
+
+// A poolerLimit leaves one of a pooler's sessions for commits, if the pool has no
+// limit of its own. It withholds the slots beyond poolerSize, until the pooler has
+// served more sessions at once.
+type poolerLimit struct {
+	waiting atomic.Int64  // the callers that wait for a slot
+	wake    chan struct{} // for countWhileCallersWait
+	start   sync.Once     // of that goroutine
+	stop    func()        // it waits for the goroutine's end
+
+	mu       sync.Mutex
+	sessions int // how many the pooler is taken to have
+	withheld int // the elements of database.slots that belong to no branch
+}
+
+// lookForPooler notes evidence that a pooler multiplexes the connections. A
+// session of its own keeps its process ID, and shares it with no other.
+//
+// A busy pooler can look like a server, and nothing proves a direct connection.
+// So recovery looks again whenever it renews its connection.
+func (d *database) lookForPooler(ctx context.Context, conn, other *sql.Conn) {
+	if !d.mayHidePooler() {
+		return
+	}
+	conns := []*sql.Conn{conn, conn}
+	if other != nil {
+		conns = append(conns, other)
+	}
+	var pids [3]int
+	for i, c := range conns {
+		if c.QueryRowContext(ctx, "SELECT pg_backend_pid()").Scan(&pids[i]) != nil {
+			return
+		}
+	}
+	if pids[0] != pids[1] || pids[0] == pids[2] {
+		d.pooled.Store(true)
+	}
+}
+
+// firstLookForPooler calls lookForPooler with a second connection, if it gets one.
+func (d *database) firstLookForPooler(ctx context.Context, conn *sql.Conn) {
+	if !d.mayHidePooler() {
+		return
+	}
+	// The application may be using all other connections.
+	waiting, cancel := context.WithTimeout(ctx, spareTimeout)
+	defer cancel()
+	other, err := d.pool.Conn(waiting)
+	if err == nil {
+		defer func() { _ = other.Close() }()
+	}
+	d.lookForPooler(ctx, conn, other)
+}
+
+func (d *database) mayHidePooler() bool {
+	_, isPostgres := d.dialect.(*postgres)
+	return isPostgres && !d.pooled.Load()
+}
+
+func (d *database) lacksPoolerLimit() bool {
+	return d.pooled.Load() && d.pool.Stats().MaxOpenConnections == 0
+}
+
+// takeSlot waits until the database has room for another branch.
+func (d *database) takeSlot(ctx context.Context) error {
+	d.limit.waiting.Add(1)
+	defer d.limit.waiting.Add(-1)
+	for {
+		if d.lacksPoolerLimit() {
+			d.wakeCounter()
+		}
+		select {
+		case d.slots <- struct{}{}:
+		case <-ctx.Done():
+			return fmt.Errorf("wait for one of %d connections: %w", d.usableSlots(), ctx.Err())
+		}
+		if !d.withholdSlot() {
+			return nil
+		}
+	}
+}
+
+func (d *database) usableSlots() int {
+	d.limit.mu.Lock()
+	defer d.limit.mu.Unlock()
+	return cap(d.slots) - d.limit.withheld
+}
+
+// withholdSlot takes over the caller's slot if there are too many.
+func (d *database) withholdSlot() bool {
+	if !d.lacksPoolerLimit() {
+		return false
+	}
+	d.limit.mu.Lock()
+	defer d.limit.mu.Unlock()
+	if cap(d.slots)-d.limit.withheld < d.limit.sessions {
+		return false
+	}
+	d.limit.withheld++
+	return true
+}
+
+// raiseLimit frees the slots for which the pooler has shown sessions.
+func (d *database) raiseLimit(sessions int) {
+	d.limit.mu.Lock()
+	defer d.limit.mu.Unlock()
+	d.limit.sessions = max(d.limit.sessions, sessions)
+	for d.limit.withheld > 0 && cap(d.slots)-d.limit.withheld < d.limit.sessions-1 {
+		d.limit.withheld--
+		<-d.slots
+	}
+}
+
+// resetLimit forgets the count, since the pooler may have lost sessions to others.
+func (d *database) resetLimit() {
+	d.limit.mu.Lock()
+	defer d.limit.mu.Unlock()
+	d.limit.sessions = poolerSize
+}
+
+func (d *database) wakeCounter() {
+	d.limit.start.Do(func() {
+		ctx, cancel := context.WithCancel(context.Background())
+		var counter sync.WaitGroup
+		counter.Go(func() { d.countWhileCallersWait(ctx) })
+		d.limit.stop = func() {
+			cancel()
+			counter.Wait()
+		}
+	})
+	select {
+	case d.limit.wake <- struct{}{}:
+	default:
+	}
+}
+
+func (d *database) stopCounter() {
+	d.limit.start.Do(func() { d.limit.stop = func() {} })
+	d.limit.stop()
+}
+
+func (d *database) countWhileCallersWait(ctx context.Context) {
+	for {
+		if d.limit.waiting.Load() == 0 {
+			select {
+			case <-d.limit.wake:
+			case <-ctx.Done():
+				return
+			}
+		}
+		if len(d.slots) == cap(d.slots) && d.usableSlots() < cap(d.slots) {
+			d.raiseLimit(d.countSessions(ctx))
+		}
+		select {
+		case <-time.After(countPause):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// countSessions returns how many sessions the pooler has served at once. Beside
+// the open branches, it begins an empty transaction for each caller that waits,
+// and one for the commits.
+func (d *database) countSessions(ctx context.Context) (sessions int) {
+	// The end of the context also rolls the transactions back.
+	ctx, cancel := context.WithTimeout(ctx, spareTimeout)
+	defer cancel()
+	wanted := min(int(d.limit.waiting.Load()), cap(d.slots)-d.usableSlots()) + 1
+	for held := 1; held <= wanted; held++ {
+		tx, err := d.pool.BeginTx(ctx, nil)
+		if err != nil {
+			break
+		}
+		defer func() { _ = tx.Rollback() }() // after an error, the pool closes the connection
+		total := held + d.openBranches()
+		// If the total has not grown, a branch has given up that session, and its
+		// commit may be waiting for one.
+		if total <= sessions || ctx.Err() != nil {
+			break
+		}
+		sessions = total
+	}
+	return sessions
+}
+
+// openBranches returns the number of branches that occupy a session of a pooler.
+func (d *database) openBranches() (n int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, b := range d.branches {
+		if b.conn != nil && b.keep == nil && b.run.Err() == nil {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,89 @@
+package sqltx
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+)
+
+// The columns for the timeline and the position of the server's write-ahead log.
+const (
+	timelineColumn = "('x' || left(pg_walfile_name(pg_current_wal_insert_lsn()), 8))::bit(32)::int"
+	historyColumns = timelineColumn + ", pg_current_wal_insert_lsn()::text"
+	noHistory      = "0, ''::text"
+)
+
+// historyOf returns historyColumns, or noHistory if the server refuses those
+// functions. Two-phase commit does not need them.
+func historyOf(ctx context.Context, conn *sql.Conn) (string, error) {
+	const query = "SELECT " + historyColumns + ", pg_last_wal_replay_lsn(), pg_last_xact_replay_timestamp()"
+	if conn.QueryRowContext(ctx, query).Scan(new(any), new(any), new(any), new(any)) != nil {
+		return noHistory, conn.PingContext(ctx)
+	}
+	return historyColumns, nil
+}
+
+func (*postgres) confirm(ctx context.Context, conn *sql.Conn, r receipt) error {
+	if r.number == 0 {
+		return awaitStandbys(ctx, conn) // another process has prepared it
+	}
+	if err := checkHistory(ctx, conn, r); err != nil {
+		return err
+	}
+	// txid_status fails for a number that the server has not assigned yet.
+	query := fmt.Sprintf("SELECT CASE WHEN %[1]d >= txid_snapshot_xmax(txid_current_snapshot()) "+
+		"THEN 'unknown' ELSE txid_status(%[1]d) END", r.number)
+	var status sql.NullString // null if it is too old
+	if err := conn.QueryRowContext(ctx, query).Scan(&status); err != nil {
+		return err
+	}
+	switch status.String {
+	case "aborted", "unknown":
+		return fmt.Errorf("%w: the server has transaction %d as %s", errLost, r.number, status.String)
+	case "in progress":
+		return fmt.Errorf("transaction %d is not prepared, but still in progress", r.number)
+	}
+	return awaitStandbys(ctx, conn)
+}
+
+// A history is how a server came by its data, compared with a receipt.
+type history struct {
+	server   string
+	timeline int64
+	// promoted means that the server has been a standby since its start.
+	promoted bool
+	// fallsShort means that its replay of the log ended before the receipt's position.
+	fallsShort bool
+}
+
+// checkHistory returns nil if the transaction ID of a receipt means that
+// transaction at this server. A standby that is promoted before it has received
+// a transaction assigns its ID to another one.
+func checkHistory(ctx context.Context, conn *sql.Conn, r receipt) error {
+	if r.position == "" {
+		return nil // Health reports that the server has no such evidence
+	}
+	query := "SELECT " + postgresServer + ", " + timelineColumn + ", pg_last_xact_replay_timestamp() IS NOT NULL, " +
+		"COALESCE(pg_last_wal_replay_lsn() < " + literal(r.position) + ", false)"
+	var h history
+	if err := conn.QueryRowContext(ctx, query).Scan(&h.server, &h.timeline, &h.promoted, &h.fallsShort); err != nil {
+		return err
+	}
+	return h.check(r)
+}
+
+func (h history) check(r receipt) error {
+	switch {
+	case h.server == r.server:
+		return nil
+	case h.fallsShort:
+		return fmt.Errorf("%w: the server has started without the log up to %s", errLost, r.position)
+	case h.timeline == r.timeline:
+		return nil // a restart
+	case h.timeline == r.timeline+1 && h.promoted:
+		return nil // the replay that has passed the position was of the receipt's timeline
+	}
+	// A second promotion, or a restart after the first, has replaced the end of that replay.
+	return fmt.Errorf("%w, or has committed: the server is on timeline %d, and cannot show that it has transaction %d of timeline %d",
+		errLost, h.timeline, r.number, r.timeline)
+}
