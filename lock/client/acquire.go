@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
@@ -35,11 +36,13 @@ func (s *session) acquire(ctx context.Context, ask lock.Acquire) (*Held, error) 
 		s.contended.remove(ask.Name)
 	}
 	if a.Outcome == lock.Waiting {
-		if a.Grant, err = r.wait(c); err != nil {
+		began := s.rt.Now()
+		a.Grant, err = r.wait(c)
+		if s.waitedLong(ctx, began) {
+			s.contended.add(ask.Name)
+		}
+		if err != nil {
 			s.withdraw(ask.Request)
-			if ctx.Err() != nil {
-				s.contended.add(ask.Name)
-			}
 			return nil, c.cause(err)
 		}
 		a.Outcome = lock.Granted
@@ -58,6 +61,13 @@ func (s *session) acquire(ctx context.Context, ask lock.Acquire) (*Held, error) 
 	}
 	s.leave()
 	return nil, err
+}
+
+// waitedLong reports whether a waiter has given up, or has used most of its time.
+// The client's next request may then find the queue too long.
+func (s *session) waitedLong(ctx context.Context, began time.Time) bool {
+	deadline, limited := ctx.Deadline()
+	return ctx.Err() != nil || limited && s.rt.Since(began) > s.rt.Until(deadline)
 }
 
 // abandon gives up a request that got no response. If the request may still be

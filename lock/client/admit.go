@@ -18,7 +18,7 @@ var errQueueTooLong = outcome.NotApplied(fmt.Errorf("the lock's queue is too lon
 	admission.ErrOverloaded, context.DeadlineExceeded))
 
 // admit returns an error if a request should not join the queue of a lock. It
-// costs a query only after a request of this client has given up in that queue.
+// costs a query only after a request of this client has waited long in that queue.
 func (l *Locks) admit(ctx context.Context, name string) error {
 	deadline, limited := ctx.Deadline()
 	if !limited || !l.contended.has(name) || ctx.Err() != nil || l.open.Err() != nil {
@@ -64,8 +64,8 @@ func decodeQueueCheck(query string) (q queueCheck, ok bool) {
 // maxContended bounds the names that a client remembers.
 const maxContended = 1024
 
-// contendedLocks has the locks in whose queues a client's requests have given up,
-// and that the client has not found free since.
+// contendedLocks has the locks in whose queues a client's requests have waited
+// long, and that the client has not found free since.
 type contendedLocks struct {
 	mu    sync.Mutex
 	names map[string]bool

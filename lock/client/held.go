@@ -122,7 +122,7 @@ func (h *Held) unlock(ctx context.Context) error {
 	defer done()
 	a, err := s.giveBack(c, lock.Release{Session: s.id, Request: h.number})
 	if err != nil {
-		s.owe(h.number)
+		s.owe(debt{number: h.number, used: true})
 		return fmt.Errorf("the lock may still be held: %w", outcome.Unknown(c.cause(err))) // retried in the background
 	}
 	s.leave()

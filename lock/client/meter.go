@@ -1,6 +1,7 @@
 package client
 
 import (
+	"math/bits"
 	"sync"
 	"time"
 
@@ -14,6 +15,10 @@ import (
 
 // paceSamples is about how many turns the pace is averaged over.
 const paceSamples = 32
+
+// maxWasted is how many of the last 32 turns may be wasted without an overload.
+// Callers also give up for reasons of their own, such as a cancellation.
+const maxWasted = 1
 
 // calmTurns is how many turns without waste or refusal end an overload.
 const calmTurns = 256
@@ -35,7 +40,10 @@ type queueMeter struct {
 	// served has the times from one move to the next Unlock, and wasted those to
 	// the next withdrawal that has let a waiter in.
 	served, wasted turns
-	// overloaded reports that the lock has passed to a waiter that had given up.
+	// recent has a bit for each of the last turns, which is set if the turn was
+	// wasted: the lock had passed to a waiter that had given up.
+	recent uint32
+	// overloaded reports that more than maxWasted of those bits have been set.
 	overloaded bool
 	// calm counts the served turns since the last wasted turn or refusal.
 	calm int
@@ -115,15 +123,19 @@ func (m *meter) released(name string, withdrawn, handed bool) {
 	q := m.queues[name]
 	switch {
 	case q == nil && handed:
-		q = &queueMeter{overloaded: withdrawn}
+		q = &queueMeter{}
 		m.queues[name] = q
 	case q == nil || withdrawn && !handed:
 		return // the queue has not moved
 	case withdrawn:
-		q.overloaded = true
+		q.recent = q.recent<<1 | 1
+		if bits.OnesCount32(q.recent) > maxWasted {
+			q.overloaded = true
+		}
 		q.calm = 0
 		q.wasted.add(m.rt.Since(q.moved))
 	default:
+		q.recent <<= 1
 		q.served.add(m.rt.Since(q.moved))
 		// A fixed pool of workers may never empty the queue.
 		q.calm++
@@ -146,9 +158,14 @@ func (m *meter) refuses(t *lock.Table, check queueCheck) bool {
 	if m.rt.Since(q.moved) > check.timeout {
 		return false
 	}
-	ahead := waiters(t, check.name)
-	// The other half is for requests in flight, and for turns that take longer.
-	if float64(ahead)*q.pace().Seconds() <= check.timeout.Seconds()/2 {
+	ahead := waiters(t, check.name) + 1 // the holder
+	wait := float64(ahead) * q.pace().Seconds()
+	// The last turn has served nobody, so the pace is too hopeful. A queue that is
+	// as long as the deadlines would go on like that.
+	if q.recent&1 != 0 {
+		wait *= 2
+	}
+	if wait <= check.timeout.Seconds() {
 		return false
 	}
 	q.calm = 0

@@ -17,11 +17,23 @@ func TestAnOverloadEndsAlthoughTheQueueNeverEmpties(t *testing.T) {
 			m.released("a", false, true)
 		}
 	}
-	waste()
+	serve(1)
+	for range maxWasted + 1 {
+		waste()
+	}
 	serve(calmTurns - 1)
 	waste()
 	serve(calmTurns - 1)
 	require.True(t, m.queues["a"].overloaded)
 	serve(1)
 	require.False(t, m.queues["a"].overloaded)
+}
+
+func TestOccasionalWasteIsNoOverload(t *testing.T) {
+	var m meter
+	m.start(sched.Of())
+	for turn := range 1000 {
+		m.released("a", turn%32 == 0, true)
+		require.False(t, m.queues["a"].overloaded)
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -97,6 +98,7 @@ func TestAHotLockServesNearItsCapacity(t *testing.T) {
 	everyOtherReads := func(i int) uint64 { return []uint64{1, lock.Unlimited}[i%2] }
 	for name, l := range map[string]load{
 		"lock":         {clients: 1, hold: 15 * ms, timeout: 500 * ms},
+		"no work":      {clients: 3, timeout: 200 * ms},
 		"many clients": {clients: 200, hold: 15 * ms, timeout: 500 * ms},
 		"slow holders": {clients: 3, hold: 100 * ms, timeout: time.Second},
 		"semaphore":    {clients: 3, hold: 60 * ms, timeout: 500 * ms, limit: func(int) uint64 { return 3 }},
@@ -125,7 +127,7 @@ func (l load) overload(t *testing.T, clients []*Locks, factor int) {
 	got := l.offer(t, clients, factor*capacity, pace/time.Duration(factor))
 	t.Logf("capacity %d: %+v", capacity, got)
 	require.Greater(t, got.served, capacity*8/10)
-	// Refusals begin with the first wasted turn. If few waiters give up per round
+	// Refusals begin with the second wasted turn. If few waiters give up per round
 	// trip, that may never come, and the lock serves at its capacity anyway.
 	if interval := pace / time.Duration(factor); interval < 20*time.Millisecond {
 		require.Greater(t, got.refused, 3*got.late, "most of the excess fails early")
@@ -168,65 +170,136 @@ func TestNodesWithoutAMeterRefuseNothing(t *testing.T) {
 	})
 }
 
-func TestMeter(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := NewService()
-		s.meter.start(nil)
-		apply := func(wall uint64, op lock.Op) lock.Answer {
-			a, err := lock.DecodeAnswer(s.Apply(0, lock.Command{Stamp: lock.Stamp{Wall: wall}, Op: op}.Encode()))
-			require.NoError(t, err)
-			return a
-		}
-		session := apply(1, lock.Open{TTL: 20}).Session
-		unlock := func(request uint64) { apply(1, lock.Release{Session: session, Request: request}) }
-		withdraw := func(request uint64) { apply(0, lock.Release{Session: session, Request: request}) }
-		refuses := func(timeout time.Duration) bool {
-			return hasOutcome(s.Query(queueCheck{"a", timeout}.encode()), lock.Busy)
-		}
-		for request := range uint64(15) {
-			apply(1, lock.Acquire{Session: session, Request: request + 1, Name: "a", Limit: 1})
-		}
-		unlock(1)
-		time.Sleep(time.Second) // virtual
-		unlock(2)
-		withdraw(15)
-		require.False(t, refuses(time.Second), "a waiter that leaves in time costs nothing")
+// A burst needs nine tenths of its timeout. One waiter before it has given up just
+// as the lock passed to it.
+func TestOneWaiterThatGivesUpRefusesNoBurst(t *testing.T) {
+	hotCluster(t, 1, func(t *testing.T, clients []*Locks) {
+		l := load{hold: 15 * time.Millisecond, timeout: time.Second}
+		held := must(t, clients[0], "hot")
+		ctx, cancel := context.WithCancel(t.Context())
+		var others sync.WaitGroup
+		others.Go(func() { assert.ErrorIs(t, l.request(ctx, clients[0], 0), context.Canceled) })
+		time.Sleep(50 * time.Millisecond) // virtual
+		others.Go(func() { assert.Equal(t, tally{served: 3}, l.offer(t, clients, 3, 0)) })
+		time.Sleep(50 * time.Millisecond) // virtual
 
-		withdraw(3) // the holder
-		require.True(t, refuses(19*time.Second), "10 waiters take 10 s")
-		require.False(t, refuses(20*time.Second))
-
-		time.Sleep(time.Minute) // virtual
-		require.False(t, refuses(19*time.Second), "the holder stays, like a leader")
-
-		apply(1, lock.Close{Session: session})
-		require.Empty(t, s.meter.queues)
+		time.AfterFunc(time.Millisecond, cancel)
+		require.NoError(t, held.Unlock(t.Context()))
+		time.Sleep(30 * time.Millisecond) // virtual
+		require.Equal(t, tally{served: 45}, l.offer(t, clients, 45, time.Millisecond))
+		others.Wait()
 	})
 }
 
-// One grant crosses a cancellation, before any turn has been measured.
-func TestOneWastedTurnRefusesNoPatientRequest(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s := NewService()
-		s.meter.start(nil)
-		apply := func(wall uint64, op lock.Op) lock.Answer {
-			a, err := lock.DecodeAnswer(s.Apply(0, lock.Command{Stamp: lock.Stamp{Wall: wall}, Op: op}.Encode()))
-			require.NoError(t, err)
-			return a
-		}
-		session := apply(1, lock.Open{TTL: 20}).Session
-		refuses := func(timeout time.Duration) bool {
-			return hasOutcome(s.Query(queueCheck{"a", timeout}.encode()), lock.Busy)
-		}
-		for request := range uint64(13) {
-			apply(1, lock.Acquire{Session: session, Request: request + 1, Name: "a", Limit: 1})
-		}
-		apply(1, lock.Release{Session: session, Request: 1})
-		time.Sleep(10 * time.Millisecond) // virtual
-		apply(0, lock.Release{Session: session, Request: 2})
+// queueOf is a service with one session, whose requests 1 to n are for one lock.
+type queueOf struct {
+	*Service
+	t       *testing.T
+	session uint64
+}
 
-		require.False(t, refuses(time.Hour))
-		require.True(t, refuses(100*time.Millisecond), "10 waiters take 100 ms, even if all turns are wasted")
+func newQueue(t *testing.T, n uint64) *queueOf {
+	q := &queueOf{Service: NewService(), t: t}
+	q.meter.start(nil)
+	q.session = q.send(1, lock.Open{TTL: 20}).Session
+	for request := range n {
+		q.send(1, lock.Acquire{Session: q.session, Request: request + 1, Name: "a", Limit: 1})
+	}
+	return q
+}
+
+func (q *queueOf) send(wall uint64, op lock.Op) lock.Answer {
+	a, err := lock.DecodeAnswer(q.Apply(0, lock.Command{Stamp: lock.Stamp{Wall: wall}, Op: op}.Encode()))
+	require.NoError(q.t, err)
+	return a
+}
+
+// unlock ends a turn of one second.
+func (q *queueOf) unlock(request uint64) {
+	time.Sleep(time.Second) // virtual
+	q.send(1, lock.Release{Session: q.session, Request: request})
+}
+
+// withdraw withdraws requests, one every 10 ms.
+func (q *queueOf) withdraw(requests ...uint64) {
+	for _, request := range requests {
+		time.Sleep(10 * time.Millisecond) // virtual
+		q.send(0, lock.Release{Session: q.session, Request: request})
+	}
+}
+
+func (q *queueOf) refuses(timeout time.Duration) bool {
+	return hasOutcome(q.Query(queueCheck{"a", timeout}.encode()), lock.Busy)
+}
+
+func TestMeter(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := newQueue(t, 21)
+		q.unlock(1)
+		q.unlock(2)
+		q.withdraw(21, 20, 19, 18, 17)
+		require.False(t, q.refuses(time.Second), "a waiter that leaves in time costs nothing")
+
+		q.withdraw(3) // the holder
+		require.False(t, q.refuses(time.Second), "one wasted turn is no overload")
+
+		q.withdraw(4, 5, 6)
+		require.True(t, q.refuses(19*time.Second), "10 turns take 10 s, which count twice while nobody is served")
+		require.False(t, q.refuses(20*time.Second))
+
+		q.unlock(7)
+		require.True(t, q.refuses(8*time.Second), "9 turns take 9 s")
+		require.False(t, q.refuses(9*time.Second))
+
+		time.Sleep(time.Minute) // virtual
+		require.False(t, q.refuses(8*time.Second), "the holder stays, like a leader")
+
+		q.send(1, lock.Close{Session: q.session})
+		require.Empty(t, q.meter.queues)
+	})
+}
+
+// Grants cross cancellations, before any turn has been measured.
+func TestWastedTurnsRefuseNoPatientRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := newQueue(t, 15)
+		q.unlock(1)
+		q.withdraw(2, 3, 4, 5)
+		require.False(t, q.refuses(time.Hour))
+		require.True(t, q.refuses(100*time.Millisecond), "10 waiters take 100 ms, even if all turns are wasted")
+	})
+}
+
+func TestARetriedUnlockIsNoWastedTurn(t *testing.T) {
+	cluster(t, func(t *testing.T, c *replicatedtest.Cluster) {
+		var down atomic.Bool
+		var released, withdrawn atomic.Int64
+		var config Config
+		config.intercept(func(ctx context.Context, command string, next route) (string, error) {
+			if down.Load() {
+				return "", rsm.ErrNotApplied
+			}
+			decoded, err := lock.DecodeCommand(command)
+			assert.NoError(t, err)
+			if _, is := decoded.Op.(lock.Release); is {
+				released.Add(1)
+				if isWithdrawal(decoded) {
+					withdrawn.Add(1)
+				}
+			}
+			return next(ctx, command)
+		})
+		client := outside(t, c, config)
+		first, second := must(t, client, "a"), must(t, client, "b")
+		down.Store(true)
+		require.Error(t, first.Unlock(t.Context()))
+		require.Error(t, second.Unlock(t.Context()))
+		down.Store(false)
+
+		must(t, client, "a")
+		must(t, client, "b")
+		require.GreaterOrEqual(t, released.Load(), int64(2))
+		require.Zero(t, withdrawn.Load())
 	})
 }
 

@@ -87,13 +87,13 @@ func (s *session) keep() {
 	s.mu.Lock()
 	owed := s.owed
 	s.owed = nil
-	withdrawing := slices.Clone(s.withdrawing)
+	releasing := slices.Clone(s.releasing)
 	s.mu.Unlock()
 	switch {
 	case len(owed) > 0:
 		s.repay(owed)
-	case len(withdrawing) > 0:
-		s.sendHedged(s.withdrawalOf(withdrawing[0])) // a second copy has no effect
+	case len(releasing) > 0:
+		s.sendHedged(s.releaseOf(releasing[0])) // a second copy has no effect
 	default:
 		s.sendHedged(lock.Renew{Session: s.id}) // without a response, the lease expires
 	}
@@ -101,16 +101,16 @@ func (s *session) keep() {
 
 // repay sends releases that have failed before. The first one finds out whether
 // the service responds again, and the others then follow together.
-func (s *session) repay(owed []uint64) {
-	if !s.sendHedged(s.withdrawalOf(owed[0])) {
+func (s *session) repay(owed []debt) {
+	if !s.sendHedged(s.releaseOf(owed[0])) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.owed = append(s.owed, owed...)
 		return
 	}
 	s.leave()
-	for _, number := range owed[1:] {
-		s.withdraw(number)
+	for _, d := range owed[1:] {
+		s.release(d)
 	}
 }
 
@@ -122,10 +122,10 @@ func (s *session) sealed() bool {
 }
 
 // owe schedules a background release, which is retried until the session ends.
-func (s *session) owe(number uint64) {
+func (s *session) owe(d debt) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.owed = append(s.owed, number)
+	s.owed = append(s.owed, d)
 	if s.ctx.Err() == nil {
 		s.renewal.Reset(0)
 	}

@@ -46,10 +46,10 @@ type session struct {
 	next                                uint64 // number of a request
 	// last reports that the session accepts no more requests.
 	last bool
-	// owed are requests that could not be released yet.
-	owed []uint64
-	// withdrawing are requests whose withdrawal is in flight.
-	withdrawing []uint64
+	// owed are the releases that have failed so far.
+	owed []debt
+	// releasing are the background releases that are in flight.
+	releasing []debt
 	// expiry ends the session when it was not renewed, renewal renews it.
 	expiry, renewal timer
 	// renews reports that a renewal goroutine is running.

@@ -20,7 +20,7 @@ func TestRenewalIsFasterOnlyWithShortPollsOrPendingReleases(t *testing.T) {
 	lease, clock := lock.Lease{Span: time.Minute, Until: time.Minute}, stoppedClock{}
 	require.Equal(t, 15*time.Second, (&session{clock: clock, lease: lease, waiting: 1}).pause())
 	require.Equal(t, lock.Tick, (&session{clock: clock, lease: lease, polling: 1}).pause())
-	require.Equal(t, lock.Tick, (&session{clock: clock, lease: lease, owed: []uint64{1}}).pause())
+	require.Equal(t, lock.Tick, (&session{clock: clock, lease: lease, owed: []debt{{number: 1}}}).pause())
 	lease.Until -= 10 * time.Second
 	require.Equal(t, 5*time.Second, (&session{clock: clock, lease: lease}).pause(), "it counts from the send time")
 }
@@ -37,10 +37,10 @@ func TestAnEndedSessionStartsNoTimer(t *testing.T) {
 	renewal := &countingTimer{}
 	s := &session{renewal: renewal}
 	s.ctx, s.cancel = context.WithCancelCause(t.Context())
-	s.owe(1)
+	s.owe(debt{number: 1})
 	require.Equal(t, 1, renewal.resets)
 	s.cancel(ErrReleased)
-	s.owe(2)
+	s.owe(debt{number: 2})
 	require.Equal(t, 1, renewal.resets)
 }
 
