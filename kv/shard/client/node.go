@@ -197,13 +197,23 @@ func (n *node) open() error {
 
 var markDestroyed = sched.NewMark("shard: a replica is destroyed")
 
+// createIntervals is the pause after a replica could not be created.
+const createIntervals = 5
+
 // follow creates and destroys replicas as the directory says, and publishes each
 // version. When the first group stops here, so do the others.
 func (n *node) follow() {
 	tended := map[*replica]bool{}
+	complete := true // whether the last call of create has succeeded
 	for {
+		// A disk that is full for a while must not cost a shard one of its replicas.
+		var retry <-chan time.Time
+		if !complete {
+			retry = n.rt.After(createIntervals * n.interval)
+		}
 		select {
 		case <-sched.Case(n.rt, n.first.redirected):
+		case <-sched.Case(n.rt, retry):
 		case <-sched.Case(n.rt, n.life.Done()):
 			return
 		case <-sched.Wait(n.rt, n.first.node.Done()):
@@ -218,9 +228,11 @@ func (n *node) follow() {
 			d = l.directory
 		}
 		if d.Version > n.table.Load().Version {
-			n.create(d)
+			complete = n.create(d)
 			n.publish(d)
 			n.endStatic()
+		} else if !complete {
+			complete = n.create(n.table.Load().Directory)
 		}
 		d = n.table.Load().Directory
 		numbers, replicas := n.replicas()
@@ -238,7 +250,9 @@ func (n *node) follow() {
 
 // create starts the new replicas, in the ascending order that Server.Create needs.
 // After a restart the directory is replayed, and names some that were destroyed.
-func (n *node) create(d *directory.Directory) {
+// It reports whether none has failed.
+func (n *node) create(d *directory.Directory) (complete bool) {
+	complete = true
 	for _, sh := range d.Shards() {
 		if !slices.Contains(sh.Nodes, n.id) || n.replicaOf(sh.Number) != nil {
 			continue
@@ -248,8 +262,10 @@ func (n *node) create(d *directory.Directory) {
 		})
 		if err != nil && n.life.Err() == nil && !errors.Is(err, replicated.ErrDestroyed) {
 			n.logger.Error("cannot create a replica", "shard", sh.Number, "error", err)
+			complete = false
 		}
 	}
+	return complete
 }
 
 // destroy stops a replica that is gone. It deletes the files only on the authority
