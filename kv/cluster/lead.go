@@ -8,6 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/internal/register"
+	"github.com/tenet-go/tenet/kv/ring"
 	sharding "github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -52,6 +53,9 @@ func (s *Store) leadPlan(p plan) bool {
 	if s.deadAfter > 0 {
 		workers.Go(s.rt, func() { s.replaceDead(ctx, p) })
 	}
+	if p.Members == nil && len(p.Regions) > 0 {
+		workers.Go(s.rt, func() { s.adoptRegions(ctx, p) })
+	}
 	for s.pause(ctx, followInterval) {
 		if !s.leads() || register.Of(s.shards).Value() != p.stored {
 			return true
@@ -67,9 +71,7 @@ func (s *Store) enforce(ctx context.Context, p plan) {
 		case err == nil || ctx.Err() != nil || errors.Is(err, errSuperseded):
 			s.obstacle.Store(nil)
 		case errors.Is(err, replicated.ErrMembers):
-			refused := p
-			refused.Members, refused.Leaving, refused.Ring, refused.Refused = nil, nil, nil, err.Error()
-			_ = s.decide(ctx, refused) // the next attempt repeats it
+			_ = s.refuse(ctx, p, err) // the next attempt repeats it
 		case errors.Is(err, sharding.ErrForeign) || errors.Is(err, errOutsideShard):
 			s.resign(ctx)
 		default:
@@ -78,10 +80,26 @@ func (s *Store) enforce(ctx context.Context, p plan) {
 	}
 }
 
+// refuse ends a change that a log has rejected, and leaves the ring as it is.
+func (s *Store) refuse(ctx context.Context, p plan, reason error) error {
+	zones := zonesOf(p.Ring, p.Dead)
+	p.Members, p.Leaving, p.Ring, p.Refused = nil, nil, nil, reason.Error()
+	if p.ByRegion { // the ring has regions, so only the plan can keep the zones
+		status, err := s.eventual.Status(ctx)
+		if err != nil {
+			return err
+		}
+		for _, n := range status.Nodes {
+			p.Ring = append(p.Ring, ring.Node{ID: n.ID, Zone: zones[n.ID]})
+		}
+	}
+	return s.decide(ctx, p)
+}
+
 // advance executes the next phase of a plan, and records that in the log.
 func (s *Store) advance(ctx context.Context, p plan) error {
 	if p.Members == nil {
-		if status, err := s.eventual.Status(ctx); err != nil || sameRing(status.Nodes, p.Ring) {
+		if status, err := s.eventual.Status(ctx); err != nil || sameRing(status.Nodes, p.owners()) {
 			return err
 		}
 		return s.changeRing(ctx, p)

@@ -27,7 +27,8 @@ type Member struct {
 	Address string
 	// Zone is the node's failure domain; the replicas of an eventual key are
 	// spread across zones (see package kv/ring). Set Zone in every call to Change,
-	// or the node loses its zone.
+	// or the node loses its zone. In a store with a ReplicationFactor and three or
+	// more regions, Config.Region takes the place of the zone.
 	Zone string
 }
 

@@ -26,6 +26,10 @@ type plan struct {
 	Ring []ring.Node `json:",omitempty"`
 	// Dead are the members that are left out of Ring until they return.
 	Dead []ring.Node `json:",omitempty"`
+	// Regions has the region that each member has announced. ByRegion means that the
+	// eventual keys are spread over those, instead of the zones of Ring.
+	Regions  map[machine.NodeID]string `json:",omitempty"`
+	ByRegion bool                      `json:",omitempty"`
 	// Removed are the latest nodes that have handed over their data. From then on,
 	// their removal cannot be undone.
 	Removed []machine.NodeID `json:",omitempty"`

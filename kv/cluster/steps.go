@@ -76,7 +76,7 @@ func (s *Store) changeRing(ctx context.Context, p plan) error {
 		if err := s.confirm(ctx, p); err != nil {
 			return err
 		}
-		return s.eventual.Change(ctx, p.Ring)
+		return s.eventual.Change(ctx, p.owners())
 	})
 }
 

@@ -146,6 +146,9 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 		return nil, err
 	}
 	s.background.Go(s.rt, s.lead)
+	if s.placed {
+		s.background.Go(s.rt, s.announceRegion)
+	}
 	s.running.Store(true)
 	server.Host().Serve(backupKind, s.serveBackup)
 	return s, nil
