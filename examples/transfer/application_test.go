@@ -81,14 +81,21 @@ func (c *hookedConn) ExecContext(ctx context.Context, query string, args []drive
 	return r, err
 }
 
-// A transfer has 11 statements, and a step before and after each. The last two
+// A transfer has a step before and after each of its statements. The last two
 // statements commit.
-const (
-	steps         = 22
-	bothPrepared  = steps - 5
-	decided       = steps - 4
+var steps, bothPrepared, decided, halfCommitted int
+
+// countSteps needs the flags.
+func countSteps() {
+	statements := 10
+	if *useMySQL {
+		statements++ // XA END and XA PREPARE are separate
+	}
+	steps = 2 * statements
+	bothPrepared = steps - 5
+	decided = steps - 4
 	halfCommitted = steps - 2
-)
+}
 
 var errLost = errors.New("the connection was lost")
 

@@ -56,6 +56,8 @@ func TestMain(m *testing.M) {
 type withServers struct{ *testing.M }
 
 func (m withServers) Run() int {
+	flag.Parse()
+	countSteps()
 	code := m.M.Run()
 	for _, s := range []*sqlserver.Server{postgres, mariadb} {
 		if s != nil {

@@ -75,8 +75,8 @@ func TestKillMariaDBAtEveryStep(t *testing.T) {
 }
 
 func (b *bank) crashAtEveryStep(server *sqlserver.Server) {
-	var managers [steps]*sqltx.Manager
-	var errs [steps]error
+	managers := make([]*sqltx.Manager, steps)
+	errs := make([]error, steps)
 	var paused atomic.Int64
 	var calls sync.WaitGroup
 	killed, resume := context.WithCancel(b.Context())
@@ -88,7 +88,7 @@ func (b *bank) crashAtEveryStep(server *sqlserver.Server) {
 		})))
 		calls.Go(func() { errs[step] = move(managers[step], step) })
 	}
-	b.await("every transfer reaches its step", func() bool { return paused.Load() == steps })
+	b.await("every transfer reaches its step", func() bool { return paused.Load() == int64(steps) })
 	server.Kill()
 	resume()
 	require.NoError(b, server.Start())

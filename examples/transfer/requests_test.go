@@ -15,8 +15,8 @@ import (
 	"github.com/tenet-go/tenet/twopc/sqltx"
 )
 
-// Each request costs a tenth of a transfer: see bench/sqltx. Recovery sends requests
-// meanwhile, so the smallest count is that of the transfer.
+// The requests decide the rate in bench/sqltx. Recovery sends requests meanwhile,
+// so the smallest count is that of the transfer.
 func TestRequestsOfATransfer(t *testing.T) {
 	for driver, inPostgres := range map[string]int64{"postgres": 5, "pgx": 6} {
 		t.Run(driver, func(t *testing.T) {
@@ -35,7 +35,10 @@ func TestRequestsOfATransfer(t *testing.T) {
 				require.NoError(t, move(m, id))
 				fewest = min(fewest, requests.Load())
 			}
-			const inMySQL = 6 // XA START, two statements, XA END, XA PREPARE, XA COMMIT
+			inMySQL := int64(5) // XA START, two statements, the prepare, XA COMMIT
+			if *useMySQL {
+				inMySQL++ // XA END
+			}
 			require.Equal(t, inPostgres+inMySQL, fewest)
 		})
 	}
@@ -59,6 +62,20 @@ func TestAnUpdateNeedsNoStatusOfInnoDB(t *testing.T) {
 		return err
 	}))
 	require.False(t, queried.Load())
+}
+
+// MariaDB ends and prepares a branch in one compound statement.
+func TestCompoundStatementInAnySession(t *testing.T) {
+	if *useMySQL {
+		t.Skip("MySQL has no compound statements outside of stored programs")
+	}
+	b := newBank(t)
+	b.sources[1].DSN = strings.Replace(b.sources[1].DSN, "/tenet?", "/?", 1) + "&sql_mode=ORACLE"
+	require.NoError(t, b.open(b.config(""), b.pools(nil)).Run(t.Context(), func(_ context.Context, tx *sqltx.Tx) error {
+		_, err := tx.DB["b"].Exec("INSERT INTO tenet.journal VALUES (1)")
+		return err
+	}))
+	require.Equal(t, []int{1}, b.ints(b.my, "SELECT id FROM journal"))
 }
 
 // With lib/pq, one request has the statement for the receipt and the prepare.

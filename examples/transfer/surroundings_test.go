@@ -193,12 +193,15 @@ func TestAnOlderNodeCanFinishABranchUnderItsRole(t *testing.T) {
 	}))
 	setRole := func(db *sql.DB, connections int) {
 		db.SetMaxOpenConns(connections)
+		var conns []*sql.Conn
 		for range connections {
 			conn, err := db.Conn(t.Context())
 			require.NoError(t, err)
-			defer func() { require.NoError(t, conn.Close()) }()
-			_, err = conn.ExecContext(t.Context(), "SET ROLE worker")
-			require.NoError(t, err)
+			conns = append(conns, conn)
+		}
+		for _, conn := range conns {
+			_, err := conn.ExecContext(t.Context(), "SET ROLE worker")
+			require.NoError(t, errors.Join(err, conn.Close()))
 		}
 	}
 	setRole(older, 1)

@@ -51,7 +51,7 @@ func TestLendWithAndWithoutTheDriverField(t *testing.T) {
 	for _, hasField := range []bool{true, false} {
 		r := &recorder{}
 		pool := sql.OpenDB(r)
-		defer func() { require.NoError(t, pool.Close()) }()
+		t.Cleanup(func() { require.NoError(t, pool.Close()) })
 		d := newDatabase(pool)
 		d.dialect = flawless{}
 		if !hasField {
@@ -61,7 +61,7 @@ func TestLendWithAndWithoutTheDriverField(t *testing.T) {
 		require.NoError(t, err)
 		conn, err := pool.Conn(t.Context())
 		require.NoError(t, err)
-		defer func() { require.NoError(t, conn.Close()) }()
+		t.Cleanup(func() { require.NoError(t, conn.Close()) })
 
 		var kept *sql.Tx
 		var ofThePoolErr error

@@ -14,13 +14,16 @@ const formatID = 0x544e54 // "TNT"
 // mysql is the dialect of MySQL and MariaDB. A prepared XA branch can stay
 // attached to its session, so its qualifier names that session: see adopt.
 type mysql struct {
+	// isMariaDB means that the server accepts compound statements.
+	isMariaDB bool
 	sightings sightings // guarded by database.reserve
 	sessions  connCache[session]
 }
 
 func newMySQL(version string) (dialect, error) {
 	oldest := []int{5, 7, 7}
-	if strings.Contains(version, "MariaDB") {
+	isMariaDB := strings.Contains(version, "MariaDB")
+	if isMariaDB {
 		oldest = []int{10, 5, 2}
 	}
 	v, err := parseVersion(version)
@@ -31,7 +34,7 @@ func newMySQL(version string) (dialect, error) {
 		return nil, fmt.Errorf("%w: version %s rolls back a prepared branch when its client disconnects: upgrade to %d.%d.%d or later",
 			errUnsuitable, version, oldest[0], oldest[1], oldest[2])
 	}
-	return &mysql{}, nil
+	return &mysql{isMariaDB: isMariaDB}, nil
 }
 
 func parseVersion(version string) ([]int, error) {
@@ -128,15 +131,17 @@ func (m *mysql) rollback(ctx context.Context, conn *sql.Conn, x xid) error {
 }
 
 func (m *mysql) prepare(ctx context.Context, conn *sql.Conn, x xid) (receipt, error) {
-	id := m.quote(x)
-	if err := exec(ctx, conn, "XA END "+id); err != nil {
-		return receipt{}, err
-	}
 	s, err := m.session(ctx, conn)
 	if err != nil {
 		return receipt{}, err
 	}
-	return receipt{server: s.server}, exec(ctx, conn, "XA PREPARE "+id)
+	r := receipt{server: s.server}
+	id := m.quote(x)
+	if m.isMariaDB {
+		// This saves a round trip. The block ends at the first error.
+		return r, exec(ctx, conn, "BEGIN NOT ATOMIC XA END "+id+"; XA PREPARE "+id+"; END")
+	}
+	return r, exec(ctx, conn, "XA END "+id, "XA PREPARE "+id)
 }
 
 func (m *mysql) finish(ctx context.Context, conn *sql.Conn, x xid, _ receipt, v verb) error {

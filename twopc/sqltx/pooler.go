@@ -12,8 +12,9 @@ import (
 const (
 	// poolerSize is PgBouncer's default_pool_size, which a client cannot query.
 	poolerSize = 20
-	// countPause is the time between two counts of a pooler's sessions.
-	countPause = 250 * time.Millisecond
+	// The range of the pause between two counts of a pooler's sessions.
+	minCountPause = 250 * time.Millisecond
+	maxCountPause = time.Minute
 
 	poolerAdvice = "behind a pooler, transactions that wait for a prepared branch can take all server connections: " +
 		"keep the sum of SetMaxOpenConns of all clients within default_pool_size"
@@ -160,6 +161,7 @@ func (d *database) stopCounter() {
 }
 
 func (d *database) countWhileCallersWait(ctx context.Context) {
+	pause := minCountPause
 	for {
 		if d.limit.waiting.Load() == 0 {
 			select {
@@ -168,11 +170,19 @@ func (d *database) countWhileCallersWait(ctx context.Context) {
 				return
 			}
 		}
-		if len(d.slots) == cap(d.slots) && d.usableSlots() < cap(d.slots) {
-			d.raiseLimit(d.countSessions(ctx))
+		if usable := d.usableSlots(); len(d.slots) == cap(d.slots) && usable < cap(d.slots) {
+			sessions, timedOut := d.countSessions(ctx)
+			d.raiseLimit(sessions)
+			switch {
+			case d.usableSlots() > usable:
+				pause = minCountPause
+			case timedOut:
+				// The count has filled the pooler, and so may have delayed commits.
+				pause = min(4*pause, maxCountPause)
+			}
 		}
 		select {
-		case <-time.After(countPause):
+		case <-time.After(pause):
 		case <-ctx.Done():
 			return
 		}
@@ -182,18 +192,18 @@ func (d *database) countWhileCallersWait(ctx context.Context) {
 // countSessions returns how many sessions the pooler has served at once. Beside
 // the open branches, it begins an empty transaction for each caller that waits,
 // and one for the commits.
-func (d *database) countSessions(ctx context.Context) (sessions int) {
+func (d *database) countSessions(ctx context.Context) (sessions int, timedOut bool) {
 	// The end of the context also rolls the transactions back.
 	ctx, cancel := context.WithTimeout(ctx, spareTimeout)
 	defer cancel()
-	wanted := min(int(d.limit.waiting.Load()), cap(d.slots)-d.usableSlots()) + 1
-	for held := 1; held <= wanted; held++ {
+	var held []*sql.Tx
+	for range min(int(d.limit.waiting.Load()), cap(d.slots)-d.usableSlots()) + 1 {
 		tx, err := d.pool.BeginTx(ctx, nil)
 		if err != nil {
 			break
 		}
-		defer func() { _ = tx.Rollback() }() // after an error, the pool closes the connection
-		total := held + d.openBranches()
+		held = append(held, tx)
+		total := len(held) + d.openBranches()
 		// If the total has not grown, a branch has given up that session, and its
 		// commit may be waiting for one.
 		if total <= sessions || ctx.Err() != nil {
@@ -201,7 +211,10 @@ func (d *database) countSessions(ctx context.Context) (sessions int) {
 		}
 		sessions = total
 	}
-	return sessions
+	for _, tx := range held {
+		_ = tx.Rollback() // after an error, the pool closes the connection
+	}
+	return sessions, ctx.Err() != nil
 }
 
 // openBranches returns the number of branches that occupy a session of a pooler.

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -25,11 +26,13 @@ type postgres struct {
 	pooled *atomic.Bool
 	// role is the role of a new session, as the application or a pooler may set
 	// it on each connection. Recovery on every node has that role too.
-	role    string
-	history string // historyColumns or noHistory
+	role string
+	// hasHistory means that the server shows its timeline and log position.
+	hasHistory bool
 
-	batches  atomic.Bool // prepareAtOnce works with this driver and application
-	declared connCache[struct{}]
+	batches   atomic.Bool // prepareAtOnce works with this driver and application
+	statement string      // the name of its prepared statement
+	declared  connCache[struct{}]
 }
 
 func newPostgres(ctx context.Context, conn *sql.Conn, pooled *atomic.Bool) (_ dialect, err error) {
@@ -38,7 +41,9 @@ func newPostgres(ctx context.Context, conn *sql.Conn, pooled *atomic.Bool) (_ di
 	if err := conn.QueryRowContext(ctx, "SELECT current_setting('role')").Scan(&p.role); err != nil {
 		return nil, err
 	}
-	if p.history, err = historyOf(ctx, conn); err != nil {
+	// Another Manager of the same pool may have another role.
+	p.statement = fmt.Sprintf("tenet_receipt_%x", crc32.ChecksumIEEE([]byte(p.role)))
+	if p.hasHistory, err = showsHistory(ctx, conn); err != nil {
 		return nil, err
 	}
 	return p, nil
@@ -76,7 +81,7 @@ func (p *postgres) inspect(ctx context.Context, conn *sql.Conn) (s server, err e
 		s.risks = append(s.risks, "the progress of the synchronous standbys is hidden, so a commit whose wait for them "+
 			"is canceled can count as replicated: grant pg_read_all_stats")
 	}
-	if p.history == noHistory {
+	if !p.hasHistory {
 		s.risks = append(s.risks, "pg_walfile_name or pg_last_wal_replay_lsn is not available, "+
 			"so a branch that a failover loses can count as committed: grant EXECUTE on the functions for the write-ahead log")
 	}

@@ -6,21 +6,34 @@ import (
 	"fmt"
 )
 
-// The columns for the timeline and the position of the server's write-ahead log.
+// The timeline and the position of the server's write-ahead log.
 const (
-	timelineColumn = "('x' || left(pg_walfile_name(pg_current_wal_insert_lsn()), 8))::bit(32)::int"
-	historyColumns = timelineColumn + ", pg_current_wal_insert_lsn()::text"
-	noHistory      = "0, ''::text"
+	currentTimeline = "('x' || left(pg_walfile_name(pg_current_wal_insert_lsn()), 8))::bit(32)::int"
+	currentPosition = "pg_current_wal_insert_lsn()"
 )
 
-// historyOf returns historyColumns, or noHistory if the server refuses those
-// functions. Two-phase commit does not need them.
-func historyOf(ctx context.Context, conn *sql.Conn) (string, error) {
-	const query = "SELECT " + historyColumns + ", pg_last_wal_replay_lsn(), pg_last_xact_replay_timestamp()"
-	if conn.QueryRowContext(ctx, query).Scan(new(any), new(any), new(any), new(any)) != nil {
-		return noHistory, conn.PingContext(ctx)
+// showsHistory reports whether the server allows the functions for its log.
+// Two-phase commit does not need them.
+func showsHistory(ctx context.Context, conn *sql.Conn) (bool, error) {
+	const query = "SELECT " + currentTimeline + ", pg_last_wal_replay_lsn(), pg_last_xact_replay_timestamp()"
+	if conn.QueryRowContext(ctx, query).Scan(new(any), new(any), new(any)) != nil {
+		return false, conn.PingContext(ctx)
 	}
-	return historyColumns, nil
+	return true, nil
+}
+
+func (p *postgres) timelineColumn() string {
+	if !p.hasHistory {
+		return "0"
+	}
+	return currentTimeline
+}
+
+func (p *postgres) positionColumn() string {
+	if !p.hasHistory {
+		return "''"
+	}
+	return currentPosition
 }
 
 func (*postgres) confirm(ctx context.Context, conn *sql.Conn, r receipt) error {
@@ -63,7 +76,7 @@ func checkHistory(ctx context.Context, conn *sql.Conn, r receipt) error {
 	if r.position == "" {
 		return nil // Health reports that the server has no such evidence
 	}
-	query := "SELECT " + postgresServer + ", " + timelineColumn + ", pg_last_xact_replay_timestamp() IS NOT NULL, " +
+	query := "SELECT " + postgresServer + ", " + currentTimeline + ", pg_last_xact_replay_timestamp() IS NOT NULL, " +
 		"COALESCE(pg_last_wal_replay_lsn() < " + literal(r.position) + ", false)"
 	var h history
 	if err := conn.QueryRowContext(ctx, query).Scan(&h.server, &h.timeline, &h.promoted, &h.fallsShort); err != nil {

@@ -39,14 +39,10 @@ func (p *postgres) prepare(ctx context.Context, conn *sql.Conn, x xid) (r receip
 	return r, err
 }
 
-// selectReceipt returns the start of a query for the evidence that confirm needs.
-func (p *postgres) selectReceipt() string {
-	return "SELECT txid_current(), " + postgresServer + ", " + p.history
-}
-
 // prepareInTwoSteps reads the receipt, and then prepares the branch.
 func (p *postgres) prepareInTwoSteps(ctx context.Context, conn *sql.Conn, x xid) (r receipt, err error) {
-	query := p.selectReceipt() + ", current_setting('role'), current_setting('synchronous_standby_names')"
+	query := "SELECT txid_current(), " + postgresServer + ", " + p.timelineColumn() + ", " + p.positionColumn() +
+		", current_setting('role'), current_setting('synchronous_standby_names')"
 	var role, standbys string
 	if err := conn.QueryRowContext(ctx, query).Scan(&r.number, &r.server, &r.timeline, &r.position, &role, &standbys); err != nil {
 		return r, err
@@ -73,9 +69,15 @@ func (p *postgres) preparesAtOnce() bool { return p.batches.Load() && !p.pooled.
 // declareReceipt gives a session the statement that prepareAtOnce executes.
 func (p *postgres) declareReceipt(ctx context.Context, conn *sql.Conn) error {
 	_, err := p.declared.get(conn, func() (struct{}, error) {
+		// These stay the same for the session, so they become constants.
+		var server, timeline string
+		if err := conn.QueryRowContext(ctx, "SELECT "+postgresServer+", "+p.timelineColumn()).Scan(&server, &timeline); err != nil {
+			return struct{}{}, err
+		}
 		// The division fails if the role has to change before the prepare.
-		const guard = "1 / (current_setting('role') IN ('none', $1))::int"
-		err := exec(ctx, conn, "PREPARE tenet_receipt (text) AS "+p.selectReceipt()+", "+guard)
+		guard := "1 / (current_setting('role') IN ('none', " + literal(p.role) + "))::int"
+		columns := []string{"txid_current()", literal(server), literal(timeline), p.positionColumn(), guard}
+		err := exec(ctx, conn, "PREPARE "+p.statement+" AS SELECT "+strings.Join(columns, ", "))
 		if sqlState(err) == duplicateStatement {
 			return struct{}{}, nil
 		}
@@ -87,7 +89,7 @@ func (p *postgres) declareReceipt(ctx context.Context, conn *sql.Conn) error {
 // prepareAtOnce is prepareInTwoSteps in one round trip, for a branch that has
 // the role of a new session.
 func (p *postgres) prepareAtOnce(ctx context.Context, conn *sql.Conn, x xid) (r receipt, err error) {
-	rows, err := conn.QueryContext(ctx, savepoint+"EXECUTE tenet_receipt ("+literal(p.role)+"); "+
+	rows, err := conn.QueryContext(ctx, savepoint+"EXECUTE "+p.statement+"; "+
 		"PREPARE TRANSACTION "+p.quote(x)+"; SHOW synchronous_standby_names")
 	if state := sqlState(err); state == divisionByZero || state == undefinedStatement {
 		return r, errNeedsTwoSteps
