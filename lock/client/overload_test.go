@@ -280,7 +280,9 @@ func TestARetriedUnlockIsNoWastedTurn(t *testing.T) {
 				return "", rsm.ErrNotApplied
 			}
 			decoded, err := lock.DecodeCommand(command)
-			assert.NoError(t, err)
+			if err != nil {
+				return "", err
+			}
 			if _, is := decoded.Op.(lock.Release); is {
 				released.Add(1)
 				if isWithdrawal(decoded) {

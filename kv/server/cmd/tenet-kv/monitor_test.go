@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"io"
 	"net"
 	"net/http"
@@ -38,10 +39,11 @@ const probeRequest = "GET /ready HTTP/1.1\r\nHost: server\r\n\r\n"
 
 // expectResponse waits for as long as the probes of the manifests do.
 func expectResponse(t *testing.T, conn net.Conn) {
-	assert.NoError(t, conn.SetReadDeadline(time.Now().Add(2*time.Second)))
+	unset := conn.SetReadDeadline(time.Now().Add(2 * time.Second))
 	response, err := io.ReadAll(conn)
-	assert.NoError(t, err)
-	assert.Contains(t, string(response), "200 OK")
+	if assert.NoError(t, errors.Join(unset, err)) {
+		assert.Contains(t, string(response), "200 OK")
+	}
 }
 
 func TestProbeBesideIdleConnections(t *testing.T) {

@@ -106,6 +106,8 @@ func TestAWriteStallEnds(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				disk := newFullDisk(writesOutput)
 				db, state := open(t, disk, 0)
+				// The sweeper's first pass would wait for a mutex, which stops virtual time.
+				synctest.Wait()
 				disk.full.Store(true)
 				defer time.AfterFunc(lasts, func() { disk.full.Store(false) }).Stop()
 
