@@ -250,9 +250,9 @@ func (n *node) follow() {
 
 // create starts the new replicas, in the ascending order that Server.Create needs.
 // After a restart the directory is replayed, and names some that were destroyed.
-// It reports whether none has failed.
+// It returns false at the first failure: once a higher number exists, the host
+// takes the failed one for destroyed.
 func (n *node) create(d *directory.Directory) (complete bool) {
-	complete = true
 	for _, sh := range d.Shards() {
 		if !slices.Contains(sh.Nodes, n.id) || n.replicaOf(sh.Number) != nil {
 			continue
@@ -262,10 +262,10 @@ func (n *node) create(d *directory.Directory) (complete bool) {
 		})
 		if err != nil && n.life.Err() == nil && !errors.Is(err, replicated.ErrDestroyed) {
 			n.logger.Error("cannot create a replica", "shard", sh.Number, "error", err)
-			complete = false
+			return false
 		}
 	}
-	return complete
+	return true
 }
 
 // destroy stops a replica that is gone. It deletes the files only on the authority
