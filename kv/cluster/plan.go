@@ -42,6 +42,36 @@ type plan struct {
 	stored string
 }
 
+// A storedPlan is the form of a plan in the log. Older releases know no regions,
+// and install Ring as it is. So Ring has the regions here, or else each change of
+// the leader between releases would move the eventual keys.
+type storedPlan struct {
+	plan
+	// Zones is the plan's own Ring, if ByRegion is set.
+	Zones []ring.Node `json:",omitempty"`
+}
+
+func (p *plan) encode() string {
+	stored := storedPlan{plan: *p}
+	if p.ByRegion {
+		stored.Zones = p.Ring
+		stored.Ring = p.owners()
+	}
+	text, _ := json.Marshal(stored) // no field can fail
+	return string(text)
+}
+
+func decodePlan(text string) plan {
+	var stored storedPlan
+	_ = json.Unmarshal([]byte(text), &stored) // it is from decide, or empty
+	p := stored.plan
+	p.stored = text
+	if stored.Zones != nil {
+		p.Ring = stored.Zones
+	}
+	return p
+}
+
 // keptRemovals is how many earlier removals a plan remembers.
 const keptRemovals = 64
 
@@ -51,11 +81,7 @@ var (
 )
 
 // plan returns a copy of the last plan that this node has applied.
-func (s *Store) plan() plan {
-	p := plan{stored: register.Of(s.shards).Value()}
-	_ = json.Unmarshal([]byte(p.stored), &p) // it is from decide, or empty
-	return p
-}
+func (s *Store) plan() plan { return decodePlan(register.Of(s.shards).Value()) }
 
 // currentPlan is a linearizable read of the plan.
 func (s *Store) currentPlan(ctx context.Context) (plan, error) {
@@ -77,8 +103,7 @@ func (s *Store) confirm(ctx context.Context, p plan) error {
 // decide stores a modified plan, or returns errSuperseded if the original is outdated.
 func (s *Store) decide(ctx context.Context, p plan) error {
 	p.Serial++
-	text, _ := json.Marshal(p) // no field can fail
-	swapped, err := register.Of(s.shards).Swap(ctx, p.stored, string(text))
+	swapped, err := register.Of(s.shards).Swap(ctx, p.stored, p.encode())
 	if err == nil && !swapped {
 		return errSuperseded
 	}

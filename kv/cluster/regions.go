@@ -80,8 +80,8 @@ func (p *plan) withRegionsOf(members []machine.NodeID) plan {
 		}
 	}
 	distinct := slices.Compact(slices.Sorted(maps.Values(next.Regions)))
-	// A member of an older release announces nothing. As the leader it would move
-	// the keys back, so the first move waits for all members.
+	// A member of an older release announces nothing. The first move waits for all
+	// members, so that the keys move only once.
 	complete := len(next.Regions) == len(members)
 	next.ByRegion = len(distinct) >= minRegions && (complete || p.ByRegion)
 	return next

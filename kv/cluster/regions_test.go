@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -105,6 +106,29 @@ func TestRegionsOutlastChanges(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, all, listed, "a refused change leaves the zones")
 		require.True(t, w.ringByRegion(4))
+	})
+}
+
+// As the leader, a node of release 81f45b62 installs the stored Ring. Its own
+// decisions drop the fields that it does not know.
+func TestAnOlderLeaderWantsTheSameRing(t *testing.T) {
+	configure := func(c *Config) {
+		placed(c)
+		slowPaced(c)
+		c.Region = regionOf(c.ID)
+	}
+	simulate(t, 1, configure, func(t *testing.T, w *world) {
+		until(t, "the ring follows the regions", func() bool { return w.ringByRegion(3) })
+		p, err := w.at(1).currentPlan(within(t, time.Minute))
+		require.NoError(t, err)
+		var older struct{ Ring []ring.Node }
+		require.NoError(t, json.Unmarshal([]byte(p.stored), &older))
+		require.Equal(t, p.owners(), older.Ring)
+
+		text, err := json.Marshal(older)
+		require.NoError(t, err)
+		rewritten := decodePlan(string(text))
+		require.Equal(t, p.owners(), rewritten.owners())
 	})
 }
 
