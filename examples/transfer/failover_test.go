@@ -243,6 +243,37 @@ func TestFailoverThatReusesTheTransactionID(t *testing.T) {
 	}
 }
 
+// The new primary lists the branch, commits it, and restarts before its response.
+func TestRestartAfterAFailoverIsNoDamage(t *testing.T) {
+	needServers(t)
+	primary := own(t)(sqlserver.Postgres("pgx", "max_prepared_transactions=100"))
+	address := newBalancer(t, primary)
+	b := newBankAt(t, address.source, direct(mariadb))
+	standby := own(t)(primary.Standby())
+	next := direct(standby).open(t)
+	next.SetMaxIdleConns(0)
+	var commits atomic.Int32
+	m := b.open(b.config(""), b.pools(func(query string, execute func(string) error) error {
+		if !strings.Contains(query, "COMMIT PREPARED") {
+			return execute(query)
+		}
+		if commits.Add(1) > 1 {
+			assert.NoError(t, execute(query))
+			b.crash(standby)
+			return errLost
+		}
+		b.await("the standby has the branch", func() bool {
+			return b.ints(b.pg, "SELECT 1 FROM pg_stat_replication WHERE replay_lsn >= pg_current_wal_flush_lsn()") != nil
+		})
+		primary.Kill()
+		b.exec(next, "SELECT pg_promote()", "CHECKPOINT")
+		address.primary.Store(standby)
+		return errLost
+	}))
+	require.NoError(t, move(m, 1))
+	require.Empty(t, b.audit(outcomes{1: true}))
+}
+
 // A user without pg_read_all_stats sees only the names of the standbys. The one
 // that is connected is not synchronous.
 func TestFailoverWithHiddenStandbys(t *testing.T) {

@@ -98,6 +98,7 @@ func TestCrashWithUnchangedFirstBranch(t *testing.T) {
 		"same value":  {"UPDATE accounts SET balance = balance WHERE id = 1"},
 		"rolled back": {"SAVEPOINT s", "INSERT INTO journal VALUES (1)", "ROLLBACK TO s"},
 		"found rows":  {"UPDATE accounts SET balance = balance WHERE id = 1"},
+		"replaced":    {fmt.Sprintf("REPLACE INTO accounts VALUES (1, %d)", opening)},
 		"variable":    {"SELECT balance INTO @balance FROM accounts WHERE id = 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -116,7 +117,7 @@ func TestCrashWithUnchangedFirstBranch(t *testing.T) {
 				}
 				return err
 			})
-			if name == "found rows" {
+			if name == "found rows" || name == "replaced" {
 				// A hook hides the driver's configuration.
 				require.NoError(t, pools["a"].Close())
 				pools["a"] = b.sources[0].open(t)
@@ -208,6 +209,35 @@ func TestAnOlderNodeCanFinishABranchUnderItsRole(t *testing.T) {
 	setRole(pools["a"], 2)
 	require.NoError(t, move(b.open(b.config(""), pools), 1))
 	require.Empty(t, b.audit(outcomes{1: true}))
+}
+
+// Connections start with a role, and the function gives it up.
+func TestRoleNoneIsResetToo(t *testing.T) {
+	for _, driver := range []string{"pgx", "postgres"} {
+		t.Run(driver, func(t *testing.T) {
+			b := newBank(t)
+			b.exec(b.pg, "CREATE USER app PASSWORD 'app'", "CREATE ROLE worker", "GRANT worker TO app",
+				"GRANT ALL ON accounts, journal TO worker", "ALTER USER app SET role = worker")
+			defer b.exec(b.pg, "DROP OWNED BY worker", "DROP ROLE app, worker")
+			_, address, _ := strings.Cut(postgres.DSN, "@")
+			b.sources[0] = source{driver, "postgres://app:app@" + address}
+			// A hook in the pool would hide the driver, so the address has one.
+			proxy := newBalancer(t, postgres)
+			b.sources[0].DSN = strings.Replace(b.sources[0].DSN, postgres.Address(), proxy.address, 1)
+			proxy.admit(func(request string) bool {
+				if strings.Contains(request, "COMMIT PREPARED") {
+					assert.Empty(t, b.ints(b.pg, "SELECT 1 FROM pg_prepared_xacts WHERE owner <> 'worker'"))
+				}
+				return true
+			})
+			m := b.open(b.config(""), b.pools(nil))
+			require.NoError(t, m.Run(t.Context(), func(_ context.Context, tx *sqltx.Tx) error {
+				_, err := tx.DB["a"].Exec("SET LOCAL ROLE NONE")
+				return errors.Join(err, book(tx, 1))
+			}))
+			require.Empty(t, b.audit(outcomes{1: true}))
+		})
+	}
 }
 
 // All sessions behind the pooler have a role, as with its connect_query.

@@ -209,9 +209,11 @@ func (d *database) finishDetached(ctx context.Context, id string, v verb) error 
 			return nil
 		case r.server != "":
 			// This server has the branch, so nobody has finished it, and its
-			// transaction ID is valid here.
+			// transaction ID is valid here. The position stays, since this
+			// server's log includes it.
 			r.refused = false
 			r.server = s.id
+			r.timeline = s.timeline
 			d.setReceipt(id, r)
 		}
 		if err := d.dialect.adopt(ctx, conn, xids[i]); err != nil {

@@ -66,6 +66,7 @@ type xid struct {
 // A server is what a connection leads to.
 type server struct {
 	id       string   // differs between the servers of one database
+	timeline int64    // of PostgreSQL's log, or 0 if it is unknown
 	capacity int      // how many branches may be open
 	risks    []string // the settings that put atomicity or locks at risk
 }

@@ -60,12 +60,13 @@ const (
 )
 
 // countOf returns what a statement shows by a positive count of rows. That of
-// SELECT INTO or CALL shows nothing.
+// SELECT INTO or CALL shows nothing, and REPLACE also counts a row that it has
+// left as it was.
 func countOf(query string) counted {
 	switch firstWord(query) {
 	case "DELETE":
 		return countedChanges
-	case "UPDATE", "REPLACE":
+	case "UPDATE":
 		return countedMatches
 	case "INSERT":
 		if strings.Contains(strings.ToUpper(query), "DUPLICATE") {

@@ -47,13 +47,18 @@ func (d *database) lookForPooler(ctx context.Context, conn, other *sql.Conn) {
 	if other != nil {
 		conns = append(conns, other)
 	}
-	var pids [3]int
+	// After a switchover, other may lead to another server, which assigns the same IDs.
+	var sessions [3]struct {
+		server string
+		pid    int
+	}
 	for i, c := range conns {
-		if c.QueryRowContext(ctx, "SELECT pg_backend_pid()").Scan(&pids[i]) != nil {
+		row := c.QueryRowContext(ctx, "SELECT "+postgresServer+", pg_backend_pid()")
+		if row.Scan(&sessions[i].server, &sessions[i].pid) != nil {
 			return
 		}
 	}
-	if pids[0] != pids[1] || pids[0] == pids[2] {
+	if sessions[0] != sessions[1] || sessions[0] == sessions[2] {
 		d.pooled.Store(true)
 	}
 }

@@ -59,12 +59,14 @@ func (*postgres) quote(x xid) string { return literal(x.branch) }
 const postgresServer = "extract(epoch FROM pg_postmaster_start_time())::text"
 
 func (p *postgres) inspect(ctx context.Context, conn *sql.Conn) (s server, err error) {
-	const query = "SELECT " + postgresServer + ", pg_is_in_recovery(), current_setting('max_prepared_transactions'), " +
+	// On a standby, the function for the timeline fails.
+	timeline := "CASE WHEN pg_is_in_recovery() THEN 0 ELSE " + p.timelineColumn() + " END"
+	query := "SELECT " + postgresServer + ", " + timeline + ", pg_is_in_recovery(), current_setting('max_prepared_transactions'), " +
 		"current_setting('max_connections'), current_setting('fsync'), " + standbysAreHidden
 	var prepared, connections int
 	var standby, hidden bool
 	var fsync string
-	switch err := conn.QueryRowContext(ctx, query).Scan(&s.id, &standby, &prepared, &connections, &fsync, &hidden); {
+	switch err := conn.QueryRowContext(ctx, query).Scan(&s.id, &s.timeline, &standby, &prepared, &connections, &fsync, &hidden); {
 	case err != nil:
 		return s, err
 	case standby: // it may lack a branch, which would be taken for finished

@@ -47,7 +47,7 @@ func (p *postgres) prepareInTwoSteps(ctx context.Context, conn *sql.Conn, x xid)
 	if err := conn.QueryRowContext(ctx, query).Scan(&r.number, &r.server, &r.timeline, &r.position, &role, &standbys); err != nil {
 		return r, err
 	}
-	r.hasRole = role != "none" && role != p.role
+	r.hasRole = role != p.role
 	r.hasStandbys = standbys != ""
 
 	statements := savepoint
@@ -75,7 +75,7 @@ func (p *postgres) declareReceipt(ctx context.Context, conn *sql.Conn) error {
 			return struct{}{}, err
 		}
 		// The division fails if the role has to change before the prepare.
-		guard := "1 / (current_setting('role') IN ('none', " + literal(p.role) + "))::int"
+		guard := "1 / (current_setting('role') = " + literal(p.role) + ")::int"
 		columns := []string{"txid_current()", literal(server), literal(timeline), p.positionColumn(), guard}
 		err := exec(ctx, conn, "PREPARE "+p.statement+" AS SELECT "+strings.Join(columns, ", "))
 		if sqlState(err) == duplicateStatement {

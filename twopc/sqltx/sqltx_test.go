@@ -90,9 +90,10 @@ func TestCountOf(t *testing.T) {
 		"DELETE FROM t":              countedChanges,
 		"/* a */ UPDATE t SET a = a": countedMatches,
 		"INSERT INTO t VALUES (1) on duplicate key update a = a": countedMatches,
-		"SELECT 1 INTO @a": countedNothing,
-		"CALL p()":         countedNothing,
-		"":                 countedNothing,
+		"SELECT 1 INTO @a":          countedNothing,
+		"REPLACE INTO t VALUES (1)": countedNothing,
+		"CALL p()":                  countedNothing,
+		"":                          countedNothing,
 	} {
 		require.Equal(t, want, countOf(query), query)
 	}
