@@ -213,7 +213,7 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 // own deadline, result and log index. See also [Node.DoBatch].
 //
 // If commands arrive faster than they are applied, calls queue in order. A call
-// that would queue too long to meet the deadline of ctx fails immediately, with
+// that would queue too long to meet the deadline of ctx fails early, with
 // an error that matches both ErrNotApplied and ErrOverloaded. A call without a
 // deadline always waits.
 func (n *Node) Do(ctx context.Context, command string) (_ string, err error) {

@@ -1,6 +1,16 @@
-// Package admission is the admission control of Tenet's services. A [Controller]
-// limits the commands in flight to as many as the bottleneck completes with a short
-// queue, and rejects those that would wait too long for their deadlines.
+// Package admission is the admission control of Tenet's services. All follow one
+// rule, which docs/build/replicated.md states under "Overload":
+//
+//  1. A call starts at once, unless a queue is standing.
+//  2. A queue is standing if new calls no longer get through quickly, and more are
+//     in progress than can finish within their timeout.
+//  3. Then new calls wait in order, and start as earlier ones finish.
+//  4. A waiting call is rejected if its turn comes too late for its deadline.
+//  5. Once that has happened, so is a call that would wait over 1 s or half of its
+//     timeout, until rejections are rare.
+//
+// A window counts and measures the calls in progress. A gate adds the waiting calls,
+// and makes the decisions. A [Controller] makes a gate safe for concurrent use.
 package admission
 
 import (
@@ -12,6 +22,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // ErrOverloaded means that a command would have queued too long to meet its deadline.
@@ -30,8 +41,12 @@ type Config struct {
 	Bounded bool
 	// MaxCommands, unless it is 0, caps the window.
 	MaxCommands uint64
-	// Patient means that a burst which fits into its deadlines is served in full.
-	Patient bool
+	// SlowStart is for commands that are safer in the queue than in flight. A log,
+	// for example, cannot drop an entry whose caller has gone. The window then always
+	// has a limit, which starts small.
+	SlowStart bool
+	// Timeout, unless it is 0, is how long the service gives an admitted command.
+	Timeout time.Duration
 	// Rejection, unless it is empty, is reached for each command that is Late.
 	Rejection sched.Mark
 }
@@ -47,15 +62,7 @@ type Controller struct {
 
 // New returns a Controller without commands.
 func New(rt *sched.Scheduler, c Config) *Controller {
-	a := &Controller{rt: rt, config: c}
-	a.replaceGate()
-	return a
-}
-
-func (a *Controller) replaceGate() {
-	a.gate = newGate(a.rt)
-	a.gate.window.maxCommands = a.config.MaxCommands
-	a.gate.patient = a.config.Patient
+	return &Controller{rt: rt, config: c, gate: newGate(rt, c)}
 }
 
 // Track tells a simulation what an idle owner must have given back.
@@ -74,13 +81,14 @@ type Permit struct {
 	gate *gate
 }
 
-// Pass admits a command that does not have to wait.
-func (a *Controller) Pass(bytes int) (Permit, bool) {
+// pass admits a command that does not have to wait.
+func (a *Controller) pass(bytes int, deadline time.Time) (Permit, bool) {
 	now := a.rt.Now()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	s, ok := a.gate.pass(now, bytes)
-	return Permit{s, a.gate}, ok
+	g := a.gate
+	s, ok := g.pass(now, bytes, deadline)
+	return Permit{s, g}, ok
 }
 
 // PassAll admits the first of n commands, up to one that would have to wait, and
@@ -90,7 +98,7 @@ func (a *Controller) PassAll(permits []Permit, n int, bytes func(i int) int) []P
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for i := range n {
-		s, ok := a.gate.pass(now, bytes(i))
+		s, ok := a.gate.pass(now, bytes(i), time.Time{})
 		if !ok {
 			break
 		}
@@ -99,25 +107,20 @@ func (a *Controller) PassAll(permits []Permit, n int, bytes func(i int) int) []P
 	return permits
 }
 
-// Wait queues a command. decided is called once, possibly before Wait returns,
-// unless cancel succeeds first. It must not block.
-func (a *Controller) Wait(bytes int, deadline time.Time, decided func(Permit, Verdict)) (cancel func() bool) {
-	return a.WaitWith(nil, bytes, deadline, decided)
-}
-
 // Group is the commands of one call. Once one of them is queued, the others are rejected
 // only if they would miss their deadline. Otherwise a queue at its limit would take the
 // first command of each call, and no call would succeed as a whole.
 type Group struct{ queued bool }
 
-// WaitWith is Wait for a command of a group, which may be nil.
+// WaitWith queues a command of a group, which may be nil. decided is called once,
+// possibly before WaitWith returns, unless cancel succeeds first. It must not block.
 func (a *Controller) WaitWith(group *Group, bytes int, deadline time.Time, decided func(Permit, Verdict)) (cancel func() bool) {
 	now := a.rt.Now()
 	a.mu.Lock()
 	g := a.gate
 	t := &ticket{bytes: bytes, deadline: deadline, follows: group != nil && group.queued, decided: func(s slot, v Verdict) { decided(Permit{s, g}, v) }}
 	var ok bool
-	switch t.slot, ok = g.pass(now, bytes); {
+	switch t.slot, ok = g.pass(now, bytes, deadline); {
 	case ok:
 		t.verdict = Admitted
 	case a.config.Bounded && (g.queue.Len() >= a.rt.Scale(maxQueued) || g.bytes >= a.rt.Scale(maxQueuedBytes)):
@@ -147,12 +150,12 @@ func (a *Controller) WaitWith(group *Group, bytes int, deadline time.Time, decid
 // Enter blocks until a command is admitted. It returns ErrOverloaded or the
 // context's error.
 func (a *Controller) Enter(ctx context.Context, bytes int) (Permit, error) {
-	if p, ok := a.Pass(bytes); ok {
+	deadline, _ := ctx.Deadline()
+	if p, ok := a.pass(bytes, deadline); ok {
 		return p, nil
 	}
-	deadline, _ := ctx.Deadline()
 	decision := make(chan Permit, 1)
-	cancel := a.Wait(bytes, deadline, func(p Permit, _ Verdict) { decision <- p })
+	cancel := a.WaitWith(nil, bytes, deadline, func(p Permit, _ Verdict) { decision <- p })
 	var p Permit
 	select {
 	case p = <-sched.Case(a.rt, decision):
@@ -162,25 +165,86 @@ func (a *Controller) Enter(ctx context.Context, bytes int) (Permit, error) {
 		}
 		p = <-sched.Wait(a.rt, decision)
 	}
-	if p.position == 0 {
+	if !p.taken {
 		return p, ErrOverloaded
 	}
 	return p, nil
 }
 
-// Leave frees a slot. See gate.leave.
-func (a *Controller) Leave(p Permit, served bool) {
-	a.LeaveAll(1, func(int) (Permit, bool) { return p, served })
+// Leave frees a slot. ok is false if the command was not executed.
+func (a *Controller) Leave(p Permit, ok bool) {
+	a.LeaveAll(1, func(int) (Permit, bool) { return p, ok })
 }
 
 // LeaveAll is Leave for n commands that have completed together.
-func (a *Controller) LeaveAll(n int, command func(i int) (_ Permit, served bool)) {
+func (a *Controller) LeaveAll(n int, command func(i int) (_ Permit, ok bool)) {
+	a.leave(n, func(i int) (Permit, ending) {
+		p, ok := command(i)
+		if !ok {
+			return p, skipped
+		}
+		return p, served
+	})
+}
+
+// Finish frees the slot of a call that has returned err.
+func (a *Controller) Finish(p Permit, err error) {
+	if timedOut(err) {
+		a.Expire(p)
+	} else {
+		a.Leave(p, err == nil)
+	}
+}
+
+func timedOut(err error) bool {
+	return errors.Is(err, machine.ErrUnknown) || errors.Is(err, context.DeadlineExceeded)
+}
+
+// Expire frees the slot of a command whose caller has run out of time.
+func (a *Controller) Expire(p Permit) {
+	a.leave(1, func(int) (Permit, ending) { return p, expired })
+}
+
+// Hold returns Finish for a call that may hang. The slot is freed early once no call
+// has been served for the duration of silence, since a queue would move.
+func (a *Controller) Hold(p Permit, silence time.Duration) (finish func(error)) {
+	var timer sched.Timer
+	held := true // a.mu guards both
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	timer = a.rt.AfterFunc(silence, func() {
+		a.mu.Lock()
+		remaining := silence - a.rt.Since(p.gate.served)
+		free := held && remaining <= 0
+		if free {
+			held = false
+		} else if held {
+			timer.Reset(remaining)
+		}
+		a.mu.Unlock()
+		if free {
+			a.Leave(p, false)
+		}
+	})
+	return func(err error) {
+		a.mu.Lock()
+		free := held
+		held = false
+		timer.Stop()
+		a.mu.Unlock()
+		if free {
+			a.Finish(p, err)
+		}
+	}
+}
+
+func (a *Controller) leave(n int, command func(i int) (Permit, ending)) {
 	var decided []*ticket
 	now := a.rt.Now()
 	a.mu.Lock()
 	for i := range n {
-		p, served := command(i)
-		decided = append(decided, p.gate.leave(now, p.slot, served)...)
+		p, how := command(i)
+		decided = append(decided, p.gate.leave(now, p.slot, how)...)
 		if !a.config.Bounded {
 			a.rt.Observe(sched.Admitted, p.gate.window.commands)
 		}
@@ -193,7 +257,7 @@ func (a *Controller) LeaveAll(n int, command func(i int) (_ Permit, served bool)
 func (a *Controller) Reset() {
 	a.mu.Lock()
 	decided := a.gate.flush()
-	a.replaceGate()
+	a.gate = newGate(a.rt, a.config)
 	a.mu.Unlock()
 	a.announce(decided...)
 }

@@ -1,27 +1,43 @@
 package admission
 
 import (
+	"cmp"
 	"container/list"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
-// gate is admission control: a window, and a FIFO queue of commands that wait
-// for it. It rejects a command as soon as it predicts that the wait is too
-// long for the command's deadline. It is deterministic: methods take the time
-// as an argument.
+const (
+	// period is how often a gate reviews what it has learned.
+	period = time.Second
+	// maxTimeout caps the timeouts that a window plans with. It also stands for that
+	// of a call without a deadline.
+	maxTimeout = 10 * time.Second
+	// maxWait is the longest that a call waits during an overload.
+	maxWait = time.Second
+)
+
+// gate is a window, and a FIFO queue of the commands that wait for it. It is
+// deterministic: methods take the time as an argument.
 type gate struct {
 	window window
 	queue  list.List // of *ticket
 	bytes  int       // of the queue
-	drain  drain
-	// patient means that a prediction alone rejects nothing, so that a burst which
-	// fits into its deadlines is served in full. See predict.
-	patient bool
-	// surges enables surge, from nextSurge on.
-	surges    bool
-	nextSurge time.Time
+
+	// missed is the longest that a command has waited in vain, or 0. It is the
+	// evidence that the queue is an overload, and not a burst.
+	missed time.Duration
+	recent recent
+	// served is when a command was last served, and swept when sweep last ran.
+	served, swept time.Time
+}
+
+// recent is what has happened in the current period.
+type recent struct {
+	since            time.Time
+	served, rejected int
+	peak             int // of the commands in flight
 }
 
 // ticket is a command that waits at a gate.
@@ -39,9 +55,6 @@ type ticket struct {
 	element *list.Element // nil unless it is queued
 }
 
-// timeout returns the time from the start of the wait to the deadline.
-func (t *ticket) timeout() time.Duration { return t.deadline.Sub(t.since) }
-
 // Verdict is the decision about a command.
 type Verdict uint8
 
@@ -53,32 +66,86 @@ const (
 	Deferred         // it may be tried again: the queue is full, or was flushed
 )
 
-func newGate(rt *sched.Scheduler) *gate {
-	return &gate{window: window{limit: initialWindow, maxBytes: rt.Scale(WindowBytes)}}
-}
+// ending is how a command has left the window.
+type ending uint8
 
-// maxWait returns the longest predicted wait that a caller accepts, given the
-// time until its deadline: a tenth of that, but at least a second, and at most
-// half of it.
-func maxWait(remaining time.Duration) time.Duration {
-	return min(max(remaining/10, time.Second), remaining/2)
+const (
+	skipped ending = iota // it was not executed, so its latency means nothing
+	served
+	expired // its caller has given up, so its latency is a lower bound
+)
+
+func newGate(rt *sched.Scheduler, c Config) *gate {
+	g := &gate{window: window{config: c, maxBytes: rt.Scale(WindowBytes)}}
+	g.window.limit = g.window.initialLimit()
+	return g
 }
 
 // pass admits a command that does not have to wait.
-func (g *gate) pass(now time.Time, bytes int) (slot, bool) {
-	if g.queue.Len() > 0 || !g.window.open(now) {
+func (g *gate) pass(now time.Time, bytes int, deadline time.Time) (slot, bool) {
+	g.review(now)
+	g.judge(now)
+	if g.queue.Len() > 0 || !g.window.open() {
 		return slot{}, false
 	}
-	return g.window.add(now, bytes), true
+	return g.start(now, bytes, now, deadline), true
+}
+
+// judge limits the window when a queue stands, and lifts the limit when none does.
+func (g *gate) judge(now time.Time) {
+	w := &g.window
+	switch {
+	case w.config.SlowStart: // always has a limit
+	case w.limit == unlimited:
+		if w.overdue(now) && !w.flowing(now) && w.behind(now, g.queue.Len()) {
+			w.limit = max(w.commands, smallWindow)
+		}
+	case g.missed == 0 && !w.behind(now, g.queue.Len()):
+		w.limit = unlimited
+	}
+}
+
+// start gives a slot to a command that was called at a time.
+func (g *gate) start(now time.Time, bytes int, called, deadline time.Time) slot {
+	timeout := cmp.Or(g.window.config.Timeout, maxTimeout)
+	if !deadline.IsZero() {
+		remaining := max(deadline.Sub(called), 0)
+		timeout = min(timeout, remaining)
+	}
+	s := g.window.add(now, bytes, timeout)
+	g.recent.peak = max(g.recent.peak, g.window.commands)
+	return s
+}
+
+// review forgets, once in each period, what no longer holds.
+func (g *gate) review(now time.Time) {
+	elapsed := now.Sub(g.recent.since)
+	if elapsed < period {
+		return
+	}
+	last := g.recent
+	g.recent = recent{since: now, peak: g.window.commands}
+	if elapsed >= 2*period { // no call has come for a whole period
+		last = g.recent
+	}
+
+	// The overload is over when few calls are rejected. The end of the queue would be
+	// no criterion: a pool of callers without deadlines can keep one forever.
+	const servedPerRejection = 10
+	if last.rejected*servedPerRejection <= last.served {
+		g.missed = 0
+	}
+	// A limit that is not used is not verified, and later commands may cost more.
+	g.window.limit = min(g.window.limit, max(2*last.peak, g.window.initialLimit()))
 }
 
 // wait queues a command that did not pass, or rejects it as late.
 func (g *gate) wait(now time.Time, t *ticket) {
-	if g.queue.Len() == 0 {
-		g.drain.begin(now)
-	}
 	t.since = now
-	if !t.follows && !t.deadline.IsZero() && g.predict(t, g.queue.Len()+1) > maxWait(t.timeout()) {
+	// A short queue lets the service be normal soon after an overload.
+	wait := g.window.pace * time.Duration(g.queue.Len()+1)
+	if g.overloadedFor(t) && !t.follows && wait > min(maxWait, t.deadline.Sub(now)/2) {
+		g.recent.rejected++
 		t.verdict = Late
 		return
 	}
@@ -86,27 +153,10 @@ func (g *gate) wait(now time.Time, t *ticket) {
 	g.bytes += t.bytes
 }
 
-// predict returns how long a ticket waits for this many commands. A patient gate
-// returns 0 until a command has waited in vain for half of the ticket's timeout.
-func (g *gate) predict(t *ticket, commands int) time.Duration {
-	if g.patient && t.timeout()/2 > g.drain.missed {
-		return 0
-	}
-	return g.drain.predict(commands)
-}
-
-// admit moves a ticket from the queue to the window.
-func (g *gate) admit(now time.Time, t *ticket) {
-	g.remove(t, Admitted)
-	t.slot = g.window.add(now, t.bytes)
-}
-
-// reject takes a hopeless ticket out of the queue.
-func (g *gate) reject(now time.Time, t *ticket) {
-	g.remove(t, Late)
-	if g.drain.known() {
-		g.drain.missed = max(g.drain.missed, now.Sub(t.since))
-	}
+// overloadedFor reports whether a call with about the ticket's timeout has waited in
+// vain. The failure of a much shorter call says nothing about a long one.
+func (g *gate) overloadedFor(t *ticket) bool {
+	return !t.deadline.IsZero() && g.missed >= t.deadline.Sub(t.since)/2
 }
 
 // remove takes a ticket out of the queue. It reports false if the ticket was
@@ -117,75 +167,71 @@ func (g *gate) remove(t *ticket, v Verdict) bool {
 	}
 	g.queue.Remove(t.element)
 	g.bytes -= t.bytes
-	t.element, t.verdict = nil, v
+	t.element = nil
+	t.verdict = v
 	return true
 }
 
-// leave frees a slot, and returns the tickets that this decides. served is
-// false if the command was not executed: then its latency means nothing.
-func (g *gate) leave(now time.Time, s slot, served bool) (decided []*ticket) {
-	g.window.remove(s)
-	if served {
-		g.window.measure(now, s)
-		decided = g.surge(now, s)
+// leave frees a slot, and returns the tickets that this decides.
+func (g *gate) leave(now time.Time, s slot, how ending) (decided []*ticket) {
+	w := &g.window
+	w.measure(now, how)
+	g.judge(now) // first, because an empty window knows no pace
+	w.remove(now, s, how)
+	if how == served {
+		g.served = now
+		g.recent.served++
 	}
-	if g.queue.Len() == 0 {
-		return decided
-	}
-	if g.drain.count(now, g.window.target()) && !g.outgrewRate() {
-		decided = append(decided, g.sweep(now)...)
-	}
-	for g.queue.Len() > 0 && g.window.open(now) {
+
+	for g.queue.Len() > 0 && w.open() {
 		t := g.queue.Front().Value.(*ticket)
-		if g.hopeless(now, t, 0) {
+		if g.hopeless(now, t) {
 			g.reject(now, t)
 		} else {
-			g.admit(now, t)
+			g.remove(t, Admitted)
+			t.slot = g.start(now, t.bytes, t.since, t.deadline)
 		}
 		decided = append(decided, t)
 	}
-	return decided
+	return append(decided, g.sweep(now)...)
 }
 
-// outgrewRate forgets the drain rate once a large window exceeds its largest limit
-// so far by a third. That window was the bottleneck, so the queue is about to move
-// faster. A window that only oscillates must not count: the rate would rarely be
-// known.
-func (g *gate) outgrewRate() bool {
-	before, limit := g.drain.limit, g.window.limit
-	g.drain.limit = max(before, limit)
-	if g.patient || before == 0 || limit < smallBatch || 3*limit < 4*before {
-		return false
-	}
-	g.drain.intervals = 0
-	return true
-}
-
-// hopeless reports whether a command that is admitted after wait would probably
-// complete after its deadline, and so waste its slot. Until the queue has been
-// moving, the last latency may be that of an outage, and does not count.
-func (g *gate) hopeless(now time.Time, t *ticket, wait time.Duration) bool {
-	if g.drain.known() {
-		wait += min(g.window.expected(), g.window.target()) * 3 / 2
-	}
-	return !t.deadline.IsZero() && t.deadline.Sub(now) < wait
-}
-
-// sweep rejects the hopeless tickets, which were queued before the drain rate
-// was known or while it was higher.
+// sweep rejects the queued commands whose turn would come too late, so that their
+// callers get an answer before they give up.
 func (g *gate) sweep(now time.Time) (decided []*ticket) {
-	position := 0
+	if g.missed == 0 || now.Sub(g.swept) < WindowSlack { // a sweep reads the whole queue
+		return nil
+	}
+	g.swept = now
+	turn := now
 	for e := g.queue.Front(); e != nil; {
 		t := e.Value.(*ticket)
 		e = e.Next()
-		if g.hopeless(now, t, g.predict(t, position)) {
+		if g.overloadedFor(t) && g.hopeless(turn, t) {
 			g.reject(now, t)
 			decided = append(decided, t)
 		} else {
-			position++
+			turn = turn.Add(g.window.pace)
 		}
 	}
 	return decided
+}
+
+// hopeless reports whether a command that starts at a time would probably complete
+// after its deadline, and so waste its slot.
+func (g *gate) hopeless(start time.Time, t *ticket) bool {
+	needed := g.window.latency
+	if g.missed > 0 { // other commands can use the slot, so take no chances
+		needed += needed / 2
+	}
+	return !t.deadline.IsZero() && t.deadline.Sub(start) < needed
+}
+
+// reject takes a command that has waited in vain out of the queue.
+func (g *gate) reject(now time.Time, t *ticket) {
+	g.remove(t, Late)
+	g.missed = max(g.missed, now.Sub(t.since))
+	g.recent.rejected++
 }
 
 // flush defers all tickets.
@@ -196,55 +242,4 @@ func (g *gate) flush() (decided []*ticket) {
 		decided = append(decided, t)
 	}
 	return decided
-}
-
-// drainMemory is how long a drain rate stays valid without a queue.
-const drainMemory = time.Second
-
-// drain estimates how fast a queue moves. It counts completions only while
-// there is a queue, because only then do they show the capacity. Its errors are
-// on the side of waiting: a single stall, such as an election, predicts nothing.
-type drain struct {
-	rate      float64   // commands per second
-	intervals int       // that rate is based on
-	since     time.Time // start of the current interval
-	completed int       // in the current interval
-	last      time.Time // of the last completion that was counted
-	limit     int       // the largest of the window at the end of an interval
-	// missed is the longest time that a command has waited before it was rejected.
-	missed time.Duration
-}
-
-// begin records that a queue forms.
-func (d *drain) begin(now time.Time) {
-	if now.Sub(d.last) > drainMemory {
-		*d = drain{}
-	}
-	d.since, d.completed = now, 0
-}
-
-// count records a completion, and reports whether it has ended an interval.
-func (d *drain) count(now time.Time, interval time.Duration) bool {
-	d.completed++
-	d.last = now
-	elapsed := now.Sub(d.since)
-	if elapsed < interval {
-		return false
-	}
-	d.rate = max(float64(d.completed)/elapsed.Seconds(), d.rate/2)
-	d.intervals++
-	d.since, d.completed = now, 0
-	return true
-}
-
-// known reports whether the queue has moved for long enough to have a rate.
-func (d *drain) known() bool { return d.intervals >= 2 }
-
-// predict returns the time in which this many commands complete, or 0 if that
-// is not known.
-func (d *drain) predict(commands int) time.Duration {
-	if !d.known() {
-		return 0
-	}
-	return time.Duration(float64(commands) / d.rate * float64(time.Second))
 }

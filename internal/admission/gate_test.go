@@ -2,122 +2,303 @@ package admission
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 )
 
+const ms = time.Millisecond
+
 var epoch = time.Unix(1e9, 0)
 
-// saturate keeps a window full for this many commands. They take delay on a link
-// and then cost each at one server. It returns the time at the end.
-func saturate(w *window, now time.Time, commands int, delay, cost time.Duration) time.Time {
-	var slots []slot
-	var ends []time.Time
-	busy := now
-	for range commands {
-		for w.open(now) {
-			if arrives := now.Add(delay); arrives.After(busy) {
-				busy = arrives
+// A server returns when a command that starts now completes. The time is a pointer,
+// because a later command can prolong a sync that it shares.
+type server func(now time.Time) *time.Time
+
+// serial takes delay on a link, and then cost for one command at a time.
+func serial(delay, cost time.Duration) server {
+	var busy time.Time
+	return func(now time.Time) *time.Time {
+		if arrives := now.Add(delay); arrives.After(busy) {
+			busy = arrives
+		}
+		busy = busy.Add(cost)
+		return new(busy)
+	}
+}
+
+// parallel has no bottleneck.
+func parallel(latency func() time.Duration) server {
+	return func(now time.Time) *time.Time { return new(now.Add(latency())) }
+}
+
+// disk syncs the commands together that have arrived during its previous sync.
+func disk(sync, cost func() time.Duration) server {
+	start, end := time.Time{}, &time.Time{}
+	return func(now time.Time) *time.Time {
+		if now.After(start) {
+			start = slices.MaxFunc([]time.Time{now, *end}, time.Time.Compare)
+			end = new(start.Add(sync()))
+		}
+		*end = end.Add(cost())
+		return end
+	}
+}
+
+func always(d time.Duration) func() time.Duration { return func() time.Duration { return d } }
+
+// between draws from a fixed seed.
+func between(least, most time.Duration) func() time.Duration {
+	r := rand.New(rand.NewPCG(1, 2))
+	return func() time.Duration { return least + time.Duration(r.Int64N(int64(most-least))) }
+}
+
+// model runs a gate in steps of a millisecond. A command keeps its slot until the
+// server completes it.
+type model struct {
+	*gate
+	now     time.Time
+	running []running
+}
+
+type running struct {
+	slot
+	end             *time.Time
+	since, deadline time.Time
+}
+
+// tally counts what has happened during a load, and while it drained.
+type tally struct {
+	delayed, rejected, inTime, tooLate int
+	// goodput and backlog are inTime and the queue's length at the end of the load.
+	goodput, backlog int
+	latency          time.Duration // of the last command in the window
+}
+
+func newModel(c Config) *model { return &model{gate: newGate(nil, c), now: epoch} }
+
+// offer starts calls at a constant rate, and returns when all have ended.
+func (m *model) offer(s server, perSecond int, length, timeout time.Duration) (sum tally) {
+	follow := func(tickets ...*ticket) {
+		for _, t := range tickets {
+			switch t.verdict {
+			case Admitted:
+				m.running = append(m.running, running{t.slot, s(m.now), m.now, t.deadline})
+			case Late:
+				sum.rejected++
 			}
-			busy = busy.Add(cost)
-			slots, ends = append(slots, w.add(now, 1)), append(ends, busy)
 		}
-		now = ends[0]
-		w.remove(slots[0])
-		w.measure(now, slots[0])
-		slots, ends = slots[1:], ends[1:]
 	}
-	for _, s := range slots {
-		w.remove(s)
+	for started, elapsed := 0, time.Duration(0); elapsed < length || len(m.running) > 0; elapsed += ms {
+		m.now = m.now.Add(ms)
+		var ended []running
+		m.running = slices.DeleteFunc(m.running, func(r running) bool {
+			if r.end.After(m.now) {
+				return false
+			}
+			ended = append(ended, r)
+			return true
+		})
+		for _, r := range ended {
+			if m.now.After(r.deadline) {
+				sum.tooLate++
+			} else {
+				sum.inTime++
+			}
+			follow(m.leave(m.now, r.slot, served)...)
+		}
+		if elapsed >= length {
+			continue
+		}
+		for ; started <= int(elapsed.Seconds()*float64(perSecond)); started++ {
+			t := &ticket{deadline: m.now.Add(timeout), verdict: Admitted}
+			var ok bool
+			if t.slot, ok = m.pass(m.now, 0, t.deadline); !ok {
+				sum.delayed++
+				t.verdict = queued
+				m.wait(m.now, t)
+			}
+			follow(t)
+		}
+		sum.goodput, sum.backlog = sum.inTime, m.queue.Len()
+		if len(ended) > 0 {
+			sum.latency = m.now.Sub(ended[0].since)
+		}
 	}
-	return now
+	return sum
 }
 
-func TestWindowKeepsTheBottleneckBusyWithAShortQueue(t *testing.T) {
-	const ms = time.Millisecond
-	for _, test := range []struct{ delay, cost time.Duration }{{ms, ms / 100}, {ms, 2 * ms}, {ms, 200 * ms}, {300 * ms, ms}} {
-		w := &newGate(nil).window
-		now := saturate(w, epoch, 20_000, ms, ms/100) // what it learns here is wrong later
-		now = saturate(w, now, 20_000, test.delay, test.cost)
-		end := saturate(w, now, 20_000, test.delay, test.cost)
-		require.Less(t, end.Sub(now), 20_000*test.cost*11/10, "throughput with %v", test)
-		require.LessOrEqual(t, w.latency, 3*(test.delay+minWindow*test.cost)+2*WindowSlack, "latency with %v", test)
-	}
+func bothStarts(t *testing.T, f func(*testing.T, *model)) {
+	t.Run("at once", func(t *testing.T) { f(t, newModel(Config{})) })
+	t.Run("slow start", func(t *testing.T) { f(t, newModel(Config{SlowStart: true})) })
 }
 
-// The first command of a batch waits for the whole batch, which is no base latency.
-func TestWindowStaysBoundedIfAllCommandsShareASync(t *testing.T) {
-	const sync, cost = 20 * time.Millisecond, 5 * time.Millisecond
-	w, now := &newGate(nil).window, epoch
-	for range 10 {
-		var batch []slot
-		for w.open(now) {
-			batch = append(batch, w.add(now, 1))
-		}
-		now = now.Add(sync + cost*time.Duration(len(batch)))
-		for _, s := range batch {
-			w.remove(s)
-			w.measure(now, s)
-		}
-		require.LessOrEqual(t, w.latency, 2*(sync+initialWindow*cost)+WindowSlack)
-		require.GreaterOrEqual(t, w.limit, initialWindow)
-	}
-}
-
-func TestWindowKeepsSmallBatchesIfSyncTimesVary(t *testing.T) {
-	w, now := &newGate(nil).window, epoch
-	var syncing, waiting []slot
-	fill := func() {
-		for w.open(now) {
-			waiting = append(waiting, w.add(now, 1))
+func TestMixedLatenciesDelayNothing(t *testing.T) {
+	mix := func(percent int, slow time.Duration) func() time.Duration {
+		r := rand.New(rand.NewPCG(3, 4))
+		return func() time.Duration {
+			if r.IntN(100) < percent {
+				return slow
+			}
+			return 2 * ms
 		}
 	}
-	fill()
-	syncing, waiting = waiting[:4], waiting[4:]
-	for i := range 50 {
-		now = now.Add(time.Duration(1+i%10) * 50 * time.Millisecond)
-		synced := syncing
-		syncing, waiting = waiting, nil
-		for _, s := range synced {
-			w.remove(s)
-			w.measure(now, s)
-			fill()
-		}
-		require.GreaterOrEqual(t, w.limit, smallBatch/2, "after %d syncs", i)
-	}
-}
-
-func TestMaxBaseLimitsTheTargetUnlessAllCommandsAreSlow(t *testing.T) {
-	const maxBase = 100 * time.Millisecond
-	for first, base := range map[time.Duration]time.Duration{time.Millisecond: maxBase, time.Second: time.Second} {
-		w := &newGate(nil).window
-		w.maxBase = maxBase
-		complete := func(latency time.Duration) { w.measure(epoch.Add(latency), slot{since: epoch, position: 1}) }
-		complete(first)
-		complete(time.Second)
-		require.Equal(t, 2*base+WindowSlack, w.target())
+	for name, test := range map[string]struct {
+		latency func() time.Duration
+		timeout time.Duration
+	}{
+		"few are slow":          {mix(5, 500*ms), 10 * time.Second},
+		"half are very slow":    {mix(50, 8*time.Second), 10 * time.Second},
+		"most are slow":         {mix(90, 900*ms), 10 * time.Second},
+		"near a short deadline": {mix(30, 900*ms), time.Second},
+		"all are slow":          {always(600 * ms), time.Second},
+		"evenly spread":         {between(ms, 3*time.Second), 10 * time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			sum := newModel(Config{}).offer(parallel(test.latency), 200, 10*time.Second, test.timeout)
+			require.Zero(t, sum.delayed)
+		})
 	}
 }
 
-func TestWindowShrinksWhenIdleAndClosesOnBytes(t *testing.T) {
-	w := &newGate(nil).window
-	now := saturate(w, epoch, 10_000, time.Millisecond, 10*time.Microsecond)
-	require.Greater(t, w.limit, 1000)
-	now = now.Add(2 * windowDecay)
-	require.True(t, w.open(now))
-	require.Equal(t, initialWindow, w.limit)
-	w.add(now, WindowBytes)
-	require.False(t, w.open(now))
+// goodputInRandomOrder overloads a server that takes a random one of the commands
+// that wait, as database/sql does.
+func goodputInRandomOrder(length time.Duration) int {
+	r, busy, turns := rand.New(rand.NewPCG(5, 6)), epoch, []*time.Time{}
+	random := func(now time.Time) *time.Time {
+		turns = slices.DeleteFunc(turns, func(end *time.Time) bool { return end.Sub(now) < 20*ms })
+		busy = slices.MaxFunc([]time.Time{now, busy}, time.Time.Compare).Add(20 * ms)
+		own := new(busy)
+		turns = append(turns, own)
+		other := turns[r.IntN(len(turns))]
+		*own, *other = *other, *own
+		return own
+	}
+	return newModel(Config{}).offer(random, 500, length, 2*time.Second).goodput
+}
+
+func TestAQueueThatIsNotFIFOIsLimited(t *testing.T) {
+	const warmUp = 4 * time.Second // as in the contract
+	goodput := goodputInRandomOrder(warmUp+20*time.Second) - goodputInRandomOrder(warmUp)
+	require.Greater(t, goodput, 800, "of 1,000")
+}
+
+func TestARiseInLatencyRejectsNothing(t *testing.T) {
+	bothStarts(t, func(t *testing.T, m *model) {
+		m.offer(parallel(always(2*ms)), 200, time.Second, 10*time.Second)
+		require.Zero(t, m.offer(parallel(always(time.Second)), 200, 20*time.Second, 10*time.Second).rejected)
+	})
+	for _, latency := range []time.Duration{100 * ms, 200 * ms, 300 * ms} {
+		t.Run(latency.String(), func(t *testing.T) {
+			m := newModel(Config{})
+			m.offer(parallel(always(2*ms)), 500, time.Second, time.Second)
+			sum := m.offer(parallel(always(latency)), 500, 10*time.Second, time.Second)
+			require.Zero(t, sum.rejected+sum.tooLate)
+		})
+	}
+}
+
+// At first, such a rise looks like a stall.
+func TestRejectionsEndAfterARiseToMostOfTheTimeout(t *testing.T) {
+	for _, latency := range []time.Duration{400 * ms, 600 * ms} {
+		rejected := func(length time.Duration) int {
+			m := newModel(Config{})
+			m.offer(parallel(always(2*ms)), 500, time.Second, time.Second)
+			return m.offer(parallel(always(latency)), 500, length, time.Second).rejected
+		}
+		require.LessOrEqual(t, rejected(30*time.Second), rejected(15*time.Second), latency)
+	}
+}
+
+// lastingOverload returns what happens in a length of time after the onset of an
+// overload, which takes two timeouts, as in the contract. offer is deterministic.
+func lastingOverload(config Config, newServer func() server, perSecond int, length, timeout time.Duration) tally {
+	run := func(length time.Duration) tally {
+		m := newModel(config)
+		m.offer(serial(ms, ms/100), 2000, time.Second, timeout) // what it learns here is wrong later
+		return m.offer(newServer(), perSecond, length, timeout)
+	}
+	sum := run(2*timeout + length)
+	sum.goodput -= run(2 * timeout).goodput
+	return sum
+}
+
+func TestTheBottleneckStaysBusyWithAShortQueue(t *testing.T) {
+	const length, timeout = 20 * time.Second, 5 * time.Second
+	for _, test := range []struct{ delay, cost time.Duration }{{ms, 2 * ms}, {ms, 200 * ms}, {300 * ms, 5 * ms}} {
+		bothStarts(t, func(t *testing.T, m *model) {
+			capacity := int(time.Second / test.cost)
+			sum := lastingOverload(m.window.config, func() server { return serial(test.delay, test.cost) }, 10*capacity, length, timeout)
+			require.Greater(t, sum.goodput, int(length/test.cost)*9/10, "goodput with %v", test)
+			require.LessOrEqual(t, sum.latency, max(3*(test.delay+minWindow*test.cost), timeout/10)+2*WindowSlack, "latency with %v", test)
+		})
+	}
+}
+
+// Syncs of varying length make the window oscillate. The disk completes about 200
+// commands a second, and 500 arrive.
+func TestAnOscillatingWindowStillRejectsEarly(t *testing.T) {
+	bothStarts(t, func(t *testing.T, m *model) {
+		sum := lastingOverload(m.window.config, func() server { return disk(always(ms), between(2*ms, 8*ms)) }, 500, 30*time.Second, 10*time.Second)
+		require.Greater(t, sum.goodput, 5400, "of 6,000")
+		require.Less(t, sum.backlog, 400, "two seconds of work")
+	})
+}
+
+// A smaller window does not make a sync faster.
+func TestSlowSyncsKeepTheirBatches(t *testing.T) {
+	bothStarts(t, func(t *testing.T, m *model) {
+		sum := m.offer(disk(between(50*ms, 500*ms), always(0)), 15, time.Minute, 3*time.Second)
+		require.Zero(t, sum.rejected+sum.tooLate)
+	})
+}
+
+func TestABurstThatFitsItsDeadlinesIsServed(t *testing.T) {
+	bothStarts(t, func(t *testing.T, m *model) {
+		sum := m.offer(serial(0, 2*ms), 1000, 9*time.Second, 10*time.Second)
+		require.Zero(t, sum.rejected+sum.tooLate)
+		require.Greater(t, sum.inTime-sum.goodput, 4000, "calls that were open when the burst ended")
+	})
+}
+
+func TestALastingOverloadKeepsAShortQueueAndIsForgotten(t *testing.T) {
+	bothStarts(t, func(t *testing.T, m *model) {
+		sum := m.offer(serial(0, 2*ms), 1000, 40*time.Second, 10*time.Second)
+		require.Greater(t, sum.goodput, 19_500)
+		require.Less(t, sum.backlog, 550)
+
+		m.now = m.now.Add(2 * period)
+		require.Zero(t, m.offer(serial(0, 2*ms), 1000, 5*time.Second, 10*time.Second).rejected)
+	})
+}
+
+func TestShortCallsThatFailDoNotRejectLongOnes(t *testing.T) {
+	bothStarts(t, func(t *testing.T, m *model) {
+		s := serial(0, 2*ms)
+		require.NotZero(t, m.offer(s, 5000, 2*time.Second, time.Second).rejected)
+		require.Zero(t, m.offer(s, 5000, 500*ms, 10*time.Second).rejected)
+	})
+}
+
+func TestASlowStartReturnsWhenIdleAndTheWindowClosesOnBytes(t *testing.T) {
+	m := newModel(Config{SlowStart: true})
+	m.offer(parallel(always(20*ms)), 50_000, 500*ms, time.Second)
+	require.Greater(t, m.window.limit, 1000)
+	_, ok := m.pass(m.now.Add(2*period), WindowBytes, time.Time{})
+	require.True(t, ok)
+	require.Equal(t, smallWindow, m.window.limit)
+	require.False(t, m.window.open())
 }
 
 func TestLeadersQueueIsBounded(t *testing.T) {
-	for bytes, want := range map[int]int{1: initialWindow + maxQueued, 1 << 20: (WindowBytes + maxQueuedBytes) >> 20} {
-		a := New(nil, Config{Bounded: true})
+	for bytes, want := range map[int]int{1: smallWindow + maxQueued, 1 << 20: (WindowBytes + maxQueuedBytes) >> 20} {
+		a := New(nil, Config{SlowStart: true, Bounded: true})
 		accepted, verdicts := -1, map[Verdict]int{}
 		for ; verdicts[Deferred] == 0; accepted++ {
-			a.Wait(bytes, time.Time{}, func(_ Permit, v Verdict) { verdicts[v]++ })
+			a.WaitWith(nil, bytes, time.Time{}, func(_ Permit, v Verdict) { verdicts[v]++ })
 		}
 		require.Equal(t, want, accepted)
 		a.Reset()
@@ -128,112 +309,50 @@ func TestLeadersQueueIsBounded(t *testing.T) {
 // The first commands after an outage have a long latency, which says nothing
 // about the next ones.
 func TestAnOutageIsNoOverload(t *testing.T) {
-	g := newGate(nil)
-	first, _ := g.pass(epoch, 1)
-	for ok := true; ok; {
-		_, ok = g.pass(epoch, 1)
-	}
-	tickets := make([]ticket, 100)
-	for i := range tickets {
-		tickets[i].deadline = epoch.Add(10 * time.Second)
-		g.wait(epoch, &tickets[i])
-	}
-	g.leave(epoch.Add(5*time.Second), first, true)
-	for i := range tickets {
-		require.NotEqual(t, Late, tickets[i].verdict)
-	}
+	bothStarts(t, func(t *testing.T, m *model) {
+		m.offer(serial(0, ms), 100, time.Second, 10*time.Second)
+		back, s := m.now.Add(7*time.Second), serial(0, ms)
+		down := func(now time.Time) *time.Time { return s(slices.MaxFunc([]time.Time{now, back}, time.Time.Compare)) }
+		sum := m.offer(down, 100, 10*time.Second, 10*time.Second)
+		require.Zero(t, sum.rejected+sum.tooLate)
+	})
 }
 
-func TestAWindowOfWritesIgnoresOneFastWriteAndKeepsABatch(t *testing.T) {
-	w := &newGate(nil).window
-	w.tuneForWrites(2 * time.Second)
-	now := saturate(w, epoch, 100, 0, 100*time.Millisecond)
-	require.Equal(t, smallBatch/2, w.limit)
-	w.measure(now.Add(time.Millisecond), slot{since: now, position: w.limit})
-	require.Equal(t, smallBatch/2, w.limit)
+func TestAServiceThatHasNeverRespondedIsLimited(t *testing.T) {
+	g := newGate(nil, Config{})
+	now := epoch
+	var slots []slot
+	for range 100 {
+		now = now.Add(10 * ms)
+		s, ok := g.pass(now, 0, now.Add(time.Second))
+		require.True(t, ok, "a call may take most of its timeout")
+		slots = append(slots, s)
+	}
+	now = now.Add(10 * ms)
+	g.leave(now, slots[0], expired)
+	g.leave(now, slots[1], expired)
+	_, ok := g.pass(now, 0, now.Add(time.Second))
+	require.False(t, ok)
 }
 
-func TestAnAbandonedWriteRaisesTheExpectedLatency(t *testing.T) {
-	w, s := &newGate(nil).window, slot{since: epoch, position: 1}
-	w.measure(epoch.Add(100*time.Millisecond), s)
-	require.False(t, w.abandon(epoch.Add(200*time.Millisecond), s))
-	require.Equal(t, 200*time.Millisecond, w.expected())
-	require.True(t, w.abandon(epoch.Add(time.Second), s))
-}
-
-// offer sends two commands each millisecond to a patient gate whose server completes
-// one. It returns the number of rejections, and the length of the queue at the end of the load.
-func offer(load, timeout time.Duration) (rejected, backlog int) {
-	g := newGate(nil)
-	g.patient = true
-	var running []slot
-	follow := func(tickets ...*ticket) {
-		for _, t := range tickets {
-			switch t.verdict {
-			case Admitted:
-				running = append(running, t.slot)
-			case Late:
-				rejected++
-			}
+func TestAHeldSlotIsFreedOnlyIfNothingIsServed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := New(nil, Config{})
+		inFlight := func() int {
+			a.mu.Lock()
+			defer a.mu.Unlock()
+			return a.gate.window.commands
 		}
-	}
-	for elapsed := time.Duration(0); elapsed < load || len(running) > 0; elapsed += time.Millisecond {
-		now := epoch.Add(elapsed)
-		if len(running) > 0 {
-			follow(g.leave(now, running[0], true)...)
-			running = running[1:]
-		}
-		for i := 0; i < 2 && elapsed < load; i++ {
-			if s, ok := g.pass(now, 1); ok {
-				running = append(running, s)
-				continue
-			}
-			t := &ticket{deadline: now.Add(timeout)}
-			g.wait(now, t)
-			follow(t)
-			backlog = g.queue.Len()
-		}
-	}
-	return rejected, backlog
-}
-
-func TestPatientGateServesABurstThatFitsItsDeadlines(t *testing.T) {
-	rejected, backlog := offer(9*time.Second, 10*time.Second)
-	require.Zero(t, rejected)
-	require.Greater(t, backlog, 8000)
-}
-
-func TestPatientGateKeepsAShortQueueUnderLastingOverload(t *testing.T) {
-	rejected, backlog := offer(40*time.Second, 10*time.Second)
-	require.InDelta(t, 39_000, rejected, 500)
-	require.Less(t, backlog, 1100)
-}
-
-// Syncs of varying length make the window oscillate. The server completes about 200
-// commands a second, and 500 arrive.
-func TestAnOscillatingWindowStillRejectsEarly(t *testing.T) {
-	const gap, cost = 2 * time.Millisecond, 5 * time.Millisecond
-	for seed := range uint64(3) {
-		g, random, synced := newGate(nil), rand.New(rand.NewPCG(seed, 0)), epoch
-		var syncing, waiting []slot
-		for now := epoch; now.Sub(epoch) < 30*time.Second; now = now.Add(gap) {
-			if !now.Before(synced) {
-				for _, s := range syncing {
-					for _, c := range g.leave(now, s, true) {
-						if c.verdict == Admitted {
-							waiting = append(waiting, c.slot)
-						}
-					}
-				}
-				syncing, waiting = waiting, nil
-				synced = now.Add(time.Duration(float64(len(syncing)) * float64(cost) * (0.5 + random.Float64())))
-			}
-			if s, ok := g.pass(now, 1); ok {
-				waiting = append(waiting, s)
-			} else {
-				g.wait(now, &ticket{deadline: now.Add(10 * time.Second)})
-			}
-		}
-		require.Less(t, g.queue.Len(), 400, "two seconds of work, with seed %d", seed)
-	}
+		hung, _ := a.Enter(t.Context(), 0)
+		finish := a.Hold(hung, time.Second)
+		time.Sleep(900 * ms)
+		other, _ := a.Enter(t.Context(), 0)
+		a.Hold(other, time.Second)(nil)
+		time.Sleep(900 * ms)
+		require.Equal(t, 1, inFlight())
+		time.Sleep(200 * ms)
+		require.Zero(t, inFlight())
+		finish(nil)
+		require.Zero(t, inFlight(), "it is freed once")
+	})
 }

@@ -1,46 +1,228 @@
 package admission
 
-import "time"
+import (
+	"math"
+	"time"
+)
 
 const (
-	// minWindow and initialWindow are numbers of commands.
-	minWindow     = 2
-	initialWindow = 32
-	// smallBatch is how many commands are assumed to share a sync at little cost.
-	smallBatch = 16
+	// minWindow, smallWindow and unlimited are numbers of commands.
+	minWindow   = 2
+	smallWindow = 32
+	unlimited   = math.MaxInt32
 	// WindowBytes closes the window, whatever the number of commands. The last
 	// command may exceed it, so a command of any size is admitted.
 	WindowBytes = 16 << 20
-	// WindowSlack is the queueing delay that a window allows in addition to one
-	// base latency.
+	// WindowSlack is the delay that is never taken for a queue.
 	WindowSlack = 50 * time.Millisecond
-	// windowDecay is the period after which an unused window shrinks.
-	windowDecay = time.Second
 )
 
-// window limits the commands in flight to as many as complete within a target
-// latency. It measures only latencies, so it adapts to any bottleneck: Apply, a
-// disk or a link. It is deterministic: methods take the time as an argument.
+// window counts the commands in flight, and limits them while a queue stands at a
+// bottleneck. It measures only times, so that may be Apply, a disk, a link or a pool.
+//
+// It does not care which command has ended: it matches each end with the earliest
+// start. The latencies that it sees have the true mean, whatever the order of service.
+// So neither a slow command among fast ones misleads it, nor a lucky one in a queue.
 type window struct {
+	config          Config
 	limit, maxBytes int
-	// maxCommands, unless it is 0, caps limit.
-	maxCommands     uint64
-	commands, bytes int // in flight
-	// base is the latency without queueing, and latency that of the last
-	// command. Both are valid if measured is true.
-	base, latency time.Duration
-	measured      bool
-	// maxBase, unless it is 0, caps base, but not below the lowest latency so far.
-	maxBase, lowest time.Duration
-	// minLimit, unless it is 0, is a floor of limit.
-	minLimit int
-	// smoothing, unless it is 0, is the number of latencies that mean averages.
-	smoothing int
-	mean      time.Duration
-	// peak is the largest number of commands in flight since decayed.
-	peak    int
-	decayed time.Time
-	bursts  bursts
+	// commands, bytes and timeouts are sums over the commands in flight.
+	commands, bytes int
+	timeouts        time.Duration
+	starts          []start // one for each command in flight, oldest first
+	// finished counts the commands that have ended before their callers gave up.
+	finished int
+	// quick counts those that have overtaken nearly all others, last at quickAt.
+	quick   int
+	quickAt time.Time
+	started int // counts all commands
+	// base is the latency without a queue, or 0 if no command has been served.
+	base time.Duration
+	// latency is what the next command can expect, and pace the time between two ends.
+	latency, pace time.Duration
+	bursts        bursts
+}
+
+// start is the state of a window when a command has entered it.
+type start struct {
+	at              time.Time
+	position        int // the number of commands in flight, including the new one
+	finished, quick int
+	// plausible caps what its latency predicts. A longer one may be that of an
+	// outage, which later commands do not have.
+	plausible time.Duration
+}
+
+// slot is the share of one command in a window's sums.
+type slot struct {
+	taken   bool
+	number  int // in the order of starts
+	bytes   int
+	timeout time.Duration // of the call, which may have waited for a part of it
+}
+
+// initialLimit returns the limit of a window that has seen no queue.
+func (w *window) initialLimit() int {
+	if w.config.SlowStart {
+		return smallWindow
+	}
+	return unlimited
+}
+
+// timeout returns the mean timeout of the commands in flight. There is at least one.
+func (w *window) timeout() time.Duration { return w.timeouts / time.Duration(w.commands) }
+
+// target returns the longest latency that does not suggest a queue.
+func (w *window) target() time.Duration {
+	timeout := w.timeout()
+	// A command may wait for the previous sync and then for its own. But a queue must
+	// be noticed before it takes the whole timeout.
+	target := min(2*w.base, max(w.base, timeout*3/4)) + WindowSlack
+	if w.config.SlowStart {
+		return target
+	}
+	// Ten times the capacity, for a tenth of the timeout, still fits into it.
+	return max(target, timeout/10)
+}
+
+// behind reports whether the commands in flight, and this many that wait, are more
+// than the service finishes within their timeout at its present pace.
+func (w *window) behind(now time.Time, waiting int) bool {
+	backlog := w.commands + waiting
+	if w.commands == 0 || backlog <= smallWindow {
+		return false
+	}
+	oldest := w.starts[0]
+	// A shorter time could hold just the end of one sync, and suggest any pace.
+	elapsed := max(now.Sub(oldest.at), w.target())
+	finished := w.finished - oldest.finished
+	return float64(backlog) > float64(finished)*float64(w.timeout())/float64(elapsed)
+}
+
+// overdue reports whether commands take longer than the target. That is not known
+// before the first has been served, or has expired.
+func (w *window) overdue(now time.Time) bool {
+	if w.latency == 0 || w.commands == 0 {
+		return false
+	}
+	oldest := now.Sub(w.starts[0].at)
+	// A burst that has just joined some slow commands has had no time to finish.
+	median := now.Sub(w.starts[w.commands/2].at)
+	return oldest > w.target() && median > w.target()/2
+}
+
+// flowing reports whether new commands get through without waiting. The others are
+// then slow for reasons of their own. There is at least one command in flight.
+func (w *window) flowing(now time.Time) bool {
+	if now.Sub(w.quickAt) > w.target() {
+		return false
+	}
+	// In a queue with a random order, only one command in 16 is so lucky.
+	oldest := w.starts[0]
+	return 4*(w.quick-oldest.quick) >= w.finished-oldest.finished
+}
+
+// open reports whether there is room for another command.
+func (w *window) open() bool {
+	if most := w.config.MaxCommands; most > 0 && uint64(w.commands) >= most {
+		return false
+	}
+	return w.commands < w.limit && w.bytes < w.maxBytes
+}
+
+// add counts a command as in flight.
+func (w *window) add(now time.Time, bytes int, timeout time.Duration) slot {
+	w.started++
+	w.commands++
+	w.bytes += bytes
+	w.timeouts += timeout
+	w.starts = append(w.starts, start{
+		at:        now,
+		position:  w.commands,
+		finished:  w.finished,
+		quick:     w.quick,
+		plausible: max(w.target(), 2*w.latency),
+	})
+	return slot{taken: true, number: w.started, bytes: bytes, timeout: timeout}
+}
+
+// remove frees a slot.
+func (w *window) remove(now time.Time, s slot, how ending) {
+	w.commands--
+	w.bytes -= s.bytes
+	w.timeouts -= s.timeout
+	if how != expired {
+		w.finished++
+	}
+	if later := w.started - s.number; how == served && later < w.commands/16 {
+		w.quick++
+		w.quickAt = now
+	}
+	if w.commands == 0 {
+		w.starts = w.starts[:0] // keeps the memory for the next command
+	} else {
+		w.starts = w.starts[1:]
+	}
+}
+
+// measure adapts the window to a command that is about to be removed.
+func (w *window) measure(now time.Time, how ending) {
+	s := w.starts[0]
+	latency := max(now.Sub(s.at), 1)
+	if how == skipped {
+		return
+	}
+	if how == expired && latency <= w.target() { // its deadline was too near to show a queue
+		w.latency = max(w.latency, latency)
+		return
+	}
+	// A disk syncs a command together with later ones, so those compete with it too.
+	load := max(s.position, w.commands)
+	w.latency = min(latency, s.plausible)
+	w.pace = latency / time.Duration(load)
+	if how == served {
+		w.bursts.count(now, w.pace)
+		w.learn(latency, s.position, load)
+	} else {
+		w.bursts = bursts{} // their floor must not keep a batch that misses its deadlines
+	}
+	if w.limit == unlimited {
+		return
+	}
+
+	// By Little's law, the number of commands that fit into a latency is proportional to it.
+	room := float64(w.target()) / float64(latency)
+	if how == expired {
+		// The service may still be working on it, so its slot is not really free.
+		room = 0
+	}
+	if room < 1 {
+		fit := int(room * float64(load))
+		w.limit = max(min(w.limit, fit), w.bursts.floor())
+	} else {
+		fit := int(math.Ceil(room * float64(s.position)))
+		doubled := max(2*s.position, smallWindow)
+		w.limit = max(w.limit, min(fit, doubled))
+	}
+}
+
+// learn updates the base latency from a command that was served. The base rises only
+// where a smaller window could hardly have helped. Otherwise a standing queue would
+// raise it without end.
+func (w *window) learn(latency time.Duration, position, load int) {
+	alone := position == 1 && load <= smallWindow
+	switch {
+	case w.base == 0 || latency < w.base || alone:
+		w.base = latency
+	case max(load, w.limit) <= w.bursts.floor(): // on average, it has waited for half of the previous burst
+		w.base = max(w.base, latency*2/3)
+	case position == 1 && w.limit != unlimited: // it may have shared a sync with the many that have followed it
+		w.base = max(w.base, min(latency, w.timeout()/4))
+	}
+	// Where the service itself gives up, the target must stay well below its timeout.
+	if timeout := w.config.Timeout; timeout > 0 {
+		w.base = min(w.base, timeout/3)
+	}
 }
 
 // bursts counts the commands that complete together, as those of one sync do.
@@ -53,7 +235,8 @@ type bursts struct {
 // were evenly spread.
 func (b *bursts) count(now time.Time, spacing time.Duration) {
 	if now.Sub(b.last) > spacing/4 {
-		b.current, b.previous = 0, b.current
+		b.previous = b.current
+		b.current = 0
 	}
 	b.current++
 	b.last = now
@@ -61,93 +244,7 @@ func (b *bursts) count(now time.Time, spacing time.Duration) {
 
 // floor returns the smallest useful limit: one burst in progress, and one that
 // waits for it. Below that, a slow sync takes as long, and serves fewer commands.
-func (b *bursts) floor() int { return min(minWindow*max(b.current, b.previous), smallBatch) }
-
-// slot is the place of one command in a window.
-type slot struct {
-	since time.Time
-	bytes int
-	// position is the number of commands in flight at since, including this
-	// one. It is 0 for no slot.
-	position int
-}
-
-// target returns the latency at which the window stops growing. A pipelined
-// command waits for the previous sync and then for its own, hence twice base.
-func (w *window) target() time.Duration {
-	base := w.base
-	if w.maxBase > 0 {
-		base = min(base, max(w.maxBase, w.lowest))
-	}
-	return 2*base + WindowSlack
-}
-
-// floor returns the limit below which the window does not shrink.
-func (w *window) floor() int { return max(w.bursts.floor(), w.minLimit) }
-
-// expected returns the latency to plan with. The first command of a burst can be
-// fast although the others are slow.
-func (w *window) expected() time.Duration { return max(w.latency, w.mean) }
-
-// open reports whether there is room for another command.
-func (w *window) open(now time.Time) bool {
-	// A limit that is not used is not verified, and later commands may cost more.
-	if idle := now.Sub(w.decayed); idle >= windowDecay {
-		if idle >= 2*windowDecay {
-			w.peak = w.commands
-		}
-		w.limit = min(w.limit, max(2*w.peak, initialWindow))
-		w.peak, w.decayed = w.commands, now
-	}
-	return w.commands < w.limit && w.bytes < w.maxBytes && (w.maxCommands == 0 || uint64(w.commands) < w.maxCommands)
-}
-
-// add counts a command as in flight.
-func (w *window) add(now time.Time, bytes int) slot {
-	w.commands++
-	w.bytes += bytes
-	w.peak = max(w.peak, w.commands)
-	return slot{now, bytes, w.commands}
-}
-
-// remove frees a slot.
-func (w *window) remove(s slot) {
-	w.commands--
-	w.bytes -= s.bytes
-}
-
-// measure adapts the limit to the latency of a command that has completed.
-func (w *window) measure(now time.Time, s slot) {
-	w.latency = max(now.Sub(s.since), 1)
-	if !w.measured || w.latency < w.lowest {
-		w.lowest = w.latency
-	}
-	if w.smoothing > 0 {
-		w.mean += (w.latency - w.mean) / time.Duration(w.smoothing)
-	}
-	// A disk syncs a command together with later ones, so those can delay it too.
-	load := max(s.position, w.commands+1)
-	w.bursts.count(now, w.latency/time.Duration(load))
-	// base rises only where a smaller window could hardly have helped. Otherwise a
-	// standing queue would raise it, and with it the target, without end.
-	if !w.measured || w.latency < w.base || s.position <= minWindow && load <= initialWindow {
-		w.base, w.measured = w.latency, true
-	} else if load <= w.floor() {
-		w.base = max(w.base, w.latency*2/3) // on average, it has waited for half of the previous burst
-	}
-	// By Little's law, this many commands complete within the target.
-	fit := func(commands int) int64 { return int64(commands) * int64(w.target()) / int64(w.expected()) }
-	if w.latency > w.target() {
-		w.limit = max(min(w.limit, int(fit(load))), w.floor()) // the floor grows during a burst
-	} else {
-		w.limit = max(w.limit, int(min(fit(s.position), int64(max(2*s.position, initialWindow)))))
-	}
-}
-
-// abandon records a command whose caller has given up, which gives a lower bound of
-// the latency. It reports whether even that exceeds the target.
-func (w *window) abandon(now time.Time, s slot) (overdue bool) {
-	elapsed := now.Sub(s.since)
-	w.latency = max(w.latency, elapsed)
-	return elapsed > w.target()
+func (b *bursts) floor() int {
+	burst := max(b.current, b.previous, 1)
+	return min(minWindow*burst, smallWindow/2)
 }

@@ -2,7 +2,6 @@ package admission
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
@@ -14,52 +13,50 @@ import (
 // Writes is the admission control of a leaderless service. A write holds its slot
 // until its call returns.
 type Writes struct {
-	host       *host.Host
-	controller *Controller
+	host *host.Host
+	// timeout, unless it is 0, is how long the service gives an admitted write.
+	timeout time.Duration
+	// patient has the writes that would wait over twice as long. They start slowly,
+	// because they can time out in flight but not in the queue.
+	usual, patient *Controller
 }
 
 // ForWrites returns the admission control of one group. timeout is that of its
 // writes, or 0.
 func ForWrites(h *host.Host, g *host.Group, timeout time.Duration) Writes {
-	a := New(sched.Of(h), Config{Patient: true})
-	a.gate.window.tuneForWrites(timeout)
-	a.gate.surges = true
-	a.Track("a leaderless service", g.Stopped())
-	return Writes{h, a}
+	w := Writes{host: h, timeout: timeout}
+	w.usual = New(sched.Of(h), Config{Timeout: timeout})
+	w.usual.Track("a leaderless service", g.Stopped())
+	if timeout > 0 {
+		w.patient = New(sched.Of(h), Config{SlowStart: true, Timeout: timeout})
+		w.patient.Track("a leaderless service, for patient writes", g.Stopped())
+	}
+	return w
 }
 
-// tuneForWrites adapts a window to writes that share their syncs. Very small batches
-// waste the disk, and so do large ones, in which writes of one key become siblings. The
-// target latency stays near a quarter of the timeout, unless no write has been so fast.
-func (w *window) tuneForWrites(timeout time.Duration) {
-	w.minLimit, w.smoothing, w.maxBase = smallBatch/2, smallBatch, timeout/8
+// Write is a write that has been admitted.
+type Write struct {
+	Permit
+	controller *Controller
 }
 
 // Enter blocks until a write is admitted. Its error matches machine.ErrNotApplied.
-func (w Writes) Enter(ctx context.Context, bytes int) (Permit, error) {
-	begun := w.controller.rt.Now()
-	p, err := w.controller.Enter(ctx, bytes)
-	if errors.Is(err, ErrOverloaded) || errors.Is(err, context.DeadlineExceeded) {
-		w.controller.pauseSurges()
+func (w Writes) Enter(ctx context.Context, bytes int) (Write, error) {
+	begun := sched.Of(w.host).Now()
+	controller := w.usual
+	if deadline, ok := ctx.Deadline(); w.timeout > 0 && (!ok || deadline.Sub(begun) > 2*w.timeout) {
+		controller = w.patient
 	}
+	p, err := controller.Enter(ctx, bytes)
 	if err != nil {
 		err = outcome.NotApplied(err)
 		w.host.Observe(begun, false, err)
 	}
-	return p, err
+	return Write{p, controller}, err
 }
 
 // Leave frees the slot of a write that has returned err.
-func (w Writes) Leave(p Permit, err error) {
-	measured := err == nil
-	if errors.Is(err, machine.ErrUnknown) || errors.Is(err, context.DeadlineExceeded) {
-		measured = w.controller.abandon(p)
-		if measured {
-			w.controller.pauseSurges()
-		}
-	}
-	w.controller.Leave(p, measured)
-}
+func (w Writes) Leave(p Write, err error) { p.controller.Finish(p.Permit, err) }
 
 // Do is [host.Runner.Do] for a write that is a single request.
 func (w Writes) Do(ctx context.Context, r *host.Runner, op machine.Op, bytes int) (machine.Result, error) {
@@ -75,12 +72,4 @@ func (w Writes) Do(ctx context.Context, r *host.Runner, op machine.Op, bytes int
 	result, err := r.Do(ctx, host.Request{Op: op})
 	w.Leave(p, err)
 	return result, err
-}
-
-// abandon calls window.abandon.
-func (a *Controller) abandon(p Permit) (overdue bool) {
-	now := a.rt.Now()
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	return p.gate.window.abandon(now, p.slot)
 }

@@ -16,16 +16,21 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
+// The writes arrive over time. Those of one instant all start, because nothing tells
+// them from a burst on a healthy disk.
 func TestWeakWritesDoNotPileUpOnAStalledDisk(t *testing.T) {
 	for _, level := range []kv.Consistency{kv.Causal, kv.Eventual} {
 		simulate(t, 1, small, func(t *testing.T, w *world) {
 			w.fill(1, 1)
 			keys := w.at(1).Weak(level)
+			require.NoError(t, keys.Write(within(t, 500*time.Millisecond), kv.Write{Key: "earlier"}))
 			w.disks[1].Stall("*")
-			ctx, errs := within(t, 200*time.Millisecond), make([]error, 100)
+			errs := make([]error, 100)
 			var writers sync.WaitGroup
 			for i := range errs {
+				ctx := within(t, 500*time.Millisecond)
 				writers.Go(func() { errs[i] = keys.Write(ctx, kv.Write{Key: "burst/" + strconv.Itoa(i)}) })
+				time.Sleep(2 * time.Millisecond) // virtual
 			}
 			writers.Wait()
 			w.disks[1].Resume()

@@ -98,11 +98,13 @@ func TestOverloadDoesNotRejectRenewals(t *testing.T) {
 				}
 			}()
 		}
-		var err error
-		for tries := 0; err == nil && tries < 5; tries++ { // until the drain rate is known
-			time.Sleep(time.Second) // virtual
-			_, err = c.leader.node.Do(within(t, 7*time.Second), "?")
+		// The queue is an overload once calls have waited in vain, as some of these do.
+		for range 1000 {
+			ctx := within(t, 7*time.Second)
+			go func() { _, _ = c.leader.node.Do(ctx, strings.Repeat("?", 500)) }()
 		}
+		time.Sleep(7 * time.Second) // virtual
+		_, err := c.leader.node.Do(within(t, 7*time.Second), "?")
 		require.ErrorIs(t, err, replicated.ErrOverloaded)
 		require.NoError(t, failure(leases{Server: c.leader}.renew(t.Context(), int64(lease))))
 		require.NoError(t, failure(conn.Put(t.Context(), "a", "")), "nor a write without a deadline")

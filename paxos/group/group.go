@@ -118,7 +118,7 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	r := &Register[T]{
 		host: h, group: g, first: fingerprint(c.Nodes.Encode()), retry: cmp.Or(c.RetryInterval, 200*time.Millisecond),
 		limit: cmp.Or(c.MaxValue, maxValue),
-		calls: admission.New(sched.Of(h), admission.Config{MaxCommands: 1, Patient: true}),
+		calls: admission.New(sched.Of(h), admission.Config{MaxCommands: 1}),
 	}
 	r.calls.Track("a register", g.Stopped())
 	r.app = newApplication(h, g, r.retry)

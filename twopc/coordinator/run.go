@@ -18,8 +18,8 @@ import (
 // gets no new ones.
 const maxRetrying = 1024
 
-// maxAdmitted is how long a transaction counts toward admission control. Otherwise
-// a deadlock or one hung resource would keep all other transactions out.
+// maxAdmitted is how long a transaction counts toward admission control while none
+// commits. Otherwise a deadlock or one hung resource would keep all others out.
 const maxAdmitted = time.Second
 
 // Tx is a transaction in progress. It is safe for concurrent use.
@@ -104,12 +104,8 @@ func (c *Coordinator) Run(ctx context.Context, f func(ctx context.Context, tx *T
 	if refusal != nil {
 		return aborted(cmp.Or(c.Err(), refusal))
 	}
-	overdue := c.rt.AfterFunc(maxAdmitted, func() { c.admission.Leave(permit, true) })
-	defer func() {
-		if overdue.Stop() {
-			c.admission.Leave(permit, err == nil)
-		}
-	}()
+	leave := c.admission.Hold(permit, maxAdmitted)
+	defer func() { leave(err) }()
 	tx, refusal := c.begin(ctx)
 	if refusal != nil {
 		return aborted(refusal)

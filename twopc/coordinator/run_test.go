@@ -113,7 +113,16 @@ func TestAHungResourceDoesNotKeepOthersOut(t *testing.T) {
 		synctest.Wait()
 		begun := time.Now()
 		p.must(nil)
-		assert.Equal(t, maxAdmitted, time.Since(begun))
+		assert.Zero(t, time.Since(begun))
+
+		time.Sleep(2 * maxAdmitted)
+		for range 40 {
+			go func() { _, _ = p.transact("c") }()
+			time.Sleep(maxAdmitted / 10)
+		}
+		begun = time.Now()
+		p.must(nil)
+		assert.Zero(t, time.Since(begun), "nor do those that have hung for long")
 		time.Sleep(2 * time.Minute)
 	})
 }

@@ -60,7 +60,8 @@ type Store struct {
 
 	writes admission.Writes
 	// queued maps keys to their *queuedWrite.
-	queued sync.Map
+	queued  sync.Map
+	running runningWrites
 	// stuck is set from a timeout of an admitted write until the next success.
 	stuck atomic.Bool
 	// joins is that of the node's last heartbeat.

@@ -44,10 +44,13 @@ func TestOverloadDoesNotRejectTheEndOfATransaction(t *testing.T) {
 				}
 			})
 		}
-		for tries := 0; err == nil && tries < 5; tries++ { // until the drain rate is known
-			time.Sleep(time.Second) // virtual
-			_, err = node.Do(limited(t, 10*time.Second), "?")
+		// The queue is an overload once calls have waited in vain, as some of these do.
+		var burst sync.WaitGroup
+		for range 1500 {
+			burst.Go(func() { _, _ = node.Do(limited(t, 10*time.Second), strings.Repeat("?", 500)) })
 		}
+		burst.Wait()
+		_, err = node.Do(limited(t, 10*time.Second), "?")
 		require.ErrorIs(t, err, replicated.ErrOverloaded)
 		require.ErrorIs(t, putKey(limited(t, 2*time.Second), s, "b"), replicated.ErrOverloaded, "a commit in one shard holds no locks")
 

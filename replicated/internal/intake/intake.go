@@ -42,7 +42,7 @@ type Intake struct {
 
 // New returns an Intake without batches.
 func New(rt *sched.Scheduler, c Config) *Intake {
-	in := &Intake{rt: rt, config: c, Gate: admission.New(rt, admission.Config{Bounded: true, Rejection: proposal.MarkOverloaded})}
+	in := &Intake{rt: rt, config: c, Gate: admission.New(rt, admission.Config{SlowStart: true, Bounded: true, Rejection: proposal.MarkOverloaded})}
 	in.barrier = barrier{rt: rt, config: &in.config, pass: in.append}
 	return in
 }

@@ -87,7 +87,7 @@ func New(rt *sched.Scheduler, c Config) *Batcher {
 	return &Batcher{
 		Session: newSession(rt, c),
 		// Further commands would wait in begin, out of order and until their deadlines.
-		Gate:    admission.New(rt, admission.Config{MaxCommands: c.Limits.Outstanding, Rejection: proposal.MarkOverloaded}),
+		Gate:    admission.New(rt, admission.Config{SlowStart: true, MaxCommands: c.Limits.Outstanding, Rejection: proposal.MarkOverloaded}),
 		callers: sync.Pool{New: func() any { return newCaller(1) }},
 	}
 }

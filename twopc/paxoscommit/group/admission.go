@@ -37,7 +37,7 @@ func (n *Node) newGates() *gates {
 }
 
 func (n *Node) newController() *admission.Controller {
-	controller := admission.New(n.rt, admission.Config{Patient: true})
+	controller := admission.New(n.rt, admission.Config{})
 	controller.Track("a coordinator", n.group.Stopped())
 	return controller
 }
@@ -51,7 +51,6 @@ type slots struct {
 type slot struct {
 	controller *admission.Controller
 	permit     admission.Permit
-	since      time.Time
 }
 
 // acquire waits for admission. ctx has a deadline.
@@ -67,7 +66,7 @@ func (s *slots) acquire(ctx context.Context, first bool, bytes int) error {
 func (s *slots) take(ctx context.Context, controller *admission.Controller, bytes int) error {
 	permit, err := controller.Enter(ctx, bytes)
 	if err == nil {
-		s.taken = append(s.taken, slot{controller, permit, s.gates.rt.Now()})
+		s.taken = append(s.taken, slot{controller, permit})
 	}
 	return err
 }
@@ -86,13 +85,16 @@ func (s *slots) releaseIfSilent() {
 
 // finish frees the slots of a call that has returned err.
 func (s *slots) finish(ctx context.Context, err error) {
-	now := s.gates.rt.Now()
+	expired := err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded)
 	for _, one := range slices.Backward(s.taken) {
-		overdue := errors.Is(ctx.Err(), context.DeadlineExceeded) && now.Sub(one.since) > admission.WindowSlack
-		one.controller.Leave(one.permit, err == nil || overdue)
+		if expired {
+			one.controller.Expire(one.permit)
+		} else {
+			one.controller.Leave(one.permit, err == nil)
+		}
 	}
 	if errors.Is(err, admission.ErrOverloaded) {
-		s.gates.rejected.Store(&now)
+		s.gates.rejected.Store(new(s.gates.rt.Now()))
 	}
 }
 
