@@ -52,6 +52,11 @@ func TestMemoryThatGrowsWithTheHistoryIsFound(t *testing.T) {
 	require.ErrorContains(t, run(faulty, "churn", 1).Violation, "tallyNode.calls has")
 }
 
+func TestARefusalWithoutOverloadIsFound(t *testing.T) {
+	require.Nil(t, run(tally(""), "overload", 1).Violation)
+	require.ErrorContains(t, run(tally(refusesBursts), "overload", 1).Violation, "nothing is refused without overload")
+}
+
 func TestAScenarioRefusesWhatItWouldIgnore(t *testing.T) {
 	s := &sim.System{Name: "tally", Description: tally("")}
 	for want, fixed := range map[string]map[string]string{

@@ -36,10 +36,14 @@ const (
 	// sustainable is the longest that a call may take under that load. Under any higher
 	// load it waits for the previous sync and then for its own, and must meet its deadline.
 	sustainable = callTimeout / 2
+	// ampleTimeout is the deadline of calls that must not be refused. It is over three
+	// times the work of a burst.
+	ampleTimeout = 10 * time.Second
 )
 
 // overload slows the application down, or the disk if there is none. It measures the
-// load that one client can sustain, and offers ten times that.
+// load that one client can sustain, and offers ten times that. Then it offers loads
+// that are no overload.
 func (t *trial) overload() {
 	t.begin()
 	t.demandService(service.Available)
@@ -54,12 +58,14 @@ func (t *trial) overload() {
 	// A service that batches its work may serve ten times the load: that is no overload.
 	// The bottleneck then gets three times slower. If calls would then miss their deadline
 	// under any load, the load triples instead.
-	times := 10
+	times, sustained := 10, 0
 	for range 2 {
 		limit.Store(cost)
-		sustained, slowest := t.sustain(c, load)
-		if slowest > sustainable && limit == &t.bottleneck.perByte {
-			cost /= 2 // bytesPerCall is one sample, and depends on how full the log's stage is
+		var slowest time.Duration
+		sustained, slowest = t.sustain(c, load)
+		// bytesPerCall is one sample, and depends on how full the log's stage is.
+		for tries := 0; tries < 3 && slowest > sustainable && limit == &t.bottleneck.perByte; tries++ {
+			cost /= 2
 			limit.Store(cost)
 			sustained, slowest = t.sustain(c, load)
 		}
@@ -80,8 +86,67 @@ func (t *trial) overload() {
 		t.demand(service.Overload, "goodput stays above 80 %", err)
 		t.Sleep(end + 2*time.Second - t.Elapsed())
 		t.demand(service.Overload, "service is normal 2 s later", t.probe(c, load))
-		return
+		break
 	}
+	// Drawn settings have timeouts of their own, which may be too short for the bottleneck.
+	if t.run.Setting("tuning") != "drawn" {
+		t.demandNoRefusal(c, load, limit, max(sustained, 1))
+	}
+}
+
+// demandNoRefusal offers loads that fit into their deadlines, and demands that each
+// call succeeds. sustained is the goodput of a window at the bottleneck's present cost.
+func (t *trial) demandNoRefusal(c *service.Client, load service.Probe, limit *atomic.Int64, sustained int) {
+	const property = "nothing is refused without overload"
+	gap, cost := window/time.Duration(sustained), limit.Load()
+
+	t.tell("overload", "a burst at ten times the load, with the work of %v", window)
+	t.demand(service.Overload, property, t.serveAll(c, load, sustained, gap/10, func(int) {}))
+
+	slow := 10 * cost
+	if limit == &t.bottleneck.perByte { // at which one call alone can take a quarter of its deadline
+		slow = cost
+	}
+	t.tell("overload", "half of the load, with mixed latencies")
+	t.demand(service.Overload, property, t.serveAll(c, load, sustained/2, 2*gap, func(i int) {
+		if i%20 == 1 {
+			limit.Store(slow)
+		} else {
+			limit.Store(0)
+		}
+	}))
+}
+
+// serveAll starts a call after each gap, and returns an error unless all succeed.
+// before runs before each call.
+func (t *trial) serveAll(c *service.Client, load service.Probe, calls int, gap time.Duration, before func(i int)) error {
+	var failures []error
+	_ = t.call(c, window+ampleTimeout, failoverBound, func(context.Context, *service.Client) error { // no fault can kill it
+		open := 0
+		for i := range calls {
+			before(i)
+			open++
+			c.Go(func() {
+				ctx, cancel := c.WithTimeout(context.Background(), ampleTimeout)
+				defer cancel()
+				err := load.Call(ctx, c)
+				t.count(err)
+				if err != nil {
+					failures = append(failures, err)
+				}
+				open--
+			})
+			c.Sleep(gap)
+		}
+		for open > 0 {
+			c.Sleep(callCost)
+		}
+		return nil
+	})
+	if len(failures) > 0 {
+		return fmt.Errorf("at %s, %d of %d calls fail: %w", c.Name, len(failures), calls, failures[0])
+	}
+	return nil
 }
 
 // bytesPerCall returns what the busiest disk writes for each of some concurrent calls.

@@ -61,10 +61,15 @@ type tallyNode struct {
 	bug service.Promise
 	// calls grows with the bug leaksMemory.
 	calls []int
+	// open counts the calls in progress, for the bug refusesBursts.
+	open int
 }
 
 // leaksMemory is a second bug that breaks service.Bounded.
 const leaksMemory service.Promise = "memory"
+
+// refusesBursts is a second bug that breaks service.Overload, at full goodput.
+const refusesBursts service.Promise = "bursts"
 
 func (n *tallyNode) Health(ctx context.Context) error {
 	if n.bug == service.Honest {
@@ -90,6 +95,12 @@ var next = service.NewOp("tally.next", func(ctx context.Context, n *tallyNode, _
 		ctx = context.WithoutCancel(ctx)
 	case service.Overload: // work goes on after its caller has gone
 		n.p.Go(func() { _, _ = n.Do(context.Background(), "next") })
+	case refusesBursts: // whatever their deadlines
+		if n.open >= 40 {
+			return "", machine.ErrNotApplied
+		}
+		n.open++
+		defer func() { n.open-- }()
 	case leaksMemory:
 		n.calls = append(n.calls, 1)
 	case service.Bounded:
