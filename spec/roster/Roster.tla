@@ -3,7 +3,7 @@
 (* How named nodes found a cluster, join it, and replace their             *)
 (* predecessors (internal/roster). A survey is not atomic: a node reads    *)
 (* the cards of the others one at a time, misses any of them, and decides  *)
-(* arbitrarily late.                                                       *)
+(* arbitrarily late. Its lookup of the seeds may fail, or omit nodes.      *)
 (***************************************************************************)
 EXTENDS Naturals, FiniteSets
 
@@ -12,6 +12,7 @@ CONSTANTS Names, Founders, MaxLosses
 VARIABLES
     id,       \* the stored node ID: the name, and a number for each empty disk
     cluster,  \* the initial members of the cluster whose data a node has, or {}
+    met,      \* those of the cluster whose data an empty node has met, or {}
     voted,    \* whether the node's disk holds a vote
     proposal, \* the initial members that an empty founder offers; volatile
     heard,    \* the cards of the current survey; volatile
@@ -19,17 +20,21 @@ VARIABLES
     losses,   \* how many disks were lost
     voters,   \* history: the node IDs that have voted
     newest,   \* history: the cluster that was founded last
-    kept      \* history: the clusters that some founder has held at all times
+    kept,     \* history: the clusters that some founder has known at all times
+    held      \* history: those that some node has known at all times, unless a
+              \* later founding has rested on silence, or see LoseDisk
 
-vars == <<id, cluster, voted, proposal, heard, members, losses, voters, newest, kept>>
+history == <<voters, newest, kept, held>>
+vars == <<id, cluster, met, voted, proposal, heard, members, losses, history>>
 
 NameOf(i) == i[1]
-Card(n) == [id |-> id[n], cluster |-> cluster[n], proposal |-> proposal[n]]
+Card(n) == [id |-> id[n], cluster |-> cluster[n], met |-> met[n], proposal |-> proposal[n]]
 Empty(n) == cluster[n] = {}
 
 Init ==
     /\ id = [n \in Names |-> <<n, 1>>]
     /\ cluster = [n \in Names |-> {}]
+    /\ met = [n \in Names |-> {}]
     /\ voted = [n \in Names |-> FALSE]
     /\ proposal = [n \in Names |-> {}]
     /\ heard = [n \in Names |-> {}]
@@ -38,6 +43,7 @@ Init ==
     /\ voters = {}
     /\ newest = {}
     /\ kept = {}
+    /\ held = {}
 
 -----------------------------------------------------------------------------
 \* An empty node: enroll.go
@@ -47,7 +53,7 @@ Hear(n, m) ==
     /\ m # n
     /\ \A c \in heard[n] : NameOf(c.id) # m
     /\ heard' = [heard EXCEPT ![n] = @ \cup {Card(m)}]
-    /\ UNCHANGED <<id, cluster, voted, proposal, members, losses, voters, newest, kept>>
+    /\ UNCHANGED <<id, cluster, met, voted, proposal, members, losses, history>>
 
 \* Each decision ends the survey.
 Decide(n, c, p) ==
@@ -56,41 +62,63 @@ Decide(n, c, p) ==
     /\ heard' = [heard EXCEPT ![n] = {}]
 
 Reached(n) == {c.cluster : c \in heard[n]} \ {{}}
-FounderCards(n) == {c \in heard[n] \cup {Card(n)} : NameOf(c.id) \in Founders}
+Cards(n) == heard[n] \cup {Card(n)}
+FounderCards(n) == {c \in Cards(n) : NameOf(c.id) \in Founders}
 Candidates(n) == {c.id : c \in FounderCards(n)}
 
-MayFound(n) ==
+\* The possible outcomes of a survey's lookup. It is "silent" if it has an
+\* answer that omits a node, or lists one that does not respond. A node cannot
+\* tell that from "complete". Even after a failure, it hears nodes that call it.
+Lookups(n) ==
+    IF Cardinality(Cards(n)) = Cardinality(Names)
+    THEN {"failed", "complete"}
+    ELSE {"failed", "silent"}
+
+MayFound(n, lookup) ==
     /\ Empty(n)
     /\ n \in Founders
+    /\ lookup # "failed"
+    /\ \A c \in Cards(n) : c.met = {}
     /\ Reached(n) = {}
     /\ Cardinality(Candidates(n)) = Cardinality(Founders)
 
-Propose(n) ==
-    /\ MayFound(n)
+Propose(n, lookup) ==
+    /\ MayFound(n, lookup)
     /\ Decide(n, {}, Candidates(n))
-    /\ UNCHANGED <<id, voted, members, losses, voters, newest, kept>>
+    /\ UNCHANGED <<id, met, voted, members, losses, history>>
 
-Found(n) ==
+Found(n, lookup) ==
     LET new == Candidates(n) IN
-    /\ MayFound(n)
+    /\ MayFound(n, lookup)
     /\ \A c \in FounderCards(n) : c.proposal = new
     /\ Decide(n, new, {})
     /\ IF new \in DOMAIN members
-       THEN UNCHANGED <<members, newest, kept>>
+       THEN UNCHANGED <<members, newest, kept, held>>
        ELSE /\ members' = [c \in DOMAIN members \cup {new} |-> IF c = new THEN new ELSE members[c]]
             /\ newest' = new
             /\ kept' = kept \cup {new}
-    /\ UNCHANGED <<id, voted, losses, voters>>
+            /\ held' = IF lookup = "silent" THEN {new} ELSE held \cup {new}
+    /\ UNCHANGED <<id, met, voted, losses, voters>>
 
-\* The node is a voter at once only if its ID is among the initial members.
+\* The node stores what it has met, and then fails to join.
+Meet(n) ==
+    /\ met[n] = {}
+    /\ \E c \in Reached(n) : met' = [met EXCEPT ![n] = c]
+    /\ Decide(n, {}, {})
+    /\ UNCHANGED <<id, voted, members, losses, history>>
+
+\* The node is a voter at once only if its ID is among the initial members. It
+\* then needs no further response.
 Join(n) ==
-    /\ \E c \in Reached(n) : Reached(n) = {c} /\ Decide(n, c, {})
-    /\ UNCHANGED <<id, voted, members, losses, voters, newest, kept>>
+    /\ \/ \E c \in Reached(n) : Reached(n) = {c} /\ Decide(n, c, {})
+       \/ Reached(n) = {} /\ id[n] \in met[n] /\ Decide(n, met[n], {})
+    /\ met' = [met EXCEPT ![n] = {}]
+    /\ UNCHANGED <<id, voted, members, losses, history>>
 
 Wait(n) ==
     /\ heard[n] # {}
     /\ Decide(n, {}, proposal[n])
-    /\ UNCHANGED <<id, voted, members, losses, voters, newest, kept>>
+    /\ UNCHANGED <<id, met, voted, members, losses, history>>
 
 -----------------------------------------------------------------------------
 \* A member: steps.go. Consensus is given: a change is atomic, and needs a
@@ -104,7 +132,7 @@ Change(c, to) ==
     /\ Majority(c, to)
     /\ Cardinality(to) >= Cardinality(Founders)
     /\ members' = [members EXCEPT ![c] = to]
-    /\ UNCHANGED <<id, cluster, voted, proposal, heard, losses, voters, newest, kept>>
+    /\ UNCHANGED <<id, cluster, met, voted, proposal, heard, losses, history>>
 
 Admit(n) ==
     /\ ~Empty(n)
@@ -119,7 +147,7 @@ Vote(n) ==
     /\ id[n] \in members[cluster[n]]
     /\ voted' = [voted EXCEPT ![n] = TRUE]
     /\ voters' = voters \cup {id[n]}
-    /\ UNCHANGED <<id, cluster, proposal, heard, members, losses, newest, kept>>
+    /\ UNCHANGED <<id, cluster, met, proposal, heard, members, losses, newest, kept, held>>
 
 -----------------------------------------------------------------------------
 \* Faults
@@ -127,21 +155,30 @@ Vote(n) ==
 Crash(n) ==
     /\ proposal[n] # {}
     /\ Decide(n, {}, {})
-    /\ UNCHANGED <<id, voted, members, losses, voters, newest, kept>>
+    /\ UNCHANGED <<id, met, voted, members, losses, history>>
 
-\* This also covers a removed node that erases its data.
+KnownTo(nodes) == {cluster[n] : n \in nodes} \cup {met[n] : n \in nodes}
+
+\* This also covers a node that erases its data, or sets it aside.
 LoseDisk(n) ==
     /\ losses < MaxLosses
     /\ losses' = losses + 1
     /\ id' = [id EXCEPT ![n] = <<n, @[2] + 1>>]
     /\ voted' = [voted EXCEPT ![n] = FALSE]
     /\ Decide(n, {}, {})
-    /\ kept' = kept \cap {cluster'[f] : f \in Founders}
+    /\ met' = [met EXCEPT ![n] = {}]
+    /\ kept' = kept \cap KnownTo(Founders \ {n})
+    \* A survey misses data that passes from a node that it reads late to one
+    \* that it has read early.
+    /\ held' = IF \E f \in Founders \ {n} : heard[f] # {}
+               THEN held \ KnownTo({n})
+               ELSE held \cap KnownTo(Names \ {n})
     /\ UNCHANGED <<members, voters, newest>>
 
 Next ==
     \/ \E n, m \in Names : Hear(n, m)
-    \/ \E n \in Names : Propose(n) \/ Found(n) \/ Join(n) \/ Wait(n)
+    \/ \E n \in Names : \E lookup \in Lookups(n) : Propose(n, lookup) \/ Found(n, lookup)
+    \/ \E n \in Names : Meet(n) \/ Join(n) \/ Wait(n)
     \/ \E n \in Names : Admit(n) \/ Vote(n) \/ Crash(n) \/ LoseDisk(n)
     \/ Retire
 
@@ -149,6 +186,8 @@ Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
 OneCluster == kept \subseteq {newest}
+
+OnlySilenceSplits == held \subseteq {newest}
 
 NoVoteForgotten == \A n \in Names : id[n] \in voters => voted[n]
 
