@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -36,6 +37,8 @@ type caller struct {
 // wait for each other. It surveys them again whenever a handshake is refused.
 type admission struct {
 	recheck chore
+	// yieldedTo has the nodes that stopped this one before this start.
+	yieldedTo map[machine.NodeID]string
 
 	mu      sync.Mutex
 	callers map[machine.NodeID]caller
@@ -45,6 +48,10 @@ type admission struct {
 	// unfit is why the host must not run once it is strict. See Host.qualify.
 	unfit  error
 	strict atomic.Bool
+	// created means that this process has created the data directory. listening is
+	// then set during awaitCallers.
+	created   bool
+	listening atomic.Bool
 }
 
 // trustsPeers reports whether the host may stop on the word of its peers.
@@ -75,11 +82,17 @@ func (h *Host) firstSurvey() (survey, error) {
 	if err != nil {
 		return survey{}, err
 	}
+	yielded, err := c.readYielded(h.folder, false)
+	if err != nil {
+		return survey{}, err
+	}
 	// Witnesses are not callers: their configuration may have been corrected.
 	addresses := map[machine.NodeID]string{}
 	maps.Copy(addresses, h.history.stored.Witnesses)
+	maps.Copy(addresses, yielded)
 	maps.Copy(addresses, peers)
 	found := c.survey(h.ctx, id.folderText(), addresses, nil)
+	h.admission.yieldedTo = yielded
 	return found, c.checkClone(h.ctx, id.folderText(), found)
 }
 
@@ -91,8 +104,14 @@ func (h *Host) surveyAsEmpty() (survey, error) {
 	}
 	s := standing{config: c, own: c.describe(Identity{Node: c.ID, Nodes: c.nodes()}), empty: true, members: c.nodes(), survey: found}
 	s.dates = s.newDates(h.rt.Now())
-	_, err := s.exclusion()
-	return found, err
+	if by, err := s.exclusion(); err != nil {
+		return found, h.yield(s.addresses(by), err)
+	}
+	yieldedTo, err := c.readYielded(h.folder, true)
+	if err != nil {
+		return found, err
+	}
+	return found, s.stillYields(yieldedTo)
 }
 
 // standing combines a survey with what this node knows.
@@ -106,7 +125,7 @@ func (h *Host) standing(found survey) *standing {
 	slices.Sort(members)
 	s := &standing{
 		config: &h.config, own: own, dates: h.history.datesAt(h.rt.Now()), survey: found,
-		members: slices.Compact(members), presumed: h.config.Dynamic && !current,
+		members: slices.Compact(members), presumed: h.config.Dynamic && !current, listening: h.admission.listening.Load(),
 	}
 	if past := h.history.read(); past.Excluded {
 		s.excludedBy = past.Witnesses
@@ -134,14 +153,27 @@ func (h *Host) admit(found survey) error {
 	if h.history.read().Created.IsZero() && len(h.Recorded()) == 0 {
 		s, now := h.standing(found), h.rt.Now()
 		h.history.begin(now, s.newDates(now), s.formerPeers())
+		h.admission.created = true
 	}
 	defer h.storeHistory()
-	return h.judge(h.standing(found))
+	s := h.standing(found)
+	if err := h.judge(s); err != nil {
+		return err
+	}
+	if err := s.stillYields(h.admission.yieldedTo); err != nil {
+		return err
+	}
+	return datadir.ForgetRivals(h.folder)
 }
 
 // judge acts on a survey. It returns an error if the host must stop.
 func (h *Host) judge(s *standing) error {
-	if by, err := s.exclusion(); err != nil {
+	if len(s.which(s.rival)) > 0 {
+		h.shareAge(s)
+	}
+	if by, err := s.exclusion(); errors.Is(err, ErrTwoClusters) {
+		return h.yield(s.addresses(by), err)
+	} else if err != nil {
 		h.history.change(func(stored *storedHistory) { stored.Witnesses, stored.Excluded = s.addresses(by), true })
 		h.storeHistory() // the process may exit without Close
 		return err
@@ -226,8 +258,15 @@ func (a *admission) recentCallers(now time.Time) map[machine.NodeID]caller {
 	return maps.Clone(a.callers)
 }
 
-// resurvey surveys the peers of a running host.
+// resurvey surveys the peers of a running host, and acts on the result.
 func (h *Host) resurvey() {
+	if err := h.judge(h.standing(h.surveyPeers())); err != nil {
+		h.fail(err)
+	}
+	h.followUp()
+}
+
+func (h *Host) surveyPeers() survey {
 	peers, callers := map[machine.NodeID]string{}, map[machine.NodeID]string{}
 	h.admission.mu.Lock()
 	maps.Copy(peers, h.admission.rivals)
@@ -247,10 +286,7 @@ func (h *Host) resurvey() {
 	}
 	found := h.config.survey(h.ctx, h.identity.folderText(), peers, callers)
 	maps.Copy(found.refusals, refusedHandshakes(h.Peers()))
-	if err := h.judge(h.standing(found)); err != nil {
-		h.fail(err)
-	}
-	h.followUp()
+	return found
 }
 
 // followUp repeats the survey for as long as it finds something wrong.
@@ -308,6 +344,8 @@ func (h *Host) awaitCallers() {
 		return
 	}
 	c.Logger.Info("listening for members of an existing cluster before founding one", "for", foundingDelay)
+	h.admission.listening.Store(h.admission.created)
+	defer h.admission.listening.Store(false)
 	if h.sleep(foundingDelay) {
 		h.resurvey() // the chore may be in its pause
 	}

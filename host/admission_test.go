@@ -122,11 +122,15 @@ func TestTheYoungerClusterGivesWay(t *testing.T) {
 		require.NoError(s, s.open(c))
 		require.Contains(s, s.problems(1), "belong to another cluster")
 		settle()
+		require.Contains(s, s.problems(4), "belong to another cluster")
+		require.NoError(s, s.hosts[4].Err(), "the older cluster has no quorum")
+
+		s.restart(2)
 		s.stopped(host.ErrTwoClusters, 4, 5, 6, 7)
 		require.ErrorIs(s, s.open(s.configs[4]), host.ErrTwoClusters)
 		settle()
 		require.Empty(s, s.problems(1))
-		s.stop(1)
+		s.stop(1, 2)
 	})
 }
 
@@ -149,11 +153,14 @@ func TestALoneFounderGivesWayToCallers(t *testing.T) {
 		s.stop(1, 2, 3)
 		s.found(1, 1)
 		s.restart(2)
+		require.NoError(s, s.hosts[1].Err(), "the older cluster has no quorum")
+		s.restart(3)
 		s.stopped(host.ErrTwoClusters, 1)
 		began := time.Now()
 		require.ErrorIs(s, s.open(s.configs[1]), host.ErrTwoClusters)
 		require.Zero(s, time.Since(began), "it remembers whom to ask")
-		s.stop(2)
+		s.stop(2, 3)
+		require.ErrorIs(s, s.open(s.configs[1]), host.ErrTwoClusters, "their silence changes nothing")
 	})
 }
 
@@ -168,15 +175,15 @@ func TestOnlyAReachableLoneFounderWaits(t *testing.T) {
 	}
 }
 
-func TestARecoveredNodeAndItsOldClusterOnlyReportEachOther(t *testing.T) {
+func TestARecoveredNodeOutranksItsOldCluster(t *testing.T) {
 	onSite(t, func(s *site) {
 		s.found(3, 1, 2, 3)
 		s.stop(1)
 		require.NoError(s, host.Adopt(host.Config{ID: 1, Cluster: "test", Folder: s.configs[1].Folder, SegmentBytes: 1 << 16}))
 		s.restart(1)
-		require.Contains(s, s.problems(1), "nodes [2 3] belong to another cluster")
-		require.Contains(s, s.problems(2), "nodes [1] belong to another cluster")
-		s.stop(1, 2, 3)
+		s.stopped(host.ErrTwoClusters, 2, 3)
+		require.ErrorContains(s, s.open(s.configs[2]), "nodes [1] have the recovered one")
+		s.stop(1)
 	})
 }
 
@@ -241,7 +248,20 @@ func (s *site) redirect(address string) {
 func TestStrangersDoNotRespondForTheMembers(t *testing.T) {
 	onSite(t, func(s *site) {
 		s.found(3, 1, 2, 3)
-		s.strangers().redirect("node1:1")
+		other := s.strangers()
+		other.stop(2, 3)
+		for _, id := range []machine.NodeID{2, 3} {
+			other.configs[id].Peers[1] = "node1:1"
+			require.ErrorIs(s, other.open(other.configs[id]), host.ErrTwoClusters)
+			other.configs[id].Peers[1] = "other1:1"
+			other.restart(id)
+		}
+		s.stop(1, 2, 3)
+	})
+	onSite(t, func(s *site) {
+		other := s.strangers()
+		s.found(3, 1, 2, 3)
+		other.redirect("node1:1")
 		s.stop(1, 2, 3)
 	})
 }

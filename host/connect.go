@@ -37,7 +37,8 @@ func (h *Host) connect(found survey) (err error) {
 		if h.identity.Joined() {
 			c.Peers = nil // until a group has some
 		} else if unknown := strangers(h.identity, h.config.Peers, h.known.all()); len(unknown) > 0 {
-			h.config.Logger.Warn("Peers lists unknown nodes: after the first start it only supplies addresses, so they are not members until they join and are added",
+			h.config.Logger.Warn("Peers lists unknown nodes: after the first start it only supplies addresses, so they are not members "+
+				`until they start with Join and "tenet node add" adds them`,
 				"first nodes", h.identity.Nodes, "unknown", unknown)
 		}
 		if h.config.PeersAreHints {
@@ -50,6 +51,9 @@ func (h *Host) connect(found survey) (err error) {
 	h.online.Store(true)
 	if h.config.trustsPeers() {
 		h.watchPeers()
+	}
+	if h.config.TLS != nil && !h.config.Offline {
+		h.watchExpiry()
 	}
 	return nil
 }

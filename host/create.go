@@ -6,6 +6,7 @@ import (
 	"io/fs"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/metafile"
 )
 
@@ -60,7 +61,9 @@ func beginIdentity(folder disk.Folder, c *Config, origin string) (Identity, erro
 	before, err := ReadIdentity(folder)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		err = checkEmpty(folder, false)
+		if err = checkEmpty(folder, false); err == nil {
+			err = datadir.ForgetRivals(folder)
+		}
 	case err == nil && !before.Unfinished:
 		err = fmt.Errorf("host: the data directory already holds node %d of cluster %q, expected an empty directory", before.Node, before.Cluster)
 	case err == nil:
@@ -102,7 +105,8 @@ func clearLog(folder disk.Folder) error {
 }
 
 // Adopt moves the data directory of a stopped node to a new cluster, whose
-// members are given by c. Nodes of the old cluster reject it afterwards.
+// members are given by c. Nodes of the old cluster stop with ErrTwoClusters if
+// they meet it while it has a quorum.
 func Adopt(c Config) error {
 	if err := c.complete(); err != nil {
 		return err
@@ -117,7 +121,8 @@ func Adopt(c Config) error {
 	if id.Cluster != c.Cluster || id.Node != c.ID {
 		err = otherNode(id, &c)
 	} else {
-		id.Nodes, id.Origin, id.Repaired = c.nodes(), h.rt.Text(), false
+		id.Origin = fmt.Sprintf(recoveredOrigin, recoveries(id.Origin)+1, h.rt.Text())
+		id.Nodes, id.Repaired = c.nodes(), false
 		id.Restored = true
 		err = errors.Join(forgetPeers(h.folder), writeIdentity(h.folder, id))
 		h.beginHistory()

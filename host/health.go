@@ -23,6 +23,8 @@ type Health struct {
 	// Problems lists what needs an operator's attention, beginning with the reasons
 	// why the node is not ready. A ready node can have problems too.
 	Problems []string `json:"problems,omitempty"`
+	// CertificateExpires is the end of the node's certificate, or zero without TLS.
+	CertificateExpires time.Time `json:"certificate_expires,omitzero"`
 	// Requests, Log and Peers are the statistics of the node's host.
 	Requests RequestStats                           `json:"requests"`
 	Log      wal.Stats                              `json:"-"`
@@ -48,6 +50,11 @@ func (g *Group) Health(ctx context.Context, check func(machine.Machine) error) H
 	h := g.host
 	health := Health{ID: h.config.ID, Ready: true, Problems: h.Problems(), Requests: h.Requests(), Log: h.Log(), Peers: h.Peers()}
 	health.Problems = slices.Concat(health.Problems, g.disconnected(health.Peers), logProblems(health.Log))
+	end, expiring := h.expiry()
+	health.CertificateExpires = end
+	if expiring != "" {
+		health.Problems = append(health.Problems, expiring)
+	}
 	err := g.unavailable()
 	if err == nil {
 		err = g.checkMachine(ctx, check)

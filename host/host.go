@@ -3,6 +3,7 @@ package host
 import (
 	"cmp"
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"maps"
@@ -37,6 +38,9 @@ type Host struct {
 	agreement agreement
 	keeping   sync.Mutex
 	kept      map[machine.NodeID]int // by how many groups
+
+	// certificate is the first of the node's certificates to expire, or nil.
+	certificate atomic.Pointer[x509.Certificate]
 
 	admission admission
 	history   history
@@ -167,7 +171,7 @@ func (h *Host) openLog() (*wal.Log, error) {
 	log, err := wal.Open(folder, wal.Options{
 		SegmentBytes: h.config.SegmentBytes,
 		Existing:     h.identity.Log,
-		Truncate:     !h.config.Offline && h.alone(),
+		Truncate:     !h.config.Offline && alone(h.folder, h.identity),
 		Persisted: func(group uint64, seq machine.Seq) {
 			if g := h.group(group); g != nil {
 				g.inbox.persisted(seq)
@@ -194,9 +198,9 @@ func (h *Host) openLog() (*wal.Log, error) {
 }
 
 // alone reports whether the node is the only one that its cluster has ever had.
-func (h *Host) alone() bool {
-	known, err := readTable(h.folder, peersFile)
-	return err == nil && len(known) == 0 && len(h.identity.Nodes) == 1 && !h.identity.Joined()
+func alone(folder disk.Folder, id Identity) bool {
+	known, err := readTable(folder, peersFile)
+	return err == nil && len(known) == 0 && len(id.Nodes) == 1 && !id.Joined()
 }
 
 // summarize has a group rewrite its records.

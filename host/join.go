@@ -52,6 +52,10 @@ type welcome struct {
 	Connected []machine.NodeID `json:"connected,omitempty"`
 	// Overridden has the advertised addresses that differ from Addresses.
 	Overridden map[machine.NodeID]string `json:"overridden,omitempty"`
+
+	// Quorum means that the sender reaches a quorum of its cluster. Releases up to
+	// 81f45b62 do not send it.
+	Quorum *bool `json:"quorum,omitempty"`
 }
 
 // foundedAt converts Age to a date, which is zero if it is unknown.
@@ -78,6 +82,7 @@ func (h *Host) describe() *welcome {
 	if h.online.Load() {
 		h.eachConnected(func(id machine.NodeID) { w.Connected = append(w.Connected, id) })
 	}
+	w.Quorum = new(h.hasQuorum(w))
 	return w
 }
 

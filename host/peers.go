@@ -3,12 +3,14 @@ package host
 import (
 	"cmp"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"sync"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -192,5 +194,5 @@ func forgetPeers(folder disk.Folder) error {
 			return err
 		}
 	}
-	return folder.Sync()
+	return errors.Join(datadir.ForgetRivals(folder), folder.Sync())
 }

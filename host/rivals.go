@@ -15,7 +15,7 @@ import (
 // whether it belongs to their cluster. They do no I/O: see survey.go.
 
 // ErrTwoClusters means that the node refuses to run, because other nodes have
-// an older cluster with the same name.
+// a cluster with the same name that is older, or was recovered from a loss.
 var ErrTwoClusters = errors.New("two clusters have the same name")
 
 // ErrRejected means that the node refuses to run, because its peers reject its
@@ -46,6 +46,8 @@ type standing struct {
 	dates  dates
 	// empty means that the data directory has no identity yet.
 	empty bool
+	// listening means that the node is a lone founder that has not run a group yet.
+	listening bool
 	// members are the nodes of this node's cluster, including itself.
 	members []machine.NodeID
 	// presumed means that no group has listed the members yet, so some may have
@@ -174,68 +176,62 @@ func (s *standing) misdirected(w witness) bool {
 	return !s.member(w.Node) && s.disowns(w) && w.Folders[s.own.Node] == s.double
 }
 
-// senior reports whether a witness is a rival that was there first.
-func (s *standing) senior(w witness) bool {
-	switch {
-	case !s.rival(w), s.impostor(w), s.misdirected(w), !w.established() && !s.disowns(w):
-		return false
-	case s.own.Origin != "" && s.own.Origin != w.Origin: // a restore is meant to supersede
-		return false
-	case !s.established():
-		return true
-	case !s.empty && s.dates.Created.IsZero(): // nothing shows that this node came later
-		return false
-	case w.founded.IsZero(): // it knew a predecessor, or this node's list extends its own
-		return s.disowns(w) || slices.Contains(s.own.Nodes, w.Node) && !slices.Contains(w.Nodes, s.own.Node)
-	case s.disowns(w):
-		return s.empty || !w.founded.After(s.dates.Created)
-	}
-	return w.founded.Before(s.dates.Founded)
-}
-
-// yields reports whether this node gives way to its seniors. One is enough if
-// this node's cluster was founded in its name. Others must match that cluster
-// in number, so that a leftover of an earlier deployment cannot stop it.
-func (s *standing) yields(seniors []machine.NodeID) bool {
-	founder := func(id machine.NodeID) bool {
-		return !s.config.MembersChange && s.member(id) && slices.Contains(s.own.Nodes, id)
-	}
-	rest := len(s.members) - len(filter(seniors, s.member))
-	return len(seniors) > 0 && (s.empty || !s.established() || slices.ContainsFunc(seniors, founder) || len(seniors) >= rest)
-}
-
 // exclusion returns why the node must not run, and the witnesses of that.
 func (s *standing) exclusion() ([]machine.NodeID, error) {
-	seniors := s.which(s.senior)
-	if !s.yields(seniors) {
-		rejecting := s.rejecting()
-		if !s.majority(rejecting) {
-			return nil, nil
-		}
+	seniors, rejecting := s.which(s.senior), s.rejecting()
+	// A node that knew its seniors with other disks has the disk of a third party.
+	foreign := len(seniors) == 0 || s.impostor(s.witnesses[seniors[0]])
+	if foreign && s.majority(rejecting) {
 		return rejecting, s.rejection(rejecting)
+	}
+	if len(seniors) == 0 {
+		return nil, nil
 	}
 	if by := s.which(s.disowns); s.empty && len(by) > 0 {
 		return by, fmt.Errorf("host: node %d is %w %v: the cluster has already used this node ID; an empty data directory needs a new one. "+
 			`See "A lost disk" in docs/operate/failures.md`, s.own.Node, ErrRejected, by)
 	}
-	remedy := "Both clusters may have accepted writes, and nothing was erased. " + seeTwoClusters
-	if s.empty {
-		remedy = "To add this node to their cluster, start it with Join"
+	return seniors, s.twoClusters(seniors, s.witnesses[seniors[0]])
+}
+
+// twoClusters returns the error of a node that gives way to w and other seniors.
+func (s *standing) twoClusters(seniors []machine.NodeID, w witness) error {
+	rank := "older"
+	if recoveries(w.Origin) > recoveries(s.own.Origin) {
+		rank = "recovered"
 	}
-	return seniors, fmt.Errorf("host: %w, and nodes %v have the older one: %s. %s", ErrTwoClusters, seniors, s.difference(seniors[0]), remedy)
+	remedy := s.remedy(w.address)
+	if w.Folders[s.own.Node] == "" && slices.Contains(s.own.Nodes, w.Node) && s.config.Dynamic && !s.empty {
+		remedy += ". " + s.joinCommand("move its data directory away, ", w.address)
+	}
+	return fmt.Errorf("host: %w, and nodes %v have the %s one: %s. %s", ErrTwoClusters, seniors, rank, s.difference(w), remedy)
+}
+
+// remedy returns what to do with a node that gives way to the one at an address.
+func (s *standing) remedy(address string) string {
+	if s.empty {
+		return s.joinCommand("", address)
+	}
+	return "Both clusters may have accepted writes, and nothing was erased. " + seeTwoClusters
+}
+
+func (s *standing) joinCommand(first, address string) string {
+	self := s.own.Node
+	return fmt.Sprintf(`To add this node to their cluster, %sstart it with Join (flag -join), and run "tenet node add %d=%s %s"`,
+		first, self, cmp.Or(s.config.Peers[self], s.config.Listen), address)
 }
 
 const seeTwoClusters = `See "Two clusters with one name" in docs/operate/failures.md`
 
 func (s *standing) rejection(by []machine.NodeID) error {
 	return fmt.Errorf(`host: node %d is %w %v: %s. Start it on its own data directory, or see "A lost disk" in docs/operate/failures.md`,
-		s.own.Node, ErrRejected, by, s.difference(by[0]))
+		s.own.Node, ErrRejected, by, s.difference(s.witnesses[by[0]]))
 }
 
 // difference describes why a witness is no ally.
-func (s *standing) difference(id machine.NodeID) string {
+func (s *standing) difference(w witness) string {
 	const replaced = otherDirectory + ", according to node %d"
-	switch w, own := s.witnesses[id], s.own; {
+	switch own := s.own; {
 	case w.Origin != own.Origin:
 		return fmt.Sprintf("the origin (a backup or a recovery) is %s at node %d, but %s at node %d", cmp.Or(own.Origin, "none"), own.Node, cmp.Or(w.Origin, "none"), w.Node)
 	case s.disowns(w):
@@ -253,7 +249,7 @@ func (s *standing) warning() string {
 	if len(rivals) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("nodes %v belong to another cluster with this name: %s. %s", rivals, s.difference(rivals[0]), seeTwoClusters)
+	return fmt.Sprintf("nodes %v belong to another cluster with this name: %s. %s", rivals, s.difference(s.witnesses[rivals[0]]), seeTwoClusters)
 }
 
 // isolation returns an error if a majority of the members refuses to connect.

@@ -36,3 +36,31 @@ func TestTheFirstMemberDoesNotFoundAgainOnAnEmptyDisk(t *testing.T) {
 		s.add(last, "1", "2")
 	})
 }
+
+// The list of peers grows from one to three, and the new nodes start first.
+func TestALongerListOfPeersLeavesOneCluster(t *testing.T) {
+	inBubble(t, func(t *testing.T, s sums) {
+		alone := s.config(1, 1)
+		first := s.start(alone)
+		s.add(first, "1", "1")
+		require.NoError(t, first.Close(t.Context()))
+		time.Sleep(time.Second) // virtual
+
+		configs := []replicated.Config{s.config(2, 1, 2, 3), s.config(3, 1, 2, 3)}
+		added := []*replicated.Node{s.start(configs[0]), s.start(configs[1])}
+		s.add(added[0], "5", "5")
+		alone.Peers = configs[0].Peers
+		first = s.start(alone)
+		time.Sleep(5 * time.Second)
+		for _, n := range added {
+			require.ErrorContains(t, n.Close(t.Context()), "tenet node add")
+		}
+		s.add(first, "1", "2")
+
+		require.NoError(t, first.Close(t.Context()))
+		for _, c := range configs {
+			_, err := replicated.Start(t.Context(), &sum{}, c)
+			require.ErrorIs(t, err, host.ErrTwoClusters, "while the first node is down")
+		}
+	})
+}

@@ -13,14 +13,15 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // Naming lets all nodes start with the same configuration, apart from their own
 // name and address. A named node gets a new node ID for each empty data
 // directory. It then founds the cluster, joins it as a voter, or replaces its
-// predecessor of the same name. A node that is not a founder gives up its vote
-// when it shuts down. See [docs/operate/names.md].
+// predecessor of the same name. A node gives up its vote when it shuts down, if
+// as many voters remain as there are founders. See [docs/operate/names.md].
 //
 // [docs/operate/names.md]: https://github.com/tenet-go/tenet/blob/main/docs/operate/names.md
 type Naming struct {
@@ -31,7 +32,7 @@ type Naming struct {
 	// addresses, and is resolved every few seconds.
 	Seeds []string
 	// Founders are the names of the initial members, at most 31. They found the
-	// cluster only if all are running and none reaches a node with data. The
+	// cluster only if all are running, and none has met a node with data. The
 	// cluster never shrinks by itself below their number.
 	Founders []string
 	// Advertise is the address at which others reach this node. It may change at
@@ -40,10 +41,14 @@ type Naming struct {
 	// Insecure lets any process that can connect become a member. Without it,
 	// TLS.Roles must be set, and nodes need certificates with the role "peer".
 	Insecure bool
+	// JoinOnly forbids the node to found a cluster. Set it once the cluster exists:
+	// founders on empty disks cannot tell silent members from none. A node that was
+	// restored as a cluster of its own then waits until all founders respond.
+	JoinOnly bool
 }
 
-// Flags registers the flags -name, -seeds, -founders, -advertise and
-// -insecure-join. Parsing the flag set fills in n.
+// Flags registers the flags -name, -seeds, -founders, -advertise, -insecure-join
+// and -join-only. Parsing the flag set fills in n.
 func (n *Naming) Flags(set *flag.FlagSet) {
 	list := func(to *[]string) func(string) error {
 		return func(s string) error {
@@ -58,6 +63,7 @@ func (n *Naming) Flags(set *flag.FlagSet) {
 	set.Func("founders", "the initial members, as `name,name,...`", list(&n.Founders))
 	set.StringVar(&n.Advertise, "advertise", "", "`address` at which other nodes reach this one (default -listen)")
 	set.BoolVar(&n.Insecure, "insecure-join", false, `admit nodes without a certificate that has the role "peer"`)
+	set.BoolVar(&n.JoinOnly, "join-only", false, "never found a cluster; set it once the cluster exists")
 }
 
 func init() {
@@ -114,7 +120,8 @@ func enterCluster(ctx context.Context, c Config, names roster.Config) (*Server, 
 		return nil, nil, err
 	}
 	if err := r.Opened(s.host); err != nil {
-		return nil, nil, errors.Join(fmt.Errorf("replicated: %w", err), s.Close())
+		_ = s.Close() // it may return the same error again
+		return nil, nil, fmt.Errorf("replicated: %w", err)
 	}
 	s.roster = r
 	return s, r, nil
@@ -126,6 +133,8 @@ const (
 	defaultDeadAfter = 5 * time.Minute
 	// joinInterval is the time between two attempts to join.
 	joinInterval = 2 * time.Second
+	// lookTimeout limits the roster's wait for the machine, which a stalled disk pauses.
+	lookTimeout = 100 * time.Millisecond
 	// leaveTimeout leaves a part of closeTimeout for the rest of the shutdown.
 	leaveTimeout = 8 * time.Second
 )
@@ -166,13 +175,31 @@ func (n named) View() roster.View {
 	// An admission can be abandoned after the node has received a part of the log.
 	own, member := replog.Find(v.Members, n.config.ID)
 	joining := n.identity().Joined() && !v.Removed && (!member || own.Kind == Learner && v.Changing && v.leader == 0)
-	return roster.View{Members: rosterMembers(n.located(v.Members)), Leader: v.leader, Changing: v.Changing, Joining: joining, Removed: v.Removed}
+	return roster.View{Members: rosterMembers(n.located(v.Members)), Leader: v.leader, Changing: v.Changing, Joining: joining, Removed: v.Removed, Demotes: true}
+}
+
+// Log implements roster.Service.
+func (n named) Log(ctx context.Context) *roster.Log {
+	ctx, cancel := n.rt.WithTimeout(ctx, lookTimeout)
+	defer cancel()
+	var s Status // not read after an error: the function may still be called
+	err := n.group.Look(ctx, func(m machine.Machine) { s = logState(m.(replog.Node)) })
+	if err != nil || s.Repairing { // a repair brings the entries back under the same node ID
+		return nil
+	}
+	log := &roster.Log{Last: s.Last, Lost: map[machine.NodeID]uint64{}}
+	for _, f := range s.Followers {
+		if f.Lost {
+			log.Lost[f.ID] = min(f.Match, s.Committed)
+		}
+	}
+	return log
 }
 
 func rosterMembers(members []Member) []roster.Member {
 	listed := make([]roster.Member, len(members))
 	for i, m := range members {
-		listed[i] = roster.Member{ID: m.ID, Address: m.Address, Active: m.Kind != Learner}
+		listed[i] = roster.Member{ID: m.ID, Address: m.Address, Active: m.Kind != Learner, Witness: m.Kind == Witness}
 	}
 	return listed
 }

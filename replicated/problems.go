@@ -39,6 +39,9 @@ func (s Status) Problems() []string {
 	} else if s.Log.Corrupt {
 		add("the disk has corrupted the log, and nothing was lost: %s; check the disk", s.Log.Recovery)
 	}
+	if s.CertificateProblem != "" {
+		add("%s", s.CertificateProblem)
+	}
 	for _, f := range s.Followers {
 		if f.Lost {
 			add("node %d has lost acknowledged data: stop it, because it could help elect a leader that lacks that data", f.ID)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport"
@@ -206,11 +207,12 @@ func recoverFromTheLossOfAMajority(t *testing.T, s sums) {
 	n := s.start(sole)
 	s.add(n, "1", "6")
 
-	// A node of the old cluster that comes back is refused.
-	back := s.start(configs[2])
-	s.awaitProblem(back, 1, "node 1 started from the backup or recovery")
-	require.Error(t, back.Ready(t.Context()))
-	require.NoError(t, errors.Join(n.Close(t.Context()), back.Close(context.Background())))
+	// A node of the old cluster that comes back does not start.
+	_, err = replicated.Start(t.Context(), &sum{}, configs[2])
+	require.ErrorIs(t, err, host.ErrTwoClusters)
+	require.ErrorContains(t, err, "nodes [1] have the recovered one")
+	s.add(n, "1", "7")
+	require.NoError(t, n.Close(t.Context()))
 }
 
 func TestStatusDoesNotWaitForADiskThatHangs(t *testing.T) { inBubble(t, statusDoesNotWait) }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
@@ -250,4 +251,22 @@ func (n *Node) awaitLeader(ctx context.Context) (*view, error) {
 			return nil, n.Err()
 		}
 	}
+}
+
+// HasQuorum reports whether this node reaches a majority of the voters, or a
+// leader other than itself. A follower in a large group connects to few members.
+func (n application) HasQuorum(_ private.Key, reaches func(machine.NodeID) bool) bool {
+	v := n.view.Load()
+	voters, reached := 0, 0
+	for _, m := range v.Members {
+		if m.Kind == Learner {
+			continue
+		}
+		voters++
+		if reaches(m.ID) {
+			reached++
+		}
+	}
+	follows := v.leader != 0 && v.leader != n.config.ID && reaches(v.leader)
+	return !v.Removed && (follows || 2*reached > voters)
 }

@@ -15,6 +15,32 @@ import (
 // files are the application's, and not those of a directory given by mistake.
 const ErasedFile = "NODE-ERASED"
 
+const (
+	// RivalsFolder is a subdirectory, so that a data directory with nothing else
+	// still counts as empty.
+	RivalsFolder = "NODE-RIVALS"
+	// RivalsFile is in RivalsFolder. It lists the nodes of another cluster that have
+	// stopped this one.
+	RivalsFile = "ADDRESSES"
+)
+
+// ForgetRivals removes RivalsFolder, if it exists.
+func ForgetRivals(folder disk.Folder) error {
+	subs, err := folder.Subs()
+	if err != nil || !slices.Contains(subs, RivalsFolder) {
+		return err
+	}
+	sub, err := folder.Sub(RivalsFolder)
+	if err != nil {
+		return err
+	}
+	if err := dispose(sub, topFile, disk.Folder.Remove); err != nil {
+		return err
+	}
+	_ = folder.Remove(RivalsFolder) // an empty one has no effect
+	return folder.Sync()
+}
+
 // The exact names that packages host, wal and blob create. INCOMPLETE-N is not
 // listed: it describes the application's database, which outlives the node.
 // LEGACY-CLUSTER-ID and FORCED-NEW-CLUSTER are kv/server's additions to the identity.
@@ -43,14 +69,27 @@ func Files(folder disk.Folder) ([]string, error) {
 }
 
 // Erase removes the host's files. After an error or a crash, call it again.
-func Erase(folder disk.Folder) error {
+func Erase(folder disk.Folder) error { return vacate(folder, disk.Folder.Remove) }
+
+// SetAside is like Erase, but keeps the files, with a suffix added to their names.
+func SetAside(folder disk.Folder, suffix string) error {
+	return vacate(folder, func(parent disk.Folder, name string) error { return parent.Rename(name, name+suffix) })
+}
+
+// disposal removes or renames a file.
+type disposal func(parent disk.Folder, name string) error
+
+func vacate(folder disk.Folder, how disposal) error {
 	// The identity is first, so that no node can start on the rest.
 	for _, own := range []*regexp.Regexp{identityFile, topFile} {
-		if err := remove(folder, own); err != nil {
+		if err := dispose(folder, own, how); err != nil {
 			return err
 		}
 	}
-	if err := eachSub(folder, func(_ string, sub disk.Folder, own *regexp.Regexp) error { return remove(sub, own) }); err != nil {
+	if err := eachSub(folder, func(_ string, sub disk.Folder, own *regexp.Regexp) error { return dispose(sub, own, how) }); err != nil {
+		return err
+	}
+	if err := ForgetRivals(folder); err != nil {
 		return err
 	}
 	dirs, err := folder.Subs()
@@ -107,10 +146,10 @@ func matching(folder disk.Folder, pattern *regexp.Regexp) ([]string, error) {
 	return slices.DeleteFunc(names, func(name string) bool { return !pattern.MatchString(name) }), err
 }
 
-func remove(folder disk.Folder, pattern *regexp.Regexp) error {
+func dispose(folder disk.Folder, pattern *regexp.Regexp, how disposal) error {
 	names, err := matching(folder, pattern)
 	for _, name := range names {
-		err = errors.Join(err, folder.Remove(name))
+		err = errors.Join(err, how(folder, name))
 	}
 	return errors.Join(err, folder.Sync())
 }

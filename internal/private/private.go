@@ -7,6 +7,18 @@ package private
 var (
 	// HasMet is a method of host.Host.
 	HasMet any
+	// Confront is a method of host.Host.
+	Confront any
+	// Fail is a method of host.Host.
+	Fail any
+	// Expiry is a method of host.Host.
+	Expiry any
+	// FirstToExpire is a method of transport.TLS.
+	FirstToExpire any
+	// Alone is a function of package host.
+	Alone any
+	// Recoveries is a function of package host.
+	Recoveries any
 	// Folders is a method of host.Host.
 	Folders any
 	// UnlistedPeers is a method of host.Host.

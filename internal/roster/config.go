@@ -20,11 +20,12 @@ type Naming struct {
 	Founders  []string
 	Advertise string
 	Insecure  bool
+	JoinOnly  bool
 }
 
 // Set reports whether any field is set.
 func (n Naming) Set() bool {
-	return n.Name != "" || len(n.Seeds) > 0 || len(n.Founders) > 0 || n.Advertise != "" || n.Insecure
+	return n.Name != "" || len(n.Seeds) > 0 || len(n.Founders) > 0 || n.Advertise != "" || n.Insecure || n.JoinOnly
 }
 
 // Config configures a named node. The other fields are those of host.Config.

@@ -33,12 +33,18 @@ func wait(format string, args ...any) enrollment {
 const unknownAddress = "0.0.0.0:0"
 
 // enroll decides what a node with an empty data directory does.
-func enroll(self card, s survey) enrollment {
+func enroll(self card, s survey, joinOnly bool) enrollment {
 	if twins := where(s.cards, func(c card) bool { return c.Name == self.Name }); len(twins) > 0 {
 		return enrollment{waits: sameName(self, twins[0])}
 	}
-	members := where(s.cards, func(c card) bool { return c.Cluster.exists() })
-	if len(members) == 0 {
+	members := where(s.cards, func(c card) bool { return c.Cluster.exists() && !c.Cluster.superseded(s.cards) })
+	switch {
+	case len(members) > 0:
+	case slices.Contains(self.Met.Nodes, self.ID): // it has agreed to found that cluster
+		return resume(self, self.Met, s)
+	case joinOnly:
+		return wait("no member responds, and this node must not found a cluster (flag -join-only)")
+	default:
 		return found(self, s)
 	}
 	existing := members[0].Cluster
@@ -69,7 +75,13 @@ func resume(self card, c cluster, s survey) enrollment {
 // a founder that was empty when it responded may have founded a cluster since.
 // That cannot be a different cluster than the one that it has last proposed.
 func found(self card, s survey) enrollment {
+	all := append(slices.Clone(s.cards), self)
+	witnesses := where(all, func(c card) bool { return c.Met.exists() })
 	switch {
+	case len(witnesses) > 0:
+		return wait("no member responds, but the node %q has met one: start a member, or empty that node's data directory to found a new cluster", witnesses[0].Name)
+	case s.blind:
+		return wait("a lookup of the seeds has failed, so a cluster may exist")
 	case len(s.mute) > 0:
 		return wait("the node at %s may have data, but has no name or does not respond: all nodes need names", s.mute[0])
 	case !slices.Contains(self.Founders, self.Name):
@@ -77,7 +89,6 @@ func found(self card, s survey) enrollment {
 	}
 	var founders []card
 	var proposal []machine.NodeID
-	all := append(slices.Clone(s.cards), self)
 	for _, name := range self.Founders {
 		named := where(all, func(c card) bool { return c.Name == name })
 		switch {
@@ -97,6 +108,27 @@ func found(self card, s survey) enrollment {
 		}
 	}
 	return enrollment{start: Start{ID: self.ID, Peers: addresses(founders)}}
+}
+
+// precedingTwin returns a node that has restored the same backup as a cluster of its
+// own, and has either started it, or has a lower name.
+func precedingTwin(self card, cards []card) (card, bool) {
+	for _, c := range cards {
+		if c.Cluster.twin(self.Cluster) && (!c.Untried || c.Name < self.Name) {
+			return c, true
+		}
+	}
+	return card{}, false
+}
+
+// silentFounder returns the name of a founder that does not respond, or "".
+func silentFounder(self card, cards []card) string {
+	for _, name := range self.Founders {
+		if name != self.Name && !slices.ContainsFunc(cards, func(c card) bool { return c.Name == name }) {
+			return name
+		}
+	}
+	return ""
 }
 
 func addresses(cards []card) map[machine.NodeID]string {

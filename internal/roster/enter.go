@@ -18,7 +18,8 @@ import (
 )
 
 const (
-	// loneTime is how long the only founder looks for a cluster before it founds one.
+	// loneTime is how long the only founder looks for a cluster before it founds one,
+	// and how long a restored node looks for other restores.
 	loneTime = 3 * time.Second
 	// reportInterval is the time between two warnings of a node that waits.
 	reportInterval = 10 * time.Second
@@ -64,6 +65,9 @@ func (r *Roster) enter(ctx context.Context) (Start, error) {
 	defer func() { _ = listener.Close() }() // it has sent nothing
 	began, reported, why := r.rt.Now(), r.rt.Now(), "no node has responded"
 	for s := r.survey(ctx); ctx.Err() == nil; s = r.survey(ctx) {
+		if s.blind {
+			began = r.rt.Now()
+		}
 		e, err := r.decide(s, r.rt.Since(began))
 		if err != nil || e.waits == "" {
 			return e.start, err
@@ -78,28 +82,80 @@ func (r *Roster) enter(ctx context.Context) (Start, error) {
 	return Start{}, fmt.Errorf("the node %q was waiting for its cluster: %s: %w", c.Name, why, ctx.Err())
 }
 
-// decide acts on one survey of a node that has not started.
-func (r *Roster) decide(s survey, waited time.Duration) (enrollment, error) {
-	if self := r.card(); self.Cluster.exists() {
-		ours := where(append(slices.Clone(s.cards), self), func(c card) bool { return c.Cluster.equal(self.Cluster) })
-		switch {
-		case !self.with(ours).removed(self.ID):
-			return resume(self, self.Cluster, s), nil
-		case !slices.ContainsFunc(ours, func(c card) bool { return c.Serving }):
-			return wait("this node was removed, and keeps its data until it reaches a member that has a leader"), nil
-		}
-		r.config.Logger.Warn("the node was removed from the cluster, so it erases its data and joins with a new node ID", "node", self.ID)
-		if err := r.renew(); err != nil {
-			return enrollment{}, err
-		}
+// decide acts on one survey of a node that has not started. looked is for how long
+// its lookups have had answers.
+func (r *Roster) decide(s survey, looked time.Duration) (enrollment, error) {
+	self := r.card()
+	if !self.Cluster.exists() {
+		return r.decideAsEmpty(s, looked)
 	}
-	e := enroll(r.card(), s)
+	ours := where(append(slices.Clone(s.cards), self), func(c card) bool { return c.Cluster.equal(self.Cluster) })
+	removed := self.with(ours).removed(self.ID)
+	var err error
+	switch {
+	case removed && !slices.ContainsFunc(ours, func(c card) bool { return c.Serving }):
+		return wait("this node was removed, and keeps its data until it reaches a member that has a leader"), nil
+	case removed:
+		r.config.Logger.Warn("the node was removed from the cluster, so it erases its data and joins with a new node ID", "node", self.ID)
+		err = r.renew()
+	case defects(self, s.cards):
+		r.config.Logger.Warn("the node has never served, and a restored or recovered cluster has a leader, so it joins that one", "node", self.ID)
+		err = r.setAside()
+	case self.Untried && self.restored() && !recovered(self.Cluster.Origin): // a recovery has no twins
+		return r.decideAsRestored(self, s, looked)
+	default:
+		return resume(self, self.Cluster, s), nil
+	}
+	if err != nil {
+		return enrollment{}, err
+	}
+	return r.decideAsEmpty(s, looked)
+}
+
+// defects reports whether a node that has never served should leave its cluster
+// for a restored or recovered one.
+func defects(self card, cards []card) bool {
+	if self.restored() { // an operator has chosen its data, so only an equal replaces it
+		cards = where(cards, func(c card) bool { return c.Cluster.twin(self.Cluster) })
+	}
+	return self.Untried && self.Cluster.superseded(cards)
+}
+
+// decideAsRestored decides for a node that was restored as a cluster of its own.
+// Others may have restored the same backup, and only one of them may start.
+func (r *Roster) decideAsRestored(self card, s survey, looked time.Duration) (enrollment, error) {
+	next := r.stored
+	if twin, ok := precedingTwin(self, s.cards); ok {
+		next.Met = twin.Cluster // the twin is silent while it starts
+	}
+	if err := r.store(next); err != nil {
+		return enrollment{}, err
+	}
+	silent := silentFounder(self, s.cards)
+	switch {
+	case next.Met.exists():
+		return wait("another node has restored the same backup, and this one will join it: if it is gone, delete the subdirectory %s", recordFolder), nil
+	case silent != "" && (looked < loneTime || r.config.JoinOnly):
+		return wait("the founder %q does not respond, and may have restored the same backup", silent), nil
+	}
+	return resume(self, self.Cluster, s), nil
+}
+
+func (r *Roster) decideAsEmpty(s survey, looked time.Duration) (enrollment, error) {
+	next := r.stored
+	if members := where(s.cards, func(c card) bool { return c.Cluster.exists() }); len(members) > 0 {
+		next.Met = members[0].Cluster
+	}
+	if err := r.store(next); err != nil {
+		return enrollment{}, err
+	}
+	e := enroll(r.card(), s, r.config.JoinOnly)
 	if e.proposal != nil {
 		r.mu.Lock()
 		r.proposal = e.proposal
 		r.mu.Unlock()
 	}
-	if len(e.start.Peers) == 1 && waited < loneTime {
+	if len(e.start.Peers) == 1 && looked < loneTime {
 		return wait("the only founder looks for an existing cluster for %v", loneTime), nil
 	}
 	if e.waits != "" {
@@ -107,20 +163,26 @@ func (r *Roster) decide(s survey, waited time.Duration) (enrollment, error) {
 	}
 	// A founder may lose its disk before the next survey, and only its name lets a
 	// successor replace it.
-	next := r.stored
-	next.registry = registry{}.with(s.cards)
+	next.registry = registry{}.with(where(s.cards, func(c card) bool { return !c.Cluster.exists() || !c.Cluster.superseded(s.cards) }))
+	next.Untried = e.start.Join
 	return e, r.store(next)
 }
 
 // Opened records that the node ID is in use, and lets the host serve the card.
-// No group may start before it has succeeded.
+// No group may start before it has succeeded. It fails with host.ErrTwoClusters
+// if the node has found a cluster to which its own must give way.
 func (r *Roster) Opened(h *host.Host) error {
 	next, id := r.stored, h.Identity()
-	next.Cluster = cluster{id.Origin, id.Nodes}
+	next.Cluster, next.Met = clusterOf(id, directoriesOf(h)), cluster{}
+	h.Locate(addresses(where(r.last.cards, func(c card) bool { return c.Cluster.equal(next.Cluster) })))
+	if err := confrontRivals(h, next.Cluster, r.last.cards); err != nil {
+		return err
+	}
+	// An initial member can serve from now on. Any other needs an admission first.
+	next.Untried = next.Untried && id.Joined()
 	if err := r.store(next); err != nil {
 		return err
 	}
-	h.Locate(addresses(where(r.last.cards, func(c card) bool { return c.Cluster.equal(next.Cluster) })))
 	h.Serve(cardKind, r.answer)
 	return nil
 }

@@ -33,7 +33,7 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 	targets := slices.AppendSeq(more, maps.Keys(r.leads))
 	clear(r.leads)
 	r.mu.Unlock()
-	seeds, failures := r.resolve(ctx)
+	seeds, unresolved := r.resolve(ctx)
 	targets = slices.DeleteFunc(append(targets, seeds...), func(a string) bool { return a == r.config.Advertise || !dialable(a) })
 	targets = slices.Compact(slices.Sorted(slices.Values(targets)))
 
@@ -44,7 +44,11 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 	}
 	asking.Wait(r.rt)
 
-	s := survey{failures: failures, leaving: self.Leaving}
+	s := survey{leaving: self.Leaving}
+	for _, err := range unresolved {
+		s.failures = append(s.failures, err.Error())
+		s.blind = s.blind || !noSuchName(err)
+	}
 	for i, err := range failed {
 		switch {
 		case errors.Is(err, errNoCard):
@@ -52,12 +56,12 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 			s.failures = append(s.failures, err.Error())
 		case err != nil:
 			s.failures = append(s.failures, err.Error())
-		case cards[i].ID != self.ID:
+		case !sameNode(cards[i], self):
 			s.cards = append(s.cards, cards[i])
 		}
 	}
 	slices.SortStableFunc(s.cards, func(a, b card) int { return cmp.Compare(a.ID, b.ID) })
-	s.cards = slices.CompactFunc(s.cards, func(a, b card) bool { return a.ID == b.ID })
+	s.cards = slices.CompactFunc(s.cards, sameNode)
 
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -86,8 +90,15 @@ type resolver interface {
 	LookupHost(ctx context.Context, host string) ([]string, error)
 }
 
+// noSuchName reports whether a lookup has failed with the answer that the name has
+// no address. That is so for a Service of Kubernetes until its first pod is listed.
+func noSuchName(err error) bool {
+	var dns *net.DNSError
+	return errors.As(err, &dns) && dns.IsNotFound
+}
+
 // resolve returns all addresses of all seeds.
-func (r *Roster) resolve(ctx context.Context) (addresses, failures []string) {
+func (r *Roster) resolve(ctx context.Context) (addresses []string, failures []error) {
 	dns, ok := r.config.Network.(resolver)
 	if r.config.Network == nil || r.config.Network == transport.TCP {
 		dns = net.DefaultResolver
@@ -105,7 +116,7 @@ func (r *Roster) resolve(ctx context.Context) (addresses, failures []string) {
 	looking.Wait(r.rt)
 	for i, hosts := range found {
 		if failed[i] != nil {
-			failures = append(failures, failed[i].Error())
+			failures = append(failures, failed[i])
 		}
 		_, port, _ := net.SplitHostPort(r.config.Seeds[i])
 		for _, host := range hosts[:min(len(hosts), maxNodes-len(addresses))] {

@@ -53,6 +53,8 @@ type fleet struct {
 
 	mu     sync.Mutex
 	starts int
+	// lookup, if set, replaces the DNS.
+	lookup func() ([]string, error)
 	hosts  map[rune]string
 	disks  map[rune]*disktest.Disk
 	nodes  map[rune]*replicated.Node
@@ -78,7 +80,21 @@ type withDNS struct {
 func (n withDNS) LookupHost(context.Context, string) ([]string, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if n.lookup != nil {
+		return n.lookup()
+	}
 	return slices.Sorted(maps.Values(n.hosts)), nil
+}
+
+// fixDNS makes each lookup return an error, until repair is called.
+func (f *fleet) fixDNS(err error) (repair func()) {
+	set := func(lookup func() ([]string, error)) {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		f.lookup = lookup
+	}
+	set(func() ([]string, error) { return nil, err })
+	return func() { set(nil) }
 }
 
 // config returns the configuration for the next start of a node.

@@ -10,12 +10,12 @@ import (
 // cluster stops, its last nodes have none.
 const leaderlessTime = 3 * time.Second
 
-// Leave waits until the cluster no longer depends on this node. A founder stays,
-// and so does a node without which the cluster would be below its founding size.
+// Leave waits until the cluster no longer depends on this node. A node stays if
+// the cluster would be below its founding size without it, and see View.mayRetire.
 // If the change does not complete before ctx ends, Leave logs a warning, and the
 // node counts as failed once it stops.
 func (r *Roster) Leave(ctx context.Context, service Service) {
-	if r == nil || slices.Contains(r.config.Founders, r.config.Name) {
+	if r == nil || r.stays(service.View()) {
 		return
 	}
 	r.mu.Lock()
@@ -32,7 +32,7 @@ func (r *Roster) Leave(ctx context.Context, service Service) {
 			led = r.rt.Now()
 		}
 		wasActive = wasActive || own.Active
-		done := v.Joining && !wasActive || !v.Changing && (!own.Active || !step.Allowed(v.Members))
+		done := v.Joining && !wasActive || !v.Changing && (!own.Active || !step.Allowed(v.Members)) || r.stays(v)
 		switch {
 		case v.Removed || done && (wasActive || r.released()):
 			return
@@ -41,6 +41,14 @@ func (r *Roster) Leave(ctx context.Context, service Service) {
 			return
 		}
 	}
+}
+
+// stays reports whether this node is a founder that keeps its place.
+func (r *Roster) stays(v View) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	self := card{Name: r.config.Name, ID: r.stored.ID, Founders: r.config.Founders}
+	return !v.mayRetire(self, r.last.cards, r.floor(v))
 }
 
 // released reports whether all members that respond have released this node.

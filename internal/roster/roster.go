@@ -34,6 +34,7 @@ type Roster struct {
 	service  Service
 	leaving  bool
 	last     survey
+	lost     map[machine.NodeID]uint64 // for the card
 	// leads are addresses for the next survey.
 	leads map[string]bool
 	// rival is the last caller from another cluster, and rivalAt when it called.
@@ -48,6 +49,7 @@ func (r *Roster) card() card {
 	c := card{
 		Name: r.config.Name, Address: r.config.Advertise, Founders: r.config.Founders,
 		ID: r.stored.ID, Cluster: r.stored.Cluster, registry: r.stored.registry, Proposal: r.proposal, Leaving: r.leaving,
+		Met: r.stored.Met, Untried: r.stored.Untried, Lost: r.lost,
 	}
 	for _, other := range r.last.cards {
 		if !other.Cluster.rivals(c.Cluster) {

@@ -3,8 +3,11 @@ package roster_test
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"io/fs"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -172,6 +175,30 @@ func TestJoiningNeedsThePeerRole(t *testing.T) {
 	})
 }
 
+func TestAnExpiryIsAnnounced(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		issue := testca.New(t)
+		problems := func() string { return strings.Join(f.status('a').Problems(), "; ") }
+		var current atomic.Pointer[transport.TLS]
+		current.Store(issue("tenet/peer", true))
+		f.template.TLS = &transport.TLS{Roles: true, Load: func() (tls.Certificate, *x509.CertPool, error) { return current.Load().Load() }}
+		f.template.Naming.Founders = []string{"a"}
+		f.start("a")
+		f.supervise("a")
+		require.Empty(t, problems())
+		end := f.status('a').CertificateExpires
+		f.stop("a")
+
+		time.Sleep(time.Until(end) - time.Minute) // virtual
+		f.start("a")
+		require.Contains(t, problems(), "certificate expires at 2001-01-01")
+		f.await("it has expired", 2*time.Minute, func() bool { return strings.Contains(problems(), "certificate expired") })
+		f.supervise("a")
+		current.Store(issue("tenet/peer", true))
+		f.await("the renewal is noticed", time.Minute, func() bool { return problems() == "" })
+	})
+}
+
 func TestInvalidConfigurations(t *testing.T) {
 	for want, change := range map[string]func(*replicated.Config){
 		"-insecure-join":  func(c *replicated.Config) { c.Naming.Insecure = false },
@@ -291,13 +318,16 @@ func TestAnInterruptedErasureSparesARestoredNode(t *testing.T) {
 
 func TestTwoClustersPartOnceTheSeedsAreCorrected(t *testing.T) {
 	withFleet(t, func(t *testing.T, f *fleet) {
-		start := func(name rune, founder string, seeds string) {
+		config := func(name rune, founder string, seeds string) replicated.Config {
 			c := f.config(name)
 			c.Network, c.Naming.Founders, c.Naming.Seeds = f.net.Host(f.hosts[name]), []string{founder}, nil
 			for _, seed := range seeds {
 				c.Naming.Seeds = append(c.Naming.Seeds, f.hosts[seed]+":1")
 			}
-			require.NoError(t, f.try(name, c))
+			return c
+		}
+		start := func(name rune, founder string, seeds string) {
+			require.NoError(t, f.try(name, config(name, founder, seeds)))
 			f.supervise(string(name))
 		}
 		reports := func(name rune) bool {
@@ -308,10 +338,8 @@ func TestTwoClustersPartOnceTheSeedsAreCorrected(t *testing.T) {
 		start('b', "a", "a")
 
 		f.stop("b")
-		start('b', "a", "ax")
-		f.await("both clusters report it", time.Minute, func() bool { return reports('b') && reports('x') })
+		require.ErrorIs(t, f.try('b', config('b', "a", "ax")), host.ErrTwoClusters)
 		time.Sleep(15 * time.Second) // virtual: addresses spread
-		f.stop("b")
 		start('b', "a", "a")
 		f.await("the reports end", time.Minute, func() bool { return !reports('a') && !reports('b') && !reports('x') })
 	})

@@ -23,8 +23,8 @@ type keeper struct {
 	deadAfter time.Duration
 	// silentSince has the members that do not respond.
 	silentSince map[machine.NodeID]time.Time
-	// failures counts the steps that have failed in a row, since failingSince.
-	failures     int
+	// failed are the steps that have failed in a row, since failingSince.
+	failed       []Step
 	failingSince time.Time
 	// failure describes one of them, as of describedAt.
 	failure     string
@@ -61,17 +61,28 @@ func (k *keeper) round(ctx context.Context) time.Duration {
 	if ctx.Err() != nil {
 		return 0
 	}
+	k.noteAdmission()
 	self := k.card()
+	k.checkStanding(ctx, self, others)
 	s := k.observe(where(append(slices.Clone(others), self), func(c card) bool { return c.Cluster.equal(self.Cluster) }))
 	problems := k.conflicts(self, others)
 	if err := k.act(ctx, s); err != nil && k.rt.Since(k.failingSince) >= reportInterval {
 		problems = append(problems, k.describe(err))
 	}
 	k.report(problems)
-	if self.Leaving || s.Leader == 0 || len(s.steps()) > 0 {
+	if self.Leaving || self.Untried || s.Leader == 0 || len(s.steps()) > 0 {
 		return busyInterval
 	}
 	return idleInterval
+}
+
+// noteAdmission stores that the node may have data worth keeping.
+func (k *keeper) noteAdmission() {
+	next := k.stored
+	next.Untried = next.Untried && k.service.View().Joining
+	if err := k.store(next); err != nil {
+		k.config.Logger.Warn("the admission of the node cannot be stored", "error", err)
+	}
 }
 
 // describe returns the problem of a failed step. Steps take turns, so it keeps its
@@ -111,24 +122,31 @@ func (k *keeper) act(ctx context.Context, s situation) error {
 		if len(due) == 0 || s.coordinator() != k.stored.ID {
 			break
 		}
-		step := due[k.failures%len(due)] // so one that keeps failing does not block the others
+		step := nextStep(due, k.failed)
 		if err := k.service.Take(ctx, step); err != nil {
-			if k.failures++; k.failures == 1 {
-				k.failingSince = k.rt.Now()
-			}
+			k.noteFailure(step)
 			return err
 		}
 		k.config.Logger.Info("the membership has changed", "admitted", s.Names[step.Admit], "retired", s.Names[step.Retire], "removed", step.Remove)
 		for _, id := range step.Remove {
 			k.remember(k.stored.without(id))
 		}
-		k.failures, s.View, s.registry = 0, k.service.View(), k.stored.registry
+		k.failed, s.View, s.registry = nil, k.service.View(), k.stored.registry
 		if len(k.urgent) > 0 { // the cards are outdated: the next candidate may be leaving
 			break
 		}
 	}
-	k.failures = 0
+	k.failed = nil
 	return nil
+}
+
+// noteFailure moves a step to the end of those that have failed.
+func (k *keeper) noteFailure(step Step) {
+	if len(k.failed) == 0 {
+		k.failingSince = k.rt.Now()
+	}
+	k.failed = append(slices.DeleteFunc(k.failed, step.equal), step)
+	k.failed = k.failed[max(0, len(k.failed)-maxNodes):]
 }
 
 // remember stores a registry. After a failure, a later survey brings the facts again.
@@ -150,10 +168,8 @@ func (k *keeper) conflicts(self card, others []card) (problems []string) {
 			problems = append(problems, sameName(self, c))
 		}
 	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if len(problems) == 0 && k.rt.Since(k.rivalAt) < 3*idleInterval {
-		return []string{twoClusters(self, k.rival)}
+	if caller, ok := k.recentRival(); ok && len(problems) == 0 {
+		return []string{twoClusters(self, caller)}
 	}
 	return problems
 }

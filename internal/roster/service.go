@@ -11,6 +11,8 @@ import (
 type Service interface {
 	// View returns what the node knows. It does not block.
 	View() View
+	// Log returns the state of the node's log, or nil if that is not available.
+	Log(context.Context) *Log
 	// Take makes a change by consensus, and returns nil when it is complete. A
 	// step may be repeated, and another node may take one concurrently.
 	Take(context.Context, Step) error
@@ -31,8 +33,19 @@ type View struct {
 	Joining, Removed bool
 	// MinSize is how many active members the service needs, whatever its founding size.
 	MinSize int
+	// Demotes means that a retired member stays a passive one, and keeps its data.
+	Demotes bool
 	// Zone is this node's configured zone, in a service that has zones.
 	Zone string
+}
+
+// Log is the evidence by which nodes detect an old copy of a disk.
+type Log struct {
+	// Last is the index of the last entry.
+	Last uint64
+	// Lost has the members that lack entries which they have acknowledged, with the
+	// last of those that is committed. Only a leader knows any.
+	Lost map[machine.NodeID]uint64
 }
 
 // Member is a member of the cluster.
@@ -42,6 +55,8 @@ type Member struct {
 	Zone    string
 	// Active means that the cluster depends on the node, for quorums or data.
 	Active bool
+	// Witness means that it votes without data, and so cannot become passive.
+	Witness bool
 }
 
 // Step is one change of the membership. Each part is optional.
@@ -77,6 +92,10 @@ func (s Step) Allowed(members []Member) bool {
 		}
 	}
 	return after >= min(before, s.Floor)
+}
+
+func (s Step) equal(other Step) bool {
+	return s.Admit == other.Admit && s.Retire == other.Retire && slices.Equal(s.Remove, other.Remove)
 }
 
 func (v View) member(id machine.NodeID) (Member, bool) {

@@ -50,13 +50,16 @@ func (s situation) steps() []Step {
 		}
 	}
 	for _, c := range s.cards {
-		if m, _ := s.member(c.ID); c.Leaving && m.Active && !slices.Contains(c.Founders, c.Name) {
+		if m, _ := s.member(c.ID); c.Leaving && m.Active && s.mayRetire(c, s.cards, s.floor) {
 			add(Step{Retire: c.ID})
 		}
 	}
-	for _, c := range s.cards {
-		if step, ok := s.admission(c); ok {
-			add(step)
+	// Replacements come first, because other changes may wait for the dead node.
+	for _, replaces := range []bool{true, false} {
+		for _, c := range s.cards {
+			if step, ok := s.admission(c); ok && replaces == (len(step.Remove) > 0) {
+				add(step)
+			}
 		}
 	}
 	for _, m := range s.Members {
@@ -69,6 +72,14 @@ func (s situation) steps() []Step {
 		}
 	}
 	return due
+}
+
+// nextStep returns the most urgent step that has not failed, or else the one whose
+// failure is the oldest. So one that keeps failing does not block the others.
+func nextStep(due, failed []Step) Step {
+	return slices.MinFunc(due, func(a, b Step) int {
+		return slices.IndexFunc(failed, a.equal) - slices.IndexFunc(failed, b.equal)
+	})
 }
 
 // admission returns the step that makes a node the only member with its name.
@@ -87,5 +98,37 @@ func (s situation) admission(c card) (_ Step, due bool) {
 		}
 		step.Remove = append(step.Remove, m.ID)
 	}
+	if !own.Active && len(step.Remove) == 0 {
+		step.Retire = s.absentee()
+	}
 	return step, !own.Active || own.Address != c.Address || c.Zone != "" && own.Zone != c.Zone || len(step.Remove) > 0
+}
+
+// absentee returns a silent voter whose place a new one takes, or 0. Otherwise the
+// new voter would only raise the quorum. The absentee gets its vote back if it returns.
+func (s situation) absentee() machine.NodeID {
+	for _, m := range s.Members {
+		if _, silent := s.silent[m.ID]; silent && m.Active && s.Demotes && !m.Witness && s.Names[m.ID] != "" {
+			return m.ID
+		}
+	}
+	return 0
+}
+
+// mayRetire reports whether a leaving node should stop being active. A founder
+// does so only if enough others stay. So when a whole cluster stops at once, its
+// founders keep their votes, and can restart without the other nodes.
+func (v View) mayRetire(leaver card, cards []card, floor int) bool {
+	if !slices.Contains(leaver.Founders, leaver.Name) {
+		return true
+	}
+	staying := 0
+	for _, m := range v.Members {
+		leaves := slices.ContainsFunc(cards, func(c card) bool { return c.ID == m.ID && c.Leaving })
+		if m.Active && m.ID != leaver.ID && !leaves {
+			staying++
+		}
+	}
+	own, _ := v.member(leaver.ID)
+	return v.Demotes && !own.Witness && staying >= floor
 }

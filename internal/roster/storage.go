@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -25,9 +26,29 @@ type record struct {
 	ID machine.NodeID `json:"id"`
 	// Cluster is stored before the node first votes.
 	Cluster cluster `json:"cluster,omitzero"`
+	// Met is the cluster that a node has met before it first served. Such a node
+	// never starts another.
+	Met cluster `json:"met,omitzero"`
+	// Untried means that the node has never served under its name: it waits for its
+	// admission, or was restored and has not started.
+	Untried bool `json:"untried,omitempty"`
+	// Aside is the suffix with which the node's files are being set aside, or "".
+	Aside string `json:"aside,omitempty"`
 	// Erasing means that the node was removed, and some of its files may be gone.
 	Erasing bool `json:"erasing,omitempty"`
 	registry
+}
+
+// vacating reports whether the node's files are being erased or set aside.
+func (r record) vacating() bool { return r.Erasing || r.Aside != "" }
+
+// successor returns the record of the next node in this data directory.
+func (r *Roster) successor() record {
+	next := record{Name: r.config.Name, ID: r.newID(), Met: r.stored.Met}
+	if r.stored.Cluster.exists() {
+		next.Met = r.stored.Cluster
+	}
+	return next
 }
 
 // load reads the record, and makes it agree with the host's identity.
@@ -43,11 +64,12 @@ func (r *Roster) load() (err error) {
 		return fmt.Errorf("%w: delete the subdirectory %s, and the node will learn its content again", err, recordFolder)
 	}
 	id, err := host.ReadIdentity(r.config.Folder)
-	switch own, old := (cluster{id.Origin, id.Nodes}), r.stored; {
-	case errors.Is(err, fs.ErrNotExist) && old.Erasing:
+	own := clusterOf(id, map[machine.NodeID]string{id.Node: hex.EncodeToString(id.Folder[:])})
+	switch old := r.stored; {
+	case errors.Is(err, fs.ErrNotExist) && old.vacating():
 		return r.renew()
 	case errors.Is(err, fs.ErrNotExist) && (old.Name != r.config.Name || old.Cluster.exists()):
-		return r.store(record{Name: r.config.Name, ID: r.newID()}) // the old ID may have voted
+		return r.store(r.successor()) // the old ID may have voted
 	case errors.Is(err, fs.ErrNotExist):
 		return nil
 	case err != nil:
@@ -55,13 +77,13 @@ func (r *Roster) load() (err error) {
 	case id.Cluster != r.config.Cluster:
 		return fmt.Errorf("%w: it belongs to the cluster %q, expected %q", host.ErrIdentity, id.Cluster, r.config.Cluster)
 	case old.ID == id.Node && old.Name == r.config.Name && !old.Cluster.exists(): // it has ended before Opened
-		old.Cluster = own
+		old.Cluster, old.Met = own, cluster{}
 		return r.store(old)
 	case old.ID != id.Node || !old.Cluster.equal(own): // it had no name, or was restored
-		return r.store(record{Name: r.config.Name, ID: id.Node, Cluster: own})
+		return r.store(record{Name: r.config.Name, ID: id.Node, Cluster: own, Untried: id.Restored && alone(r.config.Folder, id)})
 	case old.Name != r.config.Name:
 		return fmt.Errorf("%w: it belongs to the node %q, expected %q", host.ErrIdentity, old.Name, r.config.Name)
-	case old.Erasing:
+	case old.vacating():
 		return r.renew()
 	}
 	return nil
@@ -87,9 +109,32 @@ func (r *Roster) store(next record) error {
 	return nil
 }
 
-// renew turns the data directory of a removed node into that of a new one.
+// markAside stores that renew must keep the files.
+func (r *Roster) markAside() error {
+	next := r.stored
+	next.Aside = fmt.Sprintf(".%d.aside", r.newID()) // an earlier node may have had this one's ID
+	return r.store(next)
+}
+
+// setAside is renew for a node whose removal is not committed.
+func (r *Roster) setAside() error {
+	if err := r.markAside(); err != nil {
+		return err
+	}
+	return r.renew()
+}
+
+// renew turns the data directory into that of a new node. It erases the files,
+// unless they are to be set aside.
 func (r *Roster) renew() error {
 	old := r.stored
+	if old.Aside != "" {
+		r.config.Logger.Warn("the node sets its files aside, and joins with a new node ID", "node", old.ID, "suffix", old.Aside)
+		if err := datadir.SetAside(r.config.Folder, old.Aside); err != nil {
+			return fmt.Errorf("set the node's files aside: %w", err)
+		}
+		return r.store(r.successor())
+	}
 	old.Erasing = true
 	if err := r.store(old); err != nil {
 		return err
@@ -97,7 +142,7 @@ func (r *Roster) renew() error {
 	if err := Erase(r.config.Folder); err != nil {
 		return fmt.Errorf("erase the data of a removed node: %w", err)
 	}
-	return r.store(record{Name: r.config.Name, ID: r.newID()})
+	return r.store(r.successor())
 }
 
 // Erase removes the host's files from a data directory, and leaves those of the

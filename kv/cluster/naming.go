@@ -66,6 +66,9 @@ func (n *named) View() roster.View {
 	return v
 }
 
+// Log implements roster.Service. The host of a store detects an old copy by itself.
+func (n *named) Log(context.Context) *roster.Log { return nil }
+
 // Take implements roster.Service. A retired node is removed.
 func (n *named) Take(ctx context.Context, step roster.Step) error {
 	if err := n.unready(); err != nil {

@@ -1,0 +1,362 @@
+package roster_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/corrupt"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+var (
+	errServerFailure = &net.DNSError{Err: "server misbehaving", IsTemporary: true}
+	errNoSuchName    = &net.DNSError{Err: "no such host", IsNotFound: true}
+)
+
+// withEachLog runs a test on Raft and on Multi-Paxos.
+func withEachLog(t *testing.T, test func(*testing.T, *fleet)) {
+	for name, log := range map[string]replicated.Log{"raft": replicated.Raft, "multipaxos": replicated.MultiPaxos} {
+		t.Run(name, func(t *testing.T) {
+			withFleet(t, func(t *testing.T, f *fleet) {
+				f.template.Log = log
+				test(t, f)
+			})
+		})
+	}
+}
+
+// restartStopped waits until nodes stop with an error, and restarts them.
+func (f *fleet) restartStopped(names string, want error) {
+	f.t.Helper()
+	for _, name := range names {
+		f.await(fmt.Sprintf("%c stops", name), time.Minute, func() bool { return f.nodes[name].Err() != nil })
+		require.ErrorIs(f.t, f.nodes[name].Err(), want)
+		f.stop(string(name))
+		f.start(string(name))
+	}
+}
+
+// hasSetAside reports whether a node has kept the log of an earlier one.
+func (f *fleet) hasSetAside(name rune) bool {
+	log, err := f.disks[name].Folder().Sub("log")
+	require.NoError(f.t, err)
+	files, err := log.Names()
+	require.NoError(f.t, err)
+	return slices.ContainsFunc(files, func(file string) bool { return strings.HasSuffix(file, ".aside") })
+}
+
+// loseLoneFounder leaves b and c running, in a cluster that a has founded.
+func (f *fleet) loseLoneFounder() {
+	f.template.Naming.Founders = []string{"a"}
+	f.start("abc")
+	f.settle()
+	f.wipe("a")
+}
+
+func TestAFailedLookupIsNoAnswer(t *testing.T) {
+	for _, failure := range []error{errServerFailure, context.DeadlineExceeded} {
+		withFleet(t, func(t *testing.T, f *fleet) {
+			f.loseLoneFounder()
+			repair := f.fixDNS(failure)
+			require.ErrorContains(t, f.try('a', f.config('a')), "a lookup of the seeds has failed")
+			repair()
+			f.start("a")
+			f.settle()
+		})
+	}
+}
+
+func TestJoinOnlyForbidsFoundingOnSilence(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.loseLoneFounder()
+		f.template.Naming.JoinOnly = true
+		repair := f.fixDNS(errNoSuchName)
+		require.ErrorContains(t, f.try('a', f.config('a')), "-join-only")
+		repair()
+		f.start("a")
+		f.settle()
+	})
+}
+
+func TestAClusterFoundedOnSilenceStopsForGood(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.loseLoneFounder()
+		repair := f.fixDNS(errNoSuchName)
+		f.start("a")
+		f.supervise("a")
+		repair()
+		f.await("a stops", 15*time.Second, func() bool { return f.nodes['a'].Err() != nil })
+		require.ErrorIs(t, f.nodes['a'].Err(), host.ErrTwoClusters)
+		f.stop("a")
+		require.ErrorIs(t, f.try('a', f.config('a')), host.ErrTwoClusters)
+		f.supervise("bc")
+
+		f.stop("bc")
+		require.ErrorIs(t, f.try('a', f.config('a')), host.ErrTwoClusters, "while the others are down")
+		delete(f.disks, 'a')
+		f.start("bc")
+		f.start("a")
+		f.settle()
+	})
+}
+
+func TestAnOlderClusterWithoutAQuorumStopsNoNode(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.loseLoneFounder()
+		f.crash("bc")
+		f.start("a")
+		f.start("b")
+		time.Sleep(time.Minute) // virtual
+		f.supervise("a")
+		require.NoError(t, f.nodes['b'].Err())
+		for _, name := range "ab" {
+			require.Contains(t, strings.Join(f.status(name).Warnings, ""), "different clusters")
+		}
+
+		f.start("c")
+		f.await("a stops", 15*time.Second, func() bool { return f.nodes['a'].Err() != nil })
+		f.supervise("bc")
+	})
+}
+
+func TestANodeThatHasMetDataNeverFounds(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.loseLoneFounder()
+		twin := f.config('a') // it meets the cluster, and cannot join
+		twin.Naming.Name = "b"
+		require.ErrorContains(t, f.try('a', twin), "both named")
+		f.crash("bc")
+		require.ErrorContains(t, f.try('a', f.config('a')), `"a" has met one`)
+		f.start("abc")
+		f.settle()
+	})
+}
+
+// backUpAndWipe runs a cluster, and returns a backup. It leaves only empty disks.
+func (f *fleet) backUpAndWipe() []byte {
+	f.start("abc")
+	f.settle()
+	var backup bytes.Buffer
+	require.NoError(f.t, f.nodes['a'].Backup(f.t.Context(), &backup))
+	f.wipe("abc")
+	return backup.Bytes()
+}
+
+// restore makes a node a cluster of its own, as a restore without peers does.
+func (f *fleet) restore(name rune, backup []byte) {
+	c := f.config(name)
+	c.Naming, c.ID, c.Peers = replicated.Naming{}, 1, replicated.Peers{1: c.Listen}
+	require.NoError(f.t, replicated.Restore(c, bytes.NewReader(backup)))
+}
+
+func (f *fleet) restoreOn(names string) {
+	backup := f.backUpAndWipe()
+	for _, name := range names {
+		f.restore(name, backup)
+	}
+}
+
+func TestARestoreOnSeveralNodesGivesOneCluster(t *testing.T) {
+	for _, c := range []struct{ restored, starts string }{{"abc", "abc"}, {"bc", "abc"}, {"c", "abc"}, {"abc", "c ab"}, {"abc", "bc a"}} {
+		withFleet(t, func(_ *testing.T, f *fleet) {
+			f.restoreOn(c.restored)
+			for names := range strings.FieldsSeq(c.starts) {
+				f.start(names)
+			}
+			f.settle()
+		})
+	}
+}
+
+func TestWithJoinOnlyARestoredNodeWaitsForTheFounders(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.restoreOn("abc")
+		f.template.Naming.JoinOnly = true
+		repair := f.fixDNS(errNoSuchName)
+		f.each("abc", func(name rune) {
+			assert.ErrorContains(t, f.try(name, f.config(name)), "may have restored the same backup")
+		})
+		repair()
+		f.start("abc")
+		f.settle()
+		require.True(t, f.hasSetAside('b'))
+	})
+}
+
+func TestOneOfSeveralRestoresThatHaveStartedGoesOn(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		backup := f.backUpAndWipe()
+		repair := f.fixDNS(errNoSuchName)
+		for _, name := range "cba" {
+			f.restore(name, backup)
+			f.start(string(name))
+		}
+		repair()
+		f.await("the later ones stop", 15*time.Second, func() bool {
+			return errors.Is(f.nodes['a'].Err(), host.ErrTwoClusters) && errors.Is(f.nodes['b'].Err(), host.ErrTwoClusters)
+		})
+		f.supervise("c")
+	})
+}
+
+// An init container may restore a backup into each volume that is empty.
+func TestARestoreBesideARunningClusterNeverServes(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.start("abc")
+		f.settle()
+		var backup bytes.Buffer
+		require.NoError(t, f.nodes['a'].Backup(t.Context(), &backup))
+		f.wipe("a")
+		f.restore('a', backup.Bytes())
+		require.ErrorIs(t, f.try('a', f.config('a')), host.ErrTwoClusters)
+		f.supervise("bc")
+	})
+}
+
+func TestMovingToNewNames(t *testing.T) {
+	// +x starts x, -x stops it, and !x kills it.
+	for _, steps := range []string{"+d -a +e -b +f -c", "+def -a -b -c", "+def -abc", "-a +d -b +e -c +f", "!a +d !b +e !c +f"} {
+		withEachLog(t, func(_ *testing.T, f *fleet) {
+			f.start("abc")
+			f.settle()
+			for step := range strings.FieldsSeq(steps) {
+				switch names := step[1:]; step[0] {
+				case '+':
+					f.start(names)
+					f.supervise(names)
+				case '-':
+					f.stop(names)
+				case '!':
+					f.crash(names)
+					time.Sleep(15 * time.Second) // virtual: its connections time out
+				}
+			}
+			f.settle()
+		})
+	}
+}
+
+func TestFoundersKeepTheirVotesWhenAllStop(t *testing.T) {
+	withEachLog(t, func(_ *testing.T, f *fleet) {
+		f.start("abcde")
+		f.settle()
+		f.stop("abcde")
+		f.start("abc")
+		f.supervise("abc")
+	})
+}
+
+func (f *fleet) recover(name rune) {
+	f.stop(string(name))
+	require.NoError(f.t, replicated.Recover(replicated.Config{Folder: f.disks[name].Folder(), Log: f.template.Log}))
+	f.start(string(name))
+}
+
+func TestEmptyNodesJoinARecoveredCluster(t *testing.T) {
+	for _, running := range []bool{true, false} {
+		withEachLog(t, func(_ *testing.T, f *fleet) {
+			f.start("abc")
+			f.settle()
+			f.settle() // so that c has all commands but the last
+			f.supervise("c")
+			f.wipe("ab")
+			f.start("ab")
+			time.Sleep(15 * time.Second) // virtual
+			if running {
+				f.recover('c')
+				f.restartStopped("ab", host.ErrTwoClusters)
+			} else {
+				f.stop("ab")
+				f.recover('c')
+				f.supervise("c")
+				f.start("ab")
+			}
+			f.settle()
+		})
+	}
+}
+
+func TestAFormerMajorityGivesWayToARecoveredNode(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.start("abc")
+		f.settle()
+		f.supervise("c")
+		f.crash("ab")
+		f.recover('c')
+		f.supervise("c")
+		f.each("ab", func(name rune) { assert.ErrorIs(t, f.try(name, f.config(name)), host.ErrTwoClusters) })
+		require.False(t, f.hasSetAside('a'), "its data stays in place")
+		f.settle()
+	})
+}
+
+// rollBack restarts a follower on a copy of its disk that lacks acknowledged
+// entries. It calls before while that node is down.
+func (f *fleet) rollBack(before func(follower rune)) rune {
+	f.start("abc")
+	f.settle()
+	name := 'a'
+	for f.status(name).Role == "leader" {
+		name++
+	}
+	f.stop(string(name))
+	image, err := corrupt.Read(f.disks[name].Folder())
+	require.NoError(f.t, err)
+	f.start(string(name))
+	f.settle()
+	f.supervise(string(name))
+	f.crash(string(name))
+	f.disks[name] = disktest.New(1)
+	require.NoError(f.t, image.Write(f.disks[name].Folder()))
+	before(name)
+	f.start(string(name))
+	return name
+}
+
+func TestAnOldCopyIsReplaced(t *testing.T) {
+	withEachLog(t, func(t *testing.T, f *fleet) {
+		name := f.rollBack(func(rune) {})
+		old := f.status(name).ID
+		f.restartStopped(string(name), host.ErrRejected)
+		f.settle()
+		require.NotEqual(t, old, f.status(name).ID)
+		require.True(t, f.hasSetAside(name))
+	})
+}
+
+func TestARepairedCopyKeepsItsNodeID(t *testing.T) {
+	withEachLog(t, func(t *testing.T, f *fleet) {
+		name := f.rollBack(func(name rune) {
+			require.NoError(t, replicated.Repair(replicated.Config{Folder: f.disks[name].Folder(), Log: f.template.Log}))
+		})
+		time.Sleep(time.Minute) // virtual
+		f.settle()
+		require.False(t, f.hasSetAside(name))
+	})
+}
+
+func TestAnOldCopyThatTheQuorumNeedsIsKept(t *testing.T) {
+	withEachLog(t, func(t *testing.T, f *fleet) {
+		name := f.rollBack(func(follower rune) {
+			for _, other := range "abc" {
+				if other != follower && f.status(other).Role != "leader" {
+					f.crash(string(other))
+				}
+			}
+		})
+		time.Sleep(time.Minute) // virtual
+		require.NotErrorIs(t, f.nodes[name].Err(), host.ErrRejected)
+	})
+}
