@@ -53,6 +53,7 @@ spec:
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
+          minDomains: 3 # a drained pod waits for a machine of its own; Kubernetes would never move it back
           whenUnsatisfiable: DoNotSchedule
           nodeTaintsPolicy: Honor
           labelSelector:
@@ -63,6 +64,7 @@ spec:
           args:
             - --name=$(POD_NAME)
             - --founders=counter-0,counter-1,counter-2
+            - --join-only=false # set it to true once the pods are ready
             - --seeds=counter-peers.$(POD_NAMESPACE).svc:7000
             - --advertise=$(POD_IP):7000
             - --listen=:7000

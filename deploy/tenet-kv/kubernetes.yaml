@@ -53,6 +53,7 @@ spec:
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
+          minDomains: 3 # a drained pod waits for a machine of its own; Kubernetes would never move it back
           whenUnsatisfiable: DoNotSchedule
           nodeTaintsPolicy: Honor
           labelSelector:
@@ -64,6 +65,7 @@ spec:
             - serve
             - --name=$(POD_NAME)
             - --founders=tenet-kv-0,tenet-kv-1,tenet-kv-2
+            - --join-only=false # set it to true once the pods are ready
             - --seeds=tenet-kv-peers.$(POD_NAMESPACE).svc:2380
             - --advertise=$(POD_IP):2380
             - --listen=:2380
