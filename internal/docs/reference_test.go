@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -110,7 +111,7 @@ type leader struct{ monitor.Node }
 func (leader) Done() <-chan struct{} { return nil }
 
 func (leader) Status() (replicated.Status, error) {
-	return replicated.Status{Peers: []replicated.PeerStatus{{}}, Followers: []replicated.FollowerStatus{{}}}, nil
+	return replicated.Status{Peers: []replicated.PeerStatus{{}}, Followers: []replicated.FollowerStatus{{}}, CertificateExpires: time.Unix(1, 0)}, nil
 }
 
 var servedMetric = regexp.MustCompile(`# HELP (\w+) (.*)\n# TYPE .*\n\w+(?:\{(\w+)=)?`)

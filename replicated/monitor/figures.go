@@ -119,8 +119,14 @@ func hostFigures(problems func(*replicated.Status) []string) []Figure {
 		one("tenet.log.segments", "", "Segment files of the write-ahead log in use.", func(s *replicated.Status) float64 { return float64(s.Log.Segments) }),
 		one("tenet.log.write.duration", "s", "Duration of the current write and sync so far, or 0 if there is none.",
 			func(s *replicated.Status) float64 { return s.Log.Writing.Seconds() }),
-		one("tenet.log.space.missing", "", "1 if the disk has no room for the next log segment, or for the database of tenet-kv. The node will stop soon.",
+		one("tenet.log.space.missing", "", "1 if the disk has no room for the next log segment, or for the database of tenet-kv. The node may stop.",
 			func(s *replicated.Status) float64 { return truth(s.Log.Problem != "" || s.StoreFull) }),
+		{Name: "tenet.certificate.expiry.timestamp", Unit: "s", Help: "When the certificate that the node presents to its peers expires, in Unix time. Absent without TLS.",
+			read: func(s *replicated.Status, value func(string, float64)) {
+				if !s.CertificateExpires.IsZero() {
+					value("", float64(s.CertificateExpires.Unix()))
+				}
+			}},
 		peer("tenet.peer.connected", "", "1 if the connection to the peer is up.", false, func(p *replicated.PeerStatus) float64 { return truth(p.Connected) }),
 		peer("tenet.peer.queued", "By", "Bytes queued for the peer.", false, func(p *replicated.PeerStatus) float64 { return float64(p.QueuedBytes) }),
 		peer("tenet.peer.sent.messages", "", "Messages to the peer passed to the operating system.", true, func(p *replicated.PeerStatus) float64 { return float64(p.Sent) }),

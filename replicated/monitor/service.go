@@ -60,7 +60,7 @@ func (s service) figures(problems []string) []Figure {
 
 // statusOf fills in what the figures of all services read.
 func statusOf(h host.Health) replicated.Status {
-	s := replicated.Status{ID: h.ID, Requests: h.Requests, Log: replicated.LogStatus{
+	s := replicated.Status{ID: h.ID, Requests: h.Requests, CertificateExpires: h.CertificateExpires, Log: replicated.LogStatus{
 		Records: h.Log.Records, Syncs: h.Log.Syncs, Bytes: h.Log.Bytes, Segments: h.Log.Segments, Writing: h.Log.Writing, FrameTimes: h.Log.FrameTimes,
 	}}
 	if h.Log.Ahead != nil {

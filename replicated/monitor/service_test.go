@@ -132,3 +132,18 @@ func TestProblemsAndMetricsOfAService(t *testing.T) {
 		require.NotContains(t, text, "raft")
 	})
 }
+
+// certified is a service whose certificate ends at a given time.
+type certified struct {
+	monitor.Service
+	end time.Time
+}
+
+func (c certified) Health(context.Context) host.Health { return host.Health{CertificateExpires: c.end} }
+func (certified) Err() error                           { return nil }
+
+func TestTheExpiryOfTheCertificateIsAMetric(t *testing.T) {
+	const name = "\ntenet_certificate_expiry_timestamp_seconds "
+	require.Contains(t, await(t, certified{end: time.Unix(1900000001, 0)}, "/metrics", 200), name+"1.900000001e+09\n")
+	require.NotContains(t, await(t, certified{}, "/metrics", 200), name, "without TLS, an alert must not fire")
+}

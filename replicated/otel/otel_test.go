@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+	"time"
 
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
@@ -39,6 +40,8 @@ func leader() *node {
 		ID: 1, Role: "leader", Leader: 1, Term: 7, Last: 100, Followers: []replicated.FollowerStatus{{ID: 2, Match: 97}},
 		Peers: []replicated.PeerStatus{{ID: 2, Connected: true, Sent: 5}},
 		Log:   replicated.LogStatus{Bytes: 12345, FrameTimes: wal.Histogram{AtMost: [14]uint64{13: 2}, Count: 3}},
+
+		CertificateExpires: time.Unix(1, 0),
 	}}
 }
 
