@@ -88,7 +88,9 @@ func (w *welcome) hasQuorum() bool {
 	if w.Quorum != nil {
 		return *w.Quorum
 	}
-	return w.reachesMajority(w.Nodes)
+	members := slices.AppendSeq(slices.Clone(w.Nodes), maps.Keys(w.Folders)) // the cluster may have grown
+	slices.Sort(members)
+	return w.reachesMajority(slices.Compact(members))
 }
 
 func (w *welcome) reaches(id machine.NodeID) bool {

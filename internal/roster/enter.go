@@ -136,7 +136,7 @@ func (r *Roster) decideAsRestored(self card, s survey, looked time.Duration) (en
 	case next.Met.exists():
 		return wait("another node has restored the same backup, and this one will join it: if it is gone, delete the subdirectory %s", recordFolder), nil
 	case silent != "" && (looked < loneTime || r.config.JoinOnly):
-		return wait("the founder %q does not respond, and may have restored the same backup", silent), nil
+		return wait("the founder %q does not respond, and may have restored the same backup: start it, or unset -join-only", silent), nil
 	}
 	return resume(self, self.Cluster, s), nil
 }

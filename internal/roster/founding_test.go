@@ -360,3 +360,29 @@ func TestAnOldCopyThatTheQuorumNeedsIsKept(t *testing.T) {
 		require.NotErrorIs(t, f.nodes[name].Err(), host.ErrRejected)
 	})
 }
+
+// A learner is removed after a minute, and then erases its data.
+func TestAVoterThatBecomesALearnerKeepsItsDataUntilReplaceDead(t *testing.T) {
+	for name, c := range map[string]struct {
+		running string
+		absent  rune
+		depart  func(*fleet)
+	}{
+		"a founder shuts down":      {"abcd", 'a', func(f *fleet) { f.stop("a") }},
+		"a new node takes its vote": {"abcd", 'd', func(f *fleet) { f.crash("d"); time.Sleep(15 * time.Second); f.start("e") }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withFleet(t, func(t *testing.T, f *fleet) {
+				f.template.ReplaceDead = 4 * time.Minute
+				f.start(c.running)
+				f.settle()
+				id := f.status(c.absent).ID
+				c.depart(f)
+				time.Sleep(2 * time.Minute) // virtual
+				require.NotContains(t, f.voters('b'), id)
+				require.Len(t, f.nodes['b'].Members(), len(f.nodes)+1, "it is still a member")
+				f.await("it is removed", 3*time.Minute, func() bool { return len(f.nodes['b'].Members()) == len(f.nodes) })
+			})
+		})
+	}
+}

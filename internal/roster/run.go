@@ -23,6 +23,8 @@ type keeper struct {
 	deadAfter time.Duration
 	// silentSince has the members that do not respond.
 	silentSince map[machine.NodeID]time.Time
+	// awaited is that of the last situation.
+	awaited map[machine.NodeID]bool
 	// failed are the steps that have failed in a row, since failingSince.
 	failed       []Step
 	failingSince time.Time
@@ -102,15 +104,19 @@ func (k *keeper) observe(cards []card) situation {
 	k.remember(k.stored.merge(cards, v))
 
 	peers, since, silent := k.host.Peers(), map[machine.NodeID]time.Time{}, map[machine.NodeID]time.Duration{}
+	awaited := map[machine.NodeID]bool{}
 	for _, m := range v.Members {
+		if v.Demotes && present[m.ID] == "" {
+			awaited[m.ID] = m.Active || k.awaited[m.ID] || slices.Contains(k.config.Founders, k.stored.Names[m.ID])
+		}
 		// Without a leader, this node may be the one that is cut off.
 		if v.Leader != 0 && present[m.ID] == "" && !peers[m.ID].Connected {
 			since[m.ID] = cmp.Or(k.silentSince[m.ID], k.rt.Now())
 			silent[m.ID] = k.rt.Since(since[m.ID])
 		}
 	}
-	k.silentSince = since
-	return situation{View: v, registry: k.stored.registry, cards: cards, silent: silent, deadAfter: k.deadAfter, floor: k.floor(v)}
+	k.silentSince, k.awaited = since, awaited
+	return situation{View: v, registry: k.stored.registry, cards: cards, silent: silent, awaited: awaited, deadAfter: k.deadAfter, floor: k.floor(v)}
 }
 
 // act takes the steps that are due, one at a time, if this node coordinates.

@@ -19,6 +19,9 @@ type situation struct {
 	cards []card
 	// silent has the members that do not respond, and for how long.
 	silent map[machine.NodeID]time.Duration
+	// awaited has the silent members that have at least deadAfter to return, even
+	// without a vote: the founders, and those that fell silent as voters.
+	awaited map[machine.NodeID]bool
 	// deadAfter is returnTime for active members. 0 means forever.
 	deadAfter time.Duration
 	floor     int
@@ -65,6 +68,8 @@ func (s situation) steps() []Step {
 	for _, m := range s.Members {
 		limit := returnTime
 		if m.Active {
+			limit = s.deadAfter
+		} else if s.awaited[m.ID] && s.deadAfter > limit {
 			limit = s.deadAfter
 		}
 		if s.Names[m.ID] != "" && limit > 0 && s.silent[m.ID] >= limit {
