@@ -102,7 +102,7 @@ Recover turns this node into a single-node cluster. Use it only if a majority is
   - Commands that only the lost nodes had are lost, even if acknowledged. If other nodes survive, pass
     their data directories with --beside: they may have commands that this node lacks.
   - Unacknowledged commands may take effect.
-  - Recover only one node: two would form two clusters. The old nodes reject the recovered node.
+  - Recover only one node: two would form two clusters. Old nodes stop when they meet it.
 `
 
 func newNodeRecover() *cobra.Command {
