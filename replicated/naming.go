@@ -20,8 +20,9 @@ import (
 // Naming lets all nodes start with the same configuration, apart from their own
 // name and address. A named node gets a new node ID for each empty data
 // directory. It then founds the cluster, joins it as a voter, or replaces its
-// predecessor of the same name. A node gives up its vote when it shuts down, if
-// as many voters remain as there are founders. See [docs/operate/names.md].
+// predecessor of the same name. A node that is not a founder gives up its vote
+// when it shuts down. A founder keeps it until other nodes have taken its place.
+// See [docs/operate/names.md].
 //
 // [docs/operate/names.md]: https://github.com/tenet-go/tenet/blob/main/docs/operate/names.md
 type Naming struct {

@@ -53,7 +53,8 @@ spec:
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
-          minDomains: 3 # a drained pod waits for a machine of its own; Kubernetes would never move it back
+          # With three machines or more, uncomment the next line: a drained pod then waits for a machine of its own.
+          # minDomains: 3
           whenUnsatisfiable: DoNotSchedule
           nodeTaintsPolicy: Honor
           labelSelector:

@@ -40,6 +40,10 @@ type podSpec struct {
 		Name   string
 		Secret struct{ SecretName string }
 	}
+	TopologySpreadConstraints []struct {
+		MinDomains       int
+		NodeTaintsPolicy string
+	}
 }
 
 type container struct {
@@ -85,5 +89,17 @@ func TestManifests(t *testing.T) {
 		require.Equal(t, labels, peers.Selector)
 		require.Equal(t, labels, m["Service/"+name].Spec.Selector)
 		require.Equal(t, labels, m["PodDisruptionBudget/"+name].Spec.Selector["matchLabels"])
+	}
+}
+
+// The manifests of 81f45b62 ran on one or two machines, and beside tainted ones.
+func TestManifestsRunOnFewMachines(t *testing.T) {
+	for name := range programs {
+		spreads := readManifest(t, name)["StatefulSet/"+name].Spec.Template.Spec.TopologySpreadConstraints
+		require.NotEmpty(t, spreads)
+		for _, spread := range spreads {
+			require.Zero(t, spread.MinDomains, "pods would wait for machines that do not exist")
+			require.Equal(t, "Honor", spread.NodeTaintsPolicy, "pods would wait for a machine of the control plane")
+		}
 	}
 }

@@ -48,6 +48,8 @@ func (c *card) check() error {
 	return nil
 }
 
+func (c *card) founder() bool { return slices.Contains(c.Founders, c.Name) }
+
 // restored reports whether the node is the sole initial member of a cluster that
 // was restored or recovered.
 func (c *card) restored() bool {
@@ -106,7 +108,7 @@ type survey struct {
 	mute []string
 	// failures describe the requests that have failed.
 	failures []string
-	// blind means that a lookup of a seed has had no answer.
+	// blind means that no lookup of a seed has had an answer, and no node has responded.
 	blind bool
 	// leaving means that the requests have announced that this node is leaving.
 	leaving bool

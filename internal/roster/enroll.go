@@ -81,7 +81,7 @@ func found(self card, s survey) enrollment {
 	case len(witnesses) > 0:
 		return wait("no member responds, but the node %q has met one: start a member, or empty that node's data directory to found a new cluster", witnesses[0].Name)
 	case s.blind:
-		return wait("a lookup of the seeds has failed, so a cluster may exist: repair the lookup, or remove that seed")
+		return wait("a lookup of the seeds has failed, and none has had an answer, so a cluster may exist: repair the lookup, or correct the seeds")
 	case len(s.mute) > 0:
 		return wait("the node at %s may have data, but has no name or does not respond: all nodes need names", s.mute[0])
 	case !slices.Contains(self.Founders, self.Name):

@@ -83,7 +83,7 @@ func (r *Roster) enter(ctx context.Context) (Start, error) {
 }
 
 // decide acts on one survey of a node that has not started. looked is for how long
-// its lookups have had answers.
+// its surveys have not been blind.
 func (r *Roster) decide(s survey, looked time.Duration) (enrollment, error) {
 	self := r.card()
 	if !self.Cluster.exists() {

@@ -47,7 +47,6 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 	s := survey{leaving: self.Leaving}
 	for _, err := range unresolved {
 		s.failures = append(s.failures, err.Error())
-		s.blind = s.blind || !noSuchName(err)
 	}
 	for i, err := range failed {
 		switch {
@@ -62,6 +61,9 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 	}
 	slices.SortStableFunc(s.cards, func(a, b card) int { return cmp.Compare(a.ID, b.ID) })
 	s.cards = slices.CompactFunc(s.cards, sameNode)
+	// One failure is not enough: the lookup of a misspelled seed may fail forever.
+	answered := len(unresolved) < len(r.config.Seeds) || slices.ContainsFunc(unresolved, noSuchName)
+	s.blind = !answered && len(s.cards) == 0
 
 	r.mu.Lock()
 	defer r.mu.Unlock()

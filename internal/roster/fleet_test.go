@@ -77,7 +77,13 @@ type withDNS struct {
 	*fleet
 }
 
-func (n withDNS) LookupHost(context.Context, string) ([]string, error) {
+// brokenSeed is a seed whose lookup always fails.
+const brokenSeed = "broken:1"
+
+func (n withDNS) LookupHost(_ context.Context, name string) ([]string, error) {
+	if name+":1" == brokenSeed {
+		return nil, errServerFailure
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.lookup != nil {

@@ -78,6 +78,43 @@ func TestAFailedLookupIsNoAnswer(t *testing.T) {
 	}
 }
 
+func TestOneSeedThatAlwaysFailsDoesNotPreventFounding(t *testing.T) {
+	for _, founders := range [][]string{{"a"}, {"a", "b", "c"}} {
+		withFleet(t, func(_ *testing.T, f *fleet) {
+			f.template.Naming.Founders = founders
+			f.template.Naming.Seeds = []string{"all:1", brokenSeed}
+			f.start(strings.Join(founders, ""))
+			f.settle()
+		})
+	}
+}
+
+func TestAFounderWhoseLookupsAllFailFoundsWithThoseThatCallIt(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.each("abc", func(name rune) {
+			c := f.config(name)
+			if name == 'a' {
+				c.Naming.Seeds = []string{brokenSeed}
+			}
+			assert.NoError(t, f.try(name, c))
+		})
+		require.False(t, t.Failed())
+		f.settle()
+	})
+}
+
+func TestALoneFounderWaitsWhileAllItsSeedsFail(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.template.Naming.Seeds = []string{"all:1", brokenSeed}
+		f.loseLoneFounder()
+		repair := f.fixDNS(errServerFailure)
+		require.ErrorContains(t, f.try('a', f.config('a')), "a lookup of the seeds has failed")
+		repair()
+		f.start("a")
+		f.settle()
+	})
+}
+
 func TestJoinOnlyForbidsFoundingOnSilence(t *testing.T) {
 	withFleet(t, func(t *testing.T, f *fleet) {
 		f.loseLoneFounder()
@@ -258,6 +295,25 @@ func TestFoundersKeepTheirVotesWhenAllStop(t *testing.T) {
 	})
 }
 
+func TestFoundersRestartAloneAfterAStopInTurn(t *testing.T) {
+	for _, order := range []string{"abcde", "edcba", "adbec", "abdec", "abdefgc"} {
+		for _, gap := range []time.Duration{300 * time.Millisecond, time.Minute} {
+			t.Run(fmt.Sprint(order, gap), func(t *testing.T) {
+				withEachLog(t, func(_ *testing.T, f *fleet) {
+					f.start(order)
+					f.settle()
+					for _, name := range order {
+						f.stop(string(name))
+						time.Sleep(gap) // virtual
+					}
+					f.start("abc")
+					f.supervise("abc")
+				})
+			})
+		}
+	}
+}
+
 func (f *fleet) recover(name rune) {
 	f.stop(string(name))
 	require.NoError(f.t, replicated.Recover(replicated.Config{Folder: f.disks[name].Folder(), Log: f.template.Log}))
@@ -368,7 +424,7 @@ func TestAVoterThatBecomesALearnerKeepsItsDataUntilReplaceDead(t *testing.T) {
 		absent  rune
 		depart  func(*fleet)
 	}{
-		"a founder shuts down":      {"abcd", 'a', func(f *fleet) { f.stop("a") }},
+		"a founder shuts down":      {"abcd", 'a', func(f *fleet) { f.stop("a"); f.start("e") }},
 		"a new node takes its vote": {"abcd", 'd', func(f *fleet) { f.crash("d"); time.Sleep(15 * time.Second); f.start("e") }},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 const leaderlessTime = 3 * time.Second
 
 // Leave waits until the cluster no longer depends on this node. A node stays if
-// the cluster would be below its founding size without it, and see View.mayRetire.
+// the cluster would be below its founding size without it, and see Roster.stays.
 // If the change does not complete before ctx ends, Leave logs a warning, and the
 // node counts as failed once it stops.
 func (r *Roster) Leave(ctx context.Context, service Service) {
@@ -43,12 +43,22 @@ func (r *Roster) Leave(ctx context.Context, service Service) {
 	}
 }
 
-// stays reports whether this node is a founder that keeps its place.
+// stays reports whether this node is a founder that keeps its place. It anticipates
+// situation.outlivesFounder.
 func (r *Roster) stays(v View) bool {
+	if !slices.Contains(r.config.Founders, r.config.Name) {
+		return false
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	self := card{Name: r.config.Name, ID: r.stored.ID, Founders: r.config.Founders}
-	return !v.mayRetire(self, r.last.cards, r.floor(v))
+	own, _ := v.member(r.stored.ID)
+	founders, others := v.staying(r.last.cards)
+	if !v.canDemote(own) || others < r.floor(v) {
+		return true
+	}
+	// Founders may stop at once. Each announces that before it looks at the others,
+	// so at least one of them sees that it is the last.
+	return r.last.leaving && founders > 0
 }
 
 // released reports whether all members that respond have released this node.

@@ -116,7 +116,10 @@ func (k *keeper) observe(cards []card) situation {
 		}
 	}
 	k.silentSince, k.awaited = since, awaited
-	return situation{View: v, registry: k.stored.registry, cards: cards, silent: silent, awaited: awaited, deadAfter: k.deadAfter, floor: k.floor(v)}
+	return situation{
+		View: v, registry: k.stored.registry, cards: cards, founders: k.config.Founders,
+		silent: silent, awaited: awaited, deadAfter: k.deadAfter, floor: k.floor(v),
+	}
 }
 
 // act takes the steps that are due, one at a time, if this node coordinates.

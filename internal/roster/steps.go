@@ -11,12 +11,18 @@ import (
 // node that restarts in that time keeps its data.
 const returnTime = time.Minute
 
+// restartTime is how long a silent founder keeps a vote that the cluster can do
+// without, so that a restart does not change the membership.
+const restartTime = 30 * time.Second
+
 // situation is what a member knows after a survey.
 type situation struct {
 	View
 	registry
 	// cards are those of the cluster's nodes, this one included, by node ID.
 	cards []card
+	// founders are the names of the founders.
+	founders []string
 	// silent has the members that do not respond, and for how long.
 	silent map[machine.NodeID]time.Duration
 	// awaited has the silent members that have at least deadAfter to return, even
@@ -53,7 +59,8 @@ func (s situation) steps() []Step {
 		}
 	}
 	for _, c := range s.cards {
-		if m, _ := s.member(c.ID); c.Leaving && m.Active && s.mayRetire(c, s.cards, s.floor) {
+		m, _ := s.member(c.ID)
+		if c.Leaving && m.Active && (!c.founder() || s.outlivesFounder(m)) {
 			add(Step{Retire: c.ID})
 		}
 	}
@@ -74,6 +81,10 @@ func (s situation) steps() []Step {
 		}
 		if s.Names[m.ID] != "" && limit > 0 && s.silent[m.ID] >= limit {
 			add(Step{Remove: []machine.NodeID{m.ID}})
+		}
+		founder := slices.Contains(s.founders, s.Names[m.ID])
+		if founder && m.Active && s.silent[m.ID] >= restartTime && s.outlivesFounder(m) {
+			add(Step{Retire: m.ID})
 		}
 	}
 	return due
@@ -113,27 +124,38 @@ func (s situation) admission(c card) (_ Step, due bool) {
 // new voter would only raise the quorum. The absentee gets its vote back if it returns.
 func (s situation) absentee() machine.NodeID {
 	for _, m := range s.Members {
-		if _, silent := s.silent[m.ID]; silent && m.Active && s.Demotes && !m.Witness && s.Names[m.ID] != "" {
+		if _, silent := s.silent[m.ID]; silent && m.Active && s.canDemote(m) && s.Names[m.ID] != "" {
 			return m.ID
 		}
 	}
 	return 0
 }
 
-// mayRetire reports whether a leaving node should stop being active. A founder
-// does so only if enough others stay. So when a whole cluster stops at once, its
-// founders keep their votes, and can restart without the other nodes.
-func (v View) mayRetire(leaver card, cards []card, floor int) bool {
-	if !slices.Contains(leaver.Founders, leaver.Name) {
-		return true
-	}
-	staying := 0
-	for _, m := range v.Members {
-		leaves := slices.ContainsFunc(cards, func(c card) bool { return c.ID == m.ID && c.Leaving })
-		if m.Active && m.ID != leaver.ID && !leaves {
-			staying++
+// outlivesFounder reports whether a founder that is leaving or silent loses its vote.
+//
+// Founders keep their votes so that they can restart without the other nodes, after
+// a whole cluster has stopped. No delay tells such a stop from a move to new names.
+// But once no founder stays, and the others are as many, the founders can never
+// become a majority again. Their votes then only count against those that run.
+func (s situation) outlivesFounder(m Member) bool {
+	founders, others := s.staying(s.cards)
+	return s.canDemote(m) && founders == 0 && others >= s.floor
+}
+
+// staying counts the active members that respond and are not leaving.
+func (v View) staying(cards []card) (founders, others int) {
+	for _, c := range cards {
+		m, _ := v.member(c.ID)
+		switch {
+		case !m.Active || c.Leaving:
+		case c.founder():
+			founders++
+		default:
+			others++
 		}
 	}
-	own, _ := v.member(leaver.ID)
-	return v.Demotes && !own.Witness && staying >= floor
+	return founders, others
 }
+
+// canDemote reports whether a member can lose its vote and keep its data.
+func (v View) canDemote(m Member) bool { return v.Demotes && !m.Witness }

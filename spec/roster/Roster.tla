@@ -66,13 +66,13 @@ Cards(n) == heard[n] \cup {Card(n)}
 FounderCards(n) == {c \in Cards(n) : NameOf(c.id) \in Founders}
 Candidates(n) == {c.id : c \in FounderCards(n)}
 
-\* The possible outcomes of a survey's lookup. It is "silent" if it has an
-\* answer that omits a node, or lists one that does not respond. A node cannot
-\* tell that from "complete". Even after a failure, it hears nodes that call it.
+\* The outcomes of a survey's lookups. They have "failed" if none has an answer,
+\* and no node responds. They are "silent" if they miss a node in any other way,
+\* as when only some fail. A node cannot tell that from "complete".
 Lookups(n) ==
-    IF Cardinality(Cards(n)) = Cardinality(Names)
-    THEN {"failed", "complete"}
-    ELSE {"failed", "silent"}
+    LET failed == IF heard[n] = {} THEN {"failed"} ELSE {}
+        all == Cardinality(Cards(n)) = Cardinality(Names)
+    IN failed \cup {IF all THEN "complete" ELSE "silent"}
 
 MayFound(n, lookup) ==
     /\ Empty(n)
