@@ -199,7 +199,7 @@ func (g *gate) leave(now time.Time, s slot, how ending) (decided []*ticket) {
 // sweep rejects the queued commands whose turn would come too late, so that their
 // callers get an answer before they give up.
 func (g *gate) sweep(now time.Time) (decided []*ticket) {
-	if g.missed == 0 || now.Sub(g.swept) < WindowSlack { // a sweep reads the whole queue
+	if now.Sub(g.swept) < WindowSlack { // a sweep reads the whole queue
 		return nil
 	}
 	g.swept = now
@@ -207,7 +207,11 @@ func (g *gate) sweep(now time.Time) (decided []*ticket) {
 	for e := g.queue.Front(); e != nil; {
 		t := e.Value.(*ticket)
 		e = e.Next()
-		if g.overloadedFor(t) && g.hopeless(turn, t) {
+		start := now // a mere prediction counts only during an overload
+		if g.overloadedFor(t) {
+			start = turn
+		}
+		if g.hopeless(start, t) {
 			g.reject(now, t)
 			decided = append(decided, t)
 		} else {

@@ -335,6 +335,21 @@ func TestAServiceThatHasNeverRespondedIsLimited(t *testing.T) {
 	require.False(t, ok)
 }
 
+// At the leader's gate, a call that gets no answer ends with an unknown outcome.
+func TestACallBehindPatientOnesIsRejectedBeforeItsDeadline(t *testing.T) {
+	g := newGate(nil, Config{SlowStart: true, MaxCommands: 1})
+	running, _ := g.pass(epoch, 0, time.Time{})
+	for range 100 {
+		g.wait(epoch, &ticket{})
+	}
+	hasty := &ticket{deadline: epoch.Add(time.Second)}
+	g.wait(epoch, hasty)
+	for now := epoch.Add(60 * ms); now.Before(hasty.deadline); now = now.Add(60 * ms) {
+		running = g.leave(now, running, served)[0].slot
+	}
+	require.Equal(t, Late, hasty.verdict)
+}
+
 func TestAHeldSlotIsFreedOnlyIfNothingIsServed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := New(nil, Config{})
