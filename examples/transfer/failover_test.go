@@ -258,7 +258,9 @@ func TestRestartAfterAFailoverIsNoDamage(t *testing.T) {
 			return execute(query)
 		}
 		if commits.Add(1) > 1 {
-			assert.NoError(t, execute(query))
+			if err := execute(query); !assert.NoError(t, err) {
+				return err
+			}
 			b.crash(standby)
 			return errLost
 		}
