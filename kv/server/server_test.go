@@ -99,11 +99,14 @@ func TestOverloadDoesNotRejectRenewals(t *testing.T) {
 			}()
 		}
 		// The queue is an overload once calls have waited in vain, as some of these do.
-		for range 1000 {
-			ctx := within(t, 7*time.Second)
-			go func() { _, _ = c.leader.node.Do(ctx, strings.Repeat("?", 500)) }()
-		}
-		time.Sleep(7 * time.Second) // virtual
+		go func() {
+			for load.Err() == nil {
+				ctx := within(t, 7*time.Second)
+				go func() { _, _ = c.leader.node.Do(ctx, strings.Repeat("?", 500)) }()
+				time.Sleep(2 * time.Millisecond) // virtual
+			}
+		}()
+		time.Sleep(12 * time.Second) // virtual
 		_, err := c.leader.node.Do(within(t, 7*time.Second), "?")
 		require.ErrorIs(t, err, replicated.ErrOverloaded)
 		require.NoError(t, failure(leases{Server: c.leader}.renew(t.Context(), int64(lease))))

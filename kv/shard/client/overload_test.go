@@ -45,11 +45,14 @@ func TestOverloadDoesNotRejectTheEndOfATransaction(t *testing.T) {
 			})
 		}
 		// The queue is an overload once calls have waited in vain, as some of these do.
-		var burst sync.WaitGroup
-		for range 1500 {
-			burst.Go(func() { _, _ = node.Do(limited(t, 10*time.Second), strings.Repeat("?", 500)) })
-		}
-		burst.Wait()
+		callers.Go(func() {
+			for load.Err() == nil {
+				ctx := limited(t, 10*time.Second)
+				callers.Go(func() { _, _ = node.Do(ctx, strings.Repeat("?", 500)) })
+				time.Sleep(2 * time.Millisecond) // virtual
+			}
+		})
+		time.Sleep(15 * time.Second) // virtual
 		_, err = node.Do(limited(t, 10*time.Second), "?")
 		require.ErrorIs(t, err, replicated.ErrOverloaded)
 		require.ErrorIs(t, putKey(limited(t, 2*time.Second), s, "b"), replicated.ErrOverloaded, "a commit in one shard holds no locks")
