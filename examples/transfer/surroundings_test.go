@@ -134,7 +134,18 @@ func TestCrashWithUnchangedFirstBranch(t *testing.T) {
 			<-m.Done()
 			b.crash(mariadb)
 			require.Len(t, b.ints(b.pg, "SELECT 1 FROM pg_prepared_xacts"), 1)
-			b.open(config, b.pools(nil))
+			restarted := b.open(config, b.pools(nil))
+			if name == "replaced" && *useMySQL {
+				// A known limit: InnoDB shows a change, but MySQL drops the branch because its
+				// binary log has none. Recovery must then report the transaction, and not guess.
+				b.await("recovery reports the branch", func() bool {
+					return strings.Contains(fmt.Sprint(restarted.Health(t.Context()).Problems), string(coordinator.Unvouched))
+				})
+				list, err := restarted.InDoubt(t.Context())
+				require.NoError(t, err)
+				require.Len(t, list, 1)
+				require.NoError(t, restarted.Resolve(t.Context(), list[0].ID, false))
+			}
 			require.Empty(t, b.audit(outcomes{1: false}))
 		})
 	}
