@@ -329,7 +329,7 @@ func TestCallsThatCanBeServedAreNotRejected(t *testing.T) {
 					})
 				}
 				if test.failover {
-					time.Sleep(250 * time.Millisecond) // virtual: the drain rate is known
+					time.Sleep(250 * time.Millisecond) // virtual: the queue is moving
 					c.Crash(leader)
 				}
 			})
