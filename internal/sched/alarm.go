@@ -37,7 +37,7 @@ func (c Clock) after(now, d time.Duration) time.Duration {
 // sends to c.
 type alarm struct {
 	owner *Scheduler
-	// user is the process that has set it, and may wait for it.
+	// user is the process that has set it, and may wait for what do does.
 	user    *Scheduler
 	sleeper *task
 	c       chan time.Time
@@ -97,17 +97,20 @@ func (a *alarm) fire() {
 	if a.sleeper != nil || a.owner.killed {
 		return
 	}
-	a.owner.stale = true
-	if a.user != nil {
-		a.user.stale = true
-	}
 	if a.do != nil {
+		a.owner.stale = true
+		if a.user != nil {
+			a.user.stale = true
+		}
 		a.do()
 		return
 	}
 	select {
 	case a.c <- a.owner.Now():
 	default:
+	}
+	if w := a.owner.sim.byTimer[a.c]; w != nil {
+		a.owner.sim.wake(w)
 	}
 	if a.period > 0 {
 		a.set(a.period)

@@ -25,13 +25,18 @@ func Wait[T any](s *Scheduler, c <-chan T) <-chan T {
 	return c
 }
 
-// operation is something that a task waits for. Polling takes most of the time of
-// a simulation, so the two common kinds of channels need no function.
+// operation is something that a task waits for. The two common kinds of channels
+// need no function. A channel of times must be that of a timer of this package.
 type operation struct {
 	signal <-chan struct{}
 	timer  <-chan time.Time
 	proxy  *proxy
 	try    func() bool
+
+	// These are set while the task waits.
+	task  *task
+	watch *watch
+	index int // among its waiters
 }
 
 // proxy has reusable channels for one case of a task's selects.

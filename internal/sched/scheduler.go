@@ -9,24 +9,17 @@ import (
 
 // Scheduler is a simulated process, or the Go runtime if it is nil.
 type Scheduler struct {
-	// Paused counts how often Pause has held back a goroutine.
+	// Paused counts how often Pause or Starve has held back a goroutine.
 	Paused int
 
 	sim   *Simulation
 	name  string
 	clock Clock
 
-	// tasks are its goroutines, and waiting those that are polled. stale says that
-	// the process or one of its timers has run since they last were.
-	tasks, waiting []*task
-	stale          bool
-	// polled is when all were last polled, and pollPlanned says that an alarm is
-	// set for the next time. See Simulation.IdleLag.
-	polled      time.Duration
-	pollPlanned bool
-	// resumes is the end of a pause.
-	resumes time.Duration
-	killed  bool
+	tasks []*task // its goroutines
+	polling
+	pauses pauses
+	killed bool
 
 	resources []Resource
 	// semaphores has those that are among the resources, or are not meant to be.

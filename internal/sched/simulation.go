@@ -7,7 +7,6 @@ import (
 	"hash/crc32"
 	"math/rand/v2"
 	"slices"
-	"sort"
 	"sync/atomic"
 	"time"
 )
@@ -41,6 +40,8 @@ type Simulation struct {
 	runnable  []*task
 	running   *task
 	idle      []*coroutine
+	byTimer   map[<-chan time.Time]*watch // of the timers that a task waits for
+	spare     []*watch
 	numbers   uint64
 	trace     uint64
 	steps     atomic.Uint64
@@ -69,7 +70,7 @@ const (
 
 // New returns a simulation whose choices all come from the seed.
 func New(seed uint64) *Simulation {
-	return &Simulation{random: rand.New(rand.NewPCG(seed, 0))}
+	return &Simulation{random: rand.New(rand.NewPCG(seed, 0)), byTimer: map[<-chan time.Time]*watch{}}
 }
 
 // Run calls main in the main process, whose clock is exact. When main returns or
@@ -104,6 +105,7 @@ func (sim *Simulation) Fail(err error) {
 // Process returns a new process. Its name is for error messages.
 func (sim *Simulation) Process(name string, clock Clock) *Scheduler {
 	s := &Scheduler{sim: sim, name: name, clock: clock}
+	s.bySignal = map[<-chan struct{}]*watch{}
 	sim.processes = append(sim.processes, s)
 	return s
 }
@@ -168,46 +170,10 @@ func (sim *Simulation) loop() {
 	}
 }
 
-// poll makes the goroutines runnable whose wait is over.
-func (sim *Simulation) poll() {
-	for _, s := range sim.processes {
-		if !s.stale {
-			continue
-		}
-		s.stale = false
-		kept := s.idlers()
-		for _, t := range s.waiting[kept:] {
-			if t.ready() {
-				sim.runnable = append(sim.runnable, t)
-				continue
-			}
-			s.waiting[kept] = t
-			kept++
-		}
-		s.waiting = slices.Delete(s.waiting, kept, len(s.waiting))
-	}
-}
-
-// idlers returns how many of the first waiting goroutines a poll may skip, and
-// arranges for a poll of all of them.
-func (s *Scheduler) idlers() int {
-	sim := s.sim
-	due := s.polled + sim.IdleLag - sim.now
-	if due <= 0 || s == sim.processes[0] {
-		s.polled = sim.now
-		return 0
-	}
-	if !s.pollPlanned {
-		s.pollPlanned = true
-		s.newAlarm(due, 0, func() { s.pollPlanned = false })
-	}
-	return sort.Search(len(s.waiting), func(i int) bool { return sim.now-s.waiting[i].since < 3*sim.IdleLag })
-}
-
 // step resumes a goroutine until it waits or returns.
 func (sim *Simulation) step(t *task) {
 	s, main := t.process, sim.processes[0]
-	until := s.resumes
+	until := s.pausedUntil(t)
 	if until > sim.now {
 		s.Paused++
 	}
@@ -236,9 +202,6 @@ func (sim *Simulation) step(t *task) {
 	}
 }
 
-// Pause stops all goroutines of a process for d, like SIGSTOP. Its clock runs on.
-func (s *Scheduler) Pause(d time.Duration) { s.resumes = max(s.resumes, s.sim.now+d) }
-
 // Kill ends a process other than the caller's. Its goroutines never return from
 // their waits. Their deferred calls run, so the caller should disconnect the
 // process's disk and network first.
@@ -251,7 +214,7 @@ func (s *Scheduler) Kill() {
 			sim.resume(t)
 		}
 	}
-	s.tasks, s.waiting = nil, nil
+	s.tasks, s.watches = nil, nil
 	sim.processes = slices.DeleteFunc(sim.processes, func(p *Scheduler) bool { return p == s })
 }
 

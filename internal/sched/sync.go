@@ -61,10 +61,26 @@ func (o *Once) Do(s *Scheduler, f func()) {
 	}
 }
 
+// sleepers are the simulated goroutines that wait for one event.
+type sleepers []*task
+
+func (all *sleepers) sleep(s *Scheduler) {
+	*all = append(*all, s.sim.running)
+	s.sim.running.sleep()
+}
+
+func (all *sleepers) wake() {
+	for _, t := range *all {
+		t.wake()
+	}
+	*all = nil
+}
+
 // WaitGroup is a sync.WaitGroup. All calls must pass the same scheduler.
 type WaitGroup struct {
-	real  sync.WaitGroup
-	count int
+	real    sync.WaitGroup
+	count   int
+	waiting sleepers
 }
 
 // Add adds to the counter.
@@ -74,6 +90,9 @@ func (g *WaitGroup) Add(s *Scheduler, delta int) {
 		return
 	}
 	g.count += delta
+	if g.count == 0 {
+		g.waiting.wake()
+	}
 }
 
 // Done decrements the counter.
@@ -98,13 +117,17 @@ func (g *WaitGroup) Wait(s *Scheduler) {
 		g.real.Wait()
 		return
 	}
-	s.sim.await(func() bool { return g.count == 0 })
+	if g.count == 0 {
+		s.Yield()
+		return
+	}
+	g.waiting.sleep(s)
 }
 
 // Cond is a sync.Cond. Its lock must not be held during other waits.
 type Cond struct {
 	sync.Cond
-	signals uint64 // guarded by L
+	waiting sleepers // guarded by L
 }
 
 // Wait releases L until Signal or Broadcast is called.
@@ -113,21 +136,20 @@ func (c *Cond) Wait(s *Scheduler) {
 		c.Cond.Wait()
 		return
 	}
-	seen := c.signals
 	c.L.Unlock()
 	defer c.L.Lock()
-	s.sim.await(func() bool { return c.signals != seen })
+	c.waiting.sleep(s)
 }
 
 // Signal wakes a waiting goroutine; in a simulation, all. L must be held.
 func (c *Cond) Signal() {
-	c.signals++
+	c.waiting.wake()
 	c.Cond.Signal()
 }
 
 // Broadcast wakes all waiting goroutines. L must be held.
 func (c *Cond) Broadcast() {
-	c.signals++
+	c.waiting.wake()
 	c.Cond.Broadcast()
 }
 

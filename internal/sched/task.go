@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"iter"
 	"runtime/debug"
-	"time"
 )
 
 // task is a simulated goroutine.
@@ -19,8 +18,6 @@ type task struct {
 	// asleep says that it waits for wake, and is not polled.
 	asleep bool
 	index  int // in the tasks of its process
-	// since is when its wait began.
-	since time.Duration
 }
 
 // coroutine runs tasks, one after the other. Reuse keeps its grown stack.
@@ -40,14 +37,15 @@ func (s *Scheduler) spawn(body func(), start func() bool) {
 	if s.killed {
 		return
 	}
-	t := &task{id: s.sim.number(), process: s, body: body, since: s.sim.now}
+	t := &task{id: s.sim.number(), process: s, body: body}
 	t.index, s.tasks = len(s.tasks), append(s.tasks, t)
 	if start == nil {
 		s.sim.runnable = append(s.sim.runnable, t)
 		return
 	}
 	t.cases = append(t.cases, operation{try: start})
-	s.waiting, s.stale = append(s.waiting, t), true
+	t.wait()
+	s.stale = true
 }
 
 // proxy returns that of the next case.
@@ -140,7 +138,7 @@ func (sim *Simulation) park() {
 	sim.random.Shuffle(len(t.cases), func(i, j int) { t.cases[i], t.cases[j] = t.cases[j], t.cases[i] })
 	switch {
 	case !t.ready():
-		t.process.waiting, t.since = append(t.process.waiting, t), sim.now
+		t.wait()
 	case sim.random.IntN(2) == 0:
 		sim.runnable = append(sim.runnable, t)
 	default:
