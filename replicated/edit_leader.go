@@ -57,6 +57,7 @@ func (n *Node) lead(ctx context.Context, e edit) rsm.Outcome {
 		planned <- o
 		return op
 	})
+	n.rt.Reach(markEditing)
 	var o rsm.Outcome
 	for o.Kind == rsm.Unknown {
 		select {

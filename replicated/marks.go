@@ -7,6 +7,7 @@ var (
 	markElected    = sched.NewMark("replicated: a node becomes the leader")
 	markDeposed    = sched.NewMark("replicated: a leader steps down")
 	markFailOver   = sched.NewMark("replicated: a follower finds its leader's port closed")
+	markEditing    = sched.NewMark("replicated: a change of the members waits for the leader's loop")
 	markChanging   = sched.NewMark("replicated: a leader enters a joint configuration")
 	markRemoved    = sched.NewMark("replicated: a node learns of its removal")
 	markInDoubt    = sched.NewMark("replicated: the log reports an unknown outcome")

@@ -115,6 +115,7 @@ func (f *clusterFlags) run(command *cobra.Command) error {
 		line.show(fmt.Sprintf("seed %d violates %s: shrinking its plan", totals.Plan.Seed, totals.Violation.Property))
 		plan, v := totals.System.Shrink(command.Context(), totals.Plan, totals.Violation)
 		line.end()
+		plan = plan.Showing(v)
 		r.Violation = &clusterViolation{Violation: v, Plan: plan, described: totals.System.Describe(plan)}
 		if name, err := savePlan(plan, f.keep); err != nil {
 			fmt.Fprintf(command.ErrOrStderr(), "tenet: cannot save the plan: %v\n", err)
@@ -147,6 +148,9 @@ func (f *clusterFlags) runPlan(command *cobra.Command, log io.Writer) error {
 	r := newClusterReport(system.Name, &sim.Search{Systems: []*sim.System{system}, Seed: plan.Seed, Runs: 1}, system.RunOnce(command.Context(), plan, log))
 	if r.Outcome == "undecided" {
 		r.Limit, system = "interrupted", nil
+	} else if err := plan.Diverges(&r.totals.Result); err != nil {
+		r.Diverged = err.Error()
+		command.PrintErrf("warning: %v\n", err)
 	}
 	return cmp.Or(f.print(command, r), f.draw(command, r, system, plan))
 }
@@ -237,6 +241,7 @@ func (f *clusterFlags) find(command *cobra.Command, log io.Writer) (*sim.Totals,
 
 // note saves and reports a violation after which the search continues.
 func (f *clusterFlags) note(w io.Writer, plan sim.Plan, v *sim.Violation) {
+	plan = plan.Showing(v)
 	name := filepath.Join(f.keepGoing, fmt.Sprintf("%s-%d.json", plan.System, plan.Seed))
 	found := &clusterViolation{Violation: v, Plan: plan}
 	if err := plan.Save(name); err != nil {
@@ -277,6 +282,8 @@ type clusterReport struct {
 	Unreached  []sched.Mark             `json:"unreached"`
 	Violation  *clusterViolation        `json:"violation,omitempty"`
 	Violations []*clusterViolation      `json:"violations,omitempty"` // with --keep-going
+	// Diverged says, with --replay, why the run may not be the one that was saved.
+	Diverged string `json:"diverged,omitempty"`
 	// Known counts the runs that have met each known failure, by its summary.
 	Known map[string]int `json:"known_failures,omitempty"`
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/explore/evidence"
@@ -73,8 +74,12 @@ func runsOf(system *sim.System, o evidence.Options, alone bool) (runs []map[stri
 	if o.Deep && system.Name == "placement" { // its runs have several times as many groups
 		planned = max(planned/2, 1)
 	}
-	for range planned {
-		runs = append(runs, map[string]string{"scenario": sim.PlannedFaults})
+	for i := range planned {
+		fixed := map[string]string{"scenario": sim.PlannedFaults}
+		if o.Deep {
+			addCostlySetting(system, fixed, i)
+		}
+		runs = append(runs, fixed)
 	}
 	for _, tuning := range tunings {
 		for _, scenario := range contract.Scenarios() {
@@ -82,6 +87,21 @@ func runsOf(system *sim.System, o evidence.Options, alone bool) (runs []map[stri
 		}
 	}
 	return runs
+}
+
+// costlySettings are those that few seeds draw, or none. With --deep, every fourth
+// run has the next of them, if its system does.
+var costlySettings = [][2]string{{"drills", "on"}, {"nodes", "7"}, {"drills", "on"}, {"nodes", "5"}, {"drills", "on"}, {"nodes", "6"}}
+
+func addCostlySetting(system *sim.System, fixed map[string]string, run int) {
+	if run%4 != 0 {
+		return
+	}
+	setting := costlySettings[run/4%len(costlySettings)]
+	name, value := setting[0], setting[1]
+	if system.Check(sim.Plan{System: system.Name, Settings: map[string]string{name: value}}) == nil {
+		fixed[name] = value
+	}
 }
 
 func verifySystem(ctx context.Context, system *sim.System, o evidence.Options, runs []map[string]string) evidence.Rung {
@@ -98,11 +118,13 @@ func verifySystem(ctx context.Context, system *sim.System, o evidence.Options, r
 	row := contract.NewRow(system.Description, t.Demands, t.Broken...)
 	if r.Figures["promises"] = row; t.Violation != nil {
 		r.Outcome, row[cmp.Or(t.Violation.Promise, service.Consistent)] = evidence.Violated, contract.Violated
-		r.Details = fmt.Sprintf("%v\nto shrink it: tenet simulate cluster --system %s --seed %d --set scenario=%s",
-			t.Violation, system.Name, t.Plan.Seed, t.Plan.Scenario())
-		if t.Plan.Scenario() != sim.PlannedFaults {
-			r.Details += ",tuning=" + t.Plan.Settings["tuning"]
+		var fixed []string
+		for name, value := range runs[t.Plan.Seed-o.Seed] {
+			fixed = append(fixed, name+"="+value)
 		}
+		slices.Sort(fixed)
+		r.Details = fmt.Sprintf("%v\nto shrink it: tenet simulate cluster --system %s --seed %d --set %s",
+			t.Violation, system.Name, t.Plan.Seed, strings.Join(fixed, ","))
 	} else if t.Runs < s.Runs {
 		r.Outcome = evidence.Undecided
 	}

@@ -76,7 +76,11 @@ func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 			if err != nil {
 				t.Fatalf("replicatedtest: %v; delete the file to continue without it", err)
 			}
-			if v := system.Run(plan, nil).Violation; v != nil {
+			result := system.Run(plan, nil)
+			if err := plan.Diverges(result); err != nil {
+				t.Logf("%s: %v", name, err)
+			}
+			if v := result.Violation; v != nil {
 				t.Fatalf("%s\nreplayed from %s", explain(system, plan, v), name)
 			}
 		}
@@ -95,7 +99,7 @@ func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	}
 	plan, v := system.Shrink(t.Context(), totals.Plan, totals.Violation)
 	name := filepath.Join(dir, fmt.Sprintf("seed-%d.json", plan.Seed))
-	if err := cmp.Or(os.MkdirAll(dir, 0o777), plan.Save(name)); err != nil {
+	if err := cmp.Or(os.MkdirAll(dir, 0o777), plan.Showing(v).Save(name)); err != nil {
 		t.Fatalf("%s\nthe plan is not saved: %v", explain(system, plan, v), err)
 	}
 	t.Fatalf("%s\nsaved as %s, which this test replays from now on", explain(system, plan, v), name)

@@ -77,9 +77,7 @@ func (t *trial) burst() {
 // pause stops the clients, and waits for their operations.
 func (t *trial) pause() {
 	t.paused = true
-	for t.tasks > 0 { // each has a deadline
-		t.Sleep(50 * time.Millisecond)
-	}
+	t.awaitTasks()
 	err := t.run.Within(failoverBound, func() error {
 		for _, p := range t.processes() {
 			if p.busy > 0 {
@@ -90,6 +88,12 @@ func (t *trial) pause() {
 	})
 	if err != nil {
 		t.demand(service.OnTime, service.DeadlinesHold, err)
+	}
+}
+
+func (t *trial) awaitTasks() {
+	for t.tasks > 0 { // each has a deadline
+		t.Sleep(50 * time.Millisecond)
 	}
 }
 

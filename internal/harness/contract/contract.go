@@ -19,6 +19,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/harness/firewall"
 	"github.com/tenet-go/tenet/internal/harness/service"
 )
 
@@ -42,6 +43,8 @@ type Platform interface {
 	// Main returns the thread that calls Run.
 	Main() service.Thread
 	Net() *transporttest.Net
+	// Firewall decides the dials of all processes.
+	Firewall() *firewall.Firewall
 	// Spawn returns a new process on a host of the network.
 	Spawn(host string) *Program
 	Elapsed() time.Duration

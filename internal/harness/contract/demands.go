@@ -51,6 +51,7 @@ func (t *trial) demandService(promise service.Promise) {
 				continue
 			}
 			t.demand(promise, "calls succeed", t.run.Within(failoverBound, func() error {
+				c := t.successorOf(c)
 				for range streak {
 					if err := t.probe(c, p); err != nil && t.possible(c, p) {
 						return fmt.Errorf("for %v at %s, %w", failoverBound, c.Name, err)
@@ -60,6 +61,11 @@ func (t *trial) demandService(promise service.Promise) {
 			}))
 		}
 	})
+}
+
+// successorOf returns the client that has replaced c after a second fault, or else c.
+func (t *trial) successorOf(c *service.Client) *service.Client {
+	return cmp.Or(t.Client(c.ID), c)
 }
 
 // demandRunning demands that each healthy member has started.

@@ -19,6 +19,8 @@ import (
 type drive struct {
 	// A full drive also refuses to overwrite, like a copy-on-write file system.
 	hung, full atomic.Bool
+	// stalls counts the short faults that hold up its syncs.
+	stalls atomic.Int32
 	// refused is the prefix of a file name whose next creation fails, or nil.
 	refused atomic.Pointer[string]
 	// delay is added to each sync, in nanoseconds.
@@ -83,6 +85,9 @@ func (f folder) sync(s syncer, dirty int64) error {
 		delay := f.drive.delay.Load() + dirty*f.bottleneck.perByte.Load()
 		if delay > 0 {
 			f.p.Scheduler.Sleep(time.Duration(delay))
+		}
+		for f.drive.stalls.Load() > 0 && !f.p.Killed() {
+			f.p.Scheduler.Sleep(10 * time.Millisecond)
 		}
 		for f.drive.hung.Load() && !f.p.Killed() {
 			f.p.Scheduler.Sleep(500 * time.Millisecond)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/harness/firewall"
 	"github.com/tenet-go/tenet/internal/harness/service"
 )
 
@@ -17,13 +18,15 @@ const (
 	fullDisk fault = "has a full disk"
 	slow     fault = "is slow"
 	isolated fault = "is isolated" // from the other nodes, but not from clients
+	// It cannot open connections, or cannot accept them, or DNS fails it.
+	walledIn fault = "is behind a firewall"
 	// These two never heal.
 	dead    fault = "is dead"
 	suspect fault = "may refuse to serve"
 )
 
 // kinds are the names under which faults are counted.
-var kinds = map[fault]string{down: "outage", hungDisk: "hung-disk", fullDisk: "full-disk", slow: "slow-node", isolated: "isolate", dead: "death"}
+var kinds = map[fault]string{down: "outage", hungDisk: "hung-disk", fullDisk: "full-disk", slow: "slow-node", isolated: "isolate", walledIn: "firewall", dead: "death"}
 
 // slowness is what a slow node adds to each sync, and at most to each message.
 const slowness = 40 * time.Millisecond
@@ -43,6 +46,11 @@ func (t *trial) inflict(n *node, f fault) {
 	case fullDisk:
 		n.excused = true
 		n.drive.full.Store(true)
+	case walledIn:
+		rule := pick(t, firewall.OneWay, firewall.OneWay, firewall.BadDNS)(t.Rand(), n.host)
+		t.story = append(t.story, rule.String())
+		n.removeRule = t.Firewall().Add(rule)
+		t.resetConnections(n)
 	case slow:
 		n.drive.delay.Store(int64(slowness))
 	}
@@ -74,7 +82,7 @@ func (t *trial) inflictAny() {
 			}
 		}
 	default:
-		t.inflict(n, pick(t, down, hungDisk, hungDisk, fullDisk, slow, isolated, isolated))
+		t.inflict(n, pick(t, down, hungDisk, hungDisk, fullDisk, slow, isolated, isolated, walledIn, walledIn))
 	}
 }
 
@@ -90,6 +98,9 @@ func (t *trial) heal() {
 		n.drive.hung.Store(false)
 		n.drive.delay.Store(0)
 		n.drive.full.Store(false)
+		if n.fault == walledIn {
+			n.removeRule()
+		}
 		if n.fault == fullDisk { // it may be about to stop with an error
 			t.kill(n)
 		}

@@ -91,6 +91,7 @@ const shardFiles, shardGoroutines = 2, 9
 // footprint measures a node after the cluster has been idle for a while, as if the
 // service had one shard.
 func (t *trial) footprint(n *node, idle time.Duration) []measure {
+	defer t.undisturbed()()
 	t.demandService(service.Available)
 	t.pause()
 	defer func() { t.paused = false }()
@@ -192,12 +193,14 @@ func (t *trial) largeData() {
 	size := pick(t, 8<<10, bytes)
 	t.tell("large-data", "%d bytes are stored in values of %d, at %d bytes a second", bytes, size, t.bandwidth)
 	t.fill(bytes, size)
+	t.demandRunning(service.Available)
 	c := t.anyClient()
 	costs := func() []measure {
+		defer t.undisturbed()()
 		t.demandService(service.Available)
 		t.pause()
 		defer func() { t.paused = false }()
-		return t.costs(c)
+		return t.costs(t.successorOf(c))
 	}
 	before := costs()
 	for range 3 {

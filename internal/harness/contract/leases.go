@@ -89,6 +89,7 @@ func (t *trial) demandEnded(promise service.Promise, l *lease, bound time.Durati
 // deadHolder lets the holder of a lease die, in an idle cluster or amid tasks.
 func (t *trial) deadHolder() {
 	t.begin()
+	defer t.undisturbed()() // a new leader may extend all leases
 	t.demandKept(t.hold(t.anyClient()))
 	var l *lease
 	if p := t.connect(); p != nil {

@@ -26,8 +26,9 @@ type node struct {
 	mistake        func(*service.Process)
 	startTimeout   time.Duration
 
-	fault  fault
-	hasRun bool
+	fault      fault
+	removeRule func() bool // ends the fault walledIn
+	hasRun     bool
 	// foreign says that it may replay the log of another cluster, so its events do not count.
 	foreign bool
 	// excused allows it to stop with an error, and err is why it last has.

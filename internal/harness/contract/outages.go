@@ -50,6 +50,10 @@ func (t *trial) restart(n *node) {
 func (t *trial) lastingFaults() {
 	t.begin()
 	t.administer()
+	endCalm := func() {}
+	if t.work.Hold != nil { // a lease need outlast only one fault
+		endCalm = t.undisturbed()
+	}
 	lease := t.hold(t.anyClient())
 	for range 1 + t.Rand().IntN(2) {
 		t.inflictAny()
@@ -57,7 +61,8 @@ func (t *trial) lastingFaults() {
 		t.demandService(service.Available)
 		t.demandHonesty()
 		t.demandKept(lease)
-		lease = nil
+		endCalm()
+		lease, endCalm = nil, func() {}
 		t.administer()
 		t.administer()
 		t.Sleep(t.Jitter(10 * time.Second))
@@ -122,6 +127,7 @@ func (t *trial) demandRedundancy() {
 func (t *trial) rollingShutdown() {
 	t.begin()
 	for range 3 {
+		endCalm := t.undisturbed()
 		n := t.victim()
 		if other := pick(t, without(t.members, n)...); t.oneIn(2) && t.tolerated(n, other) {
 			t.settle() // so that it takes no write with it
@@ -144,6 +150,7 @@ func (t *trial) rollingShutdown() {
 		}
 		t.demand(service.Graceful, "Shutdown releases everything", t.run.Within(failoverBound, func() error { return released(n) }))
 		t.kill(n)
+		endCalm()
 		if tolerated {
 			t.demandService(service.Graceful)
 			t.settle()

@@ -46,6 +46,7 @@ const (
 // that are no overload.
 func (t *trial) overload() {
 	t.begin()
+	defer t.undisturbed()()
 	t.demandService(service.Available)
 	t.pause()
 	c, load := t.anyClient(), t.work.Probes()[0]

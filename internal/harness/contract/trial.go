@@ -33,7 +33,8 @@ type trial struct {
 
 	// paused keeps the clients from beginning operations.
 	paused    bool
-	tasks     int // of administer, in progress
+	tasks     int // the operator's tasks and the second faults in progress
+	meddler   meddler
 	replacing bool
 	finishing bool
 	// brokenLink is down in both directions, and bandwidth limits all links.
@@ -65,12 +66,14 @@ func (t *trial) begin() {
 	t.demandHealth()
 	t.connect()
 	t.paused = false
+	t.planMeddling()
 	t.Sleep(time.Second + t.Jitter(3*time.Second))
 }
 
 // finish ends the faults that can end, and checks the service a last time.
 func (t *trial) finish() {
 	t.finishing = true
+	t.awaitTasks()
 	t.heal()
 	t.demandService(service.Available)
 	if len(t.healthy()) == len(t.members) {
@@ -107,6 +110,7 @@ func (t *trial) tell(kind, format string, args ...any) {
 	t.Logf("FAULT %s", event)
 	t.story = append(t.story, event)
 	t.outcome.Faults[kind]++
+	t.planMeddling()
 }
 
 // demand counts a check of a promise, which is broken unless err is nil. It returns

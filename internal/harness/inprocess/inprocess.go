@@ -19,6 +19,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/harness/contract"
+	"github.com/tenet-go/tenet/internal/harness/firewall"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/sched"
 )
@@ -51,11 +52,12 @@ func Run(t *testing.T, d *service.Description, scenario string, seed uint64, fix
 
 // platform is the contract.Platform.
 type platform struct {
-	turns   *service.Turns
-	net     *transporttest.Net
-	begun   time.Time
-	running context.Context
-	stop    context.CancelFunc
+	turns    *service.Turns
+	net      *transporttest.Net
+	firewall firewall.Firewall
+	begun    time.Time
+	running  context.Context
+	stop     context.CancelFunc
 
 	mu  sync.Mutex
 	log io.Writer
@@ -64,9 +66,10 @@ type platform struct {
 func (p *platform) Main() service.Thread {
 	return service.Thread{Turns: p.turns, Ended: p.running.Done()}
 }
-func (p *platform) Net() *transporttest.Net { return p.net }
-func (p *platform) Elapsed() time.Duration  { return time.Since(p.begun) }
-func (p *platform) Stop()                   { p.stop() }
+func (p *platform) Net() *transporttest.Net      { return p.net }
+func (p *platform) Firewall() *firewall.Firewall { return &p.firewall }
+func (p *platform) Elapsed() time.Duration       { return time.Since(p.begun) }
+func (p *platform) Stop()                        { p.stop() }
 
 func (p *platform) Logf(format string, args ...any) {
 	line := fmt.Sprintf(format, args...)
@@ -79,7 +82,7 @@ func (p *platform) Logf(format string, args ...any) {
 
 func (p *platform) Spawn(host string) *contract.Program {
 	alive, end := context.WithCancel(p.running)
-	n := &network{Network: p.net.Host(host)}
+	n := &network{Network: p.net.Host(host), host: host, firewall: &p.firewall}
 	return &contract.Program{
 		Thread:  service.Thread{Turns: p.turns, Ended: alive.Done()},
 		Network: n, Mount: (*disktest.Disk).Folder,

@@ -8,11 +8,14 @@ import (
 
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/harness/firewall"
 )
 
 // network is that of one process, whose goroutines go on after it is killed.
 type network struct {
 	transport.Network
+	host     string
+	firewall *firewall.Firewall
 
 	mu      sync.Mutex
 	sockets []io.Closer
@@ -57,7 +60,7 @@ func (n *network) ListenDatagrams(address string) (*transporttest.Socket, error)
 }
 
 func (n *network) Dial(ctx context.Context, address string) (net.Conn, error) {
-	return n.own(n.Network.Dial(ctx, address))
+	return n.own(n.firewall.Dial(ctx, nil, n.host, n.Network, address))
 }
 
 func (n *network) own(c net.Conn, err error) (net.Conn, error) {

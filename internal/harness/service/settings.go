@@ -32,9 +32,21 @@ func Tuning(name, values string) Setting {
 	return Setting{Name: name, Values: strings.Fields(values), Tuning: true}
 }
 
+// Nodes is Choice for the size of the cluster. It adds the sizes up to 7 on request,
+// for the deep tier: the cost of a run grows with the square of its nodes.
+func Nodes(drawn string) Setting {
+	nodes := Choice("nodes", drawn)
+	for _, size := range strings.Fields("1 2 3 4 5 6 7") {
+		if !slices.Contains(nodes.Values, size) {
+			nodes.OnRequest = append(nodes.OnRequest, size)
+		}
+	}
+	return nodes
+}
+
 // CommonSettings are those of every service.
 var CommonSettings = []Setting{
-	Choice("nodes", "3 3 3 3 3 3 3 3 1 2 4 5 5 5 6 7"),
+	Nodes(strings.Repeat("3 ", 18) + "1 2 4 5 5"),
 	Tuning("election-timeout", "1s 1s 300ms 300ms"),
 	Choice("latency", "500us 500us 50us 5ms 20ms"), // at most, one way
 	Choice("sync", "1ms 1ms 50us 10ms"),            // at most

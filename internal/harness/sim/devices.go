@@ -193,7 +193,7 @@ func (n network) ListenDatagrams(address string) (*transporttest.Socket, error) 
 }
 
 func (n network) Dial(ctx context.Context, address string) (net.Conn, error) {
-	return n.p.conn(n.Network.Dial(ctx, address))
+	return n.p.conn(n.p.world.firewall.Dial(ctx, n.p.Scheduler, n.p.Name, n.Network, address))
 }
 
 type listener struct {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/diagram"
+	"github.com/tenet-go/tenet/internal/harness/firewall"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -25,13 +26,8 @@ var commonFaults = map[string]func(*World, Fault, *Machine) (end func()){
 		}
 		return all(ends)
 	},
-	"pause": func(_ *World, f Fault, m *Machine) func() {
-		if m.Process == nil {
-			return nil
-		}
-		m.Process.Pause(f.For)
-		return m.failDisk() // to Close, a pause looks like a disk that hangs
-	},
+	"pause":  func(_ *World, f Fault, m *Machine) func() { return halt(m, (*sched.Scheduler).Pause, f.For) },
+	"starve": func(_ *World, f Fault, m *Machine) func() { return halt(m, (*sched.Scheduler).Starve, f.For) },
 
 	"slow-disk": func(_ *World, f Fault, m *Machine) func() {
 		more := between(f.Rand(), 10*time.Millisecond, time.Second)
@@ -107,6 +103,11 @@ var commonFaults = map[string]func(*World, Fault, *Machine) (end func()){
 		w.shape(m.name, rate, delay)
 		return func() { w.shape(m.name, 0, w.Duration("latency")) }
 	},
+	"firewall":   func(w *World, f Fault, m *Machine) func() { return w.filter(f, m, firewall.OneWay(f.Rand(), m.name)) },
+	"black-hole": func(w *World, f Fault, m *Machine) func() { return w.addRule(firewall.BlackHole(f.Rand(), m.name)) },
+	"dns": func(w *World, f Fault, m *Machine) func() {
+		return w.filter(f, m, firewall.BadDNS(f.Rand(), pick(w.Rand(), []string{m.name, ""})))
+	},
 
 	"overload": (*World).overload,
 }
@@ -132,6 +133,35 @@ func (w *World) depose(f Fault, m *Machine) (heal func()) {
 		}
 		w.Sleep(between(r, time.Millisecond, time.Second))
 		heal()
+	}
+}
+
+// halt stops all goroutines of a node, or some.
+func halt(m *Machine, stop func(*sched.Scheduler, time.Duration), d time.Duration) func() {
+	if m.Process == nil {
+		return nil
+	}
+	stop(m.Process.Scheduler, d)
+	return m.failDisk() // to Close, it looks like a disk that hangs
+}
+
+// filter adds a rule for dials. Half of the time it resets the machine's connections,
+// so that the rule matters at once.
+func (w *World) filter(f Fault, m *Machine, rule firewall.Rule) (remove func()) {
+	remove = w.addRule(rule)
+	if f.Seed%2 == 0 {
+		w.Reset(m)
+	}
+	return remove
+}
+
+func (w *World) addRule(rule firewall.Rule) func() {
+	w.Logf("firewall: %v", rule)
+	remove := w.firewall.Add(rule)
+	return func() {
+		if remove() {
+			w.heldUp++
+		}
 	}
 }
 
@@ -177,7 +207,7 @@ func (w *World) ArmAt(mark sched.Mark, f Fault) {
 // Ambush arms a random fault at each mark with a prefix, until end is called. It is for
 // an operator's task, whose steps are too short and rare for the plan's faults to meet.
 func (w *World) Ambush(prefix string) (end func()) {
-	r, kinds := w.Rand(), []string{"split", "split", "split", "isolate", "power", "pause", "overload", "overload"}
+	r, kinds := w.Rand(), []string{"split", "split", "split", "isolate", "power", "pause", "starve", "starve", "overload", "overload"}
 	f := Fault{Kind: kinds[r.IntN(len(kinds))], At: w.Elapsed(), Seed: uint64(r.Uint32())}
 	f.For = between(r, w.Duration("election-timeout"), 4*time.Second) // so that the others react
 	marks := slices.DeleteFunc(sched.Marks(), func(m sched.Mark) bool { return !strings.HasPrefix(string(m), prefix) })
@@ -224,6 +254,7 @@ func (w *World) inject(f Fault, target machine.NodeID) {
 	w.printf("FAULT at %s: %v", m.name, f)
 	w.draw(m.name, diagram.Fault, "Fault begins", fmt.Sprint(f))
 	injected, hit := false, w.watch(f, m)
+	w.accompany()
 	if own := w.service.Faults[f.Kind]; own != nil {
 		injected = own(f, m)
 	} else if end := commonFaults[f.Kind](w, f, m); end != nil {

@@ -12,6 +12,28 @@ import (
 // maxPlanBytes bounds the file of a plan.
 const maxPlanBytes = 8 << 20
 
+// Showing returns the plan with the trace of the run that has shown a violation.
+func (p Plan) Showing(v *Violation) Plan {
+	p.Trace = ""
+	if !v.Escaped() { // such a run has no end
+		p.Trace = fmt.Sprintf("%016x", v.trace)
+	}
+	return p
+}
+
+// Diverges returns an error unless r is the run for which the plan was saved.
+func (p Plan) Diverges(r *Result) error {
+	switch got := fmt.Sprintf("%016x", r.Trace); p.Trace {
+	case got:
+		return nil
+	case "":
+		return errors.New("the plan has no trace_hash: if an older version has saved it, this is another run with the same settings and faults")
+	default:
+		return fmt.Errorf("the plan no longer replays its run: the trace was %s, and is %s. "+
+			"The plan, the code or the version of Go has changed, so a pass does not show that the bug is fixed", p.Trace, got)
+	}
+}
+
 // Save writes a plan as JSON.
 func (p Plan) Save(name string) error {
 	text, _ := json.MarshalIndent(p, "", "  ") // it has only strings and numbers

@@ -17,7 +17,7 @@ func (w *World) watch(f Fault, m *Machine) (hit func() bool) {
 		known = up(m) && m.Process.Stopping.Err() == nil
 	case "blackout":
 		known = slices.ContainsFunc(w.InUse(), up)
-	case "pause":
+	case "pause", "starve":
 		if up(m) {
 			return Claim(&m.Process.Paused)
 		}
@@ -27,7 +27,7 @@ func (w *World) watch(f Fault, m *Machine) (hit func() bool) {
 		return Claim(&m.effects.diskErrors)
 	case "slow-link":
 		return Claim(&m.effects.writes)
-	case "isolate", "depose", "partition", "split", "one-way", "cut-links":
+	case "isolate", "depose", "partition", "split", "one-way", "cut-links", "firewall", "dns", "black-hole":
 		return Claim(&w.heldUp)
 	}
 	return func() bool { return known }

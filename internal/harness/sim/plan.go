@@ -1,12 +1,10 @@
 package sim
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -26,8 +24,8 @@ type System struct {
 	Faults []string
 	// Marks are the prefixes of the marks that it can reach, besides disk and host.
 	Marks []string
-	// Favored are scenarios that are the only way into much of its code. They share a
-	// quarter of the seeds.
+	// Favored are scenarios that are the only way into much of its code. They share an
+	// eighth of the seeds.
 	Favored []string
 	// Coarse are scenarios whose long runs would cost too much in exact time. After
 	// their first seconds, time advances in steps of a millisecond.
@@ -54,7 +52,11 @@ type Setting = service.Setting
 // Choice returns a setting whose values are separated by spaces.
 func Choice(name, values string) Setting { return service.Choice(name, values) }
 
-var planSettings = []Setting{Choice("density", strings.Repeat("sparse ", 15)+"dense")}
+var planSettings = []Setting{Choice("density", "sparse dense")}
+
+// Drills is the setting of a system whose runs can end with drills. Those cost several
+// times as much as the faults before them, so few runs have them.
+var Drills = Choice("drills", "off off on")
 
 // AllSettings returns the common settings, the system's own and its description's.
 func (s *System) AllSettings() []Setting {
@@ -86,6 +88,8 @@ type Plan struct {
 	// Duration is how long faults begin.
 	Duration time.Duration `json:"duration_nanoseconds"`
 	Faults   []Fault       `json:"faults"`
+	// Trace is that of the run for which the plan was saved. See Diverges.
+	Trace string `json:"trace_hash,omitempty"`
 }
 
 // Fault is one fault of a plan.
@@ -138,103 +142,6 @@ const (
 	maxDuration = time.Hour
 	maxFaults   = 20_000
 )
-
-// Draw returns the plan of a seed. Each plan has only some kinds of faults, at
-// rates of their own (Groce et al., "Swarm Testing", 2012).
-func (s *System) Draw(seed uint64) Plan { return s.draw(seed, nil) }
-
-// draw is Draw with some settings fixed.
-func (s *System) draw(seed uint64, fixed map[string]string) Plan {
-	r := rand.New(rand.NewPCG(seed, 1))
-	p := Plan{System: s.Name, Seed: seed, Settings: map[string]string{}, Duration: between(r, 5*time.Second, 30*time.Second)}
-	for _, setting := range s.AllSettings() {
-		p.Settings[setting.Name] = setting.Values[r.IntN(len(setting.Values))]
-		if n := uint64(len(setting.Values)); setting.Name == "log" { // in turns, so that a short search has each protocol
-			p.Settings[setting.Name] = setting.Values[(seed+seed/n)%n]
-		}
-	}
-	// The cost of a second grows with the square of the nodes.
-	nodes, _ := strconv.Atoi(p.Settings["nodes"])
-	p.Duration = p.Duration * 3 / time.Duration(max(nodes, 3))
-	marks, share := s.AllMarks(), []float64{0.15, 0.3, 0.6}[r.IntN(3)]
-	s.drawScenario(r, &p, fixed)
-	if maps.Copy(p.Settings, fixed); p.Scenario() != PlannedFaults {
-		s.keepTuning(&p, fixed)
-		if fixed["scenario"] != "" || s.Applies(p) {
-			return p
-		}
-		p.Settings["scenario"] = PlannedFaults
-	}
-	switch {
-	case p.Settings["density"] == "dense":
-		share = 0.05
-		s.densify(r, &p, fixed)
-	case p.Settings["operator"] == "restless": // see cluster.Operator, whose tasks a storm would starve
-		share, p.Duration = 0.05, 2*p.Duration
-	case r.IntN(2) == 0:
-		share = 0.05
-		p.Faults = s.storm(r, p.Duration)
-	}
-	for _, kind := range s.AllFaults() {
-		if r.Float64() >= share {
-			continue
-		}
-		gap := int64(between(r, time.Second, 2*p.Duration))
-		for at := time.Duration(r.Int64N(gap)); at < p.Duration; at += time.Duration(r.Int64N(gap)) {
-			f := Fault{Kind: kind, At: at, For: between(r, 20*time.Millisecond, 10*time.Second), Seed: uint64(r.Uint32())}
-			if r.IntN(2) == 0 {
-				f.Node = machine.NodeID(1 + r.IntN(420)) // a multiple of 1 to 7
-			}
-			p.Faults = append(p.Faults, f)
-		}
-		for range r.IntN(8) {
-			at, on := time.Duration(r.Int64N(int64(p.Duration))), marks[r.IntN(len(marks))]
-			p.Faults = append(p.Faults, Fault{Kind: kind, At: at, For: between(r, 20*time.Millisecond, 10*time.Second), On: on, Seed: uint64(r.Uint32())})
-		}
-	}
-	slices.SortStableFunc(p.Faults, byStart)
-	return p
-}
-
-func byStart(a, b Fault) int { return cmp.Compare(a.At, b.At) }
-
-// storm returns many short faults of two or three kinds. Each kind keeps to one mark,
-// or to none, so that a narrow window is hit again and again.
-func (s *System) storm(r *rand.Rand, d time.Duration) (faults []Fault) {
-	kinds, marks := s.AllFaults(), s.AllMarks()
-	hard := []string{"power", "power", "kill", "blackout", "isolate", "isolate", "partition", "one-way", "reset"}
-	for i := range 2 + r.IntN(2) {
-		like := Fault{Kind: kinds[r.IntN(len(kinds))]}
-		if i == 0 || r.IntN(4) == 0 {
-			like.Kind = hard[r.IntN(len(hard))]
-		}
-		gap := between(r, 200*time.Millisecond, 4*time.Second)
-		longest := gap * time.Duration(1+r.IntN(4)) / 3
-		on := marks[r.IntN(len(marks))]
-		for at := time.Duration(r.Int64N(int64(gap))); at < d; at += time.Duration(r.Int64N(int64(gap))) {
-			f := like
-			f.At, f.For, f.Seed = at, between(r, longest/8, longest), uint64(r.Uint32())
-			if choice := r.IntN(4); choice < 2 {
-				f.On = on
-			} else if choice == 2 {
-				f.Node = machine.NodeID(1 + r.IntN(420))
-			}
-			faults = append(faults, f)
-		}
-	}
-	return faults
-}
-
-// between returns a duration from least to most, with each order of magnitude
-// about equally likely. It uses integers, which are the same on all processors.
-func between(r *rand.Rand, least, most time.Duration) time.Duration {
-	doublings := 0
-	for least<<doublings < most {
-		doublings++
-	}
-	low := least << r.IntN(max(doublings, 1))
-	return low + time.Duration(r.Int64N(int64(min(2*low, most)-low)+1))
-}
 
 // Check returns an error unless the system can run the plan.
 func (s *System) Check(p Plan) error {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/harness/contract"
+	"github.com/tenet-go/tenet/internal/harness/firewall"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/sched"
 )
@@ -30,18 +31,19 @@ func (p Plan) Scenario() string {
 	return PlannedFaults
 }
 
-// drawScenario gives a plan a favored scenario, or with a chance of one in three any
-// scenario, unless a fixed setting is one that only planned faults obey. It draws in
-// any case, so that fixing a setting changes no other choice of the seed.
+// drawScenario gives about half of the plans that are not dense a scenario, unless a
+// fixed setting is one that only planned faults obey. It draws in any case, so that
+// fixing a setting changes no other choice of the seed.
 func (s *System) drawScenario(r *rand.Rand, p *Plan, fixed map[string]string) {
 	if s.Description == nil {
 		return
 	}
 	drawn := PlannedFaults
 	switch {
+	case p.Settings["density"] == "dense":
 	case len(s.Favored) > 0 && r.IntN(4) == 0:
 		drawn = s.Favored[r.IntN(len(s.Favored))]
-	case r.IntN(3) == 0:
+	case r.IntN(2) == 0:
 		drawn = contract.DrawScenario(r)
 	}
 	if fixed["nodes"] == "" && s.onlyPlanned(fixed) == "" {
@@ -131,9 +133,10 @@ var errScenarioOver = errors.New("the scenario is over")
 // platform is the contract.Platform.
 type platform struct{ *World }
 
-func (w platform) Main() service.Thread    { return service.Thread{Scheduler: w.Scheduler} }
-func (w platform) Net() *transporttest.Net { return w.net }
-func (w platform) Stop()                   { w.sim.Fail(errScenarioOver) }
+func (w platform) Main() service.Thread         { return service.Thread{Scheduler: w.Scheduler} }
+func (w platform) Net() *transporttest.Net      { return w.net }
+func (w platform) Firewall() *firewall.Firewall { return &w.firewall }
+func (w platform) Stop()                        { w.sim.Fail(errScenarioOver) }
 
 func (w platform) Spawn(host string) *contract.Program {
 	if !slices.Contains(w.hosts, host) {

@@ -68,6 +68,21 @@ func (k *worker) call(timeout time.Duration) {
 	k.served = max(k.served, begun)
 }
 
+// accompany may start a call at the moment of a fault. The faults of a dense plan
+// come far more often than the calls of clients, and would meet only heartbeats.
+func (w *World) accompany() {
+	const mostBusy = 4 // more concurrent calls make histories costly to check
+	if w.Setting("density") != "dense" || len(w.workers) == 0 || w.Rand().IntN(4) > 0 {
+		return
+	}
+	k := pick(w.Rand(), w.workers)
+	k.p.Go(func() {
+		if !w.idle && !k.gone() && k.busy < mostBusy {
+			k.call(between(w.Rand(), beat(w.Settings), 4*w.Duration("election-timeout")))
+		}
+	})
+}
+
 // overload adds a burst of calls to the clients of one process.
 func (w *World) overload(f Fault, m *Machine) func() {
 	w.workers = slices.DeleteFunc(w.workers, (*worker).gone)

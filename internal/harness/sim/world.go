@@ -12,6 +12,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/harness/contract"
+	"github.com/tenet-go/tenet/internal/harness/firewall"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -62,12 +63,13 @@ type World struct {
 	// interrupted is closed from outside the simulation.
 	interrupted <-chan struct{}
 
-	net     *transporttest.Net
-	hosts   []string
-	cuts    map[[2]string]int
-	heldUp  int // cuts that have delayed something
-	workers []*worker
-	audits  map[auditKey]*audit
+	net      *transporttest.Net
+	firewall firewall.Firewall
+	hosts    []string
+	cuts     map[[2]string]int
+	heldUp   int // cuts and rules of the firewall that have hit something
+	workers  []*worker
+	audits   map[auditKey]*audit
 	// triggers are the faults that wait for a mark.
 	triggers map[sched.Mark][]Fault
 	faults   int           // in progress
@@ -111,6 +113,8 @@ type Violation struct {
 	At       time.Duration `json:"at_nanoseconds"`
 	// Promise is the promise of the contract that it breaks.
 	Promise service.Promise `json:"promise,omitempty"`
+
+	trace uint64 // of its run
 }
 
 func (v *Violation) Error() string {
@@ -186,10 +190,13 @@ func (s *System) runWith(ctx context.Context, p Plan, log io.Writer, g *drawing)
 		r.addOutcome(outcome)
 	}
 	if err != nil && !errors.Is(err, errScenarioOver) && !errors.As(err, &r.Violation) {
-		r.Violation = &Violation{service.Liveness, err.Error(), r.Elapsed, service.Available}
+		r.Violation = &Violation{Property: service.Liveness, Message: err.Error(), At: r.Elapsed, Promise: service.Available}
 		if errors.Is(err, sched.ErrPanic) {
 			r.Violation.Property = "no panic"
 		}
+	}
+	if r.Violation != nil {
+		r.Violation.trace = r.Trace
 	}
 	r.recognize(p)
 	return r
@@ -289,6 +296,10 @@ func (w *World) Quantize(quantum time.Duration) { w.sim.Quantum = quantum }
 
 // DelayIdle sets sched.Simulation.IdleLag, for the same purpose.
 func (w *World) DelayIdle(lag time.Duration) { w.sim.IdleLag = lag }
+
+// Drills reports whether the run ends with drills. A user's application has no such
+// setting: its few runs all have them.
+func (w *World) Drills() bool { return w.Settings[Drills.Name] != "off" }
 
 // Healing reports whether the time in which faults begin is over.
 func (w *World) Healing() bool { return w.healing }

@@ -24,7 +24,7 @@ import (
 // Description is the coordinator, with a client in each node.
 var Description = &service.Description{
 	Name:     "coordinator",
-	Settings: []service.Setting{operator.Nodes, operator.Think, service.Choice("remote-clients", "0")},
+	Settings: []service.Setting{operator.Think, service.Choice("remote-clients", "0")},
 	OnLog:    true, Membership: service.Agreed, Start: start,
 	Repair:   func(p *service.Process) error { return replicated.Repair(p.Config) },
 	Mistakes: []func(*service.Process){func(p *service.Process) { p.Config.Application = "other" }},

@@ -32,7 +32,7 @@ import (
 // Description is the key-value store.
 var Description = &service.Description{
 	Name: "kv", OnLog: true, Membership: service.Agreed,
-	Settings: []service.Setting{operator.Nodes, operator.Think},
+	Settings: []service.Setting{operator.Think},
 	Start:    start, Dial: dial, Repair: func(p *service.Process) error { return replicated.Repair(p.Config) },
 	Mistakes: []func(*service.Process){func(p *service.Process) {
 		p.Config.Limits = replicated.DefaultLimits

@@ -30,7 +30,7 @@ var idleSetting = sim.Choice("session-idle", "1h 1h 1h 4s")
 
 func (v variant) described(d *service.Description) *sim.System {
 	s := v.system(d.Name)
-	s.Description, s.Settings = d, append(s.Settings, cluster.Operator, idleSetting, sim.Choice("miscalculation", "off on on on"))
+	s.Description, s.Settings = d, append(s.Settings, cluster.Operator, sim.Drills, idleSetting, sim.Choice("miscalculation", "off off off on"))
 	return s
 }
 
@@ -40,7 +40,7 @@ func (v variant) system(name string) *sim.System {
 		Marks: cluster.Marks("application"),
 		Settings: append(slices.Clone(cluster.Settings), sim.Choice("groups", "1 1 1 1 1 3"),
 			leadSetting, sim.Choice("replace-dead", "0s 0s 0s 0s 500ms 3s"),
-			sim.Choice("large", "off off off on"), sim.Choice("load", "none none none none none overload slow-follower slow-link slow-link")),
+			sim.Choice("large", "off off off on"), sim.Choice("load", "none none none none none none none none overload slow-follower slow-link slow-link")),
 		Faults: append(slices.Clone(cluster.Faults), "slow-apply", "panic", "large-commands"),
 		New:    v.plan,
 	}
@@ -108,9 +108,13 @@ func (r *planned) checkEnd() {
 	r.checkReplicas()
 	r.checkLogSizes()
 	r.finish()
-	r.cluster.Drill()
+	if r.w.Drills() {
+		r.cluster.Drill()
+	}
 	if r.ownApp() {
 		r.compareSessions()
+	}
+	if r.ownApp() && r.w.Drills() {
 		r.runDrills()
 	}
 	r.checkReplicas()

@@ -24,7 +24,7 @@ import (
 var Description = &service.Description{
 	Name: "lock",
 	Settings: []service.Setting{
-		operator.Nodes, operator.Think,
+		operator.Think,
 		service.Tuning("ttl", "2s 2s 4s 10s"),
 		service.Tuning("drift-margin", "0 0 0 20"), // the least Config.Drift, in percent
 		service.Choice("wrong-clock", "off on"),

@@ -44,7 +44,6 @@ var longScenarios = strings.Fields("turmoil lasting-faults wrong-disk scale-up d
 
 // plannedSettings are those that only planned faults obey.
 var plannedSettings = append(slices.Clone(cluster.Settings),
-	sim.Choice("density", strings.Repeat("sparse ", 63)+"dense"), // a dense run costs as much as ten others
 	sim.Choice("mishaps", "off on on"),
 	sim.Choice("quantum", "0s 1ms 1ms 1ms"), // coarse time makes a run much cheaper
 )
@@ -57,10 +56,8 @@ func (v variant) simulate(w *sim.World, d service.Description, start func(*servi
 	}
 	described = w.Describe(&d)
 	work.mishaps.active = func() bool { return w.Bool("mishaps") && !w.Healing() }
-	if w.Setting("density") != "dense" { // whose faults can be shorter than a quantum
-		w.Quantize(w.Duration("quantum"))
-		w.DelayIdle(2 * w.Duration("quantum"))
-	}
+	w.Quantize(w.Duration("quantum"))
+	w.DelayIdle(2 * w.Duration("quantum"))
 	return described, work
 }
 

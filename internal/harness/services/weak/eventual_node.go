@@ -20,7 +20,7 @@ var EventualDescription = &service.Description{
 	Name: "eventual",
 	Settings: []service.Setting{
 		service.Tuning("quorums", "majority majority majority sloppy one sloppy-one"), service.Tuning("replicas", "3 3 3 1 2 5"), service.Tuning("partitions", "8 1 32"),
-		service.Choice("nodes", "3 3 3 3 1 2 4 4 4 4 4 5 5 5 6 7"), // often more than the replicas
+		service.Nodes("3 3 3 3 3 1 2 4 4 4 4 4 4 5 5"), // often more than the replicas
 	},
 	Membership: service.Agreed, Start: startEventual, New: newEventualWorkload,
 	Mistakes: []func(*service.Process){

@@ -17,12 +17,9 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// Nodes and Think replace the common settings, and make large and busy clusters rare.
-// Those are slow to simulate, and test the log more than its application.
-var (
-	Nodes = service.Choice("nodes", strings.Repeat("3 ", 20)+"1 1 1 2 2 4 5 5 6 7")
-	Think = service.Choice("think", strings.Repeat("600ms 600ms 200ms ", 5)+"60ms")
-)
+// Think replaces the common setting, and makes busy clusters rare. Those are slow to
+// simulate, and test the log more than its application.
+var Think = service.Choice("think", strings.Repeat("600ms 600ms 200ms ", 5)+"60ms")
 
 // Operator is the operator of one run.
 type Operator struct {
