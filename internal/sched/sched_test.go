@@ -209,3 +209,18 @@ func TestIdleLagBoundsTheDelay(t *testing.T) {
 	}))
 	require.Equal(t, 11*time.Second, woken)
 }
+
+func TestStarveStopsOnlySomeGoroutines(t *testing.T) {
+	sim := sched.New(1)
+	began := map[time.Duration]int{}
+	require.NoError(t, sim.Run(func(main *sched.Scheduler) {
+		s := sim.Process("node", sched.Clock{})
+		s.Starve(time.Second)
+		for range 100 {
+			s.Go(func() { began[sim.Elapsed()]++ })
+		}
+		main.Sleep(time.Minute)
+	}))
+	require.InDelta(t, 25, began[time.Second], 10)
+	require.Equal(t, 100, began[0]+began[time.Second])
+}

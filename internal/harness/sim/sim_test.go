@@ -152,3 +152,16 @@ func TestDiagramEndsAtTheViolation(t *testing.T) {
 	require.Contains(t, d.Reason, r.Violation.Property)
 	require.Contains(t, d.Steps[len(d.Steps)-1].Detail, "VIOLATION")
 }
+
+func TestASavedPlanSaysWhetherItReplaysItsRun(t *testing.T) {
+	s := unsynced()
+	totals := (&Search{Systems: []*System{s}, Seed: 1, Runs: 100}).Run(t.Context())
+	require.ErrorContains(t, totals.Plan.Diverges(s.Run(totals.Plan, nil)), "has no trace_hash")
+
+	name := filepath.Join(t.TempDir(), "plan.json")
+	require.NoError(t, totals.Plan.Showing(totals.Violation).Save(name))
+	_, plan, err := Load(name, s)
+	require.NoError(t, err)
+	require.NoError(t, plan.Diverges(s.Run(plan, nil)))
+	require.ErrorContains(t, plan.Diverges(toy(nothing, succeed).Run(plan, nil)), "no longer replays its run")
+}
