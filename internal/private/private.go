@@ -33,8 +33,6 @@ var (
 	Greeting any
 	// SharedByGroups is a method of host.Host.
 	SharedByGroups any
-	// PeerStats is a method of host.Host.
-	PeerStats any
 	// StatsOf is a method of transport.Transport.
 	StatsOf any
 	// SessionExpired is a method of rsm.Replica.

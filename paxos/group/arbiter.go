@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
+	"github.com/tenet-go/tenet/paxos/register"
 	"github.com/tenet-go/tenet/quorum"
 )
 
@@ -20,6 +21,9 @@ const slowRate = 16 << 10
 
 // transferLease is the lease during a transfer, which delays the renewals.
 const transferLease = 2 * time.Second
+
+// linkInterval is how often a request that has had to retry looks at the links.
+const linkInterval = 500 * time.Millisecond
 
 // arbiter executes what turns decides: it announces claims, and holds back requests
 // and retries. It is safe for concurrent use.
@@ -34,6 +38,7 @@ type arbiter struct {
 	nodes     quorum.System
 	postponed machine.Timer // the last retry that had to wait
 	queued    bool          // it waits for a turn
+	watching  bool          // watchLinks is planned
 	sendsTill time.Time     // the limit of watchTransfer, or zero if that does not run
 }
 
@@ -132,8 +137,30 @@ func (a *arbiter) postpone(retry paxos.RetryTimer) (wait time.Duration) {
 			wait = a.rt.Jitter(most)
 		}
 		a.postponed, a.turns.attempted = retry, now
+		if !a.watching {
+			a.watching = true
+			a.rt.AfterFunc(linkInterval, a.watchLinks)
+		}
 	})
 	return wait
+}
+
+// watchLinks repeats a ballot once a link is back that was down when it began. After a
+// long outage, the timer would wait for up to 64 times RetryInterval.
+func (a *arbiter) watchLinks() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.watching = a.turns.inFlight && a.group.Err() == nil; !a.watching {
+		return
+	}
+	isBack := func(id machine.NodeID) bool {
+		link := a.host.Peer(id)
+		return link.Connected && link.Since.After(a.turns.attempted)
+	}
+	if slices.ContainsFunc(a.nodes.Members(), isBack) {
+		a.group.FireEarly(func(m machine.Machine) machine.Timer { return m.(*register.Node).RetryTimer() })
+	}
+	a.rt.AfterFunc(linkInterval, a.watchLinks)
 }
 
 // beginTransfer claims a turn for the time that a large value is in transit. Any
@@ -152,7 +179,7 @@ func (a *arbiter) beginTransfer(bytes int) {
 // watchTransfer renews the turn while a send queue has a large value.
 func (a *arbiter) watchTransfer() {
 	a.update(func(now time.Time) {
-		sending := slices.ContainsFunc(a.nodes.Members(), func(id machine.NodeID) bool { return peerStats(a.host, id).Queued >= largeValue })
+		sending := slices.ContainsFunc(a.nodes.Members(), func(id machine.NodeID) bool { return a.host.Peer(id).Queued >= largeValue })
 		if !sending || !a.turns.inFlight || now.After(a.sendsTill) || a.group.Err() != nil {
 			a.sendsTill = time.Time{}
 			return

@@ -4,15 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/host/transport"
-	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
 )
-
-var peerStats = private.PeerStats.(func(*host.Host, machine.NodeID) transport.PeerStats)
 
 // Postpone is called by the host with each timer that is due.
 func (a *application) Postpone(t machine.Timer) time.Duration {
@@ -47,7 +42,7 @@ func (a *application) Incoming(from machine.NodeID, m machine.Message) (received
 // negotiate reports whether a peer is known to decode abbreviated messages, and
 // greets it if not. Behind a new connection there may be an older release.
 func (a *application) negotiate(id machine.NodeID) bool {
-	link := peerStats(a.host, id)
+	link := a.host.Peer(id)
 	if at, ok := a.noticed.Load(id); ok && link.Connected && at.(time.Time).After(link.Since) {
 		return true
 	}

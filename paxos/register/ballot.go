@@ -129,6 +129,10 @@ func (n *Node) timer() paxos.RetryTimer {
 	return paxos.RetryTimer{Round: n.ballot.Round, Failed: n.failed, Overtaken: n.heard > 0}
 }
 
+// RetryTimer returns the timer that begins the next ballot, if the node waits for
+// others. A driver that knows that the ballot's messages are lost may fire it early.
+func (n *Node) RetryTimer() paxos.RetryTimer { return n.timer() }
+
 // count adds a node to those that have answered, and goes on if they are enough.
 func (n *Node) count(from machine.NodeID, out *machine.Output) {
 	n.answers = n.nodes.Add(n.answers, from)
