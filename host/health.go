@@ -90,7 +90,10 @@ func (g *Group) checkMachine(ctx context.Context, check func(machine.Machine) er
 	return found
 }
 
-// disconnected describes the group's peers to which there is no connection.
+// inboundGrace is how long a peer may take to connect in the other direction.
+const inboundGrace = 5 * time.Second
+
+// disconnected describes the group's peers with which a direction has no connection.
 func (g *Group) disconnected(stats map[machine.NodeID]transport.PeerStats) (problems []string) {
 	h := g.host
 	if h.config.AnyPeer { // Peers may list nodes that have long left
@@ -99,8 +102,12 @@ func (g *Group) disconnected(stats map[machine.NodeID]transport.PeerStats) (prob
 	h.keeping.Lock()
 	defer h.keeping.Unlock()
 	for _, id := range slices.Sorted(maps.Keys(stats)) {
-		if s := stats[id]; !s.Connected && (!h.config.Dynamic || slices.Contains(g.peers, id)) {
+		switch s := stats[id]; {
+		case h.config.Dynamic && !slices.Contains(g.peers, id):
+		case !s.Connected:
 			problems = append(problems, fmt.Sprintf("no connection to node %d: %v", id, cmp.Or(s.LastError, errors.New("no response yet"))))
+		case !s.Inbound && !h.config.Dynamic && g.rt.Since(s.Since) > inboundGrace: // a dynamic peer need not keep a connection
+			problems = append(problems, fmt.Sprintf("node %d is reachable, but does not connect to this node: check its peers, its DNS, and the firewalls", id))
 		}
 	}
 	return problems

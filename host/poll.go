@@ -23,8 +23,9 @@ type poll struct {
 
 // CheckQuorum returns an error unless size of these nodes can take part in the
 // group: they are connected, run the group, and have no stalled disk. It takes one
-// round trip and no disk write. This node always counts. So does a connected peer
-// that does not respond within 400 ms, because older releases never do.
+// round trip and no disk write. This node always counts. So does a peer that does
+// not respond within 400 ms, if both directions are connected: its link may be slow,
+// and older releases never respond.
 //
 // It also fails while [Host.Confirm] would wait or fail for the group.
 func (g *Group) CheckQuorum(ctx context.Context, nodes []machine.NodeID, size int) error {
@@ -61,7 +62,10 @@ func (g *Group) CheckQuorum(ctx context.Context, nodes []machine.NodeID, size in
 				}
 			}
 		case <-sched.Wait(g.rt, ctx.Done()):
-			return nil
+			peers = h.Peers()
+			silent = slices.DeleteFunc(silent, func(id machine.NodeID) bool { return !peers[id].Inbound })
+			available = append(available, silent...)
+			silent = nil
 		}
 	}
 	return nil

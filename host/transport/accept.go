@@ -170,6 +170,10 @@ func (t *Transport) listen(conn net.Conn, host string, theirs *hello, version ui
 	if _, _, err := net.SplitHostPort(theirs.address); err == nil && t.config.Directory != nil {
 		t.config.Directory.Introduce(p.id, theirs.address)
 	}
+	if theirs.purpose == forMessages { // the turn admits one at a time
+		p.inboundUp.Store(true)
+		defer p.inboundUp.Store(false)
+	}
 	if err := t.answer(conn, theirs, version, nil); err != nil {
 		return err
 	}

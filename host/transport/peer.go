@@ -40,6 +40,8 @@ type peer struct {
 	express *queue
 	// messagesUp and expressUp are true while these connections are open.
 	messagesUp, expressUp atomic.Bool
+	// inboundUp is true while the peer's connection for messages is open.
+	inboundUp atomic.Bool
 
 	mu       sync.Mutex
 	folder   [16]byte // of the process at the other end of open connections
@@ -56,6 +58,9 @@ type PeerStats struct {
 	// when that last changed.
 	Connected bool
 	Since     time.Time
+	// Inbound reports whether the peer's connection to this node is up. Each direction
+	// has its own, so a firewall or a wrong address can break only one.
+	Inbound bool
 	// Version is the most recently negotiated protocol version.
 	Version uint16
 	// Queued is the size of the send queue in bytes.
@@ -116,6 +121,7 @@ func (p *peer) currentStats() PeerStats {
 	p.mu.Lock()
 	s := p.stats
 	p.mu.Unlock()
+	s.Inbound = p.inboundUp.Load()
 	for _, from := range []source{p.messages, p.parts, p.express} {
 		queued, sent, dropped := from.counts()
 		s.Queued, s.Sent, s.Dropped = s.Queued+queued, s.Sent+sent, s.Dropped+dropped

@@ -176,10 +176,20 @@ func (s *Store) heard(from machine.NodeID, h heartbeat) {
 	}
 	peer.last, s.peers.heard[from] = h, s.rt.Now()
 	peer.beats++
+	if s.cannotSendTo(from) { // so it stays a suspect, and calls do not wait for it
+		return
+	}
 	peer.estimator.Heartbeat(s.peers.now())
 	if slices.Contains(v.suspects, from) {
 		s.peers.publish(*v)
 	}
+}
+
+// cannotSendTo reports whether the connection to a peer has failed. The peer's own
+// connection may work nevertheless, as when a firewall blocks one direction.
+func (s *Store) cannotSendTo(id machine.NodeID) bool {
+	link := s.host.Peer(id)
+	return !link.Connected && link.LastError != nil
 }
 
 // run sends heartbeats, suspects silent peers, and ends calls whose time is over,
