@@ -71,7 +71,8 @@ type Driver struct {
 	View bool
 
 	Stage Stage
-	// Again reports that this attempt is a retry.
+	// Again reports that this attempt is a retry. Unless View is set, the caller may
+	// set it before the first call, to claim keys from the start.
 	Again bool
 	// Era is the latest era seen, and Reached is an era that all shards have
 	// reached.

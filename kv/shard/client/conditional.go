@@ -19,7 +19,7 @@ func (s *Store) conditional(ctx context.Context, txn *kv.Txn) (a kv.Answer, err 
 		for i := 0; err == nil && i < len(steps); i++ {
 			var result kv.Result
 			if o := &steps[i]; o.isPage() && !slices.ContainsFunc(steps[:i], o.dependsOn) {
-				result, err = stored.readPage(ctx, o.Op)
+				result, err = stored.get(ctx, o.Op)
 			} else {
 				result, err = o.run(ctx, t)
 			}

@@ -24,7 +24,11 @@ func (t *transaction) readPage(ctx context.Context, get kv.Op) (page kv.Result, 
 			return kv.Result{}, err
 		}
 		page.Count += a.Results[0].Count
-		page.Pairs = append(page.Pairs, a.Results[0].Pairs...)
+		if page.Pairs == nil {
+			page.Pairs = a.Results[0].Pairs // most reads are of one shard, and need no copy
+		} else {
+			page.Pairs = append(page.Pairs, a.Results[0].Pairs...)
+		}
 	}
 	return page, nil
 }

@@ -15,7 +15,20 @@ var markTentative = sched.NewMark("shard: keys are read before leadership is con
 const maxConcurrentReads = 64
 
 // ReadKeys returns the pairs of those keys that exist, for kv.Txn.ReadKeys.
-func (t *transaction) ReadKeys(ctx context.Context, keys []string) ([]kv.Pair, error) {
+func (t *transaction) ReadKeys(ctx context.Context, keys []string) (pairs []kv.Pair, _ error) {
+	err := t.acrossHandoffs(ctx, func() (err error) {
+		pairs, err = t.readKeys(ctx, keys)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	t.reads.keys = appendKeyReads(t.reads.keys, keys, pairs)
+	return pairs, nil
+}
+
+// readKeys is ReadKeys on the current driver.
+func (t *transaction) readKeys(ctx context.Context, keys []string) ([]kv.Pair, error) {
 	pairs := make([]kv.Pair, 0, len(keys))
 	for some := range slices.Chunk(keys, maxConcurrentReads) {
 		if t.err == nil && t.Stage == shard.Running {

@@ -18,6 +18,9 @@ var ErrReadOnly = errors.New("a view cannot put or delete: use Txn")
 // side effects except through t, and must not call the store. Txn reruns f only
 // if the previous run had no effect.
 //
+// If a shard is split, merged or moved while f runs, Txn repeats f's reads in the
+// new shards. f continues unless a result has changed.
+//
 // If a shard is full while it is being split, merged or moved, Txn waits for that,
 // and runs f again.
 //
@@ -28,9 +31,9 @@ func (s *Store) Txn(ctx context.Context, f func(t *kv.Txn) error) error { return
 
 // View is like Txn for a read-only function. It takes no locks and never aborts
 // another transaction. After a conflicting write, f runs a second time on a
-// snapshot. It runs again only if that snapshot is compacted, if a shard that
-// it reads is being split, merged or moved, or if an unavailable shard prevents
-// the snapshot.
+// snapshot. It runs again only if that snapshot is compacted, if an unavailable
+// shard prevents the snapshot, or if a key that it has read is written and it then
+// reads a shard that was split, merged or moved.
 func (s *Store) View(ctx context.Context, f func(t *kv.Txn) error) error { return s.run(ctx, true, f) }
 
 func (s *Store) run(ctx context.Context, view bool, f func(*kv.Txn) error) error {
@@ -56,22 +59,27 @@ func (t *transaction) run(ctx context.Context, f func(*kv.Txn) error) error {
 	case err != nil:
 		return notApplied(err)
 	}
-	_, err = t.commit(ctx, &kv.Txn{Then: writes})
-	return err
+	return t.acrossHandoffs(ctx, func() error {
+		_, err := t.commit(ctx, &kv.Txn{Then: writes})
+		return err
+	})
 }
 
 // Read implements kv.Reader.
-func (t *transaction) Read(ctx context.Context, span kv.Span) (pairs []kv.Pair, _ error) {
-	for _, part := range t.Splits.Cut(span) {
-		a, err := t.read(ctx, kv.Get(part))
-		if err != nil {
-			return nil, err
-		}
-		if pairs == nil {
-			pairs = a.Results[0].Pairs
-		} else {
-			pairs = append(pairs, a.Results[0].Pairs...)
-		}
+func (t *transaction) Read(ctx context.Context, span kv.Span) ([]kv.Pair, error) {
+	result, err := t.get(ctx, kv.Get(span))
+	return result.Pairs, err
+}
+
+// get executes a read of the function, and records it.
+func (t *transaction) get(ctx context.Context, get kv.Op) (result kv.Result, _ error) {
+	err := t.acrossHandoffs(ctx, func() (err error) {
+		result, err = t.readPage(ctx, get)
+		return err
+	})
+	if err != nil {
+		return kv.Result{}, err
 	}
-	return pairs, nil
+	t.reads.add(get, result)
+	return result, nil
 }

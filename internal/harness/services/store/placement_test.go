@@ -96,6 +96,7 @@ func TestHandoffsCauseNoErrors(t *testing.T) {
 			stop()
 		}))
 		require.Positive(t, result.Reached["shard: a transaction starts again after a handoff"])
+		require.Positive(t, result.Reached["shard: a function continues after a handoff"])
 	}
 }
 
