@@ -188,6 +188,11 @@ func (n *Node) setPeers(nodes []machine.NodeID, out *machine.Output) {
 // it.
 func (n *Node) Shown() *Replica { return n.shown }
 
+// Accepted returns the version vector that the node shows once the records in
+// flight are durable. The caller must not modify it, and it is valid only until
+// the next step.
+func (n *Node) Accepted() clock.Vector { return n.accepted }
+
 // Describe returns the state as readable lines.
 func (n *Node) Describe() []string {
 	lines := []string{fmt.Sprintf("shows %v", n.shown.seen)}

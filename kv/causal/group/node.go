@@ -1,7 +1,6 @@
 package group
 
 import (
-	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -11,11 +10,7 @@ import (
 type node struct {
 	store   *Store
 	replies []machine.Reply // of the current burst of inputs
-	// image is the last one that the node has begun to fetch. abandoned counts the
-	// transfers that it has given up since it last caught up.
-	image     clock.Vector
-	fetching  bool
-	abandoned int
+	backoff backoff
 }
 
 // BeginChange implements causal.Observer. It blocks readers.
@@ -41,35 +36,18 @@ func (n *node) Reply(id machine.RequestID, result machine.Result) {
 
 // Stepped implements host.Application.
 func (n *node) Stepped(m machine.Machine) {
-	n.watchTransfer(m.(*causal.Node))
+	n.backoff.watch(n.store.rt, m.(*causal.Node), n.store.patience)
 	for _, r := range n.replies {
 		n.store.runner.Reply(r.ID, r.Result)
 	}
 	n.replies = n.replies[:0]
 }
 
-func (n *node) watchTransfer(m *causal.Node) {
-	source, next := m.Fetching()
-	switch {
-	case source != 0:
-		n.image = next.Of
-	case n.fetching:
-		n.abandoned++
-	case n.abandoned > 0 && causal.Covers(m.Shown().Seen(), n.image):
-		n.abandoned = 0
-	}
-	n.fetching = source != 0
-}
-
-// maxDoublings limits the backoff of the timeout for a part of an image.
-const maxDoublings = 6
-
-// stretch returns the factor for a timer. Each abandoned transfer doubles the timeout
-// of the next, because a part may take longer than Patience to arrive.
+// stretch returns the factor for a timer.
 func (n *node) stretch(t machine.Timer) int {
 	factor := max(int(n.store.stretch.Load()), 1)
 	if t == (causal.Timer{Action: causal.ActionGiveUp}) {
-		return factor << min(n.abandoned, maxDoublings)
+		return factor << n.backoff.doublings()
 	}
 	return factor
 }
