@@ -40,6 +40,7 @@ func newCausalWorkload(r *service.Run) *service.Workload {
 	return &service.Workload{
 		Operate: w.admit(w.operate), Attend: w.attend, Check: w.check, Summary: w.summary,
 		Probes: func() []service.Probe { return probes }, Lost: w.lose, Fill: w.fill, Administer: w.handOver, Change: w.change,
+		Copying: w.copying,
 	}
 }
 
@@ -207,6 +208,16 @@ func (w *causalWorkload) check() {
 func (w *causalWorkload) agree(nodes []machine.NodeID) error {
 	_, err := w.unanimous(nodes, allValues, "", func(r Response) []string { return append(slices.Concat(r.All...), r.Token) })
 	return err
+}
+
+// copying reports whether some node lacks writes of another. A write returns
+// before it has spread, so the nodes may be fetching images long after the
+// clients have paused.
+func (w *causalWorkload) copying() bool {
+	// The token of any read is the whole version vector of its node.
+	token := func(r Response) []string { return []string{r.Token} }
+	_, err := w.unanimous(w.Serving(), Read, probePrefix+"0", token)
+	return err != nil
 }
 
 func (w *causalWorkload) summary() (string, map[string]any) {
