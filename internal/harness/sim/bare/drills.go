@@ -94,7 +94,9 @@ func (c *cluster) checkIdle() {
 			n.within(moment, "an idle node has no "+r.Name, func() bool { return r.InUse() == 0 })
 		}
 		log, problems := n.host.Log(), n.host.Problems()
-		n.demand(log.Writing == 0 && log.Ahead == nil && len(problems) == 0, trueReports,
+		// A summary that the host has postponed by 5 s may be in progress. A report
+		// that is stuck at the last write of the clients is older than a moment.
+		n.demand(log.Writing < moment && log.Ahead == nil && len(problems) == 0, trueReports,
 			"an idle host has been writing for %v, with the error %v and the problems %q", log.Writing, log.Ahead, problems)
 		_, blobs := list(n.Folder, blobDir)
 		n.demand(len(blobs) <= 2, bounded, "a group that needs two blobs has the files %v", blobs)
