@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"net"
 	"slices"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/jsonread"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -175,7 +175,7 @@ func ask(ctx context.Context, c *Config, address string) (*welcome, error) {
 	defer rt.OnDone(ctx, func() { conn.Close() })()
 	_ = conn.SetDeadline(rt.Now().Add(joinTimeout))
 	var w welcome
-	if err := json.NewDecoder(io.LimitReader(conn, 1<<20)).Decode(&w); err != nil {
+	if err := jsonread.Value(conn, 1<<20, &w); err != nil {
 		return nil, fmt.Errorf("the node at %s does not accept new nodes: %w", address, err)
 	}
 	return &w, nil
