@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
@@ -294,6 +295,9 @@ func (l *loop) send(to machine.NodeID, m machine.Message) {
 	}
 	if to == l.host.config.ID { // the network would drop it
 		l.inbox.put(event{kind: receive, from: to, message: m})
+		return
+	}
+	if w, ok := l.app.(withholder); ok && w.Withholds(private.Key{}, to) {
 		return
 	}
 	channel := machineChannel(l.config.ID)

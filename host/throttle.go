@@ -1,6 +1,9 @@
 package host
 
-import "github.com/tenet-go/tenet/machine"
+import (
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/machine"
+)
 
 // Throttler is an Application that can apply backpressure. While it is
 // throttled, the group drops each incoming machine.Bulk, but still responds to
@@ -15,6 +18,12 @@ type Throttler interface {
 type Filter interface {
 	// Ignores is called for each message, from goroutines other than the group's.
 	Ignores(from machine.NodeID) bool
+}
+
+// withholder is an Application that drops its machine's messages to some nodes.
+type withholder interface {
+	// Withholds is called for each message, in the group's goroutine.
+	Withholds(_ private.Key, to machine.NodeID) bool
 }
 
 // throttle returns what the machine receives of a message, or nil.

@@ -76,6 +76,8 @@ const resultWindow = 1 << 18
 type comparing struct {
 	// required is a version that the log is known to require.
 	required atomic.Uint64
+	// withheld has the IDs of the members that reportWithheld has logged.
+	withheld sync.Map
 	// urgent makes the node's goroutine act at once, and news in the next round.
 	urgent, news chan struct{}
 	// verifier has a value during a Verify.

@@ -32,7 +32,9 @@ func (versionError) Unwrap() error   { return ErrVersion }
 // the application (see [rsm.Versioned]). It fails with [ErrVersion] unless all
 // voters and learners have announced such a version. A member that is down counts
 // with the last version that it has announced to this node. If that is too low,
-// DoVersion waits up to two election timeouts for the member to restart.
+// DoVersion waits up to two election timeouts for the member to restart. An
+// initial member that has never started is exempt after that wait, if all other
+// voters confirm that they have never met it.
 //
 // The first successful check is recorded in the log, even if the command then
 // fails. From then on, DoVersion costs no more than Do, and a node with a lower
@@ -105,6 +107,7 @@ func raise(a *atomic.Uint64, value uint64) {
 // checkVersions returns an error unless all members run at least this version.
 func (n *Node) checkVersions(ctx context.Context, version uint64) error {
 	_, err := n.pollPeers(ctx, version)
+	absent := n.absentFounders(ctx)
 	var behind []string
 	n.withComparer(func(c *comparing) {
 		if _, member := replog.Find(c.members.Members, c.id); !member { // it may know none of them
@@ -114,6 +117,9 @@ func (n *Node) checkVersions(ctx context.Context, version uint64) error {
 			behind = append(behind, fmt.Sprintf("node %d runs version %d", c.id, c.self.version))
 		}
 		for _, p := range c.peers {
+			if p.epoch == 0 && slices.Contains(absent, p.id) {
+				continue
+			}
 			if p.epoch == 0 {
 				behind = append(behind, fmt.Sprintf("node %d has announced no version (it is down, or runs an older Tenet)", p.id))
 			} else if p.version < version {
@@ -192,6 +198,7 @@ func (n *Node) awaitNotes(ctx context.Context, done func(c *comparing, alive fun
 // in a group with more members than that release can decode.
 func (n application) Ignores(from machine.NodeID) (ignores bool) {
 	n.noteContact(from)
+	n.reportWithheld(from)
 	v := n.view.Load()
 	if n.comparing.required.Load() == 0 && len(v.Members) <= replog.MostMembers {
 		return false

@@ -7,6 +7,8 @@ package private
 var (
 	// HasMet is a method of host.Host.
 	HasMet any
+	// NeverJoined is a method of host.Host.
+	NeverJoined any
 	// Confront is a method of host.Host.
 	Confront any
 	// Fail is a method of host.Host.
