@@ -42,7 +42,7 @@ func greet(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Conn, 
 		raw.SetDeadline(time.Unix(1, 0)) //nolint:errcheck // then reading fails by itself
 	})
 	defer stop()
-	conn, theirs, err := exchange(ctx, raw, tls, ours)
+	conn, theirs, err := exchange(ctx, raw, tls.forDialed(raw), ours)
 	if err != nil {
 		if ctx.Err() != nil && !errors.As(err, new(*RefusedError)) {
 			err = errors.Join(ctx.Err(), err)

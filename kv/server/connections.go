@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/kv/server/internal/peertls"
 )
 
 // connLimit bounds the accepted connections of all ports together. Client ports
@@ -120,6 +121,10 @@ func (n peerNetwork) Dial(ctx context.Context, address string) (net.Conn, error)
 	conn, err := n.inner.Dial(ctx, address)
 	if err != nil {
 		return nil, err
+	}
+	if chosen, is := conn.(peertls.Conn); is { // the transport must see its credentials
+		chosen.Conn = meteredConn{chosen.Conn, n.traffic}
+		return chosen, nil
 	}
 	return meteredConn{conn, n.traffic}, nil
 }

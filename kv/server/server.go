@@ -27,6 +27,7 @@ import (
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/kv/server/internal/descriptors"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
+	"github.com/tenet-go/tenet/kv/server/internal/peertls"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -151,6 +152,9 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 	s.background.Go(s.stopOnFailure)
 	s.background.Go(s.publish)
 	s.background.Go(s.enableRules)
+	if network, is := c.Node.Network.(*peertls.Network); is { // only with etcd's flags
+		s.background.Go(func() { s.followPeerURLs(network) })
+	}
 	if c.Retention != (Retention{}) {
 		s.background.Go(s.compact)
 	}

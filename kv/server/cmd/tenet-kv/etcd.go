@@ -25,6 +25,7 @@ import (
 
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/server"
+	"github.com/tenet-go/tenet/kv/server/internal/peertls"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -42,6 +43,7 @@ type etcdFlags struct {
 	setMemory                                                                func()
 	config                                                                   server.Config
 	peerTLS                                                                  replicated.TLS
+	network                                                                  *peertls.Network
 	configFile, state, permissions                                           string
 	compactionMode, retention                                                string
 	minTLS, maxTLS, logLevel, logFormat                                      string

@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"crypto/tls"
 	"fmt"
 	"net"
@@ -39,8 +38,8 @@ func (e *etcdFlags) selfSigned(port string, urls []string) (cert, key string, er
 	return files.CertFile, files.KeyFile, nil
 }
 
-// encryptPeers implements --peer-auto-tls.
-func (e *etcdFlags) encryptPeers() error {
+// encryptPeerPort implements --peer-auto-tls for the listener.
+func (e *etcdFlags) encryptPeerPort() error {
 	cert, key, err := e.selfSigned("peer", e.listenPeer)
 	if err != nil {
 		return err
@@ -52,24 +51,21 @@ func (e *etcdFlags) encryptPeers() error {
 	node := &e.config.Node
 	node.Logger.Warn("--peer-auto-tls authenticates nobody: anyone who reaches the peer port has full access")
 	node.Network = encrypted{cmp.Or(node.Network, transport.TCP), &tls.Config{
-		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{own}, InsecureSkipVerify: true, SessionTicketsDisabled: true,
+		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{own}, SessionTicketsDisabled: true,
 	}}
 	return nil
 }
 
-// encrypted is a network with TLS that authenticates neither end. The node is not
-// told of it, and so treats its peer port as unprotected.
+// encryptDialed implements --peer-auto-tls for a dialed connection.
+func encryptDialed(raw net.Conn) net.Conn {
+	return encryptedConn{tls.Client(raw, &tls.Config{MinVersion: tls.VersionTLS13, InsecureSkipVerify: true})}
+}
+
+// encrypted is a network that listens with TLS, and authenticates neither end. The
+// node is not told of it, and so treats its peer port as unprotected.
 type encrypted struct {
 	transport.Network
 	config *tls.Config
-}
-
-func (n encrypted) Dial(ctx context.Context, address string) (net.Conn, error) {
-	raw, err := n.Network.Dial(ctx, address)
-	if err != nil {
-		return nil, err
-	}
-	return encryptedConn{tls.Client(raw, n.config)}, nil
 }
 
 func (n encrypted) Listen(address string) (net.Listener, error) {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,18 +42,7 @@ func (e *etcdFlags) completePeers() error {
 		c.Node.Network = severalAddresses{transport.TCP, addresses}
 	}
 	c.TrustPeerPort = !slices.ContainsFunc(addresses, isRemote)
-	switch files := &e.peerTLS; {
-	case !isSecure(e.listenPeer[0]):
-		e.ignoreSet("no peer URL uses TLS", "peer-auto-tls", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file", "peer-client-cert-auth",
-			"peer-client-cert-file", "peer-client-key-file")
-	case files.Cert != "" && files.Key != "" && files.CA != "":
-		c.Node.TLS = files
-	case e.peerAutoTLS && !e.peerAuth && files.Cert+files.Key+files.CA+files.ClientCert+files.ClientKey == "":
-		return e.encryptPeers()
-	default:
-		return errors.New("https peer URLs need --peer-cert-file, --peer-key-file and --peer-trusted-ca-file, or only --peer-auto-tls")
-	}
-	return nil
+	return e.completePeerTLS()
 }
 
 // isRemote reports whether other machines may reach a valid listen address.
@@ -74,7 +64,7 @@ func (e *etcdFlags) completeMember(ctx context.Context) error {
 	case err != nil:
 		return err
 	case found:
-		err = e.restart(identity)
+		err = cmp.Or(e.restart(identity), e.loadSchemes())
 	default:
 		err = e.firstStart(ctx)
 	}
@@ -126,6 +116,9 @@ func (e *etcdFlags) firstStart(ctx context.Context) error {
 		return err
 	}
 	if e.config.PeerURLs, err = e.own(members); err != nil {
+		return err
+	}
+	if err := e.loadSchemes(); err != nil {
 		return err
 	}
 	if e.state == "existing" {
@@ -193,7 +186,7 @@ func (e *etcdFlags) survey(ctx context.Context, members map[string][]string, tim
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		if address, _ := member.Address(members[name]); name != e.name {
 			ctx, cancel := context.WithTimeout(ctx, timeout)
-			s, err := replicated.FetchStatus(ctx, address, replicated.ClientConfig{TLS: e.config.Node.TLS, Network: e.config.Node.Network})
+			s, err := e.fetchStatus(ctx, address)
 			cancel()
 			if failed = errors.Join(failed, err); err == nil && s.Committed >= latest.Committed {
 				latest = s
@@ -201,6 +194,21 @@ func (e *etcdFlags) survey(ctx context.Context, members map[string][]string, tim
 		}
 	}
 	return latest, failed
+}
+
+// fetchStatus tries twice. A peer that is listed as http may listen with TLS, which
+// the network uses once plaintext has been rejected.
+func (e *etcdFlags) fetchStatus(ctx context.Context, address string) (replicated.Status, error) {
+	c := replicated.ClientConfig{TLS: e.config.Node.TLS, Network: e.config.Node.Network}
+	s, first := replicated.FetchStatus(ctx, address, c)
+	if first == nil {
+		return s, nil
+	}
+	s, second := replicated.FetchStatus(ctx, address, c)
+	if second == nil {
+		return s, nil
+	}
+	return s, errors.Join(first, second)
 }
 
 // create configures an initial member of a new cluster. It fails if the others

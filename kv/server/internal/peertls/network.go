@@ -1,0 +1,105 @@
+// Package peertls dials each peer with or without TLS, as its peer URL requires.
+// That lets a cluster move between http and https one member at a time.
+//
+// A peer that is known as https is dialed only with TLS. A peer that is known as
+// http may have moved since, so it is also tried with TLS. The listener is not
+// affected: it has either TLS or none.
+package peertls
+
+import (
+	"context"
+	"errors"
+	"net"
+	"os"
+	"sync"
+
+	"github.com/tenet-go/tenet/host/transport"
+)
+
+// Network is the peer network of a member. It is safe for concurrent use.
+type Network struct {
+	transport.Network
+	secure bool
+	addTLS func(net.Conn) net.Conn
+
+	mu   sync.Mutex
+	list List
+	// onlyTLS means that the plaintext peers in list are not trusted.
+	onlyTLS bool
+	// retryTLS has the plaintext peers whose next connection uses TLS.
+	retryTLS map[string]bool
+
+	// stored is the content of the file. Only the caller of Store uses it.
+	stored *List
+}
+
+// New returns the network of a member. secure means that the member listens with
+// TLS. addTLS makes a dialed connection use TLS. It is nil if the member has no
+// credentials, and so can only dial in plaintext.
+func New(inner transport.Network, secure bool, addTLS func(net.Conn) net.Conn) *Network {
+	return &Network{Network: inner, secure: secure, addTLS: addTLS, retryTLS: map[string]bool{}}
+}
+
+// Conn is a dialed connection that chooses its credentials: see
+// [transport.Network]. A nil TLS means plaintext.
+type Conn struct {
+	net.Conn
+	TLS *transport.TLS
+}
+
+// DialTLS returns the credentials for the transport's handshake.
+func (c Conn) DialTLS() *transport.TLS { return c.TLS }
+
+// Dial implements [transport.Network].
+func (n *Network) Dial(ctx context.Context, address string) (net.Conn, error) {
+	raw, err := n.Network.Dial(ctx, address)
+	if err != nil || n.addTLS == nil {
+		return raw, err
+	}
+	required, retry := n.usesTLS(address)
+	if required {
+		return n.addTLS(raw), nil
+	}
+	raw = &watchedConn{Conn: raw, rejected: func() { n.setRetry(address, !retry) }}
+	if retry {
+		return n.addTLS(raw), nil
+	}
+	return Conn{Conn: raw}, nil
+}
+
+// usesTLS reports whether a peer must be dialed with TLS and, if not, whether this
+// attempt tries TLS.
+func (n *Network) usesTLS(address string) (required, retry bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	secure, known := n.list.Peers[address]
+	if !known {
+		secure = n.secure
+	}
+	return secure || n.onlyTLS, n.retryTLS[address]
+}
+
+func (n *Network) setRetry(address string, retry bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.retryTLS[address] = retry
+}
+
+// watchedConn calls rejected if the other end hangs up before its first byte. A
+// peer port does that if it expects TLS and gets plaintext, or the reverse.
+type watchedConn struct {
+	net.Conn
+	rejected func()
+	first    sync.Once
+}
+
+func (c *watchedConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	c.first.Do(func() {
+		endedHere := errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, net.ErrClosed)
+		if n == 0 && err != nil && !endedHere {
+			c.rejected()
+		}
+	})
+	return n, err
+}
