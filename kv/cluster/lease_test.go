@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/kv/discovery"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -32,7 +33,13 @@ func splitAtM(c *Config) { c.Splits = []string{"m"} }
 
 func TestLeasesInAStaticStore(t *testing.T) {
 	simulate(t, 1, splitAtM, func(t *testing.T, w *world) {
-		w.crash(3) // before it has announced its version
+		// The others have met node 3, and forget its version when they restart.
+		time.Sleep(time.Second)
+		w.crash(3)
+		for _, id := range []machine.NodeID{1, 2} {
+			w.crash(id)
+			w.start(id)
+		}
 		ctx, s, remote := within(t, time.Hour), w.at(1), w.dial()
 		defer func() { require.NoError(t, remote.Close(ctx)) }()
 		for _, store := range []*shard.Store{s.Shards(), remote} {
