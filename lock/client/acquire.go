@@ -39,7 +39,7 @@ func (s *session) acquire(ctx context.Context, ask lock.Acquire) (*Held, error) 
 		began := s.rt.Now()
 		a.Grant, err = r.wait(c)
 		if s.waitedLong(ctx, began) {
-			s.contended.add(ask.Name)
+			s.contended.add(s.rt, ask.Name)
 		}
 		if err != nil {
 			s.withdraw(ask.Request)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/lock"
 )
@@ -61,24 +62,39 @@ func decodeQueueCheck(query string) (q queueCheck, ok bool) {
 	return q, r.End() == nil
 }
 
-// maxContended bounds the names that a client remembers.
-const maxContended = 1024
+// maxContended bounds the names that a client remembers, and contendedFor the time.
+const (
+	maxContended = 1024
+	contendedFor = time.Minute
+)
 
 // contendedLocks has the locks in whose queues a client's requests have waited
 // long, and that the client has not found free since.
 type contendedLocks struct {
 	mu    sync.Mutex
 	names map[string]bool
+	// forget empties names once none has been added for contendedFor.
+	forget *sched.Timer
 }
 
-func (c *contendedLocks) add(name string) {
+func (c *contendedLocks) add(rt *sched.Scheduler, name string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.forget == nil {
+		c.forget = new(rt.AfterFunc(contendedFor, c.clear))
+	}
+	c.forget.Reset(contendedFor)
 	// A lock that is still overloaded is added again by its next timeout.
 	if c.names == nil || len(c.names) >= maxContended {
 		c.names = map[string]bool{}
 	}
 	c.names[name] = true
+}
+
+func (c *contendedLocks) clear() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.names = nil
 }
 
 func (c *contendedLocks) remove(name string) {
