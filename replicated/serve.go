@@ -168,8 +168,15 @@ func (n *Node) stalled() bool {
 	return slow || n.lacksState() || n.host.Log().Writing > cmp.Or(n.config.StallTimeout, clientSilence/2)
 }
 
-// tellLeader sends a client's heartbeats. A stalled node names no leader, which
-// makes clients of all releases look for another node.
+// cannotSendTo reports whether the connection to a peer has failed. The node may
+// hear that peer nevertheless, as when a firewall blocks one direction.
+func (n *Node) cannotSendTo(id machine.NodeID) bool {
+	link := n.host.Peer(id)
+	return !link.Connected && link.LastError != nil
+}
+
+// tellLeader sends a client's heartbeats. A node that is stalled or cannot forward
+// names no leader, which makes clients of all releases look for another node.
 func (n *Node) tellLeader(ctx context.Context, f *frames, paused *atomic.Bool) {
 	ticker := n.rt.NewTicker(clientInterval)
 	defer ticker.Stop()
@@ -179,7 +186,7 @@ func (n *Node) tellLeader(ctx context.Context, f *frames, paused *atomic.Bool) {
 	for due, announced, ticks := true, false, 0; ; {
 		v := n.view.Load()
 		address := n.host.AddressOf(v.leader)
-		if n.stalled() {
+		if n.stalled() || n.cannotSendTo(v.leader) {
 			address = ""
 		}
 		if !v.Equal(members) {
