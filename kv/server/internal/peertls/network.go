@@ -1,9 +1,10 @@
 // Package peertls dials each peer with or without TLS, as its peer URL requires.
 // That lets a cluster move between http and https one member at a time.
 //
-// A peer that is known as https is dialed only with TLS. A peer that is known as
-// http may have moved since, so it is also tried with TLS. The listener is not
-// affected: it has either TLS or none.
+// A member that listens with TLS dials a peer that is known as https only with TLS.
+// In all other cases the list may be outdated, so the other scheme is tried too. That
+// weakens nothing: one peer port without TLS already gives full access to the cluster.
+// The listener is not affected: it has either TLS or none.
 package peertls
 
 import (
@@ -26,8 +27,8 @@ type Network struct {
 	list List
 	// onlyTLS means that the plaintext peers in list are not trusted.
 	onlyTLS bool
-	// retryTLS has the plaintext peers whose next connection uses TLS.
-	retryTLS map[string]bool
+	// nextTLS says, for peers that have rejected a scheme, whether to try TLS next.
+	nextTLS map[string]bool
 
 	// stored is the content of the file. Only the caller of Store uses it.
 	stored *List
@@ -37,7 +38,7 @@ type Network struct {
 // TLS. addTLS makes a dialed connection use TLS. It is nil if the member has no
 // credentials, and so can only dial in plaintext.
 func New(inner transport.Network, secure bool, addTLS func(net.Conn) net.Conn) *Network {
-	return &Network{Network: inner, secure: secure, addTLS: addTLS, retryTLS: map[string]bool{}}
+	return &Network{Network: inner, secure: secure, addTLS: addTLS, nextTLS: map[string]bool{}}
 }
 
 // Conn is a dialed connection that chooses its credentials: see
@@ -56,12 +57,12 @@ func (n *Network) Dial(ctx context.Context, address string) (net.Conn, error) {
 	if err != nil || n.addTLS == nil {
 		return raw, err
 	}
-	required, retry := n.usesTLS(address)
+	required, tries := n.usesTLS(address)
 	if required {
 		return n.addTLS(raw), nil
 	}
-	raw = &watchedConn{Conn: raw, rejected: func() { n.setRetry(address, !retry) }}
-	if retry {
+	raw = &watchedConn{Conn: raw, rejected: func() { n.setNext(address, !tries) }}
+	if tries {
 		return n.addTLS(raw), nil
 	}
 	return Conn{Conn: raw}, nil
@@ -69,20 +70,24 @@ func (n *Network) Dial(ctx context.Context, address string) (net.Conn, error) {
 
 // usesTLS reports whether a peer must be dialed with TLS and, if not, whether this
 // attempt tries TLS.
-func (n *Network) usesTLS(address string) (required, retry bool) {
+func (n *Network) usesTLS(address string) (required, tries bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	secure, known := n.list.Peers[address]
 	if !known {
 		secure = n.secure
 	}
-	return secure || n.onlyTLS, n.retryTLS[address]
+	tries, rejected := n.nextTLS[address]
+	if !rejected {
+		tries = secure
+	}
+	return secure && n.secure || n.onlyTLS, tries
 }
 
-func (n *Network) setRetry(address string, retry bool) {
+func (n *Network) setNext(address string, tls bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.retryTLS[address] = retry
+	n.nextTLS[address] = tls
 }
 
 // watchedConn calls rejected if the other end hangs up before its first byte. A

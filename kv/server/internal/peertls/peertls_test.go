@@ -50,6 +50,7 @@ func attempts(t *testing.T, n *Network) (schemes []string) {
 
 var (
 	onlyTLS        = []string{"https", "https", "https"}
+	tlsFirst       = []string{"https", "http", "https"}
 	plaintextFirst = []string{"http", "https", "http"}
 )
 
@@ -59,7 +60,7 @@ func TestSchemesFromFlags(t *testing.T) {
 		want               []string
 	}{
 		{"http", "http", "http", plaintextFirst},
-		{"http", "http", "https", onlyTLS},
+		{"http", "http", "https", tlsFirst}, // releases ran with such a list
 		{"https", "https", "http", plaintextFirst},
 		{"https", "https", "https", onlyTLS},
 		// The flags predate a move of the whole cluster.
@@ -78,9 +79,8 @@ func TestStoredSchemesOverrideFlags(t *testing.T) {
 	require.True(t, n.Follow(own("http"), peer("tenet")), "a missing record changes nothing")
 	require.False(t, n.Follow(own("https"), peer("https")))
 	require.NoError(t, n.Store(dir))
-	for _, listens := range []string{"http", "https"} {
-		require.Equal(t, onlyTLS, attempts(t, start(t, dir, listens, "http", "http")))
-	}
+	require.Equal(t, tlsFirst, attempts(t, start(t, dir, "http", "http", "http")))
+	require.Equal(t, onlyTLS, attempts(t, start(t, dir, "https", "http", "http")))
 }
 
 func TestAListThatWasNeverUpdatedDoesNotWeakenTLS(t *testing.T) {
