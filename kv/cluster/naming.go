@@ -74,7 +74,9 @@ func (n *named) Take(ctx context.Context, step roster.Step) error {
 	if err := n.unready(); err != nil {
 		return err
 	}
-	if register.Of(n.shards).Value() == "" { // this call may have to execute the whole change
+	// Without a plan in the log, this call may have to execute the whole change. If that
+	// needs a dead node, more time would only put off the step that replaces the node.
+	if register.Of(n.shards).Value() == "" && !n.awaitsUnreachable(step) {
 		var cancel context.CancelFunc
 		ctx, cancel = n.rt.WithTimeout(context.WithoutCancel(ctx), stepTimeout/2)
 		defer cancel()
@@ -90,6 +92,13 @@ func (n *named) Take(ctx context.Context, step roster.Step) error {
 		}
 		return n.checkStep(ctx, step, p.Members != nil, before)
 	})
+}
+
+// awaitsUnreachable reports whether a member that stays after a step is unreachable.
+// A change waits for all of those.
+func (n *named) awaitsUnreachable(step roster.Step) bool {
+	stays := func(id machine.NodeID) bool { return id != step.Retire && !slices.Contains(step.Remove, id) }
+	return slices.ContainsFunc(n.unreachable(n.memberIDs()), stays)
 }
 
 // checkStep returns why a step must wait. Nodes join and leave one at a time, so that

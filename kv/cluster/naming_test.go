@@ -32,12 +32,20 @@ type fleet struct {
 // withFleet founds a store, and writes keys of all three kinds.
 func withFleet(t *testing.T, change func(*Config), test func(*testing.T, *fleet)) {
 	t.Helper()
+	withFounders(t, change, func(t *testing.T, f *fleet) {
+		f.converge()
+		f.fill(1, 1)
+		test(t, f)
+	})
+}
+
+// withFounders runs a test as soon as the founders have started.
+func withFounders(t *testing.T, change func(*Config), test func(*testing.T, *fleet)) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		f := &fleet{&world{t: t, net: transporttest.New(1), change: change, disks: map[machine.NodeID]*disktest.Disk{}, nodes: map[machine.NodeID]*Store{}}, 7000}
 		defer func() { f.kill(f.running()...) }()
 		f.launch(1, 2, 3)
-		f.converge()
-		f.fill(1, 1)
 		test(t, f)
 	})
 }
@@ -159,6 +167,23 @@ func TestNamedNodesFailWhileTheyJoinOrLeave(t *testing.T) {
 		until(t, "node 5 stays", func() bool { p := f.at(1).plan(); return !p.removes(id) })
 		f.converge()
 		f.filled(5, 1)
+	})
+}
+
+// The founder has announced no version, so the log takes no plan, and each step of
+// the roster executes its own change.
+func TestAdmissionsDoNotDelayTheReplacementOfAFounder(t *testing.T) {
+	withFounders(t, slowPaced, func(t *testing.T, f *fleet) {
+		lost := f.at(3).id
+		f.kill(3)
+		delete(f.disks, 3)
+		f.launch(4, 5)
+		until(t, "an admission has begun", func() bool { return len(f.at(1).memberIDs()) > 3 })
+		f.launch(3)
+		began := time.Now()
+		until(t, "the founder is replaced", func() bool { return !slices.Contains(f.at(1).memberIDs(), lost) })
+		require.Less(t, time.Since(began), 30*time.Second)
+		f.converge()
 	})
 }
 
