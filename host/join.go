@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/internal/jsonread"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -113,7 +114,7 @@ func join(folder disk.Folder, c *Config, id *Identity) error {
 		case differ != nil:
 			return fmt.Errorf("host: node %d cannot join: %w", c.ID, differ)
 		case w.Folders[c.ID] != "" || slices.Contains(w.Nodes, c.ID):
-			return fmt.Errorf("host: node %d cannot join: the cluster has already used this node ID; an empty data directory needs a new one", c.ID)
+			return fmt.Errorf("host: node %d cannot join: %w; an empty data directory needs a new one", c.ID, private.ErrUsedID)
 		}
 		maps.Copy(folders, w.Folders)
 		maps.Copy(addresses, w.Addresses)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -188,8 +189,8 @@ func (s *standing) exclusion() ([]machine.NodeID, error) {
 		return nil, nil
 	}
 	if by := s.which(s.disowns); s.empty && len(by) > 0 {
-		return by, fmt.Errorf("host: node %d is %w %v: the cluster has already used this node ID; an empty data directory needs a new one. "+
-			`See "A lost disk" in docs/operate/failures.md`, s.own.Node, ErrRejected, by)
+		return by, fmt.Errorf("host: node %d is %w %v: %w; an empty data directory needs a new one. "+
+			`See "A lost disk" in docs/operate/failures.md`, s.own.Node, ErrRejected, by, private.ErrUsedID)
 	}
 	return seniors, s.twoClusters(seniors, s.witnesses[seniors[0]])
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -117,7 +118,9 @@ func enterCluster(ctx context.Context, c Config, names roster.Config) (*Server, 
 	}
 	c.ID, c.Peers, c.Join, c.PeersAreHints = start.ID, start.Peers, start.Join, true
 	s, err := Open(c)
-	if err != nil {
+	if errors.Is(err, private.ErrUsedID) {
+		return nil, nil, fmt.Errorf("replicated: %w", r.GiveUpID())
+	} else if err != nil {
 		return nil, nil, err
 	}
 	if err := r.Opened(s.host); err != nil {
@@ -185,7 +188,12 @@ func (n named) Log(ctx context.Context) *roster.Log {
 	defer cancel()
 	var s Status // not read after an error: the function may still be called
 	err := n.group.Look(ctx, func(m machine.Machine) { s = logState(m.(replog.Node)) })
-	if err != nil || s.Repairing { // a repair brings the entries back under the same node ID
+	if err != nil {
+		return nil
+	}
+	// A repair brings the entries back under the same node ID. A node that waits for
+	// its first admission looks the same, but may be a copy from before that admission.
+	if id := n.identity(); s.Repairing && (id.Repaired || !id.Joined()) {
 		return nil
 	}
 	log := &roster.Log{Last: s.Last, Lost: map[machine.NodeID]uint64{}}

@@ -2,6 +2,12 @@
 // which keeps those out of the API.
 package private
 
+import "errors"
+
+// ErrUsedID means that a host on an empty data directory does not start, because
+// its peers have known its node ID with another directory.
+var ErrUsedID = errors.New("the cluster has already used this node ID")
+
 // The package that has a method stores it here during its initialization. A caller
 // imports that package, and asserts the type once, in a variable of its own.
 var (

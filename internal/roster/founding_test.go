@@ -392,6 +392,50 @@ func TestAnOldCopyIsReplaced(t *testing.T) {
 	})
 }
 
+// The copy has the node ID, which is stored first, and nothing else.
+func TestACopyFromBeforeTheFirstStartIsReplaced(t *testing.T) {
+	for _, name := range "ad" { // a founder, and a node that joins
+		withFleet(t, func(t *testing.T, f *fleet) {
+			require.ErrorContains(t, f.try(name, f.config(name)), "was waiting for its cluster")
+			image, err := corrupt.Read(f.disks[name].Folder())
+			require.NoError(t, err)
+			f.start("abcd")
+			f.settle()
+
+			f.crash(string(name))
+			f.disks[name] = disktest.New(1)
+			require.NoError(t, image.Write(f.disks[name].Folder()))
+			require.ErrorIs(t, f.try(name, f.config(name)), host.ErrRejected)
+			f.start(string(name))
+			f.settle()
+		})
+	}
+}
+
+// The copy has a request for admission that the leader has already served.
+func TestACopyFromBeforeTheAdmissionIsReplaced(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.start("abc")
+		f.settle()
+		f.crash("bc")                // so that no leader admits d
+		time.Sleep(10 * time.Second) // virtual
+		f.start("d")
+		time.Sleep(time.Second) // virtual, until the request is durable
+		f.crash("d")
+		image, err := corrupt.Read(f.disks['d'].Folder())
+		require.NoError(t, err)
+		f.start("bcd")
+		f.settle()
+
+		f.crash("d")
+		f.disks['d'] = disktest.New(1)
+		require.NoError(t, image.Write(f.disks['d'].Folder()))
+		f.start("d")
+		f.restartStopped("d", host.ErrRejected)
+		f.settle()
+	})
+}
+
 func TestARepairedCopyKeepsItsNodeID(t *testing.T) {
 	withEachLog(t, func(t *testing.T, f *fleet) {
 		name := f.rollBack(func(name rune) {

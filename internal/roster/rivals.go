@@ -2,6 +2,7 @@ package roster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -86,6 +87,22 @@ func (k *keeper) abandon(leader card) {
 	}
 	stopHost(k.host, fmt.Errorf("the node is %w: the leader %q has shown that its data directory is an old copy: "+
 		"restart it, and it sets its data aside and joins with a new node ID", host.ErrRejected, leader.Name))
+}
+
+// GiveUpID stores a new node ID, after the host has failed with private.ErrUsedID.
+// The disk is then a copy from a time when the node had an ID, but no data yet. It
+// returns the error with which the node stops.
+func (r *Roster) GiveUpID() error {
+	unlock, err := r.config.Folder.Lock()
+	if err != nil {
+		return fmt.Errorf("lock the data directory %s: %w", r.config.Dir, err)
+	}
+	used := r.stored.ID
+	if err := errors.Join(r.store(r.successor()), unlock()); err != nil {
+		return err
+	}
+	return fmt.Errorf("the node is %w: they have known its node ID %d with data, so its data directory is an old copy: "+
+		"restart it, and it joins with a new node ID", host.ErrRejected, used)
 }
 
 // lost returns card.Lost. The cluster must not need the members that it gives up.
