@@ -19,6 +19,8 @@ type tokens struct {
 	highest lock.Token
 }
 
+func newTokens(w *sim.World) *tokens { return &tokens{w: w, granted: map[lock.Token]bool{}} }
+
 func (t *tokens) start(p *sim.Process, c replicated.Config) (*node, error) {
 	service := client.NewService()
 	n, err := replicated.Start(p.Stopping, service, c)

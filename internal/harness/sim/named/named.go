@@ -1,22 +1,16 @@
 // Package named simulates named nodes under a supervisor such as Kubernetes, for
-// Tenet's own tests. The supervisor only starts, stops, moves and wipes nodes.
-// No operator changes the membership.
+// Tenet's own tests. The supervisor only starts and stops nodes, and changes their
+// disks and configuration. No operator changes the membership.
 package named
 
 import (
 	"context"
-	"errors"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
-	"github.com/tenet-go/tenet/internal/sched"
-	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -26,30 +20,65 @@ import (
 var System = &sim.System{
 	Name: "named",
 	Settings: service.Merge(service.LogSettings, []sim.Setting{
-		sim.Choice("nodes", "3 3 3 3 3 1 2 5"), // the founders
+		sim.Choice("nodes", "3 3 3 3 3 1 1 1 1 1 2 5"), // the founders
 		sim.Choice("log", "raft multipaxos"),
 		sim.Choice("think", "600ms 2s"),
 		sim.Choice("replace-dead", "20s 3s 3s"),
-		sim.Choice("restless", "off on on on"),
-		sim.Choice("service", "replicated replicated replicated replicated lock lock kv-cluster placement"),
+		sim.Choice("restless", "off on on on on on"),
+		sim.Choice("service", "replicated replicated replicated replicated replicated replicated lock lock kv-cluster placement"),
+		sim.Choice("join-only", "off off on"), // once the cluster has settled
+		// These apply only to the service replicated, and peers only to one founder.
+		sim.Choice("losses", "minority minority any"),
+		sim.Choice("naming", "names names names peers"),
 	}),
-	Faults: []string{"scale-up", "scale-down", "rollout", "move", "wipe"},
+	Faults: []string{"scale-up", "scale-down", "rollout", "move", "wipe", "dns", "grow", "old-disk", "restore", "replace"},
 	Marks:  []string{"replicated"},
 	New:    newFleet,
 }
 
 // fleet is the state of one run.
 type fleet struct {
-	w *sim.World
-	// pods begins with the founders.
-	pods     []*pod
-	founders []string
-	// losses counts the possible voters that have gone for good since the cluster
-	// was last settled.
-	losses int
+	w        *sim.World
+	workload workload
+	// log is the workload if that is a commandLog, or else nil. No other can follow
+	// a restore, or two clusters.
+	log *commandLog
+	// pods begins with one for each founder, which the supervisor keeps running.
+	pods    []*pod
+	named   int // how many names have been used
+	outages []*outage
+	// backup is the latest one, or nil.
+	backup *backup
+
+	// founders and joinOnly configure the nodes at their next start. If numbered is
+	// set, the nodes have ID and Peers instead of names.
+	founders           []string
+	joinOnly, numbered bool
+
+	era
+}
+
+// era is what the checks know since the first start, or since the last restore.
+type era struct {
+	// restored is the backup with which it began, or nil.
+	restored *backup
+	// founded has the clusters that have started, and eldest is the first that still
+	// has data. excused counts the further ones that the manual allows.
+	founded map[clusterID]bool
+	eldest  clusterID
+	excused int
 	// directories has the ID of the data directory of each node ID.
 	directories map[machine.NodeID][16]byte
-	workload    workload
+	// floor is the least number of voters, and losses counts the possible voters that
+	// have gone for good since the cluster was last settled.
+	floor, losses int
+	// unprotected means that the manual promises no service until a restore, as after
+	// the loss of a majority.
+	unprotected bool
+}
+
+func newEra(voters int, restored *backup) era {
+	return era{floor: voters, restored: restored, founded: map[clusterID]bool{}, directories: map[machine.NodeID][16]byte{}}
 }
 
 // workload starts the nodes of one service, and checks their results.
@@ -64,15 +93,18 @@ type node struct {
 	// wait is the service's Wait, and work is one operation of a client. verify must
 	// eventually succeed in a settled cluster.
 	wait, work, verify func(context.Context) error
+	// counter is nil unless the workload is a commandLog.
+	counter *counter
 }
 
-func newWorkload(w *sim.World) workload {
-	factor := 0
+func (f *fleet) newWorkload() workload {
+	w, factor := f.w, 0
 	switch w.Setting("service") {
 	case "replicated":
-		return &commandLog{w: w}
+		f.log = newCommandLog(f)
+		return f.log
 	case "lock":
-		return &tokens{w: w, granted: map[lock.Token]bool{}}
+		return newTokens(w)
 	case "placement":
 		factor = min(3, w.Int("nodes"))
 	}
@@ -81,44 +113,69 @@ func newWorkload(w *sim.World) workload {
 	return &keys{w: w, factor: factor}
 }
 
+func (f *fleet) isStore() bool {
+	_, store := f.workload.(*keys)
+	return store
+}
+
 // run is the main function of a node.
 func (f *fleet) run(p *sim.Process) error {
-	err := cluster.Closed(f.serve(p, f.podOn(p.Machine)))
-	stopped := p.Stopping.Err() != nil && errors.Is(err, context.Canceled)
-	if err != nil && !stopped && !sim.DiskError(err) && !errors.Is(err, replicated.ErrRemoved) {
-		f.w.Failf("no node stops without a cause", "%s: %v", p.Name, err)
+	pod := f.podOn(p.Machine)
+	err := cluster.Closed(f.serve(p, pod))
+	if err != nil {
+		f.checkStop(p, pod, err)
 	}
 	return err
 }
 
 func (f *fleet) serve(p *sim.Process, pod *pod) error {
-	c := f.w.LogConfig()
-	c.Naming = replicated.Naming{Name: pod.name, Advertise: p.Machine.Address, Seeds: []string{"all:7000"}, Founders: f.founders, Insecure: true}
-	c.Logger, c.Folder, c.Network, c.ReplaceDead = p.Logger, p.Folder, withDNS{p.Network, f.w}, f.w.Duration("replace-dead")
-	n, err := f.workload.start(p, c)
+	net := f.newNetwork(p, pod)
+	_, err := host.ReadIdentity(p.Folder)
+	// An earlier process may have founded a cluster, and ended before Start returned.
+	resumes := err == nil && pod.tried
+	pod.tried = true
+	n, err := f.workload.start(p, f.config(p, pod, net))
 	if err != nil {
 		return err
 	}
-	id, err := host.ReadIdentity(c.Folder)
+	id, err := host.ReadIdentity(p.Folder)
 	if err != nil {
 		return err
 	}
-	f.checkIdentity(pod, id)
+	f.checkFounding(pod, id, resumes || f.restsOnSilence(net))
+	f.checkDirectory(pod, id)
 	pod.process, pod.node, pod.identity = p, n, id
-	p.Work(n.work)
+	pod.yielded = false
+	p.Work(func(ctx context.Context) error {
+		err := n.work(ctx)
+		if err == nil {
+			pod.behind = false
+		}
+		return err
+	})
 	return n.wait(p.Stopping)
 }
 
-func (f *fleet) checkIdentity(pod *pod, id host.Identity) {
-	for _, other := range f.pods {
-		if first := other.identity.Nodes; first != nil && !slices.Equal(first, id.Nodes) {
-			f.w.Failf("one cluster", "%s starts with the initial members %v, but %s has started with %v", pod.name, id.Nodes, other.name, first)
-		}
+func (f *fleet) config(p *sim.Process, pod *pod, net *network) replicated.Config {
+	c := f.w.LogConfig()
+	c.Logger, c.Folder, c.Network = p.Logger, p.Folder, net
+	if f.numbered {
+		c.ID, c.Peers = p.Machine.ID, f.peers()
+		return c
 	}
-	if directory, used := f.directories[id.Node]; used && directory != id.Folder {
-		f.w.Failf("no vote is forgotten", "%s uses the node ID %d with a second data directory", pod.name, id.Node)
+	c.ReplaceDead = f.w.Duration("replace-dead")
+	c.Naming = replicated.Naming{Name: pod.name, Advertise: p.Machine.Address, Seeds: []string{"all:7000"}, Founders: f.founders, Insecure: true}
+	c.Naming.JoinOnly = net.joinOnly
+	return c
+}
+
+// peers numbers the pods of the founders from 1.
+func (f *fleet) peers() replicated.Peers {
+	peers := replicated.Peers{}
+	for i, p := range f.pods[:len(f.founders)] {
+		peers[machine.NodeID(i+1)] = p.address
 	}
-	f.directories[id.Node] = id.Folder
+	return peers
 }
 
 func (f *fleet) watch(p *sim.Process, group uint64, _ machine.Durable) sim.Watcher {
@@ -128,20 +185,4 @@ func (f *fleet) watch(p *sim.Process, group uint64, _ machine.Durable) sim.Watch
 			pod.changing = m.(replog.ChangeableNode).Membership().Changing
 		}
 	}
-}
-
-// withDNS resolves any name to the machines in use.
-type withDNS struct {
-	transport.Network
-	w *sim.World
-}
-
-func (n withDNS) Scheduler() *sched.Scheduler { return sched.Of(n.Network) }
-
-func (n withDNS) LookupHost(context.Context, string) (hosts []string, _ error) {
-	for _, m := range n.w.InUse() {
-		name, _, _ := strings.Cut(m.Address, ":")
-		hosts = append(hosts, name)
-	}
-	return hosts, nil
 }

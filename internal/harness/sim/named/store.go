@@ -69,7 +69,7 @@ func (k *keys) increment(ctx context.Context, s *cluster.Store) error {
 		return err
 	}
 	if counts[0] != counts[1] || counts[0] <= before {
-		k.w.Failf("nothing acknowledged is lost", "an increment returns %v, after %d was acknowledged", counts, before)
+		k.w.Failf(nothingIsLost, "an increment returns %v, after %d was acknowledged", counts, before)
 	}
 	k.acknowledged[pair] = max(k.acknowledged[pair], counts[0])
 	return nil

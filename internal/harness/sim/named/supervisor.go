@@ -1,111 +1,151 @@
 package named
 
 import (
-	"errors"
-	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/internal/harness/sim"
-	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
-// extraPods is how many pods are not founders.
-const extraPods = 3
-
-// pod is a name and its volume. It has a new address on each machine.
-type pod struct {
-	name    string
-	volume  *disktest.Disk
-	machine *sim.Machine // nil while it is scaled down
-	// These are from its last successful start.
-	process  *sim.Process
-	node     *node
-	identity host.Identity
-	// changing means that its log is in a membership change.
-	changing bool
-}
+// action is a fault of sim.Service. Any may begin while others are in progress.
+type action = func(sim.Fault, *sim.Machine) bool
 
 func newFleet(w *sim.World) sim.Service {
-	f := &fleet{w: w, workload: newWorkload(w), directories: map[machine.NodeID][16]byte{}}
-	for i := range len(w.Machines) + extraPods {
-		f.pods = append(f.pods, &pod{name: fmt.Sprint("pod", i), volume: disktest.New(w.Rand().Uint64())})
+	f := &fleet{w: w, era: newEra(len(w.Machines), nil)}
+	f.workload = f.newWorkload()
+	f.numbered = f.log != nil && len(w.Machines) == 1 && w.Setting("naming") == "peers"
+	for range len(w.Machines) + extraPods {
+		p := new(pod)
+		f.renew(p)
+		f.pods = append(f.pods, p)
 	}
 	for i, m := range w.Machines {
-		f.founders = append(f.founders, f.pods[i].name)
 		f.pods[i].place(m)
 	}
+	f.setFounders(len(w.Machines))
+	w.Go(f.reconcile)
 	if w.Bool("restless") {
 		w.Go(f.disturb)
 	}
-	return sim.Service{Node: f.run, Leader: f.leader, Watch: f.watch, Check: f.check, Faults: map[string]func(sim.Fault, *sim.Machine) bool{
-		"scale-up": f.scaleUp, "scale-down": f.scaleDown, "rollout": f.rollOut, "move": f.move, "wipe": f.wipe,
+	names, stores := !f.numbered, f.isStore()
+	return sim.Service{Node: f.run, Leader: f.leader, Watch: f.watch, Check: f.check, Faults: map[string]action{
+		"rollout":    f.rollOut,
+		"dns":        f.breakDNS,
+		"scale-up":   only(names, f.scaleUp),
+		"scale-down": only(names, f.scaleDown),
+		"move":       only(names, f.move),
+		"wipe":       only(names, f.wipe),
+		"replace":    only(names, f.replace),
+		"old-disk":   only(names && !stores, f.rollBack),
+		"grow":       only(!stores, f.grow),
+		"restore":    only(f.log != nil, f.restore),
 	}}
 }
 
-func (p *pod) place(m *sim.Machine) {
-	p.machine, m.Disk = m, p.volume
-	m.Excuse() // fleet.run checks the errors
+// only returns an action that has no effect unless it applies to the run.
+func only(applies bool, a action) action {
+	return func(fault sim.Fault, m *sim.Machine) bool { return applies && a(fault, m) }
 }
 
-// evict stops a pod gracefully. It returns false if that has begun before.
-func (p *pod) evict() bool {
-	if p == nil || p.machine == nil || p.machine.Retired() {
-		return false
+// setFounders makes the first pods the founders.
+func (f *fleet) setFounders(count int) {
+	f.founders = nil
+	for _, p := range f.pods[:count] {
+		f.founders = append(f.founders, p.name)
 	}
-	p.machine.Retire()
-	p.machine.Stop()
-	p.machine.ReplaceDisk() // later faults of the machine must not hit the volume
-	p.machine = nil
-	return true
-}
-
-func (f *fleet) placed() []*pod {
-	return slices.DeleteFunc(slices.Clone(f.pods), func(p *pod) bool { return p.machine == nil })
-}
-
-func (f *fleet) podOn(m *sim.Machine) *pod {
-	if i := slices.IndexFunc(f.pods, func(p *pod) bool { return p.machine == m }); i >= 0 {
-		return f.pods[i]
-	}
-	return nil
-}
-
-func (f *fleet) leader() machine.NodeID {
-	for _, p := range f.placed() {
-		if p.node != nil && !p.process.Killed() {
-			if id, _ := p.node.Leader(); id == p.identity.Node {
-				return p.machine.ID
-			}
-		}
-	}
-	return 0
 }
 
 // disturb adds faults that a plan has too seldom: those during the founding, and
-// the supervisor's.
+// the supervisor's actions, half of them together with another fault.
 func (f *fleet) disturb() {
 	w, r := f.w, f.w.Rand()
-	draw := func(kinds string, longest time.Duration) sim.Fault {
-		from := strings.Fields(kinds)
-		return sim.Fault{Kind: from[r.IntN(len(from))], For: w.Jitter(longest), Seed: uint64(r.Uint32())}
+	if !f.numbered && !f.isStore() && r.IntN(3) > 0 {
+		f.start(f.pods[:len(f.pods)-r.IntN(2)])
 	}
 	for range r.IntN(5) {
 		w.Sleep(w.Jitter(400 * time.Millisecond))
-		w.ArmAt("disk: a file is renamed", draw("power stop disk-error isolate wipe move", time.Second))
+		f.arm("disk: a file is renamed", "power stop disk-error isolate wipe move old-disk dns", w.Jitter(time.Second))
 	}
+	actions := f.drawActions()
 	for ; !w.Healing(); w.Sleep(w.Jitter(4 * time.Second)) {
-		w.ArmAt("host: bytes are sent", draw("scale-up scale-up scale-down rollout move wipe power isolate", 10*time.Second))
+		// Most losses are allowed only in a cluster that has settled.
+		if r.IntN(2) == 0 {
+			f.pauseUntilSettled()
+		}
+		// A node that is alone sends nothing.
+		mark := []sched.Mark{"host: bytes are sent", "disk: a sync begins"}[r.IntN(2)]
+		length := w.Jitter(6 * time.Second)
+		if r.IntN(2) == 0 {
+			f.arm(mark, "dns dns dns dns power isolate partition", length+w.Jitter(6*time.Second))
+		}
+		f.arm(mark, actions, length)
 	}
 }
 
-func (f *fleet) scaleUp(fault sim.Fault, _ *sim.Machine) (started bool) {
-	for _, p := range f.pods[:len(f.pods)-int(fault.Seed%extraPods)] {
+// drawActions returns the actions of one run. With only some of them, each is
+// repeated more often.
+func (f *fleet) drawActions() string {
+	if f.numbered {
+		return "grow grow grow rollout restore"
+	}
+	var actions []string
+	for range 4 {
+		actions = append(actions, f.pick("scale-up scale-up scale-down rollout move wipe wipe wipe replace old-disk old-disk grow restore"))
+	}
+	return strings.Join(actions, " ")
+}
+
+func (f *fleet) pick(words string) string {
+	from := strings.Fields(words)
+	return from[f.w.Rand().IntN(len(from))]
+}
+
+// arm lets a fault of one of some kinds hit the next node that reaches a mark.
+func (f *fleet) arm(mark sched.Mark, kinds string, length time.Duration) {
+	f.w.ArmAt(mark, sim.Fault{Kind: f.pick(kinds), For: length, Seed: uint64(f.w.Rand().Uint32())})
+}
+
+func (f *fleet) pauseUntilSettled() {
+	for end := f.w.Elapsed() + 5*time.Second; f.w.Elapsed() < end && f.settled() != nil; {
+		f.w.Sleep(200 * time.Millisecond)
+	}
+}
+
+// reconcile does what the manual asks of a deployment.
+func (f *fleet) reconcile() {
+	for ; ; f.w.Sleep(500 * time.Millisecond) {
+		if f.w.Bool("join-only") && !f.joinOnly && !f.numbered {
+			f.joinOnly = f.settled() == nil
+		}
+		if f.w.Healed() {
+			f.repair()
+		}
+	}
+}
+
+// repair applies the manual's remedies. It comes only after the faults, so that
+// nodes which have stopped are restarted amid them.
+func (f *fleet) repair() {
+	if f.unprotected {
+		f.startOver(f.backup, f.w.Rand())
+	}
+	for _, p := range f.placed() {
+		switch {
+		case !p.yielded:
+		case f.numbered: // only an operator can add it
+			p.evict()
+		default:
+			f.w.Logf("supervisor: %s has given way, so its volume is emptied", p.name)
+			p.mount(f.emptyVolume())
+		}
+	}
+}
+
+// start places the pods that are scaled down.
+func (f *fleet) start(pods []*pod) (started bool) {
+	for _, p := range pods {
 		if p.machine == nil {
 			p.place(f.w.AddMachine())
 			started = true
@@ -114,10 +154,19 @@ func (f *fleet) scaleUp(fault sim.Fault, _ *sim.Machine) (started bool) {
 	return started
 }
 
+func (f *fleet) scaleUp(fault sim.Fault, _ *sim.Machine) bool {
+	return f.start(f.pods[:len(f.pods)-int(fault.Seed%extraPods)])
+}
+
 // scaleDown counts as a loss, because a fault may keep the node from leaving.
 func (f *fleet) scaleDown(sim.Fault, *sim.Machine) bool {
-	extra := f.placed()[len(f.founders):]
-	return len(extra) > 0 && f.allowLoss() && extra[len(extra)-1].evict()
+	extras := f.extras()
+	if len(extras) == 0 || !f.allowLoss() {
+		return false
+	}
+	stopped := extras[len(extras)-1].evict()
+	f.start(f.pods[:len(f.founders)]) // it may have become a founder meanwhile
+	return stopped
 }
 
 func (f *fleet) move(_ sim.Fault, m *sim.Machine) bool {
@@ -139,102 +188,70 @@ func (f *fleet) rollOut(fault sim.Fault, _ *sim.Machine) bool {
 	return true
 }
 
-func (f *fleet) wipe(_ sim.Fault, m *sim.Machine) bool {
-	if !f.allowLoss() || m.Retired() {
+// grow edits the list of founders or peers from one node to three. The first node
+// gets the new list at its restart, before or after the others start.
+func (f *fleet) grow(fault sim.Fault, _ *sim.Machine) bool {
+	first := f.pods[0]
+	if len(f.founders) != 1 || !first.hasData() || !first.stays() {
 		return false
 	}
-	m.PowerOff()
-	m.ReplaceDisk()
-	p := f.podOn(m)
-	p.volume, p.identity = m.Disk, host.Identity{}
+	m := first.machine
+	f.setFounders(3)
+	f.start(f.pods[:3])
+	if fault.Seed%2 == 0 {
+		f.w.Sleep(fault.For)
+	}
+	release := m.Hold()
+	m.Stop()
+	f.w.Sleep(fault.For / 2)
+	release()
 	return true
 }
 
-// allowLoss counts a loss, unless the losses could be half of the voters. A
-// store gets only one: it has three copies, and may be restoring one while it looks
-// settled.
+// replace starts a node with a new name, and later stops another for good.
+func (f *fleet) replace(fault sim.Fault, m *sim.Machine) bool {
+	old := f.podOn(m)
+	spare := f.find(func(p *pod) bool { return p.machine == nil })
+	if !old.stays() || spare == nil {
+		return false
+	}
+	f.renew(spare)
+	spare.place(f.w.AddMachine())
+	f.w.Sleep(fault.For)
+	i, j := slices.Index(f.pods, old), slices.Index(f.pods, spare)
+	// Before the founding, all founders are needed.
+	if !old.stays() || !spare.stays() || !spare.hasData() || j < len(f.founders) || !f.allowLoss() {
+		return true
+	}
+	f.pods[i], f.pods[j] = spare, old
+	old.evict()
+	f.renew(old)
+	f.start(f.pods[:len(f.founders)]) // as in scaleDown
+	return true
+}
+
+// allowLoss counts a loss, unless the losses could be half of the voters. With
+// losses=any it allows that too.
 func (f *fleet) allowLoss() bool {
-	if _, store := f.workload.(*keys); store && f.losses > 0 {
+	// A store has three copies, and may be restoring one while it looks settled.
+	if f.isStore() && f.losses > 0 {
 		return false
 	}
-	if f.losses > 0 && f.settled() == nil {
+	voters := f.floor
+	if f.settled() == nil && f.find(func(p *pod) bool { return p.behind }) == nil {
 		f.losses = 0
+		f.floor = max(f.floor, min(len(f.founders), f.w.Int("nodes")))
+		// The loss of a lone founder may lead to two clusters, which only the log follows.
+		if f.log != nil {
+			voters = len(f.placed())
+		}
 	}
-	if 2*(f.losses+1) >= len(f.founders) {
-		return false
+	if 2*(f.losses+1) >= voters {
+		if f.log == nil || f.w.Setting("losses") != "any" {
+			return false
+		}
+		f.unprotected = true
 	}
 	f.losses++
 	return true
-}
-
-// settled returns nil if all placed pods run, and each knows that exactly they
-// are the active members, at their current addresses.
-func (f *fleet) settled() error {
-	pods, want := f.placed(), map[machine.NodeID]string{}
-	for _, p := range pods {
-		want[p.identity.Node] = p.machine.Address
-	}
-	for _, p := range pods {
-		if p.process == nil || p.process.Stopping.Err() != nil {
-			return fmt.Errorf("%s is not running", p.name)
-		}
-		if got := f.active(p.node); !maps.Equal(got, want) {
-			return fmt.Errorf("%s has the active members %v, expected %v", p.name, got, want)
-		}
-		if p.changing {
-			return fmt.Errorf("%s is in a membership change", p.name)
-		}
-	}
-	return nil
-}
-
-// active returns the voters, or all members of a placed store, whose first shard has
-// only some of them as voters.
-func (f *fleet) active(n *node) map[machine.NodeID]string {
-	addresses := map[machine.NodeID]string{}
-	for _, m := range n.Members() {
-		if m.Kind == replicated.Voter || f.w.Setting("service") == "placement" {
-			addresses[m.ID] = m.Address
-		}
-	}
-	return addresses
-}
-
-// check waits for the cluster to settle, and then scales it down to its founders.
-func (f *fleet) check() {
-	f.awaitService()
-	for _, p := range slices.Backward(f.placed()[len(f.founders):]) {
-		if p.evict(); f.active(p.node)[p.identity.Node] != "" && !errors.Is(p.node.Err(), replicated.ErrRemoved) {
-			f.w.Failf("a node leaves before it stops", "%s is still a voter", p.name)
-		}
-	}
-	f.awaitService()
-	f.revertScaling()
-	f.awaitService()
-}
-
-func (f *fleet) awaitService() {
-	f.w.Eventually(f.settled)
-	for _, p := range f.placed() {
-		f.w.Eventually(func() error {
-			if err := f.w.Call(p.process, 10*time.Second, p.node.verify); err != nil {
-				return fmt.Errorf("%s: %w", p.name, err)
-			}
-			return nil
-		})
-	}
-}
-
-// revertScaling starts all pods, and stops the new ones at once while they join.
-func (f *fleet) revertScaling() {
-	w := f.w
-	if w.Rand().IntN(8) == 0 {
-		w.Await("the nodes that have left are removed", func() bool { return len(f.pods[0].node.Members()) == len(f.founders) })
-	}
-	f.scaleUp(sim.Fault{}, nil)
-	w.Sleep(w.Jitter(time.Second))
-	for _, p := range f.pods[len(f.founders):] {
-		w.Go(func() { p.evict() })
-	}
-	w.Await("the new nodes stop", func() bool { return len(f.placed()) == len(f.founders) })
 }
