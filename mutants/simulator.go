@@ -18,7 +18,7 @@ const simulatorBugs = "internal/harness/testdata/bugs"
 // relevant system that runs its file, and a bug of the runtime also to the system host.
 var searches = []search{
 	{"placement", 200}, {"lock", 600}, {"shard", 600}, {"kv-cluster", 100}, {"kv", 200},
-	{"paxoscommit", 200}, {"bft", 200}, {"persistent", 1000}, {"host", 100}, {"named", 300}, {"replicated", 3000},
+	{"paxoscommit", 200}, {"bft", 200}, {"persistent", 1000}, {"host", 100}, {"named", 2000}, {"replicated", 3000},
 	{"counter", 200}, {"detector", 200}, {"register", 200}, {"causal", 200}, {"eventual", 200}, {"benor", 200},
 }
 

@@ -44,6 +44,7 @@ var byPath = []struct{ prefixes, systems string }{
 
 	{"rsm/journal.go rsm/batch.go replicated/checkpoint.go replicated/resume.go", "persistent"},
 	{"replicated/version.go replicated/comparer.go", "persistent replicated"},
+	{"host/rank.go host/yielded.go", "named replicated"},
 	{"host/catalog.go", "host host host placement replicated"},
 	{"replicated/groups.go replicated/server.go", "placement replicated"},
 	{"host/runner.go host/service.go", "host host host host eventual counter register paxoscommit causal"},
