@@ -14,8 +14,8 @@ import (
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/jsonread"
 	"github.com/tenet-go/tenet/internal/metafile"
-	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
