@@ -20,7 +20,7 @@ type System struct {
 	Description *service.Description
 	// Settings add to the common ones, or replace those with the same name.
 	Settings []Setting
-	// Faults are the keys of Service.Faults.
+	// Faults are the keys of Service.Faults. They replace common faults of the same name.
 	Faults []string
 	// Marks are the prefixes of the marks that it can reach, besides disk and host.
 	Marks []string
@@ -68,7 +68,9 @@ func (s *System) AllSettings() []Setting {
 
 // AllFaults returns the kinds of faults that the system is given, sorted.
 func (s *System) AllFaults() []string {
-	return slices.Sorted(slices.Values(slices.Concat(slices.Collect(maps.Keys(commonFaults)), s.Faults)))
+	kinds := slices.AppendSeq(slices.Clone(s.Faults), maps.Keys(commonFaults))
+	slices.Sort(kinds)
+	return slices.Compact(kinds)
 }
 
 // AllMarks returns the marks that the system can reach, sorted.
