@@ -178,6 +178,11 @@ func (h *Host) judge(s *standing) error {
 		h.storeHistory() // the process may exit without Close
 		return err
 	}
+	var rivals []witness
+	for _, id := range s.which(s.rival) {
+		rivals = append(rivals, s.witnesses[id])
+	}
+	h.breakTie(s, rivals)
 	if s.excludedBy != nil && len(s.witnesses) > 0 {
 		h.history.change(func(stored *storedHistory) { stored.Excluded = false })
 	}

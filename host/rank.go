@@ -42,6 +42,33 @@ func (s *standing) outranks(w witness) bool {
 	return w.founded.Before(s.dates.Founded)
 }
 
+// tieWindow bounds the error of a witness's age, which is too low by the latency of
+// its response.
+const tieWindow = surveyTimeout
+
+// ties reports whether a witness's cluster is so close in rank that neither side may
+// see the other one ahead, as after a restore on several nodes at once.
+func (s *standing) ties(w witness) bool {
+	known := !w.founded.IsZero() && !s.dates.Claimed.IsZero()
+	alike := known && recoveries(s.own.Origin) == recoveries(w.Origin)
+	return alike && !s.outranks(w) && w.founded.Sub(s.dates.Claimed).Abs() < tieWindow
+}
+
+// breakTie adds a random time to the age of this node's cluster if it ties with a rival.
+// Both sides do so until one is clearly older. They cannot both give way: ages only
+// grow, and each side compares its latest age with one that the other has had.
+func (h *Host) breakTie(s *standing, rivals []witness) {
+	if !slices.ContainsFunc(rivals, s.ties) {
+		return
+	}
+	lot := h.rt.Jitter(tieWindow)
+	h.history.change(func(stored *storedHistory) {
+		stored.Claimed = stored.Claimed.Add(-lot)
+		stored.Founded = earlier(stored.Founded, stored.Claimed)
+	})
+	h.storeHistory()
+}
+
 // succeeds reports whether this node has taken over a node ID of a witness's
 // cluster, after the loss of a disk.
 func (s *standing) succeeds(w witness) bool {

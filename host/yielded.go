@@ -82,15 +82,21 @@ func (h *Host) confront(addresses []string) error {
 	}
 	s := h.standing(h.surveyPeers())
 	h.shareAge(s)
+	var rivals []witness
 	for _, address := range addresses[:min(len(addresses), maxSurveyed)] {
 		w, ok := h.askRival(address)
-		if !ok || !s.yields(w) {
+		if !ok {
+			continue
+		}
+		if !s.yields(w) {
+			rivals = append(rivals, w)
 			continue
 		}
 		err := h.yield(map[machine.NodeID]string{w.Node: address}, s.twoClusters([]machine.NodeID{w.Node}, w))
 		h.fail(err)
 		return err
 	}
+	h.breakTie(s, rivals)
 	return nil
 }
 

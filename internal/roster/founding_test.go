@@ -248,6 +248,30 @@ func TestOneOfSeveralRestoresThatHaveStartedGoesOn(t *testing.T) {
 	})
 }
 
+// The restored clusters have exactly the same age.
+func TestOneOfSeveralSimultaneousRestoresGoesOn(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		backup := f.backUpAndWipe()
+		repair := f.fixDNS(errNoSuchName)
+		for _, name := range "abc" {
+			f.restore(name, backup)
+		}
+		f.start("abc")
+		repair()
+		running := func() (names string) {
+			for _, name := range "abc" {
+				if !errors.Is(f.nodes[name].Err(), host.ErrTwoClusters) {
+					names += string(name)
+				}
+			}
+			return names
+		}
+		f.await("all but one stop", 30*time.Second, func() bool { return len(running()) <= 1 })
+		require.Len(t, running(), 1)
+		f.supervise(running())
+	})
+}
+
 // An init container may restore a backup into each volume that is empty.
 func TestARestoreBesideARunningClusterNeverServes(t *testing.T) {
 	withFleet(t, func(t *testing.T, f *fleet) {

@@ -15,7 +15,7 @@ import (
 const (
 	// callTimeout limits a call of the supervisor at a node.
 	callTimeout = 5 * time.Second
-	// restoreTime is the time of one restore. It exceeds the latency of the network.
+	// restoreTime is the most that one restore takes.
 	restoreTime = 100 * time.Millisecond
 )
 
@@ -126,9 +126,9 @@ func (f *fleet) startOver(b *backup, r *rand.Rand) {
 
 // restoreOn restores a backup outside the cluster, where no fault hits the disk.
 func (f *fleet) restoreOn(v volume, b *backup, id machine.NodeID, peers replicated.Peers) {
-	// The restore itself takes no virtual time, and of two clusters of exactly the
-	// same age, neither stops.
-	f.w.Sleep(restoreTime)
+	if f.w.Rand().IntN(2) == 0 { // or else the clusters have the same age
+		f.w.Sleep(f.w.Jitter(restoreTime))
+	}
 	tool := f.w.Outside("supervisor")
 	defer tool.Kill()
 	c := f.w.LogConfig()
