@@ -107,3 +107,41 @@ func TestACommitWhoseRenameFailsLeavesNoFile(t *testing.T) {
 	require.NoError(t, err)
 	require.Empty(t, names)
 }
+
+// removesOnce is a directory in which only the first removal succeeds.
+type removesOnce struct {
+	disk.Folder
+	removed bool
+}
+
+func (r *removesOnce) Remove(name string) error {
+	if r.removed {
+		return fs.ErrPermission
+	}
+	r.removed = true
+	return r.Folder.Remove(name)
+}
+
+func TestAPartIsStoredAfterACleanUpThatFailedMidway(t *testing.T) {
+	source, err := blob.Open(disktest.New(1).Folder())
+	require.NoError(t, err)
+	s, err := blob.Open(&removesOnce{Folder: disktest.New(2).Folder()})
+	require.NoError(t, err)
+	data := []byte("ab")
+	blobs := []machine.Blob{make1(t, source, 1, data), make1(t, source, 2, data)}
+	write := func(b machine.Blob, at uint64) {
+		require.NoError(t, s.WritePart(machine.Part{Blob: b, Offset: at, Length: 1}, data[at:at+1]))
+	}
+	for _, b := range blobs {
+		write(b, 0)
+	}
+	require.ErrorIs(t, s.Retain(nil), fs.ErrPermission)
+
+	for _, b := range blobs {
+		write(b, 0)
+		write(b, 1)
+		r, err := s.Open(b)
+		require.NoError(t, err)
+		require.NoError(t, r.Close())
+	}
+}

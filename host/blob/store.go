@@ -61,6 +61,14 @@ func (s *Store) Retain(needed []machine.Blob) error {
 	}
 	sched.Of(s.folder).Lock(&s.mu)
 	defer s.mu.Unlock()
+	// First, because a removal may fail midway. Later parts must not go to a file
+	// that has been removed.
+	for b, a := range s.arriving {
+		if !keep[nameOf(b)] {
+			_ = a.file.Close() // its parts are synced
+			delete(s.arriving, b)
+		}
+	}
 	names, err := s.folder.Names()
 	if err != nil {
 		return fmt.Errorf("blob: list the blobs: %w", err)
@@ -74,12 +82,6 @@ func (s *Store) Retain(needed []machine.Blob) error {
 			return fmt.Errorf("blob: remove a blob that is not needed: %w", err)
 		}
 		removed = true
-	}
-	for b, a := range s.arriving {
-		if !keep[nameOf(b)] {
-			_ = a.file.Close() // it is removed
-			delete(s.arriving, b)
-		}
 	}
 	if !removed {
 		return nil
