@@ -215,12 +215,15 @@ func TestStarveStopsOnlySomeGoroutines(t *testing.T) {
 	began := map[time.Duration]int{}
 	require.NoError(t, sim.Run(func(main *sched.Scheduler) {
 		s := sim.Process("node", sched.Clock{})
+		count := func() { began[sim.Elapsed()]++ }
+		s.Go(count)
 		s.Starve(time.Second)
 		for range 100 {
-			s.Go(func() { began[sim.Elapsed()]++ })
+			s.AfterFunc(time.Millisecond, count)
 		}
 		main.Sleep(time.Minute)
 	}))
-	require.InDelta(t, 25, began[time.Second], 10)
-	require.Equal(t, 100, began[0]+began[time.Second])
+	require.Zero(t, began[0])
+	require.InDelta(t, 13, began[time.Second], 8)
+	require.Equal(t, 101, began[time.Millisecond]+began[time.Second])
 }

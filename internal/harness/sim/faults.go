@@ -231,12 +231,20 @@ func (w *World) reached(s *sched.Scheduler, mark sched.Mark) {
 	i := slices.IndexFunc(w.Machines, func(m *Machine) bool { return m.Process != nil && m.Process.Scheduler == s })
 	if len(waiting) > 0 && i >= 0 {
 		w.triggers[mark] = waiting[1:]
-		f, delay := waiting[0], time.Duration(0)
-		if r := f.Rand(); r.IntN(2) == 0 { // within the next syncs or round trips
-			delay = between(r, w.syncTime/8, 8*max(w.syncTime, w.Duration("latency")))
-		}
-		w.AfterFunc(delay, func() { w.inject(f, w.Machines[i].ID) })
+		w.trigger(waiting[0], w.Machines[i].ID)
 	}
+}
+
+// trigger injects a fault whose mark a node has reached: at once, or within the next
+// syncs or round trips.
+func (w *World) trigger(f Fault, node machine.NodeID) {
+	inject := func() { w.inject(f, node) }
+	r := f.Rand()
+	if r.IntN(2) == 0 {
+		w.Go(inject) // a timer would wait until the node has nothing left to do at this instant
+		return
+	}
+	w.AfterFunc(between(r, w.syncTime/8, 8*max(w.syncTime, w.Duration("latency"))), inject)
 }
 
 // inject hits the target, or if that is 0, the machine that the fault names.
