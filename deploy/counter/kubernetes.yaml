@@ -53,8 +53,8 @@ spec:
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
-          # With three machines or more, uncomment the next line: a drained pod then waits for a machine of its own.
-          # minDomains: 3
+          # A drained pod waits for a machine of its own. With fewer than three machines, delete this line.
+          minDomains: 3
           whenUnsatisfiable: DoNotSchedule
           nodeTaintsPolicy: Honor
           labelSelector:

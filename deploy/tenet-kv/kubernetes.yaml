@@ -53,8 +53,8 @@ spec:
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
-          # With three machines or more, uncomment the next line: a drained pod then waits for a machine of its own.
-          # minDomains: 3
+          # A drained pod waits for a machine of its own. With fewer than three machines, delete this line.
+          minDomains: 3
           whenUnsatisfiable: DoNotSchedule
           nodeTaintsPolicy: Honor
           labelSelector:
@@ -86,6 +86,7 @@ spec:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            - {name: GOMEMLIMIT, value: 900MiB} # a goal for the garbage collector: keep it below the request
           ports:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}

@@ -92,13 +92,12 @@ func TestManifests(t *testing.T) {
 	}
 }
 
-// The manifests of 81f45b62 ran on one or two machines, and beside tainted ones.
-func TestManifestsRunOnFewMachines(t *testing.T) {
+func TestManifestsKeepVotersApart(t *testing.T) {
 	for name := range programs {
 		spreads := readManifest(t, name)["StatefulSet/"+name].Spec.Template.Spec.TopologySpreadConstraints
 		require.NotEmpty(t, spreads)
 		for _, spread := range spreads {
-			require.Zero(t, spread.MinDomains, "pods would wait for machines that do not exist")
+			require.Equal(t, 3, spread.MinDomains, "a drain would put two voters on one machine")
 			require.Equal(t, "Honor", spread.NodeTaintsPolicy, "pods would wait for a machine of the control plane")
 		}
 	}
