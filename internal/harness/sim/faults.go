@@ -204,19 +204,25 @@ func (w *World) ArmAt(mark sched.Mark, f Fault) {
 	w.arm(f)
 }
 
-// Ambush arms a random fault at each mark with a prefix, until end is called. It is for
-// an operator's task, whose steps are too short and rare for the plan's faults to meet.
+// ambushKinds are the faults of Ambush. One that is repeated is more likely.
+var ambushKinds = strings.Fields("split split isolate power pause starve starve starve overload")
+
+// Ambush arms up to two random faults at each mark with a prefix, until end is called. It is
+// for an operator's task, whose steps are too short and rare for the plan's faults to meet.
 func (w *World) Ambush(prefix string) (end func()) {
-	r, kinds := w.Rand(), []string{"split", "split", "split", "isolate", "power", "pause", "starve", "starve", "overload", "overload"}
-	f := Fault{Kind: kinds[r.IntN(len(kinds))], At: w.Elapsed(), Seed: uint64(r.Uint32())}
-	f.For = between(r, w.Duration("election-timeout"), 4*time.Second) // so that the others react
-	marks := slices.DeleteFunc(sched.Marks(), func(m sched.Mark) bool { return !strings.HasPrefix(string(m), prefix) })
-	for _, f.On = range marks {
-		w.triggers[f.On] = append(w.triggers[f.On], f)
+	r := w.Rand()
+	var armed []Fault
+	for _, mark := range sched.Marks() {
+		for i := 0; i < 2 && strings.HasPrefix(string(mark), prefix) && r.IntN(4) > 0; i++ {
+			f := Fault{Kind: pick(r, ambushKinds), At: w.Elapsed(), On: mark, Seed: uint64(r.Uint32())}
+			f.For = between(r, w.Duration("election-timeout"), 4*time.Second) // so that the others react
+			w.arm(f)
+			armed = append(armed, f)
+		}
 	}
 	return func() {
-		for _, f.On = range marks {
-			w.triggers[f.On] = slices.DeleteFunc(w.triggers[f.On], func(armed Fault) bool { return armed == f })
+		for _, f := range armed {
+			w.triggers[f.On] = slices.DeleteFunc(w.triggers[f.On], func(other Fault) bool { return other == f })
 		}
 	}
 }

@@ -29,8 +29,8 @@ var Settings = append(slices.Clone(service.LogSettings),
 	sim.Choice("first-start", "right right right right invalid other-limits"),
 )
 
-// Faults are the keys of the faults in Cluster.Service.
-var Faults = []string{"transfer", "members", "corruption", "restore", "recover", "wrong-setting", "wrong-node", "half-requests"}
+// Faults are the keys of the faults in Cluster.Service. One that is repeated is more likely.
+var Faults = []string{"transfer", "members", "members", "members", "corruption", "restore", "recover", "wrong-setting", "wrong-node", "half-requests"}
 
 // Marks returns the prefixes of the marks of a cluster, with those of its application.
 func Marks(own ...string) []string { return append(own, "replicated", "operator") }

@@ -181,9 +181,7 @@ func (c *Cluster) reach(after []replicated.Member, do func(context.Context, edit
 	if c.w.Rand().IntN(5) == 0 && !c.w.Healed() {
 		c.w.Logf("operator: change the members to %v: %v", mistyped, attempt(mistyped))
 	}
-	if c.w.Rand().IntN(3) > 0 {
-		defer c.w.Ambush("replicated")()
-	}
+	defer c.w.Ambush("replicated")()
 	c.w.Retry(fmt.Sprintf("change the members to %v", after), func() error { return attempt(after) })
 	c.members = after
 	for _, m := range leaving {
