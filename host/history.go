@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 )
 
 const (
 	// historyFile has a storedHistory, as JSON. Releases up to d16ed477 ignore it.
-	historyFile = "NODE-HISTORY"
+	historyFile = datadir.HistoryFile
 	// historyInterval is the least time between two writes of the peers' progress.
 	historyInterval = 10 * time.Second
 	// maintenanceInterval is how often a host looks for clock jumps and former peers.
@@ -29,8 +30,7 @@ type storedHistory struct {
 	Excluded bool `json:"excluded,omitempty"`
 	// Progress has the last report of each peer.
 	Progress map[machine.NodeID]progress `json:"progress,omitempty"`
-	// OutdatedBy is the peer that has shown the directory to be an old copy.
-	OutdatedBy machine.NodeID `json:"outdated_by,omitempty"`
+	datadir.Verdict
 	// Former lists the peers that have left, the earliest first.
 	Former []machine.NodeID `json:"former,omitempty"`
 }

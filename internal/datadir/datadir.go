@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // ErasedFile is an empty file that Erase leaves behind. It shows that the other
@@ -23,6 +24,15 @@ const (
 	// stopped this one.
 	RivalsFile = "ADDRESSES"
 )
+
+// HistoryFile has the host's evidence of wrong data directories, as JSON.
+const HistoryFile = "NODE-HISTORY"
+
+// Verdict is the part of HistoryFile that a named node reads before its host opens.
+type Verdict struct {
+	// OutdatedBy is the peer that has shown the directory to be an old copy.
+	OutdatedBy machine.NodeID `json:"outdated_by,omitempty"`
+}
 
 // ForgetRivals removes RivalsFolder, if it exists.
 func ForgetRivals(folder disk.Folder) error {

@@ -91,9 +91,14 @@ func (r *Roster) decide(s survey, looked time.Duration) (enrollment, error) {
 	}
 	ours := where(append(slices.Clone(s.cards), self), func(c card) bool { return c.Cluster.equal(self.Cluster) })
 	removed := self.with(ours).removed(self.ID)
+	led := slices.ContainsFunc(ours, func(c card) bool { return c.Serving })
+	outdated := r.outdated()
 	var err error
 	switch {
-	case removed && !slices.ContainsFunc(ours, func(c card) bool { return c.Serving }):
+	case outdated && led:
+		r.config.Logger.Warn("a peer has shown that the data directory is an old copy", "node", self.ID)
+		err = r.setAside()
+	case removed && !led:
 		return wait("this node was removed, and keeps its data until it reaches a member that has a leader"), nil
 	case removed:
 		r.config.Logger.Warn("the node was removed from the cluster, so it erases its data and joins with a new node ID", "node", self.ID)
@@ -101,6 +106,11 @@ func (r *Roster) decide(s survey, looked time.Duration) (enrollment, error) {
 	case defects(self, s.cards):
 		r.config.Logger.Warn("the node has never served, and a restored or recovered cluster has a leader, so it joins that one", "node", self.ID)
 		err = r.setAside()
+	case outdated:
+		// No successor can be admitted without a leader. If most nodes run on old
+		// copies, an operator needs their files in place.
+		return wait("the data directory is an old copy, and this node keeps it until it reaches a member that has a leader: " +
+			`start the other nodes, or see "An old copy of a disk" in docs/operate/names.md`), nil
 	case self.Untried && self.restored() && !recovered(self.Cluster.Origin): // a recovery has no twins
 		return r.decideAsRestored(self, s, looked)
 	default:

@@ -89,6 +89,19 @@ func (r *Roster) load() (err error) {
 	return nil
 }
 
+// outdated reports whether the host refuses the data directory as an old copy,
+// because a peer has a record of a longer log. Only the hosts of a store keep such
+// records. A file that cannot be read is no evidence: the host reports it.
+func (r *Roster) outdated() bool {
+	var verdict datadir.Verdict
+	err := metafile.ReadJSON(r.config.Folder, datadir.HistoryFile, &verdict)
+	if err != nil || verdict.OutdatedBy == 0 {
+		return false
+	}
+	id, err := host.ReadIdentity(r.config.Folder)
+	return err == nil && !id.Repaired // a repair begins a new log
+}
+
 // newID draws a node ID of nine digits. If the cluster has used it, the host
 // refuses to join.
 func (r *Roster) newID() machine.NodeID {

@@ -66,7 +66,8 @@ func (n *named) View() roster.View {
 	return v
 }
 
-// Log implements roster.Service. The host of a store detects an old copy by itself.
+// Log implements roster.Service. The host of a store detects an old copy by itself,
+// and the roster acts on that at the next start.
 func (n *named) Log(context.Context) *roster.Log { return nil }
 
 // Take implements roster.Service. A retired node is removed.

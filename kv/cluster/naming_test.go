@@ -54,12 +54,17 @@ func (f *fleet) running() []machine.NodeID { return slices.Sorted(maps.Keys(f.no
 
 func (f *fleet) address(host machine.NodeID) string { return fmt.Sprintf("%s:%d", name(host), f.port) }
 
+func (f *fleet) namedConfig(host machine.NodeID) Config {
+	c := f.config(host)
+	c.ID, c.Peers, c.Join, c.Listen, c.Zone = 0, nil, false, f.address(host), name(host)
+	c.Naming = replicated.Naming{Name: name(host), Founders: []string{name(1), name(2), name(3)}, Seeds: []string{f.address(1), f.address(2), f.address(3)}, Insecure: true}
+	return c
+}
+
 func (f *fleet) launch(hosts ...machine.NodeID) {
 	var all sync.WaitGroup
 	for _, host := range hosts {
-		c := f.config(host)
-		c.ID, c.Peers, c.Join, c.Listen, c.Zone = 0, nil, false, f.address(host), name(host)
-		c.Naming = replicated.Naming{Name: name(host), Founders: []string{name(1), name(2), name(3)}, Seeds: []string{f.address(1), f.address(2), f.address(3)}, Insecure: true}
+		c := f.namedConfig(host)
 		all.Go(func() {
 			if s, err := Start(within(f.t, 2*time.Minute), c); assert.NoError(f.t, err) {
 				f.mu.Lock()
