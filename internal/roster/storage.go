@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"reflect"
+	"slices"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
@@ -51,6 +52,57 @@ func (r *Roster) successor() record {
 	return next
 }
 
+// describes reports whether the record is that of the node with this identity.
+func (r record) describes(id host.Identity) bool {
+	return r.ID == id.Node && r.Cluster.equal(ownCluster(id))
+}
+
+// ownCluster returns the cluster of a node by its identity alone.
+func ownCluster(id host.Identity) cluster {
+	return clusterOf(id, map[machine.NodeID]string{id.Node: hex.EncodeToString(id.Folder[:])})
+}
+
+// readRecord returns the record in recordFolder, which is zero if there is none.
+func readRecord(folder disk.Folder) (record, error) {
+	var stored record
+	if err := metafile.ReadJSON(folder, recordFile, &stored); err != nil {
+		return record{}, fmt.Errorf("%w: delete the subdirectory %s, and the node will learn its content again", err, recordFolder)
+	}
+	return stored, nil
+}
+
+// PendingAside returns the suffix with which Enter will set the node's files aside,
+// or "". The suffix stays the same until Enter has finished that, so a service can
+// set its database aside first. The caller must hold the lock of the data directory.
+func PendingAside(folder disk.Folder) (string, error) {
+	subs, err := folder.Subs()
+	if err != nil || !slices.Contains(subs, recordFolder) {
+		return "", err
+	}
+	sub, err := folder.Sub(recordFolder)
+	if err != nil {
+		return "", err
+	}
+	// A power loss must not take back a record on which the caller has acted.
+	if err := sub.Sync(); err != nil {
+		return "", err
+	}
+	stored, err := readRecord(sub)
+	if err != nil || stored.Aside == "" {
+		return "", err
+	}
+	id, err := host.ReadIdentity(folder)
+	switch {
+	case errors.Is(err, fs.ErrNotExist): // an earlier start has begun to rename the files
+		return stored.Aside, nil
+	case err != nil:
+		return "", err
+	case !stored.describes(id): // an operator has restored or recovered the node since
+		return "", nil
+	}
+	return stored.Aside, nil
+}
+
 // load reads the record, and makes it agree with the host's identity.
 func (r *Roster) load() (err error) {
 	if r.folder, err = r.config.Folder.Sub(recordFolder); err != nil {
@@ -60,11 +112,11 @@ func (r *Roster) load() (err error) {
 	if err := errors.Join(r.config.Folder.Sync(), r.folder.Sync()); err != nil {
 		return err
 	}
-	if err := metafile.ReadJSON(r.folder, recordFile, &r.stored); err != nil {
-		return fmt.Errorf("%w: delete the subdirectory %s, and the node will learn its content again", err, recordFolder)
+	if r.stored, err = readRecord(r.folder); err != nil {
+		return err
 	}
 	id, err := host.ReadIdentity(r.config.Folder)
-	own := clusterOf(id, map[machine.NodeID]string{id.Node: hex.EncodeToString(id.Folder[:])})
+	own := ownCluster(id)
 	switch old := r.stored; {
 	case errors.Is(err, fs.ErrNotExist) && old.vacating():
 		return r.renew()
@@ -79,7 +131,7 @@ func (r *Roster) load() (err error) {
 	case old.ID == id.Node && old.Name == r.config.Name && !old.Cluster.exists(): // it has ended before Opened
 		old.Cluster, old.Met = own, cluster{}
 		return r.store(old)
-	case old.ID != id.Node || !old.Cluster.equal(own): // it had no name, or was restored
+	case !old.describes(id): // it had no name, or was restored
 		return r.store(record{Name: r.config.Name, ID: id.Node, Cluster: own, Untried: id.Restored && alone(r.config.Folder, id)})
 	case old.Name != r.config.Name:
 		return fmt.Errorf("%w: it belongs to the node %q, expected %q", host.ErrIdentity, old.Name, r.config.Name)

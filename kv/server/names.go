@@ -2,11 +2,19 @@ package server
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
 	"net"
+	"os"
+	"path/filepath"
 	"strconv"
+	"syscall"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -49,4 +57,66 @@ func (s *Server) forgetFormerMembers() error {
 		}
 		return changes, nil
 	})
+}
+
+// setStoreAside renames the database of a named node that is about to set its files
+// aside. The database goes first: the node forgets the suffix once it has renamed
+// the rest, and the cluster's state would then overwrite the database.
+func (c *Config) setStoreAside() (err error) {
+	if !c.named() {
+		return nil
+	}
+	dir := filepath.Join(c.Node.Dir, storeDir)
+	info, err := os.Lstat(dir)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
+	case err != nil:
+		return err
+	case !info.IsDir(): // a symbolic link keeps the database on another volume
+		return nil
+	}
+	folder, err := disk.OS(c.Node.Dir)
+	if err != nil {
+		return err
+	}
+	unlock, err := folder.Lock()
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, unlock()) }()
+	suffix, err := roster.PendingAside(folder)
+	if err != nil || suffix == "" {
+		return err
+	}
+	err = renameStore(dir, dir+suffix)
+	if errors.Is(err, syscall.EBUSY) {
+		c.Node.Logger.Warn("the database is a mount point, so it is not set aside, and the cluster's state replaces it", "directory", dir)
+		return nil
+	} else if err != nil {
+		return fmt.Errorf("set the database aside: %w", err)
+	}
+	return folder.Sync()
+}
+
+// renameStore renames a closed database, unless an earlier start has done that. The
+// database at from is then the empty one that the earlier start has created.
+func renameStore(from, to string) error {
+	if _, err := os.Lstat(to); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	folder, err := disk.OS(from)
+	if err != nil {
+		return err
+	}
+	// A server that stops unlocks the data directory before it closes the database.
+	unlock, err := folder.Lock()
+	if err != nil {
+		return err
+	}
+	// Windows does not rename a directory that has an open file.
+	if err := unlock(); err != nil {
+		return err
+	}
+	return os.Rename(from, to)
 }

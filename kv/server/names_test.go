@@ -2,6 +2,8 @@ package server
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"sync"
 	"testing"
 	"time"
@@ -9,12 +11,14 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/replicated"
 )
 
-func TestARemovedNamedServerRejoins(t *testing.T) {
-	t.Parallel()
-	ctx, c := t.Context(), newDisks(t, 3)
+// newNamedDisks starts three founders.
+func newNamedDisks(t *testing.T) *disks {
+	c := newDisks(t, 3)
 	var starting sync.WaitGroup
 	for i := range c.configs {
 		config := &c.configs[i]
@@ -26,6 +30,12 @@ func TestARemovedNamedServerRejoins(t *testing.T) {
 		starting.Go(func() { assert.NoError(t, c.try(i)) })
 	}
 	starting.Wait()
+	return c
+}
+
+func TestARemovedNamedServerRejoins(t *testing.T) {
+	t.Parallel()
+	ctx, c := t.Context(), newNamedDisks(t)
 	conn := c.dial(c.servers[0])
 	awaitMembers := func(want ...string) {
 		require.EventuallyWithT(t, func(t *assert.CollectT) {
@@ -52,6 +62,62 @@ func TestARemovedNamedServerRejoins(t *testing.T) {
 	awaitMembers("kv-0[http://node1:2379]", "kv-1[http://node2:2379]", "kv-2[http://moved:2379]")
 	require.Equal(t, c.hash(0, revision), c.hash(2, revision))
 	require.Empty(t, c.servers[0].meta.Table().Get(memberKey(removed)))
+}
+
+// contents returns the files of a directory, by name.
+func contents(dir string) map[string]string {
+	files := map[string]string{}
+	for _, entry := range must(os.ReadDir(dir)) {
+		files[entry.Name()] = string(must(os.ReadFile(filepath.Join(dir, entry.Name()))))
+	}
+	return files
+}
+
+func TestTheDatabaseOfAnOldCopyIsSetAside(t *testing.T) {
+	t.Parallel()
+	c := newNamedDisks(t)
+	for i := range c.configs {
+		require.NoError(t, c.servers[i].Ready(within(t, time.Minute)))
+	}
+	c.fill(0, "before")
+	c.stop(2)
+	dir := filepath.Join(t.TempDir(), "copy")
+	require.NoError(t, os.CopyFS(dir, os.DirFS(c.configs[2].Node.Dir)))
+	c.start(2)
+	revision := c.fill(2, "after")
+	require.NoError(t, c.servers[2].Ready(t.Context()))
+	// Only the leader that has received the acknowledgments can notice their loss.
+	first := c.servers[0].config.Node.ID
+	require.NoError(t, c.servers[0].node.Transfer(within(t, time.Minute), first))
+	c.fill(2, "last")
+	require.NoError(t, c.servers[2].Ready(t.Context()))
+	c.stop(2)
+
+	c.configs[2].Node.Dir = dir
+	require.NoError(t, c.try(2))
+	require.ErrorIs(t, c.servers[2].Wait(within(t, time.Minute)), host.ErrRejected)
+	c.servers[2] = nil
+	database := filepath.Join(dir, storeDir)
+	want := contents(database)
+
+	unlock := must(must(disk.OS(database)).Lock())
+	require.ErrorIs(t, c.try(2), disk.ErrLocked, "the last process has not closed the database")
+	require.NoError(t, unlock())
+	require.Empty(t, must(filepath.Glob(database+".*.aside")))
+
+	// A start ends between the two renames. After a crash, the next database exists.
+	seeds := c.configs[2].Node.Naming.Seeds
+	c.configs[2].Node.Naming.Seeds = nil
+	require.ErrorContains(t, c.try(2), "seeds")
+	c.configs[2].Node.Naming.Seeds = seeds
+	require.NoError(t, os.MkdirAll(database, 0o700))
+
+	c.start(2)
+	require.Equal(t, c.hash(0, revision), c.hash(2, revision))
+	aside := must(filepath.Glob(database + ".*.aside"))
+	require.Len(t, aside, 1)
+	require.True(t, assert.ObjectsAreEqual(want, contents(aside[0])), "the database has changed")
+	require.FileExists(t, filepath.Join(dir, "IDENTITY"+aside[0][len(database):]), "all files have one suffix")
 }
 
 func TestANamedServerTakesNoEndpoints(t *testing.T) {

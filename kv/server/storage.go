@@ -70,6 +70,9 @@ func (s *Server) startNode(ctx context.Context) (err error) {
 		return err
 	}
 	c.Node.SnapshotBytes = cmp.Or(c.Node.SnapshotBytes, checkpointBytes)
+	if err := c.setStoreAside(); err != nil {
+		return fmt.Errorf("kv server: the data directory %s: %w", c.Node.Dir, err)
+	}
 	dir := filepath.Join(c.Node.Dir, storeDir)
 	_, missing := os.Stat(dir)
 	_, missingParent := os.Stat(c.Node.Dir)
