@@ -38,7 +38,7 @@ func newFleet(w *sim.World) sim.Service {
 		"move":       only(names, f.move),
 		"wipe":       only(names, f.wipe),
 		"replace":    only(names, f.replace),
-		"old-disk":   only(names && !stores, f.rollBack),
+		"old-disk":   only(names, f.rollBack),
 		"grow":       only(!stores, f.grow),
 		"restore":    only(f.log != nil, f.restore),
 	}}
