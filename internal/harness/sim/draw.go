@@ -106,7 +106,6 @@ func (g generator) sparse() {
 	share := 0.05
 	switch {
 	case g.plan.Settings["operator"] == "restless": // see cluster.Operator, whose tasks a storm would starve
-		g.plan.Duration *= 2
 	case g.IntN(2) == 0:
 		g.storm()
 	default:

@@ -215,7 +215,7 @@ func (w *World) Ambush(prefix string) (end func()) {
 	for _, mark := range sched.Marks() {
 		for i := 0; i < 2 && strings.HasPrefix(string(mark), prefix) && r.IntN(4) > 0; i++ {
 			f := Fault{Kind: pick(r, ambushKinds), At: w.Elapsed(), On: mark, Seed: uint64(r.Uint32())}
-			f.For = between(r, w.Duration("election-timeout"), 4*time.Second) // so that the others react
+			f.For = between(r, 2*w.Duration("election-timeout"), 4*time.Second) // so that the others react
 			w.arm(f)
 			armed = append(armed, f)
 		}
