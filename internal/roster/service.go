@@ -57,12 +57,15 @@ type Member struct {
 	Active bool
 	// Witness means that it votes without data, and so cannot become passive.
 	Witness bool
+	// Partial means that an interrupted change has left the node out of a part of
+	// the service, and that only another admission adds it there.
+	Partial bool
 }
 
 // Step is one change of the membership. Each part is optional.
 type Step struct {
 	// Admit becomes an active member at Address, once it has caught up. If it is
-	// one, only its address changes, and its zone unless Zone is "".
+	// one, and not Partial, only its address changes, and its zone unless Zone is "".
 	Admit   machine.NodeID
 	Address string
 	Zone    string

@@ -117,7 +117,9 @@ func (s situation) admission(c card) (_ Step, due bool) {
 	if !own.Active && len(step.Remove) == 0 {
 		step.Retire = s.absentee()
 	}
-	return step, !own.Active || own.Address != c.Address || c.Zone != "" && own.Zone != c.Zone || len(step.Remove) > 0
+	admitted := own.Active && !own.Partial
+	moved := own.Address != c.Address || c.Zone != "" && own.Zone != c.Zone
+	return step, !admitted || moved || len(step.Remove) > 0
 }
 
 // absentee returns a silent voter whose place a new one takes, or 0. Otherwise the

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/kv/internal/register"
+	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -23,6 +24,8 @@ const departureTimeout = 5 * time.Minute
 type named struct {
 	*Store
 	roster *roster.Roster
+	// firstRing is Config.Eventual.Nodes.
+	firstRing []ring.Node
 	// admitted is set once the node has seen itself among the members.
 	admitted atomic.Bool
 }
@@ -59,11 +62,46 @@ func (n *named) View() roster.View {
 	}
 	for _, m := range present {
 		if !isMember(p.Members, m.ID) {
-			v.Members = append(v.Members, roster.Member{ID: m.ID, Address: m.Address, Zone: zones[m.ID], Active: p.Members == nil})
+			active := p.Members == nil
+			partial := active && n.isPartial(p, m.ID)
+			v.Members = append(v.Members, roster.Member{ID: m.ID, Address: m.Address, Zone: zones[m.ID], Active: active, Partial: partial})
 		}
 	}
 	slices.SortFunc(v.Members, func(a, b roster.Member) int { return cmp.Compare(a.ID, b.ID) })
 	return v
+}
+
+// isPartial reports whether a member of the first shard is missing from another part
+// of the store. No leader resumes a change that the log could not take (see
+// changeUndecided), so only its effects show that it was interrupted.
+func (n *named) isPartial(p plan, id machine.NodeID) bool {
+	if inRing(p.Dead, id) { // no change adds it anywhere before it has returned
+		return false
+	}
+	return n.missesRing(p, id) || n.missesStaticShard(id)
+}
+
+// missesRing reports whether a member should own eventual keys, and will get none.
+func (n *named) missesRing(p plan, id machine.NodeID) bool {
+	// The leader installs the ring of a plan by itself.
+	if n.eventual.RingHas(id) || inRing(p.Ring, id) {
+		return false
+	}
+	// A store that has moved to names may leave out some of its first nodes on purpose.
+	first := slices.Contains(n.server.Host().Identity().Nodes, id)
+	omitted := first && len(n.firstRing) > 0 && !inRing(n.firstRing, id)
+	return !omitted
+}
+
+// missesStaticShard reports whether a member has no vote in a shard of a static store.
+func (n *named) missesStaticShard(id machine.NodeID) bool {
+	if n.shards.Layout().Version != 0 {
+		return false
+	}
+	return slices.ContainsFunc(n.shards.Nodes(), func(replica *replicated.Node) bool {
+		m, member := replog.Find(replica.Members(), id)
+		return !member || m.Kind == replicated.Learner
+	})
 }
 
 // Log implements roster.Service. The host of a store detects an old copy by itself,

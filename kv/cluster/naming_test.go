@@ -18,6 +18,7 @@ import (
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -27,6 +28,8 @@ import (
 type fleet struct {
 	*world
 	port int
+	// zoneless starts nodes without a zone. Otherwise it is the name of the host.
+	zoneless bool
 }
 
 // withFleet founds a store, and writes keys of all three kinds.
@@ -42,10 +45,18 @@ func withFleet(t *testing.T, change func(*Config), test func(*testing.T, *fleet)
 // withFounders runs a test as soon as the founders have started.
 func withFounders(t *testing.T, change func(*Config), test func(*testing.T, *fleet)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
-		f := &fleet{&world{t: t, net: transporttest.New(1), change: change, disks: map[machine.NodeID]*disktest.Disk{}, nodes: map[machine.NodeID]*Store{}}, 7000}
-		defer func() { f.kill(f.running()...) }()
+	withHosts(t, change, func(t *testing.T, f *fleet) {
 		f.launch(1, 2, 3)
+		test(t, f)
+	})
+}
+
+// withHosts runs a test before any node has started.
+func withHosts(t *testing.T, change func(*Config), test func(*testing.T, *fleet)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		f := &fleet{world: &world{t: t, net: transporttest.New(1), change: change, disks: map[machine.NodeID]*disktest.Disk{}, nodes: map[machine.NodeID]*Store{}}, port: 7000}
+		defer func() { f.kill(f.running()...) }()
 		test(t, f)
 	})
 }
@@ -54,9 +65,16 @@ func (f *fleet) running() []machine.NodeID { return slices.Sorted(maps.Keys(f.no
 
 func (f *fleet) address(host machine.NodeID) string { return fmt.Sprintf("%s:%d", name(host), f.port) }
 
+func (f *fleet) zone(host machine.NodeID) string {
+	if f.zoneless {
+		return ""
+	}
+	return name(host)
+}
+
 func (f *fleet) namedConfig(host machine.NodeID) Config {
 	c := f.config(host)
-	c.ID, c.Peers, c.Join, c.Listen, c.Zone = 0, nil, false, f.address(host), name(host)
+	c.ID, c.Peers, c.Join, c.Listen, c.Zone = 0, nil, false, f.address(host), f.zone(host)
 	c.Naming = replicated.Naming{Name: name(host), Founders: []string{name(1), name(2), name(3)}, Seeds: []string{f.address(1), f.address(2), f.address(3)}, Insecure: true}
 	return c
 }
@@ -108,7 +126,7 @@ func (f *fleet) converge() {
 	f.t.Helper()
 	var want []Member
 	for host, s := range f.nodes {
-		want = append(want, Member{s.id, f.address(host), name(host)})
+		want = append(want, Member{s.id, f.address(host), f.zone(host)})
 	}
 	slices.SortFunc(want, func(a, b Member) int { return int(a.ID) - int(b.ID) })
 	for host, s := range f.nodes {
@@ -189,6 +207,85 @@ func TestAdmissionsDoNotDelayTheReplacementOfAFounder(t *testing.T) {
 		until(t, "the founder is replaced", func() bool { return !slices.Contains(f.at(1).memberIDs(), lost) })
 		require.Less(t, time.Since(began), 30*time.Second)
 		f.converge()
+	})
+}
+
+// A founder has announced no version, so the log takes no plan that a leader could resume.
+func TestAnInterruptedAdmissionIsCompleted(t *testing.T) {
+	for kind, factor := range map[string]int{"static": 0, "placed": 3} {
+		t.Run(kind, func(t *testing.T) {
+			configure := func(c *Config) {
+				slowPaced(c)
+				c.Splits = []string{"b"}
+				c.ReplicationFactor = factor
+			}
+			withHosts(t, configure, func(t *testing.T, f *fleet) {
+				f.zoneless = true // a zone that the ring lacks would also cause another admission
+				f.launch(1, 2, 3)
+				// The others have met node 3, and forget its version when they restart.
+				until(t, "the founders have met", func() bool {
+					founders := f.at(1).memberIDs()
+					return len(f.at(1).unreachable(founders)) == 0 && len(f.at(2).unreachable(founders)) == 0
+				})
+				f.kill(1, 2, 3)
+				f.launch(1, 2, 4)
+				until(t, "the admission has begun", func() bool { return len(f.at(1).memberIDs()) == 4 })
+				time.Sleep(time.Minute) // virtual, and longer than a step of the roster
+				require.Zero(t, f.at(1).plan().Serial, "the log has no plan")
+				f.launch(3)
+				until(t, "node 4 is in the ring", f.at(4).eventual.InRing)
+				f.converge()
+			})
+		})
+	}
+}
+
+// As in seed 21 of the system named, only the static shards are left to change.
+func TestAnAdmissionIsCompletedAfterItsRingChange(t *testing.T) {
+	configure := func(c *Config) {
+		slowPaced(c)
+		c.Splits = []string{"b"}
+	}
+	withHosts(t, configure, func(t *testing.T, f *fleet) {
+		f.zoneless = true
+		f.launch(1, 2, 3)
+		f.converge()
+		// The roster does not admit a node without a name, so the test can do half of that.
+		c := f.config(4)
+		c.Peers = replicated.Peers{4: address(4)}
+		for host, s := range f.nodes {
+			c.Peers[s.id] = f.address(host)
+		}
+		joiner, err := Start(t.Context(), c)
+		require.NoError(t, err)
+		f.nodes[4] = joiner
+		var p plan
+		p.Members = []Member{{ID: f.at(1).id}, {ID: f.at(2).id}, {ID: f.at(3).id}, {ID: 4, Address: address(4)}}
+		p.Ring = ringOf(p.Members)
+		require.NoError(t, admit(within(t, time.Minute), f.at(1).first, p.Members))
+		require.NoError(t, f.at(1).eventual.Change(within(t, time.Minute), p.Ring))
+
+		f.kill(4)
+		f.launch(4)
+		f.converge()
+	})
+}
+
+func TestNamesKeepARingThatOmitsANode(t *testing.T) {
+	configure := func(c *Config) {
+		slowPaced(c)
+		c.Eventual.Nodes = []ring.Node{{ID: 1}, {ID: 2}}
+	}
+	withHosts(t, configure, func(t *testing.T, f *fleet) {
+		f.zoneless = true
+		for id := machine.NodeID(1); id <= firstNodes; id++ {
+			f.start(id)
+		}
+		f.fill(1, 1)
+		f.kill(1, 2, 3)
+		f.launch(1, 2, 3)
+		time.Sleep(30 * time.Second) // virtual, and longer than several surveys
+		require.False(t, f.at(3).eventual.InRing())
 	})
 }
 

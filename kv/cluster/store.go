@@ -116,7 +116,7 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	c.ID, c.Peers = server.Config().ID, server.Config().Peers
 	s := &Store{rt: sched.Of(server.Host()), server: server, done: make(chan struct{}), id: c.ID, zone: c.Zone, region: c.Region}
 	if names != nil {
-		s.named = &named{Store: s, roster: names}
+		s.named = &named{Store: s, roster: names, firstRing: c.Eventual.Nodes}
 	}
 	s.rt.TrackFlag("turns to change the nodes of the store", s.done, s.changing.Load)
 	s.serving = rpc.Serve(server.Host(), callKind, s.serve)

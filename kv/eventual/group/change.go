@@ -82,7 +82,10 @@ func (s *Store) unavailable(absent []machine.NodeID) (partitions int) {
 
 // InRing reports whether this node is a member of the latest ring that it knows.
 // It does not block.
-func (s *Store) InRing() bool { return s.peers.view.Load().ring.Has(s.id) }
+func (s *Store) InRing() bool { return s.RingHas(s.id) }
+
+// RingHas is like [Store.InRing], for any node.
+func (s *Store) RingHas(id machine.NodeID) bool { return s.peers.view.Load().ring.Has(id) }
 
 // HasLeft reports whether this node is outside the ring and has handed off all
 // its data. InRing then stays false, even after a restart, unless a Change adds
