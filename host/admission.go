@@ -39,6 +39,10 @@ type admission struct {
 	recheck chore
 	// yieldedTo has the nodes that stopped this one before this start.
 	yieldedTo map[machine.NodeID]string
+	// ranking is held while the node compares its age with that of rivals, and acts on
+	// the result. It guards yielded, which says that the node has given way.
+	ranking sync.Mutex
+	yielded bool
 
 	mu      sync.Mutex
 	callers map[machine.NodeID]caller
@@ -91,14 +95,14 @@ func (h *Host) firstSurvey() (survey, error) {
 	maps.Copy(addresses, h.history.stored.Witnesses)
 	maps.Copy(addresses, yielded)
 	maps.Copy(addresses, peers)
-	found := c.survey(h.ctx, id.folderText(), addresses, nil)
+	found := c.survey(h.ctx, id.folderText(), addresses, nil, false)
 	h.admission.yieldedTo = yielded
 	return found, c.checkClone(h.ctx, id.folderText(), found)
 }
 
 func (h *Host) surveyAsEmpty() (survey, error) {
 	c := &h.config
-	found := c.survey(h.ctx, "", c.Peers, nil)
+	found := c.survey(h.ctx, "", c.Peers, nil, false)
 	if c.Join { // which has checks of its own
 		return found, nil
 	}
@@ -168,6 +172,7 @@ func (h *Host) admit(found survey) error {
 
 // judge acts on a survey. It returns an error if the host must stop.
 func (h *Host) judge(s *standing) error {
+	defer h.beginRanking(s)()
 	if len(s.which(s.rival)) > 0 {
 		h.shareAge(s)
 	}
@@ -275,6 +280,7 @@ func (h *Host) surveyPeers() survey {
 	peers, callers := map[machine.NodeID]string{}, map[machine.NodeID]string{}
 	h.admission.mu.Lock()
 	maps.Copy(peers, h.admission.rivals)
+	suspicious := len(h.admission.rivals) > 0
 	h.admission.mu.Unlock()
 	neighbors, _ := h.neighbors()
 	for _, id := range append(neighbors, h.unlistedPeers()...) {
@@ -289,7 +295,9 @@ func (h *Host) surveyPeers() survey {
 			callers[id] = c.address
 		}
 	}
-	found := h.config.survey(h.ctx, h.identity.folderText(), peers, callers)
+	// A rival may be farther away than the nodes of this cluster, and respond last.
+	suspicious = suspicious || len(callers) > 0 || len(refusedHandshakes(h.Peers())) > 0
+	found := h.config.survey(h.ctx, h.identity.folderText(), peers, callers, suspicious)
 	maps.Copy(found.refusals, refusedHandshakes(h.Peers()))
 	return found
 }

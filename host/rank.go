@@ -54,11 +54,14 @@ func (s *standing) ties(w witness) bool {
 	return alike && !s.outranks(w) && w.founded.Sub(s.dates.Claimed).Abs() < tieWindow
 }
 
-// breakTie adds a random time to the age of this node's cluster if it ties with a rival.
+// breakTie adds a random time to the age of a cluster of one node that ties with a rival.
 // Both sides do so until one is clearly older. They cannot both give way: ages only
-// grow, and each side compares its latest age with one that the other has had.
+// grow, and each side compares its latest age with one that the other has had. The
+// nodes of a larger cluster would draw different ages, so they draw none.
+//
+// The caller holds admission.ranking.
 func (h *Host) breakTie(s *standing, rivals []witness) {
-	if !slices.ContainsFunc(rivals, s.ties) {
+	if len(s.members) > 1 || h.admission.yielded || !slices.ContainsFunc(rivals, s.ties) {
 		return
 	}
 	lot := h.rt.Jitter(tieWindow)
@@ -67,6 +70,13 @@ func (h *Host) breakTie(s *standing, rivals []witness) {
 		stored.Founded = earlier(stored.Founded, stored.Claimed)
 	})
 	h.storeHistory()
+}
+
+// beginRanking gives s the latest age, which then stays as it is until end is called.
+func (h *Host) beginRanking(s *standing) (end func()) {
+	h.rt.Lock(&h.admission.ranking)
+	s.dates = h.history.datesAt(h.rt.Now())
+	return h.admission.ranking.Unlock
 }
 
 // succeeds reports whether this node has taken over a node ID of a witness's

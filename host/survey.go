@@ -46,8 +46,8 @@ func (c *Config) welcomeKind() string {
 }
 
 // survey asks peers, and callers that have dialed this node. folder is the ID of
-// its data directory, or "" if that is empty.
-func (c *Config) survey(parent context.Context, folder string, peers, callers map[machine.NodeID]string) survey {
+// its data directory, or "" if that is empty. With awaitAll, surveyGrace does not apply.
+func (c *Config) survey(parent context.Context, folder string, peers, callers map[machine.NodeID]string, awaitAll bool) survey {
 	addresses := map[machine.NodeID]string{}
 	for _, id := range slices.Sorted(maps.Keys(peers)) {
 		if id != c.ID && peers[id] != "" && len(addresses) < maxSurveyed {
@@ -82,7 +82,7 @@ func (c *Config) survey(parent context.Context, folder string, peers, callers ma
 				return
 			}
 			s.witnesses[id] = witness{w, addresses[id], callers[id] != "", w.foundedAt(rt.Now())}
-			if folder == "" || w.Folders[c.ID] != folder || len(callers) > 0 {
+			if folder == "" || w.Folders[c.ID] != folder || awaitAll {
 				return
 			}
 			if recognized++; recognized == (len(s.asked)+1)/2 {

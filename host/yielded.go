@@ -43,8 +43,10 @@ func (c *Config) readYielded(folder disk.Folder, empty bool) (map[machine.NodeID
 	return yielded, err
 }
 
-// yield stores to whom this node gives way, and returns why it does.
+// yield stores to whom this node gives way, and returns why it does. The caller holds
+// admission.ranking.
 func (h *Host) yield(to map[machine.NodeID]string, why error) error {
+	h.admission.yielded = true
 	sub, err := h.folder.Sub(datadir.RivalsFolder)
 	if err == nil {
 		err = metafile.WriteJSON(sub, datadir.RivalsFile, to)
@@ -81,18 +83,17 @@ func (h *Host) confront(addresses []string) error {
 		return nil
 	}
 	s := h.standing(h.surveyPeers())
-	h.shareAge(s)
 	var rivals []witness
 	for _, address := range addresses[:min(len(addresses), maxSurveyed)] {
-		w, ok := h.askRival(address)
-		if !ok {
-			continue
-		}
-		if !s.yields(w) {
+		if w, ok := h.askRival(address); ok {
 			rivals = append(rivals, w)
-			continue
 		}
-		err := h.yield(map[machine.NodeID]string{w.Node: address}, s.twoClusters([]machine.NodeID{w.Node}, w))
+	}
+	defer h.beginRanking(s)()
+	h.shareAge(s)
+	if i := slices.IndexFunc(rivals, s.yields); i >= 0 {
+		w := rivals[i]
+		err := h.yield(map[machine.NodeID]string{w.Node: w.address}, s.twoClusters([]machine.NodeID{w.Node}, w))
 		h.fail(err)
 		return err
 	}

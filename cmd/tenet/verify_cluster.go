@@ -90,17 +90,19 @@ func runsOf(system *sim.System, o evidence.Options, alone bool) (runs []map[stri
 }
 
 // costlySettings are those that few seeds draw, or none. With --deep, every fourth
-// run has the next of them, if its system does.
+// run has the next of those that its system has.
 var costlySettings = [][2]string{{"drills", "on"}, {"nodes", "7"}, {"drills", "on"}, {"nodes", "5"}, {"drills", "on"}, {"nodes", "6"}}
 
 func addCostlySetting(system *sim.System, fixed map[string]string, run int) {
 	if run%4 != 0 {
 		return
 	}
-	setting := costlySettings[run/4%len(costlySettings)]
-	name, value := setting[0], setting[1]
-	if system.Check(sim.Plan{System: system.Name, Settings: map[string]string{name: value}}) == nil {
-		fixed[name] = value
+	refused := func(setting [2]string) bool {
+		return system.Check(sim.Plan{System: system.Name, Settings: map[string]string{setting[0]: setting[1]}}) != nil
+	}
+	if own := slices.DeleteFunc(slices.Clone(costlySettings), refused); len(own) > 0 {
+		setting := own[run/4%len(own)]
+		fixed[setting[0]] = setting[1]
 	}
 }
 

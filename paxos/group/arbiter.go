@@ -158,6 +158,7 @@ func (a *arbiter) watchLinks() {
 		return link.Connected && link.Since.After(a.turns.attempted)
 	}
 	if slices.ContainsFunc(a.nodes.Members(), isBack) {
+		a.turns.attempted = a.rt.Now() // an early timer does not pass through postpone
 		a.group.FireEarly(func(m machine.Machine) machine.Timer { return m.(*register.Node).RetryTimer() })
 	}
 	a.rt.AfterFunc(linkInterval, a.watchLinks)

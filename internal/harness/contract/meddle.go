@@ -82,7 +82,8 @@ func (t *trial) secondFault() {
 		t.tell("reset", "meanwhile the connections of %v are reset", n)
 		t.resetConnections(n)
 	default:
-		rule := pick(t, firewall.OneWay, firewall.BadDNS, firewall.BlackHole)(t.Rand(), n.host)
+		rule := pick(t, firewall.OneWay, firewall.BadDNS, firewall.BlackHole, firewall.BlackHole)(t.Rand(), n.host)
+		rule.Forever = t.oneIn(2)
 		t.tell("firewall", "meanwhile for %v, %v", length, rule)
 		remove := t.Firewall().Add(rule)
 		if t.oneIn(2) {

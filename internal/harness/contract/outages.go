@@ -60,6 +60,7 @@ func (t *trial) lastingFaults() {
 		t.paused = t.oneIn(3) // then all calls have short deadlines
 		t.demandService(service.Available)
 		t.demandHonesty()
+		t.connect() // a new program may try the faulty node first
 		t.demandKept(lease)
 		endCalm()
 		lease, endCalm = nil, func() {}

@@ -35,6 +35,9 @@ type Rule struct {
 	// Drop begins with the first transfer of more than Above bytes on a connection
 	// of that Purpose. So it can spare the handshake, as a wrong MTU does.
 	Purpose, Above int
+	// Forever leaves those connections broken after the rule is removed, as when a NAT has
+	// forgotten them. Their ends must notice that by themselves.
+	Forever bool
 }
 
 func (r Rule) String() string {
@@ -45,7 +48,8 @@ func (r Rule) String() string {
 		return host
 	}
 	if r.Action == Drop {
-		return fmt.Sprintf("%s %s to %s, above %d, on connections for %s", name(r.From), r.Action, name(r.To), r.Above, purposes[r.Purpose])
+		return fmt.Sprintf("%s %s to %s, above %d, on connections for %s (for ever: %t)",
+			name(r.From), r.Action, name(r.To), r.Above, purposes[r.Purpose], r.Forever)
 	}
 	return fmt.Sprintf("%s %s when it dials %s", name(r.From), r.Action, name(r.To))
 }
@@ -91,7 +95,7 @@ type active struct {
 
 // Add puts a rule into effect until remove is called, which reports whether it has
 // hit anything. TCP cannot go on after a gap, so remove resets the connections that
-// have lost bytes.
+// have lost bytes, unless the rule is Forever.
 func (f *Firewall) Add(rule Rule) (remove func() (hit bool)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -102,7 +106,9 @@ func (f *Firewall) Add(rule Rule) (remove func() (hit bool)) {
 		defer f.mu.Unlock()
 		f.rules = slices.DeleteFunc(f.rules, func(r *active) bool { return r == added })
 		for _, c := range added.broken {
-			c.reset()
+			if !added.Forever {
+				c.reset()
+			}
 		}
 		f.removed.Notify()
 		return added.hit
