@@ -251,7 +251,8 @@ func (l *Locks) join() (*session, error) {
 }
 
 // Close releases all locks and fails all waiting requests. After an error, some
-// locks may stay held until their TTL expires. Like Unlock, Close keeps trying
+// locks may stay held until their TTL expires. So may a lock whose context has ended
+// with ErrLost, which is no error of Close. Like Unlock, Close keeps trying
 // after ctx is done, for up to 2 s per session.
 func (l *Locks) Close(ctx context.Context) error {
 	l.mu.Lock()

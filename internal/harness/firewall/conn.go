@@ -11,6 +11,7 @@ var purposes = []string{"messages", "snapshots", "clients", "heartbeats"}
 
 const (
 	purposeOffset = 14
+	forClients    = 2
 	unknown       = -1
 )
 

@@ -35,8 +35,9 @@ type Rule struct {
 	// Drop begins with the first transfer of more than Above bytes on a connection
 	// of that Purpose. So it can spare the handshake, as a wrong MTU does.
 	Purpose, Above int
-	// Forever leaves those connections broken after the rule is removed, as when a NAT has
-	// forgotten them. Their ends must notice that by themselves.
+	// Forever leaves connections between nodes broken after the rule is removed. Their ends
+	// must notice that by themselves. A client relies on the kernel's timeout for lost
+	// requests, which is not simulated, so its connection is reset nevertheless.
 	Forever bool
 }
 
@@ -95,7 +96,7 @@ type active struct {
 
 // Add puts a rule into effect until remove is called, which reports whether it has
 // hit anything. TCP cannot go on after a gap, so remove resets the connections that
-// have lost bytes, unless the rule is Forever.
+// have lost bytes, except as Rule.Forever says.
 func (f *Firewall) Add(rule Rule) (remove func() (hit bool)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -106,7 +107,7 @@ func (f *Firewall) Add(rule Rule) (remove func() (hit bool)) {
 		defer f.mu.Unlock()
 		f.rules = slices.DeleteFunc(f.rules, func(r *active) bool { return r == added })
 		for _, c := range added.broken {
-			if !added.Forever {
+			if !added.Forever || added.Purpose == forClients {
 				c.reset()
 			}
 		}

@@ -5,7 +5,6 @@ import (
 	"io"
 	"net"
 	"os"
-	"slices"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -100,7 +99,7 @@ func TestDropKnowsTheHandshakeOfAClient(t *testing.T) {
 			defer cancel()
 			_, err := transport.Dial(ctx, g, "b:1", "cluster", "kind", nil)
 			require.Error(t, err, "nobody answers")
-			require.Equal(t, purpose == slices.Index(purposes, "clients"), remove())
+			require.Equal(t, purpose == forClients, remove())
 		})
 	}
 }

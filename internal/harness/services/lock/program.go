@@ -219,6 +219,9 @@ func (p *program) release(ctx context.Context, id int) (ending, error) {
 		return ending{}, errors.Join(context.Cause(h.Context()), p.close(ctx, h.locks))
 	}
 	err := p.close(ctx, h.locks)
+	if cause := context.Cause(h.Context()); errors.Is(cause, client.ErrLost) { // while Close ended an earlier session
+		err = errors.Join(cause, err)
+	}
 	_, refusal := h.locks.TryLock(ctx, readWrite)
 	return ending{Valid: h.Context().Err() == nil, Usable: !errors.Is(refusal, client.ErrClosed)}, err
 }
