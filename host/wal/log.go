@@ -275,6 +275,7 @@ func (l *Log) group(id uint64) *group {
 	if g == nil {
 		g = &group{id: id}
 		l.groups[id] = g
+		l.trackSummaries(g)
 	}
 	return g
 }

@@ -13,10 +13,10 @@ func (l *Log) trackResources() {
 		}
 		return holds
 	})
-	l.rt.Track("unfinished summaries in the log", l.done, func() (pending int) {
-		for _, g := range l.groups {
-			pending += g.pending
-		}
-		return pending
-	})
+}
+
+// trackSummaries is for each group alone: in a log with tiny segments, some group
+// may always have an unfinished one.
+func (l *Log) trackSummaries(g *group) {
+	l.rt.Track("unfinished summaries of a group in the log", l.done, func() int { return g.pending })
 }

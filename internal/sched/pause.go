@@ -22,6 +22,11 @@ func (s *Scheduler) Starve(d time.Duration) {
 	s.pauses.chooser = s.sim.random.Uint64() | 1
 }
 
+// Starving reports whether Starve is in effect.
+func (s *Scheduler) Starving() bool {
+	return s != nil && s.sim.now <= s.pauses.some && s.pauses.some > 0
+}
+
 // pausedUntil returns the time before which a task must not run.
 func (s *Scheduler) pausedUntil(t *task) time.Duration {
 	chosen := (t.id*s.pauses.chooser)>>61 == 0 // the top bits are a random function of the ID

@@ -227,3 +227,32 @@ func TestStarveStopsOnlySomeGoroutines(t *testing.T) {
 	require.InDelta(t, 13, began[time.Second], 8)
 	require.Equal(t, 101, began[time.Millisecond]+began[time.Second])
 }
+
+// Whether a sync.Pool returns an old channel or a new one depends on the garbage collector.
+func TestTheTraceDoesNotDependOnTheReuseOfChannels(t *testing.T) {
+	trace := func(reuse bool) uint64 {
+		sim := sched.New(1)
+		require.NoError(t, sim.Run(func(s *sched.Scheduler) {
+			var channels [8]chan struct{}
+			for i := range channels {
+				channels[i] = make(chan struct{}, 1)
+				s.Go(func() {
+					for {
+						<-sched.Wait(s, channels[i])
+						if !reuse {
+							channels[i] = make(chan struct{}, 1)
+						}
+					}
+				})
+			}
+			for range 50 {
+				s.Sleep(time.Second)
+				for _, c := range channels {
+					c <- struct{}{}
+				}
+			}
+		}))
+		return sim.Trace()
+	}
+	require.Equal(t, trace(true), trace(false))
+}

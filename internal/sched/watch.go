@@ -22,7 +22,7 @@ type polling struct {
 	// watches begins with so many idle ones, which most polls skip.
 	watches []*watch
 	idle    int
-	// bySignal has the watches that have a channel.
+	// bySignal has the watches that have a channel and a waiter.
 	bySignal map[<-chan struct{}]*watch
 	// stale says that the process or one of its timers has run since the last poll.
 	stale bool
@@ -52,18 +52,22 @@ func (t *task) wait() {
 	}
 }
 
-// leave takes an operation out of its watch. The next poll drops a watch without
-// waiters, unless the task has come back to it by then.
+// leave takes an operation out of its watch.
 func (o *operation) leave() {
-	w := o.watch
+	w, s := o.watch, o.task.process
 	last := len(w.waiters) - 1
 	w.waiters[o.index] = w.waiters[last]
 	w.waiters[o.index].index = o.index
 	w.waiters = w.waiters[:last]
-	if o.timer != nil && last == 0 {
-		sim := o.task.process.sim
-		delete(sim.byTimer, o.timer)
-		sim.spare = append(sim.spare, w)
+	switch {
+	case last > 0:
+	case o.timer != nil:
+		delete(s.sim.byTimer, o.timer)
+		s.sim.spare = append(s.sim.spare, w)
+	case o.signal != nil:
+		// The next wait must get a new watch, or the order of watches would depend on
+		// whether a sync.Pool has kept the channel. The next poll drops this one.
+		delete(s.bySignal, o.signal)
 	}
 }
 
@@ -178,9 +182,6 @@ func (s *Scheduler) drop(w *watch) {
 	last := len(s.watches) - 1
 	s.swap(w.index, last)
 	s.watches = s.watches[:last]
-	if w.signal != nil {
-		delete(s.bySignal, w.signal)
-	}
 	s.sim.spare = append(s.sim.spare, w)
 }
 

@@ -60,10 +60,10 @@ func (t *trial) lastingFaults() {
 		t.paused = t.oneIn(3) // then all calls have short deadlines
 		t.demandService(service.Available)
 		t.demandHonesty()
-		t.connect() // a new program may try the faulty node first
 		t.demandKept(lease)
 		endCalm()
 		lease, endCalm = nil, func() {}
+		t.reconnect() // a new program may try the faulty node first
 		t.administer()
 		t.administer()
 		t.Sleep(t.Jitter(10 * time.Second))

@@ -135,6 +135,10 @@ func (f *Firewall) Dial(ctx context.Context, s *sched.Scheduler, from string, di
 	if err != nil {
 		return nil, err
 	}
+	if action, _ := f.judgeDial(s, from, to); action != "" { // a rule was added meanwhile
+		_ = opened.Close() // nothing was written
+		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNRESET}
+	}
 	return &conn{Conn: opened, firewall: f, local: from, remote: to, purpose: unknown}, nil
 }
 

@@ -101,6 +101,7 @@ func (l *Lease) poll() {
 	switch {
 	case l.ended || l.overdue > maxOverdue:
 		return
+	case l.p.Starving(): // this goroutine runs, but those of the client may not
 	case l.p.Since(l.until) > rounding:
 		l.checkLost()
 	case l.Live() && l.needed():
