@@ -106,7 +106,7 @@ func (n *Node) poll() {
 	}
 	now, expiring := n.time()
 	n.silent++
-	if expiring == 0 || n.inFlight || now != n.polled || now == n.ended {
+	if expiring == 0 || n.inFlight || now != n.polled || now == n.ended || n.p.Starving() {
 		n.silent, n.polled = 0, now
 	}
 	if n.silent == silentTicks {
