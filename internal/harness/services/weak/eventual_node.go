@@ -117,7 +117,11 @@ type State struct {
 var Status = service.NewOp("eventual.Status", func(ctx context.Context, n eventualNode, _ service.None) (State, error) {
 	status, statusErr := n.Status(ctx)
 	left, leftErr := n.HasLeft(ctx)
-	return State{status, n.InRing(), left}, cmp.Or(statusErr, leftErr)
+	inRing := n.InRing()
+	for _, member := range status.Nodes { // the ring that needs no wait must be the same
+		inRing = inRing && n.RingHas(member.ID)
+	}
+	return State{status, inRing, left}, cmp.Or(statusErr, leftErr)
 })
 
 var (

@@ -105,8 +105,11 @@ func (c *cluster) checkIdle() {
 		files = slices.DeleteFunc(files, func(name string) bool { return name == "new" })
 		segments := len(n.segments())
 		n.demand(segments <= log.Segments+2 && len(files) <= segments+2, bounded, "a log of %d segments has the files %v", log.Segments, files)
-		// A blob may be arriving.
-		n.demand(n.openFiles <= segments+1, bounded, "%d files are open, and the log has %v", n.openFiles, files)
+		// A blob may be arriving. A postponed summary opens more files, but only briefly.
+		if hasNoLeak := func() bool { return n.openFiles <= len(n.segments())+1 }; !hasNoLeak() {
+			c.w.Sleep(moment)
+			n.demand(hasNoLeak(), bounded, "%d files are open, and the log has the segments %v", n.openFiles, n.segments())
+		}
 	}
 }
 
