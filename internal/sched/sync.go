@@ -61,19 +61,27 @@ func (o *Once) Do(s *Scheduler, f func()) {
 	}
 }
 
-// sleepers are the simulated goroutines that wait for one event.
-type sleepers []*task
+// sleepers are the simulated goroutines that wait for one event. A linked list keeps
+// the exported types comparable that have a WaitGroup.
+type sleepers struct{ first, last *task }
 
 func (all *sleepers) sleep(s *Scheduler) {
-	*all = append(*all, s.sim.running)
-	s.sim.running.sleep()
+	t := s.sim.running
+	t.nextSleeper = nil
+	if all.first == nil {
+		all.first = t
+	} else {
+		all.last.nextSleeper = t
+	}
+	all.last = t
+	t.sleep()
 }
 
 func (all *sleepers) wake() {
-	for _, t := range *all {
+	for t := all.first; t != nil; t = t.nextSleeper {
 		t.wake()
 	}
-	*all = nil
+	*all = sleepers{}
 }
 
 // WaitGroup is a sync.WaitGroup. All calls must pass the same scheduler.

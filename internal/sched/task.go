@@ -16,8 +16,9 @@ type task struct {
 	// cases are those of the select that it enters or waits in.
 	cases []operation
 	// asleep says that it waits for wake, and is not polled.
-	asleep bool
-	index  int // in the tasks of its process
+	asleep      bool
+	nextSleeper *task // among those of one event
+	index       int   // in the tasks of its process
 }
 
 // coroutine runs tasks, one after the other. Reuse keeps its grown stack.
