@@ -117,7 +117,31 @@ func (s *standing) yields(w witness) bool {
 	// A restored node that waits for its peers serves nothing, and the old nodes may
 	// be about to be replaced.
 	waits := s.own.Origin != "" && !s.own.hasQuorum()
-	return s.lostDisk(w) || s.outranks(w) && w.hasQuorum() && !waits
+	if s.lostDisk(w) {
+		return true
+	}
+	return s.outranks(w) && w.hasQuorum() && !waits && !s.readmitted(w)
+}
+
+// readmitted reports whether a witness runs in this node's own cluster, although
+// this node knew it with another data directory. Members that never met the first
+// directory accept the second. The witness then reports the age and the quorum of
+// this very cluster, which are no reason to give way.
+func (s *standing) readmitted(w witness) bool {
+	if s.foundedApart(w) || s.disowns(w) || !knewAnother(s.own, w.welcome) {
+		return false
+	}
+	// This node's own directory shows nothing: another cluster records it too.
+	knownToBoth := func(id machine.NodeID) bool {
+		return id != s.own.Node && w.Folders[id] != "" && w.Folders[id] == s.own.Folders[id]
+	}
+	if slices.ContainsFunc(s.own.Nodes, knownToBoth) {
+		return true
+	}
+	accepts := func(a witness) bool {
+		return s.member(a.Node) && s.ally(a) && a.Folders[w.Node] == w.Folders[w.Node]
+	}
+	return len(s.which(accepts)) > 0
 }
 
 // hasQuorum reports whether the sender reaches a quorum of its cluster.

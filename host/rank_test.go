@@ -9,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/register"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -122,4 +123,50 @@ func TestAllFoundersRankTheirClusterAlike(t *testing.T) {
 		settle()
 		s.stop(1, 2)
 	})
+}
+
+// Only node 4 has met the first data directory of node 1. The others accept the
+// second, so node 1 has a quorum, and reports their age, which is above that of node 4.
+func TestAMemberOnAnotherDiskDoesNotOutrankItsOwnCluster(t *testing.T) {
+	for name, metBefore := range map[string]bool{"an ally knows the disk": false, "both know a third member": true} {
+		t.Run(name, func(t *testing.T) {
+			onSite(t, func(s *site) {
+				s.found(3, 2)
+				s.stop(2)
+				s.found(3, 1)
+				joiner := s.empty(4, 4)
+				joiner.Join = true
+				delete(joiner.Peers, 2)
+				require.NoError(s, s.open(joiner))
+				s.stop(4, 1)
+
+				s.found(3, 3)
+				if metBefore {
+					s.restart(4)
+					s.meet(4, 3)
+					s.stop(4)
+				}
+				s.restart(2)
+				s.found(3, 1)
+				if metBefore {
+					s.stop(3)
+				} else {
+					s.stop(2)
+				}
+
+				s.restart(4)
+				require.Contains(s, s.problems(4), "node 1 has a different data directory than before")
+				s.stop(4)
+			})
+		})
+	}
+}
+
+// meet lets a node that has joined connect to another, as its group would.
+func (s *site) meet(id, other machine.NodeID) {
+	g, err := s.hosts[id].Recover(host.GroupConfig{ID: 1, Protocol: register.Protocol{}, Codec: register.Codec{}})
+	require.NoError(s, err)
+	g.SetPeers(map[machine.NodeID]string{other: s.configs[other].Peers[other]})
+	settle()
+	require.True(s, s.hosts[id].Peers()[other].Connected)
 }
