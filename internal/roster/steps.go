@@ -50,7 +50,7 @@ func (s situation) coordinator() machine.NodeID {
 }
 
 // steps returns the changes that are due, the most urgent first. Each is valid
-// by itself, and makes the others stale. Members without a name are left alone.
+// by itself, and makes the others stale. Members that are not managed are left alone.
 func (s situation) steps() []Step {
 	var due []Step
 	add := func(step Step) {
@@ -79,7 +79,7 @@ func (s situation) steps() []Step {
 		} else if s.awaited[m.ID] && s.deadAfter > limit {
 			limit = s.deadAfter
 		}
-		if s.Names[m.ID] != "" && limit > 0 && s.silent[m.ID] >= limit {
+		if s.managed(m) && limit > 0 && s.silent[m.ID] >= limit {
 			add(Step{Remove: []machine.NodeID{m.ID}})
 		}
 		founder := slices.Contains(s.founders, s.Names[m.ID])
@@ -89,6 +89,12 @@ func (s situation) steps() []Step {
 	}
 	return due
 }
+
+// managed reports whether a silent member may be retired or removed. One that runs
+// without a name belongs to an operator, and has an address. One that has neither
+// was listed in a restore, and has not been seen since: no successor could replace
+// it by name.
+func (s situation) managed(m Member) bool { return s.Names[m.ID] != "" || m.Address == "" }
 
 // nextStep returns the most urgent step that has not failed, or else the one whose
 // failure is the oldest. So one that keeps failing does not block the others.
@@ -126,7 +132,7 @@ func (s situation) admission(c card) (_ Step, due bool) {
 // new voter would only raise the quorum. The absentee gets its vote back if it returns.
 func (s situation) absentee() machine.NodeID {
 	for _, m := range s.Members {
-		if _, silent := s.silent[m.ID]; silent && m.Active && s.canDemote(m) && s.Names[m.ID] != "" {
+		if _, silent := s.silent[m.ID]; silent && m.Active && s.canDemote(m) && s.managed(m) {
 			return m.ID
 		}
 	}
