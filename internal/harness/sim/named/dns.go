@@ -67,10 +67,16 @@ type network struct {
 	answered bool
 	// reached has the nodes with data to which the last connection has not failed.
 	reached map[*pod]bool
+	// dialed has the nodes that it has tried to reach, and missed those of them that a
+	// node with Peers had not reached at the end of its first survey.
+	dialed, missed map[*pod]bool
 }
 
 func (f *fleet) newNetwork(p *sim.Process, own *pod) *network {
-	return &network{Network: p.Network, f: f, pod: own, joinOnly: f.joinOnly, reached: map[*pod]bool{}}
+	return &network{
+		Network: p.Network, f: f, pod: own, joinOnly: f.joinOnly,
+		reached: map[*pod]bool{}, dialed: map[*pod]bool{}, missed: map[*pod]bool{},
+	}
 }
 
 func (n *network) Scheduler() *sched.Scheduler { return sched.Of(n.Network) }
@@ -96,8 +102,20 @@ func (n *network) LookupHost(ctx context.Context, name string) ([]string, error)
 	return nil, &net.DNSError{Name: name, Err: "server misbehaving", IsTemporary: true}
 }
 
+// Listen marks the moment at which a node with Peers has decided to found a cluster.
+// A named node also listens before it decides.
+func (n *network) Listen(address string) (net.Listener, error) {
+	if n.f.numbered {
+		for other := range n.dialed {
+			n.missed[other] = !n.reached[other]
+		}
+	}
+	return n.Network.Listen(address)
+}
+
 func (n *network) Dial(ctx context.Context, address string) (net.Conn, error) {
 	other := n.f.podAt(address)
+	n.dialed[other] = true
 	delete(n.reached, other)
 	c, err := n.Network.Dial(ctx, address)
 	if err != nil {
@@ -105,6 +123,10 @@ func (n *network) Dial(ctx context.Context, address string) (net.Conn, error) {
 	}
 	n.answered = true
 	if other == nil || other == n.pod || !other.hasData() {
+		return c, nil
+	}
+	// It has returned too late to prevent the founding. One cluster must stop instead.
+	if n.missed[other] {
 		return c, nil
 	}
 	n.reached[other] = true
