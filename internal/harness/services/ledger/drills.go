@@ -170,10 +170,27 @@ func (r *planned) drillFailover() {
 	if r.Bool("leases") || r.Duration("latency")+r.Duration("sync")+r.Duration("lag") > r.Election()/100 {
 		return
 	}
+	splitVote, err := r.failOver()
+	if splitVote { // they take turns, but turns can coincide if one notices the failure later
+		r.awaitHealth()
+		_, err = r.failOver()
+	}
+	if err != nil {
+		r.Fail(service.Available, "failover is on time", err.Error())
+	}
+}
+
+// failOver kills the leader, and returns an error unless it soon has a successor.
+// splitVote means that an election has begun in time, and has had no winner.
+func (r *planned) failOver() (splitVote bool, _ error) {
 	r.Sleep(3 * time.Second) // the transport backs off after a short connection
 	leader, followers, _ := r.roles()
+	observer := r.cluster.Node(followers[0]).Groups[0]
+	_, before := observer.Leader()
 	defer r.takeDown(leader)()
-	r.demandSuccessor(leader, followers[0], 100*time.Millisecond+r.Election()/2, "was killed")
+	err := r.awaitSuccessor(leader, followers[0], 100*time.Millisecond+r.Election()/2, "was killed")
+	_, after := observer.Leader()
+	return err != nil && after > before, err
 }
 
 // drillStuckLeader demands that a leader whose Apply hangs transfers leadership, and
@@ -219,14 +236,18 @@ func (r *planned) drillStuckFollower() {
 }
 
 func (r *planned) demandSuccessor(leader, at machine.NodeID, bound time.Duration, event string) {
-	if err := r.Within(bound, func() error {
+	if err := r.awaitSuccessor(leader, at, bound, event); err != nil {
+		r.Fail(service.Available, "failover is on time", err.Error())
+	}
+}
+
+func (r *planned) awaitSuccessor(leader, at machine.NodeID, bound time.Duration, event string) error {
+	return r.Within(bound, func() error {
 		if now := r.leaderAt(at); now == 0 || now == leader {
 			return fmt.Errorf("node %d knows no other leader %v after node %d %s", at, bound, leader, event)
 		}
 		return nil
-	}); err != nil {
-		r.Fail(service.Available, "failover is on time", err.Error())
-	}
+	})
 }
 
 // drillMinority isolates a node that has just served a read, and so may have a lease.
