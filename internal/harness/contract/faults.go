@@ -47,7 +47,7 @@ func (t *trial) inflict(n *node, f fault) {
 		n.excused = true
 		n.drive.full.Store(true)
 	case walledIn:
-		rule := pick(t, firewall.OneWay, firewall.OneWay, firewall.BadDNS)(t.Rand(), n.host)
+		rule := pick(t, firewall.OneWay, firewall.OneWay, firewall.BadDNS)(t.Rand(), n.host) //nolint:gocritic // a repeated choice is more likely
 		t.story = append(t.story, rule.String())
 		n.removeRule = t.Firewall().Add(rule)
 		t.resetConnections(n)

@@ -82,7 +82,7 @@ func (t *trial) secondFault() {
 		t.tell("reset", "meanwhile the connections of %v are reset", n)
 		t.resetConnections(n)
 	default:
-		rule := pick(t, firewall.OneWay, firewall.BadDNS, firewall.BlackHole, firewall.BlackHole)(t.Rand(), n.host)
+		rule := pick(t, firewall.OneWay, firewall.BadDNS, firewall.BlackHole, firewall.BlackHole)(t.Rand(), n.host) //nolint:gocritic // a repeated choice is more likely
 		rule.Forever = t.oneIn(2)
 		t.tell("firewall", "meanwhile for %v, %v", length, rule)
 		remove := t.Firewall().Add(rule)
