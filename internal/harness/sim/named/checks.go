@@ -69,6 +69,7 @@ func (f *fleet) checkFounding(p *pod, id host.Identity, hidden bool) {
 		f.w.Failf(oneCluster, "%s founds a cluster of %v, but %s has the data of one of %v", p.name, id.Nodes, f.pods[i].name, f.pods[i].identity.Nodes)
 	default:
 		f.w.Logf("%s founds a second cluster, while the first is hidden", p.name)
+		f.foundedOnSilence = true
 		f.excused++
 		// With drift, clocks jump at restarts. Nodes of both clusters may then stop.
 		if f.w.Int("drift") > 0 {

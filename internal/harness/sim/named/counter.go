@@ -113,7 +113,8 @@ func (c *counter) begin(command int) {
 	if c.log.histories[command] == nil && len(c.log.histories) > f.excused {
 		f.w.Failf(oneCluster, "command %d is the first of a cluster, but other commands have been applied", command)
 	}
-	if f.restored != nil && c.count < f.restored.count && !f.unprotected {
+	neverRestored := f.foundedOnSilence && c.count == 0
+	if f.restored != nil && c.count < f.restored.count && !f.unprotected && !neverRestored {
 		f.w.Failf(nothingIsLost, "a restored cluster has %d commands, but %d were acknowledged before the backup", c.count, f.restored.count)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
@@ -26,14 +27,24 @@ func (f *fleet) wipe(fault sim.Fault, m *sim.Machine) bool {
 	if r.IntN(3) == 0 { // only a founder can start another cluster
 		p = f.pods[r.IntN(len(f.founders))]
 	}
-	if !p.stays() || !f.allowLoss() {
+	losesAll := f.foundsAlone(p)
+	if !p.stays() || losesAll && f.log == nil || !f.allowLoss() {
 		return false
+	}
+	if losesAll { // nodes that have met its data never found, and wait for an operator
+		f.unprotected = true
 	}
 	p.mount(f.emptyVolume())
 	if r.IntN(4) > 0 {
 		f.move(fault, p.machine)
 	}
 	return true
+}
+
+// foundsAlone reports whether a node is the only one of several founders that has data so far.
+func (f *fleet) foundsAlone(p *pod) bool {
+	othersHaveData := slices.ContainsFunc(f.pods, func(other *pod) bool { return other != p && other.hasData() })
+	return len(f.founders) > 1 && p.hasData() && !othersHaveData
 }
 
 // rollBack copies a volume, and later restarts the node on the copy.

@@ -67,6 +67,8 @@ type era struct {
 	founded map[clusterID]bool
 	eldest  clusterID
 	excused int
+	// foundedOnSilence says that one of those has begun empty, while the first was hidden.
+	foundedOnSilence bool
 	// directories has the ID of the data directory of each node ID.
 	directories map[machine.NodeID][16]byte
 	// floor is the least number of voters, and losses counts the possible voters that
