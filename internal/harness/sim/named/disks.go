@@ -27,8 +27,11 @@ func (f *fleet) wipe(fault sim.Fault, m *sim.Machine) bool {
 	if r.IntN(3) == 0 { // only a founder can start another cluster
 		p = f.pods[r.IntN(len(f.founders))]
 	}
+	if !p.stays() {
+		return false
+	}
 	losesAll := f.foundsAlone(p)
-	if !p.stays() || losesAll && f.log == nil || !f.allowLoss() {
+	if losesAll && f.log == nil || !f.allowLoss() {
 		return false
 	}
 	if losesAll { // nodes that have met its data never found, and wait for an operator
