@@ -58,7 +58,7 @@ func (t *trial) undisturbed() (end func()) {
 	return func() { t.meddler.barred-- }
 }
 
-// running returns the healthy members that have started, and that nobody is stopping.
+// running returns the healthy members that have started, and are not being stopped.
 func (t *trial) running() []*node {
 	return slices.DeleteFunc(t.healthy(), func(n *node) bool { return n.client() == nil || n.client().Stopping.Err() != nil })
 }
