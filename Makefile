@@ -3,7 +3,7 @@
 .PHONY: help build test test-full changed verify verify-deep deep sweep search tlc race lint fuzz differential differential-transactions mutants bench vuln ci clean
 .DEFAULT_GOAL := help
 
-DEEP = go run ./internal/deep
+DEEP = go run ./internal/selftest/deep
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-26s %s\n", $$1, $$2}' $(MAKEFILE_LIST)

@@ -47,7 +47,7 @@ use_local_git() {
 # by directory, so compiling another copy of Tenet would take minutes.
 typecheck() {
   [ -x "$work/typecheck" ] ||
-    GOWORK=off go build -C "$root" -o "$work/typecheck" ./internal/typecheck || return
+    GOWORK=off go build -C "$root" -o "$work/typecheck" ./internal/selftest/typecheck || return
   CGO_ENABLED=0 go list -C "$1" -deps -json=ImportPath,Dir,GoFiles,ImportMap,DepOnly "${@:2}" |
     "$work/typecheck" "$(go env GOARCH)"
 }

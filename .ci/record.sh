@@ -2,7 +2,7 @@
 # same inputs. .ci/run sources it.
 #
 # A part is a section, or its share for one package or module, such as race/host.
-# internal/deep/gate.go defines the inputs of each. A pass is an empty file that
+# internal/selftest/deep/gate.go defines the inputs of each. A pass is an empty file that
 # is named after the part and the hash of those inputs. The record is outside of
 # the checkout, so all clones on a machine share it.
 # shellcheck shell=bash disable=SC2154

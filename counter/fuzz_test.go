@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/tenet-go/tenet/counter/countertest"
-	"github.com/tenet-go/tenet/internal/fuzzing"
-	"github.com/tenet-go/tenet/internal/protocols/drawntest"
+	"github.com/tenet-go/tenet/internal/check/protocols/drawntest"
+	"github.com/tenet-go/tenet/internal/selftest/fuzzing"
 )
 
 func TestMain(m *testing.M) {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/faultnet"
+	"github.com/tenet-go/tenet/internal/check/faultnet"
 	"github.com/tenet-go/tenet/linearizability/page"
 	"github.com/tenet-go/tenet/machine"
 )

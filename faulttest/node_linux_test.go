@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
-	"github.com/tenet-go/tenet/internal/faultnet"
+	"github.com/tenet-go/tenet/internal/check/faultnet"
 )
 
 func TestMain(m *testing.M) {

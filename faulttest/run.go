@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/faultnet"
+	"github.com/tenet-go/tenet/internal/check/faultnet"
 	"github.com/tenet-go/tenet/linearizability/page"
 )
 

@@ -3,7 +3,7 @@ package fuzz
 import (
 	"testing"
 
-	"github.com/tenet-go/tenet/internal/fuzzing/checkfuzz"
+	"github.com/tenet-go/tenet/internal/selftest/fuzzing/checkfuzz"
 )
 
 func FuzzCheck(f *testing.F) { checkfuzz.Fuzz(f) }

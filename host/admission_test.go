@@ -13,9 +13,9 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
-	"github.com/tenet-go/tenet/internal/corrupt"
+	"github.com/tenet-go/tenet/internal/harness/corrupt"
 	"github.com/tenet-go/tenet/internal/metafile"
-	"github.com/tenet-go/tenet/internal/register"
+	"github.com/tenet-go/tenet/internal/selftest/register"
 	"github.com/tenet-go/tenet/machine"
 )
 

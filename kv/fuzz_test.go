@@ -3,8 +3,8 @@ package kv_test
 import (
 	"testing"
 
-	"github.com/tenet-go/tenet/internal/fuzzing"
-	"github.com/tenet-go/tenet/internal/protocols/drawntest"
+	"github.com/tenet-go/tenet/internal/check/protocols/drawntest"
+	"github.com/tenet-go/tenet/internal/selftest/fuzzing"
 	"github.com/tenet-go/tenet/kv/kvtest"
 )
 

@@ -3,7 +3,7 @@ package linearizability_test
 import (
 	"testing"
 
-	"github.com/tenet-go/tenet/internal/fuzzing/checkfuzz"
+	"github.com/tenet-go/tenet/internal/selftest/fuzzing/checkfuzz"
 )
 
 // FuzzLinearizability compares the checker with brute force on small histories.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/tenet-go/tenet/explore/fuzztest"
-	"github.com/tenet-go/tenet/internal/fuzzing/multipaxosfuzz"
+	"github.com/tenet-go/tenet/internal/selftest/fuzzing/multipaxosfuzz"
 )
 
 // FuzzMultiPaxos lets the fuzzer choose a cluster, its requests and its faults. The

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/audittest"
+	"github.com/tenet-go/tenet/internal/selftest/audittest"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/raft/rafttest"

@@ -13,7 +13,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/rpc"
-	"github.com/tenet-go/tenet/internal/testca"
+	"github.com/tenet-go/tenet/internal/selftest/testca"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )

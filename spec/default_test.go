@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/protocols/models"
+	"github.com/tenet-go/tenet/internal/check/protocols/models"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tenet-go/tenet/internal/pluscal"
+	"github.com/tenet-go/tenet/internal/check/pluscal"
 	"github.com/tenet-go/tenet/tla/config"
 	"github.com/tenet-go/tenet/tla/eval"
 	"github.com/tenet-go/tenet/tla/modules"

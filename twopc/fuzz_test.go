@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/tenet-go/tenet/explore/fuzztest"
-	"github.com/tenet-go/tenet/internal/fuzzing/twopcfuzz"
+	"github.com/tenet-go/tenet/internal/selftest/fuzzing/twopcfuzz"
 )
 
 // FuzzTwoPhaseCommit lets the fuzzer choose a cluster, its requests and its faults. The

@@ -2,7 +2,7 @@
 # shellcheck shell=bash disable=SC2154
 
 # build_deep builds the runner of the deep tier, unless it is up to date.
-build_deep() { go build -ldflags='-s -w' -o "$bin/deep" ./internal/deep; }
+build_deep() { go build -ldflags='-s -w' -o "$bin/deep" ./internal/selftest/deep; }
 
 # deep FLAG... runs checks of the deep tier. In CI, none may be skipped.
 deep() {
@@ -51,12 +51,12 @@ run_deep() {
 # run_sweep and run_search record results, for a machine that is otherwise idle.
 run_sweep() {
   heading "deep tier: the stale checks"
-  go run ./internal/deep -stale -budget "${BUDGET:-20m}"
+  go run ./internal/selftest/deep -stale -budget "${BUDGET:-20m}"
 }
 
 run_search() {
   heading "deep tier: the random searches"
-  go run ./internal/deep -search -budget "${BUDGET:-1h}"
+  go run ./internal/selftest/deep -search -budget "${BUDGET:-1h}"
 }
 
 run_nightly() {

@@ -17,5 +17,5 @@ run_deploy() {
     # On a developer's machine, one test is skipped instead, and says how to get it.
     incomplete "not installed: kube-apiserver"
   fi
-  PATH=$prefix/bin:$PATH go test -vet=off -count=1 -timeout 20m -parallel 3 ./internal/kubetest -deploy -v
+  PATH=$prefix/bin:$PATH go test -vet=off -count=1 -timeout 20m -parallel 3 ./internal/selftest/kubetest -deploy -v
 }

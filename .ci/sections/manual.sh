@@ -3,5 +3,5 @@
 
 run_manual() {
   heading "the commands of the manual"
-  TENET_FULL=1 go test -vet=off ./internal/docs
+  TENET_FULL=1 go test -vet=off ./internal/selftest/docs
 }

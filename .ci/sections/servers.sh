@@ -27,7 +27,7 @@ servers_page() {
 servers_demo() {
   heading "tenet demo, in Chromium"
   command -v chromium >/dev/null || provide chromium
-  go test -vet=off -count=1 ./internal/demo -run TestBrowser -browser
+  go test -vet=off -count=1 ./cmd/tenet/internal/demo -run TestBrowser -browser
 }
 
 servers_examples() {

@@ -3,5 +3,5 @@
 
 run_upgrade() {
   heading "rolling upgrades from the releases"
-  go test -vet=off -count=1 -timeout 30m -parallel 5 ./internal/released -run TestRollingUpgrade -upgrade -v
+  go test -vet=off -count=1 -timeout 30m -parallel 5 ./internal/selftest/released -run TestRollingUpgrade -upgrade -v
 }

@@ -31,7 +31,7 @@ jobs:
           git clone --depth 1 https://github.com/tlaplus/Examples
           git clone --depth 1 https://github.com/tlaplus/tlaplus
           git clone --depth 1 https://github.com/will62794/endive
-          "$GITHUB_WORKSPACE/internal/histories/download.sh" histories
+          "$GITHUB_WORKSPACE/internal/selftest/histories/download.sh" histories
       - run: .ci/run nightly
         env:
           SHARD: ${{ strategy.job-index }}/${{ strategy.job-total }}

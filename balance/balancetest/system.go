@@ -8,8 +8,8 @@ import (
 
 	"github.com/tenet-go/tenet/balance/choose"
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
-	"github.com/tenet-go/tenet/internal/protocols/props"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/props"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/value"

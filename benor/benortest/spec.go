@@ -4,7 +4,7 @@ import (
 	"github.com/tenet-go/tenet/benor"
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/rules"
-	"github.com/tenet-go/tenet/internal/protocols/specmap"
+	"github.com/tenet-go/tenet/internal/check/protocols/specmap"
 	"github.com/tenet-go/tenet/tla/value"
 )
 

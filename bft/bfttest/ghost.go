@@ -9,7 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/bft"
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/props"
+	"github.com/tenet-go/tenet/internal/check/protocols/props"
 	"github.com/tenet-go/tenet/internal/wire"
 )
 

@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/tenet-go/tenet/internal/demo"
+	"github.com/tenet-go/tenet/cmd/tenet/internal/demo"
 )
 
 func newDemo() *cobra.Command {

@@ -20,8 +20,8 @@ import (
 	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/explore/picture"
 	"github.com/tenet-go/tenet/explore/schedule"
-	"github.com/tenet-go/tenet/internal/digits"
-	"github.com/tenet-go/tenet/internal/spelling"
+	"github.com/tenet-go/tenet/internal/check/digits"
+	"github.com/tenet-go/tenet/internal/check/spelling"
 	"github.com/tenet-go/tenet/machine"
 )
 

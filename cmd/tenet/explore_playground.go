@@ -7,7 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/explorer"
+	"github.com/tenet-go/tenet/internal/check/explorer"
 )
 
 // servePlayground serves the explorer for a user who has set no bounds.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tenet-go/tenet/internal/maintenance"
+	"github.com/tenet-go/tenet/internal/check/maintenance"
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/follow"

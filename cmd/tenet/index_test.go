@@ -12,8 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/histories"
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/internal/selftest/histories"
 )
 
 // indexRow is a recorded history with a known verdict.

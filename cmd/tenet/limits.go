@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/cmd/tenet/internal/limits"
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/diagram"
-	"github.com/tenet-go/tenet/internal/limits"
+	"github.com/tenet-go/tenet/internal/check/diagram"
 )
 
 func newLimits() *cobra.Command {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tenet-go/tenet/internal/proctree"
+	"github.com/tenet-go/tenet/internal/check/proctree"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/lock/client"
 	"github.com/tenet-go/tenet/replicated"

@@ -11,7 +11,7 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/tenet-go/tenet/internal/demo"
+	"github.com/tenet-go/tenet/cmd/tenet/internal/demo"
 	"github.com/tenet-go/tenet/internal/terminal"
 	"github.com/tenet-go/tenet/replicated/processes"
 )

@@ -16,7 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tenet-go/tenet/internal/spelling"
+	"github.com/tenet-go/tenet/internal/check/spelling"
 	"github.com/tenet-go/tenet/mutants"
 	"github.com/tenet-go/tenet/mutants/matrix"
 )

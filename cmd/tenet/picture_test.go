@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/diagram"
+	"github.com/tenet-go/tenet/internal/check/diagram"
 	"github.com/tenet-go/tenet/internal/harness/systems"
 	"github.com/tenet-go/tenet/internal/sample"
 )

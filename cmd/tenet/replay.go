@@ -10,8 +10,8 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/schedule"
-	"github.com/tenet-go/tenet/internal/diagram"
-	"github.com/tenet-go/tenet/internal/rundiagram"
+	"github.com/tenet-go/tenet/internal/check/diagram"
+	"github.com/tenet-go/tenet/internal/check/rundiagram"
 )
 
 func newReplay() *cobra.Command {

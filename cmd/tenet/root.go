@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/tenet-go/tenet/internal/spelling"
+	"github.com/tenet-go/tenet/internal/check/spelling"
 )
 
 // The help lists commands in the order in which they are added, the main ones first.

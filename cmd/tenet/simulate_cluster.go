@@ -18,12 +18,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tenet-go/tenet/internal/diagram"
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/diagram"
+	"github.com/tenet-go/tenet/internal/check/digits"
+	"github.com/tenet-go/tenet/internal/check/spelling"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/systems"
 	"github.com/tenet-go/tenet/internal/sched"
-	"github.com/tenet-go/tenet/internal/spelling"
 )
 
 type clusterFlags struct {

@@ -16,8 +16,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tenet-go/tenet/internal/diagram"
-	"github.com/tenet-go/tenet/internal/specdiagram"
+	"github.com/tenet-go/tenet/cmd/tenet/internal/specdiagram"
+	"github.com/tenet-go/tenet/internal/check/diagram"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/modules"

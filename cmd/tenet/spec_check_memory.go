@@ -7,7 +7,7 @@ import (
 	"runtime/metrics"
 	"sync"
 
-	"github.com/tenet-go/tenet/internal/sysmem"
+	"github.com/tenet-go/tenet/cmd/tenet/internal/sysmem"
 )
 
 // limitMemory configures the garbage collector for a search, until restore is

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tenet-go/tenet/internal/lemmas"
+	"github.com/tenet-go/tenet/cmd/tenet/internal/lemmas"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
 )

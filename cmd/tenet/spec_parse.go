@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tenet-go/tenet/internal/pluscal"
+	"github.com/tenet-go/tenet/internal/check/pluscal"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/config"
 	"github.com/tenet-go/tenet/tla/syntax"

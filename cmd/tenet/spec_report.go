@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tenet-go/tenet/internal/digits"
-	"github.com/tenet-go/tenet/internal/pluscal"
+	"github.com/tenet-go/tenet/internal/check/digits"
+	"github.com/tenet-go/tenet/internal/check/pluscal"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/tlc"

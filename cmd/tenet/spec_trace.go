@@ -13,9 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tenet-go/tenet/internal/diagram"
-	"github.com/tenet-go/tenet/internal/digits"
-	"github.com/tenet-go/tenet/internal/specdiagram"
+	"github.com/tenet-go/tenet/cmd/tenet/internal/specdiagram"
+	"github.com/tenet-go/tenet/internal/check/diagram"
+	"github.com/tenet-go/tenet/internal/check/digits"
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"

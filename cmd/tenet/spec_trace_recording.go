@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/digits"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/trace"
 )

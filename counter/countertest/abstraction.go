@@ -3,7 +3,7 @@ package countertest
 import (
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/specmap"
+	"github.com/tenet-go/tenet/internal/check/protocols/specmap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/value"
 )

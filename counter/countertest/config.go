@@ -7,7 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 )
 

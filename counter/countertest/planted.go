@@ -5,7 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 )
 

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/counter"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 )
 

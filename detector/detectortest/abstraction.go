@@ -5,7 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/specmap"
+	"github.com/tenet-go/tenet/internal/check/protocols/specmap"
 	"github.com/tenet-go/tenet/tla/value"
 )
 

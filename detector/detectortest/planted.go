@@ -3,7 +3,7 @@ package detectortest
 import (
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/props"
+	"github.com/tenet-go/tenet/internal/check/protocols/props"
 )
 
 // The names of the properties that always hold.

@@ -14,7 +14,7 @@ import (
 	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/explore/rules"
 	"github.com/tenet-go/tenet/explore/walk"
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/digits"
 )
 
 // Rules configures the check of the code against a module of proved rules. The

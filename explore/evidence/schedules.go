@@ -12,7 +12,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/explore/schedule"
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/digits"
 )
 
 // scheduleSteps is how many events a random schedule has, unless nothing more can

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/spelling"
+	"github.com/tenet-go/tenet/internal/check/spelling"
 )
 
 // Systems registers the flags that select a system. It returns a function that

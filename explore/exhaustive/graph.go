@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/scc"
+	"github.com/tenet-go/tenet/internal/check/scc"
 )
 
 // graph holds the worlds in which a property of the kind Eventually does not

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/digits"
 )
 
 // report calls Options.Progress at intervals, until the function it returns is

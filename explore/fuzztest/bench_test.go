@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/tenet-go/tenet/internal/register"
+	"github.com/tenet-go/tenet/internal/selftest/register"
 )
 
 func BenchmarkRun(b *testing.B) {

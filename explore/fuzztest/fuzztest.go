@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/picture"
 	"github.com/tenet-go/tenet/explore/schedule"
-	"github.com/tenet-go/tenet/internal/feedback"
+	"github.com/tenet-go/tenet/internal/check/feedback"
 )
 
 // Options says how schedules are checked. The zero value is ready to use.

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/feedback"
+	"github.com/tenet-go/tenet/internal/check/feedback"
+	"github.com/tenet-go/tenet/internal/check/steps"
 	"github.com/tenet-go/tenet/internal/sample"
-	"github.com/tenet-go/tenet/internal/steps"
 )
 
 // Target is a protocol for [Steps]. Only System is required.

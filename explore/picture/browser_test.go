@@ -8,7 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/picture"
-	"github.com/tenet-go/tenet/internal/browsertest"
+	"github.com/tenet-go/tenet/internal/selftest/browsertest"
 )
 
 func TestBrowserPage(t *testing.T) {

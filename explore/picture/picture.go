@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/rundiagram"
+	"github.com/tenet-go/tenet/internal/check/rundiagram"
 )
 
 // WriteViolation writes the page of a violation to a file.

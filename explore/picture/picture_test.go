@@ -20,8 +20,8 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/picture"
 	"github.com/tenet-go/tenet/explore/schedule"
-	"github.com/tenet-go/tenet/internal/diagram"
-	"github.com/tenet-go/tenet/internal/rundiagram"
+	"github.com/tenet-go/tenet/internal/check/diagram"
+	"github.com/tenet-go/tenet/internal/check/rundiagram"
 	"github.com/tenet-go/tenet/machine"
 )
 

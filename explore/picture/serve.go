@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/explorer"
+	"github.com/tenet-go/tenet/internal/check/explorer"
 )
 
 // Serve serves the interactive explorer of a system until ctx ends, and then

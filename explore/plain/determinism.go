@@ -10,7 +10,7 @@ import (
 	"sync"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/reflected"
+	"github.com/tenet-go/tenet/explore/internal/reflected"
 	"github.com/tenet-go/tenet/machine"
 )
 

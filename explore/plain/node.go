@@ -3,7 +3,7 @@ package plain
 import (
 	"fmt"
 
-	"github.com/tenet-go/tenet/internal/reflected"
+	"github.com/tenet-go/tenet/explore/internal/reflected"
 	"github.com/tenet-go/tenet/machine"
 )
 

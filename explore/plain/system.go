@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/reflected"
+	"github.com/tenet-go/tenet/explore/internal/reflected"
 	"github.com/tenet-go/tenet/machine"
 )
 

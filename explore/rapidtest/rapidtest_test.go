@@ -15,7 +15,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/rapidtest"
 	"github.com/tenet-go/tenet/explore/schedule"
-	"github.com/tenet-go/tenet/internal/register"
+	"github.com/tenet-go/tenet/internal/selftest/register"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/value"
 )

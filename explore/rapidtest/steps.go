@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/tenet-go/tenet/explore/fuzztest"
-	"github.com/tenet-go/tenet/internal/steps"
+	"github.com/tenet-go/tenet/internal/check/steps"
 )
 
 // Steps is like [Check], but draws the steps of [fuzztest.Steps], such as "elect this

@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/explore/rapidtest"
-	"github.com/tenet-go/tenet/internal/register"
+	"github.com/tenet-go/tenet/internal/selftest/register"
 )
 
 func target(bugs register.Bugs) fuzztest.Target {

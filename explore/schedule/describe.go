@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/reflected"
+	"github.com/tenet-go/tenet/explore/internal/reflected"
 	"github.com/tenet-go/tenet/machine"
 )
 

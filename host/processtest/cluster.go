@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/faultnet"
-	"github.com/tenet-go/tenet/internal/proctree"
+	"github.com/tenet-go/tenet/internal/check/faultnet"
+	"github.com/tenet-go/tenet/internal/check/proctree"
 	"github.com/tenet-go/tenet/machine"
 )
 

@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/faultnet"
+	"github.com/tenet-go/tenet/internal/check/faultnet"
 )
 
 // Fault is a named fault. Do injects it and returns when it has healed, or soon

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
-	"github.com/tenet-go/tenet/internal/proctree"
+	"github.com/tenet-go/tenet/internal/check/proctree"
 )
 
 const parentVariable = "TENET_PROCESSES_PARENT"

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/proctree"
+	"github.com/tenet-go/tenet/internal/check/proctree"
 )
 
 // killed is the exit code of a process that a signal has ended.

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/proctree"
+	"github.com/tenet-go/tenet/internal/check/proctree"
 )
 
 // ErrUnsupported means that this system has no signals for pausing processes.

@@ -13,7 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
-	"github.com/tenet-go/tenet/internal/corrupt"
+	"github.com/tenet-go/tenet/internal/harness/corrupt"
 	"github.com/tenet-go/tenet/machine"
 )
 

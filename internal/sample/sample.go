@@ -4,7 +4,7 @@
 //
 //	TENET_FULL=1 go test ./...
 //
-// The deep tier (internal/deep) does that for each package whose tests import
+// The deep tier (internal/selftest/deep) does that for each package whose tests import
 // this one. So does tenet mutants for the tests that it runs.
 package sample
 

@@ -29,7 +29,7 @@ func TestProofs(t *testing.T) {
 			require.Empty(t, report.Failures)
 			command{}.print(t.Output(), core, report)
 
-			// A test of internal/docs compares the manual with this file. So the proofs
+			// A test of internal/selftest/docs compares the manual with this file. So the proofs
 			// need not run again when the manual changes.
 			file := filepath.Join("testdata", "assumptions", core+".txt")
 			listed, err := os.ReadFile(file)

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host/transport"
-	"github.com/tenet-go/tenet/internal/testca"
+	"github.com/tenet-go/tenet/internal/selftest/testca"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/causal"
 	kvclient "github.com/tenet-go/tenet/kv/client"

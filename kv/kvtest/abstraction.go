@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/specmap"
+	"github.com/tenet-go/tenet/internal/check/protocols/specmap"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/tla/value"
 )

@@ -1,6 +1,6 @@
 package server_test
 
-// These tests open what the releases wrote: see package internal/released of the
+// These tests open what the releases wrote: see package internal/selftest/released of the
 // root module. This file also runs at d16ed477, and must use only its API.
 
 import (

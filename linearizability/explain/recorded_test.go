@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/histories"
+	"github.com/tenet-go/tenet/internal/selftest/histories"
 	"github.com/tenet-go/tenet/linearizability/certificate"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"

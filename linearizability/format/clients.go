@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/tenet-go/tenet/internal/maintenance"
+	"github.com/tenet-go/tenet/internal/check/maintenance"
 	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
 	"github.com/tenet-go/tenet/linearizability/history"
 )

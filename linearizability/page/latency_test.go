@@ -9,7 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/browsertest"
+	"github.com/tenet-go/tenet/internal/selftest/browsertest"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 

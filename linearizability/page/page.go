@@ -7,7 +7,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/tenet-go/tenet/internal/pageshell"
+	"github.com/tenet-go/tenet/internal/check/pageshell"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/display"
 )

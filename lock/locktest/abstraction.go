@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/specmap"
+	"github.com/tenet-go/tenet/internal/check/protocols/specmap"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/tla/value"
 )

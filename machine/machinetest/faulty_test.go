@@ -4,7 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"github.com/tenet-go/tenet/internal/register"
+	"github.com/tenet-go/tenet/internal/selftest/register"
 	"github.com/tenet-go/tenet/machine"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/specmap"
+	"github.com/tenet-go/tenet/internal/check/protocols/specmap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/paxos"

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/props"
+	"github.com/tenet-go/tenet/internal/check/protocols/props"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/tla/value"
 )

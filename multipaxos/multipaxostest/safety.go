@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/props"
+	"github.com/tenet-go/tenet/internal/check/protocols/props"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/paxos"

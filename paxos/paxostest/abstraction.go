@@ -2,7 +2,7 @@ package paxostest
 
 import (
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/specmap"
+	"github.com/tenet-go/tenet/internal/check/protocols/specmap"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/tla/value"
 )

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
-	"github.com/tenet-go/tenet/internal/protocols/props"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/props"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"

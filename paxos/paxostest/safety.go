@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/props"
+	"github.com/tenet-go/tenet/internal/check/protocols/props"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/quorum"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/tenet-go/tenet/explore/exhaustive"
 	"github.com/tenet-go/tenet/explore/rapidtest"
 	"github.com/tenet-go/tenet/explore/walk"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/quorum"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/replicated/processes"
 	"github.com/tenet-go/tenet/spec"

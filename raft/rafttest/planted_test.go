@@ -11,7 +11,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
 	"github.com/tenet-go/tenet/explore/walk"
-	"github.com/tenet-go/tenet/internal/protocols/props"
+	"github.com/tenet-go/tenet/internal/check/protocols/props"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm/replog"

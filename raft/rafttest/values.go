@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/protocols/specmap"
+	"github.com/tenet-go/tenet/internal/check/protocols/specmap"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm/replog"
 	"github.com/tenet-go/tenet/tla/value"

@@ -11,8 +11,8 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/walk"
-	"github.com/tenet-go/tenet/internal/audittest"
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/internal/selftest/audittest"
 	"github.com/tenet-go/tenet/raft/rafttest"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
-	"github.com/tenet-go/tenet/internal/protocols/props"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/props"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/specmap"
+	"github.com/tenet-go/tenet/internal/check/protocols/specmap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/quorum"
 	"github.com/tenet-go/tenet/tla/value"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"

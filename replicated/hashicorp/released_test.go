@@ -1,6 +1,6 @@
 package hashicorp_test
 
-// This test opens what the releases wrote: see package internal/released of the
+// This test opens what the releases wrote: see package internal/selftest/released of the
 // root module. This file also runs at d16ed477, and must use only its API.
 
 import (

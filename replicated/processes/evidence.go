@@ -9,7 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/digits"
 )
 
 // How long faults are injected, by default and in a deep run.

@@ -17,7 +17,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
-	"github.com/tenet-go/tenet/internal/corrupt"
+	"github.com/tenet-go/tenet/internal/harness/corrupt"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"

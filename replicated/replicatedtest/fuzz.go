@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/feedback"
+	"github.com/tenet-go/tenet/internal/check/feedback"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/script"
 	"github.com/tenet-go/tenet/rsm"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/digits"
 	"github.com/tenet-go/tenet/scale"
 	"github.com/tenet-go/tenet/scale/simulate"
 	"github.com/tenet-go/tenet/scale/trace"

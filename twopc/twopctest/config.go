@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/props"
+	"github.com/tenet-go/tenet/internal/check/protocols/props"
 )
 
 // The names of the properties that hold eventually: once faults have ended,

@@ -3,7 +3,7 @@ package twopctest
 import (
 	"time"
 
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/balance/choose"
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/digits"
 )
 
 const (

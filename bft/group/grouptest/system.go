@@ -6,7 +6,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/transport"
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/digits"
 	"github.com/tenet-go/tenet/internal/harness/services/bft"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 )

@@ -9,7 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
-	"github.com/tenet-go/tenet/internal/corrupt"
+	"github.com/tenet-go/tenet/internal/harness/corrupt"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"

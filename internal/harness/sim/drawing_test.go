@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/diagram"
+	"github.com/tenet-go/tenet/internal/check/diagram"
 )
 
 // A node must not stay "down" in the steps after its restart.

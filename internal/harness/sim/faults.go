@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/diagram"
+	"github.com/tenet-go/tenet/internal/check/diagram"
 	"github.com/tenet-go/tenet/internal/harness/firewall"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"

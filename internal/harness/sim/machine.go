@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
-	"github.com/tenet-go/tenet/internal/diagram"
+	"github.com/tenet-go/tenet/internal/check/diagram"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )

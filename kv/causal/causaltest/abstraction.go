@@ -5,7 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/specmap"
+	"github.com/tenet-go/tenet/internal/check/protocols/specmap"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/tla/value"

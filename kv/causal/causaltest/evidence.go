@@ -4,7 +4,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/kv/causal/group/processes"
 	"github.com/tenet-go/tenet/machine"

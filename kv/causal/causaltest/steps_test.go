@@ -3,7 +3,7 @@ package causaltest
 import (
 	"testing"
 
-	"github.com/tenet-go/tenet/internal/protocols/drawntest"
+	"github.com/tenet-go/tenet/internal/check/protocols/drawntest"
 )
 
 func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, Evidence().Drawn) }

@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
 )

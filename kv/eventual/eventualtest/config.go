@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
-	"github.com/tenet-go/tenet/internal/protocols/props"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/props"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"

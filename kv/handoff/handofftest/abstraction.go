@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/specmap"
+	"github.com/tenet-go/tenet/internal/check/protocols/specmap"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/internal/directory"
 	"github.com/tenet-go/tenet/kv/shard"

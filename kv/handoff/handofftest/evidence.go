@@ -7,7 +7,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/rules"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/kv/internal/directory"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/kv/shard/processes"

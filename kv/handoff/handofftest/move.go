@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv/internal/directory"
 	"github.com/tenet-go/tenet/kv/shard"

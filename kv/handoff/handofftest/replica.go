@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/tla/value"

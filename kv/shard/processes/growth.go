@@ -13,7 +13,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/host/processtest"
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/digits"
 	"github.com/tenet-go/tenet/internal/harness/faultrun"
 	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/kv/shard"

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"
 )

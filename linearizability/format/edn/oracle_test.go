@@ -13,7 +13,7 @@ import (
 	oracle "olympos.io/encoding/edn"
 	"pgregory.net/rapid"
 
-	"github.com/tenet-go/tenet/internal/histories"
+	"github.com/tenet-go/tenet/internal/selftest/histories"
 	"github.com/tenet-go/tenet/linearizability/format/edn"
 	"github.com/tenet-go/tenet/linearizability/history"
 )

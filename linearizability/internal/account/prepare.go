@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tenet-go/tenet/internal/maintenance"
+	"github.com/tenet-go/tenet/internal/check/maintenance"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	public "github.com/tenet-go/tenet/internal/histories"
+	public "github.com/tenet-go/tenet/internal/selftest/histories"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/tenet-go/tenet/internal/scc"
+	"github.com/tenet-go/tenet/internal/check/scc"
 )
 
 // sorted is the commit order as far as there is one.

@@ -42,7 +42,7 @@ type ban []int
 const unfair = 1 << 63
 
 // search finds the fair components of a product with Tarjan's algorithm (SIAM J.
-// Comput., 1972). It differs from package internal/scc in that its stacks are
+// Comput., 1972). It differs from package internal/check/scc in that its stacks are
 // paged, and in that it searches a component again without some of its edges,
 // as strong fairness requires (Emerson and Lei, 1987).
 type search struct {

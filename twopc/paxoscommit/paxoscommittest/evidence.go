@@ -6,7 +6,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
 	"github.com/tenet-go/tenet/twopc"

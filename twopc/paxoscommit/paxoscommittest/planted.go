@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 	"github.com/tenet-go/tenet/twopc/paxoscommit"

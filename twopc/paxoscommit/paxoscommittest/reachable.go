@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/protocols/props"
+	"github.com/tenet-go/tenet/internal/check/protocols/props"
 	"github.com/tenet-go/tenet/twopc"
 	"github.com/tenet-go/tenet/twopc/paxoscommit"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/bft"
 	"github.com/tenet-go/tenet/host/transport"
-	"github.com/tenet-go/tenet/internal/corrupt"
+	"github.com/tenet-go/tenet/internal/harness/corrupt"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/steps"
 	"github.com/tenet-go/tenet/internal/harness/sim"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/digits"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/internal/operator"
 	"github.com/tenet-go/tenet/internal/harness/services/internal/timing"

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/host/disk"
-	"github.com/tenet-go/tenet/internal/corrupt"
+	"github.com/tenet-go/tenet/internal/harness/corrupt"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/cluster"

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/digits"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/machine"

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/digits"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos/group"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/digits"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"

@@ -9,7 +9,7 @@ import (
 	"math/big"
 	"slices"
 
-	"github.com/tenet-go/tenet/internal/digits"
+	"github.com/tenet-go/tenet/internal/check/digits"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"

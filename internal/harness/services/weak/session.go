@@ -5,8 +5,8 @@ import (
 	"math/big"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/check/protocols/ccv"
 	"github.com/tenet-go/tenet/internal/harness/service"
-	"github.com/tenet-go/tenet/internal/protocols/ccv"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/machine"

@@ -6,7 +6,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
-	"github.com/tenet-go/tenet/internal/corrupt"
+	"github.com/tenet-go/tenet/internal/harness/corrupt"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/replicated"
 )

@@ -7,7 +7,7 @@ import (
 	"errors"
 
 	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/internal/corrupt"
+	"github.com/tenet-go/tenet/internal/harness/corrupt"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/sched"

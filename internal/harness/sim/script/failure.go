@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tenet-go/tenet/internal/diagram"
+	"github.com/tenet-go/tenet/internal/check/diagram"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 )
 

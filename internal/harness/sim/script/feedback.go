@@ -3,7 +3,7 @@ package script
 import (
 	"slices"
 
-	"github.com/tenet-go/tenet/internal/feedback"
+	"github.com/tenet-go/tenet/internal/check/feedback"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"

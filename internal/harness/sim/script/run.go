@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/feedback"
+	"github.com/tenet-go/tenet/internal/check/feedback"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/ledger"
 	"github.com/tenet-go/tenet/internal/harness/sim"

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/feedback"
+	"github.com/tenet-go/tenet/internal/check/feedback"
 	"github.com/tenet-go/tenet/internal/harness/services/ledger"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/sample"

@@ -3,7 +3,7 @@ package processes
 import (
 	"context"
 
-	"github.com/tenet-go/tenet/internal/protocols/ccv"
+	"github.com/tenet-go/tenet/internal/check/protocols/ccv"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 

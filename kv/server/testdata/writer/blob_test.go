@@ -1,6 +1,6 @@
 package server_test
 
-// TestWriteFixtures in internal/released compiles this file with the code of the
+// TestWriteFixtures in internal/selftest/released compiles this file with the code of the
 // releases since 81f45b62.
 
 import "testing"

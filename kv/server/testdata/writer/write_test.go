@@ -1,6 +1,6 @@
 package server_test
 
-// TestWriteFixtures in internal/released compiles this file and released_test.go
+// TestWriteFixtures in internal/selftest/released compiles this file and released_test.go
 // with the code of a release. They must use only the API of d16ed477.
 
 import (

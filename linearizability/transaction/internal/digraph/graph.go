@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/tenet-go/tenet/internal/scc"
+	"github.com/tenet-go/tenet/internal/check/scc"
 )
 
 // Graph is a directed graph of nodes numbered from 0, with the edges of each

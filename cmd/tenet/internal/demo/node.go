@@ -1,0 +1,161 @@
+package demo
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+
+	"github.com/tenet-go/tenet"
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/check/localhttp"
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/replicated/monitor"
+)
+
+// nodeVariable is the environment variable that makes a process a node. Its value
+// is a nodeConfig in JSON.
+const nodeVariable = "TENET_DEMO_NODE"
+
+// nodeConfig is what a node's process is told.
+type nodeConfig struct {
+	ID    machine.NodeID
+	Place place
+	Dir   string
+	// Listen is the address for peers. They reach it through its proxy in Peers.
+	Listen string
+	Peers  replicated.Peers
+	Join   bool
+	// API is the address for the demo's clients.
+	API string
+}
+
+// Main runs a node and never returns if the demo has started this process.
+// Otherwise it does nothing.
+func Main() {
+	value := os.Getenv(nodeVariable)
+	if value == "" {
+		return
+	}
+	var config nodeConfig
+	err := json.Unmarshal([]byte(value), &config)
+	if err == nil {
+		err = runNode(context.Background(), config)
+	}
+	fmt.Fprintln(os.Stderr, err)
+	os.Exit(1)
+}
+
+// runNode returns only if the node fails. The demo ends it with SIGKILL.
+func runNode(ctx context.Context, c nodeConfig) error {
+	listener, err := localhttp.Listen(c.API)
+	if err != nil {
+		return err
+	}
+	store, err := tenet.StartKV(ctx, tenet.Config{
+		ID:      c.ID,
+		Dir:     c.Dir,
+		Listen:  c.Listen,
+		Peers:   c.Peers,
+		Join:    c.Join,
+		Network: labeledNetwork{Network: transport.TCP, from: c.Place},
+		// Small logs keep the memory and the temporary directory small.
+		SnapshotBytes: 512 << 10,
+		SegmentBytes:  1 << 20,
+	})
+	if err != nil {
+		return err
+	}
+	mux := http.NewServeMux()
+	mux.Handle("GET /status", monitor.Handler(store.Node()))
+	mux.HandleFunc("POST /call", func(w http.ResponseWriter, r *http.Request) { serveCall(w, r, store) })
+
+	failed := make(chan error, 1)
+	go func() { failed <- localhttp.Serve(ctx, listener, mux) }()
+	select {
+	case err := <-failed:
+		return err
+	case <-store.Done():
+		return store.Err()
+	}
+}
+
+// labeledNetwork begins each connection with the place of the node that dials, so
+// that the proxy knows whether a partition applies. The proxy removes that byte.
+type labeledNetwork struct {
+	transport.Network
+	from place
+}
+
+func (n labeledNetwork) Dial(ctx context.Context, address string) (net.Conn, error) {
+	conn, err := n.Network.Dial(ctx, address)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := conn.Write([]byte{byte(n.from)}); err != nil {
+		return nil, errors.Join(err, conn.Close())
+	}
+	return conn, nil
+}
+
+func serveCall(w http.ResponseWriter, r *http.Request, store *tenet.KV) {
+	var c call
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&c); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), callTimeout)
+	defer cancel()
+	value, err := execute(ctx, store, c)
+	result := reply{Value: value}
+	if err != nil {
+		result.Error = err.Error()
+		result.NotApplied = errors.Is(err, tenet.ErrNotApplied)
+	}
+	_ = json.NewEncoder(w).Encode(result) // without a reply, the outcome is unknown
+}
+
+// execute executes a call. A read returns the value, or 0 if the key is missing.
+func execute(ctx context.Context, store *tenet.KV, c call) (value int64, err error) {
+	numbers := kv.In[int64](store, "")
+	switch c.Kind {
+	case write:
+		_, err := numbers.Put(ctx, c.Key, c.Value)
+		return 0, err
+	case read:
+		return valueOf(numbers.Get(ctx, c.Key))
+	case localRead:
+		// A caller that accepts old values gets the node's own copy.
+		return valueOf(numbers.GetWithin(ctx, c.Key, anyAge))
+	case discard:
+		return 0, discardBefore(ctx, store, c.Key)
+	case removeMember:
+		return 0, store.Node().Remove(ctx, c.Member.ID)
+	case addMember:
+		return 0, store.Node().Add(ctx, c.Member)
+	}
+	return 0, fmt.Errorf("unknown call %q", c.Kind)
+}
+
+func valueOf(entry kv.Entry[int64], err error) (int64, error) {
+	if errors.Is(err, kv.ErrNotFound) {
+		return 0, nil
+	}
+	return entry.Value, err
+}
+
+// discardBefore deletes the keys before a key, and the store's old revisions.
+func discardBefore(ctx context.Context, store *tenet.KV, key string) error {
+	old := kv.Span{Key: keyName(0), End: key}
+	answer, err := store.Txn(ctx, kv.Txn{Then: []kv.Op{kv.Delete(old)}})
+	if err != nil {
+		return err
+	}
+	_, err = store.Do(ctx, &kv.Compact{Revision: answer.Revision})
+	return err
+}

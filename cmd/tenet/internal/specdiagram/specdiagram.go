@@ -1,0 +1,198 @@
+// Package specdiagram draws the counterexamples of TLA+ specs. A spec does not
+// declare its nodes and messages, so they are inferred from the values in the
+// trace, by the rules in docs/check/pictures.md.
+package specdiagram
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tenet-go/tenet/internal/check/diagram"
+	"github.com/tenet-go/tenet/tla"
+	"github.com/tenet-go/tenet/tla/check"
+	"github.com/tenet-go/tenet/tla/datum"
+	"github.com/tenet-go/tenet/tla/eval"
+	"github.com/tenet-go/tenet/tla/syntax"
+)
+
+// Of returns the diagram of a result that has a trace.
+func Of(title string, m *tla.Model, r *check.Result) *diagram.Diagram {
+	d := &diagram.Diagram{Title: title, Verdict: diagram.Violated, Facts: []diagram.Fact{{Name: "states", Value: strconv.Itoa(len(r.Trace))}}}
+	explain(d, m, r)
+	l := infer(m.Program, r.Trace)
+	d.Lanes = l.lanes
+	var before []diagram.State
+	for i, s := range r.Trace {
+		step := diagram.Step{Label: strconv.Itoa(i + 1), Lane: diagram.NoLane, Action: cmp.Or(s.Action, "Initial state")}
+		states := l.describe(s.State)
+		var active []int // lanes whose variables change, or that send
+		for part, state := range states {
+			if i == 0 || !slices.Equal(state.Lines, before[part].Lines) {
+				if step.States = append(step.States, state); part < len(l.lanes) {
+					active = append(active, part)
+				}
+			}
+		}
+		if active = l.connect(i, active); i > 0 {
+			if step.Detail = l.changes(i); len(active) == 1 {
+				step.Lane = active[0]
+			}
+		}
+		d.Steps, before = append(d.Steps, step), states
+	}
+	d.Arrows = l.messages.Arrows
+	d.Notes = append(d.Notes, l.notes()...)
+	return d
+}
+
+// explain says what is violated, and quotes the formula.
+func explain(d *diagram.Diagram, m *tla.Model, r *check.Result) {
+	file, span, what := r.File, r.Span, "formula"
+	switch n := len(r.Trace); {
+	case r.Err != nil:
+		d.Reason, d.Excerpt = "The evaluation failed.", r.Err.Error()
+		if r.Verdict == check.SpecFailed || r.Verdict == check.InvariantFailed {
+			d.Verdict = diagram.Unchecked
+		}
+	case r.Verdict == check.Deadlock:
+		d.Reason = "Deadlock: no action is enabled in the last state."
+	case r.Verdict == check.TemporalViolated:
+		d.Reason, d.Ending = fmt.Sprintf("The temporal property %s is violated.", r.Property), "The behavior stays in this state forever."
+		if r.Loop > 0 && r.Loop < n {
+			d.Loop, d.Ending = r.Loop, fmt.Sprintf("State %d is state %d: steps %d to %[1]d repeat forever.", n, r.Loop, r.Loop+1)
+		}
+	default:
+		d.Reason = fmt.Sprintf("%s is violated.", cmp.Or(r.Property, "A property"))
+		e := m.Program.Evaluator(eval.Host{})
+		for _, p := range slices.Concat(m.Program.Invariants, m.Program.StateProperties) {
+			if p.Name != r.Property || !p.IsSteady() {
+				continue
+			}
+			if f, s, found := e.FalseConjunct(p, r.Trace[n-1].State); found {
+				file, span, what = f, s, "false conjunct"
+				break
+			}
+		}
+	}
+	if text := quote(m, file, span); text != "" && d.Excerpt == "" {
+		d.Excerpt = text
+		d.Facts = append(d.Facts, diagram.Fact{Name: what, Value: fmt.Sprintf("%s, line %d", path.Base(file), span.Start.Line)})
+	}
+	if r.TraceNote != "" {
+		d.Notes = append(d.Notes, r.TraceNote)
+	}
+}
+
+// quote returns the source text of a span, or "".
+func quote(m *tla.Model, file string, span syntax.Span) string {
+	for _, module := range m.Spec.Modules {
+		if module.Syntax == nil || module.Syntax.File != file || span.Start.Line < 1 || span.End.Line > len(module.Syntax.Lines) {
+			continue
+		}
+		var lines []string
+		for n := span.Start.Line; n <= span.End.Line; n++ {
+			line := []rune(module.Syntax.Lines[n-1])
+			if n == span.End.Line {
+				line = line[:min(span.End.Col, len(line))]
+			}
+			if n == span.Start.Line {
+				skip := min(span.Start.Col-1, len(line))
+				if line = line[skip:]; n < span.End.Line { // keep the alignment
+					line = []rune(strings.Repeat(" ", skip) + string(line))
+				}
+			}
+			lines = append(lines, string(line))
+		}
+		return strings.Join(lines, "\n")
+	}
+	return ""
+}
+
+// describe returns the state of each lane, and then that of the other variables.
+func (l *layout) describe(s eval.State) []diagram.State {
+	states := make([]diagram.State, len(l.lanes)+1)
+	for i, name := range l.lanes {
+		states[i].Name = name
+	}
+	rest := &states[len(l.lanes)]
+	rest.Name = "variables"
+	for v, name := range l.program.Variables {
+		if !slices.Contains(l.perNode, v) {
+			rest.Lines = append(rest.Lines, lines(name, s[v])...)
+			continue
+		}
+		for i, key := range keys(s[v]) {
+			lane := &states[slices.Index(l.nodes, key.String())]
+			lane.Lines = append(lane.Lines, lines(name, datum.At(s[v], i))...)
+		}
+	}
+	if len(rest.Lines) == 0 {
+		return states[:len(l.lanes)]
+	}
+	return states
+}
+
+// changes summarizes step i: the short values that change, and the names of
+// the long ones.
+func (l *layout) changes(i int) string {
+	var all []string
+	add := func(name string, before, after datum.Datum) {
+		if text := after.String(); text != before.String() && len(text) <= shortValue/2 {
+			all = append(all, name+" = "+text)
+		} else if text != before.String() {
+			all = append(all, name+" changes")
+		}
+	}
+	for v, name := range l.program.Variables {
+		s, t := l.trace[i-1].State[v], l.trace[i].State[v]
+		if !slices.Contains(l.perNode, v) {
+			add(name, s, t)
+			continue
+		}
+		for j, key := range keys(t) {
+			add(fmt.Sprintf("%s[%v]", name, key), datum.At(s, j), datum.At(t, j))
+		}
+	}
+	return strings.Join(all, ", ")
+}
+
+// shortValue is the length up to which a value stays on one line.
+const shortValue = 48
+
+// lines prints a value. A long set or function gets a line for each element,
+// so that only the elements that change are highlighted.
+func lines(name string, v datum.Datum) (all []string) {
+	text := v.String()
+	switch {
+	case len(text) <= shortValue:
+	case v.IsSet() && datum.IsFinite(v) && !datum.IsLarge(v):
+		for _, e := range datum.Elements(v) {
+			all = append(all, fmt.Sprintf("%s ∋ %v", name, e))
+		}
+	case v.IsFunction():
+		for i, key := range keys(v) {
+			if key.IsString() {
+				all = append(all, lines(name+"."+key.Text(), datum.At(v, i))...)
+			} else {
+				all = append(all, lines(fmt.Sprintf("%s[%v]", name, key), datum.At(v, i))...)
+			}
+		}
+	}
+	if all == nil {
+		return []string{name + " = " + text}
+	}
+	return all
+}
+
+// keys returns the domain of a function in the order of datum.At, or nil for
+// other values.
+func keys(v datum.Datum) []datum.Datum {
+	if !v.IsFunction() {
+		return nil
+	}
+	return datum.Elements(datum.Domain(v))
+}

@@ -1,0 +1,419 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/check/protocols"
+	"github.com/tenet-go/tenet/internal/check/protocols/models"
+	"github.com/tenet-go/tenet/internal/harness/systems"
+	"github.com/tenet-go/tenet/internal/proof"
+	"github.com/tenet-go/tenet/raft/rafttest"
+)
+
+// catalog makes the checks of a checkout.
+type catalog struct {
+	*tree
+	// full selects the full length of the long runs.
+	full bool
+}
+
+// checks returns all checks. Those that share compiled code are adjacent, so
+// that a slice compiles little.
+func (c *catalog) checks() ([]check, error) {
+	all, err := models.Read(os.DirFS(filepath.Join(c.root, "spec")))
+	if err != nil {
+		return nil, err
+	}
+	injected, err := c.mutants()
+	if err != nil {
+		return nil, err
+	}
+	return slices.Concat(
+		random(c.fullTests()...),
+		random(c.races()...),
+		largeModels(),
+		largeRaft(),
+		random(c.verifyRuns()...),
+		random(c.clusterRuns()...),
+		random(c.longTests()...),
+		[]check{goTest("long/wal-spec", "./host/wal -run AllBehaviors -large")},
+		c.tlcModels(all),
+		engineModels(all),
+		c.outsideTests(),
+		random(c.randomOutsideTests()...),
+		random(c.verifierTest()),
+		injectedProofBugs(),
+		injected,
+		random(c.fuzzTargets()...),
+		otherSystems(),
+		installation(),
+		c.benchmarks(),
+		random(c.etcdRaftFaults()),
+	), nil
+}
+
+// random marks checks as random searches.
+func random(checks ...check) []check {
+	for i := range checks {
+		checks[i].random = true
+	}
+	return checks
+}
+
+// shorten returns the divisor that makes a long run fit a slice: n, or 1 for
+// the full length.
+func (c *catalog) shorten(n int) int {
+	if c.full {
+		return 1
+	}
+	return n
+}
+
+// passed is what go test -v prints for a test that was not skipped.
+const passed = `(?m)^--- PASS`
+
+// pageReaders are the packages whose deep tests read pages that they do not name.
+var pageReaders = []string{"internal/selftest/docs", "cmd/tenet/internal/limits"}
+
+// fullTests runs what the quick tier skips or samples.
+func (c *catalog) fullTests() (all []check) {
+	for _, dir := range c.sampled {
+		one := goTest("full/"+dir, "./"+dir)
+		if slices.Contains(pageReaders, dir) {
+			one.inputs = append(one.inputs, markdown)
+		}
+		all = append(all, one)
+	}
+	return all
+}
+
+// races runs under the race detector what the section race of .ci/run leaves
+// out: the checkers, the deep tests of the other packages, and the nested
+// modules.
+func (c *catalog) races() (all []check) {
+	for _, dir := range c.raced {
+		if slices.Contains(c.sampled, dir) || slices.Contains(c.racedDeep, dir) {
+			all = append(all, check{
+				name: "race/" + dir, command: "TENET_FULL=1 go test -race -short -count=1 -timeout 0 -v ./" + dir,
+				expect: passed, inputs: []input{tests(dir)},
+			})
+		}
+	}
+	for _, dir := range c.modules {
+		one := check{
+			name: "race/" + dir, command: "go test -C " + dir + " -race -short -count=1 -timeout 0 -v ./...",
+			expect: passed, inputs: c.testsBelow(dir),
+		}
+		if dir == "examples/transfer" {
+			one.command, one.needs = one.command+" -databases", []string{needsPostgres, needsMariaDB, "pgbouncer"}
+		}
+		if !isBenchmark(dir) && dir != verifierDir { // the verifier has one goroutine
+			all = append(all, one)
+		}
+	}
+	return all
+}
+
+func verify(name, flags string) string {
+	return fmt.Sprintf("tenet verify --deep --only '^%s$'%s", name, flags)
+}
+
+// testPackage is where a protocol defines its checks.
+func testPackage(p *evidence.Protocol) string { return path.Join(p.Folder(), p.Name+"test") }
+
+// protocolInputs stand for the command tenet, which imports all protocols.
+func protocolInputs(p *evidence.Protocol) []input {
+	return []input{code(testPackage(p)), source("cmd/tenet/verify.go"), source("cmd/tenet/explore.go")}
+}
+
+var allProtocols = protocols.All()
+
+// specsOf returns what a package uses if it imports package spec, which embeds
+// all specs. A protocol's test package uses only its own.
+func specsOf(dir string) []input {
+	for _, p := range allProtocols {
+		if testPackage(p) == dir {
+			return []input{files("spec/spec.go"), files("spec/" + p.Specification.Folder), files("spec/" + p.Specification.Library)}
+		}
+	}
+	return []input{files("spec")}
+}
+
+// held is the summary of tenet verify if no selected check was left out.
+const held = "the selected checks hold"
+
+// largeModels checks specification, code and refinement of the models that
+// tenet verify leaves out by default.
+func largeModels() (all []check) {
+	for _, p := range allProtocols {
+		quick, inputs := p.Checks(evidence.Options{}), protocolInputs(p)
+		for _, name := range p.Checks(evidence.Options{Deep: true}) {
+			if !slices.Contains(quick, name) {
+				all = append(all, check{
+					name: "model/" + name, command: verify(name, ""), expect: held,
+					inputs: inputs, coreOnly: true,
+				})
+			}
+		}
+		for _, m := range p.Models {
+			command := "tenet explore " + p.Name + " --model " + m.Name
+			if m.Huge {
+				command += " --reduce"
+			}
+			if m.Huge || m.CodeOnly && !m.Quick && !m.Reduced { // tenet verify does not search these
+				all = append(all, check{
+					name: "model/" + p.Name + "/" + m.Name, command: command, expect: "HOLDS",
+					inputs: inputs, coreOnly: true,
+				})
+			}
+		}
+	}
+	return all
+}
+
+// largeRaft searches Raft's code in systems that the specification has no
+// model of.
+func largeRaft() (all []check) {
+	for _, l := range rafttest.Large {
+		name := strings.ReplaceAll(l.Config.Name, " ", "_")
+		all = append(all, check{
+			name:     "large/raft/" + name,
+			command:  fmt.Sprintf("go test -count=1 -v ./raft/rafttest -run 'TestLarge$' -large '^%s$' -timeout 0", regexp.QuoteMeta(l.Config.Name)),
+			expect:   "--- PASS: TestLarge/",
+			inputs:   []input{tests("raft/rafttest")},
+			coreOnly: true,
+		})
+	}
+	return all
+}
+
+// verifyRuns are the long random runs of tenet verify --deep.
+func (c *catalog) verifyRuns() (all []check) {
+	for _, run := range []struct {
+		kind    string
+		divisor int
+	}{{"rules", 40}, {"schedules", 100}, {"simulation", 40}, {"processes", 120}} {
+		for _, p := range allProtocols {
+			if name := p.Name + "/" + run.kind; slices.Contains(p.Checks(evidence.Options{Deep: true}), name) {
+				flags := fmt.Sprintf(" --seed $TENET_SEED --shorten %d", c.shorten(run.divisor))
+				all = append(all, check{
+					name: run.kind + "/" + p.Name, command: verify(name, flags), expect: held,
+					inputs: protocolInputs(p), coreOnly: !startsNodes(name),
+				})
+			}
+		}
+	}
+	return all
+}
+
+// startsNodes reports whether a check of tenet verify, such as "raft/rules", runs
+// more than a protocol's core.
+func startsNodes(name string) bool {
+	// The simulation of bft runs its package group on simulated hosts too.
+	return path.Base(name) == "processes" || name == "bft/simulation"
+}
+
+// services has the package that each simulated system is about. The simulator
+// imports them all, so this only tells which system is closest to a change.
+var services = map[string]string{
+	"replicated": "replicated", "persistent": "replicated", "lock": "lock/client", "kv": "kv/client", "coordinator": "twopc/coordinator",
+	"shard": "kv/shard/client", "kv-cluster": "kv/cluster", "placement": "kv/cluster",
+	"counter": "counter/group", "counters": "counter/named/group", "detector": "detector/group", "gossip": "detector/gossip", "register": "paxos/group",
+	"causal": "kv/causal/group", "eventual": "kv/eventual/group",
+	"paxoscommit": "twopc/paxoscommit/group", "benor": "benor/group", "bft": "bft/group",
+}
+
+// clusterRuns simulate whole nodes with each service.
+func (c *catalog) clusterRuns() (all []check) {
+	for _, s := range systems.All() {
+		name, flags := "cluster/"+s.Name, fmt.Sprintf(" --seed $TENET_SEED --shorten %d", c.shorten(20))
+		inputs := []input{code("internal/harness/systems"), files("cmd/tenet/verify.go"), files("cmd/tenet/verify_cluster.go")}
+		if service, known := services[s.Name]; known {
+			inputs = append(inputs, code(service))
+		}
+		all = append(all, check{name: name, command: verify(name, flags), expect: held, inputs: inputs})
+	}
+	return all
+}
+
+// longTests are tests whose length is a flag.
+func (c *catalog) longTests() (all []check) {
+	for _, t := range []struct {
+		name, dir, tests string
+		flags            string // with the length as its argument
+		length, divisor  int
+	}{
+		{"histories", "linearizability", "Differential", "-histories %d -seed $TENET_SEED", 200_000, 40},
+		{"transactions", "linearizability/transaction", "Differential", "-histories %d -seed $TENET_SEED", 20_000, 20},
+		{"causal-histories", "linearizability/transaction/causal", "Differential", "-histories %d -seed $TENET_SEED", 100_000, 25},
+		{"counter", "counter", "Once|Join|Negative", "-rapid.checks %d -rapid.seed $TENET_SEED", 100_000, 10},
+		{"raft", "raft/rafttest", "TestWalk$", "-walk.events 8000 -walk.runs %d -walk.seed $TENET_SEED", 2_500, 50},
+		{"multipaxos", "multipaxos", "TestSimulations", "-walk.runs %d -walk.seed $TENET_SEED", 400, 10},
+		{"replicated", "internal/harness/services/ledger", "InProcess", "-scenario turmoil,operators -runs %d -first $TENET_SEED", 150, 25},
+		{"lock", "internal/harness/services/lock", "InProcess", "-runs %d -first $TENET_SEED", 80, 5},
+		{"kv", "internal/harness/services/kv", "InProcess", "-runs %d -first $TENET_SEED", 80, 5},
+		{"cluster", "internal/harness/services/store", "InProcess", "-runs %d -first $TENET_SEED", 200, 40},
+		{"recovery", "recovery", "SideBySide", "-trials %d -cpu 1", 11, 3},
+	} {
+		flags := fmt.Sprintf(t.flags, t.length/c.shorten(t.divisor))
+		all = append(all, check{
+			name: "long/" + t.name, expect: passed, inputs: []input{tests(t.dir)},
+			command: fmt.Sprintf("TENET_FULL=1 go test -count=1 -v ./%s -run '%s' %s -timeout 0", t.dir, t.tests, flags),
+		})
+	}
+	all = append(all, check{
+		name: "long/kv-pebble", expect: passed, inputs: []input{tests("kv/server/internal/pebblestore")},
+		command: fmt.Sprintf("TENET_FULL=1 go test -C kv/server -count=1 -v -timeout 0 ./internal/pebblestore -runs %d -seed $TENET_SEED", 400/c.shorten(20)),
+	})
+	for _, sizes := range []string{"3,10,30", "3,100"} {
+		all = append(all, check{
+			name: "long/scaling-" + sizes[strings.LastIndex(sizes, ",")+1:], expect: passed, inputs: []input{tests("internal/harness/services/store")},
+			command: "go test -count=1 -v -timeout 0 ./internal/harness/services/store -run TestScaling -nodes " + sizes,
+		})
+	}
+	reductions := check{
+		name: "long/reductions", expect: passed, inputs: []input{tests("mutants")},
+		command: fmt.Sprintf("go test -count=1 -v ./mutants -run ReductionsFind -reductions %d -timeout 0", c.shorten(20)),
+	}
+	return append(all, reductions, goTest("long/multipaxos-leases", "./multipaxos -run WithLeases -leases"))
+}
+
+// goTest returns a check that runs go test. Its inputs are the packages among
+// the arguments.
+func goTest(name, args string, needs ...string) check {
+	one := check{name: name, command: "TENET_FULL=1 go test -count=1 -v -timeout 0 " + args, expect: passed, needs: needs}
+	for arg := range strings.FieldsSeq(args) {
+		if strings.HasPrefix(arg, "./") {
+			one.inputs = append(one.inputs, tests(path.Clean(arg)))
+		}
+	}
+	return one
+}
+
+// outsideTests are tests that need other software or data than Go.
+func (c *catalog) outsideTests() []check {
+	return []check{
+		goTest("tlc/exit-codes", "./cmd/tenet -run 'AreTLCs|TestSpecCheckDistributed' -tlc", needsTLC),
+		goTest("tlc/driver", "./tla/tlc ./tla/modules ./tla/graph -run 'TestCheck|TLC'", needsTLC),
+		goTest("tlc/temporal", "./tla -run TestTemporalProperties -temporal.tlc", needsTLC),
+		dumpedGraph("raft", "MCRestriction"),
+		dumpedGraph("twopc", "MCOneParticipant"),
+		goTest("tlc/mutants", "./spec -run TestMutantsAreCaught -deep", needsTLC),
+		defaultModels(),
+		goTest("proof/paxos", "./spec/paxos/proof", "z3"),
+		ruleProofs("proof/cvc5", "TestSecondOpinion/cvc5", "cvc5"),
+		ruleProofs("proof/weakened", "TestGuardsAreNeeded"),
+		goTest("browser/pictures", "./explore/picture -run TestBrowser -browser", "chromium"),
+		c.publicHistories(),
+		goTest("corpus/examples", "./tla -run TestExamples", "$TENET_TLA_EXAMPLES"),
+		publicProofs("corpus/proofs", "TestCorpusProved", "$TENET_TLA_EXAMPLES"),
+		publicProofs("corpus/inference", "TestCorpusInferred"),
+	}
+}
+
+// randomOutsideTests are those among such tests that also generate input.
+func (c *catalog) randomOutsideTests() []check {
+	generated := fmt.Sprintf("./tla/difftest -run ByTLC -tlc -tlc-every %d -tlc-seed $TENET_SEED", c.shorten(20))
+	return []check{
+		goTest("tlc/generated", generated, needsTLC),
+		goTest("proof/solver", "./tla/smt ./tla/smt/internal/opinion", "z3", "cvc5"),
+		goTest("corpus/syntax", "./tla/syntax ./tla/semantic ./tla/config", "$TENET_TLA_EXAMPLES", "$TENET_SANY_CORPUS"),
+	}
+}
+
+// defaultModels runs TLC on each spec as a user does, without flags.
+func defaultModels() check {
+	one := goTest("tlc/defaults", "./spec -run TestTLCChecksTheDefaultModels -deep", needsTLC)
+	// The other tests of the package depend on everything.
+	one.inputs = []input{source("spec/default_test.go"), files("spec")}
+	return one
+}
+
+// dumpedGraph compares a core with the state graph that TLC finds for a model.
+func dumpedGraph(core, model string) check {
+	args := fmt.Sprintf("./%s/%[1]stest -run TestCodeRefinesSpec -models '^%s$' -dumped .", core, model)
+	one := goTest("tlc/graph-"+core, args, needsTLC)
+	one.coreOnly = true
+	return one
+}
+
+// ruleProofInputs are those of the tests in spec/proof_test.go. The other tests of
+// that package read the patches of every protocol, and so depend on everything.
+var ruleProofInputs = []input{source("spec/proof_test.go")}
+
+// ruleProofs runs a test of the proofs of the rules.
+func ruleProofs(name, test string, needs ...string) check {
+	one := goTest(name, "./spec -run "+test+" -deep", needs...)
+	one.inputs = ruleProofInputs
+	return one
+}
+
+// publicProofs runs a test that gives endive's benchmarks to tenet spec prove.
+func publicProofs(name, test string, needs ...string) check {
+	one := goTest(name, "./cmd/tenet/internal/lemmas -run "+test+" -corpus", append(needs, "$TENET_ENDIVE", "z3")...)
+	one.inputs = append(one.inputs, source("cmd/tenet/spec_prove.go"), source("cmd/tenet/spec_prove_report.go"), source("cmd/tenet/spec_infer.go"))
+	return one
+}
+
+const verifierDir = "internal/verifier"
+
+const testVerifier = "go test -C " + verifierDir + " . -count=1 -v -timeout 0 "
+
+// verifierTest compares the verifier with compiled code, on random programs.
+func (c *catalog) verifierTest() check {
+	flags := fmt.Sprintf("-programs %d -steps %d", 2000/c.shorten(20), 100/c.shorten(20))
+	return check{
+		name: "proof/verifier", command: testVerifier + "-run AgreeWithCompiledCode " + flags,
+		expect: passed, needs: []string{"z3"},
+		inputs: []input{tests(verifierDir)}, coreOnly: true,
+	}
+}
+
+// injectedProofBugs shows that the proofs of the Go code, which the section code of
+// .ci/run runs, fail with a bug in the code.
+func injectedProofBugs() (all []check) {
+	for _, core := range proof.Proved {
+		bugs := core + "/" + core + "test/testdata/bugs"
+		all = append(all, check{
+			name: "proof/bugs/" + core, command: testVerifier + "-run TestInjectedBugs -bugs " + core,
+			expect: passed, needs: []string{"z3"},
+			inputs: []input{tests(verifierDir), tests(core), files(bugs), files("spec/" + core)}, coreOnly: true,
+		})
+	}
+	return all
+}
+
+// publicHistories runs the tests that read the public histories.
+func (c *catalog) publicHistories() check {
+	var dirs []string
+	for _, name := range c.names {
+		if strings.HasSuffix(name, "_test.go") && bytes.Contains(c.content[name], []byte(modulePath+`/internal/histories"`)) {
+			dirs = appendNew(dirs, "./"+path.Dir(name))
+		}
+	}
+	one := goTest("corpus/histories", strings.Join(dirs, " ")+" -run 'TestIndex|Recorded|AWDIT' -skip RecordedCommands", "$TENET_HISTORIES")
+	// Each package ends with its time, and not with "[no tests to run]".
+	one.expect = fmt.Sprintf(`(?ms)(^ok +\t\S+\t[\d.]+s$.*){%d}`, len(dirs))
+	return one
+}
+
+// otherSystems compiles what the section cross of .ci/run type-checks.
+func otherSystems() (all []check) {
+	for _, target := range []string{"windows/amd64", "darwin/arm64", "linux/386"} {
+		all = append(all, check{name: "cross/" + target, command: ".ci/cross -compile " + target, expect: `[1-9]\d* packages compile`, inputs: []input{everything}})
+	}
+	return all
+}
+
+// installation compiles what the section install of .ci/run resolves.
+func installation() []check {
+	return []check{{name: "install/modules", command: ".ci/install", expect: "installed from", inputs: []input{everything}}}
+}

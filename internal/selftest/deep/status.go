@@ -1,0 +1,175 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"time"
+)
+
+// state is what the results say about a check in this checkout. A sweep takes
+// the states in this order.
+type state int
+
+const (
+	// isNew means that the file has no line for the check.
+	isNew state = iota
+	isFailed
+	isUnrecorded
+	// isOutdated means that the inputs have changed since the result.
+	isOutdated
+	isPartial
+	// isCurrent means that a deterministic check has passed with today's inputs.
+	isCurrent
+	// isSearched means that a random search has run with today's inputs. It is
+	// never current, since the next seed may fail.
+	isSearched
+)
+
+func (s state) String() string {
+	return [...]string{"new", "failed", "unrecorded", "outdated", "partial", "current", "searched"}[s]
+}
+
+// tier joins the checks of a checkout to their results.
+type tier struct {
+	*graph
+	results
+	// checks are in their short form, which defines the hashes.
+	checks []check
+	hashes map[string]string
+}
+
+func newTier(t *tree, checks []check, known results) *tier {
+	d := &tier{graph: newGraph(t), results: known, checks: checks, hashes: map[string]string{}}
+	for i := range checks {
+		d.hashes[checks[i].name] = d.hash(&checks[i])
+	}
+	return d
+}
+
+func (d *tier) state(c *check) state {
+	switch r, known := d.results[c.name]; {
+	case !known:
+		return isNew
+	case r.outcome == fail: // a change to the inputs need not be the fix
+		return isFailed
+	case r.outcome == unrecorded:
+		return isUnrecorded
+	case r.inputs != d.hashes[c.name]:
+		return isOutdated
+	case r.outcome == partial:
+		return isPartial
+	case c.random && len(r.effort.seeds) == 0: // the result does not say what was searched
+		return isOutdated
+	case c.random:
+		return isSearched
+	}
+	return isCurrent
+}
+
+// due reports whether a check lacks a result of this length for today's inputs. A
+// failure is due only after a change, so that a sweep does not erase it by luck.
+func (d *tier) due(c *check, l length) bool {
+	switch r := d.results[c.name]; d.state(c) {
+	case isCurrent, isSearched:
+		return false
+	case isPartial:
+		return !r.length.covers(l)
+	case isFailed:
+		return r.inputs != d.hashes[c.name] && l.covers(r.length)
+	}
+	return true
+}
+
+// status prints how many of the checks are in each state. It reports whether
+// none has failed and none is new.
+func (d *tier) status(out io.Writer, checks []check) (ok bool) {
+	ok = true
+	for i := range checks {
+		c := &checks[i]
+		switch r := d.results[c.name]; d.state(c) {
+		case isNew:
+			fmt.Fprintf(out, "%s has no result: run %s\n", c.name, repeat(c.name, 1, shortLength))
+			ok = false
+		case isFailed:
+			fmt.Fprintf(out, "%s failed at %s (%s): fix it, and run %s\n", c.name, r.commit, r.note, repeat(c.name, r.seed, r.length))
+			ok = false
+		}
+	}
+
+	s := d.summarize(keep(checks, func(c *check) bool { return !c.random }))
+	fmt.Fprintf(out, "%d deterministic checks: %d current, %d partial, %s\n",
+		s.checks, s.count[isCurrent], s.count[isPartial], s.open())
+
+	s = d.summarize(keep(checks, func(c *check) bool { return c.random }))
+	fmt.Fprintf(out, "%d random searches: %d searched, %s\n", s.checks, s.count[isSearched], s.open())
+	fmt.Fprintf(out, "Since their inputs last changed, the searches have run %d seeds in %.0f CPU-minutes, and %d seeds have failed.\n",
+		s.seeds, s.cpu.Minutes(), s.failedSeeds)
+	return ok
+}
+
+// summary adds up the results of some checks.
+type summary struct {
+	checks int
+	count  map[state]int
+	// dueSeconds is the time that the due checks are expected to take.
+	dueSeconds int
+	// These are the effort with today's inputs.
+	cpu                time.Duration
+	seeds, failedSeeds int
+}
+
+func (d *tier) summarize(checks []check) summary {
+	s := summary{checks: len(checks), count: map[state]int{}}
+	for i := range checks {
+		c := &checks[i]
+		s.count[d.state(c)]++
+		if d.due(c, shortLength) {
+			s.dueSeconds += d.seconds(c)
+		}
+		e := d.effort(c)
+		s.cpu += e.cpu
+		s.seeds += len(e.seeds)
+		s.failedSeeds += len(e.failed)
+	}
+	return s
+}
+
+// open describes the checks that need a run or a fix.
+func (s summary) open() string {
+	outdated, unrecorded := s.count[isOutdated], s.count[isUnrecorded]
+	return fmt.Sprintf("%d stale (%d outdated, %d unrecorded), %d failed, %d new; about %d minutes are due",
+		outdated+unrecorded, outdated, unrecorded, s.count[isFailed], s.count[isNew], minutes(s.dueSeconds))
+}
+
+// effort returns what a random search has tried with today's inputs.
+func (d *tier) effort(c *check) effort {
+	if r := d.results[c.name]; r.inputs == d.hashes[c.name] {
+		return r.effort
+	}
+	return effort{}
+}
+
+// repeat returns the command line that runs one check.
+func repeat(name string, seed uint64, l length) string {
+	line := fmt.Sprintf("go run ./internal/selftest/deep -only '^%s$' -seed %d", name, seed)
+	if l == fullLength {
+		line += " -full"
+	}
+	return line
+}
+
+func (d *tier) list(out io.Writer, checks []check) {
+	seconds := 0
+	for i := range checks {
+		c := &checks[i]
+		fmt.Fprintf(out, "%-58s %-10s %4d s  %s\n", c.name, d.state(c), d.seconds(c), c.command)
+		if tried := d.effort(c).format(); tried != nil {
+			fmt.Fprintf(out, "%-58s %s\n", "", strings.Join(tried, " "))
+		}
+		seconds += d.seconds(c)
+	}
+	fmt.Fprintf(out, "%d checks, about %d minutes without -full\n", len(checks), minutes(seconds))
+}
+
+func minutes(seconds int) int { return (seconds + 59) / 60 }

@@ -1,0 +1,73 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"path"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/check/protocols/models"
+	"github.com/tenet-go/tenet/mutants/matrix"
+)
+
+func TestVerdictsOfTLC(t *testing.T) {
+	const (
+		progress = "Progress(15) at 11:29:39: 6,751 states generated (6,751 s/min), 2,463 distinct states found (2,463 ds/min), 366 states left on queue.\n"
+		end      = "15843 states generated, 4436 distinct states found, 0 states left on queue.\n"
+	)
+	model := (&catalog{}).tlcModels([]models.Model{{Name: "a/MC", Generated: 15843, Distinct: 4436}})[0]
+	for _, c := range []struct {
+		output string
+		err    error
+		want   outcome
+		note   string
+	}{
+		{progress + end, nil, pass, "15843 states generated, 4436 distinct states found"},
+		{progress + "1" + end, nil, fail, "115843 states generated"},
+		{progress + end, errors.New("exit status 13"), fail, "exit status 13"},
+		{progress, errTimeout, partial, "at least 6,751 states generated, 2,463 distinct states found"},
+		{progress + "Error: Invariant TypeOK is violated.\n", errTimeout, fail, "no result"},
+		{"Starting...\n", errTimeout, fail, "no result"},
+	} {
+		got, note := model.verdict([]byte(c.output), c.err)
+		require.Equal(t, c.want, got, c.output)
+		require.Contains(t, note, c.note)
+	}
+}
+
+// If the counts in a README change and the model does not, they contradict TLC.
+func TestListedCountsAreThoseThatTLCFound(t *testing.T) {
+	d := ours(t)
+	listed, err := models.Read(os.DirFS(path.Join(root, "spec")))
+	require.NoError(t, err)
+	for _, m := range listed {
+		if r := d.results["tlc/"+m.Name]; r.outcome == pass {
+			require.Equal(t, tlcCounts(m), r.note, "if the model has changed, run %s", repeat("tlc/"+m.Name, 1, shortLength))
+		}
+	}
+}
+
+func TestTheCeilingOfSurvivors(t *testing.T) {
+	caught := &matrix.Row{Results: []matrix.Result{{Outcome: matrix.Caught}}}
+	rows := []*matrix.Row{caught, caught, {Argument: "equivalent"}, {}}
+	for name, c := range map[string]struct {
+		report  matrix.Report
+		err     error
+		ceiling int
+		want    outcome
+	}{
+		"at the ceiling":  {matrix.Report{Rows: rows, Problems: []string{"survives"}}, nil, 25, pass},
+		"above it":        {matrix.Report{Rows: rows, Problems: []string{"survives"}}, nil, 24, fail},
+		"another problem": {matrix.Report{Rows: rows, Problems: []string{"survives", "does not compile"}}, nil, 100, fail},
+		"no mutants":      {matrix.Report{}, nil, 100, fail},
+		"interrupted":     {matrix.Report{Rows: rows[:1]}, errTimeout, 100, fail},
+	} {
+		text, err := json.Marshal(c.report)
+		require.NoError(t, err)
+		got, _ := survivorsUpTo(c.ceiling)(nil, append([]byte("2 of 4 mutants tried\n"), text...), c.err)
+		require.Equal(t, c.want, got, name)
+	}
+}

@@ -1,0 +1,34 @@
+// Package lockfuzz describes the systems on which the lock service is fuzzed.
+package lockfuzz
+
+import (
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/explore/fuzztest"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/lock/locktest"
+	"slices"
+)
+
+// Target lets an input choose the cluster and its features.
+var Target = fuzztest.Target{System: system}
+
+// plenty is a bound that no run reaches.
+const plenty = 1000
+
+func system(choose func(int) int) (*explore.System, error) {
+	clients := 2 + choose(2)
+	if choose(2) == 1 {
+		return locktest.Contention(clients), nil
+	}
+	all := bounds.Nodes(1, clients)
+	c := locktest.Config{
+		Gets: slices.Repeat([]int{plenty}, clients), Using: all[:choose(2)*clients], TTL: uint64(1 + choose(2)), Length: 3 + choose(4), Apart: 1, Until: plenty,
+	}
+	switch choose(3) { // the model does not cover both at once
+	case 1:
+		c.Unlocking = all
+	case 2:
+		c.Crashes = plenty
+	}
+	return locktest.System(c)
+}

@@ -1,0 +1,42 @@
+// Package released checks compatibility with the released commits 5532a5b,
+// 20c9781, d16ed477 and 81f45b62, for Tenet's own tests.
+//
+// # Fixtures
+//
+// The files in testdata were written by 5532a5b, and those in testdata/RELEASE
+// by that release. Every later version must read all of them. If a test fails,
+// fix the code, not the fixture.
+//
+// The zip file of a service has the data directories of a cluster, with one set
+// of writes in the snapshot and another only in the log. The tests start the
+// service on a copy, print its state, write more, restart it, and print the
+// state again. The transcript must equal the text file that the release produced
+// in the same way. The modules kv/server and replicated/hashicorp have fixtures
+// of their own, which their tests named TestReleasedData... open.
+//
+// This command writes a release's fixtures in all modules. It compiles the files
+// in testdata/writer with the code of that release:
+//
+//	go test ./internal/selftest/released -run TestWriteFixtures -write 81f45b62
+//
+// The bytes differ between runs, because IDs, salts and timeouts are random.
+//
+// # Rolling upgrades
+//
+// TestRollingUpgrade builds tenet-kv and testdata/programs at the releases and
+// from the checkout, and upgrades clusters of processes one node at a time under
+// load. It also mixes members of detector/gossip. It runs only on request:
+//
+//	go test ./internal/selftest/released -run TestRollingUpgrade -upgrade -v
+//
+// Both commands need git and the released commits, which they export to the
+// directory tenet in os.UserCacheDir. Its subdirectory programs keeps the
+// releases' executables, so each is built once for each version of Go. It is safe
+// to delete the directory.
+//
+// # Adding a release
+//
+// Add it to releases_test.go, to upgradeCases and to each TestReleasedData, and
+// give it a file in this package's testdata/writer. Services that need its API go
+// into a new file, which the older writers leave out.
+package released

@@ -1,0 +1,111 @@
+package released
+
+import (
+	"encoding/json"
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// A release is a commit whose data and running clusters later versions accept.
+type release struct {
+	name, commit string
+	fixtures     []fixture
+	writers      []writer
+	// currentDependencies lists the nested modules that are built with the
+	// checkout's versions of third-party modules, instead of the release's. None
+	// of those may define a stored format.
+	currentDependencies []string
+}
+
+// A writer is the test files of a package that write its fixtures, in tests
+// whose names begin with TestWrite.
+type writer struct {
+	module, dir string   // from the root of the repository
+	files       []string // from dir
+}
+
+var (
+	releases = []release{release20c9781, releaseD16ed477, release81f45b62}
+
+	release20c9781 = release{
+		name: "20c9781", commit: "20c9781858779bb43e62259d94118f27bdbd3abb",
+		fixtures: fixtures,
+		writers: []writer{{".", "internal/selftest/released", []string{
+			"transcript_test.go", "services_test.go", "testdata/writer/write_test.go", "testdata/writer/20c9781_test.go",
+		}}},
+		currentDependencies: []string{"kv/server"}, // saves compiling gRPC again
+	}
+	releaseD16ed477 = release{
+		name: "d16ed477", commit: "d16ed4776283d16df55b00b7d84c2cae95522a89",
+		fixtures: slices.Concat(fixtures, fixturesSinceD16ed477),
+		writers: []writer{
+			{".", "internal/selftest/released", []string{
+				"transcript_test.go", "services_test.go", "services_d16ed477_test.go", "journal_test.go",
+				"testdata/writer/write_test.go", "testdata/writer/since_d16ed477_test.go", "testdata/writer/d16ed477_test.go",
+			}},
+			{"kv/server", "kv/server", []string{"released_test.go", "testdata/writer/write_test.go"}},
+			{"replicated/hashicorp", "replicated/hashicorp", []string{"released_test.go", "testdata/writer/write_test.go"}},
+		},
+		currentDependencies: []string{"replicated/hashicorp"}, // avoids hashicorp/raft v1.8.0
+	}
+	release81f45b62 = release{
+		name: "81f45b62", commit: "81f45b6269aaeef33ec29dac7b05cd3b22ad403e",
+		fixtures: slices.Concat(fixtures, fixturesSinceD16ed477, fixturesSince81f45b62),
+		writers: []writer{
+			{".", "internal/selftest/released", []string{
+				"transcript_test.go", "services_test.go", "services_d16ed477_test.go", "journal_test.go",
+				"services_81f45b62_test.go", "transactions_test.go",
+				"testdata/writer/write_test.go", "testdata/writer/since_d16ed477_test.go",
+				"testdata/writer/since_81f45b62_test.go", "testdata/writer/81f45b62_test.go",
+			}},
+			{"kv/server", "kv/server", []string{
+				"released_test.go", "released_blob_test.go", "testdata/writer/write_test.go", "testdata/writer/blob_test.go",
+			}},
+			{"replicated/hashicorp", "replicated/hashicorp", []string{"released_test.go", "testdata/writer/write_test.go"}},
+		},
+	}
+)
+
+var writeRelease = flag.String("write", "", "run TestWriteFixtures, which overwrites the fixtures of this `release`")
+
+func TestWriteFixtures(t *testing.T) {
+	if *writeRelease == "" {
+		t.Skip("run it with: go test ./internal/selftest/released -run TestWriteFixtures -write RELEASE")
+	}
+	i := slices.IndexFunc(releases, func(r release) bool { return r.name == *writeRelease })
+	require.NotEqual(t, -1, i, "unknown release %q: add it to releases_test.go", *writeRelease)
+	old := releases[i].export(t)
+	for _, w := range releases[i].writers {
+		t.Run(filepath.Base(w.dir), func(t *testing.T) {
+			program := old.compile(t, w.module, "test", "-c", "-vet=off", "-overlay", w.overlay(t, old), modulePath+"/"+w.dir)
+			cmd := exec.Command(program.path, "-test.run=^TestWrite", "-test.v", "-test.timeout=5m")
+			cmd.Dir, cmd.Stdout, cmd.Stderr = filepath.Join(checkout.dir, w.dir), t.Output(), t.Output()
+			cmd.Env = append(cmd.Environ(), "TENET_RELEASE="+old.name, "TENET_RELEASE_TREE="+old.dir)
+			output := filepath.Join(cmd.Dir, "testdata", old.name)
+			require.NoError(t, os.MkdirAll(output, 0o755))
+			require.NoError(t, os.WriteFile(filepath.Join(output, ".gitattributes"), []byte("* -text\n"), 0o644))
+			require.NoError(t, cmd.Run())
+		})
+	}
+}
+
+// overlay returns a file for the go command's flag -overlay, which replaces the
+// released package's tests with the writer.
+func (w writer) overlay(t *testing.T, old tree) string {
+	replace := map[string]string{}
+	for _, file := range must(filepath.Glob(filepath.Join(old.dir, w.dir, "*_test.go"))) {
+		replace[file] = ""
+	}
+	for _, file := range w.files {
+		replace[filepath.Join(old.dir, w.dir, filepath.Base(file))] = filepath.Join(checkout.dir, w.dir, file)
+	}
+	file := filepath.Join(t.TempDir(), "overlay.json")
+	require.NoError(t, os.WriteFile(file, must(json.Marshal(map[string]any{"Replace": replace})), 0o644))
+	return file
+}
