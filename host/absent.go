@@ -4,11 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
-
-func init() { private.NeverJoined = (*Host).neverJoined }
 
 // neverJoined reports whether it is certain that the absent nodes have never taken
 // part in this cluster. A node stores the directory ID of a peer before it

@@ -121,7 +121,7 @@ func Adopt(c Config) error {
 	if id.Cluster != c.Cluster || id.Node != c.ID {
 		err = otherNode(id, &c)
 	} else {
-		id.Origin = fmt.Sprintf(recoveredOrigin, recoveries(id.Origin)+1, h.rt.Text())
+		id.Origin = datadir.RecoveredOrigin(id.Origin, h.rt.Text())
 		id.Nodes, id.Repaired = c.nodes(), false
 		id.Restored = true
 		err = errors.Join(forgetPeers(h.folder), writeIdentity(h.folder, id))

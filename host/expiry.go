@@ -1,11 +1,9 @@
 package host
 
 import (
-	"crypto/x509"
 	"fmt"
 	"time"
 
-	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/private"
 )
 
@@ -19,17 +17,13 @@ const (
 	maxNotice = 30 * 24 * time.Hour
 )
 
-var firstToExpire = private.FirstToExpire.(func(*transport.TLS) *x509.Certificate)
-
-func init() { private.Expiry = (*Host).expiry }
-
 // watchExpiry reads the certificates in the background, because a health check
 // must not wait for a file.
 func (h *Host) watchExpiry() {
-	h.certificate.Store(firstToExpire(h.config.TLS))
+	h.certificate.Store(h.config.TLS.FirstToExpire(private.Key{}))
 	h.chores.Go(h.rt, func() {
 		for logged := ""; h.sleep(expiryInterval); {
-			h.certificate.Store(firstToExpire(h.config.TLS))
+			h.certificate.Store(h.config.TLS.FirstToExpire(private.Key{}))
 			_, problem := h.expiry()
 			if problem != logged && problem != "" {
 				h.config.Logger.Warn(problem)

@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/wal"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -69,7 +70,7 @@ type Host struct {
 	requests requests
 	polls    sync.Map // the channel for the responses to each pending poll
 
-	groupValues sync.Map // see sharedByGroups
+	groupValues sync.Map // see hostapi.Host.Shared
 
 	unopened unopened
 	failure  sync.Once
@@ -199,8 +200,7 @@ func (h *Host) openLog() (*wal.Log, error) {
 
 // alone reports whether the node is the only one that its cluster has ever had.
 func alone(folder disk.Folder, id Identity) bool {
-	known, err := readTable(folder, peersFile)
-	return err == nil && len(known) == 0 && len(id.Nodes) == 1 && !id.Joined()
+	return len(id.Nodes) == 1 && !id.Joined() && datadir.MetNoPeer(folder)
 }
 
 // summarize has a group rewrite its records.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/hostapi"
 	"github.com/tenet-go/tenet/internal/jsonread"
 	"github.com/tenet-go/tenet/internal/metafile"
-	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -114,7 +114,7 @@ func join(folder disk.Folder, c *Config, id *Identity) error {
 		case differ != nil:
 			return fmt.Errorf("host: node %d cannot join: %w", c.ID, differ)
 		case w.Folders[c.ID] != "" || slices.Contains(w.Nodes, c.ID):
-			return fmt.Errorf("host: node %d cannot join: %w; an empty data directory needs a new one", c.ID, private.ErrUsedID)
+			return fmt.Errorf("host: node %d cannot join: %w; an empty data directory needs a new one", c.ID, hostapi.ErrUsedID)
 		}
 		maps.Copy(folders, w.Folders)
 		maps.Copy(addresses, w.Addresses)

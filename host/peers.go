@@ -16,9 +16,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// peersFile maps the peers' node IDs to the IDs of their data directories, as
-// JSON.
-const peersFile = "PEERS"
+const peersFile = datadir.PeersFile
 
 // otherDirectory begins the refusal of a node. Peers recognize the text.
 const otherDirectory = "node %d has a different data directory than before"

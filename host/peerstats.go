@@ -6,8 +6,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-var statsOf = private.StatsOf.(func(*transport.Transport, machine.NodeID) transport.PeerStats)
-
 // Peer returns the state of the connection to one node, even if it is dialed only
 // on demand, and so is not among [Host.Peers].
-func (h *Host) Peer(id machine.NodeID) transport.PeerStats { return statsOf(h.network, id) }
+func (h *Host) Peer(id machine.NodeID) transport.PeerStats {
+	return h.network.StatsOf(private.Key{}, id)
+}

@@ -1,10 +1,10 @@
 package host
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -13,24 +13,10 @@ import (
 // The rank is durable, and a quorum never raises it. So two clusters cannot stop
 // each other, however their quorums come and go.
 
-// recoveredOrigin is the format of the origin that Adopt draws. It begins with
-// the number of recoveries that the cluster's data has been through.
-const recoveredOrigin = "recovery-%d-%s"
-
-// recoveries returns the number in an origin of Adopt, or else 0.
-func recoveries(origin string) int {
-	var count int
-	var random string
-	if _, err := fmt.Sscanf(origin, recoveredOrigin, &count, &random); err != nil {
-		return 0
-	}
-	return count
-}
-
 // outranks reports whether a witness's cluster has been recovered more often
 // than this node's, or as often and is older.
 func (s *standing) outranks(w witness) bool {
-	own, theirs := recoveries(s.own.Origin), recoveries(w.Origin)
+	own, theirs := datadir.Recoveries(s.own.Origin), datadir.Recoveries(w.Origin)
 	switch {
 	case own != theirs: // an operator has declared the other cluster lost
 		return theirs > own
@@ -50,7 +36,7 @@ const tieWindow = surveyTimeout
 // see the other one ahead, as after a restore on several nodes at once.
 func (s *standing) ties(w witness) bool {
 	known := !w.founded.IsZero() && !s.dates.Claimed.IsZero()
-	alike := known && recoveries(s.own.Origin) == recoveries(w.Origin)
+	alike := known && datadir.Recoveries(s.own.Origin) == datadir.Recoveries(w.Origin)
 	return alike && !s.outranks(w) && w.founded.Sub(s.dates.Claimed).Abs() < tieWindow
 }
 

@@ -8,7 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/hostapi"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -190,7 +191,7 @@ func (s *standing) exclusion() ([]machine.NodeID, error) {
 	}
 	if by := s.which(s.disowns); s.empty && len(by) > 0 {
 		return by, fmt.Errorf("host: node %d is %w %v: %w; an empty data directory needs a new one. "+
-			`See "A lost disk" in docs/operate/failures.md`, s.own.Node, ErrRejected, by, private.ErrUsedID)
+			`See "A lost disk" in docs/operate/failures.md`, s.own.Node, ErrRejected, by, hostapi.ErrUsedID)
 	}
 	return seniors, s.twoClusters(seniors, s.witnesses[seniors[0]])
 }
@@ -198,7 +199,7 @@ func (s *standing) exclusion() ([]machine.NodeID, error) {
 // twoClusters returns the error of a node that gives way to w and other seniors.
 func (s *standing) twoClusters(seniors []machine.NodeID, w witness) error {
 	rank := "older"
-	if recoveries(w.Origin) > recoveries(s.own.Origin) {
+	if datadir.Recoveries(w.Origin) > datadir.Recoveries(s.own.Origin) {
 		rank = "recovered"
 	}
 	remedy := s.remedy(w.address)

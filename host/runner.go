@@ -129,12 +129,13 @@ func (r *Runner) Do(ctx context.Context, q Request) (_ machine.Result, err error
 
 // Start submits a request without blocking, and fails if the limit of pending
 // requests is reached. After an error, Request.Done is not called.
-func (r *Runner) Start(q Request) (*Call, error) { return r.start(context.Background(), q) }
+func (r *Runner) Start(q Request) (*Call, error) {
+	return r.StartEntered(context.Background(), private.Key{}, q)
+}
 
-func init() { private.StartRequest = (*Runner).start }
-
-// start is Start, but accepts a context of [Runner.Enter] during Shutdown.
-func (r *Runner) start(ctx context.Context, q Request) (*Call, error) {
+// StartEntered is for Tenet's own services. It is Start, but accepts a context of
+// [Runner.Enter] during Shutdown.
+func (r *Runner) StartEntered(ctx context.Context, _ private.Key, q Request) (*Call, error) {
 	if !r.tryAcquire() {
 		return nil, outcome.NotApplied(r.full())
 	}

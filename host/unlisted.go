@@ -11,8 +11,6 @@ import (
 // With Config.AnyPeer, members need not be in Peers. They are guests of the
 // transport, so Host.Peers omits them.
 
-func init() { private.Folders, private.UnlistedPeers = (*Host).folders, (*Host).unlistedPeers }
-
 // lister is an Application that knows its members. It lists none until it does.
 type lister interface {
 	// Listed must not block.

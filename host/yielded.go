@@ -9,19 +9,11 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/metafile"
-	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // A node remembers to whom it has given way. Otherwise it would found or serve a
 // second cluster at its next start, if those nodes happen to be down.
-
-func init() {
-	private.Confront = (*Host).confront
-	private.Alone = alone
-	private.Recoveries = recoveries
-	private.Fail = (*Host).fail
-}
 
 // readYielded returns the addresses of the nodes to which this one has given way,
 // except those that the configuration has corrected since.

@@ -11,19 +11,26 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-func init() { private.Broadcaster = broadcaster }
-
-// broadcaster returns the broadcast method of a *Client or *Node. It returns nil
-// for any other value, including a wrapper, which must not be bypassed.
-func broadcaster(v any) func(context.Context, string, func(string) bool) (string, error) {
-	switch v := v.(type) {
-	case *Client:
-		return v.broadcast
-	case *Node:
-		return v.broadcast
+// Broadcaster is for Tenet's own services. See private.Broadcaster.
+func (c *Client) Broadcaster(_ private.Key, self any) private.Broadcast {
+	if self != any(c) {
+		return nil
 	}
-	return nil
+	return c.broadcast
 }
+
+// Broadcaster is for Tenet's own services. See private.Broadcaster.
+func (n *Node) Broadcaster(_ private.Key, self any) private.Broadcast {
+	if self != any(n) {
+		return nil
+	}
+	return n.broadcast
+}
+
+var (
+	_ private.Broadcaster = (*Client)(nil)
+	_ private.Broadcaster = (*Node)(nil)
+)
 
 // broadcast sends a query to all members, and returns the first result that
 // accept approves. It uses new connections, and so depends on no single node or link.

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
@@ -123,12 +122,10 @@ func (f founders) contradicts(other founders) bool {
 	return differs
 }
 
-var directoriesOf = private.Folders.(func(*host.Host) map[machine.NodeID]string)
-
 // founders returns the initial members that this node knows.
 func (n *Node) founders() founders {
 	initial := n.host.Identity().Nodes
-	known := directoriesOf(n.host)
+	known := n.host.Internal(private.Key{}).DirectoryIDs()
 	maps.DeleteFunc(known, func(id machine.NodeID, _ string) bool { return !slices.Contains(initial, id) })
 	return known
 }

@@ -26,12 +26,10 @@ func (b *addressBook) postpone(address string) {
 	}
 }
 
-func init() { private.SetAddresses = (*Client).setAddresses }
-
-// setAddresses replaces the addresses at which the client looks for the cluster,
-// for a caller that knows where its nodes have moved. It keeps the current
-// connection and the calls in progress, and ignores an empty list.
-func (c *Client) setAddresses(addresses []string) {
+// SetAddresses is for Tenet's own services, which may know where the nodes have
+// moved. It replaces the addresses at which the client looks for the cluster. It
+// keeps the current connection and the calls in progress, and ignores an empty list.
+func (c *Client) SetAddresses(_ private.Key, addresses []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(addresses) > 0 {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/hostapi"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -68,13 +69,13 @@ func (n *Naming) Flags(set *flag.FlagSet) {
 	set.BoolVar(&n.JoinOnly, "join-only", false, "never found a cluster; set it once the cluster exists")
 }
 
-func init() {
-	roster.OwnServer = func(s any) { s.(*Server).owned = true }
-	roster.OpenServer = func(ctx context.Context, c any) (any, *roster.Roster, error) { return openNamed(ctx, c.(Config)) }
-}
+// CloseWithNode is for Tenet's own services with one group. It makes a new server
+// close with its only node, as after [Start].
+func (s *Server) CloseWithNode(private.Key) { s.owned = true }
 
-// openNamed is Open for a node that may have a name. Otherwise the roster is nil.
-func openNamed(ctx context.Context, c Config) (*Server, *roster.Roster, error) {
+// OpenNamed is for Tenet's own services with several groups. It is [Open] for a node
+// that may have a name. Without a name, the roster is nil.
+func OpenNamed(ctx context.Context, _ private.Key, c Config) (*Server, *roster.Roster, error) {
 	naming := roster.Naming(c.Naming)
 	if !naming.Set() {
 		s, err := Open(c)
@@ -118,7 +119,7 @@ func enterCluster(ctx context.Context, c Config, names roster.Config) (*Server, 
 	}
 	c.ID, c.Peers, c.Join, c.PeersAreHints = start.ID, start.Peers, start.Join, true
 	s, err := Open(c)
-	if errors.Is(err, private.ErrUsedID) {
+	if errors.Is(err, hostapi.ErrUsedID) {
 		return nil, nil, fmt.Errorf("replicated: %w", r.GiveUpID())
 	} else if err != nil {
 		return nil, nil, err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/longpoll"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
@@ -64,21 +65,16 @@ type Node struct {
 	// editing has a value while this node executes an edit as the leader.
 	editing chan struct{}
 
-	snapshots snapshots
-	// database and checkpoints are nil unless the application is rsm.Persistent.
-	database    *database
-	checkpoints *checkpoints
-	view        atomic.Pointer[view]
-	seen        atomic.Pointer[Status] // the last Status that did not time out
+	stateParts
+
+	view atomic.Pointer[view]
+	seen atomic.Pointer[Status] // the last Status that did not time out
 	// doing counts the calls of Do and Read, background the node's goroutines.
 	doing, background sched.WaitGroup
 	mu                sync.Mutex
 	closing           bool
 	leaving           bool          // Close waits until the named node has given up its vote
 	closed            chan struct{} // when Close has returned
-
-	renumbering renumbering
-	comparing   comparing
 }
 
 // Start starts a node. It returns without waiting for a leader; Do and Read
@@ -89,7 +85,7 @@ type Node struct {
 // Config.Peers. A named node without data waits until it has founded or found
 // its cluster, so start the founders concurrently.
 func Start(ctx context.Context, app rsm.StateMachine, c Config) (*Node, error) {
-	s, r, err := openNamed(ctx, c.of(app))
+	s, r, err := OpenNamed(ctx, private.Key{}, c.of(app))
 	if err != nil {
 		return nil, err
 	}

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
@@ -119,8 +118,6 @@ func (n *Node) resume() error {
 	return nil
 }
 
-var hasMet = private.HasMet.(func(*host.Host, machine.NodeID, string) bool)
-
 // isForeign reports whether the owner of a database may be of another group or
 // cluster. Clusters can agree in name, origin and node IDs, but not in the random IDs
 // of their data directories. A node learns those when it joins.
@@ -131,7 +128,11 @@ func (n *Node) isForeign(owner string) bool {
 		directory []byte
 	)
 	_, err := fmt.Sscanf(owner, directoryFormat, &node, &group, &directory)
-	return err != nil || group != n.number || !hasMet(n.host, node, hex.EncodeToString(directory))
+	if err != nil || group != n.number {
+		return true
+	}
+	known, met := n.host.Internal(private.Key{}).DirectoryIDs()[node]
+	return !met || known != hex.EncodeToString(directory)
 }
 
 // discardDatabase keeps the database from being used until a snapshot has replaced

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/private"
@@ -70,8 +69,6 @@ func (c Config) of(app rsm.StateMachine) Config {
 	return c
 }
 
-var expiryOf = private.Expiry.(func(*host.Host) (time.Time, string))
-
 // describe adds the cluster's identity and the warnings to a status.
 func (n *Node) describe(s *Status) {
 	id := n.identity()
@@ -86,7 +83,7 @@ func (n *Node) describe(s *Status) {
 		s.Warnings = append(s.Warnings, err.Error())
 		s.StoreFull = full
 	}
-	s.CertificateExpires, s.CertificateProblem = expiryOf(n.host)
+	s.CertificateExpires, s.CertificateProblem = n.host.Internal(private.Key{}).CertificateExpiry()
 	s.SnapshotsReplaced = n.snapshots.replaced.Load()
 	for _, problem := range []*string{n.snapshots.problem.Load(), n.snapshots.failure.Load(), n.applier.Lacking.Load()} {
 		if problem != nil && !n.view.Load().witness {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -12,8 +11,6 @@ import (
 // A founder that has never started cannot announce a version. It has no data and
 // nobody relies on it, so it is treated like a member that is added after the
 // check: if its version is too low, it stops at the entry with the requirement.
-
-var neverJoined = private.NeverJoined.(func(*host.Host, context.Context, []machine.NodeID, []machine.NodeID) bool)
 
 // absentFounders returns the founders that have announced no version, if all other
 // voters and witnesses confirm that these have never taken part. Otherwise it
@@ -32,7 +29,7 @@ func (n *Node) absentFounders(ctx context.Context) []machine.NodeID {
 			}
 		}
 	})
-	if len(absent) == 0 || !neverJoined(n.host, ctx, absent, others) {
+	if len(absent) == 0 || !n.host.Internal(private.Key{}).NeverJoined(ctx, absent, others) {
 		return nil
 	}
 	return absent

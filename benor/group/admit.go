@@ -23,10 +23,8 @@ type proposals struct {
 
 type proposalsKey struct{}
 
-var sharedByGroups = private.SharedByGroups.(func(h *host.Host, key, initial any) any)
-
 func proposalsOf(h *host.Host) *proposals {
-	return sharedByGroups(h, proposalsKey{}, new(proposals)).(*proposals)
+	return h.Internal(private.Key{}).Shared(proposalsKey{}, new(proposals)).(*proposals)
 }
 
 func (p *proposals) update(f func(*window)) {

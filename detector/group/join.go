@@ -23,9 +23,7 @@ const (
 )
 
 var (
-	greeting      = private.Greeting.(func(machine.NodeID) machine.Op)
-	folders       = private.Folders.(func(*host.Host) map[machine.NodeID]string)
-	unlistedPeers = private.UnlistedPeers.(func(*host.Host) []machine.NodeID)
+	greeting = private.Greeting.(func(machine.NodeID) machine.Op)
 )
 
 // applicant is what a member compares with the responses of seeds.
@@ -37,7 +35,7 @@ type applicant struct {
 }
 
 func (b *addressBook) applicant(c *Config, first bool) applicant {
-	return applicant{c.ID, folders(b.host)[c.ID], first, c.Detection.Heartbeats != nil}
+	return applicant{c.ID, b.host.Internal(private.Key{}).DirectoryIDs()[c.ID], first, c.Detection.Heartbeats != nil}
 }
 
 // objection returns why the member does not belong to a seed's group, or nil.
@@ -84,7 +82,7 @@ func (b *addressBook) bootstrap(c *Config, first bool) (*memberList, error) {
 	}
 	if _, err := self.choose(lists); err != nil { // the seed may be the one that is wrong
 		var addresses []string
-		for _, id := range sample(b.rt, slices.Concat(c.Detection.Members, unlistedPeers(b.host))) {
+		for _, id := range sample(b.rt, slices.Concat(c.Detection.Members, b.host.Internal(private.Key{}).UnlistedPeers())) {
 			addresses = append(addresses, b.host.AddressOf(id))
 		}
 		others, _ := b.consult(c, self, addresses[:min(len(addresses), MaxSeeds)])
@@ -112,7 +110,7 @@ func (b *addressBook) consult(c *Config, self applicant, seeds []string) ([]*mem
 func (b *addressBook) initialMembers(c *Config, list *memberList) []machine.NodeID {
 	members := c.Detection.Members
 	if list == nil {
-		return append(members, unlistedPeers(b.host)...)
+		return append(members, b.host.Internal(private.Key{}).UnlistedPeers()...)
 	}
 	b.learn(list.Running)
 	for _, r := range list.Running {

@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/jsonread"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -53,7 +54,7 @@ func (d *Detector) serveSeed(conn net.Conn) {
 	if err != nil {
 		return
 	}
-	list := memberList{Node: d.book.self, Heartbeats: d.heartbeats, Folders: folders(d.host), Lives: map[machine.NodeID]uint32{}}
+	list := memberList{Node: d.book.self, Heartbeats: d.heartbeats, Folders: d.host.Internal(private.Key{}).DirectoryIDs(), Lives: map[machine.NodeID]uint32{}}
 	for _, m := range members {
 		if life := m.Incarnation.Life(); life > 1 { // the first is only assumed
 			list.Lives[m.ID] = life
@@ -168,7 +169,7 @@ func (d *Detector) learnFromSeeds(ctx context.Context, c *Config) {
 // collides reports whether another node runs in a seed's group under the ID of a
 // member. Merging such groups would mix up the two nodes' addresses and statuses.
 func (d *Detector) collides(list *memberList) bool {
-	members, known := d.lastView(), folders(d.host)
+	members, known := d.lastView(), d.host.Internal(private.Key{}).DirectoryIDs()
 	return slices.ContainsFunc(list.Running, func(r record) bool {
 		ours, theirs := known[r.ID], list.Folders[r.ID]
 		return members.lists(r.ID) && ours != "" && theirs != "" && ours != theirs

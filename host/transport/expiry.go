@@ -7,11 +7,9 @@ import (
 	"github.com/tenet-go/tenet/internal/private"
 )
 
-func init() { private.FirstToExpire = (*TLS).firstToExpire }
-
-// firstToExpire returns the certificate with the earliest end among those that
-// this end presents, or nil if none can be read.
-func (c *TLS) firstToExpire() (first *x509.Certificate) {
+// FirstToExpire is for package host. It returns the certificate with the earliest
+// end among those that this end presents, or nil if none can be read.
+func (c *TLS) FirstToExpire(private.Key) (first *x509.Certificate) {
 	now, err := c.load()
 	if err != nil {
 		return nil

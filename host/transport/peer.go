@@ -104,11 +104,9 @@ func (t *Transport) Stats() map[machine.NodeID]PeerStats {
 	return all
 }
 
-func init() { private.StatsOf = (*Transport).statsOf }
-
-// statsOf returns the state of the connection to a peer, which may be a guest. It is
-// the zero value for an unknown node.
-func (t *Transport) statsOf(id machine.NodeID) PeerStats {
+// StatsOf is for package host. It returns the state of the connection to a peer,
+// which may be a guest. That is the zero value for an unknown node.
+func (t *Transport) StatsOf(_ private.Key, id machine.NodeID) PeerStats {
 	t.peering.RLock()
 	defer t.peering.RUnlock()
 	if p := t.peers[id]; p != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -183,7 +184,7 @@ func (r *Roster) decideAsEmpty(s survey, looked time.Duration) (enrollment, erro
 // if the node has found a cluster to which its own must give way.
 func (r *Roster) Opened(h *host.Host) error {
 	next, id := r.stored, h.Identity()
-	next.Cluster, next.Met = clusterOf(id, directoriesOf(h)), cluster{}
+	next.Cluster, next.Met = clusterOf(id, h.Internal(private.Key{}).DirectoryIDs()), cluster{}
 	h.Locate(addresses(where(r.last.cards, func(c card) bool { return c.Cluster.equal(next.Cluster) })))
 	if err := confrontRivals(h, next.Cluster, r.last.cards); err != nil {
 		return err

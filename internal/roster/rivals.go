@@ -7,20 +7,12 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
-var (
-	directoriesOf = private.Folders.(func(*host.Host) map[machine.NodeID]string)
-	alone         = private.Alone.(func(disk.Folder, host.Identity) bool)
-	confront      = private.Confront.(func(*host.Host, []string) error)
-	recoveries    = private.Recoveries.(func(origin string) int)
-	stopHost      = private.Fail.(func(*host.Host, error))
-)
-
-func recovered(origin string) bool { return recoveries(origin) > 0 }
+func recovered(origin string) bool { return datadir.Recoveries(origin) > 0 }
 
 // confrontRivals lets the host apply its rule for two clusters, which is the same
 // with and without names. The host stops if it returns an error.
@@ -34,13 +26,13 @@ func confrontRivals(h *host.Host, own cluster, cards []card) error {
 	if len(rivals) == 0 {
 		return nil
 	}
-	return confront(h, rivals)
+	return h.Internal(private.Key{}).CompareClusters(rivals)
 }
 
 // checkStanding stops the node if it must not go on in its cluster, or with its data.
 func (k *keeper) checkStanding(ctx context.Context, self card, others []card) {
 	if defects(self, others) {
-		stopHost(k.host, fmt.Errorf("%w, and this node was never admitted to its own: restart it, and it joins the restored or recovered one", host.ErrTwoClusters))
+		k.host.Internal(private.Key{}).Fail(fmt.Errorf("%w, and this node was never admitted to its own: restart it, and it joins the restored or recovered one", host.ErrTwoClusters))
 		return
 	}
 	log := k.service.Log(ctx)
@@ -85,11 +77,11 @@ func (k *keeper) abandon(leader card) {
 		k.config.Logger.Warn("the node runs on an old copy of its data directory, and cannot store that", "error", err)
 		return
 	}
-	stopHost(k.host, fmt.Errorf("the node is %w: the leader %q has shown that its data directory is an old copy: "+
+	k.host.Internal(private.Key{}).Fail(fmt.Errorf("the node is %w: the leader %q has shown that its data directory is an old copy: "+
 		"restart it, and it sets its data aside and joins with a new node ID", host.ErrRejected, leader.Name))
 }
 
-// GiveUpID stores a new node ID, after the host has failed with private.ErrUsedID.
+// GiveUpID stores a new node ID, after the host has failed with hostapi.ErrUsedID.
 // The disk is then a copy from a time when the node had an ID, but no data yet. It
 // returns the error with which the node stops.
 func (r *Roster) GiveUpID() error {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -109,11 +110,5 @@ func (v View) member(id machine.NodeID) (Member, bool) {
 }
 
 // OwnServer makes a new *replicated.Server close with its only node, as after
-// replicated.Start. Package replicated sets it, for Tenet's own services with one
-// group that need the server's host.
-var OwnServer func(server any)
-
-// OpenServer is replicated.Open for a node that may have a name: it takes a
-// replicated.Config, and returns a *replicated.Server. Package replicated sets
-// it, for Tenet's own services with several groups.
-var OpenServer func(ctx context.Context, config any) (server any, _ *Roster, _ error)
+// replicated.Start. The released module replicated/hashicorp calls it.
+func OwnServer(server interface{ CloseWithNode(private.Key) }) { server.CloseWithNode(private.Key{}) }

@@ -132,7 +132,9 @@ func (r *Roster) load() (err error) {
 		old.Cluster, old.Met = own, cluster{}
 		return r.store(old)
 	case !old.describes(id): // it had no name, or was restored
-		return r.store(record{Name: r.config.Name, ID: id.Node, Cluster: own, Untried: id.Restored && alone(r.config.Folder, id)})
+		restoredAlone := id.Restored && len(id.Nodes) == 1 && !id.Joined()
+		untried := restoredAlone && datadir.MetNoPeer(r.config.Folder)
+		return r.store(record{Name: r.config.Name, ID: id.Node, Cluster: own, Untried: untried})
 	case old.Name != r.config.Name:
 		return fmt.Errorf("%w: it belongs to the node %q, expected %q", host.ErrIdentity, old.Name, r.config.Name)
 	case old.vacating():

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/internal/roster"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
@@ -108,11 +108,10 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	node.NoRepair = `leave the node stopped, and replace it under a new node ID with "tenet node add --replace"`
 	node.Application, node.Check = cmp.Or(c.Application, "kv/shard"), c.check
 	node.NoBackup = "this group is one shard of a kv/cluster: back up the whole store with cluster.Client.Backup, or with tenet node backup without --group"
-	opened, names, err := roster.OpenServer(ctx, node)
+	server, names, err := replicated.OpenNamed(ctx, private.Key{}, node)
 	if err != nil {
 		return nil, err
 	}
-	server := opened.(*replicated.Server)
 	c.ID, c.Peers = server.Config().ID, server.Config().Peers
 	s := &Store{rt: sched.Of(server.Host()), server: server, done: make(chan struct{}), id: c.ID, zone: c.Zone, region: c.Region}
 	if names != nil {

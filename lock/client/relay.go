@@ -15,22 +15,23 @@ import (
 
 var markRelayed = sched.NewMark("lock: another member relays an overdue renewal")
 
-// broadcast sends a query to all members, and returns the first accepted result.
-type broadcast = func(ctx context.Context, query string, accept func(result string) bool) (string, error)
-
 // relayOf returns the route through all members, or nil if log has none.
 func relayOf(log Log) route {
 	var via any = log
 	if l, ok := log.(local); ok && l.service.node != nil {
 		via = l.Node
 	}
-	broadcaster, linked := private.Broadcaster.(func(any) broadcast)
-	if !linked || broadcaster(via) == nil {
+	broadcaster, ok := via.(private.Broadcaster)
+	if !ok {
+		return nil
+	}
+	broadcast := broadcaster.Broadcaster(private.Key{}, via)
+	if broadcast == nil {
 		return nil
 	}
 	return func(ctx context.Context, command string) (string, error) {
 		// Only success counts: a member on a wrong disk would report the session as gone.
-		return broadcaster(via)(ctx, relayed{command: command}.encode(), func(result string) bool { return hasOutcome(result, lock.Absent) })
+		return broadcast(ctx, relayed{command: command}.encode(), func(result string) bool { return hasOutcome(result, lock.Absent) })
 	}
 }
 

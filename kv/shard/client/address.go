@@ -52,14 +52,12 @@ func (s *Store) followAddresses() {
 	})
 }
 
-var setAddresses = private.SetAddresses.(func(*replicated.Client, []string))
-
 func (r *route) readdress() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.client != nil {
 		holders, _ := r.holders() // without any, the client keeps its addresses
-		setAddresses(r.client, addressesOf(holders))
+		r.client.SetAddresses(private.Key{}, addressesOf(holders))
 	}
 }
 

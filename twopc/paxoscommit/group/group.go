@@ -220,8 +220,6 @@ func errorOf(op machine.Op, ended twopc.Ended) error {
 	return err
 }
 
-var startRequest = private.StartRequest.(func(*host.Runner, context.Context, host.Request) (*host.Call, error))
-
 // deciderOf returns the call that waits for the outcome of t. If there is none,
 // it submits op.
 func (n *Node) deciderOf(ctx context.Context, t twopc.Txn, op machine.Op) (*host.Call, error) {
@@ -234,7 +232,7 @@ func (n *Node) deciderOf(ctx context.Context, t twopc.Txn, op machine.Op) (*host
 		// The machine does not resolve an active transaction, and aborts no other.
 		n.runner.Post(twopc.Abort{Txn: t})
 	}
-	c, err := startRequest(n.runner, ctx, host.Request{Op: op, Done: func(machine.Result, error) {
+	c, err := n.runner.StartEntered(ctx, private.Key{}, host.Request{Op: op, Done: func(machine.Result, error) {
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		delete(n.deciding, t)

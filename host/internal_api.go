@@ -1,0 +1,35 @@
+package host
+
+import (
+	"context"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/hostapi"
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Internal is for Tenet's own services.
+func (h *Host) Internal(private.Key) hostapi.Host { return internalAPI{h} }
+
+// internalAPI implements hostapi.Host, which documents the methods.
+type internalAPI struct{ host *Host }
+
+func (a internalAPI) DirectoryIDs() map[machine.NodeID]string { return a.host.folders() }
+
+func (a internalAPI) UnlistedPeers() []machine.NodeID { return a.host.unlistedPeers() }
+
+func (a internalAPI) NeverJoined(ctx context.Context, absent, others []machine.NodeID) bool {
+	return a.host.neverJoined(ctx, absent, others)
+}
+
+func (a internalAPI) CompareClusters(addresses []string) error { return a.host.confront(addresses) }
+
+func (a internalAPI) Fail(err error) { a.host.fail(err) }
+
+func (a internalAPI) CertificateExpiry() (time.Time, string) { return a.host.expiry() }
+
+func (a internalAPI) Shared(key, initial any) any {
+	value, _ := a.host.groupValues.LoadOrStore(key, initial)
+	return value
+}

@@ -1,0 +1,47 @@
+// Package hostapi declares what Tenet's own services need from a host, beyond
+// its public API. They get it from host.Host.Internal.
+package hostapi
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+// ErrUsedID means that a host on an empty data directory does not start, because
+// its peers have known its node ID with another directory.
+var ErrUsedID = errors.New("the cluster has already used this node ID")
+
+// Host is the internal interface of a host.Host. It is safe for concurrent use.
+type Host interface {
+	// DirectoryIDs returns the hexadecimal IDs of the data directories of this node,
+	// and of its current and former peers. The caller may change the map.
+	DirectoryIDs() map[machine.NodeID]string
+
+	// UnlistedPeers returns the nodes outside Config.Peers whose addresses a host
+	// with AnyPeer has stored, except for former peers.
+	UnlistedPeers() []machine.NodeID
+
+	// NeverJoined reports whether this node and all the others confirm that the
+	// absent nodes have never taken part in this cluster. If one of the others does
+	// not respond, the result is false.
+	NeverJoined(ctx context.Context, absent, others []machine.NodeID) bool
+
+	// CompareClusters applies the rule for two clusters to the nodes at some
+	// addresses, which a service has found in another cluster. If this node must give
+	// way, the host stops with the returned error.
+	CompareClusters(addresses []string) error
+
+	// Fail stops the host with an error.
+	Fail(err error)
+
+	// CertificateExpiry returns when the node's certificate expires, or zero without
+	// TLS. problem is "" unless the renewal is overdue.
+	CertificateExpiry() (end time.Time, problem string)
+
+	// Shared returns a value that the groups of a service share for as long as the
+	// host runs. That is the argument initial of the first call with this key.
+	Shared(key, initial any) any
+}
