@@ -41,7 +41,7 @@ var scheduledRules = []rule{
 		for _, f := range t.source() {
 			protocol, _ := protocolOf(f.dir())
 			isGroup := protocol != "" && contains([]string{"group", "grouptest"}, path.Base(f.dir()))
-			if (isGroup || under(f.dir(), "replicated/internal") || under(f.dir(), "internal/harness/services") || contains(simulated, f.dir())) && !contains(unsimulated, f.path) {
+			if (isGroup || underAny(f.dir(), "host/internal", "replicated/internal", "internal/harness/services") || contains(simulated, f.dir())) && !contains(unsimulated, f.path) {
 				found = append(found, escapes(t, f)...)
 			}
 		}
