@@ -4,6 +4,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -83,6 +84,23 @@ func (n *Node) Membership() replog.Membership {
 		m.Members, m.Changing = l.members, true
 	}
 	return m
+}
+
+// PossibleRosters is for Tenet's own services. It returns the last roster that the
+// node knows to be chosen, and the later ones for which it has voted. The other
+// nodes may have moved on to one of those.
+func (n *Node) PossibleRosters(private.Key) []*Roster {
+	rosters := []*Roster{n.roster}
+	for slot := max(n.chosen, n.log.base) + 1; slot <= n.log.last(); slot++ {
+		entry := n.log.between(slot, slot)[0]
+		if !entry.IsRoster() {
+			continue
+		}
+		if roster, err := DecodeRoster(entry.Data); err == nil { // or else it is never adopted
+			rosters = append(rosters, roster)
+		}
+	}
+	return rosters
 }
 
 // Reign returns the leader, and the round of the promised ballot.

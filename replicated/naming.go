@@ -180,28 +180,17 @@ func (n named) View() roster.View {
 	// An admission can be abandoned after the node has received a part of the log.
 	own, member := replog.Find(v.Members, n.config.ID)
 	joining := n.identity().Joined() && !v.Removed && (!member || own.Kind == Learner && v.Changing && v.leader == 0)
-	return roster.View{Members: rosterMembers(n.located(v.Members)), Leader: v.leader, Changing: v.Changing, Joining: joining, Removed: v.Removed, Demotes: true}
+	return roster.View{Members: rosterMembers(n.located(v.Members)), Leader: v.leader, Changing: v.Changing, Index: v.Index, Joining: joining, Removed: v.Removed, Demotes: true}
 }
 
 // Log implements roster.Service.
 func (n named) Log(ctx context.Context) *roster.Log {
 	ctx, cancel := n.rt.WithTimeout(ctx, lookTimeout)
 	defer cancel()
-	var s Status // not read after an error: the function may still be called
-	err := n.group.Look(ctx, func(m machine.Machine) { s = logState(m.(replog.Node)) })
+	var log *roster.Log // not read after an error: the function may still be called
+	err := n.group.Look(ctx, func(m machine.Machine) { log = rosterLog(m, n.identity()) })
 	if err != nil {
 		return nil
-	}
-	// A repair brings the entries back under the same node ID. A node that waits for
-	// its first admission looks the same, but may be a copy from before that admission.
-	if id := n.identity(); s.Repairing && (id.Repaired || !id.Joined()) {
-		return nil
-	}
-	log := &roster.Log{Last: s.Last, Lost: map[machine.NodeID]uint64{}}
-	for _, f := range s.Followers {
-		if f.Lost {
-			log.Lost[f.ID] = min(f.Match, s.Committed)
-		}
 	}
 	return log
 }

@@ -152,6 +152,9 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	if n.group, err = s.host.Recover(host.GroupConfig{ID: group, Protocol: log, Codec: log.Codec()}); err != nil {
 		return nil, s.explain(group, err)
 	}
+	if err := n.checkOldCopy(); err != nil {
+		return nil, err
+	}
 	connectStages(n, replica)
 	if err := s.claim(n); err != nil {
 		return nil, err

@@ -35,6 +35,9 @@ type card struct {
 	Released []machine.NodeID `json:"released,omitempty"`
 	// Lost is Log.Lost, if the node leads a quorum without those members.
 	Lost map[machine.NodeID]uint64 `json:"lost,omitempty"`
+	// Membership is the log index of the last membership that the node knows to be
+	// committed.
+	Membership uint64 `json:"membership,omitempty"`
 	// Neighbors are the addresses of the nodes that have just responded to it,
 	// except for those of other clusters.
 	Neighbors []string `json:"neighbors,omitempty"`

@@ -93,7 +93,7 @@ func (r *Roster) decide(s survey, looked time.Duration) (enrollment, error) {
 	ours := where(append(slices.Clone(s.cards), self), func(c card) bool { return c.Cluster.equal(self.Cluster) })
 	removed := self.with(ours).removed(self.ID)
 	led := slices.ContainsFunc(ours, func(c card) bool { return c.Serving })
-	outdated := r.outdated()
+	outdated := r.stored.Overtaken || r.outdated()
 	var err error
 	switch {
 	case outdated && led:

@@ -63,7 +63,7 @@ func (k *keeper) round(ctx context.Context) time.Duration {
 	if ctx.Err() != nil {
 		return 0
 	}
-	k.noteAdmission()
+	k.storeProgress()
 	self := k.card()
 	k.checkStanding(ctx, self, others)
 	s := k.observe(where(append(slices.Clone(others), self), func(c card) bool { return c.Cluster.equal(self.Cluster) }))
@@ -78,10 +78,15 @@ func (k *keeper) round(ctx context.Context) time.Duration {
 	return idleInterval
 }
 
-// noteAdmission stores that the node may have data worth keeping.
-func (k *keeper) noteAdmission() {
+// storeProgress stores that the node may have data worth keeping, and which
+// membership it knows to be committed.
+func (k *keeper) storeProgress() {
+	view := k.service.View()
 	next := k.stored
-	next.Untried = next.Untried && k.service.View().Joining
+	next.Untried = next.Untried && view.Joining
+	if !view.Changing {
+		next.Membership = max(next.Membership, view.Index)
+	}
 	if err := k.store(next); err != nil {
 		k.config.Logger.Warn("the admission of the node cannot be stored", "error", err)
 	}

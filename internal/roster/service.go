@@ -29,6 +29,8 @@ type View struct {
 	Leader machine.NodeID
 	// Changing means that the change to Members is not complete.
 	Changing bool
+	// Index is the log index of Members, in a service with one log.
+	Index uint64
 	// Joining means that this node may never have been admitted, and Removed that its
 	// removal is committed.
 	Joining, Removed bool
@@ -47,6 +49,10 @@ type Log struct {
 	// Lost has the members that lack entries which they have acknowledged, with the
 	// last of those that is committed. Only a leader knows any.
 	Lost map[machine.NodeID]uint64
+	// OnlyVoter means that no other node votes in the last membership of the log,
+	// which is at the index Membership.
+	OnlyVoter  bool
+	Membership uint64
 }
 
 // Member is a member of the cluster.

@@ -33,6 +33,12 @@ type record struct {
 	// Untried means that the node has never served under its name: it waits for its
 	// admission, or was restored and has not started.
 	Untried bool `json:"untried,omitempty"`
+	// Membership is the log index of the last membership that the node has known to
+	// be committed. It is stored because a log forgets that at a restart.
+	Membership uint64 `json:"membership,omitempty"`
+	// Overtaken means that the node was the only voter, and that a member has shown a
+	// later membership. Its data directory is an old copy, and must not serve again.
+	Overtaken bool `json:"overtaken,omitempty"`
 	// Aside is the suffix with which the node's files are being set aside, or "".
 	Aside string `json:"aside,omitempty"`
 	// Erasing means that the node was removed, and some of its files may be gone.
