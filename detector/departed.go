@@ -3,6 +3,7 @@ package detector
 import (
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -32,7 +33,7 @@ func (n *node) takeExcess() (excess []machine.NodeID) {
 
 func (p *Prober) forgetDeparted(out *machine.Output) {
 	for _, id := range p.takeExcess() {
-		p.forget(id, out)
+		p.Forget(private.Key{}, id, out)
 	}
 }
 

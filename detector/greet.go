@@ -13,7 +13,8 @@ import (
 // member. If it runs, the two learn of each other. The response is the request.
 type greeting struct{ to machine.NodeID }
 
-func init() { private.Greeting = func(to machine.NodeID) machine.Op { return greeting{to} } }
+// Greeting is for Tenet's own services. It returns the request to greet a node.
+func Greeting(_ private.Key, to machine.NodeID) machine.Op { return greeting{to} }
 
 func (g greeting) String() string { return fmt.Sprint("greet ", g.to) }
 

@@ -7,19 +7,18 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-func init() { private.AdmitMember, private.ForgetMember = (*Prober).admit, (*Prober).forget }
-
-// admit adds an unknown member as alive, without gossip about it. It is for a
-// host that discovers members itself.
-func (p *Prober) admit(id machine.NodeID, incarnation Incarnation, out *machine.Output) {
+// Admit is for Tenet's own gossip, which discovers members itself. It adds an
+// unknown member as alive, without gossip about it.
+func (p *Prober) Admit(_ private.Key, id machine.NodeID, incarnation Incarnation, out *machine.Output) {
 	if _, known := p.find(id); !known {
 		p.set(Member{id, incarnation, Alive}, out)
 	}
 }
 
-// forget removes another member that is dead or has left. From then on the host
-// must withhold updates about that member, because a stale one would add it again.
-func (p *Prober) forget(id machine.NodeID, out *machine.Output) {
+// Forget is for Tenet's own gossip. It removes another member that is dead or has
+// left. From then on the host must withhold updates about that member, because a
+// stale one would add it again.
+func (p *Prober) Forget(_ private.Key, id machine.NodeID, out *machine.Output) {
 	at, known := p.find(id)
 	if !known || id == p.id || p.table[at].status < Dead {
 		return

@@ -63,13 +63,12 @@ func (s *State) Query(question string) string {
 	return s.answer(Malformed).Encode()
 }
 
-// readsOneKey reports whether a question is a get of a single key.
-func readsOneKey(question string) bool {
+// ReadsOneKey is for Tenet's own services. It reports whether a question is a get of
+// a single key.
+func ReadsOneKey(_ private.Key, question string) bool {
 	r := wire.OfString(question)
 	return r.Byte("kind of question") == askGet && readOp(r, &nesting{}).End == ""
 }
-
-func init() { private.ReadsOneKey = readsOneKey }
 
 // head returns the response to a read without its result.
 func (s *State) head(o *Op) Answer {

@@ -11,14 +11,11 @@ import (
 
 // This file copies a state that keeps changing, for package kv/shard.
 
-func init() {
-	private.Diff, private.Sync, private.EndSync = (*Frozen).diff, (*State).sync, (*State).endSync
-}
-
-// diff yields the pairs of a range that differ from an earlier view of the same
-// state, in key order. A deleted pair has only its Key. A nil view is empty.
-// diff needs no history, so compactions between the views do not affect it.
-func (f *Frozen) diff(earlier *Frozen, span Span) iter.Seq[Pair] {
+// Diff is for Tenet's own shards. It yields the pairs of a range that differ from an
+// earlier view of the same state, in key order. A deleted pair has only its Key. A
+// nil view is empty. Diff needs no history, so compactions between the views do not
+// affect it.
+func (f *Frozen) Diff(_ private.Key, earlier *Frozen, span Span) iter.Seq[Pair] {
 	if earlier == nil {
 		earlier = NewState().Freeze()
 	}
@@ -59,14 +56,14 @@ func skipShared(a, b Cursor) {
 	}
 }
 
-// placeholderUser owns the leases that sync knows only from their pairs.
+// placeholderUser owns the leases that Sync knows only from their pairs.
 const placeholderUser = "\x00placeholder"
 
-// sync is like [State.Load] for the output of [Frozen.diff] at a revision. It
-// replaces and deletes pairs, which may arrive before their leases. A lease keeps
-// its remaining time, or the longest if it arrives more than once. The state must
-// be in memory. Call [State.endSync] before its first write.
-func (s *State) sync(revision uint64, leases []LeaseState, pairs []Pair) bool {
+// Sync is for Tenet's own shards. It is like [State.Load] for the output of
+// [Frozen.Diff] at a revision. It replaces and deletes pairs, which may arrive before
+// their leases. A lease keeps its remaining time, or the longest if it arrives more
+// than once. The state must be in memory. Call [State.EndSync] before its first write.
+func (s *State) Sync(_ private.Key, revision uint64, leases []LeaseState, pairs []Pair) bool {
 	badLease := func(l LeaseState) bool { return !l.valid() || l.Left > l.TTL }
 	badPair := func(p Pair) bool {
 		deleted := p.Key != "" && p == Pair{Key: p.Key}
@@ -121,10 +118,10 @@ func (s *State) skipTo(tick uint64) {
 	s.tick = tick
 }
 
-// endSync removes the leases that pairs have named but that never arrived: they
-// ended during the copy. It also begins a tick. The current one began before the
-// leases arrived, so its end would shorten them.
-func (s *State) endSync() {
+// EndSync is for Tenet's own shards. It removes the leases that pairs have named but
+// that never arrived: they ended during the copy. It also begins a tick. The current
+// one began before the leases arrived, so its end would shorten them.
+func (s *State) EndSync(private.Key) {
 	for _, l := range slices.Collect(s.allLeases()) {
 		if l.user == placeholderUser {
 			s.revoke(l.id)

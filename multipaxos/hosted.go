@@ -109,7 +109,15 @@ func (p *Protocol) Repair(own machine.Durable, life uint64) []machine.Record {
 // retriedBytes is the size from which the copies of an Accept are worth dropping.
 const retriedBytes = 64 << 10
 
-func init() { private.Retried(Accept.retryKey) }
+var _ private.Retried = Accept{}
+
+// RetryKey is for Tenet's own transport.
+func (m Accept) RetryKey(_ private.Key, sent any) any {
+	if !private.Is[Accept](sent) {
+		return nil
+	}
+	return m.retryKey()
+}
 
 // retryKey identifies a large Accept and its retries, so that the transport sends
 // one at a time. The pacer cannot always tell a delay from a loss.

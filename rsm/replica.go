@@ -37,10 +37,9 @@ func (r *Replica) Applied() uint64 { return r.applied }
 // Sessions returns a copy of the sessions.
 func (r *Replica) Sessions() *Sessions { return r.sessions.Clone() }
 
-func init() { private.SessionExpired = (*Replica).sessionExpired }
-
-// sessionExpired reports whether all later commands of a session will be Expired.
-func (r *Replica) sessionExpired(id uint64) bool {
+// SessionExpired is for Tenet's own services. It reports whether all later commands
+// of a session will be Expired.
+func (r *Replica) SessionExpired(_ private.Key, id uint64) bool {
 	return r.broken == nil && id <= r.applied && r.sessions.byID[id] == nil
 }
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/check/protocols"
+	"github.com/tenet-go/tenet/internal/harness/protocols"
 )
 
 func TestClaimsRestOnPropertiesThatVerifyChecks(t *testing.T) {

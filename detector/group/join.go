@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
@@ -20,10 +21,6 @@ const (
 	seedGrace = 200 * time.Millisecond
 	// registerPause is the first pause between a greeting and the check of its effect.
 	registerPause = 10 * time.Millisecond
-)
-
-var (
-	greeting = private.Greeting.(func(machine.NodeID) machine.Op)
 )
 
 // applicant is what a member compares with the responses of seeds.
@@ -128,7 +125,7 @@ func (d *Detector) register(c *Config, list *memberList) {
 	ctx, cancel := d.rt.WithTimeout(context.Background(), seedTimeout)
 	defer cancel()
 	for pause := registerPause; !slices.ContainsFunc(list.Running, func(r record) bool { return r.ID == c.ID }); pause *= 2 {
-		d.runner.Post(greeting(list.Node))
+		d.runner.Post(detector.Greeting(private.Key{}, list.Node))
 		d.rt.Sleep(min(pause, seedGrace))
 		var err error
 		if list, err = askSeed(ctx, d.rt, c, list.seed); err != nil {

@@ -3,6 +3,9 @@ package group
 import (
 	"maps"
 	"slices"
+
+	"github.com/tenet-go/tenet/detector"
+	"github.com/tenet-go/tenet/internal/private"
 )
 
 // A stranger is a node that runs according to a seed or a note, but to which the
@@ -34,7 +37,7 @@ func (d *Detector) greetStrangers() {
 	defer d.mu.Unlock()
 	for _, id := range slices.Sorted(maps.Keys(d.strangers)) {
 		if !d.view.lists(id) {
-			d.runner.Post(greeting(id))
+			d.runner.Post(detector.Greeting(private.Key{}, id))
 		}
 		// If it has left, the report has most likely preceded that.
 		_, known := d.view.find(id)

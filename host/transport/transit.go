@@ -19,7 +19,11 @@ type retryKey struct {
 }
 
 func retryKeyOf(channel uint64, m machine.Data) retryKey {
-	if key := private.RetryKey(m); key != nil {
+	retried, ok := m.(private.Retried)
+	if !ok {
+		return retryKey{}
+	}
+	if key := retried.RetryKey(private.Key{}, m); key != nil {
 		return retryKey{channel, key}
 	}
 	return retryKey{}

@@ -13,7 +13,7 @@ import (
 // repeated is a message whose copies are dropped, with or without a part.
 type repeated struct{ text }
 
-func init() { private.Retried(func(repeated) any { return 1 }) }
+func (repeated) RetryKey(private.Key, any) any { return 1 }
 
 func (repeated) Part() machine.Part { return machine.Part{} }
 

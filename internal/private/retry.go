@@ -1,29 +1,20 @@
 package private
 
-var retryKeys []func(message any) any
-
-// Retried declares that the sender of a large M repeats it after a timeout. key
-// returns a comparable value that is equal for all copies, or nil to exempt a
-// message. The transport drops a message while one with the same key, peer and
-// channel is in transit. Call Retried only during initialization.
-func Retried[M any](key func(M) any) {
-	retryKeys = append(retryKeys, func(message any) any {
-		switch m := message.(type) {
-		case *M:
-			return key(*m)
-		case M:
-			return key(m)
-		}
-		return nil
-	})
+// Retried is a message that its sender repeats after a timeout. The transport drops
+// a message while one with the same key, peer and channel is in transit.
+type Retried interface {
+	// RetryKey returns a comparable value that is equal for all copies of the message,
+	// or nil to exempt it. sent is the value that the transport was given. A user's
+	// message that only embeds this one has other fields too, and is exempt: see [Is].
+	RetryKey(_ Key, sent any) any
 }
 
-// RetryKey returns the key of a message, or nil. See [Retried].
-func RetryKey(message any) any {
-	for _, keyOf := range retryKeys {
-		if key := keyOf(message); key != nil {
-			return key
-		}
+// Is reports whether a value is an M or a pointer to one, and not a type that only
+// inherits the methods of M.
+func Is[M any](value any) bool {
+	switch value.(type) {
+	case M, *M:
+		return true
 	}
-	return nil
+	return false
 }

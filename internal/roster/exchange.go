@@ -75,9 +75,12 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 }
 
 // follow notes the addresses on a card for the next survey. r.mu must be held.
-// It ignores other clusters, or else two that have met once would never part.
 func (r *Roster) follow(c card) {
-	if c.Cluster.rivals(r.stored.Cluster) {
+	// Another restore of the same backup may be known only from its call, and a node
+	// that has not started yet must give way to it.
+	earlierRestore := r.stored.Untried && c.Cluster.twin(r.stored.Cluster)
+	// Other clusters are ignored, or else two that have met once would never part.
+	if c.Cluster.rivals(r.stored.Cluster) && !earlierRestore {
 		return
 	}
 	for _, address := range append([]string{c.Address}, c.Neighbors...) {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/harness/corrupt"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -215,6 +216,26 @@ func TestARestoreOnSeveralNodesGivesOneCluster(t *testing.T) {
 			f.settle()
 		})
 	}
+}
+
+// staleDNS lists only one host.
+type staleDNS struct {
+	transport.Network
+	host string
+}
+
+func (n staleDNS) LookupHost(context.Context, string) ([]string, error) { return []string{n.host}, nil }
+
+func TestARestoredNodeGivesWayToOneThatOnlyCallsIt(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.restoreOn("ab")
+		configs := map[rune]replicated.Config{'a': f.config('a'), 'b': f.config('b')}
+		b := configs['b']
+		b.Network = staleDNS{b.Network, f.hosts['b']}
+		configs['b'] = b
+		f.each("ab", func(name rune) { assert.NoError(t, f.try(name, configs[name])) })
+		require.True(t, f.hasSetAside('b'), "b has not started a cluster of its own")
+	})
 }
 
 func TestWithJoinOnlyARestoredNodeWaitsForTheFounders(t *testing.T) {

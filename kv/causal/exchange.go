@@ -156,7 +156,15 @@ func (m Updates) weight() int {
 // retriedBytes is the weight from which the copies of a message are worth dropping.
 const retriedBytes = HoldOverhead + 4<<10
 
-func init() { private.Retried(Updates.retryKey) }
+var _ private.Retried = Updates{}
+
+// RetryKey is for Tenet's own transport.
+func (m Updates) RetryKey(_ private.Key, sent any) any {
+	if !private.Is[Updates](sent) {
+		return nil
+	}
+	return m.retryKey()
+}
 
 // retryKey identifies the copies of a large message, which the transport drops while
 // the original is in transit. Responses to successive digests may differ in a few

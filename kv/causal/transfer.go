@@ -115,7 +115,15 @@ func (n *Node) Offered(peer machine.NodeID) (of clock.Vector, values []*Update) 
 	return of, nil
 }
 
-func init() { private.Retried(Part.retryKey) }
+var _ private.Retried = Part{}
+
+// RetryKey is for Tenet's own transport.
+func (m Part) RetryKey(_ private.Key, sent any) any {
+	if !private.Is[Part](sent) {
+		return nil
+	}
+	return m.retryKey()
+}
 
 // retryKey is like [Updates.retryKey].
 func (m Part) retryKey() any { return [...]any{string(m.Of.AppendTo(nil)), m.Offset} }

@@ -117,11 +117,10 @@ func (s *Service) Restore(r io.Reader) error {
 
 // Query implements replicated.Querier.
 func (s *Service) Query(question string) (answer string) {
-	s.read(readsOneKey(question), func(state *kv.State) { answer = state.Query(question) })
+	short := kv.ReadsOneKey(private.Key{}, question)
+	s.read(short, func(state *kv.State) { answer = state.Query(question) })
 	return answer
 }
-
-var readsOneKey = private.ReadsOneKey.(func(question string) bool)
 
 // read is View for a short read. Others get a frozen copy, and block no command.
 func (s *Service) read(short bool, f func(*kv.State)) {

@@ -50,7 +50,7 @@ func (s *Store) replaceDead(ctx context.Context, p plan) {
 	}
 }
 
-// approveSalvage implements salvage.Approver. It needs the current plan, because a ring
+// approveSalvage is the eventual store's approver. It needs the current plan, because a ring
 // can reach this node before the plan that has caused it.
 func (s *Store) approveSalvage(silent []machine.NodeID) bool {
 	if len(silent) == 0 {

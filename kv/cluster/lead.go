@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
-	"github.com/tenet-go/tenet/kv/internal/register"
 	"github.com/tenet-go/tenet/kv/ring"
 	sharding "github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/replicated"
@@ -57,7 +57,7 @@ func (s *Store) leadPlan(p plan) bool {
 		workers.Go(s.rt, func() { s.adoptRegions(ctx, p) })
 	}
 	for s.pause(ctx, followInterval) {
-		if !s.leads() || register.Of(s.shards).Value() != p.stored {
+		if !s.leads() || s.shards.Register(private.Key{}).Value() != p.stored {
 			return true
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/roster"
-	"github.com/tenet-go/tenet/kv/internal/register"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
@@ -115,7 +115,7 @@ func (n *named) Take(ctx context.Context, step roster.Step) error {
 	}
 	// Without a plan in the log, this call may have to execute the whole change. If that
 	// needs a dead node, more time would only put off the step that replaces the node.
-	if register.Of(n.shards).Value() == "" && !n.awaitsUnreachable(step) {
+	if n.shards.Register(private.Key{}).Value() == "" && !n.awaitsUnreachable(step) {
 		var cancel context.CancelFunc
 		ctx, cancel = n.rt.WithTimeout(context.WithoutCancel(ctx), stepTimeout/2)
 		defer cancel()

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/tenet-go/tenet/kv/internal/register"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -81,7 +81,7 @@ var (
 )
 
 // plan returns a copy of the last plan that this node has applied.
-func (s *Store) plan() plan { return decodePlan(register.Of(s.shards).Value()) }
+func (s *Store) plan() plan { return decodePlan(s.shards.Register(private.Key{}).Value()) }
 
 // currentPlan is a linearizable read of the plan.
 func (s *Store) currentPlan(ctx context.Context) (plan, error) {
@@ -103,7 +103,7 @@ func (s *Store) confirm(ctx context.Context, p plan) error {
 // decide stores a modified plan, or returns errSuperseded if the original is outdated.
 func (s *Store) decide(ctx context.Context, p plan) error {
 	p.Serial++
-	swapped, err := register.Of(s.shards).Swap(ctx, p.stored, p.encode())
+	swapped, err := s.shards.Register(private.Key{}).Swap(ctx, p.stored, p.encode())
 	if err == nil && !swapped {
 		return errSuperseded
 	}

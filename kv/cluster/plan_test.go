@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/kv"
-	"github.com/tenet-go/tenet/kv/internal/register"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -180,7 +180,7 @@ func TestAChangeWorksWhileAMemberMayRunAnOlderRelease(t *testing.T) {
 			w.start(id)
 		}
 		require.NoError(t, w.at(1).Change(within(t, time.Minute), members(1, 2, 4)...))
-		require.Empty(t, register.Of(w.at(1).shards).Value())
+		require.Empty(t, w.at(1).shards.Register(private.Key{}).Value())
 		w.filled(4, 1)
 	})
 }

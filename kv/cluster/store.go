@@ -16,7 +16,6 @@ import (
 	causal "github.com/tenet-go/tenet/kv/causal/group"
 	eventualcore "github.com/tenet-go/tenet/kv/eventual"
 	eventual "github.com/tenet-go/tenet/kv/eventual/group"
-	"github.com/tenet-go/tenet/kv/internal/salvage"
 	"github.com/tenet-go/tenet/kv/ring"
 	sharding "github.com/tenet-go/tenet/kv/shard"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
@@ -126,7 +125,7 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 		return nil, err
 	}
 	s.first = s.shards.Nodes()[0]
-	salvage.SetApprover(s.eventual, s.approveSalvage)
+	s.eventual.SetApprover(private.Key{}, s.approveSalvage)
 	s.background.Go(s.rt, s.followMembers)
 	stopped := s.shards.Done()
 	if s.named != nil {

@@ -42,7 +42,15 @@ func large(m Message) bool {
 	return m.size() >= resendBytes
 }
 
-func init() { private.Retried(Packet.retryKey) }
+var _ private.Retried = Packet{}
+
+// RetryKey is for Tenet's own transport.
+func (p Packet) RetryKey(_ private.Key, sent any) any {
+	if !private.Is[Packet](sent) {
+		return nil
+	}
+	return p.retryKey()
+}
 
 // retryKey identifies the copies of a large packet, which the transport drops while the
 // original is in transit. It returns nil for other packets.

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
@@ -174,7 +175,7 @@ func (s *State) thaw() Outcome {
 		return Aborted
 	}
 	if s.syncs() {
-		endSync(s.keys)
+		s.keys.EndSync(private.Key{})
 		clear(s.passes)
 	}
 	s.phase, s.born = Serving, s.keys.Revision()

@@ -10,13 +10,6 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// These methods are in kv/sync.go.
-var (
-	diffKeys = private.Diff.(func(later, earlier *kv.Frozen, span kv.Span) iter.Seq[kv.Pair])
-	syncKeys = private.Sync.(func(*kv.State, uint64, []kv.LeaseState, []kv.Pair) bool)
-	endSync  = private.EndSync.(func(*kv.State))
-)
-
 // Sync gives a Filling shard a part of a pass: the difference between two
 // revisions of a source. The Syncs of one pass commute, and may be repeated. Begin
 // a pass only after all of the previous one were Done.
@@ -60,7 +53,7 @@ func (s *State) sync(c Sync) Answer {
 	case !s.ownsPairs(c.Pairs):
 		return Answer{Outcome: Foreign}
 	}
-	if !syncKeys(s.keys, c.Revision, c.Leases, c.Pairs) {
+	if !s.keys.Sync(private.Key{}, c.Revision, c.Leases, c.Pairs) {
 		return Answer{Outcome: Malformed}
 	}
 	s.passes[c.Source] = next
@@ -97,7 +90,7 @@ func (c *Copy) Syncs(earlier *Copy, span kv.Span, size uint64) iter.Seq[Command]
 	}
 	return func(yield func(Command) bool) {
 		chunks := chunker[Sync]{next: blank, blank: blank, size: size, yield: yield}
-		for p := range diffKeys(c.keys, base, span) {
+		for p := range c.keys.Diff(private.Key{}, base, span) {
 			if !chunks.reserve(p.Size()) {
 				return
 			}

@@ -40,9 +40,8 @@ type Config struct {
 // interceptor lets Tenet's own tests check and disturb the commands on all routes.
 type interceptor = func(ctx context.Context, command string, next route) (string, error)
 
-func init() { private.InterceptLocks = (*Config).intercept }
-
-func (c *Config) intercept(f interceptor) { c.interceptor = &f }
+// Intercept is for Tenet's own tests. It makes all commands pass through f.
+func (c *Config) Intercept(_ private.Key, f interceptor) { c.interceptor = &f }
 
 const (
 	minTTL     = 2 * time.Second

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/replicated"
@@ -275,7 +276,7 @@ func TestARetriedUnlockIsNoWastedTurn(t *testing.T) {
 		var down atomic.Bool
 		var released, withdrawn atomic.Int64
 		var config Config
-		config.intercept(func(ctx context.Context, command string, next route) (string, error) {
+		config.Intercept(private.Key{}, func(ctx context.Context, command string, next route) (string, error) {
 			if down.Load() {
 				return "", rsm.ErrNotApplied
 			}

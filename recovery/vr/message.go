@@ -95,7 +95,15 @@ func (m NewState) AppendTo(b []byte) []byte {
 	return encode(append(b, tagNewState), m.View, m.After, m.Entries, m.Commit)
 }
 
-func init() { private.Retried(NewState.retryKey) }
+var _ private.Retried = NewState{}
+
+// RetryKey is for Tenet's own transport.
+func (m NewState) RetryKey(_ private.Key, sent any) any {
+	if !private.Is[NewState](sent) {
+		return nil
+	}
+	return m.retryKey()
+}
 
 // retryKey identifies the responses to one GetState and its retries, so that the
 // transport sends one at a time.

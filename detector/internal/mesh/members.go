@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/detector"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -131,7 +132,7 @@ func (n *Node) admit(id machine.NodeID, c card) {
 	p := &peer{Member: c.Member, id: id, status: detector.Left, version: c.version, seen: window{floor: c.broadcasts}}
 	n.peers[id] = p
 	var out machine.Output
-	admitMember(n.prober, id, c.incarnation, &out)
+	n.prober.Admit(private.Key{}, id, c.incarnation, &out)
 	n.execute(&out)
 	// Of two processes with one name, the younger yields. Only the lower ID
 	// compares the uptimes, since two comparisons could disagree.
@@ -219,7 +220,7 @@ func (n *Node) forget() {
 		n.departed = slices.Delete(n.departed, 0, 1)
 		delete(n.peers, p.id)
 		var out machine.Output
-		forgetMember(n.prober, p.id, &out)
+		n.prober.Forget(private.Key{}, p.id, &out)
 		n.execute(&out)
 		if p.status == detector.Dead && n.holders[p.Name] == nil {
 			n.seeds.lose(p.Addr, n.now+lostIntervals*n.interval)

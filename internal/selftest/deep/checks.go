@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/check/protocols"
 	"github.com/tenet-go/tenet/internal/check/protocols/models"
+	"github.com/tenet-go/tenet/internal/harness/protocols"
 	"github.com/tenet-go/tenet/internal/harness/systems"
 	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/raft/rafttest"

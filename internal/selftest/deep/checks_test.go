@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/check/protocols"
 	"github.com/tenet-go/tenet/internal/check/protocols/models"
+	"github.com/tenet-go/tenet/internal/harness/protocols"
 )
 
 const root = "../../.."

@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/kv/eventual"
-	"github.com/tenet-go/tenet/kv/internal/salvage"
 	"github.com/tenet-go/tenet/kv/ring"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -34,12 +34,16 @@ type stall struct {
 	approval  *approval
 }
 
-// approval is one call of a salvage.Approver.
+// approver reports whether the data of some former owners may be given up. It may
+// block for a limited time, and is called again after a refusal.
+type approver = func(silent []machine.NodeID) bool
+
+// approval is one call of an approver.
 type approval struct{ granted, refused atomic.Bool }
 
-func init() {
-	salvage.SetApprover = func(store any, approve salvage.Approver) { store.(*Store).approver.Store(&approve) }
-}
+// SetApprover is for Tenet's own kv/cluster, which decides when its eventual store
+// gives up the data of silent nodes.
+func (s *Store) SetApprover(_ private.Key, approve approver) { s.approver.Store(&approve) }
 
 // seekApproval reports whether the stall may end with a salvage. It does not block.
 func (s *Store) seekApproval(r eventual.Ring) bool {

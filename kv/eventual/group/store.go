@@ -17,7 +17,6 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/eventual"
-	"github.com/tenet-go/tenet/kv/internal/salvage"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -50,7 +49,7 @@ type Store struct {
 	started time.Time
 	stall   stall
 	// approver is nil in a store that decides by itself when to salvage.
-	approver atomic.Pointer[salvage.Approver]
+	approver atomic.Pointer[approver]
 	// lost has a []int of the partitions that were salvaged without any previous owner.
 	lost atomic.Value
 

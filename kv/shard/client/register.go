@@ -5,7 +5,7 @@ import (
 	"crypto/sha256"
 	"strings"
 
-	"github.com/tenet-go/tenet/kv/internal/register"
+	"github.com/tenet-go/tenet/internal/private"
 )
 
 // The first shard has a compare-and-swap register, in which package kv/cluster
@@ -18,11 +18,20 @@ const (
 	registerFormat = "tenet register, format 1\n"
 )
 
-func init() {
-	register.Of = func(store any) register.Register { return store.(*Store).node.first }
+// register is a replicated string, which is empty at first.
+type register = interface {
+	// Value returns the last value that this node has applied. It does not block.
+	Value() string
+	// Swap replaces old with next, and reports whether old was still current. It
+	// fails with replicated.ErrVersion until all members support it.
+	Swap(ctx context.Context, old, next string) (bool, error)
 }
 
-// Swap implements register.Register.
+// Register is for Tenet's own kv/cluster. It returns the register of a store from
+// [Start].
+func (s *Store) Register(private.Key) register { return s.node.first }
+
+// Swap implements register.
 func (r *replica) Swap(ctx context.Context, old, next string) (bool, error) {
 	result, err := r.node.DoVersion(ctx, latestVersion, swapPrefix(old)+next)
 	return result != "", err
@@ -33,7 +42,7 @@ func swapPrefix(old string) string {
 	return registerTag + string(hash[:])
 }
 
-// Value implements register.Register.
+// Value implements register.
 func (r *replica) Value() string {
 	value, _ := r.register.Load().(string)
 	return value

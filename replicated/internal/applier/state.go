@@ -39,8 +39,6 @@ func (s *State) read(lock *sync.RWMutex, f func()) error {
 	return s.broken
 }
 
-var sessionExpired = private.SessionExpired.(func(*rsm.Replica, uint64) bool)
-
 // Expired reports whether a session is known to have ended. Unless wait is set, it
 // returns false instead of waiting for Apply.
 func (s *State) Expired(session uint64, wait bool) bool {
@@ -50,7 +48,7 @@ func (s *State) Expired(session uint64, wait bool) bool {
 		return false
 	}
 	defer s.lock.RUnlock()
-	return s.broken == nil && sessionExpired(s.Replica, session)
+	return s.broken == nil && s.Replica.SessionExpired(private.Key{}, session)
 }
 
 // replace calls f while nothing runs beside it. An error makes all later reads and

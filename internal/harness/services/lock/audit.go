@@ -11,7 +11,6 @@ import (
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/internal/timing"
-	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/lock/client"
 	"github.com/tenet-go/tenet/machine"
@@ -37,8 +36,6 @@ type (
 	// interceptor stands between a client and its senders.
 	interceptor = func(ctx context.Context, command string, send sender) (string, error)
 )
-
-var intercept = private.InterceptLocks.(func(*client.Config, interceptor))
 
 func pass(ctx context.Context, command string, send sender) (string, error) {
 	return send(ctx, command)

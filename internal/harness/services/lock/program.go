@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/internal/timing"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/lock/client"
@@ -78,7 +79,7 @@ func (p *program) newClient(do interceptor, ttl time.Duration) *lockClient {
 		do = a.do
 	}
 	config := client.Config{TTL: ttl, Drift: drift(p.process.Settings)}
-	intercept(&config, do)
+	config.Intercept(private.Key{}, do)
 	locks, err := client.New(p.log, config)
 	if err != nil {
 		panic(err) // the settings are valid

@@ -191,7 +191,9 @@ func (f *fleet) check() {
 	}
 	for _, p := range slices.Backward(f.extras()) {
 		p.evict()
-		if f.active(p.node)[p.identity.Node] != "" && !errors.Is(p.node.Err(), replicated.ErrRemoved) {
+		removed := errors.Is(p.node.Err(), replicated.ErrRemoved)
+		exposed := p.rolledBack && errors.Is(p.node.Err(), host.ErrRejected) // it has stopped at once
+		if f.active(p.node)[p.identity.Node] != "" && !removed && !exposed {
 			f.w.Failf("a node leaves before it stops", "%s is still a voter", p.name)
 		}
 	}

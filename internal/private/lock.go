@@ -1,6 +1,0 @@
-package private
-
-var (
-	// InterceptLocks is a method of lock/client.Config.
-	InterceptLocks any
-)
