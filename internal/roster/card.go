@@ -35,9 +35,8 @@ type card struct {
 	Released []machine.NodeID `json:"released,omitempty"`
 	// Lost is Log.Lost, if the node leads a quorum without those members.
 	Lost map[machine.NodeID]uint64 `json:"lost,omitempty"`
-	// Membership is the log index of the last membership that the node knows to be
-	// committed.
-	Membership uint64 `json:"membership,omitempty"`
+	// Committed is the last membership that the node knows to be committed.
+	Committed membership `json:"committed,omitzero"`
 	// Neighbors are the addresses of the nodes that have just responded to it,
 	// except for those of other clusters.
 	Neighbors []string `json:"neighbors,omitempty"`

@@ -79,6 +79,26 @@ func (r *Roster) publishLost(members map[machine.NodeID]uint64) {
 	r.lost = members
 }
 
+// membership is a committed membership of a log.
+type membership struct {
+	Index  uint64           `json:"index"`
+	Voters []machine.NodeID `json:"voters"`
+}
+
+// updated returns the membership of a view if that is committed and later, or else m.
+func (m membership) updated(v View) membership {
+	if v.Changing || v.Index <= m.Index {
+		return m
+	}
+	later := membership{Index: v.Index}
+	for _, member := range v.Members {
+		if member.Active {
+			later.Voters = append(later.Voters, member.ID)
+		}
+	}
+	return later
+}
+
 // overtakenBy returns a member's card which proves that this node runs on an old
 // copy of its disk. No membership can be committed without the only voter, so that
 // voter's log has them all. The log must have been read after the cards.
@@ -87,7 +107,13 @@ func overtakenBy(self card, log *Log, others []card) (card, bool) {
 		return card{}, false
 	}
 	for _, c := range others {
-		if c.Cluster.equal(self.Cluster) && c.Membership > log.Membership {
+		if !c.Cluster.equal(self.Cluster) || c.Committed.Index <= log.Membership {
+			continue
+		}
+		// The card itself may be of an old copy that has served. That must not displace
+		// a longer history, in which this node has got its vote since the copy was made.
+		longer := c.Committed.Index > log.Last
+		if longer || slices.Contains(c.Committed.Voters, self.ID) {
 			return c, true
 		}
 	}

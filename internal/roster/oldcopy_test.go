@@ -74,14 +74,47 @@ func TestAnOldCopyOfTheOnlyVoterStopsWhenAMemberReturns(t *testing.T) {
 		f.rollBackLoneFounder("bc", false)
 		f.crash("bc")
 		f.start("a")    // no node can tell it
-		for range 100 { // its log becomes longer than the cluster's
-			_, err := f.nodes['a'].Do(t.Context(), "add")
-			require.NoError(t, err)
-		}
+		f.add('a', 100) // its log becomes longer than the cluster's
 
 		f.start("bc")
 		f.restartStopped("a", host.ErrRejected)
 		f.settle()
 		require.True(t, f.hasSetAside('a'))
 	})
+}
+
+// The copy has served, and has committed a membership at a later index than the last
+// one of the cluster, whose only voter is b.
+func TestAnOldCopyDoesNotDisplaceALongerHistory(t *testing.T) {
+	withEachLog(t, func(t *testing.T, f *fleet) {
+		f.template.Naming.Founders = []string{"a"}
+		f.start("a")
+		f.settle()
+		f.stop("a")
+		image, err := corrupt.Read(f.disks['a'].Folder())
+		require.NoError(t, err)
+		f.start("ab")
+		f.settle()
+		f.stop("a")
+		require.Len(t, f.voters('b'), 1)
+		f.add('b', 200)
+		f.stop("b")
+
+		f.disks['a'] = disktest.New(1)
+		require.NoError(t, image.Write(f.disks['a'].Folder()))
+		f.start("a")
+		f.add('a', 30)
+		f.start("c")
+		f.await("the copy admits c", time.Minute, func() bool { return len(f.voters('c')) == 2 && !f.status('c').Changing })
+		f.start("b")
+		require.False(t, f.hasSetAside('b'))
+	})
+}
+
+// add applies some commands at a node.
+func (f *fleet) add(name rune, commands int) {
+	for range commands {
+		_, err := f.nodes[name].Do(f.t.Context(), "add")
+		require.NoError(f.t, err)
+	}
 }

@@ -49,7 +49,7 @@ func (r *Roster) card() card {
 	c := card{
 		Name: r.config.Name, Address: r.config.Advertise, Founders: r.config.Founders,
 		ID: r.stored.ID, Cluster: r.stored.Cluster, registry: r.stored.registry, Proposal: r.proposal, Leaving: r.leaving,
-		Met: r.stored.Met, Untried: r.stored.Untried, Lost: r.lost, Membership: r.stored.Membership,
+		Met: r.stored.Met, Untried: r.stored.Untried, Lost: r.lost, Committed: r.stored.Committed,
 	}
 	for _, other := range r.last.cards {
 		if !other.Cluster.rivals(c.Cluster) {
@@ -61,10 +61,8 @@ func (r *Roster) card() card {
 	if service != nil {
 		v := service.View()
 		c.Zone, c.Joining, c.Serving = v.Zone, v.Joining, v.Leader != 0 && !v.Removed
-		if !v.Changing {
-			c.Membership = max(c.Membership, v.Index) // the stored one may be a round behind
-		}
-		for _, other := range others { // the steps of earlier surveys have returned
+		c.Committed = c.Committed.updated(v) // the stored one may be a round behind
+		for _, other := range others {       // the steps of earlier surveys have returned
 			if m, _ := v.member(other.ID); other.Leaving && !m.Active && !v.Changing {
 				c.Released = append(c.Released, other.ID)
 			}

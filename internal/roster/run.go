@@ -84,9 +84,7 @@ func (k *keeper) storeProgress() {
 	view := k.service.View()
 	next := k.stored
 	next.Untried = next.Untried && view.Joining
-	if !view.Changing {
-		next.Membership = max(next.Membership, view.Index)
-	}
+	next.Committed = next.Committed.updated(view)
 	if err := k.store(next); err != nil {
 		k.config.Logger.Warn("the admission of the node cannot be stored", "error", err)
 	}

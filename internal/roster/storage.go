@@ -33,11 +33,11 @@ type record struct {
 	// Untried means that the node has never served under its name: it waits for its
 	// admission, or was restored and has not started.
 	Untried bool `json:"untried,omitempty"`
-	// Membership is the log index of the last membership that the node has known to
-	// be committed. It is stored because a log forgets that at a restart.
-	Membership uint64 `json:"membership,omitempty"`
+	// Committed is the last membership that the node has known to be committed. It is
+	// stored because a log forgets that at a restart.
+	Committed membership `json:"committed,omitzero"`
 	// Overtaken means that the node was the only voter, and that a member has shown a
-	// later membership. Its data directory is an old copy, and must not serve again.
+	// membership which its log lacks. So its data directory must not serve again.
 	Overtaken bool `json:"overtaken,omitempty"`
 	// Aside is the suffix with which the node's files are being set aside, or "".
 	Aside string `json:"aside,omitempty"`
