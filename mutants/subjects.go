@@ -1,7 +1,7 @@
 package mutants
 
 import (
-	"github.com/tenet-go/tenet/internal/harness/protocols"
+	"github.com/tenet-go/tenet/internal/protocols"
 	"github.com/tenet-go/tenet/mutants/estimate"
 	"github.com/tenet-go/tenet/mutants/matrix"
 	"github.com/tenet-go/tenet/mutants/rsm"

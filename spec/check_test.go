@@ -10,7 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/models"
-	"github.com/tenet-go/tenet/internal/harness/protocols"
+	"github.com/tenet-go/tenet/internal/protocols"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/spec"
 	"github.com/tenet-go/tenet/tla"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/harness/protocols"
+	"github.com/tenet-go/tenet/internal/protocols"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/mutants/matrix"
 )

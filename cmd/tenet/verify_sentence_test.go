@@ -12,7 +12,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/harness/protocols"
+	"github.com/tenet-go/tenet/internal/protocols"
 )
 
 func TestClaimsRestOnPropertiesThatVerifyChecks(t *testing.T) {

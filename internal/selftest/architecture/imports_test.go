@@ -4,7 +4,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/tenet-go/tenet/internal/harness/protocols"
+	"github.com/tenet-go/tenet/internal/protocols"
 )
 
 // folders are those of the protocols, present and planned, and consensus are

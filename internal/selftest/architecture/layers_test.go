@@ -28,12 +28,13 @@ func (l layer) String() string {
 // internalLayers has the entries of internal that are not parts of production.
 // Released nested modules import loopback, sample, harness and proof by these paths.
 var internalLayers = map[string]layer{
-	"internal/check":    checkers,
-	"internal/loopback": checkers,
-	"internal/sample":   checkers,
-	"internal/proof":    checkers,
-	"internal/harness":  wholeServices,
-	"internal/selftest": ownTests,
+	"internal/check":     checkers,
+	"internal/loopback":  checkers,
+	"internal/sample":    checkers,
+	"internal/proof":     checkers,
+	"internal/harness":   wholeServices,
+	"internal/protocols": wholeServices, // it lists the protocols' test packages
+	"internal/selftest":  ownTests,
 }
 
 // layerOf returns the layer of a directory.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/models"
-	"github.com/tenet-go/tenet/internal/harness/protocols"
 	"github.com/tenet-go/tenet/internal/harness/systems"
 	"github.com/tenet-go/tenet/internal/proof"
+	"github.com/tenet-go/tenet/internal/protocols"
 	"github.com/tenet-go/tenet/raft/rafttest"
 )
 
@@ -395,7 +395,7 @@ func injectedProofBugs() (all []check) {
 func (c *catalog) publicHistories() check {
 	var dirs []string
 	for _, name := range c.names {
-		if strings.HasSuffix(name, "_test.go") && bytes.Contains(c.content[name], []byte(modulePath+`/internal/histories"`)) {
+		if strings.HasSuffix(name, "_test.go") && bytes.Contains(c.content[name], []byte(modulePath+`/internal/selftest/histories"`)) {
 			dirs = appendNew(dirs, "./"+path.Dir(name))
 		}
 	}

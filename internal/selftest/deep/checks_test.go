@@ -14,7 +14,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/models"
-	"github.com/tenet-go/tenet/internal/harness/protocols"
+	"github.com/tenet-go/tenet/internal/protocols"
 )
 
 const root = "../../.."

@@ -63,7 +63,7 @@ func (c *catalog) installationPart() check {
 
 // verifyParts returns the section verify: each protocol, and the whole nodes.
 func verifyParts() (all []check) {
-	command := []input{files("cmd/tenet"), files("internal/harness/protocols/protocols.go")}
+	command := []input{files("cmd/tenet"), files("internal/protocols/protocols.go")}
 	for _, p := range allProtocols {
 		all = append(all, part("verify/"+p.Name, protocolInputs(p), command...))
 	}

@@ -114,7 +114,7 @@ func TestWhatAChangeSelects(t *testing.T) {
 		}
 	}
 	pages := []string{"README.md", "docs/internals/raft.md", "spec/raft/README.md"}
-	require.ElementsMatch(t, []string{"full/internal/docs", "full/internal/limits"}, names(d.affected(d.checks, pages)))
+	require.ElementsMatch(t, []string{"full/internal/selftest/docs", "full/cmd/tenet/internal/limits"}, names(d.affected(d.checks, pages)))
 }
 
 func TestInputsIncludeWhatGoCompiles(t *testing.T) {

@@ -20,7 +20,7 @@ import (
 	"github.com/tenet-go/tenet/explore/schedule"
 )
 
-const root = "../../.."
+const root = "../.."
 
 // A protocol has a page, a specification, a row in the manual's index, and every rung of
 // the ladder, or it says why not.
