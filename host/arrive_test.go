@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 )
@@ -64,7 +65,7 @@ func (r restorer) arrives(index uint64, content string, from, to int) {
 	sum := sha256.Sum256([]byte(content))
 	s := raft.SnapshotMeta{Index: index, Term: 1, Size: uint64(len(content)), Handle: binary.BigEndian.Uint64(sum[:])}
 	m := raft.SnapshotRequest{Term: 1, Snapshot: s, Offset: uint64(from), Length: uint64(to - from)}
-	receiver{r.group.host}.Part(1, machineChannel(7), m.AppendTo(nil), []byte(content[from:to]))
+	receiver{r.group.host}.Part(1, control.MachineChannel(7), m.AppendTo(nil), []byte(content[from:to]))
 }
 
 func TestArrivedPartsAreKeptUntilTheStorageNamesThem(t *testing.T) {
@@ -75,12 +76,12 @@ func TestArrivedPartsAreKeptUntilTheStorageNamesThem(t *testing.T) {
 		go func() { looked <- r.group.Look(t.Context(), func(machine.Machine) { <-busy }) }()
 		synctest.Wait()
 		r.arrives(10, "snapshot", 0, 8)
-		require.NoError(t, r.group.blobs.clean())
+		require.NoError(t, r.group.blobs.Clean())
 		close(busy)
 		require.NoError(t, <-looked)
 		require.NoError(t, <-r.found)
 		synctest.Wait()
-		require.Empty(t, r.group.blobs.held, "from here on the storage keeps it")
+		require.Zero(t, r.group.blobs.Holds(), "from here on the storage keeps it")
 	})
 }
 
@@ -89,7 +90,7 @@ func TestTheMachineIsNotToldOfAPartWithoutItsBeginning(t *testing.T) {
 		r := follower(t)
 		r.arrives(10, "snapshot", 0, 4)
 		synctest.Wait()
-		require.NoError(t, r.group.blobs.store.Retain(nil), "the beginning is lost")
+		require.NoError(t, r.group.blobs.Store.Retain(nil), "the beginning is lost")
 		r.arrives(10, "snapshot", 4, 8)
 		synctest.Wait()
 		require.Empty(t, r.found)
@@ -118,7 +119,7 @@ func fill(t *testing.T, h *Host) {
 func TestGroupsThatDoNotRunDoNotKeepTheLogsFiles(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := follower(t)
-		folder := r.group.host.folder
+		folder := r.group.host.dir
 		r.arrives(10, "snapshot", 0, 8)
 		require.NoError(t, <-r.found)
 		r.group.Close()
@@ -127,8 +128,8 @@ func TestGroupsThatDoNotRunDoNotKeepTheLogsFiles(t *testing.T) {
 		require.NoError(t, r.group.host.Close())
 
 		h := openFollower(t, folder)
-		h.resume() // as if group 8 had started
-		fill(t, h) // the group was not opened
+		h.resumeSummaries() // as if group 8 had started
+		fill(t, h)          // the group was not opened
 		require.Equal(t, kept, startFollower(t, h).group.Storage().AppendTo(nil))
 		require.NoError(t, h.Close())
 		require.Equal(t, kept, startFollower(t, openFollower(t, folder)).group.Storage().AppendTo(nil))
@@ -142,12 +143,12 @@ func TestSummariesWaitUntilAGroupRuns(t *testing.T) {
 		first.log.Append(8, 1, []machine.Record{page{}})
 		require.NoError(t, first.Close())
 
-		h := openFollower(t, first.folder)
-		h.summarize(8)
+		h := openFollower(t, first.dir)
+		h.groups.Summarize(8)
 		synctest.Wait()
-		require.Empty(t, h.unopened.records)
+		require.Zero(t, h.Log().Bytes)
 		startFollower(t, h)
 		synctest.Wait()
-		require.Len(t, h.unopened.records[8], 1)
+		require.Equal(t, uint64(1), h.Log().Bytes>>10, "the page was written once")
 	})
 }

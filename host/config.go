@@ -2,17 +2,24 @@ package host
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"net"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 	"unicode/utf8"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/host/internal/founding"
+	"github.com/tenet-go/tenet/host/internal/identity"
+	"github.com/tenet-go/tenet/host/internal/layout"
+	"github.com/tenet-go/tenet/host/internal/node"
+	"github.com/tenet-go/tenet/host/internal/settings"
+	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/metafile"
@@ -114,12 +121,13 @@ const (
 	// only after the identity is stored.
 	minSegmentBytes, maxSegmentBytes = 1 << 10, 1 << 30
 	maxName                          = 1024
+	maxShared                        = 1024 // bytes of settings in the handshake
 )
 
-// hears returns an error if the host has peers but does not listen. Each
+// checkListen returns an error if the host has peers but does not listen. Each
 // connection carries messages only from the host that dialed it.
-func (c *Config) hears() error {
-	if c.Listen != "" || len(c.nodes()) == 1 || c.Offline {
+func (c *Config) checkListen() error {
+	if c.Listen != "" || len(c.node().Nodes()) == 1 || c.Offline {
 		return nil
 	}
 	return fmt.Errorf("the field Listen is not set, expected the address at which peers reach this node, such as %q", cmp.Or(c.Peers[c.ID], ":7001"))
@@ -164,14 +172,14 @@ func (c *Config) complete(wrong ...error) error {
 
 func (c *Config) checkShared() error {
 	var wrong []error
-	names := map[string]bool{"": true, applicationSetting: true}
+	names := map[string]bool{"": true, settings.Application: true}
 	for _, s := range c.Shared {
 		if names[s.Name] || !utf8.ValidString(s.Name) {
-			wrong = append(wrong, fmt.Errorf("a setting in Shared is named %q, expected a unique name other than %q", s.Name, applicationSetting))
+			wrong = append(wrong, fmt.Errorf("a setting in Shared is named %q, expected a unique name other than %q", s.Name, settings.Application))
 		}
 		names[s.Name] = true
 	}
-	if size := len(c.handshake()); size > maxShared {
+	if size := len(c.node().HandshakeShared()); size > maxShared {
 		wrong = append(wrong, fmt.Errorf("the settings in Shared have %d bytes as JSON, expected at most %d", size, maxShared))
 	}
 	return errors.Join(wrong...)
@@ -180,41 +188,91 @@ func (c *Config) checkShared() error {
 // scheduler returns that of a simulated disk or network, or nil.
 func (c *Config) scheduler() *sched.Scheduler { return sched.Of(c.Folder, c.Network) }
 
-// nodes returns all nodes of the cluster, in order.
-func (c *Config) nodes() []machine.NodeID {
-	nodes := []machine.NodeID{c.ID}
-	for id := range c.Peers {
-		if id != c.ID {
-			nodes = append(nodes, id)
-		}
-	}
-	slices.Sort(nodes)
-	return nodes
+// trustsPeers reports whether the host may stop on the word of its peers.
+func (c *Config) trustsPeers() bool {
+	_, exempt := c.Folder.(interface{ SkipAdmission() }) // see replicatedtest
+	return !c.Offline && !c.Byzantine && !exempt
 }
 
-func (c *Config) folder() (disk.Folder, error) {
+// node returns what c says about the node and its cluster, for the parts.
+func (c *Config) node() node.Config {
+	list := importSettings(c.Shared)
+	if c.Application != "" {
+		list = append(list, settings.Setting{Name: settings.Application, Value: c.Application})
+	}
+	shared, fixed := settings.ValuesOf(list)
+	return node.Config{
+		ID:            c.ID,
+		Cluster:       c.Cluster,
+		Listen:        c.Listen,
+		Peers:         c.Peers,
+		MembersChange: c.MembersChange,
+		AnyPeer:       c.AnyPeer,
+		Dynamic:       c.Dynamic,
+		PeersAreHints: c.PeersAreHints,
+		Join:          c.Join,
+		Settings:      c.Settings,
+		Shared:        shared,
+		Fixed:         fixed,
+	}
+}
+
+func (c *Config) surveyClient() survey.Client {
+	return survey.Client{
+		Scheduler: c.scheduler(),
+		Self:      c.ID,
+		Dial: func(ctx context.Context, address string) (net.Conn, error) {
+			return transport.Dial(ctx, c.Network, address, c.Cluster, survey.Kind(c.Dynamic), c.TLS)
+		},
+	}
+}
+
+// reserveAddress listens at the node's address, for the transport that starts later.
+func (c *Config) reserveAddress() error {
+	if c.Listen == "" {
+		return nil
+	}
+	reservation, err := founding.Reserve(c.Network, c.Listen)
+	if err != nil {
+		return err
+	}
+	c.Network = reservation
+	return nil
+}
+
+// releaseAddress closes the listener of reserveAddress, unless the transport has it.
+func (c *Config) releaseAddress() {
+	if reservation, ok := c.Network.(*founding.Reservation); ok {
+		reservation.Release()
+	}
+}
+
+// openDir opens the data directory. It creates one that is missing, unless c is Offline.
+func (c *Config) openDir() (disk.Folder, error) {
 	if c.Folder != nil {
 		return c.Folder, nil
 	}
 	if c.Offline {
-		_, err := os.Stat(filepath.Join(c.Dir, identityFile))
-		if _, spareErr := os.Stat(filepath.Join(c.Dir, identityFile+metafile.CopySuffix)); err != nil && spareErr != nil {
+		path := filepath.Join(c.Dir, layout.IdentityFile)
+		_, err := os.Stat(path)
+		_, copyErr := os.Stat(path + metafile.CopySuffix)
+		if err != nil && copyErr != nil {
 			return nil, fmt.Errorf("host: %s is not the data directory of a node: %w", c.Dir, err)
 		}
 	}
-	folder, err := disk.OS(c.Dir)
+	dir, err := disk.OS(c.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("host: open the data directory: %w", err)
 	}
 	// The lock would leave a file in the directory of another program.
-	if _, err := ReadIdentity(folder); errors.Is(err, fs.ErrNotExist) {
-		return folder, checkEmpty(folder, c.Join)
+	if _, err := identity.Read(dir); errors.Is(err, fs.ErrNotExist) {
+		return dir, layout.CheckEmpty(dir, c.Join)
 	}
-	return folder, nil
+	return dir, nil
 }
 
-// inFolder adds the data directory's path to an error.
-func (c *Config) inFolder(err error) error {
+// inDir adds the data directory's path to an error.
+func (c *Config) inDir(err error) error {
 	if c.Dir == "" {
 		return err
 	}

@@ -3,11 +3,14 @@ package host
 import (
 	"errors"
 	"fmt"
-	"io/fs"
+	"maps"
+	"slices"
 
-	"github.com/tenet-go/tenet/host/disk"
-	"github.com/tenet-go/tenet/internal/datadir"
-	"github.com/tenet-go/tenet/internal/metafile"
+	"github.com/tenet-go/tenet/host/internal/founding"
+	"github.com/tenet-go/tenet/host/internal/history"
+	"github.com/tenet-go/tenet/host/internal/identity"
+	"github.com/tenet-go/tenet/host/internal/repair"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // Create builds a node's data directory from a backup. The directory must be
@@ -19,10 +22,12 @@ func Create(c Config, origin string, fill func(*Host) error) error {
 	if err := c.complete(); err != nil {
 		return err
 	}
-	if err := c.checkPeers(); err != nil {
+	if err := c.node().CheckPeers(); err != nil {
 		return fmt.Errorf("host: configuration: %w", err)
 	}
-	begin := func(folder disk.Folder, _ *Config) (Identity, error) { return beginIdentity(folder, &c, origin) }
+	begin := func(h *Host) (identity.Identity, error) {
+		return founding.BeginRestore(h.rt, h.dir, c.node(), origin)
+	}
 	return build(c, begin, func(h *Host) error {
 		h.beginHistory()
 		return fill(h)
@@ -31,23 +36,21 @@ func Create(c Config, origin string, fill func(*Host) error) error {
 
 // build lets begin mark a directory as unfinished and fill write its log, and
 // removes the mark when that is durable.
-func build(c Config, begin func(disk.Folder, *Config) (Identity, error), fill func(*Host) error) error {
-	folder, err := c.folder()
+func build(c Config, begin func(*Host) (identity.Identity, error), fill func(*Host) error) error {
+	// The directory is opened first, because an offline host would not create it.
+	dir, err := c.openDir()
 	if err != nil {
 		return err
 	}
-	offline := c
-	offline.Offline, offline.Folder = true, folder
-	h, err := open(offline, begin)
+	c.Folder = dir
+	c.Offline = true
+	h, err := open(c, begin)
 	if err != nil {
 		return err
 	}
-	if err = fill(h); err == nil {
-		err = h.log.Close() // which waits for the disk
-	}
+	err = fill(h)
 	if err == nil {
-		h.identity.Unfinished, h.identity.cataloged = false, h.cataloged
-		err = writeIdentity(folder, h.identity)
+		err = h.finishBuild()
 	}
 	if err != nil {
 		_ = h.Close() // it may return the same error again
@@ -56,52 +59,20 @@ func build(c Config, begin func(disk.Folder, *Config) (Identity, error), fill fu
 	return h.Close()
 }
 
-// beginIdentity gives a directory an identity that is marked as unfinished.
-func beginIdentity(folder disk.Folder, c *Config, origin string) (Identity, error) {
-	before, err := ReadIdentity(folder)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		if err = checkEmpty(folder, false); err == nil {
-			err = datadir.ForgetRivals(folder)
-		}
-	case err == nil && !before.Unfinished:
-		err = fmt.Errorf("host: the data directory already holds node %d of cluster %q, expected an empty directory", before.Node, before.Cluster)
-	case err == nil:
-		err = errors.Join(clearLog(folder), metafile.Remove(folder, catalogFile), forgetPeers(folder))
-	}
-	if err != nil {
-		return Identity{}, err
-	}
-	id := newIdentity(c)
-	id.Restored = true
-	id.Origin, id.Unfinished = origin, true
-	if err := writeIdentity(folder, id); err != nil {
-		return id, err
-	}
-	if c.PeersAreHints { // the node may start without them
-		if err := metafile.WriteJSON(folder, addressesFile, c.Peers); err != nil {
-			return id, err
-		}
-	}
-	_, stored := c.shared()
-	return id, writeSettings(folder, storedSettings{Host: stored})
-}
-
-// clearLog removes the log that Create has left unfinished. Blobs that the next
-// log does not name are removed when its groups are opened.
-func clearLog(folder disk.Folder) error {
-	log, err := folder.Sub("log")
-	if err != nil {
+func (h *Host) finishBuild() error {
+	// Closing the log waits until its records are durable.
+	if err := h.log.Close(); err != nil {
 		return err
 	}
-	names, err := log.Names()
-	for _, name := range names {
-		err = errors.Join(err, log.Remove(name))
-	}
-	if err = errors.Join(err, log.Sync()); err != nil {
-		return fmt.Errorf("host: remove the files of an unfinished restore: %w", err)
-	}
-	return nil
+	h.identity.Unfinished = false
+	h.identity.HasCatalog = h.catalog.InUse() // groups may have been created since Open
+	return identity.Write(h.dir, h.identity)
+}
+
+// beginHistory dates a cluster that is restored or recovered. Close stores the history.
+func (h *Host) beginHistory() {
+	now := h.rt.Now()
+	h.history.Begin(now, history.NewDates(now, now), nil)
 }
 
 // Adopt moves the data directory of a stopped node to a new cluster, whose
@@ -113,19 +84,49 @@ func Adopt(c Config) error {
 	}
 	offline := c
 	offline.Offline = true
-	h, err := Open(offline) // no other process uses it
+	h, err := Open(offline) // which ensures that no other process uses the directory
 	if err != nil {
 		return err
 	}
-	id := h.identity
-	if id.Cluster != c.Cluster || id.Node != c.ID {
-		err = otherNode(id, &c)
-	} else {
-		id.Origin = datadir.RecoveredOrigin(id.Origin, h.rt.Text())
-		id.Nodes, id.Repaired = c.nodes(), false
-		id.Restored = true
-		err = errors.Join(forgetPeers(h.folder), writeIdentity(h.folder, id))
-		h.beginHistory()
+	if err := h.identity.CheckOwner(c.ID, c.Cluster); err != nil {
+		return errors.Join(err, h.Close())
 	}
+	err = founding.MoveToNewCluster(h.rt, h.dir, c.node(), h.identity)
+	h.beginHistory()
 	return errors.Join(err, h.Close())
+}
+
+// Repair gives a stopped node a new log, and keeps its identity. Each group
+// that the data directory ever had starts with the records that the function
+// records returns. These records must inform the machine that it has lost its
+// votes. The old log and blobs are not read, but renamed with the suffix
+// ".damaged".
+//
+// Repair finds the groups by their directories "blobs-N". A group without such
+// a directory starts without records, so its protocol must take
+// Identity.Repaired into account.
+//
+// Only c.Dir or c.Folder is required. If Repair is interrupted, the node cannot
+// start until Repair is called again.
+func Repair(c Config, records func(Identity) ([]machine.Record, error)) error {
+	c.Offline = true
+	var initial map[uint64][]machine.Record
+	begin := func(h *Host) (id identity.Identity, err error) {
+		id, initial, err = repair.Begin(h.dir, func(id identity.Identity) ([]machine.Record, error) {
+			return records(exportIdentity(id))
+		})
+		return id, err
+	}
+	return build(c, begin, func(h *Host) error {
+		if err := h.catalog.ResetNew(); err != nil {
+			return err
+		}
+		for _, group := range slices.Sorted(maps.Keys(initial)) {
+			h.log.Replace(group, initial[group])
+			if err := h.markers(group).EndQuarantine(h.rt); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/internal/layout"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/metafile"
@@ -47,8 +48,8 @@ func TestNoNodeStartsInAnUnfinishedFolder(t *testing.T) {
 func TestALogWithoutIdentityIsNoNewNode(t *testing.T) {
 	c := nodeOne(t.TempDir())
 	reopen(t, c)
-	require.NoError(t, os.Remove(filepath.Join(c.Dir, identityFile)))
-	require.NoError(t, os.Remove(filepath.Join(c.Dir, identityFile+metafile.CopySuffix)))
+	require.NoError(t, os.Remove(filepath.Join(c.Dir, layout.IdentityFile)))
+	require.NoError(t, os.Remove(filepath.Join(c.Dir, layout.IdentityFile+metafile.CopySuffix)))
 	_, err := Open(c)
 	require.ErrorContains(t, err, "but no file IDENTITY")
 }

@@ -4,12 +4,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/tenet-go/tenet/host/blob"
+	"github.com/tenet-go/tenet/host/internal/blobs"
+	"github.com/tenet-go/tenet/host/internal/control"
+	"github.com/tenet-go/tenet/host/internal/groups"
+	"github.com/tenet-go/tenet/host/internal/inbound"
+	"github.com/tenet-go/tenet/host/internal/inbox"
+	"github.com/tenet-go/tenet/host/internal/loop"
+	"github.com/tenet-go/tenet/host/internal/members"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -47,75 +53,91 @@ type Group struct {
 	host    *Host
 	config  GroupConfig
 	storage machine.Durable
-	app     Application
-	inbox   inbox
-	blobs   *blobs
-	unread  unread
-	peers   []machine.NodeID // of SetPeers, guarded by host.keeping
-	begun   time.Time        // when the machine's clock read 0
-	lease   atomic.Pointer[lease]
-	sending atomic.Bool // see SendingSnapshot
-	stretch func(machine.Timer) int
-	closing sync.Once
-	quit    chan struct{} // closed to stop the group
-	stopped chan struct{} // closed when it has stopped
+	stretch func(machine.Timer) int // see StretchTimers
 
+	inbox     *inbox.Inbox
+	loop      *loop.Handle
+	blobs     *blobs.Keeper
+	transfers chan Transfer
+	members   members.List
+
+	// Start sets app and inbound, before the host's table has the group.
+	app      Application
+	inbound  *inbound.Receiver
+	started  atomic.Bool
 	draining atomic.Bool // Runner.Shutdown has begun
-
-	// addressed has the nodes of SetAddress since the last SetPeers, and distant
-	// those that preceded it. Host.keeping guards both.
-	addressed, distant nodeSet
 }
 
 // ErrRunning means that a group with the same ID is running on the host.
-var ErrRunning = errors.New("already runs on this host")
+var ErrRunning = groups.ErrRunning
 
-// closedGroup is the error of a group that was closed, on a host that runs. It
-// is an ErrClosed.
-type closedGroup uint64
-
-func (id closedGroup) Error() string { return fmt.Sprintf("host: group %d was closed", uint64(id)) }
-func (closedGroup) Unwrap() error    { return ErrClosed }
+// ErrDiverged means that the host stopped because a peer contradicted a
+// committed entry. That happens only if a node has lost data without noticing,
+// for example by starting from an old copy of its data directory.
+var ErrDiverged = loop.ErrDiverged
 
 // Recover reads a group's records from the log. The group does not run until
 // Group.Start. The error matches ErrRunning if the group is already running,
 // ErrDestroyed if it was destroyed, and ErrClosed if the group or the host was
 // closed. To restart a closed group, reopen the host.
 func (h *Host) Recover(c GroupConfig) (*Group, error) {
-	h.mu.RLock()
-	err := h.vacant(c.ID)
-	h.mu.RUnlock()
+	if err := h.groups.CheckStartable(c.ID); err != nil {
+		return nil, err
+	}
+	g, err := h.newGroup(c)
+	if err == nil {
+		return g, nil
+	}
+	err = fmt.Errorf("host: group %d: %w", c.ID, err)
+	if _, created := h.GroupIdentity(c.ID); created {
+		return nil, err
+	}
+	return nil, h.Retract(err)
+}
+
+func (h *Host) newGroup(c GroupConfig) (*Group, error) {
+	handle := loop.NewHandle(h.rt)
+	storage, err := h.recoverStorage(c)
 	if err != nil {
 		return nil, err
 	}
-	g := &Group{rt: h.rt, host: h, config: c, begun: h.rt.Now(), inbox: inbox{rt: h.rt, wake: make(chan struct{}, 1)}, quit: make(chan struct{}), stopped: make(chan struct{})}
-	if g.storage, err = g.recoverStorage(); err == nil {
-		g.blobs, err = openBlobs(h.folder, c.ID, g.storage)
+	g := &Group{
+		rt:        h.rt,
+		host:      h,
+		config:    c,
+		storage:   storage,
+		inbox:     inbox.New(h.rt),
+		loop:      handle,
+		transfers: make(chan Transfer, 4),
 	}
+	g.blobs, err = blobs.Open(h.rt, blobs.Config{
+		Dir:     h.dir,
+		Group:   c.ID,
+		Sending: func(b machine.Blob) { g.reportTransfer(Transfer{Blob: b}) },
+	}, storage)
 	if err != nil {
-		err = fmt.Errorf("host: group %d: %w", c.ID, err)
-		if _, created := h.GroupIdentity(c.ID); created {
-			return nil, err
-		}
-		return nil, h.Retract(err)
+		return nil, err
 	}
 	return g, nil
 }
 
-// vacant returns nil if a group may start. The caller holds the lock.
-func (h *Host) vacant(id uint64) error {
-	_, closed := h.closed[id]
-	switch {
-	case h.Err() != nil:
-		return h.Err()
-	case h.Destroyed(id):
-		return fmt.Errorf("host: group %d: %w", id, ErrDestroyed)
-	case h.groups[id] != nil:
-		return fmt.Errorf("host: group %d %w", id, ErrRunning)
-	case closed:
-		return fmt.Errorf("%w: reopen the host to start it again", closedGroup(id))
-	}
-	return nil
+// recoverStorage folds a group's records in the log.
+func (h *Host) recoverStorage(c GroupConfig) (machine.Durable, error) {
+	storage := c.Protocol.Empty(h.config.ID)
+	count := 0
+	err := h.unopened.Open(c.ID, func(b []byte) error {
+		record, err := c.Codec.DecodeRecord(b)
+		if err == nil {
+			err = storage.Add(record)
+		}
+		if err != nil {
+			return fmt.Errorf("record %d of the log: %w; the data is corrupt, "+
+				"or was written with other settings or by another version", count, err)
+		}
+		count++
+		return nil
+	})
+	return storage, err
 }
 
 // Start runs the machine until the group or the host is closed. Call it once.
@@ -125,32 +147,82 @@ func (h *Host) vacant(id uint64) error {
 // later, if its data directory is an old copy or a majority rejects its settings.
 func (g *Group) Start(app Application) error {
 	h := g.host
-	if err := h.settle(); err != nil {
+	if err := h.settings.Finalize(); err != nil {
 		return err
 	}
-	h.started(g.config.ID) // before the lock, because it may wait for the disk
-	defer h.resume()       // after the lock
+	// These two stay outside the table's lock. The first may wait for the disk, and the
+	// second takes that lock.
+	h.unopened.Started(g.config.ID)
+	defer h.resumeSummaries()
 
-	// A concurrent CreateGroup may have missed this group, and skip its ID.
-	if !h.creating.TryLock() {
-		h.rt.Lock(&h.creating)
-	}
-	defer h.creating.Unlock()
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if err := h.vacant(g.config.ID); err != nil {
-		return err
-	}
-	l := newLoop(g)
-	if err := h.qualify(l.machine); err != nil {
-		return err
+	return h.catalog.WithoutCreation(func() error {
+		return h.groups.Start(g.config.ID, g, func() error { return g.launch(app) })
+	})
+}
+
+// launch creates the machine, and starts the group's goroutines.
+func (g *Group) launch(app Application) error {
+	h := g.host
+	l := g.newLoop()
+	// An auditor, such as Raft, commits nothing alone, and checks for lost data itself.
+	if !l.Audited() && h.config.trustsPeers() {
+		if err := h.fitness.Enforce(); err != nil {
+			return err
+		}
 	}
 	g.app = app
-	l.mediator, _ = app.(mediator)
-	h.groups[g.config.ID] = g
-	g.rt.Go(l.run)
-	g.rt.Go(g.tidy)
+	g.inbound = g.newInbound(app)
+	g.started.Store(true)
+	g.rt.Go(func() { l.Run(app) })
+	g.rt.Go(g.cleanBlobs)
 	return nil
+}
+
+func (g *Group) newLoop() *loop.Loop {
+	h := g.host
+	source, _ := h.dir.(tap.Source)
+	return loop.New(g.rt, loop.Config{
+		Node:         h.config.ID,
+		Group:        g.config.ID,
+		Protocol:     g.config.Protocol,
+		Storage:      g.storage,
+		Stretch:      g.stretch,
+		StallTimeout: h.config.StallTimeout,
+		Handle:       g.loop,
+		Inbox:        g.inbox,
+		Blobs:        g.blobs,
+		Log:          h.log,
+		Network:      h.network.Transport,
+		Life:         h.life,
+		Logger:       h.config.Logger,
+		Tap:          source,
+	})
+}
+
+func (g *Group) newInbound(app Application) *inbound.Receiver {
+	c := inbound.Config{
+		Group:     g.config.ID,
+		Codec:     g.config.Codec,
+		Inbox:     g.inbox,
+		Blobs:     g.blobs,
+		Network:   g.host.network.Transport,
+		Logger:    g.host.config.Logger,
+		Destroyed: g.host.Destroyed,
+	}
+	if f, ok := app.(Filter); ok {
+		c.Ignores = f.Ignores
+	}
+	if t, ok := app.(Throttler); ok {
+		c.Throttled = t.Throttled
+	}
+	return inbound.New(g.rt, c)
+}
+
+// resumeSummaries requests the summaries that were postponed until a group runs.
+func (h *Host) resumeSummaries() {
+	for _, group := range h.unopened.Resume() {
+		h.groups.Summarize(group)
+	}
 }
 
 // Close stops the group. The other groups of the host continue. The records of
@@ -160,38 +232,12 @@ func (g *Group) Close() {
 	if h.config.Dedicated {
 		_ = h.Close() // Runner.Shutdown returns the error
 	}
-	g.closing.Do(func() { close(g.quit) })
-	h.mu.RLock()
-	started := g.app != nil
-	h.mu.RUnlock()
-	if !started {
-		return
+	g.loop.Quit()
+	if !g.started.Load() {
+		return // no goroutine would close Stopped
 	}
-	<-sched.Wait(g.rt, g.stopped)
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.groups[g.config.ID] == g {
-		delete(h.groups, g.config.ID)
-		h.closed[g.config.ID] = g.storage
-	}
-}
-
-// recoverStorage folds the records of the log.
-func (g *Group) recoverStorage() (machine.Durable, error) {
-	storage := g.config.Protocol.Empty(g.host.config.ID)
-	count := 0
-	err := g.host.replay(g.config.ID, func(b []byte) error {
-		record, err := g.config.Codec.DecodeRecord(b)
-		if err == nil {
-			err = storage.Add(record)
-		}
-		if err != nil {
-			return fmt.Errorf("record %d of the log: %w; the data is corrupt, or was written with other settings or by another version", count, err)
-		}
-		count++
-		return nil
-	})
-	return storage, err
+	<-sched.Wait(g.rt, g.Stopped())
+	h.groups.Close(g.config.ID, g, g.storage)
 }
 
 // Storage returns the group's recovered storage, which the caller must not
@@ -214,30 +260,41 @@ func (g *Group) Reseed(records []machine.Record) error {
 		}
 	}
 	g.Rewrite(records)
-	for {
-		if done, err := g.host.log.Replaced(g.config.ID); err != nil || g.host.Err() != nil {
-			return errors.Join(err, g.host.Err())
-		} else if done {
-			break
-		}
-		g.rt.Sleep(time.Millisecond)
+	if err := g.awaitRewrite(); err != nil {
+		return err
 	}
 	g.storage = storage
-	g.blobs.name(0, storage)
-	g.blobs.durable(0)
+	// The records are durable, so only the blobs of the new storage are needed.
+	g.blobs.Written(0, storage)
+	g.blobs.Persisted(0)
 	return nil
 }
 
-// Withhold keeps the blobs for which f returns true from being sent. Instead,
-// each attempt only appears in Transfers, so that the application can replace
-// the blob. Call Withhold before Start.
-func (g *Group) Withhold(f func(machine.Blob) bool) { g.blobs.withheld = f }
+// awaitRewrite polls the log, which has no callback for the end of a replacement.
+func (g *Group) awaitRewrite() error {
+	for {
+		done, logErr := g.host.log.Replaced(g.config.ID)
+		if err := errors.Join(logErr, g.host.Err()); err != nil {
+			return err
+		}
+		if done {
+			return nil
+		}
+		g.rt.Sleep(time.Millisecond)
+	}
+}
+
+// StretchTimers multiplies the duration of each timer by what factor returns
+// when the timer is set. A gossip protocol uses it to keep its traffic constant
+// as its peers grow in number. Call it before [Group.Start], and not for a
+// protocol whose safety depends on time. factor must not block.
+func (g *Group) StretchTimers(factor func(machine.Timer) int) { g.stretch = factor }
 
 // Request submits a request to the machine. The Application receives the
 // response. If the group has stopped, Request returns false and there is no
 // response.
 func (g *Group) Request(id machine.RequestID, op machine.Op) bool {
-	return g.inbox.put(event{kind: request, id: id, op: op})
+	return g.inbox.Put(inbox.Event{Kind: inbox.Request, ID: id, Op: op})
 }
 
 // Decide is like Request, for a request that depends on the machine's state.
@@ -245,14 +302,14 @@ func (g *Group) Request(id machine.RequestID, op machine.Op) bool {
 // request that f returns. If f returns nil, or the group stops first, there is
 // no request and no response.
 func (g *Group) Decide(id machine.RequestID, f func(machine.Machine) machine.Op) bool {
-	return g.inbox.put(event{kind: decide, id: id, choose: f})
+	return g.inbox.Put(inbox.Event{Kind: inbox.Decide, ID: id, Choose: f})
 }
 
 // FireEarly fires the timer that f returns, if that timer is pending. f may
 // return nil. The machine gets no input between the call to f and the timer.
 // The machine's clock is not affected.
 func (g *Group) FireEarly(f func(machine.Machine) machine.Timer) {
-	g.inbox.put(event{kind: expire, timer: f})
+	g.inbox.Put(inbox.Event{Kind: inbox.FireEarly, Timer: f})
 }
 
 // Look calls f with the machine, and waits for f to return. It returns
@@ -261,66 +318,57 @@ func (g *Group) FireEarly(f func(machine.Machine) machine.Timer) {
 // disk recovers.
 func (g *Group) Look(ctx context.Context, f func(machine.Machine)) error {
 	looked := make(chan struct{})
-	if g.inbox.put(event{kind: call, do: func(m machine.Machine) {
+	queued := g.inbox.Put(inbox.Event{Kind: inbox.Inspect, Inspect: func(m machine.Machine) {
 		f(m)
 		close(looked)
-	}}) {
-		select {
-		case <-sched.Case(g.rt, looked):
-			return nil
-		case <-sched.Case(g.rt, ctx.Done()):
-			return ctx.Err()
-		case <-sched.Wait(g.rt, g.stopped):
-		}
+	}})
+	if !queued {
+		return g.Err()
 	}
-	return g.Err()
+	select {
+	case <-sched.Case(g.rt, looked):
+		return nil
+	case <-sched.Case(g.rt, ctx.Done()):
+		return ctx.Err()
+	case <-sched.Wait(g.rt, g.Stopped()):
+		return g.Err()
+	}
 }
+
+// Lease returns the read index for a read that begins now, if the machine is a
+// machine.Leaseholder with a valid lease. It does not wait for the group's
+// goroutine.
+func (g *Group) Lease() (index uint64, ok bool) { return g.loop.Lease() }
+
+// Tell sends a message to the same group's application on another node.
+// Delivery is not guaranteed.
+func (g *Group) Tell(to machine.NodeID, message machine.Data) {
+	g.host.network.Send(to, control.ApplicationChannel(g.config.ID), message)
+}
+
+// SendingSnapshot reports whether the machine was sending a snapshot after its
+// last burst of inputs. See machine.SnapshotSender.
+func (g *Group) SendingSnapshot() bool { return g.loop.SendingSnapshot() }
+
+// Stopped returns a channel that is closed when the machine gets no more
+// inputs.
+func (g *Group) Stopped() <-chan struct{} { return g.loop.Stopped() }
 
 // Err returns the reason why the group is stopping or has stopped, or nil while
 // it runs. The error always matches ErrClosed, and wraps the cause if the host
 // has failed.
 func (g *Group) Err() error {
-	if err := g.host.Err(); errors.Is(err, ErrClosed) {
-		return err
-	} else if err != nil {
+	if err := g.host.Err(); err != nil {
+		if errors.Is(err, ErrClosed) {
+			return err
+		}
 		return fmt.Errorf("%w: %w", ErrClosed, err)
 	}
-	select {
-	case <-g.quit:
-		return closedGroup(g.config.ID)
-	default:
-		return nil
+	if g.loop.Quitting() {
+		return groups.ClosedError(g.config.ID)
 	}
+	return nil
 }
-
-// Tell sends a message to the same group's application on another node.
-// Delivery is not guaranteed.
-func (g *Group) Tell(to machine.NodeID, message machine.Data) {
-	g.host.network.Send(to, applicationChannel(g.config.ID), message)
-}
-
-// CreateBlob starts a blob, such as a snapshot of the application.
-func (g *Group) CreateBlob() (*blob.Writer, error) { return g.blobs.store.Create() }
-
-// CommitBlob makes a blob durable. The blob is kept until ReleaseBlob has been
-// called and the machine's storage no longer refers to it.
-func (g *Group) CommitBlob(w *blob.Writer, index uint64) (machine.Blob, error) {
-	return g.blobs.commit(w, index)
-}
-
-// ReleaseBlob releases the application's reference to a blob.
-func (g *Group) ReleaseBlob(b machine.Blob) { g.blobs.release(b) }
-
-// OpenBlob opens a blob. An open blob remains readable even if it is removed.
-func (g *Group) OpenBlob(b machine.Blob) (*blob.Reader, error) { return g.blobs.store.Open(b) }
-
-// SendingSnapshot reports whether the machine was sending a snapshot after its
-// last burst of inputs. See machine.SnapshotSender.
-func (g *Group) SendingSnapshot() bool { return g.sending.Load() }
-
-// Stopped returns a channel that is closed when the machine gets no more
-// inputs.
-func (g *Group) Stopped() <-chan struct{} { return g.stopped }
 
 // Fail stops the host, because the application cannot continue.
-func (g *Group) Fail(err error) { g.host.fail(err) }
+func (g *Group) Fail(err error) { g.host.life.Stop(err) }

@@ -5,10 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/host/internal/nodeset"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/wal"
 	"github.com/tenet-go/tenet/machine"
@@ -33,14 +33,29 @@ type Health struct {
 
 // Fail marks the node as not ready, unless reason is nil.
 func (h *Health) Fail(reason error) {
-	if reason != nil {
-		h.Ready, h.Problems = false, slices.Insert(h.Problems, 0, reason.Error())
+	if reason == nil {
+		return
 	}
+	h.Ready = false
+	h.Problems = slices.Insert(h.Problems, 0, reason.Error())
 }
 
 // healthTimeout limits the wait for the machine, and that for the peers. Both
 // together fit into one second, the default timeout of a Kubernetes probe.
 const healthTimeout = 400 * time.Millisecond
+
+// Problems lists the configuration errors that the running host has detected,
+// peers that reject it or belong to another cluster, and a disk that has stalled.
+func (h *Host) Problems() (problems []string) {
+	if h.stalled() {
+		problems = append(problems, fmt.Sprintf("a write has waited for the disk for more than %v: "+
+			"check the disk, or replace the node", h.config.StallTimeout))
+	}
+	problems = append(problems, h.admission.Problems()...)
+	return append(problems, h.agreement.Problems()...)
+}
+
+func (h *Host) stalled() bool { return h.Log().Writing > h.config.StallTimeout }
 
 // Health returns what the host knows about the group, for a service to complete.
 // The node is ready unless it is stopping, its disk has stalled, its machine does
@@ -48,9 +63,16 @@ const healthTimeout = 400 * time.Millisecond
 // called like the argument of [Group.Look].
 func (g *Group) Health(ctx context.Context, check func(machine.Machine) error) Health {
 	h := g.host
-	health := Health{ID: h.config.ID, Ready: true, Problems: h.Problems(), Requests: h.Requests(), Log: h.Log(), Peers: h.Peers()}
+	health := Health{
+		ID:       h.config.ID,
+		Ready:    true,
+		Problems: h.Problems(),
+		Requests: h.Requests(),
+		Log:      h.Log(),
+		Peers:    h.Peers(),
+	}
 	health.Problems = slices.Concat(health.Problems, g.disconnected(health.Peers), logProblems(health.Log))
-	end, expiring := h.expiry()
+	end, expiring := h.certificate.Status(h.rt.Now())
 	health.CertificateExpires = end
 	if expiring != "" {
 		health.Problems = append(health.Problems, expiring)
@@ -63,6 +85,22 @@ func (g *Group) Health(ctx context.Context, check func(machine.Machine) error) H
 	return health
 }
 
+// CheckQuorum returns an error unless size of these nodes can take part in the
+// group: they are connected, run the group, and have no stalled disk. It takes one
+// round trip and no disk write. This node always counts. So does a peer that does
+// not respond within 400 ms, if both directions are connected: its link may be slow,
+// and older releases never respond.
+//
+// It also fails while [Host.Confirm] would wait or fail for the group.
+func (g *Group) CheckQuorum(ctx context.Context, nodes []machine.NodeID, size int) error {
+	if err := g.host.agreement.Unconfirmed(g.config.ID); err != nil {
+		return err
+	}
+	ctx, cancel := g.rt.WithTimeout(ctx, healthTimeout)
+	defer cancel()
+	return g.host.poller.CheckQuorum(ctx, g.config.ID, nodes, size)
+}
+
 // unavailable returns why the group cannot serve whatever its state, or nil.
 func (g *Group) unavailable() error {
 	switch {
@@ -70,7 +108,7 @@ func (g *Group) unavailable() error {
 		return g.Err()
 	case g.draining.Load():
 		return errors.New("the node is shutting down")
-	case g.host.Log().Writing > g.host.config.StallTimeout:
+	case g.host.stalled():
 		return errors.New("the disk has stalled")
 	}
 	return nil
@@ -80,11 +118,12 @@ func (g *Group) checkMachine(ctx context.Context, check func(machine.Machine) er
 	ctx, cancel := g.rt.WithTimeout(ctx, healthTimeout)
 	defer cancel()
 	var found error // not read after an error: check may still be called
-	if err := g.Look(ctx, func(m machine.Machine) {
+	err := g.Look(ctx, func(m machine.Machine) {
 		if check != nil {
 			found = check(m)
 		}
-	}); err != nil {
+	})
+	if err != nil {
 		return fmt.Errorf("the node does not respond: %w", err)
 	}
 	return found
@@ -95,19 +134,24 @@ const inboundGrace = 5 * time.Second
 
 // disconnected describes the group's peers with which a direction has no connection.
 func (g *Group) disconnected(stats map[machine.NodeID]transport.PeerStats) (problems []string) {
-	h := g.host
-	if h.config.AnyPeer { // Peers may list nodes that have long left
-		return nil
+	c := &g.host.config
+	if c.AnyPeer {
+		return nil // Peers may list nodes that have long left
 	}
-	h.keeping.Lock()
-	defer h.keeping.Unlock()
-	for _, id := range slices.Sorted(maps.Keys(stats)) {
-		switch s := stats[id]; {
-		case h.config.Dynamic && !slices.Contains(g.peers, id):
+	own := g.host.members.Peers(&g.members)
+	for _, id := range nodeset.Sorted(stats) {
+		s := stats[id]
+		switch {
+		case c.Dynamic && !slices.Contains(own, id):
+			// The node is no peer of this group.
 		case !s.Connected:
-			problems = append(problems, fmt.Sprintf("no connection to node %d: %v", id, cmp.Or(s.LastError, errors.New("no response yet"))))
-		case !s.Inbound && !h.config.Dynamic && g.rt.Since(s.Since) > inboundGrace: // a dynamic peer need not keep a connection
-			problems = append(problems, fmt.Sprintf("node %d is reachable, but does not connect to this node: check its peers, its DNS, and the firewalls", id))
+			cause := cmp.Or(s.LastError, errors.New("no response yet"))
+			problems = append(problems, fmt.Sprintf("no connection to node %d: %v", id, cause))
+		case c.Dynamic:
+			// A dynamic peer need not keep a connection to this node.
+		case !s.Inbound && g.rt.Since(s.Since) > inboundGrace:
+			problems = append(problems, fmt.Sprintf("node %d is reachable, but does not connect to this node: "+
+				"check its peers, its DNS, and the firewalls", id))
 		}
 	}
 	return problems
@@ -115,7 +159,8 @@ func (g *Group) disconnected(stats map[machine.NodeID]transport.PeerStats) (prob
 
 func logProblems(s wal.Stats) (problems []string) {
 	if s.Ahead != nil {
-		problems = append(problems, fmt.Sprintf("the node will stop soon, because it cannot allocate the next log segment: %v", s.Ahead))
+		problems = append(problems,
+			fmt.Sprintf("the node will stop soon, because it cannot allocate the next log segment: %v", s.Ahead))
 	}
 	if s.Corrupt || s.Truncated {
 		problems = append(problems, fmt.Sprintf("the disk has corrupted the log: %s; check the disk", s.Recovery))

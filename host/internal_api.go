@@ -15,21 +15,28 @@ func (h *Host) Internal(private.Key) hostapi.Host { return internalAPI{h} }
 // internalAPI implements hostapi.Host, which documents the methods.
 type internalAPI struct{ host *Host }
 
-func (a internalAPI) DirectoryIDs() map[machine.NodeID]string { return a.host.folders() }
+func (a internalAPI) DirectoryIDs() map[machine.NodeID]string { return a.host.allDirectoryIDs() }
 
-func (a internalAPI) UnlistedPeers() []machine.NodeID { return a.host.unlistedPeers() }
+func (a internalAPI) UnlistedPeers() []machine.NodeID { return a.host.members.Unlisted() }
 
 func (a internalAPI) NeverJoined(ctx context.Context, absent, others []machine.NodeID) bool {
-	return a.host.neverJoined(ctx, absent, others)
+	return a.host.config.surveyClient().NeverJoined(ctx, a.host.describe(), absent, others)
 }
 
-func (a internalAPI) CompareClusters(addresses []string) error { return a.host.confront(addresses) }
+func (a internalAPI) CompareClusters(addresses []string) error {
+	if !a.host.config.trustsPeers() {
+		return nil
+	}
+	return a.host.admission.CompareClusters(addresses)
+}
 
-func (a internalAPI) Fail(err error) { a.host.fail(err) }
+func (a internalAPI) Fail(err error) { a.host.life.Stop(err) }
 
-func (a internalAPI) CertificateExpiry() (time.Time, string) { return a.host.expiry() }
+func (a internalAPI) CertificateExpiry() (time.Time, string) {
+	return a.host.certificate.Status(a.host.rt.Now())
+}
 
 func (a internalAPI) Shared(key, initial any) any {
-	value, _ := a.host.groupValues.LoadOrStore(key, initial)
+	value, _ := a.host.shared.LoadOrStore(key, initial)
 	return value
 }

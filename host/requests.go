@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/host/internal/latency"
 	"github.com/tenet-go/tenet/host/wal"
 )
 
@@ -17,10 +18,15 @@ type RequestStats struct {
 	Failed uint64 `json:"failed"`
 }
 
+type requests struct {
+	reads, writes latency.Recorder
+	failed        atomic.Uint64
+}
+
 // Requests returns the statistics of the requests.
 func (h *Host) Requests() RequestStats {
 	r := &h.requests
-	return RequestStats{Reads: r.reads.histogram(), Writes: r.writes.histogram(), Failed: r.failed.Load()}
+	return RequestStats{Reads: r.reads.Histogram(), Writes: r.writes.Histogram(), Failed: r.failed.Load()}
 }
 
 // Observe records a request that has just ended. [Runner.Do] and [Call.Wait] call
@@ -30,40 +36,8 @@ func (h *Host) Observe(begun time.Time, readOnly bool, err error) {
 	if readOnly {
 		times = &h.requests.reads
 	}
-	times.add(h.rt.Since(begun))
+	times.Record(h.rt.Since(begun))
 	if err != nil {
 		h.requests.failed.Add(1)
 	}
-}
-
-type requests struct {
-	reads, writes latencies
-	failed        atomic.Uint64
-}
-
-const buckets = len(wal.Histogram{}.AtMost)
-
-// latencies collects a wal.Histogram without a lock.
-type latencies struct {
-	counts [buckets + 1]atomic.Uint64 // not cumulative; the last has no upper bound
-	sum    atomic.Int64
-}
-
-func (l *latencies) add(d time.Duration) {
-	i := 0
-	for i < buckets && d > time.Millisecond<<i {
-		i++
-	}
-	l.counts[i].Add(1)
-	l.sum.Add(int64(d))
-}
-
-func (l *latencies) histogram() wal.Histogram {
-	h := wal.Histogram{Sum: time.Duration(l.sum.Load())}
-	for i := range buckets {
-		h.Count += l.counts[i].Load()
-		h.AtMost[i] = h.Count
-	}
-	h.Count += l.counts[buckets].Load()
-	return h
 }

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/host/internal/drain"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -31,7 +32,7 @@ type Runner struct {
 	rt    *sched.Scheduler
 	group *Group
 	slots chan struct{} // has one value for each pending request
-	drain drain
+	drain *drain.Counter
 
 	mu sync.Mutex
 	// last starts at a random value, so that a response to an earlier
@@ -47,12 +48,24 @@ type Runner struct {
 func NewRunner(g *Group, limit int) *Runner {
 	rt := sched.Of(g.host)
 	r := &Runner{
-		rt: rt, group: g, slots: make(chan struct{}, max(limit, 1)),
-		drain: drain{idle: make(chan struct{}, 1)},
-		last:  machine.RequestID(rt.Rand().Uint64() >> 1), pending: map[machine.RequestID]*Call{},
+		rt:      rt,
+		group:   g,
+		slots:   make(chan struct{}, max(limit, 1)),
+		drain:   drain.New(rt),
+		last:    machine.RequestID(rt.Rand().Uint64() >> 1),
+		pending: map[machine.RequestID]*Call{},
 	}
 	r.trackResources()
 	return r
+}
+
+// trackResources tells a simulation what an idle runner must have given back.
+func (r *Runner) trackResources() {
+	stopped := r.group.Stopped()
+	r.rt.Untracked(r.slots) // a group that has stopped frees none
+	r.rt.Track("slots of a runner", stopped, func() int { return len(r.slots) })
+	r.rt.Track("pending requests of a runner", stopped, func() int { return len(r.pending) })
+	r.rt.Track("callers of a runner", stopped, r.drain.Callers)
 }
 
 // Request describes a request. It needs either Op or Send.
@@ -108,15 +121,16 @@ type Call struct {
 func (r *Runner) Do(ctx context.Context, q Request) (_ machine.Result, err error) {
 	begun := r.rt.Now()
 	defer func() { r.group.host.Observe(begun, q.ReadOnly, err) }()
-	if err := r.closed(ctx); err != nil {
+	entered := r.hasEntered(ctx)
+	if err := r.checkOpen(entered); err != nil {
 		return nil, outcome.NotApplied(err)
 	}
-	r.drain.enter()
-	defer r.drain.leave()
+	r.drain.Enter()
+	defer r.drain.Leave()
 	if err := r.acquire(ctx, q.Deadline); err != nil {
 		return nil, outcome.NotApplied(err)
 	}
-	c, err := r.submit(ctx, q)
+	c, err := r.submit(q, entered)
 	if err != nil {
 		return nil, err
 	}
@@ -129,17 +143,19 @@ func (r *Runner) Do(ctx context.Context, q Request) (_ machine.Result, err error
 
 // Start submits a request without blocking, and fails if the limit of pending
 // requests is reached. After an error, Request.Done is not called.
-func (r *Runner) Start(q Request) (*Call, error) {
-	return r.StartEntered(context.Background(), private.Key{}, q)
-}
+func (r *Runner) Start(q Request) (*Call, error) { return r.start(q, false) }
 
 // StartEntered is for Tenet's own services. It is Start, but accepts a context of
 // [Runner.Enter] during Shutdown.
 func (r *Runner) StartEntered(ctx context.Context, _ private.Key, q Request) (*Call, error) {
+	return r.start(q, r.hasEntered(ctx))
+}
+
+func (r *Runner) start(q Request, entered bool) (*Call, error) {
 	if !r.tryAcquire() {
 		return nil, outcome.NotApplied(r.full())
 	}
-	return r.submit(ctx, q)
+	return r.submit(q, entered)
 }
 
 // Post submits a request whose response is ignored. It is not tracked, so the
@@ -197,19 +213,22 @@ func (r *Runner) acquire(ctx context.Context, deadline time.Time) error {
 }
 
 // submit submits a request that holds a slot.
-func (r *Runner) submit(ctx context.Context, q Request) (*Call, error) {
+func (r *Runner) submit(q Request, entered bool) (*Call, error) {
 	r.mu.Lock()
 	r.last++
 	c := &Call{runner: r, id: r.last, request: q, done: make(chan struct{})}
 	// The lock keeps Request.Cancel from overtaking the request.
-	submitted := r.closed(ctx) == nil && (q.Op == nil || r.group.Request(c.id, q.Op))
+	submitted := r.checkOpen(entered) == nil
+	if submitted && q.Op != nil {
+		submitted = r.group.Request(c.id, q.Op)
+	}
 	if submitted {
 		r.pending[c.id] = c
 	}
 	r.mu.Unlock()
 	if !submitted {
 		r.release()
-		return nil, outcome.NotApplied(r.closed(ctx))
+		return nil, outcome.NotApplied(r.checkOpen(entered))
 	}
 	if q.Op == nil {
 		q.Send(c.id)
@@ -222,8 +241,8 @@ func (r *Runner) submit(ctx context.Context, q Request) (*Call, error) {
 func (c *Call) Wait(ctx context.Context) (_ machine.Result, err error) {
 	begun := c.runner.rt.Now()
 	defer func() { c.runner.group.host.Observe(begun, c.request.ReadOnly, err) }()
-	c.runner.drain.enter()
-	defer c.runner.drain.leave()
+	c.runner.drain.Enter()
+	defer c.runner.drain.Leave()
 	if why := c.await(ctx); why != nil {
 		return nil, c.unanswered(why)
 	}

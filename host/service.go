@@ -4,37 +4,27 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync/atomic"
 
 	"github.com/tenet-go/tenet/internal/outcome"
-	"github.com/tenet-go/tenet/internal/sched"
 )
 
-// drain counts the callers that wait for a response, so that Shutdown can wait
-// for them.
-type drain struct {
-	callers atomic.Int64
-	begun   atomic.Bool
-	idle    chan struct{} // has a value if callers may have fallen to 0
-}
+// enteredKey is the key of the context value by which Enter marks a call of one runner.
+type enteredKey struct{ runner *Runner }
 
-func (d *drain) enter() { d.callers.Add(1) }
+// hasEntered reports whether a context comes from this runner's Enter. Only the public
+// methods call it, and pass on the result.
+func (r *Runner) hasEntered(ctx context.Context) bool { return ctx.Value(enteredKey{r}) != nil }
 
-func (d *drain) leave() {
-	if d.callers.Add(-1) == 0 && d.begun.Load() {
-		select {
-		case d.idle <- struct{}{}:
-		default:
-		}
-	}
-}
-
-// closed returns why the runner takes no request with this context, or nil.
-func (r *Runner) closed(ctx context.Context) error {
-	if err := r.group.Err(); err != nil || !r.drain.begun.Load() || ctx.Value(&r.drain) != nil {
+// checkOpen returns why the runner takes no request, or nil. entered means that the
+// request is part of a call that Enter has begun.
+func (r *Runner) checkOpen(entered bool) error {
+	if err := r.group.Err(); err != nil {
 		return err
 	}
-	return ErrClosed
+	if r.drain.Draining() && !entered {
+		return ErrClosed
+	}
+	return nil
 }
 
 // Enter begins a call that makes several requests. Until [Runner.Leave],
@@ -42,43 +32,33 @@ func (r *Runner) closed(ctx context.Context) error {
 // context. Enter fails with machine.ErrNotApplied once Shutdown has begun or the
 // group has stopped; do not call Leave then.
 func (r *Runner) Enter(ctx context.Context) (context.Context, error) {
-	r.drain.enter() // first, so that Shutdown sees the call or the call sees Shutdown
-	if err := r.closed(ctx); err != nil {
-		r.drain.leave()
+	r.drain.Enter() // first, so that Shutdown sees the call or the call sees Shutdown
+	if err := r.checkOpen(r.hasEntered(ctx)); err != nil {
+		r.drain.Leave()
 		return nil, outcome.NotApplied(err)
 	}
-	return context.WithValue(ctx, &r.drain, true), nil
+	return context.WithValue(ctx, enteredKey{r}, true), nil
 }
 
 // Leave ends a call that [Runner.Enter] began.
-func (r *Runner) Leave() { r.drain.leave() }
+func (r *Runner) Leave() { r.drain.Leave() }
 
 // Shutdown stops the group gracefully. It rejects new requests with ErrClosed,
 // waits for the requests that still have a waiting caller, and closes the
 // group. With Config.Dedicated, it also closes the host. If ctx ends first,
 // Shutdown stops waiting, closes them at once, and returns the error of ctx.
 func (r *Runner) Shutdown(ctx context.Context) error {
-	r.drain.begun.Store(true)
+	r.drain.Begin()
 	r.group.draining.Store(true)
-	err := r.awaitCallers(ctx)
+	err := r.drain.Wait(ctx, r.group.Stopped())
+	if err != nil {
+		err = fmt.Errorf("host: requests were in flight at the shutdown: %w", err)
+	}
 	if h := r.group.host; h.config.Dedicated {
-		err = errors.Join(err, h.Close())
+		err = errors.Join(err, h.Close()) // Group.Close would drop this error
 	}
 	r.group.Close()
 	return err
-}
-
-func (r *Runner) awaitCallers(ctx context.Context) error {
-	for r.drain.callers.Load() > 0 {
-		select {
-		case <-sched.Case(r.rt, r.drain.idle):
-		case <-sched.Case(r.rt, r.group.Stopped()):
-			return nil
-		case <-sched.Wait(r.rt, ctx.Done()):
-			return fmt.Errorf("host: requests were in flight at the shutdown: %w", ctx.Err())
-		}
-	}
-	return nil
 }
 
 // Err returns nil until the group has stopped. Then it returns the error that
@@ -89,8 +69,8 @@ func (r *Runner) Err() error {
 	default:
 		return nil
 	}
-	if h := r.group.host; h.failed() {
-		return h.Err()
+	if failure := r.group.host.life.Failure(); failure != nil {
+		return failure
 	}
 	return r.group.Err()
 }

@@ -14,6 +14,8 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/host/internal/layout"
+	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/metafile"
@@ -127,13 +129,13 @@ func TestStoredSettings(t *testing.T) {
 				_, err := Open(c)
 				require.ErrorIs(t, err, ErrSettings, name)
 				require.ErrorContains(t, err, test.want)
-				require.NoError(t, metafile.Remove(c.Folder, settingsFile)) // as release 20c9781 leaves it
+				require.NoError(t, metafile.Remove(c.Folder, layout.SettingsFile)) // as release 20c9781 leaves it
 			}
 			reopen(t, c)
-			_, want := c.shared()
-			stored, err := readSettings(c.Folder)
+			want := c.node().Fixed
+			stored, err := settings.Read(c.Folder)
 			require.NoError(t, err)
-			require.Equal(t, want, stored.Host.with(nil), name)
+			require.Equal(t, want, stored.Host.With(nil), name)
 		})
 	}
 }
@@ -188,12 +190,6 @@ func TestReleasedPeersCountAsAgreeing(t *testing.T) {
 	})
 }
 
-func TestKnownPeersAreNoStrangers(t *testing.T) {
-	id := Identity{Node: 1, Nodes: []machine.NodeID{1, 2}}
-	peers := map[machine.NodeID]string{1: "a:1", 2: "b:1", 3: "c:1", 4: "d:1"}
-	require.Equal(t, []machine.NodeID{4}, strangers(id, peers, map[machine.NodeID]string{3: "00"}))
-}
-
 // The addresses of stale Peers may belong to another cluster with the same name.
 // At the address of its node 1, this is that node after the loss of its disk.
 func TestAClusterWithItsOwnNodeOfThisIDIsNoRival(t *testing.T) {
@@ -225,40 +221,6 @@ func overwrite(t *testing.T, folder disk.Folder, name string, content []byte) {
 	require.NoError(t, metafile.WritePlain(folder, name, content))
 }
 
-// Each flipped bit, truncation and deletion of a metadata file is harmless while
-// its copy is intact, and is detected otherwise.
-func TestMetadataSurvivesTheCorruptionOfOneFile(t *testing.T) {
-	folder := disktest.New(1).Folder()
-	require.NoError(t, metafile.WriteJSON(folder, peersFile, map[int]string{2: "0123"}))
-	want, err := readMetadata(folder, peersFile)
-	require.NoError(t, err)
-	good, err := metafile.ReadPlain(folder, peersFile)
-	require.NoError(t, err)
-	var bad [][]byte
-	for i := range good {
-		bad = append(bad, good[:i])
-		for bit := range 8 {
-			flipped := []byte(string(good))
-			flipped[i] ^= 1 << bit
-			bad = append(bad, flipped)
-		}
-	}
-	for _, content := range bad {
-		overwrite(t, folder, peersFile+metafile.CopySuffix, good)
-		overwrite(t, folder, peersFile, content)
-		got, err := readMetadata(folder, peersFile)
-		require.NoError(t, err)
-		require.Equal(t, want, got)
-
-		require.NoError(t, folder.Remove(peersFile+metafile.CopySuffix))
-		if got, err = readMetadata(folder, peersFile); err == nil { // only the checksum is cut off
-			require.JSONEq(t, string(want), string(got))
-		} else {
-			require.ErrorIs(t, err, ErrMetadata)
-		}
-	}
-}
-
 func TestMetadataIsRestoredAtTheStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := transporttest.New(1)
@@ -269,9 +231,9 @@ func TestMetadataIsRestoredAtTheStart(t *testing.T) {
 		require.NoError(t, two.Close())
 		require.NoError(t, one.DestroyGroup(9)) // so that it has a catalog
 		require.NoError(t, one.Close())
-		want := one.Identity()
-		want.cataloged = true
-		for _, name := range metadataFiles {
+		want := one.identity
+		want.HasCatalog = true
+		for _, name := range layout.MetadataFiles() {
 			good, err := metafile.ReadPlain(c.Folder, name)
 			require.NoError(t, err)
 			for _, harm := range []func(){
@@ -279,13 +241,15 @@ func TestMetadataIsRestoredAtTheStart(t *testing.T) {
 				func() { overwrite(t, c.Folder, name+metafile.CopySuffix, nil) },
 				func() { require.NoError(t, c.Folder.Remove(name)) },
 				func() { // as release 20c9781 wrote it
-					text, _ := readMetadata(c.Folder, name)
+					text, _ := layout.Read(c.Folder, name)
 					overwrite(t, c.Folder, name, text)
 					require.NoError(t, c.Folder.Remove(name+metafile.CopySuffix))
 				},
 			} {
 				harm()
-				require.Equal(t, want, reopen(t, c))
+				h := running(t, c)
+				require.NoError(t, h.Close())
+				require.Equal(t, want, h.identity)
 				for _, file := range []string{name, name + metafile.CopySuffix} {
 					content, _ := metafile.ReadPlain(c.Folder, file)
 					require.Equal(t, string(good), string(content), file)

@@ -44,12 +44,12 @@ var byPath = []struct{ prefixes, systems string }{
 
 	{"rsm/journal.go rsm/batch.go replicated/checkpoint.go replicated/resume.go", "persistent"},
 	{"replicated/version.go replicated/comparer.go", "persistent replicated"},
-	{"host/rank.go host/yielded.go", "named replicated"},
-	{"host/catalog.go", "host host host placement replicated"},
+	{"host/internal/rank/rank.go host/internal/admission/enforce.go host/internal/admission/yielded.go", "named replicated"},
+	{"host/catalog.go host/internal/catalog/", "host host host placement replicated"},
 	{"replicated/groups.go replicated/server.go", "placement replicated"},
-	{"host/runner.go host/service.go", "host host host host eventual counter register paxoscommit causal"},
-	{"host/audit.go host/create.go host/join.go host/lease.go host/repair.go host/throttle.go", "replicated replicated replicated persistent"},
-	{"host/firststart.go host/identity.go host/retract.go host/rivals.go host/settings.go", "replicated replicated persistent counter register host"},
+	{"host/runner.go host/service.go host/internal/drain/", "host host host host eventual counter register paxoscommit causal"},
+	{"host/create.go host/internal/founding/join.go host/internal/founding/restore.go host/internal/repair/ host/internal/loop/handle.go", "replicated replicated replicated persistent"},
+	{"host/internal/founding/ host/internal/identity/ host/internal/node/ host/internal/rank/ host/internal/settings/", "replicated replicated persistent counter register host"},
 	{"host/", "replicated host host replicated host persistent host replicated host counter host replicated eventual placement"},
 	{"", "replicated replicated replicated persistent"},
 }

@@ -6,7 +6,7 @@ import (
 )
 
 // census has the number of elements in the maps, slices and channels of a node, by the
-// field that holds them, such as "host.loop.timers".
+// field that holds them, such as "host/wal.Log.segments".
 type census map[string]int
 
 // takeCensus counts all that is reachable from a node, except through closures and

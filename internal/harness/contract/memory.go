@@ -13,7 +13,7 @@ import (
 var windows = []string{
 	"host/transport.queue.spare",
 	"host/wal.Log.segments", "recovery/vr.Storage.log", "bft.Block.Commands", // until the next snapshot
-	"host.unopened.records", // until the application opens their group
+	"host/internal/unopened.Copier.copied", // until the application opens their group
 	"multipaxos.Roster.Members", "replicated.leaders.recent", "replicated.resultHashes.sums", "twopc/paxoscommit.Horizon.Open",
 }
 

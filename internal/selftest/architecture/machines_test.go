@@ -15,7 +15,7 @@ var machineRules = []rule{
 
 // hosts run a core without wrapping it. The participants of twopc/coordinator are
 // not nodes, so it cannot use package host.
-var hosts = []string{"host", "twopc/coordinator"}
+var hosts = []string{"host/internal/loop", "twopc/coordinator"}
 
 // mayDefineMachines reports whether a directory is a core, a checker, or an
 // example of writing a protocol.
@@ -165,7 +165,7 @@ var machineFixtures = []fixture{
 	{onlyCores, "embedding an alias", withCore("paxos/group/a.go", "type n = paxos.Node", "type a struct{ n }"), []string{"embeds paxos/group.n"}},
 	{onlyCores, "stepping outside the host", withCore("paxos/group/a.go", "func f(n *paxos.Node) { n.Step(m.Flush{}, &m.Output{}) }"), []string{"steps a machine"}},
 	{onlyCores, "recovering for a look", withCore("replicated/a.go", "var n = paxos.Protocol{}.Recover(1, nil, new(m.Output))"), nil},
-	{onlyCores, "the host steps", withCore("host/a.go", "type loop struct{ machine m.Machine; out m.Output }"), nil},
+	{onlyCores, "the host steps", withCore("host/internal/loop/a.go", "type loop struct{ machine m.Machine; out m.Output }"), nil},
 	{onlyCores, "looking at a machine", withCore("paxos/group/a.go", "type a struct{ n *paxos.Node; paxos.Ballot }", "func (a) Step(n int) {}"), nil},
 	{onlyCores, "a core", withCore("kv/causal/a.go", aStep), nil},
 	{onlyCores, "a checker", withCore("paxos/paxostest/a.go", aStep, "type a struct{ *paxos.Node }"), nil},

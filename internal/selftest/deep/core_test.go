@@ -80,7 +80,7 @@ func TestCoreChecksRunOnlyTheirInputs(t *testing.T) {
 	}
 	raft, err := evidence.Find(allProtocols, "raft")
 	require.NoError(t, err)
-	require.Contains(t, outside(raft, []string{"raft/processes"}), "host/loop.go", "this test cannot fail")
+	require.Contains(t, outside(raft, []string{"raft/processes"}), "host/internal/loop/loop.go", "this test cannot fail")
 }
 
 // coreChecksOf returns a protocol's first quick model, and its random checks that

@@ -57,7 +57,7 @@ func TestThePartsAreThoseOfTheScripts(t *testing.T) {
 func TestWhichPartsAChangeSelects(t *testing.T) {
 	d, parts := ourGate(t)
 	for _, c := range []struct{ file, selects, leaves string }{
-		{"host/loop.go", "databases servers/examples deploy upgrade verify/cluster race/host nested/kv/server", "code prove servers/page"},
+		{"host/internal/loop/loop.go", "databases servers/examples deploy upgrade verify/cluster race/host nested/kv/server", "code prove servers/page"},
 		{"raft/commit.go", "code databases deploy upgrade verify/raft verify/cluster race/replicated", "prove"},
 		{"counter/named/group/group.go", "upgrade verify/cluster race/. race/counter/named/group", "code prove databases deploy race/host verify/raft"},
 		{"kv/server/members.go", "nested/kv/server servers/examples deploy upgrade install manual", "verify/cluster code databases"},

@@ -75,7 +75,7 @@ func TestTheInputsOfACoreEndAtTheNodes(t *testing.T) {
 func TestTheRuntimeSelectsNoModelCheck(t *testing.T) {
 	d := ours(t)
 	changed := []string{
-		"host/loop.go", "replicated/client.go", "counter/named/group/group.go", "lock/client/doc.go",
+		"host/internal/loop/loop.go", "replicated/client.go", "counter/named/group/group.go", "lock/client/doc.go",
 		"internal/harness/contract/census.go", "linearizability/format/read.go", "service.go",
 	}
 	for _, file := range changed {
@@ -92,7 +92,7 @@ func TestWhatAChangeSelects(t *testing.T) {
 	sample.Deep(t)
 	d := ours(t)
 	for _, c := range []struct{ file, selects, leaves string }{
-		{"host/loop.go", "cluster/replicated processes/raft mutants/host mutants/simulator race/kv/server", "tlc/raft/MCWindow engine/raft long/histories mutants/raft"},
+		{"host/internal/loop/loop.go", "cluster/replicated processes/raft mutants/host mutants/simulator race/kv/server", "tlc/raft/MCWindow engine/raft long/histories mutants/raft"},
 		{"counter/named/group/group.go", "cluster/counters full/cmd/tenet", "processes/raft mutants/raft race/kv/server"},
 		{"counter/counter.go", "model/counter/MCAway mutants/counter cluster/counter", "model/raft/MCTerms"},
 		{"bft/group/client.go", "simulation/bft processes/bft", "rules/bft"},
@@ -130,7 +130,7 @@ func TestInputsIncludeWhatGoCompiles(t *testing.T) {
 			compiled = append(compiled, file)
 		}
 	}
-	require.Contains(t, compiled, "host/loop.go")
+	require.Contains(t, compiled, "host/internal/loop/loop.go")
 	require.Subset(t, ours(t).filesOf(&check{inputs: []input{code("cmd/tenet")}}), compiled)
 }
 

@@ -1,0 +1,126 @@
+// Package control defines the messages that hosts exchange for themselves, and the
+// numbering of the transport's channels.
+package control
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"math"
+
+	"github.com/tenet-go/tenet/host/internal/nodeset"
+	"github.com/tenet-go/tenet/host/internal/settings"
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/machine"
+)
+
+const (
+	// Channel carries each Message. Release 20c9781 takes it for a channel of a group
+	// that does not run, and drops the messages.
+	Channel uint64 = math.MaxUint64
+	// ProgressChannel carries each Progress. Older releases drop these likewise.
+	ProgressChannel = Channel - 1
+	// MaxGroup is the highest group ID whose channels are below those two.
+	MaxGroup = Channel/2 - 1
+)
+
+// MachineChannel returns the channel between the machines of a group.
+func MachineChannel(group uint64) uint64 { return 2 * group }
+
+// ApplicationChannel returns the channel between the applications of a group.
+func ApplicationChannel(group uint64) uint64 { return 2*group + 1 }
+
+// GroupOf returns the group to which a channel belongs.
+func GroupOf(channel uint64) uint64 { return channel / 2 }
+
+// Sender is the method of transport.Transport that sends a message.
+type Sender interface {
+	Send(to machine.NodeID, channel uint64, m machine.Data)
+}
+
+// Network is a Sender that also reports the state of its connections.
+type Network interface {
+	Sender
+	Stats() map[machine.NodeID]transport.PeerStats
+}
+
+// Connected returns the peers to which the network has a connection, in order.
+func Connected(n Network) []machine.NodeID {
+	peers := n.Stats()
+	return nodeset.Filter(nodeset.Sorted(peers), func(id machine.NodeID) bool { return peers[id].Connected })
+}
+
+// Message is a message between hosts, as JSON. Unknown fields are ignored.
+type Message struct {
+	// Groups announces the settings of host.Host.Require.
+	Groups map[uint64]settings.Values `json:"groups,omitempty"`
+	// Poll is a message of host.Group.CheckQuorum.
+	Poll *Poll `json:"poll,omitempty"`
+	// Rejected is a blob of Group that has arrived incomplete, or with a wrong
+	// checksum.
+	Rejected machine.Blob `json:"rejected,omitzero"`
+	Group    uint64       `json:"group,omitempty"`
+	// Seen is the last progress that the recipient has reported to the sender.
+	Seen Progress `json:"seen,omitzero"`
+}
+
+// DecodeMessage is the inverse of Message.AppendTo.
+func DecodeMessage(b []byte) (Message, error) {
+	var m Message
+	err := json.Unmarshal(b, &m)
+	return m, err
+}
+
+// AppendTo appends the encoding to b.
+func (m Message) AppendTo(b []byte) []byte {
+	text, _ := json.Marshal(m) // it has only strings and numbers
+	return append(b, text...)
+}
+
+func (m Message) String() string { return string(m.AppendTo(nil)) }
+
+// Poll is a query whether a peer can take part in a group, or the response.
+type Poll struct {
+	ID        uint64 `json:"id"`
+	Group     uint64 `json:"group"`
+	Response  bool   `json:"response,omitempty"`
+	Available bool   `json:"available,omitempty"`
+}
+
+// Progress describes the log of one incarnation of a node.
+type Progress struct {
+	DirectoryID string `json:"folder"`
+	// Incarnation is random.
+	Incarnation uint64 `json:"incarnation"`
+	// Begin is wal.Log.Position at the start, and End at the time of the report.
+	Begin uint64 `json:"begin"`
+	End   uint64 `json:"end"`
+}
+
+// Lacks reports whether p began without records that an earlier incarnation had.
+func (p Progress) Lacks(earlier Progress) bool {
+	return p.DirectoryID == earlier.DirectoryID && p.Incarnation != earlier.Incarnation && p.Begin < earlier.End
+}
+
+// AppendTo appends the encoding to b. It omits DirectoryID, which the recipient has
+// from the handshake.
+func (p Progress) AppendTo(b []byte) []byte {
+	b = binary.LittleEndian.AppendUint64(b, p.Incarnation)
+	b = binary.LittleEndian.AppendUint64(b, p.Begin)
+	return binary.LittleEndian.AppendUint64(b, p.End)
+}
+
+// DecodeProgress is the inverse of Progress.AppendTo. It reports false if b is too
+// short.
+func DecodeProgress(b []byte) (Progress, bool) {
+	if len(b) < 24 {
+		return Progress{}, false
+	}
+	return Progress{
+		Incarnation: binary.LittleEndian.Uint64(b),
+		Begin:       binary.LittleEndian.Uint64(b[8:]),
+		End:         binary.LittleEndian.Uint64(b[16:]),
+	}, true
+}
+
+func (p Progress) String() string { return fmt.Sprintf("log from %d to %d", p.Begin, p.End) }

@@ -1,0 +1,139 @@
+// Package identity reads, writes and compares the file that identifies the node and
+// the cluster that own a data directory.
+package identity
+
+import (
+	"cmp"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/host/internal/layout"
+	"github.com/tenet-go/tenet/host/internal/nodeset"
+	"github.com/tenet-go/tenet/internal/metafile"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// ErrMismatch is host.ErrIdentity.
+var ErrMismatch = errors.New("data directory of another node")
+
+const (
+	plainFormat = "tenet data folder, format 1"
+	// catalogFormat is the format once a group was created or destroyed. Older
+	// releases would start such a group with the wrong members, or revive it.
+	catalogFormat = "tenet data folder, format 2 (with created or destroyed groups)"
+)
+
+// Identity is the content of the file. host.Identity documents the fields.
+type Identity struct {
+	Cluster    string           `json:"cluster"`
+	Node       machine.NodeID   `json:"node"`
+	Nodes      []machine.NodeID `json:"nodes"`
+	Origin     string           `json:"origin"`
+	Log        bool             `json:"log"`
+	Unfinished bool             `json:"unfinished,omitempty"`
+	Repaired   bool             `json:"repaired,omitempty"`
+	Restored   bool             `json:"restored,omitempty"`
+
+	// Directory is the random ID of the data directory.
+	Directory [16]byte `json:"-"`
+	// HasCatalog means that the file has the format for created or destroyed groups.
+	HasCatalog bool `json:"-"`
+}
+
+// file is an Identity as it is stored.
+type file struct {
+	Format string `json:"format"`
+	Identity
+	DirectoryID string `json:"folder"`
+}
+
+// Joined reports whether the node joined later, and so is not an initial member.
+func (id Identity) Joined() bool { return !slices.Contains(id.Nodes, id.Node) }
+
+// Original reports whether the directory is that of an initial member, and was never
+// restored, recovered or repaired.
+func (id Identity) Original() bool { return id.Origin == "" && !id.Repaired && !id.Joined() }
+
+// DirectoryID returns Directory in hexadecimal, as peers store it.
+func (id Identity) DirectoryID() string { return hex.EncodeToString(id.Directory[:]) }
+
+// Write stores an identity durably.
+func Write(dir disk.Folder, id Identity) error {
+	stored := file{Format: plainFormat, Identity: id, DirectoryID: id.DirectoryID()}
+	if id.HasCatalog {
+		stored.Format = catalogFormat
+	}
+	if err := metafile.WriteJSON(dir, layout.IdentityFile, stored); err != nil {
+		return fmt.Errorf("host: store the node's identity: %w", err)
+	}
+	return nil
+}
+
+// Read reads the identity of a data directory. It fails with fs.ErrNotExist if there
+// is none.
+func Read(dir disk.Folder) (Identity, error) {
+	text, err := layout.Read(dir, layout.IdentityFile)
+	if err != nil {
+		return Identity{}, err
+	}
+	id, err := parse(text)
+	if err != nil {
+		return Identity{}, fmt.Errorf("host: the file %s: %w", layout.IdentityFile, err)
+	}
+	return id, nil
+}
+
+func parse(text []byte) (Identity, error) {
+	var stored file
+	if err := json.Unmarshal(text, &stored); err != nil {
+		return Identity{}, err
+	}
+	if stored.Format != plainFormat && stored.Format != catalogFormat {
+		return Identity{}, fmt.Errorf("the format is %q, expected %q", stored.Format, plainFormat)
+	}
+	id := stored.Identity
+	directory, err := hex.DecodeString(stored.DirectoryID)
+	if err != nil || len(directory) != len(id.Directory) {
+		return Identity{}, fmt.Errorf("the directory ID is %q, expected %d hexadecimal digits",
+			stored.DirectoryID, 2*len(id.Directory))
+	}
+	copy(id.Directory[:], directory)
+	id.HasCatalog = stored.Format == catalogFormat
+	return id, nil
+}
+
+// CheckOwner returns an error unless the identity is that of this node and cluster.
+func (id Identity) CheckOwner(node machine.NodeID, cluster string) error {
+	if id.Cluster == cluster && id.Node == node {
+		return nil
+	}
+	return fmt.Errorf("host: %w: it belongs to node %d of cluster %q, expected node %d of %q",
+		ErrMismatch, id.Node, id.Cluster, node, cluster)
+}
+
+// CheckSameCluster returns an error unless two data directories belong to one cluster.
+// The maps have the directory IDs that each has recorded.
+func CheckSameCluster(a, b Identity, knownToA, knownToB map[machine.NodeID]string) error {
+	differ := func(what string, atA, atB any) error {
+		return fmt.Errorf("host: %w: nodes %d and %d are of different clusters: "+
+			"%s is %v at the first and %v at the second", ErrMismatch, a.Node, b.Node, what, atA, atB)
+	}
+	switch {
+	case a.Cluster != b.Cluster:
+		return differ("the name", a.Cluster, b.Cluster)
+	case a.Origin != b.Origin:
+		return differ("the origin (a backup or a recovery)", cmp.Or(a.Origin, "none"), cmp.Or(b.Origin, "none"))
+	case !slices.Equal(a.Nodes, b.Nodes):
+		return differ("the list of initial members", a.Nodes, b.Nodes)
+	}
+	for _, id := range nodeset.Sorted(knownToA) {
+		if knownToB[id] != "" && knownToB[id] != knownToA[id] {
+			return differ(fmt.Sprintf("the ID of the data directory of node %d", id), knownToA[id], knownToB[id])
+		}
+	}
+	return nil
+}

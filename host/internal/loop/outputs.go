@@ -1,0 +1,92 @@
+package loop
+
+import (
+	"github.com/tenet-go/tenet/host/internal/control"
+	"github.com/tenet-go/tenet/host/internal/inbox"
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// executeOutput executes the output of the last step.
+func (l *Loop) executeOutput() {
+	out := &l.out
+	if len(out.Records) > 0 {
+		l.write(out.Seq, out.Records)
+	}
+	for _, s := range out.Sends {
+		l.schedule(effect{after: s.After, to: s.To, message: s.Message})
+	}
+	for _, a := range out.Applies {
+		l.schedule(effect{after: a.After, command: a.Command})
+	}
+	for _, r := range out.Replies {
+		l.schedule(effect{after: r.After, id: r.ID, result: r.Result})
+	}
+	l.timers.Change(out.Timers)
+}
+
+// write gives a batch to the log, and does not wait for the disk.
+func (l *Loop) write(seq machine.Seq, records []machine.Record) {
+	l.summarizer.Fold(records)
+	if l.tap != nil {
+		l.tap.Wrote(seq, records)
+	}
+	if l.issued == l.durable {
+		l.waitingSince = l.rt.Now() // this is the only batch in flight
+	}
+	l.issued = seq
+	l.config.Log.Append(l.config.Group, seq, records)
+	l.config.Blobs.Written(seq, l.config.Storage)
+	// A summary replaces what was appended before it, so it must follow the append.
+	l.summarizer.Reclaim(records)
+}
+
+// schedule executes an effect as soon as its batch is durable.
+func (l *Loop) schedule(e effect) {
+	if e.after <= l.durable {
+		l.execute(&e)
+		return
+	}
+	l.waiting.add(e)
+}
+
+// execute executes an effect that waits for nothing.
+func (l *Loop) execute(e *effect) {
+	switch {
+	case e.message != nil:
+		l.send(e.to, e.message)
+	case e.command != nil:
+		// The host may have failed because the previous command could not be applied.
+		if l.config.Life.Failure() == nil {
+			l.app.Apply(e.command)
+		}
+	default:
+		l.app.Reply(e.id, e.result)
+	}
+}
+
+func (l *Loop) send(to machine.NodeID, m machine.Message) {
+	c := &l.config
+	if l.tap != nil {
+		l.tap.Sends(to, m)
+	}
+	if to == c.Node {
+		// The network would drop it.
+		c.Inbox.Put(inbox.Event{Kind: inbox.Receive, From: to, Message: m})
+		return
+	}
+	if l.withholder != nil && l.withholder.Withholds(private.Key{}, to) {
+		return
+	}
+	if withPart, ok := m.(machine.PartMessage); ok {
+		part := withPart.Part()
+		c.Network.SendPart(to, control.MachineChannel(c.Group), m, part.Length, c.Blobs.Opener(part))
+		return
+	}
+	if l.mediator != nil {
+		m = l.mediator.Outgoing(to, m)
+	}
+	if m != nil {
+		l.pacing.Send(to, m)
+	}
+}

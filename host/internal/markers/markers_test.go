@@ -1,0 +1,40 @@
+package markers
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/metafile"
+)
+
+func TestEachEndedQuarantineHasItsOwnText(t *testing.T) {
+	g := Group{Dir: disktest.New(1).Folder(), ID: 7}
+	texts := map[string]bool{}
+	for range 2 {
+		require.NoError(t, g.Quarantine("diverged"))
+		reason, err := g.Quarantined()
+		require.NoError(t, err)
+		require.Equal(t, "the file QUARANTINE-7 reports: diverged", reason)
+
+		require.NoError(t, g.EndQuarantine(nil))
+		reason, err = g.Quarantined()
+		require.NoError(t, err)
+		require.Empty(t, reason)
+		text, err := g.Discarded()
+		require.NoError(t, err)
+		require.Contains(t, text, "diverged")
+		texts[text] = true
+	}
+	require.Len(t, texts, 2)
+}
+
+func TestAnUnreadableMarkerCountsAsIncomplete(t *testing.T) {
+	g := Group{Dir: disktest.New(1).Folder(), ID: 7}
+	require.False(t, g.Incomplete())
+	require.NoError(t, metafile.WritePlain(g.Dir, "INCOMPLETE-7", []byte("{")))
+	require.True(t, g.Incomplete())
+	require.NoError(t, g.RemoveAll())
+	require.False(t, g.Incomplete())
+}

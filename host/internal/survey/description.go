@@ -1,0 +1,125 @@
+// Package survey fetches from other nodes the description of their cluster. A node
+// needs that to join, and to find out whether it belongs to its peers' cluster.
+package survey
+
+import (
+	"encoding/json"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/host/internal/control"
+	"github.com/tenet-go/tenet/host/internal/identity"
+	"github.com/tenet-go/tenet/host/internal/node"
+	"github.com/tenet-go/tenet/host/internal/nodeset"
+	"github.com/tenet-go/tenet/host/internal/settings"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Description describes a node and its cluster. It is sent as JSON.
+type Description struct {
+	Origin   string           `json:"origin"`
+	Settings string           `json:"settings"`
+	Nodes    []machine.NodeID `json:"nodes"`
+	// DirectoryIDs are those of the node and its peers. They are passed on, so that a
+	// node that has lost its data is refused even when all nodes that knew it were
+	// replaced.
+	DirectoryIDs map[machine.NodeID]string `json:"folders"`
+	Addresses    map[machine.NodeID]string `json:"addresses"`
+	// Shared has the settings of the handshake. Release 20c9781 sends none.
+	Shared settings.Values `json:"shared"`
+	// Restored is Identity.Restored.
+	Restored bool `json:"restored,omitempty"`
+
+	// Releases up to d16ed477 send none of the following. Node is the sender.
+	Node machine.NodeID `json:"node,omitempty"`
+	// Age is the least time since the cluster was founded, or nil if that is unknown.
+	// Unlike a date, it does not need synchronized clocks.
+	Age *time.Duration `json:"age,omitempty"`
+	// Progress has the last report of each peer.
+	Progress map[machine.NodeID]control.Progress `json:"progress,omitempty"`
+	// Former lists the peers that have left, the earliest first.
+	Former []machine.NodeID `json:"former,omitempty"`
+	// Connected lists the peers to which the sender has a connection.
+	Connected []machine.NodeID `json:"connected,omitempty"`
+	// Overridden has the advertised addresses that differ from Addresses.
+	Overridden map[machine.NodeID]string `json:"overridden,omitempty"`
+
+	// Quorum means that the sender reaches a quorum of its cluster. Releases up to
+	// 81f45b62 do not send it.
+	Quorum *bool `json:"quorum,omitempty"`
+}
+
+// Describe returns the description of a node that knows no peer.
+func Describe(c node.Config, id identity.Identity) *Description {
+	return &Description{
+		Origin:   id.Origin,
+		Settings: c.SettingsText(id),
+		Nodes:    id.Nodes,
+		Shared:   c.Shared,
+		Restored: id.Restored,
+		Node:     id.Node,
+	}
+}
+
+// Send writes the description to a node that joins or surveys.
+func (d *Description) Send(rt *sched.Scheduler, conn net.Conn) {
+	_ = conn.SetDeadline(rt.Now().Add(transferTimeout))
+	_ = json.NewEncoder(conn).Encode(d) // the other end reports what is missing
+}
+
+// DirectoryID returns the ID of the sender's own data directory, or "" if it is empty.
+func (d *Description) DirectoryID() string { return d.DirectoryIDs[d.Node] }
+
+// Knows reports whether the sender has recorded a directory ID for a node.
+func (d *Description) Knows(id machine.NodeID) bool { return d.DirectoryIDs[id] != "" }
+
+// KnewOtherDirectory reports whether the sender has recorded another data directory
+// for a node than the one that the node has.
+func (d *Description) KnewOtherDirectory(of *Description) bool {
+	return d.Knows(of.Node) && d.DirectoryIDs[of.Node] != of.DirectoryID()
+}
+
+// Established reports whether the sender's cluster may have committed data: it was
+// restored, or the sender knows a majority of the initial members.
+func (d *Description) Established() bool {
+	known := nodeset.Filter(d.Nodes, d.Knows)
+	return d.Origin != "" || 2*len(known) > len(d.Nodes)
+}
+
+// HasQuorum reports whether the sender reaches a quorum of its cluster.
+func (d *Description) HasQuorum() bool {
+	if d.Quorum != nil {
+		return *d.Quorum
+	}
+	// The cluster may have grown beyond its initial members.
+	return d.ReachesMajority(nodeset.Union(d.Nodes, nodeset.Sorted(d.DirectoryIDs)))
+}
+
+// Reaches reports whether the sender is a node, or has a connection to it.
+func (d *Description) Reaches(id machine.NodeID) bool {
+	return id == d.Node || slices.Contains(d.Connected, id)
+}
+
+// ReachesMajority reports whether the sender reaches a majority of the members.
+func (d *Description) ReachesMajority(members []machine.NodeID) bool {
+	return 2*len(nodeset.Filter(members, d.Reaches)) > len(members)
+}
+
+// SameCluster reports whether nothing shows two nodes to be of different clusters.
+func (d *Description) SameCluster(other *Description) bool {
+	if d.Origin != other.Origin || !slices.Equal(d.Nodes, other.Nodes) {
+		return false
+	}
+	return !slices.ContainsFunc(d.Nodes, func(id machine.NodeID) bool {
+		return d.Knows(id) && other.Knows(id) && d.DirectoryIDs[id] != other.DirectoryIDs[id]
+	})
+}
+
+// foundedWithout reports whether the sender knows none of the nodes, in a cluster of
+// known age. Releases up to d16ed477 found clusters without an age. Their absent members
+// are expected to run such a release, and must still be able to start.
+func (d *Description) foundedWithout(nodes []machine.NodeID) bool {
+	return d.Age != nil && !slices.ContainsFunc(nodes, d.Knows)
+}

@@ -1,0 +1,86 @@
+package survey
+
+import (
+	"context"
+	"net"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"go.uber.org/goleak"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+// Releases up to 81f45b62 do not say whether they have a quorum.
+func TestTheSoleFounderOfAnOldReleaseIsNoQuorumOfAGrownCluster(t *testing.T) {
+	w := &Description{Node: 1, Nodes: []machine.NodeID{1}, DirectoryIDs: map[machine.NodeID]string{1: "a"}}
+	require.True(t, w.HasQuorum())
+	w.DirectoryIDs[2], w.DirectoryIDs[3] = "b", "c"
+	require.False(t, w.HasQuorum())
+	w.Connected = []machine.NodeID{3}
+	require.True(t, w.HasQuorum())
+}
+
+type table = map[machine.NodeID]string
+
+// clientOf returns a Client of node 1. A node without a description never responds.
+func clientOf(nodes map[string]*Description) Client {
+	return Client{Self: 1, Dial: func(_ context.Context, address string) (net.Conn, error) {
+		near, far := net.Pipe()
+		if d := nodes[address]; d != nil {
+			go d.Send(nil, far)
+		}
+		return near, nil
+	}}
+}
+
+func TestHowLongASurveyWaitsForASilentPeer(t *testing.T) {
+	client := clientOf(map[string]*Description{"two": {Node: 2, DirectoryIDs: table{1: "a"}}})
+	for name, c := range map[string]struct {
+		request Request
+		want    time.Duration
+	}{
+		"recognized":     {Request{DirectoryID: "a"}, grace},
+		"not recognized": {Request{DirectoryID: "b"}, Timeout},
+		"empty":          {Request{}, Timeout},
+		"suspicious":     {Request{DirectoryID: "a", AwaitAll: true}, Timeout},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c.request.Peers = table{1: "one", 2: "two", 3: "three"}
+			begun := time.Now()
+			result := client.Survey(t.Context(), c.request)
+			require.Equal(t, c.want, time.Since(begun), name)
+			require.Equal(t, []machine.NodeID{2, 3}, result.Targets)
+			require.Contains(t, result.Responses, machine.NodeID(2))
+			require.Error(t, result.Errors[3])
+		})
+	}
+}
+
+func TestAnotherNodeAtAPeersAddressCountsOnlyForAnEmptyNode(t *testing.T) {
+	client := clientOf(map[string]*Description{"two": {Node: 9}})
+	peers := table{2: "two"}
+	require.Empty(t, client.Survey(t.Context(), Request{DirectoryID: "a", Peers: peers}).Responses)
+	require.Len(t, client.Survey(t.Context(), Request{Peers: peers}).Responses, 1)
+}
+
+func TestNeverJoined(t *testing.T) {
+	age := new(time.Hour)
+	own := &Description{Node: 1, Age: age, DirectoryIDs: table{1: "a"}, Addresses: table{2: "two"}}
+	for name, c := range map[string]struct {
+		other Description
+		want  bool
+	}{
+		"confirmed":       {Description{Node: 2, Age: age, DirectoryIDs: table{1: "a"}}, true},
+		"it has joined":   {Description{Node: 2, Age: age, DirectoryIDs: table{1: "a", 3: "c"}}, false},
+		"another cluster": {Description{Node: 2, Age: age, DirectoryIDs: table{1: "x"}}, false},
+		"unknown age":     {Description{Node: 2, DirectoryIDs: table{1: "a"}}, false},
+	} {
+		client := clientOf(map[string]*Description{"two": &c.other})
+		require.Equal(t, c.want, client.NeverJoined(t.Context(), own, []machine.NodeID{3}, []machine.NodeID{2}), name)
+	}
+}

@@ -1,0 +1,33 @@
+package host
+
+import (
+	"github.com/tenet-go/tenet/host/internal/markers"
+)
+
+func (h *Host) markers(group uint64) markers.Group { return markers.Group{Dir: h.dir, ID: group} }
+
+// SetIncomplete durably records whether the data that a group keeps elsewhere,
+// such as in a database, must be replaced before it is used. The record is not
+// in the log, so Repair keeps it.
+func (h *Host) SetIncomplete(group uint64, incomplete bool) error {
+	return h.markers(group).SetIncomplete(incomplete)
+}
+
+// Incomplete returns what SetIncomplete has recorded. An unreadable record counts
+// as true.
+func (h *Host) Incomplete(group uint64) bool { return h.markers(group).Incomplete() }
+
+// Quarantine durably records why a group's data must not be used again. The
+// host does not enforce that: a service checks Quarantined before it starts the
+// group. Repair removes the record.
+func (h *Host) Quarantine(group uint64, reason string) error {
+	return h.markers(group).Quarantine(reason)
+}
+
+// Quarantined returns the reason that Quarantine has recorded and the name of
+// its file, or "".
+func (h *Host) Quarantined(group uint64) (string, error) { return h.markers(group).Quarantined() }
+
+// Discarded returns the reason of the last quarantine that Repair has ended, or
+// "". Data that the group kept elsewhere before that must not be used either.
+func (h *Host) Discarded(group uint64) (string, error) { return h.markers(group).Discarded() }

@@ -1,0 +1,252 @@
+package host
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"sync"
+
+	"github.com/tenet-go/tenet/host/internal/admission"
+	"github.com/tenet-go/tenet/host/internal/catalog"
+	"github.com/tenet-go/tenet/host/internal/founding"
+	"github.com/tenet-go/tenet/host/internal/groups"
+	"github.com/tenet-go/tenet/host/internal/history"
+	"github.com/tenet-go/tenet/host/internal/identity"
+	"github.com/tenet-go/tenet/host/internal/layout"
+	"github.com/tenet-go/tenet/host/internal/lifecycle"
+	"github.com/tenet-go/tenet/host/internal/unopened"
+	"github.com/tenet-go/tenet/host/wal"
+	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// This file opens the data directory and the log. wiring.go creates the parts that
+// depend on them, and starts the transport.
+
+var markRecovered = sched.NewMark("host: the end of the log is recovered")
+
+// Open opens a data directory, reads its log, and listens for peers. If the
+// configuration is invalid, the error lists all its problems.
+//
+// Open first asks the peers about their cluster, for at most 3 s, and fails with
+// ErrTwoClusters or ErrRejected if this node does not belong to it. The peers
+// need not run. A Dynamic host that founds a cluster alone listens for 300 ms
+// instead, unless it has no address, port 0 or a loopback address.
+func Open(c Config) (*Host, error) { return open(c, (*Host).identify) }
+
+// open is Open with a function that returns the identity of the locked directory.
+func open(c Config, identify func(*Host) (identity.Identity, error)) (*Host, error) {
+	if err := c.complete(c.checkListen()); err != nil {
+		return nil, err
+	}
+	h := &Host{rt: c.scheduler(), config: c, handlers: map[string]func(net.Conn){}}
+	h.life = lifecycle.New(h.rt, func(err error) {
+		h.config.Logger.Error("the node has stopped", "node", h.config.ID, "error", err)
+	})
+	defer h.config.releaseAddress()
+
+	if err := h.lockDir(); err != nil {
+		return nil, c.inDir(err)
+	}
+	h.history = history.New(h.rt, h.dir, h.config.Logger)
+	// The survey comes first, so that a node that is refused stores no identity.
+	first, err := h.surveyFirst()
+	if err == nil {
+		h.identity, err = identify(h)
+	}
+	if err == nil {
+		err = h.openStorage()
+	}
+	if err != nil {
+		return nil, c.inDir(errors.Join(err, h.unlock()))
+	}
+
+	if err := h.connect(first); err != nil {
+		return nil, errors.Join(err, h.log.Close(), h.unlock())
+	}
+	if h.foundsAlone() {
+		h.admission.AwaitDialers()
+	}
+	if h.Err() != nil {
+		return nil, c.inDir(h.Close())
+	}
+	return h, nil
+}
+
+func (h *Host) lockDir() error {
+	var err error
+	h.dir, err = h.config.openDir()
+	if err != nil {
+		return err
+	}
+	h.unlock, err = h.dir.Lock()
+	if err != nil {
+		return fmt.Errorf("host: lock the data directory: %w", err)
+	}
+	// The last process may have ended between a rename and its sync. This one must
+	// not build on a file that a power loss would take back.
+	if err := h.dir.Sync(); err != nil {
+		return errors.Join(fmt.Errorf("host: sync the data directory: %w", err), h.unlock())
+	}
+	return nil
+}
+
+func (h *Host) surveyFirst() (admission.FirstSurvey, error) {
+	if !h.config.trustsPeers() {
+		return admission.FirstSurvey{}, nil
+	}
+	return h.local().SurveyFirst(h.life.Context())
+}
+
+// local returns what admission needs even before the node has an identity.
+func (h *Host) local() admission.Local {
+	return admission.Local{Node: h.config.node(), Dir: h.dir, History: h.history, Client: h.config.surveyClient()}
+}
+
+// identify reads the identity of the directory, or gives it one if it is empty.
+func (h *Host) identify() (identity.Identity, error) {
+	c := &h.config
+	if c.Offline {
+		return founding.ReadFinished(h.dir)
+	}
+	start := founding.Start{
+		Scheduler: h.rt,
+		Node:      c.node(),
+		Dir:       h.dir,
+		TLS:       c.TLS,
+		Client:    c.surveyClient(),
+		Reserve:   c.reserveAddress,
+	}
+	if c.Check != nil {
+		start.Check = func(id identity.Identity) error { return c.Check(exportIdentity(id)) }
+	}
+	return start.Identify()
+}
+
+// openStorage opens the log and the catalog of a directory that has an identity.
+func (h *Host) openStorage() error {
+	listed, err := catalog.Read(h.dir, h.identity)
+	if err != nil {
+		return err
+	}
+	// The configuration of an offline host need not have these.
+	h.config.ID = h.identity.Node
+	h.config.Cluster = h.identity.Cluster
+	if err := h.openLog(); err != nil {
+		return err
+	}
+	if err := h.recordLog(); err != nil {
+		return errors.Join(err, h.log.Close())
+	}
+	h.catalog = catalog.New(h.rt, catalog.Config{
+		Dir:       h.dir,
+		Identity:  h.identity,
+		Err:       h.life.Err,
+		LogGroups: h.log.Groups,
+		// The settings are read later, by connect.
+		FinalizeIdentity: func() error { return h.settings.Finalize() },
+		Release:          h.releaseGroup,
+	}, listed)
+	return nil
+}
+
+// recordLog stores in the identity that the log exists.
+func (h *Host) recordLog() error {
+	if h.identity.Log {
+		return nil
+	}
+	h.identity.Log = true
+	if h.identity.Unfinished {
+		return nil // build writes the identity at its end
+	}
+	return identity.Write(h.dir, h.identity)
+}
+
+// openLog opens the log, and creates the parts that its callbacks use.
+func (h *Host) openLog() error {
+	dir, err := h.dir.Sub(layout.LogDir)
+	if err != nil {
+		return fmt.Errorf("host: open the log directory: %w", err)
+	}
+	// The log may request a summary at once. That must wait until the parts exist.
+	var opening sync.Mutex
+	opening.Lock()
+	defer opening.Unlock()
+	h.log, err = wal.Open(dir, wal.Options{
+		SegmentBytes: h.config.SegmentBytes,
+		Existing:     h.identity.Log,
+		Truncate:     !h.config.Offline && h.alwaysAlone(),
+		Persisted:    h.persisted,
+		Failed: func(err error) {
+			// All groups stop, because the machines may know things that are not durable.
+			h.life.Stop(fmt.Errorf("host: the disk failed, so the node has stopped; "+
+				"nothing acknowledged is lost: %w", err))
+		},
+		Summarize: func(group uint64) {
+			opening.Lock()
+			defer opening.Unlock()
+			h.groups.Summarize(group)
+		},
+	})
+	if err != nil {
+		return err
+	}
+	h.logRecovery()
+
+	h.unopened = unopened.New(h.rt, unopened.Config{
+		Log:       h.log,
+		Destroyed: h.Destroyed,
+		Err:       h.life.Err,
+		Logger:    h.config.Logger,
+	})
+	h.groups = groups.New(h.rt, groups.Config[Group]{
+		Err:              h.life.Err,
+		Destroyed:        h.Destroyed,
+		BeginReplace:     h.log.BeginReplace,
+		SummarizeRunning: func(g *Group) { g.inbox.RequestSummary() },
+		CopyUnopened:     h.unopened.Copy,
+	})
+	return nil
+}
+
+// persisted is the log's Persisted. It follows an append, so all parts exist.
+func (h *Host) persisted(group uint64, seq machine.Seq) {
+	if g := h.groups.Get(group); g != nil {
+		g.inbox.Persisted(seq)
+	}
+	h.progress.Persisted()
+}
+
+func (h *Host) logRecovery() {
+	s := h.log.Stats()
+	switch {
+	case s.Truncated:
+		h.config.Logger.Error("the end of the write-ahead log was corrupt; acknowledged data is lost",
+			"node", h.config.ID, "found", s.Recovery)
+	case s.Recovery != "":
+		h.rt.Reach(markRecovered)
+		h.config.Logger.Warn("the end of the write-ahead log was recovered; nothing acknowledged is lost",
+			"node", h.config.ID, "found", s.Recovery)
+	}
+}
+
+// alwaysAlone reports whether the node is the only one that its cluster has ever had.
+func (h *Host) alwaysAlone() bool {
+	return len(h.identity.Nodes) == 1 && !h.identity.Joined() && datadir.MetNoPeer(h.dir)
+}
+
+// unused reports whether the directory has never had any data. It is valid during Open.
+func (h *Host) unused() bool {
+	return !h.hasRecords() && h.identity.Original() && !h.identity.HasCatalog
+}
+
+// foundsAlone reports whether the node is about to found a cluster by itself, at an
+// address that the members of an existing cluster may dial.
+func (h *Host) foundsAlone() bool {
+	c := &h.config
+	if !c.Dynamic || !c.trustsPeers() {
+		return false
+	}
+	return len(h.identity.Nodes) <= 1 && h.unused() && c.node().Reachable()
+}
