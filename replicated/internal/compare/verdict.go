@@ -1,0 +1,135 @@
+package compare
+
+import (
+	"slices"
+
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/resulthash"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// Verdict means that a majority of the voters has contradicted this node. Its
+// fields are those of replicated.DivergedError.
+type Verdict struct {
+	Index uint64
+	State bool
+	Log   bool
+	Peers []machine.NodeID
+}
+
+// receiveVote counts a peer's hash of a disputed result.
+func (c *comparer) receiveVote(voter *peer, m message) {
+	if len(m.digests) != 1 {
+		return // the peer does not have the result
+	}
+	index := m.to
+	if !c.hashes.Has(index-1, index) {
+		return // the window has moved on since the request
+	}
+	if voter.votes == nil {
+		voter.votes = map[uint64]uint64{}
+	}
+	voter.votes[index] = m.digests[0]
+	own := c.hashes.Digest(index-1, index)
+	if resulthash.CommandsDiffer(own, m.digests[0]) {
+		voter.logsDiffer = true
+	}
+	countVotes(c, Verdict{Index: index}, own, func(p *peer) (uint64, bool) {
+		hash, voted := p.votes[index]
+		return hash, voted
+	})
+}
+
+// checkState compares the digests of the state. A node hashes its state at an
+// index at most once, so digests of the same index are never stale.
+func (c *comparer) checkState() {
+	own := c.self.State
+	if own.Digest == "" {
+		return
+	}
+	countVotes(c, Verdict{Index: own.Index, State: true}, own.Digest, func(p *peer) (string, bool) {
+		return p.State.Digest, c.canCompareState(p)
+	})
+}
+
+// canCompareState reports whether a peer's digest of the state must equal this node's.
+func (c *comparer) canCompareState(p *peer) bool {
+	own := c.self.State
+	if own.Digest == "" || p.State.Digest == "" {
+		return false
+	}
+	// Another version of the application may write the same state differently.
+	return p.State.Index == own.Index && p.Version == c.self.Version
+}
+
+// countVotes completes v and makes it the verdict, if a majority of the voters
+// agrees on a value other than own.
+func countVotes[V comparable](c *comparer, v Verdict, own V, voteOf func(*peer) (V, bool)) {
+	if c.verdict != nil {
+		return
+	}
+	for _, candidate := range c.peers {
+		value, voted := voteOf(candidate)
+		if !voted || value == own {
+			continue
+		}
+		v.Peers, v.Log = c.supporters(func(p *peer) bool {
+			vote, voted := voteOf(p)
+			return voted && vote == value
+		})
+		if Majority(c.members, func(id machine.NodeID) bool { return slices.Contains(v.Peers, id) }) {
+			c.setVerdict(v)
+			return
+		}
+	}
+}
+
+// supporters returns the peers whose votes count for a value, and whether one of
+// them has applied other commands than this node.
+func (c *comparer) supporters(votesFor func(*peer) bool) (ids []machine.NodeID, logsDiffer bool) {
+	for _, p := range c.peers {
+		if !votesFor(p) {
+			continue
+		}
+		// A node that is catching up knows the voters of the past, so only the votes
+		// of peers that know the same voters count.
+		if p.voters != c.self.voters {
+			continue
+		}
+		ids = append(ids, p.id)
+		logsDiffer = logsDiffer || p.logsDiffer
+	}
+	return ids, logsDiffer
+}
+
+func (c *comparer) setVerdict(v Verdict) {
+	c.verdict = &v
+	c.self.Diverged = v.Index
+	// Announce it at once, because the node is about to stop.
+	for _, p := range c.peers {
+		c.send(p.id, message{})
+	}
+}
+
+// Majority reports whether a majority of the voters is in a set: during a
+// membership change, of both the old and the new voters. Witnesses do not count.
+func Majority(m replog.Membership, in func(machine.NodeID) bool) bool {
+	if !majorityOf(m.Members, in) {
+		return false
+	}
+	return len(m.Outgoing) == 0 || majorityOf(m.Outgoing, in)
+}
+
+func majorityOf(members []replog.Member, in func(machine.NodeID) bool) bool {
+	var voters, inside int
+	for _, m := range members {
+		if m.Kind != replog.Voter {
+			continue
+		}
+		voters++
+		if in(m.ID) {
+			inside++
+		}
+	}
+	return 2*inside > voters
+}

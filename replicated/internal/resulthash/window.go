@@ -1,0 +1,62 @@
+package resulthash
+
+// WindowSize is how many log entries a node can compare. Each takes 8 bytes.
+const WindowSize = 1 << 18
+
+// Window has the hashes of the results in the index range (Base, Last], as prefix
+// sums, so the digest of any range is one subtraction. The zero value is empty,
+// and has no room. A Window is not safe for concurrent use.
+type Window struct {
+	base, last uint64
+	// sums is a ring that grows to limit+1 elements. Its first element was the
+	// sum at origin. Before the first result it is empty.
+	sums          []uint64
+	origin, limit uint64
+}
+
+// NewWindow returns a Window for the latest limit indexes.
+func NewWindow(limit uint64) Window { return Window{limit: limit} }
+
+// Base returns the index that precedes the oldest hash.
+func (w *Window) Base() uint64 { return w.base }
+
+// Last returns the index of the newest hash, or 0.
+func (w *Window) Last() uint64 { return w.last }
+
+// Limit returns how many indexes the Window holds at most.
+func (w *Window) Limit() uint64 { return w.limit }
+
+// Clear forgets all results. The next index may be any.
+func (w *Window) Clear() { *w = Window{limit: w.limit, sums: w.sums[:0]} }
+
+// Add records the hash of a result. The indexes between Last and index have none.
+func (w *Window) Add(index, hash uint64) {
+	if len(w.sums) == 0 {
+		w.origin = index - 1
+		w.base = w.origin
+		w.last = w.origin
+		w.sums = append(w.sums, 0)
+	}
+	sum := *w.sumAt(w.last)
+	for w.last < index {
+		w.last++
+		if w.last == index {
+			sum += hash
+		}
+		if uint64(len(w.sums)) <= w.limit {
+			w.sums = append(w.sums, sum)
+			continue
+		}
+		// The ring is full, so this overwrites the oldest sum.
+		*w.sumAt(w.last) = sum
+		w.base++
+	}
+}
+
+func (w *Window) sumAt(index uint64) *uint64 { return &w.sums[(index-w.origin)%(w.limit+1)] }
+
+// Has reports whether (from, to] is a known range that is not empty.
+func (w *Window) Has(from, to uint64) bool { return w.base <= from && from < to && to <= w.last }
+
+// Digest returns the digest of (from, to], which must be known.
+func (w *Window) Digest(from, to uint64) uint64 { return *w.sumAt(to) - *w.sumAt(from) }
