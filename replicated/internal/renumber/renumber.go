@@ -1,0 +1,122 @@
+// Package renumber makes the application of a restored cluster skip the numbers that
+// the lost cluster may have issued, before a node serves any call. See
+// replicated.Renumberer.
+package renumber
+
+import (
+	"context"
+	"encoding/binary"
+	"strings"
+	"time"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated/internal/session"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// Tag begins the log entry that calls Renumber. The time follows, in milliseconds as
+// 8 bytes, and then the origin. For rsm the entry is malformed, and so has no other
+// effect.
+const Tag = "\xffrenumber"
+
+const timeBytes = 8
+
+// App is replicated.Renumberer.
+type App interface {
+	Renumber(origin string, now time.Time)
+}
+
+// Config configures a Gate.
+type Config struct {
+	// App is nil if the application issues no numbers.
+	App      App
+	Identity host.Identity
+	// Propose waits for a leader, and makes one attempt to append an entry to the log.
+	// It must not wait for the Gate.
+	Propose func(entry string) (rsm.Outcome, error)
+	// Explain adds to the error of a context that has ended at the Gate.
+	Explain func(error) error
+}
+
+// Gate holds back the calls at a node until the node's entry is applied. It is safe
+// for concurrent use.
+type Gate struct {
+	rt     *sched.Scheduler
+	config Config
+	// done is nil if the node need not renumber. Otherwise Run closes it.
+	done chan struct{}
+	err  error // set before done is closed
+}
+
+// New returns a Gate, which is closed on an initial member of a restored cluster. It
+// must be called before the node can get a request.
+func New(rt *sched.Scheduler, c Config) *Gate {
+	g := &Gate{rt: rt, config: c}
+	if c.App != nil && c.Identity.Restored && !c.Identity.Joined() {
+		g.done = make(chan struct{})
+	}
+	return g
+}
+
+// Run proposes the entry until it is applied or the node stops, and opens the gate.
+func (g *Gate) Run() {
+	if g.done == nil {
+		return
+	}
+	defer close(g.done)
+	for {
+		entry := binary.BigEndian.AppendUint64([]byte(Tag), session.Now(g.rt))
+		outcome, err := g.config.Propose(string(entry) + g.config.Identity.Origin)
+		if err != nil {
+			g.err = err
+			return
+		}
+		// This is the outcome of an entry that was applied: see Tag. After any other, a
+		// retry is safe, because the application ignores an origin that it knows.
+		if outcome.Kind == rsm.Malformed {
+			return
+		}
+	}
+}
+
+// HoldsBack reports whether Await would wait, or fail.
+func (g *Gate) HoldsBack() bool {
+	if g.done == nil {
+		return false
+	}
+	select {
+	case <-g.done:
+		return g.err != nil
+	default:
+		return true
+	}
+}
+
+// Await returns nil when the node may serve a call.
+func (g *Gate) Await(ctx context.Context) error {
+	if g.done == nil {
+		return nil
+	}
+	select {
+	case <-sched.Case(g.rt, g.done):
+		return g.err
+	case <-sched.Wait(g.rt, ctx.Done()):
+		return g.config.Explain(ctx.Err())
+	}
+}
+
+// Apply applies a control entry, and ignores those of other kinds. The applier's lock
+// is held.
+func (g *Gate) Apply(entry string) {
+	if g.config.App == nil {
+		return
+	}
+	rest, tagged := strings.CutPrefix(entry, Tag)
+	if !tagged || len(rest) <= timeBytes {
+		return
+	}
+	milliseconds := binary.BigEndian.Uint64([]byte(rest[:timeBytes]))
+	origin := rest[timeBytes:]
+	g.config.App.Renumber(origin, time.UnixMilli(int64(milliseconds)))
+}

@@ -1,0 +1,126 @@
+package snapshot
+
+import (
+	"errors"
+	"io"
+	"log/slog"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host/blob"
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/raft"
+	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+func TestATransferPostponesTheSnapshot(t *testing.T) {
+	const usual = 100
+	for _, c := range []struct{ sendingUntil, dueAt int64 }{
+		{sendingUntil: 0, dueAt: usual},
+		{sendingUntil: 30, dueAt: usual},
+		{sendingUntil: 80, dueAt: 160},
+		{sendingUntil: 1000, dueAt: MaxPostponement * usual},
+	} {
+		var s transfers
+		grown := int64(1)
+		for !s.due(grown, usual, grown <= c.sendingUntil) {
+			grown++
+		}
+		require.Equal(t, c.dueAt, grown)
+	}
+}
+
+// node is a log that accepts each snapshot, and an application with 1000 bytes of state.
+type node struct {
+	rsm.StateMachine
+	*blob.Store
+	log        replog.State
+	installed  int
+	failures   int // of the next writes
+	sleeps     []time.Duration
+	background sched.WaitGroup
+}
+
+func (*node) Snapshot() io.WriterTo               { return strings.NewReader(strings.Repeat("x", 1000)) }
+func (n *node) CreateBlob() (*blob.Writer, error) { return n.Create() }
+func (*node) ReleaseBlob(machine.Blob)            {}
+
+func (n *node) CommitBlob(w *blob.Writer, index uint64) (b machine.Blob, err error) {
+	n.log.Snapshot, err = w.Commit(index)
+	n.installed++
+	return n.log.Snapshot, err
+}
+
+// newTaker returns a Taker for a state at index 2.
+func newTaker(t *testing.T, committed uint64) (*Taker, *node) {
+	blobs, err := blob.Open(disktest.New(1).Folder())
+	require.NoError(t, err)
+	n := &node{Store: blobs, log: replog.State{Committed: committed}}
+	replica, err := rsm.NewReplica(n, rsm.DefaultLimits)
+	require.NoError(t, err)
+	replica.Pass(1)
+	replica.Pass(2)
+	log, err := raft.New(raft.Config{Voters: []machine.NodeID{1}})
+	require.NoError(t, err)
+	return NewTaker(nil, TakerConfig{
+		Logger:          slog.New(slog.DiscardHandler),
+		SnapshotBytes:   100,
+		ElectionTimeout: time.Second,
+		Store: NewStore(StoreConfig{
+			Blobs:    n,
+			Log:      log,
+			LogState: func() (replog.State, bool) { return n.log, true },
+			Request:  func(machine.Op) error { return nil },
+		}),
+		Capture: replica.Snapshot,
+		Write: func(w io.Writer, s *rsm.Snapshot) error {
+			if n.failures > 0 {
+				n.failures--
+				return errors.Join(rsm.ErrSnapshot, s.Close())
+			}
+			_, err := s.WriteTo(w)
+			return err
+		},
+		Sending:    func() bool { return false },
+		Background: &n.background,
+		Sleep: func(d time.Duration) bool {
+			n.sleeps = append(n.sleeps, d)
+			return true
+		},
+	}), n
+}
+
+func TestTheLogGrowsByTheSizeOfTheLastSnapshot(t *testing.T) {
+	taker, n := newTaker(t, 2)
+	for _, step := range []struct {
+		bytes     int64
+		installed int
+	}{{99, 0}, {1, 1}, {1000, 1}, {1000, 2}} {
+		taker.Grow(step.bytes)
+		n.background.Wait(nil)
+		require.Equal(t, step.installed, n.installed)
+	}
+}
+
+func TestAFailedSnapshotIsRetried(t *testing.T) {
+	taker, n := newTaker(t, 2)
+	n.failures = 3
+	taker.Grow(100)
+	n.background.Wait(nil)
+	require.Equal(t, []time.Duration{time.Second, 2 * time.Second, 4 * time.Second}, n.sleeps)
+	require.Equal(t, 1, n.installed)
+	require.Nil(t, taker.Failure())
+	require.False(t, taker.Busy())
+}
+
+func TestASnapshotIsNotAheadOfTheCommitIndex(t *testing.T) {
+	taker, n := newTaker(t, 1)
+	require.NoError(t, taker.CompactNow())
+	require.EqualValues(t, 1, n.log.Snapshot.Index)
+}

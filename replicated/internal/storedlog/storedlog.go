@@ -1,0 +1,48 @@
+// Package storedlog reads the entries in the storage of a log that has not started.
+package storedlog
+
+import (
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/multipaxos"
+	"github.com/tenet-go/tenet/raft"
+	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// Entries returns all entries, committed or not. It returns none for a log other
+// than Raft and Multi-Paxos.
+func Entries(storage machine.Durable) (all []replog.Committed) {
+	switch s := storage.(type) {
+	case *raft.Storage:
+		base, _ := s.Base()
+		all = append(all, raft.ApplyEntries{First: base + 1, Entries: s.Entries()})
+	case *multipaxos.Storage:
+		for _, votes := range s.Votes() {
+			all = append(all, multipaxos.ApplyEntries{First: votes.First, Entries: votes.Entries})
+		}
+	}
+	return all
+}
+
+// IsForeign reports whether a log has commands, and an application recognizes none.
+func IsForeign(storage machine.Durable, recognizes func(command string) bool) bool {
+	// A log with a snapshot is left to Restore, since it may have only a few commands.
+	if keeper, ok := storage.(machine.BlobKeeper); ok && len(keeper.Blobs()) > 0 {
+		return false
+	}
+	hasCommands := false
+	for _, entries := range Entries(storage) {
+		for e := range entries.Committed() {
+			entry, _ := rsm.DecodeEntry(e.Data) // those of the log itself are no commands
+			command, ok := entry.(rsm.Command)
+			if !ok || command.Data == "" {
+				continue
+			}
+			if recognizes(command.Data) {
+				return false
+			}
+			hasCommands = true
+		}
+	}
+	return hasCommands
+}
