@@ -1,0 +1,153 @@
+// Package offline reads and rewrites the data directory of a stopped node: to inspect
+// it, to fill it from a backup, or to recover a cluster that has lost its majority.
+package offline
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/warnings"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// Log is a consensus protocol that may have written a data directory.
+type Log struct {
+	// Name is "" for the caller's own protocol.
+	Name string
+	// New returns the protocol of a node or of one of its groups.
+	New func(host.Identity) (replog.Protocol, error)
+}
+
+// Config locates a data directory.
+type Config struct {
+	// Dir, Folder and Logger are as in host.Config.
+	Dir    string
+	Folder disk.Folder
+	Logger *slog.Logger
+	// Logs are tried in order, until one can read the directory.
+	Logs []Log
+}
+
+// Directory is the open data directory of a stopped node.
+type Directory struct {
+	Host *host.Host
+	// LogName is the Name of the Log that has read the directory.
+	LogName string
+	// Groups are the applications, sorted by group ID.
+	Groups []Group
+
+	logger *slog.Logger
+	// log is the protocol for the groups that the directory does not have.
+	log replog.Protocol
+}
+
+// Group is one application's part of a Directory.
+type Group struct {
+	ID uint64
+
+	node   machine.NodeID
+	log    replog.Protocol
+	stored *host.Group
+}
+
+// Open opens a data directory, and reads it as the node would.
+func Open(c Config) (*Directory, error) {
+	h, err := host.Open(host.Config{Dir: c.Dir, Folder: c.Folder, Logger: c.Logger, Offline: true})
+	if err != nil {
+		return nil, err
+	}
+	d := &Directory{Host: h, logger: warnings.Logger(c.Logger)}
+	if err := d.readWithAny(c.Logs); err != nil {
+		return nil, errors.Join(err, h.Close())
+	}
+	return d, nil
+}
+
+// Close closes the directory.
+func (d *Directory) Close() error { return d.Host.Close() }
+
+func (d *Directory) readWithAny(logs []Log) error {
+	var failures []error
+	for _, log := range logs {
+		err := d.read(log)
+		if err == nil {
+			return nil
+		}
+		if log.Name != "" {
+			err = fmt.Errorf("as %s: %w", log.Name, err)
+		}
+		failures = append(failures, err)
+	}
+	return errors.Join(failures...)
+}
+
+// read changes d only if the log can read all groups.
+func (d *Directory) read(log Log) error {
+	identity := d.Host.Identity()
+	fallback, err := log.New(identity)
+	if err != nil {
+		return err
+	}
+	var groups []Group
+	for _, id := range d.Host.Recorded() {
+		// A created group has its own initial members.
+		groupIdentity, _ := d.Host.GroupIdentity(id)
+		protocol, err := log.New(groupIdentity)
+		if err != nil {
+			return err
+		}
+		stored, err := recoverGroup(d.Host, id, protocol)
+		if err != nil {
+			return err
+		}
+		groups = append(groups, Group{ID: id, node: identity.Node, log: protocol, stored: stored})
+	}
+	d.LogName = log.Name
+	d.Groups = groups
+	d.log = fallback
+	return nil
+}
+
+func recoverGroup(h *host.Host, id uint64, log replog.Protocol) (*host.Group, error) {
+	return h.Recover(host.GroupConfig{ID: id, Protocol: log, Codec: log.Codec()})
+}
+
+// Machine returns the machine with which the group would start.
+func (g Group) Machine() replog.Node {
+	var out machine.Output // what the node would do at once, if it ran
+	return g.log.Recover(g.node, g.stored.Storage(), &out).(replog.Node)
+}
+
+// Seed is a snapshot with which a group's log begins.
+type Seed struct {
+	Group, Index, Term uint64
+	Write              func(io.Writer) error
+}
+
+// Fill writes a seed into the new data directory of h.
+func Fill(h *host.Host, log replog.Protocol, seed Seed) error {
+	g, err := recoverGroup(h, seed.Group, log)
+	if err != nil {
+		return err
+	}
+	w, err := g.CreateBlob()
+	if err != nil {
+		return err
+	}
+	if err := seed.Write(w); err != nil {
+		w.Abort()
+		return err
+	}
+	// An imported backup has no index and no term, but a log takes index 0 for no snapshot.
+	b, err := g.CommitBlob(w, max(seed.Index, 1))
+	if err != nil {
+		return err
+	}
+	g.Rewrite(log.Seed(b, max(seed.Term, 1)))
+	return nil
+}
