@@ -6,6 +6,7 @@ import (
 	"github.com/tenet-go/tenet/host/blob"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/applier"
+	"github.com/tenet-go/tenet/replicated/internal/checkpoint"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -17,12 +18,13 @@ func (n application) Apply(c machine.Command) {
 	case replog.Committed:
 		n.applier.Put(c)
 	case replog.Restored:
-		if isCheckpoint(c.Restored()) {
+		if checkpoint.Is(c.Restored()) {
 			return // only at startup, where resume has checked it
 		}
-		s, err := openSnapshot(n.Node, c.Restored())
+		s, err := n.openSnapshot(c.Restored())
 		if err != nil {
-			n.group.Fail(fmt.Errorf("replicated: cannot read the application's snapshot, so the node has stopped: %w", err))
+			n.group.Fail(fmt.Errorf(
+				"replicated: cannot read the application's snapshot, so the node has stopped: %w", err))
 			return
 		}
 		n.applier.PutSnapshot(s)
@@ -35,12 +37,14 @@ func (n application) Throttled() bool { return n.applier.Full() }
 
 // apply is the applier's goroutine.
 func (n *Node) apply() {
-	if err := n.applier.Run(n.refetch()); err != nil {
+	fetched := n.fetcher.Run()
+	if err := n.applier.Run(fetched); err != nil {
 		n.group.Fail(err)
 	}
 }
 
-// applierOwner is a node as an applier.Owner.
+// applierOwner is a node as an applier.Owner. It passes the applier's events to the
+// other parts.
 type applierOwner struct{ *Node }
 
 func (n applierOwner) Settle(first machine.RequestID, outcomes []rsm.Outcome) {
@@ -52,13 +56,17 @@ func (n applierOwner) Applied(entries []rsm.Logged) {
 	for i := range entries {
 		e := &entries[i]
 		if proposal.IsControl(e.Data) {
-			renumber(n.app, e.Data)
-			n.hashState(e.Index, e.Data)
+			n.renumberGate.Apply(e.Data)
+			n.verifier.Apply(e.Index, e.Data)
 		}
 		n.large.Observe(e)
 	}
-	n.comparing.observe(entries)
+	n.replicas.Observe(entries)
 }
+
+func (n applierOwner) Publishing() { n.reclaimer.Check() }
+
+func (n applierOwner) Published(bytes int64) { n.compactor.Grow(bytes) }
 
 // storedSnapshot is a blob as an applier.Snapshot.
 type storedSnapshot struct {
@@ -67,45 +75,61 @@ type storedSnapshot struct {
 	in   *blob.Reader
 }
 
-func openSnapshot(n *Node, b machine.Blob) (applier.Snapshot, error) {
+func (n *Node) openSnapshot(b machine.Blob) (applier.Snapshot, error) {
 	in, err := n.group.OpenBlob(b)
 	if err != nil {
 		return nil, err
 	}
-	return storedSnapshot{n, b, in}, nil
+	return storedSnapshot{node: n, blob: b, in: in}, nil
 }
 
-// Index may be behind the snapshot's content: see announce.
+// Index may be behind the snapshot's content: see snapshot.Store.Install.
 func (s storedSnapshot) Index() uint64 { return s.blob.Index }
 
 func (s storedSnapshot) Restore() error {
 	n := s.node
-	err := n.awaitStored()
+	err := s.restore()
 	if err == nil {
-		err = n.applier.Restore(n.metered("restoring a snapshot", s.blob.Size).reader(s.in), s.blob.Index, s.finish)
-	}
-	if err == nil || n.applier.HasStopped() {
 		return nil
 	}
+	// Stopping the node interrupts a restore, which is no failure.
+	if n.applier.HasStopped() {
+		return nil
+	}
+	// The settings that this start has adopted may be the cause. See Server.Start.
 	if _, created := n.host.GroupIdentity(n.number); !created {
 		err = n.host.Retract(err)
 	}
 	return fmt.Errorf("replicated: cannot restore the application's snapshot, so the node has stopped: %w", err)
 }
 
+func (s storedSnapshot) restore() error {
+	n := s.node
+	if err := n.snapshotStore.AwaitDurable(n.applier.HasStopped); err != nil {
+		return err
+	}
+	in := n.metered("restoring a snapshot", s.blob.Size).reader(s.in)
+	return n.applier.Restore(in, s.blob.Index, s.finish)
+}
+
+// finish runs when the state was replaced by that at applied, before anything reads it.
 func (s storedSnapshot) finish(applied uint64) error {
 	n := s.node
-	err := n.finishRestore()
-	if err == nil {
-		n.observeRestore(applied, n.notedHashes(s.in, applied))
+	if n.database != nil {
+		if err := n.database.FinishRestore(); err != nil {
+			return err
+		}
 	}
-	return err
+	hashes := n.replicas.ReadSnapshotHashes(s.in, applied)
+	n.observeVersion()
+	n.replicas.Restored(applied, hashes)
+	return nil
 }
 
 func (s storedSnapshot) Release() {
 	_ = s.in.Close() // it was only read
-	if c := s.node.checkpoints; c != nil {
-		signal(c.wake) // to free the snapshot's disk space
+	if checkpoints := s.node.checkpoints; checkpoints != nil {
+		checkpoints.Wake() // to free the snapshot's disk space
 	}
 }
 
@@ -116,12 +140,4 @@ func (n *Node) read(f func()) error {
 		return n.applier.Beside(f)
 	}
 	return n.applier.Look(f)
-}
-
-// signal fills a channel of capacity 1, unless it is full.
-func signal(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
 }

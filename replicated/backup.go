@@ -1,8 +1,6 @@
 package replicated
 
 import (
-	"bufio"
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -11,8 +9,30 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/replicated/internal/backupfile"
+	"github.com/tenet-go/tenet/replicated/internal/offline"
 	"github.com/tenet-go/tenet/rsm"
 )
+
+// BackupInfo is the metadata of a backup.
+type BackupInfo struct {
+	// Cluster is the name of the source cluster.
+	Cluster string `json:"cluster"`
+	// Origin is a random ID that identifies the backup. Nodes restored from
+	// different backups reject each other.
+	Origin string `json:"origin"`
+	// Group is the application's group ID.
+	Group uint64 `json:"group"`
+	// Index is the last log index that the backup covers, and Term is the
+	// cluster's term at that time.
+	Index uint64 `json:"index"`
+	Term  uint64 `json:"term"`
+	// Application is Config.Application, or "" if the application had no name.
+	Application string `json:"application,omitempty"`
+}
+
+// ErrBackup means that the input is corrupt, truncated, or not a backup.
+var ErrBackup = backupfile.ErrInvalid
 
 // Backup writes the application's state to w. The backup includes every command
 // acknowledged before the call, and the node keeps serving while it is written.
@@ -24,7 +44,7 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	if err := n.refuseBackup(); err != nil {
 		return err
 	}
-	if err := n.Read(ctx, func() {}); err != nil {
+	if err := n.catchUp(ctx); err != nil {
 		return fmt.Errorf("replicated: backup: %w", err)
 	}
 	snapshot := n.snapshot()
@@ -32,8 +52,12 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	if err := n.refuseBackup(); err != nil {
 		return errors.Join(err, snapshot.Close())
 	}
-	err := writeBackupHead(w, BackupInfo{
-		Cluster: n.config.Cluster, Origin: n.rt.Text(), Group: n.number, Index: snapshot.Index(), Term: n.view.Load().term,
+	err := backupfile.WriteHeader(w, backupfile.Header{
+		Cluster:     n.config.Cluster,
+		Origin:      n.rt.Text(),
+		Group:       n.number,
+		Index:       snapshot.Index(),
+		Term:        n.view.Load().term,
 		Application: n.config.Application,
 	})
 	if err == nil {
@@ -58,6 +82,38 @@ func (n *Node) refuseBackup() error {
 	return fmt.Errorf("replicated: backup: %w: %s", errors.ErrUnsupported, reason)
 }
 
+// CheckBackup reads a whole backup and verifies its checksums. It does not
+// check that an application can restore the content.
+func CheckBackup(backup io.Reader) (BackupInfo, error) {
+	r, err := backupfile.NewReader(backup)
+	if err == nil {
+		err = r.Check()
+	}
+	return BackupInfo(r.Header), err
+}
+
+// WriteBackup writes a backup without a running node, so that [Restore] can
+// import data from another system. state writes the application's snapshot, and
+// is closed if it is an io.Closer. The backup has no client sessions, and is for
+// a node created by [Start].
+//
+// origin becomes BackupInfo.Origin. It must differ for different states: use a
+// hash of the data.
+func WriteBackup(w io.Writer, origin string, state io.WriterTo) error {
+	return backupfile.Import(w, origin, state, DefaultLimits)
+}
+
+// ReadBackup passes the application's snapshot in a backup to restore, so that
+// the data can be exported to another system. restore must follow the rules of
+// rsm.StateMachine.Restore. The data are valid only if ReadBackup returns nil.
+func ReadBackup(backup io.Reader, restore func(io.Reader) error) (BackupInfo, error) {
+	r, err := backupfile.NewReader(backup)
+	if err == nil {
+		err = r.Export(restore)
+	}
+	return BackupInfo(r.Header), err
+}
+
 // Restore creates a node's data directory from a backup. The directory must be
 // empty. Restore the same backup on every node, with the same Peers. The nodes
 // form a new cluster, which nodes of the old cluster cannot join.
@@ -72,62 +128,57 @@ func Restore(c Config, backup io.Reader) error {
 }
 
 func restore(c Config, backup io.Reader) error {
-	in := bufio.NewReaderSize(backup, longestLine)
-	head, err := readBackupHead(in)
+	r, err := backupfile.NewReader(backup)
 	if err != nil {
 		return err
 	}
-	var begin bytes.Buffer
-	old, unread := rsm.SnapshotLimits(io.TeeReader(in, &begin))
-	if unread != nil {
-		old = DefaultLimits
+	limits, unreadable := r.Limits()
+	if unreadable != nil {
+		limits = DefaultLimits
 	}
-	c.Limits = rsm.Limits{
-		Sessions: cmp.Or(c.Limits.Sessions, old.Sessions), Outstanding: cmp.Or(c.Limits.Outstanding, old.Outstanding), Idle: cmp.Or(c.Limits.Idle, old.Idle),
-	}
-	if err := checkNewLimits(c.Limits); err != nil && c.Limits != old {
+	if err := c.completeForBackup(r.Header.Application, limits); err != nil {
 		return err
 	}
-	if c.Application = cmp.Or(c.Application, head.Application); head.Application != "" && c.Application != head.Application {
-		return fmt.Errorf("%w: the backup belongs to application %s, expected %s", host.ErrSettings, head.Application, c.Application)
-	}
-	if err := c.complete(); err != nil {
-		return err
-	}
+	// Refuse an invalid configuration of the log before the directory is touched.
 	if _, err := c.Log(c.logConfig(host.Identity{Node: c.ID, Nodes: c.Peers.IDs()})); err != nil {
 		return err
 	}
-	return host.Create(c.host(), head.Origin, func(h *host.Host) error {
-		if unread != nil { // only now, so that no node starts in the directory without the data
-			return contentError(0, unread, head)
+	return host.Create(c.host(), r.Header.Origin, func(h *host.Host) error {
+		// Fail only now, so that no node starts in the directory without the data.
+		if unreadable != nil {
+			return unreadable
 		}
-		return fill(h, &c, head, io.MultiReader(&begin, in))
+		log, err := c.Log(c.logConfig(h.Identity()))
+		if err != nil {
+			return err
+		}
+		return offline.Fill(h, log, offline.Seed{
+			Group: r.Header.Group,
+			Index: r.Header.Index,
+			Term:  r.Header.Term,
+			Write: func(w io.Writer) error { return r.CopySnapshot(w, c.Limits) },
+		})
 	})
 }
 
-// fill writes the data that a node needs to start from a backup.
-func fill(h *host.Host, c *Config, head BackupInfo, in io.Reader) error {
-	log, err := c.Log(c.logConfig(h.Identity()))
-	if err != nil {
-		return err
+// completeForBackup is complete, with the application and the limits of a backup as
+// the defaults.
+func (c *Config) completeForBackup(application string, limits rsm.Limits) error {
+	c.Limits = rsm.Limits{
+		Sessions:    cmp.Or(c.Limits.Sessions, limits.Sessions),
+		Outstanding: cmp.Or(c.Limits.Outstanding, limits.Outstanding),
+		Idle:        cmp.Or(c.Limits.Idle, limits.Idle),
 	}
-	g, err := h.Recover(host.GroupConfig{ID: head.Group, Protocol: log, Codec: log.Codec()})
-	if err != nil {
-		return err
+	// The backup's own limits are accepted, even if a new cluster may not have them.
+	if c.Limits != limits {
+		if err := checkNewLimits(c.Limits); err != nil {
+			return err
+		}
 	}
-	w, err := g.CreateBlob()
-	if err != nil {
-		return err
+	c.Application = cmp.Or(c.Application, application)
+	if application != "" && c.Application != application {
+		return fmt.Errorf("%w: the backup belongs to application %s, expected %s",
+			host.ErrSettings, application, c.Application)
 	}
-	index, err := rsm.CopySnapshot(w, in, c.Limits)
-	if err := contentError(index, err, head); err != nil {
-		w.Abort()
-		return err
-	}
-	b, err := g.CommitBlob(w, max(head.Index, 1))
-	if err != nil {
-		return err
-	}
-	g.Rewrite(log.Seed(b, max(head.Term, 1)))
-	return nil
+	return c.complete()
 }

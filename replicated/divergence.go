@@ -2,23 +2,20 @@ package replicated
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/private"
-	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/compare"
 	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // ErrDiverged means that the application's results or state differ between
 // nodes. See [DivergedError] and [Node.Verify].
-var ErrDiverged = errors.New("the replicas of the application differ")
+var ErrDiverged = compare.ErrDiverged
 
 // DivergedError reports that a node differs from a majority of the voters, which
 // agree with each other. The node stops, Node.Err and Node.Wait return this
@@ -69,191 +66,6 @@ func (e *DivergedError) Unwrap() error {
 	return ErrDiverged
 }
 
-// resultWindow is how many log entries a node can compare. Each takes 8 bytes.
-const resultWindow = 1 << 18
-
-// comparing connects a node with its comparer.
-type comparing struct {
-	// required is a version that the log is known to require.
-	required atomic.Uint64
-	// withheld has the IDs of the members that reportWithheld has logged.
-	withheld sync.Map
-	// urgent makes the node's goroutine act at once, and news in the next round.
-	urgent, news chan struct{}
-	// verifier has a value during a Verify.
-	verifier chan struct{}
-	hasher   resultHasher // for the applier's goroutine
-
-	mu sync.Mutex
-	*comparer
-	// changed is notified after each note, and each change of the own state.
-	changed sched.Notifier
-	// unasked counts the results since the last requests.
-	unasked uint64
-	// logged has the problems that the log already reports.
-	logged []string
-	// nonce is that of this node's latest verify entry, and entry is its index
-	// once it is applied.
-	nonce, entry uint64
-}
-
-// prepareComparing is called before the group starts. It fails if the node has
-// diverged before.
-func (n *Node) prepareComparing() error {
-	c := &n.comparing
-	c.urgent, c.news, c.verifier = make(chan struct{}, 1), make(chan struct{}, 1), make(chan struct{}, 1)
-	c.comparer = newComparer(n.config.ID, private.VersionOf(n.app), uint64(max(n.rt.Scale(resultWindow), 256)), n.rt.Rand().Uint64(),
-		func(to machine.NodeID, m note) { n.group.Tell(to, m.answer()) })
-	switch reason, err := n.host.Quarantined(n.number); {
-	case reason == "":
-		return err
-	case !n.config.TolerateDivergence:
-		if remedy := n.config.insteadOfRepair(n.log); remedy != "" {
-			// An earlier release may have stored the reason.
-			reason = strings.Replace(reason, repairRemedy, remedy, 1)
-		}
-		return fmt.Errorf("%w, so this node does not start: %s", ErrDiverged, reason)
-	default:
-		n.config.Logger.Error("starting a node that has diverged, because TolerateDivergence is set", "reason", reason)
-		return nil
-	}
-}
-
-// withComparer calls f with the lock held, and the members up to date.
-func (n *Node) withComparer(f func(*comparing)) {
-	c := &n.comparing
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	v := n.view.Load()
-	c.setMembers(v.Membership)
-	c.self.cold, c.near.leader = v.cold, v.leader
-	f(c)
-}
-
-// observe records the outcomes of entries. The applier's goroutine calls it.
-func (c *comparing) observe(entries []rsm.Logged) {
-	for i := range entries {
-		c.record(entries[i].Index, c.hasher.hash(entries[i].Index, entries[i].Outcome))
-	}
-}
-
-func (c *comparing) record(index, hash uint64) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.hashes.add(index, hash)
-	switch c.unasked++; c.unasked {
-	case 1:
-		signal(c.news)
-	case c.hashes.limit / 4: // before results leave the window
-		signal(c.urgent)
-	}
-}
-
-// observeRestore records that a snapshot has replaced the state. own has the
-// hashes of this node's results that have led to the snapshot.
-func (n *Node) observeRestore(index uint64, own hashPage) {
-	n.observeVersion()
-	n.withComparer(func(c *comparing) {
-		c.restored(index)
-		c.hashes.addPage(own)
-		signal(c.news)
-	})
-}
-
-// receiveNote handles an answer with ID 0 from another node.
-func (n *Node) receiveNote(from machine.NodeID, o rsm.Outcome) {
-	if o.Seq != noteFormat || n.group.Err() != nil { // a failed node stays connected until it is closed
-		return
-	}
-	m, err := decodeNote(o.Result)
-	if err != nil {
-		n.config.Logger.Warn("dropped an invalid message", "from", from, "error", err)
-		return
-	}
-	n.withComparer(func(c *comparing) {
-		undecided := c.verdict == nil
-		if c.receive(from, m) {
-			signal(c.news)
-		}
-		if undecided && c.verdict != nil {
-			signal(c.urgent)
-		}
-		c.changed.Notify()
-	})
-	n.logDivergence()
-}
-
-// compareResults is the goroutine that runs a round in each election timeout,
-// and stops a node that has diverged. A quiet node runs one only after news.
-func (n *Node) compareResults() {
-	c := &n.comparing
-	timer := n.rt.NewTimer(n.config.ElectionTimeout)
-	defer timer.Stop()
-	for due := true; ; {
-		var verdict *DivergedError
-		n.withComparer(func(c *comparing) {
-			if due {
-				c.newRound()
-			}
-			c.ask()
-			c.unasked, verdict = 0, c.verdict
-		})
-		if verdict != nil && !n.config.TolerateDivergence {
-			n.quarantine(*verdict)
-			return
-		}
-		if v := n.view.Load(); due && v.quiet {
-			select {
-			case <-sched.Case(n.rt, v.changed):
-			case <-sched.Case(n.rt, c.news):
-			case <-sched.Case(n.rt, c.urgent):
-				signal(c.urgent)
-			case <-sched.Wait(n.rt, n.group.Stopped()):
-			}
-		}
-		if due {
-			timer.Reset(n.config.ElectionTimeout)
-		}
-		select {
-		case <-sched.Case(n.rt, timer.C):
-			due = true
-		case <-sched.Case(n.rt, c.urgent):
-			due = false
-		case <-sched.Wait(n.rt, n.group.Stopped()):
-			return
-		}
-	}
-}
-
-// quarantine stops the node, and keeps it from starting again.
-func (n *Node) quarantine(e DivergedError) {
-	e.Node, e.Group = n.config.ID, n.number
-	if e.Log { // the node may be the one to recover
-		n.group.Fail(&e)
-		return
-	}
-	e.noRepair = n.config.insteadOfRepair(n.log)
-	if err := n.host.Quarantine(n.number, e.Error()); err != nil {
-		n.config.Logger.Error("cannot record that the node has diverged: do not restart it before it is repaired", "error", err)
-	}
-	n.group.Fail(&e)
-}
-
-// logDivergence logs each problem once, for as long as it lasts.
-func (n *Node) logDivergence() {
-	var fresh []string
-	n.withComparer(func(c *comparing) {
-		var s Status
-		c.describe(&s)
-		problems := s.replicaProblems()
-		fresh = slices.DeleteFunc(slices.Clone(problems), func(p string) bool { return slices.Contains(c.logged, p) })
-		c.logged = problems
-	})
-	for _, problem := range fresh {
-		n.config.Logger.Error("the replicas differ: see docs/build/upgrades.md", "group", n.number, "problem", problem)
-	}
-}
-
 // ReplicaStatus is what a node knows about the application on another member.
 type ReplicaStatus struct {
 	ID machine.NodeID `json:"id"`
@@ -270,41 +82,123 @@ type ReplicaStatus struct {
 	Diverged      uint64 `json:"diverged,omitempty"`
 }
 
-func (c *comparing) describe(s *Status) {
-	s.Version, s.RequiredVersion, s.Compared, s.Diverged = c.self.version, c.required.Load(), c.compared(), c.self.diverged
-	for _, p := range c.peers {
-		if !c.near.has(p.id, p.learner) { // what this node knows may be old
-			continue
-		}
-		r := ReplicaStatus{ID: p.id, Announced: p.epoch != 0, Version: p.version, ResultDiffers: p.first, Diverged: p.diverged}
-		if c.canCompare(p) && p.state != c.self.state {
-			r.StateDiffers = p.state.index
-		}
-		s.Replicas = append(s.Replicas, r)
+func (n *Node) newMonitor() *compare.Monitor {
+	c := compare.Config{
+		Self:            n.config.ID,
+		GroupID:         n.number,
+		Version:         private.VersionOf(n.app),
+		ElectionTimeout: n.config.ElectionTimeout,
+		Logger:          n.config.Logger,
+		View: func() compare.View {
+			v := n.view.Load()
+			return compare.View{
+				Members: v.Membership, Leader: v.leader, Cold: v.cold, Quiet: v.quiet, Changed: v.changed,
+			}
+		},
+		Neighbors: func(members replog.Membership, leader machine.NodeID) compare.Neighbors {
+			near := newNeighborhood(members, n.config.ID, leader)
+			return compare.Neighbors{Sparse: near.sparse, Has: near.has}
+		},
+		Connections:     n.host.Peers,
+		Send:            n.sendComparison,
+		RequiredVersion: func() uint64 { return n.versions.Required() }, // versions is created later
+		Stopped:         n.group.Stopped(),
+		Err:             n.Err,
+	}
+	if !n.config.TolerateDivergence {
+		c.Diverged = n.quarantine
+	}
+	return compare.New(n.rt, c)
+}
+
+// sendComparison sends a message of package compare. It travels as the result of an
+// answer with ID 0, which nodes of 20c9781 ignore.
+func (n *Node) sendComparison(to machine.NodeID, text string) {
+	n.group.Tell(to, answer{outcome: rsm.Outcome{Seq: compare.Format, Result: text}})
+}
+
+// receiveComparison handles an answer with ID 0 from another node.
+func (n *Node) receiveComparison(from machine.NodeID, o rsm.Outcome) {
+	if o.Seq != compare.Format {
+		return
+	}
+	// A failed node stays connected until it is closed.
+	if n.group.Err() != nil {
+		return
+	}
+	n.replicas.Receive(from, o.Result)
+}
+
+// quarantine stops the node, and keeps it from starting again.
+func (n *Node) quarantine(v compare.Verdict) {
+	e := &DivergedError{
+		Node: n.config.ID, Group: n.number, Index: v.Index, State: v.State, Log: v.Log, Peers: v.Peers,
+	}
+	// If the logs differ, this node may be the one to recover.
+	if e.Log {
+		n.group.Fail(e)
+		return
+	}
+	e.noRepair = n.config.insteadOfRepair(n.log)
+	if err := n.host.Quarantine(n.number, e.Error()); err != nil {
+		n.config.Logger.Error(
+			"cannot record that the node has diverged: do not restart it before it is repaired", "error", err)
+	}
+	n.group.Fail(e)
+}
+
+// checkQuarantine fails if the node has diverged before. It is called before the
+// group starts.
+func (n *Node) checkQuarantine() error {
+	reason, err := n.host.Quarantined(n.number)
+	if reason == "" {
+		return err
+	}
+	if n.config.TolerateDivergence {
+		n.config.Logger.Error(
+			"starting a node that has diverged, because TolerateDivergence is set", "reason", reason)
+		return nil
+	}
+	if remedy := n.config.insteadOfRepair(n.log); remedy != "" {
+		// An earlier release may have stored the reason.
+		reason = strings.Replace(reason, repairRemedy, remedy, 1)
+	}
+	return fmt.Errorf("%w, so this node does not start: %s", ErrDiverged, reason)
+}
+
+// describeReplicas adds the results of the comparison to a status.
+func (n *Node) describeReplicas(s *Status) {
+	c := n.replicas.Status()
+	s.Version = c.Version
+	s.RequiredVersion = c.RequiredVersion
+	s.Compared = c.Compared
+	s.Diverged = c.Diverged
+	for _, r := range c.Replicas {
+		s.Replicas = append(s.Replicas, ReplicaStatus(r))
 	}
 }
 
-// replicaProblems returns the part of Problems that is about the application.
-func (s Status) replicaProblems() (problems []string) {
-	add := func(format string, args ...any) { problems = append(problems, fmt.Sprintf(format, args...)) }
-	if s.Diverged != 0 {
-		add("the node has diverged from a majority of the voters at log index %d: see its error", s.Diverged)
+// comparison is the inverse of describeReplicas.
+func (s Status) comparison() compare.Status {
+	c := compare.Status{
+		Version: s.Version, RequiredVersion: s.RequiredVersion, Compared: s.Compared, Diverged: s.Diverged,
 	}
 	for _, r := range s.Replicas {
-		learner := slices.ContainsFunc(s.Members, func(m MemberStatus) bool { return m.ID == r.ID && m.Kind == Learner.String() })
-		switch {
-		case r.Diverged != 0:
-			add("node %d has diverged from a majority of the voters at log index %d: see its error", r.ID, r.Diverged)
-		case s.Diverged != 0:
-		case r.ResultDiffers != 0:
-			add("the result of node %d at log index %d differs from this node's", r.ID, r.ResultDiffers)
-		case r.StateDiffers != 0:
-			add("the state of node %d at log index %d differs from this node's", r.ID, r.StateDiffers)
-		case r.Announced && r.Version < s.RequiredVersion:
-			add("node %d runs version %d of the application, but the log requires %d: upgrade it", r.ID, r.Version, s.RequiredVersion)
-		case !r.Announced && s.RequiredVersion > 0 && learner:
-			add("node %d gets no entries until it announces its version, because the log requires version %d: start or upgrade it", r.ID, s.RequiredVersion)
+		c.Replicas = append(c.Replicas, compare.ReplicaStatus(r))
+	}
+	return c
+}
+
+// disputed reports whether the node's state may be wrong.
+func (s Status) disputed() bool { return s.comparison().Disputed() }
+
+// replicaProblems returns the part of Problems that is about the application.
+func (s Status) replicaProblems() []string {
+	var learners []machine.NodeID
+	for _, m := range s.Members {
+		if m.Kind == Learner.String() {
+			learners = append(learners, m.ID)
 		}
 	}
-	return problems
+	return s.comparison().Problems(learners)
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/offline"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -40,24 +40,35 @@ type GroupLeft struct {
 // Inspect reads the data directory of a stopped node. Set c.Dir or c.Folder,
 // and c.Log if the log is neither Raft nor MultiPaxos.
 func Inspect(c Config) (Left, error) {
-	r, err := examine(c)
+	d, err := offline.Open(c.offline())
 	if err != nil {
 		return Left{}, fmt.Errorf("replicated: inspect a data directory: %w", err)
 	}
-	left := Left{Identity: r.host.Identity(), Protocol: r.name, Settings: r.host.Settings()}
-	for i, group := range r.host.Recorded() {
-		m := r.node(i)
-		s := m.State()
-		var members []Member
-		if m, ok := m.(replog.ChangeableNode); ok {
-			members = m.Membership().Members
-		}
-		left.Groups = append(left.Groups, GroupLeft{group, s.Last, s.LastTerm, s.Snapshot.Index, s.Snapshot.Size, memberStatus(members)})
+	left := Left{Identity: d.Host.Identity(), Protocol: d.LogName, Settings: d.Host.Settings()}
+	for _, g := range d.Groups {
+		left.Groups = append(left.Groups, inspectGroup(g))
 	}
-	if err := r.host.Close(); err != nil {
+	if err := d.Close(); err != nil {
 		return left, fmt.Errorf("replicated: inspect a data directory: %w", err)
 	}
 	return left, nil
+}
+
+func inspectGroup(g offline.Group) GroupLeft {
+	m := g.Machine()
+	log := m.State()
+	var members []Member
+	if m, ok := m.(replog.ChangeableNode); ok {
+		members = m.Membership().Members
+	}
+	return GroupLeft{
+		Group:         g.ID,
+		Last:          log.Last,
+		LastTerm:      log.LastTerm,
+		Snapshot:      log.Snapshot.Index,
+		SnapshotBytes: log.Snapshot.Size,
+		Members:       memberStatus(members),
+	}
 }
 
 // ForgetSetting removes a setting from the data directory of a stopped node, so
@@ -93,69 +104,35 @@ func ForgetSetting(c Config, name string) error {
 // Recover is not atomic. Copy the data directory first. If a crash interrupts
 // Recover, call it again on the copy.
 func Recover(c Config, others ...Config) error {
-	if err := recoverNode(c, others); err != nil {
+	recovery := offline.Recovery{Node: c.offline(), ID: c.ID, Cluster: c.Cluster}
+	for _, other := range others {
+		if other.Log == nil {
+			other.Log = c.Log
+		}
+		recovery.Others = append(recovery.Others, other.offline())
+	}
+	if err := offline.Recover(recovery); err != nil {
 		return fmt.Errorf("replicated: recover a node: %w", err)
 	}
 	return nil
 }
 
-func recoverNode(c Config, others []Config) (err error) {
-	r, err := examine(c)
-	if err != nil {
-		return err
+// offline locates the data directory. Without c.Log, the logs of this module are tried.
+func (c *Config) offline() offline.Config {
+	directory := offline.Config{Dir: c.Dir, Folder: c.Folder, Logger: c.Logger}
+	if c.Log != nil {
+		directory.Logs = []offline.Log{offlineLog("", c.Log)}
+		return directory
 	}
-	id := r.host.Identity()
-	if err := r.checkComplete(); err != nil {
-		return errors.Join(err, r.host.Close())
+	for _, known := range logs {
+		directory.Logs = append(directory.Logs, offlineLog(known.name, known.log))
 	}
-	records, err := r.surviveOthers(c.Log, others)
-	if err := errors.Join(err, r.host.Close()); err != nil {
-		return err
-	}
-	sole := host.Config{ID: id.Node, Cluster: id.Cluster, Dir: c.Dir, Folder: c.Folder, Logger: c.Logger}
-	if c.ID != 0 {
-		sole.ID = c.ID
-	}
-	if c.Cluster != "" {
-		sole.Cluster = c.Cluster
-	}
-	if err := host.Adopt(sole); err != nil {
-		return err
-	}
-	if r, err = examine(c); err != nil {
-		return err
-	}
-	return errors.Join(r.rewrite(records), r.host.Close())
+	return directory
 }
 
-// surviveOthers opens the directories of the other nodes that are left.
-func (r *remains) surviveOthers(log Log, configs []Config) (records map[uint64][]machine.Record, err error) {
-	var others []*remains
-	defer func() {
-		for _, o := range others {
-			err = errors.Join(err, o.host.Close())
-		}
-	}()
-	for _, c := range configs {
-		if c.Log == nil {
-			c.Log = log
-		}
-		o, err := examine(c)
-		if err != nil {
-			return nil, err
-		}
-		others = append(others, o)
-		own, its := r.host.Identity(), o.host.Identity()
-		if its.Cluster != own.Cluster || its.Node == own.Node || o.name != r.name {
-			return nil, fmt.Errorf("cannot use the data directory of node %d (cluster %q, log %s) to recover node %d (cluster %q, log %s): expected different nodes of one cluster",
-				its.Node, its.Cluster, o.name, own.Node, own.Cluster, r.name)
-		}
-		if err := r.host.SameCluster(o.host); err != nil {
-			if own.Restored && len(own.Nodes) == 1 {
-				err = fmt.Errorf("%w; if an earlier recovery of node %d was interrupted, repeat it on a copy of the original data directory", err, own.Node)
-			}
-			return nil, err
-		}
+func offlineLog(name string, log Log) offline.Log {
+	return offline.Log{
+		Name: name,
+		New:  func(id host.Identity) (replog.Protocol, error) { return log(new(Config).logConfig(id)) },
 	}
-	return r.survive(others)
 }

@@ -1,11 +1,112 @@
 package replicated
 
-// stateParts are the parts of a node that keep the application's state.
+import (
+	"context"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/appversion"
+	"github.com/tenet-go/tenet/replicated/internal/checkpoint"
+	"github.com/tenet-go/tenet/replicated/internal/compare"
+	"github.com/tenet-go/tenet/replicated/internal/database"
+	"github.com/tenet-go/tenet/replicated/internal/reclaim"
+	"github.com/tenet-go/tenet/replicated/internal/refetch"
+	"github.com/tenet-go/tenet/replicated/internal/renumber"
+	"github.com/tenet-go/tenet/replicated/internal/scrub"
+	"github.com/tenet-go/tenet/replicated/internal/snapshot"
+	"github.com/tenet-go/tenet/replicated/internal/verify"
+	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// stateParts are the parts of a node that keep the application's state. Each is a
+// package under internal.
 type stateParts struct {
-	snapshots snapshots
+	// replicas compares this node with the others, and verifier has them hash their state.
+	replicas *compare.Monitor
+	verifier *verify.Verifier
+	// versions checks the application's version on all members.
+	versions      *appversion.Checker
+	versionFilter *appversion.Filter
+
+	snapshotStore *snapshot.Store
+	snapshotTaker *snapshot.Taker
+	scrubber      *scrub.Scrubber
+	// compactor is checkpoints if there is a database, and otherwise snapshotTaker.
+	compactor compactor
+
 	// database and checkpoints are nil unless the application is rsm.Persistent.
-	database    *database
-	checkpoints *checkpoints
-	renumbering renumbering
-	comparing   comparing
+	database    *database.Database
+	checkpoints *checkpoint.Compactor
+	fetcher     *refetch.Fetcher
+
+	renumberGate *renumber.Gate
+	reclaimer    *reclaim.Reclaimer
+
+	stateBridge
 }
+
+// compactor keeps the log short.
+type compactor interface {
+	// Grow records that this many bytes of entries were applied.
+	Grow(bytes int64)
+	// CompactNow compacts the log up to the applied index, unless that is in progress.
+	CompactNow() error
+}
+
+// connectState creates the stateParts of a node that has its applier. A part comes
+// after those that it is given.
+func (n *Node) connectState() {
+	n.replicas = n.newMonitor()
+	n.verifier = n.newVerifier()
+	n.versions = n.newVersionChecker()
+	n.versionFilter = n.newVersionFilter()
+
+	n.snapshotStore = n.newSnapshotStore()
+	n.snapshotTaker = n.newSnapshotTaker()
+	n.compactor = n.snapshotTaker
+	n.fetcher = n.newFetcher()
+	if app, ok := n.app.(rsm.Persistent); ok {
+		n.database = n.newDatabase(app)
+		n.checkpoints = n.newCheckpoints()
+		n.compactor = n.checkpoints
+	}
+	n.scrubber = n.newScrubber()
+
+	n.renumberGate = n.newRenumberGate()
+	n.reclaimer = n.newReclaimer()
+}
+
+// The following methods are the callbacks that several parts share.
+
+// logNow returns the state of the log, or false if the node has stopped.
+func (n *Node) logNow() (replog.State, bool) {
+	state := make(chan replog.State, 1)
+	err := n.group.Look(context.Background(), func(m machine.Machine) { state <- m.(replog.Node).State() })
+	if err != nil {
+		return replog.State{}, false
+	}
+	return <-sched.Wait(n.rt, state), true
+}
+
+// catchUp waits until the node has applied all that was committed before the call.
+func (n *Node) catchUp(ctx context.Context) error { return n.Read(ctx, func() {}) }
+
+// proposeOnce is propose without a deadline for the leader's gate.
+func (n *Node) proposeOnce(ctx context.Context, entry string) (rsm.Outcome, error) {
+	return n.propose(ctx, entry, time.Time{})
+}
+
+// proposeIfLeader proposes an entry if this node leads. No caller waits for the outcome.
+func (n *Node) proposeIfLeader(entry string) {
+	if leader, _ := n.Leader(); leader == n.config.ID {
+		n.group.Request(n.calls.ids.Next(), n.log.Propose(entry))
+	}
+}
+
+// storesNoState reports whether this node is a witness.
+func (n *Node) storesNoState() bool { return n.view.Load().witness }
+
+// connected reports whether the outgoing connection to a node is up.
+func (n *Node) connected(id machine.NodeID) bool { return n.host.Peers()[id].Connected }
