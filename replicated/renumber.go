@@ -36,5 +36,10 @@ func (n *Node) newRenumberGate() *renumber.Gate {
 
 // proposeRenumbering is propose for the one entry that the gate does not hold back.
 func (n *Node) proposeRenumbering(entry string) (rsm.Outcome, error) {
-	return n.proposeOnce(context.WithValue(context.Background(), renumberingKey{}, true), entry)
+	ctx := context.Background()
+	v, err := n.awaitLeaderUngated(ctx)
+	if err != nil {
+		return rsm.Outcome{Kind: rsm.NotApplied}, err
+	}
+	return n.proposeIn(ctx, v, entry, time.Time{}, nil)
 }

@@ -41,15 +41,7 @@ func (n *Node) require(ctx context.Context, version uint64) error {
 
 func (n *Node) receiveNote(from machine.NodeID, o rsm.Outcome) { n.receiveComparison(from, o) }
 
-// renumberingKey marks the context of the one proposal that is not held back.
-type renumberingKey struct{}
-
-func (n *Node) awaitRenumbering(ctx context.Context) error {
-	if n.renumberGate.HoldsBack() && ctx.Value(renumberingKey{}) != nil {
-		return nil
-	}
-	return n.renumberGate.Await(ctx)
-}
+func (n *Node) awaitRenumbering(ctx context.Context) error { return n.renumberGate.Await(ctx) }
 
 // signal fills a channel of capacity 1, unless it is full. The stateParts do not use it.
 func signal(c chan struct{}) {

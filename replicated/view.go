@@ -235,6 +235,11 @@ func (n *Node) awaitLeader(ctx context.Context) (*view, error) {
 	if err := n.awaitRenumbering(ctx); err != nil {
 		return nil, err
 	}
+	return n.awaitLeaderUngated(ctx)
+}
+
+// awaitLeaderUngated is awaitLeader without the wait for renumbering.
+func (n *Node) awaitLeaderUngated(ctx context.Context) (*view, error) {
 	for {
 		v := n.view.Load()
 		if v.Removed {

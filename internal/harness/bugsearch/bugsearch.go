@@ -42,10 +42,10 @@ var byPath = []struct{ prefixes, systems string }{
 	{"benor/", "benor"},
 	{"bft/", "bft"},
 
-	{"rsm/journal.go rsm/batch.go replicated/checkpoint.go replicated/resume.go", "persistent"},
-	{"replicated/version.go replicated/comparer.go", "persistent replicated"},
 	{"host/internal/rank/rank.go host/internal/admission/enforce.go host/internal/admission/yielded.go", "named replicated"},
 	{"host/catalog.go host/internal/catalog/", "host host host placement replicated"},
+	{"rsm/journal.go rsm/batch.go replicated/database.go replicated/internal/checkpoint/ replicated/internal/database/", "persistent"},
+	{"replicated/version.go replicated/internal/appversion/ replicated/internal/compare/", "persistent replicated"},
 	{"replicated/groups.go replicated/server.go", "placement replicated"},
 	{"host/runner.go host/service.go host/internal/drain/", "host host host host eventual counter register paxoscommit causal"},
 	{"host/create.go host/internal/founding/join.go host/internal/founding/restore.go host/internal/repair/ host/internal/loop/handle.go", "replicated replicated replicated persistent"},

@@ -12,9 +12,10 @@ import (
 // windows are the fields that keep recent history on purpose, up to a limit of their own.
 var windows = []string{
 	"host/transport.queue.spare",
+	"replicated/internal/resulthash.Window.sums",
 	"host/wal.Log.segments", "recovery/vr.Storage.log", "bft.Block.Commands", // until the next snapshot
 	"host/internal/unopened.Copier.copied", // until the application opens their group
-	"multipaxos.Roster.Members", "replicated.leaders.recent", "replicated.resultHashes.sums", "twopc/paxoscommit.Horizon.Open",
+	"multipaxos.Roster.Members", "replicated.leaders.recent", "twopc/paxoscommit.Horizon.Open",
 }
 
 // residueMargin is how many elements a field may have beyond twice those after a
