@@ -20,7 +20,7 @@ func hostRungs(string) []matrix.Rung {
 	return []matrix.Rung{
 		rung("disk", log, tests("host/blob"), tests("host/disk")),
 		rung("transport", tests("host/transport")),
-		rung("host", tests("host"), tests("replicated"), tests("replicated/internal/session")),
+		rung("host", tests("host"), tests("host/internal/timers"), tests("replicated"), tests("replicated/internal/session")),
 		rung("scenarios", tests("replicated/replicatedtest")),
 		rung("faults", matrix.GoTest{Package: "internal/harness/services/ledger", Tests: "^TestInProcess$", Args: []string{"-runs=6"}}),
 	}
