@@ -19,7 +19,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// Local is what admission needs even before the node has an identity.
+// Local describes the local node, as far as that is known before it has an identity.
 type Local struct {
 	Node    node.Config
 	Dir     disk.Folder

@@ -147,8 +147,8 @@ func (t *Table[G]) Remove(id uint64) {
 	delete(t.closed, id)
 }
 
-// Summarize has a group's records rewritten. It is the log's Summarize, and never blocks,
-// because all groups wait for the log's goroutine.
+// Summarize has a group's records rewritten. It is the log's Summarize, and leaves all
+// I/O to other goroutines, because all groups wait for the log's.
 func (t *Table[G]) Summarize(id uint64) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()

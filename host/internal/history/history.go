@@ -61,7 +61,7 @@ func New(rt *sched.Scheduler, dir disk.Folder, logger *slog.Logger) *History {
 	return &History{rt: rt, dir: dir, logger: logger, flush: lifecycle.NewTrigger()}
 }
 
-// Load reads the stored history. It must precede all other calls.
+// Load reads the stored history. Without it, the history begins empty.
 func (h *History) Load(now time.Time) error {
 	h.clock = newJumpDetector(now)
 	err := layout.ReadJSON(h.dir, layout.HistoryFile, &h.file)

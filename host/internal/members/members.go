@@ -1,5 +1,10 @@
 // Package members tracks which nodes count as members of a host's cluster, according to
 // its configuration and its groups.
+//
+// [Tracker.All] has every member, and [Tracker.Neighbors] those to which the host stays
+// connected. The other sets concern a host with AnyPeer, whose members need not be in its
+// configuration: [Tracker.Guests] are such members according to the applications, and
+// [Tracker.Unlisted] according to the stored addresses.
 package members
 
 import (

@@ -37,7 +37,8 @@ func New(rt *sched.Scheduler, m machine.Machine, send func(machine.NodeID, machi
 	return s
 }
 
-// Receiving shows the pacer a message that has arrived, and reports whether to drop it.
+// Receiving shows the pacer a message that has arrived, since what it sends depends on the
+// responses. It reports whether to drop that message.
 func (s *Sender) Receiving(from machine.NodeID, m machine.Message) (stale bool) {
 	return s.pacer != nil && s.pacer.Receiving(from, m)
 }

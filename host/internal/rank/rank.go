@@ -52,7 +52,7 @@ func (v *View) Ties(r survey.Response) bool {
 func (v *View) tookOverID(r survey.Response) bool {
 	restored := v.Own.Origin != "" && v.Own.Origin != r.Origin
 	createdLater := !v.Dates.Created.IsZero() && !r.Founded.After(v.Dates.Created)
-	return v.refusesOwnDirectory(r) && createdLater && !restored && !v.isReplacement(r)
+	return v.refusesThisNode(r) && createdLater && !restored && !v.isReplacement(r)
 }
 
 // extends reports whether this node's cluster was founded by adding this node to the
@@ -80,14 +80,14 @@ func (v *View) prevails(r survey.Response) bool {
 // misdirected reports whether a responding node merely has a wrong address: the node
 // that it knows under this node's ID runs elsewhere, so this one has not replaced it.
 func (v *View) misdirected(r survey.Response) bool {
-	return !v.isMember(r.Node) && v.refusesOwnDirectory(r) && r.DirectoryIDs[v.Own.Node] == v.Survey.Duplicate
+	return !v.isMember(r.Node) && v.refusesThisNode(r) && r.DirectoryIDs[v.Own.Node] == v.Survey.Duplicate
 }
 
 // YieldsTo reports whether this node gives way to a node of another cluster.
 func (v *View) YieldsTo(r survey.Response) bool {
 	if v.Founding || !v.established() {
 		// This node has nothing to serve yet, so the rank does not matter.
-		return !v.isReplacement(r) && (r.Established() || v.refusesOwnDirectory(r))
+		return !v.isReplacement(r) && (r.Established() || v.refusesThisNode(r))
 	}
 	if v.showsLostDisk(r) {
 		return true
@@ -105,7 +105,7 @@ func (v *View) YieldsTo(r survey.Response) bool {
 // directory accept the second. The node then reports the age and the quorum of this very
 // cluster, which are no reason to give way.
 func (v *View) readmitted(r survey.Response) bool {
-	if v.foundedApart(r) || v.refusesOwnDirectory(r) {
+	if v.foundedApart(r) || v.refusesThisNode(r) {
 		return false
 	}
 	if !v.Own.KnewOtherDirectory(r.Description) {

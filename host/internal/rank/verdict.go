@@ -42,7 +42,7 @@ func (v *View) Exclusion() (by []machine.NodeID, _ error) {
 	if len(prevailing) == 0 {
 		return nil, nil
 	}
-	if knewID := v.which(v.refusesOwnDirectory); v.Empty && len(knewID) > 0 {
+	if knewID := v.which(v.refusesThisNode); v.Empty && len(knewID) > 0 {
 		return knewID, fmt.Errorf("host: node %d is %w %v: %w; an empty data directory needs a new one. "+
 			`See "A lost disk" in docs/operate/failures.md`, v.Own.Node, ErrRejected, knewID, hostapi.ErrUsedID)
 	}
@@ -56,7 +56,7 @@ func (v *View) rejects(r survey.Response) bool {
 		return false // it may only have the address of a former member
 	}
 	restoredApart := r.Origin != "" && r.Origin != v.Own.Origin
-	return restoredApart || v.refusesOwnDirectory(r)
+	return restoredApart || v.refusesThisNode(r)
 }
 
 // rejecting returns the nodes that reject this node. If there is one, those that stopped
@@ -141,7 +141,7 @@ func (v *View) difference(r survey.Response) string {
 	case r.Origin != own.Origin:
 		return fmt.Sprintf("the origin (a backup or a recovery) is %s at node %d, but %s at node %d",
 			cmp.Or(own.Origin, "none"), own.Node, cmp.Or(r.Origin, "none"), r.Node)
-	case v.refusesOwnDirectory(r):
+	case v.refusesThisNode(r):
 		return fmt.Sprintf("%s, according to node %d", directoryid.ChangedText(own.Node), r.Node)
 	case v.foundedApart(r):
 		return fmt.Sprintf("node %d has the initial members %v, but node %d has %v",

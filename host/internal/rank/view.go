@@ -2,8 +2,9 @@
 // peers' cluster, and which of two clusters must stop. Its rules do no I/O.
 // docs/internals/cluster-identity.md explains them.
 //
-// A responding node is an ally if it is in this node's cluster. It conflicts with this
-// node if it is in another cluster, and the two clusters expect each other's nodes.
+// A responding node is an ally if it is in this node's cluster. A node of another
+// cluster conflicts with this one if either counts the other as a member, or if this
+// node's data directory is empty.
 package rank
 
 import (
@@ -70,7 +71,7 @@ func (v *View) Allies() []machine.NodeID { return v.which(v.isAlly) }
 func (v *View) Conflicting() []machine.NodeID { return v.which(v.conflicts) }
 
 func (v *View) isAlly(r survey.Response) bool {
-	return !v.foundedApart(r) && !v.refusesOwnDirectory(r) && !v.Own.KnewOtherDirectory(r.Description)
+	return !v.foundedApart(r) && !v.refusesThisNode(r) && !v.Own.KnewOtherDirectory(r.Description)
 }
 
 // conflicts reports whether a node of another cluster competes with this node. One that
@@ -82,8 +83,8 @@ func (v *View) conflicts(r survey.Response) bool {
 	return v.Empty || v.isMember(r.Node) || v.expectsThisNode(r)
 }
 
-// refusesOwnDirectory reports whether a node knew this one with another data directory.
-func (v *View) refusesOwnDirectory(r survey.Response) bool { return r.KnewOtherDirectory(v.Own) }
+// refusesThisNode reports whether a node knew this one with another data directory.
+func (v *View) refusesThisNode(r survey.Response) bool { return r.KnewOtherDirectory(v.Own) }
 
 // foundedApart reports whether a node has another origin or other initial members. Only
 // Dynamic hosts need equal lists of members.
