@@ -26,6 +26,7 @@ import (
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/admission"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -141,7 +142,7 @@ func (c *Counter) submit(ctx context.Context, op machine.Op) error {
 	if outvoted, err := c.agreement.conflict(); outvoted {
 		return outcome.NotApplied(err)
 	}
-	_, err := c.writes.Do(ctx, c.runner, op, 0)
+	_, err := c.writes.Do(ctx, deadline.Of(ctx), c.runner, op, 0)
 	return err
 }
 

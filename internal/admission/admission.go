@@ -148,9 +148,8 @@ func (a *Controller) WaitWith(group *Group, bytes int, deadline time.Time, decid
 }
 
 // Enter blocks until a command is admitted. It returns ErrOverloaded or the
-// context's error.
-func (a *Controller) Enter(ctx context.Context, bytes int) (Permit, error) {
-	deadline, _ := ctx.Deadline()
+// context's error. A command whose deadline is zero is never rejected as late.
+func (a *Controller) Enter(ctx context.Context, deadline time.Time, bytes int) (Permit, error) {
 	if p, ok := a.pass(bytes, deadline); ok {
 		return p, nil
 	}

@@ -358,10 +358,10 @@ func TestAHeldSlotIsFreedOnlyIfNothingIsServed(t *testing.T) {
 			defer a.mu.Unlock()
 			return a.gate.window.commands
 		}
-		hung, _ := a.Enter(t.Context(), 0)
+		hung, _ := a.Enter(t.Context(), time.Time{}, 0)
 		finish := a.Hold(hung, time.Second)
 		time.Sleep(900 * ms)
-		other, _ := a.Enter(t.Context(), 0)
+		other, _ := a.Enter(t.Context(), time.Time{}, 0)
 		a.Hold(other, time.Second)(nil)
 		time.Sleep(900 * ms)
 		require.Equal(t, 1, inFlight())

@@ -41,13 +41,14 @@ type Write struct {
 }
 
 // Enter blocks until a write is admitted. Its error matches machine.ErrNotApplied.
-func (w Writes) Enter(ctx context.Context, bytes int) (Write, error) {
+// deadline is as in [Controller.Enter].
+func (w Writes) Enter(ctx context.Context, deadline time.Time, bytes int) (Write, error) {
 	begun := sched.Of(w.host).Now()
 	controller := w.usual
-	if deadline, ok := ctx.Deadline(); w.timeout > 0 && (!ok || deadline.Sub(begun) > 2*w.timeout) {
+	if w.timeout > 0 && (deadline.IsZero() || deadline.Sub(begun) > 2*w.timeout) {
 		controller = w.patient
 	}
-	p, err := controller.Enter(ctx, bytes)
+	p, err := controller.Enter(ctx, deadline, bytes)
 	if err != nil {
 		err = outcome.NotApplied(err)
 		w.host.Observe(begun, false, err)
@@ -59,13 +60,15 @@ func (w Writes) Enter(ctx context.Context, bytes int) (Write, error) {
 func (w Writes) Leave(p Write, err error) { p.controller.Finish(p.Permit, err) }
 
 // Do is [host.Runner.Do] for a write that is a single request.
-func (w Writes) Do(ctx context.Context, r *host.Runner, op machine.Op, bytes int) (machine.Result, error) {
+func (w Writes) Do(
+	ctx context.Context, deadline time.Time, r *host.Runner, op machine.Op, bytes int,
+) (machine.Result, error) {
 	ctx, err := r.Enter(ctx) // so that Shutdown waits for the queue
 	if err != nil {
 		return nil, err
 	}
 	defer r.Leave()
-	p, err := w.Enter(ctx, bytes)
+	p, err := w.Enter(ctx, deadline, bytes)
 	if err != nil {
 		return nil, err
 	}

@@ -1,5 +1,6 @@
-// Package deadline lets Tenet's own services exempt their internal commands
-// from load shedding, which applies only to calls with a deadline.
+// Package deadline translates between a context and the deadline for load shedding,
+// which the stages of a service take as an argument. Only calls with a deadline are
+// shed.
 package deadline
 
 import (
@@ -7,7 +8,15 @@ import (
 	"time"
 )
 
-// Hide returns a context that ends with ctx, but reports no deadline.
+// Of returns the deadline for load shedding of a call, or zero for none. A service
+// reads it where the call enters, and uses ctx only for cancellation from there on.
+func Of(ctx context.Context) time.Time {
+	deadline, _ := ctx.Deadline()
+	return deadline
+}
+
+// Hide returns a context that ends with ctx, but reports no deadline. It exempts an
+// internal command from load shedding where that has to pass through a public method.
 func Hide(ctx context.Context) context.Context { return hidden{ctx} }
 
 type hidden struct{ context.Context }

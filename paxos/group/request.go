@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -20,7 +21,7 @@ import (
 func (r *Register[T]) begin(ctx context.Context) error {
 	r.app.arbiter.beginCall()
 	begun := r.app.rt.Now()
-	permit, err := r.calls.Enter(ctx, 0)
+	permit, err := r.calls.Enter(ctx, deadline.Of(ctx), 0)
 	if err != nil {
 		r.app.arbiter.endCall(false)
 		err = fmt.Errorf("group: wait for other requests: %w", outcome.NotApplied(err))

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
@@ -100,7 +101,7 @@ func (c *Coordinator) Run(ctx context.Context, f func(ctx context.Context, tx *T
 	err = errPanicked // unless a return statement is reached
 	begun := c.rt.Now()
 	defer func() { c.count(c.rt.Since(begun), err) }()
-	permit, refusal := c.admission.Enter(ctx, 0)
+	permit, refusal := c.admission.Enter(ctx, deadline.Of(ctx), 0)
 	if refusal != nil {
 		return aborted(cmp.Or(c.Err(), refusal))
 	}

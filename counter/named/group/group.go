@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/counter/internal/named"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/admission"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/rpc"
@@ -142,7 +143,7 @@ func (c *Counters) do(ctx context.Context, call named.Call) (int64, error) {
 	if call.Replicated || call.Key.Bounded {
 		writes = c.replicated
 	}
-	permit, err := writes.Enter(ctx, 0)
+	permit, err := writes.Enter(ctx, deadline.Of(ctx), 0)
 	if err != nil {
 		return 0, err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/clock"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/admission"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
@@ -123,7 +124,7 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 	if s.stopping.Load() {
 		return outcome.NotApplied(host.ErrClosed)
 	}
-	result, err := s.writes.Do(ctx, s.runner, op, len(op.Key)+len(op.Value))
+	result, err := s.writes.Do(ctx, deadline.Of(ctx), s.runner, op, len(op.Key)+len(op.Value))
 	if err == nil && session != nil {
 		op.Session.Learn(result.(causal.Written).Dot)
 		session.See(op.Session)

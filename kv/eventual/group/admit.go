@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/rsm"
@@ -17,7 +18,7 @@ import (
 // timeout, and so delay the writes of other keys.
 func (s *Store) admit(ctx context.Context, op eventual.Write) (leave func(error), _ error) {
 	begun := s.rt.Now()
-	permit, err := s.writes.Enter(ctx, len(op.Key)+len(op.Value))
+	permit, err := s.writes.Enter(ctx, deadline.Of(ctx), len(op.Key)+len(op.Value))
 	switch {
 	case err != nil:
 		return nil, err

@@ -55,16 +55,17 @@ type slot struct {
 
 // acquire waits for admission. ctx has a deadline.
 func (s *slots) acquire(ctx context.Context, first bool, bytes int) error {
+	deadline, _ := ctx.Deadline()
 	if first {
-		if err := s.take(s.gates.hurry(ctx), s.gates.newTxns, bytes); err != nil {
+		if err := s.take(ctx, s.gates.hurry(deadline), s.gates.newTxns, bytes); err != nil {
 			return err
 		}
 	}
-	return s.take(ctx, s.gates.calls, bytes)
+	return s.take(ctx, deadline, s.gates.calls, bytes)
 }
 
-func (s *slots) take(ctx context.Context, controller *admission.Controller, bytes int) error {
-	permit, err := controller.Enter(ctx, bytes)
+func (s *slots) take(ctx context.Context, deadline time.Time, controller *admission.Controller, bytes int) error {
+	permit, err := controller.Enter(ctx, deadline, bytes)
 	if err == nil {
 		s.taken = append(s.taken, slot{controller, permit})
 	}
@@ -99,18 +100,9 @@ func (s *slots) finish(ctx context.Context, err error) {
 }
 
 // hurry reserves half of a transaction's time for its later calls, during an overload.
-func (g *gates) hurry(ctx context.Context) context.Context {
+func (g *gates) hurry(deadline time.Time) time.Time {
 	if last := g.rejected.Load(); last == nil || g.rt.Since(*last) > overloadMemory {
-		return ctx
+		return deadline
 	}
-	deadline, _ := ctx.Deadline()
-	return hurried{ctx, deadline.Add(-g.rt.Until(deadline) / 2)}
+	return deadline.Add(-g.rt.Until(deadline) / 2)
 }
-
-// hurried makes admission control plan with an earlier deadline.
-type hurried struct {
-	context.Context
-	deadline time.Time
-}
-
-func (h hurried) Deadline() (time.Time, bool) { return h.deadline, true }

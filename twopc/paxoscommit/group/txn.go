@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -185,7 +186,7 @@ func (t *Txn) commitAdmitted(ctx context.Context, op twopc.Commit) error {
 		return t.node.decide(ctx, t.id, op) // which reports that the node is closed
 	}
 	defer t.node.runner.Leave()
-	permit, err := t.node.commits.Enter(ctx, 0)
+	permit, err := t.node.commits.Enter(ctx, deadline.Of(ctx), 0)
 	if err != nil {
 		t.mu.Lock()
 		defer t.mu.Unlock()
