@@ -52,6 +52,16 @@ type Options struct {
 	Trace context.Context
 }
 
+// Priority is how admission control treats one entry. The zero value waits for its
+// turn, however long that takes.
+type Priority struct {
+	// Deadline, unless it is zero, lets a gate reject an entry whose turn would come
+	// too late.
+	Deadline time.Time
+	// Urgent is as in Options.
+	Urgent bool
+}
+
 // Settle delivers the outcomes of consecutive entries. It ignores those of entries
 // that already have one, or do not exist.
 func (b *Batch) Settle(first int, outcomes ...rsm.Outcome) {

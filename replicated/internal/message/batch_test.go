@@ -1,0 +1,85 @@
+package message
+
+import (
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/route"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+func TestAnOlderNodeGetsABatchAsSingleForwards(t *testing.T) {
+	now := time.Now()
+	b := &proposal.Batch{Entries: []string{"a", "b"}, Deadlines: []time.Time{{}, now.Add(time.Second)}}
+	require.Equal(t, []machine.Data{Forward{ID: 8, Entry: "a", Timed: true}, Forward{ID: 9, Entry: "b", Timed: true, Timeout: time.Second}},
+		Forwards(now, 8, b, route.Timeouts, ""))
+	all := Forwards(now, 8, b, route.Timeouts|route.Batches, "")
+	require.Len(t, all, 1)
+	m, err := Decode(all[0].AppendTo(nil))
+	require.NoError(t, err)
+	require.Equal(t, b.Deadlines, m.(ForwardBatch).Batch(now, nil).Deadlines)
+}
+
+func TestALargeBatchIsForwardedInParts(t *testing.T) {
+	half := string(make([]byte, forwardBytes/2))
+	b := &proposal.Batch{Entries: []string{half, half, "c"}, Deadlines: make([]time.Time, 3)}
+	require.Equal(t, []machine.Data{ForwardBatch{8, b.Entries[:2], make([]time.Duration, 2)}, ForwardBatch{10, b.Entries[2:], make([]time.Duration, 1)}},
+		Forwards(time.Now(), 8, b, route.Batches, ""))
+}
+
+func TestOnlyACallWithADeadlineIsForwardedWhole(t *testing.T) {
+	full, now := string(make([]byte, forwardBytes)), time.Now()
+	for _, test := range []struct {
+		name      string
+		deadline  time.Time
+		continues []bool
+		sizes     []int // of the messages, in entries
+	}{
+		{"one call", now.Add(time.Second), []bool{false, true, true}, []int{3}},
+		{"two calls", now.Add(time.Second), []bool{false, true, false}, []int{2, 1}},
+		{"three calls", now.Add(time.Second), []bool{false, false, false}, []int{1, 1, 1}},
+		{"no deadline", time.Time{}, []bool{false, true, true}, []int{1, 1, 1}},
+	} {
+		b := &proposal.Batch{
+			Entries:   []string{full, full, full},
+			Deadlines: []time.Time{test.deadline, test.deadline, test.deadline},
+			Continues: test.continues,
+		}
+		var sizes []int
+		for _, m := range Forwards(now, 8, b, route.Batches, "") {
+			sizes = append(sizes, len(m.(ForwardBatch).Entries))
+		}
+		require.Equal(t, test.sizes, sizes, test.name)
+	}
+}
+
+func TestANodeThatMayHaveRestartedGetsSingleResponses(t *testing.T) {
+	var reconnects atomic.Uint64
+	var sent []machine.Data
+	respond := Responder(&reconnects, func(m machine.Data) { sent = append(sent, m) })
+	outcomes := []rsm.Outcome{{Result: "a"}, {Result: "b"}}
+	respond(ResponseBatch{8, outcomes})
+	reconnects.Add(1)
+	respond(ResponseBatch{10, outcomes})
+	require.Equal(t, []machine.Data{ResponseBatch{8, outcomes}, Response{10, outcomes[0]}, Response{11, outcomes[1]}}, sent)
+}
+
+func TestLargeResultsOfABatchGoInSeveralMessages(t *testing.T) {
+	var sent []ResponseBatch
+	outcomes := []rsm.Outcome{{}, {Result: strings.Repeat("x", responseBytes)}, {}}
+	ForwardBatch{ID: 8, Entries: make([]string, 4)}.Batch(time.Time{}, func(a ResponseBatch) { sent = append(sent, a) }).Settle(1, outcomes...)
+	require.Equal(t, []ResponseBatch{{9, outcomes[:2]}, {11, outcomes[2:]}}, sent)
+}
+
+func TestBatchesOnTheWireAreBounded(t *testing.T) {
+	for _, entries := range [][]string{nil, make([]string, proposal.MaxEntries+1), {strings.Repeat("x", maxBatchBytes), "x"}} {
+		_, err := Decode(ForwardBatch{1, entries, make([]time.Duration, len(entries))}.AppendTo(nil))
+		require.ErrorContains(t, err, "the batch has")
+	}
+}

@@ -1,0 +1,286 @@
+// Package message encodes the messages that package replicated exchanges outside
+// the log: between clients and nodes, and among the nodes of a group.
+//
+// A message begins with a tag byte. Numbers are uvarints, and strings are preceded
+// by their length. A later format is sent only to a receiver that has announced it:
+// see [Announcements].
+package message
+
+import (
+	"encoding/binary"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/route"
+	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+const (
+	tagForward       byte = 1
+	tagResponse      byte = 2
+	tagQuery         byte = 3
+	tagHello         byte = 4
+	tagEdit          byte = 5
+	tagRemovedHello  byte = 6
+	tagTimedForward  byte = 7
+	tagTracedForward byte = 8 // it is also timed
+	tagForwardBatch  byte = 9
+	tagResponseBatch byte = 10
+)
+
+const (
+	// MaxRequest bounds a client's request with its headers. It is the largest that
+	// an otherwise idle node has room to serve.
+	MaxRequest = 256<<20 - 8<<10
+	// MaxQuery bounds the text of a Query.
+	MaxQuery = MaxRequest - proposal.Overhead
+	// MaxSpan bounds an encoded span. A longer one is not sent.
+	MaxSpan = 512
+)
+
+const (
+	// assumedTimeout is that of a Forward without one.
+	assumedTimeout = time.Second
+	// maxTimeout is the longest timeout in a message. Longer ones are cut.
+	maxTimeout = 24 * time.Hour
+)
+
+// Decode reads a message. The result has one of the types of this package, and
+// does not refer to b.
+func Decode(b []byte) (any, error) {
+	r := wire.NewReader(b)
+	var m any
+	switch tag := r.Byte("the kind of message"); tag {
+	case tagForward, tagTimedForward, tagTracedForward:
+		m = readForward(r, tag)
+	case tagResponse:
+		m = Response{ID: readID(r), Outcome: readOutcome(r)}
+	case tagForwardBatch:
+		m = readForwardBatch(r)
+	case tagResponseBatch:
+		m = readResponseBatch(r)
+	case tagQuery:
+		m = Query{ID: readID(r), Text: r.String("the question")}
+	case tagHello, tagRemovedHello:
+		m = readHello(r, tag)
+	case tagEdit:
+		m = readEdit(r)
+	default:
+		r.Fail("unknown message kind %d", tag)
+	}
+	return wire.Finish(r, "replicated: message", m)
+}
+
+func readID(r *wire.Reader) machine.RequestID { return machine.RequestID(r.Uvarint("the request")) }
+
+// Forward requests that the leader proposes an entry.
+type Forward struct {
+	ID    machine.RequestID
+	Entry string
+	// If Timed is true, Timeout is how long the caller still waits, 0 for no
+	// limit. It is sent in microseconds.
+	Timed   bool
+	Timeout time.Duration
+	// Span is the caller's span, or "". It requires Timed.
+	Span string
+}
+
+// For returns f with only those optional fields that its receiver reads.
+func (f Forward) For(reads route.Features) Forward {
+	f.Timed = reads&route.Timeouts != 0
+	if reads&route.Traces == 0 {
+		f.Span = ""
+	}
+	return f
+}
+
+// Deadline returns the caller's deadline on the receiver's clock, or zero.
+func (f Forward) Deadline(now time.Time) time.Time {
+	if !f.Timed {
+		return now.Add(assumedTimeout)
+	}
+	return deadlineAfter(now, f.Timeout)
+}
+
+func (f Forward) String() string { return fmt.Sprintf("propose %d: %d bytes", f.ID, len(f.Entry)) }
+
+// AppendTo appends the encoding to b.
+func (f Forward) AppendTo(b []byte) []byte {
+	switch {
+	case !f.Timed:
+		b = append(b, tagForward)
+	case f.Span == "":
+		b = append(b, tagTimedForward)
+		b = appendTimeout(b, f.Timeout)
+	default:
+		b = append(b, tagTracedForward)
+		b = wire.AppendString(b, f.Span)
+		b = appendTimeout(b, f.Timeout)
+	}
+	b = binary.AppendUvarint(b, uint64(f.ID))
+	return wire.AppendString(b, f.Entry)
+}
+
+func readForward(r *wire.Reader, tag byte) Forward {
+	f := Forward{Timed: tag != tagForward}
+	if tag == tagTracedForward {
+		f.Span = r.String("the span")
+		if f.Span == "" || len(f.Span) > MaxSpan {
+			r.Fail("the span has %d bytes, expected 1 to %d", len(f.Span), MaxSpan)
+		}
+	}
+	if f.Timed {
+		f.Timeout = readTimeout(r)
+	}
+	f.ID = readID(r)
+	f.Entry = r.String("the entry")
+	return f
+}
+
+// TimeoutUntil converts a deadline for a message. Zero means none in both forms.
+func TimeoutUntil(now, deadline time.Time) time.Duration {
+	if deadline.IsZero() {
+		return 0
+	}
+	// A deadline that has passed must not be encoded as 0.
+	timeout := max(deadline.Sub(now), time.Microsecond)
+	return min(timeout, maxTimeout)
+}
+
+// deadlineAfter is the inverse of TimeoutUntil.
+func deadlineAfter(now time.Time, timeout time.Duration) time.Time {
+	if timeout == 0 {
+		return time.Time{}
+	}
+	return now.Add(timeout)
+}
+
+func appendTimeout(b []byte, timeout time.Duration) []byte {
+	return binary.AppendUvarint(b, uint64(timeout.Microseconds()))
+}
+
+func readTimeout(r *wire.Reader) time.Duration {
+	// The bound comes first, so that the multiplication cannot overflow.
+	microseconds := min(r.Uvarint("the timeout"), uint64(maxTimeout.Microseconds()))
+	return time.Duration(microseconds) * time.Microsecond
+}
+
+// Response is the outcome of a Forward, a Query or an Edit. With ID 0, it is a
+// notification instead: see notification.go.
+type Response struct {
+	ID      machine.RequestID
+	Outcome rsm.Outcome
+}
+
+func (r Response) String() string { return fmt.Sprintf("answer %d: %v", r.ID, r.Outcome) }
+
+// AppendTo appends the encoding to b.
+func (r Response) AppendTo(b []byte) []byte {
+	b = append(b, tagResponse)
+	b = binary.AppendUvarint(b, uint64(r.ID))
+	return appendOutcome(b, r.Outcome)
+}
+
+func appendOutcome(b []byte, o rsm.Outcome) []byte {
+	b = append(b, byte(o.Kind))
+	b = wire.AppendUints(b, o.Session, o.Seq)
+	b = wire.AppendBool(b, o.Cached)
+	return wire.AppendString(b, o.Result)
+}
+
+func readOutcome(r *wire.Reader) rsm.Outcome {
+	return rsm.Outcome{
+		Kind:    rsm.Kind(r.Byte("the outcome")),
+		Session: r.Uvarint("the session"),
+		Seq:     r.Uvarint("the command"),
+		Cached:  r.Bool("whether it was applied before"),
+		Result:  r.String("the result"),
+	}
+}
+
+// Query is a client's read-only request to the application.
+type Query struct {
+	ID   machine.RequestID
+	Text string
+}
+
+func (q Query) String() string { return fmt.Sprintf("query %d: %q", q.ID, q.Text) }
+
+// AppendTo appends the encoding to b.
+func (q Query) AppendTo(b []byte) []byte {
+	b = append(b, tagQuery)
+	b = binary.AppendUvarint(b, uint64(q.ID))
+	return wire.AppendString(b, q.Text)
+}
+
+const (
+	// HelloInterval is the heartbeat interval toward clients.
+	HelloInterval = time.Second
+	// MaxSilence is the time without a message after which a client abandons a
+	// node. A node abandons a client that stalls for as long within a message.
+	MaxSilence = 4 * HelloInterval
+)
+
+// Hello is a node's first message to a client, and its heartbeat.
+type Hello struct {
+	Limits rsm.Limits
+	// Origin is that of the node's data. See host.Identity.
+	Origin string
+	// Leader is the leader's address, or "".
+	Leader string
+	// Version identifies Members. It is 0 during a change, which may be taken back.
+	Version uint64
+	Members []replog.Member
+	// Removed means that the node was removed, and sends nothing more.
+	Removed bool
+}
+
+func (h Hello) String() string { return fmt.Sprintf("hello, the leader is at %q", h.Leader) }
+
+// AppendTo appends the encoding to b.
+func (h Hello) AppendTo(b []byte) []byte {
+	tag := tagHello
+	if h.Removed {
+		tag = tagRemovedHello
+	}
+	b = append(b, tag)
+	b = wire.AppendUints(b, h.Limits.Sessions, h.Limits.Outstanding, h.Limits.Idle)
+	b = wire.AppendString(b, h.Origin)
+	b = wire.AppendString(b, h.Leader)
+	return appendMembers(b, h.Version, h.Members)
+}
+
+func readHello(r *wire.Reader, tag byte) Hello {
+	h := Hello{Removed: tag == tagRemovedHello}
+	h.Limits.Sessions = r.Uvarint("the limit of sessions")
+	h.Limits.Outstanding = r.Uvarint("the limit of commands")
+	h.Limits.Idle = r.Uvarint("the limit of idleness")
+	h.Origin = r.String("the origin")
+	h.Leader = r.String("the leader's address")
+	h.Version, h.Members = readMembers(r)
+	return h
+}
+
+func appendMembers(b []byte, version uint64, members []replog.Member) []byte {
+	b = binary.AppendUvarint(b, version)
+	return replog.AppendMembers(b, members)
+}
+
+// readMembers accepts any list, even an invalid membership, so that the leader
+// can report what is wrong with it.
+func readMembers(r *wire.Reader) (version uint64, members []replog.Member) {
+	version = r.Uvarint("the version of the members")
+	for range r.AtMost("the number of members", replog.MostWithLearners) {
+		members = append(members, replog.Member{
+			ID:      r.Node(),
+			Kind:    replog.Kind(r.AtMost("a kind", math.MaxUint8)),
+			Address: r.String("an address"),
+		})
+	}
+	return version, members
+}

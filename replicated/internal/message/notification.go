@@ -1,0 +1,92 @@
+package message
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/route"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// A notification is a Response with ID 0, whose Outcome.Seq is its kind. Released
+// nodes and clients reject an unknown tag, but ignore a response to a request that
+// they did not make. So a notification can be sent to any release.
+//
+// Between nodes, the kind 1 carries the comparison of replicas.
+const (
+	kindTimeouts = 0
+	kindPause    = 1 // only from a client
+	kindTraces   = 2
+	kindBatches  = 3
+	kindFounders = 0x666f756e64
+)
+
+// The notifications without content.
+var (
+	// ReadsTimeouts announces that its sender understands a timed Forward.
+	ReadsTimeouts = Response{Outcome: rsm.Outcome{Seq: kindTimeouts}}
+	// ReadsTraces announces that its sender has a Tracer, and so understands a
+	// Forward with a span.
+	ReadsTraces = Response{Outcome: rsm.Outcome{Seq: kindTraces}}
+	// ReadsBatches announces that its sender understands a ForwardBatch.
+	ReadsBatches = Response{Outcome: rsm.Outcome{Seq: kindBatches}}
+	// PauseHellos notifies a node that a client needs no heartbeats until its next
+	// message. Nodes of release 20c9781 ignore it.
+	PauseHellos = Response{Outcome: rsm.Outcome{Seq: kindPause}}
+)
+
+// Announcements returns what a node sends to a new client or follower.
+// ReadsTimeouts is last, because a follower gets all of them again until it uses
+// that.
+func Announcements(traces bool) []Response {
+	if traces {
+		return []Response{ReadsTraces, ReadsBatches, ReadsTimeouts}
+	}
+	return []Response{ReadsBatches, ReadsTimeouts}
+}
+
+// Feature returns what a response announces, or 0.
+func (r Response) Feature() route.Features {
+	switch r {
+	case ReadsTimeouts:
+		return route.Timeouts
+	case ReadsTraces:
+		return route.Traces
+	case ReadsBatches:
+		return route.Batches
+	}
+	return 0
+}
+
+// Founders has the IDs of the data directories of a cluster's initial members. A
+// node knows only those that it has connected to, or that other nodes have reported.
+type Founders map[machine.NodeID]string
+
+// Notification returns the message that carries f to a client.
+func (f Founders) Notification() Response {
+	var b []byte
+	for _, id := range slices.Sorted(maps.Keys(f)) {
+		b = wire.AppendUint(b, id)
+		b = wire.AppendString(b, f[id])
+	}
+	return Response{Outcome: rsm.Outcome{Seq: kindFounders, Result: string(b)}}
+}
+
+// Founders returns the founders that a notification carries, or nil.
+func (r Response) Founders() Founders {
+	if r.ID != 0 || r.Outcome.Seq != kindFounders {
+		return nil
+	}
+	f := Founders{}
+	in := wire.OfString(r.Outcome.Result)
+	for in.More() && !in.Failed() {
+		id := in.Node()
+		f[id] = in.String("a data directory")
+	}
+	if in.End() != nil {
+		return nil
+	}
+	return f
+}
