@@ -1,0 +1,110 @@
+// Package membership changes the members of a group, and transfers leadership on
+// request.
+//
+// A change is a message.Edit. An [Editor] retries it for a node or a client. On a
+// node, a [Forwarder] takes each attempt to the leader, whose [Executor] applies it
+// to the current members and submits the result to the log.
+package membership
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+
+	"github.com/tenet-go/tenet/replicated/internal/message"
+	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// ErrFixed is the reason why a log that is not replog.Changeable rejects an edit.
+var ErrFixed = errors.New("this log does not support membership changes")
+
+var (
+	applied    = rsm.Outcome{Kind: rsm.Applied}
+	notApplied = rsm.Outcome{Kind: rsm.NotApplied}
+	unknown    = rsm.Outcome{Kind: rsm.Unknown}
+)
+
+// invalidError is the reason why an edit is invalid. It matches replog.ErrMembers,
+// without adding to the text.
+type invalidError string
+
+func (e invalidError) Error() string { return string(e) }
+func (invalidError) Unwrap() error   { return replog.ErrMembers }
+
+// Invalidf returns the error for an edit that must not be retried.
+func Invalidf(format string, args ...any) error { return invalidError(fmt.Sprintf(format, args...)) }
+
+// Refusal returns the outcome of an edit that is not begun.
+func Refusal(reason error) rsm.Outcome {
+	if errors.Is(reason, replog.ErrMembers) {
+		return rsm.Outcome{Kind: rsm.Malformed, Result: reason.Error()}
+	}
+	return rsm.Outcome{Kind: rsm.NotApplied, Result: reason.Error()}
+}
+
+// Apply returns the members after an edit that changes them. It modifies neither
+// argument.
+func Apply(e message.Edit, before []replog.Member) ([]replog.Member, error) {
+	after, err := editedList(e, before)
+	if err != nil {
+		return nil, err
+	}
+	for i, m := range after {
+		old, known := replog.Find(before, m.ID)
+		// A member without an address keeps its own.
+		after[i].Address = cmp.Or(m.Address, old.Address)
+		if known && after[i].Address == old.Address {
+			continue // only a new address is checked
+		}
+		if err := checkAddress(m); err != nil {
+			return nil, err
+		}
+	}
+	slices.SortFunc(after, byID)
+	return after, replog.CheckChange(before, after)
+}
+
+// editedList returns the members after an edit, unsorted and unchecked.
+func editedList(e message.Edit, before []replog.Member) ([]replog.Member, error) {
+	if e.Verb == message.SetMembers {
+		return slices.Clone(e.Members), nil
+	}
+	m := e.Members[0]
+	others := slices.DeleteFunc(slices.Clone(before), func(o replog.Member) bool { return o.ID == m.ID })
+	if e.Verb == message.RemoveMember {
+		return others, nil
+	}
+
+	old, known := replog.Find(before, m.ID)
+	if e.Verb == message.PromoteMember {
+		if !known {
+			return nil, Invalidf("node %d is not a member", m.ID)
+		}
+		return append(others, replog.Member{ID: m.ID, Kind: replog.Voter}), nil
+	}
+
+	asLearner := replog.Member{ID: m.ID, Kind: replog.Learner, Address: m.Address}
+	switch {
+	case !known && m.Kind == replog.Voter:
+		return append(others, asLearner), nil // a second edit promotes it
+	case !known:
+		return append(others, m), nil
+	case old.Kind == replog.Learner && m.Kind != replog.Witness && m.Address != "":
+		return append(others, asLearner), nil // its address may have been mistyped
+	case old.Address == m.Address && old.Kind == m.Kind:
+		return append(others, old), nil // the edit is a repetition
+	}
+	return nil, Invalidf("%v already exists, expected an unused node ID", old)
+}
+
+func checkAddress(m replog.Member) error {
+	if _, _, err := net.SplitHostPort(m.Address); err != nil {
+		return Invalidf("the address of node %d is %q, expected host:port", m.ID, m.Address)
+	}
+	return nil
+}
+
+func byID(a, b replog.Member) int { return cmp.Compare(a.ID, b.ID) }
