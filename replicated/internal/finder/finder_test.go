@@ -1,0 +1,93 @@
+package finder
+
+import (
+	"context"
+	"errors"
+	"net"
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/replicated/internal/frame"
+	"github.com/tenet-go/tenet/replicated/internal/message"
+	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+func TestAddressBook(t *testing.T) {
+	type told struct {
+		version   uint64
+		addresses []string
+	}
+	for name, test := range map[string]struct {
+		told []told
+		want []string
+	}{
+		"a newer version replaces the members": {[]told{{1, []string{"a", "b"}}, {4, []string{"b", "c"}}}, []string{"proxy", "b", "c"}},
+		"an older version only adds":           {[]told{{4, []string{"c"}}, {1, []string{"a"}}}, []string{"proxy", "c", "a"}},
+		"a change only adds":                   {[]told{{1, []string{"a"}}, {0, []string{"c"}}}, []string{"proxy", "a", "c"}},
+		"a node that lags behind a change":     {[]told{{0, []string{"c"}}, {1, []string{"a"}}}, []string{"proxy", "c", "a"}},
+		"a member that came by a change":       {[]told{{0, []string{"c"}}, {4, []string{"c"}}, {9, []string{"d"}}}, []string{"proxy", "d"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			book := addressBook{addresses: []string{"proxy"}}
+			for _, h := range test.told {
+				var members []replog.Member
+				for _, a := range h.addresses {
+					members = append(members, replog.Member{Address: a})
+				}
+				book.learn(h.version, members)
+			}
+			require.Equal(t, test.want, book.addresses)
+		})
+	}
+}
+
+func TestDifferentClusters(t *testing.T) {
+	known := message.Founders{1: "a", 2: "b"}
+	require.True(t, differentClusters(known, message.Founders{1: "x", 3: "c"}))
+	require.False(t, differentClusters(known, message.Founders{1: "x", 2: "b"}), "one disk was replaced")
+	require.False(t, differentClusters(known, message.Founders{3: "c"}))
+}
+
+func TestConnected(t *testing.T) {
+	type nodes = map[string]message.Hello
+	restored := message.Hello{Origin: "backup"}
+	for name, test := range map[string]struct {
+		nodes   nodes
+		address string
+		err     error
+	}{
+		"the first node that runs":   {nodes: nodes{"b": {}}, address: "b"},
+		"then the leader":            {nodes: nodes{"a": {Leader: "c"}, "c": {Leader: "c"}}, address: "c"},
+		"unless that is stalled":     {nodes: nodes{"a": {Leader: "c"}, "c": {}}, address: "a"},
+		"a removed node's successor": {nodes: nodes{"a": {Removed: true, Members: []replog.Member{{ID: 3, Address: "c"}}}, "c": {}}, address: "c"},
+		"all are restored":           {nodes: nodes{"a": restored, "b": restored}, err: ErrReplaced},
+		"one is restored":            {nodes: nodes{"a": restored}, err: maybeReplacedError{}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			f := New(nil, Config{
+				Addresses: []string{"a", "b"},
+				Origin:    new(""),
+				Opened:    func(rsm.Limits) error { return nil },
+				Dial: func(_ context.Context, address string) (net.Conn, error) {
+					hello, runs := test.nodes[address]
+					if !runs {
+						return nil, errors.New("refused")
+					}
+					near, far := net.Pipe()
+					go frame.New(far).Post(context.Background(), hello)
+					return near, nil
+				},
+			})
+			defer f.Close()
+			_, err := f.Connected(t.Context())
+			require.ErrorIs(t, err, test.err, name)
+			if err == nil {
+				synctest.Wait()
+				require.Equal(t, test.address, f.Current().Address(), name)
+			}
+		})
+	}
+}

@@ -1,0 +1,152 @@
+// Package heartbeat keeps a client informed about the leader, the members and the
+// identity of its cluster.
+package heartbeat
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync/atomic"
+
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated/internal/frame"
+	"github.com/tenet-go/tenet/replicated/internal/message"
+	"github.com/tenet-go/tenet/replicated/internal/peers"
+	"github.com/tenet-go/tenet/replicated/internal/view"
+	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// A client that has paused the heartbeats gets one in pausedIntervals, which fails if
+// the client is gone.
+const pausedIntervals = 60
+
+// Config connects a Sender to its node.
+type Config struct {
+	Views  *view.Tracker
+	Peers  peers.Host
+	Limits rsm.Limits
+	Origin string
+	// Traces means that the node has a Tracer.
+	Traces bool
+	// Stalled reports whether the disk or the application keeps the node from
+	// serving. Its view may then be frozen.
+	Stalled func() bool
+	// Founders returns the initial members that the node knows.
+	Founders func() message.Founders
+}
+
+// Sender sends the heartbeats of one node. It is safe for concurrent use.
+type Sender struct {
+	rt     *sched.Scheduler
+	config Config
+}
+
+// New returns a Sender.
+func New(rt *sched.Scheduler, c Config) *Sender { return &Sender{rt: rt, config: c} }
+
+// client is what one client has been sent.
+type client struct {
+	conn     *frame.Conn
+	hello    message.Hello
+	members  replog.Membership // of hello
+	founders message.Founders
+}
+
+// Run sends heartbeats to one client until ctx ends: at once after a change, and
+// otherwise in each message.HelloInterval unless paused is set. It closes the
+// connection after a failure, and after reporting that the node was removed.
+func (s *Sender) Run(ctx context.Context, conn *frame.Conn, paused *atomic.Bool) {
+	ticker := s.rt.NewTicker(message.HelloInterval)
+	defer ticker.Stop()
+	c := &client{conn: conn, hello: message.Hello{Limits: s.config.Limits, Origin: s.config.Origin}}
+	due := true
+	ticks := 0
+	for first := true; ; first = false {
+		v := s.config.Views.Current()
+		if !s.update(ctx, c, v, due) {
+			conn.Close() // the client tries another node
+			return
+		}
+		if first { // after the hello, which clients expect first
+			for _, a := range message.Announcements(s.config.Traces) {
+				conn.Post(ctx, a)
+			}
+		}
+		select {
+		case <-sched.Case(s.rt, v.Changed()):
+			due = false
+		case <-sched.Case(s.rt, ticker.C):
+			ticks++
+			due = !paused.Load() || ticks%pausedIntervals == 0
+		case <-sched.Wait(s.rt, ctx.Done()):
+			return
+		}
+	}
+}
+
+// update sends what is due or has changed. It reports whether the connection goes on.
+func (s *Sender) update(ctx context.Context, c *client, v *view.View, due bool) bool {
+	leader := s.leaderAddress(v)
+	if !v.Equal(c.members) {
+		s.setMembers(c, v)
+		due = true
+	}
+	// A new leader is sent at once. The loss of one waits for the next heartbeat.
+	newLeader := leader != "" && leader != c.hello.Leader
+	if due || newLeader {
+		c.hello.Leader = leader
+		if _, err := c.conn.Write(ctx, c.hello); err != nil {
+			return false
+		}
+		if v.Removed {
+			return false
+		}
+	}
+	// A node without a leader may be on an empty disk that its peers will reject.
+	if leader != "" && (due || c.founders == nil) {
+		s.sendFounders(ctx, c)
+	}
+	return true
+}
+
+// leaderAddress returns "" if the node is stalled or cannot forward, which makes
+// clients of all releases look for another node.
+func (s *Sender) leaderAddress(v *view.View) string {
+	if s.config.Stalled() || peers.CannotSendTo(s.config.Peers, v.Leader) {
+		return ""
+	}
+	return s.config.Peers.AddressOf(v.Leader)
+}
+
+func (s *Sender) setMembers(c *client, v *view.View) {
+	c.members = v.Membership
+	c.hello.Members = forClients(peers.Locate(s.config.Peers, v.Members))
+	c.hello.Removed = v.Removed
+	c.hello.Version = v.Version
+	if v.Changing {
+		c.hello.Version = 0 // the change may be taken back
+	}
+}
+
+func (s *Sender) sendFounders(ctx context.Context, c *client) {
+	known := s.config.Founders()
+	if maps.Equal(known, c.founders) {
+		return
+	}
+	c.founders = known
+	c.conn.Post(ctx, known.Notification())
+}
+
+// forClients returns at most replog.MostMembers members, which is all that a client
+// of release 20c9781 can decode. It leaves out learners, and overwrites members.
+func forClients(members []replog.Member) []replog.Member {
+	excess := len(members) - replog.MostMembers
+	return slices.DeleteFunc(members, func(m replog.Member) bool {
+		if m.Kind != replog.Learner || excess <= 0 {
+			return false
+		}
+		excess--
+		return true
+	})
+}

@@ -1,0 +1,62 @@
+package heartbeat
+
+import (
+	"net"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/fake"
+	"github.com/tenet-go/tenet/replicated/internal/frame"
+	"github.com/tenet-go/tenet/replicated/internal/message"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// A client of release 20c9781 cannot decode more than 64 members.
+func TestClientsAreSentAllVotersAndSomeLearners(t *testing.T) {
+	var members []replog.Member
+	for id := range machine.NodeID(100) {
+		members = append(members, replog.Member{ID: id + 1, Kind: replog.Learner})
+	}
+	members[0].Kind, members[99].Kind = replog.Voter, replog.Voter
+	sent := forClients(members)
+	require.Len(t, sent, replog.MostMembers)
+	require.Subset(t, sent, replog.Voters(1, 100))
+}
+
+func TestWhatAClientIsSent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := fake.NewNode()
+		n.Elect(2, 1)
+		var stalled, paused atomic.Bool
+		founders := message.Founders{1: "directory"}
+		s := New(nil, Config{Views: n.Views, Peers: fake.Host{}, Stalled: stalled.Load, Founders: func() message.Founders { return founders }})
+		near, far := net.Pipe()
+		go s.Run(t.Context(), frame.New(far), &paused)
+		client := frame.New(near)
+		expect := func(after time.Duration, want machine.Data) {
+			t.Helper()
+			begun := time.Now()
+			b, err := client.Read()
+			require.NoError(t, err)
+			require.Equal(t, want.AppendTo(nil), b)
+			require.Equal(t, after, time.Since(begun))
+			synctest.Wait()
+		}
+		expect(0, message.Hello{Leader: "host2:1"})
+		expect(0, founders.Notification())
+		expect(0, message.ReadsBatches)
+		expect(0, message.ReadsTimeouts)
+
+		n.Elect(3, 2)
+		expect(0, message.Hello{Leader: "host3:1"})
+		stalled.Store(true)
+		expect(message.HelloInterval, message.Hello{})
+		paused.Store(true)
+		expect((pausedIntervals-1)*message.HelloInterval, message.Hello{})
+	})
+}

@@ -1,0 +1,138 @@
+package link
+
+import (
+	"context"
+
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/message"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// Call sends the request that build returns, and waits for its outcome. Unknown with
+// a nil error means that the connection was lost. If ctx ends while a Forward is in
+// flight, the error is a proposal.InFlightError.
+func (l *Link) Call(ctx context.Context, build func(machine.RequestID) machine.Data) (rsm.Outcome, error) {
+	if err := ctx.Err(); err != nil { // a request that is not sent must not end a pause
+		return rsm.Outcome{Kind: rsm.NotApplied}, err
+	}
+	id := l.config.NextID()
+	outcome := make(chan rsm.Outcome, 1)
+	resumed := l.addCall(id, outcome)
+	if resumed {
+		l.config.Resumed()
+	}
+
+	request := build(id)
+	sent, err := l.frames.Write(ctx, request)
+	if !sent {
+		l.removeCall(id)
+		return rsm.Outcome{Kind: rsm.NotApplied}, err
+	}
+	// A write that has failed closes the connection, which ends the wait.
+	o, ended := l.await(ctx, outcome)
+	if ended {
+		l.removeCall(id)
+		return o, nil
+	}
+	if _, proposes := request.(message.Forward); !proposes {
+		l.removeCall(id)
+		return o, ctx.Err()
+	}
+
+	// The command keeps its permit at the session's gate until it has an outcome.
+	done := make(chan struct{})
+	l.rt.Go(func() {
+		defer close(done)
+		l.await(context.Background(), outcome)
+		l.removeCall(id)
+	})
+	return o, proposal.InFlightError{Cause: ctx.Err(), Ended: done}
+}
+
+// await waits for a response. The outcome is Unknown if the connection is lost.
+// If ctx ends first, the request has not ended.
+func (l *Link) await(ctx context.Context, outcome <-chan rsm.Outcome) (_ rsm.Outcome, ended bool) {
+	select {
+	case o := <-sched.Case(l.rt, outcome):
+		return o, true
+	case <-sched.Case(l.rt, l.lost):
+		return rsm.Outcome{Kind: rsm.Unknown}, true
+	case <-sched.Wait(l.rt, ctx.Done()):
+		return rsm.Outcome{Kind: rsm.Unknown}, false
+	}
+}
+
+// addCall registers a request, and reports whether that ends a pause.
+func (l *Link) addCall(id machine.RequestID, outcome chan rsm.Outcome) (resumed bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.calls[id] = outcome
+	return l.resume()
+}
+
+func (l *Link) removeCall(id machine.RequestID) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.calls, id)
+	l.closeIfLeft()
+}
+
+// Send sends a batch, or refuses it if the connection is gone or about to be closed.
+// It blocks while the connection takes no more bytes.
+func (l *Link) Send(b *proposal.Batch) {
+	id := l.config.NextID()
+	added, resumed := l.addBatch(id, b)
+	if !added {
+		b.Refuse()
+		return
+	}
+	if resumed {
+		l.config.Resumed()
+	}
+	for _, m := range message.Forwards(l.rt.Now(), id, b, l.Features(), "") {
+		l.frames.Post(context.Background(), m)
+	}
+}
+
+func (l *Link) addBatch(id machine.RequestID, b *proposal.Batch) (added, resumed bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.leaving || !l.Alive() {
+		return false, false
+	}
+	l.batches.Add(id, b)
+	return true, l.resume()
+}
+
+// Deliver takes a response or a notification.
+func (l *Link) Deliver(r message.Response) {
+	if r.ID == 0 {
+		l.features.Or(uint32(r.Feature()))
+		return
+	}
+	// A batch gets single responses if it was sent as single forwards.
+	inBatch := l.settle(r.ID, r.Outcome)
+	if inBatch {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if outcome := l.calls[r.ID]; outcome != nil {
+		delete(l.calls, r.ID)
+		outcome <- r.Outcome
+	}
+}
+
+// DeliverBatch takes the responses to a part of a batch.
+func (l *Link) DeliverBatch(r message.ResponseBatch) { l.settle(r.ID, r.Outcomes...) }
+
+// settle delivers outcomes to a batch, and reports whether that was pending.
+func (l *Link) settle(id machine.RequestID, outcomes ...rsm.Outcome) bool {
+	pending := l.batches.Settle(id, outcomes...)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.closeIfLeft()
+	return pending
+}

@@ -1,0 +1,236 @@
+package serve
+
+import (
+	"context"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated/internal/membership"
+	"github.com/tenet-go/tenet/replicated/internal/message"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/propose"
+	"github.com/tenet-go/tenet/replicated/internal/session"
+	"github.com/tenet-go/tenet/replicated/internal/tracing"
+	"github.com/tenet-go/tenet/replicated/internal/view"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+var (
+	notApplied = rsm.Outcome{Kind: rsm.NotApplied}
+	malformed  = rsm.Outcome{Kind: rsm.Malformed}
+)
+
+// HandlerConfig connects a Handler to its node.
+type HandlerConfig struct {
+	Views  *view.Tracker
+	Tracer tracing.Tracer
+	// Timeout bounds a request, so that abandoned ones do not accumulate. A client
+	// that still waits retries.
+	Timeout time.Duration
+
+	// Proposer takes single entries. Send takes batches, and refuses them if it
+	// would have to wait.
+	Proposer *propose.Proposer
+	Send     func(*proposal.Batch)
+	// Require serves a rsm.RequireVersion.
+	Require func(ctx context.Context, version uint64) rsm.Outcome
+	// Observe adds a write to the node's statistics.
+	Observe func(begun time.Time, readOnly bool, err error)
+
+	// Read performs a linearizable read.
+	Read func(ctx context.Context, f func()) error
+	// Query runs a query on the local state. It is nil if the application has none.
+	Query func(text string) (string, error)
+
+	Edit membership.Editor
+	// RequireAdmin returns an error unless the client is an administrator.
+	RequireAdmin func(net.Conn) error
+}
+
+// Handler executes the requests of clients. It is safe for concurrent use.
+type Handler struct {
+	rt     *sched.Scheduler
+	config HandlerConfig
+}
+
+// NewHandler returns a Handler.
+func NewHandler(rt *sched.Scheduler, c HandlerConfig) *Handler { return &Handler{rt: rt, config: c} }
+
+// Handle executes a request and responds. It ignores other messages. connected ends
+// with the connection.
+func (h *Handler) Handle(connected context.Context, c *Conn, request any) {
+	limited, cancel := h.rt.WithTimeout(connected, h.config.Timeout)
+	defer cancel()
+	switch m := request.(type) {
+	case message.Forward:
+		o := h.forward(connected, limited, m)
+		c.respond(message.Response{ID: m.ID, Outcome: o})
+	case message.ForwardBatch:
+		h.forwardBatch(connected, c, m)
+	case message.Query:
+		h.query(connected, limited, c, m)
+	case message.Edit:
+		o := h.edit(limited, c, m)
+		c.respond(message.Response{ID: m.ID, Outcome: o})
+	}
+}
+
+// respond takes no context, because the end of one would close the connection. The
+// write has a timeout of its own.
+func (c *Conn) respond(r message.Response) { c.frames.Post(context.Background(), r) }
+
+// forward proposes a client's entry. Only the wait for a leader is limited: once the
+// leader has the entry, a retry would add a second copy.
+func (h *Handler) forward(connected, limited context.Context, m message.Forward) rsm.Outcome {
+	begun := h.rt.Now()
+	trace := h.config.Tracer.Resume(connected, m.Span, tracing.Serve)
+	if trace.Context != nil {
+		connected = trace.Context
+	}
+	o := notApplied
+	if v, err := h.config.Views.AwaitLeader(limited); err == nil {
+		o = h.propose(connected, v, m.Entry, m.Deadline(begun))
+	}
+	trace.Finish(o)
+	h.observe(begun, o)
+	return o
+}
+
+func (h *Handler) propose(ctx context.Context, v *view.View, entry string, deadline time.Time) rsm.Outcome {
+	e, err := proposal.Decode(entry)
+	if err != nil {
+		return malformed
+	}
+	if required, ok := e.(rsm.RequireVersion); ok {
+		return h.config.Require(ctx, required.Version)
+	}
+	entry = string(restamp(e, session.Now(h.rt)).AppendTo(nil))
+	// The client needs only the outcome: it knows its own limits.
+	o, _ := h.config.Proposer.ProposeIn(ctx, v, entry, proposal.Priority{Deadline: deadline}, nil)
+	return o
+}
+
+// restamp returns an entry with the time of this node instead of the client's.
+// Otherwise one client whose clock is ahead would make the sessions of all others
+// expire.
+func restamp(e rsm.Entry, now uint64) rsm.Entry {
+	switch e := e.(type) {
+	case rsm.Register:
+		e.Now = now
+		return e
+	case rsm.Command:
+		e.Now = now
+		return e
+	case proposal.Reference:
+		e.Now = now
+		return e
+	}
+	return e
+}
+
+// restampAll is restamp for a batch, in place. It reports whether all entries are
+// commands. Any other entry could pass for one of the node's own.
+func restampAll(entries []string, now uint64) bool {
+	for i, entry := range entries {
+		c, isCommand := proposal.Command(entry)
+		if !isCommand {
+			return false
+		}
+		c.Now = now
+		entries[i] = proposal.Encode(c)
+	}
+	return true
+}
+
+// forwardBatch proposes a client's commands, and sends their outcomes as they come.
+// Without a leader they are refused: the client then retries each in a request that
+// waits.
+func (h *Handler) forwardBatch(connected context.Context, c *Conn, m message.ForwardBatch) {
+	begun := h.rt.Now()
+	valid := restampAll(m.Entries, session.Now(h.rt))
+	if !valid {
+		c.frames.Post(connected, respondToAll(m, malformed))
+		return
+	}
+
+	// The outcomes arrive in goroutines that must not block, and that reuse the
+	// slice. There is at most one response for each entry.
+	responses := make(chan message.ResponseBatch, len(m.Entries))
+	batch := m.Batch(begun, func(r message.ResponseBatch) {
+		r.Outcomes = slices.Clone(r.Outcomes)
+		responses <- r
+	})
+	h.config.Send(batch)
+
+	for pending := len(m.Entries); pending > 0; {
+		select {
+		case r := <-sched.Case(h.rt, responses):
+			pending -= len(r.Outcomes)
+			for _, o := range r.Outcomes {
+				h.observe(begun, o)
+			}
+			c.frames.Post(context.Background(), r)
+		case <-sched.Wait(h.rt, connected.Done()):
+			// Nobody waits for the commands that are still queued at the gate.
+			for i := range m.Entries {
+				batch.Withdraw(i)
+			}
+			return
+		}
+	}
+}
+
+// observe counts a write. A step by which a client opens, checks or replaces its
+// session is neither a write nor a failure.
+func (h *Handler) observe(begun time.Time, o rsm.Outcome) {
+	switch o.Kind {
+	case rsm.Registered, rsm.Crowded, rsm.Freed, rsm.Expired:
+	default:
+		h.config.Observe(begun, false, o.Err())
+	}
+}
+
+func (h *Handler) query(connected, limited context.Context, c *Conn, m message.Query) {
+	if v := h.config.Views.Current(); v.Witness {
+		_ = h.config.Views.Pause(limited, v) // the connection is closed in any case
+		c.frames.Close()                     // the client tries another node
+		return
+	}
+	// The slot is taken after the wait for the log, so that any number of queries can
+	// share that wait. A write ends when the client stops reading, which frees a slot.
+	err := h.config.Read(limited, func() {})
+	sched.Acquire(h.rt, c.results)
+	defer func() { <-sched.Wait(h.rt, c.results) }()
+
+	var o rsm.Outcome
+	switch {
+	case h.config.Query == nil:
+		o = malformed
+	case err != nil || connected.Err() != nil:
+		o = notApplied
+	default:
+		o = h.runQuery(m.Text)
+	}
+	c.respond(message.Response{ID: m.ID, Outcome: o})
+}
+
+func (h *Handler) runQuery(text string) rsm.Outcome {
+	result, err := h.config.Query(text)
+	if err != nil {
+		return notApplied
+	}
+	return rsm.Outcome{Kind: rsm.Applied, Result: result}
+}
+
+// edit lets every client list the members, and administrators change them.
+func (h *Handler) edit(ctx context.Context, c *Conn, e message.Edit) rsm.Outcome {
+	if e.Verb != message.ListMembers {
+		if err := h.config.RequireAdmin(c.raw); err != nil {
+			return membership.Refusal(membership.Invalidf("%v", err))
+		}
+	}
+	o, _ := h.config.Edit(ctx, e) // the client retries
+	return o
+}

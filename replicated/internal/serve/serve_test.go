@@ -1,0 +1,86 @@
+package serve
+
+import (
+	"context"
+	"errors"
+	"net"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/longpoll"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/fake"
+	"github.com/tenet-go/tenet/replicated/internal/frame"
+	"github.com/tenet-go/tenet/replicated/internal/message"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+func TestEveryKindOfEntryIsRestamped(t *testing.T) {
+	require.Equal(t, rsm.Register{Now: 5}, restamp(rsm.Register{Now: 9}, 5))
+	require.Equal(t, rsm.Command{Now: 5}, restamp(rsm.Command{Now: 9}, 5))
+	require.Equal(t, proposal.Reference{Command: rsm.Command{Now: 5}}, restamp(proposal.Reference{}, 5))
+
+	entries := []string{proposal.Encode(rsm.Command{Session: 1, Seq: 1, Now: 9})}
+	require.True(t, restampAll(entries, 5))
+	require.Equal(t, proposal.Encode(rsm.Command{Session: 1, Seq: 1, Now: 5}), entries[0])
+	require.False(t, restampAll([]string{string(rsm.Register{}.AppendTo(nil))}, 5))
+}
+
+func TestResponses(t *testing.T) {
+	applied := rsm.Outcome{Kind: rsm.Applied}
+	result := func(text string) rsm.Outcome { return rsm.Outcome{Kind: rsm.Applied, Result: text} }
+	for name, test := range map[string]struct {
+		request machine.Data
+		full    bool
+		want    rsm.Outcome
+	}{
+		"a query":                    {message.Query{ID: 7, Text: "q"}, false, result("q")},
+		"a query at a full node":     {message.Query{ID: 7, Text: "q"}, true, notApplied},
+		"a long poll at a full node": {message.Query{ID: 7, Text: "poll"}, true, result("event")},
+		"an invalid entry":           {message.Forward{ID: 7, Entry: "\xff"}, false, malformed},
+		"listing the members":        {message.Edit{ID: 7}, false, applied},
+		"changing them":              {message.Edit{ID: 7, Verb: message.SetMembers}, false, rsm.Outcome{Kind: rsm.Malformed, Result: "no admin"}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			n := fake.NewNode()
+			n.Elect(1, 1)
+			h := NewHandler(nil, HandlerConfig{
+				Views:        n.Views,
+				Timeout:      time.Second,
+				Observe:      func(time.Time, bool, error) {},
+				Read:         func(context.Context, func()) error { return nil },
+				Query:        func(text string) (string, error) { return text, nil },
+				Edit:         func(context.Context, message.Edit) (rsm.Outcome, error) { return applied, nil },
+				RequireAdmin: func(net.Conn) error { return errors.New("no admin") },
+			})
+			s := NewServer(nil, Config{
+				Life:       n.Life,
+				Handle:     h.Handle,
+				Heartbeats: func(context.Context, *frame.Conn, *atomic.Bool) {},
+				LongPoll: func(text string) longpoll.Wait {
+					if text != "poll" {
+						return nil
+					}
+					return func(context.Context) (string, error) { return "event", nil }
+				},
+			})
+			if test.full {
+				s.Serving.Store(MaxServing)
+			}
+			near, far := net.Pipe()
+			defer near.Close()
+			go s.Serve(far)
+
+			client := frame.New(near)
+			client.Post(t.Context(), test.request)
+			b, err := client.Read()
+			require.NoError(t, err, name)
+			require.Equal(t, message.Response{ID: 7, Outcome: test.want}.AppendTo(nil), b, name)
+		})
+	}
+}
