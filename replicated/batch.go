@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -30,11 +31,11 @@ type BatchDoer interface {
 // other commands may come between them.
 func (n *Node) DoBatch(ctx context.Context, commands []string) []Result[string] {
 	begun := n.rt.Now()
-	results := n.tracing.batch(ctx, func(ctx context.Context) []Result[string] {
-		if err := n.enter(); err != nil {
+	results := traceBatch(ctx, n.tracer, func(ctx context.Context) []Result[string] {
+		if err := n.life.BeginCall(); err != nil {
 			return refuseAll(commands, err)
 		}
-		defer n.doing.Done(n.rt)
+		defer n.life.EndCall()
 		return doAll(ctx, n.session, commands)
 	})
 	for _, r := range results {
@@ -45,27 +46,26 @@ func (n *Node) DoBatch(ctx context.Context, commands []string) []Result[string] 
 
 // DoBatch is like [Node.DoBatch].
 func (c *Client) DoBatch(ctx context.Context, commands []string) []Result[string] {
-	return c.tracing.batch(ctx, func(ctx context.Context) []Result[string] {
+	return traceBatch(ctx, c.tracer, func(ctx context.Context) []Result[string] {
 		if len(commands) == 0 {
 			return nil
 		}
-		if err := c.awaitOpen(ctx); err != nil {
+		s, err := c.remote.Session(ctx)
+		if err != nil {
 			return refuseAll(commands, err)
 		}
-		return doAll(ctx, c.session, commands)
+		return doAll(ctx, s, commands)
 	})
 }
 
 // DoBatch is like [Node.DoBatch], with the guarantees of [Term.Do] for each command.
-func (t *Term) DoBatch(ctx context.Context, commands []string) (results []Result[string]) {
-	if err := t.during(ctx, func(ctx context.Context) error {
-		results = doAll(ctx, t.session, commands)
-		return nil
-	}); err != nil {
+func (t *Term) DoBatch(ctx context.Context, commands []string) []Result[string] {
+	results := make([]Result[string], len(commands))
+	err := t.term.DoAll(ctx, deadline.Of(ctx), commands, func(i int, result string, err error) {
+		results[i] = Result[string]{Value: result, Err: err}
+	})
+	if err != nil {
 		return refuseAll(commands, err)
-	}
-	for i := range results {
-		results[i].Err = t.blame(results[i].Err)
 	}
 	return results
 }
@@ -104,7 +104,9 @@ func requireOnce(ctx context.Context, to BatchDoer, version uint64, checked map[
 
 func doAll(ctx context.Context, s *session.Batcher, commands []string) []Result[string] {
 	results := make([]Result[string], len(commands))
-	s.DoAll(ctx, commands, func(i int, result string, err error) { results[i] = Result[string]{result, err} })
+	s.DoAll(ctx, deadline.Of(ctx), commands, func(i int, result string, err error) {
+		results[i] = Result[string]{Value: result, Err: err}
+	})
 	return results
 }
 

@@ -38,10 +38,10 @@ func TestClientThatIsClosedWhileItConnectsKeepsNoConnection(t *testing.T) {
 		require.NoError(t, err)
 		_, err = c.Do(t.Context(), "x")
 		require.NoError(t, err)
-		lost := c.link
+		lost := c.remote.Finder.Current()
 		g.hold = make(chan struct{})
-		lost.conn.Close()
-		<-lost.lost
+		lost.Close()
+		<-lost.Lost()
 		done := make(chan error, 1)
 		go func() {
 			_, err := c.Do(t.Context(), "y")
@@ -52,7 +52,7 @@ func TestClientThatIsClosedWhileItConnectsKeepsNoConnection(t *testing.T) {
 		close(g.hold)
 		require.ErrorIs(t, <-done, ErrClosed)
 		time.Sleep(time.Minute) // virtual
-		require.Same(t, lost, c.link, "a closed client has connected")
+		require.Same(t, lost, c.remote.Finder.Current(), "a closed client has connected")
 		require.NoError(t, n.Close(t.Context()))
 	})
 }

@@ -22,7 +22,7 @@ func (n *Node) LastContact() time.Time {
 }
 
 func (n *Node) noteContact(from machine.NodeID) {
-	if from == n.view.Load().leader {
+	if from == n.views.Current().Leader {
 		n.contact.mu.Lock()
 		defer n.contact.mu.Unlock()
 		n.contact.last = n.rt.Now()

@@ -84,7 +84,7 @@ func (s *Server) Destroy(ctx context.Context, group uint64) error {
 		n.group.Close()
 		_ = n.Close(ctx) // it reports that the group has stopped
 		select {
-		case <-sched.Case(n.rt, ended(n.rt, &n.background)): // which may write a snapshot
+		case <-sched.Case(n.rt, n.life.TasksEnded()): // which may write a snapshot
 		case <-sched.Wait(n.rt, ctx.Done()):
 			return fmt.Errorf("replicated: group %d is stopped, but not destroyed: %w", group, ctx.Err())
 		}

@@ -2,14 +2,18 @@ package replicated
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"iter"
-	"sync"
 
-	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/election"
+	"github.com/tenet-go/tenet/replicated/internal/handover"
+	"github.com/tenet-go/tenet/replicated/internal/leadership"
+	"github.com/tenet-go/tenet/replicated/internal/priority"
 	"github.com/tenet-go/tenet/replicated/internal/session"
+	"github.com/tenet-go/tenet/replicated/internal/watchdog"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // Leadership is a node's knowledge of the leader, as [Node.Leader] returns it.
@@ -19,60 +23,9 @@ type Leadership struct {
 	Term   uint64
 }
 
-// maxLeadershipLag is how many changes a node keeps for slow consumers.
-const maxLeadershipLag = 1024
-
 // ErrLagged ends a loop over [Node.Leadership] that has fallen more than 1,024
 // changes behind.
-var ErrLagged = errors.New("replicated: the consumer has fallen too far behind the leadership changes; call Leadership again")
-
-// leaders holds the recent leadership changes, and this node's own term.
-type leaders struct {
-	mu sync.Mutex
-	// count is the number of changes so far, and recent has the last of them.
-	count   uint64
-	recent  []Leadership
-	changed sched.Notifier
-	// term is nil unless this node is the leader.
-	term *Term
-}
-
-// current returns the state after the last change. mu is held.
-func (l *leaders) current() Leadership {
-	if l.count == 0 {
-		return Leadership{}
-	}
-	return l.recent[len(l.recent)-1]
-}
-
-// noteLeader records a change of the leader or term in a new view. It is called
-// by the group's goroutine.
-func (n *Node) noteLeader(v *view) {
-	var now Leadership
-	now.Leader, now.Term = n.Leader()
-	l := &n.leaders
-	l.mu.Lock()
-	before := l.current()
-	if now != before {
-		l.count++
-		l.recent = append(l.recent[max(0, len(l.recent)+1-maxLeadershipLag):], now)
-		if l.term != nil {
-			l.term.end(ErrNotLeader)
-			l.term = nil
-		}
-		if now.Leader == n.config.ID && !v.witness {
-			l.term = newTerm(n, now.Term)
-		}
-		l.changed.Notify()
-	}
-	l.mu.Unlock()
-	switch {
-	case now != before && now.Leader != 0:
-		n.config.Logger.Info("leader elected", "group", n.number, "leader", now.Leader, "term", now.Term)
-	case now != before && before.Leader != 0:
-		n.config.Logger.Info("leader lost", "group", n.number, "leader", before.Leader, "term", before.Term)
-	}
-}
+var ErrLagged = leadership.ErrLagged
 
 // Leadership yields the current leader and term, and then every change of
 // either that this node observes, in order. A node that is partitioned or down
@@ -83,60 +36,12 @@ func (n *Node) noteLeader(v *view) {
 // change is skipped before that.
 func (n *Node) Leadership(ctx context.Context) iter.Seq2[Leadership, error] {
 	return func(yield func(Leadership, error) bool) {
-		l := &n.leaders
-		l.mu.Lock()
-		change, seen := l.current(), l.count
-		l.mu.Unlock()
-		var err error
-		for yield(change, err) && err == nil {
-			seen++
-			change, err = n.awaitChange(ctx, seen)
-		}
-	}
-}
-
-// awaitChange returns the leadership change with the given number.
-func (n *Node) awaitChange(ctx context.Context, number uint64) (change Leadership, err error) {
-	l := &n.leaders
-	lagged := false
-	err = n.awaitLeaders(ctx, func() bool {
-		if number > l.count {
-			return false
-		}
-		later := l.count - number
-		if lagged = later >= uint64(len(l.recent)); !lagged {
-			change = l.recent[len(l.recent)-1-int(later)]
-		}
-		return true
-	})
-	if lagged {
-		return change, ErrLagged
-	}
-	return change, err
-}
-
-// awaitLeaders waits until ready, which it calls with leaders.mu held, returns
-// true. It fails if ctx ends or the node stops.
-func (n *Node) awaitLeaders(ctx context.Context, ready func() bool) error {
-	for l := &n.leaders; ctx.Err() == nil; {
-		stopped := n.Err() // first, so that ready sees the node's last change
-		l.mu.Lock()
-		if ok := ready(); ok || stopped != nil {
-			l.mu.Unlock()
-			if ok {
-				return nil
+		for change, err := range n.leaders.Changes(ctx) {
+			if !yield(Leadership(change), err) {
+				return
 			}
-			return stopped
-		}
-		changed := l.changed.Next(n.rt)
-		l.mu.Unlock()
-		select {
-		case <-sched.Case(n.rt, changed):
-		case <-sched.Case(n.rt, ctx.Done()):
-		case <-sched.Wait(n.rt, n.Done()):
 		}
 	}
-	return ctx.Err()
 }
 
 // Lead calls f once for each term in which this node is the leader. f starts
@@ -153,23 +58,122 @@ func (n *Node) awaitLeaders(ctx context.Context, ready func() bool) error {
 // ends; the node then remains the leader. Later errors are only logged. Call
 // Lead on every node. Concurrent calls on one node share each Term.
 func (n *Node) Lead(ctx context.Context, f func(ctx context.Context, term *Term) error) error {
+	// With a higher limit, the entries that fence a term would be applied as commands.
 	if limit := n.config.Limits.Outstanding; limit > session.MaxOutstanding {
-		return fmt.Errorf("replicated: Limits.Outstanding is %d, and Lead needs at most 2^47; use Restore to change the limits", limit)
+		return fmt.Errorf("replicated: Limits.Outstanding is %d, and Lead needs at most 2^47; "+
+			"use Restore to change the limits", limit)
 	}
-	t, err := n.nextTerm(ctx, nil)
-	for err == nil {
-		if err = t.run(ctx, f); err == nil {
-			t, err = n.nextTerm(ctx, t)
+	var last *Term
+	for {
+		t, err := n.leaders.NextTerm(ctx, last)
+		if err != nil {
+			return err
 		}
+		err = t.term.Run(ctx, deadline.Of(ctx), func(ctx context.Context) error { return f(ctx, t) })
+		if err != nil {
+			return err
+		}
+		last = t
 	}
-	return err
 }
 
-// nextTerm waits until this node leads in a term other than last.
-func (n *Node) nextTerm(ctx context.Context, last *Term) (t *Term, err error) {
-	err = n.awaitLeaders(ctx, func() bool {
-		t = n.leaders.term
-		return t != nil && t != last
+func (n *Node) connectLeadership() {
+	c := &n.config
+	n.leaders = leadership.New(n.rt, leadership.Config[Term]{
+		Life:   n.life,
+		Logger: c.Logger,
+		Group:  n.number,
+		Begin:  n.beginTerm,
 	})
-	return t, err
+	leaderTimer, electionTimer := electionTimers(n.log.Codec())
+	n.elections = election.New(n.rt, election.Config{
+		Life:            n.life,
+		Views:           n.views,
+		Logger:          c.Logger,
+		Group:           n.number,
+		ElectionTimeout: c.ElectionTimeout,
+		LeaderTimer:     leaderTimer,
+		ElectionTimer:   electionTimer,
+		FireEarly:       n.group.FireEarly,
+	})
+	n.handover = handover.New(n.rt, handover.Config{
+		Views:  n.views,
+		Peers:  n.host,
+		Logger: c.Logger,
+		Group:  n.number,
+		Transfer: func(ctx context.Context, to machine.NodeID) (replog.Answer, error) {
+			return n.requests.Request(ctx, n.log.TransferLeadership(to))
+		},
+		Applied:   n.applier.Reached,
+		AppliedBy: n.appliedBy,
+	})
+	n.watchdog = watchdog.New(n.rt, watchdog.Config{
+		Life:            n.life,
+		Views:           n.views,
+		Group:           n.group,
+		Applier:         n.applier,
+		Handover:        n.handover,
+		Logger:          c.Logger,
+		GroupID:         n.number,
+		ElectionTimeout: c.ElectionTimeout,
+		MaxLag:          c.responseTimeout(),
+		RenewView:       func() { n.publishView(*n.views.Current()) },
+	})
+}
+
+// appliedBy is handover.Config.AppliedBy.
+func (n *Node) appliedBy(id machine.NodeID) uint64 {
+	s, err := n.statusOf(id)
+	if err != nil || s.Paused {
+		return 0
+	}
+	return s.Applied
+}
+
+// seekLeadership is the goroutine of a node with a priority.
+func (n *Node) seekLeadership() {
+	c := &n.config
+	priority.New(n.rt, priority.Config{
+		Life:            n.life,
+		Views:           n.views,
+		Logger:          c.Logger,
+		Group:           n.number,
+		Priority:        c.Priority,
+		ElectionTimeout: c.ElectionTimeout,
+		ResponseTimeout: c.responseTimeout(),
+		OwnStatus: func() (priority.Status, error) {
+			s, err := n.takesPart()
+			return s.forPriority(), err
+		},
+		StatusOf: func(id machine.NodeID) (priority.Status, error) {
+			s, err := n.statusOf(id)
+			return s.forPriority(), err
+		},
+		Propose: n.proposer.Propose,
+		Edit:    n.editForwarder.Attempt,
+	}).Run()
+}
+
+func (s Status) forPriority() priority.Status {
+	p := priority.Status{
+		ID:        s.ID,
+		Priority:  s.Priority,
+		Applied:   s.Applied,
+		Committed: s.Committed,
+		Healthy:   !s.disputed() && s.Log.Problem == "" && len(s.Warnings) == 0,
+	}
+	for _, m := range s.Members {
+		if m.Kind != Learner.String() {
+			p.Voters = append(p.Voters, m.ID)
+		}
+	}
+	for _, connection := range s.Peers {
+		if connection.Connected {
+			p.Connected = append(p.Connected, connection.ID)
+		}
+	}
+	for _, f := range s.Followers {
+		p.Followers = append(p.Followers, replog.Follower(f))
+	}
+	return p
 }

@@ -3,6 +3,7 @@ package replicated
 import (
 	"errors"
 	"fmt"
+	"math"
 	"strings"
 	"time"
 
@@ -95,9 +96,9 @@ func MultiPaxos(c LogConfig) (replog.Protocol, error) {
 	return multipaxos.New(config)
 }
 
-// proposer returns the function that makes one request of up to limit entries. A
+// batchProposer returns the function that makes one request of up to limit entries. A
 // custom log that rewrites its proposals gets them one by one.
-func proposer(log replog.Protocol) (propose func(entries []string) machine.Op, limit int) {
+func batchProposer(log replog.Protocol) (propose func(entries []string) machine.Op, limit int) {
 	switch log.Propose(proposal.Probe) {
 	case raft.Propose{Data: proposal.Probe}:
 		return func(entries []string) machine.Op { return raft.ProposeAll{Data: entries} }, proposal.MaxEntries
@@ -175,6 +176,20 @@ func LogNamed(name string) (Log, error) {
 		}
 	}
 	return nil, fmt.Errorf("replicated: unknown log %q, expected raft or multipaxos", name)
+}
+
+// membersKnownTo returns the index up to which a machine knows all changes of
+// the members. It avoids State, which allocates.
+func membersKnownTo(m machine.Machine) uint64 {
+	switch m := m.(type) {
+	case *raft.Node:
+		return m.Commit()
+	case *multipaxos.Node:
+		return m.Chosen()
+	case replog.ChangeableNode:
+		return m.State().Committed
+	}
+	return math.MaxUint64 // the members are fixed
 }
 
 // catchingUpTo returns the goal of a Raft node's membership change while that waits

@@ -11,7 +11,9 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/recovery/vr"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -59,4 +61,20 @@ func TestHandshakeSettings(t *testing.T) {
 			require.Contains(t, string(hello), string([]byte{byte(len(want)), 0})+want, "the text follows its 16-bit length")
 		})
 	}
+}
+
+// prefixing is a custom log that wraps Raft.
+type prefixing struct {
+	replog.Protocol
+	prefix string
+}
+
+func (p prefixing) Propose(data string) machine.Op { return raft.Propose{Data: p.prefix + data} }
+
+func TestALogThatRewritesProposalsSeesEachEntry(t *testing.T) {
+	_, limit := batchProposer(prefixing{})
+	require.Equal(t, proposal.MaxEntries, limit)
+	propose, limit := batchProposer(prefixing{prefix: "p"})
+	require.Equal(t, 1, limit)
+	require.Equal(t, raft.Propose{Data: "pa"}, propose([]string{"a"}))
 }

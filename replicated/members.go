@@ -1,12 +1,13 @@
 package replicated
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/membership"
+	"github.com/tenet-go/tenet/replicated/internal/peers"
+	"github.com/tenet-go/tenet/replicated/internal/replace"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -27,26 +28,14 @@ const (
 // Leader returns the leader known to this node, or 0, and the current term. It
 // does not block.
 func (n *Node) Leader() (id machine.NodeID, term uint64) {
-	v := n.view.Load()
-	if v.Removed {
-		return 0, v.term
-	}
-	return v.leader, v.term
+	v := n.views.Current()
+	return v.PublicLeader(), v.Term
 }
 
 // Members returns the latest membership known to this node, sorted by node ID.
 // It does not block, so the result may be stale. After a successful Read, it
 // includes every change that had completed when that call began.
-func (n *Node) Members() []Member { return n.located(n.view.Load().Members) }
-
-// located returns a copy of members, with addresses for those that have none.
-func (n *Node) located(members []Member) []Member {
-	members = slices.Clone(members)
-	for i, m := range members {
-		members[i].Address = cmp.Or(m.Address, n.host.AddressOf(m.ID))
-	}
-	return members
-}
+func (n *Node) Members() []Member { return peers.Locate(n.host, n.views.Current().Members) }
 
 // Change replaces the membership with members, and returns when the change is
 // committed. Each new node must be running with Config.Join, and needs an
@@ -61,19 +50,19 @@ func (n *Node) located(members []Member) []Member {
 // Change overwrites concurrent membership changes. Add, Remove, Promote, Demote
 // and SetAddress do not, because each affects only one member.
 func (n *Node) Change(ctx context.Context, members ...Member) error {
-	return editor(n.attempt).change(ctx, members)
+	return n.editor().Change(ctx, members)
 }
 
 // Add adds a node that is running with Config.Join. A voter starts as a
 // learner, and is promoted when it has caught up. While it is a learner,
 // calling Add again corrects its address. See [Node.Change] for the errors.
-func (n *Node) Add(ctx context.Context, m Member) error { return editor(n.attempt).add(ctx, m) }
+func (n *Node) Add(ctx context.Context, m Member) error { return n.editor().Add(ctx, m) }
 
 // Remove removes a node, which then stops with ErrRemoved. Remove does nothing
 // if the node is not a member. The call blocks while the leader cannot reach a
 // majority of the remaining nodes. See [Node.Change] for the errors.
 func (n *Node) Remove(ctx context.Context, id machine.NodeID) error {
-	err := editor(n.attempt).one(ctx, removeMember, Member{ID: id})
+	err := n.editor().Remove(ctx, id)
 	if id == n.config.ID && errors.Is(err, ErrRemoved) {
 		return nil
 	}
@@ -83,56 +72,140 @@ func (n *Node) Remove(ctx context.Context, id machine.NodeID) error {
 // Promote makes a learner a voter once it has caught up. See [Node.Change] for
 // the errors.
 func (n *Node) Promote(ctx context.Context, id machine.NodeID) error {
-	return editor(n.attempt).one(ctx, promoteMember, Member{ID: id})
+	return n.editor().Promote(ctx, id)
 }
 
 // Demote makes a voter a learner. It does nothing if the node is a learner. See
 // [Node.Change] for the errors.
 func (n *Node) Demote(ctx context.Context, id machine.NodeID) error {
-	return editor(n.attempt).demote(ctx, id)
+	return n.editor().Demote(ctx, id)
 }
 
 // SetAddress changes a member's stored address. Config.Peers overrides it,
 // unless Config.PeersAreHints is set. See [Node.Change] for the errors.
 func (n *Node) SetAddress(ctx context.Context, id machine.NodeID, address string) error {
-	return editor(n.attempt).setAddress(ctx, id, address)
+	return n.editor().SetAddress(ctx, id, address)
 }
 
 // Transfer transfers leadership to a voter, and returns when that voter is the
 // leader. See [Node.Change] for the errors.
 func (n *Node) Transfer(ctx context.Context, to machine.NodeID) error {
-	return editor(n.attempt).one(ctx, transferLead, Member{ID: to})
+	return n.editor().Transfer(ctx, to)
 }
 
 // Members fetches the membership from the leader, sorted by node ID.
 func (c *Client) Members(ctx context.Context) ([]Member, error) {
-	return editor(c.attempt).members(ctx)
+	return c.editor().Members(ctx)
 }
 
 // Change replaces the membership. See [Node.Change].
 func (c *Client) Change(ctx context.Context, members ...Member) error {
-	return editor(c.attempt).change(ctx, members)
+	return c.editor().Change(ctx, members)
 }
 
 // Add adds a node. See [Node.Add].
-func (c *Client) Add(ctx context.Context, m Member) error { return editor(c.attempt).add(ctx, m) }
+func (c *Client) Add(ctx context.Context, m Member) error { return c.editor().Add(ctx, m) }
 
 // Remove removes a node. See [Node.Remove].
 func (c *Client) Remove(ctx context.Context, id machine.NodeID) error {
-	return editor(c.attempt).one(ctx, removeMember, Member{ID: id})
+	return c.editor().Remove(ctx, id)
 }
 
 // Promote makes a learner a voter. See [Node.Promote].
 func (c *Client) Promote(ctx context.Context, id machine.NodeID) error {
-	return editor(c.attempt).one(ctx, promoteMember, Member{ID: id})
+	return c.editor().Promote(ctx, id)
 }
 
 // Demote makes a voter a learner. See [Node.Demote].
 func (c *Client) Demote(ctx context.Context, id machine.NodeID) error {
-	return editor(c.attempt).demote(ctx, id)
+	return c.editor().Demote(ctx, id)
 }
 
 // Transfer transfers leadership. See [Node.Transfer].
 func (c *Client) Transfer(ctx context.Context, to machine.NodeID) error {
-	return editor(c.attempt).one(ctx, transferLead, Member{ID: to})
+	return c.editor().Transfer(ctx, to)
+}
+
+func (n *Node) editor() membership.Editor   { return n.editForwarder.Attempt }
+func (c *Client) editor() membership.Editor { return c.remote.Edit }
+
+func (n *Node) connectMembership() {
+	c := &n.config
+	n.editExecutor = membership.NewExecutor(n.rt, membership.ExecutorConfig{
+		Life:         n.life,
+		Views:        n.views,
+		Calls:        n.requests,
+		Peers:        n.host,
+		Log:          n.log,
+		ReadIndex:    n.reads.Index,
+		UpdateView:   application{n}.Stepped,
+		CatchingUpTo: catchingUpTo,
+		NodeAt: func(ctx context.Context, address string) (machine.NodeID, error) {
+			s, err := FetchStatus(ctx, address, c.Client(n.number))
+			return s.ID, err
+		},
+		// Together they are the time for which a forwarding node waits.
+		QueueTimeout: c.responseTimeout() - c.ElectionTimeout,
+		RunTimeout:   c.ElectionTimeout,
+	})
+	n.editForwarder = membership.NewForwarder(n.rt, membership.ForwarderConfig{
+		Life:            n.life,
+		Views:           n.views,
+		IDs:             n.ids,
+		Execute:         n.editExecutor.Execute,
+		Send:            n.group.Tell,
+		Wake:            n.wake,
+		ElectionTimeout: c.ElectionTimeout,
+		ResponseTimeout: c.responseTimeout(),
+	})
+}
+
+// replaceDead enforces Config.ReplaceDead in each term that this node leads.
+func (n *Node) replaceDead() {
+	c := &n.config
+	config := replace.Config{
+		Life:            n.life,
+		Views:           n.views,
+		Peers:           n.host,
+		Logger:          c.Logger.With("group", n.number),
+		ElectionTimeout: c.ElectionTimeout,
+		DeadAfter:       c.ReplaceDead,
+		StalledAfter:    max(c.ReplaceDead, c.responseTimeout()),
+		LogState:        n.logNow,
+		Lagging:         n.laggingPeers,
+		Ready:           n.isReadySpare,
+		Execute:         n.editExecutor.ExecuteUnlessChanging,
+	}
+	var last *Term
+	for {
+		t, err := n.leaders.NextTerm(n.life.Open(), last)
+		if err != nil {
+			return
+		}
+		replace.Run(t.term.Leading(), n.rt, config)
+		last = t
+	}
+}
+
+// laggingPeers is replace.Config.Lagging.
+func (n *Node) laggingPeers() map[machine.NodeID]uint64 {
+	applied := map[machine.NodeID]uint64{}
+	n.withComparer(func(c *comparing) {
+		for _, p := range c.peers {
+			if p.last != 0 && max(p.last, p.passed, p.next) < c.hashes.last {
+				applied[p.id] = p.last
+			}
+		}
+	})
+	return applied
+}
+
+// isReadySpare is replace.Config.Ready.
+func (n *Node) isReadySpare(id machine.NodeID, index uint64) bool {
+	s, err := n.statusOf(id)
+	if err != nil {
+		return false
+	}
+	healthy := !s.Paused && !s.Slow && !s.Repairing && s.Diverged == 0
+	return healthy && s.Applied >= index
 }

@@ -1,12 +1,10 @@
 package replicated
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -15,7 +13,6 @@ import (
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
-	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -132,97 +129,5 @@ func enterCluster(ctx context.Context, c Config, names roster.Config) (*Server, 
 	return s, r, nil
 }
 
-const (
-	// defaultDeadAfter is how long a named voter may be silent before it is
-	// removed, unless Config.ReplaceDead is set.
-	defaultDeadAfter = 5 * time.Minute
-	// joinInterval is the time between two attempts to join.
-	joinInterval = 2 * time.Second
-	// lookTimeout limits the roster's wait for the machine, which a stalled disk pauses.
-	lookTimeout = 100 * time.Millisecond
-	// leaveTimeout leaves a part of closeTimeout for the rest of the shutdown.
-	leaveTimeout = 8 * time.Second
-)
-
-// named is the membership of a node, as a roster.Service.
-type named struct{ *Node }
-
-func (n named) run() { n.roster.Run(n.host, n, cmp.Or(n.config.ReplaceDead, defaultDeadAfter)) }
-
-func (n named) leave(ctx context.Context) {
-	ctx, cancel := n.rt.WithTimeout(ctx, leaveTimeout)
-	defer cancel()
-	n.setLeaving(true)
-	defer n.setLeaving(false)
-	n.roster.Leave(ctx, n)
-}
-
-func (n named) setLeaving(leaving bool) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.leaving = leaving
-}
-
-// joinLeaving is join for an edit. A node can be elected while it leaves, and must
-// then execute its own demotion.
-func (n named) joinLeaving() bool {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.leaving {
-		n.background.Add(n.rt, 1)
-	}
-	return n.leaving
-}
-
-// View implements roster.Service.
-func (n named) View() roster.View {
-	v := n.view.Load()
-	// An admission can be abandoned after the node has received a part of the log.
-	own, member := replog.Find(v.Members, n.config.ID)
-	joining := n.identity().Joined() && !v.Removed && (!member || own.Kind == Learner && v.Changing && v.leader == 0)
-	return roster.View{Members: rosterMembers(n.located(v.Members)), Leader: v.leader, Changing: v.Changing, Index: v.Index, Joining: joining, Removed: v.Removed, Demotes: true}
-}
-
-// Log implements roster.Service.
-func (n named) Log(ctx context.Context) *roster.Log {
-	ctx, cancel := n.rt.WithTimeout(ctx, lookTimeout)
-	defer cancel()
-	var log *roster.Log // not read after an error: the function may still be called
-	err := n.group.Look(ctx, func(m machine.Machine) { log = rosterLog(m, n.identity()) })
-	if err != nil {
-		return nil
-	}
-	return log
-}
-
-func rosterMembers(members []Member) []roster.Member {
-	listed := make([]roster.Member, len(members))
-	for i, m := range members {
-		listed[i] = roster.Member{ID: m.ID, Address: m.Address, Active: m.Kind != Learner, Witness: m.Kind == Witness}
-	}
-	return listed
-}
-
-// Take implements roster.Service. A retired node is a learner.
-func (n named) Take(ctx context.Context, step roster.Step) error {
-	return editor(n.attempt).rewrite(ctx, func(members []Member) ([]Member, error) {
-		if !step.Allowed(rosterMembers(members)) {
-			return nil, cannot("fewer than %d voters would remain", step.Floor)
-		}
-		if _, known := replog.Find(members, step.Admit); step.Admit != 0 && !known {
-			members = append(members, Member{ID: step.Admit})
-		}
-		for i, m := range members {
-			switch {
-			case m.ID == step.Admit && m.Kind == Witness:
-				members[i].Address = step.Address
-			case m.ID == step.Admit:
-				members[i].Address, members[i].Kind = step.Address, Voter
-			case m.ID == step.Retire:
-				members[i].Kind = Learner
-			}
-		}
-		slices.SortFunc(members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
-		return slices.DeleteFunc(members, func(m Member) bool { return slices.Contains(step.Remove, m.ID) }), nil
-	})
-}
+// joinInterval is the time between two attempts to join.
+const joinInterval = 2 * time.Second

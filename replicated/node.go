@@ -4,78 +4,96 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/internal/longpoll"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/replicated/internal/applier"
+	"github.com/tenet-go/tenet/replicated/internal/calls"
+	"github.com/tenet-go/tenet/replicated/internal/election"
+	"github.com/tenet-go/tenet/replicated/internal/handover"
 	"github.com/tenet-go/tenet/replicated/internal/intake"
+	"github.com/tenet-go/tenet/replicated/internal/leadership"
+	"github.com/tenet-go/tenet/replicated/internal/lifecycle"
+	"github.com/tenet-go/tenet/replicated/internal/membership"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/propose"
+	"github.com/tenet-go/tenet/replicated/internal/reads"
 	"github.com/tenet-go/tenet/replicated/internal/route"
+	"github.com/tenet-go/tenet/replicated/internal/serve"
 	"github.com/tenet-go/tenet/replicated/internal/session"
+	"github.com/tenet-go/tenet/replicated/internal/tracing"
+	"github.com/tenet-go/tenet/replicated/internal/view"
+	"github.com/tenet-go/tenet/replicated/internal/watchdog"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // Node is one replica of an application. It is safe for concurrent use.
 type Node struct {
-	rt      *sched.Scheduler
-	config  Config
-	app     rsm.StateMachine
-	host    *host.Host
-	roster  *roster.Roster // nil without a name
-	number  uint64         // of the group
-	owned   bool           // the host is for this node alone
-	log     replog.Protocol
-	group   *host.Group
-	calls   *calls
-	reads   reads
-	contact contact
-	tracing tracing
+	rt     *sched.Scheduler
+	config Config
+	app    rsm.StateMachine
+	host   *host.Host
+	roster *roster.Roster // nil without a name
+	number uint64         // of the group
+	owned  bool           // the host is for this node alone
+	log    replog.Protocol
+	group  *host.Group
+	tracer tracing.Tracer
 
-	// The stages of a command: see connectStages.
-	session *session.Batcher
-	router  *route.Router
-	intake  *intake.Intake
-	applier *applier.Applier
-	large   proposal.LargeCommands
+	// What the other parts build on: see connectBase.
+	life     *lifecycle.Life
+	views    *view.Tracker
+	ids      *proposal.IDs
+	requests *calls.Table
 
-	// peerChanges counts the connections to other nodes that were made or lost.
-	peerChanges atomic.Uint64
+	// The stages of a command: see connectCommands.
+	session  *session.Batcher
+	proposer *propose.Proposer
+	router   *route.Router
+	intake   *intake.Intake
+	applier  *applier.Applier
+	large    proposal.LargeCommands
+	tickShortcut
 
-	// receiving is the memory budget of partly received requests. serving
-	// counts the bytes of the requests in progress.
-	receiving *budget
-	serving   atomic.Int64
-	// longPoll is nil unless the application has long polls, which longPolls counts.
-	longPoll  longpoll.Handler
-	longPolls atomic.Int64
-	// running ends when the node has stopped.
-	running context.Context
-	// open ends when Close is called.
-	open    context.Context
-	shut    context.CancelFunc
-	leaders leaders
-	// editing has a value while this node executes an edit as the leader.
-	editing chan struct{}
+	reads *reads.Batcher
+
+	// Membership: see connectMembership.
+	editExecutor  *membership.Executor
+	editForwarder *membership.Forwarder
+
+	// Leadership: see connectLeadership.
+	leaders   *leadership.History[Term]
+	elections *election.Starter
+	handover  *handover.Handover
+	watchdog  *watchdog.Watchdog
+
+	clients *serve.Server
 
 	stateParts
+	serveBridge
 
-	view atomic.Pointer[view]
-	seen atomic.Pointer[Status] // the last Status that did not time out
-	// doing counts the calls of Do and Read, background the node's goroutines.
-	doing, background sched.WaitGroup
-	mu                sync.Mutex
-	closing           bool
-	leaving           bool          // Close waits until the named node has given up its vote
-	closed            chan struct{} // when Close has returned
+	contact contact
+	// reconnects counts the connections to other nodes that were made or lost.
+	reconnects atomic.Uint64
+	seen       atomic.Pointer[Status] // the last Status that did not time out
+	closed     chan struct{}          // when Close has returned
 }
+
+const (
+	// responseTimeouts is how many election timeouts to wait for another node before
+	// suspecting that the request or response was lost.
+	responseTimeouts = 3
+	// closeTimeout is how long Wait waits for Close, and Close for a disk.
+	closeTimeout = 10 * time.Second
+)
+
+func (c *Config) responseTimeout() time.Duration { return responseTimeouts * c.ElectionTimeout }
 
 // Start starts a node. It returns without waiting for a leader; Do and Read
 // wait for one. app must be in its initial state, unless it is
@@ -96,7 +114,7 @@ func Start(ctx context.Context, app rsm.StateMachine, c Config) (*Node, error) {
 		return nil, errors.Join(err, s.Close())
 	}
 	if r != nil {
-		n.background.Go(n.rt, named{n}.run)
+		n.life.Go(n.runRoster)
 	}
 	return n, nil
 }
@@ -123,7 +141,49 @@ func (s *Server) Start(ctx context.Context, group uint64, app rsm.StateMachine) 
 
 // start starts a group that the caller has reserved.
 func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) (*Node, error) {
-	id, created := s.host.GroupIdentity(group)
+	// The log and the application are recovered before the machine gets any input.
+	n, err := s.recoverNode(ctx, group, app)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.prepareState(n); err != nil {
+		return nil, err
+	}
+	// A restored cluster holds back calls, which must be in effect before the node
+	// can get one.
+	renumber := n.prepareRenumbering()
+
+	// From here on, the host calls the methods of application.
+	if err := n.group.Start(application{n}); err != nil {
+		return nil, err
+	}
+	n.trackResources()
+	n.life.Go(n.apply)
+
+	// The first view lacks the members that the log has stored. The caller's Members
+	// and the first election need them.
+	_ = n.group.Look(ctx, application{n}.Stepped)
+	_, created := s.host.GroupIdentity(group)
+	n.elections.NodeStarted(created)
+
+	n.startUpkeep()
+	n.serveClients()
+	n.serveTools()
+
+	// The node's own commands come last. Both wait for a leader in the background.
+	n.life.Go(renumber)
+	tick.Attach(app, tickNode{n})
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.nodes[group] = n
+	return n, nil
+}
+
+// recoverNode reads a group's log, and returns a node whose parts are connected, but
+// do not run.
+func (s *Server) recoverNode(ctx context.Context, group uint64, app rsm.StateMachine) (*Node, error) {
+	id, _ := s.host.GroupIdentity(group)
 	replica, err := rsm.NewReplica(app, s.config.Limits)
 	if err != nil {
 		return nil, err
@@ -137,115 +197,91 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+
 	rt := s.host.Scheduler()
 	n := &Node{
-		rt: rt, config: s.config, app: app, host: s.host, roster: s.roster, number: group, owned: s.owned, log: log,
-		calls: newCalls(rt), tracing: tracing{s.config.Tracer, group, s.config.ID}, closed: make(chan struct{}),
+		rt:     rt,
+		config: s.config,
+		app:    app,
+		host:   s.host,
+		roster: s.roster,
+		number: group,
+		owned:  s.owned,
+		log:    log,
+		tracer: newTracer(s.config.Tracer, group, s.config.ID),
+		ids:    proposal.NewIDs(rt.Rand().Uint64()),
+		closed: make(chan struct{}),
 	}
-	n.editing = make(chan struct{}, 1)
-	n.open, n.shut = context.WithCancel(context.Background())
-	first := &view{version: 1, changed: make(chan struct{})}
-	if _, ok := log.(replog.Changeable); !ok {
-		first.Members = replog.Voters(id.Nodes...)
-	}
-	n.view.Store(first)
-	if n.group, err = s.host.Recover(host.GroupConfig{ID: group, Protocol: log, Codec: log.Codec()}); err != nil {
+	n.group, err = s.host.Recover(host.GroupConfig{ID: group, Protocol: log, Codec: log.Codec()})
+	if err != nil {
 		return nil, s.explain(group, err)
 	}
-	if err := n.checkOldCopy(); err != nil {
-		return nil, err
-	}
-	connectStages(n, replica)
-	if err := s.claim(n); err != nil {
-		return nil, err
-	}
-	if err := n.prepareComparing(); err != nil {
-		return nil, err
-	}
-	if err := n.resume(); err != nil {
-		return nil, err
-	}
-	n.observeVersion()
-	renumber := n.prepareRenumbering()
-	if err := n.group.Start(application{n}); err != nil {
-		return nil, err
-	}
-	running, stop := context.WithCancel(context.Background())
-	n.running, n.receiving = running, newBudget(rt, running.Done())
-	n.trackResources()
-	n.background.Go(rt, n.apply)
-	_ = n.group.Look(ctx, application{n}.Stepped) // so that Members knows them
-	n.electFirst(created)
-	n.background.Go(rt, func() {
-		defer stop()
-		n.remind()
-		n.router.Observe(0, 0)
-	})
-	n.background.Go(rt, n.scrub)
-	if n.checkpoints != nil {
-		n.background.Go(rt, n.compact)
-	}
-	if s.config.ReplaceDead > 0 {
-		n.background.Go(rt, n.replaceDead)
-	}
-	if s.config.Priority > 0 {
-		n.background.Go(rt, n.seekLeadership)
-	}
-	n.background.Go(rt, n.compareResults)
-	n.longPoll = longpoll.Attach(app, polledNode{n})
-	s.host.Serve(clientKind(group), n.serve)
-	n.serveTools()
-	n.background.Go(rt, renumber)
-	tick.Attach(app, n)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.nodes[group] = n
+
+	// Each step uses parts of the steps before it.
+	n.connectBase()
+	n.connectServeBridge()
+	n.connectCommands(replica)
+	n.connectReads()
+	n.connectMembership()
+	n.connectLeadership()
 	return n, nil
 }
 
-// Do applies a command exactly once, and returns the application's result. Do
-// can be called on any node: it forwards the command to the leader, and retries
-// if leadership changes. Every error matches ErrNotApplied or ErrUnknown, and
-// wraps its cause.
-//
-// Concurrent calls are batched, without waiting for a batch to fill. Each keeps its
-// own deadline, result and log index. See also [Node.DoBatch].
-//
-// If commands arrive faster than they are applied, calls queue in order. A call
-// that would queue too long to meet the deadline of ctx fails early, with
-// an error that matches both ErrNotApplied and ErrOverloaded. A call without a
-// deadline always waits.
-func (n *Node) Do(ctx context.Context, command string) (_ string, err error) {
-	if tick.FromKeeper(ctx) && n.join() { // Close cancels it instead of waiting
-		defer n.background.Done(n.rt)
-		ctx, cancel := context.WithCancel(ctx)
-		defer cancel()
-		defer n.rt.OnDone(n.running, cancel)()
-		return n.session.Apply(ctx, command) // a queue would slow down the service's time
+// connectBase creates the parts that the others build on.
+func (n *Node) connectBase() {
+	n.life = lifecycle.New(n.rt, lifecycle.Config{Stopped: n.group.Stopped(), Cause: n.stopCause})
+	n.requests = calls.New(n.rt, calls.Config{IDs: n.ids, Life: n.life, Group: n.group})
+
+	var fixed []Member
+	if _, changeable := n.log.(replog.Changeable); !changeable {
+		fixed = replog.Voters(n.identity().Nodes...)
 	}
-	begun := n.rt.Now()
-	defer func() { n.host.Observe(begun, false, err) }()
-	if t := n.config.Tracer; t != nil {
-		var end func(error)
-		ctx, end = t.Start(ctx, n.tracing.span(StepDo))
-		defer func() { end(err) }()
-	}
-	if err := n.enter(); err != nil {
-		return "", fmt.Errorf("%w: %w", ErrNotApplied, err)
-	}
-	defer n.doing.Done(n.rt)
-	return n.session.Do(ctx, command)
+	n.views = view.NewTracker(n.rt, view.Config{
+		Self:         n.config.ID,
+		Members:      fixed,
+		Life:         n.life,
+		AwaitServing: n.awaitRenumbering,
+		Explain:      n.leaderless,
+	})
 }
 
-// enter counts a call that Close waits for.
-func (n *Node) enter() error {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.closing {
-		return ErrClosed
+// prepareState checks that the stored state may be used, and lets the application
+// continue from it.
+func (s *Server) prepareState(n *Node) error {
+	// The checks come first, so that a directory of another application, or of a node
+	// that has diverged, is rejected before the application resumes from it.
+	if err := s.claim(n); err != nil {
+		return err
 	}
-	n.doing.Add(n.rt, 1)
+	if err := n.prepareComparing(); err != nil {
+		return err
+	}
+	if err := n.resume(); err != nil {
+		return err
+	}
+	n.observeVersion() // a database may have applied a requirement already
 	return nil
+}
+
+// startUpkeep starts the goroutines that maintain a node until it stops.
+func (n *Node) startUpkeep() {
+	n.life.Go(func() {
+		defer n.life.EndRunning()
+		n.watchdog.Run()
+		// The node has stopped, so the batches in flight get no response.
+		n.router.Observe(0, 0)
+	})
+	n.life.Go(n.scrub)
+	if n.checkpoints != nil {
+		n.life.Go(n.compact)
+	}
+	if n.config.ReplaceDead > 0 {
+		n.life.Go(n.replaceDead)
+	}
+	if n.config.Priority > 0 {
+		n.life.Go(n.seekLeadership)
+	}
+	n.life.Go(n.compareResults)
 }
 
 // Scheduler is for Tenet's own services. It returns nil outside a simulation.
@@ -256,18 +292,18 @@ func (n *Node) Scheduler() *sched.Scheduler { return n.rt }
 func (n *Node) Done() <-chan struct{} { return n.group.Stopped() }
 
 // Err returns the reason why the node stopped, or nil while it is running.
-func (n *Node) Err() error {
-	select {
-	case <-n.Done():
-	default:
-		return nil
-	}
+func (n *Node) Err() error { return n.life.Err() }
+
+// stopCause is Err for a node that has stopped.
+func (n *Node) stopCause() error {
 	// One application of a Server can be closed while the host runs.
-	if err := n.host.Err(); err != nil && err != host.ErrClosed { //nolint:errorlint // a failure may wrap the ErrClosed of another service
+	err := n.host.Err()
+	//nolint:errorlint // a failure may wrap the ErrClosed of another service
+	if err != nil && err != host.ErrClosed {
 		return err
 	}
-	if n.view.Load().Removed {
-		return n.removed()
+	if n.views.Current().Removed {
+		return view.RemovedError(n.config.ID)
 	}
 	return ErrClosed
 }
@@ -277,11 +313,8 @@ func (n *Node) Err() error {
 // the node stops immediately and pending commands fail. A second Close waits
 // for the first, or until its own ctx ends.
 func (n *Node) Close(ctx context.Context) error {
-	n.mu.Lock()
-	before := n.closing
-	n.closing = true
-	n.mu.Unlock()
-	if before {
+	first := n.life.BeginClose()
+	if !first {
 		select {
 		case <-sched.Case(n.rt, n.closed):
 			return nil
@@ -290,65 +323,26 @@ func (n *Node) Close(ctx context.Context) error {
 		}
 	}
 	defer close(n.closed)
-	n.shut()
-	err := n.finish(ctx)
+
+	err := n.drain(ctx)
 	if n.owned {
-		err = both(err, n.host.Close())
+		err = joinDistinct(err, n.host.Close())
 	} else {
 		n.group.Close()
 	}
+	// The tasks end by themselves now that the node has stopped, unless one writes a
+	// snapshot to a disk that hangs.
 	select {
-	case <-sched.Case(n.rt, ended(n.rt, &n.background)):
-	case <-sched.Wait(n.rt, n.rt.After(closeTimeout)): // a snapshot is written to a disk that hangs
+	case <-sched.Case(n.rt, n.life.TasksEnded()):
+	case <-sched.Wait(n.rt, n.rt.After(closeTimeout)):
 		err = errors.Join(err, errors.New("replicated: shutdown timed out, probably because the disk is stalled"))
 	}
 	return err
 }
 
-// Shutdown is [Node.Close], under the name that all services share.
-func (n *Node) Shutdown(ctx context.Context) error { return n.Close(ctx) }
-
-// both joins two errors, unless one wraps the other.
-func both(a, b error) error {
-	switch {
-	case errors.Is(a, b):
-		return a
-	case errors.Is(b, a):
-		return b
-	}
-	return errors.Join(a, b)
-}
-
-// ended returns a channel that is closed when count is zero.
-func ended(rt *sched.Scheduler, count *sched.WaitGroup) <-chan struct{} {
-	c := make(chan struct{})
-	rt.Go(func() {
-		count.Wait(rt)
-		close(c)
-	})
-	return c
-}
-
-// closeTimeout is how long Wait waits for Close, and Close for a disk.
-const closeTimeout = 10 * time.Second
-
-// Wait blocks until the node stops, and returns the reason. If ctx ends first,
-// Wait closes the node gracefully and returns the result of Close. Call it at
-// the end of main.
-func (n *Node) Wait(ctx context.Context) error {
-	select {
-	case <-sched.Case(n.rt, n.Done()):
-		return both(n.Err(), n.Close(ctx))
-	case <-sched.Wait(n.rt, ctx.Done()):
-	}
-	ctx, cancel := n.rt.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
-	defer cancel()
-	return n.Close(ctx)
-}
-
-// finish executes the steps of a graceful end.
-func (n *Node) finish(ctx context.Context) error {
-	if n.view.Load().Removed { // it stops by itself, and Err reports why
+// drain executes the steps of a graceful end, while the node still runs.
+func (n *Node) drain(ctx context.Context) error {
+	if n.views.Current().Removed { // it stops by itself, and Err reports why
 		select {
 		case <-sched.Case(n.rt, n.Done()):
 		case <-sched.Wait(n.rt, ctx.Done()):
@@ -356,15 +350,44 @@ func (n *Node) finish(ctx context.Context) error {
 		return nil
 	}
 	select {
-	case <-sched.Case(n.rt, ended(n.rt, &n.doing)):
+	case <-sched.Case(n.rt, n.life.CallsEnded()):
 	case <-sched.Case(n.rt, n.Done()):
 		return n.Err()
 	case <-sched.Wait(n.rt, ctx.Done()):
 		return fmt.Errorf("replicated: the node was closed with commands in flight: %w", ctx.Err())
 	}
-	n.handOver(ctx)
-	if n.owned && n.roster != nil {
-		named{n}.leave(ctx)
+	n.handover.ToAny(ctx)
+	if n.managesRoster() {
+		n.leaveRoster(ctx)
 	}
 	return nil
+}
+
+// Shutdown is [Node.Close], under the name that all services share.
+func (n *Node) Shutdown(ctx context.Context) error { return n.Close(ctx) }
+
+// Wait blocks until the node stops, and returns the reason. If ctx ends first,
+// Wait closes the node gracefully and returns the result of Close. Call it at
+// the end of main.
+func (n *Node) Wait(ctx context.Context) error {
+	select {
+	case <-sched.Case(n.rt, n.Done()):
+		return joinDistinct(n.Err(), n.Close(ctx))
+	case <-sched.Wait(n.rt, ctx.Done()):
+	}
+	// ctx has ended, and would make Close skip the graceful steps.
+	ctx, cancel := n.rt.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
+	defer cancel()
+	return n.Close(ctx)
+}
+
+// joinDistinct joins two errors, unless one wraps the other.
+func joinDistinct(a, b error) error {
+	switch {
+	case errors.Is(a, b):
+		return a
+	case errors.Is(b, a):
+		return b
+	}
+	return errors.Join(a, b)
 }

@@ -12,8 +12,6 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
-	"github.com/tenet-go/tenet/replicated/internal/session"
-	"github.com/tenet-go/tenet/rsm"
 )
 
 // silent is an application without a state.
@@ -47,22 +45,5 @@ func TestScenarioR05_ReadsWaitForTheApplication(t *testing.T) {
 		require.ErrorIs(t, n.Read(ctx, func() {}), context.DeadlineExceeded)
 		n.applier.Move(applied)
 		require.NoError(t, n.Read(t.Context(), func() {}))
-	})
-}
-
-// A client whose clock is years ahead does not make the sessions of others
-// expire.
-func TestClocksOfClientsAreNotBelieved(t *testing.T) {
-	alone(t, func(t *testing.T, n *Node) {
-		ahead := session.Now(nil) + uint64(10*365*24*time.Hour/time.Millisecond)
-		v, err := n.awaitLeader(t.Context())
-		require.NoError(t, err)
-		propose := func(e rsm.Entry) rsm.Outcome {
-			return n.proposeFor(t.Context(), v, string(e.AppendTo(nil)), time.Time{})
-		}
-		other := propose(rsm.Register{Now: session.Now(nil)}).Session
-		early := propose(rsm.Register{Now: ahead}).Session
-		require.Equal(t, rsm.Applied, propose(rsm.Command{Session: early, Seq: 1, Now: ahead}).Kind)
-		require.Equal(t, rsm.Applied, propose(rsm.Command{Session: other, Seq: 1, Now: session.Now(nil)}).Kind)
 	})
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/tick"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/serve"
 	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -49,7 +51,9 @@ func TestOverloadDoesNotStarveTicks(t *testing.T) {
 		for range 300 { // 6 s of work at the session's gate, and as much at the leader's
 			calls.Go(func() { _, _ = n.Do(load, "command") })
 			calls.Go(func() {
-				_, _ = session.New(nil, session.Config{Limits: DefaultLimits, Propose: n.propose, Send: n.send}).Do(load, "command")
+				send := func(_ uint64, b *proposal.Batch) { n.send(b) }
+				other := session.New(nil, session.Config{Limits: DefaultLimits, Propose: n.proposer.Propose, Send: send})
+				_, _ = other.Do(load, time.Time{}, "command")
 			})
 		}
 		app.keeper.Start(n)
@@ -70,11 +74,14 @@ func TestCloseEndsABackoff(t *testing.T) {
 		c, err := Dial(t.Context(), []string{"host1:1"}, ClientConfig{Network: network.Host("client")})
 		require.NoError(t, err)
 		var ended atomic.Int32
-		failing := session.New(nil, session.Config{Limits: DefaultLimits, Closed: n.Done(), Propose: func(context.Context, string, time.Time) (rsm.Outcome, error) {
+		failing := session.New(nil, session.Config{Limits: DefaultLimits, Closed: n.Done(), Propose: func(context.Context, string, proposal.Priority) (rsm.Outcome, error) {
 			return rsm.Outcome{}, n.Err()
 		}})
-		n.serving.Add(maxServing) // rejects all requests
-		for _, call := range []func(context.Context, string) (string, error){c.Do, c.Query, failing.Do} {
+		doFailing := func(ctx context.Context, command string) (string, error) {
+			return failing.Do(ctx, time.Time{}, command)
+		}
+		n.clients.Serving.Add(serve.MaxServing) // rejects all requests
+		for _, call := range []func(context.Context, string) (string, error){c.Do, c.Query, doFailing} {
 			go func() {
 				_, _ = call(t.Context(), "")
 				ended.Add(1)

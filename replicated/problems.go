@@ -1,9 +1,11 @@
 package replicated
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
+
+	"github.com/tenet-go/tenet/replicated/internal/peers"
+	"github.com/tenet-go/tenet/replicated/internal/view"
 )
 
 // Problems describes the conditions that need an operator's attention, one
@@ -49,15 +51,10 @@ func (s Status) Problems() []string {
 	}
 	for _, p := range s.Peers {
 		if !p.Connected {
-			add("%s", p.lack())
+			add("%s", peers.NoConnection(p.ID, p.Problem))
 		}
 	}
 	return append(append(problems, s.replicaProblems()...), s.Warnings...)
-}
-
-// lack reports why there is no connection.
-func (p *PeerStatus) lack() string {
-	return fmt.Sprintf("no connection to node %d: %s", p.ID, cmp.Or(p.Problem, "no response yet"))
 }
 
 const noLeader = "no leader is known"
@@ -77,8 +74,8 @@ func (s Status) reasons() string {
 // leaderless annotates a call's error with the reasons why no leader is known,
 // if there is none.
 func (n *Node) leaderless(err error) error {
-	v := n.view.Load()
-	if v.leader != 0 {
+	v := n.views.Current()
+	if v.Leader != 0 {
 		return err
 	}
 	s := Status{Joining: n.joining(v), Peers: peerStatus(n.host.Peers())}
@@ -87,7 +84,7 @@ func (n *Node) leaderless(err error) error {
 
 // joining reports whether the node is not an initial member, and has not seen a
 // membership change yet.
-func (n *Node) joining(v *view) bool { return v.Index == 0 && n.identity().Joined() }
+func (n *Node) joining(v *view.View) bool { return v.Index == 0 && n.identity().Joined() }
 
 // serviceProblem returns why one of Tenet's own services refuses calls although
 // its log works, or nil.

@@ -3,133 +3,164 @@ package replicated
 import (
 	"context"
 	"fmt"
-	"time"
 
-	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/tick"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/applier"
-	"github.com/tenet-go/tenet/replicated/internal/backoff"
 	"github.com/tenet-go/tenet/replicated/internal/intake"
+	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/propose"
 	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/replicated/internal/session"
+	"github.com/tenet-go/tenet/replicated/internal/tracing"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // A command passes these stages, each in a package under internal:
 //
-//	session.Batcher  admits and numbers the commands of concurrent callers
-//	route.Router     sends their batch to the leader
-//	intake.Intake    admits the batches of all sessions to the log
-//	applier.Applier  applies the committed entries, and returns the outcomes
+//	session.Batcher   admits and numbers the commands of concurrent callers
+//	propose.Proposer  makes an attempt for a command that continues alone
+//	route.Router      sends a batch to the leader
+//	intake.Intake     admits the batches of all sessions to the log
+//	applier.Applier   applies the committed entries, and returns the outcomes
+//
+// The public methods read the deadline of their context, and the stages get it as an
+// argument.
 
 // MaxCommand is the maximum size of a command in bytes. Results should be no
 // larger, because a result that exceeds one message cannot reach a caller on
 // another node.
 const MaxCommand = proposal.MaxCommand
 
-// patience is how many election timeouts to wait for another node before
-// suspecting that the request or response was lost.
-const patience = 3
+// Do applies a command exactly once, and returns the application's result. Do
+// can be called on any node: it forwards the command to the leader, and retries
+// if leadership changes. Every error matches ErrNotApplied or ErrUnknown, and
+// wraps its cause.
+//
+// Concurrent calls are batched, without waiting for a batch to fill. Each keeps its
+// own deadline, result and log index. See also [Node.DoBatch].
+//
+// If commands arrive faster than they are applied, calls queue in order. A call
+// that would queue too long to meet the deadline of ctx fails early, with
+// an error that matches both ErrNotApplied and ErrOverloaded. A call without a
+// deadline always waits.
+func (n *Node) Do(ctx context.Context, command string) (_ string, err error) {
+	begun := n.rt.Now()
+	defer func() { n.host.Observe(begun, false, err) }()
+	if n.tracer.Enabled() {
+		var end func(error)
+		ctx, end = n.tracer.Start(ctx, tracing.Span{Step: tracing.Do})
+		defer func() { end(err) }()
+	}
+	if err := n.life.BeginCall(); err != nil {
+		return "", fmt.Errorf("%w: %w", ErrNotApplied, err)
+	}
+	defer n.life.EndCall()
+	return n.session.Do(ctx, deadline.Of(ctx), command)
+}
 
-// connectStages creates the stages of a node whose group is recovered.
-func connectStages(n *Node, replica *rsm.Replica) {
-	c, stopped := &n.config, n.group.Stopped()
+// tickShortcut lets a tick.Keeper that is given a node find its tickNode.
+type tickShortcut = tick.Shortcut
+
+// tickNode is a node as a tick.Keeper uses it.
+type tickNode struct{ *Node }
+
+// Do submits a tick command. It bypasses admission control, because a queue would slow
+// down the service's time. Close cancels it instead of waiting.
+func (n tickNode) Do(ctx context.Context, command string) (string, error) {
+	if !n.life.BeginTask() {
+		return n.Node.Do(ctx, command) // which reports that the node is closed
+	}
+	defer n.life.EndTask()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer n.rt.OnDone(n.life.Running(), cancel)()
+	return n.session.DoUrgent(ctx, command)
+}
+
+// connectCommands creates the stages of a command, from the last to the first.
+func (n *Node) connectCommands(replica *rsm.Replica) {
+	c := &n.config
+	stopped := n.life.Stopped()
 	n.applier = applier.New(n.rt, applier.Config{
-		Owner: applierOwner{n}, App: n.app, Replica: replica, Trace: n.tracing.applies(n), Stopped: stopped, Closed: ErrClosed,
-		SnapshotBytes: c.SnapshotBytes, CommitDelay: min(c.CommitDelay, c.ElectionTimeout/2),
+		Owner:         applierOwner{n},
+		App:           n.app,
+		Replica:       replica,
+		Trace:         n.applySpans(),
+		Stopped:       stopped,
+		Closed:        ErrClosed,
+		SnapshotBytes: c.SnapshotBytes,
+		CommitDelay:   min(c.CommitDelay, c.ElectionTimeout/2),
 	})
-	propose, maxAppend := proposer(n.log)
+	proposeAll, maxAppend := batchProposer(n.log)
 	n.intake = intake.New(n.rt, intake.Config{
-		IDs: n.calls.ids, MaxAppend: maxAppend, Expired: n.applier.Expired, Timeout: patience * c.ElectionTimeout, Stopped: stopped,
-		Append: func(id machine.RequestID, b *proposal.Batch) { n.submit(id, propose(b.Entries), b.Term) },
+		IDs: n.ids,
+		Append: func(id machine.RequestID, b *proposal.Batch) {
+			n.appendToLog(id, proposeAll(b.Entries), b.Term)
+		},
+		MaxAppend: maxAppend,
+		Expired:   n.applier.Expired,
+		Timeout:   c.responseTimeout(),
+		Stopped:   stopped,
 	})
 	n.router = route.New(n.rt, route.Config{
-		Self: c.ID, IDs: n.calls.ids, Admit: n.intake.Admit, ProbeAfter: patience * c.ElectionTimeout,
-		Wake: func() { n.wake(n.view.Load()) },
-		Forward: func(to machine.NodeID, reads route.Features, id machine.RequestID, b *proposal.Batch) {
-			for _, m := range forwardsOf(n.rt.Now(), id, b, reads, n.tracing.encode(b.Trace)) {
-				n.group.Tell(to, m)
-			}
-		},
+		Self:       c.ID,
+		IDs:        n.ids,
+		Admit:      n.intake.Admit,
+		Forward:    n.forward,
+		Wake:       func() { n.wake(n.views.Current()) },
+		ProbeAfter: c.responseTimeout(),
 	})
-	n.session = session.New(n.rt, session.Config{Limits: c.Limits, Propose: n.propose, Send: n.send, Traced: n.tracing.records, Closed: stopped})
+	n.proposer = propose.New(n.rt, propose.Config{
+		Life:   n.life,
+		Views:  n.views,
+		Large:  &n.large,
+		Tracer: n.tracer,
+		Send:   n.router.Send,
+	})
+	n.session = session.New(n.rt, session.Config{
+		Limits:  c.Limits,
+		Propose: n.proposer.Propose,
+		Send:    func(_ uint64, b *proposal.Batch) { n.send(b) },
+		Traced:  n.tracer.Records,
+		Closed:  stopped,
+	})
+	n.tickShortcut = tick.NewShortcut(n, tickNode{n})
 }
 
-// send is session.Config.Send.
-func (n *Node) send(_ uint64, b *proposal.Batch) {
-	if n.renumbering.holdsBack() || n.view.Load().Removed || n.applier.HasStopped() {
+// send passes a batch to the router. It refuses the batch where a single attempt would
+// wait or fail. Each command then makes such an attempt, which reports the reason.
+func (n *Node) send(b *proposal.Batch) {
+	if n.renumbering.holdsBack() || n.views.Current().Removed || n.applier.HasStopped() {
 		b.Refuse()
-	} else {
-		n.router.Send(b)
+		return
+	}
+	n.router.Send(b)
+}
+
+// forward is route.Config.Forward.
+func (n *Node) forward(to machine.NodeID, features route.Features, id machine.RequestID, b *proposal.Batch) {
+	for _, m := range message.Forwards(n.rt.Now(), id, b, features, n.tracer.Encode(b.Trace)) {
+		n.group.Tell(to, m)
 	}
 }
 
-// propose waits for a leader, proposes an entry there once, and returns the
-// outcome. If the error is nil and the entry was neither applied nor
-// registered, the caller may retry. deadline is for the leader's gate; zero
-// means none.
-func (n *Node) propose(ctx context.Context, entry string, deadline time.Time) (rsm.Outcome, error) {
-	view, err := n.awaitLeader(ctx)
-	if err != nil {
-		return rsm.Outcome{Kind: rsm.NotApplied}, err
-	}
-	return n.proposeIn(ctx, view, entry, deadline, nil)
-}
-
-// proposeIn is propose for a view that has a leader. term is as in proposal.Options.
-func (n *Node) proposeIn(ctx context.Context, view *view, entry string, deadline time.Time, term *uint64) (rsm.Outcome, error) {
-	if limit := MaxCommand + proposal.Overhead; len(entry) > limit {
-		return rsm.Outcome{Kind: rsm.NotApplied}, fmt.Errorf("replicated: the log entry has %d bytes, expected at most %d", len(entry), limit)
-	}
-	if err := ctx.Err(); err != nil {
-		return rsm.Outcome{Kind: rsm.NotApplied}, err // the entry was certainly not proposed
-	}
-	entry = n.large.Strip(entry)
-	trace := n.tracing.attempt(ctx, entry, view.leader)
-	p := proposal.NewSingle(entry, deadline, proposal.Options{Term: term, Urgent: tick.FromKeeper(ctx), Trace: trace.ctx})
-	n.router.Send(&p.Batch)
-	o, err := p.Wait(ctx, n.rt)
-	trace.finish(o)
-	switch {
-	case err != nil:
-	case o.Kind == rsm.NotApplied:
-		err = n.pause(ctx, view)
-	case o.Kind == rsm.Unknown:
-		err = n.Err()
-	}
-	return o, err
-}
-
-// submit passes a proposal to the machine. Unless term is nil, the machine must still
-// lead in that term. The view cannot decide this, because it lags behind the machine.
-func (n *Node) submit(id machine.RequestID, op machine.Op, term *uint64) {
-	if term == nil {
+// appendToLog passes a proposal to the machine. Unless inTerm is nil, the machine must
+// still lead in that term. The view cannot decide this, because it lags behind.
+func (n *Node) appendToLog(id machine.RequestID, op machine.Op, inTerm *uint64) {
+	if inTerm == nil {
 		n.group.Request(id, op)
 		return
 	}
 	n.group.Decide(id, func(m machine.Machine) machine.Op {
-		if leader, current := m.(replog.Node).Reign(); leader != n.config.ID || current != *term {
+		leader, current := m.(replog.Node).Reign()
+		if leader != n.config.ID || current != *inTerm {
 			n.intake.Refuse(id)
 			return nil
 		}
 		return op
 	})
-}
-
-// pause waits until it makes sense to propose a refused entry again.
-func (n *Node) pause(ctx context.Context, v *view) error {
-	timer := n.rt.NewTimer(backoff.Pause)
-	defer timer.Stop()
-	select {
-	case <-sched.Case(n.rt, v.changed):
-	case <-sched.Case(n.rt, timer.C):
-	case <-sched.Case(n.rt, ctx.Done()):
-		return ctx.Err()
-	case <-sched.Wait(n.rt, n.group.Stopped()):
-		return n.Err()
-	}
-	return nil
 }

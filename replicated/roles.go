@@ -11,14 +11,6 @@ func (n *Node) requireAdmin(conn net.Conn) error {
 	return n.config.TLS.RequireAdmin(conn, n.config.Cluster)
 }
 
-// permitEdit lets every client list the members, and administrators change them.
-func (n *Node) permitEdit(conn net.Conn, e edit) error {
-	if e.verb == listMembers {
-		return nil
-	}
-	return n.requireAdmin(conn)
-}
-
 // rolesFlag is -cert-roles. It also switches TLS on, so that a node without
 // certificates fails to start instead of accepting everyone.
 type rolesFlag struct {

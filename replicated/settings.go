@@ -25,15 +25,6 @@ func checkNewLimits(l rsm.Limits) error {
 	return nil
 }
 
-// checkClientLimits returns an error if a Client cannot work with the limits of a
-// cluster: the entry that marks its session would be applied as a command.
-func checkClientLimits(l rsm.Limits) error {
-	if l.Outstanding > session.MaxOutstanding {
-		return fmt.Errorf("replicated: the cluster's Limits.Outstanding is %d, and clients need at most %d: restore a backup with other limits", l.Outstanding, uint64(session.MaxOutstanding))
-	}
-	return nil
-}
-
 // shared returns the settings that the host stores and compares. Names and values
 // are part of the disk and wire formats.
 func (c *Config) shared() []host.Setting {
@@ -86,7 +77,7 @@ func (n *Node) describe(s *Status) {
 	s.CertificateExpires, s.CertificateProblem = n.host.Internal(private.Key{}).CertificateExpiry()
 	s.SnapshotsReplaced = n.snapshots.replaced.Load()
 	for _, problem := range []*string{n.snapshots.problem.Load(), n.snapshots.failure.Load(), n.applier.Lacking.Load()} {
-		if problem != nil && !n.view.Load().witness {
+		if problem != nil && !n.views.Current().Witness {
 			s.Warnings = append(s.Warnings, *problem)
 		}
 	}

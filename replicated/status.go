@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/peers"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -167,14 +168,17 @@ func (n *Node) Status() (Status, error) {
 	}
 	s.ID, s.Cluster, s.Priority, s.Applied = n.config.ID, n.config.Cluster, n.config.Priority, applied
 	s.Committed = max(s.Committed, applied) // a database can be ahead of the log after a restart
-	s.ApplyLag, s.Slow = n.lag()
+	s.ApplyLag, s.Slow = n.watchdog.Lag()
 	s.Overloaded = n.intake.Gate.Rejected() + n.session.Gate.Rejected()
-	v := n.view.Load()
-	s.Members, s.Changing, s.Removed, s.Quiet = memberStatus(n.located(v.Members)), v.Changing, v.Removed, v.quiet
+	v := n.views.Current()
+	s.Changing = v.Changing
+	s.Removed = v.Removed
+	s.Quiet = v.Quiet
+	s.Members = memberStatus(peers.Locate(n.host, v.Members))
 	for i, m := range s.Members {
-		s.Members[i].Promoting = slices.Contains(v.promoting, m.ID)
+		s.Members[i].Promoting = slices.Contains(v.Promoting, m.ID)
 	}
-	s.Joining, s.LeaderChanges = n.joining(v), v.elections
+	s.Joining, s.LeaderChanges = n.joining(v), v.Elections
 	n.describe(&s)
 	n.withComparer(func(c *comparing) { c.describe(&s) })
 	s.Peers, s.Log = peerStatus(n.host.Peers()), logStatus(n.host.Log())
@@ -206,10 +210,10 @@ func logState(m replog.Node) Status {
 // once this one is ready.
 func (n *Node) Ready(ctx context.Context) error {
 	s, err := n.takesPart()
-	if err != nil || n.view.Load().cold {
+	if err != nil || n.views.Current().Cold {
 		return err
 	}
-	index, err := n.readIndex(ctx)
+	index, err := n.reads.Index(ctx)
 	if errors.Is(err, ErrWitness) {
 		return nil
 	}
@@ -220,7 +224,7 @@ func (n *Node) Ready(ctx context.Context) error {
 		return fmt.Errorf("replicated: node %d has applied %d of %d entries: %w", s.ID, s.Applied, index, err)
 	}
 	_, err = n.takesPart() // these entries may have removed the node
-	if err == nil && n.owned && n.roster != nil && !n.view.Load().votes(s.ID) {
+	if err == nil && n.managesRoster() && !n.views.Current().Votes(s.ID) {
 		return fmt.Errorf("replicated: node %d is not a voter", s.ID)
 	}
 	return err

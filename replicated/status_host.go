@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/wal"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/peers"
 )
 
 // PeerStatus describes the connection to another node.
@@ -56,16 +57,14 @@ type LogStatus struct {
 }
 
 func peerStatus(stats map[machine.NodeID]transport.PeerStats) []PeerStatus {
-	peers := make([]PeerStatus, 0, len(stats))
+	all := make([]PeerStatus, 0, len(stats))
 	for id, s := range stats {
 		p := PeerStatus{ID: id, Connected: s.Connected, Since: s.Since, QueuedBytes: uint64(s.Queued), Sent: s.Sent, Dropped: s.Dropped}
-		if !s.Connected && s.LastError != nil {
-			p.Problem = s.LastError.Error()
-		}
-		peers = append(peers, p)
+		p.Problem = peers.Problem(s)
+		all = append(all, p)
 	}
-	slices.SortFunc(peers, func(a, b PeerStatus) int { return int(a.ID) - int(b.ID) })
-	return peers
+	slices.SortFunc(all, func(a, b PeerStatus) int { return int(a.ID) - int(b.ID) })
+	return all
 }
 
 func logStatus(s wal.Stats) LogStatus {

@@ -5,8 +5,7 @@ import (
 	"context"
 
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/replicated/internal/proposal"
-	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/replicated/internal/tracing"
 )
 
 // Tracer records the path of a command as the spans of a distributed trace. The
@@ -53,90 +52,42 @@ const (
 	StepApply Step = "Apply"
 )
 
-// maxTrace bounds an encoded span. A longer one is not sent.
-const maxTrace = 512
-
-// readsTraces announces that its sender has a Tracer, and so understands
-// tagTraced. Other nodes and clients ignore it, like readsTimeouts.
-var readsTraces = answer{outcome: rsm.Outcome{Seq: noteFormat + 1}}
-
-// tracing makes the spans of a node or a client. tracer may be nil.
-type tracing struct {
-	tracer Tracer
-	group  uint64
-	node   machine.NodeID
+var steps = [...]Step{
+	tracing.Do:      StepDo,
+	tracing.Serve:   StepServe,
+	tracing.Forward: StepForward,
+	tracing.Propose: StepPropose,
+	tracing.Apply:   StepApply,
 }
 
-func (t tracing) span(step Step) Span { return Span{Step: step, Group: t.group, Node: t.node} }
-
-// encode returns the span of ctx for another process, or "". ctx may be nil.
-func (t tracing) encode(ctx context.Context) string {
-	if t.tracer == nil || ctx == nil {
-		return ""
-	}
-	if encoded := t.tracer.Inject(ctx); len(encoded) <= maxTrace {
-		return encoded
-	}
-	return ""
+// tracerBackend is the Tracer of one node or client, as a tracing.Backend.
+type tracerBackend struct {
+	Tracer
+	group uint64
+	node  machine.NodeID
 }
 
-// records reports whether the trace of ctx is recorded.
-func (t tracing) records(ctx context.Context) bool { return t.encode(ctx) != "" }
-
-// inject returns the encoded span for an entry, or "". Only commands are traced.
-func (t tracing) inject(ctx context.Context, entry string) string {
-	encoded := t.encode(ctx)
-	if encoded == "" {
-		return ""
+// newTracer returns a tracing.Tracer that is enabled unless t is nil.
+func newTracer(t Tracer, group uint64, node machine.NodeID) tracing.Tracer {
+	if t == nil {
+		return tracing.Tracer{}
 	}
-	if c, ok := proposal.Command(entry); !ok || c.Data == "" { // without data, it only checks a session
-		return ""
-	}
-	return encoded
+	return tracing.New(tracerBackend{Tracer: t, group: group, node: node})
 }
 
-// traced is the trace of a proposal. The zero value is none.
-type traced struct {
-	ctx context.Context
-	end func(error) // nil if the span is the caller's
+func (b tracerBackend) Start(ctx context.Context, s tracing.Span) (context.Context, func(error)) {
+	span := Span{Step: steps[s.Step], Group: b.group, Node: b.node, Leader: s.Leader, Index: s.Index}
+	return b.Tracer.Start(ctx, span)
 }
 
-// finish ends the span, if t has one.
-func (t traced) finish(o rsm.Outcome) {
-	if t.end != nil {
-		t.end(o.Err())
-	}
-}
-
-// attempt returns the trace for proposing an entry. It begins a span if another node leads.
-func (t tracing) attempt(ctx context.Context, entry string, leader machine.NodeID) traced {
-	switch {
-	case t.inject(ctx, entry) == "":
-		return traced{}
-	case leader == t.node:
-		return traced{ctx: ctx}
-	}
-	span := t.span(StepForward)
-	span.Leader = leader
-	ctx, end := t.tracer.Start(ctx, span)
-	return traced{ctx, end}
-}
-
-// resume begins the span for a request from another process, if that is traced.
-func (t tracing) resume(ctx context.Context, f forward, step Step) traced {
-	if t.tracer == nil || f.trace == "" {
-		return traced{}
-	}
-	ctx, end := t.tracer.Start(t.tracer.Extract(ctx, f.trace), t.span(step))
-	return traced{ctx, end}
-}
-
-// batch runs a call of DoBatch in one span, which ends with the first error.
-func (t tracing) batch(ctx context.Context, do func(context.Context) []Result[string]) []Result[string] {
-	if t.tracer == nil {
+// traceBatch runs a call of DoBatch in one span, which ends with the first error.
+func traceBatch(
+	ctx context.Context, t tracing.Tracer, do func(context.Context) []Result[string],
+) []Result[string] {
+	if !t.Enabled() {
 		return do(ctx)
 	}
-	ctx, end := t.tracer.Start(ctx, t.span(StepDo))
+	ctx, end := t.Start(ctx, tracing.Span{Step: tracing.Do})
 	results := do(ctx)
 	var first error
 	for _, r := range results {
@@ -146,17 +97,17 @@ func (t tracing) batch(ctx context.Context, do func(context.Context) []Result[st
 	return results
 }
 
-// applies returns applier.Config.Trace for a node.
-func (t tracing) applies(n *Node) func(machine.RequestID, uint64) func(error) {
-	if t.tracer == nil {
+// applySpans returns applier.Config.Trace.
+func (n *Node) applySpans() func(machine.RequestID, uint64) func(error) {
+	if !n.tracer.Enabled() {
 		return nil
 	}
-	return func(id machine.RequestID, index uint64) (end func(error)) {
-		if ctx := n.intake.Trace(id); ctx != nil {
-			span := t.span(StepApply)
-			span.Index = index
-			_, end = t.tracer.Start(ctx, span)
+	return func(id machine.RequestID, index uint64) func(error) {
+		ctx := n.intake.Trace(id)
+		if ctx == nil {
+			return nil
 		}
+		_, end := n.tracer.Start(ctx, tracing.Span{Step: tracing.Apply, Index: index})
 		return end
 	}
 }

@@ -13,9 +13,10 @@ import (
 var windows = []string{
 	"host/transport.queue.spare",
 	"replicated/internal/resulthash.Window.sums",
+	"replicated/internal/leadership.History.recent",
 	"host/wal.Log.segments", "recovery/vr.Storage.log", "bft.Block.Commands", // until the next snapshot
 	"host/internal/unopened.Copier.copied", // until the application opens their group
-	"multipaxos.Roster.Members", "replicated.leaders.recent", "twopc/paxoscommit.Horizon.Open",
+	"multipaxos.Roster.Members", "twopc/paxoscommit.Horizon.Open",
 }
 
 // residueMargin is how many elements a field may have beyond twice those after a

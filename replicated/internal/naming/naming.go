@@ -53,6 +53,7 @@ func (s *Service) View() roster.View {
 		Members:  rosterMembers(peers.Locate(s.config.Peers, v.Members)),
 		Leader:   v.Leader,
 		Changing: v.Changing,
+		Index:    v.Index,
 		Joining:  s.config.Identity().Joined() && awaitsAdmission(v),
 		Removed:  v.Removed,
 		Demotes:  true,
@@ -77,29 +78,10 @@ func awaitsAdmission(v *view.View) bool {
 func (s *Service) Log(ctx context.Context) *roster.Log {
 	ctx, cancel := s.rt.WithTimeout(ctx, lookTimeout)
 	defer cancel()
-	// These are not read after an error: the function may still be called.
-	var state replog.State
-	var repairing bool
-	err := s.config.Look(ctx, func(m machine.Machine) {
-		state = m.(replog.Node).State()
-		if m, ok := m.(interface{ Repairing() bool }); ok {
-			repairing = m.Repairing()
-		}
-	})
+	var log *roster.Log // not read after an error: the function may still be called
+	err := s.config.Look(ctx, func(m machine.Machine) { log = Evidence(m, s.config.Identity()) })
 	if err != nil {
 		return nil
-	}
-	// A repair brings the entries back under the same node ID. A node that waits for
-	// its first admission looks the same, but may be a copy from before that admission.
-	id := s.config.Identity()
-	if repairing && (id.Repaired || !id.Joined()) {
-		return nil
-	}
-	log := &roster.Log{Last: state.Last, Lost: map[machine.NodeID]uint64{}}
-	for _, f := range state.Followers {
-		if f.Lost {
-			log.Lost[f.ID] = min(f.Match, state.Committed)
-		}
 	}
 	return log
 }

@@ -92,12 +92,13 @@ func New(rt *sched.Scheduler, c Config) *Batcher {
 	}
 }
 
-// Do applies a command, and returns its result.
-func (b *Batcher) Do(ctx context.Context, command string) (string, error) {
+// Do applies a command, and returns its result. A gate may reject the command if it
+// would miss deadline, unless that is zero.
+func (b *Batcher) Do(ctx context.Context, deadline time.Time, command string) (string, error) {
 	w := b.callers.Get().(*caller)
 	c := &w.calls[0]
 	c.data = command
-	b.run(ctx, w)
+	b.run(ctx, deadline, w)
 	result, err := c.result, c.err
 	if !w.retained {
 		*c, w.ctx = call{}, nil
@@ -107,21 +108,24 @@ func (b *Batcher) Do(ctx context.Context, command string) (string, error) {
 }
 
 // DoAll applies commands like concurrent calls of Do, and then reports each result.
-func (b *Batcher) DoAll(ctx context.Context, commands []string, report func(i int, result string, err error)) {
+func (b *Batcher) DoAll(
+	ctx context.Context, deadline time.Time, commands []string, report func(i int, result string, err error),
+) {
 	w := newCaller(len(commands))
 	for i, command := range commands {
 		w.calls[i].data = command
 	}
-	b.run(ctx, w)
+	b.run(ctx, deadline, w)
 	for i := range w.calls {
 		report(i, w.calls[i].result, w.calls[i].err)
 	}
 }
 
 // run returns when all calls of a caller have completed.
-func (b *Batcher) run(ctx context.Context, w *caller) {
-	w.ctx, w.traced = ctx, b.config.Traced != nil && b.config.Traced(ctx)
-	w.deadline, _ = ctx.Deadline()
+func (b *Batcher) run(ctx context.Context, deadline time.Time, w *caller) {
+	w.ctx = ctx
+	w.deadline = deadline
+	w.traced = b.config.Traced != nil && b.config.Traced(ctx)
 	if !b.enqueue(w) {
 		return
 	}

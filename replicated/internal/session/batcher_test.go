@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/admission"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -31,7 +32,7 @@ func newManual() manual {
 	m := manual{batches: make(chan *proposal.Batch)}
 	m.Batcher = New(nil, Config{
 		Limits: rsm.DefaultLimits, Send: func(_ uint64, b *proposal.Batch) { m.batches <- b },
-		Propose: func(_ context.Context, entry string, _ time.Time) (rsm.Outcome, error) {
+		Propose: func(_ context.Context, entry string, _ proposal.Priority) (rsm.Outcome, error) {
 			c, _ := proposal.Command(entry)
 			return rsm.Outcome{Kind: rsm.Applied, Result: fmt.Sprint("alone as ", c.Seq)}, nil
 		},
@@ -51,7 +52,7 @@ func (m manual) start(timeout time.Duration, commands ...string) <-chan response
 	go func() {
 		ctx, cancel := context.WithTimeout(context.Background(), timeout)
 		defer cancel()
-		m.DoAll(ctx, commands, func(_ int, result string, err error) { responses <- response{result, err} })
+		m.DoAll(ctx, deadline.Of(ctx), commands, func(_ int, result string, err error) { responses <- response{result, err} })
 	}()
 	synctest.Wait()
 	return responses
@@ -140,7 +141,7 @@ func TestResultsReachTheirOwnCallers(t *testing.T) {
 						go cancel()
 					}
 					command := fmt.Sprint(caller, i)
-					if result, err := m.Do(ctx, command); err != nil {
+					if result, err := m.Do(ctx, deadline.Of(ctx), command); err != nil {
 						assert.Zero(t, i%3, err)
 					} else if !strings.HasPrefix(result, "alone") {
 						assert.Equal(t, command, result)

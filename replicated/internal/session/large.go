@@ -2,7 +2,6 @@ package session
 
 import (
 	"context"
-	"time"
 
 	"github.com/tenet-go/tenet/replicated/internal/backoff"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
@@ -19,13 +18,13 @@ const (
 // awaitLog returns once the leader has applied the entries that it has now: see
 // proposal.LargeCommands. It reports whether a session has expired by then, so that
 // a retry would be in vain.
-func (s *Session) awaitLog(ctx context.Context, id uint64) (expired bool, _ error) {
+func (s *Session) awaitLog(ctx context.Context, id uint64, urgent bool) (expired bool, _ error) {
 	entry, checks := proposal.Probe, s.config.Limits.Outstanding <= MaxOutstanding
 	if checks { // the command is too far ahead to be applied
 		entry = proposal.Encode(s.rebase(rsm.Command{Session: id, Seq: farAhead}))
 	}
 	for retry := (backoff.Delay{}); ; {
-		o, err := s.config.Propose(ctx, entry, time.Time{})
+		o, err := s.config.Propose(ctx, entry, proposal.Priority{Urgent: urgent})
 		if ended := o.Kind == rsm.Expired || o.Kind == rsm.Freed; err != nil || ended || o.Kind == rsm.Crowded {
 			return checks && ended, err
 		}

@@ -17,7 +17,7 @@ func TestAnUnresolvedReferenceIsReplacedByItsData(t *testing.T) {
 	sessions, err := rsm.NewSessions(rsm.DefaultLimits)
 	require.NoError(t, err)
 	var sent []string
-	s := scripted(rsm.DefaultLimits, func(_ context.Context, entry string, _ time.Time) (rsm.Outcome, error) {
+	s := scripted(rsm.DefaultLimits, func(_ context.Context, entry string, _ proposal.Priority) (rsm.Outcome, error) {
 		switch e, _ := proposal.Decode(entry); e := e.(type) {
 		case proposal.Reference:
 			sent = append(sent, e.Data)
@@ -30,14 +30,14 @@ func TestAnUnresolvedReferenceIsReplacedByItsData(t *testing.T) {
 		}
 		return rsm.Outcome{Kind: rsm.Registered, Session: uint64(len(sent) + 1)}, nil
 	})
-	_, err = s.Do(t.Context(), "data")
+	_, err = s.Do(t.Context(), time.Time{}, "data")
 	require.NoError(t, err)
 	require.Equal(t, []string{"data", "token", "data"}, sent)
 }
 
 func TestALargeCommandInDoubtIsNotSentAgainInAnExpiredSession(t *testing.T) {
 	copies := 0
-	s := scripted(rsm.DefaultLimits, func(_ context.Context, entry string, _ time.Time) (rsm.Outcome, error) {
+	s := scripted(rsm.DefaultLimits, func(_ context.Context, entry string, _ proposal.Priority) (rsm.Outcome, error) {
 		if proposal.IsRegistration(entry) {
 			return rsm.Outcome{Kind: rsm.Registered, Session: 1}, nil
 		}
@@ -48,7 +48,7 @@ func TestALargeCommandInDoubtIsNotSentAgainInAnExpiredSession(t *testing.T) {
 		}
 		return rsm.Outcome{Kind: rsm.Expired}, nil
 	})
-	_, err := s.Do(t.Context(), strings.Repeat("x", proposal.Large))
+	_, err := s.Do(t.Context(), time.Time{}, strings.Repeat("x", proposal.Large))
 	require.ErrorIs(t, err, rsm.ErrUnknown)
 	require.Equal(t, 1, copies)
 }

@@ -208,7 +208,7 @@ func (b *Batcher) detach(c *call) {
 
 func (b *Batcher) applyAlone(c *call) (string, error) {
 	if !c.rejected(c.caller.deadline) {
-		return b.apply(c.caller.ctx, &c.command)
+		return b.apply(c.caller.ctx, &c.command, proposal.Priority{Deadline: c.caller.deadline})
 	}
 	b.giveUp(&c.command)
 	_ = backoff.Sleep(c.caller.ctx, b.rt, b.config.Closed, backoff.Pause) // slows down callers that retry at once

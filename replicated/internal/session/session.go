@@ -1,6 +1,8 @@
 // Package session is the caller's side of package replicated's command path. A
 // [Session] applies a command exactly once, however often it has to be proposed. A
 // [Batcher] in front of it lets concurrent commands share their first attempt.
+//
+// The deadline for load shedding is an argument. A context only cancels a call.
 package session
 
 import (
@@ -30,7 +32,7 @@ type Config struct {
 	// Propose waits for a leader, and makes one attempt to propose an entry. An error
 	// means that the context has ended or the owner is closed, and the outcome is
 	// then what is known about this attempt.
-	Propose func(ctx context.Context, entry string, deadline time.Time) (rsm.Outcome, error)
+	Propose func(ctx context.Context, entry string, p proposal.Priority) (rsm.Outcome, error)
 	// Send begins one attempt for commands of a session. Where Propose would wait for
 	// a leader or fail, it refuses the batch.
 	Send func(session uint64, b *proposal.Batch)
@@ -84,19 +86,20 @@ func GaveUp(known rsm.Kind, cause error) error {
 	return fmt.Errorf("replicated: %w; it may have taken effect, or may yet", outcome.Unknown(cause))
 }
 
-// Apply applies a command by itself, without admission control.
-func (s *Session) Apply(ctx context.Context, data string) (string, error) {
-	return s.apply(ctx, &command{data: data})
+// DoUrgent applies a command by itself. It bypasses the session's gate, and that of
+// the leader if this node leads.
+func (s *Session) DoUrgent(ctx context.Context, data string) (string, error) {
+	return s.apply(ctx, &command{data: data}, proposal.Priority{Urgent: true})
 }
 
 // apply completes a command, which may have had an attempt.
-func (s *Session) apply(ctx context.Context, c *command) (string, error) {
+func (s *Session) apply(ctx context.Context, c *command, p proposal.Priority) (string, error) {
 	var sent upload
 	for {
-		if err := s.begin(ctx, c); err != nil {
+		if err := s.begin(ctx, c, p); err != nil {
 			return "", err
 		}
-		err := s.attempts(ctx, c, &sent)
+		err := s.attempts(ctx, c, p, &sent)
 		s.giveUp(c)
 		switch {
 		case err != nil:
@@ -110,8 +113,7 @@ func (s *Session) apply(ctx context.Context, c *command) (string, error) {
 }
 
 // attempts proposes a command until it is applied, or its session has ended.
-func (s *Session) attempts(ctx context.Context, c *command, sent *upload) error {
-	deadline, _ := ctx.Deadline()
+func (s *Session) attempts(ctx context.Context, c *command, p proposal.Priority, sent *upload) error {
 	for retry := (backoff.Delay{}); ; {
 		s.mu.Lock()
 		e, ok := c.client.Attempt(c.seq, Now(s.rt))
@@ -119,21 +121,21 @@ func (s *Session) attempts(ctx context.Context, c *command, sent *upload) error 
 		if !ok {
 			return nil
 		}
-		outcome, err := s.config.Propose(ctx, sent.encode(s.rebase(e)), deadline)
+		outcome, err := s.config.Propose(ctx, sent.encode(s.rebase(e)), p)
 		s.mu.Lock()
 		over := s.settle(c, sent.settle(outcome))
 		s.mu.Unlock()
 		if err != nil || c.known.Kind == rsm.Applied || over {
 			return err
 		}
-		if c.rejected(deadline) {
+		if c.rejected(p.Deadline) {
 			return admission.ErrOverloaded
 		}
 		if err := retry.Wait(ctx, s.rt, s.config.Closed); err != nil {
 			return err
 		}
 		if outcome.Kind == rsm.Unknown && len(e.Data) >= proposal.Large {
-			switch expired, err := s.awaitLog(ctx, e.Session); {
+			switch expired, err := s.awaitLog(ctx, e.Session, p.Urgent); {
 			case err != nil:
 				return err
 			case expired:
@@ -210,9 +212,9 @@ func (s *Session) number(c *command) bool {
 }
 
 // begin waits until a command has a number.
-func (s *Session) begin(ctx context.Context, c *command) error {
+func (s *Session) begin(ctx context.Context, c *command, p proposal.Priority) error {
 	for c.client == nil {
-		if err := s.Register(ctx); err != nil {
+		if err := s.Register(ctx, p); err != nil {
 			return err
 		}
 		if room := s.numberOrRoom(c); room != nil {
@@ -247,7 +249,7 @@ func (s *Session) registered() bool {
 }
 
 // Register opens a session, unless there is one.
-func (s *Session) Register(ctx context.Context) error {
+func (s *Session) Register(ctx context.Context, p proposal.Priority) error {
 	if s.registered() {
 		return nil
 	}
@@ -260,9 +262,8 @@ func (s *Session) Register(ctx context.Context) error {
 	if s.registered() { // by another goroutine
 		return nil
 	}
-	deadline, _ := ctx.Deadline()
 	for retry := (backoff.Delay{}); ; {
-		outcome, err := s.config.Propose(ctx, string(rsm.Register{Now: Now(s.rt)}.AppendTo(nil)), deadline)
+		outcome, err := s.config.Propose(ctx, string(rsm.Register{Now: Now(s.rt)}.AppendTo(nil)), p)
 		switch {
 		case outcome.Kind == rsm.Registered:
 			s.mu.Lock()
@@ -270,7 +271,7 @@ func (s *Session) Register(ctx context.Context) error {
 			s.mu.Unlock()
 			return nil
 		case err != nil:
-		case outcome == proposal.Overloaded && !deadline.IsZero():
+		case outcome == proposal.Overloaded && !p.Deadline.IsZero():
 			err = admission.ErrOverloaded
 		default:
 			err = retry.Wait(ctx, s.rt, s.config.Closed)

@@ -11,16 +11,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/admission"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/rsm"
 )
 
 // scripted returns a Batcher all of whose attempts go to propose.
-func scripted(limits rsm.Limits, propose func(context.Context, string, time.Time) (rsm.Outcome, error)) *Batcher {
+func scripted(limits rsm.Limits, propose func(context.Context, string, proposal.Priority) (rsm.Outcome, error)) *Batcher {
 	return New(nil, Config{Limits: limits, Propose: propose, Send: func(_ uint64, b *proposal.Batch) {
 		go func() {
 			for i, entry := range b.Entries {
-				o, _ := propose(context.Background(), entry, b.Deadlines[i])
+				o, _ := propose(context.Background(), entry, proposal.Priority{Deadline: b.Deadlines[i]})
 				b.Settle(i, o)
 			}
 		}()
@@ -32,13 +33,13 @@ func scripted(limits rsm.Limits, propose func(context.Context, string, time.Time
 // number.
 func TestScenarioR31_CommandOfUnknownFateIsNotRepeated(t *testing.T) {
 	answers := []rsm.Outcome{{Kind: rsm.Registered, Session: 1}, {Kind: rsm.Unknown}, {Kind: rsm.Expired}}
-	s := scripted(rsm.DefaultLimits, func(context.Context, string, time.Time) (rsm.Outcome, error) {
+	s := scripted(rsm.DefaultLimits, func(context.Context, string, proposal.Priority) (rsm.Outcome, error) {
 		require.NotEmpty(t, answers, "something else was proposed")
 		next := answers[0]
 		answers = answers[1:]
 		return next, nil
 	})
-	_, err := s.Do(t.Context(), "command")
+	_, err := s.Do(t.Context(), time.Time{}, "command")
 	require.ErrorIs(t, err, rsm.ErrUnknown)
 	require.Empty(t, answers)
 }
@@ -48,7 +49,7 @@ func TestOverloadFailsFastWithFewOutstandingCommands(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		limits, applying := rsm.DefaultLimits, make(chan struct{}, 1)
 		limits.Outstanding = 1
-		s := scripted(limits, func(context.Context, string, time.Time) (rsm.Outcome, error) {
+		s := scripted(limits, func(context.Context, string, proposal.Priority) (rsm.Outcome, error) {
 			applying <- struct{}{}
 			time.Sleep(40 * time.Millisecond) // virtual
 			<-applying
@@ -60,7 +61,7 @@ func TestOverloadFailsFastWithFewOutstandingCommands(t *testing.T) {
 			calls.Go(func() {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 				defer cancel()
-				if _, err := s.Do(ctx, "command"); err != nil && i >= 500 {
+				if _, err := s.Do(ctx, deadline.Of(ctx), "command"); err != nil && i >= 500 {
 					assert.ErrorIs(t, err, admission.ErrOverloaded)
 				}
 			})
@@ -86,7 +87,7 @@ func TestRejectionIsFinalOnlyIfNoAttemptIsInDoubt(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				outcomes, attempts := append([]rsm.Outcome{{Kind: rsm.Registered, Session: 1}}, test.outcomes...), 0
-				s := scripted(rsm.DefaultLimits, func(context.Context, string, time.Time) (rsm.Outcome, error) {
+				s := scripted(rsm.DefaultLimits, func(context.Context, string, proposal.Priority) (rsm.Outcome, error) {
 					attempts++
 					return outcomes[min(attempts, len(outcomes))-1], nil
 				})
@@ -95,7 +96,7 @@ func TestRejectionIsFinalOnlyIfNoAttemptIsInDoubt(t *testing.T) {
 				if !test.deadline {
 					ctx = t.Context()
 				}
-				_, err := s.Do(ctx, "command")
+				_, err := s.Do(ctx, deadline.Of(ctx), "command")
 				require.Equal(t, test.want == nil, err == nil, err)
 				for _, want := range test.want {
 					require.ErrorIs(t, err, want)

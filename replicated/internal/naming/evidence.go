@@ -1,7 +1,6 @@
-package replicated
+package naming
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/tenet-go/tenet/host"
@@ -12,29 +11,13 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// checkOldCopy fails if a named node can tell, before its log runs, that its data
-// directory is an old copy.
-func (n *Node) checkOldCopy() error {
-	// A host with several groups compares the length of its whole log with its peers'
-	// records instead.
-	if n.roster == nil || !n.owned {
-		return nil
-	}
-	var unused machine.Output // this machine is only read
-	recovered := n.log.Recover(n.config.ID, n.group.Storage(), &unused)
-	if err := n.roster.CheckLog(rosterLog(recovered, n.identity())); err != nil {
-		return fmt.Errorf("replicated: %w", err)
-	}
-	return nil
-}
-
-// rosterLog returns the evidence that a log's machine has of old copies, or nil.
-func rosterLog(m machine.Machine, id host.Identity) *roster.Log {
+// Evidence returns the evidence that a log's machine has of old copies, or nil.
+func Evidence(m machine.Machine, id host.Identity) *roster.Log {
 	node := m.(replog.ChangeableNode) // only such a log can have a name
-	state := logState(node)
+	state := node.State()
 	// A repair brings the entries back under the same node ID. A node that waits for
 	// its first admission looks the same, but may be a copy from before that admission.
-	if state.Repairing && (id.Repaired || !id.Joined()) {
+	if isRepairing(m) && (id.Repaired || !id.Joined()) {
 		return nil
 	}
 	log := &roster.Log{Last: state.Last, Lost: map[machine.NodeID]uint64{}}
@@ -69,7 +52,7 @@ func possibleMemberships(node replog.ChangeableNode) []replog.Membership {
 func isOnlyVoter(membership replog.Membership, self machine.NodeID) bool {
 	votes := false
 	for _, m := range slices.Concat(membership.Members, membership.Outgoing) {
-		if m.Kind == Learner {
+		if m.Kind == replog.Learner {
 			continue
 		}
 		if m.ID != self {
@@ -78,4 +61,9 @@ func isOnlyVoter(membership replog.Membership, self machine.NodeID) bool {
 		votes = true
 	}
 	return votes
+}
+
+func isRepairing(m machine.Machine) bool {
+	repairable, ok := m.(interface{ Repairing() bool })
+	return ok && repairable.Repairing()
 }

@@ -20,6 +20,9 @@ import (
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/replicated/internal/frame"
+	"github.com/tenet-go/tenet/replicated/internal/message"
+	"github.com/tenet-go/tenet/replicated/internal/serve"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -49,18 +52,18 @@ func TestUnfinishedRequestsAreDropped(t *testing.T) {
 		"half a length":      {[]byte{0, 0}, true},
 		"half a small frame": {append(frameHead(100), 1), true},
 		"half a large frame": {append(frameHead(1<<20), make([]byte, 100_000)...), true},
-		"too large":          {frameHead(maxRequest + 1), true},
+		"too large":          {frameHead(message.MaxRequest + 1), true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withTalker(t, func(t *testing.T, n *Node, _ *transporttest.Net, connect func() net.Conn) {
 				conn := connect()
 				_, err := conn.Write(test.sent)
 				require.NoError(t, err)
-				require.NoError(t, conn.SetReadDeadline(time.Now().Add(2*clientSilence)))
+				require.NoError(t, conn.SetReadDeadline(time.Now().Add(2*message.MaxSilence)))
 				_, err = io.Copy(io.Discard, conn)
 				require.Equal(t, test.ends, err == nil, err)
 				synctest.Wait()
-				require.Zero(t, n.receiving.used)
+				require.Zero(t, n.clients.Receiving.Used())
 			})
 		})
 	}
@@ -79,30 +82,12 @@ func TestIdleConnectionsKeepLittleMemory(t *testing.T) {
 		const connections = 50
 		before := heap()
 		for range connections {
-			f := newFrames(connect())
-			_, err := f.write(t.Context(), query{1, strings.Repeat("q", 100_000)})
+			f := frame.New(connect())
+			_, err := f.Write(t.Context(), message.Query{ID: 1, Text: strings.Repeat("q", 100_000)})
 			require.NoError(t, err)
 		}
-		time.Sleep(2 * clientSilence) // virtual
+		time.Sleep(2 * message.MaxSilence) // virtual
 		require.Less(t, (heap()-before)/connections, int64(32<<10))
-	})
-}
-
-func TestRequestsShareABudget(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		b := newBudget(nil, nil)
-		first, second, third := loan{budget: b}, loan{budget: b}, loan{budget: b}
-		require.NoError(t, first.raise(maxReceiving))
-		require.NoError(t, second.raise(1), "one may exceed the limit")
-		require.NoError(t, second.raise(maxRequest))
-		require.ErrorIs(t, third.raise(1), errNoMemory)
-		time.AfterFunc(time.Second, second.repay)
-		third = loan{budget: b}
-		require.NoError(t, third.raise(maxRequest))
-		first.repay()
-		third.repay()
-		require.Zero(t, b.used)
-		require.False(t, b.overdrawn)
 	})
 }
 
@@ -117,7 +102,7 @@ func TestHalfFramesAreBoundedAndDoNotStopClients(t *testing.T) {
 			writing.Go(func() { _, _ = conn.Write(half) }) // the node closes the connection
 		}
 		synctest.Wait()
-		require.LessOrEqual(t, n.receiving.used, maxReceiving+2<<20)
+		require.LessOrEqual(t, n.clients.Receiving.Used(), frame.MaxReceiving+2<<20)
 		client, err := Dial(t.Context(), []string{"host1:1"}, ClientConfig{Network: network.Host("client")})
 		require.NoError(t, err)
 		defer func() { require.NoError(t, client.Close()) }()
@@ -133,23 +118,13 @@ func TestHalfFramesAreBoundedAndDoNotStopClients(t *testing.T) {
 // The forward has no timeout, like that of a released client.
 func TestRequestsBeyondTheNodesLimitAreNotApplied(t *testing.T) {
 	withTalker(t, func(t *testing.T, n *Node, _ *transporttest.Net, connect func() net.Conn) {
-		f := newFrames(connect())
+		f := frame.New(connect())
 		for _, step := range []struct {
 			serving int64
 			want    rsm.Kind
-		}{{maxServing, rsm.NotApplied}, {-maxServing, rsm.Registered}} {
-			n.serving.Add(step.serving)
-			_, err := f.write(t.Context(), forward{id: 7, entry: string(rsm.Register{}.AppendTo(nil))})
-			require.NoError(t, err)
-			for a := (answer{}); a.id != 7; {
-				b, err := f.read()
-				require.NoError(t, err)
-				m, err := decode(b)
-				require.NoError(t, err)
-				if a, _ = m.(answer); a.id == 7 {
-					require.Equal(t, step.want, a.outcome.Kind)
-				}
-			}
+		}{{serve.MaxServing, rsm.NotApplied}, {-serve.MaxServing, rsm.Registered}} {
+			n.clients.Serving.Add(step.serving)
+			require.Equal(t, step.want, forwardTo(t, f, rsm.Register{}).Kind)
 		}
 	})
 }
@@ -175,13 +150,13 @@ func TestResultsForAClientThatDoesNotReadAreBounded(t *testing.T) {
 		conn, err := transport.Dial(t.Context(), network.Host("client"), "host1:1", "tenet", clientKind(1), nil)
 		require.NoError(t, err)
 		defer conn.Close()
-		f := newFrames(conn)
+		f := frame.New(conn)
 		for range 200 {
-			_, err := f.write(t.Context(), query{1, "q"})
+			_, err := f.Write(t.Context(), message.Query{ID: 1, Text: "q"})
 			require.NoError(t, err)
 		}
 		time.Sleep(time.Second) // virtual
-		require.InDelta(t, maxResults, app.queries.Load(), 5, "a few fit into the buffers")
+		require.InDelta(t, serve.MaxResults, app.queries.Load(), 5, "a few fit into the buffers")
 	})
 }
 
@@ -192,8 +167,8 @@ func TestAQueryMayBeLargerThanACommand(t *testing.T) {
 		c, err := Dial(t.Context(), []string{"host1:1"}, ClientConfig{Network: network.Host("client")})
 		require.NoError(t, err)
 		defer func() { require.NoError(t, c.Close()) }()
-		tooLarge := strings.Repeat("q", maxQuery+1)
-		for _, size := range []int{MaxCommand + 1, maxQuery} {
+		tooLarge := strings.Repeat("q", message.MaxQuery+1)
+		for _, size := range []int{MaxCommand + 1, message.MaxQuery} {
 			result, err := c.Query(t.Context(), tooLarge[:size])
 			require.NoError(t, err)
 			require.Equal(t, talker{}.Query(""), result)

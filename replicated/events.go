@@ -1,0 +1,121 @@
+package replicated
+
+import (
+	"context"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/message"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/tracing"
+	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// This file passes the host's events to the parts of a node.
+
+// application receives the machine's output from the host. Its methods must not
+// block, so slow work runs in other goroutines.
+type application struct{ *Node }
+
+// Reply completes a request.
+func (n application) Reply(id machine.RequestID, result machine.Result) {
+	response := result.(replog.Answered).Answer()
+	delivered := n.requests.Reply(id, response)
+	if delivered {
+		return
+	}
+	// It is for a proposal that has failed. One that succeeds gets its outcome from
+	// the applier instead.
+	if response.Outcome == replog.Nothing {
+		n.intake.Settle(id, rsm.Outcome{Kind: rsm.NotApplied})
+		return
+	}
+	awaited := n.intake.Settle(id, rsm.Outcome{Kind: rsm.Unknown})
+	if awaited {
+		n.rt.Reach(markInDoubt)
+	}
+}
+
+// Refused completes a request that had no effect.
+func (n application) Refused(id machine.RequestID, op machine.Op, m machine.Machine) {
+	delivered := n.requests.Refuse(id, op, m)
+	if !delivered {
+		n.intake.Refuse(id)
+	}
+}
+
+// Tell handles a message from another node.
+func (n application) Tell(from machine.NodeID, encoded []byte) {
+	m, err := message.Decode(encoded)
+	if err != nil {
+		n.config.Logger.Warn("dropped an invalid message", "from", from, "error", err)
+		return
+	}
+	switch m := m.(type) {
+	case message.Forward:
+		n.admitForward(from, m)
+	case message.ForwardBatch:
+		respond := message.Responder(&n.reconnects, func(r machine.Data) { n.group.Tell(from, r) })
+		n.intake.Admit(m.Batch(n.rt.Now(), respond))
+	case message.Edit:
+		n.editForwarder.Serve(from, m)
+	case message.Response:
+		n.deliverResponse(from, m)
+	case message.ResponseBatch:
+		n.router.Answer(m.ID, m.Outcomes...)
+	}
+}
+
+func (n application) admitForward(from machine.NodeID, f message.Forward) {
+	if !f.Timed { // the sender does not know yet which formats this node reads
+		for _, a := range message.Announcements(n.tracer.Enabled()) {
+			n.group.Tell(from, a)
+		}
+	}
+	trace := n.tracer.Resume(context.Background(), f.Span, tracing.Propose)
+	n.intake.Admit(&proposal.Batch{
+		Entries:   []string{n.large.Strip(f.Entry)},
+		Deadlines: []time.Time{f.Deadline(n.rt.Now())},
+		Options:   proposal.Options{Trace: trace.Context},
+		Receive: func(_ int, outcomes []rsm.Outcome) {
+			trace.Finish(outcomes[0])
+			n.group.Tell(from, message.Response{ID: f.ID, Outcome: outcomes[0]})
+		},
+	})
+}
+
+func (n application) deliverResponse(from machine.NodeID, r message.Response) {
+	switch {
+	case r.ID != 0:
+		forEdit := n.editForwarder.Deliver(r)
+		if !forEdit {
+			n.router.Answer(r.ID, r.Outcome)
+		}
+	case r.Feature() != 0:
+		n.router.Announce(from, r.Feature())
+	default:
+		n.receiveNote(from, r.Outcome)
+	}
+}
+
+// PeerChanged reports that a peer has gone or come back.
+func (n application) PeerChanged(id machine.NodeID) {
+	// The peer may come back with an older release.
+	n.router.Forget(id)
+	n.reconnects.Add(1)
+	signal(n.comparing.urgent)
+	// A quiet machine has no timer with which it would notice.
+	if v := n.views.Current(); v.Leader == id || v.Leads() {
+		n.wake(v)
+	}
+}
+
+// PeerStopped starts an election if the peer is the leader.
+func (n application) PeerStopped(id machine.NodeID) { n.elections.PeerStopped(id) }
+
+// HasQuorum reports whether this node reaches enough members to serve.
+func (n application) HasQuorum(_ private.Key, reaches func(machine.NodeID) bool) bool {
+	return n.views.Current().HasQuorum(reaches)
+}
