@@ -3,6 +3,7 @@ package replicated
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/membership"
@@ -191,9 +192,11 @@ func (n *Node) replaceDead() {
 func (n *Node) laggingPeers() map[machine.NodeID]uint64 {
 	applied := map[machine.NodeID]uint64{}
 	n.withComparer(func(c *comparing) {
-		for _, p := range c.peers {
-			if p.last != 0 && max(p.last, p.passed, p.next) < c.hashes.last {
-				applied[p.id] = p.last
+		v := n.views.Current()
+		for _, m := range slices.Concat(v.Members, v.Outgoing) {
+			p := c.peer(m.ID)
+			if p != nil && p.last != 0 && max(p.last, p.passed, p.next) < c.hashes.last {
+				applied[m.ID] = p.last
 			}
 		}
 	})

@@ -47,10 +47,11 @@ type Node struct {
 	tracer tracing.Tracer
 
 	// What the other parts build on: see connectBase.
-	life     *lifecycle.Life
-	views    *view.Tracker
-	ids      *proposal.IDs
-	requests *calls.Table
+	life       *lifecycle.Life
+	background sched.WaitGroup // the tasks of life
+	views      *view.Tracker
+	ids        *proposal.IDs
+	requests   *calls.Table
 
 	// The stages of a command: see connectCommands.
 	session  *session.Batcher
@@ -229,7 +230,11 @@ func (s *Server) recoverNode(ctx context.Context, group uint64, app rsm.StateMac
 
 // connectBase creates the parts that the others build on.
 func (n *Node) connectBase() {
-	n.life = lifecycle.New(n.rt, lifecycle.Config{Stopped: n.group.Stopped(), Cause: n.stopCause})
+	n.life = lifecycle.New(n.rt, lifecycle.Config{
+		Stopped: n.group.Stopped(),
+		Cause:   n.stopCause,
+		Tasks:   &n.background,
+	})
 	n.requests = calls.New(n.rt, calls.Config{IDs: n.ids, Life: n.life, Group: n.group})
 
 	var fixed []Member

@@ -6,9 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/replicated/internal/lifecycle"
 	"github.com/tenet-go/tenet/replicated/internal/link"
 	"github.com/tenet-go/tenet/replicated/internal/membership"
 	"github.com/tenet-go/tenet/replicated/internal/message"
@@ -35,7 +33,6 @@ type serveBridge struct {
 	view          bridgedViews                // n.views
 	calls         struct{ ids *proposal.IDs } // n.ids, or n.requests.Post
 	open, running context.Context             // n.life.Open(), n.life.Running()
-	background    bridgedTasks                // n.life.Go, n.life.EndTask
 }
 
 func (n *Node) connectServeBridge() {
@@ -43,7 +40,6 @@ func (n *Node) connectServeBridge() {
 	n.calls.ids = n.ids
 	n.open = n.life.Open()
 	n.running = n.life.Running()
-	n.background = bridgedTasks{n.life}
 }
 
 func (n *Node) join() bool                    { return n.life.BeginTask() }
@@ -55,7 +51,16 @@ func (n *Node) request(ctx context.Context, op machine.Op) (replog.Answer, error
 	return n.requests.Request(ctx, op)
 }
 
-// The entry that renumbers needs n.views.AwaitElection and n.proposer.ProposeIn.
+func (n *Node) awaitLeaderUngated(ctx context.Context) (*view.View, error) {
+	return n.views.AwaitElection(ctx)
+}
+
+func (n *Node) proposeIn(
+	ctx context.Context, v *view.View, entry string, deadline time.Time, term *uint64,
+) (rsm.Outcome, error) {
+	return n.proposer.ProposeIn(ctx, v, entry, proposal.Priority{Deadline: deadline}, term)
+}
+
 func (n *Node) propose(ctx context.Context, entry string, deadline time.Time) (rsm.Outcome, error) {
 	return n.proposer.Propose(ctx, entry, proposal.Priority{Deadline: deadline})
 }
@@ -70,11 +75,6 @@ func (e editor) members(ctx context.Context) ([]Member, error) {
 func (n *Node) attempt(ctx context.Context, e message.Edit) (rsm.Outcome, error) {
 	return n.editForwarder.Attempt(ctx, e)
 }
-
-type bridgedTasks struct{ life *lifecycle.Life }
-
-func (t bridgedTasks) Go(_ *sched.Scheduler, f func()) { t.life.Go(f) }
-func (t bridgedTasks) Done(*sched.Scheduler)           { t.life.EndTask() }
 
 type bridgedViews struct{ tracker *view.Tracker }
 
