@@ -57,7 +57,7 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 		Origin:      n.rt.Text(),
 		Group:       n.number,
 		Index:       snapshot.Index(),
-		Term:        n.view.Load().term,
+		Term:        n.views.Current().Term,
 		Application: n.config.Application,
 	})
 	if err == nil {

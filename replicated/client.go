@@ -51,8 +51,6 @@ type Client struct {
 	config ClientConfig
 	tracer tracing.Tracer
 	remote *remote.Client
-
-	clientBridge
 }
 
 // Dial connects to a cluster, given the addresses of some of its nodes. It
@@ -87,7 +85,6 @@ func newClient(config ClientConfig, connections finder.Config) *Client {
 		tracer: newTracer(config.Tracer, config.Group, 0),
 	}
 	c.remote = remote.New(c.rt, c.tracer, connections)
-	c.connectBridge()
 	return c
 }
 

@@ -9,6 +9,8 @@ import (
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/compare"
+	"github.com/tenet-go/tenet/replicated/internal/message"
+	"github.com/tenet-go/tenet/replicated/internal/view"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -90,14 +92,15 @@ func (n *Node) newMonitor() *compare.Monitor {
 		ElectionTimeout: n.config.ElectionTimeout,
 		Logger:          n.config.Logger,
 		View: func() compare.View {
-			v := n.view.Load()
+			v := n.views.Current()
 			return compare.View{
-				Members: v.Membership, Leader: v.leader, Cold: v.cold, Quiet: v.quiet, Changed: v.changed,
+				Members: v.Membership, Leader: v.Leader, Cold: v.Cold, Quiet: v.Quiet, Changed: v.Changed(),
 			}
 		},
 		Neighbors: func(members replog.Membership, leader machine.NodeID) compare.Neighbors {
-			near := newNeighborhood(members, n.config.ID, leader)
-			return compare.Neighbors{Sparse: near.sparse, Has: near.has}
+			v := view.View{Self: n.config.ID, Leader: leader, Membership: members}
+			near := v.Neighborhood()
+			return compare.Neighbors{Sparse: near.Sparse, Has: near.Has}
 		},
 		Connections:     n.host.Peers,
 		Send:            n.sendComparison,
@@ -114,7 +117,7 @@ func (n *Node) newMonitor() *compare.Monitor {
 // sendComparison sends a message of package compare. It travels as the result of an
 // answer with ID 0, which nodes of 20c9781 ignore.
 func (n *Node) sendComparison(to machine.NodeID, text string) {
-	n.group.Tell(to, answer{outcome: rsm.Outcome{Seq: compare.Format, Result: text}})
+	n.group.Tell(to, message.Response{Outcome: rsm.Outcome{Seq: compare.Format, Result: text}})
 }
 
 // receiveComparison handles an answer with ID 0 from another node.

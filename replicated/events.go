@@ -96,7 +96,7 @@ func (n application) deliverResponse(from machine.NodeID, r message.Response) {
 	case r.Feature() != 0:
 		n.router.Announce(from, r.Feature())
 	default:
-		n.receiveNote(from, r.Outcome)
+		n.receiveComparison(from, r.Outcome)
 	}
 }
 
@@ -105,7 +105,7 @@ func (n application) PeerChanged(id machine.NodeID) {
 	// The peer may come back with an older release.
 	n.router.Forget(id)
 	n.reconnects.Add(1)
-	signal(n.comparing.urgent)
+	n.replicas.Hurry()
 	// A quiet machine has no timer with which it would notice.
 	if v := n.views.Current(); v.Leader == id || v.Leads() {
 		n.wake(v)

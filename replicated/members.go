@@ -3,7 +3,6 @@ package replicated
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/membership"
@@ -173,7 +172,7 @@ func (n *Node) replaceDead() {
 		DeadAfter:       c.ReplaceDead,
 		StalledAfter:    max(c.ReplaceDead, c.responseTimeout()),
 		LogState:        n.logNow,
-		Lagging:         n.laggingPeers,
+		Lagging:         n.replicas.Lagging,
 		Ready:           n.isReadySpare,
 		Execute:         n.editExecutor.ExecuteUnlessChanging,
 	}
@@ -186,21 +185,6 @@ func (n *Node) replaceDead() {
 		replace.Run(t.term.Leading(), n.rt, config)
 		last = t
 	}
-}
-
-// laggingPeers is replace.Config.Lagging.
-func (n *Node) laggingPeers() map[machine.NodeID]uint64 {
-	applied := map[machine.NodeID]uint64{}
-	n.withComparer(func(c *comparing) {
-		v := n.views.Current()
-		for _, m := range slices.Concat(v.Members, v.Outgoing) {
-			p := c.peer(m.ID)
-			if p != nil && p.last != 0 && max(p.last, p.passed, p.next) < c.hashes.last {
-				applied[m.ID] = p.last
-			}
-		}
-	})
-	return applied
 }
 
 // isReadySpare is replace.Config.Ready.

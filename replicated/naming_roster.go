@@ -3,9 +3,11 @@ package replicated
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/roster"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/naming"
 )
 
@@ -42,4 +44,20 @@ func (n *Node) rosterService() roster.Service {
 		Identity: n.identity,
 		Look:     n.group.Look,
 	})
+}
+
+// checkOldCopy fails if a named node can tell, before its log runs, that its data
+// directory is an old copy.
+func (n *Node) checkOldCopy() error {
+	// A host with several groups compares the length of its whole log with its peers'
+	// records instead.
+	if !n.managesRoster() {
+		return nil
+	}
+	var unused machine.Output // this machine is only read
+	recovered := n.log.Recover(n.config.ID, n.group.Storage(), &unused)
+	if err := n.roster.CheckLog(naming.Evidence(recovered, n.identity())); err != nil {
+		return fmt.Errorf("replicated: %w", err)
+	}
+	return nil
 }

@@ -47,11 +47,10 @@ type Node struct {
 	tracer tracing.Tracer
 
 	// What the other parts build on: see connectBase.
-	life       *lifecycle.Life
-	background sched.WaitGroup // the tasks of life
-	views      *view.Tracker
-	ids        *proposal.IDs
-	requests   *calls.Table
+	life     *lifecycle.Life
+	views    *view.Tracker
+	ids      *proposal.IDs
+	requests *calls.Table
 
 	// The stages of a command: see connectCommands.
 	session  *session.Batcher
@@ -60,7 +59,6 @@ type Node struct {
 	intake   *intake.Intake
 	applier  *applier.Applier
 	large    proposal.LargeCommands
-	tickShortcut
 
 	reads *reads.Batcher
 
@@ -77,7 +75,6 @@ type Node struct {
 	clients *serve.Server
 
 	stateParts
-	serveBridge
 
 	contact contact
 	// reconnects counts the connections to other nodes that were made or lost.
@@ -150,9 +147,6 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	if err := s.prepareState(n); err != nil {
 		return nil, err
 	}
-	// A restored cluster holds back calls, which must be in effect before the node
-	// can get one.
-	renumber := n.prepareRenumbering()
 
 	// From here on, the host calls the methods of application.
 	if err := n.group.Start(application{n}); err != nil {
@@ -172,8 +166,8 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 	n.serveTools()
 
 	// The node's own commands come last. Both wait for a leader in the background.
-	n.life.Go(renumber)
-	tick.Attach(app, tickNode{n})
+	n.life.Go(n.renumberGate.Run)
+	tick.Attach(app, n)
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -220,11 +214,11 @@ func (s *Server) recoverNode(ctx context.Context, group uint64, app rsm.StateMac
 
 	// Each step uses parts of the steps before it.
 	n.connectBase()
-	n.connectServeBridge()
 	n.connectCommands(replica)
 	n.connectReads()
 	n.connectMembership()
 	n.connectLeadership()
+	n.connectState()
 	return n, nil
 }
 
@@ -233,7 +227,6 @@ func (n *Node) connectBase() {
 	n.life = lifecycle.New(n.rt, lifecycle.Config{
 		Stopped: n.group.Stopped(),
 		Cause:   n.stopCause,
-		Tasks:   &n.background,
 	})
 	n.requests = calls.New(n.rt, calls.Config{IDs: n.ids, Life: n.life, Group: n.group})
 
@@ -245,7 +238,7 @@ func (n *Node) connectBase() {
 		Self:         n.config.ID,
 		Members:      fixed,
 		Life:         n.life,
-		AwaitServing: n.awaitRenumbering,
+		AwaitServing: func(ctx context.Context) error { return n.renumberGate.Await(ctx) }, // which is created later
 		Explain:      n.leaderless,
 	})
 }
@@ -253,12 +246,15 @@ func (n *Node) connectBase() {
 // prepareState checks that the stored state may be used, and lets the application
 // continue from it.
 func (s *Server) prepareState(n *Node) error {
-	// The checks come first, so that a directory of another application, or of a node
-	// that has diverged, is rejected before the application resumes from it.
-	if err := s.claim(n); err != nil {
+	// The checks come first, so that the application does not resume from an old copy,
+	// from the directory of another application, or from that of a diverged node.
+	if err := n.checkOldCopy(); err != nil {
 		return err
 	}
-	if err := n.prepareComparing(); err != nil {
+	if err := s.checkApplicationName(n); err != nil {
+		return err
+	}
+	if err := n.checkQuarantine(); err != nil {
 		return err
 	}
 	if err := n.resume(); err != nil {
@@ -276,9 +272,9 @@ func (n *Node) startUpkeep() {
 		// The node has stopped, so the batches in flight get no response.
 		n.router.Observe(0, 0)
 	})
-	n.life.Go(n.scrub)
+	n.life.Go(n.scrubber.Run)
 	if n.checkpoints != nil {
-		n.life.Go(n.compact)
+		n.life.Go(func() { n.checkpoints.Run(n.life.Running()) })
 	}
 	if n.config.ReplaceDead > 0 {
 		n.life.Go(n.replaceDead)
@@ -286,7 +282,7 @@ func (n *Node) startUpkeep() {
 	if n.config.Priority > 0 {
 		n.life.Go(n.seekLeadership)
 	}
-	n.life.Go(n.compareResults)
+	n.life.Go(n.replicas.Run)
 }
 
 // Scheduler is for Tenet's own services. It returns nil outside a simulation.

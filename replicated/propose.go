@@ -48,6 +48,11 @@ const MaxCommand = proposal.MaxCommand
 // an error that matches both ErrNotApplied and ErrOverloaded. A call without a
 // deadline always waits.
 func (n *Node) Do(ctx context.Context, command string) (_ string, err error) {
+	// A tick may come through a user's wrapper of the node, so only its context can
+	// mark it. The stages below get priority and deadline as arguments.
+	if tick.FromKeeper(ctx) {
+		return n.doTick(ctx, command)
+	}
 	begun := n.rt.Now()
 	defer func() { n.host.Observe(begun, false, err) }()
 	if n.tracer.Enabled() {
@@ -62,17 +67,12 @@ func (n *Node) Do(ctx context.Context, command string) (_ string, err error) {
 	return n.session.Do(ctx, deadline.Of(ctx), command)
 }
 
-// tickShortcut lets a tick.Keeper that is given a node find its tickNode.
-type tickShortcut = tick.Shortcut
-
-// tickNode is a node as a tick.Keeper uses it.
-type tickNode struct{ *Node }
-
-// Do submits a tick command. It bypasses admission control, because a queue would slow
-// down the service's time. Close cancels it instead of waiting.
-func (n tickNode) Do(ctx context.Context, command string) (string, error) {
+// doTick submits a tick command of a lock service or a store. It bypasses admission
+// control, because a queue would slow down the service's time. Close cancels it
+// instead of waiting.
+func (n *Node) doTick(ctx context.Context, command string) (string, error) {
 	if !n.life.BeginTask() {
-		return n.Node.Do(ctx, command) // which reports that the node is closed
+		return "", fmt.Errorf("%w: %w", ErrNotApplied, ErrClosed)
 	}
 	defer n.life.EndTask()
 	ctx, cancel := context.WithCancel(ctx)
@@ -128,13 +128,12 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 		Traced:  n.tracer.Records,
 		Closed:  stopped,
 	})
-	n.tickShortcut = tick.NewShortcut(n, tickNode{n})
 }
 
 // send passes a batch to the router. It refuses the batch where a single attempt would
 // wait or fail. Each command then makes such an attempt, which reports the reason.
 func (n *Node) send(b *proposal.Batch) {
-	if n.renumbering.holdsBack() || n.views.Current().Removed || n.applier.HasStopped() {
+	if n.renumberGate.HoldsBack() || n.views.Current().Removed || n.applier.HasStopped() {
 		b.Refuse()
 		return
 	}

@@ -25,7 +25,7 @@ func (n *Node) newFetcher() *refetch.Fetcher {
 		Fetch:           n.fetchState,
 		Witness:         n.storesNoState,
 		LogState:        n.logNow,
-		Sleep:           n.sleepFor,
+		Sleep:           n.life.Sleep,
 		Stopped:         n.group.Stopped(),
 		Fetched:         markRefetched,
 	})
@@ -67,7 +67,7 @@ func (n *Node) fetchState(id machine.NodeID, silence time.Duration) (applier.Sna
 			return err
 		}
 		address := n.host.AddressOf(id)
-		err = fetchWithin(n.running, silence, address, n.config.Client(n.number), stateKind, copyChecked)
+		err = fetchWithin(n.life.Running(), silence, address, n.config.Client(n.number), stateKind, copyChecked)
 		return index, err
 	})
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/renumber"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -37,9 +38,9 @@ func (n *Node) newRenumberGate() *renumber.Gate {
 // proposeRenumbering is propose for the one entry that the gate does not hold back.
 func (n *Node) proposeRenumbering(entry string) (rsm.Outcome, error) {
 	ctx := context.Background()
-	v, err := n.awaitLeaderUngated(ctx)
+	v, err := n.views.AwaitElection(ctx)
 	if err != nil {
 		return rsm.Outcome{Kind: rsm.NotApplied}, err
 	}
-	return n.proposeIn(ctx, v, entry, time.Time{}, nil)
+	return n.proposer.ProposeIn(ctx, v, entry, proposal.Priority{}, nil)
 }

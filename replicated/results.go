@@ -20,8 +20,8 @@ func (n *Node) newReclaimer() *reclaim.Reclaimer {
 		Applier:    n.applier,
 		LogState:   n.logNow,
 		Propose:    n.proposeIfLeader,
-		Background: &n.background,
-		Sleep:      n.sleep,
+		Background: n.life.Tasks(),
+		Sleep:      n.sleepOneTimeout,
 		Reclaiming: markReclaimed,
 	})
 }

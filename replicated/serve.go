@@ -83,7 +83,7 @@ func (n *Node) stalled() bool {
 	if _, slow := n.watchdog.Lag(); slow {
 		return true
 	}
-	if n.lacksState() {
+	if n.fetcher.Needed() {
 		return true
 	}
 	return n.host.Log().Writing > cmp.Or(n.config.StallTimeout, message.MaxSilence/2)

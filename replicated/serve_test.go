@@ -17,6 +17,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/frame"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/renumber"
 	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -93,7 +94,7 @@ func TestTheClockInAClientsBatchIsReplaced(t *testing.T) {
 		id := forwardTo(t, f, rsm.Register{Now: session.Now(nil)}).Session
 		for entry, want := range map[string]rsm.Kind{
 			proposal.Encode(rsm.Command{Session: id, Seq: 1, Now: math.MaxUint64}): rsm.Applied,
-			renumberTag: rsm.Malformed,
+			renumber.Tag: rsm.Malformed,
 		} {
 			request := message.ForwardBatch{ID: 1, Entries: []string{entry}, Timeouts: []time.Duration{0}}
 			response := exchange(t, f, request, func(message.ResponseBatch) bool { return true })

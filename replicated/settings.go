@@ -75,8 +75,8 @@ func (n *Node) describe(s *Status) {
 		s.StoreFull = full
 	}
 	s.CertificateExpires, s.CertificateProblem = n.host.Internal(private.Key{}).CertificateExpiry()
-	s.SnapshotsReplaced = n.snapshots.replaced.Load()
-	for _, problem := range []*string{n.snapshots.problem.Load(), n.snapshots.failure.Load(), n.applier.Lacking.Load()} {
+	s.SnapshotsReplaced = n.scrubber.Replaced()
+	for _, problem := range []*string{n.snapshotStore.Problem(), n.snapshotTaker.Failure(), n.applier.Lacking.Load()} {
 		if problem != nil && !n.views.Current().Witness {
 			s.Warnings = append(s.Warnings, *problem)
 		}

@@ -19,11 +19,11 @@ func (n *Node) Compact() error {
 	if n.storesNoState() {
 		return ErrWitness
 	}
-	joined := n.join() // so that Close waits for the snapshot
+	joined := n.life.BeginTask() // so that Close waits for the snapshot
 	if !joined {
 		return ErrClosed
 	}
-	defer n.background.Done(n.rt)
+	defer n.life.EndTask()
 	log, running := n.logNow()
 	if !running {
 		return ErrClosed
@@ -42,7 +42,7 @@ func (n *Node) newSnapshotStore() *snapshot.Store {
 		Persistent: persistent,
 		LogState:   n.logNow,
 		Request: func(op machine.Op) error {
-			_, err := n.request(context.Background(), op)
+			_, err := n.requests.Request(context.Background(), op)
 			return err
 		},
 		Closed: ErrClosed,
@@ -59,8 +59,8 @@ func (n *Node) newSnapshotTaker() *snapshot.Taker {
 		Capture:         n.snapshot,
 		Write:           n.writeSnapshot,
 		Sending:         n.group.SendingSnapshot,
-		Background:      &n.background,
-		Sleep:           n.sleepFor,
+		Background:      n.life.Tasks(),
+		Sleep:           n.life.Sleep,
 	}
 	// A database has the hashes in its records.
 	if _, persistent := n.app.(rsm.Persistent); !persistent {
@@ -80,7 +80,7 @@ func (n *Node) newScrubber() *scrub.Scrubber {
 		Applied:    n.applier.Reached,
 		CompactNow: n.compactor.CompactNow,
 		Propose:    n.proposeIfLeader,
-		Sleep:      n.sleep,
+		Sleep:      n.sleepOneTimeout,
 		Replacing:  markScrubbed,
 	}
 	if n.checkpoints != nil {

@@ -180,7 +180,7 @@ func (n *Node) Status() (Status, error) {
 	}
 	s.Joining, s.LeaderChanges = n.joining(v), v.Elections
 	n.describe(&s)
-	n.withComparer(func(c *comparing) { c.describe(&s) })
+	n.describeReplicas(&s)
 	s.Peers, s.Log = peerStatus(n.host.Peers()), logStatus(n.host.Log())
 	s.Requests = n.host.Requests()
 	return s, err

@@ -73,7 +73,7 @@ func (n *Node) newVerifier() *verify.Verifier {
 		App:        app,
 		CatchUp:    n.catchUp,
 		Propose:    n.proposeOnce,
-		Background: &n.background,
+		Background: n.life.Tasks(),
 		Stopped:    n.group.Stopped(),
 		Err:        n.Err,
 	})

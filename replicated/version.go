@@ -70,7 +70,7 @@ func (n *Node) learnMembers(ctx context.Context) error {
 	// A witness cannot read, so it waits until it knows the same members as the leader.
 	var retry backoff.Delay
 	for {
-		members, err := editor(n.attempt).members(ctx)
+		members, err := n.editor().Members(ctx)
 		if err != nil {
 			return err
 		}
@@ -89,15 +89,15 @@ func (n *Node) observeVersion() { n.versions.Observe(n.applier.Replica.Version()
 // Ignores implements host.Filter.
 func (n application) Ignores(from machine.NodeID) bool {
 	n.noteContact(from)
-	v := n.view.Load()
-	leads := v.leader == n.config.ID
+	v := n.views.Current()
+	leads := v.Leads()
 	n.versionFilter.LogWithheld(from, leads)
 	return n.versionFilter.Ignores(from, v.Members, leads)
 }
 
 // Withholds makes the host drop the messages to a node.
 func (n application) Withholds(_ private.Key, to machine.NodeID) bool {
-	return n.versionFilter.Withholds(to, n.view.Load().leader == n.config.ID)
+	return n.versionFilter.Withholds(to, n.views.Current().Leads())
 }
 
 // requireFor serves a client's RequireVersion. The outcome is Malformed, with the

@@ -14,8 +14,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
-// Node applies commands: a *replicated.Node, its adapter (see [Shortcut]), or a
-// wrapper.
+// Node applies commands: a *replicated.Node.
 type Node interface {
 	Do(ctx context.Context, command string) (string, error)
 }
@@ -77,8 +76,7 @@ func (k *Keeper) Start(n Node) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.node == nil {
-		k.node = Direct(n)
-		k.rt = sched.Of(n)
+		k.node, k.rt = n, sched.Of(n)
 		if k.rt != nil && !k.clock.since.IsZero() {
 			k.clock.since = k.rt.Now() // See has read the real clock
 		}
@@ -126,9 +124,8 @@ func (k *Keeper) send(tick uint64, retry bool) bool {
 
 // sendOnce proposes one command, with a timeout of its own.
 func (k *Keeper) sendOnce(tick uint64, retry bool) (unfinished bool, err error) {
-	ctx, cancel := k.rt.WithTimeout(context.Background(), 10*k.length)
+	ctx, cancel := k.rt.WithTimeout(context.WithValue(context.Background(), keeperKey{}, true), 10*k.length)
 	defer cancel()
-	// A wrapper passes the command to the public Do, which would shed it otherwise.
 	result, err := k.node.Do(deadline.Hide(ctx), k.end(tick))
 	if err == nil && k.Unfinished != nil && k.Unfinished(tick, result) {
 		return true, nil
@@ -141,29 +138,12 @@ func (k *Keeper) sendOnce(tick uint64, retry bool) (unfinished bool, err error) 
 	return false, err
 }
 
-// Shortcut is embedded in a node, so that a Keeper that is given the node finds the
-// adapter for tick commands. It adds nothing to the node's API.
-//
-// The adapter's Do bypasses admission control, because a Keeper has one command in
-// flight at a time. No caller waits for that command, so a node that is closing
-// cancels it instead of waiting.
-type Shortcut struct{ node, adapter Node }
+type keeperKey struct{}
 
-// NewShortcut returns the Shortcut of a node.
-func NewShortcut(node, adapter Node) Shortcut { return Shortcut{node: node, adapter: adapter} }
-
-func (s *Shortcut) tickShortcut() *Shortcut { return s }
-
-// Direct returns the adapter of a node with a Shortcut, and any other node as it is.
-// That includes a wrapper that only embeds such a node: it may rewrite commands, so
-// it must not be bypassed.
-func Direct(n Node) Node {
-	owner, ok := n.(interface{ tickShortcut() *Shortcut })
-	if !ok || owner.tickShortcut().node != n {
-		return n
-	}
-	return owner.tickShortcut().adapter
-}
+// FromKeeper reports whether ctx is that of a Keeper's command. No caller waits
+// for such a command, so a node that is closing need not wait for it either.
+// There is one at a time, so it needs no admission control.
+func FromKeeper(ctx context.Context) bool { return ctx.Value(keeperKey{}) != nil }
 
 // Hook is embedded in an application, so that Attach finds its Keeper. It adds
 // nothing to the application's API.

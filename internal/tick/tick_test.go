@@ -76,21 +76,3 @@ func TestAStandbyCatchesUpInsteadOfRetryingForever(t *testing.T) {
 		require.Len(t, s.commands, 2)
 	})
 }
-
-// shortcutNode is a node with an adapter, and wrapper embeds one.
-type (
-	shortcutNode struct {
-		node
-		Shortcut
-	}
-	wrapper struct{ *shortcutNode }
-)
-
-func TestOnlyAnUnwrappedNodeIsBypassed(t *testing.T) {
-	n := new(shortcutNode)
-	adapter := new(node)
-	n.Shortcut = NewShortcut(n, adapter)
-	require.Same(t, adapter, Direct(n))
-	require.Same(t, adapter, Direct(adapter))
-	require.Equal(t, wrapper{n}, Direct(wrapper{n}))
-}

@@ -198,9 +198,9 @@ func (m *Monitor) Hashing() bool {
 	return m.comparer.self.State.Hashing()
 }
 
-// Urgent returns a channel of capacity 1. A value in it makes Run send its open
-// requests at once, as it should when a connection has changed.
-func (m *Monitor) Urgent() chan struct{} { return m.urgent }
+// Hurry makes Run send its open requests at once, as it should when a connection has
+// changed. It does not block.
+func (m *Monitor) Hurry() { signal(m.urgent) }
 
 // Run begins a round in each election timeout, until the node stops or has
 // diverged. A quiet node begins one only after news.

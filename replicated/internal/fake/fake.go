@@ -6,7 +6,6 @@ import (
 	"log/slog"
 
 	"github.com/tenet-go/tenet/host/transport"
-	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/calls"
 	"github.com/tenet-go/tenet/replicated/internal/lifecycle"
@@ -32,7 +31,6 @@ func NewNode() *Node {
 	n.Life = lifecycle.New(nil, lifecycle.Config{
 		Stopped: n.stopped,
 		Cause:   func() error { return lifecycle.ErrClosed },
-		Tasks:   new(sched.WaitGroup),
 	})
 	n.Views = view.NewTracker(nil, view.Config{Self: 1, Life: n.Life})
 	n.Calls = calls.New(nil, calls.Config{IDs: proposal.NewIDs(0), Life: n.Life, Group: n})

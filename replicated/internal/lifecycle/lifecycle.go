@@ -25,9 +25,6 @@ type Config struct {
 	Stopped <-chan struct{}
 	// Cause returns why. It is called only after that.
 	Cause func() error
-	// Tasks counts the tasks. A part that needs nothing else of a Life may use it
-	// directly, under the rules of Go.
-	Tasks *sched.WaitGroup
 }
 
 // Life is the state of one node. It is safe for concurrent use.
@@ -39,6 +36,7 @@ type Life struct {
 	endOpen, endRunning context.CancelFunc
 
 	calls sched.WaitGroup
+	tasks sched.WaitGroup
 
 	mu      sync.Mutex
 	closing bool
@@ -104,7 +102,11 @@ func (l *Life) EndCall() { l.calls.Done(l.rt) }
 // Go runs f as a task: work that ends by itself when the node stops, and that Close
 // waits for after that. Go is for startup and for other tasks. Elsewhere Close may
 // be past its wait, so use BeginTask.
-func (l *Life) Go(f func()) { l.config.Tasks.Go(l.rt, f) }
+func (l *Life) Go(f func()) { l.tasks.Go(l.rt, f) }
+
+// Tasks returns the counter of the tasks, for a part that needs nothing else of a
+// Life. The rules of Go apply.
+func (l *Life) Tasks() *sched.WaitGroup { return &l.tasks }
 
 // BeginTask counts a task, unless the node is closing. If it returns true, the
 // caller must call EndTask.
@@ -114,7 +116,7 @@ func (l *Life) BeginTask() bool {
 	if l.closing {
 		return false
 	}
-	l.config.Tasks.Add(l.rt, 1)
+	l.tasks.Add(l.rt, 1)
 	return true
 }
 
@@ -127,12 +129,12 @@ func (l *Life) BeginEdit() bool {
 	if l.closing && !l.leaving {
 		return false
 	}
-	l.config.Tasks.Add(l.rt, 1)
+	l.tasks.Add(l.rt, 1)
 	return true
 }
 
 // EndTask ends what BeginTask or BeginEdit has begun.
-func (l *Life) EndTask() { l.config.Tasks.Done(l.rt) }
+func (l *Life) EndTask() { l.tasks.Done(l.rt) }
 
 // WhileLeaving calls leave, in which a closing node gives up its vote.
 func (l *Life) WhileLeaving(leave func()) {
@@ -164,7 +166,7 @@ func (l *Life) BeginClose() (first bool) {
 func (l *Life) CallsEnded() <-chan struct{} { return l.whenZero(&l.calls) }
 
 // TasksEnded returns a channel that is closed when no task is in progress.
-func (l *Life) TasksEnded() <-chan struct{} { return l.whenZero(l.config.Tasks) }
+func (l *Life) TasksEnded() <-chan struct{} { return l.whenZero(&l.tasks) }
 
 func (l *Life) whenZero(count *sched.WaitGroup) <-chan struct{} {
 	zero := make(chan struct{})

@@ -5,13 +5,11 @@ import (
 	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/tenet-go/tenet/internal/sched"
 )
 
 func TestAClosingNodeTakesOnlyTheEditsOfItsLeaving(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := New(nil, Config{Tasks: new(sched.WaitGroup)})
+		l := New(nil, Config{})
 		require.NoError(t, l.BeginCall())
 		require.True(t, l.BeginClose())
 		require.False(t, l.BeginClose())

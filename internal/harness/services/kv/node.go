@@ -112,8 +112,7 @@ func start(p *service.Process) (service.Node, error) {
 		s.View(func(state *kv.State) { tick, leases = state.Time() })
 		return tick, leases
 	})
-	s.At(ticking) // the first node gets the tick commands
-	return Node{Node: running{n}, Store: client.New(s.At(n)), Service: s, Log: n}, nil
+	return Node{Node: running{n}, Store: client.New(s.At(ticking)), Service: s, Log: n}, nil
 }
 
 type running struct{ *replicated.Node }

@@ -63,8 +63,7 @@ type Node struct {
 	polled uint64
 }
 
-// NewNode returns the argument for the first call of Service.At, which decides where
-// the tick commands go. It is not for clients. time returns the local tick, and the
+// NewNode returns the argument for Service.At. time returns the local tick, and the
 // number of locks or leases. Outside the simulator, the result checks nothing.
 func NewNode(p *service.Process, node *replicated.Node, time func() (uint64, int)) *Node {
 	n := &Node{Node: node, p: p, time: time}
@@ -74,18 +73,17 @@ func NewNode(p *service.Process, node *replicated.Node, time func() (uint64, int
 	return n
 }
 
-// Do submits a tick command.
+// Do is that of the node.
 func (n *Node) Do(ctx context.Context, command string) (string, error) {
-	direct := tick.Direct(n.Node)
-	if n.p.Scheduler == nil {
-		return direct.Do(ctx, command)
+	if n.p.Scheduler == nil || !tick.FromKeeper(ctx) {
+		return n.Node.Do(ctx, command)
 	}
 	now, expiring := n.time()
 	if since := n.p.Since(n.sent); expiring == 0 || since < lock.Tick {
 		Failf(n.p, ticksOnTime, "node %d has %d locks or leases, and sends a tick command %v after its last one", n.p.Config.ID, expiring, since)
 	}
 	n.sent, n.inFlight = n.p.Now(), true
-	result, err := direct.Do(ctx, command)
+	result, err := n.Node.Do(ctx, command)
 	if err == nil {
 		n.ended = now
 	}
@@ -95,7 +93,7 @@ func (n *Node) Do(ctx context.Context, command string) (string, error) {
 
 // Read is that of the node. A keeper's read is part of its attempt to end a tick.
 func (n *Node) Read(ctx context.Context, f func()) error {
-	if n.p.Scheduler != nil {
+	if n.p.Scheduler != nil && tick.FromKeeper(ctx) {
 		n.inFlight = true
 		defer func() { n.inFlight, n.silent = false, 0 }()
 	}

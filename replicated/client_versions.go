@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/appversion"
 	"github.com/tenet-go/tenet/replicated/internal/backoff"
 	"github.com/tenet-go/tenet/replicated/internal/session"
+	"github.com/tenet-go/tenet/replicated/internal/stream"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -28,29 +29,29 @@ func (c *Client) DoVersion(ctx context.Context, version uint64, command string) 
 func (c *Client) require(ctx context.Context, version uint64) error {
 	var retry backoff.Delay
 	for {
-		l, err := c.connected(ctx)
+		l, err := c.remote.Finder.Connected(ctx)
 		if err != nil {
 			return err
 		}
-		if l.required.Load() >= version {
+		if l.RequiredVersion.Load() >= version {
 			return nil
 		}
 		// The node checks the versions before it proposes the entry: see requireFor.
-		o, err := c.proposeAt(ctx, l, appversion.Entry(version), time.Time{})
+		o, err := c.remote.ProposeAt(ctx, l, appversion.Entry(version), time.Time{})
 		switch {
 		case err != nil:
 			return err
 		case o.Kind == rsm.Applied:
-			appversion.Raise(&l.required, version)
+			appversion.Raise(&l.RequiredVersion, version)
 			return nil
 		case o.Kind == rsm.Malformed && o.Result == "":
 			// A node of 20c9781 cannot decode the entry, and so does not propose it.
 			return appversion.Error(fmt.Sprintf("the command needs version %d of the application "+
-				"on all members, but the node at %s runs an older Tenet", version, l.address))
+				"on all members, but the node at %s runs an older Tenet", version, l.Address()))
 		case o.Kind == rsm.Malformed:
 			return appversion.Error(o.Result)
 		}
-		if err := retry.Wait(ctx, c.rt, c.ctx.Done()); err != nil {
+		if err := retry.Wait(ctx, c.rt, c.remote.Finder.Context().Done()); err != nil {
 			return err
 		}
 	}
@@ -58,15 +59,13 @@ func (c *Client) require(ctx context.Context, version uint64) error {
 
 // Verify is like [Node.Verify]. With TLS.Roles, it needs the role admin.
 func (c *Client) Verify(ctx context.Context) (v Verification, err error) {
-	l, err := c.connected(ctx)
+	l, err := c.remote.Finder.Connected(ctx)
 	if err != nil {
 		return v, err
 	}
-	c.mu.Lock()
-	others := slices.DeleteFunc(slices.Clone(c.book.addresses), func(a string) bool { return a == l.address })
-	c.mu.Unlock()
+	others := slices.DeleteFunc(c.remote.Finder.Addresses(), func(a string) bool { return a == l.Address() })
 	// The first node may stop because it has diverged, or run 20c9781.
-	for _, address := range append([]string{l.address}, others...) {
+	for _, address := range append([]string{l.Address()}, others...) {
 		reached := false
 		err = fetch(ctx, address, c.config, verifyKind, func(r io.Reader) error {
 			reached = true
@@ -80,7 +79,7 @@ func (c *Client) Verify(ctx context.Context) (v Verification, err error) {
 			break
 		}
 		// A node that wants the client to try another one closes the connection.
-		if reached && !errors.Is(err, errLost) {
+		if reached && !errors.Is(err, stream.ErrLost) {
 			break
 		}
 	}

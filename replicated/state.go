@@ -2,7 +2,6 @@ package replicated
 
 import (
 	"context"
-	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -10,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/checkpoint"
 	"github.com/tenet-go/tenet/replicated/internal/compare"
 	"github.com/tenet-go/tenet/replicated/internal/database"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/reclaim"
 	"github.com/tenet-go/tenet/replicated/internal/refetch"
 	"github.com/tenet-go/tenet/replicated/internal/renumber"
@@ -43,8 +43,6 @@ type stateParts struct {
 
 	renumberGate *renumber.Gate
 	reclaimer    *reclaim.Reclaimer
-
-	stateBridge
 }
 
 // compactor keeps the log short.
@@ -95,18 +93,26 @@ func (n *Node) catchUp(ctx context.Context) error { return n.Read(ctx, func() {}
 
 // proposeOnce is propose without a deadline for the leader's gate.
 func (n *Node) proposeOnce(ctx context.Context, entry string) (rsm.Outcome, error) {
-	return n.propose(ctx, entry, time.Time{})
+	return n.proposer.Propose(ctx, entry, proposal.Priority{})
 }
 
 // proposeIfLeader proposes an entry if this node leads. No caller waits for the outcome.
 func (n *Node) proposeIfLeader(entry string) {
 	if leader, _ := n.Leader(); leader == n.config.ID {
-		n.group.Request(n.calls.ids.Next(), n.log.Propose(entry))
+		n.requests.Post(n.log.Propose(entry))
 	}
 }
 
 // storesNoState reports whether this node is a witness.
-func (n *Node) storesNoState() bool { return n.view.Load().witness }
+func (n *Node) storesNoState() bool { return n.views.Current().Witness }
 
 // connected reports whether the outgoing connection to a node is up.
 func (n *Node) connected(id machine.NodeID) bool { return n.host.Peers()[id].Connected }
+
+// sleepOneTimeout waits for one election timeout. It returns false if the node stops.
+func (n *Node) sleepOneTimeout() bool { return n.life.Sleep(n.config.ElectionTimeout) }
+
+// require checks that all members run at least this version. See [BatchDoer].
+func (n *Node) require(ctx context.Context, version uint64) error {
+	return n.versions.Require(ctx, version)
+}
