@@ -108,7 +108,7 @@ func (s storedSnapshot) restore() error {
 	if err := n.snapshotStore.AwaitDurable(n.applier.HasStopped); err != nil {
 		return err
 	}
-	in := n.metered("restoring a snapshot", s.blob.Size).reader(s.in)
+	in := n.metered("restoring a snapshot", s.blob.Size).Reader(s.in)
 	return n.applier.Restore(in, s.blob.Index, s.finish)
 }
 

@@ -51,7 +51,11 @@ func (n *Node) Do(ctx context.Context, command string) (_ string, err error) {
 	// A tick may come through a user's wrapper of the node, so only its context can
 	// mark it. The stages below get priority and deadline as arguments.
 	if tick.FromKeeper(ctx) {
-		return n.doTick(ctx, command)
+		open := n.life.BeginTask()
+		if open { // or else it is refused below, like any command
+			defer n.life.EndTask()
+			return n.doTick(ctx, command)
+		}
 	}
 	begun := n.rt.Now()
 	defer func() { n.host.Observe(begun, false, err) }()
@@ -71,10 +75,6 @@ func (n *Node) Do(ctx context.Context, command string) (_ string, err error) {
 // control, because a queue would slow down the service's time. Close cancels it
 // instead of waiting.
 func (n *Node) doTick(ctx context.Context, command string) (string, error) {
-	if !n.life.BeginTask() {
-		return "", fmt.Errorf("%w: %w", ErrNotApplied, ErrClosed)
-	}
-	defer n.life.EndTask()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer n.rt.OnDone(n.life.Running(), cancel)()

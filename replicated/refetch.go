@@ -63,7 +63,7 @@ func (n *Node) stateStatusOf(id machine.NodeID) (refetch.Status, bool) {
 func (n *Node) fetchState(id machine.NodeID, silence time.Duration) (applier.Snapshot, error) {
 	b, err := n.snapshotStore.Receive(func(w io.Writer) (index uint64, err error) {
 		copyChecked := func(r io.Reader) (err error) {
-			index, err = rsm.CheckSnapshot(io.TeeReader(r, n.metered("fetching the state", 0).writer(w)))
+			index, err = rsm.CheckSnapshot(io.TeeReader(r, n.metered("fetching the state", 0).Writer(w)))
 			return err
 		}
 		address := n.host.AddressOf(id)

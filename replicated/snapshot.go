@@ -6,6 +6,7 @@ import (
 
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/applier"
+	"github.com/tenet-go/tenet/replicated/internal/meter"
 	"github.com/tenet-go/tenet/replicated/internal/scrub"
 	"github.com/tenet-go/tenet/replicated/internal/snapshot"
 	"github.com/tenet-go/tenet/rsm"
@@ -101,6 +102,18 @@ func (n *Node) snapshot() *rsm.Snapshot {
 
 // writeSnapshot writes a snapshot, until the node stops.
 func (n *Node) writeSnapshot(w io.Writer, s *rsm.Snapshot) error {
-	_, err := s.WriteTo(n.metered("writing a snapshot", 0).writer(w))
+	_, err := s.WriteTo(n.metered("writing a snapshot", 0).Writer(w))
 	return err
+}
+
+// metered returns the meter for a copy of the state. total is 0 if it is unknown.
+func (n *Node) metered(what string, total uint64) *meter.Meter {
+	return meter.New(n.rt, meter.Config{
+		Logger:  n.config.Logger,
+		GroupID: n.number,
+		What:    what,
+		Total:   total,
+		Stopped: n.applier.HasStopped,
+		Closed:  ErrClosed,
+	})
 }
