@@ -61,7 +61,7 @@ func (n applierOwner) Applied(entries []rsm.Logged) {
 		}
 		n.large.Observe(e)
 	}
-	n.replicas.Observe(entries)
+	n.comparison.Observe(entries)
 }
 
 func (n applierOwner) Publishing() { n.reclaimer.Check() }
@@ -120,9 +120,9 @@ func (s storedSnapshot) finish(applied uint64) error {
 			return err
 		}
 	}
-	hashes := n.replicas.ReadSnapshotHashes(s.in, applied)
+	hashes := n.comparison.ReadSnapshotHashes(s.in, applied)
 	n.observeVersion()
-	n.replicas.Restored(applied, hashes)
+	n.comparison.Restored(applied, hashes)
 	return nil
 }
 

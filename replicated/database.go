@@ -23,8 +23,8 @@ func (n *Node) newDatabase(app rsm.Persistent) *database.Database {
 		Applier:      n.applier,
 		Directory:    n.host,
 		Group:        n.group,
-		Hashes:       n.replicas,
-		RequestState: n.fetcher.Request,
+		Hashes:       n.comparison,
+		RequestState: n.fetcher.MarkMissing,
 		Resumed:      markResumed,
 	})
 }

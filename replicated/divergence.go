@@ -115,12 +115,12 @@ func (n *Node) newMonitor() *compare.Monitor {
 }
 
 // sendComparison sends a message of package compare. It travels as the result of an
-// answer with ID 0, which nodes of 20c9781 ignore.
+// message.Response with ID 0, which nodes of 20c9781 ignore.
 func (n *Node) sendComparison(to machine.NodeID, text string) {
 	n.group.Tell(to, message.Response{Outcome: rsm.Outcome{Seq: compare.Format, Result: text}})
 }
 
-// receiveComparison handles an answer with ID 0 from another node.
+// receiveComparison handles a response with ID 0 from another node.
 func (n *Node) receiveComparison(from machine.NodeID, o rsm.Outcome) {
 	if o.Seq != compare.Format {
 		return
@@ -129,7 +129,7 @@ func (n *Node) receiveComparison(from machine.NodeID, o rsm.Outcome) {
 	if n.group.Err() != nil {
 		return
 	}
-	n.replicas.Receive(from, o.Result)
+	n.comparison.Receive(from, o.Result)
 }
 
 // quarantine stops the node, and keeps it from starting again.
@@ -171,7 +171,7 @@ func (n *Node) checkQuarantine() error {
 
 // describeReplicas adds the results of the comparison to a status.
 func (n *Node) describeReplicas(s *Status) {
-	c := n.replicas.Status()
+	c := n.comparison.Status()
 	s.Version = c.Version
 	s.RequiredVersion = c.RequiredVersion
 	s.Compared = c.Compared

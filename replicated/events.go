@@ -105,7 +105,7 @@ func (n application) PeerChanged(id machine.NodeID) {
 	// The peer may come back with an older release.
 	n.router.Forget(id)
 	n.reconnects.Add(1)
-	n.replicas.Hurry()
+	n.comparison.Hurry()
 	// A quiet machine has no timer with which it would notice.
 	if v := n.views.Current(); v.Leader == id || v.Leads() {
 		n.wake(v)

@@ -172,7 +172,7 @@ func (n *Node) replaceDead() {
 		DeadAfter:       c.ReplaceDead,
 		StalledAfter:    max(c.ReplaceDead, c.responseTimeout()),
 		LogState:        n.logNow,
-		Lagging:         n.replicas.Lagging,
+		Lagging:         n.comparison.Lagging,
 		Ready:           n.isReadySpare,
 		Execute:         n.editExecutor.ExecuteUnlessChanging,
 	}

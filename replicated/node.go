@@ -218,7 +218,6 @@ func (s *Server) recoverNode(ctx context.Context, group uint64, app rsm.StateMac
 	n.connectReads()
 	n.connectMembership()
 	n.connectLeadership()
-	n.connectState()
 	return n, nil
 }
 
@@ -254,6 +253,7 @@ func (s *Server) prepareState(n *Node) error {
 	if err := s.checkApplicationName(n); err != nil {
 		return err
 	}
+	n.connectState()
 	if err := n.checkQuarantine(); err != nil {
 		return err
 	}
@@ -282,7 +282,7 @@ func (n *Node) startUpkeep() {
 	if n.config.Priority > 0 {
 		n.life.Go(n.seekLeadership)
 	}
-	n.life.Go(n.replicas.Run)
+	n.life.Go(n.comparison.Run)
 }
 
 // Scheduler is for Tenet's own services. It returns nil outside a simulation.

@@ -35,10 +35,10 @@ func (n *Node) newRenumberGate() *renumber.Gate {
 	})
 }
 
-// proposeRenumbering is propose for the one entry that the gate does not hold back.
+// proposeRenumbering is proposeOnce for the one entry that the gate does not hold back.
 func (n *Node) proposeRenumbering(entry string) (rsm.Outcome, error) {
 	ctx := context.Background()
-	v, err := n.views.AwaitElection(ctx)
+	v, err := n.views.AwaitLeaderUngated(ctx)
 	if err != nil {
 		return rsm.Outcome{Kind: rsm.NotApplied}, err
 	}

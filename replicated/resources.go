@@ -15,7 +15,7 @@ func (n *Node) trackResources() {
 		return int(r.ResultBytes() - r.Clone(nil).ResultBytes()) // a clone counts them anew
 	})
 	n.reads.Track()
-	rt.TrackFlag("turns to hash the state", stopped, n.replicas.Hashing)
+	rt.TrackFlag("turns to hash the state", stopped, n.comparison.Hashing)
 	rt.TrackFlag("turns to take a snapshot", stopped, n.snapshotTaker.Busy)
 	rt.TrackFlag("turns to reclaim results", stopped, func() bool {
 		return n.reclaimer.Running() && n.applier.Replica.ResultBytes() <= n.retention().Bytes

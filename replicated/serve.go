@@ -27,7 +27,7 @@ type Querier interface {
 func clientKind(group uint64) string { return fmt.Sprintf("client of group %d", group) }
 
 // requestTimeouts is how many election timeouts a node spends on a request of a client
-// or a tool.
+// or a tool, apart from the wait for a command that the leader has.
 const requestTimeouts = 10
 
 // serveClients accepts the connections of clients.

@@ -66,7 +66,7 @@ func (n *Node) newSnapshotTaker() *snapshot.Taker {
 	// A database has the hashes in its records.
 	if _, persistent := n.app.(rsm.Persistent); !persistent {
 		interval := n.config.SnapshotBytes / applier.EntryOverhead
-		c.Hashes = func(index uint64) []byte { return n.replicas.SnapshotHashes(index, interval) }
+		c.Hashes = func(index uint64) []byte { return n.comparison.SnapshotHashes(index, interval) }
 	}
 	return snapshot.NewTaker(n.rt, c)
 }

@@ -23,9 +23,9 @@ import (
 // stateParts are the parts of a node that keep the application's state. Each is a
 // package under internal.
 type stateParts struct {
-	// replicas compares this node with the others, and verifier has them hash their state.
-	replicas *compare.Monitor
-	verifier *verify.Verifier
+	// comparison compares this node with the others, and verifier has them hash their state.
+	comparison *compare.Monitor
+	verifier   *verify.Verifier
 	// versions checks the application's version on all members.
 	versions      *appversion.Checker
 	versionFilter *appversion.Filter
@@ -56,7 +56,7 @@ type compactor interface {
 // connectState creates the stateParts of a node that has its applier. A part comes
 // after those that it is given.
 func (n *Node) connectState() {
-	n.replicas = n.newMonitor()
+	n.comparison = n.newMonitor()
 	n.verifier = n.newVerifier()
 	n.versions = n.newVersionChecker()
 	n.versionFilter = n.newVersionFilter()
@@ -91,7 +91,7 @@ func (n *Node) logNow() (replog.State, bool) {
 // catchUp waits until the node has applied all that was committed before the call.
 func (n *Node) catchUp(ctx context.Context) error { return n.Read(ctx, func() {}) }
 
-// proposeOnce is propose without a deadline for the leader's gate.
+// proposeOnce makes one attempt to commit an entry. The leader's gate never sheds it.
 func (n *Node) proposeOnce(ctx context.Context, entry string) (rsm.Outcome, error) {
 	return n.proposer.Propose(ctx, entry, proposal.Priority{})
 }

@@ -41,11 +41,21 @@ func (n *Node) beginTerm(number uint64) (_ *Term, end func()) {
 
 // Number returns the term, as [Node.Leader] does. With Multi-Paxos, two leaders
 // can have the same number.
-func (t *Term) Number() uint64 { return t.term.Number() }
+func (t *Term) Number() uint64 {
+	if t.term == nil { // a zero Term, as in a test of the function for Lead
+		return 0
+	}
+	return t.term.Number()
+}
 
 // Index returns the log index at which the term began. It is greater than that
 // of every earlier Term of the cluster, so it can serve as a fencing token.
-func (t *Term) Index() uint64 { return t.term.Index() }
+func (t *Term) Index() uint64 {
+	if t.term == nil {
+		return 0
+	}
+	return t.term.Index()
+}
 
 // Do is like [Node.Do], but proposes the command only while this node is the
 // leader in this term, and never forwards it. The command is applied at most

@@ -69,7 +69,7 @@ func (n *Node) newVerifier() *verify.Verifier {
 	return verify.New(n.rt, verify.Config{
 		GroupID:    n.number,
 		Logger:     n.config.Logger,
-		Replicas:   n.replicas,
+		Replicas:   n.comparison,
 		App:        app,
 		CatchUp:    n.catchUp,
 		Propose:    n.proposeOnce,

@@ -38,8 +38,8 @@ func (n *Node) DoVersion(ctx context.Context, version uint64, command string) (s
 
 func (n *Node) newVersionChecker() *appversion.Checker {
 	return appversion.NewChecker(n.rt, appversion.Config{
-		Replicas:    n.replicas,
-		CatchUp:     n.learnMembers,
+		Replicas:    n.comparison,
+		CatchUp:     n.catchUpOnMembers,
 		Propose:     n.proposeOnce,
 		Witness:     n.storesNoState,
 		Founders:    n.initialMembers,
@@ -55,14 +55,14 @@ func (n *Node) newVersionFilter() *appversion.Filter {
 		Required:    n.versions.Required,
 		Founders:    n.initialMembers,
 		Upgraded:    n.host.Upgraded,
-		Unannounced: n.replicas.Unannounced,
+		Unannounced: n.comparison.Unannounced,
 	})
 }
 
 func (n *Node) initialMembers() []machine.NodeID { return n.identity().Nodes }
 
-// learnMembers is catchUp that also works on a witness.
-func (n *Node) learnMembers(ctx context.Context) error {
+// catchUpOnMembers is catchUp that also works on a witness.
+func (n *Node) catchUpOnMembers(ctx context.Context) error {
 	err := n.catchUp(ctx)
 	if !errors.Is(err, ErrWitness) {
 		return err
@@ -103,7 +103,7 @@ func (n application) Withholds(_ private.Key, to machine.NodeID) bool {
 // requireFor serves a client's RequireVersion. The outcome is Malformed, with the
 // reason as its result, if the check fails.
 func (n *Node) requireFor(ctx context.Context, version uint64) rsm.Outcome {
-	ctx, cancel := n.rt.WithTimeout(ctx, 10*n.config.ElectionTimeout)
+	ctx, cancel := n.rt.WithTimeout(ctx, requestTimeouts*n.config.ElectionTimeout)
 	defer cancel()
 	err := n.versions.Require(ctx, version)
 	if why, ok := errors.AsType[appversion.Error](err); ok {

@@ -6,6 +6,7 @@ package inbound
 import (
 	"errors"
 	"log/slog"
+	"maps"
 	"sync"
 	"time"
 
@@ -107,6 +108,10 @@ func (r *Receiver) warnUndecodable(from machine.NodeID, err error) {
 		r.mu.Unlock()
 		return
 	}
+	// An old warning suppresses nothing, and may be about a peer that has left.
+	maps.DeleteFunc(r.warned, func(_ machine.NodeID, at time.Time) bool {
+		return now.Sub(at) >= warningInterval
+	})
 	r.warned[from] = now
 	r.mu.Unlock()
 	r.config.Logger.Warn("dropping undecodable messages: "+

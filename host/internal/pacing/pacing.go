@@ -3,6 +3,7 @@
 package pacing
 
 import (
+	"maps"
 	"sync"
 	"time"
 
@@ -68,6 +69,7 @@ func (s *Sender) hold(to machine.NodeID, m machine.Message) bool {
 	defer s.mu.Unlock()
 	l := s.spares[to]
 	if l == nil {
+		s.forgetIdle()
 		l = new(limiter)
 		s.spares[to] = l
 	}
@@ -76,6 +78,20 @@ func (s *Sender) hold(to machine.NodeID, m machine.Message) bool {
 		s.rt.AfterFunc(releaseAfter, func() { s.release(to, l) })
 	}
 	return held
+}
+
+// maxIdle is the number of peers from which a Sender forgets the idle ones.
+const maxIdle = 256
+
+// forgetIdle keeps former peers from accumulating. An idle limiter is like a new one.
+func (s *Sender) forgetIdle() {
+	if len(s.spares) < maxIdle {
+		return
+	}
+	now := s.rt.Now()
+	maps.DeleteFunc(s.spares, func(_ machine.NodeID, l *limiter) bool {
+		return l.held == nil && !l.next.After(now)
+	})
 }
 
 func (s *Sender) release(to machine.NodeID, l *limiter) {

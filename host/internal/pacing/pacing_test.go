@@ -43,3 +43,14 @@ func TestOnlyTheNewestSpareMessageWaits(t *testing.T) {
 		require.Equal(t, spareInterval, time.Since(begun))
 	})
 }
+
+func TestFormerPeersDoNotAccumulate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := New(nil, paced{}, func(machine.NodeID, machine.Message) {})
+		for id := range machine.NodeID(3 * maxIdle) {
+			s.Send(id, text("spare"))
+			time.Sleep(spareInterval) // virtual
+		}
+		require.LessOrEqual(t, len(s.spares), maxIdle)
+	})
+}

@@ -15,7 +15,7 @@ func Import(w io.Writer, origin string, state io.WriterTo, limits rsm.Limits) er
 	if err != nil {
 		return err
 	}
-	// Closing the snapshot closes state, so it is taken before anything can fail.
+	// Closing the snapshot closes state, even after an error of the writer.
 	snapshot := replica.Snapshot()
 	err = writeImported(w, origin, snapshot)
 	return errors.Join(err, snapshot.Close())

@@ -196,7 +196,10 @@ func (f *Finder) handshake(l *link.Link) error {
 			l.Address(), f.config.Group, err)
 	}
 	first, isHello := m.(message.Hello)
-	if err != nil || !isHello {
+	if err == nil && !isHello {
+		err = errors.New("its first message is no greeting")
+	}
+	if err != nil {
 		return fmt.Errorf("replicated: unexpected response from %s, which may not be a Tenet node: %w",
 			l.Address(), err)
 	}

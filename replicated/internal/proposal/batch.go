@@ -53,7 +53,7 @@ type Options struct {
 }
 
 // Priority is how admission control treats one entry. The zero value waits for its
-// turn, however long that takes.
+// turn, however long that takes. It is unrelated to a node's priority as a leader.
 type Priority struct {
 	// Deadline, unless it is zero, lets a gate reject an entry whose turn would come
 	// too late.

@@ -81,9 +81,9 @@ type Fetcher struct {
 // New returns a Fetcher.
 func New(rt *sched.Scheduler, c Config) *Fetcher { return &Fetcher{rt: rt, config: c} }
 
-// Request records why the node has no state. That lasts until the applier has restored
+// MarkMissing records why the node has no state. That lasts until the applier has restored
 // a snapshot.
-func (f *Fetcher) Request(why error) {
+func (f *Fetcher) MarkMissing(why error) {
 	f.config.Applier.Lacking.Store(new(fmt.Sprintf("%v: %v", ErrNoState, why)))
 }
 
@@ -129,7 +129,7 @@ func (f *Fetcher) report(err error, failures int) {
 		f.config.Logger.Warn("the state could not be fetched from another member yet",
 			"group", f.config.GroupID, "error", err)
 	}
-	f.Request(err)
+	f.MarkMissing(err)
 }
 
 // fetchFromAny tries each member that has applied the log up to index.

@@ -55,7 +55,7 @@ func TestTheSourceHasARecentAndUndisputedState(t *testing.T) {
 	} {
 		f := newFetcher(second, 0, nil)
 		require.Nil(t, f.Run(), "nothing was requested")
-		f.Request(errors.New("empty"))
+		f.MarkMissing(errors.New("empty"))
 		require.Equal(t, stateOf{id: source}, f.Run(), "%+v", second)
 	}
 }
@@ -63,7 +63,7 @@ func TestTheSourceHasARecentAndUndisputedState(t *testing.T) {
 func TestFailuresAreRetriedAndReported(t *testing.T) {
 	var sleeps []time.Duration
 	f := newFetcher(Status{}, 4, &sleeps)
-	f.Request(errors.New("empty"))
+	f.MarkMissing(errors.New("empty"))
 	require.NotNil(t, f.Run())
 	require.Equal(t, []time.Duration{2, 4, 8, 8}, sleeps)
 	require.Contains(t, *f.config.Applier.Lacking.Load(), "node 3: connection lost")

@@ -27,7 +27,7 @@ type HandlerConfig struct {
 	Views  *view.Tracker
 	Tracer tracing.Tracer
 	// Timeout bounds a request, so that abandoned ones do not accumulate. A client
-	// that still waits retries.
+	// that still waits retries. It does not bound a command that a leader has.
 	Timeout time.Duration
 
 	// Proposer takes single entries. Send takes batches, and refuses them if it

@@ -165,7 +165,7 @@ func (s *Server) readRequests(connected context.Context, c *Conn) error {
 func (s *Server) start(connected context.Context, c *Conn, m any, size int) {
 	count := requestsIn(m)
 	for range count {
-		sched.Acquire(s.rt, c.requests) // each request ends after a while: see Handler.Handle
+		sched.Acquire(s.rt, c.requests) // until an earlier request has ended
 	}
 	memory := int64(size + requestOverhead + (count-1)*batchedOverhead)
 	serving := s.Serving.Add(memory)

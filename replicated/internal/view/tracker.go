@@ -89,12 +89,12 @@ func (t *Tracker) AwaitLeader(ctx context.Context) (*View, error) {
 	if err := t.AwaitServing(ctx); err != nil {
 		return nil, err
 	}
-	return t.AwaitElection(ctx)
+	return t.AwaitLeaderUngated(ctx)
 }
 
-// AwaitElection waits only for a view that has a leader. It is for the work that
+// AwaitLeaderUngated waits only for a view that has a leader. It is for the work that
 // AwaitServing waits for.
-func (t *Tracker) AwaitElection(ctx context.Context) (*View, error) {
+func (t *Tracker) AwaitLeaderUngated(ctx context.Context) (*View, error) {
 	for {
 		v := t.Current()
 		if v.Removed {
