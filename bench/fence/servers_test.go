@@ -10,7 +10,7 @@ import (
 	"github.com/lib/pq"
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/selftest/sqlserver"
+	"github.com/tenet-go/tenet/internal/sqlserver"
 )
 
 // server is a running database server.

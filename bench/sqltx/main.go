@@ -19,7 +19,7 @@ import (
 	_ "github.com/go-sql-driver/mysql"
 	_ "github.com/lib/pq"
 
-	"github.com/tenet-go/tenet/internal/selftest/sqlserver"
+	"github.com/tenet-go/tenet/internal/sqlserver"
 	"github.com/tenet-go/tenet/twopc/coordinator"
 	"github.com/tenet-go/tenet/twopc/sqltx"
 )

@@ -22,7 +22,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
-	"github.com/tenet-go/tenet/internal/selftest/sqlserver"
+	"github.com/tenet-go/tenet/internal/sqlserver"
 	"github.com/tenet-go/tenet/twopc/coordinator"
 	"github.com/tenet-go/tenet/twopc/sqltx"
 )

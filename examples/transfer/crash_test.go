@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/loopback"
-	"github.com/tenet-go/tenet/internal/selftest/sqlserver"
+	"github.com/tenet-go/tenet/internal/sqlserver"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc/coordinator"
 	"github.com/tenet-go/tenet/twopc/sqltx"

@@ -26,7 +26,8 @@ func (l layer) String() string {
 }
 
 // internalLayers has the entries of internal that are not parts of production.
-// Released nested modules import loopback, sample, harness and proof by these paths.
+// Released nested modules import loopback, sample, harness, proof and sqlserver
+// by these paths.
 var internalLayers = map[string]layer{
 	"internal/check":     checkers,
 	"internal/loopback":  checkers,
@@ -34,6 +35,7 @@ var internalLayers = map[string]layer{
 	"internal/proof":     checkers,
 	"internal/harness":   wholeServices,
 	"internal/protocols": wholeServices, // it lists the protocols' test packages
+	"internal/sqlserver": ownTests,
 	"internal/selftest":  ownTests,
 }
 
