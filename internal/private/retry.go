@@ -13,7 +13,7 @@ type Retried interface {
 // inherits the methods of M.
 func Is[M any](value any) bool {
 	switch value.(type) {
-	case M, *M:
+	case *M, M:
 		return true
 	}
 	return false

@@ -90,7 +90,7 @@ func (c Config) CheckPeers() error {
 
 func (c Config) checkPeer(id machine.NodeID) error {
 	if id == 0 {
-		return errors.New("Peers contains node 0, expected node IDs of at least 1")
+		return errors.New("the map Peers contains node 0, expected node IDs of at least 1")
 	}
 	address := c.Peers[id]
 	if id == c.ID && (!c.Dynamic || address == "") {

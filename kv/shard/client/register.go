@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/kv/internal/register"
 )
 
 // The first shard has a compare-and-swap register, in which package kv/cluster
@@ -18,20 +19,11 @@ const (
 	registerFormat = "tenet register, format 1\n"
 )
 
-// register is a replicated string, which is empty at first.
-type register = interface {
-	// Value returns the last value that this node has applied. It does not block.
-	Value() string
-	// Swap replaces old with next, and reports whether old was still current. It
-	// fails with replicated.ErrVersion until all members support it.
-	Swap(ctx context.Context, old, next string) (bool, error)
-}
-
 // Register is for Tenet's own kv/cluster. It returns the register of a store from
 // [Start].
-func (s *Store) Register(private.Key) register { return s.node.first }
+func (s *Store) Register(private.Key) register.Register { return s.node.first }
 
-// Swap implements register.
+// Swap implements register.Register.
 func (r *replica) Swap(ctx context.Context, old, next string) (bool, error) {
 	result, err := r.node.DoVersion(ctx, latestVersion, swapPrefix(old)+next)
 	return result != "", err
@@ -42,7 +34,7 @@ func swapPrefix(old string) string {
 	return registerTag + string(hash[:])
 }
 
-// Value implements register.
+// Value implements register.Register.
 func (r *replica) Value() string {
 	value, _ := r.register.Load().(string)
 	return value
