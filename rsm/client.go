@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/tenet-go/tenet/internal/fifo"
 )
 
 // Client is the client side of a session. It numbers commands, acknowledges
@@ -13,7 +15,7 @@ type Client struct {
 	session     uint64
 	outstanding uint64
 	last        uint64 // the number of the last command
-	waiting     []waiting
+	waiting     fifo.Queue[waiting]
 	over        bool
 }
 
@@ -54,15 +56,15 @@ func (c *Client) Begin(data string) (seq uint64, err error) {
 		return 0, o.Err()
 	}
 	c.last++
-	c.waiting = append(c.waiting, waiting{seq: c.last, data: data})
+	c.waiting.Add(waiting{seq: c.last, data: data})
 	return c.last, nil
 }
 
 // acknowledged returns the largest sequence number up to which no command is
 // pending.
 func (c *Client) acknowledged() uint64 {
-	if len(c.waiting) > 0 {
-		return c.waiting[0].seq - 1
+	if pending := c.waiting.Items(); len(pending) > 0 {
+		return pending[0].seq - 1
 	}
 	return c.last
 }
@@ -138,20 +140,16 @@ func (w *waiting) certain() bool { return w.open == 0 && !w.doubt }
 // command to be applied also acknowledges the abandoned command. If the
 // abandoned command has not been applied by then, it never will be.
 func (c *Client) GiveUp(seq uint64) {
-	switch at, found := c.place(seq); {
-	case !found:
-	case at == 0: // always so if answers come in order: nothing is moved
-		c.waiting[0] = waiting{}
-		c.waiting = c.waiting[1:]
-	default:
-		c.waiting = slices.Delete(c.waiting, at, at+1)
+	if at, found := c.place(seq); found {
+		c.waiting.Remove(at)
 	}
 }
 
 // Waiting returns the sequence numbers of the pending commands.
 func (c *Client) Waiting() []uint64 {
-	seqs := make([]uint64, len(c.waiting))
-	for i, w := range c.waiting {
+	pending := c.waiting.Items()
+	seqs := make([]uint64, len(pending))
+	for i, w := range pending {
 		seqs[i] = w.seq
 	}
 	return seqs
@@ -160,7 +158,7 @@ func (c *Client) Waiting() []uint64 {
 // Clone returns an independent copy.
 func (c *Client) Clone() *Client {
 	copied := *c
-	copied.waiting = slices.Clone(c.waiting)
+	copied.waiting = c.waiting.Clone()
 	return &copied
 }
 
@@ -169,21 +167,22 @@ func (c *Client) find(seq uint64) *waiting {
 	if !found {
 		return nil
 	}
-	return &c.waiting[at]
+	return &c.waiting.Items()[at]
 }
 
 // place returns the position of a command in waiting, or where it would be.
 // waiting is sorted by number.
 func (c *Client) place(seq uint64) (at int, found bool) {
-	if last := len(c.waiting) - 1; last >= 0 { // commands begin at the end, and most complete at the front
+	pending := c.waiting.Items()
+	if last := len(pending) - 1; last >= 0 { // commands begin at the end, and most complete at the front
 		switch seq {
-		case c.waiting[0].seq:
+		case pending[0].seq:
 			return 0, true
-		case c.waiting[last].seq:
+		case pending[last].seq:
 			return last, true
 		}
 	}
-	return slices.BinarySearchFunc(c.waiting, seq, func(w waiting, seq uint64) int { return cmp.Compare(w.seq, seq) })
+	return slices.BinarySearchFunc(pending, seq, func(w waiting, seq uint64) int { return cmp.Compare(w.seq, seq) })
 }
 
 func (c *Client) String() string {

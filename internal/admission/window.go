@@ -3,6 +3,8 @@ package admission
 import (
 	"math"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/fifo"
 )
 
 const (
@@ -29,7 +31,7 @@ type window struct {
 	// commands, bytes and timeouts are sums over the commands in flight.
 	commands, bytes int
 	timeouts        time.Duration
-	starts          []start // one for each command in flight, oldest first
+	starts          fifo.Queue[start] // one for each command in flight, oldest first
 	// finished counts the commands that have ended before their callers gave up.
 	finished int
 	// quick counts those that have overtaken nearly all others, last at quickAt.
@@ -92,7 +94,7 @@ func (w *window) behind(now time.Time, waiting int) bool {
 	if w.commands == 0 || backlog <= smallWindow {
 		return false
 	}
-	oldest := w.starts[0]
+	oldest := w.starts.Items()[0]
 	// A shorter time could hold just the end of one sync, and suggest any pace.
 	elapsed := max(now.Sub(oldest.at), w.target())
 	finished := w.finished - oldest.finished
@@ -105,9 +107,9 @@ func (w *window) overdue(now time.Time) bool {
 	if w.latency == 0 || w.commands == 0 {
 		return false
 	}
-	oldest := now.Sub(w.starts[0].at)
+	oldest := now.Sub(w.starts.Items()[0].at)
 	// A burst that has just joined some slow commands has had no time to finish.
-	median := now.Sub(w.starts[w.commands/2].at)
+	median := now.Sub(w.starts.Items()[w.commands/2].at)
 	return oldest > w.target() && median > w.target()/2
 }
 
@@ -118,7 +120,7 @@ func (w *window) flowing(now time.Time) bool {
 		return false
 	}
 	// In a queue with a random order, only one command in 16 is so lucky.
-	oldest := w.starts[0]
+	oldest := w.starts.Items()[0]
 	return 4*(w.quick-oldest.quick) >= w.finished-oldest.finished
 }
 
@@ -136,7 +138,7 @@ func (w *window) add(now time.Time, bytes int, timeout time.Duration) slot {
 	w.commands++
 	w.bytes += bytes
 	w.timeouts += timeout
-	w.starts = append(w.starts, start{
+	w.starts.Add(start{
 		at:        now,
 		position:  w.commands,
 		finished:  w.finished,
@@ -158,16 +160,12 @@ func (w *window) remove(now time.Time, s slot, how ending) {
 		w.quick++
 		w.quickAt = now
 	}
-	if w.commands == 0 {
-		w.starts = w.starts[:0] // keeps the memory for the next command
-	} else {
-		w.starts = w.starts[1:]
-	}
+	w.starts.Remove(0)
 }
 
 // measure adapts the window to a command that is about to be removed.
 func (w *window) measure(now time.Time, how ending) {
-	s := w.starts[0]
+	s := w.starts.Items()[0]
 	latency := max(now.Sub(s.at), 1)
 	if how == skipped {
 		return
