@@ -6,6 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+	"unsafe"
 
 	"github.com/stretchr/testify/require"
 
@@ -83,6 +84,19 @@ func TestAPanicKeepsEarlierResultsAndEndsReads(t *testing.T) {
 		require.Equal(t, []string{"a"}, <-n.deliveries)
 		require.Error(t, n.Look(t.Fail))
 		require.Error(t, n.Beside(t.Fail))
+	})
+}
+
+// An application that keeps the command would otherwise keep the whole message.
+func TestACommandSharesNoMemoryWithItsMessage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := start(t, "first")
+		<-n.deliveries
+		entry := proposal.Encode(rsm.Command{Session: 1, Seq: 2, Data: "kept"})
+		n.Put(raft.ApplyEntries{First: 3, Entries: []raft.Entry{{Data: entry}}, Requests: []raft.Proposal{{Index: 3, ID: 9}}})
+		kept := (<-n.deliveries)[0]
+		require.Equal(t, "kept", kept)
+		require.NotSame(t, unsafe.StringData(entry[len(entry)-len(kept):]), unsafe.StringData(kept))
 	})
 }
 

@@ -3,6 +3,7 @@ package applier
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/admission"
@@ -141,11 +142,22 @@ func (a *Applier) add(e replog.Entry) error {
 		a.Replica.Pass(e.Index)
 		return nil
 	}
-	b.entries, b.requests = append(b.entries, rsm.Logged{Index: e.Index, Data: e.Data}), append(b.requests, e.Request)
+	b.entries = append(b.entries, rsm.Logged{Index: e.Index, Data: unshared(e.Data)})
+	b.requests = append(b.requests, e.Request)
 	if b.bytes += len(e.Data); control || len(b.entries) >= b.fit || b.bytes >= maxBatchBytes {
 		return a.flush()
 	}
 	return nil
+}
+
+// unshared returns the data of an entry for the application. The entries of one message
+// share their memory, so an application that keeps a key of one command would keep all
+// of them. Large entries are not worth the copy: a message has only a few.
+func unshared(data string) string {
+	if len(data) >= proposal.Large {
+		return data
+	}
+	return strings.Clone(data)
 }
 
 // flush applies the batch. Its calls complete before the transaction ends: the

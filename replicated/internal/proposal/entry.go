@@ -30,8 +30,7 @@ var (
 	registerTag = string(rsm.Register{}.AppendTo(nil)[:1])
 )
 
-// Encode encodes a command with one allocation. Entries share no memory, because an
-// application may keep a part of one command for long.
+// Encode encodes a command with one allocation.
 func Encode(c rsm.Command) string {
 	data := c.Data
 	c.Data = ""
