@@ -1,6 +1,7 @@
 package blob
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/metafile"
@@ -12,14 +13,14 @@ const noteSuffix = ".note"
 // SetNote makes Commit store up to 1 MiB beside the blob. The note is local: it
 // does not affect the handle, is not sent to other nodes, and is removed with the
 // blob.
-func (w *Writer) SetNote(note []byte) { w.note = string(note) }
+func (w *Writer) SetNote(note []byte) { w.note = slices.Clone(note) }
 
 // writeNote writes the note, if there is one. The caller syncs the directory.
 func (w *Writer) writeNote(b machine.Blob) error {
-	if w.note == "" {
+	if len(w.note) == 0 {
 		return nil
 	}
-	return metafile.WritePlain(w.store.folder, nameOf(b)+noteSuffix, []byte(w.note))
+	return metafile.WritePlain(w.store.folder, nameOf(b)+noteSuffix, w.note)
 }
 
 // Note returns the blob's note, or fails with fs.ErrNotExist. It does not verify

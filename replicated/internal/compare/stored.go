@@ -31,7 +31,7 @@ func (m *Monitor) SnapshotHashes(index uint64, interval int64) []byte {
 	if page.Empty() {
 		return nil
 	}
-	return []byte(page.Encode())
+	return page.Encode()
 }
 
 // ReadSnapshotHashes returns the hashes that this node has stored beside its

@@ -43,12 +43,11 @@ func (w *Window) AddPage(p Page) {
 func (p Page) Empty() bool { return len(p.hashes) == 0 }
 
 // Encode returns the stored form, which ends with a checksum.
-func (p Page) Encode() string {
+func (p Page) Encode() []byte {
 	b := make([]byte, 0, (len(p.hashes)+6)*binary.MaxVarintLen64)
 	b = wire.AppendUints(b, Format, p.stamp, p.base, p.from)
 	b = wire.AppendUintList(b, p.hashes)
-	b = binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
-	return string(b)
+	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
 }
 
 // DecodePage returns false unless text is an intact page with this stamp.
@@ -64,7 +63,7 @@ func DecodePage(text string, stamp uint64) (Page, bool) {
 		p.hashes = append(p.hashes, r.Uvarint("a hash"))
 	}
 	// Encoding the page again checks the format and the checksum.
-	if p.Encode() != text {
+	if string(p.Encode()) != text {
 		return Page{}, false
 	}
 	if p.stamp != stamp {

@@ -25,10 +25,10 @@ func (w *Window) AppendRecords(records []rsm.Record, saved, applied uint64) []rs
 	for ; from+pageSize <= w.last; from += pageSize {
 		end := from + pageSize
 		page := w.Page(from, end, end)
-		records = append(records, rsm.Record{Key: pageKey(end), Value: page.Encode()})
+		records = append(records, rsm.Record{Key: pageKey(end), Value: string(page.Encode())})
 	}
 	tail := w.Page(from, w.last, applied)
-	return append(records, rsm.Record{Key: tailKey, Value: tail.Encode()})
+	return append(records, rsm.Record{Key: tailKey, Value: string(tail.Encode())})
 }
 
 // Load adds the hashes in the records of a database that ends at applied, back to
