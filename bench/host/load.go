@@ -15,13 +15,22 @@ import (
 // certain size.
 const keys = 10_000
 
-// run divides count calls among clients, and returns the duration of each call.
+// maxTimed is how many calls of a run are timed at most. Otherwise a faster system
+// would seem to need more memory.
+const maxTimed = 100_000
+
+// run divides count calls among clients, and returns the durations of evenly spaced
+// calls: of all, if there are at most maxTimed.
 func run(clients, count int, do func(i int) error) ([]time.Duration, error) {
-	took := make([]time.Duration, count)
+	spacing := (count-1)/maxTimed + 1
+	took := make([]time.Duration, (count-1)/spacing+1)
 	return took, drive.Share(clients, count, func(_, i int) error {
+		if i%spacing != 0 {
+			return do(i)
+		}
 		start := time.Now()
 		err := do(i)
-		took[i] = time.Since(start)
+		took[i/spacing] = time.Since(start)
 		return err
 	})
 }
@@ -55,6 +64,7 @@ func measure(b *testing.B, clients int, do func(i int) error) {
 	b.ReportMetric(milliseconds(took[len(took)/2]), "p50-ms")
 	b.ReportMetric(milliseconds(took[len(took)*99/100]), "p99-ms")
 	b.ReportMetric(1000*spent.Seconds()/float64(b.N), "cpu-s/1000-ops")
+	b.ReportMetric(float64(drive.PeakMemory())/1e6, "peak-MB")
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }

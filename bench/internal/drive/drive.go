@@ -1,11 +1,12 @@
 // Package drive runs concurrent clients, waits for clusters and reads the CPU
-// time, for Tenet's own tests and benchmarks. It imports no peer.
+// time and memory, for Tenet's own tests and benchmarks. It imports no peer.
 package drive
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -78,9 +79,23 @@ func Leader[N any](ctx context.Context, nodes []N, leads func(N) bool) (int, err
 
 // CPU returns the user and system time of this process.
 func CPU() time.Duration {
+	u := usage()
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}
+
+// PeakMemory returns the largest resident size that this process has had, in bytes.
+func PeakMemory() int64 {
+	peak := usage().Maxrss
+	if runtime.GOOS == "darwin" {
+		return peak
+	}
+	return peak << 10 // other systems count KiB
+}
+
+func usage() syscall.Rusage {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
 		panic(err) // impossible: the arguments are valid
 	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+	return u
 }

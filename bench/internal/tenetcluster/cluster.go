@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/bench/internal/drive"
@@ -20,6 +21,8 @@ type Cluster[A rsm.StateMachine] struct {
 	Leader *replicated.Node
 	App    A
 	nodes  []*replicated.Node
+	// configs has the settings of each of the nodes.
+	configs []replicated.Config
 }
 
 // Start starts the nodes in dir, on loopback addresses that it gets from
@@ -46,6 +49,7 @@ func StartWith[A rsm.StateMachine](
 			return nil, errors.Join(err, c.Close())
 		}
 		c.nodes = append(c.nodes, node)
+		c.configs = append(c.configs, config)
 	}
 	i, err := drive.Leader(ctx, c.nodes, func(n *replicated.Node) bool {
 		status, err := n.Status()
@@ -56,6 +60,19 @@ func StartWith[A rsm.StateMachine](
 	}
 	c.Leader, c.App = c.nodes[i], apps[i]
 	return c, nil
+}
+
+// StopFollower stops a follower. restart starts it again with an empty application.
+func (c *Cluster[A]) StopFollower(ctx context.Context) (restart func(app A) (*replicated.Node, error), err error) {
+	i := (slices.Index(c.nodes, c.Leader) + 1) % len(c.nodes)
+	restart = func(app A) (*replicated.Node, error) {
+		node, err := replicated.Start(ctx, app, c.configs[i])
+		if err == nil {
+			c.nodes[i] = node
+		}
+		return node, err
+	}
+	return restart, c.nodes[i].Close(ctx)
 }
 
 // Close stops all nodes concurrently.
