@@ -119,6 +119,8 @@ func (s storedSnapshot) finish(applied uint64) error {
 		if err := n.database.FinishRestore(); err != nil {
 			return err
 		}
+	} else {
+		n.snapshotTaker.Restored(applied, int64(s.blob.Size))
 	}
 	hashes := n.comparison.ReadSnapshotHashes(s.in, applied)
 	n.observeVersion()

@@ -85,9 +85,10 @@ type Config struct {
 	// that another node can become leader. The default is 2 s, and the minimum
 	// is 100 µs.
 	StallTimeout time.Duration
-	// SnapshotBytes is how much the log grows between snapshots, by default
-	// 64 MiB. If the last snapshot was larger, its size is used instead,
-	// unless the application is [rsm.Persistent].
+	// SnapshotBytes is how much the log grows between snapshots. If the last
+	// snapshot was larger, its size is used instead, unless the application is
+	// [rsm.Persistent]. That part of the log is kept in memory. 0 means 64 MiB,
+	// and earlier snapshots for a state in memory that is below 8 MiB.
 	SnapshotBytes int64
 	// CommitDelay is how long the transaction of an [rsm.Persistent] application
 	// may stay open for further commands. It delays no call: Do does not wait
@@ -175,9 +176,6 @@ func (c *Config) complete() error {
 	if len(wrong) > 0 {
 		return fmt.Errorf("replicated: configuration: %w", errors.Join(wrong...))
 	}
-	if c.SnapshotBytes == 0 {
-		c.SnapshotBytes = 64 << 20
-	}
 	c.Cluster = clusterName(c.Cluster)
 	if c.Listen == "" {
 		c.Listen = c.Peers[c.ID]
@@ -190,6 +188,10 @@ func (c *Config) complete() error {
 	}
 	return nil
 }
+
+// snapshotBytes returns SnapshotBytes or its default. The field itself stays 0, because
+// only the default allows earlier snapshots.
+func (c *Config) snapshotBytes() int64 { return cmp.Or(c.SnapshotBytes, 64<<20) }
 
 // logConfig returns the LogConfig of the node with this identity.
 func (c *Config) logConfig(id host.Identity) LogConfig {

@@ -33,7 +33,7 @@ func (n *Node) newCheckpoints() *checkpoint.Compactor {
 	return checkpoint.New(n.rt, checkpoint.Config{
 		GroupID:            n.number,
 		Logger:             n.config.Logger,
-		SnapshotBytes:      n.config.SnapshotBytes,
+		SnapshotBytes:      n.config.snapshotBytes(),
 		ElectionTimeout:    n.config.ElectionTimeout,
 		Store:              n.snapshotStore,
 		Taker:              n.snapshotTaker,

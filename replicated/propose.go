@@ -92,7 +92,7 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 		Trace:         n.applySpans(),
 		Stopped:       stopped,
 		Closed:        ErrClosed,
-		SnapshotBytes: c.SnapshotBytes,
+		SnapshotBytes: c.snapshotBytes(),
 		CommitDelay:   min(c.CommitDelay, c.ElectionTimeout/2),
 	})
 	proposeAll, maxAppend := batchProposer(n.log)

@@ -54,9 +54,11 @@ func (n *Node) newSnapshotTaker() *snapshot.Taker {
 	c := snapshot.TakerConfig{
 		GroupID:         n.number,
 		Logger:          n.config.Logger,
-		SnapshotBytes:   n.config.SnapshotBytes,
+		SnapshotBytes:   n.config.snapshotBytes(),
 		ElectionTimeout: n.config.ElectionTimeout,
+		Early:           n.config.SnapshotBytes == 0,
 		Store:           n.snapshotStore,
+		Applied:         n.applier.Reached,
 		Capture:         n.snapshot,
 		Write:           n.writeSnapshot,
 		Sending:         n.group.SendingSnapshot,
@@ -65,7 +67,7 @@ func (n *Node) newSnapshotTaker() *snapshot.Taker {
 	}
 	// A database has the hashes in its records.
 	if _, persistent := n.app.(rsm.Persistent); !persistent {
-		interval := n.config.SnapshotBytes / applier.EntryOverhead
+		interval := n.config.snapshotBytes() / applier.EntryOverhead
 		c.Hashes = func(index uint64) []byte { return n.comparison.SnapshotHashes(index, interval) }
 	}
 	return snapshot.NewTaker(n.rt, c)

@@ -13,12 +13,12 @@ type transfers struct {
 
 // due reports whether to take a snapshot, now that the log has grown by grown
 // bytes since the last one. usual is the growth at which it would without
-// transfers.
-func (t *transfers) due(grown, usual int64, sending bool) bool {
+// transfers, and early means that it would now, although the log is shorter.
+func (t *transfers) due(grown, usual int64, early, sending bool) bool {
 	if sending {
 		t.grown = grown
 	}
-	if grown < usual {
+	if grown < usual && !early {
 		return false
 	}
 	// After a transfer the log may grow as much again, because the follower still

@@ -29,10 +29,48 @@ func TestATransferPostponesTheSnapshot(t *testing.T) {
 	} {
 		var s transfers
 		grown := int64(1)
-		for !s.due(grown, usual, grown <= c.sendingUntil) {
+		for !s.due(grown, usual, false, grown <= c.sendingUntil) {
 			grown++
 		}
 		require.Equal(t, c.dueAt, grown)
+	}
+}
+
+func TestATransferPostponesAnEarlySnapshotAsLong(t *testing.T) {
+	const usual, earlyAt = 100, 10
+	for _, c := range []struct{ sendingUntil, dueAt int64 }{
+		{sendingUntil: 0, dueAt: earlyAt},
+		{sendingUntil: 30, dueAt: 60},
+		{sendingUntil: 1000, dueAt: MaxPostponement * usual},
+	} {
+		var s transfers
+		grown := int64(1)
+		for !s.due(grown, usual, grown >= earlyAt, grown <= c.sendingUntil) {
+			grown++
+		}
+		require.Equal(t, c.dueAt, grown)
+	}
+}
+
+func TestOnlyACheapSnapshotIsTakenEarly(t *testing.T) {
+	now := time.Now()
+	long := growth{entries: earlyEntries, bytes: 2 << 20}
+	for name, c := range map[string]struct {
+		grown growth
+		last  cost
+		want  bool
+	}{
+		"a short log":          {growth{earlyEntries - 1, earlyBytes - 1}, cost{}, false},
+		"many entries":         {long, cost{}, true},
+		"large entries":        {growth{100, earlyBytes}, cost{}, true},
+		"a small state":        {long, cost{bytes: 256 << 10}, true},
+		"a larger state":       {long, cost{bytes: 256<<10 + 1}, false},
+		"a state of 8 MiB":     {growth{1 << 20, 64<<20 - 1}, cost{bytes: 8 << 20}, false},
+		"a slow snapshot":      {long, cost{took: time.Second, ended: now.Add(-7 * time.Second)}, false},
+		"long after that":      {long, cost{took: time.Second, ended: now.Add(-8 * time.Second)}, true},
+		"after a failed write": {long, cost{failed: true}, false},
+	} {
+		require.Equal(t, c.want, worthEarly(c.grown, c.last, func() time.Time { return now }), name)
 	}
 }
 
@@ -78,6 +116,7 @@ func newTaker(t *testing.T, committed uint64) (*Taker, *node) {
 			LogState: func() (replog.State, bool) { return n.log, true },
 			Request:  func(machine.Op) error { return nil },
 		}),
+		Applied: replica.Applied,
 		Capture: replica.Snapshot,
 		Write: func(w io.Writer, s *rsm.Snapshot) error {
 			if n.failures > 0 {

@@ -22,8 +22,12 @@ type TakerConfig struct {
 	// SnapshotBytes and ElectionTimeout are as in replicated.Config.
 	SnapshotBytes   int64
 	ElectionTimeout time.Duration
+	// Early allows snapshots of a small state before the log has grown by SnapshotBytes.
+	Early bool
 
 	Store *Store
+	// Applied returns the index up to which the log is applied.
+	Applied func() uint64
 	// Capture returns the current state, and Write writes and closes it.
 	Capture func() *rsm.Snapshot
 	Write   func(io.Writer, *rsm.Snapshot) error
@@ -37,16 +41,18 @@ type TakerConfig struct {
 	Sleep      func(time.Duration) bool
 }
 
-// Taker takes snapshots, one at a time. It is safe for concurrent use, except for Grow.
+// Taker takes snapshots, one at a time. It is safe for concurrent use, except for Grow
+// and Restored.
 type Taker struct {
 	rt     *sched.Scheduler
 	config TakerConfig
-	// grown is how many bytes were applied since the last snapshot. Only Grow uses it
-	// and transfers.
+	// grown is how many bytes were applied since the last snapshot, which was at the
+	// index since. Only the applier's goroutine uses these and transfers.
 	grown     int64
+	since     uint64
 	transfers transfers
-	// lastSize is the size of the last snapshot.
-	lastSize atomic.Int64
+	// last is never nil.
+	last atomic.Pointer[cost]
 	// busy means that a snapshot or a checkpoint is being written.
 	busy atomic.Bool
 	// failure reports that the application's snapshot is being retried.
@@ -54,7 +60,11 @@ type Taker struct {
 }
 
 // NewTaker returns a Taker.
-func NewTaker(rt *sched.Scheduler, c TakerConfig) *Taker { return &Taker{rt: rt, config: c} }
+func NewTaker(rt *sched.Scheduler, c TakerConfig) *Taker {
+	t := &Taker{rt: rt, config: c}
+	t.last.Store(new(cost))
+	return t
+}
 
 // TryAcquire takes the turn to write a snapshot or a checkpoint, unless it is taken.
 func (t *Taker) TryAcquire() bool { return t.busy.CompareAndSwap(false, true) }
@@ -65,11 +75,21 @@ func (t *Taker) Release() { t.busy.Store(false) }
 // Busy reports whether the turn is taken.
 func (t *Taker) Busy() bool { return t.busy.Load() }
 
-// LastSize returns the size of the last snapshot that was taken, or 0.
-func (t *Taker) LastSize() int64 { return t.lastSize.Load() }
+// LastSize returns the size of the last snapshot, or 0.
+func (t *Taker) LastSize() int64 { return t.last.Load().bytes }
 
 // Failure returns why the application's snapshot is being retried, or nil.
 func (t *Taker) Failure() *string { return t.failure.Load() }
+
+// Restored records that the state was replaced by a snapshot of index, which has size
+// bytes. Otherwise a large state would count as small until its next snapshot. Only
+// the applier's goroutine calls it.
+func (t *Taker) Restored(index uint64, size int64) {
+	t.grown = 0
+	t.since = index
+	t.transfers = transfers{}
+	t.last.Store(&cost{bytes: size})
+}
 
 // Grow records that this many bytes of entries were applied, and starts a snapshot
 // if one is due. Only the applier's goroutine calls it.
@@ -78,7 +98,10 @@ func (t *Taker) Grow(bytes int64) {
 	// The log grows by the size of the last snapshot, so the cost per command does
 	// not depend on the size of the state.
 	usual := max(t.config.SnapshotBytes, t.LastSize())
-	due := t.transfers.due(t.grown, usual, t.config.Sending())
+	applied := t.config.Applied()
+	grown := growth{entries: applied - t.since, bytes: t.grown}
+	early := t.config.Early && worthEarly(grown, *t.last.Load(), t.rt.Now)
+	due := t.transfers.due(t.grown, usual, early, t.config.Sending())
 	if !due {
 		return
 	}
@@ -86,13 +109,29 @@ func (t *Taker) Grow(bytes int64) {
 		return // grown stays, so the next entries try again
 	}
 	t.grown = 0
-	state := t.config.Capture()
+	t.since = applied
+	state := t.capture()
 	t.config.Background.Go(t.rt, func() { t.finish(state) })
 }
 
+// captured is a state, and how long the application took to return it.
+type captured struct {
+	*rsm.Snapshot
+	took time.Duration
+}
+
+func (t *Taker) capture() captured {
+	begun := t.rt.Now()
+	state := t.config.Capture()
+	return captured{Snapshot: state, took: t.rt.Since(begun)}
+}
+
 // finish writes the snapshot that Grow has started, and releases the turn.
-func (t *Taker) finish(state *rsm.Snapshot) {
+func (t *Taker) finish(state captured) {
 	err := t.save(state)
+	if err != nil {
+		t.last.Store(&cost{bytes: t.LastSize(), failed: true})
+	}
 	t.Release()
 	if err == nil {
 		return
@@ -141,18 +180,20 @@ func (t *Taker) CompactNow() error {
 }
 
 // Take takes a snapshot. The caller has the turn.
-func (t *Taker) Take() error { return t.save(t.config.Capture()) }
+func (t *Taker) Take() error { return t.save(t.capture()) }
 
 // save makes a snapshot durable, and then has the log compact itself. It closes state.
-func (t *Taker) save(state *rsm.Snapshot) error {
+func (t *Taker) save(state captured) error {
 	w, err := t.config.Store.Create()
 	if err != nil {
 		return errors.Join(err, state.Close())
 	}
-	if err := t.config.Write(w, state); err != nil {
+	begun := t.rt.Now()
+	if err := t.config.Write(w, state.Snapshot); err != nil {
 		w.Abort()
 		return err
 	}
+	ended := t.rt.Now()
 	if t.config.Hashes != nil {
 		w.SetNote(t.config.Hashes(state.Index()))
 	}
@@ -160,6 +201,6 @@ func (t *Taker) save(state *rsm.Snapshot) error {
 	if err != nil {
 		return err
 	}
-	t.lastSize.Store(int64(b.Size))
+	t.last.Store(&cost{bytes: int64(b.Size), took: state.took + ended.Sub(begun), ended: ended})
 	return nil
 }
