@@ -17,10 +17,20 @@ func hostRungs(string) []matrix.Rung {
 	tests := func(pkg string) matrix.GoTest { return matrix.GoTest{Package: pkg, Tests: "^Test"} }
 	log := tests("host/wal")
 	log.Args = matrix.Drawing(100)
+	// The parts that have a bug come first, because their tests are quick.
+	var hosts []matrix.Check
+	for _, pkg := range []string{
+		"host/internal/blobs", "host/internal/directoryid", "host/internal/founding", "host/internal/loop", "host/internal/timers",
+		"replicated/internal/finder", "replicated/internal/membership", "replicated/internal/serve",
+		"replicated/internal/session", "replicated/internal/snapshot", "replicated/internal/watchdog",
+		"host", "replicated",
+	} {
+		hosts = append(hosts, tests(pkg))
+	}
 	return []matrix.Rung{
 		rung("disk", log, tests("host/blob"), tests("host/disk")),
 		rung("transport", tests("host/transport")),
-		rung("host", tests("host"), tests("host/internal/timers"), tests("replicated"), tests("replicated/internal/session")),
+		rung("host", hosts...),
 		rung("scenarios", tests("replicated/replicatedtest")),
 		rung("faults", matrix.GoTest{Package: "internal/harness/services/ledger", Tests: "^TestInProcess$", Args: []string{"-runs=6"}}),
 	}
