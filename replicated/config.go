@@ -88,7 +88,8 @@ type Config struct {
 	// SnapshotBytes is how much the log grows between snapshots. If the last
 	// snapshot was larger, its size is used instead, unless the application is
 	// [rsm.Persistent]. That part of the log is kept in memory. 0 means 64 MiB,
-	// and earlier snapshots for a state in memory that is below 8 MiB.
+	// and lets Raft and Multi-Paxos take the next snapshot earlier if the state
+	// is in memory and its last snapshot was below 8 MiB.
 	SnapshotBytes int64
 	// CommitDelay is how long the transaction of an [rsm.Persistent] application
 	// may stay open for further commands. It delays no call: Do does not wait

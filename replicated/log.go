@@ -121,6 +121,17 @@ func electionTimers(codec machine.Codec) (leader, election machine.Timer) {
 	return nil, nil
 }
 
+// sparesFollowers reports whether frequent snapshots are known to be harmless for the
+// followers of a log: it keeps some entries before each snapshot, and reports when it
+// sends one. The recovery strategies do neither.
+func sparesFollowers(codec machine.Codec) bool {
+	switch codec.(type) {
+	case raft.Codec, multipaxos.Codec:
+		return true
+	}
+	return false
+}
+
 // logs are the logs of this module, by their names.
 var logs = []struct {
 	name string

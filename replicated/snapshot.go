@@ -56,7 +56,7 @@ func (n *Node) newSnapshotTaker() *snapshot.Taker {
 		Logger:          n.config.Logger,
 		SnapshotBytes:   n.config.snapshotBytes(),
 		ElectionTimeout: n.config.ElectionTimeout,
-		Early:           n.config.SnapshotBytes == 0,
+		Early:           n.config.SnapshotBytes == 0 && sparesFollowers(n.log.Codec()),
 		Store:           n.snapshotStore,
 		Applied:         n.applier.Reached,
 		Capture:         n.snapshot,

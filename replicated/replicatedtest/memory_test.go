@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/recovery"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 	"github.com/tenet-go/tenet/rsm"
@@ -75,16 +76,19 @@ func TestTheLogOfASmallStateStaysShort(t *testing.T) {
 	}
 }
 
-func TestAnExplicitSnapshotBytesAllowsNoEarlySnapshots(t *testing.T) {
-	config := replicatedtest.Config{
-		Nodes:  1,
-		App:    func() rsm.StateMachine { return &sized{bytes: 1000} },
-		Change: func(c *replicated.Config) { c.SnapshotBytes = 64 << 20 },
+func TestSomeSettingsAllowNoEarlySnapshots(t *testing.T) {
+	for name, change := range map[string]func(*replicated.Config){
+		"an explicit SnapshotBytes": func(c *replicated.Config) { c.SnapshotBytes = 64 << 20 },
+		"a recovery strategy":       func(c *replicated.Config) { c.Log = recovery.PrimaryBackup.Log(nil) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			config := replicatedtest.Config{App: func() rsm.StateMachine { return &sized{bytes: 1000} }, Change: change}
+			replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {
+				doMany(t, c.Node(1), earlyEntries*3/2)
+				require.Greater(t, entriesSinceSnapshot(t, c.Node(1)), earlyEntries*3/2)
+			})
+		})
 	}
-	replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {
-		doMany(t, c.Node(1), earlyEntries*3/2)
-		require.Greater(t, entriesSinceSnapshot(t, c.Node(1)), earlyEntries*3/2)
-	})
 }
 
 func TestALargeStateHasNoEarlySnapshotsEvenAfterARestart(t *testing.T) {

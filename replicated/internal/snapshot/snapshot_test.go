@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -80,7 +81,8 @@ type node struct {
 	*blob.Store
 	log        replog.State
 	installed  int
-	failures   int // of the next writes
+	failures   int           // of the next writes
+	delay      time.Duration // of each write
 	sleeps     []time.Duration
 	background sched.WaitGroup
 }
@@ -119,6 +121,7 @@ func newTaker(t *testing.T, committed uint64) (*Taker, *node) {
 		Applied: replica.Applied,
 		Capture: replica.Snapshot,
 		Write: func(w io.Writer, s *rsm.Snapshot) error {
+			time.Sleep(n.delay) // virtual
 			if n.failures > 0 {
 				n.failures--
 				return errors.Join(rsm.ErrSnapshot, s.Close())
@@ -145,6 +148,47 @@ func TestTheLogGrowsByTheSizeOfTheLastSnapshot(t *testing.T) {
 		n.background.Wait(nil)
 		require.Equal(t, step.installed, n.installed)
 	}
+}
+
+// newEarlyTaker returns a Taker for which grow makes the log long enough for an early
+// snapshot. grow returns how many snapshots were installed so far.
+func newEarlyTaker(t *testing.T) (n *node, grow func() int) {
+	taker, n := newTaker(t, 2)
+	taker.config.Early = true
+	taker.config.SnapshotBytes = 1 << 40
+	taker.config.Sleep = func(time.Duration) bool { return false } // no retries
+	return n, func() int {
+		taker.Grow(earlyBytes)
+		n.background.Wait(nil)
+		return n.installed
+	}
+}
+
+func TestASlowSnapshotDelaysTheNextEarlyOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, grow := newEarlyTaker(t)
+		n.delay = time.Second
+		require.Equal(t, 1, grow())
+		time.Sleep(earlyPause*time.Second - 1)
+		require.Equal(t, 1, grow())
+		time.Sleep(1)
+		require.Equal(t, 2, grow())
+	})
+}
+
+func TestNoEarlySnapshotFollowsAFailure(t *testing.T) {
+	n, grow := newEarlyTaker(t)
+	n.failures = 1
+	require.Zero(t, grow())
+	require.Zero(t, grow())
+}
+
+func TestASnapshotThatWasOvertakenIsNoFailure(t *testing.T) {
+	n, grow := newEarlyTaker(t)
+	n.failures = 1
+	n.log.Snapshot.Index = 2
+	require.Zero(t, grow())
+	require.Equal(t, 1, grow())
 }
 
 func TestAFailedSnapshotIsRetried(t *testing.T) {

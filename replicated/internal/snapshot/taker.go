@@ -99,8 +99,8 @@ func (t *Taker) Grow(bytes int64) {
 	// not depend on the size of the state.
 	usual := max(t.config.SnapshotBytes, t.LastSize())
 	applied := t.config.Applied()
-	grown := growth{entries: applied - t.since, bytes: t.grown}
-	early := t.config.Early && worthEarly(grown, *t.last.Load(), t.rt.Now)
+	log := growth{entries: applied - t.since, bytes: t.grown}
+	early := t.config.Early && worthEarly(log, *t.last.Load(), t.rt.Now)
 	due := t.transfers.due(t.grown, usual, early, t.config.Sending())
 	if !due {
 		return
@@ -129,13 +129,15 @@ func (t *Taker) capture() captured {
 // finish writes the snapshot that Grow has started, and releases the turn.
 func (t *Taker) finish(state captured) {
 	err := t.save(state)
-	if err != nil {
-		t.last.Store(&cost{bytes: t.LastSize(), failed: true})
-	}
 	t.Release()
 	if err == nil {
 		return
 	}
+	// The log refuses a snapshot if a later one has arrived from the leader meanwhile.
+	if t.covered(state.Index()) {
+		return
+	}
+	t.last.Store(&cost{bytes: t.LastSize(), failed: true})
 	t.config.Logger.Warn("snapshot failed, so the log keeps growing", "error", err)
 	if errors.Is(err, rsm.ErrSnapshot) {
 		t.retry(state.Index(), err)
