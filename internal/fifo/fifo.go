@@ -35,6 +35,11 @@ func (q *Queue[T]) Remove(i int) {
 	var zero T
 	q.buffer[q.first] = zero // so that the buffer does not keep it in memory
 	q.first++
+	if q.first == len(q.buffer) {
+		// An empty queue begins at the front again, which saves the next move.
+		q.buffer = q.buffer[:0]
+		q.first = 0
+	}
 }
 
 // Clone returns an independent copy.
