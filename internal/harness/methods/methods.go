@@ -104,6 +104,17 @@ func (c *Calls) has(receiver types.Type, method *types.Func) bool {
 		slices.ContainsFunc(c.indirect[method.Name()], func(through *types.Interface) bool { return types.Implements(receiver, through) })
 }
 
+// isPublic reports whether a user can call a method. Only Tenet's own packages can
+// call one that takes a private.Key.
+func isPublic(method *types.Func) bool {
+	for parameter := range method.Signature().Params().Variables() {
+		if parameter.Type().String() == "github.com/tenet-go/tenet/internal/private.Key" {
+			return false
+		}
+	}
+	return method.Exported()
+}
+
 // Gaps returns a line for each method of d.API that is neither called nor in d.Uncalled,
 // and for each entry there that names no such method.
 func (c *Calls) Gaps(d *service.Description) (gaps []string, _ error) {
@@ -116,7 +127,9 @@ func (c *Calls) Gaps(d *service.Description) (gaps []string, _ error) {
 		receiver := receiverOf(object)
 		for s := range types.NewMethodSet(receiver).Methods() {
 			name := object.Name() + "." + s.Obj().Name()
-			if delete(unused, name); s.Obj().Exported() && !c.has(receiver, s.Obj().(*types.Func)) && d.Uncalled[name] == "" {
+			delete(unused, name)
+			method := s.Obj().(*types.Func)
+			if isPublic(method) && !c.has(receiver, method) && d.Uncalled[name] == "" {
 				gaps = append(gaps, name+" is not called: call it, or give the reason in Uncalled")
 			}
 		}
