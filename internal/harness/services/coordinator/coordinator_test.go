@@ -31,9 +31,14 @@ func TestTrustInAFormerPrimaryBreaksAtomicity(t *testing.T) {
 	require.NoError(t, search.Check())
 	for seed := range uint64(50) {
 		_, plan := search.Draw(seed)
-		if v := s.Run(plan, nil).Violation; v != nil {
-			t.Logf("seed %d: %s", seed, v.Message)
-			require.Equal(t, atomicity, v.Property, v.Message)
+		v := s.Run(plan, nil).Violation
+		if v == nil {
+			continue
+		}
+		t.Logf("seed %d: %s", seed, v.Message)
+		require.Nil(t, System.Run(plan, nil).Violation, "the plan fails without the bug too")
+		// The bug may also just leave a transaction undecided.
+		if v.Property == atomicity {
 			return
 		}
 	}
