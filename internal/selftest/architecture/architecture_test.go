@@ -89,10 +89,10 @@ var importFixtures = []fixture{
 	{"quorum and clock import only machine and wire", "what they may import", one("clock/a.go", importing("clock", "fmt", "~/machine")), nil},
 	{"quorum and clock import only machine and wire", "a protocol", one("quorum/a.go", importing("quorum", "~/raft")), []string{"quorum/a.go:3"}},
 	{"shared parts of cores import only machine", "a protocol", one("internal/wire/a.go", importing("wire", "~/machine", "~/raft")), []string{"internal/wire/a.go:4"}},
-	{"rsm imports only machine and wire", "what it may import", one("rsm/a.go", importing("rsm", "sort", "~/machine", "~/rsm/session")), nil},
-	{"rsm imports only machine and wire", "the conformance suite", one("rsm/replog/logtest/a.go", importing("logtest", "~/explore")), nil},
-	{"rsm imports only machine and wire", "consensus", one("rsm/a.go", importing("rsm", "~/raft")), []string{"rsm/a.go:3"}},
-	{"rsm imports only machine and wire", "internal", one("rsm/session/a.go", importing("session", "~/internal/x")), []string{"rsm/session/a.go:3"}},
+	{"rsm imports only machine and small parts", "what it may import", one("rsm/a.go", importing("rsm", "sort", "~/machine", "~/rsm/session")), nil},
+	{"rsm imports only machine and small parts", "the conformance suite", one("rsm/replog/logtest/a.go", importing("logtest", "~/explore")), nil},
+	{"rsm imports only machine and small parts", "consensus", one("rsm/a.go", importing("rsm", "~/raft")), []string{"rsm/a.go:3"}},
+	{"rsm imports only machine and small parts", "internal", one("rsm/session/a.go", importing("session", "~/internal/x")), []string{"rsm/session/a.go:3"}},
 
 	{checkersImports, "a protocol", map[string]string{
 		"explore/a.go": importing("explore", "~/raft"), "linearizability/engine/a.go": importing("engine", "~/kv/kvtest"), "tla/a.go": importing("tla", "~/machine", "~/paxos"),

@@ -19,7 +19,7 @@ var (
 	foundations = []string{"quorum", "clock"}
 	// coreParts are the internal packages that hold code of several cores. They
 	// are as pure as the cores.
-	coreParts = []string{"internal/wire", "internal/pending", "internal/private"}
+	coreParts = []string{"internal/wire", "internal/pending", "internal/private", "internal/fifo"}
 	// hosted are the packages that run a protocol's machine on a host, for its
 	// users, besides each protocol's package group. They are not part of the core.
 	hosted = []string{"detector/gossip", "lock/client", "lock/fence", "kv/client", "kv/cluster", "kv/discovery", "kv/shard/workload", "twopc/coordinator", "twopc/sqltx"}
@@ -164,14 +164,17 @@ var importRules = []rule{
 			}
 			return "these packages may import machine and each other"
 		}),
-	importRule("rsm imports only machine and wire",
+	importRule("rsm imports only machine and small parts",
 		"what consensus packages share does not depend on any of them",
 		func(f *file, importPath string) string {
 			dir, isLocal := local(importPath)
-			if !under(f.dir(), "rsm") || f.dir() == "rsm/replog/logtest" || isStandard(importPath) || isLocal && underAny(dir, "machine", "internal/wire", "internal/private", "rsm") {
+			if !under(f.dir(), "rsm") || f.dir() == "rsm/replog/logtest" || isStandard(importPath) {
 				return ""
 			}
-			return "rsm may import machine, internal/wire and internal/private"
+			if isLocal && underAny(dir, "machine", "internal/wire", "internal/fifo", "internal/private", "rsm") {
+				return ""
+			}
+			return "rsm may import machine, internal/wire, internal/fifo and internal/private"
 		}),
 	importRule("explore, tla and linearizability know no protocol",
 		"a checker that knows what it checks can share its mistakes",
