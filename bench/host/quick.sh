@@ -14,4 +14,5 @@ for system in ${SYSTEMS:-tenet hashicorp dragonboat_pebble dragonboat_tan}; do
   TMPDIR=$work ./host -test.run '^$' -test.bench "$loads" -test.benchtime "${BENCHTIME:-700ms}" >>output ||
     { tail -n 20 output >&2 && exit 1; }
 done
-./table <output
+# The peak memory of a process that has run several loads belongs to none of them.
+sed -E 's/[^[:space:]]+ peak-MB//' output | ./table

@@ -4,7 +4,7 @@
 #   bench/host/run.sh [output]
 #
 # The output of the benchmarks, for benchstat, goes to the file, or to one that is deleted. For each load in turn the systems are run one after the other, each
-# in a process of its own, $COUNT times (5), for $BENCHTIME (3s) each. $LOADS is a regular expression of loads, such as clients=16 or Read, and $SYSTEMS
+# in a process of its own, $COUNT times (5), for $BENCHTIME (5s) each. $LOADS is a regular expression of loads, such as clients=16 or Read, and $SYSTEMS
 # names the systems. Their data are below $TMPDIR (/tmp), which must be on the disk that is to be measured.
 . "$(dirname "$0")/../scratch.sh"
 need_disk
@@ -18,7 +18,7 @@ go build -C "$here" -o "$work/table" ./table
 measure() {
   local try
   for try in 1 2 3; do
-    if TMPDIR=$work "$work/host" -test.run '^$' -test.bench "$1" -test.benchtime "${BENCHTIME:-3s}" -test.timeout 1h >"$work/run"; then
+    if TMPDIR=$work "$work/host" -test.run '^$' -test.bench "$1" -test.benchtime "${BENCHTIME:-5s}" -test.timeout 1h >"$work/run"; then
       cat "$work/run" >>"$output"
       return
     fi

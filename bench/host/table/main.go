@@ -1,5 +1,6 @@
 // Command table reads the output of the benchmarks from its standard input, and
-// prints a table for each metric. Of several runs it takes the median.
+// prints a table for each metric. Of several runs it takes the median, and for
+// the rate also the range.
 package main
 
 import (
@@ -32,6 +33,7 @@ var metrics = []struct{ unit, title string }{
 	{"p50-ms", "Median latency, ms"},
 	{"p99-ms", "99th percentile of latency, ms"},
 	{"cpu-s/1000-ops", "CPU-seconds per 1,000 operations, all nodes and clients"},
+	{"peak-MB", "Peak resident memory of the process, MB"},
 }
 
 // order is the order of the columns. Ratios compare the first system with the
@@ -116,6 +118,9 @@ func (r *results) print(w io.Writer) error {
 		fmt.Fprintf(out, "The disk: 4 KiB written and synced %s times per second.\n\n", number(median(syncs)))
 	}
 	for _, metric := range metrics {
+		if !r.has(metric.unit) {
+			continue
+		}
 		fmt.Fprintf(out, "%s:\n\n| load |", metric.title)
 		for _, system := range r.systems {
 			fmt.Fprintf(out, " %s |", system)
@@ -134,13 +139,33 @@ func (r *results) print(w io.Writer) error {
 	return out.Flush()
 }
 
+// has reports whether any run has reported a metric.
+func (r *results) has(unit string) bool {
+	for k := range r.runs {
+		if k.unit == unit {
+			return true
+		}
+	}
+	return false
+}
+
+// cell returns the median of a metric, and the range of a rate that has several runs.
+func (r *results) cell(k run) string {
+	values := r.runs[k]
+	text := number(median(values))
+	if k.unit != metrics[0].unit || len(values) < 2 {
+		return text
+	}
+	return fmt.Sprintf("%s (%s to %s)", text, number(slices.Min(values)), number(slices.Max(values)))
+}
+
 // row prints the medians of all systems, and the ratio of the first system's
 // median to that of the peer with the most operations per second.
 func (r *results) row(w io.Writer, load, unit string) {
 	value := func(system, unit string) float64 { return median(r.runs[run{load, system, unit}]) }
 	fmt.Fprintf(w, "| %s |", load)
 	for _, system := range r.systems {
-		fmt.Fprintf(w, " %s |", number(value(system, unit)))
+		fmt.Fprintf(w, " %s |", r.cell(run{load, system, unit}))
 	}
 	if len(r.systems) > 1 {
 		rate := metrics[0].unit

@@ -32,19 +32,25 @@ Operations per second:
 
 | load | tenet | hashicorp | tenet / fastest peer |
 |---|---|---|---|
-| commands, 16 bytes, 1 client | 5000 | 2000 | 2.5 |
+| commands, 16 bytes, 1 client | 5000 | 2000 (100 to 2100) | 2.5 |
 `)
 }
 
 func TestRatiosAreToThePeerWithTheHighestRate(t *testing.T) {
 	tables := printed(t, output+"Benchmark/system=dragonboat_tan/bytes=16/clients=1-2 100 4000 ops/s 2 p99-ms\n")
-	require.Contains(t, tables, "| 5000 | 2000 | 4000 | 1.25 |\n")
+	require.Contains(t, tables, "| 5000 | 2000 (100 to 2100) | 4000 | 1.25 |\n")
 	require.Contains(t, tables, "| 0.5 | 1 | 2 | 0.25 |\n")
 }
 
 func TestTableOfOneSystemHasNoRatios(t *testing.T) {
 	text := strings.ReplaceAll(output, "tenet", "hashicorp")
-	require.Contains(t, printed(t, text), "| commands, 16 bytes, 1 client | 2050 |\n")
+	require.Contains(t, printed(t, text), "| commands, 16 bytes, 1 client | 2050 (100 to 5000) |\n")
+}
+
+func TestMemoryIsPrintedOnlyIfItWasMeasured(t *testing.T) {
+	require.NotContains(t, printed(t, output), "memory")
+	withMemory := printed(t, strings.ReplaceAll(output, "p99-ms", "p99-ms 70 peak-MB"))
+	require.Contains(t, withMemory, "| commands, 16 bytes, 1 client | 70 | 70 | 1 |\n")
 }
 
 func TestTableRefusesWhatIsNoResult(t *testing.T) {
