@@ -1,7 +1,6 @@
 package blob
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/metafile"
@@ -13,14 +12,14 @@ const noteSuffix = ".note"
 // SetNote makes Commit store up to 1 MiB beside the blob. The note is local: it
 // does not affect the handle, is not sent to other nodes, and is removed with the
 // blob.
-func (w *Writer) SetNote(note []byte) { w.note = slices.Clone(note) }
+func (w *Writer) SetNote(note []byte) { w.note = string(note) }
 
 // writeNote writes the note, if there is one. The caller syncs the directory.
 func (w *Writer) writeNote(b machine.Blob) error {
-	if len(w.note) == 0 {
+	if w.note == "" {
 		return nil
 	}
-	return metafile.WritePlain(w.store.folder, nameOf(b)+noteSuffix, w.note)
+	return metafile.WritePlain(w.store.folder, nameOf(b)+noteSuffix, []byte(w.note))
 }
 
 // Note returns the blob's note, or fails with fs.ErrNotExist. It does not verify

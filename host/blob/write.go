@@ -25,7 +25,7 @@ type Writer struct {
 	hash     hash.Hash
 	size     int64
 	unsynced int
-	note     []byte
+	note     string
 	err      error
 }
 
