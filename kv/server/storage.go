@@ -34,6 +34,10 @@ const DefaultCache = 128 << 20
 // is kept in memory, and a checkpoint costs only a flush.
 const checkpointBytes = 16 << 20
 
+// indexValues is how many bytes of small values the store's index holds. That is
+// enough for all such values of 130,000 keys.
+const indexValues = 16 << 20
+
 // storeDir is the subdirectory of the data directory that holds the database.
 const storeDir = "kv"
 
@@ -76,7 +80,14 @@ func (s *Server) startNode(ctx context.Context) (err error) {
 	dir := filepath.Join(c.Node.Dir, storeDir)
 	_, missing := os.Stat(dir)
 	_, missingParent := os.Stat(c.Node.Dir)
-	db, state, err := pebblestore.Open(pebblestore.Options{Dir: dir, Logger: c.Node.Logger, Cache: cmp.Or(c.Cache, DefaultCache), MemTable: 8 << 20, Recent: 4 << 20})
+	db, state, err := pebblestore.Open(pebblestore.Options{
+		Dir:         dir,
+		Logger:      c.Node.Logger,
+		Cache:       cmp.Or(c.Cache, DefaultCache),
+		MemTable:    8 << 20,
+		Recent:      4 << 20,
+		IndexValues: indexValues,
+	})
 	if errors.Is(err, disk.ErrLocked) || errors.Is(err, fs.ErrPermission) {
 		return fmt.Errorf("kv server: %w", err)
 	} else if err != nil {

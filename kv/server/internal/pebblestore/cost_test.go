@@ -24,27 +24,31 @@ type subject struct {
 	*kv.State
 	db *DB
 	fs vfs.FS
+	// indexValues is Options.IndexValues.
+	indexValues int
 }
 
-// onBoth runs f on each storage.
+// onBoth runs f on each storage, and on Pebble with and without values in the index.
 func onBoth(t *testing.T, f func(s *subject)) {
 	t.Run("memory", func(t *testing.T) {
 		s := &subject{T: t, State: kv.NewState()}
 		s.SetRules(allRules)
 		f(s)
 	})
-	t.Run("pebble", func(t *testing.T) {
-		s := &subject{T: t, fs: vfs.NewMem()}
-		s.open()
-		defer func() { require.NoError(t, s.db.Close()) }()
-		f(s)
-	})
+	for _, indexValues := range []int{0, 1 << 30} {
+		t.Run(fmt.Sprint("pebble, room for ", indexValues, " bytes of values"), func(t *testing.T) {
+			s := &subject{T: t, fs: vfs.NewMem(), indexValues: indexValues}
+			s.open()
+			defer func() { require.NoError(t, s.db.Close()) }()
+			f(s)
+		})
+	}
 }
 
 // open uses a memtable that never fills, so that Pebble keeps all obsolete entries.
 func (s *subject) open() {
 	var err error
-	s.db, s.State, err = Open(Options{Dir: "kv", FS: s.fs, Logger: discard, Cache: 1 << 20, MemTable: 64 << 20})
+	s.db, s.State, err = Open(Options{Dir: "kv", FS: s.fs, Logger: discard, Cache: 1 << 20, MemTable: 64 << 20, IndexValues: s.indexValues})
 	require.NoError(s, err)
 	s.SetRules(allRules)
 }
@@ -333,6 +337,6 @@ func TestTheIndexForgetsCompactedKeys(t *testing.T) {
 	for range 5 {
 		s.pass()
 	}
-	require.Equal(t, 1, s.db.current.Load().index.Len())
+	require.Len(t, slices.Collect(s.db.current.Load().index.All(kvindex.Everything, kvindex.Any)), 1)
 	require.NoError(t, s.db.Close())
 }

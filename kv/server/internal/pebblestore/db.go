@@ -32,6 +32,9 @@ type Options struct {
 	// Recent that of the latest changes that are kept in memory. All are in bytes.
 	Cache, MemTable int64
 	Recent          int
+	// IndexValues is how many bytes of small values the index may hold. The others
+	// are read from Pebble.
+	IndexValues int
 }
 
 // DB is an open database. Commit must not run concurrently with the commands of
@@ -39,6 +42,7 @@ type Options struct {
 type DB struct {
 	options Options
 	pebble  *pebble.DB
+	cache   *pebble.Cache
 	// current is the store of the state, and last the highest generation in use.
 	current atomic.Pointer[store]
 	last    atomic.Uint32
@@ -72,6 +76,9 @@ type DB struct {
 func Open(o Options) (*DB, *kv.State, error) {
 	o.FS = cmp.Or[vfs.FS](o.FS, dataFS{vfs.Default})
 	db := &DB{options: o, wake: make(chan struct{}, 1), closing: make(chan struct{}), failed: make(chan struct{})}
+	// Pebble takes the write buffers out of the cache.
+	db.cache = pebble.NewCache(o.Cache + 2*o.MemTable)
+	defer db.cache.Unref() // an open database has a reference of its own
 	var err error
 	if db.pebble, err = pebble.Open(o.Dir, db.pebbleOptions()); err != nil {
 		return nil, nil, fmt.Errorf("open the store in %s: %w", o.Dir, err)
@@ -110,8 +117,7 @@ func (db *DB) pebbleOptions() *pebble.Options {
 	o := &pebble.Options{
 		FS: blobFS{retryingFS{db.options.FS, db}}, Logger: logger{db.options.Logger}, EventListener: db.listener(),
 		FormatMajorVersion: pebble.FormatValueSeparation, DisableWAL: true,
-		// Pebble takes the write buffers out of the cache.
-		CacheSize: db.options.Cache + 2*db.options.MemTable, MemTableSize: uint64(db.options.MemTable),
+		Cache: db.cache, MemTableSize: uint64(db.options.MemTable),
 		L0CompactionThreshold: 8, FlushSplitBytes: 16 << 20, CompactionConcurrencyRange: func() (int, int) { return 1, 3 },
 		// Writes wait in awaitRoom instead.
 		MemTableStopWritesThreshold: neverStall, L0StopWritesThreshold: neverStall,

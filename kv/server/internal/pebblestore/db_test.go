@@ -152,7 +152,7 @@ func TestFailuresAreNeverResults(t *testing.T) {
 // BenchmarkStore uses 100,000 keys, which are written in a scattered order.
 func BenchmarkStore(b *testing.B) {
 	const keys = 100_000
-	db, state, err := Open(Options{Dir: b.TempDir(), Logger: discard, Cache: 128 << 20, MemTable: 8 << 20, Recent: 4 << 20})
+	db, state, err := Open(Options{Dir: b.TempDir(), Logger: discard, Cache: 128 << 20, MemTable: 8 << 20, Recent: 4 << 20, IndexValues: 16 << 20})
 	require.NoError(b, err)
 	do(b, state, kv.Resize{Limits: kv.Limits{Total: 1 << 40, History: 1 << 40}})
 	key := func(i int) string { return fmt.Sprintf("registry/pods/%09d", i*7919%keys) }

@@ -29,8 +29,9 @@ var discard = slog.New(slog.DiscardHandler)
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
+// open returns a store whose index has room for some small values, but not for all.
 func open(t testing.TB, fs vfs.FS, recent int) (*DB, *kv.State) {
-	db, state, err := Open(Options{Dir: "kv", FS: fs, Logger: discard, Cache: 1 << 20, MemTable: 256 << 10, Recent: recent})
+	db, state, err := Open(Options{Dir: "kv", FS: fs, Logger: discard, Cache: 1 << 20, MemTable: 256 << 10, Recent: recent, IndexValues: maxInline + 1})
 	require.NoError(t, err)
 	return db, state
 }

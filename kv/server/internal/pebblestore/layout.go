@@ -2,10 +2,13 @@
 //
 // # Index
 //
-// An index in memory has every key with its newest version, without large values.
-// Writes, counts and lists of keys never read Pebble, and no read has to skip the
-// entries that Pebble keeps for overwritten and deleted keys. A frozen view is a
-// copy of the index. It needs no Pebble snapshot, because what it reads from Pebble
+// An index in memory has every key with its newest version. It has no large values,
+// and small ones only up to Options.IndexValues. Counts and lists of keys never read
+// Pebble, and no read has to skip the entries that Pebble keeps for overwritten and
+// deleted keys. A write reads Pebble only for a small value that it replaces and the
+// index lacks, since that value moves to the table of older versions.
+//
+// A frozen view is a copy of the index. It needs no Pebble snapshot, because a version
 // never changes, and is not swept while the view is open.
 //
 // # Transactions
@@ -88,7 +91,7 @@ func splitTables(start []byte) (_ pebble.SpanPolicy, end []byte, _ error) {
 }
 
 // maxInline is the size of the largest value that is stored with its version.
-// Such values are also in the index.
+// Such values are also in the index, as far as it has room.
 const maxInline = 128
 
 // version is a pair without its key.
@@ -97,6 +100,11 @@ type version struct {
 	// value is the key in tableValues, or 0 if the value is inline.
 	value  uint64
 	inline string
+
+	// omitted means that the version is from the index, which lacks its inline value.
+	// Pebble has that value once sequence is flushed. Neither field is stored.
+	omitted  bool
+	sequence uint64
 }
 
 func (v *version) append(b []byte) []byte {
@@ -104,7 +112,15 @@ func (v *version) append(b []byte) []byte {
 }
 
 func readVersion(r *wire.Reader) version {
-	return version{r.Uvarint("revision"), r.Uvarint("version"), r.Uvarint("creation"), r.Uvarint("lease"), r.Uvarint("size"), r.Uvarint("value"), r.String("value")}
+	return version{
+		mod:     r.Uvarint("revision"),
+		version: r.Uvarint("version"),
+		create:  r.Uvarint("creation"),
+		lease:   r.Uvarint("lease"),
+		size:    r.Uvarint("size"),
+		value:   r.Uvarint("value"),
+		inline:  r.String("value"),
+	}
 }
 
 func (v *version) pair(key string) kv.Pair {

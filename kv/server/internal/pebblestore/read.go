@@ -9,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/internal/kvindex"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/server/internal/packed"
 )
 
 // flushThrough makes the versions up to a sequence number visible in Pebble.
@@ -19,12 +20,14 @@ func (s *store) flushThrough(sequence uint64) {
 	}
 }
 
-// reader reads what the index lacks: older versions and large values. It looks up
-// only Pebble keys that exist and were written once, so it never has to skip
-// obsolete entries. Its lookups share iterators.
+// reader reads what the index lacks: older versions, large values, and omitted small
+// ones. It looks up only Pebble keys that exist, so it never has to skip obsolete
+// entries. Its lookups share iterators.
 type reader struct {
-	s                *store
-	versions, values entries
+	s                        *store
+	versions, values, newest entries
+	// usedNewest means that it has read from tableNewest before.
+	usedNewest bool
 	// lastValue is the key of the value that it has last read from Pebble, and
 	// visible the sequence number up to which values sees them.
 	lastValue, visible uint64
@@ -36,6 +39,7 @@ type reader struct {
 func (r *reader) Close() {
 	r.versions.Close()
 	r.values.Close()
+	r.newest.Close()
 }
 
 // older positions r.versions on the older versions of a key in [from, to).
@@ -52,9 +56,9 @@ func (r *reader) older(key string, from, to uint64) *entries {
 // at returns the last version of a key up to revision, or zero.
 func (r *reader) at(e entry, revision uint64) version {
 	switch {
-	case e.mod <= revision:
-		return e.newest()
-	case e.first <= revision && r.older(e.key(), 0, revision+1).prev():
+	case e.newest.mod <= revision:
+		return e.newest
+	case e.first <= revision && r.older(e.key, 0, revision+1).prev():
 		return r.s.decode(r.versions.value())
 	}
 	return version{}
@@ -66,10 +70,54 @@ func (r *reader) pair(key string, v version, withValue bool) *kv.Pair {
 		return nil
 	}
 	p := v.pair(key)
-	if withValue && v.value != 0 {
+	switch {
+	case withValue && v.omitted:
+		p.Value = r.omittedValue(key, &v)
+	case withValue && v.value != 0:
 		r.fill(&p, v.value)
 	}
 	return &p
+}
+
+// omittedValue returns the inline value of a version that the index has without it.
+func (r *reader) omittedValue(key string, v *version) string {
+	if recent := r.s.recent.find(v.sequence); recent != nil {
+		return recent.Value
+	}
+	r.s.flushThrough(v.sequence)
+	stored := r.storedNewest(key)
+	if stored.mod != v.mod {
+		// The key has changed since this view was frozen. The batch of that change has
+		// moved the version.
+		stored = r.s.version(r.s.older(key, v.mod))
+	}
+	if stored.mod != v.mod {
+		r.missing(key, v.mod)
+	}
+	return stored.inline
+}
+
+// storedNewest returns the version of a key in tableNewest, or zero.
+func (r *reader) storedNewest(key string) version {
+	s := r.s
+	if !r.usedNewest { // an iterator does not pay for one value
+		r.usedNewest = true
+		return s.version(s.newest(key))
+	}
+	if r.newest.it == nil {
+		// An iterator does not see what is flushed later.
+		s.flushThrough(s.totals.sequence)
+		r.newest = s.entries(s.key(tableNewest), s.key(tableNewest+1))
+	}
+	// A step to the next key would visit all obsolete entries in between.
+	if !r.newest.seek(s.newest(key)) || string(r.newest.key()) != key {
+		return version{}
+	}
+	return s.decode(r.newest.value())
+}
+
+func (r *reader) missing(key string, revision uint64) {
+	r.s.db.ok(fmt.Errorf("the value of key %.100q at revision %d is missing", key, revision))
 }
 
 // fill gives p the value with a sequence number.
@@ -79,7 +127,7 @@ func (r *reader) fill(p *kv.Pair, sequence uint64) {
 	} else if value, found := r.value(sequence); found {
 		p.Value = value
 	} else {
-		r.s.db.ok(fmt.Errorf("the value of key %.100q at revision %d is missing", p.Key, p.ModRevision))
+		r.missing(p.Key, p.ModRevision)
 	}
 }
 
@@ -115,21 +163,29 @@ func (r *reader) value(sequence uint64) (value string, found bool) {
 func (s *store) Find(key string, revision uint64, values bool) *kv.Pair {
 	r, e := reader{s: s}, s.entry(key)
 	defer r.Close()
-	return r.pair(e.key(), r.at(e, revision), values)
+	return r.pair(key, r.at(e, revision), values)
 }
 
 // count returns how many keys of a span exist at revision.
 func (s *store) count(span kv.Span, revision uint64) uint64 {
 	r := reader{s: s}
 	defer r.Close()
-	return s.index.Count(kvindex.Span(span.Key, span.End), revision, func(e entry) bool {
+	return s.index.Count(kvindex.Span(span.Key, span.End), revision, func(p packed.Entry) bool {
+		e := unpack(p)
 		return e.created <= revision || r.at(e, revision).version != 0
 	})
 }
 
 // ChangedKeys yields the keys of a span that have changed in revision from or later.
 func (s *store) ChangedKeys(span kv.Span, from uint64) iter.Seq[string] {
-	return s.index.Changed(kvindex.Span(span.Key, span.End), from)
+	changed := func(sum kvindex.Summary) bool { return sum.Last >= from }
+	return func(yield func(string) bool) {
+		for e := range s.index.All(kvindex.Span(span.Key, span.End), changed) {
+			if !yield(e.Key) {
+				return
+			}
+		}
+	}
 }
 
 // NextChange returns the revision of a key's first change in revision from or
@@ -138,14 +194,14 @@ func (s *store) NextChange(key string, from uint64) uint64 {
 	r, e := reader{s: s}, s.entry(key)
 	defer r.Close()
 	switch {
-	case e.mod < from:
+	case e.newest.mod < from:
 		return 0
 	case e.first >= from:
 		return e.first
-	case r.older(key, from, e.mod).next():
+	case r.older(key, from, e.newest.mod).next():
 		return s.decode(r.versions.value()).mod
 	}
-	return e.mod
+	return e.newest.mod
 }
 
 // changes iterates over the changes of revision from and later.

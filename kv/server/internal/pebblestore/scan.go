@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/kvindex"
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/server/internal/packed"
 )
 
 // Scan implements kv.Storage.
@@ -28,21 +29,24 @@ func (s *store) scan(span kv.Span, f kvindex.Filter, revision, limit uint64, val
 	return new(keys)
 }
 
-// keyCursor returns pairs without their large values.
+// keyCursor returns pairs without the values that the index lacks.
 type keyCursor struct {
 	reader
-	keys     kvindex.Cursor[entry]
+	keys     packed.Cursor
 	revision uint64
 }
 
 // next returns the zero version at the end.
 func (c *keyCursor) next() (key string, v version) {
-	for e := c.keys.Next(); e != nil; e = c.keys.Next() {
-		if v := c.at(*e, c.revision); v.mod != 0 {
-			return e.key(), v
+	for {
+		e, found := c.keys.Next()
+		if !found {
+			return "", version{}
+		}
+		if v := c.at(unpack(e), c.revision); v.mod != 0 {
+			return e.Key, v
 		}
 	}
-	return "", version{}
 }
 
 func (c *keyCursor) Next() *kv.Pair {
@@ -83,7 +87,8 @@ func (c *valueCursor) readAhead() {
 		if v.mod == 0 {
 			break
 		}
-		p := c.pair(key, v, false)
+		// Inline values are stored in key order, so this is the time to read them.
+		p := c.pair(key, v, v.value == 0)
 		c.ahead, size, c.left = append(c.ahead, p), size+v.size, max(c.left, 1)-1
 		if v.value != 0 {
 			lookups = append(lookups, lookup{v.value, p})

@@ -165,7 +165,7 @@ func (db *DB) sweepKeys(g generation, deletions []change) {
 	if s := db.current.Load(); s.generation == g {
 		for _, c := range deletions {
 			db.write(func(b *buffer) {
-				if s.entry(c.key).mod == c.mod {
+				if s.entry(c.key).newest.mod == c.mod {
 					b.delete(s.newest(c.key))
 				}
 			})

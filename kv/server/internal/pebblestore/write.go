@@ -9,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/internal/kvsnapshot"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/server/internal/packed"
 )
 
 // store is the kv.Storage of one generation.
@@ -21,7 +22,9 @@ type store struct {
 	recent recent
 	counts *counts
 	// index changes only within DB.write, where the sweeper may read it.
-	index kvindex.Tree[entry]
+	index packed.Index
+	// valueBytes is the total size of the inline values in the index.
+	valueBytes int
 	kvindex.Attached
 	// flushed is a sequence number up to which Pebble has the versions.
 	flushed *atomic.Uint64
@@ -30,8 +33,9 @@ type store struct {
 
 	// leases has the leases that have changed since the last Commit.
 	leases map[uint64]kvsnapshot.Lease
-	// edited is what Edit has found, and added counts the changes since Save.
-	edited  entry
+	// edited is what Edit has found, with its inline value even if that is omitted.
+	edited entry
+	// added counts the changes since Save.
 	added   int
 	scratch []byte
 	// unpaced is what pace has counted toward the next batch.
@@ -52,8 +56,15 @@ func (*store) Seal() {}
 func (s *store) Edit(key string, values bool) *kv.Pair {
 	r := reader{s: s}
 	defer r.Close()
-	s.edited = s.entry(key)
-	return r.pair(s.edited.key(), s.edited.newest(), values)
+	// The next version takes its key from the result, and must not pin the command.
+	s.edited = s.entry(strings.Clone(key))
+	v := s.edited.newest
+	if v.omitted {
+		v.inline = r.omittedValue(key, &v)
+		v.omitted = false
+		s.edited.newest.inline = v.inline
+	}
+	return r.pair(s.edited.key, v, values)
 }
 
 // AddBase implements kv.Storage.
@@ -73,20 +84,25 @@ func (s *store) put(b *buffer, before entry, p *kv.Pair, size uint64) version {
 	}
 	s.scratch = v.append(s.scratch[:0])
 	b.set(s.newest(p.Key), s.scratch)
-	e := newEntry(p.Key, &v, s.scratch)
-	if before.mod != 0 {
-		b.share(s.older(p.Key, before.mod), before.encoded())
-		if e.first = before.first; e.deleted {
+	if !before.newest.omitted {
+		s.valueBytes -= len(before.newest.inline)
+	}
+	e := newEntry(p.Key, s.admit(v, s.totals.sequence))
+	if before.newest.mod != 0 {
+		s.scratch = before.newest.append(s.scratch[:0])
+		b.set(s.older(p.Key, before.newest.mod), s.scratch)
+		e.first = before.first
+		if v.version == 0 {
 			e.created = before.created
 		}
 	}
-	s.index.Set(e)
+	s.setEntry(&e)
 	return v
 }
 
 // Add implements kv.Storage.
 func (s *store) Add(p *kv.Pair, size uint64) {
-	c := change{before: s.totals, key: p.Key, previous: s.edited.newest()}
+	c := change{before: s.totals, key: p.Key, previous: s.edited.newest}
 	s.db.write(func(b *buffer) {
 		c.version = s.put(b, s.edited, p, size)
 		s.scratch = c.append(s.scratch[:0])
