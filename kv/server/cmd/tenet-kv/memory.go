@@ -16,8 +16,8 @@ import (
 const writeBuffers = 32 << 20
 
 // limitMemory makes the garbage collector respect the limit of the process's
-// cgroup. Otherwise the heap grows to twice the live data, which include the index
-// of all keys, and the kernel kills a server whose data would fit.
+// cgroup. Otherwise the heap grows to up to twice the live data, and the kernel
+// kills a server whose data would fit.
 func limitMemory(c server.Config, cgroupLimit func() (uint64, error)) {
 	if os.Getenv("GOMEMLIMIT") != "" {
 		return

@@ -123,10 +123,9 @@ func loadPermissions(command *cobra.Command, file string) (*server.Permissions, 
 }
 
 func serve(command *cobra.Command, c server.Config, web string) (err error) {
-	// With a small store, garbage would be collected after each few thousand
-	// requests. Memory that is never touched makes the heap look larger. The
-	// process keeps that much more garbage.
-	defer runtime.KeepAlive(make([]byte, 24<<20))
+	defer runtime.KeepAlive(make([]byte, ballast))
+	stopPacing := paceCollector()
+	defer stopPacing()
 	limitMemory(c, memlimit.FromCgroup)
 	ctx := command.Context()
 	var l net.Listener
