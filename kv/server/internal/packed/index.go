@@ -42,8 +42,6 @@ const (
 	maxPage = 1 << 10
 	// minPage is the size below which a deletion joins a page with the next.
 	minPage = maxPage / 4
-	// loadBatch is how many entries Load puts into a page, unless that is then split.
-	loadBatch = 32
 )
 
 // Freeze returns an independent copy, in constant time.
@@ -128,17 +126,32 @@ func (x *Index) Delete(key string) {
 }
 
 // Load fills an empty index with entries that are sorted by key. Unlike Set, it
-// does not copy a page for each entry.
+// makes full pages, and does not copy a page for each entry.
 func (x *Index) Load(sorted iter.Seq[Entry]) {
-	batch := make([]Entry, 0, loadBatch)
+	var batch []Entry
+	// size is that of the batch's records if they shared nothing with their fence.
+	size := 0
 	for e := range sorted {
-		batch = append(batch, e)
-		if len(batch) == loadBatch {
-			x.store(pageWith(batch))
-			batch = batch[:0]
+		size += recordSize(e)
+		if len(batch) > 0 {
+			// With e as the fence, each key would share at least what the first does.
+			saved := (len(batch) + 1) * commonPrefix(batch[0].Key, e.Key)
+			if size-saved > maxPage {
+				x.store(pageWith(batch))
+				batch = batch[:0]
+				size = recordSize(e)
+			}
 		}
+		batch = append(batch, e)
 	}
 	if len(batch) > 0 {
 		x.store(pageWith(batch))
 	}
+}
+
+// recordSize returns about how long the record of an entry is with its whole key.
+// A page that turns out too large is split.
+func recordSize(e Entry) int {
+	const numbers = 10
+	return numbers + len(e.Key) + len(e.Data)
 }

@@ -178,7 +178,7 @@ func newPage(fence kvindex.Key, records string) page {
 // pageWith returns a page of sorted entries, whose fence is the last key.
 func pageWith(entries []Entry) page {
 	fence := kvindex.Key{Text: strings.Clone(entries[len(entries)-1].Key)}
-	records := make([]byte, 0, 8*maxPage)
+	records := make([]byte, 0, maxPage)
 	body := make([]byte, 0, 256)
 	for _, e := range entries {
 		body = appendBody(body[:0], e)
