@@ -29,7 +29,7 @@ const (
 // gcPercent returns the GOGC for a live heap, of which the collector must scan a part.
 func gcPercent(live, scanned uint64) int {
 	plain := live - min(scanned, live)
-	garbage := minGarbage + scanned + plain/plainPerGarbage
+	garbage := max(scanned+plain/plainPerGarbage, minGarbage)
 	return int(min(100*garbage/max(live, 1), defaultPercent))
 }
 

@@ -14,7 +14,7 @@ func TestGarbageFollowsTheWorkOfACollection(t *testing.T) {
 	require.Equal(t, 100, gcPercent(ballast+8<<20, 4<<20), "a small store")
 	require.Equal(t, 100, gcPercent(2<<30, 2<<30), "only pointers")
 	require.Equal(t, 100, gcPercent(1<<30, 2<<30), "pointers that were allocated since")
-	require.Equal(t, 23, gcPercent(1<<30, 64<<20), "a large index")
+	require.Equal(t, 17, gcPercent(1<<30, 64<<20), "a large index")
 	require.Equal(t, 12, gcPercent(1<<40, 0), "no pointers")
 }
 
@@ -38,7 +38,7 @@ func TestTheCollectorFollowsTheHeap(t *testing.T) {
 	plain := make([]byte, 512<<20) // it is never touched
 	await(func(percent uint64) bool { return percent < 40 })
 	runtime.KeepAlive(plain)
-	await(func(percent uint64) bool { return percent > 60 })
+	await(func(percent uint64) bool { return percent >= 40 })
 	stop()
 	require.EqualValues(t, defaultPercent, currentGCPercent())
 }

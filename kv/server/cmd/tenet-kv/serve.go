@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"time"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
@@ -148,6 +149,8 @@ func serve(command *cobra.Command, c server.Config, web string) (err error) {
 		if _, err := daemon.SdNotify(false, daemon.SdNotifyReady); err != nil { // etcd's units have Type=notify
 			c.Node.Logger.Warn("cannot notify systemd", "error", err)
 		}
+		// Reading the log has left garbage, whose memory Go would return only slowly.
+		debug.FreeOSMemory()
 	}
 	return s.Wait(ctx)
 }
