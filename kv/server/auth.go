@@ -53,6 +53,7 @@ func (s *Server) startAuth() {
 		}
 	}
 	s.background.Go(func() { s.followMetadata(s.running, report) })
+	s.background.Go(func() { s.followMetadata(s.running, s.access.guards.check) })
 }
 
 // edit changes the users and roles, if the caller is an administrator under the

@@ -159,6 +159,22 @@ func TestRevocationHoldsAtAStaleMember(t *testing.T) {
 	}
 }
 
+func TestARevocationEndsAnIdleStream(t *testing.T) {
+	withAuth(t, func(t *testing.T, c *three, conn *clientv3.Client, root, ann context.Context) {
+		// The deadline comes before any progress notification, which would check too.
+		ann, cancel := context.WithTimeout(ann, time.Minute)
+		defer cancel()
+		watch := watchKey(ann, conn, "a")
+		must(conn.RoleRevokePermission(root, "ann", "a", "b"))
+		require.ErrorIs(t, failure(watch.Recv()), errRevoked)
+
+		guards := &c.leader.access.guards
+		guards.mu.Lock()
+		defer guards.mu.Unlock()
+		require.Empty(t, guards.open)
+	})
+}
+
 // etcd's client needs real time for its watches.
 func TestEtcdsClientResumesOnlyThePermittedWatches(t *testing.T) {
 	c := start(t, Config{BcryptCost: 4, Node: replicated.Config{ElectionTimeout: 200 * time.Millisecond}})

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -172,6 +173,39 @@ type guard struct {
 
 type guardKey struct{}
 
+// guards is the set of open streams. One goroutine checks them all when the rules
+// change, so that a stream, such as that of a single renewal, needs none of its own.
+type guards struct {
+	mu   sync.Mutex
+	open map[*guard]struct{}
+}
+
+func (all *guards) add(g *guard) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if all.open == nil {
+		all.open = map[*guard]struct{}{}
+	}
+	all.open[g] = struct{}{}
+}
+
+func (all *guards) remove(g *guard) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	delete(all.open, g)
+}
+
+// check ends the streams whose clients have lost a permission.
+func (all *guards) check() {
+	// Checking tokens takes time, in which other streams must be able to begin.
+	all.mu.Lock()
+	open := slices.Collect(maps.Keys(all.open))
+	all.mu.Unlock()
+	for _, g := range open {
+		g.user()
+	}
+}
+
 // guarded runs the handler of a stream while the caller has permission.
 func (s *Server) guarded(stream grpc.ServerStream, method string, handle func(grpc.ServerStream) error) error {
 	n := needOf(method, nil)
@@ -183,10 +217,10 @@ func (s *Server) guarded(stream grpc.ServerStream, method string, handle func(gr
 	}
 	g := &guard{ServerStream: stream, server: s, rules: r, held: s.identify(stream.Context(), r)}
 	g.ctx, g.cancel = context.WithCancelCause(context.WithValue(stream.Context(), guardKey{}, g))
-	var following sync.WaitGroup
-	defer following.Wait()
 	defer g.cancel(nil)
-	following.Go(func() { s.followMetadata(g.ctx, func() { g.user() }) })
+	s.access.guards.add(g)
+	defer s.access.guards.remove(g)
+	g.user() // the rules may have changed before the guard was added
 	if err = handle(g); err != nil && errors.Is(context.Cause(g.ctx), errRevoked) {
 		return errRevoked
 	}

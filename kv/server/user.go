@@ -45,6 +45,7 @@ type access struct {
 	hasher *auth.Hasher
 	mu     sync.Mutex // held to replace rules
 	rules  atomic.Pointer[rules]
+	guards guards
 }
 
 // rules is one generation of the users and roles. It is read-only.
