@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"errors"
 	"os"
 	"runtime/debug"
@@ -15,10 +14,10 @@ import (
 // writeBuffers is the most memory that the database's write buffers take.
 const writeBuffers = 32 << 20
 
-// limitMemory makes the garbage collector respect the limit of the process's
-// cgroup. Otherwise the heap grows to up to twice the live data, and the kernel
-// kills a server whose data would fit.
-func limitMemory(c server.Config, cgroupLimit func() (uint64, error)) {
+// limitMemory makes the garbage collector and the default cache respect the limit
+// of the process's cgroup. Otherwise the heap grows to up to twice the live data,
+// and the kernel kills a server whose data would fit.
+func limitMemory(c *server.Config, cgroupLimit func() (uint64, error)) {
 	if os.Getenv("GOMEMLIMIT") != "" {
 		return
 	}
@@ -28,9 +27,13 @@ func limitMemory(c server.Config, cgroupLimit func() (uint64, error)) {
 	case err != nil:
 		c.Node.Logger.Warn("cannot read the memory limit of the cgroup: if there is one, set GOMEMLIMIT", "error", err)
 	default:
+		if c.Cache == 0 {
+			// Even a small store fills the cache in time, with blocks of replaced values.
+			c.Cache = min(server.DefaultCache, int64(limit/4))
+		}
 		soft := softLimit(int64(limit), outsideHeap(c))
 		debug.SetMemoryLimit(soft)
-		c.Node.Logger.Info("the garbage collector follows the memory limit of the cgroup", "cgroupMiB", limit>>20, "goMiB", soft>>20)
+		c.Node.Logger.Info("the garbage collector follows the memory limit of the cgroup", "cgroupMiB", limit>>20, "goMiB", soft>>20, "cacheMiB", c.Cache>>20)
 	}
 }
 
@@ -38,17 +41,17 @@ func limitMemory(c server.Config, cgroupLimit func() (uint64, error)) {
 func softLimit(limit, outside int64) int64 {
 	// A tenth is for the program's code, the kernel's buffers, and bursts.
 	left := limit - limit/10 - outside
-	// A cache that is too large for the limit may never fill up, whereas a tiny
-	// limit would keep the collector running all the time.
+	// If --cache is too large for the cgroup, a tiny limit would not help. It would
+	// only keep the collector running all the time.
 	return max(left, limit/2)
 }
 
 // outsideHeap returns how much memory the Go runtime does not count. With cgo,
 // Pebble gets its cache and its write buffers from malloc.
-func outsideHeap(c server.Config) int64 {
+func outsideHeap(c *server.Config) int64 {
 	build, ok := debug.ReadBuildInfo()
 	if c.InMemory || !ok || !slices.Contains(build.Settings, debug.BuildSetting{Key: "CGO_ENABLED", Value: "1"}) {
 		return 0
 	}
-	return cmp.Or(c.Cache, server.DefaultCache) + writeBuffers
+	return c.Cache + writeBuffers
 }

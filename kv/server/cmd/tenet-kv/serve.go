@@ -98,10 +98,12 @@ serves etcd's API.`,
 // parsed, set stores them in c.
 func memoryFlags(f *pflag.FlagSet, c *server.Config) (set func()) {
 	f.BoolVar(&c.InMemory, "in-memory", false, "keep the whole store in memory, instead of in a database in the data directory")
-	cache := f.Uint32("cache", server.DefaultCache>>20, "size of the database's block cache, in `MiB`")
+	cache := f.Uint32("cache", server.DefaultCache>>20, "size of the database's block cache, in `MiB`; the default is at most a quarter of the cgroup's memory limit")
 	clientMemory := f.Uint16("client-memory", server.DefaultClientMemory>>20, "limit the memory of responses and watchers, in `MiB`; unless it is below the default, watchers and one response at a time may exceed it")
 	return func() {
-		c.Cache = int64(*cache) << 20
+		if f.Changed("cache") { // the default shrinks to fit a cgroup
+			c.Cache = int64(*cache) << 20
+		}
 		if f.Changed("client-memory") { // the default grows with --max-request-bytes
 			c.ClientMemory = int(*clientMemory) << 20
 		}
@@ -127,7 +129,7 @@ func serve(command *cobra.Command, c server.Config, web string) (err error) {
 	defer runtime.KeepAlive(make([]byte, ballast))
 	stopPacing := paceCollector()
 	defer stopPacing()
-	limitMemory(c, memlimit.FromCgroup)
+	limitMemory(&c, memlimit.FromCgroup)
 	ctx := command.Context()
 	var l net.Listener
 	if web != "" { // before the first start stores the members
