@@ -194,6 +194,7 @@ func (m *metrics) Collect(out chan<- prometheus.Metric) {
 	gauge("etcd_server_quota_backend_bytes", "Size limit of the store.", limit)
 	if s.disk != nil {
 		gauge("tenet_kv_database_bytes", "Size of the database's files.", uint64(s.disk.db.Size()))
+		gauge("tenet_kv_block_cache_bytes", "Size of the blocks in the database's cache.", uint64(s.disk.db.Cached()))
 	}
 	var compacted, puts uint64
 	s.service.View(func(state *kv.State) { compacted, puts = state.Compacted(), state.Puts() })

@@ -261,6 +261,9 @@ func (db *DB) Size() int64 {
 	return int64(m.Table.Local.LiveSize + m.BlobFiles.LiveSize)
 }
 
+// Cached returns how many bytes the block cache holds.
+func (db *DB) Cached() int64 { return db.cache.Size() }
+
 // Close syncs and closes the database. The next Open undoes uncommitted commands.
 func (db *DB) Close() error {
 	close(db.closing)

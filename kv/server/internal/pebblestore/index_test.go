@@ -122,8 +122,8 @@ func TestARestartLeavesTheCacheEmpty(t *testing.T) {
 
 	db, state, err = Open(options)
 	require.NoError(t, err)
-	require.Less(t, db.cache.Size(), int64(keys*valueSize/4))
+	require.Less(t, db.Cached(), int64(keys*valueSize/4))
 	require.Len(t, state.Get(kv.Get(kv.Prefix(""))).Results[0].Pairs, keys)
-	require.Greater(t, db.cache.Size(), int64(keys*valueSize), "requests can use the cache")
+	require.Greater(t, db.Cached(), int64(keys*valueSize), "requests can use the cache")
 	require.NoError(t, db.Close())
 }
