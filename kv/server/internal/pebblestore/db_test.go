@@ -149,10 +149,16 @@ func TestFailuresAreNeverResults(t *testing.T) {
 	}
 }
 
-// BenchmarkStore uses 100,000 keys, which are written in a scattered order.
 func BenchmarkStore(b *testing.B) {
+	b.Run("values of 256 bytes", func(b *testing.B) { benchmarkStore(b, 256, 0) })
+	b.Run("values of 100 bytes in the index", func(b *testing.B) { benchmarkStore(b, 100, 16<<20) })
+	b.Run("values of 100 bytes in Pebble", func(b *testing.B) { benchmarkStore(b, 100, 0) })
+}
+
+// benchmarkStore uses 100,000 keys, which are written in a scattered order.
+func benchmarkStore(b *testing.B, valueSize, indexValues int) {
 	const keys = 100_000
-	db, state, err := Open(Options{Dir: b.TempDir(), Logger: discard, Cache: 128 << 20, MemTable: 8 << 20, Recent: 4 << 20, IndexValues: 16 << 20})
+	db, state, err := Open(Options{Dir: b.TempDir(), Logger: discard, Cache: 128 << 20, MemTable: 8 << 20, Recent: 4 << 20, IndexValues: indexValues})
 	require.NoError(b, err)
 	do(b, state, kv.Resize{Limits: kv.Limits{Total: 1 << 40, History: 1 << 40}})
 	key := func(i int) string { return fmt.Sprintf("registry/pods/%09d", i*7919%keys) }
@@ -163,7 +169,7 @@ func BenchmarkStore(b *testing.B) {
 		}
 	}
 	for i := range keys {
-		put(i, 256)
+		put(i, valueSize)
 	}
 	run := func(name string, f func(i int)) {
 		b.Run(name, func(b *testing.B) {
@@ -175,7 +181,7 @@ func BenchmarkStore(b *testing.B) {
 	}
 	run("get", func(i int) { state.Get(kv.Get(kv.Span{Key: key(i * 31)})) })
 	run("page of 100", func(i int) { state.Get(kv.Op{Kind: kv.KindGet, Span: kv.Span{Key: key(i), End: kv.Last}, Limit: 100}) })
-	run("put", func(i int) { put(i, 256) })
+	run("put", func(i int) { put(i, valueSize) })
 	run("put of 100 KiB", func(i int) { put(i, 100<<10) })
 	require.NoError(b, db.Close())
 }
