@@ -20,12 +20,15 @@ import (
 
 const nodes = 3
 
-// cluster is three processes of etcd or of Tenet, with their default settings.
+// cluster is three processes of etcd or of Tenet, with their default settings
+// except for etcd's quota.
 type cluster struct {
 	peers, endpoints []string
 	commands         [][]string
 	dir              string
 	running          [nodes]*exec.Cmd
+	// earlierPeak is the highest RSS before the last resetPeak.
+	earlierPeak int64
 }
 
 // numbered returns "1=a,2=b,3=c".
@@ -54,6 +57,7 @@ func start(ctx context.Context, s *system, dir string) (*cluster, error) {
 			args = []string{
 				"--name", id, "--data-dir", id, "--log-level", "error", "--initial-cluster", numbered("http://", c.peers),
 				"--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--listen-client-urls", endpoint, "--advertise-client-urls", endpoint,
+				"--quota-backend-bytes", strconv.Itoa(8 << 30), // etcd keeps the history of all large puts
 			}
 		}
 		c.commands = append(c.commands, append([]string{filepath.Join(cmp.Or(*programs, dir), s.program)}, args...))

@@ -39,11 +39,11 @@ type sample struct {
 	latencies []time.Duration
 	failures  []error
 	took, cpu time.Duration
+	// peak is the highest RSS of a server, in bytes.
+	peak int64
 }
 
 func (s sample) rate() float64 { return float64(len(s.latencies)) / s.took.Seconds() }
-
-func (s sample) failed() float64 { return float64(len(s.failures)) }
 
 // cpuPerOp is in microseconds.
 func (s sample) cpuPerOp() float64 { return s.cpu.Seconds() * 1e6 / float64(len(s.latencies)) }
@@ -105,6 +105,21 @@ func repeat(clients int, request func(ctx context.Context, c connection, key int
 			return got, got.failures[0]
 		}
 		return got, err
+	}
+}
+
+// inRounds repeats a load of a fixed size for the duration of a run.
+func inRounds(round load) load {
+	return func(ctx context.Context, conns []connection) (sum sample, err error) {
+		for sum.took == 0 || sum.took < *duration {
+			got, err := round(ctx, conns)
+			if err != nil {
+				return sample{}, err
+			}
+			sum.took += got.took
+			sum.latencies = append(sum.latencies, got.latencies...)
+		}
+		return sum, nil
 	}
 }
 

@@ -18,7 +18,8 @@ import (
 )
 
 var (
-	duration    = flag.Duration("time", time.Second, "how long each load runs")
+	duration    = flag.Duration("time", 5*time.Second, "how long each run of a load takes")
+	runs        = flag.Uint("runs", 5, "how often each load runs")
 	connections = flag.Uint("connections", 6, "how many connections the clients share")
 	keyCount    = flag.Int("keys", 100_000, "how many keys the store has, a multiple of 200")
 	kills       = flag.Uint("kills", 3, "how often the leader is killed")
@@ -54,6 +55,9 @@ func main() {
 func run(ctx context.Context) (err error) {
 	if *keyCount <= 0 || *keyCount%200 != 0 {
 		return fmt.Errorf("-keys is %d, expected a positive multiple of 200", *keyCount)
+	}
+	if *runs == 0 {
+		return errors.New("-runs is 0, expected at least 1")
 	}
 	dir, err := os.MkdirTemp("", "bench-kv")
 	if err != nil {

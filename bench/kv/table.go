@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"strings"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -21,8 +22,9 @@ var ordinary = []row{
 	{"get, 1 client", repeat(1, get)}, {"get, 16 clients", repeat(16, get)}, {"get, 256 clients", repeat(256, get)},
 	{"range of 100 keys, 16 clients", repeat(16, getRange)},
 	{"put, 1 client", repeat(1, put)}, {"put, 16 clients", repeat(16, put)}, {"put, 256 clients", repeat(256, put)},
-	{"renewal, 1 client", repeat(1, renewOnce)}, {"renewal, 256 clients", repeat(256, renewOnce)}, {"renewal, streamed", renewStreamed},
-	{"events to 1,000 watchers", fanOut},
+	{"renewal, 1 client", repeat(1, renewOnce)}, {"renewal, 64 clients", repeat(64, renewOnce)}, {"renewal, 256 clients", repeat(256, renewOnce)},
+	{"renewal, streamed", renewStreamed},
+	{"events to 1,000 watchers", inRounds(fanOut)},
 }
 
 // stages run in order, on the same clusters.
@@ -33,7 +35,7 @@ var stages = []struct {
 }{
 	{"fresh", nil, ordinary},
 	{"aged", age, ordinary},
-	{"large", nil, []row{{"put of 100 KiB, 768 clients", repeat(768, putLarge)}}},
+	{"large", nil, []row{{"put of 100 KiB, 16 clients", repeat(16, putLarge)}, {"put of 100 KiB, 768 clients", repeat(768, putLarge)}}},
 }
 
 func compareLoads(ctx context.Context, systems []*system) error {
@@ -44,7 +46,7 @@ func compareLoads(ctx context.Context, systems []*system) error {
 	if err := prepare(ctx, systems, populate); err != nil {
 		return err
 	}
-	fmt.Println("| store | load | per second | × etcd | p99, ms | servers' CPU per op, µs | errors |\n|---|---|--:|--:|--:|--:|--:|")
+	fmt.Println("| store | load | per second | × etcd | p99, ms | servers' CPU per op, µs | peak RSS, MiB | errors |\n|---|---|--:|--:|--:|--:|--:|--:|")
 	memory := "\n| after | peak RSS of a server, MiB | × etcd |\n|---|--:|--:|"
 	for _, stage := range stages {
 		var rows []row
@@ -65,39 +67,62 @@ func compareLoads(ctx context.Context, systems []*system) error {
 			}
 		}
 		peak := func(s *system) float64 { return float64(s.cluster.peak() >> 20) }
-		memory += fmt.Sprintf("\n| %s | %s | %s |", stage.name, cell("%.0f", systems, peak), ratio(systems, peak))
+		peaks := cell(systems, func(s *system) string { return fmt.Sprint(peak(s)) })
+		memory += fmt.Sprintf("\n| %s | %s | %s |", stage.name, peaks, ratio(systems, peak))
 	}
 	fmt.Println(memory)
 	return nil
 }
 
+// compareLoad prints one row. The systems take turns, so that a change in the speed
+// of the machine affects both.
 func compareLoad(ctx context.Context, systems []*system, stage string, r row) error {
-	var all []sample
-	for _, s := range systems {
-		err := s.connected(ctx, func(ctx context.Context, conns []connection) error {
-			before := s.cluster.cpu()
-			got, err := r.run(ctx, conns)
-			got.cpu = s.cluster.cpu() - before
-			if all = append(all, got); len(got.failures) > 0 {
-				fmt.Fprintf(os.Stderr, "%s: %s: %v\n", s.name, r.name, got.failures[0])
+	all := make([]series, len(systems))
+	for range *runs {
+		for i, s := range systems {
+			got, err := s.measure(ctx, r)
+			if err != nil {
+				return fmt.Errorf("%s: %s: %w", s.name, r.name, err)
 			}
-			return err
-		})
-		if err != nil {
-			return fmt.Errorf("%s: %s: %w", s.name, r.name, err)
+			all[i].add(got)
 		}
 	}
-	fmt.Printf("| %s | %s | %s | %s | %s | %s | %s |\n", stage, r.name, cell("%.0f", all, sample.rate), ratio(all, sample.rate),
-		cell("%.1f", all, sample.p99), cell("%.0f", all, sample.cpuPerOp), cell("%.0f", all, sample.failed))
+	cells := []string{
+		stage,
+		r.name,
+		cell(all, func(s series) string { return s.rate.withRange("%.0f") }),
+		ratio(all, func(s series) float64 { return s.rate.median() }),
+		cell(all, func(s series) string { return s.p99.withRange("%.1f") }),
+		cell(all, func(s series) string { return fmt.Sprintf("%.0f", s.cpuPerOp.median()) }),
+		cell(all, func(s series) string { return fmt.Sprint(s.peak >> 20) }),
+		cell(all, func(s series) string { return fmt.Sprint(s.failures) }),
+	}
+	fmt.Printf("| %s |\n", strings.Join(cells, " | "))
 	return nil
 }
 
-// cell returns "etcd's figure / Tenet's figure", or that of the only system.
-func cell[E any](format string, all []E, figure func(E) float64) string {
-	if len(all) == 1 {
-		return fmt.Sprintf(format, figure(all[0]))
+// measure runs a load once.
+func (s *system) measure(ctx context.Context, r row) (got sample, err error) {
+	err = s.connected(ctx, func(ctx context.Context, conns []connection) (err error) {
+		s.cluster.resetPeak()
+		before := s.cluster.cpu()
+		got, err = r.run(ctx, conns)
+		got.cpu = s.cluster.cpu() - before
+		got.peak = s.cluster.recentPeak()
+		return err
+	})
+	if len(got.failures) > 0 {
+		fmt.Fprintf(os.Stderr, "%s: %s: %v\n", s.name, r.name, got.failures[0])
 	}
-	return fmt.Sprintf(format+" / "+format, figure(all[0]), figure(all[1]))
+	return got, err
+}
+
+// cell returns "etcd's figure / Tenet's figure", or that of the only system.
+func cell[E any](all []E, figure func(E) string) string {
+	if len(all) == 1 {
+		return figure(all[0])
+	}
+	return figure(all[0]) + " / " + figure(all[1])
 }
 
 func ratio[E any](all []E, figure func(E) float64) string {
