@@ -9,6 +9,7 @@ package packed
 
 import (
 	"iter"
+	"strings"
 
 	"github.com/tenet-go/tenet/internal/kvindex"
 )
@@ -100,6 +101,13 @@ func (x *Index) store(p page) {
 			x.store(right)
 			return
 		}
+	}
+	if only, rest := cutRecord(p.records); rest == "" && len(only.suffix) > maxPage/2 {
+		// As the fence, a long key takes no room in its page. Otherwise each key that
+		// is added right before it would copy it, and be split off into a tiny page.
+		x.pages.Delete(p.fence)
+		fence := kvindex.Key{Text: strings.Clone(p.key(only))}
+		p = newPage(fence, p.refenced(fence))
 	}
 	x.pages.Set(p)
 }

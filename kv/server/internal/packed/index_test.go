@@ -150,3 +150,15 @@ func TestDeletionsJoinSmallPages(t *testing.T) {
 	}
 	require.Zero(t, x.pages.Len())
 }
+
+func TestKeysBeforeALongKeySharePages(t *testing.T) {
+	const count = 2000
+	for _, length := range []int{maxPage - 50, 100 * maxPage} {
+		var x Index
+		x.Set(Entry{Key: strings.Repeat("z", length)})
+		for i := range count {
+			x.Set(Entry{Key: fmt.Sprintf("%05d", i), Data: "ten bytes."})
+		}
+		require.Less(t, x.pages.Len(), count/10, "before a key of %d bytes", length)
+	}
+}
