@@ -72,9 +72,10 @@ func awaitCollection(ctx context.Context) bool {
 	}
 }
 
-// measureHeap returns the arguments of gcPercent, as of the last collection.
+// measureHeap returns the arguments of gcPercent. scanned includes the stacks, since
+// a server with many streams has many goroutines.
 func measureHeap() (live, scanned uint64) {
-	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/heap:bytes"}}
+	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/total:bytes"}}
 	metrics.Read(samples)
 	return samples[0].Value.Uint64(), samples[1].Value.Uint64()
 }
