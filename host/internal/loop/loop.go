@@ -188,8 +188,10 @@ func (l *Loop) checkStall() (paused bool) {
 		return true
 	}
 	l.config.Logger.Warn("the node was paused because its disk stalled", "group", l.config.Group, "for", stalled)
-	// The messages that others sent during the pause have not been handled yet.
-	l.timers.Postpone(stalled)
+	// The messages that others sent during the pause have not been handled yet. Until
+	// StallTimeout the group has run and set timers, so that time does not count: it would
+	// hold back the next heartbeat.
+	l.timers.Postpone(stalled - l.config.StallTimeout)
 	return false
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/blobs"
 	"github.com/tenet-go/tenet/host/internal/inbox"
 	"github.com/tenet-go/tenet/host/internal/lifecycle"
+	"github.com/tenet-go/tenet/host/internal/timers"
 	"github.com/tenet-go/tenet/internal/selftest/register"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -90,6 +91,31 @@ func TestAStalledGroupStepsNothingAndRefusesAtItsEnd(t *testing.T) {
 		f.handle.Quit()
 		<-f.handle.Stopped()
 		require.Equal(t, "refused 2", <-f.events)
+	})
+}
+
+func TestTimersAreDelayedOnlyByThePause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := &Loop{
+			config:       Config{StallTimeout: 2 * time.Second, Inbox: inbox.New(nil), Logger: slog.New(slog.DiscardHandler)},
+			timers:       timers.New(nil, nil, nil),
+			issued:       1,
+			waitingSince: time.Now(),
+		}
+		defer l.timers.Close()
+		time.Sleep(2 * time.Second) // virtual
+		require.False(t, l.checkStall())
+		l.timers.SetAt(register.Resend{}, time.Now().Add(time.Second), time.Now())
+
+		time.Sleep(5 * time.Second)
+		require.True(t, l.checkStall())
+		l.config.Inbox.Persisted(1)
+		require.False(t, l.checkStall())
+
+		_, due := l.timers.TakeDue(time.Now().Add(time.Second - 1))
+		require.False(t, due)
+		_, due = l.timers.TakeDue(time.Now().Add(time.Second))
+		require.True(t, due)
 	})
 }
 
