@@ -121,7 +121,8 @@ func (s tree) build(t *testing.T, p target) program {
 // has this tree's root module.
 func (s tree) compile(t *testing.T, module, verb string, args ...string) program {
 	p := program{s.name, s.goCommand(t, module, verb, args...)}
-	source := filepath.ToSlash(filepath.Join(s.dir, "replicated", "node.go"))
+	// The linker keeps only the files that a program uses, and each has peers.
+	source := filepath.ToSlash(filepath.Join(s.dir, "host", "transport", "transport.go"))
 	require.True(t, bytes.Contains(must(os.ReadFile(p.path)), []byte(source)), "%v was not compiled from %s", args, source)
 	return p
 }
