@@ -169,9 +169,9 @@ func TestASlowSnapshotDelaysTheNextEarlyOne(t *testing.T) {
 		n, grow := newEarlyTaker(t)
 		n.delay = time.Second
 		require.Equal(t, 1, grow())
-		time.Sleep(earlyPause*time.Second - 1)
+		time.Sleep(earlyPause*time.Second - time.Nanosecond)
 		require.Equal(t, 1, grow())
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		require.Equal(t, 2, grow())
 	})
 }
