@@ -121,9 +121,12 @@ func (s tree) build(t *testing.T, p target) program {
 // has this tree's root module.
 func (s tree) compile(t *testing.T, module, verb string, args ...string) program {
 	p := program{s.name, s.goCommand(t, module, verb, args...)}
-	// The linker keeps only the files that a program uses, and each has peers.
-	source := filepath.ToSlash(filepath.Join(s.dir, "host", "transport", "transport.go"))
-	require.True(t, bytes.Contains(must(os.ReadFile(p.path)), []byte(source)), "%v was not compiled from %s", args, source)
+	executable := must(os.ReadFile(p.path))
+	hasCodeOf := func(dir string) bool {
+		return bytes.Contains(executable, []byte(filepath.ToSlash(filepath.Join(s.dir, dir))+"/"))
+	}
+	// The linker keeps only the files that a program uses, and gossip needs no host.
+	require.True(t, hasCodeOf("host") || hasCodeOf("detector"), "%v was not compiled from %s", args, s.dir)
 	return p
 }
 
