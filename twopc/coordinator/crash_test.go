@@ -51,7 +51,7 @@ func (h *history) live(w *world, crashAt, backupAt int, txns ...string) bool {
 		defer h.mu.Unlock()
 		h.results[id] = err
 	})
-	time.Sleep(heartbeatInterval * 3 / 2)
+	runFor(heartbeatInterval * 3 / 2)
 	crashed := p.dead.Swap(true)
 	w.disk.Crash()
 	p.kill()
@@ -62,7 +62,7 @@ func (h *history) live(w *world, crashAt, backupAt int, txns ...string) bool {
 func (h *history) check(w *world) int {
 	w.fail()
 	p := w.start()
-	time.Sleep(3 * scanInterval)
+	runFor(3 * scanInterval)
 	unvouched := p.inDoubt()
 	for _, txn := range unvouched {
 		require.Equal(w.t, Unvouched, txn.State)

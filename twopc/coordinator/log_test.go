@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -31,7 +30,7 @@ func TestTheLogIsBounded(t *testing.T) {
 			require.NoError(t, p.log.write(t.Context(), filler))
 			synctest.Wait()
 		}
-		time.Sleep(2 * scanInterval)
+		runFor(2 * scanInterval)
 		require.Less(t, w.disk.Used(), int64(10*segmentBytes))
 		require.Len(t, p.ledger().decisions, keptDecisions+1)
 		require.Len(t, p.ledger().incarnations, keptIncarnations+3) // two are open, and one has a branch

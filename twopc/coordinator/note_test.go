@@ -130,7 +130,7 @@ func TestALostBranchIsReportedUntilResolved(t *testing.T) {
 			for range keptDecisions + 1 {
 				p.must(ErrAborted)
 			}
-			time.Sleep(4 * scanInterval)
+			runFor(4 * scanInterval)
 			require.Regexp(t, fmt.Sprintf("damaged transactions: 1, such as %s.*%q", id, name), p.problems())
 			require.Equal(t, Damaged, p.inDoubt()[0].State)
 			require.ErrorContains(t, p.Resolve(t.Context(), id, false), "is damaged")

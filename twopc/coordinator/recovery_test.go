@@ -133,9 +133,9 @@ func TestHungBranchesDoNotStopRecovery(t *testing.T) {
 			}
 			return ctx.Err()
 		}))
-		time.Sleep(defaultTimeout)
+		runFor(defaultTimeout)
 		w.expect(otherResource, "Commit a, Commit c")
-		time.Sleep(time.Minute)
+		runFor(time.Minute)
 		w.expect(sameResource, "Commit a, Commit b")
 	})
 }
@@ -229,7 +229,7 @@ func TestSurvivorsFinishACommit(t *testing.T) {
 	inWorld(t, func(_ *testing.T, w *world) {
 		_, p := w.cluster()
 		id := p.dieHalfway()
-		time.Sleep(4 * takeoverTimeout)
+		runFor(4 * takeoverTimeout)
 		w.expect(id, "Commit a, Commit b")
 	})
 }

@@ -74,9 +74,17 @@ func (w *world) set(branch, state string) {
 	w.state[branch] = state
 }
 
+// runFor lets virtual time pass. A round of recovery may begin at the very instant
+// at which the sleep ends, so it also waits for that round. Otherwise, the test's
+// next step would take effect somewhere in the middle of it.
+func runFor(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
 // expect checks a transaction after recovery has had some rounds.
 func (w *world) expect(txn, states string) {
-	time.Sleep(4 * scanInterval)
+	runFor(4 * scanInterval)
 	require.Equal(w.t, states, w.states(txn))
 }
 
