@@ -188,6 +188,7 @@ func (g *Group) newLoop() *loop.Loop {
 		Storage:      g.storage,
 		Stretch:      g.stretch,
 		StallTimeout: h.config.StallTimeout,
+		Connected:    func(id machine.NodeID) bool { return h.Peer(id).Connected },
 		Handle:       g.loop,
 		Inbox:        g.inbox,
 		Blobs:        g.blobs,

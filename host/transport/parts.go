@@ -148,6 +148,13 @@ func (q *partQueue) written(ok bool) {
 	q.writing = nil
 }
 
+// connected notifies the queue of a new connection.
+func (q *partQueue) connected() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.transit.restart(q.rt.Now())
+}
+
 func (q *partQueue) discard() {
 	q.mu.Lock()
 	defer q.mu.Unlock()

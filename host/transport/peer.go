@@ -222,6 +222,9 @@ func (p *peer) connect(why purpose, from source, address string) error {
 		}()
 		p.need(forExpress)
 	}
+	if why == forParts {
+		p.parts.connected()
+	}
 	s := p.t.newStream(conn)
 	if why == forExpress {
 		defer p.openExpress()()

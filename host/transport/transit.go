@@ -53,6 +53,14 @@ func (t *transit) add(now time.Time, k retryKey) {
 	t.queued[k] = now
 }
 
+// restart forgets how long the queued messages have waited. It is for a new connection:
+// the wait for it says nothing about the speed of the link.
+func (t *transit) restart(now time.Time) {
+	for k := range t.queued {
+		t.queued[k] = now
+	}
+}
+
 // remove records that messages were written, or else lost.
 func (t *transit) remove(now time.Time, written bool, keys ...retryKey) {
 	for _, k := range keys {

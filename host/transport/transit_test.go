@@ -48,3 +48,27 @@ func TestCopiesOfAMessageInTransitAreDropped(t *testing.T) {
 		})
 	}
 }
+
+// The first copy may reach a process that has just started, and cannot use it yet.
+func TestWaitingForAConnectionDoesNotKeepAPartInTransit(t *testing.T) {
+	simulate(t, 2, func(t *testing.T, c *cluster) {
+		c.start(1)
+		send := func() { c.nodes[1].SendPart(2, 0, repeated{"part"}, 1, body("x")) }
+		// Each failed attempt discards the part, and lengthens the pause before the next.
+		for range 8 {
+			send()
+			time.Sleep(2 * mostBackOff)
+		}
+		c.nodes[1].SendPart(2, 0, text("begins a pause"), 1, body("x"))
+		time.Sleep(10 * time.Millisecond)
+		send()
+		time.Sleep(mostBackOff / 4)
+
+		c.run(c.config(2))
+		time.Sleep(100 * time.Millisecond)
+		require.Len(t, c.received(2), 1)
+		send()
+		time.Sleep(100 * time.Millisecond)
+		require.Len(t, c.received(2), 1, "the copy")
+	})
+}

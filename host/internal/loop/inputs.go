@@ -107,6 +107,7 @@ func (l *Loop) receive(from machine.NodeID, m machine.Message) {
 	if !stale {
 		l.deliver(from, m)
 	}
+	l.repeatLostPart(from)
 }
 
 // receivePart gives the machine a message whose part of a blob is durable, or was not

@@ -45,6 +45,8 @@ type Config struct {
 	Stretch func(machine.Timer) int
 	// StallTimeout is how long a write may take before the group pauses.
 	StallTimeout time.Duration
+	// Connected reports whether the connection to a peer is up.
+	Connected func(machine.NodeID) bool
 
 	Handle  *Handle
 	Inbox   *inbox.Inbox
@@ -83,6 +85,7 @@ type Loop struct {
 	timers     *timers.Set
 	pacing     *pacing.Sender
 	waiting    effectQueue
+	lostParts  []lostPart
 	tap        tap.Group // nil outside of a simulation
 
 	// issued is the last batch that was given to the log, and durable the last one of

@@ -1,7 +1,6 @@
 package loop
 
 import (
-	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/host/internal/inbox"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
@@ -75,12 +74,11 @@ func (l *Loop) send(to machine.NodeID, m machine.Message) {
 		c.Inbox.Put(inbox.Event{Kind: inbox.Receive, From: to, Message: m})
 		return
 	}
-	if l.withholder != nil && l.withholder.Withholds(private.Key{}, to) {
+	if l.withholds(to) {
 		return
 	}
 	if withPart, ok := m.(machine.PartMessage); ok {
-		part := withPart.Part()
-		c.Network.SendPart(to, control.MachineChannel(c.Group), m, part.Length, c.Blobs.Opener(part))
+		l.sendPart(to, withPart)
 		return
 	}
 	if l.mediator != nil {
@@ -89,4 +87,8 @@ func (l *Loop) send(to machine.NodeID, m machine.Message) {
 	if m != nil {
 		l.pacing.Send(to, m)
 	}
+}
+
+func (l *Loop) withholds(to machine.NodeID) bool {
+	return l.withholder != nil && l.withholder.Withholds(private.Key{}, to)
 }
