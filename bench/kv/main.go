@@ -96,6 +96,9 @@ func run(ctx context.Context) (err error) {
 	if *fill > 0 {
 		return compareFills(ctx, systems, *fill)
 	}
+	if *soak > 0 {
+		return compareSoaks(ctx, systems)
+	}
 	if err := compareLoads(ctx, systems); err != nil || *kills == 0 {
 		return err
 	}
