@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints a table of README.md.
+# Prints one of the tables that README.md describes.
 #
 #   bench/balance/run.sh Latency [-seed 11] [-traces 3] [-requests 100000]
 #   bench/balance/run.sh Curves [-traces 3] [-plot curves.svg]

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compares detector/gossip with memberlist, and prints the first two tables of README.md:
+# Compares detector/gossip with memberlist, and prints two tables:
 #
 #   bench/detector/gossip.sh [members] [runs]
 . "$(dirname "$0")/../scratch.sh"

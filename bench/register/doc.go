@@ -1,3 +1,3 @@
 // Package register compares register updates (package paxos/group) with etcd's
-// transactions, for Tenet's own tests. README.md has the method and the results.
+// transactions, for Tenet's own tests. README.md has the method.
 package register

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the ring, the three consistencies, transactions and placement, and prints the tables of README.md, in minutes.
+# Measures the ring, the three consistencies, transactions and placement, and prints tables, in minutes.
 #
 #   bench/store/run.sh [-turns 3] [-turn 500ms] [-only TEXT] [-cpuprofile FILE] [ring] [keys] [idle] [txn] [reads] [growth] [handoff]
 #

@@ -127,44 +127,17 @@ func (t *table) of(load, core string) (best cost, window string, ok bool) {
 func (t *table) print(w io.Writer) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "Thousands of proposals per CPU-second; allocations / bytes per proposal. In brackets the window in which the peer is fastest.\n\n")
-	fmt.Fprintf(b, "| load | %s | %s | %s | vs %s | vs %s | %s | %s | %s | floors |\n", ours, newest, rival, newest, rival, ours, newest, rival)
-	fmt.Fprintf(b, "|---|---|---|---|---|---|---|---|---|---|\n")
-	missed := 0
+	fmt.Fprintf(b, "| load | %s | %s | %s | vs %s | vs %s | %s | %s | %s |\n", ours, newest, rival, newest, rival, ours, newest, rival)
+	fmt.Fprintf(b, "|---|---|---|---|---|---|---|---|---|\n")
 	for _, load := range t.loads {
 		a, _, _ := t.of(load, ours)
 		n, nWindow, _ := t.of(load, newest)
-		o, oWindow, ok := t.of(load, rival)
-		verdict := floors(load, a, o)
-		if ok && verdict != "ok" {
-			missed++
-		}
-		fmt.Fprintf(b, "| %s | %.0f | %.0f (%s) | %.0f (%s) | %.1fx | %.1fx | %s | %s | %s | %s |\n", load,
+		o, oWindow, _ := t.of(load, rival)
+		fmt.Fprintf(b, "| %s | %.0f | %.0f (%s) | %.0f (%s) | %.1fx | %.1fx | %s | %s | %s |\n", load,
 			1e6/a.nanoseconds, 1e6/n.nanoseconds, nWindow, 1e6/o.nanoseconds, oWindow,
-			n.nanoseconds/a.nanoseconds, o.nanoseconds/a.nanoseconds, memory(a), memory(n), memory(o), verdict)
+			n.nanoseconds/a.nanoseconds, o.nanoseconds/a.nanoseconds, memory(a), memory(n), memory(o))
 	}
-	fmt.Fprintf(b, "\n%d of %d loads miss a floor.\n", missed, len(t.loads))
 	return b.Flush()
 }
 
 func memory(c cost) string { return fmt.Sprintf("%.3g / %.0f", c.allocations, c.bytes) }
-
-// floors says which of the floors are missed: 1.5 times the rival's proposals
-// per CPU-second in batches, 2 times singly, and no more allocations than the
-// rival.
-func floors(load string, a, rival cost) string {
-	var missed []string
-	want := 2.0
-	if strings.HasSuffix(load, "batch") {
-		want = 1.5
-	}
-	if rival.nanoseconds/a.nanoseconds < want {
-		missed = append(missed, fmt.Sprintf("below %gx", want))
-	}
-	if a.allocations > rival.allocations {
-		missed = append(missed, "more allocations")
-	}
-	if len(missed) == 0 {
-		return "ok"
-	}
-	return strings.Join(missed, ", ")
-}

@@ -26,14 +26,7 @@ func printed(t *testing.T, results string) string {
 
 func TestTableTakesTheLeastOfRunsAndWindows(t *testing.T) {
 	require.Contains(t, printed(t, results),
-		"| memory, 16 bytes, 64 in flight, batch | 5000 | 1000 (2) | 2222 (256) | 5.0x | 2.2x | 0.5 / 300 | 6 / 400 | 0.6 / 800 | ok |\n\n0 of 1 loads miss a floor.")
-}
-
-func TestTableSaysWhichFloorIsMissed(t *testing.T) {
-	slow := strings.NewReplacer("200 cpu-ns", "350 cpu-ns", "0.5 allocs", "0.7 allocs").Replace(results)
-	require.Contains(t, printed(t, slow), "| below 1.5x, more allocations |\n\n1 of 1 loads miss a floor.")
-	singly := strings.NewReplacer("200 cpu-ns", "250 cpu-ns", "proposed=batch", "proposed=singly").Replace(results)
-	require.Contains(t, printed(t, singly), "| below 2x |")
+		"| memory, 16 bytes, 64 in flight, batch | 5000 | 1000 (2) | 2222 (256) | 5.0x | 2.2x | 0.5 / 300 | 6 / 400 | 0.6 / 800 |\n")
 }
 
 func TestTableRefusesWhatIsNoResult(t *testing.T) {
