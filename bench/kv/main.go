@@ -59,6 +59,9 @@ func run(ctx context.Context) (err error) {
 	if *runs == 0 {
 		return errors.New("-runs is 0, expected at least 1")
 	}
+	if err := checkSoak(); err != nil {
+		return err
+	}
 	dir, err := os.MkdirTemp("", "bench-kv")
 	if err != nil {
 		return err

@@ -2,13 +2,14 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
 	"time"
 )
 
-var soak = flag.Duration("soak", 0, "instead of the loads, put and get at full speed for this long, and print the memory over time")
+var soak = flag.Duration("soak", 0, "instead of the loads, put and get at full speed for this long on each system, and print the memory over time")
 
 const (
 	soakClients = 256
@@ -17,6 +18,20 @@ const (
 	soakPeriods = 10
 )
 
+// checkSoak refuses the flags that a soak would ignore.
+func checkSoak() error {
+	if *soak == 0 {
+		return nil
+	}
+	if least := soakPeriods * *duration; *soak < least {
+		return fmt.Errorf("-soak is %v, expected at least %v, which is %d times -time", *soak, least, soakPeriods)
+	}
+	if *only != "" || *fill > 0 || *size > 0 {
+		return errors.New("-soak has a load of its own: omit -only, -fill and -size")
+	}
+	return nil
+}
+
 // compareSoaks shows whether the memory of a server levels off under a constant load.
 func compareSoaks(ctx context.Context, systems []*system) error {
 	if err := prepare(ctx, systems, populate); err != nil {
@@ -24,12 +39,13 @@ func compareSoaks(ctx context.Context, systems []*system) error {
 	}
 	fmt.Println("| system | until | per second | p99, ms | peak RSS, MiB | errors |\n|---|--:|--:|--:|--:|--:|")
 	for _, s := range systems {
-		for period := range soakPeriods {
+		began := time.Now()
+		for range soakPeriods {
 			got, err := s.soakFor(ctx, *soak/soakPeriods)
 			if err != nil {
 				return fmt.Errorf("%s: soak: %w", s.name, err)
 			}
-			until := *soak / soakPeriods * time.Duration(period+1)
+			until := time.Since(began).Round(time.Second)
 			fmt.Printf("| %s | %v | %s | %s | %d | %d |\n",
 				s.name, until, got.rate.withRange("%.0f"), got.p99.withRange("%.1f"), got.peak>>20, got.failures)
 		}

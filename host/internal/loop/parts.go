@@ -2,6 +2,7 @@ package loop
 
 import (
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/machine"
@@ -13,23 +14,24 @@ import (
 // had no connection as soon as the receiver's machine sends a message. Machines tolerate
 // that, because the network may duplicate any message.
 
-// maxLostParts bounds the lost parts of a group, because a removed peer never returns.
-const maxLostParts = 8
+// maxLostAge is how long a lost part is worth repeating. A leader's own retries renew it.
+// An older one is probably from a former leadership, and sending it could make the
+// application write a whole snapshot for nobody.
+const maxLostAge = 3 * time.Second
 
 // lostPart is the last part for a peer, which was sent while there was no connection.
 type lostPart struct {
 	to      machine.NodeID
 	message machine.PartMessage
+	sent    time.Time
 }
 
 func (l *Loop) sendPart(to machine.NodeID, m machine.PartMessage) {
 	c := &l.config
-	l.takeLostPart(to) // m replaces it
+	l.forgetOldParts()
+	l.lostParts = slices.DeleteFunc(l.lostParts, func(p lostPart) bool { return p.to == to })
 	if !c.Connected(to) {
-		if len(l.lostParts) == maxLostParts {
-			l.lostParts = slices.Delete(l.lostParts, 0, 1)
-		}
-		l.lostParts = append(l.lostParts, lostPart{to: to, message: m})
+		l.lostParts = append(l.lostParts, lostPart{to: to, message: m, sent: l.rt.Now()})
 	}
 	part := m.Part()
 	c.Network.SendPart(to, control.MachineChannel(c.Group), m, part.Length, c.Blobs.Opener(part))
@@ -37,18 +39,20 @@ func (l *Loop) sendPart(to machine.NodeID, m machine.PartMessage) {
 
 // repeatLostPart is called when a peer's machine is known to run.
 func (l *Loop) repeatLostPart(to machine.NodeID) {
-	if m := l.takeLostPart(to); m != nil && !l.withholds(to) {
-		l.sendPart(to, m)
+	l.forgetOldParts()
+	i := slices.IndexFunc(l.lostParts, func(p lostPart) bool { return p.to == to })
+	if i < 0 {
+		return
+	}
+	// Without a connection, the copy would count as lost too, and each response to it
+	// would cause another.
+	if l.config.Connected(to) && !l.withholds(to) {
+		l.sendPart(to, l.lostParts[i].message)
 	}
 }
 
-// takeLostPart removes and returns the lost part of a peer, or nil.
-func (l *Loop) takeLostPart(to machine.NodeID) machine.PartMessage {
-	for i, p := range l.lostParts {
-		if p.to == to {
-			l.lostParts = slices.Delete(l.lostParts, i, i+1)
-			return p.message
-		}
-	}
-	return nil
+func (l *Loop) forgetOldParts() {
+	l.lostParts = slices.DeleteFunc(l.lostParts, func(p lostPart) bool {
+		return l.rt.Since(p.sent) > maxLostAge
+	})
 }

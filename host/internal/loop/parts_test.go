@@ -3,6 +3,8 @@ package loop
 import (
 	"io"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -49,31 +51,52 @@ func newPartsFixture(t *testing.T) *partsFixture {
 	return f
 }
 
+func inVirtualTime(t *testing.T, test func(*testing.T, *partsFixture)) {
+	synctest.Test(t, func(t *testing.T) { test(t, newPartsFixture(t)) })
+}
+
 func TestTheLastLostPartIsRepeatedOnceItsReceiverReturns(t *testing.T) {
-	f := newPartsFixture(t)
-	f.loop.send(2, raft.SnapshotRequest{Offset: 10})
-	f.loop.send(2, raft.SnapshotRequest{Offset: 20})
-	f.connected = true
-	f.hear(3)
-	require.Equal(t, []uint64{10, 20}, f.offsets)
-	f.hear(2)
-	f.hear(2)
-	require.Equal(t, []uint64{10, 20, 20}, f.offsets)
+	inVirtualTime(t, func(t *testing.T, f *partsFixture) {
+		f.loop.send(2, raft.SnapshotRequest{Offset: 10})
+		f.loop.send(2, raft.SnapshotRequest{Offset: 20})
+		f.connected = true
+		f.hear(3)
+		require.Equal(t, []uint64{10, 20}, f.offsets)
+		f.hear(2)
+		f.hear(2)
+		require.Equal(t, []uint64{10, 20, 20}, f.offsets)
+	})
 }
 
 func TestAPartWithAConnectionIsNotRepeated(t *testing.T) {
-	f := newPartsFixture(t)
-	f.loop.send(2, raft.SnapshotRequest{Offset: 10})
-	f.connected = true
-	f.loop.send(2, raft.SnapshotRequest{Offset: 20})
-	f.hear(2)
-	require.Equal(t, []uint64{10, 20}, f.offsets)
+	inVirtualTime(t, func(t *testing.T, f *partsFixture) {
+		f.loop.send(2, raft.SnapshotRequest{Offset: 10})
+		f.connected = true
+		f.loop.send(2, raft.SnapshotRequest{Offset: 20})
+		f.hear(2)
+		require.Equal(t, []uint64{10, 20}, f.offsets)
+	})
 }
 
-func TestPeersThatNeverReturnAreForgotten(t *testing.T) {
-	f := newPartsFixture(t)
-	for id := range machine.NodeID(100) {
-		f.loop.send(2+id, raft.SnapshotRequest{})
-	}
-	require.Len(t, f.loop.lostParts, maxLostParts)
+func TestALostPartWaitsForAConnection(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, f *partsFixture) {
+		f.loop.send(2, raft.SnapshotRequest{Offset: 10})
+		f.hear(2)
+		require.Equal(t, []uint64{10}, f.offsets)
+		f.connected = true
+		f.hear(2)
+		require.Equal(t, []uint64{10, 10}, f.offsets)
+	})
+}
+
+func TestAnOldLostPartIsForgotten(t *testing.T) {
+	inVirtualTime(t, func(t *testing.T, f *partsFixture) {
+		f.loop.send(2, raft.SnapshotRequest{Offset: 10})
+		f.loop.send(3, raft.SnapshotRequest{Offset: 20})
+		time.Sleep(maxLostAge + 1)
+		f.connected = true
+		f.hear(2)
+		require.Equal(t, []uint64{10, 20}, f.offsets)
+		require.Empty(t, f.loop.lostParts)
+	})
 }
