@@ -101,6 +101,7 @@ func (x *executor) call(fn *ssa.Function, args, captured tuple) value {
 	}
 	if m := library[f.path]; m != nil {
 		x.report.Models[f.path] = true
+		x.uses(f.path)
 		return x.settled(m(x, invocation{fn, args}))
 	}
 	return x.execute(fn, args, captured)

@@ -38,9 +38,11 @@ func (x *executor) wrap(d *directive, args tuple) value {
 	}
 	w := &wrapping{directive: d, args: args, outside: len(x.guard)}
 	if d.kind == "around" {
+		x.uses(aroundCall)
 		x.inline(d.fn, args, nil, w)
 		return w.result
 	}
+	x.uses(contractCall)
 	context := x.context
 	defer func() { x.context = context }()
 	x.context = "contract " + d.fn.Name() + ": "

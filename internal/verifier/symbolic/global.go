@@ -10,6 +10,7 @@ import (
 
 // global returns a pointer to a package variable, which has its initial value.
 func (x *executor) global(g *ssa.Global) value {
+	x.uses(packageVariable)
 	if x.globals[g] == nil {
 		leaves := flatten(x.initialValue(g))
 		if slices.ContainsFunc(leaves, refersToMemory) {

@@ -13,6 +13,7 @@ import (
 
 // instruction executes an instruction, and returns its value if it has one.
 func (x *executor) instruction(instr ssa.Instruction) value {
+	x.admit(instr)
 	switch instr := instr.(type) {
 	case ssa.Value:
 		return x.expression(instr)

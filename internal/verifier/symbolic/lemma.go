@@ -18,6 +18,7 @@ func (x *executor) cite(fn *ssa.Function, args tuple) (result value) {
 	if x.prune(); x.dead() {
 		return nil
 	}
+	x.uses(lemmaCall)
 	for i, p := range fn.Params {
 		if !x.plain(p.Type(), args[i]) {
 			panic(refuse("a pointer to a field or to a local variable is passed to a lemma"))

@@ -33,6 +33,7 @@ func (x *executor) loop(l *loop, entry edge) {
 			return
 		}
 	}
+	x.uses(inductiveLoop)
 	x.loops = append(x.loops, x.now())
 	defer func() { x.loops = x.loops[:len(x.loops)-1] }()
 	x.invariant(l, invariants, "on entry")
@@ -106,6 +107,7 @@ func (l *loop) only(phi *ssa.Phi, op token.Token) bool {
 
 // unroll executes all iterations of a range over a constant length.
 func (x *executor) unroll(l *loop, entry edge) {
+	x.uses(unrolledLoop)
 	f, results, after := x.frame, l.results(x.frame.fn.flow), map[ssa.Value]value{}
 	x.loops = append(x.loops, x.now())
 	defer func() { x.loops = x.loops[:len(x.loops)-1] }()
@@ -159,6 +161,7 @@ func (x *executor) invariants(l *loop) (all []boundInvariant) {
 			continue
 		}
 		x.report.used[d] = true
+		x.uses(loopInvariant)
 		all = append(all, b)
 	}
 	return all

@@ -52,6 +52,7 @@ type Program struct {
 	functions  map[*ssa.Function]*function
 	assigned   map[*ssa.Global]bool // other than by their initializers
 	proofFiles map[string]*ast.File
+	constructs map[ssa.Instruction]string // see admit
 }
 
 // Load reads a package, with the build tag "proof".
@@ -61,6 +62,7 @@ func Load(ctx context.Context, s Source) (*Program, error) {
 		return nil, err
 	}
 	p := &Program{source: s, root: root, functions: map[*ssa.Function]*function{}, assigned: map[*ssa.Global]bool{}, proofFiles: map[string]*ast.File{}}
+	p.constructs = map[ssa.Instruction]string{}
 	p.ssa, _ = ssautil.Packages(all, ssa.InstantiateGenerics|ssa.GlobalDebug)
 	p.ssa.Build()
 	for fn := range ssautil.AllFunctions(p.ssa) {

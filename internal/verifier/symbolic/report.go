@@ -31,6 +31,8 @@ type Report struct {
 	// Assumed has the texts of proof.Assume, Models the trusted models of the standard
 	// library, Invariants those of proof.Use, and Rules those of proof.Rule.
 	Assumed, Models, Invariants, Rules map[string]bool
+	// Constructs has those of the function Constructs that were executed.
+	Constructs map[string]bool
 
 	program    *Program
 	theorem    *ssa.Function // the current one
