@@ -99,6 +99,10 @@ func (x *executor) call(fn *ssa.Function, args, captured tuple) value {
 	if f.wrapper != nil && (x.proving == nil || x.proving.directive != f.wrapper) {
 		return x.wrap(f.wrapper, args)
 	}
+	if f.wrapper != nil && x.claimant() != f.wrapper.fn {
+		// The proof of that other lemma or contract has used the one being proved.
+		x.rely(f.wrapper.fn)
+	}
 	if m := library[f.path]; m != nil {
 		x.report.Models[f.path] = true
 		x.uses(f.path)

@@ -104,8 +104,11 @@ func isPrivateVariable(v *ssa.Alloc) bool {
 	}
 	return !slices.ContainsFunc(*v.Referrers(), func(user ssa.Instruction) bool {
 		switch user := user.(type) {
-		case *ssa.FieldAddr, *ssa.UnOp, *ssa.DebugRef, *ssa.MakeClosure:
+		case *ssa.FieldAddr, *ssa.UnOp, *ssa.DebugRef:
 			return false
+		case *ssa.MakeClosure:
+			_, isArray := element(v.Type()).Underlying().(*types.Array)
+			return isArray // the closure may slice it
 		case *ssa.IndexAddr:
 			return v.Heap
 		case *ssa.Store:

@@ -19,6 +19,7 @@ func (x *executor) cite(fn *ssa.Function, args tuple) (result value) {
 		return nil
 	}
 	x.uses(lemmaCall)
+	x.rely(fn)
 	for i, p := range fn.Params {
 		if !x.plain(p.Type(), args[i]) {
 			panic(refuse("a pointer to a field or to a local variable is passed to a lemma"))

@@ -41,6 +41,7 @@ type Report struct {
 	unbound    map[*directive]string
 	hypotheses map[hypothesis]bool // whether it was proved anywhere
 	reached    map[site]bool
+	relies     reliance
 }
 
 // hypothesis is a call of proof.Assert.
