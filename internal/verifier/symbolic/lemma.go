@@ -34,6 +34,7 @@ func (x *executor) cite(fn *ssa.Function, args tuple) (result value) {
 
 // hypothesis implements proof.Given.
 func (x *executor) hypothesis(body func()) {
+	defer x.suppose()()
 	c := x.citing
 	if c == nil {
 		x.inMode(true, body)

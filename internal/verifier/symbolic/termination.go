@@ -9,8 +9,8 @@ import (
 // After a loop, or a call with a contract, the verifier knows that it has ended.
 // That is sound for code that runs: if it does not end, nothing follows. But the
 // verifier also executes hypothetical code, which the compiled program may skip:
-// the predicate of a search for all elements, quantifiers, loop invariants, and
-// the claims of contracts. Such code must be known to end.
+// the predicate of a search for all elements, quantifiers, hypotheses, loop
+// invariants, and the claims of contracts. Such code must be known to end.
 
 // hypothetical reports whether the compiled program may skip the current code.
 func (x *executor) hypothetical() bool {
@@ -28,7 +28,7 @@ func (x *executor) suppose() (done func()) {
 	return func() { x.supposing-- }
 }
 
-const hypotheticalCode = "in a search, a quantifier, a loop invariant or the claims of a contract"
+const hypotheticalCode = "in a search, a quantifier, a hypothesis, a loop invariant or the claims of a contract"
 
 // needLoopEnds refuses a hypothetical loop that may not end.
 func (x *executor) needLoopEnds(l *loop) {

@@ -53,6 +53,33 @@ func orderOfReceiver() {
 	proof.Assert("the receiver is copied before the call", t.number(t.draw()) == 1)
 }
 
+func numberOf[T any](t *ticket) int { return t.number(t.draw()) }
+
+// fails: the call of draw may change an operand
+// false for: orderInGenericCode()
+//
+//proof:theorem
+func orderInGenericCode() {
+	proof.Assert("the receiver is copied before the call", numberOf[int](&ticket{next: 1}) == 1)
+}
+
+func drawTimes(t *ticket, n int) bool {
+	for range n {
+		t.draw()
+	}
+	return true
+}
+
+// fails: the call of drawTimes may change an operand
+// false for: orderAroundLoop(1)
+//
+//proof:theorem
+func orderAroundLoop(n int) {
+	t := &ticket{next: 1}
+	mine, _ := t.next, drawTimes(t, n)
+	proof.Assert("the operand is read before the call", mine == 1)
+}
+
 type desk struct{ *ticket }
 
 // fails: may change an operand

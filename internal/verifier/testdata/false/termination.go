@@ -60,6 +60,17 @@ func quantifierStops(n int) {
 	}
 }
 
+// An invariant that does not return would hold after every step, and exclude the
+// state before the next one.
+//
+// fails: a loop that may not end
+//
+//proof:theorem
+func hypothesisSpins(n int) {
+	proof.Given(func() { spins(n) })
+	proof.Assert("not 5", n != 5)
+}
+
 func repeat(n int) {
 	for range n {
 	}
