@@ -128,15 +128,17 @@ func writesBoth(r *reference, h *holder) {
 }
 
 // fails: a local variable that is passed to the contract writesBoth holds a pointer to a field
-// false for: fieldInLocalVariable()
+// false for: fieldInLocalVariable(true)
 //
 //proof:theorem
-func fieldInLocalVariable() {
+func fieldInLocalVariable(alias bool) {
 	h := &holder{}
 	var local struct{ r reference }
 	local.r.to = &h.cell
-	writeBoth(&local.r, h)
-	proof.Assert("one", h.cell.value == 1)
+	if alias {
+		writeBoth(&local.r, h)
+		proof.Assert("one", h.cell.value == 1)
+	}
 }
 
 type (
@@ -169,39 +171,37 @@ func fieldLeadsToItsObject() {
 }
 
 // fails: a loop or a contract changes a pointer to a field
-// false for: loopForgetsAlias(0)
+// false for: loopForgetsAlias(1)
 //
 //proof:theorem
 func loopForgetsAlias(n uint8) {
 	h := &holder{}
 	var all [2]*cell
 	all[1] = &h.cell
-	for i := range n % 2 {
-		all[i] = &cell{}
+	for i := range n {
+		all[i/200] = &cell{}
 	}
-	if all[1] != nil {
+	if n > 0 && all[1] != nil {
 		all[1].value = 1
 		proof.Assert("the field is unchanged", h.cell.value == 0)
 	}
 }
 
-type pointers struct{ to []int }
-
 // fails: the array is unchanged (refuted)
 // false for: sliceOfCapturedArray(1)
 //
 //proof:theorem
-func sliceOfCapturedArray(n int) {
+func sliceOfCapturedArray(n uint8) {
 	var array [1]int
-	p := &pointers{}
-	func() { p.to = array[:] }()
-	all := []*pointers{p, p}
+	all := make([][]int, 2)
+	func() { all[1] = array[:] }()
 	for i := range n {
-		if q := all[i%2]; q != nil && len(q.to) > 0 {
-			q.to[0] = 1
-		}
+		all[i/200] = nil
 	}
-	proof.Assert("the array is unchanged", array[0] == 0)
+	if n > 0 && len(all[1]) > 0 {
+		all[1][0] = 1
+		proof.Assert("the array is unchanged", array == [1]int{})
+	}
 }
 
 //go:noinline
