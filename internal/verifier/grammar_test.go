@@ -328,6 +328,10 @@ var libraryCalls = loose(
 	"v.c = int8(slices.IndexFunc(#S, func(n uint8) bool {\n#P\n}))",
 	"#S = slices.DeleteFunc(#S, func(n uint8) bool {\n#P\n})",
 	"v.c = int8(sort.Search(len(v.s), func(i int) bool {\nn := v.s[i]\n#P\n}))",
+	// Many predicates are refused. This one never is.
+	"{\nbig := func(n uint8) bool { return n > #J }\nv.a = digits(slices.ContainsFunc(#S, big))\n"+
+		"v.c = int8(slices.IndexFunc(#S, big))\nv.t = slices.DeleteFunc(v.t, big)\n}",
+	"v.c = int8(sort.Search(len(v.s), func(i int) bool { return v.s[i] > #J }))",
 	"v.c = int8(bits.OnesCount64(uint64(v.d)) + bits.TrailingZeros64(same[uint64](#K)))",
 	"v.w = strings.Join([]string{v.w, #W}, #W)", "v.w = fmt.Sprint(#N, r.inner)", "v.w = fmt.Sprintf(same(`%d %T`), #N, box)",
 	"v.a = digits(errors.New(v.w) == nil)", "v.a = digits(fmt.Errorf(`%w`, errors.New(v.w)) != nil)",
