@@ -66,7 +66,7 @@ func (x *executor) wrapped(w *wrapping, args tuple) value {
 	case w == x.proving:
 		before := x.rules
 		x.assuming, w.inside, w.start = false, true, x.mark()
-		w.result = x.execute(d.target, args, nil)
+		w.result = x.perform(d.target, args, nil)
 		w.inside, w.start = false, x.mark()
 		x.needPlain(x.plain(resultType(d.target.Signature), w.result))
 		if !x.dead() && !sameRules(before, x.rules) {

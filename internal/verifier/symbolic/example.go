@@ -100,7 +100,7 @@ func (x *executor) example(s *smt.Solver, events []*event, args tuple) *Example 
 	}
 	r := &reader{executor: x, model: s.Model()}
 	e := &Example{Rules: r.readsOfRules(failed), Call: r.lastCall(len(events) - 1)}
-	for i, p := range x.report.theorem.Params {
+	for i, p := range x.report.parameters {
 		e.Names, e.Arguments = append(e.Names, p.Name()), append(e.Arguments, r.value(nil, p.Type(), args[i], 0))
 	}
 	return e

@@ -20,6 +20,7 @@ type executor struct {
 	report  *Report
 	state
 	frame *frame
+	policy
 
 	// Memory.
 	roots, dynamics typeutil.Map
@@ -141,7 +142,7 @@ func (x *executor) enter(b *ssa.BasicBlock, e edge) {
 
 func (x *executor) block(b *ssa.BasicBlock) {
 	f := x.frame
-	x.report.cover(f.fn, b)
+	x.visit(b)
 	x.traceBranch(b)
 	for _, instr := range b.Instrs {
 		if f.current = instr; instr.Pos().IsValid() {

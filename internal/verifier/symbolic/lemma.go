@@ -25,6 +25,7 @@ func (x *executor) cite(fn *ssa.Function, args tuple) (result value) {
 			panic(refuse("a pointer to a field or to a local variable is passed to a lemma"))
 		}
 	}
+	x.report.noteAxiom(fn)
 	c, context := &citation{x.citing, x.assuming}, x.context
 	defer func() { x.citing, x.context = c.outer, context }()
 	x.citing, x.context = c, "lemma "+fn.Name()+": "

@@ -231,6 +231,7 @@ func (x *executor) write(a area, content func(index *term.Term) value) {
 		panic(storesInnerPointer)
 	}
 	x.checkFrame(a, c.plain)
+	x.checkWrite(a)
 	x.changes = append(x.changes, c)
 	x.overlay(a.leaf, a.has, func(_, index *term.Term) value { return content(index) })
 }
@@ -255,6 +256,7 @@ func (x *executor) allocate(p *place, private bool) *term.Term {
 		object = term.Int(x.private)
 	} else {
 		object, x.next = term.Big(x.next), new(big.Int).Add(x.next, big.NewInt(1))
+		x.noteAllocation(object)
 	}
 	for _, leaf := range p.leaves {
 		x.fill(leaf, object, func(*term.Term) value { return zero(leaf.typ) })

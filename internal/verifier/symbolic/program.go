@@ -232,7 +232,7 @@ func (p *Program) function(fn *ssa.Function) *function {
 		switch {
 		case d.target == fn:
 			f.wrapper = d
-		case d.kind == "lemma":
+		case d.kind == "lemma" || d.kind == "axiom":
 			f.lemma = f.lemma || d.fn == fn
 		case d.name != shortName(fn, d.fn.Pkg.Pkg):
 		case d.kind == "wraps":
