@@ -2,7 +2,6 @@ package symbolic
 
 import (
 	"go/types"
-	"strings"
 
 	"github.com/tenet-go/tenet/internal/verifier/term"
 )
@@ -40,7 +39,8 @@ func (x *executor) hasType(v value, t types.Type) *term.Term {
 	ok := term.False
 	for _, o := range as[choice](v) {
 		if o.kind == (opaque{}) {
-			ok = term.Or(ok, term.And(o.when, eachBranch(scalar(o.value), func(box *term.Term) *term.Term { return term.Bool(isPlainError(box)) })))
+			isPlain := eachBranch(scalar(o.value), func(box *term.Term) *term.Term { return term.Bool(x.isPlainError(box)) })
+			ok = term.Or(ok, term.And(o.when, isPlain))
 		}
 	}
 	return ok
@@ -74,9 +74,10 @@ func eachBranch(t *term.Term, f func(*term.Term) *term.Term) *term.Term {
 }
 
 // isPlainError reports whether the number of an interface value is one that the
-// models of errors.New and fmt.Errorf have made. Each call makes another symbol.
-func isPlainError(box *term.Term) bool {
-	return box.Op == term.OpApply && len(box.Args) == 0 && strings.HasPrefix(box.Func.Name, "error.ref!")
+// models of errors.New and fmt.Errorf have made. Each call makes another symbol,
+// which has arguments only in a quantifier.
+func (x *executor) isPlainError(box *term.Term) bool {
+	return len(box.Args) == 0 && x.isLibraryError(box)
 }
 
 func sameError(x *executor, c invocation) value {
@@ -87,7 +88,7 @@ func sameError(x *executor, c invocation) value {
 		for _, p := range b {
 			equal := open
 			if o.kind == (opaque{}) && p.kind == (opaque{}) {
-				equal = sameBox(scalar(o.value), scalar(p.value), open)
+				equal = x.sameBox(scalar(o.value), scalar(p.value), open)
 			}
 			same = term.Or(same, term.And(o.when, p.when, equal))
 		}
@@ -96,10 +97,10 @@ func sameError(x *executor, c invocation) value {
 }
 
 // sameBox compares two errors. The answer is open unless both are plain.
-func sameBox(a, b, open *term.Term) *term.Term {
+func (x *executor) sameBox(a, b, open *term.Term) *term.Term {
 	return eachBranch(a, func(a *term.Term) *term.Term {
 		return eachBranch(b, func(b *term.Term) *term.Term {
-			if isPlainError(a) && isPlainError(b) {
+			if x.isPlainError(a) && x.isPlainError(b) {
 				return term.Bool(a == b)
 			}
 			return open

@@ -146,8 +146,8 @@ func (x *executor) contents(v value, wanted func(types.Type) bool, visit func(wh
 			continue
 		}
 		for _, to := range o.value.(choice) {
-			address := to.value.(tuple)
-			walk(term.And(o.when, to.when), element(d.typ), x.read(x.memory, to.kind.(*place), scalar(address[0]), scalar(address[1])))
+			at := targetOf(to)
+			walk(term.And(o.when, at.when), element(d.typ), x.read(x.memory, at.place, at.ref, at.index))
 		}
 	}
 }
