@@ -3,6 +3,7 @@
 package paxos
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/tenet-go/tenet/internal/proof"
@@ -70,6 +71,9 @@ func sortContract(nodes []machine.NodeID) {
 		proof.Each(0, j, func(i int) { proof.Assert("the nodes are sorted", nodes[i] <= nodes[j]) })
 	})
 }
+
+//proof:trusted errors.Join it has no effects
+func joinContract(errs []error) error { return errors.Join(errs...) }
 
 //proof:loop New 1
 func checkedProposers(p *Protocol, wrong []error, done int) {

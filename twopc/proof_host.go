@@ -3,6 +3,8 @@
 package twopc
 
 import (
+	"errors"
+
 	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -113,6 +115,9 @@ func isBuilt(p *Protocol) {
 	proof.Assert("the nodes are in order", p.coordinators.ascends() && p.participants.ascends())
 	checkedCoordinators(p, nil, len(p.coordinators))
 }
+
+//proof:trusted errors.Join it has no effects
+func joinContract(errs []error) error { return errors.Join(errs...) }
 
 //proof:loop New 1
 func checkedCoordinators(p *Protocol, wrong []error, done int) {

@@ -40,6 +40,10 @@ func sorted[E element[E]](s table[E]) {
 // staysSorted is sorted for theorems that only pass it on to contracts.
 func staysSorted[E element[E]](s table[E]) { proof.Hide(func() { sorted(s) }) }
 
+// endsSorted is sorted for the end of a contract, whose own proof need not know it
+// afterwards.
+func endsSorted[E element[E]](s table[E]) { proof.Separately(func() { sorted(s) }) }
+
 func precedes(t, u Txn) bool {
 	return t.Coordinator < u.Coordinator || t.Coordinator == u.Coordinator && (t.Epoch < u.Epoch || t.Epoch == u.Epoch && t.Number < u.Number)
 }
@@ -108,7 +112,7 @@ func putBranch(s *table[Branch], e Branch, key focus) {
 	to := changes(s, key.txn, key.txn == e.Txn)
 	s.put(e)
 	to(e, true)
-	sorted(*s)
+	endsSorted(*s)
 }
 
 //proof:contract (*table).drop
@@ -116,7 +120,7 @@ func dropBranch(s *table[Branch], t Txn, key focus) {
 	to := changes(s, key.txn, key.txn == t)
 	s.drop(t)
 	to(Branch{}, false)
-	sorted(*s)
+	endsSorted(*s)
 }
 
 //proof:contract (*table).put
@@ -140,7 +144,7 @@ func putCommit(s *table[CommitRecord], e CommitRecord, key focus) {
 	to := changes(s, key.txn, key.txn == e.Txn)
 	s.put(e)
 	to(e, true)
-	sorted(*s)
+	endsSorted(*s)
 }
 
 //proof:contract (*table).drop
@@ -148,5 +152,5 @@ func dropCommit(s *table[CommitRecord], t Txn, key focus) {
 	to := changes(s, key.txn, key.txn == t)
 	s.drop(t)
 	to(CommitRecord{}, false)
-	sorted(*s)
+	endsSorted(*s)
 }

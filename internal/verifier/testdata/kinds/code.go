@@ -57,7 +57,7 @@ func (p *Protocol) Recover(_ machine.NodeID, _ machine.Durable, _ *machine.Outpu
 	return &Node{protocol: p}
 }
 
-type Storage struct{ list []int }
+type Storage struct{ stored []int }
 
 func (*Storage) AppendTo(b []byte) []byte { return b }
 
@@ -157,5 +157,5 @@ type Keeper struct {
 type Sharer struct{ Protocol }
 
 func (p *Sharer) Recover(_ machine.NodeID, s machine.Durable, _ *machine.Output) machine.Machine {
-	return &Node{list: s.(*Storage).list}
+	return &Node{list: s.(*Storage).stored}
 }

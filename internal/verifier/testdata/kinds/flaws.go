@@ -324,5 +324,5 @@ type sharer struct {
 //
 //proof:node
 func sharesStorage() proof.Kind[*sharer, int] {
-	return proof.Kind[*sharer, int]{StorageMemory: func(n *sharer) { proof.Own(n.Storage.list) }}
+	return proof.Kind[*sharer, int]{StorageMemory: func(n *sharer) { proof.Own(n.Storage.stored) }}
 }
