@@ -45,6 +45,15 @@ type Result struct {
 	// Tested counts the distinct states of the test.
 	Tested   int64    `json:"tested"`
 	NotTaken []string `json:"not_taken,omitempty"`
+	// NotTested names the formulas that the model checker cannot evaluate, each with
+	// the reason. The obligations cover them. Test is nil if one of them is the
+	// initial predicate or an action.
+	NotTested []string `json:"not_tested,omitempty"`
+	// Compared counts the initial states and steps of the model that the translation
+	// was shown to allow. NotCompared, unless it is empty, says why others could not
+	// be compared. If the translation loses one, the only obligation says which.
+	Compared    int    `json:"compared,omitempty"`
+	NotCompared string `json:"not_compared,omitempty"`
 
 	// Overridden are the definitions that the model replaces. The proof is about
 	// the module's own. Unless a replacement only makes a set smaller, the
@@ -149,8 +158,12 @@ func Prove(ctx context.Context, m *tla.Model, o Options) (*Result, error) {
 		Overridden: namesOf(slices.Concat(replaced.bounds, replaced.changes)),
 	}
 	if !o.NoTest {
-		if err := r.test(ctx, m); err != nil || r.Test.Verdict != check.OK || len(r.NotTaken) > 0 {
+		walks, err := r.test(ctx, m)
+		if err != nil || r.Test != nil && r.Test.Verdict != check.OK || len(r.NotTaken) > 0 {
 			return r, err
+		}
+		if !r.noteCompleteness(checkCompleteness(ctx, m, p, replaced, walks), o) {
+			return r, nil
 		}
 	}
 	if !replaced.satisfiesAssumptions() {
@@ -169,6 +182,27 @@ func Prove(ctx context.Context, m *tla.Model, o Options) (*Result, error) {
 	}
 	r.Proved = r.Count(Proved)+r.Count(Unchanged) == len(all)
 	return r, r.explain(ctx, o.Solver, chosen)
+}
+
+// noteCompleteness records the comparison of the translation with the model
+// checker, and reports whether the proof may go on.
+func (r *Result) noteCompleteness(c completeness, o Options) bool {
+	r.Compared = c.allowed
+	if c.skipped != nil {
+		r.NotCompared = c.skipped.Error()
+	}
+	if c.lost == "" {
+		return true
+	}
+	r.Obligations = []Obligation{{
+		Name:   "the translation allows the model's steps",
+		Status: Undecided,
+		Reason: "it does not allow " + c.lost + ", so a proof would not cover the spec: please report this bug",
+	}}
+	if o.Decided != nil {
+		o.Decided(r.Obligations[0])
+	}
+	return false
 }
 
 // checkAssumptions asks the provers whether the ASSUMEs contradict each other,
@@ -211,7 +245,7 @@ func (r *Result) cover(m *tla.Model, replaced replacements, own []obligation) []
 			}
 		}
 		return replaced.obligations(p, own)
-	case r.Test != nil && r.Test.Complete:
+	case r.Test != nil && r.Test.Complete && r.NotTested == nil:
 		return nil
 	}
 	return []obligation{{name: "the invariants hold" + replaced.suffix(), limit: err.Error()}}

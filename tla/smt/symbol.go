@@ -149,6 +149,9 @@ func (p place) term(sort *valueType) *term {
 
 // value returns what the place holds.
 func (p place) value(t *valueType) value {
+	if t == nil {
+		refuse("the text does not tell the type of these functions: take them from a set [S -> T] or Seq(T)")
+	}
 	switch t.kind {
 	case booleans:
 		return p.term(nil)
