@@ -128,6 +128,9 @@ func (th *Theory) structure(m *tla.Model, states []eval.State, from, to *eval.St
 		if x.role == parameter {
 			return nil, errors.New(`CHOOSE x : x \notin S cannot be compared: declare a CONSTANT instead`)
 		}
+		if x.role == unknown {
+			return nil, fmt.Errorf("%s has no translation, and so cannot be compared", x.standsFor)
+		}
 		if x.role == literal {
 			s.add(x.sort, fixedMeaning(x)(nil))
 		}

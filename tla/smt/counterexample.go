@@ -78,6 +78,9 @@ func (e *example) read(x value, t *valueType, around []*symbol) datum.Datum {
 	switch x := x.(type) {
 	case *term:
 		return e.compile(x, around)()
+	case mixed:
+		i := slices.IndexFunc(x, func(a alternative) bool { return e.compile(a.when, around)().Bool() })
+		return e.read(x[i].value, t.parts[i], around)
 	case scalar:
 		return e.compile(x.term, around)()
 	case set:

@@ -20,6 +20,8 @@ func (t *valueType) holds(d datum.Datum, assigned bool) bool {
 		return d.IsBool()
 	case enumerations:
 		return d.IsString() && (assigned || t.open || slices.Contains(t.labels, d.Text()))
+	case boxes:
+		return t.of.holds(d, true)
 	case sets, setElements:
 		return d.IsSet() && t.of.holdsAll(listed(d), false)
 	case functions:
@@ -33,7 +35,7 @@ func (t *valueType) holds(d datum.Datum, assigned bool) bool {
 		}
 		return true
 	case unions:
-		return slices.ContainsFunc(t.parts, func(part *valueType) bool { return part.holds(d, assigned) })
+		return slices.ContainsFunc(t.parts, func(part *valueType) bool { return part.isAlternativeOf(d) && part.holds(d, assigned) })
 	}
 	if !t.hasShapeOf(d) {
 		return false
@@ -48,6 +50,17 @@ func (t *valueType) holds(d datum.Datum, assigned bool) bool {
 
 func (t *valueType) holdsAll(all []datum.Datum, assigned bool) bool {
 	return !slices.ContainsFunc(all, func(d datum.Datum) bool { return !t.holds(d, assigned) })
+}
+
+// isAlternativeOf reports whether a part of a union is the one that a value is of.
+func (t *valueType) isAlternativeOf(d datum.Datum) bool {
+	switch t.kind {
+	case records:
+		return t.hasShapeOf(d)
+	case numbers:
+		return d.IsInt()
+	}
+	return d.Kind() == datum.KindModel
 }
 
 // hasShapeOf reports whether a value is a record with the fields of a type.
@@ -86,15 +99,25 @@ func (p *place) follow(d datum.Datum, args []datum.Datum) (datum.Datum, bool) {
 		args = args[1:]
 		return arg
 	}
+	if p.box != nil {
+		d = next()
+	}
 	for _, k := range p.path {
-		if k.datum == nil {
-			return datum.Int(int64(datum.Len(d))), true
-		}
-		if d.IsSet() {
+		defined := false
+		switch {
+		case k.asks:
+			return datum.Bool(k.alternative.isAlternativeOf(d)), true
+		case k.alternative != nil:
+			defined = k.alternative.isAlternativeOf(d)
+		case d.IsSet():
 			return datum.Bool(datum.Contains(d, k.datum(next))), true
+		case !d.IsFunction(): // a box that no state has
+		case k.datum == nil:
+			return datum.Int(int64(datum.Len(d))), true
+		default:
+			d, defined = datum.Apply(d, k.datum(next))
 		}
-		var defined bool
-		if d, defined = datum.Apply(d, k.datum(next)); !defined {
+		if !defined {
 			return d, false
 		}
 	}
@@ -107,6 +130,8 @@ func (s *structure) collect(of *valueType, d datum.Datum) {
 		s.add(of, d)
 	}
 	switch of.kind {
+	case boxes:
+		s.collect(of.of, d)
 	case sets, setElements:
 		for _, e := range listed(d) {
 			s.collect(of.of, e)
@@ -124,7 +149,9 @@ func (s *structure) collect(of *valueType, d datum.Datum) {
 		}
 	case unions:
 		for _, part := range of.parts {
-			s.collect(part, d)
+			if part.isAlternativeOf(d) {
+				s.collect(part, d)
+			}
 		}
 	case records:
 		for i := 0; i < len(of.labels) && of.hasShapeOf(d); i++ {

@@ -42,7 +42,9 @@ func (r *replay) satisfier(f *term, around []*symbol) func() bool {
 
 // mayGuess reports whether a formula can read a value that nothing determines.
 func (r *replay) mayGuess(f *term) bool {
-	return f.has(func(x *term) bool { return x.symbol != nil && r.isAssigned(x.symbol) && len(x.symbol.place.path) > 0 })
+	return f.has(func(x *term) bool {
+		return x.is(unknown) || x.symbol != nil && r.isAssigned(x.symbol) && len(x.symbol.place.path) > 0
+	})
 }
 
 // attempt runs a satisfier, and removes its padding if it fails.

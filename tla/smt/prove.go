@@ -194,34 +194,41 @@ func (r *Result) noteCompleteness(c completeness, o Options) bool {
 	if c.lost == "" {
 		return true
 	}
-	r.Obligations = []Obligation{{
+	r.fail(Obligation{
 		Name:   "the translation allows the model's steps",
 		Status: Undecided,
 		Reason: "it does not allow " + c.lost + ", so a proof would not cover the spec: please report this bug",
-	}}
-	if o.Decided != nil {
-		o.Decided(r.Obligations[0])
-	}
+	}, o)
 	return false
+}
+
+// fail records the obligation that ends a proof before the others are tried.
+func (r *Result) fail(x Obligation, o Options) {
+	r.Obligations = []Obligation{x}
+	if o.Decided != nil {
+		o.Decided(x)
+	}
 }
 
 // checkAssumptions asks the provers whether the ASSUMEs contradict each other,
 // for a model whose constants do not show that they can be true. It reports
 // whether the proof may go on.
 func (r *Result) checkAssumptions(ctx context.Context, p *proof, o Options) (ok bool, err error) {
-	x := obligation{name: "the ASSUMEs can all be true", facts: p.theory.assumptions, original: p.theory.assumptions, proof: p}
+	x := obligation{name: "the ASSUMEs can all be true", facts: withSmallNumbers(p.theory.assumptions), original: p.theory.assumptions, proof: p}
 	result := x.result()
+	if i := slices.IndexFunc(p.theory.assumptions, isFalseOfSmallNumbers); i >= 0 {
+		a := p.theory.assumptions[i].source
+		r.fail(Obligation{Name: x.name, Status: Failed, Reason: a.place() + ": " + shortText(a.expr) + " is false, so anything would follow"}, o)
+		return false, nil
+	}
 	o.Timeout = cmp.Or(o.Timeout, limit) / 10
 	if err := o.decide(ctx, x, &result); err != nil {
 		return false, err
 	}
 	switch result.Status { // of the search for a contradiction
 	case Proved:
-		r.Obligations = []Obligation{{Name: x.name, Status: Failed, Duration: result.Duration,
-			Reason: "they contradict each other, at least without the model's replacements, so anything would follow"}}
-		if o.Decided != nil {
-			o.Decided(r.Obligations[0])
-		}
+		r.fail(Obligation{Name: x.name, Status: Failed, Duration: result.Duration,
+			Reason: "they contradict each other, at least without the model's replacements, so anything would follow"}, o)
 		return false, nil
 	case Undecided:
 		r.Assumed = append(r.Assumed, x.name+" (neither the model nor a prover shows it)")

@@ -30,6 +30,7 @@ var definitions = []struct{ name, text, kind string }{
 	{"Other", `Other == CHOOSE v : v \notin S`, ""},
 	{"Id", `Id(v) == v`, ""},
 	{"Set", `Set(v, e) == v = e`, ""},
+	{"Even", "RECURSIVE Even(_)\nEven(v) == IF v <= 0 \\/ v > 9 THEN v = 0 ELSE ~Even(v - 1)", ""},
 	{"Max", `Max(ns) == CHOOSE v \in ns : \A u \in ns : u <= v`, ""},
 }
 
@@ -97,7 +98,7 @@ func (s randomSpec) module() string {
 		}
 	}
 	extends := "Integers, Sequences, FiniteSets"
-	if mentions(body, "Assert") {
+	if mentions(body, "Assert", "PrintT") {
 		extends += ", TLC"
 	}
 	return "---- MODULE M ----\nEXTENDS " + extends + "\nCONSTANTS S, N, T, K, Q, None\n" + body + "===="
@@ -228,4 +229,26 @@ func (w *writer) declarations(s *randomSpec) {
 			s.replacement = w.expr(d.kind, w.IntN(2), nil)
 		}
 	}
+}
+
+// behavior returns a random specification that has only types, Init and actions.
+// It mostly keeps only the parts with which the model takes steps.
+func (w *writer) behavior(takesSteps func(randomSpec) bool) (s randomSpec) {
+	add := func(change func(s *randomSpec)) {
+		next := s
+		for range 8 {
+			next = s
+			change(&next)
+			if takesSteps(next) {
+				break
+			}
+		}
+		s = next
+	}
+	for _, text := range []string{"x", "y"}[:oneOf(w, 1, 1, 2)] {
+		add(func(s *randomSpec) { w.variable(s, text) })
+	}
+	add(func(s *randomSpec) { s.actions = []string{w.action(s.variables)} })
+	w.declarations(&s)
+	return s
 }

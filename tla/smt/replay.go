@@ -35,6 +35,8 @@ type replay struct {
 	// constants has the values of the constants and of the outsiders, by name.
 	constants map[string]datum.Datum
 	used      *signature
+	// fitConditions say that the assigned values fit the types.
+	fitConditions []condition
 
 	step step
 	// padding is what the step has put outside the domains of the variables that it
@@ -65,7 +67,14 @@ type computedNumber struct {
 
 func newReplay(ctx context.Context, m *tla.Model, p *proof) (*replay, error) {
 	r := &replay{proof: p, variables: m.Program.Variables, likely: map[int]string{}}
-	r.used = signatureOf(p.theory.definitions)
+	formulas := slices.Clone(p.theory.definitions)
+	for _, c := range slices.Concat(p.constantConditions, p.stateConditions) {
+		if c.fit {
+			r.fitConditions = append(r.fitConditions, c)
+			formulas = append(formulas, c.definition)
+		}
+	}
+	r.used = signatureOf(formulas)
 	r.meaning = r.meaningOf
 	r.domain = r.rangeOf
 	r.stop = func() bool {
@@ -78,7 +87,12 @@ func newReplay(ctx context.Context, m *tla.Model, p *proof) (*replay, error) {
 	r.computes = func(x *symbol, args []datum.Datum, result datum.Datum) {
 		r.computed[computedNumber{x.sort.sort(), result.Int()}] = true
 	}
-	r.ambiguous = func() { r.doubt = errChoice }
+	r.undetermined = func(description *term) {
+		r.doubt = errChoice
+		if description.op == boxOp {
+			r.doubt = errRange
+		}
+	}
 	return r, r.readConstants(m)
 }
 
@@ -88,7 +102,7 @@ func (r *replay) readConstants(m *tla.Model) error {
 	defer reading.Unlock()
 	r.constants = map[string]datum.Datum{}
 	for _, o := range r.proof.root.Constants {
-		if !mentions(r.used, o) {
+		if r.proof.theory.types[o.Name] == nil || !mentions(r.used, o) {
 			continue
 		}
 		d := modelValue(m, o)
@@ -134,6 +148,8 @@ func (r *replay) begin(steps []step) {
 			r.add(t, datum.Model("another "+t.sort()))
 		case setElements:
 			r.add(t, datum.EmptySet)
+		case boxes:
+			r.add(t, emptyValue(t.of))
 		}
 	}
 	for _, x := range r.used.symbols {
@@ -159,6 +175,14 @@ func (r *replay) begin(steps []step) {
 	}
 }
 
+// emptyValue returns the empty set or sequence.
+func emptyValue(t *valueType) datum.Datum {
+	if t.kind == sets {
+		return datum.EmptySet
+	}
+	return datum.Tuple(nil)
+}
+
 // allows reports whether the translation allows a step. The error says why the
 // evaluation cannot tell.
 func (r *replay) allows(s step) (allowed bool, err error) {
@@ -182,10 +206,18 @@ func (r *replay) allows(s step) (allowed bool, err error) {
 		case len(r.computed) > maxNumbers:
 			return false, errRange
 		case widenings == maxWidenings:
-			return false, r.doubt
+			return r.isMisfit(), r.doubt
 		}
 		r.widen()
 	}
+}
+
+// isMisfit reports whether the step may assign a value that does not fit. The
+// translation need not allow such a step, because an obligation then fails.
+func (r *replay) isMisfit() bool {
+	return slices.ContainsFunc(r.fitConditions, func(c condition) bool {
+		return r.attempt(r.satisfier(not(c.formula), nil))
+	})
 }
 
 // evaluate reports whether the translation allows the step, with the current
@@ -212,9 +244,18 @@ func (r *replay) evaluate() bool {
 
 func (r *replay) satisfies(name string) bool {
 	if r.compiled[name] == nil {
-		r.compiled[name] = r.satisfier(r.proof.theory.definition(name).formula, nil)
+		f := r.proof.theory.definition(name).formula
+		if f.has(needsBox) {
+			r.doubt = errRange
+		}
+		r.compiled[name] = r.satisfier(f, nil)
 	}
 	return r.attempt(r.compiled[name])
+}
+
+// needsBox reports whether a term may need a box that is in no state.
+func needsBox(x *term) bool {
+	return x.op == "exists" && slices.ContainsFunc(x.bound, func(b *symbol) bool { return b.sort.kind == boxes })
 }
 
 // widen extends the ranges of quantifiers. The witness of \E k \in 1..(x + y)
@@ -265,7 +306,7 @@ func (r *replay) meaningOf(x *symbol) func([]datum.Datum) datum.Datum {
 		if ok {
 			return d
 		}
-		if r.isAssigned(x) {
+		if r.isAssigned(x) || x.role == unknown {
 			r.guessed = true
 		}
 		return r.arbitrary(x, args)
@@ -278,6 +319,9 @@ func (r *replay) reader(x *symbol) func([]datum.Datum) (datum.Datum, bool) {
 	if x.role == parameter {
 		return func([]datum.Datum) (datum.Datum, bool) { return r.constants[x.name], true }
 	}
+	if x.role == unknown {
+		return func([]datum.Datum) (datum.Datum, bool) { return datum.Datum{}, false }
+	}
 	constant := r.constants[x.place.root]
 	variable := slices.Index(r.variables, x.place.root)
 	return func(args []datum.Datum) (datum.Datum, bool) {
@@ -286,6 +330,9 @@ func (r *replay) reader(x *symbol) func([]datum.Datum) (datum.Datum, bool) {
 			whole = r.step.to[variable]
 		} else if variable >= 0 {
 			whole = r.step.from[variable]
+		}
+		if whole.IsZero() && x.place.box == nil { // see anyElement
+			return whole, false
 		}
 		d, ok := x.place.follow(whole, args)
 		if !ok && r.isAssigned(x) {

@@ -36,6 +36,12 @@ type instanceKey struct {
 	outer    scope
 }
 
+// next returns the scope of a primed expression.
+func (c scope) next() scope {
+	c.primed = true
+	return c
+}
+
 func (c scope) bind(o *semantic.Object, v value) scope {
 	c.names = &names{object: o, value: v, outer: c.names}
 	return c
@@ -113,7 +119,7 @@ func (t *translator) call(o *semantic.Object, args []argument, c scope) (syntax.
 	case o.Kind != semantic.Definition && o.Kind != semantic.Statement, isNative(o):
 		return nil, c, false
 	case o.Recursive:
-		refuse("%s has no translation: it is recursive", o.Name)
+		refuseConstruct(o.Name, "%s has no translation: it is recursive", o.Name)
 	case o.Inner != nil && t.replaced[o.Inner] != nil:
 		refuse("%s is replaced and also used through an INSTANCE, where the replacement may not apply", o.Inner.Name)
 	case o.Inner != nil:

@@ -25,8 +25,9 @@ type structure struct {
 	stop func() bool
 	// computes, unless it is nil, gets each application of arithmetic or Cardinality.
 	computes func(s *symbol, args []datum.Datum, result datum.Datum)
-	// ambiguous, unless it is nil, is called when several values fit a CHOOSE.
-	ambiguous func()
+	// undetermined, unless it is nil, gets each description that several values fit,
+	// or that is a box which the structure lacks.
+	undetermined func(description *term)
 }
 
 // code computes a term.
@@ -114,7 +115,10 @@ func (s *structure) anyOf(values []datum.Datum, at int, body code) code {
 	}
 }
 
-// description compiles a set or a CHOOSE.
+// absentBox stands for each sequence or set that a structure has no box for.
+var absentBox = datum.Model("absent box")
+
+// description compiles a set, a box or a CHOOSE.
 func (s *structure) description(x *term, around []*symbol) code {
 	var found []datum.Datum
 	collect := s.search(x.bound, x.args[0].conjuncts(), around, func(values []datum.Datum) bool {
@@ -130,10 +134,13 @@ func (s *structure) description(x *term, around []*symbol) code {
 		if collect(); x.op == setOp {
 			return datum.Set(found)
 		}
-		if len(found) > 1 && s.ambiguous != nil {
-			s.ambiguous()
+		if s.undetermined != nil && (len(found) > 1 || len(found) == 0 && x.op == boxOp) {
+			s.undetermined(x)
 		}
 		chosen := s.any(x.sort)
+		if x.op == boxOp {
+			chosen = absentBox
+		}
 		datum.EachInOrder(datum.Set(found), func(d datum.Datum) bool { chosen = datum.At(d, x.index); return s.last })
 		return chosen
 	}

@@ -37,6 +37,16 @@ type translator struct {
 	// compares says that no equation is translated as an assignment.
 	compares bool
 
+	// approximates says that actions may have unknowns, of which there are so many.
+	approximates bool
+	unknowns     int
+	// unchecked names the constructs whose uses are assumed to be well-defined.
+	unchecked []string
+	// typedByInit are the variables that no invariant gives a type, and toHide is
+	// one of them that has ended the translation.
+	typedByInit []*semantic.Object
+	toHide      *semantic.Object
+
 	at     syntax.Expr      // the innermost expression, for errors
 	module *semantic.Module // where it stands
 	depth  int              // of that expression
@@ -55,7 +65,11 @@ func (t *translator) formula(p part, primed bool) *term {
 
 // catch, when deferred, turns a refusal into an error at the innermost expression.
 func (t *translator) catch(err *error) {
-	switch r := recover().(type) {
+	failure := recover()
+	if construct, ok := failure.(*untranslatable); ok {
+		failure = construct.why
+	}
+	switch r := failure.(type) {
 	case nil:
 	case refusal:
 		if *err = errors.New(string(r)); t.at != nil {
@@ -81,7 +95,9 @@ func (t *translator) attempt(translate func()) (err error) {
 }
 
 // truth translates a formula inside of an expression.
-func (t *translator) truth(e syntax.Expr, c scope) *term { return formula(t.expr(e, c)) }
+func (t *translator) truth(e syntax.Expr, c scope) *term {
+	return t.approximated(c, func() *term { return formula(t.expr(e, c)) })
+}
 
 // Limits of a translation, in which each use of a definition counts anew.
 const (
@@ -156,10 +172,7 @@ func (t *translator) meaning(e syntax.Expr, c scope) value {
 	case *syntax.SetEnum:
 		return enumerated(t.exprs(e.Elems, c))
 	case *syntax.SetFilter:
-		from := t.from(e.Bound, c)
-		return set{of: from.of, has: func(x value) *term {
-			return guarded(and, from.has(x), func() *term { return t.truth(e.Body, t.bind(e.Bound, 0, x, c)) })
-		}}
+		return t.filter(e, c)
 	case *syntax.SetMap:
 		return t.image(e, c)
 	case *syntax.Product:
@@ -182,7 +195,7 @@ func (t *translator) meaning(e syntax.Expr, c scope) value {
 		return t.except(e, c)
 	case *syntax.Box:
 		if !e.Angle {
-			return or(t.truth(e.Action, c), formula(t.operator("UNCHANGED", []syntax.Expr{e.Subscript}, c)))
+			return or(t.truth(e.Action, c), t.unchanged(e.Subscript, c))
 		}
 	case *syntax.At:
 		return c.find(nil).value
@@ -294,6 +307,12 @@ func (t *translator) quantifier(op string, bounds []*syntax.Bound, c scope, body
 	} else if op != `\A` {
 		refuse("%s has no translation", op)
 	}
+	if op == `\A` {
+		// The body is evaluated for each element. Only the first of its equations is an
+		// assignment, and the formula cannot tell which one that is.
+		defer func(outer bool) { t.compares = outer }(t.compares)
+		t.compares = true
+	}
 	binders := t.binders(bounds, c)
 	var choices [][]instance
 	for _, b := range binders {
@@ -327,8 +346,17 @@ func enumerated(elems []value) (s set) {
 		}
 		return or(any...)
 	}
-	s.has = func(x value) *term { return s.some(func(elem value) *term { return equal(x, elem) }) }
+	s.contains = func(x value) *term { return s.some(func(elem value) *term { return equal(x, packedLike(x, elem)) }) }
 	return s
+}
+
+// filter translates {x \in S : P}.
+func (t *translator) filter(e *syntax.SetFilter, c scope) set {
+	from := t.from(e.Bound, c)
+	contains := func(x value) *term {
+		return guarded(and, from.has(x), func() *term { return t.truth(e.Body, t.bind(e.Bound, 0, x, c)) })
+	}
+	return set{of: from.of, contains: contains, samples: from.samplesOfPart(contains)}
 }
 
 // image translates {e : x \in S}.
@@ -337,7 +365,7 @@ func (t *translator) image(e *syntax.SetMap, c scope) (s set) {
 		return t.quantifier(`\E`, e.Bounds, c, func(c scope) *term { return fits(t.expr(e.Body, c)) })
 	}
 	s.some(func(y value) *term { s.of = join(s.of, typeOf(y)); return no })
-	s.has = func(x value) *term { return s.some(func(y value) *term { return equal(y, x) }) }
+	s.contains = func(x value) *term { return s.some(func(y value) *term { return equal(packedLike(x, y), x) }) }
 	return s
 }
 
@@ -355,9 +383,10 @@ func recordSet(sets record) set {
 	for _, s := range sets.fields {
 		of.parts = append(of.parts, setOf(s).of)
 	}
-	return set{of: of, has: func(x value) *term {
+	samples := func(hasShape func(value) *term) *term { return recordSamples(sets, nil, hasShape) }
+	return set{of: of, samples: samples, contains: func(x value) *term {
 		r := as[record](x, "a tuple or record")
-		f := truth(r.hasLabels(sets.labels))
+		f := truth(slices.Equal(r.labels, sets.labels))
 		for i := 0; i < len(r.fields) && f != no; i++ {
 			f = and(f, setOf(sets.fields[i]).has(r.fields[i]))
 		}
@@ -392,7 +421,11 @@ func (t *translator) rule(e *syntax.FunctionMap, c scope) value {
 // functionSet translates [S -> T]. That the domain is S is not said, but
 // checked on the text.
 func functionSet(domain, to set) set {
-	return set{of: &valueType{kind: functions, from: domain.of, to: to.of, in: domain.has}, has: func(f value) *term {
+	of := &valueType{kind: functions, from: domain.of, to: to.of, in: domain.has}
+	samples := func(hasShape func(value) *term) *term {
+		return functionSamples(function{from: domain.of, in: domain.has, domain: domain.has, length: domain.length()}, to, hasShape)
+	}
+	return set{of: of, samples: samples, contains: func(f value) *term {
 		g := functionOf(f)
 		commonDomain(g, function{from: domain.of, domain: domain.has, stored: true})
 		if g.at == nil {
