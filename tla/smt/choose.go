@@ -99,7 +99,11 @@ func (t *translator) outsider(e *syntax.Choose, s set) value {
 	if s.of == nil || s.of.kind != elements && s.of.kind != numbers && s.of.kind < records {
 		refuse(`CHOOSE x : x \notin S is translated only for a set S of model values, numbers or records`)
 	}
-	whole := some(s.of, s.has)
+	// No simplification may drop a name on which the set depends.
+	whole := connect("")
+	for _, x := range instances("x", s.of) {
+		whole.args = append(whole.args, &term{op: "exists", bound: x.bound, args: []*term{s.has(x.value)}})
+	}
 	if len(free(whole)) > 0 || whole.has((*term).isVariable) {
 		refuse(`CHOOSE x : x \notin S is translated only for a constant set S`)
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/tla"
+	"github.com/tenet-go/tenet/tla/datum"
 	"github.com/tenet-go/tenet/tla/eval"
 )
 
@@ -115,6 +116,15 @@ func byTurns(steps []step) []step {
 
 // compareSteps ends at the first step that the translation does not allow.
 func compareSteps(ctx context.Context, m *tla.Model, p *proof, steps []step) (c completeness) {
+	defer func() {
+		switch failure := recover().(type) {
+		case nil:
+		case *datum.Error: // as when a number is compared with a string
+			c.skipped = failure
+		default:
+			panic(failure)
+		}
+	}()
 	r, err := newReplay(ctx, m, p)
 	if err != nil {
 		return completeness{skipped: err}

@@ -94,6 +94,10 @@ func TestFalseInvariants(t *testing.T) {
 			inv: `x \in {0} /\ A = B`, init: `x = 0`, config: "A = A B = B",
 		},
 		{
+			name: "a value outside a set that varies", inv: `x \in {0} /\ \A n \in S : n = CHOOSE v : v \notin {n}`,
+			init: `x = 0`, err: "only for a constant set",
+		},
+		{
 			name: "CHOOSE from different sets", text: `ASSUME S # {}`, init: `x = 0`,
 			inv: `x \in {0} /\ (CHOOSE m \in [from : S] : TRUE).from = CHOOSE n \in S : TRUE`,
 		},

@@ -17,7 +17,6 @@ func (t *translator) apply(e *syntax.Apply, c scope) value {
 	case o.Kind != semantic.Constant && o.Kind != semantic.Variable:
 		return t.operator(e.Name.Text, use.Args, c)
 	}
-	t.requireSymbols(o)
 	p := place{root: o.Name, variable: o.Kind == semantic.Variable}
 	p.primed = p.variable && c.primed
 	p.assigned = p.variable && t.assignsNow || p.primed && t.assignsNext
@@ -25,6 +24,8 @@ func (t *translator) apply(e *syntax.Apply, c scope) value {
 	if p.assigned {
 		t.touched = append(t.touched, o)
 	}
+	// A hidden variable counts as touched, so that no later equation is its assignment.
+	t.requireSymbols(o)
 	if t.read != nil {
 		t.read[o] = true
 	}
@@ -92,6 +93,10 @@ func (t *translator) operator(name string, args []syntax.Expr, c scope) value {
 		return t.cardinality(setOf(t.expr(args[0], c)))
 	case "IsFiniteSet":
 		return t.finite(setOf(t.expr(args[0], c)))
+	case "..":
+		r := infixes[name](t.operand(name, args[0], c), t.operand(name, args[1], c)).(set)
+		t.noteRange(r)
+		return r
 	case "SubSeq":
 		return subSequence(sequenceOf(t.expr(args[0], c)), numberOf(t.expr(args[1], c)), numberOf(t.expr(args[2], c)))
 	}

@@ -185,19 +185,10 @@ func emptyValue(t *valueType) datum.Datum {
 
 // allows reports whether the translation allows a step. The error says why the
 // evaluation cannot tell.
-func (r *replay) allows(s step) (allowed bool, err error) {
-	defer func() {
-		switch failure := recover().(type) {
-		case nil:
-		case *datum.Error: // as when a number is compared with a string
-			allowed, err = false, failure
-		default:
-			panic(failure)
-		}
-	}()
+func (r *replay) allows(s step) (bool, error) {
 	r.step, r.doubt = s, nil
 	for widenings := 0; ; widenings++ {
-		allowed = r.evaluate()
+		allowed := r.evaluate()
 		switch {
 		case r.work >= maxReplayWork:
 			return false, errTooMuchWork

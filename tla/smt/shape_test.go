@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/tla"
 	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/smt"
@@ -95,6 +96,11 @@ func TestNoStepIsLost(t *testing.T) {
 			inv:  `x \subseteq K /\ y \in {0} /\ (x = {} \/ x = K)`,
 			init: `x = {} /\ y = 0`,
 			next: `x' = {k \in K : Even(k)} /\ UNCHANGED y`,
+		},
+		"a comparison with a variable without a type": {
+			inv:  `x \in {0}`,
+			init: `x = 0 /\ y = <<>>`,
+			next: `y' \in {<<1>>} /\ ~(y' = <<>>) /\ x' = 1`,
 		},
 		"a guard that reads a variable without a type": {
 			inv:  `x \in {0}`,
@@ -301,5 +307,37 @@ func TestFalseAssumptionsAboutAllNumbers(t *testing.T) {
 		} else {
 			require.True(t, r.Proved, assumption)
 		}
+	}
+}
+
+// TestCounterOfASet has invariants about cardinalities, true ones and false ones.
+func TestCounterOfASet(t *testing.T) {
+	sample.Deep(t)
+	solver, err := smt.NewSolver("z3")
+	if err != nil {
+		t.Skip(err)
+	}
+	const (
+		text  = "ASSUME None \\in Nat\nN == None\nUp == {p \\in 1..N : x[p]}"
+		types = `x \in [1..N -> BOOLEAN] /\ y \in Nat /\ y = Cardinality(Up) /\ `
+		enter = `\E p \in 1..N : x' = [x EXCEPT ![p] = TRUE] /\ y' = y + 1 /\ `
+	)
+	for _, c := range []struct {
+		guard, claim string
+		proved       bool
+	}{
+		{`~x[p]`, `(y = N => \A p \in 1..N : x[p])`, true},
+		{`~x[p]`, `y + Cardinality((1..N) \ Up) = N`, true},
+		{`TRUE`, `TRUE`, false},
+		{`~x[p]`, `(y < N \/ N = 0)`, false},
+	} {
+		s := pairOfVariables{text: text, inv: types + c.claim, init: `x = [p \in 1..N |-> FALSE] /\ y = 0`, next: enter + c.guard}
+		timeout := time.Minute
+		if !c.proved {
+			timeout = 300 * time.Millisecond
+		}
+		r, err := smt.Prove(t.Context(), s.model(t, "S = {} K = {} None = 2"), smt.Options{Solver: solver, NoTest: true, Timeout: timeout})
+		require.NoError(t, err)
+		require.Equal(t, c.proved, r.Proved, "%v: %v", c, failed(r))
 	}
 }

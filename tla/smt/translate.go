@@ -25,6 +25,8 @@ type translator struct {
 	// whose sets are taken to be finite.
 	counts  *valueType
 	counted []*valueType
+	// ranges are the constant intervals in the formulas.
+	ranges []set
 	// assignsNow and assignsNext say that the formula is the initial predicate or
 	// an action: see place.assigned.
 	assignsNow, assignsNext bool

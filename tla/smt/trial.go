@@ -32,9 +32,11 @@ func (o Options) decide(ctx context.Context, x obligation, r *Obligation) error 
 	t := &trial{Options: o, obligation: x, result: r}
 	for _, try := range []func() error{
 		func() error { return t.recheck(ctx) },
+		func() error { return t.count(ctx, attempt{o.Timeout / 30, 1, false}) },
 		func() error { return t.search(ctx, t.firstSearch()) },
 		func() error { return t.solve(ctx, attempt{o.Timeout / 30, 2, true}) },
 		func() error { return t.search(ctx, o.Timeout-t.firstSearch()) },
+		func() error { return t.count(ctx, attempt{o.Timeout / 4, 2, false}) },
 		func() error { return t.solve(ctx, attempt{o.Timeout / 4, 3, false}) },
 		func() error { return t.solve(ctx, attempt{o.Timeout, 4, true}) },
 	} {
@@ -137,6 +139,20 @@ func (t *trial) search(ctx context.Context, timeout time.Duration) error {
 	}
 	t.result.Searched = true
 	return t.certified(ctx, found)
+}
+
+// count gives the Solver an obligation that has cardinalities, with laws for just
+// the sets that it counts. A model of those shows nothing.
+func (t *trial) count(ctx context.Context, a attempt) error {
+	if t.Solver == nil || !hasSizes(t.facts) {
+		return nil
+	}
+	script := exactScript(withSizeLaws(t.facts, t.proof.ranges))
+	answer, _, err := t.Solver.decide(ctx, script, a)
+	if answer == Unsat {
+		t.result.Status, t.result.Script, t.result.Arithmetic = Proved, script, true
+	}
+	return err
 }
 
 // solve gives the Solver an attempt without its theory of integers, in which it
