@@ -224,6 +224,20 @@ func TestFurtherShapesAreProved(t *testing.T) {
 	}
 }
 
+// TestAssignmentThatIsTheSameForEachElement keeps the script, and so the certificates,
+// of an \A whose instances cannot disagree.
+func TestAssignmentThatIsTheSameForEachElement(t *testing.T) {
+	s := pairOfVariables{
+		inv:  `x \in Seq({0}) /\ y \in {0}`,
+		init: `x = <<0>> /\ y = 0`,
+		next: `K # {} /\ UNCHANGED y /\ \A k \in K : k >= 0 /\ x' = x`,
+	}
+	r, err := smt.Prove(t.Context(), s.model(t, ""), smt.Options{Only: "Next preserves Inv!1"})
+	require.NoError(t, err)
+	require.Empty(t, failed(r))
+	require.Contains(t, r.Obligations[0].Script, "(= ($x.next ?x.1) ($x ?x.1))")
+}
+
 // TestInvariantThatDependsOnRecursion has true invariants, which must not fail.
 func TestInvariantThatDependsOnRecursion(t *testing.T) {
 	s := pairOfVariables{

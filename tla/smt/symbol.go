@@ -120,7 +120,7 @@ type place struct {
 	// has its type is yet to be proved, so no case may be dropped for that reason.
 	assigned bool
 	// unset says that no earlier conjunct has given the variable that value, and
-	// that the formula is evaluated only once.
+	// that no other evaluation of the formula gives it another one.
 	unset bool
 }
 

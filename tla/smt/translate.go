@@ -309,19 +309,14 @@ func (t *translator) quantifier(op string, bounds []*syntax.Bound, c scope, body
 	} else if op != `\A` {
 		refuse("%s has no translation", op)
 	}
-	if op == `\A` {
-		// The body is evaluated for each element. Only the first of its equations is an
-		// assignment, and the formula cannot tell which one that is.
-		defer func(outer bool) { t.compares = outer }(t.compares)
-		t.compares = true
-	}
 	binders := t.binders(bounds, c)
 	var choices [][]instance
 	for _, b := range binders {
 		choices = append(choices, instances(b.bound.Names[b.index].Text, b.from.of))
 	}
 	var cases []*term
-	for _, chosen := range product(choices) {
+	combined := product(choices)
+	for _, chosen := range combined {
 		inner, within := c, yes
 		var bound []*symbol
 		for i, b := range binders {
@@ -332,9 +327,29 @@ func (t *translator) quantifier(op string, bounds []*syntax.Bound, c scope, body
 				}
 			}
 		}
-		cases = append(cases, quantified(name, bound, guarded(guard, within, func() *term { return body(inner) })))
+		cases = append(cases, quantified(name, bound, guarded(guard, within, func() *term {
+			f := body(inner)
+			if op == `\A` && assignsSeveralWays(f, bound, len(combined)) {
+				// Only the equation for the first element is an assignment, and the formula
+				// cannot tell which one that is.
+				defer func(outer bool) { t.compares = outer }(t.compares)
+				t.compares = true
+				f = body(inner)
+			}
+			return f
+		})))
 	}
 	return each(cases...)
+}
+
+// assignsSeveralWays reports whether the instances of the body of an \A may give a
+// function different values outside its domain. The body is one of so many cases.
+func assignsSeveralWays(body *term, bound []*symbol, cases int) bool {
+	isAssignment := func(x *term) bool { return x.is(declared) && x.symbol.place.unset && len(x.symbol.place.path) > 0 }
+	isBound := func(x *term) bool { return slices.Contains(bound, x.symbol) }
+	return slices.ContainsFunc(body.conjuncts(), func(f *term) bool {
+		return f.has(isAssignment) && (cases > 1 || f.has(isBound))
+	})
 }
 
 func enumerated(elems []value) (s set) {

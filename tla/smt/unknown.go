@@ -164,18 +164,16 @@ func (t *translator) unchanged(e syntax.Expr, c scope) *term {
 }
 
 // skipping adds the conditions of an expression, as far as it has a translation.
-// The proof assumes that the rest is well-defined. skipping returns the construct
-// at which it has ended, or nil.
-func (d *definedness) skipping(addConditions func()) *untranslatable {
+// The proof assumes that the rest is well-defined.
+func (d *definedness) skipping(addConditions func()) {
 	if !d.mayApproximate() {
 		addConditions()
-		return nil
+		return
 	}
 	construct := d.try(addConditions)
 	if construct != nil && !slices.Contains(d.unchecked, construct.name) {
 		d.unchecked = append(d.unchecked, construct.name)
 	}
-	return construct
 }
 
 // hide ends a translation that cannot represent the values of a variable. If only
