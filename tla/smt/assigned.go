@@ -117,11 +117,14 @@ func (d *definedness) isOpaque(e syntax.Expr, c scope) bool {
 // the route after it.
 func (d *definedness) assignment(x *semantic.Object, e syntax.Expr, c scope, r route) route {
 	op, args := d.applied(e)
-	d.value(args[1], c, r)
 	if d.hidden[x] != nil {
-		d.skipping(func() { d.expr(args[1], c) }) // finds wrong types
+		d.skipping(args[1], c, func() {
+			d.value(args[1], c, r)
+			d.expr(args[1], c) // finds wrong types
+		})
 		return r.assigning(x)
 	}
+	d.value(args[1], c, r)
 	t := d.typeOf(x)
 	var found *valueType
 	var fit *term

@@ -99,7 +99,7 @@ func (p part) place() string {
 
 // value adds the conditions for computing an expression.
 func (d *definedness) value(e syntax.Expr, c scope, r route) {
-	d.skipping(func() { d.addConditions(e, c, r) })
+	d.skipping(e, c, func() { d.addConditions(e, c, r) })
 }
 
 func (d *definedness) addConditions(e syntax.Expr, c scope, r route) {
@@ -151,9 +151,8 @@ func (d *definedness) addConditions(e syntax.Expr, c scope, r route) {
 
 // computed is value for an expression that the formula may not ask for, such as
 // the values in DOMAIN [x \in S |-> e]. Only its translation finds a wrong type.
-func (d *definedness) computed(e syntax.Expr, c scope, r route) value {
-	x := d.expr(e, c)
-	d.value(e, c, r)
+func (d *definedness) computed(e syntax.Expr, c scope, r route) (x value) {
+	d.independently([]func(){func() { x = d.expr(e, c) }, func() { d.value(e, c, r) }})
 	return x
 }
 
@@ -203,22 +202,30 @@ func (d *definedness) operation(e syntax.Expr, c scope, r route) {
 		if d.mayApproximate() {
 			requireOperator(name)
 		}
+		var checks []func()
 		for _, arg := range args {
-			if name == "PrintT" || name == "Assert" {
-				d.computed(arg, c, r)
-			} else {
-				d.value(arg, c, r)
-			}
-			if !slices.Contains(numberOperators, name) {
-				continue
-			}
-			if _, isNumber := asNumber(d.expr(arg, c)); isNumber != yes {
-				d.require(e, c, r, isNumber, "an operand may not be a number")
-			}
+			checks = append(checks, func() { d.operandOf(e, arg, c, r) })
 		}
-		if f, problem := d.precondition(name, args, c); f != nil {
-			d.require(e, c, r, f, problem)
+		d.independently(append(checks, func() {
+			if f, problem := d.precondition(name, args, c); f != nil {
+				d.require(e, c, r, f, problem)
+			}
+		}))
+	}
+}
+
+// operandOf adds the conditions of one operand of a built-in operator.
+func (d *definedness) operandOf(e, arg syntax.Expr, c scope, r route) {
+	switch name, _ := d.applied(e); {
+	case name == "PrintT" || name == "Assert":
+		d.computed(arg, c, r)
+	case slices.Contains(numberOperators, name):
+		d.value(arg, c, r)
+		if _, isNumber := asNumber(d.expr(arg, c)); isNumber != yes {
+			d.require(e, c, r, isNumber, "an operand may not be a number")
 		}
+	default:
+		d.value(arg, c, r)
 	}
 }
 

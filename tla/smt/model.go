@@ -150,7 +150,9 @@ func translateOnce(m *tla.Model, v variant, structured uint) (p *proof, candidat
 	p.assumeFromModel(constants)
 	p.assumeModelValues(types, constants)
 	for _, name := range p.unchecked {
-		p.assumed = append(p.assumed, "the uses of "+name+" are well-defined")
+		if text := name + " is well-defined"; !slices.Contains(p.assumed, text) {
+			p.assumed = append(p.assumed, text)
+		}
 	}
 	return p, candidates, nil
 }
@@ -218,6 +220,7 @@ func (p *proof) assumption(a part) {
 
 // behavior translates the initial predicate and the next-state relation.
 func (p *proof) behavior(init []part, next part) {
+	p.allVariables = p.root.Variables
 	p.next, p.init, p.actions = next, p.initial(init), p.writer.actions(next)
 	p.constantConditions = append(p.constantConditions, p.stepConditions("Init", init, p.root.Variables, false)...)
 	for _, name := range p.actions {

@@ -66,7 +66,7 @@ func (t *translator) operator(name string, args []syntax.Expr, c scope) value {
 	case "~":
 		return not(t.truth(args[0], c))
 	case "=>":
-		return guarded(implication, t.truth(args[0], c), func() *term { return t.truth(args[1], c) })
+		return guarded(implication, t.truth(args[0], c), func() *term { return t.subformula(args[1], c) })
 	case "<=>":
 		return same(t.truth(args[0], c), t.truth(args[1], c))
 	case `\in`:

@@ -93,6 +93,14 @@ var grammar = map[string]kind{
 		nodes:  []string{`[$arr EXCEPT ![$num] = $num]`, `[$arr EXCEPT ![$num] = @ + 1]`},
 		sets:   []string{`[1..N -> Int]`, `[1..N -> Nat]`},
 	},
+	// The type of a domain that is written as a difference has strings that the domain lacks.
+	"tally": {
+		leaves: []string{`[? \in {"a", "b"} |-> $num+str]`},
+		nodes: []string{
+			`[(IF N > 1 THEN $tally ELSE [? \in {"a", "b", "c", "d"} \ {"c", "d"} |-> $num]) EXCEPT !["c"] = $num, !["d"] = $num + 1]`,
+		},
+		sets: []string{`[{"a", "b"} -> Int]`, `[{"a", "b"} -> Int]`, `[{"a", "b", "c", "d"} \ {"c", "d"} -> Int]`},
+	},
 	"seq": {
 		leaves: []string{`<<>>`, `<<$num>>`, `<<$num, $num>>`, `Append(<<$num>>, $num)`},
 		nodes: []string{

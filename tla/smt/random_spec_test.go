@@ -179,7 +179,7 @@ func with[T any](list []T, x T) []T { return append(slices.Clip(list), x) }
 // variable adds a variable. Without a type invariant, Init gives it its type.
 func (w *writer) variable(s *randomSpec, text string) {
 	kinds := slices.DeleteFunc(slices.Sorted(maps.Keys(grammar)), func(k string) bool { return grammar[k].sets == nil })
-	v := name{text, oneOf(w, append(kinds, "num", "num", "set", "fun", "seq")...)}
+	v := name{text, oneOf(w, append(kinds, "num", "num", "set", "fun", "seq", "tally")...)}
 	s.init = with(s.init, w.assignment(v, false, s.variables))
 	if s.variables = with(s.variables, v); w.IntN(12) > 0 {
 		s.types = with(s.types, v.text+` \in `+oneOf(w, grammar[v.kind].sets...))
@@ -249,6 +249,19 @@ func (w *writer) behavior(takesSteps func(randomSpec) bool) (s randomSpec) {
 		add(func(s *randomSpec) { w.variable(s, text) })
 	}
 	add(func(s *randomSpec) { s.actions = []string{w.action(s.variables)} })
+	if w.IntN(8) == 0 {
+		add(w.hiddenVariable)
+	}
 	w.declarations(&s)
 	return s
+}
+
+// hiddenVariable adds a variable without a translation. The only action may assign it
+// in a formula that becomes an unknown, and then compares it.
+func (w *writer) hiddenVariable(s *randomSpec) {
+	comparison := oneOf(w, `~(h' = $num)`, `~(UNCHANGED h)`, `(h' = $num) => $bool`, `IF h' = $num THEN $bool ELSE $bool`)
+	step := w.fill(`(IF $bool THEN Even($num) ELSE h' = $num) /\ (`+comparison+`) /\ h' \in 0..3`, "", 0, s.variables)
+	s.actions = []string{step + ` /\ ` + s.actions[0]}
+	s.init = with(s.init, `h = Len(SelectSeq(<<1>>, Even))`)
+	s.variables = with(s.variables, name{"h", "num"})
 }

@@ -14,6 +14,10 @@ type scope struct {
 	module *semantic.Module
 	names  *names
 	primed bool
+	// asserted says that the expression is in a positive position of the whole formula,
+	// which can only gain steps if the expression is replaced by TRUE. A condition, an
+	// operand of ~ and a part of a value are not.
+	asserted bool
 }
 
 // names are a list of bound names, the innermost first.

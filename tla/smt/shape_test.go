@@ -211,7 +211,7 @@ func TestFurtherShapesAreProved(t *testing.T) {
 				init: `x = 0 /\ y = <<>>`,
 				next: `Len(y) < 2 /\ x' \in {0, 1} /\ y' = Append(y, x)`,
 			},
-			[]string{"the uses of y are well-defined"},
+			[]string{"Len(y) < 2 at M.tla:9:9 is well-defined", "Append(y, x) at M.tla:9:45 is well-defined"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -262,7 +262,7 @@ func TestCommonIdioms(t *testing.T) {
 		"Seats":     nil,
 		"Slot":      {"Empty is a model value"},
 		"Shipments": nil,
-		"Greatest":  {"the uses of Most are well-defined"},
+		"Greatest":  {"Most(seen') at Greatest.tla:11:59 is well-defined"},
 		"Announce":  nil,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -184,6 +184,9 @@ func (p place) value(t *valueType) value {
 			return or(any...)
 		}}
 	case functions:
+		// Arguments that are no keys share a symbol: that of the first key that they
+		// might have been, or else one for all of them. They are outside the domain, so
+		// a formula may read any value there, but must not set it: see isKey.
 		at := func(x value) (v value) {
 			for _, k := range keys(x, t.from) {
 				if w := p.at(k).value(t.to); v == nil {
@@ -281,6 +284,15 @@ func keys(x value, t *valueType) (all []key) {
 		all = []key{{when: yes, args: []*term{termOf(x, t)}, sorts: []*valueType{t}, datum: next}}
 	}
 	return slices.DeleteFunc(all, func(k key) bool { return k.when == no })
+}
+
+// isKey says that a function from a type has a value of its own for an argument.
+func isKey(x value, t *valueType) *term {
+	f := no
+	for _, k := range keys(x, t) {
+		f = or(f, k.when)
+	}
+	return f
 }
 
 // alternativeKeys is keys for a record or union.

@@ -31,8 +31,9 @@ type translator struct {
 	// an action: see place.assigned.
 	assignsNow, assignsNext bool
 	// touched lists each use of a variable that the formula assigns, and before
-	// those in the conjuncts to the left of the expression.
-	touched, before []*semantic.Object
+	// those in the conjuncts to the left of the expression. An unknown counts as a
+	// use of allVariables.
+	touched, before, allVariables []*semantic.Object
 	// read has the constants that a formula uses, even if no trace of them is left
 	// in its translation, as in N \in Int.
 	read map[*semantic.Object]bool
@@ -42,7 +43,7 @@ type translator struct {
 	// approximates says that actions may have unknowns, of which there are so many.
 	approximates bool
 	unknowns     int
-	// unchecked names the constructs whose uses are assumed to be well-defined.
+	// unchecked names the expressions that are assumed to be well-defined.
 	unchecked []string
 	// typedByInit are the variables that no invariant gives a type, and toHide is
 	// one of them that has ended the translation.
@@ -61,8 +62,8 @@ const nextState = ".next"
 
 // formula translates a formula.
 func (t *translator) formula(p part, primed bool) *term {
-	t.at, t.module, p.primed = p.expr, p.module, primed
-	return t.truth(p.expr, p.scope)
+	t.at, t.module, p.primed, p.asserted = p.expr, p.module, primed, true
+	return t.subformula(p.expr, p.scope)
 }
 
 // catch, when deferred, turns a refusal into an error at the innermost expression.
@@ -98,7 +99,13 @@ func (t *translator) attempt(translate func()) (err error) {
 
 // truth translates a formula inside of an expression.
 func (t *translator) truth(e syntax.Expr, c scope) *term {
-	return t.approximated(c, func() *term { return formula(t.expr(e, c)) })
+	c.asserted = false
+	return t.subformula(e, c)
+}
+
+// subformula is truth for a formula that is asserted if the one around it is.
+func (t *translator) subformula(e syntax.Expr, c scope) *term {
+	return t.approximated(c, func() *term { return formula(t.inPlace(e, c)) })
 }
 
 // Limits of a translation, in which each use of a definition counts anew.
@@ -118,6 +125,12 @@ func (t *translator) descend() {
 
 // expr translates an expression.
 func (t *translator) expr(e syntax.Expr, c scope) value {
+	c.asserted = false
+	return t.inPlace(e, c)
+}
+
+// inPlace is expr for an expression that is asserted if the one around it is.
+func (t *translator) inPlace(e syntax.Expr, c scope) value {
 	if e == t.dropped {
 		return yes
 	}
@@ -148,7 +161,8 @@ func single(values []value) value {
 
 func (t *translator) meaning(e syntax.Expr, c scope) value {
 	if body, inner, ok := t.unfold(e, c); ok {
-		return t.expr(body, inner)
+		inner.asserted = c.asserted // an argument is where its parameter is used
+		return t.inPlace(body, inner)
 	}
 	switch e := e.(type) {
 	case *syntax.Number:
@@ -164,7 +178,7 @@ func (t *translator) meaning(e syntax.Expr, c scope) value {
 	case *syntax.Junction:
 		return t.junction(e.Op, e.Items, c)
 	case *syntax.Quantifier:
-		return t.quantifier(e.Op, e.Bounds, c, func(c scope) *term { return t.truth(e.Body, c) })
+		return t.quantifier(e.Op, e.Bounds, c, func(c scope) *term { return t.subformula(e.Body, c) })
 	case *syntax.Choose:
 		return t.choose(e, c)
 	case *syntax.If:
@@ -197,7 +211,7 @@ func (t *translator) meaning(e syntax.Expr, c scope) value {
 		return t.except(e, c)
 	case *syntax.Box:
 		if !e.Angle {
-			return or(t.truth(e.Action, c), t.unchanged(e.Subscript, c))
+			return or(t.subformula(e.Action, c), t.unchanged(e.Subscript, c))
 		}
 	case *syntax.At:
 		return c.find(nil).value
@@ -227,7 +241,7 @@ func (t *translator) junction(op string, items []syntax.Expr, c scope) value {
 	f := connective()
 	for i := 0; i < len(items) && f != decisive; i++ {
 		begin := len(t.touched)
-		if f = connective(f, t.truth(items[i], c)); op == `/\` {
+		if f = connective(f, t.subformula(items[i], c)); op == `/\` {
 			t.passed(begin)
 		}
 	}
@@ -247,15 +261,15 @@ func (t *translator) passed(begin int) {
 // a CASE without OTHER has one is a separate obligation.
 func (t *translator) cases(arms []*syntax.Arm, other syntax.Expr, c scope) value {
 	if len(arms) == 0 {
-		return t.expr(other, c)
+		return t.inPlace(other, c)
 	}
 	switch condition := t.truth(arms[0].Cond, c); {
 	case condition == yes || len(arms) == 1 && other == nil:
-		return t.expr(arms[0].Body, c)
+		return t.inPlace(arms[0].Body, c)
 	case condition == no:
 		return t.cases(arms[1:], other, c)
 	default:
-		return pick(condition, t.expr(arms[0].Body, c), t.cases(arms[1:], other, c))
+		return pick(condition, t.inPlace(arms[0].Body, c), t.cases(arms[1:], other, c))
 	}
 }
 

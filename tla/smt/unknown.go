@@ -63,6 +63,9 @@ func (t *translator) approximated(c scope, translate func() *term) (f *term) {
 		panic(construct) // a formula further out takes its place
 	}
 	t.at, t.module = at, module
+	// The translation has not seen the rest of the formula, which may assign any variable.
+	// A later equation must not be taken for the assignment, be the variable hidden or not.
+	t.touched = append(t.touched, t.allVariables...)
 	t.unknowns++
 	s := &symbol{role: unknown, name: "unknown." + strconv.Itoa(t.unknowns), standsFor: construct.name}
 	for _, input := range inputs {
@@ -134,9 +137,10 @@ func unknownsIn(facts []definition) (names []string) {
 }
 
 // setsHidden reports whether e is a hidden variable that gets its value here. An
-// equation for it is then true, whatever the value is.
+// equation for it is then true, whatever the value is. Only an asserted equation
+// counts, so that a mistake about which one is the assignment cannot lose a step.
 func (t *translator) setsHidden(e syntax.Expr, c scope) bool {
-	if len(t.hidden) == 0 || !t.mayApproximate() || t.compares {
+	if len(t.hidden) == 0 || !t.mayApproximate() || t.compares || !c.asserted {
 		return false
 	}
 	o, primed := t.declaration(e, c)
@@ -156,6 +160,7 @@ func (t *translator) unchanged(e syntax.Expr, c scope) *term {
 	// A hidden variable must not make the whole tuple unknown.
 	f := yes
 	for _, x := range t.components(e, c) {
+		x.of.asserted = c.asserted
 		if !t.setsHidden(x.expr, x.of.next()) {
 			f = and(f, t.approximated(x.of, func() *term { return stays(x.expr, x.of) }))
 		}
@@ -164,15 +169,38 @@ func (t *translator) unchanged(e syntax.Expr, c scope) *term {
 }
 
 // skipping adds the conditions of an expression, as far as it has a translation.
-// The proof assumes that the rest is well-defined.
-func (d *definedness) skipping(addConditions func()) {
+// If some may be missing, the proof assumes that the whole expression is well-defined.
+func (d *definedness) skipping(e syntax.Expr, c scope, addConditions func()) {
 	if !d.mayApproximate() {
 		addConditions()
 		return
 	}
+	begin := len(d.unchecked)
 	construct := d.try(addConditions)
-	if construct != nil && !slices.Contains(d.unchecked, construct.name) {
-		d.unchecked = append(d.unchecked, construct.name)
+	if construct == nil && len(d.unchecked) > begin {
+		// Only a translation finds an operand of the wrong type, as in Len(Rec(1)).
+		construct = d.try(func() { d.expr(e, c) })
+	}
+	if construct != nil {
+		// The assumption about the whole includes those about its parts.
+		name := fmt.Sprintf("%s at %s:%d", shortText(e), part{expr: e, scope: c}.place(), e.Place().Start.Col)
+		d.unchecked = append(d.unchecked[:begin], name)
+	}
+}
+
+// independently runs all checks, even if one ends at a construct without a
+// translation. It then ends at the first such construct.
+func (d *definedness) independently(checks []func()) {
+	var first *untranslatable
+	at, module := d.at, d.module
+	for _, check := range checks {
+		if construct := d.try(check); construct != nil && first == nil {
+			first, at, module = construct, d.at, d.module
+		}
+	}
+	if first != nil {
+		d.at, d.module = at, module
+		panic(first)
 	}
 }
 

@@ -258,7 +258,7 @@ func equal(x, y value) *term {
 // equalFunctions compares the values in the domain. An assignment copies the
 // values outside the domain too, which makes it an equation for the symbol. That
 // is sound because no well-defined formula reads them, and as long as it is the
-// only equation for them: see place.unset and function.takesPadding.
+// only equation for them: see place.unset, function.takesPadding and isKey.
 func equalFunctions(x, y function) *term {
 	if x.length != nil && y.length != nil {
 		return equalSequences(x, y)
@@ -276,8 +276,12 @@ func equalFunctions(x, y function) *term {
 		if x.at != nil && y.at != nil {
 			f = guarded(implication, within, func() *term {
 				a, b := x.at(e), y.at(e)
-				if x.unset && !x.takesPadding(b) {
-					return implies(inDomain(x, e), equal(a, b))
+				if !x.unset {
+					return equal(a, b)
+				}
+				// The type of y may have arguments for which x has no symbol of its own.
+				if own := isKey(e, x.from); own != yes || !x.takesPadding(b) {
+					return implies(and(own, inDomain(x, e)), equal(a, b))
 				}
 				return equal(a, b)
 			})
