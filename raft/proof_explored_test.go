@@ -35,7 +35,8 @@ func TestTheoremsHoldInRuns(t *testing.T) {
 		system, options = proved(t, c, maxTerm)
 		all.Simulate(t, system, options, walk.Options{Runs: 10, Events: 250, Crashes: 2, Timing: rafttest.Timing, AskEvery: rafttest.AskEvery})
 	}
-	all.Check(t)
+	// Only the verifier counts voters. Here the rules find the majorities themselves.
+	all.Check(t, "the quorums of the rules are the majorities of `Config.Voters`, which all nodes share")
 }
 
 func proved(t *testing.T, c rafttest.Config, terms int) (*explore.System, prooftest.Options) {

@@ -13,7 +13,6 @@ import (
 
 // instruction executes an instruction, and returns its value if it has one.
 func (x *executor) instruction(instr ssa.Instruction) value {
-	x.admit(instr)
 	switch instr := instr.(type) {
 	case ssa.Value:
 		return x.expression(instr)
@@ -104,11 +103,8 @@ func isPrivateVariable(v *ssa.Alloc) bool {
 	}
 	return !slices.ContainsFunc(*v.Referrers(), func(user ssa.Instruction) bool {
 		switch user := user.(type) {
-		case *ssa.FieldAddr, *ssa.UnOp, *ssa.DebugRef:
+		case *ssa.FieldAddr, *ssa.UnOp, *ssa.DebugRef, *ssa.MakeClosure:
 			return false
-		case *ssa.MakeClosure:
-			_, isArray := element(v.Type()).Underlying().(*types.Array)
-			return isArray // the closure may slice it
 		case *ssa.IndexAddr:
 			return v.Heap
 		case *ssa.Store:
