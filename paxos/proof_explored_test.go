@@ -32,7 +32,8 @@ func TestTheoremsHoldInRuns(t *testing.T) {
 	}
 	system, options := proved(t, paxostest.Workload(3, 2, 3))
 	all.Simulate(t, system, options, walk.Options{Runs: 30, Events: 200, Timing: paxostest.Timing, AskEvery: paxostest.AskEvery})
-	all.Check(t)
+	// Only the verifier executes the theorem about New.
+	all.Check(t, "`Config.Acceptors` lists at most 64 nodes in order, as the constructors of package `quorum` do")
 }
 
 func TestRunsRefuteOtherQuorums(t *testing.T) {

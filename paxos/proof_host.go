@@ -3,85 +3,102 @@
 package paxos
 
 import (
+	"errors"
+	"slices"
+
 	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/quorum"
 )
 
-// disk is the storage of a node, of type S, with the records in flight. Each batch
+// none is the key of both kinds of node: their invariants need none.
+type none struct{}
+
+// future is the storage, of type S, after each batch that is in flight. Each batch
 // has one record, so a crash leaves the storage after some batch.
-type disk[S comparable] struct {
-	record proof.Map[machine.Seq, machine.Record]
-	after  proof.Map[machine.Seq, S]
-	// synced is the last batch that is durable. The node may not know it yet.
-	synced machine.Seq
+type future[S comparable] struct {
+	after proof.Map[machine.Seq, S]
 }
 
-func newDisk[S comparable](storage S) disk[S] {
-	return disk[S]{
-		record: func(machine.Seq) machine.Record { return nil },
-		after:  func(machine.Seq) S { return storage },
+func newFuture[S comparable](storage S) future[S] {
+	return future[S]{func(machine.Seq) S { return storage }}
+}
+
+// note adds the batch of a step that has led to a state.
+func (f future[S]) note(out *machine.Output, state S) future[S] {
+	if len(out.Records) > 0 {
+		f.after = f.after.With(out.Seq, state)
 	}
+	return f
 }
 
-// durable is a pointer to S that can add records.
-type durable[S any] interface {
-	*S
-	Add(machine.Record) error
-}
-
-// fits says that the records in flight lead from the disk to the node's state.
-func fits[S comparable, P durable[S]](d disk[S], j *machine.Journal, state S) {
+// fits says that the batches in flight lead from the disk to the node's state.
+func (f future[S]) fits(h proof.Host, j *machine.Journal, disk, state S) {
 	issued, acknowledged := j.Counts()
-	proof.Assert("the journal counts the batches", acknowledged <= d.synced && d.synced <= issued)
-	proof.Assert("the node has the state after its last batch", d.after(issued) == state)
-	proof.Each(d.synced, issued, func(seq machine.Seq) {
-		storage := d.after(seq)
-		proof.Assert("storage accepts each record", P(&storage).Add(d.record(seq+1)) == nil)
-		proof.Assert("each record leads to the next state", storage == d.after(seq+1))
-	})
-}
-
-// note adds the batch of a step that began with the journal before.
-func (d *disk[S]) note(before, j *machine.Journal, out *machine.Output, state S) {
-	last, _ := before.Counts()
-	issued, _ := j.Counts()
-	if len(out.Records) == 0 {
-		proof.Assert("a step without records has no batch", issued == last)
-		return
-	}
-	proof.Assert("a step writes one record, as the next batch", len(out.Records) == 1 && out.Seq == last+1 && issued == out.Seq)
-	d.record, d.after = d.record.With(out.Seq, out.Records[0]), d.after.With(out.Seq, state)
+	proof.Assert("the journal counts the batches", issued == h.Issued && acknowledged == h.Acknowledged && h.Partial == 0)
+	proof.Assert("the disk has the state after its last batch", f.after(h.Synced) == disk)
+	proof.Assert("the node has the state after its last batch", f.after(h.Issued) == state)
 }
 
 // maxCount bounds what is counted up in steps of one.
 const maxCount = 1 << 63
 
-// offer assumes the host's side of the contract of package machine, and returns the
-// input as a value.
-func offer(in machine.Input, out *machine.Output, j *machine.Journal, synced machine.Seq) (value machine.Input) {
-	const contract = "the host keeps the contract of package `machine`"
-	proof.Assume(contract, out != nil && out.Empty())
-	proof.Given(func() { value = machine.Value(in) }) // the contract excludes a nil pointer
-	issued, acknowledged := j.Counts()
-	proof.Assume("a node writes fewer than 2^63 batches", issued < maxCount)
-	if p, ok := value.(machine.Persisted); ok {
-		proof.Assume(contract, p.Seq > acknowledged && p.Seq-1 == acknowledged && p.Seq <= synced)
+const configured = "all nodes have the same `Protocol`, which is from `New` and lists them"
+
+func constructor() proof.Constructor { return proof.Constructs(New, acceptsConfig, isBuilt) }
+
+func acceptsConfig(c Config) {
+	members := c.Acceptors.Listed()
+	proof.Assume("`Config.Acceptors` lists at most 64 nodes in order, as the constructors of package `quorum` do",
+		len(members) <= quorum.MostMembers && ascends(members))
+}
+
+func isBuilt(p *Protocol) {
+	members := p.acceptors.Listed()
+	proof.Assert("the acceptors are few, and in order", len(members) <= quorum.MostMembers && ascends(members))
+	proof.Assert("the proposers are in order", ascends(p.proposers))
+	proof.Each(0, len(p.proposers), func(i int) { proof.Assert("no proposer is an acceptor", !lists(members, p.proposers[i])) })
+}
+
+// sortContract leaves out where the elements come from, which would send the solver
+// in circles.
+//
+//proof:contract slices.Sort
+func sortContract(nodes []machine.NodeID) {
+	proof.Modifies(nodes)
+	slices.Sort(nodes)
+	proof.Each(0, len(nodes), func(j int) {
+		proof.Each(0, j, func(i int) { proof.Assert("the nodes are sorted", nodes[i] <= nodes[j]) })
+	})
+}
+
+//proof:trusted errors.Join it has no effects
+func joinContract(errs []error) error { return errors.Join(errs...) }
+
+//proof:loop New 1
+func checkedProposers(p *Protocol, wrong []error, done int) {
+	if len(wrong) > 0 {
+		return
 	}
-	return value
+	proof.Assert("the proposers so far are in order", ascends(p.proposers[:done]))
+	proof.Each(0, done, func(i int) {
+		proof.Assert("no proposer so far is an acceptor", !lists(p.acceptors.Listed(), p.proposers[i]))
+	})
 }
 
-const configured = "all nodes have the same `Config`, which `New` has accepted and which lists them"
+func lists(nodes []machine.NodeID, id machine.NodeID) bool {
+	return proof.Exists(0, len(nodes), func(i int) bool { return nodes[i] == id })
+}
 
-// lists assumes that a node is in a list of the configuration.
-func lists(nodes []machine.NodeID, id machine.NodeID) {
-	proof.Assume(configured, proof.Exists(0, len(nodes), func(i int) bool { return nodes[i] == id }))
-	proof.Assume(configured, proof.Forall(0, len(nodes), func(j int) bool {
+func ascends(nodes []machine.NodeID) bool {
+	return proof.Forall(0, len(nodes), func(j int) bool {
 		return proof.Forall(0, j, func(i int) bool { return nodes[i] < nodes[j] })
-	}))
+	})
 }
 
-// begins is the hypothesis of a cluster's first start.
-func begins(rounds disks) {
-	proof.Assume("the cluster begins with empty storage, and no proposer loses its disk",
-		proof.Holds(`Init`) && proof.All(func(id machine.NodeID) bool { return rounds(id) == 0 }))
-}
+// Storage rejects only corrupt records, and no node writes one.
+//
+//proof:unreachable (*ProposerStorage).Add !(ok)
+//proof:unreachable (*ProposerStorage).Add round.Round <= s.round
+//proof:unreachable (*AcceptorStorage).Add !(case DecisionRecord:)
+func _() {}

@@ -26,13 +26,27 @@ var rules = proof.Rules{
 		Reports(a, b, c) == promised[a] >= b /\ \A d \in voted[a] : d < b => d <= c`,
 }
 
-// disks has the round on each proposer's disk. The rules do not mention it: they
-// only demand that a ballot is not used twice.
-type disks = proof.Map[machine.NodeID, uint64]
+// In this proof, the epoch of a proposer is the round on its disk. The rules do not
+// mention it: they only demand that a ballot is not used twice.
 
-// sent is what a message says once it has left its sender. Senders prove it,
-// receivers assume it, and messagesStayTrue shows that a delay does no harm.
-func sent(rounds disks, from machine.NodeID, m machine.Message) {
+func network() proof.Network { return proof.Network{Sent: sent, Owner: owner} }
+
+// owner reserves an acceptor's rules for its disk, and a proposal for the proposer
+// of its ballot.
+func owner(step proof.Step, id machine.NodeID) proof.Owner {
+	switch {
+	case step.Has("a") && step.Holds(`a = $1`, id):
+		return proof.Disk
+	case step.Rule == "Phase2a" && step.Holds(`Owner(b) = $1`, id):
+		return proof.Memory
+	}
+	return proof.Anyone
+}
+
+func sent(e proof.Envelope) { isTrue(e.Epochs, e.From, e.Message) }
+
+// isTrue is what a message says once it has left its sender.
+func isTrue(rounds proof.Epochs, from machine.NodeID, m machine.Message) {
 	switch m := m.(type) {
 	case Prepare:
 		proof.Assert("the round of a Prepare is durable", isBegun(rounds, m.Ballot))
@@ -41,7 +55,7 @@ func sent(rounds disks, from machine.NodeID, m machine.Message) {
 		proof.Assert("a Promise is durable and omits no vote",
 			proof.Holds(`Reports($1, Number($2), Number($3))`, from, m.Ballot, m.Vote.Ballot))
 		proof.Assert("the vote in a Promise was cast",
-			m.Vote.Ballot == Ballot{} || m.Vote.Ballot.Compare(m.Ballot) < 0 && hasVoted(from, m.Vote.Ballot) && isProposed(m.Vote))
+			m.Vote.Ballot == Ballot{} || isBelow(m.Vote.Ballot, m.Ballot) && hasVoted(from, m.Vote.Ballot) && isProposed(m.Vote))
 	case Accept:
 		proof.Assert("an Accept has the proposal of its ballot", isProposed(Vote(m)))
 	case Accepted:
@@ -51,7 +65,11 @@ func sent(rounds disks, from machine.NodeID, m machine.Message) {
 	}
 }
 
-func isBegun(rounds disks, b Ballot) bool { return b.Round <= rounds(b.Proposer) }
+func isBelow(a, b Ballot) bool {
+	return a.Round < b.Round || a.Round == b.Round && a.Proposer < b.Proposer
+}
+
+func isBegun(rounds proof.Epochs, b Ballot) bool { return b.Round <= rounds(b.Proposer) }
 
 func isProposed(v Vote) bool {
 	return v.Ballot != Ballot{} && proof.Holds(`proposed[Number($1)] = $2`, v.Ballot, proof.Name(v.Value))
@@ -65,66 +83,23 @@ func hasVoted(a machine.NodeID, b Ballot) bool {
 // Agreement of the rules, that is true of at most one value.
 func isChosen(value string) bool { return proof.Holds(`IsChosen($1)`, proof.Name(value)) }
 
-//proof:theorem
-func messagesStayTrue(rounds, later disks, from machine.NodeID, m machine.Message) {
-	proof.Given(func() {
-		sent(rounds, from, m)
-		grown(rounds, later)
-	})
-	sent(later, from, m)
-	proof.AnyStep().Take()
-	sent(later, from, m)
-}
-
-// grown is what any step does to the proposers' disks.
-func grown(before, after disks) {
-	proof.Every(func(id machine.NodeID) { proof.Assert("durable rounds only grow", before(id) <= after(id)) })
-}
-
 // The quorums of the rules are by definition the sets that the quorum.System
-// of the Config accepts. proposerSteps calls it acceptors.
+// of the Config accepts.
 
 //proof:trusted (quorum.System).Phase1 each set that it accepts intersects each that `Phase2` accepts
-func phase1Quorums(s quorum.System, votes quorum.Set, acceptors quorum.System) bool {
-	proof.Assert("the quorums are those of the Config", isCopy(s, acceptors))
+func phase1Quorums(s quorum.System, votes quorum.Set, n *proposerNode) bool {
+	proof.Assert("the quorums are those of the Config", isCopy(s, n.Protocol.acceptors))
 	ok := s.Phase1(votes)
 	proof.Assert("the set is a quorum of phase 1", !ok || proof.Holds(`$1 \in Phase1Quorums`, among(s, votes)))
 	return ok
 }
 
 //proof:trusted (quorum.System).Phase2 it has no effects, and the sets that it accepts are the quorums of phase 2
-func phase2Quorums(s quorum.System, votes quorum.Set, acceptors quorum.System) bool {
-	proof.Assert("the quorums are those of the Config", isCopy(s, acceptors))
+func phase2Quorums(s quorum.System, votes quorum.Set, n *proposerNode) bool {
+	proof.Assert("the quorums are those of the Config", isCopy(s, n.Protocol.acceptors))
 	ok := s.Phase2(votes)
 	proof.Assert("the set is a quorum of phase 2", !ok || proof.Holds(`$1 \in Phase2Quorums`, among(s, votes)))
 	return ok
-}
-
-// place is an index into each list of a Protocol, and one into the list of a rule.
-type place struct{ inList, inRule int }
-
-// watch returns a predicate: the Protocol still has its lists, and they have the
-// same elements at a place. The theorems hold for any place, and so for all
-// elements. Nodes in one process share their Protocol, so each kind of node
-// proves it.
-func (p *Protocol) watch(at place) (isUnchanged func()) {
-	old := *p
-	rule := old.acceptors.Rules().Sample(at.inList, at.inRule)
-	acceptor, proposer := at.node(old.acceptors.Listed()), at.node(old.proposers)
-	return func() {
-		proof.Assert("the Protocol keeps its quorums", isCopy(p.acceptors, old.acceptors))
-		proof.Assert("the rules of the quorums stay the same", p.acceptors.Rules().Sample(at.inList, at.inRule) == rule)
-		proof.Assert("the acceptors stay the same", at.node(p.acceptors.Listed()) == acceptor)
-		proof.Assert("the proposers stay the same", proof.Same(p.proposers, old.proposers) && at.node(p.proposers) == proposer)
-	}
-}
-
-// node returns the node at the place, or 0.
-func (at place) node(list []machine.NodeID) machine.NodeID {
-	if 0 <= at.inList && at.inList < len(list) {
-		return list[at.inList]
-	}
-	return 0
 }
 
 func isCopy(s, t quorum.System) bool {

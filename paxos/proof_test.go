@@ -3,105 +3,54 @@
 package paxos
 
 import (
-	"maps"
-	"slices"
-
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/internal/proof/prooftest"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/quorum"
 )
 
 // ProofOptions lets proof_explored_test.go, which imports paxostest, run the
 // theorems.
 func ProofOptions(p *Protocol, constants map[string]string) prooftest.Options {
-	return prooftest.Options{Rules: rules, Constants: constants, Largest: len(p.acceptors.Members()) + len(p.proposers), Cluster: &provedCluster{
-		protocol: p, rounds: func(machine.NodeID) uint64 { return 0 },
-		acceptors: map[machine.NodeID]*acceptorNode{}, proposers: map[machine.NodeID]*proposerNode{},
-	}}
-}
-
-// provedCluster is a prooftest.Cluster.
-type provedCluster struct {
-	protocol  *Protocol
-	rounds    disks
-	acceptors map[machine.NodeID]*acceptorNode
-	proposers map[machine.NodeID]*proposerNode
-}
-
-func (c *provedCluster) Clone() prooftest.Cluster {
-	clone := &provedCluster{c.protocol, c.rounds, maps.Clone(c.acceptors), maps.Clone(c.proposers)}
-	for id, n := range c.acceptors {
-		clone.acceptors[id] = new(*n)
-	}
-	for id, n := range c.proposers {
-		clone.proposers[id] = new(*n)
-		clone.proposers[id].requests = slices.Clone(n.requests)
-	}
-	return clone
-}
-
-func (c *provedCluster) Start(n *explore.Node) {
-	if c.protocol.proposes(n.ID) {
-		c.proposers[n.ID] = proposerStarts(c.rounds, *c.protocol, n.ID, &machine.Output{}, place{})
-		return
-	}
-	c.acceptors[n.ID] = acceptorStarts(c.rounds, *c.protocol, n.ID, &machine.Output{}, place{})
-	// The explorer's acceptors have joined before its first state.
-	c.Step(n.ID, machine.Request{Op: Join{New: true}})
-	c.Sync(n.ID, JoinRecord{New: true})
-	c.Recover(n.ID)
-}
-
-func (c *provedCluster) Step(id machine.NodeID, in machine.Input) {
-	if n := c.acceptors[id]; n != nil {
-		acceptorSteps(c.rounds, n, machine.Send{}, in, &machine.Output{}, place{})
-	} else {
-		proposerSteps(c.rounds, c.proposers[id], machine.Send{}, in, &machine.Output{}, place{})
+	return prooftest.Options{
+		Rules: rules, Constants: constants, Network: network(), Largest: len(p.acceptors.Members()) + len(p.proposers),
+		Node: func(n *explore.Node) prooftest.Node { return provedNode(p, n.ID) },
+		Prepare: func(id machine.NodeID, n prooftest.Node) {
+			if p.proposes(id) {
+				return
+			}
+			// The explorer's acceptors have joined before its first state.
+			n.Step(machine.Request{Op: Join{New: true}})
+			n.Sync(JoinRecord{New: true})
+			n.Recover()
+		},
+		Finish: func(s *explore.Step) {
+			if m, ok := s.After.Innermost().(*Proposer); ok {
+				checkQuorums(p, m.answers)
+			}
+		},
 	}
 }
 
-func (c *provedCluster) Sync(id machine.NodeID, r machine.Record) {
-	if n := c.acceptors[id]; n != nil {
-		acceptorSyncs(c.rounds, n, machine.Send{})
-		proof.Assert("the host syncs the record of the proof", n.record(n.synced) == r)
-		return
+func provedNode(p *Protocol, id machine.NodeID) prooftest.Node {
+	if p.proposes(id) {
+		n := &proposerNode{}
+		n.Protocol = p
+		return prooftest.NewNode(proposer(), n, oneKey)
 	}
-	n := c.proposers[id]
-	c.rounds = proposerSyncs(c.rounds, n, machine.Send{})
-	proof.Assert("the host syncs the record of the proof", n.record(n.synced) == r)
+	n := &acceptorNode{}
+	n.Protocol = p
+	return prooftest.NewNode(acceptor(), n, oneKey)
 }
 
-func (c *provedCluster) Recover(id machine.NodeID) {
-	if n := c.acceptors[id]; n != nil {
-		c.acceptors[id] = acceptorRecovers(c.rounds, *n, &machine.Output{}, place{})
-	} else {
-		c.proposers[id] = proposerRecovers(c.rounds, *c.proposers[id], &machine.Output{}, place{})
-	}
-}
+func oneKey[W any](W) []none { return []none{{}} }
 
-func (c *provedCluster) Finish(s *explore.Step) {
-	for _, e := range s.Sends {
-		sent(c.rounds, e.From, e.Message)
+// checkQuorums evaluates the trusted contracts, which only the verifier calls.
+func checkQuorums(p *Protocol, answers quorum.Set) {
+	n := &proposerNode{}
+	n.Protocol = p
+	for _, a := range p.acceptors.Members() {
+		phase1Quorums(p.acceptors, p.acceptors.Add(answers, a), n)
+		phase2Quorums(p.acceptors, p.acceptors.Add(answers, a), n)
 	}
-	for _, n := range c.acceptors {
-		n.invariant()
-	}
-	for _, n := range c.proposers {
-		n.invariant(c.rounds)
-	}
-	// Only the verifier calls trusted contracts.
-	if n := c.proposers[s.Event.Node]; n != nil {
-		for _, a := range c.protocol.acceptors.Members() {
-			phase1Quorums(c.protocol.acceptors, c.protocol.acceptors.Add(n.answers, a), c.protocol.acceptors)
-			phase2Quorums(c.protocol.acceptors, c.protocol.acceptors.Add(n.answers, a), c.protocol.acceptors)
-		}
-	}
-}
-
-func (c *provedCluster) Machine(id machine.NodeID) machine.Machine {
-	if n := c.acceptors[id]; n != nil {
-		return &n.Acceptor
-	}
-	return &c.proposers[id].Proposer
 }

@@ -5,22 +5,7 @@ package raft
 // The proof that this package follows spec/raft/RaftRules.tla, for any number of
 // voters, terms and entries. docs/check/code-proofs.md explains the method.
 //
-// This file has the theorems. They are about one node, whose host keeps two
-// queues: the records in flight, and the messages that wait for them. An image
-// is a state that the disk has or will have.
-//
-//   - starts and recovers establish the invariants of the disk and of the node.
-//   - steps keeps the invariant of the node. Its records lead from the node's
-//     old image to its new one, so the records in flight always lead from the
-//     image of the disk to that of the node.
-//   - syncs takes the oldest record to the disk, which then has the next image.
-//   - A message that waits is owed at the image for which it waits. When the disk
-//     has that image, releases shows that the message may be sent.
-//     A request for a vote, and a candidate's own vote, follow from syncs.
-//   - All other effects are due at once, and the theorems emits... execute them.
-//     A host that sends a message or a reply later is like a slow network.
-//   - The theorems in proof_stable.go show that no step of the rules in between,
-//     at any node, falsifies what the next theorem is given.
+// This file has the declaration, from which the verifier generates the theorems.
 
 import (
 	"github.com/tenet-go/tenet/internal/proof"
@@ -47,99 +32,131 @@ Confirmed(n, t, r, i, own) ==
 `,
 }
 
-// bounded assumes that a counter is far from overflowing.
-func bounded(x uint64) {
-	proof.Assume("terms, indexes, rounds and batch numbers stay below 2^62", x < 1<<62)
+// member is a node with its disk.
+type member struct {
+	proof.Node[*Protocol, *Node, *Storage]
+	notes proof.Map[machine.Seq, note]
+	was   past // before the current transition
 }
 
-// hosted assumes a part of the host's side of the contract.
-func hosted(ok bool) { proof.Assume("the host keeps the contract of package `machine`", ok) }
-
-//proof:theorem
-func starts(p *Protocol, id machine.NodeID, founders roster) *Storage {
-	p.supports(id)
-	proof.Given(func() { p.config.keeps(founders) })
-	proof.Assume("the cluster begins with empty storage, and no node loses its disk", proof.Holds("Init"))
-	s := p.Empty(id).(*Storage)
-	p.config.keeps(founders)
-	proof.Assert("an empty log shares no memory", cap(s.log.entries) == 0)
-	s.invariant(id)
-	roundsHaveLeaders()
-	return s
-}
-
-// recovers covers a crash: the records in flight are lost, and so are the
-// messages that wait for them.
+// The key of the invariant is any batch.
 //
-//proof:theorem
-func recovers(p *Protocol, id machine.NodeID, s *Storage, out *machine.Output, others neighbors, founders roster) *Node {
-	p.supports(id)
-	proof.Given(func() {
-		s.invariant(id)
-		roundsHaveLeaders()
-		others.apart(&s.log)
-		p.config.keeps(founders)
-	})
-	empty(out)
-	was, watched := s.image(), others.watch()
-	proof.Rule(`Crash($1)`, id)
-
-	n := p.Recover(id, s, out).(*Node)
-
-	proof.Assert("recovery leaves the disk as it is", s.image() == was)
-	s.invariant(id)
-	n.invariant()
-	n.config.keeps(founders)
-	proof.Assert("the node has its ID and configuration", n.id == id && n.config == p.config)
-	proof.Assert("the node begins with the image of its disk", n.image() == was)
-	issued, _ := n.journal.Counts()
-	proof.Assert("recovery writes nothing, and the next batch is the first", len(out.Records) == 0 && issued == 0)
-	proof.Assert("the log has no room in the disk's memory", len(n.log.entries) == cap(n.log.entries))
-	proof.Assert("entries that others hold do not change", others.watch() == watched)
-	others.apart(&s.log)
-	others.lends(&s.log, n.log.entries)
-	n.effects(out)
-	n.applies(0, out)
-	return n
-}
-
-// empty keeps the memory of out, which the host may reuse.
-func empty(out *machine.Output) {
-	hosted(out != nil && out.Empty())
-	out.Records, out.Sends, out.Replies, out.Applies = out.Records[:0], out.Sends[:0], out.Replies[:0], out.Applies[:0]
-}
-
-//proof:theorem
+//proof:node
 //proof:split classify
-func steps(n *Node, in machine.Input, out *machine.Output, others neighbors, founders roster) {
-	proof.Given(func() {
-		n.isWellFormed()
-		classify(n, in)
-		n.invariant()
-		n.config.keeps(founders)
-		others.apart(&n.log)
-		n.takes(in, others)
-	})
-	empty(out)
-	was, watched := n.past(), others.watch()
+func node() proof.Kind[*member, machine.Seq] {
+	return proof.Kind[*member, machine.Seq]{
+		Network:       network(),
+		Clocked:       true,
+		Begins:        (*member).begins,
+		Configured:    func(n *member) { n.Protocol.supports(n.ID) },
+		Assumes:       (*member).assumes,
+		Expects:       (*member).expects,
+		Invariant:     (*member).invariant,
+		Stored:        (*member).stored,
+		Persisted:     (*member).persisted,
+		Subject:       func(n *member, _ machine.Input, _ machine.Seq) machine.Seq { return n.Acknowledged + 1 },
+		MachineMemory: (*member).owns,
+		StorageMemory: func(n *member) { proof.Own(spare(n.Storage.log.entries)) },
+		Crash:         func(n *member) { proof.Rule(`Crash($1)`, n.ID) },
+		Recovered:     (*member).recovered,
+		Cases:         func(n *member, in machine.Input) { classify(n.Machine, in) },
+		BeforeStep:    (*member).beforeStep,
+		Stepped:       (*member).stepped,
+		BeforeSync:    (*member).beforeSync,
+		Synced:        (*member).synced,
+
+		MaxRecords: 2,
+		Records: proof.Outputs[*member, machine.Seq, proof.Write]{
+			Ruled: proof.List(HardState{}, Append{}, Compact{}, Chunk{}, Install{}),
+			Rule:  (*member).writes,
+		},
+		Messages: proof.Outputs[*member, machine.Seq, machine.Send]{
+			Ruled: proof.List(VoteRequest{}, VoteResponse{}, AppendRequest{}, AppendResponse{}, SnapshotRequest{},
+				Heartbeat{}, HeartbeatResponse{}, ReadRequest{}, ReadResponse{}),
+			Harmless: proof.List(SnapshotResponse{}, TimeoutNow{}, Call{}, SleepRequest{}),
+			Waits:    messageWaits,
+			Rule:     (*member).holdsMessage,
+			Due:      (*member).maySend,
+			Release:  (*member).sends,
+		},
+		Replies: proof.Outputs[*member, machine.Seq, machine.Reply]{
+			Ruled:    proof.List(ReadAt{}, LeadershipTransferred{}, SnapshotTaken{}),
+			Harmless: failures(),
+			Waits:    neverWaits[machine.Reply],
+			Due:      (*member).mayAnswer,
+			Release:  (*member).answers,
+		},
+		Commands: proof.Outputs[*member, machine.Seq, machine.Apply]{
+			Ruled:   proof.List(ApplyEntries{}, RestoreSnapshot{}),
+			Waits:   neverWaits[machine.Apply],
+			Due:     (*member).mayApply,
+			Release: (*member).applies,
+		},
+		Errors: proof.Outputs[*member, machine.Seq, proof.Refusal]{Harmless: proof.List(&NotLeaderError{}, proof.PlainError{})},
+	}
+}
+
+// failures are the results that no client takes for a success. The proof does not
+// show that a proposal with the result NotApplied is never applied.
+func failures() proof.Types {
+	return proof.List(NotApplied{}, Unknown{}, ReadFailed{}, TransferFailed{})
+}
+
+func (*member) begins() {
+	proof.Assume("the cluster begins with empty storage, and no node loses its disk", proof.Holds("Init"))
+}
+
+func (n *member) assumes() {
+	m := n.Machine
+	proof.Assume("terms, indexes and rounds stay below 2^62", max(uint64(m.currentTerm), m.round(), m.log.base, n.Storage.log.base) < 1<<62)
+}
+
+func (n *member) expects(in machine.Input) {
+	request, _ := in.(machine.Request)
+	proof.Assume("no client asks to change the members", !is[ChangeMembers](request.Op))
+	if is[Read](request.Op) {
+		proof.Assume("no two reads at a node have the same ID", !proof.Holds(`HasBegun($1)`, readOf(n.ID, request.ID)))
+	}
+}
+
+func (n *member) invariant(seq machine.Seq) {
+	proof.Assert("the node has its ID and configuration", n.Machine.id == n.ID && n.Machine.config == n.Protocol.config)
+	n.Machine.invariant()
+	n.numbers(seq)
+}
+
+// owns has only spare capacity. Logs, messages, records and the application share
+// the entries before it, and the application shares the proposals.
+func (n *member) owns() {
+	proof.Own(spare(n.Machine.log.entries))
+	proof.Own(spare(n.Machine.proposals))
+}
+
+func spare[E any](s []E) []E { return s[len(s):cap(s)] }
+
+func (n *member) recovered(out *machine.Output) {
+	disk := n.Storage.image()
+	n.notes = func(machine.Seq) note { return note{after: disk} }
+	n.was = past{}
+	proof.Assert("the node begins with the image of its disk", n.Machine.image() == disk)
+	proof.Assert("recovery writes nothing", len(out.Records) == 0)
+	n.Machine.applies(0, out)
+}
+
+func (n *member) beforeStep(in machine.Input) {
+	n.was = n.Machine.past(in)
+	n.was.view.consults(in)
+}
+
+func (n *member) stepped(in machine.Input, out *machine.Output) {
+	m, was := n.Machine, n.was
 	proof.Separately(func() {
-		was.view.consults(in)
-
-		n.Step(in, out)
-
-		proof.Assert("the node keeps its ID and configuration", n.id == was.view.id && n.config == was.config)
-		n.config.keeps(founders)
-		others.apart(&n.log)
-		proof.Assert("entries that others hold do not change", others.watch() == watched)
-		n.shares(out, others)
-		n.numbers(&was, in, out)
-
-		n.applyRules(&was, in, out)
-		n.invariant()
-		n.writes(&was, out)
-		n.effects(out)
-		n.applies(was.view.commit, out)
+		m.keepsTransfer(was.transfer, in)
+		m.applyRules(was, in, out)
+		m.applies(was.view.commit, out)
+		m.waitsForDisk(out)
 	})
+	n.takeNote(out)
 }
 
 // classify has no effect. It makes a case of the proof for each kind of input,
@@ -148,7 +165,10 @@ func steps(n *Node, in machine.Input, out *machine.Output, others neighbors, fou
 func classify(n *Node, in machine.Input) {
 	proof.Split(n.role == Leader)
 	proof.Split(n.lead == nil)
-	switch in := unwrapped(in).(type) {
+	if (n.role == Leader) != (n.lead != nil) {
+		return // the invariant excludes it
+	}
+	switch in := in.(type) {
 	case machine.Receive:
 		switch in.Message.(type) {
 		case AppendRequest:
@@ -189,107 +209,4 @@ func classify(n *Node, in machine.Input) {
 func is[T any](value any) bool {
 	_, ok := value.(T)
 	return ok
-}
-
-// syncs runs the real Storage.Add, which must accept the record.
-//
-//proof:theorem
-func syncs(id machine.NodeID, s *Storage, r machine.Record, next image, others neighbors) {
-	proof.Split(is[Append](r))
-	proof.Split(is[Compact](r))
-	proof.Split(is[Install](r))
-	proof.Given(func() {
-		s.invariant(id)
-		requestsAreCurrent(id)
-		s.image().leadsTo(id, next, r)
-		others.apart(&s.log)
-		others.lends(&s.log, entriesOf(r))
-	})
-	was, watched := s.image(), others.watch()
-	proof.Separately(func() {
-		isFunction(was.end.term)
-		ascends(was.term)
-		if r, ok := r.(Append); ok {
-			compare(was.end.term, was.term, s.log.at(r.PrevIndex))
-		}
-
-		proof.Assert("the storage accepts the record", s.Add(r) == nil)
-
-		others.apart(&s.log)
-		proof.Assert("entries that others hold do not change", others.watch() == watched)
-		proof.Assert("the disk has the next image", s.image() == next)
-		if next.end != was.end {
-			inherits(was.term, next.end)
-		}
-		was.advances(id, next, r)
-		s.invariant(id)
-		requestsAreCurrent(id)
-	})
-}
-
-// releases applies the rule of a vote or an acknowledgment that the disk backs.
-//
-//proof:theorem
-//proof:split releases
-func releases(id machine.NodeID, s *Storage, to machine.NodeID, m machine.Message) {
-	proof.Given(func() {
-		s.invariant(id)
-		s.image().owes(to, m)
-	})
-	proof.Use("TypeOK", "TermsAscend", "DisksAreInherited")
-	switch m := m.(type) {
-	case VoteResponse:
-		proof.Rule(`Vote($1, $2, $3)`, id, m.Term, to)
-	case AppendResponse:
-		proof.Rule(`Acknowledge($1, $2, $3)`, id, m.Term, m.Index)
-	}
-	s.invariant(id)
-	sent(id, to, m)
-}
-
-//proof:theorem
-//proof:split emitsMessage
-func emitsMessage(n *Node, to machine.NodeID, m machine.Message) {
-	proof.Given(func() {
-		n.invariant()
-		n.maySendNow(to, m)
-	})
-	switch m := m.(type) {
-	case AppendRequest, SnapshotRequest:
-		inherits(n.currentTerm, n.view().end)
-	case HeartbeatResponse:
-		proof.Rule(`Echo($1, $2, $3)`, n.id, m.Term, m.Round)
-	case ReadResponse:
-		confirmRead(n.id, readOf(to, m.ID), m.Index)
-	}
-	proof.Separately(func() { sent(n.id, to, m) })
-}
-
-//proof:theorem
-func emitsResult(n *Node, id machine.RequestID, i Index) {
-	proof.Given(func() {
-		n.invariant()
-		n.mayAnswer(id, i)
-	})
-	r := readOf(n.id, id)
-	if !proof.Holds(`<<$1, $2>> \in answers`, r, i) {
-		confirmRead(n.id, r, i)
-	}
-	proof.Rule(`EndRead($1, $2)`, r, i)
-}
-
-func confirmRead(id machine.NodeID, r proof.Atom, i Index) {
-	proof.Use("TypeOK")
-	proof.Rule(`ConfirmRead($1, $2, $3, CHOOSE Q \in Quorum : \E <<s, t, j, k>> \in waiting :
-		s = $2 /\ t = term[$1] /\ j = $3 /\ \A m \in Q : echoed[m][t] > k)`, id, r, i)
-}
-
-//proof:theorem
-func emitsEntry(n *Node, i Index) {
-	proof.Given(n.invariant)
-	if n.log.base < i && i <= n.commitIndex {
-		e := n.log.between(i, i)[0]
-		proof.Use("TypeOK", "LogsAreInherited")
-		proof.Rule(`Apply($1, $2, $3, $4)`, n.id, i, e.Term, proof.Name(e))
-	}
 }

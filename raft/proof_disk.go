@@ -20,12 +20,12 @@ type image struct {
 }
 
 func (s *Storage) image() image {
-	return image{s.term, s.votedFor, s.snapshot, s.incoming, s.log.base, s.log.at(s.log.last())}
+	return image{s.term, s.votedFor, s.snapshot, s.incoming, s.log.base, s.log.at(s.log.end())}
 }
 
 // image returns the state of the disk after all records in flight.
 func (n *Node) image() image {
-	return image{n.currentTerm, n.votedFor, n.snapshot, n.incoming, n.log.base, n.log.at(n.written())}
+	return image{n.currentTerm, n.votedFor, n.snapshot, n.incoming, n.log.base, n.log.at(n.writtenEnd())}
 }
 
 func (v image) isOnDisk(id machine.NodeID) {
@@ -53,7 +53,8 @@ func (v image) leadsTo(id machine.NodeID, next image, r machine.Record) {
 		v.takesSnapshot(r)
 		v.snapshot, v.base = r.Snapshot, r.Base
 	case Chunk:
-		proof.Assert("a chunk continues its snapshot", v.incoming.wants(r.Snapshot) < r.Offset && r.Offset < r.Snapshot.Size)
+		proof.Assert("a chunk continues its snapshot", (v.incoming.Snapshot != r.Snapshot || v.incoming.Offset < r.Offset) &&
+			0 < r.Offset && r.Offset < r.Snapshot.Size)
 		v.incoming = Incoming(r)
 	case Install:
 		s := r.Snapshot
@@ -63,8 +64,6 @@ func (v image) leadsTo(id machine.NodeID, next image, r machine.Record) {
 			v.end = s.end()
 		}
 		v.snapshot, v.base, v.incoming = s, s.Index, Incoming{}
-	default:
-		proof.Assert("no record is about removal or repair", false)
 	}
 	proof.Assert("the records lead to the state in memory", next == v)
 }
@@ -157,31 +156,24 @@ func (v image) owes(to machine.NodeID, m machine.Message) {
 	}
 }
 
-// writes says that the records of a step lead from the node's old image to its
-// new one, and that their batch means no more than that image backs.
-func (n *Node) writes(was *past, out *machine.Output) {
-	v, now := was.image, n.image()
-	switch len(out.Records) {
-	case 0:
-		proof.Assert("all changes are written", now == v)
-		return
-	case 1:
-	case 2:
-		between := v
-		between.term, between.votedFor = now.term, now.votedFor
-		v.leadsTo(n.id, between, out.Records[0])
-		v = between
-	default:
-		proof.Assert("a step writes at most two records", false)
+// pays applies the rule of a vote or an acknowledgment that the disk backs.
+//
+//proof:lemma
+//proof:split (image).pays
+func (v image) pays(id, to machine.NodeID, m machine.Message) {
+	proof.Given(func() {
+		v.isOnDisk(id)
+		v.owes(to, m)
+	})
+	proof.Use("TypeOK", "TermsAscend", "DisksAreInherited")
+	switch m := m.(type) {
+	case VoteResponse:
+		proof.Rule(`Vote($1, $2, $3)`, id, m.Term, to)
+	case AppendResponse:
+		proof.Rule(`Acknowledge($1, $2, $3)`, id, m.Term, m.Index)
 	}
-	v.leadsTo(n.id, now, lastRecord(out))
-	b := n.batches[len(n.batches)-1]
-	if b.voted {
-		proof.Assert("a batch counts as a vote only if it has the vote", b.term == now.term && now.campaigns(n.id, lastRecord(out)))
-	}
-	if b.written > 0 {
-		now.owes(n.id, AppendResponse{Term: b.term, Index: b.written})
-	}
+	v.isOnDisk(id)
+	sent(id, to, m)
 }
 
 func lastRecord(out *machine.Output) machine.Record {

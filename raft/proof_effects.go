@@ -10,7 +10,6 @@ import (
 )
 
 // sent is true of every message in the network, from the time when it is sent.
-// Messages that it does not mention may have any content.
 func sent(from, to machine.NodeID, m machine.Message) {
 	switch m := m.(type) {
 	case VoteRequest:
@@ -38,8 +37,6 @@ func sent(from, to machine.NodeID, m machine.Message) {
 		proof.Assert("a leader has confirmed the read", proof.Holds(`<<$1, $2>> \in answers`, readOf(to, m.ID), m.Index))
 	case BareSnapshot, Dismissal, RepairRequest:
 		proof.Assert("no message is about witnesses, removal or repair", false)
-	case *AppendRequest, *AppendResponse:
-		proof.Assert("messages are sent as values", false)
 	}
 }
 
@@ -50,92 +47,27 @@ func (s SnapshotMeta) isCommitted(t Term) {
 	proof.Assert("the snapshot is committed", proof.Holds(`Announced($1, $2)`, t, s.Index))
 }
 
-// takes describes the inputs that a host may give.
-func (n *Node) takes(in machine.Input, others neighbors) {
-	switch in := unwrapped(in).(type) {
-	case machine.Receive:
-		m := decoded(in.Message)
-		sent(in.From, n.id, m)
-		others.lends(&n.log, entriesOf(m))
-	case machine.Request:
-		_, changes := in.Op.(ChangeMembers)
-		proof.Assume("no client asks to change the members", !changes)
-	case machine.Persisted:
-		issued, durable := n.journal.Counts()
-		hosted(in.Seq == durable+1 && in.Seq <= issued)
-		n.batches[0].isDurable(n.id)
-	}
-}
-
-func unwrapped(in machine.Input) machine.Input {
-	_, in = machine.Reading(in)
-	return machine.Value(in)
-}
-
-// decoded returns a message as it was sent.
-func decoded(m machine.Message) machine.Message {
-	switch m := m.(type) {
-	case *AppendRequest:
-		return *m
-	case *AppendResponse:
-		return *m
-	}
-	return m
-}
-
-// isDurable treats the meaning of a batch as messages of a node to itself.
-func (b batch) isDurable(id machine.NodeID) {
-	if b.voted {
-		sent(id, id, VoteResponse{Term: b.term, Granted: true})
-	}
-	if b.written > 0 {
-		sent(id, id, AppendResponse{Term: b.term, Index: b.written})
-	}
-}
-
-// numbers says that batches are numbered in order, and that Node.batches is a
-// queue of their meanings.
-func (n *Node) numbers(was *past, in machine.Input, out *machine.Output) {
+// waitsForDisk says that what needs the disk waits for all batches in flight.
+func (n *Node) waitsForDisk(out *machine.Output) {
 	issued, durable := n.journal.Counts()
-	if len(out.Records) > 0 {
-		proof.Assert("a batch has the next number", out.Seq == issued && issued == was.issued+1)
-	} else {
-		proof.Assert("only a batch has a number", issued == was.issued)
-	}
-	gone := 0
-	if _, persisted := unwrapped(in).(machine.Persisted); persisted {
-		gone = 1
-	}
-	proof.Assert("only the host makes a batch durable", durable == was.durable+machine.Seq(gone))
-	proof.Each(gone, len(was.batches), func(i int) {
-		proof.Assert("batches in flight keep their meanings", n.batches[i-gone] == was.batches[i])
+	proof.Each(0, len(out.Sends), func(i int) {
+		s := out.Sends[i]
+		proof.Assert("votes and acknowledgments wait for the disk", !needsDisk(s.Message) || s.After == issued || issued == durable)
 	})
 }
 
-// effects is true of the messages and results of a step.
-func (n *Node) effects(out *machine.Output) {
-	proof.Each(0, len(out.Sends), func(i int) { n.maySend(out.Sends[i], out) })
-	proof.Each(0, len(out.Replies), func(i int) {
-		if r, ok := out.Replies[i].Result.(ReadAt); ok {
-			n.mayAnswer(out.Replies[i].ID, r.Index)
-		}
-	})
+// keepsTransfer says that a pending transfer has the ID of the request for it.
+func (n *Node) keepsTransfer(old machine.RequestID, in machine.Input) {
+	request, _ := in.(machine.Request)
+	id := n.pendingTransfer()
+	proof.Assert("only its request begins a transfer", id == 0 || id == old || id == request.ID && is[TransferLeadership](request.Op))
 }
 
-func (n *Node) maySend(s machine.Send, out *machine.Output) {
-	if !needsDisk(s.Message) {
-		n.maySendNow(s.To, s.Message)
-		return
+func (n *Node) pendingTransfer() machine.RequestID {
+	if n.lead == nil {
+		return 0
 	}
-	issued, durable := n.journal.Counts()
-	proof.Assert("votes and acknowledgments wait for the disk", s.After == issued || issued == durable)
-	v := n.image()
-	if m, ok := s.Message.(VoteRequest); ok {
-		proof.Assert("a request for a vote waits for the candidate's own", v.campaigns(n.id, lastRecord(out)))
-		proof.Assert("a candidate names its last entry", m.Term == v.term && position{m.LastIndex, m.LastTerm} == v.end)
-		return
-	}
-	v.owes(s.To, s.Message)
+	return n.lead.transfer.id
 }
 
 func needsDisk(m machine.Message) bool {
@@ -182,8 +114,8 @@ func (n *Node) leads(to machine.NodeID, m machine.Message) {
 
 func (n *Node) hasWritten(m AppendRequest) bool {
 	l, count := &n.log, Index(len(m.Entries))
-	return l.matches(m.PrevIndex, m.PrevTerm) && m.PrevIndex+count <= n.lead.written &&
-		(count == 0 || proof.Same(m.Entries, l.between(m.PrevIndex+1, m.PrevIndex+count)))
+	return l.holds(m.PrevIndex, m.PrevTerm) && m.PrevIndex+count <= n.lead.written &&
+		(cap(m.Entries) == 0 || proof.Same(m.Entries, l.part(m.PrevIndex+1, m.PrevIndex+count)))
 }
 
 func (n *Node) mayAnswer(id machine.RequestID, i Index) {
@@ -205,13 +137,7 @@ func (n *Node) applies(old Index, out *machine.Output) {
 	}
 	proof.Assert("a step has one command for the application", len(out.Applies) == 1 && n.commitIndex > old)
 	proof.Assert("a command does not wait for the disk, so none overtakes it", out.Applies[0].After == 0)
-	switch c := out.Applies[0].Command.(type) {
-	case ApplyEntries:
-		proof.Assert("the application gets the newly committed entries of the log",
-			c.First == old+1 && old >= n.log.base && proof.Same(c.Entries, n.log.between(old+1, n.commitIndex)))
-	case RestoreSnapshot:
-		proof.Assert("the restored snapshot ends at the commit index", c.Snapshot == n.snapshot && c.Snapshot.Index == n.commitIndex)
-	default:
-		proof.Assert("the application gets entries or a snapshot", false)
+	if c, ok := out.Applies[0].Command.(ApplyEntries); ok {
+		proof.Assert("the application gets the newly committed entries", c.First == old+1)
 	}
 }

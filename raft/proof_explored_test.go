@@ -35,8 +35,7 @@ func TestTheoremsHoldInRuns(t *testing.T) {
 		system, options = proved(t, c, maxTerm)
 		all.Simulate(t, system, options, walk.Options{Runs: 10, Events: 250, Crashes: 2, Timing: rafttest.Timing, AskEvery: rafttest.AskEvery})
 	}
-	// Only the verifier counts voters. Here the rules find the majorities themselves.
-	all.Check(t, "the quorums of the rules are the majorities of `Config.Voters`, which all nodes share")
+	all.Check(t)
 }
 
 func proved(t *testing.T, c rafttest.Config, terms int) (*explore.System, prooftest.Options) {

@@ -41,13 +41,13 @@ func (c *Config) voters() quorum.Majority { return c.first.quorum[0] }
 func (s *Storage) invariant(id machine.NodeID) {
 	proof.Assert("the node takes part", s.standing == Standing{})
 	s.log.isWellFormed(s.snapshot)
-	s.log.descends(s.log.last())
+	s.log.descends(s.log.end())
 	s.image().isOnDisk(id)
 }
 
 func (n *Node) invariant() {
 	n.isWellFormed()
-	n.log.descends(n.written())
+	n.log.descends(n.writtenEnd())
 	n.view().invariant()
 	n.countsVotes()
 	if n.lead == nil {
@@ -73,11 +73,10 @@ func (n *Node) isWellFormed() {
 	proof.Assert("exactly a leader has a leadership", n.role <= Leader && (n.role == Leader) == (n.lead != nil))
 	proof.Assert("a candidate or leader has voted for itself", n.role < Candidate || n.currentTerm > 0 && n.votedFor == n.id)
 	issued, durable := n.journal.Counts()
-	bounded(max(uint64(n.currentTerm), uint64(issued), n.Round()))
 	proof.Assert("each batch in flight has a meaning", durable <= issued && uint64(issued-durable) == uint64(len(n.batches)))
 	n.log.isWellFormed(n.snapshot)
 	proof.Assert("the commit index is in the written log",
-		n.snapshot.Index <= n.commitIndex && n.commitIndex <= n.written() && n.written() <= n.log.last())
+		n.snapshot.Index <= n.commitIndex && n.commitIndex <= n.writtenEnd() && n.writtenEnd() <= n.log.end())
 }
 
 func (n *Node) hasFirstMembers() {

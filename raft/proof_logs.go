@@ -5,10 +5,7 @@ package raft
 // Logs in the code and in the rules. Each log is a prefix of that of the leader
 // that created its last entry, so that entry stands for the whole log.
 
-import (
-	"github.com/tenet-go/tenet/internal/proof"
-	"github.com/tenet-go/tenet/machine"
-)
+import "github.com/tenet-go/tenet/internal/proof"
 
 // position is an entry of the rules.
 type position struct {
@@ -16,7 +13,39 @@ type position struct {
 	term  Term
 }
 
-func (l *log) at(i Index) position { return position{i, l.term(i)} }
+// The functions below say what the fields of a log mean. The code has its own,
+// which a proof must not call: a bug in them would change the claims too.
+
+func (l *log) end() Index { return l.base + Index(len(l.entries)) }
+
+func (l *log) spans(i Index) bool { return l.base <= i && i <= l.end() }
+
+func (l *log) termAt(i Index) Term {
+	if i == l.base {
+		return l.baseTerm
+	}
+	return l.entries[i-l.base-1].Term
+}
+
+func (l *log) holds(i Index, t Term) bool { return l.spans(i) && l.termAt(i) == t }
+
+// part returns the entries from first to last, without spare capacity.
+func (l *log) part(first, last Index) []Entry {
+	return l.entries[first-l.base-1 : last-l.base : last-l.base]
+}
+
+// writtenEnd returns the last index that the node has passed to its disk.
+func (n *Node) writtenEnd() Index {
+	if n.lead != nil {
+		return n.lead.written
+	}
+	return n.log.end()
+}
+
+// bounded says that an index is far enough from overflowing.
+func bounded(i Index) { proof.Assert("an index is below 2^63", i < 1<<63) }
+
+func (l *log) at(i Index) position { return position{i, l.termAt(i)} }
 
 func (s SnapshotMeta) end() position { return position{s.Index, s.Term} }
 
@@ -56,13 +85,13 @@ func (s SnapshotMeta) isPlain() bool { return s.Members == "" && s.MembersIndex 
 
 func (l *log) isWellFormed(s SnapshotMeta) {
 	bounded(l.base)
-	proof.Assert("the log has the snapshot's last entry", l.matches(s.Index, s.Term))
+	proof.Assert("the log has the snapshot's last entry", l.holds(s.Index, s.Term))
 	proof.Assert("the snapshot has no members", s.isPlain())
 }
 
 // descends says that up to last, the log is a part of the log that ends there.
 func (l *log) descends(last Index) {
-	t := l.term(last)
+	t := l.termAt(last)
 	proof.Assert("the leader has the log's base", leaderHas(t, l.at(l.base)))
 	areLeaders(t, l.base, l.entries[:last-l.base])
 }
@@ -95,50 +124,4 @@ func ascends(t Term) {
 	proof.Use("TermsAscend", "EntriesAreOlder")
 	proof.Assert("terms ascend along a log", proof.Holds(`\A d, e \in leaderLog[$1] : d[1] <= e[1] => d[2] <= e[2]`, t))
 	proof.Assert("no leader has entries of later terms", proof.Holds(`\A e \in leaderLog[$1] : e[2] <= $1`, t))
-}
-
-// neighbors stands for any memory of entries outside one log. Logs, messages,
-// records and the application share such memory, so a log may write only where
-// nothing else can see it.
-type neighbors struct {
-	seen  []Entry // is read by others
-	at    int     // any index of seen
-	owned []Entry // may be written by another log
-}
-
-func (o neighbors) watch() (e Entry) {
-	if 0 <= o.at && o.at < len(o.seen) {
-		e = o.seen[o.at]
-	}
-	return e
-}
-
-func (l *log) spare() []Entry { return l.entries[len(l.entries):cap(l.entries)] }
-
-func (o neighbors) apart(l *log) {
-	proof.Assert("others do not see the log's spare capacity", proof.Disjoint(l.spare(), o.seen))
-	proof.Assert("others do not write to the log's memory", proof.Disjoint(l.entries[:cap(l.entries)], o.owned))
-}
-
-// lends says that entries which pass to or from the owner of l will not change.
-func (o neighbors) lends(l *log, entries []Entry) {
-	proof.Assert("no log writes to shared entries", proof.Disjoint(l.spare(), entries) && proof.Disjoint(o.owned, entries))
-}
-
-func (n *Node) shares(out *machine.Output, others neighbors) {
-	proof.Each(0, len(out.Records), func(i int) { others.lends(&n.log, entriesOf(out.Records[i])) })
-	proof.Each(0, len(out.Sends), func(i int) { others.lends(&n.log, entriesOf(out.Sends[i].Message)) })
-	proof.Each(0, len(out.Applies), func(i int) { others.lends(&n.log, entriesOf(out.Applies[i].Command)) })
-}
-
-func entriesOf(d machine.Data) []Entry {
-	switch d := d.(type) {
-	case Append:
-		return d.Entries
-	case AppendRequest:
-		return d.Entries
-	case ApplyEntries:
-		return d.Entries
-	}
-	return nil
 }

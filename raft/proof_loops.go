@@ -138,17 +138,16 @@ func ascendLoop(before, before0 Term, entries []Entry, done int) {
 //proof:loop (*Node).replace 1
 func replaceLoop(n *Node, prev, prev0 Index, entries, entries0 []Entry) {
 	proof.Assert("entries are skipped", prev0 <= prev && prev-prev0 <= Index(len(entries0)) && proof.Same(entries, entries0[prev-prev0:]))
-	proof.Assert("the log has the last skipped entry", prev == prev0 || n.log.matches(prev, entries0[prev-prev0-1].Term))
+	proof.Assert("the log has the last skipped entry", prev == prev0 || n.log.holds(prev, entries0[prev-prev0-1].Term))
 }
 
 //proof:loop (*Node).request 1
-func proposeAllLoop(n *Node, others neighbors) {
-	proof.Assert("the written log stays", n.written() <= n.log.last() && n.view() == atEntry(n.view))
+func proposeAllLoop(n *Node) {
+	proof.Assert("the written log stays", n.writtenEnd() <= n.log.end() && n.view() == atEntry(n.view))
 	n.log.isWellFormed(n.snapshot)
-	n.log.descends(n.written())
+	n.log.descends(n.writtenEnd())
 	n.unwrittenAreOwn()
-	others.apart(&n.log)
-	proof.Assert("entries that others hold do not change", others.watch() == atEntry(others.watch))
+	proof.Assert("the node owns its spare capacity", proof.Owned(spare(n.log.entries)) && proof.Owned(spare(n.proposals)))
 }
 
 // The proposals.
@@ -167,11 +166,22 @@ func dropLoop(q []Proposal, kept int) {
 //proof:loop (*pending.Proposals).Abandon 1
 //proof:loop (*pending.Proposals).DropUnwritten 2
 //proof:loop (*pending.Reads).Fail 1
-func repliesLoop(out *machine.Output) {
+func repliesLoop(n *member, out *machine.Output) {
 	proof.Each(0, len(out.Replies), func(i int) {
-		_, read := out.Replies[i].Result.(ReadAt)
-		proof.Assert("no read is answered", !read)
+		r := out.Replies[i]
+		proof.Assert("only the pending transfer has a success",
+			failures().Has(r.Result) || is[LeadershipTransferred](r.Result) && r.ID == n.was.transfer)
 	})
+}
+
+//proof:loop (*pending.Proposals).Settle 2
+func settleRestLoop(n *Node, queue *[]Proposal, applied, applied0 []Proposal, out *machine.Output) {
+	if n.lead != nil {
+		n.hasAnswered(out)
+	}
+	proof.Assert("the applied proposals stay, or move to new memory", proof.Same(applied, applied0) || proof.Fresh(proof.Entry(), applied))
+	proof.Assert("the queue has new memory of its own",
+		proof.Fresh(proof.Entry(), *queue) && proof.Disjoint(applied[:cap(applied)], (*queue)[:cap(*queue)]))
 }
 
 // The messages.
@@ -192,7 +202,7 @@ func campaignLoop(n *Node, out *machine.Output) {
 	proof.Each(0, len(out.Sends), func(i int) {
 		m, ok := out.Sends[i].Message.(VoteRequest)
 		proof.Assert("a request for a vote waits for the disk", out.Sends[i].After == waits)
-		proof.Assert("a candidate names its last entry", ok && m.Term == n.currentTerm && m.LastIndex == n.log.last() && m.LastTerm == n.log.lastTerm())
+		proof.Assert("a candidate names its last entry", ok && m.Term == n.currentTerm && m.LastIndex == n.log.end() && m.LastTerm == n.log.at(n.log.end()).term)
 	})
 }
 
@@ -248,7 +258,7 @@ func freeLoop(w *progress.Inflight) { proof.Assert("answered messages were sent"
 func sendAppendContract(n *Node, f *progress.Follower, prev Index, entries []Entry, out *machine.Output) {
 	n.beginsSending(out)
 	proof.Assert("a leader sends written entries of its log",
-		f != nil && n.log.has(prev) && n.hasWritten(AppendRequest{PrevIndex: prev, PrevTerm: n.log.term(prev), Entries: entries}))
+		f != nil && n.log.spans(prev) && n.hasWritten(AppendRequest{PrevIndex: prev, PrevTerm: n.log.termAt(prev), Entries: entries}))
 	n.sendAppend(f, prev, entries, out)
 	n.hasLed(out)
 }
@@ -272,7 +282,7 @@ func sendHeartbeatsContract(n *Node, out *machine.Output) {
 // beginsSending begins the contract of a function with which a leader sends.
 func (n *Node) beginsSending(out *machine.Output) {
 	bounded(n.log.base)
-	proof.Assert("a leader without witnesses sends", n.lead != nil && n.lead.written <= n.log.last() && len(n.members.witnesses) == 0)
+	proof.Assert("a leader without witnesses sends", n.lead != nil && n.lead.written <= n.log.end() && len(n.members.witnesses) == 0)
 	n.hasLed(out)
 	proof.Modifies(&out.Sends, out.Sends)
 }
@@ -305,10 +315,14 @@ func serveLoop(n *Node, rs *pending.Reads, waiting []pending.Read, out *machine.
 	n.hasAnswered(out)
 }
 
+// hasAnswered is true of a leader's replies so far in a step that confirms reads.
 func (n *Node) hasAnswered(out *machine.Output) {
 	proof.Each(0, len(out.Replies), func(i int) {
-		if r, ok := out.Replies[i].Result.(ReadAt); ok {
-			proof.Assert("a quorum has confirmed a read", n.confirms(n.id, out.Replies[i].ID, r.Index))
+		reply := out.Replies[i]
+		if r, ok := reply.Result.(ReadAt); ok {
+			proof.Assert("a quorum has confirmed a read", n.confirms(n.id, reply.ID, r.Index))
+		} else {
+			proof.Assert("no other request has a success", failures().Has(reply.Result))
 		}
 	})
 }

@@ -10,27 +10,6 @@ import (
 	"github.com/tenet-go/tenet/raft/quorum"
 )
 
-// roster stands for the voters that New has configured: their number, and the
-// voter at one place. The theorems hold for any place, and so for all voters.
-type roster struct {
-	count, place int
-	voter        machine.NodeID
-}
-
-func (c *Config) roster(place int) roster {
-	r := roster{count: len(c.voters()), place: place}
-	if 0 <= place && place < r.count {
-		r.voter = c.voters()[place]
-	}
-	return r
-}
-
-// keeps says that nothing has written to the voters. The constant Quorum is
-// about those of New, so this must hold whenever the code counts them.
-func (c *Config) keeps(founders roster) {
-	proof.Assert("the voters stay", c.roster(founders.place) == founders)
-}
-
 // tally lists voters by their places in a quorum.Majority.
 type tally struct {
 	place proof.Map[int, int]
@@ -48,12 +27,15 @@ func (t *tally) lists(voters quorum.Majority, backs func(machine.NodeID) bool) {
 }
 
 // decides is the only link between the voters and the constant Quorum.
-func (t *tally) decides(c *Config, founders roster, voters quorum.Majority, backs func(machine.NodeID) bool) {
-	c.keeps(founders)
-	proof.Assert("the configured voters are counted", proof.Same(voters, c.voters()))
-	t.lists(voters, backs)
-	proof.Assert("more than half of the voters are counted", 2*t.count > len(voters))
-	proof.Assume("the quorums of the rules are the majorities of `Config.Voters`, which all nodes share", isQuorum(backs))
+//
+//proof:axiom the quorums of the rules are the majorities of `Config.Voters`, which all nodes share
+func (t *tally) decides(c *Config, voters quorum.Majority, backs func(machine.NodeID) bool) {
+	proof.Given(func() {
+		proof.Assert("the configured voters are counted", proof.Same(voters, c.voters()))
+		t.lists(voters, backs)
+		proof.Assert("more than half of the voters are counted", 2*t.count > len(voters))
+	})
+	proof.Assert("the voters are a quorum", isQuorum(backs))
 }
 
 func isQuorum(backs func(machine.NodeID) bool) bool {
@@ -61,9 +43,8 @@ func isQuorum(backs func(machine.NodeID) bool) bool {
 }
 
 //proof:contract (*Node).won
-func wonContract(n *Node, founders roster) bool {
+func wonContract(n *Node) bool {
 	n.hasFirstMembers()
-	n.config.keeps(founders)
 	n.countsVotes()
 	won := n.won()
 	proof.Assert("a candidate wins with the votes of a quorum", !won || n.role != Candidate || isQuorum(n.hasVoteOf))
@@ -74,11 +55,11 @@ func wonContract(n *Node, founders roster) bool {
 // candidate keeps a tally.
 //
 //proof:around (quorum.Majority).Holds
-func aroundHolds(m quorum.Majority, yes func(machine.NodeID) bool, n *Node, founders roster) bool {
+func aroundHolds(m quorum.Majority, yes func(machine.NodeID) bool, n *Node) bool {
 	t := &tally{place: func(int) int { return 0 }}
 	holds := m.Holds(yes)
 	if holds && n.role == Candidate {
-		t.decides(n.config, founders, m, n.hasVoteOf)
+		t.decides(n.config, m, n.hasVoteOf)
 	}
 	return holds
 }
@@ -120,9 +101,8 @@ func aroundAdvanceCommit(n *Node, out *machine.Output) {
 }
 
 //proof:contract (*Node).confirmReads
-func confirmReadsContract(n *Node, out *machine.Output, founders roster) {
+func confirmReadsContract(n *Node, out *machine.Output) {
 	n.hasFirstMembers()
-	n.config.keeps(founders)
 	n.hasFollowers()
 	n.readsWait()
 	n.hasAnswered(out)
@@ -144,10 +124,10 @@ func confirmReadsContract(n *Node, out *machine.Output, founders roster) {
 // The voters with the largest numbers have reached the result.
 //
 //proof:around (quorum.Majority).Committed
-func aroundCommitted(m quorum.Majority, index func(machine.NodeID) uint64, n *Node, founders roster, reached reaching) uint64 {
+func aroundCommitted(m quorum.Majority, index func(machine.NodeID) uint64, n *Node, reached reaching) uint64 {
 	x, count := m.Committed(index), len(m)/2+1
 	t := tally{place: func(k int) int { return proof.BeforeSort(len(m) - count + k) }, count: count}
-	t.decides(n.config, founders, m, func(id machine.NodeID) bool { return reached(id, x) })
+	t.decides(n.config, m, func(id machine.NodeID) bool { return reached(id, x) })
 	return x
 }
 

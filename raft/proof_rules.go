@@ -6,25 +6,25 @@ package raft
 // before and after the step, and off its records.
 
 import (
-	"slices"
-
 	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/machine"
 )
 
 // past is what the proof remembers of a node before a step.
 type past struct {
-	config          *Config
-	view            view
-	image           image
-	reads           int
-	issued, durable machine.Seq
-	batches         []batch
+	view  view
+	image image
+	reads int
+	// The IDs of the pending transfer, and of the step's request for a snapshot.
+	transfer, snapshot machine.RequestID
 }
 
-func (n *Node) past() past {
-	issued, durable := n.journal.Counts()
-	return past{n.config, n.view(), n.image(), n.waitingReads(), issued, durable, slices.Clone(n.batches)}
+func (n *Node) past(in machine.Input) past {
+	was := past{view: n.view(), image: n.image(), reads: n.waitingReads(), transfer: n.pendingTransfer()}
+	if request, _ := in.(machine.Request); is[TakeSnapshot](request.Op) || is[ReplaceSnapshot](request.Op) {
+		was.snapshot = request.ID
+	}
+	return was
 }
 
 func (n *Node) waitingReads() int {
@@ -36,7 +36,7 @@ func (n *Node) waitingReads() int {
 
 // consults calls the lemmas about the logs that a step may read.
 func (v view) consults(in machine.Input) {
-	receive, _ := unwrapped(in).(machine.Receive)
+	receive, _ := in.(machine.Receive)
 	switch m := decoded(receive.Message).(type) {
 	case AppendRequest:
 		end := position{m.PrevIndex, m.PrevTerm}
@@ -61,8 +61,11 @@ func (v view) hears(leader Term, e position) {
 	}
 }
 
-func (n *Node) applyRules(was *past, in machine.Input, out *machine.Output) {
+func (n *Node) applyRules(was past, in machine.Input, out *machine.Output) {
 	v, now := was.view, n.view()
+	// A jump to the assumed bound would make all later steps vacuous.
+	proof.Assert("a step begins at most the next round", now.round <= v.round+1)
+	proof.Assert("a candidate enters the next term", now.role != Candidate || now.term <= v.term+1)
 	switch {
 	case now.term != v.term:
 		v = v.entersTerm(now.term, now.role == Candidate)
@@ -105,8 +108,8 @@ func (v view) applyLogRules(l *log, r machine.Record) view {
 	return v
 }
 
-func (n *Node) applyReadRules(was *past, in machine.Input) {
-	if request, ok := unwrapped(in).(machine.Request); ok {
+func (n *Node) applyReadRules(was past, in machine.Input) {
+	if request, ok := in.(machine.Request); ok {
 		if _, ok := request.Op.(Read); ok {
 			beginsRead(readOf(n.id, request.ID))
 		}

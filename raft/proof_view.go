@@ -24,7 +24,7 @@ type view struct {
 }
 
 func (n *Node) view() view {
-	v := view{id: n.id, term: n.currentTerm, commit: n.commitIndex, end: n.log.at(n.written())}
+	v := view{id: n.id, term: n.currentTerm, commit: n.commitIndex, end: n.log.at(n.writtenEnd())}
 	if n.role != PreCandidate {
 		v.role = n.role
 	}
@@ -32,6 +32,13 @@ func (n *Node) view() view {
 		v.start, v.round = n.lead.start, n.lead.reads.Round
 	}
 	return v
+}
+
+func (n *Node) round() uint64 {
+	if n.lead == nil {
+		return 0
+	}
+	return n.lead.reads.Round
 }
 
 func (v view) invariant() {
@@ -108,7 +115,7 @@ func (v view) hasVoteOf(id machine.NodeID) bool {
 //proof:lemma
 func (v view) wins() view {
 	v.requires("a candidate wins with the votes of a quorum", v.role == Candidate && isQuorum(v.hasVoteOf))
-	bounded(v.end.index)
+	proof.Given(func() { bounded(v.end.index) })
 	proof.Use("TypeOK", "VotesAreRequested", "WinnersAreFirst", "EntriesAreOlder", "LogsAreRooted", "CommitsAreSettled")
 	proof.Rule(`BecomeLeader($1, CHOOSE Q \in Quorum : \A m \in Q : <<m, $2, $1>> \in votes)`, v.id, v.term)
 	v.role, v.start, v.round = Leader, v.end.index+1, 0
@@ -120,7 +127,7 @@ func (v view) wins() view {
 //proof:lemma
 func (v view) appends(entries []Entry) view {
 	v.requires("a leader appends entries", v.role == Leader && len(entries) > 0)
-	bounded(v.end.index)
+	proof.Given(func() { bounded(v.end.index) })
 	for k, e := range entries {
 		proof.Rule(`AppendEntry($1, $2, $3)`, v.id, v.end.index+1+Index(k), proof.Name(Entry{v.term, e.Kind, e.Data}))
 	}
@@ -208,7 +215,7 @@ func (v view) learns(e position) view {
 
 //proof:lemma
 func beginsRead(r proof.Atom) {
-	proof.Assume("no two reads at a node have the same ID", !proof.Holds(`HasBegun($1)`, r))
+	proof.Given(func() { proof.Assert("the read is new", !proof.Holds(`HasBegun($1)`, r)) })
 	proof.Use("ReadsHaveBegun")
 	proof.Rule(`BeginRead($1)`, r)
 	proof.Assert("the read has begun", proof.Holds(`HasBegun($1)`, r))

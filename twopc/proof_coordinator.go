@@ -11,9 +11,9 @@ import (
 // rules' variables open, outcomes, pending and commits, and the transactions
 // that name it.
 type coordinatorNode struct {
-	Coordinator
+	proof.Node[*Protocol, *Coordinator, *CoordinatorStorage]
 	batches
-	disk CoordinatorStorage
+	about Txn // the subject of the current step
 }
 
 // invariant is all that a recovery relies on.
@@ -40,17 +40,16 @@ func covers(t Txn, waiting, yes NodeSet) {
 
 // hasEpoch says that the first batch raises the epoch.
 func (n *coordinatorNode) hasEpoch() {
-	_, acknowledged := n.journal.numbers.Counts()
-	proof.Assert("the first batch has the epoch", n.has(&n.journal, 1, entry{Txn{Epoch: n.epoch}, "epoch"}))
+	proof.Assert("the first batch has the epoch", n.has(n.Host, 1, entry{Txn{Epoch: n.Machine.epoch}, "epoch"}))
 	proof.Assert("the epoch is one above the disk's, until it is durable",
-		n.synced > 0 && n.disk.epoch == n.epoch || n.synced == 0 && n.disk.epoch < n.epoch && n.disk.epoch+1 == n.epoch)
-	proof.Assert("a coordinator is ready only with a durable epoch", !n.ready || acknowledged > 0)
+		n.Synced > 0 && n.Storage.epoch == n.Machine.epoch || n.Synced == 0 && n.Storage.epoch < n.Machine.epoch && n.Storage.epoch+1 == n.Machine.epoch)
+	proof.Assert("a coordinator is ready only with a durable epoch", !n.Machine.ready || n.Acknowledged > 0)
 }
 
 // wrote says that r may be the record of a batch.
 func (n *coordinatorNode) wrote(seq machine.Seq, r machine.Record) {
 	e := entryOf(r)
-	proof.Assert("a batch has its record", n.has(&n.journal, seq, e) && (seq == 1 || n.number(e) == seq && (e.kind == "commit" || e.kind == "end")))
+	proof.Assert("a batch has its record", n.has(n.Host, seq, e) && (seq == 1 || n.number(e) == seq && (e.kind == "commit" || e.kind == "end")))
 	if r, ok := r.(CommitRecord); ok {
 		covers(r.Txn, nil, r.Yes)
 	}
@@ -58,29 +57,28 @@ func (n *coordinatorNode) wrote(seq machine.Seq, r machine.Record) {
 
 // keeps is the invariant of a batch in the journal.
 func (n *coordinatorNode) keeps(seq machine.Seq) {
-	if r, ok := n.journal.kept(seq); ok {
+	if r, ok := n.Machine.journal.kept(seq); ok {
 		n.wrote(seq, r)
 	}
 }
 
 // tracks is the invariant of a transaction.
 func (n *coordinatorNode) tracks(t Txn) {
-	n.disk.invariant(n.id, t)
-	txn, found := lookUp(n.txns, t)
+	n.Storage.invariant(n.ID, t)
+	txn, found := lookUp(n.Machine.txns, t)
 	commit, end := n.written(t, "commit"), n.written(t, "end")
-	_, acknowledged := n.journal.numbers.Counts()
-	begun := t.Coordinator == n.id && isBegun(t)
-	proof.Assert("the ID of a transaction is not used again", !begun || t.Epoch < n.epoch || t.Number < n.next)
+	begun := t.Coordinator == n.ID && isBegun(t)
+	proof.Assert("the ID of a transaction is not used again", !begun || t.Epoch < n.Machine.epoch || t.Number < n.Machine.next)
 	proof.Assert("the coordinator knows only transactions that it has begun", begun || !found && commit == 0 && end == 0)
 	proof.Assert("the rules have the open transactions", found == (txn.Phase != Absent) && txn.Phase <= Decided &&
-		proof.Holds(`$2 \in open[$1]`, n.id, proof.Name(t)) == (txn.Phase == Active || txn.Phase == Preparing))
-	proof.Assert("the records of a transaction follow its phase", (txn.Phase == Committing) == (commit > acknowledged) &&
+		proof.Holds(`$2 \in open[$1]`, n.ID, proof.Name(t)) == (txn.Phase == Active || txn.Phase == Preparing))
+	proof.Assert("the records of a transaction follow its phase", (txn.Phase == Committing) == (commit > n.Acknowledged) &&
 		(commit == 0 || txn.Phase >= Committing || end != 0) && (end == 0 || !found))
 	proof.Assert("the disk has a commit from its record until its end",
-		hasCommit(n.id, t) == (txn.Phase == Decided || txn.Phase == Committing && commit <= n.synced || end > n.synced))
-	proof.Assert("the rules have the outcome of a commit on disk", !hasCommit(n.id, t) || n.hasOutcome(t, Committed))
-	if o := n.placeOf(t); o != nil && *o != OutcomeUnknown {
-		proof.Assert("the rules have a remembered outcome", n.hasOutcome(t, *o))
+		hasCommit(n.ID, t) == (txn.Phase == Decided || txn.Phase == Committing && commit <= n.Synced || end > n.Synced))
+	proof.Assert("the rules have the outcome of a commit on disk", !hasCommit(n.ID, t) || n.hasOutcome(t, Committed))
+	if o := n.Machine.remembered(t); o != OutcomeUnknown {
+		proof.Assert("the rules have a remembered outcome", n.hasOutcome(t, o))
 	}
 	if txn.Phase == Preparing || txn.Phase == Decided {
 		covers(t, txn.Waiting, txn.Yes)
@@ -91,61 +89,76 @@ func (n *coordinatorNode) tracks(t Txn) {
 	}
 }
 
+// remembered returns the entry of t in the list of outcomes.
+func (c *Coordinator) remembered(t Txn) Outcome {
+	if t.Coordinator != c.id || t.Epoch != c.epoch || t.Number >= c.next || c.next-t.Number > uint64(len(c.outcomes)) {
+		return OutcomeUnknown
+	}
+	return c.outcomes[uint64(len(c.outcomes))-(c.next-t.Number)]
+}
+
 func (n *coordinatorNode) written(t Txn, kind string) machine.Seq {
-	seq := n.of(&n.journal, t, kind)
-	proof.Assert("the rules have the records in flight", proof.Holds(`<<$2, $3>> \in pending[$1]`, n.id, proof.Name(t), kind) == (seq > n.synced))
+	seq := n.of(n.Host, t, kind)
+	proof.Assert("the rules have the records in flight", proof.Holds(`<<$2, $3>> \in pending[$1]`, n.ID, proof.Name(t), kind) == (seq > n.Synced))
 	return seq
 }
 
 func (n *coordinatorNode) hasOutcome(t Txn, o Outcome) bool {
-	return o < OutcomeUnknown && proof.Holds(`<<$2, $3>> \in outcomes[$1]`, n.id, proof.Name(t), o.inRules())
+	return o < OutcomeUnknown && proof.Holds(`<<$2, $3>> \in outcomes[$1]`, n.ID, proof.Name(t), o.inRules())
 }
 
-// holdsSend says that a message is in the rules by the time that it may leave.
-func (n *coordinatorNode) holdsSend(s machine.Send) {
-	if m, ok := s.Message.(Decision); ok && s.After > n.synced {
-		proof.Assert("a Decision waits for the commit record", m.Outcome == Committed && n.has(&n.journal, s.After, entry{m.Txn, "commit"}))
+func (n *coordinatorNode) writes(w proof.Write, _ focus) {
+	proof.Assert("a batch has one record", w.Count == 1)
+	n.wrote(w.Seq, w.Record)
+}
+
+// sends says that a message is in the rules by the time that it may leave.
+func (n *coordinatorNode) sends(s machine.Send, _ focus) {
+	if m, ok := s.Message.(Decision); ok && s.After > n.Synced {
+		proof.Assert("a Decision waits for the commit record", m.Outcome == Committed && n.has(n.Host, s.After, entry{m.Txn, "commit"}))
 		return
 	}
-	sent(n.id, s.Message)
+	isTrue(n.ID, s.Message)
 }
 
-// holdsReply says that an outcome is in the rules by the time that a client may
-// see it.
-func (n *coordinatorNode) holdsReply(reply machine.Reply) {
+// answers says that a result is in the rules by the time that a client may see it.
+func (n *coordinatorNode) answers(reply machine.Reply, _ focus) {
 	switch r, ok := reply.Result.(Ended); {
-	case !ok || r.Outcome == OutcomeUnknown:
-	case reply.After > n.synced:
-		proof.Assert("a reply waits for the commit record", r.Outcome == Committed && n.has(&n.journal, reply.After, entry{r.Txn, "commit"}))
+	case !ok:
+		proof.Assert("a transaction whose ID is handed out has begun", isBegun(reply.Result.(Began).Txn))
+	case r.Outcome == OutcomeUnknown:
+	case reply.After > n.Synced:
+		proof.Assert("a reply waits for the commit record", r.Outcome == Committed && n.has(n.Host, reply.After, entry{r.Txn, "commit"}))
 	default:
 		proof.Assert("the rules have the reply", r.Outcome < OutcomeUnknown && proof.Holds(`<<$1, $2>> \in answered`, proof.Name(r.Txn), r.Outcome.inRules()))
 	}
 }
 
-func (n *coordinatorNode) emits(out *machine.Output) {
-	proof.Assert("a coordinator has no commands", len(out.Applies) == 0)
-	if len(out.Records) > 0 {
-		n.wrote(out.Seq, out.Records[0])
+// refuses says that the kinds of an error are true of the request's transaction.
+func (n *coordinatorNode) refuses(r proof.Refusal, _ focus) {
+	e := r.Err.(*Error)
+	var t Txn
+	switch op := r.Op.(type) {
+	case Commit:
+		t = op.Txn
+	case Abort:
+		t = op.Txn
+	default:
+		proof.Assert("an error without a transaction tells no outcome", !e.says(ErrCommitted) && !e.says(ErrAborted))
+		return
 	}
-	proof.Each(0, len(out.Sends), func(i int) { n.holdsSend(out.Sends[i]) })
-	proof.Each(0, len(out.Replies), func(i int) {
-		_, isID := out.Replies[i].Result.(Began)
-		proof.Assert("only the rule Begin hands out an ID", !isID || i == 0 && out.Action == ActionBegin)
-		n.holdsReply(out.Replies[i])
-	})
+	txn, _ := lookUp(n.Machine.txns, t)
+	proof.Assert("ErrCommitted is for a committed transaction", !e.says(ErrCommitted) || n.hasOutcome(t, Committed))
+	proof.Assert("ErrAborted is for an aborted transaction", !e.says(ErrAborted) || n.hasOutcome(t, Aborted))
+	proof.Assert("ErrNotApplied is for a transaction that is aborted, or that nobody has asked to commit",
+		!e.says(ErrNotApplied) || n.hasOutcome(t, Aborted) || txn.Phase == Active)
 }
 
-// holds is all that the theorems preserve.
-func (n *coordinatorNode) holds(w waiting, u Txn) {
-	n.fit(&n.journal)
+func (n *coordinatorNode) invariant(key focus) {
+	proof.Assert("the coordinator has its ID", n.Machine.id == n.ID)
+	n.Machine.journal.fits(n.Host)
 	n.hasEpoch()
-	n.tracks(u)
-	n.keeps(w.seq)
-	if w.record != nil {
-		n.wrote(w.seq, w.record)
-	}
-	n.holdsSend(w.send)
-	n.holdsReply(w.reply)
-	staysSorted(n.txns)
-	staysSorted(n.disk.commits)
+	n.tracks(key.txn)
+	n.keeps(key.seq)
+	staysSorted(n.Machine.txns)
 }

@@ -7,6 +7,53 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
+//proof:node
+//proof:split (*Coordinator).subject
+//proof:split (*Coordinator).Step
+//proof:split (*Coordinator).request
+//proof:split (*Coordinator).handleVote
+//proof:split (*Coordinator).commit
+//proof:split (*Coordinator).handleAck
+//proof:split (*Coordinator).voteTimeout
+func coordinator() proof.Kind[*coordinatorNode, focus] {
+	return proof.Kind[*coordinatorNode, focus]{
+		Network:       network(),
+		New:           constructor(),
+		Begins:        func(*coordinatorNode) { proof.Assume(begins, proof.Holds(`Init`)) },
+		Configured:    (*coordinatorNode).configured,
+		Assumes:       (*coordinatorNode).assumes,
+		Expects:       (*coordinatorNode).expects,
+		Invariant:     (*coordinatorNode).invariant,
+		Stored:        func(n *coordinatorNode, _ focus) { sorted(n.Storage.commits) },
+		Subject:       (*coordinatorNode).subject,
+		MachineMemory: func(n *coordinatorNode) { proof.Own(n.Machine.journal.records) },
+		Crash:         func(n *coordinatorNode) { proof.Rule(`CrashCoordinator($1)`, n.ID) },
+		Recovered:     (*coordinatorNode).recovered,
+		BeforeStep:    func(n *coordinatorNode, in machine.Input) { n.about = n.Machine.subject(in) },
+		Stepped:       (*coordinatorNode).stepped,
+		Synced:        (*coordinatorNode).synced,
+
+		MaxRecords: 1,
+		Records: proof.Outputs[*coordinatorNode, focus, proof.Write]{
+			Ruled:   proof.List(EpochRecord{}, CommitRecord{}, EndRecord{}),
+			Rule:    (*coordinatorNode).writes,
+			Subject: recorded,
+		},
+		Messages: proof.Outputs[*coordinatorNode, focus, machine.Send]{
+			Ruled: proof.List(Prepare{}, Decision{}),
+			Rule:  (*coordinatorNode).sends,
+		},
+		Replies: proof.Outputs[*coordinatorNode, focus, machine.Reply]{
+			Ruled: proof.List(Began{}, Ended{}),
+			Rule:  (*coordinatorNode).answers,
+		},
+		Errors: proof.Outputs[*coordinatorNode, focus, proof.Refusal]{
+			Ruled: proof.List(&Error{}),
+			Rule:  (*coordinatorNode).refuses,
+		},
+	}
+}
+
 //proof:loop (*Coordinator).requestCommit 1
 func prepares(txn *Transaction, out *machine.Output) {
 	proof.Each(0, len(out.Sends), func(i int) {
@@ -32,108 +79,75 @@ func decisions(out *machine.Output, d Decision, after machine.Seq) {
 	})
 }
 
-//proof:theorem
-func coordinatorStarts(p Protocol, id machine.NodeID, u Txn) *CoordinatorStorage {
-	proof.Assume(begins, proof.Holds(`Init`))
-	proof.Assume(configured, proof.Holds(`$1 \in Coordinator`, id) && p.coordinators.Has(id))
-	storage := p.Empty(id).(*CoordinatorStorage)
-	storage.invariant(id, u)
-	sorted(storage.commits)
-	return storage
+func (n *coordinatorNode) configured() {
+	proof.Assume(configured, proof.Holds(`$1 \in Coordinator`, n.ID) && n.Protocol.coordinators.lists(n.ID))
 }
 
-const counted = "a coordinator's epoch and its count of transactions are below 2^63"
+func (n *coordinatorNode) assumes() {
+	proof.Assume("a coordinator's epoch and its count of transactions are below 2^63", n.Storage.epoch < maxCount && n.Machine.next < maxCount)
+}
 
-// coordinatorRecovers covers each start, including the first.
-//
-//proof:theorem
-func coordinatorRecovers(protocol Protocol, id machine.NodeID, disk CoordinatorStorage, out *machine.Output, seq machine.Seq, u Txn) *coordinatorNode {
-	proof.Given(func() {
-		sorted(disk.commits)
-		disk.invariant(id, u)
-	})
-	proof.Assume(configured, protocol.coordinators.Has(id))
-	proof.Assume(counted, disk.epoch < maxCount)
-	cleared(out)
-	proof.Rule(`CrashCoordinator($1)`, id)
-	n := &coordinatorNode{batches: noBatches(), disk: disk}
-	n.Coordinator = *protocol.Recover(id, &n.disk, out).(*Coordinator)
-	proof.Assert("a coordinator recovers with its ID", n.id == id)
-	n.write(machine.Journal{}, &n.journal, out)
-	n.holds(waiting{seq: seq}, u)
-	n.emits(out)
-	return n
+func (n *coordinatorNode) expects(in machine.Input) {
+	request, _ := in.(machine.Request)
+	if op, ok := request.Op.(Commit); ok {
+		txn, _ := lookUp(n.Machine.txns, op.Txn)
+		proof.Assume("a client asks to commit at all participants that it has enlisted", txn.Phase != Active ||
+			proof.Holds(`\A p \in Participant : Enlisted(p, $1) => Lists($2, p)`, proof.Name(op.Txn), op.Participants))
+	}
+}
+
+func (n *coordinatorNode) recovered(out *machine.Output) {
+	proof.Assert("a recovery has no replies", len(out.Replies) == 0)
+	n.batches = noBatches()
+	n.write(out)
 }
 
 //proof:loop recoverCoordinator 1
-func recoveredCommits(c *Coordinator, storage *CoordinatorStorage, done int, u Txn) {
+func recoveredCommits(c *Coordinator, storage *CoordinatorStorage, done int, key focus) {
+	u := key.txn
 	proof.Assert("the transactions so far are in new memory", proof.Fresh(proof.Entry(), c.txns))
-	at, stored := storage.commits.place(u)
+	at, stored := search(storage.commits, u)
 	txn, found := lookUp(c.txns, u)
 	proof.Assert("the transactions so far are the commits on the disk", found == (stored && at < done) &&
 		(!found || txn.same(Transaction{Phase: Decided, Yes: storage.commits[at].Yes})))
 	staysSorted(c.txns)
 }
 
-// coordinatorSteps covers any input.
-//
-//proof:theorem
-//proof:split (*Coordinator).subject
-//proof:split (*Coordinator).Step
-//proof:split (*Coordinator).request
-//proof:split (*Coordinator).handleVote
-//proof:split (*Coordinator).commit
-//proof:split (*Coordinator).handleAck
-//proof:split (*Coordinator).voteTimeout
-func coordinatorSteps(n *coordinatorNode, w waiting, in machine.Input, out *machine.Output, u Txn) {
-	proof.Given(func() {
-		n.holds(w, u)
-		_, acknowledged := n.journal.numbers.Counts()
-		n.keeps(acknowledged + 1)
+func (n *coordinatorNode) stepped(_ machine.Input, out *machine.Output) {
+	proof.Separately(func() {
+		proof.Each(0, len(out.Replies), func(i int) {
+			_, isID := out.Replies[i].Result.(Began)
+			proof.Assert("only the rule Begin hands out an ID", !isID || i == 0 && out.Action == ActionBegin)
+		})
 	})
-	proof.Assume(counted, n.next < maxCount)
-	input := n.offer(&n.journal, in, out)
-	t := n.subject(input)
-	proof.Given(func() { n.tracks(t) })
-	oneTransaction(n.txns, t, u)
-	id, before := n.id, n.journal.numbers
-	n.Step(in, out)
-	proof.Assert("the coordinator keeps its ID", n.id == id)
-	n.act(input, t, out)
-	switch e := n.write(before, &n.journal, out); e.kind {
+	n.act(n.about, out)
+	switch e := n.write(out); e.kind {
 	case "commit":
-		proof.Rule(`WriteCommit($1, $2)`, id, proof.Name(e.txn))
+		proof.Rule(`WriteCommit($1, $2)`, n.ID, proof.Name(e.txn))
 	case "end":
-		proof.Rule(`WriteEnd($1, $2)`, id, proof.Name(e.txn))
+		proof.Rule(`WriteEnd($1, $2)`, n.ID, proof.Name(e.txn))
 	}
-	if len(out.Sends) > 0 && out.Sends[0].After <= n.synced {
+	if len(out.Sends) > 0 && out.Sends[0].After <= n.Synced {
 		n.send(out.Sends[0].Message)
 	}
-	if len(out.Replies) > 0 && out.Replies[0].After <= n.synced {
+	if len(out.Replies) > 0 && out.Replies[0].After <= n.Synced {
 		n.reply(out.Replies[0].Result)
 	}
-	proof.Separately(func() {
-		n.holds(w, u)
-		n.emits(out)
-	})
 }
 
 // act applies the rule of a step about t that writes no record.
-func (n *coordinatorNode) act(in machine.Input, t Txn, out *machine.Output) {
+func (n *coordinatorNode) act(t Txn, out *machine.Output) {
 	switch out.Action {
 	case ActionBegin:
-		proof.Assert("a coordinator begins a transaction that names it, and reports it", t.Coordinator == n.id && out.Replies[0].Result == Began{t})
-		proof.Rule(`Begin($1, $2)`, n.id, proof.Name(t))
+		proof.Assert("a coordinator begins a transaction that names it, and reports it", t.Coordinator == n.ID && out.Replies[0].Result == Began{t})
+		proof.Rule(`Begin($1, $2)`, n.ID, proof.Name(t))
 	case ActionRequestCommit:
-		listed := in.(machine.Request).Op.(Commit).Participants
-		proof.Assume("a client asks to commit at all participants that it has enlisted",
-			proof.Holds(`\A p \in Participant : Enlisted(p, $1) => Lists($2, p)`, proof.Name(t), listed))
 		proof.Rule(`RequestCommit($1)`, proof.Name(t))
 	case ActionVoteTimeout:
-		proof.Rule(`Close($1, $2, "aborted")`, n.id, proof.Name(t))
+		proof.Rule(`Close($1, $2, "aborted")`, n.ID, proof.Name(t))
 	case ActionHandleVote:
 		if len(out.Records) == 0 && len(out.Replies) > 0 {
-			proof.Rule(`Close($1, $2, $3)`, n.id, proof.Name(t), out.Replies[0].Result.(Ended).Outcome.inRules())
+			proof.Rule(`Close($1, $2, $3)`, n.ID, proof.Name(t), out.Replies[0].Result.(Ended).Outcome.inRules())
 		}
 	}
 }
@@ -141,15 +155,23 @@ func (n *coordinatorNode) act(in machine.Input, t Txn, out *machine.Output) {
 // send applies the rule of a message that may leave.
 func (n *coordinatorNode) send(m machine.Message) {
 	if m, ok := m.(Decision); ok {
-		proof.Rule(`SendDecision($1, $2, $3)`, n.id, proof.Name(m.Txn), m.Outcome.inRules())
+		proof.Rule(`SendDecision($1, $2, $3)`, n.ID, proof.Name(m.Txn), m.Outcome.inRules())
 	}
 }
 
 // reply applies the rule of a reply that may leave.
 func (n *coordinatorNode) reply(r machine.Result) {
 	if r, ok := r.(Ended); ok && r.Outcome != OutcomeUnknown {
-		proof.Rule(`AnswerClient($1, $2, $3)`, n.id, proof.Name(r.Txn), r.Outcome.inRules())
+		proof.Rule(`AnswerClient($1, $2, $3)`, n.ID, proof.Name(r.Txn), r.Outcome.inRules())
 	}
+}
+
+// subject returns the transaction of an input, and the next batch that the host
+// will acknowledge.
+func (n *coordinatorNode) subject(in machine.Input, key focus) focus {
+	t := n.Machine.subject(in)
+	oneTransaction(n.Machine.txns, t, key.txn)
+	return focus{t, n.Acknowledged + 1}
 }
 
 // subject returns the transaction that an input is about.
@@ -188,44 +210,15 @@ func (c *Coordinator) subject(in machine.Input) Txn {
 	return Txn{}
 }
 
-// coordinatorSyncs makes the oldest record in flight durable.
-//
-//proof:theorem
-//proof:split (*CoordinatorStorage).Add
-func coordinatorSyncs(n *coordinatorNode, r machine.Record, w waiting, u Txn) {
-	proof.Given(func() {
-		n.holds(w, u)
-		n.wrote(n.synced+1, r)
-	})
-	proof.Assert("a coordinator writes epochs, commits and ends",
-		proof.Split(is[EpochRecord](r)) ||
-			proof.Split(is[CommitRecord](r)) ||
-			proof.Split(is[EndRecord](r)))
-	e := entryOf(r)
-	proof.Given(func() { n.tracks(e.txn) })
-	n.synced++
-	proof.Assert("storage accepts the record", n.disk.Add(r) == nil)
+// synced applies the rules of a durable record, and of the effects that wait for it.
+func (n *coordinatorNode) synced(w proof.Write) {
+	e := entryOf(w.Record)
 	switch e.kind {
 	case "commit":
-		proof.Rule(`SyncCommit($1, $2)`, n.id, proof.Name(e.txn))
+		proof.Rule(`SyncCommit($1, $2)`, n.ID, proof.Name(e.txn))
 		n.send(Decision{e.txn, Committed})
 		n.reply(Ended{e.txn, Committed})
 	case "end":
-		proof.Rule(`SyncEnd($1, $2)`, n.id, proof.Name(e.txn))
+		proof.Rule(`SyncEnd($1, $2)`, n.ID, proof.Name(e.txn))
 	}
-	n.holds(w, u)
-}
-
-//proof:theorem
-func othersPreserveCoordinator(n *coordinatorNode, w waiting, u Txn) {
-	proof.Given(func() { n.holds(w, u) })
-	step := proof.AnyStep()
-	if step.Has("c") && step.Holds(`c = $1`, n.id) {
-		return
-	}
-	if step.Rule == "Begin" && u.Coordinator == n.id && step.Holds(`t = $1`, proof.Name(u)) {
-		return // act proves that no other coordinator does this
-	}
-	step.Take()
-	n.holds(w, u)
 }

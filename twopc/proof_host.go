@@ -3,6 +3,8 @@
 package twopc
 
 import (
+	"errors"
+
 	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -33,18 +35,11 @@ func entryOf(r machine.Record) entry {
 	return entry{}
 }
 
-func is[R machine.Record](r machine.Record) bool {
-	_, ok := r.(R)
-	return ok
-}
-
 // batches are what a node has written since its recovery. Each has one record,
 // and no two have the same entry.
 type batches struct {
 	entry  proof.Map[machine.Seq, entry]
 	number proof.Map[entry, machine.Seq] // 0 if there is no such batch
-	// synced is the last batch that is durable. The node may not know it yet.
-	synced machine.Seq
 }
 
 func noBatches() batches {
@@ -54,10 +49,11 @@ func noBatches() batches {
 	}
 }
 
-func (b *batches) fit(j *journal) {
+// fits says that the journal has the batches that are not acknowledged.
+func (j *journal) fits(h proof.Host) {
 	issued, acknowledged := j.numbers.Counts()
-	proof.Assert("only durable batches are acknowledged", acknowledged <= b.synced && b.synced <= issued)
-	proof.Assert("the journal has the other batches", machine.Seq(len(j.records)) == issued-acknowledged)
+	proof.Assert("the journal counts the batches", issued == h.Issued && acknowledged == h.Acknowledged && h.Partial == 0)
+	proof.Assert("the journal has the batches in flight", machine.Seq(len(j.records)) == issued-acknowledged)
 }
 
 // kept returns the record of a batch that is not acknowledged.
@@ -69,77 +65,78 @@ func (j *journal) kept(seq machine.Seq) (r machine.Record, ok bool) {
 }
 
 // of returns the number of the batch with an entry, or 0.
-func (b *batches) of(j *journal, t Txn, kind string) machine.Seq {
+func (b batches) of(h proof.Host, t Txn, kind string) machine.Seq {
 	seq := b.number(entry{t, kind})
-	proof.Assert("a batch has the entry that it is numbered for", seq == 0 || b.has(j, seq, entry{t, kind}))
+	proof.Assert("a batch has the entry that it is numbered for", seq == 0 || b.has(h, seq, entry{t, kind}))
 	return seq
 }
 
-func (b *batches) has(j *journal, seq machine.Seq, e entry) bool {
-	issued, _ := j.numbers.Counts()
-	return 0 < seq && seq <= issued && b.entry(seq) == e
+func (b batches) has(h proof.Host, seq machine.Seq, e entry) bool {
+	return 0 < seq && seq <= h.Issued && b.entry(seq) == e
 }
 
-// write notes the batch of a step that began with the journal before. It
-// returns the entry, or the zero value if there is no batch.
-func (b *batches) write(before machine.Journal, j *journal, out *machine.Output) entry {
-	last, _ := before.Counts()
-	issued, _ := j.numbers.Counts()
+// write notes the batch of a step. It returns the entry, or the zero value if
+// there is no batch.
+func (b *batches) write(out *machine.Output) entry {
 	if len(out.Records) == 0 {
-		proof.Assert("a step without records has no batch", issued == last)
 		return entry{}
 	}
-	proof.Assert("a step writes one record, as the next batch", len(out.Records) == 1 && out.Seq == last+1 && issued == out.Seq)
-	proof.Assert("the journal shares no memory with the host", j.isApart(out))
 	e := entryOf(out.Records[0])
-	b.entry, b.number = b.entry.With(issued, e), b.number.With(e, issued)
+	b.entry = b.entry.With(out.Seq, e)
+	b.number = b.number.With(e, out.Seq)
 	return e
 }
 
-// waiting stands for any effects that the host has not executed yet.
-type waiting struct {
-	seq    machine.Seq
-	record machine.Record // of batch seq
-	send   machine.Send
-	reply  machine.Reply
-	apply  machine.Apply
+// focus is the key of the invariants: any transaction, and any batch.
+type focus struct {
+	txn Txn
+	seq machine.Seq
+}
+
+// recorded returns the key of a record.
+func recorded(w proof.Write, key focus) focus { return focus{entryOf(w.Record).txn, key.seq} }
+
+// says reports whether an error is of a kind, for errors.Is.
+func (e *Error) says(kind error) bool {
+	return proof.Exists(0, len(e.kinds), func(i int) bool { return proof.SameError(e.kinds[i], kind) })
 }
 
 // maxCount bounds what is counted up in steps of one.
 const maxCount = 1 << 63
 
 const (
-	hostContract = "the host keeps the contract of package `machine`"
-	begins       = "the cluster begins with empty storage, and no node loses its disk"
-	configured   = "each node is either a coordinator or a participant, and its `Config` lists it as that"
+	begins     = "the cluster begins with empty storage, and no node loses its disk"
+	configured = "each node is either a coordinator or a participant, and its `Protocol` from `New` lists it as that"
 )
 
-// offer assumes the host's side of the contract of package machine. It returns
-// the input as a value.
-func (b *batches) offer(j *journal, in machine.Input, out *machine.Output) (value machine.Input) {
-	cleared(out)
-	proof.Assume(hostContract, j.isApart(out))
-	proof.Given(func() { value = machine.Value(in) }) // in is no nil pointer
-	issued, acknowledged := j.numbers.Counts()
-	proof.Assume("a node writes fewer than 2^63 batches", issued < maxCount)
-	switch in := value.(type) {
-	case machine.Receive:
-		proof.Given(func() { sent(in.From, in.Message) })
-	case machine.Persisted:
-		proof.Assume(hostContract, in.Seq == acknowledged+1 && in.Seq <= b.synced)
+func constructor() proof.Constructor { return proof.Constructs(New, nil, isBuilt) }
+
+func isBuilt(p *Protocol) {
+	proof.Assert("the nodes are in order", p.coordinators.ascends() && p.participants.ascends())
+	checkedCoordinators(p, nil, len(p.coordinators))
+}
+
+//proof:trusted errors.Join it has no effects
+func joinContract(errs []error) error { return errors.Join(errs...) }
+
+//proof:loop New 1
+func checkedCoordinators(p *Protocol, wrong []error, done int) {
+	if len(wrong) == 0 {
+		proof.Each(0, done, func(i int) { proof.Assert("no coordinator is a participant", !p.participants.lists(p.coordinators[i])) })
 	}
-	return value
 }
 
-// cleared assumes that out is empty. The assignments change nothing, but spare
-// the solver the lengths.
-func cleared(out *machine.Output) {
-	proof.Assume(hostContract, out != nil && out.Empty())
-	out.Action, out.Records, out.Sends = "", out.Records[:0], out.Sends[:0]
-	out.Replies, out.Applies, out.Timers = out.Replies[:0], out.Applies[:0], out.Timers[:0]
-}
+// Storage rejects only corrupt records, and no node writes one.
+//
+//proof:unreachable (*CoordinatorStorage).Add r.Epoch != s.epoch + 1
+//proof:unreachable (*CoordinatorStorage).Add s.commits.find(r.Txn) != nil
+//proof:unreachable (*CoordinatorStorage).Add s.commits.find(r.Txn) == nil
+//proof:unreachable (*CoordinatorStorage).Add !(case EndRecord:)
+//proof:unreachable (*ParticipantStorage).Add !(case ForgottenRecord:)
+//proof:unreachable (*ParticipantStorage).Add !(legal)
+func _() {}
 
-// isApart reports whether the journal shares no memory with out.
-func (j *journal) isApart(out *machine.Output) bool {
-	return proof.Disjoint(j.records[:cap(j.records)], out.Records[:cap(out.Records)])
-}
+// Only the compaction of records writes an EpochsRecord, and it is not covered.
+//
+//proof:unreachable (*CoordinatorStorage).Add case EpochsRecord:
+func _() {}

@@ -10,10 +10,23 @@ import (
 )
 
 // The contracts of NodeSet have no Modifies: the sets are immutable. Safety
-// does not depend on their order.
+// depends only on the order of those in the Protocol.
 
 func (s NodeSet) lists(id machine.NodeID) bool {
 	return proof.Exists(0, len(s), func(i int) bool { return s[i] == id })
+}
+
+func (s NodeSet) ascends() bool {
+	return proof.Forall(0, len(s), func(j int) bool {
+		return proof.Forall(0, j, func(i int) bool { return s[i] < s[j] })
+	})
+}
+
+//proof:contract NewNodeSet
+func newNodeSetContract(nodes []machine.NodeID) NodeSet {
+	s := NewNodeSet(nodes...)
+	proof.Assert("a new set is in order", s.ascends())
+	return s
 }
 
 func (s NodeSet) hasAcked(t Txn) bool {
@@ -25,7 +38,8 @@ func (s NodeSet) hasAcked(t Txn) bool {
 //
 //proof:contract (NodeSet).With
 //proof:split (NodeSet).With
-func withContract(s NodeSet, id machine.NodeID, t Txn) NodeSet {
+func withContract(s NodeSet, id machine.NodeID, n *coordinatorNode) NodeSet {
+	t := n.about
 	then := proof.Now()
 	at, found := slices.BinarySearch(s, id)
 	with := s.With(id)

@@ -10,9 +10,8 @@ import (
 // participantNode is a participant with its disk. It owns its entries of the
 // rules' variables branch, unsynced and stored.
 type participantNode struct {
-	Participant
+	proof.Node[*Protocol, *Participant, *ParticipantStorage]
 	batches
-	disk ParticipantStorage
 }
 
 // invariant is all that a recovery relies on.
@@ -33,29 +32,9 @@ func branchOf(s table[Branch], t Txn) Branch {
 	return b
 }
 
-// sample is a table, and its element at any one index.
-type sample struct {
-	table[Branch]
-	element Branch
-}
-
-func sampleOf(s table[Branch], i int) sample {
-	if 0 <= i && i < len(s) {
-		return sample{s, s[i]}
-	}
-	return sample{table: s}
-}
-
-// untouched says that a table has not changed. Then all that was known of it
-// still holds, which spares the solver from proving it again.
-func untouched(before, after sample) {
-	proof.Assert("memory and disk change separately",
-		proof.Same(before.table, after.table) && before.element.Txn == after.element.Txn && before.element.same(after.element))
-}
-
 // keeps is the invariant of a batch in the journal.
 func (n *participantNode) keeps(seq machine.Seq) {
-	if r, ok := n.journal.kept(seq); ok {
+	if r, ok := n.Machine.journal.kept(seq); ok {
 		n.wrote(seq, r)
 	}
 }
@@ -63,7 +42,7 @@ func (n *participantNode) keeps(seq machine.Seq) {
 // wrote says that r may be the record of a batch.
 func (n *participantNode) wrote(seq machine.Seq, r machine.Record) {
 	e := entryOf(r)
-	proof.Assert("a batch has its record", n.has(&n.journal, seq, e) && n.number(e) == seq && proof.Holds(`$1 \in Record`, e.kind))
+	proof.Assert("a batch has its record", n.has(n.Host, seq, e) && n.number(e) == seq && proof.Holds(`$1 \in Record`, e.kind))
 }
 
 // branchBatches are the numbers of the batches about a branch, or 0.
@@ -72,21 +51,20 @@ type branchBatches struct{ prepared, committed, aborted, forgotten machine.Seq }
 // tracks is the invariant of a transaction whose branch in memory is b.
 func (n *participantNode) tracks(t Txn, b Branch) {
 	w := branchBatches{n.written(t, "prepared"), n.written(t, "committed"), n.written(t, "aborted"), n.written(t, "forgotten")}
-	_, acknowledged := n.journal.numbers.Counts()
-	proof.Assert("the rules have the branch", b.State <= BranchAborted && proof.Holds(`Only(branch[$1], $2, $3)`, n.id, proof.Name(t), b.inRules()))
-	proof.Assert("a branch was enlisted", isEnlisted(n.id, t) || b.State == BranchAbsent && w == branchBatches{})
+	proof.Assert("the rules have the branch", b.State <= BranchAborted && proof.Holds(`Only(branch[$1], $2, $3)`, n.ID, proof.Name(t), b.inRules()))
+	proof.Assert("a branch was enlisted", isEnlisted(n.ID, t) || b.State == BranchAbsent && w == branchBatches{})
 	proof.Assert("a branch waits for its record in flight",
-		(b.State == BranchCommitting) == (w.committed > acknowledged) &&
-			(b.State != BranchPreparing || w.prepared > acknowledged) && (b.State != BranchPrepared || w.prepared <= acknowledged))
+		(b.State == BranchCommitting) == (w.committed > n.Acknowledged) &&
+			(b.State != BranchPreparing || w.prepared > n.Acknowledged) && (b.State != BranchPrepared || w.prepared <= n.Acknowledged))
 	proof.Assert("the records of a branch are in order", w.inOrder(b.State))
 	proof.Assert("the records in flight lead from the disk to the branch", n.lead(t, w, b.State))
 	proof.Assert("the rules have what the records rest on",
-		(w.prepared == 0 || isBegun(t)) && (w.aborted == 0 || isApplied(n.id, t, Aborted)))
+		(w.prepared == 0 || isBegun(t)) && (w.aborted == 0 || isApplied(n.ID, t, Aborted)))
 }
 
 func (n *participantNode) written(t Txn, kind string) machine.Seq {
-	seq := n.of(&n.journal, t, kind)
-	proof.Assert("the rules have the records in flight", proof.Holds(`<<$2, $3>> \in unsynced[$1]`, n.id, proof.Name(t), kind) == (seq > n.synced))
+	seq := n.of(n.Host, t, kind)
+	proof.Assert("the rules have the records in flight", proof.Holds(`<<$2, $3>> \in unsynced[$1]`, n.ID, proof.Name(t), kind) == (seq > n.Synced))
 	return seq
 }
 
@@ -101,18 +79,18 @@ func (w branchBatches) inOrder(s BranchState) bool {
 // lead reports whether the storage accepts the records of t that are in flight,
 // and then has the state that the branch will have.
 func (n *participantNode) lead(t Txn, w branchBatches, final BranchState) bool {
-	s, legal := storedState(n.id, t), true
-	if w.prepared > n.synced {
+	s, legal := storedState(n.ID, t), true
+	if w.prepared > n.Synced {
 		s, legal = BranchPrepared, s == BranchAbsent
 	}
-	if w.committed > n.synced {
+	if w.committed > n.Synced {
 		s, legal = BranchCommitted, legal && s == BranchPrepared
 	}
-	if w.aborted > n.synced {
+	if w.aborted > n.Synced {
 		s, legal = BranchAborted, legal && (s == BranchAbsent || s == BranchPrepared)
 	}
-	if w.forgotten > n.synced {
-		s, legal = BranchAbsent, legal && (s == BranchAborted || s == BranchCommitted && isApplied(n.id, t, Committed))
+	if w.forgotten > n.Synced {
+		s, legal = BranchAbsent, legal && (s == BranchAborted || s == BranchCommitted && isApplied(n.ID, t, Committed))
 	}
 	return legal && s == final.onDisk()
 }
@@ -174,34 +152,58 @@ func isApplied(p machine.NodeID, t Txn, o Outcome) bool {
 	return proof.Holds(`<<$1, $2, $3>> \in applied`, p, proof.Name(t), o.inRules())
 }
 
-// holdsSend says that a message is in the rules by the time that it may leave.
-func (n *participantNode) holdsSend(s machine.Send) {
+func (n *participantNode) writes(w proof.Write, _ focus) {
+	proof.Assert("a batch has one record", w.Count == 1)
+	n.wrote(w.Seq, w.Record)
+}
+
+// sends says that a message is in the rules by the time that it may leave.
+func (n *participantNode) sends(s machine.Send, _ focus) {
 	vote, isVote := s.Message.(Vote)
 	ack, isAck := s.Message.(Ack)
 	switch {
-	case s.After > n.synced && isVote && vote.Choice == Yes:
-		proof.Assert("a Vote of yes waits for the prepared record", n.has(&n.journal, s.After, entry{vote.Txn, "prepared"}))
-	case s.After > n.synced && isAck:
-		proof.Assert("an Ack waits for the committed record", n.has(&n.journal, s.After, entry{ack.Txn, "committed"}))
+	case s.After > n.Synced && isVote && vote.Choice == Yes:
+		proof.Assert("a Vote of yes waits for the prepared record", n.has(n.Host, s.After, entry{vote.Txn, "prepared"}))
+	case s.After > n.Synced && isAck:
+		proof.Assert("an Ack waits for the committed record", n.has(n.Host, s.After, entry{ack.Txn, "committed"}))
 	default:
-		sent(n.id, s.Message)
+		isTrue(n.ID, s.Message)
 	}
 }
 
-func (n *participantNode) holdsReply(reply machine.Reply) {
-	r, ok := reply.Result.(Ended)
-	proof.Assert("a participant reports only its own abort to a client", !ok || r.Outcome == Aborted && isApplied(n.id, r.Txn, Aborted))
+func (n *participantNode) answers(reply machine.Reply, _ focus) {
+	switch r := reply.Result.(type) {
+	case Enlisted:
+		proof.Assert("the rules have the enlisted branch", isEnlisted(n.ID, r.Txn))
+	case Ended:
+		proof.Assert("a participant reports only its own abort to a client", r.Outcome == Aborted && isApplied(n.ID, r.Txn, Aborted))
+	}
 }
 
-// holdsApply says that the rules allow a command about t by the time that it
-// may be executed.
-func (n *participantNode) holdsApply(a machine.Apply, t Txn) {
-	if a.After <= n.synced {
-		mayExecute(n.id, a.Command, t)
+// refuses says that the kinds of an error are true of the request's branch.
+func (n *participantNode) refuses(r proof.Refusal, _ focus) {
+	e := r.Err.(*Error)
+	t, ok := requested(r.Op)
+	if !ok {
+		proof.Assert("an error without a branch tells no outcome", !e.says(ErrCommitted) && !e.says(ErrAborted))
+		return
+	}
+	is := func(state string) bool { return proof.Holds(`<<$2, $3>> \in branch[$1]`, n.ID, proof.Name(t), state) }
+	proof.Assert("ErrCommitted is for a committed branch", !e.says(ErrCommitted) || is("committed"))
+	proof.Assert("ErrAborted is for an aborted branch", !e.says(ErrAborted) || is("aborted"))
+	proof.Assert("ErrNotApplied is for a branch that is aborted, or has not voted",
+		!e.says(ErrNotApplied) || is("aborted") || is("reading") || is("writing"))
+}
+
+// commands says that the rules allow a command about the key's transaction by the
+// time that it may be executed.
+func (n *participantNode) commands(a machine.Apply, key focus) {
+	if a.After <= n.Synced {
+		mayExecute(n.ID, a.Command, key.txn)
 		return
 	}
 	c, ok := a.Command.(CommitBranch)
-	proof.Assert("only CommitBranch waits, for the committed record", ok && n.has(&n.journal, a.After, entry{c.Txn, "committed"}))
+	proof.Assert("only CommitBranch waits, for the committed record", ok && n.has(n.Host, a.After, entry{c.Txn, "committed"}))
 }
 
 func mayExecute(p machine.NodeID, c machine.Command, t Txn) {
@@ -215,33 +217,11 @@ func mayExecute(p machine.NodeID, c machine.Command, t Txn) {
 	}
 }
 
-func (n *participantNode) emits(out *machine.Output, u Txn) {
-	if len(out.Records) > 0 {
-		n.wrote(out.Seq, out.Records[0])
-	}
-	proof.Each(0, len(out.Sends), func(i int) { n.holdsSend(out.Sends[i]) })
-	proof.Each(0, len(out.Applies), func(i int) { n.holdsApply(out.Applies[i], u) })
-	proof.Each(0, len(out.Replies), func(i int) { n.holdsReply(out.Replies[i]) })
-}
-
-// holds is all that the theorems preserve.
-func (n *participantNode) holds(w waiting, u Txn) {
-	staysSorted(n.branches)
-	staysSorted(n.disk.branches)
-	n.holdsWith(w, u, branchOf(n.branches, u), branchOf(n.disk.branches, u))
-}
-
-// holdsWith is the part of holds that needs only the branches of u.
-func (n *participantNode) holdsWith(w waiting, u Txn, inMemory, onDisk Branch) {
-	proof.Assert("memory and disk share no branches", proof.Disjoint(n.branches[:cap(n.branches)], n.disk.branches[:cap(n.disk.branches)]))
-	n.fit(&n.journal)
-	stores(n.id, u, onDisk)
-	n.tracks(u, inMemory)
-	n.keeps(w.seq)
-	if w.record != nil {
-		n.wrote(w.seq, w.record)
-	}
-	n.holdsSend(w.send)
-	n.holdsReply(w.reply)
-	n.holdsApply(w.apply, u)
+func (n *participantNode) invariant(key focus) {
+	proof.Assert("the participant has its ID", n.Machine.id == n.ID)
+	n.Machine.journal.fits(n.Host)
+	sorted(n.Machine.branches)
+	stores(n.ID, key.txn, branchOf(n.Storage.branches, key.txn))
+	n.tracks(key.txn, branchOf(n.Machine.branches, key.txn))
+	n.keeps(key.seq)
 }

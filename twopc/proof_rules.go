@@ -10,9 +10,8 @@ import (
 // The files proof_*.go prove that participants and coordinators follow the
 // rules of spec/twopc/TwoPhaseCommitRules.tla. See docs/check/code-proofs.md.
 //
-// Invariants are stated for one transaction. A theorem proves them for its
-// parameter u, which is any transaction, and so may assume them for the
-// transactions that it needs.
+// Invariants are stated for one transaction, which is part of their key. A
+// transition needs them for that one, and for the one that it is about.
 //
 // A message or a reply enters the rules as soon as it may leave its node. The
 // rules allow that it is delayed or lost from then on.
@@ -31,9 +30,30 @@ var rules = proof.Rules{
 			Lists(waiting, p) \/ <<p, t, "read-only">> \in replies \/ (<<p, t, "yes">> \in replies /\ Lists(yes, p))`,
 }
 
-// sent is what a message says once it may leave its sender. Senders prove it,
-// receivers assume it, and messagesStayTrue shows that a delay does no harm.
-func sent(from machine.NodeID, m machine.Message) {
+func network() proof.Network { return proof.Network{Sent: sent, Owner: owner} }
+
+// owner reserves a rule for the node that it names, and the beginning of a
+// transaction for the coordinator that its ID names.
+func owner(step proof.Step, id machine.NodeID) proof.Owner {
+	isOwn := step.Has("c") && step.Holds(`c = $1`, id) || step.Has("p") && step.Holds(`p = $1`, id)
+	switch step.Rule {
+	case "SyncCommit", "SyncEnd", "Sync", "CrashCoordinator", "CrashParticipant":
+		if isOwn {
+			return proof.Disk
+		}
+	case "Begin":
+		isOwn = isOwn || proof.Some(func(t Txn) bool { return t.Coordinator == id && step.Holds(`t = $1`, proof.Name(t)) })
+	}
+	if isOwn {
+		return proof.Memory
+	}
+	return proof.Anyone
+}
+
+func sent(e proof.Envelope) { isTrue(e.From, e.Message) }
+
+// isTrue is what a message says once it may leave its sender.
+func isTrue(from machine.NodeID, m machine.Message) {
 	proof.Assert("the rules have the message", isSent(from, m))
 }
 
@@ -64,11 +84,4 @@ func (o Outcome) inRules() string {
 		return "committed"
 	}
 	return "aborted"
-}
-
-//proof:theorem
-func messagesStayTrue(from machine.NodeID, m machine.Message) {
-	proof.Given(func() { sent(from, m) })
-	proof.AnyStep().Take()
-	sent(from, m)
 }

@@ -44,7 +44,8 @@ func newSpecProve() *cobra.Command {
 action preserves it. It also shows that the spec is well-defined: that no function is applied outside
 its domain, for example. The proof covers all constant values that satisfy the ASSUMEs. The values in
 the configuration are used for a preliminary test on reachable states, in which every action must be
-taken. The report names anything else that the proof assumes, and the THEOREMs that it does not cover.
+taken, and the prover's translation must allow the steps of the model checker. The report names what
+the test cannot evaluate, anything else that the proof assumes, and the THEOREMs that it does not cover.
 
 Types come from the ASSUMEs and from invariants such as TypeOK. docs/check/proofs.md is the guide.
 

@@ -108,6 +108,13 @@ func (r *proofReport) writeBasis(w io.Writer) {
 	} else {
 		fmt.Fprintln(w, "Not tested: some actions may be impossible.")
 	}
+	writeIfAny(w, "Left out of the test, because the model checker cannot evaluate it: %s.", r.NotTested)
+	if r.Compared > 0 {
+		fmt.Fprintf(w, "The translation allows all %d initial states and steps of the model that it was compared with.\n", r.Compared)
+	}
+	if r.NotCompared != "" {
+		fmt.Fprintf(w, "Not compared with the translation: steps of the model, because %s.\n", r.NotCompared)
+	}
 	if r.theorems {
 		fmt.Fprintln(w, `The types are premises of each THEOREM, and C is one of A /\ Next => C'.`)
 	}

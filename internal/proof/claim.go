@@ -4,12 +4,12 @@ package proof
 // calling it proves it, and calling it inside Given assumes it.
 func Assert(name string, ok bool) { running.Assert(name, ok) }
 
-// Given assumes the assertions of hypothesis, and that it does not panic. It is
-// for predicates that another theorem proves, such as an invariant.
+// Given assumes the assertions of hypothesis, and that it does not panic. In a
+// package that declares a Kind, only lemmas may call it.
 func Given(hypothesis func()) { running.Given(hypothesis) }
 
 // Assume assumes what no theorem proves. The verifier's report lists what, which
-// must be a constant.
+// must be a constant. A Kind says which of its functions may call it.
 func Assume(what string, ok bool) { running.Assume(what, ok) }
 
 // Separately calls body. An assertion with a quantifier in it is proved as

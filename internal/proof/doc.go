@@ -6,14 +6,18 @@
 // Directives in doc comments tell the verifier what a function is for. F is a
 // function as go/ssa names it, such as (*log).term or pending.Resolve.
 //
+//	//proof:node           it declares a Kind of node; prove all theorems of that
 //	//proof:theorem        prove it for all arguments
 //	//proof:lemma          likewise; a call proves its Given, and assumes the rest
+//	//proof:axiom WHY      a lemma that is listed as an assumption, and not proved
 //	//proof:loop F N       the invariant of the Nth loop of F
 //	//proof:contract F     prove it once, and use it in place of F
 //	//proof:trusted F WHY  use it in place of F, and list it as an assumption
 //	//proof:around F       run it in place of F, which it calls
 //	//proof:split F        prove each branch of F as a case of its own
 //	//proof:wraps F        integers may wrap around in F
+//	//proof:unreachable F CONDITION
+//	                       no theorem takes this branch; the comment says why
 //
 // docs/check/code-proofs.md describes the method.
 package proof

@@ -80,9 +80,13 @@ func patchesOf(t *testing.T, dir string) []string {
 func TestEachInjectedBugHasAnExpectation(t *testing.T) {
 	for _, core := range proof.Proved {
 		_, all := expectations(t, core)
-		for _, e := range all {
+		theorems := load(t, symbolic.Source{Package: "./" + core}).Theorems()
+		for name, e := range all {
 			_, err := patched(t.Context(), root(t), e.patch)
 			require.NoError(t, err)
+			if e.verdict != "outside" {
+				require.True(t, slices.ContainsFunc(theorems, regexp.MustCompile(e.fields[0]).MatchString), "%s names no theorem", name)
+			}
 		}
 	}
 }

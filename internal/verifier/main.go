@@ -192,6 +192,9 @@ func (c command) print(out io.Writer, name string, r *symbolic.Report) {
 	if c.verbose {
 		list("functions", r.Functions())
 	}
+	if r.Unreachable > 0 {
+		fmt.Fprintf(out, "branches that are listed as unreachable: %d\n", r.Unreachable)
+	}
 	list("rules applied", slices.Sorted(maps.Keys(r.Rules)))
 	list("invariants of the rules used", slices.Sorted(maps.Keys(r.Invariants)))
 	for _, a := range assumptions(r) {

@@ -1,6 +1,7 @@
 package smt
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/tenet-go/tenet/tla/semantic"
@@ -21,6 +22,9 @@ func (t *translator) stepConditions(name string, conjuncts []part, variables []*
 	for _, r := range routes {
 		for _, o := range variables {
 			if d.isUnset(o, primed, r) {
+				if d.opaque != nil {
+					d.opaque() // the missing translation is the likely cause
+				}
 				d.add(name+" assigns "+o.Name, conjuncts[0], r, no, name+" may leave the variable "+o.Name+" without a value")
 			}
 		}
@@ -58,6 +62,9 @@ func (d *definedness) step(e syntax.Expr, c scope, r route) []route {
 	d.at, d.module = e, c.module
 	d.descend()
 	defer func() { d.depth-- }()
+	if d.isOpaque(e, c) {
+		return d.test(e, c, r)
+	}
 	if body, inner, ok := d.unfold(e, c); ok {
 		return d.step(body, inner, r)
 	}
@@ -75,8 +82,7 @@ func (d *definedness) step(e syntax.Expr, c scope, r route) []route {
 		return d.unchanged(e, args[0], c, r)
 	case "=", `\in`, `\subseteq`:
 		if o, primed := d.target(args[0], c); d.isUnset(o, primed, r) {
-			d.value(args[1], c, r)
-			return []route{r.assigning(o).with(d.truth(e, c))}
+			return []route{d.assignment(o, e, c, r)}
 		}
 	}
 	if ways, ok := d.branches(e, c, r); ok {
@@ -86,6 +92,64 @@ func (d *definedness) step(e syntax.Expr, c scope, r route) []route {
 		d.enter(e.Function, c, r)
 	}
 	return d.test(e, c, r)
+}
+
+// isOpaque reports whether step cannot look inside an expression: it applies a
+// recursive definition, or quantifies over a set that has no translation.
+func (d *definedness) isOpaque(e syntax.Expr, c scope) bool {
+	look := func() {
+		d.at, d.module = e, c.module
+		d.unfold(e, c)
+		if q, ok := e.(*syntax.Quantifier); ok {
+			d.binders(q.Bounds, c)
+		}
+	}
+	if d.try(look) == nil {
+		return false
+	}
+	if d.opaque == nil {
+		d.opaque = look
+	}
+	return true
+}
+
+// assignment adds the conditions of x' = v, x' \in v or x' \subseteq v, and returns
+// the route after it.
+func (d *definedness) assignment(x *semantic.Object, e syntax.Expr, c scope, r route) route {
+	op, args := d.applied(e)
+	if d.hidden[x] != nil {
+		d.skipping(args[1], c, func() {
+			d.value(args[1], c, r)
+			d.expr(args[1], c) // finds wrong types
+		})
+		return r.assigning(x)
+	}
+	d.value(args[1], c, r)
+	t := d.typeOf(x)
+	var found *valueType
+	var fit *term
+	construct := d.try(func() {
+		if v := d.expr(args[1], c); op == `\in` {
+			found, fit = setOf(v).of, elementsFit(t, setOf(v), false)
+		} else {
+			found, fit = typeOf(v), fits(t, v, false)
+		}
+	})
+	if construct != nil {
+		d.hide(x, construct.why+refusal("; the invariants depend on it through "+x.Name))
+	}
+	// The type that Init shows is a guess, and an equation that may not fit refutes it.
+	if fit == no || fit != yes && op == "=" && slices.Contains(d.typedByInit, x) {
+		d.at, d.module = e, c.module
+		d.hide(x, refusal(fmt.Sprintf("%s may get a value outside its type: found an element of %v, expected one of %v", x.Name, found, t)))
+	}
+	problem := shortText(e) + ": the value may have a length, a field, a string or a kind that the type of " + x.Name + " does not have"
+	name := d.owner + " gives " + x.Name + " a value of its type"
+	d.add(name, part{expr: e, scope: c}, r, fit, problem)
+	if i := slices.IndexFunc(d.conditions, func(c condition) bool { return c.name == name }); i >= 0 {
+		d.conditions[i].fit = true
+	}
+	return r.assigning(x).with(d.truth(e, c))
 }
 
 // enter adds the conditions of a function whose value is a part of an action. The
@@ -183,7 +247,7 @@ func (d *definedness) unchanged(whole, tuple syntax.Expr, c scope, r route) []ro
 		d.value(x.expr, next, r)
 	}
 	if box, ok := whole.(*syntax.Box); ok {
-		return []route{r.with(formula(d.operator("UNCHANGED", []syntax.Expr{box.Subscript}, c)))}
+		return []route{r.with(d.translator.unchanged(box.Subscript, c))}
 	}
 	return []route{r.with(d.truth(whole, c))}
 }

@@ -52,6 +52,9 @@ func (t *translator) fits(e *syntax.Choose, from set, x value, c scope) *term {
 
 // substituted returns the value of an instance with terms for its bound names.
 func substituted(x value, replace func(*symbol) *term) value {
+	if b := boxOf(x); b != nil {
+		return element(b.sort, replace(b.term.symbol))
+	}
 	switch x := x.(type) {
 	case scalar:
 		if x.term.is(variable) {
@@ -93,10 +96,14 @@ type outsider struct {
 }
 
 func (t *translator) outsider(e *syntax.Choose, s set) value {
-	if s.of == nil || s.of.kind != elements {
-		refuse(`CHOOSE x : x \notin S is translated only for a set S of model values`)
+	if s.of == nil || s.of.kind != elements && s.of.kind != numbers && s.of.kind < records {
+		refuse(`CHOOSE x : x \notin S is translated only for a set S of model values, numbers or records`)
 	}
-	whole := s.as(&valueType{kind: setElements, of: s.of})
+	// No simplification may drop a name on which the set depends.
+	whole := connect("")
+	for _, x := range instances("x", s.of) {
+		whole.args = append(whole.args, &term{op: "exists", bound: x.bound, args: []*term{s.has(x.value)}})
+	}
 	if len(free(whole)) > 0 || whole.has((*term).isVariable) {
 		refuse(`CHOOSE x : x \notin S is translated only for a constant set S`)
 	}
@@ -106,7 +113,11 @@ func (t *translator) outsider(e *syntax.Choose, s set) value {
 		}
 	}
 	name := fmt.Sprintf("outsider.%d", len(t.outsiders)+1)
-	x := scalar{of: s.of, term: (&symbol{role: parameter, name: name, sort: s.of}).of()}
+	sort := &valueType{kind: elements, name: name, inferred: true, modelValues: true}
+	if i := slices.IndexFunc(s.of.shapes(), func(t *valueType) bool { return t.kind == elements }); i >= 0 {
+		sort = s.of.shapes()[i]
+	}
+	x := scalar{of: sort, term: (&symbol{role: parameter, name: name, sort: sort}).of()}
 	t.outsiders = append(t.outsiders, outsider{e, x, whole, not(s.has(x))})
 	return x
 }

@@ -128,6 +128,9 @@ func (th *Theory) structure(m *tla.Model, states []eval.State, from, to *eval.St
 		if x.role == parameter {
 			return nil, errors.New(`CHOOSE x : x \notin S cannot be compared: declare a CONSTANT instead`)
 		}
+		if x.role == unknown {
+			return nil, fmt.Errorf("%s has no translation, and so cannot be compared", x.standsFor)
+		}
 		if x.role == literal {
 			s.add(x.sort, fixedMeaning(x)(nil))
 		}
@@ -178,51 +181,12 @@ func (th *Theory) structure(m *tla.Model, states []eval.State, from, to *eval.St
 			if i >= 0 {
 				d = (*state)[i]
 			}
-			next := func() (arg datum.Datum) { arg, args = args[0], args[1:]; return arg }
-			for _, k := range p.path {
-				if k.datum == nil {
-					return datum.Int(int64(datum.Len(d)))
-				}
-				if d.IsSet() {
-					return datum.Bool(datum.Contains(d, k.datum(next)))
-				}
-				var defined bool
-				if d, defined = datum.Apply(d, k.datum(next)); !defined {
-					return s.any(x.sort)
-				}
+			d, defined := p.follow(d, args)
+			if !defined {
+				return s.any(x.sort)
 			}
 			return d
 		}
 	}
 	return s, nil
-}
-
-// collect adds the elements of sorts that are in a value.
-func (s *structure) collect(of *valueType, d datum.Datum) {
-	if of.scalar() {
-		s.add(of, d)
-	}
-	switch of.kind {
-	case sets, setElements:
-		for _, e := range datum.Elements(d) {
-			s.collect(of.of, e)
-		}
-	case functions:
-		if of.sequence {
-			s.add(of.from, datum.Int(int64(datum.Len(d))))
-		}
-		for _, x := range datum.Elements(datum.Domain(d)) {
-			y, _ := datum.Apply(d, x)
-			s.collect(of.from, x)
-			s.collect(of.to, y)
-		}
-	case records, unions:
-		for _, shape := range of.shapes() {
-			for i, label := range shape.labels {
-				if field, ok := datum.Apply(d, labelDatum(label)); ok && datum.Len(d) == len(shape.labels) {
-					s.collect(shape.parts[i], field)
-				}
-			}
-		}
-	}
 }

@@ -45,10 +45,10 @@ func (u *untyped) isStructured() bool {
 }
 
 // infer gives the constant a type. The elements of a set are opaque unless
-// structured is set.
-func (u *untyped) infer(structured bool) {
+// structured is set, and a number is opaque if numbersAreNames is.
+func (u *untyped) infer(structured, numbersAreNames bool) {
 	sort := func(k kind, name string) *valueType {
-		return &valueType{kind: k, name: name, inferred: true, declared: true}
+		return &valueType{kind: k, name: name, inferred: true, declared: true, modelValues: k == elements && hasOnlyModelValues(u.value, structured)}
 	}
 	name := u.object.Name
 	switch {
@@ -60,7 +60,7 @@ func (u *untyped) infer(structured bool) {
 		u.of = setType(&valueType{kind: setElements, name: name, of: member})
 	case u.value.IsZero() || u.value.IsSet():
 		u.of = setType(sort(elements, name))
-	case u.value.IsInt():
+	case u.value.IsInt() && !numbersAreNames:
 		u.of = sort(numbers, name)
 	case u.value.IsBool():
 		u.of = boolean
@@ -68,6 +68,20 @@ func (u *untyped) infer(structured bool) {
 		u.of = sort(elements, name)
 		u.of.declared = false
 	}
+}
+
+// hasOnlyModelValues reports whether a constant's value is a model value, or a set
+// of them. If it is nested, it is a set of such sets.
+func hasOnlyModelValues(d datum.Datum, nested bool) bool {
+	if d.IsZero() || !d.IsSet() {
+		return d.Kind() == datum.KindModel
+	}
+	return datum.IsFinite(d) && !slices.ContainsFunc(listed(d), func(x datum.Datum) bool {
+		if nested {
+			return !hasOnlyModelValues(x, false)
+		}
+		return x.Kind() != datum.KindModel
+	})
 }
 
 func (u *untyped) translated() value { return place{root: u.object.Name}.value(u.of) }
@@ -86,6 +100,43 @@ func (p *proof) assumeFromModel(constants []*untyped) {
 	p.assumeDistinct(constants, used)
 	for i, o := range p.outsiders {
 		p.theory.assumptions = append(p.theory.assumptions, definition{name: fmt.Sprintf("outsider.%d", i+1), formula: o.fact})
+	}
+}
+
+// assumeModelValues names the constants that the translation takes to differ from
+// all numbers and records. It refuses one of which the model does not say so.
+func (p *proof) assumeModelValues(types *inference, constants []*untyped) {
+	besideOthers := func(t *valueType) bool { return t.kind == elements && t.root().besideOthers }
+	const rule = "only model values can stand beside numbers or records"
+	for _, o := range p.root.Constants {
+		t := p.theory.types[o.Name]
+		// Any other constant is made of these, as its ASSUME says.
+		isBasic := types.typing[o].excluded || slices.ContainsFunc(constants, func(u *untyped) bool { return u.object == o })
+		if t == nil || !isBasic || !p.read[o] || !slices.ContainsFunc(t.sorts(), besideOthers) {
+			continue
+		}
+		nested := t.kind == sets && t.of.kind == setElements
+		if d := modelValue(types.model, o); !hasOnlyModelValues(d, nested) || d.IsSet() != (t.kind == sets) {
+			refuse("the model gives %s the value %v, but %s", o.Name, d, rule)
+		}
+		switch {
+		case nested:
+			p.assumed = append(p.assumed, "UNION "+o.Name+" has only model values")
+		case t.kind == sets:
+			p.assumed = append(p.assumed, o.Name+" has only model values")
+		default:
+			p.assumed = append(p.assumed, o.Name+" is a model value")
+		}
+	}
+	for _, o := range p.outsiders {
+		if besideOthers(o.value.of) {
+			p.assumed = append(p.assumed, shortText(o.source)+" is a model value")
+		}
+	}
+	for _, s := range signatureOf(slices.Concat(p.theory.assumptions, p.theory.definitions)).symbols {
+		if s.role == literal && besideOthers(s.sort) {
+			refuse("the string %q is compared with elements of %v, but %s", s.name, s.sort, rule)
+		}
 	}
 }
 
@@ -118,7 +169,7 @@ func (p *proof) assumeKind(u *untyped) {
 	case slices.ContainsFunc(datum.Elements(u.value), func(d datum.Datum) bool { return !d.IsInt() || negative(d) }):
 		p.assume(yes, `%s \subseteq Int`, name)
 	default:
-		p.assume(subset(setOf(u.translated()), set{of: u.of.of, has: natural}), `%s \subseteq Nat`, name)
+		p.assume(subset(setOf(u.translated()), set{of: u.of.of, contains: natural}), `%s \subseteq Nat`, name)
 	}
 }
 

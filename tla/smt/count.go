@@ -8,6 +8,7 @@ import (
 // finite translates IsFiniteSet. Sets of model values are taken to be finite,
 // which the result of a proof reports unless the ASSUMEs say so.
 func (t *translator) finite(s set) *term {
+	s = s.projected()
 	switch {
 	case s.of == nil || s.low != nil || s.of.kind == enumerations || s.of.kind == booleans:
 		return yes
@@ -15,12 +16,28 @@ func (t *translator) finite(s set) *term {
 		return s.bounded()
 	}
 	for _, sort := range s.of.sorts() {
-		if sort.kind == numbers || s.of.kind == functions {
+		if sort.kind == numbers || sort.kind == boxes || s.of.kind == functions {
 			refuse("IsFiniteSet and Cardinality have no translation for a set of %v", s.of)
 		}
 		t.counted = append(t.counted, sort)
 	}
 	return yes
+}
+
+// projected returns a set of the same size. If the elements are records that differ
+// in only one field, as in Node \X {"echo"}, it is the set of that field's values.
+func (s set) projected() set {
+	if s.of == nil || s.of.kind != records || s.of.hasFunction() {
+		return s
+	}
+	all := instances("x", s.of)
+	if len(all) != 1 || len(all[0].bound) != 1 {
+		return s
+	}
+	sort := all[0].bound[0].sort
+	return set{of: sort, contains: func(x value) *term {
+		return s.has(substituted(all[0].value, func(*symbol) *term { return termOf(x, sort) }))
+	}}
 }
 
 // bounded says that a set is finite: see translator.finite.
@@ -34,6 +51,7 @@ func (s set) bounded() *term {
 // cardinality translates Cardinality. That the set is finite is a separate
 // obligation.
 func (t *translator) cardinality(s set) scalar {
+	s = s.projected()
 	switch t.finite(s); {
 	case s.of == nil:
 		return numeric(0)

@@ -65,7 +65,10 @@ func (e *example) read(x value, t *valueType, around []*symbol) datum.Datum {
 		for _, i := range instances("x", of) {
 			inner := slices.Concat(around, i.bound)
 			if i.bound != nil {
-				e.search(i.bound, has(i.value).conjuncts(), around, func([]datum.Datum) { visit(i.value, inner) })()
+				e.search(i.bound, has(i.value).conjuncts(), around, func([]datum.Datum) bool {
+					visit(i.value, inner)
+					return false
+				})()
 			} else if e.compile(has(i.value), around)().Bool() {
 				visit(i.value, inner)
 			}
@@ -75,6 +78,9 @@ func (e *example) read(x value, t *valueType, around []*symbol) datum.Datum {
 	switch x := x.(type) {
 	case *term:
 		return e.compile(x, around)()
+	case mixed:
+		i := slices.IndexFunc(x, func(a alternative) bool { return e.compile(a.when, around)().Bool() })
+		return e.read(x[i].value, t.parts[i], around)
 	case scalar:
 		return e.compile(x.term, around)()
 	case set:

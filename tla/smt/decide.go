@@ -30,7 +30,12 @@ func (o Options) decideAll(ctx context.Context, all []obligation) ([]Obligation,
 		}
 	}
 	if o.Solver != nil {
-		batches := slices.Collect(slices.Chunk(todo, batchSize))
+		// An attempt without arithmetic at one with cardinalities would use up the time
+		// of its batch.
+		quick := slices.DeleteFunc(slices.Clone(todo), func(i int) bool {
+			return o.Certificates[all[i].name] == "" && hasSizes(all[i].likely(""))
+		})
+		batches := slices.Collect(slices.Chunk(quick, batchSize))
 		err := o.each(ctx, len(batches), func(ctx context.Context, b int) error {
 			err := o.tryBatch(ctx, batches[b], all, results)
 			for _, i := range batches[b] {

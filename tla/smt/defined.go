@@ -17,6 +17,8 @@ type condition struct {
 	definition
 	// problem says what is wrong if the formula is false.
 	problem string
+	// fit says that the condition is that of an assignment: see fits.
+	fit bool
 }
 
 // definedness collects the conditions of one formula. It follows the order in
@@ -27,9 +29,12 @@ type definedness struct {
 	owner      string // the name of the formula
 	conditions []condition
 	// variables are those that the formula must assign, primed if it is an action.
-	variables []*semantic.Object
-	primed    bool
-	unknowns  int // see anyElement
+	variables   []*semantic.Object
+	primed      bool
+	anyElements int // see anyElement
+	// opaque is the first part of an action that may assign variables unseen, because
+	// it has no translation. It is nil if there is none.
+	opaque func()
 }
 
 // route is what is known where an evaluation reaches an expression.
@@ -74,7 +79,7 @@ func (d *definedness) add(name string, at part, r route, f *term, problem string
 		d.conditions[i].formula = and(d.conditions[i].formula, f)
 		return
 	}
-	d.conditions = append(d.conditions, condition{definition{name, at, f}, problem})
+	d.conditions = append(d.conditions, condition{definition: definition{name, at, f}, problem: problem})
 }
 
 // shortText returns the beginning of an expression, on one line.
@@ -94,6 +99,10 @@ func (p part) place() string {
 
 // value adds the conditions for computing an expression.
 func (d *definedness) value(e syntax.Expr, c scope, r route) {
+	d.skipping(e, c, func() { d.addConditions(e, c, r) })
+}
+
+func (d *definedness) addConditions(e syntax.Expr, c scope, r route) {
 	if r.known == no || e == d.dropped {
 		return
 	}
@@ -142,9 +151,8 @@ func (d *definedness) value(e syntax.Expr, c scope, r route) {
 
 // computed is value for an expression that the formula may not ask for, such as
 // the values in DOMAIN [x \in S |-> e]. Only its translation finds a wrong type.
-func (d *definedness) computed(e syntax.Expr, c scope, r route) value {
-	x := d.expr(e, c)
-	d.value(e, c, r)
+func (d *definedness) computed(e syntax.Expr, c scope, r route) (x value) {
+	d.independently([]func(){func() { x = d.expr(e, c) }, func() { d.value(e, c, r) }})
 	return x
 }
 
@@ -166,8 +174,12 @@ func (d *definedness) operation(e syntax.Expr, c scope, r route) {
 	next.primed = true
 	switch name {
 	case "":
-		if o, primed := d.declaration(e, c); d.isUnset(o, primed, r) {
+		o, primed := d.declaration(e, c)
+		if d.isUnset(o, primed, r) {
 			d.add(d.owner+" assigns "+o.Name+" before it reads it", part{expr: e, scope: c}, r, no, "the variable "+o.Name+" is read before it has a value")
+		}
+		if o != nil && d.mayApproximate() {
+			d.requireSymbols(o)
 		}
 	case `/\`, `\/`, "=>":
 		for i := 0; i < len(args) && r.known != no; i++ {
@@ -187,16 +199,33 @@ func (d *definedness) operation(e syntax.Expr, c scope, r route) {
 		d.value(args[0], c, r)
 		d.value(args[0], next, r)
 	default:
+		if d.mayApproximate() {
+			requireOperator(name)
+		}
+		var checks []func()
 		for _, arg := range args {
-			if name == "PrintT" || name == "Assert" {
-				d.computed(arg, c, r)
-			} else {
-				d.value(arg, c, r)
+			checks = append(checks, func() { d.operandOf(e, arg, c, r) })
+		}
+		d.independently(append(checks, func() {
+			if f, problem := d.precondition(name, args, c); f != nil {
+				d.require(e, c, r, f, problem)
 			}
+		}))
+	}
+}
+
+// operandOf adds the conditions of one operand of a built-in operator.
+func (d *definedness) operandOf(e, arg syntax.Expr, c scope, r route) {
+	switch name, _ := d.applied(e); {
+	case name == "PrintT" || name == "Assert":
+		d.computed(arg, c, r)
+	case slices.Contains(numberOperators, name):
+		d.value(arg, c, r)
+		if _, isNumber := asNumber(d.expr(arg, c)); isNumber != yes {
+			d.require(e, c, r, isNumber, "an operand may not be a number")
 		}
-		if f, problem := d.precondition(name, args, c); f != nil {
-			d.require(e, c, r, f, problem)
-		}
+	default:
+		d.value(arg, c, r)
 	}
 }
 
@@ -205,7 +234,7 @@ func (d *definedness) precondition(name string, args []syntax.Expr, c scope) (f 
 	number := func(i int) scalar { return numberOf(d.expr(args[i], c)) }
 	switch name {
 	case `\div`, "%":
-		return atMost(numeric(0), number(1), -1), "the divisor may be zero or negative"
+		return atMost(numeric(0), numberOf(d.operand(name, args[1], c)), -1), "the divisor may be zero or negative"
 	case "Head", "Tail":
 		return atMost(numeric(0), *sequenceOf(d.expr(args[0], c)).length, -1), "the sequence may be empty"
 	case "SubSeq":
@@ -219,9 +248,13 @@ func (d *definedness) precondition(name string, args []syntax.Expr, c scope) (f 
 	return nil, ""
 }
 
-// inDomain says that f[x] is defined. The fields of records are checked by the
-// translation.
+// inDomain says that f[x] is defined. The translation checks the fields of a
+// record that has no alternatives.
 func inDomain(f, x value) *term {
+	if hasAlternatives(f, x) {
+		_, defined := field(f, x)
+		return defined
+	}
 	if g, ok := indexed(f, x).(function); ok && g.domain != nil {
 		return g.domain(x)
 	}
@@ -271,8 +304,8 @@ func (d *definedness) each(bounds []*syntax.Bound, c scope, r route, visit func(
 func (d *definedness) anyElement(b binder) []instance {
 	name, t := b.bound.Names[b.index].Text, b.from.of
 	if t != nil && (t.kind == functions || t.kind == sets && t.of != nil && t.of.kind > numbers) {
-		d.unknowns++
-		return []instance{{value: place{root: name + ".any" + strconv.Itoa(d.unknowns)}.value(t)}}
+		d.anyElements++
+		return []instance{{value: place{root: name + ".any" + strconv.Itoa(d.anyElements)}.value(t)}}
 	}
 	return instances(name, t)
 }
@@ -296,6 +329,9 @@ func (d *definedness) updates(e *syntax.Except, c scope, r route) {
 		at, inside := f, r
 		for i, x := range d.path(u, c) {
 			d.children(u.Path[i], c, r)
+			if hasAlternatives(at, x) {
+				d.require(e, c, inside, isNoModelValue(at), "the function may be a model value")
+			}
 			at, inside = lookUp(at, x), inside.with(inDomain(at, x))
 		}
 		d.value(u.Value, c.bind(nil, at), inside)

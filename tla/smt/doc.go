@@ -34,8 +34,13 @@
 // CHOOSE is a function of the free names of its predicate, whose value satisfies
 // the predicate if any element does.
 //
+// The symbols of a variable hold only values of its type's shape, so each
+// assignment has an obligation that its value fits, unless the text shows it. In an
+// action, a formula without a translation may be true or false.
+//
 // [Theory.Compare] and [CompareOnWalks] check the translation against the engine
-// of package tla.
+// of package tla. Before a proof, [Prove] checks that the translation allows the
+// steps that the engine takes in the model.
 //
 // [docs/check/proofs.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/proofs.md
 package smt

@@ -34,6 +34,9 @@ func (o obligation) smallest(ctx context.Context, s *Solver, most int) (best *ex
 	for _, name := range slices.Sorted(maps.Keys(o.proof.theory.types)) {
 		used.addSorts(o.proof.theory.types[name].sorts()...)
 	}
+	if used.hasSort(boxes) { // a finite model has too few of them
+		return nil, nil
+	}
 	sizes := map[string]int{}
 	find := func() (*example, error) {
 		e, err := newInquiry(used, sizes).ask(ctx, s, facts)
@@ -182,7 +185,7 @@ func (q *inquiry) constrainSets(t *valueType, powerset bool) {
 			return f
 		}
 		if powerset {
-			q.assert("%s", equal(set{of: t.of, has: element(t, s).(set).has}, set{of: t.of, has: listed}))
+			q.assert("%s", equal(set{of: t.of, contains: element(t, s).(set).has}, set{of: t.of, contains: listed}))
 		}
 	}
 }
@@ -239,7 +242,7 @@ func (q *inquiry) ask(ctx context.Context, s *Solver, facts []definition) (*exam
 		}
 	}
 	for _, x := range q.used.symbols {
-		if x.role == declared || x.role == parameter || x.role == literal || x.role == builtin && x.name == hasOp {
+		if x.role == declared || x.role == parameter || x.role == unknown || x.role == literal || x.role == builtin && x.name == hasOp {
 			for _, args := range q.arguments(x) {
 				entries = append(entries, x.of(args...))
 			}

@@ -175,6 +175,9 @@ func isGenuine(ctx context.Context, m *ground.Model, facts []definition) bool {
 	for _, x := range signatureOf(facts).sorts {
 		used.addSorts(x)
 	}
+	if used.hasSort(boxes) { // nothing completes a model to all sequences
+		return false
+	}
 	for _, gap := range []int64{1, 2} {
 		r := &reader{model: m, used: used, values: map[int]datum.Datum{}, structure: structure{elements: map[string][]datum.Datum{}}}
 		if r.read(gap) && satisfies(ctx, r.elements, r.meaning, facts) {

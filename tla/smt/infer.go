@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/tenet-go/tenet/tla"
+	"github.com/tenet-go/tenet/tla/datum"
 	"github.com/tenet-go/tenet/tla/semantic"
 	"github.com/tenet-go/tenet/tla/syntax"
 )
@@ -12,7 +14,8 @@ import (
 // x \in S and x \subseteq S. A type only chooses the sorts: the formula itself
 // is assumed or proved like any other.
 type inference struct {
-	w *writer
+	w     *writer
+	model *tla.Model
 	// typing has the formula that gives each name its type.
 	typing map[*semantic.Object]typing
 	types  map[*semantic.Object]*valueType // nil while it is being inferred
@@ -32,8 +35,8 @@ type typing struct {
 
 // newInference makes the writer take types from the assumptions, from the
 // conjuncts of invariants, or else from those of the initial predicate.
-func newInference(w *writer, assumptions, invariants, init []part) *inference {
-	in := &inference{w, map[*semantic.Object]typing{}, map[*semantic.Object]*valueType{}}
+func newInference(w *writer, m *tla.Model, assumptions, invariants, init []part) *inference {
+	in := &inference{w, m, map[*semantic.Object]typing{}, map[*semantic.Object]*valueType{}}
 	in.find(assumptions, semantic.Constant, false)
 	in.find(assumptions, semantic.Constant, true)
 	in.find(invariants, semantic.Variable, false)
@@ -67,6 +70,7 @@ func (in *inference) findInitial(p part) {
 	o, _ := in.w.declaration(args[0], p.scope)
 	if _, known := in.typing[o]; o != nil && o.Kind == semantic.Variable && !known {
 		in.typing[o] = typing{source: p, set: argument{args[1], p.scope}, initial: true, equals: op == "="}
+		in.w.typedByInit = append(in.w.typedByInit, o)
 	}
 }
 
@@ -89,7 +93,7 @@ func initialType(t *valueType) *valueType {
 		if c.to = initialType(t.to); c.to == nil || t.sequence || t.in == nil || some(t.from, t.in).has((*term).isVariable) {
 			return nil
 		}
-	case records:
+	case records, unions:
 		c.parts = nil
 		for _, part := range t.parts {
 			c.parts = append(c.parts, initialType(part))
@@ -106,6 +110,9 @@ func initialType(t *valueType) *valueType {
 // wholeTypeOf is typeOf with the domains and values of functions.
 func wholeTypeOf(x value) *valueType {
 	t := typeOf(x)
+	if boxOf(x) != nil {
+		return t.of
+	}
 	switch x := x.(type) {
 	case function:
 		t.in, t.sequence = x.domain, false
@@ -127,6 +134,9 @@ func (in *inference) typingIn(p part) (*semantic.Object, typing) {
 	q, forAll := e.(*syntax.Quantifier)
 	if forAll = forAll && q.Op == `\A` && len(q.Bounds) == 1 && len(q.Bounds[0].Names) == 1 && q.Bounds[0].Set != nil; forAll {
 		e = withoutParentheses(q.Body)
+		if op, conjuncts := w.applied(e); op == `/\` && in.hasTuples(q.Bounds[0].Set, p.scope) {
+			e = withoutParentheses(conjuncts[0])
+		}
 	}
 	op, args := w.applied(e)
 	if op != `\in` && op != `\subseteq` && op != `\notin` {
@@ -148,6 +158,29 @@ func (in *inference) typingIn(p part) (*semantic.Object, typing) {
 		return nil, t
 	}
 	return o, t
+}
+
+// hasTuples reports whether an expression is a constant whose elements are tuples
+// or records in the model. Only an ASSUME can give it a type that has their fields.
+func (in *inference) hasTuples(e syntax.Expr, c scope) bool {
+	o, _ := in.w.declaration(e, c)
+	if o == nil || o.Kind != semantic.Constant {
+		return false
+	}
+	u := untyped{value: modelValue(in.model, o)}
+	return u.sample().IsFunction()
+}
+
+// isModelValueOutside reports whether a constant is a model value whose only typing
+// says that it is outside a set of other things, as in None \notin Nat.
+func (in *inference) isModelValueOutside(o *semantic.Object) (is bool) {
+	if p := in.typing[o]; p.excluded && modelValue(in.model, o).Kind() == datum.KindModel {
+		_ = in.w.attempt(func() { // a use of the constant repeats the error
+			t := in.typeFrom(o, p)
+			is = t != nil && (t.kind == numbers || t.kind >= records)
+		})
+	}
+	return is
 }
 
 // uses reports whether the text of an expression has a name.
@@ -191,7 +224,13 @@ func (in *inference) typeOf(o *semantic.Object) *valueType {
 	}()
 	at, module := in.w.at, in.w.module
 	in.w.at, in.w.module = p.source.expr, p.source.module
-	t = in.typeFrom(o, p)
+	construct := in.w.try(func() { t = in.typeFrom(o, p) })
+	if construct != nil && p.initial {
+		panic(construct) // the variable is hidden
+	}
+	if construct != nil {
+		panic(construct.why)
+	}
 	if p.excluded && t != nil && t.kind != elements {
 		refuse(`%[1]s has no type: \notin gives one only next to a CONSTANT set of model values; `+
 			`use a string or a number instead, or ASSUME %[1]s \in S for a larger set S`, o.Name)
@@ -228,10 +267,10 @@ func (in *inference) typeFrom(o *semantic.Object, p typing) (t *valueType) {
 }
 
 func refuseUntyped(o *semantic.Object) {
-	refuse(`the variable %[1]s has no type: add an invariant, such as TypeOK, with a conjunct %[1]s \in S or %[1]s \subseteq S`, o.Name)
+	refuseConstruct(o.Name, `the variable %[1]s has no type: add an invariant, such as TypeOK, with a conjunct %[1]s \in S or %[1]s \subseteq S`, o.Name)
 }
 
-// named returns a type in which sets of sets have a sort for their elements. It
+// named returns a type in which the sets and sequences in keys have a sort. It
 // calls name for each sort that has no name yet.
 func named(t *valueType, key bool, name func(*valueType)) *valueType {
 	switch {
@@ -249,6 +288,13 @@ func named(t *valueType, key bool, name func(*valueType)) *valueType {
 		name(sort)
 		named(t.of, true, name)
 		return sort
+	case key && (t.kind == sets || t.sequence):
+		return boxType(named(t, false, func(inner *valueType) {
+			// Sets keep no name, so that equal contents have equal types.
+			if inner.kind == numbers {
+				name(inner)
+			}
+		}))
 	}
 	c := *t
 	c.of, c.from, c.to, c.parts = named(t.of, true, name), named(t.from, true, name), named(t.to, false, name), nil

@@ -85,6 +85,8 @@ func (l *lifter) define(x *term, inputs []*symbol) (functions []*symbol) {
 		if !slices.ContainsFunc(l.sorts, func(t *valueType) bool { return t.sort() == x.sort.sort() }) {
 			l.sorts = append(l.sorts, x.sort)
 		}
+	} else if x.op == boxOp {
+		axiom = body.with(x.bound, values)
 	} else {
 		axiom = and(quantified("forall", x.bound, implies(body, body.with(x.bound, values))), extrema(x))
 	}
@@ -101,7 +103,7 @@ func extrema(choice *term) *term {
 	if len(choice.bound) > 1 || choice.sort.kind != numbers || last.op != "forall" {
 		return yes
 	}
-	s := set{of: choice.sort, has: func(x value) *term {
+	s := set{of: choice.sort, contains: func(x value) *term {
 		return and(conjuncts[:len(conjuncts)-1]...).with(choice.bound, []*term{termOf(x, choice.sort)})
 	}}
 	f := yes
@@ -126,7 +128,7 @@ func anonymous(x *term) *term {
 func extensional(sort *valueType) *term {
 	return all(sort, func(x value) *term {
 		return all(sort, func(y value) *term {
-			return implies(equal(set{of: sort.of, has: x.(set).has}, y), equal(x, y))
+			return implies(equal(set{of: sort.of, contains: x.(set).has}, y), equal(x, y))
 		})
 	})
 }

@@ -1,6 +1,7 @@
 package smt
 
 import (
+	"cmp"
 	"math/bits"
 	"slices"
 	"sync"
@@ -47,6 +48,10 @@ type lemma struct {
 type variant struct {
 	dropped  syntax.Expr // a guard that is translated as TRUE
 	replaced map[*semantic.Object]*semantic.Object
+	// hidden has the variables without symbols, each with the refusal of a use.
+	hidden map[*semantic.Object]*untranslatable
+	// numbersAreNames says that constants such as root = 1 are only compared.
+	numbersAreNames bool
 }
 
 // reading is held while a model is read. Evaluating its constants adds to its
@@ -71,19 +76,43 @@ func translate(m *tla.Model, v variant) (*proof, error) {
 	for i := 1; i < len(choices) && err != nil; i++ {
 		p, _, err = translateWith(m, v, choices[i])
 	}
-	return p, err
+	if err == nil {
+		return p, nil
+	}
+	v.numbersAreNames = true
+	if p, _, namesErr := translateWith(m, v, 0); namesErr == nil {
+		return p, nil
+	}
+	return nil, err
 }
 
 // translateWith has a bit in structured for each candidate: see untyped.infer.
 func translateWith(m *tla.Model, v variant, structured uint) (p *proof, candidates int, err error) {
-	w := &writer{translator: translator{info: m.Spec.Info, variant: v}, theory: &Theory{module: m.Spec.Root.Name}, root: m.Spec.Root, deep: true}
+	v.hidden = map[*semantic.Object]*untranslatable{}
+	var cause error // of hiding the first variable
+	for {
+		p, candidates, err = translateOnce(m, v, structured)
+		if p.toHide == nil {
+			break
+		}
+		cause = cmp.Or(cause, err)
+		v.hidden[p.toHide] = &untranslatable{p.toHide.Name, "the values of " + refusal(p.toHide.Name) + " have no translation"}
+	}
+	if err != nil {
+		err = cmp.Or(cause, err)
+	}
+	return p, candidates, err
+}
+
+func translateOnce(m *tla.Model, v variant, structured uint) (p *proof, candidates int, err error) {
+	w := &writer{translator: translator{info: m.Spec.Info, variant: v, approximates: true}, theory: &Theory{module: m.Spec.Root.Name}, root: m.Spec.Root, deep: true}
 	w.read = map[*semantic.Object]bool{}
 	defer w.catch(&err)
 	p = &proof{writer: w}
 	assumptions := w.assumptions()
 	invariants, properties := p.claims(m)
 	init, next := p.specification(m)
-	types := newInference(w, assumptions, invariants, init)
+	types := newInference(w, m, assumptions, invariants, init)
 	var constants []*untyped
 	for _, o := range w.root.Constants {
 		if _, typed := types.typing[o]; typed || o.Arity > 0 {
@@ -93,10 +122,19 @@ func translateWith(m *tla.Model, v variant, structured uint) (p *proof, candidat
 		if u.value.IsFunction() {
 			continue
 		}
-		if u.infer(u.isStructured() && structured>>candidates&1 == 1); u.isStructured() {
+		u.infer(u.isStructured() && structured>>candidates&1 == 1, v.numbersAreNames)
+		if u.isStructured() {
 			candidates++
 		}
 		constants, types.types[o] = append(constants, u), u.of
+	}
+	for _, o := range w.root.Constants {
+		if types.isModelValueOutside(o) {
+			u := &untyped{object: o, value: modelValue(m, o)}
+			u.infer(false, false)
+			constants = append(constants, u)
+			types.types[o] = u.of
+		}
 	}
 	p.declarations(assumptions)
 	for _, c := range invariants {
@@ -110,6 +148,12 @@ func translateWith(m *tla.Model, v variant, structured uint) (p *proof, candidat
 	}
 	p.theorems(w.root, map[*semantic.Module]bool{})
 	p.assumeFromModel(constants)
+	p.assumeModelValues(types, constants)
+	for _, name := range p.unchecked {
+		if text := name + " is well-defined"; !slices.Contains(p.assumed, text) {
+			p.assumed = append(p.assumed, text)
+		}
+	}
 	return p, candidates, nil
 }
 
@@ -149,7 +193,12 @@ func (p *proof) declarations(assumptions []part) {
 		_ = p.attempt(func() { p.declare(o) }) // a use of the constant repeats the error
 	}
 	for _, o := range p.root.Variables {
-		p.declare(o)
+		if p.hidden[o] != nil {
+			continue
+		}
+		if construct := p.try(func() { p.declare(o) }); construct != nil {
+			p.hidden[o] = &untranslatable{o.Name, construct.why}
+		}
 	}
 	for _, a := range assumptions {
 		if err := p.attempt(func() { p.assumption(a) }); err != nil {
@@ -171,6 +220,7 @@ func (p *proof) assumption(a part) {
 
 // behavior translates the initial predicate and the next-state relation.
 func (p *proof) behavior(init []part, next part) {
+	p.allVariables = p.root.Variables
 	p.next, p.init, p.actions = next, p.initial(init), p.writer.actions(next)
 	p.constantConditions = append(p.constantConditions, p.stepConditions("Init", init, p.root.Variables, false)...)
 	for _, name := range p.actions {

@@ -107,7 +107,7 @@ func compute(op string, x, y int64) int64 {
 
 // interval translates low..high.
 func interval(low, high scalar) set {
-	return set{of: numbersOf(low, high), low: &low, high: &high, has: func(x value) *term {
+	return set{of: numbersOf(low, high), low: &low, high: &high, contains: func(x value) *term {
 		return and(atMost(low, numberOf(x), 0), atMost(numberOf(x), high, 0))
 	}}
 }

@@ -16,8 +16,6 @@ func (t *translator) apply(e *syntax.Apply, c scope) value {
 		return c.find(o).value
 	case o.Kind != semantic.Constant && o.Kind != semantic.Variable:
 		return t.operator(e.Name.Text, use.Args, c)
-	case len(use.Args) > 0:
-		refuse("the constant operator %s has no translation: declare a function or a set of tuples", o.Name)
 	}
 	p := place{root: o.Name, variable: o.Kind == semantic.Variable}
 	p.primed = p.variable && c.primed
@@ -26,10 +24,22 @@ func (t *translator) apply(e *syntax.Apply, c scope) value {
 	if p.assigned {
 		t.touched = append(t.touched, o)
 	}
+	// A hidden variable counts as touched, so that no later equation is its assignment.
+	t.requireSymbols(o)
 	if t.read != nil {
 		t.read[o] = true
 	}
 	return p.value(t.typeOf(o))
+}
+
+// requireSymbols refuses a constant or variable that has no symbols.
+func (t *translator) requireSymbols(o *semantic.Object) {
+	if o.Kind == semantic.Constant && o.Arity > 0 {
+		refuseConstruct(o.Name, "the constant operator %s has no translation: declare a function or a set of tuples", o.Name)
+	}
+	if construct := t.hidden[o]; construct != nil {
+		panic(construct)
+	}
 }
 
 // compared translates an expression that may be compared with several values,
@@ -42,8 +52,10 @@ func (t *translator) compared(e syntax.Expr, c scope) value {
 
 // operator translates the operators of TLA+ and of the standard modules.
 func (t *translator) operator(name string, args []syntax.Expr, c scope) value {
-	next := c
-	next.primed = true
+	requireOperator(name)
+	if name == "=" && t.setsHidden(args[0], c) {
+		return yes
+	}
 	switch name {
 	case "TRUE", "Assert", "PrintT": // that an Assert holds is a separate obligation
 		return yes
@@ -54,29 +66,37 @@ func (t *translator) operator(name string, args []syntax.Expr, c scope) value {
 	case "~":
 		return not(t.truth(args[0], c))
 	case "=>":
-		return guarded(implication, t.truth(args[0], c), func() *term { return t.truth(args[1], c) })
+		return guarded(implication, t.truth(args[0], c), func() *term { return t.subformula(args[1], c) })
 	case "<=>":
 		return same(t.truth(args[0], c), t.truth(args[1], c))
 	case `\in`:
 		return relations[name](t.compared(args[0], c), t.expr(args[1], c))
 	case "'":
-		return t.expr(args[0], next)
+		return t.expr(args[0], c.next())
 	case "UNCHANGED":
-		return equal(t.expr(args[0], next), t.expr(args[0], c))
+		return t.unchanged(args[0], c)
 	case "SUBSET":
 		whole := setOf(t.expr(args[0], c))
-		return set{of: setType(whole.of), has: func(s value) *term { return subset(setOf(s), whole) }}
+		return set{
+			of:       setType(whole.of),
+			contains: func(s value) *term { return subset(setOf(s), whole) },
+			samples:  func(hasShape func(value) *term) *term { return hasShape(whole) },
+		}
 	case "BOOLEAN":
 		return enumerated([]value{yes, no})
 	case "Nat", "Int":
 		zero := scalar{of: someNumbers()}
-		return set{of: zero.of, has: func(x value) *term { return or(truth(name == "Int"), atMost(zero, numberOf(x), 0)) }}
+		return set{of: zero.of, contains: func(x value) *term { return or(truth(name == "Int"), atMost(zero, numberOf(x), 0)) }}
 	case "-.":
-		return plus(scalar{of: someNumbers()}, numberOf(t.expr(args[0], c)), -1)
+		return plus(scalar{of: someNumbers()}, numberOf(t.operand(name, args[0], c)), -1)
 	case "Cardinality":
 		return t.cardinality(setOf(t.expr(args[0], c)))
 	case "IsFiniteSet":
 		return t.finite(setOf(t.expr(args[0], c)))
+	case "..":
+		r := infixes[name](t.operand(name, args[0], c), t.operand(name, args[1], c)).(set)
+		t.noteRange(r)
+		return r
 	case "SubSeq":
 		return subSequence(sequenceOf(t.expr(args[0], c)), numberOf(t.expr(args[1], c)), numberOf(t.expr(args[2], c)))
 	}
@@ -84,13 +104,39 @@ func (t *translator) operator(name string, args []syntax.Expr, c scope) value {
 		return prefix(t.expr(args[0], c))
 	}
 	if relation, ok := relations[name]; ok {
-		return relation(t.expr(args[0], c), t.expr(args[1], c))
+		return relation(t.operand(name, args[0], c), t.operand(name, args[1], c))
 	}
 	if infix, ok := infixes[name]; ok && len(args) == 2 {
-		return infix(t.expr(args[0], c), t.expr(args[1], c))
+		return infix(t.operand(name, args[0], c), t.operand(name, args[1], c))
 	}
 	refuse("%s has no translation", name)
 	return nil
+}
+
+// otherOperators are those that operator translates without a table.
+var otherOperators = []string{
+	"TRUE", "FALSE", "Assert", "PrintT", `/\`, `\/`, "~", "=>", "<=>", "'", "UNCHANGED",
+	"SUBSET", "BOOLEAN", "Nat", "Int", "-.", "Cardinality", "IsFiniteSet", "SubSeq",
+}
+
+// requireOperator refuses a built-in operator that has no translation.
+func requireOperator(name string) {
+	if relations[name] == nil && prefixes[name] == nil && infixes[name] == nil && !slices.Contains(otherOperators, name) {
+		refuseConstruct(name, "%s has no translation", name)
+	}
+}
+
+// numberOperators are the operators whose operands are all numbers.
+var numberOperators = []string{"+", "-", "-.", "*", `\div`, "%", "..", "<", "<=", ">", ">="}
+
+// operand translates an operand. That a mixed one is a number, if the operator
+// needs one, is a separate obligation.
+func (t *translator) operand(operator string, e syntax.Expr, c scope) value {
+	x := t.expr(e, c)
+	if slices.Contains(numberOperators, operator) {
+		x, _ = asNumber(x)
+	}
+	return x
 }
 
 // relations are the operators that say something of two values.
@@ -126,9 +172,9 @@ var infixes = map[string]func(x, y value) value{
 	"..":     func(x, y value) value { return interval(numberOf(x), numberOf(y)) },
 	`\o`:     func(x, y value) value { return concatenation(sequenceOf(x), sequenceOf(y)) },
 	"Append": func(x, y value) value { return appended(sequenceOf(x), y) },
-	`\cup`:   func(x, y value) value { return joined(x, y, func(x, y *term) *term { return or(x, y) }) },
-	`\cap`:   func(x, y value) value { return joined(x, y, func(x, y *term) *term { return and(x, y) }) },
-	`\`:      func(x, y value) value { return joined(x, y, func(x, y *term) *term { return and(x, not(y)) }) },
+	`\cup`:   func(x, y value) value { return setUnion(setOf(x), setOf(y)) },
+	`\cap`:   func(x, y value) value { return restricted(setOf(x), setOf(y), true) },
+	`\`:      func(x, y value) value { return restricted(setOf(x), setOf(y), false) },
 }
 
 // union translates UNION.
@@ -139,7 +185,10 @@ func union(sets set) (s set) {
 		}
 	}
 	sets.some(func(x value) *term { s.of = join(s.of, setOf(x).of); return no })
-	s.has = func(x value) *term { return sets.some(func(y value) *term { return setOf(y).has(x) }) }
+	s.contains = func(x value) *term { return sets.some(func(y value) *term { return setOf(y).has(x) }) }
+	s.samples = func(hasShape func(value) *term) *term {
+		return sets.every(func(y value) *term { return setOf(y).every(hasShape) })
+	}
 	return s
 }
 
@@ -159,11 +208,19 @@ func domainOf(x value) set {
 	case f.domain == nil:
 		refuse("DOMAIN has no translation for a function whose type is given in Go")
 	}
-	return set{of: f.from, has: f.domain}
+	return set{of: f.from, contains: f.domain}
 }
 
-// joined is the set whose elements follow from whether they are in x and in y.
-func joined(x, y value, has func(inX, inY *term) *term) value {
-	a, b := setOf(x), setOf(y)
-	return set{of: join(a.of, b.of), has: func(x value) *term { return has(a.has(x), b.has(x)) }}
+func setUnion(a, b set) set {
+	return set{
+		of:       join(a.of, b.of),
+		contains: func(x value) *term { return or(a.has(x), b.has(x)) },
+		samples:  func(hasShape func(value) *term) *term { return and(a.every(hasShape), b.every(hasShape)) },
+	}
+}
+
+// restricted returns the elements of a that are inside b, or those that are not.
+func restricted(a, b set, inside bool) set {
+	contains := func(x value) *term { return and(a.has(x), same(b.has(x), truth(inside))) }
+	return set{of: join(a.of, b.of), contains: contains, samples: a.samplesOfPart(contains)}
 }

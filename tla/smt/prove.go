@@ -45,6 +45,15 @@ type Result struct {
 	// Tested counts the distinct states of the test.
 	Tested   int64    `json:"tested"`
 	NotTaken []string `json:"not_taken,omitempty"`
+	// NotTested names the formulas that the model checker cannot evaluate, each with
+	// the reason. The obligations cover them. Test is nil if one of them is the
+	// initial predicate or an action.
+	NotTested []string `json:"not_tested,omitempty"`
+	// Compared counts the initial states and steps of the model that the translation
+	// was shown to allow. NotCompared, unless it is empty, says why others could not
+	// be compared. If the translation loses one, the only obligation says which.
+	Compared    int    `json:"compared,omitempty"`
+	NotCompared string `json:"not_compared,omitempty"`
 
 	// Overridden are the definitions that the model replaces. The proof is about
 	// the module's own. Unless a replacement only makes a set smaller, the
@@ -149,8 +158,12 @@ func Prove(ctx context.Context, m *tla.Model, o Options) (*Result, error) {
 		Overridden: namesOf(slices.Concat(replaced.bounds, replaced.changes)),
 	}
 	if !o.NoTest {
-		if err := r.test(ctx, m); err != nil || r.Test.Verdict != check.OK || len(r.NotTaken) > 0 {
+		walks, err := r.test(ctx, m)
+		if err != nil || r.Test != nil && r.Test.Verdict != check.OK || len(r.NotTaken) > 0 {
 			return r, err
+		}
+		if !r.noteCompleteness(checkCompleteness(ctx, m, p, replaced, walks), o) {
+			return r, nil
 		}
 	}
 	if !replaced.satisfiesAssumptions() {
@@ -171,23 +184,51 @@ func Prove(ctx context.Context, m *tla.Model, o Options) (*Result, error) {
 	return r, r.explain(ctx, o.Solver, chosen)
 }
 
+// noteCompleteness records the comparison of the translation with the model
+// checker, and reports whether the proof may go on.
+func (r *Result) noteCompleteness(c completeness, o Options) bool {
+	r.Compared = c.allowed
+	if c.skipped != nil {
+		r.NotCompared = c.skipped.Error()
+	}
+	if c.lost == "" {
+		return true
+	}
+	r.fail(Obligation{
+		Name:   "the translation allows the model's steps",
+		Status: Undecided,
+		Reason: "it does not allow " + c.lost + ", so a proof would not cover the spec: please report this bug",
+	}, o)
+	return false
+}
+
+// fail records the obligation that ends a proof before the others are tried.
+func (r *Result) fail(x Obligation, o Options) {
+	r.Obligations = []Obligation{x}
+	if o.Decided != nil {
+		o.Decided(x)
+	}
+}
+
 // checkAssumptions asks the provers whether the ASSUMEs contradict each other,
 // for a model whose constants do not show that they can be true. It reports
 // whether the proof may go on.
 func (r *Result) checkAssumptions(ctx context.Context, p *proof, o Options) (ok bool, err error) {
-	x := obligation{name: "the ASSUMEs can all be true", facts: p.theory.assumptions, original: p.theory.assumptions, proof: p}
+	x := obligation{name: "the ASSUMEs can all be true", facts: withSmallNumbers(p.theory.assumptions), original: p.theory.assumptions, proof: p}
 	result := x.result()
+	if i := slices.IndexFunc(p.theory.assumptions, isFalseOfSmallNumbers); i >= 0 {
+		a := p.theory.assumptions[i].source
+		r.fail(Obligation{Name: x.name, Status: Failed, Reason: a.place() + ": " + shortText(a.expr) + " is false, so anything would follow"}, o)
+		return false, nil
+	}
 	o.Timeout = cmp.Or(o.Timeout, limit) / 10
 	if err := o.decide(ctx, x, &result); err != nil {
 		return false, err
 	}
 	switch result.Status { // of the search for a contradiction
 	case Proved:
-		r.Obligations = []Obligation{{Name: x.name, Status: Failed, Duration: result.Duration,
-			Reason: "they contradict each other, at least without the model's replacements, so anything would follow"}}
-		if o.Decided != nil {
-			o.Decided(r.Obligations[0])
-		}
+		r.fail(Obligation{Name: x.name, Status: Failed, Duration: result.Duration,
+			Reason: "they contradict each other, at least without the model's replacements, so anything would follow"}, o)
 		return false, nil
 	case Undecided:
 		r.Assumed = append(r.Assumed, x.name+" (neither the model nor a prover shows it)")
@@ -211,7 +252,7 @@ func (r *Result) cover(m *tla.Model, replaced replacements, own []obligation) []
 			}
 		}
 		return replaced.obligations(p, own)
-	case r.Test != nil && r.Test.Complete:
+	case r.Test != nil && r.Test.Complete && r.NotTested == nil:
 		return nil
 	}
 	return []obligation{{name: "the invariants hold" + replaced.suffix(), limit: err.Error()}}

@@ -266,7 +266,7 @@ func TestProveErrors(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
 		{"TypeOK OneVote", "OneVote", "the variable votes has no type"},
 		{"INVARIANTS TypeOK OneVote Elected OneLeader", "", "has no INVARIANT"},
-		{"{[from |-> n, to |-> c]}", "{[from |-> n]}", "found an element of [from : Node], expected one of [from : Node, to : Node]"},
+		{"{[from |-> n, to |-> c]}", "{[from |-> n]}", "M.tla:12:6: votes may get a value outside its type"},
 		{`leaders \subseteq Node`, `leaders \subseteq [Node -> Node]`, "is not a type of first order"},
 		{`leaders \subseteq Node`, `leaders \subseteq leaders`, "the type of leaders depends on itself"},
 	} {

@@ -26,7 +26,7 @@ type kind struct {
 // sets Q, the set of numbers K, the number N, and the element None.
 var grammar = map[string]kind{
 	"bool": {
-		leaves: []string{`$num < $num`, `$num <= $num`, `$num = $num`, `$num # $num`, `$elem \in $set`, `$set # {}`, `TRUE`, `Flag`},
+		leaves: []string{`$num < $num`, `$num <= $num`, `$num = $num`, `$num # $num`, `$elem \in $set`, `$set # {}`, `TRUE`, `FALSE`, `Flag`},
 		nodes: []string{
 			`~$bool`, `$bool /\ $bool`, `$bool \/ $bool`, `$bool => $bool`, `$bool <=> $bool`, `$bool \/ ~$bool`,
 			`\A ? \in $set : $bool+elem`, `\E ? \in $set : $bool+elem`, `\A ? \in $nums : $bool+num`, `\E ? \in $nums : $bool+num`,
@@ -34,7 +34,10 @@ var grammar = map[string]kind{
 			`\E ? \in $msgs : ?.type = "b" /\ ?.count > $num`, `$num >= $num`, `$num > $num`, `$num = $num`, `$num \in $nums`, `$num \in Nat`,
 			`$elem = $elem`, `$elem # $elem`, `$elem \notin $set`, `$str = $str`, `$set \subseteq $set`, `$set = $set`, `$set \in Q`,
 			`$nums \subseteq $nums`, `$nums = $nums`, `$fun = $fun`, `$fun # $fun`, `$seq = $seq`, `$seq # $seq`, `$arr = $arr`, `$rec = $rec`,
-			`$msg \in $msgs`, `$fun \in [S -> $nums]`, `$seq \in Seq($nums)`, `$rec \in [count : $nums, set : SUBSET $set]`,
+			`$opt = $opt`, `$opt # None => $opt > $num`, `$opt \in $nums`, `$opt \in $opts`, `$slot = $slot`, `$slot # None`, `$slot \in [from : S]`,
+			`\A ? \in $opts : ? = None \/ ? < $num`, `\E ? \in $opts : $bool+opt`, `$letter \in $mail`, `$mail \subseteq $mail`, `$mail = $mail`,
+			`\A ? \in $mail : Len(?.log) <= $num`, `\E ? \in $mail : $bool+letter`, `$seq \in {$seq, $seq}`, `Even($num)`, `PrintT($num)`,
+			`$str \in $strs`, `$msg \in $msgs`, `$fun \in [S -> $nums]`, `$seq \in Seq($nums)`, `$rec \in [count : $nums, set : SUBSET $set]`,
 			`2 * Cardinality($set) > Cardinality(S)`, `Cardinality($set) > Cardinality($set) \div 2`, `Cardinality($set) <= $num`,
 			`IsFiniteSet($set)`, `Assert($bool, "no")`, `[? \in $set |-> $bool+elem][$elem]`,
 		},
@@ -46,6 +49,7 @@ var grammar = map[string]kind{
 			`$num + 1`, `$num - 1`, `$num + 2`, `$num + $num`, `$num - $num`, `2 * $num`, `-$num`, `$num \div $num`, `$num % $num`, `$num % 2`,
 			`$fun[$elem]`, `$fun[$elem]`, `$arr[$num]`, `$seq[$num]`, `Len($seq)`, `Head($seq)`, `$rec.count`, `<<$num, $elem>>[1]`,
 			`Cardinality($set)`, `Cardinality($nums)`, `CHOOSE ? \in $nums : $bool+num`, `Max($nums)`,
+			`$opt + 1`, `$slot.count`, `Cardinality($set \X {"a"})`, `Len(SelectSeq($seq, Even))`,
 		},
 		sets: []string{`Int`, `Int`, `Nat`, `0..N`, `0..3`},
 	},
@@ -89,13 +93,57 @@ var grammar = map[string]kind{
 		nodes:  []string{`[$arr EXCEPT ![$num] = $num]`, `[$arr EXCEPT ![$num] = @ + 1]`},
 		sets:   []string{`[1..N -> Int]`, `[1..N -> Nat]`},
 	},
+	// The type of a domain that is written as a difference has strings that the domain lacks.
+	"tally": {
+		leaves: []string{`[? \in {"a", "b"} |-> $num+str]`},
+		nodes: []string{
+			`[(IF N > 1 THEN $tally ELSE [? \in {"a", "b", "c", "d"} \ {"c", "d"} |-> $num]) EXCEPT !["c"] = $num, !["d"] = $num + 1]`,
+		},
+		sets: []string{`[{"a", "b"} -> Int]`, `[{"a", "b"} -> Int]`, `[{"a", "b", "c", "d"} \ {"c", "d"} -> Int]`},
+	},
 	"seq": {
-		leaves: []string{`<<>>`, `<<$num>>`, `Append(<<$num>>, $num)`},
+		leaves: []string{`<<>>`, `<<$num>>`, `<<$num, $num>>`, `Append(<<$num>>, $num)`},
 		nodes: []string{
 			`Append($seq, $num)`, `Append($seq, $num)`, `Tail($seq)`, `$seq \o $seq`, `SubSeq($seq, $num, $num)`,
-			`[$seq EXCEPT ![$num] = $num]`, `[? \in 1..$num |-> $num+num]`, `[? \in $nums |-> $num+num]`,
+			`[$seq EXCEPT ![$num] = $num]`, `[? \in 1..$num |-> $num+num]`, `[? \in $nums |-> $num+num]`, `$seqs[$elem]`, `$letter.log`,
 		},
-		sets: []string{`Seq(Int)`, `Seq(Nat)`},
+		sets: []string{`Seq(Int)`, `Seq(Nat)`, `Int \X Int`},
+	},
+	"seqs": {
+		leaves: []string{`[? \in S |-> $seq+elem]`},
+		nodes:  []string{`[$seqs EXCEPT ![$elem] = $seq]`, `[? \in S |-> $seq+elem]`},
+		sets:   []string{`[S -> Seq(Int)]`, `[S -> Int \X Int]`},
+	},
+	"opt": {
+		leaves: []string{`None`, `$num`},
+		nodes:  []string{`$table[$elem]`},
+		sets:   []string{`Int \cup {None}`, `(0..N) \cup {None}`, `Int \cup S \cup {None}`, `Int`},
+	},
+	"opts": {
+		leaves: []string{`{}`, `{$opt}`},
+		nodes:  []string{`$opts \cup $opts`, `$opts \ {$opt}`, `$opts \cap $nums`, `{$opt+elem : ? \in $set}`},
+		sets:   []string{`SUBSET (Int \cup {None})`, `SUBSET Int`},
+	},
+	"table": {
+		leaves: []string{`[? \in S |-> $opt+elem]`},
+		nodes:  []string{`[$table EXCEPT ![$elem] = $opt]`, `[? \in S |-> $opt+elem]`},
+		sets:   []string{`[S -> Int \cup {None}]`, `[S -> Int]`},
+	},
+	"slot": {
+		leaves: []string{`None`, `[from |-> $elem]`, `[count |-> $num, tag |-> $str]`},
+		nodes:  []string{`[$slot EXCEPT !.count = $num]`},
+		sets:   []string{`[from : S] \cup [count : Int, tag : {"a", "b"}] \cup {None}`, `[from : S \cup {None}] \cup {None}`},
+	},
+	"letter": {leaves: []string{`[log |-> $seq, tags |-> $strs]`}},
+	"mail": {
+		leaves: []string{`{}`, `{$letter}`},
+		nodes:  []string{`$mail \cup {$letter}`, `$mail \ {$letter}`, `{? \in $mail : $bool+letter}`, `{$letter+elem : ? \in $set}`},
+		sets:   []string{`SUBSET [log : Seq(Int), tags : SUBSET {"a", "b", "c"}]`},
+	},
+	"strs": {
+		leaves: []string{`{}`, `{$str}`},
+		nodes:  []string{`$strs \cup $strs`, `$strs \ $strs`, `{? \in $strs : $bool+str}`, `{$str+elem : ? \in $set}`},
+		sets:   []string{`SUBSET {"a", "b"}`, `SUBSET {"a", "b", "c"}`},
 	},
 	"rec": {
 		leaves: []string{`[count |-> $num, set |-> $set]`},
@@ -122,6 +170,10 @@ var assignments = []string{
 	`IF $bool THEN NEW = $same ELSE KEEP`, `(NEW = $same) \/ ($bool /\ KEEP)`, `(NEW = $same) \/ $bool`, `$bool => NEW = $same`,
 	`CASE $bool -> NEW = $same [] $bool -> KEEP`, `\E ? \in $set : NEW = $same+elem`, `\E ? \in $nums : NEW = $same+num`,
 	`(NEW = $same) /\ (NEW = $same)`, `Set(NEW, $same)`, `Id(NEW) = $same`, `KEEP`, `KEEP`, `KEEP`,
+	// Each way to write a set of values, and each quantifier.
+	`NEW \in {$same+elem : ? \in $set}`, `NEW \in {$same+num : ? \in $nums}`, `NEW \in {$same} \cup {$same}`, `NEW \in {$same, $same} \ {$same}`,
+	`NEW \in {? \in {$same, $same} : $bool}`, `NEW \in UNION {{$same+elem} : ? \in $set}`, `NEW \in IF $bool THEN {$same} ELSE {$same}`,
+	`\A ? \in $set : NEW = $same+elem`, `\A ? \in $nums : NEW = $same+num`, `\A ? \in BOOLEAN : NEW = $same+bool`,
 }
 
 // name is a variable or a bound name.

@@ -30,6 +30,7 @@ var definitions = []struct{ name, text, kind string }{
 	{"Other", `Other == CHOOSE v : v \notin S`, ""},
 	{"Id", `Id(v) == v`, ""},
 	{"Set", `Set(v, e) == v = e`, ""},
+	{"Even", "RECURSIVE Even(_)\nEven(v) == IF v <= 0 \\/ v > 9 THEN v = 0 ELSE ~Even(v - 1)", ""},
 	{"Max", `Max(ns) == CHOOSE v \in ns : \A u \in ns : u <= v`, ""},
 }
 
@@ -97,7 +98,7 @@ func (s randomSpec) module() string {
 		}
 	}
 	extends := "Integers, Sequences, FiniteSets"
-	if mentions(body, "Assert") {
+	if mentions(body, "Assert", "PrintT") {
 		extends += ", TLC"
 	}
 	return "---- MODULE M ----\nEXTENDS " + extends + "\nCONSTANTS S, N, T, K, Q, None\n" + body + "===="
@@ -178,7 +179,7 @@ func with[T any](list []T, x T) []T { return append(slices.Clip(list), x) }
 // variable adds a variable. Without a type invariant, Init gives it its type.
 func (w *writer) variable(s *randomSpec, text string) {
 	kinds := slices.DeleteFunc(slices.Sorted(maps.Keys(grammar)), func(k string) bool { return grammar[k].sets == nil })
-	v := name{text, oneOf(w, append(kinds, "num", "num", "set", "fun", "seq")...)}
+	v := name{text, oneOf(w, append(kinds, "num", "num", "set", "fun", "seq", "tally")...)}
 	s.init = with(s.init, w.assignment(v, false, s.variables))
 	if s.variables = with(s.variables, v); w.IntN(12) > 0 {
 		s.types = with(s.types, v.text+` \in `+oneOf(w, grammar[v.kind].sets...))
@@ -228,4 +229,39 @@ func (w *writer) declarations(s *randomSpec) {
 			s.replacement = w.expr(d.kind, w.IntN(2), nil)
 		}
 	}
+}
+
+// behavior returns a random specification that has only types, Init and actions.
+// It mostly keeps only the parts with which the model takes steps.
+func (w *writer) behavior(takesSteps func(randomSpec) bool) (s randomSpec) {
+	add := func(change func(s *randomSpec)) {
+		next := s
+		for range 8 {
+			next = s
+			change(&next)
+			if takesSteps(next) {
+				break
+			}
+		}
+		s = next
+	}
+	for _, text := range []string{"x", "y"}[:oneOf(w, 1, 1, 2)] {
+		add(func(s *randomSpec) { w.variable(s, text) })
+	}
+	add(func(s *randomSpec) { s.actions = []string{w.action(s.variables)} })
+	if w.IntN(8) == 0 {
+		add(w.hiddenVariable)
+	}
+	w.declarations(&s)
+	return s
+}
+
+// hiddenVariable adds a variable without a translation. The only action may assign it
+// in a formula that becomes an unknown, and then compares it.
+func (w *writer) hiddenVariable(s *randomSpec) {
+	comparison := oneOf(w, `~(h' = $num)`, `~(UNCHANGED h)`, `(h' = $num) => $bool`, `IF h' = $num THEN $bool ELSE $bool`)
+	step := w.fill(`(IF $bool THEN Even($num) ELSE h' = $num) /\ (`+comparison+`) /\ h' \in 0..3`, "", 0, s.variables)
+	s.actions = []string{step + ` /\ ` + s.actions[0]}
+	s.init = with(s.init, `h = Len(SelectSeq(<<1>>, Even))`)
+	s.variables = with(s.variables, name{"h", "num"})
 }

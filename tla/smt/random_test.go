@@ -123,7 +123,7 @@ func (c *subject) outcome(solver *smt.Solver) string {
 			text := c.config(values, replace) + c.claims(r)
 			m := c.compile(text)
 			failure := c.failure(m)
-			if failure == "" || !c.satisfies(m, r) {
+			if failure == "" || !c.satisfies(m, r) || isExcused(failure, r) {
 				continue
 			}
 			require.False(c.t, r.Proved, "proved, but %s\n%s\n%s", failure, text, c.text)
@@ -182,12 +182,34 @@ func (c *subject) failure(m *tla.Model) string {
 	return fmt.Sprint(r.Verdict, " ", r.Property, " ", r.Err)
 }
 
-// satisfies reports whether a result says something about the constants of a model.
-func (c *subject) satisfies(m *tla.Model, r *smt.Result) bool {
-	return !slices.ContainsFunc(slices.Concat(c.assumptions, r.Assumed), func(a string) bool { return !isConsistency(a) && !holds(m, a) })
+// takesSteps reports whether the model has an initial state of the right types,
+// and a step from it.
+func (c *subject) takesSteps() bool {
+	m := c.compile(c.config(c.sizes[0], false))
+	r, err := m.Check(c.t.Context(), check.Options{MaxDepth: 2, MaxStates: maxStates, Workers: 1})
+	require.NoError(c.t, err, c.text)
+	return r.Err == nil && r.Stats.Generated > r.Stats.Initial
 }
 
-// isConsistency reports whether an assumption is the one that is not TLA+.
+// satisfies reports whether a result says something about the constants of a model.
+func (c *subject) satisfies(m *tla.Model, r *smt.Result) bool {
+	return !slices.ContainsFunc(slices.Concat(c.assumptions, r.Assumed), func(a string) bool { return !isProse(a) && !holds(m, a) })
+}
+
+// isProse reports whether an assumption is not TLA+. Those about model values are
+// true at all sizes.
+func isProse(assumed string) bool {
+	return isConsistency(assumed) || isDefinedness(assumed) || strings.Contains(assumed, "model value")
+}
+
+// isExcused reports whether a failure may be an expression that a result assumes to
+// be well-defined.
+func isExcused(failure string, r *smt.Result) bool {
+	return slices.ContainsFunc(r.Assumed, isDefinedness) && !strings.HasSuffix(failure, "<nil>")
+}
+
+func isDefinedness(assumed string) bool { return strings.HasSuffix(assumed, "are well-defined") }
+
 func isConsistency(assumed string) bool { return strings.HasPrefix(assumed, "the ASSUMEs") }
 
 func holds(m *tla.Model, formula string) bool {

@@ -14,6 +14,10 @@ type scope struct {
 	module *semantic.Module
 	names  *names
 	primed bool
+	// asserted says that the expression is in a positive position of the whole formula,
+	// which can only gain steps if the expression is replaced by TRUE. A condition, an
+	// operand of ~ and a part of a value are not.
+	asserted bool
 }
 
 // names are a list of bound names, the innermost first.
@@ -34,6 +38,12 @@ type argument struct {
 type instanceKey struct {
 	instance *semantic.Instance
 	outer    scope
+}
+
+// next returns the scope of a primed expression.
+func (c scope) next() scope {
+	c.primed = true
+	return c
 }
 
 func (c scope) bind(o *semantic.Object, v value) scope {
@@ -113,7 +123,7 @@ func (t *translator) call(o *semantic.Object, args []argument, c scope) (syntax.
 	case o.Kind != semantic.Definition && o.Kind != semantic.Statement, isNative(o):
 		return nil, c, false
 	case o.Recursive:
-		refuse("%s has no translation: it is recursive", o.Name)
+		refuseConstruct(o.Name, "%s has no translation: it is recursive", o.Name)
 	case o.Inner != nil && t.replaced[o.Inner] != nil:
 		refuse("%s is replaced and also used through an INSTANCE, where the replacement may not apply", o.Inner.Name)
 	case o.Inner != nil:

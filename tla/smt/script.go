@@ -134,7 +134,8 @@ func assertions(all []definition) string {
 // withAxioms returns the formulas in first order, after the axioms that they
 // need, and the signature of both.
 func withAxioms(facts []definition) ([]definition, *signature) {
-	return withLaws(facts, (*signature).countingAxioms, (*signature).stringAxioms, (*signature).remainderAxioms, (*signature).numberAxioms)
+	return withLaws(facts,
+		(*signature).boxAxioms, (*signature).countingAxioms, (*signature).stringAxioms, (*signature).remainderAxioms, (*signature).numberAxioms)
 }
 
 // withLaws is withAxioms for some kinds of axioms.
@@ -159,7 +160,7 @@ func script(facts []definition) string {
 
 // exactScript is script with the solver's theory of integers.
 func exactScript(facts []definition) string {
-	facts, s := withLaws(facts, (*signature).countingAxioms, (*signature).stringAxioms)
+	facts, s := withLaws(facts, (*signature).boxAxioms, (*signature).countingAxioms, (*signature).stringAxioms)
 	return exactLogic + s.declarations(true) + assertions(facts) + "(check-sat)\n"
 }
 

@@ -50,9 +50,6 @@ func alike(x, y value) (value, value) {
 	if f == g {
 		return x, y
 	}
-	if r, ok := x.(record); ok && r.assigned && g {
-		refuse("a variable whose type is a tuple or record meets a function: give it the type Seq(S) or [S -> T]")
-	}
 	if _, ok := x.(record); ok {
 		return functionOf(x), y
 	}
@@ -74,10 +71,12 @@ func indexed(f, index value) value {
 // sequenceSet translates Seq(S).
 func sequenceSet(of set) set {
 	t := &valueType{kind: functions, from: someNumbers(), to: of.of, sequence: true}
-	return set{of: t, has: func(x value) *term {
-		if r, ok := x.(record); ok && r.assigned {
-			refuse("a variable whose type is a tuple may get a sequence of another length: give it the type Seq(S)")
-		}
+	samples := func(hasShape func(value) *term) *term {
+		return all(t.from, func(n value) *term {
+			return implies(atMost(numeric(0), numberOf(n), 0), functionSamples(sequence(numberOf(n), nil), of, hasShape))
+		})
+	}
+	return set{of: t, samples: samples, contains: func(x value) *term {
 		s := sequenceOf(x)
 		return and(atMost(numeric(0), *s.length, 0), all(s.from, func(i value) *term {
 			if s.at == nil {
@@ -95,7 +94,9 @@ func equalSequences(x, y function) *term {
 		return f
 	}
 	return and(f, all(join(x.from, y.from), func(i value) *term {
-		return implies(or(truth(x.unset), x.in(i)), equal(x.at(i), y.at(i)))
+		within := x.in(i)
+		a, b := x.at(i), y.at(i)
+		return implies(or(truth(x.takesPadding(b)), within), equal(a, b))
 	}))
 }
 

@@ -120,7 +120,7 @@ func TestRefusals(t *testing.T) {
 		{`[a |-> n].b = n`, `[a : Number] has no field b`},
 		{`n = "a"`, `found an element of Number, expected one of {"a"}`},
 		{`\E <<p, q>> \in People : p = q`, `expected a tuple`},
-		{`(IF n = 0 THEN [a |-> n] ELSE [b |-> n]) = [a |-> n]`, `expected equal fields`},
+		{`(IF n = 0 THEN [a |-> n] ELSE [b |-> n]).c = n`, `has no field c`},
 		{`ENABLED Next0`, `ENABLED has no translation`},
 	} {
 		t.Run(c.formula, func(t *testing.T) {

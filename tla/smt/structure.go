@@ -25,6 +25,9 @@ type structure struct {
 	stop func() bool
 	// computes, unless it is nil, gets each application of arithmetic or Cardinality.
 	computes func(s *symbol, args []datum.Datum, result datum.Datum)
+	// undetermined, unless it is nil, gets each description that several values fit,
+	// or that is a box which the structure lacks.
+	undetermined func(description *term)
 }
 
 // code computes a term.
@@ -69,8 +72,8 @@ func (s *structure) compile(x *term, around []*symbol) code {
 
 // search returns code that reports whether some values of the bound names satisfy
 // all conditions. It tests each condition as soon as its names have values. If
-// visit is not nil, it gets all such values instead.
-func (s *structure) search(bound []*symbol, conditions []*term, around []*symbol, visit func(values []datum.Datum)) code {
+// visit is not nil, it gets such values, and is one more condition.
+func (s *structure) search(bound []*symbol, conditions []*term, around []*symbol, visit func(values []datum.Datum) bool) code {
 	depth := s.depth
 	defer func() { s.depth = depth }()
 	if slices.ContainsFunc(bound, func(b *symbol) bool { return b.sort.kind == numbers }) {
@@ -85,10 +88,7 @@ func (s *structure) search(bound []*symbol, conditions []*term, around []*symbol
 		tests[last] = append(tests[last], s.compile(f, slices.Concat(around, bound[:last+1])))
 	}
 	body := func() datum.Datum {
-		if visit != nil {
-			visit(s.bound[len(around) : len(around)+len(bound)])
-		}
-		return datum.Bool(visit == nil)
+		return datum.Bool(visit == nil || visit(s.bound[len(around):len(around)+len(bound)]))
 	}
 	for i, b := range slices.Backward(bound) {
 		values := s.elements[b.sort.sort()]
@@ -115,22 +115,32 @@ func (s *structure) anyOf(values []datum.Datum, at int, body code) code {
 	}
 }
 
-// description compiles a set or a CHOOSE.
+// absentBox stands for each sequence or set that a structure has no box for.
+var absentBox = datum.Model("absent box")
+
+// description compiles a set, a box or a CHOOSE.
 func (s *structure) description(x *term, around []*symbol) code {
 	var found []datum.Datum
-	collect := s.search(x.bound, x.args[0].conjuncts(), around, func(values []datum.Datum) {
+	collect := s.search(x.bound, x.args[0].conjuncts(), around, func(values []datum.Datum) bool {
 		if x.op == setOp {
 			found = append(found, values[0])
 		} else {
 			found = append(found, datum.Tuple(slices.Clone(values)))
 		}
+		return false
 	})
 	return func() datum.Datum {
 		found = nil
 		if collect(); x.op == setOp {
 			return datum.Set(found)
 		}
+		if s.undetermined != nil && (len(found) > 1 || len(found) == 0 && x.op == boxOp) {
+			s.undetermined(x)
+		}
 		chosen := s.any(x.sort)
+		if x.op == boxOp {
+			chosen = absentBox
+		}
 		datum.EachInOrder(datum.Set(found), func(d datum.Datum) bool { chosen = datum.At(d, x.index); return s.last })
 		return chosen
 	}
@@ -189,7 +199,7 @@ func connective(op string, args []code) code {
 
 // add makes a value an element of a sort.
 func (s *structure) add(sort *valueType, d datum.Datum) {
-	if name := sort.sort(); !slices.ContainsFunc(s.elements[name], func(e datum.Datum) bool { return datum.Equal(e, d) }) {
+	if name := sort.sort(); !slices.ContainsFunc(s.elements[name], func(e datum.Datum) bool { return datum.Identical(e, d) }) {
 		s.elements[name] = append(s.elements[name], d)
 	}
 }

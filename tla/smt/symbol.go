@@ -18,6 +18,8 @@ type symbol struct {
 	sort *valueType // of the result; nil for a relation
 	// place is the part of a TLA+ constant or variable that the symbol stands for.
 	place *place
+	// standsFor names what an unknown has no translation for.
+	standsFor string
 }
 
 type role uint8
@@ -29,6 +31,7 @@ const (
 	literal               // a number or string
 	builtin               // an operator of the sort of its first argument
 	lifted                // a function that replaces a description
+	unknown               // a relation that replaces a formula without a translation
 )
 
 // Names of built-in operators.
@@ -61,6 +64,10 @@ func (s *symbol) String() string {
 			return sortName(s.sort) + "." + escaped(s.name)
 		}
 		return sortName(s.sort) + "." + s.name
+	case declared:
+		if s.place.box != nil {
+			return sortName(s.place.box.sort) + ".content" + s.name
+		}
 	}
 	return "$" + s.name
 }
@@ -107,10 +114,13 @@ type place struct {
 	root             string
 	variable, primed bool
 	path             []key
+	// box, unless it is nil, is the root instead of a constant or variable.
+	box *box
 	// assigned says that the formula gives the variable its value. That the value
 	// has its type is yet to be proved, so no case may be dropped for that reason.
 	assigned bool
-	// unset says that no earlier conjunct has given the variable that value.
+	// unset says that no earlier conjunct has given the variable that value, and
+	// that no other evaluation of the formula gives it another one.
 	unset bool
 }
 
@@ -124,6 +134,10 @@ type key struct {
 	// datum makes the key from the values of args, which next returns in turn. It
 	// is nil for the length of a sequence.
 	datum func(next func() datum.Datum) datum.Datum
+	// alternative, unless it is nil, makes the key the step into that part of a
+	// union or, with asks, the question whether the value is of that part.
+	alternative *valueType
+	asks        bool
 }
 
 func constantKey(when *term, name string, d datum.Datum) key {
@@ -138,6 +152,9 @@ func (p place) at(k key) place {
 // term applies the place's symbol. sort is nil for a relation.
 func (p place) term(sort *valueType) *term {
 	s, args := &symbol{role: declared, name: p.root, sort: sort, place: &p}, []*term(nil)
+	if p.box != nil {
+		s.args, args = []*valueType{p.box.sort}, []*term{p.box.term}
+	}
 	for _, k := range p.path {
 		s.name, s.args, args = s.name+k.name, append(s.args, k.sorts...), append(args, k.args...)
 	}
@@ -149,11 +166,14 @@ func (p place) term(sort *valueType) *term {
 
 // value returns what the place holds.
 func (p place) value(t *valueType) value {
+	if t == nil {
+		refuse("the text does not tell the type of these functions: take them from a set [S -> T] or Seq(T)")
+	}
 	switch t.kind {
 	case booleans:
 		return p.term(nil)
 	case sets:
-		return set{of: t.of, has: func(x value) *term {
+		return set{of: t.of, contains: func(x value) *term {
 			if s, ok := x.(set); ok && t.of.kind == setElements && !s.isOf(t.of) {
 				return some(t.of, func(y value) *term { return and(p.at(keys(y, t.of)[0]).term(nil), equal(x, y)) })
 			}
@@ -164,6 +184,9 @@ func (p place) value(t *valueType) value {
 			return or(any...)
 		}}
 	case functions:
+		// Arguments that are no keys share a symbol: that of the first key that they
+		// might have been, or else one for all of them. They are outside the domain, so
+		// a formula may read any value there, but must not set it: see isKey.
 		at := func(x value) (v value) {
 			for _, k := range keys(x, t.from) {
 				if w := p.at(k).value(t.to); v == nil {
@@ -172,67 +195,126 @@ func (p place) value(t *valueType) value {
 					v = pick(k.when, w, v)
 				}
 			}
+			if v == nil { // the argument is outside the domain
+				return p.at(constantKey(yes, "/outside.", datum.Model("outside"))).value(t.to)
+			}
 			return v
 		}
 		f := function{from: t.from, domain: t.in, stored: true, at: at}
 		if t.sequence {
 			f = sequence(scalar{of: t.from, term: p.at(key{when: yes, name: "/Len."}).term(t.from)}, at)
 		}
-		f.unset = p.unset
+		f.unset, f.to = p.unset, t.to
 		return f
 	case records:
-		r := record{labels: t.labels, assigned: p.assigned}
+		r := record{labels: t.labels}
 		for i, label := range t.labels {
 			r.fields = append(r.fields, p.at(constantKey(yes, "/"+label, labelDatum(label))).value(t.parts[i]))
 		}
 		return r
+	case unions:
+		return p.alternatives(t)
 	case enumerations:
-		t = &valueType{kind: enumerations, labels: t.labels, open: p.assigned || t.open}
+		t = &valueType{kind: enumerations, labels: t.labels, open: p.assigned || t.open || p.box != nil}
 	}
 	return element(t, p.term(t))
 }
 
+// alternatives returns the value of a union. It is the first alternative whose
+// relation is true, or else the last one.
+func (p place) alternatives(t *valueType) (m mixed) {
+	noEarlier := yes
+	for i, part := range t.parts {
+		chosen := yes
+		if i < len(t.parts)-1 {
+			chosen = p.at(key{when: yes, name: "?" + strconv.Itoa(i), alternative: part, asks: true}).term(nil)
+		}
+		inside := p.at(key{when: yes, name: "@" + strconv.Itoa(i), alternative: part})
+		m = append(m, alternative{and(noEarlier, chosen), inside.value(part)})
+		noEarlier = and(noEarlier, not(chosen))
+	}
+	return m
+}
+
 // element returns the value that a term of a scalar type stands for.
 func element(t *valueType, self *term) value {
+	if t.kind == boxes {
+		return box{t, self}.opened()
+	}
 	if t.kind != setElements {
 		return scalar{of: t, term: self}
 	}
 	has := &symbol{role: builtin, name: hasOp, args: []*valueType{t, t.of}}
-	return set{of: t.of, sort: t, term: self, has: func(x value) *term { return has.of(self, termOf(x, t.of)) }}
+	return set{of: t.of, sort: t, term: self, contains: func(x value) *term { return has.of(self, termOf(x, t.of)) }}
 }
 
-// keys returns the keys that a value of a type can be.
+// keys returns the keys that a value of a type can be. There are none for a
+// value outside the type, which no variable has: see fits.
 func keys(x value, t *valueType) (all []key) {
+	if m, ok := x.(mixed); ok {
+		for _, a := range m {
+			for _, k := range keys(a.value, t) {
+				k.when = and(a.when, k.when)
+				all = append(all, k)
+			}
+		}
+		return all
+	}
+	if apart(t, outline(x)) {
+		return nil
+	}
 	switch t.kind {
 	case booleans:
 		f := formula(x)
 		all = []key{constantKey(f, "+T", datum.Bool(true)), constantKey(not(f), "+F", datum.Bool(false))}
 	case enumerations:
 		s := numberOf(x)
-		if s.of.kind != enumerations || len(join(s.of, t).labels) > len(t.labels) {
+		if s.of.kind != enumerations {
 			refuse("found an element of %v, expected one of %v", s.of, t)
 		}
-		if !s.of.open {
-			t = s.of
-		}
 		for _, label := range t.labels {
-			all = append(all, constantKey(same(s.term, text(label).term), "="+escaped(label), datum.String(label)))
+			if s.of.open || slices.Contains(s.of.labels, label) {
+				all = append(all, constantKey(same(s.term, text(label).term), "="+escaped(label), datum.String(label)))
+			}
 		}
 	case records, unions:
-		r := as[record](x, "a tuple or record")
-		i := slices.IndexFunc(t.shapes(), func(shape *valueType) bool { return slices.Equal(shape.labels, r.labels) })
-		if i < 0 {
-			refuse("found an element of %v, expected one of %v", typeOf(r), t)
-		}
-		for _, shape := range t.shapes() {
-			r.hasLabels(shape.labels)
-		}
-		all = recordKeys(r, t.shapes()[i], "~"+strconv.Itoa(i))
+		all = alternativeKeys(x, t)
 	default:
 		next := func(next func() datum.Datum) datum.Datum { return next() }
 		all = []key{{when: yes, args: []*term{termOf(x, t)}, sorts: []*valueType{t}, datum: next}}
 	}
 	return slices.DeleteFunc(all, func(k key) bool { return k.when == no })
+}
+
+// isKey says that a function from a type has a value of its own for an argument.
+func isKey(x value, t *valueType) *term {
+	f := no
+	for _, k := range keys(x, t) {
+		f = or(f, k.when)
+	}
+	return f
+}
+
+// alternativeKeys is keys for a record or union.
+func alternativeKeys(x value, t *valueType) (all []key) {
+	shape := outline(x)
+	if shape == nil {
+		refuse("found %s, expected an element of %v", kindOf(x), t)
+	}
+	i := slices.IndexFunc(t.shapes(), shape.isLike)
+	if i < 0 {
+		join(t, typeOf(x)) // refuses what the model checker cannot compare
+		return nil
+	}
+	name := "~" + strconv.Itoa(i)
+	if r, ok := x.(record); ok {
+		return recordKeys(r, t.shapes()[i], name)
+	}
+	all = keys(x, t.shapes()[i])
+	for j := range all {
+		all[j].name = name + all[j].name
+	}
+	return all
 }
 
 func recordKeys(r record, t *valueType, name string) (all []key) {

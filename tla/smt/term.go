@@ -7,7 +7,7 @@ import (
 )
 
 // term is a term or formula of SMT-LIB: a symbol or a connective with its
-// arguments, or a quantifier whose one argument is its body. Sets and CHOOSE
+// arguments, or a quantifier whose one argument is its body. Sets, boxes and CHOOSE
 // bind names too, until lift replaces them with symbols.
 type term struct {
 	op     string  // the connective, quantifier or description
@@ -23,9 +23,10 @@ type term struct {
 const (
 	setOp    = "set"    // the set of the elements that satisfy the body
 	chooseOp = "choose" // a value that satisfies the body, if any does
+	boxOp    = "box"    // the box that satisfies the body
 )
 
-func (x *term) isDescription() bool { return x.op == setOp || x.op == chooseOp }
+func (x *term) isDescription() bool { return x.op == setOp || x.op == chooseOp || x.op == boxOp }
 
 var (
 	yes = &term{op: "true"}

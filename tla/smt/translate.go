@@ -25,17 +25,30 @@ type translator struct {
 	// whose sets are taken to be finite.
 	counts  *valueType
 	counted []*valueType
+	// ranges are the constant intervals in the formulas.
+	ranges []set
 	// assignsNow and assignsNext say that the formula is the initial predicate or
 	// an action: see place.assigned.
 	assignsNow, assignsNext bool
 	// touched lists each use of a variable that the formula assigns, and before
-	// those in the conjuncts to the left of the expression.
-	touched, before []*semantic.Object
+	// those in the conjuncts to the left of the expression. An unknown counts as a
+	// use of allVariables.
+	touched, before, allVariables []*semantic.Object
 	// read has the constants that a formula uses, even if no trace of them is left
 	// in its translation, as in N \in Int.
 	read map[*semantic.Object]bool
 	// compares says that no equation is translated as an assignment.
 	compares bool
+
+	// approximates says that actions may have unknowns, of which there are so many.
+	approximates bool
+	unknowns     int
+	// unchecked names the expressions that are assumed to be well-defined.
+	unchecked []string
+	// typedByInit are the variables that no invariant gives a type, and toHide is
+	// one of them that has ended the translation.
+	typedByInit []*semantic.Object
+	toHide      *semantic.Object
 
 	at     syntax.Expr      // the innermost expression, for errors
 	module *semantic.Module // where it stands
@@ -49,13 +62,17 @@ const nextState = ".next"
 
 // formula translates a formula.
 func (t *translator) formula(p part, primed bool) *term {
-	t.at, t.module, p.primed = p.expr, p.module, primed
-	return t.truth(p.expr, p.scope)
+	t.at, t.module, p.primed, p.asserted = p.expr, p.module, primed, true
+	return t.subformula(p.expr, p.scope)
 }
 
 // catch, when deferred, turns a refusal into an error at the innermost expression.
 func (t *translator) catch(err *error) {
-	switch r := recover().(type) {
+	failure := recover()
+	if construct, ok := failure.(*untranslatable); ok {
+		failure = construct.why
+	}
+	switch r := failure.(type) {
 	case nil:
 	case refusal:
 		if *err = errors.New(string(r)); t.at != nil {
@@ -81,7 +98,15 @@ func (t *translator) attempt(translate func()) (err error) {
 }
 
 // truth translates a formula inside of an expression.
-func (t *translator) truth(e syntax.Expr, c scope) *term { return formula(t.expr(e, c)) }
+func (t *translator) truth(e syntax.Expr, c scope) *term {
+	c.asserted = false
+	return t.subformula(e, c)
+}
+
+// subformula is truth for a formula that is asserted if the one around it is.
+func (t *translator) subformula(e syntax.Expr, c scope) *term {
+	return t.approximated(c, func() *term { return formula(t.inPlace(e, c)) })
+}
 
 // Limits of a translation, in which each use of a definition counts anew.
 const (
@@ -100,6 +125,12 @@ func (t *translator) descend() {
 
 // expr translates an expression.
 func (t *translator) expr(e syntax.Expr, c scope) value {
+	c.asserted = false
+	return t.inPlace(e, c)
+}
+
+// inPlace is expr for an expression that is asserted if the one around it is.
+func (t *translator) inPlace(e syntax.Expr, c scope) value {
 	if e == t.dropped {
 		return yes
 	}
@@ -130,7 +161,8 @@ func single(values []value) value {
 
 func (t *translator) meaning(e syntax.Expr, c scope) value {
 	if body, inner, ok := t.unfold(e, c); ok {
-		return t.expr(body, inner)
+		inner.asserted = c.asserted // an argument is where its parameter is used
+		return t.inPlace(body, inner)
 	}
 	switch e := e.(type) {
 	case *syntax.Number:
@@ -146,7 +178,7 @@ func (t *translator) meaning(e syntax.Expr, c scope) value {
 	case *syntax.Junction:
 		return t.junction(e.Op, e.Items, c)
 	case *syntax.Quantifier:
-		return t.quantifier(e.Op, e.Bounds, c, func(c scope) *term { return t.truth(e.Body, c) })
+		return t.quantifier(e.Op, e.Bounds, c, func(c scope) *term { return t.subformula(e.Body, c) })
 	case *syntax.Choose:
 		return t.choose(e, c)
 	case *syntax.If:
@@ -156,10 +188,7 @@ func (t *translator) meaning(e syntax.Expr, c scope) value {
 	case *syntax.SetEnum:
 		return enumerated(t.exprs(e.Elems, c))
 	case *syntax.SetFilter:
-		from := t.from(e.Bound, c)
-		return set{of: from.of, has: func(x value) *term {
-			return guarded(and, from.has(x), func() *term { return t.truth(e.Body, t.bind(e.Bound, 0, x, c)) })
-		}}
+		return t.filter(e, c)
 	case *syntax.SetMap:
 		return t.image(e, c)
 	case *syntax.Product:
@@ -182,7 +211,7 @@ func (t *translator) meaning(e syntax.Expr, c scope) value {
 		return t.except(e, c)
 	case *syntax.Box:
 		if !e.Angle {
-			return or(t.truth(e.Action, c), formula(t.operator("UNCHANGED", []syntax.Expr{e.Subscript}, c)))
+			return or(t.subformula(e.Action, c), t.unchanged(e.Subscript, c))
 		}
 	case *syntax.At:
 		return c.find(nil).value
@@ -212,7 +241,7 @@ func (t *translator) junction(op string, items []syntax.Expr, c scope) value {
 	f := connective()
 	for i := 0; i < len(items) && f != decisive; i++ {
 		begin := len(t.touched)
-		if f = connective(f, t.truth(items[i], c)); op == `/\` {
+		if f = connective(f, t.subformula(items[i], c)); op == `/\` {
 			t.passed(begin)
 		}
 	}
@@ -232,15 +261,15 @@ func (t *translator) passed(begin int) {
 // a CASE without OTHER has one is a separate obligation.
 func (t *translator) cases(arms []*syntax.Arm, other syntax.Expr, c scope) value {
 	if len(arms) == 0 {
-		return t.expr(other, c)
+		return t.inPlace(other, c)
 	}
 	switch condition := t.truth(arms[0].Cond, c); {
 	case condition == yes || len(arms) == 1 && other == nil:
-		return t.expr(arms[0].Body, c)
+		return t.inPlace(arms[0].Body, c)
 	case condition == no:
 		return t.cases(arms[1:], other, c)
 	default:
-		return pick(condition, t.expr(arms[0].Body, c), t.cases(arms[1:], other, c))
+		return pick(condition, t.inPlace(arms[0].Body, c), t.cases(arms[1:], other, c))
 	}
 }
 
@@ -300,7 +329,8 @@ func (t *translator) quantifier(op string, bounds []*syntax.Bound, c scope, body
 		choices = append(choices, instances(b.bound.Names[b.index].Text, b.from.of))
 	}
 	var cases []*term
-	for _, chosen := range product(choices) {
+	combined := product(choices)
+	for _, chosen := range combined {
 		inner, within := c, yes
 		var bound []*symbol
 		for i, b := range binders {
@@ -311,9 +341,29 @@ func (t *translator) quantifier(op string, bounds []*syntax.Bound, c scope, body
 				}
 			}
 		}
-		cases = append(cases, quantified(name, bound, guarded(guard, within, func() *term { return body(inner) })))
+		cases = append(cases, quantified(name, bound, guarded(guard, within, func() *term {
+			f := body(inner)
+			if op == `\A` && assignsSeveralWays(f, bound, len(combined)) {
+				// Only the equation for the first element is an assignment, and the formula
+				// cannot tell which one that is.
+				defer func(outer bool) { t.compares = outer }(t.compares)
+				t.compares = true
+				f = body(inner)
+			}
+			return f
+		})))
 	}
 	return each(cases...)
+}
+
+// assignsSeveralWays reports whether the instances of the body of an \A may give a
+// function different values outside its domain. The body is one of so many cases.
+func assignsSeveralWays(body *term, bound []*symbol, cases int) bool {
+	isAssignment := func(x *term) bool { return x.is(declared) && x.symbol.place.unset && len(x.symbol.place.path) > 0 }
+	isBound := func(x *term) bool { return slices.Contains(bound, x.symbol) }
+	return slices.ContainsFunc(body.conjuncts(), func(f *term) bool {
+		return f.has(isAssignment) && (cases > 1 || f.has(isBound))
+	})
 }
 
 func enumerated(elems []value) (s set) {
@@ -327,8 +377,17 @@ func enumerated(elems []value) (s set) {
 		}
 		return or(any...)
 	}
-	s.has = func(x value) *term { return s.some(func(elem value) *term { return equal(x, elem) }) }
+	s.contains = func(x value) *term { return s.some(func(elem value) *term { return equal(x, packedLike(x, elem)) }) }
 	return s
+}
+
+// filter translates {x \in S : P}.
+func (t *translator) filter(e *syntax.SetFilter, c scope) set {
+	from := t.from(e.Bound, c)
+	contains := func(x value) *term {
+		return guarded(and, from.has(x), func() *term { return t.truth(e.Body, t.bind(e.Bound, 0, x, c)) })
+	}
+	return set{of: from.of, contains: contains, samples: from.samplesOfPart(contains)}
 }
 
 // image translates {e : x \in S}.
@@ -337,7 +396,7 @@ func (t *translator) image(e *syntax.SetMap, c scope) (s set) {
 		return t.quantifier(`\E`, e.Bounds, c, func(c scope) *term { return fits(t.expr(e.Body, c)) })
 	}
 	s.some(func(y value) *term { s.of = join(s.of, typeOf(y)); return no })
-	s.has = func(x value) *term { return s.some(func(y value) *term { return equal(y, x) }) }
+	s.contains = func(x value) *term { return s.some(func(y value) *term { return equal(packedLike(x, y), x) }) }
 	return s
 }
 
@@ -355,9 +414,10 @@ func recordSet(sets record) set {
 	for _, s := range sets.fields {
 		of.parts = append(of.parts, setOf(s).of)
 	}
-	return set{of: of, has: func(x value) *term {
+	samples := func(hasShape func(value) *term) *term { return recordSamples(sets, nil, hasShape) }
+	return set{of: of, samples: samples, contains: func(x value) *term {
 		r := as[record](x, "a tuple or record")
-		f := truth(r.hasLabels(sets.labels))
+		f := truth(slices.Equal(r.labels, sets.labels))
 		for i := 0; i < len(r.fields) && f != no; i++ {
 			f = and(f, setOf(sets.fields[i]).has(r.fields[i]))
 		}
@@ -392,7 +452,11 @@ func (t *translator) rule(e *syntax.FunctionMap, c scope) value {
 // functionSet translates [S -> T]. That the domain is S is not said, but
 // checked on the text.
 func functionSet(domain, to set) set {
-	return set{of: &valueType{kind: functions, from: domain.of, to: to.of, in: domain.has}, has: func(f value) *term {
+	of := &valueType{kind: functions, from: domain.of, to: to.of, in: domain.has}
+	samples := func(hasShape func(value) *term) *term {
+		return functionSamples(function{from: domain.of, in: domain.has, domain: domain.has, length: domain.length()}, to, hasShape)
+	}
+	return set{of: of, samples: samples, contains: func(f value) *term {
 		g := functionOf(f)
 		commonDomain(g, function{from: domain.of, domain: domain.has, stored: true})
 		if g.at == nil {

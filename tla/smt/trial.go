@@ -32,9 +32,11 @@ func (o Options) decide(ctx context.Context, x obligation, r *Obligation) error 
 	t := &trial{Options: o, obligation: x, result: r}
 	for _, try := range []func() error{
 		func() error { return t.recheck(ctx) },
+		func() error { return t.count(ctx, attempt{o.Timeout / 30, 1, false}) },
 		func() error { return t.search(ctx, t.firstSearch()) },
 		func() error { return t.solve(ctx, attempt{o.Timeout / 30, 2, true}) },
 		func() error { return t.search(ctx, o.Timeout-t.firstSearch()) },
+		func() error { return t.count(ctx, attempt{o.Timeout / 4, 2, false}) },
 		func() error { return t.solve(ctx, attempt{o.Timeout / 4, 3, false}) },
 		func() error { return t.solve(ctx, attempt{o.Timeout, 4, true}) },
 	} {
@@ -60,6 +62,8 @@ func (t *trial) reason() string {
 	switch {
 	case !t.satisfiable && !t.exhausted:
 		return "no prover has finished in time"
+	case signatureOf(t.facts).hasSort(boxes):
+		return "the formulas have a model, so a lemma is probably missing; with sequences or sets of records inside a set, a model is no counterexample"
 	case t.Solver == nil && signatureOf(t.facts).hasSort(numbers):
 		return "the prover in Go knows only the order and the successors of numbers; z3 and cvc5 know arithmetic"
 	}
@@ -67,10 +71,12 @@ func (t *trial) reason() string {
 }
 
 // refuted records that the obligation has a counterexample. An ASSUME without a
-// translation might exclude it.
+// translation might exclude it, and so might the real value of an unknown.
 func (x obligation) refuted(r *Obligation) {
-	if r.Status, r.Reason = Failed, x.problem; x.proof.unused != nil {
-		r.Status, r.Reason = Undecided, "it is false without "+strings.Join(x.proof.unused, " and ")+", for which there is no translation"
+	r.Status, r.Reason = Failed, x.problem
+	if missing := slices.Concat(x.proof.unused, unknownsIn(x.facts)); len(missing) > 0 {
+		r.Status = Undecided
+		r.Reason = "it is false without " + strings.Join(missing, " and ") + ", for which there is no translation"
 	}
 }
 
@@ -135,6 +141,20 @@ func (t *trial) search(ctx context.Context, timeout time.Duration) error {
 	return t.certified(ctx, found)
 }
 
+// count gives the Solver an obligation that has cardinalities, with laws for just
+// the sets that it counts. A model of those shows nothing.
+func (t *trial) count(ctx context.Context, a attempt) error {
+	if t.Solver == nil || !hasSizes(t.facts) {
+		return nil
+	}
+	script := exactScript(withSizeLaws(t.facts, t.proof.ranges))
+	answer, _, err := t.Solver.decide(ctx, script, a)
+	if answer == Unsat {
+		t.result.Status, t.result.Script, t.result.Arithmetic = Proved, script, true
+	}
+	return err
+}
+
 // solve gives the Solver an attempt without its theory of integers, in which it
 // is better at quantifiers, and one with that theory.
 func (t *trial) solve(ctx context.Context, a attempt) error {
@@ -142,8 +162,8 @@ func (t *trial) solve(ctx context.Context, a attempt) error {
 		return nil
 	}
 	used := signatureOf(t.facts)
-	// A model can lack sets, and choose differently from equal sets.
-	faithful := !used.hasSort(setElements) && !slices.ContainsFunc(t.facts, func(d definition) bool { return d.formula.has((*term).isDescription) })
+	// A model can lack sets and sequences, and choose differently from equal sets.
+	faithful := !used.hasSort(setElements) && !used.hasSort(boxes) && !slices.ContainsFunc(t.facts, func(d definition) bool { return d.formula.has((*term).isDescription) })
 	ask := func(script string, sat *bool, faithful bool) error {
 		answer, _, err := t.Solver.decide(ctx, script, a)
 		if *sat = answer == Sat; *sat && faithful {

@@ -10,7 +10,7 @@ import (
 type valueType struct {
 	kind kind
 	name string     // of the sort, for the kinds that have one
-	of   *valueType // of the elements of a set
+	of   *valueType // of the elements of a set, or of the content of a box
 	from *valueType // of the arguments of a function
 	to   *valueType // of the values of a function
 	// in is the domain of a function, if it is known.
@@ -22,13 +22,16 @@ type valueType struct {
 	// open says that a string may be none of the labels: see place.assigned
 	// and initialType.
 	open bool
-	// parts are the types of a record's fields, or the records of a union.
+	// parts are the types of a record's fields, or the alternatives of a union.
 	parts []*valueType
 	// Numbers or elements that were inferred share a sort once they are compared.
 	// merged is then the type that stands for both. A declared type gives the
 	// sort its name, if there is a choice.
 	inferred, declared bool
 	merged             *valueType
+	// modelValues says that the model has only model values for these elements, and
+	// besideOthers that the translation relies on it: see apart.
+	modelValues, besideOthers bool
 }
 
 type kind uint8
@@ -38,11 +41,12 @@ const (
 	numbers
 	enumerations
 	setElements // sets that are elements of a sort
+	boxes       // sequences and sets of records that are elements of a sort
 	booleans
 	sets
 	functions
 	records // and tuples, whose fields are numbers
-	unions  // of records with different fields
+	unions  // of alternatives: see mixed
 )
 
 func setType(of *valueType) *valueType { return &valueType{kind: sets, of: of} }
@@ -57,7 +61,7 @@ var boolean = &valueType{kind: booleans}
 func someNumbers() *valueType { return &valueType{kind: numbers, inferred: true} }
 
 // scalar reports whether the values are elements of a sort.
-func (t *valueType) scalar() bool { return t.kind <= setElements }
+func (t *valueType) scalar() bool { return t.kind <= boxes }
 
 func (t *valueType) isSet() bool { return t.kind == sets || t.kind == setElements }
 
@@ -79,6 +83,8 @@ func (t *valueType) sort() string {
 		return "STRING"
 	case t.kind == setElements:
 		return "SUBSET." + t.of.sort()
+	case t.kind == boxes:
+		return "BOX." + t.of.signature()
 	}
 	return "Int"
 }
@@ -90,6 +96,8 @@ func (t *valueType) String() string {
 		return "unknown"
 	case t.kind == enumerations:
 		return `{"` + strings.Join(t.labels, `", "`) + `"}`
+	case t.kind == boxes:
+		return t.of.String()
 	case t.scalar():
 		return t.sort()
 	case t.kind == booleans:
@@ -116,7 +124,7 @@ func (t *valueType) String() string {
 	return "[" + strings.Join(parts, ", ") + "]"
 }
 
-// shapes returns the records of a union, or t itself.
+// shapes returns the alternatives of a union, or t itself.
 func (t *valueType) shapes() []*valueType {
 	if t.kind == unions {
 		return t.parts
@@ -131,10 +139,21 @@ func join(x, y *valueType) *valueType {
 		return y
 	case y == nil || x.root() == y.root():
 		return x
-	case x.kind >= records && y.kind >= records:
-		return joinRecords(x, y)
+	case x.kind == boxes:
+		return joinBoxes(x, y)
+	case y.kind == boxes:
+		return joinBoxes(y, x)
+	case x.sequence && y.isTuples():
+		return join(x, y.asSequence())
+	case y.sequence && x.isTuples():
+		return join(x.asSequence(), y)
+	case x.kind == records && y.kind == records, x.kind == unions, y.kind == unions, apart(x, y):
+		return joinAlternatives(x, y)
 	case x.isSet() && y.isSet():
 		of := join(x.of, y.of)
+		if (x.kind == setElements || y.kind == setElements) && of != nil && of.kind == unions {
+			refuseMixture(x, y)
+		}
 		if x.kind == setElements {
 			return x
 		} else if y.kind == setElements {
@@ -160,34 +179,36 @@ func join(x, y *valueType) *valueType {
 			keep, other = other, keep
 		}
 		other.merged = keep
+		keep.modelValues = keep.modelValues && other.modelValues
+		keep.besideOthers = keep.besideOthers || other.besideOthers
 		return x
 	}
-	if x.kind == elements && x.inferred || y.kind == elements && y.inferred {
-		refuse("found an element of %v, expected one of %v: a model value can stand only beside model values and strings; "+
-			"beside numbers use one such as -1, and beside records use a set of at most one record", x, y)
-	}
-	refuse("found an element of %v, expected one of %v", x, y)
+	refuseMixture(x, y)
 	return nil
 }
 
-func joinRecords(x, y *valueType) *valueType {
-	all := slices.Clone(x.shapes())
-	for _, shape := range y.shapes() {
-		i := slices.IndexFunc(all, func(t *valueType) bool { return slices.Equal(t.labels, shape.labels) })
-		if i < 0 {
-			all = append(all, shape)
-			continue
-		}
-		both := &valueType{kind: records, labels: shape.labels}
-		for j, part := range shape.parts {
-			both.parts = append(both.parts, join(all[i].parts[j], part))
-		}
-		all[i] = both
+func refuseMixture(x, y *valueType) {
+	if x.kind == elements && x.inferred || y.kind == elements && y.inferred {
+		refuse("found an element of %v, expected one of %v: a constant can stand beside numbers or records "+
+			"only if the model makes it a model value, and not beside Booleans, sets or functions", x, y)
 	}
-	if len(all) == 1 {
-		return all[0]
+	refuse("found an element of %v, expected one of %v", x, y)
+}
+
+// isTuples reports whether all values of a type are tuples.
+func (t *valueType) isTuples() bool {
+	return !slices.ContainsFunc(t.shapes(), func(shape *valueType) bool { return shape.kind != records || !isTuple(shape.labels) })
+}
+
+// asSequence returns a type of sequences that has some tuples.
+func (t *valueType) asSequence() *valueType {
+	s := &valueType{kind: functions, from: someNumbers(), sequence: true}
+	for _, shape := range t.shapes() {
+		for _, part := range shape.parts {
+			s.to = join(s.to, part)
+		}
 	}
-	return &valueType{kind: unions, parts: all}
+	return s
 }
 
 // check refuses a type that first-order symbols cannot represent. A key is the
@@ -197,9 +218,9 @@ func (t *valueType) check(whole *valueType, key bool) {
 	case t == nil:
 		refuse("the type %v is incomplete", whole)
 	case t.kind == setElements && (t.of == nil || t.of.kind > numbers),
-		key && (t.kind == sets || t.kind == functions), !key && t.kind == unions:
-		refuse("%v is not a type of first order: elements of sets and arguments of functions must be "+
-			"scalars or flat records, and only they may be records with different fields", whole)
+		key && (t.kind == sets || t.kind == functions):
+		refuse("%v is not a type of first order: the elements of sets and the arguments of functions "+
+			"may contain sequences, but no other functions", whole)
 	case t.kind == sets:
 		t.of.check(whole, true)
 	case t.kind == functions:

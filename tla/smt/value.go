@@ -7,7 +7,7 @@ import (
 )
 
 // value is what a TLA+ expression means: a *term if it is a formula, or a
-// scalar, set, function or record.
+// scalar, set, function, record or mixed.
 //
 // Sets and functions are not terms. They are what formulas ask of them: whether
 // something is an element, and the value for an argument. So set operations,
@@ -21,10 +21,12 @@ type (
 		of     *valueType
 		term   *term
 		offset int
+		union  *valueType // see unionOf
 	}
 	set struct {
-		of  *valueType // nil if the text does not tell
-		has func(value) *term
+		of *valueType // nil if the text does not tell
+		// contains is has for a value that is not mixed.
+		contains func(value) *term
 		// sort and term are nil unless the set is an element of a sort.
 		sort *valueType
 		term *term
@@ -33,6 +35,9 @@ type (
 		some func(fits func(value) *term) *term
 		// low and high are nil unless the set is low..high.
 		low, high *scalar
+		// samples is every for a set that is made of others. It may be nil.
+		samples func(hasShape func(value) *term) *term
+		box     *box // nil unless the set is read from one
 	}
 	function struct {
 		from *valueType
@@ -42,14 +47,16 @@ type (
 		length *scalar
 		// domain is in, or what the type says. It is nil for a type given in Go.
 		domain func(value) *term
-		stored bool // it may be a constant or variable, whose domain only its type says
-		unset  bool // see place.unset
+		stored bool       // it may be a constant or variable, whose domain only its type says
+		unset  bool       // see place.unset
+		to     *valueType // of the values, if it is unset
+		box    *box       // nil unless the function is read from one
 	}
 	// record is a record with sorted labels, or a tuple with the labels 1, 2, ...
 	record struct {
-		labels   []string
-		fields   []value
-		assigned bool // see place.assigned
+		labels []string
+		fields []value
+		union  *valueType // see unionOf
 	}
 )
 
@@ -68,6 +75,8 @@ func kindOf(x value) string {
 		return "a set"
 	case function:
 		return "a function"
+	case mixed:
+		return "a value of several kinds"
 	}
 	return "a tuple or record"
 }
@@ -94,27 +103,21 @@ func tuple(fields ...value) record {
 
 func isTuple(labels []string) bool { return len(labels) == 0 || labels[0] == "1" }
 
-// hasLabels reports whether the record has these fields. It refuses to say no of
-// a variable that is being assigned, which would hide the step.
-func (r record) hasLabels(labels []string) bool {
-	ok := slices.Equal(r.labels, labels)
-	if !ok && r.assigned {
-		refuse("a variable may get a value with the fields %v, expected the fields %v of its type", labels, r.labels)
+// labelOf returns the label that a literal names.
+func labelOf(label value) string {
+	x := numberOf(label)
+	if x.term == nil {
+		return strconv.Itoa(x.offset)
 	}
-	return ok
+	if !x.term.is(literal) || x.offset != 0 {
+		refuse("found a computed index of a tuple or record, expected a literal")
+	}
+	return x.term.symbol.name
 }
 
 // index returns the position of the field that a literal names.
 func (r record) index(label value) int {
-	x, name := numberOf(label), ""
-	switch {
-	case x.term == nil:
-		name = strconv.Itoa(x.offset)
-	case x.term.is(literal) && x.offset == 0:
-		name = x.term.symbol.name
-	default:
-		refuse("found a computed index of a tuple or record, expected a literal")
-	}
+	x, name := numberOf(label), labelOf(label)
 	i := slices.Index(r.labels, name)
 	if i < 0 || isTuple(r.labels) && x.term != nil && x.of.kind != numbers {
 		refuse("%v has no field %s", typeOf(r), name)
@@ -122,9 +125,19 @@ func (r record) index(label value) int {
 	return i
 }
 
-// typeOf returns the type of a value, as far as it is known.
+// typeOf returns the type of a value, as far as it is known. It lacks the type
+// of a function's values.
 func typeOf(x value) *valueType {
+	if b := boxOf(x); b != nil {
+		return b.sort
+	}
 	switch x := x.(type) {
+	case mixed:
+		var t *valueType
+		for _, a := range x {
+			t = join(t, typeOf(a.value))
+		}
+		return t
 	case *term:
 		return boolean
 	case scalar:
@@ -156,8 +169,13 @@ func termOf(x value, of *valueType) *term {
 	if s, ok := x.(set); ok && of.kind == setElements {
 		return s.as(of)
 	}
+	if of.kind == boxes {
+		return packed(x, of)
+	}
 	s := numberOf(x)
-	join(s.of, of)
+	if join(s.of, of).kind == unions {
+		refuseMixture(s.of, of)
+	}
 	switch {
 	case of.kind == numbers:
 		return s.number(of)
@@ -172,7 +190,7 @@ func (s set) as(sort *valueType) *term {
 	if s.isOf(sort) {
 		return s.term
 	}
-	join(s.of, sort.of)
+	join(setType(s.of), sort)
 	x := &symbol{role: variable, name: "x", sort: sort.of}
 	return &term{op: setOp, sort: sort, bound: []*symbol{x}, args: []*term{s.has(element(sort.of, x.of()))}}
 }
@@ -202,6 +220,14 @@ func (x *term) primed() bool { return x.is(declared) && x.symbol.place.primed }
 // equal says that two values are equal. Sets are if they have the same
 // elements, and functions if they have the same values.
 func equal(x, y value) *term {
+	switch a, b := boxOf(x), boxOf(y); {
+	case isMixed(x) || isMixed(y):
+		return equalMixed(x, y)
+	case apart(outline(x), outline(y)):
+		return no
+	case a != nil && b != nil:
+		return same(a.term, packed(y, a.sort))
+	}
 	switch x, y := alike(x, y); x := x.(type) {
 	case *term:
 		return same(x, formula(y))
@@ -222,7 +248,7 @@ func equal(x, y value) *term {
 		return equalFunctions(x, as[function](y, "a function"))
 	}
 	a, b := x.(record), as[record](y, "a tuple or record")
-	parts := []*term{truth(a.hasLabels(b.labels) || b.hasLabels(a.labels))}
+	parts := []*term{truth(slices.Equal(a.labels, b.labels))}
 	for i := 0; i < len(a.fields) && parts[i] != no; i++ {
 		parts = append(parts, equal(a.fields[i], b.fields[i]))
 	}
@@ -231,7 +257,8 @@ func equal(x, y value) *term {
 
 // equalFunctions compares the values in the domain. An assignment copies the
 // values outside the domain too, which makes it an equation for the symbol. That
-// is sound because no well-defined formula reads them.
+// is sound because no well-defined formula reads them, and as long as it is the
+// only equation for them: see place.unset, function.takesPadding and isKey.
 func equalFunctions(x, y function) *term {
 	if x.length != nil && y.length != nil {
 		return equalSequences(x, y)
@@ -247,13 +274,29 @@ func equalFunctions(x, y function) *term {
 		}
 		f := yes
 		if x.at != nil && y.at != nil {
-			f = guarded(implication, within, func() *term { return equal(x.at(e), y.at(e)) })
+			f = guarded(implication, within, func() *term {
+				a, b := x.at(e), y.at(e)
+				if !x.unset {
+					return equal(a, b)
+				}
+				// The type of y may have arguments for which x has no symbol of its own.
+				if own := isKey(e, x.from); own != yes || !x.takesPadding(b) {
+					return implies(and(own, inDomain(x, e)), equal(a, b))
+				}
+				return equal(a, b)
+			})
 		}
 		if domain == nil && x.in != nil && y.in != nil {
 			f = and(same(x.in(e), y.in(e)), f)
 		}
 		return f
 	})
+}
+
+// takesPadding reports whether an assignment to f may copy a value outside the
+// domain. No invariant says that such a value fits, so its text must.
+func (f function) takesPadding(x value) bool {
+	return f.unset && fits(f.to, x, false) == yes
 }
 
 // commonDomain returns the domain of two functions, if it is known to be the same.
@@ -287,44 +330,54 @@ type instance struct {
 }
 
 func instances(name string, of *valueType) (all []instance) {
-	if of != nil && of.kind == sets && of.of != nil && of.of.kind <= numbers {
-		of = &valueType{kind: setElements, of: of.of}
+	if of != nil && (of.kind == sets && of.of != nil || of.sequence && of.to != nil) {
+		of = named(of, true, func(*valueType) {})
 	}
 	switch {
 	case of == nil: // only empty sets have no type
 		return nil
 	case of.kind == booleans:
 		return []instance{{value: yes}, {value: no}}
-	case of.kind == enumerations && of.open:
-		refuse("a set has a string that is being assigned to a variable: use the expression that gives the variable its value")
 	case of.kind == enumerations:
 		for _, label := range of.labels {
 			all = append(all, instance{value: text(label)})
 		}
+		if of.open {
+			all = append(all, boundInstance(name, of))
+		}
+		return all
 	case of.scalar():
-		s := &symbol{role: variable, name: name, sort: of}
-		return []instance{{[]*symbol{s}, element(of, s.of())}}
-	case of.kind < records:
-		refuse("%s would be any of %v: formulas can quantify over scalars, flat records and sets of elements", name, of)
-	}
-	for _, shape := range of.shapes() {
-		if shape.kind != records {
-			continue
-		}
-		var fields [][]instance
-		for _, part := range shape.parts {
-			fields = append(fields, instances(name, part))
-		}
-		for _, chosen := range product(fields) {
-			var bound []*symbol
-			r := record{labels: shape.labels}
-			for _, field := range chosen {
-				bound, r.fields = append(bound, field.bound...), append(r.fields, field.value)
+		return []instance{boundInstance(name, of)}
+	case of.kind == unions:
+		for _, part := range of.parts {
+			for _, x := range instances(name, part) {
+				all = append(all, instance{x.bound, instanceOf(of, x.value)})
 			}
-			all = append(all, instance{bound, r})
 		}
+		return all
+	case of.kind != records:
+		refuse("%s would be any of %v: formulas can quantify over scalars, records, sets and sequences", name, of)
+	}
+	var fields [][]instance
+	for _, part := range of.parts {
+		fields = append(fields, instances(name, part))
+	}
+	for _, chosen := range product(fields) {
+		var bound []*symbol
+		r := record{labels: of.labels}
+		for _, field := range chosen {
+			bound = append(bound, field.bound...)
+			r.fields = append(r.fields, field.value)
+		}
+		all = append(all, instance{bound, r})
 	}
 	return all
+}
+
+// boundInstance returns the instance that is any element of a sort.
+func boundInstance(name string, sort *valueType) instance {
+	s := &symbol{role: variable, name: name, sort: sort}
+	return instance{[]*symbol{s}, element(sort, s.of())}
 }
 
 // all says that something is true of all values of a type.
@@ -351,6 +404,9 @@ func (f function) defined(x value) *term {
 
 // pick is x if the condition holds, and otherwise y.
 func pick(condition *term, x, y value) value {
+	if isMixed(x) || isMixed(y) || apart(outline(x), outline(y)) {
+		return pickMixed(condition, x, y)
+	}
 	switch x, y := alike(x, y); x := x.(type) {
 	case *term:
 		return choose(condition, x, formula(y))
@@ -362,7 +418,11 @@ func pick(condition *term, x, y value) value {
 		if x.isOf(y.sort) {
 			return element(x.sort, choose(condition, x.term, y.term))
 		}
-		return set{of: join(x.of, y.of), has: func(e value) *term { return choose(condition, x.has(e), y.has(e)) }}
+		return set{
+			of:       join(x.of, y.of),
+			contains: func(e value) *term { return choose(condition, x.has(e), y.has(e)) },
+			samples:  func(hasShape func(value) *term) *term { return choose(condition, x.every(hasShape), y.every(hasShape)) },
+		}
 	case function:
 		y := as[function](y, "a function")
 		if x.length != nil && y.length != nil {
@@ -382,9 +442,9 @@ func pick(condition *term, x, y value) value {
 		return pickSequence(condition, sequenceOf(a), sequenceOf(b))
 	}
 	if !slices.Equal(a.labels, b.labels) {
-		refuse("found a choice between %v and %v, expected equal fields", typeOf(a), typeOf(b))
+		return pickMixed(condition, a, b)
 	}
-	r := record{labels: a.labels, assigned: a.assigned || b.assigned}
+	r := record{labels: a.labels}
 	for i := range a.fields {
 		r.fields = append(r.fields, pick(condition, a.fields[i], b.fields[i]))
 	}
@@ -393,6 +453,10 @@ func pick(condition *term, x, y value) value {
 
 // lookUp returns f[x].
 func lookUp(f, x value) value {
+	if hasAlternatives(f, x) {
+		v, _ := field(f, x)
+		return v
+	}
 	f = indexed(f, x)
 	if r, ok := f.(record); ok {
 		return r.fields[r.index(x)]
@@ -400,6 +464,9 @@ func lookUp(f, x value) value {
 	g := as[function](f, "a function")
 	if g.at == nil {
 		refuse("the empty sequence has no elements")
+	}
+	if g.from != nil && g.from.kind == numbers {
+		x, _ = asNumber(x) // the condition of the domain covers the rest
 	}
 	return g.at(x)
 }
@@ -409,15 +476,23 @@ func updated(f value, path []value, change func(value) value) value {
 	if len(path) == 0 {
 		return change(f)
 	}
-	f = indexed(f, path[0])
-	v := updated(lookUp(f, path[0]), path[1:], change)
-	if r, ok := f.(record); ok {
-		r.fields = slices.Clone(r.fields)
-		r.fields[r.index(path[0])] = v
-		return r
+	if hasAlternatives(f, path[0]) {
+		return updatedAlternatives(f, path, change)
 	}
+	f = indexed(f, path[0])
+	if r, ok := f.(record); ok {
+		return r.updated(path, change)
+	}
+	v := updated(lookUp(f, path[0]), path[1:], change)
 	before, after := f.(function), f.(function)
-	after.unset = false
+	after.unset, after.box = false, nil
 	after.at = func(x value) value { return pick(equal(x, path[0]), v, before.at(x)) }
 	return after
+}
+
+func (r record) updated(path []value, change func(value) value) record {
+	i := r.index(path[0])
+	r.fields = slices.Clone(r.fields)
+	r.fields[i] = updated(r.fields[i], path[1:], change)
+	return r
 }

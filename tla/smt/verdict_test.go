@@ -30,6 +30,8 @@ func TestFaultsAtOtherSizes(t *testing.T) {
 		{"Case", "CaseFails", `Next is defined at CASE try = 0 -> "short" [] try = 1 -> "long"`},
 		{"Unchanged", "UnchangedFails", "Join assigns open"},
 		{"NoBallot", "NoBallotFails", "the ASSUMEs can all be true"},
+		{"Pair", "PairFails", "Read gives copy a value of its type"},
+		{"Everyone", "EveryoneFails", "Next preserves Alone"},
 		{"Switch", "Switch", "Next preserves Within, with the model's Limited"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -3,6 +3,7 @@ package smt
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -22,34 +23,96 @@ const (
 	walkLength    = 25
 )
 
-// test checks the invariants in the states near the initial ones, and on random walks.
-func (r *Result) test(ctx context.Context, m *tla.Model) (err error) {
+// test checks the invariants in the states near the initial ones, and on random
+// walks, whose steps it returns. It leaves out the formulas that the model checker
+// cannot evaluate, such as \E k \in Nat : Seat = 1..k. The proof covers them.
+func (r *Result) test(ctx context.Context, m *tla.Model) (walks []step, err error) {
+	program := *m.Program
+	program.CheckDeadlock = false
+	r.leaveOutAssumptions(&program)
+	for {
+		walks, err = r.search(ctx, m, &program)
+		failure := err
+		if err == nil {
+			failure = r.Test.Err
+		}
+		if !isBeyondChecker(failure) {
+			return walks, cmp.Or(err, context.Cause(ctx))
+		}
+		if err != nil || !leaveOutFailed(&program, r.Test) {
+			// The formula is the initial predicate or an action.
+			r.Test, r.Tested = nil, 0
+			r.NotTested = append(r.NotTested, "the model's behaviors ("+failure.Error()+")")
+			return nil, context.Cause(ctx)
+		}
+		r.NotTested = append(r.NotTested, r.Test.Property+" ("+failure.Error()+")")
+	}
+}
+
+// isBeyondChecker reports whether an evaluation has failed because of a limit of
+// the model checker, and so shows no error in the specification.
+func isBeyondChecker(err error) bool {
+	var e *eval.Error
+	return errors.As(err, &e) && (e.Kind == eval.Limit || e.Kind == eval.Unsupported)
+}
+
+// leaveOutAssumptions removes the ASSUMEs that the model checker cannot evaluate.
+func (r *Result) leaveOutAssumptions(program *eval.Program) {
+	evaluator := program.Evaluator(eval.Host{})
+	var kept []*eval.Predicate
+	for _, a := range program.Assumptions {
+		if _, err := evaluator.Holds(a, nil, nil); isBeyondChecker(err) {
+			r.NotTested = append(r.NotTested, "an ASSUME ("+err.Error()+")")
+		} else {
+			kept = append(kept, a)
+		}
+	}
+	program.Assumptions = kept
+}
+
+// leaveOutFailed removes the invariant or property at which a search has ended,
+// and reports whether there is one.
+func leaveOutFailed(program *eval.Program, failed *check.Result) bool {
+	lists := []*[]*eval.Predicate{&program.Invariants, &program.StateProperties, &program.InitialProperties, &program.StepProperties}
+	for _, list := range lists {
+		i := slices.IndexFunc(*list, func(p *eval.Predicate) bool { return p.Name == failed.Property && p.Span == failed.Span })
+		if i >= 0 {
+			*list = slices.Delete(slices.Clone(*list), i, i+1)
+			return true
+		}
+	}
+	return false
+}
+
+// search is one run of the test, with the formulas of a program.
+func (r *Result) search(ctx context.Context, m *tla.Model, program *eval.Program) (walks []step, err error) {
 	states := int64(testStates)
 	if r.Overridden != nil {
 		states = boundedStates
 	}
-	program := *m.Program
-	program.CheckDeadlock = false
-	spec := check.Of(&program)
-	if r.Test, err = check.Run(ctx, spec, check.Options{MaxStates: states, Workers: 1}); err != nil {
-		return err
+	copied := *program // the search of the walks changes it
+	spec := check.Of(&copied)
+	r.Test, err = check.Run(ctx, spec, check.Options{MaxStates: states, Workers: 1})
+	if err != nil {
+		return nil, err
 	}
-	if r.Tested = r.Test.Stats.Distinct; r.Test.Verdict == check.Undecided {
-		steps, err := walk(ctx, m, 1, func(steps, taken int) bool {
+	r.Tested = r.Test.Stats.Distinct
+	if r.Test.Verdict == check.Undecided {
+		walks, err = walk(ctx, m, 1, func(steps, taken int) bool {
 			return steps >= testSteps && taken >= len(r.Test.Actions) || steps >= maxTestSteps
 		})
 		if err != nil {
-			return err
+			return nil, err
 		}
 		// The engine searches the steps of the walks, and so reports errors as usual.
 		successors, whole := map[string][]step{}, spec.New
-		for _, s := range steps {
+		for _, s := range walks {
 			successors[tableKey(s.from)] = append(successors[tableKey(s.from)], s)
 		}
 		spec.New = func(h eval.Host) check.Evaluator { return walked{whole(h), successors} }
 		spec.Symmetry, spec.View, spec.Constraints, spec.ActionConstraints = nil, nil, nil, nil
 		if r.Test, err = check.Run(ctx, spec, check.Options{Workers: 1}); err != nil {
-			return err
+			return nil, err
 		}
 		r.Tested, r.Test.Complete, r.Test.Warnings = r.Test.Stats.Distinct, false, nil
 	}
@@ -59,7 +122,7 @@ func (r *Result) test(ctx context.Context, m *tla.Model) (err error) {
 			r.NotTaken = append(r.NotTaken, a.Name)
 		}
 	}
-	return context.Cause(ctx)
+	return walks, nil
 }
 
 // step is a step of a walk. action is an index into the program's actions.

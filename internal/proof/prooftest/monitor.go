@@ -14,26 +14,6 @@ import (
 	"github.com/tenet-go/tenet/tla/eval"
 )
 
-// Cluster is the nodes of a proof, with their ghost state. Its methods call the
-// theorems.
-type Cluster interface {
-	// Clone returns a cluster that shares nothing mutable with this one.
-	Clone() Cluster
-	// Start brings a node to the state in which the explorer begins.
-	Start(n *explore.Node)
-	// Step gives a node an input.
-	Step(id machine.NodeID, in machine.Input)
-	// Sync makes a node's oldest record in flight durable.
-	Sync(id machine.NodeID, r machine.Record)
-	// Recover starts a node that has crashed. Until then, it is merely slow.
-	Recover(id machine.NodeID)
-	// Finish ends each step. It passes the effects that have left the node to the
-	// theorems, and asserts the invariants of all nodes.
-	Finish(s *explore.Step)
-	// Machine returns the machine of a node.
-	Machine(id machine.NodeID) machine.Machine
-}
-
 // Options describe a proof for one system.
 type Options struct {
 	Rules proof.Rules
@@ -43,8 +23,15 @@ type Options struct {
 	// Largest bounds the integers over which proof.All and the like range, from 0.
 	// For a type with values that proof.Name has seen, they range over those.
 	Largest int
-	// Cluster has no nodes yet.
-	Cluster Cluster
+	// Network is that of the kinds.
+	Network proof.Network
+	// Node returns the node of the proof for one of the explorer.
+	Node func(n *explore.Node) Node
+	// Prepare, if it is set, brings a node from its first start to the state in
+	// which the explorer begins.
+	Prepare func(id machine.NodeID, n Node)
+	// Finish, if it is set, makes further assertions after each step.
+	Finish func(s *explore.Step)
 }
 
 // Monitor is an explore.Monitor that follows each step with the theorems. Because
@@ -62,7 +49,7 @@ type Monitor struct {
 }
 
 type state struct {
-	cluster Cluster
+	cluster cluster
 	rules   eval.State
 	// persisted counts each node's batches since its recovery. The explorer's own
 	// numbers may be those of another path to the same state.
@@ -87,9 +74,15 @@ func (m *Monitor) Start(initial *explore.World) (explore.MonitorState, error) {
 	if err != nil {
 		return nil, err
 	}
-	return m.run(state{m.options.Cluster, rules, map[machine.NodeID]machine.Seq{}}, func(c Cluster) {
+	return m.run(state{cluster{}, rules, map[machine.NodeID]machine.Seq{}}, func(c cluster) {
 		for _, n := range initial.Nodes {
-			c.Start(n)
+			c[n.ID] = m.options.Node(n)
+			c[n.ID].host().ID = n.ID
+			c[n.ID].host().Epochs = func(machine.NodeID) uint64 { return 0 }
+			c[n.ID].start()
+			if m.options.Prepare != nil {
+				m.options.Prepare(n.ID, c[n.ID])
+			}
 			agree(c, n)
 		}
 	})
@@ -99,22 +92,25 @@ func (m *Monitor) Start(initial *explore.World) (explore.MonitorState, error) {
 func (m *Monitor) Step(before explore.MonitorState, s *explore.Step) (explore.MonitorState, error) {
 	next, id := before.(state), s.Event.Node
 	next.persisted = maps.Clone(next.persisted)
-	return m.run(next, func(c Cluster) {
+	return m.run(next, func(c cluster) {
 		m.Steps++
 		for _, r := range s.Synced() {
-			c.Sync(id, r)
+			c[id].Sync(r)
 		}
 		switch in := Input(s); {
 		case s.Event.Kind == explore.Recover:
 			next.persisted[id] = 0
-			c.Recover(id)
+			c[id].Recover()
 		case s.Event.Kind == explore.Persist:
 			next.persisted[id]++
-			c.Step(id, machine.Persisted{Seq: next.persisted[id]})
+			c[id].Step(machine.Persisted{Seq: next.persisted[id]})
 		case in != nil:
-			c.Step(id, in)
+			c[id].Step(in)
 		}
-		c.Finish(s)
+		c.finish(s, m.options.Network)
+		if m.options.Finish != nil {
+			m.options.Finish(s)
+		}
 		agree(c, s.After)
 	})
 }
@@ -139,13 +135,13 @@ func Input(s *explore.Step) machine.Input {
 }
 
 // agree shows that the invariants are evaluated on the explorer's states.
-func agree(c Cluster, n *explore.Node) {
-	if n.Up() && !bytes.Equal(c.Machine(n.ID).AppendTo(nil), n.Innermost().AppendTo(nil)) {
+func agree(c cluster, n *explore.Node) {
+	if n.Up() && !bytes.Equal(c[n.ID].machine().AppendTo(nil), n.Innermost().AppendTo(nil)) {
 		must(fmt.Errorf("node %d of the proof differs from that of the explorer", n.ID))
 	}
 }
 
-func (m *Monitor) run(before state, theorems func(Cluster)) (after state, err error) {
+func (m *Monitor) run(before state, theorems func(cluster)) (after state, err error) {
 	defer func() {
 		switch cause := recover().(type) {
 		case nil:
@@ -155,7 +151,7 @@ func (m *Monitor) run(before state, theorems func(Cluster)) (after state, err er
 			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
 		}
 	}()
-	r, c := &runtime{m, before.rules}, before.cluster.Clone()
+	r, c := &runtime{m, before.rules}, before.cluster.clone()
 	proof.Run(r, func() { theorems(c) })
 	return state{c, r.rules, before.persisted}, nil
 }

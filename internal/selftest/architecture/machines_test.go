@@ -14,8 +14,9 @@ var machineRules = []rule{
 }
 
 // hosts run a core without wrapping it. The participants of twopc/coordinator are
-// not nodes, so it cannot use package host.
-var hosts = []string{"host/internal/loop", "twopc/coordinator"}
+// not nodes, so it cannot use package host. internal/proof is a checker, with the
+// model of a host for which the code proofs hold.
+var hosts = []string{"host/internal/loop", "twopc/coordinator", "internal/proof"}
 
 // mayDefineMachines reports whether a directory is a core, a checker, or an
 // example of writing a protocol.

@@ -85,6 +85,9 @@ func (x *executor) call(fn *ssa.Function, args, captured tuple) value {
 	if word := vocabulary[f.path]; word != nil {
 		return word(x, invocation{fn, args})
 	}
+	if x.checkCall(f); x.dead() {
+		return nil
+	}
 	if len(fn.Blocks) != 1 && !x.frame.fn.proof {
 		if x.prune(); x.dead() {
 			return nil
@@ -99,8 +102,19 @@ func (x *executor) call(fn *ssa.Function, args, captured tuple) value {
 	if f.wrapper != nil && (x.proving == nil || x.proving.directive != f.wrapper) {
 		return x.wrap(f.wrapper, args)
 	}
+	if f.wrapper != nil && x.claimant() != f.wrapper.fn {
+		// The proof of that other lemma or contract has used the one being proved.
+		x.rely(f.wrapper.fn)
+	}
+	return x.perform(fn, args, captured)
+}
+
+// perform executes a function itself, or its model.
+func (x *executor) perform(fn *ssa.Function, args, captured tuple) value {
+	f := x.program.function(fn)
 	if m := library[f.path]; m != nil {
 		x.report.Models[f.path] = true
+		x.uses(f.path)
 		return x.settled(m(x, invocation{fn, args}))
 	}
 	return x.execute(fn, args, captured)

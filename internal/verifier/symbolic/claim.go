@@ -327,6 +327,7 @@ func (x *executor) split(c *term.Term) *term.Term {
 // quantify runs body once, for all values of n variables. Its effects on memory
 // end with it.
 func (x *executor) quantify(n int, body func(vars []*term.Term)) {
+	defer x.suppose()()
 	before, local, changes, start := x.state, len(x.local), len(x.changes), x.mark()
 	defer func() {
 		for _, e := range x.local[local:] {

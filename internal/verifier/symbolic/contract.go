@@ -20,8 +20,8 @@ type wrapping struct {
 	outside   int // the length of the guard at the call
 	modifies  []area
 	result    value
-	// While the target of a contract is being proved, inside is set. start is when
-	// the contract began, or its target began or returned.
+	// While the target is being executed, inside is set. start is when the contract
+	// began, or its target began or returned.
 	inside bool
 	start  mark
 }
@@ -38,9 +38,13 @@ func (x *executor) wrap(d *directive, args tuple) value {
 	}
 	w := &wrapping{directive: d, args: args, outside: len(x.guard)}
 	if d.kind == "around" {
+		x.uses(aroundCall)
 		x.inline(d.fn, args, nil, w)
 		return w.result
 	}
+	x.uses(contractCall)
+	x.rely(d.fn)
+	x.needCallEnds(d)
 	context := x.context
 	defer func() { x.context = context }()
 	x.context = "contract " + d.fn.Name() + ": "
@@ -56,11 +60,13 @@ func (x *executor) wrapped(w *wrapping, args tuple) value {
 	}
 	switch {
 	case d.kind == "around":
+		w.inside = true
 		w.result = x.inline(d.target, args, nil, nil)
+		w.inside = false
 	case w == x.proving:
 		before := x.rules
 		x.assuming, w.inside, w.start = false, true, x.mark()
-		w.result = x.execute(d.target, args, nil)
+		w.result = x.perform(d.target, args, nil)
 		w.inside, w.start = false, x.mark()
 		x.needPlain(x.plain(resultType(d.target.Signature), w.result))
 		if !x.dead() && !sameRules(before, x.rules) {
@@ -95,7 +101,7 @@ func (x *executor) abstract(w *wrapping) value {
 	return x.unknown(resultType(w.directive.target.Signature), x.fresh(w.directive.target.Name()))
 }
 
-// separate refuses a pointer to a field, such as &n.log, if another argument can
+// separate refuses a pointer to a field, such as &n.log, if an argument can
 // reach the object around it, or if the function can keep it. The proof of the
 // contract covers neither alias.
 func (x *executor) separate(w *wrapping, argument int) {
@@ -110,6 +116,14 @@ func (x *executor) separate(w *wrapping, argument int) {
 			panic(refuse("an interface with a pointer to a field is passed to a contract"))
 		}
 		_, isArray := spread(element(params[argument].Type()), inner)
+		if x.overlaps(params[argument].Type(), nil, inner, isArray) {
+			panic(refuse("a field that is passed to the contract %s may lead to the object around it; pass that object", w.directive.fn.Name()))
+		}
+		for _, a := range targetOf(o).areas(element(params[argument].Type())) {
+			if mayBePrivate(a.ref) && !x.plain(a.leaf.typ, x.read(x.memory, a.leaf, a.ref, a.from)) {
+				panic(refuse("a local variable that is passed to the contract %s holds a pointer to a field; pass the object around that field", w.directive.fn.Name()))
+			}
+		}
 		for i, p := range params {
 			if i != argument && x.overlaps(p.Type(), w.args[i], inner, isArray) {
 				panic(refuse("two arguments of the contract %s overlap", w.directive.fn.Name()))
@@ -167,6 +181,9 @@ func modifies(x *executor, c invocation) value {
 	}
 	if f == nil {
 		panic(refuse("Modifies outside a contract"))
+	}
+	if len(term.Scope()) > 0 {
+		panic(refuse("Modifies in a quantifier; list the whole slice"))
 	}
 	w := f.wrapping
 	for _, arg := range x.list(c.typ(0), c.args[0]) {

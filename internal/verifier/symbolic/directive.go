@@ -18,11 +18,16 @@ type directive struct {
 	kind, name string
 	fn         *ssa.Function
 	loop       int
-	reason     string        // why a contract is trusted
+	reason     string        // why a contract or an axiom is trusted
+	condition  string        // of a branch that is unreachable
 	target     *ssa.Function // what fn stands in for
 }
 
 func (p *Program) readDirectives(pkg *packages.Package, file *ast.File) (err error) {
+	if pkg.PkgPath == vocabularyPath {
+		p.proofFiles[p.ssa.Fset.File(file.Pos()).Name()] = file
+		return nil // its comments only describe the directives
+	}
 	owners := map[*ast.CommentGroup]*ssa.Function{}
 	for _, decl := range file.Decls {
 		if decl, ok := decl.(*ast.FuncDecl); ok && decl.Doc != nil {
@@ -39,6 +44,9 @@ func (p *Program) readDirectives(pkg *packages.Package, file *ast.File) (err err
 				return fmt.Errorf("%s: a file with directives must begin with %s", p.position(comment.Pos()), proofConstraint)
 			}
 			d, wrong := p.newDirective(owners[group], strings.Fields(text))
+			if wrong == nil && d.kind == "unreachable" && group.Text() == "" {
+				wrong = errors.New("expected the reason in the same comment")
+			}
 			if wrong != nil {
 				err = errors.Join(err, fmt.Errorf("%s: %s: %w", p.position(comment.Pos()), comment.Text, wrong))
 				continue
@@ -59,6 +67,12 @@ func (p *Program) newDirective(fn *ssa.Function, words []string) (d *directive, 
 	switch {
 	case (d.kind == "theorem" || d.kind == "lemma") && d.name == "":
 	case (d.kind == "split" || d.kind == "wraps") && d.name != "" && rest == "":
+	case d.kind == "node" && d.name == "":
+		err = checkDeclaration(fn)
+	case d.kind == "axiom" && d.name != "":
+		d.name, d.reason = "", strings.TrimSpace(d.name+" "+rest)
+	case d.kind == "unreachable" && rest != "":
+		d.condition = rest
 	case d.kind == "loop":
 		d.loop, err = strconv.Atoi(rest)
 	case (d.kind == "contract" || d.kind == "around") && rest == "", d.kind == "trusted" && rest != "":

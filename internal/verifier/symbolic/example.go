@@ -100,7 +100,7 @@ func (x *executor) example(s *smt.Solver, events []*event, args tuple) *Example 
 	}
 	r := &reader{executor: x, model: s.Model()}
 	e := &Example{Rules: r.readsOfRules(failed), Call: r.lastCall(len(events) - 1)}
-	for i, p := range x.report.theorem.Params {
+	for i, p := range x.report.parameters {
 		e.Names, e.Arguments = append(e.Names, p.Name()), append(e.Arguments, r.value(nil, p.Type(), args[i], 0))
 	}
 	return e
@@ -285,7 +285,7 @@ func (r *reader) slice(m memory, element types.Type, s slice, depth int) *replay
 }
 
 func (r *reader) option(m memory, t types.Type, o option, depth int) *replay.Value {
-	if p, ok := o.kind.(*place); ok && types.Identical(p.typ.Underlying(), element(t).Underlying()) {
+	if p, ok := o.kind.(*place); ok && types.IdenticalIgnoreTags(p.typ.Underlying(), element(t).Underlying()) {
 		ref, index := scalar(o.value.(tuple)[0]), scalar(o.value.(tuple)[1])
 		pointer := r.address(replay.Pointer, ref, index)
 		pointer.Parts = []*replay.Value{r.value(m, element(t), r.read(m, p, ref, index), depth)}

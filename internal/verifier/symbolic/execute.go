@@ -20,6 +20,7 @@ type executor struct {
 	report  *Report
 	state
 	frame *frame
+	policy
 
 	// Memory.
 	roots, dynamics typeutil.Map
@@ -64,6 +65,10 @@ type executor struct {
 	loops    []int // the moments at which the current loops were entered
 	proving  *wrapping
 	sorted   func(*term.Term) *term.Term // see proof.BeforeSort
+
+	supposing     int          // see hypothetical
+	initializing  *ssa.Global  // see initialValue
+	libraryErrors []*term.Term // see someError
 }
 
 // frame is a call that has not returned.
@@ -75,7 +80,8 @@ type frame struct {
 	returns  []edge
 	current  ssa.Instruction
 	position token.Pos
-	wrapping *wrapping // if fn stands in for another function
+	wrapping *wrapping            // if fn stands in for another function
+	effects  map[*ssa.Call]effect // see ordered
 }
 
 // maxDepth bounds the calls in progress, and so ends recursion.
@@ -136,13 +142,13 @@ func (x *executor) enter(b *ssa.BasicBlock, e edge) {
 
 func (x *executor) block(b *ssa.BasicBlock) {
 	f := x.frame
-	x.report.cover(f.fn, b)
+	x.visit(b)
 	x.traceBranch(b)
 	for _, instr := range b.Instrs {
 		if f.current = instr; instr.Pos().IsValid() {
 			f.position = instr.Pos()
 		}
-		result := x.attempt(func() value { return x.instruction(instr) })
+		result := x.attempt(func() value { return x.ordered(instr) })
 		if x.dead() {
 			return
 		}

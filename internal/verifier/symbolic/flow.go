@@ -100,6 +100,13 @@ func (f *flow) number(fn *ssa.Function) {
 	}
 }
 
+func instructionsOf(blocks []*ssa.BasicBlock) (all []ssa.Instruction) {
+	for _, b := range blocks {
+		all = append(all, b.Instrs...)
+	}
+	return all
+}
+
 func phis(b *ssa.BasicBlock) (all []*ssa.Phi) {
 	for _, instr := range b.Instrs {
 		if phi, ok := instr.(*ssa.Phi); ok {

@@ -10,6 +10,12 @@ import (
 
 // global returns a pointer to a package variable, which has its initial value.
 func (x *executor) global(g *ssa.Global) value {
+	x.uses(packageVariable)
+	// Go does not see a dependency that passes through an interface.
+	order := x.program.initOrder
+	if early := x.initializing; early != nil && early.Pkg == g.Pkg && order[g.Object()] >= order[early.Object()] {
+		panic(refuse("the package variable %s, whose initializer reads %s before that is initialized; declare %[2]s first", early.Name(), g.Name()))
+	}
 	if x.globals[g] == nil {
 		leaves := flatten(x.initialValue(g))
 		if slices.ContainsFunc(leaves, refersToMemory) {
@@ -41,9 +47,12 @@ func refersToMemory(v value) bool {
 // initialValue executes the part of the package's initializer that sets g.
 func (x *executor) initialValue(g *ssa.Global) value {
 	init := x.program.function(g.Pkg.Func("init"))
-	if init.flow == nil || x.program.assigned[g] {
-		panic(refuse("the package variable %s, whose value is not known", g.Name()))
+	if init.flow == nil || !x.program.keepsValue(g) {
+		panic(refuse("the package variable %s, whose value is not known: it is exported, "+
+			"or code other than its initializer may change it; use a constant or a parameter", g.Name()))
 	}
+	defer func(outer *ssa.Global) { x.initializing = outer }(x.initializing)
+	x.initializing = g
 	before, changes := x.state, len(x.changes)
 	f := &frame{fn: init, caller: x.frame, position: g.Pos(), values: map[ssa.Value]value{}}
 	x.frame = f

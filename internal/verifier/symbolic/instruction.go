@@ -13,6 +13,7 @@ import (
 
 // instruction executes an instruction, and returns its value if it has one.
 func (x *executor) instruction(instr ssa.Instruction) value {
+	x.admit(instr)
 	switch instr := instr.(type) {
 	case ssa.Value:
 		return x.expression(instr)
@@ -103,8 +104,11 @@ func isPrivateVariable(v *ssa.Alloc) bool {
 	}
 	return !slices.ContainsFunc(*v.Referrers(), func(user ssa.Instruction) bool {
 		switch user := user.(type) {
-		case *ssa.FieldAddr, *ssa.UnOp, *ssa.DebugRef, *ssa.MakeClosure:
+		case *ssa.FieldAddr, *ssa.UnOp, *ssa.DebugRef:
 			return false
+		case *ssa.MakeClosure:
+			_, isArray := element(v.Type()).Underlying().(*types.Array)
+			return isArray // the closure may slice it
 		case *ssa.IndexAddr:
 			return v.Heap
 		case *ssa.Store:

@@ -18,11 +18,14 @@ func (x *executor) cite(fn *ssa.Function, args tuple) (result value) {
 	if x.prune(); x.dead() {
 		return nil
 	}
+	x.uses(lemmaCall)
+	x.rely(fn)
 	for i, p := range fn.Params {
 		if !x.plain(p.Type(), args[i]) {
 			panic(refuse("a pointer to a field or to a local variable is passed to a lemma"))
 		}
 	}
+	x.report.noteAxiom(fn)
 	c, context := &citation{x.citing, x.assuming}, x.context
 	defer func() { x.citing, x.context = c.outer, context }()
 	x.citing, x.context = c, "lemma "+fn.Name()+": "
@@ -32,6 +35,7 @@ func (x *executor) cite(fn *ssa.Function, args tuple) (result value) {
 
 // hypothesis implements proof.Given.
 func (x *executor) hypothesis(body func()) {
+	defer x.suppose()()
 	c := x.citing
 	if c == nil {
 		x.inMode(true, body)

@@ -18,8 +18,8 @@ var library map[string]model
 
 func init() {
 	library = map[string]model{
-		"fmt.Sprint": anything, "fmt.Sprintf": anything, "strings.Join": anything, "errors.Is": anything, "errors.Join": anything,
-		"fmt.Errorf": someError, "errors.New": someError,
+		"fmt.Sprint": printing(anything), "fmt.Sprintf": printing(anything), "fmt.Errorf": printing(someError),
+		"strings.Join": anything, "errors.New": someError,
 		"math/bits.OnesCount64": bitCount, "math/bits.TrailingZeros64": bitCount,
 
 		"slices.Insert": func(x *executor, c invocation) value {
@@ -54,7 +54,9 @@ func someError(x *executor, c invocation) value {
 	if x.frame.fn.Synthetic != "" && x.frame.fn.Name() == "init" {
 		s.args = nil // a package variable does not depend on the quantifiers around its use
 	}
-	return only(opaque{}, s.reference(""))
+	box := s.reference("")
+	x.libraryErrors = append(x.libraryErrors, box)
+	return only(opaque{}, box)
 }
 
 func bitCount(_ *executor, c invocation) value {

@@ -25,6 +25,7 @@ func (x *executor) loop(l *loop, entry edge) {
 		x.unroll(l, entry)
 		return
 	}
+	x.needLoopEnds(l)
 	invariants := x.invariants(l)
 	_, bound := l.counter()
 	if len(invariants) == 0 && bound != nil {
@@ -33,6 +34,7 @@ func (x *executor) loop(l *loop, entry edge) {
 			return
 		}
 	}
+	x.uses(inductiveLoop)
 	x.loops = append(x.loops, x.now())
 	defer func() { x.loops = x.loops[:len(x.loops)-1] }()
 	x.invariant(l, invariants, "on entry")
@@ -46,6 +48,7 @@ func (x *executor) loop(l *loop, entry edge) {
 	for {
 		undo := x.checkpoint()
 		f.incoming, x.changes, x.next, x.private = maps.Clone(outside), x.changes[:changes], p.start.next, p.start.private
+		x.needPlainObjects(p, entry.memory)
 		head = x.forget(l, p, entry)
 		x.enter(l.header, head)
 		x.bounds(l, entry)
@@ -63,6 +66,16 @@ func (x *executor) loop(l *loop, entry edge) {
 		x.invariant(l, invariants, "after an iteration")
 		x.assume(term.False) // these executions go on as the arbitrary iteration
 		x.enter(l.header, head)
+	}
+}
+
+// needPlainObjects refuses to forget a local array that holds a pointer to a field.
+// The elements that the loop does not write would lose that alias.
+func (x *executor) needPlainObjects(p *footprint, m memory) {
+	for _, c := range p.changes {
+		if c.index == nil && mayBePrivate(c.ref) {
+			x.needPlain(x.plain(c.leaf.typ, x.read(m, c.leaf, c.ref, anyIndex())))
+		}
 	}
 }
 
@@ -106,6 +119,7 @@ func (l *loop) only(phi *ssa.Phi, op token.Token) bool {
 
 // unroll executes all iterations of a range over a constant length.
 func (x *executor) unroll(l *loop, entry edge) {
+	x.uses(unrolledLoop)
 	f, results, after := x.frame, l.results(x.frame.fn.flow), map[ssa.Value]value{}
 	x.loops = append(x.loops, x.now())
 	defer func() { x.loops = x.loops[:len(x.loops)-1] }()
@@ -159,6 +173,7 @@ func (x *executor) invariants(l *loop) (all []boundInvariant) {
 			continue
 		}
 		x.report.used[d] = true
+		x.uses(loopInvariant)
 		all = append(all, b)
 	}
 	return all
@@ -178,6 +193,7 @@ func (x *executor) loopVariable(l *loop, name string, t types.Type) value {
 
 // invariant proves the invariants of a loop at some time, or for "" assumes them.
 func (x *executor) invariant(l *loop, all []boundInvariant, when string) {
+	defer x.suppose()()
 	context, changes := x.context, len(x.changes)
 	defer func() { x.context, x.changes = context, x.changes[:changes] }()
 	for _, b := range all {

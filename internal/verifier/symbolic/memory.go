@@ -34,14 +34,22 @@ type place struct {
 // converted between share it.
 func (x *executor) root(t types.Type) *place {
 	key := t.Underlying()
-	if isAtom(t) {
-		key = t
+	if isAtom(t) || isVocabulary(t, "Map") {
+		key = t // they have other values than their underlying types
 	}
-	p, ok := x.roots.At(key).(*place)
-	if !ok {
+	if p, ok := x.roots.At(key).(*place); ok {
+		return p
+	}
+	var p *place
+	for _, other := range x.roots.Keys() {
+		if types.IdenticalIgnoreTags(key, other) { // as conversions do
+			p = x.roots.At(other).(*place)
+		}
+	}
+	if p == nil {
 		p = x.newPlace(t, fmt.Sprint(typeName(t), "@", x.roots.Len()))
-		x.roots.Set(key, p)
 	}
+	x.roots.Set(key, p)
 	return p
 }
 
@@ -211,20 +219,34 @@ func (x *executor) write(a area, content func(index *term.Term) value) {
 	if term.And(a.when, term.Lt(a.from, a.to)) == term.False {
 		return
 	}
-	c := change{leaf: a.leaf, ref: a.ref, plain: !isAny(a.leaf.typ)}
+	c := change{leaf: a.leaf, ref: a.ref, plain: true}
 	if a.single() {
 		v := content(a.from)
 		c.index, c.plain, content = a.from, x.plain(a.leaf.typ, v), func(*term.Term) value { return v }
+	} else if isAny(a.leaf.typ) {
+		// Only the arguments of "...any" are both private and in a slice.
+		c.plain = x.plain(a.leaf.typ, content(anyIndex()))
 	}
-	if !c.plain && !isPrivate(a.ref) && !isAny(a.leaf.typ) {
-		panic(refuse("a pointer to a field or to a local variable is stored in an object"))
+	if !c.plain && !isPrivate(a.ref) {
+		panic(storesInnerPointer)
 	}
 	x.checkFrame(a, c.plain)
+	x.checkWrite(a)
 	x.changes = append(x.changes, c)
 	x.overlay(a.leaf, a.has, func(_, index *term.Term) value { return content(index) })
 }
 
 func isPrivate(ref *term.Term) bool { return ref.Range.Hi != nil && ref.Range.Hi.Sign() < 0 }
+
+func mayBePrivate(ref *term.Term) bool { return ref.Range.Lo == nil || ref.Range.Lo.Sign() < 0 }
+
+// storesInnerPointer keeps all objects plain, except for private ones. Lemmas,
+// contracts and loops rely on that: they put unknown values in place of content.
+const storesInnerPointer refusal = "a pointer to a field or to a local variable is stored in an object; " +
+	"store a pointer to the whole object, or a copy"
+
+// anyIndex returns an index of which nothing is known.
+func anyIndex() *term.Term { return term.Declare(term.Func{Name: "any index"}).Apply() }
 
 // allocate returns a new object whose elements are zero.
 func (x *executor) allocate(p *place, private bool) *term.Term {
@@ -234,6 +256,7 @@ func (x *executor) allocate(p *place, private bool) *term.Term {
 		object = term.Int(x.private)
 	} else {
 		object, x.next = term.Big(x.next), new(big.Int).Add(x.next, big.NewInt(1))
+		x.noteAllocation(object)
 	}
 	for _, leaf := range p.leaves {
 		x.fill(leaf, object, func(*term.Term) value { return zero(leaf.typ) })
@@ -282,12 +305,17 @@ type target struct {
 
 func pointer(p *place, ref, index *term.Term) choice { return only(p, tuple{ref, index}) }
 
+func targetOf(o option) target {
+	address := o.value.(tuple)
+	return target{o.when, o.kind.(*place), scalar(address[0]), scalar(address[1])}
+}
+
 // targets checks that a pointer is not nil, and returns where it may point.
 func (x *executor) targets(v value) (all []target) {
 	c := as[choice](v)
 	x.safe("the pointer is not nil", c.present())
 	for _, o := range c {
-		t := target{o.when, o.kind.(*place), scalar(o.value.(tuple)[0]), scalar(o.value.(tuple)[1])}
+		t := targetOf(o)
 		if len(c) == 1 {
 			t.when = term.True
 		}
@@ -299,7 +327,7 @@ func (x *executor) targets(v value) (all []target) {
 // spread reports whether a pointer to a t points to consecutive elements of an
 // object, as those to a variable of an array type do.
 func spread(t types.Type, p *place) (length int64, ok bool) {
-	if a, ok := t.Underlying().(*types.Array); ok && !types.Identical(a, p.typ.Underlying()) {
+	if a, ok := t.Underlying().(*types.Array); ok && !types.IdenticalIgnoreTags(a, p.typ.Underlying()) {
 		return a.Len(), true
 	}
 	return 0, false

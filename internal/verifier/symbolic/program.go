@@ -24,6 +24,7 @@ import (
 	"golang.org/x/tools/go/packages"
 	"golang.org/x/tools/go/ssa"
 	"golang.org/x/tools/go/ssa/ssautil"
+	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/internal/verifier/rules"
@@ -52,6 +53,10 @@ type Program struct {
 	functions  map[*ssa.Function]*function
 	assigned   map[*ssa.Global]bool // other than by their initializers
 	proofFiles map[string]*ast.File
+	constructs map[ssa.Instruction]string // see admit
+	initOrder  map[types.Object]int       // of the variables with initializers, from 1
+	printers   []types.Type               // see notePrinter
+	printable  typeutil.Map               // see printEffects
 }
 
 // Load reads a package, with the build tag "proof".
@@ -61,12 +66,12 @@ func Load(ctx context.Context, s Source) (*Program, error) {
 		return nil, err
 	}
 	p := &Program{source: s, root: root, functions: map[*ssa.Function]*function{}, assigned: map[*ssa.Global]bool{}, proofFiles: map[string]*ast.File{}}
+	p.constructs = map[ssa.Instruction]string{}
+	p.initOrder = map[types.Object]int{}
 	p.ssa, _ = ssautil.Packages(all, ssa.InstantiateGenerics|ssa.GlobalDebug)
 	p.ssa.Build()
-	for fn := range ssautil.AllFunctions(p.ssa) {
-		p.noteAssignments(fn)
-	}
 	for _, pkg := range all {
+		p.noteDeclarations(pkg)
 		for _, file := range pkg.Syntax {
 			if len(file.Comments) > 0 && file.Comments[0].List[0].Text == proofConstraint {
 				p.proofFiles[p.ssa.Fset.File(file.Pos()).Name()] = file
@@ -146,56 +151,6 @@ func loadPackages(ctx context.Context, s Source) (all []*packages.Package, root 
 	return all, root, err
 }
 
-// noteAssignments finds the package variables that a function may change: those of
-// which it uses the address for anything but to read.
-func (p *Program) noteAssignments(fn *ssa.Function) {
-	initializer := fn.Synthetic != "" && fn.Name() == "init"
-	for _, b := range fn.Blocks {
-		for _, instr := range b.Instrs {
-			switch instr.(type) {
-			case *ssa.FieldAddr, *ssa.IndexAddr, *ssa.UnOp, *ssa.DebugRef:
-				continue
-			}
-			operands := instr.Operands(nil)
-			if store, ok := instr.(*ssa.Store); ok && initializer {
-				operands = []*ssa.Value{&store.Val} // initialValue executes the store itself
-			}
-			for _, operand := range operands {
-				if g, ok := base(*operand).(*ssa.Global); ok && !passedToReader(instr, *operand) {
-					p.assigned[g] = true
-				}
-			}
-		}
-	}
-}
-
-// passedToReader reports whether instr passes an address to a function that only
-// reads from it, as a method with a pointer receiver may.
-func passedToReader(instr ssa.Instruction, address ssa.Value) bool {
-	call, ok := instr.(*ssa.Call)
-	if !ok || call.Call.StaticCallee() == nil || len(call.Call.StaticCallee().Blocks) == 0 {
-		return false
-	}
-	for i, parameter := range call.Call.StaticCallee().Params {
-		if call.Call.Args[i] == address && !onlyRead(parameter) {
-			return false
-		}
-	}
-	return true
-}
-
-func onlyRead(address ssa.Value) bool {
-	return !slices.ContainsFunc(*address.Referrers(), func(user ssa.Instruction) bool {
-		switch user := user.(type) {
-		case *ssa.UnOp, *ssa.DebugRef:
-			return false
-		case *ssa.FieldAddr:
-			return !onlyRead(user)
-		}
-		return true
-	})
-}
-
 // readRules loads what the package's variable of type proof.Rules names.
 func (p *Program) readRules() (err error) {
 	for _, init := range p.root.TypesInfo.InitOrder {
@@ -227,6 +182,14 @@ func (p *Program) position(pos token.Pos) string {
 	return fmt.Sprintf("%s:%d", filepath.ToSlash(name), at.Line)
 }
 
+// positionOf returns the position of an instruction, or else that of its function.
+func positionOf(instr ssa.Instruction) token.Pos {
+	if instr.Pos().IsValid() {
+		return instr.Pos()
+	}
+	return instr.Parent().Pos()
+}
+
 // line returns the source text at a position.
 func (p *Program) line(pos token.Pos) string {
 	at := p.ssa.Fset.Position(pos)
@@ -241,6 +204,7 @@ func (p *Program) line(pos token.Pos) string {
 type function struct {
 	*ssa.Function
 	*flow      // nil without source
+	open       openOrder
 	name       string
 	path       string // the package's path, the receiver's type, and the name
 	proof      bool   // it is part of a proof
@@ -262,12 +226,13 @@ func (p *Program) function(fn *ssa.Function) *function {
 	f.proof = p.proofFiles[p.ssa.Fset.Position(fn.Pos()).Filename] != nil || strings.HasPrefix(f.path, vocabularyPath+".")
 	if len(fn.Blocks) > 0 {
 		f.flow = newFlow(fn)
+		f.open = newOpenOrder(fn, f.order)
 	}
 	for _, d := range p.directives {
 		switch {
 		case d.target == fn:
 			f.wrapper = d
-		case d.kind == "lemma":
+		case d.kind == "lemma" || d.kind == "axiom":
 			f.lemma = f.lemma || d.fn == fn
 		case d.name != shortName(fn, d.fn.Pkg.Pkg):
 		case d.kind == "wraps":

@@ -65,12 +65,15 @@ type prover struct {
 // Prove proves the package's theorems and all contracts.
 func (p *Program) Prove(ctx context.Context, o Options) (*Report, error) {
 	pr := &prover{Report: newReport(p), Options: o, ctx: ctx}
-	for _, d := range p.directives {
-		isTheorem := d.kind == "theorem" && d.fn.Pkg.Pkg == p.root.Types || d.kind == "lemma"
-		if !isTheorem && d.kind != "contract" || o.Run != nil && !o.Run.MatchString(d.fn.Name()) {
+	isWhole := o.Run == nil && o.Case == nil
+	if isWhole && pr.closed {
+		pr.live = map[liveBlock]*ssa.BasicBlock{}
+	}
+	for _, c := range p.claims() {
+		if o.Run != nil && !o.Run.MatchString(c.name) {
 			continue
 		}
-		if err := pr.theorem(d); err != nil || pr.enough() {
+		if err := pr.theorem(c); err != nil || pr.enough() {
 			return pr.Report, err
 		}
 	}
@@ -80,7 +83,7 @@ func (p *Program) Prove(ctx context.Context, o Options) (*Report, error) {
 	if pr.Cases == 0 {
 		return nil, fmt.Errorf("%s has no such case; -v lists the cases", p.source.Package)
 	}
-	if o.Run == nil && o.Case == nil {
+	if isWhole {
 		pr.finish()
 	}
 	return pr.Report, nil
@@ -88,11 +91,14 @@ func (p *Program) Prove(ctx context.Context, o Options) (*Report, error) {
 
 func (pr *prover) enough() bool { return len(pr.Report.Failures) >= max(pr.Options.Failures, 1) }
 
-func (pr *prover) theorem(d *directive) error {
+func (pr *prover) theorem(d claim) error {
 	began, before, failures := time.Now(), pr.Counts, len(pr.Report.Failures)
 	pr.Theorems++
-	pr.Report.theorem = d.fn
-	end := site{d.fn.Pos(), "the end of " + d.fn.Name()}
+	pr.Report.theorem, pr.name, pr.parameters = d.fn, d.name, d.body.Params
+	if d.of != nil {
+		pr.parameters = pr.parameters[1:] // the receiver is the declaration
+	}
+	end := site{d.fn.Pos(), "the end of " + d.name}
 	pr.reached[end] = false
 	for scripts := []script{nil}; len(scripts) > 0 && !pr.enough(); {
 		others, err := pr.oneCase(d, scripts[len(scripts)-1], end)
@@ -107,15 +113,15 @@ func (pr *prover) theorem(d *directive) error {
 		verdict = "FAIL"
 	case !pr.reached[end] && pr.Case == nil:
 		verdict = "FAIL"
-		pr.Report.Failures = append(pr.Report.Failures, Failure{Theorem: d.fn.Name(), Name: "the hypotheses contradict each other"})
+		pr.Report.Failures = append(pr.Report.Failures, Failure{Theorem: d.name, Name: "the hypotheses contradict each other"})
 	}
 	logf(pr.Progress, "%s %-28s %3d cases %5d obligations %5d queries %6.1f s",
-		verdict, d.fn.Name(), pr.Cases-before.Cases, pr.Obligations-before.Obligations, pr.Queries-before.Queries, time.Since(began).Seconds())
+		verdict, d.name, pr.Cases-before.Cases, pr.Obligations-before.Obligations, pr.Queries-before.Queries, time.Since(began).Seconds())
 	return nil
 }
 
 // oneCase executes and proves a case, and returns the scripts of further ones.
-func (pr *prover) oneCase(d *directive, picks script, end site) (others []script, err error) {
+func (pr *prover) oneCase(d claim, picks script, end site) (others []script, err error) {
 	began := time.Now()
 	term.Reset()
 	if pr.pruner, err = smt.Start(pr.ctx, smt.Options{Quantifiers: smt.Ignore, Limit: pruneLimit}); err != nil {
@@ -163,17 +169,24 @@ func (pr *prover) newExecutor(picks script) *executor {
 }
 
 // theorem executes a theorem or a contract, and returns its arguments.
-func (x *executor) theorem(d *directive) (args tuple) {
+func (x *executor) theorem(d claim) (args tuple) {
 	x.frame = &frame{fn: x.program.function(d.fn)}
-	for _, p := range d.fn.Params {
+	for _, p := range x.report.parameters {
 		args = append(args, x.unknown(p.Type(), x.fresh(p.Name())))
 	}
 	if d.kind == "contract" {
-		x.proving, x.assuming = &wrapping{directive: d, args: args, start: x.mark()}, true
+		x.proving, x.assuming = &wrapping{directive: d.directive, args: args, start: x.mark()}, true
 	}
 	x.attempt(func() value {
 		x.beginRules()
-		return x.inline(d.fn, args, nil, x.proving)
+		if d.of == nil {
+			return x.inline(d.fn, args, nil, x.proving)
+		}
+		declared := x.declare(d.of)
+		if x.dead() {
+			return nil
+		}
+		return x.inline(d.body, append(tuple{declared}, args...), nil, nil)
 	})
 	return args
 }
@@ -251,7 +264,7 @@ func (pr *prover) goal(x *executor, i int, label string, args tuple) (err error)
 	if answer == smt.Unsat {
 		return nil
 	}
-	f := Failure{Theorem: pr.Report.theorem.Name(), Case: label, Name: e.name, Stack: slices.Compact(pr.program.describe(e.stack...)), Hints: pr.hints()}
+	f := Failure{Theorem: pr.name, Case: label, Name: e.name, Stack: slices.Compact(pr.program.describe(e.stack...)), Hints: pr.hints()}
 	f.Answer = map[bool]string{true: "refuted", false: "not proved: " + string(first)}[answer == smt.Sat]
 	if first != smt.Unknown && pr.Examples {
 		f.Example = x.example(pr.solver, x.events[:i+1], args)

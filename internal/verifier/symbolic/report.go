@@ -31,14 +31,28 @@ type Report struct {
 	// Assumed has the texts of proof.Assume, Models the trusted models of the standard
 	// library, Invariants those of proof.Use, and Rules those of proof.Rule.
 	Assumed, Models, Invariants, Rules map[string]bool
+	// Constructs has those of the function Constructs that were executed.
+	Constructs map[string]bool
+	// Unreachable counts the branches that //proof:unreachable lists.
+	Unreachable int
 
-	program    *Program
-	theorem    *ssa.Function // the current one
+	program *Program
+	closed  bool // see Program.isClosed
+	// The current theorem: the function with its directives, and its own name and
+	// parameters.
+	theorem    *ssa.Function
+	name       string
+	parameters []*ssa.Parameter
+
+	network    []any               // the functions of the proof.Network
+	harmless   map[string][]string // types, by role and kind
+	live       map[liveBlock]*ssa.BasicBlock
 	blocks     map[*function]map[*ssa.BasicBlock]bool
 	used       map[*directive]bool
 	unbound    map[*directive]string
 	hypotheses map[hypothesis]bool // whether it was proved anywhere
 	reached    map[site]bool
+	relies     reliance
 }
 
 // hypothesis is a call of proof.Assert.
@@ -88,6 +102,7 @@ func newReport(p *Program) *Report {
 		Assumed: map[string]bool{}, Models: map[string]bool{}, Invariants: map[string]bool{}, Rules: map[string]bool{},
 		program: p, blocks: map[*function]map[*ssa.BasicBlock]bool{}, used: map[*directive]bool{}, unbound: map[*directive]string{},
 		hypotheses: map[hypothesis]bool{}, reached: map[site]bool{},
+		closed: p.isClosed(), harmless: map[string][]string{},
 	}
 }
 
@@ -137,12 +152,40 @@ func (r *Report) Assumptions() (all []string) {
 		}
 	}
 	for d := range r.used {
-		if d.kind == "trusted" {
+		switch d.kind {
+		case "trusted":
 			all = append(all, fmt.Sprintf("assumed contract of %#q: %s", d.name, d.reason))
+		case "axiom":
+			all = append(all, d.reason)
 		}
+	}
+	for outputs, names := range r.harmless {
+		all = append(all, fmt.Sprintf("harmless %s: `%s`", outputs, strings.Join(names, "`, `")))
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
+}
+
+func (r *Report) noteHarmless(outputs, name string) {
+	if !slices.Contains(r.harmless[outputs], name) {
+		r.harmless[outputs] = append(r.harmless[outputs], name)
+	}
+}
+
+// axiom returns the directive that makes fn an axiom, or nil.
+func (r *Report) axiom(fn *ssa.Function) *directive {
+	for _, d := range r.program.directives {
+		if d.kind == "axiom" && d.fn == fn {
+			return d
+		}
+	}
+	return nil
+}
+
+func (r *Report) noteAxiom(fn *ssa.Function) {
+	if d := r.axiom(fn); d != nil {
+		r.used[d] = true
+	}
 }
 
 // finish adds the failures that only all theorems together show.
@@ -163,6 +206,9 @@ func (r *Report) finish() {
 		if !r.reached[s] {
 			r.Failures = append(r.Failures, Failure{Theorem: "vacuity", Name: s.name + " is unreachable", Stack: p.describe(s.position)})
 		}
+	}
+	if r.live != nil {
+		r.checkBranches()
 	}
 }
 

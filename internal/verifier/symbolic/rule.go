@@ -97,6 +97,10 @@ func use(x *executor, c invocation) value {
 
 func applyRule(x *executor, c invocation) value {
 	step := x.needRules().Call(x.rules, c.text(0), x.formulaArguments(c))
+	outer := x.step
+	x.step = step
+	x.checkRule(tuple{term.String(step.Rule.Name())})
+	x.step = outer
 	if x.report.Rules[step.Rule.Name()] = true; x.citing != nil {
 		x.take(step)
 		return tuple{}
@@ -118,6 +122,7 @@ func (x *executor) take(step *rules.Step) {
 }
 
 func anyStep(x *executor, _ invocation) value {
+	x.checkAnyStep()
 	if x.step != nil || len(x.loops) > 0 || len(term.Scope()) > 0 {
 		panic(refuse("AnyStep more than once"))
 	}
@@ -147,6 +152,7 @@ func stepHolds(x *executor, c invocation) value {
 }
 
 func takeStep(x *executor, _ invocation) value {
+	x.checkAnyStep()
 	if !sameRules(x.rules, x.stepFrom) {
 		panic(refuse("the rules have taken another step since AnyStep"))
 	}

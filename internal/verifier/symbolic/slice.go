@@ -47,8 +47,17 @@ func minimum(a, b *term.Term) *term.Term { return term.Ite(term.Le(a, b), a, b) 
 func (x *executor) makeSlice(elem types.Type, length, capacity *term.Term) slice {
 	// The limit catches a size that comes unchecked from an input.
 	x.safe("the size is in range", term.And(term.Le(term.Int(0), length), term.Le(length, capacity), term.Le(capacity, term.Int(1<<56))))
-	x.assume(lengths.Has(capacity))
+	x.limitLength(elem, capacity)
 	return slice{x.allocate(x.root(elem), false), term.Int(0), length, capacity, term.True}
+}
+
+// limitLength keeps the length of a new slice within maxLength. No machine has the
+// memory for more elements, unless they need none.
+func (x *executor) limitLength(elem types.Type, n *term.Term) {
+	if sizes.Sizeof(elem) == 0 {
+		x.safe("the verifier cannot execute this: a slice of more than 2^48 elements of size 0; limit its length", lengths.Has(n))
+	}
+	x.assume(lengths.Has(n))
 }
 
 func (x *executor) reslice(v *ssa.Slice) value {
@@ -84,12 +93,15 @@ func (x *executor) insert(p *place, s slice, at *term.Term, more slice) slice {
 	}
 	before, grown := x.memory, s
 	grown.len, grown.made = term.Add(s.len, more.len), term.Or(s.made, term.Lt(term.Int(0), more.len))
-	x.assume(lengths.Has(grown.len))
+	x.limitLength(p.typ, grown.len)
 	if fits := x.decide(term.Le(grown.len, s.cap)); fits != term.True {
 		// The copy has the same offset, which no program can see, so that both cases
 		// have the same indexes.
 		object := x.allocate(&place{}, false)
 		for _, leaf := range p.leaves {
+			if mayBePrivate(s.ref) && !x.plain(leaf.typ, x.read(before, leaf, s.ref, anyIndex())) {
+				panic(storesInnerPointer)
+			}
 			x.fill(leaf, object, func(index *term.Term) value {
 				return merge(term.Lt(index, term.Add(s.offset, s.len)), x.read(before, leaf, s.ref, index), zero(leaf.typ))
 			})

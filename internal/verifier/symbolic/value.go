@@ -323,6 +323,10 @@ func (x *executor) equal(t types.Type, a, b value) *term.Term {
 	case slice: // one of the two is nil
 		return term.And(term.Not(a.made), term.Not(b.(slice).made))
 	case choice:
+		_, isPointer := t.Underlying().(*types.Pointer)
+		if isPointer && len(a) > 0 && len(b.(choice)) > 0 && sizes.Sizeof(element(t)) == 0 {
+			panic(refuse("a comparison of pointers to values of size 0, whose result Go leaves open; give the type a field"))
+		}
 		return x.equalChoices(a, b.(choice))
 	}
 	return term.Eq(scalar(a), scalar(b))
@@ -344,9 +348,6 @@ func (x *executor) equalOptions(o, p option) *term.Term {
 	}
 	switch kind := o.kind.(type) {
 	case *place:
-		if len(kind.leaves) == 0 {
-			panic(refuse("a comparison of pointers to values of size 0"))
-		}
 		a, b := o.value.(tuple), p.value.(tuple)
 		return term.And(term.Bool(o.kind == p.kind), term.Eq(scalar(a[0]), scalar(b[0])), term.Eq(scalar(a[1]), scalar(b[1])))
 	case *dynamic:
@@ -375,13 +376,12 @@ func (x *executor) plain(t types.Type, v value) bool {
 			}
 		}
 	case slice:
-		return !isAny(element(t))
+		return !mayBePrivate(v.ref)
 	case choice:
 		return !slices.ContainsFunc(v, func(o option) bool {
 			switch kind := o.kind.(type) {
 			case *place:
-				ref := scalar(o.value.(tuple)[0])
-				return kind != x.root(element(t)) || isAny(element(t)) || ref.Range.Lo == nil || ref.Range.Lo.Sign() < 0
+				return kind != x.root(element(t)) || mayBePrivate(targetOf(o).ref)
 			case *dynamic:
 				return !x.plain(kind.typ, o.value)
 			}

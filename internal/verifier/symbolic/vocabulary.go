@@ -20,11 +20,13 @@ func init() {
 	for name, m := range map[string]model{
 		"Assert": assert,
 		"Assume": func(x *executor, c invocation) value {
+			x.checkAssumption()
 			x.report.Assumed[c.text(0)] = true
 			x.assume(c.number(1))
 			return tuple{}
 		},
 		"Given": func(x *executor, c invocation) value {
+			x.checkHypothesis()
 			x.hypothesis(func() { x.test(c, 0) })
 			x.align()
 			return tuple{}
@@ -51,6 +53,12 @@ func init() {
 
 		"Eval": eval, "Holds": eval, "Rule": applyRule, "Use": use, "AnyStep": anyStep,
 		"Step.Has": stepHas, "Step.Holds": stepHolds, "Step.Take": takeStep,
+
+		"arbitrary": func(x *executor, c invocation) value { return x.unknown(resultType(c.fn.Signature), x.fresh("config")) },
+
+		"List": newList, "Types.Has": listHas, "Types.split": listSplit, "SameError": sameError,
+		"Own": own, "Owned": owned, "collect": collect, "within": within, "apart": apart, "ownsLists": ownsLists,
+		"confine": confine, "untouched": untouched, "permit": permit, "obeying": obeying, "carry": carry,
 	} {
 		vocabulary[vocabularyPath+"."+name] = m
 	}
@@ -65,7 +73,7 @@ func isAtom(t types.Type) bool { return isVocabulary(t, "Atom") }
 
 func assert(x *executor, c invocation) value {
 	site := hypothesis{x.frame.position, c.text(0)}
-	if w := x.frame.wrapping; w == nil || w.directive.kind != "trusted" { // that is listed as a whole
+	if !x.frame.isTrusted(x.report) { // that is listed as a whole
 		x.report.hypotheses[site] = x.report.hypotheses[site] || !x.assuming
 	}
 	if x.assuming {
@@ -74,6 +82,11 @@ func assert(x *executor, c invocation) value {
 		x.prove(site.name, c.number(1))
 	}
 	return tuple{}
+}
+
+// isTrusted reports whether f is the call of a trusted contract or of an axiom.
+func (f *frame) isTrusted(r *Report) bool {
+	return f.wrapping != nil && f.wrapping.directive.kind == "trusted" || r.axiom(f.fn.Function) != nil
 }
 
 // property is what a function of one parameter returns, as a formula about
@@ -164,8 +177,9 @@ func (x *executor) now() int {
 	return len(x.moments) - 1
 }
 
-func (x *executor) moment(c invocation) moment {
-	i := c.number(0)
+func (x *executor) moment(c invocation) moment { return x.momentOf(c.number(0)) }
+
+func (x *executor) momentOf(i *term.Term) moment {
 	if !i.Constant() || term.Between(term.Int(0), i, term.Int(int64(len(x.moments)))) != term.True {
 		panic(refuse("a moment that is not from one call of Now or Entry"))
 	}
@@ -182,9 +196,15 @@ func entry(x *executor, _ invocation) value {
 func at(x *executor, c invocation) (result value) {
 	then := x.moment(c)
 	x.quantify(0, func([]*term.Term) {
-		isVariable := func(ref *term.Term) *term.Term { return term.Lt(ref, term.Int(0)) }
-		x.memory, x.rules = x.mergeMemories(isVariable, x.memory, then.memory), then.rules
+		x.travel(then)
 		result = x.apply(c.typ(1), c.args[1])
 	})
 	return result
+}
+
+// travel returns to the state of a moment, except for the local variables.
+func (x *executor) travel(then moment) {
+	isVariable := func(ref *term.Term) *term.Term { return term.Lt(ref, term.Int(0)) }
+	x.memory = x.mergeMemories(isVariable, x.memory, then.memory)
+	x.rules = then.rules
 }
