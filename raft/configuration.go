@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/wire"
@@ -174,10 +175,15 @@ func voting(members []replog.Member) (ids quorum.Majority) {
 	return ids
 }
 
-// union returns a and the other nodes of b, in order.
+// union returns a, which is in order, with the other nodes of b at their places.
 func union(a, b []replog.Member) []replog.Member {
-	all := append(without(b, a), a...)
-	slices.SortFunc(all, func(x, y replog.Member) int { return cmp.Compare(x.ID, y.ID) })
+	all := slices.Clone(a)
+	for _, m := range b {
+		at := sort.Search(len(all), func(i int) bool { return all[i].ID >= m.ID })
+		if at == len(all) || all[at].ID != m.ID {
+			all = slices.Insert(all, at, m)
+		}
+	}
 	return all
 }
 

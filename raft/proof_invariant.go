@@ -9,34 +9,7 @@ import (
 	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft/progress"
-	"github.com/tenet-go/tenet/raft/quorum"
 )
-
-// supports states the settings that the proof covers. All others, such as
-// PreVote, CheckQuorum, Quiet and the limits, may have any value.
-func (p *Protocol) supports(id machine.NodeID) {
-	proof.Assume("the Protocol is from `New`, and lists the node", p != nil && p.config != nil && p.config.first != nil &&
-		id != None && proof.Exists(0, len(p.config.first.all), func(i int) bool { return p.config.first.all[i].ID == id }))
-	proof.Assume("the cluster has no leases and no witnesses, and no node joins or is repaired", p.config.isPlain())
-	proof.Assume("`New` makes the first members from `Config.Voters`, and rejects duplicates", p.config.hasVoters())
-}
-
-func (c *Config) hasVoters() bool {
-	voters := c.voters()
-	return len(voters) == len(c.Voters) && proof.Forall(0, len(voters), func(i int) bool {
-		return voters[i] == c.Voters[i] && proof.Forall(0, i, func(k int) bool { return voters[k] != voters[i] })
-	})
-}
-
-func (c *Config) isPlain() bool {
-	m := c.first
-	return c.lease == 0 && c.leaseWait == 0 && c.Join == 0 &&
-		m.index == 0 && m.Phase == Final && len(m.Gone) == 0 && len(m.witnesses) == 0 &&
-		len(m.quorum) == 1 && len(m.all) > 0 && len(m.all) == len(c.voters()) &&
-		proof.Forall(0, len(m.all), func(i int) bool { return m.all[i].ID == c.voters()[i] })
-}
-
-func (c *Config) voters() quorum.Majority { return c.first.quorum[0] }
 
 func (s *Storage) invariant(id machine.NodeID) {
 	proof.Assert("the node takes part", s.standing == Standing{})

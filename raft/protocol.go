@@ -92,11 +92,11 @@ type Protocol struct{ config *Config }
 // New returns the protocol of a cluster, or an error that lists all that is
 // wrong with the configuration.
 func New(c Config) (*Protocol, error) {
-	c.Voters = slices.Sorted(slices.Values(c.Voters))
+	c.Voters = sorted(c.Voters)
 	orElse(&c.ElectionTimeout, time.Second)
 	orElse(&c.HeartbeatInterval, c.ElectionTimeout/10)
-	if err := c.check(); err != nil {
-		return nil, fmt.Errorf("raft: configuration: %w", err)
+	if wrong := c.mistakes(); len(wrong) > 0 {
+		return nil, fmt.Errorf("raft: configuration: %w", errors.Join(wrong...))
 	}
 	orElse(&c.MaxMessageBytes, 1<<20)
 	orElse(&c.MaxInflightEntries, 1<<16)
@@ -115,6 +115,13 @@ func New(c Config) (*Protocol, error) {
 	return &Protocol{&c}, nil
 }
 
+// sorted returns a copy of ids, in order.
+func sorted(ids []machine.NodeID) []machine.NodeID {
+	ids = slices.Clone(ids)
+	slices.Sort(ids)
+	return ids
+}
+
 func ofKind(kind replog.Kind, ids []machine.NodeID) (members []replog.Member) {
 	for _, id := range ids {
 		members = append(members, replog.Member{ID: id, Kind: kind})
@@ -122,7 +129,8 @@ func ofKind(kind replog.Kind, ids []machine.NodeID) (members []replog.Member) {
 	return members
 }
 
-func (c *Config) check() error {
+// mistakes returns all that is wrong with c, whose Voters are in order.
+func (c *Config) mistakes() []error {
 	var wrong []error
 	if len(c.Voters) == 0 && c.Join == 0 {
 		wrong = append(wrong, errors.New("there are no voters"))
@@ -133,7 +141,10 @@ func (c *Config) check() error {
 	if c.Quiet && (!c.PreVote || !c.CheckQuorum) {
 		wrong = append(wrong, errors.New("the option Quiet needs PreVote and CheckQuorum"))
 	}
-	all := slices.Sorted(slices.Values(slices.Concat(c.Voters, c.Witnesses)))
+	all := c.Voters
+	if len(c.Witnesses) > 0 {
+		all = sorted(slices.Concat(c.Voters, c.Witnesses))
+	}
 	for i, id := range all {
 		if id == None {
 			wrong = append(wrong, fmt.Errorf("node ID %d is reserved", id))
@@ -155,7 +166,7 @@ func (c *Config) check() error {
 	if c.ElectionTimeout < 0 || c.HeartbeatInterval < 0 || c.HeartbeatInterval >= c.ElectionTimeout {
 		wrong = append(wrong, fmt.Errorf("HeartbeatInterval is %v, expected less than ElectionTimeout, which is %v", c.HeartbeatInterval, c.ElectionTimeout))
 	}
-	return errors.Join(wrong...)
+	return wrong
 }
 
 func orElse[N int | uint64 | time.Duration](n *N, byDefault N) {
