@@ -29,14 +29,22 @@ Confirmed(n, t, r, i, own) ==
   \E <<s, u, j, k>> \in waiting :
     /\ s = r /\ u = t /\ j = i
     /\ \E Q \in Quorum : \A m \in Q : (m = n /\ k < own) \/ k < echoed[m][t]
+\* An entry of another term than t is committed at index i.
+Overwritten(i, t) ==
+  \E <<j, u>> \in committed : i <= j /\ \E e \in leaderLog[u] : e[1] = i /\ e[2] # t
+\* Term t has had a leader, and has none now.
+IsOver(t) == HasLeader(t) /\ \A m \in Node : role[m] = "leader" => term[m] # t
+\* The leader of t has stepped down without creating an entry at index i.
+Abandoned(i, t) == IsOver(t) /\ <<i, t>> \notin leaderLog[t]
 `,
 }
 
 // member is a node with its disk.
 type member struct {
 	proof.Node[*Protocol, *Node, *Storage]
-	notes proof.Map[machine.Seq, note]
-	was   past // before the current transition
+	notes    proof.Map[machine.Seq, note]
+	proposed proposed
+	was      past // before the current transition
 }
 
 // The key of the invariant is any batch.
@@ -81,8 +89,8 @@ func node() proof.Kind[*member, machine.Seq] {
 			Release:  (*member).sends,
 		},
 		Replies: proof.Outputs[*member, machine.Seq, machine.Reply]{
-			Ruled:    proof.List(ReadAt{}, LeadershipTransferred{}, SnapshotTaken{}),
-			Harmless: failures(),
+			Ruled:    proof.List(NotApplied{}, ReadAt{}, ReadFailed{}, LeadershipTransferred{}, TransferFailed{}, SnapshotTaken{}),
+			Harmless: proof.List(Unknown{}),
 			Waits:    neverWaits[machine.Reply],
 			Due:      (*member).mayAnswer,
 			Release:  (*member).answers,
@@ -95,12 +103,6 @@ func node() proof.Kind[*member, machine.Seq] {
 		},
 		Errors: proof.Outputs[*member, machine.Seq, proof.Refusal]{Harmless: proof.List(&NotLeaderError{}, proof.PlainError{})},
 	}
-}
-
-// failures are the results that no client takes for a success. The proof does not
-// show that a proposal with the result NotApplied is never applied.
-func failures() proof.Types {
-	return proof.List(NotApplied{}, Unknown{}, ReadFailed{}, TransferFailed{})
 }
 
 func (*member) begins() {
@@ -118,12 +120,14 @@ func (n *member) expects(in machine.Input) {
 	if is[Read](request.Op) {
 		proof.Assume("no two reads at a node have the same ID", !proof.Holds(`HasBegun($1)`, readOf(n.ID, request.ID)))
 	}
+	n.expectsNewIDs(in)
 }
 
 func (n *member) invariant(seq machine.Seq) {
 	proof.Assert("the node has its ID and configuration", n.Machine.id == n.ID && n.Machine.config == n.Protocol.config)
 	n.Machine.invariant()
 	n.numbers(seq)
+	n.tracksProposals()
 }
 
 // owns has only spare capacity. Logs, messages, records and the application share
@@ -138,6 +142,7 @@ func spare[E any](s []E) []E { return s[len(s):cap(s)] }
 func (n *member) recovered(out *machine.Output) {
 	disk := n.Storage.image()
 	n.notes = func(machine.Seq) note { return note{after: disk} }
+	n.proposed = nothingProposed()
 	n.was = past{}
 	proof.Assert("the node begins with the image of its disk", n.Machine.image() == disk)
 	proof.Assert("recovery writes nothing", len(out.Records) == 0)
@@ -147,16 +152,21 @@ func (n *member) recovered(out *machine.Output) {
 func (n *member) beforeStep(in machine.Input) {
 	n.was = n.Machine.past(in)
 	n.was.view.consults(in)
+	n.noteProposals(in)
 }
 
 func (n *member) stepped(in machine.Input, out *machine.Output) {
 	m, was := n.Machine, n.was
 	proof.Separately(func() {
 		m.keepsTransfer(was.transfer, in)
+		n.createsOnlyProposed(out)
 		m.applyRules(was, in, out)
 		m.applies(was.view.commit, out)
 		m.waitsForDisk(out)
 	})
+	if was.view.role == Leader && m.lead == nil {
+		was.view.hasAbdicated()
+	}
 	n.takeNote(out)
 }
 

@@ -35,6 +35,8 @@ func sent(from, to machine.NodeID, m machine.Message) {
 		proof.Assert("a forwarded read has begun", proof.Holds(`HasBegun($1)`, readOf(from, m.ID)))
 	case ReadResponse:
 		proof.Assert("a leader has confirmed the read", proof.Holds(`<<$1, $2>> \in answers`, readOf(to, m.ID), m.Index))
+	case loss:
+		m.at.isLost()
 	case BareSnapshot, Dismissal, RepairRequest:
 		proof.Assert("no message is about witnesses, removal or repair", false)
 	}

@@ -174,21 +174,29 @@ func (n *member) sends(s machine.Send) {
 	}
 }
 
-// mayAnswer is true of a result that a client takes for a success. Each answers a
-// request of its own kind, so only ReadAt ends a read.
+// mayAnswer is true of a result that a client takes for a success or a failure. Each
+// answers a request of its own kind. So only ReadAt ends a read, and only NotApplied
+// fails a proposal.
 func (n *member) mayAnswer(reply machine.Reply) {
 	switch r := reply.Result.(type) {
 	case ReadAt:
 		n.Machine.mayAnswer(reply.ID, r.Index)
-	case LeadershipTransferred:
-		proof.Assert("LeadershipTransferred answers the pending transfer", reply.ID == n.was.transfer)
+	case NotApplied:
+		n.mayRefuse(reply.ID)
+	case ReadFailed:
+		proof.Assert("ReadFailed answers a read", proof.Holds(`HasBegun($1)`, readOf(n.ID, reply.ID)))
+	case LeadershipTransferred, TransferFailed:
+		proof.Assert("the result of a transfer answers the pending transfer", reply.ID == n.was.transfer)
 	case SnapshotTaken:
 		proof.Assert("SnapshotTaken answers the request for a snapshot", reply.ID == n.was.snapshot)
 	}
 }
 
-// answers applies the rules that end a read.
+// answers applies the rules that end a read, or shows that a proposal is lost.
 func (n *member) answers(reply machine.Reply) {
+	if is[NotApplied](reply.Result) {
+		n.refuses(reply.ID)
+	}
 	result, ok := reply.Result.(ReadAt)
 	if !ok {
 		return
@@ -213,6 +221,7 @@ func (n *member) mayApply(a machine.Apply) {
 	case ApplyEntries:
 		proof.Assert("the application gets committed entries of the log",
 			m.log.base < c.First && c.First <= m.commitIndex && proof.Same(c.Entries, m.log.part(c.First, m.commitIndex)))
+		n.areApplied(c.Requests, c.First)
 	case RestoreSnapshot:
 		proof.Assert("the restored snapshot ends at the commit index", c.Snapshot == m.snapshot && c.Snapshot.Index == m.commitIndex)
 	}
@@ -224,6 +233,7 @@ func (n *member) applies(a machine.Apply) {
 	if !ok {
 		return
 	}
+	proof.Separately(func() { n.reportsApplied(c) })
 	proof.Use("TypeOK", "LogsAreInherited")
 	for i := c.First; i <= n.Machine.commitIndex; i++ {
 		e := n.Machine.log.part(i, i)[0]

@@ -14,12 +14,11 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// Sums of bytes, offsets in snapshots and request IDs may wrap around. The
+// Sums of bytes and offsets in snapshots may wrap around. The
 // directive covers all arithmetic of a function, also that on indexes. The
 // theorems hold for the wrapped results, so safety does not depend on them.
 //
 //proof:wraps (*Node).add
-//proof:wraps (*Node).request
 //proof:wraps (*Node).Check
 //proof:wraps (*Node).checkProposal
 //proof:wraps (*Node).becomeLeader
@@ -150,40 +149,6 @@ func proposeAllLoop(n *Node) {
 	proof.Assert("the node owns its spare capacity", proof.Owned(spare(n.log.entries)) && proof.Owned(spare(n.proposals)))
 }
 
-// The proposals.
-
-//proof:loop (*pending.Proposals).Settle 1
-func settleLoop(q []Proposal, n int) {
-	proof.Assert("the count is in the queue", 0 <= n && n <= len(q))
-}
-
-//proof:loop (*pending.Proposals).DropUnwritten 1
-func dropLoop(q []Proposal, kept int) {
-	proof.Assert("the count is in the queue", 0 <= kept && kept <= len(q))
-}
-
-//proof:loop (*pending.Proposals).Settle 2
-//proof:loop (*pending.Proposals).Abandon 1
-//proof:loop (*pending.Proposals).DropUnwritten 2
-//proof:loop (*pending.Reads).Fail 1
-func repliesLoop(n *member, out *machine.Output) {
-	proof.Each(0, len(out.Replies), func(i int) {
-		r := out.Replies[i]
-		proof.Assert("only the pending transfer has a success",
-			failures().Has(r.Result) || is[LeadershipTransferred](r.Result) && r.ID == n.was.transfer)
-	})
-}
-
-//proof:loop (*pending.Proposals).Settle 2
-func settleRestLoop(n *Node, queue *[]Proposal, applied, applied0 []Proposal, out *machine.Output) {
-	if n.lead != nil {
-		n.hasAnswered(out)
-	}
-	proof.Assert("the applied proposals stay, or move to new memory", proof.Same(applied, applied0) || proof.Fresh(proof.Entry(), applied))
-	proof.Assert("the queue has new memory of its own",
-		proof.Fresh(proof.Entry(), *queue) && proof.Disjoint(applied[:cap(applied)], (*queue)[:cap(*queue)]))
-}
-
 // The messages.
 
 //proof:loop pending.Resolve 1
@@ -312,17 +277,7 @@ func serveLoop(n *Node, rs *pending.Reads, waiting []pending.Read, out *machine.
 	isAppendedTo(func() []machine.Reply { return out.Replies })
 	n.readsWait()
 	n.hasLed(out)
-	n.hasAnswered(out)
 }
 
-// hasAnswered is true of a leader's replies so far in a step that confirms reads.
-func (n *Node) hasAnswered(out *machine.Output) {
-	proof.Each(0, len(out.Replies), func(i int) {
-		reply := out.Replies[i]
-		if r, ok := reply.Result.(ReadAt); ok {
-			proof.Assert("a quorum has confirmed a read", n.confirms(n.id, reply.ID, r.Index))
-		} else {
-			proof.Assert("no other request has a success", failures().Has(reply.Result))
-		}
-	})
-}
+//proof:loop (*pending.Reads).Serve 1
+func servedLoop(n *member, out *machine.Output) { n.hasAnswered(out) }

@@ -28,7 +28,7 @@ func (t *tally) lists(voters quorum.Majority, backs func(machine.NodeID) bool) {
 
 // decides is the only link between the voters and the constant Quorum.
 //
-//proof:axiom the quorums of the rules are the majorities of `Config.Voters`, which all nodes share
+//proof:axiom the quorums of the rules are the majorities of `Protocol.Voters`, which all nodes share
 func (t *tally) decides(c *Config, voters quorum.Majority, backs func(machine.NodeID) bool) {
 	proof.Given(func() {
 		proof.Assert("the configured voters are counted", proof.Same(voters, c.voters()))
@@ -101,24 +101,25 @@ func aroundAdvanceCommit(n *Node, out *machine.Output) {
 }
 
 //proof:contract (*Node).confirmReads
-func confirmReadsContract(n *Node, out *machine.Output) {
-	n.hasFirstMembers()
-	n.hasFollowers()
-	n.readsWait()
+func confirmReadsContract(m *Node, out *machine.Output, n *member) {
+	proof.Assert("the machine is that of the member", n != nil && n.Machine == m)
+	m.hasFirstMembers()
+	m.hasFollowers()
+	m.readsWait()
 	n.hasAnswered(out)
-	proof.Each(0, len(n.lead.followers), func(i int) { n.hasRound(&n.lead.followers[i]) })
-	n.beginsSending(out)
-	proof.Modifies(&n.lead.reads.Waiting, n.lead.reads.Waiting, &out.Replies, out.Replies)
-	waiting := len(n.lead.reads.Waiting)
+	proof.Each(0, len(m.lead.followers), func(i int) { m.hasRound(&m.lead.followers[i]) })
+	m.beginsSending(out)
+	proof.Modifies(&m.lead.reads.Waiting, m.lead.reads.Waiting, &out.Replies, out.Replies)
+	waiting := len(m.lead.reads.Waiting)
 	reached := reaching(func(id machine.NodeID, round uint64) bool {
-		return id == n.id && round <= n.lead.reads.Round || proof.Holds(`Echoed($1, $2, $3)`, id, n.currentTerm, round)
+		return id == m.id && round <= m.lead.reads.Round || proof.Holds(`Echoed($1, $2, $3)`, id, m.currentTerm, round)
 	})
 	_ = reached // for the calls of Committed below
-	n.confirmReads(out)
-	proof.Assert("no read is added", len(n.lead.reads.Waiting) <= waiting)
-	n.readsWait()
+	m.confirmReads(out)
+	proof.Assert("no read is added", len(m.lead.reads.Waiting) <= waiting)
+	m.readsWait()
 	n.hasAnswered(out)
-	n.hasLed(out)
+	m.hasLed(out)
 }
 
 // The voters with the largest numbers have reached the result.

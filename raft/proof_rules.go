@@ -36,6 +36,9 @@ func (n *Node) waitingReads() int {
 
 // consults calls the lemmas about the logs that a step may read.
 func (v view) consults(in machine.Input) {
+	if v.role == Leader {
+		v.isElected()
+	}
 	receive, _ := in.(machine.Receive)
 	switch m := decoded(receive.Message).(type) {
 	case AppendRequest:

@@ -43,11 +43,11 @@ func (*Proposals[P]) Reserve(queue *[]P, n int) {
 // proposal stays even if its entry was overwritten, because another leader may
 // still commit that entry.
 func (ps *Proposals[P]) Settle(queue *[]P, commit uint64, committed func(P) bool, out *machine.Output) []P {
-	q, n := *queue, 0
-	for n < len(q) && ps.Of(q[n]).Index <= commit && committed(q[n]) {
-		n++
+	q, count := *queue, 0
+	for count < len(q) && ps.Of(q[count]).Index <= commit && committed(q[count]) {
+		count++
 	}
-	applied, rest := q[:n:n], q[n:]
+	applied, rest := q[:count:count], q[count:]
 	*queue = rest
 	if len(rest) == 0 {
 		return applied

@@ -174,6 +174,7 @@ func (x *executor) theorem(d claim) (args tuple) {
 	for _, p := range x.report.parameters {
 		args = append(args, x.unknown(p.Type(), x.fresh(p.Name())))
 	}
+	x.standalone = d.kind == "theorem"
 	if d.kind == "contract" {
 		x.proving, x.assuming = &wrapping{directive: d.directive, args: args, start: x.mark()}, true
 	}

@@ -1,0 +1,109 @@
+//go:build proof
+
+package raft
+
+// The loops over the queue of proposals, and those that add replies.
+
+import (
+	"github.com/tenet-go/tenet/internal/proof"
+	"github.com/tenet-go/tenet/machine"
+)
+
+//proof:loop (*Node).request 1
+func proposedLoop(n *member, done int) {
+	m := n.Machine
+	proof.Assert("each command has one entry", m.log.end() == atEntry(m.log.end)+Index(done))
+	n.tracksProposals()
+	proof.Each(0, len(m.proposals), func(k int) {
+		p := m.proposals[k]
+		proof.Assert("no proposal is beyond the leader's log", p.Term < m.currentTerm || p.Index <= m.log.end())
+	})
+}
+
+//proof:loop (*pending.Proposals).Settle 1
+func settleLoop(n *member, q []Proposal, count int) {
+	proof.Assert("the count is in the queue", 0 <= count && count <= len(q))
+	n.areApplied(q[:count], n.was.view.commit+1)
+}
+
+//proof:loop (*pending.Proposals).Settle 2
+func settleRestLoop(n *member, queue *[]Proposal, rest, applied, applied0 []Proposal, done int) {
+	proof.Assert("the applied proposals stay, or move to new memory", proof.Same(applied, applied0) || proof.Fresh(proof.Entry(), applied))
+	proof.Assert("the queue has new memory of its own",
+		proof.Fresh(proof.Entry(), *queue) && proof.Disjoint(applied[:cap(applied)], (*queue)[:cap(*queue)]))
+	n.areApplied(applied, n.was.view.commit+1)
+	n.areKept(*queue, rest, done)
+}
+
+//proof:loop (*pending.Proposals).Abandon 1
+func abandonLoop(n *member, queue *[]Proposal, waiting []Proposal, done int) {
+	n.areKept(waiting, *queue, done)
+}
+
+// areKept is true of what a loop has kept of the first proposals of a queue.
+func (n *member) areKept(kept, queue []Proposal, done int) {
+	n.areWaiting(kept)
+	areInOrder(kept)
+	proof.Each(0, len(kept), func(k int) {
+		proof.Each(done, len(queue), func(j int) { proof.Assert("the kept proposals come first", precedes(kept[k], queue[j])) })
+	})
+}
+
+//proof:loop (*pending.Proposals).DropUnwritten 1
+func dropLoop(q []Proposal, kept int, term, written uint64) {
+	proof.Assert("the count is in the queue", 0 <= kept && kept <= len(q))
+	proof.Each(kept, len(q), func(k int) {
+		proof.Assert("only unwritten proposals are dropped", uint64(q[k].Term) == term && q[k].Index > written)
+	})
+}
+
+// These loops run while a leader abdicates.
+//
+//proof:loop (*pending.Reads).Fail 1
+//proof:loop (*pending.Proposals).DropUnwritten 2
+func abdicatingLoop(n *member, out *machine.Output) {
+	proof.Each(0, len(out.Replies), func(i int) { n.endsWithLeadership(out.Replies[i]) })
+}
+
+// These loops run when the commit index has risen, perhaps after an abdication.
+//
+//proof:loop (*pending.Proposals).Settle 2
+//proof:loop (*pending.Proposals).Abandon 1
+func settlingLoop(n *member, out *machine.Output) {
+	proof.Each(0, len(out.Replies), func(i int) {
+		reply := out.Replies[i]
+		if !n.isSettled(reply) {
+			proof.Assert("a leader has only settled proposals", n.Machine.lead == nil)
+			n.endsWithLeadership(reply)
+		}
+	})
+}
+
+// isSettled reports whether a reply follows from the commit index.
+func (n *member) isSettled(reply machine.Reply) bool {
+	return is[Unknown](reply.Result) || is[NotApplied](reply.Result) && n.Machine.isOverwritten(n.proposed.byID(reply.ID).at)
+}
+
+// endsWithLeadership is true of the replies of a leader that abdicates.
+func (n *member) endsWithLeadership(reply machine.Reply) {
+	switch reply.Result.(type) {
+	case NotApplied:
+		proof.Assert("only unwritten proposals are refused", n.was.view.wasUnwritten(n.proposed.byID(reply.ID).at))
+	case ReadFailed, LeadershipTransferred:
+		n.mayAnswer(reply)
+	default:
+		proof.Assert("a leader that abdicates has no other answer", is[Unknown](reply.Result))
+	}
+}
+
+// hasAnswered is true of a leader's replies so far in a step that confirms reads.
+func (n *member) hasAnswered(out *machine.Output) {
+	proof.Each(0, len(out.Replies), func(i int) {
+		reply := out.Replies[i]
+		if r, ok := reply.Result.(ReadAt); ok {
+			proof.Assert("a quorum has confirmed a read", n.Machine.confirms(n.Machine.id, reply.ID, r.Index))
+		} else {
+			proof.Assert("a leader has only settled proposals", n.isSettled(reply))
+		}
+	})
+}
