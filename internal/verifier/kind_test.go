@@ -55,6 +55,21 @@ func TestAKindHasAllTheorems(t *testing.T) {
 	}, load(t, kinds(t, kindStart)).Theorems())
 }
 
+func TestOnlyATheoremMayCallTheCode(t *testing.T) {
+	program := load(t, kinds(t, kindStart+`
+import "github.com/tenet-go/tenet/internal/proof"
+
+//proof:theorem
+func calls(broken bool) { proof.Assert("it is whole", (&Node{broken: broken}).isWhole() != broken) }
+
+//proof:lemma
+func alsoCalls(broken bool) { calls(broken) }`))
+	require.Empty(t, prove(t, program, "calls"))
+	failures := prove(t, program, "alsoCalls")
+	require.Len(t, failures, 1)
+	require.Contains(t, failures[0].Name, "a proof does not call the code under proof")
+}
+
 func TestUnreachableBranchesMustBeListed(t *testing.T) {
 	program := load(t, kinds(t, kindStart+`
 // Clients ask for no fault.
