@@ -47,7 +47,13 @@ func (n *Node) commit(index Index, out *machine.Output) {
 	entries := n.log.between(n.commitIndex+1, index)
 	first := n.commitIndex + 1
 	n.commitIndex = index
-	out.Apply(ApplyEntries{first, entries, proposalQueue.Settle(&n.proposals, index, n.applied, out)}, 0)
+	out.Apply(ApplyEntries{first, entries, n.settle(out)}, 0)
+}
+
+// settle removes the proposals up to the commit index. It returns those that are
+// applied, and answers the others.
+func (n *Node) settle(out *machine.Output) []Proposal {
+	return proposalQueue.Settle(&n.proposals, n.commitIndex, n.applied, out)
 }
 
 // applied reports whether the entry at the proposal's index is its own.

@@ -184,12 +184,20 @@ func (n *member) mayAnswer(reply machine.Reply) {
 	case NotApplied:
 		n.mayRefuse(reply.ID)
 	case ReadFailed:
-		proof.Assert("ReadFailed answers a read", proof.Holds(`HasBegun($1)`, readOf(n.ID, reply.ID)))
+		n.isRead(reply.ID)
 	case LeadershipTransferred, TransferFailed:
-		proof.Assert("the result of a transfer answers the pending transfer", reply.ID == n.was.transfer)
+		n.isTransfer(reply.ID)
 	case SnapshotTaken:
 		proof.Assert("SnapshotTaken answers the request for a snapshot", reply.ID == n.was.snapshot)
 	}
+}
+
+func (n *member) isRead(id machine.RequestID) {
+	proof.Assert("ReadFailed answers a read", proof.Holds(`HasBegun($1)`, readOf(n.ID, id)))
+}
+
+func (n *member) isTransfer(id machine.RequestID) {
+	proof.Assert("the result of a transfer answers the pending transfer", id == n.was.transfer)
 }
 
 // answers applies the rules that end a read, or shows that a proposal is lost.

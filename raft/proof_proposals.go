@@ -93,7 +93,7 @@ func (n *member) noteProposals(in machine.Input) {
 // tracksProposals is the part of the invariant about proposals.
 func (n *member) tracksProposals() {
 	m := n.Machine
-	n.areWaiting(m.proposals)
+	n.areWaiting(m.proposals, m.commitIndex)
 	areInOrder(m.proposals)
 	if m.lead != nil {
 		n.areProposed(m.lead.written, m.log.entries[m.lead.written-m.log.base:])
@@ -118,13 +118,13 @@ func (n *member) areProposed(prev Index, entries []Entry) {
 }
 
 // areWaiting is true of the proposals in the queue.
-func (n *member) areWaiting(queue []Proposal) {
+func (n *member) areWaiting(queue []Proposal, commit Index) {
 	m := n.Machine
 	proof.Each(0, len(queue), func(k int) {
 		p := queue[k]
 		a := n.proposed.byID(p.ID)
 		proof.Assert("a proposal waits at its position", a.at == position{p.Index, p.Term})
-		proof.Assert("a proposal waits until its index is committed", p.Index > m.commitIndex)
+		proof.Assert("a proposal waits until its index is committed", p.Index > commit)
 		proof.Assert("a proposal is of a term that the node has led", p.Term < m.currentTerm || p.Term == m.currentTerm && m.role != Candidate)
 		if m.lead == nil || p.Term < m.currentTerm || p.Index <= m.lead.written {
 			proof.Assert("a written proposal has its command", isCommand(p.Index, a.entry()))
@@ -180,12 +180,18 @@ func (v view) wasUnwritten(at position) bool {
 	return v.role == Leader && at.term == v.term && at.index > v.end.index
 }
 
-func isAbandoned(at position) bool { return proof.Holds(`Abandoned($1, $2)`, at.index, at.term) }
+// hasEnded reports whether the term of a leader is over, with the log of this view.
+func (v view) hasEnded() bool {
+	return proof.Holds(`IsOver($1) /\ Ends(leaderLog[$1], $2, $3)`, v.term, v.end.index, v.end.term)
+}
 
 // mayRefuse is true of the reply NotApplied.
 func (n *member) mayRefuse(id machine.RequestID) {
 	at := n.proposed.byID(id).at
-	proof.Assert("a proposal that is not applied is overwritten or abandoned", n.Machine.isOverwritten(at) || isAbandoned(at))
+	if !n.Machine.isOverwritten(at) {
+		proof.Assert("a proposal that is not applied is overwritten or unwritten", n.was.view.wasUnwritten(at) && n.Machine.lead == nil)
+		proof.Assert("the term of an unwritten proposal is over", n.was.view.hasEnded())
+	}
 }
 
 // refuses concludes that the entry of a proposal will never be applied.
@@ -224,9 +230,10 @@ func (v view) hasAbdicated() {
 	proof.Given(func() {
 		proof.Assert("the node was elected", proof.Holds(`<<$2, $1>> \in elected`, v.id, v.term))
 		proof.Assert("the node leads no more", proof.Holds(`role[$1] # "leader"`, v.id))
+		proof.Assert("the node had this log", proof.Holds(`Ends(leaderLog[$1], $2, $3)`, v.term, v.end.index, v.end.term))
 	})
 	proof.Use("RolesAreElected", "ElectionSafety", "ElectorsVoted")
-	proof.Assert("the term is over", proof.Holds(`IsOver($1)`, v.term))
+	proof.Assert("the term is over", v.hasEnded())
 }
 
 //proof:lemma

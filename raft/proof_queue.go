@@ -20,6 +20,31 @@ func proposedLoop(n *member, done int) {
 	})
 }
 
+//proof:contract (*Node).settle
+func settleContract(m *Node, out *machine.Output, n *member) []Proposal {
+	proof.Assert("the machine is that of the member", n != nil && m != nil && n.Machine == m && out != nil)
+	old := n.was.view.commit
+	bounded(m.log.base)
+	proof.Assert("written entries are newly committed",
+		m.log.base <= old && old < m.commitIndex && m.commitIndex <= m.writtenEnd() && m.writtenEnd() <= m.log.end())
+	n.areWaiting(m.proposals, old)
+	areInOrder(m.proposals)
+	settlingLoop(n, out)
+	proof.Modifies(&m.proposals, &out.Replies, out.Replies)
+	then, room, replies := proof.Now(), spare(m.proposals), out.Replies[:0]
+
+	applied := m.settle(out)
+
+	n.areApplied(applied, old+1)
+	n.areWaiting(m.proposals, m.commitIndex)
+	areInOrder(m.proposals)
+	settlingLoop(n, out)
+	proof.Assert("the queue keeps its room, or has new memory", proof.Same(spare(m.proposals), room) || proof.Fresh(then, m.proposals))
+	proof.Assert("the application gets none of that room", proof.Disjoint(applied[:cap(applied)], spare(m.proposals)))
+	proof.Assert("replies are only appended", proof.Same(out.Replies[:0], replies) || proof.Fresh(then, out.Replies))
+	return applied
+}
+
 //proof:loop (*pending.Proposals).Settle 1
 func settleLoop(n *member, q []Proposal, count int) {
 	proof.Assert("the count is in the queue", 0 <= count && count <= len(q))
@@ -27,12 +52,12 @@ func settleLoop(n *member, q []Proposal, count int) {
 }
 
 //proof:loop (*pending.Proposals).Settle 2
-func settleRestLoop(n *member, queue *[]Proposal, rest, applied, applied0 []Proposal, done int) {
-	proof.Assert("the applied proposals stay, or move to new memory", proof.Same(applied, applied0) || proof.Fresh(proof.Entry(), applied))
-	proof.Assert("the queue has new memory of its own",
-		proof.Fresh(proof.Entry(), *queue) && proof.Disjoint(applied[:cap(applied)], (*queue)[:cap(*queue)]))
+func settleAllLoop(n *member, q, applied, waiting []Proposal, out *machine.Output, done int) {
+	proof.Assert("the two lists have new memory of their own", proof.Fresh(proof.Entry(), applied) &&
+		proof.Fresh(proof.Entry(), waiting) && proof.Disjoint(applied[:cap(applied)], waiting[:cap(waiting)]))
+	isAppendedTo(func() []machine.Reply { return out.Replies })
 	n.areApplied(applied, n.was.view.commit+1)
-	n.areKept(*queue, rest, done)
+	n.areKept(waiting, q, done)
 }
 
 //proof:loop (*pending.Proposals).Abandon 1
@@ -42,7 +67,7 @@ func abandonLoop(n *member, queue *[]Proposal, waiting []Proposal, done int) {
 
 // areKept is true of what a loop has kept of the first proposals of a queue.
 func (n *member) areKept(kept, queue []Proposal, done int) {
-	n.areWaiting(kept)
+	n.areWaiting(kept, n.Machine.commitIndex)
 	areInOrder(kept)
 	proof.Each(0, len(kept), func(k int) {
 		proof.Each(done, len(queue), func(j int) { proof.Assert("the kept proposals come first", precedes(kept[k], queue[j])) })
@@ -89,8 +114,10 @@ func (n *member) endsWithLeadership(reply machine.Reply) {
 	switch reply.Result.(type) {
 	case NotApplied:
 		proof.Assert("only unwritten proposals are refused", n.was.view.wasUnwritten(n.proposed.byID(reply.ID).at))
-	case ReadFailed, LeadershipTransferred:
-		n.mayAnswer(reply)
+	case ReadFailed:
+		n.isRead(reply.ID)
+	case LeadershipTransferred:
+		n.isTransfer(reply.ID)
 	default:
 		proof.Assert("a leader that abdicates has no other answer", is[Unknown](reply.Result))
 	}

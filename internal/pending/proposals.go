@@ -47,26 +47,33 @@ func (ps *Proposals[P]) Settle(queue *[]P, commit uint64, committed func(P) bool
 	for count < len(q) && ps.Of(q[count]).Index <= commit && committed(q[count]) {
 		count++
 	}
-	applied, rest := q[:count:count], q[count:]
-	*queue = rest
-	if len(rest) == 0 {
-		return applied
+	if areLater(q[count:], commit, ps.Of) { // the usual case, which needs no copy
+		*queue = q[count:]
+		return q[:count:count]
 	}
-	if first := ps.Of(rest[0]); first.Index > commit && first.Term == ps.Of(rest[len(rest)-1]).Term {
-		return applied // the usual case: the rest is of one term, so it is in index order
-	}
-	*queue = nil
-	for _, p := range rest {
+	var applied, waiting []P
+	for _, p := range q {
 		switch {
 		case ps.Of(p).Index > commit:
-			*queue = append(*queue, p)
+			waiting = append(waiting, p)
 		case committed(p):
 			applied = append(applied, p)
 		default:
 			out.Reply(ps.Of(p).ID, ps.NotApplied, 0)
 		}
 	}
+	*queue = waiting
 	return applied
+}
+
+// areLater reports whether the first and the last of some proposals show that all
+// are after an index. They do so only within one term, where indexes increase.
+func areLater[P any](rest []P, index uint64, of func(P) Proposal) bool {
+	if len(rest) == 0 {
+		return true
+	}
+	first, last := of(rest[0]), of(rest[len(rest)-1])
+	return first.Index > index && first.Term == last.Term
 }
 
 // Abandon removes the proposals up to index and replies Unknown to them. It is
