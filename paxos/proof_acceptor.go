@@ -138,10 +138,17 @@ func inquiries(out *machine.Output) {
 }
 
 func (n *acceptorNode) recovered(out *machine.Output) {
-	n.future = newFuture(*n.Storage).note(out, n.Machine.state)
+	proof.Assert("an acceptor's recovery writes nothing", len(out.Records) == 0)
+	n.future = newFuture(*n.Storage)
 }
 
-func (n *acceptorNode) stepped(_ machine.Input, out *machine.Output) {
+func (n *acceptorNode) stepped(in machine.Input, out *machine.Output) {
+	// The assumption about Join excuses a lost promise, so the code must drop none unasked.
+	if len(out.Records) > 0 {
+		request, _ := in.(machine.Request)
+		r, joins := out.Records[0].(JoinRecord)
+		proof.Assert("an acceptor joins only as it was asked to", !joins || request.Op == Join(r))
+	}
 	n.future = n.note(out, n.Machine.state)
 }
 

@@ -166,7 +166,9 @@ func decisions(p *Proposer, out *machine.Output) {
 }
 
 func (n *proposerNode) recovered(out *machine.Output) {
-	n.future = newFuture(*n.Storage).note(out, ProposerStorage{n.Machine.round})
+	p := n.Machine
+	n.future = newFuture(*n.Storage).note(out, ProposerStorage{p.round})
+	proof.Assert("a start counts nothing", p.round == n.Storage.round && p.heard == 0 && p.failed == 0)
 }
 
 func (n *proposerNode) stepped(in machine.Input, out *machine.Output) {

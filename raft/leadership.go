@@ -44,10 +44,11 @@ func (l *leadership) clone() *leadership {
 	}
 	c := *l
 	c.reads = l.reads.Clone()
-	c.followers = make([]progress.Follower, len(l.followers))
+	followers := make([]progress.Follower, len(l.followers))
 	for i := range l.followers {
-		c.followers[i] = l.followers[i].Clone()
+		followers[i] = l.followers[i].Clone()
 	}
+	c.followers = followers
 	return &c
 }
 

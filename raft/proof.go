@@ -51,6 +51,7 @@ type member struct {
 //
 //proof:node
 //proof:split classify
+//proof:uncalled (*Protocol).Survive
 func node() proof.Kind[*member, machine.Seq] {
 	return proof.Kind[*member, machine.Seq]{
 		Network:       network(),
@@ -159,6 +160,7 @@ func (n *member) stepped(in machine.Input, out *machine.Output) {
 	m, was := n.Machine, n.was
 	proof.Separately(func() {
 		m.keepsTransfer(was.transfer, in)
+		m.countsTerms(was.view.term, in, out)
 		n.createsOnlyProposed(out)
 		m.applyRules(was, in, out)
 		m.applies(was.view.commit, out)

@@ -58,6 +58,45 @@ func (n *Node) waitsForDisk(out *machine.Output) {
 	})
 }
 
+// countsTerms says that terms rise one by one, also in the messages that the rules
+// ignore. A jump to the assumed bound would make all later steps vacuous.
+func (n *Node) countsTerms(old Term, in machine.Input, out *machine.Output) {
+	receive, _ := in.(machine.Receive)
+	heard := termOf(decoded(receive.Message))
+	proof.Assert("a node enters the next term, or one that it has heard of", n.currentTerm <= max(old+1, heard))
+	proof.Each(0, len(out.Sends), func(i int) {
+		t := termOf(out.Sends[i].Message)
+		proof.Assert("a message has no later term", t <= max(old+1, heard))
+	})
+}
+
+// termOf returns the term that a message makes known, or 0.
+func termOf(m machine.Message) Term {
+	switch m := m.(type) {
+	case VoteRequest:
+		return m.Term
+	case VoteResponse:
+		return m.Term
+	case AppendRequest:
+		return m.Term
+	case AppendResponse:
+		return m.Term
+	case SnapshotRequest:
+		return m.Term
+	case SnapshotResponse:
+		return m.Term
+	case Heartbeat:
+		return m.Term
+	case HeartbeatResponse:
+		return m.Term
+	case TimeoutNow:
+		return m.Term
+	case SleepRequest:
+		return m.Term
+	}
+	return 0
+}
+
 // keepsTransfer says that a pending transfer has the ID of the request for it.
 func (n *Node) keepsTransfer(old machine.RequestID, in machine.Input) {
 	request, _ := in.(machine.Request)

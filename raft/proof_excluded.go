@@ -7,6 +7,7 @@ package raft
 
 // No node is a witness.
 //
+//proof:unreachable (*Config).mistakes len(c.Witnesses) > 0
 //proof:unreachable (*Node).Check n.isWitness(n.id)
 //proof:unreachable (*Node).commit n.isWitness(n.id)
 //proof:unreachable (*SnapshotMeta).check s.Bare

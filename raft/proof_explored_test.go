@@ -35,7 +35,8 @@ func TestTheoremsHoldInRuns(t *testing.T) {
 		system, options = proved(t, c, maxTerm)
 		all.Simulate(t, system, options, walk.Options{Runs: 10, Events: 250, Crashes: 2, Timing: rafttest.Timing, AskEvery: rafttest.AskEvery})
 	}
-	all.Check(t)
+	// Only the verifier executes New. Each start of a node checks what follows from this.
+	all.Check(t, "the cluster has no leases and no witnesses, and no node joins or is repaired")
 }
 
 func proved(t *testing.T, c rafttest.Config, terms int) (*explore.System, prooftest.Options) {

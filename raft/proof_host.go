@@ -187,6 +187,7 @@ func (n *member) mayAnswer(reply machine.Reply) {
 		n.isRead(reply.ID)
 	case LeadershipTransferred, TransferFailed:
 		n.isTransfer(reply.ID)
+		proof.Assert("an answered transfer is over", n.Machine.pendingTransfer() == 0)
 	case SnapshotTaken:
 		proof.Assert("SnapshotTaken answers the request for a snapshot", reply.ID == n.was.snapshot)
 	}

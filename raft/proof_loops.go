@@ -172,20 +172,22 @@ func campaignLoop(n *Node, out *machine.Output) {
 }
 
 //proof:loop (*Node).electionTimeout 1
-func preVoteLoop(out *machine.Output) {
+func preVoteLoop(n *Node, out *machine.Output) {
 	proof.Each(0, len(out.Sends), func(i int) {
 		m, ok := out.Sends[i].Message.(VoteRequest)
-		proof.Assert("only pre-votes are requested", ok && m.Pre)
+		proof.Assert("only pre-votes for the next term are requested", ok && m.Pre && m.Term == n.currentTerm+1)
 	})
 }
 
 //proof:loop (*Node).call 1
 //proof:loop (*Node).sleep 1
-func quietLoop(out *machine.Output) {
+func quietLoop(n *Node, out *machine.Output) {
 	old := atEntry(func() int { return len(out.Sends) })
 	proof.Each(0, len(out.Sends), func(i int) {
 		switch m := out.Sends[i].Message.(type) {
-		case Call, SleepRequest:
+		case Call:
+		case SleepRequest:
+			proof.Assert("a leader sends its term", m.Term == n.currentTerm)
 		case ReadRequest:
 			proof.Assert("a forwarded read stays", i < old && atEntry(func() bool { return out.Sends[i].Message == machine.Message(m) }))
 		default:

@@ -13,7 +13,10 @@ import (
 type coordinatorNode struct {
 	proof.Node[*Protocol, *Coordinator, *CoordinatorStorage]
 	batches
-	about Txn // the subject of the current step
+	// committer has the request that has asked to commit an active transaction.
+	committer proof.Map[Txn, machine.RequestID]
+	about     Txn    // the subject of the current step
+	next      uint64 // before that step
 }
 
 // invariant is all that a recovery relies on.
@@ -77,6 +80,8 @@ func (n *coordinatorNode) tracks(t Txn) {
 	proof.Assert("the disk has a commit from its record until its end",
 		hasCommit(n.ID, t) == (txn.Phase == Decided || txn.Phase == Committing && commit <= n.Synced || end > n.Synced))
 	proof.Assert("the rules have the outcome of a commit on disk", !hasCommit(n.ID, t) || n.hasOutcome(t, Committed))
+	proof.Assert("a transaction waits to answer only the request to commit it",
+		txn.Request == 0 || txn.Phase != Active && txn.Request == n.committer(t))
 	if o := n.Machine.remembered(t); o != OutcomeUnknown {
 		proof.Assert("the rules have a remembered outcome", n.hasOutcome(t, o))
 	}

@@ -8,6 +8,7 @@ import (
 )
 
 //proof:node
+//proof:uncalled (*Coordinator).Adopt
 //proof:split (*Coordinator).subject
 //proof:split (*Coordinator).Step
 //proof:split (*Coordinator).request
@@ -27,9 +28,10 @@ func coordinator() proof.Kind[*coordinatorNode, focus] {
 		Stored:        func(n *coordinatorNode, _ focus) { sorted(n.Storage.commits) },
 		Subject:       (*coordinatorNode).subject,
 		MachineMemory: func(n *coordinatorNode) { proof.Own(n.Machine.journal.records) },
+		StorageMemory: func(n *coordinatorNode) { proof.Own(n.Storage.commits) },
 		Crash:         func(n *coordinatorNode) { proof.Rule(`CrashCoordinator($1)`, n.ID) },
 		Recovered:     (*coordinatorNode).recovered,
-		BeforeStep:    func(n *coordinatorNode, in machine.Input) { n.about = n.Machine.subject(in) },
+		BeforeStep:    (*coordinatorNode).beforeStep,
 		Stepped:       (*coordinatorNode).stepped,
 		Synced:        (*coordinatorNode).synced,
 
@@ -98,6 +100,8 @@ func (n *coordinatorNode) expects(in machine.Input) {
 
 func (n *coordinatorNode) recovered(out *machine.Output) {
 	proof.Assert("a recovery has no replies", len(out.Replies) == 0)
+	proof.Assert("a start counts nothing", n.Machine.next <= 1)
+	n.committer = func(Txn) machine.RequestID { return 0 }
 	n.batches = noBatches()
 	n.write(out)
 }
@@ -113,9 +117,36 @@ func recoveredCommits(c *Coordinator, storage *CoordinatorStorage, done int, key
 	staysSorted(c.txns)
 }
 
-func (n *coordinatorNode) stepped(_ machine.Input, out *machine.Output) {
+func (n *coordinatorNode) beforeStep(in machine.Input) {
+	n.about = n.Machine.subject(in)
+	n.next = n.Machine.next
+	request, _ := in.(machine.Request)
+	op, commits := request.Op.(Commit)
+	if txn, _ := lookUp(n.Machine.txns, op.Txn); commits && txn.Phase == Active {
+		n.committer = n.committer.With(op.Txn, request.ID)
+	}
+}
+
+// addresses says that a reply goes to a client that has asked about its transaction.
+func (n *coordinatorNode) addresses(reply machine.Reply, in machine.Input) {
+	request, asked := in.(machine.Request)
+	_, begins := request.Op.(Begin)
+	answersInput := asked && reply.ID == request.ID
+	ended, ok := reply.Result.(Ended)
+	if !ok {
+		proof.Assert("only Begin gets an ID", answersInput && begins)
+		return
+	}
+	proof.Assert("an outcome answers a request about its transaction",
+		ended.Txn == n.about && (answersInput && !begins || reply.ID == 0 || reply.ID == n.committer(n.about)))
+}
+
+func (n *coordinatorNode) stepped(in machine.Input, out *machine.Output) {
+	// A jump to the assumed bound would make all later steps vacuous.
+	proof.Assert("a step counts up by one at most", n.Machine.next <= n.next+1)
 	proof.Separately(func() {
 		proof.Each(0, len(out.Replies), func(i int) {
+			n.addresses(out.Replies[i], in)
 			_, isID := out.Replies[i].Result.(Began)
 			proof.Assert("only the rule Begin hands out an ID", !isID || i == 0 && out.Action == ActionBegin)
 		})

@@ -96,11 +96,6 @@ type focus struct {
 // recorded returns the key of a record.
 func recorded(w proof.Write, key focus) focus { return focus{entryOf(w.Record).txn, key.seq} }
 
-// says reports whether an error is of a kind, for errors.Is.
-func (e *Error) says(kind error) bool {
-	return proof.Exists(0, len(e.kinds), func(i int) bool { return proof.SameError(e.kinds[i], kind) })
-}
-
 // maxCount bounds what is counted up in steps of one.
 const maxCount = 1 << 63
 

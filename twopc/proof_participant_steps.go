@@ -114,10 +114,28 @@ func (n *participantNode) stepped(in machine.Input, out *machine.Output) {
 		op := request.Op.(Enlist)
 		proof.Rule(`Enlist($1, $2, $3)`, n.ID, proof.Name(op.Txn), mode(op.ReadOnly))
 	}
+	proof.Separately(func() {
+		proof.Each(0, len(out.Replies), func(i int) { addresses(out.Replies[i], in) })
+	})
 	n.log(n.write(out))
 	if len(out.Sends) > 0 && out.Sends[0].After <= n.Synced {
 		n.send(out.Sends[0].Message)
 	}
+}
+
+// addresses says that a participant answers a request at once, and about its branch.
+func addresses(reply machine.Reply, in machine.Input) {
+	request, _ := in.(machine.Request)
+	var result machine.Result
+	switch op := request.Op.(type) {
+	case Enlist:
+		result = Enlisted{op.Txn}
+	case Abort:
+		result = Ended{op.Txn, Aborted}
+	case Forget:
+		result = Forgotten(op)
+	}
+	proof.Assert("a reply is the one that its request asks for", result != nil && reply.ID == request.ID && reply.Result == result)
 }
 
 // log applies the rules of a record that was written.

@@ -27,7 +27,8 @@ func (b Branch) same(c Branch) bool { return b.State == c.State && b.ReadOnly ==
 func (r CommitRecord) same(q CommitRecord) bool { return proof.Same(r.Yes, q.Yes) }
 
 func (t Transaction) same(u Transaction) bool {
-	return t.Phase == u.Phase && proof.Same(t.Waiting, u.Waiting) && proof.Same(t.Yes, u.Yes) && proof.Same(t.Acked, u.Acked)
+	return t.Phase == u.Phase && t.Request == u.Request &&
+		proof.Same(t.Waiting, u.Waiting) && proof.Same(t.Yes, u.Yes) && proof.Same(t.Acked, u.Acked)
 }
 
 // sorted is the invariant of a table.

@@ -16,6 +16,7 @@
 //	//proof:around F       run it in place of F, which it calls
 //	//proof:split F        prove each branch of F as a case of its own
 //	//proof:wraps F        integers may wrap around in F
+//	//proof:uncalled F     no host calls this method, which may change a node
 //	//proof:unreachable F CONDITION
 //	                       no theorem takes this branch; the comment says why
 //

@@ -159,7 +159,17 @@ func (k Kind[W, K]) Refuses(n W, request machine.Request, key K) {
 	confine(neitherSide, nowhere, func() { err = n.check(request.Op) })
 	if err != nil {
 		k.Errors.holds(n, Refusal{request.Op, err}, err, key)
+		Assert("an error with a rule stands for no other", !k.Errors.Ruled.Has(err) || !standsForOthers(err))
 	}
+}
+
+// standsForOthers reports whether package errors would look beyond an error.
+func standsForOthers(err error) bool {
+	switch err.(type) { //nolint:errorlint // the methods of this very error are meant
+	case interface{ Unwrap() error }, interface{ Unwrap() []error }, interface{ As(target any) bool }:
+		return true
+	}
+	return false
 }
 
 // Syncs makes the oldest record in flight durable.
@@ -211,6 +221,11 @@ func (k Kind[W, K]) Sends(n W, s machine.Send, held Held, key K) {
 	release(k, k.Messages, n, s, s.Message, s.After, held, key)
 	h := n.host()
 	call(k.Network.Sent, Envelope{h.ID, s.To, s.Message, h.Epochs})
+	if express, ok := s.Message.(machine.Express); ok {
+		var copied machine.Message
+		confine(neitherSide, nowhere, func() { copied, _ = express.Express() })
+		Assert("a message overtakes others only as it is", copied == s.Message)
+	}
 }
 
 // Answers passes a reply to a client.

@@ -133,6 +133,7 @@ func known(first bool) {
 		err = errFirst
 	}
 	proof.Assert("identity", proof.SameError(err, errFirst) == first && !proof.SameError(err, nil))
+	proof.Assert("comparison", (err == errFirst) == first)
 }
 
 //proof:theorem

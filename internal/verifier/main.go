@@ -90,6 +90,9 @@ func parse(args []string, stderr io.Writer) (c command, err error) {
 
 func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	c, err := parse(args, stderr)
+	if errors.Is(err, flag.ErrHelp) {
+		return 0
+	}
 	if err != nil {
 		return badInput
 	}
@@ -140,6 +143,9 @@ func (c command) run(ctx context.Context, out io.Writer) (ok bool, err error) {
 		program, err := symbolic.Load(ctx, source)
 		if err != nil {
 			return false, err
+		}
+		if c.patch != "" && !program.IsPatched() {
+			fmt.Fprintf(out, "%s changes no file that %s depends on\n", c.patch, source.Package)
 		}
 		report, err := program.Prove(ctx, c.Options)
 		if err != nil {

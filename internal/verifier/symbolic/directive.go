@@ -66,7 +66,7 @@ func (p *Program) newDirective(fn *ssa.Function, words []string) (d *directive, 
 	rest := strings.TrimSpace(strings.Join(words[2:], " "))
 	switch {
 	case (d.kind == "theorem" || d.kind == "lemma") && d.name == "":
-	case (d.kind == "split" || d.kind == "wraps") && d.name != "" && rest == "":
+	case (d.kind == "split" || d.kind == "wraps" || d.kind == "uncalled") && d.name != "" && rest == "":
 	case d.kind == "node" && d.name == "":
 		err = checkDeclaration(fn)
 	case d.kind == "axiom" && d.name != "":

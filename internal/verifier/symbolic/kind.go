@@ -31,6 +31,7 @@ type kind struct {
 	// arguments of that.
 	member, protocol, machine, storage types.Type
 	*ownership
+	uncalled []*directive // the methods that a host must not call
 }
 
 // checkDeclaration checks the signature of a function that declares a kind.
@@ -60,6 +61,9 @@ func (p *Program) newKind(declaration *ssa.Function) *kind {
 	k.machine = typeArgument(node, 1)
 	k.storage = typeArgument(node, 2)
 	k.ownership = p.newOwnership(k)
+	if k.flaw == "" {
+		k.flaw = p.findWriter(k)
+	}
 	return k
 }
 
@@ -108,6 +112,9 @@ func (x *executor) declare(k *kind) value {
 	x.kind = k
 	if k.flaw != "" {
 		panic(refuse("%s", k.flaw))
+	}
+	for _, d := range k.uncalled {
+		x.report.used[d] = true
 	}
 	declared := x.inline(k.declaration, nil, nil, nil)
 	if x.dead() {

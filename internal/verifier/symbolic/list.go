@@ -80,6 +80,11 @@ func (x *executor) isPlainError(box *term.Term) bool {
 	return len(box.Args) == 0 && x.isLibraryError(box)
 }
 
+// arePlainErrors reports whether isPlainError is true of each branch of a term.
+func (x *executor) arePlainErrors(box *term.Term) bool {
+	return eachBranch(box, func(b *term.Term) *term.Term { return term.Bool(x.isPlainError(b)) }) == term.True
+}
+
 func sameError(x *executor, c invocation) value {
 	a, b := as[choice](c.args[0]), as[choice](c.args[1])
 	open := x.fresh("same").symbol("", term.Func{Bool: true})

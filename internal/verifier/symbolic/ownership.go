@@ -13,8 +13,9 @@ type ownership struct {
 	// named has the concrete types of the module, and data those whose values may
 	// be messages, records, operations, results, commands or timers.
 	named, data []types.Type
-	record      types.Type // machine.Record
-	output      types.Type // a pointer to machine.Output
+	record      types.Type   // machine.Record
+	nodes       []types.Type // machine.Machine and machine.Durable
+	output      types.Type   // a pointer to machine.Output
 	// private has the types of the objects that a side may write.
 	private [3]typeSet
 	// lists has the elements of the slices of an Output.
@@ -44,14 +45,15 @@ const machinePath = "github.com/tenet-go/tenet/machine"
 func (p *Program) newOwnership(k *kind) *ownership {
 	host := func(name string) types.Type { return p.ssa.ImportedPackage(machinePath).Type(name).Type() }
 	o := &ownership{named: p.namedTypes(), record: host("Record"), output: types.NewPointer(host("Output"))}
+	o.nodes = []types.Type{host("Machine"), host("Durable")}
 	for _, t := range o.named {
 		if types.Implements(t, o.record.Underlying().(*types.Interface)) {
 			o.data = append(o.data, t)
 		}
 	}
-	shared := append([]types.Type{k.protocol}, o.data...)
-	o.private[machineSide] = o.reachable(k.machine, o.output).without(o.reachable(append(shared, k.storage)...))
-	o.private[storageSide] = o.reachable(k.storage).without(o.reachable(append(shared, k.machine)...))
+	shared := o.shared(k)
+	o.private[machineSide] = o.reachable(k.machine, o.output).without(shared).without(o.exposed(k.storage))
+	o.private[storageSide] = o.reachable(k.storage).without(shared).without(o.reachable(k.machine))
 	o.lists = o.reachable(o.output).without(typeSet{host("Output")})
 
 	// A host reuses the memory of inputs and of decoded data, and adds to the storage.
@@ -81,9 +83,33 @@ func (p *Program) namedTypes() (all []types.Type) {
 	return all
 }
 
+// shared returns the types of the objects that the Protocol or data may lead to.
+// Data may also be a pointer, but a host passes no machine and no storage as data.
+func (o *ownership) shared(k *kind) typeSet {
+	roots := append([]types.Type{k.protocol}, o.data...)
+	for _, t := range o.named {
+		pointer := types.NewPointer(t)
+		isData := types.Implements(pointer, o.record.Underlying().(*types.Interface))
+		if isData && !o.isNode(pointer) {
+			roots = append(roots, pointer)
+		}
+	}
+	return slices.Concat(o.reachable(roots...), o.exposed(k.protocol))
+}
+
+// isNode reports whether a type is a machine or a storage of any kind.
+func (o *ownership) isNode(t types.Type) bool {
+	return slices.ContainsFunc(o.nodes, func(i types.Type) bool { return types.Implements(t, i.Underlying().(*types.Interface)) })
+}
+
 // reachable returns the types of the objects that values of some types may lead
 // to. It does not look into interfaces for data, which is never private.
-func (o *ownership) reachable(from ...types.Type) (all typeSet) {
+func (o *ownership) reachable(from ...types.Type) typeSet { return o.walk(from, false) }
+
+// exposed is like reachable, but an interface for data may hold any type that fits.
+func (o *ownership) exposed(from types.Type) typeSet { return o.walk([]types.Type{from}, true) }
+
+func (o *ownership) walk(from []types.Type, intoData bool) (all typeSet) {
 	var interfaces typeSet
 	var visit func(t types.Type)
 	visit = func(t types.Type) {
@@ -94,7 +120,7 @@ func (o *ownership) reachable(from ...types.Type) (all typeSet) {
 				visit(element(t))
 			}
 		case *types.Interface:
-			if interfaces.has(t) || types.Identical(u, o.record.Underlying()) {
+			if interfaces.has(t) || !intoData && types.Identical(u, o.record.Underlying()) {
 				return
 			}
 			interfaces = append(interfaces, t)

@@ -88,7 +88,7 @@ func (x *executor) forbid(rule string) {
 }
 
 // entries are the methods that package proof calls for a host.
-var entries = []string{"New", "Empty", "Recover", "Step", "Add", "Check"}
+var entries = []string{"New", "Empty", "Recover", "Step", "Add", "Check", "Express"}
 
 // checkCall keeps production code out of specifications. A claim that called it
 // would change with the code, and so be true of its bugs.

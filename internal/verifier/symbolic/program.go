@@ -82,7 +82,16 @@ func Load(ctx context.Context, s Source) (*Program, error) {
 			err = errors.Join(err, s.checkExcluded(pkg))
 		}
 	}
-	return p, errors.Join(err, p.readRules())
+	return p, errors.Join(err, p.checkSeparate(all), p.readRules())
+}
+
+// IsPatched reports whether the overlay of the source replaces a loaded file.
+func (p *Program) IsPatched() (patched bool) {
+	p.ssa.Fset.Iterate(func(file *token.File) bool {
+		_, patched = p.source.Overlay[file.Name()]
+		return !patched
+	})
+	return patched
 }
 
 // proofConstraint is the first comment of each file of a proof.

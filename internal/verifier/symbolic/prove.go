@@ -77,8 +77,11 @@ func (p *Program) Prove(ctx context.Context, o Options) (*Report, error) {
 			return pr.Report, err
 		}
 	}
+	if len(p.claims()) == 0 {
+		return nil, fmt.Errorf("%s has no proof; see docs/check/code-proofs.md", p.source.Package)
+	}
 	if pr.Theorems == 0 {
-		return nil, fmt.Errorf("%s has no such theorem; see docs/check/code-proofs.md", p.source.Package)
+		return nil, fmt.Errorf("%s has no such theorem; it has %s", p.source.Package, strings.Join(p.Theorems(), ", "))
 	}
 	if pr.Cases == 0 {
 		return nil, fmt.Errorf("%s has no such case; -v lists the cases", p.source.Package)
@@ -109,6 +112,8 @@ func (pr *prover) theorem(d claim) error {
 	}
 	verdict := "ok  "
 	switch {
+	case pr.Cases == before.Cases:
+		verdict = "skip" // no case matches
 	case len(pr.Report.Failures) > failures:
 		verdict = "FAIL"
 	case !pr.reached[end] && pr.Case == nil:

@@ -157,6 +157,8 @@ func (r *Report) Assumptions() (all []string) {
 			all = append(all, fmt.Sprintf("assumed contract of %#q: %s", d.name, d.reason))
 		case "axiom":
 			all = append(all, d.reason)
+		case "uncalled":
+			all = append(all, fmt.Sprintf("no host calls %#q", d.name))
 		}
 	}
 	for outputs, names := range r.harmless {

@@ -360,6 +360,10 @@ func (x *executor) equalOptions(o, p option) *term.Term {
 			return term.False
 		}
 		return term.And(ok, x.equal(kind.typ, o.value, held))
+	case opaque:
+		if a, b := scalar(o.value), scalar(p.value); x.arePlainErrors(a) && x.arePlainErrors(b) {
+			return x.sameBox(a, b, nil)
+		}
 	}
 	panic(refuse("a comparison of two interface values of unknown types"))
 }
