@@ -52,7 +52,7 @@ func expectations(t *testing.T, core string) (names []string, all map[string]exp
 			}
 		}
 		require.Greater(t, len(names), matched, "no patch of the core is left for: %s", line)
-		require.Contains(t, map[string][]int{"fails": {3}, "passes": {1, 2}, "outside": {1}}[e.verdict], len(e.fields), line)
+		require.Contains(t, map[string][]int{"fails": {3}, "passes": {1, 2}, "outside": {1}, "refused": {1}}[e.verdict], len(e.fields), line)
 	}
 	for _, patch := range patches {
 		require.Contains(t, all, strings.TrimSuffix(filepath.Base(patch), ".patch"), "add a line to expected.txt")
@@ -84,7 +84,7 @@ func TestEachInjectedBugHasAnExpectation(t *testing.T) {
 		for name, e := range all {
 			_, err := patched(t.Context(), root(t), e.patch)
 			require.NoError(t, err)
-			if e.verdict != "outside" {
+			if e.verdict == "fails" || e.verdict == "passes" {
 				require.True(t, slices.ContainsFunc(theorems, regexp.MustCompile(e.fields[0]).MatchString), "%s names no theorem", name)
 			}
 		}
@@ -113,6 +113,11 @@ func inject(t *testing.T, core string, e expectation, cache *symbolic.Cache) {
 	t.Helper()
 	overlay, err := patched(t.Context(), root(t), e.patch)
 	require.NoError(t, err)
+	if e.verdict == "refused" {
+		_, err := symbolic.Load(t.Context(), symbolic.Source{Dir: root(t), Package: "./" + core, Overlay: overlay})
+		require.ErrorContains(t, err, e.fields[0])
+		return
+	}
 	pattern := func(text string) *regexp.Regexp {
 		if text == "" {
 			return nil

@@ -89,6 +89,54 @@ func _() {}`))
 	require.Contains(t, report.Assumptions(), "harmless replies of `sound`: `Known`")
 }
 
+// withCode returns the package in testdata/kinds, with one more file of its code.
+func withCode(t *testing.T, code, proof string) symbolic.Source {
+	t.Helper()
+	source := kinds(t, kindStart+proof)
+	source.Overlay[filepath.Join(root(t), generated, "added.go")] = []byte("package generated\n\n" + code)
+	return source
+}
+
+func TestAProofMayNotChangeWhatTheCodeMeans(t *testing.T) {
+	_, err := symbolic.Load(t.Context(), withCode(t, `
+type inner struct{}
+type outer struct{ inner }
+func (inner) size() int { return 1 }
+func sizes(o outer) int { return min(o.size(), 2) }
+func isMarked(v any) bool { _, ok := v.(interface{ mark() }); return ok }`, `
+func (outer) size() int { return 2 }
+func min(a, _ int) int { return a }
+func (inner) mark() {}
+func (inner) Unwrap() error { return nil }`))
+	require.ErrorContains(t, err, "the code uses size of the proof")
+	require.ErrorContains(t, err, "the code uses min of the proof")
+	require.ErrorContains(t, err, "through an interface; rename mark")
+	require.ErrorContains(t, err, "through an interface; rename Unwrap")
+}
+
+func TestOtherMethodsMayNotChangeANode(t *testing.T) {
+	program := load(t, withCode(t, `
+import "slices"
+func (n *Node) Copy() []int { list := slices.Clone(n.list); slices.Sort(list); return list }
+func (n *Node) Repair() { n.broken = false }
+func (n *Node) Sorted() []int { slices.Sort(n.list); return n.list }
+func (s *Storage) Trim() { clear(s.stored[1:]) }
+func (n *Node) Later() func() { return func() { n.list[0]++ } }
+type watcher struct{ n *Node }
+func (w watcher) Look() { w.n.broken = true }
+func (n *Node) Watcher() interface{ Look() } { return watcher{n} }
+func (n *Node) Excluded() { n.broken = true }`, `
+//proof:uncalled (*Node).Excluded
+func _() {}`))
+	failures := prove(t, program, "soundStarts")
+	require.Len(t, failures, 1)
+	for _, method := range []string{"Repair", "Sorted", "Trim", "Later$1", "Look"} {
+		require.Contains(t, failures[0].Name, method+" at ")
+	}
+	require.NotContains(t, failures[0].Name, "Copy")
+	require.NotContains(t, failures[0].Name, "Excluded")
+}
+
 func TestBadDeclarations(t *testing.T) {
 	_, err := symbolic.Load(t.Context(), symbolic.Source{Dir: root(t), Package: generated, Overlay: map[string][]byte{
 		filepath.Join(root(t), generated, "cases.go"): []byte(kindStart + `

@@ -50,6 +50,7 @@ func TestBadInput(t *testing.T) {
 		{"-run misspelled ./paxos", "./paxos has no such theorem"},
 		{"-run acceptorStarts -case misspelled ./paxos", "./paxos has no such case"},
 		{"./missing", "missing"},
+		{"./clock", "./clock has no proof"},
 		{"paxos", "expected a package such as ./paxos"},
 		{"./paxos -run acceptorStarts", "after all flags"},
 		{"./machine/...", "matches 2 packages"},

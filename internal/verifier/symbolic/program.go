@@ -82,7 +82,10 @@ func Load(ctx context.Context, s Source) (*Program, error) {
 			err = errors.Join(err, s.checkExcluded(pkg))
 		}
 	}
-	return p, errors.Join(err, p.checkSeparate(all), p.readRules())
+	if err := errors.Join(err, p.checkSeparate(all)); err != nil {
+		return nil, err
+	}
+	return p, p.readRules()
 }
 
 // IsPatched reports whether the overlay of the source replaces a loaded file.
