@@ -32,6 +32,9 @@ func (t *valueType) signature() string {
 		for _, label := range t.labels {
 			parts = append(parts, "="+escaped(label))
 		}
+		if t.open {
+			parts = append(parts, otherStrings)
+		}
 	case t.scalar():
 		return t.sort()
 	case t.kind == booleans:

@@ -15,13 +15,55 @@ func (t *translator) finite(s set) *term {
 	case s.of.kind == numbers:
 		return s.bounded()
 	}
-	for _, sort := range s.of.sorts() {
+	for _, sort := range s.sorts() {
 		if sort.kind == numbers || sort.kind == boxes || s.of.kind == functions {
 			refuse("IsFiniteSet and Cardinality have no translation for a set of %v", s.of)
 		}
 		t.counted = append(t.counted, sort)
 	}
 	return yes
+}
+
+// sorts returns the scalar types in the elements of a set.
+func (s set) sorts() []*valueType {
+	if s.of == nil {
+		return nil
+	}
+	found := s.of.sorts()
+	if s.of.hasFunction() {
+		// The type may lack that of the function's values: see typeOf.
+		s.every(func(x value) *term {
+			found = append(found, sortsIn(x)...)
+			return yes
+		})
+	}
+	return found
+}
+
+// sortsIn returns the scalar types in a value.
+func sortsIn(x value) (found []*valueType) {
+	switch x := x.(type) {
+	case scalar:
+		return x.of.sorts()
+	case set:
+		return x.sorts()
+	case function:
+		for _, arg := range instances("x", x.from) {
+			found = append(found, sortsIn(arg.value)...)
+			if x.at != nil && inDomain(x, arg.value) != no {
+				found = append(found, sortsIn(x.at(arg.value))...)
+			}
+		}
+	case record:
+		for _, field := range x.fields {
+			found = append(found, sortsIn(field)...)
+		}
+	case mixed:
+		for _, a := range x {
+			found = append(found, sortsIn(a.value)...)
+		}
+	}
+	return found
 }
 
 // projected returns a set of the same size. If the elements are records that differ

@@ -304,6 +304,10 @@ func (d *definedness) each(bounds []*syntax.Bound, c scope, r route, visit func(
 func (d *definedness) anyElement(b binder) []instance {
 	name, t := b.bound.Names[b.index].Text, b.from.of
 	if t != nil && (t.kind == functions || t.kind == sets && t.of != nil && t.of.kind > numbers) {
+		// The type of {f} \cup [S -> T] does not tell the values of f: see typeOf.
+		if t.hasFunction() && elementsFit(t, b.from, false) != yes {
+			refuse("%s may be a function that is not in %v: take the functions from one set [S -> T] or Seq(T)", name, t)
+		}
 		d.anyElements++
 		return []instance{{value: place{root: name + ".any" + strconv.Itoa(d.anyElements)}.value(t)}}
 	}

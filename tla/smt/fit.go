@@ -11,6 +11,9 @@ import "slices"
 // of a set or the argument of a function. Its strings are parts of the names of
 // symbols, so only there must a string be one of the type's.
 func fits(t *valueType, x value, key bool) *term {
+	if t == nil { // the type of no value
+		return no
+	}
 	if m, ok := x.(mixed); ok {
 		f := yes
 		for _, a := range m {
@@ -131,6 +134,8 @@ func (t *valueType) covers(u *valueType, key bool) bool {
 	switch {
 	case u == nil:
 		return true
+	case t == nil:
+		return false
 	case u.kind == unions:
 		return !slices.ContainsFunc(u.parts, func(part *valueType) bool { return !t.covers(part, key) })
 	case t.kind == unions:
@@ -145,7 +150,7 @@ func (t *valueType) covers(u *valueType, key bool) bool {
 		return !u.open
 	case t.kind != u.kind:
 		return false
-	case t.kind == enumerations && key:
+	case t.kind == enumerations && key && !t.open:
 		return !u.open && !slices.ContainsFunc(u.labels, func(label string) bool { return !slices.Contains(t.labels, label) })
 	case t.kind == functions:
 		return t.sequence == u.sequence && t.to.covers(u.to, false)

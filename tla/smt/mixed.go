@@ -131,7 +131,12 @@ func pickMixed(condition *term, x, y value) value {
 	for _, a := range alternatives(y) {
 		m = append(m, alternative{and(not(condition), a.when), a.value})
 	}
-	typeOf(m) // refuses kinds that cannot be compared
+	// typeOf refuses kinds that cannot be compared. A sequence beside tuples passes
+	// that check, but only records have the fields that field and EXCEPT look for.
+	typeOf(m)
+	if slices.ContainsFunc(m, func(a alternative) bool { return outline(a.value) == nil }) {
+		refuse("found a choice between a sequence and tuples of several lengths: give both the type Seq(S)")
+	}
 	return m
 }
 

@@ -144,6 +144,12 @@ func constantKey(when *term, name string, d datum.Datum) key {
 	return key{when: when, name: name, datum: func(func() datum.Datum) datum.Datum { return d }}
 }
 
+// argumentKey returns a key that is an argument of the symbol.
+func argumentKey(when *term, name string, x *term, sort *valueType) key {
+	itself := func(next func() datum.Datum) datum.Datum { return next() }
+	return key{when: when, name: name, args: []*term{x}, sorts: []*valueType{sort}, datum: itself}
+}
+
 func (p place) at(k key) place {
 	p.path = append(slices.Clip(p.path), k)
 	return p
@@ -272,18 +278,35 @@ func keys(x value, t *valueType) (all []key) {
 		if s.of.kind != enumerations {
 			refuse("found an element of %v, expected one of %v", s.of, t)
 		}
-		for _, label := range t.labels {
-			if s.of.open || slices.Contains(s.of.labels, label) {
-				all = append(all, constantKey(same(s.term, text(label).term), "="+escaped(label), datum.String(label)))
-			}
-		}
+		all = stringKeys(s, t)
 	case records, unions:
 		all = alternativeKeys(x, t)
 	default:
-		next := func(next func() datum.Datum) datum.Datum { return next() }
-		all = []key{{when: yes, args: []*term{termOf(x, t)}, sorts: []*valueType{t}, datum: next}}
+		all = []key{argumentKey(yes, "", termOf(x, t), t)}
 	}
 	return slices.DeleteFunc(all, func(k key) bool { return k.when == no })
+}
+
+// otherStrings stands for the strings that are no labels of an open type, in the
+// names of symbols and sorts. No escaped label has this text.
+const otherStrings = "=*"
+
+// stringKeys is keys for an enumeration.
+func stringKeys(s scalar, t *valueType) (all []key) {
+	isOther := yes
+	for _, label := range t.labels {
+		if s.of.open || slices.Contains(s.of.labels, label) {
+			isLabel := same(s.term, text(label).term)
+			all = append(all, constantKey(isLabel, "="+escaped(label), datum.String(label)))
+			isOther = and(isOther, not(isLabel))
+		}
+	}
+	if t.open {
+		// Without this key, a quantifier over SUBSET {y} would miss each set that has
+		// a string which the type of y does not list.
+		all = append(all, argumentKey(isOther, otherStrings, s.term, t))
+	}
+	return all
 }
 
 // isKey says that a function from a type has a value of its own for an argument.

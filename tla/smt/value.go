@@ -161,7 +161,12 @@ func typeOf(x value) *valueType {
 
 // isOf reports whether the set is an element of a type's sort.
 func (s set) isOf(t *valueType) bool {
-	return s.sort != nil && t != nil && t.kind == setElements && s.sort.name == t.name && join(s.of, t.of) != nil
+	if s.sort == nil || t == nil || t.kind != setElements || s.sort.name != t.name {
+		return false
+	}
+	// Sorts without a name are the same only if their elements share a sort.
+	both := join(s.of, t.of)
+	return both != nil && both.kind != unions
 }
 
 // termOf returns the term of an element of a sort.
