@@ -118,7 +118,8 @@ func atLeastZero(x scalar) scalar {
 		x.offset = max(x.offset, 0)
 		return x
 	}
-	return pick(atMost(numeric(0), x, 0), x, numeric(0)).(scalar)
+	zero := scalar{of: x.of}
+	return pick(atMost(zero, x, 0), x, zero).(scalar)
 }
 
 // balanced moves the offsets of x and y to one side: to a literal, or else to y.

@@ -43,6 +43,9 @@ func hasSizes(facts []definition) bool {
 
 // withSizeLaws returns facts without Cardinality that have a model if the given
 // ones have. It returns those if they count too many sets.
+//
+// Workers call it at the same time, so it must not merge types: it relates only
+// sets and numbers whose types have the same root.
 func withSizeLaws(facts []definition, ranges []set) []definition {
 	c := &counter{ranges: ranges, functions: map[string]*symbol{}}
 	replaced := slices.Clone(facts)
@@ -54,7 +57,7 @@ func withSizeLaws(facts []definition, ranges []set) []definition {
 	}
 	for _, r := range ranges {
 		// The size of a range is a number of its own sort, which all sizes must share.
-		if c.counts != nil && r.of.sort() == c.counts.sort() {
+		if c.counts != nil && r.of.root() == c.counts.root() {
 			size := atLeastZero(plus(*r.high, *r.low, -1).shifted(1))
 			c.makers = append(c.makers, func() counted { return counted{set: r, size: size, finite: yes, constant: true} })
 		}
@@ -103,14 +106,14 @@ func (c *counter) suggestBounds(q *term) *term {
 	}
 	var candidates []*term
 	for _, r := range c.ranges {
-		if r.of.sort() == sort.sort() {
+		if r.of.root() == sort.root() {
 			candidates = append(candidates, r.low.number(sort), r.high.number(sort))
 		}
 	}
 	outer := free(q)
 	isInner := func(s *symbol) bool { return !slices.Contains(outer, s) }
 	body.each(func(x *term) {
-		if !x.isBuiltin(atMostOp) || x.symbol.args[0].sort() != sort.sort() {
+		if !x.isBuiltin(atMostOp) || x.symbol.args[0].root() != sort.root() {
 			return
 		}
 		for _, side := range x.args {
@@ -143,7 +146,7 @@ func (c *counter) describe(s *term, sort *valueType, inputs []*symbol, size *sym
 	// As in translator.finite, only a set of numbers can be infinite.
 	x.finite = truth(sort.of.kind != numbers || s.op == setOp && hasBounds(s))
 	for _, r := range c.ranges {
-		if r.of.sort() == sort.of.sort() {
+		if r.of.root() == sort.of.root() {
 			x.finite = or(x.finite, subset(x.set, r))
 		}
 	}
@@ -184,13 +187,13 @@ func (c *counter) laws() *term {
 		add(a.ownLaw(), a)
 		for j, makeB := range c.makers {
 			b := makeB()
-			if i == j && len(a.inputs) == 0 || a.set.of.sort() != b.set.of.sort() {
+			if i == j && len(a.inputs) == 0 || a.set.of.root() != b.set.of.root() {
 				continue
 			}
 			add(pairLaw(a, b), a, b)
 			for _, makeWhole := range c.makers {
 				whole := makeWhole()
-				if i < j && whole.constant && !a.constant && !b.constant && whole.set.of.sort() == a.set.of.sort() {
+				if i < j && whole.constant && !a.constant && !b.constant && whole.set.of.root() == a.set.of.root() {
 					add(sumLaw(a, b, whole), a, b)
 				}
 			}

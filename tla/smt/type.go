@@ -179,8 +179,12 @@ func join(x, y *valueType) *valueType {
 			keep, other = other, keep
 		}
 		other.merged = keep
-		keep.modelValues = keep.modelValues && other.modelValues
-		keep.besideOthers = keep.besideOthers || other.besideOthers
+		// The workers of a proof join their literals with shared types of numbers, so
+		// those must not be written.
+		if keep.kind == elements {
+			keep.modelValues = keep.modelValues && other.modelValues
+			keep.besideOthers = keep.besideOthers || other.besideOthers
+		}
 		return x
 	}
 	refuseMixture(x, y)
