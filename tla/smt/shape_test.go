@@ -151,6 +151,16 @@ func TestIllDefinedAlternatives(t *testing.T) {
 	}
 }
 
+// TestUndecidedConditionNamesItsProblem forgets UNCHANGED in a specification for which
+// no obligation can fail, since its messages carry sequences.
+func TestUndecidedConditionNamesItsProblem(t *testing.T) {
+	s := pairOfVariables{inv: `x \subseteq [log : Seq(S)] /\ y \in {0}`, init: `x = {} /\ y = 0`, next: `x' = x`}
+	r, err := smt.Prove(t.Context(), s.model(t, ""), smt.Options{NoTest: true, Only: "Next assigns y"})
+	require.NoError(t, err)
+	require.Equal(t, smt.Undecided, r.Obligations[0].Status)
+	require.Contains(t, r.Obligations[0].Reason, "Next may leave the variable y without a value")
+}
+
 // TestOnlyModelValuesStandBesideNumbers has constants that may equal a number, or
 // that the model checker cannot compare with one.
 func TestOnlyModelValuesStandBesideNumbers(t *testing.T) {

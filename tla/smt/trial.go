@@ -35,8 +35,9 @@ func (o Options) decide(ctx context.Context, x obligation, r *Obligation) error 
 		func() error { return t.count(ctx, attempt{o.Timeout / 30, 1, false}) },
 		func() error { return t.search(ctx, t.firstSearch()) },
 		func() error { return t.solve(ctx, attempt{o.Timeout / 30, 2, true}) },
-		func() error { return t.search(ctx, o.Timeout-t.firstSearch()) },
+		// Cardinalities mostly need arithmetic, which the long search does not have.
 		func() error { return t.count(ctx, attempt{o.Timeout / 4, 2, false}) },
+		func() error { return t.search(ctx, o.Timeout-t.firstSearch()) },
 		func() error { return t.solve(ctx, attempt{o.Timeout / 4, 3, false}) },
 		func() error { return t.solve(ctx, attempt{o.Timeout, 4, true}) },
 	} {
@@ -63,7 +64,11 @@ func (t *trial) reason() string {
 	case !t.satisfiable && !t.exhausted:
 		return "no prover has finished in time"
 	case signatureOf(t.facts).hasSort(boxes):
-		return "the formulas have a model, so a lemma is probably missing; with sequences or sets of records inside a set, a model is no counterexample"
+		const noCounterexample = "; with sequences or sets of records inside a set, a model is no counterexample"
+		if t.problem != "" { // such as a forgotten UNCHANGED, which no lemma would mend
+			return t.problem + ", as the formulas have a model" + noCounterexample
+		}
+		return "the formulas have a model, so a lemma is probably missing" + noCounterexample
 	case t.Solver == nil && signatureOf(t.facts).hasSort(numbers):
 		return "the prover in Go knows only the order and the successors of numbers; z3 and cvc5 know arithmetic"
 	}
