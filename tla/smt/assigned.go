@@ -85,6 +85,7 @@ func (d *definedness) step(e syntax.Expr, c scope, r route) []route {
 			return []route{d.assignment(o, e, c, r)}
 		}
 	}
+	r = d.passedToConstant(e, c, r)
 	if ways, ok := d.branches(e, c, r); ok {
 		return d.merged(ways, e, c, r)
 	}
@@ -111,6 +112,30 @@ func (d *definedness) isOpaque(e syntax.Expr, c scope) bool {
 		d.opaque = look
 	}
 	return true
+}
+
+// passedToConstant returns the route after a constant operator that gets a variable
+// without a value, as in Send(m, x, x'). Only the model says what the operator does,
+// so the proof assumes that it assigns the variable, and hides the variable. One that
+// an invariant gives a type stays without a value. It returns r for other expressions.
+func (d *definedness) passedToConstant(e syntax.Expr, c scope, r route) route {
+	call, ok := e.(*syntax.Apply)
+	if !ok || d.info.Uses[call].Object.Kind != semantic.Constant {
+		return r
+	}
+	for _, arg := range d.info.Uses[call].Args {
+		o, primed := d.target(arg, c)
+		switch {
+		case !d.isUnset(o, primed, r):
+		case d.hidden[o] != nil:
+			d.assignedUnseen = append(d.assignedUnseen, located(e, c)+" assigns "+o.Name)
+			r = r.assigning(o)
+		case slices.Contains(d.typedByInit, o):
+			// Nothing shows that the value fits the variable's symbols.
+			d.hide(o, refusal("the constant operator "+call.Name.Text+" has no translation; the invariants depend on it through "+o.Name))
+		}
+	}
+	return r
 }
 
 // assignment adds the conditions of x' = v, x' \in v or x' \subseteq v, and returns

@@ -122,3 +122,38 @@ func TestSkippedConditions(t *testing.T) {
 		})
 	}
 }
+
+// TestConstantOperatorThatAssigns has a variable that only a constant operator changes.
+func TestConstantOperatorThatAssigns(t *testing.T) {
+	model := func(next, inv string) *tla.Model {
+		return load(t, `---- MODULE M ----
+EXTENDS Naturals
+CONSTANT Send(_, _)
+VARIABLES x, wire
+Flip(old, new) == new = 1 - old
+Init == x = 0 /\ wire = 0
+Next == `+next+`
+Inv == x \in {0} /\ `+inv+`
+====`, "INIT Init NEXT Next INVARIANT Inv CONSTANT Send <- Flip")
+	}
+	const send = `Send(wire, wire') /\ x' = x`
+
+	r, err := smt.Prove(t.Context(), model(send, "TRUE"), smt.Options{})
+	require.NoError(t, err)
+	require.True(t, r.Proved, failed(r))
+	require.Contains(t, r.Assumed, "Send(wire, wire') at M.tla:7:9 assigns wire")
+
+	_, err = smt.Prove(t.Context(), model(send, "wire = 0"), smt.Options{NoTest: true})
+	require.ErrorContains(t, err, "the invariants depend on it through wire")
+
+	for _, c := range []struct{ next, inv, want string }{
+		{send, `wire \in {0}`, "undecided: Next assigns wire"},
+		{`Send(wire, wire) /\ x' = x`, "TRUE", "undecided: Next assigns wire"},
+		{`Send(wire, wire') /\ x' = IF wire' = 0 THEN 0 ELSE 1`, "TRUE", "undecided: Next preserves Inv!1"},
+		{`Send(wire, wire') /\ ~(wire' = 0) /\ x' = 1`, "TRUE", "undecided: Next preserves Inv!1"},
+	} {
+		r, err := smt.Prove(t.Context(), model(c.next, c.inv), smt.Options{NoTest: true})
+		require.NoError(t, err, c.next)
+		require.Contains(t, failed(r), c.want, c.next)
+	}
+}

@@ -150,11 +150,19 @@ func translateOnce(m *tla.Model, v variant, structured uint) (p *proof, candidat
 	p.assumeFromModel(constants)
 	p.assumeModelValues(types, constants)
 	for _, name := range p.unchecked {
-		if text := name + " is well-defined"; !slices.Contains(p.assumed, text) {
-			p.assumed = append(p.assumed, text)
-		}
+		p.assumeOnce(name + " is well-defined")
+	}
+	for _, text := range p.assignedUnseen {
+		p.assumeOnce(text)
 	}
 	return p, candidates, nil
+}
+
+// assumeOnce lists an assumption that no formula states.
+func (p *proof) assumeOnce(text string) {
+	if !slices.Contains(p.assumed, text) {
+		p.assumed = append(p.assumed, text)
+	}
 }
 
 // claims returns the conjuncts of the invariants, and of the other properties. A

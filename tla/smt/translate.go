@@ -45,6 +45,8 @@ type translator struct {
 	unknowns     int
 	// unchecked names the expressions that are assumed to be well-defined.
 	unchecked []string
+	// assignedUnseen says which constant operators are assumed to assign which variables.
+	assignedUnseen []string
 	// typedByInit are the variables that no invariant gives a type, and toHide is
 	// one of them that has ended the translation.
 	typedByInit []*semantic.Object

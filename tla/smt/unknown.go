@@ -183,9 +183,13 @@ func (d *definedness) skipping(e syntax.Expr, c scope, addConditions func()) {
 	}
 	if construct != nil {
 		// The assumption about the whole includes those about its parts.
-		name := fmt.Sprintf("%s at %s:%d", shortText(e), part{expr: e, scope: c}.place(), e.Place().Start.Col)
-		d.unchecked = append(d.unchecked[:begin], name)
+		d.unchecked = append(d.unchecked[:begin], located(e, c))
 	}
+}
+
+// located names an expression in an assumption.
+func located(e syntax.Expr, c scope) string {
+	return fmt.Sprintf("%s at %s:%d", shortText(e), part{expr: e, scope: c}.place(), e.Place().Start.Col)
 }
 
 // independently runs all checks, even if one ends at a construct without a
