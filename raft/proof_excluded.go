@@ -8,6 +8,8 @@ package raft
 // No node is a witness.
 //
 //proof:unreachable (*Config).mistakes len(c.Witnesses) > 0
+//proof:unreachable (*Config).mistakes len(c.Witnesses) >= max(len(c.Voters), 1)
+//proof:unreachable union for _, m := range b {
 //proof:unreachable (*Node).Check n.isWitness(n.id)
 //proof:unreachable (*Node).commit n.isWitness(n.id)
 //proof:unreachable (*SnapshotMeta).check s.Bare
@@ -51,6 +53,8 @@ func _() {}
 
 // The members never change, so no node is removed and no quorum is joint.
 //
+//proof:unreachable newMembers case CatchingUp:
+//proof:unreachable newMembers case Joint:
 //proof:unreachable (*Node).Check case ChangeMembers:
 //proof:unreachable (*Node).advanceCommit n.commitIndex < n.members.index
 //proof:unreachable (*Node).advanceCommit configured
