@@ -74,6 +74,7 @@ type (
 	word     string
 	couple   [2]uint8
 	list     []uint8
+	table    map[uint8]uint8
 	link     *uint8
 	action   func(uint8) uint8
 	anything any
@@ -89,6 +90,12 @@ func both(a, b uint8) (_, _ uint8) { return b, a }
 // put has an effect and a result, so it can be an operand.
 func put[T any](p *T, value T) uint8 {
 	*p = value
+	return 1
+}
+
+// enter is like put, for a map.
+func enter(m map[uint8]uint8, key uint8) uint8 {
+	m[key] = 50
 	return 1
 }
 
@@ -140,11 +147,14 @@ r := &cell{next: &cell{n: 9}}
 var box any = v.a
 var face getter = &plain{4}
 var f func(uint8) uint8 = same
-_, _, _, _ = r, box, face, f
+m := map[uint8]uint8{1: 8}
+alias := m
+_, _, _, _, _ = r, box, face, f, alias
 `
 
 // programEnd makes those variables part of the result.
 const programEnd = `v.d += int64(r.n) + 3*int64(r.pair[0]) + 5*int64(r.pair[1]) + 7*int64(r.inner.N)
+v.d += 11*int64(m[0]) + 13*int64(m[1]) + 17*int64(len(m))
 return v
 `
 
@@ -225,6 +235,7 @@ var setters = exact(
 
 var statements = slices.Concat(
 	arithmetic, comparisons, conversions, memory, interfaces, control, unordered, libraryCalls, vocabulary, declared,
+	mapStatements,
 )
 
 // subjects are the statements around which the programs of a batch are built.

@@ -115,6 +115,7 @@ func obligationOf(panicked string) string {
 		"index out of range":        "the index is in range",
 		"slice bounds out of range": "are in range",
 		"nil pointer":               "is not nil",
+		"entry in nil map":          "the map is not nil",
 		"divide by zero":            "the divisor is not 0",
 		"negative shift":            "the shift count is not negative",
 		"interface conversion":      "the type assertion holds",

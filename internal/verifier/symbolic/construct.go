@@ -48,6 +48,7 @@ func acceptedConstructs() map[string]bool {
 	add("Call of a function", "Call of a function value", "Call of an interface method")
 	add("len of string", "len of slice", "cap of slice", "append of slice", "copy of slice", "clear of slice")
 	add("ssa:wrapnilchk of pointer")
+	add(mapConstructs...)
 	add("unary ! of bool", "+ of string")
 	for _, integer := range []string{"signed", "unsigned"} {
 		for _, op := range []string{
@@ -116,6 +117,11 @@ func constructOf(instr ssa.Instruction) string {
 		return of(name, instr.X)
 	case *ssa.Slice:
 		return of(name, instr.X)
+	case *ssa.Lookup:
+		if instr.CommaOk {
+			return of(name, instr.X) + ", with ok"
+		}
+		return of(name, instr.X)
 	case *ssa.TypeAssert:
 		return assertionConstruct(instr)
 	case *ssa.Call:
@@ -143,8 +149,8 @@ func callConstruct(call *ssa.CallCommon) string {
 	case isBuiltin:
 		// The last argument tells append(s, t...) from append(s, "text"...).
 		last := call.Args[len(call.Args)-1]
-		if builtin.Name() == "ssa:wrapnilchk" {
-			last = call.Args[0] // the others are for the panic's message
+		if builtin.Name() == "ssa:wrapnilchk" || builtin.Name() == "delete" {
+			last = call.Args[0] // the others are a panic's message, or a key
 		}
 		return builtin.Name() + " of " + kindOf(last.Type())
 	case call.IsInvoke():
@@ -176,6 +182,8 @@ func kindOf(t types.Type) string {
 		return "pointer"
 	case *types.Slice:
 		return "slice"
+	case *types.Map:
+		return "map"
 	case *types.Signature:
 		return "function"
 	case *types.Interface:

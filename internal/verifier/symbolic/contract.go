@@ -159,8 +159,8 @@ func (x *executor) reaches(t types.Type, wanted func(*place) bool) bool {
 		switch t.Underlying().(type) {
 		case *types.Interface:
 			return true
-		case *types.Pointer, *types.Slice:
-			p := x.root(element(t))
+		case *types.Pointer, *types.Slice, *types.Map:
+			p := x.referent(t)
 			if seen[p] {
 				return false
 			}
@@ -188,6 +188,9 @@ func modifies(x *executor, c invocation) value {
 	w := f.wrapping
 	for _, arg := range x.list(c.typ(0), c.args[0]) {
 		t, v := unbox(arg)
+		if isMap(t) {
+			panic(refuse("Modifies of a map; use no contract for a function that changes one"))
+		}
 		var areas []area
 		if s, ok := v.(slice); ok {
 			for _, leaf := range x.root(element(t)).leaves {

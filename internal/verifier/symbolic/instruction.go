@@ -20,6 +20,8 @@ func (x *executor) instruction(instr ssa.Instruction) value {
 	case *ssa.DebugRef:
 	case *ssa.Store:
 		x.store(instr.Val.Type(), x.value(instr.Addr), x.value(instr.Val))
+	case *ssa.MapUpdate:
+		x.updateMap(instr)
 	case *ssa.Jump:
 		x.jump(0, x.state)
 	case *ssa.If:
@@ -84,6 +86,10 @@ func (x *executor) expression(v ssa.Value) value {
 		return x.makeSlice(element(v.Type()), scalar(x.value(v.Len)), scalar(x.value(v.Cap)))
 	case *ssa.Slice:
 		return x.reslice(v)
+	case *ssa.MakeMap:
+		return x.makeMap(v)
+	case *ssa.Lookup:
+		return x.lookUpKey(v)
 	}
 	panic(refuse("%v", v))
 }

@@ -19,7 +19,7 @@ import (
 
 // unordered is a read and a call whose order Go leaves open.
 type unordered struct {
-	read *ssa.UnOp
+	read ssa.Instruction // a load, or see readsMap
 	call *ssa.Call
 }
 
@@ -51,18 +51,15 @@ func (x *executor) ordered(instr ssa.Instruction) value {
 // checkOrder proves that the call of a pair does not change what is read.
 func (x *executor) checkOrder(pair unordered) {
 	e := x.frame.effects[pair.call] // empty if && or || has skipped the call
-	address, _ := x.value(pair.read.X).(choice)
 	unchanged := term.True
-	for _, o := range address {
-		for _, a := range targetOf(o).areas(pair.read.Type()) {
-			mayWrite := func(c change) bool { return c.leaf == a.leaf && term.Eq(c.ref, a.ref) != term.False }
-			if !slices.ContainsFunc(e.changes, mayWrite) {
-				continue
-			}
-			before := x.read(e.before.memory, a.leaf, a.ref, a.from)
-			after := x.read(e.after.memory, a.leaf, a.ref, a.from)
-			unchanged = term.And(unchanged, term.Implies(a.when, identical(before, after)))
+	for _, a := range x.areasRead(pair.read) {
+		mayWrite := func(c change) bool { return c.leaf == a.leaf && term.Eq(c.ref, a.ref) != term.False }
+		if !slices.ContainsFunc(e.changes, mayWrite) {
+			continue
 		}
+		before := x.read(e.before.memory, a.leaf, a.ref, a.from)
+		after := x.read(e.after.memory, a.leaf, a.ref, a.from)
+		unchanged = term.And(unchanged, term.Implies(a.when, identical(before, after)))
 	}
 	if unchanged == term.True {
 		return
@@ -128,9 +125,8 @@ func newOpenOrder(fn *ssa.Function, blocks []*ssa.BasicBlock) openOrder {
 	}
 	instrs := instructionsOf(blocks)
 	s := newSyntax(fn.Syntax(), instrs)
-	for i, instr := range instrs {
-		read, ok := instr.(*ssa.UnOp)
-		if !ok || read.Op != token.MUL {
+	for i, read := range instrs {
+		if load, ok := read.(*ssa.UnOp); (!ok || load.Op != token.MUL) && !readsMap(read) {
 			continue
 		}
 		operand := s.operandOf(read)
@@ -171,6 +167,10 @@ func newSyntax(root ast.Node, instrs []ssa.Instruction) syntax {
 			s.operands[n.Lbrack] = n
 		case *ast.CompositeLit:
 			s.operands[n.Lbrace] = n
+		case *ast.CallExpr:
+			if name, ok := ast.Unparen(n.Fun).(*ast.Ident); ok && name.Name == "len" {
+				s.operands[n.Lparen] = n
+			}
 		}
 		return true
 	})
@@ -189,7 +189,7 @@ func isPureBuiltin(call *ssa.Call) bool {
 
 // operandOf returns the expression whose evaluation ends with a read. It returns
 // nil for a read that is not part of an expression, such as that of a range.
-func (s syntax) operandOf(read *ssa.UnOp) ast.Node {
+func (s syntax) operandOf(read ssa.Instruction) ast.Node {
 	operand := s.operands[read.Pos()]
 	if operand == nil {
 		operand = dereferenced(read)
@@ -202,9 +202,9 @@ func (s syntax) operandOf(read *ssa.UnOp) ast.Node {
 
 // dereferenced returns the p of p.M() or p.f, if read is an implicit dereference
 // in that selector. Such a read has no position, but directly follows p.
-func dereferenced(read *ssa.UnOp) ast.Node {
+func dereferenced(read ssa.Instruction) ast.Node {
 	instrs := read.Block().Instrs
-	for _, instr := range slices.Backward(instrs[:slices.Index(instrs, ssa.Instruction(read))]) {
+	for _, instr := range slices.Backward(instrs[:slices.Index(instrs, read)]) {
 		switch instr := instr.(type) {
 		case *ssa.DebugRef:
 			return instr.Expr

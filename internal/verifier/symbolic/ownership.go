@@ -114,7 +114,7 @@ func (o *ownership) walk(from []types.Type, intoData bool) (all typeSet) {
 	var visit func(t types.Type)
 	visit = func(t types.Type) {
 		switch u := t.Underlying().(type) {
-		case *types.Pointer, *types.Slice:
+		case *types.Pointer, *types.Slice, *types.Map:
 			if !all.has(element(t)) {
 				all = append(all, element(t))
 				visit(element(t))

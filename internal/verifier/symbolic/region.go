@@ -115,14 +115,14 @@ func (x *executor) rootPlace(leaf *place) *place {
 	return x.rootOf[leaf]
 }
 
-// contents calls visit for each slice and pointer in the content of an interface,
+// contents calls visit for each slice, pointer and map in the content of an interface,
 // or in its target if that is a pointer. Unknown content is taken for data of each
 // type that is wanted.
 func (x *executor) contents(v value, wanted func(types.Type) bool, visit func(when *term.Term, t types.Type, leaf value)) {
 	var walk func(when *term.Term, t types.Type, v value)
 	walk = func(when *term.Term, t types.Type, v value) {
 		switch t.Underlying().(type) {
-		case *types.Slice, *types.Pointer:
+		case *types.Slice, *types.Pointer, *types.Map:
 			visit(when, t, v)
 		}
 		fields, _, _ := parts(t)

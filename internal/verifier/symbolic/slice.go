@@ -14,6 +14,8 @@ func (x *executor) builtin(b *ssa.Builtin, call *ssa.CallCommon, args tuple) val
 	s, isSlice := args[0].(slice)
 	other, twoSlices := args[len(args)-1].(slice)
 	switch name := b.Name(); {
+	case isMap(t):
+		return x.mapBuiltin(name, call)
 	case name == "len" && is(t, types.IsString):
 		return stringLength(scalar(args[0]))
 	case name == "len" && isSlice:

@@ -26,14 +26,14 @@ type slice struct {
 	made                  *term.Term // it is not nil
 }
 
-// choice is a pointer, an interface or a function. At most one option applies,
+// choice is a pointer, a map, an interface or a function. At most one option applies,
 // and the value is nil if none does.
 type choice []option
 
 // option is one of these:
 //
 //	kind           value
-//	*place         tuple{ref, index}: a pointer
+//	*place         tuple{ref, index}: a pointer or a map
 //	*dynamic       what an interface holds
 //	*ssa.Function  tuple of the captured variables
 //	opaque         a number: an unknown interface value or function
@@ -63,7 +63,7 @@ func refuse(format string, args ...any) refusal { return refusal(fmt.Sprintf(for
 func as[T value](v value) T {
 	t, ok := v.(T)
 	if !ok {
-		panic(refuse("an operation on a map, a channel, a floating-point number or an unsafe pointer"))
+		panic(refuse("an operation on a channel, a floating-point number or an unsafe pointer"))
 	}
 	return t
 }
@@ -177,7 +177,7 @@ func zero(t types.Type) value {
 		switch t.Underlying().(type) {
 		case *types.Slice:
 			return slice{term.Int(0), term.Int(0), term.Int(0), term.Int(0), term.False}
-		case *types.Pointer, *types.Interface, *types.Signature:
+		case *types.Pointer, *types.Map, *types.Interface, *types.Signature:
 			return choice{}
 		}
 		switch {
@@ -258,6 +258,8 @@ func (x *executor) unknown(t types.Type, s source) value {
 			return slice{s.reference(path), number(".offset", naturals), length, capacity, term.Or(made(), term.Lt(term.Int(0), capacity))}
 		case *types.Pointer:
 			return choice{{made(), x.root(u.Elem()), tuple{s.reference(path), number(".index", naturals)}}}
+		case *types.Map:
+			return choice{{made(), x.referent(u), tuple{s.reference(path), term.Int(0)}}}
 		case *types.Interface, *types.Signature:
 			if isVocabulary(t, "Map") {
 				return only(opaque{}, s.reference(path))
@@ -385,7 +387,7 @@ func (x *executor) plain(t types.Type, v value) bool {
 		return !slices.ContainsFunc(v, func(o option) bool {
 			switch kind := o.kind.(type) {
 			case *place:
-				return kind != x.root(element(t)) || mayBePrivate(targetOf(o).ref)
+				return kind != x.referent(t) || mayBePrivate(targetOf(o).ref)
 			case *dynamic:
 				return !x.plain(kind.typ, o.value)
 			}

@@ -73,10 +73,10 @@ func appendToClipped(s, t []int) {
 	proof.Assert("unchanged", t[0] == before)
 }
 
-// fails: the verifier cannot execute this: make map
+// fails: the verifier cannot execute this: make chan
 //
 //proof:theorem
-func unknownConstruct() map[int]int { return map[int]int{} }
+func unknownConstruct() chan int { return make(chan int) }
 
 // fails: the verifier cannot execute this: a call of strconv.Itoa
 //
@@ -96,7 +96,7 @@ func recursion() { recursion() }
 //proof:theorem
 func unknownButUnreachable(a uint) {
 	if a/2 > a {
-		_ = map[int]int{}
+		_ = make(chan int)
 	}
 }
 
