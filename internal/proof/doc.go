@@ -7,6 +7,10 @@
 // function as go/ssa names it, such as (*log).term or pending.Resolve.
 //
 //	//proof:node           it declares a Kind of node; prove all theorems of that
+//	//proof:invariant      it declares a state machine, and is true between its calls
+//	//proof:initial F      it calls F, whose result must have the invariant
+//	//proof:transition F   it calls the method F, which must keep the invariant
+//	//proof:outside F WHY  F may change the state too; list that as an assumption
 //	//proof:theorem        prove it for all arguments
 //	//proof:lemma          likewise; a call proves its Given, and assumes the rest
 //	//proof:axiom WHY      a lemma that is listed as an assumption, and not proved

@@ -90,8 +90,18 @@ func (c *Coverage) Check(t *testing.T, unreached ...string) {
 // claimed returns the texts of proof.Assume and the rules of proof.Rule.
 func claimed(t *testing.T) (assumptions, rules []string) {
 	t.Helper()
+	for _, call := range textsOf(t, "proof*.go", "Rule") {
+		rule, _, _ := strings.Cut(call, "(")
+		rules = append(rules, rule)
+	}
+	return textsOf(t, "proof*.go", "Assume"), rules
+}
+
+// textsOf returns the first argument of each call of a function in some files.
+func textsOf(t *testing.T, pattern, function string) (texts []string) {
+	t.Helper()
 	constants, first := map[string]ast.Expr{}, map[string][]ast.Expr{}
-	names, _ := filepath.Glob("proof*.go") // the pattern is valid
+	names, _ := filepath.Glob(pattern) // the pattern is valid
 	for _, name := range names {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
 		if err != nil {
@@ -107,14 +117,10 @@ func claimed(t *testing.T) (assumptions, rules []string) {
 			}
 		}
 	}
-	for _, e := range first["Assume"] {
-		assumptions = append(assumptions, constant(e, constants))
+	for _, e := range first[function] {
+		texts = append(texts, constant(e, constants))
 	}
-	for _, e := range first["Rule"] {
-		rule, _, _ := strings.Cut(constant(e, constants), "(")
-		rules = append(rules, rule)
-	}
-	return assumptions, rules
+	return texts
 }
 
 func constant(e ast.Expr, constants map[string]ast.Expr) (text string) {

@@ -59,6 +59,8 @@ func (x *executor) wrapped(w *wrapping, args tuple) value {
 		panic(refuse("%s must pass its arguments on unchanged", d.fn.Name()))
 	}
 	switch {
+	case d.isStep():
+		w.result = x.performStep(w, args)
 	case d.kind == "around":
 		w.inside = true
 		w.result = x.inline(d.target, args, nil, nil)

@@ -69,6 +69,11 @@ func (p *Program) newDirective(fn *ssa.Function, words []string) (d *directive, 
 	case (d.kind == "split" || d.kind == "wraps" || d.kind == "uncalled") && d.name != "" && rest == "":
 	case d.kind == "node" && d.name == "":
 		err = checkDeclaration(fn)
+	case d.kind == "invariant" && d.name == "":
+	case d.kind == "outside" && rest != "":
+		d.reason = rest
+	case d.isStep() && rest == "":
+		err = p.findTarget(d)
 	case d.kind == "axiom" && d.name != "":
 		d.name, d.reason = "", strings.TrimSpace(d.name+" "+rest)
 	case d.kind == "unreachable" && rest != "":

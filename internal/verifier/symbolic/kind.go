@@ -74,7 +74,7 @@ func (p *Program) claims() (all []claim) {
 		switch {
 		case d.kind == "node" && inRoot:
 			all = append(all, p.generate(d)...)
-		case d.kind == "theorem" && inRoot, d.kind == "lemma", d.kind == "contract":
+		case d.kind == "theorem" && inRoot, d.isStep() && inRoot, d.kind == "lemma", d.kind == "contract":
 			all = append(all, claim{directive: d, name: d.fn.Name(), body: d.fn})
 		}
 	}
@@ -101,10 +101,10 @@ func (p *Program) Theorems() (names []string) {
 	return names
 }
 
-// isClosed reports whether the package declares a kind of node. Then all of its
-// proof must obey the restrictions of policy.go.
+// isClosed reports whether the package declares a kind of node or a state machine.
+// Then all of its proof must obey the restrictions of policy.go.
 func (p *Program) isClosed() bool {
-	return slices.ContainsFunc(p.directives, func(d *directive) bool { return d.kind == "node" && d.fn.Pkg.Pkg == p.root.Types })
+	return p.machine != nil || slices.ContainsFunc(p.directives, func(d *directive) bool { return d.kind == "node" && d.fn.Pkg.Pkg == p.root.Types })
 }
 
 // declare returns the value of a declaration.

@@ -113,7 +113,7 @@ func (x *executor) isEntry(f *function) bool {
 // later could exclude what the code does.
 func (x *executor) checkAssumption() {
 	if x.report.closed && (x.permitted&assumptions == 0 || x.citing != nil) {
-		x.forbid("Assume is only in Begins, Configured, Assumes and Expects")
+		x.forbid("Assume is only in Begins, Configured, Assumes and Expects, or before the call in a step of a state machine")
 	}
 }
 
@@ -192,6 +192,9 @@ func (x *executor) isGhost(ref *term.Term) *term.Term {
 
 // isGhostField reports whether a leaf is in a member, and not in its proof.Node.
 func (x *executor) isGhostField(leaf *place) bool {
+	if x.kind == nil { // a step of a state machine
+		return slices.Contains(x.referent(x.program.machine.ghost).leaves, leaf)
+	}
 	member := x.root(x.kind.member)
 	return slices.Contains(member.leaves, leaf) && !slices.Contains(member.parts[0].leaves, leaf)
 }

@@ -50,6 +50,7 @@ type Program struct {
 	rules      *rules.Module
 	declared   proof.Rules
 	directives []*directive
+	machine    *stateMachine // nil unless the package declares one
 	functions  map[*ssa.Function]*function
 	assigned   map[*ssa.Global]bool // other than by their initializers
 	proofFiles map[string]*ast.File
@@ -85,7 +86,7 @@ func Load(ctx context.Context, s Source) (*Program, error) {
 	if err := errors.Join(err, p.checkSeparate(all)); err != nil {
 		return nil, err
 	}
-	return p, p.readRules()
+	return p, errors.Join(p.readRules(), p.readStateMachine())
 }
 
 // IsPatched reports whether the overlay of the source replaces a loaded file.
@@ -242,6 +243,7 @@ func (p *Program) function(fn *ssa.Function) *function {
 	}
 	for _, d := range p.directives {
 		switch {
+		case d.isStep(): // it does not stand in for its target
 		case d.target == fn:
 			f.wrapper = d
 		case d.kind == "lemma" || d.kind == "axiom":

@@ -185,6 +185,10 @@ func (x *executor) theorem(d claim) (args tuple) {
 	}
 	x.attempt(func() value {
 		x.beginRules()
+		if d.isStep() {
+			x.induce(d.directive, args)
+			return nil
+		}
 		if d.of == nil {
 			return x.inline(d.fn, args, nil, x.proving)
 		}

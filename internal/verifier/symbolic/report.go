@@ -193,6 +193,9 @@ func (r *Report) noteAxiom(fn *ssa.Function) {
 // finish adds the failures that only all theorems together show.
 func (r *Report) finish() {
 	p := r.program
+	if p.machine != nil {
+		r.checkWriters()
+	}
 	for _, d := range p.directives {
 		if d.kind != "loop" || r.used[d] || d.fn.Pkg.Pkg != p.root.Types {
 			continue

@@ -19,7 +19,8 @@ func (x *executor) hypothetical() bool {
 			return true
 		}
 	}
-	return x.supposing > 0
+	// The proof of a state machine may also stand in for code that the state calls.
+	return x.supposing > 0 || x.program.machine != nil && x.actor() == author
 }
 
 // suppose marks what is executed as hypothetical, until done is called.
