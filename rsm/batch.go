@@ -74,7 +74,6 @@ func (r *Replica) flush(entries []Logged) error {
 		return nil
 	}
 	*r.pending = pending{calls[:0], places[:0]}
-	defer clear(calls)
 	first, last := calls[0].Index, calls[len(calls)-1].Index
 	if err := r.app.(Batcher).ApplyBatch(calls); err != nil {
 		return fmt.Errorf("rsm: apply the commands at log indexes %d to %d: %w", first, last, err)
@@ -87,6 +86,7 @@ func (r *Replica) flush(entries []Logged) error {
 			r.sessions.resultBytes += uint64(len(o.Result))
 		}
 	}
+	clear(calls) // after an error, ApplyBatch drops the whole slice
 	return nil
 }
 

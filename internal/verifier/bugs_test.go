@@ -67,7 +67,7 @@ func patchesOf(t *testing.T, dir string) []string {
 	core := filepath.Base(dir)
 	own, err := filepath.Glob(filepath.Join(dir, "testdata", "proof", "*.patch"))
 	require.NoError(t, err)
-	injected, err := filepath.Glob(filepath.Join(dir, core+"test", "testdata", "bugs", "*.patch"))
+	injected, err := filepath.Glob(filepath.Join(root(t), proof.BugsOf(core), "*.patch"))
 	require.NoError(t, err)
 	inCore := regexp.MustCompile(`(?m)^\+\+\+ b/(` + core + `(/progress|/quorum)?|quorum|internal/pending)/\w+\.go`)
 	return append(own, slices.DeleteFunc(injected, func(name string) bool {

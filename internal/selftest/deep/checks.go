@@ -381,7 +381,7 @@ func (c *catalog) verifierTest() check {
 // .ci/run runs, fail with a bug in the code.
 func injectedProofBugs() (all []check) {
 	for _, core := range proof.Proved {
-		bugs := core + "/" + core + "test/testdata/bugs"
+		bugs := proof.BugsOf(core)
 		all = append(all, check{
 			name: "proof/bugs/" + core, command: testVerifier + "-run TestInjectedBugs -bugs " + core,
 			expect: passed, needs: []string{"z3"},

@@ -1,0 +1,167 @@
+//go:build proof
+
+package rsm
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/proof/prooftest"
+)
+
+var tightLimits = Limits{Sessions: 3, Outstanding: 3, Idle: 30}
+
+// The steps of the proof run on logs that real clients have written, once for each
+// of their commands. Between batches, the functions that are outside the proof
+// replace the replica, and must keep the invariant too.
+func TestTheoremsHoldInRuns(t *testing.T) {
+	calls := &prooftest.Calls{}
+	for seed := range uint64(20) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		log, commands := clientsLog(t, random)
+		calls.Numbers = nil
+		for index := range log {
+			calls.Numbers = append(calls.Numbers, uint64(index))
+		}
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			for _, c := range commands {
+				w := newWatcher(log, c, random)
+				calls.Run(t, func() { replay(t, random, log, (*plainApp)(w), w) })
+				calls.Run(t, func() { replay(t, random, log, (*batchApp)(w), w) })
+			}
+		})
+	}
+	calls.Check(t)
+}
+
+// clientsLog returns the data at each index from 1, and one attempt of each command.
+// The network repeats and reorders entries, and loses most outcomes.
+func clientsLog(t *testing.T, random *rand.Rand) (log []string, commands []Command) {
+	sessions, err := NewSessions(tightLimits)
+	require.NoError(t, err)
+	log = []string{""}
+	var clients []*Client
+	var sent []Entry
+	for now := range uint64(120) {
+		switch choice := random.IntN(20); {
+		case choice == 0 || len(clients) == 0:
+			sent = append(sent, Register{Now: now})
+		case choice == 1:
+			sent = append(sent, RequireVersion{})
+		case choice < 10:
+			c := clients[max(0, len(clients)-1-random.IntN(3))]
+			if seq, err := c.Begin(fmt.Sprint("command ", now)); err == nil {
+				first, _ := c.Attempt(seq, now)
+				sent = append(sent, first)
+				commands = append(commands, first)
+			}
+		}
+		e := sent[max(0, len(sent)-1-random.IntN(6))]
+		log = append(log, string(e.AppendTo(nil)))
+		o := sessions.Apply(uint64(len(log)-1), log[len(log)-1], echo{})
+		if o.Kind == Registered {
+			// The client overestimates the limit, so that some commands are Crowded.
+			clients = append(clients, NewClient(o.Session, Limits{Outstanding: 5}))
+		}
+		if at := slices.IndexFunc(clients, func(c *Client) bool { return c.Session() == o.Session }); at >= 0 && random.IntN(3) == 0 {
+			clients[at].Settle(o.Seq, o)
+		}
+	}
+	return append(log, "malformed"), commands
+}
+
+func newWatcher(log []string, c Command, random *rand.Rand) *watcher {
+	failsAt := random.Uint64N(10 * uint64(len(log)))
+	return &watcher{
+		session: c.Session,
+		seq:     c.Seq,
+		log:     func(index uint64) string { return log[index] },
+		results: func(index uint64) string { return fmt.Sprint("result ", index) },
+		fails:   func(index uint64) bool { return index == failsAt },
+		decoded: func(data string) decoding {
+			tag, e, _ := readEntry(data) // the tag is 0 after an error
+			return decoding{tag, e}
+		},
+	}
+}
+
+// replay applies a log in random batches.
+func replay(t *testing.T, random *rand.Rand, log []string, app StateMachine, w *watcher) {
+	r, err := replicaStarts(app, tightLimits, w)
+	require.NoError(t, err)
+	invariant(r, w)
+	db := &database{records: map[uint32]string{}}
+	r = resumed(t, db, app)
+	for r.broken == nil && r.applied+1 < uint64(len(log)) {
+		invariant(r, w)
+		switch random.IntN(20) {
+		case 0:
+			replicaPasses(r, r.applied+1, w)
+		case 1:
+			require.NoError(t, r.Commit())
+			r = resumed(t, db, app)
+		case 2:
+			restore(t, r, db)
+		default:
+			var batch []Logged
+			for index := r.applied + 1; index < uint64(len(log)) && (batch == nil || random.IntN(5) > 0); index++ {
+				decodes(log[index], w)
+				batch = append(batch, Logged{Index: index, Data: log[index]})
+			}
+			w.position = random.IntN(len(batch))
+			_ = replicaApplies(r, batch, w) // an error sets r.broken
+		}
+	}
+	invariant(r, w)
+}
+
+// resumed returns a replica of app that continues from the records of a database.
+func resumed(t *testing.T, db *database, app StateMachine) *Replica {
+	r, err := NewReplica(db, tightLimits)
+	require.NoError(t, err)
+	require.NoError(t, r.Resume("owner"))
+	r.app = app
+	return r
+}
+
+// restore replaces the state with a snapshot of its copy.
+func restore(t *testing.T, r *Replica, db *database) {
+	var snapshot bytes.Buffer
+	_, err := r.Clone(db).Snapshot().WriteTo(&snapshot)
+	require.NoError(t, err)
+	app := r.app
+	r.app = db
+	r.Reset("owner")
+	require.NoError(t, r.Restore(&snapshot))
+	r.app = app
+}
+
+// database keeps the replica's records. The application's state is in the watcher.
+type database struct {
+	BatchOnly
+	records map[uint32]string
+}
+
+func (*database) ApplyBatch([]Call) error             { panic("the commands go to the watcher") }
+func (*database) Snapshot() io.WriterTo               { return strings.NewReader("") }
+func (*database) Sync() error                         { return nil }
+func (d *database) Record(key uint32) (string, error) { return d.records[key], nil }
+
+func (*database) Restore(r io.Reader) error {
+	_, err := io.ReadAll(r)
+	return err
+}
+
+func (d *database) Commit(records []Record) error {
+	for _, r := range records {
+		d.records[r.Key] = r.Value
+	}
+	return nil
+}
