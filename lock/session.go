@@ -51,13 +51,15 @@ func (t *Table) pass(seen uint64) {
 	}
 	t.tick++
 	var over []*session
-	t.sessions = slices.DeleteFunc(t.sessions, func(s *session) bool {
+	for _, s := range t.sessions {
 		if s.over(t.tick) {
 			over = append(over, s)
-			return true
 		}
-		return false
-	})
+	}
+	if len(over) == 0 {
+		return
+	}
+	t.sessions = slices.DeleteFunc(t.sessions, func(s *session) bool { return s.over(t.tick) })
 	t.leave(over)
 }
 

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 
@@ -26,7 +25,7 @@ func (t *Table) Snapshot() io.WriterTo {
 		b = wire.AppendBool(binary.AppendUvarint(b, s.renewed), s.last)
 	}
 	b = binary.AppendUvarint(b, uint64(len(t.locks)))
-	for _, name := range slices.Sorted(maps.Keys(t.locks)) {
+	for _, name := range t.names() {
 		q := t.locks[name]
 		b = wire.AppendString(b, name)
 		b = appendRequests(appendRequests(b, q.holding), q.waiting)

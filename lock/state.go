@@ -1,7 +1,5 @@
 package lock
 
-import "slices"
-
 // State is the part of a [Table] other than its locks.
 type State struct {
 	// Tick is the logical time. Future session IDs and tokens are greater than
@@ -35,8 +33,10 @@ func (t *Table) Queue(name string) []Handover {
 		return nil
 	}
 	all := make([]Handover, 0, len(q.holding)+len(q.waiting))
-	for _, r := range slices.Concat(q.holding, q.waiting) {
-		all = append(all, Handover{r.session, r.number, r.grant})
+	for _, part := range [][]request{q.holding, q.waiting} {
+		for _, r := range part {
+			all = append(all, Handover{r.session, r.number, r.grant})
+		}
 	}
 	return all
 }

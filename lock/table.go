@@ -79,7 +79,8 @@ func (t *Table) Apply(_ uint64, command string) string {
 func (t *Table) Renumber(origin string, now time.Time) {
 	if origin != "" && origin != t.origin {
 		t.origin, t.last = origin, renumber.After(t.last, now)
-		for _, name := range slices.Sorted(maps.Keys(t.locks)) {
+		names := t.names()
+		for _, name := range names {
 			for i, h := range t.locks[name].holding {
 				if h.limit == Unlimited {
 					t.locks[name].holding[i].grant.Token = Token(t.last)
@@ -88,6 +89,9 @@ func (t *Table) Renumber(origin string, now time.Time) {
 		}
 	}
 }
+
+// names returns those of the held locks, sorted.
+func (t *Table) names() []string { return slices.Sorted(maps.Keys(t.locks)) }
 
 // Time returns the current tick and the number of held locks.
 func (t *Table) Time() (tick uint64, locks int) { return t.tick, len(t.locks) }

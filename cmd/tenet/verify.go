@@ -50,8 +50,9 @@ full. The checks:
   code        exhaustive search of the Go code, within each model's bounds
   refinement  every step of that search is a step of the spec, and vice versa
   rules       steps of the code, in searches and simulations, follow the proved rules
-  code proof  the proof that the core's Go code follows these rules, for any state and
-              input; only with --deep or --only, in a checkout, with Go and Z3
+  code proof  the proof that the core's Go code follows these rules (for lock: that it
+              is safe), for any state and input; only with --deep or --only, in a
+              checkout, with Go and Z3
   schedules   random schedules of the models
   simulation  simulated clusters under random faults
   processes   real processes under faults

@@ -41,6 +41,10 @@ func Fresh[S ~[]E, E any](since Moment, s S) bool { panic(symbolicOnly) }
 // it allocates: the targets of pointers, and slices up to their capacity.
 func Modifies(places ...any) { panic(symbolicOnly) }
 
+// ModifiesAll is like Modifies, for all objects of some types: each argument is a
+// pointer, a slice or a map, of which only the type counts.
+func ModifiesAll(examples ...any) { panic(symbolicOnly) }
+
 // BeforeSort returns the index that element i had before the latest call of
 // slices.Sort.
 func BeforeSort(i int) int { panic(symbolicOnly) }

@@ -91,6 +91,10 @@ func (x *executor) abstract(w *wrapping) value {
 	}
 	x.reserve()
 	for _, a := range w.modifies {
+		if a.ref == anywhere() {
+			x.writeAnywhere(a)
+			continue
+		}
 		s := x.fresh(a.leaf.name)
 		x.write(a, func(index *term.Term) value {
 			at := s
@@ -191,7 +195,7 @@ func modifies(x *executor, c invocation) value {
 	for _, arg := range x.list(c.typ(0), c.args[0]) {
 		t, v := unbox(arg)
 		if isMap(t) {
-			panic(refuse("Modifies of a map; use no contract for a function that changes one"))
+			panic(refuse("Modifies of a map; use ModifiesAll"))
 		}
 		var areas []area
 		if s, ok := v.(slice); ok {
@@ -224,6 +228,9 @@ func (x *executor) checkFrame(a area, plain bool) {
 	}
 	x.needPlain(plain)
 	for _, m := range w.modifies {
+		if m.leaf == a.leaf && m.ref == anywhere() {
+			return
+		}
 		if m.leaf == a.leaf {
 			allowed = term.Or(allowed, term.And(m.when, term.Eq(a.ref, m.ref), term.Le(m.from, a.from), term.Le(a.to, m.to)))
 		}

@@ -45,7 +45,7 @@ func init() {
 		"Bit":   func(_ *executor, c invocation) value { return bit(c.number(0), c.number(1)) },
 		"Name":  name,
 
-		"Disjoint": disjoint, "Same": same, "Modifies": modifies, "At": at, "Entry": entry,
+		"Disjoint": disjoint, "Same": same, "Modifies": modifies, "ModifiesAll": modifiesAll, "At": at, "Entry": entry,
 		"Now": func(x *executor, _ invocation) value { return term.Int(int64(x.now())) },
 		"Fresh": func(x *executor, c invocation) value {
 			return term.Or(term.Eq(c.slice(1).cap, term.Int(0)), x.moment(c).since(c.slice(1).ref))

@@ -184,3 +184,73 @@ func fieldInMap(p *stored) {
 		_ = map[int]*int{1: &p.N}
 	}
 }
+
+func resetElement(m map[int]*stored) {
+	if p := m[1]; p != nil {
+		p.N = 0
+	}
+	delete(m, 1)
+}
+
+//proof:contract resetElement
+func resetsElement(m map[int]*stored) {
+	proof.ModifiesAll(m, (*stored)(nil))
+	resetElement(m)
+	proof.Assert("the key is gone", m[1] == nil)
+}
+
+// fails: other objects stay (refuted)
+// false for: p := &stored{}; allMayChange(map[int]*stored{1: p}, p)
+//
+//proof:theorem
+func allMayChange(m map[int]*stored, p *stored) {
+	if p != nil {
+		p.N = 1
+		resetElement(m)
+		proof.Assert("other objects stay", p.N == 1)
+	}
+}
+
+// fails: the loop leaves the object (refuted)
+// false for: allMayChangeInLoop(1)
+//
+//proof:theorem
+func allMayChangeInLoop(n int) {
+	p := &stored{1}
+	m := map[int]*stored{1: p}
+	for range n {
+		resetElement(m)
+	}
+	proof.Assert("the loop leaves the object", p.N == 1)
+}
+
+func resetThrough(m map[int]*stored) { resetElement(m) }
+
+// fails: Modifies of listsOnlyTheMap lists
+//
+//proof:contract resetThrough
+func listsOnlyTheMap(m map[int]*stored) {
+	proof.ModifiesAll(m)
+	proof.Assert("there is an element", m[1] != nil)
+	proof.Modifies(m[1])
+	resetThrough(m)
+}
+
+func resetNumber(n *int) { *n = 0 }
+
+//proof:contract resetNumber
+func resetsNumber(n *int) {
+	proof.ModifiesAll(n)
+	proof.Assert("there is a number", n != nil)
+	resetNumber(n)
+}
+
+// fails: a pointer to a field is passed to a contract with ModifiesAll
+// false for: fieldIsNoObject()
+//
+//proof:theorem
+func fieldIsNoObject() {
+	p := &stored{1}
+	resetNumber(&p.N)
+	proof.Assert("the field stays", p.N == 1)
+}

@@ -1,0 +1,47 @@
+package symbolic
+
+import (
+	"go/types"
+
+	"github.com/tenet-go/tenet/internal/verifier/term"
+)
+
+// modifiesAll implements proof.ModifiesAll. Its areas have the reference anywhere,
+// as the footprint of a loop has.
+func modifiesAll(x *executor, c invocation) value {
+	f := x.frame
+	for f != nil && f.wrapping == nil {
+		f = f.caller
+	}
+	if f == nil || len(term.Scope()) > 0 || len(x.guard) > f.wrapping.outside {
+		panic(refuse("ModifiesAll outside a contract, in a quantifier, or under a condition"))
+	}
+	w := f.wrapping
+	for i, p := range w.directive.fn.Params {
+		// The target of such a pointer is not an object of its type.
+		if !x.plain(p.Type(), w.args[i]) {
+			panic(refuse("a pointer to a field is passed to a contract with ModifiesAll"))
+		}
+	}
+	for _, arg := range x.list(c.typ(0), c.args[0]) {
+		t, _ := unbox(arg)
+		switch t.Underlying().(type) {
+		case *types.Pointer, *types.Slice, *types.Map:
+		default:
+			panic(refuse("ModifiesAll of a %s; pass a pointer, a slice or a map", typeName(t)))
+		}
+		for _, leaf := range x.referent(t).leaves {
+			w.modifies = append(w.modifies, area{leaf, anywhere(), term.Int(0), term.Int(1), term.True})
+		}
+	}
+	return tuple{}
+}
+
+// writeAnywhere is write for an area of modifiesAll, with unknown content.
+func (x *executor) writeAnywhere(a area) {
+	x.checkFrame(a, true)
+	x.checkWrite(a)
+	c := change{leaf: a.leaf, ref: anywhere(), plain: true}
+	x.changes = append(x.changes, c)
+	x.forgetChange(c, x.memory)
+}

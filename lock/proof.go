@@ -1,0 +1,258 @@
+//go:build proof
+
+package lock
+
+import (
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/proof"
+)
+
+// This is the proof that a Table gives no lock more holders than their limits
+// allow, takes a lock only from a holder that has released it or has expired, and
+// issues tokens that only rise. This file has the claims, and proof_steps.go what
+// the verifier needs to show them. docs/check/code-proofs.md explains the method.
+
+// watcher is the ghost state. It follows one lock, and one holder that the lock
+// may have. Both are arbitrary, so the theorems hold for all.
+type watcher struct {
+	name   string
+	holder request
+	// asked is set once an Acquire has had the holder's session, number and limit.
+	asked bool
+	// earlier is any holder that the lock has had before the current call, or zero.
+	// Each call replaces it with the holder at position, which is arbitrary each time.
+	earlier  request
+	position int
+
+	// held says that the holder had the lock before the current call, and mayEnd that
+	// the call may take it away.
+	held, mayEnd bool
+
+	// These arbitrary functions give the meaning of encoded commands and responses.
+	// A malformed command has no Op.
+	commands proof.Map[string, Command]
+	answers  proof.Map[string, Answer]
+}
+
+func isShared(r request) bool { return r.limit == Unlimited }
+
+// holders returns those of the watched lock.
+func (w *watcher) holders(t *Table) []request {
+	if q := t.locks[w.name]; q != nil {
+		return q.holding
+	}
+	return nil
+}
+
+// sessionIn returns the session of the watched holder, or nil.
+func (w *watcher) sessionIn(t *Table) *session {
+	if at := slices.IndexFunc(t.sessions, func(s *session) bool { return s.id == w.holder.session }); at >= 0 {
+		return t.sessions[at]
+	}
+	return nil
+}
+
+// isNewer reports whether a holder's token fences off the earlier holder, unless
+// the two may share the lock.
+func (w *watcher) isNewer(h request) bool {
+	return h.grant.Token > w.earlier.grant.Token || h.grant.Token == w.earlier.grant.Token && isShared(h) && isShared(w.earlier)
+}
+
+func (w *watcher) isLikeHolder(r request) bool {
+	return r.session == w.holder.session && r.number == w.holder.number && r.limit == w.holder.limit
+}
+
+// isAsked is false of the watched request, until its client has made it.
+func (w *watcher) isAsked(r request) bool { return w.asked || !w.isLikeHolder(r) }
+
+//proof:initial NewTable
+func tableStarts(w *watcher) *Table {
+	w.asked = false
+	w.earlier = request{}
+	return NewTable()
+}
+
+const belowLimit = "ticks, tokens and session IDs stay below 2^63"
+
+//proof:transition (*Table).Apply
+//proof:split (*Table).Apply
+//proof:split (*Table).apply
+//proof:split (*Table).acquire
+func tableApplies(t *Table, index uint64, command string, w *watcher) string {
+	proof.Assume(belowLimit, t.tick < 1<<63)
+	c, tick, last := w.commands(command), t.tick, t.last
+	if op, ok := c.Op.(Acquire); proof.Split(ok && op.Name == w.name) {
+		w.asked = w.asked || w.isLikeHolder(request{session: op.Session, number: op.Request, limit: op.Limit})
+	}
+	advances := c.Op != nil && c.Seen == tick
+	mine, before := w.sessionIn(t), session{}
+	if mine != nil {
+		before = *mine
+	}
+	expires := advances && mine != nil && tick-before.renewed >= before.ttl
+	w.begin(t, expires || w.isGivenUpBy(c.Op))
+
+	result := t.Apply(index, command)
+
+	a := w.answers(result)
+	proof.Separately(func() {
+		w.hasChangedRightly(t)
+		w.isGranted(t, c.Op, a, mine)
+		proof.Assert("a command advances the time by one tick, if it has seen the current one", advances && t.tick == tick+1 || !advances && t.tick == tick)
+		proof.Assert("later tokens exceed all earlier ones, and each wall clock", t.last >= last && (c.Op == nil || t.last >= c.Wall))
+		proof.Assert("no command shortens the life of a session", mine == nil || mine.ttl == before.ttl && mine.renewed >= before.renewed)
+		proof.Each(0, len(t.sessions), func(i int) {
+			if s := t.sessions[i]; s.id == w.holder.session {
+				op, opens := c.Op.(Open)
+				isNew := opens && s.id > last && a.Session == s.id && s.ttl == op.TTL && s.renewed == t.tick
+				proof.Assert("a session is the one that it was, or is opened with a new ID", s == mine || isNew)
+			}
+		})
+		if w.isRenewedBy(c.Op) && a.Outcome != Gone {
+			proof.Assert("unless the response is Gone, the session lives and is renewed", mine != nil && !expires && mine.renewed == t.tick)
+		}
+	})
+	return result
+}
+
+//proof:transition (*Table).Renumber
+func tableRenumbers(t *Table, origin string, now time.Time, w *watcher) {
+	proof.Assume(belowLimit, t.last < 1<<63)
+	last, isNew := t.last, origin != "" && origin != t.origin
+	w.begin(t, isShared(w.holder)) // it becomes a holder with a new token
+	t.Renumber(origin, now)
+	w.hasChangedRightly(t)
+	proof.Assert("later tokens exceed all earlier ones", t.last >= last)
+	proof.Assert("after a restore, shared holders have a new token", !isNew || t.last > last && w.sharesLast(t))
+}
+
+// sharesLast reports whether each shared holder has the last number as its token.
+func (w *watcher) sharesLast(t *Table) bool {
+	return !slices.ContainsFunc(w.holders(t), func(h request) bool { return isShared(h) && uint64(h.grant.Token) != t.last })
+}
+
+// begin notes the state before a call.
+func (w *watcher) begin(t *Table, mayEnd bool) {
+	holders := w.holders(t)
+	w.held = slices.Contains(holders, w.holder)
+	w.mayEnd = mayEnd
+	if 0 <= w.position && w.position < len(holders) {
+		w.earlier = holders[w.position]
+	}
+}
+
+// isGivenUpBy reports whether the holder's client gives up the lock.
+func (w *watcher) isGivenUpBy(op Op) bool {
+	switch op := op.(type) {
+	case Release:
+		return op.Session == w.holder.session && op.Request == w.holder.number
+	case Close:
+		return op.Session == w.holder.session
+	}
+	return false
+}
+
+// isRenewedBy reports whether the holder's client takes a response for a renewal.
+func (w *watcher) isRenewedBy(op Op) bool {
+	switch op := op.(type) {
+	case Renew:
+		return op.Session == w.holder.session
+	case Acquire:
+		return op.Session == w.holder.session
+	case Release:
+		return op.Session == w.holder.session
+	}
+	return false
+}
+
+// hasChangedRightly compares the holders with those before the call.
+func (w *watcher) hasChangedRightly(t *Table) {
+	holds := slices.Contains(w.holders(t), w.holder)
+	proof.Assert("a holder keeps the lock until it releases it, or its session ends", holds || !w.held || w.mayEnd)
+	proof.Assert("a new holder's token is above that of each earlier holder, unless both are shared", !holds || w.held || w.isNewer(w.holder))
+}
+
+// isGranted says that the response Granted is true. s is the watched session.
+func (w *watcher) isGranted(t *Table, op Op, a Answer, s *session) {
+	acquire, ok := op.(Acquire)
+	proof.Assert("only Acquire is Granted", ok || a.Outcome != Granted)
+	if a.Outcome != Granted || acquire.Name != w.name || acquire.Session != w.holder.session {
+		return
+	}
+	isMisused := s != nil && slices.ContainsFunc(s.requests, func(p place) bool { return p.number == acquire.Request && p.lock != w.name })
+	proof.Assert("a request that is Granted holds the lock, unless its ID is in use for another lock",
+		isMisused || w.isHolder(t, Handover{acquire.Session, acquire.Request, a.Grant}))
+}
+
+func (w *watcher) isHolder(t *Table, told Handover) bool {
+	return slices.ContainsFunc(w.holders(t), func(h request) bool { return Handover{h.session, h.number, h.grant} == told })
+}
+
+//proof:outside (*Table).Restore which must yield the state that a table had at the `Snapshot`
+//proof:outside (*Table).Snapshot which only reads the table
+//proof:invariant
+func invariant(t *Table, w *watcher) {
+	hasSoundSessions(t)
+	w.hasSoundQueue(t)
+}
+
+func hasSoundSessions(t *Table) {
+	proof.Each(0, len(t.sessions), func(i int) {
+		s := t.sessions[i]
+		proof.Assert("a session is from the past", s != nil && 0 < s.id && s.id <= t.last && s.renewed <= t.tick)
+		proof.Each(0, i, func(before int) { proof.Assert("the sessions are sorted", t.sessions[before].id < s.id) })
+	})
+}
+
+// hasSoundQueue is the part of the invariant that is about the lock.
+func (w *watcher) hasSoundQueue(t *Table) {
+	proof.Assert("no token is above the last number", t.locks != nil && uint64(w.earlier.grant.Token) <= t.last)
+	mine := t.locks[w.name]
+	proof.Every(func(name string) {
+		q, ok := t.locks[name]
+		proof.Assert("each lock has a queue", !ok || q != nil)
+		if q != nil && mine != nil && name != w.name {
+			proof.Assert("locks share no memory", q != mine && isApart(q, mine.holding) && isApart(q, mine.waiting))
+		}
+	})
+	if mine == nil {
+		return
+	}
+	proof.Assert("holders and waiters share no memory", areApart(mine.holding, mine.waiting))
+	w.areAsked(mine.waiting)
+	w.mayHold(mine.holding, t.last)
+}
+
+func areApart(a, b []request) bool { return proof.Disjoint(a[:cap(a)], b[:cap(b)]) }
+
+func isApart(q *queue, other []request) bool {
+	return areApart(q.holding, other) && areApart(q.waiting, other)
+}
+
+func (w *watcher) areAsked(waiters []request) {
+	proof.Each(0, len(waiters), func(i int) { proof.Assert("a waiter has the limit of its Acquire", w.isAsked(waiters[i])) })
+}
+
+// mayHold says that requests may hold a lock together.
+func (w *watcher) mayHold(holders []request, last uint64) {
+	proof.Each(0, len(holders), func(i int) {
+		w.mayBeOneOf(holders[i], len(holders), last)
+		proof.Each(0, i, func(before int) {
+			proof.Assert("holders have different permits", holders[before].grant.Permit < holders[i].grant.Permit)
+			areCompatible(holders[before], holders[i])
+		})
+	})
+}
+
+func (w *watcher) mayBeOneOf(h request, holders int, last uint64) {
+	proof.Assert("a lock has at most as many holders as each of them allows", uint64(holders) <= h.limit && h.grant.Permit < h.limit)
+	proof.Assert("a holder has the limit of its Acquire", w.isAsked(h))
+	proof.Assert("a holder's token has been issued", 0 < h.grant.Token && uint64(h.grant.Token) <= last)
+	proof.Assert("shared holders have the lock's highest token", !isShared(h) || w.isNewer(h))
+}
+
+func areCompatible(a, b request) {
+	proof.Assert("shared holders exclude all others, and only they have one token", isShared(a) == isShared(b) && isShared(a) == (a.grant.Token == b.grant.Token))
+}

@@ -1,0 +1,94 @@
+//go:build proof
+
+package lock
+
+import (
+	"bytes"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"github.com/tenet-go/tenet/internal/proof/prooftest"
+)
+
+// The steps of the proof run on random logs, once for each holder that a log has.
+// Between commands, a restored snapshot replaces the table, and must keep the
+// invariant too.
+func TestTheoremsHoldInRuns(t *testing.T) {
+	calls := &prooftest.Calls{Strings: names}
+	logs := rapid.Custom(func(t *rapid.T) []string {
+		m := &reference{tick: 1}
+		log := []string{"malformed"}
+		for range 150 {
+			c := drawCommand(t, m)
+			m.apply(c)
+			log = append(log, c.Encode())
+		}
+		return log
+	})
+	for seed := range 30 {
+		log := logs.Example(seed)
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			for _, w := range watchersOf(log) {
+				calls.Run(t, func() { replay(t, rand.New(rand.NewPCG(uint64(seed), 0)), log, w) })
+			}
+		})
+	}
+	calls.Check(t)
+}
+
+// watchersOf returns one for each holder that a log leads to.
+func watchersOf(log []string) (all []*watcher) {
+	table := NewTable()
+	for _, command := range log {
+		table.Apply(0, command)
+		for _, name := range table.names() {
+			for _, h := range table.locks[name].holding {
+				if !slices.ContainsFunc(all, func(w *watcher) bool { return w.name == name && w.holder == h }) {
+					all = append(all, &watcher{name: name, holder: h, commands: commandOf, answers: answerOf})
+				}
+			}
+		}
+	}
+	return all
+}
+
+func commandOf(text string) Command {
+	c, err := DecodeCommand(text)
+	if err != nil {
+		return Command{}
+	}
+	return c
+}
+
+func answerOf(text string) Answer {
+	a, _ := DecodeAnswer(text) // a wrong one fails the contract of Encode
+	return a
+}
+
+func replay(t *testing.T, random *rand.Rand, log []string, w *watcher) {
+	table := tableStarts(w)
+	for i, command := range log {
+		invariant(table, w)
+		w.position = random.IntN(4)
+		decodes(command, w)
+		encodes(w.answers(tableApplies(table, uint64(i), command, w)), w)
+		invariant(table, w)
+		if random.IntN(10) == 0 {
+			restored := NewTable()
+			require.NoError(t, restored.Restore(bytes.NewReader(written(t, table))))
+			table = restored
+			invariant(table, w)
+		}
+		// This changes all later session IDs, so it comes near the end.
+		if i == len(log)-20 {
+			listsLocks(table, w)
+			tableRenumbers(table, "backup", time.Unix(1, 0), w)
+		}
+	}
+}

@@ -1,0 +1,253 @@
+//go:build proof
+
+package lock
+
+import (
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/proof"
+)
+
+// This file has the loop invariants and contracts of the proof, and what it takes
+// for granted in the middle of a command.
+
+//proof:loop (*Table).leave 1
+//proof:loop (*Table).leave 2
+//proof:loop (*Table).leave 3
+//proof:loop (*Table).leave 4
+//proof:loop (*Table).handOn 1
+func staysSound(t *Table, w *watcher) {
+	proof.Assert("the last number only grows", t.last >= proof.At(proof.Entry(), func() uint64 { return t.last }))
+	w.isSoundSoFar(t)
+}
+
+// isSoundSoFar is true between the parts of a command.
+func (w *watcher) isSoundSoFar(t *Table) {
+	proof.Separately(func() {
+		w.hasSoundQueue(t)
+		w.hasChangedRightly(t)
+	})
+}
+
+// mayGrant begins the contract of a function that may change any queue.
+func mayGrant(t *Table, w *watcher) (last uint64) {
+	proof.ModifiesAll(t.locks, (*queue)(nil), []request(nil), t.handed, t.changed)
+	proof.Modifies(&t.last, &t.handed, &t.changed)
+	w.isSoundSoFar(t)
+	return t.last
+}
+
+// hasGranted ends such a contract.
+func hasGranted(t *Table, w *watcher, last uint64) {
+	proof.Assert("the last number only grows", t.last >= last)
+	w.isSoundSoFar(t)
+}
+
+//proof:contract (*Table).handOn
+func grantsToWaiters(t *Table, lock string, w *watcher) {
+	proof.Assert("the arguments are valid", t != nil && w != nil)
+	last := mayGrant(t, w)
+	t.handOn(lock)
+	hasGranted(t, w, last)
+}
+
+//proof:contract (*Table).leave
+func leaves(t *Table, ended []*session, w *watcher) {
+	proof.Assert("the arguments are valid", t != nil && w != nil)
+	last := mayGrant(t, w)
+	haveEnded(ended, w)
+	t.leave(ended)
+	hasGranted(t, w, last)
+}
+
+// mine is the watched session.
+//
+//proof:contract (*Table).pass
+//proof:split (*Table).pass
+func passes(t *Table, seen uint64, mine *session, w *watcher) {
+	proof.Assert("the arguments are valid", t != nil && w != nil && t.tick < 1<<63)
+	last, tick := mayGrant(t, w), t.tick
+	proof.Modifies(&t.tick, &t.sessions, t.sessions)
+	hasSoundSessions(t)
+	w.hasOnly(t, mine)
+	proof.Assert("an expiry may end the lock", seen != tick || mine == nil || tick-mine.renewed < mine.ttl || w.mayEnd)
+	t.pass(seen)
+	proof.Assert("only the current tick is passed", seen == tick && t.tick == tick+1 || seen != tick && t.tick == tick)
+	hasGranted(t, w, last)
+	hasSoundSessions(t)
+	w.hasOnly(t, mine)
+	if seen == tick && mine != nil && tick-mine.renewed >= mine.ttl {
+		w.hasOnly(t, nil) // the session is gone
+	}
+}
+
+func (w *watcher) hasOnly(t *Table, mine *session) {
+	proof.Assert("the watched session is from the past", mine == nil || mine.renewed <= t.tick)
+	proof.Each(0, len(t.sessions), func(i int) {
+		proof.Assert("no other session has the ID", t.sessions[i].id != w.holder.session || t.sessions[i] == mine)
+	})
+}
+
+//proof:loop (*Table).handOn 1
+func handsOn(t *Table, lock string, q *queue, w *watcher) {
+	proof.Assert("the queue is the lock's", t.locks[lock] == q)
+	if n := len(t.handed); lock == w.name && n != proof.At(proof.Entry(), func() int { return len(t.handed) }) {
+		proof.Assert("a Handover is for a holder", n > 0 && w.isHolder(t, t.handed[n-1]))
+	}
+}
+
+//proof:loop (*Table).pass 1
+func haveEnded(over []*session, w *watcher) {
+	proof.Each(0, len(over), func(i int) {
+		proof.Assert("a session ends only after its time to live", over[i] != nil && (over[i].id != w.holder.session || w.mayEnd))
+	})
+}
+
+//proof:loop (*Table).pass 1
+func findsExpired(t *Table, over []*session, done int) {
+	proof.Each(0, done, func(i int) {
+		proof.Assert("no expired session is overlooked", len(over) > 0 || t.tick-t.sessions[i].renewed <= t.sessions[i].ttl)
+	})
+}
+
+//proof:loop (*Table).renewAll 1
+func onlyRenews(t *Table, mine *session) {
+	proof.Each(0, len(t.sessions), func(i int) { proof.Assert("a renewal is from the past", t.sessions[i].renewed <= t.tick) })
+	if mine != nil {
+		proof.Assert("a renewal is not taken back", mine.renewed == t.tick || mine.renewed == proof.At(proof.Entry(), func() uint64 { return mine.renewed }))
+	}
+}
+
+//proof:loop (*queue).hold 1
+func permitsInUse(q *queue, at int) {
+	proof.Assert("the permit before is in use", at <= len(q.holding) && (at == 0 || q.holding[at-1].grant.Permit == uint64(at-1)))
+}
+
+//proof:loop slices.BinarySearchFunc 1
+func searches(i, j, n int) { proof.Assert("the search stays in the slice", 0 <= i && i <= j && j <= n) }
+
+//proof:loop (*Table).Renumber 1
+func renumbersLocks(t *Table, names []string, done int, w *watcher) {
+	proof.Assert("a lock that was visited is renumbered", !slices.Contains(names[:done], w.name) || w.sharesLast(t))
+	w.mayHold(w.holders(t), t.last)
+	w.hasChangedRightly(t)
+}
+
+//proof:loop (*Table).Renumber 2
+func renumbersHolders(t *Table, name string, done int, w *watcher) {
+	holders := w.holders(t)
+	proof.Each(0, len(holders), func(i int) {
+		want := proof.At(proof.Entry(), func() Token { return holders[i].grant.Token })
+		if name == w.name && i < done && isShared(holders[i]) {
+			want = Token(t.last)
+		}
+		proof.Assert("only shared holders get the new token", holders[i].grant.Token == want)
+	})
+}
+
+// This is the call in hold. A queue without holders may not be in the table yet.
+//
+//proof:contract slices.Insert
+func addsHolder(old []request, at int, more []request, q *queue, t *Table, w *watcher) {
+	proof.Assert("the arguments are valid", t != nil && w != nil && 0 <= at && at <= len(old) && len(more) == 1)
+	before, added, held := proof.Now(), more[0], slices.Contains(old, w.holder)
+	isWatched := q == t.locks[w.name]
+	if isWatched {
+		w.mayHold(old, t.last)
+		if len(old) > 0 { // a shared holder takes its token from this one
+			proof.Assert("shared holders exclude all others", isShared(old[0]) == isShared(added))
+		}
+		w.mayBeOneOf(added, len(old)+1, t.last)
+		proof.Each(0, len(old), func(i int) {
+			w.mayBeOneOf(old[i], len(old)+1, t.last)
+			areCompatible(old[i], added)
+		})
+		permit := added.grant.Permit
+		proof.Assert("the permit is free", (at == 0 || old[at-1].grant.Permit < permit) && (at == len(old) || permit < old[at].grant.Permit))
+	}
+	proof.Modifies(old)
+	all := slices.Insert(old, at, more...)
+	proof.Assert("one holder is added", len(all) == len(old)+1 && all[at] == added)
+	proof.Assert("the holders stay in their memory, or get new memory", proof.Same(all[:0], old[:0]) || proof.Fresh(before, all))
+	if isWatched {
+		w.mayHold(all, t.last)
+		proof.Assert("the other holders stay", slices.Contains(all, w.holder) == (held || added == w.holder))
+	}
+}
+
+//proof:contract (*queue).remove
+//proof:split (*queue).remove
+func removes(q *queue, session, number uint64, t *Table, w *watcher) {
+	hasQueue(q)
+	proof.Assert("the arguments are valid", t != nil && w != nil)
+	old, held := *q, slices.Contains(q.holding, w.holder)
+	isWatched := q == t.locks[w.name]
+	if isWatched {
+		proof.Assert("holders and waiters share no memory", areApart(q.holding, q.waiting))
+		w.areAsked(q.waiting)
+		w.mayHold(q.holding, t.last)
+	}
+	proof.Modifies(q, q.holding, q.waiting)
+	q.remove(session, number)
+	proof.Assert("the requests stay in their memory", proof.Same(q.holding[:0], old.holding[:0]) && proof.Same(q.waiting[:0], old.waiting[:0]))
+	if isWatched {
+		w.areAsked(q.waiting)
+		w.mayHold(q.holding, t.last)
+		holds := slices.Contains(q.holding, w.holder)
+		proof.Assert("only the named request is removed", holds == held || held && session == w.holder.session && number == w.holder.number)
+	}
+}
+
+//proof:around (*Table).stands
+func findsRequest(t *Table, lock string, session, number uint64) {
+	hasQueue(t.locks[lock])
+	t.stands(lock, session, number)
+}
+
+// The theorems do not need the sessions' lists of their requests to be right.
+//
+//proof:axiom the lock of a session's request has a queue; otherwise `Apply` panics
+func hasQueue(q *queue) { proof.Assert("there is a queue", q != nil) }
+
+//proof:around (*Table).next
+func issues(t *Table) {
+	staysBelowLimit(t.last)
+	t.next()
+}
+
+//proof:axiom ticks, tokens and session IDs stay below 2^63
+func staysBelowLimit(last uint64) { proof.Assert("there is a further number", last < 1<<63) }
+
+//proof:trusted DecodeCommand its result depends only on the text, and has one of the six operations or an error
+func decodes(text string, w *watcher) {
+	c, err := DecodeCommand(text)
+	want := w.commands(text)
+	_, isRenewAll := c.Op.(RenewAll)
+	_, wantsRenewAll := want.Op.(RenewAll)
+	isSame := isRenewAll && wantsRenewAll || areSame[Open](c, want) || areSame[Renew](c, want) ||
+		areSame[Acquire](c, want) || areSame[Release](c, want) || areSame[Close](c, want)
+	proof.Assert("the text has one meaning", err != nil && want.Op == nil || err == nil && isSame && c.Stamp == want.Stamp)
+}
+
+// areSame reports whether two commands have the same operation, of type T.
+func areSame[T comparable](a, b Command) bool {
+	first, isFirst := a.Op.(T)
+	second, isSecond := b.Op.(T)
+	return isFirst && isSecond && first == second
+}
+
+//proof:trusted (Answer).Encode it has no effects, and the response can be decoded
+func encodes(a Answer, w *watcher) {
+	proof.Assert("the text has one meaning", w.answers(a.Encode()) == a)
+}
+
+//proof:trusted (*Table).names it has no effects, and returns the names of the table's locks
+func listsLocks(t *Table, w *watcher) {
+	names := t.names()
+	proof.Assert("each lock is named", t.locks[w.name] == nil || slices.Contains(names, w.name))
+	proof.Assert("each name has a lock", proof.Forall(0, len(names), func(i int) bool { return t.locks[names[i]] != nil }))
+}
+
+//proof:trusted (time.Time).UnixMicro it has no effects
+func readsTime(now time.Time) { now.UnixMicro() }
