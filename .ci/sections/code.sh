@@ -4,7 +4,7 @@
 # run_code proves the cores that internal/proof/proved.go lists, without a cache.
 run_code() {
   local cores tagged
-  read -ra cores < <(grep '^var Proved' internal/proof/proved.go | grep -o '"[a-z]*"' | sed 's|"|./|' | tr -d '"' | xargs)
+  read -ra cores < <(grep '^var Proved' internal/proof/proved.go | grep -o '"[a-z/]*"' | sed 's|"|./|' | tr -d '"' | xargs)
   read -ra tagged < <(git grep -l '^//go:build proof$' -- '*.go' ':!*/testdata/*' | sed 's|^|./|; s|/[^/]*$||' | sort -u | xargs)
   command -v z3 >/dev/null || provide z3
   command -v z3 >/dev/null || fail "z3 is missing: install it, for example with apt-get install z3"

@@ -1,16 +1,19 @@
 package proof
 
+import "strings"
+
 // Proved lists the packages whose proofs are complete. CI proves them, tenet verify
 // reports them, and the manual lists their assumptions.
-var Proved = []string{"paxos", "twopc", "raft", "rsm", "lock"}
+var Proved = []string{"paxos", "twopc", "raft", "rsm", "lock", "counter/internal/named"}
 
-// StateMachines lists those of Proved that declare a state machine, and no node.
-var StateMachines = []string{"rsm", "lock"}
+// WithoutNodes lists those of Proved whose proofs declare no Kind.
+var WithoutNodes = []string{"rsm", "lock", "counter/internal/named"}
 
 // BugsOf returns the directory with the injected bugs of a proved package.
 func BugsOf(core string) string {
-	if core == "rsm" { // it is no protocol, so it has no package of tests
+	top, _, _ := strings.Cut(core, "/")
+	if top == "rsm" { // it is no protocol, so it has no package of tests
 		return "rsm/testdata/bugs"
 	}
-	return core + "/" + core + "test/testdata/bugs"
+	return top + "/" + top + "test/testdata/bugs"
 }

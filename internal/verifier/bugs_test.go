@@ -32,7 +32,7 @@ func expectations(t *testing.T, core string) (names []string, all map[string]exp
 	dir := filepath.Join(root(t), core)
 	table, err := os.ReadFile(filepath.Join(dir, "testdata", "proof", "expected.txt"))
 	require.NoError(t, err)
-	patches := patchesOf(t, dir)
+	patches := patchesOf(t, core)
 	all = map[string]expectation{}
 	for line := range strings.Lines(string(table)) {
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
@@ -62,9 +62,9 @@ func expectations(t *testing.T, core string) (names []string, all map[string]exp
 
 // patchesOf returns the patches of the proof, and the injected bugs that change a
 // file of the core, or of the packages that its steps call.
-func patchesOf(t *testing.T, dir string) []string {
+func patchesOf(t *testing.T, core string) []string {
 	t.Helper()
-	core := filepath.Base(dir)
+	dir := filepath.Join(root(t), core)
 	own, err := filepath.Glob(filepath.Join(dir, "testdata", "proof", "*.patch"))
 	require.NoError(t, err)
 	injected, err := filepath.Glob(filepath.Join(root(t), proof.BugsOf(core), "*.patch"))

@@ -29,7 +29,7 @@ var protocols = map[string]func() *evidence.Protocol{"paxos": paxostest.Evidence
 // with the machine and the output that the compiled code has.
 func TestExplorersStepsAgreeWithCompiledCode(t *testing.T) {
 	for _, core := range proof.Proved {
-		if slices.Contains(proof.StateMachines, core) {
+		if slices.Contains(proof.WithoutNodes, core) {
 			continue // it has no Step
 		}
 		t.Run(core, func(t *testing.T) {

@@ -61,6 +61,11 @@ func compareCells(a, b cell) int {
 		cmp.Compare(a.holder.node, b.holder.node), cmp.Compare(a.holder.incarnation, b.holder.incarnation))
 }
 
+// findCell returns where a cell is among sorted ones, or would be.
+func findCell(cells []cell, c cell) (at int, found bool) {
+	return slices.BinarySearchFunc(cells, c, compareCells)
+}
+
 // entry is the state of a counter. It is always sent whole, so a node that
 // knows a decrement also knows where its rights came from.
 type entry struct {
@@ -89,7 +94,7 @@ func (e *entry) rights(holder replica) (sum int64) {
 // cell returns a cell, which it creates if necessary.
 func (e *entry) cell(epoch, writer uint64, holder replica) *cell {
 	c := cell{epoch: epoch, writer: writer, holder: holder}
-	i, found := slices.BinarySearchFunc(e.cells, c, compareCells)
+	i, found := findCell(e.cells, c)
 	if !found {
 		e.cells = slices.Insert(e.cells, i, c)
 	}
@@ -98,7 +103,7 @@ func (e *entry) cell(epoch, writer uint64, holder replica) *cell {
 
 // split returns the cells before an epoch, and the rest.
 func (e *entry) split(epoch uint64) (before, rest []cell) {
-	i, _ := slices.BinarySearchFunc(e.cells, cell{epoch: epoch}, compareCells)
+	i, _ := findCell(e.cells, cell{epoch: epoch})
 	return e.cells[:i], e.cells[i:]
 }
 
@@ -133,11 +138,16 @@ func join(a, b entry) entry {
 	a.cells = slices.Clone(a.cells)
 	_, unfolded := b.split(max(a.folded, 1))
 	for _, c := range unfolded {
-		if known := a.cell(c.epoch, c.writer, c.holder); known.version < c.version {
-			*known = c
-		}
+		a.update(c)
 	}
 	return a
+}
+
+// update stores a cell, unless the entry has the same version of it or a later one.
+func (e *entry) update(c cell) {
+	if known := e.cell(c.epoch, c.writer, c.holder); known.version < c.version {
+		*known = c
+	}
 }
 
 // packed is a valid encoded entry. The node, its storage and its messages share

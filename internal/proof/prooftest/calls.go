@@ -45,6 +45,9 @@ func (c *Calls) Assume(what string, ok bool) {
 	}
 }
 
+// Given implements proof.Runtime.
+func (c *Calls) Given(hypothesis func()) { hypothesis() }
+
 // Universe implements proof.Runtime.
 func (c *Calls) Universe(t reflect.Type) (all []reflect.Value) {
 	if t.Kind() == reflect.String {
