@@ -174,6 +174,10 @@ var importRules = []rule{
 			if isLocal && underAny(dir, "machine", "internal/wire", "internal/fifo", "internal/private", "rsm") {
 				return ""
 			}
+			// Only the verifier compiles the proof beside the package.
+			if dir == "internal/proof" && strings.HasPrefix(path.Base(f.path), "proof") {
+				return ""
+			}
 			return "rsm may import machine, internal/wire, internal/fifo and internal/private"
 		}),
 	importRule("explore, tla and linearizability know no protocol",

@@ -382,10 +382,11 @@ func (c *catalog) verifierTest() check {
 func injectedProofBugs() (all []check) {
 	for _, core := range proof.Proved {
 		bugs := proof.BugsOf(core)
+		protocol, _, _ := strings.Cut(core, "/")
 		all = append(all, check{
 			name: "proof/bugs/" + core, command: testVerifier + "-run TestInjectedBugs -bugs " + core,
 			expect: passed, needs: []string{"z3"},
-			inputs: []input{tests(verifierDir), tests(core), files(bugs), files("spec/" + core)}, coreOnly: true,
+			inputs: []input{tests(verifierDir), tests(core), files(bugs), files("spec/" + protocol)}, coreOnly: true,
 		})
 	}
 	return all
