@@ -2,6 +2,8 @@
 
 package lock
 
+//lint:file-ignore SA4006,SA4017 only the verifier executes a contract beyond proof.Modifies
+
 import (
 	"slices"
 	"time"
@@ -31,6 +33,8 @@ func (w *watcher) isSoundSoFar(t *Table) {
 }
 
 // mayGrant begins the contract of a function that may change any queue.
+//
+//nolint:unparam // it takes proof.Modifies for a panic
 func mayGrant(t *Table, w *watcher) (last uint64) {
 	proof.ModifiesAll(t.locks, (*queue)(nil), []request(nil), t.handed, t.changed)
 	proof.Modifies(&t.last, &t.handed, &t.changed)
@@ -45,6 +49,7 @@ func hasGranted(t *Table, w *watcher, last uint64) {
 }
 
 //proof:contract (*Table).handOn
+//nolint:unparam // it takes proof.Modifies for a panic
 func grantsToWaiters(t *Table, lock string, w *watcher) {
 	proof.Assert("the arguments are valid", t != nil && w != nil)
 	last := mayGrant(t, w)
@@ -53,6 +58,7 @@ func grantsToWaiters(t *Table, lock string, w *watcher) {
 }
 
 //proof:contract (*Table).leave
+//nolint:unparam // it takes proof.Modifies for a panic
 func leaves(t *Table, ended []*session, w *watcher) {
 	proof.Assert("the arguments are valid", t != nil && w != nil)
 	last := mayGrant(t, w)
@@ -65,6 +71,7 @@ func leaves(t *Table, ended []*session, w *watcher) {
 //
 //proof:contract (*Table).pass
 //proof:split (*Table).pass
+//nolint:unparam // it takes proof.Modifies for a panic
 func passes(t *Table, seen uint64, mine *session, w *watcher) {
 	proof.Assert("the arguments are valid", t != nil && w != nil && t.tick < 1<<63)
 	last, tick := mayGrant(t, w), t.tick
@@ -178,6 +185,7 @@ func addsHolder(old []request, at int, more []request, q *queue, t *Table, w *wa
 
 //proof:contract (*queue).remove
 //proof:split (*queue).remove
+//nolint:unparam // it takes proof.Modifies for a panic
 func removes(q *queue, session, number uint64, t *Table, w *watcher) {
 	hasQueue(q)
 	proof.Assert("the arguments are valid", t != nil && w != nil)

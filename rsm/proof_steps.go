@@ -2,6 +2,8 @@
 
 package rsm
 
+//lint:file-ignore SA4006 only the verifier executes a contract beyond proof.Modifies
+
 import (
 	"errors"
 	"math"
@@ -191,6 +193,7 @@ func decodes(data string, w *watcher) {
 }
 
 //proof:trusted setResults a `Batcher` that succeeds has set the result of each call
+//nolint:unparam // it takes proof.Modifies for a panic
 func setsResults(calls []Call, w *watcher) {
 	before := proof.Now()
 	proof.Modifies(calls)
@@ -202,6 +205,7 @@ func setsResults(calls []Call, w *watcher) {
 }
 
 //proof:trusted (*journal).add it changes only the journal
+//nolint:unparam // it takes proof.Modifies for a panic
 func encodesEntries(j *journal, entries []Logged) {
 	proof.Modifies(j)
 	j.add(entries)

@@ -2,6 +2,8 @@
 
 package named
 
+//lint:file-ignore SA4006,SA4017 only the verifier executes a contract beyond proof.Modifies
+
 import (
 	"slices"
 
