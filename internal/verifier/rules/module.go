@@ -104,7 +104,7 @@ func (t *Theory) constant(o *semantic.Object) Value {
 }
 
 // newConstant makes a set of numbers, unless an assumption shows that the
-// constant is a number or a set of sets.
+// constant is a number, a set of sets or a relation.
 func (t *Theory) newConstant(o *semantic.Object) Value {
 	if e := t.fixed[o.Name]; e != nil {
 		return scope{Theory: t}.eval(e)
@@ -116,6 +116,11 @@ func (t *Theory) newConstant(o *semantic.Object) Value {
 			}
 			if args := t.uses(`\subseteq`, e); len(args) == 2 && t.object(args[0]) == o && t.uses("SUBSET", args[1]) != nil {
 				return family(o.Name)
+			}
+			if args := t.uses(`\subseteq`, e); len(args) == 2 && t.object(args[0]) == o {
+				if _, isRelation := args[1].(*syntax.Product); isRelation {
+					return subsets(scope{Theory: t}.set(args[1])).element.unknown(o.Name, nil)
+				}
 			}
 		}
 	}

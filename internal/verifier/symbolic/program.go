@@ -77,7 +77,9 @@ func Load(ctx context.Context, s Source) (*Program, error) {
 			if len(file.Comments) > 0 && file.Comments[0].List[0].Text == proofConstraint {
 				p.proofFiles[p.ssa.Fset.File(file.Pos()).Name()] = file
 			}
-			err = errors.Join(err, p.readDirectives(pkg, file))
+			if pkg == root || !declaresNode(pkg) {
+				err = errors.Join(err, p.readDirectives(pkg, file))
+			}
 		}
 		if !s.Plain {
 			err = errors.Join(err, s.checkExcluded(pkg))
@@ -96,6 +98,19 @@ func (p *Program) IsPatched() (patched bool) {
 		return !patched
 	})
 	return patched
+}
+
+// declaresNode reports whether a package has a proof of its own nodes. The proof of
+// a package that imports it executes its code, and uses none of its directives.
+func declaresNode(pkg *packages.Package) bool {
+	for _, file := range pkg.Syntax {
+		for _, group := range file.Comments {
+			if slices.ContainsFunc(group.List, func(c *ast.Comment) bool { return c.Text == "//proof:node" }) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // proofConstraint is the first comment of each file of a proof.
