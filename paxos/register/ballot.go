@@ -9,7 +9,6 @@ import (
 func (n *Node) read(id machine.RequestID, out *machine.Output) {
 	out.Action = ActionRead
 	n.request, n.task, n.failed = id, task{kind: reading}, 0
-	n.prepare(out)
 }
 
 // change asks for the value and keeps the ballot (action Change in
@@ -17,7 +16,6 @@ func (n *Node) read(id machine.RequestID, out *machine.Output) {
 func (n *Node) change(id machine.RequestID, out *machine.Output) {
 	out.Action = ActionChange
 	n.request, n.task, n.failed = id, task{kind: changing}, 0
-	n.prepare(out)
 }
 
 // delete proposes that the register is deleted (action Delete in
@@ -25,7 +23,6 @@ func (n *Node) change(id machine.RequestID, out *machine.Output) {
 func (n *Node) delete(id machine.RequestID, out *machine.Output) {
 	out.Action = ActionDelete
 	n.request, n.task, n.failed = id, task{kind: deleting}, 0
-	n.prepare(out)
 }
 
 // write proposes what the client has made of the value (action Write in

@@ -1,8 +1,8 @@
 package register
 
 import (
-	"cmp"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/wire"
@@ -47,13 +47,12 @@ func (c Cell) deleted() Cell {
 }
 
 // has reports whether a change is in the cell.
-func (c Cell) has(change paxos.Ballot) bool {
-	at, found := c.place(change.Proposer)
-	return found && c.Changes[at] == change
-}
+func (c Cell) has(change paxos.Ballot) bool { return slices.Contains(c.Changes, change) }
 
+// place returns the index that the change of a node has, or would have.
 func (c Cell) place(node machine.NodeID) (at int, found bool) {
-	return slices.BinarySearchFunc(c.Changes, node, func(b paxos.Ballot, node machine.NodeID) int { return cmp.Compare(b.Proposer, node) })
+	at = sort.Search(len(c.Changes), func(i int) bool { return c.Changes[i].Proposer >= node })
+	return at, at < len(c.Changes) && c.Changes[at].Proposer == node
 }
 
 // encode returns the cell as a value of Paxos. The register in the beginning, which

@@ -27,12 +27,23 @@ var (
 	ErrDeleted = errors.New("the register is deleted")
 )
 
+// refusal is the error of Check. It prints the request only on demand, because a
+// Write can have a large value.
+type refusal struct {
+	op    machine.Op
+	cause error
+}
+
+func (r *refusal) Error() string { return fmt.Sprintf("register: %v: %v", r.op, r.cause) }
+
+func (r *refusal) Unwrap() error { return r.cause }
+
 // Check returns nil if the node accepts a request, and otherwise an error that says
 // why not. A machine does not answer a request that it refuses: the host answers
 // with this error.
 func (n *Node) Check(op machine.Op) error {
 	if n.protocol.remembers && n.lastState() != "" {
-		return fmt.Errorf("register: %v: %w", op, ErrDeleted)
+		return &refusal{op, ErrDeleted}
 	}
 	var err error
 	switch op := op.(type) {
@@ -58,7 +69,7 @@ func (n *Node) Check(op machine.Op) error {
 		err = errors.New("expected Read, Change, Write, Delete, Move or Join")
 	}
 	if err != nil {
-		return fmt.Errorf("register: %v: %w", op, err)
+		return &refusal{op, err}
 	}
 	return nil
 }

@@ -107,7 +107,8 @@ func (n *Node) learnDeletion(from machine.NodeID, m paxos.Decision, out *machine
 		return
 	}
 	n.end(m.Value, out)
-	n.confirm(from, out)
+	// The sender no longer votes. This node counts itself when its record is durable.
+	n.answers = n.nodes.Add(n.answers, from)
 }
 
 // confirmDeletion says that this node no longer votes, as soon as that is durable

@@ -25,7 +25,6 @@ func (n *Node) move(id machine.RequestID, op Move, out *machine.Output) {
 	if op.Nodes != "" && (op.From == "" || op.From == n.nodes.Encode()) {
 		n.task.to = Membership{Epoch: n.Epoch() + 1, Nodes: op.Nodes, Former: n.nodes.Encode(), Note: op.Note}
 	}
-	n.prepare(out)
 }
 
 // ends reports whether no state follows c in the node's epoch.

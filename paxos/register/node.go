@@ -105,21 +105,25 @@ func (n *Node) ask(id machine.RequestID, op machine.Op, out *machine.Output) {
 		n.read(id, out)
 	case Change:
 		n.change(id, out)
-	case Write:
-		n.write(id, op, out)
 	case Delete:
 		n.delete(id, out)
 	case Move:
 		n.move(id, op, out)
+	case Write:
+		n.write(id, op, out)
+		return // it has the ballot of its Change
 	case paxos.Join:
 		n.join(id, op, out)
+		return
 	}
+	n.prepare(out)
 }
 
 // join makes a node with empty storage vote (action Join in
 // spec/paxos/Register.tla, which has only a Join that is New).
 func (n *Node) join(id machine.RequestID, op paxos.Join, out *machine.Output) {
 	out.Action = ActionJoin
+	n.next = nextBallot{} // its promise goes with the old storage
 	out.Reply(id, paxos.Joined{}, n.record(out, paxos.JoinRecord(op)))
 }
 
@@ -248,7 +252,9 @@ func (n *Node) persist(seq machine.Seq, out *machine.Output) {
 			n.prepare(out)
 		}
 	case paxos.DecisionRecord:
-		n.tell(out)
+		if n.Deleted() { // otherwise the node has forgotten the register since
+			n.tell(out)
+		}
 	}
 }
 
