@@ -23,11 +23,17 @@ func (b *nextBallot) usable(n *Node) bool {
 	return b.ballot != (paxos.Ballot{}) && b.ballot == n.acceptor.Promised() && b.ballot.Round > n.heard
 }
 
+// mayPrepareNext reports whether the node waits for votes without a rival, and has no
+// next ballot yet.
+func (n *Node) mayPrepareNext() bool {
+	return n.phase == accepting && n.failed == 0 && n.next.ballot == paxos.Ballot{} && n.acceptor.Promised() == n.ballot
+}
+
 // prepareNext begins the next ballot (action PrepareNext in spec/paxos/Register.tla). It is
 // called after the step that has asked for votes, and before its messages and records
 // leave: so both ballots share them.
 func (n *Node) prepareNext(out *machine.Output) {
-	if n.phase != accepting || n.failed > 0 || n.next.ballot != (paxos.Ballot{}) || n.acceptor.Promised() != n.ballot {
+	if !n.mayPrepareNext() {
 		return
 	}
 	out.Action = ActionPrepareNext

@@ -89,7 +89,7 @@ func (n *Node) Step(in machine.Input, out *machine.Output) {
 	case machine.Fire:
 		if in.Timer == machine.Timer(reminder) {
 			n.remind(out)
-		} else if t, ok := in.Timer.(paxos.RetryTimer); ok && t.Round == n.ballot.Round && n.waits() {
+		} else if n.endsBallot(in.Timer) {
 			n.retry(out)
 		}
 	case machine.Flush:
@@ -241,14 +241,14 @@ func (n *Node) persist(seq machine.Seq, out *machine.Output) {
 		switch {
 		case r.Ballot == n.next.ballot:
 			n.next.answers = n.nodes.Add(n.next.answers, n.id)
-		case r.Ballot == n.ballot && n.phase == preparing:
+		case n.isIn(preparing, r.Ballot):
 			out.SetTimer(n.timer())
 			n.count(n.id, out)
 		}
 	case paxos.VoteRecord:
-		if r.Vote.Ballot == n.ballot && n.phase == accepting {
+		if n.isIn(accepting, r.Vote.Ballot) {
 			n.count(n.id, out)
-		} else if r.Vote.Ballot == n.ballot && n.phase == entering {
+		} else if n.isIn(entering, r.Vote.Ballot) {
 			n.prepare(out)
 		}
 	case paxos.DecisionRecord:
@@ -256,6 +256,15 @@ func (n *Node) persist(seq machine.Seq, out *machine.Output) {
 			n.tell(out)
 		}
 	}
+}
+
+// isIn reports whether the proposer is in a phase of a ballot.
+func (n *Node) isIn(p phase, b paxos.Ballot) bool { return n.phase == p && n.ballot == b }
+
+// endsBallot reports whether a timer is that of the ballot for which a client waits.
+func (n *Node) endsBallot(timer machine.Timer) bool {
+	t, ok := timer.(paxos.RetryTimer)
+	return ok && t.Round == n.ballot.Round && n.waits()
 }
 
 // waits reports whether a client waits for the node.
