@@ -12,3 +12,6 @@ type Rules []rule
 
 // Rules returns the system's own slice.
 func (s System) Rules() Rules { return s.rules }
+
+// Encoded is Encode. It exists only in proofs.
+func (s System) Encoded() string { return s.encoded }

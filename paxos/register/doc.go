@@ -31,5 +31,6 @@
 // # Source
 //
 // Start with node.go and ballot.go. Each handler is named after its action in
-// spec/paxos/Register.tla.
+// spec/paxos/Register.tla. The files proof_*.go prove that the code follows
+// spec/paxos/EpochRules.tla.
 package register
