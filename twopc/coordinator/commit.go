@@ -5,119 +5,131 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
-	"github.com/tenet-go/tenet/internal/outcome"
-	"github.com/tenet-go/tenet/twopc"
+	"github.com/tenet-go/tenet/twopc/coordinator/internal/decision"
 )
 
-// The results of a call of Run that ends during each step.
+// The causes for a call of Run that ends during each step.
 var (
-	errPreparing  = aborted(errors.New("not all branches were prepared in time"))
-	errLogging    = outcome.Unknown(errors.New("the log has not confirmed the commit record"))
-	errCommitting = outcome.Unknown(errors.New("the first branch has not confirmed its commit"))
+	errPreparing  = errors.New("not all branches were prepared in time")
+	errLogging    = errors.New("the log has not confirmed the commit record")
+	errCommitting = errors.New("the first branch has not confirmed its commit")
+	errTakenOver  = errors.New("another node has taken over this node's transactions")
 )
 
-// drive runs both phases. It returns when all branches are finished, or left to
-// recovery. ctx is that of Run. See spec/twopc/Recovery.tla for the order.
-func (tx *Tx) drive(ctx context.Context, failure error) {
-	tx.leaders = 1
-	if failure != nil || len(tx.branches) == 0 {
-		tx.in.abandon(tx.txn)
-		if failure == nil {
-			tx.setResult(nil)
-		}
-		tx.abort()
-		return
-	}
-	failure = tx.prepareAll(ctx)
-	if !tx.beginDecision(ctx) {
-		tx.in.abandon(tx.txn)
-		tx.abort()
-		return
-	}
-	commit, seq := tx.in.decide(tx)
-	if commit == nil {
-		tx.setResult(aborted(failure))
-		tx.abort()
-		return
-	}
-	err := tx.c.log.wait(tx.c.life, commit)
-	if err == nil {
-		tx.in.persisted(seq)
-		tx.commit()
-		return
-	}
-	tx.c.fenced(tx.in.id)
-	if errors.Is(err, errRejected) {
-		tx.setResult(aborted(errors.New("another node has taken over this node's transactions")))
-		tx.abort()
-	}
-}
-
-func (tx *Tx) setResult(err error) {
-	tx.mu.Lock()
-	defer tx.mu.Unlock()
-	tx.result = err
-}
-
-// beginDecision reports false if Run may already have reported an abort.
-func (tx *Tx) beginDecision(ctx context.Context) bool {
-	tx.mu.Lock()
-	defer tx.mu.Unlock()
-	if ctx.Err() != nil {
-		return false
-	}
-	tx.result = errLogging
-	return true
-}
-
-// prepareAll prepares the leaders one at a time, and then the others.
-func (tx *Tx) prepareAll(ctx context.Context) error {
-	if err := tx.appointDeputy(ctx); err != nil {
-		return err
-	}
-	for i := range tx.leaders {
-		if err := tx.prepare(ctx, tx.branches[i:i+1]); err != nil {
-			return err
+// drive executes the steps of the transaction's owner. It returns when all branches
+// are finished, or left to recovery. ctx is that of Run.
+func (tx *Tx) drive(ctx context.Context) {
+	if tx.current().Step() == decision.Prepare {
+		if err := tx.appointDeputy(ctx); err != nil {
+			tx.done(decision.Uncertain, causeOfAbort(ctx, err))
 		}
 	}
-	return tx.prepare(ctx, tx.branches[tx.leaders:])
+	for {
+		owner := tx.current()
+		from, to := owner.Branches()
+		switch owner.Step() {
+		case decision.Prepare:
+			tx.done(tx.prepare(ctx, tx.branches[from:to]))
+		case decision.LogCommit:
+			tx.done(tx.logCommit())
+		case decision.Commit:
+			tx.done(tx.commit(from, to, from < owner.Leaders()), errCommitting)
+		case decision.LogEnd:
+			tx.in.end(tx)
+			return
+		case decision.Abort:
+			tx.in.abandon(tx.txn)
+			tx.abort()
+			return
+		case decision.Leave:
+			return
+		}
+	}
 }
 
-// prepare collects votes, and returns the reason for a no.
-func (tx *Tx) prepare(ctx context.Context, branches []*branch) error {
+// current returns a copy of the owner. Run may make the owner give up at any time.
+func (tx *Tx) current() *decision.Owner {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	return new(tx.owner)
+}
+
+// done passes the answer to a step to the owner. cause is what Run reports if it
+// stops waiting now, unless the transaction is committed.
+func (tx *Tx) done(answer decision.Answer, cause error) {
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	tx.owner.Done(answer)
+	tx.c.observer.owner(tx.id, tx.owner)
+	switch tx.owner.Step() {
+	case decision.LogCommit:
+		tx.cause = errLogging
+	case decision.Leave: // the cause is still that of the step that has failed
+	default:
+		tx.cause = cause
+	}
+}
+
+// prepare collects votes.
+func (tx *Tx) prepare(ctx context.Context, branches []*branch) (decision.Answer, error) {
 	errs := make([]error, len(branches))
 	parallel(tx.c.rt, branches, func(i int, b *branch) {
 		if err := b.Prepare(ctx, b.id); err != nil {
 			errs[i] = fmt.Errorf("prepare at resource %q: %w", b.name, err)
-			return
 		}
-		b.vote = twopc.Yes
 	})
-	return cmp.Or(errs...)
+	if err := causeOfAbort(ctx, cmp.Or(errs...)); err != nil {
+		return decision.Uncertain, err
+	}
+	return decision.Succeeded, errPreparing
 }
 
-// commit commits the leaders before any other branch, and before Run reports
-// success. Until then, recovery from an old copy of the log may abort the
-// transaction.
-func (tx *Tx) commit() {
-	tx.setResult(errCommitting)
-	leaders := tx.branches[:tx.leaders]
-	for _, b := range leaders {
-		if !tx.finish(tx.c.life, b, tx.committer(b), func(err error) { tx.leaderAttempted(b, err) }) {
-			return
+// causeOfAbort prefers the end of Run's context to the errors that follow from it.
+func causeOfAbort(ctx context.Context, err error) error {
+	if ctx.Err() != nil {
+		return errPreparing
+	}
+	return err
+}
+
+// logCommit writes the commit record.
+func (tx *Tx) logCommit() (decision.Answer, error) {
+	record, seq := tx.in.commit(tx)
+	err := tx.c.log.wait(tx.c.life, record)
+	if err == nil {
+		tx.in.persisted(seq)
+		return decision.Succeeded, errCommitting
+	}
+	tx.c.fenced(tx.in.id)
+	if errors.Is(err, errRejected) {
+		return decision.Rejected, errTakenOver
+	}
+	return decision.Uncertain, errLogging
+}
+
+// commit commits a leader, or all other branches. It fails only if the coordinator
+// stops.
+func (tx *Tx) commit(from, to int, isLeader bool) decision.Answer {
+	if !isLeader {
+		// The leaders count only now, so that Run does not return before their commits.
+		for range from {
+			tx.attempted(nil)
 		}
 	}
-	tx.setResult(nil)
-	for _, b := range leaders {
-		tx.attempted(nil)
-		tx.in.acknowledge(tx, b)
-	}
-	parallel(tx.c.rt, tx.branches[tx.leaders:], func(_ int, b *branch) {
-		if tx.finish(tx.c.life, b, tx.committer(b), tx.attempted) {
-			tx.in.acknowledge(tx, b)
+	succeeded := make([]bool, to-from)
+	parallel(tx.c.rt, tx.branches[from:to], func(i int, b *branch) {
+		attempted := tx.attempted
+		if isLeader {
+			attempted = func(err error) { tx.leaderAttempted(b, err) }
 		}
+		succeeded[i] = tx.finish(tx.c.life, b, tx.committer(b), attempted)
 	})
+	if slices.Contains(succeeded, false) {
+		return decision.Uncertain
+	}
+	return decision.Succeeded
 }
 
 // leaderAttempted lets Run name the error that it has been waiting on.
@@ -128,7 +140,9 @@ func (tx *Tx) leaderAttempted(b *branch, err error) {
 	if errors.Is(err, ErrAborted) {
 		err = errors.New(err.Error()) // it is about a transaction of the resource, and invites a retry of this one
 	}
-	tx.setResult(outcome.Unknown(fmt.Errorf("commit at resource %q, which is being retried: %w", b.name, err)))
+	tx.mu.Lock()
+	defer tx.mu.Unlock()
+	tx.cause = fmt.Errorf("commit at resource %q, which is being retried: %w", b.name, err)
 }
 
 // committer returns the call that commits a branch. No retry brings a lost
@@ -150,12 +164,11 @@ func (tx *Tx) committer(b *branch) func(context.Context, string) error {
 	}
 }
 
-// abort aborts all branches. If others may be prepared, a leader is the
-// evidence that they can be aborted, so an abort record must replace it.
+// abort aborts all branches.
 func (tx *Tx) abort() {
+	owner := tx.current()
 	parallel(tx.c.rt, tx.branches, func(i int, b *branch) {
-		isEvidence := i < tx.leaders && b.vote == twopc.Yes && len(tx.branches) > 1
-		if isEvidence && tx.c.log.write(tx.c.life, tx.record(kindAbort)) != nil {
+		if owner.AwaitsAbortRecord(i) && tx.c.log.write(tx.c.life, tx.record(kindAbort)) != nil {
 			return
 		}
 		// Even a stopped coordinator makes one attempt: recovery cannot find a

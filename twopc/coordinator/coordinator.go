@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/twopc"
+	"github.com/tenet-go/tenet/twopc/coordinator/internal/decision"
 )
 
 // Errors for use with errors.Is. Every error of Run matches either ErrAborted or
@@ -57,6 +58,7 @@ type Coordinator struct {
 	node      *replicated.Node
 	log       *writer
 	admission *admission.Controller
+	observer  observer
 
 	life     context.Context // its cause is the result of Err
 	stop     context.CancelCauseFunc
@@ -76,21 +78,40 @@ type Coordinator struct {
 	failures map[string]error
 }
 
+// observer lets a test compare the decisions with the specs. A Tx holds its lock
+// during a call of owner.
+type observer interface {
+	opened(store)
+	owner(txn string, o decision.Owner)
+	surveyed(*survey)
+}
+
+type noObserver struct{}
+
+func (noObserver) opened(store)                 {}
+func (noObserver) owner(string, decision.Owner) {}
+func (noObserver) surveyed(*survey)             {}
+
 // Open starts a coordinator, which recovers earlier transactions in the
 // background. It waits neither for resources nor for a quorum. ctx applies only
 // to startup.
 func Open(ctx context.Context, config Config) (*Coordinator, error) {
+	return open(ctx, config, noObserver{})
+}
+
+func open(ctx context.Context, config Config, o observer) (*Coordinator, error) {
 	config, err := config.complete()
 	if err != nil {
 		return nil, err
 	}
 	c := &Coordinator{
 		config: config, names: config.names(), retrying: make([]atomic.Int64, len(config.Resources)),
-		live: map[string]bool{}, failures: map[string]error{}, done: make(chan struct{}),
+		live: map[string]bool{}, failures: map[string]error{}, done: make(chan struct{}), observer: o,
 	}
 	if err := c.openStore(ctx); err != nil {
 		return nil, fmt.Errorf("coordinator: data directory %q: %w", config.Dir, err)
 	}
+	o.opened(c.store)
 	c.life, c.stop = context.WithCancelCause(context.Background())
 	c.log = &writer{rt: c.rt, store: c.store, wake: make(chan struct{}, 1)}
 	c.admission = admission.New(c.rt, admission.Config{})

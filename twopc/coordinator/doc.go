@@ -1,5 +1,5 @@
 // Package coordinator commits a transaction at all of its resources or at none,
-// for applications. It embeds the coordinator of package twopc, with a log in a
+// for applications. It runs two-phase commit in the application, with a log in a
 // local directory or replicated among the application's processes. Package
 // twopc/sqltx has the resources for SQL databases; others implement [Resource].
 //

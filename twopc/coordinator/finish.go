@@ -5,9 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
+
+	"github.com/tenet-go/tenet/twopc/coordinator/internal/decision"
 )
 
 const recoveryWorkers = 8
@@ -18,44 +19,70 @@ type hungResources = sync.Map
 
 // A plan has the calls that finish a transaction.
 type plan struct {
-	commit   bool
-	branches map[string]string // their resources, by ID
-	// leaders are the branches that commit before the others, in this order.
-	leaders []string
-	// complete means that the branches are all of those in a commit record.
-	complete bool
+	commit bool
+	calls  []call
+	order  decision.Order // of the calls
+	// isWholeRecord means that the calls are those of a commit record, and that all of
+	// its resources were scanned.
+	isWholeRecord bool
+}
+
+// A call commits or aborts a branch.
+type call struct {
+	branch, resource string
+	// isSkipped means that the call counts as a success, and isImpossible that it
+	// cannot succeed in this round. Neither is made.
+	isSkipped, isImpossible bool
 }
 
 // plan returns the calls for the prepared branches of a transaction.
-//
-// With a commit record, it also has the branches that no resource lists. A list
-// is no evidence of a commit: the resource may have committed only locally, or
-// know that the branch was lost. Only a successful Commit is.
 func (s *survey) plan(txn string, commit bool) plan {
-	p := plan{commit: commit, branches: map[string]string{}}
-	maps.Copy(p.branches, s.prepared[txn])
-	if !commit {
-		return p
+	if commit && s.ledger.decisions[txn].kind == kindCommit {
+		return s.planOfRecord(txn)
 	}
-	if d := s.ledger.decisions[txn]; d.kind == kindCommit {
-		p.complete = true
-		for _, name := range d.resources {
-			id := s.branchAt(txn, d.resources[0], name)
-			if id == "" || s.unscanned(name) != "" {
-				p.complete = false
-				continue
-			}
-			if !s.isConfirmed(txn) {
-				p.branches[id] = cmp.Or(p.branches[id], name)
-			}
+	listed := sortedKeys(s.prepared[txn])
+	var leaders []string
+	for _, leads := range []func(string) bool{isFirst, s.isDeputy} {
+		if i := slices.IndexFunc(listed, leads); commit && i >= 0 {
+			leaders = append(leaders, listed[i])
+			listed = slices.Delete(listed, i, i+1)
 		}
 	}
-	ids := sortedKeys(p.branches)
-	if i := slices.IndexFunc(ids, isFirst); i >= 0 {
-		p.leaders = append(p.leaders, ids[i])
+	p := plan{commit: commit, order: decision.NewOrder(len(leaders)+len(listed), len(leaders))}
+	for _, id := range slices.Concat(leaders, listed) {
+		p.calls = append(p.calls, call{branch: id, resource: s.prepared[txn][id]})
 	}
-	if i := slices.IndexFunc(ids, s.isDeputy); i >= 0 {
-		p.leaders = append(p.leaders, ids[i])
+	return p
+}
+
+// planOfRecord returns a call for each branch of a commit record, which has them in
+// the order of their owner.
+//
+// That includes the branches that no resource lists. A list is no evidence of a
+// commit: the resource may have committed only locally, or know that the branch was
+// lost. Only a successful Commit is.
+func (s *survey) planOfRecord(txn string) plan {
+	resources := s.ledger.decisions[txn].resources
+	p := plan{commit: true, order: s.evidence(txn).Order(len(resources)), isWholeRecord: true}
+	for _, name := range resources {
+		id := s.branchAt(txn, resources[0], name)
+		listedAt := s.prepared[txn][id]
+		isScanned := id != "" && s.unscanned(name) == ""
+		p.isWholeRecord = p.isWholeRecord && isScanned
+		p.calls = append(p.calls, call{
+			branch: id, resource: cmp.Or(listedAt, name),
+			isSkipped:    listedAt == "" && s.isConfirmed(txn),
+			isImpossible: listedAt == "" && !isScanned,
+		})
+	}
+	return p
+}
+
+// forced returns the plan of an operator, which waits for no resource that is down.
+func (p plan) forced() plan {
+	p.calls = slices.Clone(p.calls)
+	for i, c := range p.calls {
+		p.calls[i].isSkipped = c.isSkipped || c.isImpossible
 	}
 	return p
 }
@@ -68,55 +95,59 @@ func (c *Coordinator) finishAll(s *survey, found []finding, round int) {
 	parallel(c.rt, slices.Collect(slices.Chunk(found, share)), func(_ int, part []finding) {
 		for i := range part {
 			f := &part[(round+i)%len(part)]
-			if f.action != commitBranches && f.action != abortBranches {
+			if f.action != decision.CommitBranches && f.action != decision.AbortBranches {
 				continue
 			}
-			p := s.plan(f.ID, f.action == commitBranches)
-			if err := c.finishBranches(c.life, p, &hung); err != nil {
+			p := s.plan(f.ID, f.action == decision.CommitBranches)
+			isComplete, err := c.finishBranches(c.life, p, &hung)
+			if err != nil {
 				f.Reason = err.Error()
-				continue
 			}
-			f.ended = p.complete
+			f.ended = isComplete && p.isWholeRecord
 		}
 	})
 }
 
-// finishBranches makes one attempt at the calls of a plan.
-func (c *Coordinator) finishBranches(ctx context.Context, p plan, hung *hungResources) error {
-	call, verb := Resource.Abort, "abort"
-	if p.commit {
-		call, verb = Resource.Commit, "commit"
-	}
-	finish := func(id string) error {
-		name := p.branches[id]
-		if err, ok := hung.Load(name); ok {
-			return err.(error)
-		}
-		ctx, cancel := c.rt.WithTimeout(ctx, c.config.attemptTimeout())
-		defer cancel()
-		err := call(c.config.Resources[name], ctx, id)
-		if p.commit && errors.Is(err, ErrBranchLost) {
-			if c.isExplainedByTakeover(id, err) {
-				return c.Err()
-			}
-			err = c.recordLoss(name, id, err)
-		}
-		if err == nil {
-			return nil
-		}
-		err = fmt.Errorf("%s at resource %q: %w", verb, name, err)
-		if ctx.Err() != nil {
-			hung.Store(name, err)
-		}
-		return err
-	}
-	for _, id := range p.leaders {
-		if err := finish(id); err != nil {
-			return err
+// finishBranches makes one attempt at the calls of a plan, and reports whether all
+// have succeeded.
+func (c *Coordinator) finishBranches(ctx context.Context, p plan, hung *hungResources) (isComplete bool, _ error) {
+	for order := p.order; !order.IsComplete(); order.Advance() {
+		from, to := order.Next()
+		due := slices.DeleteFunc(slices.Clone(p.calls[from:to]), func(c call) bool { return c.isSkipped })
+		possible := slices.DeleteFunc(slices.Clone(due), func(c call) bool { return c.isImpossible })
+		errs := make([]error, len(possible))
+		parallel(c.rt, possible, func(i int, call call) { errs[i] = c.finishBranch(ctx, call, p.commit, hung) })
+		if err := cmp.Or(errs...); err != nil || len(possible) < len(due) {
+			return false, err
 		}
 	}
-	others := slices.DeleteFunc(sortedKeys(p.branches), func(id string) bool { return slices.Contains(p.leaders, id) })
-	errs := make([]error, len(others))
-	parallel(c.rt, others, func(i int, id string) { errs[i] = finish(id) })
-	return cmp.Or(errs...)
+	return true, nil
+}
+
+// finishBranch makes one attempt at a call.
+func (c *Coordinator) finishBranch(ctx context.Context, call call, commit bool, hung *hungResources) error {
+	if err, ok := hung.Load(call.resource); ok {
+		return err.(error)
+	}
+	finish, verb := Resource.Abort, "abort"
+	if commit {
+		finish, verb = Resource.Commit, "commit"
+	}
+	ctx, cancel := c.rt.WithTimeout(ctx, c.config.attemptTimeout())
+	defer cancel()
+	err := finish(c.config.Resources[call.resource], ctx, call.branch)
+	if commit && errors.Is(err, ErrBranchLost) {
+		if c.isExplainedByTakeover(call.branch, err) {
+			return c.Err()
+		}
+		err = c.recordLoss(call.resource, call.branch, err)
+	}
+	if err == nil {
+		return nil
+	}
+	err = fmt.Errorf("%s at resource %q: %w", verb, call.resource, err)
+	if ctx.Err() != nil {
+		hung.Store(call.resource, err)
+	}
+	return err
 }

@@ -10,9 +10,9 @@ import (
 // coreID is the core's node. The participants are the indexes of the resources.
 const coreID = maxResources
 
-// incarnation hosts one twopc.Coordinator, from its open record until it is
-// fenced. To the core, a fence is a crash: no later record becomes durable.
-// Its timers and messages are the deadlines and calls of each Tx.
+// incarnation hosts one twopc.Coordinator, from its open record until it is fenced.
+// That core numbers the transactions, and remembers how they have ended. It is told
+// what each decision.Owner has decided.
 type incarnation struct {
 	id  string
 	log *writer
@@ -46,16 +46,16 @@ func (in *incarnation) begin() twopc.Txn {
 	return in.out.Replies[0].Result.(twopc.Began).Txn
 }
 
-// abandon aborts a transaction that has not asked for votes.
+// abandon notes an abort. The core refuses it after commit, and then knows no outcome.
 func (in *incarnation) abandon(t twopc.Txn) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	in.step(machine.Request{ID: 1, Op: twopc.Abort{Txn: t}})
 }
 
-// decide gives the votes to the core. If the core commits, decide returns the
-// queued commit record and its number, and otherwise nil.
-func (in *incarnation) decide(tx *Tx) (*pending, machine.Seq) {
+// commit queues the commit record of a transaction whose branches are all prepared.
+// It also returns the number that the core has given to that record.
+func (in *incarnation) commit(tx *Tx) (*pending, machine.Seq) {
 	var participants twopc.NodeSet
 	for _, b := range tx.branches {
 		participants = participants.With(b.node())
@@ -64,10 +64,7 @@ func (in *incarnation) decide(tx *Tx) (*pending, machine.Seq) {
 	defer in.mu.Unlock()
 	in.step(machine.Request{ID: 1, Op: twopc.Commit{Txn: tx.txn, Participants: participants}})
 	for _, b := range tx.branches {
-		in.step(machine.Receive{From: b.node(), Message: twopc.Vote{Txn: tx.txn, Choice: b.vote}})
-	}
-	if len(in.out.Records) == 0 {
-		return nil, 0
+		in.step(machine.Receive{From: b.node(), Message: twopc.Vote{Txn: tx.txn, Choice: twopc.Yes}})
 	}
 	return in.log.add(tx.record(kindCommit)), in.out.Seq
 }
@@ -83,17 +80,16 @@ func (in *incarnation) persisted(seq machine.Seq) {
 	}
 }
 
-// acknowledge reports a committed branch. After the last, the core ends the
-// transaction.
-func (in *incarnation) acknowledge(tx *Tx, b *branch) {
+// end queues the end record of a transaction whose branches have all committed.
+func (in *incarnation) end(tx *Tx) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.step(machine.Receive{From: b.node(), Message: twopc.Ack{Txn: tx.txn}})
-	if len(in.out.Records) > 0 {
-		in.log.add(record{kind: kindEnd, id: tx.id})
-		if tx.noted {
-			in.log.add(record{kind: kindExpire, id: noteDeputy.id(tx.id)})
-		}
+	for _, b := range tx.branches {
+		in.step(machine.Receive{From: b.node(), Message: twopc.Ack{Txn: tx.txn}})
+	}
+	in.log.add(record{kind: kindEnd, id: tx.id})
+	if tx.noted {
+		in.log.add(record{kind: kindExpire, id: noteDeputy.id(tx.id)})
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/twopc/coordinator/internal/decision"
 )
 
 // ledger is the state that the log's records add up to. It is deterministic, and
@@ -53,15 +54,10 @@ func (l *ledger) apply(r record) bool {
 	case kindRetire:
 		delete(l.incarnations, r.id)
 	case kindCommit:
-		return l.touch(parentOf(r.id), kindOpen) && l.decide(r)
-	case kindAbort, kindForce:
+		l.touch(parentOf(r.id), kindOpen) // it is also a heartbeat
 		return l.decide(r)
-	case kindEnd:
-		if l.decisions[r.id].kind == kindCommit {
-			delete(l.decisions, r.id)
-		}
-	case kindExpire:
-		delete(l.decisions, r.id)
+	case kindAbort, kindForce, kindEnd, kindExpire:
+		return l.decide(r)
 	}
 	return true
 }
@@ -94,13 +90,27 @@ func (l *ledger) touch(id string, to kind) bool {
 	return true
 }
 
-// decide stores a decision, unless it contradicts an earlier one.
+// decide applies a record about a transaction.
 func (l *ledger) decide(r record) bool {
-	if old, ok := l.decisions[r.id]; ok && (old.kind == kindAbort) != (r.kind == kindAbort) {
-		return false
+	after, accepted := decision.Apply(l.decisions[r.id].kind.asRecord(), r.kind.asRecord(), l.incarnationOf(r.id))
+	switch {
+	case after == decision.NoRecord:
+		delete(l.decisions, r.id)
+	case accepted && after == r.kind.asRecord():
+		l.decisions[r.id] = entry{r, l.clock}
 	}
-	l.decisions[r.id] = entry{r, l.clock}
-	return true
+	return accepted
+}
+
+// incarnationOf returns the state of a transaction's incarnation.
+func (l *ledger) incarnationOf(txn string) decision.Incarnation {
+	switch in, known := l.incarnations[parentOf(txn)]; {
+	case !known:
+		return decision.Missing
+	case in.kind == kindOpen:
+		return decision.Open
+	}
+	return decision.Fenced
 }
 
 func (l *ledger) String() string { return fmt.Sprintf("log %s at %d", l.id, l.clock) }

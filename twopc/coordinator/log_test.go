@@ -10,6 +10,8 @@ import (
 	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/twopc/coordinator/internal/decision"
 )
 
 const someIncarnation = "tenet-00000001-00000002-0000000000000003"
@@ -106,7 +108,7 @@ func FuzzLog(f *testing.F) {
 		s := survey{ledger: r.ledger, scans: map[string]error{"a": nil}, prepared: map[string]map[string]string{}}
 		s.add("00000001", "a", []string{branch})
 		for _, found := range s.findings() {
-			require.True(t, found.action != logAbort || isFirst(branch))
+			require.True(t, found.action != decision.LogAbort || isFirst(branch))
 		}
 		_, err = decodeBatch(s.garbage().AppendTo(nil))
 		require.NoError(t, err)

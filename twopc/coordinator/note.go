@@ -62,7 +62,10 @@ func (tx *Tx) appointDeputy(ctx context.Context) error {
 	if i >= 0 {
 		others := tx.branches[1:]
 		others[0], others[i] = others[i], others[0]
-		tx.leaders = 2
+		tx.mu.Lock()
+		tx.owner.AppointDeputy()
+		tx.c.observer.owner(tx.id, tx.owner)
+		tx.mu.Unlock()
 		r.resources = []string{others[0].name}
 	}
 	tx.noted = true

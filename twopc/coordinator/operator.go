@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"os"
 	"slices"
+
+	"github.com/tenet-go/tenet/twopc/coordinator/internal/decision"
 )
 
 // State is the state of a transaction in doubt.
@@ -84,7 +86,7 @@ func (s *survey) list() ([]Transaction, error) {
 	list := []Transaction{}
 	for _, f := range s.findings() {
 		// A commit record that only awaits its confirmation holds no locks.
-		if f.action == commitBranches && f.Branches == nil && s.plan(f.ID, true).complete {
+		if f.action == decision.CommitBranches && f.Branches == nil && s.plan(f.ID, true).isWholeRecord {
 			continue
 		}
 		list = append(list, f.Transaction)
@@ -161,11 +163,11 @@ func (c *Coordinator) resolve(ctx context.Context, id string, commit bool) error
 	if _, decided := s.ledger.decisions[id]; !decided && s.prepared[id] == nil {
 		return errors.New("no such transaction is in doubt: use an ID from the list")
 	}
-	decision, opposite := kindAbort, Committing
+	chosen, opposite := kindAbort, Committing
 	if commit {
-		decision, opposite = kindForce, Aborting
+		chosen, opposite = kindForce, Aborting
 	}
-	state, _, reason := s.classify(id)
+	state, reason := s.describe(id, s.evidence(id).Verdict())
 	if state == opposite {
 		return fmt.Errorf("the transaction is %s: %s", state, reason)
 	}
@@ -177,11 +179,11 @@ func (c *Coordinator) resolve(ctx context.Context, id string, commit bool) error
 	}
 	ctx, cancel := c.bound(ctx, c.config.attemptTimeout())
 	defer cancel()
-	if err := c.log.write(ctx, s.decision(decision, id)); err != nil {
+	if err := c.log.write(ctx, s.resolution(chosen, id)); err != nil {
 		return fmt.Errorf("%w; list the transactions again", err)
 	}
 	c.config.Logger.Warn("coordinator: an operator has resolved a transaction", "transaction", id, "commit", commit)
-	if err := c.finishBranches(ctx, s.plan(id, commit), &hungResources{}); err != nil {
+	if _, err := c.finishBranches(ctx, s.plan(id, commit).forced(), &hungResources{}); err != nil {
 		return fmt.Errorf("the decision is logged, and will be retried: %w", err)
 	}
 	return nil

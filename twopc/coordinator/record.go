@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/internal/wire"
+	"github.com/tenet-go/tenet/twopc/coordinator/internal/decision"
 )
 
 // kind is the type of a record. The values are stored.
@@ -17,12 +18,20 @@ const (
 	kindRetire                    // forgets it
 
 	// Records about a transaction.
-	kindCommit // the core's decision
+	kindCommit // the owner's decision
 	kindAbort  // lets recovery abort branches after the first one is gone; or a note
 	kindForce  // an operator's decision to commit
 	kindEnd    // forgets a commit record
 	kindExpire // forgets an abort or force record
 )
+
+// asRecord returns the kind of a record about a transaction. 0 is NoRecord.
+func (k kind) asRecord() decision.Record {
+	return [...]decision.Record{
+		kindCommit: decision.CommitRecord, kindAbort: decision.AbortRecord, kindForce: decision.ForceRecord,
+		kindEnd: decision.EndRecord, kindExpire: decision.ExpireRecord,
+	}[k]
+}
 
 // record is a change to the ledger.
 type record struct {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/twopc/coordinator/internal/decision"
 )
 
 const scanInterval = time.Second
@@ -33,6 +34,7 @@ func (c *Coordinator) survey(ctx context.Context) (_ *survey, err error) {
 		return nil, fmt.Errorf("coordinator: cannot read the log: %w", err)
 	}
 	s.scan(ctx, c.rt, c.config)
+	c.observer.surveyed(s)
 	return s, nil
 }
 
@@ -85,8 +87,8 @@ func (c *Coordinator) recoverOnce(r *recovery) (again bool) {
 	}
 	found := s.findings()
 	for _, f := range found {
-		if f.action == logAbort {
-			rs = append(rs, s.decision(kindAbort, f.ID))
+		if f.action == decision.LogAbort {
+			rs = append(rs, s.resolution(kindAbort, f.ID))
 		}
 	}
 	c.finishAll(s, found, r.rounds)

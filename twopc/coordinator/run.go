@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
+	"github.com/tenet-go/tenet/twopc/coordinator/internal/decision"
 )
 
 // maxRetrying is the number of unfinished branches at which a failing resource
@@ -31,24 +32,21 @@ type Tx struct {
 	id  string
 	// settled is signaled when Run need not wait any longer.
 	settled chan struct{}
-	// leaders is the number of branches that are prepared and committed one at a
-	// time, before the others: the first branch, and its deputy if it has one.
-	leaders int
 	noted   bool // the log may have a noteDeputy
 
 	mu       sync.Mutex
 	branches []*branch // once sealed, only drive uses the elements
 	sealed   bool
-	attempts int   // the branches that have had an attempt to finish them
-	result   error // what Run returns if it stops waiting now
-	loss     error // of a lost branch; it replaces result
+	owner    decision.Owner // valid once sealed
+	attempts int            // the branches that have had an attempt to finish them
+	cause    error          // of the error that Run returns if it stops waiting now
+	loss     error          // of a lost branch; it replaces the owner's result
 }
 
 type branch struct {
 	Resource
 	id, name string
 	index    int // of the resource
-	vote     twopc.Choice
 }
 
 func (b *branch) node() machine.NodeID { return machine.NodeID(b.index) }
@@ -179,26 +177,41 @@ func (tx *Tx) run(ctx context.Context, f func(context.Context, *Tx) error) (err 
 func (tx *Tx) complete(ctx context.Context, failure error) error {
 	c := tx.c
 	tx.mu.Lock()
-	tx.sealed, tx.result = true, errPreparing
-	if failure != nil {
-		tx.result = aborted(failure)
+	tx.sealed = true
+	tx.owner = decision.NewOwner(len(tx.branches))
+	tx.cause = cmp.Or(failure, errPreparing)
+	if failure != nil || len(tx.branches) == 0 {
+		tx.owner.GiveUp()
 	}
+	c.observer.owner(tx.id, tx.owner)
 	tx.mu.Unlock()
 	c.rt.Go(func() {
-		tx.drive(ctx, failure)
+		tx.drive(ctx)
 		c.mu.Lock()
 		delete(c.live, tx.id)
 		c.mu.Unlock()
 		signal(tx.settled)
 	})
-	_ = await(ctx, c.rt, tx.settled) // the result is valid at any time
+	_ = await(ctx, c.rt, tx.settled) // the owner has a result at any time
+	if failure == nil && len(tx.branches) == 0 {
+		return nil
+	}
+	return tx.report()
+}
+
+// report returns the result of Run.
+func (tx *Tx) report() error {
 	tx.mu.Lock()
 	defer tx.mu.Unlock()
-	if tx.loss != nil {
+	result := tx.owner.Report()
+	tx.c.observer.owner(tx.id, tx.owner)
+	switch {
+	case tx.loss != nil:
 		return outcome.Unknown(fmt.Errorf("coordinator: transaction %s is committed only in part: %w", tx.id, tx.loss))
+	case result == decision.Committed:
+		return nil
+	case result == decision.Aborted:
+		return aborted(tx.cause)
 	}
-	if errors.Is(tx.result, ErrUnknown) {
-		return fmt.Errorf("coordinator: the outcome of transaction %s is unknown: %w", tx.id, tx.result)
-	}
-	return tx.result
+	return fmt.Errorf("coordinator: the outcome of transaction %s is unknown: %w", tx.id, outcome.Unknown(tx.cause))
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/twopc"
+	"github.com/tenet-go/tenet/twopc/coordinator/internal/decision"
 )
 
 // A prepare request may take effect long after its transaction has ended. The log
@@ -95,19 +96,9 @@ func (s *survey) unscanned(resources ...string) string {
 	return ""
 }
 
-// action is what recovery does about a transaction.
-type action uint8
-
-const (
-	leave action = iota
-	logAbort
-	abortBranches
-	commitBranches
-)
-
 type finding struct {
 	Transaction
-	action action
+	action decision.Action
 	// ended means that each resource in the commit record has confirmed its commit.
 	ended bool
 }
@@ -125,14 +116,12 @@ func (s *survey) findings() []finding {
 	}
 	var found []finding
 	for _, id := range sortedKeys(unfinished) {
-		state, action, reason := s.classify(id)
-		if s.isDriven(id) {
-			action = leave
-		}
+		e := s.evidence(id)
+		state, reason := s.describe(id, e.Verdict())
 		if err := s.failures[id]; err != nil {
 			reason += "; " + err.Error()
 		}
-		found = append(found, finding{Transaction: Transaction{id, state, reason, s.prepared[id]}, action: action})
+		found = append(found, finding{Transaction: Transaction{id, state, reason, s.prepared[id]}, action: e.Action()})
 	}
 	return found
 }
@@ -146,14 +135,56 @@ func (s *survey) damaged() (list []Transaction) {
 	return list
 }
 
-// isDriven reports whether a transaction is the job of its own goroutine, or of
-// another node.
-func (s *survey) isDriven(txn string) bool {
-	in := parentOf(txn)
-	if in == s.own {
-		return s.live[txn] || numberOf(txn) >= s.core.Next()
+// ownership returns the part of the evidence that says who is in charge of a
+// transaction.
+func (s *survey) ownership(txn string) decision.Evidence {
+	e := decision.Evidence{IsOwn: parentOf(txn) == s.own, IsLive: s.live[txn], Incarnation: s.ledger.incarnationOf(txn)}
+	e.HasBegun = e.IsOwn && numberOf(txn) < s.core.Next()
+	return e
+}
+
+func (s *survey) isDriven(txn string) bool { return s.ownership(txn).IsDriven() }
+
+// evidence returns all that the survey knows about a transaction.
+func (s *survey) evidence(txn string) decision.Evidence {
+	e := s.ownership(txn)
+	if e.IsOwn {
+		switch s.core.Outcome(s.inCore(txn)) {
+		case twopc.Aborted:
+			e.Remembered = decision.Aborted
+		case twopc.Committed:
+			e.Remembered = decision.Committed
+		case twopc.OutcomeUnknown:
+		}
 	}
-	return s.live[txn] || s.ledger.incarnations[in].kind == kindOpen
+	e.Entry = s.ledger.decisions[txn].kind.asRecord()
+	if note, noted := s.ledger.decisions[noteDeputy.id(txn)]; noted && note.resources == nil {
+		e.Note = decision.Unchanged
+	} else if noted {
+		e.Note = decision.HasDeputy
+	}
+	listed := sortedKeys(s.prepared[txn])
+	e.IsListed = len(listed) > 0
+	e.First = decision.Sighting{IsListed: slices.ContainsFunc(listed, isFirst), IsScanned: s.unscanned(s.firstResource(txn)) == ""}
+	e.Deputy = decision.Sighting{IsListed: slices.ContainsFunc(listed, s.isDeputy), IsScanned: s.unscanned(s.deputy(txn)...) == ""}
+	return e
+}
+
+// inCore returns the core's name for a transaction of this process's incarnation.
+func (s *survey) inCore(txn string) twopc.Txn {
+	return twopc.Txn{Coordinator: coreID, Epoch: s.core.Epoch(), Number: numberOf(txn)}
+}
+
+// firstResource returns the resource of a transaction's first branch, or "".
+func (s *survey) firstResource(txn string) string {
+	if d := s.ledger.decisions[txn]; d.kind == kindCommit {
+		return d.resources[0]
+	}
+	if listed := sortedKeys(s.prepared[txn]); len(listed) > 0 {
+		first, _ := indexesOf(listed[0])
+		return s.resourceAt(txn, first)
+	}
+	return ""
 }
 
 // isConfirmed reports whether this incarnation remembers that Commit has
@@ -162,60 +193,45 @@ func (s *survey) isConfirmed(txn string) bool {
 	if parentOf(txn) != s.own {
 		return false
 	}
-	t := twopc.Txn{Coordinator: coreID, Epoch: s.core.Epoch(), Number: numberOf(txn)}
+	t := s.inCore(txn)
 	// The core keeps a committed transaction until the last acknowledgment.
 	return s.core.Outcome(t) == twopc.Committed && s.core.Phase(t) == twopc.Absent
 }
 
-func (s *survey) classify(txn string) (State, action, string) {
-	d := s.ledger.decisions[txn]
-	_, known := s.ledger.incarnations[parentOf(txn)]
-	switch {
-	case d.kind == kindAbort:
-		return Aborting, abortBranches, "the log has an abort record"
-	case d.kind == kindForce:
-		return Committing, commitBranches, "an operator has committed it"
-	case d.kind == kindCommit && !s.hasFirst(txn) && s.unscanned(d.resources[0]) != "":
-		return Committing, leave, "the first branch must commit first, but " + s.unscanned(d.resources[0])
-	case d.kind == kindCommit && s.unscanned(s.deputy(txn)...) != "":
-		return Committing, leave, "the first branch with changes must commit first, but " + s.unscanned(s.deputy(txn)...)
-	case d.kind == kindCommit:
-		return Committing, commitBranches, cmp.Or(s.unscanned(d.resources...), "the log has a commit record")
-	case s.isDriven(txn):
-		return Undecided, leave, "its coordinator is working on it, or has not been taken over yet"
-	case logOf(txn) != s.ledger.id:
-		return Unvouched, leave, "it belongs to another log: the data directory was lost, or another application has the same Config.Name; " + s.advice(txn)
-	case !known:
-		return Unvouched, leave, "the log lacks its incarnation: the data directory may be an old copy; " + s.advice(txn)
-	}
-	if parentOf(txn) == s.own {
-		switch s.core.Outcome(twopc.Txn{Coordinator: coreID, Epoch: s.core.Epoch(), Number: numberOf(txn)}) {
-		case twopc.Aborted:
-			return Aborting, abortBranches, "a branch was prepared after its abort"
-		case twopc.Committed:
-			return Committing, commitBranches, "a resource has lost a commit"
-		case twopc.OutcomeUnknown:
+// describe returns a verdict as an operator sees it.
+func (s *survey) describe(txn string, v decision.Verdict) (_ State, reason string) {
+	first, deputy := s.firstResource(txn), s.deputy(txn)
+	switch v {
+	case decision.AbortIsRecorded:
+		return Aborting, "the log has an abort record"
+	case decision.CommitIsForced:
+		return Committing, "an operator has committed it"
+	case decision.CommitAwaitsFirst:
+		return Committing, "the first branch must commit first, but " + s.unscanned(first)
+	case decision.CommitAwaitsDeputy:
+		return Committing, "the first branch with changes must commit first, but " + s.unscanned(deputy...)
+	case decision.CommitIsRecorded:
+		return Committing, cmp.Or(s.unscanned(s.ledger.decisions[txn].resources...), "the log has a commit record")
+	case decision.InProgress:
+		return Undecided, "its coordinator is working on it, or has not been taken over yet"
+	case decision.IncarnationIsMissing:
+		if logOf(txn) != s.ledger.id {
+			return Unvouched, "it belongs to another log: the data directory was lost, or another application has the same Config.Name; " + s.advice(txn)
 		}
+		return Unvouched, "the log lacks its incarnation: the data directory may be an old copy; " + s.advice(txn)
+	case decision.AbortIsRemembered:
+		return Aborting, "a branch was prepared after its abort"
+	case decision.CommitIsRemembered:
+		return Committing, "a resource has lost a commit"
+	case decision.NoBranchHasCommitted:
+		return Aborting, "it has no commit record, and no branch has committed"
+	case decision.NoChangeHasCommitted:
+		return Aborting, "it has no commit record, and no branch with changes has committed"
+	case decision.OutcomeAwaitsLeader:
+		return Undecided, "the outcome depends on the first branch, but " + cmp.Or(s.unscanned(first), s.unscanned(deputy...))
+	default:
+		return Unvouched, "the log lacks its decision: the data directory may be an old copy; " + s.advice(txn)
 	}
-	return s.classifyOrphan(txn)
-}
-
-// classifyOrphan handles a transaction that has no record, and cannot get a commit
-// record any more. The log may have lost one, so only the first branch can tell.
-func (s *survey) classifyOrphan(txn string) (State, action, string) {
-	if s.hasFirst(txn) {
-		return Aborting, logAbort, "it has no commit record, and no branch has committed"
-	}
-	branches := sortedKeys(s.prepared[txn])
-	_, firstIsUnchanged := s.ledger.decisions[noteDeputy.id(txn)]
-	if firstIsUnchanged && (s.deputy(txn) == nil || slices.ContainsFunc(branches, s.isDeputy)) {
-		return Aborting, logAbort, "it has no commit record, and no branch with changes has committed"
-	}
-	first, _ := indexesOf(branches[0])
-	if why := cmp.Or(s.unscanned(s.resourceAt(txn, first)), s.unscanned(s.deputy(txn)...)); why != "" {
-		return Undecided, leave, "the outcome depends on the first branch, but " + why
-	}
-	return Unvouched, leave, "the log lacks its decision: the data directory may be an old copy; " + s.advice(txn)
 }
 
 // hasFirst reports whether the first branch of a transaction is prepared.
@@ -286,9 +302,9 @@ func dropOldest(entries []entry, keep int, k kind) (rs batch) {
 	return rs
 }
 
-// decision returns an abort or force record, which lasts until all resources that
+// resolution returns an abort or force record, which lasts until all resources that
 // may have a branch were scanned.
-func (s *survey) decision(k kind, txn string) record {
+func (s *survey) resolution(k kind, txn string) record {
 	resources := s.ledger.incarnations[parentOf(txn)].resources
 	if resources == nil {
 		resources = sortedKeys(s.scans)
