@@ -17,8 +17,8 @@ type request struct {
 	kind  taskKind
 	write Write
 	// held is the state whose value a write has got.
-	held  string
-	move  Move
+	held string
+	move Move
 }
 
 // accepts notes a request that the node has not refused.
