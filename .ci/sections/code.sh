@@ -3,7 +3,7 @@
 
 # run_code proves the cores that internal/proof/proved.go lists, without a cache.
 run_code() {
-  local cores tagged
+  local cores tagged explored
   read -ra cores < <(grep '^var Proved' internal/proof/proved.go | grep -o '"[a-z/]*"' | sed 's|"|./|' | tr -d '"' | xargs)
   read -ra tagged < <(git grep -l '^//go:build proof$' -- '*.go' ':!*/testdata/*' | sed 's|^|./|; s|/[^/]*$||' | sort -u | xargs)
   command -v z3 >/dev/null || provide z3
@@ -17,9 +17,11 @@ run_code() {
   lazy "$bin/golangci-lint" run --allow-parallel-runners --build-tags proof "${cores[@]}"
   heading "the verifier's own tests, and the theorems in the explorer's runs"
   go test -C internal/verifier -vet=off -count=1 ./...
-  go test -vet=off -tags proof -run 'TestTheoremsHoldInRuns|TestRunsRefute' -v "${cores[@]}" | tee "$work/theorems"
-  [ "$(grep -c '^--- PASS: TestTheoremsHoldInRuns' "$work/theorems")" -eq ${#cores[@]} ] ||
-    fail "each of ${cores[*]} needs a test TestTheoremsHoldInRuns: see paxos/proof_explored_test.go"
+  # The theorems of the coordinator's decisions need running nodes: see the section race.
+  read -ra explored < <(printf '%s\n' "${cores[@]}" | grep -v '^./twopc/coordinator/' | xargs)
+  go test -vet=off -tags proof -run 'TestTheoremsHoldInRuns|TestRunsRefute' -v "${explored[@]}" | tee "$work/theorems"
+  [ "$(grep -c '^--- PASS: TestTheoremsHoldInRuns' "$work/theorems")" -eq ${#explored[@]} ] ||
+    fail "each of ${explored[*]} needs a test TestTheoremsHoldInRuns: see paxos/proof_explored_test.go"
   heading "proofs of the Go code"
   go test -C internal/verifier -vet=off -count=1 -timeout 1h -v -run 'TestProofs$' . -proofs
 }

@@ -4,10 +4,10 @@ import "strings"
 
 // Proved lists the packages whose proofs are complete. CI proves them, tenet verify
 // reports them, and the manual lists their assumptions.
-var Proved = []string{"paxos", "twopc", "raft", "rsm", "lock", "counter/internal/named"}
+var Proved = []string{"paxos", "twopc", "raft", "rsm", "lock", "counter/internal/named", "paxos/register", "twopc/coordinator/internal/decision"}
 
 // WithoutNodes lists those of Proved whose proofs declare no Kind.
-var WithoutNodes = []string{"rsm", "lock", "counter/internal/named"}
+var WithoutNodes = []string{"rsm", "lock", "counter/internal/named", "twopc/coordinator/internal/decision"}
 
 // BugsOf returns the directory with the injected bugs of a proved package.
 func BugsOf(core string) string {

@@ -112,6 +112,9 @@ func (c *catalog) codeProofs() check {
 	inputs := c.testsBelow(verifierDir)
 	for _, name := range c.names {
 		dir := path.Dir(name)
+		if dir == "twopc/coordinator" {
+			continue // it has only a test of the theorems, which the section race runs
+		}
 		if path.Ext(name) == ".go" && slices.Contains(c.packages, dir) && proofTag.Match(c.content[name]) {
 			inputs = append(inputs, tests(dir))
 		}
