@@ -4,7 +4,6 @@ import (
 	"flag"
 	"reflect"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
