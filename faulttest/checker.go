@@ -21,13 +21,17 @@ import (
 type checker struct {
 	// property is what a valid history shows.
 	property string
-	// flags select the same check in tenet history check.
-	flags string
-	// decide checks the page's history, and fills in the verdict and its evidence.
-	decide func(context.Context, *page.Page) error
+	// flags select the same check in tenet history check. They are empty for the
+	// user's model, which that command does not know.
+	flags  string
+	decide decider
 	// err is set if the checker's arguments are wrong.
 	err error
 }
+
+// decider checks the page's history, and fills in the verdict and its evidence.
+// originals has an element for each operation of that history.
+type decider func(ctx context.Context, p *page.Page, originals []*original) error
 
 func linearizable(name string, o model.Options) checker {
 	m, err := model.New(name, o)
@@ -40,36 +44,49 @@ func linearizable(name string, o model.Options) checker {
 		readings = "add-results=new"
 		flags += " --reading " + string(readings)
 	}
-	decide := func(ctx context.Context, p *page.Page) error {
+	return checker{"linearizable " + name, flags, decideLinearizable(m, readings), err}
+}
+
+func decideLinearizable(m model.Model, readings history.Readings) decider {
+	return func(ctx context.Context, p *page.Page, _ []*original) error {
 		p.History.Readings = readings
 		v, err := linearizability.Check(ctx, m, p.History, linearizability.Options{})
 		if err != nil {
 			return err
 		}
-		p.Verdict, p.Reason = v.Outcome.String(), v.Why
-		if v.Failed == nil {
-			return nil
-		}
-		p.Reason = "no order of the operations explains their results"
-		if e := v.Explanation; e != nil {
-			p.Reason, p.States, p.Earliest = e.Sentence, e.StatesBefore, e.Earliest
-		}
-		p.Reason = fmt.Sprintf("key %s: %s", v.Failed.Key, p.Reason)
-		if w := v.Failed.Witness; w != nil {
-			p.Witness, p.Pending = w.Ops, map[int32]bool{}
-			for _, i := range w.Ops {
-				p.Pending[i] = p.History.Operations[i].Return > w.Cut
-			}
+		showVerdict(p, v, func(position int32) int32 { return position })
+		if v.Failed != nil && !v.Failed.Key.IsNil() {
+			p.Reason = fmt.Sprintf("key %s: %s", v.Failed.Key, p.Reason)
 		}
 		return nil
 	}
-	return checker{"linearizable " + name, flags, decide, err}
+}
+
+// showVerdict puts a verdict on the page. index maps a position in the verdict to
+// an operation of the page's history.
+func showVerdict(p *page.Page, v *linearizability.Verdict, index func(position int32) int32) {
+	p.Verdict, p.Reason = v.Outcome.String(), v.Why
+	if v.Failed == nil {
+		return
+	}
+	p.Reason = "no order of the operations explains their results"
+	if e := v.Explanation; e != nil {
+		p.Reason, p.States, p.Earliest = e.Sentence, e.StatesBefore, index(e.Earliest)
+	}
+	if w := v.Failed.Witness; w != nil {
+		p.Pending = map[int32]bool{}
+		for _, position := range w.Ops {
+			i := index(position)
+			p.Witness = append(p.Witness, i)
+			p.Pending[i] = p.History.Operations[i].Return > w.Cut
+		}
+	}
 }
 
 var balanced = checker{
 	property: "bank with a constant total",
 	flags:    "--model bank --total 0 --negative-balances",
-	decide: func(_ context.Context, p *page.Page) error {
+	decide: func(_ context.Context, p *page.Page, _ []*original) error {
 		bank, err := workload.New("bank")
 		if err != nil {
 			return err
@@ -89,7 +106,7 @@ var balanced = checker{
 
 func isolated(name string) checker {
 	level, err := isolation.Parse(name)
-	decide := func(ctx context.Context, p *page.Page) error {
+	decide := func(ctx context.Context, p *page.Page, _ []*original) error {
 		v, err := transaction.Check(ctx, p.History, transaction.Options{Model: transaction.ListAppend, Level: &level, OnlyLevel: true})
 		if err != nil {
 			return err

@@ -44,11 +44,18 @@ type client struct {
 	errors  int
 	// observed is set once a result has shown the effect of a write.
 	observed bool
+	// firstResult is used by observeChange.
+	firstResult *history.Value
 	// hung is set if a call was abandoned.
 	hung error
 
 	successes atomic.Int64
 	lastError atomic.Value // a string
+	// steps counts the finished calls of step, whatever their outcome.
+	steps atomic.Int64
+	// lastWrite and lastFailure are the times at which the latest successful write,
+	// and the latest call with an error, began.
+	lastWrite, lastFailure atomic.Int64
 }
 
 func newClient(r *run, index int) *client {
@@ -65,6 +72,7 @@ func (c *client) step(ctx context.Context) {
 	if c.connect(ctx) {
 		c.run.Workload.step(ctx, c)
 	}
+	c.steps.Add(1)
 }
 
 // readBack reads the client's share of the keys, which exposes lost writes.
@@ -77,6 +85,9 @@ func (c *client) readBack(ctx context.Context, lastKey int) {
 // probe aborts the run if a read succeeds before any server has started. Such a
 // client would write to somebody else's server, which no fault affects.
 func (c *client) probe(ctx context.Context) {
+	if c.run.Workload.read == nil {
+		return // a write could damage that server
+	}
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	if c.connect(ctx) && c.run.Workload.read(ctx, c, 0) == nil {
@@ -134,6 +145,7 @@ func (c *client) logError(call string, err error) {
 // invoke calls the user's code under the timeout. If the call hangs, invoke aborts
 // the run and ends the client's goroutine, whose variables the call may still use.
 func invoke[T any](ctx context.Context, c *client, name string, f func(context.Context) (T, error)) (result T, err error) {
+	began := c.run.recorder.elapsed()
 	ctx, cancel := context.WithTimeout(ctx, c.run.Timeout)
 	returned := make(chan struct{})
 	go func() {
@@ -144,23 +156,45 @@ func invoke[T any](ctx context.Context, c *client, name string, f func(context.C
 	<-ctx.Done()
 	select {
 	case <-returned:
-	case <-time.After(max(c.run.Outage, c.run.Recovery)):
+	case <-time.After(c.run.hangLimit()):
 		c.conn = nil
 		c.hung = fmt.Errorf("client %d hangs in %s: a call must return when its context ends", c.index, name)
 		c.run.abort(errors.New("a client hangs"))
 		runtime.Goexit()
 	}
+	if err != nil {
+		c.lastFailure.Store(int64(began))
+	}
 	return result, err
 }
 
-// call runs and records an operation. After an error, the client may be
-// disconnected.
+// request is an operation before its call.
+type request struct {
+	f          string
+	key, input history.Value
+	// original is nil in the built-in workloads.
+	original *original
+}
+
+// original has the Go values of one of the user's operations.
+type original struct {
+	input, output any
+	isWrite       bool
+}
+
+// call is submit for the built-in workloads.
 func (c *client) call(ctx context.Context, f string, key, input history.Value, do func(context.Context) (history.Value, error)) error {
+	return c.submit(ctx, request{f: f, key: key, input: input}, do)
+}
+
+// submit runs and records an operation. After an error, the client may be
+// disconnected.
+func (c *client) submit(ctx context.Context, q request, do func(context.Context) (history.Value, error)) error {
 	record := func(t history.EventType, v history.Value) {
-		c.run.recorder.add(history.Event{Type: t, Process: c.process, HasProcess: true, F: f, Key: key, Value: v})
+		c.run.recorder.add(history.Event{Type: t, Process: c.process, HasProcess: true, F: q.f, Key: q.key, Value: v}, q.original)
 	}
-	record(history.EventInvoke, input)
-	output, err := invoke(ctx, c, f, do)
+	record(history.EventInvoke, q.input)
+	output, err := invoke(ctx, c, q.f, do)
 	if err == nil {
 		record(history.EventOK, output)
 		c.run.spent.Add(1)
@@ -168,14 +202,14 @@ func (c *client) call(ctx context.Context, f string, key, input history.Value, d
 		c.errors = 0
 		return nil
 	}
-	c.logError(f, err)
+	c.logError(q.f, err)
 	if errors.Is(err, ErrNotApplied) {
-		record(history.EventFail, input)
+		record(history.EventFail, q.input)
 		if c.errors++; c.errors < maxErrors {
 			return err
 		}
 	} else {
-		record(history.EventInfo, input)
+		record(history.EventInfo, q.input)
 		c.run.spent.Add(unknownCost)
 		c.process += int64(c.run.Clients)
 	}

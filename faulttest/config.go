@@ -2,8 +2,10 @@ package faulttest
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"runtime"
@@ -17,13 +19,20 @@ type Config struct {
 	Nodes int
 	// Command returns the command line of a server, which must stay in the
 	// foreground. It is called once for each node. If it is nil, the caller
-	// provides the system under test, and there can be no Faults.
+	// provides the system under test, and Faults can have only custom faults.
 	Command func(*Node) []string
 	// Init, if set, returns a command line that runs to completion before the
 	// node's first start, such as initdb.
 	Init func(*Node) []string
 	// Unprivileged runs the commands as the user nobody if the test runs as root.
 	Unprivileged bool
+	// Setup, if set, runs after the servers have started and before the workload,
+	// for example to join the nodes or to create a table. The servers may not listen
+	// yet, so it is called again after an error, for up to Recovery.
+	Setup func(ctx context.Context, cluster []*Node) error
+	// Leader, if set, reports whether a node regards itself as the leader. It is
+	// called for several nodes at once, each under Timeout. [AtLeader] needs it.
+	Leader func(context.Context, *Node) (bool, error)
 
 	// Workload is required.
 	Workload Workload
@@ -36,15 +45,29 @@ type Config struct {
 	// Timeout limits each operation. The default is one second.
 	Timeout time.Duration
 	// Recovery limits how long a client may go without success while no fault is
-	// active. It also limits Init, and the wait for traffic in a Partition. The
-	// default is two minutes.
+	// active. It also limits Init, Setup, an [Injector], and the waits for a leader
+	// and for traffic in a Partition. The default is two minutes.
 	Recovery time.Duration
 
-	// Faults are injected one at a time, in random order. List a fault several
-	// times to repeat it.
+	// Faults are injected in random order. List a fault several times to repeat it.
 	Faults []Fault
-	// Outage is the maximum length of a fault, and twice the minimum. It should be
-	// longer than a failover. The default is two seconds.
+	// CustomFaults defines further kinds of faults, which Faults can then list.
+	CustomFaults map[Fault]Injector
+	// Overlap is how many faults may be active at once, each on another node. Where
+	// a fault would end, the next one begins, and then they heal together. The
+	// default is 1.
+	Overlap int
+	// Failover limits how long a fault waits for the system to react. It then lasts
+	// at least one to two seconds more. The default is 30 seconds.
+	//
+	// The system has reacted when a client of a healthy node has completed a write.
+	// If the target still runs, that write may have gone to the target. So Leader
+	// must also name a healthy node or, if Leader is nil, a client of the target must
+	// have had an error. A fault that leaves fewer than half of the nodes healthy
+	// waits for no reaction.
+	Failover time.Duration
+	// Outage, if set, replaces Failover: each fault lasts between half of Outage and
+	// Outage, whether or not the system has reacted.
 	Outage time.Duration
 	// Seed determines the faults and the clients' random choices. 0 picks a seed.
 	Seed uint64
@@ -59,7 +82,10 @@ func (c Config) withDefaults() Config {
 	c.Operations = cmp.Or(c.Operations, 1000)
 	c.Timeout = cmp.Or(c.Timeout, time.Second)
 	c.Recovery = cmp.Or(c.Recovery, 2*time.Minute)
-	c.Outage = cmp.Or(c.Outage, 2*time.Second)
+	c.Overlap = cmp.Or(c.Overlap, 1)
+	if c.Outage == 0 {
+		c.Failover = cmp.Or(c.Failover, 30*time.Second)
+	}
 	c.Dir = cmp.Or(c.Dir, os.TempDir())
 	c.Seed = cmp.Or(c.Seed, 1+rand.Uint64N(1e9))
 	return c
@@ -76,15 +102,36 @@ func (c Config) validate() error {
 	refuse(c.Workload.err != nil, "%w", c.Workload.err)
 	refuse(c.Nodes < 0 || c.Operations < 0, "%d Nodes and %d Operations: neither may be negative", c.Nodes, c.Operations)
 	refuse(c.Clients < c.Nodes, "%d Clients for %d Nodes: each node needs a client", c.Clients, c.Nodes)
-	refuse(min(c.Timeout, c.Recovery, c.Outage) < time.Millisecond,
-		"Timeout %v, Recovery %v and Outage %v: each must be at least 1ms", c.Timeout, c.Recovery, c.Outage)
-	refuse(c.Command == nil && (len(c.Faults) > 0 || c.Init != nil), "Faults or Init without a Command: set Command")
-	for _, f := range c.Faults {
-		refuse(!slices.Contains(allFaults, f), "unknown fault %q: expected one of %q", f, allFaults)
+	refuse(min(c.Timeout, c.Recovery) < time.Millisecond, "Timeout %v and Recovery %v: each must be at least 1ms", c.Timeout, c.Recovery)
+	refuse(c.Outage != 0 && c.Outage < time.Millisecond, "Outage %v: it must be at least 1ms", c.Outage)
+	refuse(c.Failover != 0 && c.Failover < time.Millisecond, "Failover %v: it must be at least 1ms", c.Failover)
+	refuse(c.Outage != 0 && c.Failover != 0, "both Outage and Failover: set Outage for faults of a fixed length, or Failover to wait for a reaction")
+	refuse(c.Overlap < 1 || c.Overlap > max(1, c.Nodes), "Overlap %d: expected 1 to the number of Nodes, which is %d", c.Overlap, c.Nodes)
+	refuse(c.Command == nil && c.Init != nil, "Init without a Command: set Command")
+
+	custom := slices.Sorted(maps.Keys(c.CustomFaults))
+	for _, f := range custom {
+		_, atLeader := f.split()
+		refuse(f == "" || atLeader || slices.Contains(builtinFaults, f), "a custom fault is named %q, which is reserved: rename it", f)
+		refuse(c.CustomFaults[f] == nil, "the custom fault %q is nil: set an Injector", f)
 	}
-	if slices.Contains(c.Faults, Partition) {
-		refuse(c.Nodes == 1, "a Partition of one node: add Nodes, or use Pause")
-		refuse(runtime.GOOS != "linux", "a Partition on %s: run the test on Linux, or omit the fault", runtime.GOOS)
+	known := slices.Concat(builtinFaults, custom)
+	distinct := slices.Compact(slices.Sorted(slices.Values(c.Faults)))
+	for _, f := range distinct {
+		kind, atLeader := f.split()
+		refuse(!slices.Contains(known, kind), "unknown fault %q: expected one of %q, or add it to CustomFaults", kind, known)
+		refuse(c.Command == nil && slices.Contains(builtinFaults, kind), "the fault %q without a Command: set Command", f)
+		refuse(atLeader && c.Leader == nil, "the fault %q without Leader: set Leader", f)
+		refuse(atLeader && kind == KillAll, "the fault %q: use AtLeader(Kill), or KillAll", f)
+		refuse(kind == Partition && c.Nodes == 1, "a Partition of one node: add Nodes, or use Pause")
+		refuse(kind == Partition && runtime.GOOS != "linux", "a Partition on %s: run the test on Linux, or omit the fault", runtime.GOOS)
 	}
 	return errors.Join(errs...)
+}
+
+// hangLimit is how long a call may outlast its context. A call that is merely
+// blocked by the faults gets the time to return after they have healed.
+func (c Config) hangLimit() time.Duration {
+	longestFault := cmp.Or(c.Outage, c.Failover+defaultLength)
+	return max(c.Recovery, time.Duration(c.Overlap)*longestFault)
 }

@@ -12,12 +12,20 @@
 // A run passes only if its history is valid, an operation has observed a write,
 // no server has exited by itself, and every client succeeds after every fault.
 // Otherwise it saves the history, the logs, and a page with the faults and
-// latencies. See [docs/check/real-servers.md].
+// latencies. Its [Report] says what each fault has tested. See
+// [docs/check/real-servers.md].
+//
+// # Faults
+//
+// By default, a fault lasts until the system has reacted, within
+// [Config.Failover]. [AtLeader] aims a fault at the leader, [Config.CustomFaults]
+// adds your own, and [Config.Overlap] combines them.
 //
 // # Clients
 //
 // Each [Workload] takes a function that connects a client to a node, and lists
-// the methods that the client needs. [SQL] connects clients for all workloads.
+// the methods that the client needs. [SQL] connects clients for all built-in
+// workloads. [Custom] and [Porcupine] take your own operations and model.
 //
 //   - The system starts empty. Keys count from 0, and written values are positive.
 //   - An error means that the outcome is unknown, unless it matches
@@ -28,7 +36,7 @@
 //
 // # Limits
 //
-// A seed determines the order, targets and lengths of the faults, but not the
+// A seed determines the order and the random targets of the faults, but not the
 // servers' timing. A kill loses no data that has reached the operating system.
 // Starting servers needs Linux or macOS, and [Partition] needs Linux.
 //

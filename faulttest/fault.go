@@ -1,19 +1,17 @@
 package faulttest
 
 import (
+	"cmp"
 	"context"
-	"errors"
-	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
-
-	"github.com/tenet-go/tenet/internal/check/faultnet"
-	"github.com/tenet-go/tenet/linearizability/page"
-	"github.com/tenet-go/tenet/machine"
 )
 
-// Fault is a kind of fault. It affects a server with all its child processes.
+// Fault is a kind of fault: one of the constants, or a key of
+// [Config.CustomFaults]. It affects a server with all its child processes.
 type Fault string
 
 const (
@@ -28,94 +26,59 @@ const (
 	Partition Fault = "partition"
 )
 
-var allFaults = []Fault{Kill, KillAll, Pause, Partition}
+var builtinFaults = []Fault{Kill, KillAll, Pause, Partition}
+
+const leaderSuffix = " at the leader"
+
+// AtLeader returns a fault that hits the node that is the leader at that moment,
+// according to [Config.Leader].
+func AtLeader(f Fault) Fault { return f + leaderSuffix }
+
+// split is the inverse of AtLeader.
+func (f Fault) split() (kind Fault, atLeader bool) {
+	name, atLeader := strings.CutSuffix(string(f), leaderSuffix)
+	return Fault(name), atLeader
+}
+
+// Injector begins a custom fault on a node, and returns the function that ends
+// it. That function is called even if the run has failed in the meantime. It is
+// nil for a fault without a duration, such as a leadership transfer.
+//
+// An error of either function fails the run. Each must return when its context
+// ends, which is after [Config.Recovery]. The context also ends when the function
+// returns, so work that lasts as long as the fault needs a context of its own.
+type Injector func(ctx context.Context, n *Node) (heal func(context.Context) error, err error)
 
 // outage is a planned fault.
 type outage struct {
-	fault  Fault
-	node   int // an index
+	kind     Fault
+	atLeader bool
+	node     int // an index; unused with atLeader
+	// length is the whole length if Config.Outage is set. Otherwise it counts from
+	// the system's reaction.
 	length time.Duration
 }
+
+// defaultLength is the maximum of outage.length if Config.Outage is not set.
+const defaultLength = 2 * time.Second
 
 // schedule derives the faults from the seed. Repeats of a fault visit the nodes
 // in turn.
 func schedule(c Config) []outage {
 	random := rand.New(rand.NewPCG(c.Seed, 0))
 	next := map[Fault]int{}
-	for _, f := range allFaults {
+	for _, f := range slices.Concat(builtinFaults, slices.Sorted(maps.Keys(c.CustomFaults))) {
 		next[f] = random.IntN(c.Nodes)
 	}
+	longest := cmp.Or(c.Outage, defaultLength)
 	var plan []outage
 	for _, i := range random.Perm(len(c.Faults)) {
 		f := c.Faults[i]
-		plan = append(plan, outage{f, next[f] % c.Nodes, c.Outage - time.Duration(random.Int64N(int64(c.Outage)))/2})
+		o := outage{node: next[f] % c.Nodes}
+		o.kind, o.atLeader = f.split()
+		o.length = longest - time.Duration(random.Int64N(int64(longest)))/2
+		plan = append(plan, o)
 		next[f]++
 	}
 	return plan
-}
-
-// inject injects a fault, and returns when it has healed.
-func (r *run) inject(ctx context.Context, o outage) {
-	n := r.nodes[o.node]
-	targets := []*Node{n}
-	start := r.recorder.elapsed()
-	var heal func()
-	switch o.fault {
-	case Kill:
-		heal = kill(targets)
-	case KillAll:
-		targets = r.nodes
-		heal = kill(targets)
-	case Pause:
-		p := n.process.Load()
-		p.Pause()
-		heal = p.Resume
-	case Partition:
-		heal = r.isolate(ctx, n)
-	}
-	sleep(ctx, o.length)
-	heal()
-	end := r.recorder.elapsed()
-	for _, n := range targets {
-		r.recorder.logf("node %d: end of %s, which began at %.3f s", n.ID, o.fault, start.Seconds())
-		r.injected = append(r.injected, page.Fault{Name: string(o.fault), Node: n.ID, Start: start, End: end})
-	}
-}
-
-func kill(nodes []*Node) (restart func()) {
-	for _, n := range nodes {
-		n.process.Load().Pause() // so that no node sees another one die
-	}
-	for _, n := range nodes {
-		n.process.Swap(nil).Kill()
-	}
-	return func() {
-		for _, n := range nodes {
-			n.start()
-		}
-	}
-}
-
-// isolate partitions a node from its peers. Healing waits until the partition has
-// held back some traffic.
-func (r *run) isolate(ctx context.Context, n *Node) (heal func()) {
-	if !slices.ContainsFunc(r.nodes, (*Node).hasProxy) {
-		r.abort(errors.New("a Partition without proxies: use Node.ProxyPort in the addresses of peers"))
-	}
-	if err := n.process.Load().Identifiable(); err != nil {
-		r.abort(fmt.Errorf("a Partition cannot work on this system: %w", err))
-	}
-	var routes []faultnet.Route
-	for _, peer := range r.nodes {
-		if peer != n {
-			routes = append(routes, faultnet.Between(machine.NodeID(n.ID), machine.NodeID(peer.ID))...)
-		}
-	}
-	reconnect := r.network.Cut(routes...)
-	return func() {
-		if r.timesOut(ctx, func() bool { return slices.ContainsFunc(routes, r.network.Holding) }) {
-			r.abort(fmt.Errorf("the partition of node %d held back no traffic for %v: peers must advertise and dial only Node.ProxyPort", n.ID, r.Recovery))
-		}
-		reconnect()
-	}
 }

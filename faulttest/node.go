@@ -60,6 +60,12 @@ func (n *Node) ProxyPort(name string) string {
 	})
 }
 
+// Kill sends SIGKILL to the node's processes and waits for their end. It is for
+// an [Injector], which may then change the files in Dir. That Injector, or the
+// function that heals its fault, must call restart. Kill does nothing if the node
+// is not running.
+func (n *Node) Kill() (restart func()) { return sync.OnceFunc(kill([]*Node{n})) }
+
 func (n *Node) allocate(ports map[string]string, name string, newAddress func() (string, error)) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -88,12 +94,18 @@ func (n *Node) identify(c net.Conn) machine.NodeID {
 		processes = append(processes, peer.process.Load())
 		peer.starting.Unlock()
 	}
-	i := proctree.Dialer(c, processes)
-	if i < 0 {
-		return faultnet.Clients
+	if i := proctree.Dialer(c, processes); i >= 0 {
+		return machine.NodeID(n.Cluster[i].ID)
 	}
-	return machine.NodeID(n.Cluster[i].ID)
+	if proctree.Abandoned(c) {
+		return n.run.unidentified()
+	}
+	return faultnet.Clients
 }
+
+// unidentified is the ID of a dialer that has closed its connection before the
+// lookup, as after a timeout on a busy machine. It may have been any node.
+func (r *run) unidentified() machine.NodeID { return machine.NodeID(r.Nodes + 1) }
 
 // create creates the node's directory and log. The log is unlinked at once, so
 // that it is neither in the server's way nor left behind.
@@ -166,10 +178,22 @@ func describeExit(code int) string {
 	return fmt.Sprint("exited unexpectedly with code ", code)
 }
 
-func (n *Node) stop() {
+func (n *Node) stop() { n.stopWith((*proctree.Process).Stop) }
+
+// stopWith ends the node's process, if there is one. It clears the field first, so
+// that the exit is not taken for a crash.
+func (n *Node) stopWith(end func(*proctree.Process)) {
 	if p := n.process.Swap(nil); p != nil {
-		p.Stop()
+		end(p)
 	}
+}
+
+// running returns the node's process, for a fault that needs one.
+func (n *Node) running() (*proctree.Process, error) {
+	if p := n.process.Load(); p != nil {
+		return p, nil
+	}
+	return nil, fmt.Errorf("node %d is not running: a custom fault must call the restart function of Node.Kill", n.ID)
 }
 
 // errorf returns an error that quotes the end of the node's log.

@@ -15,6 +15,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/tenet-go/tenet/internal/check/faultnet"
+	"github.com/tenet-go/tenet/machine"
 )
 
 func TestMain(m *testing.M) {
@@ -108,6 +109,27 @@ func TestPauseLosesNothing(t *testing.T) {
 	require.NoDirExists(t, dir)
 }
 
+func TestKillOfTheOnlyNodeWaitsForNoReaction(t *testing.T) {
+	c := servers(t, 1, Kill)
+	c.Outage, c.Failover = 0, time.Hour
+	r, _ := Run(t.Context(), c)
+	require.Equal(t, "no operation succeeded during this fault, so it tested only the recovery", r.Faults()[0].Warning)
+}
+
+func TestCustomFaultRestartsANode(t *testing.T) {
+	c := servers(t, 1, "restart")
+	c.CustomFaults = map[Fault]Injector{"restart": func(_ context.Context, n *Node) (func(context.Context) error, error) {
+		restart := n.Kill()
+		n.Kill()() // it is not running
+		restart()
+		restart() // a second server would exit, because its port is in use
+		return nil, nil
+	}}
+	r, err := Run(t.Context(), c)
+	require.EqualError(t, err, r.String(), "the lost data is the only problem")
+	requireSaved(t, r, "invalid")
+}
+
 func TestPartitionSeparatesOnlyOneNode(t *testing.T) {
 	r := newRun(servers(t, 3).withDefaults())
 	server := r.Command
@@ -133,11 +155,14 @@ func TestPartitionSeparatesOnlyOneNode(t *testing.T) {
 		return err == nil
 	}
 	require.Eventually(t, func() bool { return reaches(0, 1, time.Minute) && reaches(0, 2, time.Minute) }, time.Minute, tick)
-	heal := r.isolate(t.Context(), r.nodes[0])
+	heal, err := r.isolate(r.nodes[0])
+	require.NoError(t, err)
 	require.False(t, reaches(0, 1, 200*time.Millisecond))
 	require.False(t, reaches(2, 0, 200*time.Millisecond))
 	require.True(t, reaches(1, 2, time.Minute))
 	require.True(t, reaches(0, 0, time.Minute))
+	requireAbandonedIsHeld(t, r, r.nodes[1])
+	r.awaitHeldTraffic(t.Context(), r.nodes[0])
 	heal()
 	require.True(t, reaches(0, 1, time.Minute))
 
@@ -145,8 +170,26 @@ func TestPartitionSeparatesOnlyOneNode(t *testing.T) {
 	r.Recovery, r.abort = tick, func(err error) { cause = err }
 	require.NoError(t, r.network.Close())
 	r.network = faultnet.New() // without connections that are still closing
-	r.isolate(t.Context(), r.nodes[0])()
+	r.awaitHeldTraffic(t.Context(), r.nodes[0])
 	require.ErrorContains(t, cause, "held back no traffic")
+}
+
+// requireAbandonedIsHeld sends a write to a node's proxy during a partition, and
+// closes the connection before the proxy can look up its dialer.
+func requireAbandonedIsHeld(t *testing.T, r *run, n *Node) {
+	func() {
+		n.starting.Lock() // identify waits for it
+		defer n.starting.Unlock()
+		c, err := net.Dial("tcp", "127.0.0.1:"+n.ProxyPort(""))
+		require.NoError(t, err)
+		fmt.Fprint(c, "write 9 9")
+		require.NoError(t, c.Close())
+	}()
+	route := faultnet.Route{From: r.unidentified(), To: machine.NodeID(n.ID)}
+	require.Eventually(t, func() bool { return r.network.Holding(route) }, time.Minute, tick)
+	value, err := remote(n.Port("")).Read(t.Context(), 9)
+	require.NoError(t, err)
+	require.Zero(t, value)
 }
 
 func TestBrokenSetupFails(t *testing.T) {

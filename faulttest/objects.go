@@ -19,6 +19,48 @@ func Register[C interface {
 	return mix(linearizable("register", startsAtZero), connect, writing("write", C.Write), read, read)
 }
 
+// CompareAndSet is like [Register], with a third operation. CompareAndSet stores
+// value if the key has the expected one, and reports whether it has done so. A key
+// that was not written has the value 0. A run passes only if a swap has succeeded.
+func CompareAndSet[C interface {
+	Write(ctx context.Context, key, value int) error
+	Read(ctx context.Context, key int) (int, error)
+	CompareAndSet(ctx context.Context, key, expected, value int) (bool, error)
+}](connect func(context.Context, *Node) (C, error)) Workload {
+	get := func(ctx context.Context, c *client, conn C, key int) (value int, err error) {
+		err = c.call(ctx, "read", integer(key), history.Nil, func(ctx context.Context) (history.Value, error) {
+			value, err = conn.Read(ctx, key)
+			return integer(value), err
+		})
+		return value, err
+	}
+	read := func(ctx context.Context, c *client, conn C, key int) error {
+		_, err := get(ctx, c, conn, key)
+		return err
+	}
+	update := func(ctx context.Context, c *client, conn C, key int) error {
+		expected, err := get(ctx, c, conn, key)
+		if err != nil {
+			return err
+		}
+		// Half of the swaps follow at once, and are likely to succeed. The others wait, so
+		// that they overlap with other calls, or find that the value has changed.
+		if c.coin() {
+			c.awaitTick(ctx)
+		}
+		value := c.run.uniqueValue()
+		input := integers([]int{expected, value})
+		return c.call(ctx, "cas", integer(key), input, func(ctx context.Context) (history.Value, error) {
+			swapped, err := conn.CompareAndSet(ctx, key, expected, value)
+			c.observe(swapped && expected != 0, err)
+			return history.Bool(swapped), err
+		})
+	}
+	w := mix(linearizable("cas-register", startsAtZero), connect, writing("write", C.Write), update, read)
+	w.unobserved = "no CompareAndSet replaced a written value"
+	return w
+}
+
 // Counter checks that each key is a linearizable counter that starts at 0.
 // Increment adds 1 and returns the new value.
 func Counter[C interface {

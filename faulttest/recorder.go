@@ -18,16 +18,22 @@ type recorder struct {
 
 	mu     sync.Mutex
 	events []history.Event
-	log    bytes.Buffer
+	// originals has an element for each operation, in the order of the calls.
+	originals []*original
+	log       bytes.Buffer
 }
 
 func (r *recorder) elapsed() time.Duration { return time.Since(r.start) }
 
-func (r *recorder) add(e history.Event) {
+func (r *recorder) add(e history.Event, o *original) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	e.Time = int64(r.elapsed())
+	e.Line = len(r.events) + 1 // in the history file
 	r.events = append(r.events, e)
+	if e.Type == history.EventInvoke {
+		r.originals = append(r.originals, o)
+	}
 }
 
 func (r *recorder) logf(format string, args ...any) {
@@ -50,4 +56,16 @@ func (r *recorder) encode() ([]byte, error) {
 	}
 	err = w.Flush()
 	return file.Bytes(), err
+}
+
+// build returns the history with exactly the recorded values, once recording has
+// ended.
+func (r *recorder) build() (*history.History, error) {
+	b := history.Builder{Name: historyFile}
+	for _, e := range r.events {
+		if err := b.Add(e); err != nil {
+			return nil, err
+		}
+	}
+	return b.History(), nil
 }

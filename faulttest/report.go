@@ -38,16 +38,36 @@ type Report struct {
 	Dir string
 
 	property, flags string
+	// faults is a pointer, so that reports can be compared with ==.
+	faults *[]FaultReport
 }
 
-// String returns the verdict, and where to find its evidence.
+// Faults returns what each fault has tested, in the order of their injection.
+func (r Report) Faults() []FaultReport {
+	if r.faults == nil {
+		return nil
+	}
+	return slices.Clone(*r.faults)
+}
+
+// String returns the verdict, what each fault has tested, and where to find the
+// evidence of a failure.
 func (r Report) String() string {
 	lines := []string{fmt.Sprintf("%s (%s): %s, seed %d", r.Verdict, r.property, r.outcomes(), r.Seed)}
 	if r.Reason != "" {
 		lines = append(lines, r.Reason)
 	}
+	for _, f := range r.Faults() {
+		lines = append(lines, f.String())
+	}
+	if len(r.Faults()) == 0 {
+		lines = append(lines, "no fault was injected")
+	}
 	if r.Dir != "" {
-		lines = append(lines, "page:  "+filepath.Join(r.Dir, pageFile), "check: "+r.command(filepath.Join(r.Dir, historyFile)))
+		lines = append(lines, "page:  "+filepath.Join(r.Dir, pageFile))
+	}
+	if r.Dir != "" && r.flags != "" {
+		lines = append(lines, "check: "+r.command(filepath.Join(r.Dir, historyFile)))
 	}
 	return strings.Join(lines, "\n")
 }
@@ -64,7 +84,7 @@ func (r Report) command(file string) string {
 // the evidence of a failure.
 func (r *run) conclude(ctx context.Context, problem error) (Report, error) {
 	p := &page.Page{
-		Title: r.Workload.property, File: historyFile, History: &history.History{}, Verdict: unknown, Earliest: -1, Faults: r.injected,
+		Title: r.Workload.property, File: historyFile, History: &history.History{}, Verdict: unknown, Earliest: -1, Faults: r.pageFaults(),
 		Node: func(process int64) int { return r.clients[process%int64(r.Clients)].node.ID },
 	}
 	file, err := r.recorder.encode()
@@ -79,27 +99,35 @@ func (r *run) conclude(ctx context.Context, problem error) (Report, error) {
 		if slices.ContainsFunc(r.clients, func(c *client) bool { return c.observed }) {
 			return report, nil
 		}
-		problem = errors.New("no operation observed a write, so the run shows nothing: check the client")
+		problem = fmt.Errorf("%s, so the run shows nothing: check the client", r.Workload.unobserved)
 	}
 	describe(p, report, problem)
 	report.Dir, err = r.save(file, p)
 	return report, errors.Join(problem, errors.New(report.String()), err)
 }
 
-// check parses the history from its file, so that the verdict and its line
-// numbers are those of tenet history check.
 func (r *run) check(ctx context.Context, file []byte, p *page.Page) error {
 	if len(file) == 0 {
 		return errors.New("no client has connected")
 	}
-	h, _, err := format.Read(context.WithoutCancel(ctx), bytes.NewReader(file), historyFile, format.Options{Format: format.JepsenEDN})
+	h, err := r.history(ctx, file)
 	if err != nil {
 		return err
 	}
 	p.History = h
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
-	return r.Workload.decide(ctx, p)
+	return r.Workload.decide(ctx, p, r.recorder.originals)
+}
+
+// history returns what is checked. If tenet history check knows the model, the
+// history is parsed from its file, so that the verdict is that of the command.
+func (r *run) history(ctx context.Context, file []byte) (*history.History, error) {
+	if r.Workload.flags == "" {
+		return r.recorder.build()
+	}
+	h, _, err := format.Read(context.WithoutCancel(ctx), bytes.NewReader(file), historyFile, format.Options{Format: format.JepsenEDN})
+	return h, err
 }
 
 func (r *run) report(p *page.Page) Report {
@@ -110,13 +138,15 @@ func (r *run) report(p *page.Page) Report {
 	return Report{
 		Verdict: p.Verdict, Reason: strings.TrimSpace(p.Reason + "\n" + p.Explanation), Seed: r.Seed,
 		OK: count[history.OK], Failed: count[history.Fail], Unknown: count[history.Info],
-		property: r.Workload.property, flags: r.Workload.flags,
+		property: r.Workload.property, flags: r.Workload.flags, faults: new(r.reportFaults(p.History)),
 	}
 }
 
 // describe adds the facts of a failed run to its page.
 func describe(p *page.Page, report Report, problem error) {
-	p.Command = report.command(historyFile)
+	if report.flags != "" {
+		p.Command = report.command(historyFile)
+	}
 	p.Summary = []page.Field{{Name: "operations", Value: report.outcomes()}, {Name: "seed", Value: fmt.Sprint(report.Seed)}}
 	if problem != nil {
 		cause, _, _ := strings.Cut(problem.Error(), "\n")

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/check/faultnet"
-	"github.com/tenet-go/tenet/linearizability/page"
 )
 
-// Check calls [Run], and fails the test unless the run passes.
+// Check calls [Run], and fails the test unless the run passes. It logs the report
+// of a pass, which go test -v shows.
 func Check(t testing.TB, c Config) {
 	t.Helper()
 	report, err := Run(t.Context(), c)
@@ -47,7 +47,9 @@ type run struct {
 	clients  []*client
 	network  *faultnet.Network
 	recorder *recorder
-	injected []page.Fault
+	injected []*injection
+	// unhealed has the errors of custom faults that could not be healed.
+	unhealed error
 	// abort ends the run early. The first cause is reported.
 	abort    context.CancelCauseFunc
 	watchers sync.WaitGroup
@@ -75,7 +77,7 @@ func (r *run) execute(ctx context.Context) (err error) {
 		concurrently(r.clients, (*client).disconnect)
 		concurrently(r.nodes, (*Node).stop)
 		r.watchers.Wait()
-		err = errors.Join(err, r.network.Close())
+		err = errors.Join(err, r.unhealed, r.network.Close())
 		for _, c := range r.clients {
 			err = errors.Join(err, c.hung)
 		}
@@ -83,9 +85,14 @@ func (r *run) execute(ctx context.Context) (err error) {
 	if err := r.startNodes(ctx); err != nil {
 		return err
 	}
+	if err := r.setUp(ctx); err != nil {
+		return err
+	}
 	r.work(ctx)
-	lastKey := r.key()
-	concurrently(r.clients, func(c *client) { c.readBack(ctx, lastKey) })
+	if r.Workload.read != nil {
+		lastKey := r.key()
+		concurrently(r.clients, func(c *client) { c.readBack(ctx, lastKey) })
+	}
 	return context.Cause(ctx)
 }
 
@@ -132,24 +139,12 @@ func (r *run) work(ctx context.Context) {
 	working.Wait()
 }
 
-// injectFaults is paced by the clients' progress, so that a slow machine makes a
-// run longer, but does not leave it with fewer faults.
-func (r *run) injectFaults(ctx context.Context) {
-	r.awaitProgress(ctx)
-	for _, o := range schedule(r.Config) {
-		if ctx.Err() != nil {
-			return
-		}
-		r.inject(ctx, o)
-		r.awaitProgress(ctx)
-	}
-}
-
 // awaitProgress waits for each client's share of the operations, and for a write.
-// Any client's write counts, because some nodes may be read-only replicas.
-func (r *run) awaitProgress(ctx context.Context) {
+// Any client's write counts, because some nodes may be read-only replicas. There
+// is a share for the start, and one for each fault that has just healed.
+func (r *run) awaitProgress(ctx context.Context, due int) {
 	shares, before := (len(r.Faults)+1)*r.Clients, r.writes.Load()
-	share := int64((r.Operations + shares - 1) / shares)
+	share := int64(due * ((r.Operations + shares - 1) / shares))
 	concurrently(r.clients, func(c *client) { c.awaitSuccesses(ctx, share) })
 	if r.timesOut(ctx, func() bool { return r.writes.Load() > before }) {
 		r.abort(fmt.Errorf("no write succeeded for %v with no fault active; last error of client 0: %s", r.Recovery, r.clients[0].lastError.Load()))
@@ -161,6 +156,16 @@ func (r *run) awaitProgress(ctx context.Context) {
 func (r *run) timesOut(ctx context.Context, condition func() bool) bool {
 	for start := time.Now(); ctx.Err() == nil && !condition(); sleep(ctx, tick) {
 		if time.Since(start) > r.Recovery {
+			return true
+		}
+	}
+	return false
+}
+
+// poll reports whether a condition holds before ctx ends.
+func poll(ctx context.Context, interval time.Duration, condition func() bool) bool {
+	for ; ctx.Err() == nil; sleep(ctx, interval) {
+		if condition() {
 			return true
 		}
 	}

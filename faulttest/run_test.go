@@ -25,6 +25,7 @@ var tenet = flag.String("tenet", "", "the path of cmd/tenet, to compare its verd
 
 var workloads = map[string]func(*store) Workload{
 	"register":    func(s *store) Workload { return Register(s.connect) },
+	"cas":         func(s *store) Workload { return CompareAndSet(s.connect) },
 	"counter":     func(s *store) Workload { return Counter(s.connect) },
 	"set":         func(s *store) Workload { return Set(s.connect) },
 	"queue":       func(s *store) Workload { return Queue(s.connect) },
@@ -49,7 +50,7 @@ func requireSaved(t *testing.T, r Report, verdict string) {
 	html, err := os.ReadFile(filepath.Join(r.Dir, pageFile))
 	require.NoError(t, err)
 	require.Contains(t, string(html), `class="dots `)
-	if *tenet == "" {
+	if *tenet == "" || r.flags == "" {
 		return
 	}
 	out, _ := exec.Command(*tenet, append(strings.Fields("history check --json --page none "+r.flags), file)...).CombinedOutput()
@@ -149,13 +150,45 @@ func TestResultsOfIncrementsAreChecked(t *testing.T) {
 	requireSaved(t, r, "invalid")
 }
 
+// swapping is a store with another CompareAndSet.
+type swapping struct {
+	*store
+	swap func(ctx context.Context, key, expected, value int) (bool, error)
+}
+
+func (s swapping) connect(context.Context, *Node) (swapping, error) { return s, nil }
+
+func (s swapping) CompareAndSet(ctx context.Context, key, expected, value int) (bool, error) {
+	return s.swap(ctx, key, expected, value)
+}
+
+func TestCompareAndSetIsChecked(t *testing.T) {
+	s := &store{}
+	inTwoSteps := func(ctx context.Context, key, expected, value int) (bool, error) {
+		if current, err := s.Read(ctx, key); err != nil || current != expected {
+			return false, err
+		}
+		return true, s.Write(ctx, key, value)
+	}
+	r, _ := simulate(t, CompareAndSet(swapping{s, inTwoSteps}.connect))
+	requireSaved(t, r, "invalid")
+
+	never := func(context.Context, int, int, int) (bool, error) { return false, nil }
+	r, _ = simulate(t, CompareAndSet(swapping{&store{}, never}.connect))
+	requireSaved(t, r, "invalid")
+
+	unsupported := func(context.Context, int, int, int) (bool, error) { return false, ErrNotApplied }
+	_, err := simulate(t, CompareAndSet(swapping{&store{}, unsupported}.connect))
+	require.ErrorContains(t, err, "no CompareAndSet replaced a written value")
+}
+
 func TestUndecidedFails(t *testing.T) {
 	w := Register((&store{}).connect)
 	decide := w.decide
-	w.decide = func(ctx context.Context, p *page.Page) error {
+	w.decide = func(ctx context.Context, p *page.Page, originals []*original) error {
 		ended, cancel := context.WithCancel(ctx)
 		cancel()
-		return decide(ended, p)
+		return decide(ended, p, originals)
 	}
 	_, err := simulate(t, w)
 	require.ErrorContains(t, err, "unknown (linearizable register)")
@@ -177,10 +210,21 @@ func TestCheckListsWrongSettings(t *testing.T) {
 	}
 	Check(f, Config{Workload: ListAppend("perfect", (&store{}).connect)})
 	require.Contains(t, f.message, `"perfect"`)
+
+	Check(f, Config{
+		Outage: -1, Failover: -1, Overlap: 2, Init: func(*Node) []string { return nil },
+		Faults: []Fault{AtLeader(KillAll), AtLeader(AtLeader(Kill))}, CustomFaults: map[Fault]Injector{Kill: nil},
+	})
+	for _, want := range []string{
+		"Outage -1ns", "Failover -1ns", "both Outage and Failover", "Overlap 2", "Init without a Command",
+		"without Leader", "use AtLeader(Kill)", `unknown fault "kill at the leader"`, "is reserved", "is nil",
+	} {
+		require.Contains(t, f.message, want)
+	}
 }
 
 func TestSeedDeterminesFaults(t *testing.T) {
-	c := Config{Nodes: 3, Faults: slices.Repeat(allFaults, 3), Seed: 1}.withDefaults()
+	c := Config{Nodes: 3, Faults: slices.Repeat(builtinFaults, 3), Seed: 1}.withDefaults()
 	plan := schedule(c)
 	require.Equal(t, plan, schedule(c))
 	c.Seed++
@@ -188,7 +232,18 @@ func TestSeedDeterminesFaults(t *testing.T) {
 	targets := map[outage]bool{}
 	for _, o := range plan {
 		require.InDelta(t, 1.5, o.length.Seconds(), 0.5)
-		targets[outage{fault: o.fault, node: o.node}] = true
+		targets[outage{kind: o.kind, node: o.node}] = true
 	}
 	require.Len(t, targets, len(c.Faults), "each fault hits each node")
+}
+
+// The seeds that users have noted with release 81f45b62 must keep their faults.
+func TestSeedOfARelease(t *testing.T) {
+	want := []outage{
+		{kind: Kill, node: 0, length: 1465127684},
+		{kind: KillAll, node: 0, length: 1386793113},
+		{kind: Partition, node: 0, length: 1545698017},
+		{kind: Pause, node: 0, length: 1057968027},
+	}
+	require.Equal(t, want, schedule(Config{Nodes: 3, Faults: builtinFaults, Seed: 7}.withDefaults()))
 }

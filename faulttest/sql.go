@@ -8,8 +8,8 @@ import (
 	"slices"
 )
 
-// SQLClient is a client for all workloads. Each operation is one transaction on
-// the table faulttest, which has a row for each key.
+// SQLClient is a client for all built-in workloads. Each operation is one
+// transaction on the table faulttest, which has a row for each key.
 //
 // Transactions take no explicit locks, so the isolation level alone must keep them
 // correct. An error before COMMIT, or SQLSTATE 40001 or 40P01 from it, matches
@@ -46,6 +46,17 @@ func (c *SQLClient) Write(ctx context.Context, key, value int) error {
 func (c *SQLClient) Read(ctx context.Context, key int) (value int, err error) {
 	err = c.transact(ctx, func(t *table) { value = t.value(key) })
 	return value, err
+}
+
+// CompareAndSet replaces the value of a [CompareAndSet] register, if it is the
+// expected one.
+func (c *SQLClient) CompareAndSet(ctx context.Context, key, expected, value int) (swapped bool, err error) {
+	err = c.transact(ctx, func(t *table) {
+		if swapped = t.value(key) == expected; swapped {
+			t.put(key, value)
+		}
+	})
+	return swapped, err
 }
 
 // Increment adds 1 to a [Counter].

@@ -65,6 +65,15 @@ func (s *store) Read(_ context.Context, key int) (value int, err error) {
 	return value, err
 }
 
+func (s *store) CompareAndSet(_ context.Context, key, expected, value int) (swapped bool, err error) {
+	err = s.atomically(func() {
+		if swapped = s.first(key) == expected; swapped {
+			s.put(key, value)
+		}
+	})
+	return swapped, err
+}
+
 func (s *store) Increment(_ context.Context, key int) (value int, err error) {
 	err = s.atomically(func() {
 		value = s.first(key) + 1

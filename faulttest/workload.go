@@ -8,13 +8,16 @@ import (
 )
 
 // Workload is a mix of operations with the check of their history. [Register],
-// [Counter], [Set], [Queue], [Lock], [Bank] and [ListAppend] create one.
+// [CompareAndSet], [Counter], [Set], [Queue], [Lock], [Bank] and [ListAppend]
+// create one. [Custom] and [Porcupine] create one from the user's own operations.
 type Workload struct {
 	checker
 	connect func(context.Context, *Node) (any, error)
 	step    func(context.Context, *client)
-	// read observes the state of a key.
+	// read observes the state of a key. It is nil if the workload has no reads.
 	read func(ctx context.Context, c *client, key int) error
+	// unobserved is what went wrong if no client has observed a write.
+	unobserved string
 }
 
 // operation records calls of the user's client conn, and stops at the first error.
@@ -24,13 +27,19 @@ type operation[C any] func(ctx context.Context, c *client, conn C, key int) erro
 // After the faults, final runs on every key.
 func mix[C any](check checker, connect func(context.Context, *Node) (C, error), write, other, final operation[C]) Workload {
 	return Workload{
-		checker: check,
-		connect: func(ctx context.Context, n *Node) (any, error) { return connect(ctx, n) },
+		checker:    check,
+		unobserved: "no operation observed a write",
+		connect:    func(ctx context.Context, n *Node) (any, error) { return connect(ctx, n) },
 		step: func(ctx context.Context, c *client) {
-			if conn, key := c.conn.(C), c.run.key(); c.coin() {
+			conn, key := c.conn.(C), c.run.key()
+			if c.coin() {
 				_ = other(ctx, c, conn, key) // the history has the outcome
-			} else if write(ctx, c, conn, key) == nil {
+				return
+			}
+			began := c.run.recorder.elapsed()
+			if write(ctx, c, conn, key) == nil {
 				c.run.writes.Add(1)
+				c.lastWrite.Store(int64(began))
 			}
 		},
 		read: func(ctx context.Context, c *client, key int) error { return final(ctx, c, c.conn.(C), key) },

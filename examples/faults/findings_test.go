@@ -30,7 +30,7 @@ func needServers(t *testing.T) {
 func violation(t *testing.T, c faulttest.Config) string {
 	c.Dir = t.ArtifactDir()
 	report, err := faulttest.Run(t.Context(), c)
-	require.Equal(t, "invalid", report.Verdict, "%v", err)
+	require.Equal(t, "invalid", report.Verdict, "%v\n%v", err, report)
 	require.EqualError(t, err, report.String(), "the violation is the only problem")
 	t.Log(report)
 	return report.Reason
@@ -48,7 +48,8 @@ func TestPostgresRepeatableRead(t *testing.T) {
 func TestRedisReplica(t *testing.T) {
 	needServers(t)
 	faults := []faulttest.Fault{faulttest.Partition, faulttest.Pause, faulttest.Partition}
-	violation(t, faulttest.Config{Nodes: 2, Command: redisServer, Workload: faulttest.Set(connectRedis), Faults: faults})
+	// The replica never takes over, so the faults need not wait for that.
+	violation(t, faulttest.Config{Nodes: 2, Command: redisServer, Workload: faulttest.Set(connectRedis), Faults: faults, Outage: 2 * time.Second})
 }
 
 // localReads serves reads from the client's own member, without a quorum.
@@ -89,6 +90,7 @@ func TestPostgresWorkloads(t *testing.T) {
 	connect := faulttest.SQL("pgx", sql.LevelSerializable, dsn)
 	for name, workload := range map[string]faulttest.Workload{
 		"register":    faulttest.Register(connect),
+		"cas":         faulttest.CompareAndSet(connect),
 		"counter":     faulttest.Counter(connect),
 		"set":         faulttest.Set(connect),
 		"queue":       faulttest.Queue(connect),

@@ -26,6 +26,12 @@ func Dialer(c net.Conn, commands []*Process) int {
 	return slices.IndexFunc(commands, func(p *Process) bool { return p != nil && slices.ContainsFunc(descendants(p.supervisor), owns) })
 }
 
+// Abandoned reports whether no process has the other end of an accepted connection
+// open anymore. [Dialer] then cannot tell who has dialed.
+func Abandoned(c net.Conn) bool {
+	return socketInode(c.RemoteAddr().(*net.TCPAddr), c.LocalAddr().(*net.TCPAddr)) == 0
+}
+
 // Identifiable returns an error if [Dialer] cannot recognize the command's connections.
 func (p *Process) Identifiable() error {
 	if _, err := os.Readlink(fmt.Sprintf("/proc/%d/fd/1", p.PID)); errors.Is(err, os.ErrPermission) {

@@ -42,6 +42,7 @@ func protocolNames() (names []string) {
 var thirdParty = map[string][]string{
 	"linearizability":                        {"github.com/anishathalye/porcupine"},
 	"linearizability/engine/wgl":             {"github.com/anishathalye/porcupine"},
+	"faulttest":                              {"github.com/anishathalye/porcupine"},
 	"explore/rapidtest":                      {"pgregory.net/rapid"},
 	"explore/evidence/evidencetest":          {"github.com/stretchr/testify"},
 	"rsm/replog/logtest":                     {"github.com/stretchr/testify"},

@@ -1,0 +1,194 @@
+package faulttest
+
+import (
+	"context"
+	"fmt"
+	"testing"
+
+	"github.com/anishathalye/porcupine"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/model"
+	"github.com/tenet-go/tenet/linearizability/page"
+)
+
+// counters is a client of a store, for a Custom workload.
+type counters struct{ *store }
+
+func (c counters) connect(context.Context, *Node) (counters, error) { return c, nil }
+
+func (c counters) Do(ctx context.Context, call Call) (history.Value, error) {
+	key, _ := call.Key.Int()
+	method := c.Read
+	if call.F == "increment" {
+		method = c.Increment
+	}
+	value, err := method(ctx, int(key))
+	return integer(value), err
+}
+
+func calls(f string) func(Draw) Call {
+	return func(d Draw) Call { return Call{F: f, Key: integer(d.Key)} }
+}
+
+func customCounter(t *testing.T, s *store, inputs Inputs[Call]) Workload {
+	m, err := model.New("counter", startsAtZero)
+	require.NoError(t, err)
+	return Custom(m, "add-results=new", inputs, counters{s}.connect)
+}
+
+// tally is a user's own model of a counter, and also its state.
+type tally int64
+
+func (tally) Name() string                { return "tally" }
+func (tally) Init() model.State           { return tally(0) }
+func (tally) Shape() model.Shape          { return model.Opaque }
+func (n tally) String() string            { return fmt.Sprint(int64(n)) }
+func (n tally) AppendKey(b []byte) []byte { return append(b, n.String()...) }
+
+func (tally) Decode(op *history.Operation) (model.Action, error) {
+	known, isRead := op.Status == history.OK, op.F == "read"
+	if op.Status == history.Fail || isRead && !known {
+		return model.Action{Op: model.Skip}, nil
+	}
+	return model.Action{Op: model.Other, Known: known, ReadOnly: isRead, A: op.Output}, nil
+}
+
+func (n tally) Step(a model.Action) (model.State, bool) {
+	if !a.ReadOnly {
+		n++
+	}
+	return n, !a.Known || a.A == history.Int(int64(n))
+}
+
+// step increments or reads a counter, for a Porcupine workload.
+type step struct {
+	Key       int
+	Increment bool
+}
+
+// lost is the output of an increment of unknown outcome.
+const lost = -1
+
+type steps struct{ *store }
+
+func (s steps) connect(context.Context, *Node) (steps, error) { return s, nil }
+
+func (s steps) Do(ctx context.Context, in step) (int, error) {
+	if in.Increment {
+		return s.Increment(ctx, in.Key)
+	}
+	return s.Read(ctx, in.Key)
+}
+
+var stepInputs = Inputs[step]{
+	Write: func(d Draw) step { return step{Key: d.Key, Increment: true} },
+	Read:  func(d Draw) step { return step{Key: d.Key} },
+}
+
+var counterModel = porcupine.Model{
+	// The keys are in descending order, so that positions differ from the history's.
+	Partition: func(ops []porcupine.Operation) [][]porcupine.Operation {
+		last := 0
+		for _, op := range ops {
+			last = max(last, op.Input.(step).Key)
+		}
+		partitions := make([][]porcupine.Operation, last+1)
+		for _, op := range ops {
+			i := last - op.Input.(step).Key
+			partitions[i] = append(partitions[i], op)
+		}
+		return partitions
+	},
+	Init: func() any { return 0 },
+	Step: func(state, input, output any) (bool, any) {
+		count := state.(int)
+		if input.(step).Increment {
+			count++
+			return output.(int) == count || output.(int) == lost, count
+		}
+		return output.(int) == count, count
+	},
+}
+
+func TestOwnWorkloads(t *testing.T) {
+	for name, workload := range map[string]func(*store) Workload{
+		"custom":               func(s *store) Workload { return customCounter(t, s, Inputs[Call]{calls("increment"), calls("read")}) },
+		"custom without reads": func(s *store) Workload { return customCounter(t, s, Inputs[Call]{Write: calls("increment")}) },
+		"own model": func(s *store) Workload {
+			return Custom(tally(0), "", Inputs[Call]{calls("increment"), calls("read")}, counters{s}.connect)
+		},
+		"porcupine": func(s *store) Workload { return Porcupine(counterModel, lost, stepInputs, steps{s}.connect) },
+		"porcupine without reads": func(s *store) Workload {
+			return Porcupine(counterModel, lost, Inputs[step]{Write: stepInputs.Write}, steps{s}.connect)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, err := simulate(t, workload(&store{}))
+			require.NoError(t, err)
+			require.Positive(t, min(r.Failed, r.Unknown))
+
+			for _, broken := range []*store{{lossy: true}, {lying: true}} {
+				r, _ = simulate(t, workload(broken))
+				requireSaved(t, r, "invalid")
+				require.NotContains(t, r.String(), "tenet history check", "the command does not know the model")
+			}
+		})
+	}
+}
+
+func TestOwnWorkloadMustObserveAWrite(t *testing.T) {
+	anything := porcupine.Model{Init: counterModel.Init, Step: func(state, _, _ any) (bool, any) { return true, state }}
+	_, err := simulate(t, Porcupine(anything, lost, stepInputs, steps{&store{inert: true}}.connect))
+	require.ErrorContains(t, err, "no operation observed a write")
+}
+
+func TestPorcupineModelMustAcceptUnknownOutcomes(t *testing.T) {
+	r, err := simulate(t, Porcupine(counterModel, 0, stepInputs, steps{&store{}}.connect))
+	require.ErrorContains(t, err, "the model rejects the unknown output 0 of the write {Key:")
+	require.Equal(t, "unknown", r.Verdict)
+}
+
+func TestPorcupineWitnessIsOfTheFailingKey(t *testing.T) {
+	s := &store{}
+	w := Porcupine(counterModel, lost, stepInputs, steps{s}.connect)
+	read, decide := w.read, w.decide
+	w.read = func(ctx context.Context, c *client, key int) error {
+		s.mu.Lock()
+		delete(s.lists, 3)
+		s.mu.Unlock()
+		return read(ctx, c, key)
+	}
+	var earliest string
+	keys := map[int]bool{}
+	w.decide = func(ctx context.Context, p *page.Page, originals []*original) error {
+		err := decide(ctx, p, originals)
+		for _, i := range p.Witness {
+			keys[originals[i].input.(step).Key] = true
+		}
+		op := p.History.Operations[p.Earliest]
+		earliest = fmt.Sprint(op.F, op.Input, op.Output)
+		return err
+	}
+	_, err := simulate(t, w)
+	require.ErrorContains(t, err, "{Key:3 Increment:false} -> 0")
+	require.Equal(t, map[int]bool{3: true}, keys)
+	require.Equal(t, `read"{Key:3 Increment:false}" "0"`, earliest)
+}
+
+func TestWrongOwnWorkloads(t *testing.T) {
+	connect := counters{&store{}}.connect
+	m, err := model.New("counter", startsAtZero)
+	require.NoError(t, err)
+	for want, w := range map[string]Workload{
+		"without a model":               Custom(nil, "", Inputs[Call]{Write: calls("increment")}, connect),
+		"no Inputs.Write":               Custom(m, "", Inputs[Call]{}, connect),
+		"colors":                        Custom(m, "colors=red", Inputs[Call]{Write: calls("increment")}, connect),
+		"frobnicate":                    Custom(m, "", Inputs[Call]{calls("increment"), calls("frobnicate")}, connect),
+		"an incomplete Porcupine model": Porcupine(porcupine.Model{}, lost, stepInputs, steps{}.connect),
+	} {
+		_, err := simulate(t, w)
+		require.ErrorContains(t, err, want)
+	}
+}
