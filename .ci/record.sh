@@ -11,7 +11,7 @@
 settings() {
   go env GOVERSION GOOS GOARCH CGO_ENABLED GOEXPERIMENT GOFLAGS
   # Whatever version the nested modules pin, the workspace builds the checkout.
-  grep -v "^replace $module " go.work
+  grep -v "^replace ${module}[ /]" go.work
   # The location of the record and of the histories does not matter.
   env | grep -E '^(TENET|RAPID)_' | grep -vE '^TENET_(CI_CACHE|HISTORIES)=' | LC_ALL=C sort
   if [ -n "${TENET_HISTORIES:-}" ]; then

@@ -42,4 +42,6 @@ servers_examples() {
   go build -ldflags='-s -w' -o "$work/" ./kv/server/cmd/tenet-kv
   path=$(printf '%s:' "$work" "$prefix/bin" /usr/lib/postgresql/*/bin)
   PATH=$path$PATH go test -C examples/faults -vet=off -count=1 -timeout 20m -parallel 4 . -servers -v
+  # Finding the stall of hashicorp/raft takes minutes, so only Tenet's side runs here.
+  go test -C examples/faults -vet=off -count=1 -timeout 10m ./hashicorp -run TestTenet -rounds 1 -v
 }
