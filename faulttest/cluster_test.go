@@ -32,11 +32,12 @@ type cluster struct {
 	stale    map[int]int
 }
 
-func (c *cluster) config() Config {
+func (c *cluster) config() settings {
 	c.leader, c.values = 1, map[int]int{}
-	return Config{
-		Nodes: 3, Operations: 120, Faults: []Fault{AtLeader(cut)}, CustomFaults: map[Fault]Injector{cut: c.cut}, Leader: c.claims,
-		Workload: Register(func(_ context.Context, n *Node) (clusterClient, error) { return clusterClient{c, n.ID}, nil }),
+	connect := func(_ context.Context, n *Node) (clusterClient, error) { return clusterClient{c, n.ID}, nil }
+	return settings{
+		Config{Nodes: 3, Operations: 120, Faults: []Fault{AtLeader(cut)}, Workload: Register(connect)},
+		Options{CustomFaults: map[Fault]Injector{cut: c.cut}, Leader: c.claims},
 	}
 }
 
@@ -116,17 +117,17 @@ func (c clusterClient) Read(ctx context.Context, key int) (value int, err error)
 }
 
 // inVirtualTime runs a Config without a Command.
-func inVirtualTime(t *testing.T, c Config) (report Report, err error) {
+func inVirtualTime(t *testing.T, c settings) (report Report, err error) {
 	c.Dir = t.TempDir()
 	if c.Seed == 0 {
 		c.Seed = 1
 	}
-	synctest.Test(t, func(t *testing.T) { report, err = Run(t.Context(), c) })
+	synctest.Test(t, func(t *testing.T) { report, err = RunWith(t.Context(), c.Config, c.Options) })
 	return report, err
 }
 
 // withoutLeader replaces the hook by a seed whose only fault hits node 1.
-func withoutLeader(t *testing.T, c Config) Config {
+func withoutLeader(t *testing.T, c settings) settings {
 	c.Leader, c.Faults, c.Seed = nil, []Fault{cut}, 1
 	for schedule(c)[0].node != 0 {
 		c.Seed++

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// Config describes a run.
+// Config describes a run. [Options] has further settings.
 type Config struct {
 	// Nodes is the number of servers. The default is 1.
 	Nodes int
@@ -26,13 +26,6 @@ type Config struct {
 	Init func(*Node) []string
 	// Unprivileged runs the commands as the user nobody if the test runs as root.
 	Unprivileged bool
-	// Setup, if set, runs after the servers have started and before the workload,
-	// for example to join the nodes or to create a table. The servers may not listen
-	// yet, so it is called again after an error, for up to Recovery.
-	Setup func(ctx context.Context, cluster []*Node) error
-	// Leader, if set, reports whether a node regards itself as the leader. It is
-	// called for several nodes at once, each under Timeout. [AtLeader] needs it.
-	Leader func(context.Context, *Node) (bool, error)
 
 	// Workload is required.
 	Workload Workload
@@ -51,6 +44,26 @@ type Config struct {
 
 	// Faults are injected in random order. List a fault several times to repeat it.
 	Faults []Fault
+	// Outage, if set, replaces [Options.Failover]: each fault lasts between half of
+	// Outage and Outage, whether or not the system has reacted.
+	Outage time.Duration
+	// Seed determines the faults and the clients' random choices. 0 picks a seed.
+	Seed uint64
+
+	// Dir is where a failed run creates its directory. The default is os.TempDir.
+	Dir string
+}
+
+// Options has the further settings of [RunWith] and [CheckWith]. All are optional.
+type Options struct {
+	// Setup, if set, runs after the servers have started and before the workload,
+	// for example to join the nodes or to create a table. The servers may not listen
+	// yet, so it is called again after an error, for up to Recovery.
+	Setup func(ctx context.Context, cluster []*Node) error
+	// Leader, if set, reports whether a node regards itself as the leader. It is
+	// called for several nodes at once, each under Timeout. [AtLeader] needs it.
+	Leader func(context.Context, *Node) (bool, error)
+
 	// CustomFaults defines further kinds of faults, which Faults can then list.
 	CustomFaults map[Fault]Injector
 	// Overlap is how many faults may be active at once, each on another node. Where
@@ -66,17 +79,16 @@ type Config struct {
 	// have had an error. A fault that leaves fewer than half of the nodes healthy
 	// waits for no reaction.
 	Failover time.Duration
-	// Outage, if set, replaces Failover: each fault lasts between half of Outage and
-	// Outage, whether or not the system has reacted.
-	Outage time.Duration
-	// Seed determines the faults and the clients' random choices. 0 picks a seed.
-	Seed uint64
-
-	// Dir is where a failed run creates its directory. The default is os.TempDir.
-	Dir string
 }
 
-func (c Config) withDefaults() Config {
+// settings is all that describes a run. Config cannot take the fields of Options,
+// because a new field would break the literals of Config without field names.
+type settings struct {
+	Config
+	Options
+}
+
+func (c settings) withDefaults() settings {
 	c.Nodes = cmp.Or(c.Nodes, 1)
 	c.Clients = cmp.Or(c.Clients, max(6, c.Nodes))
 	c.Operations = cmp.Or(c.Operations, 1000)
@@ -91,7 +103,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-func (c Config) validate() error {
+func (c settings) validate() error {
 	var errs []error
 	refuse := func(wrong bool, format string, args ...any) {
 		if wrong {
@@ -119,9 +131,9 @@ func (c Config) validate() error {
 	distinct := slices.Compact(slices.Sorted(slices.Values(c.Faults)))
 	for _, f := range distinct {
 		kind, atLeader := f.split()
-		refuse(!slices.Contains(known, kind), "unknown fault %q: expected one of %q, or add it to CustomFaults", kind, known)
+		refuse(!slices.Contains(known, kind), "unknown fault %q: expected one of %q, or add it to Options.CustomFaults", kind, known)
 		refuse(c.Command == nil && slices.Contains(builtinFaults, kind), "the fault %q without a Command: set Command", f)
-		refuse(atLeader && c.Leader == nil, "the fault %q without Leader: set Leader", f)
+		refuse(atLeader && c.Leader == nil, "the fault %q without Leader: set Options.Leader", f)
 		refuse(atLeader && kind == KillAll, "the fault %q: use AtLeader(Kill), or KillAll", f)
 		refuse(kind == Partition && c.Nodes == 1, "a Partition of one node: add Nodes, or use Pause")
 		refuse(kind == Partition && runtime.GOOS != "linux", "a Partition on %s: run the test on Linux, or omit the fault", runtime.GOOS)
@@ -131,7 +143,7 @@ func (c Config) validate() error {
 
 // hangLimit is how long a call may outlast its context. A call that is merely
 // blocked by the faults gets the time to return after they have healed.
-func (c Config) hangLimit() time.Duration {
+func (c settings) hangLimit() time.Duration {
 	longestFault := cmp.Or(c.Outage, c.Failover+defaultLength)
 	return max(c.Recovery, time.Duration(c.Overlap)*longestFault)
 }

@@ -18,8 +18,8 @@
 // # Faults
 //
 // By default, a fault lasts until the system has reacted, within
-// [Config.Failover]. [AtLeader] aims a fault at the leader, [Config.CustomFaults]
-// adds your own, and [Config.Overlap] combines them.
+// [Options.Failover]. [AtLeader] aims a fault at the leader, [Options.CustomFaults]
+// adds your own, and [Options.Overlap] combines them.
 //
 // # Clients
 //

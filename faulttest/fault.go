@@ -11,7 +11,7 @@ import (
 )
 
 // Fault is a kind of fault: one of the constants, or a key of
-// [Config.CustomFaults]. It affects a server with all its child processes.
+// [Options.CustomFaults]. It affects a server with all its child processes.
 type Fault string
 
 const (
@@ -31,7 +31,7 @@ var builtinFaults = []Fault{Kill, KillAll, Pause, Partition}
 const leaderSuffix = " at the leader"
 
 // AtLeader returns a fault that hits the node that is the leader at that moment,
-// according to [Config.Leader].
+// according to [Options.Leader].
 func AtLeader(f Fault) Fault { return f + leaderSuffix }
 
 // split is the inverse of AtLeader.
@@ -64,7 +64,7 @@ const defaultLength = 2 * time.Second
 
 // schedule derives the faults from the seed. Repeats of a fault visit the nodes
 // in turn.
-func schedule(c Config) []outage {
+func schedule(c settings) []outage {
 	random := rand.New(rand.NewPCG(c.Seed, 0))
 	next := map[Fault]int{}
 	for _, f := range slices.Concat(builtinFaults, slices.Sorted(maps.Keys(c.CustomFaults))) {

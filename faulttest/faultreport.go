@@ -15,7 +15,7 @@ type FaultReport struct {
 	Fault Fault
 	// Nodes has the IDs of the targets.
 	Nodes []int
-	// Leader is true if [Config.Leader] named the target just before the fault.
+	// Leader is true if [Options.Leader] named the target just before the fault.
 	Leader bool
 	// Start counts from the start of the servers. Length is 0 for a custom fault
 	// that needs no healing.
@@ -23,7 +23,7 @@ type FaultReport struct {
 	// Called counts the operations that began during the fault, and Succeeded those
 	// of them that also succeeded before its end.
 	Called, Succeeded int
-	// Reaction is how long the system took to react, as [Config.Failover] defines
+	// Reaction is how long the system took to react, as [Options.Failover] defines
 	// it. It is 0 if no reaction was seen.
 	Reaction time.Duration
 	// Warning, unless it is empty, says what the fault has left untested.

@@ -7,12 +7,12 @@ import (
 	"time"
 )
 
-// hookInterval is the pause between repeated calls of Config.Setup or Config.Leader.
+// hookInterval is the pause between repeated calls of Options.Setup or Options.Leader.
 const hookInterval = 50 * time.Millisecond
 
 var errHookHangs = errors.New("the call hangs: it must return when its context ends")
 
-// callHook calls a function of the Config with a time limit. It abandons a call
+// callHook calls a function of the Options with a time limit. It abandons a call
 // that is still running long after its context has ended.
 func callHook[T any](ctx context.Context, r *run, limit time.Duration, hook func(context.Context) (T, error)) (T, error) {
 	type result struct {
@@ -36,7 +36,7 @@ func callHook[T any](ctx context.Context, r *run, limit time.Duration, hook func
 	}
 }
 
-// setUp calls Config.Setup until it succeeds, because nothing else shows when
+// setUp calls Options.Setup until it succeeds, because nothing else shows when
 // the servers listen.
 func (r *run) setUp(ctx context.Context) error {
 	if r.Setup == nil {

@@ -16,7 +16,7 @@ import (
 type injection struct {
 	outage
 	targets []*Node
-	// hitLeader is set if Config.Leader named the target just before the fault.
+	// hitLeader is set if Options.Leader named the target just before the fault.
 	hitLeader bool
 	// heal is nil for a fault without a duration.
 	heal func()
@@ -32,7 +32,7 @@ type injection struct {
 // run longer, but does not leave it with fewer faults.
 func (r *run) injectFaults(ctx context.Context) {
 	r.awaitProgress(ctx, 1)
-	plan := schedule(r.Config)
+	plan := schedule(r.settings)
 	for len(plan) > 0 && ctx.Err() == nil {
 		injected := r.injectGroup(ctx, plan[:min(len(plan), r.Overlap)])
 		plan = plan[injected:]

@@ -42,10 +42,10 @@ func TestAtLeaderNeedsOneLeader(t *testing.T) {
 }
 
 // custom returns a run of a correct store with a custom fault named "own".
-func custom(inject Injector) Config {
-	return Config{
-		Workload: Register((&store{}).connect), Operations: 60, Recovery: 5 * time.Second, Outage: 100 * time.Millisecond,
-		Faults: []Fault{"own"}, CustomFaults: map[Fault]Injector{"own": inject},
+func custom(inject Injector) settings {
+	return settings{
+		Config{Workload: Register((&store{}).connect), Operations: 60, Recovery: 5 * time.Second, Outage: 100 * time.Millisecond, Faults: []Fault{"own"}},
+		Options{CustomFaults: map[Fault]Injector{"own": inject}},
 	}
 }
 
@@ -79,19 +79,19 @@ func TestCustomFaultHealsAfterAnAbort(t *testing.T) {
 			}, nil
 		})
 		c.Dir = t.TempDir()
-		_, err := Run(ctx, c)
+		_, err := RunWith(ctx, c.Config, c.Options)
 		require.ErrorIs(t, err, context.Canceled)
 		require.True(t, healed)
 	})
 }
 
 func TestHangingHooksFail(t *testing.T) {
-	for want, install := range map[string]func(c *Config, hang func() error){
-		"Setup": func(c *Config, hang func() error) { c.Setup = func(context.Context, []*Node) error { return hang() } },
-		"Leader": func(c *Config, hang func() error) {
+	for want, install := range map[string]func(c *settings, hang func() error){
+		"Setup": func(c *settings, hang func() error) { c.Setup = func(context.Context, []*Node) error { return hang() } },
+		"Leader": func(c *settings, hang func() error) {
 			c.Leader = func(context.Context, *Node) (bool, error) { return false, hang() }
 		},
-		"heal": func(c *Config, hang func() error) {
+		"heal": func(c *settings, hang func() error) {
 			c.CustomFaults["own"] = healedBy(func(context.Context) error { return hang() })
 		},
 	} {
@@ -101,7 +101,7 @@ func TestHangingHooksFail(t *testing.T) {
 			c := custom(healedBy(nil))
 			c.Dir, c.Timeout, c.Recovery = t.TempDir(), 100*time.Millisecond, time.Second
 			install(&c, func() error { return <-release })
-			_, err := Run(t.Context(), c)
+			_, err := RunWith(t.Context(), c.Config, c.Options)
 			require.ErrorIs(t, err, errHookHangs)
 			require.ErrorContains(t, err, want)
 		})
@@ -135,7 +135,7 @@ func TestOverlap(t *testing.T) {
 func TestSetupPrecedesTheWorkload(t *testing.T) {
 	var attempts, early atomic.Int64
 	s := &store{}
-	c := Config{Nodes: 2, Operations: 60}
+	c := settings{Config: Config{Nodes: 2, Operations: 60}}
 	c.Setup = func(_ context.Context, cluster []*Node) error {
 		if attempts.Add(1) < 3 || len(cluster) != 2 {
 			return errors.New("connection refused")

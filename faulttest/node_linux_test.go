@@ -111,27 +111,27 @@ func TestPauseLosesNothing(t *testing.T) {
 
 func TestKillOfTheOnlyNodeWaitsForNoReaction(t *testing.T) {
 	c := servers(t, 1, Kill)
-	c.Outage, c.Failover = 0, time.Hour
-	r, _ := Run(t.Context(), c)
+	c.Outage = 0
+	r, _ := RunWith(t.Context(), c, Options{Failover: time.Hour})
 	require.Equal(t, "no operation succeeded during this fault, so it tested only the recovery", r.Faults()[0].Warning)
 }
 
 func TestCustomFaultRestartsANode(t *testing.T) {
 	c := servers(t, 1, "restart")
-	c.CustomFaults = map[Fault]Injector{"restart": func(_ context.Context, n *Node) (func(context.Context) error, error) {
+	faults := map[Fault]Injector{"restart": func(_ context.Context, n *Node) (func(context.Context) error, error) {
 		restart := n.Kill()
 		n.Kill()() // it is not running
 		restart()
 		restart() // a second server would exit, because its port is in use
 		return nil, nil
 	}}
-	r, err := Run(t.Context(), c)
+	r, err := RunWith(t.Context(), c, Options{CustomFaults: faults})
 	require.EqualError(t, err, r.String(), "the lost data is the only problem")
 	requireSaved(t, r, "invalid")
 }
 
 func TestPartitionSeparatesOnlyOneNode(t *testing.T) {
-	r := newRun(servers(t, 3).withDefaults())
+	r := newRun(settings{Config: servers(t, 3)}.withDefaults())
 	server := r.Command
 	r.Command = func(n *Node) []string {
 		if n.ID == 3 { // a child process dials

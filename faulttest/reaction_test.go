@@ -10,7 +10,7 @@ import (
 const slow = 20 * time.Second
 
 func TestDefaultFaultsOutlastAFailover(t *testing.T) {
-	for name, c := range map[string]Config{
+	for name, c := range map[string]settings{
 		"stale reads":                 (&cluster{failover: slow}).config(),
 		"stale reads, without Leader": withoutLeader(t, (&cluster{failover: slow}).config()),
 		// Writes keep succeeding on the old leader, which is no reaction.

@@ -16,7 +16,13 @@ import (
 // of a pass, which go test -v shows.
 func Check(t testing.TB, c Config) {
 	t.Helper()
-	report, err := Run(t.Context(), c)
+	CheckWith(t, c, Options{})
+}
+
+// CheckWith is [Check] with further settings.
+func CheckWith(t testing.TB, c Config, o Options) {
+	t.Helper()
+	report, err := RunWith(t.Context(), c, o)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,12 +32,15 @@ func Check(t testing.TB, c Config) {
 // Run runs the workload under the faults, and checks the history. The error is
 // nil only if the run passes, and its text includes the report. When Run returns,
 // all processes have ended and their directories are removed.
-func Run(ctx context.Context, c Config) (_ Report, err error) {
-	c = c.withDefaults()
-	if err := c.validate(); err != nil {
+func Run(ctx context.Context, c Config) (Report, error) { return RunWith(ctx, c, Options{}) }
+
+// RunWith is [Run] with further settings.
+func RunWith(ctx context.Context, c Config, o Options) (_ Report, err error) {
+	s := settings{c, o}.withDefaults()
+	if err := s.validate(); err != nil {
 		return Report{Verdict: unknown}, err
 	}
-	r := newRun(c)
+	r := newRun(s)
 	defer func() {
 		for _, n := range r.nodes {
 			err = errors.Join(err, n.remove())
@@ -42,7 +51,7 @@ func Run(ctx context.Context, c Config) (_ Report, err error) {
 
 // run is the state of one call of Run.
 type run struct {
-	Config
+	settings
 	nodes    []*Node
 	clients  []*client
 	network  *faultnet.Network
@@ -58,8 +67,8 @@ type run struct {
 	generator
 }
 
-func newRun(c Config) *run {
-	r := &run{Config: c, nodes: make([]*Node, c.Nodes), network: faultnet.New(), recorder: &recorder{start: time.Now()}}
+func newRun(c settings) *run {
+	r := &run{settings: c, nodes: make([]*Node, c.Nodes), network: faultnet.New(), recorder: &recorder{start: time.Now()}}
 	for i := range r.nodes {
 		r.nodes[i] = &Node{ID: i + 1, Cluster: r.nodes, run: r, ports: map[string]string{}, proxies: map[string]string{}}
 	}

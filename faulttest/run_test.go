@@ -211,10 +211,8 @@ func TestCheckListsWrongSettings(t *testing.T) {
 	Check(f, Config{Workload: ListAppend("perfect", (&store{}).connect)})
 	require.Contains(t, f.message, `"perfect"`)
 
-	Check(f, Config{
-		Outage: -1, Failover: -1, Overlap: 2, Init: func(*Node) []string { return nil },
-		Faults: []Fault{AtLeader(KillAll), AtLeader(AtLeader(Kill))}, CustomFaults: map[Fault]Injector{Kill: nil},
-	})
+	c := Config{Outage: -1, Init: func(*Node) []string { return nil }, Faults: []Fault{AtLeader(KillAll), AtLeader(AtLeader(Kill))}}
+	CheckWith(f, c, Options{Failover: -1, Overlap: 2, CustomFaults: map[Fault]Injector{Kill: nil}})
 	for _, want := range []string{
 		"Outage -1ns", "Failover -1ns", "both Outage and Failover", "Overlap 2", "Init without a Command",
 		"without Leader", "use AtLeader(Kill)", `unknown fault "kill at the leader"`, "is reserved", "is nil",
@@ -224,7 +222,7 @@ func TestCheckListsWrongSettings(t *testing.T) {
 }
 
 func TestSeedDeterminesFaults(t *testing.T) {
-	c := Config{Nodes: 3, Faults: slices.Repeat(builtinFaults, 3), Seed: 1}.withDefaults()
+	c := settings{Config: Config{Nodes: 3, Faults: slices.Repeat(builtinFaults, 3), Seed: 1}}.withDefaults()
 	plan := schedule(c)
 	require.Equal(t, plan, schedule(c))
 	c.Seed++
@@ -237,6 +235,9 @@ func TestSeedDeterminesFaults(t *testing.T) {
 	require.Len(t, targets, len(c.Faults), "each fault hits each node")
 }
 
+// A literal without field names, as release 81f45b62 allowed it, must still compile.
+var _ = Config{1, nil, nil, false, Workload{}, 6, 1000, time.Second, time.Minute, []Fault{Kill}, time.Second, 7, "dir"}
+
 // The seeds that users have noted with release 81f45b62 must keep their faults.
 func TestSeedOfARelease(t *testing.T) {
 	want := []outage{
@@ -245,5 +246,5 @@ func TestSeedOfARelease(t *testing.T) {
 		{kind: Partition, node: 0, length: 1545698017},
 		{kind: Pause, node: 0, length: 1057968027},
 	}
-	require.Equal(t, want, schedule(Config{Nodes: 3, Faults: builtinFaults, Seed: 7}.withDefaults()))
+	require.Equal(t, want, schedule(settings{Config: Config{Nodes: 3, Faults: builtinFaults, Seed: 7}}.withDefaults()))
 }

@@ -21,6 +21,8 @@ import (
 
 var rounds = flag.Int("rounds", 0, "how often to inject each kind of fault; 0 skips the tests")
 
+var options = faulttest.Options{Leader: isLeader, Overlap: 2}
+
 func cluster(t *testing.T, onTenet bool) faulttest.Config {
 	if *rounds <= 0 {
 		t.Skip("pass -rounds 20; this takes minutes")
@@ -33,10 +35,8 @@ func cluster(t *testing.T, onTenet bool) faulttest.Config {
 	return faulttest.Config{
 		Nodes:    3,
 		Command:  func(n *faulttest.Node) []string { return commandLine(n, onTenet) },
-		Leader:   isLeader,
 		Workload: faulttest.CompareAndSet(connect),
 		Faults:   slices.Repeat(faults, *rounds),
-		Overlap:  2,
 		Recovery: 30 * time.Second,
 		Dir:      t.ArtifactDir(),
 	}
@@ -56,7 +56,7 @@ func commandLine(n *faulttest.Node, onTenet bool) []string {
 // TestHashicorpStalls passes only if the run fails in the way that
 // https://github.com/hashicorp/raft/issues/696 reports.
 func TestHashicorpStalls(t *testing.T) {
-	report, err := faulttest.Run(t.Context(), cluster(t, false))
+	report, err := faulttest.RunWith(t.Context(), cluster(t, false), options)
 	require.Error(t, err, "no stall in this run: try more -rounds\n%v", report)
 	t.Log(err)
 	require.ErrorContains(t, err, "with no fault active")
@@ -74,4 +74,4 @@ func TestHashicorpStalls(t *testing.T) {
 	t.Fatal("the cluster has stalled, but no log shows a stuck leadership transfer")
 }
 
-func TestTenet(t *testing.T) { faulttest.Check(t, cluster(t, true)) }
+func TestTenet(t *testing.T) { faulttest.CheckWith(t, cluster(t, true), options) }
