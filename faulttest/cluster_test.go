@@ -118,6 +118,7 @@ func (c clusterClient) Read(ctx context.Context, key int) (value int, err error)
 
 // inVirtualTime runs a Config without a Command.
 func inVirtualTime(t *testing.T, c settings) (report Report, err error) {
+	useBinaryBudget(t, nil) // virtual time costs nothing
 	c.Dir = t.TempDir()
 	if c.Seed == 0 {
 		c.Seed = 1

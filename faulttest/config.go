@@ -62,6 +62,7 @@ type Options struct {
 	Setup func(ctx context.Context, cluster []*Node) error
 	// Leader, if set, reports whether a node regards itself as the leader. It is
 	// called for several nodes at once, each under Timeout. [AtLeader] needs it.
+	// Before the first fault, exactly one node must say so.
 	Leader func(context.Context, *Node) (bool, error)
 
 	// CustomFaults defines further kinds of faults, which Faults can then list.
@@ -71,7 +72,9 @@ type Options struct {
 	// default is 1.
 	Overlap int
 	// Failover limits how long a fault waits for the system to react. It then lasts
-	// at least one to two seconds more. The default is 30 seconds.
+	// at least one to two seconds more. The default is 30 seconds, until the waits
+	// have used up a quarter of the -timeout of go test, or of the time that the
+	// run's context had left.
 	//
 	// The system has reacted when a client of a healthy node has completed a write.
 	// If the target still runs, that write may have gone to the target. So Leader
@@ -96,7 +99,7 @@ func (c settings) withDefaults() settings {
 	c.Recovery = cmp.Or(c.Recovery, 2*time.Minute)
 	c.Overlap = cmp.Or(c.Overlap, 1)
 	if c.Outage == 0 {
-		c.Failover = cmp.Or(c.Failover, 30*time.Second)
+		c.Failover = cmp.Or(c.Failover, defaultFailover)
 	}
 	c.Dir = cmp.Or(c.Dir, os.TempDir())
 	c.Seed = cmp.Or(c.Seed, 1+rand.Uint64N(1e9))

@@ -4,9 +4,11 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
+	"github.com/tenet-go/tenet/linearizability/page"
 )
 
 // Inputs generates the operations of a [Custom] or [Porcupine] workload, in equal
@@ -14,7 +16,8 @@ import (
 //
 // A run passes only if some client has received two different results of Read,
 // because otherwise nothing shows that a write had an effect. Without Read, the
-// results of Write must differ.
+// results of Write must differ. Your own model must also reject some operation when
+// it is moved to the start or the end of the history.
 type Inputs[I any] struct {
 	// Write returns an operation that may change the state. It is required.
 	Write func(Draw) I
@@ -55,11 +58,25 @@ func Custom[C interface {
 }](m model.Model, readings history.Readings, inputs Inputs[Call], connect func(context.Context, *Node) (C, error)) Workload {
 	check := checker{err: errors.New("a Custom workload without a model: pass one, such as the result of model.New")}
 	if m != nil {
-		check = checker{property: "linearizable " + m.Name(), decide: decideLinearizable(m, readings), err: readings.Validate()}
+		check = checker{property: "linearizable " + m.Name(), decide: decideCustom(m, readings), err: readings.Validate()}
 	}
 	describe := func(call Call, _ bool) request { return request{f: call.F, key: call.Key, input: call.Value} }
 	encode := func(result history.Value) history.Value { return result }
 	return generated(check, inputs, connect, describe, encode)
+}
+
+func decideCustom(m model.Model, readings history.Readings) decider {
+	decide := decideLinearizable(m, readings)
+	// A built-in model checks some results only once a reading has been applied to it.
+	if slices.Contains(model.Names(), m.Name()) {
+		return decide
+	}
+	return func(ctx context.Context, p *page.Page, originals []*original) error {
+		if err := decide(ctx, p, originals); err != nil || p.Verdict != valid {
+			return err
+		}
+		return requireRejection(m, p.History)
+	}
 }
 
 // doer is the client of a workload with the user's operations.

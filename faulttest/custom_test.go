@@ -139,9 +139,47 @@ func TestOwnWorkloads(t *testing.T) {
 }
 
 func TestOwnWorkloadMustObserveAWrite(t *testing.T) {
-	anything := porcupine.Model{Init: counterModel.Init, Step: func(state, _, _ any) (bool, any) { return true, state }}
-	_, err := simulate(t, Porcupine(anything, lost, stepInputs, steps{&store{inert: true}}.connect))
+	w := Porcupine(counterModel, lost, stepInputs, steps{&store{inert: true}}.connect)
+	w.decide = func(_ context.Context, p *page.Page, _ []*original) error {
+		p.Verdict = valid
+		return nil
+	}
+	_, err := simulate(t, w)
 	require.ErrorContains(t, err, "no operation observed a write")
+}
+
+// careless is a model that forgets to compare the results.
+type careless struct{ tally }
+
+func (c careless) Init() model.State                     { return c }
+func (c careless) Step(model.Action) (model.State, bool) { return c, true }
+
+func TestModelThatChecksNothingFails(t *testing.T) {
+	anything, partial := counterModel, counterModel
+	anything.Step = func(state, _, _ any) (bool, any) { return true, state }
+	partial.Partition = func(ops []porcupine.Operation) [][]porcupine.Operation { return counterModel.Partition(ops)[1:] }
+	for _, c := range []struct {
+		want     string
+		workload Workload
+	}{
+		{"accepts each operation", Porcupine(anything, lost, stepInputs, steps{&store{lossy: true}}.connect)},
+		{"accepts each operation", Custom(careless{}, "", Inputs[Call]{calls("increment"), calls("read")}, counters{&store{lossy: true}}.connect)},
+		{"Partition leaves out", Porcupine(partial, lost, stepInputs, steps{&store{}}.connect)},
+	} {
+		r, err := simulate(t, c.workload)
+		require.ErrorContains(t, err, c.want)
+		require.Equal(t, "unknown", r.Verdict)
+	}
+}
+
+func TestRejectsAny(t *testing.T) {
+	// Each new ID fits the initial state, so only the final one shows that the model checks.
+	fresh := func(seen, id int) (int, bool) { return seen | 1<<id, seen&(1<<id) == 0 }
+	require.True(t, rejectsAny(0, []int{1, 2, 3}, fresh))
+	// A read, which is negative, fits the final state, but not the initial one.
+	register := func(value, op int) (int, bool) { return max(value, op), op > 0 || -op == value }
+	require.True(t, rejectsAny(0, []int{1, -1}, register))
+	require.False(t, rejectsAny(0, []int{1, 2}, register))
 }
 
 func TestPorcupineModelMustAcceptUnknownOutcomes(t *testing.T) {
@@ -181,7 +219,12 @@ func TestWrongOwnWorkloads(t *testing.T) {
 	connect := counters{&store{}}.connect
 	m, err := model.New("counter", startsAtZero)
 	require.NoError(t, err)
+	byEvents := counterModel
+	byEvents.Partition = nil
+	byEvents.PartitionEvent = func(events []porcupine.Event) [][]porcupine.Event { return [][]porcupine.Event{events} }
 	for want, w := range map[string]Workload{
+		"only PartitionEvent":           Porcupine(byEvents, lost, stepInputs, steps{}.connect),
+		"connect function is nil":       Register[*store](nil),
 		"without a model":               Custom(nil, "", Inputs[Call]{Write: calls("increment")}, connect),
 		"no Inputs.Write":               Custom(m, "", Inputs[Call]{}, connect),
 		"colors":                        Custom(m, "colors=red", Inputs[Call]{Write: calls("increment")}, connect),

@@ -90,6 +90,8 @@ func (r *run) warning(f *injection, succeeded int) string {
 	case !f.canReact: // a longer fault would not help
 	case r.Outage > 0:
 		remedy = ": to test a failover, raise Outage, or leave it 0"
+	case f.outOfTime:
+		remedy = ": the time for waiting is used up, so raise the test's timeout, or set Failover"
 	case r.Leader == nil && !f.stopsTarget() && succeeded > 0:
 		remedy = ": raise Failover if the system needs longer, or set Leader to recognize a follower"
 	default:

@@ -10,7 +10,10 @@ import (
 // hookInterval is the pause between repeated calls of Options.Setup or Options.Leader.
 const hookInterval = 50 * time.Millisecond
 
-var errHookHangs = errors.New("the call hangs: it must return when its context ends")
+var (
+	errHookHangs = errors.New("the call hangs: it must return when its context ends")
+	errHookExits = errors.New("a function of the Options has ended its goroutine, as t.Fatal does: return an error instead")
+)
 
 // callHook calls a function of the Options with a time limit. It abandons a call
 // that is still running long after its context has ended.
@@ -23,12 +26,16 @@ func callHook[T any](ctx context.Context, r *run, limit time.Duration, hook func
 	returned := make(chan result, 1)
 	go func() {
 		defer cancel()
-		value, err := hook(ctx)
-		returned <- result{value, err}
+		got := result{err: errHookExits} // unless the hook returns
+		defer func() { returned <- got }()
+		got.value, got.err = hook(ctx)
 	}()
 	<-ctx.Done()
 	select {
 	case got := <-returned:
+		if errors.Is(got.err, errHookExits) {
+			r.abort(got.err) // so that the hook is not called again
+		}
 		return got.value, got.err
 	case <-time.After(r.hangLimit()):
 		var none T

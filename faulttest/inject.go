@@ -24,6 +24,8 @@ type injection struct {
 	start, end time.Duration
 	// canReact is set if enough nodes were left to expect a reaction.
 	canReact bool
+	// outOfTime is set if a budget has shortened the wait for a reaction.
+	outOfTime bool
 	// reaction is the time from start until the system had reacted, or 0.
 	reaction time.Duration
 }
@@ -33,6 +35,10 @@ type injection struct {
 func (r *run) injectFaults(ctx context.Context) {
 	r.awaitProgress(ctx, 1)
 	plan := schedule(r.settings)
+	if r.Leader != nil && len(plan) > 0 {
+		// Later, a Leader that does not work would look like a system without failover.
+		r.awaitLeader(ctx)
+	}
 	for len(plan) > 0 && ctx.Err() == nil {
 		injected := r.injectGroup(ctx, plan[:min(len(plan), r.Overlap)])
 		plan = plan[injected:]
@@ -68,6 +74,7 @@ func (r *run) injectGroup(ctx context.Context, plan []outage) int {
 		}
 	}
 	r.healTogether(group)
+	r.requireRunning()
 	r.injected = append(r.injected, group...)
 	return len(group)
 }
@@ -133,6 +140,19 @@ func (r *run) healTogether(group []*injection) {
 	}
 }
 
+// requireRunning aborts the run if a custom fault has left a server down. Clients
+// that turn to other nodes would not notice.
+func (r *run) requireRunning() {
+	if r.Command == nil {
+		return
+	}
+	for _, n := range r.nodes {
+		if _, err := n.running(); err != nil {
+			r.abort(err)
+		}
+	}
+}
+
 // kill kills those of the nodes that are running.
 func kill(nodes []*Node) (restart func()) {
 	var running []*Node
@@ -144,6 +164,7 @@ func kill(nodes []*Node) (restart func()) {
 	}
 	for _, n := range running {
 		n.stopWith((*proctree.Process).Kill)
+		n.reservePorts()
 	}
 	return func() {
 		for _, n := range running {

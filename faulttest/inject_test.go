@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"runtime"
 	"slices"
 	"sync/atomic"
 	"testing"
@@ -106,6 +107,33 @@ func TestHangingHooksFail(t *testing.T) {
 			require.ErrorContains(t, err, want)
 		})
 	}
+}
+
+func TestHookThatEndsItsGoroutineFails(t *testing.T) {
+	c, calls := custom(healedBy(nil)), 0
+	c.Setup = func(context.Context, []*Node) error {
+		calls++
+		runtime.Goexit()
+		return nil
+	}
+	_, err := inVirtualTime(t, c)
+	require.ErrorIs(t, err, errHookExits)
+	require.Equal(t, 1, calls)
+}
+
+func TestBrokenLeaderFailsWithoutAtLeader(t *testing.T) {
+	c := custom(healedBy(nil))
+	c.Leader = func(context.Context, *Node) (bool, error) { return false, io.EOF }
+	_, err := inVirtualTime(t, c)
+	require.ErrorContains(t, err, "Leader returned:\nnode 1: EOF")
+}
+
+func TestKillWithoutCommandFails(t *testing.T) {
+	_, err := inVirtualTime(t, custom(func(_ context.Context, n *Node) (func(context.Context) error, error) {
+		n.Kill()()
+		return nil, nil
+	}))
+	require.ErrorContains(t, err, "Node.Kill without a Command")
 }
 
 func TestOverlap(t *testing.T) {

@@ -37,6 +37,8 @@ type Node struct {
 
 	mu             sync.Mutex
 	ports, proxies map[string]string
+	// reserved has the functions that release the ports of a killed server.
+	reserved []func()
 }
 
 // Port returns a TCP port of 127.0.0.1 for the server to listen on. Each name,
@@ -63,8 +65,31 @@ func (n *Node) ProxyPort(name string) string {
 // Kill sends SIGKILL to the node's processes and waits for their end. It is for
 // an [Injector], which may then change the files in Dir. That Injector, or the
 // function that heals its fault, must call restart. Kill does nothing if the node
-// is not running.
-func (n *Node) Kill() (restart func()) { return sync.OnceFunc(kill([]*Node{n})) }
+// is not running. Without [Config.Command], it fails the run.
+func (n *Node) Kill() (restart func()) {
+	if n.run.Command == nil {
+		n.run.abort(errors.New("a call of Node.Kill without a Command: set Command, or let the custom fault stop the server itself"))
+	}
+	return sync.OnceFunc(kill([]*Node{n}))
+}
+
+// reservePorts keeps the ports of a killed server for its restart.
+func (n *Node) reservePorts() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, port := range n.ports {
+		n.reserved = append(n.reserved, reserve(port))
+	}
+}
+
+func (n *Node) releasePorts() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, release := range n.reserved {
+		release()
+	}
+	n.reserved = nil
+}
 
 func (n *Node) allocate(ports map[string]string, name string, newAddress func() (string, error)) string {
 	n.mu.Lock()
@@ -155,6 +180,7 @@ func (n *Node) initialize(ctx context.Context) error {
 func (n *Node) start() {
 	n.starting.Lock()
 	defer n.starting.Unlock()
+	n.releasePorts()
 	p, err := n.launch(n.args)
 	if err != nil {
 		n.run.abort(err)
@@ -216,6 +242,7 @@ func (n *Node) output() []byte {
 }
 
 func (n *Node) remove() error {
+	n.releasePorts()
 	if n.dir == nil {
 		return nil
 	}

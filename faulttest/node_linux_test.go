@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -128,6 +129,33 @@ func TestCustomFaultRestartsANode(t *testing.T) {
 	r, err := RunWith(t.Context(), c, Options{CustomFaults: faults})
 	require.EqualError(t, err, r.String(), "the lost data is the only problem")
 	requireSaved(t, r, "invalid")
+}
+
+func TestCustomFaultMustRestartItsNode(t *testing.T) {
+	faults := map[Fault]Injector{"stop": func(_ context.Context, n *Node) (func(context.Context) error, error) {
+		n.Cluster[1].Kill() // no client uses it
+		return nil, nil
+	}}
+	_, err := RunWith(t.Context(), servers(t, 2, "stop"), Options{CustomFaults: faults})
+	require.ErrorContains(t, err, "node 2 is not running")
+}
+
+func TestKilledServerKeepsItsPort(t *testing.T) {
+	var listenErr, dialErr error
+	faults := map[Fault]Injector{"restart": func(_ context.Context, n *Node) (func(context.Context) error, error) {
+		restart := n.Kill()
+		defer restart()
+		var l net.Listener
+		if l, listenErr = net.Listen("tcp", "127.0.0.1:"+n.Port("")); listenErr == nil {
+			return nil, l.Close()
+		}
+		_, dialErr = net.Dial("tcp", "127.0.0.1:"+n.Port(""))
+		return nil, nil
+	}}
+	r, err := RunWith(t.Context(), servers(t, 1, "restart"), Options{CustomFaults: faults})
+	require.ErrorIs(t, listenErr, syscall.EADDRINUSE)
+	require.ErrorIs(t, dialErr, syscall.ECONNREFUSED)
+	require.EqualError(t, err, r.String(), "the server has restarted, and its lost data is the only problem")
 }
 
 func TestPartitionSeparatesOnlyOneNode(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"sync/atomic"
 
 	"github.com/anishathalye/porcupine"
@@ -15,7 +16,7 @@ import (
 
 // Porcupine checks that the user's operations are linearizable under a Porcupine
 // model, which gets the inputs and the outputs of Do unchanged. Only the model's
-// Partition splits the history.
+// Partition splits the history, and it must return every operation.
 //
 // Reads that fail, and writes that fail with [ErrNotApplied], are left out. After
 // any other error, a write never returns, and has unknownOutput as its output. Step
@@ -27,6 +28,10 @@ func Porcupine[C interface {
 	check := checker{property: "linearizable under a Porcupine model"}
 	if m.Init == nil || m.Step == nil && m.StepContext == nil {
 		check.err = errors.New("an incomplete Porcupine model: set Init, and Step or StepContext")
+	}
+	if m.Partition == nil && m.PartitionEvent != nil {
+		// All objects would be checked as one, which finds false violations.
+		check.err = errors.Join(check.err, errors.New("a Porcupine model with only PartitionEvent: set Partition"))
 	}
 	check.decide = func(ctx context.Context, p *page.Page, originals []*original) error {
 		return decidePorcupine(ctx, m, unknownOutput, p, originals)
@@ -68,6 +73,9 @@ func decidePorcupine(ctx context.Context, m porcupine.Model, unknownOutput any, 
 	if m.Partition != nil {
 		partitions = m.Partition(ops)
 	}
+	if err := requireComplete(partitions, indexOf); err != nil {
+		return err
+	}
 	m.Partition = func([]porcupine.Operation) [][]porcupine.Operation { return partitions }
 	var indexes []int32
 	for _, partition := range partitions {
@@ -80,7 +88,8 @@ func decidePorcupine(ctx context.Context, m porcupine.Model, unknownOutput any, 
 	}
 
 	var rejected atomic.Pointer[string]
-	v, err := linearizability.CheckPorcupine(ctx, watchUnknown(m, &rejected), ops, linearizability.Options{})
+	watched := watchUnknown(m, &rejected)
+	v, err := linearizability.CheckPorcupine(ctx, watched, ops, linearizability.Options{})
 	if err != nil {
 		return err
 	}
@@ -88,6 +97,34 @@ func decidePorcupine(ctx context.Context, m porcupine.Model, unknownOutput any, 
 		return fmt.Errorf("the model rejects the unknown output %+v of the write %s: Step must accept it in every state", unknownOutput, *input)
 	}
 	showVerdict(p, v, func(position int32) int32 { return indexes[position] })
+	if p.Verdict != valid {
+		return nil
+	}
+
+	step := func(state any, op porcupine.Operation) (any, bool) {
+		ok, next := watched.StepContext(ctx, state, op.Input, op.Output)
+		return next, ok
+	}
+	for _, partition := range partitions {
+		if rejectsAny(m.Init(), partition, step) {
+			return ctx.Err() // a step that the context has cut short has rejected nothing
+		}
+	}
+	return errAcceptsAll
+}
+
+// requireComplete returns an error if an operation is in no partition, because it
+// would go unchecked. The keys of indexOf are the Calls of all operations.
+func requireComplete(partitions [][]porcupine.Operation, indexOf map[int64]int32) error {
+	missing := maps.Clone(indexOf)
+	for _, partition := range partitions {
+		for _, op := range partition {
+			delete(missing, op.Call)
+		}
+	}
+	if len(missing) > 0 {
+		return fmt.Errorf("the model's Partition leaves out %d of %d operations: it must return them all", len(missing), len(indexOf))
+	}
 	return nil
 }
 

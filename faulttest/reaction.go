@@ -16,7 +16,9 @@ func (r *run) hold(ctx context.Context, f *injection, healthy []*Node) {
 	// Half is enough, because a standby may take over from its only primary.
 	f.canReact = 2*len(healthy) >= r.Nodes
 
-	if r.Outage > 0 {
+	limit := r.waitLimit()
+	f.outOfTime = limit < r.Failover
+	if limit == 0 { // Outage is set, or a budget is used up
 		fixed, cancel := context.WithTimeout(ctx, f.length)
 		defer cancel()
 		r.awaitReaction(fixed, f, healthy) // only for the report
@@ -24,7 +26,8 @@ func (r *run) hold(ctx context.Context, f *injection, healthy []*Node) {
 		return
 	}
 
-	limited, cancel := context.WithTimeout(ctx, r.Failover)
+	defer func() { r.spend(max(0, r.recorder.elapsed()-f.start-f.length)) }()
+	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	r.awaitReaction(limited, f, healthy)
 

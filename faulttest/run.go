@@ -41,6 +41,9 @@ func RunWith(ctx context.Context, c Config, o Options) (_ Report, err error) {
 		return Report{Verdict: unknown}, err
 	}
 	r := newRun(s)
+	if o.Failover == 0 {
+		r.budgets = budgetsOf(ctx)
+	}
 	defer func() {
 		for _, n := range r.nodes {
 			err = errors.Join(err, n.remove())
@@ -57,6 +60,8 @@ type run struct {
 	network  *faultnet.Network
 	recorder *recorder
 	injected []*injection
+	// budgets is empty if the user has set Failover.
+	budgets []*budget
 	// unhealed has the errors of custom faults that could not be healed.
 	unhealed error
 	// abort ends the run early. The first cause is reported.

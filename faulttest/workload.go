@@ -2,6 +2,7 @@ package faulttest
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
 
 	"github.com/tenet-go/tenet/linearizability/history"
@@ -26,6 +27,9 @@ type operation[C any] func(ctx context.Context, c *client, conn C, key int) erro
 // mix returns a workload with equal shares of two operations on the current key.
 // After the faults, final runs on every key.
 func mix[C any](check checker, connect func(context.Context, *Node) (C, error), write, other, final operation[C]) Workload {
+	if connect == nil {
+		check.err = errors.Join(check.err, errors.New("the Workload's connect function is nil: pass one that connects a client to a node"))
+	}
 	return Workload{
 		checker:    check,
 		unobserved: "no operation observed a write",

@@ -21,7 +21,7 @@ import (
 
 var rounds = flag.Int("rounds", 0, "how often to inject each kind of fault; 0 skips the tests")
 
-var options = faulttest.Options{Leader: isLeader, Overlap: 2}
+var options = faulttest.Options{Leader: isLeader, Overlap: 2, Failover: 30 * time.Second}
 
 func cluster(t *testing.T, onTenet bool) faulttest.Config {
 	if *rounds <= 0 {
