@@ -19,7 +19,8 @@ const (
 // Check searches all schedules of any system. It fails the test with a
 // counterexample if a property is violated. With go test -artifacts, it keeps a
 // picture of the counterexample. It also fails if a goal is unreachable, or if
-// the system has no properties.
+// the system has no properties, or if value receivers keep every step from
+// changing a node.
 //
 // Check fails if a step is nondeterministic. It runs the first 200 distinct
 // steps of each kind 128 times, and all others 3 times. A kind is a type of
@@ -29,6 +30,10 @@ const (
 // with a million states in total. For other limits, call exhaustive.Check.
 func Check(t testing.TB, system *explore.System) {
 	t.Helper()
+	if err := checkReceivers(system); err != nil {
+		t.Fatal(err)
+		return
+	}
 	tested, determinism := testDeterminism(system)
 	result, err := exhaustive.Check(t.Context(), tested, exhaustive.Options{
 		MaxWorlds: maxStates, MaxDepth: maxDepth, Interval: 10 * time.Second,

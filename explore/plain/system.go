@@ -33,6 +33,61 @@ func System[S any, P interface {
 	return system
 }
 
+// checkReceivers returns an error if the handlers have value receivers, so that
+// they change only a copy of the node. Every property of nodes then holds or
+// fails in all states alike.
+func checkReceivers(system *explore.System) error {
+	p, isPlain := system.Protocol.(protocol)
+	if !isPlain {
+		return nil
+	}
+	pointer := reflect.TypeOf(p.zero())
+	state := pointer.Elem()
+	byPointer := func(handler string) bool {
+		_, exists := pointer.MethodByName(handler)
+		_, byValue := state.MethodByName(handler)
+		return exists && !byValue
+	}
+	switch {
+	case state.Size() == 0: // the node has no state to change
+		return nil
+	case byPointer("Receive"), byPointer("Timeout"):
+		return nil
+	case byPointer("Start") && !isFlat(state): // Start may make a map, which a copy shares
+		return nil
+	case byPointer("Start") && inheritsReceive(state): // the node ignores messages on purpose
+		return nil
+	}
+	return fmt.Errorf("%v.Receive has a value receiver, so no step can change a node: declare the handlers on *%[1]v", state)
+}
+
+func inheritsReceive(state reflect.Type) bool {
+	if state.Kind() != reflect.Struct {
+		return false
+	}
+	return slices.ContainsFunc(reflect.VisibleFields(state), func(f reflect.StructField) bool {
+		_, has := f.Type.MethodByName("Receive")
+		return f.Anonymous && has
+	})
+}
+
+// isFlat reports whether a copy of a value shares no memory with the original.
+func isFlat(t reflect.Type) bool {
+	switch t.Kind() {
+	case reflect.Map, reflect.Slice, reflect.Pointer, reflect.Interface:
+		return false
+	case reflect.Array:
+		return isFlat(t.Elem())
+	case reflect.Struct:
+		for i := range t.NumField() {
+			if !isFlat(t.Field(i).Type) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
 // Property is a predicate on the states of all nodes, in the order of their
 // IDs. A crashed node has the zero state. The predicate must not modify
 // anything that the states refer to.
