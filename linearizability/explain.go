@@ -9,6 +9,8 @@ import (
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/engine/zones"
 	"github.com/tenet-go/tenet/linearizability/explain"
+	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/display"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
@@ -82,8 +84,25 @@ func (c *check) findWitness(ctx context.Context, part *Part) (*explain.Explanati
 	if part.Engine == zones.Engine().Name() {
 		retell(ctx, p, e)
 	}
+	e.Sentence += difference(c.history.Operations[e.Earliest].Output, e.StatesBefore)
 	part.Witness = &e.Part
 	return e, nil
+}
+
+// difference returns a sentence that shows where a long result departs from the
+// most similar state, or "". Other sentences show only the ends of such values.
+func difference(result history.Value, states []string) string {
+	text, nearest, common := result.String(), "", 0
+	for _, state := range states {
+		if n := display.CommonPrefix(text, state); n > common {
+			nearest, common = state, n
+		}
+	}
+	if common == 0 || text == nearest || display.Shorten(text) == text {
+		return ""
+	}
+	text, nearest = display.Contrast(text, nearest)
+	return fmt.Sprintf(" The result %s differs from the state %s.", text, nearest)
 }
 
 // retell lets engine zones describe the failing part of a register. Its first

@@ -47,9 +47,11 @@ func alternatives(states []string) string {
 	return text
 }
 
+// longest is the most bytes of a value that a sentence shows in full.
+const longest = 80
+
 // Shorten keeps the two ends of a text of more than 80 bytes.
 func Shorten(s string) string {
-	const longest = 80
 	if len(s) <= longest {
 		return s
 	}

@@ -2,6 +2,7 @@ package execution
 
 import (
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/display"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
 	"github.com/tenet-go/tenet/linearizability/transaction/proof"
 	"github.com/tenet-go/tenet/linearizability/transaction/txn"
@@ -80,7 +81,7 @@ func (b *judge) internal(node, k int32, own txn.Version) {
 	h, t := b.execution.History, b.execution.Txns[node]
 	w := h.Versions[own]
 	b.findings.Addf(isolation.Internal, []proof.Place{{Txn: t, Op: w.Op}, {Txn: t, Op: k}},
-		"%s wrote %s to key %v and then did %s", h.Name(t), h.FormatVersion(own), h.Keys[w.Key], h.FormatOp(t, k))
+		"%s wrote %s to key %v and then did %s", h.Name(t), h.FormatVersion(own), h.Keys[w.Key], display.Shorten(h.FormatOp(t, k)))
 }
 
 // repeatable adds the finding of two reads of a key that saw different
@@ -90,8 +91,9 @@ func (b *judge) repeatable(node, earlier, k int32) {
 		return
 	}
 	h, t := b.execution.History, b.execution.Txns[node]
+	first, second := display.Contrast(h.FormatOp(t, earlier), h.FormatOp(t, k))
 	b.findings.Addf(isolation.NonRepeatableRead, []proof.Place{{Txn: t, Op: earlier}, {Txn: t, Op: k}},
-		"%s did %s and then %s", h.Name(t), h.FormatOp(t, earlier), h.FormatOp(t, k))
+		"%s did %s and then %s", h.Name(t), first, second)
 }
 
 // duplicates finds an element that is in a list twice: anomaly duplicate

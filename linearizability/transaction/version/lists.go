@@ -3,6 +3,7 @@ package version
 import (
 	"slices"
 
+	"github.com/tenet-go/tenet/linearizability/internal/display"
 	"github.com/tenet-go/tenet/linearizability/transaction/execution"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
 	"github.com/tenet-go/tenet/linearizability/transaction/proof"
@@ -142,8 +143,9 @@ func (l *lists) compare() {
 			return
 		}
 		places := []proof.Place{{Txn: longest.txn, Op: longest.op}, {Txn: r.txn, Op: r.op}}
+		one, other := display.Contrast(h.FormatOp(longest.txn, longest.op), h.FormatOp(r.txn, r.op))
 		l.findings.Addf(isolation.IncompatibleOrder, places, "%s did %s, and %s did %s: neither list is a prefix of the other",
-			h.Name(longest.txn), h.FormatOp(longest.txn, longest.op), h.Name(r.txn), h.FormatOp(r.txn, r.op))
+			h.Name(longest.txn), one, h.Name(r.txn), other)
 	})
 }
 
