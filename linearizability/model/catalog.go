@@ -52,6 +52,8 @@ var entries = []entry{
 		Info{"kv", "a key-value store; each key (:key, or [key value] with --independent) is checked alone", []string{
 			"get -> V (read, r, load)", "put V (write, set, w, assign, store)", "append STRING (concat)",
 			"cas [OLD NEW] (compare-and-set, compare-and-swap, compare-exchange)", "delete (del, remove)",
+			"put-if-absent V -> BOOLEAN", "put-if-version [VERSION V] -> BOOLEAN or {:version NEW}",
+			"put-if-revision [REVISION V] -> BOOLEAN or {:version NEW}", "get-versioned -> [V VERSION]", "delete-existing -> BOOLEAN",
 		}},
 		takesInit | takesCAS | takesNilReads, newKV,
 	},

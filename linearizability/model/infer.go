@@ -166,7 +166,12 @@ func (m *kv) InferInit(h *history.History) (Model, string) {
 			attempt.Status = history.Info
 		}
 		a, err := m.Decode(&attempt)
-		blanks.note(a)
+		if isConditional(a) {
+			a = asRegister(a)
+		}
+		if normalize(op.F) != "put-if-absent" { // which names no value for a missing key
+			blanks.note(a)
+		}
 		switch {
 		case err != nil:
 		case a.Op == Other:

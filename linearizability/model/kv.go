@@ -70,6 +70,9 @@ func (m *kv) Keyed() bool { return true }
 func (m *kv) Decode(op *history.Operation) (Action, error) {
 	verb, err := kvVerbs.find(op.F, "get, put, append, cas or delete")
 	if err != nil {
+		if decode := conditionalVerbs[normalize(op.F)]; decode != nil {
+			return decode(m, op)
+		}
 		return Action{}, err
 	}
 	if verb != Append && verb != kvDelete {
@@ -89,6 +92,9 @@ func (m *kv) Decode(op *history.Operation) (Action, error) {
 }
 
 func (m *kv) Describe(a Action) string {
+	if isConditional(a) {
+		return describeConditional(a)
+	}
 	switch a.Code {
 	case codeAppend:
 		return "append " + a.A.String()
@@ -117,9 +123,10 @@ func (m *kv) Touches(a Action) ([]history.Value, bool) {
 // kvState is the value of a key. A string is kept as text, so that appending to
 // it need not intern it.
 type kvState struct {
-	value  history.Value // if it is not a string
-	text   string
-	isText bool
+	value   history.Value // if it is not a string
+	text    string
+	isText  bool
+	version keyVersion
 }
 
 func newKVState(v history.Value) *kvState {
@@ -128,6 +135,13 @@ func newKVState(v history.Value) *kvState {
 		return &kvState{text: text, isText: true}
 	}
 	return &kvState{value: v}
+}
+
+// write returns the state with another value and version.
+func (s *kvState) write(v history.Value, version keyVersion) *kvState {
+	next := newKVState(v)
+	next.version = version
+	return next
 }
 
 func (s *kvState) holds(v history.Value) bool {
@@ -139,15 +153,21 @@ func (s *kvState) holds(v history.Value) bool {
 }
 
 func (s *kvState) Step(a Action) (State, bool) {
+	if isConditional(a) {
+		return s.stepConditional(a)
+	}
 	met := s.holds(a.A)
 	switch a.Op {
 	case Read:
 		return s, met
 	case Write:
-		return newKVState(a.A), true
+		if a.Code == codeDelete {
+			return s.write(a.A, s.version.afterDelete()), true
+		}
+		return s.write(a.A, s.version.afterWrite(met)), true
 	case CAS:
 		if met {
-			return newKVState(a.B), true
+			return s.write(a.B, s.version.afterWrite(false)), true
 		}
 		return s, !a.Known
 	case CASFailed:
@@ -157,12 +177,16 @@ func (s *kvState) Step(a Action) (State, bool) {
 			return s, !a.Known
 		}
 		more, _ := a.A.Text()
-		return &kvState{text: s.text + more, isText: true}, true
+		return &kvState{text: s.text + more, isText: true, version: s.version.afterWrite(more == "")}, true
 	}
 	return s, false
 }
 
 func (s *kvState) AppendKey(b []byte) []byte {
+	if !s.version.last.IsNil() {
+		const versioned = 0xff // no value's encoding begins with this byte
+		b = s.version.appendKey(append(b, versioned))
+	}
 	if !s.isText {
 		return s.value.AppendBinary(b)
 	}
@@ -172,7 +196,7 @@ func (s *kvState) AppendKey(b []byte) []byte {
 
 func (s *kvState) String() string {
 	if !s.isText {
-		return s.value.String()
+		return s.value.String() + s.version.String()
 	}
-	return history.String(s.text).String()
+	return history.String(s.text).String() + s.version.String()
 }

@@ -91,6 +91,9 @@ func (m *kv) trail(ops []Timed, keep []bool) (t *trail[content], a appends, dele
 		left := ops[i].Action.A
 		switch ops[i].Action.Op {
 		case Other:
+			if isConditional(ops[i].Action) {
+				return nil, a, nil, false // any write changes the version
+			}
 			text, _ := left.Text()
 			a.of[text], a.lengths[len(text)] = append(a.of[text], i), true
 			continue
