@@ -29,7 +29,7 @@ func NewRecorder() *Recorder { return &Recorder{start: time.Now()} }
 
 // Client returns a new client with its own process number.
 func (r *Recorder) Client() *Client {
-	c := &Client{recorder: r, process: r.processes.Add(1) - 1}
+	c := &Client{recorder: r, processes: []int64{r.processes.Add(1) - 1}}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.clients = append(r.clients, c)
@@ -44,6 +44,12 @@ func (r *Recorder) History() *History {
 	h := &History{Name: "recorder"}
 	for _, c := range r.clients {
 		h.Operations = append(h.Operations, c.operations...)
+		for _, later := range c.processes[1:] {
+			if h.SameClient == nil {
+				h.SameClient = map[int64]int64{}
+			}
+			h.SameClient[later] = c.processes[0]
+		}
 	}
 	slices.SortFunc(h.Operations, func(a, b Operation) int { return cmp.Compare(a.Call, b.Call) })
 	return h
@@ -51,10 +57,11 @@ func (r *Recorder) History() *History {
 
 // Client records the operations of one client, for one goroutine at a time.
 // After an operation of unknown outcome the client continues with a new process
-// number, since that operation may still be running.
+// number, since that operation may still be running. It keeps any mutex that it
+// holds; see [History.SameClient].
 type Client struct {
 	recorder   *Recorder
-	process    int64
+	processes  []int64 // the last one is current
 	open       bool
 	operations []Operation
 }
@@ -68,7 +75,7 @@ func (c *Client) Invoke(f string, key, input Value) {
 	}
 	c.open = true
 	c.operations = append(c.operations, Operation{
-		Process: c.process, F: f, Key: key, Input: input,
+		Process: c.processes[len(c.processes)-1], F: f, Key: key, Input: input,
 		Call: c.recorder.clock.Add(1), Return: Never,
 		CallTime: int64(time.Since(c.recorder.start)), ReturnTime: NoTime, Status: Info,
 	})
@@ -85,7 +92,7 @@ func (c *Client) Fail(output Value) { c.complete(Fail, output) }
 // effect, or may still do so. Examples are a timeout and a broken connection.
 func (c *Client) Info() {
 	c.last().ReturnTime = int64(time.Since(c.recorder.start))
-	c.process = c.recorder.processes.Add(1) - 1
+	c.processes = append(c.processes, c.recorder.processes.Add(1)-1)
 }
 
 func (c *Client) complete(s Status, output Value) {
