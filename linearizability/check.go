@@ -21,8 +21,9 @@ import (
 // if Options.Consistency is Sequential. It returns an error for invalid
 // options, and a *history.Error for an operation that the model does not
 // understand. If a limit is reached or ctx ends first, the outcome is
-// Undecided. It is also Undecided if no operation succeeded, or if h supports
-// readings with different outcomes, which [history.Readings] settles.
+// Undecided. It is also Undecided if no operation succeeded, if all reads or all
+// writes failed, or if h supports readings with different outcomes, which
+// [history.Readings] settles.
 func Check(ctx context.Context, m model.Model, h *history.History, o Options) (*Verdict, error) {
 	o, err := o.withDefaults()
 	if err != nil {

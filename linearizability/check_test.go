@@ -216,10 +216,10 @@ func TestEveryEngineDecidesSomething(t *testing.T) {
 			h, err := generate.Small(rand.New(rand.NewPCG(seed, 3)), name)
 			require.NoError(t, err)
 			m := newModel(t, name, smallOptions(name))
-			h.Readings = "initial=inferred" // random values often occur under two keys
+			h.Readings = "initial=inferred,results=ignored" // random values often occur under two keys
 			for _, o := range []linearizability.Options{{}, {Engines: []string{"porcupine"}}, {Engines: []string{"frontier"}}, {Consistency: linearizability.Sequential}} {
 				v := check(t, m, h, o)
-				require.Equal(t, v.Known == 0, v.Outcome == engine.Undecided, v.Why)
+				require.Equal(t, v.Known == 0 || v.Vacuous(), v.Outcome == engine.Undecided, v.Why)
 				used[v.EnginesUsed()] = true
 			}
 			for _, e := range linearizability.EngineNames() {

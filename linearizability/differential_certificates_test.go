@@ -34,12 +34,12 @@ func TestCertificatesAlone(t *testing.T) {
 				if k%4 == 0 {
 					h = s.keyed(rng)
 				}
-				h.Readings = "initial=inferred" // random values often occur under two keys
+				h.Readings = "initial=inferred,results=ignored" // random values often occur under two keys
 				for _, names := range choices {
 					v, err := Check(context.Background(), m, h, Options{Engines: names, Memory: -1, Workers: 1})
 					require.NoError(t, err)
 					require.NotContains(t, v.Why, "refused")
-					if v.Vacuous() && v.Known == 0 || names != nil && v.Outcome == engine.Undecided {
+					if showsNothing(v) || names != nil && v.Outcome == engine.Undecided {
 						continue
 					}
 					require.NotEqual(t, engine.Undecided, v.Outcome, "%v: %s", names, v.Why)

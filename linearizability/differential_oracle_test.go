@@ -292,15 +292,23 @@ func (m *partModel) Decode(op *history.Operation) (model.Action, error) {
 	return m.partitioner.PartAction(a), nil
 }
 
+// showsNothing reports whether a verdict is undecided only because calls failed:
+// no operation has a known outcome, or each part is valid and certified.
+func showsNothing(v *Verdict) bool {
+	failed := slices.ContainsFunc(v.History.Operations, func(op history.Operation) bool { return op.Status != history.OK })
+	certified := !slices.ContainsFunc(v.Parts, func(p Part) bool { return p.Outcome != engine.Valid || !p.Certified })
+	return v.Vacuous() && (v.Known == 0 || failed && certified)
+}
+
 // askCheck returns an error unless Check decides correctly and its verdict is
 // certified.
 func (o *opinions) askCheck(m model.Model, h *history.History) error {
-	h.Readings = "initial=inferred" // as the oracle assumes
+	h.Readings = "initial=inferred,results=ignored" // as the oracle assumes
 	v, err := Check(context.Background(), m, h, Options{Memory: -1, Workers: 1})
 	switch {
 	case err != nil:
 		return fmt.Errorf("check: %w", err)
-	case v.Vacuous() && v.Known == 0 && o.truth == engine.Valid:
+	case showsNothing(v) && o.truth == engine.Valid:
 		return nil
 	case v.Outcome != o.truth:
 		return fmt.Errorf("check says %s (%s), the brute force %s", v.Outcome, v.Why, o.truth)

@@ -82,12 +82,12 @@ func compareSequential(m model.Model, h *history.History) (consistent bool, err 
 	if consistent {
 		truth = engine.Valid
 	}
-	h.Readings = "initial=inferred" // as the oracle assumes
+	h.Readings = "initial=inferred,results=ignored" // as the oracle assumes
 	v, err := Check(context.Background(), m, h, Options{Consistency: Sequential, Memory: -1, Workers: 1})
 	switch {
 	case err != nil:
 		return consistent, err
-	case v.Vacuous() && v.Known == 0 && consistent:
+	case showsNothing(v) && consistent:
 		return consistent, nil
 	case v.Outcome != truth:
 		return consistent, fmt.Errorf("check says %s (%s), all orders %s", v.Outcome, v.Why, truth)

@@ -51,8 +51,9 @@ type Verdict struct {
 }
 
 // Vacuous reports whether the outcome is Undecided because no operation has a
-// known outcome. Such a history is no evidence about the system.
-func (v *Verdict) Vacuous() bool { return v.Why == account.NothingSucceeded("operation") }
+// known outcome, or because all reads or all writes have failed. Such a history
+// is no evidence about the system.
+func (v *Verdict) Vacuous() bool { return account.IsVacuous(v.Why) }
 
 // Part is the verdict on one independent object.
 type Part struct {

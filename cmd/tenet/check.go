@@ -62,7 +62,8 @@ Withdraw(amount, result) for withdraw. docs/check/conformance.md describes the c
 On a violation, check prints the reason and the failing operations, and writes an HTML page.
 "Certified" means that an independent checker verified the verdict, under the assumptions that the
 output lists. If the input has two readings with different verdicts, it is undecided until --reading
-chooses one.
+chooses one. If the reader cannot go on, or an unused field could change the verdict, check prints
+the draft of a mapping: fill it in, and pass it with --mapping.
 
 Exit codes: 0 valid, 1 violation, 2 usage error or bad input, 3 undecided.`,
 		Example: `  tenet history check store/latest
@@ -70,6 +71,7 @@ Exit codes: 0 valid, 1 violation, 2 usage error or bad input, 3 undecided.`,
   tenet history check --model Wallet.tla wallet.edn
   tenet history check --model register --independent --init 0 history.edn
   tenet history check --model kv --field start=sent --field end=received client-*.csv
+  tenet history check --mapping store.map calls.jsonl
   tenet history check --model list-append --consistency serializable history.edn
   tenet history check --model register --consistency monotonic-reads history.edn
   tenet history check --model register --follow growing.ndjson`,
@@ -113,16 +115,20 @@ func (f *checkFlags) run(command *cobra.Command, paths []string) error {
 	f.input.packed = true
 	r, v, err := f.loadAndCheck(ctx, command, paths, (*checkFlags).check)
 	if r == nil {
-		return f.interrupted(ctx, command, strings.Join(paths, " "), err)
+		return f.input.withDraft(ctx, command, paths, f.interrupted(ctx, command, strings.Join(paths, " "), err))
 	}
 	var late limitError
 	switch {
 	case errors.As(err, &late):
 		r.Verdict, r.Why, r.Operations, v = engine.Undecided.String(), late.Error(), len(r.history.Operations), r
 	case err != nil:
-		return f.withSuggestion(r, err)
+		return f.input.withDraft(ctx, command, paths, f.withSuggestion(r, err))
 	}
-	return f.print(command, v)
+	err = f.print(command, v)
+	if why := openQuestion(v); why != "" {
+		fmt.Fprint(command.ErrOrStderr(), f.input.draft(ctx, command, paths, errors.New(why)))
+	}
+	return err
 }
 
 // load reads a history and chooses its model.
@@ -145,7 +151,7 @@ func (f *checkFlags) load(ctx context.Context, command *cobra.Command, paths []s
 	if f.kind(r.Model) != kindTransactions {
 		h.Unpack()
 	}
-	h.Readings = f.model.chosenReadings()
+	h.Readings = overriding(f.model.chosenReadings(), h.Readings)
 	return r, info, nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -50,6 +51,9 @@ func (f *checkFlags) loadAndCheck(ctx context.Context, command *cobra.Command, p
 		}
 		return strings.Join(verdicts(v), ","), nil
 	})
+	if err == nil {
+		err = flags.review(ctx, command, paths, r, v, check)
+	}
 	if reads == 1 {
 		return r, v, err
 	}
@@ -117,13 +121,10 @@ func verdicts(p printed) []string {
 }
 
 func (f *inputFlags) canReadAgain(paths []string) bool {
-	if len(paths) > 1 {
-		return false
-	}
-	if paths[0] == "-" {
+	if f.stdin != nil {
 		return !f.stdin.overflowed
 	}
-	return sizeOf(paths[0]) > 0 // unlike a named pipe
+	return !slices.ContainsFunc(paths, isPipe)
 }
 
 // rewindable keeps up to maxRewind bytes of a stream, to read it again.
@@ -138,7 +139,7 @@ const maxRewind = 16 << 20
 // fromStart returns a reader of the whole stream.
 func (r *rewindable) fromStart() (io.Reader, error) {
 	if r.overflowed {
-		return nil, errors.New("standard input is too large to be read again: use a file")
+		return nil, errors.New("the stream is too large to be read again: use a file")
 	}
 	return io.MultiReader(bytes.NewReader(r.kept), r), nil
 }

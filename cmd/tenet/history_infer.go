@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -24,6 +25,9 @@ var maelstromModels = map[string]string{"lin-kv": "cas-register", "txn-list-appe
 // Maelstrom run, from the format, or from the operations.
 func (f *checkFlags) chooseModel(command *cobra.Command, r *report, info format.Info, paths []string) error {
 	name := f.model.name
+	if name == "" && f.input.mapping != "" && info.Model != "" && info.Format != format.KVLog {
+		name = cmp.Or(suggestedModel(info), info.Model) // so that a misspelled one is an error
+	}
 	if logged, level := maelstromRun(paths[0]); name == "" && logged != "" {
 		name = logged
 		r.note("inferred --model %s from the run's jepsen.log", name)
@@ -50,15 +54,20 @@ func (f *checkFlags) chooseModel(command *cobra.Command, r *report, info format.
 	models := inferModels(r.history)
 	switch len(models) {
 	case 0:
-		return fmt.Errorf("cannot infer a model for the functions %.20q: use --model (tenet history --help lists the models and their functions)", functions(r.history))
+		return inferenceError(fmt.Sprintf("cannot infer a model for the functions %.20q: expected those of one --model (tenet history --help lists them), or a --mapping of their names", functions(r.history)))
 	case 1:
 		r.Model = models[0]
 		r.note("inferred --model %s from the operations", r.Model)
 		return nil
 	}
-	return fmt.Errorf("the operations fit several models (%s), and the choice depends on what the system guarantees; for the strictest, run:\n  %s",
-		strings.Join(models, ", "), commandLine(command, paths, "--model="+models[0]))
+	return inferenceError(fmt.Sprintf("the operations fit several models (%s), and the choice depends on what the system guarantees; for the strictest, run:\n  %s",
+		strings.Join(models, ", "), commandLine(command, paths, "--model="+models[0])))
 }
+
+// inferenceError says why the operations do not show the model.
+type inferenceError string
+
+func (e inferenceError) Error() string { return string(e) }
 
 // suggestedModel returns the model that the input names, if it is a known one.
 // Violin calls a queue "atomic-queue".

@@ -22,10 +22,12 @@ type inputFlags struct {
 	format      string
 	independent bool
 	fields      []string
+	mapping     string
 	order       string
 	timeFormat  string
+	parsed      *format.Mapping // set when the mapping is first read, since it may be a pipe
 	packed      bool            // transactions may come packed
-	stdin       *rewindable     // set when standard input is first read
+	stdin       *rewindable     // set when standard input or a pipe is first read
 	reading     *format.Options // from format.Decide; overrides the flags
 }
 
@@ -37,6 +39,7 @@ func (f *inputFlags) register(command *cobra.Command) {
 	command.Flags().StringVar(&f.format, "format", "", "input format: "+strings.Join(names, ", ")+" (default: detected)")
 	command.Flags().BoolVar(&f.independent, "independent", false, "values are pairs [key value] of independent objects (jepsen.independent)")
 	command.Flags().StringSliceVar(&f.fields, "field", nil, "ROLE=NAME: read ROLE from the field or column NAME ("+strings.Join(format.Roles(), ", ")+")")
+	command.Flags().StringVar(&f.mapping, "mapping", "", "`file` that says what the input's fields and words mean; a refusal prints a draft of it")
 	command.Flags().StringVar(&f.order, "order", "", "event order: file or time (default: file order, which the times must not contradict)")
 	command.Flags().StringVar(&f.timeFormat, "time-format", "", `Go layout of dates, such as "2/1/2006 15:04:05", or the unit of numbers, such as ms (default: ISO 8601 and other unambiguous forms)`)
 	complete(command, "format", names)
@@ -61,10 +64,10 @@ func (f *inputFlags) options() (format.Options, error) {
 		}
 		o.Fields[role] = name
 	}
-	if f.format == "" {
-		return o, nil
-	}
 	var err error
+	if o.Mapping, err = f.readMapping(); err != nil || f.format == "" {
+		return o, err
+	}
 	o.Format, err = format.Parse(f.format)
 	return o, err
 }
@@ -94,17 +97,34 @@ func (f *inputFlags) read(ctx context.Context, command *cobra.Command, paths []s
 // open reads the history in files or, if the only path is -, in the
 // command's standard input.
 func (f *inputFlags) open(ctx context.Context, command *cobra.Command, paths []string, o format.Options) (*history.History, format.Info, error) {
-	if len(paths) > 1 || paths[0] != "-" {
+	name := paths[0]
+	switch {
+	case len(paths) > 1 || name != "-" && f.stdin == nil && !isPipe(name):
 		return format.OpenAll(ctx, paths, o)
-	}
-	if f.stdin == nil {
+	case f.stdin != nil:
+	case name == "-":
 		f.stdin = &rewindable{source: command.InOrStdin()}
+	default:
+		pipe, err := os.Open(name)
+		if err != nil {
+			return nil, format.Info{}, err
+		}
+		context.AfterFunc(command.Context(), func() { _ = pipe.Close() }) // it was only read
+		f.stdin = &rewindable{source: pipe}
+	}
+	if name == "-" {
+		name = "stdin"
 	}
 	in, err := f.stdin.fromStart()
 	if err != nil {
 		return nil, format.Info{}, err
 	}
-	return format.Read(ctx, in, "stdin", o)
+	return format.Read(ctx, in, name, o)
+}
+
+func isPipe(path string) bool {
+	stat, err := os.Stat(path)
+	return err == nil && stat.Mode()&os.ModeNamedPipe != 0
 }
 
 func sizeOf(path string) int64 {

@@ -98,7 +98,8 @@ func (r *report) note(format string, args ...any) {
 	}
 }
 
-// assume adds the assumptions of a verdict.
+// assume adds the assumptions of a verdict. They keep their order, and come before
+// the notes that only describe the input.
 func (r *report) assume(assumptions []history.Assumption) {
 	for _, a := range assumptions {
 		if !slices.Contains(r.Assumptions, a) {
@@ -108,6 +109,14 @@ func (r *report) assume(assumptions []history.Assumption) {
 			r.note("%s", a)
 		}
 	}
+	rank := func(note string) int {
+		if at := slices.IndexFunc(r.Assumptions, func(a history.Assumption) bool { return a.String() == note }); at >= 0 {
+			return at
+		}
+		return len(r.Assumptions)
+	}
+	r.Notes = slices.Clone(r.Notes) // the reports of several levels share them
+	slices.SortStableFunc(r.Notes, func(a, b string) int { return rank(a) - rank(b) })
 }
 
 // noteLabel returns the label of a note in the text of a report.

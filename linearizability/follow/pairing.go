@@ -99,6 +99,7 @@ func (p *pairing) complete(e history.Event, position int64) *operation {
 	op := p.open[id]
 	delete(p.open, id)
 	op.ReturnLine, op.ReturnTime = int32(e.Line), e.Time
+	op.Defined = e.Defined
 	if op.Hint = e.Hint; e.Hint != history.NoHint && e.Type == history.EventInfo {
 		op.Span = int32(position - op.Call)
 	}

@@ -105,8 +105,8 @@ func (a *audit) next(e *history.Event, err error) error {
 	}
 	if a.log != nil && !a.log.failure.IsNil() && e.Type != history.EventInvoke {
 		var s signals
-		s.add(a.ignored.add(history.Keyword("error")).signal(a.log.failure))
-		e.Hint = s.hintOfEvent(e)
+		s.add(a.ignored.add(history.Keyword("error")).signal(a.log.failure, e.Key))
+		s.setHint(e)
 	}
 	switch {
 	case a.order == OrderTime:

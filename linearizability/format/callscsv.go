@@ -38,63 +38,47 @@ func isCallsCSV(text []byte, name string, chosen map[string]string) bool {
 	return err == nil && len(slices.DeleteFunc(t.Header, func(name string) bool { return !hasRole(chosen)(name) })) >= 3
 }
 
-func (c *calls) readCSV(r io.Reader) error {
-	err := c.readTable(r)
+func (c *calls) tableError(err error) error {
 	var flaw *table.Error
 	switch {
 	case errors.As(err, &flaw):
 		return fail(c.name, flaw.Line, flaw.Err.Error())
-	case err != nil:
+	case err != nil && !errors.Is(err, errSampled):
 		return readError(c.name, err)
 	}
-	return nil
+	return err
 }
 
 func (c *calls) readTable(r io.Reader) error {
-	t, err := table.NewReader(r, hasRole(c.opts.Fields))
+	t, err := table.NewReader(r, func(name string) bool {
+		_, isMapped := c.opts.Mapping.lookup(inFields, name)
+		return hasRole(c.opts.Fields)(name) || isMapped && !table.IsNumber(name)
+	})
 	if err != nil {
 		return err
 	}
-	columns, err := c.columns(t)
+	columns, err := c.tableColumns(t)
 	if err != nil {
 		return err
 	}
-	numbers := t.Numbers(slices.Index(columns, roleStart), "")
+	position := func(r role) int { return slices.IndexFunc(columns, func(col *column) bool { return col.role == r }) }
+	c.untyped, c.numbers = true, t.Numbers(max(position(roleStart), position(roleTime)), "")
 	for _, row := range t.Sample {
-		numbers.Learn(row.Cell(slices.Index(columns, roleEnd)))
+		c.numbers.Learn(row.Cell(position(roleEnd)))
 	}
-	keys := make([]history.Value, len(columns)) // the name of each column, or else its number
-	for at, name := range t.Header {
-		if keys[at] = history.String(name); name == "" {
-			keys[at] = history.Int(int64(at + 1))
-		}
-	}
+	var fields []field
 	for row, err := range t.All() {
 		if err != nil {
 			return err
 		}
-		rec := record{line: row.Line}
-		for at, r := range columns {
-			switch text := row.Cell(at); {
-			case isNull(text):
-			case r == noRole:
-				c.ignore(&rec, keys[at], valueCell(text))
-			case r == roleStart || r == roleEnd:
-				if rec.cells[r], err = timeCell(text, numbers, c.opts.TimeFormat); err != nil {
-					return table.Errorf(row.Line, "%q: %w", t.Header[at], err)
-				}
-			case r == roleKey: // 1 and 1.0 are different keys
-				rec.cells[r] = keyCell(text)
-			case r >= roleValue && r <= roleNew: // see typeValues
-				rec.cells[r] = history.String(text)
-			default:
-				rec.cells[r] = valueCell(text)
-			}
+		if c.isCutShort(columns, row) {
+			return table.Errorf(row.Line, "%d columns, expected %d", len(row.Cells), len(columns))
 		}
-		if n := len(row.Cells); n < len(columns) && (!rec.cells[roleEnd].IsNil() || c.usesDuration() && !rec.duration.IsNil()) && slices.Min(columns[n:]) != noRole {
-			return table.Errorf(row.Line, "%d columns, expected %d", n, len(columns))
+		fields = fields[:0]
+		for at, col := range columns {
+			fields = c.expand(fields, c.cellField(col, row.Cell(at)))
 		}
-		if err := c.add(rec); err != nil {
+		if err := c.addRow(row.Line, fields); err != nil {
 			return err
 		}
 	}
@@ -104,39 +88,61 @@ func (c *calls) readTable(r io.Reader) error {
 	if t.Skipped > 0 {
 		c.info.note(fmt.Sprintf("skipped %s with a title or a comment", display.Plural(t.Skipped, "line")))
 	}
-	c.typeValues()
 	return nil
 }
 
-// columns returns the role of each column. The user may choose one by number.
-func (c *calls) columns(t *table.Reader) ([]role, error) {
-	columns, units := make([]role, len(t.Header)), make([]int64, len(t.Header))
-	for at, name := range t.Header {
-		columns[at], units[at] = roleOf(name, c.opts.Fields)
-		if r, _ := roleOf(strconv.Itoa(at+1), c.opts.Fields); r != noRole {
-			columns[at] = r
+// isCutShort reports whether a row has an end, but lacks a later column with a role.
+func (c *calls) isCutShort(columns []*column, row table.Row) bool {
+	n := len(row.Cells)
+	if n >= len(columns) || !slices.ContainsFunc(columns[n:], func(col *column) bool { return col.role != noRole }) {
+		return false
+	}
+	for at, col := range columns[:n] {
+		isEnd := col.role == roleEnd || col.role == roleDuration || c.usesDuration() && col.label == c.ignored.duration
+		if isEnd && !isNull(row.Cells[at]) {
+			return true
 		}
 	}
+	return false
+}
+
+// tableColumns returns the columns of a table. The user may choose one by its number,
+// which is also the name of a column that has none, or that of an earlier one.
+func (c *calls) tableColumns(t *table.Reader) ([]*column, error) {
+	columns := make([]*column, len(t.Header))
 	for at, name := range t.Header {
-		if columns[at] == noRole && len(t.Sample) > 0 {
-			columns[at] = typeRole(name, slices.Contains(columns, roleOp), history.String(t.Sample[0].Cell(at)), c.opts.Fields)
+		number := history.Int(int64(at + 1))
+		if name == "" || slices.Contains(t.Header[:at], name) {
+			columns[at] = c.columnOf(nil, number)
+		} else {
+			columns[at] = c.columnOf(nil, history.String(name))
 		}
-		switch r := columns[at]; {
-		case r == noRole && name == "":
-			if slices.ContainsFunc(t.Sample, func(row table.Row) bool { return row.Cell(at) != "" }) {
-				c.ignored.add(history.Int(int64(at + 1)))
-			}
-		case r == noRole:
-			c.ignored.add(history.String(name))
-		case c.column[r] == name && name != "":
-			return nil, fail(c.name, 0, fmt.Sprintf("two columns are named %q: expected one; choose by number with --field %s=N", name, roles[r].name))
-		default:
-			if err := c.claim(r, name, units[at], 0); err != nil {
-				return nil, err
-			}
+		if r, _ := roleOf(number.String(), c.opts.Fields); r != noRole {
+			columns[at].role = r
 		}
 	}
-	return columns, c.requireColumns()
+	hasOp := c.opts.Mapping.gives(roleOp) || slices.ContainsFunc(columns, func(col *column) bool { return col.role == roleOp })
+	for at, col := range columns {
+		name := t.Header[at]
+		if col.role == noRole && col.meaning == "" && len(t.Sample) > 0 {
+			col.role = typeRole(name, hasOp, history.String(t.Sample[0].Cell(at)), c.opts.Fields)
+		}
+		usual, _ := roleOf(name, c.opts.Fields)
+		wrong := ""
+		switch {
+		case col.role != noRole:
+			wrong = c.claim(col.role, col)
+		case col.meaning != "":
+		case usual != noRole && name != col.name:
+			wrong = fmt.Sprintf("two columns are named %q: expected one; choose by number with --field %s=N", name, roles[usual].name)
+		case name != "" || slices.ContainsFunc(t.Sample, func(row table.Row) bool { return row.Cell(at) != "" }):
+			c.ignored.add(col.label)
+		}
+		if wrong != "" && c.opts.survey == nil {
+			return nil, fail(c.name, 0, wrong)
+		}
+	}
+	return columns, nil
 }
 
 func isNull(text string) bool {
@@ -218,7 +224,7 @@ func (c *calls) typeValues() {
 			cells := &c.records[i].cells
 			f, _ := cells[roleOp].Text()
 			if text, ok := cells[roleOutput].Text(); ok && isCAS(strings.ToLower(f)) {
-				cells[roleOutput] = valueCell(text)
+				cells[roleOutput] = typedText(text)
 			}
 		}
 		return
@@ -226,10 +232,21 @@ func (c *calls) typeValues() {
 	for i := range c.records {
 		for r := roleValue; r <= roleNew; r++ {
 			if text, ok := c.records[i].cells[r].Text(); ok {
-				c.records[i].cells[r] = valueCell(text)
+				c.records[i].cells[r] = typedText(text)
 			}
 		}
+		if text, ok := c.records[i].cell(roleIfValue).Text(); ok {
+			c.records[i].setCell(roleIfValue, typedText(text))
+		}
 	}
+}
+
+// typedText is like valueCell, but accepts the "" of an object inside a cell or line.
+func typedText(text string) history.Value {
+	if text == "" {
+		return history.String("")
+	}
+	return valueCell(text)
 }
 
 func isAppend(f string) bool { return strings.EqualFold(f, "append") || strings.EqualFold(f, "concat") }

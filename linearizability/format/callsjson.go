@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/tenet-go/tenet/linearizability/format/internal/json"
@@ -41,22 +42,13 @@ func isCallsJSON(text []byte, chosen map[string]string) bool {
 	return get(v, "type") != history.String("invoke") && get(v, "data").Kind() != history.KindList && has(v, roleStart, roleEnd)
 }
 
-// jsonCalls reads the objects of CallsJSON.
-type jsonCalls struct {
-	*calls
-	roles map[history.Value]column // by name
-	record
+// recordDecoder decodes the objects of CallsJSON, or the maps of CallsEDN.
+type recordDecoder interface {
+	DecodeRecord() (v history.Value, line int, err error)
 }
 
-// column is the result of roleOf.
-type column struct {
-	name string
-	role role
-	unit int64
-}
-
-func (c *calls) readJSON(r io.Reader) error {
-	d, j := json.NewDecoder(r, c.opts.limits()), jsonCalls{calls: c, roles: map[history.Value]column{}}
+func (c *calls) readObjects(d recordDecoder) error {
+	var row []field
 	for {
 		v, line, err := d.DecodeRecord()
 		switch {
@@ -64,67 +56,69 @@ func (c *calls) readJSON(r io.Reader) error {
 			return nil
 		case err != nil:
 			return explain(c.name, err)
+		case v.Kind() == history.KindList && (c.opts.Mapping != nil || c.opts.survey != nil):
+			v = byPosition(v)
 		case v.Kind() != history.KindMap:
 			return fail(c.name, line, fmt.Sprintf("found a %s: expected an object for each call", v.Kind()))
 		}
-		j.record = record{line: line}
-		if err := j.call(v); err != nil {
-			return err
-		}
-		if err := c.add(j.record); err != nil {
+		row = c.objectFields(row[:0], v)
+		if err := c.addRow(line, row); err != nil {
 			return err
 		}
 	}
 }
 
-func (j *jsonCalls) columnOf(key history.Value) column {
-	const maxCached = 1 << 10
-	c, known := j.roles[key]
-	if !known {
-		c.name, _ = key.Text()
-		if c.role, c.unit = roleOf(c.name, j.opts.Fields); len(j.roles) < maxCached {
-			j.roles[key] = c
-		}
+// byPosition names the elements of a list by their positions, from 0.
+func byPosition(list history.Value) history.Value {
+	var entries []history.Entry
+	for i, element := range list.Elems() {
+		entries = append(entries, history.Entry{Key: history.String(strconv.Itoa(i)), Value: element})
 	}
-	return c
+	return history.Map(entries...)
 }
 
-// call fills the record from an object. As in Porcupine's operations, the
-// operation, key and value may be inside the input, and the result inside the
-// output.
-func (j *jsonCalls) call(v history.Value) error {
+// objectFields appends the fields of an object to row. As in Porcupine's
+// operations, the operation, key and value may be inside the input, and the result
+// inside the output.
+func (c *calls) objectFields(row []field, v history.Value) []field {
 	entries := v.Entries()
-	hasOp := func(entries []history.Entry) bool {
-		return slices.ContainsFunc(entries, func(e history.Entry) bool { return j.columnOf(e.Key).role == roleOp })
-	}
-	flat := hasOp(entries)
+	flat := slices.ContainsFunc(entries, func(e history.Entry) bool { return c.columnOf(nil, e.Key).role == roleOp })
 	nested := !flat && slices.ContainsFunc(entries, func(e history.Entry) bool {
-		return j.columnOf(e.Key).role == roleInput && hasOp(e.Value.Entries())
+		col := c.columnOf(nil, e.Key)
+		return col.role == roleInput && slices.ContainsFunc(e.Value.Entries(), func(e history.Entry) bool {
+			return c.porcupineField(col, e).role == roleOp
+		})
 	})
 	for _, e := range entries {
-		c := j.columnOf(e.Key)
-		if c.role == noRole {
-			c.role = typeRole(c.name, flat || nested, e.Value, j.opts.Fields)
+		col := c.columnOf(nil, e.Key)
+		f := field{col, e.Value, col.role, false}
+		if f.role == noRole && col.meaning == "" {
+			f.role = typeRole(col.name, flat || nested || c.opts.Mapping.gives(roleOp), e.Value, c.opts.Fields)
 		}
-		if !nested || c.role != roleInput && c.role != roleOutput || e.Value.Kind() != history.KindMap {
-			if err := j.set(c, e); err != nil {
-				return err
-			}
+		if !nested || f.role != roleInput && f.role != roleOutput || e.Value.Kind() != history.KindMap || col.meaning != "" {
+			row = c.expand(row, f)
 			continue
 		}
 		for _, e := range e.Value.Entries() {
-			inner := j.columnOf(e.Key)
-			if inner.role == roleValue {
-				inner.role, inner.name = c.role, c.name
-			} else if c.role == roleOutput && inner.role < roleOutput { // repeats the request
-				inner.role = noRole
-			}
-			if err := j.set(inner, e); err != nil {
-				return err
-			}
+			row = c.expand(row, c.porcupineField(col, e))
 		}
 	}
-	return nil
+	return row
+}
+
+// porcupineField returns a field inside the input or output of an operation.
+func (c *calls) porcupineField(outer *column, e history.Entry) field {
+	col := c.columnOf(outer, e.Key)
+	if col.meaning == "" && col.label != e.Key {
+		col.title, col.label = col.leaf, e.Key
+		switch r := c.nestedRole(col); {
+		case r == roleValue:
+			col.role, col.title = outer.role, outer.title
+		case outer.role == roleOutput && r < roleOutput: // it repeats the request
+			col.role = noRole
+		}
+	}
+	return field{col, e.Value, col.role, false}
 }
 
 // typeRole returns the role of a column named "type": the operation if no other
@@ -140,16 +134,4 @@ func typeRole(name string, hasOp bool, v history.Value, chosen map[string]string
 		return roleStatus
 	}
 	return noRole
-}
-
-func (j *jsonCalls) set(c column, e history.Entry) error {
-	if c.role == noRole {
-		j.ignore(&j.record, e.Key, e.Value)
-		return nil
-	}
-	if earlier := j.cells[c.role]; !earlier.IsNil() && earlier != e.Value {
-		j.info.note(fmt.Sprintf("a call has two values for %q; the last one is used", roles[c.role].name))
-	}
-	j.cells[c.role] = e.Value
-	return j.claim(c.role, c.name, c.unit, j.line)
 }

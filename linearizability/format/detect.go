@@ -9,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability/format/edn"
 	"github.com/tenet-go/tenet/linearizability/format/internal/json"
+	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
 	"github.com/tenet-go/tenet/linearizability/format/internal/scan"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
@@ -52,6 +53,9 @@ func detect(text []byte, name string, fields map[string]string) (format Format, 
 	if isCallsJSON(rest, fields) {
 		return CallsJSON, true
 	}
+	if format := detectRecords(rest, fields); format != "" {
+		return format, true
+	}
 	if isDbcopJSON(rest) {
 		return DbcopJSON, true
 	}
@@ -65,10 +69,61 @@ func detect(text []byte, name string, fields map[string]string) (format Format, 
 			return format, certain
 		}
 	}
-	if format, certain = detectLines(rest); format == "" && isCallsCSV(rest, name, fields) {
+	switch format, certain = detectLines(rest); {
+	case format != "":
+	case isCallsLog(rest, fields):
+		return CallsLog, false
+	case isCallsCSV(rest, name, fields):
 		return CallsCSV, false
 	}
 	return format, certain
+}
+
+// detectRecords returns the format of a text whose first map is not one of Jepsen's
+// events, but a call, or in EDN a whole operation. Otherwise it returns "".
+func detectRecords(text []byte, chosen map[string]string) Format {
+	if text[0] != '{' && text[0] != '[' && text[0] != '(' {
+		return ""
+	}
+	format := CallsJSON
+	v, _, err := json.NewDecoder(bytes.NewReader(text), scan.Limits{}).DecodeRecord()
+	if err != nil {
+		format = CallsEDN
+		v, _, _ = edn.NewDecoder(bytes.NewReader(text), scan.Limits{}).DecodeRecord()
+	}
+	var found [noRole + 1]bool
+	isCall := false
+	for _, e := range v.Entries() {
+		name, word := textOf(e.Key), textOf(e.Value)
+		if _, isJepsen := opfield.TypeOf([]byte(word)); isJepsen && (name == "type" || name == chosen["status"]) {
+			return ""
+		}
+		r, _ := roleOf(name, chosen)
+		found[r] = true
+		isCall = isCall || (r == noRole || r == roleStatus || r == roleEvent) && slices.Contains(callWords, canonical(word))
+	}
+	if found[roleOp] && (isCall || found[roleEvent] || format == CallsEDN && found[roleStart]) {
+		return format
+	}
+	return ""
+}
+
+// syntaxOf returns the format of a text without any usual name: a table if its
+// first two lines have the same separators, and otherwise a log.
+func syntaxOf(text []byte) Format {
+	text = skipComments(text)
+	if len(text) == 0 || bytes.IndexByte(text, 0) >= 0 {
+		return ""
+	}
+	first, rest, _ := bytes.Cut(text, []byte("\n"))
+	second, _, _ := bytes.Cut(rest, []byte("\n"))
+	for _, separator := range []string{",", ";", "\t", "|"} {
+		n := bytes.Count(first, []byte(separator))
+		if n >= 2 && bytes.Count(second, []byte(separator)) >= n && !bytes.ContainsAny(first, "={") {
+			return CallsCSV
+		}
+	}
+	return CallsLog
 }
 
 // skipComments skips space, and lines that are comments in EDN or in violin's

@@ -15,4 +15,8 @@
 // contradict the order of the events. [Info.Notes] reports unknown fields and
 // skipped lines, and History.Ignored counts the events of non-client processes.
 // Only comments are skipped without notice.
+//
+// A [Mapping] says what the fields and words of an input mean, and [Draft]
+// proposes one. Reading ignores the fields that have no role. After a check,
+// call [Review], which returns an error if one of them could change the verdict.
 package format

@@ -25,29 +25,35 @@ func durationUnit(name string) (unit int64, isDuration bool) {
 	return 0, false
 }
 
-// usesDuration reports whether a duration stands for the end of each call.
-func (c *calls) usesDuration() bool { return c.column[roleEnd] == "" && !c.ignored.duration.IsNil() }
+// usesDuration reports whether a duration stands for the end or the start of each call.
+func (c *calls) usesDuration() bool {
+	lacksTime := c.column[roleEnd] == "" || c.column[roleStart] == "" && c.column[roleDuration] != ""
+	return lacksTime && !c.hasEvents && !c.isTimeless() && (c.column[roleDuration] != "" || !c.ignored.duration.IsNil())
+}
 
-// setEnd sets the end of a call from its duration. Units are never guessed, since
-// a wrong one would change which calls overlap.
-func (c *calls) setEnd(op *history.Operation, duration history.Value, start *opfield.Clock) (wrong string) {
-	if !start.HasUnit() {
-		return fmt.Sprintf("%q has no unit, so %s cannot be added to it: expected a unit, such as --time-format ms", c.column[roleStart], c.ignored.duration)
+// durationOf returns the duration of a call in nanoseconds. Its other time is known,
+// and from the given clock. Units are never guessed, since a wrong one would change
+// which calls overlap.
+func (c *calls) durationOf(duration history.Value, known int64, clock *opfield.Clock) (_ int64, wrong string) {
+	name, unit := c.ignored.duration, c.ignored.durationUnit
+	if c.column[roleDuration] != "" {
+		name, unit = history.String(c.column[roleDuration]), c.unit[roleDuration]
+	}
+	if !clock.HasUnit() {
+		return 0, fmt.Sprintf("%q has no unit, so %s cannot be added to it: expected a unit, such as --time-format ms", cmp.Or(c.column[roleStart], c.column[roleEnd]), name)
 	}
 	text, _ := duration.Text()
 	nanos, err := strconv.ParseFloat(cmp.Or(text, duration.String()), 64)
 	if err == nil {
-		unit := cmp.Or(c.ignored.durationUnit, int64(table.Unit(c.opts.TimeFormat)))
-		if unit == 0 {
-			return fmt.Sprintf("%s has no unit: expected a name such as duration_ms, or values such as 1.5ms", c.ignored.duration)
+		if unit = cmp.Or(unit, int64(table.Unit(c.opts.TimeFormat))); unit == 0 {
+			return 0, fmt.Sprintf("%s has no unit: expected a name such as duration_ms, or values such as 1.5ms", name)
 		}
 		nanos *= float64(unit)
 	} else if d, wrong := time.ParseDuration(text); wrong == nil {
 		nanos, err = float64(d), nil
 	}
-	if inRange := nanos >= 0 && nanos+math.Abs(float64(op.CallTime)) < math.MaxInt64; err != nil || !inRange {
-		return fmt.Sprintf("%s is %s: expected a duration of 0 or more", c.ignored.duration, opfield.Short(duration))
+	if inRange := nanos >= 0 && nanos+math.Abs(float64(known)) < math.MaxInt64; err != nil || !inRange {
+		return 0, fmt.Sprintf("%s is %s: expected a duration of 0 or more", name, opfield.Short(duration))
 	}
-	op.ReturnTime = op.CallTime + int64(math.Round(nanos))
-	return ""
+	return int64(math.Round(nanos)), ""
 }

@@ -49,6 +49,11 @@ const (
 	// CallsJSON has the same records as JSON objects, one after the other or in
 	// an array. Porcupine's operations in JSON have this format.
 	CallsJSON Format = "calls-json"
+	// CallsEDN has the same records as maps in EDN.
+	CallsEDN Format = "calls-edn"
+	// CallsLog has the same records as lines of NAME=VALUE. With a [Mapping], it
+	// is any text with one record per line.
+	CallsLog Format = "calls-log"
 )
 
 // about describes each format, for messages and help.
@@ -69,6 +74,13 @@ var about = []struct {
 	{DbcopText, "[x:=1 y==2], with lines of ----- between sessions: DBCop's .hist"},
 	{CallsCSV, "client,op,key,value,start,end: a header, and one row for each call"},
 	{CallsJSON, `{"client":"c1","op":"put","key":"x","value":1,"start":10,"end":20}: one object for each call`},
+	{CallsEDN, `{:client 1, :op :put, :key "x", :value 1, :start 10, :end 20}: one map for each call`},
+	{CallsLog, "client=c1 op=put key=x value=1 start=10 end=20: one line for each call"},
+}
+
+// hasRecords reports whether f is one of the formats that a Mapping describes.
+func (f Format) hasRecords() bool {
+	return f == CallsCSV || f == CallsJSON || f == CallsEDN || f == CallsLog
 }
 
 // Formats returns all formats.

@@ -20,7 +20,13 @@ func fuzz(f *testing.F, in, out format.Format, seeds ...string) {
 	}
 	f.Add([]byte("\x00#\x0000")) // truncated UTF-16, in both byte orders
 	f.Add([]byte("0\x000\x000"))
+	if in == "" {
+		f.Add([]byte(mappedSeed))
+	}
 	f.Fuzz(func(t *testing.T, text []byte) {
+		if in == "" {
+			fuzzMapping(t, text)
+		}
 		opts := format.Options{Format: in, MaxForm: 1 << 16, MaxDepth: 100}
 		h, _, err := format.Read(context.Background(), bytes.NewReader(text), "file", opts)
 		if err != nil {
@@ -106,7 +112,7 @@ func FuzzDbcopText(f *testing.F) {
 	fuzz(f, format.DbcopText, format.PlumeText, dbcopText, "[]", "[x:=1 y:=2]!", "[x==1]!")
 }
 
-// FuzzDetect reads any bytes in the detected format.
+// FuzzDetect reads any bytes in the detected format, and as records with a mapping.
 func FuzzDetect(f *testing.F) {
 	fuzz(f, "", format.JepsenEDN, ednInvoke, jsonRead, logRead, "[1] call a(1)", "w 0 1", "#_ x", "\xef\xbb\xbf[]", `{"ClientId":1}`)
 }

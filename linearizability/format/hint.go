@@ -8,7 +8,8 @@ import (
 )
 
 // This file finds what error texts, status codes and unused fields suggest about
-// an operation. A wrong hint can make a verdict undecided, but never wrong.
+// an operation. A wrong hint can make a verdict undecided, but never wrong. The
+// lists only confirm a meaning: doubtTexts and Review treat what they lack.
 
 // signal is what the value of a field may say about a call.
 type signal uint8
@@ -27,10 +28,13 @@ var (
 	noErrors     = strings.Fields("ok success succeeded none nil null noerror errnone na false 0 00000")
 	falseWords   = strings.Fields("false f no n 0")
 	absenceWords = strings.Fields("notfound nokey nosuch notexist doesntexist nonode noent norows nodocuments missing absent cachemiss redisnil nilreturned empty")
-	// otherSubjects are things other than a key that an error may miss.
-	otherSubjects = strings.Fields("host leader route session lease region shard response reply")
-	refusalWords  = strings.Fields("mismatch conflict condition compare casfail version already held locked busy")
-	failureWords  = strings.Fields("timeout timedout deadline unavailable refused reset broken cancel abort unknown fail error exception eof leader")
+	refusalWords = strings.Fields("mismatch conflict condition compare casfail version already held locked busy")
+	// interruptionWords confirm that a call got no response, and rejectionWords that
+	// it never reached the object. A phrase comes before the words in it.
+	interruptionWords = strings.Fields("timeout timedout deadline unavailable reset broken cancel eof closed indeterminate missingresponse missingreply")
+	rejectionWords    = strings.Fields("nosuchhost hostnotfound leadernotfound noleaderfound regionnotfound shardnotfound " +
+		"leader noroute unreachable connectionrefused econnrefused denied unauthorized forbidden abort rollback rolledback serializ deadlock")
+	failureWords = strings.Fields("refused unknown fail error exception")
 
 	errorNames     = strings.Fields("err exception failure failed timeout timedout")
 	statusNames    = strings.Fields("status code outcome")
@@ -59,44 +63,87 @@ func httpStatus(v history.Value) (status history.Status, isCode bool) {
 	return history.Info, code >= 200 && code < 600
 }
 
-// signalOf interprets a status or an error.
-func signalOf(v history.Value) signal {
+// withoutKey returns an error in canonical form. It drops the key of the call, whose
+// words say nothing about the error.
+func withoutKey(failure, key history.Value) string {
+	return canonical(replaceKey(textOf(failure), textOf(key), ""))
+}
+
+// replaceKey replaces the first occurrence of a key as a word of a longer text.
+func replaceKey(text, key, with string) string {
+	isInWord := func(at int) bool { return at >= 0 && at < len(text) && canonical(text[at:at+1]) != "" }
+	for from := 0; key != "" && key != text; {
+		at := strings.Index(text[from:], key)
+		if at < 0 {
+			break
+		}
+		if at += from; !isInWord(at-1) && !isInWord(at+len(key)) {
+			return text[:at] + with + text[at+len(key):]
+		}
+		from = at + 1
+	}
+	return text
+}
+
+// isUnreached reports whether an error in canonical form confirms that a call has
+// not seen the object.
+func isUnreached(text string) bool {
+	return containsAny(text, interruptionWords) || containsAny(text, rejectionWords)
+}
+
+// saysAbsent reports whether an error in canonical form misses something other than
+// a server or a response.
+func saysAbsent(text string) bool {
+	if !containsAny(text, absenceWords) {
+		return false
+	}
+	for _, phrase := range slices.Concat(interruptionWords, rejectionWords) {
+		text = strings.ReplaceAll(text, phrase, " ")
+	}
+	return containsAny(text, absenceWords)
+}
+
+// signalOf interprets a status or an error of a call with the given key.
+func signalOf(v, key history.Value) signal {
 	if v == history.Bool(false) {
 		return negative
 	}
-	if status, _ := httpStatus(v); status == history.OK || isNoError(v) {
+	status, isCode := httpStatus(v)
+	if status == history.OK || isNoError(v) {
 		return silent
 	}
-	_, isCode := httpStatus(v)
-	switch text := canonical(v.String()); {
-	case text == "404" || containsAny(text, absenceWords) && !containsAny(text, otherSubjects):
+	switch text := withoutKey(v, key); {
+	case text == "404" || text == "410" || saysAbsent(text):
 		return absent
-	case text == "409" || text == "412" || containsAny(text, refusalWords):
+	case text == "409" || text == "412" || text == "423" || containsAny(text, refusalWords) && !containsAny(text, interruptionWords):
 		return refused
 	case text == "failed" || text == "failure" || text == "false":
 		return negative
-	case isCode || containsAny(text, failureWords):
+	case isCode || isUnreached(text) || containsAny(text, failureWords):
 		return failed
 	}
 	return silent
 }
 
 // errorSignal interprets an error, which is a failure unless it says more.
-func errorSignal(v history.Value) signal {
+func errorSignal(v, key history.Value) signal {
 	if isNoError(v) {
 		return silent
 	}
-	if s := signalOf(v); s != silent {
+	if s := signalOf(v, key); s != silent {
 		return s
 	}
 	return failed
 }
 
+// interpreter returns what a value says about a call with the given key.
+type interpreter func(v, key history.Value) signal
+
 // interpreterOf returns the function that interprets an unused field. It returns
 // nil if the user has excluded the field with --field ROLE=-.
-func interpreterOf(name string, chosen map[string]string) func(history.Value) signal {
-	ifFalse := func(s signal) func(history.Value) signal {
-		return func(v history.Value) signal {
+func interpreterOf(name string, chosen map[string]string) interpreter {
+	ifFalse := func(s signal) interpreter {
+		return func(v, _ history.Value) signal {
 			if slices.Contains(falseWords, canonical(v.String())) {
 				return s
 			}
@@ -120,14 +167,14 @@ func interpreterOf(name string, chosen map[string]string) func(history.Value) si
 	case containsAny(name, statusNames) || r == roleOutput:
 		return signalOf
 	case containsAny(name, errorNames):
-		return func(v history.Value) signal {
+		return func(v, key history.Value) signal {
 			if v.Kind() == history.KindInt && !strings.HasPrefix(name, "err") { // such as timeout_ms
 				return silent
 			}
-			return errorSignal(v)
+			return errorSignal(v, key)
 		}
 	}
-	return func(v history.Value) signal {
+	return func(v, _ history.Value) signal {
 		word, _ := v.Text()
 		if status, known := statuses[strings.ToLower(word)]; known && status != history.OK && word != "info" && word != "INFO" { // not a log level
 			return failed
@@ -163,6 +210,8 @@ func (s signals) hint(f string, status history.Status, output history.Value) his
 		}
 	case strings.HasPrefix(f, "del") && s.has(absent) && status != history.OK: // a struct may have found=false in every update
 		return history.HintAbsent
+	case status == history.Info && !reads && s.has(refused): // the input does not show its condition
+		return history.HintRefused
 	case status == history.OK && !reads && s.has(rolledBack) && output != history.Bool(false):
 		return history.HintRefused
 	case status == history.OK && !reads && (s.has(negative) || s.has(refused)):
@@ -171,13 +220,15 @@ func (s signals) hint(f string, status history.Status, output history.Value) his
 	return history.NoHint
 }
 
-func (s signals) hintOfEvent(e *history.Event) history.Hint {
+// setHint sets the hint of one of Jepsen's completions.
+func (s signals) setHint(e *history.Event) {
 	statuses := [...]history.Status{history.EventOK: history.OK, history.EventFail: history.Fail, history.EventInfo: history.Info}
-	return s.hint(e.F, statuses[e.Type], e.Value)
+	e.Hint = s.hint(e.F, statuses[e.Type], e.Value)
+	e.Defined = e.Hint != history.NoHint && e.Type == history.EventInfo
 }
 
 func isConditional(f string) bool {
-	return isCAS(f) || strings.Contains(f, "lock") || strings.Contains(f, "acquire")
+	return isCAS(f) || strings.HasPrefix(f, "put-if") || strings.Contains(f, "lock") || strings.Contains(f, "acquire")
 }
 
 // isAddition reports whether f may add to a counter.
@@ -187,8 +238,27 @@ func isAddition(f string) bool {
 
 var additions = strings.Fields("add inc incr increment dec decr decrement sub subtract")
 
+// doubtField keeps a question open in a converted history. An error text would not,
+// because Jepsen's format defines :info and :fail.
+const doubtField = "may-be"
+
+var doubtWords = map[history.Hint]string{history.HintAbsent: "not-found", history.HintRefused: "refused", history.HintFailed: "unknown"}
+
+// takeDoubt sets the hint of e from the value of doubtField.
+func takeDoubt(e *history.Event, v history.Value) {
+	for hint, word := range doubtWords {
+		if word == textOf(v) {
+			e.Hint, e.Defined = hint, false
+		}
+	}
+}
+
 // hintField returns a field from which a reader gets the hint of an event again.
 func hintField(e *history.Event) (name string, v history.Value) {
+	isOpen := e.Type == history.EventInfo && !e.Defined || e.Type == history.EventFail && e.Hint == history.HintFailed
+	if isOpen && doubtWords[e.Hint] != "" {
+		return doubtField, history.String(doubtWords[e.Hint])
+	}
 	switch e.Hint {
 	case history.HintAbsent:
 		return "error", history.String("not found")

@@ -24,7 +24,11 @@ type ignoredField struct {
 	isResult bool
 	// isObject and isScope mark a field that may be the key, or a part of it.
 	isObject, isScope bool
-	interpret         func(history.Value) signal // may be nil
+	// isID marks a field that may pair a call with its return.
+	isID bool
+	// isOutcome marks a flag that says whether a call succeeded.
+	isOutcome bool
+	interpret interpreter // may be nil
 }
 
 var (
@@ -33,11 +37,11 @@ var (
 	scopeNames  = strings.Fields("bucket table collection namespace keyspace tenant field")
 )
 
-func (f ignoredField) signal(v history.Value) signal {
+func (f ignoredField) signal(v, key history.Value) signal {
 	if f.interpret == nil || v.IsNil() {
 		return silent
 	}
-	return f.interpret(v)
+	return f.interpret(v, key)
 }
 
 // add records a key.
@@ -52,6 +56,8 @@ func (f *ignoredFields) add(key history.Value) ignoredField {
 		isResult:  slices.Contains(resultNames, canonical(name)),
 		isObject:  slices.Contains(objectNames, canonical(name)),
 		isScope:   slices.Contains(scopeNames, canonical(name)),
+		isID:      slices.Contains(idNames, canonical(name)),
+		isOutcome: slices.Contains(slices.Concat(presenceNames, conditionNames, successNames), canonical(name)),
 		interpret: interpreterOf(name, f.chosen),
 	}
 	if f.fields == nil {
@@ -64,6 +70,11 @@ func (f *ignoredFields) add(key history.Value) ignoredField {
 		f.duration, f.durationUnit = key, unit
 	}
 	return field
+}
+
+// remove forgets a key that has got a role after all.
+func (f *ignoredFields) remove(key history.Value) {
+	f.keys = slices.DeleteFunc(f.keys, func(other history.Value) bool { return other == key })
 }
 
 func (f *ignoredFields) note() string {

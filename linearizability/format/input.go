@@ -134,6 +134,9 @@ func open(src io.Reader, name string, opts *Options) (Format, io.Reader, error) 
 	if p.err != nil && p.err != io.EOF { //nolint:errorlint // an error that wraps io.EOF is a failure, not the end
 		return "", nil, readError(name, p.err)
 	}
+	if format == "" && (opts.Mapping != nil || opts.survey != nil) {
+		format = syntaxOf(p.peeked)
+	}
 	if format == "" {
 		return "", nil, undetected(p.peeked, name)
 	}

@@ -29,6 +29,7 @@ func OpenAll(ctx context.Context, paths []string, opts Options) (*history.Histor
 		return nil, Info{}, errors.New("--order file does not apply to several files, which are merged by time")
 	}
 	opts.Order, opts.clients = OrderTime, &clients{}
+	opts.Mapping.applySettings(&opts)
 	all := &history.History{Name: strings.Join(paths, " + ")}
 	var total Info
 	var ends []int
@@ -49,7 +50,7 @@ func OpenAll(ctx context.Context, paths []string, opts Options) (*history.Histor
 		if err != nil {
 			return nil, info, err
 		}
-		switch tables = tables || info.Format == CallsCSV; {
+		switch tables = tables || info.Format == CallsCSV || info.Format == CallsLog; {
 		case len(h.Operations) == 0:
 			total.note(fmt.Sprintf("%q has no operations", path))
 		case clock != "" && opts.clock != clock:
@@ -97,9 +98,7 @@ func OpenAll(ctx context.Context, paths []string, opts Options) (*history.Histor
 	if _, err := limited(all, sortByTime(all, &total, opts.clients), &opts); err != nil {
 		return nil, total, fmt.Errorf("%w (%s)", err, lines)
 	}
-	total.note(opts.clients.legend())
-	all.SameClient, all.Anonymous = opts.clients.first, total.Anonymous
-	total.share(all)
+	finish(all, &total, &opts)
 	return all, total, nil
 }
 

@@ -26,8 +26,6 @@ var (
 	jepsenNames = map[role]string{roleClient: "process", roleOp: "f", roleKey: "key", roleValue: "value", roleTime: "time", roleIndex: "index"}
 	// updates are the functions whose completion needs no value.
 	updates = strings.Fields("write w put set store append add enqueue enq push delete del transfer acquire release lock unlock")
-	// metadata are fields that never hold the result of a read.
-	metadata = strings.Fields("node host server endpoint latency duration")
 )
 
 // checkFields returns an error if an event has a misnamed field that could
@@ -42,11 +40,15 @@ func (a *audit) checkFields(e *history.Event) error {
 		a.readValue = a.fields.Seen&opfield.Value != 0
 	}
 	var s signals
-	var result history.Value
+	var result, doubt history.Value
 	for i, key := range a.fields.Extra {
+		if textOf(key) == doubtField {
+			doubt = a.fields.ExtraValues[i]
+			continue
+		}
 		field, v := a.ignored.add(key), a.fields.ExtraValues[i]
 		r := field.role
-		if s.add(field.signal(v)); field.isResult && a.chosen["value"] == "" {
+		if s.add(field.signal(v, e.Key)); field.isResult && a.chosen["value"] == "" {
 			result = v
 		}
 		name, _ := key.Text()
@@ -61,7 +63,10 @@ func (a *audit) checkFields(e *history.Event) error {
 		}
 	}
 	if e.Type != history.EventInvoke {
-		e.Hint = s.hintOfEvent(e)
+		s.setHint(e)
+	}
+	if !doubt.IsNil() {
+		takeDoubt(e, doubt)
 	}
 	if e.Type == history.EventOK && e.Hint == history.NoHint && result.Kind() == history.KindInt && isAddition(e.F) {
 		a.misnamed.sums = true
@@ -75,7 +80,7 @@ func (a *audit) checkFields(e *history.Event) error {
 func (a *audit) mayBeResult(r role, name string) bool {
 	switch r {
 	case noRole:
-		return !slices.Contains(metadata, canonical(name))
+		return !isMetadata(name)
 	case roleValue:
 		return true
 	case roleKey, roleTime:

@@ -36,6 +36,9 @@ type Options struct {
 	// where the input does not use a usual name. The name "-" means that no
 	// field has the role. [Roles] lists the roles.
 	Fields map[string]string
+	// Mapping says what the fields and words of the input mean, if it is not nil.
+	// The other options take precedence over it.
+	Mapping *Mapping
 	// Order selects what determines the order of events.
 	Order Order
 	// TimeFormat is a layout of package time, for dates that are not in a
@@ -49,6 +52,10 @@ type Options struct {
 	file string
 	// text is true if the values in the tables of several files are text.
 	text bool
+	// statements is set by reading, if it has grouped statements into transactions.
+	statements bool
+	// survey, if not nil, receives the records in place of a history.
+	survey *survey
 	// clock is set by reading: the kind of times that the input has.
 	clock string
 
@@ -75,21 +82,21 @@ const (
 
 // check returns an error if an option is invalid or does not apply to a format.
 func (o *Options) check(f Format, name string) error {
-	calls := f == CallsCSV || f == CallsJSON
+	calls := f.hasRecords()
 	hasFields := calls || f == JepsenEDN || f == JepsenJSON || f == KVLog
 	for _, role := range slices.Sorted(maps.Keys(o.Fields)) {
 		at := slices.Index(Roles(), role)
 		switch {
 		case at < 0 || o.Fields[role] == "":
 			return fmt.Errorf("--field %q: expected ROLE=NAME with one of the roles %s", role+"="+o.Fields[role], strings.Join(Roles(), ", "))
-		case !hasFields || calls && roles[at].names == nil || !calls && roles[at].field == 0:
+		case !hasFields || calls && role == roles[roleIndex].name || !calls && roles[at].field == 0:
 			return fail(name, 0, fmt.Sprintf("--field %s does not apply to the format %s", role, f))
 		}
 	}
 	switch {
 	case o.Order != OrderChecked && o.Order != OrderFile && o.Order != OrderTime:
 		return fmt.Errorf("--order %q: expected file or time", o.Order)
-	case o.Order == OrderFile && calls, o.Order == OrderTime && !hasFields, o.Order == OrderFile && wholes[f].read != nil:
+	case o.Order == OrderTime && !hasFields, o.Order == OrderFile && wholes[f].read != nil:
 		return fail(name, 0, fmt.Sprintf("--order %s does not apply to the format %s", o.Order, f))
 	case o.TimeFormat != "" && !hasFields:
 		return fail(name, 0, fmt.Sprintf("--time-format does not apply to the format %s", f))
@@ -107,7 +114,7 @@ type Info struct {
 	Format Format
 	// Model is the name of the model that the file suggests: the @object of
 	// violin's logs, kv for Porcupine's text, etcd for operations of etcd, and
-	// transactions for transactions without times. It is empty if the file
+	// transactions for transactions without times. A Mapping may name one. It is empty if the file
 	// suggests no model.
 	Model string
 	// Init is the value, in addition to nil, of keys that have not been

@@ -49,6 +49,9 @@ type eventDecoder interface {
 // Formats with one record per operation have no events, and [OrderTime] needs
 // the whole input: use [Read] for these.
 func NewReader(ctx context.Context, r io.Reader, name string, opts Options) (*Reader, error) {
+	if opts.Mapping != nil {
+		return nil, fail(name, 0, "--mapping needs the whole input and cannot be used on a stream; tenet history convert writes events that need none")
+	}
 	src := &source{ctx: ctx, r: r, progress: opts.Progress}
 	format, text, err := open(src, name, &opts)
 	if err != nil {
@@ -140,6 +143,7 @@ func (r *Reader) Info() Info {
 // interrupted.
 func Read(ctx context.Context, r io.Reader, name string, opts Options) (*history.History, Info, error) {
 	opts.clients = &clients{}
+	opts.Mapping.applySettings(&opts)
 	h, info, unsorted, err := read(ctx, r, name, &opts)
 	if err == nil && unsorted {
 		err = sortByTime(h, &info, opts.clients)
@@ -147,26 +151,44 @@ func Read(ctx context.Context, r io.Reader, name string, opts Options) (*history
 	if err != nil {
 		return nil, info, err
 	}
+	finish(h, &info, &opts)
+	return h, info, nil
+}
+
+// finish completes a history whose operations are in order.
+func finish(h *history.History, info *Info, opts *Options) {
+	if opts.statements {
+		info.Model = modelOfStatements(h)
+	}
+	opts.Mapping.finish(h, info)
 	info.note(opts.clients.legend())
 	h.SameClient, h.Anonymous = opts.clients.first, info.Anonymous
 	info.share(h)
-	return h, info, nil
 }
 
 // read reads one input. If unsorted is true, the caller must call sortByTime.
 func read(ctx context.Context, r io.Reader, name string, opts *Options) (h *history.History, info Info, unsorted bool, err error) {
 	src := &source{ctx: ctx, r: r, progress: opts.Progress}
 	format, text, err := open(src, name, opts)
+	if opts.survey != nil {
+		opts.survey.read(src, text, format, name, opts, err)
+		return &history.History{Name: name}, Info{Format: format}, false, nil
+	}
+	if err == nil && opts.Mapping.describesRecords() {
+		if format = recordFormat(format); format == "" {
+			err = fail(name, 0, "the fields of this format are fixed: expected a mapping with only settings and [readings]")
+		}
+	}
 	if err == nil {
 		err = opts.check(format, name)
 	}
 	if err != nil {
 		return nil, Info{}, false, err
 	}
-	if format == CallsCSV || format == CallsJSON {
-		h, info, err = readCalls(text, format, name, opts)
+	if format.hasRecords() {
+		h, info, unsorted, err = readCalls(text, format, name, opts)
 		info.Bytes = src.bytes
-		return h, info, true, err
+		return h, info, unsorted, err
 	}
 	if w, isWhole := wholes[format]; isWhole {
 		h, err = w.read(ctx, text, name, opts)
@@ -184,6 +206,22 @@ func read(ctx context.Context, r io.Reader, name string, opts *Options) (h *hist
 		info.note("the input has completions but no invocations, so only the order within each process is known")
 	}
 	return h, info, opts.Order == OrderTime, err
+}
+
+// recordFormat returns the format of records that has the syntax of f, or "".
+func recordFormat(f Format) Format {
+	switch f {
+	case JepsenJSON, EtcdJSON, DbcopJSON:
+		return CallsJSON
+	case JepsenEDN, KVLog:
+		return CallsEDN
+	case JepsenLog:
+		return CallsLog
+	}
+	if f.hasRecords() {
+		return f
+	}
+	return ""
 }
 
 // build makes a history from all events of r. If there are no invocations at

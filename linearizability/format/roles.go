@@ -1,6 +1,7 @@
 package format
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -27,13 +28,22 @@ const (
 	roleFinal
 	roleTime
 	roleIndex
+	roleEvent
+	roleID
+	roleTxn
+	roleDuration
+	roleIfValue
+	roleIfAbsent
+	roleIfVersion
+	roleIfRevision
+	roleVersion
 	noRole
 )
 
 var roles = [noRole]struct {
 	name string
-	// names are the usual names in records of calls, in canonical form. It is
-	// nil if calls lack the role.
+	// names are the usual names in records of calls, in canonical form. A role
+	// without any must be chosen.
 	names []string
 	// field is the field of an event with this role, if events have it.
 	field opfield.Field
@@ -53,17 +63,57 @@ var roles = [noRole]struct {
 	{"final", strings.Fields("final"), opfield.Final},
 	{"time", nil, opfield.Time},
 	{"index", nil, opfield.Index},
+	{name: "event"},
+	{name: "id"},
+	{name: "txn"},
+	{name: "duration"},
+	{name: "if-value"},
+	{name: "if-absent"},
+	{name: "if-version"},
+	{name: "if-revision"},
+	{name: "version"},
 }
 
 // Roles returns the keys that [Options.Fields] accepts. Records of calls have
-// client, op, key, value, input, output, old, new, start, end, status, error and
-// final. Events have client, op, key, value, status, final, time and index.
+// all but index. Jepsen's events have client, op, key, value, status, final, time and index.
 func Roles() []string {
 	names := make([]string, len(roles))
 	for i := range roles {
 		names[i] = roles[i].name
 	}
 	return names
+}
+
+// roleNamed returns the role with a name of Roles, or noRole.
+func roleNamed(name string) role {
+	for r := range noRole {
+		if roles[r].name == name {
+			return r
+		}
+	}
+	return noRole
+}
+
+var nameWord = regexp.MustCompile(`\p{Lu}+\d*\b|\p{Lu}?[\p{Ll}\d]+|\p{Lu}+`)
+
+// wordsOf splits a name such as requestID or start_ms into words in lower case.
+func wordsOf(name string) []string {
+	words := nameWord.FindAllString(name, -1)
+	for i := range words {
+		words[i] = strings.ToLower(words[i])
+	}
+	return words
+}
+
+// isTimeName reports whether a field of an event is named like its time.
+func isTimeName(name string) bool {
+	for _, usual := range []string{"timestamp", "time", "ts", "at", "t"} {
+		suffix, found := strings.CutPrefix(canonical(name), usual)
+		if _, isUnit := timeUnits[suffix]; found && isUnit {
+			return true
+		}
+	}
+	return false
 }
 
 // canonical returns the letters and digits of a name, in lower case.

@@ -106,7 +106,7 @@ func isShort(h *history.History) bool {
 func writable() string {
 	var all []string
 	for _, f := range Formats() {
-		if f != JepsenLog && f != EtcdJSON && f != DbcopJSON && f != DbcopText && f != CallsCSV && f != CallsJSON {
+		if f != JepsenLog && f != EtcdJSON && f != DbcopJSON && f != DbcopText && !f.hasRecords() {
 			all = append(all, string(f))
 		}
 	}
@@ -131,7 +131,7 @@ func event(h *history.History, index int, m moment) history.Event {
 		e.Type, e.Value = history.EventInfo, op.Input
 	}
 	if !m.isCall {
-		e.Hint = op.Hint
+		e.Hint, e.Defined = op.Hint, op.Defined
 	}
 	return e
 }

@@ -58,10 +58,12 @@ const (
 	HintAbsent
 	// HintRefused marks an update, such as a compare-and-set, that may have been refused.
 	HintRefused
-	// HintFailed marks a successful operation with an error in an unused field.
+	// HintFailed marks an operation whose outcome may be unknown: a successful one
+	// with an error in an unused field, or a failed one with a timeout.
 	HintFailed
 	// HintAnswered marks a read that has a result, which is in Output, although
-	// an error text makes its outcome unknown.
+	// an error text makes its outcome unknown. It also marks an update whose error
+	// text may mean success.
 	HintAnswered
 	// HintResult marks an addition whose Output comes from a field for results.
 	// Even if it equals the Input, it may be more than Jepsen's echo.
@@ -82,7 +84,7 @@ var questions = []string{
 	"refusals=ignored|false",
 	"error-fields=ignored|unknown",
 	"error-texts=unknown|ok",
-	"results=ignored|outcome|previous",
+	"results=ignored|outcome|previous|token",
 	"add-results=new|old|ignored|unit",
 	"initial=inferred|default",
 	"replies=literal|decoded",

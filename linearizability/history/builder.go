@@ -199,6 +199,7 @@ func (b *Builder) complete(e Event, position int64) error {
 		return b.errorf(e.Line, "process %d completes %s of key %s, but invoked key %s in line %d", e.Process, op.F, e.Key, op.Key, op.CallLine)
 	}
 	op.ReturnTime, op.ReturnLine, op.Final = e.Time, int32(e.Line), op.Final || e.Final
+	op.Defined = e.Defined
 	if op.Hint = e.Hint; e.Hint != NoHint && e.Type == EventInfo {
 		op.Span = int32(position - op.Call)
 	}

@@ -34,6 +34,8 @@ type Event struct {
 	Final bool
 	// Hint is set in a completion that supports another reading.
 	Hint Hint
+	// Defined is as in Operation.
+	Defined bool
 	// F is the function; it may be empty in a completion.
 	F string
 	// Key is the independent object, if the format has a field for it.

@@ -65,7 +65,10 @@ type Operation struct {
 	// Hint is set if the record of the operation supports another reading. If
 	// Status is Info, Call plus Span is then its Return in that reading.
 	Hint Hint
-	Span int32
+	// Defined is true if the format defines the outcome, as Jepsen defines :info.
+	// The Hint then raises no question, and applies only if Readings asks for it.
+	Defined bool
+	Span    int32
 	// Scope, if not nil, is an unused field that may be part of the key, such as
 	// a bucket.
 	Scope *Value
@@ -87,8 +90,8 @@ type History struct {
 	// Packed holds the arguments and results of the operations if the reader
 	// packed them. Their Input and Output are then nil; see At and Unpack.
 	Packed *Packed
-	// SameClient maps each additional process that a reader gave to a client,
-	// as after an unknown outcome, to the first process of that client.
+	// SameClient maps each additional process that a reader or a Recorder gave
+	// to a client, as after an unknown outcome, to the first process of that client.
 	SameClient map[int64]int64
 	// Ignored counts the events that do not come from clients, such as those of
 	// a nemesis.

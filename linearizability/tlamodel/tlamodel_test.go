@@ -52,6 +52,9 @@ func TestAgreesWithBuiltInModels(t *testing.T) {
 			require.NoError(t, err)
 			got, err := o.Check(t.Context(), h, options)
 			require.NoError(t, err, "%s, seed %d", name, seed)
+			if want.Vacuous() && want.Known > 0 { // only a built-in model knows that all reads, or all writes, failed
+				want.Outcome, want.Certified = engine.Valid, true
+			}
 			require.Equal(t, want.Outcome, got.Outcome, "%s, seed %d", name, seed)
 			require.Equal(t, want.Certified, got.Certified, "%s, seed %d: %s", name, seed, got.Why)
 			seen[got.Outcome]++

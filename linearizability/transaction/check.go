@@ -57,9 +57,13 @@ func checkReading(ctx context.Context, h *history.History, level isolation.Level
 	c.verdict = &Verdict{Model: o.Model, Level: level, History: decoded}
 	c.run(ctx)
 	c.conclude()
+	missing := "transaction"
+	if c.verdict.unread = !vacuous(decoded) && allReadsFailed(decoded); c.verdict.unread {
+		missing = "read"
+	}
 	if c.verdict.Vacuous() {
 		for i := range c.verdict.Levels {
-			c.verdict.doubt(i, account.NothingSucceeded("transaction"))
+			c.verdict.doubt(i, account.NothingSucceeded(missing))
 		}
 	}
 	return c.verdict, nil

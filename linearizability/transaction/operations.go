@@ -51,7 +51,7 @@ func (v *OperationsVerdict) Assumptions() []history.Assumption {
 }
 
 // Vacuous reports whether no operation succeeded. The outcome is then Undecided.
-func (v *OperationsVerdict) Vacuous() bool { return vacuous(v.History) }
+func (v *OperationsVerdict) Vacuous() bool { return vacuous(v.History) || account.IsVacuous(v.Why) }
 
 // CheckOperations decides whether a history of single reads and writes of
 // registers satisfies a model of package causal: causal consistency, PRAM, or

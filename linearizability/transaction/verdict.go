@@ -6,6 +6,7 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
 	"github.com/tenet-go/tenet/linearizability/transaction/proof"
 	"github.com/tenet-go/tenet/linearizability/transaction/txn"
@@ -39,6 +40,8 @@ type Verdict struct {
 	History *txn.History
 	// Elapsed is the time that checking took.
 	Elapsed time.Duration
+
+	unread bool // all transactions with a read have failed
 }
 
 // LevelVerdict is the outcome for one level.
@@ -68,13 +71,30 @@ type Finding struct {
 // MaxFindings is the largest number of findings with one name in a Verdict.
 const MaxFindings = 4
 
-// Vacuous reports whether no transaction succeeded. Every level is then
-// undecided.
-func (v *Verdict) Vacuous() bool { return vacuous(v.History) }
+// Vacuous reports whether no transaction succeeded, or none of those with a
+// read. Every level is then undecided.
+func (v *Verdict) Vacuous() bool { return vacuous(v.History) || v.unread }
 
 // vacuous reports whether no transaction of h succeeded.
 func vacuous(h *txn.History) bool {
 	return !slices.ContainsFunc(h.Txns, func(t txn.Txn) bool { return t.Status == history.OK })
+}
+
+// allReadsFailed reports whether transactions tried to read, and none of them
+// succeeded. Writes alone satisfy every level.
+func allReadsFailed(h *txn.History) bool {
+	failed := false
+	for t := range h.Txns {
+		op := h.Source.At(h.Txns[t].Source)
+		if !account.HasRead(op.Input) {
+			continue
+		}
+		if op.Status == history.OK {
+			return false
+		}
+		failed = failed || account.HasEnded(&op)
+	}
+	return failed
 }
 
 // Strongest returns the levels that hold and are not implied by another level

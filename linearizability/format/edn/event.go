@@ -40,6 +40,21 @@ func (d *Decoder) DecodeEvent(e *history.Event) error {
 	return d.w.EndForm()
 }
 
+// DecodeRecord returns the next form of a stream, or of a vector or list around
+// all forms, and the line where it begins. It drops the tag of a record. It
+// returns io.EOF after the last form.
+func (d *Decoder) DecodeRecord() (history.Value, int, error) {
+	if _, err := d.nextEvent(); err != nil {
+		return history.Nil, 0, err
+	}
+	line, _ := d.w.Position(d.w.Pos)
+	v, err := d.Decode()
+	if _, inner, isTagged := v.Tag(); isTagged {
+		v = inner
+	}
+	return v, line, err
+}
+
 // nextEvent moves to the next operation, opening and closing the vector around
 // them.
 func (d *Decoder) nextEvent() (byte, error) {

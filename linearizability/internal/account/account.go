@@ -57,7 +57,11 @@ type Account struct {
 	// another key.
 	borrowed *history.Operation
 
-	statuses       [history.Fail + 1]int
+	statuses  [history.Fail + 1]int
+	firstLine [history.Fail + 1]int32 // of each status
+	sight     sightEvidence
+	// anyValue is true if an operation has an argument. For a model that is not
+	// built in, a result counts too.
 	anyValue       bool
 	valueless      *history.Operation // a write before any value
 	keyed, keyless bool
@@ -66,8 +70,10 @@ type Account struct {
 
 // hinted describes the operations with one hint.
 type hinted struct {
-	first     *history.Operation
-	succeeded bool // one of them has the status OK
+	// first is any of them, and open one whose outcome the format does not define.
+	first, open *history.Operation
+	// weakens is true if the other reading may remove a constraint of an open one.
+	weakens bool
 }
 
 // New returns an empty account of the named input.
@@ -114,8 +120,15 @@ func (a *Account) Observe(op *history.Operation) error {
 	a.statuses[op.Status]++
 	if h := &a.hints[op.Hint]; op.Hint != history.NoHint {
 		keep(&h.first, op)
-		h.succeeded = h.succeeded || op.Status == history.OK
+		if !op.Defined {
+			keep(&h.open, op)
+			h.weakens = h.weakens || op.Status == history.OK || op.Hint == history.HintFailed
+		}
 	}
+	if a.firstLine[op.Status] == 0 {
+		a.firstLine[op.Status] = op.CallLine
+	}
+	a.observeSight(op)
 	if !a.keyed || !a.keyless {
 		if a.keyed, a.keyless = a.keyed || !op.Key.IsNil(), a.keyless || op.Key.IsNil(); a.keyed && a.keyless {
 			a.Assume(0, "only some operations have a key (see line %d); those without a key are checked together as a separate object", op.CallLine)
@@ -123,7 +136,7 @@ func (a *Account) Observe(op *history.Operation) error {
 	}
 	a.observeReply(op)
 	a.scopes.observe(op)
-	a.anyValue = a.anyValue || !op.Input.IsNil() || !op.Output.IsNil()
+	a.anyValue = a.anyValue || !op.Input.IsNil() || !op.Output.IsNil() && a.builtIn == ""
 	if !a.anyValue && a.writesValue(op) {
 		keep(&a.valueless, op)
 	}
@@ -141,7 +154,7 @@ func (a *Account) Complete() error {
 	if a.valueless == nil || a.anyValue {
 		return nil
 	}
-	parts := []string{`no operation has a value: expected the field "value", or --field value=NAME`}
+	parts := []string{`no operation has a value to write: expected the field "value", or --field value=NAME`}
 	for _, assumed := range a.listed.Assumptions {
 		parts = append(parts, assumed.String())
 	}
@@ -157,29 +170,49 @@ func (a *Account) writesValue(op *history.Operation) bool {
 	return (action.Op == model.Write || action.Op == model.Append) && !deletes(op.F)
 }
 
-// Assumptions lists what the verdict on a reading assumes.
+// Assumptions lists what the verdict on a reading assumes. Those that another
+// answer could change come first, and what the formats define comes last.
 func (a *Account) Assumptions(r Reading) []history.Assumption {
-	all := history.History{Assumptions: slices.Clone(a.listed.Assumptions)}
-	for _, f := range a.functions {
-		if op := f.dropped; op != nil {
-			all.Assume(int(op.ReturnLine), "the model ignores the results of %s, such as %.60s", op.F, op.Output)
-		}
-	}
-	if n := a.statuses[history.Fail]; n > 0 {
-		all.Assume(0, "%s recorded as failed had no effect", display.Plural(n, "operation"))
-	}
-	if n := a.statuses[history.Info]; n > 0 {
-		all.Assume(0, "%s of unknown outcome may have had any result", display.Plural(n, "operation"))
-	}
-	if r.InitWhy != "" {
-		all.Assume(0, "%s", r.InitWhy)
-	}
+	var all history.History
 	for _, q := range a.questions() {
 		if q.example != nil {
 			all.Assumptions = append(all.Assumptions, q.assumption(r.Answers[q.topic]))
 		}
 	}
+	if r.InitWhy != "" {
+		all.Assume(0, "%s", r.InitWhy)
+	}
+	for _, f := range a.functions {
+		if op := f.dropped; op != nil && !a.readsResults(f, &r.Answers) {
+			all.Assume(int(op.ReturnLine), "the model ignores the results of %s, such as %.60s", op.F, op.Output)
+		}
+	}
+	all.Assumptions = append(all.Assumptions, a.listed.Assumptions...)
+	count := func(status history.Status, text string) {
+		if n := a.statuses[status]; n > 0 {
+			text = display.Plural(n, "operation") + " " + text
+			if n > 1 && a.firstLine[status] > 0 {
+				text += ", the first"
+			}
+			all.Assumptions = append(all.Assumptions, history.Assumption{Text: text, Line: int(a.firstLine[status])})
+		}
+	}
+	count(history.Fail, "recorded as failed had no effect")
+	count(history.Info, "of unknown outcome may have had any result")
 	return all.Assumptions
+}
+
+// readsResults reports whether the answer about results gives those of f a meaning.
+func (a *Account) readsResults(f *function, answers *Answers) bool {
+	switch answers[results] {
+	case "outcome":
+		return f.telling != nil || f.existed != nil || a.zeroRefuses(f)
+	case "previous":
+		return f.swaps != nil || f.expected != nil
+	case "token":
+		return f.tokens.first != nil
+	}
+	return false
 }
 
 // NothingSucceeded is the reason why a history without an observation is undecided.

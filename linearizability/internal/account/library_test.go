@@ -88,3 +88,45 @@ func TestLibraryComparesBackwardTimes(t *testing.T) {
 	_, err := outcome(joined + `{:type :invoke :f :read :process 1 :time 50} {:type :ok :f :read :value 2 :process 1 :time 60}`)
 	require.ErrorContains(t, err, "the time goes back")
 }
+
+func TestRecordedClientKeepsItsLock(t *testing.T) {
+	type step struct {
+		client   int
+		f        string
+		timesOut bool
+	}
+	for name, c := range map[string]struct {
+		steps []step
+		want  engine.Outcome
+	}{
+		"release retried":       {[]step{{0, "acquire", false}, {0, "release", true}, {0, "release", false}}, engine.Valid},
+		"release retried twice": {[]step{{0, "acquire", false}, {0, "release", true}, {0, "release", true}, {0, "release", false}}, engine.Valid},
+		"acquire timed out":     {[]step{{0, "acquire", true}, {0, "release", false}, {1, "acquire", false}}, engine.Valid},
+		"another client":        {[]step{{0, "acquire", false}, {1, "release", true}, {1, "release", false}}, engine.Invalid},
+	} {
+		r := history.NewRecorder()
+		clients := []*history.Client{r.Client(), r.Client()}
+		for _, s := range c.steps {
+			clients[s.client].Invoke(s.f, history.Nil, history.Nil)
+			if s.timesOut {
+				clients[s.client].Info()
+			} else {
+				clients[s.client].OK(history.Nil)
+			}
+		}
+		require.Equal(t, c.want, decide(t, "mutex", r.History()).outcome, name)
+	}
+}
+
+func TestAssumptionsThatAnAnswerChangesComeFirst(t *testing.T) {
+	const file = "client,op,key,value,error,color,start,end\n1,get,x,,not found,red,1,2\n1,put,x,1,,red,3,4\n1,get,x,1,,red,5,6\n"
+	var texts []string
+	for _, a := range decideFile(t, "kv", format.CallsCSV, file, "")[0].assumptions {
+		texts = append(texts, a.String())
+	}
+	require.Equal(t, []string{
+		`an error that may mean "not found" says nothing about the object, as for get on line 2 (--reading not-found=ignored)`,
+		`ignored fields: "color"`,
+		"1 operation of unknown outcome may have had any result on line 2",
+	}, texts)
+}

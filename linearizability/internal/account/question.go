@@ -31,17 +31,18 @@ type Answers [len(topics)]string
 
 // meanings has a sentence for each answer.
 var meanings = map[string]string{
-	"not-found=ignored":    `"not found" and the like say nothing about the object`,
-	"not-found=absent":     `"not found" and the like mean that a call found nothing`,
+	"not-found=ignored":    `an error that may mean "not found" says nothing about the object`,
+	"not-found=absent":     `an error that may mean "not found" means that a call found nothing`,
 	"refusals=ignored":     "a status, error or unused field does not say whether a condition held",
 	"refusals=false":       "a status, error or unused field says that a condition did not hold",
-	"error-fields=ignored": "a call succeeded although an unused field looks like an error",
-	"error-fields=unknown": "an error in an unused field means an unknown outcome",
-	"error-texts=unknown":  "a read with an error text has an unknown outcome, although it has a result",
-	"error-texts=ok":       "a read with a result succeeded, although it has an error text",
+	"error-fields=ignored": "a call's status holds although another field looks like an error",
+	"error-fields=unknown": "an error in another field than the status means an unknown outcome",
+	"error-texts=unknown":  "a call with an unfamiliar error text has an unknown outcome",
+	"error-texts=ok":       "an error text that comes with a result, or with every write, means success",
 	"results=ignored":      "an update took effect whatever it returned",
 	"results=outcome":      "the result of an update says whether it took effect",
 	"results=previous":     "a write or compare-and-set returns the value that it found",
+	"results=token":        "an acquisition returns a fencing token, which must grow",
 	"add-results=new":      "an addition returns the new value",
 	"add-results=old":      "an addition returns the old value",
 	"add-results=ignored":  "the result of an addition is not the counter's value",
@@ -121,9 +122,18 @@ func (a *Account) settle(q question) question {
 	return q
 }
 
+// isChosen reports whether the user gave an answer.
+func (a *Account) isChosen(t topic, answer string) bool {
+	chosen, _ := a.chosen.Answer(topics[t])
+	return chosen == answer
+}
+
 func (a *Account) hintQuestion(t topic, hint history.Hint, usual, other string) question {
-	q, when := question{topic: t, example: a.hints[hint].first, usual: usual}, ifValid
-	if a.hints[hint].succeeded {
+	q, when := question{topic: t, example: a.hints[hint].open, usual: usual}, ifValid
+	if a.isChosen(t, other) {
+		q.example = a.hints[hint].first
+	}
+	if a.hints[hint].weakens {
 		when = always
 	}
 	q.offer(other, when, true)
@@ -131,10 +141,13 @@ func (a *Account) hintQuestion(t topic, hint history.Hint, usual, other string) 
 }
 
 func (a *Account) resultQuestion() question {
-	var telling, expected, swaps *history.Operation
+	var telling, expected, swaps, existed, token *history.Operation
 	for _, f := range a.functions {
 		telling, expected = cmp.Or(telling, f.telling), cmp.Or(expected, f.expected)
-		swaps = cmp.Or(swaps, f.swaps)
+		swaps, existed = cmp.Or(swaps, f.swaps), cmp.Or(existed, f.existed)
+		if f.tokens.likely() || a.isChosen(results, "token") {
+			token = cmp.Or(token, f.tokens.first)
+		}
 		if a.zeroRefuses(f) {
 			telling = cmp.Or(telling, f.zero)
 		}
@@ -142,8 +155,10 @@ func (a *Account) resultQuestion() question {
 			telling = cmp.Or(telling, f.empty)
 		}
 	}
-	q := question{topic: results, example: cmp.Or(telling, swaps), usual: "ignored"}
+	q := question{topic: results, example: cmp.Or(telling, swaps, existed, token), usual: "ignored"}
 	q.offer("outcome", always, telling != nil)
+	q.offer("outcome", ifValid, telling == nil && existed != nil)
+	q.offer("token", ifValid, token != nil)
 	q.offer("previous", always, cmp.Or(expected, swaps) != nil)
 	return q
 }
@@ -178,7 +193,8 @@ const maxReadings = 16
 // Compare takes the outcome of the default reading, and calls check for each other
 // combination of supported answers. It returns "" if all agree, and otherwise the
 // reason why the history is undecided. An error of check means that the model
-// rejects the reading, which then does not count.
+// rejects the reading, which then does not count. A valid history is also undecided
+// if all its reads, or all its writes, have failed.
 func (a *Account) Compare(outcome engine.Outcome, check func(Answers) (engine.Outcome, error)) string {
 	if outcome == engine.Undecided {
 		return ""
@@ -206,6 +222,9 @@ func (a *Account) Compare(outcome engine.Outcome, check func(Answers) (engine.Ou
 			return fmt.Sprintf("the history is %s with %s, but %s with %s (%s); %s",
 				outcome, usual.flag(answers), other, answers.flag(usual), answers.meaning(usual), remedy)
 		}
+	}
+	if outcome == engine.Valid {
+		return a.unobserved()
 	}
 	return ""
 }

@@ -52,6 +52,11 @@ func (a *Account) ShowsOtherInit(m model.Model, h *history.History, key history.
 
 // Model returns the model of a reading, without an inferred initial state.
 func (a *Account) Model(answers Answers) model.Model {
+	if a.builtIn == "mutex" && answers[results] == "token" {
+		if fenced, err := model.New("fenced-mutex", model.Options{}); err == nil {
+			return fenced
+		}
+	}
 	if !a.checksSums(&answers) {
 		return a.subject.Model
 	}
@@ -93,16 +98,19 @@ func (a *Account) Rewrite(op *history.Operation, answers *Answers) {
 	if op.Status == history.OK && answers[replies] == "decoded" {
 		a.rewriteReply(op)
 	}
+	applies := func(hint history.Hint, t topic, answer string) bool {
+		return op.Hint == hint && answers[t] == answer && (!op.Defined || a.isChosen(t, answer))
+	}
 	switch {
-	case op.Hint == history.HintAbsent && answers[notFound] == "absent" && deletes(op.F):
+	case applies(history.HintAbsent, notFound, "absent") && deletes(op.F):
 		a.refuse(op)
-	case op.Hint == history.HintAbsent && answers[notFound] == "absent":
+	case applies(history.HintAbsent, notFound, "absent"):
 		succeed(op, a.absent())
-	case op.Hint == history.HintRefused && answers[refusals] == "false":
+	case applies(history.HintRefused, refusals, "false"):
 		a.refuse(op)
-	case op.Hint == history.HintAnswered && answers[errorTexts] == "ok":
+	case applies(history.HintAnswered, errorTexts, "ok"):
 		succeed(op, op.Output)
-	case op.Hint == history.HintFailed && answers[errorFields] == "unknown":
+	case applies(history.HintFailed, errorFields, "unknown"):
 		forget(op)
 	case op.Status == history.OK && a.rewritesResults(answers):
 		a.rewriteResult(op, answers)
@@ -114,6 +122,7 @@ func succeed(op *history.Operation, output history.Value) {
 		op.Return = op.Call + int64(op.Span)
 	}
 	op.Status, op.Output, op.Hint, op.Span = history.OK, output, history.NoHint, 0
+	op.Defined = false
 }
 
 // refuse makes op an update that completed without effect.
@@ -154,6 +163,8 @@ func (a *Account) rewriteResult(op *history.Operation, answers *Answers) {
 	case f == nil:
 	case a.checksSums(answers) && op.Output.Kind() == history.KindInt:
 		a.rewriteSum(f, op, answers)
+	case answers[results] == "token" && f.tokens.first != nil && op.Output == history.Int(0): // no token
+		op.Output = history.Bool(false)
 	case answers[results] == "outcome":
 		a.applyOutcome(op, a.outcomeOfCall(f, op))
 	case answers[results] == "previous" && a.maySwap(op) && f.swaps != nil && op.Output != op.Input:
@@ -185,6 +196,8 @@ func (a *Account) applyOutcome(op *history.Operation, o outcome) {
 		forget(op)
 	case !a.ignores(op, op.Input, history.Bool(o == done)):
 		op.Output = history.Bool(o == done)
+	case o == done && a.builtIn == "kv" && deletes(op.F):
+		op.F, op.Output = "delete-existing", history.Bool(true)
 	case o == done:
 	case a.builtIn == "kv" && deletes(op.F): // it found nothing to delete
 		op.F, op.Input, op.Output = "get", history.Nil, a.absent()
@@ -207,6 +220,7 @@ func (a *Account) Rules(rules []string, answers *Answers) []string {
 	}
 	sums, _ := a.chosen.Answer(topics[addResults])
 	rules = append(rules, answers[addResults], answers[initial], answers[scopes]) // these affect every operation
+	rule(true, answers[results] == "token")
 	rule(true, sums == "" && a.hasSums())
 	rule(a.hints[history.HintAbsent].first != nil, answers[notFound] == "absent")
 	rule(a.hints[history.HintRefused].first != nil, answers[refusals] == "false")
@@ -223,7 +237,7 @@ func (a *Account) Rules(rules []string, answers *Answers) []string {
 	for _, f := range a.functions {
 		rule(f.sums.results.some, sums == "" && f.sums.likely())
 		rule(true, isPrevious && (f.conditional || f.swaps != nil))
-		rule(f.telling != nil || f.affirms, isOutcome)
+		rule(f.telling != nil || f.existed != nil || f.affirms, isOutcome)
 		rule(f.zero != nil, isOutcome && a.zeroRefuses(f))
 		rule(f.empty != nil, isOutcome && f.nilRefuses())
 		rule(f.echoesZero, isOutcome && f.counts() && a.zeroRefuses(f))

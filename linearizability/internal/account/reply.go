@@ -21,7 +21,7 @@ const (
 	errorText      // ERR timeout, {"error": "no leader"}
 	quoted         // b'v'
 	envelope       // {"value": "v", "version": 3}
-	sentinel       // 0, -1 or "" for a deleted key
+	sentinel       // 0, -1 or "" for a deleted key or an empty queue
 	forms
 )
 
@@ -93,8 +93,10 @@ type replyEvidence struct {
 	returned [forms]*history.Operation
 	// writesIntegers is true if an argument is an integer, which b'1' may stand for.
 	writesIntegers bool
-	// A sentinel needs a delete, and no read of nil.
+	// A sentinel needs a delete or a removal, and no read of nil.
 	deleted, readNil bool
+	// writtenSentinels has the sentinels that are also arguments, and so are data.
+	writtenSentinels []history.Value
 }
 
 func (a *Account) observeReply(op *history.Operation) {
@@ -107,6 +109,9 @@ func (a *Account) observeReply(op *history.Operation) {
 		r.deleted = true
 	case a.builtIn == "kv" && a.action(op).Op == model.Read:
 		r.readNil = r.readNil || op.Output.IsNil()
+	case a.isContainer() && op.Input.IsNil():
+		r.deleted = true
+		r.readNil = r.readNil || op.Status == history.OK && a.action(op).Op == model.RemoveEmpty
 	default:
 		r.observeArgument(op.Input)
 	}
@@ -117,7 +122,15 @@ func (a *Account) observeReply(op *history.Operation) {
 
 func (r *replyEvidence) observeArgument(v history.Value) {
 	f, _ := decodeReply(v)
-	r.written[f], r.writesIntegers = true, r.writesIntegers || v.Kind() == history.KindInt
+	r.writesIntegers = r.writesIntegers || v.Kind() == history.KindInt
+	if f != sentinel {
+		r.written[f] = true
+	} else if !slices.Contains(r.writtenSentinels, v) {
+		r.writtenSentinels = append(r.writtenSentinels, v)
+		if example := r.returned[sentinel]; example != nil && example.Output == v {
+			r.written[f] = true // the write ended after the read that saw it
+		}
+	}
 	for _, element := range v.Elems() {
 		r.observeArgument(element)
 	}
@@ -126,13 +139,21 @@ func (r *replyEvidence) observeArgument(v history.Value) {
 // mayDecode reports whether decoding the result of op would matter, and is not
 // left to the question about results.
 func (a *Account) mayDecode(op *history.Operation, f form) bool {
-	if f == sentinel && (a.builtIn != "kv" || op.Output == a.absent()) {
-		return false
+	if f == sentinel {
+		mayLackValue := a.builtIn == "kv" || a.isContainer()
+		if !mayLackValue || op.Output == a.absent() || slices.Contains(a.replies.writtenSentinels, op.Output) {
+			return false
+		}
 	}
 	if kind := a.action(op).Op; kind == model.Read || kind == model.Remove {
 		return true
 	}
 	return f == errorText && a.function(op.F).outcomeOf(op.Output) == unrelated
+}
+
+// isContainer reports whether the model chooses the value that a removal returns.
+func (a *Account) isContainer() bool {
+	return strings.HasSuffix(a.builtIn, "queue") || a.builtIn == "stack"
 }
 
 func (a *Account) replyQuestion() question {

@@ -99,6 +99,8 @@ type layout func(check string, calls []call, s spelling) string
 var layouts = map[format.Format]layout{
 	format.CallsCSV:   callsCSV,
 	format.CallsJSON:  callsJSON,
+	format.CallsEDN:   callsEDN,
+	format.CallsLog:   callsLog,
 	format.JepsenJSON: events(record.json),
 	format.JepsenEDN:  events(record.edn),
 	format.KVLog: only(events(func(r record) string { r["key"] = text("k"); return r.edn() }),
@@ -186,6 +188,24 @@ func rows(calls []call, s spelling) []record {
 func callsJSON(_ string, calls []call, s spelling) (file string) {
 	for _, r := range rows(calls, s) {
 		file += r.json()
+	}
+	return file
+}
+
+func callsEDN(_ string, calls []call, s spelling) (file string) {
+	for _, r := range rows(calls, s) {
+		file += r.edn()
+	}
+	return file
+}
+
+func callsLog(_ string, calls []call, s spelling) (file string) {
+	for _, r := range rows(calls, s) {
+		for _, name := range slices.Sorted(maps.Keys(r)) {
+			cell, _ := r[name].Text()
+			file += fmt.Sprintf("%s=%q ", name, cmp.Or(cell, string(r[name].AppendJSON(nil))))
+		}
+		file += "\n"
 	}
 	return file
 }

@@ -22,6 +22,8 @@ type function struct {
 	// These have a dropped result that may be the outcome: a word, 0, nil, or the
 	// value that a compare-and-set expected.
 	telling, zero, empty, expected *history.Operation
+	// existed is a delete whose dropped result, true or 1, may say that it found the key.
+	existed *history.Operation
 	// swaps is a write that returned last, the key and value of the write before it.
 	swaps *history.Operation
 	last  history.Entry
@@ -35,14 +37,15 @@ type function struct {
 	// model would check, and a 0 or such a 1 that equals the argument.
 	affirms, echoesZero, echoesOne bool
 
-	sums sumEvidence
+	sums   sumEvidence
+	tokens tokenEvidence
 }
 
 func (a *Account) function(name string) *function {
 	f := a.byName[name]
 	if f == nil {
 		lower := strings.ToLower(name)
-		f = &function{conditional: lower == "cas" || strings.HasPrefix(lower, "compare") || strings.HasPrefix(lower, "try")}
+		f = &function{conditional: lower == "cas" || strings.HasPrefix(lower, "compare") || strings.HasPrefix(lower, "try") || strings.HasPrefix(lower, "put-if")}
 		a.byName[name], a.functions = f, append(a.functions, f)
 	}
 	return f
@@ -139,6 +142,12 @@ func (a *Account) drop(f *function, op *history.Operation, isSum bool) {
 		keep(&f.expected, op)
 	}
 	isInt := op.Output.Kind() == history.KindInt
+	if a.builtIn == "kv" && deletes(op.F) && o == done && !isAcknowledgment(op.Output) {
+		keep(&f.existed, op)
+	}
+	if a.builtIn == "mutex" && isInt && acquires(op.F) {
+		f.tokens.observe(op)
+	}
 	mayBeRevision := isInt && f.empty == nil
 	if f.last == (history.Entry{Key: op.Key, Value: op.Output}) && !mayBeRevision && a.maySwap(op) {
 		keep(&f.swaps, op)
@@ -189,7 +198,7 @@ func (a *Account) repaired(op *history.Operation) history.Value {
 // zeroRefuses reports whether the result 0 may mean that a call had no effect. A
 // function that always returns 0 may well report success.
 func (a *Account) zeroRefuses(f *function) bool {
-	return f.zero != nil && (f.conditional || !f.numbers && (a.ones || a.builtIn == "set" || deletes(f.zero.F)))
+	return f.zero != nil && (f.conditional || f.tokens.first != nil || !f.numbers && (a.ones || a.builtIn == "set" || deletes(f.zero.F)))
 }
 
 // nilRefuses reports the same for nil, with which Redis refuses a SET NX.

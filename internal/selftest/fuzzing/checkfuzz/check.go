@@ -117,6 +117,9 @@ func bruteForce(t *testing.T, m model.Model, h *history.History) engine.Outcome 
 func sequential(t *testing.T, m model.Model, h *history.History) {
 	v, err := linearizability.Check(context.Background(), m, h, linearizability.Options{Consistency: linearizability.Sequential, Memory: -1})
 	require.NoError(t, err)
+	if v.Vacuous() { // it found no violation, but all writes failed
+		return
+	}
 	require.NotEqual(t, engine.Undecided, v.Outcome, v.Why)
 	if v.Outcome == engine.Valid {
 		require.True(t, v.Certified, v.Why)

@@ -3,6 +3,7 @@ package opfield
 import (
 	"math"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/table"
@@ -150,6 +151,7 @@ func (c *Clock) Time(v history.Value) (nanos int64, wrong string) {
 
 func (c *Clock) date(v history.Value) (nanos int64, wrong string) {
 	text, _ := v.Text()
+	text, _, _ = strings.Cut(text, " m=") // Go's fmt appends the monotonic clock, which only one process shares
 	if c.dates == nil {
 		c.dates = &table.Times{Format: c.Layout}
 	}

@@ -1,0 +1,424 @@
+package format
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
+	"github.com/tenet-go/tenet/linearizability/history"
+)
+
+// This file gives roles to the fields of a record, whatever its syntax.
+
+// column is a field as all records of an input have it.
+type column struct {
+	// name is the path of a nested field, such as request.key, and leaf its end.
+	name, leaf string
+	// title and label are the names in messages, if the column has a role or none.
+	title string
+	label history.Value
+
+	role role
+	unit int64
+	// meaning is what the mapping says about the field, or "".
+	meaning string
+	// alsoOld is true if the field holds the old value in a compare-and-set.
+	alsoOld bool
+	// split is true if the mapping names parts of the field.
+	split    bool
+	patterns []*regexp.Regexp
+
+	// ofReads has the first values of an unused field in reads, and inUpdates says
+	// whether other calls have the field.
+	ofReads   words
+	inUpdates bool
+
+	// parent is the column of which this one is a part, or nil.
+	parent *column
+	parts  map[string]*column
+	// Only a survey sets the rest. samples has the first distinct values, and
+	// holdsRecords says whether one is a list of records. hidden is true for a part
+	// that reading does not look at.
+	samples              []history.Value
+	holdsRecords, hidden bool
+}
+
+// field is the value of a column in one record.
+type field struct {
+	*column
+	value history.Value
+	// role is that of the column, unless it depends on the record.
+	role role
+	// untyped is true for the text of a table or log, whose type depends on its role.
+	untyped bool
+}
+
+const (
+	// maxColumns limits the columns that are remembered. Later ones work too, but
+	// are slower, and a draft lacks them.
+	maxColumns = 1 << 10
+	// maxPathDepth is how deep a survey looks into nested fields.
+	maxPathDepth = 4
+	// maxListParts is the longest list whose elements a survey takes for fields.
+	maxListParts = 4
+)
+
+// columnOf returns the column of a key, which is inside parent unless that is nil.
+func (c *calls) columnOf(parent *column, key history.Value) *column {
+	leaf, siblings := textOf(key), &c.top
+	if parent != nil {
+		siblings = &parent.parts
+	}
+	if col := (*siblings)[leaf]; col != nil {
+		return col
+	}
+	col := &column{name: leaf, leaf: leaf, title: leaf, label: key, role: noRole, parent: parent}
+	if parent != nil {
+		col.name = parent.name + "." + leaf
+		col.title, col.label = col.name, history.String(col.name)
+	}
+	c.assignRole(col)
+	if len(c.columns) < maxColumns {
+		if *siblings == nil {
+			*siblings = map[string]*column{}
+		}
+		(*siblings)[leaf], c.columns = col, append(c.columns, col)
+	}
+	return col
+}
+
+// singleRoles are those for which a mapped field replaces one with a usual name.
+// For the other roles, both are read.
+var singleRoles = []role{roleClient, roleOp, roleStart, roleEnd, roleFinal}
+
+// assignRole takes the role from Options.Fields, the mapping or the name, in this order.
+func (c *calls) assignRole(col *column) {
+	m := c.opts.Mapping
+	col.split = m.splits(col.name)
+	for _, e := range m.entries(inPatterns) {
+		if e.left == col.name {
+			col.patterns = append(col.patterns, regexp.MustCompile(e.right)) // ParseMapping has compiled it
+		}
+	}
+	col.role, col.unit = roleOf(col.name, c.opts.Fields)
+	if col.parent != nil && col.parent.patterns != nil && col.role == noRole { // the user has named the group
+		col.role, col.unit = roleOf(col.leaf, c.opts.Fields)
+	}
+	meaning, isMapped := m.lookup(inFields, col.name)
+	switch {
+	case col.role != noRole && c.opts.Fields[roles[col.role].name] != "":
+	case isMapped:
+		name, more, _ := strings.Cut(meaning, " ")
+		col.meaning, col.role, col.alsoOld = name, roleNamed(name), more == roles[roleOld].name
+		col.unit = cmp.Or(timeUnits[more], col.unit)
+		if col.role != noRole && c.opts.Fields[name] != "" {
+			col.meaning, col.role = noMeaning, noRole
+		}
+	case slices.Contains(singleRoles, col.role) && m.gives(col.role):
+		col.role = noRole
+	}
+	c.assignUnit(col)
+}
+
+// assignUnit takes the unit of a time from a name such as sent_ms.
+func (c *calls) assignUnit(col *column) {
+	if words := wordsOf(col.leaf); len(words) > 1 && (col.meaning != "" || col.role >= roleTime) && isTime(col.role) {
+		col.unit = cmp.Or(col.unit, timeUnits[words[len(words)-1]])
+	}
+}
+
+func isTime(r role) bool { return r == roleStart || r == roleEnd || r == roleTime || r == roleDuration }
+
+// textOf returns a value as a mapping spells it.
+func textOf(v history.Value) string {
+	if text, isText := v.Text(); isText || v.IsNil() {
+		return text
+	}
+	return v.String()
+}
+
+// typed returns the value of a field that has no role.
+func (f field) typed() history.Value {
+	if !f.untyped || f.value.IsNil() {
+		return f.value
+	}
+	return valueCell(textOf(f.value))
+}
+
+// expand appends f to row, or its parts if the mapping names them.
+func (c *calls) expand(row []field, f field) []field {
+	if f.patterns == nil && !f.split {
+		return append(row, f)
+	}
+	parts := c.partsOf(f)
+	if parts == nil || f.meaning != "" && f.patterns == nil {
+		row = append(row, f)
+	}
+	for _, part := range parts {
+		row = c.expand(row, part)
+	}
+	return row
+}
+
+// partsOf returns the groups of a pattern that matches f, or else the entries or
+// elements of its value.
+func (c *calls) partsOf(f field) []field {
+	var parts []field
+	add := func(key, v history.Value) {
+		col := c.columnOf(f.column, key)
+		parts = append(parts, field{col, v, col.role, false})
+	}
+	for _, pattern := range f.patterns {
+		for i, text := range pattern.FindStringSubmatch(textOf(f.value)) {
+			if name := pattern.SubexpNames()[i]; name != "" {
+				parts = append(parts, c.cellField(c.columnOf(f.column, history.String(name)), text))
+			}
+		}
+		if parts != nil {
+			return parts
+		}
+	}
+	switch v := f.typed(); v.Kind() {
+	case history.KindMap:
+		for _, e := range v.Entries() {
+			add(e.Key, e.Value)
+		}
+	case history.KindList:
+		for i, element := range v.Elems() {
+			add(history.String(strconv.Itoa(i)), element)
+		}
+	}
+	return parts
+}
+
+// cellField returns a field with the text of a table or log.
+func (c *calls) cellField(col *column, text string) field {
+	// Most cells are integers, which are much cheaper than strings. Only values and
+	// times with a layout may turn out to be text.
+	mayBeText := col.role >= roleValue && col.role <= roleNew || col.role == roleIfValue || isTime(col.role) && c.opts.TimeFormat != ""
+	if n, isInt := opfield.Decimal(text); isInt && !mayBeText {
+		return field{col, history.Int(n), col.role, false}
+	}
+	if isNull(text) {
+		return field{col, history.Nil, col.role, true}
+	}
+	return field{col, history.String(text), col.role, true}
+}
+
+// addRow takes the fields of one record of the input.
+func (c *calls) addRow(line int, row []field) error {
+	at := slices.IndexFunc(row, func(f field) bool { return f.meaning == asRecords || f.meaning == asStatements })
+	if at >= 0 {
+		return c.addNested(line, row, at)
+	}
+	c.detectEvents(row)
+	r := record{line: line, returnLine: line, position: c.rows}
+	c.rows++
+	if c.opts.survey != nil {
+		c.noteFields(&r, row)
+	}
+	// The meaning of the other fields may depend on the key and the operation.
+	for _, hasRole := range [...]bool{true, false} {
+		for _, f := range row {
+			if (f.role != noRole) == hasRole && !slices.Contains(c.outcomeFields, f.name) {
+				c.set(&r, f)
+			}
+		}
+	}
+	skips := c.rename(&r)
+	c.stateOutcome(&r, row)
+	if wrong := cmp.Or(c.conflict, c.typeCells(&r)); wrong != "" && c.opts.survey == nil {
+		return fail(c.name, line, wrong)
+	}
+	if c.hasEvents && (!r.cell(roleEvent).IsNil() || !skips) {
+		return c.addEvent(&r, skips)
+	}
+	if skips {
+		c.skipped++
+		return nil
+	}
+	return c.add(r)
+}
+
+// addNested adds a record for each element of the list row[at]. Each also has the
+// other fields of the row.
+func (c *calls) addNested(line int, row []field, at int) error {
+	list, shared := row[at], slices.Delete(slices.Clone(row), at, at+1)
+	if list.meaning == asStatements {
+		txn := &column{name: list.name, title: list.name, role: roleTxn, meaning: roles[roleTxn].name}
+		shared = append(shared, field{txn, history.Int(int64(c.rows)), roleTxn, false})
+	}
+	elements := list.typed()
+	if elements.Kind() != history.KindList && !elements.IsNil() {
+		return fail(c.name, line, fmt.Sprintf("%q is %s: expected a list of %s", list.name, opfield.Short(elements), list.meaning))
+	}
+	for _, element := range elements.Elems() {
+		inner := slices.Clone(shared)
+		for _, part := range c.partsOf(field{column: list.column, value: element}) {
+			if part.meaning == "" && part.role == noRole {
+				part.role = c.nestedRole(part.column)
+			}
+			inner = c.expand(inner, part)
+		}
+		if err := c.addRow(line, inner); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// nestedRole gives a field of a nested record the role that its own name has.
+func (c *calls) nestedRole(col *column) role {
+	if col.role != noRole { // Options.Fields has its path
+		return col.role
+	}
+	col.role, col.unit = roleOf(col.leaf, c.opts.Fields)
+	if slices.Contains(singleRoles, col.role) && c.opts.Mapping.gives(col.role) {
+		col.role = noRole
+	}
+	return col.role
+}
+
+// set stores a field in the cell of its role.
+func (c *calls) set(r *record, f field) {
+	switch {
+	case f.role == noRole && f.meaning == noMeaning:
+		return
+	case f.role == noRole && f.untyped && f.value.IsNil():
+		return
+	case f.role == noRole:
+		c.ignore(r, f)
+		return
+	}
+	c.conflict = cmp.Or(c.conflict, c.claim(f.role, f.column))
+	v := f.value
+	if c.ignoresTypes && f.role >= roleKey && f.role <= roleNew {
+		if n, isInt := spelledInteger(v); isInt {
+			v, f.untyped = history.Int(n), false
+		}
+	}
+	switch {
+	case !f.untyped || v.IsNil():
+	case f.role == roleKey: // 1 and 1.0 are different keys
+		v = keyCell(textOf(v))
+	case f.role >= roleValue && f.role <= roleNew && c.untyped, f.role == roleIfValue && c.untyped: // see typeValues
+	case !isTime(f.role) || f.role == roleDuration: // see typeCells
+		v = f.typed()
+	}
+	if f.alsoOld {
+		c.column[roleIfValue], c.namesConditions = f.title, true
+		r.setCell(roleIfValue, v)
+	}
+	earlier := r.cell(f.role)
+	if !earlier.IsNil() && earlier != v && f.meaning == "" && !c.opts.Mapping.gives(f.role) {
+		c.info.note(fmt.Sprintf("a call has two values for %q; the last one is used", roles[f.role].name))
+		earlier = history.Nil
+	}
+	r.setCell(f.role, combine(f.role, earlier, v))
+}
+
+// combine returns the value of a role that the mapping gives to two fields.
+func combine(r role, first, second history.Value) history.Value {
+	switch {
+	case first.IsNil() || second.IsNil():
+		return cmp.Or(first, second)
+	case r == roleKey || r == roleTxn || r == roleID:
+		return history.List(first, second)
+	case r == roleClient || r == roleOp || isTime(r): // such as a date and a time of day
+		return history.String(textOf(first) + " " + textOf(second))
+	case r == roleStatus:
+		if status, _ := statusOf(first); status == history.OK {
+			return second
+		}
+	case r == roleError && isNoError(first), isZero(first):
+		return second
+	}
+	return first
+}
+
+// claim records that a column has a role. Only a mapping may give a role to several.
+func (c *calls) claim(r role, col *column) (wrong string) {
+	earlier := c.column[r]
+	if earlier != "" && earlier != col.title && !c.opts.Mapping.gives(r) && col.meaning == "" {
+		c.contested[r] = true
+		return fmt.Sprintf("both %q and %q could be the %s: expected one; choose with --field %[3]s=NAME", earlier, col.title, roles[r].name)
+	}
+	c.column[r], c.unit[r] = col.title, cmp.Or(col.unit, c.unit[r])
+	return ""
+}
+
+// typeCells parses the times of a table.
+func (c *calls) typeCells(r *record) (wrong string) {
+	if c.numbers == nil {
+		return ""
+	}
+	for _, at := range [...]role{roleStart, roleEnd, roleTime} {
+		if text, isText := r.cell(at).Text(); isText {
+			v, err := timeCell(text, c.numbers, c.opts.TimeFormat)
+			if err != nil {
+				return fmt.Sprintf("%q: %v", c.column[at], err)
+			}
+			r.setCell(at, v)
+		}
+	}
+	return ""
+}
+
+// rename gives the operation the name that the mapping has for it. It reports
+// whether the mapping skips the record.
+func (c *calls) rename(r *record) (skips bool) {
+	if c.opts.Mapping == nil && c.opts.survey == nil {
+		return false
+	}
+	name := textOf(r.cells[roleOp])
+	if !r.cell(roleEvent).IsNil() && (name == "" || r.isNemesis()) { // a return need not repeat the name
+		return false
+	}
+	if c.opts.survey != nil {
+		c.opts.survey.operations.add(name)
+	}
+	meaning, found := c.opts.Mapping.lookup(inOperations, name)
+	if found {
+		r.cells[roleOp] = history.String(meaning)
+	}
+	return meaning == skipped
+}
+
+// isZero reports whether v is nil or the zero value of a Go struct's field.
+func isZero(v history.Value) bool {
+	return v.IsNil() || v == history.String("") || v == history.Int(0)
+}
+
+// dropZeros empties a cell that is "" or 0 in every call of its operation, if
+// another cell for the same purpose is not. A struct has all fields in each call.
+func (c *calls) dropZeros(r *record, purpose ...role) {
+	isUnused := func(at role) bool { return isZero(r.cells[at]) && c.isAlwaysZero(r.cells[roleOp], at) }
+	for _, at := range purpose {
+		if r.cells[at].IsNil() || !isZero(r.cells[at]) {
+			continue
+		}
+		hasOther := slices.ContainsFunc(purpose, func(other role) bool { return other != at && !r.cells[other].IsNil() && !isUnused(other) })
+		if hasOther && isUnused(at) {
+			r.cells[at] = history.Nil
+		}
+	}
+}
+
+func (c *calls) isAlwaysZero(op history.Value, at role) bool {
+	if c.filled == nil {
+		c.filled = map[history.Value]uint16{}
+		for i := range c.records {
+			cells := &c.records[i].cells
+			for r := roleValue; r <= roleNew; r++ {
+				if !isZero(cells[r]) {
+					c.filled[cells[roleOp]] |= 1 << r
+				}
+			}
+		}
+	}
+	return c.filled[op]&(1<<at) == 0
+}

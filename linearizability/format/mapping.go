@@ -1,0 +1,306 @@
+package format
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tenet-go/tenet/linearizability/history"
+)
+
+// Mapping says what the fields and words of an input mean. It is parsed from a
+// small text, in which each line has what the input says on the left, and its
+// meaning on the right:
+//
+//	[fields]
+//	worker = client
+//	request.key = key
+//	[operations]
+//	PutObject = put
+//	[outcomes err]
+//	"no such key*" = not-found
+//
+// [Draft] writes such a text, and [docs/check/checking-histories.md] describes
+// it. A Mapping is immutable.
+//
+// [docs/check/checking-histories.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/checking-histories.md#mappings
+type Mapping struct {
+	sections map[string][]mappingLine
+	// putsOnly keeps the versions of reads out of a reading that Review tries. It
+	// has only guessed what they mean.
+	putsOnly bool
+}
+
+// mappingLine is a line of a mapping.
+type mappingLine struct{ left, right string }
+
+// The sections of a mapping. The settings come before the first heading.
+const (
+	settings     = ""
+	inFields     = "fields"
+	inPatterns   = "patterns"
+	inOperations = "operations"
+	inEvents     = "events"
+	inReadings   = "readings"
+	// inOutcomes is followed by the name of a field.
+	inOutcomes = "outcomes "
+)
+
+// These meanings are not roles, since they say how to treat a whole field or record.
+const (
+	noMeaning    = "-"
+	asRecords    = "records"
+	asStatements = "statements"
+	skipped      = "skip"
+	unanswered   = "?"
+	// unordered is the order of an input that has only that of each client.
+	unordered = "none"
+)
+
+var (
+	eventMeanings   = []string{"call", "return", "ok", "fail", "unknown", skipped}
+	outcomeMeanings = []string{"ok", "fail", "unknown", "not-found", "refused", "value"}
+)
+
+// maxMapping is the largest size of a mapping in bytes.
+const maxMapping = 1 << 20
+
+// ParseMapping parses the text of a mapping, of at most 1 MiB. The name is used
+// in errors, which are of type *history.Error.
+func ParseMapping(text []byte, name string) (*Mapping, error) {
+	if len(text) > maxMapping {
+		return nil, fail(name, 0, "expected a mapping of at most 1 MiB")
+	}
+	m := &Mapping{sections: map[string][]mappingLine{}}
+	section := settings
+	for i, line := range strings.Split(strings.TrimPrefix(string(text), "\ufeff"), "\n") {
+		wrong := ""
+		switch line = strings.TrimSpace(line); {
+		case line == "" || line[0] == '#':
+		case line[0] == '[':
+			section, wrong = parseHeading(line)
+		default:
+			wrong = m.parseEntry(section, line)
+		}
+		if wrong != "" {
+			return nil, fail(name, i+1, wrong)
+		}
+	}
+	return m, nil
+}
+
+func parseHeading(line string) (section, wrong string) {
+	section, rest := token(line[1:], "]")
+	if field, isOutcomes := strings.CutPrefix(line[1:], inOutcomes); isOutcomes {
+		field, rest = token(field, "]")
+		section = inOutcomes + field
+	}
+	rest, closed := strings.CutPrefix(rest, "]")
+	known := slices.Contains([]string{inFields, inPatterns, inOperations, inEvents, inReadings}, section)
+	if !closed || !isComment(rest) || !known && (!strings.HasPrefix(section, inOutcomes) || section == inOutcomes) {
+		return "", fmt.Sprintf("found %.60q: expected [fields], [patterns], [operations], [events], [outcomes FIELD] or [readings]", line)
+	}
+	return section, ""
+}
+
+func (m *Mapping) parseEntry(section, line string) (wrong string) {
+	left, rest := token(line, "=")
+	rest, hasEquals := strings.CutPrefix(rest, "=")
+	right, rest := token(rest, " #")
+	_, repeated := m.lookup(section, left)
+	switch {
+	case !hasEquals || right == "" || !isComment(rest):
+		return fmt.Sprintf("found %.60q: expected TEXT = MEANING, with quotes around a text that has = or #", line)
+	case right == unanswered:
+		return fmt.Sprintf("%q is not filled in: expected its meaning in place of the ?", left)
+	case repeated && section != inPatterns:
+		return fmt.Sprintf("%q has two lines: expected one", left)
+	}
+	m.sections[section] = append(m.sections[section], mappingLine{left, right})
+	return checkEntry(section, left, right)
+}
+
+// token returns the quoted text at the beginning of s, or else the text before end.
+func token(s, end string) (text, rest string) {
+	s = strings.TrimSpace(strings.ReplaceAll(s, "\t", " "))
+	if quoted, err := strconv.QuotedPrefix(s); err == nil && s[0] != '\'' {
+		text, _ = strconv.Unquote(quoted)
+		return text, strings.TrimSpace(s[len(quoted):])
+	}
+	at := strings.Index(s, end)
+	if at < 0 {
+		return s, ""
+	}
+	return strings.TrimSpace(s[:at]), s[at:]
+}
+
+func isComment(rest string) bool {
+	rest = strings.TrimSpace(rest)
+	return rest == "" || rest[0] == '#'
+}
+
+func checkEntry(section, left, right string) (wrong string) {
+	oneOf := func(word string, choices ...string) string {
+		if slices.Contains(choices, word) {
+			return ""
+		}
+		return fmt.Sprintf("found %.60q: expected one of %s", word, strings.Join(choices, ", "))
+	}
+	switch section {
+	case settings:
+		switch left {
+		case "format":
+			return oneOf(right, strings.Split(names(), ", ")...)
+		case "order":
+			return oneOf(right, string(OrderFile), string(OrderTime), unordered)
+		case "types":
+			return oneOf(right, "ignored")
+		}
+		return oneOf(left, "format", "model", "order", "time-format", "types")
+	case inFields:
+		name, more, _ := strings.Cut(right, " ")
+		if _, isUnit := timeUnits[more]; !isUnit && more != roles[roleOld].name {
+			return fmt.Sprintf("found %.60q after the role: expected a unit such as ms, or old", more)
+		}
+		return oneOf(name, fieldMeanings()...)
+	case inPatterns:
+		pattern, err := regexp.Compile(right)
+		if err != nil || strings.Join(pattern.SubexpNames(), "") == "" {
+			return fmt.Sprintf("found %.60q: expected a regular expression with named groups, such as `(?P<old>\\d+)->(?P<new>\\d+)`", right)
+		}
+		return ""
+	case inOperations:
+		return checkFunction(right)
+	case inEvents:
+		return oneOf(right, eventMeanings...)
+	case inReadings:
+		if history.Readings(left+"="+right).Validate() != nil || strings.Contains(right, ",") {
+			return fmt.Sprintf("found %.60q: expected one of %s", left+"="+right, strings.Join(history.Questions(), ", "))
+		}
+		return ""
+	}
+	return oneOf(right, outcomeMeanings...)
+}
+
+// fieldMeanings returns what a mapping may call a field.
+func fieldMeanings() []string {
+	all := slices.DeleteFunc(Roles(), func(name string) bool { return name == roles[roleIndex].name })
+	return append(all, asRecords, asStatements, noMeaning)
+}
+
+// entries returns the lines of a section. A nil Mapping has none.
+func (m *Mapping) entries(section string) []mappingLine {
+	if m == nil {
+		return nil
+	}
+	return m.sections[section]
+}
+
+func (m *Mapping) lookup(section, left string) (right string, found bool) {
+	for _, e := range m.entries(section) {
+		if e.left == left {
+			return e.right, true
+		}
+	}
+	return "", false
+}
+
+func (m *Mapping) setting(name string) string {
+	value, _ := m.lookup(settings, name)
+	return value
+}
+
+// gives reports whether the mapping gives a role to some field.
+func (m *Mapping) gives(r role) bool {
+	return slices.ContainsFunc(m.entries(inFields), func(e mappingLine) bool {
+		name, _, _ := strings.Cut(e.right, " ")
+		return name == roles[r].name
+	})
+}
+
+// splits reports whether the mapping names a part of a field.
+func (m *Mapping) splits(field string) bool {
+	isPart := func(name string) bool { return strings.HasPrefix(name, field+".") }
+	return slices.ContainsFunc(m.entries(inFields), func(e mappingLine) bool { return isPart(e.left) }) ||
+		slices.ContainsFunc(m.outcomeFields(), isPart)
+}
+
+// outcomeFields returns the fields that have a section of outcomes, in order.
+func (m *Mapping) outcomeFields() []string {
+	if m == nil {
+		return nil
+	}
+	var fields []string
+	for _, section := range slices.Sorted(maps.Keys(m.sections)) {
+		if field, isOutcomes := strings.CutPrefix(section, inOutcomes); isOutcomes {
+			fields = append(fields, field)
+		}
+	}
+	return fields
+}
+
+// describesRecords reports whether the mapping has more than settings and readings.
+func (m *Mapping) describesRecords() bool {
+	if m == nil {
+		return false
+	}
+	for section := range m.sections {
+		if section != settings && section != inReadings {
+			return true
+		}
+	}
+	return false
+}
+
+// with returns a copy of the mapping with one more line, or a changed one.
+func (m *Mapping) with(section, left, right string) *Mapping {
+	changed := &Mapping{sections: map[string][]mappingLine{}}
+	if m != nil {
+		changed.putsOnly = m.putsOnly
+		maps.Copy(changed.sections, m.sections)
+	}
+	others := slices.DeleteFunc(slices.Clone(changed.sections[section]), func(e mappingLine) bool { return e.left == left })
+	changed.sections[section] = append(others, mappingLine{left, right})
+	return changed
+}
+
+// applySettings fills in the options that the caller has left empty.
+func (m *Mapping) applySettings(o *Options) {
+	o.Format = cmp.Or(o.Format, Format(m.setting("format")))
+	o.TimeFormat = cmp.Or(o.TimeFormat, m.setting("time-format"))
+	if order := m.setting("order"); order != unordered {
+		o.Order = cmp.Or(o.Order, Order(order))
+	}
+}
+
+// finish passes on what the mapping says about the check.
+func (m *Mapping) finish(h *history.History, info *Info) {
+	info.Model = cmp.Or(m.setting("model"), info.Model)
+	var readings []string
+	for _, e := range m.entries(inReadings) {
+		readings = append(readings, e.left+"="+e.right)
+	}
+	h.Readings = history.Readings(strings.Join(readings, ","))
+}
+
+// matches reports whether a text fits a pattern in which * stands for any text.
+func matches(pattern, text string) bool {
+	first, rest, hasStar := strings.Cut(pattern, "*")
+	if !hasStar {
+		return pattern == text
+	}
+	text, ok := strings.CutPrefix(text, first)
+	for ok {
+		part, after, more := strings.Cut(rest, "*")
+		if !more {
+			return strings.HasSuffix(text, part)
+		}
+		_, text, ok = strings.Cut(text, part)
+		rest = after
+	}
+	return false
+}

@@ -1,0 +1,236 @@
+package format
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tenet-go/tenet/linearizability/history"
+)
+
+// This file groups records of single statements into transactions.
+
+// boundaries are the operations that begin or end a transaction.
+var boundaries = strings.Fields("begin commit abort rollback")
+
+// transaction collects the statements of one transaction.
+type transaction struct {
+	history.Operation
+	asked, done []history.Value
+	// failed and uncertain say that a statement had no effect, or an unknown outcome.
+	failed, uncertain bool
+	// end is the commit or abort, or nil.
+	end *history.Operation
+	// alone is true for a statement outside of any transaction.
+	alone bool
+}
+
+// groupStatements replaces the operations with transactions, if a field or the
+// operations begin and commit group them. The records of a transaction are in order.
+func (c *calls) groupStatements(h *history.History) error {
+	commits := slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return op.F == "commit" })
+	if c.column[roleTxn] == "" && (!commits || c.opts.Mapping == nil) {
+		return nil
+	}
+	if c.column[roleTxn] == "" && c.info.Anonymous {
+		return fail(c.name, 0, "the statements name no transaction and no client: expected one; choose its field with --field txn=NAME")
+	}
+	type identity struct {
+		process int64
+		txn     history.Value
+	}
+	var all []*transaction
+	open := map[identity]*transaction{}
+	for i := range h.Operations {
+		op := &h.Operations[i]
+		id := identity{op.Process, c.records[i].cell(roleTxn)}
+		t := open[id]
+		if t != nil && op.F == "begin" && id.txn.IsNil() && !t.failed && !t.uncertain {
+			return fail(c.name, int(op.CallLine), fmt.Sprintf("the client begins a transaction while that of line %d is open: expected a commit, or --field txn=NAME", t.CallLine))
+		}
+		if t == nil || op.F == "begin" {
+			t = &transaction{Operation: *op, alone: id.txn.IsNil() && !slices.Contains(boundaries, op.F)}
+			all, open[id] = append(all, t), t
+		}
+		if wrong := t.add(op); wrong != "" {
+			return fail(c.name, int(op.CallLine), wrong)
+		}
+		if t.alone || t.end != nil {
+			delete(open, id)
+		}
+	}
+	grouped := make([]history.Operation, 0, len(all))
+	for _, t := range all {
+		if len(t.asked) > 0 {
+			grouped = append(grouped, t.operation(commits))
+		}
+	}
+	if !commits {
+		h.Assume(0, "the input has no commits: a transaction ends with its last statement, and committed if all its statements succeeded")
+	}
+	h.Operations, h.OneValue, c.opts.statements = grouped, false, true
+	return nil
+}
+
+func (t *transaction) add(op *history.Operation) (wrong string) {
+	t.CallTime, t.ReturnTime, t.ReturnLine = min(t.CallTime, op.CallTime), max(t.ReturnTime, op.ReturnTime), op.ReturnLine
+	if op.Hint == history.HintRefused || op.Hint == history.HintFailed {
+		t.Hint, t.Defined = op.Hint, op.Defined
+	} else if t.Hint != history.HintRefused && t.Hint != history.HintFailed {
+		t.Hint = history.NoHint
+	}
+	name, argument, result := "w", op.Input, op.Input
+	switch {
+	case op.F == "begin":
+		return ""
+	case slices.Contains(boundaries, op.F):
+		t.end = op
+		return ""
+	case op.Key.IsNil():
+		return fmt.Sprintf("%s has no key: expected one in each statement; choose its field with --field key=NAME", op.F)
+	case op.Hint == history.HintAbsent && !op.Defined:
+		return fmt.Sprintf("%s has an error that may mean \"not found\": expected a mapping with its meaning", op.F)
+	case slices.Contains(readers, op.F):
+		name, argument, result = "r", history.Nil, op.Output
+	case isAppend(op.F):
+		name = "append"
+	case !slices.Contains(puts, op.F):
+		return fmt.Sprintf("unknown function %q in a transaction: expected read, write, append, begin, commit or abort", op.F)
+	}
+	if name != "r" && argument.IsNil() {
+		return fmt.Sprintf("%s has no value: expected one; choose its field with --field input=NAME", op.F)
+	}
+	t.failed, t.uncertain = t.failed || op.Status == history.Fail, t.uncertain || op.Status == history.Info
+	t.asked = append(t.asked, history.List(history.Keyword(name), op.Key, argument))
+	if op.Status == history.OK {
+		t.done = append(t.done, history.List(history.Keyword(name), op.Key, result))
+	}
+	return ""
+}
+
+// operation returns the transaction as one operation. commits says whether the
+// input records them.
+func (t *transaction) operation(commits bool) history.Operation {
+	op := t.Operation
+	op.F, op.Key, op.Scope = "txn", history.Nil, nil
+	op.Input, op.Output = history.List(t.asked...), history.List(t.done...)
+	switch {
+	case t.end != nil && (t.end.F != "commit" || t.end.Status == history.Fail || t.end.Output == history.Bool(false)):
+		op.Status = history.Fail
+	case t.end == nil && t.failed && len(t.done) == 0:
+		op.Status = history.Fail
+	case t.end == nil && t.failed && !commits:
+		op.Status = history.Fail
+	case t.failed || t.uncertain: // whatever a commit says, it is unknown which statements count
+		op.Status = history.Info
+	case t.end != nil:
+		op.Status = t.end.Status
+	case commits && !t.alone:
+		op.Status = history.Info
+	default:
+		op.Status = history.OK
+	}
+	if op.Status != history.OK {
+		op.Output = op.Input
+	}
+	if op.Status == history.Info {
+		op.Output, op.Hint = history.Nil, history.NoHint
+	}
+	return op
+}
+
+// modelOfStatements returns the model that can check grouped statements. The
+// isolation levels need each write to be unique, and nil as the initial value.
+func modelOfStatements(h *history.History) string {
+	written := map[history.Entry]bool{}
+	appends, repeats := false, false
+	for i := range h.Operations {
+		for _, micro := range h.Operations[i].Input.Elems() {
+			if name, access := accessOf(micro); name != "r" {
+				appends, repeats = appends || name == "append", repeats || written[access]
+				written[access] = true
+			}
+		}
+	}
+	switch {
+	case appends:
+		return "list-append"
+	case repeats || !clearInitialValues(h, written):
+		h.Assume(0, "a key has the same value twice, so only strict serializability can be checked")
+		return "multi-register"
+	}
+	return "rw-register"
+}
+
+func accessOf(micro history.Value) (name string, access history.Entry) {
+	parts := micro.Elems()
+	if len(parts) != 3 { // another file of the history has no statements
+		return "r", access
+	}
+	return textOf(parts[0]), history.Entry{Key: parts[1], Value: parts[2]}
+}
+
+// clearInitialValues replaces reads of initial values with reads of nil. The first
+// read of a key shows its initial value if it ended before any write of that value
+// began, and began before any write of the key ended. It returns false, and changes
+// nothing, if such a value is written again.
+func clearInitialValues(h *history.History, written map[history.Entry]bool) bool {
+	initial := initialValues(h, written)
+	var example history.Entry
+	for key, v := range initial {
+		access := history.Entry{Key: key, Value: v}
+		if written[access] {
+			return false
+		}
+		if example.Key.IsNil() || history.Compare(key, example.Key) < 0 {
+			example = access
+		}
+	}
+	if len(initial) == 0 {
+		return true
+	}
+	for i := range h.Operations {
+		micros := h.Operations[i].Output.Elems()
+		for k, micro := range micros {
+			if name, access := accessOf(micro); name == "r" && !access.Value.IsNil() && initial[access.Key] == access.Value {
+				micros[k] = history.List(history.Keyword(name), access.Key, history.Nil)
+				h.Operations[i].Output = history.List(micros...)
+			}
+		}
+	}
+	h.Assume(0, "a first read shows the initial value of a key, such as %.40s of %.40s; the output shows it as nil", example.Value, example.Key)
+	return true
+}
+
+func initialValues(h *history.History, written map[history.Entry]bool) map[history.Value]history.Value {
+	began, ended := map[history.Entry]int64{}, map[history.Value]int64{}
+	for i := len(h.Operations) - 1; i >= 0; i-- {
+		op := &h.Operations[i]
+		for _, micro := range op.Input.Elems() {
+			name, access := accessOf(micro)
+			if name == "r" {
+				continue
+			}
+			if began[access] = op.Call; op.Status == history.OK {
+				ended[access.Key] = min(cmp.Or(ended[access.Key], history.Never), op.Return)
+			}
+		}
+	}
+	initial, seen := map[history.Value]history.Value{}, map[history.Value]bool{}
+	for i := range h.Operations {
+		op := &h.Operations[i]
+		for _, micro := range op.Output.Elems() {
+			name, access := accessOf(micro)
+			mayBeWritten := written[access] && (h.Untimed || began[access] <= op.Return)
+			if name != "r" || op.Status != history.OK || seen[access.Key] || mayBeWritten {
+				continue
+			}
+			seen[access.Key] = true
+			if !access.Value.IsNil() && (h.Untimed || op.Call <= cmp.Or(ended[access.Key], history.Never)) {
+				initial[access.Key] = access.Value
+			}
+		}
+	}
+	return initial
+}
