@@ -12,6 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/internal/selftest/failedcalls"
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format"
@@ -216,10 +217,13 @@ func TestEveryEngineDecidesSomething(t *testing.T) {
 			h, err := generate.Small(rand.New(rand.NewPCG(seed, 3)), name)
 			require.NoError(t, err)
 			m := newModel(t, name, smallOptions(name))
-			h.Readings = "initial=inferred,results=ignored" // random values often occur under two keys
+			h.Readings = "initial=inferred" // random values often occur under two keys
+			if name == "mutex" {
+				h.Readings += ",results=ignored" // its random results look like fencing tokens
+			}
 			for _, o := range []linearizability.Options{{}, {Engines: []string{"porcupine"}}, {Engines: []string{"frontier"}}, {Consistency: linearizability.Sequential}} {
 				v := check(t, m, h, o)
-				require.Equal(t, v.Known == 0 || v.Vacuous(), v.Outcome == engine.Undecided, v.Why)
+				require.Equal(t, v.Known == 0 || v.Vacuous() && failedcalls.AllOfOneKind(h), v.Outcome == engine.Undecided, v.Why)
 				used[v.EnginesUsed()] = true
 			}
 			for _, e := range linearizability.EngineNames() {

@@ -34,7 +34,7 @@ func TestCertificatesAlone(t *testing.T) {
 				if k%4 == 0 {
 					h = s.keyed(rng)
 				}
-				h.Readings = "initial=inferred,results=ignored" // random values often occur under two keys
+				h.Readings = oracleReadings(m)
 				for _, names := range choices {
 					v, err := Check(context.Background(), m, h, Options{Engines: names, Memory: -1, Workers: 1})
 					require.NoError(t, err)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"github.com/tenet-go/tenet/internal/selftest/failedcalls"
 	"github.com/tenet-go/tenet/linearizability/certificate"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
@@ -295,15 +296,25 @@ func (m *partModel) Decode(op *history.Operation) (model.Action, error) {
 // showsNothing reports whether a verdict is undecided only because calls failed:
 // no operation has a known outcome, or each part is valid and certified.
 func showsNothing(v *Verdict) bool {
-	failed := slices.ContainsFunc(v.History.Operations, func(op history.Operation) bool { return op.Status != history.OK })
+	failed := failedcalls.AllOfOneKind(v.History)
 	certified := !slices.ContainsFunc(v.Parts, func(p Part) bool { return p.Outcome != engine.Valid || !p.Certified })
 	return v.Vacuous() && (v.Known == 0 || failed && certified)
+}
+
+// oracleReadings answers the questions that random histories raise as the oracle
+// does. Values often occur under two keys, and the acquisitions of a mutex return
+// numbers that look like fencing tokens.
+func oracleReadings(m model.Model) history.Readings {
+	if m.Name() == "mutex" {
+		return "initial=inferred,results=ignored"
+	}
+	return "initial=inferred"
 }
 
 // askCheck returns an error unless Check decides correctly and its verdict is
 // certified.
 func (o *opinions) askCheck(m model.Model, h *history.History) error {
-	h.Readings = "initial=inferred,results=ignored" // as the oracle assumes
+	h.Readings = oracleReadings(m)
 	v, err := Check(context.Background(), m, h, Options{Memory: -1, Workers: 1})
 	switch {
 	case err != nil:

@@ -82,7 +82,7 @@ func compareSequential(m model.Model, h *history.History) (consistent bool, err 
 	if consistent {
 		truth = engine.Valid
 	}
-	h.Readings = "initial=inferred,results=ignored" // as the oracle assumes
+	h.Readings = oracleReadings(m)
 	v, err := Check(context.Background(), m, h, Options{Consistency: Sequential, Memory: -1, Workers: 1})
 	switch {
 	case err != nil:

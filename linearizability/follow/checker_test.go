@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/internal/selftest/failedcalls"
 	"github.com/tenet-go/tenet/linearizability/certificate"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/generate"
@@ -102,7 +103,11 @@ func TestAgainstBruteForce(t *testing.T) {
 				m := newModel(t, name, model.Options{ObserveFailedCAS: name == "cas-register" && seed%2 == 0})
 				h, err := generate.Small(rng, name)
 				require.NoError(t, err)
-				c := newChecker(t, m, Options{Batch: 1 + rng.IntN(5), Infer: -1, Recent: 3 + rng.IntN(10), Readings: "results=ignored"})
+				options := Options{Batch: 1 + rng.IntN(5), Infer: -1, Recent: 3 + rng.IntN(10)}
+				if name == "mutex" {
+					options.Readings = "results=ignored" // its random results look like fencing tokens
+				}
+				c := newChecker(t, m, options)
 				for _, e := range eventsOf(h, rng) {
 					require.NoError(t, c.Add(t.Context(), e))
 					if rng.IntN(4) == 0 {
@@ -118,7 +123,7 @@ func TestAgainstBruteForce(t *testing.T) {
 				if !slices.ContainsFunc(h.Operations, func(op history.Operation) bool { a, _ := m.Decode(&op); return a.Known }) {
 					want = engine.Undecided
 				}
-				failed := slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return op.Status != history.OK })
+				failed := failedcalls.AllOfOneKind(h)
 				if failed && want != engine.Undecided && account.IsVacuous(s.Why) { // it found no violation, but all reads or writes failed
 					s.Outcome = engine.Valid
 				}

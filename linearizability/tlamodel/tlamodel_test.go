@@ -14,6 +14,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/internal/selftest/failedcalls"
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/format/edn"
@@ -53,6 +54,7 @@ func TestAgreesWithBuiltInModels(t *testing.T) {
 			got, err := o.Check(t.Context(), h, options)
 			require.NoError(t, err, "%s, seed %d", name, seed)
 			if want.Vacuous() && want.Known > 0 { // only a built-in model knows that all reads, or all writes, failed
+				require.True(t, failedcalls.AllOfOneKind(h), "%s, seed %d", name, seed)
 				want.Outcome, want.Certified = engine.Valid, true
 			}
 			require.Equal(t, want.Outcome, got.Outcome, "%s, seed %d", name, seed)

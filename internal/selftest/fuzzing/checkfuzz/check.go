@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/selftest/failedcalls"
 	"github.com/tenet-go/tenet/linearizability"
 	"github.com/tenet-go/tenet/linearizability/certificate"
 	"github.com/tenet-go/tenet/linearizability/engine"
@@ -46,7 +47,10 @@ func Fuzz(f *testing.F) {
 		m, h = read.Model, read.History
 		if read.Vacuous() {
 			require.Equal(t, engine.Valid, bruteForce(t, m, h))
-			return
+			if read.Known == 0 {
+				return
+			}
+			require.True(t, failedcalls.AllOfOneKind(h), read.Why)
 		}
 		if bits&4 != 0 {
 			sequential(t, m, h)
@@ -61,13 +65,27 @@ func Fuzz(f *testing.F) {
 			v, err := linearizability.Check(context.Background(), m, h, linearizability.Options{Engines: engines, Memory: -1, Workers: 1})
 			require.NoError(t, err)
 			require.NotContains(t, v.Why, "refused", "%v", engines)
-			if engines != nil && v.Outcome == engine.Undecided {
+			if engines != nil && v.Outcome == engine.Undecided && !v.Vacuous() {
+				continue
+			}
+			if v.Vacuous() {
+				require.Equal(t, engine.Valid, truth, "%v", engines)
+				requireValidParts(t, v)
 				continue
 			}
 			require.Equal(t, truth, v.Outcome, "%v: %s", engines, v.Why)
 			require.True(t, v.Certified, "%v: %s", engines, v.Why)
 		}
 	})
+}
+
+// requireValidParts checks a verdict that is undecided only because calls failed.
+func requireValidParts(t *testing.T, v *linearizability.Verdict) {
+	require.True(t, failedcalls.AllOfOneKind(v.History), v.Why)
+	for _, part := range v.Parts {
+		require.Equal(t, engine.Valid, part.Outcome)
+		require.True(t, part.Certified)
+	}
 }
 
 func modelOf(t *testing.T, name string, bits uint8) model.Model {
@@ -118,6 +136,7 @@ func sequential(t *testing.T, m model.Model, h *history.History) {
 	v, err := linearizability.Check(context.Background(), m, h, linearizability.Options{Consistency: linearizability.Sequential, Memory: -1})
 	require.NoError(t, err)
 	if v.Vacuous() { // it found no violation, but all writes failed
+		requireValidParts(t, v)
 		return
 	}
 	require.NotEqual(t, engine.Undecided, v.Outcome, v.Why)
