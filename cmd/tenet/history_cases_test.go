@@ -19,6 +19,7 @@ func TestHistoryCases(t *testing.T) {
 	t.Run("accepted", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "accepted.txt"), 50) })
 	t.Run("readings", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "readings.txt"), 50) })
 	t.Run("structure", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "structure.txt"), 100) })
+	t.Run("results", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "results.txt"), 30) })
 	t.Run("mappings", func(t *testing.T) { require.Greater(t, runHistoryCases(t, "mappings.txt"), 30) })
 }
 

@@ -270,19 +270,19 @@ func (c *calls) history() (*history.History, error) {
 // mayHaveResults reports whether an unused field of the reads may hold their results.
 // It cannot if updates have it too, and its values are none that were written.
 func (c *calls) mayHaveResults(ops []history.Operation) bool {
-	written, combines := map[string]bool{}, false
+	written := map[string]bool{}
 	for i := range ops {
 		if op := &ops[i]; !op.Input.IsNil() {
 			written[textOf(op.Input)] = true
 		}
-		combines = combines || isAddition(ops[i].F) || isAppend(ops[i].F)
 	}
+	anyFits := combines(ops) || len(written) == 0
 	return slices.ContainsFunc(c.columns, func(col *column) bool {
 		if len(col.ofReads) == 0 || isMetadata(col.leaf) || c.pairsByID && c.ignored.fields[col.label].isID {
 			return false
 		}
 		isResult := func(text string) bool { return written[text] || strings.ContainsAny(text, "{[") }
-		return !col.inUpdates || combines || len(written) == 0 || slices.ContainsFunc(col.ofReads, isResult)
+		return !col.inUpdates || anyFits || slices.ContainsFunc(col.ofReads, isResult)
 	})
 }
 

@@ -134,7 +134,10 @@ func (c *calls) setStatus(op *history.Operation, r *record) (wrong string) {
 }
 
 // readers are the operations for which a single value is the result.
-var readers = strings.Fields("read get r load elements dequeue deq pop poll take receive generate")
+var readers = append(strings.Fields("read get r load elements generate"), removals...)
+
+// removals are the readers that take their result out of a container.
+var removals = strings.Fields("dequeue deq pop poll take receive")
 
 func (c *calls) setValues(op *history.Operation, r *record) (wrong string) {
 	if slices.Contains(readers, op.F) {

@@ -286,7 +286,7 @@ func (c *calls) nestedRole(col *column) role {
 // set stores a field in the cell of its role.
 func (c *calls) set(r *record, f field) {
 	switch {
-	case f.role == noRole && f.meaning == noMeaning:
+	case f.role == noRole && (f.meaning == noMeaning || f.meaning == asExpiry):
 		return
 	case f.role == noRole && f.untyped && f.value.IsNil():
 		return

@@ -15,14 +15,17 @@ import (
 
 // doubt is another meaning that the input supports for a field, or for some values.
 type doubt struct {
+	// column is nil for a doubt about the encoding of results.
 	column *column
-	// meaning is a role, or the outcome that values stand for.
+	// meaning is a role, the outcome that values stand for, or an encoding.
 	meaning string
 	values  []string
 	// overturns is the only verdict that the doubt is about, or Undecided for both. A
 	// meaning that only explains a violation has no other support.
 	overturns engine.Outcome
 	mapping   *Mapping
+	// without, if not nil, selects the operations that the other meaning leaves unchecked.
+	without func(history.Operation) bool
 	// alone is true if the mapping rests on no other doubt.
 	alone bool
 }
@@ -50,16 +53,14 @@ func (s *survey) doubts() []doubt {
 		return nil
 	}
 	q := &inquiry{survey: s, likely: s.opts.Mapping, declined: map[*column]bool{}}
+	q.mayBeEncoded()
 	for i := range s.ops {
-		op := &s.ops[i]
-		argument, result := op.Input, history.Nil
-		if isConditional(op.F) && op.Input.Kind() == history.KindList && op.Input.Len() == 2 {
-			argument = op.Input.Elems()[1]
-		}
+		op, result := &s.ops[i], history.Nil
 		if op.Status == history.OK && q.reads(i) {
-			argument, result = history.Nil, cmp.Or(s.records[i].cells[roleOutput], s.records[i].cells[roleValue])
+			result = cmp.Or(op.Output, s.records[i].cells[roleOutput], s.records[i].cells[roleValue])
 		}
-		q.arguments, q.results = append(q.arguments, argument), append(q.results, result)
+		q.arguments = append(q.arguments, writtenBy(op))
+		q.results = append(q.results, result)
 	}
 	unused := slices.DeleteFunc(slices.Clone(s.columns), func(col *column) bool {
 		return !s.isUnused(col) || col.parts != nil || col.holdsRecords || s.isExempt(col)
@@ -67,7 +68,7 @@ func (s *survey) doubts() []doubt {
 	// The parts of values may be very many, and matter least.
 	slices.SortStableFunc(unused, func(a, b *column) int { return cmp.Compare(a.depthInValue(), b.depthInValue()) })
 	unused = unused[:min(len(unused), maxUnused)]
-	for _, ask := range []func(*column, []history.Value){q.mayBeValue, q.mayBeKey, q.mayBeOwner, q.mayGroup, q.mayBeCondition, q.mayBeOutcome} {
+	for _, ask := range []func(*column, []history.Value){q.mayBeValue, q.mayBeKey, q.mayBeOwner, q.mayGroup, q.mayBeCondition, q.mayBeOutcome, q.mayExpire} {
 		for _, col := range unused {
 			ask(col, s.valuesOf(col))
 		}

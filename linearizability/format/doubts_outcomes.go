@@ -128,8 +128,7 @@ func (q *inquiry) sentinels(in func(i int) bool) []string {
 		shapes[shapeOf(v)] = true
 	}
 	findsNil := q.any(func(i int) bool { return q.reads(i) && q.ops[i].Status == history.OK && q.results[i].IsNil() })
-	combines := q.any(func(i int) bool { return isAddition(q.ops[i].F) || isAppend(q.ops[i].F) })
-	if findsNil || combines || len(written) == 0 {
+	if findsNil || combines(q.ops) || len(written) == 0 {
 		return nil
 	}
 	var found words

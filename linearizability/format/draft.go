@@ -150,6 +150,8 @@ func (d *draft) writeSettings() {
 		lines = nil
 	}
 	switch {
+	case d.asksEncoding():
+		lines = append(lines, line{left: encodingSetting, right: unanswered, comment: strings.Join(encodingNames(), ", ")})
 	case strings.Contains(d.cause, "--model") && d.blankOperations == 0:
 		lines = append(lines, line{left: "model", right: unanswered, comment: "one that tenet history --help lists"})
 	case strings.Contains(d.cause, "--order") && d.hasEvents:
@@ -165,6 +167,8 @@ func (d *draft) writeSettings() {
 	}
 	d.writeSection(settings, "", lines)
 }
+
+func (d *draft) asksEncoding() bool { return d.question != nil && d.question.field == "" }
 
 // lacksTime reports whether the input may have a time that no field has as its role.
 func (d *draft) lacksTime() bool {
@@ -294,6 +298,8 @@ func (d *draft) guessRole(col *column) string {
 		return roles[roleDuration].name
 	case d.hasEvents && col.parent == nil && slices.Contains(idNames, canonical(col.leaf)) && d.pairsByID:
 		return roles[roleID].name
+	case (r == roleOld || r == roleNew) && !slices.ContainsFunc(d.ops, func(op history.Operation) bool { return isCAS(op.F) }):
+		return unanswered // without a compare-and-set, from and to are something else, such as times
 	case r != noRole && d.column[r] == "" && !rivals:
 		d.proposes = true
 		return roles[r].name
@@ -444,6 +450,10 @@ var readingFlag = regexp.MustCompile(`--reading ([a-z=,-]+)`)
 
 // writeReadings opens the questions that the cause names.
 func (d *draft) writeReadings() {
+	if d.asksEncoding() { // the setting answers it
+		d.writeSection(inReadings, "", nil)
+		return
+	}
 	var asked words
 	for _, flag := range readingFlag.FindAllStringSubmatch(d.cause, -1) {
 		for answer := range strings.SplitSeq(flag[1], ",") {

@@ -50,11 +50,15 @@ const (
 	inOutcomes = "outcomes "
 )
 
+// encodingSetting names one of the encodings.
+const encodingSetting = "encoding"
+
 // These meanings are not roles, since they say how to treat a whole field or record.
 const (
 	noMeaning    = "-"
 	asRecords    = "records"
 	asStatements = "statements"
+	asExpiry     = "expiry"
 	skipped      = "skip"
 	unanswered   = "?"
 	// unordered is the order of an input that has only that of each client.
@@ -157,12 +161,17 @@ func checkEntry(section, left, right string) (wrong string) {
 			return oneOf(right, strings.Split(names(), ", ")...)
 		case "order":
 			return oneOf(right, string(OrderFile), string(OrderTime), unordered)
+		case encodingSetting:
+			return oneOf(right, encodingNames()...)
 		case "types":
 			return oneOf(right, "ignored")
 		}
-		return oneOf(left, "format", "model", "order", "time-format", "types")
+		return oneOf(left, "format", "model", "order", "time-format", "types", encodingSetting)
 	case inFields:
 		name, more, _ := strings.Cut(right, " ")
+		if slices.Contains(fieldMeanings(), left) && !slices.Contains(fieldMeanings(), name) {
+			return oneOf(name, fieldMeanings()...) + "; the field is on the left, and its role on the right"
+		}
 		if _, isUnit := timeUnits[more]; !isUnit && more != roles[roleOld].name {
 			return fmt.Sprintf("found %.60q after the role: expected a unit such as ms, or old", more)
 		}
@@ -189,7 +198,7 @@ func checkEntry(section, left, right string) (wrong string) {
 // fieldMeanings returns what a mapping may call a field.
 func fieldMeanings() []string {
 	all := slices.DeleteFunc(Roles(), func(name string) bool { return name == roles[roleIndex].name })
-	return append(all, asRecords, asStatements, noMeaning)
+	return append(all, asRecords, asStatements, asExpiry, noMeaning)
 }
 
 // entries returns the lines of a section. A nil Mapping has none.
@@ -280,11 +289,22 @@ func (m *Mapping) applySettings(o *Options) {
 // finish passes on what the mapping says about the check.
 func (m *Mapping) finish(h *history.History, info *Info) {
 	info.Model = cmp.Or(m.setting("model"), info.Model)
+	m.decode(h)
+	if slices.ContainsFunc(m.entries(inFields), func(e mappingLine) bool { return e.right == asExpiry }) {
+		skipEmptyReads(h)
+	}
 	var readings []string
 	for _, e := range m.entries(inReadings) {
 		readings = append(readings, e.left+"="+e.right)
 	}
 	h.Readings = history.Readings(strings.Join(readings, ","))
+}
+
+// decode applies the mapping's encoding to the results of single reads.
+func (m *Mapping) decode(h *history.History) {
+	if name := m.setting(encodingSetting); decodeResults(h.Operations, name) {
+		h.Assume(0, "a result stands for the written value that it spells (encoding = %s)", name)
+	}
 }
 
 // matches reports whether a text fits a pattern in which * stands for any text.

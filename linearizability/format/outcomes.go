@@ -133,12 +133,15 @@ func (c *calls) doubtTexts(ops []history.Operation) {
 		quick[text] = quick[text] || c.isTimeless() || usual == 0 || (op.ReturnTime-op.CallTime)/muchLonger < usual
 		general[text] = general[text] || slices.Contains(writers, op.F) && !isConditional(op.F) && !c.mayHaveCondition()
 	}
+	// The manual defines false as an unknown outcome, so another meaning needs evidence.
+	// An input that has a field for errors would have used it for a read that failed.
+	falseMayBeAbsent := c.column[roleError] != "" || readsFalseWhenEmpty(ops, texts)
 	for i, text := range texts {
 		op, reads := &ops[i], slices.Contains(readers, ops[i].F)
 		isOpen := quick[text] && !general[text] && !(reads && findsNothing)
 		switch {
 		case text == history.Bool(false) && reads:
-			op.Defined = !isOpen
+			op.Defined = !isOpen || !falseMayBeAbsent && !c.records[i].signals.has(absent)
 		case op.Hint == history.NoHint && !reads && c.records[i].cells[roleStatus].IsNil() && (answered[text] || !wrote && !isConditional(op.F)):
 			op.Hint = history.HintAnswered
 		case op.Hint != history.NoHint || !isOpen:
@@ -148,6 +151,32 @@ func (c *calls) doubtTexts(ops []history.Operation) {
 			op.Hint = history.HintRefused
 		}
 	}
+}
+
+// readsFalseWhenEmpty reports whether a read has the status false where it should find
+// nothing: before the first write to its key, or after a removal. texts has the
+// unexplained status of each operation.
+func readsFalseWhenEmpty(ops []history.Operation, texts map[int]history.Value) bool {
+	byStart := make([]int, len(ops))
+	for i := range byStart {
+		byStart[i] = i
+	}
+	slices.SortStableFunc(byStart, func(a, b int) int { return cmp.Compare(ops[a].CallTime, ops[b].CallTime) })
+	hasValue := map[history.Value]bool{}
+	for _, i := range byStart {
+		op := &ops[i]
+		reads := slices.Contains(readers, op.F)
+		switch {
+		case reads && texts[i] == history.Bool(false) && !hasValue[op.Key]:
+			return true
+		case op.Status != history.OK:
+		case isDelete(op.F) || slices.Contains(removals, op.F):
+			hasValue[op.Key] = false
+		default: // a write, or a read that shows an initial value
+			hasValue[op.Key] = true
+		}
+	}
+	return false
 }
 
 // summarizeSuccesses returns the median duration of the successful calls, and

@@ -47,6 +47,9 @@ func Review(opts Options, verdict engine.Outcome, read func(Options) (*history.H
 		if err != nil {
 			continue
 		}
+		if d.without != nil {
+			h.Operations = slices.DeleteFunc(h.Operations, d.without)
+		}
 		if other, err := check(h); err == nil && other != verdict {
 			return s.refusal(d, fmt.Sprintf("the history is %s, but %s", verdict, strings.Replace(other.String(), "unknown", "undecided", 1)))
 		}
@@ -60,7 +63,7 @@ const maxDoubts = 24
 // question is the error of Review.
 type question struct {
 	cause *history.Error
-	// field and values are those of the doubt.
+	// field and values are those of the doubt. A question about the encoding has none.
 	field  string
 	values []string
 }
@@ -69,6 +72,14 @@ func (q *question) Error() string { return q.cause.Error() }
 func (q *question) Unwrap() error { return q.cause }
 
 func (s *survey) refusal(d doubt, finding string) error {
+	if d.column == nil {
+		claim := "the results of reads, none of which was written, are the written values in an unknown encoding"
+		if d.meaning != "" {
+			claim = "reads and writes spell the same values differently (encoding = " + d.meaning + ")"
+		}
+		msg := finding + " if " + claim + ": expected a --mapping that names the encoding, or --reading replies=literal"
+		return &question{cause: &history.Error{Name: s.name, Msg: msg}}
+	}
 	remedy := "expected a --mapping that says what it means"
 	// A flag gives a role to one whole field, and takes it from any other.
 	if r := roleNamed(d.meaning); r != noRole && d.alone && d.column.parent == nil && s.column[r] == "" && s.detected.hasRecords() {
@@ -85,6 +96,7 @@ func (s *survey) refusal(d doubt, finding string) error {
 var roleSentences = map[string]string{
 	"input":       "is the argument",
 	"output":      "is the result",
+	"expiry":      "says when a value expires",
 	"client":      "names the holder of a lock",
 	"key":         "names the object",
 	"txn":         "groups statements into transactions",

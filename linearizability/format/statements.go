@@ -36,6 +36,7 @@ func (c *calls) groupStatements(h *history.History) error {
 	if c.column[roleTxn] == "" && c.info.Anonymous {
 		return fail(c.name, 0, "the statements name no transaction and no client: expected one; choose its field with --field txn=NAME")
 	}
+	c.opts.Mapping.decode(h) // while the reads are still operations
 	type identity struct {
 		process int64
 		txn     history.Value

@@ -163,7 +163,7 @@ func (s *survey) isUnused(col *column) bool {
 var (
 	metadataWords = strings.Fields("node host server endpoint replica peer ip port leader region zone dc term " +
 		"latency duration elapsed rtt took time timestamp ts date seq sequence line attempt attempts retry retries " +
-		"trace span correlation level logger thread pid run test ttl size bytes len")
+		"trace span correlation level logger thread pid run test size bytes len")
 	// These do so only before the word id.
 	identifiedWords = strings.Fields("request req op call event")
 )
