@@ -95,7 +95,7 @@ func widerModel(name string, h *history.History, info format.Info) string {
 	switch {
 	case name != "register" && name != "cas-register" && name != "kv":
 		return name
-	case slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return op.F == "txn" }):
+	case slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return op.F == "txn" }), info.Model == "list":
 		return info.Model
 	case decodesAll(name, h):
 		return name

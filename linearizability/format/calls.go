@@ -31,6 +31,8 @@ type record struct {
 	// states that the result is a value.
 	stated  string
 	literal bool
+	// statedOK is true if the mapping calls a field a success, even a missing one.
+	statedOK bool
 	// ifRead is true if stated comes from an empty result, which only a read means anything by.
 	ifRead bool
 	// jepsen is true if the call ended with Jepsen's :info or :fail.
@@ -230,6 +232,9 @@ func (c *calls) setOperation(h *history.History, op *history.Operation, r *recor
 		applyStated(op, r.stated)
 	}
 	c.setVersion(op, r)
+	if separator := c.opts.Mapping.separator(); separator != "" {
+		splitCollection(op, separator)
+	}
 	return ""
 }
 

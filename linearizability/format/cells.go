@@ -118,7 +118,7 @@ func (c *calls) setStatus(op *history.Operation, r *record) (wrong string) {
 		if op.ReturnTime == history.NoTime || !isNoError(failure) {
 			return ""
 		}
-		if op.Status = history.OK; c.saysOK {
+		if op.Status = history.OK; c.saysOK && !r.statedOK {
 			return "the call has no status, but other calls are marked as successful: expected ok, fail (no effect) or unknown"
 		}
 		return ""
@@ -164,7 +164,8 @@ func (c *calls) setValues(op *history.Operation, r *record) (wrong string) {
 				op.F, opfield.Short(value), opfield.Short(op.Output), c.column[roleValue], c.column[roleOutput])
 		}
 		op.Output = cmp.Or(op.Output, value)
-	case isAddition(op.F) && c.column[roleOutput] != "":
+	case (isAddition(op.F) || slices.Contains(writers, op.F)) && c.column[roleOutput] != "":
+		// An empty result stays empty: it may say that a write found no value.
 		op.Input = cmp.Or(value, to)
 	default:
 		op.Input, op.Output = cmp.Or(value, to), cmp.Or(op.Output, value)

@@ -3,6 +3,7 @@ package format
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -26,6 +27,8 @@ type column struct {
 	unit int64
 	// meaning is what the mapping says about the field, or "".
 	meaning string
+	// sumUnit is the unit of a field that is one term of a time, or 0.
+	sumUnit int64
 	// alsoOld is true if the field holds the old value in a compare-and-set.
 	alsoOld bool
 	// split is true if the mapping names parts of the field.
@@ -109,12 +112,18 @@ func (c *calls) assignRole(col *column) {
 		col.role, col.unit = roleOf(col.leaf, c.opts.Fields)
 	}
 	meaning, isMapped := m.lookup(inFields, col.name)
+	if isMapped {
+		c.opts.used.add(inFields, col.name, meaning)
+	}
 	switch {
 	case col.role != noRole && c.opts.Fields[roles[col.role].name] != "":
 	case isMapped:
 		name, more, _ := strings.Cut(meaning, " ")
 		col.meaning, col.role, col.alsoOld = name, roleNamed(name), more == roles[roleOld].name
 		col.unit = cmp.Or(timeUnits[more], col.unit)
+		if col.sumUnit = m.sumUnit(meaning); col.sumUnit != 0 {
+			col.unit = timeUnits["ns"] // that of the sum
+		}
 		if col.role != noRole && c.opts.Fields[name] != "" {
 			col.meaning, col.role = noMeaning, noRole
 		}
@@ -151,6 +160,9 @@ func (f field) typed() history.Value {
 
 // expand appends f to row, or its parts if the mapping names them.
 func (c *calls) expand(row []field, f field) []field {
+	if f.role == roleOp && isVariant(f.value) {
+		return c.expandVariant(row, f)
+	}
 	if f.patterns == nil && !f.split {
 		return append(row, f)
 	}
@@ -160,6 +172,36 @@ func (c *calls) expand(row []field, f field) []field {
 	}
 	for _, part := range parts {
 		row = c.expand(row, part)
+	}
+	return row
+}
+
+// isVariant reports whether v is an operation's name around its arguments, as Rust
+// encodes an enum: {"Put": {"key": "a"}}. In {"name": "put"}, the name is inside.
+func isVariant(v history.Value) bool {
+	if v.Kind() != history.KindMap || v.Len() != 1 {
+		return false
+	}
+	e := v.Entries()[0]
+	name := textOf(e.Key)
+	isCompound := e.Value.Kind() == history.KindMap || e.Value.Kind() == history.KindList
+	return name != "" && (isCompound || isFunction(functionName(name)))
+}
+
+// expandVariant appends the name of a variant, and its arguments as parts of f.
+func (c *calls) expandVariant(row []field, f field) []field {
+	e := f.value.Entries()[0]
+	row = append(row, field{f.column, e.Key, roleOp, false})
+	if e.Value.Kind() != history.KindMap { // without names, the meaning depends on the variant
+		col := c.columnOf(f.column, e.Key)
+		return c.expand(row, field{col, e.Value, col.role, false})
+	}
+	for _, argument := range e.Value.Entries() {
+		col := c.columnOf(f.column, argument.Key)
+		if col.meaning == "" {
+			c.nestedRole(col)
+		}
+		row = c.expand(row, field{col, argument.Value, col.role, false})
 	}
 	return row
 }
@@ -179,6 +221,7 @@ func (c *calls) partsOf(f field) []field {
 			}
 		}
 		if parts != nil {
+			c.opts.used.add(inPatterns, f.name, pattern.String())
 			return parts
 		}
 	}
@@ -295,6 +338,10 @@ func (c *calls) set(r *record, f field) {
 		return
 	}
 	c.conflict = cmp.Or(c.conflict, c.claim(f.role, f.column))
+	if f.sumUnit != 0 {
+		c.conflict = cmp.Or(c.conflict, r.addTerm(f))
+		return
+	}
 	v := f.value
 	if c.ignoresTypes && f.role >= roleKey && f.role <= roleNew {
 		if n, isInt := spelledInteger(v); isInt {
@@ -319,6 +366,20 @@ func (c *calls) set(r *record, f field) {
 		earlier = history.Nil
 	}
 	r.setCell(f.role, combine(f.role, earlier, v))
+}
+
+// addTerm adds a field such as the seconds of a time to that time.
+func (r *record) addTerm(f field) (wrong string) {
+	if f.value.IsNil() {
+		return ""
+	}
+	sum, _ := r.cell(f.role).Int()
+	n, err := strconv.ParseInt(textOf(f.value), 10, 64)
+	if err != nil || n < 0 || n > (math.MaxInt64-sum)/f.sumUnit {
+		return fmt.Sprintf("%q is %s: expected a whole number of 0 or more, and a sum below 292 years", f.title, opfield.Short(f.value))
+	}
+	r.setCell(f.role, history.Int(sum+n*f.sumUnit))
+	return ""
 }
 
 // combine returns the value of a role that the mapping gives to two fields.
@@ -383,6 +444,7 @@ func (c *calls) rename(r *record) (skips bool) {
 	}
 	meaning, found := c.opts.Mapping.lookup(inOperations, name)
 	if found {
+		c.opts.used.add(inOperations, name, meaning)
 		r.cells[roleOp] = history.String(meaning)
 	}
 	return meaning == skipped

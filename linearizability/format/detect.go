@@ -71,10 +71,10 @@ func detect(text []byte, name string, fields map[string]string) (format Format, 
 	}
 	switch format, certain = detectLines(rest); {
 	case format != "":
+	case isCallsCSV(rest, name, fields): // first, since a title above the header may look like a log
+		return CallsCSV, false
 	case isCallsLog(rest, fields):
 		return CallsLog, false
-	case isCallsCSV(rest, name, fields):
-		return CallsCSV, false
 	}
 	return format, certain
 }

@@ -118,7 +118,7 @@ func (d *draft) writeSection(section, help string, lines []line) {
 	}
 	for _, l := range lines {
 		text := quoteIfNeeded(l.left) + " = " + l.right
-		if section == inPatterns && l.right != unanswered || strings.ContainsAny(l.right, "#\"`") {
+		if section == inPatterns && l.right != unanswered || strings.ContainsAny(l.right, "#\"`") || l.right != strings.TrimSpace(l.right) {
 			text = fmt.Sprintf("%s = %#q", quoteIfNeeded(l.left), l.right)
 		}
 		switch {
@@ -152,11 +152,13 @@ func (d *draft) writeSettings() {
 	switch {
 	case d.asksEncoding():
 		lines = append(lines, line{left: encodingSetting, right: unanswered, comment: strings.Join(encodingNames(), ", ")})
+	case d.asksSeparator():
+		lines = append(lines, line{left: separatorSetting, right: unanswered, comment: `between the elements that a read returns, such as | or " "; or none`})
 	case strings.Contains(d.cause, "--model") && d.blankOperations == 0:
 		lines = append(lines, line{left: "model", right: unanswered, comment: "one that tenet history --help lists"})
 	case strings.Contains(d.cause, "--order") && d.hasEvents:
 		lines = append(lines, line{left: "order", right: unanswered, comment: "file, or time"})
-	case strings.Contains(d.cause, "--time-format") || strings.Contains(d.cause, "has no unit"):
+	case strings.Contains(d.cause, "--time-format") && !d.blamesEnd() || strings.Contains(d.cause, "has no unit"):
 		lines = append(lines, line{left: "time-format", right: unanswered, comment: `a unit such as ms, or a Go layout such as 2/1/2006 15:04:05`})
 	case strings.Contains(d.cause, "differs only in its type"):
 		lines = append(lines, line{left: "types", right: unanswered, comment: `ignored, if 1 and "1" are the same`})
@@ -169,6 +171,24 @@ func (d *draft) writeSettings() {
 }
 
 func (d *draft) asksEncoding() bool { return d.question != nil && d.question.field == "" }
+
+// asksSeparator reports whether the cause is a read that should have a collection.
+func (d *draft) asksSeparator() bool {
+	return d.opts.Mapping.separator() == "" && lacksCollection.MatchString(d.cause)
+}
+
+var lacksCollection = regexp.MustCompile(`names the separator|returns a collection|or nil for the empty one|expected a set or a list`)
+
+// blamesEnd reports whether the cause is an end that is no time, although the start
+// of its call is one. It may stand for no end, as Go's zero time does.
+func (d *draft) blamesEnd() bool {
+	return !d.hasEvents && d.column[roleStart] != "" && strings.Contains(d.cause, strconv.Quote(d.column[roleEnd])+": expected")
+}
+
+// isSplitTime reports whether a time has parts, such as seconds and nanoseconds.
+func isSplitTime(col *column) bool {
+	return isTime(col.role) && len(col.samples) > 0 && col.samples[0].Kind() == history.KindMap
+}
 
 // lacksTime reports whether the input may have a time that no field has as its role.
 func (d *draft) lacksTime() bool {
@@ -217,6 +237,9 @@ func (d *draft) fieldLine(col *column) (l line, isShown bool) {
 	if len(roleDoubts) > 0 {
 		l.comment = "perhaps " + strings.Join(roleDoubts, " or ") + "; " + l.comment
 	}
+	if col.parent != nil && isSplitTime(col.parent) {
+		l.comment = "perhaps " + roles[col.parent.role].name + " and a unit: s, ms, us or ns; " + l.comment
+	}
 	stated, isMapped := d.opts.Mapping.lookup(inFields, col.name)
 	switch {
 	case isMapped && col.meaning != "":
@@ -257,6 +280,9 @@ func (col *column) root() *column {
 // hasOpenPart reports whether the draft asks about the parts of a field with a role:
 // one is in doubt, or is named like a role that no field has.
 func (d *draft) hasOpenPart(col *column) bool {
+	if isSplitTime(col) {
+		return true
+	}
 	if d.column[roleOp] == "" && col.parts != nil && len(col.samples) > 0 && col.samples[0].Kind() == history.KindMap {
 		return true // without operations, there are no doubts
 	}
@@ -300,6 +326,8 @@ func (d *draft) guessRole(col *column) string {
 		return roles[roleID].name
 	case (r == roleOld || r == roleNew) && !slices.ContainsFunc(d.ops, func(op history.Operation) bool { return isCAS(op.F) }):
 		return unanswered // without a compare-and-set, from and to are something else, such as times
+	case r == roleStatus && col.parent != nil && slices.ContainsFunc(col.samples, isNoStatus):
+		return unanswered // it may be the result, as in {"Ok": 7}
 	case r != noRole && d.column[r] == "" && !rivals:
 		d.proposes = true
 		return roles[r].name
@@ -311,6 +339,11 @@ func (d *draft) guessRole(col *column) string {
 		return noMeaning
 	}
 	return unanswered
+}
+
+func isNoStatus(v history.Value) bool {
+	_, isStatus := statusOf(v)
+	return !isStatus
 }
 
 func samplesOf(col *column) string {
@@ -405,6 +438,7 @@ func (d *draft) outcomeTexts(col *column) words {
 		case col.role == roleStatus && (textOf(v) != "" || strings.Contains(d.cause, "has no status")):
 		case col.role == roleError && !isNoError(v):
 		case col.role == roleEnd && strings.Contains(d.cause, endsEarly) && v.Kind() == history.KindInt && op.ReturnTime <= 0: // it stands for no end
+		case col.role == roleEnd && d.blamesEnd() && v.Kind() == history.KindString && strings.Contains(d.cause, opfield.Short(v)):
 		case col.role == roleOutput && isStatus && strings.Contains(d.cause, "looks like a status") && !isReader(r.cells[roleOp]):
 		case d.isUnused(col) && interpret != nil && !v.IsNil() && interpret(v, op.Key) != silent && op.Hint != history.NoHint:
 		default:

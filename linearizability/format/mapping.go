@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/display"
 )
 
 // Mapping says what the fields and words of an input mean. It is parsed from a
@@ -165,8 +166,10 @@ func checkEntry(section, left, right string) (wrong string) {
 			return oneOf(right, encodingNames()...)
 		case "types":
 			return oneOf(right, "ignored")
+		case separatorSetting:
+			return ""
 		}
-		return oneOf(left, "format", "model", "order", "time-format", "types", encodingSetting)
+		return oneOf(left, "format", "model", "order", "time-format", "types", encodingSetting, separatorSetting)
 	case inFields:
 		name, more, _ := strings.Cut(right, " ")
 		if slices.Contains(fieldMeanings(), left) && !slices.Contains(fieldMeanings(), name) {
@@ -231,6 +234,19 @@ func (m *Mapping) gives(r role) bool {
 	})
 }
 
+// sumUnit returns the unit of a field that is one term of a time, such as its seconds
+// or its nanoseconds, and otherwise 0. The terms have one role, and different units.
+func (m *Mapping) sumUnit(meaning string) int64 {
+	name, unit, _ := strings.Cut(meaning, " ")
+	for _, e := range m.entries(inFields) {
+		otherName, otherUnit, _ := strings.Cut(e.right, " ")
+		if otherName == name && timeUnits[otherUnit] != 0 && timeUnits[otherUnit] != timeUnits[unit] {
+			return timeUnits[unit]
+		}
+	}
+	return 0
+}
+
 // splits reports whether the mapping names a part of a field.
 func (m *Mapping) splits(field string) bool {
 	isPart := func(name string) bool { return strings.HasPrefix(name, field+".") }
@@ -252,7 +268,8 @@ func (m *Mapping) outcomeFields() []string {
 	return fields
 }
 
-// describesRecords reports whether the mapping has more than settings and readings.
+// describesRecords reports whether the mapping has more than readings, and
+// settings that apply to any format.
 func (m *Mapping) describesRecords() bool {
 	if m == nil {
 		return false
@@ -262,7 +279,7 @@ func (m *Mapping) describesRecords() bool {
 			return true
 		}
 	}
-	return false
+	return m.separator() != ""
 }
 
 // with returns a copy of the mapping with one more line, or a changed one.
@@ -305,6 +322,42 @@ func (m *Mapping) decode(h *history.History) {
 	if name := m.setting(encodingSetting); decodeResults(h.Operations, name) {
 		h.Assume(0, "a result stands for the written value that it spells (encoding = %s)", name)
 	}
+}
+
+// usedLines has the lines of a mapping that have matched something in the input.
+type usedLines map[usedLine]bool
+
+type usedLine struct {
+	section string
+	mappingLine
+}
+
+func (u usedLines) add(section, left, right string) {
+	u[usedLine{section, mappingLine{left, right}}] = true
+}
+
+// unusedNote lists the lines that have matched nothing, or returns "". They are no
+// error, since one mapping serves many runs, but may be misspelled.
+func (m *Mapping) unusedNote(used usedLines) string {
+	if m == nil {
+		return ""
+	}
+	var unused []string
+	for _, section := range slices.Sorted(maps.Keys(m.sections)) {
+		for _, e := range m.sections[section] {
+			if section != settings && section != inReadings && !used[usedLine{section, e}] {
+				unused = append(unused, fmt.Sprintf("%.60q in [%s]", e.left, display.Clean(section)))
+			}
+		}
+	}
+	const shown = 8
+	if len(unused) > shown {
+		unused = append(unused[:shown], fmt.Sprintf("and %d more", len(unused)-shown))
+	}
+	if len(unused) == 0 {
+		return ""
+	}
+	return "lines of the mapping that match nothing: " + strings.Join(unused, ", ")
 }
 
 // matches reports whether a text fits a pattern in which * stands for any text.

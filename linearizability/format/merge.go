@@ -28,7 +28,7 @@ func OpenAll(ctx context.Context, paths []string, opts Options) (*history.Histor
 	case opts.Order == OrderFile:
 		return nil, Info{}, errors.New("--order file does not apply to several files, which are merged by time")
 	}
-	opts.Order, opts.clients = OrderTime, &clients{}
+	opts.Order, opts.clients, opts.used = OrderTime, &clients{}, usedLines{}
 	opts.Mapping.applySettings(&opts)
 	all := &history.History{Name: strings.Join(paths, " + ")}
 	var total Info

@@ -48,6 +48,8 @@ type Options struct {
 
 	// clients numbers the named clients, across files.
 	clients *clients
+	// used collects the lines of Mapping that match something, across files.
+	used usedLines
 	// file is the name of the client of calls that name none, if not empty.
 	file string
 	// text is true if the values in the tables of several files are text.

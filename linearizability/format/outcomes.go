@@ -17,16 +17,21 @@ var outcomeOrder = []string{"", "fail", "unknown", "refused", "not-found"}
 
 // meaningOf returns what the mapping says about a value of a field, or "".
 func (m *Mapping) meaningOf(field string, v history.Value) string {
+	return m.lineAbout(field, v).right
+}
+
+// lineAbout returns the line that gives a value of a field its outcome, or an empty one.
+func (m *Mapping) lineAbout(field string, v history.Value) mappingLine {
 	text := textOf(v)
 	if meaning, found := m.lookup(inOutcomes+field, text); found {
-		return meaning
+		return mappingLine{text, meaning}
 	}
 	for _, e := range m.entries(inOutcomes + field) {
 		if text != "" && matches(e.left, text) {
-			return e.right
+			return e
 		}
 	}
-	return ""
+	return mappingLine{}
 }
 
 // stateOutcome takes the fields for which the mapping lists outcomes.
@@ -36,11 +41,14 @@ func (c *calls) stateOutcome(r *record, row []field) {
 		if at := slices.IndexFunc(row, func(f field) bool { return f.name == name }); at >= 0 {
 			f, c.outcomesSeen[name] = row[at], true
 		}
-		meaning := c.opts.Mapping.meaningOf(name, f.value)
+		line := c.opts.Mapping.lineAbout(name, f.value)
+		meaning := line.right
+		c.opts.used.add(inOutcomes+name, line.left, meaning)
 		isCall := c.hasEvents && c.eventMeaning(r.cell(roleEvent)) == "call"
 		if isArgument := f.role == roleValue && !c.hasEvents && !isReader(r.cells[roleOp]); isArgument || isCall {
 			meaning = ""
 		}
+		r.statedOK = r.statedOK || meaning == "ok"
 		switch {
 		case meaning == "" || meaning == "value":
 			r.literal = r.literal || meaning == "value"

@@ -75,6 +75,9 @@ func (r *record) isNemesis() bool { return strings.HasPrefix(textOf(r.cells[role
 func (c *calls) addEvent(r *record, skips bool) error {
 	event := r.cell(roleEvent)
 	meaning := c.eventMeaning(event)
+	if len(c.opts.Mapping.entries(inEvents)) > 0 && meaning != "" {
+		c.opts.used.add(inEvents, textOf(event), meaning)
+	}
 	if c.opts.survey != nil {
 		c.opts.survey.events.add(textOf(event))
 	}
@@ -186,7 +189,7 @@ func (r *record) takeReturn(ret *record, meaning string) {
 	}
 	r.returnLine, r.returnPosition = ret.line, ret.position
 	r.signals, r.stated, r.literal, r.result = ret.signals, ret.stated, ret.literal, ret.result
-	r.ifRead = ret.ifRead
+	r.ifRead, r.statedOK = ret.ifRead, ret.statedOK
 	r.fields = append(r.fields, ret.fields...)
 }
 

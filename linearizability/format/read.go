@@ -142,7 +142,7 @@ func (r *Reader) Info() Info {
 // When ctx ends, reading stops with its cause, but a blocked Read of r is not
 // interrupted.
 func Read(ctx context.Context, r io.Reader, name string, opts Options) (*history.History, Info, error) {
-	opts.clients = &clients{}
+	opts.clients, opts.used = &clients{}, usedLines{}
 	opts.Mapping.applySettings(&opts)
 	h, info, unsorted, err := read(ctx, r, name, &opts)
 	if err == nil && unsorted {
@@ -161,6 +161,7 @@ func finish(h *history.History, info *Info, opts *Options) {
 		info.Model = modelOfStatements(h)
 	}
 	opts.Mapping.finish(h, info)
+	info.note(opts.Mapping.unusedNote(opts.used))
 	info.note(opts.clients.legend())
 	h.SameClient, h.Anonymous = opts.clients.first, info.Anonymous
 	info.share(h)

@@ -30,6 +30,17 @@ func Review(opts Options, verdict engine.Outcome, read func(Options) (*history.H
 	if isJepsen(s.detected) && opts.Order == OrderChecked {
 		opts.Order = OrderFile // as Read has done
 	}
+	// Appends to a list look like appends to a text if reads have the list in one cell.
+	if separator := s.likelySeparator(); separator != "" && verdict == engine.Invalid && opts.Mapping.setting(separatorSetting) == "" {
+		asList := opts
+		asList.Mapping = opts.Mapping.with(settings, separatorSetting, separator).with(settings, "model", "list")
+		if h, err := read(asList); err == nil {
+			if other, err := check(h); err == nil && other != verdict {
+				return fail(s.name, 0, fmt.Sprintf("the history is invalid, but not if %q separates the elements of a list: "+
+					"expected a --mapping that names the separator", separator))
+			}
+		}
+	}
 	tried := 0
 	for _, d := range s.doubts() {
 		if d.overturns != engine.Undecided && d.overturns != verdict {

@@ -51,6 +51,10 @@ type Account struct {
 	scopes    scopeEvidence
 	// ones is true if a dropped result is 1, so that 0 may be its opposite.
 	ones bool
+	// lastWrite is the key and value of the last write, and swaps is true if a write
+	// has returned the value before it.
+	lastWrite history.Entry
+	swaps     bool
 	// repairs is true if the model needs the result of an operation in another form.
 	repairs bool
 	// borrowed is a read whose value is inferred as initial, and was written to

@@ -169,6 +169,8 @@ func (a *Account) rewriteResult(op *history.Operation, answers *Answers) {
 		a.applyOutcome(op, a.outcomeOfCall(f, op))
 	case answers[results] == "previous" && a.maySwap(op) && f.swaps != nil && op.Output != op.Input:
 		op.F, op.Input, op.Output = "cas", history.List(cmp.Or(op.Output, a.absent()), op.Input), history.Bool(true)
+	case answers[results] == "previous" && deletes(op.F) && f.swaps != nil && op.Input.IsNil():
+		op.F, op.Input, op.Output = "cas", history.List(cmp.Or(op.Output, a.absent()), a.absent()), history.Bool(true)
 	case answers[results] == "previous" && f.conditional && op.Output != op.Input:
 		if action := a.action(op); action.Op == model.CAS || action.Op == model.Read {
 			op.Output = history.Bool(op.Output == action.A)

@@ -130,6 +130,9 @@ func (a *Account) observeResult(f *function, op *history.Operation) error {
 		f.usedResults |= kind
 	}
 	f.last = history.Entry{Key: op.Key, Value: op.Input}
+	if a.builtIn == "kv" && !op.Input.IsNil() && !deletes(op.F) {
+		a.lastWrite = f.last
+	}
 	return nil
 }
 
@@ -151,6 +154,10 @@ func (a *Account) drop(f *function, op *history.Operation, isSum bool) {
 	mayBeRevision := isInt && f.empty == nil
 	if f.last == (history.Entry{Key: op.Key, Value: op.Output}) && !mayBeRevision && a.maySwap(op) {
 		keep(&f.swaps, op)
+		a.swaps = true
+	}
+	if a.returnsRemoved(op) {
+		keep(&f.swaps, op)
 	}
 	switch {
 	case op.Output == history.Int(0):
@@ -161,6 +168,16 @@ func (a *Account) drop(f *function, op *history.Operation, isSum bool) {
 	if !isSum && (o == unrelated || isInt && !f.conditional) {
 		keep(&f.dropped, op)
 	}
+}
+
+// returnsRemoved reports whether op is a delete that seems to return the value that it
+// found. An integer may be a count or a revision, unless writes return values too.
+func (a *Account) returnsRemoved(op *history.Operation) bool {
+	if a.builtIn != "kv" || !deletes(op.F) || isAcknowledgment(op.Output) || op.Output.Kind() != a.lastWrite.Value.Kind() {
+		return false
+	}
+	isLast := a.lastWrite == history.Entry{Key: op.Key, Value: op.Output}
+	return a.swaps || isLast && op.Output.Kind() == history.KindString
 }
 
 // maySwap reports whether op is a write that the model could check as a
