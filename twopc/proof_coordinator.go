@@ -141,7 +141,7 @@ func (n *coordinatorNode) answers(reply machine.Reply, _ focus) {
 
 // refuses says that the kinds of an error are true of the request's transaction.
 func (n *coordinatorNode) refuses(r proof.Refusal, _ focus) {
-	e := r.Err.(*Error)
+	e := r.Err.(*Error) //nolint:errorlint // the list Ruled has only this type
 	var t Txn
 	switch op := r.Op.(type) {
 	case Commit:

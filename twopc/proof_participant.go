@@ -182,7 +182,7 @@ func (n *participantNode) answers(reply machine.Reply, _ focus) {
 
 // refuses says that the kinds of an error are true of the request's branch.
 func (n *participantNode) refuses(r proof.Refusal, _ focus) {
-	e := r.Err.(*Error)
+	e := r.Err.(*Error) //nolint:errorlint // the list Ruled has only this type
 	t, ok := requested(r.Op)
 	if !ok {
 		proof.Assert("an error without a branch tells no outcome", !e.says(ErrCommitted) && !e.says(ErrAborted))

@@ -162,7 +162,7 @@ func (x *executor) noteHarmless(t types.Type, declared value) {
 		}
 		for _, harmless := range x.listed(field(outputs, declared.(tuple)[i], "Harmless")) {
 			name := types.TypeString(harmless, func(*types.Package) string { return "" })
-			x.report.noteHarmless(fmt.Sprintf("%s of `%s`", strings.ToLower(names[i]), x.kind.declaration.Name()), name)
+			x.report.noteHarmless(fmt.Sprintf("%s of %#q", strings.ToLower(names[i]), x.kind.declaration.Name()), name)
 		}
 	}
 }

@@ -162,7 +162,7 @@ func (r *Report) Assumptions() (all []string) {
 		}
 	}
 	for outputs, names := range r.harmless {
-		all = append(all, fmt.Sprintf("harmless %s: `%s`", outputs, strings.Join(names, "`, `")))
+		all = append(all, "harmless "+outputs+": `"+strings.Join(names, "`, `")+"`")
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
