@@ -163,7 +163,8 @@ func (c *calls) expand(row []field, f field) []field {
 	if f.role == roleOp && isVariant(f.value) {
 		return c.expandVariant(row, f)
 	}
-	if f.patterns == nil && !f.split {
+	// The parts of nested records become rows of their own, not fields of this one.
+	if f.patterns == nil && !f.split || f.isNested() || f.isAccessSet() {
 		return append(row, f)
 	}
 	parts := c.partsOf(f)
@@ -254,9 +255,11 @@ func (c *calls) cellField(col *column, text string) field {
 
 // addRow takes the fields of one record of the input.
 func (c *calls) addRow(line int, row []field) error {
-	at := slices.IndexFunc(row, func(f field) bool { return f.meaning == asRecords || f.meaning == asStatements })
-	if at >= 0 {
+	if at := slices.IndexFunc(row, field.isNested); at >= 0 {
 		return c.addNested(line, row, at)
+	}
+	if slices.ContainsFunc(row, field.isAccessSet) {
+		return c.addAccessSets(line, row)
 	}
 	c.detectEvents(row)
 	r := record{line: line, returnLine: line, position: c.rows}
@@ -286,6 +289,9 @@ func (c *calls) addRow(line int, row []field) error {
 	}
 	return c.add(r)
 }
+
+// isNested reports whether the mapping calls f a list of calls or of statements.
+func (f field) isNested() bool { return f.meaning == asRecords || f.meaning == asStatements }
 
 // addNested adds a record for each element of the list row[at]. Each also has the
 // other fields of the row.

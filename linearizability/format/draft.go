@@ -244,12 +244,19 @@ func (d *draft) fieldLine(col *column) (l line, isShown bool) {
 	switch {
 	case isMapped && col.meaning != "":
 		l.right = stated
-		if d.isBlamed(col) {
+		mayPair := stated == noMeaning && d.doubtsRoles && d.lacksPairing()
+		// While the whole has a role, an answer about a part would have no effect.
+		hidesPart := col.role >= roleValue && col.role <= roleNew && d.hasOpenPart(col)
+		if d.isBlamed(col) || mayPair || hidesPart {
 			l.right, l.comment = unanswered, "was "+stated+"; "+l.comment
 		}
 		return l, true
 	case len(col.samples) == 0 && (col.role == noRole || col.parts != nil):
 		return l, false
+	case d.column[roleOp] == "" && col.isInRecords(): // the next draft has them, without positions
+		return l, false
+	case d.mayBeAccessSet(col):
+		l.comment = "reads or writes if it has the keys and values of a transaction, or -; " + l.comment
 	case col.holdsRecords:
 		l.comment = "records if each element is a call, statements if the list is a transaction, or -"
 	case len(roleDoubts) > 0:
@@ -260,7 +267,7 @@ func (d *draft) fieldLine(col *column) (l line, isShown bool) {
 		l.inactive = d.hasOpenPart(col)
 	case col.parts != nil: // its parts have lines
 		return l, false
-	case col.isInValue() && !d.hasOpenPart(col.root()):
+	case col.isInValue() && !d.hasOpenPart(col.root()) && !d.isBlamed(col.root()):
 		// A line about a part would take the role from the whole.
 		l.inactive = true
 		return l, col.parent.samples[0].Kind() == history.KindMap || !isJepsen(d.detected)
@@ -268,6 +275,35 @@ func (d *draft) fieldLine(col *column) (l line, isShown bool) {
 		l.right = d.guessRole(col)
 	}
 	return l, true
+}
+
+// isInRecords reports whether a column is part of a list that may hold records.
+func (col *column) isInRecords() bool {
+	return col.parent != nil && (col.parent.holdsRecords || col.parent.isInRecords())
+}
+
+// mayBeAccessSet reports whether a column may have the keys that a transaction read
+// or wrote. It is a map, and no field of the input is named like an operation.
+func (d *draft) mayBeAccessSet(col *column) bool {
+	namesOperation := slices.ContainsFunc(d.columns, func(other *column) bool {
+		r, _ := usualRole(canonical(other.leaf))
+		return r == roleOp || other.role == roleOp
+	})
+	return !namesOperation && col.role == noRole && col.samples[0].Kind() == history.KindMap && !hasUsualPart(col)
+}
+
+func hasUsualPart(col *column) bool {
+	for _, part := range col.parts {
+		if r, _ := usualRole(canonical(part.leaf)); r != noRole {
+			return true
+		}
+	}
+	return false
+}
+
+// lacksPairing reports whether no field says to which call a return belongs.
+func (d *draft) lacksPairing() bool {
+	return d.hasEvents && d.column[roleClient] == "" && d.column[roleID] == "" && !d.pairsByID
 }
 
 func (col *column) root() *column {
@@ -333,6 +369,7 @@ func (d *draft) guessRole(col *column) string {
 		return roles[r].name
 	case slices.Contains(d.outcomeFields, col.name), col.name == logLine, col.leaf == doubtField, col.name == "index" && d.hasEvents:
 		return noMeaning
+	case d.lacksPairing(): // even a field such as node may be the client
 	case d.isExempt(col) && !d.lacksTime() && !strings.Contains(d.cause, "--field") && !strings.Contains(d.cause, "the role id"):
 		return noMeaning
 	case d.isExempt(col) && d.question != nil:
@@ -467,12 +504,30 @@ func (d *draft) outcomeLine(col *column, text string) line {
 		l.comment = "perhaps not-found"
 	case s == refused:
 		l.comment = "perhaps refused"
+	case col.role == roleStatus && d.isInQuestion(col, text):
+		// A meaning that the draft filled in would override the answer under [readings].
+		l.comment = "perhaps not-found, refused or unknown"
 	case col.role == roleStatus && isStatus && s != negative:
 		l.right = strings.Replace(status.String(), "info", "unknown", 1)
 	case col.role == roleError && isUnreached(canonical(text)) && !d.isAskedAbout(text):
 		l.right, l.inactive = "unknown", true // unless a status says more
 	}
 	return l
+}
+
+// isInQuestion reports whether the cause asks what a call with this status meant.
+func (d *draft) isInQuestion(col *column, status string) bool {
+	asked := map[history.Hint]bool{
+		history.HintAbsent:  strings.Contains(d.cause, "not-found="),
+		history.HintRefused: strings.Contains(d.cause, "refusals="),
+	}
+	for i, v := range d.valuesOf(col) {
+		// Beside an error text, the question is about that text.
+		if asked[d.ops[i].Hint] && textOf(v) == status && isNoError(d.records[i].cells[roleError]) {
+			return true
+		}
+	}
+	return false
 }
 
 // isAskedAbout reports whether an error text may be why the input was refused.

@@ -59,6 +59,8 @@ const (
 	noMeaning    = "-"
 	asRecords    = "records"
 	asStatements = "statements"
+	asReads      = "reads"
+	asWrites     = "writes"
 	asExpiry     = "expiry"
 	skipped      = "skip"
 	unanswered   = "?"
@@ -201,7 +203,7 @@ func checkEntry(section, left, right string) (wrong string) {
 // fieldMeanings returns what a mapping may call a field.
 func fieldMeanings() []string {
 	all := slices.DeleteFunc(Roles(), func(name string) bool { return name == roles[roleIndex].name })
-	return append(all, asRecords, asStatements, asExpiry, noMeaning)
+	return append(all, asRecords, asStatements, asReads, asWrites, asExpiry, noMeaning)
 }
 
 // entries returns the lines of a section. A nil Mapping has none.

@@ -149,7 +149,11 @@ func (c *calls) doubtTexts(ops []history.Operation) {
 		isOpen := quick[text] && !general[text] && !(reads && findsNothing)
 		switch {
 		case text == history.Bool(false) && reads:
-			op.Defined = !isOpen || !falseMayBeAbsent && !c.records[i].signals.has(absent)
+			// A result beside false is how Go reports an empty container: 0, false.
+			r := &c.records[i]
+			hasResult := !cmp.Or(r.cells[roleOutput], r.cells[roleValue]).IsNil()
+			mayBeAbsent := falseMayBeAbsent || hasResult || r.signals.has(absent)
+			op.Defined = !isOpen || !mayBeAbsent
 		case op.Hint == history.NoHint && !reads && c.records[i].cells[roleStatus].IsNil() && (answered[text] || !wrote && !isConditional(op.F)):
 			op.Hint = history.HintAnswered
 		case op.Hint != history.NoHint || !isOpen:

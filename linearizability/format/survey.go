@@ -119,7 +119,9 @@ func (c *calls) noteField(r *record, f field, depth int) {
 	isList := v.Kind() == history.KindList
 	if isList && v.Len() > 0 && f.role == noRole && v.Elems()[0].Kind() == history.KindMap {
 		f.holdsRecords = true
-		return
+		if v.Len() > 1 { // a single one may be the result of a call, as a row of a query is
+			return
+		}
 	}
 	// The mapping has split the field already, or the list is a value.
 	if depth == maxPathDepth || f.split || f.patterns != nil || f.meaning == noMeaning || isList && v.Len() > maxListParts {
