@@ -87,6 +87,8 @@ func apart(r region, v any) bool { return true }
 func ownsLists(r region, m any) bool { return true }
 
 // confine calls production code, and demands of each write that it is allowed.
+//
+//nolint:unparam // only the verifier reads the first argument
 func confine(s side, r region, body func()) { body() }
 
 // untouched tells the verifier that the slices in some values, or in what they
@@ -94,11 +96,17 @@ func confine(s side, r region, body func()) { body() }
 func untouched(then Moment, values ...any) {}
 
 // permit calls body with a permission.
+//
+//nolint:unparam // only the verifier reads the first argument
 func permit(p permission, body func()) { body() }
 
 // obeying lets body apply rules, and proves the guarantee for each.
+//
+//nolint:unparam // only the verifier reads the first argument
 func obeying(guarantee func(Step), body func()) { body() }
 
 // carry is given a fact at a moment. It proves the fact for the present memory,
 // in the state that the rules had then.
+//
+//nolint:unparam // only the verifier reads the first argument
 func carry(then Moment, fact func()) { fact() }

@@ -283,6 +283,8 @@ func (k Kind[W, K]) Carries(n W, later Epochs, held Held, key K) {
 
 // survives shows that a fact stays true when the epochs of other nodes grow, and
 // after a step of the rules whose owner is at most the given one.
+//
+//nolint:unparam // it takes AnyStep for a panic
 func (k Kind[W, K]) survives(n W, later Epochs, most Owner, fact func()) {
 	Given(fact)
 	h := n.host()
