@@ -225,12 +225,20 @@ func uses(op *history.Operation, r role, v history.Value) bool {
 	return v == op.Input || v == op.Output || v == history.String("") || isConditional(op.F) && slices.Contains(op.Input.Elems(), v)
 }
 
+// namesReader reports whether an operation, as the input spells it, is a read.
+func (c *calls) namesReader(op history.Value) bool {
+	if meaning, isMapped := c.opts.Mapping.lookup(inOperations, textOf(op)); isMapped {
+		op = history.String(meaning)
+	}
+	return isReader(op)
+}
+
 // ignore takes a field of a record that has no role.
 func (c *calls) ignore(r *record, f field) {
 	key, v := f.label, f.typed()
 	switch op := r.cells[roleOp]; {
 	case v.IsNil():
-	case !op.IsNil() && !isReader(op): // a return may lack the name
+	case !op.IsNil() && !c.namesReader(op): // a return may lack the name
 		f.inUpdates = true
 	case len(f.ofReads) < maxWords:
 		f.ofReads.add(textOf(v))

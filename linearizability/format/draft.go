@@ -262,11 +262,16 @@ func (d *draft) fieldLine(col *column) (l line, isShown bool) {
 	case len(roleDoubts) > 0:
 	case col.role != noRole && (d.contested[col.role] || d.isBlamed(col)):
 		l.comment = "perhaps " + roles[col.role].name + "; " + l.comment
+	case d.lacksTime() && d.isStrayOperand(col.role): // from and to may be the times
 	case col.role != noRole:
 		l.right = roles[col.role].name
 		l.inactive = d.hasOpenPart(col)
-	case col.parts != nil: // its parts have lines
+	case col.parts != nil && col.isInValue(): // its parts have lines
 		return l, false
+	case col.parts != nil:
+		// A list is as likely one value as a tuple. A map mostly just groups fields.
+		l.inactive = col.samples[0].Kind() != history.KindList
+		l.comment = "a role if it is one value, with - for its parts; or -; " + l.comment
 	case col.isInValue() && !d.hasOpenPart(col.root()) && !d.isBlamed(col.root()):
 		// A line about a part would take the role from the whole.
 		l.inactive = true
@@ -360,8 +365,8 @@ func (d *draft) guessRole(col *column) string {
 		return roles[roleDuration].name
 	case d.hasEvents && col.parent == nil && slices.Contains(idNames, canonical(col.leaf)) && d.pairsByID:
 		return roles[roleID].name
-	case (r == roleOld || r == roleNew) && !slices.ContainsFunc(d.ops, func(op history.Operation) bool { return isCAS(op.F) }):
-		return unanswered // without a compare-and-set, from and to are something else, such as times
+	case d.isStrayOperand(r):
+		return unanswered
 	case r == roleStatus && col.parent != nil && slices.ContainsFunc(col.samples, isNoStatus):
 		return unanswered // it may be the result, as in {"Ok": 7}
 	case r != noRole && d.column[r] == "" && !rivals:
@@ -376,6 +381,12 @@ func (d *draft) guessRole(col *column) string {
 		return noMeaning
 	}
 	return unanswered
+}
+
+// isStrayOperand reports whether r is old or new in an input without a
+// compare-and-set. Names such as from and to then mean something else.
+func (d *draft) isStrayOperand(r role) bool {
+	return (r == roleOld || r == roleNew) && !slices.ContainsFunc(d.ops, func(op history.Operation) bool { return isCAS(op.F) })
 }
 
 func isNoStatus(v history.Value) bool {
