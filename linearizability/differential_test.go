@@ -194,7 +194,7 @@ func aligned(t *testing.T, rows [][]any) string {
 // subjects at a time, and returns the counts.
 func differential(t *testing.T, subjects []subject, count int, random func(s subject, rng *rand.Rand) *history.History) []*tally {
 	if testing.Short() {
-		count /= 5
+		count /= 2 // with fewer, an engine that applies to one history in six may get too few
 	}
 	t.Logf("-histories %d -seed %d", count, *seed)
 	tallies := make([]*tally, len(subjects))
