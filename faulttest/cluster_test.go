@@ -59,7 +59,7 @@ func (c *cluster) cut(_ context.Context, n *Node) (func(context.Context) error, 
 		election.Stop()
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if c.leader == n.ID { // nobody has taken over, so its writes survive
+		if c.leader == n.ID { // no node has taken over, so its writes survive
 			c.values = c.stale
 		}
 		c.isolated, c.stale = 0, nil

@@ -100,7 +100,7 @@ func (s *inspection) follow(instr ssa.Instruction) bool {
 	}
 	switch instr := instr.(type) {
 	case *ssa.Store:
-		return s.mayChange(instr.Addr)
+		return s.isOutsideNode(instr.Addr)
 	case *ssa.MapUpdate:
 		return isNew(instr.Map, nil)
 	case *ssa.MakeMap:
@@ -119,7 +119,7 @@ func (s *inspection) followCall(call *ssa.CallCommon) bool {
 	builtin, isBuiltin := call.Value.(*ssa.Builtin)
 	switch {
 	case isBuiltin && slices.Contains([]string{"append", "copy", "clear", "delete"}, builtin.Name()):
-		return s.mayChange(call.Args[0])
+		return s.isOutsideNode(call.Args[0])
 	case call.IsInvoke():
 		for _, t := range s.kind.named {
 			if pointer := types.NewPointer(t); types.Implements(pointer, call.Value.Type().Underlying().(*types.Interface)) {
@@ -130,7 +130,7 @@ func (s *inspection) followCall(call *ssa.CallCommon) bool {
 	case callee == nil:
 		return true // a function value is a callback of the host, or was mentioned
 	case isOfSlices(callee):
-		return slices.Contains(readingSlices, originName(callee)) || s.mayChange(call.Args[0])
+		return slices.Contains(readingSlices, originName(callee)) || s.isOutsideNode(call.Args[0])
 	}
 	return len(callee.Blocks) > 0 || s.isHarmlessWithoutSource(callee) || !slices.ContainsFunc(call.Args, s.isMoreThanBuffer)
 }
@@ -139,14 +139,14 @@ func (s *inspection) followCall(call *ssa.CallCommon) bool {
 // has, and for a function, which is visited where it is mentioned.
 func (s *inspection) isMoreThanBuffer(argument ssa.Value) bool {
 	if _, isSlice := argument.Type().Underlying().(*types.Slice); isSlice {
-		return !is(element(argument.Type()), types.IsConstType) || !s.mayChange(argument)
+		return !is(element(argument.Type()), types.IsConstType) || !s.isOutsideNode(argument)
 	}
 	_, isFunction := argument.Type().Underlying().(*types.Signature)
 	return !isFunction && mayLeadToMemory(argument)
 }
 
-// mayChange reports whether a pointer or a slice cannot refer to memory of a node.
-func (s *inspection) mayChange(address ssa.Value) bool {
+// isOutsideNode reports whether a pointer or a slice cannot refer to memory of a node.
+func (s *inspection) isOutsideNode(address ssa.Value) bool {
 	if isNew(address, nil) {
 		return true
 	}

@@ -118,7 +118,7 @@ func (o *Owner) committed(a Answer) {
 	}
 }
 
-// GiveUp aborts the transaction, unless its commit record may be on its way.
+// GiveUp aborts the transaction, unless its commit record may be in flight.
 func (o *Owner) GiveUp() {
 	if o.step == Prepare {
 		o.step = Abort
