@@ -147,8 +147,8 @@ func (n *node) set(m Member, out *machine.Output) (before Status) {
 }
 
 // contradict refutes a false claim about this node by beginning a new
-// incarnation. If the incarnations are exhausted, it returns false and the node
-// leaves.
+// incarnation (action Contradict in spec/detector/Gossip.tla). If the
+// incarnations are exhausted, it returns false and the node leaves.
 //
 // The claim may have a higher restart counter than the storage, if this process
 // replaced another one or lost its storage. The node then continues from that

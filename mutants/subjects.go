@@ -16,7 +16,7 @@ func Subjects() []*matrix.Subject {
 	for _, p := range protocols.All() {
 		all = append(all, matrix.Of(p))
 	}
-	return append(all, rsm.Subject(), estimate.Subject(), ring(), host(), simulator(), histories(),
+	return append(all, rsm.Subject(), estimate.Subject(), ring(), gossip(), host(), simulator(), histories(),
 		&matrix.Subject{Name: "transactions", Code: transaction.Patches, Rungs: func(string) []matrix.Rung { return transaction.Rungs() }},
 		&matrix.Subject{Name: "tla", Code: tla.Patches, Rungs: func(string) []matrix.Rung { return tla.Rungs() }})
 }

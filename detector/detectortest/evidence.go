@@ -28,7 +28,7 @@ func Evidence() *evidence.Protocol {
 		Codec: detector.Codec{},
 		Drawn: bounds.Bind(System, Config{Nodes: 3, Leaving: only(3), Crashes: 2, Apart: 3, Until: 8, Network: explore.Once}),
 		Specification: evidence.Specification{
-			Files: spec.Files, Folder: "detector", Library: "abstract", Liveness: []string{"MCLiveness", "MCGossip"},
+			Files: spec.Files, Folder: "detector", Library: "abstract", Liveness: []string{"MCLiveness", "MCGossip", "MCGossipRefute"},
 			Large: []string{"MCCrash"},
 		},
 		Explored:  bounds.Systems(exploredFlags),

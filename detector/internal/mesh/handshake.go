@@ -120,7 +120,8 @@ func (n *Node) card() card {
 	return card{n.self, n.version, me.Incarnation, n.now, n.outbox.sent}
 }
 
-// cookie returns the cookie for a sender, as it was some periods of validity ago.
+// cookie returns the cookie for a sender, as it was some periods of validity ago
+// (action Cookie in spec/detector/Gossip.tla).
 func (n *Node) cookie(source string, id machine.NodeID, age uint64) uint64 {
 	return n.keyed(uint64(n.now/(validity*n.interval))-age, id, source)
 }
@@ -166,6 +167,8 @@ func (n *Node) relay(p *packet) {
 	}
 }
 
+// handleChallenge returns the cookie with this node's card (action HandleChallenge
+// in spec/detector/Gossip.tla).
 func (n *Node) handleChallenge(g *greeting, p *packet) {
 	if g.challenged {
 		return

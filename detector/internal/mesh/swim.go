@@ -105,7 +105,8 @@ func (n *Node) sendSwim(to *peer, m machine.Message) {
 	}
 }
 
-// handleSwim passes a message to the prober, with the updates that screen accepts.
+// handleSwim passes a message to the prober, with the updates that screen accepts
+// (action HandleSwim in spec/detector/Gossip.tla).
 func (n *Node) handleSwim(sender *peer, m machine.Message) {
 	m = editNews(m, func(news []detector.News) []detector.News {
 		kept := news[:0]
@@ -185,9 +186,10 @@ func (n *Node) checkSuspects() {
 	}
 }
 
-// Refused reports that the port of an address is closed. A stalled process keeps
-// its port, so a suspect at that address is dead. Other members stay: a firewall
-// may reject packets on one link while indirect probes succeed.
+// Refused reports that the port of an address is closed (action Refused in
+// spec/detector/Gossip.tla). A stalled process keeps its port, so a suspect at that
+// address is dead. Other members stay: a firewall may reject packets on one link
+// while indirect probes succeed.
 func (n *Node) Refused(now time.Duration, addr string) {
 	n.now = now
 	for _, p := range slices.Clone(n.suspects) {
