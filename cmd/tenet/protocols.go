@@ -2,6 +2,7 @@ package main
 
 import (
 	"flag"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,7 +14,7 @@ import (
 )
 
 // verified has the protocols that tenet verify knows.
-var verified = append(protocols.All(), wholeNodes)
+var verified = slices.Concat(protocols.All(), codeProofRows, []*evidence.Protocol{wholeNodes})
 
 // explored has the protocols that can be explored: all protocols of tenet
 // verify, and an example from a textbook.

@@ -50,9 +50,10 @@ full. The checks:
   code        exhaustive search of the Go code, within each model's bounds
   refinement  every step of that search is a step of the spec, and vice versa
   rules       steps of the code, in searches and simulations, follow the proved rules
-  code proof  the proof that the core's Go code follows these rules (for lock: that it
-              is safe), for any state and input; only with --deep or --only, in a
-              checkout, with Go and Z3
+  code proof  the proofs of the Go code in the protocol's directory, for any state and
+              input: that it follows these rules; for lock and rsm, that it is safe; for
+              counter, only the laws of merging counters by name. They run only with
+              --deep or --only, in a checkout, with Go and Z3
   schedules   random schedules of the models
   simulation  simulated clusters under random faults
   processes   real processes under faults
@@ -124,11 +125,18 @@ func (f *verifyFlags) choose(args []string, o evidence.Options) ([]*evidence.Pro
 		if err != nil {
 			return nil, err
 		}
+		if hasOnlyCodeProofs(p) && !runsCodeProofs(o) {
+			return nil, fmt.Errorf("%s has only a code proof, which the default run leaves out: add --only %s", arg, codeProofCheck)
+		}
 		for _, part := range verified {
 			if (part == p || part.Within == p.Name) && !slices.Contains(chosen, part) {
 				chosen = append(chosen, part)
 			}
 		}
+	}
+	if !runsCodeProofs(o) {
+		// Such a row would hold without any check.
+		chosen = slices.DeleteFunc(chosen, hasOnlyCodeProofs)
 	}
 	if o.Only == nil {
 		return chosen, nil

@@ -22,8 +22,11 @@ var wholeNodes = &evidence.Protocol{Name: "cluster", Title: "whole nodes under d
 // checksOf returns the names of the selected checks.
 func checksOf(p *evidence.Protocol, o evidence.Options) (names []string) {
 	if p != wholeNodes {
-		if names = p.Checks(o); hasCodeProof(p, o) {
-			names = append(names, p.Name+"/"+codeProofCheck)
+		if !hasOnlyCodeProofs(p) {
+			names = p.Checks(o)
+		}
+		for _, core := range provedCores(p, o) {
+			names = append(names, codeProofOf(core))
 		}
 		return names
 	}
@@ -41,14 +44,16 @@ const quickClusterRuns, deepClusterRuns, deepScenarioRuns = 2, 2000, 20
 
 // runChecks runs the selected checks. alone says that no other protocol is selected.
 func runChecks(ctx context.Context, p *evidence.Protocol, o evidence.Options, alone bool) *evidence.Ladder {
+	l := &evidence.Ladder{Protocol: p.Name, Summary: p.Title, Outcome: evidence.Holds, Partial: o.Only != nil}
 	if p != wholeNodes {
-		l := p.Climb(ctx, o)
-		if hasCodeProof(p, o) {
-			addCheck(l, proveCode(ctx, p.Name, o), o)
+		if !hasOnlyCodeProofs(p) {
+			l = p.Climb(ctx, o)
+		}
+		for _, core := range provedCores(p, o) {
+			addCheck(l, proveCode(ctx, core, o), o)
 		}
 		return l
 	}
-	l := &evidence.Ladder{Protocol: p.Name, Summary: p.Title, Outcome: evidence.Holds, Partial: o.Only != nil}
 	for _, system := range systems.All() {
 		if slices.Contains(checksOf(p, o), p.Name+"/"+system.Name) {
 			addCheck(l, verifySystem(ctx, system, o, runsOf(system, o, alone)), o)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/proof"
+	"github.com/tenet-go/tenet/internal/protocols"
 )
 
 // codeProofCheck is the proof of a core's Go code. The verifier is a module of its
@@ -25,8 +26,45 @@ const (
 	verifierDir    = "internal/verifier"
 )
 
-func hasCodeProof(p *evidence.Protocol, o evidence.Options) bool {
-	return slices.Contains(proof.Proved, p.Name) && (o.Only == nil || o.Only(p.Name+"/"+codeProofCheck))
+// rowOf returns the row of tenet verify that has the proof of a package. It is
+// named after the package's top directory: paxos for paxos/register.
+func rowOf(core string) string {
+	top, _, _ := strings.Cut(core, "/")
+	return top
+}
+
+// codeProofRows has a row for the proved packages that belong to no protocol, such
+// as rsm. The code proof is the only check of such a row.
+var codeProofRows = rowsWithoutProtocol(proof.Proved)
+
+func rowsWithoutProtocol(cores []string) (rows []*evidence.Protocol) {
+	taken := protocolNames(protocols.All())
+	for _, core := range cores {
+		if name := rowOf(core); !slices.Contains(taken, name) {
+			taken = append(taken, name)
+			rows = append(rows, &evidence.Protocol{Name: name, Title: "the proof of its Go code"})
+		}
+	}
+	return rows
+}
+
+func hasOnlyCodeProofs(p *evidence.Protocol) bool { return slices.Contains(codeProofRows, p) }
+
+// runsCodeProofs reports whether the options ask for more than the default run,
+// for which the proofs take too long.
+func runsCodeProofs(o evidence.Options) bool { return o.Deep || o.Only != nil }
+
+// codeProofOf returns the name by which --only selects the proof of a package.
+func codeProofOf(core string) string { return core + "/" + codeProofCheck }
+
+// provedCores returns the selected packages whose proofs are in a row.
+func provedCores(p *evidence.Protocol, o evidence.Options) (cores []string) {
+	for _, core := range proof.Proved {
+		if rowOf(core) == p.Name && (o.Only == nil || o.Only(codeProofOf(core))) {
+			cores = append(cores, core)
+		}
+	}
+	return cores
 }
 
 // proveCode runs the proof of a core, if the options ask for it.
@@ -34,18 +72,31 @@ func proveCode(ctx context.Context, core string, o evidence.Options) evidence.Ru
 	began := time.Now()
 	r := evidence.Rung{Rung: 2, Name: codeProofName, Outcome: evidence.NotRun}
 	dir, missing := findVerifier()
-	switch remedy := fmt.Sprintf("in a checkout, with Go and Z3, run tenet verify --only %s/%s", core, codeProofCheck); {
+	switch remedy := "in a checkout, with Go and Z3, run tenet verify --only " + codeProofOf(core); {
 	case missing != nil:
 		r.Result = fmt.Sprintf("%v; %s", missing, remedy)
-	case !o.Deep && o.Only == nil:
+	case !runsCodeProofs(o):
 		r.Result = "it takes too long for the default run; " + remedy
 	default:
-		o.Say("code proof")
+		o.Say("code proof of %s", core)
 		output, err := runVerifier(ctx, dir, core)
 		describeCodeProof(&r, string(output), errors.Join(ctx.Err(), err))
+		nameCore(&r, core)
 	}
 	r.Seconds = time.Since(began).Seconds()
 	return r
+}
+
+// nameCore says which package a result is about, since a row may have several.
+func nameCore(r *evidence.Rung, core string) {
+	if r.Figures == nil {
+		r.Figures = evidence.Figures{}
+	}
+	r.Figures["package"] = core
+	// The summary recognizes an interrupted check by its result.
+	if core != rowOf(core) && r.Result != "interrupted" {
+		r.Result = core + ": " + r.Result
+	}
 }
 
 // findVerifier returns the verifier's directory, or what is missing to run it.

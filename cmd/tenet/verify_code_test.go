@@ -2,12 +2,15 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/proof"
 )
 
 func TestCodeProofSaysHowToRunIt(t *testing.T) {
@@ -39,5 +42,68 @@ func TestCodeProofHoldsOnlyIfTheVerifierSaysSo(t *testing.T) {
 		describeCodeProof(&r, test.output, test.err)
 		require.Equal(t, test.result, r.Result)
 		require.Equal(t, test.cell, verifyColumn{codeProofName, "", "theorems"}.cell(&evidence.Ladder{Rungs: []evidence.Rung{r}}))
+	}
+}
+
+// selectedProofs returns the results of tenet verify's code proofs by row. Without
+// Go, each is reported as not run, with the name that selects it.
+func selectedProofs(t *testing.T, args ...string) map[string][]string {
+	t.Setenv("PATH", "")
+	code, out, errs := tenet(t, "", append([]string{"verify", "--json"}, args...)...)
+	require.Equal(t, exitHolds, code, errs)
+	var ladders []evidence.Ladder
+	require.NoError(t, json.Unmarshal([]byte(out), &ladders))
+	rows := map[string][]string{}
+	for _, l := range ladders {
+		for _, r := range l.Rungs {
+			require.Equal(t, codeProofName, r.Name)
+			_, name, _ := strings.Cut(r.Result, "--only ")
+			rows[l.Protocol] = append(rows[l.Protocol], name)
+		}
+	}
+	return rows
+}
+
+func TestVerifyHasTheProofOfEveryProvedPackage(t *testing.T) {
+	var expected, selected []string
+	for _, core := range proof.Proved {
+		name := core + "/code-proof"
+		expected = append(expected, name)
+		require.Equal(t, map[string][]string{rowOf(core): {name}}, selectedProofs(t, "--only", name))
+	}
+	for _, names := range selectedProofs(t, "--only", "code-proof") {
+		selected = append(selected, names...)
+	}
+	require.ElementsMatch(t, expected, selected)
+
+	require.Equal(t, map[string][]string{"paxos": {"paxos/code-proof", "paxos/register/code-proof"}},
+		selectedProofs(t, "paxos", "--only", "code-proof"))
+	require.Equal(t, map[string][]string{"rsm": {"rsm/code-proof"}}, selectedProofs(t, "rsm", "--deep"))
+}
+
+func TestAProvedPackageWithoutAProtocolGetsARow(t *testing.T) {
+	rows := rowsWithoutProtocol([]string{"raft/quorum", "host/wal", "clock", "host/blob"})
+	require.Equal(t, []string{"host", "clock"}, protocolNames(rows))
+}
+
+func TestTheDefaultRunHasNoRowWithoutChecks(t *testing.T) {
+	chosen, err := new(verifyFlags).choose(nil, evidence.Options{})
+	require.NoError(t, err)
+	require.NotContains(t, protocolNames(chosen), "rsm")
+
+	_, err = new(verifyFlags).choose([]string{"rsm"}, evidence.Options{})
+	require.EqualError(t, err, "rsm has only a code proof, which the default run leaves out: add --only code-proof")
+}
+
+func TestAResultNamesItsPackage(t *testing.T) {
+	for _, test := range []struct{ core, result, expected string }{
+		{"paxos", "proved 11 theorems", "proved 11 theorems"},
+		{"paxos/register", "the code is not proved", "paxos/register: the code is not proved"},
+		{"paxos/register", "interrupted", "interrupted"},
+	} {
+		r := evidence.Rung{Result: test.result}
+		nameCore(&r, test.core)
+		require.Equal(t, test.expected, r.Result)
+		require.Equal(t, test.core, r.Figures["package"])
 	}
 }

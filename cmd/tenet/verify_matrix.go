@@ -26,7 +26,7 @@ const verifyLegend = `ok: holds (with the amount checked)   ?: undecided   -: no
 spec, code   every state of the TLA+ spec, and of the Go code, within small bounds (see --details)
 refinement   the code and the spec take the same steps in those states
 proof, rules short TLA+ rules are safe for any size, and the code's checked steps follow them
-code proof   the Go code follows those rules (lock: is safe) in any state, under the proof's assumptions
+code proof   the Go code follows those rules (lock, rsm: is safe; counter: only merging by name), under assumptions
 schedules, simulation, processes   random faults: in the models, in virtual time, and for real
 mutants      bugs that we injected on purpose, to show that the checks can fail
 `
@@ -151,7 +151,7 @@ func (m *verifyMatrix) summary(ladders []*evidence.Ladder, total int, details bo
 	}
 	if unproved != nil {
 		fmt.Fprintf(m.out, "To prove the Go code of %s (in a checkout, with Z3): tenet verify --only %s\n",
-			strings.Join(unproved, ", "), codeProofCheck)
+			strings.Join(slices.Compact(unproved), ", "), codeProofCheck)
 	}
 	fmt.Fprintf(m.out, "Result: %s, %.0f s\n", all.Headline(), elapsed.Seconds())
 }
