@@ -18,7 +18,6 @@ EXTENDS Integers
 CONSTANTS
     MaxStarts,      \* how many processes there are
     MaxMistakes,    \* how many verdicts may be wrong
-    MaxRefutations, \* how often a process may begin a new incarnation
     Validity,       \* how long a nonce is valid; a cookie is valid for twice as long
     Retention       \* how long a departed process is remembered
 
@@ -40,6 +39,9 @@ members == <<view, known, kept>>
 handshakes == <<proof, valid, response>>
 history == <<mistakes, buried>>
 vars == <<processes, members, handshakes, history>>
+
+\* How often a process may begin a new incarnation. A model may set another number.
+MaxRefutations == 0
 
 IDs == 1..MaxStarts
 Incarnations == 0..MaxRefutations
