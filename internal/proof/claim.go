@@ -20,6 +20,11 @@ func Separately(body func()) { body() }
 // asserts or assumes, so they prove only the very same formulas later.
 func Hide(body func()) { body() }
 
+// Whichever makes the assertions of claim for p. If p depends on which branches the
+// code has taken, the verifier makes them for each pointer that p may be. So they can be
+// the very formulas that Hide has kept about one of those.
+func Whichever[T any](p *T, claim func(p *T)) { claim(p) }
+
 // Each makes the assertions of claim for all i with lo <= i < hi.
 func Each[I Integer](lo, hi I, claim func(i I)) {
 	for i := lo; i < hi; i++ {

@@ -34,7 +34,15 @@ type call struct {
 
 func newEngine(r proof.Rules, constants map[string]string) (e *engine, err error) {
 	e = &engine{compiled: map[string]*eval.Expression{}, calls: map[string]*call{}}
-	if e.rules, err = compile(r, constants, "Init_ == Init\nNext_ == Next"); err != nil {
+	module, cfg, err := tlatext.Load(spec.Files, r)
+	if err != nil {
+		return nil, err
+	}
+	next := tlatext.Next(module, cfg)
+	if next == nil {
+		return nil, fmt.Errorf("%s: expected a SPECIFICATION with one [][Next]_vars", r.Config)
+	}
+	if e.rules, err = compile(r, constants, "Init_ == Init\nNext_ == "+next.Name); err != nil {
 		return nil, err
 	}
 	const extended = "VARIABLE arguments_\nInit_ == Init /\\ arguments_ = <<>>\nNext_ == FALSE"

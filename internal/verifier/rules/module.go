@@ -37,13 +37,17 @@ type Module struct {
 
 // Load reads the rules from the files of the directory spec.
 func Load(files fs.FS, r proof.Rules) (*Module, error) {
-	spec, invariants, err := tlatext.Load(files, r)
+	spec, cfg, err := tlatext.Load(files, r)
 	if err != nil {
 		return nil, err
 	}
-	m := &Module{spec: spec, info: spec.Info, Invariants: invariants, fixed: map[string]syntax.Expr{}, parsed: map[string]syntax.Expr{}}
-	if !slices.Contains(invariants, "TypeOK") || spec.Root.Lookup("Next") == nil {
-		return nil, fmt.Errorf("%s: expected the invariant TypeOK and the action Next", r.Config)
+	m := &Module{spec: spec, info: spec.Info, fixed: map[string]syntax.Expr{}, parsed: map[string]syntax.Expr{}}
+	for _, name := range cfg.Invariants {
+		m.Invariants = append(m.Invariants, name.Text)
+	}
+	next := tlatext.Next(spec, cfg)
+	if !slices.Contains(m.Invariants, "TypeOK") || next == nil {
+		return nil, fmt.Errorf("%s: expected the invariant TypeOK, and a SPECIFICATION with one [][Next]_vars", r.Config)
 	}
 	for line := range strings.Lines(strings.TrimSpace(r.Constants)) {
 		name, text, _ := strings.Cut(line, "=")
@@ -55,7 +59,7 @@ func Load(files fs.FS, r proof.Rules) (*Module, error) {
 			return nil, err
 		}
 	}
-	return m, m.findRules(spec.Root.Lookup("Next").Body, nil)
+	return m, m.findRules(next.Body, nil)
 }
 
 // State has the values of the variables.
@@ -104,7 +108,7 @@ func (t *Theory) constant(o *semantic.Object) Value {
 }
 
 // newConstant makes a set of numbers, unless an assumption shows that the
-// constant is a number, a set of sets or a relation.
+// constant is a number, a function, a set of sets or a relation.
 func (t *Theory) newConstant(o *semantic.Object) Value {
 	if e := t.fixed[o.Name]; e != nil {
 		return scope{Theory: t}.eval(e)
@@ -112,6 +116,9 @@ func (t *Theory) newConstant(o *semantic.Object) Value {
 	for _, a := range t.spec.Root.Assumptions {
 		for _, e := range t.operands(`/\`, a.Body) {
 			if args := t.uses(`\in`, e); len(args) == 2 && t.object(args[0]) == o {
+				if _, isFunction := args[1].(*syntax.FunctionSet); isFunction {
+					return scope{Theory: t}.set(args[1]).element.unknown(o.Name, nil)
+				}
 				return term.Declare(term.Func{Name: o.Name}).Apply()
 			}
 			if args := t.uses(`\subseteq`, e); len(args) == 2 && t.object(args[0]) == o && t.uses("SUBSET", args[1]) != nil {

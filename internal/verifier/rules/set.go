@@ -264,7 +264,7 @@ func functions(domain, codomain *Set) *Set {
 // numbered, which keeps the formulas in first-order logic.
 func family(name string) *Set {
 	listed := term.Declare(term.Func{Name: name, Bool: true})
-	contains := term.Declare(term.Func{Name: name + ".contains", Bool: true})
+	contains := containing(name)
 	element := func(s source, path string, args []*term.Term) Value {
 		number := s(path, false, args)
 		member := setOf(integerShape, func(x Value) *term.Term { return contains.Apply(number, scalar(x)) })
@@ -280,4 +280,23 @@ func family(name string) *Set {
 		return s.some(func(member Value) *term.Term { return equal(x, member) })
 	}
 	return s
+}
+
+// containing returns the relation between the members of a family and their elements.
+func containing(family string) *term.Func {
+	return term.Declare(term.Func{Name: family + ".contains", Bool: true})
+}
+
+// sameMember compares two members of a family. Each set has only one number, so a
+// relation of members cannot tell equal sets apart.
+func sameMember(a, b *Set) *term.Term {
+	contains := containing(a.family)
+	difference := term.Declare(term.Func{Name: a.family + ".difference"})
+	same := term.Declare(term.Func{Name: a.family + ".same", Bool: true, Axiom: func(same *term.Term) *term.Term {
+		p, q := same.Args[0], same.Args[1]
+		x := difference.Apply(p, q)
+		agree := term.Eq(contains.Apply(p, x), contains.Apply(q, x))
+		return term.And(term.Eq(same, term.Eq(p, q)), term.Implies(agree, same))
+	}})
+	return same.Apply(a.number, b.number)
 }

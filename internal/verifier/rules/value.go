@@ -76,6 +76,10 @@ func leaves(v Value) (all []*term.Term) {
 			all = append(all, leaves(part)...)
 		}
 		return all
+	case *Set:
+		if v.family != "" {
+			return []*term.Term{v.number}
+		}
 	}
 	panic(refuse("expected a number, a string, a Boolean or a tuple of them"))
 }
@@ -119,6 +123,9 @@ func equal(a, b Value) *term.Term {
 	case *Set:
 		if a == asSet(b) {
 			return term.True
+		}
+		if a.family != "" && a.family == asSet(b).family {
+			return sameMember(a, asSet(b))
 		}
 		return term.And(a.all(asSet(b).has), asSet(b).all(a.has))
 	case *Function:

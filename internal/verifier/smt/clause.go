@@ -87,9 +87,14 @@ func open(t *term.Term, used uint64) *term.Term {
 // maxClauses bounds the clauses of one formula. The rest stays nested.
 const maxClauses = 200
 
+// Beyond maxCases clauses, a formula is split only to open a quantifier.
+// Each element that was appended to a slice doubles the cases of a formula about it,
+// and the solver then takes longer to read the clauses than to use them.
+const maxCases = 8
+
 // clauses returns formulas whose conjunction, for all values of their variables,
-// is as satisfiable as t. They have no quantifier with free variables, and no
-// variable whose value an equation gives.
+// is as satisfiable as t. Within the two bounds, they have no quantifier with free
+// variables, and no variable whose value an equation gives.
 func clauses(t *term.Term) (done []*term.Term) {
 	todo := []*term.Term{t}
 	for len(todo) > 0 {
@@ -98,7 +103,10 @@ func clauses(t *term.Term) (done []*term.Term) {
 		if c == term.True {
 			continue
 		}
-		if parts := rewrite(c); parts != nil && len(done)+len(todo) < maxClauses {
+		count := len(done) + len(todo)
+		parts := rewrite(c)
+		isWorthIt := len(parts) == 1 || count < maxCases || c.Quantified
+		if parts != nil && isWorthIt && count < maxClauses {
 			todo = append(todo, parts...)
 		} else {
 			done = append(done, c)

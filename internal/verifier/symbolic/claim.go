@@ -243,10 +243,11 @@ func (x *executor) tell() {
 }
 
 // prune ends the execution here if it is impossible. That keeps the code that a
-// theorem's hypotheses exclude out of the formulas.
+// theorem's hypotheses exclude out of the formulas. A hidden formula must be the same
+// whether it is assumed or proved, so nothing is pruned from it.
 func (x *executor) prune() {
 	c := x.condition()
-	if x.possible[c] || x.assuming || len(term.Scope()) > 0 {
+	if x.possible[c] || x.assuming || x.hiding || len(term.Scope()) > 0 {
 		return
 	}
 	if x.possible[c] = x.feasible(term.True); !x.possible[c] {

@@ -2,6 +2,8 @@ package symbolic
 
 import (
 	"golang.org/x/tools/go/ssa"
+
+	"github.com/tenet-go/tenet/internal/verifier/term"
 )
 
 // A lemma is a theorem that others call. It is proved for all arguments, so a
@@ -57,6 +59,31 @@ func hide(x *executor, c invocation) value {
 	defer func(before bool) { x.hiding = before }(x.hiding)
 	x.hiding = true
 	x.test(c, 0)
+	return tuple{}
+}
+
+// whichever implements proof.Whichever.
+func whichever(x *executor, c invocation) value {
+	var visit func(p choice)
+	visit = func(p choice) {
+		if len(p) != 1 || targetOf(p[0]).ref.Op != term.OpIte {
+			x.test(c, 1, p)
+			return
+		}
+		at := targetOf(p[0])
+		taken := at.ref.Args[0]
+		for branch, holds := range []*term.Term{taken, term.Not(taken)} {
+			index := at.index
+			if index.Op == term.OpIte && index.Args[0] == taken {
+				index = index.Args[1+branch]
+			}
+			x.quantify(0, func([]*term.Term) {
+				x.state = x.given(holds)
+				visit(choice{{p[0].when, at.place, tuple{at.ref.Args[1+branch], index}}})
+			})
+		}
+	}
+	visit(as[choice](c.args[0]))
 	return tuple{}
 }
 

@@ -35,13 +35,13 @@ type Options struct {
 	Cache *Cache
 }
 
-// DefaultLimit is some seconds of work.
-const DefaultLimit = 20_000_000
+// DefaultLimit is about 20 seconds of work.
+const DefaultLimit = 60_000_000
 
 // The timeouts of an obligation's first and second attempt. A proof that needs the
 // second may fail on a loaded machine; Details lists such obligations.
 const (
-	timeout      = time.Minute
+	timeout      = 3 * time.Minute
 	retryTimeout = 5 * time.Second
 )
 

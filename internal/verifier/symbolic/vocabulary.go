@@ -31,7 +31,7 @@ func init() {
 			x.align()
 			return tuple{}
 		},
-		"Separately": separately, "Hide": hide, "BeforeSort": beforeSort,
+		"Separately": separately, "Hide": hide, "Whichever": whichever, "BeforeSort": beforeSort,
 		"Each":   func(x *executor, c invocation) value { return each(x, c) },
 		"Forall": func(x *executor, c invocation) value { return each(x, c) },
 		"Exists": func(x *executor, c invocation) value {

@@ -249,6 +249,44 @@ func hiddenFactsExpire(s []int) {
 	proof.Hide(zeros)
 }
 
+func allZero(p *[]int) {
+	proof.Hide(func() { proof.Each(0, len(*p), func(i int) { proof.Assert("all zero", (*p)[i] == 0) }) })
+}
+
+//proof:theorem
+func whicheverPointer(p, q *[]int, other bool) {
+	proof.Given(func() { allZero(p) })
+	proof.Given(func() { allZero(q) })
+	if other {
+		p = q
+	}
+	proof.Whichever(p, allZero)
+}
+
+// fails: all zero (
+//
+//proof:theorem
+func whicheverNeedsTheFirst(p, q *[]int, other bool) {
+	proof.Assume("not nil", q != nil)
+	proof.Given(func() { allZero(p) })
+	if other {
+		p = q
+	}
+	proof.Whichever(p, allZero)
+}
+
+// fails: all zero (
+//
+//proof:theorem
+func whicheverNeedsTheSecond(p, q *[]int, other bool) {
+	proof.Assume("not nil", p != nil)
+	proof.Given(func() { allZero(q) })
+	if other {
+		p = q
+	}
+	proof.Whichever(p, allZero)
+}
+
 // fails: in the second case (refuted)
 //
 //proof:theorem
