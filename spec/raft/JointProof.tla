@@ -80,9 +80,9 @@ WinnersAreFirst ==
   \A n \in Node, Q \in Group : Wins(n, Q) => ~HasLeader(term[n])
 
 ReadersAreCurrent ==
-  \A u \in Term, n \in Node, Q \in Group :
+  \A u \in Term, Q \in Group :
     \A <<r, t, i, k>> \in waiting, j \in Index :
-      /\ role[n] = "leader" /\ t = term[n] /\ IsQuorum(n, Q)
+      /\ HasLeader(t) /\ IsQuorumOf(leaderLog[t], Q)
       /\ \A m \in Q : echoed[m][t] > k
       /\ <<r, j, u>> \in before
       => u <= t
@@ -118,7 +118,7 @@ THEOREM
 \* configuration of its election is near the reader's, so one of its electors
 \* would have echoed.
 THEOREM ReadsByInduction ==
-  /\ Logs /\ LeaderHasItsLog /\ NearConfigsOverlap /\ LeadersHaveCommitted
+  /\ Logs /\ NearConfigsOverlap /\ LeadersHaveCommitted
   /\ EarlierConfigsAreCommitted /\ ElectionsHaveConfigs /\ ReadsFollowConfigs
   /\ ReadsHaveBegun /\ EchoesExcludeLaterTerms
   => ReadersAreCurrent
@@ -198,8 +198,8 @@ THEOREM LogsAreRooted /\ LeaderHasItsLog /\ LeadersHaveCommitted
 THEOREM TermsAreOrdered /\ VotesAreDurable /\ LogsAreRooted /\ EntriesExist
         /\ WinnersAreFirst /\ ReadsHaveBegun /\ RoundsHaveBegun /\ JointNext
         => EchoesExcludeLaterTerms'
-THEOREM ReadsHaveBegun /\ WaitingCoversOlderTerms /\ ReadersAreCurrent
-        /\ JointNext => AnswersCover'
+THEOREM LogsAreRooted /\ ReadsHaveBegun /\ WaitingCoversOlderTerms
+        /\ ReadersAreCurrent /\ JointNext => AnswersCover'
 THEOREM CommitsAreSettled /\ JointNext => AnswersAreCommitted'
 THEOREM ResultsAreAnswers /\ JointNext => ResultsAreAnswers'
 THEOREM ElectorsVoted /\ WinnersAreFirst /\ JointNext => ElectionSafety'

@@ -31,9 +31,11 @@ IsLast(l, i) == \A <<j, t, c>> \in Configs(l) : j <= i
 
 Decides(Q, c) == <<Q, Old[c]>> \in Majority /\ <<Q, New[c]>> \in Majority
 
+\* Q is a quorum of the last configuration in log l.
+IsQuorumOf(l, Q) == \E <<i, t, c>> \in Configs(l) : IsLast(l, i) /\ Decides(Q, c)
+
 \* Q is a quorum of the configuration that node n uses.
-IsQuorum(n, Q) ==
-  \E <<i, t, c>> \in Configs(log[n]) : IsLast(log[n], i) /\ Decides(Q, c)
+IsQuorum(n, Q) == IsQuorumOf(log[n], Q)
 
 ---------------------------------------------------------------------------
 Propose(n, i, v) ==
@@ -57,9 +59,10 @@ JointCommit(n, i, Q) ==
   /\ IsQuorum(n, Q)
   /\ Commit(n, i, Q)
 
+\* The answer may leave when the leader has stepped down, as one does that has
+\* removed itself. So the rule reads the leader's log, not the node's.
 JointConfirmRead(n, r, i, Q) ==
-  /\ role[n] = "leader"
-  /\ IsQuorum(n, Q)
+  /\ IsQuorumOf(leaderLog[term[n]], Q)
   /\ ConfirmRead(n, r, i, Q)
 
 JointNext ==
