@@ -105,7 +105,7 @@ func (n *Node) checkTransfer(to machine.NodeID) error {
 	case n.lead.transfer.id != 0:
 		return fmt.Errorf("raft: node %d: %w", n.id, ErrTransferring)
 	}
-	targets := slices.DeleteFunc(n.quorum().Voters(), func(id machine.NodeID) bool { return id == n.id || !n.maySucceed(id) })
+	targets := n.successors()
 	if len(targets) == 0 || to != None && !slices.Contains(targets, to) {
 		return fmt.Errorf("raft: node %d to %d: %w: expected one of %v, or %d for any", n.id, to, ErrNoTarget, targets, None)
 	}

@@ -11,12 +11,7 @@ func (n *Node) advanceCommit(out *machine.Output) {
 	if n.commitIndex == n.lead.written || n.now < n.barrier {
 		return
 	}
-	index := n.quorum().Committed(func(id machine.NodeID) uint64 {
-		if f := n.lead.follower(id); f != nil {
-			return f.Match
-		}
-		return n.lead.stable
-	})
+	index := n.quorumMatch()
 	if index > n.commitIndex && n.log.term(index) == n.currentTerm {
 		for i := n.commitIndex; i < index; i++ {
 			n.lead.uncommitted -= n.log.entries[i-n.log.base].size()
@@ -32,6 +27,19 @@ func (n *Node) advanceCommit(out *machine.Output) {
 		}
 		n.confirmReads(out)
 	}
+}
+
+// quorumMatch returns the index up to which a quorum has the leader's log.
+func (n *Node) quorumMatch() Index {
+	return n.quorum().Committed(func(id machine.NodeID) uint64 {
+		if id == n.id {
+			return n.lead.stable
+		}
+		if f := n.lead.follower(id); f != nil {
+			return f.Match
+		}
+		return 0
+	})
 }
 
 // commit raises the commit index, never lowers it, and tells the application

@@ -106,16 +106,16 @@ func named(members []replog.Member) string {
 // it. It is immutable.
 type members struct {
 	Configuration
-	index  Index    // 0 for those of Config
-	before *members // used again if the entry is cut off; nil if it is known to be committed
+	index Index  // of the entry, 0 for those of Config
+	data  string // of the entry, "" for those of Config
 
 	quorum    quorum.Joint
 	all       []replog.Member // who gets the log, in order; a voter that catches up is a learner
 	witnesses []machine.NodeID
 }
 
-func newMembers(c Configuration, index Index, before *members) *members {
-	m := &members{Configuration: c, index: index, before: before}
+func newMembers(c Configuration, index Index, data string) *members {
+	m := &members{Configuration: c, index: index, data: data}
 	switch c.Phase {
 	case CatchingUp:
 		m.quorum, m.all = quorum.Joint{voting(c.Old)}, union(c.Old, c.New)
@@ -138,31 +138,26 @@ func newMembers(c Configuration, index Index, before *members) *members {
 }
 
 // decodedMembers returns the members of data that was checked when it arrived.
-func decodedMembers(data string, index Index, before *members) *members {
+func decodedMembers(data string, index Index) *members {
 	c, err := DecodeConfiguration(data)
 	if err != nil {
 		panic(fmt.Sprintf("raft: invalid membership entry in the log at index %d: %v", index, err))
 	}
-	return newMembers(c, index, before)
+	return newMembers(c, index, data)
 }
 
-// at returns the members that are in effect after the entry at i.
-func (m *members) at(i Index) *members {
-	for m.index > i {
-		m = m.before
-	}
-	return m
-}
-
-// with returns the members of the log after entries are put after prev.
-func (m *members) with(prev Index, entries []Entry) *members {
-	m = m.at(prev)
-	for i := range entries {
-		if entries[i].Kind == Members {
-			m = decodedMembers(entries[i].Data, prev+1+Index(i), m)
+// next returns the data of a configuration that follows m. The members that it
+// leaves out are gone.
+func (m *members) next(phase Phase, from, to []replog.Member) string {
+	gone := slices.Clone(m.Gone)
+	for _, a := range m.all {
+		stays := isMember(to, a.ID) || phase != Final && isMember(from, a.ID)
+		if !stays {
+			gone = append(gone, a.ID)
 		}
 	}
-	return m
+	slices.Sort(gone)
+	return Configuration{phase, from, to, gone}.Data()
 }
 
 // voting returns the members that count for quorums.

@@ -251,18 +251,23 @@ func (n *Node) becomeFollower(term Term, leader machine.NodeID, out *machine.Out
 	n.votes = nil
 }
 
-// abdicate ends the leadership. It answers the requests whose outcome is known.
+// abdicate ends the leadership, and drops the entries that are not written.
 func (n *Node) abdicate(out *machine.Output) {
-	n.answerChange(Unknown{}, out)
+	n.answerClients(out)
 	out.StopTimer(HeartbeatTimer)
 	out.StopTimer(QuorumTimer)
+	written := n.lead.written
+	n.lead = nil
+	n.log.truncate(written)
+	n.members = n.membersAt(written)
+}
+
+// answerClients answers the requests that end with the leadership.
+func (n *Node) answerClients(out *machine.Output) {
+	n.answerChange(Unknown{}, out)
 	n.lead.reads.Fail(n.id, ReadFailed{}, out)
 	if id := n.lead.transfer.id; id != 0 {
 		out.Reply(id, LeadershipTransferred{}, 0)
 	}
-	written := n.lead.written
-	proposalQueue.DropUnwritten(&n.proposals, uint64(n.currentTerm), written, out)
-	n.lead = nil
-	n.log.truncate(written)
-	n.members = n.members.at(written)
+	proposalQueue.DropUnwritten(&n.proposals, uint64(n.currentTerm), n.lead.written, out)
 }

@@ -12,7 +12,10 @@ func (n *Node) flush(out *machine.Output) {
 	if n.role != Leader {
 		return
 	}
-	n.advanceChange()
+	advances := n.isNextPhaseDue()
+	if advances {
+		n.configure(n.members.advanced())
+	}
 	l := n.lead
 	acts := l.written < n.log.last()
 	if acts {
@@ -28,7 +31,8 @@ func (n *Node) flush(out *machine.Output) {
 	for i := range l.followers {
 		acts = n.replicate(&l.followers[i], out) || acts
 	}
-	retires := n.leaving() && !n.mayLead()
+	// A leader that has just begun a phase is needed to commit it.
+	retires := !advances && n.mustRetire()
 	if !acts && !retires {
 		return
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft/progress"
-	"github.com/tenet-go/tenet/raft/quorum"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -18,15 +17,29 @@ func (n *Node) changeMembers(id machine.RequestID, op ChangeMembers, out *machin
 	out.Action = ActionChangeMembers
 	n.answerChange(Unknown{}, out)
 	n.lead.change = id
-	old := n.members.New
-	if n.members.Phase == CatchingUp {
-		old = n.members.Old
+	n.configure(n.members.towards(op.Members))
+}
+
+// towards returns the data of the configuration that begins a change. It replaces
+// a change whose nodes are still catching up.
+func (m *members) towards(to []replog.Member) string {
+	old := m.New
+	if m.Phase == CatchingUp {
+		old = m.Old
 	}
 	phase := CatchingUp
-	if afterCatchingUp(old, op.Members) == Final && len(without(op.Members, old)) == 0 {
+	if afterCatchingUp(old, to) == Final && len(without(to, old)) == 0 {
 		phase = Final
 	}
-	n.configure(phase, old, slices.Clone(op.Members))
+	return m.next(phase, old, to)
+}
+
+// advanced returns the data of the next phase of a change.
+func (m *members) advanced() string {
+	if m.Phase == Joint {
+		return m.next(Final, m.Old, m.New)
+	}
+	return m.next(afterCatchingUp(m.Old, m.New), m.Old, m.New)
 }
 
 func afterCatchingUp(from, to []replog.Member) Phase {
@@ -44,14 +57,9 @@ func (n *Node) answerChange(result machine.Result, out *machine.Output) {
 }
 
 // configure appends a configuration to the leader's log, and uses it.
-func (n *Node) configure(phase Phase, from, to []replog.Member) {
-	next := newMembers(Configuration{phase, from, to, slices.Clone(n.members.Gone)}, n.log.last()+1, n.members)
-	for _, m := range without(n.members.all, next.all) {
-		next.Gone = append(next.Gone, m.ID)
-	}
-	slices.Sort(next.Gone)
-	n.add(Entry{Term: n.currentTerm, Kind: Members, Data: next.Data()})
-	n.members = next
+func (n *Node) configure(data string) {
+	n.add(Entry{Term: n.currentTerm, Kind: Members, Data: data})
+	n.members = decodedMembers(data, n.log.last())
 	n.enlist()
 }
 
@@ -82,22 +90,21 @@ func (n *Node) mayConfigure() bool {
 	return n.commitIndex >= max(n.members.index, n.lead.start) && n.lead.transfer.id == 0
 }
 
-// advanceChange begins the next phase of a change when it is due. That depends
+// isNextPhaseDue reports whether the next phase of a change begins. That depends
 // on the log alone, not on who was asked (R14 in docs/reference/scenarios.md).
-func (n *Node) advanceChange() {
-	switch m := n.members; {
-	case m.Phase == Final || !n.mayConfigure():
-	case m.Phase == Joint:
-		n.configure(Final, m.Old, m.New)
-	case n.ready(voting(m.New)):
-		n.configure(afterCatchingUp(m.Old, m.New), m.Old, m.New)
+func (n *Node) isNextPhaseDue() bool {
+	m := n.members
+	if m.Phase == Final || !n.mayConfigure() {
+		return false
 	}
+	return m.Phase == Joint || n.ready(m.New)
 }
 
-// ready reports whether these nodes can make quorums without holding the cluster
+// ready reports whether these members can make quorums without holding the cluster
 // up: all that are new to it have caught up, and so has a majority. A change to
 // members of whom too many are down waits here, where it can still be replaced.
-func (n *Node) ready(next quorum.Majority) bool {
+func (n *Node) ready(members []replog.Member) bool {
+	next := voting(members)
 	lags := func(id machine.NodeID) bool { return !n.quorum().Has(id) && !n.caughtUp(id) }
 	return !slices.ContainsFunc(next, lags) && next.Holds(n.caughtUp)
 }
@@ -139,9 +146,17 @@ func (n *Node) takesEntries() bool { return n.lead.transfer.id == 0 && !n.leavin
 
 func (n *Node) leaving() bool { return n.members.index > 0 && !n.quorum().Has(n.id) }
 
+// mustRetire reports whether a leader that is no voter any more has done its part.
+func (n *Node) mustRetire() bool { return n.leaving() && !n.mayLead() }
+
 // maySucceed reports whether a node is a voter, and stays one.
 func (n *Node) maySucceed(id machine.NodeID) bool {
 	return n.quorum().Has(id) && isVoter(n.members.New, id)
+}
+
+// successors returns the other nodes that may succeed this one.
+func (n *Node) successors() []machine.NodeID {
+	return slices.DeleteFunc(n.quorum().Voters(), func(id machine.NodeID) bool { return id == n.id || !n.maySucceed(id) })
 }
 
 // retire ends the lead of a node that is no voter any more. A successor begins
@@ -162,7 +177,7 @@ func (n *Node) retire(out *machine.Output) {
 
 // isGone reports whether the removal of a node is known to be committed.
 func (n *Node) isGone(id machine.NodeID) bool {
-	return slices.Contains(n.members.at(n.commitIndex).Gone, id)
+	return slices.Contains(n.membersAt(n.commitIndex).Gone, id)
 }
 
 // dismiss answers a removed node that looks for a leader or for votes. Its term
@@ -192,21 +207,38 @@ func (n *Node) stand(s Standing, out *machine.Output) {
 	out.Records = append(out.Records, s)
 }
 
-// loadMembers finds the members in the snapshot and the entries after it, and
-// forgets all others (R15, R16 in docs/reference/scenarios.md).
-func (n *Node) loadMembers() {
-	s, m := &n.snapshot, n.config.first
-	if s.MembersIndex > 0 {
-		m = decodedMembers(s.Members, s.MembersIndex, nil)
+// loadMembers finds the members in the log or the snapshot, and forgets all others
+// (R15, R16 in docs/reference/scenarios.md).
+func (n *Node) loadMembers() { n.members = n.findMembers(n.log.last()) }
+
+// membersAt returns the members that are in effect after the entry at i, which is
+// not before the snapshot. It reads the log only if they have changed since.
+func (n *Node) membersAt(i Index) *members {
+	if n.members.index <= i {
+		return n.members
 	}
-	n.members = m.with(s.Index, n.log.between(s.Index+1, n.log.last()))
+	return n.findMembers(i)
+}
+
+// findMembers returns the last members up to the entry at i.
+func (n *Node) findMembers(i Index) *members {
+	s := &n.snapshot
+	for at := i; at > s.Index; at-- {
+		if e := &n.log.entries[at-n.log.base-1]; e.Kind == Members {
+			return decodedMembers(e.Data, at)
+		}
+	}
+	if s.MembersIndex > 0 {
+		return decodedMembers(s.Members, s.MembersIndex)
+	}
+	return n.config.first
 }
 
 // snapshotAt describes a snapshot of the log up to index, without its bytes.
 func (n *Node) snapshotAt(index Index) SnapshotMeta {
 	s := SnapshotMeta{Index: index, Term: n.log.term(index)}
-	if m := n.members.at(index); m.index > 0 {
-		s.Members, s.MembersIndex = m.Data(), m.index
+	if m := n.membersAt(index); m.index > 0 {
+		s.Members, s.MembersIndex = m.data, m.index
 	}
 	return s
 }

@@ -111,7 +111,7 @@ func New(c Config) (*Protocol, error) {
 	}
 	c.Contacts = slices.Clone(c.Contacts)
 	first := union(ofKind(replog.Voter, c.Voters), ofKind(replog.Witness, c.Witnesses))
-	c.first = newMembers(Configuration{Phase: Final, Old: first, New: first}, 0, nil)
+	c.first = newMembers(Configuration{Phase: Final, Old: first, New: first}, 0, "")
 	return &Protocol{&c}, nil
 }
 

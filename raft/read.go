@@ -58,17 +58,25 @@ func (n *Node) confirmReads(out *machine.Output) {
 	if len(l.reads.Waiting) == 0 {
 		return
 	}
-	confirmed := n.quorum().Committed(func(id machine.NodeID) uint64 {
-		if f := l.follower(id); f != nil {
-			return f.Round
-		}
-		return l.reads.Round
-	})
+	confirmed := n.quorumRound()
 	l.reads.Serve(n.commitIndex, func(round uint64) bool { return round <= confirmed }, func(r pending.Read) {
 		if r.From == n.id {
 			out.Reply(r.ID, ReadAt{r.Index}, 0)
 		} else {
 			n.send(r.From, ReadResponse{r.ID, r.Index}, out)
 		}
+	})
+}
+
+// quorumRound returns the latest round that a quorum has answered.
+func (n *Node) quorumRound() uint64 {
+	return n.quorum().Committed(func(id machine.NodeID) uint64 {
+		if id == n.id {
+			return n.lead.reads.Round
+		}
+		if f := n.lead.follower(id); f != nil {
+			return f.Round
+		}
+		return 0
 	})
 }

@@ -1,6 +1,8 @@
 package raft
 
 import (
+	"slices"
+
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft/progress"
 )
@@ -112,12 +114,22 @@ func (n *Node) replace(prev Index, entries []Entry, out *machine.Output) {
 	if len(entries) == 0 {
 		return
 	}
-	n.log.truncate(prev)
-	n.log.add(entries...)
+	n.splice(prev, entries)
 	out.Records = append(out.Records, Append{prev, entries})
-	n.members = n.members.with(prev, entries)
 	n.raiseBarrier()
 }
+
+// splice puts entries after prev, in place of all that followed it. The members
+// change if a configuration is cut off or added.
+func (n *Node) splice(prev Index, entries []Entry) {
+	n.log.truncate(prev)
+	n.log.add(entries...)
+	if n.members.index > prev || slices.ContainsFunc(entries, changesMembers) {
+		n.loadMembers()
+	}
+}
+
+func changesMembers(e Entry) bool { return e.Kind == Members }
 
 // handleAppendResponse notes which entries a follower has, and commits those
 // that a quorum has (Raft §5.3, §5.4.2; action HandleAppendResponse in
