@@ -2,33 +2,47 @@
 
 package raft
 
-// The proof that this package follows spec/raft/RaftRules.tla, for any number of
-// voters, terms and entries. docs/check/code-proofs.md explains the method.
+// The proof that this package follows spec/raft/JointRules.tla, for any number of
+// nodes, terms, entries and changes of the members. docs/check/code-proofs.md explains
+// the method.
 //
 // This file has the declaration, from which the verifier generates the theorems.
 
 import (
 	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 var rules = proof.Rules{
-	Config:    "raft/Proof.cfg",
-	Constants: "Node = Nat\nTerm = Nat\nIndex = Nat\nRound = Nat\nCommand = Nat\nRead = Nat",
+	Config:    "raft/JointProof.cfg",
+	Constants: "Node = Nat\nTerm = Nat\nIndex = Nat\nRound = Nat\nCommand = Nat\nRead = Nat\nQuorum = {}\nFirst = 0",
 	Definitions: `
 \* The last entry of log l is <<i, t>>.
 Ends(l, i, t) == <<i, t>> \in l /\ \A e \in l : e[1] <= i
 \* The leader of t has an entry at index i.
 Reaches(t, i) == \E e \in leaderLog[t] : e[1] = i
 \* Node m has acknowledged the entries of term t up to index i.
-Acked(m, t, i) == \A e \in leaderLog[t] : 0 <= e[1] /\ e[1] <= i /\ e[2] = t => e \in acked[m]
+Acked(m, t, i) == \A e \in leaderLog[t] : 0 < e[1] /\ e[1] <= i /\ e[2] = t => e \in acked[m]
 \* Node m has responded to round k of term t.
 Echoed(m, t, k) == k = 0 \/ k <= echoed[m][t]
-\* A quorum has responded to a round after that of read r, if n has begun round own.
-Confirmed(n, t, r, i, own) ==
+\* The leader of t has configuration c at index k.
+HasConfig(t, k, c) ==
+  /\ c \in Config
+  /\ IF k = 0 THEN c = First ELSE \E <<j, u>> \in leaderLog[t] : j = k /\ <<j, u, c>> \in commands
+\* It has other commands after k, up to i. Said so, that stays true when commands are added.
+HasNoConfig(t, k, i) ==
+  \A <<j, u>> \in leaderLog[t] :
+    k < j /\ j <= i => \E <<l, s, v>> \in commands : l = j /\ s = u /\ v \notin Config
+\* The last configuration of log l is c, at index k.
+Uses(l, k, c) == IsLast(l, k) /\ \E <<j, u, d>> \in Configs(l) : j = k /\ d = c
+\* The nodes S include a majority of the voters V.
+Outvote(S, V) == \E Q \in Group : <<Q, V>> \in Majority /\ Q \subseteq S
+\* A quorum of c has responded to a round after that of read r, if n has begun round own.
+Confirmed(n, t, r, i, own, c) ==
   \E <<s, u, j, k>> \in waiting :
     /\ s = r /\ u = t /\ j = i
-    /\ \E Q \in Quorum : \A m \in Q : (m = n /\ k < own) \/ k < echoed[m][t]
+    /\ \E Q \in Group : Decides(Q, c) /\ \A m \in Q : (m = n /\ k < own) \/ k < echoed[m][t]
 \* An entry of another term than t is committed at index i.
 Overwritten(i, t) ==
   \E <<j, u>> \in committed : i <= j /\ \E e \in leaderLog[u] : e[1] = i /\ e[2] # t
@@ -44,6 +58,8 @@ type member struct {
 	proof.Node[*Protocol, *Node, *Storage]
 	notes    proof.Map[machine.Seq, note]
 	proposed proposed
+	// followed is the last configuration of the written log before the latest step.
+	followed configEntry
 	was      past // before the current transition
 }
 
@@ -75,22 +91,23 @@ func node() proof.Kind[*member, machine.Seq] {
 		BeforeSync:    (*member).beforeSync,
 		Synced:        (*member).synced,
 
-		MaxRecords: 2,
+		MaxRecords: 3,
 		Records: proof.Outputs[*member, machine.Seq, proof.Write]{
-			Ruled: proof.List(HardState{}, Append{}, Compact{}, Chunk{}, Install{}),
+			Ruled: proof.List(HardState{}, Append{}, Compact{}, Chunk{}, Install{}, Standing{}),
 			Rule:  (*member).writes,
 		},
 		Messages: proof.Outputs[*member, machine.Seq, machine.Send]{
 			Ruled: proof.List(VoteRequest{}, VoteResponse{}, AppendRequest{}, AppendResponse{}, SnapshotRequest{},
 				Heartbeat{}, HeartbeatResponse{}, ReadRequest{}, ReadResponse{}),
-			Harmless: proof.List(SnapshotResponse{}, TimeoutNow{}, Call{}, SleepRequest{}),
+			Harmless: proof.List(SnapshotResponse{}, TimeoutNow{}, Call{}, SleepRequest{}, Dismissal{}, RepairRequest{}, RepairResponse{}),
 			Waits:    messageWaits,
 			Rule:     (*member).holdsMessage,
 			Due:      (*member).maySend,
 			Release:  (*member).sends,
 		},
 		Replies: proof.Outputs[*member, machine.Seq, machine.Reply]{
-			Ruled:    proof.List(NotApplied{}, ReadAt{}, ReadFailed{}, LeadershipTransferred{}, TransferFailed{}, SnapshotTaken{}),
+			Ruled: proof.List(NotApplied{}, ReadAt{}, ReadFailed{}, LeadershipTransferred{}, TransferFailed{}, SnapshotTaken{},
+				MembersChanged{}),
 			Harmless: proof.List(Unknown{}),
 			Waits:    neverWaits[machine.Reply],
 			Due:      (*member).mayAnswer,
@@ -117,7 +134,11 @@ func (n *member) assumes() {
 
 func (n *member) expects(in machine.Input) {
 	request, _ := in.(machine.Request)
-	proof.Assume("no client asks to change the members", !is[ChangeMembers](request.Op))
+	if change, ok := request.Op.(ChangeMembers); ok {
+		proof.Assume("no client asks for a witness", proof.Forall(0, len(change.Members), func(k int) bool {
+			return change.Members[k].Kind != replog.Witness
+		}))
+	}
 	if is[Read](request.Op) {
 		proof.Assume("no two reads at a node have the same ID", !proof.Holds(`HasBegun($1)`, readOf(n.ID, request.ID)))
 	}
@@ -129,6 +150,7 @@ func (n *member) invariant(seq machine.Seq) {
 	n.Machine.invariant()
 	n.numbers(seq)
 	n.tracksProposals()
+	n.awaitsFlush()
 }
 
 // owns has only spare capacity. Logs, messages, records and the application share
@@ -144,15 +166,16 @@ func (n *member) recovered(out *machine.Output) {
 	disk := n.Storage.image()
 	n.notes = func(machine.Seq) note { return note{after: disk} }
 	n.proposed = nothingProposed()
-	n.was = past{}
+	n.was = past{image: disk}
 	proof.Assert("the node begins with the image of its disk", n.Machine.image() == disk)
-	proof.Assert("recovery writes nothing", len(out.Records) == 0)
+	n.takeNote(out)
 	n.Machine.applies(0, out)
 }
 
 func (n *member) beforeStep(in machine.Input) {
 	n.was = n.Machine.past(in)
-	n.was.view.consults(in)
+	n.consults(in)
+	n.followed = n.lastWritten()
 	n.noteProposals(in)
 }
 
@@ -160,13 +183,14 @@ func (n *member) stepped(in machine.Input, out *machine.Output) {
 	m, was := n.Machine, n.was
 	proof.Separately(func() {
 		m.keepsTransfer(was.transfer, in)
+		m.keepsChange(was.change, in)
 		m.countsTerms(was.view.term, in, out)
 		n.createsOnlyProposed(out)
-		m.applyRules(was, in, out)
+		n.applyRules(in, out)
 		m.applies(was.view.commit, out)
 		m.waitsForDisk(out)
 	})
-	if was.view.role == Leader && m.lead == nil {
+	if was.view.role == Leader && m.lead == nil && !was.flushes {
 		was.view.hasAbdicated()
 	}
 	n.takeNote(out)
@@ -195,6 +219,8 @@ func classify(n *Node, in machine.Input) {
 		case Heartbeat:
 		case HeartbeatResponse:
 		case TimeoutNow:
+		case Dismissal:
+		case RepairRequest:
 		case nil:
 		}
 	case machine.Request:
@@ -204,6 +230,7 @@ func classify(n *Node, in machine.Input) {
 		case Read:
 		case TakeSnapshot:
 		case ReplaceSnapshot:
+		case ChangeMembers:
 		case nil:
 		}
 	case machine.Fire:
@@ -217,6 +244,20 @@ func classify(n *Node, in machine.Input) {
 	case machine.Flush:
 	case nil:
 	}
+}
+
+// A leader's Flush has three cases of its own.
+//
+//proof:around (*Node).isNextPhaseDue
+func aroundIsNextPhaseDue(n *Node) bool {
+	isDue := n.isNextPhaseDue()
+	return proof.Split(isDue)
+}
+
+//proof:around (*Node).mustRetire
+func aroundMustRetire(n *Node) bool {
+	retires := n.mustRetire()
+	return proof.Split(retires)
 }
 
 func is[T any](value any) bool {

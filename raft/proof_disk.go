@@ -17,15 +17,16 @@ type image struct {
 	incoming Incoming
 	base     Index
 	end      position
+	removed  bool
 }
 
 func (s *Storage) image() image {
-	return image{s.term, s.votedFor, s.snapshot, s.incoming, s.log.base, s.log.at(s.log.end())}
+	return image{s.term, s.votedFor, s.snapshot, s.incoming, s.log.base, s.log.at(s.log.end()), s.standing.Removed}
 }
 
 // image returns the state of the disk after all records in flight.
 func (n *Node) image() image {
-	return image{n.currentTerm, n.votedFor, n.snapshot, n.incoming, n.log.base, n.log.at(n.writtenEnd())}
+	return image{n.currentTerm, n.votedFor, n.snapshot, n.incoming, n.log.base, n.log.at(n.writtenEnd()), n.standing.Removed}
 }
 
 func (v image) isOnDisk(id machine.NodeID) {
@@ -64,6 +65,9 @@ func (v image) leadsTo(id machine.NodeID, next image, r machine.Record) {
 			v.end = s.end()
 		}
 		v.snapshot, v.base, v.incoming = s, s.Index, Incoming{}
+	case Standing:
+		proof.Assert("a removal is final", !v.removed)
+		v.removed = r.Removed
 	}
 	proof.Assert("the records lead to the state in memory", next == v)
 }
@@ -87,7 +91,7 @@ func (v image) takesEntries(r Append) {
 
 func (v image) takesSnapshot(r Compact) {
 	s := r.Snapshot
-	proof.Assert("the snapshot has no members", s.isPlain())
+	s.hasConfig()
 	proof.Assert("a snapshot covers what is dropped", max(v.snapshot.Index, 1) <= s.Index && v.base <= r.Base && r.Base <= s.Index)
 	proof.Assert("the log has the snapshot's last entry", v.end.covers(s.end()))
 	s.end().isSettled(v.term)
@@ -181,4 +185,12 @@ func lastRecord(out *machine.Output) machine.Record {
 		return nil
 	}
 	return out.Records[len(out.Records)-1]
+}
+
+// logRecord returns the record of a step that may change the log. Only a Standing follows it.
+func logRecord(out *machine.Output) machine.Record {
+	if count := len(out.Records); count > 1 && is[Standing](out.Records[count-1]) {
+		return out.Records[count-2]
+	}
+	return lastRecord(out)
 }

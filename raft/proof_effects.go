@@ -37,14 +37,14 @@ func sent(from, to machine.NodeID, m machine.Message) {
 		proof.Assert("a leader has confirmed the read", proof.Holds(`<<$1, $2>> \in answers`, readOf(to, m.ID), m.Index))
 	case loss:
 		m.at.isLost()
-	case BareSnapshot, Dismissal, RepairRequest:
-		proof.Assert("no message is about witnesses, removal or repair", false)
+	case BareSnapshot:
+		proof.Assert("no message is for a witness", false)
 	}
 }
 
 func (s SnapshotMeta) isCommitted(t Term) {
 	bounded(s.Index)
-	proof.Assert("the snapshot has no members", s.isPlain())
+	s.hasConfig()
 	proof.Assert("the leader has the snapshot's last entry", leaderHas(t, s.end()))
 	proof.Assert("the snapshot is committed", proof.Holds(`Announced($1, $2)`, t, s.Index))
 }
@@ -93,6 +93,8 @@ func termOf(m machine.Message) Term {
 		return m.Term
 	case SleepRequest:
 		return m.Term
+	case RepairResponse:
+		return m.Term
 	}
 	return 0
 }
@@ -111,6 +113,20 @@ func (n *Node) pendingTransfer() machine.RequestID {
 	return n.lead.transfer.id
 }
 
+// keepsChange says the same of a change of the members.
+func (n *Node) keepsChange(old machine.RequestID, in machine.Input) {
+	request, _ := in.(machine.Request)
+	id := n.pendingChange()
+	proof.Assert("only its request begins a change", id == 0 || id == old || id == request.ID && is[ChangeMembers](request.Op))
+}
+
+func (n *Node) pendingChange() machine.RequestID {
+	if n.lead == nil {
+		return 0
+	}
+	return n.lead.change
+}
+
 func needsDisk(m machine.Message) bool {
 	switch m := m.(type) {
 	case VoteRequest:
@@ -124,20 +140,31 @@ func needsDisk(m machine.Message) bool {
 }
 
 // maySendNow describes the messages that do not wait for the disk.
-func (n *Node) maySendNow(to machine.NodeID, m machine.Message) {
+func (n *member) maySendNow(to machine.NodeID, m machine.Message) {
 	switch m := m.(type) {
 	case AppendRequest, SnapshotRequest, Heartbeat, ReadResponse:
-		n.leads(to, m)
+		n.speaksAsLeader()
+		n.Machine.leads(to, m, n.round())
 	case HeartbeatResponse:
-		proof.Assert("a node responds to a round of its term", m.Term == n.currentTerm && proof.Holds(`$2 <= round[$1]`, m.Term, m.Round))
+		proof.Assert("a node responds to a round of its term",
+			m.Term == n.Machine.currentTerm && proof.Holds(`$2 <= round[$1]`, m.Term, m.Round))
 	default:
-		sent(n.id, to, m)
+		sent(n.ID, to, m)
 	}
 }
 
-// leads describes the messages of a leader.
-func (n *Node) leads(to machine.NodeID, m machine.Message) {
-	proof.Assert("only a leader sends this message", n.lead != nil)
+// speaksAsLeader says that the node leads, or has retired in this step.
+func (n *member) speaksAsLeader() {
+	proof.Assert("only a leader sends this message", n.Machine.lead != nil || n.retires())
+	if n.retires() {
+		v := n.Machine.view()
+		v.round = n.round()
+		v.speaksForTerm()
+	}
+}
+
+// leads describes the messages of a leader that has begun at most some round.
+func (n *Node) leads(to machine.NodeID, m machine.Message, round uint64) {
 	switch m := m.(type) {
 	case AppendRequest:
 		proof.Assert("a leader sends its term, its commit index and written entries of its log",
@@ -145,28 +172,30 @@ func (n *Node) leads(to machine.NodeID, m machine.Message) {
 	case SnapshotRequest:
 		proof.Assert("a leader sends its snapshot", m.Term == n.currentTerm && m.Snapshot == n.snapshot)
 	case Heartbeat:
-		proof.Assert("a leader sends its round", m == Heartbeat{n.currentTerm, n.lead.reads.Round})
+		proof.Assert("a leader sends its round", m.Term == n.currentTerm && m.Round <= round)
 	case ReadResponse:
-		proof.Assert("a quorum has confirmed a forwarded read", n.confirms(to, m.ID, m.Index))
+		proof.Assert("a quorum has confirmed a forwarded read", n.confirms(to, m.ID, m.Index, round))
 	default:
-		proof.Assert("a leader's loops send nothing else", false)
+		proof.Assert("a leader's loops send nothing else", is[Dismissal](m))
 	}
 }
 
 func (n *Node) hasWritten(m AppendRequest) bool {
 	l, count := &n.log, Index(len(m.Entries))
-	return l.holds(m.PrevIndex, m.PrevTerm) && m.PrevIndex+count <= n.lead.written &&
+	return l.holds(m.PrevIndex, m.PrevTerm) && m.PrevIndex+count <= n.writtenEnd() &&
 		(cap(m.Entries) == 0 || proof.Same(m.Entries, l.part(m.PrevIndex+1, m.PrevIndex+count)))
 }
 
-func (n *Node) mayAnswer(id machine.RequestID, i Index) {
-	proof.Assert("a quorum has confirmed a read",
-		proof.Holds(`<<$1, $2>> \in answers`, readOf(n.id, id), i) || n.lead != nil && n.confirms(n.id, id, i))
+func (n *member) mayEndRead(id machine.RequestID, i Index) {
+	if !proof.Holds(`<<$1, $2>> \in answers`, readOf(n.ID, id), i) {
+		n.speaksAsLeader()
+		proof.Assert("a quorum has confirmed a read", n.Machine.confirms(n.ID, id, i, n.round()))
+	}
 }
 
-func (n *Node) confirms(from machine.NodeID, id machine.RequestID, i Index) bool {
+func (n *Node) confirms(from machine.NodeID, id machine.RequestID, i Index, round uint64) bool {
 	return i <= n.commitIndex &&
-		proof.Holds(`Confirmed($1, $2, $3, $4, $5)`, n.id, n.currentTerm, readOf(from, id), i, n.lead.reads.Round)
+		proof.Holds(`Confirmed($1, $2, $3, $4, $5, $6)`, n.id, n.currentTerm, readOf(from, id), i, round, n.members.entry().command)
 }
 
 // applies says that a step takes the application from the old commit index to

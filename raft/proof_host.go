@@ -14,8 +14,8 @@ import (
 
 // note is what the proof knows of a batch.
 type note struct {
-	// between is the image after the first of two records, and after that after
-	// the last record.
+	// between is the image after the first of several records, and after that after
+	// the last record. A third record only ends a repair, which is no part of an image.
 	between, after image
 	meaning        batch
 	campaigns      bool // the last record is the node's vote for itself
@@ -27,9 +27,13 @@ func (n *member) takeNote(out *machine.Output) {
 		return
 	}
 	m := n.Machine
-	now, between := m.image(), n.was.image
-	between.term = now.term
-	between.votedFor = now.votedFor
+	now := m.image()
+	between := now
+	between.removed = n.was.image.removed
+	if is[HardState](out.Records[0]) {
+		between = n.was.image
+		between.term, between.votedFor = now.term, now.votedFor
+	}
 	n.notes = n.notes.With(n.Issued, note{between, now, m.batches[len(m.batches)-1], now.campaigns(n.ID, lastRecord(out))})
 }
 
@@ -47,11 +51,14 @@ func (n *member) numbers(seq machine.Seq) {
 
 func (n *member) stored(machine.Seq) {
 	n.Storage.invariant(n.ID)
-	if n.Partial == 0 {
+	switch n.Partial {
+	case 0:
 		proof.Assert("the disk has the image of its last batch", n.Storage.image() == n.notes(n.Synced).after)
-		return
+	case 1:
+		proof.Assert("the disk has the image of its last record", n.Storage.image() == n.notes(n.Synced+1).between)
+	default:
+		proof.Assert("the disk has the image of its last record", n.Partial == 2 && n.Storage.image() == n.notes(n.Synced+1).after)
 	}
-	proof.Assert("the disk has the image of its last record", n.Partial == 1 && n.Storage.image() == n.notes(n.Synced+1).between)
 }
 
 // persisted treats the meaning of a durable batch as messages of a node to itself.
@@ -69,10 +76,12 @@ func (n *member) persisted(seq machine.Seq) {
 func (n *member) images(w proof.Write) (before, after image) {
 	note := n.notes(w.Seq)
 	before, after = n.notes(w.Seq-1).after, note.after
-	if w.Index > 0 {
+	switch {
+	case w.Index == 2:
+		before = note.after
+	case w.Index == 1:
 		before = note.between
-	}
-	if !isLast(w) {
+	case !isLast(w):
 		after = note.between
 	}
 	return before, after
@@ -83,7 +92,7 @@ func isLast(w proof.Write) bool { return w.Index+1 == w.Count }
 // writes says that a record leads to the next image, and that its batch means no
 // more than that image backs.
 func (n *member) writes(w proof.Write, _ machine.Seq) {
-	proof.Assert("a step writes at most two records", w.Count <= 2)
+	proof.Assert("a step writes at most three records", w.Count <= 3)
 	before, after := n.images(w)
 	before.leadsTo(n.ID, after, w.Record)
 	if !isLast(w) {
@@ -149,7 +158,7 @@ func (n *member) holdsMessage(s machine.Send, _ machine.Seq) {
 func (n *member) maySend(s machine.Send) {
 	switch {
 	case !needsDisk(s.Message):
-		n.Machine.maySendNow(s.To, s.Message)
+		n.maySendNow(s.To, s.Message)
 	case is[VoteRequest](s.Message):
 		sent(n.ID, s.To, s.Message)
 	default:
@@ -170,7 +179,7 @@ func (n *member) sends(s machine.Send) {
 	case HeartbeatResponse:
 		proof.Rule(`Echo($1, $2, $3)`, n.ID, m.Term, m.Round)
 	case ReadResponse:
-		confirmRead(n.ID, readOf(s.To, m.ID), m.Index)
+		n.confirmRead(readOf(s.To, m.ID), m.Index)
 	}
 }
 
@@ -180,7 +189,9 @@ func (n *member) sends(s machine.Send) {
 func (n *member) mayAnswer(reply machine.Reply) {
 	switch r := reply.Result.(type) {
 	case ReadAt:
-		n.Machine.mayAnswer(reply.ID, r.Index)
+		n.mayEndRead(reply.ID, r.Index)
+	case MembersChanged:
+		n.hasChanged(reply.ID, r.Index)
 	case NotApplied:
 		n.mayRefuse(reply.ID)
 	case ReadFailed:
@@ -201,6 +212,12 @@ func (n *member) isTransfer(id machine.RequestID) {
 	proof.Assert("the result of a transfer answers the pending transfer", id == n.was.transfer)
 }
 
+func (n *member) hasChanged(id machine.RequestID, i Index) {
+	m := n.Machine
+	proof.Assert("MembersChanged answers the pending change", id == n.was.change)
+	proof.Assert("the changed members are final and committed", i == m.members.index && m.members.Phase == Final && i <= m.commitIndex)
+}
+
 // answers applies the rules that end a read, or shows that a proposal is lost.
 func (n *member) answers(reply machine.Reply) {
 	if is[NotApplied](reply.Result) {
@@ -212,15 +229,18 @@ func (n *member) answers(reply machine.Reply) {
 	}
 	r := readOf(n.ID, reply.ID)
 	if !proof.Holds(`<<$1, $2>> \in answers`, r, result.Index) {
-		confirmRead(n.ID, r, result.Index)
+		n.confirmRead(r, result.Index)
 	}
 	proof.Rule(`EndRead($1, $2)`, r, result.Index)
 }
 
-func confirmRead(id machine.NodeID, r proof.Atom, i Index) {
+func (n *member) confirmRead(r proof.Atom, i Index) {
+	v, c := n.Machine.view(), n.lastWritten()
+	n.consultsConfig()
+	c.isUsedIn(v.term, v.end)
 	proof.Use("TypeOK")
-	proof.Rule(`ConfirmRead($1, $2, $3, CHOOSE Q \in Quorum : \E <<s, t, j, k>> \in waiting :
-		s = $2 /\ t = term[$1] /\ j = $3 /\ \A m \in Q : echoed[m][t] > k)`, id, r, i)
+	proof.Rule(`JointConfirmRead($1, $2, $3, CHOOSE Q \in Group : Decides(Q, $4) /\ \E <<s, t, j, k>> \in waiting :
+		s = $2 /\ t = term[$1] /\ j = $3 /\ \A m \in Q : echoed[m][t] > k)`, n.ID, r, i, c.command)
 }
 
 // mayApply says that a command has what the node has committed.
@@ -246,6 +266,6 @@ func (n *member) applies(a machine.Apply) {
 	proof.Use("TypeOK", "LogsAreInherited")
 	for i := c.First; i <= n.Machine.commitIndex; i++ {
 		e := n.Machine.log.part(i, i)[0]
-		proof.Rule(`Apply($1, $2, $3, $4)`, n.ID, i, e.Term, proof.Name(e))
+		proof.Rule(`Apply($1, $2, $3, $4)`, n.ID, i, e.Term, e.command())
 	}
 }

@@ -12,15 +12,17 @@ import (
 )
 
 func (s *Storage) invariant(id machine.NodeID) {
-	proof.Assert("the node takes part", s.standing == Standing{})
 	s.log.isWellFormed(s.snapshot)
 	s.log.descends(s.log.end())
+	s.snapshot.hasConfig()
 	s.image().isOnDisk(id)
 }
 
 func (n *Node) invariant() {
 	n.isWellFormed()
 	n.log.descends(n.writtenEnd())
+	n.snapshot.hasConfig()
+	n.hasMembers()
 	n.view().invariant()
 	n.countsVotes()
 	if n.lead == nil {
@@ -29,20 +31,25 @@ func (n *Node) invariant() {
 	proof.Assert("a leader counts only its durable entries", n.lead.stable <= n.lead.written && n.isAckedBy(n.id, n.lead.stable))
 	proof.Assert("a leader counts few idle timeouts", n.lead.idle <= idleTimeouts)
 	n.unwrittenAreOwn()
-	n.hasFollowers()
-	proof.Each(0, len(n.lead.followers), func(i int) {
-		f := &n.lead.followers[i]
+	n.knows(n.lead.followers)
+	n.readsWait()
+}
+
+// knows is true of what a leader has noted about its followers.
+func (n *Node) knows(followers []progress.Follower) {
+	proof.Each(0, len(followers), func(i int) {
+		f := &followers[i]
 		n.tracks(f)
 		n.hasMatch(f)
 		n.hasRound(f)
 	})
-	n.readsWait()
 }
 
 // isWellFormed is the part of the invariant that does not mention the rules.
 func (n *Node) isWellFormed() {
-	n.hasFirstMembers()
-	proof.Assert("the node takes part", n.id != None && n.standing == Standing{} && n.readmitted == 0 && n.barrier == 0)
+	proof.Assert("the node has an ID and no lease", n.id != None && n.config.hasNoLeases() && n.barrier == 0)
+	proof.Assert("a node that is removed or under repair follows", n.role == Follower || n.standing == Standing{} && n.readmitted == 0)
+	proof.Assert("only a node under repair is readmitted", n.readmitted == 0 || n.standing.Repair != 0)
 	proof.Assert("exactly a leader has a leadership", n.role <= Leader && (n.role == Leader) == (n.lead != nil))
 	proof.Assert("a candidate or leader has voted for itself", n.role < Candidate || n.currentTerm > 0 && n.votedFor == n.id)
 	issued, durable := n.journal.Counts()
@@ -50,11 +57,6 @@ func (n *Node) isWellFormed() {
 	n.log.isWellFormed(n.snapshot)
 	proof.Assert("the commit index is in the written log",
 		n.snapshot.Index <= n.commitIndex && n.commitIndex <= n.writtenEnd() && n.writtenEnd() <= n.log.end())
-}
-
-func (n *Node) hasFirstMembers() {
-	proof.Assert("the members are the first ones", n.members == n.config.first)
-	proof.Assert("the configuration stays", n.config.isPlain())
 }
 
 func (n *Node) countsVotes() {
@@ -76,19 +78,9 @@ func (n *Node) isAckedBy(id machine.NodeID, i Index) bool {
 func (n *Node) unwrittenAreOwn() {
 	proof.Each(n.lead.written-n.log.base, Index(len(n.log.entries)), func(k Index) {
 		e := n.log.entries[k]
-		proof.Assert("unwritten entries have the leader's term and no members", e.Term == n.currentTerm && e.isPlain())
+		proof.Assert("unwritten entries have the leader's term", e.Term == n.currentTerm)
+		proof.Assert("only the last configuration is unwritten", e.Kind != Members || n.log.base+1+k == n.members.index)
 	})
-}
-
-func (n *Node) hasFollowers() {
-	all := n.config.first.all
-	proof.Each(0, len(all), func(i int) {
-		proof.Assert("the other voters are followers", all[i].ID == n.id || isFollower(n.lead.followers, all[i].ID))
-	})
-}
-
-func isFollower(followers []progress.Follower, id machine.NodeID) bool {
-	return proof.Exists(0, len(followers), func(k int) bool { return followers[k].ID == id })
 }
 
 func (n *Node) tracks(f *progress.Follower) {

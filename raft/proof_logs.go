@@ -66,27 +66,27 @@ func (end position) matches(leader Term, i Index) bool {
 }
 
 func isCommand(i Index, e Entry) bool {
-	return proof.Holds(`<<$1, $2, $3>> \in commands`, i, e.Term, proof.Name(e))
+	return proof.Holds(`<<$1, $2, $3>> \in commands`, i, e.Term, e.command())
 }
+
+// command returns the command of the rules that an entry has.
+func (e Entry) command() proof.Atom { return proof.Name(Entry{Kind: e.Kind, Data: e.Data}) }
 
 // areLeaders says that the leader of t has these entries after prev.
 func areLeaders(t Term, prev Index, entries []Entry) {
 	bounded(prev)
 	proof.Each(0, Index(len(entries)), func(k Index) {
 		e := entries[k]
-		proof.Assert("a leader has the entries, with their commands and without members",
-			leaderHas(t, position{prev + 1 + k, e.Term}) && isCommand(prev+1+k, e) && e.isPlain())
+		proof.Assert("a leader has the entries, with their commands",
+			leaderHas(t, position{prev + 1 + k, e.Term}) && isCommand(prev+1+k, e) && e.isWellFormed())
 	})
 }
 
-func (e Entry) isPlain() bool { return e.Term > 0 && e.Kind != Members }
-
-func (s SnapshotMeta) isPlain() bool { return s.Members == "" && s.MembersIndex == 0 && !s.Bare }
+func (e Entry) isWellFormed() bool { return e.Term > 0 && (e.Kind == Members) == isConfig(e.command()) }
 
 func (l *log) isWellFormed(s SnapshotMeta) {
 	bounded(l.base)
 	proof.Assert("the log has the snapshot's last entry", l.holds(s.Index, s.Term))
-	proof.Assert("the snapshot has no members", s.isPlain())
 }
 
 // descends says that up to last, the log is a part of the log that ends there.

@@ -6,6 +6,8 @@ package raft
 // needs none: the verifier forgets what it writes. Other helpers are inlined.
 
 import (
+	"math"
+
 	"github.com/tenet-go/tenet/internal/pending"
 	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/machine"
@@ -40,31 +42,11 @@ func isAppendedTo[T any](read func() []T) {
 
 // The members.
 
-//proof:around decodedMembers
-func aroundDecodedMembers(data string, index Index, before *members) *members {
-	proof.Assert("no entry and no snapshot has members", false)
-	return decodedMembers(data, index, before)
-}
-
-//proof:around checkConfiguration
-func aroundCheckConfiguration(data string) error {
-	proof.Assert("no entry and no snapshot has members", false)
-	return checkConfiguration(data)
-}
-
 //proof:contract (*Node).isWitness
 func isWitnessContract(n *Node, id machine.NodeID) bool {
 	proof.Assert("there is no witness", len(n.members.witnesses) == 0)
 	is := n.isWitness(id)
 	proof.Assert("no node is a witness", !is)
-	return is
-}
-
-//proof:contract (*Node).isGone
-func isGoneContract(n *Node, id machine.NodeID) bool {
-	proof.Assert("the members have not changed", n.members.index == 0 && len(n.members.Gone) == 0)
-	is := n.isGone(id)
-	proof.Assert("no node was removed", !is)
 	return is
 }
 
@@ -76,15 +58,13 @@ func votersContract(j quorum.Joint) []machine.NodeID {
 	return voters
 }
 
-//proof:loop (*members).at 1
-//proof:loop (*members).with 1
-func membersLoop(m, m0 *members) { proof.Assert("the members stay", m == m0) }
-
 //proof:contract replog.Find
 func findContract(members []replog.Member, id machine.NodeID) (replog.Member, bool) {
 	m, ok := replog.Find(members, id)
 	if !ok {
 		findLoop(members, id, len(members))
+	} else {
+		proof.Assert("the member is in the list", proof.Exists(0, len(members), func(k int) bool { return members[k] == m }))
 	}
 	return m, ok
 }
@@ -94,23 +74,22 @@ func findLoop(members []replog.Member, id machine.NodeID, done int) {
 	proof.Each(0, done, func(k int) { proof.Assert("the member is not among those before", members[k].ID != id) })
 }
 
-//proof:loop (*leadership).follower 1
-func followerLoop(l *leadership, id machine.NodeID, done int) {
-	proof.Each(0, done, func(k int) { proof.Assert("the follower is not among those before", l.followers[k].ID != id) })
+//proof:contract (*Node).enlist
+func enlistContract(n *Node) {
+	proof.Assert("a leader has members", n != nil && n.config != nil && n.lead != nil && n.members != nil && n.lead.written < math.MaxUint64)
+	n.knows(n.lead.followers)
+	proof.Modifies(&n.lead.followers)
+	then := proof.Now()
+	n.enlist()
+	proof.Assert("the followers have new memory", proof.Fresh(then, n.lead.followers))
+	n.knows(n.lead.followers)
 }
 
 //proof:loop (*Node).enlist 1
-func enlistLoop(n *Node, all []replog.Member, followers []progress.Follower, done int) {
-	proof.Each(0, len(followers), func(k int) {
-		f := &followers[k]
-		proof.Assert("a new follower has acknowledged nothing", f.Match == 0 && f.Round == 0)
-		proof.Assert("a new follower is probed", f.State == progress.Probe && f.Next == n.lead.written+1 && f.Inflight.InBounds())
-	})
-	proof.Each(0, done, func(k int) {
-		isLast := len(followers) > 0 && followers[len(followers)-1].ID == all[k].ID // spares the solver a search
-		proof.Assert("the other voters become followers", all[k].ID == n.id || isLast || isFollower(followers, all[k].ID))
-	})
-}
+func enlistLoop(n *Node, followers []progress.Follower) { n.knows(followers) }
+
+//proof:loop (*Node).membersCommitted 1
+func dismissLoop(n *Node, out *machine.Output) { n.hasLed(out) }
 
 // The log.
 
@@ -140,12 +119,38 @@ func replaceLoop(n *Node, prev, prev0 Index, entries, entries0 []Entry) {
 	proof.Assert("the log has the last skipped entry", prev == prev0 || n.log.holds(prev, entries0[prev-prev0-1].Term))
 }
 
+//proof:contract (*Node).splice
+//proof:split (*Node).splice
+func spliceContract(n *Node, prev Index, entries []Entry) {
+	proof.Assert("a follower takes entries", n != nil && n.role == Follower && n.lead == nil && len(entries) > 0)
+	l := &n.log
+	n.hasLogUpTo(prev)
+	n.hasMembers()
+	proof.Assert("the leader has the entry before the new ones", leaderHas(n.currentTerm, l.at(prev)))
+	areLeaders(n.currentTerm, prev, entries)
+	proof.Assert("the entries are not in the log's room", proof.Disjoint(entries, spare(l.entries)))
+	proof.Modifies(&l.entries, spare(l.entries), &n.members)
+	then, old, last, end := proof.Now(), l.entries, l.at(l.end()), Append{prev, entries}.end()
+	before := l.at(prev)
+
+	n.splice(prev, entries)
+
+	inherits(n.currentTerm, end)
+	compare(last.term, n.currentTerm, before)
+	proof.Assert("the log ends with the last entry", l.end() == end.index && l.at(end.index) == end)
+	n.hasLogUpTo(end.index)
+	n.hasMembers()
+	keepsMemory := proof.Same(l.entries[:0], old[:0]) && len(l.entries) >= len(old)
+	proof.Assert("the log grows into its room, or has new memory", keepsMemory || proof.Fresh(then, l.entries))
+}
+
 //proof:loop (*Node).request 1
 func proposeAllLoop(n *Node) {
 	proof.Assert("the written log stays", n.writtenEnd() <= n.log.end() && n.view() == atEntry(n.view))
 	n.log.isWellFormed(n.snapshot)
 	n.log.descends(n.writtenEnd())
 	n.unwrittenAreOwn()
+	n.hasMembersAt(n.members.index, n.members.data, n.log.end())
 	proof.Assert("the node owns its spare capacity", proof.Owned(spare(n.log.entries)) && proof.Owned(spare(n.proposals)))
 }
 
@@ -180,6 +185,7 @@ func preVoteLoop(n *Node, out *machine.Output) {
 }
 
 //proof:loop (*Node).call 1
+//proof:loop (*Node).call 2
 //proof:loop (*Node).sleep 1
 func quietLoop(n *Node, out *machine.Output) {
 	old := atEntry(func() int { return len(out.Sends) })
@@ -249,14 +255,14 @@ func sendHeartbeatsContract(n *Node, out *machine.Output) {
 // beginsSending begins the contract of a function with which a leader sends.
 func (n *Node) beginsSending(out *machine.Output) {
 	bounded(n.log.base)
-	proof.Assert("a leader without witnesses sends", n.lead != nil && n.lead.written <= n.log.end() && len(n.members.witnesses) == 0)
+	proof.Assert("a leader without witnesses sends", n.lead != nil && n.lead.written <= n.log.end() && n.members != nil && len(n.members.witnesses) == 0)
 	n.hasLed(out)
 	proof.Modifies(&out.Sends, out.Sends)
 }
 
 // hasLed is true of what a leader has sent so far in a step.
 func (n *Node) hasLed(out *machine.Output) {
-	proof.Each(0, len(out.Sends), func(i int) { n.leads(out.Sends[i].To, out.Sends[i].Message) })
+	proof.Each(0, len(out.Sends), func(i int) { n.leads(out.Sends[i].To, out.Sends[i].Message, n.lead.reads.Round) })
 }
 
 // The reads.

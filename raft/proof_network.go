@@ -30,7 +30,8 @@ func decoded(m machine.Message) machine.Message {
 // may be begun only by the leader of its term.
 func owner(step proof.Step, id machine.NodeID) proof.Owner {
 	switch step.Rule {
-	case "AdvanceTerm", "Campaign", "StepDown", "BecomeLeader", "AppendEntry", "Accept", "Commit", "LearnCommit", "InstallSnapshot":
+	case "AdvanceTerm", "Campaign", "StepDown", "JointBecomeLeader", "Propose", "Reconfigure", "Accept", "JointCommit",
+		"LearnCommit", "InstallSnapshot":
 		if step.Holds("n = $1", id) {
 			return proof.Memory
 		}
@@ -49,9 +50,11 @@ func owner(step proof.Step, id machine.NodeID) proof.Owner {
 // logsGrow has the lemmas by which a term has one leader, whose log only grows.
 func logsGrow(step proof.Step) {
 	switch step.Rule {
-	case "BecomeLeader":
-		proof.Use("TypeOK", "WinnersAreFirst", "LogsAreRooted", "RolesAreElected", "ElectionSafety", "ElectorsVoted")
-	case "AppendEntry":
+	case "JointBecomeLeader":
+		proof.Use("WinnersAreFirst")
+		proof.Assert("the term has no leader", step.Holds(`~HasLeader(term[n])`))
+		proof.Use("TypeOK", "LogsAreRooted", "RolesAreElected", "ElectionSafety", "ElectorsVoted")
+	case "Propose", "Reconfigure":
 		proof.Use("LeaderHasItsLog", "RolesAreElected", "ElectionSafety", "ElectorsVoted")
 		proof.Assert("a leader has its log", step.Holds(`leaderLog[term[n]] \subseteq log[n]`))
 	case "BeginRound":

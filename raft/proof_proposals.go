@@ -103,7 +103,7 @@ func (n *member) tracksProposals() {
 // createsOnlyProposed is true of the entries for which a step applies the rule
 // AppendEntry. No other rule adds a command.
 func (n *member) createsOnlyProposed(out *machine.Output) {
-	if r, ok := lastRecord(out).(Append); ok && n.Machine.lead != nil {
+	if r, ok := logRecord(out).(Append); ok && (n.Machine.lead != nil || n.retires()) {
 		n.areProposed(n.was.view.end.index, r.Entries)
 	}
 }
@@ -174,10 +174,11 @@ func (n *Node) isOverwritten(at position) bool {
 	return at.index <= n.commitIndex && n.log.spans(at.index) && n.log.termAt(at.index) != at.term
 }
 
-// wasUnwritten reports whether the node led before the step, and had passed an
+// hadUnwritten reports whether the node led before the step, and has passed an
 // entry neither to its disk nor to a follower.
-func (v view) wasUnwritten(at position) bool {
-	return v.role == Leader && at.term == v.term && at.index > v.end.index
+func (was past) hadUnwritten(at position) bool {
+	v := was.view
+	return v.role == Leader && !was.flushes && at.term == v.term && at.index > v.end.index
 }
 
 // hasEnded reports whether the term of a leader is over, with the log of this view.
@@ -189,7 +190,7 @@ func (v view) hasEnded() bool {
 func (n *member) mayRefuse(id machine.RequestID) {
 	at := n.proposed.byID(id).at
 	if !n.Machine.isOverwritten(at) {
-		proof.Assert("a proposal that is not applied is overwritten or unwritten", n.was.view.wasUnwritten(at) && n.Machine.lead == nil)
+		proof.Assert("a proposal that is not applied is overwritten or unwritten", n.was.hadUnwritten(at) && n.Machine.lead == nil)
 		proof.Assert("the term of an unwritten proposal is over", n.was.view.hasEnded())
 	}
 }

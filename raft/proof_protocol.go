@@ -16,44 +16,58 @@ import (
 // supports states the settings that the proof covers. All others, such as
 // PreVote, CheckQuorum, Quiet and the limits, may have any value.
 func supports(c Config) {
-	proof.Assume("the cluster has no leases and no witnesses, and no node joins or is repaired",
-		c.lease == 0 && c.leaseWait == 0 && len(c.Witnesses) == 0 && c.Join == 0)
+	proof.Assume("the cluster has no leases and no witnesses", c.lease == 0 && c.leaseWait == 0 && len(c.Witnesses) == 0)
 }
 
 // isBuilt is true of each Protocol from New.
 func isBuilt(p *Protocol) {
 	proof.Assert("the Protocol has members", p != nil && p.config != nil && p.config.first != nil)
 	c := p.config
-	proof.Assert("the first members are plain voters", c.isPlain())
-	proof.Assert("a quorum counts each voter", len(c.voters()) == len(c.Voters))
+	m := c.first
+	proof.Assert("the cluster has no leases", c.hasNoLeases())
+	proof.Assert("the first members are final, and have no entry", m.Phase == Final && m.index == 0 && m.data == "")
+	proof.Assert("they are one list without witnesses", proof.Same(m.Old, m.New) && proof.Same(m.all, m.New) && len(m.witnesses) == 0)
+	proof.Assert("they have all configured voters", len(m.New) == len(c.Voters) && len(m.quorum) == 1 && len(m.quorum[0]) == len(c.Voters))
 	proof.Each(0, len(c.Voters), func(i int) {
-		proof.Assert("a quorum counts the configured voters", c.voters()[i] == c.Voters[i])
+		proof.Assert("a configured voter is a member", m.New[i].ID == c.Voters[i] && m.New[i].Kind == replog.Voter)
+		proof.Assert("a quorum counts the configured voters", m.quorum[0][i] == c.Voters[i])
 	})
-	areDistinct(c.Voters)
-}
-
-// areDistinct says that each node is listed once, and is not None.
-func areDistinct(ids []machine.NodeID) {
-	proof.Each(0, len(ids), func(i int) {
-		proof.Assert("no voter is None", ids[i] != None)
-		proof.Each(0, i, func(k int) { proof.Assert("no voter is listed twice", ids[k] < ids[i]) })
-	})
+	proof.Hide(func() { ascending(c.Voters) })
 }
 
 func (n *member) configured() {
-	all := n.Protocol.config.first.all
-	proof.Assume("each node is among `Config.Voters`", proof.Exists(0, len(all), func(i int) bool { return all[i].ID == n.ID }))
+	c := n.Protocol.config
+	proof.Hide(func() {
+		proof.Assume("each node is among `Config.Voters`, or joins", c.admits(n.ID))
+		proof.Assume("all nodes that have `Config.Voters` have the same", c.hasFirstVoters())
+	})
+	n.Protocol.mayStart(n.ID)
 }
 
-func (c *Config) isPlain() bool {
-	m := c.first
-	return c.lease == 0 && c.leaseWait == 0 && c.Join == 0 &&
-		m.index == 0 && m.Phase == Final && len(m.Gone) == 0 && len(m.witnesses) == 0 &&
-		len(m.quorum) == 1 && len(m.all) > 0 && len(m.all) == len(c.voters()) &&
-		proof.Forall(0, len(m.all), func(i int) bool { return m.all[i].ID == c.voters()[i] })
+func (c *Config) admits(id machine.NodeID) bool {
+	return id != None && (c.Join != 0 || isListed(c.Voters, id))
 }
 
-func (c *Config) voters() quorum.Majority { return c.first.quorum[0] }
+func (c *Config) hasFirstVoters() bool {
+	first := newOf(configEntry{}.command)
+	return len(c.Voters) == 0 || proof.Forall(0, len(c.Voters), func(k int) bool { return first.has(c.Voters[k]) }) &&
+		first.isAmong(func(id machine.NodeID) bool { return isListed(c.Voters, id) })
+}
+
+//proof:lemma
+func (p *Protocol) mayStart(id machine.NodeID) {
+	proof.Given(func() {
+		isBuilt(p)
+		ascending(p.config.Voters)
+		proof.Assert("the node is configured", p.config.admits(id) && p.config.hasFirstVoters())
+	})
+	c := p.config
+	c.hasFirstMembers()
+	all := c.first.all
+	proof.Assert("the node is a member, or joins", c.Join != 0 || proof.Exists(0, len(all), func(k int) bool { return all[k].ID == id }))
+}
+
+func (c *Config) hasNoLeases() bool { return c.lease == 0 && c.leaseWait == 0 }
 
 // sortedContract leaves out where the elements come from, which would send the
 // solver in circles.
@@ -76,7 +90,7 @@ func joinContract(errs []error) error { return errors.Join(errs...) }
 func mistakesLoop(all []machine.NodeID, wrong, wrong0 []error, done int) {
 	proof.Assert("no mistake is forgotten", len(wrong) >= len(wrong0))
 	if len(wrong) == 0 {
-		areDistinct(all[:done])
+		ascending(all[:done])
 	}
 }
 
@@ -88,11 +102,10 @@ func ofKindLoop(kind replog.Kind, ids []machine.NodeID, members []replog.Member,
 	})
 }
 
+// The variable first exists only in New.
+//
 //proof:loop voting 1
-func votingLoop(members []replog.Member, ids quorum.Majority, done int) {
+func firstVotersLoop(first []replog.Member, ids quorum.Majority, done int) {
 	proof.Assert("each member votes", len(ids) == done)
-	proof.Each(0, done, func(i int) { proof.Assert("the voters have the order of the members", ids[i] == members[i].ID) })
+	proof.Each(0, done, func(i int) { proof.Assert("the voters have the order of the members", ids[i] == first[i].ID) })
 }
-
-//proof:loop newMembers 2
-func witnessesLoop(m *members) { proof.Assert("no member is a witness", len(m.witnesses) == 0) }

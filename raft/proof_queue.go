@@ -23,6 +23,7 @@ func proposedLoop(n *member, done int) {
 //proof:contract (*Node).settle
 func settleContract(m *Node, out *machine.Output, n *member) []Proposal {
 	proof.Assert("the machine is that of the member", n != nil && m != nil && n.Machine == m && out != nil)
+	proof.Assert("a Flush commits nothing", !n.was.flushes)
 	old := n.was.view.commit
 	bounded(m.log.base)
 	proof.Assert("written entries are newly committed",
@@ -82,19 +83,61 @@ func dropLoop(q []Proposal, kept int, term, written uint64) {
 	})
 }
 
-// These loops run while a leader abdicates.
-//
+//proof:contract (*Node).answerClients
+func answerClientsContract(m *Node, out *machine.Output, n *member) {
+	proof.Assert("the machine is that of the member", n != nil && m != nil && n.Machine == m && out != nil)
+	proof.Assert("a leader abdicates with the transfer that it had", m.lead != nil && m.lead.transfer.id == n.was.transfer)
+	reads, queue := m.lead.reads.Waiting, m.proposals
+	isUnwritten := func(p Proposal) bool { return p.Term == m.currentTerm && p.Index > m.lead.written }
+	proof.Each(0, len(reads), func(k int) {
+		proof.Assert("the reads that wait have begun", proof.Holds(`HasBegun($1)`, readOf(reads[k].From, reads[k].ID)))
+	})
+	proof.Assert("the node has its ID", m.id == n.ID)
+	proof.Each(0, len(queue), func(k int) {
+		p := queue[k]
+		proof.Assert("an unwritten proposal was so before the step", !isUnwritten(p) || n.was.hadUnwritten(n.proposed.byID(p.ID).at))
+	})
+	proof.Assert("the round is small", n.was.view.round < 1<<63)
+	proof.Split(n.was.flushes)
+	n.hasLastReplies(out)
+	proof.Modifies(&m.lead.change, &m.proposals, &out.Replies, out.Replies)
+	then, replies := proof.Now(), out.Replies[:0]
+
+	m.answerClients(out)
+
+	n.hasLastReplies(out)
+	kept := len(m.proposals)
+	proof.Assert("the queue keeps its beginning, and no room", kept <= len(queue) && proof.Same(m.proposals, queue[:kept:kept]))
+	proof.Assert("the last proposal is written", kept == 0 || !isUnwritten(queue[kept-1]))
+	proof.Assert("replies are only appended", proof.Same(out.Replies[:0], replies) || proof.Fresh(then, out.Replies))
+}
+
 //proof:loop (*pending.Reads).Fail 1
 //proof:loop (*pending.Proposals).DropUnwritten 2
 func abdicatingLoop(n *member, out *machine.Output) {
-	proof.Each(0, len(out.Replies), func(i int) { n.endsWithLeadership(out.Replies[i]) })
+	isAppendedTo(func() []machine.Reply { return out.Replies })
+	n.hasLastReplies(out)
 }
 
-// These loops run when the commit index has risen, perhaps after an abdication.
+// hasLastReplies is true of the replies so far, in a step in which a leader abdicates. The
+// two cases have their own quantifiers, so that the solver gets only the one that applies.
+func (n *member) hasLastReplies(out *machine.Output) {
+	if n.was.flushes {
+		proof.Each(0, len(out.Replies), func(i int) { n.endsWithRetirement(out.Replies[i]) })
+	} else {
+		proof.Each(0, len(out.Replies), func(i int) { n.endsWithLeadership(out.Replies[i]) })
+	}
+}
+
+// These loops run when the commit index has risen or the node leaves, perhaps after an abdication.
 //
 //proof:loop (*pending.Proposals).Settle 2
 //proof:loop (*pending.Proposals).Abandon 1
 func settlingLoop(n *member, out *machine.Output) {
+	if n.was.flushes {
+		n.hasLastReplies(out)
+		return
+	}
 	proof.Each(0, len(out.Replies), func(i int) {
 		reply := out.Replies[i]
 		if !n.isSettled(reply) {
@@ -109,11 +152,23 @@ func (n *member) isSettled(reply machine.Reply) bool {
 	return is[Unknown](reply.Result) || is[NotApplied](reply.Result) && n.Machine.isOverwritten(n.proposed.byID(reply.ID).at)
 }
 
-// endsWithLeadership is true of the replies of a leader that abdicates.
+// endsWithRetirement is true of the replies of a leader that abdicates after its Flush.
+func (n *member) endsWithRetirement(reply machine.Reply) {
+	switch reply.Result.(type) {
+	case ReadFailed:
+		n.isRead(reply.ID)
+	case LeadershipTransferred:
+		n.isTransfer(reply.ID)
+	default:
+		n.isAnswer(reply, n.was.view.round+1) // from before it retires
+	}
+}
+
+// endsWithLeadership is true of the replies of a leader that abdicates in any other step.
 func (n *member) endsWithLeadership(reply machine.Reply) {
 	switch reply.Result.(type) {
 	case NotApplied:
-		proof.Assert("only unwritten proposals are refused", n.was.view.wasUnwritten(n.proposed.byID(reply.ID).at))
+		proof.Assert("only unwritten proposals are refused", n.was.hadUnwritten(n.proposed.byID(reply.ID).at))
 	case ReadFailed:
 		n.isRead(reply.ID)
 	case LeadershipTransferred:
@@ -125,12 +180,18 @@ func (n *member) endsWithLeadership(reply machine.Reply) {
 
 // hasAnswered is true of a leader's replies so far in a step that confirms reads.
 func (n *member) hasAnswered(out *machine.Output) {
-	proof.Each(0, len(out.Replies), func(i int) {
-		reply := out.Replies[i]
-		if r, ok := reply.Result.(ReadAt); ok {
-			proof.Assert("a quorum has confirmed a read", n.Machine.confirms(n.Machine.id, reply.ID, r.Index))
-		} else {
-			proof.Assert("a leader has only settled proposals", n.isSettled(reply))
-		}
-	})
+	proof.Each(0, len(out.Replies), func(i int) { n.isAnswer(out.Replies[i], n.Machine.lead.reads.Round) })
+}
+
+// isAnswer is true of a reply of a leader that has begun at most some round.
+func (n *member) isAnswer(reply machine.Reply, round uint64) {
+	m := n.Machine
+	switch r := reply.Result.(type) {
+	case ReadAt:
+		proof.Assert("a quorum has confirmed a read", m.confirms(m.id, reply.ID, r.Index, round))
+	case MembersChanged:
+		n.hasChanged(reply.ID, r.Index)
+	default:
+		proof.Assert("a leader has only settled proposals", n.isSettled(reply))
+	}
 }

@@ -26,40 +26,96 @@ func (t *tally) lists(voters quorum.Majority, backs func(machine.NodeID) bool) {
 	})
 }
 
-// decides is the only link between the voters and the constant Quorum.
+// outvotes and decides are the only links between the counting and the constant Majority.
 //
-//proof:axiom the quorums of the rules are the majorities of `Protocol.Voters`, which all nodes share
-func (t *tally) decides(c *Config, voters quorum.Majority, backs func(machine.NodeID) bool) {
+//proof:axiom the constant `Majority` of the rules has each set with more than half of a group
+func (t *tally) outvotes(g group, voters quorum.Majority, backs func(machine.NodeID) bool) {
 	proof.Given(func() {
-		proof.Assert("the configured voters are counted", proof.Same(voters, c.voters()))
+		proof.Hide(func() { g.isListedIn(voters) })
 		t.lists(voters, backs)
 		proof.Assert("more than half of the voters are counted", 2*t.count > len(voters))
 	})
-	proof.Assert("the voters are a quorum", isQuorum(backs))
+	proof.Assert("the voters are a majority", g.isBacked(backs))
 }
 
-func isQuorum(backs func(machine.NodeID) bool) bool {
-	return proof.Holds(`\E Q \in Quorum : \A m \in Q : m \in $1`, backs)
+//proof:axiom the union of two majorities is a majority of both groups
+func decides(config proof.Atom, backs func(machine.NodeID) bool) {
+	proof.Given(func() {
+		proof.Assert("both groups have a majority", oldOf(config).isBacked(backs) && newOf(config).isBacked(backs))
+	})
+	proof.Assert("the voters are a quorum", isQuorum(config, backs))
+}
+
+func (g group) isBacked(backs func(machine.NodeID) bool) bool {
+	if g.isNew {
+		return proof.Holds(`Outvote($2, New[$1])`, g.config, backs)
+	}
+	return proof.Holds(`Outvote($2, Old[$1])`, g.config, backs)
+}
+
+func isQuorum(config proof.Atom, backs func(machine.NodeID) bool) bool {
+	return proof.Holds(`\E Q \in Group : Decides(Q, $1) /\ Q \subseteq $2`, config, backs)
+}
+
+// wins concludes from a tally of one of the members' majorities.
+func (t *tally) wins(m *members, voters quorum.Majority, backs func(machine.NodeID) bool) {
+	command := m.entry().command
+	if proof.Same(voters, m.quorum[0]) {
+		t.outvotes(oldOf(command), m.quorum[0], backs)
+	}
+	if last := m.quorum[len(m.quorum)-1]; proof.Same(voters, last) {
+		t.outvotes(newOf(command), last, backs)
+	}
+}
+
+// areBacked says that the first of the members' majorities, up to some count, back something.
+func (m *members) areBacked(count int, backs func(machine.NodeID) bool) {
+	command := m.entry().command
+	proof.Assert("the old voters have a majority", count == 0 || m.areKnown() && oldOf(command).isBacked(backs))
+	proof.Assert("the new voters have a majority", count < len(m.quorum) || newOf(command).isBacked(backs))
+}
+
+//proof:contract (*Node).addVote
+//nolint:unparam // it takes proof.Modifies for a panic
+func addVoteContract(n *Node, id machine.NodeID) {
+	proof.Assert("a candidate counts only votes of its term", n != nil && (n.role != Candidate || n.hasVoteOf(id)))
+	n.countsVotes()
+	proof.Modifies(&n.votes)
+	n.addVote(id)
+	n.countsVotes()
 }
 
 //proof:contract (*Node).won
 func wonContract(n *Node) bool {
-	n.hasFirstMembers()
+	proof.Assert("the node has members", n != nil && n.members != nil)
+	hidden(n.members, (*members).haveQuorum)
 	n.countsVotes()
 	won := n.won()
-	proof.Assert("a candidate wins with the votes of a quorum", !won || n.role != Candidate || isQuorum(n.hasVoteOf))
+	if won && n.role == Candidate {
+		proof.Assert("a candidate wins only among members that it knows", n.members.areKnown())
+		proof.Assert("a candidate wins with the votes of a quorum", isQuorum(n.members.entry().command, n.hasVoteOf))
+	}
 	return won
 }
 
 // A pre-vote and a leader's check of its quorum prove nothing, so only a
 // candidate keeps a tally.
 //
+//proof:around (quorum.Joint).Holds
+func aroundJointHolds(j quorum.Joint, yes func(machine.NodeID) bool, n *Node) bool {
+	holds := j.Holds(yes)
+	if holds && n.role == Candidate {
+		decides(n.members.entry().command, n.hasVoteOf)
+	}
+	return holds
+}
+
 //proof:around (quorum.Majority).Holds
 func aroundHolds(m quorum.Majority, yes func(machine.NodeID) bool, n *Node) bool {
 	t := &tally{place: func(int) int { return 0 }}
 	holds := m.Holds(yes)
 	if holds && n.role == Candidate {
-		t.decides(n.config, m, n.hasVoteOf)
+		t.wins(n.members, m, n.hasVoteOf)
 	}
 	return holds
 }
@@ -87,34 +143,57 @@ func holdsLoop(n *Node, m quorum.Majority, t *tally, count, done int) {
 
 //proof:loop (quorum.Joint).Holds 1
 func jointHoldsLoop(n *Node, done int) {
-	proof.Assert("the first majority holds", done == 0 || n.role != Candidate || isQuorum(n.hasVoteOf))
+	if n.role == Candidate {
+		n.members.areBacked(done, n.hasVoteOf)
+	}
 }
 
 // reaching reports whether a voter has reached a number, and so all below it.
 type reaching func(id machine.NodeID, x uint64) bool
 
-//proof:around (*Node).advanceCommit
-func aroundAdvanceCommit(n *Node, out *machine.Output) {
+func (r reaching) at(x uint64) func(machine.NodeID) bool {
+	return func(id machine.NodeID) bool { return r(id, x) }
+}
+
+//proof:contract (*Node).quorumMatch
+func quorumMatchContract(n *Node) Index {
+	proof.Assert("a leader has members", n != nil && n.lead != nil && n.members != nil)
+	hidden(n.members, (*members).haveQuorum)
+	proof.Assert("a leader counts only its durable entries", n.lead.stable <= n.lead.written && n.isAckedBy(n.id, n.lead.stable))
+	proof.Each(0, len(n.lead.followers), func(i int) { n.hasMatch(&n.lead.followers[i]) })
 	reached := reaching(func(id machine.NodeID, i Index) bool { return i <= n.lead.written && n.isAckedBy(id, i) })
 	_ = reached // for the calls of Committed below
-	n.advanceCommit(out)
+	index := n.quorumMatch()
+	proof.Assert("the index is written", index <= n.lead.written)
+	proof.Assert("a quorum has acknowledged the index",
+		index == 0 || isQuorum(n.members.entry().command, func(id machine.NodeID) bool { return n.isAckedBy(id, index) }))
+	return index
+}
+
+//proof:contract (*Node).quorumRound
+func quorumRoundContract(n *Node) uint64 {
+	proof.Assert("a leader has members", n != nil && n.lead != nil && n.members != nil)
+	hidden(n.members, (*members).haveQuorum)
+	proof.Each(0, len(n.lead.followers), func(i int) { n.hasRound(&n.lead.followers[i]) })
+	reached := reaching(func(id machine.NodeID, round uint64) bool {
+		return id == n.id && round <= n.lead.reads.Round || proof.Holds(`Echoed($1, $2, $3)`, id, n.currentTerm, round)
+	})
+	round := n.quorumRound()
+	proof.Assert("a quorum has responded to the round", round == 0 || isQuorum(n.members.entry().command, reached.at(round)))
+	return round
 }
 
 //proof:contract (*Node).confirmReads
 func confirmReadsContract(m *Node, out *machine.Output, n *member) {
 	proof.Assert("the machine is that of the member", n != nil && n.Machine == m)
-	m.hasFirstMembers()
-	m.hasFollowers()
+	proof.Assert("a leader has members", m != nil && m.lead != nil && m.members != nil)
+	hidden(m.members, (*members).haveQuorum)
 	m.readsWait()
 	n.hasAnswered(out)
 	proof.Each(0, len(m.lead.followers), func(i int) { m.hasRound(&m.lead.followers[i]) })
 	m.beginsSending(out)
 	proof.Modifies(&m.lead.reads.Waiting, m.lead.reads.Waiting, &out.Replies, out.Replies)
 	waiting := len(m.lead.reads.Waiting)
-	reached := reaching(func(id machine.NodeID, round uint64) bool {
-		return id == m.id && round <= m.lead.reads.Round || proof.Holds(`Echoed($1, $2, $3)`, id, m.currentTerm, round)
-	})
-	_ = reached // for the calls of Committed below
 	m.confirmReads(out)
 	proof.Assert("no read is added", len(m.lead.reads.Waiting) <= waiting)
 	m.readsWait()
@@ -122,13 +201,25 @@ func confirmReadsContract(m *Node, out *machine.Output, n *member) {
 	m.hasLed(out)
 }
 
+//proof:around (quorum.Joint).Committed
+func aroundJointCommitted(j quorum.Joint, index func(machine.NodeID) uint64, n *Node, reached reaching) uint64 {
+	x := j.Committed(index)
+	if x > 0 {
+		decides(n.members.entry().command, reached.at(x))
+	}
+	return x
+}
+
 // The voters with the largest numbers have reached the result.
 //
 //proof:around (quorum.Majority).Committed
 func aroundCommitted(m quorum.Majority, index func(machine.NodeID) uint64, n *Node, reached reaching) uint64 {
-	x, count := m.Committed(index), len(m)/2+1
-	t := tally{place: func(k int) int { return proof.BeforeSort(len(m) - count + k) }, count: count}
-	t.decides(n.config, m, func(id machine.NodeID) bool { return reached(id, x) })
+	x := m.Committed(index)
+	if x > 0 {
+		count := len(m)/2 + 1
+		t := tally{place: func(k int) int { return proof.BeforeSort(len(m) - count + k) }, count: count}
+		t.wins(n.members, m, reached.at(x))
+	}
 	return x
 }
 
@@ -139,4 +230,9 @@ func committedLoop(m quorum.Majority, indexes []uint64, reached reaching, done i
 }
 
 //proof:loop (quorum.Joint).Committed 1
-func jointCommittedLoop(least, least0 uint64) { proof.Assert("there is one majority", least == least0) }
+func jointCommittedLoop(n *Node, reached reaching, least, least0 uint64, done int) {
+	proof.Assert("the result only falls", least <= least0)
+	if least > 0 {
+		n.members.areBacked(1+done, reached.at(least))
+	}
+}

@@ -11,9 +11,11 @@ import (
 )
 
 //proof:theorem
-func requestsAreTranslated(p *Protocol, data string, s machine.Blob) {
+func requestsAreTranslated(p *Protocol, data string, s machine.Blob, members []replog.Member) {
 	proof.Assert("a proposal has its command", p.Propose(data) == machine.Op(Propose{data}))
 	proof.Assert("a read is a read", is[Read](p.ReadIndex()))
+	change, isChange := p.Change(members).(ChangeMembers)
+	proof.Assert("a change has its members", isChange && proof.Same(change.Members, members))
 	snapshot := TakeSnapshot{Index: s.Index, Size: s.Size, Handle: s.Handle}
 	proof.Assert("a snapshot has its index and its bytes", p.TakeSnapshot(s) == machine.Op(snapshot))
 	proof.Assert("so has its replacement", p.ReplaceSnapshot(s) == machine.Op(ReplaceSnapshot(snapshot)))
@@ -26,6 +28,7 @@ func answersAreTranslated(i Index) {
 	proof.Assert("a failed read has no index", ReadFailed{}.Answer().Outcome == replog.Nothing)
 	proof.Assert("a read has its index", ReadAt{i}.Answer() == replog.Answer{Outcome: replog.Done, Index: i})
 	proof.Assert("a snapshot has its index", SnapshotTaken{i}.Answer() == replog.Answer{Outcome: replog.Done, Index: i})
+	proof.Assert("a change has its index", MembersChanged{i}.Answer() == replog.Answer{Outcome: replog.Done, Index: i})
 	proof.Assert("a transfer succeeds", LeadershipTransferred{}.Answer().Outcome == replog.Done)
 	proof.Assert("a transfer fails", TransferFailed{}.Answer().Outcome == replog.Nothing)
 }

@@ -15,12 +15,15 @@ type past struct {
 	view  view
 	image image
 	reads int
-	// The IDs of the pending transfer, and of the step's request for a snapshot.
-	transfer, snapshot machine.RequestID
+	// flushes says that the step is the Flush of a leader.
+	flushes bool
+	// The IDs of the pending transfer and change, and of the step's request for a snapshot.
+	transfer, change, snapshot machine.RequestID
 }
 
 func (n *Node) past(in machine.Input) past {
-	was := past{view: n.view(), image: n.image(), reads: n.waitingReads(), transfer: n.pendingTransfer()}
+	was := past{view: n.view(), image: n.image(), reads: n.waitingReads(), transfer: n.pendingTransfer(), change: n.pendingChange()}
+	was.flushes = is[machine.Flush](in) && n.role == Leader
 	if request, _ := in.(machine.Request); is[TakeSnapshot](request.Op) || is[ReplaceSnapshot](request.Op) {
 		was.snapshot = request.ID
 	}
@@ -35,7 +38,8 @@ func (n *Node) waitingReads() int {
 }
 
 // consults calls the lemmas about the logs that a step may read.
-func (v view) consults(in machine.Input) {
+func (n *member) consults(in machine.Input) {
+	v := n.was.view
 	if v.role == Leader {
 		v.isElected()
 	}
@@ -54,6 +58,9 @@ func (v view) consults(in machine.Input) {
 		if v.role == Leader {
 			inherits(v.term, v.end)
 		}
+		if v.role != Follower {
+			n.consultsConfig()
+		}
 	}
 }
 
@@ -64,42 +71,60 @@ func (v view) hears(leader Term, e position) {
 	}
 }
 
-func (n *Node) applyRules(was past, in machine.Input, out *machine.Output) {
-	v, now := was.view, n.view()
+// retires reports whether a leader has stepped down after its Flush, because it is no
+// voter any more. In all other steps, it steps down before it does anything else.
+func (n *member) retires() bool { return n.was.flushes && n.Machine.lead == nil }
+
+// round returns the leader's round. That of one that retires is lost with its
+// leadership. It may have begun the next round, so the rules do.
+func (n *member) round() uint64 {
+	if n.retires() {
+		return n.was.view.round + 1
+	}
+	return n.Machine.round()
+}
+
+func (n *member) applyRules(in machine.Input, out *machine.Output) {
+	m := n.Machine
+	v, now := n.was.view, m.view()
 	// A jump to the assumed bound would make all later steps vacuous.
 	proof.Assert("a step begins at most the next round", now.round <= v.round+1)
 	proof.Assert("a candidate enters the next term", now.role != Candidate || now.term <= v.term+1)
 	switch {
 	case now.term != v.term:
 		v = v.entersTerm(now.term, now.role == Candidate)
-	case now.role == v.role:
+	case now.role == v.role || n.retires():
 	case now.role == Leader:
-		v = v.wins()
+		v = v.wins(n.followed)
 	default:
 		v = v.stepsDown()
 	}
-	v = v.applyLogRules(&n.log, lastRecord(out))
+	v = n.applyLogRules(v, logRecord(out))
 	switch {
 	case now.commit == v.commit:
 	case v.role == Leader:
-		v = v.commits(n.log.at(now.commit))
+		v = v.commits(m.log.at(now.commit), n.followed)
 	default:
-		v = v.learns(n.log.at(now.commit))
+		v = v.learns(m.log.at(now.commit))
 	}
-	n.applyReadRules(was, in)
-	if now.round != v.round {
-		v = v.beginsRound(now.round)
+	m.applyReadRules(n.was, in)
+	if n.round() != v.round {
+		v = v.beginsRound(n.round())
+	}
+	if n.retires() {
+		v = v.stepsDown()
 	}
 	proof.Assert("the rules lead to the node's state", v == now)
 }
 
-func (v view) applyLogRules(l *log, r machine.Record) view {
+func (n *member) applyLogRules(v view, r machine.Record) view {
+	m := n.Machine
 	switch r := r.(type) {
 	case Append:
 		if v.role == Leader {
-			return v.appends(r.Entries)
+			return v.appends(r.Entries, n.followed, m.members.entry(), m.snapshot)
 		}
-		compare(v.end.term, v.term, l.at(r.PrevIndex))
+		compare(v.end.term, v.term, m.log.at(r.PrevIndex))
 		inherits(v.term, r.end())
 		return v.accepts(r.PrevIndex, r.end())
 	case Install:

@@ -3,8 +3,8 @@
 package raft
 
 // The rules of a node's memory. Each lemma applies a rule to a view, and returns
-// the next view. proof.Rule must satisfy the guards in spec/raft/RaftRules.tla,
-// and proof.Use names lemmas of spec/raft/Proof.tla.
+// the next view. proof.Rule must satisfy the guards in spec/raft/JointRules.tla,
+// and proof.Use names lemmas of spec/raft/JointProof.tla.
 
 import (
 	"github.com/tenet-go/tenet/internal/proof"
@@ -52,10 +52,17 @@ func (v view) invariant() {
 	if v.role != Leader {
 		return
 	}
-	proof.Assert("a leader has its own log", proof.Holds(`Ends(leaderLog[$1], $2, $3)`, v.term, v.end.index, v.end.term))
-	proof.Assert("a leader's commit index was reached", proof.Holds(`Announced($1, $2)`, v.term, v.commit))
+	v.speaksForTerm()
+	proof.Assert("a leader has committed its own entries itself", v.commit < v.start || proof.Holds(`<<$1, $2>> \in committed`, v.commit, v.term))
 	proof.Assert("a leader's first entry follows those of older terms",
 		proof.Holds(`\A e \in log[$1] : e[2] < $2 => e[1] < $3`, v.id, v.term, v.start))
+}
+
+// speaksForTerm is what the messages of a leader rely on. It stays true when the leader
+// steps down.
+func (v view) speaksForTerm() {
+	proof.Assert("a leader has its own log", proof.Holds(`Ends(leaderLog[$1], $2, $3)`, v.term, v.end.index, v.end.term))
+	proof.Assert("a leader's commit index was reached", proof.Holds(`Announced($1, $2)`, v.term, v.commit))
 	proof.Assert("a leader has the round of the rules", proof.Holds(`round[$2] = $3 /\ Echoed($1, $2, $3)`, v.id, v.term, v.round))
 }
 
@@ -113,39 +120,79 @@ func (v view) hasVoteOf(id machine.NodeID) bool {
 }
 
 //proof:lemma
-func (v view) wins() view {
-	v.requires("a candidate wins with the votes of a quorum", v.role == Candidate && isQuorum(v.hasVoteOf))
-	proof.Given(func() { bounded(v.end.index) })
+func (v view) wins(c configEntry) view {
+	v.requires("a candidate wins with the votes of a quorum", v.role == Candidate && isQuorum(c.command, v.hasVoteOf))
+	proof.Given(func() {
+		bounded(v.end.index)
+		proof.Assert("the commit index is in the log", v.commit <= v.end.index)
+		c.isLastAt(v.end)
+	})
+	c.isUsedBy(v.id, v.end.term, v.end)
 	proof.Use("TypeOK", "VotesAreRequested", "WinnersAreFirst", "EntriesAreOlder", "LogsAreRooted", "CommitsAreSettled")
-	proof.Rule(`BecomeLeader($1, CHOOSE Q \in Quorum : \A m \in Q : <<m, $2, $1>> \in votes)`, v.id, v.term)
+	proof.Assert("the term has no log yet", proof.Holds(`\A e \in leaderLog[$1] : FALSE`, v.term))
+	proof.Rule(`JointBecomeLeader($1, CHOOSE Q \in Group : Decides(Q, $3) /\ \A m \in Q : <<m, $2, $1>> \in votes)`, v.id, v.term, c.command)
 	v.role, v.start, v.round = Leader, v.end.index+1, 0
 	v.invariant()
 	proof.Assert("a new leader has only older entries", proof.Holds(`\A e \in leaderLog[$1] : e[2] < $1`, v.term))
 	return v
 }
 
+// appends takes the last configuration of the log, and that after the entries. It shows
+// that they do not change the configuration of the snapshot.
+//
 //proof:lemma
-func (v view) appends(entries []Entry) view {
+func (v view) appends(entries []Entry, last, next configEntry, s SnapshotMeta) view {
 	v.requires("a leader appends entries", v.role == Leader && len(entries) > 0)
-	proof.Given(func() { bounded(v.end.index) })
-	for k, e := range entries {
-		proof.Rule(`AppendEntry($1, $2, $3)`, v.id, v.end.index+1+Index(k), proof.Name(Entry{v.term, e.Kind, e.Data}))
+	proof.Given(func() {
+		bounded(v.end.index)
+		proof.Assert("the snapshot is in the log", s.Index <= v.end.index)
+		s.hasConfig()
+		proof.Each(0, len(entries), func(k int) {
+			e := entries[k]
+			proof.Assert("a leader appends one configuration at a time", e.Kind != Members || next == configEntry{v.end.index + 1 + Index(k), e.command()})
+		})
+		if next.index > v.end.index {
+			v.mayReconfigure(last, next)
+		}
+	})
+	if next.index > v.end.index {
+		last.passesTo(v.term, v.end)
 	}
-	v.end = position{v.end.index + Index(len(entries)), v.term}
+	for k, e := range entries {
+		end := v.grownBy(k).end
+		if e.Kind == Members {
+			last.isUsedBy(v.id, v.term, end)
+			proof.Rule(`Reconfigure($1, $2, $3)`, v.id, end.index+1, e.command())
+		} else {
+			isNoConfig(e)
+			proof.Rule(`Propose($1, $2, $3)`, v.id, end.index+1, e.command())
+		}
+	}
+	v = v.grownBy(len(entries))
 	v.invariant()
+	s.hasConfig()
+	return v
+}
+
+// grownBy returns the view of a leader that has appended some entries.
+func (v view) grownBy(count int) view {
+	if count > 0 {
+		v.end = position{v.end.index + Index(count), v.term}
+	}
 	return v
 }
 
 //proof:loop (view).appends 1
-func appendsLoop(v view, entries []Entry, done int) {
+func appendsLoop(v view, entries []Entry, last, next configEntry, s SnapshotMeta, done int) {
 	isNew := func(e position) bool {
 		return e.term == v.term && v.end.index < e.index && e.index <= v.end.index+Index(done)
 	}
-	now := v
-	if done > 0 {
-		now.end = position{v.end.index + Index(done), v.term}
-	}
+	now := v.grownBy(done)
 	now.invariant()
+	s.hasConfig()
+	if next.index > now.end.index {
+		last.isLastOf(v.term, now.end.index)
+	}
 	proof.Every(func(leader Term) {
 		proof.Every(func(e position) {
 			has := func() bool { return leaderHas(leader, e) }
@@ -159,7 +206,8 @@ func appendsLoop(v view, entries []Entry, done int) {
 		})
 	})
 	proof.Each(0, done, func(k int) {
-		proof.Assert("the entries have their commands", isCommand(v.end.index+1+Index(k), Entry{v.term, entries[k].Kind, entries[k].Data}))
+		e := Entry{v.term, entries[k].Kind, entries[k].Data}
+		proof.Assert("the entries have their commands", isCommand(v.end.index+1+Index(k), e) && (e.Kind == Members) == isConfig(e.command()))
 	})
 }
 
@@ -192,10 +240,13 @@ func (v view) isAckedBy(id machine.NodeID, i Index) bool {
 }
 
 //proof:lemma
-func (v view) commits(e position) view {
+func (v view) commits(e position, c configEntry) view {
 	v.requires("a leader commits an entry of its own term", v.role == Leader && e.index > v.commit && e.term == v.term && leaderHas(v.term, e))
-	v.requires("a leader commits what a quorum has acknowledged", isQuorum(func(id machine.NodeID) bool { return v.isAckedBy(id, e.index) }))
-	proof.Rule(`Commit($1, $2, CHOOSE Q \in Quorum : \A m \in Q : <<$2, $3>> \in acked[m])`, v.id, e.index, v.term)
+	v.requires("a leader commits what a quorum has acknowledged",
+		isQuorum(c.command, func(id machine.NodeID) bool { return v.isAckedBy(id, e.index) }))
+	proof.Given(func() { c.isLastAt(v.end) })
+	c.isUsedBy(v.id, v.end.term, v.end)
+	proof.Rule(`JointCommit($1, $2, CHOOSE Q \in Group : Decides(Q, $4) /\ \A m \in Q : <<$2, $3>> \in acked[m])`, v.id, e.index, v.term, c.command)
 	v.commit = e.index
 	v.invariant()
 	return v
