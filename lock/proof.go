@@ -29,6 +29,10 @@ type watcher struct {
 	// held says that the holder had the lock before the current call, and mayEnd that
 	// the call may take it away.
 	held, mayEnd bool
+	// A Handover names no lock. handedBy gives the lock of each index of Handed in the
+	// current call, and handedAt is an arbitrary index.
+	handedBy proof.Map[int, string]
+	handedAt int
 
 	// These arbitrary functions give the meaning of encoded commands and responses.
 	// A malformed command has no Op.
@@ -82,7 +86,7 @@ const belowLimit = "ticks, tokens and session IDs stay below 2^63"
 //proof:split (*Table).acquire
 func tableApplies(t *Table, index uint64, command string, w *watcher) string {
 	proof.Assume(belowLimit, t.tick < 1<<63)
-	c, tick, last := w.commands(command), t.tick, t.last
+	c, tick, last, sessions := w.commands(command), t.tick, t.last, len(t.sessions)
 	if op, ok := c.Op.(Acquire); proof.Split(ok && op.Name == w.name) {
 		w.asked = w.asked || w.isLikeHolder(request{session: op.Session, number: op.Request, limit: op.Limit})
 	}
@@ -92,6 +96,7 @@ func tableApplies(t *Table, index uint64, command string, w *watcher) string {
 		before = *mine
 	}
 	expires := advances && mine != nil && tick-before.renewed >= before.ttl
+	isMisused := w.isMisusedBy(c.Op, mine)
 	w.begin(t, expires || w.isGivenUpBy(c.Op))
 
 	result := t.Apply(index, command)
@@ -99,13 +104,20 @@ func tableApplies(t *Table, index uint64, command string, w *watcher) string {
 	a := w.answers(result)
 	proof.Separately(func() {
 		w.hasChangedRightly(t)
-		w.isGranted(t, c.Op, a, mine)
+		w.isGranted(t, c.Op, a, isMisused)
+		w.listsOnlyGrants(t)
+		// A client that saw a tick before it began would end that tick too early.
+		proof.Assert("a response has the current tick", a.Tick == t.tick)
 		proof.Assert("a command advances the time by one tick, if it has seen the current one", advances && t.tick == tick+1 || !advances && t.tick == tick)
 		proof.Assert("later tokens exceed all earlier ones, and each wall clock", t.last >= last && (c.Op == nil || t.last >= c.Wall))
+		// Otherwise the code could exceed the assumed limit at once, and so leave the proof.
+		floor := max(last, c.Wall)
+		proof.Assert("beyond the wall clock, numbers rise by one for each grant or session", t.last <= floor || t.last-floor <= uint64(len(t.handed))+1)
 		proof.Assert("no command shortens the life of a session", mine == nil || mine.ttl == before.ttl && mine.renewed >= before.renewed)
+		op, opens := c.Op.(Open)
+		proof.Assert("Open returns an ID that no client has had", !opens || a.Outcome != Done || last < a.Session && a.Session <= t.last)
 		proof.Each(0, len(t.sessions), func(i int) {
 			if s := t.sessions[i]; s.id == w.holder.session {
-				op, opens := c.Op.(Open)
 				isNew := opens && s.id > last && a.Session == s.id && s.ttl == op.TTL && s.renewed == t.tick
 				proof.Assert("a session is the one that it was, or is opened with a new ID", s == mine || isNew)
 			}
@@ -113,6 +125,15 @@ func tableApplies(t *Table, index uint64, command string, w *watcher) string {
 		if w.isRenewedBy(c.Op) && a.Outcome != Gone {
 			proof.Assert("unless the response is Gone, the session lives and is renewed", mine != nil && !expires && mine.renewed == t.tick)
 		}
+		if mine == nil || expires {
+			return
+		}
+		if all, ok := c.Op.(RenewAll); ok && slices.Contains(all.Sessions, mine.id) {
+			proof.Assert("RenewAll renews each of its sessions that lives", mine.renewed == t.tick)
+		}
+		mayBeEvicted := opens && sessions >= maxSessions && len(before.requests) == 0
+		proof.Assert("a session lasts until it expires or is closed, unless it is idle in a full table",
+			slices.Contains(t.sessions, mine) || c.Op == Close{mine.id} || mayBeEvicted)
 	})
 	return result
 }
@@ -122,9 +143,23 @@ func tableRenumbers(t *Table, origin string, now time.Time, w *watcher) {
 	proof.Assume(belowLimit, t.last < 1<<63)
 	last, isNew := t.last, origin != "" && origin != t.origin
 	w.begin(t, isShared(w.holder)) // it becomes a holder with a new token
+	tick, at := t.tick, slices.Index(w.holders(t), w.holder)
+	mine, before := w.sessionIn(t), session{}
+	if mine != nil {
+		before = *mine
+	}
+
 	t.Renumber(origin, now)
+
 	w.hasChangedRightly(t)
+	if at >= 0 {
+		holders := w.holders(t)
+		proof.Assert("a restore takes no lock away", at < len(holders) && w.isLikeHolder(holders[at]))
+	}
+	proof.Assert("a restore changes neither the time nor a session",
+		t.tick == tick && w.sessionIn(t) == mine && (mine == nil || mine.ttl == before.ttl && mine.renewed == before.renewed))
 	proof.Assert("later tokens exceed all earlier ones", t.last >= last)
+	proof.Assert("a restore stays far from the assumed limit", t.last <= max(last, 1<<61)+1<<37)
 	proof.Assert("after a restore, shared holders have a new token", !isNew || t.last > last && w.sharesLast(t))
 }
 
@@ -174,20 +209,55 @@ func (w *watcher) hasChangedRightly(t *Table) {
 	proof.Assert("a new holder's token is above that of each earlier holder, unless both are shared", !holds || w.held || w.isNewer(w.holder))
 }
 
-// isGranted says that the response Granted is true. s is the watched session.
-func (w *watcher) isGranted(t *Table, op Op, a Answer, s *session) {
+// isMisusedBy reports whether an Acquire has an ID that the watched session s uses
+// for another lock.
+func (w *watcher) isMisusedBy(op Op, s *session) bool {
+	acquire, ok := op.(Acquire)
+	return ok && s != nil && slices.ContainsFunc(s.requests, func(p place) bool { return p.number == acquire.Request && p.lock != w.name })
+}
+
+// isGranted says that the response Granted is true.
+func (w *watcher) isGranted(t *Table, op Op, a Answer, isMisused bool) {
 	acquire, ok := op.(Acquire)
 	proof.Assert("only Acquire is Granted", ok || a.Outcome != Granted)
 	if a.Outcome != Granted || acquire.Name != w.name || acquire.Session != w.holder.session {
 		return
 	}
-	isMisused := s != nil && slices.ContainsFunc(s.requests, func(p place) bool { return p.number == acquire.Request && p.lock != w.name })
 	proof.Assert("a request that is Granted holds the lock, unless its ID is in use for another lock",
 		isMisused || w.isHolder(t, Handover{acquire.Session, acquire.Request, a.Grant}))
 }
 
-func (w *watcher) isHolder(t *Table, told Handover) bool {
-	return slices.ContainsFunc(w.holders(t), func(h request) bool { return Handover{h.session, h.number, h.grant} == told })
+// listsOnlyGrants says that Handed is true. The service passes it on to waiters.
+func (w *watcher) listsOnlyGrants(t *Table) {
+	if w.isHanded(t) && w.handedBy(w.handedAt) == w.name {
+		proof.Assert("a request in Handed holds its lock, unless the same command has ended it", w.isHolder(t, handoverOf(w.holder)) || w.mayEnd)
+	}
+}
+
+// isHanded reports whether Handed has the holder at the watched index.
+func (w *watcher) isHanded(t *Table) bool {
+	return 0 <= w.handedAt && w.handedAt < len(t.handed) && t.handed[w.handedAt] == handoverOf(w.holder)
+}
+
+//proof:transition (*Table).Handed
+func tableListsGrants(t *Table, _ *watcher) {
+	proof.Assert("Handed returns the list of the last command", proof.Same(t.Handed(), t.handed))
+}
+
+// The nodes take the tick that they have seen from Time.
+//
+//proof:transition (*Table).Time
+func tableTellsTime(t *Table, _ *watcher) {
+	tick, _ := t.Time()
+	proof.Assert("Time returns the current tick", tick == t.tick)
+}
+
+func handoverOf(h request) Handover { return Handover{h.session, h.number, h.grant} }
+
+func (w *watcher) isHolder(t *Table, told Handover) bool { return isAmong(w.holders(t), told) }
+
+func isAmong(holders []request, told Handover) bool {
+	return slices.ContainsFunc(holders, func(h request) bool { return handoverOf(h) == told })
 }
 
 //proof:outside (*Table).Restore which must yield the state that a table had at the `Snapshot`

@@ -76,8 +76,12 @@ func replay(t *testing.T, random *rand.Rand, log []string, w *watcher) {
 	for i, command := range log {
 		invariant(table, w)
 		w.position = random.IntN(4)
+		w.handedAt = random.IntN(2)
+		w.handedBy = locksOfHanded(table)
 		decodes(command, w)
 		encodes(w.answers(tableApplies(table, uint64(i), command, w)), w)
+		tableListsGrants(table, w)
+		tableTellsTime(table, w)
 		invariant(table, w)
 		if random.IntN(10) == 0 {
 			restored := NewTable()
@@ -90,5 +94,20 @@ func replay(t *testing.T, random *rand.Rand, log []string, w *watcher) {
 			listsLocks(table, w)
 			tableRenumbers(table, "backup", time.Unix(1, 0), w)
 		}
+	}
+}
+
+// locksOfHanded returns the lock of each entry that the next command adds to Handed.
+// That is the lock for which its request waits now.
+func locksOfHanded(table *Table) func(at int) string {
+	awaited := map[Standing]string{}
+	for name, q := range table.locks {
+		for _, r := range q.waiting {
+			awaited[Standing{Session: r.session, Request: r.number}] = name
+		}
+	}
+	return func(at int) string {
+		h := table.handed[at]
+		return awaited[Standing{Session: h.Session, Request: h.Request}]
 	}
 }

@@ -20,9 +20,29 @@ import (
 //proof:loop (*Table).leave 4
 //proof:loop (*Table).handOn 1
 func staysSound(t *Table, w *watcher) {
-	proof.Assert("the last number only grows", t.last >= proof.At(proof.Entry(), func() uint64 { return t.last }))
+	hasRisenSlowly(t, issued{
+		last:   proof.At(proof.Entry(), func() uint64 { return t.last }),
+		handed: proof.At(proof.Entry(), func() int { return len(t.handed) }),
+	})
 	w.isSoundSoFar(t)
 }
+
+// issued is the last number of a table, and the length of its Handed.
+type issued struct {
+	last   uint64
+	handed int
+}
+
+func hasRisenSlowly(t *Table, before issued) {
+	proof.Assert("the last number and Handed only grow", t.last >= before.last && len(t.handed) >= before.handed)
+	proof.Assert("each new number is for an entry of Handed", t.last-before.last <= uint64(len(t.handed)-before.handed))
+}
+
+//proof:loop (*Table).leave 1
+//proof:loop (*Table).leave 2
+//proof:loop (*Table).leave 3
+//proof:loop (*Table).leave 4
+func handedStaysTrue(t *Table, w *watcher) { w.listsOnlyGrants(t) }
 
 // isSoundSoFar is true between the parts of a command.
 func (w *watcher) isSoundSoFar(t *Table) {
@@ -35,36 +55,49 @@ func (w *watcher) isSoundSoFar(t *Table) {
 // mayGrant begins the contract of a function that may change any queue.
 //
 //nolint:unparam // it takes proof.Modifies for a panic
-func mayGrant(t *Table, w *watcher) (last uint64) {
+func mayGrant(t *Table, w *watcher) issued {
 	proof.ModifiesAll(t.locks, (*queue)(nil), []request(nil), t.handed, t.changed)
 	proof.Modifies(&t.last, &t.handed, &t.changed)
 	w.isSoundSoFar(t)
-	return t.last
+	w.listsOnlyGrants(t)
+	return issued{t.last, len(t.handed)}
 }
 
 // hasGranted ends such a contract.
-func hasGranted(t *Table, w *watcher, last uint64) {
-	proof.Assert("the last number only grows", t.last >= last)
+func hasGranted(t *Table, w *watcher, before issued) {
+	hasRisenSlowly(t, before)
 	w.isSoundSoFar(t)
+	w.listsOnlyGrants(t)
 }
 
 //proof:contract (*Table).handOn
 //nolint:unparam // it takes proof.Modifies for a panic
 func grantsToWaiters(t *Table, lock string, w *watcher) {
 	proof.Assert("the arguments are valid", t != nil && w != nil)
-	last := mayGrant(t, w)
+	before := mayGrant(t, w)
 	t.handOn(lock)
-	hasGranted(t, w, last)
+	if before.handed <= w.handedAt && w.handedAt < len(t.handed) {
+		definesHandedBy(w, lock)
+	}
+	hasGranted(t, w, before)
+}
+
+// A contract cannot assign ghost state. An entry that other code appends may have any
+// lock, and so fails the proof.
+//
+//proof:axiom by definition, the lock of an entry of `Handed` is the one for which `handOn` appends it
+func definesHandedBy(w *watcher, lock string) {
+	proof.Assert("the entry has this lock", w.handedBy(w.handedAt) == lock)
 }
 
 //proof:contract (*Table).leave
 //nolint:unparam // it takes proof.Modifies for a panic
 func leaves(t *Table, ended []*session, w *watcher) {
 	proof.Assert("the arguments are valid", t != nil && w != nil)
-	last := mayGrant(t, w)
+	before := mayGrant(t, w)
 	haveEnded(ended, w)
 	t.leave(ended)
-	hasGranted(t, w, last)
+	hasGranted(t, w, before)
 }
 
 // mine is the watched session.
@@ -74,14 +107,17 @@ func leaves(t *Table, ended []*session, w *watcher) {
 //nolint:unparam // it takes proof.Modifies for a panic
 func passes(t *Table, seen uint64, mine *session, w *watcher) {
 	proof.Assert("the arguments are valid", t != nil && w != nil && t.tick < 1<<63)
-	last, tick := mayGrant(t, w), t.tick
+	before, tick := mayGrant(t, w), t.tick
 	proof.Modifies(&t.tick, &t.sessions, t.sessions)
 	hasSoundSessions(t)
 	w.hasOnly(t, mine)
 	proof.Assert("an expiry may end the lock", seen != tick || mine == nil || tick-mine.renewed < mine.ttl || w.mayEnd)
+	lives := slices.Contains(t.sessions, mine) && (seen != tick || tick-mine.renewed < mine.ttl)
+	sessions := len(t.sessions)
 	t.pass(seen)
+	proof.Assert("only expired sessions end", len(t.sessions) <= sessions && (!lives || slices.Contains(t.sessions, mine)))
 	proof.Assert("only the current tick is passed", seen == tick && t.tick == tick+1 || seen != tick && t.tick == tick)
-	hasGranted(t, w, last)
+	hasGranted(t, w, before)
 	hasSoundSessions(t)
 	w.hasOnly(t, mine)
 	if seen == tick && mine != nil && tick-mine.renewed >= mine.ttl {
@@ -99,8 +135,11 @@ func (w *watcher) hasOnly(t *Table, mine *session) {
 //proof:loop (*Table).handOn 1
 func handsOn(t *Table, lock string, q *queue, w *watcher) {
 	proof.Assert("the queue is the lock's", t.locks[lock] == q)
-	if n := len(t.handed); lock == w.name && n != proof.At(proof.Entry(), func() int { return len(t.handed) }) {
-		proof.Assert("a Handover is for a holder", n > 0 && w.isHolder(t, t.handed[n-1]))
+	listed := proof.At(proof.Entry(), func() int { return len(t.handed) })
+	if w.handedAt < listed {
+		w.listsOnlyGrants(t)
+	} else if lock == w.name && w.isHanded(t) {
+		proof.Assert("a Handover is for a holder", w.isHolder(t, handoverOf(w.holder)))
 	}
 }
 
@@ -119,10 +158,12 @@ func findsExpired(t *Table, over []*session, done int) {
 }
 
 //proof:loop (*Table).renewAll 1
-func onlyRenews(t *Table, mine *session) {
+func onlyRenews(t *Table, op RenewAll, done int, mine *session) {
 	proof.Each(0, len(t.sessions), func(i int) { proof.Assert("a renewal is from the past", t.sessions[i].renewed <= t.tick) })
 	if mine != nil {
 		proof.Assert("a renewal is not taken back", mine.renewed == t.tick || mine.renewed == proof.At(proof.Entry(), func() uint64 { return mine.renewed }))
+		isVisited := slices.Contains(t.sessions, mine) && slices.Contains(op.Sessions[:done], mine.id)
+		proof.Assert("no session is skipped", !isVisited || mine.renewed == t.tick)
 	}
 }
 
@@ -159,6 +200,7 @@ func renumbersHolders(t *Table, name string, done int, w *watcher) {
 func addsHolder(old []request, at int, more []request, q *queue, t *Table, w *watcher) {
 	proof.Assert("the arguments are valid", t != nil && w != nil && 0 <= at && at <= len(old) && len(more) == 1)
 	before, added, held := proof.Now(), more[0], slices.Contains(old, w.holder)
+	wasTold := isAmong(old, handoverOf(w.holder))
 	isWatched := q == t.locks[w.name]
 	if isWatched {
 		w.mayHold(old, t.last)
@@ -180,6 +222,7 @@ func addsHolder(old []request, at int, more []request, q *queue, t *Table, w *wa
 	if isWatched {
 		w.mayHold(all, t.last)
 		proof.Assert("the other holders stay", slices.Contains(all, w.holder) == (held || added == w.holder))
+		proof.Assert("a Handover stays true", !wasTold || isAmong(all, handoverOf(w.holder)))
 	}
 }
 
@@ -190,6 +233,7 @@ func removes(q *queue, session, number uint64, t *Table, w *watcher) {
 	hasQueue(q)
 	proof.Assert("the arguments are valid", t != nil && w != nil)
 	old, held := *q, slices.Contains(q.holding, w.holder)
+	wasTold := isAmong(q.holding, handoverOf(w.holder))
 	isWatched := q == t.locks[w.name]
 	if isWatched {
 		proof.Assert("holders and waiters share no memory", areApart(q.holding, q.waiting))
@@ -203,7 +247,9 @@ func removes(q *queue, session, number uint64, t *Table, w *watcher) {
 		w.areAsked(q.waiting)
 		w.mayHold(q.holding, t.last)
 		holds := slices.Contains(q.holding, w.holder)
-		proof.Assert("only the named request is removed", holds == held || held && session == w.holder.session && number == w.holder.number)
+		isNamed := session == w.holder.session && number == w.holder.number
+		proof.Assert("only the named request is removed", holds == held || held && isNamed)
+		proof.Assert("the Handover of another request stays true", !wasTold || isNamed || isAmong(q.holding, handoverOf(w.holder)))
 	}
 }
 
@@ -231,9 +277,10 @@ func staysBelowLimit(last uint64) { proof.Assert("there is a further number", la
 func decodes(text string, w *watcher) {
 	c, err := DecodeCommand(text)
 	want := w.commands(text)
-	_, isRenewAll := c.Op.(RenewAll)
-	_, wantsRenewAll := want.Op.(RenewAll)
-	isSame := isRenewAll && wantsRenewAll || areSame[Open](c, want) || areSame[Renew](c, want) ||
+	all, isRenewAll := c.Op.(RenewAll)
+	wanted, wantsRenewAll := want.Op.(RenewAll)
+	isSame := isRenewAll && wantsRenewAll && slices.Equal(all.Sessions, wanted.Sessions) ||
+		areSame[Open](c, want) || areSame[Renew](c, want) ||
 		areSame[Acquire](c, want) || areSame[Release](c, want) || areSame[Close](c, want)
 	proof.Assert("the text has one meaning", err != nil && want.Op == nil || err == nil && isSame && c.Stamp == want.Stamp)
 }

@@ -3,6 +3,7 @@ package lock
 import (
 	"cmp"
 	"slices"
+	"sort"
 )
 
 // session is a client that is presumed alive.
@@ -30,9 +31,11 @@ func (s *session) find(number uint64) (at int, found bool) {
 // does not count: it may have ended right after.
 func (s *session) over(tick uint64) bool { return tick-s.renewed > s.ttl }
 
-// find returns where the session is among those of the table, or would be.
+// find returns where the session is among those of the table, or would be. It uses
+// sort.Search, of which the proof knows that it finds each session that exists.
 func (t *Table) find(id uint64) (at int, found bool) {
-	return slices.BinarySearchFunc(t.sessions, id, func(s *session, id uint64) int { return cmp.Compare(s.id, id) })
+	at = sort.Search(len(t.sessions), func(i int) bool { return t.sessions[i].id >= id })
+	return at, at < len(t.sessions) && t.sessions[at].id == id
 }
 
 // session returns a session, or nil.
