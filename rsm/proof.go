@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/proof"
 )
 
@@ -129,9 +130,11 @@ func replicaStarts(app StateMachine, limits Limits, w *watcher) (*Replica, error
 }
 
 //proof:transition (*Replica).Pass
-func replicaPasses(r *Replica, index uint64, _ *watcher) {
+func replicaPasses(r *Replica, index uint64, w *watcher) {
 	proof.Assume(inOrder, r.broken == nil && r.applied < maxIndex && index == r.applied+1)
+	wasOver := w.isOver(r)
 	r.Pass(index)
+	w.hasAdvanced(r, index, wasOver)
 }
 
 const (
@@ -139,24 +142,71 @@ const (
 	maxIndex = 1 << 62
 )
 
-// Replica.Apply only calls ApplyBatch.
-//
 //proof:transition (*Replica).ApplyBatch
 func replicaApplies(r *Replica, entries []Logged, w *watcher) error {
 	proof.Assume(inOrder, r.broken == nil && r.applied < maxIndex && proof.Forall(0, len(entries), func(i int) bool {
 		return entries[i].Index == r.applied+1+uint64(i) && entries[i].Data == w.log(entries[i].Index)
 	}))
 	w.waitsAt = -1
+	base, wasOver := r.applied, w.isOver(r)
 	if err := r.ApplyBatch(entries); err != nil {
 		proof.Assert("an error stops the replica", r.broken != nil)
 		return err
 	}
+	proof.Each(0, len(entries), func(i int) {
+		proof.Assert("an entry keeps its index", entries[i].Index == base+1+uint64(i))
+	})
+	w.hasAdvanced(r, base+uint64(len(entries)), wasOver)
 	w.namesSession(entries)
 	if e, ok := w.attemptIn(entries); ok {
-		w.explains(r.sessions, e, w.executed)
-		proof.Assert("each attempt gets the result of the one execution", e.Outcome.Kind != Applied || e.Outcome.Result == w.results(w.executed))
+		w.hasAnswered(r, e, wasOver)
 	}
 	return nil
+}
+
+//proof:transition (*Replica).Apply
+func replicaAppliesOne(r *Replica, index uint64, data string, w *watcher) {
+	proof.Assume(inOrder, r.broken == nil && r.applied < maxIndex && index == r.applied+1 && data == w.log(index))
+	w.waitsAt = -1
+	wasOver := w.isOver(r)
+	o := r.Apply(index, data)
+	w.hasAdvanced(r, index, wasOver)
+	// The loop invariants follow one position, and this batch has only the first.
+	if w.position == 0 {
+		e := Logged{Index: index, Outcome: o}
+		w.namesSession([]Logged{e})
+		if w.isAttempt(index) {
+			w.hasAnswered(r, e, wasOver)
+		}
+	}
+}
+
+//proof:transition (*Replica).SessionExpired
+func replicaReportsExpiry(r *Replica, key private.Key, id uint64, w *watcher) {
+	isExpired := r.SessionExpired(key, id)
+	if isExpired && id == w.session {
+		proof.Assert("a session that is reported as expired is over", r.broken == nil && w.isOver(r))
+	}
+}
+
+// isOver reports whether the log has passed the index of the watched session, and
+// that session does not exist.
+func (w *watcher) isOver(r *Replica) bool {
+	return w.session <= r.applied && r.sessions.byID[w.session] == nil
+}
+
+// hasAdvanced is true after a call without an error. The assumption inOrder is about
+// the replica's own fields, so wrong ones would exclude all later calls.
+func (w *watcher) hasAdvanced(r *Replica, last uint64, wasOver bool) {
+	proof.Assert("the replica expects the next entry", r.broken == nil && r.applied == last)
+	proof.Assert("a session that is over stays so", !wasOver || w.isOver(r))
+}
+
+// hasAnswered says that the outcome of an attempt is true.
+func (w *watcher) hasAnswered(r *Replica, e Logged, wasOver bool) {
+	w.explains(r.sessions, e, w.executed)
+	proof.Assert("each attempt gets the result of the one execution", e.Outcome.Kind != Applied || e.Outcome.Result == w.results(w.executed))
+	proof.Assert("each command of a session that is over is Expired", !wasOver || e.Outcome.Kind == Expired)
 }
 
 // attemptIn returns the watched entry of a batch, if it has the watched command.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/proof/prooftest"
 )
 
@@ -109,6 +110,14 @@ func replay(t *testing.T, random *rand.Rand, log []string, app StateMachine, w *
 			r = resumed(t, db, app)
 		case 2:
 			restore(t, r, db)
+		case 3:
+			replicaReportsExpiry(r, private.Key{}, w.session, w)
+		case 4:
+			// Apply panics if the application fails.
+			if index := r.applied + 1; !w.fails(index) {
+				w.position = 0
+				replicaAppliesOne(r, index, log[index], w)
+			}
 		default:
 			var batch []Logged
 			for index := r.applied + 1; index < uint64(len(log)) && (batch == nil || random.IntN(5) > 0); index++ {

@@ -5,12 +5,14 @@ package rsm
 //lint:file-ignore SA4006 only the verifier executes a contract beyond proof.Modifies
 
 import (
+	"encoding/binary"
 	"errors"
 	"math"
 	"slices"
 
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/proof"
+	"github.com/tenet-go/tenet/internal/wire"
 )
 
 // This file has the loop invariants of the proof, and what it takes for granted
@@ -33,6 +35,8 @@ func entriesSoFar(r *Replica, entries []Logged, done int, w *watcher) {
 func (w *watcher) hasSeen(r *Replica, entries []Logged, done int) {
 	base := proof.At(proof.Entry(), func() uint64 { return r.applied })
 	proof.Assert("each entry is counted", r.applied == base+uint64(done))
+	wasOver := proof.At(proof.Entry(), func() bool { return w.isOver(r) })
+	proof.Assert("a session that is over stays so", !wasOver || w.isOver(r))
 
 	calls, places := r.pending.calls, r.pending.places
 	_, batches := r.app.(*batchApp)
@@ -54,6 +58,7 @@ func (w *watcher) hasSeen(r *Replica, entries []Logged, done int) {
 	w.namesSession(entries[:done])
 	if e, ok := w.attemptIn(entries[:done]); ok {
 		w.explains(r.sessions, e, first)
+		proof.Assert("each command of a session that is over is Expired", !wasOver || e.Outcome.Kind == Expired)
 		waits := w.waitsAt >= 0 && e.Index == first
 		proof.Assert("an attempt waits, or has the result of the one execution",
 			e.Outcome.Kind != Applied || waits || w.waitsAt == -1 && e.Outcome.Result == w.results(first))
@@ -204,11 +209,33 @@ func setsResults(calls []Call, w *watcher) {
 	}))
 }
 
-//proof:trusted (*journal).add it changes only the journal
+//proof:trusted mustBeNil it panics if there is an error, as `Apply` documents
+func stopsAtError(err error) {
+	mustBeNil(err)
+	proof.Assert("there is no error", err == nil)
+}
+
+// The journal calls these encoders.
+
+//proof:trusted binary.AppendUvarint it writes only to its buffer
 //nolint:unparam // it takes proof.Modifies for a panic
-func encodesEntries(j *journal, entries []Logged) {
-	proof.Modifies(j)
-	j.add(entries)
+func encodesNumber(b []byte, n uint64) {
+	proof.Modifies(b)
+	binary.AppendUvarint(b, n)
+}
+
+//proof:trusted wire.AppendString it writes only to its buffer
+//nolint:unparam // it takes proof.Modifies for a panic
+func encodesString(b []byte, s string) {
+	proof.Modifies(b)
+	wire.AppendString(b, s)
+}
+
+//proof:trusted (Command).AppendTo it writes only to its buffer
+//nolint:unparam // it takes proof.Modifies for a panic
+func encodesCommand(c Command, b []byte) {
+	proof.Modifies(b)
+	c.AppendTo(b)
 }
 
 //proof:trusted private.VersionOf it has no effects

@@ -56,10 +56,16 @@ func (r *Replica) Clone(app StateMachine) *Replica {
 // [Batcher] or a [Versioned] application.
 func (r *Replica) Apply(index uint64, data string) Outcome {
 	one := [1]Logged{{Index: index, Data: data}}
-	if err := r.ApplyBatch(one[:]); err != nil {
+	err := r.ApplyBatch(one[:])
+	mustBeNil(err)
+	return one[0].Outcome
+}
+
+// mustBeNil is a function of its own so that the proof can allow its panic.
+func mustBeNil(err error) {
+	if err != nil {
 		panic(err)
 	}
-	return one[0].Outcome
 }
 
 // Version returns the highest version of the RequireVersion entries so far.
