@@ -24,6 +24,9 @@ type request struct {
 // accepts notes a request that the node has not refused.
 func (n *provedNode) accepts(r machine.Request) {
 	if _, isJoin := r.Op.(paxos.Join); isJoin {
+		if contentOf(n.was.acceptor).standing == paxos.Silent {
+			n.offered = Held{} // a node that joins has never promised, and so offered nothing
+		}
 		return
 	}
 	// So the ballot that answers a request is proposed after that request.
@@ -50,8 +53,18 @@ func (n *provedNode) offers(out *machine.Output) {
 	}
 	proof.Assert("a step has one reply", len(out.Replies) == 1)
 	if held, ok := out.Replies[0].Result.(Held); ok {
+		// A Write names only the ballot, so that must stand for one value.
+		proof.Assert("no two clients hold the same ballot", isBelow(n.offered.Ballot, held.Ballot))
 		n.offered = held
 	}
+}
+
+// fitsOffer says that the node will not offer a ballot again.
+func (n *provedNode) fitsOffer() {
+	m, s, last := n.Machine, n.memory(), n.offered.Ballot
+	proof.Assert("the node has promised the ballot that it has offered", s.standing != paxos.Voting || !isBelow(s.promised, last))
+	proof.Assert("the ballot that is prepared has not been offered", m.phase != preparing || isBelow(last, m.ballot))
+	proof.Assert("the next ballot has not been offered", m.next.ballot == paxos.Ballot{} || isBelow(last, m.next.ballot))
 }
 
 // continues reports whether other states may follow a cell in the node's epoch.
@@ -80,6 +93,7 @@ func (n *provedNode) fitsRequest() {
 	if t.kind == moving && t.to.Epoch > 0 {
 		proof.Assert("a move is the one that was asked for",
 			t.to.isWellFormed() && t.to.Nodes == asked.move.Nodes && (asked.move.From == "" || asked.move.From == t.to.Former))
+		proof.Assert("a move has the note of its request", t.to.Note == asked.move.Note)
 		proof.Assert("a move leads from the nodes of its epoch",
 			hasSystem(t.to.Epoch-1, t.to.Former) && (t.to.Epoch > 1 || t.to.Former == n.Protocol.first.Encoded()))
 	}
@@ -101,6 +115,8 @@ func (n *provedNode) isWrittenIn(after string) {
 		proof.Assert("a write is among the changes of its state", hasChange(after, n.witness))
 	} else if n.witness.Proposer != write.Ballot.Proposer {
 		n.keepsChanges(before, after)
+	} else {
+		proof.Assert("a write adds no other change of its node", !hasChange(after, n.witness) || hasChange(before, n.witness))
 	}
 }
 
@@ -176,23 +192,33 @@ func (n *provedNode) concludes(in machine.Input) {
 	}
 }
 
-// refers says that a referral has the changes of a state of its epoch. A node that
-// is left behind takes the result of its write from them.
+// refers says that a referral has the changes of a state of its epoch, whether a step
+// sends it or stores it. A node that is left behind takes the result of its write from
+// them.
 func (n *provedNode) refers(in machine.Input, out *machine.Output) {
-	before := contentOf(n.was.acceptor).vote
-	origin := before.Value
+	before, now := contentOf(n.was.acceptor).vote, n.memory().vote
+	origin := before
 	if n.basis.source == ownBallot {
-		origin = n.basis.state
+		origin = n.was.found
 	}
+	n.refersTo(origin, out)
+	if now == before || n.memory().standing != paxos.Voting || isProposed(now) {
+		return
+	}
+	r, _ := in.(machine.Receive)
+	m, isReferral := r.Message.(Referral)
+	proof.Assert("a node stores only a referral that it has got", isReferral && epochOf(now.Ballot) == cellOf(m.Cell).Epoch)
+	n.keepsChanges(m.Cell, now.Value)
+}
+
+// refersTo says that the referrals of an output are made from the state of a vote.
+func (n *provedNode) refersTo(origin paxos.Vote, out *machine.Output) {
 	proof.Each(0, len(out.Sends), func(i int) {
 		if m, ok := out.Sends[i].Message.(Referral); ok {
-			n.keepsChanges(origin, m.Cell)
+			proof.Assert("a referral is made from a state of its epoch", cellOf(m.Cell).Epoch == epochOf(origin.Ballot))
+			n.keepsChanges(origin.Value, m.Cell)
 		}
 	})
-	r, _ := in.(machine.Receive)
-	if m, ok := r.Message.(Referral); ok && n.memory().vote != before {
-		n.keepsChanges(m.Cell, n.memory().vote.Value)
-	}
 }
 
 // basisOf returns the basis that a state of an epoch is for a node of another.
@@ -233,4 +259,24 @@ func (n *provedNode) answers(r machine.Reply) {
 		proof.Assert("Elsewhere needs a state of a later epoch without the write", b.source == laterEpoch && lacksWrite)
 	}
 	proof.Assert("a result ends the request", m.phase == idle)
+}
+
+// Package group reports ErrDeleted to its clients, and takes it for the success of a
+// deletion. A Kind cannot give it a rule, because a refusal wraps its cause.
+//
+//proof:around (*Node).Check
+func refusesTruly(m *Node, op machine.Op, n *provedNode) {
+	refused, ok := m.Check(op).(*refusal) //nolint:errorlint // this very error is meant
+	if !ok || isLastState(n.memory().vote.Value) || isLastState(m.ended) {
+		return
+	}
+	if move, isMove := op.(Move); isMove && move.Nodes != "" && !meaning.isSystem(move.Nodes) {
+		return // the cause may be any error of quorum.Decode
+	}
+	is := func(cause error) bool { return proof.SameError(refused.cause, cause) }
+	proof.Assert("ErrDeleted needs a chosen deletion", !is(ErrDeleted))
+	switch op.(type) {
+	case Read, Change, Write, Delete:
+		proof.Assert("no other cause wraps ErrDeleted", is(ErrBusy) || is(ErrNotVoting) || is(ErrElsewhere) || is(ErrEnded))
+	}
 }

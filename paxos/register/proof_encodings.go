@@ -185,6 +185,8 @@ func changedContract(c Cell, by paxos.Ballot, value string, n *provedNode) Cell 
 		proof.Assert("the cell has the change", lists(after.Changes, change))
 	} else if change.Proposer != by.Proposer {
 		proof.Assert("the cell keeps the changes of other nodes", lists(after.Changes, change) == lists(c.Changes, change))
+	} else {
+		proof.Assert("the cell has no other new change", !lists(after.Changes, change) || lists(c.Changes, change))
 	}
 	return after
 }

@@ -17,7 +17,8 @@ type provedNode struct {
 	was Node
 	// asked is the last request that the node has accepted.
 	asked request
-	// offered is the last Held that a client has got.
+	// offered is the last Held that a client has got. After a start, it has only an
+	// upper bound of that ballot.
 	offered Held
 	// basis is what the reply of the last step rests on.
 	basis basis
@@ -100,6 +101,17 @@ func (n *provedNode) assumes() {
 		isUsable(n.memory().promised) && n.Machine.failed < maxFailed)
 }
 
+// countsSlowly says that a step comes only a little closer to the limits that are
+// assumed. Otherwise the code could exceed them at once, and so leave the proof.
+func (n *provedNode) countsSlowly() {
+	m, was := n.Machine, n.was
+	proof.Assert("the count of failed ballots rises by one", m.failed <= was.failed+1)
+	promised := n.memory().promised
+	known := max(contentOf(was.acceptor).promised.Round, was.heard)
+	isOwnNext := promised.Proposer == n.ID && (promised.Round <= known || promised.Round-known <= 1+m.failed/2)
+	proof.Assert("a node promises a round that is in use, or its own next one", isUsable(promised) || isOwnNext)
+}
+
 func (n *provedNode) expects(in machine.Input) {
 	if r, ok := in.(machine.Request); ok {
 		joins := r.Op == paxos.Join{New: true} && n.memory().standing == paxos.Silent && n.Machine.ended == ""
@@ -116,6 +128,7 @@ func (n *provedNode) invariant(none) {
 	n.knowsItsEpoch()
 	n.fitsPhase()
 	n.fitsNext()
+	n.fitsOffer()
 	n.fitsRequest()
 }
 
@@ -175,8 +188,12 @@ func sendsToAll(n *Node, m machine.Message, out *machine.Output) {
 	})
 }
 
-func (n *provedNode) recovered(*machine.Output) {
+func (n *provedNode) recovered(out *machine.Output) {
 	disk := contentOf(*n.Storage)
+	n.refersTo(disk.vote, out)
+	proof.Assert("a node starts without failed ballots", n.Machine.failed == 0)
+	// A ballot is offered only when its promise is durable.
+	n.offered = Held{Ballot: disk.promised}
 	n.after = func(machine.Seq) storage { return disk }
 }
 
@@ -194,6 +211,7 @@ func (n *provedNode) stepped(in machine.Input, out *machine.Output) {
 	if r, ok := in.(machine.Request); ok && out.Action != "" {
 		n.accepts(r)
 	}
+	n.countsSlowly()
 	n.proposes(in)
 	n.concludes(in)
 	n.offers(out)
