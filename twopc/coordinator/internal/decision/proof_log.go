@@ -57,6 +57,8 @@ func LogApplies(entry, r Record, owner Incarnation) {
 	after, accepted := Apply(entry, r, owner)
 	switch {
 	case !accepted:
+		// So the rejection is final: an incarnation is never opened again.
+		proof.Assert("a commit record is rejected only if its incarnation is not open", r != CommitRecord || owner != Open)
 	case r == CommitRecord:
 		proof.Rule(`LogCommit`)
 	case r == AbortRecord:

@@ -58,6 +58,17 @@ func OrderAdvances(o Order) Order {
 	return o
 }
 
+// The coordinator may call these methods at any time, and any number of times.
+//
+//proof:theorem
+func ordersAreOnlyRead(o Order) {
+	before := o
+	o.Next()
+	o.HasPassedLeaders()
+	o.IsComplete()
+	proof.Assert("inspecting an order does not change it", o == before)
+}
+
 //proof:theorem
 func ordersStayTrue(o Order) {
 	proof.Given(o.commits)

@@ -37,6 +37,8 @@ func (o Owner) follows(before Step) {
 		proof.Rule(`Decide`)
 	case o.step == Abort:
 		proof.Rule(`GiveUp`)
+	case o.step == Leave:
+		proof.Assert("an owner leaves only after it has decided to commit", before == LogCommit || before == Commit)
 	}
 	o.invariant()
 }
@@ -50,6 +52,28 @@ func OwnerStarts(branches int) Owner {
 	o := NewOwner(branches)
 	o.invariant()
 	return o
+}
+
+// A transaction without branches is outside the rules. Its owner gives up at once,
+// and reports to a client whose function has failed.
+//
+//proof:theorem
+func emptyTransactionsAbort() {
+	o := NewOwner(0)
+	o.GiveUp()
+	proof.Assert("an owner without branches aborts", o.Step() == Abort && o.Report() == Aborted)
+}
+
+// The other theorems pass a copy of the owner to these methods.
+//
+//proof:theorem
+func ownersAreOnlyRead(o Owner, branch int) {
+	before := o
+	o.Step()
+	o.Branches()
+	o.Leaders()
+	o.AwaitsAbortRecord(branch)
+	proof.Assert("inspecting an owner does not change it", o == before)
 }
 
 // OwnerNotes covers a note about changes, which may come after the owner has given up.
@@ -111,6 +135,8 @@ func OwnerProceeds(o Owner, a Answer) Owner {
 		proof.Assume(commitsAreFinal, haveCommitted(o.Branches()))
 	}
 	o.Done(a)
+	// The answer Rejected to a second record would say nothing about the first.
+	proof.Assert("an owner writes one commit record", step != LogCommit || o.step != LogCommit)
 	o.follows(step)
 	return o
 }

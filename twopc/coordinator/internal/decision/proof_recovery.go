@@ -75,6 +75,7 @@ func RecoveryScans(e Evidence, b int) {
 func RecoveryActs(e Evidence, b, branches int) {
 	proof.Given(e.isTrue)
 	proof.Assume("a commit record lists all branches, in the order of their owner", hasBranches(branches) && (e.Note != HasDeputy || branches > 1))
+	isTrueVerdict(e.Verdict())
 	switch e.Action() {
 	case Wait:
 	case LogAbort:
@@ -88,6 +89,30 @@ func RecoveryActs(e Evidence, b, branches int) {
 			tellCommit(0, branches, b)
 		}
 	}
+}
+
+// isTrueVerdict covers what an operator is told, also when the action is Wait.
+func isTrueVerdict(v Verdict) {
+	switch v {
+	case AbortIsRecorded, AbortIsRemembered, NoBranchHasCommitted, NoChangeHasCommitted:
+		proof.Assert("a transaction that is reported as aborting cannot commit",
+			proof.Holds(`owner = "aborting" \/ "abort" \in recorded \/ IsAbortable`))
+	case CommitIsForced, CommitAwaitsFirst, CommitAwaitsDeputy, CommitIsRecorded, CommitIsRemembered:
+		proof.Assert("a transaction that is reported as committing has had a commit record", proof.Holds(`"commit" \in recorded`))
+	default:
+	}
+}
+
+// A round calls these methods in any order, and any number of times.
+//
+//proof:theorem
+func evidenceIsOnlyRead(e Evidence, branches int) {
+	before := e
+	e.IsDriven()
+	e.Verdict()
+	e.Action()
+	e.Order(branches)
+	proof.Assert("inspecting evidence does not change it", e == before)
 }
 
 //proof:theorem
