@@ -94,6 +94,7 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 		Closed:        ErrClosed,
 		SnapshotBytes: c.snapshotBytes(),
 		CommitDelay:   min(c.CommitDelay, c.ElectionTimeout/2),
+		Listener:      n.newListener(),
 	})
 	proposeAll, maxAppend := batchProposer(n.log)
 	n.intake = intake.New(n.rt, intake.Config{

@@ -1,5 +1,10 @@
 package replicated
 
+import (
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/internal/tap"
+)
+
 // trackResources tells a simulation what an idle node must have given back.
 func (n *Node) trackResources() {
 	rt, stopped := n.rt, n.group.Stopped()
@@ -20,4 +25,18 @@ func (n *Node) trackResources() {
 	rt.TrackFlag("turns to reclaim results", stopped, func() bool {
 		return n.reclaimer.Running() && n.applier.Replica.ResultBytes() <= n.retention().Bytes
 	})
+}
+
+// newListener returns what watches the replica and the application in a simulation,
+// and otherwise nil.
+func (n *Node) newListener() tap.Listener {
+	listener := tap.ListenerOf(n.config.Folder, n.number)
+	if listener == nil {
+		return nil
+	}
+	listener.Note(tap.Started{App: n.app})
+	if app, ok := n.app.(tap.Reporter); ok {
+		app.ReportTo(private.Key{}, listener)
+	}
+	return listener
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/tenet-go/tenet/internal/check/digits"
 	"github.com/tenet-go/tenet/internal/check/spelling"
 	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/sim/assumed"
 	"github.com/tenet-go/tenet/internal/harness/systems"
 	"github.com/tenet-go/tenet/internal/sched"
 )
@@ -286,6 +287,8 @@ type clusterReport struct {
 	Diverged string `json:"diverged,omitempty"`
 	// Known counts the runs that have met each known failure, by its summary.
 	Known map[string]int `json:"known_failures,omitempty"`
+	// Proofs counts the runs that have kept the assumptions of each code proof.
+	Proofs assumed.Tally `json:"proofs,omitempty"`
 
 	totals *sim.Totals
 }
@@ -321,7 +324,7 @@ type clusterViolation struct {
 func newClusterReport(system string, s *sim.Search, t *sim.Totals) *clusterReport {
 	r := &clusterReport{
 		System: system, Outcome: "holds", Seed: s.Seed, clusterTotals: newClusterTotals(t), Systems: map[string]clusterTotals{},
-		Reached: t.Reached, Unreached: t.Unreached(s.Systems...), totals: t, Known: map[string]int{},
+		Reached: t.Reached, Unreached: t.Unreached(s.Systems...), totals: t, Known: map[string]int{}, Proofs: t.Proofs,
 	}
 	for k, runs := range t.Known {
 		r.Known[k.Summary] += runs
@@ -357,6 +360,7 @@ func (f *clusterFlags) print(command *cobra.Command, r *clusterReport) error {
 		for _, summary := range slices.Sorted(maps.Keys(r.Known)) {
 			fmt.Fprintf(w, "  known failure, in %d of the runs: %s\n", r.Known[summary], summary)
 		}
+		fmt.Fprint(w, r.Proofs)
 		for _, v := range r.Violations {
 			fmt.Fprintf(w, "\n%s, seed %d: %v\nreplay: %s\n", v.Plan.System, v.Plan.Seed, v.Violation, cmp.Or(v.Replay, "the plan is not saved"))
 		}

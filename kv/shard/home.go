@@ -3,6 +3,7 @@ package shard
 import (
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -81,6 +82,9 @@ func (s *State) commit(c Commit) Answer {
 // count gives the coordinator a transaction and its votes, and reports whether it
 // has committed.
 func (s *State) count(t twopc.Txn, votes []Vote) bool {
+	if s.listener != nil {
+		s.listener.Note(tap.Adopting{})
+	}
 	if s.out.Reset(); !s.coordinator.Adopt(t, &s.out) {
 		return false
 	}

@@ -1,6 +1,8 @@
 package shard
 
 import (
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -10,9 +12,22 @@ import (
 // The output is valid until the next step.
 func (s *State) step(m machine.Machine, in machine.Input) *machine.Output {
 	s.out.Reset()
-	m.Step(in, &s.out)
+	s.stepAndReport(m, in, &s.out)
 	s.persist(m, &s.out)
 	return &s.out
+}
+
+// ReportTo is for Tenet's own tests. It lets the simulator watch the machines.
+func (s *State) ReportTo(_ private.Key, listener tap.Listener) { s.listener = listener }
+
+func (s *State) stepAndReport(m machine.Machine, in machine.Input, out *machine.Output) {
+	if s.listener != nil {
+		s.listener.Note(tap.Stepping{Machine: m, Input: in, Output: out})
+	}
+	m.Step(in, out)
+	if s.listener != nil {
+		s.listener.Note(tap.Stepped{Machine: m, Input: in, Output: out})
+	}
 }
 
 // submit is step for a request.
@@ -30,7 +45,7 @@ func (s *State) tell(m machine.Machine, from machine.NodeID, message machine.Mes
 func (s *State) persist(m machine.Machine, out *machine.Output) {
 	if len(out.Records) > 0 {
 		s.persisted.Seq = out.Seq
-		m.Step(&s.persisted, out) // it only adds timers
+		s.stepAndReport(m, &s.persisted, out) // it only adds timers
 	}
 }
 
@@ -47,6 +62,9 @@ func (s *State) recover(id machine.NodeID, records []machine.Record) machine.Mac
 		if err := storage.Add(r); err != nil {
 			panic("shard: a transaction is decided once: " + err.Error())
 		}
+	}
+	if s.listener != nil {
+		s.listener.Note(tap.Recovering{Records: records})
 	}
 	out := new(machine.Output)
 	m := protocol.Recover(id, storage, out)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
@@ -37,6 +38,8 @@ type State struct {
 	locks    lockIndex
 	// eras has the era of each transaction of the coordinator.
 	eras map[twopc.Txn]uint64
+	// listener is nil outside of a simulation, and after Restore.
+	listener tap.Listener
 
 	// The rest is reused memory: the inputs and output of the last step of either
 	// machine, and the Sends and the encoding of the last response.

@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/twopc"
 	"github.com/tenet-go/tenet/twopc/coordinator/internal/decision"
@@ -59,6 +60,7 @@ type Coordinator struct {
 	log       *writer
 	admission *admission.Controller
 	observer  observer
+	listener  tap.Listener // nil outside of a simulation
 
 	life     context.Context // its cause is the result of Err
 	stop     context.CancelCauseFunc
@@ -147,10 +149,15 @@ func (c *Coordinator) openStore(ctx context.Context) error {
 		return err
 	}
 	s, err := openReplicated(ctx, *c.config.Replicated)
-	if err == nil {
-		c.store, c.rt, c.node = s, s.Scheduler(), s.Node
+	if err != nil {
+		return err
 	}
-	return err
+	c.store, c.rt, c.node = s, s.Scheduler(), s.Node
+	if s.replica.listener != nil {
+		c.listener = s.replica.listener
+		c.observer = tapped{c.listener}
+	}
+	return nil
 }
 
 // openIncarnation retries until an incarnation is open or the coordinator stops.
@@ -166,6 +173,7 @@ func (c *Coordinator) openIncarnation() {
 		if c.log.write(c.life, record{kind: kindOpen, id: id, node: c.store.self(), resources: c.names}) == nil {
 			c.mu.Lock()
 			c.current = newIncarnation(id, c.log)
+			c.current.listener = c.listener
 			c.mu.Unlock()
 			c.warnOfRemoved(l)
 			return

@@ -3,6 +3,7 @@ package coordinator
 import (
 	"sync"
 
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -16,6 +17,8 @@ const coreID = maxResources
 type incarnation struct {
 	id  string
 	log *writer
+	// listener is nil outside of a simulation.
+	listener tap.Listener
 
 	mu      sync.Mutex
 	core    *twopc.Coordinator
@@ -36,7 +39,13 @@ func newIncarnation(id string, log *writer) *incarnation {
 
 func (in *incarnation) step(input machine.Input) {
 	in.out.Reset()
+	if in.listener != nil {
+		in.listener.Note(tap.Stepping{Machine: in.core, Input: input, Output: &in.out})
+	}
 	in.core.Step(input, &in.out)
+	if in.listener != nil {
+		in.listener.Note(tap.Stepped{Machine: in.core, Input: input, Output: &in.out})
+	}
 }
 
 func (in *incarnation) begin() twopc.Txn {

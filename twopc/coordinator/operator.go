@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/twopc/coordinator/internal/decision"
 )
 
@@ -141,6 +142,9 @@ func Inspect(ctx context.Context, config Config) ([]Transaction, error) {
 //
 // For a transaction that is Damaged, commit ends the report and changes no data.
 func (c *Coordinator) Resolve(ctx context.Context, id string, commit bool) error {
+	if c.listener != nil {
+		c.listener.Note(tap.Resolving{Txn: id})
+	}
 	if err := c.resolve(ctx, id, commit); err != nil {
 		return fmt.Errorf("coordinator: resolve %q: %w", id, err)
 	}

@@ -11,12 +11,16 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/wal"
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
 // replica is the ledger as an rsm.StateMachine.
-type replica struct{ ledger *ledger }
+type replica struct {
+	ledger   *ledger
+	listener tap.Listener // nil outside of a simulation
+}
 
 // readCommand returns the ledger to a witness, which has no replica.
 const readCommand = "read"
@@ -27,6 +31,9 @@ func (r *replica) Apply(_ uint64, command string) string {
 		return string(r.ledger.AppendTo(nil))
 	}
 	rs, _ := decodeBatch([]byte(command))
+	if r.listener != nil {
+		return r.applyAndReport(rs)
+	}
 	return r.ledger.applyAll(rs)
 }
 
@@ -48,7 +55,7 @@ type replicatedStore struct {
 }
 
 func openReplicated(ctx context.Context, c replicated.Config) (*replicatedStore, error) {
-	r := &replica{newLedger()}
+	r := &replica{ledger: newLedger()}
 	node, err := replicated.Start(ctx, r, c)
 	if err != nil {
 		return nil, err

@@ -25,6 +25,9 @@ func (l *Loop) step(in machine.Input) (accepted bool) {
 		l.reading = machine.At{Now: l.rt.Since(l.config.Handle.epoch), Input: in}
 		in = &l.reading
 	}
+	if l.tap != nil {
+		l.tap.Stepping(in, l.machine, &l.out)
+	}
 	l.machine.Step(in, &l.out)
 	if l.tap != nil {
 		l.tap.Stepped(in, l.machine, &l.out)

@@ -136,6 +136,9 @@ func (l *Loop) Run(app Application) {
 	l.withholder, _ = app.(withholder)
 
 	defer l.stop()
+	if l.tap != nil {
+		l.tap.Recovered(l.config.Protocol, l.config.Storage, l.machine, &l.out)
+	}
 	l.executeOutput() // of the machine's recovery
 	var events []inbox.Event
 	for {

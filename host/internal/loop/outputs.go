@@ -56,10 +56,17 @@ func (l *Loop) execute(e *effect) {
 		l.send(e.to, e.message)
 	case e.command != nil:
 		// The host may have failed because the previous command could not be applied.
-		if l.config.Life.Failure() == nil {
-			l.app.Apply(e.command)
+		if l.config.Life.Failure() != nil {
+			return
 		}
+		if l.tap != nil {
+			l.tap.Applies(e.command)
+		}
+		l.app.Apply(e.command)
 	default:
+		if l.tap != nil {
+			l.tap.Replies(e.id, e.result)
+		}
 		l.app.Reply(e.id, e.result)
 	}
 }

@@ -42,7 +42,10 @@ func (t *trial) mount(p *process, n *node, d *disktest.Disk) disk.Folder {
 	return folder{root, p, &n.drive, &t.bottleneck, root}
 }
 
-// Tap lets the platform draw the steps of a group.
+// Listener lets the platform watch the application of a group.
+func (f folder) Listener(group uint64) tap.Listener { return tap.ListenerOf(f.root, group) }
+
+// Tap lets the platform watch the steps of a group.
 func (f folder) Tap(group uint64, recovered machine.Durable) tap.Group {
 	if source, ok := f.root.(tap.Source); ok {
 		return source.Tap(group, recovered)

@@ -1,11 +1,9 @@
 package sim
 
 import (
-	"bytes"
-	"slices"
-
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/harness/sim/assumed"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
@@ -22,13 +20,14 @@ type auditKey struct {
 	group uint64
 }
 
-// audit keeps what the log of one group has acknowledged, and what it may have besides.
+// audit watches one group.
 type audit struct {
+	// Group checks the assumptions of the proofs, and gets each event first.
+	tap.Group
 	p       *Process
 	group   uint64
 	node    machine.NodeID
-	durable machine.Durable
-	pending []batch
+	storage assumed.Storage
 	watcher Watcher
 }
 
@@ -36,22 +35,18 @@ type audit struct {
 // are valid only during the call.
 type Watcher func(machine.Input, machine.Machine, *machine.Output)
 
-type batch struct {
-	seq     machine.Seq
-	records []machine.Record
-}
-
 // Tap checks a group's recovery, and begins its next audit.
 func (f folder) Tap(group uint64, recovered machine.Durable) tap.Group {
 	w, key := f.p.world, auditKey{f.p.Machine.Disk, group}
 	id, _ := host.ReadIdentity(f.Folder) // the host has just read it
 	// A named node that was removed starts empty, with a new node ID.
-	if last := w.audits[key]; last != nil && last.node == id.Node && !last.explains(recovered) {
+	if last := w.audits[key]; last != nil && last.node == id.Node && !last.storage.Explains(recovered) {
 		w.Failf("a restart keeps what was durable", "group %d at %s recovers a state that is not that of its acknowledged records and some later ones", group, f.p.Name)
 	}
-	a := &audit{p: f.p, group: group, node: id.Node, durable: recovered.Clone()}
+	a := &audit{Group: f.p.watchMachine(key.disk, group), p: f.p, group: group, node: id.Node}
+	a.storage.Durable = recovered.Clone()
 	if w.audits[key] = a; w.service.Watch != nil {
-		a.watcher = w.service.Watch(f.p, group, a.durable)
+		a.watcher = w.service.Watch(f.p, group, a.storage.Durable)
 	}
 	return a
 }
@@ -59,48 +54,34 @@ func (f folder) Tap(group uint64, recovered machine.Durable) tap.Group {
 // Synced reports whether the log has acknowledged all records of a group.
 func (m *Machine) Synced(group uint64) bool {
 	a := m.world.audits[auditKey{m.Disk, group}]
-	return a != nil && len(a.pending) == 0
+	return a != nil && a.storage.Synced()
 }
 
 func (a *audit) Stepped(in machine.Input, m machine.Machine, out *machine.Output) {
+	a.Group.Stepped(in, m, out)
 	a.drawStep(in, m, out)
 	if a.watcher != nil {
 		a.watcher(in, m, out)
 	}
 }
 
-// explains reports whether a state is the durable one with a prefix of the pending records.
-func (a *audit) explains(recovered machine.Durable) bool {
-	want, state := recovered.AppendTo(nil), a.durable.Clone()
-	for _, b := range a.pending {
-		for _, r := range b.records {
-			if bytes.Equal(want, state.AppendTo(nil)) {
-				return true
-			}
-			must(0, state.Add(r)) // the host has added it before
-		}
-	}
-	return bytes.Equal(want, state.AppendTo(nil))
-}
-
 func (a *audit) Wrote(seq machine.Seq, records []machine.Record) {
-	a.pending = append(a.pending, batch{seq, slices.Clone(records)})
+	a.Group.Wrote(seq, records)
+	a.storage.Wrote(seq, records)
 }
 
 func (a *audit) Persisted(seq machine.Seq) {
-	for ; len(a.pending) > 0 && a.pending[0].seq <= seq; a.pending = a.pending[1:] {
-		for _, r := range a.pending[0].records {
-			must(0, a.durable.Add(r))
-		}
-	}
-	if len(a.pending) > 0 {
+	a.Group.Persisted(seq)
+	a.storage.Persisted(seq)
+	if !a.storage.Synced() {
 		a.p.Reach(markBatches)
 	}
 }
 
 func (a *audit) Sends(to machine.NodeID, m machine.Message) {
+	a.Group.Sends(to, m)
 	a.drawSend(to, m)
-	if w := a.p.world; w.service.Backed != nil && !w.service.Backed(a.durable, to, m) {
+	if w := a.p.world; w.service.Backed != nil && !w.service.Backed(a.storage.Durable, to, m) {
 		w.Failf("promises are durable", "%s sends %v to node %d before its log has made that durable", a.p.Name, m, to)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/check/diagram"
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -193,14 +194,20 @@ func (p *Process) drawReceived(from string, datagram []byte) {
 }
 
 // sketch draws the steps and messages of a group that is not audited.
-type sketch struct{ of *audit }
+type sketch struct {
+	tap.Group // gets each event first
+	of        *audit
+}
 
 func (s sketch) Stepped(in machine.Input, m machine.Machine, out *machine.Output) {
+	s.Group.Stepped(in, m, out)
 	s.of.drawStep(in, m, out)
 }
-func (s sketch) Sends(to machine.NodeID, m machine.Message) { s.of.drawSend(to, m) }
-func (sketch) Wrote(machine.Seq, []machine.Record)          {}
-func (sketch) Persisted(machine.Seq)                        {}
+
+func (s sketch) Sends(to machine.NodeID, m machine.Message) {
+	s.Group.Sends(to, m)
+	s.of.drawSend(to, m)
+}
 
 // id returns the ID by which the drawing knows the node. A scenario's machines have none.
 func (a *audit) id() machine.NodeID { return cmp.Or(a.p.Machine.ID, a.node) }

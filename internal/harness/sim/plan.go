@@ -30,6 +30,9 @@ type System struct {
 	// Coarse are scenarios whose long runs would cost too much in exact time. After
 	// their first seconds, time advances in steps of a millisecond.
 	Coarse []string
+	// SkipsProofs turns off the checks of package assumed, which are about Tenet's own
+	// services and would only slow down a user's tests.
+	SkipsProofs bool
 	// New returns the service of one run. It is called in the main process.
 	New func(*World) Service
 }

@@ -109,12 +109,13 @@ func (m *Machine) Tool(f func(*Process) error) error {
 }
 
 // Mount returns the root directory of a further disk, whose groups are not audited.
-func (p *Process) Mount(d *disktest.Disk) disk.Folder { return mounted{folder{d.Folder(), p}, p} }
+func (p *Process) Mount(d *disktest.Disk) disk.Folder { return mounted{folder{d.Folder(), p}, p, d} }
 
 // mounted is the root directory of such a disk.
 type mounted struct {
 	scheduled
-	p *Process
+	p    *Process
+	disk *disktest.Disk
 }
 
 type scheduled interface {
@@ -123,14 +124,15 @@ type scheduled interface {
 	Scheduler() *sched.Scheduler
 }
 
-// Tap returns nil unless the run is being drawn.
+// Tap checks only the assumptions of the proofs.
 func (f mounted) Tap(group uint64, _ machine.Durable) tap.Group {
+	watcher := f.p.watchMachine(f.disk, group)
 	if !f.p.world.isDrawing() {
-		return nil
+		return watcher
 	}
 	id, _ := host.ReadIdentity(f) // the host has just read it
 	f.p.world.drawing.hosts[id.Node] = f.p.Name
-	return sketch{&audit{p: f.p, group: group, node: id.Node}}
+	return sketch{watcher, &audit{p: f.p, group: group, node: id.Node}}
 }
 
 // Kill ends a process outside the cluster. For a node, use Machine.Kill.

@@ -195,6 +195,7 @@ func (t *Totals) sum(r *Result) {
 	for known, n := range r.Known {
 		t.Known[known] += n
 	}
+	t.Proofs.Add(r.Proofs)
 	for mark := range r.Reached {
 		t.Reached[mark]++ // counts runs
 	}

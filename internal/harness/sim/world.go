@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/contract"
 	"github.com/tenet-go/tenet/internal/harness/firewall"
 	"github.com/tenet-go/tenet/internal/harness/service"
+	"github.com/tenet-go/tenet/internal/harness/sim/assumed"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -70,6 +71,7 @@ type World struct {
 	heldUp   int // cuts and rules of the firewall that have hit something
 	workers  []*worker
 	audits   map[auditKey]*audit
+	proofs   *assumed.Run // nil if the system skips them
 	// triggers are the faults that wait for a mark.
 	triggers map[sched.Mark][]Fault
 	faults   int           // in progress
@@ -100,10 +102,15 @@ type Result struct {
 	Known   map[*contract.KnownFailure]int
 	// Broken has the promises that known failures have broken.
 	Broken []service.Promise
+	// Proofs counts the runs that have kept the assumptions of each code proof.
+	Proofs assumed.Tally
 }
 
 func newResult() *Result {
-	return &Result{Faults: map[string]int{}, Reached: map[sched.Mark]int{}, Demands: map[service.Promise]int{}, Known: map[*contract.KnownFailure]int{}}
+	return &Result{
+		Faults: map[string]int{}, Reached: map[sched.Mark]int{}, Demands: map[service.Promise]int{},
+		Known: map[*contract.KnownFailure]int{}, Proofs: assumed.Tally{},
+	}
 }
 
 // Violation is a check that has failed.
@@ -156,6 +163,9 @@ func (s *System) runWith(ctx context.Context, p Plan, log io.Writer, g *drawing)
 	w := s.newWorld(p)
 	w.interrupted, w.log, w.drawing = ctx.Done(), log, g
 	w.Logf("%s, seed %d: %v", s.Name, p.Seed, w.Settings)
+	if !s.SkipsProofs {
+		w.watchProofs()
+	}
 	if w.sim.MaxLag = w.Duration("lag"); w.sim.MaxLag > 0 {
 		w.sim.Lag = 0.01
 	}
@@ -186,6 +196,9 @@ func (s *System) runWith(ctx context.Context, p Plan, log io.Writer, g *drawing)
 	r := w.result
 	r.Trace, r.Elapsed, r.Steps = w.sim.Trace(), w.sim.Elapsed(), w.sim.Steps()
 	r.Elections = r.Reached["replicated: a node becomes the leader"]
+	if w.proofs != nil {
+		r.Proofs = w.proofs.Tally()
+	}
 	if outcome != nil {
 		r.addOutcome(outcome)
 	}

@@ -19,7 +19,7 @@ var (
 	foundations = []string{"quorum", "clock"}
 	// coreParts are the internal packages that hold code of several cores. They
 	// are as pure as the cores.
-	coreParts = []string{"internal/wire", "internal/pending", "internal/private", "internal/fifo"}
+	coreParts = []string{"internal/wire", "internal/pending", "internal/private", "internal/fifo", "internal/tap"}
 	// hosted are the packages that run a protocol's machine on a host, for its
 	// users, besides each protocol's package group. They are not part of the core.
 	hosted = []string{"detector/gossip", "lock/client", "lock/fence", "kv/client", "kv/cluster", "kv/discovery", "kv/shard/workload", "twopc/coordinator", "twopc/sqltx"}

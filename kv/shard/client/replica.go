@@ -61,6 +61,8 @@ type replica struct {
 	problem      atomic.Pointer[error]
 	// transferring is set while node.transfer runs.
 	transferring atomic.Bool
+	// listener is nil outside of a simulation.
+	listener listener
 }
 
 func newReplica() *replica {
@@ -138,6 +140,7 @@ func (r *replica) Restore(in io.Reader) error {
 	if err != nil {
 		return err
 	}
+	restored.ReportTo(private.Key{}, r.listener)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.register.Store(string(decision))

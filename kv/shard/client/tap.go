@@ -3,6 +3,8 @@ package client
 import (
 	"context"
 
+	"github.com/tenet-go/tenet/internal/private"
+	events "github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/kv/shard"
 )
 
@@ -17,6 +19,15 @@ type tap interface {
 	Publishing(ctx context.Context, directory any)
 	// Propose calls do at most once. It may wait and fail as a log would.
 	Propose(ctx context.Context, c shard.Command, do func(context.Context) (string, error)) (string, error)
+}
+
+// listener watches a shard's machines of package twopc.
+type listener = events.Listener
+
+// ReportTo implements events.Reporter.
+func (r *replica) ReportTo(key private.Key, l listener) {
+	r.listener = l
+	r.state.ReportTo(key, l)
 }
 
 // proposer is a replicated.Node or a replicated.Client.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -63,6 +64,8 @@ type Config struct {
 	// Once Stopped is closed, no more entries are applied, and Await returns Closed.
 	Stopped <-chan struct{}
 	Closed  error
+	// Listener is nil outside of a simulation.
+	Listener tap.Listener
 }
 
 // Applier applies entries. Its own methods are for one goroutine, except for Snapshot
@@ -186,7 +189,9 @@ func (a *Applier) Restore(in io.Reader, index uint64, finish func(applied uint64
 	a.rt.Lock(&a.lock)
 	defer a.lock.Unlock()
 	err := a.replace(func() error {
-		if err := a.Replica.Restore(in); err != nil {
+		err := a.Replica.Restore(in)
+		a.Report(tap.Restored{Replica: a.Replica, Err: err})
+		if err != nil {
 			return err
 		}
 		if applied := a.Replica.Applied(); applied < index {
@@ -208,6 +213,7 @@ func (a *Applier) Snapshot() (*rsm.Snapshot, error) {
 	a.rt.Lock(&a.lock)
 	defer a.lock.Unlock()
 	err := a.commit()
+	a.Report(tap.Snapshotting{Replica: a.Replica})
 	return a.Replica.Snapshot(), err
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/rsm"
@@ -139,7 +140,7 @@ func (a *Applier) add(e replog.Entry) error {
 		}
 	}
 	if b.last = e.Index; e.Internal {
-		a.Replica.Pass(e.Index)
+		a.pass(e.Index)
 		return nil
 	}
 	b.entries = append(b.entries, rsm.Logged{Index: e.Index, Data: unshared(e.Data)})
@@ -172,7 +173,12 @@ func (a *Applier) flush() error {
 	if b.limit > 1 {
 		begun = a.rt.Now()
 	}
-	if err := a.applyBatch(); err != nil {
+	a.reportBatch()
+	err := a.applyBatch()
+	if a.config.Listener != nil {
+		a.Report(tap.Applied{Err: err})
+	}
+	if err != nil {
 		return a.poison(a.config.Owner.Failed(err))
 	}
 	if b.limit > 1 {
@@ -212,6 +218,9 @@ func (a *Applier) applyTraced() (err error) {
 
 // commit ends the open transaction, if there is one. The applier's lock is held.
 func (a *Applier) commit() error {
+	if a.config.Listener != nil {
+		a.Report(tap.Committing{Replica: a.Replica})
+	}
 	if err := a.Replica.Commit(); err != nil {
 		return a.poison(a.config.Owner.Failed(err))
 	}

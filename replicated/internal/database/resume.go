@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/replicated/internal/checkpoint"
 	"github.com/tenet-go/tenet/replicated/internal/storedlog"
 	"github.com/tenet-go/tenet/rsm"
@@ -80,7 +81,9 @@ func asMismatch(err error) error {
 // load reads the replica and the hashes from the records.
 func (d *Database) load(s *Startup, expected owner) error {
 	replica := d.config.Applier.Replica
-	if err := replica.Resume(string(expected)); err != nil {
+	err := replica.Resume(string(expected))
+	d.config.Applier.Report(tap.Resumed{Replica: replica, Err: err})
+	if err != nil {
 		return asMismatch(err)
 	}
 	applied := replica.Applied()
@@ -110,6 +113,7 @@ func (d *Database) overwrite(s *Startup, expected owner, why error, refetch bool
 			"has the state; see docs/operate/failures.md", why)
 	}
 	c.Applier.Replica.Reset(string(expected))
+	c.Applier.Report(tap.Reset{})
 	c.RequestState(why)
 	// A node that joins records the decision, because it is no longer new after a
 	// restart. Other nodes can still be restarted with the right database.

@@ -15,8 +15,10 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/internal/operator"
 	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/sim/assumed"
 	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/twopc/coordinator"
 )
@@ -59,6 +61,7 @@ type node struct {
 	*coordinator.Coordinator
 	process *service.Process
 	cpu     chan struct{} // the bottleneck of an overload
+	truth   truth
 }
 
 func start(p *service.Process) (service.Node, error) { return startWith(resource{process: p}) }
@@ -66,6 +69,7 @@ func start(p *service.Process) (service.Node, error) { return startWith(resource
 // startWith gives each database a copy of r.
 func startWith(r resource) (service.Node, error) {
 	p := r.process
+	r.truth = truth{tap.ListenerOf(p.Config.Folder, 1)}
 	resources := map[string]coordinator.Resource{}
 	for _, name := range databases {
 		r.name = name
@@ -77,7 +81,7 @@ func startWith(r resource) (service.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &node{c, p, make(chan struct{}, 1)}, nil
+	return &node{c, p, make(chan struct{}, 1), r.truth}, nil
 }
 
 func (n *node) Groups() []*replicated.Node { return []*replicated.Node{n.Node()} }
@@ -115,6 +119,7 @@ var run = service.NewOp("coordinator.Run", func(ctx context.Context, n *node, p 
 			event.branches = append(event.branches, branch)
 		}
 		n.process.Report(event)
+		n.truth.note(assumed.Enlisted{Txn: event.id, Branches: event.branches, Resources: p.Databases})
 		if id = tx.ID(); p.Fail {
 			return errors.New("the function fails")
 		}
@@ -146,8 +151,19 @@ var (
 	errReadOnly = errors.New("the server is read-only")
 )
 
+// truth tells the simulator's checks of the proofs what the client and the databases
+// have done. Other drivers have no listener.
+type truth struct{ listener tap.Listener }
+
+func (t truth) note(event any) {
+	if t.listener != nil {
+		t.listener.Note(event)
+	}
+}
+
 type resource struct {
 	process *service.Process
+	truth   truth
 	name    string
 	// trustsAnyServer is an injected bug, which shows that the switchovers matter.
 	trustsAnyServer bool
@@ -155,26 +171,52 @@ type resource struct {
 
 func (r resource) call(ctx context.Context, branch string, to state) *request {
 	q := &request{database: r.name, branch: branch, to: to, err: errDatabase}
-	if r.process.Report(q); q.delay > 0 {
+	r.process.Report(q)
+	// As in sqltx, only the primary's response counts.
+	isRefused := q.readOnly && !r.trustsAnyServer
+	if to == "" && !isRefused {
+		r.truth.note(assumed.Scanned{Branches: q.prepared})
+	}
+	if q.delay > 0 {
 		delayed, cancel := r.process.WithTimeout(ctx, q.delay)
 		defer cancel()
 		<-sched.Wait(r.process.Scheduler, delayed.Done())
 		q.err = errors.Join(q.err, ctx.Err())
 	}
-	// As in sqltx, only the primary's response counts.
-	if q.readOnly && !r.trustsAnyServer {
+	if isRefused {
 		q.err = errReadOnly
 	}
 	return q
 }
 
-func (r resource) Prepare(ctx context.Context, id string) error { return r.call(ctx, id, prepared).err }
-func (r resource) Commit(ctx context.Context, id string) error  { return r.call(ctx, id, committed).err }
-func (r resource) Abort(ctx context.Context, id string) error   { return r.call(ctx, id, aborted).err }
+func (r resource) Prepare(ctx context.Context, id string) error {
+	r.truth.note(assumed.Preparing{Branch: id})
+	err := r.call(ctx, id, prepared).err
+	if err == nil {
+		r.truth.note(assumed.Prepared{Branch: id})
+	}
+	return err
+}
+
+func (r resource) Commit(ctx context.Context, id string) error {
+	err := r.call(ctx, id, committed).err
+	switch {
+	case err == nil:
+		r.truth.note(assumed.Committed{Branch: id})
+	case errors.Is(err, coordinator.ErrBranchLost):
+		r.truth.note(assumed.Lost{Branch: id})
+	}
+	return err
+}
+
+func (r resource) Abort(ctx context.Context, id string) error { return r.call(ctx, id, aborted).err }
 
 func (r resource) Unchanged(_ context.Context, id string) bool {
 	q := &emptiness{branch: id}
 	r.process.Report(q)
+	if q.empty {
+		r.truth.note(assumed.Unchanged{Branch: id})
+	}
 	return q.empty
 }
 

@@ -21,7 +21,9 @@ var (
 // SystemOf returns the system that runs a user's application. It has only the faults
 // of its plans, which can be shrunk.
 func SystemOf(name string, app App) *sim.System {
-	return variant{app: &app}.system(name)
+	s := variant{app: &app}.system(name)
+	s.SkipsProofs = true
+	return s
 }
 
 // idleSetting is Limits.Idle. It is only for planned faults: on the slow links of a

@@ -63,7 +63,7 @@ var settings = service.Merge(cluster.Settings, features[:], []sim.Setting{
 })
 
 func (r *run) system() *sim.System {
-	return &sim.System{Name: "application", Settings: settings, New: func(w *sim.World) sim.Service {
+	return &sim.System{Name: "application", Settings: settings, SkipsProofs: true, New: func(w *sim.World) sim.Service {
 		r.w, r.victim, r.Scripted = w, w.Machines[0], ledger.NewScripted(w, &r.App)
 		s := r.Service
 		s.Script, s.Watch = r.play, r.watch

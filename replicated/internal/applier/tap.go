@@ -1,0 +1,30 @@
+package applier
+
+import "github.com/tenet-go/tenet/internal/tap"
+
+// Report tells a simulation of a call of the replica. Making an event may allocate,
+// so the path of a command first checks that there is a listener.
+func (a *Applier) Report(event any) {
+	if a.config.Listener != nil {
+		a.config.Listener.Note(event)
+	}
+}
+
+// reportBatch reports the entries that the replica is about to get.
+func (a *Applier) reportBatch() {
+	if a.config.Listener == nil {
+		return
+	}
+	entries := make([]tap.Entry, len(a.batch.entries))
+	for i, e := range a.batch.entries {
+		entries[i] = tap.Entry{Index: e.Index, Data: e.Data}
+	}
+	a.Report(tap.Applying{Entries: entries})
+}
+
+// pass lets the replica skip an internal entry.
+func (a *Applier) pass(index uint64) {
+	a.Report(tap.Applying{Entries: []tap.Entry{{Index: index, IsInternal: true}}})
+	a.Replica.Pass(index)
+	a.Report(tap.Applied{})
+}
