@@ -196,6 +196,10 @@ var raftFlaws = []flaw{
 		change := raft.ChangeMembers{Members: []replog.Member{{ID: 4, Kind: replog.Witness}}}
 		raftMachine.start(tr).offer(machine.Request{ID: 1, Op: change})
 	}},
+	{TrueEncoding, violates, "members that cannot be decoded", func(tr *trial) {
+		entries := []raft.Entry{{Term: 1, Kind: raft.Members, Data: "?"}}
+		raftMachine.start(tr).emit(machine.Output{Seq: 1, Records: []machine.Record{raft.Append{Entries: entries}}})
+	}},
 }
 
 var registerFlaws = []flaw{

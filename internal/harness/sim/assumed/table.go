@@ -34,7 +34,7 @@ const (
 	sharedMemory = "a run does not see whether the host writes to the machine's memory"
 	ownCode      = "it is about the proved package's own code, and not about its host"
 	noEffects    = "no event shows that a function has no effects"
-	changes      = "each change of the members is known to break it"
+	definition   = "it defines a constant of the rules, which is no fact about a run"
 	appState     = "the state of the application is compared by the checks of its system"
 )
 
@@ -64,13 +64,15 @@ var Table = map[string][]Assumption{
 			Text:   "the cluster begins with empty storage, and no node loses its disk",
 			Checks: []Check{EmptyStart, NoRestore, NoLostDisk, NoRepair},
 		},
-		{
-			Text:   "the cluster has no leases and no witnesses, and no node joins or is repaired",
-			Checks: []Check{NoLeases, NoWitnesses, NoRepair}, Unchecked: changes,
-		},
-		{Text: "no client asks to change the members", Unchecked: changes},
-		{Text: "each node is among `Config.Voters`", Unchecked: changes},
-		{Text: "the quorums of the rules are the majorities of `Protocol.Voters`, which all nodes share", Checks: []Check{SameFirstNodes}},
+		{Text: "the cluster has no leases and no witnesses", Checks: []Check{NoLeases, NoWitnesses}},
+		{Text: "no client asks for a witness", Checks: []Check{NoWitnesses}},
+		{Text: "each node is among `Config.Voters`, or joins", Unchecked: "any other node panics at its start, which ends the run"},
+		{Text: "all nodes that have `Config.Voters` have the same", Checks: []Check{SameFirstNodes}},
+		{Text: "assumed contract of `DecodeConfiguration`: ...", Checks: []Check{TrueEncoding}, Unchecked: noEffects},
+		{Text: "assumed contract of `(Configuration).Data`: ...", Checks: []Check{TrueEncoding}, Unchecked: noEffects},
+		{Text: "only entries of the kind `Members` are configurations of the rules", Unchecked: definition},
+		{Text: "the constant `Majority` of the rules has each set with more than half of a group", Unchecked: definition},
+		{Text: "the union of two majorities is a majority of both groups", Unchecked: definition},
 	},
 
 	Sessions: {
