@@ -114,6 +114,7 @@ var Table = map[string][]Assumption{
 		},
 		{Text: "outside the proof: `(*Table).Snapshot`, which only reads the table", Unchecked: ownCode},
 		{Text: "the lock of a session's request has a queue; otherwise `Apply` panics", Unchecked: ownCode},
+		{Text: "by definition, the lock of an entry of `Handed` is the one for which `handOn` appends it", Unchecked: ownCode},
 	},
 
 	Register: {
