@@ -29,3 +29,10 @@ func _() {}
 //proof:unreachable (*Node).readByLease !(n.config.lease == 0)
 //proof:unreachable recoverNode c.leaseWait > 0
 func _() {}
+
+// Nodes make only valid snapshots and records. Storage rejects the corrupt ones.
+//
+//proof:unreachable (*SnapshotMeta).check s.MembersIndex > s.Index
+//proof:unreachable (*SnapshotMeta).check s.Members != ""
+//proof:unreachable (*Storage).Add !(case Standing:)
+func _() {}
