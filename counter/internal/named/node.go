@@ -146,10 +146,13 @@ func (n *Node) tick(t Tick) {
 }
 
 func (n *Node) flush(out *machine.Output) {
-	n.advance()
 	n.sweep()
 	n.serve()
 	n.spread()
+	// Advancing comes last. A crash may keep the counters of a batch without its
+	// checkpoint, so they must not rest on a fold or an inheritance that only this
+	// checkpoint allows.
+	n.advance()
 	n.persist(out)
 	after := n.journal.Last()
 	for _, r := range n.replies {

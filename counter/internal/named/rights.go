@@ -85,8 +85,10 @@ type drain struct {
 	end uint64
 }
 
+// sweeping reports whether sweep has work. A node on an old disk moves no rights,
+// since it may have used them already.
 func (n *Node) sweeping() bool {
-	return !n.drain.swept && (n.drain.begun || n.Settled() && n.Ready() == nil)
+	return !n.stale && !n.drain.swept && (n.drain.begun || n.Settled() && n.Ready() == nil)
 }
 
 // sweep visits some of the changed counters. It takes the rights that this node

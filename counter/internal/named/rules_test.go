@@ -157,3 +157,32 @@ func TestAHorizonAheadOfTheClockIsReported(t *testing.T) {
 	w.run(1)
 	require.NoError(t, w.node(1).ClockProblem())
 }
+
+// A node that evicts its only peer settles at once. If a crash then undoes the
+// eviction, the peer is a member again, and must still have its rights.
+func TestATornEvictionSellsNothingTwice(t *testing.T) {
+	for kept := range 4 {
+		w := newWorld(t, 2)
+		require.NoError(t, w.add(2, stock, 10))
+		w.node(2).isolated = true
+		w.request(1, Member{ID: 2, Status: Evicted})
+		p := w.node(1)
+		w.write(p.disk, p.writing.Records[:min(kept, len(p.writing.Records))])
+		w.restart(1, p.disk)
+
+		first := w.request(2, Call{Key: stock, Amount: -10})
+		w.node(2).isolated = false
+		errs := []error{w.await(first).Err, w.add(1, stock, -10)}
+		require.NotEqual(t, []error{nil, nil}, errs, "both nodes sell the stock after %d records", kept)
+		require.Zero(t, w.node(1).value(stock), "after %d records", kept)
+	}
+}
+
+func TestANodeOnAnOldDiskHandsOverNothing(t *testing.T) {
+	w := stocked(t, 3)
+	p := w.node(1)
+	p.stale = true
+	before := p.packed(stock)
+	w.request(1, Drain)
+	require.Equal(t, before, p.packed(stock))
+}
