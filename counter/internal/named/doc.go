@@ -1,5 +1,5 @@
 // Package named is the deterministic core of counters by name, for package
-// counter/named/group. spec/counter/Named.tla specifies it, and
+// counter/named/group. spec/counter/NamedPackets.tla specifies its steps, and
 // docs/internals/counters.md explains why it is safe.
 //
 // A counter is a state-based CRDT (entry.go). Each start of a node writes under

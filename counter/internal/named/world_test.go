@@ -23,6 +23,16 @@ type world struct {
 	starts   uint64
 	results  []*Result // by request ID; nil without a response
 	streamed int       // entries
+	observer observer  // or nil
+}
+
+// observer sees what the nodes of a world do.
+type observer interface {
+	stepped(before, after *Node, in machine.Input, out *machine.Output)
+	// synced reports that a node's batch is durable.
+	synced(n *Node)
+	sent(l letter)
+	replied(n *Node, r machine.Reply)
 }
 
 type process struct {
@@ -40,6 +50,13 @@ type letter struct {
 
 // newWorld returns a settled group, and one more node that may join.
 func newWorld(t require.TestingT, founders int) *world {
+	w := newEmptyWorld(t, founders)
+	w.run(1)
+	return w
+}
+
+// newEmptyWorld is like newWorld, but no node has taken a step.
+func newEmptyWorld(t require.TestingT, founders int) *world {
 	w := &world{t: t, now: 1, results: []*Result{nil}}
 	for id := range machine.NodeID(founders) {
 		w.founders = append(w.founders, id+1)
@@ -48,7 +65,6 @@ func newWorld(t require.TestingT, founders int) *world {
 		w.nodes = append(w.nodes, &process{})
 		w.restart(id+1, Protocol{Founders: w.founders}.Empty(id+1))
 	}
-	w.run(1)
 	return w
 }
 
@@ -61,23 +77,44 @@ func (w *world) restart(id machine.NodeID, disk machine.Durable) {
 }
 
 func (w *world) step(id machine.NodeID, in machine.Input) {
-	p, out := w.node(id), machine.Output{}
-	p.Step(in, new(machine.Output))
-	if p.Step(machine.Flush{}, &out); len(out.Records) > 0 {
+	p := w.node(id)
+	w.input(p.Node, in)
+	out := w.input(p.Node, machine.Flush{})
+	if len(out.Records) > 0 {
 		p.writing = out
 	}
 	w.release(id, out, 0)
 }
 
+func (w *world) input(n *Node, in machine.Input) (out machine.Output) {
+	if w.observer == nil {
+		n.Step(in, &out)
+		return out
+	}
+	before := n.Clone().(*Node)
+	n.Step(in, &out)
+	w.observer.stepped(before, n, in, &out)
+	return out
+}
+
 func (w *world) release(id machine.NodeID, out machine.Output, after machine.Seq) {
 	for _, s := range out.Sends {
-		if s.After == after {
-			w.network = append(w.network, letter{id, s.To, s.Message.AppendTo(nil)})
+		if s.After != after {
+			continue
+		}
+		l := letter{id, s.To, s.Message.AppendTo(nil)}
+		w.network = append(w.network, l)
+		if w.observer != nil {
+			w.observer.sent(l)
 		}
 	}
 	for _, r := range out.Replies {
-		if r.After == after {
-			w.results[r.ID] = new(r.Result.(Result))
+		if r.After != after {
+			continue
+		}
+		w.results[r.ID] = new(r.Result.(Result))
+		if w.observer != nil {
+			w.observer.replied(w.node(id).Node, r)
 		}
 	}
 }
@@ -96,6 +133,9 @@ func (w *world) sync(id machine.NodeID) {
 		out := p.writing
 		p.writing = machine.Output{}
 		w.write(p.disk, out.Records)
+		if w.observer != nil {
+			w.observer.synced(p.Node)
+		}
 		w.release(id, out, out.Seq)
 		w.step(id, machine.Persisted{Seq: out.Seq})
 	}

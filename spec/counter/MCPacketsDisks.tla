@@ -1,0 +1,6 @@
+--------------------------- MODULE MCPacketsDisks ---------------------------
+\* A node may give its right away, and restarts on its disk or an old copy.
+EXTENDS NamedPackets
+
+MCChanges == {}
+=============================================================================
