@@ -42,13 +42,14 @@ func (n *Node) begin(id machine.RequestID, call Call) {
 	case call.Amount == 0:
 		n.reply(id, e.value(), nil)
 	case !call.Replicated:
-		n.reply(id, n.add(e, call.Amount), nil)
+		value, _ := n.add(e, call.Amount) // the counter is not bounded
+		n.reply(id, value, nil)
 	default:
 		c := pending{call: call, caller: id}
 		n.renew(&c)
 		c.ticket = c.request
 		if !call.Key.Bounded || call.Amount > 0 {
-			c.applied, c.value = true, n.add(e, call.Amount)
+			c.value, c.applied = n.add(e, call.Amount)
 		}
 		n.calls = append(n.calls, c)
 	}
@@ -81,15 +82,13 @@ func (n *Node) checkLimits(c Call, value int64) error {
 	return c.Validate()
 }
 
-// add applies an update, and returns the value (actions Add and Sell).
-func (n *Node) add(e entry, amount int64) int64 {
-	var holder replica
-	if e.Bounded {
-		holder = n.self
+// add applies and stores an update, unless the node lacks the rights.
+func (n *Node) add(e entry, amount int64) (value int64, applied bool) {
+	if !n.apply(&e, amount) {
+		return 0, false
 	}
-	n.credit(&e, holder, amount)
 	n.store(e)
-	return e.value()
+	return e.value(), true
 }
 
 // renew begins another request to all peers.

@@ -101,6 +101,13 @@ func (e *entry) cell(epoch, writer uint64, holder replica) *cell {
 	return &e.cells[i]
 }
 
+// add adds a cell's version and amount to those at its place.
+func (e *entry) add(c cell) {
+	known := e.cell(c.epoch, c.writer, c.holder)
+	known.version += c.version
+	known.amount += c.amount
+}
+
 // split returns the cells before an epoch, and the rest.
 func (e *entry) split(epoch uint64) (before, rest []cell) {
 	i, _ := findCell(e.cells, cell{epoch: epoch})
@@ -115,9 +122,13 @@ func (e *entry) fold(final uint64) {
 	before, rest := e.split(final)
 	e.folded, e.cells = final, slices.Clone(rest)
 	for _, c := range before {
-		e.cell(0, 0, c.holder).amount += c.amount
+		e.add(cell{holder: c.holder, amount: c.amount})
 	}
-	e.cells = slices.DeleteFunc(e.cells, func(c cell) bool { return c.epoch == 0 && c.amount == 0 })
+	e.cells = dropEmptyBases(e.cells)
+}
+
+func dropEmptyBases(cells []cell) []cell {
+	return slices.DeleteFunc(cells, func(c cell) bool { return c.epoch == 0 && c.amount == 0 })
 }
 
 // compareBases prefers the later fold. Folds at one epoch are equal unless

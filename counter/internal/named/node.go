@@ -199,13 +199,6 @@ func (n *Node) store(e entry) {
 	n.counters.put(e.pack())
 }
 
-// credit adds to a holder's part of a counter.
-func (n *Node) credit(e *entry, holder replica, amount int64) {
-	c := e.cell(n.epoch, n.self.incarnation, holder)
-	c.version++
-	c.amount += amount
-}
-
 // merge joins a peer's state of a counter with this node's.
 func (n *Node) merge(p packed) {
 	k := p.key()

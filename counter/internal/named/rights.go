@@ -9,8 +9,10 @@ import (
 // will not get them. reserved has the counters for which an earlier order waits.
 func (n *Node) order(c *pending, reserved map[Key]bool) error {
 	e, need := n.load(c.call.Key), -c.call.Amount
-	if !reserved[e.Key] && e.rights(n.self) >= need {
-		c.applied, c.value = true, n.add(e, -need)
+	if !reserved[e.Key] {
+		c.value, c.applied = n.add(e, -need)
+	}
+	if c.applied {
 		n.renew(c)
 		return nil
 	}
@@ -67,15 +69,12 @@ func (n *Node) give(p *peer, k Key, q request) {
 	older := func(c pending) bool {
 		return !c.applied && c.call.Key == k && (c.ticket < q.ticket || c.ticket == q.ticket && n.self.node < p.node)
 	}
-	if own > 0 && lacking > 0 && e.value() >= q.need && !slices.ContainsFunc(n.calls, older) {
-		n.transfer(&e, n.self, p.replica, min(own, max(lacking, own/2)))
+	if lacking <= 0 || e.value() < q.need || slices.ContainsFunc(n.calls, older) {
+		return
+	}
+	if n.transfer(&e, n.self, p.replica, min(own, max(lacking, own/2))) {
 		n.store(e)
 	}
-}
-
-func (n *Node) transfer(e *entry, from, to replica, amount int64) {
-	n.credit(e, from, -amount)
-	n.credit(e, to, amount)
 }
 
 // drain is the progress of the handover before a shutdown.
@@ -120,26 +119,13 @@ func (n *Node) sweep() {
 func (n *Node) gather(e entry, to replica) {
 	moved := false
 	for _, c := range slices.Clone(e.cells) {
-		if rights := e.rights(c.holder); rights > 0 && c.holder != to && n.controls(c.holder) {
-			n.transfer(&e, c.holder, to, rights)
+		if c.holder != to && n.transfer(&e, c.holder, to, e.rights(c.holder)) {
 			moved = true
 		}
 	}
 	if moved {
 		n.store(e)
 	}
-}
-
-// controls reports whether this node may use a holder's rights. A node inherits
-// from its predecessors, and the first active member from the former members.
-func (n *Node) controls(holder replica) bool {
-	if holder == n.self {
-		return true
-	}
-	if !n.Settled() || n.Ready() != nil {
-		return false
-	}
-	return holder.node == n.self.node || n.Status(holder.node) == Left && n.roster.with(Active)[0] == n.self.node
 }
 
 // Drained reports whether the handover is over: each reachable member has all of
