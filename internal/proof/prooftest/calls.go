@@ -15,6 +15,8 @@ type Calls struct {
 	// Numbers and Strings are the values over which proof.Every ranges.
 	Numbers []uint64
 	Strings []string
+	// Structs has those of struct types.
+	Structs []any
 
 	t         *testing.T
 	evaluated map[string]bool
@@ -50,6 +52,14 @@ func (c *Calls) Given(hypothesis func()) { hypothesis() }
 
 // Universe implements proof.Runtime.
 func (c *Calls) Universe(t reflect.Type) (all []reflect.Value) {
+	if t.Kind() == reflect.Struct {
+		for _, s := range c.Structs {
+			if reflect.TypeOf(s) == t {
+				all = append(all, reflect.ValueOf(s))
+			}
+		}
+		return all
+	}
 	if t.Kind() == reflect.String {
 		for _, s := range c.Strings {
 			all = append(all, reflect.ValueOf(s).Convert(t))
