@@ -13,8 +13,9 @@ import (
 	"github.com/tenet-go/tenet/internal/proof/prooftest"
 )
 
-// The theorems run on the states that any nodes have had at any times, in runs with
-// crashes and with one node whose disk is rolled back.
+// The laws of merging run on the states that any nodes have had at any times, in runs
+// with crashes and with one node whose disk is rolled back. The theorems about the
+// stock exclude such a disk, and have runs of their own.
 func TestTheoremsHoldInRuns(t *testing.T) {
 	calls := &prooftest.Calls{}
 	mixedFolds := 0
@@ -34,6 +35,7 @@ func TestTheoremsHoldInRuns(t *testing.T) {
 		})
 	}
 	require.Positive(t, mixedFolds)
+	auditRuns(t, calls)
 	calls.Check(t)
 }
 

@@ -81,7 +81,7 @@ func updates(e *entry, c cell, at slot) {
 
 //proof:contract slices.Insert
 func inserts(old []cell, i int, more []cell, at slot) {
-	proof.Assert("the arguments are valid", 0 <= i && i <= len(old) && len(more) == 1 && more[0].epoch > 0 && isSorted(old))
+	proof.Assert("the arguments are valid", 0 <= i && i <= len(old) && len(more) == 1 && isSorted(old))
 	before, added := proof.Now(), more[0]
 	proof.Assert("a cell is inserted in its place",
 		(i == 0 || slotOf(old[i-1]).isBelow(slotOf(added))) && (i == len(old) || slotOf(added).isBelow(slotOf(old[i]))))
@@ -100,9 +100,10 @@ func inserts(old []cell, i int, more []cell, at slot) {
 	// As facts, these would make the solver shift an index without end.
 	proof.Separately(func() {
 		proof.Assert("the cells stay sorted", isSorted(all))
-		if at.epoch == 0 {
+		if at.epoch == 0 && added.epoch > 0 {
 			proof.Assert("the base cells stay", keepsBases(all, old, before))
-		} else if position < 0 {
+		}
+		if position < 0 {
 			proof.Assert("no other cell is added", proof.Forall(0, len(all), func(j int) bool { return j == i || slotOf(all[j]) != at }))
 		}
 	})

@@ -181,6 +181,17 @@ func (r *recorder) sent(l letter) {
 		r.record("ObserveDismissal", slot, message.(dismissal).Status)
 		return
 	}
+	observed := observedPacket{Sender: r.incarnations[m.incarnation], Epoch: m.epoch, Closed: m.closed}
+	for _, p := range carriedBy(m) {
+		if p.key() == stock {
+			observed.Counters = append(observed.Counters, r.counter(p.unpack()))
+		}
+	}
+	r.record("ObservePacket", slot, observed)
+}
+
+// carriedBy returns all states of counters in a packet.
+func carriedBy(m *packet) []packed {
 	carried := slices.Clone(m.entries)
 	for _, q := range m.requests {
 		carried = append(carried, q.entry)
@@ -188,13 +199,7 @@ func (r *recorder) sent(l letter) {
 	for _, response := range m.responses {
 		carried = append(carried, response.entry)
 	}
-	observed := observedPacket{Sender: r.incarnations[m.incarnation], Epoch: m.epoch, Closed: m.closed}
-	for _, p := range carried {
-		if p.key() == stock {
-			observed.Counters = append(observed.Counters, r.counter(p.unpack()))
-		}
-	}
-	r.record("ObservePacket", slot, observed)
+	return carried
 }
 
 type observedPacket struct {
