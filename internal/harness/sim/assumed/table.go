@@ -35,6 +35,7 @@ const (
 	ownCode      = "it is about the proved package's own code, and not about its host"
 	noEffects    = "no event shows that a function has no effects"
 	definition   = "it defines a constant of the rules, which is no fact about a run"
+	stockOnly    = "only the proof of the stock needs it, and no service is called proved by that; runs of the core evaluate it"
 	appState     = "the state of the application is compared by the checks of its system"
 )
 
@@ -134,6 +135,13 @@ var Table = map[string][]Assumption{
 		{Text: "cells are sorted, and those of epochs are not yet folded and have versions from 1", Checks: []Check{ValidCells}},
 		{Text: "merged states belong to one counter", Unchecked: "a node looks its own state up by the key of the other, which no event shows"},
 		{Text: "one version of a cell has one amount", Checks: []Check{OneAmount}},
+		{Text: "a node changes a counter only by ...", Unchecked: stockOnly},
+		{Text: "a node folds only epochs of which it has the latest cells", Unchecked: stockOnly},
+		{Text: "a node merges only states that a node has made durable", Unchecked: stockOnly},
+		{Text: "a state has at most 2^16 cells, and amounts, their sums and versions stay within ±2^46", Unchecked: stockOnly},
+		{Text: "no node has left the group or was evicted", Unchecked: stockOnly},
+		{Text: "no node writes in an epoch that a node has folded, or in one from 2^63", Unchecked: stockOnly},
+		{Text: "no two nodes have the same incarnation", Unchecked: stockOnly},
 	},
 
 	TwoPC: {
