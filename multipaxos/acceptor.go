@@ -18,7 +18,7 @@ func (n *Node) handleAccept(from machine.NodeID, m Accept, out *machine.Output) 
 		n.reject(from, out)
 		return
 	}
-	if len(m.Entries) > 0 && (m.First == 0 || m.First-1 > n.log.last()+mostGap) {
+	if len(m.Entries) > 0 && (m.First == 0 || m.First-1 > n.Written()+mostGap) {
 		return
 	}
 	out.Action = ActionHandleAccept
