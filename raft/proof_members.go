@@ -160,7 +160,7 @@ func dataContract(c Configuration) string {
 
 func areOrdered(members []replog.Member) {
 	proof.Each(0, len(members), func(i int) {
-		proof.Each(0, i, func(k int) { proof.Assert("the members are in order", members[k].ID < members[i].ID) })
+		proof.Each(0, i, func(k int) { proof.Assert("decoded members are in order", members[k].ID < members[i].ID) })
 	})
 }
 

@@ -71,6 +71,7 @@ var Table = map[string][]Assumption{
 		{Text: "all nodes that have `Config.Voters` have the same", Checks: []Check{SameFirstNodes}},
 		{Text: "assumed contract of `DecodeConfiguration`: ...", Checks: []Check{TrueEncoding}, Unchecked: noEffects},
 		{Text: "assumed contract of `(Configuration).Data`: ...", Checks: []Check{TrueEncoding}, Unchecked: noEffects},
+		{Text: "decoded members are in order", Checks: []Check{TrueEncoding}},
 		{Text: "only entries of the kind `Members` are configurations of the rules", Unchecked: definition},
 		{Text: "the constant `Majority` of the rules has each set with more than half of a group", Unchecked: definition},
 		{Text: "the union of two majorities is a majority of both groups", Unchecked: definition},
