@@ -5,6 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim/assumed"
 	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
@@ -20,7 +21,11 @@ func Assumption(proof string, check assumed.Check) string {
 func (w *World) watchProofs() {
 	w.proofs = assumed.New()
 	w.proofs.Violated = func(proof string, check assumed.Check, message string) {
-		w.Failf(Assumption(proof, check), "%s", message)
+		// The run goes on: if clients come to harm, that is the more useful verdict.
+		if w.broken == nil {
+			w.broken = &Violation{Property: Assumption(proof, check), Message: message, At: w.sim.Elapsed(), Promise: service.Consistent}
+			w.printf("VIOLATION of %s: %s", w.broken.Property, message)
+		}
 	}
 	w.proofs.Left = func(proof string, check assumed.Check) {
 		w.printf("the run leaves the proof of %s, which assumes that %s", proof, check)

@@ -72,6 +72,7 @@ type World struct {
 	workers  []*worker
 	audits   map[auditKey]*audit
 	proofs   *assumed.Run // nil if the system skips them
+	broken   *Violation   // the first of their assumptions that a service has broken
 	// triggers are the faults that wait for a mark.
 	triggers map[sched.Mark][]Fault
 	faults   int           // in progress
@@ -207,6 +208,9 @@ func (s *System) runWith(ctx context.Context, p Plan, log io.Writer, g *drawing)
 		if errors.Is(err, sched.ErrPanic) {
 			r.Violation.Property = "no panic"
 		}
+	}
+	if r.Violation == nil {
+		r.Violation = w.broken
 	}
 	if r.Violation != nil {
 		r.Violation.trace = r.Trace
