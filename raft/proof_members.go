@@ -186,6 +186,7 @@ func decodedMembersContract(data string, index Index) *members {
 // parameters. This one needs command, which the contracts about the rules have.
 //
 //proof:loop voting 1
+//nolint:unparam // the name of command selects where it applies
 func votingLoop(command proof.Atom, members []replog.Member, ids quorum.Majority, done int) {
 	proof.Assert("the voters have new memory", proof.Fresh(proof.Entry(), ids))
 	proof.Each(0, len(ids), func(k int) { proof.Assert("only voters are listed", votesAmong(members[:done], ids[k])) })
@@ -198,6 +199,7 @@ func votingLoop(command proof.Atom, members []replog.Member, ids quorum.Majority
 // Only the voters of a quorum need to be in order.
 //
 //proof:loop voting 1
+//nolint:unparam // the name of command selects where it applies
 func quorumLoop(command proof.Atom, c Configuration, ids quorum.Majority) { ascending(ids) }
 
 //proof:loop newMembers 1

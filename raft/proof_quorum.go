@@ -76,7 +76,6 @@ func (m *members) areBacked(count int, backs func(machine.NodeID) bool) {
 }
 
 //proof:contract (*Node).addVote
-//nolint:unparam // it takes proof.Modifies for a panic
 func addVoteContract(n *Node, id machine.NodeID) {
 	proof.Assert("a candidate counts only votes of its term", n != nil && (n.role != Candidate || n.hasVoteOf(id)))
 	n.countsVotes()

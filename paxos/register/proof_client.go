@@ -111,11 +111,12 @@ func (n *provedNode) fitsRequest() {
 func (n *provedNode) isWrittenIn(after string) {
 	write, before := n.asked.write, n.asked.held
 	proof.Assert("a write changes only the value", cellOf(after) == cell{ok: true, value: write.Value, Membership: cellOf(before).Membership})
-	if n.witness == write.Ballot {
+	switch {
+	case n.witness == write.Ballot:
 		proof.Assert("a write is among the changes of its state", hasChange(after, n.witness))
-	} else if n.witness.Proposer != write.Ballot.Proposer {
+	case n.witness.Proposer != write.Ballot.Proposer:
 		n.keepsChanges(before, after)
-	} else {
+	default:
 		proof.Assert("a write adds no other change of its node", !hasChange(after, n.witness) || hasChange(before, n.witness))
 	}
 }

@@ -181,11 +181,12 @@ func changedContract(c Cell, by paxos.Ballot, value string, n *provedNode) Cell 
 	change := n.witness
 	after := c.changed(by, value)
 	proof.Assert("only the value is new", after.Value == value && !after.Deleted && after.Membership == c.Membership)
-	if change == by {
+	switch {
+	case change == by:
 		proof.Assert("the cell has the change", lists(after.Changes, change))
-	} else if change.Proposer != by.Proposer {
+	case change.Proposer != by.Proposer:
 		proof.Assert("the cell keeps the changes of other nodes", lists(after.Changes, change) == lists(c.Changes, change))
-	} else {
+	default:
 		proof.Assert("the cell has no other new change", !lists(after.Changes, change) || lists(c.Changes, change))
 	}
 	return after

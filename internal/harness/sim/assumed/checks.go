@@ -31,7 +31,7 @@ const (
 	TrueEncoding   Check = "an entry with members decodes to ordered members that encode to it"
 )
 
-// The check of the register.
+// OneJoin is the check of the register.
 const OneJoin Check = "only a node that has never promised joins"
 
 // The checks of a replica and its application.
