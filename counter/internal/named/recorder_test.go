@@ -13,7 +13,7 @@ import (
 // maxSlots is the size of the network in testdata/Observed.tla.
 const maxSlots = 96
 
-// recorder is an observer that records the steps of a world as actions of
+// recorder is an observer that records the steps of a cluster as actions of
 // spec/counter/NamedPackets.tla, for the counter stock. It infers the actions from
 // what a step has changed, and then records the node's state. So a wrong inference
 // can only cause a rejection.

@@ -51,7 +51,7 @@ func loadObserved(t *testing.T, founders int) *tla.Model {
 	return model
 }
 
-// comparison is a world whose steps are recorded.
+// comparison is a cluster whose steps are recorded.
 type comparison struct {
 	*world
 	*recorder

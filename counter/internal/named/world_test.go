@@ -26,7 +26,7 @@ type world struct {
 	observer observer  // or nil
 }
 
-// observer sees what the nodes of a world do.
+// observer sees what the nodes of a cluster do.
 type observer interface {
 	stepped(before, after *Node, in machine.Input, out *machine.Output)
 	// synced reports that a node's batch is durable.
