@@ -63,9 +63,9 @@ func OrderAdvances(o Order) Order {
 //proof:theorem
 func ordersAreOnlyRead(o Order) {
 	before := o
-	o.Next()
-	o.HasPassedLeaders()
-	o.IsComplete()
+	_, _ = o.Next()
+	_ = o.HasPassedLeaders()
+	_ = o.IsComplete()
 	proof.Assert("inspecting an order does not change it", o == before)
 }
 

@@ -108,10 +108,10 @@ func isTrueVerdict(v Verdict) {
 //proof:theorem
 func evidenceIsOnlyRead(e Evidence, branches int) {
 	before := e
-	e.IsDriven()
-	e.Verdict()
-	e.Action()
-	e.Order(branches)
+	_ = e.IsDriven()
+	_ = e.Verdict()
+	_ = e.Action()
+	_ = e.Order(branches)
 	proof.Assert("inspecting evidence does not change it", e == before)
 }
 
