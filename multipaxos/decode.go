@@ -23,7 +23,7 @@ func (Codec) DecodeMessage(b []byte) (machine.Message, error) {
 func readMessage(r *wire.Reader) machine.Message {
 	switch tag := r.Byte("the kind of message"); tag {
 	case tagAccept:
-		return readAccept(r, nil)
+		return readAccept(r)
 	case tagAccepted:
 		return readAccepted(r)
 	default:
@@ -31,9 +31,9 @@ func readMessage(r *wire.Reader) machine.Message {
 	}
 }
 
-func readAccept(r *wire.Reader, memory []Entry) Accept {
+func readAccept(r *wire.Reader) Accept {
 	chosen := readIndex(r)
-	return Accept{readVotes(r, memory), chosen}
+	return Accept{readVotes(r), chosen}
 }
 
 func readAccepted(r *wire.Reader) Accepted {
@@ -102,7 +102,7 @@ func readPromise(r *wire.Reader) Promise {
 		m.Votes = make([]Votes, n)
 	}
 	for i := range m.Votes {
-		m.Votes[i] = readVotes(r, nil)
+		m.Votes[i] = readVotes(r)
 		if r.Failed() {
 			return Promise{}
 		}
@@ -122,7 +122,7 @@ func readRecord(r *wire.Reader) machine.Record {
 		return Promised{readBallot(r), readIndex(r)}
 	case tagVoted:
 		chosen := readIndex(r)
-		return Voted{readVotes(r, nil), chosen}
+		return Voted{readVotes(r), chosen}
 	case tagCompact:
 		return Compact{readBlob(r), readIndex(r)}
 	case tagChunk:
@@ -174,10 +174,8 @@ func (d *Decoder) decode(r *wire.Reader) (machine.Message, error) {
 func (d *Decoder) readMessage(r *wire.Reader) machine.Message {
 	switch tag := r.Byte("the kind of message"); tag {
 	case tagAccept:
-		d.accept = readAccept(r, d.entries)
-		if d.accept.Entries != nil {
-			d.entries = d.accept.Entries
-		}
+		chosen := readIndex(r)
+		d.accept = Accept{d.readVotes(r), chosen}
 		return &d.accept
 	case tagAccepted:
 		d.accepted = readAccepted(r)
@@ -187,32 +185,59 @@ func (d *Decoder) readMessage(r *wire.Reader) machine.Message {
 	}
 }
 
-// readVotes reads votes, into memory if they fit. A part of a message may follow.
-func readVotes(r *wire.Reader, memory []Entry) Votes {
-	v := Votes{Ballot: readBallot(r), First: readIndex(r)}
-	n := r.CountOf("the number of entries", minEntryBytes)
-	if n == 0 {
+// readVotes reads votes. A part of a message may follow.
+func readVotes(r *wire.Reader) Votes {
+	v, count := beginVotes(r)
+	if count == 0 {
 		return v
 	}
-	if n > 1 { // the data of a single entry is copied alone, without the few bytes before it
-		r.ShareStrings()
-	}
-	if n > cap(memory) {
-		memory = make([]Entry, n)
-	}
-	clear(memory[min(n, len(memory)):])
-	v.Entries = memory[:n]
-	for i := range v.Entries {
-		e := &v.Entries[i]
-		e.Ballot.Round, e.Ballot.Proposer, e.Data = r.Uvarint("the round of a ballot"), r.Node(), r.String("the data")
-		if e.IsRoster() {
-			checkRoster(r, e.Data)
-		}
+	entries := make([]Entry, count)
+	for i := range entries {
+		entries[i] = readEntry(r)
 		if r.Failed() {
 			return Votes{}
 		}
 	}
-	return v
+	return Votes{v.Ballot, v.First, entries}
+}
+
+// readVotes reads votes into the decoder's memory. A Codec does not share this loop,
+// so that the code proof can see that it writes to no entries of a node.
+func (d *Decoder) readVotes(r *wire.Reader) Votes {
+	v, count := beginVotes(r)
+	if count == 0 {
+		return v
+	}
+	if count > cap(d.entries) {
+		d.entries = make([]Entry, count)
+	}
+	clear(d.entries[min(count, len(d.entries)):])
+	d.entries = d.entries[:count]
+	for i := range d.entries {
+		d.entries[i] = readEntry(r)
+		if r.Failed() {
+			return Votes{}
+		}
+	}
+	return Votes{v.Ballot, v.First, d.entries}
+}
+
+// beginVotes reads what precedes the entries of votes.
+func beginVotes(r *wire.Reader) (v Votes, count int) {
+	v = Votes{Ballot: readBallot(r), First: readIndex(r)}
+	count = r.CountOf("the number of entries", minEntryBytes)
+	if count > 1 { // the data of a single entry is copied alone, without the few bytes before it
+		r.ShareStrings()
+	}
+	return v, count
+}
+
+func readEntry(r *wire.Reader) Entry {
+	e := Entry{paxos.Ballot{Round: r.Uvarint("the round of a ballot"), Proposer: r.Node()}, r.String("the data")}
+	if e.IsRoster() {
+		checkRoster(r, e.Data)
+	}
+	return e
 }
 
 const (

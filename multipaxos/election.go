@@ -1,8 +1,6 @@
 package multipaxos
 
 import (
-	"math"
-
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/quorum"
@@ -97,11 +95,7 @@ func (n *Node) prepare(succeeds paxos.Ballot, out *machine.Output) {
 	n.promised = n.nextBallot()
 	n.role = Preparing
 	n.answers = 0
-	n.highest = log{base: n.chosen}
-	own, _ := n.log.votes(n.chosen, math.MaxInt)
-	for _, v := range own {
-		n.highest.vote(v)
-	}
+	n.highest = n.log.findingsAfter(n.chosen)
 	n.sendAll(Prepare{n.promised, n.chosen, succeeds}, waits, out)
 }
 
@@ -172,20 +166,21 @@ func (n *Node) countPromise(vote quorum.Set, out *machine.Output) {
 // (P20). The first leader of a roster has at least a no-op chosen, which ends the
 // change.
 func (n *Node) becomeLeader(out *machine.Output) {
+	found := Votes{n.promised, n.chosen + 1, n.highest.entries()}
 	var stop Index
-	if next := n.roster.next(n.chosen+1, n.highest.entries); next != nil {
+	if next := n.roster.next(found.First, found.Entries); next != nil {
 		stop = next.Index
-		n.highest.truncate(stop)
+		found.Entries = found.Entries[:stop-n.chosen]
 	}
-	if n.changing() && len(n.highest.entries) == 0 {
-		n.highest.add(Entry{}, n.promised)
+	if n.changing() && len(found.Entries) == 0 {
+		found.Entries = []Entry{{}}
 	}
-	if found := (Votes{n.promised, n.chosen + 1, n.highest.entries}); len(found.Entries) > 0 {
+	if len(found.Entries) > 0 {
 		n.log.vote(found)
 		out.Records = append(out.Records, Voted{found, n.chosen})
 	}
-	last := n.highest.last()
-	n.role, n.leader, n.answers, n.highest = Leader, n.id, 0, log{}
+	last := found.last()
+	n.role, n.leader, n.answers, n.highest = Leader, n.id, 0, findings{}
 	n.lead = &leadership{
 		self: n.own(), start: last, written: last, stable: n.chosen, tally: tally{chosen: n.chosen},
 		waiting: n.log.size(n.chosen+1, last), stop: stop,
@@ -278,7 +273,7 @@ func (n *Node) follow(b paxos.Ballot, leader machine.NodeID, out *machine.Output
 	if n.role == Leader {
 		n.abdicate(out)
 	}
-	n.promised, n.role, n.leader, n.answers, n.highest = b, Follower, leader, 0, log{}
+	n.promised, n.role, n.leader, n.answers, n.highest = b, Follower, leader, 0, findings{}
 }
 
 // abdicate ends the leadership. It answers the requests whose outcome is known.

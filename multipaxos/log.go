@@ -1,9 +1,9 @@
 package multipaxos
 
 import (
-	"cmp"
 	"math"
 	"slices"
+	"sort"
 
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/paxos"
@@ -37,7 +37,7 @@ func (l *log) span(i Index) (b paxos.Ballot, last Index) {
 	if n := len(l.spans); n > 0 && i <= l.spans[n-1].last && (n == 1 || i > l.spans[n-2].last) {
 		return l.spans[n-1].ballot, l.spans[n-1].last // as always under a stable leader
 	}
-	at, _ := slices.BinarySearchFunc(l.spans, i, func(s span, i Index) int { return cmp.Compare(s.last, i) })
+	at := sort.Search(len(l.spans), func(k int) bool { return l.spans[k].last >= i })
 	if at == len(l.spans) {
 		return paxos.Ballot{}, math.MaxUint64
 	}
@@ -198,7 +198,7 @@ func (l *log) from(first, last Index, bytes int) (entries []Entry, size int) {
 	end := first
 	for end <= last {
 		more := l.entries[end-l.base-1].size()
-		if end > first && size+more > bytes {
+		if end > first && more > bytes-size {
 			break
 		}
 		size += more

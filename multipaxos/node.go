@@ -60,7 +60,7 @@ type Node struct {
 	// While the node tries to lead: who supports or promises its ballot and, in
 	// phase 1, the highest votes for the slots after chosen.
 	answers quorum.Set
-	highest log
+	highest findings
 
 	lead *leadership // nil unless the node leads
 

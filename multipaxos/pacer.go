@@ -27,7 +27,12 @@ const (
 type pacer struct {
 	n      *Node
 	ballot paxos.Ballot
-	flows  map[machine.NodeID]*flow
+	links  []link // of the followers in this ballot
+}
+
+type link struct {
+	to machine.NodeID
+	flow
 }
 
 // flow is what a pacer knows about the requests to one follower.
@@ -60,14 +65,19 @@ func (p *pacer) follower(id machine.NodeID) (*follower, *flow) {
 	if p.n.lead == nil {
 		return nil, nil
 	}
-	if p.flows == nil || p.ballot != p.n.promised {
-		p.ballot, p.flows = p.n.promised, map[machine.NodeID]*flow{}
+	if p.ballot != p.n.promised {
+		p.ballot, p.links = p.n.promised, nil
 	}
 	f := p.n.lead.follower(id)
-	if f != nil && p.flows[id] == nil {
-		p.flows[id] = new(flow)
+	if f == nil {
+		return nil, nil
 	}
-	return f, p.flows[id]
+	at := slices.IndexFunc(p.links, func(l link) bool { return l.to == id })
+	if at < 0 {
+		at = len(p.links)
+		p.links = append(p.links, link{to: id})
+	}
+	return f, &p.links[at].flow
 }
 
 func (p *pacer) Sending(to machine.NodeID, m machine.Message) bool {

@@ -63,7 +63,7 @@ type Config struct {
 }
 
 // Protocol makes the nodes of a cluster. It is a machine.Protocol.
-type Protocol struct{ config Config }
+type Protocol struct{ config *Config }
 
 // New returns the protocol of a cluster, or an error that lists all that is wrong
 // with the configuration.
@@ -76,8 +76,8 @@ func New(c Config) (*Protocol, error) {
 	orElse(&c.ChunkBytes, 1<<20)
 	orElse(&c.ElectionTimeout, time.Second)
 	orElse(&c.HeartbeatInterval, c.ElectionTimeout/10)
-	if err := c.check(); err != nil {
-		return nil, fmt.Errorf("multipaxos: configuration: %w", err)
+	if wrong := c.mistakes(); len(wrong) > 0 {
+		return nil, configError(wrong)
 	}
 	if c.TrailingEntries == 0 {
 		c.TrailingEntries, c.trailingBytes = 10_000, 16<<20
@@ -85,10 +85,14 @@ func New(c Config) (*Protocol, error) {
 	if c.NoTrailingEntries {
 		c.TrailingEntries = 0
 	}
-	return &Protocol{c}, nil
+	return &Protocol{&c}, nil
 }
 
-func (c *Config) check() error {
+func configError(wrong []error) error {
+	return fmt.Errorf("multipaxos: configuration: %w", errors.Join(wrong...))
+}
+
+func (c *Config) mistakes() []error {
 	var wrong []error
 	if len(c.first.Members) == 0 && c.Join == 0 {
 		wrong = append(wrong, errors.New("there are no nodes"))
@@ -112,7 +116,7 @@ func (c *Config) check() error {
 	if c.ElectionTimeout < 0 || c.HeartbeatInterval < 0 || c.HeartbeatInterval >= c.ElectionTimeout {
 		wrong = append(wrong, fmt.Errorf("HeartbeatInterval is %v, expected less than ElectionTimeout, which is %v", c.HeartbeatInterval, c.ElectionTimeout))
 	}
-	return errors.Join(wrong...)
+	return wrong
 }
 
 func orElse[N int | uint64 | time.Duration](n *N, byDefault N) {
@@ -140,7 +144,7 @@ func (p *Protocol) Recover(id machine.NodeID, storage machine.Durable, out *mach
 	if !ok {
 		panic(fmt.Sprintf("multipaxos: node %d cannot recover from a %T", id, storage))
 	}
-	return recoverNode(&p.config, id, s, out)
+	return recoverNode(p.config, id, s, out)
 }
 
 func (p *Protocol) mustHave(id machine.NodeID) {

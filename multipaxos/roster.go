@@ -204,6 +204,9 @@ func (r *Roster) String() string {
 // withLearners returns the members, and as learners those of more that are not
 // among them.
 func withLearners(members, more []replog.Member) []replog.Member {
+	if len(more) == 0 {
+		return members
+	}
 	all := slices.Clone(members)
 	for _, m := range more {
 		if _, ok := replog.Find(members, m.ID); !ok {
