@@ -224,6 +224,10 @@ func (k Kind[W, K]) Sends(n W, s machine.Send, held Held, key K) {
 	if express, ok := s.Message.(machine.Express); ok {
 		var copied machine.Message
 		confine(neitherSide, nowhere, func() { copied, _ = express.Express() })
+		if k.Messages.Harmless.Has(copied) {
+			call(k.Network.Sent, Envelope{h.ID, s.To, copied, h.Epochs})
+			return
+		}
 		Assert("a message overtakes others only as it is", copied == s.Message)
 	}
 }
