@@ -119,16 +119,8 @@ func (x *executor) rootPlace(leaf *place) *place {
 // or in its target if that is a pointer. Unknown content is taken for data of each
 // type that is wanted.
 func (x *executor) contents(v value, wanted func(types.Type) bool, visit func(when *term.Term, t types.Type, leaf value)) {
-	var walk func(when *term.Term, t types.Type, v value)
-	walk = func(when *term.Term, t types.Type, v value) {
-		switch t.Underlying().(type) {
-		case *types.Slice, *types.Pointer, *types.Map:
-			visit(when, t, v)
-		}
-		fields, _, _ := parts(t)
-		for i, f := range fields {
-			walk(when, f, v.(tuple)[i])
-		}
+	walk := func(when *term.Term, t types.Type, v value) {
+		references(t, v, func(t types.Type, leaf value) { visit(when, t, leaf) })
 	}
 	for _, o := range as[choice](v) {
 		d, known := o.kind.(*dynamic)
@@ -157,19 +149,45 @@ func apart(x *executor, c invocation) value {
 	for _, r := range x.region(c.args[0]) {
 		reaches := func(t types.Type) bool { return x.kind.reachable(t).has(r.leaf.typ) }
 		x.contents(c.args[1], reaches, func(when *term.Term, t types.Type, leaf value) {
-			s, isSlice := leaf.(slice)
-			switch {
-			case !reaches(t):
-			case isSlice && !reaches(element(t)):
-				a := x.extent(t, s)
-				separate := term.Or(a.isEmpty(), r.isEmpty(), term.Not(term.Eq(a.ref, r.ref)), term.Le(a.to, r.from), term.Le(r.to, a.from))
-				ok = term.And(ok, term.Implies(when, separate))
-			default: // the verifier does not follow it, so it must not be there
-				ok = term.And(ok, term.Not(when))
-			}
+			ok = term.And(ok, term.Implies(when, x.avoids(r, t, leaf, true)))
 		})
 	}
 	return ok
+}
+
+// avoids returns the formula that a slice, pointer or map does not lead into an area.
+// If follow is set, it looks at the slices in the elements of a slice too.
+func (x *executor) avoids(r area, t types.Type, leaf value, follow bool) *term.Term {
+	reaches := func(t types.Type) bool { return x.kind.reachable(t).has(r.leaf.typ) }
+	s, isSlice := leaf.(slice)
+	switch {
+	case !reaches(t):
+		return term.True
+	case isSlice && !reaches(element(t)):
+		a := x.extent(t, s)
+		return term.Or(a.isEmpty(), r.isEmpty(), term.Not(term.Eq(a.ref, r.ref)), term.Le(a.to, r.from), term.Le(r.to, a.from))
+	case isSlice && follow && x.root(element(t)) != r.leaf:
+		return x.forall(term.Int(0), s.cap, func(i *term.Term) *term.Term {
+			ok := term.True
+			references(element(t), x.at(x.memory, x.root(element(t)), s, i), func(t types.Type, inner value) {
+				ok = term.And(ok, x.avoids(r, t, inner, false))
+			})
+			return ok
+		})
+	}
+	return term.False // the verifier does not follow it, so it must not be there
+}
+
+// references calls visit for each slice, pointer and map among the fields of v.
+func references(t types.Type, v value, visit func(t types.Type, leaf value)) {
+	switch t.Underlying().(type) {
+	case *types.Slice, *types.Pointer, *types.Map:
+		visit(t, v)
+	}
+	fields, _, _ := parts(t)
+	for i, f := range fields {
+		references(f, v.(tuple)[i], visit)
+	}
 }
 
 // untouched makes reads of the slices give the very terms that they gave before, so
@@ -184,20 +202,35 @@ func untouched(x *executor, c invocation) value {
 	}
 	objects := map[*place][]*term.Term{}
 	wanted := func(t types.Type) bool { return slices.ContainsFunc(x.kind.reachable(t), changed.has) }
+	note := func(t types.Type, leaf value) {
+		// Only the value itself has an unknown reference, but others may have a constant.
+		if s, ok := leaf.(slice); ok && s.ref.Op == term.OpApply && changed.has(element(t)) {
+			objects[x.root(element(t))] = append(objects[x.root(element(t))], s.ref)
+		}
+	}
 	for _, v := range x.list(c.typ(1), c.args[1]) {
 		x.contents(v, wanted, func(_ *term.Term, t types.Type, leaf value) {
-			// Only the value itself has an unknown reference, but others may have a constant.
-			if s, ok := leaf.(slice); ok && s.ref.Op == term.OpApply && changed.has(element(t)) {
-				objects[x.root(element(t))] = append(objects[x.root(element(t))], s.ref)
+			note(t, leaf)
+			if s, ok := leaf.(slice); ok && s.ref.Op == term.OpApply && wanted(element(t)) {
+				references(element(t), x.read(then.memory, x.root(element(t)), s.ref, anyIndex()), note)
 			}
 		})
 	}
 	for root, refs := range objects {
 		for _, leaf := range root.leaves {
 			x.overlay(leaf,
-				func(ref, _ *term.Term) *term.Term { return term.Bool(slices.Contains(refs, ref)) },
+				func(ref, _ *term.Term) *term.Term { return term.Bool(isAmong(ref, refs)) },
 				func(ref, index *term.Term) value { return x.content(leaf, then.memory.of(leaf), ref, index) })
 		}
 	}
 	return tuple{}
+}
+
+// isAmong reports whether ref is one of some references. One that was read at anyIndex
+// stands for those in all elements of its slice.
+func isAmong(ref *term.Term, refs []*term.Term) bool {
+	return slices.ContainsFunc(refs, func(r *term.Term) bool {
+		isNested := len(r.Args) == 2 && r.Args[1] == anyIndex()
+		return ref == r || isNested && ref.Op == term.OpApply && ref.Func == r.Func && ref.Args[0] == r.Args[0]
+	})
 }
