@@ -94,6 +94,21 @@ func isDecided(s Index, e Entry) bool {
 	return proof.Holds(`<<$1, $2>> \in decisions`, s, proof.Name(e))
 }
 
+// areAllowed ranges over slots, and not over positions in the slice, so that the solver
+// can match them with those of votes.
+func areAllowed(b paxos.Ballot, first Index, entries []Entry) {
+	proof.Assert("a quorum allows the entries that are not decided", isQuorum(func(id machine.NodeID) bool {
+		return hasPromised(id, b) && proof.Forall(first, first+Index(len(entries)), func(s Index) bool {
+			return allows(id, b, s, entries[s-first])
+		})
+	}))
+}
+
+// allows reports whether ballot b may propose an entry, as far as one node is concerned.
+func allows(id machine.NodeID, b paxos.Ballot, s Index, e Entry) bool {
+	return isReached(b, s) && isDecided(s, e) || proof.Holds(`Allows($1, Number($2), $3, $4)`, id, b, s, proof.Name(e))
+}
+
 // proposes applies the rule Propose for consecutive slots.
 //
 //proof:lemma
@@ -101,12 +116,7 @@ func proposes(b paxos.Ballot, first Index, entries []Entry) {
 	proof.Given(func() {
 		bounded(first)
 		proof.Assert("the slots have no proposals yet", first > 0 && proof.Holds(`Unused(Number($1), $2)`, b, first-1))
-		proof.Assert("a quorum allows the entries that are not decided", isQuorum(func(id machine.NodeID) bool {
-			return hasPromised(id, b) && proof.Forall(0, Index(len(entries)), func(k Index) bool {
-				s, e := first+k, entries[k]
-				return isReached(b, s) && isDecided(s, e) || proof.Holds(`Allows($1, Number($2), $3, $4)`, id, b, s, proof.Name(e))
-			})
-		}))
+		areAllowed(b, first, entries)
 	})
 	proof.Use("TypeOK")
 	for k, e := range entries {

@@ -23,9 +23,14 @@ type (
 		data
 		Number int
 		List   []int
+		Lists  [][]int
 	}
 	Stranger struct{ data }
+	// Hasty is a message that overtakes others as a Known.
+	Hasty struct{ data }
 )
+
+func (Hasty) Express() (machine.Message, bool) { return Known{Number: 1}, true }
 
 const (
 	noFault = iota
@@ -43,6 +48,8 @@ const (
 	writesInCheck
 	adoptsProtocol
 	lendsMemory
+	lendsNestedMemory
+	lendsMemoryInCapacity
 	keepsRecords
 	breaksInvariant
 )
@@ -140,6 +147,10 @@ func (n *Node) request(fault int, out *machine.Output) {
 		n.list = n.protocol.list
 	case lendsMemory:
 		out.Send(1, Known{Number: 1, List: n.list}, 0)
+	case lendsNestedMemory:
+		out.Send(1, Known{Number: 1, Lists: [][]int{n.list}}, 0)
+	case lendsMemoryInCapacity:
+		out.Send(1, Known{Number: 1, Lists: [][]int{nil, n.list}[:1]}, 0)
 	case keepsRecords:
 		n.records = out.Records
 	case breaksInvariant:

@@ -79,6 +79,16 @@ func adoptsProtocolNode() kind { return faulty(adoptsProtocol) }
 //proof:node
 func lendsMemoryNode() kind { return faulty(lendsMemory) }
 
+// Steps fails: nothing else refers to the memory that a machine or a storage owns
+//
+//proof:node
+func lendsNestedMemoryNode() kind { return faulty(lendsNestedMemory) }
+
+// Steps fails: nothing else refers to the memory that a machine or a storage owns
+//
+//proof:node
+func lendsMemoryInCapacityNode() kind { return faulty(lendsMemoryInCapacity) }
+
 // Steps fails: a node owns only memory that it has allocated
 //
 //proof:node
@@ -277,6 +287,15 @@ func anyRecord() kind {
 func anyMessage() kind {
 	k := sound()
 	k.Messages = proof.Outputs[*member, int, machine.Send]{Harmless: proof.List(Known{})}
+	return k
+}
+
+// Sends fails: a message overtakes others only as it is
+//
+//proof:node
+func changedMessage() kind {
+	k := sound()
+	k.Messages.Ruled = proof.List(Known{}, Hasty{})
 	return k
 }
 
