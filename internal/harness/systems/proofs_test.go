@@ -27,18 +27,21 @@ func TestRunsAtDefaultSettingsEvaluateEachAssumption(t *testing.T) {
 	}
 	workloads := []struct {
 		system, scenario string
+		// log is the replicated log, if it is not the default one.
+		log string
 		// mayBreak are the checks that may be false, besides those of twopc.
 		mayBreak []assumed.Check
 	}{
-		{"replicated", "operators", nil},
-		{"persistent", "turmoil", nil},
-		{"lock", "restore", []assumed.Check{assumed.NoRestore}},
-		{"replicated", "wrong-disk", []assumed.Check{assumed.NoLostDisk, assumed.NoRepair, assumed.OneLog}},
-		{"register", "turmoil", nil},
-		{"counters", "turmoil", nil},
-		{"coordinator", "restore", []assumed.Check{assumed.NoRestore, assumed.NoResolve, assumed.NoLostBranch}},
-		{"coordinator", "turmoil", []assumed.Check{assumed.NoResolve, assumed.NoLostBranch}},
-		{"shard", "turmoil", nil},
+		{"replicated", "operators", "", nil},
+		{"replicated", "turmoil", "multipaxos", nil},
+		{"persistent", "turmoil", "", nil},
+		{"lock", "restore", "", []assumed.Check{assumed.NoRestore}},
+		{"replicated", "wrong-disk", "", []assumed.Check{assumed.NoLostDisk, assumed.NoRepair, assumed.OneLog}},
+		{"register", "turmoil", "", nil},
+		{"counters", "turmoil", "", nil},
+		{"coordinator", "restore", "", []assumed.Check{assumed.NoRestore, assumed.NoResolve, assumed.NoLostBranch}},
+		{"coordinator", "turmoil", "", []assumed.Check{assumed.NoResolve, assumed.NoLostBranch}},
+		{"shard", "turmoil", "", nil},
 	}
 	total := assumed.Tally{}
 	isComplete := func() bool {
@@ -51,6 +54,9 @@ func TestRunsAtDefaultSettingsEvaluateEachAssumption(t *testing.T) {
 			system, err := sim.Find(All(), w.system)
 			require.NoError(t, err)
 			settings := map[string]string{"scenario": w.scenario, "tuning": "default", "nodes": "3"}
+			if w.log != "" {
+				settings["log"] = w.log
+			}
 			_, plan := (&sim.Search{Systems: []*sim.System{system}, Settings: settings}).Draw(seed)
 			r := system.Run(plan, nil)
 			require.Nil(t, r.Violation, "%v, seed %d", w, seed)

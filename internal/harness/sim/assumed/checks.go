@@ -16,9 +16,8 @@ const (
 	SameFirstNodes  Check = "nodes agree on the first nodes"
 )
 
-// The checks of Raft.
+// The checks of Raft and Multi-Paxos.
 const (
-	NewReadIDs     Check = "the ID of a read is new"
 	NewProposalIDs Check = "the ID of a proposal is not in use"
 	NoIDWrapping   Check = "the IDs of proposals do not wrap around"
 	EmptyStart     Check = "a node begins with empty storage"
@@ -27,8 +26,19 @@ const (
 	NoRestore      Check = "no backup is restored"
 	NoSurvive      Check = "no cluster is recovered from a survivor"
 	NoLeases       Check = "no node has leases"
-	NoWitnesses    Check = "no witness is configured or requested"
-	TrueEncoding   Check = "an entry with members decodes to ordered members that encode to it"
+)
+
+// The checks of Raft alone.
+const (
+	NewReadIDs   Check = "the ID of a read is new"
+	NoWitnesses  Check = "no witness is configured or requested"
+	TrueEncoding Check = "an entry with members decodes to ordered members that encode to it"
+)
+
+// The checks of Multi-Paxos alone.
+const (
+	NoJoin   Check = "no node joins"
+	NoChange Check = "no client asks to change the members"
 )
 
 // OneJoin is the check of the register.

@@ -57,7 +57,8 @@ func placeOf(id machine.NodeID) Place {
 
 func TestEachCheckCanFail(t *testing.T) {
 	flaws := map[string][]flaw{
-		Raft:        slices.Concat(hostFlaws(raftMachine), raftFlaws),
+		Raft:        slices.Concat(hostFlaws(raftMachine), logFlaws(raftMachine), raftFlaws),
+		MultiPaxos:  slices.Concat(hostFlaws(multiPaxosMachine), logFlaws(multiPaxosMachine), multiPaxosFlaws),
 		Register:    slices.Concat(hostFlaws(registerMachine), registerFlaws),
 		Counters:    counterFlaws,
 		Sessions:    sessionFlaws,

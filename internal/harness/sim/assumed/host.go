@@ -5,6 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/paxos/register"
 	"github.com/tenet-go/tenet/raft"
 )
@@ -87,6 +88,9 @@ func (h *hosted) Recovered(p machine.Protocol, storage machine.Durable, m machin
 	case *raft.Node:
 		h.proof, h.needsContract = Raft, true
 		h.core = raftNode{h, p, m}
+	case *multipaxos.Node:
+		h.proof, h.needsContract = MultiPaxos, true
+		h.core = multiPaxosNode{h, p, m}
 	case *register.Node:
 		h.proof, h.needsContract = Register, true
 		h.core = registerNode{h, p, m}
@@ -202,9 +206,12 @@ func (h *hosted) Sends(to machine.NodeID, m machine.Message) {
 	}
 	hash := h.run.hash(m)
 	h.group.sent[envelope{h.place.Identity.Node, to, hash}] = true
-	// A Digest is the probe of a machine.Auditor, and so no output of a step. Raft's
-	// proof lets a node receive any Digest.
-	if _, isProbe := m.(raft.Digest); !isProbe {
+	// The transport may also deliver the express part, which the theorem Sends covers.
+	if express, ok := m.(machine.Express); ok {
+		ahead, _ := express.Express()
+		h.group.sent[envelope{h.place.Identity.Node, to, h.run.hash(ahead)}] = true
+	}
+	if !isProbe(m) {
 		h.release(effect{aMessage, uint64(to), hash}, m)
 	}
 }

@@ -134,13 +134,42 @@ func hostFlaws(m hostedMachine) []flaw {
 	}
 }
 
+// logFlaws are those of any replicated log.
+func logFlaws(m hostedMachine) []flaw {
+	return []flaw{
+		{OrderedCommands, violates, "a command overtakes another", func(tr *trial) {
+			first, second := raft.ApplyEntries{First: 1}, raft.ApplyEntries{First: 2} // the check only hashes them
+			h := m.start(tr)
+			h.emit(machine.Output{Applies: []machine.Apply{{Command: first}, {Command: second}}})
+			h.Applies(second)
+		}},
+		{EmptyStart, violates, "a new node has records", func(tr *trial) {
+			tr.startAt(placeOf(1), m.protocol(tr, 1, 2, 3), m.record)
+		}},
+		{NoLostDisk, leaves, "a node returns with an empty disk", func(tr *trial) {
+			m.start(tr).store(m.record)
+			tr.startAt(onNewDisk(), m.protocol(tr, 1, 2, 3))
+		}},
+		{NoRepair, leaves, "a repair", func(tr *trial) {
+			p := placeOf(1)
+			p.Identity.Repaired = true
+			tr.startAt(p, m.protocol(tr, 1, 2, 3))
+		}},
+		{NoRestore, leaves, "a restore", func(tr *trial) {
+			p := placeOf(1)
+			p.Identity.Restored = true
+			tr.startAt(p, m.protocol(tr, 1), m.record)
+		}},
+		{NoSurvive, leaves, "a recovery", func(tr *trial) {
+			p := placeOf(1)
+			p.Identity.Restored = true
+			p.Identity.Origin = "recovery-1-abc"
+			tr.startAt(p, m.protocol(tr, 1), m.record)
+		}},
+	}
+}
+
 var raftFlaws = []flaw{
-	{OrderedCommands, violates, "a command overtakes another", func(tr *trial) {
-		first, second := raft.ApplyEntries{First: 1}, raft.ApplyEntries{First: 2}
-		h := raftMachine.start(tr)
-		h.emit(machine.Output{Applies: []machine.Apply{{Command: first}, {Command: second}}})
-		h.Applies(second)
-	}},
 	{SmallCounters, violates, "a large term", func(tr *trial) {
 		h := raftMachine.start(tr)
 		h.machine.Step(machine.Receive{From: 2, Message: raft.Heartbeat{Term: 1 << 62}}, new(machine.Output))
@@ -161,28 +190,9 @@ var raftFlaws = []flaw{
 	{NoIDWrapping, violates, "the IDs of a batch wrap around", func(tr *trial) {
 		raftMachine.start(tr).offer(machine.Request{ID: math.MaxUint64, Op: raft.ProposeAll{Data: []string{"a", "b"}}})
 	}},
-	{EmptyStart, violates, "a new node has records", func(tr *trial) {
-		tr.startAt(placeOf(1), raftOf(tr, 1, 2, 3), raftMachine.record)
-	}},
 	{NoLostDisk, leaves, "a node joins under a used ID", func(tr *trial) {
 		raftMachine.start(tr).store(raftMachine.record)
 		tr.startAt(onNewDisk(), raftWith(tr, raft.Config{Join: 9}))
-	}},
-	{NoRepair, leaves, "a repair", func(tr *trial) {
-		p := placeOf(1)
-		p.Identity.Repaired = true
-		tr.startAt(p, raftOf(tr, 1, 2, 3))
-	}},
-	{NoRestore, leaves, "a restore", func(tr *trial) {
-		p := placeOf(1)
-		p.Identity.Restored = true
-		tr.startAt(p, raftOf(tr, 1), raftMachine.record)
-	}},
-	{NoSurvive, leaves, "a recovery", func(tr *trial) {
-		p := placeOf(1)
-		p.Identity.Restored = true
-		p.Identity.Origin = "recovery-1-abc"
-		tr.startAt(p, raftOf(tr, 1), raftMachine.record)
 	}},
 	{NoLeases, leaves, "leases", func(tr *trial) {
 		leased, err := raft.NewLeased(raft.Config{Voters: []machine.NodeID{1}, CheckQuorum: true}, 500*time.Millisecond, 50*time.Millisecond)

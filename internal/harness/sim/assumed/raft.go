@@ -3,10 +3,8 @@ package assumed
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 
-	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -43,24 +41,6 @@ func hasWitness(members []replog.Member) bool {
 	return slices.ContainsFunc(members, func(m replog.Member) bool { return m.Kind == replog.Witness })
 }
 
-// checkStorage tells the faults of an operator apart by the data directory's identity,
-// which each tool marks. Storage that nothing explains is a violation.
-func (n raftNode) checkStorage(s start) {
-	id := n.place.Identity
-	isRecovered := datadir.Recoveries(id.Origin) > 0
-	n.scope(NoSurvive, !isRecovered)
-	n.scope(NoRestore, !id.Restored || isRecovered)
-	n.scope(NoRepair, !id.Repaired)
-	switch {
-	case s.isFirst:
-		n.require(EmptyStart, s.isEmpty || id.Restored || id.Repaired, "it has records at its first start")
-	case !s.hadFault:
-		n.checkRecovery(s)
-	case !id.Repaired:
-		n.scope(NoLostDisk, s.isIntact)
-	}
-}
-
 func (n raftNode) stepping(in machine.Input) {
 	request, isRequest := in.(machine.Request)
 	if !isRequest {
@@ -73,19 +53,18 @@ func (n raftNode) stepping(in machine.Input) {
 		n.require(NewReadIDs, !n.node.reads[request.ID], "a second read has the ID %d", request.ID)
 		n.node.reads[request.ID] = true
 	case raft.Propose:
-		n.checkProposals(request.ID, 1)
+		n.checkProposals(request.ID, 1, n.waiting())
 	case raft.ProposeAll:
-		n.checkProposals(request.ID, uint64(len(op.Data)))
+		n.checkProposals(request.ID, uint64(len(op.Data)), n.waiting())
 	}
 }
 
-// checkProposals checks a number of IDs, from first on.
-func (n raftNode) checkProposals(first machine.RequestID, count uint64) {
-	n.require(NoIDWrapping, count <= math.MaxUint64-uint64(first), "%d proposals begin with the ID %d", count, first)
-	isInUse := slices.ContainsFunc(n.machine.Proposals(), func(p raft.Proposal) bool {
-		return first <= p.ID && uint64(p.ID-first) < count
-	})
-	n.require(NewProposalIDs, !isInUse, "one of the %d IDs from %d on is that of a proposal that waits", count, first)
+// waiting returns the IDs of the proposals that wait at the node.
+func (n raftNode) waiting() (ids []machine.RequestID) {
+	for _, p := range n.machine.Proposals() {
+		ids = append(ids, p.ID)
+	}
+	return ids
 }
 
 func (n raftNode) stepped(out *machine.Output) {

@@ -6,6 +6,7 @@ import "slices"
 const (
 	Paxos       = "paxos"
 	Raft        = "raft"
+	MultiPaxos  = "multipaxos"
 	Sessions    = "rsm"
 	Lock        = "lock"
 	Register    = "paxos/register"
@@ -75,6 +76,23 @@ var Table = map[string][]Assumption{
 		{Text: "only entries of the kind `Members` are configurations of the rules", Unchecked: definition},
 		{Text: "the constant `Majority` of the rules has each set with more than half of a group", Unchecked: definition},
 		{Text: "the union of two majorities is a majority of both groups", Unchecked: definition},
+	},
+
+	MultiPaxos: {
+		{Text: keepsContract, Checks: hostContract, Unchecked: sharedMemory},
+		{Text: fewBatches, Checks: []Check{FewBatches}},
+		{Text: "slots and rounds of reads stay below 2^62, and rounds of ballots below 2^63", Checks: []Check{SmallCounters}},
+		{Text: "no proposal has the ID of one that waits at its node", Checks: []Check{NewProposalIDs}},
+		{Text: "the IDs of a `ProposeAll` do not wrap around", Checks: []Check{NoIDWrapping}},
+		{Text: "no host calls `(*Protocol).Survive`", Checks: []Check{NoSurvive}},
+		{
+			Text:   "the cluster begins with empty storage, and no node loses its disk",
+			Checks: []Check{EmptyStart, NoRestore, NoLostDisk, NoRepair},
+		},
+		{Text: "the cluster has no leases, and no node joins or is repaired", Checks: []Check{NoLeases, NoJoin, NoRepair}},
+		{Text: "no client asks to change the members", Checks: []Check{NoChange}},
+		{Text: "all nodes have the same `Config.Nodes`, which lists them", Checks: []Check{SameFirstNodes}},
+		{Text: "`Config.Nodes` lists at most 64 nodes in order, ...", Unchecked: "only the constructors of package quorum can list nodes"},
 	},
 
 	Sessions: {
