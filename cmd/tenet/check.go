@@ -7,8 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -105,6 +103,9 @@ func completeFiles(*cobra.Command, []string, string) ([]string, cobra.ShellCompD
 func (f *checkFlags) run(command *cobra.Command, paths []string) error {
 	options, err := f.options()
 	if err != nil {
+		return err
+	}
+	if err := checkPageIsNoInput(f.page, paths); err != nil {
 		return err
 	}
 	if f.follow.on {
@@ -392,31 +393,6 @@ func (r *report) writePage(f *checkFlags) error {
 	var err error
 	r.Page, err = f.createPage(r.File, func(w io.Writer) error { return page.Write(w, r.page()) })
 	return err
-}
-
-// createPage writes a page about the history in the named file, and returns the
-// name of the page. This is the name that the user gave, or a new file in the
-// temporary directory.
-func (f *checkFlags) createPage(of string, write func(io.Writer) error) (string, error) {
-	file, err := f.openPage(of)
-	if err != nil {
-		return "", err
-	}
-	if err := errors.Join(write(file), file.Close()); err != nil {
-		return "", err
-	}
-	return file.Name(), nil
-}
-
-func (f *checkFlags) openPage(of string) (*os.File, error) {
-	if f.page != "" {
-		return os.Create(f.page)
-	}
-	base := filepath.Base(of)
-	if of == "-" {
-		base = "stdin"
-	}
-	return os.CreateTemp("", "tenet-"+strings.TrimSuffix(base, filepath.Ext(base))+"-*.html")
 }
 
 // commandLine returns a command line that repeats the run, with more flags.

@@ -83,6 +83,13 @@ func writeHistory(command *cobra.Command, h *history.History, f format.Format, p
 	if path == "-" {
 		return format.Write(dataOut(command), f, h)
 	}
+	// The format may not be able to represent the history. That must not destroy the
+	// file, which can be the input.
+	if _, err := os.Stat(path); err == nil {
+		if err := format.Write(io.Discard, f, h); err != nil {
+			return err
+		}
+	}
 	return createFile(path, func(w io.Writer) error { return format.Write(w, f, h) })
 }
 

@@ -63,9 +63,9 @@ The name cluster selects the deterministic simulation of whole nodes. On its own
 also runs each scenario of the service contract, which takes a few minutes, and prints
 a table of services by promises, with the known failures. Those fail no check.
 
-Naming a protocol also selects its parts: kv has eventual, causal and shard, and twopc
-has paxoscommit. Large models run only with --deep, and a few of medium size only with
---deep or --only. Progress goes to standard error.
+Naming a protocol also selects its parts: kv has eventual, causal, shard and handoff, and
+twopc has paxoscommit. Large models run only with --deep, and a few of medium size only
+with --deep or --only. Progress goes to standard error.
 
 Exit codes: 0 all checks that ran hold, 1 violated, 2 usage error, 3 undecided or
 interrupted.`,

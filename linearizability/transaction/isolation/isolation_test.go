@@ -1,6 +1,7 @@
 package isolation
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -20,6 +21,16 @@ func TestNamesAreParsed(t *testing.T) {
 		parsed, err := Parse(name)
 		require.NoError(t, err)
 		require.Equal(t, l, parsed, name)
+	}
+}
+
+func TestAliasesAreParsedInEitherCase(t *testing.T) {
+	for alias, level := range aliases {
+		for _, name := range []string{alias, strings.ToLower(alias), strings.ToUpper(alias)} {
+			parsed, err := Parse(name)
+			require.NoError(t, err)
+			require.Equal(t, level, parsed, name)
+		}
 	}
 }
 

@@ -96,19 +96,21 @@ func Parse(name string) (Level, error) {
 	return Level{}, fmt.Errorf("unknown isolation level %q: expected one of %s", name, strings.Join(Names(), ", "))
 }
 
-// Canonical returns a name as it is listed here: Adya's names unchanged, others
+// Canonical returns a name as it is listed here: Adya's names in upper case, others
 // in lower case with hyphens.
 func Canonical(name string) string {
-	if known(name) {
-		return name
+	name = strings.ReplaceAll(strings.TrimSpace(name), " ", "-")
+	for listed := range aliases {
+		if strings.EqualFold(listed, name) {
+			return listed
+		}
 	}
-	return strings.ReplaceAll(strings.ToLower(strings.TrimSpace(name)), " ", "-")
-}
-
-func known(name string) bool {
-	_, alias := aliases[name]
-	_, near := between[name]
-	return alias || near
+	for listed := range between {
+		if strings.EqualFold(listed, name) {
+			return listed
+		}
+	}
+	return strings.ToLower(name)
 }
 
 // Names returns the names of all levels.
