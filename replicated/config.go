@@ -267,7 +267,7 @@ func Flags(set *flag.FlagSet) *Config {
 	set.Var(&c.Peers, "peers", "initial members as `1=host:port,2=host:port,...`; with -join, this node and at least one running node")
 	set.BoolVar(&c.Join, "join", false, "join a running cluster, and wait to be added as a member")
 	set.BoolVar(&c.Leases, "leases", false, "serve reads from a leader lease, which relies on clocks; must be the same on all nodes")
-	set.DurationVar(&c.ReplaceDead, "replace-dead", 0, "replace a voter that is unreachable for this `duration` with a caught-up learner (default never)")
+	set.DurationVar(&c.ReplaceDead, "replace-dead", 0, "replace a voter that is unreachable for this `duration` with a caught-up learner; 0, the default, means never")
 	set.Func("log", "consensus `protocol`, raft or multipaxos; must be the same on all nodes and across restarts (default raft)", func(s string) (err error) {
 		c.Log, err = LogNamed(s)
 		return err
@@ -286,6 +286,6 @@ func Flags(set *flag.FlagSet) *Config {
 			return nil
 		})
 	}
-	set.Var(rolesFlag{c, tls}, "cert-roles", "require a role in each certificate: node with its ID, admin or client (see docs/operate/certificates.md)")
+	set.Var(rolesFlag{c, tls}, "cert-roles", "require a role in each certificate: node with its ID, peer, admin or client (see docs/operate/certificates.md)")
 	return c
 }

@@ -19,7 +19,7 @@ import (
 // Querier is implemented by applications that serve [Client.Query].
 type Querier interface {
 	// Query returns the result of a read-only query. Calls may run concurrently
-	// with each other, but never with Apply.
+	// with each other, but not with Apply unless the application is an rsm.ConcurrentReader.
 	Query(question string) string
 }
 

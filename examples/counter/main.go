@@ -1,9 +1,9 @@
 // Command counter is an example for applications: a replicated counter with an
 // HTTP API, which tolerates the loss of any minority of its nodes.
-// [docs/build/replicated.md] shows how to run three nodes, and
+// [docs/start/getting-started.md] shows how to run three nodes, and
 // [docs/operate/kubernetes.md] how to deploy them.
 //
-// [docs/build/replicated.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/replicated.md
+// [docs/start/getting-started.md]: https://github.com/tenet-go/tenet/blob/main/docs/start/getting-started.md
 // [docs/operate/kubernetes.md]: https://github.com/tenet-go/tenet/blob/main/docs/operate/kubernetes.md
 package main
 

@@ -16,7 +16,7 @@ func Flags(set *flag.FlagSet) func() Config {
 	set.StringVar(&c.Zone, "zone", "", "`name` of this node's zone")
 	set.StringVar(&c.Region, "region", "", "`name` of this node's region")
 	set.StringVar(&c.LeaderRegion, "leader-region", "", "`name` of the region that should have the leaders")
-	set.Int64Var(&c.ShardBytes, "shard-bytes", 0, "size in `bytes` above which a shard splits; -1 turns automatic splits and merges off (default 32 MiB)")
+	set.Int64Var(&c.ShardBytes, "shard-bytes", 0, "size in `bytes` above which a shard splits; -1 turns splits by size, and all merges, off (default 32 MiB)")
 	set.Float64Var(&c.ShardLoad, "shard-load", 0, "`requests` a second above which a shard splits (default none)")
 	return func() Config {
 		c.Config = *node

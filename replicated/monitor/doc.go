@@ -15,7 +15,7 @@
 //
 // The /live and /ready endpoints return 200, or 503 with the reason. Of a
 // replicated.Node, only /ready contacts other nodes; of a [Service], all but /live
-// may. No endpoint writes to disk, and all respond within a second, even while the
+// may. No endpoint writes to disk, and all respond within 1.5 s, even while the
 // disk is stalled.
 //
 // [Figures] and [Collect] expose the same metrics to other systems. Module
