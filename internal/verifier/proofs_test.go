@@ -15,14 +15,22 @@ import (
 	"github.com/tenet-go/tenet/internal/verifier/symbolic"
 )
 
-var proofs = flag.Bool("proofs", false, "run the complete proofs")
+var (
+	proofs   = flag.Bool("proofs", false, "run the complete proofs")
+	onlyCore = flag.String("core", "", "with -proofs, run only the proof of this `package`")
+)
 
 // TestProofs is what CI counts as the proof of the code. It uses no cache.
 func TestProofs(t *testing.T) {
 	if !*proofs {
 		t.Skip("this takes minutes: add -proofs")
 	}
-	for _, core := range proof.Proved {
+	cores := proof.Proved
+	if *onlyCore != "" {
+		require.Contains(t, cores, *onlyCore)
+		cores = []string{*onlyCore}
+	}
+	for _, core := range cores {
 		t.Run(core, func(t *testing.T) {
 			report, err := load(t, symbolic.Source{Package: "./" + core}).Prove(t.Context(), symbolic.Options{Limit: symbolic.DefaultLimit, Progress: t.Output()})
 			require.NoError(t, err)

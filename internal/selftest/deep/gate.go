@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/tenet-go/tenet/internal/proof"
 )
 
 // gate returns the parts of .ci/run that it may skip, as checks without commands.
@@ -27,12 +29,13 @@ func (c *catalog) gate() []check {
 		part("servers/examples", c.testsBelow("examples/faults"), tenetKV),
 		part("manual", nil, everything, markdown),
 		part("prove", ruleProofInputs),
-		c.codeProofs(),
+		c.verifierPart(),
 		c.installationPart(),
 		part("upgrade", published, c.ownFiles("internal/selftest/released")...),
 		part("deploy", c.ownFiles("internal/selftest/kubetest"), files("deploy"), code("examples/counter"), tenetKV),
 	}
 	all = append(all, verifyParts()...)
+	all = append(all, proofParts()...)
 	for _, dir := range c.modules {
 		if isPublished(dir) {
 			all = append(all, part("nested/"+dir, c.testsBelow(dir)))
@@ -106,9 +109,9 @@ var lintInputs = []input{
 
 var proofTag = regexp.MustCompile(`(?m)^//go:build proof\r?$`)
 
-// codeProofs returns the section code, which lints and tests the verifier and the
-// packages with proofs, and runs the proofs.
-func (c *catalog) codeProofs() check {
+// verifierPart returns the part of the section code that lints and tests the verifier.
+// Its tests load each package with a proof.
+func (c *catalog) verifierPart() check {
 	inputs := c.testsBelow(verifierDir)
 	for _, name := range c.names {
 		dir := path.Dir(name)
@@ -119,9 +122,21 @@ func (c *catalog) codeProofs() check {
 			inputs = append(inputs, tests(dir))
 		}
 	}
-	one := part("code", slices.Concat(inputs, lintInputs), files("spec"))
+	one := part("code/verifier", slices.Concat(inputs, lintInputs), files("spec"))
 	one.coreOnly = true
 	return one
+}
+
+// proofParts returns the other parts of that section, each of which lints and proves
+// one package.
+func proofParts() (all []check) {
+	for _, core := range proof.Proved {
+		// The imports of the verifier's tests are left out: they include other proved packages.
+		one := part("code/"+core, lintInputs, tests(core), code(verifierDir), files(verifierDir), files("spec"))
+		one.coreOnly = true
+		all = append(all, one)
+	}
+	return all
 }
 
 // listGate prints the selected parts of .ci/run, each with the hash of its inputs.

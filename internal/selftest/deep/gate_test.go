@@ -57,18 +57,20 @@ func TestThePartsAreThoseOfTheScripts(t *testing.T) {
 func TestWhichPartsAChangeSelects(t *testing.T) {
 	d, parts := ourGate(t)
 	for _, c := range []struct{ file, selects, leaves string }{
-		{"host/internal/loop/loop.go", "databases servers/examples deploy upgrade verify/cluster race/host nested/kv/server", "code prove servers/page"},
-		{"raft/commit.go", "code databases deploy upgrade verify/raft verify/cluster race/replicated", "prove"},
-		{"counter/named/group/group.go", "upgrade verify/cluster race/. race/counter/named/group", "code prove databases deploy race/host verify/raft"},
-		{"kv/server/members.go", "nested/kv/server servers/examples deploy upgrade install manual", "verify/cluster code databases"},
-		{"twopc/sqltx/doc.go", "databases race/twopc/sqltx", "code deploy"},
-		{"spec/raft/Rules.tla", "prove code verify/raft", "deploy"},
+		{"host/internal/loop/loop.go", "databases servers/examples deploy upgrade verify/cluster race/host nested/kv/server", "code/verifier code/raft prove servers/page"},
+		{"raft/commit.go", "code/raft code/verifier databases deploy upgrade verify/raft verify/cluster race/replicated", "prove code/multipaxos code/paxos"},
+		{"counter/named/group/group.go", "upgrade verify/cluster race/. race/counter/named/group", "code/verifier code/raft prove databases deploy race/host verify/raft"},
+		{"kv/server/members.go", "nested/kv/server servers/examples deploy upgrade install manual", "verify/cluster code/verifier databases"},
+		{"twopc/sqltx/doc.go", "databases race/twopc/sqltx", "code/verifier code/twopc deploy"},
+		{"spec/raft/Rules.tla", "prove code/raft verify/raft", "deploy"},
+		{"multipaxos/proof_log.go", "code/multipaxos", "code/raft"},
+		{"internal/verifier/symbolic/prove.go", "code/verifier code/raft code/lock", "deploy"},
 		{"tla/smt/prove.go", "prove", "deploy"},
 		{"deploy/tenet-kv/kubernetes.yaml", "deploy", "verify/cluster upgrade"},
 		{"internal/selftest/released/testdata/programs/new.go", "upgrade", "verify/cluster"},
-		{"internal/verifier/testdata/assumptions/raft.txt", "code", "verify/cluster upgrade"},
+		{"internal/verifier/testdata/assumptions/raft.txt", "code/raft", "verify/cluster upgrade"},
 		{"examples/faults/README.md", "servers/examples manual", "verify/cluster"},
-		{"kv/server/go.sum", "nested/kv/server deploy install", "code verify/cluster"},
+		{"kv/server/go.sum", "nested/kv/server deploy install", "code/verifier verify/cluster"},
 		{".ci/sections/deploy.sh", "deploy", "upgrade"},
 		{"cmd/tenet/verify_matrix.go", "verify/raft verify/cluster", "deploy"},
 	} {
