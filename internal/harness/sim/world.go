@@ -209,13 +209,15 @@ func (s *System) runWith(ctx context.Context, p Plan, log io.Writer, g *drawing)
 			r.Violation.Property = "no panic"
 		}
 	}
+	r.recognize(p)
+	// A known failure must not hide a broken assumption, which may be known itself.
 	if r.Violation == nil {
 		r.Violation = w.broken
+		r.recognize(p)
 	}
 	if r.Violation != nil {
 		r.Violation.trace = r.Trace
 	}
-	r.recognize(p)
 	return r
 }
 
