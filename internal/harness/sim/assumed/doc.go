@@ -6,7 +6,7 @@
 // ways:
 //
 //   - A service has broken a duty, such as to give its reads different IDs. That is
-//     a violation, and ends the run.
+//     a violation: the run fails at its end.
 //   - The run has left the scope of a proof, for example because a node was repaired.
 //     The run goes on, and its [Tally] counts it as outside that proof.
 //

@@ -14,7 +14,7 @@ import (
 // flaw is a history of events in which exactly one check is false.
 type flaw struct {
 	check Check
-	// effect says whether the run ends, or only counts as outside the proof.
+	// effect says whether the run fails, or only counts as outside the proof.
 	effect consequence
 	name   string
 	play   func(*trial)
@@ -90,5 +90,7 @@ func TestATallyCountsRuns(t *testing.T) {
 		tr.startAt(p, raftOf(tr, 1, 2, 3))
 		sum.Add(tr.run.Tally())
 	}
-	require.Equal(t, "  proof of raft: its assumptions held in 2 of 3 runs\n    false in 1: no node is repaired\n", sum.String())
+	want := "  proof of raft: 2 of 3 runs kept those of its assumptions that are checked\n" +
+		"    1 broke the assumption that no node is repaired\n"
+	require.Equal(t, want, sum.String())
 }

@@ -45,13 +45,15 @@ func (t Tally) Add(other Tally) {
 }
 
 // String returns an indented line for each proof, and for each check that was false.
+// It speaks only of the checked assumptions: a run may break one that Table leaves
+// unchecked, as the counters by name do when they evict a member.
 func (t Tally) String() string {
 	var text strings.Builder
 	for _, proof := range slices.Sorted(maps.Keys(t)) {
 		c := t[proof]
-		fmt.Fprintf(&text, "  proof of %s: its assumptions held in %d of %d runs\n", proof, c.Runs-c.Outside, c.Runs)
+		fmt.Fprintf(&text, "  proof of %s: %d of %d runs kept those of its assumptions that are checked\n", proof, c.Runs-c.Outside, c.Runs)
 		for _, check := range slices.Sorted(maps.Keys(c.Broken)) {
-			fmt.Fprintf(&text, "    false in %d: %s\n", c.Broken[check], check)
+			fmt.Fprintf(&text, "    %d broke the assumption that %s\n", c.Broken[check], check)
 		}
 	}
 	return text.String()
