@@ -52,8 +52,9 @@ full. The checks:
   rules       steps of the code, in searches and simulations, follow the proved rules
   code proof  the proofs of the Go code in the protocol's directory, for any state and
               input: that it follows these rules; for lock and rsm, that it is safe; for
-              counter, only the laws of merging counters by name. They run only with
-              --deep or --only, in a checkout, with Go and Z3
+              counter, that counters by name merge correctly, and that a bounded one
+              does not oversell while no member is removed. They run only with --deep
+              or --only, in a checkout, with Go and Z3
   schedules   random schedules of the models
   simulation  simulated clusters under random faults
   processes   real processes under faults
@@ -154,6 +155,9 @@ func (f *verifyFlags) choose(args []string, o evidence.Options) ([]*evidence.Pro
 		return chosen, nil
 	case deep:
 		return nil, fmt.Errorf("--only %q matches only large models: add --deep", f.only)
+	case strings.Contains(f.only, codeProofCheck):
+		// A proof is named after its package, which is not always a service or a protocol.
+		return nil, noCodeProof(f.only, args)
 	}
 	selectable := evidence.Options{Deep: f.deep, Only: func(string) bool { return true }}
 	return nil, fmt.Errorf("--only %q matches no check: %s has %s",

@@ -57,6 +57,17 @@ func runsCodeProofs(o evidence.Options) bool { return o.Deep || o.Only != nil }
 // codeProofOf returns the name by which --only selects the proof of a package.
 func codeProofOf(core string) string { return core + "/" + codeProofCheck }
 
+// noCodeProof returns the error for a pattern that selects no proof of the named
+// protocols, or none at all if there are no names.
+func noCodeProof(pattern string, names []string) error {
+	var where string
+	if len(names) > 0 {
+		where = " of " + strings.Join(names, ", ")
+	}
+	return fmt.Errorf("--only %q matches no check%s: use %s, with one of the packages %s",
+		pattern, where, codeProofOf("PACKAGE"), strings.Join(proof.Proved, ", "))
+}
+
 // provedCores returns the selected packages whose proofs are in a row.
 func provedCores(p *evidence.Protocol, o evidence.Options) (cores []string) {
 	for _, core := range proof.Proved {

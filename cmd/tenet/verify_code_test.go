@@ -95,6 +95,19 @@ func TestTheDefaultRunHasNoRowWithoutChecks(t *testing.T) {
 	require.EqualError(t, err, "rsm has only a code proof, which the default run leaves out: add --only code-proof")
 }
 
+func TestAnUnknownCodeProofListsTheProvedPackages(t *testing.T) {
+	remedy := ": use PACKAGE/code-proof, with one of the packages " + strings.Join(proof.Proved, ", ")
+	for args, cause := range map[string]string{
+		"--only sqltx/code-proof":             `--only "sqltx/code-proof" matches no check`,
+		"--only twopc/coordinator/code-proof": `--only "twopc/coordinator/code-proof" matches no check`,
+		"bft --only code-proof":               `--only "code-proof" matches no check of bft`,
+	} {
+		code, _, errs := tenet(t, "", append([]string{"verify"}, strings.Fields(args)...)...)
+		require.Equal(t, exitUsage, code, args)
+		require.Contains(t, errs, cause+remedy)
+	}
+}
+
 func TestAResultNamesItsPackage(t *testing.T) {
 	for _, test := range []struct{ core, result, expected string }{
 		{"paxos", "proved 11 theorems", "proved 11 theorems"},

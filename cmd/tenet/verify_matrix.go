@@ -26,7 +26,7 @@ const verifyLegend = `ok: holds (with the amount checked)   ?: undecided   -: no
 spec, code   every state of the TLA+ spec, and of the Go code, within small bounds (see --details)
 refinement   the code and the spec take the same steps in those states
 proof, rules short TLA+ rules are safe for any size, and the code's checked steps follow them
-code proof   the Go code follows those rules (lock, rsm: is safe; counter: only merging by name), under assumptions
+code proof   the Go code follows those rules (lock, rsm, parts of counters by name: is safe), under assumptions
 schedules, simulation, processes   random faults: in the models, in virtual time, and for real
 mutants      bugs that we injected on purpose, to show that the checks can fail
 `
