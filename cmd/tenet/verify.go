@@ -105,6 +105,10 @@ func (f *verifyFlags) options() (evidence.Options, error) {
 		return o, errors.New("--shorten applies only to the runs of --deep: add --deep")
 	case f.only == "":
 		return o, nil
+	case isCodeProof(f.only):
+		// As a pattern, paxos/code-proof would also match multipaxos/code-proof.
+		o.Only = func(check string) bool { return check == f.only }
+		return o, nil
 	}
 	pattern, err := regexp.Compile(f.only)
 	if err != nil {

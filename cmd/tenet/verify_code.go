@@ -57,6 +57,11 @@ func runsCodeProofs(o evidence.Options) bool { return o.Deep || o.Only != nil }
 // codeProofOf returns the name by which --only selects the proof of a package.
 func codeProofOf(core string) string { return core + "/" + codeProofCheck }
 
+// isCodeProof reports whether a name is that of a package's proof.
+func isCodeProof(name string) bool {
+	return slices.ContainsFunc(proof.Proved, func(core string) bool { return codeProofOf(core) == name })
+}
+
 // noCodeProof returns the error for a pattern that selects no proof of the named
 // protocols, or none at all if there are no names.
 func noCodeProof(pattern string, names []string) error {

@@ -95,6 +95,13 @@ func TestTheDefaultRunHasNoRowWithoutChecks(t *testing.T) {
 	require.EqualError(t, err, "rsm has only a code proof, which the default run leaves out: add --only code-proof")
 }
 
+func TestTheNameOfAProofSelectsNoOther(t *testing.T) {
+	o, err := (&verifyFlags{only: "paxos/code-proof", shorten: 1}).options()
+	require.NoError(t, err)
+	require.True(t, o.Only("paxos/code-proof"))
+	require.False(t, o.Only("multipaxos/code-proof"))
+}
+
 func TestAnUnknownCodeProofListsTheProvedPackages(t *testing.T) {
 	remedy := ": use PACKAGE/code-proof, with one of the packages " + strings.Join(proof.Proved, ", ")
 	for args, cause := range map[string]string{
