@@ -66,7 +66,6 @@ Allows(n, b, s, v) == \A c \in Ballot :
 \* Phase 2a: ballot b proposes a value that phase 1 allows, or repeats a decided
 \* one for followers that lack it.
 Propose(b, s, v) ==
-    /\ v # 0
     /\ proposal[b][s] = 0
     /\ \/ \E Q \in Phase1 : \A n \in Q : promised[n] >= b /\ Allows(n, b, s, v)
        \/ s <= reached[b] /\ <<s, v>> \in decisions
