@@ -33,10 +33,11 @@ func TestRunsAtDefaultSettingsEvaluateEachAssumption(t *testing.T) {
 		mayBreak []assumed.Check
 	}{
 		{"replicated", "operators", "", nil},
-		{"replicated", "turmoil", "multipaxos", nil},
 		{"persistent", "turmoil", "", nil},
 		{"lock", "restore", "", []assumed.Check{assumed.NoRestore}},
 		{"replicated", "wrong-disk", "", []assumed.Check{assumed.NoLostDisk, assumed.NoRepair, assumed.OneLog}},
+		{"replicated", "turmoil", "multipaxos", []assumed.Check{assumed.NoChange, assumed.NoJoin}},
+		{"replicated", "wrong-disk", "multipaxos", []assumed.Check{assumed.NoLostDisk, assumed.NoRepair, assumed.NoJoin, assumed.OneLog}},
 		{"register", "turmoil", "", nil},
 		{"counters", "turmoil", "", nil},
 		{"coordinator", "restore", "", []assumed.Check{assumed.NoRestore, assumed.NoResolve, assumed.NoLostBranch}},
@@ -56,6 +57,8 @@ func TestRunsAtDefaultSettingsEvaluateEachAssumption(t *testing.T) {
 			settings := map[string]string{"scenario": w.scenario, "tuning": "default", "nodes": "3"}
 			if w.log != "" {
 				settings["log"] = w.log
+				settings["tuning"] = "drawn" // "default" would override the log
+				settings["leases"] = "off"
 			}
 			_, plan := (&sim.Search{Systems: []*sim.System{system}, Settings: settings}).Draw(seed)
 			r := system.Run(plan, nil)
