@@ -1,6 +1,6 @@
 # Shortcuts. docs/internals/testing.md describes the checks.
 
-.PHONY: help build test test-full changed verify verify-deep deep sweep search tlc race lint fuzz differential differential-transactions mutants bench vuln ci clean
+.PHONY: help build test test-full changed verify verify-deep deep sweep search tlc race lint fuzz differential differential-transactions mutants bench vuln ci release clean
 .DEFAULT_GOAL := help
 
 DEEP = go run ./internal/selftest/deep
@@ -67,6 +67,9 @@ vuln: ## look for known vulnerabilities (needs the network)
 ci: ## all that must pass before a change is merged
 	.ci/run
 
-clean: ## remove the installed tools and Go's cached test results
-	rm -rf .tools
+release: ## build tenet and tenet-kv for Linux, macOS and Windows into bin/release
+	.ci/release
+
+clean: ## remove the installed tools, the built release and Go's cached test results
+	rm -rf .tools bin/release
 	go clean -testcache
