@@ -124,7 +124,7 @@ func findVerifier() (string, error) {
 	}
 	dir, err := os.Getwd()
 	for ; err == nil; dir = filepath.Dir(dir) {
-		if _, err := os.Stat(filepath.Join(dir, verifierDir, "go.mod")); err == nil {
+		if _, err := os.Stat(filepath.Join(dir, verifierDir, "go.mod")); err == nil && !isShared(dir) {
 			return filepath.Join(dir, verifierDir), nil
 		}
 		if dir == filepath.Dir(dir) {
@@ -132,6 +132,18 @@ func findVerifier() (string, error) {
 		}
 	}
 	return "", err
+}
+
+// isShared reports whether every user may create files in a directory, as in /tmp.
+// A verifier there may be another user's program, and must not be run.
+func isShared(dir string) bool {
+	info, err := os.Stat(dir)
+	if err != nil {
+		return true
+	}
+	// The sticky bit tells these from file systems that report all permissions for all.
+	const shared = os.ModeSticky | 0o002
+	return info.Mode()&shared == shared
 }
 
 // runVerifier builds the verifier first, because go run would not pass on a kill.

@@ -22,7 +22,7 @@ func newVersion() *cobra.Command {
 }
 
 // version returns the version that the Go toolchain recorded in this build. A
-// build in a workspace has none, and is named by its commit if that is known.
+// build without one is named by its commit if that is known.
 func version() string {
 	const unknown = "(devel)"
 	info, ok := debug.ReadBuildInfo()

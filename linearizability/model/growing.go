@@ -124,4 +124,9 @@ func (s lowerBound) Step(a Action) (State, bool) {
 
 func (s lowerBound) AppendKey(b []byte) []byte { return binary.AppendVarint(b, int64(s)) }
 
-func (s lowerBound) String() string { return fmt.Sprintf("%d or more", int64(s)) }
+func (s lowerBound) String() string {
+	if s == math.MinInt64 { // nothing was read yet
+		return "any value"
+	}
+	return fmt.Sprintf("%d or more", int64(s))
+}

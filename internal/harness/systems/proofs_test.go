@@ -37,7 +37,7 @@ func TestRunsAtDefaultSettingsEvaluateEachAssumption(t *testing.T) {
 		{"lock", "restore", "", []assumed.Check{assumed.NoRestore}},
 		{"replicated", "wrong-disk", "", []assumed.Check{assumed.NoLostDisk, assumed.NoRepair, assumed.OneLog}},
 		{"replicated", "turmoil", "multipaxos", []assumed.Check{assumed.NoChange, assumed.NoJoin}},
-		{"replicated", "wrong-disk", "multipaxos", []assumed.Check{assumed.NoLostDisk, assumed.NoRepair, assumed.NoJoin, assumed.OneLog}},
+		{"replicated", "wrong-disk", "multipaxos", []assumed.Check{assumed.NoLostDisk, assumed.NoRepair, assumed.NoJoin, assumed.NoChange, assumed.OneLog}},
 		{"register", "turmoil", "", nil},
 		{"counters", "turmoil", "", nil},
 		{"coordinator", "restore", "", []assumed.Check{assumed.NoRestore, assumed.NoResolve, assumed.NoLostBranch}},

@@ -58,12 +58,12 @@ func TestWhichPartsAChangeSelects(t *testing.T) {
 	d, parts := ourGate(t)
 	for _, c := range []struct{ file, selects, leaves string }{
 		{"host/internal/loop/loop.go", "databases servers/examples deploy upgrade verify/cluster race/host nested/kv/server", "code/verifier code/raft prove servers/page"},
-		{"raft/commit.go", "code/raft code/verifier databases deploy upgrade verify/raft verify/cluster race/replicated", "prove code/multipaxos code/paxos"},
+		{"raft/commit.go", "code/raft code/verifier databases deploy upgrade verify/raft verify/cluster race/replicated", "prove code/paxos code/lock"},
 		{"counter/named/group/group.go", "upgrade verify/cluster race/. race/counter/named/group", "code/verifier code/raft prove databases deploy race/host verify/raft"},
 		{"kv/server/members.go", "nested/kv/server servers/examples deploy upgrade install manual", "verify/cluster code/verifier databases"},
 		{"twopc/sqltx/doc.go", "databases race/twopc/sqltx", "code/verifier code/twopc deploy"},
 		{"spec/raft/Rules.tla", "prove code/raft verify/raft", "deploy"},
-		{"multipaxos/proof_log.go", "code/multipaxos", "code/raft"},
+		{"multipaxos/proof_log.go", "code/multipaxos", "code/paxos code/lock"},
 		{"internal/verifier/symbolic/prove.go", "code/verifier code/raft code/lock", "deploy"},
 		{"tla/smt/prove.go", "prove", "deploy"},
 		{"deploy/tenet-kv/kubernetes.yaml", "deploy", "verify/cluster upgrade"},
