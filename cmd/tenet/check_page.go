@@ -37,7 +37,7 @@ func holdsOtherThanAPage(name string) bool {
 	if err != nil {
 		return true
 	}
-	defer file.Close()
+	defer file.Close() //nolint:errcheck // it was only read
 	const doctype = "<!doctype"
 	start, err := io.ReadAll(io.LimitReader(file, int64(len(doctype))))
 	return err != nil || !bytes.EqualFold(start, []byte(doctype))
