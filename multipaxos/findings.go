@@ -34,7 +34,7 @@ func (l *log) findingsAfter(i Index) findings {
 // merge takes over the votes that are in a higher ballot than those found so far.
 func (f *findings) merge(v Votes) {
 	v = v.after(f.base)
-	if len(v.Entries) == 0 {
+	if len(v.Entries) == 0 || v.Ballot == (paxos.Ballot{}) { // no node votes without a ballot
 		return
 	}
 	for f.base+Index(len(f.votes)) < v.last() {

@@ -112,7 +112,8 @@ func harmlessMessages() proof.Types {
 		SnapshotResponse{}, Dismiss{}, ReadRequest{}, ReadResponse{})
 }
 
-// harmlessReplies say nothing about a proposal. The proof does not cover reads.
+// harmlessReplies may have any ID and content. So the proof covers neither reads nor
+// transfers, nor that their results never go to a proposal.
 func harmlessReplies() proof.Types {
 	return proof.List(Unknown{}, ReadAt{}, ReadFailed{}, SnapshotTaken{}, LeadershipTransferred{}, TransferFailed{})
 }

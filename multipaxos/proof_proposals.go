@@ -67,6 +67,22 @@ func (n *member) withProposals(in machine.Input) proposals {
 	}
 }
 
+// hasAppended says that a leader's entries after slot end are the commands of an input,
+// once each and in order. It may have refused all of them.
+func (n *Node) hasAppended(in machine.Input, end Index) {
+	_, commands := commandsOf(in)
+	proof.Assert("a leader appends only the commands that were proposed", n.log.end() == end || n.log.end() == end+Index(len(commands)))
+	if n.log.end() > end {
+		n.hasCommands(end, commands)
+	}
+}
+
+func (n *Node) hasCommands(end Index, commands []string) {
+	proof.Each(0, len(commands), func(k int) {
+		proof.Assert("a new entry has its command", n.log.entry(end+1+Index(k)).Data == commands[k])
+	})
+}
+
 func (n *Node) ballotOf(p Proposal) paxos.Ballot { return paxos.Ballot{Round: p.Round, Proposer: n.id} }
 
 // areWaiting is true of the proposals in the queue.
@@ -176,8 +192,9 @@ func (l loss) excludesApplying() {
 // The loops over the queue.
 
 //proof:loop (*Node).request 1
-func proposeAllLoop(n *member, done int) {
+func proposeAllLoop(n *member, op ProposeAll, done int) {
 	m := n.Machine
+	m.hasCommands(n.was.end, op.Data[:done])
 	proof.Assert("each command has one entry", m.log.end() == atEntry(m.log.end)+Index(done))
 	proof.Assert("the node owns its spare capacity",
 		proof.Owned(spare(m.log.entries)) && proof.Owned(m.log.spans) && proof.Owned(spare(m.proposals)))

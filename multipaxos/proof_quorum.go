@@ -60,7 +60,7 @@ func (f findings) areProposed() {
 
 // includes says that findings have votes that are at least as high as some others.
 func (f findings) includes(v Votes) {
-	proof.Assert("the findings reach the last vote", len(v.Entries) == 0 || v.end()-1 <= f.end())
+	proof.Assert("the findings reach the last vote", len(v.Entries) == 0 || isNone(v.Ballot) || v.end()-1 <= f.end())
 	proof.Each(0, Index(len(f.votes)), func(k Index) {
 		proof.Assert("no vote is above the findings", !v.has(f.base+1+k) || !isBelow(f.votes[k].ballot, v.Ballot))
 	})

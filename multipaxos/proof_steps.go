@@ -49,13 +49,16 @@ func aroundRecover(c *Config, id machine.NodeID, s *Storage, out *machine.Output
 	return recoverNode(c, id, s, out)
 }
 
-func (n *member) stepped(_ machine.Input, out *machine.Output) {
+func (n *member) stepped(in machine.Input, out *machine.Output) {
 	m, was := n.Machine, n.was
 	// A jump to an assumed bound would make all later steps vacuous.
 	proof.Assert("a node begins the next round, or adopts a limited one", m.promised.Round <= max(was.promised.Round+1, paxos.MaxRound))
 	proof.Assert("a step begins at most the next round of reads", m.readRound() <= was.readRound+1)
 	proof.Assert("a promise and the chosen slot only grow", !isBelow(m.promised, was.promised) && m.chosen >= was.chosen)
 	inherits(was.promised, m.promised)
+	if was.leads && m.lead != nil {
+		m.hasAppended(in, was.end)
+	}
 
 	switch leads := m.lead != nil; {
 	case !was.leads && proof.Split(leads):
@@ -80,6 +83,7 @@ func inherits(old, b paxos.Ballot) {
 // proposesLog is for a new leader. It proposes what phase 1 has found, and the chosen
 // entries that it may have to send to followers.
 func (n *Node) proposesLog() {
+	areGenuine(n.log.base+1, n.log.entries) // before the rules, so it has created no command
 	proof.Use("DecisionsStand")
 	proposes(n.promised, n.log.base+1, n.log.entries)
 }
