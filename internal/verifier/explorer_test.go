@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/internal/proof/replay"
 	"github.com/tenet-go/tenet/internal/verifier/symbolic"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/multipaxos/multipaxostest"
 	"github.com/tenet-go/tenet/paxos/paxostest"
 	"github.com/tenet-go/tenet/raft/rafttest"
 	"github.com/tenet-go/tenet/twopc/twopctest"
@@ -23,7 +24,9 @@ import (
 
 var stepsPerAction = flag.Int("steps", 3, "the number of the explorer's steps to repeat for each action")
 
-var protocols = map[string]func() *evidence.Protocol{"paxos": paxostest.Evidence, "twopc": twopctest.Evidence, "raft": rafttest.Evidence}
+var protocols = map[string]func() *evidence.Protocol{
+	"paxos": paxostest.Evidence, "twopc": twopctest.Evidence, "raft": rafttest.Evidence, "multipaxos": multipaxostest.Evidence,
+}
 
 // The verifier must prove that Step, for the arguments of a simulated step, ends
 // with the machine and the output that the compiled code has.

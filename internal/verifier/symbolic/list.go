@@ -2,6 +2,7 @@ package symbolic
 
 import (
 	"go/types"
+	"slices"
 
 	"github.com/tenet-go/tenet/internal/verifier/term"
 )
@@ -12,10 +13,34 @@ func newList(x *executor, c invocation) value {
 	var list []types.Type
 	for _, example := range x.list(c.typ(0), c.args[0]) {
 		t, _ := unbox(example)
+		// Package proof looks for a node's memory in each output, but not in the
+		// interfaces inside one. Errors are no outputs of a step.
+		if !types.Implements(t, errorInterface) && hasInterface(t, new(typeSet)) {
+			panic(refuse("an output that contains an interface, of type %s", typeName(t)))
+		}
 		list = append(list, t)
 	}
 	x.lists = append(x.lists, list)
 	return only(opaque{}, term.Int(int64(len(x.lists)-1)))
+}
+
+var errorInterface = types.Universe.Lookup("error").Type().Underlying().(*types.Interface)
+
+// hasInterface reports whether a value of type t may lead to an interface. It skips
+// the types in seen.
+func hasInterface(t types.Type, seen *typeSet) bool {
+	if seen.has(t) {
+		return false
+	}
+	*seen = append(*seen, t)
+	switch t.Underlying().(type) {
+	case *types.Interface:
+		return true
+	case *types.Pointer, *types.Slice, *types.Map:
+		return hasInterface(element(t), seen)
+	}
+	fields, _, _ := parts(t)
+	return slices.ContainsFunc(fields, func(f types.Type) bool { return hasInterface(f, seen) })
 }
 
 // listed returns the types of a proof.Types.

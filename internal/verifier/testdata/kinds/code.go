@@ -26,6 +26,11 @@ type (
 		Lists  [][]int
 	}
 	Stranger struct{ data }
+	// Wrapper could hide a node's memory.
+	Wrapper struct {
+		data
+		Inner machine.Message
+	}
 	// Hasty is a message that overtakes others as a Known.
 	Hasty struct{ data }
 )

@@ -299,6 +299,15 @@ func changedMessage() kind {
 	return k
 }
 
+// Steps fails: the verifier cannot execute this: an output that contains an interface
+//
+//proof:node
+func wrappedMessage() kind {
+	k := sound()
+	k.Messages.Harmless = proof.List(Wrapper{})
+	return k
+}
+
 // Delivers fails: nothing is proposed
 //
 //proof:node
