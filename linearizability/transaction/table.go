@@ -2,6 +2,7 @@ package transaction
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
@@ -13,6 +14,8 @@ import (
 // it.
 type table struct {
 	rows []LevelVerdict
+	// contradicted has the levels with proofs of both outcomes. They stay undecided.
+	contradicted []isolation.Level
 }
 
 func newTable(levels []isolation.Level) *table {
@@ -67,6 +70,7 @@ func (t *table) violated(l isolation.Level, by string, certified bool) {
 // a bug in Tenet; the row then says so and is undecided.
 func (t *table) enter(row *LevelVerdict, outcome engine.Outcome, by string, certified bool) {
 	switch {
+	case slices.Contains(t.contradicted, row.Level):
 	case row.Outcome == outcome:
 		row.Certified = row.Certified || certified
 	case row.Outcome == engine.Undecided:
@@ -77,6 +81,9 @@ func (t *table) enter(row *LevelVerdict, outcome engine.Outcome, by string, cert
 	case certified:
 		why := fmt.Sprintf("%s says %q and %s %q (a bug in Tenet; please report it)", row.Engine, row.Outcome, by, outcome)
 		*row = LevelVerdict{Level: row.Level, Engine: row.Engine, Why: why}
+		t.contradicted = append(t.contradicted, row.Level)
+	default:
+		row.Why = fmt.Sprintf("%s says %q, and %s %q without a proof (a bug in Tenet; please report it)", row.Engine, row.Outcome, by, outcome)
 	}
 }
 

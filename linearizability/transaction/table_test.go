@@ -41,6 +41,14 @@ func TestTableContradiction(t *testing.T) {
 	c.violated(l, "dependency", true)
 	require.Equal(t, engine.Undecided, c.rows[0].Outcome)
 	require.Contains(t, c.rows[0].Why, "bug in Tenet")
+	c.holds(l, "solve", true, &proof.Holds{})
+	require.Equal(t, engine.Undecided, c.rows[0].Outcome, "a third proof does not settle it")
+
+	c = newTable([]isolation.Level{l})
+	c.holds(l, "saturate", true, &proof.Holds{})
+	c.violated(l, "dependency", false)
+	require.Equal(t, engine.Valid, c.rows[0].Outcome)
+	require.Contains(t, c.rows[0].Why, "bug in Tenet")
 
 	c = newTable([]isolation.Level{l})
 	c.violated(l, "dependency", false)
