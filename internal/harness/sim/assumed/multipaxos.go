@@ -22,7 +22,7 @@ func (n multiPaxosNode) recovered(s start) {
 	isFounder := fresh.Life() == 0
 	n.scope(NoJoin, isFounder)
 	if isFounder {
-		n.checkFirstNodes(fresh.Roster().String())
+		n.checkFirstNodes(fresh.Roster().Nodes().Encode())
 	}
 
 	n.checkStorage(s)
