@@ -196,6 +196,7 @@ func equalLoop(s1, s2 []Entry, done int) {
 //proof:contract (*log).mark
 //proof:split (*log).mark
 //proof:split (*log).vote
+//nolint:unparam // the linter takes Modifies for the end of the function
 func markContract(l *log, first, last Index, b paxos.Ballot, voted ballots) {
 	l.spells(voted)
 	proof.Assert("slots after the base are marked", l.base < first && first <= last)
@@ -250,6 +251,7 @@ func truncateLoop(l *log, old []span, last Index, voted ballots, done int) {
 }
 
 //proof:contract (*log).rebase
+//nolint:unparam // the linter takes Modifies for the end of the function
 func rebaseContract(l *log, base Index, b paxos.Ballot, voted ballots) {
 	l.isWellFormed(voted)
 	bounded(base)

@@ -65,7 +65,7 @@ func followerLoop(l *leadership, id machine.NodeID, done int) {
 func sendFollowersLoop(n *Node, out *machine.Output) { n.hasSent(out) }
 
 //proof:loop (*Node).sendAll 2
-func sendVotersLoop(n *Node, m machine.Message, after machine.Seq, out *machine.Output) {
+func sendVotersLoop(n *Node, m machine.Message, out *machine.Output) {
 	n.hasSent(out)
 	proof.Each(0, len(out.Sends), func(i int) {
 		proof.Assert("only a new ballot is prepared", is[Prepare](m) || !is[Prepare](out.Sends[i].Message))
