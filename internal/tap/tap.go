@@ -1,6 +1,6 @@
 // Package tap lets the simulator observe what a host does for its machines, and
 // what a service does with proved code, for Tenet's own tests. In production every
-// Group and Listener is nil, and no event is made.
+// Group and Listener is nil, and no event is delivered.
 package tap
 
 import (

@@ -102,8 +102,8 @@ type Fault struct {
 	Kind string        `json:"kind"`
 	At   time.Duration `json:"at_nanoseconds"`
 	For  time.Duration `json:"for_nanoseconds"`
-	// Node counts through the machines in use, from 1. 0 is the leader, or the
-	// node that has reached On.
+	// Node counts through the machines in use, from 1. 0 is the leader.
+	// With On, the fault hits the node that has reached it, and Node is ignored.
 	Node machine.NodeID `json:"node"`
 	// On delays the fault until a node reaches this mark, unless it is "".
 	On sched.Mark `json:"on,omitempty"`
