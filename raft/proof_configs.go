@@ -165,7 +165,11 @@ func (n *Node) findsConfig(index Index, data string, i Index) {
 	proof.Use("TypeOK")
 	inherits(leader, s.end())
 	inherits(leader, l.at(i))
-	configAt(index, data).isLastAt(l.at(i))
+	// Without these two steps, the solver needs its second attempt, which has a time limit.
+	c := configAt(index, data)
+	proof.Assert("the members are a configuration", isConfig(c.command))
+	proof.Assert("the leader has no later configuration", proof.Holds(`HasNoConfig($1, $2, $3)`, leader, c.index, i))
+	c.isLastAt(l.at(i))
 }
 
 // hasEntriesOf is a step of findsConfig, which names the entries for the solver.
