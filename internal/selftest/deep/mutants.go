@@ -28,8 +28,8 @@ func (c *catalog) mutants() (all []check, err error) {
 			return nil, err
 		}
 		all = append(all, check{
-			name: "mutants/" + s.Name, command: "tenet mutants " + s.Name + " --group scenario,spec --first",
-			inputs: inputs, coreOnly: isCore(s),
+			name: "mutants/" + s.Name, command: "tenet mutants " + s.Name + " --group scenario,spec --first --json",
+			interpret: survivorsUpTo(0), inputs: inputs, coreOnly: isCore(s),
 		})
 		if len(s.Packages) == 0 {
 			continue
@@ -114,12 +114,19 @@ func survivorsUpTo(ceiling int) func(*check, []byte, error) (outcome, string) {
 			return fail, "the output is not a report of mutants"
 		}
 		survivors := 0
+		timeouts := 0
 		for _, row := range report.Rows {
 			if !row.Caught() && row.Argument == "" {
 				survivors++
 			}
+			if onlyTimedOut(row) {
+				timeouts++
+			}
 		}
 		note := fmt.Sprintf("%d of %d mutants survive without a justification (ceiling: %d %%)", survivors, len(report.Rows), ceiling)
+		if timeouts > 0 {
+			note += fmt.Sprintf("; %d are caught only by a timeout", timeouts)
+		}
 		switch {
 		case len(report.Problems) != survivors:
 			return fail, fmt.Sprintf("%d problems; %s", len(report.Problems), note)
@@ -128,4 +135,11 @@ func survivorsUpTo(ceiling int) func(*check, []byte, error) (outcome, string) {
 		}
 		return pass, note
 	}
+}
+
+// onlyTimedOut reports whether a mutant counts as caught although no check has named
+// a violation. Such a mutant usually hangs, but a busy machine has the same effect.
+func onlyTimedOut(row *matrix.Row) bool {
+	named := slices.ContainsFunc(row.Results, func(r matrix.Result) bool { return r.Outcome == matrix.Caught })
+	return row.Caught() && !named
 }

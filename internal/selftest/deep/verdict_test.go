@@ -71,3 +71,15 @@ func TestTheCeilingOfSurvivors(t *testing.T) {
 		require.Equal(t, c.want, got, name)
 	}
 }
+
+func TestTheNoteCountsTheMutantsThatOnlyTimedOut(t *testing.T) {
+	text, err := json.Marshal(matrix.Report{Rows: []*matrix.Row{
+		{Results: []matrix.Result{{Outcome: matrix.Passed}, {Outcome: matrix.TimedOut}}},
+		{Results: []matrix.Result{{Outcome: matrix.TimedOut}, {Outcome: matrix.Caught}}},
+		{Argument: "equivalent"},
+	}})
+	require.NoError(t, err)
+	got, note := survivorsUpTo(0)(nil, text, nil)
+	require.Equal(t, pass, got)
+	require.Equal(t, "0 of 3 mutants survive without a justification (ceiling: 0 %); 1 are caught only by a timeout", note)
+}
