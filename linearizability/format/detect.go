@@ -53,11 +53,13 @@ func detect(text []byte, name string, fields map[string]string) (format Format, 
 	if isCallsJSON(rest, fields) {
 		return CallsJSON, true
 	}
-	if format := detectRecords(rest, fields); format != "" {
-		return format, true
+	first, records := firstRecord(rest)
+	if isCallRecord(first, records, fields) {
+		return records, true
 	}
-	if isDbcopJSON(rest) {
-		return DbcopJSON, true
+	// An event may begin with a field such as "data" too, so only the whole object is certain.
+	if isDbcopJSON(rest) && !isJepsenEvent(first, fields) {
+		return DbcopJSON, !first.IsNil()
 	}
 	switch {
 	case isViolin(rest):
@@ -79,33 +81,49 @@ func detect(text []byte, name string, fields map[string]string) (format Format, 
 	return format, certain
 }
 
-// detectRecords returns the format of a text whose first map is not one of Jepsen's
-// events, but a call, or in EDN a whole operation. Otherwise it returns "".
-func detectRecords(text []byte, chosen map[string]string) Format {
+// firstRecord returns the first JSON object or EDN map of a text, and the format of
+// records in that syntax. The value is nil if the text has none, or ends within it.
+func firstRecord(text []byte) (history.Value, Format) {
 	if text[0] != '{' && text[0] != '[' && text[0] != '(' {
-		return ""
+		return history.Nil, ""
 	}
-	format := CallsJSON
-	v, _, err := json.NewDecoder(bytes.NewReader(text), scan.Limits{}).DecodeRecord()
-	if err != nil {
-		format = CallsEDN
-		v, _, _ = edn.NewDecoder(bytes.NewReader(text), scan.Limits{}).DecodeRecord()
+	if v, _, err := json.NewDecoder(bytes.NewReader(text), scan.Limits{}).DecodeRecord(); err == nil {
+		return v, CallsJSON
+	}
+	if v, _, err := edn.NewDecoder(bytes.NewReader(text), scan.Limits{}).DecodeRecord(); err == nil {
+		return v, CallsEDN
+	}
+	return history.Nil, ""
+}
+
+// isJepsenEvent reports whether a record is one of Jepsen's events.
+func isJepsenEvent(record history.Value, chosen map[string]string) bool {
+	return slices.ContainsFunc(record.Entries(), func(e history.Entry) bool {
+		_, isJepsen := opfield.TypeOf([]byte(textOf(e.Value)))
+		return isJepsen && isTypeField(e.Key, chosen)
+	})
+}
+
+// isTypeField reports whether a field has the name of an event's type.
+func isTypeField(key history.Value, chosen map[string]string) bool {
+	name := textOf(key)
+	return name == "type" || name == chosen["status"]
+}
+
+// isCallRecord reports whether a record in the given format is not one of Jepsen's events,
+// but a call, or in EDN a whole operation.
+func isCallRecord(record history.Value, format Format, chosen map[string]string) bool {
+	if isJepsenEvent(record, chosen) {
+		return false
 	}
 	var found [noRole + 1]bool
-	isCall := false
-	for _, e := range v.Entries() {
-		name, word := textOf(e.Key), textOf(e.Value)
-		if _, isJepsen := opfield.TypeOf([]byte(word)); isJepsen && (name == "type" || name == chosen["status"]) {
-			return ""
-		}
-		r, _ := roleOf(name, chosen)
+	saysCall := false
+	for _, e := range record.Entries() {
+		r, _ := roleOf(textOf(e.Key), chosen)
 		found[r] = true
-		isCall = isCall || (r == noRole || r == roleStatus || r == roleEvent) && slices.Contains(callWords, canonical(word))
+		saysCall = saysCall || (r == noRole || r == roleStatus || r == roleEvent) && slices.Contains(callWords, canonical(textOf(e.Value)))
 	}
-	if found[roleOp] && (isCall || found[roleEvent] || format == CallsEDN && found[roleStart]) {
-		return format
-	}
-	return ""
+	return found[roleOp] && (saysCall || found[roleEvent] || format == CallsEDN && found[roleStart])
 }
 
 // syntaxOf returns the format of a text without any usual name: a table if its

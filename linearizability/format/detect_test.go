@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -60,6 +61,19 @@ func TestDetect(t *testing.T) {
 	for _, text := range []string{"", " \n", "hello", "[hello", "{", "[1 2 3]", "\x00\x01", "; only comments\n"} {
 		_, err := format.Detect([]byte(text), "file")
 		require.ErrorContains(t, err, "expected", text)
+	}
+}
+
+// An event may have further fields in any order, also those that begin DBCop's JSON.
+func TestEventsBeginWithUnknownFields(t *testing.T) {
+	for _, name := range []string{"events", "committed", "params", "info", "data", "node"} {
+		text := `{"` + name + `":1,"type":"invoke","f":"read","process":0}` + "\n" + jsonOK
+		for _, r := range []io.Reader{strings.NewReader(text), iotest.OneByteReader(strings.NewReader(text))} {
+			h, info, err := format.Read(context.Background(), r, "file", format.Options{})
+			require.NoError(t, err, name)
+			require.Equal(t, format.JepsenJSON, info.Format, name)
+			require.Len(t, h.Operations, 1, name)
+		}
 	}
 }
 
