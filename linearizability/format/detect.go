@@ -67,7 +67,12 @@ func detect(text []byte, name string, fields map[string]string) (format Format, 
 	case rest[0] == '#' || rest[0] == '(':
 		return detectEDN(rest)
 	case rest[0] == '{' || rest[0] == '[':
-		if format, certain = detectMaps(rest, name); format != "" {
+		format, certain = detectMaps(rest, name)
+		// Every event has a type. The reader of records can say which fields it misses.
+		if isJepsen(format) && lacksType(first, fields) {
+			return records, true
+		}
+		if format != "" {
 			return format, certain
 		}
 	}
@@ -102,6 +107,12 @@ func isJepsenEvent(record history.Value, chosen map[string]string) bool {
 		_, isJepsen := opfield.TypeOf([]byte(textOf(e.Value)))
 		return isJepsen && isTypeField(e.Key, chosen)
 	})
+}
+
+// lacksType reports whether a record is a map without a field for an event's type.
+func lacksType(record history.Value, chosen map[string]string) bool {
+	hasType := slices.ContainsFunc(record.Entries(), func(e history.Entry) bool { return isTypeField(e.Key, chosen) })
+	return record.Kind() == history.KindMap && !hasType
 }
 
 // isTypeField reports whether a field has the name of an event's type.
