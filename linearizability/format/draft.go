@@ -228,14 +228,19 @@ func (d *draft) writeFields() {
 
 func (d *draft) fieldLine(col *column) (l line, isShown bool) {
 	l = line{left: col.name, right: unanswered, comment: "such as " + samplesOf(col)}
-	var roleDoubts words
+	var roleDoubts, likely words
 	for _, doubt := range d.doubts {
-		if doubt.column == col && doubt.values == nil {
-			roleDoubts.add(doubt.meaning)
+		if doubt.column != col || doubt.values != nil {
+			continue
+		}
+		roleDoubts.add(doubt.meaning)
+		// A role that could only overturn one verdict has no support until it has done so.
+		if doubt.overturns == anyVerdict || d.question != nil && d.question.field == col.name {
+			likely.add(doubt.meaning)
 		}
 	}
-	if len(roleDoubts) > 0 {
-		l.comment = "perhaps " + strings.Join(roleDoubts, " or ") + "; " + l.comment
+	if len(likely) > 0 {
+		l.comment = "perhaps " + strings.Join(likely, " or ") + "; " + l.comment
 	}
 	if col.parent != nil && isSplitTime(col.parent) {
 		l.comment = "perhaps " + roles[col.parent.role].name + " and a unit: s, ms, us or ns; " + l.comment
