@@ -63,7 +63,15 @@ func TestEveryModelLoadsWithoutALibrary(t *testing.T) {
 	for _, config := range configs {
 		t.Run(config, func(t *testing.T) {
 			t.Parallel()
-			loadAlone(t, config)
+			if sample.Full() {
+				loadAlone(t, config)
+				return
+			}
+			// Finding the modules is what could need a library. Compiling them again
+			// for each model takes five times as long.
+			module := strings.TrimSuffix(filepath.Base(config), ".cfg") + ".tla"
+			_, err := tla.LoadModule(os.DirFS(filepath.Dir(config)), module)
+			require.NoError(t, err)
 		})
 	}
 }
