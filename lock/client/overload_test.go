@@ -30,12 +30,19 @@ type load struct {
 }
 
 // tally counts the results of requests.
-type tally struct{ served, refused, late int }
+type tally struct {
+	served, refused, late int
+	// lateSinceRefusal counts the late requests that were made after the first refusal.
+	lateSinceRefusal int
+}
 
-// hotCluster has a round trip of 5 ms between the clients and the nodes.
+// roundTrip is the time from a client of a hotCluster to a node and back.
+const roundTrip = 5 * time.Millisecond
+
+// hotCluster runs a test with clients that are a roundTrip away from the nodes.
 func hotCluster(t *testing.T, clients int, f func(*testing.T, []*Locks)) {
 	cluster(t, func(t *testing.T, c *replicatedtest.Cluster) {
-		const oneWay = 2500 * time.Microsecond
+		const oneWay = roundTrip / 2
 		for _, node := range []string{"node1", "node2", "node3"} {
 			c.Network.Delay("client", node, oneWay, oneWay)
 			c.Network.Delay(node, "client", oneWay, oneWay)
@@ -58,6 +65,9 @@ func (l load) offer(t *testing.T, clients []*Locks, requests int, pause time.Dur
 	var all sync.WaitGroup
 	var mu sync.Mutex
 	for i := range requests {
+		mu.Lock()
+		refusing := result.refused > 0
+		mu.Unlock()
 		all.Go(func() {
 			err := l.request(t.Context(), clients[i%len(clients)], i)
 			mu.Lock()
@@ -71,6 +81,9 @@ func (l load) offer(t *testing.T, clients []*Locks, requests int, pause time.Dur
 			default:
 				assert.ErrorIs(t, err, context.DeadlineExceeded)
 				result.late++
+				if refusing {
+					result.lateSinceRefusal++
+				}
 			}
 		})
 		time.Sleep(pause) // virtual
@@ -128,9 +141,10 @@ func (l load) overload(t *testing.T, clients []*Locks, factor int) {
 	got := l.offer(t, clients, factor*capacity, pace/time.Duration(factor))
 	t.Logf("capacity %d: %+v", capacity, got)
 	require.Greater(t, got.served, capacity*8/10)
-	// Refusals begin with the second wasted turn. If few waiters give up per round
-	// trip, that may never come, and the lock serves at its capacity anyway.
-	if interval := pace / time.Duration(factor); interval < 20*time.Millisecond {
+	require.GreaterOrEqual(t, got.refused, 3*got.lateSinceRefusal, "once refusals begin, most of the excess fails early")
+	// Refusals begin with the second wasted turn. That comes at once only if a waiter
+	// gives up in every round trip. Until it comes, the lock serves at its capacity anyway.
+	if interval := pace / time.Duration(factor); interval < roundTrip {
 		require.Greater(t, got.refused, 3*got.late, "most of the excess fails early")
 	}
 
