@@ -56,6 +56,35 @@ func TestDelete(t *testing.T) {
 	})
 }
 
+// TestTheDataIsRemovedAfterACrashThatFollowsDelete makes no further request, which would
+// find the deletion again.
+func TestTheDataIsRemovedAfterACrashThatFollowsDelete(t *testing.T) {
+	for deleter := range peers {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t)
+			defer c.close()
+			registers := map[machine.NodeID]*group.Register[int]{}
+			for id := range peers {
+				registers[id] = register[int](c, id)
+				require.NoError(t, registers[id].Join(t.Context()))
+			}
+			c.writes.Store(int64(10 * time.Millisecond)) // so that the crash can come before a sync
+
+			require.NoError(t, registers[deleter].Delete(t.Context()))
+			c.disks[deleter].Crash()
+			_ = c.hosts[deleter].Close() // its disk is gone
+			c.open(deleter)
+			registers[deleter] = register[int](c, deleter)
+
+			hour, cancel := context.WithTimeout(t.Context(), time.Hour)
+			defer cancel()
+			for id, r := range registers {
+				require.NoError(t, r.Removed(hour), "node %d", id)
+			}
+		})
+	}
+}
+
 // TestANodeThatJoinsAfterADeletionIsTold has node 3 join when the others have forgotten
 // the register. Node 3 was told before, which it does not know any more if it was
 // started again.

@@ -181,7 +181,35 @@ func (r *Register[T]) Delete(ctx context.Context) error {
 	if _, err := r.ask(ctx, register.Delete{}); !errors.Is(err, ErrDeleted) {
 		return err
 	}
+	// Only this node may know that a quorum has accepted the deletion. If it lost that
+	// in a crash, no node would remove its data, and the caller would not try again.
+	if err := r.awaitDurable(ctx); err != nil {
+		return fmt.Errorf("group: record the deletion: %w: %w", ErrUnknown, err)
+	}
 	return nil
+}
+
+// awaitDurable waits until the records that this node has written are durable.
+func (r *Register[T]) awaitDurable(ctx context.Context) error {
+	durable := make(chan struct{})
+	err := r.group.Look(ctx, func(m machine.Machine) {
+		if m.(*register.Node).Durable() {
+			close(durable)
+			return
+		}
+		r.app.durable = durable
+	})
+	if err != nil {
+		return err
+	}
+	select {
+	case <-sched.Case(r.app.rt, durable):
+		return nil
+	case <-sched.Case(r.app.rt, r.group.Stopped()):
+		return host.ErrClosed
+	case <-sched.Wait(r.app.rt, ctx.Done()):
+		return ctx.Err()
+	}
 }
 
 // Removed waits until this node has removed all data of a deleted register.

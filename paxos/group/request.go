@@ -78,6 +78,7 @@ type application struct {
 	epoch      uint64 // and membership: what the host was told of
 	membership register.Membership
 	removed    chan struct{} // if not nil, it is closed when nothing is stored
+	durable    chan struct{} // if not nil, it is closed when all records are durable
 	nodes      quorum.System
 	values     values
 	tidying    bool // a sweep of values is planned
@@ -133,5 +134,9 @@ func (a *application) Stepped(m machine.Machine) {
 	if a.removed != nil && !n.Stores() {
 		close(a.removed)
 		a.removed = nil
+	}
+	if a.durable != nil && n.Durable() {
+		close(a.durable)
+		a.durable = nil
 	}
 }

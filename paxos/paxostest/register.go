@@ -79,7 +79,8 @@ const (
 	Linearizability = "linearizability"
 	// Answered says that each client that waits is answered.
 	Answered = "answered"
-	// Forgotten says that nodes keep nothing of a register after it was deleted.
+	// Forgotten says that nodes keep nothing of a register once a node has made its
+	// deletion durable.
 	Forgotten = "forgotten"
 )
 
@@ -115,7 +116,7 @@ func Register(c RegisterConfig) (*explore.System, error) {
 	}
 	if c.Deleters > 0 {
 		s.Properties = append(s.Properties, props.Goal("a deleted register is forgotten", func(w *explore.World) bool {
-			return w.Ghost.(*writers).deleted && forgotten(w) == nil
+			return w.Ghost.(*writers).deleted && keeper(w) == nil
 		}))
 	}
 	if c.Rounds == 0 {
@@ -182,14 +183,19 @@ func answered(w *explore.World) error {
 	return nil
 }
 
-// forgotten returns which node keeps something of a deleted register.
+// forgotten returns which node keeps something of a deleted register. A reply to a
+// client is not enough to begin the cleanup: see register.Node.Durable.
 func forgotten(w *explore.World) error {
-	deleted := w.Ghost.(*writers).deleted
-	for i := range w.Nodes {
-		deleted = deleted || storageOf(w.Nodes[i]).Standing() == paxos.Informed
+	if !w.Ghost.(*writers).recorded {
+		return nil
 	}
+	return keeper(w)
+}
+
+// keeper returns which node stores something, and would have to drop it after a deletion.
+func keeper(w *explore.World) error {
 	for i := range w.Nodes {
-		if s := storageOf(w.Nodes[i]); deleted && s.Standing() != paxos.Silent && !abandoned(w, i) {
+		if s := storageOf(w.Nodes[i]); s.Standing() != paxos.Silent && !abandoned(w, i) {
 			return fmt.Errorf("the register is deleted, and node %d stores %v", w.Nodes[i].ID, s)
 		}
 	}

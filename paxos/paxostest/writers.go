@@ -20,6 +20,9 @@ type writers struct {
 	longest, lost string
 	deleted       bool // a client was told that the register is deleted
 	wrong         string
+	// recorded means that a node has made the deletion durable. It is kept only without
+	// a bound on rounds, where the property Forgotten needs it.
+	recorded bool
 	// asks and answers are counted for reports. They are no part of the state.
 	asks, answers int
 }
@@ -81,10 +84,12 @@ func (g *writers) Offers() []explore.Offer {
 
 func (g *writers) Observe(step *explore.Step) explore.Ghost {
 	ended := step.Action == register.ActionLearnDeletion || step.Action == register.ActionEnter || step.Action == register.ActionLeave
-	if step.Event.Kind != explore.Ask && step.Event.Kind != explore.Crash && len(step.Replies) == 0 && !ended {
+	records := g.config.Rounds == 0 && !g.recorded && step.After != nil && storageOf(step.After).Standing() == paxos.Informed
+	if step.Event.Kind != explore.Ask && step.Event.Kind != explore.Crash && len(step.Replies) == 0 && !ended && !records {
 		return g
 	}
 	next := *g
+	next.recorded = g.recorded || records
 	next.all = slices.Clone(g.all)
 	switch step.Event.Kind {
 	case explore.Ask:
@@ -172,6 +177,9 @@ func (g *writers) saw(k int, value, least string) {
 }
 
 func (g *writers) AppendTo(b []byte) []byte {
+	if g.recorded {
+		b = append(b, "recorded "...)
+	}
 	return fmt.Appendf(b, "%v %q %q %t %q", g.all, g.longest, g.lost, g.deleted, g.wrong)
 }
 

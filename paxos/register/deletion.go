@@ -26,6 +26,11 @@ import (
 // forgotten it yet.
 func (n *Node) Deleted() bool { return n.acceptor.Standing() == paxos.Informed }
 
+// Durable reports whether all that the node has written is durable. A node replies
+// Deleted before that. If it then crashes, the register stays deleted, but no node
+// removes its data until the next request.
+func (n *Node) Durable() bool { return n.journal.Outstanding() == 0 }
+
 // Stores reports whether the node stores anything of the register, other than where it
 // has moved to.
 func (n *Node) Stores() bool {
