@@ -118,6 +118,9 @@ func (h *hosted) Recovered(p machine.Protocol, storage machine.Durable, m machin
 		if s.hadFault && (!s.isIntact || last.place.Identity.Folder != h.place.Identity.Folder) {
 			h.cluster.hasLostData = true
 		}
+		if last.place.Disk != h.place.Disk && !last.place.Killed() {
+			h.cluster.hasTwin = true
+		}
 	}
 	h.node.last = h
 	h.core.recovered(s)

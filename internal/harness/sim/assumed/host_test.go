@@ -214,6 +214,15 @@ var raftFlaws = []flaw{
 
 var registerFlaws = []flaw{
 	{OneJoin, violates, "a node joins as new after it has lost a promise", func(tr *trial) {
+		killed := false
+		first := placeOf(1)
+		first.Killed = func() bool { return killed }
+		h := tr.startAt(first, registerOf(tr, 1, 2, 3))
+		h.store(registerMachine.record, paxos.PromiseRecord{Ballot: paxos.Ballot{Round: 1, Proposer: 2}})
+		killed = true
+		tr.startAt(onNewDisk(), registerOf(tr, 1, 2, 3)).offer(machine.Request{ID: 1, Op: paxos.Join{New: true}})
+	}},
+	{OneJoin, leaves, "a node of a twin cluster joins", func(tr *trial) {
 		h := registerMachine.start(tr)
 		h.store(registerMachine.record, paxos.PromiseRecord{Ballot: paxos.Ballot{Round: 1, Proposer: 2}})
 		tr.startAt(onNewDisk(), registerOf(tr, 1, 2, 3)).offer(machine.Request{ID: 1, Op: paxos.Join{New: true}})

@@ -21,8 +21,11 @@ func (r *Run) Listener(p Place) tap.Listener {
 
 	where := p.String()
 	return &listener{
-		place:       p,
-		replica:     &replica{sessions: checker{r, Sessions, where}, locks: checker{r, Lock, where}, number: p.Group, cluster: c, group: g},
+		place: p,
+		replica: &replica{
+			sessions: checker{r, Sessions, where}, locks: checker{r, Lock, where},
+			number: p.Group, cluster: c, group: g, isRestored: p.Identity.Restored,
+		},
 		twopc:       &embedded{checker{r, TwoPC, where}, &c.twopc},
 		coordinator: &coordinator{checker{r, Coordinator, where}, c, p.Identity.Restored},
 	}

@@ -56,6 +56,9 @@ var sessionFlaws = []flaw{
 		saved, restored := tr.replicaAfter(rsm.Register{Now: 1}), tr.replicaAfter(rsm.Register{Now: 2})
 		tr.note(tap.Snapshotting{Replica: saved}, tap.Restored{Replica: restored})
 	}},
+	{TrueRestore, violates, "a snapshot without sessions, at a node that was not restored", func(tr *trial) {
+		tr.note(tap.Restored{Replica: tr.replicaAfter(rsm.RequireVersion{})})
+	}},
 	{TrueResume, violates, "a database has what was never committed", func(tr *trial) {
 		tr.note(tap.Resumed{Replica: tr.replicaAfter(rsm.Register{Now: 1})})
 	}},

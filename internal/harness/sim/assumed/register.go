@@ -52,7 +52,9 @@ func (n registerNode) stepping(in machine.Input) {
 	// Any other node refuses the request.
 	state := n.machine.Acceptor()
 	if state.Standing() == paxos.Silent && n.machine.View().Ended == "" {
-		n.require(OneJoin, !n.node.hasPromised && n.storage.Synced(), "it is asked to join as a new node, but has had storage before")
+		// The nodes of a twin cluster rightly join as new ones.
+		isNew := !n.node.hasPromised && n.storage.Synced()
+		n.requireUnless(n.cluster.hasTwin, OneJoin, isNew, "it is asked to join as a new node, but has had storage before")
 	}
 }
 

@@ -33,6 +33,8 @@ type replica struct {
 
 	table        lockTable // nil for other applications
 	isPersistent bool
+	// isRestored means that the node's directory was made from a backup.
+	isRestored bool
 
 	applied uint64
 	// isApplying means that a batch has not returned, and isNew that no replica has had
@@ -119,8 +121,11 @@ func (r *replica) replaced(check Check, into *rsm.Replica, err error) {
 	}
 	r.isReset = false
 	r.applied = into.Applied()
-	if r.applied == 0 && into.Sessions().Len() == 0 {
-		return // the state is the initial one, as from a new database
+	// A new database has the initial state. So has an imported backup, which no replica
+	// has saved. It gets the index 1, because a log takes 0 for no snapshot.
+	isAtStart := r.applied == 0 || r.applied == 1 && r.isRestored
+	if isAtStart && into.Sessions().Len() == 0 {
+		return
 	}
 	saved := r.sessions.run.saved
 	r.sessions.require(check, saved[r.stateOfSessions(into)], "no replica has saved its sessions at index %d", r.applied)

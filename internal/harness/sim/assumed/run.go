@@ -62,6 +62,8 @@ type cluster struct {
 	// hasLostData means that a fault has taken records from a node, or has started a
 	// twin of the cluster. What follows is no longer the service's own doing.
 	hasLostData bool
+	// hasTwin means that two processes have run at once as the same node, on two disks.
+	hasTwin bool
 	// disks has the disk on which each node has last started an application.
 	disks map[machine.NodeID]any
 	twopc twopcCluster
