@@ -16,7 +16,7 @@ import (
 )
 
 // With this seed, the partition hits the primary.
-var seed = flag.Uint64("seed", 1, "the seed of the tests of a slow failover; 0 picks one for each run")
+var seed = flag.Uint64("seed", 1, "the seed of TestSoak and of the tests of a slow failover; 0 picks one for each run")
 
 // pairClient is the port of a server of a pair.
 type pairClient string

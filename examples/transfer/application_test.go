@@ -119,15 +119,21 @@ func pauseAt(step int, pause func()) hook {
 
 const jobVariable = "TENET_TRANSFER_JOB"
 
+// callers is the number of concurrent transfers of a busy coordinator.
+const callers = 16
+
 // A job is the work of an application process.
 type job struct {
 	Sources [2]source
 	// Paused has a coordinator for each step. Its only transfer has the step as
 	// its ID, and stops there.
 	Paused map[int]node
-	// Busy is a coordinator with 16 callers, whose IDs follow First.
+	// Busy is a coordinator whose transfers have the IDs that follow First.
 	Busy  *node
 	First int
+	// Pace, if set, makes the callers start their transfers together, at this
+	// interval. The process then also reports its resources.
+	Pace time.Duration
 }
 
 // A node is the part of a coordinator.Config that passes between processes.
@@ -164,9 +170,16 @@ func runApplication(text string) {
 		m, err := sqltx.Open(context.Background(), config, openPools(j.Sources, nil))
 		check(err)
 		var count atomic.Int64
-		for range 16 {
+		start := time.Now()
+		if j.Pace > 0 {
+			go reportUsage()
+		}
+		for range callers {
 			go func() {
 				for {
+					if j.Pace > 0 {
+						time.Sleep(j.Pace - time.Since(start)%j.Pace)
+					}
 					report(m, j.First+int(count.Add(1)))
 				}
 			}()

@@ -232,11 +232,7 @@ func (b *bank) transferUnder(transfers int, faults []fault) {
 	want, acknowledged := outcomes{}, 0
 	note := func(lines ...string) {
 		for _, line := range lines {
-			var id int
-			var committed bool
-			_, err := fmt.Sscan(line, &id, &committed)
-			require.NoError(b, err, line)
-			if want[id] = committed; committed {
+			if b.noteLine(want, line) {
 				acknowledged++
 			}
 		}
@@ -260,11 +256,25 @@ func (b *bank) transferUnder(transfers int, faults []fault) {
 		app = b.start(job{Busy: &n, First: (count + 1) * 1_000_000})
 	}
 	note(app.kill()...)
+	b.recoverAndAudit(n, want)
+	b.Logf("%d transfers acknowledged, %d aborted, %d faults: equal sums and journals, nothing prepared", acknowledged, len(want)-acknowledged, count+1)
+}
+
+// noteLine adds an outcome that the application has printed to want.
+func (b *bank) noteLine(want outcomes, line string) (committed bool) {
+	var id int
+	_, err := fmt.Sscan(line, &id, &committed)
+	require.NoError(b, err, line)
+	want[id] = committed
+	return committed
+}
+
+// recoverAndAudit finishes the transfers of a killed application, and audits the bank.
+func (b *bank) recoverAndAudit(n node, want outcomes) {
 	m := b.open(n.config(), b.pools(nil))
 	require.Empty(b, b.audit(want))
 	b.await("nothing is in doubt or damaged", func() bool {
 		list, err := m.InDoubt(b.Context())
 		return err == nil && len(list) == 0
 	})
-	b.Logf("%d transfers acknowledged, %d aborted, %d faults: equal sums and journals, nothing prepared", acknowledged, len(want)-acknowledged, count+1)
 }
