@@ -17,6 +17,8 @@ type sweeper struct {
 	// next is the Pebble key at which the sweep up to target continues.
 	next   []byte
 	target horizon
+	// removed counts the changes that it has removed.
+	removed uint64
 }
 
 // horizon is the oldest data that a store can read.
@@ -81,6 +83,9 @@ const (
 	bytesPerChange = 1 << 10
 	// maxHurry is how many pauses a burst of writes can cancel in advance.
 	maxHurry = 16
+	// rangeInterval is the number of swept changes between two range tombstones.
+	// Those are rare, because each one in a write buffer slows down reads.
+	rangeInterval = 4096
 )
 
 // sweepInBackground sweeps after each Commit that moves the compaction. It takes
@@ -146,6 +151,13 @@ func (db *DB) sweep() (more bool) {
 		}
 		if c.mod < target.compacted {
 			db.ok(batch.Delete(e.it.Key(), nil))
+			w.removed++
+			if w.removed%rangeInterval == 0 {
+				// All of this range is deleted already. But point tombstones can wait
+				// in an upper level for many hours, while the files below them pile up.
+				// A range tombstone lets Pebble drop those files at once.
+				db.ok(batch.DeleteRange(t.key(tableChanges), e.it.Key(), nil))
+			}
 			if c.version.version == 0 {
 				deletions = append(deletions, c)
 			}
