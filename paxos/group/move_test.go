@@ -170,6 +170,33 @@ func TestARegisterMovesBack(t *testing.T) {
 	})
 }
 
+// TestRemovedFindsAMissedMove makes no request at the node that was down.
+func TestRemovedFindsAMissedMove(t *testing.T) {
+	withFleet(t, func(ctx context.Context, t *testing.T, f *fleet) {
+		f.stop(3)
+		require.NoError(t, f.at[1].Move(ctx, majority(1, 2), later))
+		f.stop(1, 2) // which drops the messages that wait for node 3
+		f.start(1)
+		f.start(2)
+		f.start(3)
+		require.NoError(t, f.at[3].Removed(ctx))
+	})
+}
+
+func TestRemovedWritesNothingWhileItWaits(t *testing.T) {
+	withFleet(t, func(_ context.Context, t *testing.T, f *fleet) {
+		time.Sleep(time.Minute) // virtual: the last update is over
+		stalled := f.disks[3].Stall("*")
+		defer f.disks[3].Resume()
+		require.ErrorIs(t, f.at[3].Removed(within(t, 5*time.Minute)), context.DeadlineExceeded)
+		select {
+		case <-stalled:
+			t.Fatal("node 3 has synced a file")
+		default:
+		}
+	})
+}
+
 // TestAMoveIsResumed ends the host that moves after each of its steps.
 func TestAMoveIsResumed(t *testing.T) {
 	unknown := 0
@@ -185,7 +212,9 @@ func TestAMoveIsResumed(t *testing.T) {
 			if done = err == nil; errors.Is(err, group.ErrUnknown) {
 				unknown++
 			}
-			require.NoError(t, f.at[2].Move(ctx, majority(1, 2, 4), later), "after %v", after)
+			if !done {
+				require.NoError(t, f.at[2].Move(ctx, majority(1, 2, 4), later), "after %v", after)
+			}
 			require.NoError(t, f.at[3].Removed(ctx))
 			f.reads(1, 4, 2)
 		})

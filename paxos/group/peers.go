@@ -21,6 +21,8 @@ type report struct {
 	Answer bool   `json:"answer"`
 	Joined bool   `json:"joined"`
 	Keeps  bool   `json:"keeps"`
+	// Epoch counts the moves that the node knows of. Earlier releases do not report it.
+	Epoch uint64 `json:"epoch,omitempty"`
 	// Stalled means that a write of any group has waited for stallTimeout.
 	Stalled bool `json:"stalled,omitempty"`
 	// First are the nodes that it was configured with, if they count: see fingerprint.
@@ -90,7 +92,7 @@ func (a *application) Tell(from machine.NodeID, message []byte) {
 
 func reportOf(n *register.Node, survey uint64) report {
 	storage := n.Acceptor()
-	r := report{Survey: survey, Answer: true, Joined: storage.Standing() == paxos.Voting, Keeps: n.Keeps()}
+	r := report{Survey: survey, Answer: true, Joined: storage.Standing() == paxos.Voting, Keeps: n.Keeps(), Epoch: n.Epoch()}
 	if n.Epoch() == 0 {
 		r.First = fingerprint(n.Nodes().Encode())
 	}
