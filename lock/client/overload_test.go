@@ -120,7 +120,7 @@ func TestAHotLockServesNearItsCapacity(t *testing.T) {
 	} {
 		for _, factor := range []int{2, 10} {
 			t.Run(fmt.Sprint(name, " times ", factor), func(t *testing.T) {
-				if name != "lock" || factor != 2 {
+				if name != "lock" {
 					sample.Deep(t)
 				}
 				hotCluster(t, l.clients, func(t *testing.T, clients []*Locks) { l.overload(t, clients, factor) })

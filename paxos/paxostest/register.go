@@ -79,8 +79,8 @@ const (
 	Linearizability = "linearizability"
 	// Answered says that each client that waits is answered.
 	Answered = "answered"
-	// Forgotten says that nodes keep nothing of a register once a node has made its
-	// deletion durable.
+	// Forgotten says that nodes keep nothing of a register after it was deleted, unless
+	// the only node that knew of that has crashed before its record was durable.
 	Forgotten = "forgotten"
 )
 
@@ -183,10 +183,9 @@ func answered(w *explore.World) error {
 	return nil
 }
 
-// forgotten returns which node keeps something of a deleted register. A reply to a
-// client is not enough to begin the cleanup: see register.Node.Durable.
+// forgotten returns which node keeps something of a deleted register.
 func forgotten(w *explore.World) error {
-	if !w.Ghost.(*writers).recorded {
+	if !w.Ghost.(*writers).cleanup.isDue() {
 		return nil
 	}
 	return keeper(w)

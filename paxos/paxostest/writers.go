@@ -20,9 +20,7 @@ type writers struct {
 	longest, lost string
 	deleted       bool // a client was told that the register is deleted
 	wrong         string
-	// recorded means that a node has made the deletion durable. It is kept only without
-	// a bound on rounds, where the property Forgotten needs it.
-	recorded bool
+	cleanup       cleanup
 	// asks and answers are counted for reports. They are no part of the state.
 	asks, answers int
 }
@@ -35,6 +33,30 @@ type writer struct {
 	// least is what was the longest value when the request was made: the answer
 	// must not be older. If the register was deleted, it is noValue.
 	least string
+}
+
+// cleanup says whether the nodes must remove the data of a deleted register.
+type cleanup struct {
+	// recorded means that a node has made the deletion durable.
+	recorded bool
+	// teller is the last node that has replied Deleted, unless it has crashed since. It may
+	// lose its record in a crash: see register.Node.Durable.
+	teller machine.NodeID
+}
+
+func (c cleanup) isDue() bool { return c.recorded || c.teller != 0 }
+
+func (c cleanup) after(step *explore.Step) cleanup {
+	if step.After != nil && storageOf(step.After).Standing() == paxos.Informed {
+		c.recorded = true
+	}
+	if slices.ContainsFunc(step.Replies, func(r machine.Reply) bool { return r.Result == register.Deleted{} }) {
+		c.teller = step.Event.Node
+	}
+	if step.Event.Kind == explore.Crash && step.Event.Node == c.teller {
+		c.teller = 0
+	}
+	return c
 }
 
 // noValue is in no value.
@@ -84,12 +106,15 @@ func (g *writers) Offers() []explore.Offer {
 
 func (g *writers) Observe(step *explore.Step) explore.Ghost {
 	ended := step.Action == register.ActionLearnDeletion || step.Action == register.ActionEnter || step.Action == register.ActionLeave
-	records := g.config.Rounds == 0 && !g.recorded && step.After != nil && storageOf(step.After).Standing() == paxos.Informed
-	if step.Event.Kind != explore.Ask && step.Event.Kind != explore.Crash && len(step.Replies) == 0 && !ended && !records {
+	cleanup := g.cleanup
+	if g.config.Rounds == 0 { // only then is Forgotten checked, so other models get no more states
+		cleanup = cleanup.after(step)
+	}
+	if step.Event.Kind != explore.Ask && step.Event.Kind != explore.Crash && len(step.Replies) == 0 && !ended && cleanup == g.cleanup {
 		return g
 	}
 	next := *g
-	next.recorded = g.recorded || records
+	next.cleanup = cleanup
 	next.all = slices.Clone(g.all)
 	switch step.Event.Kind {
 	case explore.Ask:
@@ -177,8 +202,8 @@ func (g *writers) saw(k int, value, least string) {
 }
 
 func (g *writers) AppendTo(b []byte) []byte {
-	if g.recorded {
-		b = append(b, "recorded "...)
+	if g.cleanup.isDue() {
+		b = fmt.Append(b, g.cleanup)
 	}
 	return fmt.Appendf(b, "%v %q %q %t %q", g.all, g.longest, g.lost, g.deleted, g.wrong)
 }
