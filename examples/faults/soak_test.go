@@ -65,7 +65,9 @@ func TestSoak(t *testing.T) {
 		CustomFaults: map[faulttest.Fault]faulttest.Injector{killSome: killer(t, repeats/5)},
 	})
 	monitor.stop()
-	assert.NoError(t, err)
+	if err != nil {
+		t.Error(err) // the other verdicts of so long a run are still of use
+	}
 	t.Log(report)
 
 	// The rest of the run only reads the keys back.
@@ -75,7 +77,9 @@ func TestSoak(t *testing.T) {
 	length := last.Start + last.Length + calm
 	table, err := monitor.usage.Check(length)
 	t.Log("\n" + table)
-	assert.NoError(t, err)
+	if err != nil {
+		t.Error(err)
+	}
 
 	// A fault always interrupts up to one call of each client, by its end alone.
 	effective := 0

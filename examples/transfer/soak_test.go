@@ -81,7 +81,9 @@ func TestSoak(t *testing.T) {
 	t.Logf("%v: %d transfers acknowledged, %d aborted; %d of %d faults had an effect", length.Round(time.Second), s.acknowledged, s.aborted, effective, count)
 	table, err := s.usage.Check(length)
 	t.Log("\n" + table)
-	assert.NoError(t, err)
+	if err != nil {
+		t.Error(err) // the other verdicts of so long a run are still of use
+	}
 	// A short partition only delays transfers, and none commits during any fault.
 	assert.GreaterOrEqual(t, 3*effective, count, "a third of the faults must have an effect")
 	assert.GreaterOrEqual(t, 3*s.acknowledged, int(length/pace)*callers, "a third of the offered load must succeed")
