@@ -58,7 +58,9 @@ func detect(text []byte, name string, fields map[string]string) (format Format, 
 		return records, true
 	}
 	// An event may begin with a field such as "data" too, so only the whole object is certain.
-	if isDbcopJSON(rest) && !isJepsenEvent(first, fields) {
+	// DBCop's object may have a further field "type", so that field alone makes no event.
+	isEvent := isJepsenEvent(first, fields) && hasOperation(first)
+	if isDbcopJSON(rest) && !isEvent {
 		return DbcopJSON, !first.IsNil()
 	}
 	switch {
@@ -106,6 +108,14 @@ func isJepsenEvent(record history.Value, chosen map[string]string) bool {
 	return slices.ContainsFunc(record.Entries(), func(e history.Entry) bool {
 		_, isJepsen := opfield.TypeOf([]byte(textOf(e.Value)))
 		return isJepsen && isTypeField(e.Key, chosen)
+	})
+}
+
+// hasOperation reports whether a record has Jepsen's field for an operation or for its process.
+func hasOperation(record history.Value) bool {
+	return slices.ContainsFunc(record.Entries(), func(e history.Entry) bool {
+		name := textOf(e.Key)
+		return name == "f" || name == "process"
 	})
 }
 

@@ -77,6 +77,20 @@ func TestEventsBeginWithUnknownFields(t *testing.T) {
 	}
 }
 
+// DBCop's object may have further fields too, also one that every event has.
+func TestDbcopWithAType(t *testing.T) {
+	const sessions = `[[{"events":[{"Write":{"variable":0,"version":1}}],"committed":true}]]`
+	for _, text := range []string{
+		`{"info":"run 1","type":"ok","data":` + sessions + `}`,
+		`{"data":` + sessions + `,"type":"info"}`,
+		`[[{"events":[{"Write":{"variable":0,"version":1}}],"committed":true,"type":"ok"}]]`,
+	} {
+		_, info, err := format.Read(context.Background(), strings.NewReader(text), "file", format.Options{})
+		require.NoError(t, err, text)
+		require.Equal(t, format.DbcopJSON, info.Format, text)
+	}
+}
+
 func TestParse(t *testing.T) {
 	for _, f := range format.Formats() {
 		got, err := format.Parse(string(f))
