@@ -216,6 +216,7 @@ func (w *World) Ambush(prefix string) (end func()) {
 		for i := 0; i < 2 && strings.HasPrefix(string(mark), prefix) && r.IntN(4) > 0; i++ {
 			f := Fault{Kind: pick(r, ambushKinds), At: w.Elapsed(), On: mark, Seed: uint64(r.Uint32())}
 			f.For = between(r, 2*w.Duration("election-timeout"), 4*time.Second) // so that the others react
+			f.patient = true
 			w.arm(f)
 			armed = append(armed, f)
 		}
@@ -235,10 +236,14 @@ func (w *World) reached(s *sched.Scheduler, mark sched.Mark) {
 		w.triggers[mark] = waiting
 	}
 	i := slices.IndexFunc(w.Machines, func(m *Machine) bool { return m.Process != nil && m.Process.Scheduler == s })
-	if len(waiting) > 0 && i >= 0 {
-		w.triggers[mark] = waiting[1:]
-		w.trigger(waiting[0], w.Machines[i].ID)
+	if len(waiting) == 0 || i < 0 {
+		return
 	}
+	if waiting[0].patient && w.Rand().IntN(2) == 0 {
+		return
+	}
+	w.triggers[mark] = waiting[1:]
+	w.trigger(waiting[0], w.Machines[i].ID)
 }
 
 // trigger injects a fault whose mark a node has reached: at once, or within the next

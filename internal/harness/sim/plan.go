@@ -111,6 +111,10 @@ type Fault struct {
 	Within time.Duration `json:"within_nanoseconds,omitempty"`
 	// Seed is for the details, such as the sides of a partition.
 	Seed uint64 `json:"seed"`
+
+	// patient lets half of the arrivals at the mark pass. The first arrival of a task is
+	// often a mere question, such as that for the members before their change.
+	patient bool
 }
 
 func (f Fault) String() string {
