@@ -20,8 +20,8 @@ type Options struct {
 	// Limit is the least time that a check may take. The checks of a rung may
 	// always take ten times as long as the rung takes on the unchanged source.
 	Limit time.Duration
-	// First stops at the first rung that catches a mutant. The fastest rungs
-	// are tried first.
+	// First stops at the first rung that catches a mutant. Rungs with OwnTests
+	// are tried first, and then the fastest.
 	First bool
 	// Progress, if not nil, is called after each mutant, never by two
 	// goroutines at once.
@@ -126,7 +126,15 @@ func (r *runner) baseline(ctx context.Context, report *Report, limit time.Durati
 		r.limits[i] = max(limit, time.Duration(patience*result.Seconds*float64(time.Second)))
 	}
 	if r.first {
-		slices.SortStableFunc(r.order, func(i, j int) int { return cmp.Compare(row.Results[i].Seconds, row.Results[j].Seconds) })
+		cost := func(i int) float64 {
+			// The baseline has run the tests of all packages, but a mutant runs only its
+			// own, and compiles nothing that depends on them.
+			if r.rungs[i].hasOwnTests() {
+				return -1
+			}
+			return row.Results[i].Seconds
+		}
+		slices.SortStableFunc(r.order, func(i, j int) int { return cmp.Compare(cost(i), cost(j)) })
 	}
 	return nil
 }

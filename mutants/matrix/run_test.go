@@ -120,6 +120,25 @@ func TestTheFirstRungMayBeEnough(t *testing.T) {
 	require.ElementsMatch(t, []Outcome{Caught, Skipped}, outcomes(report)["T01 two"])
 }
 
+// fixed is a check that finds nothing, in no time.
+type fixed struct{}
+
+func (fixed) Run(context.Context, *Workspace) (Result, error) { return Result{Outcome: Passed}, nil }
+
+func TestOwnTestsComeBeforeFasterRungs(t *testing.T) {
+	sample.Deep(t)
+	root := module(t)
+	mutants, err := Patched(root, Scenario, patches[:1])
+	require.NoError(t, err)
+	rungs := []Rung{
+		{Name: "instant", Groups: []string{Scenario}, Checks: []Check{fixed{}}},
+		{Name: "own", Groups: []string{Scenario}, Checks: []Check{OwnTests{All: []string{"calc"}}}},
+	}
+	report, err := Run(t.Context(), root, rungs, mutants, Options{First: true})
+	require.NoError(t, err)
+	require.Equal(t, []Outcome{Skipped, Caught}, outcomes(report)["T01 two"])
+}
+
 func TestTheSourceMustPass(t *testing.T) {
 	sample.Deep(t)
 	root := module(t)

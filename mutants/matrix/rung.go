@@ -74,6 +74,14 @@ type Workspace struct {
 // unchanged source.
 func (r *Rung) meant(m *Mutant) bool { return m == nil || slices.Contains(r.Groups, m.Group) }
 
+// hasOwnTests reports whether one of the rung's checks is OwnTests.
+func (r *Rung) hasOwnTests() bool {
+	return slices.ContainsFunc(r.Checks, func(c Check) bool {
+		_, own := c.(OwnTests)
+		return own
+	})
+}
+
 // run runs the checks of a rung until one catches the mutant.
 func (r *Rung) run(ctx context.Context, w *Workspace) (Result, error) {
 	if !r.meant(w.Mutant) {
