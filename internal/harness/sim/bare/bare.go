@@ -33,7 +33,14 @@ var System = &sim.System{
 		sim.Choice("errors", "0 0 3 15"), // in percent: see node.fails
 	},
 	New: func(w *sim.World) sim.Service {
-		c := &cluster{w: w, inspector: w.Outside("inspector"), nodes: make([]*node, len(w.Machines)), received: map[uint64]bool{}, calls: map[uint64]*call{}}
+		c := &cluster{
+			w:          w,
+			inspector:  w.Outside("inspector"),
+			nodes:      make([]*node, len(w.Machines)),
+			received:   map[uint64]bool{},
+			repeatable: map[uint64]bool{},
+			calls:      map[uint64]*call{},
+		}
 		for range w.Machines {
 			c.stored = append(c.stored, newStored())
 		}
@@ -52,7 +59,10 @@ type cluster struct {
 
 	lastID   uint64 // of messages, calls and blobs
 	received map[uint64]bool
-	calls    map[uint64]*call
+	// repeatable has the parts that were sent without a connection. The host sends such a
+	// part once more, and both copies may arrive.
+	repeatable map[uint64]bool
+	calls      map[uint64]*call
 	// calmSince is when the last fault stopped having effects, or 0 if one has some.
 	calmSince time.Duration
 }

@@ -149,7 +149,10 @@ func (g *group) fire(t number, out *machine.Output) {
 
 func (g *group) receive(from machine.NodeID, m message, out *machine.Output) {
 	n := g.n
-	n.demand(!n.c.received[m.ID], delivery, "%v arrives twice", m)
+	if n.c.received[m.ID] {
+		n.demand(n.c.repeatable[m.ID], delivery, "%v arrives again", m)
+		delete(n.c.repeatable, m.ID)
+	}
 	n.c.received[m.ID] = true
 	if from != n.id && !slices.Contains(n.stored.met, from) {
 		n.stored.met = append(n.stored.met, from)

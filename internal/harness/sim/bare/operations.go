@@ -175,7 +175,12 @@ func (n *node) transfer(ctx context.Context) error {
 	got := func() uint64 { return receiver.states[0].progress(b) }
 	send := func(offset uint64) {
 		m := message{Kind: withPart, ID: n.c.newID(), Attached: machine.Part{Blob: b, Offset: offset, Length: min(partBytes, b.Size-offset)}}
-		g.post(func(out *machine.Output) { out.Send(n.next(), m.typed(), 0) })
+		g.post(func(out *machine.Output) {
+			if !n.host.Peer(n.next()).Connected {
+				n.c.repeatable[m.ID] = true
+			}
+			out.Send(n.next(), m.typed(), 0)
+		})
 	}
 	replaced := func() bool { return g.state.Own != b }
 	for offset := got(); offset < b.Size && !replaced() && !n.c.oneIn(6); offset = got() {
