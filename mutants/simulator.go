@@ -50,7 +50,7 @@ func (s search) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result, er
 	switch {
 	case w.Mutant == nil || w.Mutant.Patched == "":
 		return test(1, 1).Run(ctx, w)
-	case !s.covers(w.Mutant.Patched):
+	case !s.covers(w.Mutant):
 		return matrix.Result{Outcome: matrix.NotMeant}, nil
 	}
 	result, err := test(1, s.runs).Run(ctx, w)
@@ -68,8 +68,14 @@ func (s search) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result, er
 	return result, err
 }
 
-func (s search) covers(file string) bool {
-	systems := bugsearch.Systems(file)
+// showsOnlyIn has the bugs that do harm only in another system than that of their file.
+var showsOnlyIn = map[string]string{"a backup of kv/cluster has one shard": "kv-cluster"}
+
+func (s search) covers(bug *matrix.Mutant) bool {
+	if system, ok := showsOnlyIn[bug.Name]; ok {
+		return s.system == system
+	}
+	systems := bugsearch.Systems(bug.Patched)
 	if s.system == "host" {
 		return slices.Contains(systems, "host")
 	}
