@@ -54,13 +54,15 @@ func detect(text []byte, name string, fields map[string]string) (format Format, 
 		return CallsJSON, true
 	}
 	first, records := firstRecord(rest)
+	// DBCop's object may have further fields, which can make it look like a call or an event.
+	if isDbcopJSON(rest) && hasSessions(first) {
+		return DbcopJSON, true
+	}
 	if isCallRecord(first, records, fields) {
 		return records, true
 	}
 	// An event may begin with a field such as "data" too, so only the whole object is certain.
-	// DBCop's object may have a further field "type", so that field alone makes no event.
-	isEvent := isJepsenEvent(first, fields) && hasOperation(first)
-	if isDbcopJSON(rest) && !isEvent {
+	if isDbcopJSON(rest) && !isJepsenEvent(first, fields) {
 		return DbcopJSON, !first.IsNil()
 	}
 	switch {
@@ -111,11 +113,15 @@ func isJepsenEvent(record history.Value, chosen map[string]string) bool {
 	})
 }
 
-// hasOperation reports whether a record has Jepsen's field for an operation or for its process.
-func hasOperation(record history.Value) bool {
-	return slices.ContainsFunc(record.Entries(), func(e history.Entry) bool {
-		name := textOf(e.Key)
-		return name == "f" || name == "process"
+// hasSessions reports whether a record's field "data" has lists of DBCop's transactions.
+func hasSessions(record history.Value) bool {
+	isTransaction := func(v history.Value) bool {
+		_, hasEvents := v.Lookup(history.String("events"))
+		return hasEvents
+	}
+	sessions, _ := record.Lookup(history.String("data"))
+	return slices.ContainsFunc(sessions.Elems(), func(session history.Value) bool {
+		return slices.ContainsFunc(session.Elems(), isTransaction)
 	})
 }
 

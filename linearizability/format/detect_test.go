@@ -77,12 +77,25 @@ func TestEventsBeginWithUnknownFields(t *testing.T) {
 	}
 }
 
-// DBCop's object may have further fields too, also one that every event has.
-func TestDbcopWithAType(t *testing.T) {
+// An event needs neither a function nor a process, and their fields may have other names.
+func TestEventsThatBeginWithDataNeedOnlyAType(t *testing.T) {
+	for _, text := range []string{
+		`{"data":1,"type":"invoke","value":[["append",1,1]]}`,
+		`{"data":[[1]],"type":"invoke","op":"read","client":0}`,
+	} {
+		got, err := format.Detect([]byte(text), "file")
+		require.NoError(t, err, text)
+		require.Equal(t, format.JepsenJSON, got, text)
+	}
+}
+
+// DBCop's object may have further fields too, also those of an event or of a call.
+func TestDbcopWithFurtherFields(t *testing.T) {
 	const sessions = `[[{"events":[{"Write":{"variable":0,"version":1}}],"committed":true}]]`
 	for _, text := range []string{
 		`{"info":"run 1","type":"ok","data":` + sessions + `}`,
-		`{"data":` + sessions + `,"type":"info"}`,
+		`{"data":` + sessions + `,"type":"info","process":1}`,
+		`{"info":"run 1","command":"gen","stage":"start","data":` + sessions + `}`,
 		`[[{"events":[{"Write":{"variable":0,"version":1}}],"committed":true,"type":"ok"}]]`,
 	} {
 		_, info, err := format.Read(context.Background(), strings.NewReader(text), "file", format.Options{})
