@@ -11,7 +11,7 @@ func host() *matrix.Subject {
 }
 
 // hostRungs returns the checks that look for the bugs: the tests of the changed
-// package and of those that use it, and clusters under faults.
+// package, those of the public packages, and clusters under faults.
 func hostRungs(string) []matrix.Rung {
 	rung := func(name string, checks ...matrix.Check) matrix.Rung {
 		return matrix.Rung{Name: name, Groups: []string{matrix.Scenario}, Checks: checks}
