@@ -20,8 +20,8 @@ type Options struct {
 	// Limit is the least time that a check may take. The checks of a rung may
 	// always take ten times as long as the rung takes on the unchanged source.
 	Limit time.Duration
-	// First stops at the first rung that catches a mutant. Rungs with OwnTests
-	// are tried first, and then the fastest.
+	// First stops at the first rung that catches a mutant. OwnTests are tried
+	// first, and then the fastest checks.
 	First bool
 	// Progress, if not nil, is called after each mutant, never by two
 	// goroutines at once.

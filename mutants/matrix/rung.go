@@ -74,7 +74,7 @@ type Workspace struct {
 // unchanged source.
 func (r *Rung) meant(m *Mutant) bool { return m == nil || slices.Contains(r.Groups, m.Group) }
 
-// hasOwnTests reports whether one of the rung's checks is OwnTests.
+// hasOwnTests reports whether one of r.Checks is OwnTests.
 func (r *Rung) hasOwnTests() bool {
 	return slices.ContainsFunc(r.Checks, func(c Check) bool {
 		_, own := c.(OwnTests)
