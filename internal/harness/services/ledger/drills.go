@@ -211,8 +211,8 @@ func (r *planned) drillStuckLeader() {
 	}
 }
 
-// drillStuckFollower fills the backlog of a follower whose Apply hangs, so that it
-// refuses entries. A snapshot then supersedes the backlog, which must leak nothing.
+// drillStuckFollower fills the backlog of a follower whose Apply hangs, and demands that
+// it refuses entries. A snapshot then supersedes the backlog, which must leak nothing.
 func (r *planned) drillStuckFollower() {
 	padding := r.Int("snapshot-bytes") / 4 // the backlog holds about 8 such commands
 	if r.Int("limits-divisor") == 1 || padding > 1<<10 {
@@ -221,9 +221,19 @@ func (r *planned) drillStuckFollower() {
 	leader, followers, _ := r.roles()
 	h := r.healthOf(followers[0])
 	h.stuck = true
-	for range 24 {
-		r.Eventually(func() error { return r.command(r.cluster.Node(leader), padding, clientBound) })
-		r.Sleep(50 * time.Millisecond)
+	backlogAfter := func(commands int) (size int, full bool) {
+		for range commands {
+			r.Eventually(func() error { return r.command(r.cluster.Node(leader), padding, clientBound) })
+			r.Sleep(50 * time.Millisecond)
+		}
+		r.Sleep(r.Election()) // so that the follower commits all that it has accepted
+		return r.cluster.Backlog(r.cluster.Node(followers[0]))
+	}
+	before, full := backlogAfter(16)
+	after, _ := backlogAfter(8)
+	if full && after > before {
+		cause := fmt.Sprintf("the backlog of node %d was full with %d bytes, and has grown to %d", followers[0], before, after)
+		r.Fail(service.Bounded, "queues are bounded", cause)
 	}
 	r.insist(leader, r.compact)
 	h.stuck, h.cost = false, r.Election() // the leader learns of the gap once the backlog has room

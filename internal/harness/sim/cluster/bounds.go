@@ -26,6 +26,9 @@ var bounds = map[sched.Gauge]int{
 
 const maxResults = 64 * mib
 
+// minBacklog is the smallest backlog at which a follower refuses entries.
+const minBacklog = 1 * mib
+
 // trailing is how many entries a log keeps before its snapshot.
 const trailing = 10_000
 
@@ -34,7 +37,9 @@ func (c *Cluster) scaled() bool { return c.w.Int("limits-divisor") > 1 }
 // watchBounds scales the limits down, and checks each change of a queue.
 func (c *Cluster) watchBounds() {
 	w := c.w
-	c.results, c.admitted = map[*sched.Scheduler]int{}, map[*sched.Scheduler]int{}
+	c.results = map[*sched.Scheduler]int{}
+	c.admitted = map[*sched.Scheduler]int{}
+	c.backlogs = map[*sched.Scheduler]int{}
 	w.ScaleLimits(w.Int("limits-divisor"), func(s *sched.Scheduler, g sched.Gauge, size int) {
 		bound := w.Scale(bounds[g])
 		switch {
@@ -47,12 +52,21 @@ func (c *Cluster) watchBounds() {
 		case g == sched.Backlog && !c.consensus():
 			return
 		case g == sched.Backlog:
+			c.backlogs[s] = size
 			bound += 2 * w.Int("snapshot-bytes")
 		}
 		if size > bound {
 			w.Failf("queues are bounded", "a node has %d %s, expected at most %d", size, g, bound)
 		}
 	})
+}
+
+// Backlog returns how many bytes waited for a node's application after its latest
+// commit, and whether that is so much that the node must refuse further entries.
+func (c *Cluster) Backlog(n *Node) (size int, full bool) {
+	size = c.backlogs[n.Scheduler]
+	limit := max(2*c.w.Int("snapshot-bytes"), c.w.Scale(minBacklog))
+	return size, size > limit
 }
 
 // checkIdle returns an error if a node without calls keeps too much.

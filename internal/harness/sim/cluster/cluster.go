@@ -107,8 +107,8 @@ type Cluster struct {
 	rules map[uint64]*logrules.Group
 	// receiving has the nodes that have stored a part of a snapshot, and not the last.
 	receiving map[machine.NodeID]bool
-	// results and admitted have the last values of these gauges, by process.
-	results, admitted map[*sched.Scheduler]int
+	// results, admitted and backlogs have the last values of these gauges, by process.
+	results, admitted, backlogs map[*sched.Scheduler]int
 }
 
 type start struct {
