@@ -116,8 +116,9 @@ func isJepsenEvent(record history.Value, chosen map[string]string) bool {
 // hasSessions reports whether a record's field "data" has lists of DBCop's transactions.
 func hasSessions(record history.Value) bool {
 	isTransaction := func(v history.Value) bool {
-		_, hasEvents := v.Lookup(history.String("events"))
-		return hasEvents
+		return slices.ContainsFunc(v.Entries(), func(e history.Entry) bool {
+			return strings.EqualFold(textOf(e.Key), "events") // the reader accepts "Events" too
+		})
 	}
 	sessions, _ := record.Lookup(history.String("data"))
 	return slices.ContainsFunc(sessions.Elems(), func(session history.Value) bool {

@@ -95,6 +95,7 @@ func TestDbcopWithFurtherFields(t *testing.T) {
 	for _, text := range []string{
 		`{"info":"run 1","type":"ok","data":` + sessions + `}`,
 		`{"data":` + sessions + `,"type":"info","process":1}`,
+		`{"info":"run 1","type":"ok","data":` + strings.Replace(sessions, "events", "Events", 1) + `}`,
 		`{"info":"run 1","command":"gen","stage":"start","data":` + sessions + `}`,
 		`[[{"events":[{"Write":{"variable":0,"version":1}}],"committed":true,"type":"ok"}]]`,
 	} {
