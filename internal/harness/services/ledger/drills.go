@@ -226,7 +226,7 @@ func (r *planned) drillStuckFollower() {
 			r.Eventually(func() error { return r.command(r.cluster.Node(leader), padding, clientBound) })
 			r.Sleep(50 * time.Millisecond)
 		}
-		r.Sleep(r.Election()) // so that the follower commits all that it has accepted
+		r.Sleep(r.Election()) // so that the follower handles the messages that it has let in
 		return r.cluster.Backlog(r.cluster.Node(followers[0]))
 	}
 	before, full := backlogAfter(16)

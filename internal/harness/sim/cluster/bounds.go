@@ -62,7 +62,8 @@ func (c *Cluster) watchBounds() {
 }
 
 // Backlog returns how many bytes waited for a node's application after its latest
-// commit, and whether that is so much that the node must refuse further entries.
+// commit, and whether that is so much that the node must refuse further entries. Of
+// several groups, it describes the one that has committed last.
 func (c *Cluster) Backlog(n *Node) (size int, full bool) {
 	size = c.backlogs[n.Scheduler]
 	limit := max(2*c.w.Int("snapshot-bytes"), c.w.Scale(minBacklog))
