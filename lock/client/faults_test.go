@@ -13,6 +13,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
@@ -163,6 +164,10 @@ func TestALiveHolderSurvivesAnyFaultOfOneServer(t *testing.T) {
 // holdThrough injects a fault while locks are held outside the cluster and at
 // each node, in three phases of their renewals. It returns the shortest lease.
 func holdThrough(t *testing.T, f fault, role string, delay time.Duration) time.Duration {
+	// Some syncs hold a mutex. If a goroutine blocked on it, virtual time would stop.
+	sched.PollLocks.Store(true)
+	t.Cleanup(func() { sched.PollLocks.Store(false) })
+
 	var disks [4]diskFaults
 	config := replicatedtest.Config{App: func() rsm.StateMachine { return NewService() }, Change: func(c *replicated.Config) {
 		c.Folder, c.SegmentBytes, c.Logger = faultyFolder{c.Folder, &disks[c.ID]}, 1<<16, slog.New(slog.DiscardHandler)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos/group"
 )
@@ -59,13 +60,22 @@ func (f timedFile) Sync() error {
 	return f.File.Sync()
 }
 
+// newTimedCluster is newCluster for a test that makes writes take time.
+func newTimedCluster(t *testing.T) *cluster {
+	// Some syncs hold a mutex. If a goroutine blocked on it, virtual time would stop.
+	// One that is already blocked stays so, which is why this comes before the start.
+	sched.PollLocks.Store(true)
+	t.Cleanup(func() { sched.PollLocks.Store(false) })
+	return newCluster(t)
+}
+
 // TestContention lets clients at different nodes read and update an old register, whose
 // rounds are high, and bounds what that costs. The bounds are some times what is seen:
 // TENET_FULL=1 go test -run Contention -v prints it.
 func TestContention(t *testing.T) {
 	sample.Deep(t)
 	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t)
+		c := newTimedCluster(t)
 		defer c.close()
 		var registers []*group.Register[int]
 		for id := machine.NodeID(1); id <= 3; id++ {

@@ -61,7 +61,7 @@ func TestDelete(t *testing.T) {
 func TestTheDataIsRemovedAfterACrashThatFollowsDelete(t *testing.T) {
 	for deleter := range peers {
 		synctest.Test(t, func(t *testing.T) {
-			c := newCluster(t)
+			c := newTimedCluster(t)
 			defer c.close()
 			registers := map[machine.NodeID]*group.Register[int]{}
 			for id := range peers {

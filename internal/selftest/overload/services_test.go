@@ -17,6 +17,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	causal "github.com/tenet-go/tenet/kv/causal/group"
 	eventual "github.com/tenet-go/tenet/kv/eventual/group"
@@ -102,6 +103,10 @@ func (instant) Forget(twopc.Txn)                         {}
 
 // startCluster starts three nodes, and returns the last. delay is the time of their syncs.
 func startCluster(t *testing.T, service string, delay *atomic.Int64) (write writer) {
+	// Some syncs hold a mutex. If a goroutine blocked on it, virtual time would stop.
+	sched.PollLocks.Store(true)
+	t.Cleanup(func() { sched.PollLocks.Store(false) })
+
 	network, peers := transporttest.New(1), map[machine.NodeID]string{1: "node1:1", 2: "node2:1", 3: "node3:1"}
 	for id := machine.NodeID(1); id <= 3; id++ {
 		h, err := host.Open(host.Config{
