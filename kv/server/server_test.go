@@ -2,7 +2,10 @@ package server
 
 import (
 	"context"
+	"errors"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -107,8 +110,22 @@ func TestOverloadDoesNotRejectRenewals(t *testing.T) {
 			}
 		}()
 		time.Sleep(12 * time.Second) // virtual
-		_, err := c.leader.node.Do(within(t, 7*time.Second), "?")
-		require.ErrorIs(t, err, replicated.ErrOverloaded)
+		// One call would not do: an overloaded node still admits those that find its queue short.
+		const calls = 20
+		var rejected atomic.Int64
+		var callers sync.WaitGroup
+		for range calls {
+			ctx := within(t, 7*time.Second)
+			callers.Go(func() {
+				_, err := c.leader.node.Do(ctx, "?")
+				if errors.Is(err, replicated.ErrOverloaded) {
+					rejected.Add(1)
+				}
+			})
+			time.Sleep(100 * time.Millisecond) // virtual
+		}
+		callers.Wait()
+		require.Greater(t, rejected.Load(), int64(calls/2), "rejections in %d calls", calls)
 		require.NoError(t, failure(leases{Server: c.leader}.renew(t.Context(), int64(lease))))
 		require.NoError(t, failure(conn.Put(t.Context(), "a", "")), "nor a write without a deadline")
 	})

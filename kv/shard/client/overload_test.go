@@ -2,8 +2,10 @@ package client
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -15,6 +17,25 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 )
+
+// requireMostlyRejected makes a call several times. One call would not do: an overloaded
+// node still admits those that find its queue short, here about one in a hundred.
+func requireMostlyRejected(t *testing.T, what string, call func() error) {
+	t.Helper()
+	const calls = 20
+	var rejected atomic.Int64
+	var callers sync.WaitGroup
+	for range calls {
+		callers.Go(func() {
+			if errors.Is(call(), replicated.ErrOverloaded) {
+				rejected.Add(1)
+			}
+		})
+		time.Sleep(100 * time.Millisecond) // virtual
+	}
+	callers.Wait()
+	require.Greater(t, rejected.Load(), int64(calls/2), "%s: rejections in %d calls", what, calls)
+}
 
 // A prepared transaction blocks its keys until it has ended in all shards.
 func TestOverloadDoesNotRejectTheEndOfATransaction(t *testing.T) {
@@ -53,9 +74,13 @@ func TestOverloadDoesNotRejectTheEndOfATransaction(t *testing.T) {
 			}
 		})
 		time.Sleep(15 * time.Second) // virtual
-		_, err = node.Do(limited(t, 10*time.Second), "?")
-		require.ErrorIs(t, err, replicated.ErrOverloaded)
-		require.ErrorIs(t, putKey(limited(t, 2*time.Second), s, "b"), replicated.ErrOverloaded, "a commit in one shard holds no locks")
+		requireMostlyRejected(t, "a plain command", func() error {
+			_, err := node.Do(limited(t, 10*time.Second), "?")
+			return err
+		})
+		requireMostlyRejected(t, "a commit in one shard, which holds no locks", func() error {
+			return putKey(limited(t, 2*time.Second), s, "b")
+		})
 
 		require.NoError(t, d.drive(limited(t, 10*time.Second)))
 		began := time.Now()
