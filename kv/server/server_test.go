@@ -21,6 +21,15 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
+// requireDeadlineExceeded accepts the error of a context and that of gRPC. In virtual time,
+// a deadline passes at the client and the server at once, and either may notice it first.
+func requireDeadlineExceeded(t *testing.T, err error) {
+	t.Helper()
+	if status.Code(err) != codes.DeadlineExceeded {
+		require.ErrorIs(t, err, context.DeadlineExceeded)
+	}
+}
+
 func TestAServerThatIsCutOffAnswersOnlySerializableReads(t *testing.T) {
 	for _, log := range []replicated.Log{replicated.Raft, replicated.MultiPaxos} {
 		simulate(t, Config{Node: replicated.Config{Log: log}}, func(t *testing.T, c *three) {
@@ -32,8 +41,8 @@ func TestAServerThatIsCutOffAnswersOnlySerializableReads(t *testing.T) {
 			must(c.dial(c.follower).Put(ctx, "a", "new"))
 
 			require.Equal(t, "old", string(must(old.Get(ctx, "a", clientv3.WithSerializable())).Kvs[0].Value))
-			require.ErrorIs(t, failure(old.Get(within(t, time.Second), "a")), context.DeadlineExceeded)
-			require.ErrorIs(t, failure(old.KeepAliveOnce(within(t, time.Second), lease)), context.DeadlineExceeded)
+			requireDeadlineExceeded(t, failure(old.Get(within(t, time.Second), "a")))
+			requireDeadlineExceeded(t, failure(old.KeepAliveOnce(within(t, time.Second), lease)))
 			require.ErrorIs(t, failure(old.Txn(ctx).Then(clientv3.OpGet("a")).Commit()), rpctypes.ErrTimeout)
 			require.ErrorIs(t, failure(remote.New(old).Txn(ctx, kv.Txn{Then: []kv.Op{kv.Put("a", "")}})), replicated.ErrUnknown)
 			require.ErrorIs(t, failure(old.Put(clientv3.WithRequireLeader(ctx), "a", "")), rpctypes.ErrNoLeader)
