@@ -127,6 +127,17 @@ func TestMeetIsAnsweredWithAllMembers(t *testing.T) {
 	require.Equal(t, Tell{[]News{{Member: Member{1, first, Alive}}, {Member: Member{2, first, Alive}}, newcomer}}, out.Sends[0].Message)
 }
 
+// Until its last meeting, a newcomer may know only a part of the group.
+func TestANewcomerDoesNotAnswerMeet(t *testing.T) {
+	for unmet := uint8(1); unmet <= meetings; unmet++ {
+		p := prober(t, 2, Config{})
+		p.unmet = unmet
+		other := News{Member: Member{3, first, Alive}}
+		out := give(p, time.Second, machine.Receive{From: 3, Message: Meet{[]News{other}}})
+		require.Empty(t, out.Sends, "%d meetings to go", unmet)
+	}
+}
+
 func TestAHeartbeatWithANewIncarnationEndsTheSilence(t *testing.T) {
 	protocol, err := New(Config{Members: []machine.NodeID{1, 2}, Heartbeats: estimate.Fixed{Timeout: 3 * time.Second}})
 	require.NoError(t, err)
