@@ -101,9 +101,12 @@ func TestATreeIsAMapWithSums(t *testing.T) {
 		}
 		maps.DeleteFunc(want, func(_ string, e Entry) bool { return e.void() })
 		tr = tr.clone()
+		var seen Dots
 		for key, e := range want {
 			require.Equal(t, e.AppendTo(nil), tr.get(key).AppendTo(nil))
+			seen = seen.Union(e.Seen)
 		}
+		require.Equal(t, seen.String(), tr.seen().String())
 		at := position(fmt.Sprint(rapid.IntRange(0, 90).Draw(t, "key")))
 		for _, depth := range []uint8{0, 1, 2, maxDepth} {
 			r := Range{depth, at >> (64 - levelBits*depth)}
