@@ -41,6 +41,27 @@ func TestAFullStateRefuses(t *testing.T) {
 	audit(t, s)
 }
 
+// A write that needs a compaction may also read the history. Without CleanRejections
+// it is tried, as in the logs that earlier releases wrote.
+func TestOnlyCleanRejectionsRefuseToCompactForAReadOfHistory(t *testing.T) {
+	value := strings.Repeat("x", 1000)
+	write := Put("a", value)
+	for clean, want := range map[bool]Outcome{false: Done, true: Full} {
+		s := NewState()
+		s.SetRules(Rules{CleanRejections: clean})
+		s.Apply(0, Command{Do: Resize{Limits{Total: 10_000, History: 10_000}}}.Encode())
+		for s.fits(s.roomFor(&write)) {
+			require.NoError(t, put(s, "a", value))
+		}
+		before := s.Compacted()
+
+		read := Op{Kind: KindGet, Span: Span{Key: "a"}, Revision: s.Revision()}
+		answer := decoded(t, s.Apply(0, Command{Do: &Txn{Then: []Op{write, read}}}.Encode()))
+		require.Equal(t, want, answer.Outcome, "clean: %v", clean)
+		require.Equal(t, clean, s.Compacted() == before, "only a write that succeeds compacts")
+	}
+}
+
 // TestHistoryIsBounded: with many changes of few keys, the state stays small, and
 // the latest changes can be read.
 func TestHistoryIsBounded(t *testing.T) {

@@ -183,3 +183,17 @@ func TestStateIsTheReference(t *testing.T) {
 		}
 	})
 }
+
+func TestEmptyStorageOpensAsANewState(t *testing.T) {
+	opened, err := OpenState(newMemory())
+	require.NoError(t, err)
+	require.Equal(t, NewState().header(), opened.header())
+}
+
+// The count is a metric of the process, which must not fall.
+func TestRestoreKeepsTheCountOfPuts(t *testing.T) {
+	s := NewState()
+	require.NoError(t, put(s, "a", "1"))
+	require.NoError(t, s.Restore(bytes.NewReader(image(t, NewState().Snapshot()))))
+	require.EqualValues(t, 1, s.Puts())
+}

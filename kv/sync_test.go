@@ -1,0 +1,42 @@
+package kv
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/private"
+)
+
+func TestDiffYieldsWhatHasChanged(t *testing.T) {
+	s := NewState()
+	for _, key := range []string{"a", "changed", "same", "z"} {
+		require.NoError(t, put(s, key, "old"))
+	}
+	earlier := s.Freeze()
+	defer earlier.Close()
+
+	// The first and the last key go, so that each view has keys beyond the other's.
+	changes := []Op{Delete(Span{Key: "a"}), Put("changed", "new"), Put("inserted", "new"), Delete(Span{Key: "z"})}
+	require.NoError(t, s.Transact(&Txn{Then: changes}).Err())
+	later := s.Freeze()
+	defer later.Close()
+
+	var got []string
+	for p := range later.Diff(private.Key{}, earlier, Prefix("")) {
+		got = append(got, p.Key+"="+p.Value)
+	}
+	require.Equal(t, []string{"a=", "changed=new", "inserted=new", "z="}, got)
+	require.Empty(t, slices.Collect(later.Diff(private.Key{}, later, Prefix(""))))
+}
+
+func TestALeaseThatIsSyncedTwiceKeepsTheLongerTime(t *testing.T) {
+	for _, arrivals := range [][]uint64{{3, 8}, {8, 3}} {
+		s := NewState()
+		for _, left := range arrivals {
+			require.True(t, s.Sync(private.Key{}, 1, []LeaseState{{Lease: 7, TTL: 10, Left: left}}, nil))
+		}
+		require.Equal(t, []LeaseState{{Lease: 7, TTL: 10, Left: 8}}, s.Leases(), "arrivals %v", arrivals)
+	}
+}
