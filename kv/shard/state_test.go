@@ -9,6 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/twopc"
 )
@@ -151,4 +153,41 @@ func TestASnapshotThatIsCutOffIsRefused(t *testing.T) {
 		require.ErrorContains(t, NewState().Restore(bytes.NewReader(whole[:n])), "unexpected end of data", n)
 	}
 	require.ErrorContains(t, NewState().Restore(strings.NewReader("tenet kv, format 1\n, and more than that")), "expected \"tenet shard")
+}
+
+func TestASnapshotWithATooHighFirstRevisionIsRefused(t *testing.T) {
+	s := newWorld(t).states[1]
+	s.born = 2 * maxCounter
+	require.NoError(t, NewState().Restore(bytes.NewReader(image(t, s))))
+	s.born++
+	require.ErrorContains(t, NewState().Restore(bytes.NewReader(image(t, s))), "the first revision")
+}
+
+// stepEvents is a tap.Listener that keeps the events of steps.
+type stepEvents []any
+
+func (all *stepEvents) Note(event any) {
+	switch event.(type) {
+	case tap.Stepping, tap.Stepped:
+		*all = append(*all, event)
+	}
+}
+
+// The simulator checks the proofs' assumptions about each machine from these events.
+func TestEachStepOfAMachineIsReportedBeforeAndAfter(t *testing.T) {
+	w := newWorld(t)
+	var events stepEvents
+	w.states[0].ReportTo(private.Key{}, &events)
+	require.Equal(t, Ended, w.put("1", "a", "i"))
+
+	require.NotEmpty(t, events)
+	for pair := range slices.Chunk(events, 2) {
+		before, after := pair[0].(tap.Stepping), pair[1].(tap.Stepped)
+		require.NotNil(t, before.Machine)
+		require.NotNil(t, before.Input)
+		require.NotNil(t, before.Output)
+		require.Same(t, before.Machine, after.Machine)
+		require.Equal(t, before.Input, after.Input)
+		require.Same(t, before.Output, after.Output)
+	}
 }

@@ -96,6 +96,20 @@ func TestRoutesFollowNewAddresses(t *testing.T) {
 	})
 }
 
+func TestASnapshotHasTheShardsOfOtherNodes(t *testing.T) {
+	runPlaced(t, 0, func(ctx context.Context, t *testing.T, c placed) {
+		snapshot, err := c.leader.Snapshot(ctx) // this node has no replica of "z"
+		require.NoError(t, err)
+		defer snapshot.Close()
+		var keys []string
+		for pair, err := range snapshot.Pairs(ctx) {
+			require.NoError(t, err)
+			keys = append(keys, pair.Key)
+		}
+		require.Equal(t, []string{"a", "z"}, keys)
+	})
+}
+
 func TestAReplicaOnAHungDiskIsReplaced(t *testing.T) {
 	runPlaced(t, 5*time.Second, func(ctx context.Context, t *testing.T, c placed) {
 		c.disks[c.learners[0]].Stall("*")
