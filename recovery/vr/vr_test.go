@@ -67,6 +67,23 @@ func TestProposalsAreRefusedWhileTooMuchIsPending(t *testing.T) {
 	require.NoError(t, n.Check(p.Propose("y")))
 }
 
+func TestOnlyAStandbyOfReplayIsCold(t *testing.T) {
+	for strategy, want := range map[vr.Strategy]bool{vr.PrimaryBackup: false, vr.Chain: false, vr.Replay: true} {
+		_, n := start(t, vr.Config{Strategy: strategy, Nodes: ids{1}})
+		require.Equal(t, want, n.(*vr.Node).Cold(), "%v, before it leads", strategy)
+
+		change := vr.ChangeView{View: 1}
+		if strategy == vr.Chain {
+			change.Chain = ids{1}
+		}
+		takeOver := []machine.Input{machine.Request{ID: 1, Op: change}, machine.Flush{}, machine.Persisted{Seq: 1}}
+		for _, in := range takeOver {
+			n.Step(in, &machine.Output{})
+		}
+		require.False(t, n.(*vr.Node).Cold(), "%v, as the primary", strategy)
+	}
+}
+
 func TestPendingBytesDefaultsTo8MiB(t *testing.T) {
 	p, n := start(t, vr.Config{Strategy: vr.PrimaryBackup, Nodes: ids{1}})
 	n.Step(machine.Request{ID: 1, Op: vr.ChangeView{View: 1}}, &machine.Output{})
