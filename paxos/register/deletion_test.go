@@ -141,3 +141,15 @@ func TestAClientThatWaitsIsToldWhatHasHappened(t *testing.T) {
 		deliver decision ...at 2`)
 	require.Equal(t, []machine.Result{register.Held{Ballot: paxos.Ballot{Round: 1, Proposer: 2}}, register.Deleted{}, register.Written{}}, results)
 }
+
+// Package group waits for Durable before a Delete returns.
+func TestANodeIsDurableOnlyWhenItsWritesAreAcknowledged(t *testing.T) {
+	durable := func(w *explore.World) bool { return w.Nodes[0].Innermost().(*register.Node).Durable() }
+	s := must(paxostest.Register(paxostest.RegisterConfig{Nodes: 3, Phase1: 2, Phase2: 2, Changes: 1}))
+	w, _ := s.Initial()
+	require.True(t, durable(w))
+	w, _ = happen(t, s, w, `ask change at 1`)
+	require.False(t, durable(w))
+	w, _ = happen(t, s, w, `persist 1`)
+	require.True(t, durable(w))
+}
