@@ -21,14 +21,6 @@ import (
 	"github.com/tenet-go/tenet/internal/sample"
 )
 
-// The test binary is the command if its first argument is "lock".
-func TestMain(m *testing.M) {
-	if len(os.Args) > 1 && (os.Args[1] == "lock" || os.Args[1] == "spec") {
-		main()
-	}
-	m.Run()
-}
-
 // lockProcess is a running tenet lock.
 type lockProcess struct {
 	*exec.Cmd

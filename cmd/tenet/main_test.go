@@ -4,8 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"os"
+	"os/exec"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -13,15 +13,43 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// TestMain makes the test binary the command if it is started with a subcommand
+// instead of the flags of go test.
+func TestMain(m *testing.M) {
+	if len(os.Args) > 1 && !strings.HasPrefix(os.Args[1], "-") {
+		main()
+	}
+	m.Run()
+}
+
 // tenet runs the command line and returns what it printed.
 func tenet(t *testing.T, stdin string, args ...string) (code int, out, errs string) {
 	t.Helper()
 	if slices.Contains(args, "--memory") {
-		debug.FreeOSMemory() // the limit counts the whole process, with the garbage of other tests
+		// The limit counts the whole process, and this one grows with each command:
+		// cobra keeps all flags with completions in a global table.
+		return tenetProcess(t, stdin, args...)
 	}
 	var o, e bytes.Buffer
 	code = run(args, strings.NewReader(stdin), &o, &e)
 	return code, o.String(), e.String()
+}
+
+// tenetProcess is like tenet, but runs the command line in a process of its own.
+func tenetProcess(t *testing.T, stdin string, args ...string) (code int, out, errs string) {
+	t.Helper()
+	self, err := os.Executable()
+	require.NoError(t, err)
+
+	var o, e bytes.Buffer
+	command := exec.CommandContext(t.Context(), self, args...)
+	command.Stdin = strings.NewReader(stdin)
+	command.Stdout = &o
+	command.Stderr = &e
+	if err := command.Run(); err != nil {
+		require.ErrorAs(t, err, new(*exec.ExitError))
+	}
+	return command.ProcessState.ExitCode(), o.String(), e.String()
 }
 
 func TestExitCodes(t *testing.T) {
