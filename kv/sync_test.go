@@ -17,7 +17,7 @@ func TestDiffYieldsWhatHasChanged(t *testing.T) {
 	earlier := s.Freeze()
 	defer earlier.Close()
 
-	// The first and the last key go, so that each view has keys beyond the other's.
+	// The first and the last key go, so that the earlier view is longer at both ends.
 	changes := []Op{Delete(Span{Key: "a"}), Put("changed", "new"), Put("inserted", "new"), Delete(Span{Key: "z"})}
 	require.NoError(t, s.Transact(&Txn{Then: changes}).Err())
 	later := s.Freeze()

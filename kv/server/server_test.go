@@ -21,10 +21,16 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// requireDeadlineExceeded accepts the error of a context and that of gRPC. In virtual time,
-// a deadline passes at the client and the server at once, and either may notice it first.
-func requireDeadlineExceeded(t *testing.T, err error) {
+// requireNoResponse requires that a call waits for its deadline, and then fails.
+func requireNoResponse(t *testing.T, call func(context.Context) error) {
 	t.Helper()
+	const timeout = time.Second
+	begin := time.Now()
+	err := call(within(t, timeout))
+	require.Equal(t, timeout, time.Since(begin), "the virtual time until %v", err)
+
+	// The deadline passes at the client and the server at once. Either may notice it
+	// first, so the error is that of gRPC or that of the context.
 	if status.Code(err) != codes.DeadlineExceeded {
 		require.ErrorIs(t, err, context.DeadlineExceeded)
 	}
@@ -41,8 +47,8 @@ func TestAServerThatIsCutOffAnswersOnlySerializableReads(t *testing.T) {
 			must(c.dial(c.follower).Put(ctx, "a", "new"))
 
 			require.Equal(t, "old", string(must(old.Get(ctx, "a", clientv3.WithSerializable())).Kvs[0].Value))
-			requireDeadlineExceeded(t, failure(old.Get(within(t, time.Second), "a")))
-			requireDeadlineExceeded(t, failure(old.KeepAliveOnce(within(t, time.Second), lease)))
+			requireNoResponse(t, func(ctx context.Context) error { return failure(old.Get(ctx, "a")) })
+			requireNoResponse(t, func(ctx context.Context) error { return failure(old.KeepAliveOnce(ctx, lease)) })
 			require.ErrorIs(t, failure(old.Txn(ctx).Then(clientv3.OpGet("a")).Commit()), rpctypes.ErrTimeout)
 			require.ErrorIs(t, failure(remote.New(old).Txn(ctx, kv.Txn{Then: []kv.Op{kv.Put("a", "")}})), replicated.ErrUnknown)
 			require.ErrorIs(t, failure(old.Put(clientv3.WithRequireLeader(ctx), "a", "")), rpctypes.ErrNoLeader)
