@@ -49,7 +49,7 @@ func TestNoRungNeedsJava(t *testing.T) {
 	p := small()
 	p.Specification = twopctest.Evidence().Specification
 	all := climb(t, p)
-	require.Len(t, all, 9)
+	require.Len(t, all, 10)
 	for i, want := range []struct {
 		outcome evidence.Outcome
 		result  string
@@ -58,7 +58,8 @@ func TestNoRungNeedsJava(t *testing.T) {
 		{evidence.Holds, "4,436 states, 15,843 transitions"},
 		{evidence.Holds, "15,783 edges allowed by the spec, 28.5% of transitions stutter; covers 4,436 of 4,436 states and 15,783 of 15,783 edges of the spec"},
 		{evidence.Holds, "8,263 states, 47,676 generated; 4 properties"},
-		{evidence.Holds, "obligations checked in Go from certificates"},
+		{evidence.Holds, "obligations checked in Go from certificates"}, // Proof.cfg
+		{evidence.Holds, "obligations checked in Go from certificates"}, // RecoveryProof.cfg
 		{evidence.NotRun, "the protocol has no such check"},
 		{evidence.NotRun, "the protocol has no such check"},
 		{evidence.NotRun, "needs database servers: go test -C examples/transfer -databases ."},
