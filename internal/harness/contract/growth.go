@@ -108,7 +108,9 @@ func (t *trial) footprint(n *node, idle time.Duration) []measure {
 	sent := t.sent()
 	t.Sleep(5 * time.Second)
 	all = append(all, measure{"goroutines", goroutines - shardGoroutines*(shards-1), 1, churnRounds - 1})
-	all = append(all, measure{"bytes sent in 5 idle seconds", (t.sent() - sent) / shards, 3, 4 << 10})
+	if !t.work.NeverIdle {
+		all = append(all, measure{"bytes sent in 5 idle seconds", (t.sent() - sent) / shards, 3, 4 << 10})
+	}
 	return append(all, t.costs(n.client())...)
 }
 

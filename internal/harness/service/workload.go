@@ -49,6 +49,9 @@ type Workload struct {
 	// Copying reports whether the service is moving data in the background, so that
 	// its traffic says nothing about the cost of a call. It runs in the driver's thread.
 	Copying func() bool
+	// NeverIdle says that a Byzantine node can keep the others busy without any call,
+	// so that the traffic between calls is its choice.
+	NeverIdle bool
 
 	// Administer tries a random task that changes no members, such as a leadership
 	// transfer or a split. It may fail.

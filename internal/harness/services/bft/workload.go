@@ -41,6 +41,7 @@ func (w *workload) hooks() *service.Workload {
 	return &service.Workload{
 		Operate: w.operate, Attend: w.glance, Observe: w.observe, Check: w.check, Finish: w.finish, Summary: w.summary,
 		Probes: w.probes, Fill: w.fill,
+		NeverIdle: lies(w.Settings) != 0,
 	}
 }
 
