@@ -316,6 +316,13 @@ func (c *Checker) Close(ctx context.Context) error {
 			return err
 		}
 		open := slices.SortedFunc(maps.Values(c.pairing.open), func(a, b *operation) int { return cmp.Compare(a.number, b.number) })
+		restarted, err := c.observeOpen(open)
+		if err != nil {
+			return c.keep(err)
+		}
+		if restarted {
+			continue
+		}
 		for _, op := range open {
 			if op.settled {
 				continue

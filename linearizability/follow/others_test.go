@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/linearizability"
@@ -85,4 +86,36 @@ func TestStatusComparesRunningReadings(t *testing.T) {
 	require.Equal(t, engine.Valid, call("write", history.Int(5), history.Int(1)))
 	require.Equal(t, engine.Valid, call("write", history.Int(6), history.Int(0)))
 	require.Equal(t, engine.Undecided, call("read", history.Nil, history.Int(6)))
+}
+
+// A result that looks like an encoding is plain data if some call has it as its
+// argument, even a call that never returns.
+func TestOpenOperationsShowWhatIsData(t *testing.T) {
+	for _, c := range []struct {
+		model, read, write string
+		value              history.Value
+	}{
+		{"queue", "dequeue", "enqueue", history.Int(0)},
+		{"stack", "pop", "push", history.Int(-1)},
+		{"register", "read", "write", history.String("(nil)")},
+	} {
+		m := newModel(t, c.model, model.Options{HasInit: c.model == "register"})
+		readsTheFuture := []history.Event{
+			{Type: history.EventInvoke, F: c.read},
+			{Type: history.EventOK, F: c.read, Value: c.value},
+			{Type: history.EventInvoke, F: c.write, Value: history.Int(7)},
+			{Type: history.EventOK, F: c.write},
+			{Type: history.EventInvoke, F: c.write, Value: c.value},
+		}
+		for _, kept := range []int{-1, 100} {
+			checker := newChecker(t, m, Options{Infer: kept, Batch: 1})
+			for _, e := range readsTheFuture {
+				e.HasProcess = true
+				require.NoError(t, checker.Add(t.Context(), e))
+			}
+			require.NoError(t, checker.Close(t.Context()))
+			got := checker.Status()
+			assert.Equal(t, engine.Invalid, got.Outcome, "%s with Infer %d: %s", c.model, kept, got.Why)
+		}
+	}
 }

@@ -25,6 +25,8 @@ type reading struct {
 	observed int64
 	rules    []string
 	scratch  []string // for the next rules
+	// observedOpen is true once the account has the operations that never completed.
+	observedOpen bool
 	// misread is true if the rules changed after the first events were released.
 	misread bool
 	// compared is the outcome that was last compared with other readings, and
@@ -74,8 +76,29 @@ func (c *Checker) observe() (restarted bool, err error) {
 	if err := c.account.Observe(&c.current.Operation); err != nil {
 		return false, err
 	}
-	if !c.rulesChanged() && !slices.ContainsFunc(c.others, (*Checker).rulesChanged) {
+	return c.updateRules(), nil
+}
+
+// observeOpen accounts for the operations that are open when the history ends.
+// Their arguments are evidence too: after enqueue(0), a result of 0 is a value,
+// and does not stand for an empty queue.
+func (c *Checker) observeOpen(open []*operation) (restarted bool, err error) {
+	if c.alternative || c.observedOpen {
 		return false, nil
+	}
+	c.observedOpen = true
+	for _, op := range open {
+		if err := c.account.Observe(&op.Operation); err != nil {
+			return false, err
+		}
+	}
+	return c.updateRules(), nil
+}
+
+// updateRules brings all readings in line with the account's evidence.
+func (c *Checker) updateRules() (restarted bool) {
+	if !c.rulesChanged() && !slices.ContainsFunc(c.others, (*Checker).rulesChanged) {
+		return false
 	}
 	rules := c.account.Rules(nil, &c.answers)
 	switch {
@@ -84,10 +107,10 @@ func (c *Checker) observe() (restarted bool, err error) {
 		c.branch()
 	case !c.fits(rules):
 		c.reread()
-		return true, nil
+		return true
 	}
 	c.rules = rules
-	return false, nil
+	return false
 }
 
 func (c *Checker) rulesChanged() bool {
