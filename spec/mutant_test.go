@@ -40,7 +40,16 @@ func planted(t *testing.T) (all []matrix.Patch) {
 	return all
 }
 
+// TestMutantsApply is in the quick tier, so that a change to a spec cannot leave a
+// patch behind.
 func TestMutantsApply(t *testing.T) {
+	for _, m := range planted(t) {
+		_, err := m.Mutant("..", matrix.Spec)
+		require.NoError(t, err)
+	}
+}
+
+func TestMutantsHaveOnlyTheirProperty(t *testing.T) {
 	sample.Deep(t)
 	for _, m := range planted(t) {
 		folder := t.TempDir()

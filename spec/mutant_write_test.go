@@ -3,6 +3,7 @@ package spec_test
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -54,7 +55,7 @@ func withoutProperties(config, property string) (rest string, temporal bool) {
 		}
 		switch {
 		case strings.HasPrefix(section, "PROPERT"):
-			temporal = temporal || strings.TrimSpace(line) == property
+			temporal = temporal || slices.Contains(strings.Fields(line), property)
 		case !strings.HasPrefix(section, "INVARIANT"):
 			b.WriteString(line)
 		}
