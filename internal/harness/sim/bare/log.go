@@ -42,7 +42,10 @@ func (n *node) checkOldSegments() {
 // checkSmallLog leaves one group with a tiny state, whose log has exact bounds.
 func (n *node) checkSmallLog() {
 	g, size := n.first(), n.c.w.Int("segment-bytes")
+	earlierTime := n.summaryTime
 	n.summaryTime = time.Microsecond
+	// A summary that has begun still takes the earlier time, and grow would not wait for it.
+	n.c.w.Sleep(earlierTime)
 	for _, id := range n.stored.ids()[1:] {
 		n.do(2*moment, func(ctx context.Context) error { return n.destroy(ctx, id) })
 	}
