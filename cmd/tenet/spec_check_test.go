@@ -238,7 +238,7 @@ func TestSpecCheckFindsAbstractModules(t *testing.T) {
 	require.Contains(t, out, "4,436 distinct states, 15,843 generated, depth 23")
 	code, out, _ = tenet(t, "", "spec", "check", "-q", "../../spec/twopc/MCLiveness.cfg")
 	require.Equal(t, 255, code)
-	require.Contains(t, out, "not BranchesEnd (../../spec/twopc/TwoPhaseCommitProperties.tla:")
+	require.Contains(t, out, "not BranchesEnd (../../spec/twopc/TwoPhaseCommit.tla:")
 	code, out, _ = tenet(t, "", "spec", "check", "-q", "--temporal", "../../spec/paxos/MCLiveness.cfg")
 	require.Zero(t, code)
 	require.Contains(t, out, "HOLDS: DuelsEnd")
