@@ -109,13 +109,46 @@ func TestOpenOperationsShowWhatIsData(t *testing.T) {
 		}
 		for _, kept := range []int{-1, 100} {
 			checker := newChecker(t, m, Options{Infer: kept, Batch: 1})
-			for _, e := range readsTheFuture {
-				e.HasProcess = true
-				require.NoError(t, checker.Add(t.Context(), e))
-			}
-			require.NoError(t, checker.Close(t.Context()))
+			addAndClose(t, checker, readsTheFuture)
 			got := checker.Status()
 			assert.Equal(t, engine.Invalid, got.Outcome, "%s with Infer %d: %s", c.model, kept, got.Why)
 		}
 	}
+}
+
+func TestAnOpenOperationCanRestartTheCheck(t *testing.T) {
+	c := newChecker(t, newModel(t, "queue", model.Options{}), Options{Readings: "replies=decoded", Batch: 1})
+	addAndClose(t, c, []history.Event{
+		{Type: history.EventInvoke, F: "dequeue"},
+		{Type: history.EventOK, F: "dequeue", Value: history.Int(0)}, // so far, it stands for "empty"
+		{Type: history.EventInvoke, F: "enqueue", Value: history.Int(0)},
+	})
+	first := c.Status()
+	require.Equal(t, engine.Invalid, first.Outcome, first.Why)
+
+	require.NoError(t, c.Close(t.Context()))
+	require.Equal(t, first.Assumptions, c.Status().Assumptions, "the open operation counts once")
+}
+
+func TestAnOpenDeleteDoesNotWithdrawAViolation(t *testing.T) {
+	c := newChecker(t, newModel(t, "kv", model.Options{}), Options{Infer: -1})
+	key := history.String("a")
+	addAndClose(t, c, []history.Event{
+		{Type: history.EventInvoke, F: "put", Key: key, Value: history.Int(5)},
+		{Type: history.EventOK, F: "put", Key: key},
+		{Type: history.EventInvoke, F: "get", Key: key},
+		{Type: history.EventOK, F: "get", Key: key, Value: history.Int(0)},
+		{Type: history.EventInvoke, F: "delete", Key: history.String("b")},
+	})
+	require.Equal(t, engine.Invalid, c.Status().Outcome, c.Status().Why)
+}
+
+// addAndClose checks the events of a single process.
+func addAndClose(t *testing.T, c *Checker, events []history.Event) {
+	t.Helper()
+	for _, e := range events {
+		e.HasProcess = true
+		require.NoError(t, c.Add(t.Context(), e))
+	}
+	require.NoError(t, c.Close(t.Context()))
 }

@@ -88,6 +88,11 @@ func (c *Checker) observeOpen(open []*operation) (restarted bool, err error) {
 	}
 	c.observedOpen = true
 	for _, op := range open {
+		// Without an argument, an operation could only raise a question about
+		// earlier events, which may be released and so cannot be checked again.
+		if op.Input.IsNil() {
+			continue
+		}
 		if err := c.account.Observe(&op.Operation); err != nil {
 			return false, err
 		}
