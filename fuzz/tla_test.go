@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"flag"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -34,14 +36,14 @@ func FuzzExpressions(f *testing.F) {
 // start again after each one that fails.
 func FuzzExpressionsAgainstTLC(f *testing.F) {
 	referee := findTLC(f)
-	for _, seed := range seeds {
-		f.Add([]byte(seed + seed + seed))
-	}
-	f.Fuzz(func(t *testing.T, bytes []byte) {
+	fuzzWithTLC(f, 3, func(forTLC context.Context, t testing.TB, bytes []byte) {
 		exprs := []string{difftest.Expression(bytes[:min(len(bytes), 60)])}
 		ours, err := difftest.Engine(exprs)
 		require.NoError(t, err)
-		theirs, known, err := difftest.Referee(t.Context(), referee, exprs)
+		theirs, known, err := difftest.Referee(forTLC, referee, exprs)
+		if forTLC.Err() != nil {
+			t.Skip(tooSlow)
+		}
 		require.NoError(t, err)
 		if known[0] {
 			require.Equal(t, theirs[0], ours[0], "TLC, and the engine: %s", exprs[0])
@@ -54,19 +56,45 @@ func FuzzExpressionsAgainstTLC(f *testing.F) {
 // of states.
 func FuzzModelsAgainstTLC(f *testing.F) {
 	referee := findTLC(f)
-	for _, seed := range seeds {
-		f.Add([]byte(seed + seed + seed + seed + seed + seed))
-	}
-	f.Fuzz(func(t *testing.T, bytes []byte) {
+	fuzzWithTLC(f, 6, func(forTLC context.Context, t testing.TB, bytes []byte) {
 		m := difftest.NewModel(bytes[:min(len(bytes), 600)])
 		ours, err := difftest.Check(t.Context(), m)
 		require.NoError(t, err, "%s", m.Module())
-		theirs, _, err := difftest.CheckByTLC(t.Context(), referee, m)
+		theirs, _, err := difftest.CheckByTLC(forTLC, referee, m)
+		if forTLC.Err() != nil {
+			t.Skip(tooSlow)
+		}
 		if errors.As(err, new(*difftest.Refused)) {
-			t.Skip("TLC takes no initial predicate without variables")
+			return // TLC takes no initial predicate without variables
 		}
 		require.NoError(t, err, "%s", m.Module())
 		require.False(t, ours.Differs(theirs), "engine: %v, TLC: %v\n%s%s", ours, theirs, m.Module(), m.Config)
+	})
+}
+
+// tlcTimeout leaves time to stop TLC within the fuzzer's 10 seconds.
+const tlcTimeout = 7 * time.Second
+
+const tooSlow = "TLC has not finished in time: fuzz on an idle machine, or with -parallel 1"
+
+// fuzzWithTLC fuzzes compare. Each seed is repeated seedCopies times, to make it
+// long enough.
+func fuzzWithTLC(f *testing.F, seedCopies int, compare func(forTLC context.Context, t testing.TB, bytes []byte)) {
+	f.Helper()
+	isWorker := flag.Lookup("test.fuzzworker").Value.String() == "true"
+	for _, seed := range seeds {
+		input := []byte(strings.Repeat(seed, seedCopies))
+		f.Add(input)
+		// On a busy machine, every input may time out. The seeds are therefore compared
+		// without a timeout too, so that no run passes without any comparison.
+		if !isWorker {
+			compare(f.Context(), f, input)
+		}
+	}
+	f.Fuzz(func(t *testing.T, bytes []byte) {
+		forTLC, cancel := context.WithTimeout(t.Context(), tlcTimeout)
+		defer cancel()
+		compare(forTLC, t, bytes)
 	})
 }
 
