@@ -28,7 +28,9 @@
 //   - A failed write stops the host, and [Host.Err] returns the cause. After a
 //     restart, the machine recovers from its durable records.
 //   - A disk that stalls for [Config.StallTimeout] pauses all groups, as if the
-//     process were stopped, so that other nodes can take over.
+//     process were stopped, so that other nodes can take over. To keep them
+//     awake, a machine's messages are dropped while it has a write in flight and
+//     its method Quiet, if it has one, returns true.
 //   - The monotonic clock drives timers, and supplies the clock readings of a
 //     machine.Clocked protocol.
 //   - A node stops with [ErrTwoClusters] or [ErrRejected] if its peers show that

@@ -191,7 +191,7 @@ func compareReports(s, leader *server) error {
 			peers++
 		}
 	}
-	if age := time.Since(s.raft.LastContact()); s != leader && age > time.Minute {
+	if age := time.Since(s.raft.LastContact()); s != leader && age > time.Minute && !s.process.Config.Quiet {
 		return fmt.Errorf("its last contact with the leader was %v ago", age)
 	}
 	want := map[string]string{

@@ -56,7 +56,7 @@ type Config struct {
 	// is kept in memory. The node does not read this store.
 	Snapshots raft.SnapshotStore
 	// Node has all other settings. Its ID and Peers are derived from LocalID and
-	// Servers. Its Logger defaults to slog.Default(). Quiet has no effect.
+	// Servers. Its Logger defaults to slog.Default().
 	Node replicated.Config
 }
 
@@ -91,9 +91,6 @@ func (c Config) node() (replicated.Config, error) {
 	if n.Logger == nil {
 		n.Logger = slog.Default()
 	}
-	// A quiet follower notices a stalled leader only when it gets a request. But
-	// applications of hashicorp/raft send all their requests to the leader.
-	n.Quiet = false
 	return n, nil
 }
 

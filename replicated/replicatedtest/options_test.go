@@ -85,7 +85,7 @@ func TestQuietClusterSendsNothingAndStillFailsOver(t *testing.T) {
 		c.Start(old)
 		silent()
 
-		// The connections stay, so only a request shows that the leader is stuck.
+		// A stall shows only when the leader has something to write.
 		old = c.Leader()
 		c.Disk(old).Stall("*/*")
 		countTo(t, c.Node(old%3+1), 2)

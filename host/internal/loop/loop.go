@@ -34,6 +34,11 @@ type Network interface {
 	SendPart(to machine.NodeID, channel uint64, m machine.Data, length uint64, open func() (io.ReadCloser, error))
 }
 
+// sleeper is a machine that stops its timers while it is idle, as raft.Node can.
+type sleeper interface {
+	Quiet() bool
+}
+
 // Config connects a Loop to its host.
 type Config struct {
 	Node     machine.NodeID
@@ -70,6 +75,7 @@ type Loop struct {
 	leaseholder    machine.Leaseholder
 	auditor        machine.Auditor
 	snapshotSender machine.SnapshotSender
+	sleeper        sleeper
 	clocked        bool // the protocol is a machine.Clocked
 	// reading and out are reused, so that a step allocates neither.
 	reading machine.At
@@ -117,6 +123,7 @@ func New(rt *sched.Scheduler, c Config) *Loop {
 	})
 	l.auditor, _ = l.machine.(machine.Auditor)
 	l.snapshotSender, _ = l.machine.(machine.SnapshotSender)
+	l.sleeper, _ = l.machine.(sleeper)
 	_, l.clocked = c.Protocol.(machine.Clocked)
 	if l.clocked {
 		// A lease ends at a reading of the machine's clock.

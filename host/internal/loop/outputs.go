@@ -12,6 +12,9 @@ func (l *Loop) executeOutput() {
 	if len(out.Records) > 0 {
 		l.write(out.Seq, out.Records)
 	}
+	if l.sleepsTooEarly() {
+		out.Sends = out.Sends[:0] // as if the network had lost them
+	}
 	for _, s := range out.Sends {
 		l.schedule(effect{after: s.After, to: s.To, message: s.Message})
 	}
@@ -22,6 +25,13 @@ func (l *Loop) executeOutput() {
 		l.schedule(effect{after: r.After, id: r.ID, result: r.Result})
 	}
 	l.timers.Change(out.Timers)
+}
+
+// sleepsTooEarly reports whether the machine has gone quiet with a write in flight. Its
+// peers must not go quiet too: if the write stalls, they would not notice the pause. If
+// the write ends, that wakes the machine, and it tries again later.
+func (l *Loop) sleepsTooEarly() bool {
+	return l.issued != l.durable && l.sleeper != nil && l.sleeper.Quiet()
 }
 
 // write gives a batch to the log, and does not wait for the disk.

@@ -1,0 +1,53 @@
+package replicatedtest_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/replicated/replicatedtest"
+)
+
+// The followers get no request here, and their connections to the leader stay up.
+func TestAQuietGroupReplacesAStalledLeader(t *testing.T) {
+	// With the shorter timeouts, the group is idle before the stall pauses the leader.
+	for _, timeout := range []time.Duration{300 * time.Millisecond, 900 * time.Millisecond, 3 * time.Second} {
+		for _, leases := range []bool{false, true} {
+			configure := func(c *replicated.Config) {
+				c.Quiet = true
+				c.ElectionTimeout = timeout
+				c.Leases = leases
+			}
+			t.Run(fmt.Sprintf("timeout %v, leases %v", timeout, leases), func(t *testing.T) {
+				run(t, configure, stallTheQuietLeader)
+			})
+		}
+	}
+}
+
+func stallTheQuietLeader(t *testing.T, c *replicatedtest.Cluster) {
+	const settle = 30 * time.Second // virtual
+	countTo(t, c.Node(1), 1)
+	time.Sleep(settle)
+	old := c.Leader()
+	follower, _ := followers(c)
+
+	c.Disk(old).Stall("*/*")
+	defer c.Disk(old).Resume()
+	countTo(t, c.Node(old), 2) // the followers are a majority
+	time.Sleep(settle)
+	next, _ := c.Node(follower).Leader()
+	require.NotZero(t, next)
+	require.NotEqual(t, old, next)
+
+	c.Disk(old).Resume()
+	time.Sleep(settle)
+	before, _ := traffic(t, c)
+	time.Sleep(settle)
+	after, _ := traffic(t, c)
+	require.Equal(t, before, after, "the group is quiet again")
+	countTo(t, c.Node(old), 3)
+}
