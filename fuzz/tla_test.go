@@ -36,7 +36,7 @@ func FuzzExpressions(f *testing.F) {
 // start again after each one that fails.
 func FuzzExpressionsAgainstTLC(f *testing.F) {
 	referee := findTLC(f)
-	fuzzWithTLC(f, 3, func(forTLC context.Context, t testing.TB, bytes []byte) {
+	fuzzWithTLC(f, 3, func(forTLC context.Context, t testing.TB, bytes []byte) bool {
 		exprs := []string{difftest.Expression(bytes[:min(len(bytes), 60)])}
 		ours, err := difftest.Engine(exprs)
 		require.NoError(t, err)
@@ -48,6 +48,7 @@ func FuzzExpressionsAgainstTLC(f *testing.F) {
 		if known[0] {
 			require.Equal(t, theirs[0], ours[0], "TLC, and the engine: %s", exprs[0])
 		}
+		return known[0]
 	})
 }
 
@@ -56,7 +57,7 @@ func FuzzExpressionsAgainstTLC(f *testing.F) {
 // of states.
 func FuzzModelsAgainstTLC(f *testing.F) {
 	referee := findTLC(f)
-	fuzzWithTLC(f, 6, func(forTLC context.Context, t testing.TB, bytes []byte) {
+	fuzzWithTLC(f, 6, func(forTLC context.Context, t testing.TB, bytes []byte) bool {
 		m := difftest.NewModel(bytes[:min(len(bytes), 600)])
 		ours, err := difftest.Check(t.Context(), m)
 		require.NoError(t, err, "%s", m.Module())
@@ -65,10 +66,11 @@ func FuzzModelsAgainstTLC(f *testing.F) {
 			t.Skip(tooSlow)
 		}
 		if errors.As(err, new(*difftest.Refused)) {
-			return // TLC takes no initial predicate without variables
+			return false // TLC takes no initial predicate without variables
 		}
 		require.NoError(t, err, "%s", m.Module())
 		require.False(t, ours.Differs(theirs), "engine: %v, TLC: %v\n%s%s", ours, theirs, m.Module(), m.Config)
+		return true
 	})
 }
 
@@ -77,19 +79,27 @@ const tlcTimeout = 7 * time.Second
 
 const tooSlow = "TLC has not finished in time: fuzz on an idle machine, or with -parallel 1"
 
+// comparison fails t if the engine and TLC differ on an input. It reports whether TLC
+// has given an answer.
+type comparison func(forTLC context.Context, t testing.TB, bytes []byte) (answered bool)
+
 // fuzzWithTLC fuzzes compare. Each seed is repeated seedCopies times, to make it
 // long enough.
-func fuzzWithTLC(f *testing.F, seedCopies int, compare func(forTLC context.Context, t testing.TB, bytes []byte)) {
+func fuzzWithTLC(f *testing.F, seedCopies int, compare comparison) {
 	f.Helper()
 	isWorker := flag.Lookup("test.fuzzworker").Value.String() == "true"
+	answered := 0
 	for _, seed := range seeds {
 		input := []byte(strings.Repeat(seed, seedCopies))
 		f.Add(input)
 		// On a busy machine, every input may time out. The seeds are therefore compared
 		// without a timeout too, so that no run passes without any comparison.
-		if !isWorker {
-			compare(f.Context(), f, input)
+		if !isWorker && compare(f.Context(), f, input) {
+			answered++
 		}
+	}
+	if !isWorker {
+		require.NotZero(f, answered, "TLC has answered none of the seeds")
 	}
 	f.Fuzz(func(t *testing.T, bytes []byte) {
 		forTLC, cancel := context.WithTimeout(t.Context(), tlcTimeout)
