@@ -108,7 +108,8 @@ func costs(words []string) (c cost, err error) {
 }
 
 // of returns the lowest cost for a core, and the window with this cost.
-func (t *table) of(load, core string) (best cost, window string, ok bool) {
+func (t *table) of(load, core string) (best cost, window string) {
+	found := false
 	for k, runs := range t.runs {
 		if k.load != load || k.core != core {
 			continue
@@ -117,11 +118,11 @@ func (t *table) of(load, core string) (best cost, window string, ok bool) {
 		for _, run := range runs {
 			c = cost{min(c.nanoseconds, run.nanoseconds), min(c.allocations, run.allocations), min(c.bytes, run.bytes)}
 		}
-		if !ok || c.nanoseconds < best.nanoseconds {
-			best, window, ok = c, k.window, true
+		if !found || c.nanoseconds < best.nanoseconds {
+			best, window, found = c, k.window, true
 		}
 	}
-	return best, window, ok
+	return best, window
 }
 
 func (t *table) print(w io.Writer) error {
@@ -130,9 +131,9 @@ func (t *table) print(w io.Writer) error {
 	fmt.Fprintf(b, "| load | %s | %s | %s | vs %s | vs %s | %s | %s | %s |\n", ours, newest, rival, newest, rival, ours, newest, rival)
 	fmt.Fprintf(b, "|---|---|---|---|---|---|---|---|---|\n")
 	for _, load := range t.loads {
-		a, _, _ := t.of(load, ours)
-		n, nWindow, _ := t.of(load, newest)
-		o, oWindow, _ := t.of(load, rival)
+		a, _ := t.of(load, ours)
+		n, nWindow := t.of(load, newest)
+		o, oWindow := t.of(load, rival)
 		fmt.Fprintf(b, "| %s | %.0f | %.0f (%s) | %.0f (%s) | %.1fx | %.1fx | %s | %s | %s |\n", load,
 			1e6/a.nanoseconds, 1e6/n.nanoseconds, nWindow, 1e6/o.nanoseconds, oWindow,
 			n.nanoseconds/a.nanoseconds, o.nanoseconds/a.nanoseconds, memory(a), memory(n), memory(o))
