@@ -90,14 +90,14 @@ func run(ctx context.Context, dir string) error {
 		if err != nil {
 			return err
 		}
-		defer node.Shutdown(ctx) //nolint:errcheck // a failure would have stopped the clients
+		defer node.Shutdown(ctx) //nolint:errcheck,gocritic // it runs until the end, and a failure would have stopped the clients
 	}
 	clients := make([]*group.Client, len(members.Clients))
 	for i := range clients {
 		if clients[i], err = group.NewClient(group.ClientConfig{Members: members, Key: grouptest.Key("client", i+1)}); err != nil {
 			return err
 		}
-		defer clients[i].Close() //nolint:errcheck // it never fails
+		defer clients[i].Close() //nolint:errcheck,gocritic // it is used until the end, and Close never fails
 	}
 	return compare(ctx, sign, verify, []system{
 		{"Raft", func(ctx context.Context, _ int) (string, error) { return raft.Leader.Do(ctx, command) }, nil},

@@ -31,7 +31,7 @@ func (ps processes) turn(ctx context.Context, o order) (sample, error) {
 	reports, err := ps.do(ctx, o)
 	took := time.Since(began)
 	after, failed := ps.do(ctx, order{})
-	if err = errors.Join(err, failed); err != nil {
+	if err := errors.Join(err, failed); err != nil {
 		return sample{}, err
 	}
 	var cpu time.Duration

@@ -94,7 +94,7 @@ func (c *nodeConfig) serve(ctx context.Context) error {
 			}
 			r, err := o.execute(ctx, node.Shards(), keys)
 			r.Layout, r.CPU = node.Shards().Layout(), drive.CPU()
-			if err = errors.Join(err, out.Encode(r)); err != nil {
+			if err := errors.Join(err, out.Encode(r)); err != nil {
 				return err
 			}
 		}

@@ -30,10 +30,15 @@ func (c *catalog) benchmarks() (all []check) {
 		all = append(all, one)
 	}
 	server := []input{tests("bench/kv"), code("kv/server/cmd/tenet-kv"), files("bench/scratch.sh")}
-	top := append(c.testsBelow("bench/internal"), tests("bench"), tests("bench/stateright"), code("cmd/tenet"))
+	// The top package, and the directories that have no tests.
+	top := check{name: "peers/bench", command: ".ci/run module bench .", expect: ok}
+	top.inputs = append([]input{tests("bench"), code("cmd/tenet")}, lint...)
+	for _, name := range c.untestedBenches() {
+		top.command += " ./" + name + "/..."
+		top.inputs = append(top.inputs, c.testsBelow("bench/"+name)...)
+	}
 	return append(all,
-		// The top package, and the directories that have no tests.
-		check{name: "peers/bench", command: ".ci/run module bench . ./internal/... ./stateright", expect: ok, inputs: append(top, lint...)},
+		top,
 		check{name: "peers/tidy", command: ".ci/tidy bench", expect: "tidy: bench", inputs: append(c.testsBelow("bench"), files(".ci/tidy"))},
 		check{name: "peers/store-with-peers", command: "go test -C bench/store -count=1 -tags peers .", expect: ok, inputs: []input{tests("bench/store")}},
 		check{name: "peers/etcdctl", command: "bench/kv/etcdctl.sh", expect: "has all 40 keys", inputs: server},
@@ -46,6 +51,18 @@ func (c *catalog) benchmarks() (all []check) {
 		check{name: "peers/k8s-restart", command: "bench/kv/k8s-restart.sh", expect: "ready again with 1000 secrets", needs: []string{"micromamba", "openssl", "curl", "jq"}, inputs: server},
 		check{name: "peers/k8s-migration", command: "bench/kv/k8s-migration.sh", expect: "has moved there and back", needs: []string{"micromamba", "curl", "jq"}, inputs: server},
 	)
+}
+
+// untestedBenches returns the subdirectories of bench that have Go code, but no tests.
+func (c *catalog) untestedBenches() (names []string) {
+	for _, dir := range c.packages {
+		below, inBench := strings.CutPrefix(dir, "bench/")
+		name, _, _ := strings.Cut(below, "/")
+		if inBench && !slices.Contains(c.benches, name) {
+			names = appendNew(names, name)
+		}
+	}
+	return names
 }
 
 // etcdRaftFaults runs etcd's Raft under random faults.
