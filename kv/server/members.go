@@ -130,7 +130,7 @@ func (s *Server) members() (all []*pb.Member) {
 			r = memberRecord{Name: defaultName(m.ID), ClientURLs: s.config.endpointURLs(m.ID)}
 		}
 		if !reaches(r.PeerURLs, m.Address) {
-			r.PeerURLs = []string{"tenet://" + m.Address}
+			r.PeerURLs = []string{unknownScheme + "://" + m.Address}
 		}
 		if m.Kind == replicated.Witness.String() {
 			r.ClientURLs = nil
@@ -161,7 +161,7 @@ func (s cluster) MemberList(ctx context.Context, r *pb.MemberListRequest) (*pb.M
 	if err := s.read(ctx, !r.Linearizable, func(*kv.State) {}); err != nil {
 		return nil, err
 	}
-	return &pb.MemberListResponse{Header: s.header(s.revision()), Members: s.members()}, nil
+	return &pb.MemberListResponse{Header: s.header(s.revision()), Members: s.listedMembers()}, nil
 }
 
 // reconfigure runs an administrator's change of the membership, between two
@@ -236,7 +236,7 @@ func (s cluster) MemberAdd(ctx context.Context, r *pb.MemberAddRequest) (*pb.Mem
 		return nil, err
 	}
 	return &pb.MemberAddResponse{
-		Header: s.header(s.revision()), Members: s.members(),
+		Header: s.header(s.revision()), Members: s.listedMembers(),
 		Member: &pb.Member{ID: uint64(added.ID), PeerURLs: r.PeerURLs, IsLearner: r.IsLearner},
 	}, nil
 }
@@ -294,7 +294,7 @@ func (s cluster) MemberRemove(ctx context.Context, r *pb.MemberRemoveRequest) (*
 	if err != nil {
 		return nil, err
 	}
-	return &pb.MemberRemoveResponse{Header: s.header(s.revision()), Members: s.members()}, nil
+	return &pb.MemberRemoveResponse{Header: s.header(s.revision()), Members: s.listedMembers()}, nil
 }
 
 // checkQuorumWithout returns etcd's error if this member is not connected to a
@@ -338,7 +338,7 @@ func (s cluster) MemberUpdate(ctx context.Context, r *pb.MemberUpdateRequest) (*
 	if err != nil {
 		return nil, err
 	}
-	return &pb.MemberUpdateResponse{Header: s.header(s.revision()), Members: s.members()}, nil
+	return &pb.MemberUpdateResponse{Header: s.header(s.revision()), Members: s.listedMembers()}, nil
 }
 
 func (s cluster) MemberPromote(ctx context.Context, r *pb.MemberPromoteRequest) (*pb.MemberPromoteResponse, error) {
@@ -357,7 +357,7 @@ func (s cluster) MemberPromote(ctx context.Context, r *pb.MemberPromoteRequest) 
 	if err != nil {
 		return nil, err
 	}
-	return &pb.MemberPromoteResponse{Header: s.header(s.revision()), Members: s.members()}, nil
+	return &pb.MemberPromoteResponse{Header: s.header(s.revision()), Members: s.listedMembers()}, nil
 }
 
 // caughtUp reports whether a member is running and has 90 % of the log, which is

@@ -73,15 +73,32 @@ func (n *Network) Dial(ctx context.Context, address string) (net.Conn, error) {
 func (n *Network) usesTLS(address string) (required, tries bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	secure, known := n.list.Peers[address]
-	if !known {
-		secure = n.secure
-	}
+	secure := n.expectsTLS(address)
 	tries, rejected := n.nextTLS[address]
 	if !rejected {
 		tries = secure
 	}
 	return secure && n.secure || n.onlyTLS, tries
+}
+
+// expectsTLS reports whether a peer is listed as https. One that is not listed is
+// taken to listen like this member. The caller holds mu.
+func (n *Network) expectsTLS(address string) bool {
+	secure, known := n.list.Peers[address]
+	if !known {
+		return n.secure
+	}
+	return secure
+}
+
+// Scheme returns the scheme that is expected of a peer: http or https.
+func (n *Network) Scheme(address string) string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.onlyTLS || n.expectsTLS(address) {
+		return "https"
+	}
+	return "http"
 }
 
 func (n *Network) setNext(address string, tls bool) {

@@ -1,0 +1,47 @@
+package server
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/kv/server/internal/peertls"
+)
+
+func TestAFounderThatHasNotStartedIsListedWithTheClustersScheme(t *testing.T) {
+	for _, scheme := range []string{"http", "https", "tenet"} {
+		synctest.Test(t, func(t *testing.T) {
+			c, config := unstarted(t, Config{})
+			for id := uint64(1); id <= 2; id++ {
+				if scheme != "tenet" { // which is the default
+					config.PeerURLs = []string{fmt.Sprintf("%s://node%d:2380", scheme, id)}
+				}
+				c.add(id, config)
+			}
+			ctx, first := t.Context(), c.servers[0]
+			require.NoError(t, first.Ready(ctx))
+			conn := c.dial(first)
+
+			want := []string{scheme + "://node3:2380"}
+			require.Equal(t, want, must(conn.MemberList(ctx)).Members[2].PeerURLs)
+			added := must(conn.MemberAddAsLearner(ctx, []string{"http://node4:2380"}))
+			require.Equal(t, want, added.Members[2].PeerURLs, "etcdctl prints these as --initial-cluster")
+
+			_, followed := first.peerURLs()
+			require.Contains(t, followed, []string{"tenet://node3:2380"}, "the peer network gets no assumed scheme")
+		})
+	}
+}
+
+func TestTheAssumedSchemeIsThatOfTheInitialCluster(t *testing.T) {
+	s := new(Server)
+	s.config.PeerURLs = []string{"http://node1:2380"}
+	network := peertls.New(nil, false, nil)
+	s.config.Node.Network = network
+	require.True(t, network.Follow(s.config.PeerURLs, [][]string{{"https://node2:2380"}}))
+
+	require.Equal(t, "https", s.assumedScheme("node2:2380"))
+	require.Equal(t, "http", s.assumedScheme("node3:2380"))
+}
