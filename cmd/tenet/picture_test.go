@@ -3,12 +3,14 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/check/diagram"
+	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/systems"
 	"github.com/tenet-go/tenet/internal/sample"
 )
@@ -65,4 +67,24 @@ func TestPicturesDoNotChangeClusterRuns(t *testing.T) {
 		}
 		require.Positive(t, delivered, s.Name)
 	}
+}
+
+// The run is longer than the window, so it has states from before that too.
+func TestAPictureDescribesEachStateThatItShows(t *testing.T) {
+	all := systems.All()
+	s := all[slices.IndexFunc(all, func(s *sim.System) bool { return s.Name == "causal" })]
+	plan := s.Draw(2)
+	plan.Settings["nodes"] = "3"
+	d, _ := s.Diagram(plan)
+
+	beforeWindow := 0
+	for _, step := range d.Steps {
+		for _, state := range step.States {
+			require.NotEmpty(t, state.Lines, "%s at %s", state.Name, step.Label)
+		}
+		if step.Label == "…" {
+			beforeWindow = len(step.States)
+		}
+	}
+	require.Positive(t, beforeWindow)
 }

@@ -32,11 +32,18 @@ type drawing struct {
 	before  []diagram.State
 	omitted int
 	stopped bool // at the violation
+
+	// Describing a machine takes time in proportion to its data, so only the states
+	// that the diagram shows are described. They are numbered from 1.
+	states       int
+	wanted       map[int]bool
+	beforeWindow map[string]int // the number of each state in before, by name
 }
 
 type event struct {
 	diagram.Step
 	by       *audit // of a step of a machine
+	state    int    // the number of its state, or 0 if that needs no description
 	received *message
 	sent     []message
 }
@@ -48,8 +55,12 @@ type message struct {
 
 // Diagram runs a plan, and draws the run up to its violation or its end.
 func (s *System) Diagram(p Plan) (*diagram.Diagram, *Result) {
-	g := &drawing{hosts: map[machine.NodeID]string{}}
-	r := s.runWith(context.Background(), p, io.Discard, g)
+	g, r := s.record(p, nil)
+	// Which states are shown is known only at the end, so a second run describes them.
+	escaped := r.Violation != nil && r.Violation.Escaped()
+	if !escaped && g.states > 0 {
+		g, r = s.record(p, g.shownStates())
+	}
 	d := &diagram.Diagram{
 		Title: fmt.Sprintf("%s, seed %d", s.Name, p.Seed), Verdict: diagram.NoViolation, Reason: "All checks of this run have passed.",
 		Facts: []diagram.Fact{{Name: "virtual time", Value: r.Elapsed.String()}, {Name: "trace", Value: fmt.Sprintf("%016x", r.Trace)}},
@@ -64,6 +75,24 @@ func (s *System) Diagram(p Plan) (*diagram.Diagram, *Result) {
 	}
 	g.finish(d)
 	return d, r
+}
+
+// record runs a plan, and describes the states whose numbers are wanted.
+func (s *System) record(p Plan, wanted map[int]bool) (*drawing, *Result) {
+	g := &drawing{hosts: map[machine.NodeID]string{}, wanted: wanted, beforeWindow: map[string]int{}}
+	return g, s.runWith(context.Background(), p, io.Discard, g)
+}
+
+// shownStates returns the numbers of the states in the window and at its beginning.
+func (g *drawing) shownStates() map[int]bool {
+	shown := map[int]bool{}
+	for _, number := range g.beforeWindow {
+		shown[number] = true
+	}
+	for _, e := range g.window {
+		shown[e.state] = true
+	}
+	return shown
 }
 
 func (g *drawing) finish(d *diagram.Diagram) {
@@ -127,6 +156,9 @@ func (w *World) draw(name string, kind diagram.Kind, action, detail string) *eve
 func (g *drawing) evict() {
 	e := g.window[0]
 	g.window, g.before = g.window[1:], diagram.Merge(g.before, e.States)
+	for _, state := range e.States {
+		g.beforeWindow[state.Name] = e.state
+	}
 	if e.Kind == diagram.Fault || e.Kind == diagram.Crash || e.Kind == diagram.Start {
 		e.States = nil // the later steps that replace them are omitted
 		if g.landmarks = append(g.landmarks, e); len(g.landmarks) <= maxLandmarks {
@@ -257,7 +289,12 @@ func (a *audit) drawStep(in machine.Input, m machine.Machine, out *machine.Outpu
 			fmt.Sprintf("%s in term %d, leader %d", s.Role, s.Term, s.Leader), fmt.Sprint("last index ", s.Last), fmt.Sprint("committed ", s.Committed),
 		}}}
 	case interface{ Describe() []string }:
-		e.States = []diagram.State{{Name: name, Lines: m.Describe()}}
+		w.drawing.states++
+		e.state = w.drawing.states
+		e.States = []diagram.State{{Name: name}}
+		if w.drawing.wanted[e.state] {
+			e.States[0].Lines = m.Describe()
+		}
 	}
 	if e.States != nil && !slices.Contains(w.drawing.groups, name) {
 		w.drawing.groups = append(w.drawing.groups, name)
