@@ -118,8 +118,12 @@ func (s *Server) promoteSelf() error {
 	return nil
 }
 
-// members returns the members in the local state.
-func (s *Server) members() (all []*pb.Member) {
+// members returns the members in the local state, for a response. A founder has no
+// peer URL until it has started, and etcd's clients reject unknownScheme.
+func (s *Server) members() []*pb.Member { return s.membersWith(s.assumedScheme) }
+
+// membersWith takes the scheme for the address of a member that has no peer URL.
+func (s *Server) membersWith(scheme func(address string) string) (all []*pb.Member) {
 	table := s.meta.Table()
 	node, _ := s.node.Status() // the members are always set
 	for _, m := range node.Members {
@@ -130,7 +134,7 @@ func (s *Server) members() (all []*pb.Member) {
 			r = memberRecord{Name: defaultName(m.ID), ClientURLs: s.config.endpointURLs(m.ID)}
 		}
 		if !reaches(r.PeerURLs, m.Address) {
-			r.PeerURLs = []string{unknownScheme + "://" + m.Address}
+			r.PeerURLs = []string{scheme(m.Address) + "://" + m.Address}
 		}
 		if m.Kind == replicated.Witness.String() {
 			r.ClientURLs = nil
@@ -161,7 +165,7 @@ func (s cluster) MemberList(ctx context.Context, r *pb.MemberListRequest) (*pb.M
 	if err := s.read(ctx, !r.Linearizable, func(*kv.State) {}); err != nil {
 		return nil, err
 	}
-	return &pb.MemberListResponse{Header: s.header(s.revision()), Members: s.listedMembers()}, nil
+	return &pb.MemberListResponse{Header: s.header(s.revision()), Members: s.members()}, nil
 }
 
 // reconfigure runs an administrator's change of the membership, between two
@@ -236,7 +240,7 @@ func (s cluster) MemberAdd(ctx context.Context, r *pb.MemberAddRequest) (*pb.Mem
 		return nil, err
 	}
 	return &pb.MemberAddResponse{
-		Header: s.header(s.revision()), Members: s.listedMembers(),
+		Header: s.header(s.revision()), Members: s.members(),
 		Member: &pb.Member{ID: uint64(added.ID), PeerURLs: r.PeerURLs, IsLearner: r.IsLearner},
 	}, nil
 }
@@ -294,7 +298,7 @@ func (s cluster) MemberRemove(ctx context.Context, r *pb.MemberRemoveRequest) (*
 	if err != nil {
 		return nil, err
 	}
-	return &pb.MemberRemoveResponse{Header: s.header(s.revision()), Members: s.listedMembers()}, nil
+	return &pb.MemberRemoveResponse{Header: s.header(s.revision()), Members: s.members()}, nil
 }
 
 // checkQuorumWithout returns etcd's error if this member is not connected to a
@@ -338,7 +342,7 @@ func (s cluster) MemberUpdate(ctx context.Context, r *pb.MemberUpdateRequest) (*
 	if err != nil {
 		return nil, err
 	}
-	return &pb.MemberUpdateResponse{Header: s.header(s.revision()), Members: s.listedMembers()}, nil
+	return &pb.MemberUpdateResponse{Header: s.header(s.revision()), Members: s.members()}, nil
 }
 
 func (s cluster) MemberPromote(ctx context.Context, r *pb.MemberPromoteRequest) (*pb.MemberPromoteResponse, error) {
@@ -357,7 +361,7 @@ func (s cluster) MemberPromote(ctx context.Context, r *pb.MemberPromoteRequest) 
 	if err != nil {
 		return nil, err
 	}
-	return &pb.MemberPromoteResponse{Header: s.header(s.revision()), Members: s.listedMembers()}, nil
+	return &pb.MemberPromoteResponse{Header: s.header(s.revision()), Members: s.members()}, nil
 }
 
 // caughtUp reports whether a member is running and has 90 % of the log, which is

@@ -3,8 +3,6 @@ package server
 import (
 	"strings"
 
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
-
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/kv/server/internal/peertls"
 )
@@ -12,28 +10,18 @@ import (
 // unknownScheme is in the peer URL of a member that has not published one.
 const unknownScheme = "tenet"
 
-// listedMembers returns the members for a response. etcd's clients reject
-// unknownScheme, which a founder has until it has started.
-func (s *Server) listedMembers() []*pb.Member {
-	members := s.members()
-	for _, m := range members {
-		if address, unknown := strings.CutPrefix(m.PeerURLs[0], unknownScheme+"://"); unknown {
-			m.PeerURLs = []string{s.assumedScheme(address) + "://" + address}
-		}
-	}
-	return members
-}
-
 // assumedScheme returns the scheme that this server expects at a peer's address.
 func (s *Server) assumedScheme(address string) string {
 	if network, is := s.config.Node.Network.(*peertls.Network); is {
 		return network.Scheme(address)
 	}
-	if len(s.config.PeerURLs) == 0 {
-		return unknownScheme
+	for _, url := range s.config.PeerURLs {
+		own, _, _ := strings.Cut(url, "://")
+		if own == "http" || own == "https" {
+			return own
+		}
 	}
-	own, _, _ := strings.Cut(s.config.PeerURLs[0], "://")
-	return own
+	return unknownScheme
 }
 
 // followPeerURLs passes the member list to the peer network until the server stops.
@@ -64,7 +52,9 @@ func (s *Server) followPeerURLs(network *peertls.Network) {
 
 // peerURLs returns the URLs of this member and of the others, in the local state.
 func (s *Server) peerURLs() (own []string, peers [][]string) {
-	for _, m := range s.members() {
+	// The network would store an assumed scheme as a known one.
+	assumeNothing := func(string) string { return unknownScheme }
+	for _, m := range s.membersWith(assumeNothing) {
 		if m.ID == uint64(s.config.Node.ID) {
 			own = m.PeerURLs
 		} else {

@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 
 	"github.com/tenet-go/tenet/kv/server/internal/peertls"
 )
@@ -26,7 +27,10 @@ func TestAFounderThatHasNotStartedIsListedWithTheClustersScheme(t *testing.T) {
 
 			want := []string{scheme + "://node3:2380"}
 			require.Equal(t, want, must(conn.MemberList(ctx)).Members[2].PeerURLs)
-			added := must(conn.MemberAddAsLearner(ctx, []string{"http://node4:2380"}))
+			given := []string{"tenet://node4:2380", "tenet://other:2380"}
+			raw := pb.NewClusterClient(conn.ActiveConnection()) // conn would reject these URLs
+			added := must(raw.MemberAdd(ctx, &pb.MemberAddRequest{PeerURLs: given, IsLearner: true}))
+			require.Equal(t, given, added.Members[3].PeerURLs)
 			require.Equal(t, want, added.Members[2].PeerURLs, "etcdctl prints these as --initial-cluster")
 
 			_, followed := first.peerURLs()
@@ -44,4 +48,10 @@ func TestTheAssumedSchemeIsThatOfTheInitialCluster(t *testing.T) {
 
 	require.Equal(t, "https", s.assumedScheme("node2:2380"))
 	require.Equal(t, "http", s.assumedScheme("node3:2380"))
+}
+
+func TestNoSchemeIsAssumedFromAnAddress(t *testing.T) {
+	s := new(Server)
+	s.config.PeerURLs = []string{"node1:2380"}
+	require.Equal(t, unknownScheme, s.assumedScheme("node2:2380"))
 }
