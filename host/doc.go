@@ -28,9 +28,7 @@
 //   - A failed write stops the host, and [Host.Err] returns the cause. After a
 //     restart, the machine recovers from its durable records.
 //   - A disk that stalls for [Config.StallTimeout] pauses all groups, as if the
-//     process were stopped, so that other nodes can take over. To keep them
-//     awake, a machine's messages are dropped while it has a write in flight and
-//     its method Quiet, if it has one, returns true.
+//     process were stopped, so that other nodes can take over.
 //   - The monotonic clock drives timers, and supplies the clock readings of a
 //     machine.Clocked protocol.
 //   - A node stops with [ErrTwoClusters] or [ErrRejected] if its peers show that

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/replicated/internal/view"
 )
 
@@ -86,4 +88,15 @@ func (n *Node) wake(v *view.View) {
 	if v.Quiet {
 		n.requests.Post(n.log.ReadIndex())
 	}
+}
+
+// Wake lets the host keep the group awake while a write is in flight. It is called
+// within a burst, when the view is not yet up to date.
+func (n application) Wake(_ private.Key, m machine.Machine) (wasQuiet bool) {
+	node, isRaft := m.(*raft.Node)
+	if !isRaft || !node.Quiet() {
+		return false
+	}
+	n.requests.Post(n.log.ReadIndex())
+	return true
 }

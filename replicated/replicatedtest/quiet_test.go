@@ -51,3 +51,25 @@ func stallTheQuietLeader(t *testing.T, c *replicatedtest.Cluster) {
 	require.Equal(t, before, after, "the group is quiet again")
 	countTo(t, c.Node(old), 3)
 }
+
+func TestAQuietGroupKeepsItsLeaderUntilStallTimeout(t *testing.T) {
+	for _, leases := range []bool{false, true} {
+		configure := func(c *replicated.Config) {
+			c.Quiet = true
+			c.StallTimeout = time.Minute
+			c.Leases = leases
+		}
+		run(t, configure, func(t *testing.T, c *replicatedtest.Cluster) {
+			countTo(t, c.Node(1), 1)
+			follower, _ := followers(c)
+			leader, before := c.Node(c.Leader()).Leader()
+
+			c.Disk(leader).Stall("*/*")
+			defer c.Disk(leader).Resume()
+			countTo(t, c.Node(leader), 2)
+			time.Sleep(50 * time.Second) // virtual
+			_, after := c.Node(follower).Leader()
+			require.Equal(t, before, after, "the term")
+		})
+	}
+}

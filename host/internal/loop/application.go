@@ -38,3 +38,10 @@ type withholder interface {
 	// Withholds is called for each message.
 	Withholds(_ private.Key, to machine.NodeID) bool
 }
+
+// waker is an Application whose machine goes quiet when it is idle, and tells its peers
+// to do the same.
+type waker interface {
+	// Wake reports whether the machine is quiet, and if so queues an input that wakes it.
+	Wake(_ private.Key, m machine.Machine) (wasQuiet bool)
+}

@@ -34,11 +34,6 @@ type Network interface {
 	SendPart(to machine.NodeID, channel uint64, m machine.Data, length uint64, open func() (io.ReadCloser, error))
 }
 
-// sleeper is a machine that stops its timers while it is idle, as raft.Node can.
-type sleeper interface {
-	Quiet() bool
-}
-
 // Config connects a Loop to its host.
 type Config struct {
 	Node     machine.NodeID
@@ -75,7 +70,6 @@ type Loop struct {
 	leaseholder    machine.Leaseholder
 	auditor        machine.Auditor
 	snapshotSender machine.SnapshotSender
-	sleeper        sleeper
 	clocked        bool // the protocol is a machine.Clocked
 	// reading and out are reused, so that a step allocates neither.
 	reading machine.At
@@ -86,6 +80,7 @@ type Loop struct {
 	mediator   mediator
 	postponer  postponer
 	withholder withholder
+	waker      waker
 
 	summarizer *summary.Summarizer
 	timers     *timers.Set
@@ -123,7 +118,6 @@ func New(rt *sched.Scheduler, c Config) *Loop {
 	})
 	l.auditor, _ = l.machine.(machine.Auditor)
 	l.snapshotSender, _ = l.machine.(machine.SnapshotSender)
-	l.sleeper, _ = l.machine.(sleeper)
 	_, l.clocked = c.Protocol.(machine.Clocked)
 	if l.clocked {
 		// A lease ends at a reading of the machine's clock.
@@ -141,6 +135,7 @@ func (l *Loop) Run(app Application) {
 	l.mediator, _ = app.(mediator)
 	l.postponer, _ = app.(postponer)
 	l.withholder, _ = app.(withholder)
+	l.waker, _ = app.(waker)
 
 	defer l.stop()
 	if l.tap != nil {

@@ -12,9 +12,7 @@ func (l *Loop) executeOutput() {
 	if len(out.Records) > 0 {
 		l.write(out.Seq, out.Records)
 	}
-	if l.sleepsTooEarly() {
-		out.Sends = out.Sends[:0] // as if the network had lost them
-	}
+	l.stayAwakeWhileWriting()
 	for _, s := range out.Sends {
 		l.schedule(effect{after: s.After, to: s.To, message: s.Message})
 	}
@@ -27,11 +25,17 @@ func (l *Loop) executeOutput() {
 	l.timers.Change(out.Timers)
 }
 
-// sleepsTooEarly reports whether the machine has gone quiet with a write in flight. Its
-// peers must not go quiet too: if the write stalls, they would not notice the pause. If
-// the write ends, that wakes the machine, and it tries again later.
-func (l *Loop) sleepsTooEarly() bool {
-	return l.issued != l.durable && l.sleeper != nil && l.sleeper.Quiet()
+// stayAwakeWhileWriting keeps a group from going quiet with a write in flight. If that
+// write stalled, quiet peers would not notice the pause.
+func (l *Loop) stayAwakeWhileWriting() {
+	if l.waker == nil || l.issued == l.durable || len(l.out.Sends) == 0 {
+		return
+	}
+	wasQuiet := l.waker.Wake(private.Key{}, l.machine)
+	if wasQuiet {
+		// Waking is not enough, because the pause may come first.
+		l.out.Sends = l.out.Sends[:0]
+	}
 }
 
 // write gives a batch to the log, and does not wait for the disk.

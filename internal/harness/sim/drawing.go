@@ -53,7 +53,8 @@ type message struct {
 	from, to   int // lanes
 }
 
-// Diagram runs a plan, and draws the run up to its violation or its end.
+// Diagram runs a plan, and draws the run up to its violation or its end. It runs the
+// plan twice if the system has machines other than replicated logs.
 func (s *System) Diagram(p Plan) (*diagram.Diagram, *Result) {
 	g, r := s.record(p, nil)
 	// Which states are shown is known only at the end, so a second run describes them.
