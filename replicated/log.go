@@ -203,10 +203,18 @@ func membersKnownTo(m machine.Machine) uint64 {
 	return math.MaxUint64 // the members are fixed
 }
 
+// raftMachine is a Raft node, or the machine of a custom [Log] that embeds one.
+type raftMachine interface {
+	Configuration() (raft.Configuration, raft.Index)
+	Quiet() bool
+}
+
+var _ raftMachine = (*raft.Node)(nil)
+
 // catchingUpTo returns the goal of a Raft node's membership change while that waits
 // for nodes to catch up, or nil. The leader completes it without another request.
 func catchingUpTo(m machine.Machine) []Member {
-	if node, is := m.(*raft.Node); is {
+	if node, is := m.(raftMachine); is {
 		if c, _ := node.Configuration(); c.Phase == raft.CatchingUp {
 			return c.New
 		}

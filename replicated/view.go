@@ -6,7 +6,6 @@ import (
 
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/replicated/internal/view"
 )
 
@@ -93,7 +92,7 @@ func (n *Node) wake(v *view.View) {
 // Wake lets the host keep the group awake while a write is in flight. It is called
 // within a burst, when the view is not yet up to date.
 func (n application) Wake(_ private.Key, m machine.Machine) (wasQuiet bool) {
-	node, isRaft := m.(*raft.Node)
+	node, isRaft := m.(raftMachine)
 	if !isRaft || !node.Quiet() {
 		return false
 	}

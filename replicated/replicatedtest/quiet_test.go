@@ -7,8 +7,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // The followers get no request here, and their connections to the leader stay up.
@@ -26,6 +29,29 @@ func TestAQuietGroupReplacesAStalledLeader(t *testing.T) {
 			})
 		}
 	}
+}
+
+// wrappedRaft is a log as a user might write it, to observe the steps of Raft.
+type wrappedRaft struct{ *raft.Protocol }
+
+func (p wrappedRaft) Recover(id machine.NodeID, storage machine.Durable, out *machine.Output) machine.Machine {
+	node := p.Protocol.Recover(id, storage, out).(*raft.Node)
+	return struct{ *raft.Node }{node}
+}
+
+func TestAQuietGroupOfWrappedMachinesReplacesAStalledLeader(t *testing.T) {
+	configure := func(c *replicated.Config) {
+		c.Quiet = true
+		c.ElectionTimeout = 300 * time.Millisecond
+		c.Log = func(config replicated.LogConfig) (replog.Protocol, error) {
+			protocol, err := replicated.Raft(config)
+			if err != nil {
+				return nil, err
+			}
+			return wrappedRaft{protocol.(*raft.Protocol)}, nil
+		}
+	}
+	run(t, configure, stallTheQuietLeader)
 }
 
 func stallTheQuietLeader(t *testing.T, c *replicatedtest.Cluster) {
