@@ -45,12 +45,19 @@ func (a *Account) kindOf(op *history.Operation) (reads, writes bool) {
 		return false, true
 	case action.Op == model.Insert, action.Op == model.Remove && a.builtIn == "set":
 		return !action.B.IsNil(), true // a set may report whether it changed
-	case action.Op == model.Other && a.builtIn == "counter":
+	case a.builtIn == "counter" && a.isAddition(&done):
 		return op.Status == history.OK && op.Output.Kind() == history.KindInt && a.returnsSum(op), true
 	case action.Op == model.Other && a.builtIn == "kv":
 		return action.A.IsNil(), true // only an append has an argument in A
 	}
 	return true, action.Op != model.Skip && !action.ReadOnly
+}
+
+// isAddition reports whether a successful operation of a counter is an addition.
+// That includes an addition of 0, which the model skips.
+func (a *Account) isAddition(op *history.Operation) bool {
+	action, err := a.subject.Model.Decode(op)
+	return err == nil && action.Op != model.Read
 }
 
 func (a *Account) returnsSum(op *history.Operation) bool {
