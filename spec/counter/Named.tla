@@ -58,17 +58,17 @@ Completed(s) ==
         ELSE IF s.roster[n] \in {Leaving, Evicted} THEN Left
         ELSE s.roster[n]]
 
-RECURSIVE AdvanceFrom(_)
+RECURSIVE Advance(_)
 AdvanceFrom(s) ==
     LET all == {Report(s)} \cup {s.reports[m] : m \in Members(s) \ {s.id}}
         epoch == Least({r.epoch : r \in all})
         closed == Least({r.closed : r \in all})
     IN IF ~Runs(s) \/ epoch = 0 THEN s
-       ELSE IF s.target = 0 THEN AdvanceFrom([s EXCEPT !.target = s.epoch + 2])
-       ELSE IF s.closed < epoch THEN AdvanceFrom([s EXCEPT !.closed = epoch])
-       ELSE IF s.final < closed THEN AdvanceFrom([s EXCEPT !.final = closed])
-       ELSE IF s.closed = s.epoch /\ s.epoch < s.target THEN AdvanceFrom([s EXCEPT !.epoch = @ + 1])
-       ELSE IF Settled(s) /\ Completed(s) # s.roster /\ Completed(s)[s.id] = Active THEN AdvanceFrom(SetRoster(s, Completed(s)))
+       ELSE IF s.target = 0 THEN Advance([s EXCEPT !.target = s.epoch + 2])
+       ELSE IF s.closed < epoch THEN Advance([s EXCEPT !.closed = epoch])
+       ELSE IF s.final < closed THEN Advance([s EXCEPT !.final = closed])
+       ELSE IF s.closed = s.epoch /\ s.epoch < s.target THEN Advance([s EXCEPT !.epoch = @ + 1])
+       ELSE IF Settled(s) /\ Completed(s) # s.roster /\ Completed(s)[s.id] = Active THEN Advance(SetRoster(s, Completed(s)))
        ELSE s
 
 \* The same as AdvanceFrom(state). Under ENABLED, TLC evaluates an argument again at each
