@@ -12,10 +12,13 @@ import (
 type kind struct {
 	function      string
 	reads, writes bool
+	// addsZero sets apart an addition that cannot change a counter.
+	addsZero bool
 }
 
 func kindOf(op history.Operation) kind {
 	k := kind{function: op.F}
+	k.addsZero = op.F == "add" && op.Input == history.Int(0)
 	if op.F != "txn" {
 		return k
 	}

@@ -27,7 +27,7 @@ func (a *Account) observeSight(op *history.Operation) {
 	case !HasEnded(op):
 	case reads:
 		s.failedReads++
-	default:
+	case writes:
 		s.failedWrites++
 	}
 }
@@ -46,7 +46,7 @@ func (a *Account) kindOf(op *history.Operation) (reads, writes bool) {
 	case action.Op == model.Insert, action.Op == model.Remove && a.builtIn == "set":
 		return !action.B.IsNil(), true // a set may report whether it changed
 	case a.builtIn == "counter" && a.isAddition(&done):
-		return op.Status == history.OK && op.Output.Kind() == history.KindInt && a.returnsSum(op), true
+		return a.returnsSum(op), action.Op != model.Skip
 	case action.Op == model.Other && a.builtIn == "kv":
 		return action.A.IsNil(), true // only an append has an argument in A
 	}
@@ -60,7 +60,15 @@ func (a *Account) isAddition(op *history.Operation) bool {
 	return err == nil && action.Op != model.Read
 }
 
+// returnsSum reports whether the result of an addition is a value of the counter.
 func (a *Account) returnsSum(op *history.Operation) bool {
+	if op.Status != history.OK || op.Output.Kind() != history.KindInt {
+		return false
+	}
+	if chosen, _ := a.chosen.Answer(topics[addResults]); chosen != "" {
+		return chosen != "ignored"
+	}
+	// Jepsen repeats the argument as the result.
 	return op.Output != op.Input || op.Hint == history.HintResult
 }
 
