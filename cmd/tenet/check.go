@@ -313,18 +313,28 @@ func (f *checkFlags) newModel(r *report) (model.Model, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.Format == string(format.KVLog) && r.Model == "kv" && !o.HasInit && !readsNil(r.history) && !beginsInUse(r.history) {
+	if r.Format == string(format.KVLog) && r.Model == "kv" && !o.HasInit && !findsNil(r.history) && !beginsInUse(r.history) {
 		o.Init, o.HasInit = history.String(""), true
 		r.assume([]history.Assumption{{Text: `keys start as "", as in Porcupine; --init overrides this`}})
 	}
 	return model.New(r.Model, o)
 }
 
-// readsNil reports whether an operation returned nil. A store that begins with
-// empty strings never does.
-func readsNil(h *history.History) bool {
-	return h != nil && slices.ContainsFunc(h.Operations, func(op history.Operation) bool {
-		return op.Status == history.OK && (op.F == "get" || op.F == "read") && op.Output.IsNil()
+// findsNil reports whether a call of model kv found nil in a key. In a store that
+// begins with empty strings, none does.
+func findsNil(h *history.History) bool {
+	if h == nil {
+		return false
+	}
+	// A call such as put-if-absent finds the initial value, and must not count.
+	m, err := model.New("kv", model.Options{Init: history.String(""), HasInit: true})
+	if err != nil {
+		return false
+	}
+	return slices.ContainsFunc(h.Operations, func(op history.Operation) bool {
+		action, err := m.Decode(&op)
+		sawA := action.Op == model.Read || action.Op == model.CAS
+		return err == nil && op.Status == history.OK && sawA && action.A.IsNil()
 	})
 }
 

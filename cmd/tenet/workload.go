@@ -151,3 +151,10 @@ func (f *checkFlags) verdictStands(r *report, v workload.Verdict) error {
 	}
 	return fmt.Errorf("%s does not apply to --model %s, and might change the verdict on this history: omit the flag, or use another model", flag, r.Model)
 }
+
+// readsNil reports whether a read returned nil.
+func readsNil(h *history.History) bool {
+	return h != nil && slices.ContainsFunc(h.Operations, func(op history.Operation) bool {
+		return op.Status == history.OK && (op.F == "get" || op.F == "read") && op.Output.IsNil()
+	})
+}

@@ -25,7 +25,7 @@ import (
 // Check decides which levels of isolation explain the history h. It returns an
 // error if the options are wrong, or if an operation is not a transaction of
 // the model (*history.Error). When the time or ctx ends, the verdict says what
-// is known so far. A level is also undecided if no transaction succeeded, or if h
+// is known so far. A level is also undecided if the verdict is [Verdict.Vacuous], or if h
 // supports readings with different outcomes, which [history.Readings] settles.
 func Check(ctx context.Context, h *history.History, o Options) (*Verdict, error) {
 	start := time.Now()
@@ -57,13 +57,10 @@ func checkReading(ctx context.Context, h *history.History, level isolation.Level
 	c.verdict = &Verdict{Model: o.Model, Level: level, History: decoded}
 	c.run(ctx)
 	c.conclude()
-	missing := "transaction"
-	if c.verdict.unread = !vacuous(decoded) && allReadsFailed(decoded); c.verdict.unread {
-		missing = "read"
-	}
+	c.verdict.missing = missingKind(decoded)
 	if c.verdict.Vacuous() {
 		for i := range c.verdict.Levels {
-			c.verdict.doubt(i, account.NothingSucceeded(missing))
+			c.verdict.doubt(i, account.NothingSucceeded(c.verdict.missing))
 		}
 	}
 	return c.verdict, nil

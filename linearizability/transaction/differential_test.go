@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/internal/selftest/failedcalls"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/transaction"
@@ -228,6 +229,9 @@ func (s *small) askCheck() error {
 	}
 	if len(v.Levels) != len(s.levels()) {
 		return fmt.Errorf("Check has %d levels, expected %d", len(v.Levels), len(s.levels()))
+	}
+	if v.Vacuous() && len(s.source.Operations) > 0 && !failedcalls.AllOfOneKind(s.source) {
+		return fmt.Errorf("every kind of transaction has succeeded, and yet Check says: %s", v.Why)
 	}
 	for _, row := range v.Levels {
 		want := engine.Invalid

@@ -41,7 +41,8 @@ type Verdict struct {
 	// Elapsed is the time that checking took.
 	Elapsed time.Duration
 
-	unread bool // all transactions with a read have failed
+	// missing is "transaction", "read" or "write" if all of that kind have failed.
+	missing string
 }
 
 // LevelVerdict is the outcome for one level.
@@ -72,8 +73,22 @@ type Finding struct {
 const MaxFindings = 4
 
 // Vacuous reports whether no transaction succeeded, or none of those with a
-// read. Every level is then undecided.
-func (v *Verdict) Vacuous() bool { return vacuous(v.History) || v.unread }
+// read, or none of two or more with a write while the reads saw only initial
+// values. Every level is then undecided.
+func (v *Verdict) Vacuous() bool { return vacuous(v.History) || v.missing != "" }
+
+// missingKind returns the kind of call that h lacks to be evidence, or "".
+func missingKind(h *txn.History) string {
+	switch {
+	case vacuous(h):
+		return "transaction"
+	case allReadsFailed(h):
+		return "read"
+	case allWritesFailed(h):
+		return "write"
+	}
+	return ""
+}
 
 // vacuous reports whether no transaction of h succeeded.
 func vacuous(h *txn.History) bool {
@@ -95,6 +110,27 @@ func allReadsFailed(h *txn.History) bool {
 		failed = failed || account.HasEnded(&op)
 	}
 	return failed
+}
+
+// allWritesFailed reports whether transactions tried to write, and nothing shows
+// that a key has ever changed. Reads of the initial values satisfy every level.
+func allWritesFailed(h *txn.History) bool {
+	isWrite := func(op txn.Op) bool { return op.Kind != txn.Read }
+	showsChange := func(op txn.Op) bool { return isWrite(op) || op.Version != txn.Initial }
+	failed := 0
+	for _, t := range h.Txns {
+		if t.Status == history.OK {
+			if slices.ContainsFunc(t.Ops, showsChange) {
+				return false
+			}
+			continue
+		}
+		call := h.Source.At(t.Source)
+		if slices.ContainsFunc(t.Ops, isWrite) && account.HasEnded(&call) {
+			failed++
+		}
+	}
+	return failed >= account.LeastFailedWrites
 }
 
 // Strongest returns the levels that hold and are not implied by another level

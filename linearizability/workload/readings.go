@@ -1,14 +1,12 @@
 package workload
 
 import (
-	"strings"
-
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/account"
 )
 
-// updates are the functions whose results are not examined by default.
+// updates are the functions that change the system. By default, their results are not examined.
 var updates = []string{"add", "broadcast", "enqueue", "insert", "transfer", "write"}
 
 // runReadings checks the default reading of h, and compares its outcome with those
@@ -20,7 +18,7 @@ func (c *check) runReadings(h *history.History, o Options) (Verdict, error) {
 	if _, _, err := c.unknownOperations(h); err != nil {
 		return Verdict{}, err
 	}
-	a, h, err := account.Of(h, account.Subject{Updates: updates, Counter: strings.HasSuffix(c.name, "counter")})
+	a, h, err := account.Of(h, account.Subject{Updates: updates, Counter: c.isCounter()})
 	if err != nil {
 		return Verdict{}, err
 	}

@@ -172,6 +172,9 @@ func (c *check) runReading(reading account.Reading, o Options, examined []bool) 
 	if total.Outcome == engine.Valid && !slices.Contains(examined, true) && c.needsRead(h) {
 		total.Outcome, total.Why = engine.Undecided, account.NothingSucceeded("read")
 	}
+	if why := c.unobserved(h); total.Outcome == engine.Valid && why != "" {
+		total.Outcome, total.Why = engine.Undecided, why
+	}
 	return total, nil
 }
 

@@ -12,13 +12,13 @@ import (
 type kind struct {
 	function      string
 	reads, writes bool
-	// addsZero sets apart an addition that cannot change a counter.
-	addsZero bool
+	// idle sets apart a call that has the name of a write, but changes nothing.
+	idle bool
 }
 
 func kindOf(op history.Operation) kind {
 	k := kind{function: op.F}
-	k.addsZero = op.F == "add" && op.Input == history.Int(0)
+	k.idle = isIdle(op)
 	if op.F != "txn" {
 		return k
 	}
@@ -33,6 +33,20 @@ func kindOf(op history.Operation) kind {
 		}
 	}
 	return k
+}
+
+// isIdle reports whether op adds 0, or is a conditional write that keeps the value.
+func isIdle(op history.Operation) bool {
+	switch op.F {
+	case "add":
+		return op.Input == history.Int(0)
+	case "cas":
+		pair := op.Input.Elems()
+		return op.Output == history.Bool(false) || len(pair) == 2 && pair[0] == pair[1]
+	case "put-if-absent", "put-if-version", "put-if-revision", "delete-existing":
+		return op.Output == history.Bool(false)
+	}
+	return false
 }
 
 // AllOfOneKind reports whether h has a kind of call that never succeeded. A verdict

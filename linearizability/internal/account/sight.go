@@ -2,16 +2,23 @@ package account
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
+
+// LeastFailedWrites is how many writes must fail before a history without a successful
+// one is undecided. A single one may be a test that a failure has no effect.
+const LeastFailedWrites = 2
 
 // sightEvidence says whether a history shows anything of its object. Writes alone
 // fit every system, and so do reads of an object that nothing has changed.
 type sightEvidence struct {
 	read, readValue, wrote    bool // successfully
 	failedReads, failedWrites int
+	// A read of 0 or false shows a value only if a write may have stored it.
+	readZero, mayHaveWrittenZero bool
 }
 
 func (a *Account) observeSight(op *history.Operation) {
@@ -20,27 +27,51 @@ func (a *Account) observeSight(op *history.Operation) {
 		return
 	}
 	reads, writes := a.kindOf(op)
-	switch {
-	case op.Status == history.OK, a.maySucceed(op):
-		s.read, s.wrote = s.read || reads, s.wrote || writes
-		s.readValue = s.readValue || reads && showsValue(op.Output)
-	case !HasEnded(op):
-	case reads:
-		s.failedReads++
-	case writes:
-		s.failedWrites++
+	if op.Status == history.OK || a.maySucceed(op) {
+		s.read = s.read || reads
+		s.wrote = s.wrote || writes
+		s.readValue = s.readValue || reads && a.readsValue(op)
+		s.readZero = s.readZero || reads && isZero(op.Output)
+		return
 	}
+	if !HasEnded(op) {
+		return
+	}
+	if reads {
+		s.failedReads++
+	}
+	if writes && a.isFailedWrite(op, reads) {
+		s.failedWrites++
+		s.mayHaveWrittenZero = s.mayHaveWrittenZero || a.mayWriteZero(op)
+	}
+}
+
+// isFailedWrite reports whether a write that has ended without success shows a fault
+// of the system. A write that also reads is conditional, and a healthy system refuses
+// those too.
+func (a *Account) isFailedWrite(op *history.Operation, reads bool) bool {
+	switch a.builtIn {
+	case "multi-register": // its transactions read without a condition
+		return true
+	case "cas-register", "kv":
+		return !reads || op.Status == history.Info
+	}
+	// Timeouts do not count either: a refused acquire shows that one has taken the lock.
+	return !reads
 }
 
 // kindOf reports whether op would tell something about the state if it succeeded,
 // and whether it could change the state.
 func (a *Account) kindOf(op *history.Operation) (reads, writes bool) {
+	if a.builtIn == "multi-register" {
+		return a.kindOfTransaction(op)
+	}
 	done := *op
 	done.Status = history.OK
 	action := a.action(&done)
 	switch {
-	case a.builtIn == "multi-register":
-		return op.F == "read" || action.ReadOnly || HasRead(op.Input), !action.ReadOnly
+	case action.Op == model.RemoveEmpty: // it is not ReadOnly in an unordered queue
+		return true, false
 	case action.Op == model.Write, action.Op == model.Append:
 		return false, true
 	case action.Op == model.Insert, action.Op == model.Remove && a.builtIn == "set":
@@ -51,6 +82,17 @@ func (a *Account) kindOf(op *history.Operation) (reads, writes bool) {
 		return action.A.IsNil(), true // only an append has an argument in A
 	}
 	return true, action.Op != model.Skip && !action.ReadOnly
+}
+
+// kindOfTransaction is kindOf for multi-register.
+func (a *Account) kindOfTransaction(op *history.Operation) (reads, writes bool) {
+	// Of a call with an unknown outcome, the model keeps the writes and nothing else.
+	open := *op
+	open.Status = history.Info
+	writes = a.action(&open).Op != model.Skip
+
+	reads = isRead(op.F) || HasRead(op.Input)
+	return reads, writes
 }
 
 // isAddition reports whether a successful operation of a counter is an addition.
@@ -88,18 +130,58 @@ func (a *Account) maySucceed(op *history.Operation) bool {
 	return false
 }
 
-// showsValue reports whether a result differs from those of a new object.
-func showsValue(v history.Value) bool {
-	return !isBlank(v) && v != history.Int(0) && v != history.Bool(false)
+// readsValue reports whether a successful read has seen something that a new
+// object does not have.
+func (a *Account) readsValue(op *history.Operation) bool {
+	action := a.action(op)
+	switch {
+	case a.builtIn == "multi-register":
+		return ReadsRegister(op.Output)
+	case action.Op == model.Read && action.A.IsNil(): // the result may still have a version
+		return false
+	case action.Op == model.CASFailed: // it saw some other value than A
+		return isBlank(action.A)
+	}
+	return !isBlank(op.Output) && !isZero(op.Output)
 }
+
+// ReadsRegister reports whether a read of several registers has a value. Its result is a
+// map or a transaction, and both also name the registers that have none.
+func ReadsRegister(result history.Value) bool {
+	if result.Kind() == history.KindMap {
+		return slices.ContainsFunc(result.Entries(), func(e history.Entry) bool { return !e.Value.IsNil() })
+	}
+	return slices.ContainsFunc(result.Elems(), func(statement history.Value) bool {
+		parts := statement.Elems()
+		return len(parts) == 3 && !parts[2].IsNil()
+	})
+}
+
+// mayWriteZero reports whether op has an unknown outcome, and would store 0 or false.
+func (a *Account) mayWriteZero(op *history.Operation) bool {
+	if op.Status != history.Info {
+		return false
+	}
+	switch action := a.action(op); action.Op {
+	case model.Write:
+		return isZero(action.A)
+	case model.CAS:
+		return isZero(action.B)
+	}
+	return false
+}
+
+// isZero reports whether v is a value that some systems return for a new object.
+func isZero(v history.Value) bool { return v == history.Int(0) || v == history.Bool(false) }
 
 // unobserved returns why a valid history is no evidence, or "".
 func (a *Account) unobserved() string {
 	s := a.sight
+	changed := s.wrote || s.readValue || s.readZero && s.mayHaveWrittenZero
 	switch {
 	case !s.read && s.failedReads > 0:
 		return NothingSucceeded("read")
-	case !s.wrote && !s.readValue && s.failedWrites > 1: // one may be a test that a failure has no effect
+	case !changed && s.failedWrites >= LeastFailedWrites:
 		return NothingSucceeded("write")
 	}
 	return ""
@@ -123,6 +205,13 @@ func HasRead(v history.Value) bool {
 			return false
 		}
 		name, _ := micro.Elems()[0].Text()
-		return name == "r" || name == "read"
+		return isRead(name)
 	})
+}
+
+// isRead reports whether name is a name of the read in a transaction. Like the
+// models, it ignores the case and a leading colon.
+func isRead(name string) bool {
+	name = strings.ToLower(strings.TrimPrefix(name, ":"))
+	return name == "r" || name == "read" || name == "get"
 }
