@@ -64,10 +64,20 @@ func (t *trial) churn() {
 	t.demandBounded(before, t.footprint(veteran, 75*time.Second))
 	if t.Scheduler != nil {
 		t.pause()
-		former := without(t.nodes, slices.Concat(founders, t.members)...)
-		t.demand(service.Bounded, "files follow live members", t.run.Within(service.RecoveryBound, func() error { return veteran.checkForgets(former) }))
+		removed := without(t.nodes, slices.Concat(founders, t.members)...)
+		forgets := func() error { return veteran.checkForgets(t.formerPeers(veteran, removed)) }
+		t.demand(service.Bounded, "files follow live members", t.run.Within(service.RecoveryBound, forgets))
 		t.paused = false
 	}
+}
+
+// formerPeers returns the removed nodes that n does not count as members any more.
+// If n has missed the announcement that a node leaves, it takes that node for dead.
+func (t *trial) formerPeers(n *node, removed []*node) []*node {
+	if t.work.TakesForDead == nil {
+		return removed
+	}
+	return slices.DeleteFunc(slices.Clone(removed), func(r *node) bool { return t.work.TakesForDead(n.id, r.id) })
 }
 
 // maxFormerPeers is how many former peers a simulated host remembers.

@@ -61,6 +61,9 @@ type Workload struct {
 	Change func(ctx context.Context, c *Client, members replicated.Peers) error
 	// Members returns the members that a node knows, in order.
 	Members func(context.Context, *Client) ([]machine.NodeID, error)
+	// TakesForDead reports whether a node lists another one as failed. It then keeps
+	// that node's address, since the node may return. It runs in the driver's thread.
+	TakesForDead func(observer, other machine.NodeID) bool
 	// Backup takes a backup.
 	Backup func(context.Context, *Client) (*Backup, error)
 	// CanBackUp reports whether the serving members have the quorums that a backup

@@ -56,6 +56,9 @@ func newWorkload(r *service.Run) *service.Workload {
 			v, err := w.look(ctx, c)
 			return v.running(), cmp.Or(err, w.knows(v, w.Members()))
 		},
+		TakesForDead: func(observer, other machine.NodeID) bool {
+			return w.observers[observer].last[other].Status == detector.Dead
+		},
 	}
 }
 
