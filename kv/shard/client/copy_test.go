@@ -101,6 +101,36 @@ func TestALargeValueIsCopiedInOneHopAndBlocksNoWrite(t *testing.T) {
 	})
 }
 
+// A handoff commits when a majority has the copy. The third replica needs 45 s more.
+func TestANodeServesWhileItsReplicaAwaitsTheCopy(t *testing.T) {
+	runHandoffs(t, func(ctx context.Context, t *testing.T, c *cluster) {
+		require.NoError(t, execute(ctx, c.stores[1], kv.Put("a", strings.Repeat("x", 3<<20))))
+		for _, id := range nodes {
+			contents(ctx, t, c.stores[id]) // waits until the node has the value
+		}
+		source := c.stores[1].replicaOf(c.stores[1].Layout().Shards[0].Number)
+		leader, _ := source.node.Leader()
+		follower := nodes[slices.IndexFunc(nodes, func(id machine.NodeID) bool { return id != leader })]
+		for _, from := range nodes {
+			c.network.Slow(replicatedtest.Host(from), replicatedtest.Host(follower), 70_000)
+		}
+		s := c.stores[follower]
+		require.NoError(t, s.Split(ctx, "e"))
+		time.Sleep(2 * s.interval)
+
+		soon := limited(t, 10*time.Second)
+		require.NoError(t, execute(soon, s, kv.Put("b", "small")))
+		a, err := s.Strong().Get(soon, kv.Get(kv.Span{Key: "b"}), 0)
+		require.NoError(t, err)
+		require.Equal(t, "small", a.Results[0].Pairs[0].Value)
+
+		target := s.Layout().Shards[0].Number
+		require.False(t, s.replicaOf(target).thawed.Load(), "the copy has arrived, so the test shows nothing")
+		c.limitBandwidth(0)
+		eventually(t, func() bool { return s.table.Load().routes[target].local() != nil })
+	})
+}
+
 func TestALeaseExpiresWhileItsShardSplits(t *testing.T) {
 	runHandoffs(t, func(ctx context.Context, t *testing.T, c *cluster) {
 		s, leased := c.stores[1], kv.Put("a", "1")

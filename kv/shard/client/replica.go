@@ -43,6 +43,8 @@ type replica struct {
 	*progress
 	// opened shows whether the state has a key range.
 	opened atomic.Bool
+	// thawed shows whether the state has also got the keys of that range.
+	thawed atomic.Bool
 	// fresh is when a read began whose state the node has reached.
 	fresh atomic.Pointer[time.Time]
 
@@ -154,7 +156,10 @@ func (r *replica) Restore(in io.Reader) error {
 // wake notifies waiters of a state change. mu is held.
 func (r *replica) wake() {
 	r.note(r.state.Era(), r.state.Epoch())
-	r.opened.Store(r.state.Epoch() > 0)
+	opened := r.state.Epoch() > 0
+	phase, _ := r.state.Phase()
+	r.opened.Store(opened)
+	r.thawed.Store(opened && phase != shard.Filling)
 	r.clock.See(r.state.Ticking())
 	if r.wanted.Swap(false) {
 		close(r.changed)

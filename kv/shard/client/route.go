@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -26,6 +27,8 @@ type route struct {
 	*progress
 	// leader is the last leader that a replica named, or else that replica.
 	leader atomic.Uint64
+	// servingSince is when this process saw that the shard serves. It is nil before.
+	servingSince atomic.Pointer[time.Time]
 
 	mu sync.Mutex
 	// client is nil while there are no remote writes. users counts those in
@@ -69,10 +72,25 @@ func (s *Store) newRoute(sh directory.Shard) *route {
 
 // local returns the replica to use, or nil.
 func (r *route) local() *replica {
-	if r.replica == nil || r.store.table.Load().Version == 0 || r.replica.usable(r.Number) {
+	if r.replica == nil || r.store.table.Load().Version == 0 {
 		return r.replica
 	}
-	return nil
+	if !r.replica.usable(r.Number) || r.awaitsCopy() {
+		return nil
+	}
+	return r.replica
+}
+
+// awaitsCopy reports whether the shard serves, but this node's replica still lacks its
+// keys. A handoff commits when a majority has them, and the others may need much longer.
+func (r *route) awaitsCopy() bool {
+	if r.replica == nil || r.replica.thawed.Load() {
+		return false
+	}
+	// No replica has thawed at the moment of the commit. Most do within a round trip,
+	// which is faster than a new connection.
+	since := r.servingSince.Load()
+	return since != nil && r.store.rt.Since(*since) > r.store.interval
 }
 
 // carryOut executes a command, avoiding the log where possible.
@@ -152,7 +170,7 @@ func encode(c shard.Command) string {
 }
 
 // holders returns the members that have a replica, the last known leader first,
-// and those that have been silent last.
+// and those that have been silent or await the copy last.
 func (r *route) holders() ([]replicated.Member, error) {
 	holders := slices.DeleteFunc(r.store.contacts(), func(m replicated.Member) bool { return !r.On(m.ID) || m.Address == "" })
 	if len(holders) == 0 {
@@ -161,7 +179,8 @@ func (r *route) holders() ([]replicated.Member, error) {
 	first := max(0, slices.IndexFunc(holders, func(m replicated.Member) bool { return m.ID == machine.NodeID(r.leader.Load()) }))
 	var responsive, silent []replicated.Member
 	for _, m := range slices.Concat(holders[first:], holders[:first]) {
-		if _, is := r.store.silent.Load(m.ID); is {
+		_, isSilent := r.store.silent.Load(m.ID)
+		if isSilent || r.awaitsCopy() && m.ID == r.store.node.id {
 			silent = append(silent, m)
 		} else {
 			responsive = append(responsive, m)
