@@ -189,9 +189,16 @@ func (t *tail) Write(p []byte) (int, error) {
 // routine matches the lines of go test -v about tests that did not fail.
 var routine = regexp.MustCompile(`(?m)^(=== (RUN|PAUSE|CONT|NAME)| *--- (PASS|SKIP)).*\n`)
 
+// logged matches the lines of the default logger.
+var logged = regexp.MustCompile(`(?m)^\d{4}/\d\d/\d\d \d\d:\d\d:\d\d .*\n`)
+
 // excerpt returns the start and the end of a failed check's output.
 func excerpt(output []byte) string {
 	text := string(routine.ReplaceAll(output, nil))
+	if len(text) > shownOutput {
+		// The logs of tests that passed would displace the failure, which may not repeat.
+		text = logged.ReplaceAllString(text, "")
+	}
 	if len(text) > shownOutput {
 		return text[:shownOutput/2] + "\n[...]\n" + text[len(text)-shownOutput/2:]
 	}

@@ -201,3 +201,11 @@ func TestRecording(t *testing.T) {
 		require.Regexp(t, `^[0-9a-f]{8}$`, d.results[c.name].commit)
 	}
 }
+
+func TestLogsDoNotDisplaceAFailure(t *testing.T) {
+	const failure = "    server_test.go:12: expected 1\n--- FAIL: TestServer (0.01s)\n"
+	const line = "2000/01/01 00:00:00 WARN connection failed\n"
+	logs := strings.Repeat(line, shownOutput/len(line))
+	require.Equal(t, failure, excerpt([]byte(logs+failure+logs)))
+	require.Equal(t, line+failure, excerpt([]byte(line+failure)), "a short output keeps its logs")
+}
