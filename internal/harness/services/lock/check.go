@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/lock"
 	"github.com/tenet-go/tenet/lock/client"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // somewhere repeats a call at random nodes until it succeeds.
@@ -21,16 +22,7 @@ func (w *workload) somewhere(f service.Call) {
 // Each node holds another lock meanwhile. Otherwise its session would expire, and
 // take along a request that the client has forgotten.
 func (w *workload) check() {
-	var anchors []*request
-	w.Eventually(func() error {
-		return w.Everywhere(func(ctx context.Context, c *service.Client) error {
-			q, err := w.takeFree(ctx, c, 0, sharedClient)
-			if err == nil {
-				anchors = append(anchors, q)
-			}
-			return err
-		})
-	})
+	anchors := w.anchor()
 	w.somewhere(w.free)
 	w.Eventually(w.noLeaks)
 	for _, q := range anchors {
@@ -48,6 +40,29 @@ func (w *workload) check() {
 			return err
 		})
 	}
+}
+
+// anchor takes a lock at each node. All must succeed in one round, unless the log has
+// fewer sessions than there are nodes. Their renewals then evict each other's sessions,
+// as rsm.Limits warns, and each node only has to succeed once.
+func (w *workload) anchor() (anchors []*request) {
+	sessions := w.Int("sessions") // 0 is the default, which is ample
+	crowded := 0 < sessions && sessions < len(w.Serving())
+	anchored := map[machine.NodeID]bool{}
+	take := func(ctx context.Context, c *service.Client) error {
+		if crowded && anchored[c.ID] {
+			return nil
+		}
+		q, err := w.takeFree(ctx, c, 0, sharedClient)
+		if err != nil {
+			return err
+		}
+		anchors = append(anchors, q)
+		anchored[c.ID] = true
+		return nil
+	}
+	w.Eventually(func() error { return w.Everywhere(take) })
+	return anchors
 }
 
 func (w *workload) free(ctx context.Context, c *service.Client) error {
