@@ -115,14 +115,21 @@ func TestANodeServesWhileItsReplicaAwaitsTheCopy(t *testing.T) {
 			c.network.Slow(replicatedtest.Host(from), replicatedtest.Host(follower), 70_000)
 		}
 		s := c.stores[follower]
+		watched := make(chan error, 1)
+		go func() {
+			for _, err := range s.Strong().Watch(ctx, kv.Span{Key: "b"}, 0) {
+				watched <- err
+				return
+			}
+		}()
 		require.NoError(t, s.Split(ctx, "e"))
-		time.Sleep(2 * s.interval)
 
 		soon := limited(t, 10*time.Second)
 		require.NoError(t, execute(soon, s, kv.Put("b", "small")))
 		a, err := s.Strong().Get(soon, kv.Get(kv.Span{Key: "b"}), 0)
 		require.NoError(t, err)
 		require.Equal(t, "small", a.Results[0].Pairs[0].Value)
+		require.NoError(t, <-watched)
 
 		target := s.Layout().Shards[0].Number
 		require.False(t, s.replicaOf(target).thawed.Load(), "the copy has arrived, so the test shows nothing")

@@ -27,8 +27,9 @@ type route struct {
 	*progress
 	// leader is the last leader that a replica named, or else that replica.
 	leader atomic.Uint64
-	// servingSince is when this process saw that the shard serves. It is nil before.
-	servingSince atomic.Pointer[time.Time]
+	// copyDue is when calls stop waiting for this node's replica to get the keys of
+	// a handoff. It is nil until a call has had to wait.
+	copyDue atomic.Pointer[time.Time]
 
 	mu sync.Mutex
 	// client is nil while there are no remote writes. users counts those in
@@ -81,20 +82,37 @@ func (r *route) local() *replica {
 	return r.replica
 }
 
-// awaitsCopy reports whether the shard serves, but this node's replica still lacks its
-// keys. A handoff commits when a majority has them, and the others may need much longer.
-func (r *route) awaitsCopy() bool {
-	if r.replica == nil || r.replica.thawed.Load() {
-		return false
+// waitForCopy gives this node's replica one interval to get the keys of a shard that
+// has begun to serve. A handoff commits when a majority has them, and the others may
+// need much longer. A call that went to such a replica would wait for all that time.
+func (r *route) waitForCopy(ctx context.Context) {
+	fromHandoff := r.Number >= shard.MaxShards
+	if !fromHandoff || r.replica == nil || r.replica.thawed.Load() {
+		return
 	}
-	// No replica has thawed at the moment of the commit. Most do within a round trip,
-	// which is faster than a new connection.
-	since := r.servingSince.Load()
-	return since != nil && r.store.rt.Since(*since) > r.store.interval
+	if !r.store.table.Load().Serves(r.Number) { // the call is part of the copy
+		return
+	}
+	rt := r.store.rt
+	due := rt.Now().Add(r.store.interval)
+	r.copyDue.CompareAndSwap(nil, &due)
+	if r.awaitsCopy() {
+		return
+	}
+	ctx, cancel := rt.WithTimeout(ctx, rt.Until(*r.copyDue.Load()))
+	defer cancel()
+	_ = r.replica.catchUp(ctx) // if it times out, awaitsCopy says so
+}
+
+// awaitsCopy reports whether this node's replica still lacks the keys after waitForCopy.
+func (r *route) awaitsCopy() bool {
+	due := r.copyDue.Load()
+	return due != nil && !r.replica.thawed.Load() && r.store.rt.Until(*due) <= 0
 }
 
 // carryOut executes a command, avoiding the log where possible.
 func (r *route) carryOut(ctx context.Context, c shard.Command) (shard.Answer, error) {
+	r.waitForCopy(ctx)
 	if look, ok := c.(shard.Look); ok {
 		if peek, worthwhile := look.Peek(); worthwhile {
 			a, err := r.carryOut(ctx, peek)

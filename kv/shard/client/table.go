@@ -43,10 +43,6 @@ func (s *Store) publish(d *directory.Directory) {
 			t.routes[sh.Number] = s.newRoute(sh)
 		}
 	}
-	for _, number := range t.numbers {
-		published := t.published // a copy, so that the route does not keep the table alive
-		t.routes[number].servingSince.CompareAndSwap(nil, &published)
-	}
 	s.table.Store(t)
 	close(old.replaced)
 	for _, sh := range old.Shards() {
