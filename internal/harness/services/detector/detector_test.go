@@ -15,10 +15,12 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 func TestSimulated(t *testing.T) { servicetest.Simulated(t, System) }
 func TestInProcess(t *testing.T) { servicetest.InProcess(t, Description) }
 
-// In this run, node 1 misses the announcement that node 11 leaves. It lists node 11
-// as dead, so the entry in its files is not one of a former peer.
+// Node 1 lists nodes that have left as dead, so their entries in its files are not those
+// of former peers.
 func TestMissedDepartureIsNoLeak(t *testing.T) {
-	search := sim.Search{Systems: []*sim.System{System}, Settings: map[string]string{"scenario": "churn"}}
-	_, plan := search.Draw(782599399)
-	require.Nil(t, System.Run(plan, nil).Violation)
+	for name, seed := range map[string]uint64{"a lost announcement": 782599399, "a crash soon after departures": 28} {
+		search := sim.Search{Systems: []*sim.System{System}, Settings: map[string]string{"scenario": "churn"}}
+		_, plan := search.Draw(seed)
+		require.Nil(t, System.Run(plan, nil).Violation, name)
+	}
 }

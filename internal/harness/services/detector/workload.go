@@ -29,6 +29,7 @@ type workload struct {
 type observer struct {
 	address    string
 	lifeBefore uint32 // of workload.lives, at its start
+	restarted  bool
 	leaving    bool
 	// first is its first view. Members that are not in it need a change.
 	first *View
@@ -56,10 +57,21 @@ func newWorkload(r *service.Run) *service.Workload {
 			v, err := w.look(ctx, c)
 			return v.running(), cmp.Or(err, w.knows(v, w.Members()))
 		},
-		TakesForDead: func(observer, other machine.NodeID) bool {
-			return w.observers[observer].last[other].Status == detector.Dead
-		},
+		TakesForDead: w.takesForDead,
 	}
+}
+
+// takesForDead excuses a lost announcement of a departure, but only as the exception.
+// After a restart it excuses any number: the process may have begun with the stored
+// members, of which the latest to leave were not yet marked as former peers.
+func (w *workload) takesForDead(id, other machine.NodeID) bool {
+	o := w.observers[id]
+	count := map[detector.Status]int{}
+	for _, m := range o.last {
+		count[m.Status]++
+	}
+	excused := o.restarted || count[detector.Dead] < count[detector.Left]
+	return excused && o.last[other].Status == detector.Dead
 }
 
 func (w *workload) operate(ctx context.Context, c *service.Client) error {
@@ -89,7 +101,7 @@ func (w *workload) observe(from machine.NodeID, event any) {
 	switch e := event.(type) {
 	case starting:
 		w.observers[from] = &observer{
-			address: e.Address, lifeBefore: w.lives[from], changedAt: w.Elapsed(),
+			address: e.Address, lifeBefore: w.lives[from], restarted: w.observers[from] != nil, changedAt: w.Elapsed(),
 			last: map[machine.NodeID]detector.Member{}, condemned: map[machine.NodeID]uint32{},
 		}
 	case leaving:
