@@ -97,7 +97,13 @@ type Verdict struct {
 	// Valid, Why gives the reason.
 	Outcome engine.Outcome
 	Why     string
+
+	vacuous bool
 }
+
+// Vacuous reports whether the outcome is undecided only because no transaction
+// succeeded, or none that reads, or none that writes.
+func (v *Verdict) Vacuous() bool { return v.vacuous }
 
 // Check checks the history of each workload. All clients must have stopped.
 func (r *Run) Check(ctx context.Context) ([]Verdict, error) {
@@ -132,8 +138,9 @@ func (w *workload) check(ctx context.Context) (Verdict, error) {
 		return v, err
 	}
 	v.Outcome, v.Why = found.Outcome, found.Why
+	v.vacuous = found.Vacuous()
 	switch {
-	case found.Vacuous() || v.Outcome == engine.Valid && v.Done == 0:
+	case v.Done == 0:
 		v.Outcome, v.Why = engine.Undecided, "no transaction was answered"
 	case v.Outcome == engine.Valid && !found.Certified:
 		v.Outcome = engine.Undecided

@@ -2,6 +2,7 @@ package workload
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"iter"
 	"maps"
@@ -240,4 +241,34 @@ func TestARunWithoutAnswersShowsNothing(t *testing.T) {
 		require.Equal(t, engine.Undecided, v.Outcome)
 		require.Equal(t, 1, v.Unknown)
 	}
+}
+
+func TestARunWithoutWritesShowsNothing(t *testing.T) {
+	// An empty store that refuses each write.
+	ask := func(text string) (string, error) {
+		var asked request
+		require.NoError(t, json.Unmarshal([]byte(text), &asked))
+		if slices.ContainsFunc(asked.Steps, func(s step) bool { return s.Verb != read }) {
+			return "", errors.New("read-only")
+		}
+		return text, nil
+	}
+	r := New(1, context.DeadlineExceeded)
+	for _, c := range r.Clients(rand.New(rand.NewPCG(1, 0))) {
+		for range 50 {
+			_ = c.Try(ask) // the history has the error
+		}
+	}
+	all, err := r.Check(t.Context())
+	require.NoError(t, err)
+	withReads := 0
+	for _, v := range all {
+		require.Equal(t, engine.Undecided, v.Outcome, v.Workload)
+		require.True(t, v.Vacuous(), v.Workload)
+		if v.Done > 0 {
+			withReads++
+			require.Contains(t, v.Why, "no write succeeded")
+		}
+	}
+	require.Positive(t, withReads)
 }

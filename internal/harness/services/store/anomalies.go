@@ -65,7 +65,7 @@ func (a *anomalies) endRound() {
 	a.round = nil
 	for _, v := range verdicts {
 		a.done, a.unknown = a.done+v.Done, a.unknown+v.Unknown
-		if v.Done > 0 && v.Outcome != engine.Valid {
+		if v.Outcome != engine.Valid && !v.Vacuous() { // availability is another promise
 			a.Failf(strictSerializability, "the history of the workload %s is %v: %s", v.Workload, v.Outcome, v.Why)
 		}
 	}
