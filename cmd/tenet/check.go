@@ -321,21 +321,36 @@ func (f *checkFlags) newModel(r *report) (model.Model, error) {
 }
 
 // findsNil reports whether a call of model kv found nil in a key. In a store that
-// begins with empty strings, none does.
+// begins with empty strings, none does, unless nil was stored in that key.
 func findsNil(h *history.History) bool {
 	if h == nil {
 		return false
+	}
+	if readsNil(h) { // releases count a plain read even if nil was stored
+		return true
 	}
 	// A call such as put-if-absent finds the initial value, and must not count.
 	m, err := model.New("kv", model.Options{Init: history.String(""), HasInit: true})
 	if err != nil {
 		return false
 	}
-	return slices.ContainsFunc(h.Operations, func(op history.Operation) bool {
-		action, err := m.Decode(&op)
+	var found []history.Value
+	stored := map[history.Value]bool{}
+	for i := range h.Operations {
+		op := &h.Operations[i]
+		action, err := m.Decode(op)
+		if err != nil { // the check reports it
+			continue
+		}
 		sawA := action.Op == model.Read || action.Op == model.CAS
-		return err == nil && op.Status == history.OK && sawA && action.A.IsNil()
-	})
+		if op.Status == history.OK && sawA && action.A.IsNil() {
+			found = append(found, op.Key)
+		}
+		if action.Op == model.Write && action.A.IsNil() || action.Op == model.CAS && action.B.IsNil() {
+			stored[op.Key] = true
+		}
+	}
+	return slices.ContainsFunc(found, func(key history.Value) bool { return !stored[key] })
 }
 
 // beginsInUse reports whether a key of a store had a text as its value before h

@@ -40,6 +40,8 @@ type Account struct {
 	chosen  history.Readings
 	// builtIn is the name of the model, if package model defines it.
 	builtIn string
+	// defaults is that model without the user's options.
+	defaults model.Model
 	// listed holds the assumptions that raise no question, and describes the input.
 	listed history.History
 
@@ -86,6 +88,7 @@ func New(name string, chosen history.Readings, s Subject) (*Account, error) {
 	if s.Model != nil {
 		if m, err := model.New(s.Model.Name(), model.Options{}); err == nil && reflect.TypeOf(m) == reflect.TypeOf(s.Model) {
 			a.builtIn = m.Name()
+			a.defaults = m
 		}
 	}
 	return a, chosen.Validate()

@@ -79,7 +79,7 @@ func (a *Account) kindOf(op *history.Operation) (reads, writes bool) {
 	case a.builtIn == "counter" && a.isAddition(&done):
 		return a.returnsSum(op), action.Op != model.Skip
 	case action.Op == model.Other && a.builtIn == "kv":
-		return action.A.IsNil(), true // only an append has an argument in A
+		return action.A.IsNil(), !action.ReadOnly // only an append has an argument in A
 	}
 	return true, action.Op != model.Skip && !action.ReadOnly
 }
@@ -134,7 +134,11 @@ func (a *Account) maySucceed(op *history.Operation) bool {
 // object does not have.
 func (a *Account) readsValue(op *history.Operation) bool {
 	action := a.action(op)
+	fitsGiven := fitsInit(a.subject.Model, op.Key, action)
+	fitsDefault := fitsInit(a.defaults, op.Key, action)
 	switch {
+	case fitsGiven != fitsDefault: // the cases below assume the default initial state
+		return !fitsGiven
 	case a.builtIn == "multi-register":
 		return ReadsRegister(op.Output)
 	case action.Op == model.Read && action.A.IsNil(): // the result may still have a version
@@ -143,6 +147,15 @@ func (a *Account) readsValue(op *history.Operation) bool {
 		return isBlank(action.A)
 	}
 	return !isBlank(op.Output) && !isZero(op.Output)
+}
+
+// fitsInit reports whether the initial state of a key explains the result of an action.
+func fitsInit(m model.Model, key history.Value, action model.Action) bool {
+	if action.Op == model.Skip {
+		return true
+	}
+	_, fits := model.OfKey(m, key).Init().Step(action)
+	return fits
 }
 
 // ReadsRegister reports whether a read of several registers has a value. Its result is a
