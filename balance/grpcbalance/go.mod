@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270101053354-c4aa630328ea
+	github.com/tenet-go/tenet v0.0.0-20270101071613-09319d4bc12d
 	google.golang.org/grpc v1.83.2
 	google.golang.org/protobuf v1.36.12
 )
