@@ -115,7 +115,7 @@ func Open(o Options) (*DB, *kv.State, error) {
 
 func (db *DB) pebbleOptions() *pebble.Options {
 	o := &pebble.Options{
-		FS: blobFS{retryingFS{db.options.FS, db}}, Logger: logger{db.options.Logger}, EventListener: db.listener(),
+		FS: markerFS{blobFS{retryingFS{db.options.FS, db}}}, Logger: logger{db.options.Logger}, EventListener: db.listener(),
 		FormatMajorVersion: pebble.FormatValueSeparation, DisableWAL: true,
 		Cache: db.cache, MemTableSize: uint64(db.options.MemTable),
 		L0CompactionThreshold: 8, FlushSplitBytes: 16 << 20, CompactionConcurrencyRange: func() (int, int) { return 1, 3 },
