@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	hostdisk "github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
@@ -55,6 +56,9 @@ a partial backup, which restore rejects, and the exit code is 2.`,
 			switch {
 			case output != "-":
 				err = replaceFile(output, fetch)
+				if err == nil {
+					syncName(output, command.ErrOrStderr())
+				}
 			case asTerminal(out) != nil:
 				return errors.New("refusing to write a backup to a terminal: use -o FILE, or > FILE")
 			default:
@@ -95,6 +99,18 @@ func replaceFile(path string, write func(io.Writer) error) error {
 		return errors.Join(err, os.Remove(aside.Name()))
 	}
 	return nil
+}
+
+// syncName makes the name of a new file durable. A failure is only a warning, because
+// the file is complete, and some directories that accept it can never be synced.
+func syncName(path string, warnings io.Writer) {
+	dir, err := hostdisk.OS(filepath.Dir(path))
+	if err == nil {
+		err = dir.Sync()
+	}
+	if err != nil {
+		fmt.Fprintf(warnings, "warning: %s may not survive a power loss until you run sync: %v\n", path, err)
+	}
 }
 
 // restoreFlags names flags instead of Config fields in the errors of Restore.

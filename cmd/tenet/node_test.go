@@ -162,3 +162,14 @@ func TestBackupLeavesNoHalfFile(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, entries, 1)
 }
+
+func TestABackupWarnsIfItsNameIsNotDurable(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "backup")
+	require.NoError(t, os.WriteFile(file, nil, 0o600))
+	var warnings strings.Builder
+	syncName(file, &warnings)
+	require.Empty(t, warnings.String())
+
+	syncName(filepath.Join(file, "below a file"), &warnings)
+	require.Contains(t, warnings.String(), "may not survive a power loss")
+}
