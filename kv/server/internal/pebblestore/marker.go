@@ -23,7 +23,7 @@ func (fs markerFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File
 	if err != nil {
 		return nil, err
 	}
-	defer dir.Close()
+	defer dir.Close() //nolint:errcheck // Sync reports what matters
 
 	// With a marker whose manifest is lost, the database does not open.
 	if err := dir.Sync(); err != nil {
