@@ -321,7 +321,7 @@ func (f *checkFlags) newModel(r *report) (model.Model, error) {
 }
 
 // findsNil reports whether a call of model kv found nil in a key. In a store that
-// begins with empty strings, none does, unless nil was stored in that key.
+// begins with empty strings, none does, unless nil was stored there before.
 func findsNil(h *history.History) bool {
 	if h == nil {
 		return false
@@ -334,8 +334,8 @@ func findsNil(h *history.History) bool {
 	if err != nil {
 		return false
 	}
-	var found []history.Value
-	stored := map[history.Value]bool{}
+	var found []*history.Operation
+	firstStore := map[history.Value]*history.Operation{} // of nil, by key
 	for i := range h.Operations {
 		op := &h.Operations[i]
 		action, err := m.Decode(op)
@@ -344,13 +344,17 @@ func findsNil(h *history.History) bool {
 		}
 		sawA := action.Op == model.Read || action.Op == model.CAS
 		if op.Status == history.OK && sawA && action.A.IsNil() {
-			found = append(found, op.Key)
+			found = append(found, op)
 		}
-		if action.Op == model.Write && action.A.IsNil() || action.Op == model.CAS && action.B.IsNil() {
-			stored[op.Key] = true
+		storesNil := action.Op == model.Write && action.A.IsNil() || action.Op == model.CAS && action.B.IsNil()
+		if first := firstStore[op.Key]; storesNil && (first == nil || op.Call < first.Call) {
+			firstStore[op.Key] = op
 		}
 	}
-	return slices.ContainsFunc(found, func(key history.Value) bool { return !stored[key] })
+	return slices.ContainsFunc(found, func(op *history.Operation) bool {
+		store := firstStore[op.Key]
+		return store == nil || op.Return < store.Call
+	})
 }
 
 // beginsInUse reports whether a key of a store had a text as its value before h

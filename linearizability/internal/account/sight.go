@@ -31,7 +31,7 @@ func (a *Account) observeSight(op *history.Operation) {
 		s.read = s.read || reads
 		s.wrote = s.wrote || writes
 		s.readValue = s.readValue || reads && a.readsValue(op)
-		s.readZero = s.readZero || reads && isZero(op.Output)
+		s.readZero = s.readZero || reads && a.readsNewZero(op)
 		return
 	}
 	if !HasEnded(op) {
@@ -79,20 +79,25 @@ func (a *Account) kindOf(op *history.Operation) (reads, writes bool) {
 	case a.builtIn == "counter" && a.isAddition(&done):
 		return a.returnsSum(op), action.Op != model.Skip
 	case action.Op == model.Other && a.builtIn == "kv":
-		return action.A.IsNil(), !action.ReadOnly // only an append has an argument in A
+		// A refused put is ReadOnly, but a read with a version is not.
+		writes = !action.ReadOnly && a.triesToWrite(op)
+		return action.A.IsNil(), writes // only an append has an argument in A
 	}
 	return true, action.Op != model.Skip && !action.ReadOnly
 }
 
 // kindOfTransaction is kindOf for multi-register.
 func (a *Account) kindOfTransaction(op *history.Operation) (reads, writes bool) {
+	reads = isRead(op.F) || HasRead(op.Input)
+	return reads, a.triesToWrite(op)
+}
+
+// triesToWrite reports whether op asks for a change, whatever its result is.
+func (a *Account) triesToWrite(op *history.Operation) bool {
 	// Of a call with an unknown outcome, the model keeps the writes and nothing else.
 	open := *op
 	open.Status = history.Info
-	writes = a.action(&open).Op != model.Skip
-
-	reads = isRead(op.F) || HasRead(op.Input)
-	return reads, writes
+	return a.action(&open).Op != model.Skip
 }
 
 // isAddition reports whether a successful operation of a counter is an addition.
@@ -147,6 +152,11 @@ func (a *Account) readsValue(op *history.Operation) bool {
 		return isBlank(action.A)
 	}
 	return !isBlank(op.Output) && !isZero(op.Output)
+}
+
+// readsNewZero reports whether op returned 0 or false, and the initial state would not.
+func (a *Account) readsNewZero(op *history.Operation) bool {
+	return isZero(op.Output) && !fitsInit(a.subject.Model, op.Key, a.action(op))
 }
 
 // fitsInit reports whether the initial state of a key explains the result of an action.
