@@ -50,7 +50,7 @@ type service struct {
 
 const electionTimeout = 200 * time.Millisecond
 
-func (s *service) startBefore(self raft.Server, servers []raft.Server, dir string) error {
+func (s *service) startBefore(t *testing.T, self raft.Server, servers []raft.Server, dir string) error {
 	config := raft.DefaultConfig()
 	config.LocalID, config.LogOutput = self.ID, io.Discard
 	config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = electionTimeout, electionTimeout, electionTimeout
@@ -63,6 +63,9 @@ func (s *service) startBefore(self raft.Server, servers []raft.Server, dir strin
 	if err != nil {
 		return err
 	}
+	// Shutdown leaves the pooled connections open. Their goroutines at the peers would
+	// end only if a garbage collection happened to close them before goleak looks.
+	t.Cleanup(transport.CloseStreams)
 	if err := raft.BootstrapCluster(config, logs, logs, snapshots, transport, raft.Configuration{Servers: servers}); err != nil {
 		return err
 	}
@@ -122,7 +125,7 @@ func TestMigration(t *testing.T) {
 		return onLeader(t, all, func(r consensus) raft.Future { return r.Apply([]byte(text), 0) })
 	}
 
-	start(func(s *service, i int) error { return s.startBefore(servers[i], servers, t.TempDir()) })
+	start(func(s *service, i int) error { return s.startBefore(t, servers[i], servers, t.TempDir()) })
 	add("in the snapshot")
 	leader := onLeader(t, all, func(r consensus) raft.Future { return r.Snapshot() })
 	stale := all[(slices.Index(all, leader)+1)%3]
