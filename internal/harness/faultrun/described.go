@@ -140,6 +140,8 @@ func (r *driver) drive(ctx context.Context, c *Cluster, script func(context.Cont
 	defer stop()
 	main := service.Thread{Turns: service.NewTurns(c.Random(100).Uint64()), Ended: ctx.Done()}
 	r.cluster, r.run = c, &service.Run{Thread: main, Settings: r.settings, Driver: r, Patience: c.Config.Timeout}
+	// Under the race detector, a busy machine needs seconds to dump a large replica.
+	r.run.WorkTime = 8 * time.Second
 	r.run.Outage = func(id machine.NodeID, during func()) {
 		main.Block(c.Members[id-1].Kill)
 		during()

@@ -35,6 +35,9 @@ type Run struct {
 	Driver
 	// Patience is how long Eventually waits.
 	Patience time.Duration
+	// WorkTime is added to the timeout of At, for a node's own work. A shorter election
+	// timeout does not speed that up. It is 0 in a simulation, where work takes no time.
+	WorkTime time.Duration
 	// Outage, unless it is nil, kills a node, calls during, and restarts the node.
 	// It is for Check. Package contract has scenarios for that instead.
 	Outage func(id machine.NodeID, during func())
@@ -107,7 +110,7 @@ func (r *Run) Delegate(ctx context.Context, c *Client, f func() error) error {
 
 // At calls f in the process of a node, and waits for it.
 func (r *Run) At(id machine.NodeID, f Call) error {
-	if err := r.In(r.Client(id), 10*r.Election(), f); err != nil {
+	if err := r.In(r.Client(id), 10*r.Election()+r.WorkTime, f); err != nil {
 		return fmt.Errorf("node %d: %w", id, err)
 	}
 	return nil
