@@ -137,7 +137,10 @@ func (h *hosted) checkFirstNodes(own string) {
 	if h.group.firstNodes == "" {
 		h.group.firstNodes = own
 	}
-	h.require(SameFirstNodes, own == h.group.firstNodes, "its first nodes are %s, and those of another node %s", own, h.group.firstNodes)
+	// A twin of the cluster has the same clusterID, but places its shards by itself.
+	// So it may give other first nodes to a group with the same number.
+	isSame := own == h.group.firstNodes
+	h.requireUnless(h.cluster.hasTwin, SameFirstNodes, isSame, "its first nodes are %s, and those of another node %s", own, h.group.firstNodes)
 }
 
 func (h *hosted) Stepping(in machine.Input, _ machine.Machine, out *machine.Output) {
