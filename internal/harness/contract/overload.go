@@ -70,8 +70,7 @@ func (t *trial) overload() {
 			limit.Store(cost)
 			sustained, slowest = t.sustain(c, load)
 		}
-		end := t.Elapsed() + warmUp + window
-		goodput := t.offer(c, load, window/time.Duration(times*max(sustained, 1)))
+		goodput, end := t.offer(c, load, window/time.Duration(times*max(sustained, 1)))
 		if t.Logf("goodput: %d sustained, %d at %d times that load", sustained, goodput, times); 10*goodput > 9*times*sustained {
 			if 3*slowest < sustainable {
 				cost *= 3
@@ -162,14 +161,18 @@ func (t *trial) bytesPerCall(c *service.Client, load service.Probe) (most int64)
 	return most
 }
 
-// attempt makes one call in the client's thread, and reports whether it has succeeded
-// within the window that begins at from.
-func (t *trial) attempt(c *service.Client, load service.Probe, from time.Duration) bool {
+// attempt makes one call in the client's thread, and reports whether it has succeeded.
+func (t *trial) attempt(c *service.Client, load service.Probe) bool {
 	ctx, cancel := c.WithTimeout(context.Background(), callTimeout)
 	defer cancel()
 	err := load.Call(ctx, c)
 	t.count(err)
-	return err == nil && t.Elapsed() >= from && t.Elapsed() < from+window
+	return err == nil
+}
+
+// inWindow reports whether the window that begins at from is open now.
+func (t *trial) inWindow(from time.Duration) bool {
+	return t.Elapsed() >= from && t.Elapsed() < from+window
 }
 
 // sustain returns the goodput of callers that each wait for their last call, and the
@@ -180,7 +183,7 @@ func (t *trial) sustain(c *service.Client, load service.Probe) (goodput int, slo
 		c.Together(callers/max(load.Weight, 1), func(int) {
 			for t.Elapsed() < from+window {
 				begun := t.Elapsed()
-				if t.attempt(c, load, from) {
+				if t.attempt(c, load) && t.inWindow(from) {
 					goodput++
 				}
 				took := t.Elapsed() - begun
@@ -194,15 +197,21 @@ func (t *trial) sustain(c *service.Client, load service.Probe) (goodput int, slo
 }
 
 // offer returns the goodput of a call after each gap, when the last has returned.
-func (t *trial) offer(c *service.Client, load service.Probe, gap time.Duration) (goodput int) {
+// It also returns the end of the load: the time after which no call has begun.
+func (t *trial) offer(c *service.Client, load service.Probe, gap time.Duration) (goodput int, end time.Duration) {
 	from := t.Elapsed() + warmUp
+	end = from + window
 	_ = t.call(c, warmUp+window, failoverBound, func(context.Context, *service.Client) error { // no fault can kill it
 		open := 0
 		for ; t.Elapsed() < from+window; c.Sleep(gap) {
 			open++
 			c.Go(func() {
-				if t.attempt(c, load, from) {
+				ok := t.attempt(c, load)
+				if ok && t.inWindow(from) {
 					goodput++
+				}
+				if ok && load.FollowsUp {
+					end = max(end, t.Elapsed())
 				}
 				open--
 			})
@@ -212,5 +221,5 @@ func (t *trial) offer(c *service.Client, load service.Probe, gap time.Duration) 
 		}
 		return nil
 	})
-	return goodput
+	return goodput, end
 }

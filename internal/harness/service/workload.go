@@ -89,6 +89,9 @@ type Probe struct {
 	// Weight, unless it is 0, divides the rate of an overload, for a call that is costly
 	// to simulate. It is at most 8.
 	Weight int
+	// FollowsUp says that each success starts another call in the background, such as
+	// the release of a lock. Those calls are part of a load, and so delay its end.
+	FollowsUp bool
 }
 
 // Quorum is any Count of Nodes.

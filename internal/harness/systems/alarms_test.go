@@ -1,0 +1,32 @@
+package systems
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/harness/sim"
+)
+
+func TestUnusualRunsRaiseNoFalseAlarm(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the simulator has no parallel goroutines for the race detector: run it without -short")
+	}
+	runs := []struct {
+		name, system, scenario, tuning string
+		seed                           uint64
+	}{
+		{"a twin cluster places a shard on other nodes", "placement", "wrong-disk", "default", 10019070},
+		{"calls of Unlock begin 2 s after the last TryLock", "lock", "overload", "drawn", 241061017},
+	}
+	for _, run := range runs {
+		t.Run(run.name, func(t *testing.T) {
+			system, err := sim.Find(All(), run.system)
+			require.NoError(t, err)
+			settings := map[string]string{"scenario": run.scenario, "tuning": run.tuning}
+			search := sim.Search{Systems: []*sim.System{system}, Settings: settings}
+			_, plan := search.Draw(run.seed)
+			require.Nil(t, system.Run(plan, nil).Violation)
+		})
+	}
+}
