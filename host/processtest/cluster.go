@@ -159,7 +159,12 @@ func (m *Member) PID() int { return m.process.Load().handle.PID }
 // Ask sends a request to the node, and waits up to [AnswerTime] for the
 // response. An error matches [ErrNoEffect] or [ErrUnknown].
 func (m *Member) Ask(ctx context.Context, request string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, AnswerTime)
+	return m.AskWithin(ctx, AnswerTime, request)
+}
+
+// AskWithin is [Member.Ask] with another timeout, for a request that takes long.
+func (m *Member) AskWithin(ctx context.Context, timeout time.Duration, request string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	return m.process.Load().ask(ctx, request)
 }

@@ -194,7 +194,12 @@ func (r *driver) dial(ctx context.Context) error {
 func (r *driver) sender(m *processtest.Member) func(context.Context, string, any, any) error {
 	return func(ctx context.Context, op string, in, out any) error {
 		return r.d.Send(op, in, out, func(request string) (string, error) {
-			response, err := m.Ask(ctx, request)
+			// A call keeps its own deadline, as it does in a simulation.
+			timeout := processtest.AnswerTime
+			if deadline, ok := ctx.Deadline(); ok {
+				timeout = time.Until(deadline)
+			}
+			response, err := m.AskWithin(ctx, timeout, request)
 			switch {
 			case err == nil:
 				return response, nil
