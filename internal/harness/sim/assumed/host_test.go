@@ -222,6 +222,10 @@ var registerFlaws = []flaw{
 		killed = true
 		tr.startAt(onNewDisk(), registerOf(tr, 1, 2, 3)).offer(machine.Request{ID: 1, Op: paxos.Join{New: true}})
 	}},
+	{SameFirstNodes, leaves, "a twin cluster has other first nodes", func(tr *trial) {
+		registerMachine.start(tr)
+		tr.startAt(onNewDisk(), registerOf(tr, 1, 2, 4))
+	}},
 	{OneJoin, leaves, "a node of a twin cluster joins", func(tr *trial) {
 		h := registerMachine.start(tr)
 		h.store(registerMachine.record, paxos.PromiseRecord{Ballot: paxos.Ballot{Round: 1, Proposer: 2}})
