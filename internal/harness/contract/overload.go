@@ -70,7 +70,8 @@ func (t *trial) overload() {
 			limit.Store(cost)
 			sustained, slowest = t.sustain(c, load)
 		}
-		goodput, end := t.offer(c, load, window/time.Duration(times*max(sustained, 1)))
+		end := t.Elapsed() + warmUp + window
+		goodput, lastSuccess := t.offer(c, load, window/time.Duration(times*max(sustained, 1)))
 		if t.Logf("goodput: %d sustained, %d at %d times that load", sustained, goodput, times); 10*goodput > 9*times*sustained {
 			if 3*slowest < sustainable {
 				cost *= 3
@@ -84,6 +85,11 @@ func (t *trial) overload() {
 			err = fmt.Errorf("at %s, %d calls succeed in %v at the sustainable load, and %d at %d times that", c.Name, sustained, window, goodput, times)
 		}
 		t.demand(service.Overload, "goodput stays above 80 %", err)
+		// The promise is about default settings. With others, calls may succeed until their
+		// deadline, so that the calls that follow them are still beginning 2 s later.
+		if load.FollowsUp && t.run.Setting("tuning") == "drawn" {
+			end = max(end, lastSuccess)
+		}
 		t.Sleep(end + 2*time.Second - t.Elapsed())
 		t.demand(service.Overload, "service is normal 2 s later", t.probe(c, load))
 		break
@@ -197,10 +203,9 @@ func (t *trial) sustain(c *service.Client, load service.Probe) (goodput int, slo
 }
 
 // offer returns the goodput of a call after each gap, when the last has returned.
-// It also returns the end of the load: the time after which no call has begun.
-func (t *trial) offer(c *service.Client, load service.Probe, gap time.Duration) (goodput int, end time.Duration) {
+// It also returns the time of the last success.
+func (t *trial) offer(c *service.Client, load service.Probe, gap time.Duration) (goodput int, lastSuccess time.Duration) {
 	from := t.Elapsed() + warmUp
-	end = from + window
 	_ = t.call(c, warmUp+window, failoverBound, func(context.Context, *service.Client) error { // no fault can kill it
 		open := 0
 		for ; t.Elapsed() < from+window; c.Sleep(gap) {
@@ -210,8 +215,8 @@ func (t *trial) offer(c *service.Client, load service.Probe, gap time.Duration) 
 				if ok && t.inWindow(from) {
 					goodput++
 				}
-				if ok && load.FollowsUp {
-					end = max(end, t.Elapsed())
+				if ok {
+					lastSuccess = t.Elapsed()
 				}
 				open--
 			})
@@ -221,5 +226,5 @@ func (t *trial) offer(c *service.Client, load service.Probe, gap time.Duration) 
 		}
 		return nil
 	})
-	return goodput, end
+	return goodput, lastSuccess
 }

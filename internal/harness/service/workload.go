@@ -90,7 +90,7 @@ type Probe struct {
 	// to simulate. It is at most 8.
 	Weight int
 	// FollowsUp says that each success starts another call in the background, such as
-	// the release of a lock. Those calls are part of a load, and so delay its end.
+	// the release of a lock.
 	FollowsUp bool
 }
 
