@@ -183,6 +183,7 @@ func (x *executor) rearrange(c invocation, n *term.Term, stays func(i *term.Term
 		}
 		return term.Implies(stays(i), term.And(term.Between(term.Int(0), to(i), n), term.Eq(from(to(i)), i), same))
 	}))
+	x.mentionEach(s.len, from, to)
 	x.assign(x.root(element(c.typ(0))), s, term.Int(0), s.len, func(leaf *place, k *term.Term) value {
 		return merge(term.Lt(k, n), x.at(before, leaf, s, from(k)), zero(leaf.typ))
 	})

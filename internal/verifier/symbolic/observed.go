@@ -200,3 +200,18 @@ func (x *executor) settled(v value) value {
 	}
 	return v
 }
+
+// mentionEach makes the solver apply the facts about some functions to each index
+// below n, in an observed call. It states nothing new. Triggers alone miss indexes
+// when one rearrangement of a slice follows another.
+func (x *executor) mentionEach(n *term.Term, functions ...func(*term.Term) *term.Term) {
+	if !x.observing || !n.Constant() {
+		return
+	}
+	mentioned := term.Declare(term.Func{Name: "mentionedIndex", Bool: true})
+	for i := range n.Num.Int64() {
+		for _, f := range functions {
+			x.assume(mentioned.Apply(f(term.Int(i))))
+		}
+	}
+}
