@@ -110,7 +110,11 @@ func (a *Controller) PassAll(permits []Permit, n int, bytes func(i int) int) []P
 // Group is the commands of one call. Once one of them is queued, the others are rejected
 // only if they would miss their deadline. Otherwise a queue at its limit would take the
 // first command of each call, and no call would succeed as a whole.
-type Group struct{ queued bool }
+type Group struct {
+	// Renews means that the call renews a lease, and may overtake those that wait.
+	Renews bool
+	queued bool
+}
 
 // WaitWith queues a command of a group, which may be nil. decided is called once,
 // possibly before WaitWith returns, unless cancel succeeds first. It must not block.
@@ -119,6 +123,7 @@ func (a *Controller) WaitWith(group *Group, bytes int, deadline time.Time, decid
 	a.mu.Lock()
 	g := a.gate
 	t := &ticket{bytes: bytes, deadline: deadline, follows: group != nil && group.queued, decided: func(s slot, v Verdict) { decided(Permit{s, g}, v) }}
+	t.renews = group != nil && group.Renews
 	var ok bool
 	switch t.slot, ok = g.pass(now, bytes, deadline); {
 	case ok:

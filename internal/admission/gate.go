@@ -18,12 +18,16 @@ const (
 	maxWait = time.Second
 )
 
-// gate is a window, and a FIFO queue of the commands that wait for it. It is
-// deterministic: methods take the time as an argument.
+// gate is a window, and a FIFO queue of the commands that wait for it, in which only
+// renewals overtake. It is deterministic: methods take the time as an argument.
 type gate struct {
 	window window
 	queue  list.List // of *ticket
 	bytes  int       // of the queue
+	// renewals has those tickets of the queue that may overtake the others.
+	renewals list.List
+	// overtaken reports that the last admitted ticket was not the first of the queue.
+	overtaken bool
 
 	// missed is the longest that a command has waited in vain, or 0. It is the
 	// evidence that the queue is an overload, and not a burst.
@@ -45,6 +49,7 @@ type ticket struct {
 	bytes    int
 	deadline time.Time // zero for none
 	follows  bool      // an earlier command of its Group was queued
+	renews   bool      // see Group.Renews
 	// decided receives the decision. The gate never calls it: it returns the
 	// ticket, and its user calls decided without a lock.
 	decided func(slot, Verdict)
@@ -53,6 +58,7 @@ type ticket struct {
 	slot    slot
 	verdict Verdict
 	element *list.Element // nil unless it is queued
+	renewal *list.Element // nil unless it is in renewals
 }
 
 // Verdict is the decision about a command.
@@ -151,6 +157,9 @@ func (g *gate) wait(now time.Time, t *ticket) {
 	}
 	t.element = g.queue.PushBack(t)
 	g.bytes += t.bytes
+	if t.renews {
+		t.renewal = g.renewals.PushBack(t)
+	}
 }
 
 // overloadedFor reports whether a call with about the ticket's timeout has waited in
@@ -168,6 +177,10 @@ func (g *gate) remove(t *ticket, v Verdict) bool {
 	g.queue.Remove(t.element)
 	g.bytes -= t.bytes
 	t.element = nil
+	if t.renewal != nil {
+		g.renewals.Remove(t.renewal)
+		t.renewal = nil
+	}
 	t.verdict = v
 	return true
 }
@@ -184,16 +197,26 @@ func (g *gate) leave(now time.Time, s slot, how ending) (decided []*ticket) {
 	}
 
 	for g.queue.Len() > 0 && w.open() {
-		t := g.queue.Front().Value.(*ticket)
+		t := g.nextTurn()
 		if g.hopeless(now, t) {
 			g.reject(now, t)
 		} else {
+			g.overtaken = t.element != g.queue.Front()
 			g.remove(t, Admitted)
 			t.slot = g.start(now, t.bytes, t.since, t.deadline)
 		}
 		decided = append(decided, t)
 	}
 	return append(decided, g.sweep(now)...)
+}
+
+// nextTurn chooses a ticket from the queue, which is not empty. Renewals overtake on
+// every other turn at most, so that a flood of them cannot starve the other commands.
+func (g *gate) nextTurn() *ticket {
+	if g.renewals.Len() > 0 && !g.overtaken {
+		return g.renewals.Front().Value.(*ticket)
+	}
+	return g.queue.Front().Value.(*ticket)
 }
 
 // sweep rejects the queued commands whose turn would come too late, so that their

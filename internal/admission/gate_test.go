@@ -371,3 +371,30 @@ func TestAHeldSlotIsFreedOnlyIfNothingIsServed(t *testing.T) {
 		require.Zero(t, inFlight(), "it is freed once")
 	})
 }
+
+func TestRenewalsOvertakeOnEveryOtherTurn(t *testing.T) {
+	controller := New(nil, Config{MaxCommands: 1})
+	var order []string
+	var running Permit
+	enter := func(name string, renews bool) (cancel func() bool) {
+		return controller.WaitWith(&Group{Renews: renews}, 1, time.Time{}, func(p Permit, _ Verdict) {
+			order = append(order, name)
+			running = p
+		})
+	}
+	for _, name := range []string{"a", "b", "c"} {
+		enter(name, false)
+	}
+	cancel := enter("canceled", true)
+	for _, name := range []string{"R1", "R2", "R3", "R4", "R5"} {
+		enter(name, true)
+	}
+	enter("d", false)
+	require.True(t, cancel())
+
+	want := []string{"a", "R1", "b", "R2", "c", "R3", "R4", "R5", "d"}
+	for range want {
+		controller.Leave(running, true)
+	}
+	require.Equal(t, want, order)
+}

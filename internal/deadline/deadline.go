@@ -22,3 +22,16 @@ func Hide(ctx context.Context) context.Context { return hidden{ctx} }
 type hidden struct{ context.Context }
 
 func (hidden) Deadline() (time.Time, bool) { return time.Time{}, false }
+
+// Renewal returns a context for the renewal of a lease. As with Hide, the command is
+// not shed. It may also overtake the commands that wait at its node or client, because
+// they can wait for longer than the lease lasts. Only a context can carry that mark
+// through a user's wrapper of a node.
+func Renewal(ctx context.Context) context.Context {
+	return context.WithValue(Hide(ctx), renewalKey{}, true)
+}
+
+// IsRenewal reports whether ctx is derived from a result of Renewal.
+func IsRenewal(ctx context.Context) bool { return ctx.Value(renewalKey{}) != nil }
+
+type renewalKey struct{}

@@ -153,7 +153,7 @@ func (l *Lease) keep(belief lock.Lease) {
 			return
 		}
 		ctx, cancel := rt.WithTimeout(l.ctx, belief.Until-sent)
-		_, err := l.store.Do(deadline.Hide(ctx), kv.Renew{Lease: l.id})
+		_, err := l.store.Do(deadline.Renewal(ctx), kv.Renew{Lease: l.id})
 		cancel()
 		if errors.Is(err, kv.ErrNoLease) {
 			l.cancel(err)

@@ -3,13 +3,17 @@ package client
 import (
 	"context"
 	"fmt"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 // overloadedLog rejects every command that has a deadline.
@@ -27,6 +31,38 @@ func TestLeaseSurvivesOverload(t *testing.T) {
 		lease, err := New(overloadedLog{c.Dial()}).Lease(t.Context(), 3*time.Second)
 		require.NoError(t, err)
 		time.Sleep(6 * time.Second) // virtual
+		require.NoError(t, context.Cause(lease.Context()))
+	})
+}
+
+func TestALeaseOutlastsAQueueThatIsLongerThanItsTTL(t *testing.T) {
+	const ttl = 3 * time.Second
+	config := replicatedtest.Config{
+		App: func() rsm.StateMachine { return NewService() },
+		Change: func(c *replicated.Config) {
+			c.Limits = replicated.DefaultLimits
+			c.Limits.Outstanding = 2 // with the delay below, 20 commands a second
+		},
+	}
+	replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {
+		for _, node := range []string{"node1", "node2", "node3"} {
+			c.Network.Delay("client", node, 100*time.Millisecond, 100*time.Millisecond)
+		}
+		c.Leader()
+		store := New(c.Dial())
+		lease, err := store.Lease(t.Context(), ttl)
+		require.NoError(t, err)
+
+		began := time.Now()
+		var burst sync.WaitGroup
+		for range 200 {
+			burst.Go(func() {
+				_, err := store.Do(t.Context(), &kv.Txn{Then: []kv.Op{kv.Put("a", "1")}})
+				assert.NoError(t, err)
+			})
+		}
+		burst.Wait()
+		require.Greater(t, time.Since(began), 2*ttl, "the virtual time of the burst")
 		require.NoError(t, context.Cause(lease.Context()))
 	})
 }

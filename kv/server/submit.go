@@ -56,8 +56,8 @@ func (s *Server) submit(ctx context.Context, u *user, c kv.Command) (result stri
 	ctx, cancel := context.WithTimeoutCause(ctx, s.timeout()+uploadTime(size), rpctypes.ErrGRPCTimeout)
 	defer cancel()
 	switch _, renews := c.Do.(kv.Renew); {
-	case renews: // a rejection could cost the client its lease
-		result, err = s.propose(deadline.Hide(ctx), u, c)
+	case renews: // a rejection or a long wait could cost the client its lease
+		result, err = s.propose(deadline.Renewal(ctx), u, c)
 	case size >= largeWrite:
 		result, err = s.proposeInTurn(ctx, u, c, size)
 	default:

@@ -90,12 +90,13 @@ func (s *Service) renewInBatch(ctx context.Context, session uint64, delay time.D
 	}
 }
 
-// submit applies a command on behalf of clients, if all members have a version.
+// submit applies a command that renews the sessions of clients, if all members have
+// a version.
 func (s *Service) submit(ctx context.Context, version uint64, command string) error {
 	if s.node == nil {
 		return errEmbedded
 	}
 	ctx, cancel := s.node.Scheduler().WithTimeout(ctx, submitTimeout)
 	defer cancel()
-	return s.node.Submit(deadline.Hide(ctx), version, command)
+	return s.node.Submit(deadline.Renewal(ctx), version, command)
 }

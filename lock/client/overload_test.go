@@ -335,3 +335,63 @@ func TestAHotLockRecoversAfterALongHolder(t *testing.T) {
 		require.Greater(t, got.served, 175*8/10)
 	})
 }
+
+// slowClient runs a test with a client that completes 20 commands a second.
+func slowClient(t *testing.T, f func(*testing.T, *replicated.Client)) {
+	config := replicatedtest.Config{
+		App: func() rsm.StateMachine { return NewService() },
+		Change: func(c *replicated.Config) {
+			c.Limits = replicated.DefaultLimits
+			c.Limits.Outstanding = 2
+		},
+	}
+	replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {
+		for _, node := range []string{"node1", "node2", "node3"} {
+			c.Network.Delay("client", node, 100*time.Millisecond, 100*time.Millisecond)
+		}
+		c.Leader()
+		f(t, c.Dial())
+	})
+}
+
+// burstOfTries tries a busy lock many times at once, and returns the virtual time.
+func burstOfTries(t *testing.T, locks *Locks, name string, tries int) time.Duration {
+	began := time.Now()
+	var burst sync.WaitGroup
+	for range tries {
+		burst.Go(func() {
+			_, err := locks.TryLock(t.Context(), name)
+			assert.ErrorIs(t, err, ErrBusy)
+		})
+	}
+	burst.Wait()
+	return time.Since(began)
+}
+
+func TestASessionOutlastsAQueueThatIsLongerThanItsTTL(t *testing.T) {
+	slowClient(t, func(t *testing.T, conn *replicated.Client) {
+		locks, err := New(struct{ Log }{conn}, Config{}) // wrapped, so that no relay helps
+		require.NoError(t, err)
+		held := must(t, locks, "kept")
+		require.Greater(t, burstOfTries(t, locks, "kept", 500), 2*defaultTTL)
+		require.NoError(t, context.Cause(held.Context()))
+		require.NoError(t, held.Unlock(t.Context()))
+	})
+}
+
+func TestAnAbandonedRequestDoesNotSendABurstThroughTheQueueAgain(t *testing.T) {
+	slowClient(t, func(t *testing.T, conn *replicated.Client) {
+		locks, err := New(conn, Config{TTL: time.Minute})
+		require.NoError(t, err)
+		held := must(t, locks, "kept")
+		undisturbed := burstOfTries(t, locks, "kept", 100)
+
+		go func() {
+			_, err := locks.TryLock(limited(t, 50*time.Millisecond), "kept")
+			assert.ErrorIs(t, err, replicated.ErrUnknown)
+		}()
+		synctest.Wait() // until that request is in flight
+		require.Less(t, burstOfTries(t, locks, "kept", 100), undisturbed*5/4)
+		require.NoError(t, held.Unlock(t.Context()))
+	})
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
@@ -49,12 +50,22 @@ func (s *session) sendHedged(op lock.Op) bool {
 			}
 		})
 	}
-	_, err := s.send(ctx, op)
+	_, err := s.send(s.contextOfRenewal(ctx, op), op)
 	if err == nil || s.untilOverdue() > 0 {
 		cancel()
 	}
 	hedge.Wait(s.rt)
 	return err == nil || relayed
+}
+
+// contextOfRenewal lets a Renew or Release overtake the calls that wait at the client.
+// The Release of a sealed session must not: the service would then reject those of
+// the session's requests, and they would have to wait all over again.
+func (s *session) contextOfRenewal(ctx context.Context, op lock.Op) context.Context {
+	if _, onlyRenews := op.(lock.Renew); !onlyRenews && s.sealed() {
+		return ctx
+	}
+	return deadline.Renewal(ctx)
 }
 
 // untilOverdue returns 0 or less if the session holds a lock and 40 % of its

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
@@ -174,6 +175,8 @@ func (l *lessor) cover(ctx context.Context, key string) error {
 			if err = a.Keys.Err(); err == nil && l.add(key, sh, rounds) {
 				return nil
 			}
+			// The rounds overtake a long queue. An attempt that waited in it would miss one each time.
+			ctx = deadline.Renewal(ctx)
 		}
 		if err != nil {
 			return err

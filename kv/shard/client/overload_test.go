@@ -88,3 +88,41 @@ func TestOverloadDoesNotRejectTheEndOfATransaction(t *testing.T) {
 		assert.Greater(t, time.Since(began), 100*time.Millisecond, "the renewal has waited its turn")
 	})
 }
+
+func TestALeaseGetsFurtherKeysBehindAQueueThatIsLongerThanItsTTL(t *testing.T) {
+	const ttl = 3 * time.Second
+	runWithTimeout(t, nil, 10*time.Second, func(ctx context.Context, t *testing.T, c *cluster) {
+		s := c.stores[1]
+		lease, err := s.Lease(t.Context(), ttl)
+		require.NoError(t, err)
+		attach := func(ctx context.Context, key string) error {
+			put := kv.Put(key, "1")
+			put.Lease = lease.ID()
+			return s.attach(ctx, &kv.Txn{Then: []kv.Op{put}})
+		}
+		require.NoError(t, attach(ctx, "a"))
+
+		for _, from := range nodes {
+			for _, to := range nodes {
+				c.network.Slow(replicatedtest.Host(from), replicatedtest.Host(to), 50_000)
+			}
+		}
+		load, stop := context.WithCancel(t.Context())
+		var callers sync.WaitGroup
+		defer callers.Wait()
+		defer stop()
+		for range 500 {
+			callers.Go(func() {
+				for load.Err() == nil {
+					_, _ = s.replicaOf(0).node.Do(load, strings.Repeat("?", 500))
+				}
+			})
+		}
+		time.Sleep(time.Second) // virtual, until all callers wait
+
+		began := time.Now()
+		require.NoError(t, attach(limited(t, time.Minute), "b"))
+		require.Greater(t, time.Since(began), ttl, "the first attempt has waited in the queue")
+		require.NoError(t, context.Cause(lease.Context()))
+	})
+}

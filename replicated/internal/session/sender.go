@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/admission"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated/internal/backoff"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
@@ -91,6 +92,7 @@ func (b *Batcher) admit(calls []*call) (admitted, waiting []*call) {
 
 // wait queues a call at the gate.
 func (b *Batcher) wait(c *call) {
+	c.caller.group.Renews = deadline.IsRenewal(c.caller.ctx)
 	dequeue := b.Gate.WaitWith(&c.caller.group, len(c.data), c.caller.deadline, func(p admission.Permit, v admission.Verdict) {
 		b.decided(c, p, v == admission.Admitted)
 	})

@@ -2,7 +2,8 @@
 // [Session] applies a command exactly once, however often it has to be proposed. A
 // [Batcher] in front of it lets concurrent commands share their first attempt.
 //
-// The deadline for load shedding is an argument. A context only cancels a call.
+// The deadline for load shedding is an argument. A context only cancels a call, or
+// marks it as the renewal of a lease.
 package session
 
 import (
