@@ -71,7 +71,7 @@ func (t *trial) overload() {
 			sustained, slowest = t.sustain(c, load)
 		}
 		end := t.Elapsed() + warmUp + window
-		goodput, lastSuccess := t.offer(c, load, window/time.Duration(times*max(sustained, 1)))
+		goodput := t.offer(c, load, window/time.Duration(times*max(sustained, 1)))
 		if t.Logf("goodput: %d sustained, %d at %d times that load", sustained, goodput, times); 10*goodput > 9*times*sustained {
 			if 3*slowest < sustainable {
 				cost *= 3
@@ -85,11 +85,6 @@ func (t *trial) overload() {
 			err = fmt.Errorf("at %s, %d calls succeed in %v at the sustainable load, and %d at %d times that", c.Name, sustained, window, goodput, times)
 		}
 		t.demand(service.Overload, "goodput stays above 80 %", err)
-		// The promise is about default settings. With others, calls may succeed until their
-		// deadline, so that the calls that follow them are still beginning 2 s later.
-		if load.FollowsUp && t.run.Setting("tuning") == "drawn" {
-			end = max(end, lastSuccess)
-		}
 		t.Sleep(end + 2*time.Second - t.Elapsed())
 		t.demand(service.Overload, "service is normal 2 s later", t.probe(c, load))
 		break
@@ -167,18 +162,14 @@ func (t *trial) bytesPerCall(c *service.Client, load service.Probe) (most int64)
 	return most
 }
 
-// attempt makes one call in the client's thread, and reports whether it has succeeded.
-func (t *trial) attempt(c *service.Client, load service.Probe) bool {
+// attempt makes one call in the client's thread, and reports whether it has succeeded
+// within the window that begins at from.
+func (t *trial) attempt(c *service.Client, load service.Probe, from time.Duration) bool {
 	ctx, cancel := c.WithTimeout(context.Background(), callTimeout)
 	defer cancel()
 	err := load.Call(ctx, c)
 	t.count(err)
-	return err == nil
-}
-
-// inWindow reports whether the window that begins at from is open now.
-func (t *trial) inWindow(from time.Duration) bool {
-	return t.Elapsed() >= from && t.Elapsed() < from+window
+	return err == nil && t.Elapsed() >= from && t.Elapsed() < from+window
 }
 
 // sustain returns the goodput of callers that each wait for their last call, and the
@@ -189,7 +180,7 @@ func (t *trial) sustain(c *service.Client, load service.Probe) (goodput int, slo
 		c.Together(callers/max(load.Weight, 1), func(int) {
 			for t.Elapsed() < from+window {
 				begun := t.Elapsed()
-				if t.attempt(c, load) && t.inWindow(from) {
+				if t.attempt(c, load, from) {
 					goodput++
 				}
 				took := t.Elapsed() - begun
@@ -203,20 +194,15 @@ func (t *trial) sustain(c *service.Client, load service.Probe) (goodput int, slo
 }
 
 // offer returns the goodput of a call after each gap, when the last has returned.
-// It also returns the time of the last success.
-func (t *trial) offer(c *service.Client, load service.Probe, gap time.Duration) (goodput int, lastSuccess time.Duration) {
+func (t *trial) offer(c *service.Client, load service.Probe, gap time.Duration) (goodput int) {
 	from := t.Elapsed() + warmUp
 	_ = t.call(c, warmUp+window, failoverBound, func(context.Context, *service.Client) error { // no fault can kill it
 		open := 0
 		for ; t.Elapsed() < from+window; c.Sleep(gap) {
 			open++
 			c.Go(func() {
-				ok := t.attempt(c, load)
-				if ok && t.inWindow(from) {
+				if t.attempt(c, load, from) {
 					goodput++
-				}
-				if ok {
-					lastSuccess = t.Elapsed()
 				}
 				open--
 			})
@@ -226,5 +212,5 @@ func (t *trial) offer(c *service.Client, load service.Probe, gap time.Duration) 
 		}
 		return nil
 	})
-	return goodput, lastSuccess
+	return goodput
 }

@@ -89,9 +89,6 @@ type Probe struct {
 	// Weight, unless it is 0, divides the rate of an overload, for a call that is costly
 	// to simulate. It is at most 8.
 	Weight int
-	// FollowsUp says that each success starts another call in the background, such as
-	// the release of a lock.
-	FollowsUp bool
 }
 
 // Quorum is any Count of Nodes.

@@ -134,7 +134,7 @@ func (w *workload) takeFree(ctx context.Context, c *service.Client, noteSize int
 
 func (w *workload) probes() []service.Probe {
 	return []service.Probe{
-		{Name: "TryLock", Call: w.cycle, FollowsUp: true},
+		{Name: "TryLock", Call: w.cycle},
 		{Name: "Who", Call: func(ctx context.Context, c *service.Client) error {
 			_, err := w.who(ctx, c, readWrite)
 			return err

@@ -8,7 +8,7 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/sim"
 )
 
-func TestUnusualRunsRaiseNoFalseAlarm(t *testing.T) {
+func TestRunsThatOnceFailedHold(t *testing.T) {
 	if testing.Short() {
 		t.Skip("the simulator has no parallel goroutines for the race detector: run it without -short")
 	}
@@ -17,7 +17,7 @@ func TestUnusualRunsRaiseNoFalseAlarm(t *testing.T) {
 		seed                           uint64
 	}{
 		{"a twin cluster places a shard on other nodes", "placement", "wrong-disk", "default", 10019070},
-		{"calls of Unlock begin 2 s after the last TryLock", "lock", "overload", "drawn", 241061017},
+		{"calls wait for as long as the TTL", "lock", "overload", "drawn", 241061017},
 	}
 	for _, run := range runs {
 		t.Run(run.name, func(t *testing.T) {
