@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270101074556-24b9f34b4f91
+	github.com/tenet-go/tenet v0.0.0-20270101150022-aee0ee10cb7f
 	google.golang.org/grpc v1.83.2
 	google.golang.org/protobuf v1.36.12
 )
