@@ -90,7 +90,7 @@ func TestOverloadDoesNotRejectTheEndOfATransaction(t *testing.T) {
 }
 
 func TestALeaseGetsFurtherKeysBehindAQueueThatIsLongerThanItsTTL(t *testing.T) {
-	const ttl = 3 * time.Second
+	const ttl = 10 * time.Second // even a renewal waits for the commands that fill the slow links
 	runWithTimeout(t, nil, 10*time.Second, func(ctx context.Context, t *testing.T, c *cluster) {
 		s := c.stores[1]
 		lease, err := s.Lease(t.Context(), ttl)
@@ -111,7 +111,7 @@ func TestALeaseGetsFurtherKeysBehindAQueueThatIsLongerThanItsTTL(t *testing.T) {
 		var callers sync.WaitGroup
 		defer callers.Wait()
 		defer stop()
-		for range 500 {
+		for range 1500 {
 			callers.Go(func() {
 				for load.Err() == nil {
 					_, _ = s.replicaOf(0).node.Do(load, strings.Repeat("?", 500))
