@@ -141,12 +141,18 @@ func (l *Lease) Revoke(ctx context.Context) error {
 func (l *Lease) keep(belief lock.Lease) {
 	defer close(l.ended)
 	rt, began := l.rt, l.began
+	period := belief.Span / 3
+	pause := period
+	if rt.Since(began) > period { // the grant has waited so long that a renewal is due
+		pause = 0
+	}
 	for {
 		select {
-		case <-sched.Case(rt, rt.After(min(belief.Span/3, belief.Until-rt.Since(began)))):
+		case <-sched.Case(rt, rt.After(min(pause, belief.Until-rt.Since(began)))):
 		case <-sched.Wait(rt, l.ctx.Done()):
 			return
 		}
+		pause = period
 		sent := rt.Since(began)
 		if sent >= belief.Until {
 			l.cancel(ErrLost)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -63,6 +64,25 @@ func TestALeaseOutlastsAQueueThatIsLongerThanItsTTL(t *testing.T) {
 		}
 		burst.Wait()
 		require.Greater(t, time.Since(began), 2*ttl, "the virtual time of the burst")
+		require.NoError(t, context.Cause(lease.Context()))
+	})
+}
+
+// slowGrant takes a time to grant a lease, and renews it at once.
+type slowGrant time.Duration
+
+func (d slowGrant) Do(_ context.Context, action kv.Action) (kv.Answer, error) {
+	if _, grants := action.(kv.Grant); grants {
+		time.Sleep(time.Duration(d)) // virtual
+	}
+	return kv.Answer{}, nil
+}
+
+func TestALeaseWhoseGrantHasWaitedLongIsRenewedInTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		lease, err := NewLease(t.Context(), slowGrant(8*time.Second), 10*time.Second)
+		require.NoError(t, err)
+		time.Sleep(time.Minute) // virtual
 		require.NoError(t, context.Cause(lease.Context()))
 	})
 }
