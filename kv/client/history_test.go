@@ -26,15 +26,16 @@ import (
 
 // TestHistoriesAreThoseOfEtcd lets remote clients read and write a few keys while
 // nodes crash and are partitioned. Unlike the simulator, it does not look at the log:
-// Porcupine checks the responses against the etcd model, revisions included.
+// it checks the responses against the etcd model, revisions included.
 func TestHistoriesAreThoseOfEtcd(t *testing.T) {
 	recorder, random := history.NewRecorder(), rand.New(rand.NewPCG(sample.Seed(t), 0))
 	cluster(t, func(t *testing.T, c *replicatedtest.Cluster) { underFaults(t, c, recorder, random) })
 	m, err := model.New("etcd", model.Options{})
 	require.NoError(t, err)
-	v, err := linearizability.Check(t.Context(), m, recorder.History(), linearizability.Options{Engines: []string{"porcupine"}, Timeout: time.Minute})
+	// All engines may run. Porcupine alone can exceed the timeout under the race detector.
+	v, err := linearizability.Check(t.Context(), m, recorder.History(), linearizability.Options{Timeout: time.Minute})
 	require.NoError(t, err)
-	require.Equal(t, engine.Valid, v.Outcome, "%v", v.Explanation)
+	require.Equal(t, engine.Valid, v.Outcome, "the outcome is %v: %v", v.Outcome, v.Explanation)
 	require.Greater(t, v.Known, 100, "operations with a known outcome")
 }
 
