@@ -142,18 +142,21 @@ func (l *Lease) keep(belief lock.Lease) {
 	defer close(l.ended)
 	rt, began := l.rt, l.began
 	period := belief.Span / 3
-	pause := period
-	if rt.Since(began) > period { // the grant has waited so long that a renewal is due
-		pause = 0
-	}
+	var sent time.Duration // when the last call began; the first is the grant
 	for {
+		// The lease counts from the start of a call. After a slow one, a pause would use up
+		// the time that the next one needs. After others the pause stays whole, because
+		// the sharded store adds keys to a lease between the starts of two renewals.
+		pause := period
+		if rt.Since(began)-sent > period {
+			pause = 0
+		}
 		select {
 		case <-sched.Case(rt, rt.After(min(pause, belief.Until-rt.Since(began)))):
 		case <-sched.Wait(rt, l.ctx.Done()):
 			return
 		}
-		pause = period
-		sent := rt.Since(began)
+		sent = rt.Since(began)
 		if sent >= belief.Until {
 			l.cancel(ErrLost)
 			return

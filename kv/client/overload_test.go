@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -68,21 +69,37 @@ func TestALeaseOutlastsAQueueThatIsLongerThanItsTTL(t *testing.T) {
 	})
 }
 
-// slowGrant takes a time to grant a lease, and renews it at once.
-type slowGrant time.Duration
+// slowLessor takes the listed times for its first calls, and none for later ones.
+type slowLessor struct{ delays []time.Duration }
 
-func (d slowGrant) Do(_ context.Context, action kv.Action) (kv.Answer, error) {
-	if _, grants := action.(kv.Grant); grants {
-		time.Sleep(time.Duration(d)) // virtual
+func (s *slowLessor) Do(ctx context.Context, _ kv.Action) (kv.Answer, error) {
+	if len(s.delays) > 0 {
+		select {
+		case <-time.After(s.delays[0]): // virtual
+		case <-ctx.Done():
+		}
+		s.delays = s.delays[1:]
 	}
-	return kv.Answer{}, nil
+	return kv.Answer{}, ctx.Err()
 }
 
-func TestALeaseWhoseGrantHasWaitedLongIsRenewedInTime(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		lease, err := NewLease(t.Context(), slowGrant(8*time.Second), 10*time.Second)
-		require.NoError(t, err)
-		time.Sleep(time.Minute) // virtual
-		require.NoError(t, context.Cause(lease.Context()))
-	})
+func TestALeaseIsRenewedInTimeAfterASlowCall(t *testing.T) {
+	const ttl = 10 * time.Second
+	// The first call is the grant.
+	for name, delays := range map[string][]time.Duration{
+		"a slow grant":      {8 * time.Second},
+		"two slow renewals": {0, 6 * time.Second, 3 * time.Second},
+		"every call slow":   slices.Repeat([]time.Duration{4 * time.Second}, 10),
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				lease, err := NewLease(t.Context(), &slowLessor{delays}, ttl)
+				require.NoError(t, err)
+				for range 600 {
+					time.Sleep(ttl / 100) // virtual
+					require.NoError(t, lease.Context().Err())
+				}
+			})
+		})
+	}
 }
