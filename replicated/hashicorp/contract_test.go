@@ -64,7 +64,7 @@ func newWorkload(r *service.Run) *service.Workload {
 		}
 		observe(from, event)
 	}
-	hooks.Leader, hooks.Members, hooks.Change, hooks.Spare = leaderAt, membersAt, changeAt, spareAt
+	hooks.Leader, hooks.Members, hooks.Change, hooks.Spare = electedAt, membersAt, changeAt, spareAt
 	hooks.Administer, hooks.Redundant, hooks.Backup, hooks.Finish = w.administer, w.redundant, w.backup, w.finish
 	return hooks
 }
@@ -78,6 +78,20 @@ func at(c *service.Client, f func(*server) error) (err error) {
 func leaderAt(c *service.Client) machine.NodeID {
 	_, name := c.Local.(*server).raft.LeaderWithID()
 	return numberOf(name)
+}
+
+// electedAt is leaderAt for the contract, which bounds the time until a successor is
+// elected. A server reports itself as the leader only after its first commit. With
+// Raft's leases, that commit waits for the old lease, which is longer than the bound.
+func electedAt(c *service.Client) machine.NodeID {
+	s := c.Local.(*server)
+	waits := s.process.Config.Leases && s.process.Settings["log"] != "multipaxos"
+	if n := s.raft.node.Load(); n != nil && waits {
+		if leader, _ := n.Leader(); leader == n.config.ID {
+			return c.ID
+		}
+	}
+	return leaderAt(c)
 }
 
 func membersAt(_ context.Context, c *service.Client) (ids []machine.NodeID, _ error) {
