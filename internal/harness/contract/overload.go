@@ -29,8 +29,10 @@ func (b *bottleneck) compute(s *sched.Scheduler) {
 const (
 	// callCost is about how long the bottleneck takes for one call.
 	callCost = 20 * time.Millisecond
-	// Goodput is counted for window, after warmUp.
+	// Goodput is counted for window, after warmUp at the earliest: see onsetOf.
 	warmUp, window = 4 * time.Second, 3 * time.Second
+	// edge is how far the window's edges are blurred to either side: see weight.
+	edge = callTimeout / 4
 	// callers is how many calls are in progress under the sustainable load.
 	callers = 8
 	// sustainable is the longest that a call may take under that load. Under any higher
@@ -70,8 +72,9 @@ func (t *trial) overload() {
 			limit.Store(cost)
 			sustained, slowest = t.sustain(c, load)
 		}
-		end := t.Elapsed() + warmUp + window
-		goodput := t.offer(c, load, window/time.Duration(times*max(sustained, 1)))
+		onset := onsetOf(load, sustained)
+		end := t.Elapsed() + onset + window + edge
+		goodput := t.offer(c, load, onset, window/time.Duration(times*max(sustained, 1)))
 		if t.Logf("goodput: %d sustained, %d at %d times that load", sustained, goodput, times); 10*goodput > 9*times*sustained {
 			if 3*slowest < sustainable {
 				cost *= 3
@@ -81,7 +84,7 @@ func (t *trial) overload() {
 			continue
 		}
 		var err error
-		if goodput == 0 || sustained == 0 || 10*goodput < 8*(sustained-callers/2) { // calls end in batches, on either side of the window's edge
+		if goodput == 0 || sustained == 0 || 10*goodput < 8*(sustained-callers/2) { // sustained may include a batch from the window's edge
 			err = fmt.Errorf("at %s, %d calls succeed in %v at the sustainable load, and %d at %d times that", c.Name, sustained, window, goodput, times)
 		}
 		t.demand(service.Overload, "goodput stays above 80 %", err)
@@ -93,6 +96,20 @@ func (t *trial) overload() {
 	if t.run.Setting("tuning") != "drawn" {
 		t.demandNoRefusal(c, load, limit, max(sustained, 1))
 	}
+}
+
+// onsetOf returns how long an overload may last before its goodput counts.
+//
+// For two latencies, a service without a slow start cannot tell a queue from
+// a slower disk, and it must not refuse calls because of the latter. At ten times the
+// load, it has by then started the work of twenty latencies.
+func onsetOf(load service.Probe, sustained int) time.Duration {
+	if !load.LongOnset || sustained == 0 {
+		return warmUp
+	}
+	inProgress := callers / max(load.Weight, 1)
+	latency := window * time.Duration(inProgress) / time.Duration(sustained) // Little's law
+	return max(warmUp, 20*min(latency, sustainable))
 }
 
 // demandNoRefusal offers loads that fit into their deadlines, and demands that each
@@ -162,14 +179,13 @@ func (t *trial) bytesPerCall(c *service.Client, load service.Probe) (most int64)
 	return most
 }
 
-// attempt makes one call in the client's thread, and reports whether it has succeeded
-// within the window that begins at from.
-func (t *trial) attempt(c *service.Client, load service.Probe, from time.Duration) bool {
+// attempt makes one call in the client's thread, and reports whether it has succeeded.
+func (t *trial) attempt(c *service.Client, load service.Probe) bool {
 	ctx, cancel := c.WithTimeout(context.Background(), callTimeout)
 	defer cancel()
 	err := load.Call(ctx, c)
 	t.count(err)
-	return err == nil && t.Elapsed() >= from && t.Elapsed() < from+window
+	return err == nil
 }
 
 // sustain returns the goodput of callers that each wait for their last call, and the
@@ -180,7 +196,7 @@ func (t *trial) sustain(c *service.Client, load service.Probe) (goodput int, slo
 		c.Together(callers/max(load.Weight, 1), func(int) {
 			for t.Elapsed() < from+window {
 				begun := t.Elapsed()
-				if t.attempt(c, load, from) {
+				if t.attempt(c, load) && t.Elapsed() >= from && t.Elapsed() < from+window {
 					goodput++
 				}
 				took := t.Elapsed() - begun
@@ -194,15 +210,16 @@ func (t *trial) sustain(c *service.Client, load service.Probe) (goodput int, slo
 }
 
 // offer returns the goodput of a call after each gap, when the last has returned.
-func (t *trial) offer(c *service.Client, load service.Probe, gap time.Duration) (goodput int) {
-	from := t.Elapsed() + warmUp
-	_ = t.call(c, warmUp+window, failoverBound, func(context.Context, *service.Client) error { // no fault can kill it
+func (t *trial) offer(c *service.Client, load service.Probe, onset, gap time.Duration) (goodput int) {
+	from := t.Elapsed() + onset
+	var sum float64
+	_ = t.call(c, onset+window+edge, failoverBound, func(context.Context, *service.Client) error { // no fault can kill it
 		open := 0
-		for ; t.Elapsed() < from+window; c.Sleep(gap) {
+		for ; t.Elapsed() < from+window+edge; c.Sleep(gap) {
 			open++
 			c.Go(func() {
-				if t.attempt(c, load, from) {
-					goodput++
+				if t.attempt(c, load) {
+					sum += weight(t.Elapsed() - from)
 				}
 				open--
 			})
@@ -212,5 +229,15 @@ func (t *trial) offer(c *service.Client, load service.Probe, gap time.Duration) 
 		}
 		return nil
 	})
-	return goodput
+	return int(sum)
+}
+
+// weight returns how much a call counts that ends this long after the window begins.
+// In an overload, one sync can end a third of a window's calls, and sharp edges would
+// count all of them or none. The weight is one half at each edge, so a steady rate has
+// the same sum as with sharp edges.
+func weight(at time.Duration) float64 {
+	inside := min(at, window-at) // the distance from the nearer edge; negative outside
+	share := float64(inside+edge) / float64(2*edge)
+	return min(max(share, 0), 1)
 }

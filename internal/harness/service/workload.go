@@ -89,6 +89,9 @@ type Probe struct {
 	// Weight, unless it is 0, divides the rate of an overload, for a call that is costly
 	// to simulate. It is at most 8.
 	Weight int
+	// LongOnset marks a call without a slow start that waits for several syncs in a row.
+	// The backlog from the onset of an overload lasts longer for it.
+	LongOnset bool
 }
 
 // Quorum is any Count of Nodes.
