@@ -53,7 +53,7 @@ one() {
   [ $outcome != pass ] || why=
   if [[ ! $outcome =~ $expected ]]; then
     why="UNEXPECTED, should $expected"
-    printf '\n%s\n' "$1.$2: $(grep -a -B3 -A6 -e Error: -e '^panic' -e '^--- ' "$log" | head -n 40 | cut -c 1-200)" >&2
+    printf '\n%s\n' "$1.$2: $(grep -a -B3 -A6 -e '_test\.go:[0-9]*: ' -e Error: -e '^panic' -e '^--- ' "$log" | head -n 40 | cut -c 1-200)" >&2
   fi
   printf '%s\t%s\t%s\t%s\n' "$1" "$2" $outcome "$why"
   printf . >&2

@@ -55,10 +55,11 @@ type ClusterConfig struct {
 	QuotaBackendBytes                                        int64
 	MaxRequestBytes                                          uint
 	WatchProgressNotifyInterval                              time.Duration
+	DisableStrictReconfigCheck                               bool // see waitConnected
 	// These change nothing here.
-	UseBridge, DisableStrictReconfigCheck bool
-	AuthToken                             string
-	MaxLearners, SnapshotCount            int
+	UseBridge                  bool
+	AuthToken                  string
+	MaxLearners, SnapshotCount int
 }
 
 type Cluster struct {
@@ -139,7 +140,29 @@ func NewCluster(t tb, config *ClusterConfig) *Cluster {
 			MaxCallSendMsgSize: config.ClientMaxCallSendMsgSize, MaxCallRecvMsgSize: config.ClientMaxCallRecvMsgSize,
 		}))
 	}
+	if config.DisableStrictReconfigCheck {
+		for _, m := range c.Members {
+			m.waitConnected(t)
+		}
+	}
 	return c
+}
+
+// waitConnected waits until the member has no connection that is down. Like etcd, Tenet
+// refuses a removal while the other members are still connecting. etcd's tests turn that
+// check off, and Tenet's is always on.
+func (m *Member) waitConnected(t tb) {
+	deadline := time.Now().Add(RequestWaitTimeout)
+	for {
+		peers := must(m.server.Node().Status()).Peers
+		if !slices.ContainsFunc(peers, func(p replicated.PeerStatus) bool { return !p.Connected }) {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("member %d has not connected to its peers: %+v", m.ID(), peers)
+		}
+		time.Sleep(time.Millisecond)
+	}
 }
 
 func (c *Cluster) Terminate(t tb) {
