@@ -32,6 +32,7 @@ func (s *System) draw(seed uint64, fixed map[string]string) Plan {
 	if p.Scenario() != PlannedFaults {
 		s.keepTuning(&p, fixed)
 		if fixed["scenario"] != "" || s.Applies(p) {
+			avoidThrashing(p.Settings, fixed)
 			return p
 		}
 		p.Settings["scenario"] = PlannedFaults

@@ -127,6 +127,25 @@ func (s *System) keepTuning(p *Plan, fixed map[string]string) {
 	}
 }
 
+// avoidThrashing keeps a seed from giving a scenario both too few sessions and few
+// outstanding commands. The clients then evict each other's sessions after nearly every
+// command, and the scenario's ordinary load is an overload, in which it cannot demand
+// that calls succeed. Planned faults keep the combination: they stop their load first.
+func avoidThrashing(settings, fixed map[string]string) {
+	const tooFewSessions, ampleSessions, ampleOutstanding = "3", "10000", "4096"
+	if settings["sessions"] != tooFewSessions {
+		return
+	}
+	if outstanding := settings["outstanding"]; outstanding == "" || outstanding == ampleOutstanding {
+		return
+	}
+	if fixed["outstanding"] == "" {
+		settings["outstanding"] = ampleOutstanding
+	} else if fixed["sessions"] == "" {
+		settings["sessions"] = ampleSessions
+	}
+}
+
 // errScenarioOver ends a scenario after a failure, which its outcome has.
 var errScenarioOver = errors.New("the scenario is over")
 

@@ -30,3 +30,23 @@ func TestRunsThatOnceFailedHold(t *testing.T) {
 		})
 	}
 }
+
+func TestOnlyScenariosAvoidThrashingSessions(t *testing.T) {
+	const seed = 763985266 // draws 3 sessions with 1 outstanding command
+	system, err := sim.Find(All(), "lock")
+	require.NoError(t, err)
+	for _, test := range []struct {
+		fixed                 map[string]string
+		sessions, outstanding string
+	}{
+		{map[string]string{"scenario": sim.PlannedFaults}, "3", "1"},
+		{map[string]string{"scenario": "addresses"}, "3", "4096"},
+		{map[string]string{"scenario": "addresses", "outstanding": "4"}, "10000", "4"},
+		{map[string]string{"scenario": "addresses", "outstanding": "1", "sessions": "3"}, "3", "1"},
+	} {
+		search := sim.Search{Systems: []*sim.System{system}, Settings: test.fixed}
+		_, plan := search.Draw(seed)
+		require.Equal(t, test.sessions, plan.Settings["sessions"], test.fixed)
+		require.Equal(t, test.outstanding, plan.Settings["outstanding"], test.fixed)
+	}
+}
