@@ -33,6 +33,7 @@ func Run(t *testing.T, d *service.Description, scenario string, seed uint64, fix
 		settings[s.Name] = s.Values[random.IntN(len(s.Values))]
 	}
 	maps.Copy(settings, fixed)
+	service.AvoidThrashing(settings, fixed)
 	settings["drift"], settings["lag"] = "0", "0s"
 	outcome := &contract.Outcome{}
 	sched.PollLocks.Store(true)

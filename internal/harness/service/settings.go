@@ -67,6 +67,25 @@ var LogSettings = []Setting{
 	Tuning("outstanding", "4096 4096 1 4"),
 }
 
+// AvoidThrashing keeps a seed from giving a scenario both too few sessions and few
+// outstanding commands. The clients then evict each other's sessions after nearly every
+// command, and the scenario's ordinary load is an overload, in which it cannot demand
+// that calls succeed. Planned faults keep the combination, and so does a run that fixes both.
+func AvoidThrashing(settings, fixed Settings) {
+	const tooFewSessions, ampleSessions, ampleOutstanding = "3", "10000", "4096"
+	if settings["sessions"] != tooFewSessions {
+		return
+	}
+	if outstanding := settings["outstanding"]; outstanding == "" || outstanding == ampleOutstanding {
+		return
+	}
+	if fixed["outstanding"] == "" {
+		settings["outstanding"] = ampleOutstanding
+	} else if fixed["sessions"] == "" {
+		settings["sessions"] = ampleSessions
+	}
+}
+
 // Merge concatenates lists of settings. A setting replaces an earlier one of its name.
 func Merge(lists ...[]Setting) (all []Setting) {
 	for _, later := range slices.Concat(lists...) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -32,7 +33,7 @@ func (s *System) draw(seed uint64, fixed map[string]string) Plan {
 	if p.Scenario() != PlannedFaults {
 		s.keepTuning(&p, fixed)
 		if fixed["scenario"] != "" || s.Applies(p) {
-			avoidThrashing(p.Settings, fixed)
+			service.AvoidThrashing(p.Settings, fixed)
 			return p
 		}
 		p.Settings["scenario"] = PlannedFaults

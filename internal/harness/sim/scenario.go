@@ -33,7 +33,7 @@ func (p Plan) Scenario() string {
 
 // drawScenario gives about half of the plans that are not dense a scenario, unless a
 // fixed setting is one that only planned faults obey. It draws in any case, so that
-// fixing a setting changes no other choice of the seed.
+// fixing a setting does not shift the later random numbers.
 func (s *System) drawScenario(r *rand.Rand, p *Plan, fixed map[string]string) {
 	if s.Description == nil {
 		return
@@ -124,25 +124,6 @@ func (s *System) Applies(p Plan) bool {
 func (s *System) keepTuning(p *Plan, fixed map[string]string) {
 	if fixed["tuning"] == "" && slices.ContainsFunc(s.AllSettings(), func(o Setting) bool { return o.Tuning && fixed[o.Name] != "" }) {
 		p.Settings["tuning"] = "drawn"
-	}
-}
-
-// avoidThrashing keeps a seed from giving a scenario both too few sessions and few
-// outstanding commands. The clients then evict each other's sessions after nearly every
-// command, and the scenario's ordinary load is an overload, in which it cannot demand
-// that calls succeed. Planned faults keep the combination: they stop their load first.
-func avoidThrashing(settings, fixed map[string]string) {
-	const tooFewSessions, ampleSessions, ampleOutstanding = "3", "10000", "4096"
-	if settings["sessions"] != tooFewSessions {
-		return
-	}
-	if outstanding := settings["outstanding"]; outstanding == "" || outstanding == ampleOutstanding {
-		return
-	}
-	if fixed["outstanding"] == "" {
-		settings["outstanding"] = ampleOutstanding
-	} else if fixed["sessions"] == "" {
-		settings["sessions"] = ampleSessions
 	}
 }
 
