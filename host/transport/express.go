@@ -21,6 +21,13 @@ const (
 	expressBytes = 1 << 20
 )
 
+// expressLimit returns expressBytes, except in a simulation that scales the bound of
+// all send queues below it. Scaling expressBytes itself would leave no room for one
+// round of heartbeats.
+func (t *Transport) expressLimit() int {
+	return min(expressBytes, t.rt.Scale(defaultQueueBytes))
+}
+
 const (
 	// slowRate is the rate in bytes per second at which written bytes are
 	// assumed to leave the buffers of the network.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -114,4 +115,24 @@ func TestTheBacklogCoversASlowLink(t *testing.T) {
 	require.GreaterOrEqual(t, b.get(written.Add(4*time.Second)), congestedBytes)
 	b.add(written, 1<<30)
 	require.Zero(t, b.get(written.Add(16*time.Second)), "an idle link needs no second heartbeat")
+}
+
+func TestTheExpressQueueKeepsTheScaledBoundOfSendQueues(t *testing.T) {
+	for divisor, bound := range map[int]int{1: 1 << 20, 1024: 64 << 10, 4096: 16 << 10} {
+		largest := 0
+		sim := sched.New(1)
+		sim.Divisor = divisor
+		sim.Observed = func(_ *sched.Scheduler, _ sched.Gauge, size int) {
+			largest = max(largest, size)
+		}
+		err := sim.Run(func(rt *sched.Scheduler) {
+			p := newPeer(&Transport{rt: rt}, 2, "")
+			for range 2_000 { // twice the largest bound
+				p.express.add(1, large(1_000))
+			}
+		})
+		require.NoError(t, err)
+		require.LessOrEqual(t, largest, bound, "divisor %d", divisor)
+		require.Greater(t, largest, bound/2, "divisor %d", divisor)
+	}
 }

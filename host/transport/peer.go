@@ -78,7 +78,7 @@ func newPeer(t *Transport, id machine.NodeID, address string) *peer {
 		t: t, id: id, address: address, stopExpiry: func() bool { return false },
 		messages: newQueue(t.rt, t.rt.Scale(t.config.QueueBytes)),
 		parts:    newPartQueue(t.rt, t.config.QueueBytes, t.config.Logger),
-		express:  newQueue(t.rt, expressBytes),
+		express:  newQueue(t.rt, t.expressLimit()),
 		stats:    PeerStats{Since: t.rt.Now()},
 		reported: map[string]bool{},
 		random:   rand.New(rand.NewPCG(seed, uint64(t.config.Self)<<32|uint64(id))),
