@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270101180926-bbb8beaa53f8
+	github.com/tenet-go/tenet v0.0.0-20270102033011-fdb3afe3e809
 	google.golang.org/grpc v1.83.2
 	google.golang.org/protobuf v1.36.12
 )
