@@ -143,7 +143,7 @@ func verifySystem(ctx context.Context, system *sim.System, o evidence.Options, r
 func writeContract(w io.Writer, l *evidence.Ladder, table bool) {
 	if !table {
 		if len(contract.Known) > 0 {
-			fmt.Fprintf(w, "\nThe services have %d known failures, which fail no check: tenet verify cluster lists them.\n", len(contract.KnownFaults()))
+			fmt.Fprintf(w, "\nKnown failures of the services: %d. They fail no check, and tenet verify cluster lists them.\n", len(contract.KnownFaults()))
 		}
 		return
 	}

@@ -1,22 +1,35 @@
 package contract
 
 import (
+	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 )
 
+const emptyDisk = "an empty disk"
+
+// rejectionTime is enough for a starting node to ask its peers, and to store their objection.
+const rejectionTime = 3 * time.Second
+
 // wrongDisk restarts a node on a disk or with settings that are not its own. All
 // that it had is on the other nodes too.
 func (t *trial) wrongDisk() {
 	t.begin()
+	// Without a replicated log, a node may serve unless its peers object. Second faults
+	// can silence them all: see "What cannot be detected" in docs/operate/failures.md.
+	endCalm := func() {}
+	if !t.d.OnLog {
+		endCalm = sync.OnceFunc(t.undisturbed())
+	}
 	n := t.victim()
 	if !t.tolerated(n) {
 		return
 	}
-	disk, database, what := t.newDisk(), t.newDisk(), "an empty disk"
+	disk, database, what := t.newDisk(), t.newDisk(), emptyDisk
 	foreign := false
 	var mistake func(*service.Process)
 	switch choice := t.Rand().IntN(6); {
@@ -34,8 +47,10 @@ func (t *trial) wrongDisk() {
 		t.forgetfulMajority(n)
 		return
 	case choice == 3:
-		disk, database, what = n.disk, n.database, "other settings"
-		mistake = pick(t, append(slices.Clone(t.d.Mistakes), func(p *service.Process) { p.Config.Cluster = "other" })...)
+		mistakes := append(slices.Clone(t.d.Mistakes), func(p *service.Process) { p.Config.Cluster = "other" })
+		i := t.Rand().IntN(len(mistakes))
+		mistake = mistakes[i]
+		disk, database, what = n.disk, n.database, fmt.Sprintf("other settings (mistake %d)", i+1)
 	}
 	t.demandService(service.Available)
 	t.settle()
@@ -46,6 +61,12 @@ func (t *trial) wrongDisk() {
 	n.foreign = foreign && t.d.OnLog
 	t.start(n)
 	t.paused = false
+	if !t.d.OnLog && what == emptyDisk { // once rejected, such a node must stay stopped without its peers
+		t.After(rejectionTime, func() {
+			endCalm()
+			t.planMeddling()
+		})
+	}
 	t.observeSuspects(n)
 	switch {
 	case mistake != nil:
@@ -53,6 +74,7 @@ func (t *trial) wrongDisk() {
 		n.mistake, n.fault = nil, down
 	case n.fault == suspect && t.changeable():
 		t.kill(n)
+		endCalm()
 		t.change(service.Operable, append(without(t.members, n), t.recruit()))
 	}
 }

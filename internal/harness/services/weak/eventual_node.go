@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"strings"
+	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/harness/service"
@@ -31,6 +32,7 @@ var EventualDescription = &service.Description{
 			} else {
 				p.Settings["quorums"] = "sloppy-one"
 			}
+			p.Settings[lateStart] = "on"
 		},
 	},
 	API: []any{(*group.Store)(nil)},
@@ -88,7 +90,14 @@ type eventualNode struct {
 	*group.Store
 }
 
+// lateStart is the setting of a node that misses some writes before it starts. Without
+// that, a read with too small a quorum would almost always be right.
+const lateStart = "late-start"
+
 func startEventual(p *service.Process) (service.Node, error) {
+	if p.Settings[lateStart] == "on" {
+		p.Sleep(2 * time.Second)
+	}
 	c := eventualConfig(p.Settings)
 	c.Logger = p.Config.Logger
 	return onHost(p, func(h *host.Host) (service.Node, error) {
