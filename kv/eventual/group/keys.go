@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
@@ -49,13 +50,10 @@ func (s *Store) keys(ctx context.Context, prefix string, sloppy bool) (keys []st
 	}
 	defer s.runner.Leave()
 	v := s.peers.view.Load()
-	owners, holders := make([]int, s.config.Partitions), map[listed]int{}
-	for _, l := range s.listings(ctx, v, prefix) {
-		for _, p := range l.served {
-			if p < len(owners) {
-				owners[p]++
-			}
-		}
+	listings := s.listings(ctx, v, prefix)
+	owners := s.countOwners(listings)
+	holders := map[listed]int{}
+	for _, l := range listings {
 		for _, k := range l.keys {
 			holders[k]++
 		}
@@ -88,7 +86,24 @@ func (s *Store) keys(ctx context.Context, prefix string, sloppy bool) (keys []st
 	return slices.Compact(keys), nil
 }
 
+// countOwners returns, for each partition, how many of its owners have listed it.
+func (s *Store) countOwners(listings []listing) []int {
+	owners := make([]int, s.config.Partitions)
+	for _, l := range listings {
+		for _, p := range l.served {
+			if p < len(owners) {
+				owners[p]++
+			}
+		}
+	}
+	return owners
+}
+
 // listings returns all that each trusted node has, except those that fail.
+//
+// A node behind a full link stays trusted, and must not stall a call that has its
+// quorums. But if quorums do not overlap, each further node may have newer keys. So the
+// call then waits for the others only while pages keep arriving.
 func (s *Store) listings(ctx context.Context, v *view, prefix string) []listing {
 	asked := []machine.NodeID{s.id}
 	for _, n := range v.ring.Nodes {
@@ -96,16 +111,37 @@ func (s *Store) listings(ctx context.Context, v *view, prefix string) []listing 
 			asked = append(asked, n.ID)
 		}
 	}
-	all := make([]listing, len(asked))
+
 	var wg sched.WaitGroup
-	for i, node := range asked {
-		wg.Go(s.rt, func() { all[i] = s.listingOf(ctx, node, list{epoch: v.epoch, prefix: prefix}) })
+	defer wg.Wait(s.rt)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var pages atomic.Int64
+	finished := make(chan listing, len(asked))
+	for _, node := range asked {
+		wg.Go(s.rt, func() { finished <- s.listingOf(ctx, node, list{epoch: v.epoch, prefix: prefix}, &pages) })
 	}
-	wg.Wait(s.rt)
+
+	// A stall shows within two of these periods, which is well before a page times out.
+	patience := s.timeout / 4
+	var all []listing
+	for len(all) < len(asked) {
+		before := pages.Load()
+		select {
+		case l := <-sched.Case(s.rt, finished):
+			all = append(all, l)
+		case <-sched.Wait(s.rt, s.rt.After(patience)):
+			stalled := pages.Load() == before
+			if stalled && slices.Min(s.countOwners(all)) >= s.config.ReadQuorum {
+				return all
+			}
+		}
+	}
 	return all
 }
 
-func (s *Store) listingOf(ctx context.Context, node machine.NodeID, l list) (all listing) {
+// listingOf returns the keys of one node, or nothing if it fails. It counts each page in pages.
+func (s *Store) listingOf(ctx context.Context, node machine.NodeID, l list, pages *atomic.Int64) (all listing) {
 	for l.from.partition < s.config.Partitions {
 		result, _ := s.runner.Do(ctx, host.Request{Deadline: s.rt.Now().Add(s.timeout), Send: func(id machine.RequestID) {
 			if l.id = id; node == s.id {
@@ -120,6 +156,7 @@ func (s *Store) listingOf(ctx context.Context, node machine.NodeID, l list) (all
 		}
 		all.keys, all.served = append(all.keys, page.keys...), append(all.served, page.served...)
 		l.from = page.next
+		pages.Add(1)
 	}
 	return all
 }
