@@ -23,6 +23,9 @@ type KnownFailure struct {
 	Pattern string
 	// GoesOn says that the run need not end, so that it can find further faults.
 	GoesOn bool
+	// Favored are the settings with which that test searches, for a failure that is
+	// rare otherwise. They do not restrict where it is recognized.
+	Favored service.Settings
 }
 
 // Of reports whether it is a failure of the service with that name.
@@ -55,6 +58,8 @@ func parse(text string) (all []*KnownFailure) {
 			all = append(all, new(next))
 		case line[0] == ' ':
 			content, next.GoesOn = strings.CutSuffix(content, ", goes on")
+			content, favored, _ := strings.Cut(content, ", most often with ")
+			next.Favored = parseSettings(favored)
 			next.Services, next.Scenarios, _ = strings.Cut(content, " in ")
 		default:
 			promise, summary, _ := strings.Cut(content, ": ")
@@ -62,6 +67,16 @@ func parse(text string) (all []*KnownFailure) {
 		}
 	}
 	return all
+}
+
+// parseSettings reads pairs NAME=VALUE that are separated by spaces.
+func parseSettings(text string) service.Settings {
+	settings := service.Settings{}
+	for pair := range strings.FieldsSeq(text) {
+		name, value, _ := strings.Cut(pair, "=")
+		settings[name] = value
+	}
+	return settings
 }
 
 // KnownFaults returns one entry for each summary, with all its services and no pattern.

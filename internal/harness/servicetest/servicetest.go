@@ -7,8 +7,8 @@ package servicetest
 
 import (
 	"flag"
-	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -169,31 +169,23 @@ func findKnown(t *testing.T, name string, run runner) {
 	if *runsFlag > 0 {
 		return
 	}
-	// The failures of one scenario share its runs.
-	tried, found := map[string]uint64{}, map[*contract.KnownFailure]string{}
 	for _, k := range contract.Known {
 		if strings.Fields(k.Services)[0] != name {
 			continue
 		}
 		t.Run("known/"+k.Summary, func(t *testing.T) {
 			scenario := strings.Fields(k.Scenarios)[0]
-			for found[k] == "" && tried[scenario] < knownSeeds {
-				tried[scenario]++
-				where := fmt.Sprintf("seed %d of %s", tried[scenario], scenario)
-				met, err := run(t, scenario, tried[scenario], service.Settings{}, nil)
+			for seed := uint64(1); seed <= knownSeeds; seed++ {
+				met, err := run(t, scenario, seed, maps.Clone(k.Favored), nil)
 				if err != nil {
-					t.Errorf("%s: %v", where, err)
+					t.Errorf("seed %d of %s, with %v: %v", seed, scenario, k.Favored, err)
 				}
-				for _, k := range met {
-					if found[k] == "" {
-						found[k] = where
-					}
+				if slices.Contains(met, k) {
+					t.Logf("found by seed %d of %s", seed, scenario)
+					return
 				}
 			}
-			if found[k] == "" {
-				t.Fatalf("%d seeds of %s do not show it: if it is fixed, remove it from contract.Known", knownSeeds, scenario)
-			}
-			t.Log("found by", found[k])
+			t.Fatalf("%d seeds of %s do not show it: if it is fixed, remove it from contract.Known", knownSeeds, scenario)
 		})
 	}
 }
