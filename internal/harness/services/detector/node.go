@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/detector/estimate"
 	"github.com/tenet-go/tenet/detector/group"
 	"github.com/tenet-go/tenet/detector/quality"
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/steps"
 	"github.com/tenet-go/tenet/internal/harness/sim"
@@ -140,7 +141,14 @@ const joinAttempts = 60
 func start(p *service.Process) (service.Node, error) {
 	p.Report(starting{p.Config.Peers[p.Config.ID]})
 	d, err := group.Join(configure(p))
-	for i := 1; i < joinAttempts && err != nil && strings.Contains(err.Error(), "no seed responds"); i++ {
+	mayBeLocked := false
+	for i := 1; i < joinAttempts && err != nil; i++ {
+		// A failed attempt says so if it has given up waiting for its own cleanup.
+		mayBeLocked = mayBeLocked || strings.Contains(err.Error(), "the data directory stays locked")
+		stillLocked := mayBeLocked && errors.Is(err, disk.ErrLocked)
+		if !stillLocked && !strings.Contains(err.Error(), "no seed responds") {
+			break
+		}
 		p.Sleep(time.Second)
 		d, err = group.Join(configure(p))
 	}
