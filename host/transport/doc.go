@@ -16,7 +16,8 @@
 // connection pauses for three round trips every 10 s to measure the path.
 //
 // Between hosts, order holds only within a group. A message above that limit is
-// sent in fragments, and the messages of other groups pass between them.
+// sent in fragments, and the messages of other groups pass between them. So do
+// the small calls of the eventual store, which needs no order.
 //
 // Each connection starts with a handshake that checks the cluster name, the
 // protocol version and both node IDs. A mismatch causes a [RefusedError].

@@ -3,12 +3,15 @@ package transport
 import (
 	"bytes"
 	"slices"
+
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // All groups of a node share its connection to a peer, and a large message of one
 // must not stall the others. So a message that exceeds the connection's window
-// waits in a lane, with the later messages of its group behind it. The lanes take
-// turns to move a fragment to the end of the queue.
+// waits in a lane, with the later messages of its group behind it, unless they are
+// [unordered]. The lanes take turns to move a fragment to the end of the queue.
 
 // multiplexer is a Handler whose channels need no common order.
 type multiplexer interface {
@@ -16,6 +19,21 @@ type multiplexer interface {
 	// returns false if no message may overtake those of the channel.
 	Lane(channel uint64) (id uint64, ok bool)
 }
+
+// unordered is a message that need not stay behind the earlier ones of its lane.
+type unordered interface {
+	// MayOvertake gets the value that the transport was given, like [private.Retried].
+	MayOvertake(_ private.Key, sent any) bool
+}
+
+func mayOvertake(m machine.Data) bool {
+	u, ok := m.(unordered)
+	return ok && u.MayOvertake(private.Key{}, m)
+}
+
+// creditPerByte is what a lane is owed for each byte of its own that overtakes it. So
+// unordered messages get less than a quarter of what the lane sends, and cannot starve it.
+const creditPerByte = 3
 
 // maxLanes is how many lanes take turns, and so how many incomplete messages a
 // receiver holds. Further lanes wait until one of these has completed a message.
@@ -26,6 +44,7 @@ type lane struct {
 	id       uint64
 	messages []batch // not empty, with one frame each
 	moved    int     // bytes of the first payload that have left the lane
+	credit   int     // bytes that its next turn moves in addition
 }
 
 // lanes is the part of a queue that belongs to its current connection. It is zero
@@ -59,15 +78,20 @@ func (q *queue) closeLanes() {
 	}
 }
 
-// divert moves the last frame of b, which begins at start, to a lane if it must
-// wait in one. It returns the batch that has the frame.
-func (ls *lanes) divert(channel uint64, b *batch, start int) *batch {
+// divert moves the last frame of b, which has m and begins at start, to a lane if it
+// must wait in one. It returns the batch that has the frame.
+func (ls *lanes) divert(channel uint64, m machine.Data, b *batch, start int) *batch {
 	if ls.multiplexer == nil {
 		return b
 	}
 	id, ok := ls.multiplexer.Lane(channel)
 	at := slices.IndexFunc(ls.waiting, func(l *lane) bool { return l.id == id })
-	if !ok || at < 0 && ls.window.holds(len(b.frames)-start) {
+	size := len(b.frames) - start
+	if !ok || at < 0 && ls.window.holds(size) {
+		return b
+	}
+	if at >= 0 && mayOvertake(m) && ls.window.holds(size) {
+		ls.waiting[at].credit += creditPerByte * size
 		return b
 	}
 	if at < 0 {
@@ -79,13 +103,15 @@ func (ls *lanes) divert(channel uint64, b *batch, start int) *batch {
 	return &l.messages[len(l.messages)-1]
 }
 
-// takeTurn moves half a window from the first lane to the end of the queue.
+// takeTurn moves half a window, and any credit, from the first lane to the end of the queue.
 func (q *queue) takeTurn() {
 	ls := &q.lanes
 	if len(ls.waiting) == 0 {
 		return
 	}
-	l, room := ls.waiting[0], min(ls.window.bytes()/2, maxFragment)
+	l := ls.waiting[0]
+	room := min(ls.window.bytes()/2+l.credit, maxFragment)
+	l.credit = 0
 	room -= q.move(l, room)
 	for len(l.messages) > 0 && len(l.messages[0].frames) <= room {
 		room -= q.move(l, room)

@@ -99,7 +99,7 @@ func (q *queue) add(channel uint64, m machine.Data) (tooLong bool) {
 	}
 	seal(b[start:])
 	last.frames = b
-	last = q.lanes.divert(channel, last, start)
+	last = q.lanes.divert(channel, m, last, start)
 	last.messages++
 	if key.message != nil {
 		last.retried = append(last.retried, key)

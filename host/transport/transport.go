@@ -99,7 +99,7 @@ type Handler interface {
 	// Message is called in the order of sending for each peer and channel. b is
 	// valid only until Message returns. While it blocks, nothing more is read
 	// from that peer. A machine.Express is exempt: it may come earlier or later,
-	// also during another call.
+	// also during another call. A small message of the eventual store may come earlier.
 	Message(from machine.NodeID, channel uint64, b []byte)
 	// Part is called with a message and the bytes that were attached to it.
 	// They came on a separate connection. The handler may keep both.
@@ -254,8 +254,8 @@ func (t *Transport) Address() net.Addr {
 }
 
 // Send encodes m into a peer's queue, and never blocks. Messages to one peer
-// arrive in order, except that a machine.Express may overtake others. Messages
-// to this node or to unknown nodes are dropped.
+// arrive in order, except that a machine.Express or a small message of the eventual
+// store may overtake others. Messages to this node or to unknown nodes are dropped.
 //
 // The retry of a large message of Tenet's own protocols is dropped while the
 // original is in transit, and for up to one second afterwards.

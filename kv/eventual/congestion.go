@@ -12,7 +12,7 @@ import (
 // Congestion reports the peers that have a large send backlog. The node starts
 // no sweep that sends data to them until a later Congestion clears them. A slow
 // sweep is indistinguishable from a lost one, and duplicates would slow the
-// link further.
+// link further. The second sweep of a Join or a salvage is exempt.
 //
 // To the protocol this is message loss. The request has no response.
 type Congestion struct{ Peers []machine.NodeID }
@@ -67,4 +67,20 @@ func (p Packet) retryKey() any {
 		return [...]any{p.Epoch, m.Sweep.Partition, m.Sweep.Purpose, m.Sweep.Salvages(), m.Range}
 	}
 	return nil
+}
+
+// MayOvertake is for Tenet's own transport.
+func (p Packet) MayOvertake(_ private.Key, sent any) bool {
+	return private.Is[Packet](sent) && !slices.ContainsFunc(p.Messages, keepsOrder)
+}
+
+// keepsOrder reports whether a message should stay behind large ones. The protocol is
+// safe in any order, and small reads and writes must not wait for a large value. But a
+// hash that overtakes a value makes its receiver pull a second copy.
+func keepsOrder(m Message) bool {
+	switch m.(type) {
+	case Put, Ack, Get, Got:
+		return false
+	}
+	return true
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // Move is the progress of a partition's transfer to or from a node. A crash or
-// ring change resets it. Its slices are sorted and never modified in place.
+// ring change resets it. Its lists of nodes are sorted and never modified in place.
 type Move struct {
 	// Told lists the owners that have completed a Handoff since the node's last
 	// own write. Handed lists those that have all of the node's current data.
@@ -18,6 +18,8 @@ type Move struct {
 	// Survivors are those of a [Salvage] in progress, and Salvaged lists the ones from
 	// which the node has copied the partition.
 	Survivors, Salvaged []machine.NodeID
+
+	active []activeTransfer
 }
 
 // owes reports whether a Handoff to a peer is due. While an owner is away, hints
@@ -37,6 +39,7 @@ func (n *Node) handleDone(from machine.NodeID, m Done) machine.Action {
 	if n.data.check(p) != nil || !n.Holds(p) || !n.data.view.owns(from, p) {
 		return ""
 	}
+	n.moves[p].ignoreStarts(transferOf(from, m.Sweep), 0)
 	part, move := &n.data.parts[p], &n.moves[p]
 	move.Told = with(move.Told, from)
 	if m.Sweep.Start == part.tree.sum && m.Sweep.Promise.Equal(part.covered) {

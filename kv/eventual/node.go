@@ -333,7 +333,7 @@ func (n *Node) AppendTo(b []byte) []byte {
 	for _, r := range n.burst.replies {
 		b = r.Result.AppendTo(wire.AppendBool(wire.AppendUints(b, uint64(r.ID)), r.prompt))
 	}
-	return b
+	return n.appendTransfers(b)
 }
 
 // Describe returns the state in lines, for transcripts.

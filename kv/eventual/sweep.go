@@ -121,11 +121,11 @@ func (n *Node) handlePull(from machine.NodeID, m Pull) machine.Action {
 }
 
 func (n *Node) give(to machine.NodeID, m Pull) {
-	if m.Range.Depth == 0 && m.First == 0 && slices.Contains(n.congested, to) {
+	if m.starts() && !n.admitSweep(to, m.Sweep) {
 		return
 	}
 	sweep, part := m.Sweep, &n.data.parts[m.Sweep.Partition]
-	if m.Range.Depth == 0 && m.First == 0 {
+	if m.starts() {
 		if sweep.Promise = part.covered; sweep.Purpose == Handoff {
 			sweep.Start = part.tree.sum
 		}
@@ -133,8 +133,10 @@ func (n *Node) give(to machine.NodeID, m Pull) {
 	if sweep.Purpose == Join && !sweep.Promise.Equal(part.covered) {
 		sweep.Purpose = JoinBehind
 	}
-	if w := part.tree.weigh(m.Range); w.keys <= n.pageKeys(m) && w.bytes <= pageBytes || w.keys == 1 || m.Range.Depth == maxDepth {
-		n.send(to, Page{sweep, m.Range, part.covered, part.tree.entries(m.Range)})
+	if w := part.tree.weigh(m.Range); w.keys <= n.pageKeys(m) && w.bytes <= pageSize(m) || w.keys == 1 || m.Range.Depth == maxDepth {
+		page := Page{sweep, m.Range, part.covered, part.tree.entries(m.Range)}
+		n.notePage(to, m, page)
+		n.send(to, page)
 		return
 	}
 	sums := Sums{Sweep: sweep, Range: m.Range}
@@ -146,14 +148,29 @@ func (n *Node) give(to machine.NodeID, m Pull) {
 
 // pageKeys returns how many keys the response to a Pull may have. While writes are
 // in flight, owners differ in a few keys of most partitions, and one more level of
-// sums saves sending all the others. But a First of 1 or 2 means that one of the
-// first two children has differed. Then probably many do, and a page is cheaper.
+// sums saves sending all the others.
 func (n *Node) pageKeys(m Pull) int {
 	busy := len(n.requests) > 0 || n.durable+1 < n.next
-	if m.Sweep.Purpose == Repair && busy && (m.First == 0 || m.First > 2) {
+	if busy && m.repairsFew() {
 		return min(n.protocol.config.PageKeys, Fanout)
 	}
 	return n.protocol.config.PageKeys
+}
+
+// pageSize returns how many bytes the response to a Pull may have. A key that is written
+// often differs in each round, and must not fill a slow link with its neighbors' values.
+func pageSize(m Pull) int {
+	if m.repairsFew() {
+		return pageBytes / 4
+	}
+	return pageBytes
+}
+
+// repairsFew reports whether a Pull is of a Repair in which few keys seem to differ. A
+// First of 1 or 2 means that one of the first two children has differed. Then probably
+// many do, and a whole page is cheaper than more sums.
+func (m Pull) repairsFew() bool {
+	return m.Sweep.Purpose == Repair && (m.First == 0 || m.First > 2)
 }
 
 // sum returns what a sweep compares of a range. Owners that have the same

@@ -52,28 +52,14 @@ func (s *Store) keys(ctx context.Context, prefix string, sloppy bool) (keys []st
 	v := s.peers.view.Load()
 	listings := s.listings(ctx, v, prefix)
 	owners := s.countOwners(listings)
-	holders := map[listed]int{}
-	for _, l := range listings {
-		for _, k := range l.keys {
-			holders[k]++
-		}
-	}
 	if err := errors.Join(outcome.ContextErr(ctx), s.group.Err()); err != nil {
 		return nil, outcome.NotApplied(err)
 	}
 	if p := slices.IndexFunc(owners, func(n int) bool { return n < s.config.ReadQuorum }); p >= 0 && !sloppy {
 		return nil, fmt.Errorf("%w: %w: %d owners of partition %d responded, but the read quorum is %d", rsm.ErrNotApplied, ErrUnavailable, owners[p], p, s.config.ReadQuorum)
 	}
-	var disputed []string // their siblings are new, or were replaced
-	for k, n := range holders {
-		if n < owners[v.placement.Partition(k.key)] {
-			disputed = append(disputed, k.key)
-		} else {
-			keys = append(keys, k.key)
-		}
-	}
-	slices.Sort(disputed)
-	for _, key := range slices.Compact(disputed) {
+	keys, disputed := s.judge(v, owners, countHolders(v, listings))
+	for _, key := range disputed {
 		e, err := s.read(ctx, key, sloppy)
 		if err != nil {
 			return nil, err
@@ -83,7 +69,56 @@ func (s *Store) keys(ctx context.Context, prefix string, sloppy bool) (keys []st
 		}
 	}
 	slices.Sort(keys)
-	return slices.Compact(keys), nil
+	return keys, nil
+}
+
+func (s *Store) quorumsOverlap() bool {
+	return !s.config.Sloppy && s.config.ReadQuorum+s.config.WriteQuorum > s.config.Replicas
+}
+
+// judge returns the listed keys that exist, and in order those that only a read can decide.
+//
+// If quorums overlap, a read quorum that agrees decides, as it would in a read. That spares
+// the links further copies of a large value that is still on its way to some owners.
+func (s *Store) judge(v *view, owners []int, holders map[listed]int) (existing, disputed []string) {
+	type tally struct{ anyVersion, sameVersion int }
+	tallies := map[string]tally{}
+	for k, n := range holders {
+		t := tallies[k.key]
+		tallies[k.key] = tally{t.anyVersion + n, max(t.sameVersion, n)}
+	}
+	for key, t := range tallies {
+		responded := owners[v.placement.Partition(key)]
+		needed := responded
+		if s.quorumsOverlap() {
+			needed = s.config.ReadQuorum
+		}
+		switch {
+		case t.sameVersion >= needed:
+			existing = append(existing, key)
+		case s.quorumsOverlap() && responded-t.anyVersion >= needed: // it does not exist
+		default:
+			disputed = append(disputed, key)
+		}
+	}
+	slices.Sort(disputed)
+	return existing, disputed
+}
+
+// countHolders returns, for each listed version of a key, how many owners have it. A hint
+// does not count: the owners may have deleted the key since.
+func countHolders(v *view, listings []listing) map[listed]int {
+	holders := map[listed]int{}
+	for _, l := range listings {
+		for _, k := range l.keys {
+			count := holders[k]
+			if _, served := slices.BinarySearch(l.served, v.placement.Partition(k.key)); served {
+				count++
+			}
+			holders[k] = count
+		}
+	}
+	return holders
 }
 
 // countOwners returns, for each partition, how many of its owners have listed it.
@@ -101,9 +136,9 @@ func (s *Store) countOwners(listings []listing) []int {
 
 // listings returns all that each trusted node has, except those that fail.
 //
-// A node behind a full link stays trusted, and must not stall a call that has its
-// quorums. But if quorums do not overlap, each further node may have newer keys. So the
-// call then waits for the others only while pages keep arriving.
+// A node behind a full link stays trusted. If quorums overlap, a call that has its quorums
+// gives up on such a node once no pages arrive. Otherwise the node may have the only copy
+// of an acknowledged write, and gets the whole timeout.
 func (s *Store) listings(ctx context.Context, v *view, prefix string) []listing {
 	asked := []machine.NodeID{s.id}
 	for _, n := range v.ring.Nodes {
@@ -132,7 +167,7 @@ func (s *Store) listings(ctx context.Context, v *view, prefix string) []listing 
 			all = append(all, l)
 		case <-sched.Wait(s.rt, s.rt.After(patience)):
 			stalled := pages.Load() == before
-			if stalled && slices.Min(s.countOwners(all)) >= s.config.ReadQuorum {
+			if s.quorumsOverlap() && stalled && slices.Min(s.countOwners(all)) >= s.config.ReadQuorum {
 				return all
 			}
 		}
@@ -140,7 +175,8 @@ func (s *Store) listings(ctx context.Context, v *view, prefix string) []listing 
 	return all
 }
 
-// listingOf returns the keys of one node, or nothing if it fails. It counts each page in pages.
+// listingOf returns the keys of one node, or the zero listing if it fails. It counts each
+// page in pages.
 func (s *Store) listingOf(ctx context.Context, node machine.NodeID, l list, pages *atomic.Int64) (all listing) {
 	for l.from.partition < s.config.Partitions {
 		result, _ := s.runner.Do(ctx, host.Request{Deadline: s.rt.Now().Add(s.timeout), Send: func(id machine.RequestID) {
@@ -151,15 +187,17 @@ func (s *Store) listingOf(ctx context.Context, node machine.NodeID, l list, page
 			}
 		}})
 		page, _ := result.(listing)
-		if page.next == (cursor{}) {
+		if page.failed() {
 			return listing{}
 		}
 		all.keys, all.served = append(all.keys, page.keys...), append(all.served, page.served...)
-		l.from = page.next
+		l.from, all.next = page.next, page.next
 		pages.Add(1)
 	}
 	return all
 }
+
+func (l listing) failed() bool { return l.next == cursor{} }
 
 // list calls answer with the next page of this node's keys.
 func (s *Store) list(l list, answer func(listing)) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/kv/ring"
@@ -139,6 +140,13 @@ func (l listing) String() string     { return fmt.Sprintf("listing #%d", l.id) }
 
 // Express implements machine.Express, so that a node that sends large data is not suspected.
 func (h heartbeat) Express() (ahead machine.Message, replaces bool) { return h, true }
+
+// The notes of small calls do not wait behind large values in the transport.
+
+func (forward) MayOvertake(private.Key, any) bool { return true }
+func (written) MayOvertake(private.Key, any) bool { return true }
+func (list) MayOvertake(private.Key, any) bool    { return true }
+func (listing) MayOvertake(private.Key, any) bool { return true }
 
 func (h heartbeat) AppendTo(b []byte) []byte {
 	return wire.AppendUints(append(b, tagHeartbeat), h.epoch.Version, h.epoch.Fingerprint, uint64(wire.Bit(h.joins)), uint64(wire.Bit(h.holds)))

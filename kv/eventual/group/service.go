@@ -3,13 +3,10 @@ package group
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync/atomic"
-	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
-	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -18,8 +15,9 @@ import (
 // those in flight. If ctx ends first, it stops the node at once. It does not
 // wait for Change, or for writes that other nodes have forwarded.
 //
-// With a WriteQuorum of 1, it also waits up to 5 s for the writes that it has sent to
-// reach the peers that are not suspected.
+// With a WriteQuorum of 1, this node may have the only copy of a write. So it first tries
+// for up to 5 s to send each peer that is not suspected the keys in which the two differ.
+// It logs the peers for which that fails.
 func (s *Store) Shutdown(ctx context.Context) error {
 	defer s.Close()
 	s.stopping.Store(true)
@@ -35,30 +33,6 @@ func (s *Store) enter(ctx context.Context) (context.Context, error) {
 		return nil, outcome.NotApplied(host.ErrClosed)
 	}
 	return s.runner.Enter(ctx)
-}
-
-const flushTimeout = 5 * time.Second
-
-// flush waits for the writes in flight, and then for a round trip to each trusted peer.
-// Its request, for an empty page of keys, arrives after all earlier messages.
-func (s *Store) flush(ctx context.Context) {
-	ctx, cancel := s.rt.WithTimeout(ctx, flushTimeout)
-	defer cancel()
-	for s.writers.Load() > 0 && ctx.Err() == nil {
-		s.rt.Sleep(settlePause)
-	}
-	var wg sched.WaitGroup
-	v := s.peers.view.Load()
-	for _, n := range v.ring.Nodes {
-		if n.ID == s.id || slices.Contains(v.suspects, n.ID) {
-			continue
-		}
-		send := func(id machine.RequestID) {
-			s.group.Tell(n.ID, list{id: id, from: cursor{partition: s.config.Partitions}})
-		}
-		wg.Go(s.rt, func() { _, _ = s.runner.Do(ctx, host.Request{Send: send, ReadOnly: true}) }) // the writes stay on this disk
-	}
-	wg.Wait(s.rt)
 }
 
 // Done returns a channel that is closed when the node has stopped.
