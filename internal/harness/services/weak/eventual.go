@@ -47,6 +47,7 @@ func newEventualWorkload(r *service.Run) *service.Workload {
 	}
 	r.Driver = labeled{r.Driver, quorums}
 	w.workload = workload{Run: r, plain: w.caller, maxKey: eventual.MaxKey, maxValue: eventual.MaxValue, nodes: map[machine.NodeID]*usage{}}
+	w.eventual = true
 	probes := append(w.probes(w.chooseProbeKeys(), w.keyNeeds), w.listProbe("StrictKeys", strictKeys, w.listNeeds))
 	probes[0].LongOnset = true // the coordinator syncs a write before the other owners do
 	return &service.Workload{

@@ -22,6 +22,9 @@ type ledger struct {
 	// keys has those that were written, in order.
 	keys  []string
 	byKey map[string][]*write
+	// eventual says that a value comes only with the writes that it has replaced.
+	// Otherwise it comes with its whole past, as in a causal store.
+	eventual bool
 }
 
 type write struct {
@@ -113,10 +116,25 @@ func (l *ledger) identify(key string, values []string, past *big.Int) (found []*
 		}
 		w := l.byKey[key][i]
 		found = append(found, w)
-		past.Or(past, w.past)
+		l.reflect(w, past)
 		l.confirm(w)
 	}
 	return found, nil
+}
+
+// reflect adds a write to a past, with the writes that a reader of its value must see too.
+func (l *ledger) reflect(w *write, past *big.Int) {
+	if !l.eventual || w.Blind {
+		past.Or(past, w.past)
+		return
+	}
+	if w.in(past) { // and so is what it has replaced
+		return
+	}
+	past.SetBit(past, w.number, 1)
+	for _, old := range w.read {
+		l.reflect(old, past)
+	}
 }
 
 // explain checks the values of a key against a past, to which it adds theirs.

@@ -61,3 +61,22 @@ func TestKeysReflectTheirPast(t *testing.T) {
 	require.NoError(t, l.explainKeys("", []string{"a"}, put.past))
 	require.ErrorContains(t, l.explainKeys("", []string{"a"}, deletion.past), "has no value")
 }
+
+// The read began before all writes, and one owner has missed write 1.
+func TestOnlyACausalValueComesWithWritesThatItHasNotReplaced(t *testing.T) {
+	var l ledger
+	read := func(values ...string) error {
+		_, err := l.explain("a", values, new(big.Int))
+		return err
+	}
+	first := l.put(kv.Write{})
+	second := l.put(kv.Write{}, first)
+	l.begin(&write{Write: kv.Write{Key: "a"}}, 1, second.past) // a later sibling
+	l.put(kv.Write{}, second)
+	require.ErrorContains(t, read("0", "2"), "write 1 has replaced 0")
+
+	l.eventual = true
+	require.NoError(t, read("0", "2"))
+	require.ErrorContains(t, read("0", "1"), "write 1 has replaced 0")
+	require.ErrorContains(t, read("0", "3"), "write 1 has replaced 0")
+}
