@@ -31,9 +31,13 @@ func mayOvertake(m machine.Data) bool {
 	return ok && u.MayOvertake(private.Key{}, m)
 }
 
-// creditPerByte is what a lane is owed for each byte of its own that overtakes it. So
-// unordered messages get less than a quarter of what the lane sends, and cannot starve it.
-const creditPerByte = 3
+// Unordered messages must not starve the large ones that they overtake. Each of their bytes
+// adds creditPerByte to the lane's credit, which its turns use up. At maxCredit, they wait in
+// the lane like any other. So over time they get at most a quarter of the group's bytes.
+const (
+	creditPerByte = 3
+	maxCredit     = 128 << 10
+)
 
 // maxLanes is how many lanes take turns, and so how many incomplete messages a
 // receiver holds. Further lanes wait until one of these has completed a message.
@@ -44,7 +48,7 @@ type lane struct {
 	id       uint64
 	messages []batch // not empty, with one frame each
 	moved    int     // bytes of the first payload that have left the lane
-	credit   int     // bytes that its next turn moves in addition
+	credit   int     // bytes that it is owed for being overtaken
 }
 
 // lanes is the part of a queue that belongs to its current connection. It is zero
@@ -90,7 +94,7 @@ func (ls *lanes) divert(channel uint64, m machine.Data, b *batch, start int) *ba
 	if !ok || at < 0 && ls.window.holds(size) {
 		return b
 	}
-	if at >= 0 && mayOvertake(m) && ls.window.holds(size) {
+	if at >= 0 && mayOvertake(m) && ls.window.holds(size) && ls.waiting[at].credit < maxCredit {
 		ls.waiting[at].credit += creditPerByte * size
 		return b
 	}
@@ -103,15 +107,14 @@ func (ls *lanes) divert(channel uint64, m machine.Data, b *batch, start int) *ba
 	return &l.messages[len(l.messages)-1]
 }
 
-// takeTurn moves half a window, and any credit, from the first lane to the end of the queue.
+// takeTurn moves half a window from the first lane to the end of the queue.
 func (q *queue) takeTurn() {
 	ls := &q.lanes
 	if len(ls.waiting) == 0 {
 		return
 	}
-	l := ls.waiting[0]
-	room := min(ls.window.bytes()/2+l.credit, maxFragment)
-	l.credit = 0
+	l, room := ls.waiting[0], min(ls.window.bytes()/2, maxFragment)
+	l.credit = max(l.credit-room, 0)
 	room -= q.move(l, room)
 	for len(l.messages) > 0 && len(l.messages[0].frames) <= room {
 		room -= q.move(l, room)

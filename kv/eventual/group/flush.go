@@ -34,27 +34,44 @@ func (s *Store) flush(ctx context.Context) {
 	}
 
 	v := s.peers.view.Load()
-	keysOf := func(node machine.NodeID) listing {
-		return s.listingOf(ctx, node, list{epoch: v.epoch}, new(atomic.Int64))
-	}
-	own := keysOf(s.id)
+	own := s.allKeysOf(ctx, v, s.id)
 	var wg sched.WaitGroup
 	for _, peer := range v.ring.Nodes {
 		if peer.ID == s.id || slices.Contains(v.suspects, peer.ID) {
 			continue
 		}
 		wg.Go(s.rt, func() {
-			err := errNoListing
-			if theirs := keysOf(peer.ID); !own.failed() && !theirs.failed() {
-				err = s.sendKeys(ctx, peer.ID, v.differingKeys(s.id, peer.ID, own.keys, theirs.keys))
-			}
-			// Even after an error, the writes that are on their way should arrive.
-			if err = errors.Join(err, s.roundTrip(ctx, peer.ID)); err != nil {
+			if err := s.flushTo(ctx, v, peer.ID, own); err != nil {
 				s.logger.Info("stopping although a peer may lack some writes of this node", "peer", peer.ID, "error", err)
 			}
 		})
 	}
 	wg.Wait(s.rt)
+}
+
+func (s *Store) flushTo(ctx context.Context, v *view, peer machine.NodeID, own listing) error {
+	// The writes that are on their way must arrive first, or they would be sent again.
+	if err := s.roundTrip(ctx, peer); err != nil {
+		return err
+	}
+	theirs := s.allKeysOf(ctx, v, peer)
+	if own.failed() || theirs.failed() {
+		return errNoListing
+	}
+	for keys := range slices.Chunk(v.differingKeys(s.id, peer, own.keys, theirs.keys), flushKeys) {
+		if err := s.sendKeys(ctx, keys); err != nil {
+			return err
+		}
+		if err := s.roundTrip(ctx, peer); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Store) allKeysOf(ctx context.Context, v *view, node machine.NodeID) listing {
+	var pages atomic.Int64
+	return s.listingOf(ctx, node, list{epoch: v.epoch}, &pages)
 }
 
 // differingKeys returns the keys of a peer for which this node may have newer values.
@@ -79,18 +96,13 @@ func (v *view) owns(node machine.NodeID, key string) bool {
 	return slices.Contains(v.placement.Owners(v.placement.Partition(key)), node)
 }
 
-// sendKeys sends this node's entries of some keys to their owners, at the pace of a peer.
-func (s *Store) sendKeys(ctx context.Context, peer machine.NodeID, keys []string) error {
-	for i, key := range keys {
+// sendKeys sends this node's entries of some keys to their owners.
+func (s *Store) sendKeys(ctx context.Context, keys []string) error {
+	for _, key := range keys {
 		// A delete without a context replaces nothing, but sends the entry like any write.
 		resend := host.Request{Op: eventual.Write{Key: key, Delete: true}, Cancel: eventual.Cancel{}}
 		if err := failure(s.runner.Do(ctx, resend)); err != nil {
 			return err
-		}
-		if (i+1)%flushKeys == 0 {
-			if err := s.roundTrip(ctx, peer); err != nil {
-				return err
-			}
 		}
 	}
 	return nil

@@ -116,24 +116,26 @@ func (l *ledger) identify(key string, values []string, past *big.Int) (found []*
 		}
 		w := l.byKey[key][i]
 		found = append(found, w)
-		l.reflect(w, past)
+		implied := new(big.Int)
+		l.addImplied(w, implied)
+		past.Or(past, implied)
 		l.confirm(w)
 	}
 	return found, nil
 }
 
-// reflect adds a write to a past, with the writes that a reader of its value must see too.
-func (l *ledger) reflect(w *write, past *big.Int) {
+// addImplied adds a write to a set, with the writes that a reader of its value must see too.
+func (l *ledger) addImplied(w *write, set *big.Int) {
 	if !l.eventual || w.Blind {
-		past.Or(past, w.past)
+		set.Or(set, w.past)
 		return
 	}
-	if w.in(past) { // and so is what it has replaced
+	if w.in(set) { // it was reached on another path
 		return
 	}
-	past.SetBit(past, w.number, 1)
+	set.SetBit(set, w.number, 1)
 	for _, old := range w.read {
-		l.reflect(old, past)
+		l.addImplied(old, set)
 	}
 }
 
