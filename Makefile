@@ -1,6 +1,6 @@
 # Shortcuts. docs/internals/testing.md describes the checks.
 
-.PHONY: help build test test-full changed verify verify-deep deep sweep search tlc race lint fuzz differential differential-transactions mutants bench vuln ci release clean
+.PHONY: help build test test-extended test-full changed verify verify-deep deep sweep search tlc race lint fuzz differential differential-transactions mutants bench vuln ci release clean
 .DEFAULT_GOAL := help
 
 DEEP = go run ./internal/selftest/deep
@@ -14,8 +14,11 @@ build: ## compile the published modules
 test: ## run the quick tests
 	go test ./...
 
-test-full: ## run them with all cases, and the slow tests too
-	TENET_FULL=1 go test -count=1 ./...
+test-extended: ## also the long runs, and the tests of the test equipment and the repository
+	go test -tags extended ./...
+
+test-full: ## run all of those with all cases, and the slow tests too
+	TENET_FULL=1 go test -tags extended -count=1 ./...
 
 changed: ## test the changed packages and their dependents
 	.ci/run changed
@@ -26,10 +29,10 @@ verify: ## run all checks for each protocol, with small bounds
 verify-deep: ## the same with large bounds: hours, and 10 GB of temporary files
 	go run ./cmd/tenet verify --deep
 
-deep: ## run the deep tier with its long runs shortened: hours
+deep: ## run every recorded check, with its long runs shortened: hours
 	$(DEEP)
 
-sweep: ## run stale deep checks for 20 minutes, and record their results
+sweep: ## run the checks that are due for 20 minutes, and record their results
 	.ci/run sweep
 
 search: ## share an hour among the random searches, and record their effort

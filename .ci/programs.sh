@@ -7,8 +7,6 @@ golangci_lint=github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 actionlint=github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 govulncheck=golang.org/x/vuln/cmd/govulncheck@v1.9.0
 apidiff=golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
-kubernetes=1.34.3
-etcd=3.4.16
 bin=$PWD/.tools/bin
 
 # lazy runs a compiler or a linter with less garbage collection, which saves a
@@ -26,8 +24,7 @@ tool() {
   fi
 }
 
-# provide PACKAGE... installs Debian packages that are missing, if CI is set. On a
-# developer's machine, the checks that need them are skipped or fail.
+# provide PACKAGE... installs Debian packages.
 # The workflows install micromamba. Without it, only the checks that need it fail.
 provide() {
   local sudo= program packages=()
@@ -39,10 +36,6 @@ provide() {
     esac
   done
   [ ${#packages[@]} -gt 0 ] || return 0
-  if [ -z "${CI:-}" ]; then
-    incomplete "not installed: ${packages[*]}"
-    return
-  fi
   [ "$(id -u)" -eq 0 ] || sudo=sudo
   $sudo apt-get update -qq
   $sudo env DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends "${packages[@]}"

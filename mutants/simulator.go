@@ -53,7 +53,11 @@ func (s search) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result, er
 	case !s.covers(w.Mutant):
 		return matrix.Result{Outcome: matrix.NotMeant}, nil
 	}
-	result, err := test(1, s.runs).Run(ctx, w)
+	seeds := test(1, s.runs)
+	if w.Hint.Seed != 0 {
+		seeds = test(w.Hint.Seed, 1)
+	}
+	result, err := seeds.Run(ctx, w)
 	seed, _, violated := bugsearch.Violation(result)
 	if !violated || err != nil {
 		return result, err

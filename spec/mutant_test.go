@@ -4,6 +4,7 @@ import (
 	"errors"
 	"flag"
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -95,7 +96,7 @@ func TestMutantsAreCaught(t *testing.T) {
 		sample.Deep(t)
 	}
 	for _, m := range planted(t) {
-		t.Run(m.Name, func(t *testing.T) {
+		t.Run(path.Base(path.Dir(m.File))+"/"+m.ID(), func(t *testing.T) {
 			t.Parallel()
 			folder := t.TempDir()
 			temporal := write(t, &m, folder)

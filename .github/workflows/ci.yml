@@ -15,7 +15,7 @@ concurrency:
 jobs:
   run:
     runs-on: ubuntu-latest
-    timeout-minutes: 120 # for a run with empty caches
+    timeout-minutes: 120 # empty caches take 45 minutes, and a change may make further checks due
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,10 +24,11 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
-      - name: Keep the recorded passes, the releases' programs and the linters' caches
+      - name: Keep the linters, their caches, and the releases' APIs and programs
         uses: actions/cache@v4
         with:
           path: |
+            .tools/bin
             ~/.cache/tenet-ci
             ~/.cache/tenet/programs
             ~/.cache/golangci-lint

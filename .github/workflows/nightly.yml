@@ -11,7 +11,7 @@ permissions:
 jobs:
   deep:
     runs-on: ubuntu-latest
-    timeout-minutes: 360
+    timeout-minutes: 360 # a shard takes under 3 hours, and its full lengths stop after 2
     strategy:
       fail-fast: false
       matrix:
@@ -46,11 +46,11 @@ jobs:
           name: fuzz-${{ matrix.shard }}
           path: "**/testdata/fuzz"
 
-  # The merge gate skips what has passed before. This also finds what a new version
-  # of a server or a solver breaks.
+  # The merge gate trusts the recorded results. This does not, and so it also finds
+  # what a new version of a server or a solver breaks.
   all:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 300
     steps:
       - uses: actions/checkout@v5
         with:
@@ -61,6 +61,19 @@ jobs:
           cache-dependency-path: "**/go.sum"
       - uses: mamba-org/setup-micromamba@v2
       - run: .ci/run all
+
+  newest-go:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - run: go test -tags extended work
 
   vulnerabilities:
     runs-on: ubuntu-latest

@@ -3,89 +3,39 @@ package main
 import (
 	"bytes"
 	"flag"
-	"os"
-	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/proof"
+	"github.com/tenet-go/tenet/internal/proof/proofpatches"
 	"github.com/tenet-go/tenet/internal/verifier/symbolic"
 )
 
 var bugs = flag.String("bugs", "", "run the proof of this `core` on each injected bug and refactoring")
 
-// expectation is a line of a core's testdata/proof/expected.txt.
-type expectation struct {
-	patch   string // the file
-	verdict string
-	fields  []string
-}
-
-// expectations returns one for each patch of a core, by name.
-func expectations(t *testing.T, core string) (names []string, all map[string]expectation) {
+// expectations returns one for each patch of a core. Their paths are absolute.
+func expectations(t *testing.T, core string) []proofpatches.Expectation {
 	t.Helper()
-	dir := filepath.Join(root(t), core)
-	table, err := os.ReadFile(filepath.Join(dir, "testdata", "proof", "expected.txt"))
+	all, err := proofpatches.Read(root(t), core)
 	require.NoError(t, err)
-	patches := patchesOf(t, core)
-	all = map[string]expectation{}
-	for line := range strings.Lines(string(table)) {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
-			continue
-		}
-		fields := strings.Split(line, " |") // a regular expression has no space before its bars
-		for i := range fields {
-			fields[i] = strings.TrimSpace(fields[i])
-		}
-		require.Greater(t, len(fields), 2, line)
-		e, matched := expectation{}, len(names)
-		for _, patch := range patches {
-			name := strings.TrimSuffix(filepath.Base(patch), ".patch")
-			if matches, _ := path.Match(fields[0], name); matches && all[name].patch == "" {
-				e = expectation{patch, fields[1], fields[2:]}
-				names, all[name] = append(names, name), e
-			}
-		}
-		require.Greater(t, len(names), matched, "no patch of the core is left for: %s", line)
-		require.Contains(t, map[string][]int{"fails": {3}, "passes": {1, 2}, "outside": {1}, "refused": {1}}[e.verdict], len(e.fields), line)
+	for i := range all {
+		all[i].Patch = filepath.Join(root(t), all[i].Patch)
 	}
-	for _, patch := range patches {
-		require.Contains(t, all, strings.TrimSuffix(filepath.Base(patch), ".patch"), "add a line to expected.txt")
-	}
-	return names, all
-}
-
-// patchesOf returns the patches of the proof, and the injected bugs that change a
-// file of the core, or of the packages that its steps call.
-func patchesOf(t *testing.T, core string) []string {
-	t.Helper()
-	dir := filepath.Join(root(t), core)
-	own, err := filepath.Glob(filepath.Join(dir, "testdata", "proof", "*.patch"))
-	require.NoError(t, err)
-	injected, err := filepath.Glob(filepath.Join(root(t), proof.BugsOf(core), "*.patch"))
-	require.NoError(t, err)
-	inCore := regexp.MustCompile(`(?m)^\+\+\+ b/(` + core + `(/progress|/quorum)?|quorum|internal/pending)/\w+\.go`)
-	return append(own, slices.DeleteFunc(injected, func(name string) bool {
-		text, err := os.ReadFile(name)
-		require.NoError(t, err)
-		return !inCore.Match(text)
-	})...)
+	return all
 }
 
 func TestEachInjectedBugHasAnExpectation(t *testing.T) {
 	for _, core := range proof.Proved {
-		_, all := expectations(t, core)
 		theorems := load(t, symbolic.Source{Package: "./" + core}).Theorems()
-		for name, e := range all {
-			_, err := patched(t.Context(), root(t), e.patch)
+		for _, e := range expectations(t, core) {
+			_, err := patched(t.Context(), root(t), e.Patch)
 			require.NoError(t, err)
-			if e.verdict == "fails" || e.verdict == "passes" {
-				require.True(t, slices.ContainsFunc(theorems, regexp.MustCompile(e.fields[0]).MatchString), "%s names no theorem", name)
+			if e.Verdict == "fails" || e.Verdict == "passes" {
+				require.True(t, slices.ContainsFunc(theorems, regexp.MustCompile(e.Fields[0]).MatchString), "%s names no theorem", e.Name)
 			}
 		}
 	}
@@ -100,22 +50,21 @@ func TestInjectedBugs(t *testing.T) {
 		cache, err := symbolic.OpenCache(filepath.Join(t.TempDir(), "cache"))
 		require.NoError(t, err)
 		defer func() { require.NoError(t, cache.Close()) }()
-		names, all := expectations(t, *bugs)
-		for _, name := range names {
-			if all[name].verdict != "outside" {
-				t.Run(name, func(t *testing.T) { inject(t, *bugs, all[name], cache) })
+		for _, e := range expectations(t, *bugs) {
+			if e.Verdict != "outside" {
+				t.Run(e.Name, func(t *testing.T) { inject(t, *bugs, e, cache) })
 			}
 		}
 	})
 }
 
-func inject(t *testing.T, core string, e expectation, cache *symbolic.Cache) {
+func inject(t *testing.T, core string, e proofpatches.Expectation, cache *symbolic.Cache) {
 	t.Helper()
-	overlay, err := patched(t.Context(), root(t), e.patch)
+	overlay, err := patched(t.Context(), root(t), e.Patch)
 	require.NoError(t, err)
-	if e.verdict == "refused" {
+	if e.Verdict == "refused" {
 		_, err := symbolic.Load(t.Context(), symbolic.Source{Dir: root(t), Package: "./" + core, Overlay: overlay})
-		require.ErrorContains(t, err, e.fields[0])
+		require.ErrorContains(t, err, e.Fields[0])
 		return
 	}
 	pattern := func(text string) *regexp.Regexp {
@@ -124,23 +73,23 @@ func inject(t *testing.T, core string, e expectation, cache *symbolic.Cache) {
 		}
 		return regexp.MustCompile(text)
 	}
-	o := symbolic.Options{Run: pattern(e.fields[0]), Limit: symbolic.DefaultLimit, Cache: cache}
-	if len(e.fields) > 1 {
-		o.Case = pattern(e.fields[1])
+	o := symbolic.Options{Run: pattern(e.Fields[0]), Limit: symbolic.DefaultLimit, Cache: cache}
+	if len(e.Fields) > 1 {
+		o.Case = pattern(e.Fields[1])
 	}
 	report, err := load(t, symbolic.Source{Package: "./" + core, Overlay: overlay}).Prove(t.Context(), o)
 	require.NoError(t, err)
-	if e.verdict == "passes" {
+	if e.Verdict == "passes" {
 		require.Empty(t, report.Failures)
 		return
 	}
 	require.NotEmpty(t, report.Failures, "the proof passes")
-	require.Contains(t, report.Failures[0].String(), e.fields[2])
+	require.Contains(t, report.Failures[0].String(), e.Fields[2])
 	t.Logf("%s (%s)", report.Failures[0].Name, report.Failures[0].Answer)
 }
 
 func TestCounterexampleIsReplayed(t *testing.T) {
-	patch := filepath.Join(root(t), "paxos", "testdata", "proof", "a-vote-is-sent-before-it-is-durable.patch")
+	patch := filepath.Join(root(t), "paxos", "testdata", "proof", "a-vote-is-sent-before-it-is-durable.Patch")
 	var out, complaint bytes.Buffer
 	code := run(t.Context(), []string{"-patch", patch, "-run", "acceptorSteps", "-case", "Accept:.*MaxRound", "./paxos"}, &out, &complaint)
 	require.Equal(t, notProved, code, &complaint)

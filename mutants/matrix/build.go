@@ -75,7 +75,7 @@ func (b *builder) share(build, pkg string, compile func(to string) error) (strin
 func (b *builder) compile(ctx context.Context, pkg, to string, files map[string][]byte, flags ...string) error {
 	// Without debugging information, linking takes half the time. Vet is off,
 	// because it finds some mistakes that the tests must find.
-	args := append([]string{"test", "-c", "-vet=off", "-ldflags=-s -w", "-o", to}, flags...)
+	args := append([]string{"test", "-c", "-tags=extended", "-vet=off", "-ldflags=-s -w", "-o", to}, flags...)
 	if len(files) > 0 {
 		folder, err := os.MkdirTemp(b.folder, "overlay")
 		if err != nil {

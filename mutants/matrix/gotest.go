@@ -30,6 +30,21 @@ type GoTest struct {
 // Run builds the tests of the package and runs those that are selected. A
 // mutant is not run if no test reaches its place: the result would be the same.
 func (g GoTest) Run(ctx context.Context, w *Workspace) (Result, error) {
+	if w.Hint == (Hint{}) {
+		return g.run(ctx, w)
+	}
+	narrowed, includes := g.narrowedTo(w.Hint)
+	if !includes {
+		return Result{Outcome: NotRun}, nil
+	}
+	result, err := narrowed.run(ctx, w)
+	if errors.Is(err, errNoTests) { // g.Skip excludes the test, or it is gone
+		return Result{Outcome: NotRun}, nil
+	}
+	return result, err
+}
+
+func (g GoTest) run(ctx context.Context, w *Workspace) (Result, error) {
 	if w.Mutant != nil && !w.reach.of(g).reaches(w.Mutant.Place) {
 		return Result{Outcome: Passed, Why: "not reached"}, nil
 	}
@@ -83,6 +98,10 @@ func (g GoTest) execute(ctx context.Context, w *Workspace, binary string, flags 
 	result.Outcome, result.Why, err = judge(output, err, limited.Err() != nil)
 	if err != nil {
 		err = fmt.Errorf("%s -run %s: %w", g.Package, g.Tests, err)
+	}
+	if result.Outcome == Caught {
+		result.Package = g.Package
+		result.Test = failedTest(output)
 	}
 	return result, err
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"unicode"
 )
 
 // Mutant is a mistake to be planted.
@@ -55,6 +56,13 @@ type Patch struct {
 	File string
 	// Before occurs once in the file; After takes its place.
 	Before, After string
+}
+
+// ID returns the scenario and the name of a patch as one word, for the names of
+// tests and checks.
+func (p Patch) ID() string {
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	return strings.Join(strings.FieldsFunc(p.Scenario+" "+p.Name, isSeparator), "-")
 }
 
 // Mutant reads the file and returns it changed. It fails unless the text to

@@ -42,7 +42,10 @@ func (o OwnTests) Run(ctx context.Context, w *Workspace) (Result, error) {
 		if err != nil {
 			return r, err
 		}
-		sum = Result{Outcome: r.Outcome, Why: r.Why, Seconds: sum.Seconds + r.Seconds}
+		if r.Outcome == NotRun && w.Hint != (Hint{}) {
+			continue // the hinted test is in another package
+		}
+		sum = Result{Outcome: r.Outcome, Why: r.Why, Package: r.Package, Test: r.Test, Seconds: sum.Seconds + r.Seconds}
 		if r.Outcome.Catches() {
 			break
 		}

@@ -23,6 +23,9 @@ type Options struct {
 	// First stops at the first rung that catches a mutant. OwnTests are tried
 	// first, and then the fastest checks.
 	First bool
+	// Hints are tried before anything else, if First is set. They are indexed by
+	// the name of the mutant.
+	Hints map[string]Hint
 	// Progress, if not nil, is called after each mutant, never by two
 	// goroutines at once.
 	Progress func(done, all int, row *Row)
@@ -47,8 +50,8 @@ type runner struct {
 }
 
 // Run runs the rungs on the unchanged source, where all must pass, and then on
-// each mutant. If ctx ends early, it returns the rows so far and the error of
-// ctx.
+// each mutant. If the hints catch all mutants, the report has no baseline. If ctx
+// ends early, it returns the rows so far and the error of ctx.
 func Run(ctx context.Context, root string, rungs []Rung, mutants []Mutant, o Options) (*Report, error) {
 	report := &Report{}
 	for i := range rungs {
@@ -68,22 +71,46 @@ func Run(ctx context.Context, root string, rungs []Rung, mutants []Mutant, o Opt
 		r.order = append(r.order, i)
 		r.limits[i] = time.Hour
 	}
-	if err := r.baseline(ctx, report, o.Limit); err != nil {
-		return report, err
-	}
 	rows, combined := make([]*Row, len(mutants)), combine(root, mutants)
 	if slices.ContainsFunc(rungs, func(r Rung) bool { return r.OneBuild }) {
 		mergeBuilds(combined)
 	}
-	err = each(ctx, len(mutants), max(1, o.Parallel), func(ctx context.Context, i int) error {
-		row, err := r.tryEither(ctx, combined[i], &mutants[i])
-		rows[i] = row
-		return err
-	}, func(done, i int) {
-		if o.Progress != nil {
-			o.Progress(done, len(mutants), rows[i])
+
+	done := 0
+	// tryRest fills in the missing rows for which try returns one.
+	tryRest := func(try func(ctx context.Context, i int) (*Row, error)) error {
+		var rest []int
+		for i, row := range rows {
+			if row == nil {
+				rest = append(rest, i)
+			}
 		}
+		return each(ctx, len(rest), max(1, o.Parallel), func(ctx context.Context, n int) (err error) {
+			rows[rest[n]], err = try(ctx, rest[n])
+			return err
+		}, func(_, n int) {
+			if row := rows[rest[n]]; row != nil && o.Progress != nil {
+				done++
+				o.Progress(done, len(mutants), row)
+			}
+		})
+	}
+	err = tryRest(func(ctx context.Context, i int) (*Row, error) {
+		hint, hinted := o.Hints[mutants[i].Name]
+		if !hinted || !o.First {
+			return nil, nil
+		}
+		return r.tryHint(ctx, cmp.Or(combined[i], &mutants[i]), hint), nil
 	})
+	needsBaseline := len(mutants) == 0 || slices.Contains(rows, nil)
+	if err == nil && needsBaseline {
+		err = r.baseline(ctx, report, o.Limit)
+	}
+	if err == nil {
+		err = tryRest(func(ctx context.Context, i int) (*Row, error) {
+			return r.tryEither(ctx, combined[i], &mutants[i])
+		})
+	}
 	for _, row := range rows {
 		switch {
 		case row == nil:
@@ -156,7 +183,7 @@ func (r *runner) tryEither(ctx context.Context, combined, alone *Mutant) (*Row, 
 			continue
 		}
 		control, _ := r.controls.LoadOrStore(fmt.Sprint(combined.Build, " ", i), sync.OnceValues(func() (Result, error) {
-			none := &Mutant{Group: combined.Group, Files: combined.Files, Build: combined.Build}
+			none := withoutBug(combined)
 			return r.rungs[i].run(ctx, &Workspace{Root: r.root, Folder: r.builder.folder, Mutant: none, Limit: r.limits[i], builder: r.builder, reach: r.reach})
 		}))
 		result, err := control.(func() (Result, error))()
@@ -171,14 +198,23 @@ func (r *runner) tryEither(ctx context.Context, combined, alone *Mutant) (*Row, 
 	return row, nil
 }
 
+// newWorkspace returns the workspace of a mutant, and a function that removes it.
+func (r *runner) newWorkspace(m *Mutant) (w *Workspace, remove func(), err error) {
+	folder, err := os.MkdirTemp(r.builder.folder, "one")
+	if err != nil {
+		return nil, nil, err
+	}
+	remove = func() { _ = os.RemoveAll(folder) } // the whole folder is removed at the end
+	return &Workspace{Root: r.root, Folder: folder, Mutant: m, builder: r.builder, reach: r.reach}, remove, nil
+}
+
 // try plants a mutant, or none, and runs the rungs.
 func (r *runner) try(ctx context.Context, m *Mutant) (*Row, error) {
-	folder, err := os.MkdirTemp(r.builder.folder, "one")
+	w, remove, err := r.newWorkspace(m)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = os.RemoveAll(folder) }() // the whole folder is removed at the end
-	w := &Workspace{Root: r.root, Folder: folder, Mutant: m, builder: r.builder, reach: r.reach}
+	defer remove()
 	row := &Row{Results: make([]Result, len(r.rungs))}
 	if m != nil {
 		row.Name, row.Group, row.Mistake = m.Name, m.Group, m.Mistake

@@ -52,6 +52,9 @@ type Result struct {
 	CPUSeconds float64 `json:"cpu_seconds,omitempty"`
 	// Seed is the one with which a search has caught the mutant, or 0.
 	Seed uint64 `json:"seed,omitempty"`
+	// Package and Test name the test that has caught the mutant, if one has.
+	Package string `json:"package,omitempty"`
+	Test    string `json:"test,omitempty"`
 }
 
 // Workspace is where one mutant is planted.
@@ -65,6 +68,8 @@ type Workspace struct {
 	// Limit is how long a check may take, not counting preparations such as
 	// compilation.
 	Limit time.Duration
+	// Hint, unless it is zero, is the only test that a GoTest runs.
+	Hint Hint
 
 	builder *builder
 	reach   *reach
@@ -96,6 +101,8 @@ func (r *Rung) run(ctx context.Context, w *Workspace) (Result, error) {
 		sum.Seconds, sum.CPUSeconds = sum.Seconds+result.Seconds, sum.CPUSeconds+result.CPUSeconds
 		if sum.Outcome == NotRun || result.Outcome.Catches() {
 			sum.Outcome, sum.Why, sum.Seed = result.Outcome, result.Why, result.Seed
+			sum.Package = result.Package
+			sum.Test = result.Test
 		}
 		if sum.Outcome.Catches() {
 			break

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/tla"
@@ -29,18 +30,20 @@ type Specification struct {
 	Refinement GoTest
 	Variable   string
 
+	mutex  sync.Mutex
 	folder string // of the unchanged specification; "" until it was checked
 }
 
 // Prepare writes the unchanged specification to a folder and checks that it
-// holds, unless that was done before. It needs no lock, because the unchanged
-// source is run first, and alone.
+// holds, unless that was done before.
 func (s *Specification) Prepare(ctx context.Context, root string) error {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
 	if s.folder != "" {
 		return nil
 	}
 	folder := filepath.Join(s.Scratch, "spec")
-	if err := os.Mkdir(folder, 0o750); err != nil {
+	if err := os.MkdirAll(folder, 0o750); err != nil {
 		return err
 	}
 	if err := s.Lay(root, nil, folder); err != nil {

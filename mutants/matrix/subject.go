@@ -54,7 +54,7 @@ type Subject struct {
 // how many changes were dropped because they do not compile.
 func (s *Subject) Mutants(ctx context.Context, root string, groups []string) (mutants []Mutant, dropped int, err error) {
 	wanted := func(group string) bool { return groups == nil || slices.Contains(groups, group) }
-	code, specification, err := s.patches(root)
+	code, specification, err := s.Patches(root)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -89,8 +89,8 @@ func (s *Subject) Mutants(ctx context.Context, root string, groups []string) (mu
 	return mutants, dropped, nil
 }
 
-// patches returns all patches of code and specification.
-func (s *Subject) patches(root string) (code, specification []Patch, err error) {
+// Patches returns all patches of code and specification.
+func (s *Subject) Patches(root string) (code, specification []Patch, err error) {
 	if s.Bugs == "" {
 		return s.Code, s.Specification, nil
 	}

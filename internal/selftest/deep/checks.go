@@ -13,7 +13,6 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/models"
 	"github.com/tenet-go/tenet/internal/harness/systems"
-	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/internal/protocols"
 	"github.com/tenet-go/tenet/raft/rafttest"
 )
@@ -21,54 +20,51 @@ import (
 // catalog makes the checks of a checkout.
 type catalog struct {
 	*tree
+	// known are the recorded results. They name the tests that catch the injected bugs.
+	known results
 	// full selects the full length of the long runs.
 	full bool
 }
 
-// checks returns all checks. Those that share compiled code are adjacent, so
-// that a slice compiles little.
+// checks returns all checks. The members of a batch are neighbors.
 func (c *catalog) checks() ([]check, error) {
 	all, err := models.Read(os.DirFS(filepath.Join(c.root, "spec")))
 	if err != nil {
 		return nil, err
 	}
-	injected, err := c.mutants()
+	bugs, err := c.injectedBugs()
 	if err != nil {
 		return nil, err
 	}
+	searches := slices.Concat(
+		c.fullTests(),
+		c.races(),
+		c.verifyRuns(),
+		c.clusterRuns(),
+		c.longTests(),
+		c.randomOutsideTests(),
+		[]check{c.verifierTest(), c.etcdRaftFaults()},
+		c.fuzzTargets(),
+		emulatedSystems(),
+	)
 	return slices.Concat(
-		random(c.fullTests()...),
-		random(c.races()...),
+		c.gate(),
 		largeModels(),
 		largeRaft(),
-		random(c.verifyRuns()...),
-		random(c.clusterRuns()...),
-		random(c.longTests()...),
 		[]check{goTest("long/wal-spec", "./host/wal -run AllBehaviors -large")},
 		c.tlcModels(all),
 		engineModels(all),
 		c.outsideTests(),
-		random(c.randomOutsideTests()...),
-		random(c.verifierTest()),
-		injectedProofBugs(),
-		injected,
-		random(c.fuzzTargets()...),
-		otherSystems(),
-		installation(),
+		bugs,
+		c.syntaxMutants(),
+		c.otherSystems(),
+		c.installation(),
 		c.benchmarks(),
-		random(c.etcdRaftFaults()),
+		scheduled(search, searches...),
 	), nil
 }
 
-// random marks checks as random searches.
-func random(checks ...check) []check {
-	for i := range checks {
-		checks[i].random = true
-	}
-	return checks
-}
-
-// shorten returns the divisor that makes a long run fit a slice: n, or 1 for
+// shorten returns the divisor that makes a long run short: n, or 1 for
 // the full length.
 func (c *catalog) shorten(n int) int {
 	if c.full {
@@ -77,11 +73,17 @@ func (c *catalog) shorten(n int) int {
 	return n
 }
 
-// passed is what go test -v prints for a test that was not skipped.
-const passed = `(?m)^--- PASS`
+const (
+	// passed is what go test -v prints for a test that was not skipped.
+	passed = `(?m)^--- PASS`
+	// packagePassed is what go test prints for a package whose tests have passed.
+	packagePassed = `(?m)^ok `
+	// fullGoTest runs all cases of the tests of all tiers.
+	fullGoTest = "TENET_FULL=1 go test -tags extended -count=1 -v -timeout 0 "
+)
 
-// pageReaders are the packages whose deep tests read pages that they do not name.
-var pageReaders = []string{"internal/selftest/docs", "cmd/tenet/internal/limits"}
+// pageReaders are the packages whose tests read pages that they do not name.
+var pageReaders = []string{"internal/selftest/docs", "internal/selftest/deep", "internal/protocols", "cmd/tenet/internal/limits", "mutants"}
 
 // fullTests runs what the quick tier skips or samples.
 func (c *catalog) fullTests() (all []check) {
@@ -95,14 +97,14 @@ func (c *catalog) fullTests() (all []check) {
 	return all
 }
 
-// races runs under the race detector what the section race of .ci/run leaves
-// out: the checkers, the deep tests of the other packages, and the nested
+// races runs under the race detector what gate/race leaves out:
+// the checkers, the deep tests of the other packages, and the nested
 // modules.
 func (c *catalog) races() (all []check) {
 	for _, dir := range c.raced {
 		if slices.Contains(c.sampled, dir) || slices.Contains(c.racedDeep, dir) {
 			all = append(all, check{
-				name: "race/" + dir, command: "TENET_FULL=1 go test -race -short -count=1 -timeout 0 -v ./" + dir,
+				name: "race/" + dir, command: fullGoTest + "-race -short ./" + dir,
 				expect: passed, inputs: []input{tests(dir)},
 			})
 		}
@@ -144,11 +146,14 @@ func specsOf(dir string) []input {
 			return []input{files("spec/spec.go"), files("spec/" + p.Specification.Folder), files("spec/" + p.Specification.Library)}
 		}
 	}
-	return []input{files("spec")}
+	return []input{code("spec")}
 }
 
 // held is the summary of tenet verify if no selected check was left out.
 const held = "the selected checks hold"
+
+// verified is its summary without -only.
+const verified = `(?mi)^Result: (all checks that ran )?hold`
 
 // largeModels checks specification, code and refinement of the models that
 // tenet verify leaves out by default.
@@ -186,7 +191,7 @@ func largeRaft() (all []check) {
 		name := strings.ReplaceAll(l.Config.Name, " ", "_")
 		all = append(all, check{
 			name:     "large/raft/" + name,
-			command:  fmt.Sprintf("go test -count=1 -v ./raft/rafttest -run 'TestLarge$' -large '^%s$' -timeout 0", regexp.QuoteMeta(l.Config.Name)),
+			command:  fmt.Sprintf("go test -tags extended -count=1 -v ./raft/rafttest -run 'TestLarge$' -large '^%s$' -timeout 0", regexp.QuoteMeta(l.Config.Name)),
 			expect:   "--- PASS: TestLarge/",
 			inputs:   []input{tests("raft/rafttest")},
 			coreOnly: true,
@@ -266,7 +271,7 @@ func (c *catalog) longTests() (all []check) {
 		flags := fmt.Sprintf(t.flags, t.length/c.shorten(t.divisor))
 		all = append(all, check{
 			name: "long/" + t.name, expect: passed, inputs: []input{tests(t.dir)},
-			command: fmt.Sprintf("TENET_FULL=1 go test -count=1 -v ./%s -run '%s' %s -timeout 0", t.dir, t.tests, flags),
+			command: fmt.Sprintf(fullGoTest+"./%s -run '%s' %s", t.dir, t.tests, flags),
 		})
 	}
 	all = append(all, check{
@@ -276,12 +281,12 @@ func (c *catalog) longTests() (all []check) {
 	for _, sizes := range []string{"3,10,30", "3,100"} {
 		all = append(all, check{
 			name: "long/scaling-" + sizes[strings.LastIndex(sizes, ",")+1:], expect: passed, inputs: []input{tests("internal/harness/services/store")},
-			command: "go test -count=1 -v -timeout 0 ./internal/harness/services/store -run TestScaling -nodes " + sizes,
+			command: "go test -tags extended -count=1 -v -timeout 0 ./internal/harness/services/store -run TestScaling -nodes " + sizes,
 		})
 	}
 	reductions := check{
 		name: "long/reductions", expect: passed, inputs: []input{tests("mutants")},
-		command: fmt.Sprintf("go test -count=1 -v ./mutants -run ReductionsFind -reductions %d -timeout 0", c.shorten(20)),
+		command: fmt.Sprintf("go test -tags extended -count=1 -v ./mutants -run ReductionsFind -reductions %d -timeout 0", c.shorten(20)),
 	}
 	return append(all, reductions, goTest("long/multipaxos-leases", "./multipaxos -run WithLeases -leases"))
 }
@@ -289,7 +294,7 @@ func (c *catalog) longTests() (all []check) {
 // goTest returns a check that runs go test. Its inputs are the packages among
 // the arguments.
 func goTest(name, args string, needs ...string) check {
-	one := check{name: name, command: "TENET_FULL=1 go test -count=1 -v -timeout 0 " + args, expect: passed, needs: needs}
+	one := check{name: name, command: fullGoTest + args, expect: passed, needs: needs}
 	for arg := range strings.FieldsSeq(args) {
 		if strings.HasPrefix(arg, "./") {
 			one.inputs = append(one.inputs, tests(path.Clean(arg)))
@@ -306,7 +311,6 @@ func (c *catalog) outsideTests() []check {
 		goTest("tlc/temporal", "./tla -run TestTemporalProperties -temporal.tlc", needsTLC),
 		dumpedGraph("raft", "MCRestriction"),
 		dumpedGraph("twopc", "MCOneParticipant"),
-		goTest("tlc/mutants", "./spec -run TestMutantsAreCaught -deep", needsTLC),
 		defaultModels(),
 		goTest("proof/paxos", "./spec/paxos/proof", "z3"),
 		ruleProofs("proof/cvc5", "TestSecondOpinion/cvc5", "cvc5"),
@@ -333,7 +337,7 @@ func (c *catalog) randomOutsideTests() []check {
 func defaultModels() check {
 	one := goTest("tlc/defaults", "./spec -run TestTLCChecksTheDefaultModels -deep", needsTLC)
 	// The other tests of the package depend on everything.
-	one.inputs = []input{source("spec/default_test.go"), files("spec")}
+	one.inputs = []input{source("spec/default_test.go"), code("spec")}
 	return one
 }
 
@@ -377,21 +381,6 @@ func (c *catalog) verifierTest() check {
 	}
 }
 
-// injectedProofBugs shows that the proofs of the Go code, which the section code of
-// .ci/run runs, fail with a bug in the code.
-func injectedProofBugs() (all []check) {
-	for _, core := range proof.Proved {
-		bugs := proof.BugsOf(core)
-		protocol, _, _ := strings.Cut(core, "/")
-		all = append(all, check{
-			name: "proof/bugs/" + core, command: testVerifier + "-run TestInjectedBugs -bugs " + core,
-			expect: passed, needs: []string{"z3"},
-			inputs: []input{tests(verifierDir), tests(core), files(bugs), files("spec/" + protocol)}, coreOnly: true,
-		})
-	}
-	return all
-}
-
 // publicHistories runs the tests that read the public histories.
 func (c *catalog) publicHistories() check {
 	var dirs []string
@@ -406,15 +395,36 @@ func (c *catalog) publicHistories() check {
 	return one
 }
 
-// otherSystems compiles what the section cross of .ci/run type-checks.
-func otherSystems() (all []check) {
+// otherSystems compiles what gate/cross type-checks.
+func (c *catalog) otherSystems() (all []check) {
+	inputs := append(c.publishedCode(), files(".ci/cross"))
 	for _, target := range []string{"windows/amd64", "darwin/arm64", "linux/386"} {
-		all = append(all, check{name: "cross/" + target, command: ".ci/cross -compile " + target, expect: `[1-9]\d* packages compile`, inputs: []input{everything}})
+		all = append(all, check{name: "cross/" + target, command: ".ci/cross -compile " + target, expect: `[1-9]\d* packages compile`, inputs: inputs})
 	}
 	return all
 }
 
-// installation compiles what the section install of .ci/run resolves.
-func installation() []check {
-	return []check{{name: "install/modules", command: ".ci/install", expect: "installed from", inputs: []input{everything}}}
+// emulatedSystems runs the tests of the code that calls the operating system, on
+// other systems. Those tests race real threads and timers, so they are searches.
+func emulatedSystems() (all []check) {
+	inputs := []input{files(".ci/emulate"), tests("."), tests("host/disk"), tests("host/wal"), tests("host/transport")}
+	for _, system := range []struct {
+		target string
+		needs  []string
+	}{
+		{"windows/amd64", []string{needsLinux, "wine", "wine64", "binutils-mingw-w64-x86-64"}},
+		{"linux/arm64", []string{needsLinux, "qemu-user"}},
+	} {
+		all = append(all, check{
+			name: "emulated/" + system.target, command: ".ci/emulate " + system.target,
+			expect: packagePassed, needs: system.needs, inputs: inputs,
+		})
+	}
+	return all
+}
+
+// installation compiles what gate/install resolves.
+func (c *catalog) installation() []check {
+	inputs := append(c.publishedCode(), files(".ci/install"))
+	return []check{{name: "install/modules", command: ".ci/install", expect: "installed from", inputs: inputs}}
 }

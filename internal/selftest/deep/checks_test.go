@@ -1,3 +1,5 @@
+//go:build extended
+
 package main
 
 import (
@@ -21,7 +23,7 @@ const root = "../../.."
 
 var checkout = os.DirFS(root)
 
-// ourTree reads this checkout without git, which the quick tier does not need.
+// ourTree reads this checkout without git, which go test does not need.
 var ourTree = sync.OnceValues(func() (*tree, error) {
 	var names []string
 	err := fs.WalkDir(checkout, ".", func(name string, entry fs.DirEntry, err error) error {
@@ -46,7 +48,7 @@ var ourTier = sync.OnceValues(func() (*tier, error) {
 	if err != nil {
 		return nil, err
 	}
-	checks, err := (&catalog{tree: t}).checks()
+	checks, err := (&catalog{tree: t, known: known}).checks()
 	return newTier(t, checks, known), err
 })
 
@@ -60,8 +62,9 @@ func ours(t *testing.T) *tier {
 
 func named(t *testing.T, checks []check, name string) *check {
 	t.Helper()
-	require.Contains(t, names(checks), name)
-	return &checks[slices.Index(names(checks), name)]
+	at := slices.Index(names(checks), name)
+	require.GreaterOrEqual(t, at, 0, "there is no check %s", name)
+	return &checks[at]
 }
 
 func names(checks []check) (all []string) {
@@ -81,9 +84,9 @@ func TestChecksAreWellFormed(t *testing.T) {
 		require.NotContains(t, c.command, "%!", c.name)
 		_, err := regexp.Compile(c.expect)
 		require.NoError(t, err, c.name)
-		require.NotEmpty(t, c.inputs, c.name)
+		require.NotEmpty(t, d.filesOf(&c), c.name)
 		for _, in := range c.inputs {
-			if in != markdown {
+			if in != markdown && path.Base(in.path) != "survivors.txt" {
 				_, err := fs.Stat(checkout, in.path)
 				require.NoError(t, err, c.name)
 			}
@@ -98,9 +101,9 @@ func TestACheckThatTakesASeedIsARandomSearch(t *testing.T) {
 	for _, c := range ours(t).checks {
 		switch kind, _, _ := strings.Cut(c.name, "/"); {
 		case strings.Contains(c.command, "TENET_SEED"), kind == "fuzz", kind == "race", kind == "full":
-			require.True(t, c.random, c.name)
+			require.Equal(t, search, c.schedule, c.name)
 		case kind == "model", kind == "large", kind == "engine", c.once:
-			require.False(t, c.random, c.name)
+			require.Equal(t, deterministic, c.schedule, c.name)
 		}
 	}
 }
@@ -124,7 +127,7 @@ func TestNothingIsInNoTier(t *testing.T) {
 			require.True(t, m.Quick || slices.Contains(quick, name) || slices.Contains(listed, "model/"+name), name)
 		}
 		require.Contains(t, listed, "full/"+path.Join(p.Folder(), p.Name+"test"))
-		require.Contains(t, listed, "mutants/"+p.Name)
+		require.True(t, slices.ContainsFunc(listed, func(name string) bool { return strings.HasPrefix(name, "mutants/"+p.Name+"/") }), p.Name)
 		for _, name := range p.Specification.Large {
 			require.True(t, slices.ContainsFunc(p.Models, func(m evidence.Model) bool { return m.Name == name && m.Quick && !m.Deep }), "tenet verify does not take over %s of %s", name, p.Name)
 		}
@@ -134,9 +137,23 @@ func TestNothingIsInNoTier(t *testing.T) {
 	require.NotEmpty(t, configs)
 	for _, config := range configs {
 		if models.NeedsRow(config) {
-			require.Contains(t, listed, "tlc/"+strings.TrimSuffix(strings.TrimPrefix(config, "spec/"), ".cfg"))
-			require.Contains(t, listed, "engine/"+path.Base(path.Dir(config)))
+			model := strings.TrimSuffix(strings.TrimPrefix(config, "spec/"), ".cfg")
+			require.Contains(t, listed, "tlc/"+model)
+			require.Contains(t, listed, "engine/"+model)
 		}
 	}
 	require.Subset(t, listed, []string{"fuzz/fuzz/FuzzRaftSchedules", "fuzz/kv/server/FuzzParsePermissions", "race/kv/server", "race/tla/value", "peers/bench/host"})
+}
+
+// A batch that is interrupted by another check would repeat its builds.
+func TestTheMembersOfABatchAreNeighbors(t *testing.T) {
+	var previous *batch
+	ended := map[*batch]bool{}
+	for _, c := range ours(t).checks {
+		if c.batch != previous {
+			ended[previous] = true
+		}
+		require.False(t, c.batch != nil && ended[c.batch], c.name)
+		previous = c.batch
+	}
 }

@@ -1,3 +1,5 @@
+//go:build extended
+
 package main
 
 import (
@@ -22,7 +24,7 @@ import (
 func TestOnlyKnownFilesJoinACoreToNodes(t *testing.T) {
 	d := ours(t)
 	used := map[string]bool{}
-	for _, c := range slices.Concat(d.checks, (&catalog{tree: d.tree}).gate()) {
+	for _, c := range d.checks {
 		if c.coreOnly {
 			for _, file := range d.filesOf(&c) {
 				used[file] = path.Ext(file) == ".go"
@@ -41,9 +43,6 @@ func TestOnlyKnownFilesJoinACoreToNodes(t *testing.T) {
 func mayImportNodes(file string) bool {
 	switch path.Base(file) {
 	case "evidence.go", "processes.go", "processes_test.go":
-		return true
-	}
-	if file == "mutants/simulator.go" { // it defines another subject of tenet mutants
 		return true
 	}
 	// The model of kv runs client.Store on a log of its own, and the client's

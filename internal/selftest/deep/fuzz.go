@@ -39,12 +39,8 @@ func (c *catalog) fuzzTargets() (all []check) {
 // fuzzCommand does what go test -fuzz does, in two steps. Linking takes as long as
 // a short run, so the targets of a package share one binary.
 func fuzzCommand(t target, length string) string {
-	tags := ""
-	if path.Dir(t.dir) == "fuzz" && t.name == "FuzzSteps" {
-		tags = " -tags core"
-	}
 	binary := fmt.Sprintf(`"${SCRATCH:-/tmp}/%s.fuzz"`, strings.ReplaceAll(t.dir, "/", "+"))
-	build := fmt.Sprintf("go test -c -fuzz . -ldflags='-s -w'%s -o %s", tags, binary)
+	build := "go test -tags extended -c -fuzz . -ldflags='-s -w' -o " + binary
 	// The corpus that Go keeps of earlier runs could take all the time.
 	const emptyCorpus = `"$(mktemp -d -p "${SCRATCH:-/tmp}")"`
 	fuzz := fmt.Sprintf(`$CPUTIME %s -test.paniconexit0 -test.run '^$' -test.fuzz '^%s$' -test.fuzztime "${FUZZTIME:-%s}" -test.fuzzcachedir %s`,

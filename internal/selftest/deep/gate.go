@@ -1,9 +1,8 @@
 package main
 
 import (
-	"context"
+	"bytes"
 	"fmt"
-	"io"
 	"path"
 	"regexp"
 	"slices"
@@ -12,66 +11,236 @@ import (
 	"github.com/tenet-go/tenet/internal/proof"
 )
 
-// gate returns the parts of .ci/run that it may skip, as checks without commands.
-// A part is a section, or a section's share for one package or module, such as
-// race/host. .ci/run has the commands, and records the hashes that have passed.
+// gate returns the checks that .ci/run runs whenever they are due. Their names
+// begin with "gate/" and a section of that script.
 func (c *catalog) gate() []check {
-	published := c.publishedCode()
-	tenetKV := code("kv/server/cmd/tenet-kv")
+	cross := check{name: "gate/cross", command: ".ci/cross", expect: `[1-9]\d* packages type-check`}
+	cross.inputs = append(c.publishedCode(), files(".ci/cross"))
+	manual := goTest("gate/manual", "./internal/selftest/docs")
+	manual.inputs = append(manual.inputs, everything, markdown)
 
-	all := []check{
-		part("cross", published, files(".ci/cross")),
-		part("histories", c.publicHistories().inputs, files("internal/selftest/deep")),
-		part("databases", c.testsBelow("examples/transfer")),
-		part("servers/faulttest", nil, tests("faulttest"), code("cmd/tenet")),
-		part("servers/page", nil, tests("linearizability/page")),
-		part("servers/demo", nil, tests("cmd/tenet/internal/demo")),
-		part("servers/examples", c.testsBelow("examples/faults"), tenetKV),
-		part("manual", nil, everything, markdown),
-		part("prove", ruleProofInputs),
-		c.verifierPart(),
-		c.installationPart(),
-		part("upgrade", published, c.ownFiles("internal/selftest/released")...),
-		part("deploy", c.ownFiles("internal/selftest/kubetest"), files("deploy"), code("examples/counter"), tenetKV),
-	}
-	all = append(all, verifyParts()...)
-	all = append(all, proofParts()...)
-	for _, dir := range c.modules {
-		if isPublished(dir) {
-			all = append(all, part("nested/"+dir, c.testsBelow(dir)))
+	return slices.Concat(
+		[]check{cross},
+		c.extendedTests(),
+		[]check{manual},
+		scheduled(inTurn, c.nestedTests()...),
+		scheduled(inTurn, c.quickRaces()...),
+		scheduled(inTurn, quickVerifyRuns()...),
+		scheduled(inTurn, c.realServers()...),
+		scheduled(inTurn, c.upgrades()...),
+		scheduled(inTurn, c.quickInstallation()),
+		scheduled(inTurn, c.checksOfProofs()...),
+		proofs(),
+	)
+}
+
+// extendedTests runs the tests that have the build tag extended, and not those
+// beside them, which go test ./... has run.
+func (c *catalog) extendedTests() []check {
+	const goTest = "go test -tags extended -count=1 -timeout 0 "
+	whole := &batch{read: passedPackages, command: func(members []check) string {
+		return goTest + joined(members, "./%s", " ")
+	}}
+	byName := &batch{read: passedPackages, command: func(members []check) string {
+		var names []string
+		for i := range members {
+			extended, _ := c.testsIn(members[i].member)
+			names = append(names, extended...)
+		}
+		return goTest + joined(members, "./%s", " ") + " -run '^(" + strings.Join(names, "|") + ")$'"
+	}}
+
+	var wholePackages, mixedPackages []check
+	for _, dir := range c.packages {
+		inputs := []input{tests(dir)}
+		if slices.Contains(pageReaders, dir) {
+			inputs = append(inputs, markdown)
+		}
+		switch extended, quick := c.testsIn(dir); {
+		case extended == nil:
+		case quick == nil:
+			wholePackages = append(wholePackages, whole.check("gate/extended/"+dir, dir, inputs...))
+		default:
+			mixedPackages = append(mixedPackages, byName.check("gate/extended/"+dir, dir, inputs...))
 		}
 	}
-	for _, dir := range c.raced {
-		if !slices.Contains(c.racedDeep, dir) {
-			all = append(all, part("race/"+dir, nil, tests(dir)))
+	return append(wholePackages, mixedPackages...)
+}
+
+// nestedTests runs the tests of each published module other than the root module.
+func (c *catalog) nestedTests() (all []check) {
+	for _, dir := range c.modules {
+		if isPublished(dir) {
+			command := "go test -C " + dir + " -count=1 -timeout 0 ./..."
+			all = append(all, check{name: "gate/nested/" + dir, command: command, expect: packagePassed, inputs: c.below(dir)})
 		}
 	}
 	return all
 }
 
-// part adds the scripts that have a part's commands to its inputs.
-func part(name string, inputs []input, more ...input) check {
-	section, _, _ := strings.Cut(name, "/")
-	scripts := []input{files(".ci/sections/" + section + ".sh"), files(".ci/modules.sh"), files(".ci/programs.sh")}
-	return check{name: name, inputs: slices.Concat(inputs, more, scripts)}
+// quickRaces runs the tests of the runtime under the race detector.
+func (c *catalog) quickRaces() (all []check) {
+	b := &batch{read: passedPackages, inconclusive: onlyTheDetectorCrashed}
+	b.command = func(members []check) string {
+		return "go test -tags extended -race -short -count=1 -timeout 0 " + joined(members, "./%s", " ")
+	}
+	for _, dir := range c.raced {
+		extended, quick := c.testsIn(dir)
+		if slices.Contains(c.racedDeep, dir) || extended == nil && quick == nil {
+			continue
+		}
+		inputs := []input{tests(dir), code(dir)}
+		if dir != "." {
+			// The parts of a package run concurrently only in the tests of the whole.
+			inputs = append(inputs, c.codeBelow(dir+"/internal")...)
+		}
+		all = append(all, b.check("gate/race/"+dir, dir, inputs...))
+	}
+	return all
 }
 
-// installationPart returns the section install. It downloads the modules, which
-// fails if any file in them has a name that Go does not allow.
-func (c *catalog) installationPart() check {
-	one := part("install", c.publishedCode(), files(".ci/install"))
-	one.parameters = strings.Join(c.names, "\n")
+var (
+	failedUnderRace = regexp.MustCompile(`--- FAIL|DATA RACE`)
+	crashedDetector = regexp.MustCompile(`(?m)^ThreadSanitizer: CHECK failed`)
+	failedPackage   = regexp.MustCompile(`(?m)^FAIL\t`)
+)
+
+// onlyTheDetectorCrashed reports whether each package that failed was ended by an
+// assertion of the race detector itself, before any test had failed. See
+// https://github.com/golang/go/issues/78156.
+func onlyTheDetectorCrashed(output []byte) bool {
+	crashes := len(crashedDetector.FindAll(output, -1))
+	failures := len(failedPackage.FindAll(output, -1))
+	return crashes > 0 && crashes == failures && !failedUnderRace.Match(output)
+}
+
+// quickVerifyRuns divides tenet verify into its protocols and the whole nodes.
+func quickVerifyRuns() (all []check) {
+	command := []input{source("cmd/tenet/verify.go"), code("explore/evidence")}
+	for _, p := range allProtocols {
+		inputs := slices.Concat(command, specsOf(testPackage(p)), []input{code(testPackage(p)), code(p.Folder())})
+		for _, dir := range p.Packages {
+			inputs = append(inputs, code(dir))
+		}
+		all = append(all, check{name: "gate/verify/" + p.Name, command: "tenet verify " + p.Name, expect: verified, inputs: inputs})
+	}
+	// On its own, cluster would also run the whole service contract, which the
+	// searches cluster/ do. So it gets the company of the quickest protocol.
+	cluster := check{name: "gate/verify/cluster", command: "tenet verify scale cluster", expect: verified}
+	cluster.inputs = append(command, source("cmd/tenet/verify_cluster.go"), code("internal/harness/systems"))
+	return append(all, cluster)
+}
+
+// realServers runs the tests that start other programs than Tenet's. Their own
+// inputs are the tests, and the packages that deal with those programs.
+func (c *catalog) realServers() []check {
+	server := func(name string, inputs []input, needs ...string) check {
+		inputs = append(slices.Clone(inputs), files(".ci/servers"))
+		return check{name: "gate/" + name, command: ".ci/servers " + path.Base(name), expect: packagePassed, inputs: inputs, needs: needs}
+	}
+	sql := slices.Concat(c.below("examples/transfer"), c.codeBelow("twopc/sqltx"), c.codeBelow("twopc/coordinator"), c.codeBelow("internal/sqlserver"))
+	faults := slices.Concat(c.below("examples/faults"), c.codeBelow("faulttest"), c.codeBelow("kv/server"))
+	kubernetes := append(c.below("internal/selftest/kubetest"), files("deploy"), code("examples/counter"), code("kv/server/cmd/tenet-kv"))
+	// The pages are embedded, and so are no part of the code.
+	page := []input{files("linearizability/page"), tests("linearizability/page"), files("internal/check/pageshell")}
+	demo := []input{files("cmd/tenet/internal/demo"), tests("cmd/tenet/internal/demo")}
+	return []check{
+		server("databases/postgresql", sql, needsLinux, needsPostgres, needsMariaDB, "pgbouncer"),
+		server("databases/mysql", sql, needsLinux, needsPostgres, needsMariaDB, "pgbouncer", "micromamba"),
+		server("servers/faulttest", c.below("faulttest"), needsLinux),
+		server("servers/page", page, "chromium"),
+		server("servers/demo", demo, "chromium"),
+		server("servers/examples", faults, needsLinux, needsPostgres, "redis-server", "chromium", "micromamba"),
+		server("deploy", kubernetes, needsLinux, "openssl", "micromamba"),
+	}
+}
+
+// upgrades runs the rolling upgrades from the releases.
+func (c *catalog) upgrades() []check {
+	const dir = "internal/selftest/released"
+	one := check{
+		name: "gate/upgrade", expect: passed, inputs: []input{tests(dir)},
+		command: "go test -tags extended -count=1 -v -timeout 0 -parallel 5 ./" + dir + " -run TestRollingUpgrade -upgrade",
+	}
+	// These decide what a node stores, and what it sends to an older node.
+	for _, format := range []string{"internal/wire", "host/wal", "host/transport", "replicated/internal/frame", "replicated/internal/message"} {
+		one.inputs = append(one.inputs, code(format))
+	}
+	return []check{one}
+}
+
+// quickInstallation resolves the published modules as a user would.
+func (c *catalog) quickInstallation() check {
+	// The script installs HEAD, so its result says nothing about uncommitted changes.
+	const committed = `git diff --exit-code --stat HEAD -- '*go.mod' '*go.sum'`
+	one := check{name: "gate/install", command: committed + " && .ci/install -quick", expect: "resolved from"}
+	one.inputs = []input{files(".ci/install"), files("go.mod")}
+	for _, dir := range c.modules {
+		if isPublished(dir) {
+			// A nested module may come to use what its pin lacks.
+			one.inputs = append(one.inputs, files(dir+"/go.mod"))
+			one.inputs = append(one.inputs, c.codeBelow(dir)...)
+		}
+	}
 	return one
 }
 
-// verifyParts returns the section verify: each protocol, and the whole nodes.
-func verifyParts() (all []check) {
-	command := []input{files("cmd/tenet"), files("internal/protocols/protocols.go")}
-	for _, p := range allProtocols {
-		all = append(all, part("verify/"+p.Name, protocolInputs(p), command...))
+// proofs returns the proofs of the rules and of the Go code.
+func proofs() []check {
+	all := []check{ruleProofs("gate/prove", "'TestCertificatesAreCurrent|TestSecondOpinion/z3'", "z3")}
+	all[0].expect = `(?s)--- PASS: TestCertificatesAreCurrent .*--- PASS: TestSecondOpinion/z3 `
+	all[0].isProof = true
+
+	// A proof uses one core, so two run at a time.
+	b := &batch{read: passedSubtests("TestProofs"), command: func(members []check) string {
+		prove := testVerifier + "-run 'TestProofs$' -proofs -core"
+		return fmt.Sprintf("echo %s | xargs -P 2 -n 1 %s", joined(members, "%s", " "), prove)
+	}}
+	for _, core := range proof.Proved {
+		protocol, _, _ := strings.Cut(core, "/")
+		one := b.check("gate/code/proof/"+core, core, code(core), files("spec/"+protocol), files("spec/abstract"))
+		one.inputs = append(one.inputs, code(verifierDir), files(verifierDir+"/proofs_test.go"), files(verifierDir+"/cases_test.go"))
+		one.inputs = append(one.inputs, files(verifierDir+"/testdata/assumptions/"+core+".txt"))
+		one.needs = []string{"z3"}
+		one.isProof = true
+		all = append(all, one)
 	}
-	return append(all, part("verify/cluster", command, source("cmd/tenet/verify_cluster.go")))
+	return all
 }
+
+// checksOfProofs lints and tests the verifier and the proofs, and evaluates the
+// theorems in runs of the code.
+func (c *catalog) checksOfProofs() []check {
+	verifier := check{name: "gate/code/verifier", command: ".ci/run module " + verifierDir, expect: packagePassed, needs: []string{"z3"}}
+	verifier.inputs = slices.Concat(c.below(verifierDir), lintInputs)
+	lint := check{name: "gate/code/lint", command: ".ci/run lint-proofs", expect: "passed in", inputs: lintInputs}
+	for _, name := range c.names {
+		if bytes.HasPrefix(c.content[name], []byte("//go:build proof")) && !strings.Contains(name, "/testdata/") {
+			lint.parameters += string(c.content[name]) // linters read comments too
+		}
+	}
+
+	var theorems []check
+	for _, core := range proof.Proved {
+		// The verifier's tests load each proof, and apply its patches.
+		verifier.inputs = append(verifier.inputs, code(core), files(core+"/testdata/proof"), files(proof.BugsOf(core)))
+
+		dir := core
+		if strings.HasPrefix(core, "twopc/coordinator/") {
+			dir = "twopc/coordinator" // its decisions need running nodes
+		}
+		theorems = append(theorems, check{
+			name:    "gate/code/theorems/" + core,
+			command: "go test -tags proof,extended -count=1 -v -timeout 0 -run 'TestTheoremsHoldInRuns|TestRunsRefute' ./" + dir,
+			expect:  `(?m)^--- PASS: TestTheoremsHoldInRuns`,
+			inputs:  []input{tests(dir), code(dir), code(core)},
+		})
+	}
+	return append(theorems, verifier, lint)
+}
+
+// lintInputs decide how a module is linted.
+var lintInputs = []input{files(".ci/lint.sh"), files(".ci/tidy"), files(".golangci.yml"), files("staticcheck.conf")}
 
 // isPublished reports whether a directory belongs to a published module.
 func isPublished(dir string) bool {
@@ -86,79 +255,4 @@ func (c *catalog) publishedCode() (all []input) {
 		}
 	}
 	return all
-}
-
-// ownFiles returns the files of a package, and what its Go files import. It stands
-// for tests that name the root of the checkout only to build programs there, and
-// that would otherwise depend on everything.
-func (c *catalog) ownFiles(dir string) []input {
-	all := []input{files(dir)}
-	for _, name := range c.names {
-		if path.Dir(name) == dir && path.Ext(name) == ".go" {
-			all = append(all, source(name))
-		}
-	}
-	return all
-}
-
-// lintInputs decide how a module is linted.
-var lintInputs = []input{
-	files(".ci/sections/lint.sh"), files(".ci/programs.sh"), files(".ci/tidy"),
-	files(".golangci.yml"), files("staticcheck.conf"),
-}
-
-var proofTag = regexp.MustCompile(`(?m)^//go:build proof\r?$`)
-
-// verifierPart returns the part of the section code that lints and tests the verifier.
-// Its tests load each package with a proof.
-func (c *catalog) verifierPart() check {
-	inputs := c.testsBelow(verifierDir)
-	for _, name := range c.names {
-		dir := path.Dir(name)
-		if dir == "twopc/coordinator" {
-			continue // it has only a test of the theorems, which the section race runs
-		}
-		if path.Ext(name) == ".go" && slices.Contains(c.packages, dir) && proofTag.Match(c.content[name]) {
-			inputs = append(inputs, tests(dir))
-		}
-	}
-	one := part("code/verifier", slices.Concat(inputs, lintInputs), files("spec"))
-	one.coreOnly = true
-	return one
-}
-
-// proofParts returns the other parts of that section, each of which lints and proves
-// one package.
-func proofParts() (all []check) {
-	for _, core := range proof.Proved {
-		// The imports of the verifier's tests are left out: they include other proved packages.
-		one := part("code/"+core, lintInputs, tests(core), code(verifierDir), files(verifierDir), files("spec"))
-		one.coreOnly = true
-		all = append(all, one)
-	}
-	return all
-}
-
-// listGate prints the selected parts of .ci/run, each with the hash of its inputs.
-func (o *options) listGate(ctx context.Context, out io.Writer) error {
-	t, err := readCheckout(ctx)
-	if err != nil {
-		return err
-	}
-	if t.content[resultsFile] == nil {
-		return fmt.Errorf("%s is missing: run this in the root of a checkout", resultsFile)
-	}
-	d := newTier(t, (&catalog{tree: t}).gate(), nil)
-	parts, err := o.choose(io.Discard, d, d.checks)
-	if err != nil {
-		return err
-	}
-	if o.inputs {
-		listInputs(out, d, parts)
-		return nil
-	}
-	for i := range parts {
-		fmt.Fprintln(out, parts[i].name, d.hashes[parts[i].name])
-	}
-	return nil
 }

@@ -1,20 +1,18 @@
+//go:build extended
+
 package main
 
 import (
-	"io/fs"
+	"bytes"
+	"maps"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-)
 
-// ourGate returns the parts of .ci/run in this checkout.
-func ourGate(t *testing.T) (*tier, []check) {
-	t.Helper()
-	d := ours(t)
-	return d, (&catalog{tree: d.tree}).gate()
-}
+	"github.com/tenet-go/tenet/mutants/matrix"
+)
 
 // bashList returns the words of an array in a script.
 func bashList(t *testing.T, d *tier, script, name string) []string {
@@ -24,64 +22,140 @@ func bashList(t *testing.T, d *tier, script, name string) []string {
 	return strings.Fields(string(found[1]))
 }
 
-// .ci/run would never run what has no part.
-func TestThePartsAreThoseOfTheScripts(t *testing.T) {
-	d, parts := ourGate(t)
+// .ci/run all would never run a check that is in none of its sections.
+func TestTheSectionsAreThoseOfTheScript(t *testing.T) {
+	d := ours(t)
 	var sections []string
-	for _, p := range parts {
-		section, _, _ := strings.Cut(p.name, "/")
-		sections = appendNew(sections, section)
-		for _, in := range p.inputs {
-			if in != markdown {
-				_, err := fs.Stat(checkout, in.path)
-				require.NoError(t, err, p.name)
-			}
-		}
+	for _, c := range keep(d.checks, (*check).inGate) {
+		sections = appendNew(sections, strings.Split(c.name, "/")[1])
 	}
-	require.ElementsMatch(t, bashList(t, d, ".ci/run", "skippable"), sections)
+	require.ElementsMatch(t, bashList(t, d, ".ci/run", "recorded"), sections)
 
 	for _, dir := range bashList(t, d, ".ci/modules.sh", "nested") {
-		require.Contains(t, names(parts), "nested/"+dir)
+		named(t, d.checks, "gate/nested/"+dir)
 	}
-	for _, found := range regexp.MustCompile(`(?m)^servers_(\w+)\(\)`).FindAllSubmatch(d.content[".ci/sections/servers.sh"], -1) {
-		require.Contains(t, names(parts), "servers/"+string(found[1]))
-	}
-	everyRun, _, _ := strings.Cut(string(d.content[".ci/race-packages"]), "# Deep tier")
-	for line := range strings.Lines(everyRun) {
-		if dir := strings.TrimSpace(line); dir != "" && !strings.HasPrefix(dir, "#") {
-			require.Contains(t, names(parts), "race/"+dir)
-		}
+	groups := regexp.MustCompile(`(?m)^  (\w+)\)`).FindAllSubmatch(d.content[".ci/servers"], -1)
+	require.NotEmpty(t, groups)
+	for _, group := range groups {
+		command := ".ci/servers " + string(group[1])
+		require.Len(t, keep(d.checks, func(c *check) bool { return c.command == command }), 1, command)
 	}
 }
 
-func TestWhichPartsAChangeSelects(t *testing.T) {
-	d, parts := ourGate(t)
-	for _, c := range []struct{ file, selects, leaves string }{
-		{"host/internal/loop/loop.go", "databases servers/examples deploy upgrade verify/cluster race/host nested/kv/server", "code/verifier code/raft prove servers/page"},
-		{"raft/commit.go", "code/raft code/verifier databases deploy upgrade verify/raft verify/cluster race/replicated", "prove code/paxos code/lock"},
-		{"counter/named/group/group.go", "upgrade verify/cluster race/. race/counter/named/group", "code/verifier code/raft prove databases deploy race/host verify/raft"},
-		{"kv/server/members.go", "nested/kv/server servers/examples deploy upgrade install manual", "verify/cluster code/verifier databases"},
-		{"twopc/sqltx/doc.go", "databases race/twopc/sqltx", "code/verifier code/twopc deploy"},
-		{"spec/raft/Rules.tla", "prove code/raft verify/raft", "deploy"},
-		{"multipaxos/proof_log.go", "code/multipaxos", "code/paxos code/lock"},
-		{"internal/verifier/symbolic/prove.go", "code/verifier code/raft code/lock", "deploy"},
-		{"tla/smt/prove.go", "prove", "deploy"},
-		{"deploy/tenet-kv/kubernetes.yaml", "deploy", "verify/cluster upgrade"},
-		{"internal/selftest/released/testdata/programs/new.go", "upgrade", "verify/cluster"},
-		{"internal/verifier/testdata/assumptions/raft.txt", "code/raft", "verify/cluster upgrade"},
-		{"examples/faults/README.md", "servers/examples manual", "verify/cluster"},
-		{"kv/server/go.sum", "nested/kv/server deploy install", "code/verifier verify/cluster"},
-		{".ci/sections/deploy.sh", "deploy", "upgrade"},
-		{"cmd/tenet/verify_matrix.go", "verify/raft verify/cluster", "deploy"},
+// dueAfter returns the checks that an edit of this checkout makes due. The edit
+// inserts a text after the first occurrence of another.
+func dueAfter(t *testing.T, file, after, inserted string) []check {
+	t.Helper()
+	d := ours(t)
+	content := maps.Clone(d.content)
+	require.Contains(t, string(content[file]), after)
+	content[file] = bytes.Replace(content[file], []byte(after), []byte(after+inserted), 1)
+
+	edited := newTree(root, content)
+	checks, err := (&catalog{tree: edited, known: d.results}).checks()
+	require.NoError(t, err)
+	g := newGraph(edited)
+	// The edit changes no import, so these caches still hold. They save seconds.
+	g.edges = d.edges
+	g.fileSums = maps.Clone(d.fileSums)
+	delete(g.fileSums, file)
+	return keep(checks, func(c *check) bool { return c.schedule != search && g.hash(c) != d.hashes[c.name] })
+}
+
+// These add a statement to a file's first function without a result.
+const (
+	functionStart = ") {\n"
+	aStatement    = "\tprintln()\n"
+)
+
+func TestWhatAnEditMakesDue(t *testing.T) {
+	for _, c := range []struct{ file, after, inserted, due, notDue string }{
+		{
+			"host/internal/loop/loop.go", functionStart, aStatement,
+			"gate/race/host gate/race/host/internal/loop gate/extended/internal/harness/systems gate/cross peers/bench/host",
+			"^(gate/(code|prove|databases|race/kv)|syntax|tlc/mutants|proof|model|engine|mutants/(tla|histories))",
+		},
+		{
+			"raft/commit.go", functionStart, aStatement,
+			"gate/code/proof/raft gate/code/theorems/raft gate/verify/raft syntax/raft model/raft/MCTwoLeadersCrash",
+			"^(gate/(prove|code/proof/paxos)|engine|tlc/raft)",
+		},
+		{"twopc/sqltx/branch.go", functionStart, aStatement, "gate/databases/postgresql gate/databases/mysql gate/race/twopc/sqltx", "^gate/(code|deploy)"},
+		{"kv/server/members.go", functionStart, aStatement, "gate/nested/kv/server gate/servers/examples gate/install", "^gate/(code|verify|databases)"},
+		{"spec/raft/JointProof.tla", "EXTENDS ", "TLC, ", "gate/prove gate/code/proof/raft gate/verify/raft", "^gate/(deploy|code/proof/paxos)"},
+
+		// Only the checks of the repository read comments.
+		{"tla/eval/doc.go", "// ", "A comment. ", "gate/manual", onlyCommentReaders},
+		{"raft/commit.go", "package raft", " // A comment.", "gate/manual", onlyCommentReaders},
+		{"spec/raft/Raft.tla", "\n\n", "\\* A comment.\n(* Another\n   one. *)\n", "gate/manual", onlyCommentReaders},
 	} {
-		selected := names(d.affected(parts, []string{c.file}))
-		for name := range strings.FieldsSeq(c.selects) {
-			require.Contains(t, selected, name, c.file)
+		t.Run(c.file, func(t *testing.T) {
+			due := names(dueAfter(t, c.file, c.after, c.inserted))
+			require.Subset(t, due, strings.Fields(c.due))
+			for _, name := range due {
+				require.NotRegexp(t, c.notDue, name)
+			}
+		})
+	}
+}
+
+// onlyCommentReaders matches the model checks, the proofs and the injected bugs.
+const onlyCommentReaders = `^(model|large|engine|proof|mutants|syntax|tlc/\w+|gate/(prove|code|verify|race))(/|$)`
+
+func TestAnEditOfTheLoopMakesAtMostTwoHoursDue(t *testing.T) {
+	d := ours(t)
+	seconds := 0
+	for _, c := range dueAfter(t, "host/internal/loop/loop.go", functionStart, aStatement) {
+		seconds += d.seconds(&c)
+	}
+	t.Logf("%d minutes are due", minutes(seconds))
+	require.LessOrEqual(t, minutes(seconds), 120, "by the recorded seconds")
+}
+
+// The nightly workflow gives each shard 6 hours, of which 2 go to full lengths.
+func TestEachNightlyShardFitsItsJob(t *testing.T) {
+	d := ours(t)
+	list := regexp.MustCompile(`shard: \[(.*)\]`).FindSubmatch(d.content[".github/workflows/nightly.yml"])
+	require.NotNil(t, list)
+	shards := bytes.Count(list[1], []byte(",")) + 1
+	for k := range shards {
+		seconds := 0
+		for _, c := range d.shard(d.checks, k, shards) {
+			seconds += d.seconds(&c)
 		}
-		for name := range strings.FieldsSeq(c.leaves) {
-			require.NotContains(t, selected, named(t, parts, name).name, c.file)
+		require.Less(t, minutes(seconds), 180, "by the recorded seconds, shard %d is too long: add shards", k)
+	}
+}
+
+func TestWhenABugIsDue(t *testing.T) {
+	const (
+		source = "package lib\n\nfunc A() int {\n\tx := 1\n\treturn x\n}\n\nfunc B() int { return 2 }\n"
+		test   = "package lib\n\nfunc TestA(t *testing.T) {}\n"
+	)
+	hash := func(hint matrix.Hint, after, file, from, to string) string {
+		content := map[string][]byte{"lib/lib.go": []byte(source), "lib/a_test.go": []byte(test), "lib/b_test.go": []byte("package lib\n")}
+		content[file] = bytes.Replace(content[file], []byte(from), []byte(to), 1)
+		c := &catalog{tree: smallTree(content)}
+		bug := check{schedule: inTurn, hint: hint, suspects: []input{tests("lib")}}
+		c.dependOnPatch(&bug, &matrix.Patch{File: "lib/lib.go", Before: "return x", After: after})
+		return newGraph(c.tree).hash(&bug)
+	}
+	hint := matrix.Hint{Package: "lib", Test: "TestA"}
+	for _, c := range []struct {
+		why, file, from, to   string
+		withHint, withoutHint bool
+	}{
+		{"its function", "lib/lib.go", ":= 1", ":= 3", true, true},
+		{"a comment in it", "lib/lib.go", ":= 1", ":= 1 // one", false, false},
+		{"another function", "lib/lib.go", "return 2", "return 3", false, false},
+		{"its test", "lib/a_test.go", "{}", "{ t.Skip() }", true, true},
+		{"another test", "lib/b_test.go", "\n", "\nvar x int\n", false, true},
+		{"a dependency", "go.mod", "", "go 1.27", false, false},
+	} {
+		for h, want := range map[matrix.Hint]bool{hint: c.withHint, {}: c.withoutHint} {
+			unchanged := hash(h, "return 0", c.file, "", "")
+			require.Equal(t, want, hash(h, "return 0", c.file, c.from, c.to) != unchanged, "%s, with the hint %v", c.why, h)
 		}
 	}
-	require.Equal(t, []string{"manual"}, names(d.affected(parts, []string{"README.md", "docs/internals/raft.md"})))
-	require.Len(t, d.affected(parts, []string{".ci/modules.sh"}), len(parts))
+	require.NotEqual(t, hash(hint, "return 0", "go.mod", "", ""), hash(hint, "return 9", "go.mod", "", ""), "its patch")
 }

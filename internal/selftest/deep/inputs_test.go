@@ -1,3 +1,5 @@
+//go:build extended
+
 package main
 
 import (
@@ -81,29 +83,28 @@ func TestTheRuntimeSelectsNoModelCheck(t *testing.T) {
 	for _, file := range changed {
 		require.FileExists(t, path.Join(root, file))
 	}
-	selected := names(d.affected(d.checks, changed))
+	selected := names(keep(d.affected(d.checks, changed), func(c *check) bool { return c.schedule != inTurn }))
 	require.Contains(t, selected, "processes/raft")
 	for _, name := range selected {
-		require.NotRegexp(t, `^(model|large|engine|proof|rules|schedules)/|^tlc/\w+/`, name)
+		require.NotRegexp(t, `^(model|large|engine|proof|rules|schedules)/|^tlc/\w+/|^gate/(prove|code)`, name)
 	}
 }
 
 func TestWhatAChangeSelects(t *testing.T) {
-	sample.Deep(t)
 	d := ours(t)
 	for _, c := range []struct{ file, selects, leaves string }{
-		{"host/internal/loop/loop.go", "cluster/replicated processes/raft mutants/host mutants/simulator race/kv/server", "tlc/raft/MCWindow engine/raft long/histories mutants/raft"},
-		{"counter/named/group/group.go", "cluster/counters full/cmd/tenet", "processes/raft mutants/raft race/kv/server"},
-		{"counter/counter.go", "model/counter/MCAway mutants/counter cluster/counter", "model/raft/MCTerms"},
+		{"host/internal/loop/loop.go", "cluster/replicated processes/raft race/kv/server", "tlc/raft/MCWindow engine/raft/MCWindow long/histories"},
+		{"counter/named/group/group.go", "cluster/counters full/cmd/tenet", "processes/raft race/kv/server"},
+		{"counter/counter.go", "model/counter/MCAway syntax/counter cluster/counter", "model/raft/MCTerms"},
 		{"bft/group/client.go", "simulation/bft processes/bft", "rules/bft"},
 		{"kv/server/members.go", "peers/bench/kv race/kv/server", "cluster/kv"},
-		{"raft/commit.go", "rules/raft mutants/raft syntax/raft cluster/kv model/raft/MCTwoLeadersCrash proof/bugs/raft", "schedules/twopc"},
-		{"bft/voting.go", "rules/bft cluster/bft mutants/bft", "rules/raft"},
+		{"raft/commit.go", "rules/raft syntax/raft cluster/kv model/raft/MCTwoLeadersCrash gate/code/proof/raft", "schedules/twopc"},
+		{"bft/voting.go", "rules/bft cluster/bft syntax/bft", "rules/raft"},
 		{"kv/shard/handoff.go", "rules/handoff cluster/placement", "rules/raft"},
-		{"spec/raft/Raft.tla", "tlc/raft/MCWindow engine/raft rules/raft mutants/raft", "engine/paxos rules/twopc"},
-		{"spec/raft/MCWindow.cfg", "tlc/raft/MCWindow engine/raft", "tlc/raft/MCRemove"},
-		{"tla/eval/effect.go", "engine/raft mutants/tla", "tlc/raft/MCWindow"},
-		{"raft/rafttest/testdata/bugs/new.patch", "mutants/raft full/mutants", "rules/raft"},
+		{"spec/raft/Raft.tla", "tlc/raft/MCWindow engine/raft/MCWindow rules/raft", "engine/twopc/MCLiveness rules/twopc"},
+		{"spec/raft/MCWindow.cfg", "tlc/raft/MCWindow engine/raft/MCWindow", "tlc/raft/MCRemove engine/raft/MCRemove"},
+		{"tla/eval/effect.go", "engine/raft/MCWindow", "tlc/raft/MCWindow"},
+		{"raft/rafttest/testdata/bugs/new.patch", "full/mutants", "rules/raft"},
 	} {
 		selected := names(d.affected(d.checks, []string{c.file}))
 		for name := range strings.FieldsSeq(c.selects) {
@@ -113,8 +114,6 @@ func TestWhatAChangeSelects(t *testing.T) {
 			require.NotContains(t, selected, named(t, d.checks, name).name, c.file)
 		}
 	}
-	pages := []string{"README.md", "docs/internals/raft.md", "spec/raft/README.md"}
-	require.ElementsMatch(t, []string{"full/internal/selftest/docs", "full/cmd/tenet/internal/limits"}, names(d.affected(d.checks, pages)))
 }
 
 func TestInputsIncludeWhatGoCompiles(t *testing.T) {

@@ -1,5 +1,5 @@
-// Command deep runs the deep tier and records its results, for Tenet's own
-// tests. Those checks are too slow for go test and tenet verify, or need
+// Command deep runs the checks beyond the quick tier, and records their results,
+// for Tenet's own tests. Those checks are too slow for go test ./..., or need
 // software other than Go. Run it in the root of a checkout:
 //
 //	go run ./internal/selftest/deep -status
@@ -18,6 +18,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -53,16 +54,13 @@ func (o *options) main(ctx context.Context, out, notes io.Writer) (ok bool, err 
 	if err := o.validate(flag.CommandLine); err != nil {
 		return false, err
 	}
-	if o.gate {
-		return true, o.listGate(ctx, out)
-	}
 	d, err := readTier(ctx)
 	if err != nil {
 		return false, err
 	}
 	checks := d.checks
 	if o.full {
-		if checks, err = (&catalog{tree: d.tree, full: true}).checks(); err != nil {
+		if checks, err = (&catalog{tree: d.tree, known: d.results, full: true}).checks(); err != nil {
 			return false, err
 		}
 	}
@@ -71,11 +69,11 @@ func (o *options) main(ctx context.Context, out, notes io.Writer) (ok bool, err 
 		return false, err
 	}
 	planned := chosen
-	if o.budget > 0 && !o.search {
+	if o.budget > 0 && !o.search && !o.full {
 		planned = d.within(chosen, o.budget)
 		fmt.Fprintf(notes, "%d of %d checks are expected to fit into %v.\n", len(planned), len(chosen), o.budget)
-		if long := keep(chosen, func(c *check) bool { return d.duration(c) > o.budget }); len(long) > 0 {
-			fmt.Fprintf(notes, "%d need a larger budget, such as %s with %v.\n", len(long), long[0].name, d.duration(&long[0]))
+		if long := keep(chosen, func(c *check) bool { return d.duration([]check{*c}) > o.budget }); len(long) > 0 {
+			fmt.Fprintf(notes, "%d need a larger budget, such as %s with %v.\n", len(long), long[0].name, d.duration(long[:1]))
 		}
 	}
 	switch {
@@ -87,7 +85,7 @@ func (o *options) main(ctx context.Context, out, notes io.Writer) (ok bool, err 
 		listInputs(out, d, planned)
 	case o.needs:
 		listMissing(ctx, out, planned)
-	case o.changed != "": // a fast machine runs no more than -list and -needs announce
+	case o.spare || o.changed != "": // a fast machine runs no more than -list and -needs announce
 		return o.run(ctx, out, d, planned)
 	default:
 		return o.run(ctx, out, d, chosen)
@@ -105,7 +103,7 @@ func readTier(ctx context.Context) (*tier, error) {
 	if err != nil {
 		return nil, err
 	}
-	checks, err := (&catalog{tree: t}).checks()
+	checks, err := (&catalog{tree: t, known: known}).checks()
 	if err != nil {
 		return nil, err
 	}
@@ -158,7 +156,7 @@ func (o *options) run(ctx context.Context, out io.Writer, d *tier, checks []chec
 		}
 	}
 	if o.search {
-		ok, err = r.search(ctx, d, checks)
+		ok, err = r.search(ctx, checks)
 	} else {
 		ok, err = r.run(ctx, checks)
 	}
@@ -177,25 +175,30 @@ func (o *options) run(ctx context.Context, out io.Writer, d *tier, checks []chec
 func (o *options) runner(out io.Writer, d *tier, bin string) *runner {
 	begin := time.Now()
 	return &runner{
-		out: out, strict: o.strict, length: o.length(), scratch: bin,
+		out: out, tier: d, strict: o.strict, length: o.length(), scratch: bin,
 		seed: func(c *check) uint64 {
 			switch {
 			case o.seed != 0:
 				return o.seed
 			case d.state(c) == isFailed:
 				return d.results[c.name].seed
-			case !c.random: // so that its result depends only on its inputs
+			case c.schedule != search: // so that its result depends only on its inputs
 				return 1
 			}
 			return 1 + rand.Uint64N(1<<30)
 		},
-		fits: func(c *check) bool { return o.budget == 0 || time.Since(begin)+d.duration(c) <= o.budget },
-		limit: func(c *check) time.Duration {
+		left: func() time.Duration {
+			if o.budget == 0 {
+				return math.MaxInt64
+			}
+			return o.budget - time.Since(begin)
+		},
+		limit: func(checks []check) time.Duration {
 			if o.full {
 				return 24 * time.Hour
 			}
-			return 20*time.Minute + 5*d.duration(c) // a cold build cache costs minutes
+			return 20*time.Minute + 5*d.duration(checks) // a cold build cache costs minutes
 		},
-		record: func(*check, result) error { return nil },
+		record: func([]check, []result) error { return nil },
 	}
 }

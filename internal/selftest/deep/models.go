@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -60,21 +61,18 @@ func tlcVerdict(c *check, output []byte, err error) (outcome, string) {
 	return verdict, strings.TrimSpace(why + " " + counts)
 }
 
-// engineModels checks the models of each directory with the Go engine.
+// engineModels checks each model with the Go engine.
 func engineModels(listed []models.Model) (all []check) {
+	engine := []input{code("tla"), files("spec/spec.go"), files("spec/check_test.go")}
+	batches := map[string]*batch{}
 	for _, m := range listed {
 		dir := path.Dir(m.Name)
-		if len(all) == 0 || all[len(all)-1].name != "engine/"+dir {
-			all = append(all, check{
-				name:    "engine/" + dir,
-				command: "go test -count=1 -v -timeout 0 ./spec -run '^TestModelsHold$/^" + dir + "$' -deep",
-				expect:  "--- PASS: TestModelsHold/" + dir + "/",
-				inputs:  []input{code("tla"), files("spec/spec.go"), files("spec/check_test.go")},
-			})
+		if batches[dir] == nil {
+			batches[dir] = subtests("TestModelsHold/"+dir, fullGoTest+"./spec -deep")
 		}
-		one := &all[len(all)-1]
-		one.inputs = append(one.inputs, modelInputs(m)...)
-		one.parameters += fmt.Sprintln(m)
+		one := batches[dir].check("engine/"+m.Name, path.Base(m.Name), slices.Concat(engine, modelInputs(m))...)
+		one.parameters = fmt.Sprint(m)
+		all = append(all, one)
 	}
 	return all
 }

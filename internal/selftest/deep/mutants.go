@@ -2,102 +2,134 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os/exec"
 	"path"
 	"slices"
+	"strings"
 
-	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/mutants"
 	"github.com/tenet-go/tenet/mutants/matrix"
 )
 
-// survivorCeiling is the percentage of all of a subject's syntax mutants that
-// may survive without a justification. In the short sample, none may.
-const survivorCeiling = 25
-
-// mutants injects all bugs that are kept as patches, and a sample of the
-// mutants of the syntax tree. The sample is chosen by name, so that a change
-// to one function does not replace all of it.
-func (c *catalog) mutants() (all []check, err error) {
-	for _, s := range mutants.Subjects() {
-		inputs, err := c.subjectInputs(s)
-		if err != nil {
-			return nil, err
+// savedMutants returns the batch that injects a subject's patches.
+func savedMutants(s *matrix.Subject) *batch {
+	command := func(members []check) string {
+		line := "tenet mutants " + s.Name + " --group scenario,spec --first --json --only " + quoted(anyOf(members))
+		hints := map[string]matrix.Hint{}
+		for i := range members {
+			if members[i].hint.Test != "" {
+				hints[members[i].member] = members[i].hint
+			}
 		}
-		all = append(all, check{
-			name: "mutants/" + s.Name, command: "tenet mutants " + s.Name + " --group scenario,spec --first --json",
-			interpret: survivorsUpTo(0), inputs: inputs, coreOnly: isCore(s),
-		})
-		if len(s.Packages) == 0 {
-			continue
+		if len(hints) == 0 {
+			return line
 		}
-		command, ceiling := "tenet mutants "+s.Name+" --group syntax --first --json", survivorCeiling
-		if !c.full {
-			command, ceiling = command+" --sample 15 --by-name", 0
-		}
-		all = append(all, check{
-			name: "syntax/" + s.Name, command: command, interpret: survivorsUpTo(ceiling),
-			inputs: inputs, coreOnly: isCore(s), parameters: fmt.Sprint(survivorCeiling),
-		})
+		text, _ := json.Marshal(hints) // strings and numbers always encode
+		return line + " --hints <(printf %s " + quoted(string(text)) + ")"
 	}
-	return all, nil
+	return &batch{command: command, read: caughtMutants}
 }
 
-// testedWithNodes are the protocols whose unit tests or scenarios start nodes.
-var testedWithNodes = []string{"kv", "lock", "recovery", "shard"}
-
-// isCore reports whether the bugs of a subject are searched without any node.
-func isCore(s *matrix.Subject) bool {
-	isProtocol := slices.ContainsFunc(allProtocols, func(p *evidence.Protocol) bool { return p.Name == s.Name })
-	return isProtocol && !slices.Contains(testedWithNodes, s.Name)
-}
-
-// subjectInputs returns a subject's bugs, what they change, and the tests that
-// look for them.
-func (c *catalog) subjectInputs(s *matrix.Subject) ([]input, error) {
-	all := []input{code("mutants/matrix"), files("mutants"), files("cmd/tenet/mutants.go")}
-	patches := slices.Concat(s.Code, s.Specification)
-	if s.Bugs != "" {
-		saved, err := matrix.ReadPatches(c.root, s.Bugs)
-		if err != nil {
-			return nil, err
+// caughtMutants reads the JSON of tenet mutants. A mutant passes if it is caught or
+// justified, and no problem names it.
+func caughtMutants(output []byte) map[string]finding {
+	all := map[string]finding{}
+	report := readReport(output)
+	for _, row := range report.Rows {
+		f := finding{outcome: pass}
+		f.hint, _ = row.Hint()
+		for _, r := range row.Results {
+			f.seconds += r.Seconds
 		}
-		all, patches = append(all, files(s.Bugs)), append(patches, saved...)
+		switch {
+		case row.Argument != "":
+			f.note = "it survives with a justification"
+		case onlyTimedOut(row):
+			f.note = "it is caught only by a timeout"
+		case !row.Caught():
+			f.outcome = fail
+			f.note = "no check catches it"
+		}
+		for _, problem := range report.Problems {
+			if why, isAboutRow := strings.CutPrefix(problem, row.Name+": "); isAboutRow {
+				f.outcome = fail
+				f.note = why
+			}
+		}
+		all[row.Name] = f
 	}
-	if s.Survivors != "" {
-		all = append(all, files(s.Survivors))
-	}
-	for i := range patches {
-		all = append(all, tests(path.Dir(patches[i].File)))
-	}
-	for _, dir := range slices.Concat(s.Packages, testedPackages(s)) {
-		all = append(all, tests(dir))
-	}
-	return all, nil
+	return all
 }
 
-// testedPackages returns the packages whose tests look for a subject's bugs.
-func testedPackages(s *matrix.Subject) (dirs []string) {
+// readReport returns the report in the output of tenet mutants, or an empty one.
+func readReport(output []byte) (report matrix.Report) {
+	start := max(bytes.IndexByte(output, '{'), 0) // lines of progress come first
+	if json.Unmarshal(output[start:], &report) != nil {
+		return matrix.Report{}
+	}
+	return report
+}
+
+// testsThatLookFor returns the tests that look for a subject's bugs, and the
+// justifications of the bugs that they miss.
+func testsThatLookFor(s *matrix.Subject) (all []input) {
+	if s.Survivors != "" || s.Bugs != "" {
+		all = append(all, files(cmp.Or(s.Survivors, path.Join(s.Bugs, "survivors.txt"))))
+	}
+	dirs := slices.Clone(s.Packages)
 	for _, rung := range s.Rungs("") {
 		for _, c := range rung.Checks {
 			if test, ok := c.(matrix.GoTest); ok {
-				dirs = append(dirs, test.Package)
+				dirs = appendNew(dirs, test.Package)
 			}
 		}
 	}
 	// A protocol's scenarios and the simulator's searches wrap their GoTest.
 	for _, p := range allProtocols {
 		if p.Name == s.Name {
-			dirs = append(dirs, p.Folder())
+			dirs = appendNew(dirs, p.Folder())
 		}
 	}
 	if s.Name == "simulator" {
 		dirs = append(dirs, "internal/harness/systems")
 	}
-	return dirs
+	for _, dir := range dirs {
+		all = append(all, tests(dir))
+	}
+	return all
+}
+
+// survivorCeiling is the percentage of all of a subject's syntax mutants that
+// may survive without a justification. In the short sample, none may.
+const survivorCeiling = 25
+
+// syntaxMutants injects a sample of the mutants of the syntax tree. The sample is
+// chosen by name, so that a change to one function does not replace all of it.
+func (c *catalog) syntaxMutants() (all []check) {
+	for _, s := range mutants.Subjects() {
+		if len(s.Packages) == 0 {
+			continue
+		}
+		command := "tenet mutants " + s.Name + " --group syntax --first --json"
+		ceiling := survivorCeiling
+		if !c.full {
+			command += " --sample 15 --by-name"
+			ceiling = 0
+		}
+		inputs := testsThatLookFor(s)
+		for _, dir := range s.Packages {
+			inputs = append(inputs, code(dir))
+		}
+		all = append(all, check{
+			name: "syntax/" + s.Name, schedule: inTurn, command: command, interpret: survivorsUpTo(ceiling),
+			inputs: inputs, parameters: fmt.Sprint(survivorCeiling),
+		})
+	}
+	return all
 }
 
 // survivorsUpTo returns a verdict on the JSON of tenet mutants. It tolerates a
@@ -108,9 +140,8 @@ func survivorsUpTo(ceiling int) func(*check, []byte, error) (outcome, string) {
 		if hasReport := err == nil || exited && exit.ExitCode() == 1; !hasReport {
 			return fail, err.Error()
 		}
-		var report matrix.Report
-		start := max(bytes.IndexByte(output, '{'), 0) // lines of progress come first
-		if json.Unmarshal(output[start:], &report) != nil || len(report.Rows) == 0 {
+		report := readReport(output)
+		if len(report.Rows) == 0 {
 			return fail, "the output is not a report of mutants"
 		}
 		survivors := 0

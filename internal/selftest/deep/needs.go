@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -16,45 +17,69 @@ import (
 const (
 	// needsTLC stands for Java and the jar of TLC.
 	needsTLC = "tlc"
-	// These are Debian's packages, whose programs have other names.
+	// needsLinux stands for Linux, whose loopback has all of 127.0.0.0/8.
+	needsLinux    = "Linux"
 	needsPostgres = "postgresql"
 	needsMariaDB  = "mariadb-server"
 )
 
+// programsOf has the Debian packages that are not named after a program in PATH.
+// Each has the names or paths of a program of which one must exist.
+var programsOf = map[string][]string{
+	needsPostgres:               {"initdb", "/usr/lib/postgresql/*/bin/initdb"},
+	needsMariaDB:                {"mariadb-install-db"},
+	"pgbouncer":                 {"pgbouncer", "/usr/sbin/pgbouncer"},
+	"qemu-user":                 {"qemu-aarch64"},
+	"wine64":                    {"wine64", "/usr/lib/wine/wine64"},
+	"binutils-mingw-w64-x86-64": {"x86_64-w64-mingw32-ld"},
+}
+
 func isVariable(need string) bool { return strings.HasPrefix(need, "$") }
 
-// needsData reports whether the check needs files that cannot be installed.
-func (c *check) needsData() bool { return slices.ContainsFunc(c.needs, isVariable) }
-
-// hasData reports whether this machine has all such files.
-func (c *check) hasData() bool {
-	return !slices.ContainsFunc(c.needs, func(need string) bool { return isVariable(need) && os.Getenv(need[1:]) == "" })
+// canRunHere reports whether this machine has what a check needs and cannot be
+// installed: data, and the operating system.
+func (c *check) canRunHere() bool {
+	return !slices.ContainsFunc(c.needs, func(need string) bool { return !isInstallable(need) && !has(need) })
 }
+
+func isInstallable(need string) bool { return !isVariable(need) && need != needsLinux }
 
 // missing returns what the check needs and this machine lacks.
 func (c *check) missing(ctx context.Context) (all []string) {
 	for _, need := range c.needs {
-		has, known := available[need]
-		switch {
-		case known:
-		case isVariable(need):
-			has = os.Getenv(need[1:]) != ""
-		case need == needsTLC:
-			_, err := tlc.Find(ctx)
-			has = err == nil
-		case need == needsPostgres:
-			installed, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb") // the pattern is valid
-			has = installed != nil || inPath("initdb")
-		case need == needsMariaDB:
-			has = inPath("mariadb-install-db")
-		default:
-			has = inPath(need)
-		}
-		if available[need] = has; !has {
+		if need == needsTLC && !hasTLC(ctx) || need != needsTLC && !has(need) {
 			all = append(all, need)
 		}
 	}
 	return all
+}
+
+// has looks for anything but TLC.
+func has(need string) bool {
+	switch {
+	case isVariable(need):
+		return os.Getenv(need[1:]) != ""
+	case need == needsLinux:
+		return runtime.GOOS == "linux"
+	}
+	for _, program := range programsOf[need] {
+		installed, _ := filepath.Glob(program) // the patterns are valid
+		if inPath(program) || filepath.IsAbs(program) && installed != nil {
+			return true
+		}
+	}
+	return inPath(need)
+}
+
+// foundTLC remembers the result of hasTLC, since looking for TLC may run Maven.
+var foundTLC *bool
+
+func hasTLC(ctx context.Context) bool {
+	if foundTLC == nil {
+		_, err := tlc.Find(ctx)
+		foundTLC = new(err == nil)
+	}
+	return *foundTLC
 }
 
 func inPath(program string) bool {
@@ -62,13 +87,14 @@ func inPath(program string) bool {
 	return err == nil
 }
 
-// available remembers what was found, since looking for TLC may run Maven.
-var available = map[string]bool{}
-
 func listMissing(ctx context.Context, out io.Writer, checks []check) {
 	var programs []string
 	for i := range checks {
-		programs = append(programs, slices.DeleteFunc(checks[i].missing(ctx), isVariable)...)
+		for _, need := range checks[i].missing(ctx) {
+			if isInstallable(need) {
+				programs = append(programs, need)
+			}
+		}
 	}
 	slices.Sort(programs)
 	for _, program := range slices.Compact(programs) {

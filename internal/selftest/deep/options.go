@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"os"
 	"path"
 	"regexp"
@@ -13,32 +14,27 @@ import (
 	"time"
 )
 
-// noSlice is the default of -slice.
-const noSlice = -1
-
 type options struct {
 	list, needs, status, inputs bool
 	stale, full, strict, record bool
-	search, gate                bool
+	search, spare               bool
 	only, changed, shard        string
-	slice                       int
 	budget                      time.Duration
 	seed                        uint64
 }
 
 func (o *options) register(flags *flag.FlagSet) {
-	flags.BoolVar(&o.status, "status", false, "count the current, stale and failed checks, and run nothing; exit with 1 if one has failed or is new")
+	flags.BoolVar(&o.status, "status", false, "count the current, stale and failed checks, and run nothing; exit with 1 if the gate must fail")
 	flags.BoolVar(&o.list, "list", false, "print the selected checks with state, seconds and command, and run nothing")
 	flags.BoolVar(&o.inputs, "inputs", false, "print the files on which the selected checks depend, and run nothing")
 	flags.BoolVar(&o.needs, "needs", false, "print the programs that the selected checks need and that are missing, and run nothing")
-	flags.BoolVar(&o.gate, "gate", false, "print the parts of .ci/run with the hashes of their inputs, and run nothing; takes -only, -changed and -inputs")
-	flags.BoolVar(&o.stale, "stale", false, "select the checks without a result for today's inputs")
+	flags.BoolVar(&o.stale, "stale", false, "select the checks that are due")
+	flags.BoolVar(&o.spare, "spare", false, "select all that is worth spare time: what is nearest to the -changed files, and then the oldest")
 	flags.BoolVar(&o.search, "search", false, "share the -budget among the selected random searches, with a fresh seed for each run")
 	flags.StringVar(&o.changed, "changed", "", "select the checks that depend on a path listed in this `file`, closest first")
-	flags.IntVar(&o.slice, "slice", noSlice, "select the slice with this `number`, modulo the number of slices")
 	flags.StringVar(&o.only, "only", "", "keep the checks whose names match this `regexp`")
-	flags.StringVar(&o.shard, "shard", "", "keep every Nth check, from the Kth on: `K/N`, with K from 0")
-	flags.DurationVar(&o.budget, "budget", 0, "start only checks that are expected to end within this time, such as 20m (default: no limit)")
+	flags.StringVar(&o.shard, "shard", "", "keep one of N parts of about the same time: `K/N`, with K from 0")
+	flags.DurationVar(&o.budget, "budget", 0, "stop after this time, such as 20m, and start only checks that are expected to fit (default: no limit)")
 	flags.BoolVar(&o.full, "full", false, "run long checks at full length, and all syntax mutants: more than a day")
 	flags.Uint64Var(&o.seed, "seed", 0, "the seed of random checks (default: a fresh one, or that of a recorded failure)")
 	flags.BoolVar(&o.strict, "strict", false, "fail if a check lacks a program or data, instead of skipping it")
@@ -50,21 +46,17 @@ func (o *options) validate(flags *flag.FlagSet) error {
 	switch {
 	case flags.NArg() > 0:
 		return fmt.Errorf("unexpected argument %q: select checks with -only", flags.Arg(0))
-	case o.slice < noSlice:
-		return fmt.Errorf("-slice %d: expected 0 or more", o.slice)
 	case o.budget < 0:
 		return fmt.Errorf("-budget %v: expected a positive duration", o.budget)
-	case o.budget > 0 && o.full:
-		return errors.New("-budget with -full: only the times of the short forms are known, so leave one out")
 	case len(modes) > 1:
 		return errors.New("-status, -list, -inputs and -needs exclude each other: give one")
-	case o.gate && (o.status || o.needs || o.stale || o.search || o.slice != noSlice || o.shard != "" || o.budget > 0):
-		return errors.New("-gate has no results and runs nothing: combine it only with -only, -changed or -inputs")
+	case o.spare && (o.stale || o.search):
+		return errors.New("-spare includes what -stale and -search select: give one of them")
 	case o.search && o.budget == 0:
 		return errors.New("-search never ends by itself: give a -budget, such as 1h")
 	case o.search && o.seed != 0:
 		return errors.New("-search with -seed would repeat the same runs: leave one out")
-	case len(modes) == 0 && !o.gate && o.record && os.Getenv("FUZZTIME") != "":
+	case len(modes) == 0 && o.record && os.Getenv("FUZZTIME") != "":
 		return errors.New("FUZZTIME changes the length of checks: unset it, or give -record=false")
 	}
 	return nil
@@ -80,35 +72,40 @@ func (o *options) length() length {
 // choose narrows the checks down by each flag except -budget, and puts them in
 // the order in which they run. It prints how they were selected.
 func (o *options) choose(notes io.Writer, d *tier, checks []check) (chosen []check, err error) {
-	chosen = checks
-	if o.slice != noSlice {
-		cut := d.slices(checks)
-		chosen = cut[o.slice%len(cut)]
-		fmt.Fprintf(notes, "Slice %d of 0 to %d.\n", o.slice%len(cut), len(cut)-1)
-	}
-	if chosen, err = o.byName(chosen); err != nil {
+	if chosen, err = o.byName(checks); err != nil {
 		return nil, err
 	}
-	if chosen, err = o.byShard(chosen); err != nil {
+	if chosen, err = o.byShard(d, chosen); err != nil {
 		return nil, err
 	}
 	if o.search {
-		if chosen = keep(chosen, func(c *check) bool { return c.random }); len(chosen) == 0 {
+		if chosen = keep(chosen, func(c *check) bool { return c.schedule == search }); len(chosen) == 0 {
 			return nil, errors.New("-search: no selected check is a random search: leave out -search")
 		}
 	}
 	if o.stale {
 		chosen = d.sweep(chosen, o.length())
 	}
-	if o.changed == "" {
-		return chosen, nil
+	if o.full && o.budget > 0 {
+		// Only the times of the short forms are known. In a fixed order, the checks at
+		// the end would never run.
+		chosen = keep(chosen, d.hasTwoLengths)
+		rand.Shuffle(len(chosen), func(i, j int) { chosen[i], chosen[j] = chosen[j], chosen[i] })
 	}
-	changed, err := readPaths(o.changed)
-	if err != nil {
-		return nil, fmt.Errorf("-changed: %w", err)
+
+	var changed []string
+	if o.changed != "" {
+		if changed, err = readPaths(o.changed); err != nil {
+			return nil, fmt.Errorf("-changed: %w", err)
+		}
 	}
-	chosen = d.affected(keep(chosen, (*check).hasData), changed)
-	fmt.Fprintf(notes, "%d changed files select %d checks.\n", len(changed), len(chosen))
+	switch {
+	case o.spare:
+		chosen = d.spare(chosen, changed)
+	case o.changed != "":
+		chosen = d.affected(keep(chosen, (*check).canRunHere), changed)
+		fmt.Fprintf(notes, "%d changed files select %d checks.\n", len(changed), len(chosen))
+	}
 	return chosen, nil
 }
 
@@ -124,7 +121,7 @@ func (o *options) byName(checks []check) ([]check, error) {
 	return checks, nil
 }
 
-func (o *options) byShard(checks []check) ([]check, error) {
+func (o *options) byShard(d *tier, checks []check) ([]check, error) {
 	if o.shard == "" {
 		return checks, nil
 	}
@@ -132,7 +129,7 @@ func (o *options) byShard(checks []check) ([]check, error) {
 	if _, err := fmt.Sscanf(o.shard+"\n", "%d/%d\n", &k, &n); err != nil || k < 0 || k >= n {
 		return nil, fmt.Errorf("-shard %q: expected K/N with 0 <= K < N", o.shard)
 	}
-	if checks = shard(checks, k, n); checks == nil {
+	if checks = d.shard(checks, k, n); checks == nil {
 		return nil, fmt.Errorf("-shard %s has no check: use fewer shards", o.shard)
 	}
 	return checks, nil

@@ -9,11 +9,9 @@ import (
 // benchmarks lints and tests each benchmark that compares Tenet with its peers,
 // and runs etcd's clients against the server.
 func (c *catalog) benchmarks() (all []check) {
-	const ok = `(?m)^ok `
-	lint := append([]input{files(".ci/run"), files(".ci/modules.sh")}, lintInputs...)
 	for _, name := range c.benches {
 		dir := "bench/" + name
-		one := check{name: "peers/" + dir, command: ".ci/run module bench ./" + name + "/...", expect: ok, inputs: append(c.testsBelow(dir), lint...)}
+		one := check{name: "peers/" + dir, command: ".ci/run module bench ./" + name + "/...", expect: packagePassed, inputs: append(c.testsBelow(dir), lintInputs...)}
 		if slices.Contains(c.modules, dir) {
 			one.command = ".ci/run module " + dir
 		}
@@ -31,8 +29,8 @@ func (c *catalog) benchmarks() (all []check) {
 	}
 	server := []input{tests("bench/kv"), code("kv/server/cmd/tenet-kv"), files("bench/scratch.sh")}
 	// The top package, and the directories that have no tests.
-	top := check{name: "peers/bench", command: ".ci/run module bench .", expect: ok}
-	top.inputs = append([]input{tests("bench"), code("cmd/tenet")}, lint...)
+	top := check{name: "peers/bench", command: ".ci/run module bench .", expect: packagePassed}
+	top.inputs = append([]input{tests("bench"), code("cmd/tenet")}, lintInputs...)
 	for _, name := range c.untestedBenches() {
 		top.command += " ./" + name + "/..."
 		top.inputs = append(top.inputs, c.testsBelow("bench/"+name)...)
@@ -40,7 +38,7 @@ func (c *catalog) benchmarks() (all []check) {
 	return append(all,
 		top,
 		check{name: "peers/tidy", command: ".ci/tidy bench", expect: "tidy: bench", inputs: append(c.testsBelow("bench"), files(".ci/tidy"))},
-		check{name: "peers/store-with-peers", command: "go test -C bench/store -count=1 -tags peers .", expect: ok, inputs: []input{tests("bench/store")}},
+		check{name: "peers/store-with-peers", command: "go test -C bench/store -count=1 -tags peers .", expect: packagePassed, inputs: []input{tests("bench/store")}},
 		check{name: "peers/etcdctl", command: "bench/kv/etcdctl.sh", expect: "has all 40 keys", inputs: server},
 		check{name: "peers/etcd-procedures", command: "bench/kv/operate.sh", expect: "all procedures worked", needs: []string{"openssl", "curl"}, inputs: server},
 		check{name: "peers/etcd-runbooks", command: "bench/kv/runbooks.sh", expect: "all runbooks worked", needs: []string{"openssl", "curl"}, inputs: server},

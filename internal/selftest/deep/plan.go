@@ -2,32 +2,53 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
 	"time"
 )
 
-// sliceTime bounds a slice, in seconds. A longer check is in no slice.
-const sliceTime = 450
-
 // keep returns the checks that satisfy a condition.
 func keep(checks []check, wanted func(*check) bool) []check {
 	return slices.DeleteFunc(slices.Clone(checks), func(c check) bool { return !wanted(&c) })
 }
 
-// sweep returns the checks that are due: those without a result first, then the
-// oldest results. Among equals, the shortest comes first.
-func (d *tier) sweep(checks []check, l length) []check {
-	due := keep(checks, func(c *check) bool { return d.due(c, l) })
-	slices.SortStableFunc(due, func(a, b check) int {
-		return cmp.Or(
-			cmp.Compare(d.state(&a), d.state(&b)),
-			d.results[a.name].time.Compare(d.results[b.name].time),
-			cmp.Compare(d.seconds(&a), d.seconds(&b)),
-		)
+// oldestFirst sorts checks by the time of their results. Those without a result
+// come first. The members of a batch that have run together stay neighbors.
+func (d *tier) oldestFirst(checks []check) []check {
+	slices.SortStableFunc(checks, func(a, b check) int {
+		return d.results[a.name].time.Compare(d.results[b.name].time)
 	})
-	return due
+	return checks
+}
+
+// sweep returns the checks that are due, oldest first.
+func (d *tier) sweep(checks []check, l length) []check {
+	return d.oldestFirst(keep(checks, func(c *check) bool { return d.due(c, l) }))
+}
+
+// spare returns the checks that are worth the spare time of the gate: those
+// nearest to the changed files first, and then the oldest. A deterministic check
+// that is current could only say the same again, and a failed check needs a fix.
+func (d *tier) spare(checks []check, changed []string) []check {
+	useful := keep(checks, func(c *check) bool {
+		if d.state(c) == isFailed || !c.canRunHere() {
+			return false
+		}
+		if c.inGate() && d.due(c, shortLength) {
+			return false // the gate has just run it, even if it could not record that
+		}
+		return c.schedule != deterministic || d.due(c, shortLength)
+	})
+	// A search that has run since the change has had its turn.
+	near := d.affected(keep(useful, func(c *check) bool { return d.state(c) != isSearched }), changed)
+	isNear := map[string]bool{}
+	for i := range near {
+		isNear[near[i].name] = true
+	}
+	others := keep(useful, func(c *check) bool { return !isNear[c.name] })
+	return append(near, d.oldestFirst(others)...)
 }
 
 // remote is the distance of a check that depends on a file only because it
@@ -74,59 +95,94 @@ func (d *tier) distances(checks []check, changed []string) map[string]int {
 		}
 	}
 	nearest := map[string]int{}
+	// The members of a batch often have the same inputs.
+	closures := map[string]map[input]int{}
 	for i := range checks {
+		c := &checks[i]
+		key := fmt.Sprint(c.coreOnly, d.declared(c))
+		if closures[key] == nil {
+			closures[key] = d.closure(c)
+		}
+
 		var found []int
-		for in, distance := range d.closure(&checks[i]) {
-			if in == everything {
-				distance = remote
-			}
-			if touched[in] {
+		for in := range touched {
+			distance, depends := closures[key][in]
+			switch {
+			case slices.Contains(c.watched, in):
+				found = append(found, 0)
+			case depends && in == everything:
+				found = append(found, remote)
+			case depends:
 				found = append(found, distance)
 			}
 		}
 		if found != nil {
-			nearest[checks[i].name] = slices.Min(found)
+			nearest[c.name] = slices.Min(found)
 		}
 	}
 	return nearest
 }
 
+// nextRun takes the checks for one command from the front of a queue: the first
+// check, and as many of the following members of its batch as fit into the time.
+// If the first check does not fit, it is dropped, and run is empty.
+func (d *tier) nextRun(queue []check, left time.Duration) (run, rest []check) {
+	n := 1
+	for n < len(queue) && queue[0].batch != nil && queue[n].batch == queue[0].batch {
+		n++
+	}
+	for n > 0 && d.duration(queue[:n]) > left {
+		n--
+	}
+	return queue[:n], queue[max(n, 1):]
+}
+
 // within goes through the checks, and returns each that fits into what is left
 // of the budget.
-func (all results) within(checks []check, budget time.Duration) (fitting []check) {
-	for i := range checks {
-		if cost := all.duration(&checks[i]); cost <= budget {
-			fitting = append(fitting, checks[i])
-			budget -= cost
-		}
+func (d *tier) within(queue []check, budget time.Duration) (fitting []check) {
+	for len(queue) > 0 {
+		var run []check
+		run, queue = d.nextRun(queue, budget)
+		fitting = append(fitting, run...)
+		budget -= d.duration(run)
 	}
 	return fitting
 }
 
-func (all results) duration(c *check) time.Duration {
-	return time.Duration(all.seconds(c)) * time.Second
-}
-
-// slices cuts the list into runs of adjacent checks of at most sliceTime.
-func (all results) slices(checks []check) (cut [][]check) {
-	sum := 0
-	for i := range checks {
-		c := &checks[i]
-		if all.seconds(c) > sliceTime || c.needsData() {
-			continue
-		}
-		if sum += all.seconds(c); sum > sliceTime || cut == nil {
-			cut, sum = append(cut, nil), all.seconds(c)
-		}
-		cut[len(cut)-1] = append(cut[len(cut)-1], *c)
+// duration returns how long a check, or some members of one batch, are expected
+// to take.
+func (d *tier) duration(run []check) time.Duration {
+	seconds := 0
+	for i := range run {
+		seconds += d.seconds(&run[i])
 	}
-	return cut
+	// Without a hint, tenet mutants begins with all tests on the unchanged source.
+	// That time is not recorded by itself, but it is less than that of all members.
+	if slices.ContainsFunc(run, func(c check) bool { return c.suspects != nil && c.hint.Test == "" }) {
+		seconds = max(seconds, d.batchSeconds[run[0].batch])
+	}
+	return time.Duration(seconds) * time.Second
 }
 
-// shard returns every nth check, from the kth on. k counts from 0.
-func shard(checks []check, k, n int) (some []check) {
-	for i := k; i < len(checks); i += n {
-		some = append(some, checks[i])
+// shard divides the checks into n parts of about the same time, and returns part k,
+// which counts from 0. A batch stays whole, since each part would repeat its builds.
+func (d *tier) shard(checks []check, k, n int) (some []check) {
+	var runs [][]check
+	for queue := checks; len(queue) > 0; {
+		var run []check
+		run, queue = d.nextRun(queue, math.MaxInt64)
+		runs = append(runs, run)
+	}
+	// The longest comes first, so that the short ones can even out the parts.
+	slices.SortStableFunc(runs, func(a, b []check) int { return cmp.Compare(d.duration(b), d.duration(a)) })
+
+	load := make([]time.Duration, n)
+	for _, run := range runs {
+		lightest := slices.Index(load, slices.Min(load))
+		load[lightest] += d.duration(run)
+		if lightest == k {
+			some = append(some, run...)
+		}
 	}
 	return some
 }

@@ -1,45 +1,18 @@
+//go:build extended
+
 package main
 
 import (
 	"flag"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"pgregory.net/rapid"
 )
-
-func TestSlicesHoldEachCheckThatFitsOnce(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		var all []check
-		var fit []string
-		known := results{}
-		for i, seconds := range rapid.SliceOf(rapid.IntRange(1, sliceTime+100)).Draw(t, "seconds") {
-			all = append(all, check{name: fmt.Sprint(i)})
-			if known[fmt.Sprint(i)] = (result{seconds: seconds}); seconds <= sliceTime {
-				fit = append(fit, fmt.Sprint(i))
-			}
-		}
-		cut := known.slices(all)
-		require.Equal(t, fit, names(slices.Concat(cut...)))
-		for n, slice := range cut {
-			sum := 0
-			for i := range slice {
-				sum += known.seconds(&slice[i])
-			}
-			require.LessOrEqual(t, sum, sliceTime)
-			if n+1 < len(cut) {
-				require.Greater(t, sum+known.seconds(&cut[n+1][0]), sliceTime, "the slice is not full")
-			}
-		}
-	})
-}
 
 // smallTier has a check in each state.
 func smallTier() *tier {
@@ -49,17 +22,17 @@ func smallTier() *tier {
 		{name: "a/partial", inputs: lib},
 		{name: "a/recent", inputs: app},
 		{name: "b/old", inputs: lib},
-		{name: "b/unrecorded", inputs: []input{everything}},
+		{name: "b/all", inputs: []input{everything}},
 		{name: "c/failed"},
 		{name: "c/new", inputs: lib, needs: []string{"$NO_SUCH_DATA"}},
 	}, nil)
 	d.results = results{
-		"a/current":    {outcome: pass, seconds: 10, inputs: d.hashes["a/current"]},
-		"a/partial":    {outcome: partial, seconds: 20, inputs: d.hashes["a/partial"]},
-		"a/recent":     {outcome: pass, seconds: 1, inputs: "other", time: time.Unix(2, 0)},
-		"b/old":        {outcome: partial, seconds: 100, inputs: "other", time: time.Unix(1, 0)},
-		"b/unrecorded": {outcome: unrecorded, seconds: sliceTime},
-		"c/failed":     {outcome: fail, seconds: sliceTime + 1, inputs: "other", seed: 7, length: fullLength},
+		"a/current": {outcome: pass, seconds: 10, inputs: d.hashes["a/current"]},
+		"a/partial": {outcome: partial, seconds: 20, inputs: d.hashes["a/partial"]},
+		"a/recent":  {outcome: pass, seconds: 1, inputs: "other", time: time.Unix(2, 0)},
+		"b/old":     {outcome: partial, seconds: 100, inputs: "other", time: time.Unix(1, 0)},
+		"b/all":     {outcome: pass, seconds: 450, inputs: "other", time: time.Unix(3, 0)},
+		"c/failed":  {outcome: fail, seconds: 451, inputs: "other", seed: 7, length: fullLength},
 	}
 	return d
 }
@@ -78,20 +51,20 @@ func TestChoose(t *testing.T) {
 	d := smallTier()
 	for _, c := range []struct{ flags, changed, want, err string }{
 		{want: strings.Join(names(d.checks), " ")},
-		{flags: "-slice 0", want: "a/current a/partial a/recent b/old"},
-		{flags: "-slice 7", want: "b/unrecorded"},
-		{flags: "-stale", want: "c/new b/unrecorded b/old a/recent"},
-		{flags: "-stale -full", want: "c/new c/failed b/unrecorded b/old a/recent a/partial"},
+		{flags: "-stale", want: "c/new b/old a/recent b/all"},
+		{flags: "-stale -full", want: "a/partial c/failed c/new b/old a/recent b/all"},
+		{flags: "-spare", want: "b/old a/recent b/all"},
+		{flags: "-spare", changed: "app/app.go", want: "a/recent b/all b/old"},
+		{flags: "-spare -stale", err: "give one of them"},
 		{flags: "-list -status", err: "give one"},
-		{changed: "lib/lib.go", want: "a/current b/old a/partial a/recent b/unrecorded"},
-		{flags: "-stale", changed: "./lib/deleted.go\r\n", want: "a/recent b/old b/unrecorded"},
-		{changed: "lib/lib_test.go\nlibs/lib.go", want: "b/unrecorded"},
+		{changed: "lib/lib.go", want: "a/current b/old a/partial a/recent b/all"},
+		{flags: "-stale", changed: "./lib/deleted.go\r\n", want: "a/recent b/old b/all"},
+		{changed: "lib/lib_test.go\nlibs/lib.go", want: "b/all"},
 		{changed: "lib/README.md\n" + resultsFile},
 		{changed: "\n"},
-		{flags: "-only ^[ab] -shard 1/2", want: "a/partial b/old"},
+		{flags: "-only ^[ab] -shard 1/2", want: "b/old a/partial a/current a/recent"},
 		{flags: "-only e{2}", err: "matches no check"},
 		{flags: "-only (", err: "-only: error parsing"},
-		{flags: "-slice -3", err: "expected 0 or more"},
 		{flags: "-shard 7/8", err: "has no check"},
 		{flags: "-shard 2/2", err: "expected K/N"},
 		{flags: "-shard 0/2x", err: "expected K/N"},
@@ -99,11 +72,9 @@ func TestChoose(t *testing.T) {
 		{flags: "-changed main.go", err: "is not a list of paths"},
 		{changed: "/lib/lib.go", err: "is absolute"},
 		{flags: "-budget -1s", err: "expected a positive duration"},
-		{flags: "-budget 1s -full", err: "leave one out"},
 		{flags: "-search", err: "give a -budget"},
 		{flags: "-search -budget 1s -seed 3", err: "would repeat the same runs"},
 		{flags: "-search -budget 1s", err: "no selected check is a random search"},
-		{flags: "-gate -stale", err: "has no results"},
 		{flags: "raft", err: "unexpected argument"},
 	} {
 		args := strings.Fields(c.flags)
@@ -151,24 +122,62 @@ func TestStatus(t *testing.T) {
 	d := smallTier()
 	var out strings.Builder
 	require.False(t, d.status(&out, d.checks))
-	require.Contains(t, out.String(), "7 deterministic checks: 1 current, 1 partial, 3 stale (2 outdated, 1 unrecorded), 1 failed, 1 new")
+	require.Contains(t, out.String(), "7 deterministic checks: 1 current, 1 partial, 3 stale, 1 failed, 1 new")
 	require.Contains(t, out.String(), "-only '^c/failed$' -seed 7 -full")
 	for _, c := range d.checks {
 		require.Equal(t, c.name != "c/failed" && c.name != "c/new", d.status(io.Discard, []check{c}), c.name)
 	}
 }
 
-func TestARandomSearchIsNeverCurrent(t *testing.T) {
-	d := newTier(smallTree(nil), random(check{name: "a/today"}, check{name: "a/before"}), nil)
+func TestARandomSearchIsNeverCurrentOrDue(t *testing.T) {
+	d := newTier(smallTree(nil), scheduled(search, check{name: "a/today"}, check{name: "a/before"}, check{name: "a/new"}), nil)
 	tried := effort{cpu: 2 * time.Minute, seeds: []uint64{1, 2, 3}, failed: []uint64{2}}
 	d.results = results{
-		"a/today":  {outcome: pass, seconds: 1, inputs: d.hashes["a/today"], effort: tried},
-		"a/before": {outcome: pass, seconds: 1, inputs: "other", effort: tried},
+		"a/today":  {outcome: pass, seconds: 1, inputs: d.hashes["a/today"], effort: tried, time: time.Unix(2, 0)},
+		"a/before": {outcome: pass, seconds: 1, inputs: "other", effort: tried, time: time.Unix(1, 0)},
 	}
 	var out strings.Builder
 	require.True(t, d.status(&out, d.checks))
 	require.Contains(t, out.String(), "0 deterministic checks: 0 current")
-	require.Contains(t, out.String(), "2 random searches: 1 searched, 1 stale")
+	require.Contains(t, out.String(), "3 random searches: 1 have run on today's code, 1 only on earlier code, 0 failed, 1 new")
 	require.Contains(t, out.String(), "have run 3 seeds in 2 CPU-minutes, and 1 seeds have failed")
-	require.Equal(t, []string{"a/before"}, names(d.sweep(d.checks, shortLength)))
+	require.Empty(t, d.sweep(d.checks, shortLength))
+	require.Equal(t, []string{"a/new", "a/before", "a/today"}, names(d.spare(d.checks, nil)))
+}
+
+func TestAStaleProofFailsTheGate(t *testing.T) {
+	d := newTier(smallTree(nil), []check{{name: "gate/code/proof/a", isProof: true}, {name: "gate/race/a"}}, nil)
+	var out strings.Builder
+	for _, known := range []results{{}, {"gate/code/proof/a": {outcome: pass, inputs: "other"}}} {
+		d.results = known
+		require.False(t, d.status(&out, d.checks))
+	}
+	require.Contains(t, out.String(), "the proof gate/code/proof/a is stale")
+
+	d.results = results{"gate/code/proof/a": {outcome: pass, inputs: d.hashes["gate/code/proof/a"]}}
+	require.True(t, d.status(&out, d.checks), "the gate runs its other checks itself")
+}
+
+func TestABatchTakesTheNeighborsThatFit(t *testing.T) {
+	a, b := &batch{}, &batch{}
+	d := newTier(smallTree(nil), []check{{name: "a/1", batch: a}, {name: "a/2", batch: a}, {name: "a/3", batch: a}, {name: "b/1", batch: b}}, nil)
+	const each = unknownTime * time.Second
+	for _, c := range []struct {
+		left      time.Duration
+		run, rest []string
+	}{
+		{9 * each, []string{"a/1", "a/2", "a/3"}, []string{"b/1"}},
+		{2 * each, []string{"a/1", "a/2"}, []string{"a/3", "b/1"}},
+		{each / 2, nil, []string{"a/2", "a/3", "b/1"}},
+	} {
+		run, rest := d.nextRun(d.checks, c.left)
+		require.Equal(t, c.run, names(run))
+		require.Equal(t, c.rest, names(rest))
+	}
+
+	bug := d.checks[0]
+	bug.suspects = []input{tests("app")}
+	require.Equal(t, 3*each, d.duration([]check{bug}), "a bug without a hint needs a baseline")
+	bug.hint.Test = "TestA"
+	require.Equal(t, each, d.duration([]check{bug}))
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"go/parser"
 	"go/scanner"
 	"go/token"
@@ -51,6 +52,9 @@ var embedDirective = regexp.MustCompile(`(?m)^[ \t]*//go:embed (.*)`)
 
 // embeddedBy returns the files that a Go file embeds.
 func (g *graph) embeddedBy(file string) (all []input) {
+	if !bytes.Contains(g.content[file], []byte("//go:embed")) { // much cheaper than the pattern
+		return nil
+	}
 	for _, directive := range embedDirective.FindAllSubmatch(g.content[file], -1) {
 		for pattern := range strings.FieldsSeq(string(directive[1])) {
 			name := path.Join(path.Dir(file), pattern)

@@ -10,13 +10,15 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/tenet-go/tenet/mutants/matrix"
 )
 
 // resultsFile has the last result of each check, one per line.
 const resultsFile = "internal/selftest/deep/results.txt"
 
 const resultsHeader = `# Written by go run ./internal/selftest/deep. Do not edit. See docs/internals/testing.md.
-# check outcome seconds inputs commit time seed length [cpu= seeds= failed=] note
+# check outcome seconds inputs commit time seed length [by=PACKAGE:TEST:SEED] [cpu= seeds= failed=] note
 `
 
 // outcome is how a run of a check ended.
@@ -27,9 +29,6 @@ const (
 	fail outcome = "fail"
 	// partial means that a search found no violation before its cutoff.
 	partial outcome = "partial"
-	// unrecorded marks a check that is older than the file and has not run
-	// since. Its line has only an estimate of its time.
-	unrecorded outcome = "unrecorded"
 )
 
 // length is the form in which a check runs.
@@ -59,6 +58,8 @@ type result struct {
 	time   time.Time
 	seed   uint64
 	length length
+	// hint is the test that has caught an injected bug, if one has.
+	hint matrix.Hint
 	// effort is empty unless the check is a random search. It includes the earlier
 	// runs with the same inputs.
 	effort effort
@@ -103,14 +104,11 @@ func parseResult(fields []string) (r result, err error) {
 	if len(fields) < 2 {
 		return r, errors.New("too few columns")
 	}
-	if r.outcome = outcome(fields[0]); !slices.Contains([]outcome{pass, fail, partial, unrecorded}, r.outcome) {
+	if r.outcome = outcome(fields[0]); !slices.Contains([]outcome{pass, fail, partial}, r.outcome) {
 		return r, fmt.Errorf("unknown outcome %q", fields[0])
 	}
 	if r.seconds, err = strconv.Atoi(fields[1]); err != nil || r.seconds < 1 {
 		return r, fmt.Errorf("%q is not a positive number of seconds", fields[1])
-	}
-	if r.outcome == unrecorded {
-		return r, nil
 	}
 	if len(fields) < 7 {
 		return r, errors.New("too few columns")
@@ -126,9 +124,16 @@ func parseResult(fields []string) (r result, err error) {
 	if r.length = length(fields[6]); r.length != shortLength && r.length != fullLength {
 		return r, fmt.Errorf("unknown length %q", fields[6])
 	}
-	var note []string
-	r.effort, note, err = parseEffort(fields[7:])
-	r.note = strings.Join(note, " ")
+	rest := fields[7:]
+	if len(rest) > 0 && strings.HasPrefix(rest[0], "by=") {
+		words := strings.ReplaceAll(strings.TrimPrefix(rest[0], "by="), ":", " ")
+		if _, err := fmt.Sscanln(words, &r.hint.Package, &r.hint.Test, &r.hint.Seed); err != nil {
+			return r, fmt.Errorf("%q does not name a package, a test and a seed", rest[0])
+		}
+		rest = rest[1:]
+	}
+	r.effort, rest, err = parseEffort(rest)
+	r.note = strings.Join(rest, " ")
 	return r, err
 }
 
@@ -138,11 +143,12 @@ func (all results) format() string {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		r := all[name]
 		fields := []string{name, string(r.outcome), strconv.Itoa(r.seconds)}
-		if r.outcome != unrecorded {
-			fields = append(fields, r.inputs, r.commit, r.time.UTC().Format(time.RFC3339), fmt.Sprint(r.seed), string(r.length))
-			fields = append(fields, r.effort.format()...)
-			fields = append(fields, strings.Fields(r.note)...)
+		fields = append(fields, r.inputs, r.commit, r.time.UTC().Format(time.RFC3339), fmt.Sprint(r.seed), string(r.length))
+		if r.hint.Test != "" {
+			fields = append(fields, fmt.Sprintf("by=%s:%s:%d", r.hint.Package, r.hint.Test, r.hint.Seed))
 		}
+		fields = append(fields, r.effort.format()...)
+		fields = append(fields, strings.Fields(r.note)...)
 		fmt.Fprintln(&b, strings.Join(fields, " "))
 	}
 	return b.String()

@@ -1,3 +1,5 @@
+//go:build extended
+
 package main
 
 import (
@@ -6,11 +8,13 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/mutants/matrix"
 )
 
 func TestResultsSurviveTheFile(t *testing.T) {
 	known := results{
-		"a": {outcome: unrecorded, seconds: 3},
+		"a": {outcome: pass, seconds: 3, inputs: "00ff", commit: "abc", time: time.Unix(5, 0).UTC(), length: shortLength, hint: matrix.Hint{Package: "a/b", Test: "TestC", Seed: 7}},
 		"b": {outcome: fail, seconds: 4, inputs: "00ff", commit: "abc+", time: time.Unix(5, 0).UTC(), seed: 6, length: fullLength, note: "exit status 1"},
 		"c": {
 			outcome: pass, seconds: 4, inputs: "00ff", commit: "abc", time: time.Unix(5, 0).UTC(), seed: 6, length: shortLength,
@@ -22,11 +26,13 @@ func TestResultsSurviveTheFile(t *testing.T) {
 	require.Equal(t, known, again)
 }
 
+const validLine = "a pass 1 h c 2026-01-02T03:04:05Z 1 short"
+
 func TestMalformedResults(t *testing.T) {
 	for line, want := range map[string]string{
 		"<<<<<<< HEAD":               "a merge conflict",
 		"b":                          "too few columns",
-		"a unrecorded 2":             "a second result of a",
+		validLine:                    "a second result of a",
 		"b ok 1":                     `unknown outcome "ok"`,
 		"b pass soon":                `"soon" is not a positive number`,
 		"b pass 1":                   "too few columns",
@@ -36,8 +42,9 @@ func TestMalformedResults(t *testing.T) {
 
 		"b pass 1 h c 2026-01-02T03:04:05Z 1 short cpu=long":  `"cpu=long" is not the effort`,
 		"b pass 1 h c 2026-01-02T03:04:05Z 1 short seeds=1,x": `"seeds=1,x" is not the effort`,
+		"b pass 1 h c 2026-01-02T03:04:05Z 1 short by=TestA":  `"by=TestA" does not name a package`,
 	} {
-		_, err := parseResults("a unrecorded 1\n" + line)
+		_, err := parseResults(validLine + "\n" + line)
 		require.ErrorContains(t, err, "results.txt:2: "+want)
 	}
 }

@@ -21,7 +21,7 @@ const keptOutput = 16 << 20
 // shownOutput is how many of them a failure prints.
 const shownOutput = 16 << 10
 
-// runner runs checks in the current directory, one at a time: most of them use
+// runner runs checks in the current directory, one command at a time: most of them use
 // both cores, and some much memory.
 type runner struct {
 	out io.Writer
@@ -29,16 +29,17 @@ type runner struct {
 	scratch string
 	// goFlags are the user's GOFLAGS.
 	goFlags string
-	// limit returns how long a check may take.
-	limit func(*check) time.Duration
+	tier    *tier
+	// limit returns how long a command may take.
+	limit func([]check) time.Duration
 	// strict makes a check fail if something that it needs is missing.
 	strict bool
 	length length
 	seed   func(*check) uint64
-	// fits reports whether the budget still has room for a check.
-	fits func(*check) bool
-	// record receives each result, without its inputs and commit.
-	record func(*check, result) error
+	// left returns what is left of the budget.
+	left func() time.Duration
+	// record receives the results of each command, without inputs and commit.
+	record func([]check, []result) error
 }
 
 // tally counts the runs of checks.
@@ -63,81 +64,130 @@ func (t *tally) print(out io.Writer) (ok bool) {
 // failed.
 func (r *runner) run(ctx context.Context, checks []check) (ok bool, err error) {
 	var t tally
-	for i := range checks {
-		if !r.fits(&checks[i]) {
+	for queue := checks; len(queue) > 0; {
+		position := fmt.Sprintf("%4d/%d ", len(checks)-len(queue)+1, len(checks))
+		var next []check
+		next, queue = r.tier.nextRun(queue, r.left())
+		if len(next) == 0 {
 			t.beyondBudget++
 			continue
 		}
-		position := fmt.Sprintf("%4d/%d ", i+1, len(checks))
-		if _, err := r.runOne(ctx, &checks[i], &t, position); err != nil || ctx.Err() != nil {
+		if _, err := r.runOne(ctx, next, &t, position); err != nil || ctx.Err() != nil {
 			return false, err
 		}
 	}
 	return t.print(r.out), nil
 }
 
-// runOne runs a check, and prints, counts and records its result. A check that is
-// interrupted or cannot start has no result.
-func (r *runner) runOne(ctx context.Context, c *check, t *tally, position string) (result, error) {
-	fmt.Fprintf(r.out, "%s%-58s ", position, c.name)
-	if missing := c.missing(ctx); missing != nil {
+// runOne runs a check, or members of one batch. It prints, counts and records their
+// results. There are none if the command cannot start, is interrupted, or outlasts
+// the budget.
+func (r *runner) runOne(ctx context.Context, checks []check, t *tally, position string) ([]result, error) {
+	first := &checks[0]
+	title := first.name
+	if len(checks) > 1 {
+		title += fmt.Sprintf(" and %d more", len(checks)-1)
+	}
+	fmt.Fprintf(r.out, "%s%-58s ", position, title)
+	if missing := first.missing(ctx); missing != nil {
 		fmt.Fprintf(r.out, "SKIPPED: it needs %v: see docs/internals/testing.md\n", missing)
 		if r.strict {
-			t.failed = append(t.failed, c.name)
+			t.failed = append(t.failed, title)
 		} else {
-			t.skipped++
+			t.skipped += len(checks)
 		}
-		return result{}, nil
+		return nil, nil
 	}
-	res, output, err := r.execute(ctx, c)
-	if err == nil && c.longer != "" && res.note == c.mismatch() {
-		res, output, err = r.execute(ctx, c, c.longer)
-		res.note = cmp.Or(res.note, "ran again with "+c.longer)
-	}
-	if err != nil {
-		return result{}, err
-	}
-	if ctx.Err() != nil {
+
+	inBudget, cancel := context.WithTimeout(ctx, r.left())
+	defer cancel()
+	ran, output, err := r.executeTwice(inBudget, checks)
+	switch {
+	case err != nil:
+		return nil, err
+	case ctx.Err() != nil:
 		fmt.Fprintln(r.out, "interrupted")
-		return result{}, nil
+		return nil, nil
+	case inBudget.Err() != nil:
+		fmt.Fprintln(r.out, "stopped without a result: the budget is used up")
+		t.beyondBudget += len(checks)
+		return nil, nil
 	}
-	fmt.Fprintf(r.out, "%-7s %4d s  %s\n", res.outcome, res.seconds, res.note)
-	switch res.outcome {
-	case pass:
-		t.passed++
-	case partial:
-		t.cutOff++
-	default:
-		fmt.Fprintf(r.out, "$ %s\n%s\nTo repeat it: %s\n", c.command, excerpt(output), repeat(c.name, res.seed, r.length))
-		t.failed = append(t.failed, c.name)
-	}
-	return res, r.record(c, res)
+	r.report(checks, ran, output, t)
+	return ran, r.record(checks, ran)
 }
 
-// execute runs the command of a check, with env added to its environment. A
-// failure of the command is an outcome, and not an error.
-func (r *runner) execute(ctx context.Context, c *check, env ...string) (result, tail, error) {
+// report prints and counts the results of one command.
+func (r *runner) report(checks []check, ran []result, output []byte, t *tally) {
+	summary := ran[0]
+	for _, res := range ran[1:] {
+		summary.seconds += res.seconds
+		summary.note = ""
+		if res.outcome == fail {
+			summary.outcome = fail
+		}
+	}
+	fmt.Fprintf(r.out, "%-7s %4d s  %s\n", summary.outcome, summary.seconds, summary.note)
+	if summary.outcome == fail {
+		fmt.Fprintf(r.out, "$ %s\n%s\n", excerpt([]byte(commandOf(checks))), excerpt(output))
+	}
+
+	for i, res := range ran {
+		switch res.outcome {
+		case pass:
+			t.passed++
+		case partial:
+			t.cutOff++
+		default:
+			fmt.Fprintf(r.out, "%s: %s. To repeat it: %s\n", checks[i].name, res.note, repeat(checks[i].name, res.seed, r.length))
+			t.failed = append(t.failed, checks[i].name)
+		}
+	}
+}
+
+// executeTwice executes a command, and once more if its first run is no verdict.
+func (r *runner) executeTwice(ctx context.Context, checks []check) ([]result, tail, error) {
+	c := &checks[0]
+	ran, output, err := r.execute(ctx, checks)
+	switch {
+	case err != nil:
+	case c.batch != nil && c.batch.inconclusive != nil && c.batch.inconclusive(output):
+		return r.execute(ctx, checks)
+	case c.longer != "" && ran[0].note == c.mismatch():
+		ran, output, err = r.execute(ctx, checks, c.longer)
+		ran[0].note = cmp.Or(ran[0].note, "ran again with "+c.longer)
+	}
+	return ran, output, err
+}
+
+// execute runs one command, with env added to its environment. It returns a result
+// for each check. A failure of the command is an outcome, and not an error.
+func (r *runner) execute(ctx context.Context, checks []check, env ...string) ([]result, tail, error) {
+	c := &checks[0]
 	res := result{time: time.Now(), seed: r.seed(c), length: r.length}
-	limit := cmp.Or(c.cutoff, r.limit(c))
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	limit := cmp.Or(c.cutoff, r.limit(checks))
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, errTimeout)
 	defer cancel()
 
 	var output tail
-	command := exec.CommandContext(ctx, "bash", "-c", c.command)
+	command := exec.CommandContext(ctx, "bash", "-c", commandOf(checks))
 	command.Env = slices.Concat(os.Environ(), r.environment(c, res.seed), env)
 	command.Stdout = &output
 	command.Stderr = &output
 	command.WaitDelay = 10 * time.Second
-	hangs := func() bool { return c.cutoff == 0 && errors.Is(ctx.Err(), context.DeadlineExceeded) }
+	hangs := func() bool { return c.cutoff == 0 && errors.Is(context.Cause(ctx), errTimeout) }
 	defer inGroup(command, hangs)()
 	failure := command.Run()
 	res.seconds = int(time.Since(res.time).Seconds()) + 1
 	if ctx.Err() != nil {
 		failure = fmt.Errorf("%w after %v", errTimeout, limit)
 	}
+	if c.batch != nil {
+		return c.batch.judge(checks, res, output, failure), output, nil
+	}
 	res.outcome, res.note = c.verdict(output, failure)
-	if !c.random {
-		return res, output, nil
+	if c.schedule != search {
+		return []result{res}, output, nil
 	}
 
 	cpu, measured, err := takeCPULog(r.cpuLog())
@@ -146,7 +196,7 @@ func (r *runner) execute(ctx context.Context, c *check, env ...string) (result, 
 		cpu = command.ProcessState.UserTime() + command.ProcessState.SystemTime()
 	}
 	res.effort = effortOf(res.seed, res.outcome, cpu)
-	return res, output, err
+	return []result{res}, output, err
 }
 
 // environment returns the variables that a check gets.
@@ -160,7 +210,7 @@ func (r *runner) environment(c *check, seed uint64) []string {
 	// The section lint of .ci/run runs vet. Here it would analyze all dependencies
 	// again for each kind of build: plain, race and fuzz.
 	flags := r.goFlags + " -vet=off"
-	if !c.random || !strings.Contains(c.command, "go test") {
+	if c.schedule != search || !strings.Contains(c.command, "go test") {
 		return append(env, "GOFLAGS="+flags)
 	}
 	return append(env,

@@ -1,10 +1,11 @@
-//go:build unix
+//go:build extended && unix
 
 package main
 
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path"
@@ -23,8 +24,10 @@ func newRunner(t *testing.T, o options) (*runner, *bytes.Buffer, results) {
 	}
 	var out bytes.Buffer
 	r, recorded := o.runner(&out, smallTier(), t.TempDir()), results{}
-	r.record = func(c *check, r result) error {
-		recorded[c.name] = r
+	r.record = func(checks []check, ran []result) error {
+		for i := range checks {
+			recorded[checks[i].name] = ran[i]
+		}
 		return nil
 	}
 	return r, &out, recorded
@@ -72,7 +75,7 @@ func TestOutcomes(t *testing.T) {
 
 func TestAHangingCheckFails(t *testing.T) {
 	r, out, _ := newRunner(t, options{})
-	r.limit = func(*check) time.Duration { return 50 * time.Millisecond }
+	r.limit = func([]check) time.Duration { return 50 * time.Millisecond }
 	require.False(t, run(t, r, check{name: "hangs", command: "sleep 3600"}))
 	require.Contains(t, out.String(), "no result after 50ms")
 }
@@ -87,7 +90,7 @@ func TestOnlyARandomSearchGetsFreshSeeds(t *testing.T) {
 	require.Equal(t, uint64(1), r.seed(&check{}))
 	seeds := map[uint64]bool{}
 	for range 5 {
-		seeds[r.seed(&check{random: true})] = true
+		seeds[r.seed(&check{schedule: search})] = true
 	}
 	require.Greater(t, len(seeds), 1)
 }
@@ -95,7 +98,7 @@ func TestOnlyARandomSearchGetsFreshSeeds(t *testing.T) {
 func TestTheEffortIsTheTimeOfTheTestBinaries(t *testing.T) {
 	r, out, recorded := newRunner(t, options{seed: 5})
 	goCommand(t, "build", "-o", r.scratch, "./internal/selftest/deep/cputime")
-	checks := random(
+	checks := scheduled(search,
 		check{name: "two binaries", command: `printf '1m\n2.5s\n' >"$CPUTIME_LOG"`},
 		check{name: "measured", command: `cputime sh -c 'echo "[$GOFLAGS$GOGC]"' && test -s "$CPUTIME_LOG" && echo $GOFLAGS`, expect: `^\[\]\n.*-exec=cputime`},
 		check{name: "failing", command: "cputime sh -c 'exit 3'"},
@@ -115,7 +118,7 @@ func TestTheEffortIsTheTimeOfTheTestBinaries(t *testing.T) {
 }
 
 func TestSearchesShareTheBudget(t *testing.T) {
-	d := newTier(smallTree(nil), random(
+	d := newTier(smallTree(nil), scheduled(search,
 		check{name: "ahead", command: "true"},
 		check{name: "recent", command: "true"},
 		check{name: "old", command: "true"},
@@ -131,13 +134,14 @@ func TestSearchesShareTheBudget(t *testing.T) {
 	}
 	r, out, _ := newRunner(t, options{})
 	var order []string
-	r.record = func(c *check, _ result) error {
-		order = append(order, c.name)
+	r.tier = d
+	r.record = func(checks []check, _ []result) error {
+		order = append(order, checks[0].name)
 		return nil
 	}
-	r.fits = func(*check) bool { return len(order) < 5 }
+	r.left = func() time.Duration { return time.Duration(5-len(order)) * time.Hour }
 
-	ok, err := r.search(t.Context(), d, d.checks)
+	ok, err := r.search(t.Context(), d.checks)
 	require.NoError(t, err)
 	require.False(t, ok)
 	require.Len(t, order, 5)
@@ -147,10 +151,56 @@ func TestSearchesShareTheBudget(t *testing.T) {
 }
 
 func TestACheckBeyondTheBudgetDoesNotStart(t *testing.T) {
-	r, out, recorded := newRunner(t, options{budget: sliceTime * time.Second})
+	r, out, recorded := newRunner(t, options{budget: 450 * time.Second})
 	require.True(t, run(t, r, check{name: "c/failed", command: "false"}, check{name: "a/recent", command: "true"}))
 	require.Contains(t, out.String(), "1 did not fit into the budget")
 	require.Len(t, recorded, 1)
+}
+
+func TestTheEndOfTheBudgetIsNoFailure(t *testing.T) {
+	r, out, recorded := newRunner(t, options{})
+	r.left = func() time.Duration { return 50 * time.Millisecond }
+	var counts tally
+	_, err := r.runOne(t.Context(), []check{{name: "slow", command: "sleep 3600"}}, &counts, "")
+	require.NoError(t, err)
+	require.Contains(t, out.String(), "stopped without a result")
+	require.Equal(t, tally{beyondBudget: 1}, counts)
+	require.Empty(t, recorded)
+}
+
+func TestEachMemberOfABatchHasItsOwnResult(t *testing.T) {
+	const a, b = "ok  \t" + modulePath + "\t3.0s\n", "ok  \t" + modulePath + "/b\t1.0s\n"
+	const bFails = "FAIL\t" + modulePath + "/b\t1.0s\n"
+	const crash = "ThreadSanitizer: CHECK failed: tsan_rtl.cpp\n" + bFails
+	for _, c := range []struct {
+		name, first, second string
+		exit                int
+		ofA, ofB            outcome
+	}{
+		{name: "both pass", first: a + b, ofA: pass, ofB: pass},
+		{name: "one fails", first: a + bFails, second: a + b, exit: 1, ofA: pass, ofB: fail},
+		{name: "one is not mentioned", first: a, ofA: pass, ofB: fail},
+		{name: "one has run no test", first: a + strings.Replace(b, "\n", " [no tests to run]\n", 1), ofA: pass, ofB: fail},
+		{name: "nothing explains the exit code", first: a + b, exit: 1, ofA: fail, ofB: fail},
+
+		{name: "the race detector crashes once", first: a + crash, second: a + b, exit: 1, ofA: pass, ofB: pass},
+		{name: "it crashes twice", first: a + crash, second: a + crash, exit: 1, ofA: pass, ofB: fail},
+		{name: "a test fails before it", first: a + "--- FAIL: TestB\n" + crash, second: a + b, exit: 1, ofA: pass, ofB: fail},
+		{name: "a race comes before it", first: a + "WARNING: DATA RACE\n" + crash, second: a + b, exit: 1, ofA: pass, ofB: fail},
+		{name: "another package panics", first: crash + "FAIL\t" + modulePath + "\t1.0s\n", second: a + b, exit: 1, ofA: fail, ofB: fail},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r, out, recorded := newRunner(t, options{})
+			const script = `if mkdir "$SCRATCH/ran" 2>/dev/null; then printf %%s %s; exit %d; fi; printf %%s %s`
+			race := &batch{read: passedPackages, inconclusive: onlyTheDetectorCrashed, command: func([]check) string {
+				return fmt.Sprintf(script, quoted(c.first), c.exit, quoted(c.second))
+			}}
+			ok := run(t, r, race.check("a", "."), race.check("b", "b"))
+			require.Equal(t, c.ofA, recorded["a"].outcome, out)
+			require.Equal(t, c.ofB, recorded["b"].outcome, out)
+			require.Equal(t, c.ofA == pass && c.ofB == pass, ok)
+		})
+	}
 }
 
 func TestAnInterruptedRunFailsAndRecordsNothing(t *testing.T) {
@@ -172,7 +222,7 @@ func TestRecording(t *testing.T) {
 	}
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.MkdirAll(path.Dir(resultsFile), 0o755))
-	require.NoError(t, os.WriteFile(resultsFile, []byte("gone unrecorded 1\n"), 0o600))
+	require.NoError(t, os.WriteFile(resultsFile, []byte("gone pass 1 h c 2026-01-02T03:04:05Z 1 short\n"), 0o600))
 	const clone = `echo litter >.gitignore && mkdir a && touch a/file b && git init -q && git add . &&
 		git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm first`
 	output, err := exec.CommandContext(t.Context(), "bash", "-c", clone).CombinedOutput()

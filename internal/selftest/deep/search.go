@@ -10,13 +10,12 @@ import (
 // failed. The search that has had the least time since its inputs changed always
 // runs next, with a fresh seed. So every search runs once before any runs twice,
 // and one that takes ten times as long runs a tenth as often.
-func (r *runner) search(ctx context.Context, d *tier, searches []check) (ok bool, err error) {
+func (r *runner) search(ctx context.Context, searches []check) (ok bool, err error) {
+	d := r.tier
 	// A recorded failure needs its own seed and a fix, not more seeds.
-	pool := keep(searches, func(c *check) bool { return c.random && d.state(c) != isFailed })
+	pool := keep(searches, func(c *check) bool { return c.schedule == search && d.state(c) != isFailed })
 	// Among equals, the search with the oldest result comes first.
-	slices.SortStableFunc(pool, func(a, b check) int {
-		return d.results[a.name].time.Compare(d.results[b.name].time)
-	})
+	pool = d.oldestFirst(pool)
 	// The share is elapsed time, as the budget is. By processor time, a search that
 	// mostly waits for timers would take most of the budget.
 	seconds := map[string]int{}
@@ -27,15 +26,16 @@ func (r *runner) search(ctx context.Context, d *tier, searches []check) (ok bool
 	var t tally
 	for len(pool) > 0 {
 		next := slices.MinFunc(pool, func(a, b check) int { return cmp.Compare(seconds[a.name], seconds[b.name]) })
-		var res result
-		if r.fits(&next) {
-			res, err = r.runOne(ctx, &next, &t, "")
+		var ran []result
+		if one := []check{next}; d.duration(one) <= r.left() {
+			ran, err = r.runOne(ctx, one, &t, "")
 			if err != nil || ctx.Err() != nil {
 				return false, err
 			}
 		}
-		seconds[next.name] += res.seconds
-		if res.outcome != pass { // it has failed, lacks a program, or does not fit
+		if ran != nil && ran[0].outcome == pass {
+			seconds[next.name] += ran[0].seconds
+		} else { // it has failed, lacks a program, or does not fit
 			pool = slices.DeleteFunc(pool, func(c check) bool { return c.name == next.name })
 		}
 	}

@@ -3,23 +3,22 @@ package main
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"time"
 )
 
-// state is what the results say about a check in this checkout. A sweep takes
-// the states in this order.
+// state is what the results say about a check in this checkout.
 type state int
 
 const (
 	// isNew means that the file has no line for the check.
 	isNew state = iota
 	isFailed
-	isUnrecorded
 	// isOutdated means that the inputs have changed since the result.
 	isOutdated
 	isPartial
-	// isCurrent means that a deterministic check has passed with today's inputs.
+	// isCurrent means that the check has passed with today's inputs.
 	isCurrent
 	// isSearched means that a random search has run with today's inputs. It is
 	// never current, since the next seed may fail.
@@ -27,7 +26,7 @@ const (
 )
 
 func (s state) String() string {
-	return [...]string{"new", "failed", "unrecorded", "outdated", "partial", "current", "searched"}[s]
+	return [...]string{"new", "failed", "outdated", "partial", "current", "searched"}[s]
 }
 
 // tier joins the checks of a checkout to their results.
@@ -37,12 +36,15 @@ type tier struct {
 	// checks are in their short form, which defines the hashes.
 	checks []check
 	hashes map[string]string
+	// batchSeconds is the time of all members of each batch.
+	batchSeconds map[*batch]int
 }
 
 func newTier(t *tree, checks []check, known results) *tier {
-	d := &tier{graph: newGraph(t), results: known, checks: checks, hashes: map[string]string{}}
+	d := &tier{graph: newGraph(t), results: known, checks: checks, hashes: map[string]string{}, batchSeconds: map[*batch]int{}}
 	for i := range checks {
 		d.hashes[checks[i].name] = d.hash(&checks[i])
+		d.batchSeconds[checks[i].batch] += d.seconds(&checks[i])
 	}
 	return d
 }
@@ -53,56 +55,64 @@ func (d *tier) state(c *check) state {
 		return isNew
 	case r.outcome == fail: // a change to the inputs need not be the fix
 		return isFailed
-	case r.outcome == unrecorded:
-		return isUnrecorded
 	case r.inputs != d.hashes[c.name]:
 		return isOutdated
 	case r.outcome == partial:
 		return isPartial
-	case c.random && len(r.effort.seeds) == 0: // the result does not say what was searched
-		return isOutdated
-	case c.random:
+	case c.schedule == search:
 		return isSearched
 	}
 	return isCurrent
 }
 
-// due reports whether a check lacks a result of this length for today's inputs. A
-// failure is due only after a change, so that a sweep does not erase it by luck.
+// due reports whether a check needs a run of this length. A failure is due only
+// after a change, so that a sweep does not erase it by luck.
 func (d *tier) due(c *check, l length) bool {
 	switch r := d.results[c.name]; d.state(c) {
-	case isCurrent, isSearched:
-		return false
-	case isPartial:
-		return !r.length.covers(l)
 	case isFailed:
 		return r.inputs != d.hashes[c.name] && l.covers(r.length)
+	case isPartial:
+		return !r.length.covers(l)
+	case isNew, isOutdated:
+		return c.schedule != search
 	}
-	return true
+	return false
 }
 
-// status prints how many of the checks are in each state. It reports whether
-// none has failed and none is new.
+// objection returns why the gate must fail because of a check, or "".
+func (d *tier) objection(c *check) string {
+	r, state := d.results[c.name], d.state(c)
+	switch {
+	case state == isFailed:
+		return fmt.Sprintf("%s failed at %s (%s): fix it, and run %s", c.name, r.commit, r.note, repeat(c.name, r.seed, r.length))
+	case c.isProof && state != isCurrent:
+		section := strings.Split(c.name, "/")[1]
+		return fmt.Sprintf("the proof %s is stale: run %s, or .ci/run %s, and commit %s", c.name, repeat(c.name, 1, shortLength), section, resultsFile)
+	case state == isNew && !c.inGate() && c.schedule != search:
+		// The gate runs its own new checks, and a new search is first in line.
+		return fmt.Sprintf("%s has no result: run %s", c.name, repeat(c.name, 1, shortLength))
+	}
+	return ""
+}
+
+// status prints how many of the checks are in each state. It reports whether the
+// gate may pass.
 func (d *tier) status(out io.Writer, checks []check) (ok bool) {
 	ok = true
 	for i := range checks {
-		c := &checks[i]
-		switch r := d.results[c.name]; d.state(c) {
-		case isNew:
-			fmt.Fprintf(out, "%s has no result: run %s\n", c.name, repeat(c.name, 1, shortLength))
-			ok = false
-		case isFailed:
-			fmt.Fprintf(out, "%s failed at %s (%s): fix it, and run %s\n", c.name, r.commit, r.note, repeat(c.name, r.seed, r.length))
+		if why := d.objection(&checks[i]); why != "" {
+			fmt.Fprintln(out, why)
 			ok = false
 		}
 	}
 
-	s := d.summarize(keep(checks, func(c *check) bool { return !c.random }))
-	fmt.Fprintf(out, "%d deterministic checks: %d current, %d partial, %s\n",
-		s.checks, s.count[isCurrent], s.count[isPartial], s.open())
-
-	s = d.summarize(keep(checks, func(c *check) bool { return c.random }))
-	fmt.Fprintf(out, "%d random searches: %d searched, %s\n", s.checks, s.count[isSearched], s.open())
+	s := d.summarize(checks, deterministic)
+	fmt.Fprintf(out, "%d deterministic checks: %d current, %d partial, %s\n", s.checks, s.count[isCurrent], s.count[isPartial], s.open())
+	s = d.summarize(checks, inTurn)
+	fmt.Fprintf(out, "%d checks that take turns: %d current for their own inputs, %s\n", s.checks, s.count[isCurrent], s.open())
+	s = d.summarize(checks, search)
+	fmt.Fprintf(out, "%d random searches: %d have run on today's code, %d only on earlier code, %d failed, %d new\n",
+		s.checks, s.count[isSearched], s.count[isOutdated], s.count[isFailed], s.count[isNew])
 	fmt.Fprintf(out, "Since their inputs last changed, the searches have run %d seeds in %.0f CPU-minutes, and %d seeds have failed.\n",
 		s.seeds, s.cpu.Minutes(), s.failedSeeds)
 	return ok
@@ -119,10 +129,15 @@ type summary struct {
 	seeds, failedSeeds int
 }
 
-func (d *tier) summarize(checks []check) summary {
-	s := summary{checks: len(checks), count: map[state]int{}}
+// summarize adds up those checks that have a schedule.
+func (d *tier) summarize(checks []check, only schedule) summary {
+	s := summary{count: map[state]int{}}
 	for i := range checks {
 		c := &checks[i]
+		if c.schedule != only {
+			continue
+		}
+		s.checks++
 		s.count[d.state(c)]++
 		if d.due(c, shortLength) {
 			s.dueSeconds += d.seconds(c)
@@ -137,9 +152,8 @@ func (d *tier) summarize(checks []check) summary {
 
 // open describes the checks that need a run or a fix.
 func (s summary) open() string {
-	outdated, unrecorded := s.count[isOutdated], s.count[isUnrecorded]
-	return fmt.Sprintf("%d stale (%d outdated, %d unrecorded), %d failed, %d new; about %d minutes are due",
-		outdated+unrecorded, outdated, unrecorded, s.count[isFailed], s.count[isNew], minutes(s.dueSeconds))
+	return fmt.Sprintf("%d stale, %d failed, %d new; about %d minutes are due",
+		s.count[isOutdated], s.count[isFailed], s.count[isNew], minutes(s.dueSeconds))
 }
 
 // effort returns what a random search has tried with today's inputs.
@@ -152,7 +166,7 @@ func (d *tier) effort(c *check) effort {
 
 // repeat returns the command line that runs one check.
 func repeat(name string, seed uint64, l length) string {
-	line := fmt.Sprintf("go run ./internal/selftest/deep -only '^%s$' -seed %d", name, seed)
+	line := fmt.Sprintf("go run ./internal/selftest/deep -only '^%s$' -seed %d", regexp.QuoteMeta(name), seed)
 	if l == fullLength {
 		line += " -full"
 	}

@@ -34,13 +34,19 @@ type tree struct {
 	// that the section race of .ci/run leaves out.
 	raced, racedDeep []string
 	targets          []target
+	// bugDirs are the directories of saved bugs.
+	bugDirs []string
+	// testFiles has the Go test files of each package.
+	testFiles map[string][]string
 }
 
 // target is a fuzz target.
 type target struct{ dir, name string }
 
 var (
-	fuzzTarget = regexp.MustCompile(`\nfunc (Fuzz\w*)\(\w+ \*testing\.F\)`)
+	fuzzTarget   = regexp.MustCompile(`\nfunc (Fuzz\w*)\(\w+ \*testing\.F\)`)
+	testFunction = regexp.MustCompile(`\nfunc ((?:Test|Fuzz)\w*)\(\w+ \*testing\.[TF]\)|\nfunc (Example\w*)\(\)`)
+	constraint   = regexp.MustCompile(`(?m)^//go:build .*`)
 	// listed matches a directory in .ci/race-packages.
 	listed = regexp.MustCompile(`(?m)^[^#\s]\S*$`)
 	// samples matches the import of a package that reads TENET_FULL.
@@ -85,7 +91,7 @@ func readTree(root string, names []string) (*tree, error) {
 }
 
 func newTree(root string, content map[string][]byte) *tree {
-	t := &tree{root: root, content: content, names: slices.Sorted(maps.Keys(content))}
+	t := &tree{root: root, content: content, names: slices.Sorted(maps.Keys(content)), testFiles: map[string][]string{}}
 	list := string(content[".ci/race-packages"])
 	_, deep, _ := strings.Cut(list, "\n# Deep tier")
 	t.raced, t.racedDeep = listed.FindAllString(list, -1), listed.FindAllString(deep, -1)
@@ -98,6 +104,9 @@ func newTree(root string, content map[string][]byte) *tree {
 // index adds what a file contributes to the lists.
 func (t *tree) index(name string) {
 	dir := path.Dir(name)
+	if strings.HasSuffix(dir, "/testdata/bugs") && path.Ext(name) == ".patch" {
+		t.bugDirs = appendNew(t.bugDirs, dir)
+	}
 	if strings.HasPrefix(name, ".") || strings.Contains("/"+name, "/testdata/") {
 		return
 	}
@@ -110,6 +119,7 @@ func (t *tree) index(name string) {
 	if !strings.HasSuffix(name, "_test.go") {
 		return
 	}
+	t.testFiles[dir] = append(t.testFiles[dir], name)
 	if parts := strings.Split(dir, "/"); len(parts) > 1 && parts[0] == "bench" {
 		t.benches = appendNew(t.benches, parts[1])
 	}
@@ -144,4 +154,41 @@ func (t *tree) testsBelow(top string) (all []input) {
 		}
 	}
 	return all
+}
+
+// codeBelow returns the packages in and below a directory, without their tests.
+func (t *tree) codeBelow(top string) (all []input) {
+	for _, in := range t.testsBelow(top) {
+		all = append(all, code(in.path))
+	}
+	return all
+}
+
+// below returns the packages in and below a directory, with their tests. If the
+// directory is a module, its requirements are among them.
+func (t *tree) below(top string) []input {
+	all := append(t.testsBelow(top), t.codeBelow(top)...)
+	if slices.Contains(t.modules, top) {
+		all = append(all, files(top+"/go.mod"))
+	}
+	return all
+}
+
+// testsIn returns the names of a package's tests, fuzz targets and examples: those
+// that need the build tag extended, and those that need no tag of ours.
+func (t *tree) testsIn(dir string) (extended, quick []string) {
+	for _, file := range t.testFiles[dir] {
+		tags := string(constraint.Find(t.content[file]))
+		for _, found := range testFunction.FindAllSubmatch(t.content[file], -1) {
+			name := string(found[1]) + string(found[2])
+			switch {
+			case strings.Contains(tags, "proof"):
+			case strings.Contains(tags, "extended"):
+				extended = append(extended, name)
+			default:
+				quick = append(quick, name)
+			}
+		}
+	}
+	return extended, quick
 }

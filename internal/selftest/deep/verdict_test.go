@@ -1,3 +1,5 @@
+//go:build extended
+
 package main
 
 import (
@@ -82,4 +84,42 @@ func TestTheNoteCountsTheMutantsThatOnlyTimedOut(t *testing.T) {
 	got, note := survivorsUpTo(0)(nil, text, nil)
 	require.Equal(t, pass, got)
 	require.Equal(t, "0 of 3 mutants survive without a justification (ceiling: 0 %); 1 are caught only by a timeout", note)
+}
+
+func TestVerdictsOnSavedBugs(t *testing.T) {
+	caught := []matrix.Result{{Outcome: matrix.Passed}, {Outcome: matrix.Caught, Package: "a", Test: "TestA", Seed: 7}}
+	text, err := json.Marshal(matrix.Report{
+		Rows: []*matrix.Row{
+			{Name: "caught", Results: caught},
+			{Name: "justified", Argument: "equivalent"},
+			{Name: "hangs", Results: []matrix.Result{{Outcome: matrix.TimedOut}}},
+			{Name: "untried", Results: []matrix.Result{{Outcome: matrix.NotRun}}},
+			{Name: "both", Results: caught},
+		},
+		Problems: []string{"both: is caught, but has a justification as a survivor"},
+	})
+	require.NoError(t, err)
+	found := caughtMutants(append([]byte("2 of 5 mutants tried\n"), text...))
+	for name, want := range map[string]outcome{"caught": pass, "justified": pass, "hangs": pass, "untried": fail, "both": fail} {
+		require.Equal(t, want, found[name].outcome, name)
+	}
+	require.Equal(t, matrix.Hint{Package: "a", Test: "TestA", Seed: 7}, found["caught"].hint)
+	require.Zero(t, found["hangs"].hint)
+}
+
+func TestVerdictsOnSubtests(t *testing.T) {
+	const output = `--- FAIL: TestA (4.00s)
+    --- PASS: TestA/x/one (2.50s)
+    --- FAIL: TestA/x/two (1.00s)
+    --- SKIP: TestA/x/three (0.00s)
+    --- PASS: TestA/y/four (0.50s)
+`
+	b := subtests("TestA/x", "go test")
+	members := []check{b.check("1", "one"), b.check("2", "two"), b.check("3", "three"), b.check("4", "four")}
+	require.Equal(t, `go test -run '^TestA$/^x$/^(one|two)$'`, commandOf(members[:2]))
+	ran := b.judge(members, result{seconds: 7}, []byte(output), errors.New("exit status 1"))
+	for i, want := range []outcome{pass, fail, fail, fail} {
+		require.Equal(t, want, ran[i].outcome, members[i].member)
+	}
+	require.Equal(t, 5, ran[0].seconds, "its share of the whole time")
 }

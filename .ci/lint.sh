@@ -1,4 +1,4 @@
-# The section lint, which .ci/run sources.
+# The sections that lint, which .ci/run sources.
 # shellcheck shell=bash disable=SC2154
 
 run_format() {
@@ -15,7 +15,7 @@ check_static() {
   local reports
   local own=': github\.com/tenet-go/tenet/[^ ]+ is deprecated: This package exists only to test Tenet itself\. .*\(SA1019\)$'
   # With this -fail, SA1019 is printed but leaves the exit status alone.
-  reports=$(lazy "$bin/staticcheck" -fail all,-SA1019 "$@" | sed -E "\#$own#d") ||
+  reports=$(lazy "$bin/staticcheck" -tags extended -fail all,-SA1019 "$@" | sed -E "\#$own#d") ||
     fail "staticcheck failed:"$'\n'"$reports"
   [ -z "$reports" ] || fail "staticcheck failed:"$'\n'"$reports"
 }
@@ -28,9 +28,9 @@ lint_module() {
   (
     cd "$1"
     shift
-    lazy go vet "${@:-./...}"
+    lazy go vet -tags extended "${@:-./...}"
     check_static "${@:-./...}"
-    lazy "$bin/golangci-lint" run --allow-parallel-runners "${@:-./...}"
+    lazy "$bin/golangci-lint" run --allow-parallel-runners --build-tags extended "${@:-./...}"
   )
 }
 
@@ -40,9 +40,20 @@ run_lint() {
   heading "go mod tidy, and the pin of the root module"
   .ci/tidy
   for dir in . "${nested[@]}"; do lint_module "$dir"; done
-  heading "the build tag core"
-  lazy go vet -tags core ./fuzz/{raft,multipaxos,paxos,twopc,lock}
   heading actionlint
   tool "$actionlint"
   "$bin/actionlint" .github/workflows/*.yml
+}
+
+# run_lint-proofs lints the packages that have files with the build tag proof.
+run_lint-proofs() {
+  local tagged
+  heading "go vet, staticcheck, golangci-lint with the build tag proof"
+  tool "$staticcheck"
+  tool "$golangci_lint"
+  read -ra tagged < <(git grep -l '^//go:build proof' -- '*.go' ':!*/testdata/*' | sed 's|^|./|; s|/[^/]*$||' | sort -u | xargs)
+  lazy go vet -tags proof,extended "${tagged[@]}"
+  # Only the verifier uses loop invariants and some theorems.
+  check_static -tags proof,extended -checks inherit,-U1000 "${tagged[@]}"
+  lazy "$bin/golangci-lint" run --allow-parallel-runners --build-tags proof,extended "${tagged[@]}"
 }
