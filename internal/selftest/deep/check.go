@@ -74,6 +74,13 @@ type check struct {
 // inGate reports whether .ci/run runs the check whenever it is due.
 func (c *check) inGate() bool { return strings.HasPrefix(c.name, "gate/") }
 
+// kind returns the first part of the name. For a check of the gate, it returns the
+// second, which is its section of .ci/run.
+func (c *check) kind() string {
+	kind, _, _ := strings.Cut(strings.TrimPrefix(c.name, "gate/"), "/")
+	return kind
+}
+
 // scheduled gives checks a schedule.
 func scheduled(s schedule, checks ...check) []check {
 	for i := range checks {

@@ -27,7 +27,7 @@ func TestTheSectionsAreThoseOfTheScript(t *testing.T) {
 	d := ours(t)
 	var sections []string
 	for _, c := range keep(d.checks, (*check).inGate) {
-		sections = appendNew(sections, strings.Split(c.name, "/")[1])
+		sections = appendNew(sections, c.kind())
 	}
 	require.ElementsMatch(t, bashList(t, d, ".ci/run", "recorded"), sections)
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -74,7 +73,7 @@ func (d *tier) affected(checks []check, changed []string) []check {
 	turn, taken := map[string]int{}, map[string]int{}
 	for i := range all {
 		name := all[i].name
-		kind, _, _ := strings.Cut(name, "/")
+		kind := all[i].kind()
 		turn[name] = taken[kind]
 		taken[kind]++
 		if distance[name] == remote {

@@ -86,8 +86,7 @@ func (d *tier) objection(c *check) string {
 	case state == isFailed:
 		return fmt.Sprintf("%s failed at %s (%s): fix it, and run %s", c.name, r.commit, r.note, repeat(c.name, r.seed, r.length))
 	case c.isProof && state != isCurrent:
-		section := strings.Split(c.name, "/")[1]
-		return fmt.Sprintf("the proof %s is stale: run %s, or .ci/run %s, and commit %s", c.name, repeat(c.name, 1, shortLength), section, resultsFile)
+		return fmt.Sprintf("the proof %s is stale: run %s, or .ci/run %s, and commit %s", c.name, repeat(c.name, 1, shortLength), c.kind(), resultsFile)
 	case state == isNew && !c.inGate() && c.schedule != search:
 		// The gate runs its own new checks, and a new search is first in line.
 		return fmt.Sprintf("%s has no result: run %s", c.name, repeat(c.name, 1, shortLength))
