@@ -17,10 +17,12 @@ type Folder interface {
 	// Open opens a file for reading and writing. It fails with fs.ErrNotExist
 	// if there is none.
 	Open(name string) (File, error)
-	// Rename renames a file, and replaces any file that has the new name.
+	// Rename renames a file, and replaces any file that has the new name. If
+	// either file is open, it can still be read and written.
 	Rename(from, to string) error
-	// Remove removes a file. If it is open, it can still be read and written.
-	// It also removes an empty subdirectory, or else fails with fs.ErrNotExist.
+	// Remove removes a file. If it is open, it can still be read and written,
+	// and its name is free at once. Remove also removes an empty subdirectory,
+	// or else fails with fs.ErrNotExist.
 	Remove(name string) error
 	// Names returns the sorted names of the files, excluding subdirectories and
 	// the lock file.

@@ -17,4 +17,15 @@
 // After a failed Sync, the state of the unsynced bytes is unknown. A later
 // successful Sync does not make them durable, because the operating system may
 // have dropped them.
+//
+// # Windows
+//
+// Windows does not replace an open file, and may keep the name of a removed file
+// in use until it is closed. [OS] therefore renames such a file aside first, with
+// the suffix .tenet-replaced or .tenet-removed. A crash may leave these names on
+// the disk, but a [Folder] does not show them. Two limits remain:
+//
+//   - A file cannot be renamed, replaced or removed while it is open without
+//     FILE_SHARE_DELETE, as with os.Open.
+//   - A subdirectory may not count as empty until its removed files are closed.
 package disk

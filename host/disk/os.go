@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"syscall"
 )
 
@@ -21,6 +22,9 @@ func OS(path string) (Folder, error) {
 	}
 	if err := makeFolder(path, syncFolder); err != nil {
 		return nil, err
+	}
+	if runtime.GOOS == "windows" {
+		return newAsideFolder(folder(path)), nil
 	}
 	return folder(path), nil
 }
