@@ -3,12 +3,10 @@
 package loopback
 
 import (
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
 	"sync/atomic"
-	"syscall"
 )
 
 const lowest, ports = 20_000, 12_000
@@ -26,8 +24,8 @@ func Addresses(n int) ([]string, error) {
 	for left := ports; len(addresses) < n; left-- {
 		address := fmt.Sprintf("127.0.0.1:%d", lowest+(first+tried.Add(1))%ports)
 		l, err := net.Listen("tcp", address)
-		if errors.Is(err, syscall.EADDRINUSE) && left > 1 {
-			continue
+		if err != nil && left > 1 {
+			continue // the error for a port in use differs between systems
 		}
 		if err == nil {
 			err = l.Close()
