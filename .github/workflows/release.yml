@@ -12,7 +12,7 @@ permissions:
 jobs:
   build:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 60 # four targets, at an estimated 11 CPU-minutes each
     steps:
       - uses: actions/checkout@v5
         with:
@@ -60,5 +60,6 @@ jobs:
           NOTES: |
             Read the [changelog](${{ github.server_url }}/${{ github.repository }}/blob/${{ github.sha }}/CHANGELOG.md) before you upgrade.
 
-            Each archive has `tenet` and `tenet-kv`. **Only Linux is tested.** The programs for macOS and Windows are cross-compiled, and no test runs them.
+            Each archive has `tenet` and `tenet-kv`. **Only Linux on amd64 is fully tested.** The other programs are cross-compiled, and no test runs them.
+            For Linux on arm64 and for Windows, the tests of the disk, the log, the transport and the root package run under QEMU and Wine. No test runs for macOS.
             No program is signed by the project. To check a download, run `sha256sum --check --ignore-missing SHA256SUMS`.
