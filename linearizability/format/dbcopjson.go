@@ -34,6 +34,8 @@ type lineIndex struct {
 	r    io.Reader
 	at   int64
 	ends []int64
+	// exhausted is set when the decoder has asked for more than the input has.
+	exhausted bool
 }
 
 func (l *lineIndex) Read(p []byte) (int, error) {
@@ -44,6 +46,7 @@ func (l *lineIndex) Read(p []byte) (int, error) {
 		}
 	}
 	l.at += int64(n)
+	l.exhausted = n == 0 && errors.Is(err, io.EOF)
 	return n, err
 }
 
@@ -73,14 +76,24 @@ func (d *dbcopJSON) explain(err error) error {
 	switch {
 	case errors.As(err, &flaw):
 		return fail(d.out.history.Name, line, flaw.Error())
+	case d.isTruncation(err):
+		return fail(d.out.history.Name, line, "expected the end of the list of sessions, found the end of the input")
 	case errors.As(err, &syntax):
 		return fail(d.out.history.Name, d.lines.line(syntax.Offset), "expected JSON: "+syntax.Error())
 	case errors.As(err, &kind):
 		return fail(d.out.history.Name, line, fmt.Sprintf("expected a transaction {\"events\": [...], \"committed\": true}, found a %s for %s", kind.Value, kind.Field))
-	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return fail(d.out.history.Name, line, "expected the end of the list of sessions, found the end of the input")
 	}
 	return readError(d.out.history.Name, err)
+}
+
+// isTruncation reports whether err means that the input ends too early. The type
+// of that error depends on the version of Go: after Decoder.More, Go 1.27 returns
+// a SyntaxError.
+func (d *dbcopJSON) isTruncation(err error) bool {
+	if _, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return d.lines.exhausted
+	}
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
 }
 
 func (d *dbcopJSON) read() error {
