@@ -89,8 +89,8 @@ type Config struct {
 	// StallTimeout is how long a disk write may take before the host pauses its
 	// groups. The default is 2 s, and the minimum is 100 µs.
 	StallTimeout time.Duration
-	// SegmentBytes is the size of each write-ahead log file. The default is
-	// 64 MiB, and the range is 1 KiB to 1 GiB.
+	// SegmentBytes is the size of each write-ahead log file, from 1 KiB to 1 GiB.
+	// With 0, the files start at 512 KiB and double up to 64 MiB.
 	SegmentBytes int64
 	// Byzantine means that peers may be malicious. The host then does not ask
 	// them whether it belongs to their cluster, and never stops on their word.

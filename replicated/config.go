@@ -98,7 +98,8 @@ type Config struct {
 	// command is waiting. At most half of ElectionTimeout is used.
 	CommitDelay time.Duration
 	// SegmentBytes is the size of each write-ahead log file, of which there are
-	// at least two. The default is 64 MiB, and the range is 1 KiB to 1 GiB.
+	// at least two. The range is 1 KiB to 1 GiB. With 0, the files start at
+	// 512 KiB and double up to 64 MiB.
 	SegmentBytes int64
 	// Limits bounds the client sessions that deduplicate commands. The zero
 	// value selects DefaultLimits. Limits.Idle is in milliseconds, and

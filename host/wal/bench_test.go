@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -31,7 +32,8 @@ func benchmarkAppend(b *testing.B, size, appenders int) {
 		durable[i] = make(chan struct{}, 1)
 	}
 	var l *Log
-	l, err = Open(folder, Options{
+	var work diskWork
+	l, err = Open(countedFolder{folder, &work}, Options{
 		Persisted: func(group uint64, _ machine.Seq) { durable[group] <- struct{}{} },
 		Summarize: func(group uint64) { l.Replace(group, nil) },
 	})
@@ -53,6 +55,42 @@ func benchmarkAppend(b *testing.B, size, appenders int) {
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "records/s")
 	b.ReportMetric(float64(l.Stats().Syncs)/b.Elapsed().Seconds(), "syncs/s")
 	require.NoError(b, l.Close())
+	b.ReportMetric(float64(work.syncs.Load())/float64(b.N), "disk-syncs/op")
+	b.ReportMetric(float64(work.bytes.Load())/float64(b.N), "disk-B/op")
+}
+
+// diskWork counts all syncs of files, and the bytes written. Unlike Stats, it
+// includes the preparation of segments.
+type diskWork struct{ syncs, bytes atomic.Int64 }
+
+type countedFolder struct {
+	disk.Folder
+	work *diskWork
+}
+
+func (f countedFolder) Create(name string) (disk.File, error) {
+	file, err := f.Folder.Create(name)
+	return countedFile{file, f.work}, err
+}
+
+func (f countedFolder) Open(name string) (disk.File, error) {
+	file, err := f.Folder.Open(name)
+	return countedFile{file, f.work}, err
+}
+
+type countedFile struct {
+	disk.File
+	work *diskWork
+}
+
+func (f countedFile) WriteAt(b []byte, at int64) (int, error) {
+	f.work.bytes.Add(int64(len(b)))
+	return f.File.WriteAt(b, at)
+}
+
+func (f countedFile) Sync() error {
+	f.work.syncs.Add(1)
+	return f.File.Sync()
 }
 
 // BenchmarkEncode appends without using the disk.

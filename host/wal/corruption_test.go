@@ -73,6 +73,19 @@ var histories = map[string]func(n *node) [2][]string{
 		return [2][]string{n.fill(600, 3500, 1)}
 	},
 	"a new segment": func(n *node) [2][]string { return [2][]string{n.fill(3000, 3000, 700)} },
+	"segments that grow": func(n *node) [2][]string {
+		n.grow(1024, 4096)
+		return [2][]string{n.fill(300, 1000, 1000)}
+	},
+	"an outgrown segment that is used again": func(n *node) [2][]string {
+		n.grow(1024, 16<<10)
+		n.fill(300)
+		n.disk.Limit(n.disk.Used())
+		n.fill(1000)
+		n.log.Replace(1, texts("summary"))
+		synctest.Wait()
+		return [2][]string{append([]string{"summary"}, n.fill(350, 350)...)}
+	},
 	"an idle group in the oldest segment": func(n *node) [2][]string {
 		n.fill(3000, 1000)
 		n.log.Append(2, 1, texts("idle"))

@@ -56,6 +56,7 @@ type crashRun struct {
 	disk         *disktest.Disk
 	acked        int // the last record that was acknowledged or replayed
 	segmentBytes int64
+	firstBytes   int64 // from which the segments grow
 }
 
 // check returns the number of the last record, which must not precede acked.
@@ -74,11 +75,11 @@ func (r *crashRun) check(records []string, when string) (last int) {
 func (r *crashRun) process(fault func()) {
 	var left atomic.Int64
 	left.Store(1 + r.random.Int64N(2<<r.random.IntN(7)))
-	l, err := Open(hookedFolder{r.disk.Folder(), func() {
+	l, err := open(hookedFolder{r.disk.Folder(), func() {
 		if left.Add(-1) == 0 {
 			fault()
 		}
-	}}, Options{SegmentBytes: r.segmentBytes, Persisted: func(_ uint64, seq machine.Seq) { r.acked = int(seq) }})
+	}}, Options{SegmentBytes: r.segmentBytes, Persisted: func(_ uint64, seq machine.Seq) { r.acked = int(seq) }}, r.firstBytes)
 	defer r.disk.Kill()
 	if err != nil {
 		require.NotErrorAs(r.t, err, new(*DamageError))
@@ -126,11 +127,15 @@ func TestTheLogOpensAfterAFaultAtAnyOperation(t *testing.T) {
 	if sample.Full() {
 		runs = 1000
 	}
-	for seed := range runs {
+	for seed := range 2 * runs { // in the second half, the segments grow
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				d := disktest.New(seed)
 				r := &crashRun{t: t, random: rand.New(rand.NewPCG(seed, 0)), disk: d, segmentBytes: 4096 << (seed / 2 % 3)}
+				r.firstBytes = r.segmentBytes
+				if seed >= runs {
+					r.firstBytes = leastSegmentBytes
+				}
 				if seed%2 == 1 {
 					require.NoError(t, legacyLog().Write(d.Folder()))
 				}

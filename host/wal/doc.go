@@ -10,7 +10,8 @@
 // # Format
 //
 // The log is a sequence of segment files, which are zeroed before use and
-// recycled afterwards. A segment is a sequence of frames. Each frame is written
+// recycled afterwards. By default, the first ones are small: see
+// [Options.SegmentBytes]. A segment is a sequence of frames. Each frame is written
 // and synced as a whole, while the next one fills. It stores a checksum, its
 // own position, and the position up to which the log was durable when it was
 // written. An invalid frame below a later frame's durable position is therefore

@@ -15,7 +15,8 @@ import (
 // Options configures a log. Its callbacks may call any method of the log except
 // Close.
 type Options struct {
-	// SegmentBytes is the size of each segment file, by default 64 MiB. Larger
+	// SegmentBytes is the size of each segment file. With 0, the first segment
+	// has 512 KiB, and each further one twice as much, up to 64 MiB. Larger
 	// segments need fewer summaries but more disk space. Existing segments of
 	// another size are used until they are full.
 	SegmentBytes int64
@@ -81,11 +82,12 @@ func (o *Options) complete() error {
 // Log is a write-ahead log shared by several groups. It is safe for concurrent
 // use.
 type Log struct {
-	rt   *sched.Scheduler
-	o    Options
-	salt uint32
-	pool *pool
-	done chan struct{} // closed when the log's goroutine has ended
+	rt     *sched.Scheduler
+	o      Options
+	growth growth
+	salt   uint32
+	pool   *pool
+	done   chan struct{} // closed when the log's goroutine has ended
 
 	durable atomic.Uint64 // see Position
 

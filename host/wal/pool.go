@@ -38,10 +38,14 @@ type pool struct {
 	rt     *sched.Scheduler
 	folder disk.Folder
 	salt   uint32
-	size   int64  // Options.SegmentBytes
-	bytes  int64  // of a file
+	growth growth
+	bytes  int64  // of a file of the full size
 	short  func() // is called when no segment could be prepared
 	done   chan struct{}
+
+	// Only the pool's goroutine uses these.
+	next        int64 // the size of the next segment that is created
+	hasOutgrown bool  // the file outgrownName exists
 
 	mu      sync.Mutex
 	changed sched.Cond
@@ -55,14 +59,16 @@ type pool struct {
 	spares  []string
 }
 
-// newPool returns a pool whose next segment has the given number. names are
-// those in the directory.
-func newPool(folder disk.Folder, names []string, salt, number uint32, size int64) *pool {
-	p := &pool{rt: sched.Of(folder), folder: folder, salt: salt, size: size, number: number, done: make(chan struct{})}
+// newPool returns a pool whose next segment has the given number and the first
+// size. names are those in the directory.
+func newPool(folder disk.Folder, names []string, salt, number uint32, g growth) *pool {
+	p := &pool{rt: sched.Of(folder), folder: folder, salt: salt, growth: g, next: g.first, number: number, done: make(chan struct{})}
 	p.changed.L = &p.mu
-	_, _, p.bytes = layout(size)
+	_, _, p.bytes = layout(g.full)
 	for _, name := range names {
-		if strings.HasSuffix(name, spareSuffix) {
+		if name == outgrownName {
+			p.hasOutgrown = true
+		} else if strings.HasSuffix(name, spareSuffix) {
 			p.spares = append(p.spares, name)
 		}
 	}
@@ -147,6 +153,9 @@ func unlocked(mu *sync.Mutex, f func()) {
 func (p *pool) retire(s *segment, spare bool) (string, error) {
 	name := segmentName(s.number)
 	_ = s.file.Close() // nothing in it is needed
+	if p.growth.isSmall(s.nominal) {
+		return "", p.keepOutgrown(name)
+	}
 	if !spare || s.guard+s.size != p.bytes {
 		if err := p.folder.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return "", err
@@ -163,27 +172,44 @@ func (p *pool) retire(s *segment, spare bool) (string, error) {
 // prepare makes a segment, from the spare file if there is one. The segment
 // gets its name only when it is complete.
 func (p *pool) prepare(number uint32, spare string) (*segment, error) {
-	from := unfinished
-	file, err := p.reuse(spare)
-	if file != nil {
-		from = spare
-	} else if err == nil {
-		file, err = p.create()
-	}
+	file, from, size, err := p.obtain(spare)
 	if err != nil {
 		return nil, err
 	}
-	s := &segment{number: number, whole: file, file: file, size: p.bytes}
+	_, _, fileBytes := layout(size)
+	s := &segment{number: number, whole: file, file: file, size: fileBytes, nominal: size}
 	if err := p.name(s, from); err != nil {
 		_ = file.Close()
 		_ = p.folder.Remove(from) // the pool no longer knows it
 		return nil, err
 	}
+	p.next = p.growth.after(size)
+	p.dropOutgrown()
 	return s, nil
 }
 
+// obtain returns the file for the next segment, with its name and the segment's
+// size: the spare, or else a new file, or else the outgrown one.
+func (p *pool) obtain(spare string) (file disk.File, name string, size int64, err error) {
+	file, err = p.reuse(spare)
+	if file != nil || err != nil {
+		return file, spare, p.growth.full, err
+	}
+	file, err = p.create()
+	if err == nil || !p.hasOutgrown {
+		return file, unfinished, p.next, err
+	}
+	file, size, reuseErr := p.reuseOutgrown()
+	if reuseErr != nil {
+		p.dropOutgrown() // its space may be enough for the next try
+		return nil, "", 0, errors.Join(err, reuseErr)
+	}
+	p.hasOutgrown = false
+	return file, outgrownName, size, nil
+}
+
 func (p *pool) name(s *segment, from string) error {
-	if err := s.format(p.salt, p.size); err != nil {
+	if err := s.format(p.salt, s.nominal); err != nil {
 		return err
 	}
 	if err := p.folder.Rename(from, segmentName(s.number)); err != nil {
@@ -232,20 +258,21 @@ func (p *pool) create() (disk.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	zeros := make([]byte, min(zeroBytes, p.bytes))
-	for at := int64(0); at < p.bytes && err == nil; at += int64(len(zeros)) {
+	_, _, fileBytes := layout(p.next)
+	zeros := make([]byte, min(zeroBytes, fileBytes))
+	for at := int64(0); at < fileBytes && err == nil; at += int64(len(zeros)) {
 		if p.isClosing() {
 			err = ErrClosed
 			break
 		}
-		if _, err = file.WriteAt(zeros[:min(int64(len(zeros)), p.bytes-at)], at); err == nil {
+		if _, err = file.WriteAt(zeros[:min(int64(len(zeros)), fileBytes-at)], at); err == nil {
 			err = file.Sync()
 		}
 	}
 	if err != nil {
 		_ = file.Close()
 		_ = p.folder.Remove(unfinished) // it is removed before the next try too
-		return nil, fmt.Errorf("prepare a file of %d bytes: %w", p.bytes, err)
+		return nil, fmt.Errorf("prepare a file of %d bytes: %w", fileBytes, err)
 	}
 	return file, nil
 }

@@ -11,7 +11,7 @@ import (
 
 func TestASpareThatCannotBeReusedIsRemoved(t *testing.T) {
 	d := disktest.New(1)
-	p := newPool(d.Folder(), nil, 1, 1, leastSegmentBytes)
+	p := newPool(d.Folder(), nil, 1, 1, growth{leastSegmentBytes, leastSegmentBytes})
 	s, err := p.prepare(1, "")
 	require.NoError(t, err)
 	spare, err := p.retire(s, true)

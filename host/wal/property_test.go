@@ -65,6 +65,7 @@ type laboratory struct {
 	groups  map[uint64]*promise
 	failed  error
 	written int
+	growth  growth
 	seen    map[string]int
 }
 
@@ -72,8 +73,8 @@ var laboratoryGroups = []uint64{1, 2, 300}
 
 func (b *laboratory) open() {
 	b.failed = nil
-	log, err := Open(b.disk.Folder(), Options{
-		SegmentBytes: 2048,
+	log, err := open(b.disk.Folder(), Options{
+		SegmentBytes: b.growth.full,
 		Persisted: func(group uint64, seq machine.Seq) {
 			if b.failed != nil {
 				b.Errorf("group %d: batch %d was acknowledged after the log had failed", group, seq)
@@ -81,7 +82,7 @@ func (b *laboratory) open() {
 			b.groups[group].persisted(seq)
 		},
 		Failed: func(err error) { b.failed = err },
-	})
+	}, b.growth.first)
 	if err != nil {
 		b.Fatalf("open: %v", err)
 	}
@@ -220,6 +221,7 @@ func TestWhatACrashKeeps(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		rapid.Check(struct{ rapid.TB }{t}, func(t *rapid.T) {
 			b := &laboratory{T: t, disk: disktest.New(rapid.Uint64().Draw(t, "seed")), groups: map[uint64]*promise{}, seen: seen}
+			b.growth = rapid.SampledFrom([]growth{{2048, 2048}, {1024, 8192}}).Draw(t, "growth")
 			for _, group := range laboratoryGroups {
 				b.groups[group] = &promise{bases: []base{{}}}
 			}

@@ -1,6 +1,7 @@
 package wal
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -18,6 +19,11 @@ import (
 // with a DamageError. It streams the log, and needs no free disk space unless
 // the log is new.
 func Open(folder disk.Folder, o Options) (*Log, error) {
+	return open(folder, o, cmp.Or(o.SegmentBytes, firstSegmentBytes))
+}
+
+// open is Open for a log whose segments grow from the size first.
+func open(folder disk.Folder, o Options, first int64) (*Log, error) {
 	if err := o.complete(); err != nil {
 		return nil, err
 	}
@@ -27,6 +33,7 @@ func Open(folder disk.Folder, o Options) (*Log, error) {
 	}
 	l := &Log{rt: sched.Of(folder), o: o, done: make(chan struct{}), groups: map[uint64]*group{}, partBytes: partBytes, pages: make([]byte, stageBytes)}
 	l.wake.L = &l.mu
+	l.growth = growth{first, o.SegmentBytes}
 	if err := l.load(folder, names); err != nil {
 		l.closeFiles()
 		return nil, err
@@ -83,7 +90,9 @@ func (l *Log) load(folder disk.Folder, names []string) error {
 	l.end, l.synced = c.end, c.end
 	l.adopt(r)
 	l.stats.Recovery, l.stats.Corrupt, l.stats.Truncated = strings.Join(c.notes, "; "), c.corrupt, c.truncated
-	l.pool = newPool(folder, names, l.salt, l.segments[len(l.segments)-1].number+1, l.o.SegmentBytes)
+	newest := l.segments[len(l.segments)-1]
+	l.pool = newPool(folder, names, l.salt, newest.number+1, l.growth)
+	l.pool.next = l.growth.after(newest.nominal)
 	// Segments that were prepared and not written are the next ones.
 	used := int(l.end.segment()-l.segments[0].number) + 1
 	l.pool.ready = slices.Clone(l.segments[used:])
@@ -144,7 +153,7 @@ func (l *Log) create(folder disk.Folder, names []string) error {
 	var salt [4]byte
 	l.rt.Read(salt[:])
 	l.salt = binary.LittleEndian.Uint32(salt[:])
-	l.pool = newPool(folder, names, l.salt, 1, l.o.SegmentBytes)
+	l.pool = newPool(folder, names, l.salt, 1, l.growth)
 	first, err := l.pool.prepare(1, "")
 	if err != nil {
 		return fmt.Errorf("wal: begin the log: %w", err)

@@ -86,7 +86,7 @@ func (l *Log) Reclaimable(id uint64) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	g := l.groups[id]
-	return g != nil && g.home != nil && g.pending == 0 && l.segments[len(l.segments)-1].number-g.home.number > l.summarySegments()
+	return g != nil && g.home != nil && g.pending == 0 && l.behind(g.home) > l.summarySegments()
 }
 
 // summarySegments returns how many segments twice the last summaries fill.

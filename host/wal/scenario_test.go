@@ -31,6 +31,8 @@ type node struct {
 	// segmentBytes is 4096 if it is 0. The stage holds a whole segment of that
 	// size.
 	segmentBytes int64
+	// firstBytes, unless it is 0, is the size from which the segments grow.
+	firstBytes int64
 }
 
 // scenario runs a test in a bubble, in which synctest.Wait waits until
@@ -55,7 +57,8 @@ func (n *node) options() Options {
 
 func (n *node) start() {
 	n.seq, n.acked, n.failed = 0, 0, nil
-	log, err := Open(n.disk.Folder(), n.options())
+	o := n.options()
+	log, err := open(n.disk.Folder(), o, cmp.Or(n.firstBytes, o.SegmentBytes))
 	require.NoError(n.t, err)
 	n.log = log
 }

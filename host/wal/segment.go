@@ -16,7 +16,7 @@ import (
 //
 //	magic 8 | version 4 | number 4 | salt 4 | size 8 | checksum 4
 //
-// where size is the Options.SegmentBytes from which layout derives the rest:
+// where size is the segment's own size, from which layout derives the rest:
 //
 //	header, one page | stage | slot | slot | header again, one sector | frames
 //
@@ -56,6 +56,8 @@ type segment struct {
 	// whole is the file. file and size are its part from the guard on.
 	whole, file disk.File
 	size        int64
+	// nominal is the size in the header. A large frame can make the file longer.
+	nominal int64
 	// guard and slotBytes are those of layout, and 0 in a legacy segment.
 	guard, slotBytes int64
 	// header is the encoded header, except in a legacy segment.
@@ -169,6 +171,7 @@ func readSegmentHeader(s *segment) (salt uint32, err error) {
 		return 0, &DamageError{name, 12, fmt.Sprintf("the header is that of segment %d, expected %d: was the file renamed?", n, s.number)}
 	}
 	salt, size := binary.LittleEndian.Uint32(b[16:]), int64(binary.LittleEndian.Uint64(b[20:]))
+	s.nominal = size
 	_, guard, fileBytes := layout(size)
 	if v == legacyVersion {
 		fileBytes = size

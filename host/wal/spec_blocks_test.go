@@ -50,7 +50,7 @@ type blockFile struct {
 // newBlockFile also returns the blocks of a new segment.
 func newBlockFile(t *testing.T, sizes []string) (*blockFile, blocks) {
 	d := disktest.New(1)
-	_, err := newPool(d.Folder(), nil, specSalt, 1, specSegmentBytes).prepare(1, "")
+	_, err := newPool(d.Folder(), nil, specSalt, 1, growth{specSegmentBytes, specSegmentBytes}).prepare(1, "")
 	require.NoError(t, err)
 	image, err := corrupt.Read(d.Folder())
 	require.NoError(t, err)

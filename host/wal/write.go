@@ -291,8 +291,8 @@ func (l *Log) summarize() {
 			continue
 		}
 		recent := g.summarizedAt > 0 && l.stats.Bytes-g.summarizedAt < least
-		due := last.number-g.home.number >= keep && !recent
-		if due || short && g.home == l.segments[0] && g.home != last {
+		due := l.behind(g.home) >= keep && !recent
+		if due || short && l.isOldest(g.home) && g.home != last {
 			asked = append(asked, g.id)
 		}
 	}
