@@ -22,6 +22,10 @@ const (
 // between two log messages of one kind.
 const warningPeriod = 30 * time.Second
 
+// startGrace is how long a member that has just started waits for its seeds
+// without a log message. They may start a little later.
+const startGrace = 15 * time.Second
+
 // warning is the last error of a kind.
 type warning struct {
 	err        error
@@ -33,6 +37,9 @@ func (n *Node) warn(kind warningKind, err error) {
 	w := &n.warnings[kind]
 	w.count++
 	w.err, w.at = err, n.rt.Now()
+	if (kind == unresolved || kind == unjoined) && w.at.Sub(n.started) < startGrace {
+		return
+	}
 	if w.at.Sub(w.logged) >= warningPeriod {
 		w.logged = w.at
 		n.config.Logger.Warn("gossip: " + err.Error())

@@ -43,12 +43,12 @@ func (t *Transport) welcome(raw net.Conn) {
 	raw.SetDeadline(t.rt.Now().Add(handshakeTimeout)) //nolint:errcheck // reading fails too then
 	conn, isNode, err := t.config.TLS.server(raw)
 	if err != nil {
-		t.refusals.report(t.config.Logger, host, 0, err)
+		t.handshakeFailed(host, err)
 		return
 	}
 	theirs, err := readHello(conn)
 	if err != nil {
-		t.refusals.report(t.config.Logger, host, 0, err)
+		t.handshakeFailed(host, err)
 		return
 	}
 	version, refused := t.judge(conn, theirs, isNode)
@@ -81,6 +81,16 @@ func (t *Transport) welcome(raw net.Conn) {
 	if theirs.purpose == forMessages && t.rt.Since(began) < t.config.KeepAlive {
 		t.config.Refused(theirs.from, theirs.address)
 	}
+}
+
+// handshakeFailed logs why an accepted connection has brought no hello. A node
+// that shuts down ends its handshakes at any point, and so does a health check.
+func (t *Transport) handshakeFailed(host string, err error) {
+	if hungUp(err) {
+		t.config.Logger.Debug("transport: a connection ended during its handshake", "from", host, "error", err)
+		return
+	}
+	t.refusals.report(t.config.Logger, host, 0, err)
 }
 
 // maxClients bounds the connections of one kind that [Handler.Serve] has at a

@@ -31,6 +31,7 @@ func Dial(ctx context.Context, network Network, address, cluster, kind string, t
 	conn, _, err := greet(ctx, raw, tls, &hello{versions: ours, purpose: forClient, cluster: cluster, kind: kind})
 	if err != nil {
 		raw.Close() // it is not used
+		err = explainHangUp(ctx, network, address, tls.forDialed(raw), err)
 		return nil, fmt.Errorf("transport: connecting to %s: %w", address, err)
 	}
 	return conn, nil
@@ -64,8 +65,8 @@ func exchange(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Con
 		return nil, nil, err
 	}
 	theirs, err := readHello(conn)
-	if errors.Is(err, io.EOF) && tls == nil {
-		err = fmt.Errorf("the other end closed the connection; it may expect TLS: %w", err)
+	if errors.Is(err, io.EOF) {
+		err = fmt.Errorf("the other end closed the connection: %w", err)
 	}
 	if err != nil {
 		return nil, nil, err

@@ -22,6 +22,10 @@
 // Each connection starts with a handshake that checks the cluster name, the
 // protocol version and both node IDs. A mismatch causes a [RefusedError].
 //
+// A peer that hangs up or does not respond may be starting or shutting down. It
+// causes a warning in the log after 15 to 30 s, or when it has lost three
+// connections in a row within a minute each. Other failures cause one at once.
+//
 // With a [Directory], the set of nodes can change. A node advertises its
 // address when it connects, so even a peer that does not know it can respond.
 //

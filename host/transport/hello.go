@@ -66,7 +66,7 @@ const (
 	maxName  = 1024
 )
 
-var errNotTenet = errors.New("the other end does not speak this protocol, or expects TLS")
+var errNotTenet = errors.New("the other end does not speak this protocol")
 
 // write writes magic, length, fields and CRC-32C in one call.
 func (h *hello) write(w io.Writer) error {
@@ -97,6 +97,9 @@ func readHello(r io.Reader) (*hello, error) {
 	var head [len(magic) + 2]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
 		return nil, err
+	}
+	if isTLSRecord(head[:]) {
+		return nil, errUsesTLS
 	}
 	if string(head[:len(magic)]) != magic {
 		return nil, errNotTenet

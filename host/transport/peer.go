@@ -43,13 +43,13 @@ type peer struct {
 	// inboundUp is true while the peer's connection for messages is open.
 	inboundUp atomic.Bool
 
-	mu       sync.Mutex
-	folder   [16]byte // of the process at the other end of open connections
-	live     int
-	reached  string // the address of the last connection, until Config.Stopped is called
-	stats    PeerStats
-	reported map[string]bool // what went wrong since the last success, by kind
-	random   *rand.Rand
+	mu      sync.Mutex
+	folder  [16]byte // of the process at the other end of open connections
+	live    int
+	reached string // the address of the last connection, until Config.Stopped is called
+	stats   PeerStats
+	outage  outage
+	random  *rand.Rand
 }
 
 // PeerStats describes the connection to one peer.
@@ -80,7 +80,6 @@ func newPeer(t *Transport, id machine.NodeID, address string) *peer {
 		parts:    newPartQueue(t.rt, t.config.QueueBytes, t.config.Logger),
 		express:  newQueue(t.rt, t.expressLimit()),
 		stats:    PeerStats{Since: t.rt.Now()},
-		reported: map[string]bool{},
 		random:   rand.New(rand.NewPCG(seed, uint64(t.config.Self)<<32|uint64(id))),
 	}
 	p.senders[forMessages].from, p.senders[forParts].from, p.senders[forExpress].from = p.messages, p.parts, p.express
@@ -179,7 +178,7 @@ func (p *peer) connect(why purpose, from source, address string) error {
 	defer cancel()
 	if address == "" {
 		from.discard()
-		return errors.New("its address is not known")
+		return noResponse{errors.New("its address is not known")}
 	}
 	raw, err := p.t.config.Network.Dial(ctx, address)
 	if err != nil {
@@ -187,20 +186,24 @@ func (p *peer) connect(why purpose, from source, address string) error {
 		if why == forMessages && connectionRefused(err) && p.vacated(address) {
 			p.t.config.Stopped(p.id)
 		}
-		return err
+		return noResponse{err}
 	}
 	p.t.open(raw)
 	defer p.t.forget(raw)
 	conn, answer, err := p.greet(ctx, raw, why)
 	if err != nil {
 		from.discard()
-		return err
+		if errors.Is(err, context.DeadlineExceeded) {
+			return noResponse{err}
+		}
+		return explainHangUp(ctx, p.t.config.Network, address, p.t.config.TLS.forDialed(raw), err)
 	}
 	if refused := p.meet(answer.folder); refused != nil {
 		from.discard()
 		return refused
 	}
 	defer p.leave()
+	p.endOutage(why)
 	handle := func([]byte) error { return errAnswered }
 	idled, intervals := false, 0
 	idle := func() bool {
@@ -324,7 +327,6 @@ func (p *peer) connected(address string, version uint16) {
 	defer p.mu.Unlock()
 	p.stats.Connected, p.stats.Since, p.stats.Version = true, p.t.rt.Now(), version
 	p.reached = address
-	clear(p.reported)
 	p.t.config.Logger.Info("transport: connected", "node", p.id, "address", address, "version", version)
 }
 
@@ -340,24 +342,20 @@ func (p *peer) vacated(address string) bool {
 	return true
 }
 
-// failed records why there is no connection. Of each kind of error, only the
-// first is logged until there is a connection again.
+// failed records and logs why there is no connection.
 func (p *peer) failed(why purpose, err error) {
+	orderly := hungUp(err)
+	if silent := (noResponse{}); errors.As(err, &silent) {
+		orderly, err = true, silent.cause
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.stats.LastError = err
 	if why == forMessages && p.stats.Connected {
+		p.outage.countLoss(p.t.rt.Since(p.stats.Since))
 		p.stats.Connected, p.stats.Since = false, p.t.rt.Now()
 	}
-	kind := "unreachable"
-	var refused *RefusedError
-	if errors.As(err, &refused) {
-		kind = refused.Reason.Error()
-	}
-	if !p.reported[kind] && p.kept.Load() {
-		p.reported[kind] = true
-		p.t.config.Logger.Warn("transport: connection failed, retrying", "node", p.id, "address", p.where(), "error", err)
-	}
+	p.logFailure(why, err, orderly)
 }
 
 // tooLong reports a message that no peer would accept.

@@ -26,7 +26,7 @@ type Host struct {
 var (
 	ErrNoSuchHost = errors.New("no such host")
 	ErrRefused    = error(syscall.ECONNREFUSED)
-	ErrReset      = errors.New("connection reset by peer")
+	ErrReset      = error(syscall.ECONNRESET)
 	ErrInUse      = errors.New("address already in use")
 )
 

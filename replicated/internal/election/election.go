@@ -64,7 +64,8 @@ func (s *Starter) PeerStopped(id machine.NodeID) {
 		return
 	}
 	s.rt.Reach(markFailOver)
-	s.config.Logger.Warn("the leader refuses connections, so the election timeout is skipped",
+	// The leader may have shut down in order. The transport warns if it stays away.
+	s.config.Logger.Info("the leader refuses connections, so the election timeout is skipped",
 		"group", s.config.Group, "leader", id)
 	// Learners and witnesses forget the leader too, although they do not campaign.
 	s.fire(s.config.LeaderTimer, id, v.Term)
