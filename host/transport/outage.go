@@ -91,7 +91,7 @@ func (p *peer) logFailure(why purpose, err error, orderly bool) {
 	case !orderly:
 		p.warnOnce(kindOf(err), "transport: connection failed, retrying", "error", err)
 	case lasted >= outageGrace:
-		p.warnOnce(unreachable, "transport: connection failed, retrying", "for", lasted.Round(time.Second), "error", err)
+		p.warnOnce(unreachable, "transport: connection failed, retrying", "for", lasted-lasted%time.Second, "error", err)
 	case why == forMessages && o.brief >= maxBrief:
 		p.warnOnce("brief", "transport: connection lost repeatedly, retrying", "times", o.brief, "error", err)
 	case first && why == forMessages:
