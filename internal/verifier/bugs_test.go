@@ -89,7 +89,7 @@ func inject(t *testing.T, core string, e proofpatches.Expectation, cache *symbol
 }
 
 func TestCounterexampleIsReplayed(t *testing.T) {
-	patch := filepath.Join(root(t), "paxos", "testdata", "proof", "a-vote-is-sent-before-it-is-durable.Patch")
+	patch := filepath.Join(root(t), "paxos", "testdata", "proof", "a-vote-is-sent-before-it-is-durable.patch")
 	var out, complaint bytes.Buffer
 	code := run(t.Context(), []string{"-patch", patch, "-run", "acceptorSteps", "-case", "Accept:.*MaxRound", "./paxos"}, &out, &complaint)
 	require.Equal(t, notProved, code, &complaint)

@@ -111,7 +111,7 @@ func (c *catalog) races() (all []check) {
 	}
 	for _, dir := range c.modules {
 		one := check{
-			name: "race/" + dir, command: "go test -C " + dir + " -race -short -count=1 -timeout 0 -v ./...",
+			name: "race/" + dir, command: "go test -C " + dir + " -tags extended -race -short -count=1 -timeout 0 -v ./...",
 			expect: passed, inputs: c.testsBelow(dir),
 		}
 		if dir == "examples/transfer" {
@@ -276,7 +276,7 @@ func (c *catalog) longTests() (all []check) {
 	}
 	all = append(all, check{
 		name: "long/kv-pebble", expect: passed, inputs: []input{tests("kv/server/internal/pebblestore")},
-		command: fmt.Sprintf("TENET_FULL=1 go test -C kv/server -count=1 -v -timeout 0 ./internal/pebblestore -runs %d -seed $TENET_SEED", 400/c.shorten(20)),
+		command: fmt.Sprintf("TENET_FULL=1 go test -C kv/server -tags extended -count=1 -v -timeout 0 ./internal/pebblestore -runs %d -seed $TENET_SEED", 400/c.shorten(20)),
 	})
 	for _, sizes := range []string{"3,10,30", "3,100"} {
 		all = append(all, check{
@@ -407,7 +407,10 @@ func (c *catalog) otherSystems() (all []check) {
 // emulatedSystems runs the tests of the code that calls the operating system, on
 // other systems. Those tests race real threads and timers, so they are searches.
 func emulatedSystems() (all []check) {
-	inputs := []input{files(".ci/emulate"), tests("."), tests("host/disk"), tests("host/wal"), tests("host/transport")}
+	inputs := []input{files(".ci/emulate")}
+	for _, dir := range []string{".", "host/disk", "host/wal", "host/transport", "internal/loopback", "bft/group"} {
+		inputs = append(inputs, tests(dir))
+	}
 	for _, system := range []struct {
 		target string
 		needs  []string
@@ -417,7 +420,7 @@ func emulatedSystems() (all []check) {
 	} {
 		all = append(all, check{
 			name: "emulated/" + system.target, command: ".ci/emulate " + system.target,
-			expect: packagePassed, needs: system.needs, inputs: inputs,
+			expect: "the tests pass", needs: system.needs, inputs: inputs,
 		})
 	}
 	return all
@@ -426,5 +429,5 @@ func emulatedSystems() (all []check) {
 // installation compiles what gate/install resolves.
 func (c *catalog) installation() []check {
 	inputs := append(c.publishedCode(), files(".ci/install"))
-	return []check{{name: "install/modules", command: ".ci/install", expect: "installed from", inputs: inputs}}
+	return []check{{name: "install/modules", command: ".ci/install", expect: "installed from", inputs: inputs, needs: []string{needsCommitted}}}
 }

@@ -71,7 +71,7 @@ func (c *catalog) extendedTests() []check {
 func (c *catalog) nestedTests() (all []check) {
 	for _, dir := range c.modules {
 		if isPublished(dir) {
-			command := "go test -C " + dir + " -count=1 -timeout 0 ./..."
+			command := "go test -C " + dir + " -tags extended -count=1 -timeout 0 ./..."
 			all = append(all, check{name: "gate/nested/" + dir, command: command, expect: packagePassed, inputs: c.below(dir)})
 		}
 	}
@@ -171,9 +171,7 @@ func (c *catalog) upgrades() []check {
 
 // quickInstallation resolves the published modules as a user would.
 func (c *catalog) quickInstallation() check {
-	// The script installs HEAD, so its result says nothing about uncommitted changes.
-	const committed = `git diff --exit-code --stat HEAD -- '*go.mod' '*go.sum'`
-	one := check{name: "gate/install", command: committed + " && .ci/install -quick", expect: "resolved from"}
+	one := check{name: "gate/install", command: ".ci/install -quick", expect: "resolved from", needs: []string{needsCommitted}}
 	one.inputs = []input{files(".ci/install"), files("go.mod")}
 	for _, dir := range c.modules {
 		if isPublished(dir) {

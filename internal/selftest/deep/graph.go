@@ -54,8 +54,8 @@ func (g *graph) hashed(c *check) map[input]int {
 	if c.schedule != inTurn {
 		return g.closure(c)
 	}
-	// A model is the test of its spec, so all of its modules count.
-	return g.follow(g.declared(c), func(next input) bool { return next.kind == tlaKind })
+	// Other packages do not count. Data does, such as go.mod or a model's modules.
+	return g.follow(g.declared(c), func(next input) bool { return next.kind != codeKind && next != everything })
 }
 
 // follow returns the distance of each input that can be reached from the first

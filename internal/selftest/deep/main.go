@@ -85,8 +85,6 @@ func (o *options) main(ctx context.Context, out, notes io.Writer) (ok bool, err 
 		listInputs(out, d, planned)
 	case o.needs:
 		listMissing(ctx, out, planned)
-	case o.spare || o.changed != "": // a fast machine runs no more than -list and -needs announce
-		return o.run(ctx, out, d, planned)
 	default:
 		return o.run(ctx, out, d, chosen)
 	}

@@ -18,9 +18,12 @@ const (
 	// needsTLC stands for Java and the jar of TLC.
 	needsTLC = "tlc"
 	// needsLinux stands for Linux, whose loopback has all of 127.0.0.0/8.
-	needsLinux    = "Linux"
-	needsPostgres = "postgresql"
-	needsMariaDB  = "mariadb-server"
+	needsLinux = "Linux"
+	// needsCommitted is for a check that runs HEAD, whose result would say nothing
+	// about uncommitted changes.
+	needsCommitted = "committed changes"
+	needsPostgres  = "postgresql"
+	needsMariaDB   = "mariadb-server"
 )
 
 // programsOf has the Debian packages that are not named after a program in PATH.
@@ -42,7 +45,9 @@ func (c *check) canRunHere() bool {
 	return !slices.ContainsFunc(c.needs, func(need string) bool { return !isInstallable(need) && !has(need) })
 }
 
-func isInstallable(need string) bool { return !isVariable(need) && need != needsLinux }
+func isInstallable(need string) bool {
+	return !isVariable(need) && need != needsLinux && need != needsCommitted
+}
 
 // missing returns what the check needs and this machine lacks.
 func (c *check) missing(ctx context.Context) (all []string) {
@@ -61,6 +66,9 @@ func has(need string) bool {
 		return os.Getenv(need[1:]) != ""
 	case need == needsLinux:
 		return runtime.GOOS == "linux"
+	case need == needsCommitted:
+		changes, err := git(context.Background(), "--no-optional-locks", "status", "--porcelain", "--", "*.go", "*go.mod", "*go.sum")
+		return err == nil && changes == ""
 	}
 	for _, program := range programsOf[need] {
 		installed, _ := filepath.Glob(program) // the patterns are valid

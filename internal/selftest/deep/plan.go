@@ -40,14 +40,39 @@ func (d *tier) spare(checks []check, changed []string) []check {
 		}
 		return c.schedule != deterministic || d.due(c, shortLength)
 	})
-	// A search that has run since the change has had its turn.
-	near := d.affected(keep(useful, func(c *check) bool { return d.state(c) != isSearched }), changed)
+	touched := touchedBy(changed)
+	near := d.affected(keep(useful, func(c *check) bool { return !d.hasRunSince(c, touched) }), changed)
 	isNear := map[string]bool{}
 	for i := range near {
 		isNear[near[i].name] = true
 	}
 	others := keep(useful, func(c *check) bool { return !isNear[c.name] })
 	return append(near, d.oldestFirst(others)...)
+}
+
+// hasRunSince reports whether the result of a check is known to be later than a
+// change, because its hash covers that change.
+func (d *tier) hasRunSince(c *check, touched map[input]bool) bool {
+	if d.results[c.name].inputs != d.hashes[c.name] {
+		return false
+	}
+	for in := range d.hashed(c) {
+		if touched[in] {
+			return true
+		}
+	}
+	return false
+}
+
+// touchedBy returns the inputs that the files belong to.
+func touchedBy(changed []string) map[input]bool {
+	touched := map[input]bool{}
+	for _, file := range changed {
+		for _, in := range inputsOf(file) {
+			touched[in] = true
+		}
+	}
+	return touched
 }
 
 // remote is the distance of a check that depends on a file only because it
@@ -87,12 +112,7 @@ func (d *tier) affected(checks []check, changed []string) []check {
 // distances returns, for each check that depends on one of the files, the
 // distance of the nearest.
 func (d *tier) distances(checks []check, changed []string) map[string]int {
-	touched := map[input]bool{}
-	for _, file := range changed {
-		for _, in := range inputsOf(file) {
-			touched[in] = true
-		}
-	}
+	touched := touchedBy(changed)
 	nearest := map[string]int{}
 	// The members of a batch often have the same inputs.
 	closures := map[string]map[input]int{}
@@ -156,9 +176,9 @@ func (d *tier) duration(run []check) time.Duration {
 		seconds += d.seconds(&run[i])
 	}
 	// Without a hint, tenet mutants begins with all tests on the unchanged source.
-	// That time is not recorded by itself, but it is less than that of all members.
+	// That time is not recorded. The guess is a quarter of that of the whole batch.
 	if slices.ContainsFunc(run, func(c check) bool { return c.suspects != nil && c.hint.Test == "" }) {
-		seconds = max(seconds, d.batchSeconds[run[0].batch])
+		seconds += d.batchSeconds[run[0].batch] / 4
 	}
 	return time.Duration(seconds) * time.Second
 }

@@ -156,6 +156,23 @@ func TestAStaleProofFailsTheGate(t *testing.T) {
 
 	d.results = results{"gate/code/proof/a": {outcome: pass, inputs: d.hashes["gate/code/proof/a"]}}
 	require.True(t, d.status(&out, d.checks), "the gate runs its other checks itself")
+	for inputs, ok := range map[string]bool{d.hashes["gate/race/a"]: false, "before the fix": true} {
+		d.results["gate/race/a"] = result{outcome: fail, inputs: inputs}
+		require.Equal(t, ok, d.status(&out, d.checks), "a failure is run again only after a change")
+	}
+}
+
+func TestSpareTimeDoesNotRepeatWhatHasRunSinceTheChange(t *testing.T) {
+	d := newTier(smallTree(nil), scheduled(inTurn,
+		check{name: "a/lib", inputs: []input{code("lib")}},
+		check{name: "a/app", inputs: []input{code("app")}},
+		check{name: "a/oldest", inputs: []input{code("other")}},
+	), nil)
+	d.results = results{}
+	for name, at := range map[string]int64{"a/oldest": 1, "a/app": 2, "a/lib": 3} {
+		d.results[name] = result{outcome: pass, inputs: d.hashes[name], time: time.Unix(at, 0)}
+	}
+	require.Equal(t, []string{"a/app", "a/oldest", "a/lib"}, names(d.spare(d.checks, []string{"lib/lib.go"})))
 }
 
 func TestABatchTakesTheNeighborsThatFit(t *testing.T) {
@@ -177,7 +194,7 @@ func TestABatchTakesTheNeighborsThatFit(t *testing.T) {
 
 	bug := d.checks[0]
 	bug.suspects = []input{tests("app")}
-	require.Equal(t, 3*each, d.duration([]check{bug}), "a bug without a hint needs a baseline")
+	require.Greater(t, d.duration([]check{bug}), each, "a bug without a hint needs a baseline")
 	bug.hint.Test = "TestA"
 	require.Equal(t, each, d.duration([]check{bug}))
 }

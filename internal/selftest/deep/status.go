@@ -83,12 +83,13 @@ func (d *tier) due(c *check, l length) bool {
 func (d *tier) objection(c *check) string {
 	r, state := d.results[c.name], d.state(c)
 	switch {
+	case c.inGate() && !c.isProof && d.due(c, shortLength):
+		return "" // the gate is about to run it
 	case state == isFailed:
 		return fmt.Sprintf("%s failed at %s (%s): fix it, and run %s", c.name, r.commit, r.note, repeat(c.name, r.seed, r.length))
 	case c.isProof && state != isCurrent:
 		return fmt.Sprintf("the proof %s is stale: run %s, or .ci/run %s, and commit %s", c.name, repeat(c.name, 1, shortLength), c.kind(), resultsFile)
-	case state == isNew && !c.inGate() && c.schedule != search:
-		// The gate runs its own new checks, and a new search is first in line.
+	case state == isNew && c.schedule != search: // a new search is first in line for spare time
 		return fmt.Sprintf("%s has no result: run %s", c.name, repeat(c.name, 1, shortLength))
 	}
 	return ""

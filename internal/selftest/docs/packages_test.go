@@ -46,7 +46,7 @@ func TestPackagesNameTheirAudience(t *testing.T) {
 const testOnlyNotice = "This package exists only to test Tenet itself."
 
 func TestPackagesForOwnTestsAreDeprecated(t *testing.T) {
-	assert.Contains(t, read(t, ".ci/sections/lint.sh"), regexp.QuoteMeta(testOnlyNotice))
+	assert.Contains(t, read(t, ".ci/lint.sh"), regexp.QuoteMeta(testOnlyNotice))
 	const paragraph = "\n\nDeprecated: " + testOnlyNotice
 	for dir, text := range packageComments(t) {
 		forOwnTests := strings.Contains(firstSentence(text), "for Tenet's own tests")
