@@ -200,7 +200,11 @@ func TestRequestsToSeedsBackOff(t *testing.T) {
 		var requests atomic.Int32
 		go func() {
 			for conn, err := seed.Accept(); err == nil; conn, err = seed.Accept() {
-				requests.Add(1)
+				// After a hang-up, the transport probes for TLS. That is no request.
+				first := make([]byte, 1)
+				if _, err := conn.Read(first); err == nil && first[0] == 't' {
+					requests.Add(1)
+				}
 				conn.Close()
 			}
 		}()
