@@ -1,3 +1,5 @@
+//go:build extended
+
 package released
 
 import (
@@ -18,18 +20,31 @@ import (
 	"github.com/tenet-go/tenet/tla/smt"
 )
 
-// forEachArchive runs a test on the files of each release's archive of that name.
-func forEachArchive(t *testing.T, name string, test func(t *testing.T, dir string)) {
+// forEachReleaseWith runs a test for each release that has a file of that name.
+func forEachReleaseWith(t *testing.T, name string, test func(t *testing.T, release string)) {
 	files := must(filepath.Glob(filepath.Join("testdata", "*", name)))
 	require.NotEmpty(t, files)
 	for _, file := range files {
 		release := filepath.Base(filepath.Dir(file))
-		t.Run(release, func(t *testing.T) {
-			e := newEnv(t, release, fixture{})
-			e.unpack(file)
-			test(t, e.dir)
-		})
+		t.Run(release, func(t *testing.T) { test(t, release) })
 	}
+}
+
+// forEachArchive runs a test on the files of each release's archive of that name.
+func forEachArchive(t *testing.T, name string, test func(t *testing.T, dir string)) {
+	forEachReleaseWith(t, name, func(t *testing.T, release string) {
+		e := newEnv(t, release, fixture{})
+		e.unpack(e.path(name))
+		test(t, e.dir)
+	})
+}
+
+// Each mapping gives the history that it gave at its release.
+func TestHistoryMappings(t *testing.T) {
+	forEachReleaseWith(t, "mappings.txt", func(t *testing.T, release string) {
+		e := newEnv(t, release, fixture{})
+		require.Equal(t, e.read("histories.txt"), e.readMappings())
+	})
 }
 
 // Each saved certificate proves its obligation without a new search. Only those

@@ -1,5 +1,6 @@
 // Package released checks compatibility with the released commits 5532a5b,
-// 20c9781, d16ed477 and 81f45b62, for Tenet's own tests.
+// 20c9781, d16ed477, 81f45b62 and 234cdcbd, for Tenet's own tests. They need the
+// build tag extended.
 //
 // # Fixtures
 //
@@ -14,10 +15,14 @@
 // in the same way. The modules kv/server and replicated/hashicorp have fixtures
 // of their own, which their tests named TestReleasedData... open.
 //
+// The archives segments-*.zip have the write-ahead log of a single node in each
+// state that its files can be in. A release's mappings.txt is an input: it has
+// history mappings, and histories.txt has what the release made of them.
+//
 // This command writes a release's fixtures in all modules. It compiles the files
 // in testdata/writer with the code of that release:
 //
-//	go test ./internal/selftest/released -run TestWriteFixtures -write 81f45b62
+//	go test -tags extended ./internal/selftest/released -run TestWriteFixtures -write 234cdcbd
 //
 // The bytes differ between runs, because IDs, salts and timeouts are random.
 //
@@ -27,7 +32,9 @@
 // from the checkout, and upgrades clusters of processes one node at a time under
 // load. It also mixes members of detector/gossip. It runs only on request:
 //
-//	go test ./internal/selftest/released -run TestRollingUpgrade -upgrade -v
+//	go test -tags extended ./internal/selftest/released -run TestRollingUpgrade -upgrade -v
+//
+// With -run TestRollingUpgrade/./234cdcbd, it builds and runs only that release.
 //
 // Both commands need git and the released commits, which they export to the
 // directory tenet in os.UserCacheDir. Its subdirectory programs keeps the
@@ -38,5 +45,6 @@
 //
 // Add it to releases_test.go, to upgradeCases and to each TestReleasedData, and
 // give it a file in this package's testdata/writer. Services that need its API go
-// into a new file, which the older writers leave out.
+// into a new file, which the older writers leave out. Copy the last mappings.txt to
+// the release's directory, and add cases for what is new.
 package released

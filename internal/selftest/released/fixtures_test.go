@@ -1,3 +1,5 @@
+//go:build extended
+
 package released
 
 import (
@@ -41,6 +43,19 @@ func forEach(t *testing.T, prefix string, test func(*env)) {
 		}
 	}
 	require.True(t, found, "no fixture begins with %q", prefix)
+}
+
+// forEachDirectory runs a test in virtual time on a copy of the archive NAME.zip,
+// for each release that has one.
+func forEachDirectory(t *testing.T, name string, test func(*env)) {
+	forEachReleaseWith(t, name+".zip", func(t *testing.T, release string) {
+		synctest.Test(t, func(t *testing.T) {
+			e := newEnv(t, release, fixture{name: name})
+			e.unpack(e.path(name + ".zip"))
+			time.Sleep(time.Hour) // until after the fixture was written
+			test(e)
+		})
+	})
 }
 
 // Each fixture gives the transcript that it gave at its release. Those of

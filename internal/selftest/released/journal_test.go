@@ -1,3 +1,5 @@
+//go:build extended
+
 package released
 
 import (
@@ -19,7 +21,7 @@ type journal struct {
 }
 
 func (j *journal) Apply(_ uint64, command string) string {
-	if command == "padding" {
+	if strings.HasPrefix(command, "padding") {
 		return ""
 	}
 	j.text += command + ";"

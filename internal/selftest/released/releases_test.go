@@ -1,3 +1,5 @@
+//go:build extended
+
 package released
 
 import (
@@ -31,7 +33,7 @@ type writer struct {
 }
 
 var (
-	releases = []release{release20c9781, releaseD16ed477, release81f45b62}
+	releases = []release{release20c9781, releaseD16ed477, release81f45b62, release234cdcbd}
 
 	release20c9781 = release{
 		name: "20c9781", commit: "20c9781858779bb43e62259d94118f27bdbd3abb",
@@ -70,20 +72,38 @@ var (
 			{"replicated/hashicorp", "replicated/hashicorp", []string{"released_test.go", "testdata/writer/write_test.go"}},
 		},
 	}
+	release234cdcbd = release{
+		name: "234cdcbd", commit: "234cdcbd2e59878b875312c378690ed485ddf0b0",
+		fixtures: slices.Concat(fixtures, fixturesSinceD16ed477, fixturesSince81f45b62, fixturesSince234cdcbd),
+		writers: []writer{
+			{".", "internal/selftest/released", []string{
+				"transcript_test.go", "services_test.go", "services_d16ed477_test.go", "journal_test.go",
+				"services_81f45b62_test.go", "transactions_test.go", "services_234cdcbd_test.go", "mappings_test.go",
+				"testdata/writer/write_test.go", "testdata/writer/since_d16ed477_test.go",
+				"testdata/writer/since_81f45b62_test.go", "testdata/writer/since_234cdcbd_test.go",
+				"testdata/writer/segments_test.go", "testdata/writer/234cdcbd_test.go",
+			}},
+			{"kv/server", "kv/server", []string{
+				"released_test.go", "released_blob_test.go",
+				"testdata/writer/write_test.go", "testdata/writer/blob_test.go", "testdata/writer/schemes_test.go",
+			}},
+			{"replicated/hashicorp", "replicated/hashicorp", []string{"released_test.go", "testdata/writer/write_test.go"}},
+		},
+	}
 )
 
 var writeRelease = flag.String("write", "", "run TestWriteFixtures, which overwrites the fixtures of this `release`")
 
 func TestWriteFixtures(t *testing.T) {
 	if *writeRelease == "" {
-		t.Skip("run it with: go test ./internal/selftest/released -run TestWriteFixtures -write RELEASE")
+		t.Skip("run it with: go test -tags extended ./internal/selftest/released -run TestWriteFixtures -write RELEASE")
 	}
 	i := slices.IndexFunc(releases, func(r release) bool { return r.name == *writeRelease })
 	require.NotEqual(t, -1, i, "unknown release %q: add it to releases_test.go", *writeRelease)
 	old := releases[i].export(t)
 	for _, w := range releases[i].writers {
 		t.Run(filepath.Base(w.dir), func(t *testing.T) {
-			program := old.compile(t, w.module, "test", "-c", "-vet=off", "-overlay", w.overlay(t, old), modulePath+"/"+w.dir)
+			program := old.compile(t, w.module, "test", "-c", "-vet=off", "-tags=extended", "-overlay", w.overlay(t, old), modulePath+"/"+w.dir)
 			cmd := exec.Command(program.path, "-test.run=^TestWrite", "-test.v", "-test.timeout=5m")
 			cmd.Dir, cmd.Stdout, cmd.Stderr = filepath.Join(checkout.dir, w.dir), t.Output(), t.Output()
 			cmd.Env = append(cmd.Environ(), "TENET_RELEASE="+old.name, "TENET_RELEASE_TREE="+old.dir)

@@ -1,3 +1,5 @@
+//go:build extended
+
 package released
 
 // This file and transactions_test.go also run at the releases since 81f45b62.

@@ -1,3 +1,5 @@
+//go:build extended
+
 package released
 
 // This file and journal_test.go also run at the releases since d16ed477. They

@@ -1,3 +1,5 @@
+//go:build extended
+
 package released
 
 // See transcript_test.go: this file must use only the API of commit 20c9781.

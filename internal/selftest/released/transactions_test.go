@@ -1,3 +1,5 @@
+//go:build extended
+
 package released
 
 // See services_81f45b62_test.go: this file must use only the API of that commit.

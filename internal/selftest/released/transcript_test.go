@@ -1,3 +1,5 @@
+//go:build extended
+
 package released
 
 // This file and services_test.go also run at each release, when its fixtures

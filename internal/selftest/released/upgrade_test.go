@@ -1,3 +1,5 @@
+//go:build extended
+
 package released
 
 import (
@@ -42,23 +44,30 @@ var upgradeCases = []upgradeCase{
 	// because a client's first may have begun under the previous leader.
 	{"placed", releaseD16ed477, storeNode, upgradePlaced(5)},
 	{"placed", release81f45b62, storeNode, upgradePlaced(2)},
+	{"placed", release234cdcbd, storeNode, upgradePlaced(2)},
 	{"tenet-kv", release20c9781, tenetKV, migrateServer},
 	{"tenet-kv", releaseD16ed477, tenetKV, upgradeServer},
 	{"tenet-kv", release81f45b62, tenetKV, upgradeNamedServer},
+	{"tenet-kv", release234cdcbd, tenetKV, upgradeNamedServer},
 	{"kv-raft", release20c9781, kvNode, upgradeKV("raft", replaceWithSnapshots)},
 	{"kv-raft", releaseD16ed477, kvNode, upgradeKV("raft", replaceWithSnapshots)},
 	{"kv-raft", release81f45b62, kvNode, upgradeKV("raft", replaceWithSnapshotsAndLogs)},
+	{"kv-raft", release234cdcbd, kvNode, upgradeKV("raft", replaceWithSnapshotsAndLogs)},
 	{"kv-multipaxos", release20c9781, kvNode, upgradeKV("multipaxos", replaceWithSnapshots)},
 	{"kv-multipaxos", releaseD16ed477, kvNode, upgradeKV("multipaxos", replaceWithSnapshots)},
 	{"kv-multipaxos", release81f45b62, kvNode, upgradeKV("multipaxos", replaceWithSnapshotsAndLogs)},
+	{"kv-multipaxos", release234cdcbd, kvNode, upgradeKV("multipaxos", replaceWithSnapshotsAndLogs)},
 	{"counters", release81f45b62, countersNode, upgradeCounters},
+	{"counters", release234cdcbd, countersNode, upgradeCounters},
 	{"gossip", release81f45b62, gossipMember, mixGossip("")},
+	{"gossip", release234cdcbd, gossipMember, mixGossip("")},
 	{"gossip-encrypted", release81f45b62, gossipMember, mixGossip("0123456789abcdef")},
+	{"gossip-encrypted", release234cdcbd, gossipMember, mixGossip("0123456789abcdef")},
 }
 
 func TestRollingUpgrade(t *testing.T) {
 	if !*upgrade {
-		t.Skip("run it with: go test ./internal/selftest/released -run TestRollingUpgrade -upgrade -v")
+		t.Skip("run it with: go test -tags extended ./internal/selftest/released -run TestRollingUpgrade -upgrade -v")
 	}
 	// The cases share the checkout's programs, which must outlive each of them.
 	dir := t.TempDir()
