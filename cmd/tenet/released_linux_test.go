@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"os"
 	"testing"
 
@@ -18,7 +19,10 @@ func (s *script) runLock(t *testing.T, args []string, r *commandResult) {
 		return
 	}
 	p := startLock(t, args[1:]...)
+	out, err := io.ReadAll(p.out)
+	require.NoError(t, err)
 	_ = p.Wait() // the exit code is the result
+	r.out = string(out)
 	r.code = p.ProcessState.ExitCode()
 	r.errs = p.errs.String()
 }
