@@ -2,7 +2,8 @@
 
 package released
 
-// These tests open what a node has stored so that it will not do harm later.
+// These tests open what a node has stored about other clusters, and what a
+// coordinator has stored about its branches.
 
 import (
 	"context"
@@ -56,6 +57,7 @@ func TestCoordinatorNotes(t *testing.T) {
 		for _, name := range []string{firstUnchanged, allUnchanged} {
 			require.Contains(e, all.describe(), name+", undecided: the second branch is aborted")
 		}
+		require.Contains(e, all.describe(), secondLost+", finished: the first branch is committed")
 		inDoubt := must(c.InDoubt(e.ctx()))
 		require.Len(e, inDoubt, 1)
 		require.Equal(e, coordinator.Damaged, inDoubt[0].State)
