@@ -11,7 +11,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/tenet-go/tenet"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -65,7 +65,7 @@ func newCaller() caller {
 }
 
 // call executes a call at the node with that address. An error matches
-// tenet.ErrNotApplied only if the call is known to have had no effect.
+// machine.ErrNotApplied only if the call is known to have had no effect.
 func (c caller) call(ctx context.Context, address string, request call) (int64, error) {
 	body, err := json.Marshal(request)
 	if err != nil {
@@ -77,11 +77,11 @@ func (c caller) call(ctx context.Context, address string, request call) (int64, 
 	switch {
 	case errors.As(err, &network) && network.Op == "dial":
 		// The transport never repeats a POST of which it has sent a part.
-		return 0, errors.Join(tenet.ErrNotApplied, err)
+		return 0, errors.Join(machine.ErrNotApplied, err)
 	case err != nil:
 		return 0, err
 	case r.NotApplied:
-		return 0, errors.Join(tenet.ErrNotApplied, errors.New(r.Error))
+		return 0, errors.Join(machine.ErrNotApplied, errors.New(r.Error))
 	case r.Error != "":
 		return 0, errors.New(r.Error)
 	}

@@ -11,6 +11,18 @@ import (
 	"github.com/tenet-go/tenet/internal/check/localhttp"
 )
 
+// Help describes the demo to its user.
+const Help = `Demo starts five nodes of the key-value store as real processes, with clients that
+read and write, and prints the URL of a page. There you can kill, pause and partition
+nodes, and replace their disks. The page shows whether the clients' history is
+linearizable.
+
+The demo listens only on loopback, and removes its files when it ends. It needs
+Linux or macOS. Press Ctrl-C to stop it.`
+
+// ListenUsage describes the flag --listen.
+const ListenUsage = "loopback `address` of the page (default a free port of 127.0.0.1)"
+
 // watchInterval is the time between two requests for a node's status.
 const watchInterval = 100 * time.Millisecond
 

@@ -1,5 +1,6 @@
-// Package demo is the command "tenet demo": a key-value store under load, and a
-// page on which a user breaks it and watches it recover.
+// Package demo is the command "tenet demo" and the program cmd/tenet/demo: a
+// key-value store under load, and a page on which a user breaks it and watches it
+// recover.
 //
 // Each node is a process of the running program, so its main function must begin
 // with a call of [Main]. The nodes use only the public API, and have no injected

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/tenet-go/tenet"
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/machine"
@@ -143,7 +142,7 @@ func (l *ledger) end(op *operation, result int64, err error, now time.Duration) 
 	switch {
 	case err == nil:
 		op.status = history.OK
-	case op.call.Kind != write || errors.Is(err, tenet.ErrNotApplied):
+	case op.call.Kind != write || errors.Is(err, machine.ErrNotApplied):
 		op.status = history.Fail
 	default:
 		op.status = history.Info // the write may take effect at any later time

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // script plays clients against a ledger, on a correct store.
@@ -112,7 +112,7 @@ func TestAReadMaySeeAWriteUnlessThatWasNotApplied(t *testing.T) {
 	}{
 		"open":        {nil, false},
 		"unknown":     {returning(0, errors.New("timeout")), false},
-		"not applied": {returning(0, tenet.ErrNotApplied), true},
+		"not applied": {returning(0, machine.ErrNotApplied), true},
 	} {
 		s := newScript()
 		s.onEachKey(true, c.outcome)

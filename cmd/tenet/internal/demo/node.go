@@ -9,10 +9,10 @@ import (
 	"net/http"
 	"os"
 
-	"github.com/tenet-go/tenet"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/check/localhttp"
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/monitor"
@@ -57,7 +57,10 @@ func runNode(ctx context.Context, c nodeConfig) error {
 	if err != nil {
 		return err
 	}
-	store, err := tenet.StartKV(ctx, tenet.Config{
+	// tenet.StartKV does the same, but its package imports every service, and the
+	// demo is the first thing that a newcomer compiles.
+	service := client.NewService()
+	node, err := replicated.Start(ctx, service, replicated.Config{
 		ID:      c.ID,
 		Dir:     c.Dir,
 		Listen:  c.Listen,
@@ -71,17 +74,18 @@ func runNode(ctx context.Context, c nodeConfig) error {
 	if err != nil {
 		return err
 	}
+	store := client.New(service.At(node))
 	mux := http.NewServeMux()
-	mux.Handle("GET /status", monitor.Handler(store.Node()))
-	mux.HandleFunc("POST /call", func(w http.ResponseWriter, r *http.Request) { serveCall(w, r, store) })
+	mux.Handle("GET /status", monitor.Handler(node))
+	mux.HandleFunc("POST /call", func(w http.ResponseWriter, r *http.Request) { serveCall(w, r, node, store) })
 
 	failed := make(chan error, 1)
 	go func() { failed <- localhttp.Serve(ctx, listener, mux) }()
 	select {
 	case err := <-failed:
 		return err
-	case <-store.Done():
-		return store.Err()
+	case <-node.Done():
+		return node.Err()
 	}
 }
 
@@ -103,7 +107,7 @@ func (n labeledNetwork) Dial(ctx context.Context, address string) (net.Conn, err
 	return conn, nil
 }
 
-func serveCall(w http.ResponseWriter, r *http.Request, store *tenet.KV) {
+func serveCall(w http.ResponseWriter, r *http.Request, node *replicated.Node, store *client.Store) {
 	var c call
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody)).Decode(&c); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
@@ -111,17 +115,17 @@ func serveCall(w http.ResponseWriter, r *http.Request, store *tenet.KV) {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), callTimeout)
 	defer cancel()
-	value, err := execute(ctx, store, c)
+	value, err := execute(ctx, node, store, c)
 	result := reply{Value: value}
 	if err != nil {
 		result.Error = err.Error()
-		result.NotApplied = errors.Is(err, tenet.ErrNotApplied)
+		result.NotApplied = errors.Is(err, machine.ErrNotApplied)
 	}
 	_ = json.NewEncoder(w).Encode(result) // without a reply, the outcome is unknown
 }
 
 // execute executes a call. A read returns the value, or 0 if the key is missing.
-func execute(ctx context.Context, store *tenet.KV, c call) (value int64, err error) {
+func execute(ctx context.Context, node *replicated.Node, store *client.Store, c call) (value int64, err error) {
 	numbers := kv.In[int64](store, "")
 	switch c.Kind {
 	case write:
@@ -135,9 +139,9 @@ func execute(ctx context.Context, store *tenet.KV, c call) (value int64, err err
 	case discard:
 		return 0, discardBefore(ctx, store, c.Key)
 	case removeMember:
-		return 0, store.Node().Remove(ctx, c.Member.ID)
+		return 0, node.Remove(ctx, c.Member.ID)
 	case addMember:
-		return 0, store.Node().Add(ctx, c.Member)
+		return 0, node.Add(ctx, c.Member)
 	}
 	return 0, fmt.Errorf("unknown call %q", c.Kind)
 }
@@ -150,7 +154,7 @@ func valueOf(entry kv.Entry[int64], err error) (int64, error) {
 }
 
 // discardBefore deletes the keys before a key, and the store's old revisions.
-func discardBefore(ctx context.Context, store *tenet.KV, key string) error {
+func discardBefore(ctx context.Context, store *client.Store, key string) error {
 	old := kv.Span{Key: keyName(0), End: key}
 	answer, err := store.Txn(ctx, kv.Txn{Then: []kv.Op{kv.Delete(old)}})
 	if err != nil {
