@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/explore/picture"
 	"github.com/tenet-go/tenet/explore/schedule"
 	"github.com/tenet-go/tenet/internal/check/feedback"
+	"github.com/tenet-go/tenet/internal/check/rundiagram"
 )
 
 // Options says how schedules are checked. The zero value is ready to use.
@@ -133,7 +133,7 @@ func Fuzz(f *testing.F, system *explore.System, options Options) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if v := Run(system, data, options); v != nil {
 			v = schedule.Shorten(system, options.Spec, v)
-			picture.Log(t, system, v)
+			rundiagram.Log(t, system, v)
 			t.Fatal(report(system, v, options))
 		}
 	})

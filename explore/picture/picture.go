@@ -1,9 +1,6 @@
 package picture
 
 import (
-	"flag"
-	"path/filepath"
-
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/internal/check/rundiagram"
 )
@@ -30,15 +27,5 @@ type TB interface {
 // never fails the test. A second call in one test replaces the page.
 func Log(t TB, system *explore.System, v *explore.Violation) {
 	t.Helper()
-	if v == nil {
-		return
-	}
-	file := filepath.Join(t.ArtifactDir(), "counterexample.html")
-	if err := WriteViolation(file, system, v); err != nil {
-		t.Logf("cannot write the picture: %v", err)
-	} else if kept := flag.Lookup("test.artifacts"); kept != nil && kept.Value.String() == "false" {
-		t.Logf("run go test with -artifacts to keep a picture of this counterexample")
-	} else {
-		t.Logf("picture: %s", file)
-	}
+	rundiagram.Log(t, system, v)
 }

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/explore/picture"
 	"github.com/tenet-go/tenet/explore/schedule"
+	"github.com/tenet-go/tenet/internal/check/rundiagram"
 )
 
 // Failure is an input that violates a property.
@@ -105,5 +105,5 @@ func (f *Failure) draw() (path string, err error) {
 	if err != nil {
 		return "", err
 	}
-	return file.Name(), errors.Join(file.Close(), picture.WriteViolation(file.Name(), f.System, f.Violation))
+	return file.Name(), errors.Join(file.Close(), rundiagram.OfViolation(f.System, f.Violation).WriteFile(file.Name()))
 }
