@@ -1,28 +1,34 @@
-package raft
+package raft_test
 
 import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/raft"
 )
 
 func TestAGrowingLogCopiesEachEntryAtMostTwiceOnAverage(t *testing.T) {
 	const entries = 50_000
-	var l log
-	copied := 0
-	fill := func(n int) {
+	var s raft.Storage
+	require.NoError(t, s.Add(raft.HardState{Term: 1}))
+	last := raft.Index(0)
+	// fill appends n entries, and returns how many entries the log has copied.
+	fill := func(n int) (copied int) {
 		for range n {
-			if len(l.entries) == cap(l.entries) {
-				copied += len(l.entries)
+			before := s.Entries()
+			require.NoError(t, s.Add(raft.Append{PrevIndex: last, Entries: []raft.Entry{{Term: 1}}}))
+			last++
+			// Entries shares the log's memory, so a copy shows as a new address.
+			if len(before) > 0 && &before[0] != &s.Entries()[0] {
+				copied += len(before)
 			}
-			l.add(Entry{Term: 1})
 		}
+		return copied
 	}
-	fill(entries)
-	require.LessOrEqual(t, copied, 2*entries)
+	require.LessOrEqual(t, fill(entries), 2*entries)
 
-	l.compact(entries)
-	copied = 0
-	fill(entries + entries/10)
-	require.Zero(t, copied, "the next snapshot may come a little later than the last one")
+	snapshot := raft.SnapshotMeta{Index: last, Term: 1, Size: 1}
+	require.NoError(t, s.Add(raft.Compact{Snapshot: snapshot, Base: last}))
+	require.Zero(t, fill(entries+entries/10), "the next snapshot may come a little later than the last one")
 }
