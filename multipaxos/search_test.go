@@ -1,9 +1,14 @@
+//go:build extended
+
 package multipaxos_test
 
 import (
+	"bytes"
 	"errors"
 	"flag"
 	"fmt"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,46 +22,19 @@ import (
 	"github.com/tenet-go/tenet/internal/selftest/audittest"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
-	"github.com/tenet-go/tenet/quorum"
 	"github.com/tenet-go/tenet/rsm/replog"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )
 
 // TestSimulations is short by default. The long version takes minutes:
 //
-//	go test ./multipaxos -run TestSimulations -walk.runs 5000 -v
+//	go test -tags extended ./multipaxos -run TestSimulations -walk.runs 5000 -v
 var (
 	walkRuns  = flag.Int("walk.runs", sample.Of(10), "how many runs TestSimulations has")
 	walkSeed  = flag.Uint64("walk.seed", 1, "the seed of the first run of TestSimulations")
 	leases    = flag.Bool("leases", false, "run the suite of package logtest with leases, too")
 	walkNodes = flag.Int("walk.nodes", 3, "how many nodes there are in TestSimulations")
 )
-
-func must[T any](v T, err error) T {
-	if err != nil {
-		panic(err)
-	}
-	return v
-}
-
-// small returns a configuration whose limits are reached with a few entries. phase2
-// nodes are a quorum of phase 2. Without nodes, it is that of a node that joins.
-func small(nodes, phase2 int) multipaxos.Config {
-	ids := make([]machine.NodeID, nodes)
-	for i := range ids {
-		ids[i] = machine.NodeID(i + 1)
-	}
-	c := multipaxos.Config{
-		MaxMessageBytes: 192, MaxInflightEntries: 16, MaxInflightBytes: 256,
-		MaxWaitingBytes: 256, ChunkBytes: 96, TrailingEntries: 4, ElectionTimeout: 200 * time.Millisecond,
-	}
-	if nodes == 0 {
-		c.Join = 1
-	} else {
-		c.Nodes = must(quorum.Flexible(nodes+1-phase2, phase2, ids...))
-	}
-	return c
-}
 
 func plain(c multipaxos.Config) (replog.Protocol, error) { return multipaxos.New(c) }
 
@@ -111,7 +89,7 @@ func TestMultiPaxosIsAReplicatedLog(t *testing.T) {
 
 func TestMultiPaxosWithLeasesIsAReplicatedLog(t *testing.T) {
 	if !*leases {
-		t.Skip("TestSimulations has a few runs with leases; for the whole suite: go test ./multipaxos -run WithLeases -leases")
+		t.Skip("TestSimulations has a few runs with leases; for the whole suite: go test -tags extended ./multipaxos -run WithLeases -leases")
 	}
 	logtest.Run(t, func(nodes int) (replog.Protocol, error) { return leased(small(nodes, nodes/2+1)) })
 }
@@ -168,4 +146,58 @@ func simulate(t *testing.T, w *logtest.Workload, change func(*explore.System)) *
 		t.Fatal(v)
 	}
 	return totals
+}
+
+var storageProperties = []explore.Property{
+	{Name: "memory is what storage will hold", Holds: memoryIsStorage},
+	{Name: "storage can be written anew", Holds: summarized},
+}
+
+// memoryIsStorage: what a node does rests on what its storage holds once all writes
+// have ended. Only a leader has entries that it has not written yet.
+func memoryIsStorage(w *explore.World) error {
+	for _, n := range w.Nodes {
+		if !n.Up() {
+			continue
+		}
+		durable := n.Durable.Clone().(*multipaxos.Storage)
+		for _, b := range n.Unsynced {
+			for _, r := range b.Records {
+				if err := durable.Add(r); err != nil {
+					return err
+				}
+			}
+		}
+		m := n.Innermost().(*multipaxos.Node)
+		written := m.Votes()
+		for i := range written {
+			if v := &written[i]; v.First+uint64(len(v.Entries)) > m.Written()+1 {
+				v.Entries = v.Entries[:m.Written()+1-v.First]
+			}
+		}
+		written = slices.DeleteFunc(written, func(v multipaxos.Votes) bool { return len(v.Entries) == 0 })
+		memory := []any{m.Promised(), m.Base(), m.Snapshot(), m.Incoming(), m.SnapshotRoster(), append([]multipaxos.Votes(nil), written...)}
+		storage := []any{durable.Promised(), durable.Base(), durable.Snapshot(), durable.Incoming(), durable.SnapshotRoster(), durable.Votes()}
+		if !reflect.DeepEqual(memory, storage) || durable.Chosen() > m.Chosen() {
+			return fmt.Errorf("node %d has %v, and its storage %v", n.ID, memory, storage)
+		}
+	}
+	return nil
+}
+
+// summarized: the few records that a host writes in the place of all others make
+// the same storage.
+func summarized(w *explore.World) error {
+	for _, n := range w.Nodes {
+		again := &multipaxos.Storage{}
+		for _, r := range n.Durable.(machine.Summarized).Records() {
+			if err := again.Add(r); err != nil {
+				return err
+			}
+		}
+		if !bytes.Equal(again.AppendTo(nil), n.Durable.AppendTo(nil)) {
+			return fmt.Errorf("node %d has %v, written anew %v", n.ID, n.Durable.(*multipaxos.Storage).Describe(), again.Describe())
+		}
+	}
+	return nil
 }

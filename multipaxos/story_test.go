@@ -11,9 +11,9 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/schedule"
+	"github.com/tenet-go/tenet/internal/check/protocols/multipaxosmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
-	"github.com/tenet-go/tenet/multipaxos/multipaxostest"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -99,7 +99,7 @@ func (s *story) begin(t *testing.T, d *datadriven.TestData) {
 	for i := range nodes {
 		all = append(all, machine.NodeID(i+1))
 	}
-	c := multipaxostest.Config{
+	c := multipaxosmodel.Config{
 		Nodes: nodes, Founders: founders, Phase1: founders + 1 - phase2, Phase2: phase2, MaxRound: 9, Heartbeats: true, LeaderTimeouts: true, QuorumTimeouts: true,
 		Commands: 3, Reads: 1, MaxReadRounds: 9, Snapshotting: all, Network: explore.Once, Crashes: 9,
 		Transferring: all, Lost: nodesOf(t, d, "lost"),
@@ -113,7 +113,7 @@ func (s *story) begin(t *testing.T, d *datadriven.TestData) {
 	}
 	s.unsafe = d.HasArg("unsafe")
 	var err error
-	s.system, err = multipaxostest.System(c)
+	s.system, err = multipaxosmodel.System(c)
 	require.NoError(t, err, d.Pos)
 	s.world, _ = s.system.Initial()
 }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/schedule"
+	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/paxos/paxostest"
 )
 
 // story runs a transcript. Its commands:
@@ -43,7 +43,7 @@ func (s *story) run(t *testing.T, d *datadriven.TestData) string {
 
 func (s *story) begin(t *testing.T, d *datadriven.TestData) {
 	t.Helper()
-	var c paxostest.Config
+	var c paxosmodel.Config
 	d.ScanArgs(t, "acceptors", &c.Acceptors)
 	d.ScanArgs(t, "proposers", &c.Proposers)
 	c.Clients = c.Proposers
@@ -55,7 +55,7 @@ func (s *story) begin(t *testing.T, d *datadriven.TestData) {
 		c.Losing = []machine.NodeID{machine.NodeID(acceptor)}
 	}
 	var err error
-	s.system, err = paxostest.System(c)
+	s.system, err = paxosmodel.System(c)
 	require.NoError(t, err, d.Pos)
 	s.world, _ = s.system.Initial()
 }

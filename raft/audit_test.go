@@ -5,14 +5,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/internal/selftest/audittest"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
-	"github.com/tenet-go/tenet/raft/rafttest"
 )
 
 func TestAuditDetectsDivergedHistories(t *testing.T) {
-	p, err := raft.New(raft.Config{Voters: rafttest.First(3), PreVote: true, CheckQuorum: true})
+	p, err := raft.New(raft.Config{Voters: raftmodel.First(3), PreVote: true, CheckQuorum: true})
 	require.NoError(t, err)
 	require.NoError(t, audittest.Log{
 		Protocol: p,

@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
-	"github.com/tenet-go/tenet/raft/rafttest"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -68,7 +68,7 @@ func (s *stage) changeUntil(t *testing.T, phase raft.Phase, members []replog.Mem
 	s.must(t, flush(1))
 	for steps := 0; s.phase(1) != phase; steps++ {
 		require.Less(t, steps, 1000)
-		step, err := s.oneOf(rafttest.First(len(s.nodes)))
+		step, err := s.oneOf(raftmodel.First(len(s.nodes)))
 		require.NoError(t, err)
 		if step == nil {
 			s.must(t, fire(1, raft.HeartbeatTimer))

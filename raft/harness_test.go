@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
-	"github.com/tenet-go/tenet/raft/rafttest"
 )
 
 // stage is a cluster in which a test decides which event happens next. After
@@ -46,11 +46,11 @@ type stageOptions struct {
 // newStage returns a stage whose nodes are down.
 func newStage(t *testing.T, o stageOptions) *stage {
 	t.Helper()
-	ids := rafttest.First(o.nodes)
+	ids := raftmodel.First(o.nodes)
 	first, voters := ids[:o.nodes-o.spare], o.nodes-o.spare-o.witnesses
 	s := &stage{
 		protocols: map[machine.NodeID]*raft.Protocol{}, told: map[machine.RequestID][]string{},
-		system: &explore.System{Properties: rafttest.Safety(first)}, ghost: rafttest.NewWatch(o.nodes, o.committed...),
+		system: &explore.System{Properties: raftmodel.Safety(first)}, ghost: raftmodel.NewWatch(o.nodes, o.committed...),
 	}
 	s.heal()
 	for _, id := range ids {
@@ -93,7 +93,7 @@ func start(t *testing.T, o stageOptions) *stage {
 // off the safety properties that compare nodes. The memory and the storage of
 // each node are still compared.
 func (s *stage) alone() *stage {
-	s.system.Properties = slices.DeleteFunc(s.system.Properties, func(p explore.Property) bool { return p.Name != rafttest.MemoryIsDisk })
+	s.system.Properties = slices.DeleteFunc(s.system.Properties, func(p explore.Property) bool { return p.Name != raftmodel.MemoryIsDisk })
 	return s
 }
 
@@ -258,7 +258,7 @@ func (s *stage) oneOf(ids []machine.NodeID) (*explore.Step, error) {
 func (s *stage) settle(t *testing.T, ids ...machine.NodeID) {
 	t.Helper()
 	if len(ids) == 0 {
-		ids = rafttest.First(len(s.nodes))
+		ids = raftmodel.First(len(s.nodes))
 	}
 	s.exchange(t, ids, func(*explore.Step) {})
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
-	"github.com/tenet-go/tenet/raft/rafttest"
 )
 
 // pass moves the clocks of some nodes.
@@ -127,7 +127,7 @@ func TestScenarioR38_OnlyCommitmentRenewsALease(t *testing.T) {
 }
 
 func TestImpossibleOptionsAreRefused(t *testing.T) {
-	one := rafttest.First(1)
+	one := raftmodel.First(1)
 	_, err := raft.NewLeased(raft.Config{Voters: one}, time.Second, -1)
 	require.ErrorContains(t, err, "the drift -1ns")
 	_, err = raft.NewLeased(raft.Config{Voters: one, Witnesses: one, Quiet: true}, time.Second, 0)
@@ -138,6 +138,6 @@ func TestImpossibleOptionsAreRefused(t *testing.T) {
 
 // A lease of 0 is the first step of enabling leases in a running cluster.
 func TestALeaseOfZeroIsValid(t *testing.T) {
-	_, err := raft.NewLeased(raft.Config{Voters: rafttest.First(3)}, 0, time.Second)
+	_, err := raft.NewLeased(raft.Config{Voters: raftmodel.First(3)}, 0, time.Second)
 	require.NoError(t, err)
 }

@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
-	"github.com/tenet-go/tenet/raft/rafttest"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -23,7 +23,7 @@ func TestAllMembersAreReplacedAtOnce(t *testing.T) {
 	require.Equal(t, raft.Leader, s.node(4).Role(), "no timer has fired")
 	require.Contains(t, s.told[changeID][0], "members changed")
 	s.requireMembers(t, replog.Voters(4, 5, 6))
-	for _, id := range rafttest.First(3) {
+	for _, id := range raftmodel.First(3) {
 		require.Empty(t, s.at(id).Timers)
 		s.restart(t, id)
 		require.True(t, s.node(id).Membership().Removed)
@@ -212,7 +212,7 @@ func TestScenarioR15_TheJointConfigurationOutlivesSnapshotAndRestart(t *testing.
 	s.changeUntil(t, raft.Joint, replog.Voters(1))
 	require.Equal(t, raft.Joint, s.phase(1), "it is not left before it is committed")
 	for s.node(1).Commit() < 3 {
-		step, err := s.oneOf(rafttest.First(3))
+		step, err := s.oneOf(raftmodel.First(3))
 		require.NoError(t, err)
 		require.NotNil(t, step)
 	}
@@ -285,7 +285,7 @@ func TestScenarioR35_ANodeVotesForACandidateThatItDoesNotKnow(t *testing.T) {
 }
 
 func TestScenarioR39_ACandidateTakesTheSnapshot(t *testing.T) {
-	s := start(t, stageOptions{nodes: 3, config: careful, disks: map[machine.NodeID][]machine.Record{3: rafttest.Disk(1, 0)}})
+	s := start(t, stageOptions{nodes: 3, config: careful, disks: map[machine.NodeID][]machine.Record{3: raftmodel.Disk(1, 0)}})
 	s.part(3)
 	s.elect(t, 1)
 	s.compact(t, 1)

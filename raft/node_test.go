@@ -6,9 +6,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
-	"github.com/tenet-go/tenet/raft/rafttest"
 )
 
 func receive(from machine.NodeID, m machine.Message) machine.Input {
@@ -87,7 +87,7 @@ func ways() map[string]func(t *testing.T) *raft.Node {
 		"follows 3":           {receive(3, raft.AppendRequest{Term: 1})},
 	})
 	nine := func(t *testing.T) *raft.Node {
-		return recovered(t, raft.Config{Voters: rafttest.First(9), PreVote: true}, &raft.Storage{})
+		return recovered(t, raft.Config{Voters: raftmodel.First(9), PreVote: true}, &raft.Storage{})
 	}
 	from("election of nine: ", nine, map[string][]machine.Input{"two": {fire, receive(7, yes)}, "three": {fire, receive(7, yes), receive(8, yes)}})
 	propose, another, flush := request(5, raft.Propose{Data: "a"}), request(6, raft.Propose{Data: "a"}), machine.Flush{}

@@ -8,10 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/raft/progress"
-	"github.com/tenet-go/tenet/raft/rafttest"
 )
 
 func TestPaper_5_3_LeadersAppendAndSendToAll(t *testing.T) {
@@ -173,11 +173,11 @@ func TestPaper_Figure7_AllLogsBecomeTheLeaders(t *testing.T) {
 		"f": {1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3},
 	} {
 		t.Run(name, func(t *testing.T) {
-			disk := func(terms []raft.Term) []machine.Record { return rafttest.Disk(7, raft.None, entriesOf(terms)...) }
+			disk := func(terms []raft.Term) []machine.Record { return raftmodel.Disk(7, raft.None, entriesOf(terms)...) }
 			s := start(t, stageOptions{nodes: 3, disks: map[machine.NodeID][]machine.Record{1: disk(leader), 2: disk(terms), 3: disk(leader)}})
 			s.elect(t, 1, 1, 3)
 			rejections := 0
-			s.exchange(t, rafttest.First(3), func(step *explore.Step) {
+			s.exchange(t, raftmodel.First(3), func(step *explore.Step) {
 				for _, m := range sent[raft.AppendResponse](step.Sends) {
 					if m.Rejected {
 						rejections++
@@ -212,11 +212,11 @@ func TestPaper_5_3_BackOffSkipsTerms(t *testing.T) {
 	for i := range other {
 		other[i] = raft.Term(max(1, i/80*2)) // 1, 2, 4, 6
 	}
-	disk := func(terms []raft.Term) []machine.Record { return rafttest.Disk(6, raft.None, entriesOf(terms)...) }
+	disk := func(terms []raft.Term) []machine.Record { return raftmodel.Disk(6, raft.None, entriesOf(terms)...) }
 	s := start(t, stageOptions{nodes: 3, disks: map[machine.NodeID][]machine.Record{1: disk(own), 2: disk(other), 3: disk(own)}})
 	s.elect(t, 1, 1, 3)
 	rejections := 0
-	s.exchange(t, rafttest.First(3), func(step *explore.Step) {
+	s.exchange(t, raftmodel.First(3), func(step *explore.Step) {
 		for _, m := range sent[raft.AppendResponse](step.Sends) {
 			if m.Rejected {
 				rejections++
@@ -349,7 +349,7 @@ func storageOf(t *testing.T, log string) *raft.Storage {
 	t.Helper()
 	entries := parseLog(t, log)
 	s := &raft.Storage{}
-	for _, r := range rafttest.Disk(entries[len(entries)-1].Term, raft.None, entries...) {
+	for _, r := range raftmodel.Disk(entries[len(entries)-1].Term, raft.None, entries...) {
 		require.NoError(t, s.Add(r))
 	}
 	return s

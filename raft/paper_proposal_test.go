@@ -7,9 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
-	"github.com/tenet-go/tenet/raft/rafttest"
 )
 
 func TestPaper_5_3_ProposalsAreForTheLeader(t *testing.T) {
@@ -88,7 +88,7 @@ func TestPaper_5_3_ProposalsAreNumbered(t *testing.T) {
 	want := []raft.Proposal{{Index: 2, Term: 1, ID: 10}, {Index: 3, Term: 1, ID: 11}, {Index: 4, Term: 1, ID: 12}}
 	require.Equal(t, want, s.node(1).Proposals())
 	var applied []raft.Proposal
-	s.exchange(t, rafttest.First(3), func(step *explore.Step) {
+	s.exchange(t, raftmodel.First(3), func(step *explore.Step) {
 		for _, a := range step.Applies {
 			applied = append(applied, a.Command.(raft.ApplyEntries).Requests...)
 		}

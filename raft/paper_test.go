@@ -9,9 +9,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
-	"github.com/tenet-go/tenet/raft/rafttest"
 )
 
 // The tests TestPaper_... have the names of the rules in Ongaro and Ousterhout,
@@ -40,7 +40,7 @@ func three(t *testing.T, term raft.Term, logs ...string) *stage {
 	t.Helper()
 	disks := map[machine.NodeID][]machine.Record{}
 	for i, log := range logs {
-		disks[machine.NodeID(i+1)] = rafttest.Disk(term, raft.None, parseLog(t, log)...)
+		disks[machine.NodeID(i+1)] = raftmodel.Disk(term, raft.None, parseLog(t, log)...)
 	}
 	return start(t, stageOptions{nodes: 3, disks: disks})
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
-	"github.com/tenet-go/tenet/raft/rafttest"
 )
 
 // story runs a transcript. Its commands:
@@ -71,7 +71,7 @@ func (s *story) run(t *testing.T, d *datadriven.TestData) string {
 	case "delay":
 		s.delayed = append(s.delayed, s.taken(matcher(t, d))...)
 	case "exchange":
-		ids := rafttest.First(len(s.nodes))
+		ids := raftmodel.First(len(s.nodes))
 		if d.HasArg("at") {
 			ids = nodes(t, d, "at")
 		}

@@ -10,9 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/twopcmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
-	"github.com/tenet-go/tenet/twopc/twopctest"
 )
 
 // story runs a transcript. Its commands:
@@ -52,7 +52,7 @@ func (s *story) run(t *testing.T, d *datadriven.TestData) string {
 
 func (s *story) begin(t *testing.T, d *datadriven.TestData, out *strings.Builder) {
 	t.Helper()
-	c := twopctest.Config{ReadOnly: d.HasArg("readonly"), Forget: d.HasArg("forget"), Repeat: d.HasArg("repeat"), Abort: d.HasArg("abort")}
+	c := twopcmodel.Config{ReadOnly: d.HasArg("readonly"), Forget: d.HasArg("forget"), Repeat: d.HasArg("repeat"), Abort: d.HasArg("abort")}
 	d.ScanArgs(t, "participants", &c.Participants)
 	d.MaybeScanArgs(t, "crashes", &c.Crashes)
 	if d.HasArg("once") {
@@ -64,7 +64,7 @@ func (s *story) begin(t *testing.T, d *datadriven.TestData, out *strings.Builder
 		}
 	}
 	var err error
-	s.system, err = twopctest.System(c)
+	s.system, err = twopcmodel.System(c)
 	require.NoError(t, err, d.Pos)
 	var steps []*explore.Step
 	s.world, steps = s.system.Initial()
@@ -126,7 +126,7 @@ func matches(t *testing.T, d *datadriven.TestData, e explore.Event) bool {
 	d.MaybeScanArgs(t, "client", &client)
 	command, again := strings.CutSuffix(d.Cmd, "-again")
 	if again {
-		client += twopctest.Repeating
+		client += twopcmodel.Repeating
 	}
 	return e.Kind == explore.Ask && int(e.Request.ID) == client && requests[command](e.Request.Op)
 }
@@ -238,7 +238,7 @@ func (s *story) state(out *strings.Builder) {
 			fmt.Fprintf(out, "  %s\n", line)
 		}
 	}
-	ghost := s.world.Ghost.(*twopctest.Ghost)
+	ghost := s.world.Ghost.(*twopcmodel.Ghost)
 	for i, a := range ghost.Applications {
 		fmt.Fprintf(out, "application at %d: locks of %v\n", i+1, a.Locks)
 	}

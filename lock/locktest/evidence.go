@@ -9,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/lockmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
 )
@@ -59,7 +60,7 @@ func exploredFlags(f *bounds.Flags) bounds.Build {
 	f.Crashes(&c.Crashes, nil)
 	f.Check(func(wrong *bounds.Problems) {
 		wrong.Require(c.Length > 2*c.Apart, "--apart %d: expected less than half of --length %d", c.Apart, c.Length)
-		wrong.Require(!c.crashesAndUnlocks(), "--unlocking: with --crashes, only client 1 may unlock, because it never crashes")
+		wrong.Require(!lockmodel.CrashesAndUnlocks(c), "--unlocking: with --crashes, only client 1 may unlock, because it never crashes")
 	})
 	return func() (*explore.System, error) {
 		c.TTL, c.Gets = uint64(*ttl), slices.Repeat([]int{*gets}, *clients)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/lockmodel"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -34,7 +35,7 @@ func planted() []evidence.Planted {
 				now, inside := machine.Reading(in)
 				if r, ok := inside.(machine.Receive); ok {
 					if m, ok := r.Message.(Told); ok {
-						m.At = clocks.measured(int(now / unit)) // and not when the command was sent
+						m.At = lockmodel.Measured(&clocks, int(now/lockmodel.Unit)) // and not when the command was sent
 						inside = machine.Receive{From: r.From, Message: m}
 					}
 				}

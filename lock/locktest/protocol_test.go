@@ -1,4 +1,4 @@
-package locktest
+package locktest_test
 
 import (
 	"testing"
@@ -8,39 +8,34 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
 	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/lock/locktest"
+	"github.com/tenet-go/tenet/machine"
 )
 
 func TestCodeRefinesSpec(t *testing.T) {
-	evidencetest.Refines(t, Evidence(),
-		ActionGet, ActionUse, ActionUnlock, ActionHandleTold, ActionHandleAsk, ActionHandleWrite, ActionRecover, "Tick")
+	evidencetest.Refines(t, locktest.Evidence(),
+		locktest.ActionGet, locktest.ActionUse, locktest.ActionUnlock, locktest.ActionHandleTold, locktest.ActionHandleAsk, locktest.ActionHandleWrite, locktest.ActionRecover, "Tick")
 }
 
-func TestCodeFollowsRules(t *testing.T) { evidencetest.Rules(t, Evidence()) }
+func TestCodeFollowsRules(t *testing.T) { evidencetest.Rules(t, locktest.Evidence()) }
 
 func TestRungs(t *testing.T) {
 	sample.Rapid(t)
-	evidencetest.Rungs(t, Evidence())
-}
-
-// TestPropertiesFindPlantedBugs: each property is violated by a bug that was
-// planted for it, and holds without the bug. The first schedule is the classic
-// failure: a client pauses, and writes late.
-func TestPropertiesFindPlantedBugs(t *testing.T) {
-	evidencetest.Planted(t, Evidence(), "testdata/planted")
+	evidencetest.Rungs(t, locktest.Evidence())
 }
 
 func TestBadConfigurations(t *testing.T) {
-	_, err := System(Config{Length: 2, Apart: 1})
+	_, err := locktest.System(locktest.Config{Length: 2, Apart: 1})
 	require.ErrorContains(t, err, "there are no clients")
 	require.ErrorContains(t, err, "clocks differ by 1 units, expected less than half a tick, which has 2")
-	_, err = System(Config{Gets: []int{1}, Using: both, TTL: 1, Length: 3, Apart: 1, Until: 1})
+	_, err = locktest.System(locktest.Config{Gets: []int{1}, Using: []machine.NodeID{1, 2}, TTL: 1, Length: 3, Apart: 1, Until: 1})
 	require.ErrorContains(t, err, "Using: unknown node 2")
 }
 
 // FuzzSchedules takes any bytes as a schedule of two clients, and checks the
 // properties after each step.
 func FuzzSchedules(f *testing.F) {
-	system, err := Evidence().Drawn()
+	system, err := locktest.Evidence().Drawn()
 	require.NoError(f, err)
 	fuzztest.Fuzz(f, system, fuzztest.Options{})
 }

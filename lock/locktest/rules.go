@@ -9,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/rules"
+	"github.com/tenet-go/tenet/internal/check/protocols/lockmodel"
 	"github.com/tenet-go/tenet/spec"
 	"github.com/tenet-go/tenet/tla/value"
 )
@@ -27,7 +28,7 @@ func provedRules() []evidence.Rules {
 func bind(s *explore.System) *rules.Binding {
 	b := &rules.Binding{
 		Constants: map[string]string{
-			"Resource": fmt.Sprintf("0..%d", resources-1), "Grant": fmt.Sprintf("1..%d", maxGrants), "Token": "0..1000000", "None": "None",
+			"Resource": fmt.Sprintf("0..%d", lockmodel.Resources-1), "Grant": fmt.Sprintf("1..%d", lockmodel.MaxGrants), "Token": "0..1000000", "None": "None",
 		},
 		Apply: applications, Project: project,
 		Views: map[string]string{
@@ -36,7 +37,7 @@ func bind(s *explore.System) *rules.Binding {
 			"highest": `{<<r, highest[r]>> : r \in Resource}`,
 		},
 	}
-	if p, ok := s.Protocol.(protocol); ok { // a model begins with open sessions
+	if p, ok := s.Protocol.(lockmodel.Protocol); ok { // a model begins with open sessions
 		b.Start = []rules.Application{rules.Do("Skip", len(p.Gets))}
 	}
 	return b
@@ -46,16 +47,16 @@ func project(n *explore.Node) rules.Fields {
 	if n.ID != ServiceNode {
 		return nil
 	}
-	last, held, s := serviceOf(n)
+	last, held, s := lockmodel.ServiceOf(n)
 	var holders, highest, running []value.Value
 	for _, g := range held {
-		holders = append(holders, rules.Tuple(g.id, g.resource, g.token, g.shared))
+		holders = append(holders, rules.Tuple(g.ID, g.Resource, g.Token, g.Shared))
 	}
-	for r, token := range s.seen {
+	for r, token := range s.Seen {
 		highest = append(highest, rules.Tuple(r, token))
 	}
-	for _, g := range s.running {
-		running = append(running, rules.Value(g.id))
+	for _, g := range s.Running {
+		running = append(running, rules.Value(g.ID))
 	}
 	return rules.Fields{"last": last, "held": holders, "highest": highest, "running": running}
 }
@@ -67,39 +68,39 @@ func applications(s *explore.Step) (all []rules.Application) {
 		return nil
 	}
 	do := func(rule string, args ...any) { all = append(all, rules.Do(rule, args...)) }
-	counter, held, before := serviceOf(s.Before)
-	last, holders, after := serviceOf(s.After)
+	counter, held, before := lockmodel.ServiceOf(s.Before)
+	last, holders, after := lockmodel.ServiceOf(s.After)
 	// One command may let a holder join one that it then ends, and grant what is
 	// free after that. So the holders that leave go before the first new token.
 	ended := without(held, holders)
 	end := func() {
 		for _, g := range ended {
-			do("End", g.id)
+			do("End", g.ID)
 		}
 		ended = nil
 	}
 	for _, g := range without(holders, held) {
-		if at := slices.IndexFunc(held, func(h grant) bool { return h.token == g.token }); g.shared && at >= 0 {
-			do("Join", g.id, held[at].id)
+		if at := slices.IndexFunc(held, func(h lockmodel.Grant) bool { return h.Token == g.Token }); g.Shared && at >= 0 {
+			do("Join", g.ID, held[at].ID)
 			continue
 		}
 		end()
-		do("Acquire", g.id, g.resource, g.token, g.shared)
-		held, counter = append(held, g), uint64(g.token)
+		do("Acquire", g.ID, g.Resource, g.Token, g.Shared)
+		held, counter = append(held, g), uint64(g.Token)
 	}
 	if end(); last != counter {
 		do("Skip", last)
 	}
-	for r, token := range after.seen {
-		if token != before.seen[r] {
+	for r, token := range after.Seen {
+		if token != before.Seen[r] {
 			do("Raise", r, token)
 		}
 	}
-	for _, g := range without(before.running, after.running) {
-		do("Leave", g.id)
+	for _, g := range without(before.Running, after.Running) {
+		do("Leave", g.ID)
 	}
-	for _, g := range without(after.running, before.running) {
-		do("Enter", g.id, g.resource)
+	for _, g := range without(after.Running, before.Running) {
+		do("Enter", g.ID, g.Resource)
 	}
 	for range s.Applies { // in a model, a write begins and ends in one step
 		do("Enter", s.Event.Envelope.From, 0)
@@ -108,6 +109,6 @@ func applications(s *explore.Step) (all []rules.Application) {
 	return all
 }
 
-func without(grants, others []grant) []grant {
-	return slices.DeleteFunc(slices.Clone(grants), func(g grant) bool { return slices.Contains(others, g) })
+func without(grants, others []lockmodel.Grant) []lockmodel.Grant {
+	return slices.DeleteFunc(slices.Clone(grants), func(g lockmodel.Grant) bool { return slices.Contains(others, g) })
 }

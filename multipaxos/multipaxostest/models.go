@@ -33,11 +33,6 @@ func deep(name string, c Config) Model {
 
 func ids(nodes ...machine.NodeID) []machine.NodeID { return nodes }
 
-// Ballot returns a ballot of a round.
-func Ballot(round uint64, proposer machine.NodeID) paxos.Ballot {
-	return paxos.Ballot{Round: round, Proposer: proposer}
-}
-
 // Gone returns an entry that was first proposed in a ballot, by a client that is
 // gone.
 func Gone(b paxos.Ballot) multipaxos.Entry {

@@ -30,12 +30,6 @@ func TestRungs(t *testing.T) {
 	evidencetest.Rungs(t, multipaxostest.Evidence())
 }
 
-// Each property is violated by a bug that was planted for it, and holds without the
-// bug.
-func TestPropertiesFindPlantedBugs(t *testing.T) {
-	evidencetest.Planted(t, multipaxostest.Evidence(), "testdata/planted")
-}
-
 func TestLivenessWithACrash(t *testing.T) {
 	s, err := multipaxostest.System(multipaxostest.Config{Nodes: 1, MaxRound: 1, Crashes: 1, Liveness: true})
 	require.NoError(t, err)

@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/rules"
+	"github.com/tenet-go/tenet/internal/check/protocols/multipaxosmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/paxos"
@@ -42,13 +43,13 @@ type binding struct {
 }
 
 func bind(s *explore.System) *rules.Binding {
-	if g, ok := s.Ghost.(*Ghost); ok && slices.Contains(unreachableDisks, g.config.Name) {
+	if g, ok := s.Ghost.(*Ghost); ok && slices.Contains(unreachableDisks, multipaxosmodel.ConfigOf(g).Name) {
 		return nil
 	}
 	b := &binding{lives: map[machine.NodeID]uint64{}}
 	var first *multipaxos.Roster
 	for _, id := range s.Nodes {
-		n := nodeOf(&explore.Node{Machine: s.Protocol.Recover(id, &multipaxos.Storage{}, &machine.Output{})})
+		n := multipaxosmodel.NodeOf(&explore.Node{Machine: s.Protocol.Recover(id, &multipaxos.Storage{}, &machine.Output{})})
 		if b.lives[id] = n.Life(); n.Life() == 0 {
 			first = n.Roster()
 		}
@@ -147,7 +148,7 @@ func (b *binding) disk(step *explore.Step) (all []rules.Application) {
 			}
 		}
 	}
-	if base := storageOf(step.After).Base(); base != storageOf(step.Before).Base() {
+	if base := multipaxosmodel.StorageOf(step.After).Base(); base != multipaxosmodel.StorageOf(step.Before).Base() {
 		all = append(all, rules.Do("Compact", id, base))
 	}
 	for _, e := range step.Sends {
@@ -171,7 +172,7 @@ func (b *binding) memory(step *explore.Step) (all []rules.Application) {
 	if !step.Before.Up() {
 		return b.applied(step)
 	}
-	before, after := nodeOf(step.Before), nodeOf(step.After)
+	before, after := multipaxosmodel.NodeOf(step.Before), multipaxosmodel.NodeOf(step.After)
 	ballot, changed := ballotNumber(after.Promised()), after.Promised() != before.Promised()
 	if after.Role() < multipaxos.Preparing && (changed || before.Role() >= multipaxos.Preparing) {
 		all = append(all, rules.Do("Follow", id, ballot))
@@ -216,7 +217,7 @@ func (b *binding) proposed(step *explore.Step, before, after *multipaxos.Node) (
 
 // applied returns the rules for the commands to the application.
 func (b *binding) applied(step *explore.Step) (all []rules.Application) {
-	n := nodeOf(step.After)
+	n := multipaxosmodel.NodeOf(step.After)
 	for _, a := range step.Applies {
 		switch c := a.Command.(type) {
 		case multipaxos.RestoreSnapshot:
@@ -232,7 +233,7 @@ func (b *binding) applied(step *explore.Step) (all []rules.Application) {
 
 // project returns the disk of a node and, if it is up, its memory.
 func (b *binding) project(node *explore.Node) rules.Fields {
-	disk := storageOf(node)
+	disk := multipaxosmodel.StorageOf(node)
 	var log []value.Value
 	for _, v := range disk.Votes() {
 		for i, e := range v.Entries {
@@ -243,7 +244,7 @@ func (b *binding) project(node *explore.Node) rules.Fields {
 	if !node.Up() {
 		return f
 	}
-	n := nodeOf(node)
+	n := multipaxosmodel.NodeOf(node)
 	f["ballot"], f["known"], f["config"] = ballotNumber(n.Promised()), n.Chosen(), b.first
 	if r := n.Roster(); r.Index > 0 {
 		f["config"] = b.configuration(nameOf(r.Entry()), r)

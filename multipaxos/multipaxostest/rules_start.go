@@ -8,6 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/rules"
+	"github.com/tenet-go/tenet/internal/check/protocols/multipaxosmodel"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/paxos"
 )
@@ -23,8 +24,8 @@ func (b *binding) start(s *explore.System) (all []rules.Application) {
 	world, recoveries := s.Initial()
 	var ballots []paxos.Ballot
 	for _, n := range world.Nodes {
-		ballots = append(ballots, storageOf(n).Promised())
-		for _, v := range storageOf(n).Votes() {
+		ballots = append(ballots, multipaxosmodel.StorageOf(n).Promised())
+		for _, v := range multipaxosmodel.StorageOf(n).Votes() {
 			ballots = append(ballots, v.Ballot)
 		}
 	}
@@ -35,7 +36,7 @@ func (b *binding) start(s *explore.System) (all []rules.Application) {
 		}
 	}
 	for i, n := range world.Nodes {
-		if base := storageOf(n).Base(); base > 0 {
+		if base := multipaxosmodel.StorageOf(n).Base(); base > 0 {
 			all = append(all, rules.Do("Compact", n.ID, base))
 		}
 		all = append(append(all, rules.Do("Crash", n.ID)), b.applied(recoveries[i])...)
@@ -50,7 +51,7 @@ func (b *binding) pastBallot(nodes []*explore.Node, ballot paxos.Ballot) []rules
 	entries := map[uint64]multipaxos.Entry{}
 	var votes, learned []rules.Application
 	for _, n := range nodes {
-		disk := storageOf(n)
+		disk := multipaxosmodel.StorageOf(n)
 		if disk.Promised().Compare(ballot) < 0 {
 			continue
 		}
@@ -59,11 +60,11 @@ func (b *binding) pastBallot(nodes []*explore.Node, ballot paxos.Ballot) []rules
 		}
 		all = append(all, rules.Do("Promise", n.ID, number), rules.Do("Report", n.ID, number))
 		for i, v := range pastVotes(disk) {
-			if slot := uint64(i + 1); v.ballot == ballot {
-				entries[slot] = v.entry
-				votes = append(votes, rules.Do("Vote", n.ID, number, slot, b.value(v.entry)))
+			if slot := uint64(i + 1); v.Ballot == ballot {
+				entries[slot] = v.Entry
+				votes = append(votes, rules.Do("Vote", n.ID, number, slot, b.value(v.Entry)))
 				if slot <= disk.Chosen() {
-					learned = append(learned, rules.Do("Learn", n.ID, slot, b.value(v.entry)))
+					learned = append(learned, rules.Do("Learn", n.ID, slot, b.value(v.Entry)))
 				}
 			}
 		}
@@ -77,10 +78,10 @@ func (b *binding) pastBallot(nodes []*explore.Node, ballot paxos.Ballot) []rules
 
 // pastVotes returns the votes of a disk from slot 1 on. A snapshot stands for
 // no-ops in the promised ballot, of which its configuration replaces the last.
-func pastVotes(disk *multipaxos.Storage) []vote {
-	compacted := slices.Repeat([]vote{{ballot: disk.Promised()}}, int(disk.Base()))
+func pastVotes(disk *multipaxos.Storage) []multipaxosmodel.Vote {
+	compacted := slices.Repeat([]multipaxosmodel.Vote{{Ballot: disk.Promised()}}, int(disk.Base()))
 	if len(compacted) > 0 {
-		compacted[len(compacted)-1].entry.Data = disk.SnapshotRoster()
+		compacted[len(compacted)-1].Entry.Data = disk.SnapshotRoster()
 	}
-	return append(compacted, votesOf(disk.Base(), disk.Votes())...)
+	return append(compacted, multipaxosmodel.VotesOf(disk.Base(), disk.Votes())...)
 }

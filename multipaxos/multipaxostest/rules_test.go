@@ -1,3 +1,5 @@
+//go:build extended
+
 package multipaxostest
 
 import (
@@ -9,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
 	"github.com/tenet-go/tenet/explore/rules"
+	"github.com/tenet-go/tenet/internal/check/protocols/multipaxosmodel"
 	"github.com/tenet-go/tenet/internal/sample"
 )
 
@@ -24,7 +27,7 @@ func TestCodeFollowsRules(t *testing.T) {
 		}
 		apply := b.Apply
 		b.Apply = func(step *explore.Step) []rules.Application {
-			if step.Before.Up() && step.After.Up() && nodeOf(step.Before).Stop() > 0 && nodeOf(step.After).Roster().Index == nodeOf(step.Before).Stop() {
+			if step.Before.Up() && step.After.Up() && multipaxosmodel.NodeOf(step.Before).Stop() > 0 && multipaxosmodel.NodeOf(step.After).Roster().Index == multipaxosmodel.NodeOf(step.Before).Stop() {
 				changes.Add(1)
 			}
 			return apply(step)

@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/group/processes"
@@ -39,7 +40,7 @@ func Evidence() *evidence.Protocol {
 		OnRequest: []string{"MCOnePromise", "MCOvertaking", "MCLostDisk", "MCRegisterOneVote", "MCRegisterTwoMoves"},
 		Schedules: evidence.Amount{Default: 300, Deep: 100_000},
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery, Operations: operations,
+			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery, Operations: paxosmodel.Operations,
 			Runs: []evidence.Simulation{
 				{Runs: evidence.Amount{Default: 300, Deep: 100_000}, Events: evidence.Amount{Default: 200, Deep: 200}}, moving("--register"), moving("--register", "--deleters=1"),
 			},
@@ -87,7 +88,7 @@ func exploredFlags(f *bounds.Flags) bounds.Build {
 	f.Network(&c.Network)
 	f.Check(func(wrong *bounds.Problems) {
 		wrong.Require(c.Rounds > 0, "--rounds 0: expected 1 or more")
-		wrong.Within(c.acceptors(), "--losing", c.Losing...)
+		wrong.Within(bounds.Nodes(1, c.Acceptors), "--losing", c.Losing...)
 	})
 	return func() (*explore.System, error) {
 		c.Clients = c.Proposers
@@ -132,19 +133,3 @@ var timed = bounds.Must(paxos.New(paxos.Config{Acceptors: bounds.Must(quorum.Maj
 
 // AskEvery is the mean time between requests in simulations of a Workload.
 const AskEvery = 5 * time.Millisecond
-
-// operations counts the clients that have asked, and those that were answered.
-func operations(g explore.Ghost) (asked, answered int) {
-	if w, is := g.(*writers); is {
-		return w.asks, w.answers
-	}
-	for _, c := range g.(*Ghost).Clients {
-		if c.Asked {
-			asked++
-		}
-		if c.Told != "" {
-			answered++
-		}
-	}
-	return asked, answered
-}

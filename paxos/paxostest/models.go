@@ -2,6 +2,7 @@ package paxostest
 
 import (
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/quorum"
 )
@@ -54,19 +55,19 @@ var Registers = map[string]RegisterConfig{
 	"MCRegisterLateJoin": {
 		Nodes: 2, Phase1: 2, Phase2: 2, Weights: []int{2, 1}, Late: []machine.NodeID{2}, Remembers: true,
 		Reads: 1, Deleters: 1, Rounds: 1, OneByOne: true, Patient: true, Crashes: 1,
-		Moves: map[machine.NodeID][]quorum.System{1: {flexible(1, 1, 1)}},
+		Moves: map[machine.NodeID][]quorum.System{1: {paxosmodel.Flexible(1, 1, 1)}},
 	},
 	"MCRegisterGrows": {
 		Nodes: 2, Spares: 1, Phase1: 1, Phase2: 1, Changes: 1, Changers: nodeOne, Deleters: 1, Rounds: 2, OneByOne: true, Crashes: 1,
-		Moves: map[machine.NodeID][]quorum.System{1: {flexible(2, 1, 1, 2)}},
+		Moves: map[machine.NodeID][]quorum.System{1: {paxosmodel.Flexible(2, 1, 1, 2)}},
 	},
 	"MCRegisterTwoMoves": {
 		Nodes: 2, Phase1: 2, Phase2: 1, Changes: 1, Changers: nodeOne, Deleters: 1, Rounds: 2, OneByOne: true, Patient: true,
-		Moves: map[machine.NodeID][]quorum.System{1: {flexible(1, 1, 1)}, 2: {flexible(1, 1, 2)}},
+		Moves: map[machine.NodeID][]quorum.System{1: {paxosmodel.Flexible(1, 1, 1)}, 2: {paxosmodel.Flexible(1, 1, 2)}},
 	},
 	"MCRegisterMovesOn": {
 		Nodes: 2, Spares: 1, Phase1: 1, Phase2: 1, Changes: 1, Changers: nodeOne, Rounds: 2, Patient: true,
-		Moves: map[machine.NodeID][]quorum.System{1: {flexible(2, 1, 1, 2)}, 2: {flexible(1, 1, 2)}},
+		Moves: map[machine.NodeID][]quorum.System{1: {paxosmodel.Flexible(2, 1, 1, 2)}, 2: {paxosmodel.Flexible(1, 1, 2)}},
 	},
 	"MCRegisterBehind": {
 		Nodes: 3, Phase1: 2, Phase2: 2, Changes: 1, Changers: nodeOne, Rounds: 1, Apart: []machine.NodeID{1, 3}, OneByOne: true, Patient: true,

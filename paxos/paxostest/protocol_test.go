@@ -1,4 +1,4 @@
-package paxostest
+package paxostest_test
 
 import (
 	"testing"
@@ -6,11 +6,12 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/paxos"
+	"github.com/tenet-go/tenet/paxos/paxostest"
 	"github.com/tenet-go/tenet/paxos/register"
 )
 
 func TestCodeRefinesSpec(t *testing.T) {
-	evidencetest.Refines(t, Evidence(),
+	evidencetest.Refines(t, paxostest.Evidence(),
 		paxos.ActionRecover, paxos.ActionPropose, paxos.ActionPhase1a, paxos.ActionPhase1b, paxos.ActionPhase2a, paxos.ActionPhase2b, paxos.ActionLearn,
 		paxos.ActionHandleReject, paxos.ActionHandleDecision, paxos.ActionHandleInquiry, paxos.ActionPersistProposer, paxos.ActionPersistAcceptor,
 		paxos.ActionJoin, paxos.ActionInquire, paxos.ActionAdoptDecision, paxos.ActionRepeatDecision,
@@ -22,25 +23,14 @@ func TestCodeRefinesSpec(t *testing.T) {
 
 func TestRungs(t *testing.T) {
 	sample.Deep(t)
-	evidencetest.Rungs(t, Evidence())
+	evidencetest.Rungs(t, paxostest.Evidence())
 }
 
 // TestPropertiesFindPlantedBugs: each property is violated by a bug that was planted
 // for it, and holds without the bug.
 func TestPropertiesFindPlantedBugs(t *testing.T) {
 	sample.Deep(t) // tenet verify finds them too
-	evidencetest.Planted(t, Evidence(), "testdata/planted")
+	evidencetest.Planted(t, paxostest.Evidence(), "testdata/planted")
 }
 
-func BenchmarkRefinement(b *testing.B) { evidencetest.Speed(b, Evidence(), "MCLostDisk") }
-
-func TestCodeFollowsRules(t *testing.T) { evidencetest.Rules(t, Evidence()) }
-
-func TestRulesRejectInjectedBugs(t *testing.T) {
-	evidencetest.RulesReject(t, Evidence(), map[string]string{
-		"a-proposer-ignores-the-votes-that-it-is-told": "Phase2a(2, 2) is not enabled",
-		"a-client-is-told-what-nobody-has-proposed":    "decided",
-		"votes-are-told-before-they-are-durable":       "decided",
-		"promises-are-told-before-they-are-durable":    "Phase2a(1, 1) is not enabled",
-	})
-}
+func BenchmarkRefinement(b *testing.B) { evidencetest.Speed(b, paxostest.Evidence(), "MCLostDisk") }

@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/rules"
+	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/spec"
 	"github.com/tenet-go/tenet/tla/value"
@@ -44,7 +45,7 @@ func bind(s *explore.System) *rules.Binding {
 	if !ok {
 		return nil
 	}
-	c := g.config
+	c := paxosmodel.ConfigOf(g)
 	b := binding{c, cmp.Or(c.Rounds, simulatedRounds)*uint64(c.Proposers) + 1}
 	const quorums = `{Q \in SUBSET Acceptors : Cardinality(Q) = %d}`
 	return &rules.Binding{
@@ -107,12 +108,12 @@ func (b binding) apply(step *explore.Step) (all []rules.Application) {
 // project returns the disk of an acceptor, and what a node has decided.
 func (b binding) project(n *explore.Node) rules.Fields {
 	if int(n.ID) > b.Acceptors {
-		if p, up := proposerOf(n); up && p.Phase() == paxos.Decided {
+		if p, up := paxosmodel.ProposerOf(n); up && p.Phase() == paxos.Decided {
 			return rules.Fields{"decided": []int{b.client(p.Vote().Value)}}
 		}
 		return rules.Fields{"decided": []int{}}
 	}
-	disk := storageOf(n)
+	disk := paxosmodel.StorageOf(n)
 	vote := disk.Vote()
 	switch disk.Standing() {
 	case paxos.Silent:

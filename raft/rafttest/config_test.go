@@ -1,3 +1,5 @@
+//go:build extended
+
 package rafttest
 
 import (
@@ -6,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 )
@@ -69,7 +72,7 @@ func TestGuards(t *testing.T) {
 	for _, name := range []string{"persist 1", "deliver vote request, term 1, log to 0:0 at 2 from 1", "persist 2", "deliver vote yes, term 1 at 1 from 2"} {
 		w = do(t, s, w, name)
 	}
-	require.True(t, leads(w.Nodes[0]))
+	require.True(t, raftmodel.Leads(w.Nodes[0]))
 	require.NotContains(t, names(), "fire heartbeat timer at 1")
 	require.NotContains(t, names(), "ask read at 1, request 1", "the rounds have run out")
 }
@@ -80,15 +83,15 @@ func TestDisks(t *testing.T) {
 	s := built(t, Config{Nodes: 3, Disks: lagging(), Committed: []raft.Entry{NoOpEntry(1), NoOpEntry(2)}})
 	for range 2 {
 		w, _ := s.Initial()
-		first := nodeOf(w.Nodes[0])
+		first := raftmodel.NodeOf(w.Nodes[0])
 		require.EqualValues(t, 2, first.Commit(), "of the snapshot")
 		require.EqualValues(t, 2, w.Ghost.(*Ghost).Applied[0])
 		require.EqualValues(t, 2, w.Ghost.(*Ghost).Committed.Len())
-		storage := storageOf(w.Nodes[0])
+		storage := raftmodel.StorageOf(w.Nodes[0])
 		require.NoError(t, storage.Add(raft.HardState{Term: 9, VotedFor: machine.NodeID(1)}))
 	}
 	w, _ := s.Initial()
-	require.EqualValues(t, 2, storageOf(w.Nodes[0]).Term())
+	require.EqualValues(t, 2, raftmodel.StorageOf(w.Nodes[0]).Term())
 	property, why := s.Broken(w)
 	require.NoError(t, why, property)
 }

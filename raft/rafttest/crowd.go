@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )
@@ -21,8 +22,6 @@ type Crowd struct {
 
 // Counts has statistics of the clients.
 type Counts = logtest.Counts
-
-func (g *Crowd) history() *History { return &g.History }
 
 // Clients returns the embedded Crowd, with Twice and Untrue applied. It is
 // never nil.
@@ -60,14 +59,16 @@ func (g *Crowd) Observe(step *explore.Step) explore.Ghost {
 		next.Crowd = g.Clients().Observe(step).(*logtest.Crowd)
 		next.Twice, next.Untrue = next.Crowd.Twice, next.Crowd.Untrue
 	}
-	if history, changed := g.after(step); changed {
+	if history, changed := raftmodel.HistoryAfter(&g.History, step); changed {
 		next.History = history
 	}
 	return &next
 }
 
 // AppendTo appends the encoding of the state that later steps depend on to b.
-func (g *Crowd) AppendTo(b []byte) []byte { return g.Clients().AppendTo(g.appendTo(b)) }
+func (g *Crowd) AppendTo(b []byte) []byte {
+	return g.Clients().AppendTo(raftmodel.AppendHistory(b, &g.History))
+}
 
 // Seen returns what the clients of a simulation saw, as a history of one
 // register for each key.

@@ -1,3 +1,5 @@
+//go:build extended
+
 package rafttest
 
 import (
@@ -12,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
 	"github.com/tenet-go/tenet/explore/walk"
 	"github.com/tenet-go/tenet/internal/check/protocols/props"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
@@ -25,8 +28,6 @@ func TestPropertiesFindPlantedBugs(t *testing.T) {
 	sample.Deep(t) // tenet verify finds them too
 	evidencetest.Planted(t, Evidence(), "testdata/planted", LeaderAppendOnly)
 }
-
-func TestKeptSchedules(t *testing.T) { evidencetest.Kept(t, Evidence(), "testdata/bugs") }
 
 func built(t *testing.T, c Config) *explore.System {
 	t.Helper()
@@ -43,14 +44,14 @@ func TestLeaderAppendOnlyFails(t *testing.T) {
 	var leaders []*explore.Node
 	for _, name := range []string{"fire election timer at 1", "persist 1", `ask propose "1" at 1, request 1`, `ask propose "2" at 1, request 2`} {
 		w = do(t, s, w, name)
-		if leads(w.Nodes[0]) {
+		if raftmodel.Leads(w.Nodes[0]) {
 			leaders = append(leaders, w.Nodes[0])
 		}
 	}
 	require.Len(t, leaders, 3)
-	forth, _ := w.Ghost.(*Ghost).after(&explore.Step{Before: leaders[0], After: leaders[2]})
+	forth, _ := raftmodel.HistoryAfter(&w.Ghost.(*Ghost).History, &explore.Step{Before: leaders[0], After: leaders[2]})
 	require.Empty(t, forth.Rewritten)
-	back, changed := w.Ghost.(*Ghost).after(&explore.Step{Before: leaders[2], After: leaders[1]})
+	back, changed := raftmodel.HistoryAfter(&w.Ghost.(*Ghost).History, &explore.Step{Before: leaders[2], After: leaders[1]})
 	require.True(t, changed)
 	require.ErrorContains(t, props.Failure(back.Rewritten), `node 1 leads term 1 and had 1:"2" at 3, which is gone`)
 }

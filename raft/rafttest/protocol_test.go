@@ -24,6 +24,8 @@ func TestCodeRefinesSpec(t *testing.T) {
 		raft.ActionHandleRepairResponse, raft.ActionSleep, raft.ActionHandleSleepRequest, raft.ActionHandleCall, "Tick")
 }
 
+func TestKeptSchedules(t *testing.T) { evidencetest.Kept(t, rafttest.Evidence(), "testdata/bugs") }
+
 func TestRungs(t *testing.T) {
 	sample.Deep(t)
 	evidencetest.Rungs(t, rafttest.Evidence())

@@ -9,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/rules"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -43,14 +44,13 @@ func provedRules() []evidence.Rules {
 // others. It refuses a system that has leases or loses storage, or whose initial
 // disks no behavior of the rules leads to.
 func binder(joint bool) func(*explore.System) *rules.Binding {
-	loses := func(n *explore.Node) bool { _, is := n.Durable.(*fragile); return is }
 	return func(s *explore.System) *rules.Binding {
 		initial, _ := s.Initial()
-		first := ofKind(nodeOf(initial.Nodes[0]).Membership().Members, replog.Voter, replog.Witness)
+		first := raftmodel.OfKind(raftmodel.NodeOf(initial.Nodes[0]).Membership().Members, replog.Voter, replog.Witness)
 		ghost, _ := s.Ghost.(*Ghost)
-		changes := len(first) < len(s.Nodes) || ghost != nil && ghost.changes != nil
-		start, reachable := prehistory(&World{initial}, joint)
-		if changes != joint || s.Clocks.Unit > 0 || slices.ContainsFunc(initial.Nodes, loses) || !reachable {
+		changes := len(first) < len(s.Nodes) || ghost != nil && raftmodel.OffersChanges(ghost)
+		start, reachable := prehistory(&raftmodel.World{World: initial}, joint)
+		if changes != joint || s.Clocks.Unit > 0 || slices.ContainsFunc(initial.Nodes, raftmodel.IsLosing) || !reachable {
 			return nil
 		}
 		return &rules.Binding{
@@ -93,7 +93,7 @@ func commandOf(e raft.Entry) value.Value {
 	if e.Kind != raft.Members {
 		return rules.Tuple(e.String(), value.Set(), value.Set())
 	}
-	c := configuration(e.Data)
+	c := raftmodel.DecodeConfiguration(e.Data)
 	switch c.Phase {
 	case raft.CatchingUp:
 		c.New = c.Old
@@ -101,19 +101,19 @@ func commandOf(e raft.Entry) value.Value {
 		c.Old = c.New
 	case raft.Joint:
 	}
-	return rules.Tuple("voters", ofKind(c.Old, replog.Voter, replog.Witness), ofKind(c.New, replog.Voter, replog.Witness))
+	return rules.Tuple("voters", raftmodel.OfKind(c.Old, replog.Voter, replog.Witness), raftmodel.OfKind(c.New, replog.Voter, replog.Witness))
 }
 
 // project returns the disk of a node and, if it is up, its memory. A leader's
 // entries count from the flush that writes and sends them.
 func project(n *explore.Node) rules.Fields {
-	s := storageOf(n)
+	s := raftmodel.StorageOf(n)
 	base, term := s.Base()
 	fields := rules.Fields{
 		"diskTerm": s.Term(), "diskBase": base, "diskLog": positions(base, term, s.Entries()), "snapshot": s.Snapshot().Index,
 	}
 	if n.Up() {
-		node := nodeOf(n)
+		node := raftmodel.NodeOf(n)
 		base, term := node.Base()
 		fields["term"], fields["role"], fields["commit"] = node.Term(), roleOf(node).String(), node.Commit()
 		fields["base"], fields["log"] = base, positions(base, term, node.Entries()[:node.Written()-base])

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore/rules"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 )
@@ -14,12 +15,12 @@ import (
 // an initial world. In each term, the node with the most entries of that term
 // is elected, and replicates them. It returns false if such a node lacks the
 // votes of a majority, or if a log begins with a change of the members.
-func prehistory(w *World, joint bool) ([]rules.Application, bool) {
+func prehistory(w *raftmodel.World, joint bool) ([]rules.Application, bool) {
 	m := mapping{joint: joint}
-	committed := &w.history().Committed
+	committed := &w.History().Committed
 	logs, lastTerm := make([][]raft.Entry, len(w.Nodes)), raft.Term(0)
 	for k, n := range w.Nodes {
-		s := storageOf(n)
+		s := raftmodel.StorageOf(n)
 		base, _ := s.Base()
 		for i := range base {
 			logs[k] = append(logs[k], committed.At(i+1).Entry)
@@ -39,7 +40,7 @@ func prehistory(w *World, joint bool) ([]rules.Application, bool) {
 		return i, term
 	}
 	for t := raft.Term(1); t <= lastTerm; t++ {
-		present := slices.DeleteFunc(First(len(logs)), func(id machine.NodeID) bool { return storageOf(w.Nodes[id-1]).Term() < t })
+		present := slices.DeleteFunc(First(len(logs)), func(id machine.NodeID) bool { return raftmodel.StorageOf(w.Nodes[id-1]).Term() < t })
 		leader, last := raft.None, raft.Index(0)
 		for _, id := range present {
 			if i, term := end(id, t); term == t && i > last {
@@ -66,7 +67,7 @@ func prehistory(w *World, joint bool) ([]rules.Application, bool) {
 				m.do("Vote", id, t, leader)
 			}
 		}
-		if len(voters) < quorum(len(logs)) {
+		if len(voters) < raftmodel.QuorumSize(len(logs)) {
 			return nil, false
 		}
 		m.do("BecomeLeader", leader, voters)
@@ -90,7 +91,7 @@ func prehistory(w *World, joint bool) ([]rules.Application, bool) {
 		}
 	}
 	for _, n := range w.Nodes {
-		m.do("SyncSnapshot", n.ID, storageOf(n).Snapshot().Index)
+		m.do("SyncSnapshot", n.ID, raftmodel.StorageOf(n).Snapshot().Index)
 		m.do("Crash", n.ID)
 	}
 	return m.all, true

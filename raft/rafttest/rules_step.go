@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/rules"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/raft/progress"
@@ -40,7 +41,7 @@ func applications(step *explore.Step, joint bool) []rules.Application {
 		m.sync(step.Before.Unsynced[0].Records)
 	default:
 	}
-	m.before, m.after = nodeOf(step.Before), nodeOf(step.After)
+	m.before, m.after = raftmodel.NodeOf(step.Before), raftmodel.NodeOf(step.After)
 	m.election()
 	m.replication()
 	m.reads()
@@ -71,16 +72,16 @@ func (m *mapping) appendEntry(leader machine.NodeID, i raft.Index, e raft.Entry)
 
 // sync maps the records that have become durable.
 func (m *mapping) sync(records []machine.Record) {
-	disk := storageOf(m.Before).Clone().(*raft.Storage)
+	disk := raftmodel.StorageOf(m.Before).Clone().(*raft.Storage)
 	for _, record := range records {
-		log := storedView(disk)
+		log := raftmodel.StoredView(disk)
 		switch r := record.(type) {
 		case raft.HardState:
 			if r.Term != disk.Term() {
 				m.do("SyncTerm", m.id, r.Term)
 			}
 			if r.VotedFor == m.id { // a candidate sends itself no messages
-				m.do("RequestVotes", m.id, r.Term, log.last(), termAt(log, log.last()))
+				m.do("RequestVotes", m.id, r.Term, log.Last(), termAt(log, log.Last()))
 				m.do("Vote", m.id, r.Term, m.id)
 			}
 		case raft.Append:
@@ -243,10 +244,10 @@ func (m *mapping) effects() {
 }
 
 // termAt returns the term of the entry at i, or 0 if the log does not know it.
-func termAt(log view, i raft.Index) raft.Term {
-	if i == log.base {
-		return log.baseTerm
+func termAt(log raftmodel.View, i raft.Index) raft.Term {
+	if i == log.Base {
+		return log.BaseTerm
 	}
-	e, _ := log.at(i)
+	e, _ := log.At(i)
 	return e.Term
 }

@@ -1,3 +1,5 @@
+//go:build extended
+
 package rafttest_test
 
 import (
@@ -19,7 +21,7 @@ import (
 
 // TestWalk is short by default. The long version takes minutes:
 //
-//	go test ./raft/rafttest -run 'TestWalk$' -walk.runs 2500 -walk.events 8000 -timeout 2h -v
+//	go test -tags extended ./raft/rafttest -run 'TestWalk$' -walk.runs 2500 -walk.events 8000 -timeout 2h -v
 var (
 	walkRuns   = flag.Int("walk.runs", 20, "how many runs TestWalk simulates")
 	walkNodes  = flag.Int("walk.nodes", 3, "how many nodes there are in TestWalk")

@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/internal/check/protocols/props"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm"
@@ -63,7 +64,7 @@ func (w Workload) System() (*explore.System, error) {
 	if w.Spare < 0 || w.Spare >= w.Nodes {
 		return nil, fmt.Errorf("rafttest: %d nodes are spare, expected 0 to %d", w.Spare, w.Nodes-1)
 	}
-	if len(w.Losing) > 0 && (w.Spare > 0 || w.Nodes-len(w.Losing) < quorum(w.Nodes) || slices.Min(w.Losing) < 1 || int(slices.Max(w.Losing)) > w.Nodes) {
+	if len(w.Losing) > 0 && (w.Spare > 0 || w.Nodes-len(w.Losing) < raftmodel.QuorumSize(w.Nodes) || slices.Min(w.Losing) < 1 || int(slices.Max(w.Losing)) > w.Nodes) {
 		return nil, fmt.Errorf("rafttest: nodes %v lose their storage, expected less than half of the nodes 1 to %d, and no spare ones", w.Losing, w.Nodes)
 	}
 	c := w.Raft
@@ -71,7 +72,7 @@ func (w Workload) System() (*explore.System, error) {
 	protocol := func(_ machine.NodeID, join uint64) (replog.Protocol, error) {
 		c := c
 		c.Join = join
-		return newRaft(c, w.Lease, w.Drift)
+		return raftmodel.NewRaft(c, w.Lease, w.Drift)
 	}
 	var err error
 	if clients.Log, err = protocol(0, 0); err == nil && w.Spare > 0 {
@@ -85,17 +86,17 @@ func (w Workload) System() (*explore.System, error) {
 	if err != nil {
 		return nil, fmt.Errorf("rafttest: %w", err)
 	}
-	s.Name, s.Ghost = "raft", &Crowd{History: newHistory(w.Nodes, nil), Crowd: s.Ghost.(*logtest.Crowd)}
+	s.Name, s.Ghost = "raft", &Crowd{History: raftmodel.NewHistory(w.Nodes, nil), Crowd: s.Ghost.(*logtest.Crowd)}
 	if len(w.Losing) > 0 {
-		s.Protocol = losing{s.Protocol, w.Losing, protocol}
+		s.Protocol = raftmodel.NewLosing(s.Protocol, w.Losing, protocol)
 	}
 	for i, p := range s.Properties {
 		if p.Name == logtest.ChangesEnd {
-			s.Properties[i].Holds = func(w *explore.World) error { return p.Holds(withoutRemovedSleepers(w)) }
+			s.Properties[i].Holds = func(w *explore.World) error { return p.Holds(raftmodel.WithoutRemovedSleepers(w)) }
 		}
 	}
 	settled := props.Eventually(ProposalsAreSettled, proposalsAreSettled)
-	s.Properties = slices.Concat(safety(c.Voters), w.reachability(), []explore.Property{settled}, s.Properties)
+	s.Properties = slices.Concat(Safety(c.Voters), w.reachability(), []explore.Property{settled}, s.Properties)
 	return s, nil
 }
 
@@ -104,7 +105,7 @@ func (w *Workload) reachability() (all []explore.Property) {
 	add := func(when bool, wanted ...Situation) {
 		for _, s := range wanted {
 			if when {
-				all = append(all, props.GoalOf(string(s), situations[s]))
+				all = append(all, props.GoalOf(string(s), raftmodel.Situations[s]))
 			}
 		}
 	}
@@ -123,8 +124,8 @@ func (w *Workload) reachability() (all []explore.Property) {
 // place. If clients are quiet, no further entry is committed.
 const ProposalsAreSettled = "proposals are settled"
 
-func proposalsAreSettled(w *World) error {
-	for id, n := range w.running() {
+func proposalsAreSettled(w *raftmodel.World) error {
+	for id, n := range w.Running() {
 		if len(n.Reads()) > 0 {
 			return fmt.Errorf("a read is pending at node %d", id)
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/twopcmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
 	"github.com/tenet-go/tenet/twopc"
@@ -56,7 +57,7 @@ func Evidence() *evidence.Protocol {
 func exploredFlags(f *bounds.Flags) bounds.Build {
 	c := &Config{Scopes: [][]machine.NodeID{{1, 2}}, Crashes: 1}
 	f.Size(&c.Participants, "participants", 2, 1, "number of participants, with IDs from 1; node 0 is the coordinator")
-	f.Cluster = c.nodes
+	f.Cluster = func() []machine.NodeID { return twopcmodel.NodeIDs(c) }
 	f.Scopes(&c.Scopes, &c.Participants)
 	f.BoolVar(&c.ReadOnly, "read-only", false, "allow read-only branches")
 	f.BoolVar(&c.Forget, "forget", false, "let applications forget finished branches")

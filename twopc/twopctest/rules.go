@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/rules"
+	"github.com/tenet-go/tenet/internal/check/protocols/twopcmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
 	"github.com/tenet-go/tenet/tla/value"
@@ -30,11 +31,11 @@ func provedRules() []evidence.Rules {
 }
 
 func bind(s *explore.System) *rules.Binding {
-	c := s.Ghost.(*Ghost).config
+	c := twopcmodel.ConfigOf(s.Ghost.(*Ghost))
 	return &rules.Binding{
 		Constants: map[string]string{
-			"Coordinator": rules.Value(c.coordinators()).String(),
-			"Participant": rules.Value(c.participants()).String(),
+			"Coordinator": rules.Value(twopcmodel.CoordinatorIDs(c)).String(),
+			"Participant": rules.Value(twopcmodel.ParticipantIDs(c)).String(),
 			"Tx":          `Coordinator \X (1..10000) \X (1..10000)`,
 		},
 		Apply:   applications,
@@ -108,8 +109,8 @@ func applications(s *explore.Step) (all []rules.Application) {
 		all = append(all, rules.Do("RequestCommit", txnID(op.Txn)))
 	}
 	if isCoordinator(s.Before) && s.Before.Up() {
-		after := coordinatorOf(s.After)
-		for _, t := range coordinatorOf(s.Before).Transactions() {
+		after := twopcmodel.CoordinatorOf(s.After)
+		for _, t := range twopcmodel.CoordinatorOf(s.Before).Transactions() {
 			if t.Phase <= twopc.Preparing && after.Phase(t.Txn) == twopc.Absent {
 				do("Close", t.Txn, outcomeNames[after.Outcome(t.Txn)])
 			}
@@ -173,7 +174,7 @@ func project(n *explore.Node) rules.Fields {
 	}
 	fields := rules.Fields{"unsynced": unsynced, "stored": branchStates(n.Durable.(*twopc.ParticipantStorage).Branches())}
 	if n.Up() {
-		fields["branch"] = branchStates(participantOf(n).Branches())
+		fields["branch"] = branchStates(twopcmodel.ParticipantOf(n).Branches())
 	}
 	return fields
 }
@@ -184,7 +185,7 @@ func projectCoordinator(n *explore.Node, unsynced []value.Value) rules.Fields {
 		commits = append(commits, txnID(r.Txn))
 	}
 	if n.Up() {
-		c := coordinatorOf(n)
+		c := twopcmodel.CoordinatorOf(n)
 		for _, t := range c.Transactions() {
 			if t.Phase <= twopc.Preparing {
 				open = append(open, txnID(t.Txn))

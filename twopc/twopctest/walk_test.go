@@ -1,3 +1,5 @@
+//go:build extended
+
 package twopctest
 
 import (
@@ -16,7 +18,7 @@ import (
 
 // TestWalk is short by default. The long version takes minutes:
 //
-//	go test ./twopc/twopctest -run 'TestWalk$' -walk.runs 10000 -walk.clients 64 -walk.events 1000 -timeout 2h -v
+//	go test -tags extended ./twopc/twopctest -run 'TestWalk$' -walk.runs 10000 -walk.clients 64 -walk.events 1000 -timeout 2h -v
 var (
 	walkRuns    = flag.Int("walk.runs", 8, "how many runs TestWalk simulates")
 	walkClients = flag.Int("walk.clients", 16, "how many clients there are in TestWalk: with 64 they have enough to do for 1000 events")

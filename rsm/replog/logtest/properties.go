@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/logmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -15,14 +16,14 @@ const (
 	// LogOrder says that applications are told to apply the entries of one log,
 	// in order, each once, and that snapshots take the place of entries that the
 	// application lacks.
-	LogOrder = "log order"
+	LogOrder = logmodel.LogOrder
 	// TermsGrow says that the term that a node knows never goes down while it runs.
 	TermsGrow = "terms grow"
 	// SomebodyLeads says that there is a leader that all members follow, once faults
 	// have ended.
-	SomebodyLeads = "somebody leads"
+	SomebodyLeads = logmodel.SomebodyLeads
 	// EverybodyApplies says that all applications have then applied the whole log.
-	EverybodyApplies = "everybody applies"
+	EverybodyApplies = logmodel.EverybodyApplies
 )
 
 // The situations that simulations must reach.

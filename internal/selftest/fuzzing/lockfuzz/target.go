@@ -2,11 +2,12 @@
 package lockfuzz
 
 import (
+	"slices"
+
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
-	"github.com/tenet-go/tenet/lock/locktest"
-	"slices"
+	"github.com/tenet-go/tenet/internal/check/protocols/lockmodel"
 )
 
 // Target lets an input choose the cluster and its features.
@@ -18,10 +19,10 @@ const plenty = 1000
 func system(choose func(int) int) (*explore.System, error) {
 	clients := 2 + choose(2)
 	if choose(2) == 1 {
-		return locktest.Contention(clients), nil
+		return lockmodel.Contention(clients), nil
 	}
 	all := bounds.Nodes(1, clients)
-	c := locktest.Config{
+	c := lockmodel.Config{
 		Gets: slices.Repeat([]int{plenty}, clients), Using: all[:choose(2)*clients], TTL: uint64(1 + choose(2)), Length: 3 + choose(4), Apart: 1, Until: plenty,
 	}
 	switch choose(3) { // the model does not cover both at once
@@ -30,5 +31,5 @@ func system(choose func(int) int) (*explore.System, error) {
 	case 2:
 		c.Crashes = plenty
 	}
-	return locktest.System(c)
+	return lockmodel.System(c)
 }

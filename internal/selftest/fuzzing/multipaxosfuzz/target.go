@@ -5,9 +5,9 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/multipaxosmodel"
 	"github.com/tenet-go/tenet/internal/selftest/fuzzing/logstate"
 	"github.com/tenet-go/tenet/multipaxos"
-	"github.com/tenet-go/tenet/multipaxos/multipaxostest"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -24,13 +24,13 @@ var Target = fuzztest.Target{
 const plenty = 1000
 
 func system(choose func(int) int) (*explore.System, error) {
-	c := multipaxostest.Config{
+	c := multipaxosmodel.Config{
 		Nodes:      []int{3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 4, 2, 2, 1}[choose(16)],
 		Network:    []explore.Network{explore.Unreliable, explore.Once}[choose(2)],
 		MaxEntries: []int{1, 1, 2, 8}[choose(4)], MaxInflight: []int{1, 2, 8}[choose(3)],
 		Commands: 9, Reads: 12, Heartbeats: true, LeaderTimeouts: true, QuorumTimeouts: true,
 		MaxRound: plenty, MaxReadRounds: plenty, Crashes: plenty,
-		Reaches: []multipaxostest.Situation{multipaxostest.GapSeen, multipaxostest.InstalledSeen, multipaxostest.StoppedSeen},
+		Reaches: []multipaxosmodel.Situation{multipaxosmodel.GapSeen, multipaxosmodel.InstalledSeen, multipaxosmodel.StoppedSeen},
 	}
 	chooseMembers(&c, choose)
 	all := bounds.Nodes(1, c.Nodes)
@@ -43,7 +43,7 @@ func system(choose func(int) int) (*explore.System, error) {
 	if choose(4) == 1 {
 		c.Lease, c.Drift, c.ClocksApart, c.MaxClock = 3, 2, 1, plenty
 	}
-	s, err := multipaxostest.System(c)
+	s, err := multipaxosmodel.System(c)
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +53,7 @@ func system(choose func(int) int) (*explore.System, error) {
 
 // chooseMembers selects majorities, flexible quorums, a node that has lost its disk,
 // or two membership changes.
-func chooseMembers(c *multipaxostest.Config, choose func(int) int) {
+func chooseMembers(c *multipaxosmodel.Config, choose func(int) int) {
 	members, detail := choose(8), choose(256)
 	switch {
 	case members == 3:

@@ -5,8 +5,8 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/paxos/paxostest"
 	"github.com/tenet-go/tenet/quorum"
 )
 
@@ -21,16 +21,16 @@ func system(choose func(int) int) (*explore.System, error) {
 	phase2 := []int{nodes/2 + 1, nodes/2 + 1, 1, nodes}[choose(4)]
 	phase1 := nodes + 1 - phase2
 	if choose(3) != 0 {
-		return register(paxostest.RegisterConfig{Nodes: nodes, Phase1: phase1, Phase2: phase2}, choose)
+		return register(paxosmodel.RegisterConfig{Nodes: nodes, Phase1: phase1, Phase2: phase2}, choose)
 	}
-	return paxostest.System(paxostest.Config{
+	return paxosmodel.System(paxosmodel.Config{
 		Acceptors: nodes, Phase1: phase1, Phase2: phase2, Proposers: 1 + choose(3), Clients: 4,
 		Losing: bounds.Nodes(1, choose(2)), Crashes: plenty,
 	})
 }
 
 // register selects whether a register is deleted, has a node that joins late, and moves.
-func register(c paxostest.RegisterConfig, choose func(int) int) (*explore.System, error) {
+func register(c paxosmodel.RegisterConfig, choose func(int) int) (*explore.System, error) {
 	c.Changes, c.Reads, c.Crashes, c.Remembers = 5, 5, plenty, true
 	c.Deleters = choose(3) / 2
 	c.Late = bounds.Nodes(2, choose(4)/3)
@@ -43,5 +43,5 @@ func register(c paxostest.RegisterConfig, choose func(int) int) (*explore.System
 			c.Moves[id] = []quorum.System{bounds.Must(quorum.Majority(all[i:]...)), bounds.Must(quorum.Majority(all[:i+1]...))}
 		}
 	}
-	return paxostest.Register(c)
+	return paxosmodel.Register(c)
 }

@@ -4,14 +4,14 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/internal/selftest/fuzzing/logstate"
 	"github.com/tenet-go/tenet/raft"
-	"github.com/tenet-go/tenet/raft/rafttest"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // invariants returns properties that fail many steps before a client sees harm.
-func invariants(c *rafttest.Config) (all []explore.Property) {
+func invariants(c *raftmodel.Config) (all []explore.Property) {
 	if c.Changes != nil {
 		all = append(all, logstate.AtEachNode("the configuration is that of the log", configurationIsInLog))
 	}
@@ -24,7 +24,7 @@ func invariants(c *rafttest.Config) (all []explore.Property) {
 	return all
 }
 
-// storage is what raft.Storage and its wrappers in rafttest have.
+// storage is what raft.Storage and its wrappers in raftmodel have.
 type storage interface {
 	Term() raft.Term
 	Incoming() raft.Incoming

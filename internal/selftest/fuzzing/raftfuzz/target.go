@@ -4,9 +4,9 @@ package raftfuzz
 import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/fuzztest"
+	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/internal/selftest/fuzzing/logstate"
 	"github.com/tenet-go/tenet/raft"
-	"github.com/tenet-go/tenet/raft/rafttest"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -23,18 +23,18 @@ var Target = fuzztest.Target{
 const plenty = 1000
 
 func system(choose func(int) int) (*explore.System, error) {
-	c := rafttest.Config{
+	c := raftmodel.Config{
 		Nodes:      []int{3, 3, 3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 4, 4, 2, 1}[choose(16)],
 		Network:    []explore.Network{explore.Unreliable, explore.Once}[choose(2)],
 		MaxEntries: []int{1, 1, 2, 8}[choose(4)], MaxInflight: []int{1, 2, 8}[choose(3)],
 		Commands: 9, Reads: 12, Heartbeats: true, LeaderTimeouts: true, MaxTerm: plenty, MaxRounds: plenty, Crashes: plenty,
-		Reaches: []rafttest.Situation{
-			rafttest.OlderTermSeen, rafttest.ConflictSeen, rafttest.OverwritingSeen, rafttest.HalfSnapshotSeen,
-			rafttest.StaleRoundSeen, rafttest.OldLeaseSeen, rafttest.RepairedSeen,
+		Reaches: []raftmodel.Situation{
+			raftmodel.OlderTermSeen, raftmodel.ConflictSeen, raftmodel.OverwritingSeen, raftmodel.HalfSnapshotSeen,
+			raftmodel.StaleRoundSeen, raftmodel.OldLeaseSeen, raftmodel.RepairedSeen,
 		},
 	}
 	chooseMembers(&c, choose)
-	all := rafttest.First(c.Nodes)
+	all := raftmodel.First(c.Nodes)
 	switch choose(8) {
 	case 3:
 		c.PreVote = all
@@ -54,7 +54,7 @@ func system(choose func(int) int) (*explore.System, error) {
 	if choose(4) == 1 {
 		c.Lease, c.Drift, c.Apart, c.Until = 2, 2, 1, plenty
 	}
-	s, err := rafttest.System(c)
+	s, err := raftmodel.System(c)
 	if err != nil {
 		return nil, err
 	}
@@ -64,12 +64,12 @@ func system(choose func(int) int) (*explore.System, error) {
 
 // chooseMembers selects fixed voters, a witness, a node that loses its disk, or
 // membership changes.
-func chooseMembers(c *rafttest.Config, choose func(int) int) {
+func chooseMembers(c *raftmodel.Config, choose func(int) int) {
 	switch members := choose(8); {
 	case members == 3 && c.Nodes >= 3:
 		c.Witnesses = 1
 	case members == 4 && c.Nodes >= 3:
-		c.Losing = rafttest.First(1)
+		c.Losing = raftmodel.First(1)
 	case members >= 5:
 		c.Nodes = max(c.Nodes, 3)
 		c.Spare, c.ChangeUntil = members-5, plenty

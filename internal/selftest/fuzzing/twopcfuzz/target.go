@@ -4,7 +4,7 @@ package twopcfuzz
 import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/fuzztest"
-	"github.com/tenet-go/tenet/twopc/twopctest"
+	"github.com/tenet-go/tenet/internal/check/protocols/twopcmodel"
 )
 
 // Target lets an input choose the cluster and its features.
@@ -12,8 +12,8 @@ var Target = fuzztest.Target{System: system}
 
 func system(choose func(int) int) (*explore.System, error) {
 	clients, participants, coordinators := 1+choose(4), []int{2, 2, 3, 1}[choose(4)], []int{1, 1, 2}[choose(3)]
-	c := twopctest.Workload(clients, participants, coordinators)
+	c := twopcmodel.Workload(clients, participants, coordinators)
 	c.ReadOnly, c.Forget, c.Repeat, c.Abort = choose(2) == 1, choose(2) == 1, choose(3) == 1, choose(3) == 1
 	c.Crashes = 1000 // no run has that many
-	return twopctest.System(c)
+	return twopcmodel.System(c)
 }
