@@ -59,7 +59,7 @@ func build(ctx context.Context, dir, patch string) (*program, error) {
 	if err := command(ctx, dir, "git", "apply", "--recount", "--unidiff-zero", filepath.Join(root, patch)); err != nil {
 		return nil, err
 	}
-	return p, command(ctx, root, "go", "test", "-c", "-tags=core", "-fuzz=.", "-vet=off", "-ldflags=-s -w", "-overlay", list, "-o", p.path, "./fuzz/"+p.protocol)
+	return p, command(ctx, root, "go", "test", "-c", "-fuzz=.", "-vet=off", "-ldflags=-s -w", "-overlay", list, "-o", p.path, "./fuzz/"+p.protocol)
 }
 
 func command(ctx context.Context, dir, name string, args ...string) error {

@@ -9,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/rules"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
 )
@@ -24,20 +25,20 @@ func Evidence() *evidence.Protocol {
 		Name: "benor", Title: "Ben-Or: randomized consensus without timeouts", Codec: benor.Codec{},
 		Specification: evidence.Specification{Files: spec.Files, Folder: "benor", Library: "abstract", Liveness: []string{"MCLiveness"}, Large: []string{"MCRing"}},
 		Models: []evidence.Model{
-			bounds.Model("MCCoins", System, Config{Nodes: 2, No: ids{1}, Yes: ids{2}, Rounds: 2}, true, false),
-			bounds.Model("MCCrash", System, Config{Nodes: 2, No: ids{1}, Yes: ids{1, 2}, Rounds: 1, Crashes: 1}, true, false),
-			bounds.Model("MCRing", System, Config{Nodes: 3, No: ids{3}, Yes: ids{2}, Rounds: 1, Serial: true, Ring: true}, true, false),
-			bounds.Model("MCMajority", System, Config{Nodes: 3, No: ids{1}, Yes: ids{2}, Rounds: 1, Serial: true}, false, true),
+			declare.Model("MCCoins", System, Config{Nodes: 2, No: ids{1}, Yes: ids{2}, Rounds: 2}, true, false),
+			declare.Model("MCCrash", System, Config{Nodes: 2, No: ids{1}, Yes: ids{1, 2}, Rounds: 1, Crashes: 1}, true, false),
+			declare.Model("MCRing", System, Config{Nodes: 3, No: ids{3}, Yes: ids{2}, Rounds: 1, Serial: true, Ring: true}, true, false),
+			declare.Model("MCMajority", System, Config{Nodes: 3, No: ids{1}, Yes: ids{2}, Rounds: 1, Serial: true}, false, true),
 		},
 		Rules: []evidence.Rules{{
 			Tie:  rules.Tie{Files: spec.Files, Module: "benor/BenOrRules.tla", Bind: bind},
 			Runs: []evidence.Simulation{runs(20, "--nodes=5"), runs(10, "--nodes=7")},
 		}},
-		Explored:  bounds.Systems(exploredFlags),
+		Explored:  declare.Systems(exploredFlags),
 		Schedules: evidence.Amount{Default: 40, Deep: 100_000},
 		Drawn:     bounds.Bind(System, workload(3)),
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(func(f *bounds.Flags) bounds.Build {
+			Systems: declare.Systems(func(f *declare.Flags) bounds.Build {
 				nodes := f.Int("nodes", 5, 1, evidence.MostNodes, "number of nodes")
 				return func() (*explore.System, error) { return System(workload(*nodes)) }
 			}),
@@ -55,7 +56,7 @@ func workload(nodes int) Config {
 	return Config{Nodes: nodes, No: bounds.Nodes(1, nodes), Yes: bounds.Nodes(1, nodes), Crashes: 2}
 }
 
-func exploredFlags(f *bounds.Flags) bounds.Build {
+func exploredFlags(f *declare.Flags) bounds.Build {
 	c := &Config{}
 	f.Size(&c.Nodes, "nodes", 2, 1, "number of nodes, each of which may propose either value")
 	f.Range(&c.Rounds, "rounds", 2, 1, 100, "last round whose votes are delivered")

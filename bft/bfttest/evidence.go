@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/rules"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
 )
@@ -26,7 +27,7 @@ var (
 // Evidence describes the models and checks of package bft.
 func Evidence() *evidence.Protocol {
 	model := func(name string, deep bool, c Config) evidence.Model {
-		m := bounds.Model(name, System, c, !deep, deep)
+		m := declare.Model(name, System, c, !deep, deep)
 		m.CodeOnly, m.Reduced = true, len(c.Traitors) > 0 // reductions do not preserve liveness
 		return m
 	}
@@ -52,10 +53,10 @@ func Evidence() *evidence.Protocol {
 			model("Fork", true, Config{Nodes: 4, Traitors: ids{2}, Views: 2, Clients: ids{1, 3}, Timeouts: ids{1, 3}}),
 		},
 		Rules:    []evidence.Rules{{Tie: rules.Tie{Files: spec.Files, Module: "bft/Simplex.tla", Bind: bind}, Runs: runs(2, 500)}},
-		Explored: bounds.Systems(exploredFlags),
+		Explored: declare.Systems(exploredFlags),
 		Drawn:    bounds.Bind(System, Config{Nodes: 4, Traitors: ids{1}, Crashing: ids{2, 3}}),
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(simulatedFlags), AskEvery: time.Millisecond, Runs: runs(3, 2_000), Quick: runs(6, 0),
+			Systems: declare.Systems(simulatedFlags), AskEvery: time.Millisecond, Runs: runs(3, 2_000), Quick: runs(6, 0),
 			Timing: bounds.Must(bft.New(bft.Config{Nodes: ids{1}, Keys: idealKeys{}, Timeout: 100 * time.Millisecond})).Timeout,
 		},
 		Simulator: grouptest.Evidence,
@@ -72,12 +73,12 @@ func generals(nodes int) Config {
 	return Config{Nodes: nodes, Traitors: ids{1}, Views: 1, Direct: true}
 }
 
-func exploredFlags(f *bounds.Flags) bounds.Build {
+func exploredFlags(f *declare.Flags) bounds.Build {
 	nodes := f.Int("nodes", 4, 3, 7, "number of nodes; node 1 is a traitor and leads the only view, so 3 nodes disagree")
 	return func() (*explore.System, error) { return System(generals(*nodes)) }
 }
 
-func simulatedFlags(f *bounds.Flags) bounds.Build {
+func simulatedFlags(f *declare.Flags) bounds.Build {
 	nodes := f.Int("nodes", 4, 1, 16, "number of nodes, of which the first (nodes-1)/3 are traitors")
 	twins := f.Bool("twins", true, "run each traitor as two machines; otherwise it is silent once the faults end")
 	return func() (*explore.System, error) {

@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
 )
@@ -23,10 +24,10 @@ func Evidence() *evidence.Protocol {
 			Files: spec.Files, Folder: "counter", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{"MCBounded"},
 		},
-		Explored:  bounds.Systems(exploredFlags),
+		Explored:  declare.Systems(exploredFlags),
 		Schedules: evidence.Amount{Default: 200, Deep: 100_000},
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery,
+			Systems: declare.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery,
 			Runs: []evidence.Simulation{
 				{Runs: evidence.Amount{Default: 20, Deep: 5_000}, Events: evidence.Amount{Default: 1_000, Deep: 1_000}},
 				{Flags: []string{"--bounded"}, Runs: evidence.Amount{Default: 20, Deep: 5_000}, Events: evidence.Amount{Default: 1_000, Deep: 1_000}},
@@ -45,13 +46,13 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, bounds.Model(m.Config.Name, System, m.Config, m.quick, m.deep))
+		p.Models = append(p.Models, declare.Model(m.Config.Name, System, m.Config, m.quick, m.deep))
 	}
 	return p
 }
 
 // exploredFlags defines the flags of systems that are searched.
-func exploredFlags(f *bounds.Flags) bounds.Build {
+func exploredFlags(f *declare.Flags) bounds.Build {
 	c := &Config{Crashes: 1, Crashing: []machine.NodeID{1}}
 	f.Size(&c.Nodes, "nodes", 2, 2, "number of nodes, with IDs from 1")
 	retiring := f.Bool("retire", false, "node 1 increments and retires; by default, nodes 1 and 2 each increment")
@@ -67,7 +68,7 @@ func exploredFlags(f *bounds.Flags) bounds.Build {
 }
 
 // simulatedFlags defines the flags of systems that are simulated.
-func simulatedFlags(f *bounds.Flags) bounds.Build {
+func simulatedFlags(f *declare.Flags) bounds.Build {
 	nodes := f.Size(new(int), "nodes", 5, 1, "number of nodes")
 	clients := f.Int("clients", 200, 1, 10_000, "number of clients, each with one request")
 	retiring := f.FlagSet.Int("retiring", 2, "number of nodes that retire at the end")

@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
 )
@@ -31,10 +32,10 @@ func Evidence() *evidence.Protocol {
 			Files: spec.Files, Folder: "detector", Library: "abstract", Liveness: []string{"MCLiveness", "MCGossip", "MCGossipRefute"},
 			Large: []string{"MCCrash"},
 		},
-		Explored:  bounds.Systems(exploredFlags),
+		Explored:  declare.Systems(exploredFlags),
 		Schedules: evidence.Amount{Default: 300, Deep: 50_000},
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(simulatedFlags), Timing: timing,
+			Systems: declare.Systems(simulatedFlags), Timing: timing,
 			Runs:  []evidence.Simulation{runs(20, 1000), runs(10, 1000, "--method=phi")},
 			Quick: []evidence.Simulation{runs(20, 600, "--nodes=3"), runs(3, 2000, "--nodes=12"), runs(10, 1000, "--nodes=3", "--method=phi")},
 		},
@@ -42,13 +43,13 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, bounds.Model(m.Name, System, m.Config, m.Quick, m.Deep))
+		p.Models = append(p.Models, declare.Model(m.Name, System, m.Config, m.Quick, m.Deep))
 	}
 	return p
 }
 
 // exploredFlags defines the flags of systems that are searched.
-func exploredFlags(f *bounds.Flags) bounds.Build {
+func exploredFlags(f *declare.Flags) bounds.Build {
 	const mostIntervals = 1000
 	c := &Config{Crashes: 1}
 	f.Range(&c.Nodes, "nodes", 2, 1, mostSearched, "number of members, with IDs from 1")
@@ -78,7 +79,7 @@ var methods = map[string]estimate.Settings{
 const simulatedInterval = 200 * time.Millisecond
 
 // simulatedFlags defines the flags of systems that are simulated.
-func simulatedFlags(f *bounds.Flags) bounds.Build {
+func simulatedFlags(f *declare.Flags) bounds.Build {
 	nodes := f.Size(new(int), "nodes", 5, 1, "number of members, with IDs from 1")
 	method := f.String("method", "probes", "detection method: probes, timeout, chen or phi")
 	var leaving []machine.NodeID

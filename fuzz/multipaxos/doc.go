@@ -1,4 +1,4 @@
 // Package multipaxos has the fuzz target of Multi-Paxos's core, for Tenet's own tests:
 //
-//	go test -tags core -fuzz . -fuzztime 30s ./fuzz/multipaxos
+//	go test -fuzz . -fuzztime 30s ./fuzz/multipaxos
 package multipaxos

@@ -1,4 +1,4 @@
 // Package paxos has the fuzz target of Paxos and its register, for Tenet's own tests:
 //
-//	go test -tags core -fuzz . -fuzztime 30s ./fuzz/paxos
+//	go test -fuzz . -fuzztime 30s ./fuzz/paxos
 package paxos

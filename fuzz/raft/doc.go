@@ -1,4 +1,4 @@
 // Package raft has the fuzz target of Raft's core, for Tenet's own tests:
 //
-//	go test -tags core -fuzz . -fuzztime 30s ./fuzz/raft
+//	go test -fuzz . -fuzztime 30s ./fuzz/raft
 package raft

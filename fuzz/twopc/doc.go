@@ -1,4 +1,4 @@
 // Package twopc has the fuzz target of two-phase commit, for Tenet's own tests:
 //
-//	go test -tags core -fuzz . -fuzztime 30s ./fuzz/twopc
+//	go test -fuzz . -fuzztime 30s ./fuzz/twopc
 package twopc

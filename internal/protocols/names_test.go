@@ -25,7 +25,11 @@ type handled struct{ action, function string }
 func TestActionsAndHandlersHaveTheSameNames(t *testing.T) {
 	for _, p := range All() {
 		t.Run(p.Name, func(t *testing.T) {
-			specifications := handlers(t, filepath.Join(root, p.Folder()))
+			folder := p.Folder()
+			if p.Name == "lock" { // it has no machine but that of its model
+				folder = "internal/check/protocols/lockmodel"
+			}
+			specifications := handlers(t, filepath.Join(root, folder))
 			require.NotEmpty(t, specifications, "no handler names its action as in: (action Persist in spec/raft/Raft.tla)")
 			for specification, all := range specifications {
 				named := functions(t, filepath.Join(root, filepath.Dir(specification)))

@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/spec"
 )
 
@@ -35,14 +36,14 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, bounds.Model(m.Name, System, m.Config, !m.Deep, m.Deep))
+		p.Models = append(p.Models, declare.Model(m.Name, System, m.Config, !m.Deep, m.Deep))
 	}
 	return p
 }
 
 // workloads defines the flags that choose a Workload, with these defaults.
 func workloads(replicas, commands int, reached []string) evidence.Systems {
-	return bounds.Systems(func(f *bounds.Flags) bounds.Build {
+	return declare.Systems(func(f *declare.Flags) bounds.Build {
 		replicas := f.Size(new(int), "replicas", replicas, 2, "number of replicas, with IDs from 1")
 		commands := f.Int("commands", commands, 1, 1000, "maximum number of commands in the log")
 		return func() (*explore.System, error) {

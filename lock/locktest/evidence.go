@@ -1,5 +1,3 @@
-//go:build !core
-
 package locktest
 
 import (
@@ -9,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/internal/check/protocols/lockmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
@@ -27,10 +26,10 @@ func Evidence() *evidence.Protocol {
 			Files: spec.Files, Folder: "lock", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{"MCClocks"},
 		},
-		Explored:  bounds.Systems(exploredFlags),
+		Explored:  declare.Systems(exploredFlags),
 		OnRequest: []string{"MCWrite"},
 		Schedules: evidence.Amount{Default: 300, Deep: 50_000},
-		Simulated: evidence.Simulated{Systems: bounds.Systems(simulatedFlags), AskEvery: time.Millisecond},
+		Simulated: evidence.Simulated{Systems: declare.Systems(simulatedFlags), AskEvery: time.Millisecond},
 		Rules:     provedRules(),
 		Planted:   planted(),
 		Processes: processes.Evidence,
@@ -39,13 +38,13 @@ func Evidence() *evidence.Protocol {
 		},
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, bounds.Model(m.Name, System, m.Config, m.Quick, m.Deep))
+		p.Models = append(p.Models, declare.Model(m.Name, System, m.Config, m.Quick, m.Deep))
 	}
 	return p
 }
 
 // exploredFlags defines the flags of systems that are searched.
-func exploredFlags(f *bounds.Flags) bounds.Build {
+func exploredFlags(f *declare.Flags) bounds.Build {
 	const most = 1000
 	c := &Config{}
 	clients := f.Int("clients", 2, 1, 8, "number of clients, with IDs from 1")
@@ -69,7 +68,7 @@ func exploredFlags(f *bounds.Flags) bounds.Build {
 }
 
 // simulatedFlags defines the flags of systems that are simulated.
-func simulatedFlags(f *bounds.Flags) bounds.Build {
+func simulatedFlags(f *declare.Flags) bounds.Build {
 	clients := f.Int("clients", 6, 1, evidence.MostNodes-1, "number of clients, each on its own node")
 	return func() (*explore.System, error) { return Contention(*clients), nil }
 }

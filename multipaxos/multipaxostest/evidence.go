@@ -1,5 +1,3 @@
-//go:build !core
-
 package multipaxostest
 
 import (
@@ -11,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/quorum"
@@ -34,10 +33,10 @@ func Evidence() *evidence.Protocol {
 				"MCHighest", "MCStop", "MCRemove", "MCRead", "MCStepDown", "MCCrash",
 			},
 		},
-		Explored:  bounds.Systems(exploredFlags),
+		Explored:  declare.Systems(exploredFlags),
 		Schedules: evidence.Amount{Default: 200, Deep: 100_000},
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: 2 * time.Millisecond,
+			Systems: declare.Systems(simulatedFlags), Timing: Timing, AskEvery: 2 * time.Millisecond,
 			Operations: func(g explore.Ghost) (asked, answered int) { return g.(*logtest.Crowd).Operations() },
 			Runs:       []evidence.Simulation{simulation(20, 2_500), simulation(12, 2_500, "--nodes=5", "--phase2=2"), simulation(6, 1_000, "--joining=3")},
 			Quick:      []evidence.Simulation{simulation(5, 0, "--nodes=1"), simulation(30, 0), simulation(10, 0, "--nodes=5", "--phase2=2"), simulation(2, 0, "--joining=3")},
@@ -47,10 +46,10 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, bounds.Model(m.Name, System, m.Config, !m.Deep, m.Deep))
+		p.Models = append(p.Models, declare.Model(m.Name, System, m.Config, !m.Deep, m.Deep))
 	}
 	for _, m := range reduced {
-		model := bounds.Model(m.Name, System, m.Config, false, m.Deep)
+		model := declare.Model(m.Name, System, m.Config, false, m.Deep)
 		model.CodeOnly, model.Reduced, model.Huge = true, true, m.Config.Crashes > 0
 		p.Models = append(p.Models, model)
 	}
@@ -71,7 +70,7 @@ var broad = Config{
 }
 
 // exploredFlags defines the flags of clusters that are searched.
-func exploredFlags(f *bounds.Flags) bounds.Build {
+func exploredFlags(f *declare.Flags) bounds.Build {
 	c := &Config{MaxEntries: 1, MaxInflight: 2, MaxReadRounds: 1}
 	f.Size(&c.Nodes, "nodes", 3, 1, "number of nodes, with IDs from 1")
 	f.Quorums(&c.Phase1, &c.Phase2, &c.Nodes)
@@ -89,7 +88,7 @@ func exploredFlags(f *bounds.Flags) bounds.Build {
 }
 
 // simulatedFlags defines the flags of clusters that are simulated.
-func simulatedFlags(f *bounds.Flags) bounds.Build {
+func simulatedFlags(f *declare.Flags) bounds.Build {
 	nodes := f.Size(new(int), "nodes", 3, 1, "number of initial members, with IDs from 1")
 	phase2 := f.FlagSet.Int("phase2", 0, "quorum size of phase 2 (default a majority); that of phase 1 is nodes - phase2 + 1")
 	joining := f.FlagSet.Int("joining", 0, "number of additional nodes; with any, the membership changes at random")

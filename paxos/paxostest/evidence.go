@@ -1,5 +1,3 @@
-//go:build !core
-
 package paxostest
 
 import (
@@ -12,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
@@ -36,11 +35,11 @@ func Evidence() *evidence.Protocol {
 				"MCRegisterTwoMoves", "MCRegisterGrows", "MCRegisterBehind", "MCRegisterLateJoin",
 			},
 		},
-		Explored:  bounds.Systems(exploredFlags),
+		Explored:  declare.Systems(exploredFlags),
 		OnRequest: []string{"MCOnePromise", "MCOvertaking", "MCLostDisk", "MCRegisterOneVote", "MCRegisterTwoMoves"},
 		Schedules: evidence.Amount{Default: 300, Deep: 100_000},
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery, Operations: paxosmodel.Operations,
+			Systems: declare.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery, Operations: paxosmodel.Operations,
 			Runs: []evidence.Simulation{
 				{Runs: evidence.Amount{Default: 300, Deep: 100_000}, Events: evidence.Amount{Default: 200, Deep: 200}}, moving("--register"), moving("--register", "--deleters=1"),
 			},
@@ -59,13 +58,13 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		model := bounds.Model(m.Name, System, m.Config, !m.Deep, m.Deep)
+		model := declare.Model(m.Name, System, m.Config, !m.Deep, m.Deep)
 		model.CodeOnly = m.CodeOnly
 		p.Models = append(p.Models, model)
 	}
 	for _, name := range slices.Sorted(maps.Keys(Registers)) {
 		deep := slices.Contains(deepRegisters, name)
-		p.Models = append(p.Models, bounds.Model(name, Register, Registers[name], !deep, deep))
+		p.Models = append(p.Models, declare.Model(name, Register, Registers[name], !deep, deep))
 	}
 	return p
 }
@@ -76,7 +75,7 @@ func moving(flags ...string) evidence.Simulation {
 }
 
 // exploredFlags defines the flags of systems that are searched.
-func exploredFlags(f *bounds.Flags) bounds.Build {
+func exploredFlags(f *declare.Flags) bounds.Build {
 	c := &Config{}
 	f.Size(&c.Acceptors, "acceptors", 2, 1, "number of acceptors, with IDs from 1")
 	f.Range(&c.Proposers, "proposers", 2, 1, evidence.MostNodes, "number of proposers, each with one client; their IDs follow the acceptors'")
@@ -97,7 +96,7 @@ func exploredFlags(f *bounds.Flags) bounds.Build {
 }
 
 // simulatedFlags defines the flags of systems that are simulated.
-func simulatedFlags(f *bounds.Flags) bounds.Build {
+func simulatedFlags(f *declare.Flags) bounds.Build {
 	acceptors := f.Int("acceptors", 5, 1, evidence.MostNodes, "number of acceptors")
 	proposers := f.Int("proposers", 3, 1, evidence.MostNodes, "number of proposers")
 	clients := f.Int("clients", 6, 1, 1_000, "number of clients, each with its own value")

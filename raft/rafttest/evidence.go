@@ -1,5 +1,3 @@
-//go:build !core
-
 package rafttest
 
 import (
@@ -8,6 +6,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/replicated/processes"
 	"github.com/tenet-go/tenet/spec"
@@ -29,11 +28,11 @@ func Evidence() *evidence.Protocol {
 			},
 		},
 		Rules:     provedRules(),
-		Explored:  bounds.Systems(exploredFlags),
+		Explored:  declare.Systems(exploredFlags),
 		OnRequest: []string{"MCWindow", "MCTransfer", "MCSingle", "MCLease"},
 		Schedules: evidence.Amount{Default: 150, Deep: 100_000},
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery,
+			Systems: declare.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery,
 			Operations: func(g explore.Ghost) (asked, answered int) { return g.(*Crowd).Operations() },
 			Runs: []evidence.Simulation{
 				simulation(),
@@ -61,7 +60,7 @@ func Evidence() *evidence.Protocol {
 }
 
 func evidenceOf(m Model, codeOnly bool) evidence.Model {
-	model := bounds.Model(m.Name, System, m.Config, slices.Contains(quickModels, m.Name), m.Deep)
+	model := declare.Model(m.Name, System, m.Config, slices.Contains(quickModels, m.Name), m.Deep)
 	model.CodeOnly = codeOnly
 	return model
 }

@@ -1,5 +1,3 @@
-//go:build !core
-
 package rafttest
 
 import (
@@ -8,11 +6,12 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
 )
 
 // exploredFlags defines the flags of clusters that are searched.
-func exploredFlags(f *bounds.Flags) bounds.Build {
+func exploredFlags(f *declare.Flags) bounds.Build {
 	c := &Config{MaxEntries: 1, MaxInflight: 2, MaxRounds: 1}
 	f.Size(&c.Nodes, "nodes", 3, 1, "number of nodes, with IDs from 1")
 	f.Uint64Var((*uint64)(&c.MaxTerm), "max-term", 1, "highest term in which an election starts")
@@ -35,7 +34,7 @@ func exploredFlags(f *bounds.Flags) bounds.Build {
 const fastestClock = 16
 
 // simulatedFlags defines the flags of clusters that are simulated.
-func simulatedFlags(f *bounds.Flags) bounds.Build {
+func simulatedFlags(f *declare.Flags) bounds.Build {
 	const usual, maxLease = 3, 24 * time.Hour
 	w := DefaultWorkload(usual)
 	f.Size(&w.Nodes, "nodes", usual, 1, "number of nodes, with IDs from 1")

@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
 	"github.com/tenet-go/tenet/spec"
@@ -24,11 +25,11 @@ func Evidence() *evidence.Protocol {
 			Files: spec.Files, Folder: "recovery", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{"MCRivals", "MCLease", "MCReplay", "MCLocal"},
 		},
-		Explored:  bounds.Systems(exploredFlags),
+		Explored:  declare.Systems(exploredFlags),
 		OnRequest: []string{"MCLease"},
 		Schedules: evidence.Amount{Default: 24, Deep: 100_000},
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(simulatedFlags), Timing: timing, AskEvery: time.Millisecond,
+			Systems: declare.Systems(simulatedFlags), Timing: timing, AskEvery: time.Millisecond,
 			Operations: func(g explore.Ghost) (asked, answered int) { return g.(*logtest.Crowd).Operations() },
 		},
 		Processes: realProcesses,
@@ -73,7 +74,7 @@ func drawn() (*explore.System, error) {
 	return c.System()
 }
 
-func exploredFlags(f *bounds.Flags) bounds.Build {
+func exploredFlags(f *declare.Flags) bounds.Build {
 	strategy, nodes := clusterFlags(f)
 	views := f.Int("views", 1, 1, 9, "maximum number of views")
 	commands := f.Int("commands", 1, 1, 6, "number of commands that clients propose")

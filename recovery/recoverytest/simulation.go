@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/detector/estimate"
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog/logtest"
@@ -55,14 +56,14 @@ func Simulated(strategy vr.Strategy, nodes int, transfers bool) (*explore.System
 	return s, nil
 }
 
-func simulatedFlags(f *bounds.Flags) bounds.Build {
+func simulatedFlags(f *declare.Flags) bounds.Build {
 	strategy, nodes := clusterFlags(f)
 	transfers := f.Bool("transfers", false, "let operators request leadership transfers")
 	return func() (*explore.System, error) { return Simulated(strategy(), *nodes, *transfers) }
 }
 
 // clusterFlags defines the flags that searches and simulations share.
-func clusterFlags(f *bounds.Flags) (strategy func() vr.Strategy, nodes *int) {
+func clusterFlags(f *declare.Flags) (strategy func() vr.Strategy, nodes *int) {
 	name := f.String("strategy", "primary-backup", "replication strategy: primary-backup, chain or replay")
 	at := func() int {
 		return slices.IndexFunc(strategies, func(s vr.Strategy) bool { return s.String() == *name })

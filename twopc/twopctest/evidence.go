@@ -1,5 +1,3 @@
-//go:build !core
-
 package twopctest
 
 import (
@@ -7,6 +5,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/internal/check/protocols/twopcmodel"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
@@ -24,11 +23,11 @@ func Evidence() *evidence.Protocol {
 			Files: spec.Files, Folder: "twopc", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{"MCTwoClients", "MCOneCrash"},
 		},
-		Explored:  bounds.Systems(exploredFlags),
+		Explored:  declare.Systems(exploredFlags),
 		OnRequest: []string{"MCOneTransaction", "MCTwoTransactions"},
 		Schedules: evidence.Amount{Default: 300, Deep: 100_000},
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery,
+			Systems: declare.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery,
 			Runs: []evidence.Simulation{{
 				Runs: evidence.Amount{Default: 16, Deep: 10_000}, Events: evidence.Amount{Default: 1_000, Deep: 1_000},
 				CheckEvery: evidence.Amount{Default: 5, Deep: 5},
@@ -48,13 +47,13 @@ func Evidence() *evidence.Protocol {
 		Missing: map[int]string{5: "needs database servers: go test -C examples/transfer -databases ."},
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, bounds.Model(m.Name, System, m.Config, m.quick, m.Deep))
+		p.Models = append(p.Models, declare.Model(m.Name, System, m.Config, m.quick, m.Deep))
 	}
 	return p
 }
 
 // exploredFlags defines the flags of systems that are searched.
-func exploredFlags(f *bounds.Flags) bounds.Build {
+func exploredFlags(f *declare.Flags) bounds.Build {
 	c := &Config{Scopes: [][]machine.NodeID{{1, 2}}, Crashes: 1}
 	f.Size(&c.Participants, "participants", 2, 1, "number of participants, with IDs from 1; node 0 is the coordinator")
 	f.Cluster = func() []machine.NodeID { return twopcmodel.NodeIDs(c) }
@@ -68,7 +67,7 @@ func exploredFlags(f *bounds.Flags) bounds.Build {
 }
 
 // simulatedFlags defines the flags of systems that are simulated.
-func simulatedFlags(f *bounds.Flags) bounds.Build {
+func simulatedFlags(f *declare.Flags) bounds.Build {
 	participants := f.Int("participants", 6, 1, evidence.MostNodes, "number of participants")
 	coordinators := f.Int("coordinators", 2, 1, evidence.MostNodes, "number of coordinators")
 	clients := f.Int("clients", 64, 1, 10_000, "number of clients, each with one transaction")
@@ -85,7 +84,7 @@ func simulatedFlags(f *bounds.Flags) bounds.Build {
 func TextbookEvidence() *evidence.Protocol {
 	return &evidence.Protocol{
 		Name: "textbook-2pc", Title: "two-phase commit as in the TLA+ example TwoPhase: no crashes, no storage",
-		Explored: bounds.Systems(func(f *bounds.Flags) bounds.Build {
+		Explored: declare.Systems(func(f *declare.Flags) bounds.Build {
 			n := f.Int("resource-managers", 3, 1, 16, "number of resource managers")
 			return func() (*explore.System, error) { return Textbook(*n) }
 		}),

@@ -22,6 +22,7 @@ var hosts = []string{"host/internal/loop", "twopc/coordinator", "internal/proof"
 // example of writing a protocol.
 func mayDefineMachines(dir string) bool {
 	return mustBePure(dir) || strings.HasSuffix(dir, "test") ||
+		under(dir, "internal/check/protocols") && strings.HasSuffix(dir, "model") ||
 		underAny(dir, "machine", "explore", "tla", "cmd/tenet/internal/limits", "internal/selftest/register", "internal/harness/sim/bare", "examples/ownprotocol")
 }
 

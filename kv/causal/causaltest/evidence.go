@@ -5,6 +5,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/kv/causal/group/processes"
 	"github.com/tenet-go/tenet/machine"
@@ -27,7 +28,7 @@ func Evidence() *evidence.Protocol {
 		},
 		Schedules: evidence.Amount{Default: 100, Deep: 50_000},
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery, Operations: operations,
+			Systems: declare.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery, Operations: operations,
 			Runs: []evidence.Simulation{
 				{Runs: evidence.Amount{Default: 12, Deep: 2_000}, Events: evidence.Amount{Default: 1_000, Deep: 1_000}, CheckEvery: every},
 			},
@@ -44,7 +45,7 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, bounds.Model(m.Config.Name, System, m.Config, m.quick, m.deep))
+		p.Models = append(p.Models, declare.Model(m.Config.Name, System, m.Config, m.quick, m.deep))
 	}
 	return p
 }
@@ -58,7 +59,7 @@ func drawn() Config {
 }
 
 // simulatedFlags defines the flags of systems that are simulated.
-func simulatedFlags(f *bounds.Flags) bounds.Build {
+func simulatedFlags(f *declare.Flags) bounds.Build {
 	nodes := f.Size(new(int), "nodes", 4, 1, "number of nodes")
 	sessions := f.Int("sessions", 8, 1, 100, "number of sessions; half of them move between nodes")
 	operations := f.Int("operations", 240, 1, 10_000, "total number of reads and writes")

@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/kv/eventual/group/processes"
 	"github.com/tenet-go/tenet/spec"
@@ -34,7 +35,7 @@ func Evidence() *evidence.Protocol {
 		},
 		Schedules: evidence.Amount{Default: 40, Deep: 50_000},
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery, Operations: operations,
+			Systems: declare.Systems(simulatedFlags), Timing: Timing, AskEvery: AskEvery, Operations: operations,
 			Runs:  []evidence.Simulation{runs(8, 2_000), runs(8, 2_000, "--sloppy")},
 			Quick: []evidence.Simulation{runs(10, 0), runs(10, 0, "--sloppy"), lossy},
 		},
@@ -42,7 +43,7 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, bounds.Model(m.Config.Name, System, m.Config, m.quick, m.deep))
+		p.Models = append(p.Models, declare.Model(m.Config.Name, System, m.Config, m.quick, m.deep))
 	}
 	return p
 }
@@ -65,7 +66,7 @@ func operations(of explore.Ghost) (began, answered int) {
 }
 
 // simulatedFlags defines the flags of systems that are simulated.
-func simulatedFlags(f *bounds.Flags) bounds.Build {
+func simulatedFlags(f *declare.Flags) bounds.Build {
 	const mostChanges = 10
 	nodes := f.Size(new(int), "nodes", 5, 1, "number of nodes")
 	ops := f.Int("ops", 60, 1, mostOps-mostChanges-1, "total number of reads and writes")

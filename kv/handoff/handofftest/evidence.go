@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/rules"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/kv/internal/directory"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/kv/shard/processes"
@@ -112,7 +113,7 @@ func Evidence() *evidence.Protocol {
 		}},
 		Schedules: evidence.Amount{Default: 50, Deep: 20_000},
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(func(*bounds.Flags) bounds.Build { return bounds.Bind(system, busy) }),
+			Systems: declare.Systems(func(*declare.Flags) bounds.Build { return bounds.Bind(system, busy) }),
 			Timing: func(t machine.Timer) (least, most time.Duration) {
 				if t.(move).action == "Deliver" { // so that transactions commit, and outlast handoffs
 					return time.Millisecond, time.Second
@@ -125,7 +126,7 @@ func Evidence() *evidence.Protocol {
 		Processes: processes.Growth,
 	}
 	for _, m := range models {
-		p.Models = append(p.Models, bounds.Model(m.name, system, m.config, m.quick, !m.quick))
+		p.Models = append(p.Models, declare.Model(m.name, system, m.config, m.quick, !m.quick))
 	}
 	return p
 }

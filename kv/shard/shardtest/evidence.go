@@ -6,6 +6,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/kv/shard/processes"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
@@ -27,7 +28,7 @@ func Evidence() *evidence.Protocol {
 		},
 		Schedules: evidence.Amount{Default: 100, Deep: 20_000},
 		Simulated: evidence.Simulated{
-			Systems:  bounds.Systems(simulatedFlags),
+			Systems:  declare.Systems(simulatedFlags),
 			Timing:   func(machine.Timer) (least, most time.Duration) { return 50 * time.Millisecond, 500 * time.Millisecond },
 			AskEvery: 10 * time.Millisecond,
 			Operations: func(ghost explore.Ghost) (asked, answered int) {
@@ -41,13 +42,13 @@ func Evidence() *evidence.Protocol {
 		Processes: processes.Evidence,
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, bounds.Model(m.Name, System, m.Config, m.Quick, m.Deep))
+		p.Models = append(p.Models, declare.Model(m.Name, System, m.Config, m.Quick, m.Deep))
 	}
 	return p
 }
 
 // simulatedFlags defines the flags of systems that are simulated.
-func simulatedFlags(f *bounds.Flags) bounds.Build {
+func simulatedFlags(f *declare.Flags) bounds.Build {
 	helpers := f.Int("helpers", 3, 1, 100, "maximum number of concurrent recovery tasks per shard")
 	return func() (*explore.System, error) { return System(crowd(*helpers)) }
 }

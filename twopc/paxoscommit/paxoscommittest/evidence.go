@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/walk"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
+	"github.com/tenet-go/tenet/internal/check/protocols/declare"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/spec"
 	"github.com/tenet-go/tenet/twopc"
@@ -30,10 +31,10 @@ func Evidence() *evidence.Protocol {
 			c.Abort = true
 			return System(c)
 		},
-		Explored:  bounds.Systems(exploredFlags),
+		Explored:  declare.Systems(exploredFlags),
 		Schedules: amount(80, 100_000),
 		Simulated: evidence.Simulated{
-			Systems: bounds.Systems(simulatedFlags), Timing: timing(), AskEvery: 4 * time.Millisecond,
+			Systems: declare.Systems(simulatedFlags), Timing: timing(), AskEvery: 4 * time.Millisecond,
 			Runs: []evidence.Simulation{{Runs: amount(16, 5_000), Events: amount(1_000, 1_000), CheckEvery: amount(20, 20)}},
 			Quick: []evidence.Simulation{
 				{Flags: []string{"--nodes=3", "--clients=6"}, Runs: amount(30, 0), Events: amount(400, 0), CheckEvery: amount(5, 0)},
@@ -50,7 +51,7 @@ func Evidence() *evidence.Protocol {
 		Planted:   planted(),
 	}
 	for _, m := range Models {
-		p.Models = append(p.Models, bounds.Model(m.Name, System, m.Config, !m.Deep || m.Tested, m.Deep))
+		p.Models = append(p.Models, declare.Model(m.Name, System, m.Config, !m.Deep || m.Tested, m.Deep))
 	}
 	return p
 }
@@ -62,7 +63,7 @@ func timing() func(machine.Timer) (least, most time.Duration) {
 }
 
 // exploredFlags defines the flags of systems that are searched.
-func exploredFlags(f *bounds.Flags) bounds.Build {
+func exploredFlags(f *declare.Flags) bounds.Build {
 	c := &Config{Scopes: scopes{{2}}, Bounds: &Bounds{}, Expected: []string{Commits}}
 	f.Size(&c.Nodes, "nodes", 3, 1, "number of nodes, with IDs from 1; node 1 is the coordinator")
 	f.Nodes(&c.Acceptors, "acceptors", nil, "nodes that are acceptors (empty: all)")
@@ -85,7 +86,7 @@ func exploredFlags(f *bounds.Flags) bounds.Build {
 }
 
 // simulatedFlags defines the flags of systems that are simulated.
-func simulatedFlags(f *bounds.Flags) bounds.Build {
+func simulatedFlags(f *declare.Flags) bounds.Build {
 	nodes := f.Size(new(int), "nodes", 5, 1, "number of nodes")
 	acceptors := f.FlagSet.Int("acceptors", 3, "number of nodes that are acceptors")
 	clients := f.Int("clients", 24, 1, 10_000, "number of clients, each with one transaction")

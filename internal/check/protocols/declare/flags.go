@@ -1,6 +1,4 @@
-//go:build !core
-
-package bounds
+package declare
 
 import (
 	"cmp"
@@ -11,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
+	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -25,17 +24,17 @@ type Flags struct {
 	// sets it.
 	Cluster func() []machine.NodeID
 
-	ranges, others []func(*Problems)
+	ranges, others []func(*bounds.Problems)
 }
 
 // Systems returns the systems that the flags of define select.
-func Systems(define func(*Flags) Build) evidence.Systems {
-	return func(set *flag.FlagSet) Build {
+func Systems(define func(*Flags) bounds.Build) evidence.Systems {
+	return func(set *flag.FlagSet) bounds.Build {
 		f := &Flags{FlagSet: set}
 		build := define(f)
 		return func() (*explore.System, error) {
-			var wrong Problems
-			for _, checks := range [][]func(*Problems){f.ranges, f.others} {
+			var wrong bounds.Problems
+			for _, checks := range [][]func(*bounds.Problems){f.ranges, f.others} {
 				for _, check := range checks {
 					check(&wrong)
 				}
@@ -51,7 +50,7 @@ func Systems(define func(*Flags) Build) evidence.Systems {
 // Range defines an integer flag with a value from least to most, and returns p.
 func (f *Flags) Range(p *int, name string, byDefault, least, most int, usage string) *int {
 	f.IntVar(p, name, byDefault, usage)
-	f.ranges = append(f.ranges, func(wrong *Problems) {
+	f.ranges = append(f.ranges, func(wrong *bounds.Problems) {
 		if most == Unlimited {
 			wrong.Require(*p >= least, "--%s %d: expected %d or more", name, *p, least)
 		} else if err := evidence.Between(name, *p, least, most); err != nil {
@@ -69,12 +68,12 @@ func (f *Flags) Int(name string, byDefault, least, most int, usage string) *int 
 // Size defines the flag for the size of a cluster whose IDs start at 1, and
 // returns p.
 func (f *Flags) Size(p *int, name string, byDefault, least int, usage string) *int {
-	f.Cluster = func() []machine.NodeID { return Nodes(1, *p) }
+	f.Cluster = func() []machine.NodeID { return bounds.Nodes(1, *p) }
 	return f.Range(p, name, byDefault, least, evidence.MostNodes, usage)
 }
 
 // Check adds a validation that runs if all integer flags are in range.
-func (f *Flags) Check(check func(*Problems)) { f.others = append(f.others, check) }
+func (f *Flags) Check(check func(*bounds.Problems)) { f.others = append(f.others, check) }
 
 // Warn writes a warning to the flag set's output for each of the named flags
 // that is set. It is for combinations that a user is unlikely to intend, but
@@ -90,21 +89,21 @@ func (f *Flags) Warn(problem string, names ...string) {
 // Nodes defines a flag that lists nodes of the cluster.
 func (f *Flags) Nodes(p *[]machine.NodeID, name string, byDefault []machine.NodeID, usage string) {
 	evidence.NodesVar(f.FlagSet, p, name, byDefault, usage)
-	f.Check(func(wrong *Problems) { wrong.Within(f.Cluster(), "--"+name, *p...) })
+	f.Check(func(wrong *bounds.Problems) { wrong.Within(f.Cluster(), "--"+name, *p...) })
 }
 
 // Scopes defines the flag --scopes, which lists nodes from 1 to *size for each
 // client. The current value is the default.
 func (f *Flags) Scopes(p *[][]machine.NodeID, size *int) {
 	evidence.ScopesVar(f.FlagSet, p, "scopes", *p, "participants of each client's transaction, as `lists` such as 1,2/2,3 for two clients")
-	f.Check(func(wrong *Problems) { wrong.Scopes("--scopes", *p, Nodes(1, *size)) })
+	f.Check(func(wrong *bounds.Problems) { wrong.Scopes("--scopes", *p, bounds.Nodes(1, *size)) })
 }
 
 // Crashes defines the flags --crashes and, unless crashing is nil, --crashing.
 // The current values are the defaults.
 func (f *Flags) Crashes(crashes *int, crashing *[]machine.NodeID) {
 	f.IntVar(crashes, "crashes", *crashes, "maximum total number of crashes")
-	f.ranges = append(f.ranges, func(*Problems) {
+	f.ranges = append(f.ranges, func(*bounds.Problems) {
 		if *crashes < 0 {
 			f.Warn("is negative, so no node crashes", "crashes")
 			*crashes = 0
@@ -120,7 +119,7 @@ func (f *Flags) Crashes(crashes *int, crashing *[]machine.NodeID) {
 func (f *Flags) Quorums(phase1, phase2, size *int) {
 	f.IntVar(phase1, "phase1", 0, "quorum size of phase 1 (default a majority)")
 	f.IntVar(phase2, "phase2", 0, "quorum size of phase 2 (default a majority)")
-	f.Check(func(wrong *Problems) {
+	f.Check(func(wrong *bounds.Problems) {
 		a, b := cmp.Or(*phase1, *size/2+1), cmp.Or(*phase2, *size/2+1)
 		wrong.Require(min(a, b) > 0 && max(a, b) <= *size && a+b > *size,
 			"--phase1 %d --phase2 %d: expected quorum sizes from 1 to %d that add up to more than %[3]d", a, b, *size)
