@@ -159,7 +159,7 @@ func (c *catalog) realServers() []check {
 func (c *catalog) upgrades() []check {
 	const dir = "internal/selftest/released"
 	one := check{
-		name: "gate/upgrade", expect: passed, inputs: []input{tests(dir)},
+		name: "gate/upgrade", expect: `--- PASS: TestRollingUpgrade/`, inputs: []input{tests(dir)},
 		command: "go test -tags extended -count=1 -v -timeout 0 -parallel 5 ./" + dir + " -run TestRollingUpgrade -upgrade",
 	}
 	// These decide what a node stores, and what it sends to an older node.
