@@ -62,11 +62,3 @@ func TestAYoungerClusterStopsForADistantOne(t *testing.T) {
 		require.Equal(t, []machine.NodeID{4, 5, 6, 7}, meetAcross(t, 5*time.Second, 100*time.Millisecond))
 	})
 }
-
-func TestTwoClustersOfOneAgeDoNotStopEachOther(t *testing.T) {
-	for range 10 {
-		synctest.Test(t, func(t *testing.T) {
-			require.Empty(t, meetAcross(t, 0, 10*time.Millisecond))
-		})
-	}
-}

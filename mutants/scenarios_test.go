@@ -70,7 +70,7 @@ func TestScenariosNameTheirTestsAndPlantedBugs(t *testing.T) {
 		return
 	}
 	if want.String() != page {
-		t.Errorf("the lists in %s are out of date: run go test ./mutants -run ScenariosName -update", path)
+		t.Errorf("the lists in %s are out of date: run go test -tags extended ./mutants -run ScenariosName -update", path)
 	}
 }
 

@@ -1,4 +1,4 @@
-package replicated
+package replicated_test
 
 import (
 	"io"
@@ -11,9 +11,8 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/recovery/vr"
-	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -28,17 +27,17 @@ func (foreignLog) Codec() machine.Codec { return &foreignCodec{} }
 // The texts are those that commit 20c9781 sends in the handshake. Released
 // nodes refuse a node that sends another one.
 func TestHandshakeSettings(t *testing.T) {
-	chain := func(c LogConfig) (replog.Protocol, error) {
+	chain := func(c replicated.LogConfig) (replog.Protocol, error) {
 		return vr.New(vr.Config{Strategy: vr.Chain, Nodes: c.Nodes})
 	}
-	foreign := func(LogConfig) (replog.Protocol, error) { return foreignLog{}, nil }
-	for want, c := range map[string]Config{
-		"log raft, first nodes [1 2]":       {Log: Raft},
-		"log multipaxos, first nodes [1 2]": {Log: MultiPaxos},
+	foreign := func(replicated.LogConfig) (replog.Protocol, error) { return foreignLog{}, nil }
+	for want, c := range map[string]replicated.Config{
+		"log raft, first nodes [1 2]":       {Log: replicated.Raft},
+		"log multipaxos, first nodes [1 2]": {Log: replicated.MultiPaxos},
 		"log replicated":                    {Log: foreign},
 
-		"log raft, leases for an election timeout of 1s, first nodes [1 2]":       {Log: Raft, Leases: true},
-		"log multipaxos, leases for an election timeout of 1s, first nodes [1 2]": {Log: MultiPaxos, Leases: true},
+		"log raft, leases for an election timeout of 1s, first nodes [1 2]":       {Log: replicated.Raft, Leases: true},
+		"log multipaxos, leases for an election timeout of 1s, first nodes [1 2]": {Log: replicated.MultiPaxos, Leases: true},
 		"log vr, leases for an election timeout of 1.5s":                          {Log: chain, ElectionTimeout: 1500 * time.Millisecond},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -46,9 +45,9 @@ func TestHandshakeSettings(t *testing.T) {
 			peer, err := network.Host("b").Listen("b:1")
 			require.NoError(t, err)
 			defer peer.Close()
-			c.ID, c.Peers, c.SegmentBytes = 1, Peers{1: "a:1", 2: "b:1"}, 4096
+			c.ID, c.Peers, c.SegmentBytes = 1, replicated.Peers{1: "a:1", 2: "b:1"}, 4096
 			c.Folder, c.Network = disktest.New(1).Folder(), network.Host("a")
-			s, err := Open(c)
+			s, err := replicated.Open(c)
 			require.NoError(t, err)
 			defer func() { require.NoError(t, s.Close()) }()
 			survey, err := peer.Accept()
@@ -61,20 +60,4 @@ func TestHandshakeSettings(t *testing.T) {
 			require.Contains(t, string(hello), string([]byte{byte(len(want)), 0})+want, "the text follows its 16-bit length")
 		})
 	}
-}
-
-// prefixing is a custom log that wraps Raft.
-type prefixing struct {
-	replog.Protocol
-	prefix string
-}
-
-func (p prefixing) Propose(data string) machine.Op { return raft.Propose{Data: p.prefix + data} }
-
-func TestALogThatRewritesProposalsSeesEachEntry(t *testing.T) {
-	_, limit := batchProposer(prefixing{})
-	require.Equal(t, proposal.MaxEntries, limit)
-	propose, limit := batchProposer(prefixing{prefix: "p"})
-	require.Equal(t, 1, limit)
-	require.Equal(t, raft.Propose{Data: "pa"}, propose([]string{"a"}))
 }

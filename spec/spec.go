@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 )
 
-//go:generate go test -run TestCopiesEqualTheAbstractSpecs -update
+//go:generate go test -tags extended -run TestCopiesEqualTheAbstractSpecs -update
 
 // Files holds the modules, model configurations and proof certificates, by
 // their paths relative to this directory.

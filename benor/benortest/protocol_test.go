@@ -1,29 +1,14 @@
-package benortest
+package benortest_test
 
 import (
 	"testing"
 
 	"github.com/tenet-go/tenet/benor"
+	"github.com/tenet-go/tenet/benor/benortest"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
-	"github.com/tenet-go/tenet/internal/sample"
 )
 
 func TestCodeRefinesSpec(t *testing.T) {
-	evidencetest.Refines(t, Evidence(), benor.ActionPropose, benor.ActionCount, benor.ActionFlip, benor.ActionCatchUp,
+	evidencetest.Refines(t, benortest.Evidence(), benor.ActionPropose, benor.ActionCount, benor.ActionFlip, benor.ActionCatchUp,
 		benor.ActionPersist, benor.ActionResend, benor.ActionRepeatDecision, benor.ActionRecover)
-}
-
-func TestRungs(t *testing.T) {
-	sample.Deep(t)
-	evidencetest.Rungs(t, Evidence())
-}
-
-func TestPropertiesFindPlantedBugs(t *testing.T) {
-	evidencetest.Planted(t, Evidence(), "testdata/planted")
-}
-
-func TestCodeFollowsRules(t *testing.T) { evidencetest.Rules(t, Evidence()) }
-
-func TestRulesRejectInjectedBugs(t *testing.T) {
-	evidencetest.RulesReject(t, Evidence(), map[string]string{"one-report-decides": "decided", "proposals-are-ignored": "Start(1, 1, \"no\") is not enabled"})
 }

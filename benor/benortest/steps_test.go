@@ -1,9 +1,10 @@
-package benortest
+package benortest_test
 
 import (
 	"testing"
 
+	"github.com/tenet-go/tenet/benor/benortest"
 	"github.com/tenet-go/tenet/internal/check/protocols/drawntest"
 )
 
-func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, Evidence().Drawn) }
+func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, benortest.Evidence().Drawn) }

@@ -27,16 +27,6 @@ func TestVersionIsACommandAndAFlag(t *testing.T) {
 	assert.Regexp(t, `^`+regexp.QuoteMeta(strings.TrimSpace(byFlag))+` go1\.`, out)
 }
 
-func TestSpecCheckTakesTheDefaultModelOfASpec(t *testing.T) {
-	code, out, errs := tenet(t, "", "spec", "check", "../../spec/raft/Raft.tla")
-	require.Equal(t, exitHolds, code, errs)
-	assert.Contains(t, out, "ElectionSafety")
-	assert.Contains(t, out, "17,253")
-	assert.Contains(t, out, "warning: these actions are never enabled in this model: ")
-	assert.NotContains(t, out, "Propose,")
-	assert.Less(t, strings.Count(out, "\n"), 15, "the verdict must stay on the screen")
-}
-
 func TestSpecCheckListsNearbyModels(t *testing.T) {
 	code, out, _ := tenet(t, "", "spec", "check", "../../spec/lock/LockRules.tla")
 	require.NotEqual(t, exitHolds, code)

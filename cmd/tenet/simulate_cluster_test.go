@@ -73,10 +73,3 @@ func TestSimulateClusterReportsAMissedTarget(t *testing.T) {
 	require.Empty(t, timed.shortfall(t.Context(), &sim.Totals{Runs: 1}), "the time is the only target")
 	require.Contains(t, timed.shortfall(t.Context(), &sim.Totals{}), "before the first run")
 }
-
-func TestVerifyPrintsTheContract(t *testing.T) {
-	code, out, errs := tenet(t, "", "verify", "cluster", "--only", "detector")
-	require.Equal(t, exitHolds, code, out+errs)
-	require.Regexp(t, `service +consistent +one cluster .* operable\ndetector( +(ok|fails|n/a)){10}\n`, out)
-	require.Contains(t, out, "does not apply: overload (detector): ")
-}

@@ -1,16 +1,13 @@
+//go:build extended
+
 package main
 
 import (
-	"errors"
-	"flag"
-	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/tenet-go/tenet/tla/tlc"
 )
 
 // statements are configurations for testdata/spec/Counter.tla. They cover
@@ -86,19 +83,6 @@ func TestSpecCheckStatements(t *testing.T) {
 	}
 }
 
-var compareWithTLC = flag.Bool("tlc", false, "compare exit codes with those of TLC, which takes a minute")
-
-// needTLC skips a test unless -tlc is given.
-func needTLC(t *testing.T) {
-	t.Helper()
-	if !*compareWithTLC {
-		t.Skip("-tlc compares with TLC: go test ./cmd/tenet -run AreTLCs -tlc")
-	}
-	if _, err := tlc.Find(t.Context()); errors.Is(err, tlc.ErrUnavailable) {
-		t.Skip(err)
-	}
-}
-
 // TestSpecCheckStatementsAreTLCs checks the same configurations with TLC. TLC
 // needs Java, and Maven to fetch it, or TLA2TOOLS_JAR: see docs/check/tla.md.
 func TestSpecCheckStatementsAreTLCs(t *testing.T) {
@@ -113,20 +97,6 @@ func TestSpecCheckStatementsAreTLCs(t *testing.T) {
 		code, out, errs := tenet(t, "", append(statement(t, folder, c.text), "--engine", "tlc", "--memory", "256MiB")...)
 		require.Equal(t, want, code, "%s\n%s%s", c.text, out, errs)
 	}
-}
-
-// startTLCFaster lets Java keep the classes that TLC loads, and compile them less
-// well, for the rest of the test: small models take TLC hardly longer than its
-// start. Versions of Java that cannot do so ignore it.
-func startTLCFaster(t *testing.T) {
-	t.Helper()
-	archive := filepath.Join(t.TempDir(), "classes.jsa")
-	options := func(use string) {
-		t.Setenv("JDK_JAVA_OPTIONS", fmt.Sprintf(`-XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1 "-XX:%s=%s"`, use, archive))
-	}
-	options("ArchiveClassesAtExit")
-	do(t, "spec", "check", "-q", "--engine", "tlc", "--memory", "256MiB", "--module", "Counter", "testdata/spec/holds.cfg")
-	options("SharedArchiveFile")
 }
 
 // counterFolder returns a folder with the module Counter.

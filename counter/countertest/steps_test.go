@@ -1,9 +1,10 @@
-package countertest
+package countertest_test
 
 import (
 	"testing"
 
+	"github.com/tenet-go/tenet/counter/countertest"
 	"github.com/tenet-go/tenet/internal/check/protocols/drawntest"
 )
 
-func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, Evidence().Drawn) }
+func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, countertest.Evidence().Drawn) }

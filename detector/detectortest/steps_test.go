@@ -1,9 +1,10 @@
-package detectortest
+package detectortest_test
 
 import (
 	"testing"
 
+	"github.com/tenet-go/tenet/detector/detectortest"
 	"github.com/tenet-go/tenet/internal/check/protocols/drawntest"
 )
 
-func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, Evidence().Drawn) }
+func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, detectortest.Evidence().Drawn) }

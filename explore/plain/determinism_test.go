@@ -1,4 +1,4 @@
-package plain
+package plain_test
 
 import (
 	"math/rand/v2"
@@ -7,14 +7,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/explore/plain"
 )
 
-var candidates = map[ID]bool{1: true, 2: true}
+var candidates = map[plain.ID]bool{1: true, 2: true}
 
 type (
 	tieBreaker struct {
 		idle
-		chosen ID
+		chosen plain.ID
 	}
 	randomStart struct {
 		idle
@@ -25,7 +26,7 @@ type (
 	shuffler    struct{ idle }
 )
 
-func (n *tieBreaker) Receive(*Context, ID, any) {
+func (n *tieBreaker) Receive(*plain.Context, plain.ID, any) {
 	for id := range candidates {
 		if n.chosen == 0 {
 			n.chosen = id
@@ -33,28 +34,30 @@ func (n *tieBreaker) Receive(*Context, ID, any) {
 	}
 }
 
-func (n *randomStart) Start(*Context) { n.id = rand.Uint64() }
+func (n *randomStart) Start(*plain.Context) { n.id = rand.Uint64() }
 
-func (*randomTimer) Timeout(*Context, string) {}
-func (*randomTimer) Receive(c *Context, _ ID, _ any) {
+func (*randomTimer) Timeout(*plain.Context, string) {}
+func (*randomTimer) Receive(c *plain.Context, _ plain.ID, _ any) {
 	if rand.IntN(2) == 0 {
 		c.SetTimer("retry")
 	}
 }
 
-func (*broadcaster) Start(c *Context) {
+func (*broadcaster) Start(c *plain.Context) {
 	for id := range candidates {
 		c.Send(id, "hello")
 	}
 }
 
-func (*shuffler) Start(c *Context) {
+func (*shuffler) Start(c *plain.Context) {
 	for id := range candidates {
 		c.Send(1, id)
 	}
 }
 
-func anything[S any]() Property[S] { return Always("anything", func([]S) bool { return true }) }
+func anything[S any]() plain.Property[S] {
+	return plain.Always("anything", func([]S) bool { return true })
+}
 
 func TestNondeterminism(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -62,17 +65,17 @@ func TestNondeterminism(t *testing.T) {
 		network explore.Network
 		want    string // in the failure, or "" for none
 	}{
-		"map order":                {System(2, anything[tieBreaker]()), explore.Unreliable, "chosen: 2"},
-		"start":                    {System(2, anything[randomStart]()), explore.Unreliable, "before: down"},
-		"timer":                    {System(2, anything[randomTimer]()), explore.Unreliable, "timers [retry]"},
-		"order on one link":        {System(2, anything[shuffler]()), explore.Ordered, "sends"},
-		"order that is lost":       {System(2, anything[shuffler]()), explore.Unreliable, ""},
-		"order of different links": {System(2, anything[broadcaster]()), explore.Ordered, ""},
+		"map order":                {plain.System(2, anything[tieBreaker]()), explore.Unreliable, "chosen: 2"},
+		"start":                    {plain.System(2, anything[randomStart]()), explore.Unreliable, "before: down"},
+		"timer":                    {plain.System(2, anything[randomTimer]()), explore.Unreliable, "timers [retry]"},
+		"order on one link":        {plain.System(2, anything[shuffler]()), explore.Ordered, "sends"},
+		"order that is lost":       {plain.System(2, anything[shuffler]()), explore.Unreliable, ""},
+		"order of different links": {plain.System(2, anything[broadcaster]()), explore.Ordered, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := &recorder{TB: t}
 			c.system.Network = c.network
-			Check(r, c.system)
+			plain.Check(r, c.system)
 			if c.want == "" {
 				require.Empty(t, r.failure)
 				return

@@ -1,3 +1,5 @@
+//go:build extended
+
 package roster_test
 
 import (
@@ -5,8 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -21,11 +21,6 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-var (
-	errServerFailure = &net.DNSError{Err: "server misbehaving", IsTemporary: true}
-	errNoSuchName    = &net.DNSError{Err: "no such host", IsNotFound: true}
-)
-
 // withEachLog runs a test on Raft and on Multi-Paxos.
 func withEachLog(t *testing.T, test func(*testing.T, *fleet)) {
 	for name, log := range map[string]replicated.Log{"raft": replicated.Raft, "multipaxos": replicated.MultiPaxos} {
@@ -36,34 +31,6 @@ func withEachLog(t *testing.T, test func(*testing.T, *fleet)) {
 			})
 		})
 	}
-}
-
-// restartStopped waits until nodes stop with an error, and restarts them.
-func (f *fleet) restartStopped(names string, want error) {
-	f.t.Helper()
-	for _, name := range names {
-		f.await(fmt.Sprintf("%c stops", name), time.Minute, func() bool { return f.nodes[name].Err() != nil })
-		require.ErrorIs(f.t, f.nodes[name].Err(), want)
-		f.stop(string(name))
-		f.start(string(name))
-	}
-}
-
-// hasSetAside reports whether a node has kept the log of an earlier one.
-func (f *fleet) hasSetAside(name rune) bool {
-	log, err := f.disks[name].Folder().Sub("log")
-	require.NoError(f.t, err)
-	files, err := log.Names()
-	require.NoError(f.t, err)
-	return slices.ContainsFunc(files, func(file string) bool { return strings.HasSuffix(file, ".aside") })
-}
-
-// loseLoneFounder leaves b and c running, in a cluster that a has founded.
-func (f *fleet) loseLoneFounder() {
-	f.template.Naming.Founders = []string{"a"}
-	f.start("abc")
-	f.settle()
-	f.wipe("a")
 }
 
 func TestAFailedLookupIsNoAnswer(t *testing.T) {
@@ -182,30 +149,6 @@ func TestANodeThatHasMetDataNeverFounds(t *testing.T) {
 	})
 }
 
-// backUpAndWipe runs a cluster, and returns a backup. It leaves only empty disks.
-func (f *fleet) backUpAndWipe() []byte {
-	f.start("abc")
-	f.settle()
-	var backup bytes.Buffer
-	require.NoError(f.t, f.nodes['a'].Backup(f.t.Context(), &backup))
-	f.wipe("abc")
-	return backup.Bytes()
-}
-
-// restore makes a node a cluster of its own, as a restore without peers does.
-func (f *fleet) restore(name rune, backup []byte) {
-	c := f.config(name)
-	c.Naming, c.ID, c.Peers = replicated.Naming{}, 1, replicated.Peers{1: c.Listen}
-	require.NoError(f.t, replicated.Restore(c, bytes.NewReader(backup)))
-}
-
-func (f *fleet) restoreOn(names string) {
-	backup := f.backUpAndWipe()
-	for _, name := range names {
-		f.restore(name, backup)
-	}
-}
-
 func TestARestoreOnSeveralNodesGivesOneCluster(t *testing.T) {
 	for _, c := range []struct{ restored, starts string }{{"abc", "abc"}, {"bc", "abc"}, {"c", "abc"}, {"abc", "c ab"}, {"abc", "bc a"}} {
 		withFleet(t, func(_ *testing.T, f *fleet) {
@@ -307,29 +250,6 @@ func TestARestoreBesideARunningClusterNeverServes(t *testing.T) {
 	})
 }
 
-func TestMovingToNewNames(t *testing.T) {
-	// +x starts x, -x stops it, and !x kills it.
-	for _, steps := range []string{"+d -a +e -b +f -c", "+def -a -b -c", "+def -abc", "-a +d -b +e -c +f", "!a +d !b +e !c +f"} {
-		withEachLog(t, func(_ *testing.T, f *fleet) {
-			f.start("abc")
-			f.settle()
-			for step := range strings.FieldsSeq(steps) {
-				switch names := step[1:]; step[0] {
-				case '+':
-					f.start(names)
-					f.supervise(names)
-				case '-':
-					f.stop(names)
-				case '!':
-					f.crash(names)
-					time.Sleep(15 * time.Second) // virtual: its connections time out
-				}
-			}
-			f.settle()
-		})
-	}
-}
-
 func TestFoundersKeepTheirVotesWhenAllStop(t *testing.T) {
 	withEachLog(t, func(_ *testing.T, f *fleet) {
 		f.start("abcde")
@@ -338,55 +258,6 @@ func TestFoundersKeepTheirVotesWhenAllStop(t *testing.T) {
 		f.start("abc")
 		f.supervise("abc")
 	})
-}
-
-func TestFoundersRestartAloneAfterAStopInTurn(t *testing.T) {
-	for _, order := range []string{"abcde", "edcba", "adbec", "abdec", "abdefgc"} {
-		for _, gap := range []time.Duration{300 * time.Millisecond, time.Minute} {
-			t.Run(fmt.Sprint(order, gap), func(t *testing.T) {
-				withEachLog(t, func(_ *testing.T, f *fleet) {
-					f.start(order)
-					f.settle()
-					for _, name := range order {
-						f.stop(string(name))
-						time.Sleep(gap) // virtual
-					}
-					f.start("abc")
-					f.supervise("abc")
-				})
-			})
-		}
-	}
-}
-
-func (f *fleet) recover(name rune) {
-	f.stop(string(name))
-	require.NoError(f.t, replicated.Recover(replicated.Config{Folder: f.disks[name].Folder(), Log: f.template.Log}))
-	f.start(string(name))
-}
-
-func TestEmptyNodesJoinARecoveredCluster(t *testing.T) {
-	for _, running := range []bool{true, false} {
-		withEachLog(t, func(_ *testing.T, f *fleet) {
-			f.start("abc")
-			f.settle()
-			f.settle() // so that c has all commands but the last
-			f.supervise("c")
-			f.wipe("ab")
-			f.start("ab")
-			time.Sleep(15 * time.Second) // virtual
-			if running {
-				f.recover('c')
-				f.restartStopped("ab", host.ErrTwoClusters)
-			} else {
-				f.stop("ab")
-				f.recover('c')
-				f.supervise("c")
-				f.start("ab")
-			}
-			f.settle()
-		})
-	}
 }
 
 func TestAFormerMajorityGivesWayToARecoveredNode(t *testing.T) {
@@ -401,29 +272,6 @@ func TestAFormerMajorityGivesWayToARecoveredNode(t *testing.T) {
 		require.False(t, f.hasSetAside('a'), "its data stays in place")
 		f.settle()
 	})
-}
-
-// rollBack restarts a follower on a copy of its disk that lacks acknowledged
-// entries. It calls before while that node is down.
-func (f *fleet) rollBack(before func(follower rune)) rune {
-	f.start("abc")
-	f.settle()
-	name := 'a'
-	for f.status(name).Role == "leader" {
-		name++
-	}
-	f.stop(string(name))
-	image, err := corrupt.Read(f.disks[name].Folder())
-	require.NoError(f.t, err)
-	f.start(string(name))
-	f.settle()
-	f.supervise(string(name))
-	f.crash(string(name))
-	f.disks[name] = disktest.New(1)
-	require.NoError(f.t, image.Write(f.disks[name].Folder()))
-	before(name)
-	f.start(string(name))
-	return name
 }
 
 func TestAnOldCopyIsReplaced(t *testing.T) {
@@ -481,17 +329,6 @@ func TestACopyFromBeforeTheAdmissionIsReplaced(t *testing.T) {
 	})
 }
 
-func TestARepairedCopyKeepsItsNodeID(t *testing.T) {
-	withEachLog(t, func(t *testing.T, f *fleet) {
-		name := f.rollBack(func(name rune) {
-			require.NoError(t, replicated.Repair(replicated.Config{Folder: f.disks[name].Folder(), Log: f.template.Log}))
-		})
-		time.Sleep(time.Minute) // virtual
-		f.settle()
-		require.False(t, f.hasSetAside(name))
-	})
-}
-
 func TestAnOldCopyThatTheQuorumNeedsIsKept(t *testing.T) {
 	withEachLog(t, func(t *testing.T, f *fleet) {
 		name := f.rollBack(func(follower rune) {
@@ -503,6 +340,83 @@ func TestAnOldCopyThatTheQuorumNeedsIsKept(t *testing.T) {
 		})
 		time.Sleep(time.Minute) // virtual
 		require.NotErrorIs(t, f.nodes[name].Err(), host.ErrRejected)
+	})
+}
+
+func TestMovingToNewNames(t *testing.T) {
+	// +x starts x, -x stops it, and !x kills it.
+	for _, steps := range []string{"+d -a +e -b +f -c", "+def -a -b -c", "+def -abc", "-a +d -b +e -c +f", "!a +d !b +e !c +f"} {
+		withEachLog(t, func(_ *testing.T, f *fleet) {
+			f.start("abc")
+			f.settle()
+			for step := range strings.FieldsSeq(steps) {
+				switch names := step[1:]; step[0] {
+				case '+':
+					f.start(names)
+					f.supervise(names)
+				case '-':
+					f.stop(names)
+				case '!':
+					f.crash(names)
+					time.Sleep(15 * time.Second) // virtual: its connections time out
+				}
+			}
+			f.settle()
+		})
+	}
+}
+
+func TestFoundersRestartAloneAfterAStopInTurn(t *testing.T) {
+	for _, order := range []string{"abcde", "edcba", "adbec", "abdec", "abdefgc"} {
+		for _, gap := range []time.Duration{300 * time.Millisecond, time.Minute} {
+			t.Run(fmt.Sprint(order, gap), func(t *testing.T) {
+				withEachLog(t, func(_ *testing.T, f *fleet) {
+					f.start(order)
+					f.settle()
+					for _, name := range order {
+						f.stop(string(name))
+						time.Sleep(gap) // virtual
+					}
+					f.start("abc")
+					f.supervise("abc")
+				})
+			})
+		}
+	}
+}
+
+func TestEmptyNodesJoinARecoveredCluster(t *testing.T) {
+	for _, running := range []bool{true, false} {
+		withEachLog(t, func(_ *testing.T, f *fleet) {
+			f.start("abc")
+			f.settle()
+			f.settle() // so that c has all commands but the last
+			f.supervise("c")
+			f.wipe("ab")
+			f.start("ab")
+			time.Sleep(15 * time.Second) // virtual
+			if running {
+				f.recover('c')
+				f.restartStopped("ab", host.ErrTwoClusters)
+			} else {
+				f.stop("ab")
+				f.recover('c')
+				f.supervise("c")
+				f.start("ab")
+			}
+			f.settle()
+		})
+	}
+}
+
+func TestARepairedCopyKeepsItsNodeID(t *testing.T) {
+	withEachLog(t, func(t *testing.T, f *fleet) {
+		name := f.rollBack(func(name rune) {
+			require.NoError(t, replicated.Repair(replicated.Config{Folder: f.disks[name].Folder(), Log: f.template.Log}))
+		})
+		time.Sleep(time.Minute) // virtual
+		f.settle()
+		require.False(t, f.hasSetAside(name))
 	})
 }
 

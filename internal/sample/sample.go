@@ -1,8 +1,9 @@
 // Package sample selects the quick or the deep tier, for Tenet's own tests. By
 // default, a test with many cases of one kind runs a quarter of them, and a
-// slow test is skipped. With TENET_FULL, everything runs:
+// slow test is skipped. A test file with the build tag "extended" is not even
+// compiled. With TENET_FULL and that tag, everything runs:
 //
-//	TENET_FULL=1 go test ./...
+//	TENET_FULL=1 go test -tags extended ./...
 //
 // The deep tier (internal/selftest/deep) does that for each package whose tests import
 // this one. So does tenet mutants for the tests that it runs.
@@ -56,11 +57,11 @@ type Test interface {
 	Cleanup(func())
 }
 
-// Deep skips the test in the quick tier.
+// Deep skips the test outside the deep tier.
 func Deep(t Test) {
 	t.Helper()
 	if !Full() {
-		t.Skip("it belongs to the deep tier: set " + Variable + "=1")
+		t.Skip("it belongs to the deep tier: run " + Variable + "=1 go test -tags extended")
 	}
 }
 

@@ -1,3 +1,5 @@
+//go:build extended
+
 package cluster
 
 import (
@@ -14,6 +16,73 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
+
+func TestAWriteThatIsInFlightAtTheFenceWaitsForTheOtherNodes(t *testing.T) {
+	simulate(t, 1, func(c *Config) { small(c); c.Eventual.Replicas = 2 }, func(t *testing.T, w *world) {
+		ctx, c := within(t, time.Minute), w.client(nil, 3)
+		w.start(4)
+		require.NoError(t, w.at(1).first.Add(ctx, replicated.Member{ID: 4, Address: address(4)}))
+		w.net.Isolate(name(4))
+		require.NoError(t, w.at(4).causal.Write(ctx, kv.Write{Key: "k"}))
+		found, err := w.at(4).causal.Read(ctx, "k")
+		require.NoError(t, err)
+		written := make(chan error, 1)
+		go func() { // it waits at node 3 for the write of node 4
+			written <- c.Weak(kv.Causal).Write(within(t, 5*time.Second), kv.Write{Key: "k", Value: "late", Context: found.Context})
+		}()
+		time.Sleep(100 * time.Millisecond) // virtual
+		require.NoError(t, w.at(1).eventual.Change(ctx, ringOf(members(1, 2))))
+		w.net.Cut(name(3), name(1))
+		w.net.Heal(name(3), name(4))
+		w.net.Heal(name(4), name(3))
+		require.ErrorIs(t, <-written, replicated.ErrUnknown)
+		require.Equal(t, []string{"late"}, siblings(ctx, t, w.at(3), kv.Causal, "k"))
+	})
+}
+
+func TestANodeWhoseDiskHangsIsRemoved(t *testing.T) {
+	simulate(t, 1, func(c *Config) { small(c); c.Eventual.Replicas = 2 }, func(t *testing.T, w *world) {
+		ctx := within(t, time.Minute)
+		require.NoError(t, w.at(1).first.Transfer(ctx, 1))
+		w.disks[3].Stall("*")
+		require.NoError(t, w.at(1).Change(ctx, members(1, 2)...))
+	})
+}
+
+func TestChangeOnARemovedNodeReportsTheRemoval(t *testing.T) {
+	simulate(t, 1, func(c *Config) { small(c); c.Eventual.Replicas = 2 }, func(t *testing.T, w *world) {
+		ctx := within(t, time.Minute)
+		require.NoError(t, w.at(1).Change(ctx, members(1, 2)...))
+		<-w.at(3).Done()
+		require.ErrorIs(t, w.at(3).Change(ctx, members(1, 2)...), replicated.ErrMembers)
+		require.ErrorIs(t, w.at(3).Change(ctx, members(1, 2, 3)...), replicated.ErrRemoved)
+	})
+}
+
+func TestANewNodeKeepsTheWritesOfItsOwnProcessUntilItIsAdded(t *testing.T) {
+	configure := func(c *Config) {
+		small(c)
+		c.Eventual.Sloppy, c.Eventual.WriteQuorum = true, 1
+	}
+	simulate(t, 1, configure, func(t *testing.T, w *world) {
+		ctx, levels := within(t, time.Minute), []kv.Consistency{kv.Causal, kv.Eventual}
+		w.start(4)
+		w.net.Isolate(name(4))
+		until(t, "node 4 writes by itself", func() bool {
+			status, err := w.at(4).eventual.Status(ctx)
+			return err == nil && len(status.Suspects) == firstNodes
+		})
+		for _, level := range levels {
+			require.NoError(t, w.at(4).Weak(level).Write(ctx, kv.Write{Key: "k", Value: "early"}))
+		}
+		require.Error(t, w.at(4).Ready(ctx))
+		w.net.Rejoin(name(4))
+		require.NoError(t, w.at(1).Change(ctx, members(1, 2, 3, 4)...))
+		for _, level := range levels {
+			until(t, "the write arrives: "+level.String(), func() bool { return len(siblings(ctx, t, w.at(1), level, "k")) == 1 })
+		}
+	})
+}
 
 // Remote clients write to node 3 for as long as it lets them, while node 4
 // replaces it. Node 3 is unreachable for less time than Change waits for it.
@@ -78,48 +147,6 @@ func TestRemovingANodeLosesNoRemoteWrite(t *testing.T) {
 	}
 }
 
-func TestAWriteThatIsInFlightAtTheFenceWaitsForTheOtherNodes(t *testing.T) {
-	simulate(t, 1, func(c *Config) { small(c); c.Eventual.Replicas = 2 }, func(t *testing.T, w *world) {
-		ctx, c := within(t, time.Minute), w.client(nil, 3)
-		w.start(4)
-		require.NoError(t, w.at(1).first.Add(ctx, replicated.Member{ID: 4, Address: address(4)}))
-		w.net.Isolate(name(4))
-		require.NoError(t, w.at(4).causal.Write(ctx, kv.Write{Key: "k"}))
-		found, err := w.at(4).causal.Read(ctx, "k")
-		require.NoError(t, err)
-		written := make(chan error, 1)
-		go func() { // it waits at node 3 for the write of node 4
-			written <- c.Weak(kv.Causal).Write(within(t, 5*time.Second), kv.Write{Key: "k", Value: "late", Context: found.Context})
-		}()
-		time.Sleep(100 * time.Millisecond) // virtual
-		require.NoError(t, w.at(1).eventual.Change(ctx, ringOf(members(1, 2))))
-		w.net.Cut(name(3), name(1))
-		w.net.Heal(name(3), name(4))
-		w.net.Heal(name(4), name(3))
-		require.ErrorIs(t, <-written, replicated.ErrUnknown)
-		require.Equal(t, []string{"late"}, siblings(ctx, t, w.at(3), kv.Causal, "k"))
-	})
-}
-
-func TestANodeWhoseDiskHangsIsRemoved(t *testing.T) {
-	simulate(t, 1, func(c *Config) { small(c); c.Eventual.Replicas = 2 }, func(t *testing.T, w *world) {
-		ctx := within(t, time.Minute)
-		require.NoError(t, w.at(1).first.Transfer(ctx, 1))
-		w.disks[3].Stall("*")
-		require.NoError(t, w.at(1).Change(ctx, members(1, 2)...))
-	})
-}
-
-func TestChangeOnARemovedNodeReportsTheRemoval(t *testing.T) {
-	simulate(t, 1, func(c *Config) { small(c); c.Eventual.Replicas = 2 }, func(t *testing.T, w *world) {
-		ctx := within(t, time.Minute)
-		require.NoError(t, w.at(1).Change(ctx, members(1, 2)...))
-		<-w.at(3).Done()
-		require.ErrorIs(t, w.at(3).Change(ctx, members(1, 2)...), replicated.ErrMembers)
-		require.ErrorIs(t, w.at(3).Change(ctx, members(1, 2, 3)...), replicated.ErrRemoved)
-	})
-}
-
 // Node 3 reports writes that only it has, and dies before it has sent them all.
 func TestChangeEndsIfALeavingNodeDiesWhileItHandsOver(t *testing.T) {
 	simulate(t, 1, func(c *Config) { small(c); c.Eventual.Replicas = 2 }, func(t *testing.T, w *world) {
@@ -144,30 +171,5 @@ func TestChangeEndsIfALeavingNodeDiesWhileItHandsOver(t *testing.T) {
 		time.Sleep(300 * time.Millisecond) // virtual, for node 3 to report its writes
 		w.crash(3)
 		require.NoError(t, <-changed)
-	})
-}
-
-func TestANewNodeKeepsTheWritesOfItsOwnProcessUntilItIsAdded(t *testing.T) {
-	configure := func(c *Config) {
-		small(c)
-		c.Eventual.Sloppy, c.Eventual.WriteQuorum = true, 1
-	}
-	simulate(t, 1, configure, func(t *testing.T, w *world) {
-		ctx, levels := within(t, time.Minute), []kv.Consistency{kv.Causal, kv.Eventual}
-		w.start(4)
-		w.net.Isolate(name(4))
-		until(t, "node 4 writes by itself", func() bool {
-			status, err := w.at(4).eventual.Status(ctx)
-			return err == nil && len(status.Suspects) == firstNodes
-		})
-		for _, level := range levels {
-			require.NoError(t, w.at(4).Weak(level).Write(ctx, kv.Write{Key: "k", Value: "early"}))
-		}
-		require.Error(t, w.at(4).Ready(ctx))
-		w.net.Rejoin(name(4))
-		require.NoError(t, w.at(1).Change(ctx, members(1, 2, 3, 4)...))
-		for _, level := range levels {
-			until(t, "the write arrives: "+level.String(), func() bool { return len(siblings(ctx, t, w.at(1), level, "k")) == 1 })
-		}
 	})
 }

@@ -1,3 +1,5 @@
+//go:build extended
+
 package cluster
 
 import (
@@ -14,8 +16,6 @@ import (
 	kvclient "github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/replicated"
 )
-
-func small(c *Config) { c.Splits, c.Eventual.Partitions = nil, 1 }
 
 func TestAChangeWithAMistypedAddressCanBeCorrectedOrUndone(t *testing.T) {
 	for _, then := range [][]Member{members(1, 2, 3, 4), members(1, 2, 3)} {

@@ -1,3 +1,5 @@
+//go:build extended
+
 package cluster
 
 import (
@@ -16,33 +18,6 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 )
 
-// slowPaced keeps minutes of virtual time cheap.
-func slowPaced(c *Config) {
-	c.Splits, c.Quiet = nil, true
-	c.Eventual.Partitions, c.Eventual.Heartbeat = 8, 300*time.Millisecond
-}
-
-func (w *world) growToFive() {
-	w.start(4)
-	w.start(5)
-	require.NoError(w.t, w.at(1).Change(within(w.t, time.Minute), members(1, 2, 3, 4, 5)...))
-}
-
-// awaitRing waits until some nodes are the ring, and have their partitions.
-func (w *world) awaitRing(ids ...machine.NodeID) {
-	w.t.Helper()
-	for _, id := range ids {
-		until(w.t, "the ring changes", func() bool {
-			status, err := w.at(id).eventual.Status(w.t.Context())
-			return err == nil && sameRing(status.Nodes, ringOf(members(ids...))) && status.Joining == 0
-		})
-	}
-}
-
-func (w *world) problems(id machine.NodeID) string {
-	return strings.Join(w.at(id).Health(w.t.Context()).Problems, "\n")
-}
-
 func TestAChangeOutlivesItsCallerAndItsLeader(t *testing.T) {
 	simulate(t, 1, small, func(t *testing.T, w *world) {
 		w.fill(1, 1)
@@ -56,6 +31,71 @@ func TestAChangeOutlivesItsCallerAndItsLeader(t *testing.T) {
 		w.start(4)
 		until(t, "node 4 replaces node 3", func() bool { return slices.Equal(w.at(4).memberIDs(), []machine.NodeID{1, 2, 4}) })
 		w.filled(4, 1)
+	})
+}
+
+func TestOneOfTwoContradictoryChangesWins(t *testing.T) {
+	simulate(t, 1, slowPaced, func(t *testing.T, w *world) {
+		w.growToFive()
+		ctx, done := within(t, time.Minute), make(chan error)
+		go func() { done <- w.at(1).Change(ctx, members(1, 2, 3, 4)...) }()
+		second := w.at(2).Change(ctx, members(1, 2, 3, 5)...)
+		first := <-done
+		require.NotEqual(t, first == nil, second == nil, "%v, %v", first, second)
+		require.NoError(t, w.at(3).Change(ctx, members(1, 2, 3)...))
+	})
+}
+
+// After the restart, no node knows which release node 3 has run.
+func TestAChangeWorksWhileAMemberMayRunAnOlderRelease(t *testing.T) {
+	simulate(t, 1, small, func(t *testing.T, w *world) {
+		w.fill(1, 1)
+		for _, id := range []machine.NodeID{3, 2, 1} {
+			w.crash(id)
+		}
+		for _, id := range []machine.NodeID{1, 2, 4} {
+			w.start(id)
+		}
+		require.NoError(t, w.at(1).Change(within(t, time.Minute), members(1, 2, 4)...))
+		require.Empty(t, w.at(1).shards.Register(private.Key{}).Value())
+		w.filled(4, 1)
+	})
+}
+
+func TestALeavingNodeRefusesTheWritesOfItsOwnProcess(t *testing.T) {
+	simulate(t, 1, func(c *Config) { small(c); c.Eventual.Replicas = 2 }, func(t *testing.T, w *world) {
+		ctx := within(t, time.Minute)
+		require.NoError(t, w.at(3).eventual.Change(ctx, ringOf(members(1, 2))))
+		require.ErrorIs(t, w.at(3).Weak(kv.Causal).Write(ctx, kv.Write{Key: "k"}), replicated.ErrNotApplied)
+		require.Error(t, w.at(3).Ready(ctx))
+	})
+}
+
+func TestShutdownHandsOverWeakWrites(t *testing.T) {
+	for _, level := range []kv.Consistency{kv.Causal, kv.Eventual} {
+		simulate(t, 1, func(c *Config) { small(c); c.Eventual.WriteQuorum = 1 }, func(t *testing.T, w *world) {
+			ctx := within(t, time.Minute)
+			require.NoError(t, w.at(1).first.Transfer(ctx, 1))
+			w.net.Slow(name(3), name(1), 100_000)
+			w.net.Slow(name(3), name(2), 100_000)
+			require.NoError(t, w.at(3).Weak(level).Write(ctx, kv.Write{Key: "k", Value: strings.Repeat("v", 200_000)}))
+			require.NoError(t, w.at(3).Shutdown(ctx))
+			w.crash(3)
+			until(t, "the write arrives: "+level.String(), func() bool { return len(siblings(t.Context(), t, w.at(1), level, "k")) == 1 })
+		})
+	}
+}
+
+func TestReadyReportsOtherSplitsAndIsolation(t *testing.T) {
+	simulate(t, 1, small, func(t *testing.T, w *world) {
+		until(t, "node 1 is healthy", func() bool { return w.at(1).Ready(t.Context()) == nil && w.problems(1) == "" })
+		w.crash(3)
+		w.change = func(c *Config) { small(c); c.Splits = []string{"m"} }
+		w.start(3)
+		until(t, "node 3 reports its splits", func() bool { return strings.Contains(w.problems(3), "other splits") })
+		require.Error(t, w.at(3).Ready(t.Context()))
+		w.net.Isolate(name(1))
+		until(t, "node 1 is not ready", func() bool { return w.at(1).Ready(t.Context()) != nil })
 	})
 }
 
@@ -78,18 +118,6 @@ func TestConcurrentEditsAllTakeEffect(t *testing.T) {
 		}
 		w.filled(successor, 1)
 		require.ErrorIs(t, w.at(1).change(ctx, edit(members(4), nil), byOperator), replicated.ErrMembers)
-	})
-}
-
-func TestOneOfTwoContradictoryChangesWins(t *testing.T) {
-	simulate(t, 1, slowPaced, func(t *testing.T, w *world) {
-		w.growToFive()
-		ctx, done := within(t, time.Minute), make(chan error)
-		go func() { done <- w.at(1).Change(ctx, members(1, 2, 3, 4)...) }()
-		second := w.at(2).Change(ctx, members(1, 2, 3, 5)...)
-		first := <-done
-		require.NotEqual(t, first == nil, second == nil, "%v, %v", first, second)
-		require.NoError(t, w.at(3).Change(ctx, members(1, 2, 3)...))
 	})
 }
 
@@ -166,58 +194,5 @@ func TestANodeThatReturnsReplacesADeadOwner(t *testing.T) {
 		w.start(4)
 		w.awaitRing(1, 2, 4)
 		w.filled(4, 1)
-	})
-}
-
-// After the restart, no node knows which release node 3 has run.
-func TestAChangeWorksWhileAMemberMayRunAnOlderRelease(t *testing.T) {
-	simulate(t, 1, small, func(t *testing.T, w *world) {
-		w.fill(1, 1)
-		for _, id := range []machine.NodeID{3, 2, 1} {
-			w.crash(id)
-		}
-		for _, id := range []machine.NodeID{1, 2, 4} {
-			w.start(id)
-		}
-		require.NoError(t, w.at(1).Change(within(t, time.Minute), members(1, 2, 4)...))
-		require.Empty(t, w.at(1).shards.Register(private.Key{}).Value())
-		w.filled(4, 1)
-	})
-}
-
-func TestALeavingNodeRefusesTheWritesOfItsOwnProcess(t *testing.T) {
-	simulate(t, 1, func(c *Config) { small(c); c.Eventual.Replicas = 2 }, func(t *testing.T, w *world) {
-		ctx := within(t, time.Minute)
-		require.NoError(t, w.at(3).eventual.Change(ctx, ringOf(members(1, 2))))
-		require.ErrorIs(t, w.at(3).Weak(kv.Causal).Write(ctx, kv.Write{Key: "k"}), replicated.ErrNotApplied)
-		require.Error(t, w.at(3).Ready(ctx))
-	})
-}
-
-func TestShutdownHandsOverWeakWrites(t *testing.T) {
-	for _, level := range []kv.Consistency{kv.Causal, kv.Eventual} {
-		simulate(t, 1, func(c *Config) { small(c); c.Eventual.WriteQuorum = 1 }, func(t *testing.T, w *world) {
-			ctx := within(t, time.Minute)
-			require.NoError(t, w.at(1).first.Transfer(ctx, 1))
-			w.net.Slow(name(3), name(1), 100_000)
-			w.net.Slow(name(3), name(2), 100_000)
-			require.NoError(t, w.at(3).Weak(level).Write(ctx, kv.Write{Key: "k", Value: strings.Repeat("v", 200_000)}))
-			require.NoError(t, w.at(3).Shutdown(ctx))
-			w.crash(3)
-			until(t, "the write arrives: "+level.String(), func() bool { return len(siblings(t.Context(), t, w.at(1), level, "k")) == 1 })
-		})
-	}
-}
-
-func TestReadyReportsOtherSplitsAndIsolation(t *testing.T) {
-	simulate(t, 1, small, func(t *testing.T, w *world) {
-		until(t, "node 1 is healthy", func() bool { return w.at(1).Ready(t.Context()) == nil && w.problems(1) == "" })
-		w.crash(3)
-		w.change = func(c *Config) { small(c); c.Splits = []string{"m"} }
-		w.start(3)
-		until(t, "node 3 reports its splits", func() bool { return strings.Contains(w.problems(3), "other splits") })
-		require.Error(t, w.at(3).Ready(t.Context()))
-		w.net.Isolate(name(1))
-		until(t, "node 1 is not ready", func() bool { return w.at(1).Ready(t.Context()) != nil })
 	})
 }

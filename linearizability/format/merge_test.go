@@ -1,4 +1,4 @@
-package format
+package format_test
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/history"
 )
 
@@ -24,7 +25,7 @@ func TestCallsKeepTheirRealTimeOrder(t *testing.T) {
 			}
 			text += fmt.Sprintf("%s,put,%d,%d,%s\n", rapid.SampledFrom([]string{"0", "1", "a", "b1"}).Draw(t, "client"), i, start, end)
 		}
-		h, info, err := Read(t.Context(), strings.NewReader(text), "calls", Options{})
+		h, info, err := format.Read(t.Context(), strings.NewReader(text), "calls", format.Options{})
 		require.NoError(t, err)
 		require.NoError(t, h.Validate())
 		for i, a := range h.Operations {

@@ -1,4 +1,4 @@
-package format
+package format_test
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/transaction/txn"
 )
@@ -31,9 +32,9 @@ func TestPackedIsTheSame(t *testing.T) {
 			}
 		}
 		read := func(packed bool) *history.History {
-			h, info, err := Read(context.Background(), strings.NewReader(b.String()), "plume", Options{Format: PlumeText, Packed: packed})
+			h, info, err := format.Read(context.Background(), strings.NewReader(b.String()), "plume", format.Options{Format: format.PlumeText, Packed: packed})
 			require.NoError(t, err)
-			require.Equal(t, PlumeText, info.Format)
+			require.Equal(t, format.PlumeText, info.Format)
 			require.Equal(t, packed, h.Packed != nil)
 			return h
 		}

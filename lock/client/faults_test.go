@@ -1,3 +1,5 @@
+//go:build extended
+
 package client
 
 import (
@@ -141,7 +143,7 @@ var faults = []fault{
 	{"cut from clients and one peer", false, func(v victim) { v.cut("client", v.near) }},
 }
 
-// The quick tier has the faults of the leader. TENET_FULL adds those of a
+// By default, only the leader has faults. TENET_FULL adds those of a
 // follower, and more phases of the heartbeats and ticks.
 func TestALiveHolderSurvivesAnyFaultOfOneServer(t *testing.T) {
 	roles, phases := []string{"leader"}, 1

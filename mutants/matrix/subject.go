@@ -37,7 +37,7 @@ type Subject struct {
 	// Scenario.
 	Bugs string
 	// Liveness are models about whole behaviors. Patches that show in them are left
-	// out: go test ./spec -deep tries them.
+	// out: go test -tags extended ./spec -deep tries them.
 	Liveness []string
 	// Code and Specification are further patches of the groups Scenario and Spec.
 	Code, Specification []Patch

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
-	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/recovery/recoverytest"
 )
 
@@ -13,18 +12,4 @@ func TestCodeRefinesSpec(t *testing.T) {
 		"Propose", "Flush", "HandlePrepare", "HandlePrepareOK", "Persist", "Heartbeat", "ChangeView", "Resign", "HandleStartViewChange",
 		"HandleDoViewChange", "EndFence", "Retry", "HandleGetState", "HandleNewState", "HandleChunk", "HandleOffer", "TakeSnapshot",
 		"Read", "HandleQuery", "HandleConfirm", "Tick", "Recover")
-}
-
-func TestCodeFollowsRules(t *testing.T) {
-	sample.Deep(t) // tenet verify checks the rules too
-	evidencetest.Rules(t, recoverytest.Evidence())
-}
-
-func TestRungs(t *testing.T) {
-	sample.Deep(t)
-	evidencetest.Rungs(t, recoverytest.Evidence())
-}
-
-func TestPropertiesFindPlantedBugs(t *testing.T) {
-	evidencetest.Planted(t, recoverytest.Evidence(), "testdata/planted")
 }

@@ -1,3 +1,5 @@
+//go:build extended
+
 package replicatedtest_test
 
 import (
@@ -16,16 +18,6 @@ import (
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 	"github.com/tenet-go/tenet/rsm"
 )
-
-// throttle limits all links, those of clients too.
-func throttle(c *replicatedtest.Cluster, mbit int) {
-	hosts := []string{"client", replicatedtest.Host(1), replicatedtest.Host(2), replicatedtest.Host(3)}
-	for _, from := range hosts {
-		for _, to := range hosts {
-			c.Network.Slow(from, to, mbit*125_000)
-		}
-	}
-}
 
 // A message takes longer on a link than all timeouts. It must cause no election,
 // and cross each link once.
@@ -130,4 +122,14 @@ func TestLostForwardIsRepeated(t *testing.T) {
 			require.Equal(t, before, after)
 		}
 	})
+}
+
+// throttle limits all links, those of clients too.
+func throttle(c *replicatedtest.Cluster, mbit int) {
+	hosts := []string{"client", replicatedtest.Host(1), replicatedtest.Host(2), replicatedtest.Host(3)}
+	for _, from := range hosts {
+		for _, to := range hosts {
+			c.Network.Slow(from, to, mbit*125_000)
+		}
+	}
 }

@@ -1,8 +1,8 @@
+//go:build extended
+
 package replicatedtest_test
 
 import (
-	"io"
-	"strings"
 	"testing"
 	"time"
 
@@ -11,22 +11,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
-	"github.com/tenet-go/tenet/rsm"
 )
-
-// fixed is an application whose state never changes.
-type fixed string
-
-func newFixed(state string) func() rsm.StateMachine {
-	return func() rsm.StateMachine { return fixed(state) }
-}
-
-func (fixed) Apply(uint64, string) string { return "" }
-func (f fixed) Snapshot() io.WriterTo     { return strings.NewReader(string(f)) }
-func (fixed) Restore(r io.Reader) error {
-	_, err := io.Copy(io.Discard, r)
-	return err
-}
 
 func TestAMistypedAddressCanBeCorrected(t *testing.T) {
 	for name, add := range map[string]func(*testing.T, *replicated.Node, replicated.Member) error{

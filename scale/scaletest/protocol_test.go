@@ -1,10 +1,11 @@
-package scaletest
+package scaletest_test
 
 import (
 	"flag"
 	"testing"
 
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/scale/scaletest"
 )
 
 // TestMain lowers the default of -rapid.checks. Many events are possible in each
@@ -17,11 +18,5 @@ func TestMain(m *testing.M) {
 }
 
 func TestCodeRefinesSpec(t *testing.T) {
-	evidencetest.Refines(t, Evidence(), "Decide", "Miss", "Recover")
-}
-
-func TestRungs(t *testing.T) { evidencetest.Rungs(t, Evidence()) }
-
-func TestPropertiesFindPlantedBugs(t *testing.T) {
-	evidencetest.Planted(t, Evidence(), "testdata/planted")
+	evidencetest.Refines(t, scaletest.Evidence(), "Decide", "Miss", "Recover")
 }

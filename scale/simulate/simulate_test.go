@@ -1,4 +1,4 @@
-package simulate
+package simulate_test
 
 import (
 	"context"
@@ -16,11 +16,12 @@ import (
 
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/scale"
+	"github.com/tenet-go/tenet/scale/simulate"
 	"github.com/tenet-go/tenet/scale/trace"
 )
 
-func service(apart time.Duration, loads ...float64) *Service {
-	s := &Service{Capacity: 10, Startup: 2 * time.Minute, Every: time.Minute, Initial: 1}
+func service(apart time.Duration, loads ...float64) *simulate.Service {
+	s := &simulate.Service{Capacity: 10, Startup: 2 * time.Minute, Every: time.Minute, Initial: 1}
 	for i, load := range loads {
 		s.Demand = append(s.Demand, trace.Point{At: time.Unix(0, 0).UTC().Add(time.Duration(i) * apart), Load: load})
 	}
@@ -53,7 +54,7 @@ func TestPolicyAgreesWithHPA(t *testing.T) {
 		p := scale.New(10, rapid.IntRange(1, 3).Draw(t, "min"), 30)
 		p.Down.Window, p.StartTimeout = time.Duration(rapid.IntRange(0, 60).Draw(t, "window"))*time.Second, 0
 		p.Request = rapid.SampledFrom([]float64{0, 5, 14, 40}).Draw(t, "request")
-		hpa := &HPA{Target: p.Target, Min: p.Min, Max: p.Max, Window: p.Down.Window, Request: p.Request, Behavior: true}
+		hpa := &simulate.HPA{Target: p.Target, Min: p.Min, Max: p.Max, Window: p.Down.Window, Request: p.Request, Behavior: true}
 		s, h := scale.Sample{Replicas: 10}, scale.History{}
 		for range 50 {
 			s.At = s.At.Add(time.Duration(rapid.IntRange(5, 30).Draw(t, "seconds")) * time.Second)
@@ -70,19 +71,19 @@ func TestPolicyAgreesWithHPA(t *testing.T) {
 
 func TestHPA(t *testing.T) {
 	for name, c := range map[string]struct {
-		hpa   HPA
+		hpa   simulate.HPA
 		first scale.Sample
 		later float64 // the load of the further samples
 		want  []int
 	}{
-		"up to max(2n, 4)":              {HPA{}, scale.Sample{Replicas: 1, Load: 900}, 900, []int{4, 8, 16}},
-		"up by 100% or 4 with behavior": {HPA{Behavior: true}, scale.Sample{Replicas: 1, Load: 900}, 900, []int{5, 10, 20}},
-		"a past peak still raises":      {HPA{Window: time.Minute}, scale.Sample{Replicas: 1, Load: 100}, 10, []int{4, 8, 10}},
-		"but not with behavior":         {HPA{Window: time.Minute, Behavior: true}, scale.Sample{Replicas: 1, Load: 100}, 10, []int{5, 5}},
-		"silent pods at the target":     {HPA{}, scale.Sample{Replicas: 10, Missing: 3, Load: 10}, 0, []int{4}},
-		"silent pods at their request":  {HPA{Request: 20}, scale.Sample{Replicas: 10, Missing: 3, Load: 10}, 0, []int{7}},
-		"which is no reason for a rise": {HPA{Request: 50}, scale.Sample{Replicas: 10, Missing: 3, Load: 10}, 0, []int{10}},
-		"a target above the request":    {HPA{Request: 5}, scale.Sample{Replicas: 10, Missing: 3, Load: 10}, 0, []int{4}},
+		"up to max(2n, 4)":              {simulate.HPA{}, scale.Sample{Replicas: 1, Load: 900}, 900, []int{4, 8, 16}},
+		"up by 100% or 4 with behavior": {simulate.HPA{Behavior: true}, scale.Sample{Replicas: 1, Load: 900}, 900, []int{5, 10, 20}},
+		"a past peak still raises":      {simulate.HPA{Window: time.Minute}, scale.Sample{Replicas: 1, Load: 100}, 10, []int{4, 8, 10}},
+		"but not with behavior":         {simulate.HPA{Window: time.Minute, Behavior: true}, scale.Sample{Replicas: 1, Load: 100}, 10, []int{5, 5}},
+		"silent pods at the target":     {simulate.HPA{}, scale.Sample{Replicas: 10, Missing: 3, Load: 10}, 0, []int{4}},
+		"silent pods at their request":  {simulate.HPA{Request: 20}, scale.Sample{Replicas: 10, Missing: 3, Load: 10}, 0, []int{7}},
+		"which is no reason for a rise": {simulate.HPA{Request: 50}, scale.Sample{Replicas: 10, Missing: 3, Load: 10}, 0, []int{10}},
+		"a target above the request":    {simulate.HPA{Request: 5}, scale.Sample{Replicas: 10, Missing: 3, Load: 10}, 0, []int{4}},
 	} {
 		h, s := c.hpa, c.first
 		h.Target, h.Max = 10, 100
@@ -94,12 +95,12 @@ func TestHPA(t *testing.T) {
 }
 
 func TestPicturesAreWellFormed(t *testing.T) {
-	for _, s := range []*Service{service(time.Minute, 0, 0), service(12*time.Hour, 1e9, math.NaN(), 1e-9)} {
+	for _, s := range []*simulate.Service{service(time.Minute, 0, 0), service(12*time.Hour, 1e9, math.NaN(), 1e-9)} {
 		r, err := s.Compare(t.Context(), "reactive", scale.New(7, 0, 9))
 		require.NoError(t, err)
 		for _, last := range []time.Duration{0, 1, math.MaxInt64} {
 			var b strings.Builder
-			require.NoError(t, s.WriteSVG(&b, "a<b&\x01", []*Result{r, r}, last))
+			require.NoError(t, s.WriteSVG(&b, "a<b&\x01", []*simulate.Result{r, r}, last))
 			var svg struct {
 				Panels []struct{} `xml:"g"`
 			}
@@ -123,7 +124,7 @@ func TestFewerMinutesAtNoMoreCost(t *testing.T) {
 		require.NoError(t, err)
 		demand, err := trace.Read(strings.NewReader(string(text)), trace.Options{})
 		require.NoError(t, err)
-		s := &Service{Demand: demand, Capacity: demand.Peak() / 40, Startup: 2 * time.Minute, Every: 15 * time.Second}
+		s := &simulate.Service{Demand: demand, Capacity: demand.Peak() / 40, Startup: 2 * time.Minute, Every: 15 * time.Second}
 		if !*report {
 			s.Every = time.Minute
 		}
@@ -141,11 +142,11 @@ func TestFewerMinutesAtNoMoreCost(t *testing.T) {
 	}
 }
 
-func checkRow(t *testing.T, name string, s *Service, p scale.Policy, hpa, ours *Result) {
+func checkRow(t *testing.T, name string, s *simulate.Service, p scale.Policy, hpa, ours *simulate.Result) {
 	tuned, window := hpa, p.Down.Window
 	for _, minutes := range []time.Duration{10, 15, 30, 60, 120} {
-		r, err := s.AtCost(t.Context(), hpa.Cost, p.Target, func(target float64) Scaler {
-			return &HPA{Target: target, Min: p.Min, Max: p.Max, Window: minutes * time.Minute}
+		r, err := s.AtCost(t.Context(), hpa.Cost, p.Target, func(target float64) simulate.Scaler {
+			return &simulate.HPA{Target: target, Min: p.Min, Max: p.Max, Window: minutes * time.Minute}
 		})
 		require.NoError(t, err)
 		if r.Cost <= hpa.Cost && r.Under < tuned.Under {
@@ -154,7 +155,7 @@ func checkRow(t *testing.T, name string, s *Service, p scale.Policy, hpa, ours *
 	}
 	plain, err := s.Compare(t.Context(), "predictive", p)
 	require.NoError(t, err)
-	cell := func(r *Result) string { return fmt.Sprintf("%.0f min, %.0f h", r.Under.Minutes(), r.Cost) }
+	cell := func(r *simulate.Result) string { return fmt.Sprintf("%.0f min, %.0f h", r.Under.Minutes(), r.Cost) }
 	row := fmt.Sprintf("| %s | %s | %s | **%s** (%.0f%%) | %s (%.0f min) | %d, %d |",
 		name, cell(hpa), cell(plain), cell(ours), 100*ours.Target/s.Capacity, cell(tuned), window.Minutes(), len(hpa.Changes), len(ours.Changes))
 	fmt.Println(row)
@@ -166,13 +167,13 @@ func checkRow(t *testing.T, name string, s *Service, p scale.Policy, hpa, ours *
 func TestLastLoadIsNotHeldAsLongAsAGap(t *testing.T) {
 	demand, err := trace.Read(strings.NewReader("minute,load\n0,5\n5,6\n10,6\n1450,700"), trace.Options{})
 	require.NoError(t, err)
-	require.Equal(t, 1455*time.Minute, (&Service{Demand: demand}).Length())
+	require.Equal(t, 1455*time.Minute, (&simulate.Service{Demand: demand}).Length())
 }
 
 func TestCachedForecastsChangeNothing(t *testing.T) {
 	demand, err := trace.Read(strings.NewReader("hour,load\n0,0\n5,600\n9,\n10,0\n29,900\n34,0\n53,700\n60,50"), trace.Options{})
 	require.NoError(t, err)
-	s := &Service{Demand: demand, Capacity: 100, Startup: 20 * time.Minute, Every: 10 * time.Minute, Initial: 1}
+	s := &simulate.Service{Demand: demand, Capacity: 100, Startup: 20 * time.Minute, Every: 10 * time.Minute, Initial: 1}
 	for _, least := range []int{0, 1} {
 		p := scale.New(70, least, 50)
 		p.Predict, p.MaxAge = scale.Predictive(30*time.Minute), time.Hour
@@ -180,7 +181,7 @@ func TestCachedForecastsChangeNothing(t *testing.T) {
 		require.NoError(t, err)
 		got, err := s.Compare(t.Context(), "same-cost", p)
 		require.NoError(t, err)
-		want, err := s.AtCost(t.Context(), hpa.Cost, p.Target, func(target float64) Scaler { p.Target = target; return p })
+		want, err := s.AtCost(t.Context(), hpa.Cost, p.Target, func(target float64) simulate.Scaler { p.Target = target; return p })
 		require.NoError(t, err)
 		require.Equal(t, want.Changes, got.Changes)
 	}

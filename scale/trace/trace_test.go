@@ -1,4 +1,4 @@
-package trace
+package trace_test
 
 import (
 	"fmt"
@@ -7,11 +7,13 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/scale/trace"
 )
 
 // read returns the loads by their distance from the first, or the error.
-func read(text string, o Options) string {
-	trace, err := Read(strings.NewReader(text), o)
+func read(text string, o trace.Options) string {
+	trace, err := trace.Read(strings.NewReader(text), o)
 	if err != nil {
 		return err.Error()
 	}
@@ -46,15 +48,15 @@ func TestFormsOfOneTrace(t *testing.T) {
 		`[[0,1200.5],[60,7,null]]`, "\ufeff[0,1200.5]\n\ufeff[60,7]", `{"time":[0,60],"data":[[0,1200.5],[60,7]]}`,
 		`{"times":[0,60],"qps":[1200.5,7]}`, `{"target":"api","datapoints":[[0,1200.5],[60,7]]}`,
 	} {
-		require.Equal(t, usual, read(text, Options{}), text)
+		require.Equal(t, usual, read(text, trace.Options{}), text)
 	}
-	require.Equal(t, "0s=1 1s=NaN 2s=NaN 3s=4", read("0,1\n1,\n2,N/A\n3,4", Options{}))
-	require.Equal(t, "0s=1 1s=5 2s=3", read("1,1772366400\n5,1772366401\n3,1772366402", Options{}))
-	require.Equal(t, "0s=1000 24h0m0s=NaN 48h0m0s=5", read("1 Mar 2026,1K\n2 Mar 2026,\n3 Mar 2026,5", Options{}))
-	require.Equal(t, "0s=2e+09 1s=2.1e+09", read("time,load\n0,2e9\n1,2.1e9", Options{}))
-	require.Equal(t, "0s=2e+09 1s=3e+09", read("0,2e9\n1,3e9", Options{}))
-	require.Equal(t, "0s=1 1s=2 2s=1 3s=4", read("time,load,target\n0,1,70\n1,2,80\n2,1,80\n3,4,70", Options{}))
-	trace, err := Read(strings.NewReader("1772366400000000000,1\n1772366460000000000,2"), Options{})
+	require.Equal(t, "0s=1 1s=NaN 2s=NaN 3s=4", read("0,1\n1,\n2,N/A\n3,4", trace.Options{}))
+	require.Equal(t, "0s=1 1s=5 2s=3", read("1,1772366400\n5,1772366401\n3,1772366402", trace.Options{}))
+	require.Equal(t, "0s=1000 24h0m0s=NaN 48h0m0s=5", read("1 Mar 2026,1K\n2 Mar 2026,\n3 Mar 2026,5", trace.Options{}))
+	require.Equal(t, "0s=2e+09 1s=2.1e+09", read("time,load\n0,2e9\n1,2.1e9", trace.Options{}))
+	require.Equal(t, "0s=2e+09 1s=3e+09", read("0,2e9\n1,3e9", trace.Options{}))
+	require.Equal(t, "0s=1 1s=2 2s=1 3s=4", read("time,load,target\n0,1,70\n1,2,80\n2,1,80\n3,4,70", trace.Options{}))
+	trace, err := trace.Read(strings.NewReader("1772366400000000000,1\n1772366460000000000,2"), trace.Options{})
 	require.NoError(t, err)
 	require.Equal(t, time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC), trace[0].At)
 }
@@ -62,31 +64,31 @@ func TestFormsOfOneTrace(t *testing.T) {
 func TestWhatIsAmbiguousNeedsAnOption(t *testing.T) {
 	for _, c := range []struct {
 		text, message string
-		Options
+		trace.Options
 		trace string
 	}{
-		{"01/02/2026,1\n02/02/2026,2", "--time-format", Options{TimeFormat: "2/1/2006"}, "0s=1 24h0m0s=2"},
-		{"46082,1\n46082.5,2", "spreadsheet", Options{TimeFormat: "d"}, "0s=1 12h0m0s=2"},
-		{"2026030123,1\n2026030200,2", "--time-format 2006010215", Options{TimeFormat: "2006010215"}, "0s=1 1h0m0s=2"},
-		{"0;1\n1.200;7", `time "1.200" may be`, Options{Decimal: ","}, "0s=1 20m0s=7"},
-		{"0;1.200\n1;7", "may be 1.2 or 1200", Options{Decimal: ","}, "0s=1200 1s=7"},
-		{"0,\"1,200\"\n1,7", "may be 1200 or 1.2", Options{Decimal: "."}, "0s=1200 1s=7"},
-		{"time,a,b\n0,1,2\n1,3,4", "--load-column", Options{LoadColumn: "B"}, "0s=2 1s=4"},
-		{"1,0\n5,1\n3,2", "column 2 looks more like times", Options{TimeColumn: "2"}, "0s=1 1s=5 2s=3"},
-		{"time,load\n1,1772366400\n5,1772366401\n3,1772366402", "column 2 looks more", Options{TimeColumn: "2", LoadColumn: "1"}, "0s=1 1s=5 2s=3"},
-		{"1,1772366400\n2,1772366401", "column 2 looks more", Options{TimeColumn: "2"}, "0s=1 1s=2"},
-		{"0,1,2\n1,3,4", "--time-column", Options{TimeColumn: "2", LoadColumn: "3"}, "0s=2 2s=4"},
+		{"01/02/2026,1\n02/02/2026,2", "--time-format", trace.Options{TimeFormat: "2/1/2006"}, "0s=1 24h0m0s=2"},
+		{"46082,1\n46082.5,2", "spreadsheet", trace.Options{TimeFormat: "d"}, "0s=1 12h0m0s=2"},
+		{"2026030123,1\n2026030200,2", "--time-format 2006010215", trace.Options{TimeFormat: "2006010215"}, "0s=1 1h0m0s=2"},
+		{"0;1\n1.200;7", `time "1.200" may be`, trace.Options{Decimal: ","}, "0s=1 20m0s=7"},
+		{"0;1.200\n1;7", "may be 1.2 or 1200", trace.Options{Decimal: ","}, "0s=1200 1s=7"},
+		{"0,\"1,200\"\n1,7", "may be 1200 or 1.2", trace.Options{Decimal: "."}, "0s=1200 1s=7"},
+		{"time,a,b\n0,1,2\n1,3,4", "--load-column", trace.Options{LoadColumn: "B"}, "0s=2 1s=4"},
+		{"1,0\n5,1\n3,2", "column 2 looks more like times", trace.Options{TimeColumn: "2"}, "0s=1 1s=5 2s=3"},
+		{"time,load\n1,1772366400\n5,1772366401\n3,1772366402", "column 2 looks more", trace.Options{TimeColumn: "2", LoadColumn: "1"}, "0s=1 1s=5 2s=3"},
+		{"1,1772366400\n2,1772366401", "column 2 looks more", trace.Options{TimeColumn: "2"}, "0s=1 1s=2"},
+		{"0,1,2\n1,3,4", "--time-column", trace.Options{TimeColumn: "2", LoadColumn: "3"}, "0s=2 2s=4"},
 	} {
-		require.Contains(t, read(c.text, Options{}), c.message)
+		require.Contains(t, read(c.text, trace.Options{}), c.message)
 		require.Equal(t, c.trace, read(c.text, c.Options))
 	}
 }
 
 func TestNamesOfZonesAreNotTakenForTheSame(t *testing.T) {
-	named := Options{TimeFormat: "2006-01-02 15:04 MST"}
+	named := trace.Options{TimeFormat: "2006-01-02 15:04 MST"}
 	require.Contains(t, read("2026-03-08 01:59 EST,1\n2026-03-08 03:00 EDT,2", named), "expected the zone EST in all rows")
 	require.Equal(t, "0s=1 1m0s=2", read("2026-03-08 01:58 EST,1\n2026-03-08 01:59 EST,2", named))
-	require.Equal(t, "0s=1 1m0s=2", read("2026-03-08 01:59 -0500 EST,1\n2026-03-08 03:00 -0400 EDT,2", Options{TimeFormat: "2006-01-02 15:04 -0700 MST"}))
+	require.Equal(t, "0s=1 1m0s=2", read("2026-03-08 01:59 -0500 EST,1\n2026-03-08 03:00 -0400 EDT,2", trace.Options{TimeFormat: "2006-01-02 15:04 -0700 MST"}))
 }
 
 func TestLooksCumulative(t *testing.T) {
@@ -95,7 +97,7 @@ func TestLooksCumulative(t *testing.T) {
 		for i, load := range strings.Fields(loads) {
 			text += fmt.Sprintln(i, load)
 		}
-		trace, err := Read(strings.NewReader(text), Options{})
+		trace, err := trace.Read(strings.NewReader(text), trace.Options{})
 		require.NoError(t, err)
 		require.Equal(t, want, trace.LooksCumulative(), loads)
 	}
@@ -113,6 +115,6 @@ func TestErrors(t *testing.T) {
 		`[{"Timestamps":[0,1],"Values":[1,2]},{"Timestamps":[0],"Values":[9]}]`: "2 series",
 		`[{"t":0,"load":1},{"t":1,"laod":2}]`:                                   "entry 2: expected the fields",
 	} {
-		require.Contains(t, read(text, Options{}), message, text)
+		require.Contains(t, read(text, trace.Options{}), message, text)
 	}
 }

@@ -1,3 +1,5 @@
+//go:build extended
+
 package modules_test
 
 // standard has expressions of operators of the standard modules that TLC has

@@ -87,12 +87,6 @@ func TestExamplesParse(t *testing.T) {
 	require.NotZero(t, n)
 }
 
-// TestSpecsParse reads all modules of this repository.
-func TestSpecsParse(t *testing.T) {
-	require.NotZero(t, parseAll(t, "../../spec"))
-	require.NotZero(t, parseAll(t, "../modules"))
-}
-
 // parseAll reads all modules below a folder, and returns how many there are.
 func parseAll(t *testing.T, root string) int {
 	n := 0

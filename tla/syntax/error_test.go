@@ -153,27 +153,3 @@ func TestErrorShowsPartOfALongLine(t *testing.T) {
 	require.Equal(t, `1:281: found "*", expected an expression`, first)
 	require.Equal(t, "\t..."+strings.Repeat("b * ", 20)+"* "+strings.Repeat("c * ", 19)+"c ...\n\t"+strings.Repeat(" ", 83)+"^", quote)
 }
-
-func TestDepthIsBounded(t *testing.T) {
-	deep := 2 * maxDepth
-	for _, text := range []string{
-		strings.Repeat("(", deep), strings.Repeat("{", deep), strings.Repeat("[", deep), strings.Repeat("<<", deep),
-		strings.Repeat("f(", deep), strings.Repeat("f[", deep), strings.Repeat("-(", deep), strings.Repeat("LET a == ", deep),
-		strings.Repeat("[A]_[", deep), strings.Repeat("WF_x(", deep), strings.Repeat("f(LAMBDA x : ", deep), strings.Repeat("IF ", deep),
-		strings.Repeat("/\\ ", deep), strings.Repeat("~ ", deep) + "a", "a" + strings.Repeat(" + a", deep), "f" + strings.Repeat("[a]", deep),
-		"a" + strings.Repeat("'", deep), "a" + strings.Repeat(".b", deep), strings.Repeat("a = \\E x : ", deep),
-	} {
-		_, err := ParseExpr(text)
-		require.ErrorContains(t, err, " levels ", text[:40])
-		require.Less(t, len(err.Error()), 500)
-	}
-	module := "---- MODULE M ----\n"
-	for _, text := range []string{
-		strings.Repeat(module, deep), module + "THEOREM TRUE " + strings.Repeat("<+> TRUE ", deep),
-		module + "THEOREM TRUE " + strings.Repeat("PROOF <+> TRUE ", deep), module + "THEOREM " + strings.Repeat("ASSUME ", deep),
-	} {
-		_, err := Parse("", []byte(text))
-		require.ErrorContains(t, err, " levels ", text[:40])
-		require.Less(t, len(err.Error()), 500)
-	}
-}

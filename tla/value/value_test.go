@@ -71,7 +71,7 @@ func TestFunctionRefusesTwoValuesAtOneArgument(t *testing.T) {
 	})
 }
 
-func TestElements(t *testing.T) {
+func TestElementsOfSetsAndTuples(t *testing.T) {
 	one, two := value.Int(1), value.Int(2)
 	require.Equal(t, []value.Value{one, two}, value.Set(two, one).Elements())
 	require.Equal(t, []value.Value{two, one}, value.Tuple(two, one).Elements())

@@ -76,10 +76,6 @@ func requireEveryEdge(t *testing.T, driver drive.Driver[*specSystem]) {
 	require.Equal(t, result.Edges, result.Covered)
 }
 
-func TestSpecEveryEdgeOfOneProcess(t *testing.T) {
-	requireEveryEdge(t, specDriver(t, specBounds{starts: 1, refutations: 1}))
-}
-
 func TestSpecEveryEdgeOfARestart(t *testing.T) {
 	sample.Deep(t)
 	driver := specDriver(t, specBounds{starts: 2, refutations: 0})

@@ -1,8 +1,8 @@
 // Package servicetest runs the description of a service from go test, for Tenet's
 // own tests. These flags turn TestSimulated and TestInProcess into searches:
 //
-//	go test ./internal/harness/services/counter -run Simulated -v -args -runs=20 -scenario=deaths -set=tuning=default
-//	go test ./internal/harness/services/counter -run Simulated -v -args -first=7 -runs=1 -scenario=deaths -log
+//	go test -tags extended ./internal/harness/services/counter -run Simulated -v -args -runs=20 -scenario=deaths -set=tuning=default
+//	go test -tags extended ./internal/harness/services/counter -run Simulated -v -args -first=7 -runs=1 -scenario=deaths -log
 package servicetest
 
 import (

@@ -21,9 +21,23 @@ import (
 
 var word = regexp.MustCompile(`'[^']*'|"[^"]*"|&&|[|;&<>]|#.*|[^\s|;&<>]+`)
 
+// invocation is one use of a program.
+type invocation struct {
+	env  []string // as NAME=value
+	args []string
+}
+
 // commands returns the arguments of each use of a program, in the sh blocks and
 // the inline code of the page.
 func (p page) commands(program ...string) (all [][]string) {
+	for _, one := range p.invocations(program...) {
+		all = append(all, one.args)
+	}
+	return all
+}
+
+// invocations is like commands, and also returns the environment variables.
+func (p page) invocations(program ...string) (all []invocation) {
 	var lines []string
 	for _, code := range inlineCode.FindAllString(p.prose, -1) {
 		lines = append(lines, strings.ReplaceAll(strings.Trim(code, "`"), `\|`, "|")) // as in a table
@@ -34,15 +48,17 @@ func (p page) commands(program ...string) (all [][]string) {
 		}
 	}
 	for _, line := range lines {
-		var args []string
+		var env, args []string
 		for _, w := range append(word.FindAllString(strings.ReplaceAll(line, "go run ./cmd/tenet", "tenet"), -1), ";") {
 			switch {
 			case strings.ContainsAny(w[:1], "|;&<>#"):
 				if len(args) > len(program) && slices.Equal(args[:len(program)], program) {
-					all = append(all, args[len(program):])
+					all = append(all, invocation{env, args[len(program):]})
 				}
-				args = nil
-			case len(args) > 0 || !strings.Contains(w, "="): // not an environment variable
+				env, args = nil, nil
+			case len(args) == 0 && strings.Contains(w, "="):
+				env = append(env, w)
+			default:
 				args = append(args, strings.Trim(w, `'"`))
 			}
 		}
@@ -179,32 +195,4 @@ func TestGoTestCommands(t *testing.T) {
 		}
 		return faults
 	}, "`go test ./nowhere`", "```sh\ngo test ./raft -run NoSuchTest\n```", "`go test ./fuzz -fuzz=FuzzNothing`")
-}
-
-var (
-	deepTest = regexp.MustCompile(`\nfunc (Test\w*)\(t \*testing\.T\) \{\n(?:\tt\.Parallel\(\)\n)?\tsample\.Deep\(`)
-	// namedRun matches the environment, package and pattern of a go test command.
-	namedRun = regexp.MustCompile(`((?:\w+=\S+ )*)go test \./([\w/]+) (?:-\S+ )*-run '?([\w|^$]+)`)
-)
-
-// A command that names a deep test without TENET_FULL would skip it, and print ok.
-func TestGoTestCommandsSkipNothing(t *testing.T) {
-	deep := map[string][]string{} // by directory
-	for file, text := range files(t, "_test.go") {
-		for _, m := range deepTest.FindAllStringSubmatch(text, -1) {
-			deep[path.Dir(file)] = append(deep[path.Dir(file)], m[1])
-		}
-	}
-	check(t, func(p page) (faults []string) {
-		texts := []string{p.prose}
-		for _, b := range p.blocks {
-			texts = append(texts, b.text)
-		}
-		for _, m := range namedRun.FindAllStringSubmatch(strings.Join(texts, "\n"), -1) {
-			if !strings.Contains(m[1], sample.Variable) && slices.ContainsFunc(deep[m[2]], regexp.MustCompile(m[3]).MatchString) {
-				faults = append(faults, "add TENET_FULL=1 to "+m[0])
-			}
-		}
-		return faults
-	}, "`go test ./internal/selftest/docs -run TenetCommands`")
 }

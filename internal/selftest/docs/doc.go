@@ -8,6 +8,8 @@
 //     comments are ignored, and a line "// ..." skips any code.
 //   - Each tenet command, in an sh block or in inline code, has real subcommands
 //     and flags. Each go test command has a real package and test.
+//   - A go test command has -tags extended and TENET_FULL=1 if the tests that it
+//     names need them. This holds for the code blocks of Go comments too.
 //   - The blocks that open with "sh run" are executed by bash, in a directory
 //     that holds a copy of spec and that the blocks of a page share. A command
 //     must succeed, or end its line with "# exits with N".

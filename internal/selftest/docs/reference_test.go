@@ -25,7 +25,7 @@ var update = flag.Bool("update", false, "regenerate "+referencePage)
 
 const (
 	referencePage = "docs/reference/settings-and-metrics.md"
-	regenerate    = "`go test ./internal/selftest/docs -run Reference -update`"
+	regenerate    = "`go test -tags extended ./internal/selftest/docs -run Reference -update`"
 	introduction  = `# Settings and metrics
 
 This page lists the [flags](#flags), [configuration fields](#configuration) and [metrics](#metrics)

@@ -1,9 +1,10 @@
-package eventualtest
+package eventualtest_test
 
 import (
 	"testing"
 
 	"github.com/tenet-go/tenet/internal/check/protocols/drawntest"
+	"github.com/tenet-go/tenet/kv/eventual/eventualtest"
 )
 
-func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, Evidence().Drawn) }
+func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, eventualtest.Evidence().Drawn) }

@@ -1,3 +1,5 @@
+//go:build extended
+
 package group_test
 
 import (
@@ -12,13 +14,6 @@ import (
 	"github.com/tenet-go/tenet/kv/eventual/group"
 	"github.com/tenet-go/tenet/rsm"
 )
-
-func (s *cluster) until(what string, holds func() bool) {
-	s.Helper()
-	for end := time.Now().Add(2 * time.Minute); !holds(); time.Sleep(100 * time.Millisecond) {
-		require.True(s, time.Now().Before(end), what)
-	}
-}
 
 func TestAChangeIsUndoneAfterItsNewNodesHaveDied(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

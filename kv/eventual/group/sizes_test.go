@@ -1,3 +1,5 @@
+//go:build extended
+
 package group_test
 
 import (
@@ -25,12 +27,6 @@ func TestAValueMayTakeLongerToSendThanTheTimeout(t *testing.T) {
 		require.Len(t, s.read(1, "k").Values, 1)
 	})
 }
-
-const (
-	largeBytes = 1 << 20
-	// slowLink takes 15 s for largeBytes.
-	slowLink = 70_000
-)
 
 func TestSmallCallsOvertakeALargeValue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

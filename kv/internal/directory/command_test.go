@@ -1,10 +1,11 @@
-package directory
+package directory_test
 
 import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/kv/internal/directory"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
@@ -12,9 +13,9 @@ import (
 
 const first = shard.MaxShards
 
-func after(t *testing.T, commands ...Command) *Directory {
+func after(t *testing.T, commands ...directory.Command) *directory.Directory {
 	t.Helper()
-	d := new(Directory)
+	d := new(directory.Directory)
 	for _, c := range commands {
 		var accepted bool
 		d, accepted = d.Apply(c)
@@ -24,38 +25,38 @@ func after(t *testing.T, commands ...Command) *Directory {
 }
 
 func TestAMergeCommitsWithItsLastCopy(t *testing.T) {
-	merge := []Command{
-		Found{shard.Splits{"h"}, 1}, Begin{[]int{0, 1}, nil, [][]machine.NodeID{{2}}},
-		Copied{first, 1}, Copied{first, 0}, Forget{1},
+	merge := []directory.Command{
+		directory.Found{shard.Splits{"h"}, 1}, directory.Begin{[]int{0, 1}, nil, [][]machine.NodeID{{2}}},
+		directory.Copied{first, 1}, directory.Copied{first, 0}, directory.Forget{1},
 	}
 	d := after(t, merge[:3]...)
 	require.Equal(t, []bool{true, true, false, false}, []bool{d.Serves(0), d.Serves(1), d.Serves(first), d.Gone(first)})
 	d = after(t, merge...)
-	require.Equal(t, []Shard{{first, shard.Splits{}.Span(0), []machine.NodeID{2}, []int{0, 1}}}, d.Serving)
+	require.Equal(t, []directory.Shard{{first, shard.Splits{}.Span(0), []machine.NodeID{2}, []int{0, 1}}}, d.Serving)
 	require.Equal(t, []bool{false, true, false}, []bool{d.Gone(0), d.Gone(1), d.Gone(first + 1)})
 	require.Equal(t, d.Serving, d.Successors(0))
 }
 
 func TestInvalidAndLateCommandsAreRefused(t *testing.T) {
 	one, two := [][]machine.NodeID{{1}}, [][]machine.NodeID{{1}, {2}}
-	d := after(t, Found{shard.Splits{"h", "p", "w"}, 1}, SetLeaving{[]machine.NodeID{3}},
-		Begin{[]int{3}, nil, one}, Abort{first}, Begin{[]int{3}, nil, one})
-	for name, c := range map[string]Command{
-		"a second founding":           Found{nil, 1},
-		"no replicas":                 SetFactor{0},
-		"unsorted nodes":              SetLeaving{[]machine.NodeID{2, 1}},
-		"no sources":                  Begin{nil, nil, one},
-		"sources with a gap":          Begin{[]int{0, 2}, nil, one},
-		"a source in a handoff":       Begin{[]int{2, 3}, nil, one},
-		"more targets than ranges":    Begin{[]int{0}, nil, two},
-		"a split outside the source":  Begin{[]int{0}, shard.Splits{"k"}, two},
-		"a target without nodes":      Begin{[]int{0}, nil, [][]machine.NodeID{{}}},
-		"a node twice in a target":    Begin{[]int{0}, nil, [][]machine.NodeID{{1, 1}}},
-		"a target on a leaving node":  Begin{[]int{0}, nil, [][]machine.NodeID{{3}}},
-		"a copy for an ended handoff": Copied{first, 3},
-		"a copy by another shard":     Copied{first + 1, 2},
-		"a second abort":              Abort{first},
-		"forgetting a serving shard":  Forget{0},
+	d := after(t, directory.Found{shard.Splits{"h", "p", "w"}, 1}, directory.SetLeaving{[]machine.NodeID{3}},
+		directory.Begin{[]int{3}, nil, one}, directory.Abort{first}, directory.Begin{[]int{3}, nil, one})
+	for name, c := range map[string]directory.Command{
+		"a second founding":           directory.Found{nil, 1},
+		"no replicas":                 directory.SetFactor{0},
+		"unsorted nodes":              directory.SetLeaving{[]machine.NodeID{2, 1}},
+		"no sources":                  directory.Begin{nil, nil, one},
+		"sources with a gap":          directory.Begin{[]int{0, 2}, nil, one},
+		"a source in a handoff":       directory.Begin{[]int{2, 3}, nil, one},
+		"more targets than ranges":    directory.Begin{[]int{0}, nil, two},
+		"a split outside the source":  directory.Begin{[]int{0}, shard.Splits{"k"}, two},
+		"a target without nodes":      directory.Begin{[]int{0}, nil, [][]machine.NodeID{{}}},
+		"a node twice in a target":    directory.Begin{[]int{0}, nil, [][]machine.NodeID{{1, 1}}},
+		"a target on a leaving node":  directory.Begin{[]int{0}, nil, [][]machine.NodeID{{3}}},
+		"a copy for an ended handoff": directory.Copied{first, 3},
+		"a copy by another shard":     directory.Copied{first + 1, 2},
+		"a second abort":              directory.Abort{first},
+		"forgetting a serving shard":  directory.Forget{0},
 	} {
 		next, accepted := d.Apply(c)
 		require.False(t, accepted, name)
@@ -64,9 +65,9 @@ func TestInvalidAndLateCommandsAreRefused(t *testing.T) {
 }
 
 func TestSuccessorsAreInKeyOrderEvenIfRetired(t *testing.T) {
-	d := after(t, Found{nil, 1}, Begin{[]int{0}, shard.Splits{"h"}, [][]machine.NodeID{{1}, {2}}}, Copied{first, 0},
-		Begin{[]int{first}, nil, [][]machine.NodeID{{3}}}, Copied{first + 2, first})
-	require.Equal(t, []Shard{d.Retired[1], d.Serving[1]}, d.Successors(0))
+	d := after(t, directory.Found{nil, 1}, directory.Begin{[]int{0}, shard.Splits{"h"}, [][]machine.NodeID{{1}, {2}}}, directory.Copied{first, 0},
+		directory.Begin{[]int{first}, nil, [][]machine.NodeID{{3}}}, directory.Copied{first + 2, first})
+	require.Equal(t, []directory.Shard{d.Retired[1], d.Serving[1]}, d.Successors(0))
 }
 
 func decision(home, to int) shard.Request {
@@ -75,18 +76,18 @@ func decision(home, to int) shard.Request {
 }
 
 func TestAnOutboxCountsOnlyAfterItsHandoffHasCommitted(t *testing.T) {
-	merging := func(then ...Command) *Directory {
-		return after(t, append([]Command{
-			Found{shard.Splits{"h", "p"}, 1}, Begin{[]int{1, 2}, nil, [][]machine.NodeID{{1}}},
-			CopiedWithOutbox{first, Outbox{1, []shard.Request{decision(1, 0), decision(1, 2)}}},
+	merging := func(then ...directory.Command) *directory.Directory {
+		return after(t, append([]directory.Command{
+			directory.Found{shard.Splits{"h", "p"}, 1}, directory.Begin{[]int{1, 2}, nil, [][]machine.NodeID{{1}}},
+			directory.CopiedWithOutbox{first, directory.Outbox{1, []shard.Request{decision(1, 0), decision(1, 2)}}},
 		}, then...)...)
 	}
 	_, known := merging().Undelivered(1)
 	require.False(t, known, "the source may resume")
-	require.Empty(t, merging(Abort{first}).Outboxes)
-	require.Empty(t, merging(Copied{first, 2}, Forget{1}).Outboxes)
+	require.Empty(t, merging(directory.Abort{first}).Outboxes)
+	require.Empty(t, merging(directory.Copied{first, 2}, directory.Forget{1}).Outboxes)
 
-	d, err := Decode(string(merging(Copied{first, 2}).AppendTo(nil)))
+	d, err := directory.Decode(string(merging(directory.Copied{first, 2}).AppendTo(nil)))
 	require.NoError(t, err)
 	requests, known := d.Undelivered(1)
 	require.True(t, known)

@@ -1,4 +1,4 @@
-package placement
+package placement_test
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/kv/internal/placement"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -20,31 +21,31 @@ const shardBytes = 1 << 20
 // model applies plans. A handoff takes one to three rounds. Its targets are
 // unreported for up to one round, and young for up to three.
 type model struct {
-	Settings
+	placement.Settings
 	rand    *rand.Rand
-	nodes   []Node // node i has the ID i+1
-	shards  []Shard
+	nodes   []placement.Node // node i has the ID i+1
+	shards  []placement.Shard
 	age     map[int]int
-	running []Handoff
+	running []placement.Handoff
 	next    int
 	begun   int
 	copied  int64 // the bytes of the sources of all handoffs
 }
 
-func newModel(s Settings, seed uint64) *model {
+func newModel(s placement.Settings, seed uint64) *model {
 	return &model{Settings: s, rand: rand.New(rand.NewPCG(seed, 0)), age: map[int]int{}}
 }
 
 func (m *model) addNode(region, zone int) machine.NodeID {
 	id := machine.NodeID(len(m.nodes) + 1)
-	m.nodes = append(m.nodes, Node{ID: id, Region: fmt.Sprint("r", region), Zone: fmt.Sprint("z", zone)})
+	m.nodes = append(m.nodes, placement.Node{ID: id, Region: fmt.Sprint("r", region), Zone: fmt.Sprint("z", zone)})
 	return id
 }
 
-func (m *model) newShard(bytes int64, load float64, nodes ids) Shard {
+func (m *model) newShard(bytes int64, load float64, nodes ids) placement.Shard {
 	m.next++
 	m.age[m.next] = m.rand.IntN(3)
-	return Shard{Number: m.next, Nodes: nodes, Leader: nodes[m.rand.IntN(len(nodes))], Bytes: bytes, Load: load, Splittable: bytes > 1000}
+	return placement.Shard{Number: m.next, Nodes: nodes, Leader: nodes[m.rand.IntN(len(nodes))], Bytes: bytes, Load: load, Splittable: bytes > 1000}
 }
 
 func (m *model) someNodes(n int) (nodes ids) {
@@ -55,10 +56,10 @@ func (m *model) someNodes(n int) (nodes ids) {
 }
 
 func (m *model) index(number int) int {
-	return slices.IndexFunc(m.shards, func(s Shard) bool { return s.Number == number })
+	return slices.IndexFunc(m.shards, func(s placement.Shard) bool { return s.Number == number })
 }
 
-func (m *model) count(nodes ids, health ...Health) (count int) {
+func (m *model) count(nodes ids, health ...placement.Health) (count int) {
 	for _, id := range nodes {
 		if slices.Contains(health, m.nodes[id-1].Health) {
 			count++
@@ -67,7 +68,9 @@ func (m *model) count(nodes ids, health ...Health) (count int) {
 	return count
 }
 
-func (m *model) quorum(nodes ids) bool { return m.count(nodes, Up, Leaving) > len(nodes)/2 }
+func (m *model) quorum(nodes ids) bool {
+	return m.count(nodes, placement.Up, placement.Leaving) > len(nodes)/2
+}
 
 // round makes and checks one plan, and reports whether anything may follow it.
 func (m *model) round(t require.TestingT) (active bool) {
@@ -81,7 +84,7 @@ func (m *model) round(t require.TestingT) (active bool) {
 			m.age[s.Number]++
 		}
 	}
-	handoffs, transfers := Plan(m.Settings, m.nodes, seen, m.running)
+	handoffs, transfers := placement.Plan(m.Settings, m.nodes, seen, m.running)
 	m.running = append(m.running, handoffs...)
 	m.begun += len(handoffs)
 	m.check(t, transfers)
@@ -89,13 +92,13 @@ func (m *model) round(t require.TestingT) (active bool) {
 		m.shards[m.index(tr.Shard)].Leader = tr.To
 	}
 	active = active || len(m.running)+len(transfers) > 0
-	m.running = slices.DeleteFunc(m.running, func(h Handoff) bool { return m.rand.IntN(2) == 0 && m.finish(h) })
+	m.running = slices.DeleteFunc(m.running, func(h placement.Handoff) bool { return m.rand.IntN(2) == 0 && m.finish(h) })
 	return active
 }
 
-func (m *model) check(t require.TestingT, transfers []Transfer) {
+func (m *model) check(t require.TestingT, transfers []placement.Transfer) {
 	used, perNode := map[int]bool{}, map[machine.NodeID]int{}
-	usable := len(slices.DeleteFunc(slices.Clone(m.nodes), func(n Node) bool { return n.Health > Suspect }))
+	usable := len(slices.DeleteFunc(slices.Clone(m.nodes), func(n placement.Node) bool { return n.Health > placement.Suspect }))
 	for _, h := range m.running {
 		involved := slices.Concat(h.To...)
 		require.Contains(t, []int{2, 3}, len(h.From)+len(h.To))
@@ -105,21 +108,21 @@ func (m *model) check(t require.TestingT, transfers []Transfer) {
 			used[number], involved = true, append(involved, s.Nodes...)
 		}
 		for _, to := range h.To {
-			require.True(t, m.quorum(to) && m.count(to, Leaving) == 0 && len(slices.Compact(slices.Clone(to))) == len(to), "target of %v", h)
-			require.True(t, m.count(to, Up, Suspect) == min(m.Factor, usable) && len(to) <= m.Factor, "the factor of %v", h)
+			require.True(t, m.quorum(to) && m.count(to, placement.Leaving) == 0 && len(slices.Compact(slices.Clone(to))) == len(to), "target of %v", h)
+			require.True(t, m.count(to, placement.Up, placement.Suspect) == min(m.Factor, usable) && len(to) <= m.Factor, "the factor of %v", h)
 		}
 		slices.Sort(involved)
 		for _, id := range slices.Compact(involved) {
-			perNode[id] += m.count(ids{id}, Up, Leaving)
+			perNode[id] += m.count(ids{id}, placement.Up, placement.Leaving)
 			require.LessOrEqual(t, perNode[id], m.MaxHandoffs)
 		}
 	}
 	for _, tr := range transfers {
-		require.True(t, !used[tr.Shard] && m.nodes[tr.To-1].Health == Up && slices.Contains(m.shards[m.index(tr.Shard)].Nodes, tr.To), "%v", tr)
+		require.True(t, !used[tr.Shard] && m.nodes[tr.To-1].Health == placement.Up && slices.Contains(m.shards[m.index(tr.Shard)].Nodes, tr.To), "%v", tr)
 	}
 }
 
-func (m *model) finish(h Handoff) bool {
+func (m *model) finish(h placement.Handoff) bool {
 	at := m.index(h.From[0])
 	var bytes int64
 	var load float64
@@ -127,7 +130,7 @@ func (m *model) finish(h Handoff) bool {
 		bytes, load = bytes+s.Bytes, load+s.Load
 	}
 	m.copied += bytes
-	var targets []Shard
+	var targets []placement.Shard
 	if len(h.To) == 2 { // sizes split evenly, loads do not
 		part := load * m.rand.Float64()
 		targets = append(targets, m.newShard(bytes/2, part, h.To[0]))
@@ -161,7 +164,7 @@ func (m *model) checkSpread(t require.TestingT, nodes ids) {
 		if zones[n.Region] == nil {
 			zones[n.Region], allZones[n.Region] = map[string]bool{}, map[string]bool{}
 		}
-		if n.Health == Up {
+		if n.Health == placement.Up {
 			could[n.Region]++
 			allZones[n.Region][n.Zone] = true
 		}
@@ -179,8 +182,8 @@ func (m *model) checkSpread(t require.TestingT, nodes ids) {
 	require.Equal(t, could[m.LeaderRegion] > 0, have[m.LeaderRegion] > 0, "%v in the leader region", nodes)
 }
 
-func drawModel(t *rapid.T, health ...Health) *model {
-	m := newModel(Settings{
+func drawModel(t *rapid.T, health ...placement.Health) *model {
+	m := newModel(placement.Settings{
 		Factor: rapid.IntRange(1, 5).Draw(t, "factor"), ShardBytes: shardBytes, MaxHandoffs: rapid.IntRange(1, 3).Draw(t, "handoffs"),
 		ShardLoad:    rapid.SampledFrom([]float64{0, 2000}).Draw(t, "load"),
 		LeaderRegion: rapid.SampledFrom([]string{"", "r0"}).Draw(t, "leaders"),
@@ -203,17 +206,17 @@ func drawModel(t *rapid.T, health ...Health) *model {
 func TestPlansConvergeToAGoodPlacement(t *testing.T) {
 	sample.Rapid(t)
 	rapid.Check(t, func(t *rapid.T) {
-		m := drawModel(t, Up, Dead, Leaving)
+		m := drawModel(t, placement.Up, placement.Dead, placement.Leaving)
 		m.settle(t)
-		up := m.count(m.someNodes(len(m.nodes)), Up)
+		up := m.count(m.someNodes(len(m.nodes)), placement.Up)
 		for _, s := range m.shards {
 			if !m.quorum(s.Nodes) {
 				continue
 			}
-			require.Equal(t, min(m.Factor, up), m.count(s.Nodes, Up), "%+v", s)
-			require.False(t, s.MustMove || m.count(s.Nodes, Leaving) > 0 || up >= m.Factor && len(s.Nodes) != m.Factor, "%+v", s)
+			require.Equal(t, min(m.Factor, up), m.count(s.Nodes, placement.Up), "%+v", s)
+			require.False(t, s.MustMove || m.count(s.Nodes, placement.Leaving) > 0 || up >= m.Factor && len(s.Nodes) != m.Factor, "%+v", s)
 			require.False(t, s.Splittable && (s.Bytes > shardBytes || m.ShardLoad > 0 && s.Load > m.ShardLoad), "%+v must split", s)
-			if m.count(s.Nodes, Dead) == 0 {
+			if m.count(s.Nodes, placement.Dead) == 0 {
 				m.checkSpread(t, s.Nodes)
 				preferred := slices.ContainsFunc(s.Nodes, func(id machine.NodeID) bool { return m.nodes[id-1].Region == m.LeaderRegion })
 				require.Equal(t, preferred, m.nodes[s.Leader-1].Region == m.LeaderRegion, "leader of %+v", s)
@@ -225,9 +228,9 @@ func TestPlansConvergeToAGoodPlacement(t *testing.T) {
 func TestPlansConvergeWithSuspects(t *testing.T) {
 	sample.Rapid(t)
 	rapid.Check(t, func(t *rapid.T) {
-		m := drawModel(t, Suspect, Suspect, Dead, Leaving)
+		m := drawModel(t, placement.Suspect, placement.Suspect, placement.Dead, placement.Leaving)
 		m.settle(t)
-		a, b := Plan(m.Settings, m.nodes, m.shards, nil)
+		a, b := placement.Plan(m.Settings, m.nodes, m.shards, nil)
 		require.Empty(t, a)
 		require.Empty(t, b)
 	})
@@ -235,7 +238,7 @@ func TestPlansConvergeWithSuspects(t *testing.T) {
 
 // balanced returns a settled model with equal regions and ten shards a node.
 func balanced(t *rapid.T) *model {
-	m := newModel(Settings{Factor: 3, ShardBytes: shardBytes, MaxHandoffs: 2}, rapid.Uint64().Draw(t, "seed"))
+	m := newModel(placement.Settings{Factor: 3, ShardBytes: shardBytes, MaxHandoffs: 2}, rapid.Uint64().Draw(t, "seed"))
 	regions, load := rapid.SampledFrom([]int{1, 3}).Draw(t, "regions"), rapid.SampledFrom([]float64{0, 500}).Draw(t, "load")
 	for i := range 3 * rapid.IntRange(1, 4).Draw(t, "nodes") {
 		m.addNode(i%regions, 0)
@@ -273,14 +276,14 @@ func TestChangesMoveOnlyTheirShare(t *testing.T) {
 		require.Less(t, float64(m.copied)/(total/peers), 1.5, "copied, relative to the share")
 
 		// A node that is silent for a while causes no handoff.
-		m.begun, m.nodes[0].Health = 0, Suspect
+		m.begun, m.nodes[0].Health = 0, placement.Suspect
 		m.settle(t)
 		require.LessOrEqual(t, m.begun, 2)
 	})
 }
 
 func TestAverageIgnoresBursts(t *testing.T) {
-	var a Average
+	var a placement.Average
 	after := func(samples int, load float64) float64 {
 		for range samples {
 			a.Add(load)
@@ -295,44 +298,46 @@ func TestAverageIgnoresBursts(t *testing.T) {
 	require.InDelta(t, 100, after(15, 100), 0.01)
 }
 
-func nodesOf(health []Health) (nodes []Node) {
+func nodesOf(health []placement.Health) (nodes []placement.Node) {
 	for i, h := range health {
-		nodes = append(nodes, Node{ID: machine.NodeID(i + 1), Health: h})
+		nodes = append(nodes, placement.Node{ID: machine.NodeID(i + 1), Health: h})
 	}
 	return nodes
 }
 
 func TestPlan(t *testing.T) {
-	move := func(from int, to ...ids) []Handoff { return []Handoff{{[]int{from}, to}} }
-	on := func(nodes ...machine.NodeID) Shard { return Shard{Nodes: nodes, Leader: nodes[0]} }
-	sized := func(bytes int64) Shard { return Shard{Nodes: ids{1, 2, 3}, Leader: 1, Bytes: bytes, Splittable: true} }
+	move := func(from int, to ...ids) []placement.Handoff { return []placement.Handoff{{[]int{from}, to}} }
+	on := func(nodes ...machine.NodeID) placement.Shard { return placement.Shard{Nodes: nodes, Leader: nodes[0]} }
+	sized := func(bytes int64) placement.Shard {
+		return placement.Shard{Nodes: ids{1, 2, 3}, Leader: 1, Bytes: bytes, Splittable: true}
+	}
 	for _, c := range []struct {
 		name   string
-		health []Health
-		shards []Shard
-		want   []Handoff
+		health []placement.Health
+		shards []placement.Shard
+		want   []placement.Handoff
 	}{
-		{"no nodes", nil, []Shard{on(1)}, nil},
-		{"no shards", []Health{Up}, nil, nil},
-		{"a dead replica is replaced, and the others stay", []Health{Up, Up, Up, Up, Dead}, []Shard{on(3, 4, 5)}, move(0, ids{1, 3, 4})},
-		{"no quorum", []Health{Up, Dead, Dead, Up, Up}, []Shard{on(1, 2, 3)}, nil},
-		{"a dead replica stays if nothing replaces it", []Health{Up, Up, Dead}, []Shard{on(1, 2, 3)}, nil},
-		{"also in a split", []Health{Up, Up, Dead}, []Shard{sized(shardBytes + 1)}, move(0, ids{1, 2, 3}, ids{1, 2, 3})},
-		{"or stands in for a leaving one", []Health{Up, Up, Leaving, Dead}, []Shard{on(1, 2, 3)}, move(0, ids{1, 2, 4})},
-		{"a removed node is dropped", []Health{Up, Up}, []Shard{on(1, 2, 3)}, move(0, ids{1, 2})},
-		{"a suspect stays", []Health{Up, Up, Suspect, Up}, []Shard{on(1, 2, 3)}, nil},
-		{"dead before leaving", []Health{Up, Up, Leaving, Dead, Up}, []Shard{on(1, 2, 3), on(1, 2, 4)}, move(1, ids{1, 2, 5})},
-		{"a large shard splits", []Health{Up, Up, Up}, []Shard{sized(shardBytes + 1)}, move(0, ids{1, 2, 3}, ids{1, 2, 3})},
-		{"a new node gets a half", []Health{Up, Up, Up, Up}, []Shard{sized(shardBytes / 2)}, move(0, ids{1, 2, 3}, ids{2, 3, 4})},
-		{"but not of a tiny shard", []Health{Up, Up, Up, Up}, []Shard{sized(shardBytes / 20)}, nil},
-		{"small neighbors merge", []Health{Up, Up, Up}, []Shard{sized(10), sized(shardBytes / 5)}, []Handoff{{[]int{0, 1}, []ids{{1, 2, 3}}}}},
-		{"larger ones do not", []Health{Up, Up, Up}, []Shard{sized(10), sized(shardBytes / 4)}, nil},
+		{"no nodes", nil, []placement.Shard{on(1)}, nil},
+		{"no shards", []placement.Health{placement.Up}, nil, nil},
+		{"a dead replica is replaced, and the others stay", []placement.Health{placement.Up, placement.Up, placement.Up, placement.Up, placement.Dead}, []placement.Shard{on(3, 4, 5)}, move(0, ids{1, 3, 4})},
+		{"no quorum", []placement.Health{placement.Up, placement.Dead, placement.Dead, placement.Up, placement.Up}, []placement.Shard{on(1, 2, 3)}, nil},
+		{"a dead replica stays if nothing replaces it", []placement.Health{placement.Up, placement.Up, placement.Dead}, []placement.Shard{on(1, 2, 3)}, nil},
+		{"also in a split", []placement.Health{placement.Up, placement.Up, placement.Dead}, []placement.Shard{sized(shardBytes + 1)}, move(0, ids{1, 2, 3}, ids{1, 2, 3})},
+		{"or stands in for a leaving one", []placement.Health{placement.Up, placement.Up, placement.Leaving, placement.Dead}, []placement.Shard{on(1, 2, 3)}, move(0, ids{1, 2, 4})},
+		{"a removed node is dropped", []placement.Health{placement.Up, placement.Up}, []placement.Shard{on(1, 2, 3)}, move(0, ids{1, 2})},
+		{"a suspect stays", []placement.Health{placement.Up, placement.Up, placement.Suspect, placement.Up}, []placement.Shard{on(1, 2, 3)}, nil},
+		{"dead before leaving", []placement.Health{placement.Up, placement.Up, placement.Leaving, placement.Dead, placement.Up}, []placement.Shard{on(1, 2, 3), on(1, 2, 4)}, move(1, ids{1, 2, 5})},
+		{"a large shard splits", []placement.Health{placement.Up, placement.Up, placement.Up}, []placement.Shard{sized(shardBytes + 1)}, move(0, ids{1, 2, 3}, ids{1, 2, 3})},
+		{"a new node gets a half", []placement.Health{placement.Up, placement.Up, placement.Up, placement.Up}, []placement.Shard{sized(shardBytes / 2)}, move(0, ids{1, 2, 3}, ids{2, 3, 4})},
+		{"but not of a tiny shard", []placement.Health{placement.Up, placement.Up, placement.Up, placement.Up}, []placement.Shard{sized(shardBytes / 20)}, nil},
+		{"small neighbors merge", []placement.Health{placement.Up, placement.Up, placement.Up}, []placement.Shard{sized(10), sized(shardBytes / 5)}, []placement.Handoff{{[]int{0, 1}, []ids{{1, 2, 3}}}}},
+		{"larger ones do not", []placement.Health{placement.Up, placement.Up, placement.Up}, []placement.Shard{sized(10), sized(shardBytes / 4)}, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			for i := range c.shards {
 				c.shards[i].Number = i
 			}
-			got, _ := Plan(Settings{Factor: 3, ShardBytes: shardBytes}, nodesOf(c.health), c.shards, nil)
+			got, _ := placement.Plan(placement.Settings{Factor: 3, ShardBytes: shardBytes}, nodesOf(c.health), c.shards, nil)
 			require.Equal(t, c.want, got)
 		})
 	}
@@ -341,15 +346,15 @@ func TestPlan(t *testing.T) {
 func TestVotersAreSpreadAndStable(t *testing.T) {
 	sample.Rapid(t)
 	rapid.Check(t, func(t *rapid.T) {
-		m := drawModel(t, Up, Dead, Leaving)
-		voters := Voters(m.Settings, m.nodes, m.shards[0].Nodes)
-		require.Equal(t, min(max(m.Factor, 3), m.count(m.someNodes(len(m.nodes)), Up)), m.count(voters, Up))
-		require.Zero(t, m.count(voters, Leaving))
-		require.Equal(t, voters, Voters(m.Settings, m.nodes, voters))
-		if m.count(voters, Dead) == 0 {
+		m := drawModel(t, placement.Up, placement.Dead, placement.Leaving)
+		voters := placement.Voters(m.Settings, m.nodes, m.shards[0].Nodes)
+		require.Equal(t, min(max(m.Factor, 3), m.count(m.someNodes(len(m.nodes)), placement.Up)), m.count(voters, placement.Up))
+		require.Zero(t, m.count(voters, placement.Leaving))
+		require.Equal(t, voters, placement.Voters(m.Settings, m.nodes, voters))
+		if m.count(voters, placement.Dead) == 0 {
 			m.checkSpread(t, voters)
-			m.nodes[voters[0]-1] = Node{ID: voters[0], Health: Suspect}
-			require.Equal(t, voters, Voters(m.Settings, m.nodes, voters), "with a silent voter")
+			m.nodes[voters[0]-1] = placement.Node{ID: voters[0], Health: placement.Suspect}
+			require.Equal(t, voters, placement.Voters(m.Settings, m.nodes, voters), "with a silent voter")
 		}
 	})
 }
@@ -357,26 +362,26 @@ func TestVotersAreSpreadAndStable(t *testing.T) {
 func TestVotersWithSuspects(t *testing.T) {
 	for _, c := range []struct {
 		name          string
-		health        []Health
+		health        []placement.Health
 		current, want ids
 	}{
-		{"silent nodes are not promoted", []Health{Up, Suspect, Suspect}, ids{1}, ids{1}},
-		{"and do not delay others", []Health{Up, Suspect, Up}, ids{1}, ids{1, 3}},
-		{"a leaving voter need not wait for one", []Health{Up, Up, Leaving, Suspect}, ids{1, 2, 3}, ids{1, 2}},
-		{"but stays while the quorum needs it", []Health{Up, Suspect, Leaving}, ids{1, 2, 3}, ids{1, 2, 3}},
-		{"unless it can be replaced", []Health{Up, Suspect, Leaving, Up}, ids{1, 2, 3}, ids{1, 2, 4}},
+		{"silent nodes are not promoted", []placement.Health{placement.Up, placement.Suspect, placement.Suspect}, ids{1}, ids{1}},
+		{"and do not delay others", []placement.Health{placement.Up, placement.Suspect, placement.Up}, ids{1}, ids{1, 3}},
+		{"a leaving voter need not wait for one", []placement.Health{placement.Up, placement.Up, placement.Leaving, placement.Suspect}, ids{1, 2, 3}, ids{1, 2}},
+		{"but stays while the quorum needs it", []placement.Health{placement.Up, placement.Suspect, placement.Leaving}, ids{1, 2, 3}, ids{1, 2, 3}},
+		{"unless it can be replaced", []placement.Health{placement.Up, placement.Suspect, placement.Leaving, placement.Up}, ids{1, 2, 3}, ids{1, 2, 4}},
 	} {
-		require.Equal(t, c.want, Voters(Settings{Factor: 3}, nodesOf(c.health), c.current), c.name)
+		require.Equal(t, c.want, placement.Voters(placement.Settings{Factor: 3}, nodesOf(c.health), c.current), c.name)
 	}
 }
 
 // BenchmarkPlan plans for 1,000 nodes in 9 zones and 10,000 random shards.
 func BenchmarkPlan(b *testing.B) {
 	for _, name := range []string{"unbalanced", "region dead"} {
-		m := newModel(Settings{Factor: 3, ShardBytes: shardBytes, MaxHandoffs: 2, LeaderRegion: "r0"}, 1)
+		m := newModel(placement.Settings{Factor: 3, ShardBytes: shardBytes, MaxHandoffs: 2, LeaderRegion: "r0"}, 1)
 		for i := range 1000 {
 			if m.addNode(i%3, i/3%3); name == "region dead" && i%3 == 2 {
-				m.nodes[i].Health = Dead
+				m.nodes[i].Health = placement.Dead
 			}
 		}
 		for range 10000 {
@@ -385,7 +390,7 @@ func BenchmarkPlan(b *testing.B) {
 		}
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
-				Plan(m.Settings, m.nodes, m.shards, nil)
+				placement.Plan(m.Settings, m.nodes, m.shards, nil)
 			}
 		})
 	}

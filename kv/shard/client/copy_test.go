@@ -1,3 +1,5 @@
+//go:build extended
+
 package client
 
 import (
@@ -38,14 +40,6 @@ func runHandoffs(t *testing.T, f func(ctx context.Context, t *testing.T, c *clus
 	})
 }
 
-func (c *cluster) limitBandwidth(bytesPerSecond int) {
-	for _, from := range nodes {
-		for _, to := range nodes {
-			c.network.Slow(replicatedtest.Host(from), replicatedtest.Host(to), bytesPerSecond)
-		}
-	}
-}
-
 func execute(ctx context.Context, s *Store, ops ...kv.Op) error {
 	_, err := s.Strong().Txn(ctx, kv.Txn{Then: ops})
 	return err
@@ -61,81 +55,6 @@ func during(t testing.TB, handoff func() error, step func()) {
 	}
 	step()
 	require.NoError(t, <-done)
-}
-
-// The value needs longer than a step may take. The other source is empty, and must not freeze early.
-func TestSourcesServeWhileALargeValueIsCopied(t *testing.T) {
-	runHandoffs(t, func(ctx context.Context, t *testing.T, c *cluster) {
-		s, large := c.stores[1], strings.Repeat("x", 3<<20)
-		require.NoError(t, execute(ctx, s, kv.Put("a", large)))
-		began := time.Now()
-		c.limitBandwidth(300_000)
-		var frozen time.Duration
-		during(t, func() error { return s.Merge(ctx, "h") }, func() {
-			const period = 50 * time.Millisecond
-			time.Sleep(period)
-			if slices.ContainsFunc(s.Replicas(), func(r Replica) bool { return r.Phase == shard.Frozen }) {
-				frozen += period
-			}
-		})
-		require.Greater(t, time.Since(began), s.node.patience())
-		require.Less(t, frozen, s.node.patience()/2)
-		require.True(t, contents(ctx, t, s)["a"] == large) //nolint:testifylint // Equal would print megabytes
-	})
-}
-
-func TestALargeValueIsCopiedInOneHopAndBlocksNoWrite(t *testing.T) {
-	runHandoffs(t, func(ctx context.Context, t *testing.T, c *cluster) {
-		const rate, hop = 70_000, 10 * time.Second
-		s := c.stores[1]
-		c.limitBandwidth(rate)
-		require.NoError(t, execute(ctx, s, kv.Put("a", strings.Repeat("x", rate*int(hop.Seconds())))))
-		for _, key := range []string{"e", "d"} { // the first leaders of the targets differ
-			began := time.Now()
-			during(t, func() error { return s.Split(ctx, key) }, func() {
-				require.NoError(t, execute(limited(t, 2*time.Second), s, kv.Put("b", "small")))
-				time.Sleep(200 * time.Millisecond)
-			})
-			require.Less(t, time.Since(began), hop*3/2)
-		}
-	})
-}
-
-// A handoff commits when a majority has the copy. The third replica needs 45 s more.
-func TestANodeServesWhileItsReplicaAwaitsTheCopy(t *testing.T) {
-	runHandoffs(t, func(ctx context.Context, t *testing.T, c *cluster) {
-		require.NoError(t, execute(ctx, c.stores[1], kv.Put("a", strings.Repeat("x", 3<<20))))
-		for _, id := range nodes {
-			contents(ctx, t, c.stores[id]) // waits until the node has the value
-		}
-		source := c.stores[1].replicaOf(c.stores[1].Layout().Shards[0].Number)
-		leader, _ := source.node.Leader()
-		follower := nodes[slices.IndexFunc(nodes, func(id machine.NodeID) bool { return id != leader })]
-		for _, from := range nodes {
-			c.network.Slow(replicatedtest.Host(from), replicatedtest.Host(follower), 70_000)
-		}
-		s := c.stores[follower]
-		watched := make(chan error, 1)
-		go func() {
-			for _, err := range s.Strong().Watch(ctx, kv.Span{Key: "b"}, 0) {
-				watched <- err
-				return
-			}
-		}()
-		require.NoError(t, s.Split(ctx, "e"))
-
-		soon := limited(t, 10*time.Second)
-		require.NoError(t, execute(soon, s, kv.Put("b", "small")))
-		a, err := s.Strong().Get(soon, kv.Get(kv.Span{Key: "b"}), 0)
-		require.NoError(t, err)
-		require.Equal(t, "small", a.Results[0].Pairs[0].Value)
-		require.NoError(t, <-watched)
-
-		target := s.Layout().Shards[0].Number
-		require.False(t, s.replicaOf(target).thawed.Load(), "the copy has arrived, so the test shows nothing")
-		c.limitBandwidth(0)
-		eventually(t, func() bool { return s.table.Load().routes[target].local() != nil })
-	})
 }
 
 func TestALeaseExpiresWhileItsShardSplits(t *testing.T) {
@@ -255,4 +174,79 @@ func startOnLoopback(b *testing.B) (last *Store) {
 		last = s
 	}
 	return last
+}
+
+// The value needs longer than a step may take. The other source is empty, and must not freeze early.
+func TestSourcesServeWhileALargeValueIsCopied(t *testing.T) {
+	runHandoffs(t, func(ctx context.Context, t *testing.T, c *cluster) {
+		s, large := c.stores[1], strings.Repeat("x", 3<<20)
+		require.NoError(t, execute(ctx, s, kv.Put("a", large)))
+		began := time.Now()
+		c.limitBandwidth(300_000)
+		var frozen time.Duration
+		during(t, func() error { return s.Merge(ctx, "h") }, func() {
+			const period = 50 * time.Millisecond
+			time.Sleep(period)
+			if slices.ContainsFunc(s.Replicas(), func(r Replica) bool { return r.Phase == shard.Frozen }) {
+				frozen += period
+			}
+		})
+		require.Greater(t, time.Since(began), s.node.patience())
+		require.Less(t, frozen, s.node.patience()/2)
+		require.True(t, contents(ctx, t, s)["a"] == large) //nolint:testifylint // Equal would print megabytes
+	})
+}
+
+func TestALargeValueIsCopiedInOneHopAndBlocksNoWrite(t *testing.T) {
+	runHandoffs(t, func(ctx context.Context, t *testing.T, c *cluster) {
+		const rate, hop = 70_000, 10 * time.Second
+		s := c.stores[1]
+		c.limitBandwidth(rate)
+		require.NoError(t, execute(ctx, s, kv.Put("a", strings.Repeat("x", rate*int(hop.Seconds())))))
+		for _, key := range []string{"e", "d"} { // the first leaders of the targets differ
+			began := time.Now()
+			during(t, func() error { return s.Split(ctx, key) }, func() {
+				require.NoError(t, execute(limited(t, 2*time.Second), s, kv.Put("b", "small")))
+				time.Sleep(200 * time.Millisecond)
+			})
+			require.Less(t, time.Since(began), hop*3/2)
+		}
+	})
+}
+
+// A handoff commits when a majority has the copy. The third replica needs 45 s more.
+func TestANodeServesWhileItsReplicaAwaitsTheCopy(t *testing.T) {
+	runHandoffs(t, func(ctx context.Context, t *testing.T, c *cluster) {
+		require.NoError(t, execute(ctx, c.stores[1], kv.Put("a", strings.Repeat("x", 3<<20))))
+		for _, id := range nodes {
+			contents(ctx, t, c.stores[id]) // waits until the node has the value
+		}
+		source := c.stores[1].replicaOf(c.stores[1].Layout().Shards[0].Number)
+		leader, _ := source.node.Leader()
+		follower := nodes[slices.IndexFunc(nodes, func(id machine.NodeID) bool { return id != leader })]
+		for _, from := range nodes {
+			c.network.Slow(replicatedtest.Host(from), replicatedtest.Host(follower), 70_000)
+		}
+		s := c.stores[follower]
+		watched := make(chan error, 1)
+		go func() {
+			for _, err := range s.Strong().Watch(ctx, kv.Span{Key: "b"}, 0) {
+				watched <- err
+				return
+			}
+		}()
+		require.NoError(t, s.Split(ctx, "e"))
+
+		soon := limited(t, 10*time.Second)
+		require.NoError(t, execute(soon, s, kv.Put("b", "small")))
+		a, err := s.Strong().Get(soon, kv.Get(kv.Span{Key: "b"}), 0)
+		require.NoError(t, err)
+		require.Equal(t, "small", a.Results[0].Pairs[0].Value)
+		require.NoError(t, <-watched)
+
+		target := s.Layout().Shards[0].Number
+		require.False(t, s.replicaOf(target).thawed.Load(), "the copy has arrived, so the test shows nothing")
+		c.limitBandwidth(0)
+		eventually(t, func() bool { return s.table.Load().routes[target].local() != nil })
+	})
 }

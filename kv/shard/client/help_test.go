@@ -1,3 +1,5 @@
+//go:build extended
+
 package client
 
 import (
@@ -14,19 +16,6 @@ import (
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/replicated"
 )
-
-// die begins to put two keys, and stops after some rounds: after one the
-// transaction is prepared, after two decided.
-func die(ctx context.Context, t *testing.T, s *Store, rounds int, home, other string) {
-	t.Helper()
-	d := s.begin(false)
-	d.Commit(&kv.Txn{Then: []kv.Op{kv.Put(home, "1"), kv.Put(other, "1")}}, func(i int) uint64 { return d.table.routes[i].epoch.Load() })
-	for range rounds {
-		answers, err := s.sendAll(ctx, d.Requests)
-		require.NoError(t, err)
-		d.Hear(answers)
-	}
-}
 
 func TestHelpComesThoughTheLogsAreSlowerThanTheTimeout(t *testing.T) {
 	run(t, nil, func(ctx context.Context, t *testing.T, c *cluster) {

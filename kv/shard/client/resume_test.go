@@ -1,3 +1,5 @@
+//go:build extended
+
 package client
 
 import (
@@ -31,6 +33,87 @@ func reshape(ctx context.Context, t *testing.T, s *Store) {
 	} else {
 		require.NoError(t, s.Split(ctx, "c"))
 	}
+}
+
+func TestACommitContinuesAfterAHandoff(t *testing.T) {
+	runPlaced(t, 0, func(ctx context.Context, t *testing.T, c placed) {
+		s := c.leader
+		// The shard of "b" and "d" is split and merged in turn. That of "y" stays.
+		for _, keys := range [][]string{{"b", "d"}, {"b", "d"}, {"b", "y"}, {"d", "y"}} {
+			runs := 0
+			require.NoError(t, s.Txn(ctx, func(txn *kv.Txn) error {
+				runs++
+				require.Equal(t, 1, runs)
+				err := add(ctx, txn, 1, keys...)
+				reshape(ctx, t, s)
+				return err
+			}))
+		}
+		require.Equal(t, map[string]string{"a": "1", "b": "3", "d": "3", "y": "2", "z": "1"}, contents(ctx, t, s))
+	})
+}
+
+// The repeated reads must be validated like the original ones.
+func TestAWriteAfterAHandoffIsAConflict(t *testing.T) {
+	runPlaced(t, 0, func(ctx context.Context, t *testing.T, c placed) {
+		s, runs := c.leader, 0
+		require.NoError(t, s.Txn(ctx, func(txn *kv.Txn) error {
+			runs++
+			require.NoError(t, add(ctx, txn, 1, "a"))
+			if runs == 1 {
+				reshape(ctx, t, s)
+				require.NoError(t, add(ctx, txn, 1, "d"))
+				mustWrite(ctx, t, s, kv.Put("a", "10"))
+			}
+			return nil
+		}))
+		require.Equal(t, map[string]string{"a": "11", "z": "1"}, contents(ctx, t, s))
+	})
+}
+
+func TestARetriedViewHasASnapshotAfterAHandoff(t *testing.T) {
+	runPlaced(t, 0, func(ctx context.Context, t *testing.T, c placed) {
+		s, runs := c.leader, 0
+		require.NoError(t, c.dial(ctx).View(ctx, func(txn *kv.Txn) error {
+			runs++
+			want, err := number(ctx, txn, "a")
+			require.NoError(t, err)
+			if runs == 2 {
+				// Other views make the new shards younger than the next era.
+				require.NoError(t, s.spread(ctx, seriesLength+10))
+				reshape(ctx, t, s)
+				_, err := number(ctx, txn, "d")
+				require.NoError(t, err)
+			}
+			mustWrite(ctx, t, s, kv.Put("a", fmt.Sprint(want+1)))
+			got, err := number(ctx, txn, "a")
+			if runs == 2 {
+				require.NoError(t, err)
+				require.Equal(t, want, got)
+			}
+			return err
+		}))
+		require.Equal(t, 2, runs)
+	})
+}
+
+// The function ignores a read that has timed out during a handoff.
+func TestAHandoffHidesNoFailedRead(t *testing.T) {
+	runPlaced(t, 0, func(ctx context.Context, t *testing.T, c placed) {
+		s := c.leader
+		err := s.Txn(ctx, func(txn *kv.Txn) error {
+			_, err := txn.Value(ctx, "z")
+			require.NoError(t, err)
+			reshape(ctx, t, s)
+			// The shard of "z" loses its majority, so that read cannot be repeated.
+			c.crash(c.learners[0])
+			c.crash(c.learners[1])
+			_, err = txn.Value(limited(t, time.Second), "a")
+			require.ErrorIs(t, err, context.DeadlineExceeded)
+			return txn.Put("b", "1")
+		})
+		require.ErrorIs(t, err, replicated.ErrNotApplied)
+	})
 }
 
 // readEachWay reads in each way that a function can, and returns all that it has seen.
@@ -83,24 +166,6 @@ func TestAFunctionContinuesAfterHandoffs(t *testing.T) {
 				return nil
 			}))
 		}
-	})
-}
-
-func TestACommitContinuesAfterAHandoff(t *testing.T) {
-	runPlaced(t, 0, func(ctx context.Context, t *testing.T, c placed) {
-		s := c.leader
-		// The shard of "b" and "d" is split and merged in turn. That of "y" stays.
-		for _, keys := range [][]string{{"b", "d"}, {"b", "d"}, {"b", "y"}, {"d", "y"}} {
-			runs := 0
-			require.NoError(t, s.Txn(ctx, func(txn *kv.Txn) error {
-				runs++
-				require.Equal(t, 1, runs)
-				err := add(ctx, txn, 1, keys...)
-				reshape(ctx, t, s)
-				return err
-			}))
-		}
-		require.Equal(t, map[string]string{"a": "1", "b": "3", "d": "3", "y": "2", "z": "1"}, contents(ctx, t, s))
 	})
 }
 
@@ -158,50 +223,6 @@ func testRerun(ctx context.Context, t *testing.T, s *Store, view bool, ops []kv.
 	require.NotEqual(t, runs[0], runs[1])
 }
 
-// The repeated reads must be validated like the original ones.
-func TestAWriteAfterAHandoffIsAConflict(t *testing.T) {
-	runPlaced(t, 0, func(ctx context.Context, t *testing.T, c placed) {
-		s, runs := c.leader, 0
-		require.NoError(t, s.Txn(ctx, func(txn *kv.Txn) error {
-			runs++
-			require.NoError(t, add(ctx, txn, 1, "a"))
-			if runs == 1 {
-				reshape(ctx, t, s)
-				require.NoError(t, add(ctx, txn, 1, "d"))
-				mustWrite(ctx, t, s, kv.Put("a", "10"))
-			}
-			return nil
-		}))
-		require.Equal(t, map[string]string{"a": "11", "z": "1"}, contents(ctx, t, s))
-	})
-}
-
-func TestARetriedViewHasASnapshotAfterAHandoff(t *testing.T) {
-	runPlaced(t, 0, func(ctx context.Context, t *testing.T, c placed) {
-		s, runs := c.leader, 0
-		require.NoError(t, c.dial(ctx).View(ctx, func(txn *kv.Txn) error {
-			runs++
-			want, err := number(ctx, txn, "a")
-			require.NoError(t, err)
-			if runs == 2 {
-				// Other views make the new shards younger than the next era.
-				require.NoError(t, s.spread(ctx, seriesLength+10))
-				reshape(ctx, t, s)
-				_, err := number(ctx, txn, "d")
-				require.NoError(t, err)
-			}
-			mustWrite(ctx, t, s, kv.Put("a", fmt.Sprint(want+1)))
-			got, err := number(ctx, txn, "a")
-			if runs == 2 {
-				require.NoError(t, err)
-				require.Equal(t, want, got)
-			}
-			return err
-		}))
-		require.Equal(t, 2, runs)
-	})
-}
-
 func TestARetriedTransactionHasClaimsAfterAHandoff(t *testing.T) {
 	runPlaced(t, 0, func(ctx context.Context, t *testing.T, c placed) {
 		s, runs := c.leader, 0
@@ -223,24 +244,5 @@ func TestARetriedTransactionHasClaimsAfterAHandoff(t *testing.T) {
 		}))
 		require.Equal(t, 2, runs)
 		require.Equal(t, map[string]string{"a": "11", "d": "1", "z": "2"}, contents(ctx, t, s))
-	})
-}
-
-// The function ignores a read that has timed out during a handoff.
-func TestAHandoffHidesNoFailedRead(t *testing.T) {
-	runPlaced(t, 0, func(ctx context.Context, t *testing.T, c placed) {
-		s := c.leader
-		err := s.Txn(ctx, func(txn *kv.Txn) error {
-			_, err := txn.Value(ctx, "z")
-			require.NoError(t, err)
-			reshape(ctx, t, s)
-			// The shard of "z" loses its majority, so that read cannot be repeated.
-			c.crash(c.learners[0])
-			c.crash(c.learners[1])
-			_, err = txn.Value(limited(t, time.Second), "a")
-			require.ErrorIs(t, err, context.DeadlineExceeded)
-			return txn.Put("b", "1")
-		})
-		require.ErrorIs(t, err, replicated.ErrNotApplied)
 	})
 }

@@ -5,7 +5,7 @@
 // prove" does not require. The tests run a solver, and check that it finds a
 // counterexample when a rule is wrong:
 //
-//	TENET_FULL=1 go test ./spec/paxos/proof -v
+//	TENET_FULL=1 go test -tags extended ./spec/paxos/proof -v
 //
 // Deprecated: This package exists only to test Tenet itself. To prove your own
 // spec, use [github.com/tenet-go/tenet/tla/smt].

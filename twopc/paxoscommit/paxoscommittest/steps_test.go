@@ -1,9 +1,10 @@
-package paxoscommittest
+package paxoscommittest_test
 
 import (
 	"testing"
 
 	"github.com/tenet-go/tenet/internal/check/protocols/drawntest"
+	"github.com/tenet-go/tenet/twopc/paxoscommit/paxoscommittest"
 )
 
-func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, Evidence().Drawn) }
+func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, paxoscommittest.Evidence().Drawn) }

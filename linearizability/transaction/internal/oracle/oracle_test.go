@@ -25,7 +25,7 @@ var (
 // (isolation.Level.Implies). Each level must hold for many histories, and not
 // for others. Among many histories, some must distinguish any two levels.
 //
-//	go test ./linearizability/transaction/internal/oracle -histories 20000 -v
+//	go test -tags extended ./linearizability/transaction/internal/oracle -histories 20000 -v
 func TestLattice(t *testing.T) {
 	t.Logf("-histories %d -seed %d", *histories, *seed)
 	levels := isolation.Levels()

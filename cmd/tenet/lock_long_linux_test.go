@@ -1,0 +1,60 @@
+//go:build extended
+
+package main
+
+import (
+	"fmt"
+	"slices"
+	"syscall"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestLockRunWaitsForChildren(t *testing.T) {
+	s := startLockServer(t)
+	who := func(flags ...string) string {
+		return startLock(t, slices.Concat([]string{"who", "a", "--servers", s.address}, flags)...).exits(0)
+	}
+	// The child leaves the process group, and prints its ID once the command has ended.
+	const script = `echo $TENET_LOCK_TOKEN
+		setsid sh -c 'trap "echo finished; exit" USR1; while kill -0 $0; do sleep 0.01; done; echo $$; while :; do sleep 0.01; done' $$ &
+		exit 7`
+	for _, signalsTenet := range []bool{false, true} {
+		p := s.shell("a", script, "--wait-children", "--note", "host\n1")
+		token, receiver := p.number(), p.number()
+		require.Equal(t, fmt.Sprintf("\"a\" is held, with 0 waiting\n  token %d, permit 0, note \"host\\n1\"\n", token), who())
+		require.JSONEq(t, fmt.Sprintf(`{"name":"a","holders":[{"token":"%d","permit":0,"note":"host\n1"}],"waiting":0}`, token), who("--json"))
+		if signalsTenet {
+			receiver = p.Process.Pid
+		}
+		require.NoError(t, syscall.Kill(receiver, syscall.SIGUSR1))
+		require.Equal(t, "finished\n", p.exits(7))
+		require.Equal(t, "\"a\" is free\n", who())
+	}
+	require.JSONEq(t, `{"name":"a","holders":[],"waiting":0}`, who("--json"))
+
+	// A stop signal that ends the command also reaches a child outside its group.
+	daemon := s.shell("a", `setsid sh -c 'echo $$; exec sleep 1000' & exec sleep 1000`, "--wait-children")
+	daemon.number()
+	require.NoError(t, daemon.Process.Signal(syscall.SIGTERM))
+	daemon.exits(128 + int(syscall.SIGTERM))
+
+	// The children do not outlive tenet.
+	p := s.shell("a", script, "--wait-children")
+	_, child := p.number(), p.number()
+	require.NoError(t, p.Process.Kill())
+	s.shell("a", fmt.Sprintf("! kill -0 %d", child)).exits(0)
+}
+
+func TestLockRunNamesAnotherCluster(t *testing.T) {
+	s := startLockServer(t)
+	p := s.shell("a", "echo $$; exec sleep 1000")
+	p.number()
+	require.NoError(t, s.Process.Kill())
+	_ = s.Wait() // it was killed
+
+	startLock(t, "serve", "--dir", t.TempDir(), "--listen", s.address)
+	p.exits(exitLockLost)
+	require.Contains(t, p.errs.String(), "another cluster")
+}

@@ -1,0 +1,19 @@
+//go:build extended
+
+package countertest
+
+import (
+	"testing"
+
+	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
+	"github.com/tenet-go/tenet/internal/sample"
+)
+
+func TestRungs(t *testing.T) {
+	sample.Rapid(t)
+	evidencetest.Rungs(t, Evidence())
+}
+
+func TestPropertiesFindPlantedBugs(t *testing.T) {
+	evidencetest.Planted(t, Evidence(), "testdata/planted")
+}
