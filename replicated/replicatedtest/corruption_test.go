@@ -175,7 +175,7 @@ func (r *revived) loseNothing() {
 	}
 }
 
-// The quick tier tries every 251st fault and a deleted snapshot, and the deep
+// The extended tier tries every 251st fault and a deleted snapshot, and the deep
 // tier all faults.
 func TestScenarioH41_CorruptionOnOneNodeLosesNothing(t *testing.T) {
 	tried := 0

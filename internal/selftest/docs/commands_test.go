@@ -19,7 +19,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sample"
 )
 
-var word = regexp.MustCompile(`'[^']*'|"[^"]*"|&&|[|;&<>]|#.*|[^\s|;&<>]+`)
+var word = regexp.MustCompile(`&&|[|;&<>]|#.*|(?:'[^']*'|"[^"]*"|[^\s|;&<>])+`)
 
 // invocation is one use of a program.
 type invocation struct {

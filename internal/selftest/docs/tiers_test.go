@@ -117,6 +117,7 @@ func (x testIndex) missing(c invocation) (all []string) {
 	isDeep := func(f testFunc) bool { return f.deep }
 	hasTag := slices.Contains(strings.Split(c.flagValue("-tags"), ","), "extended")
 	hasFull := slices.Contains(c.env, sample.Variable+"=1")
+	onlyLists := c.flagValue("-list") != ""
 
 	needsTag, needsFull := false, false
 	for _, pattern := range c.packages() {
@@ -125,7 +126,7 @@ func (x testIndex) missing(c invocation) (all []string) {
 		switch {
 		case hasPattern:
 			needsTag = needsTag || slices.ContainsFunc(named, isExtended)
-			needsFull = needsFull || slices.ContainsFunc(named, isDeep)
+			needsFull = needsFull || !onlyLists && slices.ContainsFunc(named, isDeep)
 		case hasFull || !slices.ContainsFunc(tests, isQuick):
 			// The command asks for all tests, or would otherwise run none.
 			needsTag = needsTag || slices.ContainsFunc(tests, isExtended)
@@ -189,6 +190,7 @@ func TestWhatAGoTestCommandNeeds(t *testing.T) {
 		"go test ./mixed ./tools/tagged":                        {tag},
 		"go test ./tools/...":                                   {tag},
 		"go test -C ./tools ./tagged":                           {tag},
+		"go test -list Deep ./mixed":                            {tag},
 		"go test -list Fuzz ./...":                              {tag},
 		"go test -tags proof ./tools/tagged":                    {tag},
 		"go test -tags=proof,extended ./tools/tagged":           nil,

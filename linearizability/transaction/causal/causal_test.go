@@ -47,7 +47,7 @@ func TestOrders(t *testing.T) {
 
 // TestDifferential compares Check with the definitions on random histories.
 //
-//	go test ./linearizability/transaction/causal -run Differential -histories 100000 -timeout 60m -v
+//	TENET_FULL=1 go test ./linearizability/transaction/causal -run Differential -histories 100000 -timeout 60m -v
 func TestDifferential(t *testing.T) {
 	t.Logf("-histories %d -seed %d", *histories, *seed)
 	for _, m := range causal.Models() {
