@@ -1,4 +1,4 @@
-package plain_test
+package plain
 
 import (
 	"math/rand/v2"
@@ -7,15 +7,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/explore/plain"
 )
 
-var candidates = map[plain.ID]bool{1: true, 2: true}
+var candidates = map[ID]bool{1: true, 2: true}
 
 type (
 	tieBreaker struct {
 		idle
-		chosen plain.ID
+		chosen ID
 	}
 	randomStart struct {
 		idle
@@ -26,7 +25,7 @@ type (
 	shuffler    struct{ idle }
 )
 
-func (n *tieBreaker) Receive(*plain.Context, plain.ID, any) {
+func (n *tieBreaker) Receive(*Context, ID, any) {
 	for id := range candidates {
 		if n.chosen == 0 {
 			n.chosen = id
@@ -34,30 +33,28 @@ func (n *tieBreaker) Receive(*plain.Context, plain.ID, any) {
 	}
 }
 
-func (n *randomStart) Start(*plain.Context) { n.id = rand.Uint64() }
+func (n *randomStart) Start(*Context) { n.id = rand.Uint64() }
 
-func (*randomTimer) Timeout(*plain.Context, string) {}
-func (*randomTimer) Receive(c *plain.Context, _ plain.ID, _ any) {
+func (*randomTimer) Timeout(*Context, string) {}
+func (*randomTimer) Receive(c *Context, _ ID, _ any) {
 	if rand.IntN(2) == 0 {
 		c.SetTimer("retry")
 	}
 }
 
-func (*broadcaster) Start(c *plain.Context) {
+func (*broadcaster) Start(c *Context) {
 	for id := range candidates {
 		c.Send(id, "hello")
 	}
 }
 
-func (*shuffler) Start(c *plain.Context) {
+func (*shuffler) Start(c *Context) {
 	for id := range candidates {
 		c.Send(1, id)
 	}
 }
 
-func anything[S any]() plain.Property[S] {
-	return plain.Always("anything", func([]S) bool { return true })
-}
+func anything[S any]() Property[S] { return Always("anything", func([]S) bool { return true }) }
 
 func TestNondeterminism(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -65,17 +62,17 @@ func TestNondeterminism(t *testing.T) {
 		network explore.Network
 		want    string // in the failure, or "" for none
 	}{
-		"map order":                {plain.System(2, anything[tieBreaker]()), explore.Unreliable, "chosen: 2"},
-		"start":                    {plain.System(2, anything[randomStart]()), explore.Unreliable, "before: down"},
-		"timer":                    {plain.System(2, anything[randomTimer]()), explore.Unreliable, "timers [retry]"},
-		"order on one link":        {plain.System(2, anything[shuffler]()), explore.Ordered, "sends"},
-		"order that is lost":       {plain.System(2, anything[shuffler]()), explore.Unreliable, ""},
-		"order of different links": {plain.System(2, anything[broadcaster]()), explore.Ordered, ""},
+		"map order":                {System(2, anything[tieBreaker]()), explore.Unreliable, "chosen: 2"},
+		"start":                    {System(2, anything[randomStart]()), explore.Unreliable, "before: down"},
+		"timer":                    {System(2, anything[randomTimer]()), explore.Unreliable, "timers [retry]"},
+		"order on one link":        {System(2, anything[shuffler]()), explore.Ordered, "sends"},
+		"order that is lost":       {System(2, anything[shuffler]()), explore.Unreliable, ""},
+		"order of different links": {System(2, anything[broadcaster]()), explore.Ordered, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := &recorder{TB: t}
 			c.system.Network = c.network
-			plain.Check(r, c.system)
+			Check(r, c.system)
 			if c.want == "" {
 				require.Empty(t, r.failure)
 				return

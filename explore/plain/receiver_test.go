@@ -1,4 +1,4 @@
-package plain_test
+package plain
 
 import (
 	"testing"
@@ -6,14 +6,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/explore"
-	"github.com/tenet-go/tenet/explore/plain"
 )
 
 type (
 	byValue       struct{ leader bool }
 	onlyStarts    struct{ leader bool }
 	timerByValue  struct{ rounds [2]int }
-	sharesMap     struct{ got map[plain.ID]bool }
+	sharesMap     struct{ got map[ID]bool }
 	stateless     struct{}
 	ignoresOthers struct {
 		stateless
@@ -21,33 +20,33 @@ type (
 	}
 )
 
-func (byValue) Start(c *plain.Context)                             { c.Send(1, 1) }
-func (n byValue) Receive(*plain.Context, plain.ID, any)            { _ = n.leader }
-func (*onlyStarts) Start(c *plain.Context)                         { c.Send(1, 1) }
-func (n onlyStarts) Receive(*plain.Context, plain.ID, any)         { _ = n.leader }
-func (timerByValue) Start(c *plain.Context)                        { c.SetTimer("round") }
-func (timerByValue) Receive(*plain.Context, plain.ID, any)         {}
-func (n timerByValue) Timeout(*plain.Context, string)              { _ = n.rounds }
-func (n *sharesMap) Start(*plain.Context)                          { n.got = map[plain.ID]bool{} }
-func (n sharesMap) Receive(_ *plain.Context, from plain.ID, _ any) { n.got[from] = true }
-func (stateless) Start(c *plain.Context)                           { c.Send(1, 1) }
-func (stateless) Receive(*plain.Context, plain.ID, any)            {}
-func (n *ignoresOthers) Start(*plain.Context)                      { n.started = true }
+func (byValue) Start(c *Context)                       { c.Send(1, 1) }
+func (n byValue) Receive(*Context, ID, any)            { _ = n.leader }
+func (*onlyStarts) Start(c *Context)                   { c.Send(1, 1) }
+func (n onlyStarts) Receive(*Context, ID, any)         { _ = n.leader }
+func (timerByValue) Start(c *Context)                  { c.SetTimer("round") }
+func (timerByValue) Receive(*Context, ID, any)         {}
+func (n timerByValue) Timeout(*Context, string)        { _ = n.rounds }
+func (n *sharesMap) Start(*Context)                    { n.got = map[ID]bool{} }
+func (n sharesMap) Receive(_ *Context, from ID, _ any) { n.got[from] = true }
+func (stateless) Start(c *Context)                     { c.Send(1, 1) }
+func (stateless) Receive(*Context, ID, any)            {}
+func (n *ignoresOthers) Start(*Context)                { n.started = true }
 
 func TestValueReceivers(t *testing.T) {
 	for name, c := range map[string]struct {
 		system *explore.System
 		fails  bool
 	}{
-		"all handlers":         {plain.System(2, anything[byValue]()), true},
-		"all but Start":        {plain.System(2, anything[onlyStarts]()), true},
-		"with a timer":         {plain.System(2, anything[timerByValue]()), true},
-		"a copy shares a map":  {plain.System(2, anything[sharesMap]()), false},
-		"no state":             {plain.System(2, anything[stateless]()), false},
-		"an inherited Receive": {plain.System(2, anything[ignoresOthers]()), false},
+		"all handlers":         {System(2, anything[byValue]()), true},
+		"all but Start":        {System(2, anything[onlyStarts]()), true},
+		"with a timer":         {System(2, anything[timerByValue]()), true},
+		"a copy shares a map":  {System(2, anything[sharesMap]()), false},
+		"no state":             {System(2, anything[stateless]()), false},
+		"an inherited Receive": {System(2, anything[ignoresOthers]()), false},
 	} {
 		r := &recorder{TB: t}
-		plain.Check(r, c.system)
+		Check(r, c.system)
 		if c.fails {
 			require.Contains(t, r.failure, "Receive has a value receiver", name)
 		} else {

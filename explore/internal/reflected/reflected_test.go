@@ -1,4 +1,4 @@
-package reflected_test
+package reflected
 
 import (
 	"bytes"
@@ -10,8 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
-
-	"github.com/tenet-go/tenet/explore/internal/reflected"
 )
 
 // tree has every kind of reference, all in unexported fields.
@@ -87,7 +85,7 @@ func overwrite(t *tree) {
 var choices = rapid.SliceOfN(rapid.IntRange(0, 5), 12, 40)
 
 func encode(t require.TestingT, x any) []byte {
-	b, err := reflected.Append(nil, x)
+	b, err := Append(nil, x)
 	require.NoError(t, err)
 	return b
 }
@@ -103,7 +101,7 @@ func TestOnlyEqualValuesShareAnEncodingOrDescription(t *testing.T) {
 			equal := reflect.DeepEqual(a, b)
 			require.Equal(t, equal, bytes.Equal(encode(t, a), encode(t, b)))
 			require.Equal(t, equal, bytes.HasPrefix(encode(t, a), encode(t, b)), "encodings can be concatenated")
-			require.Equal(t, equal, reflected.String(a) == reflected.String(b))
+			require.Equal(t, equal, String(a) == String(b))
 			a = b
 		}
 	})
@@ -113,7 +111,7 @@ func TestClonesShareNoMemory(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		list := choices.Draw(t, "choices")
 		original := build(list)
-		c := reflected.Clone(original)
+		c := Clone(original)
 		require.Equal(t, build(list), c)
 		encode(t, []*tree{original, c}) // fails if they share memory
 		overwrite(c)
@@ -132,7 +130,7 @@ func TestSimilarValuesDiffer(t *testing.T) {
 			[2]string{"a", ""}, [2]string{"", "a"}, [][]int{{}, {1}}, [][]int{{1}, {}}, []struct{}{{}}, []struct{}{{}, {}},
 		}
 		for _, v := range values {
-			encodings[string(encode(t, v))], texts[reflected.String(v)] = true, true
+			encodings[string(encode(t, v))], texts[String(v)] = true, true
 		}
 		require.Len(t, encodings, len(values))
 		require.Len(t, texts, len(values))
@@ -154,15 +152,15 @@ func TestUnsupportedValues(t *testing.T) {
 		"*errors.errorString is identified by its address": io.EOF,
 		".loc: a *time.Location is identified":             time.Unix(0, 0),
 	} {
-		_, err := reflected.Append(nil, v)
+		_, err := Append(nil, v)
 		require.ErrorContains(t, err, want)
-		require.NotEmpty(t, reflected.Describe(v))
+		require.NotEmpty(t, Describe(v))
 	}
 }
 
 func TestDescribe(t *testing.T) {
 	require.Equal(t, []string{`votes: {-1: "c", 2: "b", 10: "a"}`, "month: May(5)", "last: &[1, 2]", "f: <func>", "v: uint8(1)"},
-		reflected.Describe(&struct {
+		Describe(&struct {
 			votes map[int]string
 			month time.Month
 			last  *[]int
@@ -176,5 +174,5 @@ func TestDescribeLimitsSharedParts(t *testing.T) {
 	for range 60 { // 2^60 paths
 		x = &[2]any{x, x}
 	}
-	require.Contains(t, reflected.Describe(x)[0], "<shared>")
+	require.Contains(t, Describe(x)[0], "<shared>")
 }
