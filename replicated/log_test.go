@@ -34,7 +34,7 @@ func TestHandshakeSettings(t *testing.T) {
 	for want, c := range map[string]replicated.Config{
 		"log raft, first nodes [1 2]":       {Log: replicated.Raft},
 		"log multipaxos, first nodes [1 2]": {Log: replicated.MultiPaxos},
-		"log replicated":                    {Log: foreign},
+		"log replicated_test":               {Log: foreign}, // the package of its codec
 
 		"log raft, leases for an election timeout of 1s, first nodes [1 2]":       {Log: replicated.Raft, Leases: true},
 		"log multipaxos, leases for an election timeout of 1s, first nodes [1 2]": {Log: replicated.MultiPaxos, Leases: true},
