@@ -1,4 +1,4 @@
-//go:build proof
+//go:build extended && proof
 
 package named
 

@@ -1,3 +1,5 @@
+//go:build extended
+
 package specdiagram_test
 
 import (
