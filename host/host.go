@@ -15,7 +15,6 @@ import (
 	"github.com/tenet-go/tenet/host/internal/directoryid"
 	"github.com/tenet-go/tenet/host/internal/expiry"
 	"github.com/tenet-go/tenet/host/internal/fitness"
-	"github.com/tenet-go/tenet/host/internal/groups"
 	"github.com/tenet-go/tenet/host/internal/history"
 	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/internal/lifecycle"
@@ -27,6 +26,7 @@ import (
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/wal"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/syncmap"
 )
 
 // Host is one process of a cluster. Create it with Open. It is safe for
@@ -44,7 +44,7 @@ type Host struct {
 
 	// The log, and the groups that have records in it.
 	log      *wal.Log
-	groups   *groups.Table[Group]
+	groups   groupTable
 	unopened *unopened.Copier
 	catalog  *catalog.Catalog
 
@@ -65,7 +65,7 @@ type Host struct {
 	admission *admission.Monitor
 
 	requests requests
-	shared   sync.Map // see hostapi.Host.Shared
+	shared   syncmap.Map // see hostapi.Host.Shared
 
 	mu       sync.RWMutex
 	handlers map[string]func(net.Conn) // of Serve

@@ -46,25 +46,35 @@ type proxy struct {
 }
 
 func receiveProxy[T any](t *task, c <-chan T) <-chan T {
-	switch c := any(c).(type) {
+	if reused := t.reusableProxy(c); reused != nil {
+		return reused.(<-chan T)
+	}
+	proxy := make(chan T, 1)
+	t.cases = append(t.cases, operation{try: func() bool { return forward(c, &proxy) }})
+	return proxy
+}
+
+// reusableProxy registers a channel of one of the two common kinds, and returns
+// its proxy, which has the same type. For other channels it returns nil. It is
+// not part of receiveProxy, which each importer compiles again for each T.
+func (t *task) reusableProxy(c any) any {
+	switch c := c.(type) {
 	case <-chan struct{}:
 		p := t.proxy()
 		if p.signal == nil {
 			p.signal = make(chan struct{}, 1)
 		}
 		t.cases = append(t.cases, operation{signal: c, proxy: p})
-		return any((<-chan struct{})(p.signal)).(<-chan T)
+		return (<-chan struct{})(p.signal)
 	case <-chan time.Time:
 		p := t.proxy()
 		if p.timer == nil {
 			p.timer = make(chan time.Time, 1)
 		}
 		t.cases = append(t.cases, operation{timer: c, proxy: p})
-		return any((<-chan time.Time)(p.timer)).(<-chan T)
+		return (<-chan time.Time)(p.timer)
 	}
-	proxy := make(chan T, 1)
-	t.cases = append(t.cases, operation{try: func() bool { return forward(c, &proxy) }})
-	return proxy
+	return nil
 }
 
 // forward receives from c if it is ready, and makes the proxy ready in the same way.

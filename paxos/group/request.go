@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/syncmap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
@@ -66,8 +66,8 @@ func (r *Register[T]) ask(ctx context.Context, op machine.Op) (machine.Result, e
 type application struct {
 	*host.Runner
 	rt      *sched.Scheduler
-	surveys sync.Map // the channels of those that wait for reports
-	noticed sync.Map // the time of each peer's last notice
+	surveys syncmap.Map // the channels of those that wait for reports
+	noticed syncmap.Map // the time of each peer's last notice
 	arbiter *arbiter
 
 	id    machine.NodeID

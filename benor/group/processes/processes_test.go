@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/harness/faultrun/faultruntest"
+	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/benor"
 	"github.com/tenet-go/tenet/internal/harness/services/decision"
 	"github.com/tenet-go/tenet/internal/sample"
@@ -21,12 +22,12 @@ func TestDecisionsAgree(t *testing.T) {
 	require.Contains(t, faultruntest.Holds(t, check, time.Second).Result, "decisions agree")
 }
 
-var selfish = describe("a node returns its own proposal", decision.Propose.Intercept(benor.Description,
+var selfish = describe("a node returns its own proposal", service.Intercept(decision.Propose, benor.Description,
 	func(_ machine.NodeID, p decision.Proposal, _ func(decision.Proposal) (string, error)) (string, error) {
 		return p.Value, nil
 	}))
 
-var constant = describe("every decision is true", decision.Propose.Intercept(benor.Description,
+var constant = describe("every decision is true", service.Intercept(decision.Propose, benor.Description,
 	func(_ machine.NodeID, _ decision.Proposal, _ func(decision.Proposal) (string, error)) (string, error) {
 		return "true", nil
 	}))

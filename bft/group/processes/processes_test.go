@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/bft/group/grouptest"
 	"github.com/tenet-go/tenet/internal/harness/faultrun/faultruntest"
+	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/bft"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
@@ -21,7 +22,7 @@ func TestCallsAreLinearizableBesideALiar(t *testing.T) {
 	require.Contains(t, faultruntest.Holds(t, config, 3*time.Second).Result, "are linearizable")
 }
 
-var credulous = describe("a client accepts the liar's results", bft.Invoke.Intercept(grouptest.System.Description,
+var credulous = describe("a client accepts the liar's results", service.Intercept(bft.Invoke, grouptest.System.Description,
 	func(id machine.NodeID, c bft.Call, real func(bft.Call) (string, error)) (string, error) {
 		if id == 4 {
 			return "null", nil

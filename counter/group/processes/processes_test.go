@@ -24,7 +24,7 @@ func TestEveryIncrementCountsOnce(t *testing.T) {
 
 // multiply registers a program whose nodes, from node first on, multiply each increment.
 func multiply(name string, first machine.NodeID, factor int64) string {
-	return faultrun.Describe(name, counter.Add.Intercept(counter.Description, func(id machine.NodeID, n int64, add func(int64) (service.None, error)) (service.None, error) {
+	return faultrun.Describe(name, service.Intercept(counter.Add, counter.Description, func(id machine.NodeID, n int64, add func(int64) (service.None, error)) (service.None, error) {
 		if id >= first {
 			n *= factor
 		}

@@ -31,7 +31,7 @@ func alter(name string, change func(*detector.Member)) string {
 		}
 		return v, err
 	}
-	return describe(name, described.Look.Intercept(described.Description, bug)).Program
+	return describe(name, service.Intercept(described.Look, described.Description, bug)).Program
 }
 
 // Programs with a bug.

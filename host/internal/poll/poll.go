@@ -5,10 +5,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 
 	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/syncmap"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -25,7 +25,7 @@ type Poller struct {
 	rt     *sched.Scheduler
 	config Config
 	// pending maps the ID of each poll in flight to its chan response.
-	pending sync.Map
+	pending syncmap.Map
 }
 
 type response struct {

@@ -42,7 +42,7 @@ func NewOp[N, In, Out any](name string, run func(context.Context, N, In) (Out, e
 	if ops[name] != nil {
 		panic("two operations have the name " + name)
 	}
-	ops[name] = op.serve
+	ops[name] = serving(op)
 	return op
 }
 
@@ -59,8 +59,11 @@ func (o Op[In, Out]) Call(ctx context.Context, c *Client, in In) (out Out, err e
 }
 
 // Intercept returns a copy of d with an injected bug: its nodes run bug in place of
-// the operation. bug may call the real one.
-func (o Op[In, Out]) Intercept(d *Description, bug func(id machine.NodeID, in In, real func(In) (Out, error)) (Out, error)) *Description {
+// the operation o. bug may call the real one.
+//
+// It is not a method, because Go compiles all methods of each Op again in each
+// package that can reach the Op.
+func Intercept[In, Out any](o Op[In, Out], d *Description, bug func(id machine.NodeID, in In, real func(In) (Out, error)) (Out, error)) *Description {
 	faulty := *d
 	faulty.Start = func(p *Process) (Node, error) {
 		n, err := d.Start(p)

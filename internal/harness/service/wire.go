@@ -20,13 +20,20 @@ import (
 // ErrNoResponse matches the error of a request that a real process has not responded to.
 var ErrNoResponse = errors.New("no response from the node's process")
 
-var ops = map[string]func(ctx context.Context, node any, in string) (out string, _ error){}
+// handler runs an operation whose input and output are encoded.
+type handler func(ctx context.Context, node any, in string) (out string, _ error)
 
-func (o Op[In, Out]) serve(ctx context.Context, node any, text string) (string, error) {
-	var in In
-	decode(text, &in)
-	out, err := o.at(ctx, node, in)
-	return encode(out), err
+var ops = map[string]handler{}
+
+// serving returns the handler of an operation. It is not a method, for the same
+// reason as Intercept.
+func serving[In, Out any](o Op[In, Out]) handler {
+	return func(ctx context.Context, node any, text string) (string, error) {
+		var in In
+		decode(text, &in)
+		out, err := o.at(ctx, node, in)
+		return encode(out), err
+	}
 }
 
 type request struct{ Op, In string }

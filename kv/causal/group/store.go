@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/syncmap"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/causal"
 	"github.com/tenet-go/tenet/machine"
@@ -43,7 +44,7 @@ type Store struct {
 	// others are the nodes of the store besides this one. The host may have more.
 	others atomic.Pointer[[]machine.NodeID]
 	// surveys has a chan report for the number of each survey that runs.
-	surveys sync.Map
+	surveys syncmap.Map
 	// stopping rejects writes during Shutdown, and writers counts those in flight.
 	stopping atomic.Bool
 	writers  atomic.Int64

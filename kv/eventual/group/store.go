@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/syncmap"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/eventual"
 	"github.com/tenet-go/tenet/machine"
@@ -59,7 +60,7 @@ type Store struct {
 
 	writes admission.Writes
 	// queued maps keys to their *queuedWrite.
-	queued  sync.Map
+	queued  syncmap.Map
 	running runningWrites
 	// stuck is set from a timeout of an admitted write until the next success.
 	stuck atomic.Bool

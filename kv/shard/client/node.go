@@ -14,6 +14,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/syncmap"
 	"github.com/tenet-go/tenet/kv/internal/directory"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"
@@ -36,7 +37,7 @@ type node struct {
 	fetched atomic.Pointer[layout]
 	// pins has a heldPin for each ID of callPin, and pinned counts them by shard.
 	// snapshots counts the open snapshots.
-	pins              sync.Map
+	pins              syncmap.Map
 	pinned, snapshots quota
 	// static ends when there is a directory, or the store is closed.
 	static    context.Context

@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/syncmap"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/replicated"
@@ -32,7 +33,7 @@ type Store struct {
 	members func() []replicated.Member
 	calls   *rpc.Client
 	// silent has the IDs of the nodes at which a read timed out since the last sweep.
-	silent sync.Map
+	silent syncmap.Map
 
 	// opened is closed when the shards have their splits or openErr is set.
 	opened  chan struct{}
@@ -59,7 +60,7 @@ type Store struct {
 	// untidy has the queued cleanup of each shard.
 	untidy map[int]*cleanup
 	// lessors has a *lessor for the ID of each lease that has not ended.
-	lessors sync.Map
+	lessors syncmap.Map
 
 	watching sync.Once // starts the goroutine that closes done
 	done     chan struct{}

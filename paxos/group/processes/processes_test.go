@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/harness/faultrun/faultruntest"
+	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/decision"
 	"github.com/tenet-go/tenet/internal/harness/services/synod"
 	"github.com/tenet-go/tenet/internal/sample"
@@ -21,7 +22,7 @@ func TestRegistersAreLinearizable(t *testing.T) {
 	require.Contains(t, faultruntest.Holds(t, registers, 3*time.Second).Result, "are linearizable")
 }
 
-var selfish = describeSynod("a proposer returns its own value", decision.Propose.Intercept(synod.Description,
+var selfish = describeSynod("a proposer returns its own value", service.Intercept(decision.Propose, synod.Description,
 	func(_ machine.NodeID, p decision.Proposal, _ func(decision.Proposal) (string, error)) (string, error) {
 		return p.Value, nil
 	}))

@@ -3,8 +3,8 @@ package appversion
 import (
 	"log/slog"
 	"slices"
-	"sync"
 
+	"github.com/tenet-go/tenet/internal/syncmap"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -31,7 +31,7 @@ type FilterConfig struct {
 type Filter struct {
 	config FilterConfig
 	// logged has the IDs of the members that LogWithheld has logged.
-	logged sync.Map
+	logged syncmap.Map
 }
 
 // NewFilter returns a Filter.

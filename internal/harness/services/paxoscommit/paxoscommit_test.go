@@ -37,7 +37,7 @@ func forgetful() *service.Description {
 
 // commitReturns returns a service whose Commit returns err, with or without committing.
 func commitReturns(err error, commits bool) *service.Description {
-	return commit.Intercept(Description, func(_ machine.NodeID, s step, commit func(step) (string, error)) (string, error) {
+	return service.Intercept(commit, Description, func(_ machine.NodeID, s step, commit func(step) (string, error)) (string, error) {
 		if commits {
 			_, _ = commit(s)
 		}

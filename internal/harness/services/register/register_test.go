@@ -22,7 +22,7 @@ func TestInProcess(t *testing.T) { servicetest.InProcess(t, Description) }
 
 // skipUpdates returns a register whose nodes skip updates and return err.
 func skipUpdates(err error) *service.Description {
-	return update.Intercept(Description, func(machine.NodeID, change, func(change) (service.None, error)) (service.None, error) {
+	return service.Intercept(update, Description, func(machine.NodeID, change, func(change) (service.None, error)) (service.None, error) {
 		return service.None{}, err
 	})
 }
@@ -43,7 +43,7 @@ func readOnce(_ machine.NodeID, r role, read func(role) (digest, error)) (digest
 var (
 	loses   = faultrun.Describe("updates are acknowledged and dropped", skipUpdates(nil), nil)
 	refuses = faultrun.Describe("updates are rejected", skipUpdates(machine.ErrNotApplied), nil)
-	cached  = faultrun.Describe("reads are cached forever", read.Intercept(Description, readOnce), nil)
+	cached  = faultrun.Describe("reads are cached forever", service.Intercept(read, Description, readOnce), nil)
 )
 
 func TestInjectedBugsAreFound(t *testing.T) {

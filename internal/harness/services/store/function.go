@@ -122,7 +122,7 @@ func (s step) write(ctx context.Context, t *kv.Txn, list string) error {
 // WithRepeatedTransactions returns d with an injected bug: its nodes run each
 // transaction function again after it has committed.
 func WithRepeatedTransactions(d *service.Description) *service.Description {
-	return transact.Intercept(d, func(_ machine.NodeID, f function, run func(function) ([]kv.Pair, error)) ([]kv.Pair, error) {
+	return service.Intercept(transact, d, func(_ machine.NodeID, f function, run func(function) ([]kv.Pair, error)) ([]kv.Pair, error) {
 		if pairs, err := run(f); err != nil {
 			return pairs, err
 		}

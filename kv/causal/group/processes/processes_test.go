@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/harness/faultrun/faultruntest"
+	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/weak"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
@@ -28,7 +29,7 @@ func alter(name string, change func(machine.NodeID, []string) []string) string {
 		r.Values = change(id, r.Values)
 		return r, err
 	}
-	return describe(name, weak.Read.Intercept(weak.CausalDescription, bug)).Program
+	return describe(name, service.Intercept(weak.Read, weak.CausalDescription, bug)).Program
 }
 
 // These bugs show under any faults.

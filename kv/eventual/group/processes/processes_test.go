@@ -29,7 +29,7 @@ func rewrite(name string, change func(*weak.Request)) string {
 		}
 		return write(q)
 	}
-	return describe(name, weak.Write.Intercept(weak.EventualDescription, bug)).Program
+	return describe(name, service.Intercept(weak.Write, weak.EventualDescription, bug)).Program
 }
 
 func hoard(_ machine.NodeID, q service.None, status func(service.None) (weak.State, error)) (weak.State, error) {
@@ -42,7 +42,7 @@ func hoard(_ machine.NodeID, q service.None, status func(service.None) (weak.Sta
 var (
 	forgets = rewrite("writes are acknowledged and dropped", func(q *weak.Request) { q.Delete = true })
 	keeps   = rewrite("writes replace nothing", func(q *weak.Request) { q.Context = "" })
-	hoards  = describe("tombstones stay", weak.Status.Intercept(weak.EventualDescription, hoard)).Program
+	hoards  = describe("tombstones stay", service.Intercept(weak.Status, weak.EventualDescription, hoard)).Program
 )
 
 func TestPlantedBugsAreFound(t *testing.T) {
