@@ -22,6 +22,9 @@ type then struct {
 	// definitions with constant arguments lie between Next and this part. Only
 	// there do definitions name actions.
 	spine bool
+	// blank is true if it is certain that no variable has a value yet when this
+	// part is reached.
+	blank bool
 }
 
 // generate compiles e, which is an action or an initial predicate, followed by k.
@@ -100,19 +103,50 @@ func (c *compiler) generateJunction(op string, items []argument, k then) act {
 		}
 	}
 	k.spine = false
+	blank := c.blankConjuncts(items, k)
 	first := slices.IndexFunc(items, func(a argument) bool { return a.expr != nil && c.aboutSteps(a.expr) })
 	if first < 0 || !c.outermost() {
-		return c.generateConjuncts(items, 0, k)
+		return c.generateConjuncts(items, 0, blank, k)
 	}
-	k.act = c.effective(k.act, func(next act) act { return c.generateConjuncts(items, first, then{act: next}) })
-	return c.generateConjuncts(items[:first], 0, k)
+	k.act = c.effective(k.act, func(next act) act { return c.generateConjuncts(items, first, blank, then{act: next}) })
+	return c.generateConjuncts(items[:first], 0, blank, k)
 }
 
-// generateConjuncts compiles the conjuncts from a place on.
-func (c *compiler) generateConjuncts(items []argument, from int, k then) act {
+// blankConjuncts returns how many of the first conjuncts are certainly reached
+// before any variable has a value. These are the guards of an action, and the
+// conjunct after them.
+func (c *compiler) blankConjuncts(items []argument, k then) int {
+	if !k.blank {
+		return 0
+	}
+	n := 1
+	for n < len(items) && c.isGuard(items[n-1]) {
+		n++
+	}
+	return n
+}
+
+// isGuard reports whether a conjunct certainly gives no variable a value.
+func (c *compiler) isGuard(item argument) bool {
+	if item.expr == nil || c.aboutSteps(item.expr) {
+		return false
+	}
+	if c.entered { // counted has checked the whole condition
+		return true
+	}
+	// The level does not show that a parameter or an override stands for an action.
+	d := c.argumentCode(item, false).deps
+	return !d.has(onNext) && !d.has(onCall)
+}
+
+// generateConjuncts compiles the conjuncts from a place on. Those before the
+// place blank are never only tested, so they need no second form. It would
+// compile most of an action again at each level of nested conjunctions.
+func (c *compiler) generateConjuncts(items []argument, from, blank int, k then) act {
 	for i := len(items) - 1; i >= from; i-- {
-		if i == 0 {
-			k.act = c.generateArgument(items[0], k)
+		k.blank = i < blank
+		if i == 0 || k.blank {
+			k.act = c.generateArgument(items[i], k)
 		} else {
 			k.act = c.later(items[i], k)
 		}

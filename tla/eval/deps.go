@@ -42,7 +42,7 @@ func (d deps) or(e deps) deps {
 	case e.closed():
 		return d
 	}
-	union := append(slices.Clone(d.on), e.on...)
+	union := slices.Concat(d.on, e.on)
 	slices.Sort(union)
 	return deps{slices.Compact(union), min(d.work+e.work, mostWork)}
 }

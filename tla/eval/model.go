@@ -211,7 +211,7 @@ func (b *builder) generators(inits, nexts []part) {
 		p.Actions = []Action{{Name: "Next", File: first.scope.file, Span: first.expr.Place()}}
 		p.actionSites = []site{c.site(first.expr, first.scope)}
 	}
-	p.next = c.generate(first.expr, first.scope, then{act: emit, spine: true})
+	p.next = c.generate(first.expr, first.scope, then{act: emit, spine: true, blank: len(p.Variables) > 0})
 	p.nextUnit, p.nextExpr, p.nextScope = c.unit, first.expr, first.scope
 }
 

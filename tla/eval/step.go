@@ -4,6 +4,8 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"sync"
+	"sync/atomic"
 
 	"github.com/tenet-go/tenet/tla/datum"
 	"github.com/tenet-go/tenet/tla/semantic"
@@ -11,13 +13,20 @@ import (
 
 // Steps holds the actions of a program as formulas about two states, and its
 // initial predicate as a formula about one. Evaluator.Next generates the steps
-// from a state. These formulas check a given step.
+// from a state. These formulas check a given step. Each action is compiled when
+// it is first needed, because a model seldom takes all of them.
 type Steps struct {
-	program *Program // a copy, so that compiling here does not disturb evaluators of the original
 	initial *Step
-	byName  map[string]*Step
+	byName  map[string]func() (*Step, error)
 	names   []string
 	divided map[string]bool
+
+	mu      sync.Mutex // held while compiling
+	program *Program   // a copy, so that compiling here does not disturb evaluators of the original
+	failed  error      // after it, the compiler may hold unfinished code
+	// compiled is the program as it was after the last compilation. Judges use it,
+	// so that they can run during the next one.
+	compiled atomic.Pointer[Program]
 }
 
 // Step is an action as a formula about two states. The formula is the
@@ -42,16 +51,36 @@ type Binding struct {
 
 func (b Binding) String() string { return b.Name + " = " + b.Value.String() }
 
-// Steps compiles the actions of a program. Errors are of type *Error.
-func (p *Program) Steps() (_ *Steps, err error) {
-	own := p.fork()
-	defer own.recoverCompiling(&err)
-	s := &Steps{program: own, byName: map[string]*Step{}, divided: map[string]bool{}}
-	if own.nextExpr != nil {
-		s.compileAll()
+// Steps finds the actions of a program, and compiles its initial predicate.
+// Errors are of type *Error.
+func (p *Program) Steps() (*Steps, error) {
+	s := &Steps{program: p.fork(), byName: map[string]func() (*Step, error){}, divided: map[string]bool{}}
+	err := s.extend(func() {
+		if p.nextExpr != nil {
+			s.findActions()
+		}
+		s.initial = s.compileInitial()
+	})
+	if err != nil {
+		return nil, err
 	}
-	s.initial = s.compileInitial()
 	return s, nil
+}
+
+// extend runs compile, which adds code to the program, and passes the result to
+// the judges.
+func (s *Steps) extend(compile func()) (err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.failed != nil {
+		return s.failed
+	}
+	defer func() { s.failed = err }()
+	defer s.program.compiling(&err)
+	compile()
+	compiled := *s.program
+	s.compiled.Store(&compiled)
+	return nil
 }
 
 // fork returns a copy of the program in which more code can be compiled.
@@ -93,10 +122,11 @@ func (s *Steps) IsDivided(action string) bool {
 func (s *Steps) Variables() []string { return s.program.Variables }
 
 // Find returns the action with this name. The error is of type
-// *UnknownActionError.
+// *UnknownActionError, or *Error if the action cannot be compiled. Several
+// goroutines may call Find, also while judges run.
 func (s *Steps) Find(action string) (*Step, error) {
-	if step, ok := s.byName[action]; ok {
-		return step, nil
+	if compiled, ok := s.byName[action]; ok {
+		return compiled()
 	}
 	return nil, &UnknownActionError{Name: action, Near: nearest(action, s.names), Names: s.names}
 }
@@ -104,18 +134,25 @@ func (s *Steps) Find(action string) (*Step, error) {
 // Initial returns the initial predicate.
 func (s *Steps) Initial() *Step { return s.initial }
 
-// compileAll compiles the whole next-state relation, and then each definition
+// findActions lists the whole next-state relation, and then each definition
 // that can be named.
-func (s *Steps) compileAll() {
+func (s *Steps) findActions() {
 	c := s.program.compiler
 	c.unit = newUnit(judging)
 	all := &pruning{compiler: c, divided: map[string]bool{}}
 	all.of(s.program.nextExpr, s.program.nextScope)
 	for _, name := range append([]string{"Next"}, all.seen...) {
-		if s.byName[name] == nil {
-			s.byName[name] = s.compile(name)
-			s.names = append(s.names, name)
+		if s.byName[name] != nil {
+			continue
 		}
+		s.names = append(s.names, name)
+		s.byName[name] = sync.OnceValues(func() (step *Step, err error) {
+			err = s.extend(func() { step = s.compile(name) })
+			return step, err
+		})
+		// This notes the definitions on the way to the action as divided.
+		way := &pruning{compiler: c, name: name, divided: s.divided, onlyWay: true}
+		way.of(s.program.nextExpr, s.program.nextScope)
 	}
 }
 
@@ -125,7 +162,7 @@ func (s *Steps) compile(name string) *Step {
 	c.unit = newUnit(judging)
 	step := &Step{Name: name, unit: c.unit}
 	whole := &formulas{compiler: c, within: &within{name: name}}
-	branches := &pruning{compiler: c, name: name, divided: s.divided}
+	branches := &pruning{compiler: c, name: name, divided: map[string]bool{}}
 	if step.formula = branches.of(s.program.nextExpr, s.program.nextScope); step.formula == nil {
 		step.formula = whole.of(s.program.nextExpr, s.program.nextScope)
 	}
@@ -165,10 +202,12 @@ type Judge struct {
 }
 
 // Judge returns a new Judge.
-func (s *Steps) Judge(host Host) *Judge { return &Judge{s, s.program.Evaluator(host)} }
+func (s *Steps) Judge(host Host) *Judge { return &Judge{s, s.compiled.Load().Evaluator(host)} }
 
 // frame prepares a frame for judging a step.
 func (j *Judge) frame(step *Step, s, t State) *frame {
+	// The step may have been compiled after the judge was made.
+	j.evaluator.program = j.steps.compiled.Load()
 	f := j.evaluator.frame(step.unit)
 	f.s, f.t = s, t
 	return f

@@ -26,7 +26,14 @@ func (s *Steps) Call(action string, n int) (call *Call, err error) {
 	if _, err := s.Find(action); err != nil {
 		return nil, err
 	}
-	defer s.program.compiling(&err)
+	if failed := s.extend(func() { call, err = s.compileCalls(action, n) }); failed != nil {
+		return nil, failed
+	}
+	return call, err
+}
+
+// compileCalls compiles the three forms of a call.
+func (s *Steps) compileCalls(action string, n int) (call *Call, err error) {
 	call = &Call{}
 	if call.successors, err = s.compileCall(action, n, stepping); err != nil {
 		return nil, err

@@ -13,6 +13,7 @@ type pruning struct {
 	divided  map[string]bool // the definitions on the way to it
 	seen     []string        // all definitions that can be named, outer ones first
 	use      *actionUse      // if set, only this use of the definition is compiled
+	onlyWay  bool            // the definition itself is not compiled, and TRUE stands for it
 }
 
 // of compiles the branches that lead to the definition. It follows the rules by
@@ -87,6 +88,9 @@ func (c *pruning) definition(o *semantic.Object, args []argument, e *syntax.Appl
 		return nil
 	}
 	c.seen = append(c.seen, o.Name)
+	if o.Name == c.name && c.onlyWay {
+		return truth{}
+	}
 	if o.Name == c.name && c.use != nil {
 		return c.use.compile(o, args, e, sc)
 	}

@@ -40,7 +40,8 @@ func (s *Stepper) StepAlways(name machine.Action, before, after value.State) boo
 		}
 	}
 	w.judged.steps++
-	if !w.judges.HoldsSurely(a.step, from, to) {
+	formula, err := s.steps.Find(string(name))
+	if err != nil || !w.judges.HoldsSurely(formula, from, to) {
 		return false
 	}
 	w.judged.accepted[a.at]++

@@ -55,7 +55,7 @@ func (e *Error) Unwrap() error { return cmp.Or(e.unknown, e.undecided) }
 
 // Explanation says which conjuncts do not hold, for those parameters with which
 // the step comes closest to a step of the action. It is nil if there is no such
-// action.
+// action, or if the action cannot be compiled.
 func (e *Error) Explanation() *eval.Explanation {
 	e.once.Do(e.explain)
 	return e.explanation
@@ -76,11 +76,16 @@ func (e *Error) explain() {
 		return
 	}
 	for _, a := range s.order {
+		if a.name != e.Action && s.steps.IsDivided(string(a.name)) {
+			continue
+		}
+		formula, err := s.steps.Find(string(a.name))
 		switch {
+		case err != nil: // for e.Action, this is e.undecided
 		case a.name == e.Action:
-			e.explanation = judge.Explain(a.step, e.before, e.after)
-		case !s.steps.IsDivided(string(a.name)) && judge.Holds(a.step, e.before, e.after):
-			e.others = append(e.others, Other{a.name, judge.Explain(a.step, e.before, e.after).Binding})
+			e.explanation = judge.Explain(formula, e.before, e.after)
+		case judge.Holds(formula, e.before, e.after):
+			e.others = append(e.others, Other{a.name, judge.Explain(formula, e.before, e.after).Binding})
 		}
 	}
 }

@@ -28,12 +28,12 @@ var _ explore.Spec = (*Stepper)(nil)
 // action is an action and its index among all actions.
 type action struct {
 	name machine.Action
-	step *eval.Step
 	at   int
 	key  uint64
 }
 
-// New makes a stepper for a program. It returns errors of the compilation.
+// New makes a stepper for a program. It returns errors of the compilation. An
+// action is compiled at its first step, which is rejected if that fails.
 func New(p *eval.Program) (*Stepper, error) {
 	steps, err := p.Steps()
 	if err != nil {
@@ -41,11 +41,7 @@ func New(p *eval.Program) (*Stepper, error) {
 	}
 	s := &Stepper{steps: steps, actions: map[machine.Action]*action{}, memo: newVerdicts()}
 	for i, name := range steps.Names() {
-		step, err := steps.Find(name)
-		if err != nil {
-			return nil, err
-		}
-		a := &action{machine.Action(name), step, i, scramble(uint64(i) + 1)}
+		a := &action{machine.Action(name), i, scramble(uint64(i) + 1)}
 		s.actions[a.name] = a
 		s.order = append(s.order, a)
 	}
@@ -151,6 +147,9 @@ func (s *Stepper) release(w *worker) {
 // Unknown returns an error of type *eval.UnknownActionError if there is no
 // action with this name, and nil otherwise.
 func (s *Stepper) Unknown(name machine.Action) error {
+	if _, known := s.actions[name]; known {
+		return nil
+	}
 	_, err := s.steps.Find(string(name))
 	return err
 }

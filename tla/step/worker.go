@@ -158,10 +158,20 @@ func (w *worker) judge(name machine.Action, from, to eval.State, hash uint64) er
 		w.judged.accepted[a.at]++
 		return nil
 	}
-	if holds, undecided := w.judges.Decide(a.step, from, to); !holds {
+	if holds, undecided := w.decide(name, from, to); !holds {
 		return &Error{Action: name, stepper: w.stepper, before: slices.Clone(from), after: slices.Clone(to), undecided: undecided}
 	}
 	w.stepper.memo.add(key)
 	w.judged.accepted[a.at]++
 	return nil
+}
+
+// decide is like eval.Judge.Decide. A step of an action that cannot be compiled
+// is undecided.
+func (w *worker) decide(name machine.Action, from, to eval.State) (holds bool, undecided error) {
+	formula, err := w.stepper.steps.Find(string(name))
+	if err != nil {
+		return false, err
+	}
+	return w.judges.Decide(formula, from, to)
 }
