@@ -28,9 +28,10 @@ func (m *Monitor) Remembering() explore.Monitor {
 // Step implements explore.Monitor.
 func (c *cache) Step(before explore.MonitorState, s *explore.Step) (_ explore.MonitorState, err error) {
 	defer recovered(&err)
+	from := before.(*state)
 	v := c.steps[s]
 	if v == nil {
-		if v, err = c.move(s); err != nil {
+		if v, err = c.move(from, s); err != nil {
 			return nil, err
 		}
 		hash := v.after.input.Hash()
@@ -39,7 +40,6 @@ func (c *cache) Step(before explore.MonitorState, s *explore.Step) (_ explore.Mo
 		}
 		v = intern(c.steps, s, intern(c.moves, hash, v))
 	}
-	from := before.(*state)
 	after := from
 	if !v.stutters(from) {
 		after = c.next[edge{from, v}]

@@ -68,6 +68,7 @@ type state struct {
 type projection struct {
 	input  datum.Datum // <<self, code>>
 	names  []string
+	given  []value.Value // the values before their conversion
 	values []datum.Datum
 }
 
@@ -94,7 +95,7 @@ func (m *Monitor) Start(initial *explore.World) (_ explore.MonitorState, err err
 	}
 	first := &state{nodes: make([]*projection, len(initial.Nodes))}
 	for i, n := range initial.Nodes {
-		if first.nodes[i], err = m.project(n); err != nil {
+		if first.nodes[i], err = m.project(n, nil); err != nil {
 			return nil, err
 		}
 	}
@@ -114,11 +115,11 @@ func (m *Monitor) Start(initial *explore.World) (_ explore.MonitorState, err err
 // Step implements explore.Monitor.
 func (m *Monitor) Step(before explore.MonitorState, s *explore.Step) (_ explore.MonitorState, err error) {
 	defer recovered(&err)
-	v, err := m.move(s)
+	after := before.(*state)
+	v, err := m.move(after, s)
 	if err != nil {
 		return nil, err
 	}
-	after := before.(*state)
 	if !v.stutters(after) {
 		if after, err = m.take(after, v); err != nil {
 			return nil, err
@@ -139,13 +140,14 @@ func (m *Monitor) count(v *move) {
 	}
 }
 
-func (m *Monitor) move(s *explore.Step) (*move, error) {
+func (m *Monitor) move(before *state, s *explore.Step) (*move, error) {
 	calls, err := m.calls(m.binding.Apply(s))
 	if err != nil {
 		return nil, err
 	}
-	after, err := m.project(s.After)
-	return &move{calls, m.system.Place(s.After.ID), after}, err
+	place := m.system.Place(s.After.ID)
+	after, err := m.project(s.After, before.nodes[place])
+	return &move{calls, place, after}, err
 }
 
 func (m *Monitor) calls(all []Application) ([]call, error) {
@@ -164,22 +166,54 @@ func (m *Monitor) calls(all []Application) ([]call, error) {
 	return calls, nil
 }
 
-func (m *Monitor) project(n *explore.Node) (*projection, error) {
+// project returns the state of a node. A step changes few fields, so the others
+// are taken from the node's earlier state, unless that is nil.
+func (m *Monitor) project(n *explore.Node, earlier *projection) (*projection, error) {
 	fields := m.binding.Project(n)
-	p := &projection{names: slices.Sorted(maps.Keys(fields))}
-	record := make([]value.Field, len(fields))
-	for i, name := range p.names {
-		if m.program.views[name] == nil {
-			return nil, fmt.Errorf("the field %s of node %d is not a variable of the rules, and has no view", name, n.ID)
+	p := &projection{given: make([]value.Value, len(fields))}
+	if earlier.hasNamesOf(fields) {
+		p.names = earlier.names
+	} else {
+		earlier = nil
+		p.names = slices.Sorted(maps.Keys(fields))
+		for _, name := range p.names {
+			if m.program.views[name] == nil {
+				return nil, fmt.Errorf("the field %s of node %d is not a variable of the rules, and has no view", name, n.ID)
+			}
 		}
-		record[i] = value.Field{Name: name, Value: Value(fields[name])}
 	}
-	code := datum.FromValue(value.Record(record...))
-	for _, name := range p.names {
-		p.values = append(p.values, datum.Probe(code, datum.String(name)))
+	for i, name := range p.names {
+		p.given[i] = Value(fields[name])
 	}
+	if earlier != nil && slices.Equal(p.given, earlier.given) {
+		return earlier, nil
+	}
+	keys := make([]datum.Datum, len(p.names))
+	p.values = make([]datum.Datum, len(p.names))
+	for i, v := range p.given {
+		keys[i] = datum.String(p.names[i])
+		if earlier != nil && v == earlier.given[i] {
+			p.values[i] = earlier.values[i]
+		} else {
+			p.values[i] = datum.FromValue(v)
+		}
+	}
+	code := datum.Pairs(keys, slices.Clone(p.values))
 	p.input = datum.Tuple([]datum.Datum{datum.Int(int64(n.ID)), code})
 	return p, nil
+}
+
+// hasNamesOf reports whether p is not nil, and has exactly these fields.
+func (p *projection) hasNamesOf(fields Fields) bool {
+	if p == nil || len(p.names) != len(fields) {
+		return false
+	}
+	for _, name := range p.names {
+		if _, found := fields[name]; !found {
+			return false
+		}
+	}
+	return true
 }
 
 // take executes the calls of a move, and compares the result with all nodes.

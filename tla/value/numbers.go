@@ -20,7 +20,7 @@ func Numbers[N Integer](all []N) Value {
 // RecordOf returns the record of names and values in turn. It panics if a name is
 // no string, or a value no Value.
 func RecordOf(namesAndValues ...any) Value {
-	fields := make([]Field, 0, len(namesAndValues)/2)
+	fields := make([]Field, 0, usualParts)
 	for i := 0; i < len(namesAndValues); i += 2 {
 		fields = append(fields, Field{Name: namesAndValues[i].(string), Value: namesAndValues[i+1].(Value)})
 	}

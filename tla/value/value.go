@@ -66,12 +66,16 @@ func String(s string) Value { return Value{string(kindString) + s} }
 // itself.
 func Model(name string) Value { return Value{string(kindModel) + name} }
 
+// usualParts is enough for the parts of most values. A temporary slice whose
+// capacity is a constant stays on the stack.
+const usualParts = 24
+
 // Set returns the set of elems. They may be in any order, and repetitions are
 // dropped.
 func Set(elems ...Value) Value {
 	for i := 1; i < len(elems); i++ {
 		if Compare(elems[i-1], elems[i]) >= 0 {
-			sorted := slices.Clone(elems)
+			sorted := append(make([]Value, 0, usualParts), elems...)
 			slices.SortFunc(sorted, Compare)
 			return compound(kindSet, slices.Compact(sorted))
 		}
@@ -97,9 +101,9 @@ type Pair struct{ Key, Value Value }
 
 // Function returns the function with these pairs. It panics if a key occurs twice.
 func Function(pairs ...Pair) Value {
-	sorted := slices.Clone(pairs)
+	sorted := append(make([]Pair, 0, usualParts), pairs...)
 	slices.SortFunc(sorted, func(a, b Pair) int { return Compare(a.Key, b.Key) })
-	flat := make([]Value, 0, 2*len(sorted))
+	flat := slices.Grow(make([]Value, 0, 2*usualParts), 2*len(sorted))
 	for i, p := range sorted {
 		if i > 0 && sorted[i-1].Key == p.Key {
 			panic(fmt.Sprintf("value: two values of a function at %v", p.Key))
