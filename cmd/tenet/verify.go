@@ -6,9 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"regexp"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
@@ -27,10 +25,6 @@ type verifyFlags struct {
 	details bool
 	seed    uint64
 }
-
-// verifyMemory is the soft memory limit without --deep. The default models need
-// much less, but the collector would let the heap grow to five times that.
-const verifyMemory = 1536 << 20
 
 func newVerify() *cobra.Command {
 	f := &verifyFlags{}
@@ -82,11 +76,8 @@ interrupted.`,
 	command.Flags().Uint64Var(&f.seed, "seed", 1, "seed of the random schedules and simulations")
 	command.Flags().BoolVar(&f.details, "details", false, "print each check with its bounds and figures (default if one protocol is named)")
 	command.RunE = func(command *cobra.Command, args []string) error {
-		debug.SetGCPercent(gcPercent) // most objects live for one step only
-		// The user's GOMEMLIMIT wins.
-		if !f.deep && debug.SetMemoryLimit(-1) == math.MaxInt64 {
-			defer debug.SetMemoryLimit(debug.SetMemoryLimit(verifyMemory))
-		}
+		restore := f.tuneCollector()
+		defer restore()
 		if !command.Flags().Changed("details") {
 			f.details = len(args) == 1
 		}
