@@ -428,6 +428,6 @@ func emulatedSystems() (all []check) {
 
 // installation compiles what gate/install resolves.
 func (c *catalog) installation() []check {
-	inputs := append(c.publishedCode(), files(".ci/install"))
+	inputs := append(c.publishedCode(), files(".ci/install"), pin)
 	return []check{{name: "install/modules", command: ".ci/install", expect: "installed from", inputs: inputs, needs: []string{needsCommitted}}}
 }

@@ -20,11 +20,16 @@ func withoutComments(file string, content []byte) []byte {
 		return goTokens(content)
 	case ".tla", ".cfg":
 		return tlaWithoutComments(content)
+	case ".mod", ".sum":
+		// The workspace builds the checkout, whichever version a nested module pins.
+		return pinLine.ReplaceAll(content, nil)
 	}
 	return content
 }
 
 var (
+	// pinLine matches a line of go.mod or go.sum about a pinned commit of Tenet.
+	pinLine = regexp.MustCompile(`(?m)^.*` + regexp.QuoteMeta(modulePath) + `\S* v0\.0\.0-\d{14}-.*\n`)
 	// goDirective matches comments such as //go:embed and //proof:node.
 	goDirective = regexp.MustCompile(`^//(line |[a-z]+:[a-z])`)
 	// exampleOutput matches the comment with which the output of an example begins.

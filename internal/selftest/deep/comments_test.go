@@ -23,6 +23,8 @@ func TestOnlyCommentsAreIgnored(t *testing.T) {
 		{"a_test.go", "// Output:\n// 1\n}", "// Output:\n// 2\n}", false},
 		{"a_test.go", "// Output: 1\n}\n// a\n", "// Output: 1\n}\n// b\n", true},
 		{"testdata/a.go", "// want a", "// want b", false},
+		{"go.mod", "require " + modulePath + " v0.0.0-20270101000000-a\n", "require " + modulePath + " v0.0.0-20270102000000-b\n", true},
+		{"go.mod", "require example.org/a v0.0.0-20270101000000-a\n", "require example.org/a v0.0.0-20270102000000-b\n", false},
 
 		{"A.tla", "A == 1\nB == 2\n", "\\* Why.\nA == 1 \\* one\n\n(* a (* nested *)\n \"one *)\nB == 2\n", true},
 		{"A.tla", "(* a *) A == 1", "(* a *) A == 2", false},

@@ -169,10 +169,14 @@ func (c *catalog) upgrades() []check {
 	return []check{one}
 }
 
+// pin is the input of the checks that build the nested modules without the
+// workspace. That file names the pinned version, which go.mod's hash leaves out.
+var pin = files("go.work")
+
 // quickInstallation resolves the published modules as a user would.
 func (c *catalog) quickInstallation() check {
 	one := check{name: "gate/install", command: ".ci/install -quick", expect: "resolved from", needs: []string{needsCommitted}}
-	one.inputs = []input{files(".ci/install"), files("go.mod")}
+	one.inputs = []input{files(".ci/install"), files("go.mod"), pin}
 	for _, dir := range c.modules {
 		if isPublished(dir) {
 			// A nested module may come to use what its pin lacks.

@@ -37,7 +37,7 @@ func (c *catalog) benchmarks() (all []check) {
 	}
 	return append(all,
 		top,
-		check{name: "peers/tidy", command: ".ci/tidy bench", expect: "tidy: bench", inputs: append(c.testsBelow("bench"), files(".ci/tidy"))},
+		check{name: "peers/tidy", command: ".ci/tidy bench", expect: "tidy: bench", inputs: append(c.testsBelow("bench"), files(".ci/tidy"), pin)},
 		check{name: "peers/store-with-peers", command: "go test -C bench/store -count=1 -tags peers .", expect: packagePassed, inputs: []input{tests("bench/store")}},
 		check{name: "peers/etcdctl", command: "bench/kv/etcdctl.sh", expect: "has all 40 keys", inputs: server},
 		check{name: "peers/etcd-procedures", command: "bench/kv/operate.sh", expect: "all procedures worked", needs: []string{"openssl", "curl"}, inputs: server},
