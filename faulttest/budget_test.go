@@ -1,3 +1,5 @@
+//go:build extended
+
 package faulttest
 
 import (
@@ -10,12 +12,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 )
-
-func useBinaryBudget(t *testing.T, b *budget) {
-	original := binaryBudget
-	binaryBudget = func() *budget { return b }
-	t.Cleanup(func() { binaryBudget = original })
-}
 
 // withoutFailover returns a run whose faults each wait for as long as they may.
 func withoutFailover(t *testing.T, faults int) settings {

@@ -91,13 +91,6 @@ func servers(t *testing.T, nodes int, faults ...Fault) Config {
 	}
 }
 
-func TestKillLosesVolatileData(t *testing.T) {
-	for _, c := range []Config{servers(t, 1, Kill), servers(t, 2, KillAll)} {
-		r, _ := Run(t.Context(), c)
-		requireSaved(t, r, "invalid")
-	}
-}
-
 func TestPartitionSeparatesOnlyOneNode(t *testing.T) {
 	r := newRun(settings{Config: servers(t, 3)}.withDefaults())
 	server := r.Command

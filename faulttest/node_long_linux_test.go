@@ -70,3 +70,10 @@ func TestKilledServerKeepsItsPort(t *testing.T) {
 	require.ErrorIs(t, dialErr, syscall.ECONNREFUSED)
 	require.EqualError(t, err, r.String(), "the server has restarted, and its lost data is the only problem")
 }
+
+func TestKillLosesVolatileData(t *testing.T) {
+	for _, c := range []Config{servers(t, 1, Kill), servers(t, 2, KillAll)} {
+		r, _ := Run(t.Context(), c)
+		requireSaved(t, r, "invalid")
+	}
+}

@@ -1,4 +1,4 @@
-package kv
+package kv_test
 
 import (
 	"fmt"
@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/kv"
 )
 
 const benchKeys = 100_000
@@ -13,11 +15,11 @@ const benchKeys = 100_000
 func benchKey(i int) string { return fmt.Sprintf("registry/pods/%09d", i*7919%benchKeys) }
 
 // filled returns a state with many keys, and a command that puts each of them.
-func filled(b testing.TB) (*State, []string) {
-	s, commands := NewState(), make([]string, benchKeys)
+func filled(b testing.TB) (*kv.State, []string) {
+	s, commands := kv.NewState(), make([]string, benchKeys)
 	value := strings.Repeat("v", 100)
 	for i := range commands {
-		commands[i] = Command{Do: &Txn{Then: []Op{Put(benchKey(i), value)}}}.Encode()
+		commands[i] = kv.Command{Do: &kv.Txn{Then: []kv.Op{kv.Put(benchKey(i), value)}}}.Encode()
 		require.NoError(b, decoded(b, s.Apply(0, commands[i])).Err())
 	}
 	return s, commands
@@ -52,7 +54,7 @@ func BenchmarkGet(b *testing.B) {
 	}
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {
-		s.Get(Get(Span{Key: keys[i%benchKeys]}))
+		s.Get(kv.Get(kv.Span{Key: keys[i%benchKeys]}))
 	}
 }
 
@@ -61,17 +63,17 @@ func BenchmarkRange100(b *testing.B) {
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {
 		at := i * 7919 % (benchKeys - 100)
-		s.Query(Get(Span{fmt.Sprintf("registry/pods/%09d", at), fmt.Sprintf("registry/pods/%09d", at+100)}).Question())
+		s.Query(kv.Get(kv.Span{fmt.Sprintf("registry/pods/%09d", at), fmt.Sprintf("registry/pods/%09d", at+100)}).Question())
 	}
 }
 
 func BenchmarkCompareAndSet(b *testing.B) {
-	s := NewState()
+	s := kv.NewState()
 	b.ReportAllocs()
 	for b.Loop() {
-		c := Command{Do: &Txn{If: []Condition{Unchanged("key", s.Revision())}, Then: []Op{Put("key", "value")}}}
+		c := kv.Command{Do: &kv.Txn{If: []kv.Condition{kv.Unchanged("key", s.Revision())}, Then: []kv.Op{kv.Put("key", "value")}}}
 		if s.Revision() == 1 {
-			c.Do.(*Txn).If = nil
+			c.Do.(*kv.Txn).If = nil
 		}
 		s.Apply(0, c.Encode())
 	}

@@ -1,39 +1,41 @@
-package kv
+package kv_test
 
 import (
 	"context"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/kv"
 )
 
 // everyKeyBut is a Reader in which all keys exist but one.
 type everyKeyBut string
 
-func (missing everyKeyBut) Read(ctx context.Context, s Span) ([]Pair, error) {
+func (missing everyKeyBut) Read(ctx context.Context, s kv.Span) ([]kv.Pair, error) {
 	if s.Key == string(missing) {
 		return nil, nil
 	}
-	return []Pair{{Key: s.Key, Value: "stored", Version: 7}}, ctx.Err()
+	return []kv.Pair{{Key: s.Key, Value: "stored", Version: 7}}, ctx.Err()
 }
 
 func TestReadKeysSeesOwnWritesAndKeepsTheOrder(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	txn := Begin(everyKeyBut("missing"))
+	txn := kv.Begin(everyKeyBut("missing"))
 	require.NoError(t, txn.Put("put", "own"))
 	require.NoError(t, txn.Delete("deleted"))
 	pairs, err := txn.ReadKeys(ctx, "z", "put", "missing", "deleted", "z")
 	require.NoError(t, err)
-	z := Pair{Key: "z", Value: "stored", Version: 7}
-	own := Pair{Key: "put", Value: "own", CreateRevision: Pending, ModRevision: Pending, Version: 1}
-	require.Equal(t, []Pair{z, own, {Key: "missing"}, {Key: "deleted"}, z}, pairs)
+	z := kv.Pair{Key: "z", Value: "stored", Version: 7}
+	own := kv.Pair{Key: "put", Value: "own", CreateRevision: kv.Pending, ModRevision: kv.Pending, Version: 1}
+	require.Equal(t, []kv.Pair{z, own, {Key: "missing"}, {Key: "deleted"}, z}, pairs)
 
 	_, err = txn.ReadKeys(ctx, "z", "")
 	require.ErrorContains(t, err, "empty")
 	cancel()
 	_, err = txn.ReadKeys(ctx, "z")
 	require.ErrorIs(t, err, context.Canceled)
-	_, err = new(Txn).ReadKeys(ctx, "z")
-	require.ErrorIs(t, err, ErrNotRunning)
+	_, err = new(kv.Txn).ReadKeys(ctx, "z")
+	require.ErrorIs(t, err, kv.ErrNotRunning)
 }

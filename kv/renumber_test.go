@@ -1,4 +1,4 @@
-package kv
+package kv_test
 
 import (
 	"bytes"
@@ -6,10 +6,12 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/kv"
 )
 
 func TestRenumber(t *testing.T) {
-	s := NewState()
+	s := kv.NewState()
 	// reopen passes the state through a snapshot.
 	reopen := func() {
 		t.Helper()
@@ -20,8 +22,8 @@ func TestRenumber(t *testing.T) {
 		require.NoError(t, s.Restore(&b))
 		require.Equal(t, usage, s.Usage())
 	}
-	apply := func(o Op) { s.Apply(0, Command{Do: &Txn{Then: []Op{o}}}.Encode()); reopen() }
-	apply(Put("kept", "1"))
+	apply := func(o kv.Op) { s.Apply(0, kv.Command{Do: &kv.Txn{Then: []kv.Op{o}}}.Encode()); reopen() }
+	apply(kv.Put("kept", "1"))
 	now := time.Unix(1e9, 0)
 	for _, c := range []struct {
 		origin string
@@ -34,19 +36,19 @@ func TestRenumber(t *testing.T) {
 		{"c", time.Time{}, true}, // a wrong clock
 		{"", now, false},
 	} {
-		apply(Put("gone", "1"))
-		apply(Delete(Span{Key: "gone"}))
+		apply(kv.Put("gone", "1"))
+		apply(kv.Delete(kv.Span{Key: "gone"}))
 		before := s.Revision()
 		s.Renumber(c.origin, c.now)
 		reopen()
-		old := s.Changes(Changes{Span: Span{End: Last}, From: before + 1})
+		old := s.Changes(kv.Changes{Span: kv.Span{End: kv.Last}, From: before + 1})
 		if c.skips {
 			require.Greater(t, s.Revision(), before+100_000, c.origin)
-			require.Equal(t, Compacted, old.Outcome)
+			require.Equal(t, kv.Compacted, old.Outcome)
 		} else {
 			require.Equal(t, before, s.Revision())
-			require.Equal(t, Done, old.Outcome)
+			require.Equal(t, kv.Done, old.Outcome)
 		}
-		require.Equal(t, []Pair{{Key: "kept", Value: "1", CreateRevision: 2, ModRevision: 2, Version: 1}}, s.Get(Get(Span{End: Last})).Results[0].Pairs)
+		require.Equal(t, []kv.Pair{{Key: "kept", Value: "1", CreateRevision: 2, ModRevision: 2, Version: 1}}, s.Get(kv.Get(kv.Span{End: kv.Last})).Results[0].Pairs)
 	}
 }

@@ -1,4 +1,4 @@
-package kv
+package kv_test
 
 import (
 	"strings"
@@ -7,14 +7,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/kv"
 )
 
-func seeing(dots ...clock.Dot) *Session {
+func seeing(dots ...clock.Dot) *kv.Session {
 	var v clock.Vector
 	for _, d := range dots {
 		v.Learn(d)
 	}
-	s := &Session{}
+	s := &kv.Session{}
 	s.See(v)
 	return s
 }
@@ -23,28 +24,28 @@ func TestASessionResumesWithoutForgetting(t *testing.T) {
 	here := seeing(clock.Dot{Node: 1, Count: 5}, clock.Dot{Node: 2, Count: 1})
 	require.NoError(t, here.Resume(seeing(clock.Dot{Node: 2, Count: 300}, clock.Dot{Node: 1, Count: 2}).Token()))
 	require.NoError(t, here.Resume(""))
-	require.NoError(t, here.Resume(new(Session).Token()))
+	require.NoError(t, here.Resume(new(kv.Session).Token()))
 	require.Equal(t, "{1:5 2:300}", here.Seen().String())
 
-	for _, token := range []string{"?", "AQ", here.Token() + "AAAA", strings.Repeat("A", MaxToken+1)} {
-		require.ErrorIs(t, here.Resume(token), ErrToken)
+	for _, token := range []string{"?", "AQ", here.Token() + "AAAA", strings.Repeat("A", kv.MaxToken+1)} {
+		require.ErrorIs(t, here.Resume(token), kv.ErrToken)
 	}
 	require.Equal(t, "{1:5 2:300}", here.Seen().String())
 
-	require.Same(t, here, SessionOf(WithSession(t.Context(), here)))
-	none := SessionOf(t.Context())
+	require.Same(t, here, kv.SessionOf(kv.WithSession(t.Context(), here)))
+	none := kv.SessionOf(t.Context())
 	none.See(here.Seen())
 	require.Zero(t, none.Seen().Len())
-	require.Equal(t, new(Session).Token(), none.Token())
+	require.Equal(t, new(kv.Session).Token(), none.Token())
 }
 
 func FuzzToken(f *testing.F) {
 	f.Add(seeing(clock.Dot{Node: 1, Count: 5}).Token())
 	f.Add("?")
 	f.Fuzz(func(t *testing.T, token string) {
-		var s, again Session
+		var s, again kv.Session
 		if err := s.Resume(token); err != nil {
-			require.ErrorIs(t, err, ErrToken)
+			require.ErrorIs(t, err, kv.ErrToken)
 			require.Zero(t, s.Seen().Len())
 			return
 		}

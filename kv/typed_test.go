@@ -1,4 +1,4 @@
-package kv
+package kv_test
 
 import (
 	"context"
@@ -9,25 +9,27 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/kv"
 )
 
 // alone is a Store without a cluster. Its watches end with the present state.
-type alone struct{ *State }
+type alone struct{ *kv.State }
 
-func (s alone) Txn(_ context.Context, t Txn) (Answer, error) {
-	a, err := DecodeAnswer(s.Apply(0, Command{Do: &t}.Encode()))
+func (s alone) Txn(_ context.Context, t kv.Txn) (kv.Answer, error) {
+	a, err := kv.DecodeAnswer(s.Apply(0, kv.Command{Do: &t}.Encode()))
 	return a, errors.Join(err, a.Err())
 }
 
-func (s alone) Get(_ context.Context, o Op, _ time.Duration) (Answer, error) {
+func (s alone) Get(_ context.Context, o kv.Op, _ time.Duration) (kv.Answer, error) {
 	a := s.State.Get(o)
 	return a, a.Err()
 }
 
-func (s alone) Watch(_ context.Context, span Span, from uint64) iter.Seq2[Change, error] {
-	return func(yield func(Change, error) bool) {
-		for _, p := range s.Changes(Changes{Span: span, From: from}).Results[0].Pairs {
-			if !yield(Change{p.ModRevision, []Pair{p}}, nil) {
+func (s alone) Watch(_ context.Context, span kv.Span, from uint64) iter.Seq2[kv.Change, error] {
+	return func(yield func(kv.Change, error) bool) {
+		for _, p := range s.Changes(kv.Changes{Span: span, From: from}).Results[0].Pairs {
+			if !yield(kv.Change{p.ModRevision, []kv.Pair{p}}, nil) {
 				return
 			}
 		}
@@ -47,15 +49,15 @@ func (decimal) Decode(s string) (int, error) { return strconv.Atoi(s) }
 
 // TestCodecsCanBeReplaced also has values that the codec refuses, in both directions.
 func TestCodecsCanBeReplaced(t *testing.T) {
-	store, ctx := alone{NewState()}, t.Context()
-	numbers := InWith(store, "n/", Codec[int](decimal{}))
+	store, ctx := alone{kv.NewState()}, t.Context()
+	numbers := kv.InWith(store, "n/", kv.Codec[int](decimal{}))
 	_, err := numbers.Put(ctx, "a", 42)
 	require.NoError(t, err)
-	require.Equal(t, "42", store.State.Get(Get(Span{Key: "n/a"})).Results[0].Pairs[0].Value)
+	require.Equal(t, "42", store.State.Get(kv.Get(kv.Span{Key: "n/a"})).Results[0].Pairs[0].Value)
 	_, err = numbers.Put(ctx, "a", -1)
 	require.EqualError(t, err, `kv: put "n/a": a negative number`)
 
-	_, err = In[string](store, "n/").Put(ctx, "b", "text")
+	_, err = kv.In[string](store, "n/").Put(ctx, "b", "text")
 	require.NoError(t, err)
 	_, err = numbers.Get(ctx, "b")
 	require.ErrorContains(t, err, `kv: get "n/b": decode the value of revision 3: strconv.Atoi`)
@@ -78,10 +80,10 @@ func TestCodecsCanBeReplaced(t *testing.T) {
 }
 
 func TestPrefixesHaveAnEnd(t *testing.T) {
-	for prefix, want := range map[string]Span{
-		"a/": {"a/", "a0"}, "": {"", Last}, "a\xff": {"a\xff", "b"}, "\xff\xff": {"\xff\xff", Last},
+	for prefix, want := range map[string]kv.Span{
+		"a/": {"a/", "a0"}, "": {"", kv.Last}, "a\xff": {"a\xff", "b"}, "\xff\xff": {"\xff\xff", kv.Last},
 	} {
-		require.Equal(t, want, Prefix(prefix))
-		require.True(t, Prefix(prefix).Contains(prefix+"x"))
+		require.Equal(t, want, kv.Prefix(prefix))
+		require.True(t, kv.Prefix(prefix).Contains(prefix+"x"))
 	}
 }

@@ -1,4 +1,4 @@
-package kv
+package kv_test
 
 import (
 	"context"
@@ -11,12 +11,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/kv"
 )
 
 // replica is a Weak store without a cluster.
 type replica map[string]clock.Siblings[string]
 
-func (r replica) Read(_ context.Context, key string) (s Siblings, _ error) {
+func (r replica) Read(_ context.Context, key string) (s kv.Siblings, _ error) {
 	siblings := r[key]
 	for _, v := range siblings.Values() {
 		s.Values = append(s.Values, v.Value)
@@ -25,7 +26,7 @@ func (r replica) Read(_ context.Context, key string) (s Siblings, _ error) {
 	return s, nil
 }
 
-func (r replica) Write(_ context.Context, w Write) (err error) {
+func (r replica) Write(_ context.Context, w kv.Write) (err error) {
 	siblings := r[w.Key]
 	seen := siblings.Context()
 	if !w.Blind {
@@ -48,22 +49,22 @@ func (r replica) Keys(_ context.Context, prefix string) ([]string, error) {
 // mixed is a Mixed without a cluster.
 type mixed struct {
 	alone
-	weak map[Consistency]Weak
+	weak map[kv.Consistency]kv.Weak
 }
 
 func newMixed() mixed {
-	return mixed{alone{NewState()}, map[Consistency]Weak{Causal: replica{}, Eventual: replica{}}}
+	return mixed{alone{kv.NewState()}, map[kv.Consistency]kv.Weak{kv.Causal: replica{}, kv.Eventual: replica{}}}
 }
 
-func (m mixed) Strong() Store           { return m.alone }
-func (m mixed) Weak(c Consistency) Weak { return m.weak[c] }
+func (m mixed) Strong() kv.Store              { return m.alone }
+func (m mixed) Weak(c kv.Consistency) kv.Weak { return m.weak[c] }
 
 func TestAllConsistenciesHaveTheSameCalls(t *testing.T) {
 	store, ctx := newMixed(), t.Context()
-	for _, c := range []Consistency{Strong, Causal, Eventual} {
-		m := In[int](store, "n/", c)
+	for _, c := range []kv.Consistency{kv.Strong, kv.Causal, kv.Eventual} {
+		m := kv.In[int](store, "n/", c)
 		_, err := m.Get(ctx, "b")
-		require.ErrorIs(t, err, ErrNotFound, "each has keys of its own")
+		require.ErrorIs(t, err, kv.ErrNotFound, "each has keys of its own")
 		for key, n := range map[string]int{"a": 1, "b": 2, "c": 3} {
 			_, err = m.Put(ctx, key, n)
 			require.NoError(t, err)
@@ -73,17 +74,17 @@ func TestAllConsistenciesHaveTheSameCalls(t *testing.T) {
 		_, err = m.Delete(ctx, "a")
 		require.NoError(t, err)
 		_, err = m.Delete(ctx, "a")
-		require.ErrorIs(t, err, ErrNotFound)
+		require.ErrorIs(t, err, kv.ErrNotFound)
 		all, _, err := m.All(ctx)
 		require.NoError(t, err)
 		require.Len(t, all, 2)
-		require.Equal(t, Entry[int]{Key: "b", Value: 12, Revision: e.Revision}, all[0], c)
+		require.Equal(t, kv.Entry[int]{Key: "b", Value: 12, Revision: e.Revision}, all[0], c)
 	}
 }
 
 func TestConcurrentValuesAreMergedOrTheLastWins(t *testing.T) {
 	store, ctx := newMixed(), t.Context()
-	last := In[string](store, "", Eventual)
+	last := kv.In[string](store, "", kv.Eventual)
 	merging := last.Merging(func(older, newer string) string { return older + "+" + newer })
 	_, err := merging.Update(ctx, "k", func(string) (string, error) {
 		_, err := merging.Put(ctx, "k", "first")
@@ -92,7 +93,7 @@ func TestConcurrentValuesAreMergedOrTheLastWins(t *testing.T) {
 	require.NoError(t, err)
 	values := func() []string {
 		var all []string
-		for _, m := range []*Map[string]{merging, last} {
+		for _, m := range []*kv.Map[string]{merging, last} {
 			e, err := m.Get(ctx, "k")
 			require.NoError(t, err)
 			all = append(all, e.Value)
@@ -108,18 +109,18 @@ func TestConcurrentValuesAreMergedOrTheLastWins(t *testing.T) {
 
 func TestWhatAConsistencyCannotDoIsRefused(t *testing.T) {
 	ctx := t.Context()
-	m := In[int](newMixed(), "n/", Causal)
+	m := kv.In[int](newMixed(), "n/", kv.Causal)
 	_, err := m.Create(ctx, "a", 1)
 	require.EqualError(t, err, `kv: create "n/a": not supported at this consistency level: the keys are causal, but only strong keys support conditions`)
 	_, err = m.GetWithin(ctx, "a", time.Second)
-	require.ErrorIs(t, err, ErrConsistency)
+	require.ErrorIs(t, err, kv.ErrConsistency)
 
-	for says, m := range map[string]*Map[int]{
-		"the store has no eventual keys":          In[int](alone{NewState()}, "", Eventual),
-		"the store has no consistency 7 keys":     In[int](newMixed(), "", 7),
-		"[causal eventual], expected at most one": In[int](newMixed(), "", Causal, Eventual).In(Begin(nil)),
-		"transactions support only strong keys":   m.In(Begin(nil)),
-		"the source is a <nil>":                   In[int](nil, ""),
+	for says, m := range map[string]*kv.Map[int]{
+		"the store has no eventual keys":          kv.In[int](alone{kv.NewState()}, "", kv.Eventual),
+		"the store has no consistency 7 keys":     kv.In[int](newMixed(), "", 7),
+		"[causal eventual], expected at most one": kv.In[int](newMixed(), "", kv.Causal, kv.Eventual).In(kv.Begin(nil)),
+		"transactions support only strong keys":   m.In(kv.Begin(nil)),
+		"the source is a <nil>":                   kv.In[int](nil, ""),
 	} {
 		_, get := m.Get(ctx, "a")
 		_, put := m.Put(ctx, "a", 1)
@@ -130,10 +131,10 @@ func TestWhatAConsistencyCannotDoIsRefused(t *testing.T) {
 			require.ErrorContains(t, err, says)
 		}
 	}
-	require.ErrorIs(t, watchError(ctx, m), ErrConsistency)
+	require.ErrorIs(t, watchError(ctx, m), kv.ErrConsistency)
 }
 
-func watchError(ctx context.Context, m *Map[int]) (err error) {
+func watchError(ctx context.Context, m *kv.Map[int]) (err error) {
 	for _, err = range m.Watch(ctx, 0) {
 		break
 	}

@@ -1,3 +1,5 @@
+//go:build extended
+
 package spec_test
 
 import (
@@ -36,7 +38,7 @@ func TestModelsHold(t *testing.T) {
 		t.Run(m.Name, func(t *testing.T) {
 			if !*deep { // large models need all memory
 				if m.Generated > 100_000 {
-					t.Skipf("it is large: go test ./spec -run 'TestModelsHold/%s$' -deep -timeout 1h", m.Name)
+					t.Skipf("it is large: go test -tags extended ./spec -run 'TestModelsHold/%s$' -deep -timeout 1h", m.Name)
 				}
 				if m.Generated > 25_000 || slices.Contains(verified, m.Name) {
 					sample.Deep(t)

@@ -1,3 +1,5 @@
+//go:build extended
+
 package spec_test
 
 import (

@@ -1,3 +1,5 @@
+//go:build extended
+
 package spec_test
 
 import (
@@ -132,7 +134,7 @@ func TestDefaultModelsHold(t *testing.T) {
 
 func TestTLCChecksTheDefaultModels(t *testing.T) {
 	if !*deep {
-		t.Skip("it needs Java and a few minutes: go test ./spec -run TestTLCChecksTheDefaultModels -deep")
+		t.Skip("it needs Java and a few minutes: go test -tags extended ./spec -run TestTLCChecksTheDefaultModels -deep")
 	}
 	checker, err := tlc.Find(t.Context())
 	if errors.Is(err, tlc.ErrUnavailable) {

@@ -1,3 +1,5 @@
+//go:build extended
+
 package spec_test
 
 import (
@@ -37,7 +39,7 @@ func eachProof(t *testing.T, test func(*testing.T, *tla.Model, smt.Options)) {
 // withSolver skips a test unless -deep is given and the solver is installed.
 func withSolver(t *testing.T, name string) *smt.Solver {
 	if !*deep {
-		t.Skipf("it takes minutes: go test ./spec -run %s -deep -timeout 1h", t.Name())
+		t.Skipf("it takes minutes: go test -tags extended ./spec -run %s -deep -timeout 1h", t.Name())
 	}
 	s, err := smt.NewSolver(name)
 	if err != nil {
@@ -104,7 +106,7 @@ func TestSearchFindsTheProofs(t *testing.T) {
 
 func TestGuardsAreNeeded(t *testing.T) {
 	if !*deep {
-		t.Skip("it takes minutes: go test ./spec -run TestGuardsAreNeeded -deep -timeout 1h")
+		t.Skip("it takes minutes: go test -tags extended ./spec -run TestGuardsAreNeeded -deep -timeout 1h")
 	}
 	eachProof(t, func(t *testing.T, m *tla.Model, o smt.Options) {
 		o.Timeout = 10 * time.Second

@@ -58,3 +58,29 @@ func TestLockRunNamesAnotherCluster(t *testing.T) {
 	p.exits(exitLockLost)
 	require.Contains(t, p.errs.String(), "another cluster")
 }
+
+func TestLockRun(t *testing.T) {
+	s := startLockServer(t)
+	first := s.shell("a", `trap "exit 7" USR1; echo $TENET_LOCK_TOKEN; `+lockDaemon+`while :; do sleep 0.1; done`)
+	token, daemon := first.number(), first.number()
+	require.Empty(t, s.shell("a", "echo ran", "--wait", "0").exits(exitLockBusy))
+
+	second := s.shell("a", fmt.Sprintf(`kill -0 %d && exit; echo $TENET_LOCK_TOKEN; %s sleep 1000`, daemon, lockDaemon))
+	require.NoError(t, first.Process.Signal(syscall.SIGUSR1))
+	first.exits(7)
+	require.Greater(t, second.number(), token)
+
+	third := s.shell("a", fmt.Sprintf(`kill -0 %d && exit; echo $TENET_LOCK_NAME; kill -TERM $$`, second.number()))
+	require.NoError(t, second.Process.Kill())
+	require.Equal(t, "a\n", third.exits(exitSignaled+int(syscall.SIGTERM)))
+
+	for _, signal := range []syscall.Signal{syscall.SIGKILL, syscall.SIGSTOP} {
+		p := s.shell(signal.String(), "echo $PPID; "+lockDaemon+"sleep 1000")
+		worker, _ := p.number(), p.number()
+		require.NoError(t, syscall.Kill(worker, signal))
+		p.exits(exitLockFailed)
+	}
+	startLock(t, "run", "a", "--servers", s.address, "--", "./missing").exits(exitNotFound)
+	require.NoError(t, s.Process.Signal(syscall.SIGTERM))
+	s.exits(0)
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/kv"
 	sharding "github.com/tenet-go/tenet/kv/shard"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -161,5 +162,39 @@ func TestFailingTransfersDoNotBlockAShard(t *testing.T) {
 			<-ctx.Done() // in virtual time
 		}
 		require.Less(t, failed, 20, "most puts succeed")
+	})
+}
+
+func starts(s *shard.Store) (keys []string) {
+	for _, sh := range s.Layout().Shards {
+		keys = append(keys, sh.Span.Key)
+	}
+	return keys
+}
+
+func TestClientsSeeNoErrorWhileShardsSplitMergeAndMove(t *testing.T) {
+	simulate(t, 1, placed, func(t *testing.T, w *world) {
+		ctx, s, remote := within(t, time.Hour), w.at(1).Shards(), w.dial()
+		defer func() { require.NoError(t, remote.Close(ctx)) }()
+		defer bank(t, s, w.at(2).Shards(), remote)()
+		require.NoError(t, s.Split(ctx, "10"))
+		require.NoError(t, s.Split(ctx, "05"))
+		require.NoError(t, s.Split(ctx, "05"), "it can be repeated")
+		require.Equal(t, []string{"", "05", "10"}, starts(s))
+
+		w.start(4)
+		w.start(5)
+		require.NoError(t, w.at(1).Change(ctx, memberList(1, 2, 3, 4, 5)...))
+		require.NoError(t, s.Move(ctx, "07", 3, 4, 5))
+		require.Equal(t, []machine.NodeID{3, 4, 5}, s.Layout().Shards[1].Nodes)
+		require.NoError(t, w.at(4).Shards().Merge(ctx, "10"))
+		require.Equal(t, []string{"", "05"}, starts(w.at(4).Shards()))
+
+		require.NoError(t, w.at(1).Change(ctx, memberList(1, 2, 4, 5)...))
+		<-w.at(3).Done()
+		require.ErrorIs(t, w.at(3).Err(), replicated.ErrRemoved)
+		w.settle(1, 2, 4, 5)
+		_, total := w.keysAt(1, 2, 4, 5)
+		require.Equal(t, 3*accounts, total)
 	})
 }

@@ -36,3 +36,27 @@ func TestVoterWhoseDiskHangsIsReplaced(t *testing.T) {
 		expectAfter(t, c, time.Second, "1 2 learner-3 4")
 	})
 }
+
+func TestNewLeaderWaitsAgainBeforeItReplaces(t *testing.T) {
+	withSpare(t, func(t *testing.T, c *replicatedtest.Cluster) {
+		c.Stop(3)
+		time.Sleep(deadAfter * 8 / 10) // virtual
+		require.NoError(t, c.Node(1).Transfer(soon(t), 2))
+		expectAfter(t, c, deadAfter*7/10, "1 2 3 learner-4")
+		expectAfter(t, c, deadAfter, "1 2 learner-3 4")
+	})
+}
+
+func TestLearnerThatLagsIsNoSpare(t *testing.T) {
+	withSpare(t, func(t *testing.T, c *replicatedtest.Cluster) {
+		c.Disk(4).Stall("log/*")
+		countTo(t, c.Node(1), 1)
+		c.Stop(3)
+		time.Sleep(2 * deadAfter) // virtual
+		s, err := c.Node(1).Status()
+		require.NoError(t, err)
+		require.False(t, s.Changing)
+		c.Disk(4).Resume()
+		expectAfter(t, c, deadAfter, "1 2 learner-3 4")
+	})
+}

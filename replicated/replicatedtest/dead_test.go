@@ -56,16 +56,6 @@ func TestDeadVoterIsReplacedAndReturnsAsASpare(t *testing.T) {
 	})
 }
 
-func TestNewLeaderWaitsAgainBeforeItReplaces(t *testing.T) {
-	withSpare(t, func(t *testing.T, c *replicatedtest.Cluster) {
-		c.Stop(3)
-		time.Sleep(deadAfter * 8 / 10) // virtual
-		require.NoError(t, c.Node(1).Transfer(soon(t), 2))
-		expectAfter(t, c, deadAfter*7/10, "1 2 3 learner-4")
-		expectAfter(t, c, deadAfter, "1 2 learner-3 4")
-	})
-}
-
 func TestSpareIsFoundAtItsConfiguredAddress(t *testing.T) {
 	moved := replicated.Peers{}
 	run(t, func(c *replicated.Config) {
@@ -92,19 +82,5 @@ func TestLearnerThatHasDivergedIsNoSpare(t *testing.T) {
 		time.Sleep(deadAfter) // virtual
 		c.Crash(3)
 		expectAfter(t, c, 3*deadAfter, "1 2 3 learner-4")
-	})
-}
-
-func TestLearnerThatLagsIsNoSpare(t *testing.T) {
-	withSpare(t, func(t *testing.T, c *replicatedtest.Cluster) {
-		c.Disk(4).Stall("log/*")
-		countTo(t, c.Node(1), 1)
-		c.Stop(3)
-		time.Sleep(2 * deadAfter) // virtual
-		s, err := c.Node(1).Status()
-		require.NoError(t, err)
-		require.False(t, s.Changing)
-		c.Disk(4).Resume()
-		expectAfter(t, c, deadAfter, "1 2 learner-3 4")
 	})
 }

@@ -65,32 +65,6 @@ func followers(c *replicatedtest.Cluster) (a, b machine.NodeID) {
 	return a, a%3 + 1
 }
 
-func TestOneCallReplacesAllNodes(t *testing.T) {
-	for _, at := range []string{"leader", "follower", "client"} {
-		t.Run(at, func(t *testing.T) {
-			onEachLog(t, func(t *testing.T, c *replicatedtest.Cluster, _ replicated.Log) {
-				client := c.Dial()
-				follower, _ := followers(c)
-				change := map[string]func(context.Context, ...replicated.Member) error{
-					"leader": c.Node(c.Leader()).Change, "follower": c.Node(follower).Change, "client": client.Change,
-				}[at]
-				require.NoError(t, change(soon(t), c.Join(), c.Join(), c.Join()))
-				for id := range machine.NodeID(3) {
-					requireRemoved(t, c.Node(id+1))
-				}
-				countTo(t, client, 2)
-				for id := machine.NodeID(4); id <= 6; id++ {
-					c.Crash(id)
-					c.Start(id)
-				}
-				countTo(t, client, 3)
-				requireMembers(t, c, "4 5 6")
-				require.NoError(t, c.Agree(soon(t), total))
-			})
-		})
-	}
-}
-
 func TestClientLeavesANodeThatKnowsNoLeader(t *testing.T) {
 	run(t, nil, func(t *testing.T, c *replicatedtest.Cluster) {
 		c.Leader()

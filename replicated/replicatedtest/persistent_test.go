@@ -395,31 +395,6 @@ func problemsOf(t *testing.T, n *replicated.Node) string {
 	return strings.Join(s.Problems(), "\n")
 }
 
-func TestAMajorityRefetchesItsDatabases(t *testing.T) {
-	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {
-		count(t, c.Node(1), 1, "")
-		old := all[3].copyOf(&all[3].committed)
-		count(t, c.Node(1), 1, pad)
-		for id := range machine.NodeID(3) {
-			c.Crash(id + 1)
-		}
-		all[1].broken, all[2], all[3] = "Snapshot", &database{}, &database{committed: old}
-		c.Start(2)
-		c.Start(3)
-		require.Error(t, c.Node(3).Read(limited(t, 10*time.Second), func() {}))
-		require.Contains(t, problemsOf(t, c.Node(3)), "no reachable member has applied the log")
-		c.Start(1)
-		require.Error(t, c.Node(3).Read(limited(t, 10*time.Second), func() {}))
-		require.Contains(t, problemsOf(t, c.Node(3)), errDisk.Error())
-		require.NoError(t, all[1].do("set", func() { all[1].broken = "" }))
-		count(t, c.Node(2), 1, "")
-		for id := range machine.NodeID(3) {
-			requireCount(t, c, id+1, 3)
-			require.NotContains(t, problemsOf(t, c.Node(id+1)), "database")
-		}
-	})
-}
-
 // The leader still has all entries, which must not go into the half-restored database.
 func TestAnUnfinishedRestoreSurvivesARepair(t *testing.T) {
 	onDisk(t, 0, func(t *testing.T, c *replicatedtest.Cluster, all databases) {

@@ -1,0 +1,41 @@
+//go:build extended
+
+package cluster
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+func TestANodeWithACorruptDiskIsReplaced(t *testing.T) {
+	for _, change := range []func(*Config){small, func(c *Config) { small(c); placed(c) }} {
+		simulate(t, 2, change, func(t *testing.T, w *world) {
+			ctx, c := within(t, time.Hour), w.client(nil, 3)
+			for _, level := range []kv.Consistency{kv.Strong, kv.Causal, kv.Eventual} {
+				_, err := kv.In[int](c, "", level).Put(ctx, "k", 7)
+				require.NoError(t, err)
+			}
+			time.Sleep(2 * time.Second)
+			w.crash(3)
+			require.NoError(t, replicated.Repair(w.config(3).Config))
+			_, err := Start(ctx, w.config(3))
+			require.ErrorContains(t, err, "tenet node add --replace")
+			w.start(4)
+			members, err := c.Members(ctx) // the client leaves the dead node
+			require.NoError(t, err)
+			require.Equal(t, memberList(1, 2, 3), members)
+			require.NoError(t, c.Change(ctx, memberList(1, 2, 4)...))
+			w.crash(1)
+			for _, level := range []kv.Consistency{kv.Strong, kv.Causal, kv.Eventual} {
+				e, err := kv.In[int](w.at(4), "", level).Get(ctx, "k")
+				require.NoError(t, err)
+				require.Equal(t, 7, e.Value)
+			}
+		})
+	}
+}
