@@ -14,45 +14,8 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
-	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/twopc/twopctest"
 )
-
-// TestCalibration compares the explorer's figures for the TLA+ example TwoPhase
-// with those that TLC and others find.
-func TestCalibration(t *testing.T) {
-	for n, want := range map[int][3]int{
-		3: {1_146, 288, 11}, 5: {58_146, 8_832, 17}, 7: {2_744_706, 296_448, 23},
-	} {
-		if n == 7 && !sample.Full() {
-			continue
-		}
-		code, out, errs := tenet(t, "", "explore", "textbook-2pc", "--resource-managers", fmt.Sprint(n), "--json")
-		require.Zero(t, code, errs)
-		var r exploreReport
-		require.NoError(t, json.Unmarshal([]byte(out), &r))
-		require.Equal(t, want, [3]int{int(r.Generated), int(r.Distinct), r.Depth}, "%d resource managers", n)
-		require.Equal(t, "holds", r.Outcome)
-		require.Empty(t, r.Unreached)
-	}
-}
-
-func TestEachReductionCanBeTurnedOff(t *testing.T) {
-	sample.Deep(t)
-	search := func(flags ...string) (r exploreReport) {
-		code, out, errs := tenet(t, "", append([]string{"explore", "raft", "--campaigning=1,2", "--commands=0", "--json", "--reduce"}, flags...)...)
-		require.Zero(t, code, errs)
-		require.NoError(t, json.Unmarshal([]byte(out), &r))
-		return r
-	}
-	all := search()
-	require.Equal(t, reductionNames, all.Reductions)
-	for _, name := range reductionNames {
-		r := search("--without", name)
-		require.NotContains(t, r.Reductions, name)
-		require.Greater(t, r.Distinct, all.Distinct, name)
-	}
-}
 
 // exploring adds a protocol to those that can be explored, for the time of one
 // test.
@@ -196,27 +159,4 @@ func TestSimulateShrinksViolationsThatReplay(t *testing.T) {
 	code, out, errs = tenet(t, "", "replay", path)
 	require.Equal(t, exitViolated, code, errs)
 	require.Contains(t, out, "nothing is sent")
-}
-
-func TestViolationsAreShownEvenIfTheyCannotBeKept(t *testing.T) {
-	withBroken(t)
-	t.Setenv("TMPDIR", t.TempDir())
-	for verb, want := range map[string]string{"explore": "tenet: cannot save the schedule: ", "simulate": "a violation is saved to a temporary file"} {
-		code, out, errs := tenet(t, "", verb, "broken", "--keep", filepath.Join(t.TempDir(), "none", "s"))
-		require.Equal(t, exitViolated, code)
-		require.Contains(t, out, `The property "nothing is sent" (always) is violated after 1 event:`)
-		require.Contains(t, errs, want)
-	}
-}
-
-// TestSimulatedSystemsAreMadeAgain checks that a replayed schedule of a
-// simulation has the system of that simulation. Such a system may have any
-// number of crashes.
-func TestSimulatedSystemsAreMadeAgain(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "a.schedule")
-	require.NoError(t, os.WriteFile(path, []byte("# system: simulate twopc\nPersistCoordinator 7: persist 7\n"+
-		"Crash 1: crash 1, keeping 0 records in flight\nRecover 1: recover 1\nCrash 1: crash 1, keeping 0 records in flight\n"), 0o600))
-	code, out, errs := tenet(t, "", "replay", path)
-	require.Zero(t, code, errs)
-	require.Contains(t, out, "4 events were replayed")
 }

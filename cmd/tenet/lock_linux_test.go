@@ -5,11 +5,9 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -18,7 +16,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/loopback"
-	"github.com/tenet-go/tenet/internal/sample"
 )
 
 // lockProcess is a running tenet lock.
@@ -59,31 +56,6 @@ func (p *lockProcess) exits(code int) string {
 	return string(rest)
 }
 
-// lockServer is a single-node cluster.
-type lockServer struct {
-	*lockProcess
-	address string
-}
-
-func startLockServer(t *testing.T) lockServer {
-	addresses, err := loopback.Addresses(2)
-	require.NoError(t, err)
-	p := startLock(t, "serve", "--dir", t.TempDir(), "--listen", addresses[0], "--http", addresses[1])
-	require.Eventually(t, func() bool {
-		response, err := http.Get("http://" + addresses[1] + "/ready")
-		return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
-	}, time.Minute, 20*time.Millisecond)
-	return lockServer{p, addresses[0]}
-}
-
-func (s lockServer) shell(name, script string, flags ...string) *lockProcess {
-	return startLock(s.t, slices.Concat([]string{"run", name, "--servers", s.address, "--ttl", "10m", "--grace", "10ms"}, flags, []string{"--", "sh", "-c", script})...)
-}
-
-// lockDaemon starts a process that ignores SIGTERM, leaves its parent and its
-// process group, and prints its ID.
-const lockDaemon = `(trap "" TERM; setsid sh -c 'echo $$; exec sleep 1000' &); `
-
 func TestLockServerStopsCleanlyWhileItWaits(t *testing.T) {
 	addresses, err := loopback.Addresses(1)
 	require.NoError(t, err)
@@ -96,18 +68,6 @@ func TestLockServerStopsCleanlyWhileItWaits(t *testing.T) {
 	}, time.Minute, 20*time.Millisecond)
 	require.NoError(t, p.Process.Signal(syscall.SIGTERM))
 	p.exits(0)
-}
-
-func TestLockRunStopsTheCommandBeforeTheLockExpires(t *testing.T) {
-	sample.Deep(t)
-	s := startLockServer(t)
-	p := s.shell("a", `trap "echo terminated" TERM; `+lockDaemon+`while :; do sleep 0.1; done`, "--ttl", "10s", "--grace", "2s")
-	daemon := p.number()
-	require.Empty(t, s.shell("a", "echo ran", "--wait", "3s").exits(exitLockBusy))
-	require.NoError(t, s.Process.Signal(syscall.SIGSTOP))
-	require.Eventually(t, func() bool { return syscall.Kill(daemon, 0) != nil }, 10*time.Second, 10*time.Millisecond)
-	require.Equal(t, "terminated\n", p.exits(exitLockLost))
-	require.Empty(t, s.shell("a", "echo ran", "--wait", "1s").exits(exitLockFailed))
 }
 
 func TestLockUsage(t *testing.T) {

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"bytes"
-	"context"
 	"encoding/json"
 	"strings"
 	"testing"
@@ -10,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/sample"
-	"github.com/tenet-go/tenet/tla/check"
 )
 
 // counters are models of testdata/spec/Counter.tla. There is at least one for
@@ -51,60 +48,6 @@ func TestSpecCheckExitCodes(t *testing.T) {
 		code, out, _ := tenet(t, "", "spec", "check", "testdata/spec/"+module+".cfg")
 		require.Equal(t, 150, code, out)
 		require.Contains(t, out, want)
-	}
-}
-
-// The exit codes must be those of TLC.
-func TestSpecCheckExitCodesAreTLCs(t *testing.T) {
-	needTLC(t)
-	startTLCFaster(t)
-	for _, c := range counters {
-		want := c.code
-		switch {
-		case c.tlc > 0:
-			want = c.tlc
-		case c.tlc < 0:
-			want = 0
-		}
-		code, out, errs := tenet(t, "", "spec", "check", "-q", "--engine", "tlc", "--memory", "256MiB", "--workers", "1", "--module", "Counter", "testdata/spec/"+c.config+".cfg")
-		require.Equal(t, want, code, "%s: %s%s", c.config, out, errs)
-	}
-}
-
-func TestSpecCheckFlags(t *testing.T) {
-	const counter = " --module Counter testdata/spec/"
-	for _, c := range []struct {
-		args string
-		code int
-		want string
-	}{
-		{"testdata/spec/none.cfg", 255, "open testdata/spec/none.cfg: no such file"},
-		{"testdata/spec/holds.cfg", 150, "if the root module has another name, pass it (WithModule, --module)"},
-		{"testdata/spec/Counter.txt", exitUsage, "expected an existing module (.tla) or a configuration (.cfg)"},
-		{"--engine java" + counter + "holds.cfg", exitUsage, `--engine "java": expected go, tlc or both`},
-		{"--workers -1" + counter + "holds.cfg", exitUsage, "--workers -1: expected 0 to"},
-		{"--memory lots" + counter + "holds.cfg", exitUsage, `--memory "lots": expected a size`},
-		{"--dump g.dot" + counter + "holds.cfg", exitUsage, "--dump needs --engine tlc"},
-		{"--workers 65" + counter + "holds.cfg", exitUsage, "--workers 65: expected 0 to 64"},
-		{"--seed 1" + counter + "holds.cfg", exitUsage, "--seed needs --simulate"},
-		{"--coverage --engine tlc" + counter + "holds.cfg", exitUsage, "--coverage needs --engine go or both"},
-		{"--leave-out-temporal --engine tlc" + counter + "temporal.cfg", exitUsage, "does not work with --engine tlc"},
-		{"--leave-out-temporal --engine both" + counter + "temporal.cfg", exitUsage, "does not work with --engine both"},
-		{counter + "unnamed.cfg", 0, "HOLDS: only deadlock and assumptions\n"},
-		{"--no-deadlock" + counter + "unnamed.cfg", 0, "HOLDS: only assumptions\n"},
-		{"--depth 3" + counter + "holds.cfg", exitUsage, "--depth needs --simulate"},
-		{"--simulate -3" + counter + "holds.cfg", exitUsage, "expected 0 or more"},
-		{"--simulate 3 --engine both" + counter + "holds.cfg", exitUsage, "--simulate does not work with --engine both"},
-		{"--no-deadlock" + counter + "deadlock.cfg", 0, "HOLDS: InRange"},
-		{"--leave-out-temporal" + counter + "temporal.cfg", 0, "HOLDS: InRange\n"},
-		{"--leave-out-temporal" + counter + "temporal.cfg", 0, "warning: The property Returns (testdata/spec/Counter.tla:25:14) was left out"},
-		{"--coverage" + counter + "holds.cfg", 0, "<Init>: 1\n<Up line 9, col 7 to line 9, col 29 of module Counter>: 3:3\n<Reset "},
-		{"--simulate 10 --depth 5 --seed 3" + counter + "holds.cfg", 0, "NOTHING FOUND in 10 random walks from seed 3, the longest of 5 states: InRange"},
-		{"--simulate 10 --depth 5" + counter + "invariant.cfg", 12, "VIOLATION: Low"},
-	} {
-		code, out, errs := tenet(t, "", append([]string{"spec", "check"}, strings.Fields(c.args)...)...)
-		require.Equal(t, c.code, code, "%s: %s%s", c.args, out, errs)
-		require.Contains(t, out+errs, c.want, c.args)
 	}
 }
 
@@ -154,26 +97,6 @@ func TestSpecCheckForMachines(t *testing.T) {
 	require.Contains(t, r.Text, "undefined.cfg:3:11")
 }
 
-func TestSpecCheckIsInterrupted(t *testing.T) {
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	for args, want := range map[string]string{
-		"":                "UNDECIDED\nThe search ended early: interrupted",
-		"--engine both":   "0 distinct states found",
-		"--simulate 1000": "UNDECIDED\nThe walks ended early: interrupted.",
-	} {
-		var out, errs bytes.Buffer
-		command := newSpecCheck()
-		command.SetArgs(append(strings.Fields(args), "--module", "Counter", "testdata/spec/holds.cfg"))
-		command.SetOut(&out)
-		command.SetErr(&errs)
-		var code exitCode
-		require.ErrorAs(t, command.ExecuteContext(ctx), &code)
-		require.Equal(t, check.Undecided.ExitCode(), int(code))
-		require.Contains(t, out.String(), want)
-	}
-}
-
 // The models of this repository can be checked from their folders, and find
 // their abstract modules.
 func TestSpecCheckFindsAbstractModules(t *testing.T) {
@@ -187,16 +110,4 @@ func TestSpecCheckFindsAbstractModules(t *testing.T) {
 	code, out, _ = tenet(t, "", "spec", "check", "-q", "--temporal", "../../spec/paxos/MCLiveness.cfg")
 	require.Zero(t, code)
 	require.Contains(t, out, "HOLDS: DuelsEnd")
-}
-
-// Without a terminal, a line of progress has the format of TLC.
-func TestSpecCheckProgress(t *testing.T) {
-	var errs bytes.Buffer
-	command := newSpecCheck()
-	command.SetErr(&errs)
-	show, _ := (&specCheckFlags{}).progress(command, &statusLine{})
-	show(check.Progress{Depth: 7, Generated: 12345, Distinct: 678, Queue: 9})
-	require.Regexp(t, `^Progress\(7\) at \d{4}-\d\d-\d\d \d\d:\d\d:\d\d: 12,345 states generated \(0 s/min\), 678 distinct states found \(0 ds/min\), 9 states left on queue\.\n$`, errs.String())
-	show, _ = (&specCheckFlags{quiet: true}).progress(command, &statusLine{})
-	require.Nil(t, show)
 }

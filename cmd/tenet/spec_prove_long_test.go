@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/tla/smt"
 )
 
 func TestSpecProve(t *testing.T) {
@@ -42,4 +44,14 @@ func TestSpecProve(t *testing.T) {
 		require.Contains(t, out+errs, c.want, "%v", c)
 		require.Equal(t, c.code, code, "%v", c)
 	}
+}
+
+func TestSpecProvePrintsACounterexample(t *testing.T) {
+	if _, err := smt.NewSolver("z3"); err != nil {
+		t.Skip(err)
+	}
+	code, out, _ := tenet(t, "", "spec", "prove", guideModel(t, ""), "--solver", "z3")
+	require.Equal(t, 18, code)
+	require.Contains(t, out, "/\\ Node = {node1, node2}\n")
+	require.Regexp(t, `State 2, after Lead with c = node., Q = \{node.\} .*\n/\\ leaders = \{node1, node2\}\n\nOneLeader is false`, out)
 }

@@ -87,13 +87,3 @@ func TestSpecProveKeepsResultsAfterAnInterrupt(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, 3, strings.Count(string(saved), "\n"))
 }
-
-func TestSpecProvePrintsACounterexample(t *testing.T) {
-	if _, err := smt.NewSolver("z3"); err != nil {
-		t.Skip(err)
-	}
-	code, out, _ := tenet(t, "", "spec", "prove", guideModel(t, ""), "--solver", "z3")
-	require.Equal(t, 18, code)
-	require.Contains(t, out, "/\\ Node = {node1, node2}\n")
-	require.Regexp(t, `State 2, after Lead with c = node., Q = \{node.\} .*\n/\\ leaders = \{node1, node2\}\n\nOneLeader is false`, out)
-}

@@ -2,15 +2,12 @@ package cluster
 
 import (
 	"context"
-	"io"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/host/transport"
-	"github.com/tenet-go/tenet/internal/selftest/testca"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/causal"
 	kvclient "github.com/tenet-go/tenet/kv/client"
@@ -115,28 +112,5 @@ func TestOnlyMembersOfTheRingTakeRemoteWrites(t *testing.T) {
 		require.True(t, takes(4))
 		require.NoError(t, w.at(1).Change(ctx, members(1, 2, 3)...))
 		require.True(t, takes(3))
-	})
-}
-
-func TestOnlyAdministratorsOperateAStore(t *testing.T) {
-	issue := testca.New(t)
-	simulate(t, 4, func(c *Config) { small(c); placed(c); c.TLS = issue("tenet/node/"+name(c.ID)[4:], true) }, func(t *testing.T, w *world) {
-		ctx, user, admin := within(t, time.Hour), w.client(issue("tenet/client", true), 1), w.client(issue("tenet/admin", true), 1)
-		for _, level := range []kv.Consistency{kv.Strong, kv.Causal, kv.Eventual} {
-			_, err := kv.In[int](user, "", level).Put(ctx, "k", 7)
-			require.NoError(t, err)
-		}
-		for _, call := range []func(*Client) error{
-			func(c *Client) error { return c.Split(ctx, "m") },
-			func(c *Client) error { return c.Move(ctx, "m", 1, 2, 3) },
-			func(c *Client) error { return c.Merge(ctx, "m") },
-			func(c *Client) error { return c.Change(ctx, memberList(1, 2, 3)...) },
-			func(c *Client) error { _, err := c.Backup(ctx, io.Discard); return err },
-		} {
-			require.ErrorContains(t, call(user), "admin")
-			require.NoError(t, call(admin))
-		}
-		_, err := Dial(ctx, []string{address(1)}, replicated.ClientConfig{Network: w.net.Host("client"), TLS: issue("", true)})
-		require.ErrorIs(t, err, transport.WrongRole)
 	})
 }

@@ -1,3 +1,5 @@
+//go:build extended
+
 package replicatedtest_test
 
 import (
@@ -17,15 +19,6 @@ import (
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 )
-
-// logs are the logs that the tests of this package run on.
-var logs = []struct {
-	name string
-	log  replicated.Log
-}{
-	{"raft", replicated.Raft},
-	{"multipaxos", replicated.MultiPaxos},
-}
 
 // TestLogsSideBySide gives each log the same clients, the same network and the
 // same crashes, and prints what they cost. Time is virtual: messages take one

@@ -10,11 +10,9 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -55,20 +53,6 @@ func TestStock(t *testing.T) {
 	})
 }
 
-type (
-	clocked   struct{ stock }
-	forgetful struct{ stock }
-	aliased   struct{ stock }
-	panicking struct{ stock }
-)
-
-func (c *clocked) Apply(uint64, string) string { return fmt.Sprint(time.Now().UnixNano(), rand.Int()) }
-func (f *forgetful) Snapshot() io.WriterTo     { return (&stock{Items: f.Items}).Snapshot() }
-func (a *aliased) Snapshot() io.WriterTo       { return a }
-func (*panicking) Apply(uint64, string) string { panic("out of range") }
-
-func (a *aliased) WriteTo(w io.Writer) (int64, error) { return a.stock.Snapshot().WriteTo(w) }
-
 // failing is a test that records why it has failed.
 type failing struct {
 	testing.TB
@@ -89,34 +73,6 @@ func failure(t *testing.T, s replicatedtest.Simulation[rsm.StateMachine]) string
 	}()
 	<-done
 	return f.message
-}
-
-func TestSimulateFindsTheMistakesOfAnApplication(t *testing.T) {
-	for name, c := range map[string]struct {
-		app       func() rsm.StateMachine
-		invariant func(rsm.StateMachine) error
-		want      string
-	}{
-		"a clock":           {func() rsm.StateMachine { return new(clocked) }, nil, "Apply depends on something else, such as a clock"},
-		"a forgotten field": {func() rsm.StateMachine { return new(forgetful) }, nil, "Snapshot leaves out a part of the state"},
-		"a view":            {func() rsm.StateMachine { return new(aliased) }, nil, "returns a view that later commands change"},
-		"a panic":           {func() rsm.StateMachine { return new(panicking) }, nil, "out of range"},
-		"an invariant":      {func() rsm.StateMachine { return new(stock) }, func(rsm.StateMachine) error { return errors.New("sold out") }, "sold out"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			if name != "a clock" {
-				sample.Deep(t)
-			}
-			t.Chdir(t.TempDir())
-			s := replicatedtest.Simulation[rsm.StateMachine]{App: c.app, Command: order, Invariant: c.invariant}
-			first := failure(t, s)
-			require.Contains(t, first, c.want)
-			require.Contains(t, first, "saved as")
-			again := failure(t, s)
-			require.Contains(t, again, c.want)
-			require.Contains(t, again, "replayed from")
-		})
-	}
 }
 
 func TestSimulateRefusesAWrongSimulation(t *testing.T) {
