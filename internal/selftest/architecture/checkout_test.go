@@ -21,7 +21,7 @@ const maxPathLength = 159
 
 var (
 	// Other systems change or reject some names beyond ASCII.
-	unportableCharacter = regexp.MustCompile(`[^ -~]|[<>:"|?*\\]|[ .]$`)
+	unportableCharacter = regexp.MustCompile(`[^[:print:]]|[<>:"|?*\\]|[ .]$`)
 	deviceName          = regexp.MustCompile(`(?i)^(con|conin\$|conout\$|prn|aux|nul|com\d|lpt\d) *(\.|$)`)
 )
 

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"math"
 	"path"
 	"regexp"
@@ -75,13 +74,13 @@ func (b *batch) judge(members []check, whole result, output []byte, err error) [
 	return all
 }
 
-// joined returns the names of the members, each in a format, with a separator.
-func joined(members []check, format, separator string) string {
+// joined returns the names of the members, each after a prefix, as words of bash.
+func joined(members []check, prefix string) string {
 	var words []string
 	for i := range members {
-		words = append(words, fmt.Sprintf(format, members[i].member))
+		words = append(words, prefix+members[i].member)
 	}
-	return strings.Join(words, separator)
+	return strings.Join(words, " ")
 }
 
 // anyOf returns a regular expression that matches exactly the members' names.

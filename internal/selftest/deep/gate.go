@@ -39,7 +39,7 @@ func (c *catalog) gate() []check {
 func (c *catalog) extendedTests() []check {
 	const goTest = "go test -tags extended -count=1 -timeout 0 "
 	whole := &batch{read: passedPackages, command: func(members []check) string {
-		return goTest + joined(members, "./%s", " ")
+		return goTest + joined(members, "./")
 	}}
 	byName := &batch{read: passedPackages, command: func(members []check) string {
 		var names []string
@@ -47,7 +47,7 @@ func (c *catalog) extendedTests() []check {
 			extended, _ := c.testsIn(members[i].member)
 			names = append(names, extended...)
 		}
-		return goTest + joined(members, "./%s", " ") + " -run '^(" + strings.Join(names, "|") + ")$'"
+		return goTest + joined(members, "./") + " -run '^(" + strings.Join(names, "|") + ")$'"
 	}}
 
 	var wholePackages, mixedPackages []check
@@ -82,7 +82,7 @@ func (c *catalog) nestedTests() (all []check) {
 func (c *catalog) quickRaces() (all []check) {
 	b := &batch{read: passedPackages, inconclusive: onlyTheDetectorCrashed}
 	b.command = func(members []check) string {
-		return "go test -tags extended -race -short -count=1 -timeout 0 " + joined(members, "./%s", " ")
+		return "go test -tags extended -race -short -count=1 -timeout 0 " + joined(members, "./")
 	}
 	for _, dir := range c.raced {
 		extended, quick := c.testsIn(dir)
@@ -127,7 +127,7 @@ func quickVerifyRuns() (all []check) {
 	// On its own, cluster would also run the whole service contract, which the
 	// searches cluster/ do. So it gets the company of the quickest protocol.
 	cluster := check{name: "gate/verify/cluster", command: "tenet verify scale cluster", expect: verified}
-	cluster.inputs = append(command, source("cmd/tenet/verify_cluster.go"), code("internal/harness/systems"))
+	cluster.inputs = slices.Concat(command, []input{source("cmd/tenet/verify_cluster.go"), code("internal/harness/systems")})
 	return append(all, cluster)
 }
 
@@ -196,7 +196,7 @@ func proofs() []check {
 	// A proof uses one core, so two run at a time.
 	b := &batch{read: passedSubtests("TestProofs"), command: func(members []check) string {
 		prove := testVerifier + "-run 'TestProofs$' -proofs -core"
-		return fmt.Sprintf("echo %s | xargs -P 2 -n 1 %s", joined(members, "%s", " "), prove)
+		return fmt.Sprintf("echo %s | xargs -P 2 -n 1 %s", joined(members, ""), prove)
 	}}
 	for _, core := range proof.Proved {
 		protocol, _, _ := strings.Cut(core, "/")

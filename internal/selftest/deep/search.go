@@ -33,7 +33,7 @@ func (r *runner) search(ctx context.Context, searches []check) (ok bool, err err
 				return false, err
 			}
 		}
-		if ran != nil && ran[0].outcome == pass {
+		if len(ran) > 0 && ran[0].outcome == pass {
 			seconds[next.name] += ran[0].seconds
 		} else { // it has failed, lacks a program, or does not fit
 			pool = slices.DeleteFunc(pool, func(c check) bool { return c.name == next.name })
