@@ -172,8 +172,8 @@ func (r *runner) execute(ctx context.Context, checks []check, env ...string) ([]
 	var output tail
 	command := exec.CommandContext(ctx, "bash", "-c", commandOf(checks))
 	command.Env = slices.Concat(os.Environ(), r.environment(c, res.seed), env)
-	command.Stdout = &output
-	command.Stderr = &output
+	command.Stdout = io.MultiWriter(&output, &dots{out: r.out, last: res.time})
+	command.Stderr = command.Stdout
 	command.WaitDelay = 10 * time.Second
 	hangs := func() bool { return c.cutoff == 0 && errors.Is(context.Cause(ctx), errTimeout) }
 	defer inGroup(command, hangs)()
@@ -226,6 +226,21 @@ func (r *runner) environment(c *check, seed uint64) []string {
 
 func (r *runner) cpuLog() string { return filepath.Join(r.scratch, "cputime.log") }
 
+// dots shows that a long command makes progress. It prints a dot for each minute
+// in which the command writes something.
+type dots struct {
+	out  io.Writer
+	last time.Time
+}
+
+func (d *dots) Write(p []byte) (int, error) {
+	if time.Since(d.last) >= time.Minute {
+		d.last = time.Now()
+		fmt.Fprint(d.out, ".")
+	}
+	return len(p), nil
+}
+
 // tail keeps at least the last keptOutput bytes, and at most twice as many.
 type tail []byte
 
@@ -236,8 +251,8 @@ func (t *tail) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// routine matches the lines of go test -v about tests that did not fail.
-var routine = regexp.MustCompile(`(?m)^(=== (RUN|PAUSE|CONT|NAME)| *--- (PASS|SKIP)).*\n`)
+// routine matches the lines of go test about tests and packages that did not fail.
+var routine = regexp.MustCompile(`(?m)^(=== (RUN|PAUSE|CONT|NAME)| *--- (PASS|SKIP)|ok  \t).*\n`)
 
 // logged matches the lines of the default logger.
 var logged = regexp.MustCompile(`(?m)^\d{4}/\d\d/\d\d \d\d:\d\d:\d\d .*\n`)
