@@ -15,7 +15,7 @@ concurrency:
 jobs:
   run:
     runs-on: ubuntu-latest
-    timeout-minutes: 120 # empty caches take 45 minutes, and a change may make further checks due
+    timeout-minutes: 120 # for empty caches, and a change that makes all of its checks due
     steps:
       - uses: actions/checkout@v5
         with:
