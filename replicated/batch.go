@@ -77,7 +77,7 @@ func (t Typed[C, R]) DoBatch(ctx context.Context, to BatchDoer, commands []C) []
 	encoded, places := make([]string, 0, len(commands)), make([]int, 0, len(commands))
 	checked := map[uint64]error{0: nil} // by version
 	for i, command := range commands {
-		text, err := t.encode(command)
+		text, err := t.Encode(command)
 		if err == nil && t.Version != nil {
 			err = requireOnce(ctx, to, t.Version(command), checked)
 		}

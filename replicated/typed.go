@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -64,7 +65,7 @@ var ErrUndecodable = errors.New("the application cannot decode the command: chec
 const (
 	resultValue       = "=" // then the encoded value
 	resultRejected    = "!" // then the sentinel's quoted text, and the message
-	resultUndecodable = "?"
+	resultUndecodable = undecoded.Result
 	resultUnencodable = "#"
 )
 
@@ -87,20 +88,25 @@ func (t Typed[C, R]) Query(ctx context.Context, client *Client, query C) (R, err
 }
 
 func (t Typed[C, R]) call(command C, send func(string) (string, error)) (none R, _ error) {
-	encoded, err := t.encode(command)
+	encoded, err := t.Encode(command)
 	if err != nil {
 		return none, err
 	}
 	return t.decode(send(encoded))
 }
 
-func (t Typed[C, R]) encode(command C) (string, error) {
+// Encode returns the command that Do would send. Use it where a test takes commands as
+// strings, as replicatedtest.Simulation does.
+func (t Typed[C, R]) Encode(command C) (string, error) {
 	encoded, err := t.commands().Encode(command)
 	if err != nil {
 		return "", fmt.Errorf("replicated: cannot encode the command: %w", outcome.NotApplied(err))
 	}
 	return encoded, nil
 }
+
+// Decode returns what Do would return for a result of Apply.
+func (t Typed[C, R]) Decode(result string) (R, error) { return t.decode(result, nil) }
 
 // decode converts what an untyped call has returned.
 func (t Typed[C, R]) decode(result string, err error) (none R, _ error) {
@@ -137,6 +143,7 @@ func (t Typed[C, R]) decode(result string, err error) (none R, _ error) {
 func (t Typed[C, R]) Apply(command string, f func(C) (R, error)) string {
 	c, err := t.commands().Decode(command)
 	if err != nil {
+		undecoded.Note(command, err)
 		return resultUndecodable
 	}
 	value, err := f(c)
