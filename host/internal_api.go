@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/host/internal/layout"
 	"github.com/tenet-go/tenet/internal/hostapi"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
@@ -29,6 +31,12 @@ func (a internalAPI) CompareClusters(addresses []string) error {
 	}
 	return a.host.admission.CompareClusters(addresses)
 }
+
+func (a internalAPI) GroupDir(group uint64) (disk.Folder, error) {
+	return a.host.dir.Sub(layout.BlobsDir(group))
+}
+
+func (a internalAPI) Hold(task func()) { a.host.life.Hold(task) }
 
 func (a internalAPI) Fail(err error) { a.host.life.Stop(err) }
 

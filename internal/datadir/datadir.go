@@ -28,6 +28,10 @@ const (
 // HistoryFile has the host's evidence of wrong data directories, as JSON.
 const HistoryFile = "NODE-HISTORY"
 
+// ResultsFile is in the directory of a group. It has the hashes of the results that the
+// node has computed since its snapshot.
+const ResultsFile = "RESULTS"
+
 // Verdict is the part of HistoryFile that a named node reads before its host opens.
 type Verdict struct {
 	// OutdatedBy is the peer that has shown the directory to be an old copy.
@@ -58,7 +62,7 @@ var (
 	identityFile = regexp.MustCompile(`^IDENTITY(\.copy)?(\.new)?$`)
 	topFile      = regexp.MustCompile(`^((IDENTITY|PEERS|ADDRESSES|NODE-(SETTINGS|GROUPS|HISTORY))(\.copy)?|LEGACY-CLUSTER-ID|FORCED-NEW-CLUSTER|(QUARANTINE|DISCARDED)-\d+)(\.new)?$`)
 	logFile      = regexp.MustCompile(`^([0-9a-f]{8}\.(wal|spare)|new)$`)
-	blobFile     = regexp.MustCompile(`^([0-9a-f]{16}-[0-9a-f]{16}-[0-9a-f]+\.(blob|part|note|note\.new)|\d+\.writing)$`)
+	blobFile     = regexp.MustCompile(`^([0-9a-f]{16}-[0-9a-f]{16}-[0-9a-f]+\.(blob|part|note|note\.new)|\d+\.writing|RESULTS(\.new)?)$`)
 	blobFolder   = regexp.MustCompile(`^blobs-\d+$`)
 )
 

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -33,6 +34,15 @@ type Host interface {
 	// addresses, which a service has found in another cluster. If this node must give
 	// way, the host stops with the returned error.
 	CompareClusters(addresses []string) error
+
+	// GroupDir returns the directory of a group's blobs. A repair sets its files aside,
+	// and they are removed with the group. Package datadir must know their names.
+	GroupDir(group uint64) (disk.Folder, error)
+
+	// Hold calls a task that writes to the data directory, unless the host has stopped.
+	// Close waits for the task before it unlocks the directory, so the task must end
+	// when the host stops.
+	Hold(task func())
 
 	// Fail stops the host with an error.
 	Fail(err error)

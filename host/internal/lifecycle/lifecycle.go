@@ -20,6 +20,9 @@ type Lifecycle struct {
 	onFailure func(error)
 	tasks     sched.WaitGroup
 
+	mu      sync.Mutex
+	waiting bool // Wait was called
+
 	stopping sync.Once
 	err      error // is set before done is closed
 	done     chan struct{}
@@ -130,5 +133,23 @@ func (l *Lifecycle) Every(interval time.Duration, task func()) {
 	})
 }
 
-// Wait waits for the goroutines of OnRequest and Every. Call it after Stop.
-func (l *Lifecycle) Wait() { l.tasks.Wait(l.rt) }
+// Hold calls task, unless Wait has begun. It may be called at any time.
+func (l *Lifecycle) Hold(task func()) {
+	l.mu.Lock()
+	if l.waiting {
+		l.mu.Unlock()
+		return
+	}
+	l.tasks.Add(l.rt, 1)
+	l.mu.Unlock()
+	defer l.tasks.Done(l.rt)
+	task()
+}
+
+// Wait waits for the tasks of OnRequest, Every and Hold. Call it after Stop.
+func (l *Lifecycle) Wait() {
+	l.mu.Lock()
+	l.waiting = true
+	l.mu.Unlock()
+	l.tasks.Wait(l.rt)
+}
