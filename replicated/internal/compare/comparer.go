@@ -31,6 +31,9 @@ type comparer struct {
 	// verdict is set once a majority has contradicted this node.
 	verdict  *Verdict
 	transmit func(to machine.NodeID, text string)
+	// recall is Config.Recall, and inquiry is nil unless Monitor.Inquire waits.
+	recall  func(after uint64, limit int) []uint64
+	inquiry *inquiry
 }
 
 // Neighbors are the members with which a node compares its results regularly. The
@@ -59,6 +62,8 @@ type comparison struct {
 	next, limit, matched uint64
 	// first and latest are indexes at which the results differ, or 0.
 	first, latest uint64
+	// finished is the latest request whose response has shown no difference.
+	finished uint64
 	// logsDiffer means that the commands differ at some index.
 	logsDiffer bool
 	// votes has the peer's hashes of disputed indexes, from the current round.
@@ -222,6 +227,7 @@ func (c *comparer) receive(from machine.NodeID, m message) (news bool) {
 	if m.request {
 		c.respond(from, m)
 	}
+	c.receiveAnswer(from, m)
 	p := c.peer(from)
 	if p == nil {
 		return false
@@ -242,6 +248,9 @@ func (c *comparer) receive(from machine.NodeID, m message) (news bool) {
 }
 
 func (c *comparer) respond(requester machine.NodeID, request message) {
+	if c.answerFromRecord(requester, request) {
+		return
+	}
 	m := message{echo: request.serial, vote: request.vote}
 	from := max(request.from, c.hashes.Base())
 	to := min(request.to, c.hashes.Last())
@@ -306,6 +315,7 @@ func (c *comparer) compareDigests(p *peer, m message) {
 		c.requestVotes(to)
 		return
 	}
+	p.finished = m.echo
 }
 
 // agreed returns the last index up to which the comparison has found no difference.

@@ -14,8 +14,8 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// Config configures a Monitor. View, Neighbors, Send and RequiredVersion are called
-// with its lock held, and must not block.
+// Config configures a Monitor. View, Neighbors, Send, RequiredVersion and Recall are
+// called with its lock held, and must not block.
 type Config struct {
 	Self    machine.NodeID
 	GroupID uint64
@@ -35,6 +35,9 @@ type Config struct {
 	Send func(to machine.NodeID, text string)
 	// RequiredVersion returns the version that the log is known to require.
 	RequiredVersion func() uint64
+	// Recall, unless it is nil, returns the hashes of up to limit results after an index,
+	// as this node has first computed them. A hash is 0 if it is not known.
+	Recall func(after uint64, limit int) []uint64
 	// Diverged stops a node that a majority has contradicted. If it is nil, the node
 	// continues, and only reports the difference.
 	Diverged func(Verdict)
@@ -75,17 +78,20 @@ type Monitor struct {
 	unrequested uint64
 	// logged has the problems that the log already reports.
 	logged []string
+	first  firstComparison
 }
 
 // New returns a Monitor that has no results.
 func New(rt *sched.Scheduler, c Config) *Monitor {
 	window := uint64(max(rt.Scale(resulthash.WindowSize), minWindow))
+	comparer := newComparer(c.Self, c.Version, window, rt.Rand().Uint64(), c.Send)
+	comparer.recall = c.Recall
 	return &Monitor{
 		rt:       rt,
 		config:   c,
 		urgent:   make(chan struct{}, 1),
 		news:     make(chan struct{}, 1),
-		comparer: newComparer(c.Self, c.Version, window, rt.Rand().Uint64(), c.Send),
+		comparer: comparer,
 	}
 }
 
@@ -236,6 +242,9 @@ func (m *Monitor) sendRequests(newRound bool) *Verdict {
 	defer m.mu.Unlock()
 	if newRound {
 		c.newRound()
+	}
+	if !m.first.done {
+		m.first.vouched = max(m.first.vouched, c.compared())
 	}
 	c.requestOpen()
 	m.unrequested = 0
