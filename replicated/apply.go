@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/tenet-go/tenet/host/blob"
@@ -8,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/applier"
 	"github.com/tenet-go/tenet/replicated/internal/checkpoint"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/replay"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -37,10 +39,25 @@ func (n application) Throttled() bool { return n.applier.Full() }
 
 // apply is the applier's goroutine.
 func (n *Node) apply() {
+	peers := n.newReplayPeers()
+	n.checker.Connect(peers)
 	fetched := n.fetcher.Run()
-	if err := n.applier.Run(fetched); err != nil {
-		n.group.Fail(err)
+	err := n.applier.Run(fetched)
+	if err == nil || errors.Is(err, replay.ErrStopped) {
+		return
 	}
+	if refused := n.refused.Load(); refused != nil {
+		n.applier.Refuse(refused)
+		// If a new build on the leader has executed the command, most followers may get
+		// here. The cluster would end without their votes.
+		if refused.ExecutedBy != n.config.ID {
+			peers.AwaitDispensable(refused.refusal)
+			if n.applier.HasStopped() {
+				return
+			}
+		}
+	}
+	n.group.Fail(err)
 }
 
 // applierOwner is a node as an applier.Owner. It passes the applier's events to the

@@ -126,6 +126,10 @@ type Config struct {
 	// results or state differ from those of a majority. It then serves wrong
 	// data, and only reports the difference. See DivergedError.
 	TolerateDivergence bool
+	// StrictReplay stops a node with ErrReplayDiffers if a command has another
+	// result after a restart than when the node first executed it. By default,
+	// the node only reports that, so that a build with a new error text starts.
+	StrictReplay bool
 	// Logger receives log messages. With nil, warnings and errors go to
 	// slog.Default().
 	Logger *slog.Logger

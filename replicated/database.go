@@ -2,7 +2,6 @@ package replicated
 
 import (
 	"github.com/tenet-go/tenet/internal/private"
-	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/checkpoint"
 	"github.com/tenet-go/tenet/replicated/internal/database"
 	"github.com/tenet-go/tenet/rsm"
@@ -50,10 +49,8 @@ func (n *Node) newCheckpoints() *checkpoint.Compactor {
 }
 
 // resume continues from the database of a persistent application. It is called
-// before the group starts.
-func (n *Node) resume() error {
-	var out machine.Output // the machine is only read
-	recovered := n.log.Recover(n.config.ID, n.group.Storage(), &out).(replog.Node)
+// before the group starts, with a machine that has recovered the log.
+func (n *Node) resume(recovered replog.Node) error {
 	startup := &database.Startup{
 		Identity:     n.identity(),
 		Protocol:     n.log,

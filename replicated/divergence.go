@@ -105,6 +105,7 @@ func (n *Node) newMonitor() *compare.Monitor {
 		Connections:     n.host.Peers,
 		Send:            n.sendComparison,
 		RequiredVersion: func() uint64 { return n.versions.Required() }, // versions is created later
+		Recall:          n.recall,
 		Stopped:         n.group.Stopped(),
 		Err:             n.Err,
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tick"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/applier"
 	"github.com/tenet-go/tenet/replicated/internal/calls"
 	"github.com/tenet-go/tenet/replicated/internal/election"
@@ -153,6 +154,7 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 		return nil, err
 	}
 	n.trackResources()
+	n.life.Go(n.writeJournal)
 	n.life.Go(n.apply)
 
 	// The first view lacks the members that the log has stored. The caller's Members
@@ -257,7 +259,13 @@ func (s *Server) prepareState(n *Node) error {
 	if err := n.checkQuarantine(); err != nil {
 		return err
 	}
-	if err := n.resume(); err != nil {
+	var out machine.Output // the machine is only read
+	recovered := n.log.Recover(n.config.ID, n.group.Storage(), &out).(replog.Node)
+	// The journal comes first, because a database may replay entries when it resumes.
+	if err := s.openJournal(n, recovered.State().Snapshot.Index); err != nil {
+		return err
+	}
+	if err := n.resume(recovered); err != nil {
 		return err
 	}
 	n.observeVersion() // a database may have applied a requirement already

@@ -90,6 +90,7 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 		App:           n.app,
 		Replica:       replica,
 		Trace:         n.applySpans(),
+		Check:         n.checkResults,
 		Stopped:       stopped,
 		Closed:        ErrClosed,
 		SnapshotBytes: c.snapshotBytes(),

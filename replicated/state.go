@@ -2,6 +2,7 @@ package replicated
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -13,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/reclaim"
 	"github.com/tenet-go/tenet/replicated/internal/refetch"
 	"github.com/tenet-go/tenet/replicated/internal/renumber"
+	"github.com/tenet-go/tenet/replicated/internal/replay"
 	"github.com/tenet-go/tenet/replicated/internal/scrub"
 	"github.com/tenet-go/tenet/replicated/internal/snapshot"
 	"github.com/tenet-go/tenet/replicated/internal/verify"
@@ -29,6 +31,11 @@ type stateParts struct {
 	// versions checks the application's version on all members.
 	versions      *appversion.Checker
 	versionFilter *appversion.Filter
+	// journal has the results of earlier starts, and checker compares a replay with them.
+	// refused is set once the application has failed to decode an executed command.
+	journal *replay.Journal
+	checker *replay.Checker
+	refused atomic.Pointer[UndecodableError]
 
 	snapshotStore *snapshot.Store
 	snapshotTaker *snapshot.Taker

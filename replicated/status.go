@@ -60,6 +60,12 @@ type Status struct {
 	Compared uint64          `json:"compared"`
 	Diverged uint64          `json:"diverged,omitempty"`
 	Replicas []ReplicaStatus `json:"replicas,omitempty"`
+	// ReplayDiffers is the first index at which a command has had another result since
+	// the start than when this node first executed it, or 0. See Config.StrictReplay.
+	ReplayDiffers uint64 `json:"replay_differs,omitempty"`
+	// Skipped counts the commands that [Typed] could not decode since the start, and of
+	// which no node could tell whether an earlier build has executed them.
+	Skipped uint64 `json:"skipped,omitempty"`
 	// Snapshot is the index of the newest snapshot, and SnapshotBytes its size.
 	Snapshot      uint64 `json:"snapshot"`
 	SnapshotBytes uint64 `json:"snapshot_bytes"`
@@ -181,6 +187,7 @@ func (n *Node) Status() (Status, error) {
 	s.Joining, s.LeaderChanges = n.joining(v), v.Elections
 	n.describe(&s)
 	n.describeReplicas(&s)
+	n.describeReplay(&s)
 	s.Peers, s.Log = peerStatus(n.host.Peers()), logStatus(n.host.Log())
 	s.Requests = n.host.Requests()
 	return s, err
@@ -207,7 +214,8 @@ func logState(m replog.Node) Status {
 // is ready when it knows the leader. The same holds for a cold standby
 // (recovery.Replay), because a test read would make the standby replay its log.
 // A named node must also be a voter, because a supervisor stops the next node
-// once this one is ready.
+// once this one is ready. For the same reason, a node that has just started is
+// ready only after it has compared its results with those of the other voters.
 func (n *Node) Ready(ctx context.Context) error {
 	s, err := n.takesPart()
 	if err != nil || n.views.Current().Cold {
@@ -222,6 +230,9 @@ func (n *Node) Ready(ctx context.Context) error {
 	}
 	if err := n.applier.Await(ctx, index); err != nil && !errors.Is(err, ErrWitness) {
 		return fmt.Errorf("replicated: node %d has applied %d of %d entries: %w", s.ID, s.Applied, index, err)
+	}
+	if err := n.comparison.Settle(ctx); err != nil {
+		return fmt.Errorf("replicated: node %d is not ready: %w", s.ID, err)
 	}
 	_, err = n.takesPart() // these entries may have removed the node
 	if err == nil && n.managesRoster() && !n.views.Current().Votes(s.ID) {

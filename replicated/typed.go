@@ -42,6 +42,26 @@ type Typed[C, R any] struct {
 	// Version, if not nil, returns the application version that a command
 	// requires of all members. See [Node.DoVersion].
 	Version func(C) uint64
+	// Former decodes the commands of earlier builds, so that a field can be removed,
+	// renamed or retyped. Apply tries these decoders in order if Commands fails. See
+	// [FromJSON].
+	Former []Decoder[C]
+}
+
+// Decoder decodes a command that an earlier build has encoded. It must be deterministic,
+// and must fail for any other encoding. See Typed.Former.
+type Decoder[C any] func(encoded string) (C, error)
+
+// FromJSON returns a Decoder for commands of the former type F, which were encoded with
+// the default codec. convert returns the command that has the same effect today.
+func FromJSON[F, C any](convert func(F) C) Decoder[C] {
+	return func(encoded string) (none C, _ error) {
+		former, err := strictJSON[F]{}.Decode(encoded)
+		if err != nil {
+			return none, err
+		}
+		return convert(former), nil
+	}
 }
 
 // RejectedError is an error that the application returned as the result of a
@@ -139,9 +159,11 @@ func (t Typed[C, R]) decode(result string, err error) (none R, _ error) {
 
 // Apply implements the application's Apply or Query method. It decodes the
 // command, calls f, and encodes the result or error. If the command cannot be
-// decoded, f is not called, and the caller gets ErrUndecodable.
+// decoded, f is not called, and the caller gets ErrUndecodable. If an earlier
+// build has executed that command, the node stops: see [UndecodableError]. For
+// that, the application must return the result unchanged.
 func (t Typed[C, R]) Apply(command string, f func(C) (R, error)) string {
-	c, err := t.commands().Decode(command)
+	c, err := t.decodeCommand(command)
 	if err != nil {
 		undecoded.Note(command, err)
 		return resultUndecodable
@@ -159,6 +181,20 @@ func (t Typed[C, R]) Apply(command string, f func(C) (R, error)) string {
 		return resultUnencodable
 	}
 	return resultValue + encoded
+}
+
+// decodeCommand returns the error of the current codec if no decoder accepts the command.
+func (t Typed[C, R]) decodeCommand(command string) (C, error) {
+	c, err := t.commands().Decode(command)
+	if err == nil {
+		return c, nil
+	}
+	for _, decode := range t.Former {
+		if converted, failure := decode(command); failure == nil {
+			return converted, nil
+		}
+	}
+	return c, err
 }
 
 // ApplyBatch implements [rsm.Batcher]. It is like [Typed.Apply] for each

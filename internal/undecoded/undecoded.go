@@ -67,7 +67,8 @@ func (m Mark) Reason(command string) string {
 	for i := begin; i < end; i++ {
 		c := latest[i%kept]
 		reason = c.reason
-		if strings.Contains(command, c.command) {
+		// An empty text would be a part of every command.
+		if c.command != "" && strings.Contains(command, c.command) {
 			break
 		}
 	}

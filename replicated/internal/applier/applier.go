@@ -61,6 +61,9 @@ type Config struct {
 	// Trace, unless it is nil, begins the span of applying a request's entry. end is nil
 	// if that is not traced.
 	Trace func(id machine.RequestID, index uint64) (end func(error))
+	// Check, unless it is nil, is called with the State locked, before results are used.
+	// An error discards them and the state, and ends Run.
+	Check func(Results) error
 	// Once Stopped is closed, no more entries are applied, and Await returns Closed.
 	Stopped <-chan struct{}
 	Closed  error
@@ -68,8 +71,8 @@ type Config struct {
 	Listener tap.Listener
 }
 
-// Applier applies entries. Its own methods are for one goroutine, except for Snapshot
-// and HasStopped.
+// Applier applies entries. Its own methods are for one goroutine, except for Look,
+// Snapshot and HasStopped.
 type Applier struct {
 	Queue
 	State
@@ -79,6 +82,8 @@ type Applier struct {
 	config Config
 	batch  batch
 	outbox outbox
+	// resumed is nil except during Suspend. It is changed with the State's lock held.
+	resumed chan struct{}
 }
 
 // New returns an Applier that has applied nothing.
@@ -210,7 +215,7 @@ func (a *Applier) Restore(in io.Reader, index uint64, finish func(applied uint64
 // Snapshot returns the current state, which can be written while the application
 // continues. After an error the node must stop, and writing the snapshot fails.
 func (a *Applier) Snapshot() (*rsm.Snapshot, error) {
-	a.rt.Lock(&a.lock)
+	a.lockResumed()
 	defer a.lock.Unlock()
 	err := a.commit()
 	a.Report(tap.Snapshotting{Replica: a.Replica})

@@ -9,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tap"
+	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/rsm"
@@ -174,6 +175,7 @@ func (a *Applier) flush() error {
 		begun = a.rt.Now()
 	}
 	a.reportBatch()
+	mark := undecoded.Now()
 	err := a.applyBatch()
 	if a.config.Listener != nil {
 		a.Report(tap.Applied{Err: err})
@@ -183,6 +185,11 @@ func (a *Applier) flush() error {
 	}
 	if b.limit > 1 {
 		b.measure(a.rt.Since(begun))
+	}
+	if check := a.config.Check; check != nil {
+		if err := check(Results{Entries: b.entries, Requests: b.requests, Mark: mark}); err != nil {
+			return a.poison(err)
+		}
 	}
 	a.config.Owner.Applied(b.entries)
 	for i, id := range b.requests {

@@ -1,0 +1,60 @@
+package applier
+
+import (
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/undecoded"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// Results are those of entries that the application has just applied. Nothing else has
+// seen them yet, and a database has not committed them.
+type Results struct {
+	Entries []rsm.Logged
+	// Requests has this node's request for each entry, or 0.
+	Requests []machine.RequestID
+	// Mark precedes the call of the application.
+	Mark undecoded.Mark
+}
+
+// Suspend lets Config.Check wait for other nodes. The state may be wrong until Check
+// returns, so reads and snapshots wait too. They wait on a channel, and not for the lock,
+// because virtual time stands still while a goroutine waits for a mutex.
+func (a *Applier) Suspend(wait func()) {
+	a.outbox.flush() // the earlier outcomes are not in doubt
+	resumed := make(chan struct{})
+	a.resumed = resumed
+	a.lock.Unlock()
+	wait()
+	a.rt.Lock(&a.lock)
+	a.resumed = nil
+	close(resumed)
+}
+
+// Look calls f while no command is applied, and the applier is not suspended.
+func (a *Applier) Look(f func()) error {
+	for {
+		var resumed <-chan struct{}
+		err := a.State.Look(func() {
+			resumed = a.resumed
+			if resumed == nil {
+				f()
+			}
+		})
+		if resumed == nil {
+			return err
+		}
+		<-sched.Wait(a.rt, resumed)
+	}
+}
+
+// lockResumed takes the lock at a time when the applier is not suspended.
+func (a *Applier) lockResumed() {
+	a.rt.Lock(&a.lock)
+	for a.resumed != nil {
+		resumed := a.resumed
+		a.lock.Unlock()
+		<-sched.Wait(a.rt, resumed)
+		a.rt.Lock(&a.lock)
+	}
+}

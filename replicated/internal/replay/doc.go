@@ -1,0 +1,17 @@
+// Package replay keeps a new build of an application from changing history in silence.
+//
+// A node records a hash of the result of each command that it executes. After a
+// restart, it executes the commands since its snapshot again, and a [Checker] compares
+// the results with that record.
+//
+// A command that the application cannot decode has no effect. Skipping it is right only
+// if no build has executed it, so the Checker looks for evidence, in this order:
+//
+//  1. The node's own record.
+//  2. The node has proposed the command itself, so it is the first to give a result.
+//  3. The leader's record.
+//  4. The records of the other voters.
+//
+// If one of them shows an execution, the node refuses to continue. If none has a result,
+// the command is skipped as earlier releases did, and reported.
+package replay

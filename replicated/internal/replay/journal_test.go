@@ -1,0 +1,142 @@
+//go:build extended
+
+package replay
+
+import (
+	"log/slog"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"go.uber.org/goleak"
+	"pgregory.net/rapid"
+
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/datadir"
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+func hashOf(index uint64) uint64 { return index*31 + 1 }
+
+func openOn(t require.TestingT, d *disktest.Disk, c JournalConfig) *Journal {
+	c.Logger = slog.New(slog.DiscardHandler)
+	c.Dir = d.Folder()
+	c.Groups = func() int { return 1 }
+	if c.SnapshotNow == nil {
+		c.SnapshotNow = func() uint64 { return 0 }
+	}
+	j, err := OpenJournal(nil, c)
+	require.NoError(t, err)
+	return j
+}
+
+// Whatever a crash leaves, the file has every synced hash, and no wrong one.
+func TestACrashLosesOnlyUnsyncedHashes(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		d := disktest.New(rapid.Uint64().Draw(t, "seed"))
+		j := openOn(t, d, JournalConfig{})
+		var last, synced uint64
+		t.Repeat(map[string]func(*rapid.T){
+			"write": func(t *rapid.T) {
+				for range rapid.IntRange(1, 200).Draw(t, "hashes") {
+					last++
+					j.add(last, hashOf(last))
+				}
+				j.write()
+			},
+			"replace": func(*rapid.T) {
+				j.failed = true
+				j.write()
+			},
+			"sync": func(*rapid.T) {
+				j.sync()
+				synced = last
+			},
+			"crash": func(t *rapid.T) {
+				d.Crash()
+				j = openOn(t, d, JournalConfig{})
+				last = j.record.last()
+				require.GreaterOrEqual(t, last, synced)
+				for index := uint64(1); index <= last; index++ {
+					require.Equal(t, hashOf(index), j.get(index))
+				}
+			},
+		})
+	})
+}
+
+func TestCorruptionEndsTheRecord(t *testing.T) {
+	const frameSize = headerSize + hashSize + checksumSize
+	for offset := range int64(3 * frameSize) {
+		d := disktest.New(1)
+		j := openOn(t, d, JournalConfig{})
+		for index := range uint64(3) {
+			j.add(index+1, hashOf(index+1))
+			j.write()
+		}
+		j.sync()
+		d.Damage(datadir.ResultsFile, offset)
+		require.EqualValues(t, offset/frameSize, openOn(t, d, JournalConfig{}).record.last(), "byte %d", offset)
+	}
+}
+
+func TestTheFileOfAnotherDirectoryIsIgnored(t *testing.T) {
+	d := disktest.New(1)
+	j := openOn(t, d, JournalConfig{Owner: []byte("one")})
+	j.add(1, hashOf(1))
+	j.write()
+	require.Equal(t, hashOf(1), openOn(t, d, JournalConfig{Owner: []byte("one")}).get(1))
+	require.Zero(t, openOn(t, d, JournalConfig{Owner: []byte("two")}).get(1))
+}
+
+func TestTheFirstHashStays(t *testing.T) {
+	d := disktest.New(1)
+	j := openOn(t, d, JournalConfig{})
+	j.add(1, 0)
+	j.add(2, 20)
+	j.write()
+	require.Zero(t, j.add(1, 10))
+	require.EqualValues(t, 20, j.add(2, 21))
+	j.write()
+	require.Equal(t, []uint64{10, 20}, openOn(t, d, JournalConfig{}).Recall(0, 16))
+}
+
+func TestAFarSnapshotLeavesNoGapInMemory(t *testing.T) {
+	var r record
+	r.add(1, 10)
+	r.add(1<<40, 20)
+	require.Equal(t, record{base: 1<<40 - 1, hashes: []uint64{20}}, r)
+}
+
+func TestMemoryAndFileFollowTheSnapshot(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const commands, snapshotEvery = 1_000_000, 10_000
+		var snapshot atomic.Uint64
+		d := disktest.New(1)
+		stopped := make(chan struct{})
+		j := openOn(t, d, JournalConfig{SnapshotNow: snapshot.Load, Stopped: stopped})
+		go j.Run()
+		for index := uint64(1); index <= commands; index++ {
+			j.add(index, hashOf(index))
+			if index%1000 == 0 {
+				time.Sleep(10 * time.Millisecond) // virtual
+				require.Less(t, d.Used(), int64(2*maxWaste))
+			}
+			if index%snapshotEvery == 1 {
+				snapshot.Store(index)
+			}
+		}
+		close(stopped)
+		synctest.Wait()
+		require.Less(t, len(j.record.hashes), 3*snapshotEvery)
+
+		d.Crash()
+		again := openOn(t, d, JournalConfig{Snapshot: snapshot.Load()})
+		for index := snapshot.Load() + 1; index <= commands; index++ {
+			require.Equal(t, hashOf(index), again.get(index))
+		}
+	})
+}

@@ -1,0 +1,60 @@
+package replay
+
+// maxGap is how many indexes in a row may lack a hash before the earlier hashes are
+// dropped. Only a snapshot that the node has received makes such a gap, and then they
+// are useless.
+const maxGap = 1 << 16
+
+// record has the hashes of the first results that this node has computed for the indexes
+// after base. A hash is 0 if there is no such result.
+type record struct {
+	base   uint64
+	hashes []uint64
+}
+
+func (r *record) last() uint64 { return r.base + uint64(len(r.hashes)) }
+
+// get returns the hash of an index, or 0.
+func (r *record) get(index uint64) uint64 {
+	if index <= r.base || index > r.last() {
+		return 0
+	}
+	return r.hashes[index-r.base-1]
+}
+
+// add stores a hash, unless the index has one. It reports whether the record has changed.
+func (r *record) add(index, hash uint64) bool {
+	if index <= r.base {
+		return false
+	}
+	if index <= r.last() {
+		if hash == 0 || r.get(index) != 0 {
+			return false
+		}
+		r.hashes[index-r.base-1] = hash
+		return true
+	}
+	if index-r.last() > maxGap {
+		r.dropThrough(index - 1)
+	}
+	for r.last() < index-1 {
+		r.hashes = append(r.hashes, 0)
+	}
+	r.hashes = append(r.hashes, hash)
+	return true
+}
+
+// dropThrough forgets the hashes up to an index.
+func (r *record) dropThrough(index uint64) {
+	if index <= r.base {
+		return
+	}
+	dropped := min(index-r.base, uint64(len(r.hashes)))
+	// A copy frees the memory of the dropped hashes.
+	r.hashes = append([]uint64(nil), r.hashes[dropped:]...)
+	r.base = index
+}
+
+// after returns the hashes that follow an index, which must not be below base. The
+// result shares memory with the record.
+func (r *record) after(index uint64) []uint64 { return r.hashes[min(index, r.last())-r.base:] }

@@ -1,0 +1,135 @@
+package replicated
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/applier"
+	"github.com/tenet-go/tenet/replicated/internal/replay"
+)
+
+// ErrReplayDiffers means that a node with Config.StrictReplay has stopped, because a
+// command had another result than when the node first executed it.
+var ErrReplayDiffers = errors.New("the replay of the log differs")
+
+// UndecodableError reports that [Typed] cannot decode a command that was executed before,
+// by this node or by another one. Skipping the command would lose its effect, so the node
+// does not serve, and stores nothing of its state. Its data is intact: a build that can
+// decode the command continues with all of it.
+//
+// The node stops, and Node.Err and Node.Wait return this error. If only another node has
+// executed the command, the node keeps voting until a majority of the voters has. Until
+// then, Ready and Read return the error.
+//
+// It does not match [ErrUndecodable], which is about the caller's own command.
+type UndecodableError struct {
+	// Group is the application's group ID, and Index the log index of the command.
+	Group, Index uint64
+	// ExecutedBy is a node that has executed the command.
+	ExecutedBy machine.NodeID
+	// Reason is the decoder's complaint.
+	Reason string
+
+	refusal *replay.Refusal
+}
+
+func (e *UndecodableError) Error() string {
+	return fmt.Sprintf("replicated: this build cannot decode the command at log index %d of group %d, which node %d has executed: %s; "+
+		"no data is lost: start the build that has executed it, or add the command's former type to Typed.Former; see %s",
+		e.Index, e.Group, e.ExecutedBy, e.Reason, replay.Manual)
+}
+
+// openJournal reads the record of earlier results. snapshot is the index of the log's
+// snapshot.
+func (s *Server) openJournal(n *Node, snapshot uint64) error {
+	dir, err := n.host.Internal(private.Key{}).GroupDir(n.number)
+	if err != nil {
+		return fmt.Errorf("replicated: open the directory of group %d: %w", n.number, err)
+	}
+	directoryID := n.host.Identity().Folder
+	n.journal, err = replay.OpenJournal(n.rt, replay.JournalConfig{
+		GroupID:  n.number,
+		Logger:   n.config.Logger,
+		Dir:      dir,
+		Owner:    directoryID[:],
+		Snapshot: snapshot,
+		SnapshotNow: func() uint64 {
+			log, _ := n.logNow() // the index is 0 if the node has stopped
+			return log.Snapshot.Index
+		},
+		Groups:  s.groupCount,
+		Stopped: n.group.Stopped(),
+	})
+	if err != nil {
+		return err
+	}
+	n.checker = replay.NewChecker(replay.Config{
+		GroupID: n.number,
+		Logger:  n.config.Logger,
+		Strict:  n.config.StrictReplay,
+		Journal: n.journal,
+		Suspend: n.applier.Suspend,
+	})
+	return nil
+}
+
+func (s *Server) groupCount() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.nodes)
+}
+
+// writeJournal is the journal's goroutine. The data directory stays locked until its
+// last write.
+func (n *Node) writeJournal() { n.host.Internal(private.Key{}).Hold(n.journal.Run) }
+
+// recall is compare.Config.Recall. The journal is opened after the monitor was created.
+func (n *Node) recall(after uint64, limit int) []uint64 { return n.journal.Recall(after, limit) }
+
+func (n *Node) newReplayPeers() *replay.Peers {
+	return replay.NewPeers(n.rt, replay.PeersConfig{
+		Inquirer:  n.comparison,
+		View:      n.views.Current,
+		Connected: n.connected,
+		Stopped:   n.group.Stopped(),
+	})
+}
+
+// checkResults is applier.Config.Check.
+func (n *Node) checkResults(results applier.Results) error {
+	err := n.checker.Check(results)
+	if err == nil {
+		return nil
+	}
+	if refusal, ok := errors.AsType[*replay.Refusal](err); ok {
+		e := &UndecodableError{
+			Group:      n.number,
+			Index:      refusal.Index,
+			ExecutedBy: cmp.Or(refusal.By, n.config.ID),
+			Reason:     refusal.Reason,
+			refusal:    refusal,
+		}
+		n.refused.Store(e)
+		return applierOwner{n}.report(e)
+	}
+	if difference, ok := errors.AsType[*replay.Difference](err); ok {
+		return applierOwner{n}.report(fmt.Errorf("replicated: %w in group %d: %w; "+
+			"start the earlier build, or unset Config.StrictReplay to accept the change; see %s",
+			ErrReplayDiffers, n.number, difference, replay.Manual))
+	}
+	return err
+}
+
+// describeReplay adds the findings of the checker to a status.
+func (n *Node) describeReplay(s *Status) {
+	report := n.checker.Report()
+	s.ReplayDiffers = report.Differs
+	s.Skipped = report.Skipped
+	s.Warnings = append(s.Warnings, report.Problems()...)
+	if e := n.refused.Load(); e != nil {
+		s.Warnings = append(s.Warnings, e.Error())
+	}
+}
