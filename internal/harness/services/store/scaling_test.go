@@ -203,7 +203,7 @@ func addLearners(ctx context.Context, c *service.Client, peers replicated.Peers)
 
 func doNothing(context.Context, *service.Client) error { return nil }
 
-// TestScaling prints the tables of docs/operate/placement.md. It checks each size against
+// TestScaling prints the tables of docs/internals/placement.md. It checks each size against
 // the ceilings that are derived there, and against the first size.
 func TestScaling(t *testing.T) {
 	t.Log("nodes | shards | keys | idle: messages, keep-alives | busy: messages, keep-alives, kB, syncs | added node: gained, copied")
