@@ -21,6 +21,18 @@
 // [Options.Failover]. [AtLeader] aims a fault at the leader, [Options.CustomFaults]
 // adds your own, and [Options.Overlap] combines them.
 //
+//   - Repeats of a fault visit the nodes in turn. With Overlap, if the next
+//     fault's target is already affected, the active faults heal first.
+//   - Before and after each fault, every client must complete its share of
+//     [Config.Operations], so a slow machine takes longer but skips nothing.
+//   - After the reaction, a partition or a custom fault also lasts until the
+//     target's clients have made eight more attempts, within Failover.
+//   - A partition lasts at least until it has held back some traffic, unless it
+//     begins during another fault.
+//   - A proxy looks up which process has dialed, so a server can advertise one
+//     address to all peers. If the dialer has closed its connection before that,
+//     a partition holds the connection back even between two healthy nodes.
+//
 // # Clients
 //
 // Each [Workload] takes a function that connects a client to a node, and lists
@@ -40,9 +52,19 @@
 // servers' timing. A kill loses no data that has reached the operating system.
 // Starting servers needs Linux or macOS, and [Partition] needs Linux.
 //
+// [Node.Port] picks a free port from 20000 to 31999. On Linux, the port is
+// reserved while its server is killed.
+//
+// # Cleanup
+//
 // Each server runs under a supervisor, which stops it even if the test binary is
 // killed. The supervisor is a second process of the test binary, in which some
-// init functions run, but not TestMain.
+// init functions run, but not TestMain. It sends SIGINT, and SIGKILL two seconds
+// later. Then the server's temporary directory is removed.
+//
+// Signals go only to the supervisor's descendants. On macOS, children that leave
+// the process group are not tracked. What a killed server has created elsewhere,
+// such as System V shared memory, remains.
 //
 // [docs/check/real-servers.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/real-servers.md
 package faulttest
