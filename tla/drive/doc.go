@@ -11,7 +11,12 @@
 //
 // [Driver.Test] covers every edge of a small model, and walks at random in a
 // large one. [Driver.Fuzz] lets go test -fuzz choose the steps. Both shrink a
-// failure, and print its path for [Driver.Replay].
+// failure, and print its path for [Driver.Replay]. Shrinking takes at most about
+// 2,000 runs, so the path is short, but not always the shortest.
+//
+// To cover the edges, each path starts on a fresh system, and repeatedly goes to
+// the nearest uncovered edge. A step belongs to the outermost definition that is
+// mapped to a function.
 //
 // # Nondeterminism
 //
@@ -19,6 +24,9 @@
 // them, and the path continues from there. Initial states are treated alike. If
 // the projection does not distinguish some outcomes, the driver tracks all of
 // them as one state, and makes only calls that are enabled in each.
+//
+// Outcomes that the system does not produce do not fail a test. To require all,
+// compare [Result.Covered] with [Result.Edges].
 //
 // # Limits
 //

@@ -22,7 +22,8 @@
 // process loses at most the line that it was writing. A restarted process opens
 // the same name and continues the file as a new incarnation. Events are not
 // synced before Close. If a power failure loses an event that another process
-// has observed, the checker reports the gap.
+// has observed, the checker reports the gap. It skips and reports an incomplete
+// last line.
 //
 // # File format
 //
@@ -37,5 +38,6 @@
 // entries of the vector clock that changed since the previous event. "time" is
 // optional, and only tells the checker which order to try first. Values are
 // written as in package tla/trace. A line {"error":"..."} reports that the
-// recorder failed.
+// recorder failed. A vector clock has at most 1,024 processes, and an event at
+// most 16 MiB.
 package record

@@ -41,4 +41,21 @@
 // ordered. [ReadRecording] merges the files. [CheckRecording] accepts the
 // recording if some order that the clocks allow is a behavior of the
 // specification.
+//
+// Variables that an event of a recording omits have the values that its action
+// gives them. For omitted trailing arguments, the search tries all values.
+// Recorded arguments are only tested for membership in the sets of Next, so these
+// sets may be infinite. An event does not match a use of its action in a
+// conjunction, IF, CASE, LET definition or argument.
+//
+// Timestamps affect only the speed of the search. If its first choice always fits
+// and the state does not grow, time and memory are linear in the number of events.
+// If the search gives up at [Options].MaxStates, it lists the events at which the
+// longest order was stuck.
+//
+// All events stay in memory, and so do the states from which another order may
+// start. So if the clocks allow only one order, memory is linear even if the state
+// grows. In Go, that needs [Options].KeepStates. It does not hold with hidden steps,
+// or with --json and --behavior, which print every state. To limit the memory, pass
+// a context from linearizability.WithMemoryLimit.
 package trace
