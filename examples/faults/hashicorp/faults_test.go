@@ -1,5 +1,5 @@
 // Package hashicorp runs one key-value server on hashicorp/raft and on Tenet's
-// adapter, under the same faults. See docs/check/hashicorp-stall.md.
+// adapter, under the same faults. See README.md.
 package hashicorp
 
 import (
