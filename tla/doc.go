@@ -14,8 +14,10 @@
 //
 // States are compared by 64-bit fingerprints. An unsupported construct causes
 // an error that names the construct. TLC is the reference implementation, and
-// package [github.com/tenet-go/tenet/tla/tlc] runs it. [docs/check/tla.md]
-// lists the supported features and the differences from TLC.
+// package [github.com/tenet-go/tenet/tla/tlc] runs it. [docs/check/tla.md] is
+// the guide, and [docs/reference/tla-engine.md] lists the supported features and
+// the differences from TLC.
 //
 // [docs/check/tla.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/tla.md
+// [docs/reference/tla-engine.md]: https://github.com/tenet-go/tenet/blob/main/docs/reference/tla-engine.md
 package tla

@@ -6,8 +6,8 @@
 // invariants such as TypeOK, translates the specification to first-order logic,
 // and has each obligation decided by a [Solver] (Z3 or cvc5) or by a prover in Go,
 // whose [Certificates] a small checker verifies. [Weaken] shows that the proof needs
-// each guard. The guide, [docs/check/proofs.md], lists what is translated and
-// trusted.
+// each guard. The guide, [docs/check/proofs.md], says what is trusted, and
+// [docs/reference/prover.md] lists what is translated.
 //
 // [Induction] is the lower level: the caller gives the types in Go, and gets a
 // [Theory] with the queries of the proof.
@@ -43,4 +43,5 @@
 // steps that the engine takes in the model.
 //
 // [docs/check/proofs.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/proofs.md
+// [docs/reference/prover.md]: https://github.com/tenet-go/tenet/blob/main/docs/reference/prover.md
 package smt
