@@ -1,8 +1,8 @@
 // Package twopc implements two-phase commit, which makes a transaction take
 // effect at several databases or other resources, or at none of them.
 //
-// Package [github.com/tenet-go/tenet/twopc/coordinator] runs it in your process
-// (error checks omitted):
+// Package [github.com/tenet-go/tenet/twopc/coordinator] commits such
+// transactions from your process (error checks omitted):
 //
 //	import "github.com/tenet-go/tenet/twopc/coordinator"
 //
@@ -34,9 +34,11 @@
 // # The core
 //
 // This package is the core of the protocol, for protocol authors. The packages
-// above share its errors.
+// above share its errors. Package coordinator makes its decisions in code of its
+// own, because a database cannot query its coordinator. It uses this core only
+// to number transactions and to remember their outcomes.
 //
-// The protocol is presumed abort with read-only votes (Mohan, Lindsay and
+// The core uses presumed abort with read-only votes (Mohan, Lindsay and
 // Obermarck, "Transaction Management in the R* Distributed Database Management
 // System", 1986). With cooperative termination, a participant in doubt also
 // queries the other participants (Bernstein, Hadzilacos and Goodman,
