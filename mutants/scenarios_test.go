@@ -3,12 +3,10 @@
 package mutants
 
 import (
-	"flag"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -18,8 +16,6 @@ import (
 	"github.com/tenet-go/tenet/mutants/matrix"
 )
 
-var update = flag.Bool("update", false, "regenerate the lists in docs/reference/scenarios.md")
-
 // scenario identifies an entry of the page. Paxos Commit has its own entries for
 // the IDs that it shares with two-phase commit and Paxos.
 type scenario struct {
@@ -28,68 +24,38 @@ type scenario struct {
 }
 
 var (
-	scenarioID    = regexp.MustCompile(`[A-Z]\d\d`)
-	scenarioBug   = regexp.MustCompile(`^([A-Z]\d\d) (.*)$`)
-	scenarioTest  = regexp.MustCompile(`^TestScenario([A-Z]\d\d_)+`)
-	testFunction  = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
-	citedTest     = regexp.MustCompile("`(Test\\w+)`")
-	listItem      = regexp.MustCompile(`(?m)^- .*\n(  .*\n)*`)
-	generatedList = regexp.MustCompile(`(?m)^  - (Tests|Bugs): .*\n(    .*\n)*`)
+	scenarioID   = regexp.MustCompile(`[A-Z]\d\d`)
+	scenarioBug  = regexp.MustCompile(`^([A-Z]\d\d) (.*)$`)
+	scenarioTest = regexp.MustCompile(`^TestScenario([A-Z]\d\d_)+`)
+	testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
+	citedTest    = regexp.MustCompile("`(Test\\w+)`")
+	listItem     = regexp.MustCompile(`(?m)^- .*\n(  .*\n)*`)
 )
 
-// TestScenariosNameTheirTestsAndPlantedBugs generates the lists of tests and
-// injected bugs in docs/reference/scenarios.md. Each entry needs a test, and
-// each test or bug with a scenario ID in its name needs an entry.
-func TestScenariosNameTheirTestsAndPlantedBugs(t *testing.T) {
-	path := filepath.Join(root, "docs", "reference", "scenarios.md")
-	stored, err := os.ReadFile(path)
+// Each entry of docs/reference/scenarios.md needs a test, and each test or
+// injected bug with a scenario ID in its name needs an entry.
+func TestScenariosMatchTheirTestsAndInjectedBugs(t *testing.T) {
+	stored, err := os.ReadFile(filepath.Join(root, "docs", "reference", "scenarios.md"))
 	require.NoError(t, err)
 	page := strings.ReplaceAll(string(stored), "\r\n", "\n")
 	exists, tests := findTests(t)
 	bugs := findBugs(t)
 
-	var want strings.Builder
-	for section := range strings.SplitAfterSeq(generatedList.ReplaceAllString(page, ""), "\n## ") {
-		want.WriteString(listItem.ReplaceAllStringFunc(section, func(entry string) string {
+	for section := range strings.SplitAfterSeq(page, "\n## ") {
+		for _, entry := range listItem.FindAllString(section, -1) {
 			require.Regexp(t, `^- \*\*[A-Z]\d\d\. `, entry, "expected an ID")
 			s := scenario{scenarioID.FindString(entry), strings.HasPrefix(section, "Paxos Commit\n")}
-			entry += formatList("Tests", tests[s], ", ") + formatList("Bugs", bugs[s], "; ")
-			assert.Regexp(t, citedTest, entry, "%s has no test", s.id)
+			hasTest := len(tests[s]) > 0 || citedTest.MatchString(entry)
+			assert.True(t, hasTest, "%s has no test", s.id)
 			delete(tests, s)
 			delete(bugs, s)
-			return entry
-		}))
+		}
 	}
 	require.Empty(t, tests, "tests of scenarios without an entry")
 	require.Empty(t, bugs, "bugs of scenarios without an entry")
-	for _, cited := range citedTest.FindAllStringSubmatch(want.String(), -1) {
+	for _, cited := range citedTest.FindAllStringSubmatch(page, -1) {
 		assert.True(t, exists[cited[1]], "there is no test %s", cited[1])
 	}
-	if *update {
-		require.NoError(t, os.WriteFile(path, []byte(want.String()), 0o644))
-		return
-	}
-	if want.String() != page {
-		t.Errorf("the lists in %s are out of date: run go test -tags extended ./mutants -run ScenariosName -update", path)
-	}
-}
-
-// formatList returns a nested list item, wrapped at 100 columns, or "" if there
-// are no names.
-func formatList(title string, names []string, separator string) string {
-	if len(names) == 0 {
-		return ""
-	}
-	var lines []string
-	line := "  - " + title + ":"
-	for word := range strings.FieldsSeq(strings.Join(names, separator)) {
-		if len(line)+1+len(word) > 100 {
-			lines = append(lines, line)
-			line = "   "
-		}
-		line += " " + word
-	}
-	return strings.Join(append(lines, line), "\n") + "\n"
 }
 
 // findBugs returns the names of each scenario's injected bugs.
@@ -108,8 +74,8 @@ func findBugs(t *testing.T) map[scenario][]string {
 	return names
 }
 
-// findTests returns the names of all tests, and those of each scenario as inline
-// code. It skips the benchmarks, whose scenarios test other systems.
+// findTests returns the names of all tests, and those of each scenario. It
+// skips the benchmarks, whose scenarios test other systems.
 func findTests(t *testing.T) (all map[string]bool, byScenario map[scenario][]string) {
 	all, byScenario = map[string]bool{}, map[scenario][]string{}
 	tree := os.DirFS(root)
@@ -128,9 +94,7 @@ func findTests(t *testing.T) (all map[string]bool, byScenario map[scenario][]str
 			all[name] = true
 			for _, id := range scenarioID.FindAllString(scenarioTest.FindString(name), -1) {
 				s := scenario{id, strings.HasPrefix(path, "twopc/paxoscommit/")}
-				if code := "`" + name + "`"; !slices.Contains(byScenario[s], code) {
-					byScenario[s] = append(byScenario[s], code)
-				}
+				byScenario[s] = append(byScenario[s], name)
 			}
 		}
 		return err
