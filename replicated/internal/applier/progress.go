@@ -26,6 +26,12 @@ type Progress struct {
 	// moved is closed when a wait may be over. It is nil unless a goroutine waits.
 	moved   chan struct{}
 	refusal error
+	// changed is like moved, for AwaitAbove. Its waiters end no transaction.
+	changed chan struct{}
+	// queued counts the calls of LookIndexed that wait for the end of a transaction.
+	// served is closed when the last of them returns. It is nil if there is none.
+	queued int
+	served chan struct{}
 }
 
 // Reached returns the index.
@@ -35,12 +41,19 @@ func (p *Progress) Reached() uint64 {
 	return p.applied
 }
 
-// Move sets the index.
+// Move sets the index. It then lets the reads run that have waited for the end of
+// the transaction, before the caller begins the next one.
 func (p *Progress) Move(applied uint64) {
 	p.mu.Lock()
-	defer p.mu.Unlock()
 	p.applied = applied
 	p.wakeWaiters()
+	p.wakeWatchers()
+	served := p.served
+	p.mu.Unlock()
+
+	if served != nil {
+		p.yield(served)
+	}
 }
 
 // Show records that the node shows the members as of this index, or later ones.
@@ -55,12 +68,13 @@ func (p *Progress) Show(index uint64) {
 	p.shown = index
 }
 
-// Refuse makes Await fail, also where it is already waiting.
+// Refuse makes Await and AwaitAbove fail, also where they are already waiting.
 func (p *Progress) Refuse(why error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.refusal = why
 	p.wakeWaiters()
+	p.wakeWatchers()
 }
 
 // wakeWaiters makes Await check again. mu is held.
