@@ -15,14 +15,14 @@ func newNode() *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
 		Short: "Operate the nodes of a replicated state machine",
-		Long: `These commands operate clusters built on package replicated. The commands restore, inspect, repair,
-recover and forget work on the data directory of a stopped node. The others connect to running nodes
-at their peer addresses. See docs/operate for the procedures. On a kv/cluster, they
+		Long: `These commands operate clusters built on package replicated. The commands restore, inspect, log,
+repair, recover and forget work on the data directory of a stopped node. The others connect to running
+nodes at their peer addresses. See docs/operate for the procedures. On a kv/cluster, they
 operate the whole store: see docs/operate/cluster.md.`,
 	}
 	command.AddCommand(newNodeStatus(), newNodeBackup(), newNodeRestore(), newNodeInspect(), newNodeRecover(), newNodeRepair(), newNodeForget())
 	command.AddCommand(newNodeMembers(), newNodeAdd(), newNodeRemove(), newNodePromote(), newNodeTransfer(), newNodeVerify())
-	command.AddCommand(newNodeSplit(), newNodeMerge(), newNodeMove())
+	command.AddCommand(newNodeSplit(), newNodeMerge(), newNodeMove(), newNodeLog())
 	return command
 }
 
