@@ -79,10 +79,11 @@ func newClient(config ClientConfig, connections finder.Config) *Client {
 	connections.Dial = func(ctx context.Context, address string) (net.Conn, error) {
 		return config.dial(ctx, address, clientKind)
 	}
+	rt := sched.Of(config.Network)
 	c := &Client{
-		rt:     sched.Of(config.Network),
+		rt:     rt,
 		config: config,
-		tracer: newTracer(config.Tracer, config.Group, 0),
+		tracer: newClientTracer(rt, config),
 	}
 	c.remote = remote.New(c.rt, c.tracer, connections)
 	return c
@@ -106,6 +107,7 @@ func (c *Client) Do(ctx context.Context, command string) (_ string, err error) {
 
 // Query runs a linearizable query: the result reflects every command
 // acknowledged before the call. The application must implement [Querier].
+// If that panics, the error matches [ErrQueryPanicked].
 func (c *Client) Query(ctx context.Context, question string) (string, error) {
 	return c.remote.Query(ctx, question)
 }

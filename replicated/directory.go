@@ -21,14 +21,15 @@ func (s *Server) checkApplicationName(n *Node) error {
 	}
 	name := Config{}.of(n.app).Application
 	// The host calls this only for a directory that had no name.
-	return s.host.Claim(name, func() error {
+	check := func() error {
 		why := s.whyForeign(n, name)
 		if why == "" {
 			return nil
 		}
 		return fmt.Errorf("replicated: %w: the data directory seems to belong to an application other than %s: "+
 			"%s; correct the directory, or set Config.Application to adopt it", host.ErrSettings, name, why)
-	})
+	}
+	return s.host.Claim(name, func() error { return atStart(n.number, "Recognizes", check) })
 }
 
 // whyForeign returns a sign that the directory is not that of n's application, or "".

@@ -56,7 +56,8 @@ func (n *Node) Leadership(ctx context.Context) iter.Seq2[Leadership, error] {
 // Lead blocks until ctx ends or the node stops, and returns the reason after f
 // has returned. It also returns an error that f returns before its context
 // ends; the node then remains the leader. Later errors are only logged. Call
-// Lead on every node. Concurrent calls on one node share each Term.
+// Lead on every node. Concurrent calls on one node share each Term. A panic in f
+// continues in the caller, and the node remains the leader.
 func (n *Node) Lead(ctx context.Context, f func(ctx context.Context, term *Term) error) error {
 	// With a higher limit, the entries that fence a term would be applied as commands.
 	if limit := n.config.Limits.Outstanding; limit > session.MaxOutstanding {
@@ -69,7 +70,10 @@ func (n *Node) Lead(ctx context.Context, f func(ctx context.Context, term *Term)
 		if err != nil {
 			return err
 		}
-		err = t.term.Run(ctx, deadline.Of(ctx), func(ctx context.Context) error { return f(ctx, t) })
+		err = t.term.Run(ctx, deadline.Of(ctx), func(ctx context.Context) error {
+			defer n.watchLead(ctx)()
+			return f(ctx, t)
+		})
 		if err != nil {
 			return err
 		}
@@ -117,6 +121,7 @@ func (n *Node) connectLeadership() {
 		GroupID:         n.number,
 		ElectionTimeout: c.ElectionTimeout,
 		MaxLag:          c.responseTimeout(),
+		LogBlocked:      func(slow bool) { n.guard.Log(n.blockedAfter(slow)) },
 		RenewView:       func() { n.publishView(*n.views.Current()) },
 	})
 }

@@ -1,6 +1,7 @@
 package replicated
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,11 +17,13 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/applier"
 	"github.com/tenet-go/tenet/replicated/internal/calls"
 	"github.com/tenet-go/tenet/replicated/internal/election"
+	"github.com/tenet-go/tenet/replicated/internal/guard"
 	"github.com/tenet-go/tenet/replicated/internal/handover"
 	"github.com/tenet-go/tenet/replicated/internal/intake"
 	"github.com/tenet-go/tenet/replicated/internal/leadership"
 	"github.com/tenet-go/tenet/replicated/internal/lifecycle"
 	"github.com/tenet-go/tenet/replicated/internal/membership"
+	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/propose"
 	"github.com/tenet-go/tenet/replicated/internal/reads"
@@ -46,6 +49,8 @@ type Node struct {
 	log    replog.Protocol
 	group  *host.Group
 	tracer tracing.Tracer
+	// guard makes the calls of app and of the other code of the user.
+	guard *guard.Guard
 
 	// What the other parts build on: see connectBase.
 	life     *lifecycle.Life
@@ -88,7 +93,8 @@ const (
 	// responseTimeouts is how many election timeouts to wait for another node before
 	// suspecting that the request or response was lost.
 	responseTimeouts = 3
-	// closeTimeout is how long Wait waits for Close, and Close for a disk.
+	// closeTimeout is how long Wait waits for Close, and Close for a disk or
+	// the application.
 	closeTimeout = 10 * time.Second
 )
 
@@ -181,7 +187,8 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 // do not run.
 func (s *Server) recoverNode(ctx context.Context, group uint64, app rsm.StateMachine) (*Node, error) {
 	id, _ := s.host.GroupIdentity(group)
-	replica, err := rsm.NewReplica(app, s.config.Limits)
+	callbacks := s.newGuard(group, app)
+	replica, err := rsm.NewReplica(callbacks.StateMachine(app), s.config.Limits)
 	if err != nil {
 		return nil, err
 	}
@@ -205,7 +212,8 @@ func (s *Server) recoverNode(ctx context.Context, group uint64, app rsm.StateMac
 		number: group,
 		owned:  s.owned,
 		log:    log,
-		tracer: newTracer(s.config.Tracer, group, s.config.ID),
+		tracer: newTracer(s.config.Tracer, callbacks, group, s.config.ID),
+		guard:  callbacks,
 		ids:    proposal.NewIDs(rt.Rand().Uint64()),
 		closed: make(chan struct{}),
 	}
@@ -228,6 +236,8 @@ func (n *Node) connectBase() {
 	n.life = lifecycle.New(n.rt, lifecycle.Config{
 		Stopped: n.group.Stopped(),
 		Cause:   n.stopCause,
+		// After the whole StallTimeout, the host would blame the disk.
+		Grace: cmp.Or(n.config.StallTimeout, message.MaxSilence/2) / 2,
 	})
 	n.requests = calls.New(n.rt, calls.Config{IDs: n.ids, Life: n.life, Group: n.group})
 
@@ -321,6 +331,9 @@ func (n *Node) stopCause() error {
 // ones, and transfers leadership if the node is the leader. If ctx ends first,
 // the node stops immediately and pending commands fail. A second Close waits
 // for the first, or until its own ctx ends.
+//
+// Close waits at most 10 s more for a call of the application that does not return.
+// Its error then names the call.
 func (n *Node) Close(ctx context.Context) error {
 	first := n.life.BeginClose()
 	if !first {
@@ -339,12 +352,8 @@ func (n *Node) Close(ctx context.Context) error {
 	} else {
 		n.group.Close()
 	}
-	// The tasks end by themselves now that the node has stopped, unless one writes a
-	// snapshot to a disk that hangs.
-	select {
-	case <-sched.Case(n.rt, n.life.TasksEnded()):
-	case <-sched.Wait(n.rt, n.rt.After(closeTimeout)):
-		err = errors.Join(err, errors.New("replicated: shutdown timed out, probably because the disk is stalled"))
+	if blocked := n.awaitTasks(); blocked != nil {
+		return errors.Join(err, blocked)
 	}
 	return err
 }

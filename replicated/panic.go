@@ -5,27 +5,53 @@ import (
 	"fmt"
 	"log/slog"
 	"runtime/debug"
+
+	"github.com/tenet-go/tenet/internal/callback"
+	"github.com/tenet-go/tenet/replicated/internal/remote"
 )
 
-// PanicError reports a panic in the application's Apply. The node stops, and
-// Node.Err and Node.Wait return this error. If Config.Logger is nil, the error
-// is logged to slog.Default().
+// ErrQueryPanicked means that the application's Query has panicked. The client does
+// not retry the query. The node continues, logs the stack, and counts the panic in
+// Status.Panics.
+var ErrQueryPanicked = remote.ErrQueryPanicked
+
+// PanicError reports a panic in Apply, or in another callback that changes the
+// application's state. The node stops, and Node.Err and Node.Wait return this
+// error. If Config.Logger is nil, the error is logged to slog.Default(). Start
+// returns it for a panic in Config.Check, Recognizes or Record.
 type PanicError struct {
 	// Group is the application's group ID, and Index is the log index passed to
-	// Apply. For an rsm.Batcher, it is the first index of the batch.
+	// Apply. For an rsm.Batcher, it is the first index of the batch. It is 0 for
+	// a callback that has no log index.
 	Group, Index uint64
 	// Value is the argument of panic, and Stack the stack trace at the panic.
 	Value any
 	Stack string
+	// Callback is the function's name, such as "Restore", or "" for Apply and ApplyBatch.
+	Callback string
+}
+
+func panicError(group uint64, p *callback.Panic) *PanicError {
+	return &PanicError{Group: group, Value: p.Value, Stack: p.Stack, Callback: p.Name}
 }
 
 func (e *PanicError) Error() string {
+	if e.Callback != "" {
+		return fmt.Sprintf("the application's %s panicked: %v\n%s", e.Callback, e.Value, e.Stack)
+	}
 	return fmt.Sprintf("replicated: Apply panicked at log index %d of group %d: %v; the node has stopped, and applies this command again at each start: "+
 		"see \"A panic in Apply\" in docs/build/replicated.md\n%s", e.Index, e.Group, e.Value, e.Stack)
 }
 
+// describedPanic is how a callback other than Apply continues its panic in the applier.
+type describedPanic struct{ *PanicError }
+
 // Panicked reports a panic that was just recovered.
 func (n applierOwner) Panicked(index uint64, value any) error {
+	if e, described := value.(describedPanic); described {
+		e.Index = index
+		return n.Failed(e.PanicError)
+	}
 	return n.report(&PanicError{Group: n.number, Index: index, Value: value, Stack: string(debug.Stack())})
 }
 

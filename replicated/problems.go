@@ -30,6 +30,7 @@ func (s Status) Problems() []string {
 	if s.Slow {
 		add("the application is slow: it is %d entries and %.0f s behind the log", s.Committed-min(s.Applied, s.Committed), s.ApplyLag.Seconds())
 	}
+	problems = append(problems, s.Blocked...)
 	if s.Changing && !s.Joining {
 		add("a membership change is in progress")
 	}

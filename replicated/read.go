@@ -11,7 +11,7 @@ import (
 // command is applied while f runs, unless the application is an
 // [rsm.ConcurrentReader], but other reads may run concurrently. f must not
 // modify the application, and must not call Do or Read on this node, which
-// would deadlock.
+// would deadlock. A panic in f continues in the caller, and the node is unharmed.
 //
 // Read confirms the current leader, which takes one round trip and no disk
 // write. With Config.Leases, the leader skips the round trip. If ctx ends or
@@ -27,7 +27,7 @@ func (n *Node) Read(ctx context.Context, f func()) (err error) {
 	if err := n.applier.Await(ctx, index); err != nil {
 		return err
 	}
-	return n.read(f)
+	return n.readFor(f)
 }
 
 func (n *Node) connectReads() {

@@ -2,8 +2,10 @@ package replicated
 
 import (
 	"context"
+	"errors"
 	"time"
 
+	"github.com/tenet-go/tenet/replicated/internal/guard"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/renumber"
 	"github.com/tenet-go/tenet/rsm"
@@ -25,8 +27,27 @@ type Renumberer interface {
 	Renumber(origin string, now time.Time)
 }
 
+// guardedRenumberer keeps a panic in Renumber from being blamed on Apply.
+type guardedRenumberer struct {
+	guard *guard.Guard
+	app   Renumberer
+}
+
+func (r guardedRenumberer) Renumber(origin string, now time.Time) {
+	err := r.guard.Change(guard.Renumber, func() error {
+		r.app.Renumber(origin, now)
+		return nil
+	})
+	if e, panicked := errors.AsType[*PanicError](err); panicked {
+		panic(describedPanic{e}) // the applier stops the node
+	}
+}
+
 func (n *Node) newRenumberGate() *renumber.Gate {
-	app, _ := n.app.(Renumberer)
+	var app Renumberer
+	if r, ok := n.app.(Renumberer); ok {
+		app = guardedRenumberer{n.guard, r}
+	}
 	return renumber.New(n.rt, renumber.Config{
 		App:      app,
 		Identity: n.identity(),

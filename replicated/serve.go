@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/internal/longpoll"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/guard"
 	"github.com/tenet-go/tenet/replicated/internal/heartbeat"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/serve"
@@ -20,6 +21,7 @@ import (
 type Querier interface {
 	// Query returns the result of a read-only query. Calls may run concurrently
 	// with each other, but not with Apply unless the application is an rsm.ConcurrentReader.
+	// After a panic, the client gets [ErrQueryPanicked], and the node continues.
 	Query(question string) string
 }
 
@@ -73,8 +75,14 @@ func (n *Node) querier() func(string) (string, error) {
 		return nil
 	}
 	return func(text string) (result string, err error) {
-		err = n.read(func() { result = app.Query(text) })
-		return result, err
+		var panicked error
+		err = n.read(func() {
+			panicked = n.guard.Try(guard.Query, func() error {
+				result = app.Query(text)
+				return nil
+			})
+		})
+		return result, cmp.Or(err, panicked)
 	}
 }
 

@@ -44,7 +44,7 @@ func (c *Config) checkFirstStart(id host.Identity) error {
 		c.Logger.Warn("Limits.Outstanding is above 2^47, so remote clients and Lead will be refused", "outstanding", c.Limits.Outstanding)
 	}
 	if c.Check != nil {
-		return c.Check(id)
+		return atStart(0, "Config.Check", func() error { return c.Check(id) })
 	}
 	return nil
 }

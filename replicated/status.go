@@ -46,6 +46,13 @@ type Status struct {
 	// timeouts.
 	ApplyLag time.Duration `json:"apply_lag_nanoseconds,omitempty"`
 	Slow     bool          `json:"slow,omitempty"`
+	// Blocked describes the calls of the application that have not returned for a
+	// minute, or for an election timeout while the node is Slow or Paused. The result
+	// of Status.Problems includes them.
+	Blocked []string `json:"blocked,omitempty"`
+	// Panics counts the panics that the node has survived since it started, in
+	// callbacks that change no state, such as Query. The log has their stacks.
+	Panics uint64 `json:"panics,omitempty"`
 	// Overloaded counts the commands that this node has rejected with
 	// ErrOverloaded since it started.
 	Overloaded uint64 `json:"overloaded,omitempty"`
@@ -175,6 +182,8 @@ func (n *Node) Status() (Status, error) {
 	s.ID, s.Cluster, s.Priority, s.Applied = n.config.ID, n.config.Cluster, n.config.Priority, applied
 	s.Committed = max(s.Committed, applied) // a database can be ahead of the log after a restart
 	s.ApplyLag, s.Slow = n.watchdog.Lag()
+	s.Blocked = n.guard.Blocked(n.blockedAfter(s.Slow || s.Paused))
+	s.Panics = n.guard.Panics()
 	s.Overloaded = n.intake.Gate.Rejected() + n.session.Gate.Rejected()
 	v := n.views.Current()
 	s.Changing = v.Changing

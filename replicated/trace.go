@@ -4,13 +4,17 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/warnings"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/guard"
 	"github.com/tenet-go/tenet/replicated/internal/tracing"
 )
 
 // Tracer records the path of a command as the spans of a distributed trace. The
 // module replicated/otel has one for OpenTelemetry. Its methods are called
-// concurrently, and must not block.
+// concurrently, and must not block. A panic in them is logged, and the command
+// continues without that span.
 type Tracer interface {
 	// Start begins a span whose parent is the span of ctx, if there is one. It
 	// returns a context with the new span, and the function that ends the span.
@@ -62,22 +66,55 @@ var steps = [...]Step{
 
 // tracerBackend is the Tracer of one node or client, as a tracing.Backend.
 type tracerBackend struct {
-	Tracer
-	group uint64
-	node  machine.NodeID
+	tracer Tracer
+	guard  *guard.Guard
+	group  uint64
+	node   machine.NodeID
 }
 
 // newTracer returns a tracing.Tracer that is enabled unless t is nil.
-func newTracer(t Tracer, group uint64, node machine.NodeID) tracing.Tracer {
+func newTracer(t Tracer, g *guard.Guard, group uint64, node machine.NodeID) tracing.Tracer {
 	if t == nil {
 		return tracing.Tracer{}
 	}
-	return tracing.New(tracerBackend{Tracer: t, group: group, node: node})
+	return tracing.New(tracerBackend{tracer: t, guard: g, group: group, node: node})
+}
+
+// newClientTracer is newTracer for a client, which has no logger of its own.
+func newClientTracer(rt *sched.Scheduler, c ClientConfig) tracing.Tracer {
+	if c.Tracer == nil {
+		return tracing.Tracer{}
+	}
+	return newTracer(c.Tracer, guard.New(rt, guard.Config{Logger: warnings.Logger(nil)}), c.Group, 0)
+}
+
+// try calls a method of the Tracer. Each caller has a result ready for a panic.
+func (b tracerBackend) try(f func()) {
+	_ = b.guard.Try(guard.Tracer, func() error { // the guard has logged it
+		f()
+		return nil
+	})
 }
 
 func (b tracerBackend) Start(ctx context.Context, s tracing.Span) (context.Context, func(error)) {
 	span := Span{Step: steps[s.Step], Group: b.group, Node: b.node, Leader: s.Leader, Index: s.Index}
-	return b.Tracer.Start(ctx, span)
+	var end func(error)
+	b.try(func() { ctx, end = b.tracer.Start(ctx, span) })
+	return ctx, func(err error) {
+		if end != nil {
+			b.try(func() { end(err) })
+		}
+	}
+}
+
+func (b tracerBackend) Inject(ctx context.Context) (encoded string) {
+	b.try(func() { encoded = b.tracer.Inject(ctx) })
+	return encoded
+}
+
+func (b tracerBackend) Extract(ctx context.Context, encoded string) context.Context {
+	b.try(func() { ctx = b.tracer.Extract(ctx, encoded) })
+	return ctx
 }
 
 // traceBatch runs a call of DoBatch in one span, which ends with the first error.

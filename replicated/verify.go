@@ -10,7 +10,6 @@ import (
 
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/verify"
-	"github.com/tenet-go/tenet/rsm"
 )
 
 // Verification is the result of [Node.Verify].
@@ -65,12 +64,11 @@ func (n *Node) Verify(ctx context.Context) (v Verification, err error) {
 }
 
 func (n *Node) newVerifier() *verify.Verifier {
-	app, _ := n.app.(rsm.Digester)
 	return verify.New(n.rt, verify.Config{
 		GroupID:    n.number,
 		Logger:     n.config.Logger,
 		Replicas:   n.comparison,
-		App:        app,
+		App:        n.guard.Digester(n.app),
 		CatchUp:    n.catchUp,
 		Propose:    n.proposeOnce,
 		Background: n.life.Tasks(),

@@ -96,6 +96,8 @@ func logFigures() []Figure {
 		one("tenet.application.version", "", "Version of this node's application.", func(s *replicated.Status) float64 { return float64(s.Version) }),
 		one("tenet.application.required.version", "", "Version of the application that the log requires of all members.",
 			func(s *replicated.Status) float64 { return float64(s.RequiredVersion) }),
+		count("tenet.application.panics", "", "Panics that the node has survived in callbacks that change no state, such as Query.",
+			func(s *replicated.Status) uint64 { return s.Panics }),
 		count("tenet.commands.overloaded", "", "Commands that this node has rejected because the cluster was overloaded.",
 			func(s *replicated.Status) uint64 { return s.Overloaded }),
 	}

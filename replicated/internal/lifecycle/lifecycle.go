@@ -25,6 +25,8 @@ type Config struct {
 	Stopped <-chan struct{}
 	// Cause returns why. It is called only after that.
 	Cause func() error
+	// Grace is how long Attend waits after that.
+	Grace time.Duration
 }
 
 // Life is the state of one node. It is safe for concurrent use.
@@ -103,6 +105,30 @@ func (l *Life) EndCall() { l.calls.Done(l.rt) }
 // waits for after that. Go is for startup and for other tasks. Elsewhere Close may
 // be past its wait, so use BeginTask.
 func (l *Life) Go(f func()) { l.tasks.Go(l.rt, f) }
+
+// Attend runs f as a task, and waits until it returns, or until the node has been
+// stopped for Config.Grace. The caller is a task.
+//
+// It is for the handler of a connection, in which the application may block. The host
+// keeps its data directory locked until all handlers have returned.
+func (l *Life) Attend(f func()) {
+	returned := make(chan struct{})
+	l.Go(func() {
+		defer close(returned)
+		f()
+	})
+	select {
+	case <-sched.Case(l.rt, returned):
+		return
+	case <-sched.Wait(l.rt, l.config.Stopped):
+	}
+	grace := l.rt.NewTimer(l.config.Grace)
+	defer grace.Stop()
+	select {
+	case <-sched.Case(l.rt, returned):
+	case <-sched.Wait(l.rt, grace.C):
+	}
+}
 
 // Tasks returns the counter of the tasks, for a part that needs nothing else of a
 // Life. The rules of Go apply.

@@ -20,6 +20,9 @@ import (
 
 var notApplied = rsm.Outcome{Kind: rsm.NotApplied}
 
+// ErrQueryPanicked is replicated.ErrQueryPanicked.
+var ErrQueryPanicked = errors.New("replicated: the query has failed")
+
 // Client is safe for concurrent use.
 type Client struct {
 	// Finder has the client's connections. Closing it closes the client.
@@ -55,6 +58,9 @@ func (c *Client) Query(ctx context.Context, text string) (string, error) {
 			return "", err
 		case o.Kind == rsm.Applied:
 			return o.Result, nil
+		case o.Kind == rsm.Malformed && o.Result != "":
+			// Every other node would panic too.
+			return "", fmt.Errorf("%w: %s; the node's log has the stack", ErrQueryPanicked, o.Result)
 		case o.Kind == rsm.Malformed:
 			return "", errors.New("replicated: the application does not support queries: " +
 				"it does not implement Querier; connect to a kv/cluster with cluster.Dial")

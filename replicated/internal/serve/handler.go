@@ -2,10 +2,12 @@ package serve
 
 import (
 	"context"
+	"errors"
 	"net"
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/callback"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated/internal/membership"
 	"github.com/tenet-go/tenet/replicated/internal/message"
@@ -218,6 +220,10 @@ func (h *Handler) query(connected, limited context.Context, c *Conn, m message.Q
 
 func (h *Handler) runQuery(text string) rsm.Outcome {
 	result, err := h.config.Query(text)
+	if p, panicked := errors.AsType[*callback.Panic](err); panicked {
+		// This is the one failure that the clients of all releases do not retry.
+		return rsm.Outcome{Kind: rsm.Malformed, Result: p.Error()}
+	}
 	if err != nil {
 		return notApplied
 	}

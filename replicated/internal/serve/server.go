@@ -101,7 +101,7 @@ func (s *Server) Serve(conn net.Conn) {
 
 	c := s.newConn(conn)
 	connected, disconnect := context.WithCancel(context.Background())
-	defer c.goroutines.Wait(s.rt)
+	defer life.Attend(func() { c.goroutines.Wait(s.rt) })
 	defer disconnect() // before the wait, because it ends those goroutines
 	c.goroutines.Go(s.rt, func() { s.config.Heartbeats(connected, c.frames, &c.paused) })
 	stop := s.rt.OnDone(life.Running(), c.frames.Close)

@@ -58,12 +58,14 @@ func Serve(
 		}
 	})
 
-	frames := frame.New(conn)
-	var last end
-	if err := respond(ctx, writer{rt: rt, conn: conn, frames: frames}); err != nil {
-		last = end(err.Error())
-	}
-	_, _ = frames.Write(context.Background(), last) // the receiver sees that it is missing
+	life.Attend(func() {
+		frames := frame.New(conn)
+		var last end
+		if err := respond(ctx, writer{rt: rt, conn: conn, frames: frames}); err != nil {
+			last = end(err.Error())
+		}
+		_, _ = frames.Write(context.Background(), last) // the receiver sees that it is missing
+	})
 }
 
 // Receive passes the response on conn to read, and closes conn. It fails if the node

@@ -51,6 +51,8 @@ type Config struct {
 	ElectionTimeout time.Duration
 	// MaxLag is the lag from which the application counts as slow.
 	MaxLag time.Duration
+	// LogBlocked logs the calls of the application that do not return.
+	LogBlocked func(slow bool)
 	// RenewView publishes the current view again, so that waiting goroutines see
 	// that time has passed. It is called in the group's goroutine.
 	RenewView func()
@@ -147,7 +149,7 @@ func (w *Watchdog) checkProgress(committed uint64) {
 	if !v.Leads() || len(v.Members) <= 1 {
 		return
 	}
-	w.config.Logger.Warn("the application is stuck on one command or a restore, so leadership is transferred",
+	w.config.Logger.Warn("no command is being applied, so leadership is transferred",
 		"applied", applied, "committed", committed)
 	w.config.Life.Go(func() {
 		ctx, cancel := w.rt.WithTimeout(context.Background(), StuckTimeouts*w.config.ElectionTimeout)
@@ -161,6 +163,7 @@ func (w *Watchdog) checkProgress(committed uint64) {
 // not applications. Then it transfers leadership.
 func (w *Watchdog) checkLag(committed uint64) {
 	lag, slow := w.Lag()
+	w.config.LogBlocked(slow)
 	// The two thresholds differ, so that a lag around one of them is logged once.
 	switch {
 	case slow && !w.reportedSlow:

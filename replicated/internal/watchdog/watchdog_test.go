@@ -67,7 +67,7 @@ func TestFirstAction(t *testing.T) {
 			begun := time.Now()
 			New(nil, Config{
 				Life: n.Life, Views: n.Views, Group: n, Applier: n, Handover: n, Logger: fake.Logger,
-				ElectionTimeout: time.Second, MaxLag: 3 * time.Second, RenewView: func() {},
+				ElectionTimeout: time.Second, MaxLag: 3 * time.Second, LogBlocked: func(bool) {}, RenewView: func() {},
 			}).Run()
 			require.Equal(t, test.action, n.action, name)
 			require.Equal(t, test.after, time.Since(begun), name)
