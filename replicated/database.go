@@ -17,7 +17,7 @@ func (n *Node) newDatabase(app rsm.Persistent) *database.Database {
 	return database.New(n.rt, database.Config{
 		GroupID:      n.number,
 		Logger:       n.config.Logger,
-		App:          app,
+		App:          n.guard.Persistent(app),
 		Limits:       n.config.Limits,
 		Applier:      n.applier,
 		Directory:    n.host,
