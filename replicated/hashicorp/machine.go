@@ -16,6 +16,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/tenet-go/tenet/internal/callback"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -282,23 +283,35 @@ func (r *Raft) Snapshot() raft.SnapshotFuture {
 		if r.AppliedIndex() == 0 {
 			return raft.ErrNothingNewToSnapshot
 		}
-		s, err := r.machine.snapshot()
-		if err != nil {
-			return err
-		}
-		defer s.view.Release()
-		_, addresses := raft.NewInmemTransport("") // Create needs one to encode addresses
-		out, err := f.store.Create(raft.SnapshotVersionMax, s.applied(), s.Term, r.configuration(), s.applied(), addresses)
-		if err != nil {
-			return err
-		}
-		if _, err := s.persist(out, out.ID()); err != nil {
-			return errors.Join(err, out.Cancel())
-		}
-		f.id = out.ID()
-		return out.Close()
+		// A panic in this goroutine would end the process.
+		err := callback.Run("FSM.Snapshot, Release or SnapshotStore", func() error { return r.storeSnapshot(f) })
+		r.panics.Note(r.config.Node.Logger, time.Now(), err)
+		return err
 	})
 	return f
+}
+
+func (r *Raft) storeSnapshot(f *snapshotFuture) error {
+	s, err := r.machine.snapshot()
+	if err != nil {
+		return err
+	}
+	defer s.view.Release()
+	_, addresses := raft.NewInmemTransport("") // Create needs one to encode addresses
+	out, err := f.store.Create(raft.SnapshotVersionMax, s.applied(), s.Term, r.configuration(), s.applied(), addresses)
+	if err != nil {
+		return err
+	}
+	// The sink must be canceled after a panic too.
+	err = callback.Run("FSMSnapshot.Persist", func() error {
+		_, err := s.persist(out, out.ID())
+		return err
+	})
+	if err != nil {
+		return errors.Join(err, out.Cancel())
+	}
+	f.id = out.ID()
+	return out.Close()
 }
 
 type snapshotFuture struct {

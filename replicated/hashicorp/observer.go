@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/tenet-go/tenet/internal/callback"
 )
 
 // Observer replaces raft.Observer, whose channel only hashicorp/raft can reach.
@@ -19,6 +21,7 @@ type Observer struct {
 // NewObserver is like raft.NewObserver. The channel receives the observations that
 // filter accepts, or all if filter is nil. If the channel is full, they are dropped,
 // unless blocking is set. A blocked observer keeps the server from becoming the leader.
+// If filter panics, that is logged, and the observation is dropped.
 //
 // Observation.Raft is nil. Observation.Data is a raft.RaftState or
 // raft.LeaderObservation, and on the leader also a raft.PeerObservation,
@@ -102,7 +105,14 @@ func (r *Raft) observe() {
 	}
 	for _, data := range r.changes(a) {
 		for _, o := range a.observers {
-			o.send(data, r.running.Done())
+			// The filter may panic, and so does a channel that its owner has closed.
+			err := callback.Run("observer", func() error {
+				o.send(data, r.running.Done())
+				return nil
+			})
+			if r.panics.Note(r.config.Node.Logger, time.Now(), err) {
+				o.dropped.Add(1)
+			}
 		}
 	}
 }

@@ -23,6 +23,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/tenet-go/tenet/internal/callback"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -108,6 +109,8 @@ type Raft struct {
 	audience chan *audience // holds it while it is not in use
 	changing sync.Map       // a chan struct{} for each server ID; see exclusively
 	leaving  atomic.Bool    // the server has removed itself
+	// panics are those in the server's own goroutines. The node has those in its calls.
+	panics callback.Panics
 	// running ends at Shutdown, or when the last node stops. stopped is
 	// closed when the goroutines have ended after that.
 	running    context.Context
