@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/callback"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated/internal/guard"
 	"github.com/tenet-go/tenet/rsm"
@@ -31,6 +32,14 @@ func atStart(group uint64, name string, f func() error) error {
 		return panicError(group, p)
 	}
 	return err
+}
+
+// checkVersionMethod makes the first call of ApplicationVersion, whose result is constant.
+func checkVersionMethod(group uint64, app rsm.StateMachine) error {
+	return atStart(group, "ApplicationVersion", func() error {
+		private.VersionOf(app)
+		return nil
+	})
 }
 
 // readFor is read for a local caller. A panic in f continues in that caller.

@@ -22,6 +22,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // trap makes one callback panic or block.
@@ -47,6 +48,7 @@ func (p *trap) pass(callback string) {
 type trapped struct{ *trap }
 
 func (a trapped) Apply(uint64, string) string { a.pass("Apply"); return "done" }
+func (a trapped) ApplicationVersion() uint64  { a.pass("ApplicationVersion"); return 0 }
 func (a trapped) Renumber(string, time.Time)  { a.pass("Renumber") }
 func (a trapped) Snapshot() io.WriterTo       { a.pass("Snapshot"); return trappedView(a) }
 func (a trapped) Digest() io.WriterTo         { a.pass("Digest"); return trappedView(a) }
@@ -85,8 +87,8 @@ func (v trappedView) WriteTo(w io.Writer) (int64, error) {
 // trappedName is trapped with a name.
 type trappedName struct{ trapped }
 
-func (trappedName) ApplicationName() string  { return "trapped" }
-func (a trappedName) Recognizes(string) bool { a.pass("Recognizes"); return true }
+func (a trappedName) ApplicationName() string { a.pass("ApplicationName"); return "trapped" }
+func (a trappedName) Recognizes(string) bool  { a.pass("Recognizes"); return true }
 
 // trappedDatabase is trapped as an rsm.Persistent, for a node that starts once.
 type trappedDatabase struct{ trapped }
@@ -176,6 +178,7 @@ func withTrap(t *testing.T, blocks bool, test func(*testing.T, *trappedNode)) {
 			Folder: n.disk.Folder(), Network: network.Host("node"),
 			Logger: n.log.logger(),
 			Tracer: trappedTracer{n.trap},
+			Log:    func(c replicated.LogConfig) (replog.Protocol, error) { n.pass("Log"); return replicated.Raft(c) },
 			Check:  func(host.Identity) error { n.pass("Check"); return nil },
 		}
 		test(t, n)
@@ -277,6 +280,7 @@ func (n *trappedNode) leaveUnnamed() {
 	n.run()
 	require.NoError(n.t, n.close())
 	require.NoError(n.t, replicated.ForgetSetting(n.config, "application"))
+	n.node = nil
 	n.app = trappedName{trapped{n.trap}}
 }
 

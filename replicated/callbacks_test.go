@@ -70,6 +70,14 @@ func callbackCases() map[string]callbackCase {
 		"Recognizes": {trap: "Recognizes", prepare: (*n).leaveUnnamed, trigger: (*n).start, panics: failsTheStart, blocks: holdsUpTheCaller},
 		"Check":      {trap: "Check", blamed: "Config.Check", prepare: (*n).stayEmpty, trigger: (*n).start, panics: failsTheStart, blocks: holdsUpTheCaller},
 
+		"ApplicationVersion": {
+			trap: "ApplicationVersion", prepare: (*n).stayEmpty, trigger: (*n).start, panics: failsTheStart, blocks: holdsUpTheCaller,
+		},
+		"ApplicationName": {
+			trap: "ApplicationName", prepare: (*n).leaveUnnamed, trigger: (*n).start, panics: continuesInTheCaller, blocks: holdsUpTheCaller,
+		},
+		"Log": {trap: "Log", prepare: (*n).stayEmpty, trigger: (*n).start, panics: continuesInTheCaller, blocks: holdsUpTheCaller},
+
 		"Query":                {trap: "Query", trigger: (*n).query, panics: failsTheCall},
 		"the codec of a query": {trap: "Decode", blamed: "Query", trigger: (*n).query, panics: failsTheCall},
 		"Snapshot for the log": {trap: "Snapshot", trigger: (*n).compact, panics: failsTheCall},
@@ -128,6 +136,10 @@ func (c callbackCase) testPanic(t *testing.T, n *trappedNode) {
 		require.NoError(t, n.start(), "the directory is unlocked")
 	case continuesInTheCaller:
 		assert.PanicsWithValue(t, "boom", func() { _ = c.trigger(n) })
+		if n.node == nil {
+			n.arm("")
+			require.NoError(t, n.start(), "the directory is unlocked")
+		}
 		assert.Zero(t, n.status().Panics)
 	case failsTheCall, isOnlyLogged:
 		const repeats = 3

@@ -186,6 +186,9 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 // recoverNode reads a group's log, and returns a node whose parts are connected, but
 // do not run.
 func (s *Server) recoverNode(ctx context.Context, group uint64, app rsm.StateMachine) (*Node, error) {
+	if err := checkVersionMethod(group, app); err != nil {
+		return nil, err
+	}
 	id, _ := s.host.GroupIdentity(group)
 	callbacks := s.newGuard(group, app)
 	replica, err := rsm.NewReplica(callbacks.StateMachine(app), s.config.Limits)

@@ -18,7 +18,7 @@ var ErrQueryPanicked = remote.ErrQueryPanicked
 // PanicError reports a panic in Apply, or in another callback that changes the
 // application's state. The node stops, and Node.Err and Node.Wait return this
 // error. If Config.Logger is nil, the error is logged to slog.Default(). Start
-// returns it for a panic in Config.Check, Recognizes or Record.
+// returns it for a panic in a callback of the start, such as Config.Check.
 type PanicError struct {
 	// Group is the application's group ID, and Index is the log index passed to
 	// Apply. For an rsm.Batcher, it is the first index of the batch. It is 0 for

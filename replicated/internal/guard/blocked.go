@@ -132,8 +132,8 @@ func (g *Guard) Unfinished() (problems []string) {
 
 func (g *Guard) describe(b blocked) string {
 	state := "is still running"
-	if b.age > 0 {
-		state = fmt.Sprintf("has not returned for %v", b.age.Round(time.Millisecond))
+	if b.age >= time.Millisecond {
+		state = fmt.Sprintf("has not returned for %v", b.age-b.age%time.Millisecond)
 	}
 	switch b.kind {
 	case snapshotWrite:
