@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"iter"
 	"time"
+
+	"github.com/tenet-go/tenet/internal/storedjson"
 )
 
 // Codec converts between values of type T and stored strings.
@@ -20,7 +22,7 @@ type JSON[T any] struct{}
 
 // Encode implements Codec.
 func (JSON[T]) Encode(value T) (string, error) {
-	b, err := json.Marshal(value)
+	b, err := storedjson.Marshal(value)
 	return string(b), err
 }
 
@@ -237,6 +239,9 @@ func (m *Map[T]) write(do, key string, value T, put func(k keeper, text string) 
 // For a Strong key, Update retries after a concurrent write, so change may run
 // several times. For a Causal or Eventual key, change runs once, and the store
 // keeps both the result and any concurrently written value; see [Map.Merging].
+//
+// With the JSON codec, Update drops the stored fields that T lacks. The first time
+// that happens to a type, it logs a warning to slog.Default().
 func (m *Map[T]) Update(ctx context.Context, key string, change func(T) (T, error)) (Entry[T], error) {
 	for {
 		e, old, err := m.get(ctx, key, 0)
@@ -247,10 +252,18 @@ func (m *Map[T]) Update(ctx context.Context, key string, change func(T) (T, erro
 		if err != nil {
 			return Entry[T]{}, m.fail("update", key, err)
 		}
+		m.warnOfDropped(&old)
 		e.Revision, err = m.write("update", key, e.Value, func(k keeper, text string) (uint64, error) { return k.update(ctx, &old, text) })
 		if !errors.Is(err, ErrChanged) {
 			return e, err
 		}
+	}
+}
+
+// warnOfDropped reports the fields of a key that its next write loses.
+func (m *Map[T]) warnOfDropped(old *held) {
+	if _, isJSON := m.codec.(JSON[T]); isJSON {
+		storedjson.WarnOfDropped[T](old.key, old.Values...)
 	}
 }
 

@@ -14,7 +14,9 @@ import (
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/running"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/storedjson"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/paxos/register"
@@ -86,6 +88,8 @@ type Register[T any] struct {
 	app    *application
 	// joining says that the outcome of the last Join is unknown.
 	joining bool
+	// updates has the running function of Update, for which all other calls wait.
+	updates *running.Calls
 }
 
 // Open opens a register on a host, which runs it until the host is closed.
@@ -117,8 +121,9 @@ func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	}
 	r := &Register[T]{
 		host: h, group: g, first: fingerprint(c.Nodes.Encode()), retry: cmp.Or(c.RetryInterval, 200*time.Millisecond),
-		limit: cmp.Or(c.MaxValue, maxValue),
-		calls: admission.New(sched.Of(h), admission.Config{MaxCommands: 1}),
+		limit:   cmp.Or(c.MaxValue, maxValue),
+		calls:   admission.New(sched.Of(h), admission.Config{MaxCommands: 1}),
+		updates: running.InApplication(sched.Of(h)),
 	}
 	r.calls.Track("a register", g.Stopped())
 	r.app = newApplication(h, g, r.retry)
@@ -172,6 +177,9 @@ func (r *Register[T]) Read(ctx context.Context) (value T, err error) {
 //
 // Under contention f may be called several times, and only its last call is
 // guaranteed to see the current value. f must not modify its argument.
+//
+// Like encoding/json, Update drops the stored fields that T lacks. The first time
+// that happens to a type, it logs a warning to slog.Default().
 func (r *Register[T]) Update(ctx context.Context, f func(old T) (T, error)) error {
 	if err := r.begin(ctx); err != nil {
 		return err
@@ -197,12 +205,14 @@ func (r *Register[T]) Update(ctx context.Context, f func(old T) (T, error)) erro
 		case err != nil:
 			return err
 		case answer == machine.Result(register.Written{}):
+			storedjson.WarnOfDropped[T]("a register", held.Value)
 			return nil
 		}
 	}
 }
 
 func (r *Register[T]) change(before string, f func(old T) (T, error)) (string, error) {
+	defer r.updates.End(r.updates.Begin("function in Update"))
 	old, err := decode[T](before)
 	if err != nil {
 		return "", outcome.NotApplied(err)
@@ -211,7 +221,7 @@ func (r *Register[T]) change(before string, f func(old T) (T, error)) (string, e
 	if err != nil {
 		return "", err
 	}
-	encoded, err := json.Marshal(next)
+	encoded, err := storedjson.Marshal(next)
 	if err != nil {
 		return "", outcome.NotApplied(fmt.Errorf("group: encode the value: %w", err))
 	}

@@ -21,7 +21,8 @@ const stallTimeout = 2 * time.Second
 
 // Health reports the node's readiness, problems and metrics. The node is ready
 // while it keeps the register, and quorums of both phases have joined and respond
-// within 500 ms. Health starts no ballot, so it delays no other call.
+// within 500 ms, unless the function of an Update has run for 5 s. Health starts no
+// ballot, so it delays no other call.
 func (r *Register[T]) Health(ctx context.Context) host.Health {
 	var nodes quorum.System // valid only if the node is ready
 	h := r.group.Health(ctx, func(m machine.Machine) error {
@@ -29,6 +30,7 @@ func (r *Register[T]) Health(ctx context.Context) host.Health {
 		nodes = n.Nodes()
 		return unusable(n.Check(register.Read{}))
 	})
+	h.Fail(r.updates.Overdue())
 	if h.Ready && !r.app.survey(ctx, nodes.Members(), healthTimeout, func(reports map[machine.NodeID]report) bool { return canVote(nodes, reports) }) {
 		h.Fail(fmt.Errorf("no quorum: too few of the nodes %v have joined and respond", nodes.Members()))
 	}

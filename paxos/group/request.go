@@ -25,6 +25,9 @@ func (r *Register[T]) begin(ctx context.Context) error {
 	if err != nil {
 		r.app.arbiter.endCall(false)
 		err = fmt.Errorf("group: wait for other requests: %w", outcome.NotApplied(err))
+		if overdue := r.updates.Overdue(); overdue != nil {
+			err = fmt.Errorf("%w: %w", err, overdue)
+		}
 		r.host.Observe(begun, false, err)
 		return err
 	}

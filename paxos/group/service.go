@@ -15,7 +15,7 @@ func (r *Register[T]) Shutdown(ctx context.Context) error {
 		defer r.end(ctx)
 		return r.app.Shutdown(ctx)
 	}
-	return errors.Join(r.app.Shutdown(ctx), ctx.Err())
+	return errors.Join(r.app.Shutdown(ctx), ctx.Err(), r.updates.Overdue())
 }
 
 // unhurried hides the deadline of a context from admission control.
