@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/bft"
@@ -42,6 +43,8 @@ type checkpoints struct {
 	wake   signal
 	chunks signal
 	free   chan struct{} // holds a value while a job is submitted or written
+	// awaited means that the execution of blocks waits for the previous job.
+	awaited atomic.Bool
 
 	// These belong to the goroutine of run.
 	pending     *snapshotFile // the node's newest snapshot, until it is certified
@@ -50,10 +53,11 @@ type checkpoints struct {
 	pace        pace
 
 	// The remaining fields are guarded by Node.mu.
-	job    *job
-	stable format.Certificate   // of the stored snapshot
-	votes  []format.Certificate // the latest of each node
-	offers []format.Certificate // what each peer claims to store, unverified
+	job     *job
+	failure error                // of the application, in the last job
+	stable  format.Certificate   // of the stored snapshot
+	votes   []format.Certificate // the latest of each node
+	offers  []format.Certificate // what each peer claims to store, unverified
 	// best is the highest valid certificate seen. Nothing else says how far the
 	// cluster is (scenario Y19). due is best as of one to two ticks ago.
 	best, bestAtTick, due format.Certificate
@@ -134,6 +138,8 @@ func (c *checkpoints) open(config *Config) (err error) {
 // leaves out a snapshot that the others sign.
 func (c *checkpoints) submit(j *job) {
 	n := c.n
+	c.awaited.Store(true)
+	defer c.awaited.Store(false)
 	select {
 	case sched.Slot(n.rt, c.free) <- struct{}{}:
 	case <-sched.Wait(n.rt, n.ctx.Done()):
@@ -202,6 +208,14 @@ func (c *checkpoints) take(j *job) error {
 	if _, err = f.Write(j.header); err == nil {
 		_, err = j.state.WriteTo(f)
 	}
+	if errors.Is(err, errNoSnapshot) {
+		// The state is intact. Stopping would end all nodes, since all fail alike.
+		f.close()
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		c.failure = err
+		return nil
+	}
 	if err != nil {
 		f.close()
 		return err
@@ -210,6 +224,7 @@ func (c *checkpoints) take(j *job) error {
 	vote := format.Certificate{Snapshot: s, Signatures: []bft.Signature{{Signer: n.id, Bytes: n.keys.SignSnapshot(s)}}}
 	n.mu.Lock()
 	c.pending, c.votes[n.id-1] = f, vote
+	c.failure = nil
 	n.mu.Unlock()
 	n.tellAll(format.Message{Kind: format.Vote, Certificate: vote})
 	return nil

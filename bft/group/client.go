@@ -271,6 +271,9 @@ func (c *Client) deliver(calls []*call, results []format.Result) {
 			k.err = outcome.Unknown(fmt.Errorf("bft: the result has more than %d bytes, and was discarded", MaxResult))
 		case format.NoQuerier:
 			k.err = errors.New("bft: the state machine serves no queries: implement group.Querier")
+			if r == format.QueryPanicked {
+				k.result, k.err = "", errors.New("bft: the application's Query panicked: the nodes have logged the stack")
+			}
 		case format.Done:
 		}
 		close(k.done)

@@ -12,7 +12,6 @@ import (
 	"github.com/tenet-go/tenet/bft/group/internal/format"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/wire"
-	"github.com/tenet-go/tenet/rsm"
 )
 
 const (
@@ -69,7 +68,7 @@ func (b *backlog) reachable() uint64 {
 // replica is the application, and the counters that all nodes keep alike.
 type replica struct {
 	mu    sync.Mutex // held during waits
-	app   rsm.StateMachine
+	app   *stateMachine
 	index uint64 // of the last command
 	// blocks and bytes count from the last snapshot.
 	interval, blocks, bytes int64
@@ -77,6 +76,7 @@ type replica struct {
 
 // execute executes blocks until the node stops.
 func (n *Node) execute() {
+	defer n.decoding.close()
 	for n.ctx.Err() == nil {
 		j, progressed := n.executeNext()
 		if j != nil {
@@ -137,6 +137,7 @@ func (n *Node) executeBatch(s format.Signed) error {
 		if response, err = n.replica.apply(b); err != nil {
 			return err
 		}
+		n.decoding.save(n.replica.index)
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -152,26 +153,17 @@ func (n *Node) executeBatch(s format.Signed) error {
 // the response. The client sends the other operations again.
 func (r *replica) apply(b *format.Batch) (string, error) {
 	results, size := make([]format.Result, 0, len(b.Ops)), 0
-	querier, _ := r.app.(Querier)
-	batcher, _ := r.app.(rsm.Batcher)
 	for _, op := range b.Ops {
 		var result format.Result
 		text := strings.Clone(op.Text) // the application may keep it
-		switch {
-		case op.Query && querier == nil:
-			result.Status = format.NoQuerier
-		case op.Query:
-			result.Text = querier.Query(text)
-		case batcher != nil:
+		if op.Query {
+			result = r.app.Query(text)
+		} else {
 			r.index++
-			calls := []rsm.Call{{Index: r.index, Command: text}}
-			if err := batcher.ApplyBatch(calls); err != nil {
+			var err error
+			if result.Text, err = r.app.Apply(r.index, text); err != nil {
 				return "", err
 			}
-			result.Text = calls[0].Result
-		default:
-			r.index++
-			result.Text = r.app.Apply(r.index, text)
 		}
 		if len(result.Text) > MaxResult {
 			result = format.Result{Status: format.TooLarge}
@@ -220,6 +212,7 @@ func (n *Node) restore(s format.Snapshot, file io.ReaderAt) (err error) {
 	defer n.mu.Unlock()
 	n.sessions, n.backlog.executed = sessions, s.Height
 	n.pool.skip(sessions)
+	n.decoding.restart(index)
 	n.backlog.wake.raise()
 	return nil
 }

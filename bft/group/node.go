@@ -17,6 +17,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/running"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/warnings"
 	"github.com/tenet-go/tenet/machine"
@@ -71,6 +72,8 @@ type Node struct {
 
 	replica     replica
 	checkpoints checkpoints
+	decoding    decoding
+	writes      *running.Calls // to the files of those two
 
 	// mu guards the remaining fields. It is never held during a wait.
 	mu        sync.Mutex
@@ -124,6 +127,7 @@ func Start(app rsm.StateMachine, c Config) (*Node, error) {
 		n.cancel()
 		return nil, errors.Join(err, n.host.Close())
 	}
+	n.decoding.open(n.checkpoints.store.folder)
 	n.started.Store(true)
 	n.running.Go(n.rt, n.execute)
 	n.running.Go(n.rt, n.checkpoints.run)
@@ -165,10 +169,13 @@ func newNode(app rsm.StateMachine, c *Config) (*Node, machine.Protocol, error) {
 		endpoint: e, id: machine.NodeID(id), logger: warnings.Logger(c.Logger), timeout: c.Timeout,
 		done: make(chan struct{}), received: make([]atomic.Int32, nodes), quorum: plain.Quorum(),
 		outbound: make([]outbound, nodes),
-		replica:  replica{app: app, interval: c.Members.checkpointBlocks()},
+		replica:  replica{interval: c.Members.checkpointBlocks()},
 		pool:     pool{entries: map[format.Signed]*pooled{}, used: make([]int, clients)},
 		sessions: make(sessions, clients), callers: map[format.Session]*caller{}, backlog: backlog{wake: newSignal()},
 	}
+	n.replica.app = newStateMachine(n, app)
+	n.decoding = decoding{n: n, peers: make([]format.Decoded, nodes)}
+	n.writes = running.OnDisk(n.rt)
 	n.checkpoints.init(n)
 	n.ctx, n.cancel = context.WithCancel(context.Background())
 	return n, protocol, nil
@@ -184,6 +191,7 @@ func (n *Node) run() {
 			n.readmit()
 			n.forwardOverdue()
 			n.checkpoints.tick()
+			n.decoding.tick()
 		case <-sched.Case(n.rt, n.host.Done()):
 			n.cancel()
 		case <-sched.Wait(n.rt, n.ctx.Done()):
@@ -233,13 +241,22 @@ type Status struct {
 	Truncated  uint64 `json:"truncated"`
 	// Pending is the number of batches that wait for execution.
 	Pending int `json:"pending"`
+	// Skipped counts the commands that replicated.Typed could not decode, and Panics
+	// the panics in queries and snapshots. Both count from the start, including the
+	// replay of the log.
+	Skipped uint64 `json:"skipped"`
+	Panics  uint64 `json:"panics"`
 }
 
 // Status returns the node's progress, or its last if it has stopped.
 func (n *Node) Status() Status {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return Status{n.id, n.view.Load(), n.backlog.executed, n.checkpoints.stable.Height, n.checkpoints.compacted.Height, len(n.pool.entries)}
+	return Status{
+		ID: n.id, View: n.view.Load(), Height: n.backlog.executed,
+		Checkpoint: n.checkpoints.stable.Height, Truncated: n.checkpoints.compacted.Height,
+		Pending: len(n.pool.entries), Skipped: n.decoding.skipped, Panics: n.replica.app.panics.Count(),
+	}
 }
 
 // Proofs returns the first proof that the node has found against each faulty
@@ -263,15 +280,27 @@ func (n *Node) ReadStale(f func()) error {
 	if err := n.group.Err(); err != nil {
 		return err
 	}
+	calls := n.replica.app.calls
+	defer calls.End(calls.Begin("function in ReadStale"))
 	f()
 	return nil
 }
 
 // Shutdown stops the node and unlocks its data directory. Clients are served by
-// the other nodes, so it drains nothing, and ignores ctx. It waits for a call of
-// the state machine or a write of a snapshot that is in progress.
-func (n *Node) Shutdown(context.Context) error {
+// the other nodes, so it drains nothing. It waits for a call of the state machine or
+// a write of a snapshot that is in progress. If ctx has ended and that call has taken
+// 5 s, Shutdown returns an error, and the directory stays locked until the call returns.
+func (n *Node) Shutdown(ctx context.Context) error {
 	n.cancel()
+	err := running.Await(ctx, n.rt, n.release, n.replica.app.calls, n.replica.app.background, n.writes)
+	if errors.Is(err, running.ErrStillStopping) {
+		return fmt.Errorf("bft: %w", err)
+	}
+	return err
+}
+
+// release closes the host once the node's goroutines have ended.
+func (n *Node) release() error {
 	<-sched.Wait(n.rt, n.done)
 	err := n.host.Close()
 	n.checkpoints.unpin(true)
@@ -368,6 +397,8 @@ func (a application) Tell(from machine.NodeID, message []byte) {
 	}
 	if m.Height == probeHeight {
 		a.handleProbe(from, m)
+	} else if m.Kind == format.AskDecoded || m.Kind == format.HasDecoded {
+		a.decoding.receive(from, m)
 	} else if m.Kind != format.Forward {
 		a.checkpoints.receive(from, m)
 	} else if b, err := format.DecodeBatch(format.Signed(m.Data)); err == nil && int(b.Client) < len(a.keys.Clients) {

@@ -18,8 +18,9 @@ import (
 )
 
 // store is the subdirectory for snapshots. The file "certified" has a snapshot,
-// its certificate, and the certificate's length in 2 bytes. Other files are
-// temporary. The host's blobs are no use here: their handles have only 64 bits.
+// its certificate, and the certificate's length in 2 bytes. For "decoded", see
+// decoding. Other files are temporary. The host's blobs are no use here: their
+// handles have only 64 bits.
 type store struct{ folder disk.Folder }
 
 const (

@@ -125,6 +125,11 @@ type Result struct {
 	Text   string
 }
 
+// QueryPanicked is the result of a query that has panicked. It lacks the panic's value,
+// because all nodes must send and store the same bytes. It has no status of its own,
+// because an older client would then discard the results of the whole batch.
+var QueryPanicked = Result{Status: NoQuerier, Text: "panic"}
+
 // AppendTo appends the encoding to b.
 func (r Result) AppendTo(b []byte) []byte {
 	return wire.AppendString(append(b, byte(r.Status)), r.Text)

@@ -85,6 +85,9 @@ const (
 	Fetch               // Height and Offset: a request for a chunk of a snapshot
 	Chunk               // Height, Offset and Data, which is empty if the sender lacks it
 	Forward             // Data: a client's batch that has waited long
+	// A release without the next two drops them.
+	AskDecoded // a request for HasDecoded
+	HasDecoded // Data: the sender's Decoded
 )
 
 // Message is a message between nodes, other than those of the core.
@@ -107,6 +110,6 @@ func (m Message) AppendTo(b []byte) []byte {
 // DecodeMessage is the inverse of Message.AppendTo.
 func DecodeMessage(b []byte) (Message, error) {
 	r := wire.NewReader(b)
-	m := Message{Kind(r.AtMost("kind", uint64(Forward))), ReadCertificate(r), r.Uvarint("height"), r.Uvarint("offset"), r.String("data")}
+	m := Message{Kind(r.AtMost("kind", uint64(HasDecoded))), ReadCertificate(r), r.Uvarint("height"), r.Uvarint("offset"), r.String("data")}
 	return wire.Finish(r, "message", m)
 }
