@@ -16,7 +16,8 @@ import (
 
 // Resource is a participant in transactions, such as a database. A branch is its
 // part of one transaction. The methods are called concurrently, and must return
-// when their context ends. Errors of all but Prepare are retried.
+// when their context ends. Errors of all but Prepare are retried. A panic in Commit or
+// Abort stops the coordinator, and one in another method counts as an error.
 //
 // A resource that can forget a prepared branch without changes, as MySQL does,
 // needs one more method, which may be called before Prepare. It must return

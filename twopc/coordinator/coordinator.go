@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/running"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/replicated"
@@ -61,6 +62,8 @@ type Coordinator struct {
 	admission *admission.Controller
 	observer  observer
 	listener  tap.Listener // nil outside of a simulation
+	guard     *guard
+	functions *running.Calls // of Run
 
 	life     context.Context // its cause is the result of Err
 	stop     context.CancelCauseFunc
@@ -115,6 +118,8 @@ func open(ctx context.Context, config Config, o observer) (*Coordinator, error) 
 	}
 	o.opened(c.store)
 	c.life, c.stop = context.WithCancelCause(context.Background())
+	c.guard = guardResources(c.rt, config, c.stop)
+	c.functions = running.InApplication(c.rt)
 	c.log = &writer{rt: c.rt, store: c.store, wake: make(chan struct{}, 1)}
 	c.admission = admission.New(c.rt, admission.Config{})
 	c.admission.Track("coordinator", c.life.Done())
@@ -250,7 +255,8 @@ func (c *Coordinator) Shutdown(ctx context.Context) error {
 		closing, cancel := c.rt.WithTimeout(context.Background(), closeTimeout)
 		defer cancel()
 		if await(closing, c.rt, c.done) != nil {
-			return fmt.Errorf("coordinator: a disk or resource hangs, so the data directory is locked until Done: %w", err)
+			cause := cmp.Or(c.guard.calls.LongerThan(closeTimeout), errors.New("the log has not closed, as with a stalled disk"))
+			return fmt.Errorf("coordinator: %w, so the data directory is locked until Done: %w", cause, err)
 		}
 	}
 	return c.closeErr
@@ -296,10 +302,14 @@ func (c *Coordinator) bound(ctx context.Context, d time.Duration) (context.Conte
 }
 
 // Close stops the coordinator without waiting for transactions. Prepared branches
-// keep their locks until another node or the next start finishes them.
+// keep their locks until another node or the next start finishes them. If a resource
+// ignores its context for 5 s, Close fails, and the data directory is locked until Done.
 func (c *Coordinator) Close() error {
 	c.stop(ErrClosed)
-	<-sched.Wait(c.rt, c.done)
+	awaitDone := func() error { return await(context.Background(), c.rt, c.done) }
+	if err := running.Await(c.life, c.rt, awaitDone, c.guard.calls); err != nil {
+		return fmt.Errorf("coordinator: %w", err)
+	}
 	if errors.Is(c.closeErr, context.Canceled) || errors.Is(c.closeErr, ErrClosed) {
 		return nil
 	}
@@ -307,7 +317,7 @@ func (c *Coordinator) Close() error {
 }
 
 // Done returns a channel that is closed when the coordinator has stopped, because
-// it was closed or its log has failed.
+// it was closed, its log has failed, or a resource has panicked.
 func (c *Coordinator) Done() <-chan struct{} { return c.done }
 
 // Err returns the reason why the coordinator has stopped, or nil.
@@ -319,12 +329,17 @@ func (c *Coordinator) Node() *replicated.Node { return c.node }
 
 // Health implements monitor.Service. The coordinator is ready if it can log
 // decisions. Resources that are down and transactions that stay in doubt are
-// problems. Requests counts the calls of Run.
+// problems, as are calls that ignore their deadline. Requests counts the calls of Run.
 func (c *Coordinator) Health(ctx context.Context) host.Health {
 	h := c.store.health(ctx)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	h.Problems = append(h.Problems, c.problems...)
+	for _, calls := range []*running.Calls{c.guard.calls, c.functions} {
+		if err := calls.LongerThan(c.config.attemptTimeout() + running.Limit); err != nil {
+			h.Problems = append(h.Problems, err.Error()+", although its context has ended")
+		}
+	}
 	h.Requests = c.requests
 	h.Fail(cmp.Or(c.closed(), c.unavailable()))
 	return h

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 )
 
 // A note is a fact about a transaction that is not its decision.
@@ -42,31 +41,34 @@ func subjectOf(id string) string {
 	return transactionID(parentOf(id), numberOf(id)&(1<<numberBits-1))
 }
 
-// isUnchanged reports whether a branch is known to have no changes, at a
-// resource that may therefore forget it.
-func (b *branch) isUnchanged(ctx context.Context) bool {
-	r, ok := b.Resource.(interface {
-		Unchanged(ctx context.Context, branch string) bool
-	})
-	return ok && r.Unchanged(ctx, b.id)
+// firstChanged returns the index of the first branch that may have changes, or -1.
+func (tx *Tx) firstChanged(ctx context.Context) (int, error) {
+	for i, b := range tx.branches {
+		if isUnchanged, err := b.isUnchanged(ctx, b.id); !isUnchanged {
+			return i, err
+		}
+	}
+	return -1, nil
 }
 
 // appointDeputy makes sure that the transaction has a branch whose presence
 // outlasts a restart of its resource. A deputy becomes the second branch.
 func (tx *Tx) appointDeputy(ctx context.Context) error {
-	if len(tx.branches) == 1 || !tx.branches[0].isUnchanged(ctx) {
+	if len(tx.branches) == 1 {
 		return nil
 	}
+	i, err := tx.firstChanged(ctx)
+	if err != nil || i == 0 {
+		return err
+	}
 	r := record{kind: kindAbort, id: noteDeputy.id(tx.id)}
-	i := slices.IndexFunc(tx.branches[1:], func(b *branch) bool { return !b.isUnchanged(ctx) })
-	if i >= 0 {
-		others := tx.branches[1:]
-		others[0], others[i] = others[i], others[0]
+	if i > 0 {
+		tx.branches[1], tx.branches[i] = tx.branches[i], tx.branches[1]
 		tx.mu.Lock()
 		tx.owner.AppointDeputy()
 		tx.c.observer.owner(tx.id, tx.owner)
 		tx.mu.Unlock()
-		r.resources = []string{others[0].name}
+		r.resources = []string{tx.branches[1].name}
 	}
 	tx.noted = true
 	if err := tx.c.log.write(ctx, r); err != nil {

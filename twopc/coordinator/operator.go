@@ -126,6 +126,7 @@ func Inspect(ctx context.Context, config Config) ([]Transaction, error) {
 	for id := range s.ledger.incarnations {
 		s.ledger.touch(id, kindFence) // in memory, as the next start will
 	}
+	guardResources(store.rt, config, func(error) {}) // a scan stops nothing
 	s.scan(ctx, store.rt, config)
 	list, err := s.list()
 	return list, errors.Join(err, store.Close(ctx))

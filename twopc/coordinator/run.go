@@ -44,7 +44,7 @@ type Tx struct {
 }
 
 type branch struct {
-	Resource
+	*guardedResource
 	id, name string
 	index    int // of the resource
 }
@@ -78,7 +78,7 @@ func (tx *Tx) Branch(resource string) (string, error) {
 	if len(tx.branches) > 0 {
 		first = tx.branches[0].index
 	}
-	b := &branch{Resource: tx.c.config.Resources[resource], id: branchID(tx.id, first, index), name: resource, index: index}
+	b := &branch{guardedResource: tx.c.config.Resources[resource].(*guardedResource), id: branchID(tx.id, first, index), name: resource, index: index}
 	tx.branches = append(tx.branches, b)
 	return b.id, nil
 }
@@ -168,6 +168,7 @@ func withContext(ctx context.Context, err error) error {
 func (tx *Tx) run(ctx context.Context, f func(context.Context, *Tx) error) (err error) {
 	failure := errPanicked
 	defer func() { err = withContext(ctx, tx.complete(ctx, failure)) }()
+	defer tx.c.functions.End(tx.c.functions.Begin("function in Run"))
 	failure = cmp.Or(f(ctx, tx), outcome.ContextErr(ctx))
 	return nil
 }

@@ -31,6 +31,7 @@ import (
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/internal/running"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
@@ -65,8 +66,9 @@ type Node struct {
 	group     *host.Group
 	runner    *host.Runner
 	manager   Manager
-	durable   bool          // manager is a DurableManager
-	patience  time.Duration // for the answer to an Enlist
+	calls     *running.Calls // of the manager
+	durable   bool           // manager is a DurableManager
+	patience  time.Duration  // for the answer to an Enlist
 	// confirm returns nil if no node can decide with other acceptors. It precedes
 	// the first record, whose stamp would make a wrong list permanent.
 	confirm func(context.Context) error
@@ -133,10 +135,13 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 		return nil, fmt.Errorf("paxoscommit: the manager of node %d cannot list its branches: %w", identity.Node, err)
 	}
 	n := &Node{
-		rt: sched.Of(h), id: identity.Node, nodes: protocol.Nodes(), acceptors: protocol.Acceptors(), group: g, manager: c.Manager,
+		rt: sched.Of(h), id: identity.Node, nodes: protocol.Nodes(), acceptors: protocol.Acceptors(), group: g, calls: running.InApplication(sched.Of(h)),
 		enlists: map[machine.NodeID]*gates{}, wake: make(chan struct{}, 1), done: make(chan struct{}),
 		runner: host.NewRunner(g, maxPending), deciding: map[twopc.Txn]*host.Call{}, enlisting: map[branch]chan note{},
 		open: map[twopc.Txn]bool{}, committing: map[twopc.Txn]bool{},
+	}
+	if c.Manager != nil {
+		n.manager = &guarded{inner: c.Manager, rt: n.rt, group: g, calls: n.calls}
 	}
 	n.confirm = func(ctx context.Context) error { return h.Confirm(ctx, c.ID) }
 	n.patience, _ = protocol.Timeout(paxoscommit.Timer{Kind: paxoscommit.WorkTimer})
@@ -157,7 +162,7 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 		return nil, err
 	}
 	if err := n.obey(false); err != nil {
-		return nil, err
+		return nil, running.WithStack(err)
 	}
 	n.rt.Track("entries of transactions in progress", g.Stopped(), func() int { return len(n.deciding) + len(n.enlisting) + len(n.open) })
 	n.run(orphans)

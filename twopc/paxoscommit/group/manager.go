@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/running"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
@@ -17,6 +18,9 @@ import (
 // transaction or call the Node. If Restore, Commit or Abort fails, the host
 // stops, and the call is repeated after the next start. A manager whose locks
 // outlive the process must implement [DurableManager], which has other rules for errors.
+//
+// A panic in Enlist aborts the transaction, is logged to slog.Default(), and is
+// followed by Abort. A panic in any other method stops the host.
 type Manager interface {
 	// Enlist validates the work and acquires its locks. It must change nothing
 	// else, and need not write to disk. Its result is returned to the client. An
@@ -154,7 +158,7 @@ func (n *Node) enlist(t twopc.Txn, work string) (answer string, err error) {
 		return "", failures[0].err
 	}
 	if answer, err = n.manager.Enlist(t, work); err != nil {
-		if n.durable {
+		if n.durable || running.IsPanic(err) { // it may have taken locks
 			n.open[t] = true
 			(*application)(n).Apply(abortOrphan{twopc.AbortBranch{Txn: t}})
 		}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/callback"
+	"github.com/tenet-go/tenet/internal/running"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/twopc"
 	"github.com/tenet-go/tenet/twopc/paxoscommit"
@@ -37,9 +39,13 @@ func findOrphans(manager Manager, logged []twopc.Branch) ([]twopc.Txn, error) {
 	if !is {
 		return nil, nil
 	}
-	listed, err := durable.Branches()
+	var listed []twopc.Txn
+	err := callback.Run("DurableManager.Branches", func() (err error) {
+		listed, err = durable.Branches()
+		return err
+	})
 	if err != nil {
-		return nil, err
+		return nil, running.WithStack(err)
 	}
 	known := map[twopc.Txn]bool{}
 	for _, b := range logged {

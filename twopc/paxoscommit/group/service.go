@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/running"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 	"github.com/tenet-go/tenet/twopc/paxoscommit"
@@ -20,6 +21,9 @@ import (
 // next start. If such an Abort fails, Shutdown returns its error, and the next
 // start may not repeat it, unless the manager is a [DurableManager].
 //
+// If ctx has ended and a call to the manager has taken 5 s, Shutdown returns an
+// error that names the call, and finishes in the background.
+//
 // A transaction on which Commit has not been called yet is aborted, and the other
 // nodes are notified, so that they free its locks. A later Commit nevertheless
 // returns twopc.ErrUnknown, because the node cannot look up the outcome.
@@ -27,9 +31,12 @@ func (n *Node) Shutdown(ctx context.Context) error {
 	n.graceful.Store(true)
 	n.stopResolving()
 	n.releaseActive(ctx)
-	err := n.runner.Shutdown(ctx)
-	n.Close()
-	return errors.Join(err, n.abortErr)
+	stop := func() error {
+		err := n.runner.Shutdown(ctx)
+		n.Close()
+		return errors.Join(err, n.abortErr)
+	}
+	return running.Await(ctx, n.rt, stop, n.calls)
 }
 
 // releaseActive tells the other nodes to abort the transactions that this node has
@@ -83,12 +90,13 @@ func (n *Node) Done() <-chan struct{} { return n.group.Stopped() }
 func (n *Node) Err() error { return n.runner.Err() }
 
 // Health reports the node's readiness, problems and metrics. The node is ready
-// while it reaches a majority of the acceptors, and retries no call of a
-// [DurableManager]. A transaction also needs its participants,
-// and Health does not call the manager.
+// while it reaches a majority of the acceptors, has not waited 5 s for the manager,
+// and retries no call of a [DurableManager]. A transaction also needs its
+// participants, and Health does not call the manager.
 func (n *Node) Health(ctx context.Context) host.Health {
 	h := n.group.Health(ctx, nil)
 	h.Fail(n.group.CheckQuorum(ctx, n.acceptors, len(n.acceptors)/2+1))
+	h.Fail(n.calls.Overdue())
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if failures := n.retries.failures; len(failures) > 0 {
