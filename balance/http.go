@@ -48,6 +48,18 @@ type Transport struct {
 // RoundTrip implements [http.RoundTripper].
 func (t *Transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	x := &exchange{ctx: req.Context()}
+	hasPanicked := true
+	defer func() {
+		if hasPanicked {
+			x.abandon()
+		}
+	}()
+	resp, err := t.send(req, x)
+	hasPanicked = false
+	return resp, err
+}
+
+func (t *Transport) send(req *http.Request, x *exchange) (*http.Response, error) {
 	out, err := t.route(req, x)
 	if err != nil {
 		if req.Body != nil {
@@ -62,6 +74,7 @@ func (t *Transport) RoundTrip(req *http.Request) (*http.Response, error) {
 		x.end(err)
 		return nil, err
 	}
+	x.body = resp.Body
 	switch {
 	case t.failed(resp):
 		x.end(errResponse)
@@ -189,6 +202,21 @@ type exchange struct {
 	request
 	ctx  context.Context
 	stop func() bool
+	body io.Closer // of the response
+}
+
+// abandon ends a request after a panic in one of the caller's functions. A server
+// recovers from that, and the request would count as open for good.
+func (x *exchange) abandon() {
+	if x.pool != nil { // a backend was picked
+		x.done(context.Canceled) // it is not at fault
+	}
+	if x.stop != nil {
+		x.stop()
+	}
+	if x.body != nil {
+		_ = x.body.Close() // no one reads it
+	}
 }
 
 func (x *exchange) end(err error) {

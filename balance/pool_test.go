@@ -111,9 +111,10 @@ func TestAProbeMayTakeUntilTheNext(t *testing.T) {
 
 func TestOneProbeCanBeEnough(t *testing.T) {
 	p := New(four[:1], RoundRobin)
-	var streaks map[string]int
+	w := &watch{pool: p, check: Check{Rise: 1, Fall: 1, Timeout: time.Hour}}
 	for _, err := range []error{nil, errRefused, nil} {
-		streaks = p.probe(t.Context(), Check{Rise: 1, Fall: 1, Timeout: time.Hour, Probe: func(context.Context, Backend) error { return err }}, streaks)
+		w.check.Probe = func(context.Context, Backend) error { return err }
+		w.round(t.Context())
 		require.Equal(t, err != nil, p.Status()[0].Down)
 	}
 }

@@ -26,9 +26,11 @@ import (
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/admission"
+	"github.com/tenet-go/tenet/internal/callback"
 	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/running"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -64,6 +66,7 @@ type Counter struct {
 	receipts  *receipts
 	agreement *agreement
 	logger    *slog.Logger
+	calls     *running.Calls // of Config.Changed
 	// stopping rejects requests during Shutdown, and callers counts those in flight.
 	stopping atomic.Bool
 	callers  atomic.Int64
@@ -91,13 +94,17 @@ func Start(h *host.Host, c Config) (_ *Counter, err error) {
 		rt: sched.Of(h), group: g, self: h.Identity().Node, nodes: h.Identity().Nodes,
 		bounded: c.Bounded, differing: map[machine.NodeID]bool{},
 	}
-	app := &application{Runner: host.NewRunner(g, maxPending), agreement: agreed, changed: c.Changed}
+	logger = logger.With("group", c.ID)
+	app := &application{
+		Runner: host.NewRunner(g, maxPending), agreement: agreed,
+		changed: c.Changed, calls: running.InApplication(sched.Of(h)), logger: logger,
+	}
 	if err := g.Start(app); err != nil {
 		return nil, err
 	}
 	return &Counter{
 		group: g, runner: app.Runner, writes: admission.ForWrites(h, g, 0), host: h,
-		receipts: r, agreement: agreed, logger: logger.With("group", c.ID),
+		receipts: r, agreement: agreed, logger: logger, calls: app.calls,
 	}, nil
 }
 
@@ -197,6 +204,9 @@ type application struct {
 	agreement *agreement
 	changed   func(int64)
 	value     int64
+	calls     *running.Calls // of changed
+	panics    callback.Panics
+	logger    *slog.Logger
 }
 
 // Tell implements host.Application.
@@ -212,7 +222,14 @@ func (a *application) Stepped(m machine.Machine) {
 		return
 	}
 	a.value = value
-	if a.changed != nil {
+	if a.changed == nil {
+		return
+	}
+	err = a.calls.Run("Config.Changed", func() error {
 		a.changed(value)
+		return nil
+	})
+	if err != nil {
+		a.panics.Note(a.logger, a.agreement.rt.Now(), err)
 	}
 }

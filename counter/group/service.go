@@ -6,6 +6,8 @@ import (
 
 	"github.com/tenet-go/tenet/counter"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/running"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -14,8 +16,15 @@ import (
 // to merge this node's updates. If ctx ends first, it stops the node at once.
 // If no peer confirms the updates, it logs a warning. A result of nil does not
 // mean that a peer has them.
+//
+// If ctx has ended and Config.Changed has blocked for 5 s, Shutdown returns an error
+// that says so, and finishes in the background.
 func (c *Counter) Shutdown(ctx context.Context) error {
 	c.stopping.Store(true)
+	return running.Await(ctx, sched.Of(c.host), func() error { return c.stop(ctx) }, c.calls)
+}
+
+func (c *Counter) stop(ctx context.Context) error {
 	if len(c.host.Identity().Nodes) > 1 && c.group.Err() == nil {
 		if err := c.handOver(ctx); err != nil {
 			c.logger.Warn("no peer has confirmed this node's last counter updates: restart the node to pass them on", "error", err)
@@ -42,6 +51,7 @@ func (c *Counter) Health(ctx context.Context) host.Health {
 		}
 		return nil
 	})
+	health.Fail(c.calls.Overdue())
 	if outvoted, err := c.agreement.conflict(); outvoted {
 		health.Fail(err)
 	} else if err != nil {

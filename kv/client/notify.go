@@ -1,9 +1,12 @@
 package client
 
 import (
+	"log/slog"
 	"slices"
 	"sync"
 
+	"github.com/tenet-go/tenet/internal/callback"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 )
 
@@ -13,7 +16,8 @@ import (
 //
 // f runs before any reader can see that revision, or before Notify returns. It
 // must not block or call the service. It is not called after the returned stop
-// function has returned. Callbacks run in no particular order.
+// function has returned. Callbacks run in no particular order. If f panics during a
+// command, that is logged to slog.Default(), and the node continues.
 func (s *Service) Notify(span kv.Span, from uint64, f func(from uint64)) (stop func()) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -39,6 +43,7 @@ type watchers struct {
 	ranges *intervals
 	// touched has up to maxTouched keys that wakeRanges has yet to look at.
 	touched []string
+	panics  callback.Panics
 }
 
 const maxTouched = 1024
@@ -108,7 +113,13 @@ func (ws *watchers) wakeAll(revision uint64) {
 
 func (ws *watchers) wake(span kv.Span, revision uint64) {
 	for w := range ws.bySpan[span] {
-		w.tell(max(w.from, revision))
+		err := callback.Run("function in Notify", func() error {
+			w.tell(max(w.from, revision))
+			return nil
+		})
+		if err != nil {
+			ws.panics.Note(slog.Default(), sched.Of().Now(), err)
+		}
 	}
 	ws.forget(span)
 }

@@ -3,10 +3,12 @@ package discovery
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"maps"
 	"slices"
 
 	"github.com/tenet-go/tenet/balance"
+	"github.com/tenet-go/tenet/internal/callback"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 )
@@ -17,7 +19,8 @@ import (
 //
 // Feed passes the errors of [Follow] to report, one at a time. A backend without
 // an address is an invalid value. While the store is unreachable, the pool keeps
-// its backends. report must not call stop.
+// its backends. report must not call stop or block. If it panics, that is logged to
+// slog.Default(), and the feed continues.
 func Feed(ctx context.Context, store kv.Source, prefix string, pool *balance.Pool, report func(error)) (stop func(), err error) {
 	if pool == nil || report == nil {
 		return nil, errors.New("discovery: feed: pool or report is nil, expected both")
@@ -26,13 +29,14 @@ func Feed(ctx context.Context, store kv.Source, prefix string, pool *balance.Poo
 	fed, stopped := make(chan struct{}), make(chan struct{})
 	var last error
 	rt := sched.Of(store)
+	tell := withoutPanics(rt, report)
 	rt.Go(func() {
 		defer close(stopped)
 		first := true
 		for backends, err := range followPrefix(life, store, prefix, decodeBackend) {
 			if err != nil {
 				if last = err; life.Err() == nil {
-					report(err)
+					tell(err)
 				}
 				continue
 			}
@@ -60,6 +64,19 @@ func Feed(ctx context.Context, store kv.Source, prefix string, pool *balance.Poo
 	}
 	stop()
 	return nil, err
+}
+
+// withoutPanics logs the panics of report. Any client can cause a call of it, by
+// storing an invalid value.
+func withoutPanics(rt *sched.Scheduler, report func(error)) func(error) {
+	var panics callback.Panics
+	return func(problem error) {
+		err := callback.Run("report function of Feed", func() error {
+			report(problem)
+			return nil
+		})
+		panics.Note(slog.Default(), rt.Now(), err)
+	}
 }
 
 func decodeBackend(text string) (balance.Backend, error) {
