@@ -168,7 +168,7 @@ func (s *Server) greet(raw net.Conn, p clientPort) (*clientConn, error) {
 			}
 			return s.keyring.forClients(protocols).GetConfigForClient(hello)
 		}})
-		if err := secure.Handshake(); err != nil {
+		if err := s.handshakes.run(secure, s.config.Node.Logger); err != nil {
 			if !errors.Is(err, io.EOF) && s.running.Err() == nil { // not a TCP probe
 				s.config.Node.Logger.Warn("rejected a client connection", "from", conn.remote, "error", err)
 			}

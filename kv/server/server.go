@@ -74,6 +74,7 @@ type Server struct {
 	// Config.Memory is in effect.
 	ready      chan struct{}
 	background sync.WaitGroup
+	handshakes handshakes
 	failed     atomic.Pointer[error] // why no more clients are accepted
 }
 
