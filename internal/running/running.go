@@ -20,6 +20,9 @@ const Limit = 5 * time.Second
 // pollInterval is how often Await looks for an overdue call.
 const pollInterval = 100 * time.Millisecond
 
+// keptSlots is how many calls can begin without an allocation after an idle time.
+const keptSlots = 16
+
 // Calls has the calls in progress. It is safe for concurrent use.
 type Calls struct {
 	rt    *sched.Scheduler
@@ -66,6 +69,14 @@ func (c *Calls) End(t Ticket) {
 	defer c.mu.Unlock()
 	c.slots[t] = call{}
 	c.free = append(c.free, t)
+	if len(c.free) < len(c.slots) {
+		return
+	}
+	// No call is left. The slots of a burst are not kept.
+	c.slots, c.free = c.slots[:0], c.free[:0]
+	if cap(c.slots) > keptSlots {
+		c.slots, c.free = nil, nil
+	}
 }
 
 // Run is [callback.Run] between Begin and End.
