@@ -1,3 +1,5 @@
+//go:build extended
+
 package group_test
 
 import (
@@ -135,6 +137,23 @@ func TestAManagerThatBlocksIsNamed(t *testing.T) {
 				m.Repair()
 				require.NoError(c, c.at[2].Shutdown(c.Context()))
 			})
+		})
+	}
+}
+
+func TestStartWaitsForItsManager(t *testing.T) {
+	for _, method := range []string{"Restore", "Branches"} {
+		run(t, false, func(c *cluster) {
+			m := buggyDatabase{buggy{c.at[2].diary, &faulty.Fault{}}}
+			c.doubt()
+			c.crash(2)
+			c.at[2].Close()
+			m.Block(method)
+			repaired := time.Now().Add(time.Minute)
+			time.AfterFunc(time.Until(repaired), m.Repair)
+			_, err := group.Start(c.open(2), group.Config{ID: 7, Manager: m})
+			require.NoError(c, err)
+			require.False(c, time.Now().Before(repaired), method) // in virtual time
 		})
 	}
 }
