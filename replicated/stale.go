@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+
+	"github.com/tenet-go/tenet/replicated/internal/guard"
 )
 
 // ReadStale calls f to read this node's state as it is, and returns the log
@@ -30,6 +32,7 @@ func (n *Node) ReadStale(ctx context.Context, f func()) (index uint64, err error
 		return 0, err
 	}
 	err = n.applier.LookIndexed(ctx, func(applied uint64) {
+		defer n.guard.Enter(guard.Read).Leave()
 		index = applied
 		f()
 	})
