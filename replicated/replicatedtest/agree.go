@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"reflect"
 
+	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm"
@@ -17,8 +17,9 @@ import (
 // wrote.
 //
 // Call it while no commands are in flight. It calls view inside Node.Read on
-// each node, and compares the results with reflect.DeepEqual. It skips
-// witnesses and removed nodes.
+// each node, and compares the results with reflect.DeepEqual. The error names
+// the first field, element or key that differs. Agree skips witnesses and removed
+// nodes.
 func (c *Cluster) Agree(ctx context.Context, view func(rsm.StateMachine) any) error {
 	c.t.Helper()
 	var first any
@@ -37,8 +38,12 @@ func (c *Cluster) Agree(ctx context.Context, view func(rsm.StateMachine) any) er
 		if at == 0 {
 			first, at = state, id
 		}
-		if !reflect.DeepEqual(first, state) {
-			return fmt.Errorf("replicatedtest: the nodes' states differ: node %d has %v, node %d has %v", at, first, id, state)
+		if p := difference.Find(first, state); p != nil {
+			where := ""
+			if p.Path != "" {
+				where = ", at " + p.Path
+			}
+			return fmt.Errorf("replicatedtest: the nodes' states differ: node %d has %s, node %d has %s%s", at, p.A, id, p.B, where)
 		}
 	}
 	return nil

@@ -30,6 +30,22 @@ func TestAgreeFindsApplicationsThatReadTheClock(t *testing.T) {
 	})
 }
 
+// Printed whole, the two views would show only two addresses.
+func TestAgreeShowsWhereTheStatesDiffer(t *testing.T) {
+	type account struct{ balance int }
+	apps := 0
+	config := replicatedtest.Config{App: func() rsm.StateMachine {
+		apps++
+		return &counter{value: apps}
+	}}
+	replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {
+		err := c.Agree(t.Context(), func(app rsm.StateMachine) any {
+			return map[string]*account{"ann": {7}, "bob": {app.(*counter).value}}
+		})
+		require.ErrorContains(t, err, `node 1 has 1, node 2 has 2, at ["bob"].balance`)
+	})
+}
+
 func TestAgree(t *testing.T) {
 	apps := 0
 	own := func() rsm.StateMachine { // what each node begins with is its own

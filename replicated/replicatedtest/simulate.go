@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/internal/harness/services/ledger"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/sample"
@@ -119,7 +120,8 @@ func (s *Simulation[A]) check() error {
 	for range samples {
 		command := s.Command(one)
 		if again := s.Command(other); again != command {
-			return fmt.Errorf("for the same random numbers, Command returns %.60q and %.60q, so a failure could not be replayed: "+
+			command, again = difference.Texts(command, again)
+			return fmt.Errorf("for the same random numbers, Command returns %s and %s, so a failure could not be replayed: "+
 				"use only its argument, and no counter, clock, map order or other random source", command, again)
 		}
 		if size += len(command); size > samples*maxAverageCommand {
@@ -152,7 +154,8 @@ func (s *Simulation[A]) checkRestore(seed uint64) error {
 			return fmt.Errorf("a snapshot after %d commands cannot be written and restored: %w", all, err)
 		}
 		if got, want := s.state(behind), s.state(fresh); got != want {
-			return fmt.Errorf("after Restore of the same snapshot, an instance that had applied %d commands has the state %.200q, but a new one has %.200q. "+
+			got, want = difference.Texts(got, want)
+			return fmt.Errorf("after Restore of the same snapshot, an instance that had applied %d commands has the state %s, but a new one has %s. "+
 				"So Restore does not replace the whole state: decoders such as json and gob keep the old keys of a map, and fields that the snapshot omits",
 				applied, got, want)
 		}

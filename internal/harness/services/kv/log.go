@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/services/internal/timing"
 	"github.com/tenet-go/tenet/internal/renumber"
@@ -169,6 +170,15 @@ func (w *workload) locate(floor int, matches func(*model) bool) *model {
 // show formats a value for the message of a violation.
 func show(v any) string {
 	return fmt.Sprintf("%.1500q", padding.ReplaceAllString(fmt.Sprintf("%+v", v), "..."))
+}
+
+// showBoth is show for two values that should be equal. If they differ only in what show
+// omits, it shows that part instead.
+func showBoth(got, want any) (shownGot, shownWant string) {
+	if show(got) != show(want) {
+		return show(got), show(want)
+	}
+	return difference.Texts(fmt.Sprintf("%+v", got), fmt.Sprintf("%+v", want))
 }
 
 var padding = regexp.MustCompile(`\.{4,}`)

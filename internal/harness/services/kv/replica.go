@@ -99,7 +99,8 @@ func (w *workload) compareReplica(ctx context.Context, c *service.Client) error 
 		closest = cmp.Or(closest, m)
 		return reflect.DeepEqual(got, m.content())
 	}) == nil {
-		w.Failf(replicasAgree, "%s has the state\n%s\nexpected\n%s", c.Name, show(got), show(cmp.Or(closest, w.now()).content()))
+		state, expected := showBoth(got, cmp.Or(closest, w.now()).content())
+		w.Failf(replicasAgree, "%s has the state\n%s\nexpected\n%s", c.Name, state, expected)
 	}
 	return nil
 }

@@ -35,7 +35,8 @@ func (r reporter) probeSnapshot(command string) (check func()) {
 		_, err := snapshot.WriteTo(&data)
 		err = cmp.Or(err, restored.Restore(&data))
 		if got := contentOf(restored); err != nil || !reflect.DeepEqual(got, *want) {
-			r.p.Report(wrongSnapshot{show(got), show(*want), show(err)})
+			state, expected := showBoth(got, *want)
+			r.p.Report(wrongSnapshot{state, expected, show(err)})
 		}
 	}
 }

@@ -49,7 +49,8 @@ func (w *workload) useMap(ctx context.Context, c *service.Client) error {
 
 func (t *typedCall) expect(what string, got, want any) {
 	if !reflect.DeepEqual(got, want) {
-		t.w.Failf(typedAPI, "at %s, for the key %q: %s is %s, expected %s", t.c.Name, t.name, what, show(got), show(want))
+		value, expected := showBoth(got, want)
+		t.w.Failf(typedAPI, "at %s, for the key %q: %s is %s, expected %s", t.c.Name, t.name, what, value, expected)
 	}
 }
 

@@ -149,7 +149,8 @@ func (k *watcher) watch(ctx context.Context) {
 // receive checks the next change.
 func (k *watcher) receive(change kv.Change) {
 	if want := k.expected(); change.Revision != want.Revision || !slices.Equal(change.Pairs, want.Pairs) {
-		k.w.Failf("watches have no gaps", "the watch of %q at %s from revision %d gets %s, expected %s", k.span, k.c.Name, k.next, show(change), show(want))
+		got, expected := showBoth(change, want)
+		k.w.Failf("watches have no gaps", "the watch of %q at %s from revision %d gets %s, expected %s", k.span, k.c.Name, k.next, got, expected)
 	}
 	k.next = change.Revision + 1
 	k.w.watched++

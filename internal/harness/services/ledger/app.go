@@ -21,21 +21,29 @@ type App struct {
 }
 
 // hash returns a hash of the state.
-func (a *App) hash(app rsm.StateMachine) uint64 {
+func (a *App) hash(app rsm.StateMachine) uint64 { return hashOf(a.text(app)) }
+
+func hashOf(text string) uint64 {
 	h := fnv.New64a()
+	_, _ = io.WriteString(h, text)
+	return h.Sum64()
+}
+
+// text returns the state as replicas are compared by it.
+func (a *App) text(app rsm.StateMachine) string {
 	if a.State != nil {
-		_, _ = io.WriteString(h, a.State(app))
-		return h.Sum64()
+		return a.State(app)
 	}
 	snapshot := app.Snapshot()
 	if snapshot == nil {
 		panic("the application's Snapshot returns nil, expected an io.WriterTo")
 	}
-	_, err := snapshot.WriteTo(h)
+	var text strings.Builder
+	_, err := snapshot.WriteTo(&text)
 	if err := errors.Join(err, release(snapshot)); err != nil {
 		panic(fmt.Sprintf("the result of the application's Snapshot cannot be written to memory: %v", err))
 	}
-	return h.Sum64()
+	return text.String()
 }
 
 // Apply applies one command to an application of any kind, and commits it.

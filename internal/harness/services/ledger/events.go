@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
@@ -11,7 +12,7 @@ import (
 
 // Events and Errors are those of a description whose nodes run NewReplica.
 var (
-	Events = []any{applied{}, restored{}, violation{}}
+	Events = []any{applied{}, restored{}, shown{}, violation{}}
 	Errors = []error{replicated.ErrClosed, host.ErrClosed, replicated.ErrWitness}
 )
 
@@ -23,6 +24,8 @@ type state struct {
 	// Hash is that of the application's state, if Whole is set.
 	Hash  uint64
 	Whole bool
+	// Text is what was hashed. Only events have it: it may be too large for a response.
+	Text string `json:"-"`
 	// Views counts the open snapshots, in the response to a query.
 	Views int
 }
@@ -43,6 +46,10 @@ type restored struct {
 	Broken string
 }
 
+// shown is the event before a response with the hash of a user's state. A difference is
+// then reported with the text.
+type shown struct{ State state }
+
 // violation is one that a node has noticed itself. Message follows the node's name.
 type violation struct{ Property, Message string }
 
@@ -56,6 +63,10 @@ func (w *Workload) observe(from machine.NodeID, event any) {
 	case applied:
 		if !w.foreign(e.State) {
 			w.ledgers[e.State.Group].checkApplied(from, who, e)
+		}
+	case shown:
+		if !w.foreign(e.State) {
+			w.ledgers[e.State.Group].compare(who, e.State)
 		}
 	case restored:
 		if l := w.ledgers[e.State.Group]; !w.foreign(e.State) && l.compare(who, e.State) && e.Broken != "" {
@@ -83,7 +94,8 @@ func (l *ledger) checkApplied(from machine.NodeID, who string, e applied) {
 	}
 	want := l.entryAt(e.State.position(), entry{index: e.Index, id: id, command: e.Command.Text}, who)
 	if e.Result != want.result {
-		l.diagnose(e.State, fmt.Sprintf("%v returns %.60q at %s, but %.60q at another instance", want, e.Result, who, want.result))
+		here, there := difference.Texts(e.Result, want.result)
+		l.diagnose(e.State, fmt.Sprintf("%v returns %s at %s, but %s at another instance", want, here, who, there))
 	}
 	l.compare(who, e.State)
 	if c := l.w.Client(from); c != nil && l.versioned[id] {
@@ -97,11 +109,29 @@ func (l *ledger) compare(who string, s state) bool {
 	case position < 0 || position >= len(l.entries):
 		l.w.Failf(equalReplicas, "%s has a state after %d commands, but only %d were applied", who, position, len(l.entries)-1)
 	case s.Whole && s.Hash != l.entries[position].state:
-		l.diagnose(s, fmt.Sprintf("after %d commands, %s has another state than another instance", position, who))
+		l.diagnose(s, fmt.Sprintf("after %d commands, %s has another state than another instance%s", position, who, l.showStates(s)))
 	default:
 		return true
 	}
 	return false
+}
+
+// showStates shows where a replica's state differs from that of an instance that has
+// applied the same commands. It returns "" if one of the texts is not available.
+func (l *ledger) showStates(s state) string {
+	if hashOf(s.Text) != s.Hash {
+		return ""
+	}
+	other := l.reference
+	if s.position() < len(l.entries)-1 { // the reference has moved on
+		other, _ = l.replay(s.position())
+	}
+	text := l.app.text(other)
+	if text == s.Text {
+		return ""
+	}
+	here, there := difference.Texts(s.Text, text)
+	return fmt.Sprintf(": %s instead of %s", here, there)
 }
 
 func (l *ledger) checkRenumbered(who string, s state) {

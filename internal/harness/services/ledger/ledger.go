@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -115,24 +116,29 @@ func (l *ledger) replay(position int) (app rsm.StateMachine, agrees bool) {
 const replays = 20
 
 // diagnose reports why a replica differs from the reference after the same commands.
-func (l *ledger) diagnose(r state, difference string) {
+func (l *ledger) diagnose(r state, symptom string) {
 	app, _ := l.replay(r.position())
-	reproducible, stable, first := true, true, l.app.hash(app)
+	reproducible, first := true, l.app.text(app)
+	again := first
 	for range replays {
 		_, agrees := l.replay(r.position())
-		reproducible, stable = reproducible && agrees, stable && l.app.hash(app) == first
+		reproducible = reproducible && agrees
+		if again == first {
+			again = l.app.text(app)
+		}
 	}
 	switch {
-	case !stable:
-		l.w.Failf(canonical, "two snapshots of the same state have different bytes, so replicas cannot be compared: "+
-			"write maps in the order of their keys, or set State")
+	case again != first:
+		one, other := difference.Texts(first, again)
+		l.w.Failf(canonical, "two snapshots of the same state have different bytes, %s and %s, so replicas cannot be compared: "+
+			"write maps in the order of their keys, or set State", one, other)
 	case reproducible && r.RestoredAt >= 0:
 		l.w.Failf(complete, "%s. It was restored from a snapshot taken after %d commands, and instances that never were agree with each other. "+
 			"So Snapshot leaves out a part of the state or returns a view that later commands change, or Restore does not replace the whole state",
-			difference, r.RestoredAt)
+			symptom, r.RestoredAt)
 	default:
 		l.w.Failf(deterministic, "%s, although both have applied the same commands. So Apply depends on something else, "+
-			"such as a clock, a random number, the order of a map or a global variable", difference)
+			"such as a clock, a random number, the order of a map or a global variable", symptom)
 	}
 }
 

@@ -114,7 +114,8 @@ func (r *replica) dawdle(most time.Duration) {
 func (r *replica) state(whole bool) state {
 	s := state{Group: r.group, Head: r.header, RestoredAt: r.restoredAt, Whole: whole}
 	if whole {
-		s.Hash = r.kind.hash(r.app)
+		s.Text = r.kind.text(r.app)
+		s.Hash = hashOf(s.Text)
 	}
 	return s
 }
@@ -168,7 +169,11 @@ const wholeState = "whole state"
 // Query returns the state as JSON.
 func (r *replica) Query(query string) string {
 	r.checkIntact("Query")
-	return r.respond(r.state(query == wholeState))
+	s := r.state(query == wholeState)
+	if s.Whole && r.kind != &checksums {
+		r.p.Report(shown{s})
+	}
+	return r.respond(s)
 }
 
 func (r *replica) checkIntact(method string) {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/internal/check/digits"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/linearizability/history"
@@ -150,7 +151,8 @@ func (w *Workload) end(c *service.Client, cmd command, response string, err erro
 	case err == nil && position == 0:
 		w.Failf(exactlyOnce, "command %d succeeds at %s, but no replica has applied it", cmd.ID, c.Name)
 	case err == nil && strings.TrimSuffix(response, wrongSuffix) != cmd.response(l.entries[position].result):
-		w.Failf(linearizable, "%v returns %.60q to %s, but its result was %.60q", l.entries[position], response[min(cmd.Padding, len(response)):], c.Name, l.entries[position].result)
+		got, want := difference.Texts(response, cmd.response(l.entries[position].result))
+		w.Failf(linearizable, "%v returns %s to %s, but its result was %s", l.entries[position], got, c.Name, want)
 	case err == nil:
 		l.floor = max(l.floor, position)
 	case errors.Is(err, replicated.ErrClosed) && !errors.Is(err, host.ErrClosed):

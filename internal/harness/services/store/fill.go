@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/kv"
 )
@@ -80,7 +81,8 @@ func (w *workload) readPage(ctx context.Context, c *service.Client) error {
 		want.Pairs = append(want.Pairs, kv.Pair{Key: bulkKey(i)})
 	}
 	if got := show(a.Results[0]); got != show(want) {
-		w.Failf(service.Linearizability, "%s reads the page %.200s, expected %s", c.Name, got, show(want))
+		page, expected := difference.Texts(got, show(want))
+		w.Failf(service.Linearizability, "%s reads the page %s, expected %s", c.Name, page, expected)
 	}
 	return nil
 }

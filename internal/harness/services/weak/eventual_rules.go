@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/internal/harness/services/steps"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv/eventual"
@@ -261,7 +262,8 @@ func (r *eventualRules) checkMemory(n *eventual.Node, out *machine.Output) error
 	}
 	r.batches = 0
 	if !bytes.Equal(n.Data().AppendTo(nil), r.disk.AppendTo(nil)) {
-		return fmt.Errorf("its state is %.300v, but its log has %.300v", n.Data(), r.disk)
+		state, logged := difference.Printed(n.Data(), r.disk)
+		return fmt.Errorf("its state is %s, but its log has %s", state, logged)
 	}
 	return nil
 }

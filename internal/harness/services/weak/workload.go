@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/machine"
@@ -265,7 +266,8 @@ func (w *workload) unanimous(nodes []machine.NodeID, o op, key string, part func
 				first = part(r)
 			}
 			if err == nil && !slices.Equal(first, part(r)) {
-				return fmt.Errorf("the nodes differ: %q has %.24q, but %.24q at node %d", key, part(r), first, nodes[0])
+				here, there := difference.Printed(part(r), first)
+				return fmt.Errorf("the nodes differ: %q has %s, but %s at node %d", key, here, there, nodes[0])
 			}
 			return err
 		}); err != nil {

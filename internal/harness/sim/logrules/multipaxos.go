@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/paxos"
@@ -95,7 +96,8 @@ func (n *Node) checkPhase1(received machine.Message, m *multipaxos.Node, before 
 	proposed := merge(map[uint64]vote{}, m.Votes(), m.Chosen())
 	for _, slot := range slices.Sorted(maps.Keys(r.highest)) {
 		if want := r.highest[slot].entry; (m.Stop() == 0 || slot <= m.Stop()) && proposed[slot] != (vote{m.Promised(), want}) {
-			n.failf("logs agree", "proposes %.80v for slot %d in ballot %v, but the highest vote is for %.80v", proposed[slot].entry, slot, m.Promised(), want)
+			got, highest := difference.Printed(proposed[slot].entry, want)
+			n.failf("logs agree", "proposes %s for slot %d in ballot %v, but the highest vote is for %s", got, slot, m.Promised(), highest)
 		}
 	}
 }
