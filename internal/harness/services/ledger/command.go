@@ -69,6 +69,19 @@ func doTyped(ctx context.Context, to replicated.Doer, version uint64, encoded st
 	return untyped(t.Do(ctx, to, []byte(encoded)))
 }
 
+// doEncoded is doTyped for a caller that sends the encoded command itself.
+func doEncoded(ctx context.Context, to replicated.Doer, version uint64, encoded string) (string, error) {
+	command, err := typed.Encode([]byte(encoded))
+	if err != nil {
+		return "", err
+	}
+	result, err := to.DoVersion(ctx, version, command)
+	if err != nil {
+		return "", err
+	}
+	return untyped(typed.Decode(result))
+}
+
 // untyped returns the response that applyTyped has wrapped.
 func untyped(result []byte, err error) (string, error) {
 	if errors.Is(err, errOdd) {

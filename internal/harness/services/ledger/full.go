@@ -91,7 +91,11 @@ func (w *full) do(ctx context.Context, c *service.Client, cmd command) error {
 	to, version := callerOf(c, cmd.Group), w.drawVersion(cmd)
 	switch {
 	case w.ownApp() && cmd.Padding < 16 && w.oneIn(4): // its encoding makes commands and results larger
-		return w.sendBy(c, cmd, func(encoded string) (string, error) { return doTyped(ctx, to, version, encoded) })
+		do := doTyped
+		if cmd.ID%3 == 0 {
+			do = doEncoded
+		}
+		return w.sendBy(c, cmd, func(encoded string) (string, error) { return do(ctx, to, version, encoded) })
 	case version > 0:
 		return w.sendBy(c, cmd, func(encoded string) (string, error) { return to.DoVersion(ctx, version, encoded) })
 	}
