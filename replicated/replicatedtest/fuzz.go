@@ -22,7 +22,7 @@ import (
 // commands, snapshots, crashes and partitions, and the numbers that Command
 // draws. The target fails if the invariant is violated, Apply is not
 // deterministic, a snapshot is incomplete, or one of Tenet's guarantees is
-// violated.
+// violated. Like [Simulate], it warns of commands that have no effect.
 //
 //	func FuzzStock(f *testing.F) {
 //		replicatedtest.Fuzz(f, replicatedtest.Simulation[*stock]{App: newStock, Command: order})
@@ -38,6 +38,9 @@ func Fuzz[A rsm.StateMachine](f *testing.F, s Simulation[A]) {
 	runner, err := s.runner()
 	if err != nil {
 		f.Fatalf("replicatedtest: %v", err)
+	}
+	if err := s.checkEffect(1); err != nil {
+		warn(f, err)
 	}
 	feedback.NoMinimizing()
 	for _, seed := range script.Seeds() {

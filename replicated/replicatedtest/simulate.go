@@ -28,9 +28,9 @@ import (
 type Simulation[A rsm.StateMachine] struct {
 	// App returns a new instance of the application in its initial state.
 	App func() A
-	// Command returns a command for a client to send. The command must depend
-	// only on r. A run keeps many copies of each command, so the average size
-	// must not exceed 256 KiB.
+	// Command returns a command for a client to send, such as a result of
+	// Typed.Encode. The command must depend only on r. A run keeps many copies
+	// of each command, so the average size must not exceed 256 KiB.
 	Command func(r *rand.Rand) string
 	// Invariant, unless it is nil, must return nil after each command.
 	Invariant func(A) error
@@ -49,7 +49,8 @@ type Simulation[A rsm.StateMachine] struct {
 // simulator, with crashes, partitions, disk faults, membership changes and
 // restores. It fails the test if the invariant is violated, Apply is not
 // deterministic, a snapshot is incomplete, or one of Tenet's guarantees is
-// violated.
+// violated. It prints a warning if no command can be decoded, or if none changes
+// the state.
 //
 // When a run fails, Simulate shrinks its plan (the input that reproduces the
 // run) and saves it in testdata/simulation/TESTNAME. Later calls replay the
@@ -94,6 +95,10 @@ func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	if totals.Violation == nil {
 		if err := s.checkRestore(search.Seed); err != nil {
 			t.Fatalf("violated: snapshots are complete: %v", err)
+		}
+		// A test may send only invalid commands on purpose, so this is no failure.
+		if err := s.checkEffect(search.Seed); err != nil {
+			warn(t, err)
 		}
 		t.Logf("%d runs from seed %d: %d faults, %d operations", totals.Runs, search.Seed, totals.Injected(), totals.Operations)
 		return
