@@ -2,7 +2,8 @@
 // that use package replicated. Disks and network are simulated, and time is
 // virtual, so elections take no real time. A node can crash, lose its unsynced
 // writes, and restart. [Run] gives the test control over faults, [Simulate]
-// injects random ones, and [Fuzz] lets Go's fuzzer choose them.
+// injects random ones, and [Fuzz] lets Go's fuzzer choose them. [SimulateUpgrade]
+// tests a new build against the deployed one.
 //
 //	func TestCounter(t *testing.T) {
 //		replicatedtest.Run(t, replicatedtest.Config{App: newCounter}, func(t *testing.T, c *replicatedtest.Cluster) {
@@ -41,7 +42,8 @@ type Config struct {
 	// time a node starts.
 	App func() rsm.StateMachine
 	// AppOf replaces App for an application that needs its node ID, for example
-	// to open the database of an rsm.Persistent application.
+	// to open the database of an rsm.Persistent application. To upgrade a node,
+	// stop it, let AppOf return the new build for its ID, and start it.
 	AppOf func(machine.NodeID) rsm.StateMachine
 	// Seed determines which unsynced writes survive a crash.
 	Seed uint64

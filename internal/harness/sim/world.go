@@ -320,6 +320,9 @@ func (w *World) DelayIdle(lag time.Duration) { w.sim.IdleLag = lag }
 // setting: its few runs all have them.
 func (w *World) Drills() bool { return w.Settings[Drills.Name] != "off" }
 
+// Seed returns that of the plan.
+func (w *World) Seed() uint64 { return w.plan.Seed }
+
 // Healing reports whether the time in which faults begin is over.
 func (w *World) Healing() bool { return w.healing }
 
