@@ -136,6 +136,8 @@ func (w *full) chaseAt(c *service.Client, group int) {
 			_ = call(c, nodeOf(c).groups[group].Compact)
 		case choice == 10:
 			w.interruptBackup(ctx, c, group)
+		case choice > 10 && choice < 15:
+			_ = w.watchLocal(ctx, c, group)
 		default:
 			_ = w.read(ctx, c, group)
 		}

@@ -72,6 +72,8 @@ type node struct {
 	groups   []*replicated.Node
 	replicas []*replica
 	apps     []Replica // the replicas, or their databases
+	// staleIndexes has the highest result of ReadStale, by group.
+	staleIndexes []uint64
 }
 
 func nodeOf(c *service.Client) *node { return c.Local.(*node) }
@@ -105,7 +107,7 @@ func (v variant) store(r *replica) Replica {
 }
 
 func (v variant) start(p *service.Process) (service.Node, error) {
-	n, h := &node{config: v.config(p)}, &health{}
+	n, h := &node{config: v.config(p), staleIndexes: make([]uint64, v.groups)}, &health{}
 	if v.health != nil {
 		h = v.health(p.Config.ID)
 		n.config.Priority = h.priority
