@@ -82,7 +82,7 @@ func (n *Node) newScrubber() *scrub.Scrubber {
 		Witness:    n.storesNoState,
 		Applied:    n.applier.Reached,
 		CompactNow: n.compactor.CompactNow,
-		Propose:    n.proposeIfLeader,
+		Propose:    n.tryToPropose,
 		Sleep:      n.sleepOneTimeout,
 		Replacing:  markScrubbed,
 	}
@@ -90,6 +90,13 @@ func (n *Node) newScrubber() *scrub.Scrubber {
 		c.Intercept = n.checkpoints.Intercept
 	}
 	return scrub.New(n.rt, c)
+}
+
+// tryToPropose makes one attempt to commit an entry, within one election timeout.
+func (n *Node) tryToPropose(entry string) {
+	ctx, cancel := n.rt.WithTimeout(context.Background(), n.config.ElectionTimeout)
+	defer cancel()
+	_, _ = n.proposeOnce(ctx, entry) // the scrubber tries again
 }
 
 // snapshot returns the current state, which can be written while the

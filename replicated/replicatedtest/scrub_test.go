@@ -3,6 +3,7 @@
 package replicatedtest_test
 
 import (
+	"io"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 // blobFile returns the directory of a node's snapshots, and the last file in it
@@ -124,6 +126,35 @@ func TestAnIdleNodeRestoresItsSnapshot(t *testing.T) {
 			})
 		})
 	}
+}
+
+// stamped writes other bytes in each snapshot of the same state, as gob does for a map.
+type stamped struct {
+	fixed
+	snapshots int
+}
+
+func (s *stamped) Snapshot() io.WriterTo {
+	s.snapshots++
+	return strings.NewReader(strings.Repeat("x", s.snapshots))
+}
+
+// The follower cannot write the same file again, so it needs a later log index.
+func TestAnIdleFollowerReplacesASnapshotWithOtherBytes(t *testing.T) {
+	config := replicatedtest.Config{
+		App:    func() rsm.StateMachine { return new(stamped) },
+		Change: func(c *replicated.Config) { c.Quiet = true },
+	}
+	replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {
+		follower := c.Leader()%3 + 1
+		_, err := c.Node(follower).Do(soon(t), "")
+		require.NoError(t, err)
+		time.Sleep(time.Minute) // virtual; until no more entries follow
+		require.NoError(t, c.Node(follower).Compact())
+		harms["corrupt"](t, c, follower, ".blob")
+		time.Sleep(5 * time.Minute)
+		requireReplaced(t, c, follower)
+	})
 }
 
 func TestASnapshotThatCannotBeReplacedIsAProblem(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 	"github.com/tenet-go/tenet/host/blob"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -26,8 +27,6 @@ const (
 	transferSpeedup = 30
 	// maxRetryShift bounds the delay between replacements to 64 election timeouts.
 	maxRetryShift = 6
-	// noop is no entry of package rsm, and so changes nothing.
-	noop = "\x00"
 )
 
 // Group is the part of a host.Group that a Scrubber needs.
@@ -60,7 +59,7 @@ type Config struct {
 	// Intercept, unless it is nil, gets each event of a transfer first. It returns true
 	// if the Scrubber need not act on it.
 	Intercept func(host.Transfer) bool
-	// Propose proposes an entry if this node leads, without waiting for the outcome.
+	// Propose makes one attempt to commit an entry, also at a follower.
 	Propose func(entry string)
 	// Sleep waits for an election timeout. It returns false if the node stops.
 	Sleep func() bool
@@ -230,7 +229,7 @@ func (s *Scrubber) tryReplace(bad machine.Blob, rewrite bool) bool {
 		return true
 	}
 	if applied == bad.Index {
-		c.Propose(noop) // so that the next attempt has a later index
+		c.Propose(proposal.Probe) // so that the next attempt has a later index
 	}
 	return false
 }
