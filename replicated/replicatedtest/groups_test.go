@@ -342,7 +342,11 @@ func TestCreateKeepsAGroupThatHasOnlyRecords(t *testing.T) {
 	runFarm(t, replicated.Raft, 1, func(t *testing.T, f *farm) {
 		f.add(f.start(1, 15), 1)
 		f.crash(1)
-		require.NoError(t, f.disks[1].Folder().Remove("blobs-15")) // some tools do not copy empty directories
+		// Earlier releases left the directory empty, and some tools do not copy such a directory.
+		dir, err := f.disks[1].Folder().Sub("blobs-15")
+		require.NoError(t, err)
+		_ = dir.Remove("RESULTS") // the crash may have removed it
+		require.NoError(t, f.disks[1].Folder().Remove("blobs-15"))
 		f.open(1)
 		f.create(1, 10, 1)
 		f.create(1, 20, 1)

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -220,9 +221,18 @@ func (j *Journal) sync() {
 // report logs the first of a series of failures. The node continues, because its data
 // does not depend on the file.
 func (j *Journal) report(err error) {
-	if err != nil && !j.failed {
-		j.config.Logger.Warn("cannot record the results of commands, so the next start may not check its replay",
-			"group", j.config.GroupID, "error", err)
-	}
+	first := err != nil && !j.failed
 	j.failed = err != nil
+	if !first {
+		return
+	}
+	level := slog.LevelWarn
+	select {
+	case <-j.config.Stopped:
+		level = slog.LevelInfo // a disk that has stopped the node is reported already
+	default:
+	}
+	j.config.Logger.Log(context.Background(), level,
+		"cannot record the results of commands, so the next start may not check its replay",
+		"group", j.config.GroupID, "error", err)
 }

@@ -42,7 +42,7 @@ func (c *cluster) runNode(p *sim.Process) error {
 // stopped explains the error with which a node has stopped, or has refused to start.
 func stopped(b build, err error) *finding {
 	switch {
-	case errors.Is(err, replicated.ErrUndecodable):
+	case errors.As(err, new(*replicated.UndecodableError)):
 		return found(decodable, "%v stops at a command that it cannot decode: %v", b, err)
 	case errors.Is(err, replicated.ErrDiverged):
 		return found(equalResults, "%v stops, because its results differ from earlier ones or from those of other nodes: %v", b, err)

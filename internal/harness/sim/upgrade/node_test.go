@@ -15,7 +15,7 @@ import (
 // leads here. The other tests of this package are those of replicatedtest.SimulateUpgrade.
 func TestTheErrorOfANodeIsExplained(t *testing.T) {
 	for property, err := range map[string]error{
-		decodable:    fmt.Errorf("log index 7: %w", replicated.ErrUndecodable),
+		decodable:    fmt.Errorf("log index 7: %w", &replicated.UndecodableError{}),
 		equalResults: &replicated.DivergedError{Node: 2, Index: 7},
 	} {
 		f := stopped(newBuild, err)
