@@ -39,7 +39,7 @@ func (n application) Throttled() bool { return n.applier.Full() }
 
 // apply is the applier's goroutine.
 func (n *Node) apply() {
-	peers := n.newReplayPeers()
+	peers := replay.NewPeers(n.rt, n.replayPeers())
 	n.checker.Connect(peers)
 	fetched := n.fetcher.Run()
 	err := n.applier.Run(fetched)
@@ -48,13 +48,10 @@ func (n *Node) apply() {
 	}
 	if refused := n.refused.Load(); refused != nil {
 		n.applier.Refuse(refused)
-		// If a new build on the leader has executed the command, most followers may get
-		// here. The cluster would end without their votes.
-		if refused.ExecutedBy != n.config.ID {
-			peers.AwaitDispensable(refused.refusal)
-			if n.applier.HasStopped() {
-				return
-			}
+		// Most nodes may get here. The others may need their votes, and their records.
+		peers.AwaitDispensable(refused.refusal, n.config.responseTimeout())
+		if n.applier.HasStopped() {
+			return
 		}
 	}
 	n.group.Fail(err)

@@ -160,7 +160,7 @@ func (s *Server) start(ctx context.Context, group uint64, app rsm.StateMachine) 
 		return nil, err
 	}
 	n.trackResources()
-	n.life.Go(n.writeJournal)
+	n.startJournal()
 	n.life.Go(n.apply)
 
 	// The first view lacks the members that the log has stored. The caller's Members

@@ -20,6 +20,9 @@ import (
 func (n *Node) Read(ctx context.Context, f func()) (err error) {
 	begun := n.rt.Now()
 	defer func() { n.host.Observe(begun, true, err) }()
+	if err := n.refusal(); err != nil {
+		return err // also without a leader
+	}
 	index, err := n.reads.Index(ctx)
 	if err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/replicated/internal/applier"
 	"github.com/tenet-go/tenet/replicated/internal/replay"
 )
@@ -20,16 +21,15 @@ var ErrReplayDiffers = errors.New("the replay of the log differs")
 // does not serve, and stores nothing of its state. Its data is intact: a build that can
 // decode the command continues with all of it.
 //
-// The node stops, and Node.Err and Node.Wait return this error. If only another node has
-// executed the command, the node keeps voting until a majority of the voters has. Until
-// then, Ready and Read return the error.
+// The node logs this error, and Ready and Read return it. The node then stops, unless
+// the cluster still needs its vote. Node.Err and Node.Wait then return the error too.
 //
 // It does not match [ErrUndecodable], which is about the caller's own command.
 type UndecodableError struct {
 	// Group is the application's group ID, and Index the log index of the command.
 	Group, Index uint64
-	// ExecutedBy is a node that has executed the command.
-	ExecutedBy machine.NodeID
+	// RecordedBy is a node whose record shows that the command was executed.
+	RecordedBy machine.NodeID
 	// Reason is the decoder's complaint.
 	Reason string
 
@@ -37,9 +37,9 @@ type UndecodableError struct {
 }
 
 func (e *UndecodableError) Error() string {
-	return fmt.Sprintf("replicated: this build cannot decode the command at log index %d of group %d, which node %d has executed: %s; "+
+	return fmt.Sprintf("replicated: this build cannot decode the command at log index %d of group %d, which node %d has recorded as executed: %s; "+
 		"no data is lost: start the build that has executed it, or add the command's former type to Typed.Former; see %s",
-		e.Index, e.Group, e.ExecutedBy, e.Reason, replay.Manual)
+		e.Index, e.Group, e.RecordedBy, e.Reason, replay.Manual)
 }
 
 // openJournal reads the record of earlier results. snapshot is the index of the log's
@@ -67,11 +67,12 @@ func (s *Server) openJournal(n *Node, snapshot uint64) error {
 		return err
 	}
 	n.checker = replay.NewChecker(replay.Config{
-		GroupID: n.number,
-		Logger:  n.config.Logger,
-		Strict:  n.config.StrictReplay,
-		Journal: n.journal,
-		Suspend: n.applier.Suspend,
+		Persistent: n.database != nil,
+		GroupID:    n.number,
+		Logger:     n.config.Logger,
+		Strict:     n.config.StrictReplay,
+		Journal:    n.journal,
+		Suspend:    n.applier.Suspend,
 	})
 	return nil
 }
@@ -82,20 +83,35 @@ func (s *Server) groupCount() int {
 	return len(s.nodes)
 }
 
-// writeJournal is the journal's goroutine. The data directory stays locked until its
-// last write.
-func (n *Node) writeJournal() { n.host.Internal(private.Key{}).Hold(n.journal.Run) }
+// startJournal starts the goroutines that keep the journal.
+func (n *Node) startJournal() {
+	// The data directory stays locked until the last write.
+	n.life.Go(func() { n.host.Internal(private.Key{}).Hold(n.journal.Run) })
+	if _, mayBeCold := n.log.Codec().(vr.Codec); mayBeCold {
+		n.life.Go(func() { replay.CopyWhileCold(n.rt, n.journal, n.replayPeers(), n.config.ElectionTimeout) })
+	}
+}
 
 // recall is compare.Config.Recall. The journal is opened after the monitor was created.
-func (n *Node) recall(after uint64, limit int) []uint64 { return n.journal.Recall(after, limit) }
+func (n *Node) recall(after uint64, limit int) (from uint64, hashes []uint64) {
+	return n.journal.Recall(after, limit)
+}
 
-func (n *Node) newReplayPeers() *replay.Peers {
-	return replay.NewPeers(n.rt, replay.PeersConfig{
+// refusal returns the UndecodableError of a node that has one.
+func (n *Node) refusal() error {
+	if e := n.refused.Load(); e != nil {
+		return e
+	}
+	return nil
+}
+
+func (n *Node) replayPeers() replay.PeersConfig {
+	return replay.PeersConfig{
 		Inquirer:  n.comparison,
 		View:      n.views.Current,
 		Connected: n.connected,
 		Stopped:   n.group.Stopped(),
-	})
+	}
 }
 
 // checkResults is applier.Config.Check.
@@ -108,7 +124,7 @@ func (n *Node) checkResults(results applier.Results) error {
 		e := &UndecodableError{
 			Group:      n.number,
 			Index:      refusal.Index,
-			ExecutedBy: cmp.Or(refusal.By, n.config.ID),
+			RecordedBy: cmp.Or(refusal.By, n.config.ID),
 			Reason:     refusal.Reason,
 			refusal:    refusal,
 		}
@@ -129,7 +145,11 @@ func (n *Node) describeReplay(s *Status) {
 	s.ReplayDiffers = report.Differs
 	s.Skipped = report.Skipped
 	s.Warnings = append(s.Warnings, report.Problems()...)
-	if e := n.refused.Load(); e != nil {
-		s.Warnings = append(s.Warnings, e.Error())
+	if err := n.refusal(); err != nil {
+		s.Warnings = append(s.Warnings, err.Error())
+	}
+	if index := n.checker.Awaited(); index != 0 && s.Slow {
+		s.Warnings = append(s.Warnings, fmt.Sprintf(
+			"the node cannot decode the command at log index %d, and waits for its peers to learn whether it was executed", index))
 	}
 }

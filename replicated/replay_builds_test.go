@@ -276,6 +276,16 @@ func (b *builds) allServe(jobs int) {
 	}
 }
 
+// noneServes checks that no node serves a read, also after a while.
+func (b *builds) noneServes() {
+	b.t.Helper()
+	time.Sleep(time.Minute) // virtual
+	for id, n := range b.nodes {
+		require.Error(b.t, n.Read(b.ctx(), func() { b.t.Errorf("node %d serves a read", id) }))
+		_ = n.Compact() // if it took effect, the earlier build would lack jobs
+	}
+}
+
 // refuses checks that a node neither serves nor compacts, and that it stops.
 func (b *builds) refuses(id machine.NodeID) *replicated.UndecodableError {
 	b.t.Helper()

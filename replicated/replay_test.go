@@ -47,7 +47,7 @@ func TestAChangedCommandTypeIsRefused(t *testing.T) {
 					b.start(1, change.app())
 					refusal := b.refuses(1)
 					require.EqualValues(t, firstJobIndex, refusal.Index)
-					require.EqualValues(t, 1, refusal.ExecutedBy)
+					require.EqualValues(t, 1, refusal.RecordedBy)
 					require.ErrorContains(t, refusal, change.reason)
 					require.ErrorContains(t, refusal, "Typed.Former")
 					require.NotErrorIs(t, refusal, replicated.ErrUndecodable, "which would mean that a command had no effect")
@@ -82,12 +82,13 @@ func TestAWholeClusterSurvivesARemovedField(t *testing.T) {
 					require.Error(t, n.Read(b.ctx(), func() { t.Errorf("node %d serves a read", id) }))
 					_ = n.Compact() // if it took effect, the earlier build would lack jobs
 				}
+				time.Sleep(time.Minute) // virtual; each node first asks whether the others need it
 				for _, n := range b.nodes {
 					if errors.As(n.Err(), new(*replicated.UndecodableError)) {
 						refusals++
 					}
 				}
-				require.Positive(t, refusals)
+				require.GreaterOrEqual(t, refusals, 2)
 
 				b.stopAll()
 				startAllWith[firstJob](b)
@@ -126,7 +127,7 @@ func TestANodeWithoutARecordAsksItsPeers(t *testing.T) {
 				b.leader()
 				id := prepare(b)
 				refusal := b.refuses(id)
-				require.NotEqual(t, id, refusal.ExecutedBy)
+				require.NotEqual(t, id, refusal.RecordedBy)
 				require.ErrorContains(t, refusal, `unknown field "Trace"`)
 
 				// The node is not quarantined, and needs no repair.
@@ -153,7 +154,7 @@ func TestALeaderWithoutARecordAsksTheVoters(t *testing.T) {
 		err := b.nodes[3].Read(b.ctx(), func() { t.Error("node 3 serves a read") })
 		var refusal *replicated.UndecodableError
 		require.ErrorAs(t, err, &refusal)
-		require.EqualValues(t, 1, refusal.ExecutedBy)
+		require.EqualValues(t, 1, refusal.RecordedBy)
 
 		// Node 3 still votes, and hands its leadership over.
 		time.Sleep(time.Minute) // virtual

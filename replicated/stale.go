@@ -24,9 +24,10 @@ import (
 //
 // ReadStale waits while the node refetches its database. It also waits for the
 // end of an open transaction, and does not shorten Config.CommitDelay. ctx ends
-// these waits, but not that for a call of Apply or Restore in progress. If ctx
-// ends, if the node has stopped, or if it is a witness, ReadStale returns an
-// error without calling f.
+// these waits, and that for the leader's verdict on an undecodable command, but
+// not that for a call of Apply or Restore in progress. If ctx ends, if the node
+// has stopped, or if it is a witness, ReadStale returns an error without
+// calling f.
 func (n *Node) ReadStale(ctx context.Context, f func()) (index uint64, err error) {
 	if err := n.checkLocal(ctx); err != nil {
 		return 0, err

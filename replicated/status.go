@@ -68,7 +68,7 @@ type Status struct {
 	Diverged uint64          `json:"diverged,omitempty"`
 	Replicas []ReplicaStatus `json:"replicas,omitempty"`
 	// ReplayDiffers is the first index at which a command has had another result since
-	// the start than when this node first executed it, or 0. See Config.StrictReplay.
+	// the start than when it was first executed, or 0. See Config.StrictReplay.
 	ReplayDiffers uint64 `json:"replay_differs,omitempty"`
 	// Skipped counts the commands that [Typed] could not decode since the start, and of
 	// which no node could tell whether an earlier build has executed them.
@@ -253,6 +253,9 @@ func (n *Node) Ready(ctx context.Context) error {
 // takesPart returns the status, and an error if it shows that the node is not
 // ready.
 func (n *Node) takesPart() (Status, error) {
+	if err := n.refusal(); err != nil {
+		return Status{}, err
+	}
 	s, err := n.Status()
 	if err != nil {
 		return s, err

@@ -42,7 +42,7 @@ func TestSimulateShowsWhereValuesDiffer(t *testing.T) {
 	}{
 		"results": {simulation{
 			App: func() rsm.StateMachine { return &serialized{serial: serial.Add(1), loud: true} }, Command: order,
-		}, "returns " + excerpt + " at node1, but " + excerpt},
+		}, "returns " + excerpt + ` at node\d, but ` + excerpt},
 		"states": {simulation{
 			App: func() rsm.StateMachine { return &serialized{serial: serial.Add(1)} }, Command: order,
 			State: func(app rsm.StateMachine) string { return late(app.(*serialized).serial) },

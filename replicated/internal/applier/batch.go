@@ -104,11 +104,14 @@ func (a *Applier) applyEntries(c replog.Committed) error {
 // of the application.
 func (a *Applier) change(f func() error) (err error) {
 	a.rt.Lock(&a.lock)
-	defer a.lock.Unlock()
+	defer a.unlockUnlessSuspended()
 	if a.broken != nil {
 		return a.broken
 	}
 	defer func() {
+		if a.resumed != nil {
+			return // the panic is not the application's
+		}
 		if value := recover(); value != nil {
 			index := a.batch.last - uint64(max(len(a.batch.entries), 1)) + 1
 			_ = a.poison(fmt.Errorf("replicated: Apply panicked at log index %d, so the node has stopped", index))

@@ -23,7 +23,7 @@ func (a *Applier) LookIndexed(ctx context.Context, f func(index uint64)) error {
 	if err := a.watch(ctx, usable); err != nil {
 		return err
 	}
-	open, err := a.lookUnlessOpen(f)
+	open, err := a.lookUnlessOpen(ctx, f)
 	if open == 0 {
 		return err
 	}
@@ -36,15 +36,15 @@ func (a *Applier) LookIndexed(ctx context.Context, f func(index uint64)) error {
 		if err := a.AwaitAbove(ctx, open-1); err != nil {
 			return err
 		}
-		open, err = a.lookUnlessOpen(f)
+		open, err = a.lookUnlessOpen(ctx, f)
 	}
 	return err
 }
 
 // lookUnlessOpen calls f, or else returns the last index of the open transaction.
-func (a *Applier) lookUnlessOpen(f func(index uint64)) (open uint64, err error) {
+func (a *Applier) lookUnlessOpen(ctx context.Context, f func(index uint64)) (open uint64, err error) {
 	_, persistent := a.config.App.(rsm.Persistent)
-	broken := a.Look(func() {
+	broken := a.lookUntil(ctx, func() {
 		index := a.Replica.Applied()
 		switch {
 		case a.HasStopped(): // the application may have closed its database

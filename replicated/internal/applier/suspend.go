@@ -1,6 +1,8 @@
 package applier
 
 import (
+	"context"
+
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/machine"
@@ -32,7 +34,10 @@ func (a *Applier) Suspend(wait func()) {
 }
 
 // Look calls f while no command is applied, and the applier is not suspended.
-func (a *Applier) Look(f func()) error {
+func (a *Applier) Look(f func()) error { return a.lookUntil(context.Background(), f) }
+
+// lookUntil is Look, but gives up if ctx ends while the applier is suspended.
+func (a *Applier) lookUntil(ctx context.Context, f func()) error {
 	for {
 		var resumed <-chan struct{}
 		err := a.State.Look(func() {
@@ -44,7 +49,11 @@ func (a *Applier) Look(f func()) error {
 		if resumed == nil {
 			return err
 		}
-		<-sched.Wait(a.rt, resumed)
+		select {
+		case <-sched.Case(a.rt, resumed):
+		case <-sched.Wait(a.rt, ctx.Done()):
+			return ctx.Err()
+		}
 	}
 }
 
@@ -56,5 +65,13 @@ func (a *Applier) lockResumed() {
 		a.lock.Unlock()
 		<-sched.Wait(a.rt, resumed)
 		a.rt.Lock(&a.lock)
+	}
+}
+
+// unlockUnlessSuspended releases the lock of the applier's goroutine. That does not hold
+// it if a panic has ended Suspend, as the crash of a simulated process does.
+func (a *Applier) unlockUnlessSuspended() {
+	if a.resumed == nil {
+		a.lock.Unlock()
 	}
 }

@@ -31,9 +31,9 @@ type comparer struct {
 	// verdict is set once a majority has contradicted this node.
 	verdict  *Verdict
 	transmit func(to machine.NodeID, text string)
-	// recall is Config.Recall, and inquiry is nil unless Monitor.Inquire waits.
-	recall  func(after uint64, limit int) []uint64
-	inquiry *inquiry
+	// recall is Config.Recall, and inquiries are the calls of Monitor.Inquire that wait.
+	recall    func(after uint64, limit int) (from uint64, hashes []uint64)
+	inquiries []*inquiry
 }
 
 // Neighbors are the members with which a node compares its results regularly. The

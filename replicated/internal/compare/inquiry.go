@@ -1,16 +1,21 @@
 package compare
 
 import (
+	"slices"
+
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
-// An inquiry requests the hashes of a few results that the requester does not have yet.
-// It is a request with one digest, which has no meaning. Releases up to 234cdcbd ignore
-// that digest, and respond from their window. Later ones prefer Config.Recall.
+// An inquiry requests the hashes of results that the requester does not have yet. It is
+// a request with one digest, which has no meaning. Releases up to 234cdcbd ignore that
+// digest, and respond with maxParts hashes from their window. Later ones prefer
+// Config.Recall, and send up to maxRecalled.
 //
 // Both messages have the flag of a vote, which keeps the response out of the comparison
 // of ranges.
+
+const maxRecalled = 4096
 
 // Answer is a node's response to an inquiry. The zero value covers no index.
 type Answer struct {
@@ -23,9 +28,12 @@ type Answer struct {
 	Hashes []uint64
 }
 
-// Covers reports whether the inquiry was for an index.
+// Covers reports whether the node has responded about an index.
 func (a Answer) Covers(index uint64) bool {
-	return a.Index != 0 && a.Index <= index && index < a.Index+maxParts
+	if a.Index == 0 || index < a.Index {
+		return false
+	}
+	return index < a.Index+maxParts || index <= a.From+uint64(len(a.Hashes))
 }
 
 // Hash returns the node's hash of a result, or 0 if it has none.
@@ -45,61 +53,79 @@ type inquiry struct {
 }
 
 // Inquire requests the hashes of the results from index on. It returns the answers that
-// arrive within an election timeout. The nodes need not be known members. Only one
-// goroutine may call it.
+// arrive within an election timeout. The nodes need not be known members.
 func (m *Monitor) Inquire(ids []machine.NodeID, index uint64) map[machine.NodeID]Answer {
-	q := &inquiry{index: index, serials: map[machine.NodeID]uint64{}, answers: map[machine.NodeID]Answer{}}
-	timeout := m.rt.NewTimer(m.config.ElectionTimeout)
-	defer timeout.Stop()
+	q := m.beginInquiry(ids, index)
+	m.awaitAnswers(q)
 
-	c := m.lock()
+	m.mu.Lock()
 	defer m.mu.Unlock()
-	c.inquiry = q
-	for _, id := range ids {
-		// With at most maxParts indexes, each digest of the response is one hash.
-		c.send(id, message{request: true, vote: true, from: index - 1, to: index - 1 + maxParts, digests: []uint64{0}})
-		q.serials[id] = c.serial
-	}
-	for waiting := true; waiting && len(q.answers) < len(ids); {
-		changed := m.changed.Next(m.rt)
-		m.mu.Unlock()
-		select {
-		case <-sched.Case(m.rt, changed):
-		case <-sched.Case(m.rt, timeout.C):
-			waiting = false
-		case <-sched.Wait(m.rt, m.config.Stopped):
-			waiting = false
-		}
-		m.mu.Lock()
-	}
-	c.inquiry = nil
+	m.comparer.inquiries = slices.DeleteFunc(m.comparer.inquiries, func(other *inquiry) bool { return other == q })
 	return q.answers
 }
 
-// receiveAnswer records a message if it is the response to the current inquiry.
-func (c *comparer) receiveAnswer(from machine.NodeID, m message) {
-	q := c.inquiry
-	if q == nil || m.echo == 0 || q.serials[from] != m.echo {
-		return
+func (m *Monitor) beginInquiry(ids []machine.NodeID, index uint64) *inquiry {
+	q := &inquiry{index: index, serials: map[machine.NodeID]uint64{}, answers: map[machine.NodeID]Answer{}}
+	c := m.lock()
+	defer m.mu.Unlock()
+	c.inquiries = append(c.inquiries, q)
+	for _, id := range ids {
+		// With at most maxParts indexes, each digest from a window is one hash.
+		c.send(id, message{request: true, vote: true, from: index - 1, to: index - 1 + maxParts, digests: []uint64{0}})
+		q.serials[id] = c.serial
 	}
-	q.answers[from] = Answer{Reached: max(m.last, m.Passed), Index: q.index, From: m.from, Hashes: m.digests}
+	return q
 }
 
-// answerFromRecord responds to an inquiry, unless the record has nothing about it.
+func (m *Monitor) awaitAnswers(q *inquiry) {
+	timeout := m.rt.NewTimer(m.config.ElectionTimeout)
+	defer timeout.Stop()
+	for {
+		m.mu.Lock()
+		complete := len(q.answers) == len(q.serials)
+		changed := m.changed.Next(m.rt)
+		m.mu.Unlock()
+		if complete {
+			return
+		}
+		select {
+		case <-sched.Case(m.rt, changed):
+		case <-sched.Case(m.rt, timeout.C):
+			return
+		case <-sched.Wait(m.rt, m.config.Stopped):
+			return
+		}
+	}
+}
+
+// receiveAnswer records a message if it is the response to an inquiry.
+func (c *comparer) receiveAnswer(from machine.NodeID, m message) {
+	for _, q := range c.inquiries {
+		if m.echo != 0 && q.serials[from] == m.echo {
+			q.answers[from] = Answer{Reached: max(m.last, m.Passed), Index: q.index, From: m.from, Hashes: m.digests}
+		}
+	}
+}
+
+// answerFromRecord responds to an inquiry, unless the window is the better source.
 func (c *comparer) answerFromRecord(requester machine.NodeID, request message) bool {
 	isInquiry := len(request.digests) > 0
 	if !isInquiry || c.recall == nil {
 		return false
 	}
-	hashes := c.recall(request.from, maxParts)
+	from, hashes := c.recall(request.from, maxRecalled)
 	if len(hashes) == 0 {
 		return false
 	}
+	// A database may have hashes from before the record began.
+	if from > request.from && c.hashes.Has(request.from, request.from+1) {
+		return false
+	}
 	// A single digest would count as a vote, but these need not be the current results.
-	digests := make([]uint64, maxParts)
-	copy(digests, hashes)
-	c.send(requester, message{
-		echo: request.serial, vote: true, from: request.from, to: request.from + maxParts, digests: digests,
-	})
+	if len(hashes) == 1 {
+		hashes = append(hashes, 0)
+	}
+	to := from + uint64(len(hashes))
+	c.send(requester, message{echo: request.serial, vote: true, from: from, to: to, digests: hashes})
 	return true
 }

@@ -11,7 +11,7 @@ import (
 // must ignore messages of other formats.
 const Format = resulthash.Format
 
-// maxParts is how many digests a response has at most.
+// maxParts is how many digests a response has at most, unless it is one to an inquiry.
 const maxParts = 16
 
 // message is how nodes announce their versions and compare their results and
@@ -99,7 +99,7 @@ func decode(text string) (message, error) {
 	m.vote = r.Bool("the vote flag")
 	m.State.Digest = r.String("the state's digest")
 	m.State.Problem = r.String("the problem")
-	for range r.AtMost("the number of digests", maxParts) {
+	for range r.AtMost("the number of digests", maxRecalled) {
 		m.digests = append(m.digests, r.Uvarint("a digest"))
 	}
 	m, err := wire.Finish(r, "replicated: note", m)

@@ -35,9 +35,9 @@ type Config struct {
 	Send func(to machine.NodeID, text string)
 	// RequiredVersion returns the version that the log is known to require.
 	RequiredVersion func() uint64
-	// Recall, unless it is nil, returns the hashes of up to limit results after an index,
-	// as this node has first computed them. A hash is 0 if it is not known.
-	Recall func(after uint64, limit int) []uint64
+	// Recall, unless it is nil, returns the recorded hashes of up to limit results that
+	// follow from, which is at least after. A hash is 0 if it is not known.
+	Recall func(after uint64, limit int) (from uint64, hashes []uint64)
 	// Diverged stops a node that a majority has contradicted. If it is nil, the node
 	// continues, and only reports the difference.
 	Diverged func(Verdict)

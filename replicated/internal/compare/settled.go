@@ -9,8 +9,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// settleTimeouts is for how many election timeouts a peer that has never announced
-// itself is waited for. Release 20c9781 never does.
+// settleTimeouts is for how many election timeouts a silent peer is waited for. Its host
+// may run although its group has stopped, and release 20c9781 compares no results.
 const settleTimeouts = 3
 
 // firstComparison is the state of Settle.
@@ -74,12 +74,18 @@ func (m *Monitor) trySettle(due bool) (pending machine.NodeID, changed <-chan st
 			// A node that is down must not keep the others from serving.
 		case p.first != 0 && p.first <= first.vouched:
 			// It is the peer that has changed since.
+		case p.first != 0 && p.first <= max(c.self.Passed, p.Passed):
+			// One of the results may be stored beside a snapshot, and so be of an earlier
+			// build on both nodes. If a majority can decide, it does so before this expires.
+			if !expired {
+				pending = p.id
+			}
 		case p.first != 0:
 			err = fmt.Errorf("its result at log index %d differs from that of node %d: "+
 				"start the earlier build, or set Config.TolerateDivergence; see docs/build/upgrades.md", p.first, p.id)
 		case p.finished > first.serial:
 			// All results that both nodes have are equal.
-		case expired && !p.Announced():
+		case expired:
 		default:
 			pending = p.id
 			if due {

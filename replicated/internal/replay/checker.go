@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/applier"
@@ -17,7 +18,7 @@ const Manual = `"Change a command" in docs/build/upgrades.md`
 // Refusal means that the application cannot decode a command that was executed.
 type Refusal struct {
 	Index uint64
-	// By is the other node that has executed the command, or 0 for this one.
+	// By is the other node whose record shows the execution, or 0 for this one.
 	By machine.NodeID
 	// Reason is the decoder's complaint.
 	Reason string
@@ -33,7 +34,7 @@ func (r *Refusal) Error() string {
 type Difference struct{ Index uint64 }
 
 func (d *Difference) Error() string {
-	return fmt.Sprintf("the command at log index %d has another result than when this node first executed it", d.Index)
+	return fmt.Sprintf("the command at log index %d has another result than when it was first executed", d.Index)
 }
 
 // Config configures a Checker.
@@ -41,8 +42,10 @@ type Config struct {
 	GroupID uint64
 	Logger  *slog.Logger
 	// Strict makes a Difference an error.
-	Strict  bool
-	Journal *Journal
+	Strict bool
+	// Persistent means that the application commits each result to a database.
+	Persistent bool
+	Journal    *Journal
 	// Suspend is applier.Applier.Suspend.
 	Suspend func(wait func())
 }
@@ -53,6 +56,8 @@ type Checker struct {
 	config Config
 	hasher resulthash.Hasher
 	peers  *Peers // nil before the node runs
+	// awaited is the index about which the peers are being asked, or 0.
+	awaited atomic.Uint64
 
 	mu     sync.Mutex
 	report Report
@@ -67,10 +72,18 @@ type Report struct {
 	// firstSkipped and reason describe the first of them.
 	firstSkipped uint64
 	reason       string
+	// remedy is how to undo a change of the history.
+	remedy string
 }
 
 // NewChecker returns a Checker that has no peers yet.
-func NewChecker(c Config) *Checker { return &Checker{config: c} }
+func NewChecker(c Config) *Checker {
+	remedy := "start the earlier build before the next snapshot"
+	if c.Persistent {
+		remedy = "start the earlier build on a backup, because the database has the change already"
+	}
+	return &Checker{config: c, report: Report{remedy: remedy}}
+}
 
 // Connect lets the Checker consult the peers. Only a node that was recovered applies
 // entries before that, and it has none.
@@ -114,9 +127,10 @@ func (c *Checker) checkResult(e *rsm.Logged, hash uint64) error {
 	if first {
 		c.report.Differs = e.Index
 	}
+	report := c.report
 	c.mu.Unlock()
 	if first {
-		c.config.Logger.Warn(differs(e.Index), "group", c.config.GroupID, "index", e.Index)
+		c.config.Logger.Warn(report.difference(), "group", c.config.GroupID, "index", e.Index)
 	}
 	return nil
 }
@@ -132,12 +146,18 @@ func (c *Checker) checkUndecodable(cmd command, reason string, proposed bool) er
 	case proposed:
 		found = skipped
 	case c.peers != nil:
+		c.awaited.Store(cmd.index)
 		c.config.Suspend(func() { found, by, err = c.peers.find(cmd) })
+		c.awaited.Store(0)
 	}
 	switch {
 	case err != nil:
 		return err
 	case found == executed:
+		if by != 0 {
+			// That node may be down at the next start.
+			c.config.Journal.add(cmd.index, c.peers.hashOf(by, cmd))
+		}
 		return &Refusal{Index: cmd.index, By: by, Reason: reason, command: cmd}
 	case found == skipped:
 		c.config.Journal.add(cmd.index, cmd.hash)
@@ -171,10 +191,14 @@ func (c *Checker) Report() Report {
 	return c.report
 }
 
+// Awaited returns the index of the undecodable command about which the Checker is asking
+// the peers, or 0. It is safe for concurrent use.
+func (c *Checker) Awaited() uint64 { return c.awaited.Load() }
+
 // Problems describes the findings, one sentence each.
 func (r Report) Problems() (problems []string) {
 	if r.Differs != 0 {
-		problems = append(problems, differs(r.Differs))
+		problems = append(problems, r.difference())
 	}
 	if r.Skipped != 0 {
 		problems = append(problems, r.skips())
@@ -182,14 +206,14 @@ func (r Report) Problems() (problems []string) {
 	return problems
 }
 
-func differs(index uint64) string {
+func (r Report) difference() string {
 	return fmt.Sprintf("%v, so the application has changed or is not deterministic: "+
-		"unless that is intended, start the earlier build before the next snapshot; see %s",
-		&Difference{Index: index}, Manual)
+		"unless that is intended, %s; see %s",
+		&Difference{Index: r.Differs}, r.remedy, Manual)
 }
 
 func (r Report) skips() string {
 	return fmt.Sprintf("the node has skipped %d undecodable commands, and has no record of whether they were executed before; "+
-		"the first is at log index %d (%s): if they were, start the earlier build before the next snapshot; see %s",
-		r.Skipped, r.firstSkipped, r.reason, Manual)
+		"the first is at log index %d (%s): if they were, %s; see %s",
+		r.Skipped, r.firstSkipped, r.reason, r.remedy, Manual)
 }

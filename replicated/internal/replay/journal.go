@@ -23,6 +23,9 @@ const (
 	// groupsAtFullRate is how many groups of a process get those rates. More groups
 	// share them, because each has a file of its own.
 	groupsAtFullRate = 10
+	// trailing is how many hashes are kept from before the snapshot. It exceeds the 10,000
+	// entries that a log keeps there, which a new node gets instead of the snapshot.
+	trailing = 1 << 14
 	// trimEvery is how many hashes are added between two attempts to drop old ones.
 	trimEvery = 1 << 13
 	// maxWaste is how much larger than twice its record the file may be, in bytes.
@@ -37,7 +40,7 @@ type JournalConfig struct {
 	Dir   disk.Folder
 	Owner []byte
 	// Snapshot is the index of the log's snapshot at the start. SnapshotNow returns that
-	// of a running node, or 0. No earlier entry is replayed.
+	// of a running node, or 0.
 	Snapshot    uint64
 	SnapshotNow func() uint64
 	// Groups returns how many groups the process runs.
@@ -72,7 +75,7 @@ func OpenJournal(rt *sched.Scheduler, c JournalConfig) (*Journal, error) {
 		rt:     rt,
 		config: c,
 		added:  make(chan struct{}, 1),
-		record: record{base: c.Snapshot},
+		record: record{base: lastUnneeded(rt, c.Snapshot)},
 		file:   newFile(c.Dir, c.Owner),
 	}
 	invalid, err := j.file.load(&j.record)
@@ -89,16 +92,20 @@ func OpenJournal(rt *sched.Scheduler, c JournalConfig) (*Journal, error) {
 	return j, nil
 }
 
-// Recall returns the hashes of up to limit results that follow an index. It returns none
-// if the record does not reach the first of them.
-func (j *Journal) Recall(after uint64, limit int) []uint64 {
+// Recall is compare.Config.Recall.
+func (j *Journal) Recall(after uint64, limit int) (from uint64, hashes []uint64) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if after < j.record.base {
-		return nil
-	}
-	hashes := j.record.after(after)
-	return slices.Clone(hashes[:min(len(hashes), limit)])
+	from = max(after, j.record.base)
+	hashes = j.record.after(from)
+	return from, slices.Clone(hashes[:min(len(hashes), limit)])
+}
+
+// last returns the index at which the record ends.
+func (j *Journal) last() uint64 {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.record.last()
 }
 
 // get returns the hash of the first result at an index, or 0.
@@ -168,9 +175,7 @@ func (j *Journal) sleep(d time.Duration) {
 
 // trim drops the hashes that a snapshot covers, if enough were added since it last did.
 func (j *Journal) trim() {
-	j.mu.Lock()
-	last := j.record.last()
-	j.mu.Unlock()
+	last := j.last()
 	if last < j.nextTrim {
 		return
 	}
@@ -178,7 +183,12 @@ func (j *Journal) trim() {
 	snapshot := j.config.SnapshotNow() // which waits for the log, so mu is not held
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.record.dropThrough(snapshot)
+	j.record.dropThrough(lastUnneeded(j.rt, snapshot))
+}
+
+// lastUnneeded returns the index up to which no node needs this node's hashes.
+func lastUnneeded(rt *sched.Scheduler, snapshot uint64) uint64 {
+	return snapshot - min(snapshot, uint64(rt.Scale(trailing)))
 }
 
 // write brings the file up to date, and reports whether there was anything to write.

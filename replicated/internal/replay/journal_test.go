@@ -101,7 +101,8 @@ func TestTheFirstHashStays(t *testing.T) {
 	require.Zero(t, j.add(1, 10))
 	require.EqualValues(t, 20, j.add(2, 21))
 	j.write()
-	require.Equal(t, []uint64{10, 20}, openOn(t, d, JournalConfig{}).Recall(0, 16))
+	_, hashes := openOn(t, d, JournalConfig{}).Recall(0, 16)
+	require.Equal(t, []uint64{10, 20}, hashes)
 }
 
 func TestAFarSnapshotLeavesNoGapInMemory(t *testing.T) {
@@ -131,11 +132,11 @@ func TestMemoryAndFileFollowTheSnapshot(t *testing.T) {
 		}
 		close(stopped)
 		synctest.Wait()
-		require.Less(t, len(j.record.hashes), 3*snapshotEvery)
+		require.Less(t, len(j.record.hashes), trailing+2*snapshotEvery)
 
 		d.Crash()
 		again := openOn(t, d, JournalConfig{Snapshot: snapshot.Load()})
-		for index := snapshot.Load() + 1; index <= commands; index++ {
+		for index := snapshot.Load() - trailing + 1; index <= commands; index++ {
 			require.Equal(t, hashOf(index), again.get(index))
 		}
 	})

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -161,24 +162,55 @@ func (p *Peers) tryVoters(c command, v *view.View) (finding, machine.NodeID) {
 	return found, 0
 }
 
-// AwaitDispensable waits until a majority of the voters has executed the command of a
-// refusal, so that the cluster can continue without this node. It also returns when the
-// node stops.
-func (p *Peers) AwaitDispensable(r *Refusal) {
+// hashOf returns the hash with which a node has answered about a command.
+func (p *Peers) hashOf(id machine.NodeID, c command) uint64 { return p.answers[id].Hash(c.index) }
+
+// AwaitDispensable waits until the cluster needs neither the vote nor the record of a node
+// that has refused a command. It also returns when the node stops. grace is how long the
+// other voters get to reach that command.
+func (p *Peers) AwaitDispensable(r *Refusal, grace time.Duration) {
+	begun := p.rt.Now()
 	c := r.command
-	hasExecuted := func(id machine.NodeID) bool { return c.findIn(p.answers[id]) == executed }
+	isOpen := func(id machine.NodeID) bool { return !p.hasApplied(id, c) }
 	var retry backoff.Delay
 	for {
 		v := p.config.View()
-		p.inquire(c, p.reachable(p.otherVoters(v), func(id machine.NodeID) bool { return !hasExecuted(id) }))
-		// During a change, this node may be about to get a vote that the cluster needs.
-		if !v.Changing && compare.Majority(v.Membership, hasExecuted) {
-			return
-		}
-		if !p.pause(&retry) {
+		p.inquire(c, p.reachable(p.otherVoters(v), isOpen))
+		expired := p.rt.Since(begun) >= grace
+		if p.isDispensable(c, v, expired) || !p.pause(&retry) {
 			return
 		}
 	}
+}
+
+func (p *Peers) isDispensable(c command, v *view.View, expired bool) bool {
+	// A node that joins may not know the members yet, or may be about to get a vote.
+	if v.Changing || len(v.Members) == 0 {
+		return false
+	}
+	if self, _ := replog.Find(v.Members, v.Self); self.Kind == replog.Learner {
+		return true
+	}
+	hasApplied := func(id machine.NodeID) bool { return p.hasApplied(id, c) }
+	if slices.ContainsFunc(p.otherVoters(v), hasApplied) {
+		// Some node can serve, so the question is whether it has a quorum.
+		return compare.Majority(v.Membership, hasApplied)
+	}
+	if !expired && len(p.otherVoters(v)) > 0 {
+		return false // they may be replaying their logs
+	}
+	// No node can serve. Those without a record must not be left with a quorum, because
+	// they would skip the command.
+	return compare.Majority(v.Membership, func(id machine.NodeID) bool {
+		return id == v.Self || c.findIn(p.answers[id]) == executed
+	})
+}
+
+// hasApplied reports whether a node is past a command, and is not known to have skipped it.
+func (p *Peers) hasApplied(id machine.NodeID, c command) bool {
+	answer := p.answers[id]
+	found := c.findIn(answer)
+	return answer.Reached >= c.index && (found == executed || found == unknown)
 }
 
 // otherVoters returns the other members that have a vote, in ascending order.

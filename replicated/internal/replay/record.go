@@ -34,7 +34,7 @@ func (r *record) add(index, hash uint64) bool {
 		r.hashes[index-r.base-1] = hash
 		return true
 	}
-	if index-r.last() > maxGap {
+	if len(r.hashes) == 0 || index-r.last() > maxGap {
 		r.dropThrough(index - 1)
 	}
 	for r.last() < index-1 {

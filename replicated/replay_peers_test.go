@@ -1,0 +1,235 @@
+package replicated_test
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/recovery"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// These tests have clusters in which few nodes know what became of a command.
+
+// settle has ten jobs acknowledged and compared. It returns the leader and the others.
+func (b *builds) settle() (leader machine.NodeID, followers []machine.NodeID) {
+	b.submit(1, 10)
+	time.Sleep(5 * time.Second) // virtual
+	leader, _ = b.nodes[1].Leader()
+	return leader, slices.DeleteFunc(b.founded.IDs(), func(id machine.NodeID) bool { return id == leader })
+}
+
+// add starts another node, and makes it a member.
+func (b *builds) add(id machine.NodeID, member replicated.Member, app jobCounter) {
+	b.t.Helper()
+	b.start(id, app)
+	member.ID = id
+	member.Address = buildsAddress(id)
+	require.NoError(b.t, b.nodes[1].Add(b.ctx(), member))
+}
+
+func TestColdStandbysHaveTheRecordOfTheirPrimary(t *testing.T) {
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		b.strategy = recovery.Replay
+		startAllWith[firstJob](b)
+		primary, standbys := b.settle()
+		for _, id := range standbys {
+			b.stop(id)
+			b.start(id, new(jobQueue[jobWithoutTrace]))
+		}
+		n := b.nodes[standbys[0]]
+		require.ErrorAs(t, n.Read(b.ctx(), t.Fail), new(*replicated.UndecodableError))
+		require.Error(t, n.Ready(b.ctx()))
+
+		b.stop(primary)
+		b.noneServes()
+		b.stopAll()
+		startAllWith[firstJob](b)
+		b.allServe(10)
+	})
+}
+
+func TestAFailoverKnowsWhatWasSkipped(t *testing.T) {
+	for _, strategy := range []recovery.Strategy{"", recovery.Replay} {
+		withBuilds(t, 3, func(_ *testing.T, b *builds) {
+			b.strategy = strategy
+			startAllWith[firstJob](b)
+			leader, followers := b.settle()
+			for _, id := range followers {
+				b.network.Delay(buildsHost(leader), buildsHost(id), 20*time.Millisecond, 20*time.Millisecond)
+			}
+			// With a round trip for each, the followers would need 20 s.
+			replicated.Typed[string, int]{}.DoBatch(b.ctx(), b.nodes[leader], make([]string, 1000))
+			time.Sleep(2 * time.Second) // virtual
+			b.stop(leader)
+			b.allServe(10)
+		})
+	}
+}
+
+func TestARefusingNodeKeepsALaggingOneAndAWitnessFromSkipping(t *testing.T) {
+	withBuilds(t, 2, func(_ *testing.T, b *builds) {
+		startAllWith[firstJob](b)
+		b.add(3, replicated.Member{Kind: replicated.Witness}, new(jobQueue[firstJob]))
+		b.stop(2)
+		b.settle()
+		b.stopAll()
+
+		startAllWith[jobWithoutTrace](b)
+		b.start(3, new(jobQueue[jobWithoutTrace]))
+		b.noneServes()
+	})
+}
+
+func TestFollowersRememberWhatTheLeaderHasExecuted(t *testing.T) {
+	withBuilds(t, 3, func(_ *testing.T, b *builds) {
+		b.config.Priority = 1
+		b.start(1, new(jobQueue[firstJob]))
+		b.config.Priority = 0
+		b.start(2, new(jobQueue[jobWithoutTrace]))
+		b.start(3, new(jobQueue[jobWithoutTrace]))
+		time.Sleep(time.Minute) // virtual; node 1 takes over
+		b.settle()
+		b.stopAll()
+
+		b.start(2, new(jobQueue[jobWithoutTrace]))
+		b.start(3, new(jobQueue[jobWithoutTrace]))
+		b.noneServes()
+	})
+}
+
+// A log keeps some entries before its snapshot, and sends those to a new node.
+func TestANewNodeRefusesCommandsFromBeforeTheSnapshot(t *testing.T) {
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		startAllWith[firstJob](b)
+		b.settle()
+		for _, n := range b.nodes {
+			require.NoError(t, n.Compact())
+		}
+		b.stopAll()
+		startAllWith[jobWithoutTrace](b)
+		b.allServe(10)
+
+		b.add(4, replicated.Member{Kind: replicated.Learner}, new(jobQueue[jobWithoutTrace]))
+		b.refuses(4)
+	})
+}
+
+func TestOneOfManyLearnersStops(t *testing.T) {
+	withBuilds(t, 3, func(_ *testing.T, b *builds) {
+		startAllWith[firstJob](b)
+		leader, _ := b.settle()
+		b.submitGarbage(leader)
+		for id := machine.NodeID(4); id < 10; id++ {
+			b.add(id, replicated.Member{Kind: replicated.Learner}, new(jobQueue[firstJob]))
+		}
+		b.allServe(10)
+		b.add(10, replicated.Member{Kind: replicated.Learner}, new(jobQueue[jobWithoutTrace]))
+		b.refuses(10)
+	})
+}
+
+func TestTheDatabasesOfAnEarlierReleaseAreEvidence(t *testing.T) {
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		tables := map[machine.NodeID]*jobTable{}
+		for id := range b.founded {
+			tables[id] = &jobTable{records: map[uint32]string{}}
+			b.start(id, openQueue[firstJob](tables[id]))
+		}
+		b.leader()
+		b.stop(3)
+		b.settle()
+		b.stopAll()
+		for _, id := range []machine.NodeID{1, 2} {
+			b.forget(id)
+			b.start(id, openQueue[firstJob](tables[id]))
+		}
+		_, err := replicated.Typed[firstJob, int]{}.Do(b.ctx(), b.nodes[1], firstJob{Name: "begins the new record"})
+		require.NoError(t, err)
+
+		b.start(3, openQueue[jobWithoutTrace](tables[3]))
+		b.refuses(3)
+		require.Zero(t, tables[3].jobs)
+	})
+}
+
+// isolatedQueue loses its network when it gets the garbage.
+type isolatedQueue struct {
+	jobQueue[firstJob]
+	isolate func()
+}
+
+func (q *isolatedQueue) Apply(index uint64, command string) string {
+	if command == `"garbage"` {
+		q.isolate()
+	}
+	return q.jobQueue.Apply(index, command)
+}
+
+func TestANodeThatWaitsForItsLeaderSaysSo(t *testing.T) {
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		startAllWith[firstJob](b)
+		leader, followers := b.settle()
+		id := followers[0]
+		b.stop(id)
+		n := b.start(id, &isolatedQueue{isolate: func() { b.network.Isolate(buildsHost(id)) }})
+		b.serves(id, 10)
+		b.submitGarbage(leader)
+		time.Sleep(5 * time.Second) // virtual
+
+		_, err := n.ReadStale(b.ctx(), t.Fail)
+		require.ErrorIs(t, err, context.DeadlineExceeded)
+		s, err := n.Status()
+		require.NoError(t, err)
+		require.Contains(t, strings.Join(s.Problems(), "\n"), "waits for its peers")
+
+		b.network.Rejoin(buildsHost(id))
+		b.allServe(10)
+	})
+}
+
+func TestReadyDoesNotWaitForeverForAGroupThatHasStopped(t *testing.T) {
+	withBuilds(t, 2, func(t *testing.T, b *builds) {
+		startAllWith[firstJob](b)
+		b.add(3, replicated.Member{Kind: replicated.Witness}, new(jobQueue[firstJob]))
+		leader, followers := b.settle()
+		id := followers[0]
+		b.stop(id)
+		server, err := replicated.Open(replicated.Config{
+			ID: id, Peers: b.founded, SegmentBytes: 1 << 16, Logger: slog.New(slog.DiscardHandler),
+			Folder: b.disks[id].Folder(), Network: b.network.Host(buildsHost(id)),
+		})
+		require.NoError(t, err)
+		defer func() { require.NoError(t, server.Close()) }()
+		n, err := server.Start(b.ctx(), 1, new(jobQueue[firstJob]))
+		require.NoError(t, err)
+		require.NoError(t, n.Read(b.ctx(), func() {}))
+		require.NoError(t, n.Close(b.ctx()))
+
+		b.submit(leader, 1)
+		b.serves(leader, 11)
+	})
+}
+
+// Node 1 keeps the hashes of the earlier build beside its snapshot.
+func TestTwoNodesBecomeReadyWithANewResultAfterAWholeRestart(t *testing.T) {
+	withBuilds(t, 2, func(t *testing.T, b *builds) {
+		startAllWith[firstJob](b)
+		b.submit(1, 10)
+		require.NoError(t, b.nodes[1].Compact())
+		synctest.Wait()
+		b.stopAll()
+		for id := range b.founded {
+			b.start(id, &jobQueue[firstJob]{offset: 1})
+		}
+		b.serves(1, 10)
+		b.serves(2, 10)
+	})
+}
