@@ -261,34 +261,6 @@ func TestQueryThatPanicsIsNotRetried(t *testing.T) {
 	})
 }
 
-// The client would repeat the query at the next node, so its deadline bounds the damage.
-func TestQueryThatBlocksHoldsUpOneNode(t *testing.T) {
-	pollLocks(t)
-	app := trapped{new(trap)}
-	log := new(logText)
-	config := replicatedtest.Config{
-		App:    func() rsm.StateMachine { return app },
-		Change: func(c *replicated.Config) { c.Logger = log.logger() },
-	}
-	replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {
-		app.released = make(chan struct{})
-		defer close(app.released)
-		client := c.Dial()
-		_, err := client.Do(t.Context(), "command")
-		require.NoError(t, err)
-		app.arm("Query")
-		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
-		defer cancel()
-		_, err = client.Query(ctx, "question")
-		require.ErrorIs(t, err, context.DeadlineExceeded)
-
-		_, err = client.Do(t.Context(), "command")
-		require.NoError(t, err)
-		time.Sleep(20 * time.Second)
-		assert.Equal(t, 1, strings.Count(log.String(), "Query has not returned"))
-	})
-}
-
 // A snapshot that no caller has asked for is retried, like one that returns an error.
 func TestPanicInAPeriodicSnapshot(t *testing.T) {
 	withTrap(t, false, func(t *testing.T, n *trappedNode) {

@@ -108,6 +108,9 @@ func (c *Client) Do(ctx context.Context, command string) (_ string, err error) {
 // Query runs a linearizable query: the result reflects every command
 // acknowledged before the call. The application must implement [Querier].
 // If that panics, the error matches [ErrQueryPanicked].
+//
+// Once a node runs the query, the client waits for that node unless it fails, so
+// that a query that never returns does not hold up the other nodes too.
 func (c *Client) Query(ctx context.Context, question string) (string, error) {
 	return c.remote.Query(ctx, question)
 }

@@ -44,18 +44,20 @@ func (n *Node) serveClients() {
 		Require:      n.requireFor,
 		Observe:      n.host.Observe,
 		Read:         n.Read,
+		Look:         n.read,
 		Query:        n.querier(),
 		Edit:         n.editor(),
 		RequireAdmin: n.requireAdmin,
 	})
 	heartbeats := heartbeat.New(n.rt, heartbeat.Config{
-		Views:    n.views,
-		Peers:    n.host,
-		Limits:   c.Limits,
-		Origin:   n.host.Identity().Origin,
-		Traces:   n.tracer.Enabled(),
-		Stalled:  n.stalled,
-		Founders: n.knownFounders,
+		Views:       n.views,
+		Peers:       n.host,
+		Limits:      c.Limits,
+		Origin:      n.host.Identity().Origin,
+		Traces:      n.tracer.Enabled(),
+		Stalled:     n.stalled,
+		DiskStalled: n.diskStalled,
+		Founders:    n.knownFounders,
 	})
 	n.clients = serve.NewServer(n.rt, serve.Config{
 		Life:       n.life,
@@ -75,14 +77,11 @@ func (n *Node) querier() func(string) (string, error) {
 		return nil
 	}
 	return func(text string) (result string, err error) {
-		var panicked error
-		err = n.read(func() {
-			panicked = n.guard.Try(guard.Query, func() error {
-				result = app.Query(text)
-				return nil
-			})
+		err = n.guard.Try(guard.Query, func() error {
+			result = app.Query(text)
+			return nil
 		})
-		return result, cmp.Or(err, panicked)
+		return result, err
 	}
 }
 
@@ -94,6 +93,11 @@ func (n *Node) stalled() bool {
 	if n.fetcher.Needed() {
 		return true
 	}
+	return n.diskStalled()
+}
+
+// diskStalled is heartbeat.Config.DiskStalled.
+func (n *Node) diskStalled() bool {
 	return n.host.Log().Writing > cmp.Or(n.config.StallTimeout, message.MaxSilence/2)
 }
 

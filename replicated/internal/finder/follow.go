@@ -36,8 +36,8 @@ func (f *Finder) handleHello(l *link.Link, h message.Hello) {
 		}
 	case h.Leader == "":
 		// The requests of a former connection are retried on the current one.
-		closed := l.CloseIfLeaving()
-		if !closed {
+		abandoned := l.AbandonIfLeaving()
+		if !abandoned {
 			f.raiseDoubt()
 		}
 	case h.Leader != leaderBefore:
@@ -167,7 +167,7 @@ func (f *Finder) tryAnother(l *link.Link) {
 		}
 		replaced := f.replace(l, next)
 		if replaced {
-			l.Close() // what waits there is retried
+			l.Abandon()
 		} else {
 			next.Close()
 		}

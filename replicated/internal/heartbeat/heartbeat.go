@@ -32,6 +32,8 @@ type Config struct {
 	// Stalled reports whether the disk or the application keeps the node from
 	// serving. Its view may then be frozen.
 	Stalled func() bool
+	// DiskStalled reports whether the disk does, which no query is to blame for.
+	DiskStalled func() bool
 	// Founders returns the initial members that the node knows.
 	Founders func() message.Founders
 }
@@ -51,15 +53,17 @@ type client struct {
 	hello    message.Hello
 	members  replog.Membership // of hello
 	founders message.Founders
+	queries  *Queries
+	running  message.Running
 }
 
 // Run sends heartbeats to one client until ctx ends: at once after a change, and
 // otherwise in each message.HelloInterval unless paused is set. It closes the
 // connection after a failure, and after reporting that the node was removed.
-func (s *Sender) Run(ctx context.Context, conn *frame.Conn, paused *atomic.Bool) {
+func (s *Sender) Run(ctx context.Context, conn *frame.Conn, paused *atomic.Bool, queries *Queries) {
 	ticker := s.rt.NewTicker(message.HelloInterval)
 	defer ticker.Stop()
-	c := &client{conn: conn, hello: message.Hello{Limits: s.config.Limits, Origin: s.config.Origin}}
+	c := &client{conn: conn, queries: queries, hello: message.Hello{Limits: s.config.Limits, Origin: s.config.Origin}}
 	due := true
 	ticks := 0
 	for first := true; ; first = false {
@@ -75,6 +79,8 @@ func (s *Sender) Run(ctx context.Context, conn *frame.Conn, paused *atomic.Bool)
 		}
 		select {
 		case <-sched.Case(s.rt, v.Changed()):
+			due = false
+		case <-sched.Case(s.rt, queries.begun):
 			due = false
 		case <-sched.Case(s.rt, ticker.C):
 			ticks++
@@ -94,8 +100,12 @@ func (s *Sender) update(ctx context.Context, c *client, v *view.View, due bool) 
 	}
 	// A new leader is sent at once. The loss of one waits for the next heartbeat.
 	newLeader := leader != "" && leader != c.hello.Leader
-	if due || newLeader {
+	sendsHello := due || newLeader
+	if sendsHello {
 		c.hello.Leader = leader
+	}
+	s.sendRunning(ctx, c) // before the hello that makes the client leave
+	if sendsHello {
 		if _, err := c.conn.Write(ctx, c.hello); err != nil {
 			return false
 		}
@@ -127,6 +137,23 @@ func (s *Sender) setMembers(c *client, v *view.View) {
 	if v.Changing {
 		c.hello.Version = 0 // the change may be taken back
 	}
+}
+
+// sendRunning reports the running queries while the hello names no leader.
+func (s *Sender) sendRunning(ctx context.Context, c *client) {
+	if c.hello.Leader != "" {
+		c.queries.unwatch()
+		return
+	}
+	running := c.queries.watch()
+	if len(running) > 0 && s.config.DiskStalled() {
+		running = nil // they may be waiting for the disk
+	}
+	if slices.Equal(running, c.running) {
+		return
+	}
+	c.running = running
+	c.conn.Post(ctx, running.Notification())
 }
 
 func (s *Sender) sendFounders(ctx context.Context, c *client) {

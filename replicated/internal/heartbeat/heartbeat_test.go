@@ -34,11 +34,16 @@ func TestWhatAClientIsSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := fake.NewNode()
 		n.Elect(2, 1)
-		var stalled, paused atomic.Bool
+		var stalled, diskStalled, paused atomic.Bool
 		founders := message.Founders{1: "directory"}
-		s := New(nil, Config{Views: n.Views, Peers: fake.Host{}, Stalled: stalled.Load, Founders: func() message.Founders { return founders }})
+		s := New(nil, Config{
+			Views: n.Views, Peers: fake.Host{},
+			Stalled: stalled.Load, DiskStalled: diskStalled.Load,
+			Founders: func() message.Founders { return founders },
+		})
 		near, far := net.Pipe()
-		go s.Run(t.Context(), frame.New(far), &paused)
+		queries := NewQueries()
+		go s.Run(t.Context(), frame.New(far), &paused, queries)
 		client := frame.New(near)
 		expect := func(after time.Duration, want machine.Data) {
 			t.Helper()
@@ -56,9 +61,17 @@ func TestWhatAClientIsSent(t *testing.T) {
 
 		n.Elect(3, 2)
 		expect(0, message.Hello{Leader: "host3:1"})
+		queries.Begin(7)
+		expect(message.HelloInterval, message.Hello{Leader: "host3:1"})
 		stalled.Store(true)
-		expect(message.HelloInterval, message.Hello{})
+		expect(message.HelloInterval, message.Running{7}.Notification())
+		expect(0, message.Hello{})
+		queries.Begin(8)
+		expect(0, message.Running{7, 8}.Notification())
+		diskStalled.Store(true)
+		expect(message.HelloInterval, message.Running{}.Notification())
+		expect(0, message.Hello{})
 		paused.Store(true)
-		expect((pausedIntervals-1)*message.HelloInterval, message.Hello{})
+		expect((pausedIntervals-3)*message.HelloInterval, message.Hello{})
 	})
 }

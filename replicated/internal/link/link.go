@@ -54,6 +54,10 @@ type Link struct {
 	batches proposal.Table
 	leaving bool // it closes when no request waits any more
 	paused  bool // the node sends no heartbeats
+	// running is the node's last report. abandoned means that only those queries
+	// still wait here, and that the node serves no other request.
+	running   message.Running
+	abandoned bool
 }
 
 // New returns a Link whose first message has not been read. Until Establish, reading
@@ -168,17 +172,6 @@ func (l *Link) Leave() {
 	defer l.mu.Unlock()
 	l.leaving = true
 	l.closeIfLeft()
-}
-
-// CloseIfLeaving closes the connection at once if Leave was called, and reports
-// whether it did.
-func (l *Link) CloseIfLeaving() bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.leaving {
-		l.Close()
-	}
-	return l.leaving
 }
 
 // closeIfLeft completes Leave. mu is held.

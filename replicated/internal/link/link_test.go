@@ -40,7 +40,8 @@ func TestClientAndNodeAgreeOnAPause(t *testing.T) {
 		cancel()
 		_, err := l.Call(ended, func(id machine.RequestID) machine.Data { return message.Query{ID: id} })
 		require.ErrorIs(t, err, context.Canceled)
-		require.True(t, l.addCall(1, nil), "only a request that is sent ends the pause")
+		_, resumed := l.addCall(1, nil)
+		require.True(t, resumed, "only a request that is sent ends the pause")
 
 		var last any
 		for b, err := node.Read(); err == nil; b, err = node.Read() {
@@ -48,6 +49,43 @@ func TestClientAndNodeAgreeOnAPause(t *testing.T) {
 			require.NoError(t, err)
 		}
 		require.Equal(t, message.ReadsTimeouts, last)
+	})
+}
+
+func TestARunningQueryKeepsAnAbandonedLinkOpen(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, node := newLink(t)
+		query := func(id machine.RequestID) machine.Data { return message.Query{ID: id} }
+		call := func(ctx context.Context) <-chan error {
+			ended := make(chan error, 1)
+			go func() {
+				_, err := l.Call(ctx, query)
+				ended <- err
+			}()
+			_, err := node.Read()
+			require.NoError(t, err)
+			synctest.Wait()
+			return ended
+		}
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		running := call(ctx)
+		waiting := call(t.Context())
+		l.Deliver(message.Running{proposal.IDStride}.Notification())
+
+		l.Abandon()
+		require.NoError(t, <-waiting)
+		b, err := node.Read()
+		require.NoError(t, err)
+		require.Equal(t, message.Abandoned.AppendTo(nil), b)
+		o, err := l.Call(t.Context(), query)
+		require.NoError(t, err)
+		require.Equal(t, rsm.NotApplied, o.Kind)
+
+		cancel()
+		require.ErrorIs(t, <-running, context.Canceled)
+		_, err = node.Read()
+		require.ErrorIs(t, err, io.EOF)
 	})
 }
 

@@ -11,15 +11,18 @@ import (
 )
 
 // Call sends the request that build returns, and waits for its outcome. Unknown with
-// a nil error means that the connection was lost. If ctx ends while a Forward is in
-// flight, the error is a proposal.InFlightError.
+// a nil error means that the connection was lost or abandoned. If ctx ends while a
+// Forward is in flight, the error is a proposal.InFlightError.
 func (l *Link) Call(ctx context.Context, build func(machine.RequestID) machine.Data) (rsm.Outcome, error) {
 	if err := ctx.Err(); err != nil { // a request that is not sent must not end a pause
 		return rsm.Outcome{Kind: rsm.NotApplied}, err
 	}
 	id := l.config.NextID()
 	outcome := make(chan rsm.Outcome, 1)
-	resumed := l.addCall(id, outcome)
+	added, resumed := l.addCall(id, outcome)
+	if !added {
+		return rsm.Outcome{Kind: rsm.NotApplied}, nil
+	}
 	if resumed {
 		l.config.Resumed()
 	}
@@ -64,12 +67,16 @@ func (l *Link) await(ctx context.Context, outcome <-chan rsm.Outcome) (_ rsm.Out
 	}
 }
 
-// addCall registers a request, and reports whether that ends a pause.
-func (l *Link) addCall(id machine.RequestID, outcome chan rsm.Outcome) (resumed bool) {
+// addCall registers a request, unless the link is abandoned. resumed means that this
+// ends a pause.
+func (l *Link) addCall(id machine.RequestID, outcome chan rsm.Outcome) (added, resumed bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if l.abandoned {
+		return false, false
+	}
 	l.calls[id] = outcome
-	return l.resume()
+	return true, l.resume()
 }
 
 func (l *Link) removeCall(id machine.RequestID) {
@@ -108,6 +115,10 @@ func (l *Link) addBatch(id machine.RequestID, b *proposal.Batch) (added, resumed
 
 // Deliver takes a response or a notification.
 func (l *Link) Deliver(r message.Response) {
+	if running, ok := r.Running(); ok {
+		l.setRunning(running)
+		return
+	}
 	if r.ID == 0 {
 		l.features.Or(uint32(r.Feature()))
 		return

@@ -16,11 +16,13 @@ import (
 //
 // Between nodes, the kind 1 carries the comparison of replicas.
 const (
-	kindTimeouts = 0
-	kindPause    = 1 // only from a client
-	kindTraces   = 2
-	kindBatches  = 3
-	kindFounders = 0x666f756e64
+	kindTimeouts  = 0
+	kindPause     = 1 // only from a client
+	kindTraces    = 2
+	kindBatches   = 3
+	kindRunning   = 4 // only to a client
+	kindAbandoned = 5 // only from a client
+	kindFounders  = 0x666f756e64
 )
 
 // The notifications without content.
@@ -35,6 +37,9 @@ var (
 	// PauseHellos notifies a node that a client needs no heartbeats until its next
 	// message. Nodes of release 20c9781 ignore it.
 	PauseHellos = Response{Outcome: rsm.Outcome{Seq: kindPause}}
+	// Abandoned notifies a node that a client waits only for the queries in Running, and
+	// retries its other requests elsewhere.
+	Abandoned = Response{Outcome: rsm.Outcome{Seq: kindAbandoned}}
 )
 
 // Announcements returns what a node sends to a new client or follower.
@@ -58,6 +63,31 @@ func (r Response) Feature() route.Features {
 		return route.Batches
 	}
 	return 0
+}
+
+// Running has the queries of a client that a node's application is running, and that the
+// client should not retry elsewhere. It replaces the one before.
+type Running []machine.RequestID
+
+// Notification returns the message that carries ids to a client.
+func (ids Running) Notification() Response {
+	var b []byte
+	for _, id := range ids {
+		b = wire.AppendUint(b, id)
+	}
+	return Response{Outcome: rsm.Outcome{Seq: kindRunning, Result: string(b)}}
+}
+
+// Running returns the queries that a notification carries, and whether it is of that kind.
+func (r Response) Running() (ids Running, ok bool) {
+	if r.ID != 0 || r.Outcome.Seq != kindRunning {
+		return nil, false
+	}
+	in := wire.OfString(r.Outcome.Result)
+	for in.More() && !in.Failed() {
+		ids = append(ids, readID(in))
+	}
+	return ids, in.End() == nil
 }
 
 // Founders has the IDs of the data directories of a cluster's initial members. A

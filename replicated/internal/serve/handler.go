@@ -43,7 +43,9 @@ type HandlerConfig struct {
 
 	// Read performs a linearizable read.
 	Read func(ctx context.Context, f func()) error
-	// Query runs a query on the local state. It is nil if the application has none.
+	// Look calls f while the local state may be read.
+	Look func(f func()) error
+	// Query runs a query, within Look. It is nil if the application has none.
 	Query func(text string) (string, error)
 
 	Edit membership.Editor
@@ -61,7 +63,7 @@ type Handler struct {
 func NewHandler(rt *sched.Scheduler, c HandlerConfig) *Handler { return &Handler{rt: rt, config: c} }
 
 // Handle executes a request and responds. It ignores other messages. connected ends
-// with the connection.
+// with the connection, or when the client abandons its requests.
 func (h *Handler) Handle(connected context.Context, c *Conn, request any) {
 	limited, cancel := h.rt.WithTimeout(connected, h.config.Timeout)
 	defer cancel()
@@ -213,13 +215,26 @@ func (h *Handler) query(connected, limited context.Context, c *Conn, m message.Q
 	case err != nil || connected.Err() != nil:
 		o = notApplied
 	default:
-		o = h.runQuery(m.Text)
+		o = h.runQuery(connected, c, m)
 	}
 	c.respond(message.Response{ID: m.ID, Outcome: o})
 }
 
-func (h *Handler) runQuery(text string) rsm.Outcome {
-	result, err := h.config.Query(text)
+func (h *Handler) runQuery(connected context.Context, c *Conn, m message.Query) rsm.Outcome {
+	o := notApplied
+	// After an error, the function was not called.
+	_ = h.config.Look(func() {
+		if connected.Err() != nil {
+			return // the client has moved on while the query waited for the state
+		}
+		c.running.Begin(m.ID)
+		defer c.running.End(m.ID)
+		o = queryOutcome(h.config.Query(m.Text))
+	})
+	return o
+}
+
+func queryOutcome(result string, err error) rsm.Outcome {
 	if p, panicked := errors.AsType[*callback.Panic](err); panicked {
 		// This is the one failure that the clients of all releases do not retry.
 		return rsm.Outcome{Kind: rsm.Malformed, Result: p.Error()}

@@ -17,6 +17,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/fake"
 	"github.com/tenet-go/tenet/replicated/internal/frame"
+	"github.com/tenet-go/tenet/replicated/internal/heartbeat"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/rsm"
@@ -56,6 +57,7 @@ func TestResponses(t *testing.T) {
 				Timeout:      time.Second,
 				Observe:      func(time.Time, bool, error) {},
 				Read:         func(context.Context, func()) error { return nil },
+				Look:         func(f func()) error { f(); return nil },
 				Query:        func(text string) (string, error) { return text, nil },
 				Edit:         func(context.Context, message.Edit) (rsm.Outcome, error) { return applied, nil },
 				RequireAdmin: func(net.Conn) error { return errors.New("no admin") },
@@ -63,7 +65,7 @@ func TestResponses(t *testing.T) {
 			s := NewServer(nil, Config{
 				Life:       n.Life,
 				Handle:     h.Handle,
-				Heartbeats: func(context.Context, *frame.Conn, *atomic.Bool) {},
+				Heartbeats: func(context.Context, *frame.Conn, *atomic.Bool, *heartbeat.Queries) {},
 				LongPoll: func(text string) longpoll.Wait {
 					if text != "poll" {
 						return nil

@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/backoff"
 	"github.com/tenet-go/tenet/replicated/internal/frame"
+	"github.com/tenet-go/tenet/replicated/internal/heartbeat"
 	"github.com/tenet-go/tenet/replicated/internal/lifecycle"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/rsm"
@@ -47,7 +48,7 @@ type Config struct {
 	// Handle is Handler.Handle.
 	Handle func(connected context.Context, c *Conn, request any)
 	// Heartbeats is heartbeat.Sender.Run.
-	Heartbeats func(connected context.Context, conn *frame.Conn, paused *atomic.Bool)
+	Heartbeats func(connected context.Context, conn *frame.Conn, paused *atomic.Bool, queries *heartbeat.Queries)
 	// LongPoll is nil unless the application has long polls.
 	LongPoll longpoll.Handler
 }
@@ -71,6 +72,8 @@ type Conn struct {
 	// requests has a value for each request in progress, and results for each result
 	// of a query that is not written yet.
 	requests, results chan struct{}
+	// running has the queries that the application is running.
+	running *heartbeat.Queries
 	// paused means that the client needs no heartbeats.
 	paused     atomic.Bool
 	goroutines sched.WaitGroup
@@ -103,7 +106,7 @@ func (s *Server) Serve(conn net.Conn) {
 	connected, disconnect := context.WithCancel(context.Background())
 	defer life.Attend(func() { c.goroutines.Wait(s.rt) })
 	defer disconnect() // before the wait, because it ends those goroutines
-	c.goroutines.Go(s.rt, func() { s.config.Heartbeats(connected, c.frames, &c.paused) })
+	c.goroutines.Go(s.rt, func() { s.config.Heartbeats(connected, c.frames, &c.paused, c.running) })
 	stop := s.rt.OnDone(life.Running(), c.frames.Close)
 	defer stop()
 
@@ -127,12 +130,15 @@ func (s *Server) newConn(conn net.Conn) *Conn {
 		frames:   frames,
 		requests: make(chan struct{}, maxRequests),
 		results:  make(chan struct{}, MaxResults),
+		running:  heartbeat.NewQueries(),
 	}
 }
 
 // readRequests returns nil when the connection is gone, and an error for a message
 // that the node cannot accept.
 func (s *Server) readRequests(connected context.Context, c *Conn) error {
+	connected, abandon := context.WithCancel(connected)
+	defer abandon()
 	for {
 		b, err := c.frames.Read()
 		if errors.Is(err, frame.ErrTooLarge) || errors.Is(err, frame.ErrNoMemory) {
@@ -150,6 +156,12 @@ func (s *Server) readRequests(connected context.Context, c *Conn) error {
 			c.paused.Store(true)
 			_ = c.frames.Idle() // reading fails too then
 			c.paused.Store(false)
+			continue
+		}
+		if m == message.Abandoned {
+			// The requests end as if the client had disconnected. The heartbeats
+			// continue, and a query that is running still responds.
+			abandon()
 			continue
 		}
 		if wait := s.admitLongPoll(m); wait != nil {
