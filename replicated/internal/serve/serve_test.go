@@ -88,3 +88,41 @@ func TestResponses(t *testing.T) {
 		})
 	}
 }
+
+// The client retries such a query elsewhere. If it hangs, it would cost two nodes.
+func TestAnAbandonedQueryDoesNotBegin(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := fake.NewNode()
+		n.Elect(1, 1)
+		unlocked := make(chan struct{})
+		h := NewHandler(nil, HandlerConfig{
+			Views:   n.Views,
+			Timeout: time.Second,
+			Read:    func(context.Context, func()) error { return nil },
+			Look: func(f func()) error {
+				<-unlocked
+				f()
+				return nil
+			},
+			Query: func(text string) (string, error) { return text, nil },
+		})
+		s := NewServer(nil, Config{
+			Life:       n.Life,
+			Handle:     h.Handle,
+			Heartbeats: func(context.Context, *frame.Conn, *atomic.Bool, *heartbeat.Queries) {},
+		})
+		near, far := net.Pipe()
+		defer near.Close()
+		go s.Serve(far)
+
+		client := frame.New(near)
+		client.Post(t.Context(), message.Query{ID: 7, Text: "q"})
+		synctest.Wait()
+		client.Post(t.Context(), message.Abandoned)
+		synctest.Wait()
+		close(unlocked)
+		b, err := client.Read()
+		require.NoError(t, err)
+		require.Equal(t, message.Response{ID: 7, Outcome: notApplied}.AppendTo(nil), b)
+	})
+}
