@@ -21,6 +21,19 @@
 // in order. A write that fails with replicated.ErrUnknown may still take
 // effect. Every node holds all keys in memory.
 //
+// # Memory
+//
+// Writing a snapshot neither doubles the memory nor stops commands, because the
+// snapshot shares its data with the live store. A delete is never rejected for
+// lack of space, although it adds to the history. After a large compaction, the
+// following commands release the memory in small batches.
+//
+// # Rules
+//
+// Nodes with different [kv.Rules] diverge. Use [Service.SetRules] only for a new
+// cluster: call it on all nodes before each start, and list the rules in
+// replicated.Config.Shared. tenet.StartKV and kv/cluster keep the defaults.
+//
 // See [docs/build/kv.md].
 //
 // [docs/build/kv.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/kv.md

@@ -16,6 +16,17 @@
 // server that has died stays registered until its lease expires. Combine
 // discovery with the pool's health checks.
 //
+// A follower starts over about 200 ms after an error of the store. If the store
+// loses its majority for longer than the TTL, servers register again when it
+// returns, and a key can be missing for a moment.
+//
+// After a restore, a remote client's calls end with replicated.ErrReplaced.
+// While some of the old addresses are silent, they report that error and keep
+// trying. If the store starts again on empty disks, they continue with it.
+//
+// A registration costs one log entry for every third of its TTL. Each change
+// costs a follower a copy of its map.
+//
 // See [docs/build/kv.md].
 //
 // [docs/build/kv.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/kv.md
