@@ -20,6 +20,27 @@
 // time. Members are trusted, and without [Config.Keys] anybody who reaches the port
 // can become one.
 //
+// A member uses two goroutines, and up to 9 more for DNS and for checking
+// suspects. It queues at most 256 broadcasts, and tracks at most 16,384 members,
+// including those that departed in the last 30 s. The first byte of a datagram
+// has the version of the wire format.
+//
+// # Monitoring
+//
+// In its first 15 s, a member logs no warning about its seeds, which may start
+// later. Its metrics are tenet_node_running, tenet_node_problems, and these with
+// the prefix tenet_gossip_:
+//
+//   - members, suspects: the length of [Node.Members]; how many are suspected.
+//   - failures_total: Failed events.
+//   - datagrams_sent_total, datagrams_received_total, sent_bytes_total,
+//     received_bytes_total: traffic, without UDP headers.
+//   - datagrams_unsent_total: socket errors.
+//   - datagrams_unreadable_total: datagrams with another key, label or format.
+//   - broadcasts_queued: broadcasts that wait to be sent or forwarded.
+//   - broadcasts_rejected_total: calls that returned [ErrBusy].
+//   - broadcasts_dropped_total: broadcasts that were not read in time.
+//
 // The manual is [docs/build/gossip.md].
 //
 // [docs/build/gossip.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/gossip.md
