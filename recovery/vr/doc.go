@@ -8,7 +8,7 @@
 // reads are served. The chain is that of van Renesse and Schneider ("Chain
 // Replication for Supporting High Throughput and Availability", 2004), with the
 // reads of Terrace and Freedman ("Object Storage on CRAQ", 2009).
-// [docs/build/recovery.md] has the differences from the papers.
+// [docs/internals/recovery.md] has the differences from the papers.
 //
 // Handlers are named after their actions in spec/recovery/Recovery.tla. The
 // monitor is not in the spec. It affects a node only through ChangeView and
@@ -20,5 +20,5 @@
 // Membership is fixed. A node that has lost its storage must not rejoin. Local
 // reads in a chain rely on bounded clock drift: see [Config].
 //
-// [docs/build/recovery.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/recovery.md
+// [docs/internals/recovery.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/recovery.md
 package vr
