@@ -23,8 +23,9 @@
 // (kv/causal/group) and an eventual store (kv/eventual/group). They all share
 // one data directory and one port. All data is held in memory.
 //
-// [Dial] connects a client in another process. [Store.Backup] and [Restore]
-// copy a whole store.
+// [Dial] connects a client in another process. A node accepts such a client's
+// causal and eventual writes only while it is in the ring that places the
+// eventual keys. [Store.Backup] and [Restore] copy a whole store.
 //
 // See [docs/build/consistency.md] and [docs/operate/cluster.md].
 //
