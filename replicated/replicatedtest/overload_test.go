@@ -210,7 +210,7 @@ func TestOverloadDegradesGracefully(t *testing.T) {
 	}
 }
 
-// TestGoodput prints the table of docs/build/replicated.md.
+// TestGoodput prints the figures of "Goodput" in docs/internals/replicated.md.
 func TestGoodput(t *testing.T) {
 	sample.Deep(t)
 	const capacity, seconds = 500, 10
