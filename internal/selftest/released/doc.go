@@ -41,6 +41,23 @@
 // releases' executables, so each is built once for each version of Go. It is safe
 // to delete the directory.
 //
+// # What is not covered
+//
+// No fixture has a witness, a repair in progress, a shard that is being copied,
+// or a named node that is setting its files aside. A saved plan must load and
+// run, but need not repeat the same steps. Counters by name are not updated
+// while a node stops.
+//
+// The API is checked by .ci/api, and command lines by released_test.go in
+// cmd/tenet and in tenet-kv. Their recordings omit:
+//
+//   - the flags and routes of the examples, and the routes of explore --serve
+//     and demo;
+//   - the exit code 123 of lock run;
+//   - status fields that need TLS or a full disk;
+//   - successful runs of demo, spec worker, spec check --serve, spec check
+//     --recover, verify --only code-proof, bft proof and the membership commands.
+//
 // # Adding a release
 //
 // Add it to releases_test.go, to upgradeCases and to each TestReleasedData, and
