@@ -221,7 +221,7 @@ func (n *trappedNode) status() replicated.Status {
 
 func (n *trappedNode) asClient(call func(*replicated.Client) error) error {
 	client := replicated.NewClient([]string{trappedAddress}, n.remote)
-	defer client.Close()
+	defer func() { _ = client.Close() }()
 	return call(client)
 }
 

@@ -68,7 +68,7 @@ func withDelays(t *testing.T, atFollower bool, test func(*testing.T, *delayedClu
 		defer time.Sleep(time.Second) // for the goroutines that poll a lock
 		defer close(c.released)
 		c.connect(atFollower)
-		defer c.client.Close()
+		defer func() { _ = c.client.Close() }()
 
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()

@@ -118,7 +118,7 @@ func TestANewNodeRefusesCommandsFromBeforeTheSnapshot(t *testing.T) {
 		b.allServe(10)
 
 		b.add(4, replicated.Member{Kind: replicated.Learner}, new(jobQueue[jobWithoutTrace]))
-		b.refuses(4)
+		require.ErrorContains(b.t, b.refuses(4), `unknown field "Trace"`)
 	})
 }
 
@@ -132,7 +132,7 @@ func TestOneOfManyLearnersStops(t *testing.T) {
 		}
 		b.allServe(10)
 		b.add(10, replicated.Member{Kind: replicated.Learner}, new(jobQueue[jobWithoutTrace]))
-		b.refuses(10)
+		require.ErrorContains(b.t, b.refuses(10), `unknown field "Trace"`)
 	})
 }
 
@@ -155,7 +155,7 @@ func TestTheDatabasesOfAnEarlierReleaseAreEvidence(t *testing.T) {
 		require.NoError(t, err)
 
 		b.start(3, openQueue[jobWithoutTrace](tables[3]))
-		b.refuses(3)
+		require.ErrorContains(b.t, b.refuses(3), `unknown field "Trace"`)
 		require.Zero(t, tables[3].jobs)
 	})
 }

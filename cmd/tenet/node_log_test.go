@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -94,7 +95,7 @@ func TestNodeLogPrintsEachGroup(t *testing.T) {
 
 			out = do(t, "node", "log", dir, "--group", "7")
 			require.Regexp(t, `^[ -~\n]+$`, out)
-			printed, err := strconv.Unquote(strings.TrimSpace(out[strings.Index(out, `"\x00`):]))
+			printed, err := strconv.Unquote(regexp.MustCompile(`"\\x00.*"`).FindString(out))
 			require.NoError(t, err)
 			require.Equal(t, hostile, printed)
 			entries := logAsJSON(t, dir, "--group", "7").Entries

@@ -1,5 +1,5 @@
 // Package admission is the admission control of Tenet's services. All follow one
-// rule, which docs/build/replicated.md states under "Overload":
+// rule, whose effects docs/build/load.md describes:
 //
 //  1. A call starts at once, unless a queue is standing.
 //  2. A queue is standing if new calls no longer get through quickly, and more are

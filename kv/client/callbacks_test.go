@@ -30,7 +30,8 @@ func TestFaultsOfACallerDoNotReachTheStore(t *testing.T) {
 				})
 			},
 			"Watch": func(ctx context.Context, f func()) {
-				for range numbers.Watch(ctx, 1) {
+				for _, err := range numbers.Watch(ctx, 1) {
+					require.NoError(t, err)
 					f()
 					return
 				}

@@ -19,7 +19,8 @@ func TestFaultsOfAnObserverDoNotReachTheLocks(t *testing.T) {
 		l := at(t, c, c.Leader(), Config{})
 		held := must(t, l, "a")
 		loop := func() {
-			for range l.Observe(t.Context(), "a") {
+			for _, err := range l.Observe(t.Context(), "a") {
+				require.NoError(t, err)
 				fault.In("loop")
 			}
 		}

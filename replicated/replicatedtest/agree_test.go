@@ -40,7 +40,7 @@ func TestAgreeShowsWhereTheStatesDiffer(t *testing.T) {
 	}}
 	replicatedtest.Run(t, config, func(t *testing.T, c *replicatedtest.Cluster) {
 		err := c.Agree(t.Context(), func(app rsm.StateMachine) any {
-			return map[string]*account{"ann": {7}, "bob": {app.(*counter).value}}
+			return map[string]*account{"ann": {balance: 7}, "bob": {balance: app.(*counter).value}}
 		})
 		require.ErrorContains(t, err, `node 1 has 1, node 2 has 2, at ["bob"].balance`)
 	})

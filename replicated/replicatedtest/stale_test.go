@@ -132,7 +132,7 @@ func TestLocalReadLoopsAreExactAndKeepCommitDelay(t *testing.T) {
 							index, err := n.ReadStale(ctx, func() {
 								open, committed = db.get(&db.open), db.get(&db.committed.count)
 							})
-							if !assert.NoError(t, err) {
+							if !assert.NoError(t, err) { //nolint:testifylint // require must not be used outside the test's goroutine
 								return
 							}
 							assert.Equal(t, int(index)-otherEntries, open)
@@ -142,7 +142,7 @@ func TestLocalReadLoopsAreExactAndKeepCommitDelay(t *testing.T) {
 							if open == 1+commands {
 								return
 							}
-							assert.NoError(t, n.WaitForChange(ctx, index))
+							assert.NoError(t, n.WaitForChange(ctx, index)) //nolint:testifylint // as above
 							time.Sleep(time.Duration(i) * time.Millisecond) // into the next transaction
 						}
 					})
