@@ -126,7 +126,7 @@ func TestCallbacks(t *testing.T) {
 			assert.Contains(t, fmt.Sprint(status.Problems()), message)
 			require.ErrorContains(t, p.Close(within(t, time.Second)), message)
 			close(p.app.released)
-			_ = <-returned
+			t.Log("the released call returns:", <-returned)
 			time.Sleep(time.Second) // for the goroutines that have polled the lock
 		}
 		for _, s := range strategies {

@@ -62,7 +62,7 @@ func TestCallbacks(t *testing.T) {
 				require.NoError(t, c.stores[1].Close(ctx))
 				assert.Empty(t, returned)
 				close(released)
-				_ = <-returned
+				t.Log("the released call returns:", <-returned)
 			})
 		})
 	}
