@@ -1,15 +1,14 @@
 package replicated
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 
 	"github.com/tenet-go/tenet/internal/private"
-	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/replicated/internal/applier"
 	"github.com/tenet-go/tenet/replicated/internal/replay"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 // ErrReplayDiffers means that a node with Config.StrictReplay has stopped, because a
@@ -28,8 +27,6 @@ var ErrReplayDiffers = errors.New("the replay of the log differs")
 type UndecodableError struct {
 	// Group is the application's group ID, and Index the log index of the command.
 	Group, Index uint64
-	// RecordedBy is a node whose record shows that the command was executed.
-	RecordedBy machine.NodeID
 	// Reason is the decoder's complaint.
 	Reason string
 
@@ -37,9 +34,9 @@ type UndecodableError struct {
 }
 
 func (e *UndecodableError) Error() string {
-	return fmt.Sprintf("replicated: this build cannot decode the command at log index %d of group %d, which node %d has recorded as executed: %s; "+
+	return fmt.Sprintf("replicated: this build cannot decode the command at log index %d of group %d, which was executed before: %s; "+
 		"no data is lost: start the build that has executed it, or add the command's former type to Typed.Former; see %s",
-		e.Index, e.Group, e.RecordedBy, e.Reason, replay.Manual)
+		e.Index, e.Group, e.Reason, replay.Manual)
 }
 
 // openJournal reads the record of earlier results. snapshot is the index of the log's
@@ -92,7 +89,12 @@ func (n *Node) startJournal() {
 	}
 }
 
-// recall is compare.Config.Recall. The journal is opened after the monitor was created.
+// The next three methods are callbacks of parts that are created before the journal.
+
+func (n *Node) prepareEntries(entries []rsm.Logged) { n.checker.Prepare(entries) }
+
+func (n *Node) flushJournal() { n.journal.Flush() }
+
 func (n *Node) recall(after uint64, limit int) (from uint64, hashes []uint64) {
 	return n.journal.Recall(after, limit)
 }
@@ -121,14 +123,10 @@ func (n *Node) checkResults(results applier.Results) error {
 		return nil
 	}
 	if refusal, ok := errors.AsType[*replay.Refusal](err); ok {
-		e := &UndecodableError{
-			Group:      n.number,
-			Index:      refusal.Index,
-			RecordedBy: cmp.Or(refusal.By, n.config.ID),
-			Reason:     refusal.Reason,
-			refusal:    refusal,
-		}
+		e := &UndecodableError{Group: n.number, Index: refusal.Index, Reason: refusal.Reason, refusal: refusal}
 		n.refused.Store(e)
+		// The node may keep voting for long, and its stop is logged only then.
+		n.config.Logger.Error("the node does not serve", "error", e)
 		return applierOwner{n}.report(e)
 	}
 	if difference, ok := errors.AsType[*replay.Difference](err); ok {

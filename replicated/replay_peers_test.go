@@ -122,6 +122,29 @@ func TestANewNodeRefusesCommandsFromBeforeTheSnapshot(t *testing.T) {
 	})
 }
 
+// A caller has sent a new field too early. The upgrade and a new node must not execute it.
+func TestARejectedCommandHasNoEffectOnAnyNode(t *testing.T) {
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		b.config.StrictReplay = true
+		startAllWith[jobWithoutTrace](b)
+		// The later commands make the record longer than one answer.
+		commands := make([]firstJob, 5000)
+		commands[0].Trace = 1
+		commands[4999].Trace = 1
+		replicated.Typed[firstJob, int]{}.DoBatch(b.ctx(), b.nodes[1], commands)
+		b.allServe(4998)
+
+		for _, id := range b.founded.IDs() {
+			b.stop(id)
+			b.start(id, new(jobQueue[firstJob]))
+			b.allServe(4998)
+			require.NoError(t, b.nodes[id].Compact())
+		}
+		b.add(4, replicated.Member{}, openQueue[firstJob](&jobTable{records: map[uint32]string{}}))
+		b.allServe(4998)
+	})
+}
+
 func TestOneOfManyLearnersStops(t *testing.T) {
 	withBuilds(t, 3, func(_ *testing.T, b *builds) {
 		startAllWith[firstJob](b)

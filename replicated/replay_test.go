@@ -47,7 +47,6 @@ func TestAChangedCommandTypeIsRefused(t *testing.T) {
 					b.start(1, change.app())
 					refusal := b.refuses(1)
 					require.EqualValues(t, firstJobIndex, refusal.Index)
-					require.EqualValues(t, 1, refusal.RecordedBy)
 					require.ErrorContains(t, refusal, change.reason)
 					require.ErrorContains(t, refusal, "Typed.Former")
 					require.NotErrorIs(t, refusal, replicated.ErrUndecodable, "which would mean that a command had no effect")
@@ -58,6 +57,20 @@ func TestAChangedCommandTypeIsRefused(t *testing.T) {
 				})
 			})
 		}
+	}
+}
+
+func TestAKillRightAfterTheOnlyCommandLosesNoEvidence(t *testing.T) {
+	for range 20 {
+		withBuilds(t, 1, func(t *testing.T, b *builds) {
+			n := b.start(1, new(jobQueue[firstJob]))
+			_, err := replicated.Typed[firstJob, int]{}.Do(b.ctx(), n, firstJob{Trace: 1})
+			b.killAll((*disktest.Disk).Kill)
+			require.NoError(t, err)
+
+			startAllWith[jobWithoutTrace](b)
+			require.EqualValues(t, firstJobIndex, b.refuses(1).Index)
+		})
 	}
 }
 
@@ -127,7 +140,6 @@ func TestANodeWithoutARecordAsksItsPeers(t *testing.T) {
 				b.leader()
 				id := prepare(b)
 				refusal := b.refuses(id)
-				require.NotEqual(t, id, refusal.RecordedBy)
 				require.ErrorContains(t, refusal, `unknown field "Trace"`)
 
 				// The node is not quarantined, and needs no repair.
@@ -154,7 +166,6 @@ func TestALeaderWithoutARecordAsksTheVoters(t *testing.T) {
 		err := b.nodes[3].Read(b.ctx(), func() { t.Error("node 3 serves a read") })
 		var refusal *replicated.UndecodableError
 		require.ErrorAs(t, err, &refusal)
-		require.EqualValues(t, 1, refusal.RecordedBy)
 
 		// Node 3 still votes, and hands its leadership over.
 		time.Sleep(time.Minute) // virtual
@@ -183,6 +194,7 @@ func TestAnAddedFieldWithoutAVersionCostsNeitherDataNorTheCluster(t *testing.T) 
 			require.NoError(t, err, "the node still votes")
 			require.Contains(t, strings.Join(s.Problems(), "\n"), `unknown field "Trace"`)
 		}
+		require.Contains(t, b.log.String(), "cannot decode the command at log index")
 
 		// Once node 2 is upgraded, the cluster can do without node 3.
 		b.stop(2)
@@ -278,18 +290,32 @@ func TestAChangedResultIsReported(t *testing.T) {
 	})
 }
 
-func TestACommandThatBecomesDecodableIsReported(t *testing.T) {
+// copyingQueue decodes a copy of each command, as one that unpacks it would.
+type copyingQueue struct{ jobQueue[firstJob] }
+
+func (q *copyingQueue) Apply(index uint64, command string) string {
+	return q.jobQueue.Apply(index, strings.Clone(command))
+}
+
+func TestARejectedCommandHasNoEffectInALaterBuild(t *testing.T) {
 	withBuilds(t, 1, func(t *testing.T, b *builds) {
 		n := b.start(1, new(jobQueue[jobWithoutTrace]))
-		_, err := replicated.Typed[firstJob, int]{}.Do(b.ctx(), n, firstJob{Trace: 1})
+		_, err := replicated.Typed[firstJob, int]{}.Do(b.ctx(), n, firstJob{Name: "mail", Trace: 7})
 		require.ErrorIs(t, err, replicated.ErrUndecodable)
 		b.stopAll()
 
+		// The same text is a valid command now.
 		startAllWith[firstJob](b)
-		require.EqualValues(t, firstJobIndex, b.serves(1, 1).ReplayDiffers)
+		b.submit(1, 1)
 		b.stopAll()
-		startAllWith[jobWithoutTrace](b)
-		b.allServe(0)
+		startAllWith[firstJob](b)
+		b.allServe(1)
+		b.stopAll()
+
+		b.start(1, new(copyingQueue))
+		s := b.serves(1, 2)
+		require.EqualValues(t, firstJobIndex, s.ReplayDiffers)
+		require.Contains(t, strings.Join(s.Problems(), "\n"), "has taken effect, although its caller was told")
 	})
 }
 

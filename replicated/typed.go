@@ -184,7 +184,10 @@ func (t Typed[C, R]) Apply(command string, f func(C) (R, error)) string {
 }
 
 // decodeCommand returns the error of the current codec if no decoder accepts the command.
-func (t Typed[C, R]) decodeCommand(command string) (C, error) {
+func (t Typed[C, R]) decodeCommand(command string) (none C, _ error) {
+	if undecoded.IsRejected(command) {
+		return none, undecoded.ErrRejected
+	}
 	c, err := t.commands().Decode(command)
 	if err == nil {
 		return c, nil

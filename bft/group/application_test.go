@@ -427,6 +427,7 @@ func TestAStalledDiskIsNotBlamedOnTheApplication(t *testing.T) {
 	runFour(t, 0, func(c *four) {
 		c.at[1].fault.Block("disk")
 		c.addOnes(1)
+		time.Sleep(time.Second) // virtual; the result may have come from the other nodes
 		require.ErrorContains(c, c.at[1].Shutdown(c.within(time.Second)), "the disk's write to snapshots/decoded has not returned")
 	})
 }

@@ -33,3 +33,12 @@ func TestEachCommandGetsItsOwnReason(t *testing.T) {
 	require.Equal(t, "about the long one", mark.Reason(long))
 	require.Equal(t, "about the last", mark.Reason("compressed"))
 }
+
+func TestOnlyTheMarkedMemoryIsRejected(t *testing.T) {
+	entry := strings.Clone("header, then the command")
+	undecoded.Reject(entry)
+	require.True(t, undecoded.IsRejected(entry[8:]))
+	require.False(t, undecoded.IsRejected(strings.Clone(entry)))
+	undecoded.Release(entry)
+	require.False(t, undecoded.IsRejected(entry[8:]))
+}

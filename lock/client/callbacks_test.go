@@ -20,7 +20,9 @@ func TestFaultsOfAnObserverDoNotReachTheLocks(t *testing.T) {
 		held := must(t, l, "a")
 		loop := func() {
 			for _, err := range l.Observe(t.Context(), "a") {
-				require.NoError(t, err)
+				if err != nil {
+					return // the test has ended
+				}
 				fault.In("loop")
 			}
 		}

@@ -142,7 +142,7 @@ func TestLocalReadLoopsAreExactAndKeepCommitDelay(t *testing.T) {
 							if open == 1+commands {
 								return
 							}
-							assert.NoError(t, n.WaitForChange(ctx, index)) //nolint:testifylint // as above
+							assert.NoError(t, n.WaitForChange(ctx, index))  //nolint:testifylint // as above
 							time.Sleep(time.Duration(i) * time.Millisecond) // into the next transaction
 						}
 					})

@@ -80,16 +80,24 @@ func Problems(problems []string) error {
 	return errors.New(strings.Join(problems, "; "))
 }
 
+// OpenProblems returns the problems of a node that must end after a fault. Two reports of
+// what the node has survived last until its restart: a corruption, and an undecodable
+// command whose record a crash has lost.
+func OpenProblems(status replicated.Status) []string {
+	status.Log.Corrupt = false
+	return slices.DeleteFunc(status.Problems(), func(problem string) bool {
+		return status.Skipped > 0 && strings.HasPrefix(problem, "the node has skipped")
+	})
+}
+
 // LogHealth is Node.Health for the groups of a service on package replicated.
-// Corruption that a node has survived is reported until its restart, and does not count.
 func LogHealth(ctx context.Context, groups ...*replicated.Node) error {
 	for _, g := range groups {
 		if err := g.Ready(ctx); err != nil {
 			return err
 		}
 		status, err := g.Status()
-		status.Log.Corrupt = false
-		if err := cmp.Or(err, Problems(status.Problems())); err != nil {
+		if err := cmp.Or(err, Problems(OpenProblems(status))); err != nil {
 			return err
 		}
 	}

@@ -61,9 +61,15 @@ type Config struct {
 	// Trace, unless it is nil, begins the span of applying a request's entry. end is nil
 	// if that is not traced.
 	Trace func(id machine.RequestID, index uint64) (end func(error))
+	// Prepare, unless it is nil, is called with the State locked, before entries are
+	// applied. It may replace their Data with a copy.
+	Prepare func([]rsm.Logged)
 	// Check, unless it is nil, is called with the State locked, before results are used.
 	// An error discards them and the state, and ends Run.
 	Check func(Results) error
+	// Settling, unless it is nil, is called before the outcomes of a run of entries go to
+	// their callers. The first outcomes of a run may have gone earlier.
+	Settling func()
 	// Once Stopped is closed, no more entries are applied, and Await returns Closed.
 	Stopped <-chan struct{}
 	Closed  error

@@ -93,7 +93,7 @@ func (a *Applier) applyEntries(c replog.Committed) error {
 		}
 		return nil
 	})
-	a.outbox.flush()
+	a.settle()
 	if err == nil && (b.limit == 1 || len(b.entries) == 0 || b.unpublished >= maxBatchBytes || a.rt.Since(b.since) > uncountedLag) {
 		return a.publish(false)
 	}
@@ -172,6 +172,9 @@ func (a *Applier) flush() error {
 	if len(b.entries) == 0 {
 		return nil
 	}
+	if prepare := a.config.Prepare; prepare != nil {
+		prepare(b.entries)
+	}
 	a.outbox.expect(b.requests[0])
 	var begun time.Time
 	if b.limit > 1 {
@@ -199,7 +202,7 @@ func (a *Applier) flush() error {
 		a.outbox.add(id, b.entries[i].Outcome)
 	}
 	if b.limit > 1 {
-		a.outbox.flush()
+		a.settle()
 	}
 	clear(b.entries)
 	b.entries, b.requests, b.bytes = b.entries[:0], b.requests[:0], 0

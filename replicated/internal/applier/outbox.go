@@ -57,6 +57,20 @@ func (o *outbox) flush() {
 	o.send()
 }
 
+// settle is outbox.flush at the end of a run of entries.
+func (a *Applier) settle() {
+	if a.config.Settling != nil && !a.outbox.empty() {
+		a.config.Settling()
+	}
+	a.outbox.flush()
+}
+
+func (o *outbox) empty() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return len(o.outcomes) == 0
+}
+
 // continues reports whether id follows the outcomes so far. mu is held.
 func (o *outbox) continues(id machine.RequestID) bool {
 	return len(o.outcomes) > 0 && id == o.first+machine.RequestID(len(o.outcomes))

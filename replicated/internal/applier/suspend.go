@@ -19,9 +19,9 @@ type Results struct {
 	Mark undecoded.Mark
 }
 
-// Suspend lets Config.Check wait for other nodes. The state may be wrong until Check
-// returns, so reads and snapshots wait too. They wait on a channel, and not for the lock,
-// because virtual time stands still while a goroutine waits for a mutex.
+// Suspend lets Config.Prepare and Check wait for other nodes. The state may be wrong until
+// Check returns, so reads and snapshots wait too. They wait on a channel, and not for the
+// lock, because virtual time stands still while a goroutine waits for a mutex.
 func (a *Applier) Suspend(wait func()) {
 	a.outbox.flush() // the earlier outcomes are not in doubt
 	resumed := make(chan struct{})

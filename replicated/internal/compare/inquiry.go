@@ -36,6 +36,12 @@ func (a Answer) Covers(index uint64) bool {
 	return index < a.Index+maxParts || index <= a.From+uint64(len(a.Hashes))
 }
 
+// End returns the last index of Hashes that the node has applied.
+func (a Answer) End() uint64 { return min(a.From+uint64(len(a.Hashes)), a.Reached) }
+
+// FromWindow reports whether the answer is as short as one without a record.
+func (a Answer) FromWindow() bool { return len(a.Hashes) <= maxParts }
+
 // Hash returns the node's hash of a result, or 0 if it has none.
 func (a Answer) Hash(index uint64) uint64 {
 	if index <= a.From || index > a.From+uint64(len(a.Hashes)) {

@@ -3,9 +3,11 @@ package replay
 import (
 	"fmt"
 	"log/slog"
+	"strings"
 	"sync"
 	"sync/atomic"
 
+	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/applier"
 	"github.com/tenet-go/tenet/replicated/internal/resulthash"
@@ -18,8 +20,6 @@ const Manual = `"Change a command" in docs/build/upgrades.md`
 // Refusal means that the application cannot decode a command that was executed.
 type Refusal struct {
 	Index uint64
-	// By is the other node whose record shows the execution, or 0 for this one.
-	By machine.NodeID
 	// Reason is the decoder's complaint.
 	Reason string
 
@@ -31,9 +31,16 @@ func (r *Refusal) Error() string {
 }
 
 // Difference means that a replayed command has another result than at first.
-type Difference struct{ Index uint64 }
+type Difference struct {
+	Index uint64
+	// WasSkipped means that the command could not be decoded at first.
+	WasSkipped bool
+}
 
 func (d *Difference) Error() string {
+	if d.WasSkipped {
+		return fmt.Sprintf("the command at log index %d has taken effect, although its caller was told that it could not be decoded", d.Index)
+	}
 	return fmt.Sprintf("the command at log index %d has another result than when it was first executed", d.Index)
 }
 
@@ -50,12 +57,16 @@ type Config struct {
 	Suspend func(wait func())
 }
 
-// Checker compares results with a Journal, and adds those that it lacks. Report is safe
-// for concurrent use; the other methods are for the applier's goroutine.
+// Checker compares results with a Journal, and adds those that it lacks. Report and
+// Awaited are safe for concurrent use; the other methods are for the applier's goroutine.
 type Checker struct {
 	config Config
 	hasher resulthash.Hasher
 	peers  *Peers // nil before the node runs
+	// copied means that the leader's record was requested after the start.
+	copied bool
+	// rejected has the entries that Prepare has marked.
+	rejected []string
 	// awaited is the index about which the peers are being asked, or 0.
 	awaited atomic.Uint64
 
@@ -72,6 +83,8 @@ type Report struct {
 	// firstSkipped and reason describe the first of them.
 	firstSkipped uint64
 	reason       string
+	// shown is the difference that the report describes.
+	shown Difference
 	// remedy is how to undo a change of the history.
 	remedy string
 }
@@ -89,8 +102,39 @@ func NewChecker(c Config) *Checker {
 // entries before that, and it has none.
 func (c *Checker) Connect(peers *Peers) { c.peers = peers }
 
+// Prepare is applier.Config.Prepare. It keeps the commands that were skipped at first from
+// taking effect in a build that can decode them.
+func (c *Checker) Prepare(entries []rsm.Logged) {
+	journal := c.config.Journal
+	recorded := journal.Last()
+	// The first entry beyond the record may be an old one, with which the node catches up.
+	if !c.copied && c.peers != nil && entries[len(entries)-1].Index > recorded {
+		c.copied = true
+		next := max(recorded+1, entries[0].Index)
+		c.config.Suspend(func() { c.peers.copyLeader(journal, next) })
+		recorded = journal.Last()
+	}
+	for i := range entries {
+		e := &entries[i]
+		if e.Index <= recorded && isSkip(e.Index, journal.get(e.Index)) {
+			e.Data = strings.Clone(e.Data)
+			undecoded.Reject(e.Data)
+			c.rejected = append(c.rejected, e.Data)
+		}
+	}
+}
+
+// Release undoes Prepare. Check calls it, so only an applier that ends must.
+func (c *Checker) Release() {
+	for _, entry := range c.rejected {
+		undecoded.Release(entry)
+	}
+	c.rejected = nil
+}
+
 // Check is applier.Config.Check. The error is a *Refusal, a *Difference or ErrStopped.
 func (c *Checker) Check(results applier.Results) error {
+	c.Release()
 	for i := range results.Entries {
 		e := &results.Entries[i]
 		hash := c.hasher.Hash(e.Index, e.Outcome)
@@ -100,7 +144,8 @@ func (c *Checker) Check(results applier.Results) error {
 			reason := results.Mark.Reason(e.Data)
 			err = c.checkUndecodable(command{index: e.Index, hash: hash}, reason, results.Requests[i] != 0)
 		} else {
-			err = c.checkResult(e, hash)
+			first := c.config.Journal.add(e.Index, hash)
+			err = c.compare(e.Index, first, hash)
 		}
 		if err != nil {
 			return err
@@ -109,30 +154,44 @@ func (c *Checker) Check(results applier.Results) error {
 	return nil
 }
 
-func (c *Checker) checkResult(e *rsm.Logged, hash uint64) error {
-	earlier := c.config.Journal.add(e.Index, hash)
-	if earlier == 0 || earlier == hash {
+// compare compares the hash of a result with that of the first one.
+func (c *Checker) compare(index, first, hash uint64) error {
+	if first == 0 || hash == 0 || first == hash {
 		return nil
 	}
 	// The record is that of another log, such as the one before a recovery.
-	if resulthash.CommandsDiffer(earlier, hash) {
+	if resulthash.CommandsDiffer(first, hash) {
 		return nil
 	}
-	difference := &Difference{Index: e.Index}
+	difference := Difference{Index: index, WasSkipped: isSkip(index, first)}
 	if c.config.Strict {
-		return difference
+		return &difference
 	}
-	c.mu.Lock()
-	first := c.report.Differs == 0
-	if first {
-		c.report.Differs = e.Index
-	}
-	report := c.report
-	c.mu.Unlock()
-	if first {
-		c.config.Logger.Warn(report.difference(), "group", c.config.GroupID, "index", e.Index)
+	if report, isNews := c.note(difference); isNews {
+		c.config.Logger.Warn(report.difference(), "group", c.config.GroupID, "index", index)
 	}
 	return nil
+}
+
+// isSkip reports whether a hash is that of an undecodable command.
+func isSkip(index, hash uint64) bool {
+	var hasher resulthash.Hasher
+	skip := hasher.Hash(index, rsm.Outcome{Kind: rsm.Applied, Result: undecoded.Result})
+	return !resulthash.ResultsDiffer(hash, skip)
+}
+
+// note keeps the first difference. A new error text must not hide a command that was
+// skipped at first, so the first of those replaces it.
+func (c *Checker) note(d Difference) (_ Report, isNews bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.report.Differs == 0 {
+		c.report.Differs = d.Index
+	} else if !d.WasSkipped || c.report.shown.WasSkipped {
+		return c.report, false
+	}
+	c.report.shown = d
+	return c.report, true
 }
 
 // checkUndecodable applies the rule of the package comment. proposed means that this
@@ -158,7 +217,7 @@ func (c *Checker) checkUndecodable(cmd command, reason string, proposed bool) er
 			// That node may be down at the next start.
 			c.config.Journal.add(cmd.index, c.peers.hashOf(by, cmd))
 		}
-		return &Refusal{Index: cmd.index, By: by, Reason: reason, command: cmd}
+		return &Refusal{Index: cmd.index, Reason: reason, command: cmd}
 	case found == skipped:
 		c.config.Journal.add(cmd.index, cmd.hash)
 	default:
@@ -207,9 +266,11 @@ func (r Report) Problems() (problems []string) {
 }
 
 func (r Report) difference() string {
-	return fmt.Sprintf("%v, so the application has changed or is not deterministic: "+
-		"unless that is intended, %s; see %s",
-		&Difference{Index: r.Differs}, r.remedy, Manual)
+	if r.shown.WasSkipped {
+		return fmt.Sprintf("%v, so this node may differ from its peers: %s; see %s", &r.shown, r.remedy, Manual)
+	}
+	return fmt.Sprintf("%v, so the application has changed or is not deterministic: unless that is intended, %s; see %s",
+		&r.shown, r.remedy, Manual)
 }
 
 func (r Report) skips() string {

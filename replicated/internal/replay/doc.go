@@ -14,4 +14,7 @@
 //
 // If one of them shows an execution, the node refuses to continue. If none has a result,
 // the command is skipped as earlier releases did, and reported.
+//
+// The record also keeps a skipped command from taking effect in a later build. So a node
+// that catches up after its start first copies the leader's record.
 package replay

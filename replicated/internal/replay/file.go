@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"slices"
+	"sync/atomic"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/datadir"
@@ -43,13 +44,13 @@ type file struct {
 	seed uint32
 	// size is where the valid frames end.
 	size int64
-	// unnamed means that the name of the file may not be durable.
-	unnamed bool
+	// named means that the name of the file is durable. A sync may run beside an append.
+	named atomic.Bool
 }
 
 func newFile(dir disk.Folder, owner []byte) *file {
 	seed := crc32.Checksum(append([]byte{resulthash.Format}, owner...), castagnoli)
-	return &file{dir: dir, seed: seed, unnamed: true}
+	return &file{dir: dir, seed: seed}
 }
 
 // load adds the stored hashes to r, and returns how many bytes follow the valid frames.
@@ -127,7 +128,7 @@ func (f *file) append(frames []byte) error {
 	out, err := f.dir.Open(datadir.ResultsFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		f.size = 0
-		f.unnamed = true
+		f.named.Store(false)
 		out, err = f.dir.Create(datadir.ResultsFile)
 	}
 	if err != nil {
@@ -161,8 +162,8 @@ func (f *file) replace(frames []byte) error {
 		return err
 	}
 	f.size = int64(len(frames))
-	f.unnamed = true
-	return nil
+	f.named.Store(false)
+	return f.syncName()
 }
 
 // sync makes the earlier writes durable.
@@ -175,10 +176,16 @@ func (f *file) sync() error {
 	if err := errors.Join(err, out.Close()); err != nil {
 		return err
 	}
-	if !f.unnamed {
+	return f.syncName()
+}
+
+func (f *file) syncName() error {
+	if f.named.Swap(true) {
 		return nil
 	}
-	err = f.dir.Sync()
-	f.unnamed = err != nil
+	err := f.dir.Sync()
+	if err != nil {
+		f.named.Store(false)
+	}
 	return err
 }

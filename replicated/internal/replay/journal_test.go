@@ -49,7 +49,8 @@ func TestACrashLosesOnlyUnsyncedHashes(t *testing.T) {
 			},
 			"replace": func(*rapid.T) {
 				j.failed = true
-				j.write()
+				j.sync()
+				synced = last
 			},
 			"sync": func(*rapid.T) {
 				j.sync()

@@ -71,6 +71,11 @@ type Inquirer interface {
 	Unannounced(machine.NodeID) bool
 }
 
+func inquireOne(inquirer Inquirer, id machine.NodeID, index uint64) (_ compare.Answer, responded bool) {
+	answer, responded := inquirer.Inquire([]machine.NodeID{id}, index)[id]
+	return answer, responded
+}
+
 // PeersConfig connects Peers to its node.
 type PeersConfig struct {
 	Inquirer Inquirer

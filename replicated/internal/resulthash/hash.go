@@ -46,6 +46,10 @@ func (h *Hasher) checksum(text string) (crc uint32) {
 // commands. If so, the logs differ, and not only the results.
 func CommandsDiffer(a, b uint64) bool { return (a^b)&commandBits != 0 }
 
+// ResultsDiffer reports whether two hashes of one index have different results, whatever
+// their commands.
+func ResultsDiffer(a, b uint64) bool { return (a^b)&^commandBits != 0 }
+
 // Mix is the output function of SplitMix64, a bijection. It keeps two wrong
 // results from canceling each other in a sum.
 func Mix(x uint64) uint64 {
