@@ -203,7 +203,8 @@ func TestANodeThatWaitsForItsLeaderSaysSo(t *testing.T) {
 		id := followers[0]
 		b.stop(id)
 		n := b.start(id, &isolatedQueue{isolate: func() { b.network.Isolate(buildsHost(id)) }})
-		b.serves(id, 10)
+		b.submit(leader, 1) // which makes the node copy the leader's record
+		b.serves(id, 11)
 		b.submitGarbage(leader)
 		time.Sleep(5 * time.Second) // virtual
 
@@ -214,7 +215,7 @@ func TestANodeThatWaitsForItsLeaderSaysSo(t *testing.T) {
 		require.Contains(t, strings.Join(s.Problems(), "\n"), "waits for its peers")
 
 		b.network.Rejoin(buildsHost(id))
-		b.allServe(10)
+		b.allServe(11)
 	})
 }
 

@@ -367,8 +367,7 @@ func (c *Cluster) check() {
 				}
 				for i, g := range c.groups(n) {
 					s, err := g.Status()
-					s.Log.Corrupt = false
-					if problems := s.Problems(); err != nil || len(problems) > 0 {
+					if problems := service.OpenProblems(s); err != nil || len(problems) > 0 {
 						return errors.Join(err, fmt.Errorf("node %d reports: %s", m.ID, strings.Join(problems, "; ")))
 					}
 					if i < len(n.Groups) && !c.expected(g.Members()) {
