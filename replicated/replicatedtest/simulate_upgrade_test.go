@@ -60,7 +60,7 @@ var faultyUpgrades = map[string]struct {
 			}
 			d.decode = decoder(lenient[renamed]{}, func(r renamed) rushBooking { return untraced{r.Item, r.Amount}.booking() })
 		}),
-		"in the whole restart", `at log index \d+, the old build returns ".+", but the new build returns "=0"`,
+		"in the whole restart", `at log index \d+, the old build returns .+, but the new build returns "=0"`,
 	},
 	"another error text": {
 		building(func(d *depot) { d.soldOut = "sold out!" }),
