@@ -43,8 +43,10 @@ type Journal struct {
 	// the other fields, and is taken before mu.
 	writing sync.Mutex
 	file    *file
-	// appends counts those since the last sync.
-	appends int
+	// flushes counts the writes of Flush since the last sync, and unsynced means that
+	// there was any write.
+	flushes  int
+	unsynced bool
 	// failed means that the last write or sync has failed, so the file may lack hashes.
 	failed bool
 	// withheld keeps Flush away from the file: Run is replacing it, or has ended.

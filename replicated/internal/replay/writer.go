@@ -12,8 +12,8 @@ const (
 	// syncDelay is how long a write may stay unsynced, for each group of the process. So
 	// the process makes one sync in that time.
 	syncDelay = time.Second
-	// The first promptWrites writes after a sync are made at once. Further ones are
-	// writePause apart, so that a busy node writes many hashes at a time.
+	// Flush makes up to promptWrites writes between two syncs. Those of Run are writePause
+	// apart, so that a busy node writes many hashes at a time.
 	promptWrites = 100
 	writePause   = 10 * time.Millisecond
 	// groupsAtFullRate is how many groups of a process get that rate of writes. More
@@ -34,7 +34,8 @@ func (j *Journal) Flush() {
 	share := j.share()
 	j.rt.Lock(&j.writing)
 	defer j.writing.Unlock()
-	if !j.withheld && !j.failed && j.appends < promptWrites/share {
+	if !j.withheld && !j.failed && j.flushes < promptWrites/share {
+		j.flushes++
 		j.append()
 	}
 }
@@ -47,7 +48,6 @@ func (j *Journal) Run() {
 	for {
 		select {
 		case <-sched.Case(j.rt, j.added):
-			share := j.share()
 			if last := j.Last(); last >= nextTrim {
 				j.trim()
 				nextTrim = last + uint64(j.rt.Scale(trimEvery))
@@ -55,9 +55,8 @@ func (j *Journal) Run() {
 			if syncDue == nil {
 				syncDue = j.rt.After(time.Duration(max(1, j.config.Groups())) * syncDelay)
 			}
-			if appends := j.write(); appends >= promptWrites/share {
-				j.sleep(time.Duration(share) * writePause)
-			}
+			j.write()
+			j.sleep(time.Duration(j.share()) * writePause)
 		case <-sched.Case(j.rt, syncDue):
 			j.sync()
 			syncDue = nil
@@ -92,21 +91,20 @@ func lastUnneeded(rt *sched.Scheduler, snapshot uint64) uint64 {
 	return snapshot - min(snapshot, uint64(rt.Scale(trailing)))
 }
 
-// write appends the new hashes, and returns the number of appends since the last sync.
-// After a failure it does nothing, because the next sync replaces the file.
-func (j *Journal) write() (appends int) {
+// write appends the new hashes. After a failure it does nothing, because the next sync
+// replaces the file.
+func (j *Journal) write() {
 	j.rt.Lock(&j.writing)
 	defer j.writing.Unlock()
 	if !j.failed {
 		j.append()
 	}
-	return j.appends
 }
 
 // append writes the hashes that the file lacks. writing is held.
 func (j *Journal) append() {
 	if frames := j.takeFrames(false); len(frames) > 0 {
-		j.appends++
+		j.unsynced = true
 		j.report(j.file.append(frames))
 	}
 }
@@ -151,8 +149,9 @@ func (j *Journal) sync() {
 func (j *Journal) beginSync() (changed, replace bool) {
 	j.rt.Lock(&j.writing)
 	defer j.writing.Unlock()
-	changed = j.appends > 0
-	j.appends = 0
+	changed = j.unsynced
+	j.unsynced = false
+	j.flushes = 0
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	needed := int64(len(j.record.hashes)) * hashSize
