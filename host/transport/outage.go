@@ -51,6 +51,9 @@ type outage struct {
 	warned []string
 	// brief counts the connections for messages in a row that were lost early.
 	brief int
+	// partsLost counts the connections for parts that were lost since the one for
+	// messages was made. A restart of the peer explains only one.
+	partsLost int
 }
 
 // countLoss records the loss of the connection for messages.
@@ -60,6 +63,13 @@ func (o *outage) countLoss(lasted time.Duration) {
 	} else {
 		o.brief = 0
 	}
+}
+
+// countPartsLoss records the loss of a connection for parts.
+func (p *peer) countPartsLoss() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.outage.partsLost++
 }
 
 // endOutage records that a connection was made.
@@ -94,6 +104,8 @@ func (p *peer) logFailure(why purpose, err error, orderly bool) {
 		p.warnOnce(unreachable, "transport: connection failed, retrying", "for", lasted-lasted%time.Second, "error", err)
 	case why == forMessages && o.brief >= maxBrief:
 		p.warnOnce("brief", "transport: connection lost repeatedly, retrying", "times", o.brief, "error", err)
+	case why == forParts && o.partsLost >= maxBrief:
+		p.warnOnce("parts", "transport: connection for snapshots lost repeatedly, retrying", "times", o.partsLost, "error", err)
 	case first && why == forMessages:
 		p.t.config.Logger.Info("transport: not connected", "node", p.id, "address", p.where(), "error", err)
 	}

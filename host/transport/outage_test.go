@@ -1,15 +1,19 @@
 package transport_test
 
 import (
+	"bytes"
+	"context"
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"math/big"
 	"net"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -149,6 +153,56 @@ func TestACrashLoopCausesAWarning(t *testing.T) {
 			time.Sleep(time.Second)
 		}
 		require.Len(t, p.warnings[1].Lines("lost repeatedly", "node=2"), 1)
+	})
+}
+
+// shortLived is a network whose connections are reset after 100 KB.
+type shortLived struct{ transport.Network }
+
+func (n shortLived) Dial(ctx context.Context, address string) (net.Conn, error) {
+	conn, err := n.Network.Dial(ctx, address)
+	if err != nil {
+		return nil, err
+	}
+	return &shortLivedConn{Conn: conn}, nil
+}
+
+type shortLivedConn struct {
+	net.Conn
+	written int
+}
+
+func (c *shortLivedConn) Write(b []byte) (int, error) {
+	c.written += len(b)
+	if c.written > 100_000 {
+		return 0, errors.Join(syscall.ECONNRESET, c.Close())
+	}
+	return c.Conn.Write(b)
+}
+
+type partHeader struct{}
+
+func (partHeader) AppendTo(b []byte) []byte { return append(b, 1) }
+func (partHeader) String() string           { return "part" }
+
+func TestSnapshotsThatNeverArriveCauseAWarning(t *testing.T) {
+	watchPair(t, func(t *testing.T, p *watchedPair) {
+		p.start(2, nil)
+		one, err := transport.Start(transport.Config{
+			Self: 1, Cluster: "test", Folder: [16]byte{1}, Listen: ":1", Peers: map[machine.NodeID]string{1: "n1:1", 2: "n2:1"},
+			Network: shortLived{p.net.Host("n1")}, Handler: ignoringHandler{}, Logger: p.warnings[1].Logger(slog.LevelWarn),
+		})
+		require.NoError(t, err)
+		defer func() { require.NoError(t, one.Close()) }()
+
+		part := make([]byte, 200_000)
+		for range 5 {
+			time.Sleep(5 * time.Second)
+			one.SendPart(2, 1, partHeader{}, uint64(len(part)), func() (io.ReadCloser, error) {
+				return io.NopCloser(bytes.NewReader(part)), nil
+			})
+		}
+		require.Len(t, p.warnings[1].Lines("snapshots lost repeatedly", "node=2"), 1)
 	})
 }
 

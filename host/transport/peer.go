@@ -239,7 +239,11 @@ func (p *peer) connect(why purpose, from source, address string) error {
 	if m, ok := p.t.config.Handler.(multiplexer); ok && why == forMessages && answer.version >= fragmentVersion {
 		defer p.messages.openLanes(m, s.window)()
 	}
-	return p.use(s, from, handle, idle)
+	err = p.use(s, from, handle, idle)
+	if why == forParts && !idled {
+		p.countPartsLoss()
+	}
+	return err
 }
 
 // guestIntervals is the number of keep-alive intervals after which an unused
