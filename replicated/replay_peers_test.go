@@ -145,6 +145,51 @@ func TestARejectedCommandHasNoEffectOnAnyNode(t *testing.T) {
 	})
 }
 
+// slowQueue takes a millisecond for each command.
+type slowQueue struct{ jobQueue[firstJob] }
+
+func (q *slowQueue) Apply(index uint64, command string) string {
+	time.Sleep(time.Millisecond) // virtual
+	return q.jobQueue.Apply(index, command)
+}
+
+func TestALaggingNodeLearnsOfARejectedCommandThatTheLeaderHasNotReplayedYet(t *testing.T) {
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		startAllWith[jobWithoutTrace](b)
+		b.leader()
+		b.stop(3)
+		typed := replicated.Typed[firstJob, int]{}
+		typed.DoBatch(b.ctx(), b.nodes[1], make([]firstJob, 500))
+		_, err := typed.Do(b.ctx(), b.nodes[1], firstJob{Trace: 1})
+		require.ErrorIs(t, err, replicated.ErrUndecodable)
+		synctest.Wait()
+		b.stopAll()
+
+		b.start(1, new(slowQueue))
+		b.start(2, new(slowQueue))
+		b.start(3, new(jobQueue[firstJob]))
+		time.Sleep(time.Minute) // virtual
+		b.allServe(500)
+	})
+}
+
+func TestANewNodeAcceptsAResultThatChangedWithASnapshot(t *testing.T) {
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		b.config.StrictReplay = true
+		startAllWith[firstJob](b)
+		b.settle()
+		for _, n := range b.nodes {
+			require.NoError(t, n.Compact())
+		}
+		b.stopAll()
+		for id := range b.founded {
+			b.start(id, &jobQueue[firstJob]{offset: 1})
+		}
+		b.add(4, replicated.Member{}, &jobQueue[firstJob]{offset: 1})
+		b.allServe(10)
+	})
+}
+
 func TestOneOfManyLearnersStops(t *testing.T) {
 	withBuilds(t, 3, func(_ *testing.T, b *builds) {
 		startAllWith[firstJob](b)

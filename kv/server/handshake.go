@@ -48,7 +48,7 @@ func (h *handshakes) run(conn *tls.Conn, logger *slog.Logger) error {
 	}
 	h.stuck.Add(1)
 	go func() {
-		<-result
+		<-result //nolint:errcheck // the connection has failed already
 		h.stuck.Add(-1)
 	}()
 	return errHandshakeStuck

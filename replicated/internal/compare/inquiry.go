@@ -36,11 +36,18 @@ func (a Answer) Covers(index uint64) bool {
 	return index < a.Index+maxParts || index <= a.From+uint64(len(a.Hashes))
 }
 
-// End returns the last index of Hashes that the node has applied.
-func (a Answer) End() uint64 { return min(a.From+uint64(len(a.Hashes)), a.Reached) }
+// End returns the last index of Hashes, without the padding of a single hash.
+func (a Answer) End() uint64 {
+	end := a.From + uint64(len(a.Hashes))
+	if len(a.Hashes) > 0 && end > a.Reached && a.Hash(end) == 0 {
+		return end - 1
+	}
+	return end
+}
 
-// FromWindow reports whether the answer is as short as one without a record.
-func (a Answer) FromWindow() bool { return len(a.Hashes) <= maxParts }
+// Full reports whether the node's record may go on. It is false for a node of an earlier
+// release, whose short answers are not worth a round trip each.
+func (a Answer) Full() bool { return len(a.Hashes) == maxRecalled }
 
 // Hash returns the node's hash of a result, or 0 if it has none.
 func (a Answer) Hash(index uint64) uint64 {

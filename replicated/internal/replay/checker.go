@@ -156,7 +156,7 @@ func (c *Checker) Check(results applier.Results) error {
 
 // compare compares the hash of a result with that of the first one.
 func (c *Checker) compare(index, first, hash uint64) error {
-	if first == 0 || hash == 0 || first == hash {
+	if !resulthash.HasResult(first) || hash == 0 || first == hash {
 		return nil
 	}
 	// The record is that of another log, such as the one before a recovery.

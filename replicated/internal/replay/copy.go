@@ -1,12 +1,13 @@
 package replay
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/backoff"
 	"github.com/tenet-go/tenet/replicated/internal/compare"
+	"github.com/tenet-go/tenet/replicated/internal/resulthash"
 )
 
 // CopyWhileCold copies the leader's record once in each interval, for as long as the node
@@ -26,25 +27,35 @@ func CopyWhileCold(rt *sched.Scheduler, j *Journal, c PeersConfig, interval time
 	}
 }
 
-// copyFrom copies the hashes of one answer, and reports whether the leader has more.
+// copyFrom copies the hashes of one answer, and reports whether the leader may have more.
 func copyFrom(j *Journal, inquirer Inquirer, leader machine.NodeID) (more bool) {
 	answer, _ := inquireOne(inquirer, leader, j.Last()+1) // without one, there are no hashes
-	return copyAnswer(j, answer)
-}
-
-func copyAnswer(j *Journal, answer compare.Answer) (more bool) {
 	for index := answer.From + 1; index <= answer.End(); index++ {
 		j.add(index, answer.Hash(index))
 	}
-	return answer.Index <= answer.End() && answer.End() < answer.Reached
+	return answer.Full()
 }
 
-// copyLeader copies the leader's record from an index on, as far as the leader has got. It
-// gives up if there is no leader or no response, and the results are then only compared
-// afterwards.
+const (
+	// maxCopyTime ends a copy that does not catch up with a busy leader.
+	maxCopyTime = 10 * time.Second
+	// leaderAttempts is how often a copy looks for a leader, in about half a second. The
+	// view learns of it a moment after the applier has got its entries.
+	leaderAttempts = 8
+)
+
+// copyLeader copies from the leader's record, from an index on, which commands were
+// executed and which were skipped. The leader may not have replayed them yet. It gives up
+// if there is no leader or no response.
 func (p *Peers) copyLeader(j *Journal, index uint64) {
-	var goal uint64
-	for missed := 0; missed < maxMissed; {
+	var retry backoff.Delay
+	for range leaderAttempts {
+		if p.config.View().Leader != 0 || !p.pause(&retry) {
+			break
+		}
+	}
+	begun := p.rt.Now()
+	for missed := 0; missed < maxMissed && p.rt.Since(begun) < maxCopyTime; {
 		v := p.config.View()
 		if !v.Follows() {
 			return
@@ -54,13 +65,22 @@ func (p *Peers) copyLeader(j *Journal, index uint64) {
 			missed++
 			continue
 		}
-		// The leader moves on meanwhile.
-		goal = cmp.Or(goal, answer.Reached)
-		more := copyAnswer(j, answer)
-		// An earlier release sends so few hashes that the copy would take too long.
-		if !more || answer.End() >= goal || answer.FromWindow() {
+		copyVerdicts(j, answer)
+		if !answer.Full() {
 			return
 		}
 		index = answer.End() + 1
+	}
+}
+
+// copyVerdicts leaves out the results of executed commands. They may be those of an earlier
+// build, which every node has since replaced by a snapshot.
+func copyVerdicts(j *Journal, answer compare.Answer) {
+	for index := answer.From + 1; index <= answer.End(); index++ {
+		hash := answer.Hash(index)
+		if !isSkip(index, hash) {
+			hash = resulthash.WithoutResult(hash)
+		}
+		j.add(index, hash)
 	}
 }

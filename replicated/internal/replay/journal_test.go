@@ -15,6 +15,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/replicated/internal/resulthash"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -93,17 +94,20 @@ func TestTheFileOfAnotherDirectoryIsIgnored(t *testing.T) {
 	require.Zero(t, openOn(t, d, JournalConfig{Owner: []byte("two")}).get(1))
 }
 
-func TestTheFirstHashStays(t *testing.T) {
+func TestTheFirstResultStays(t *testing.T) {
 	d := disktest.New(1)
 	j := openOn(t, d, JournalConfig{})
+	const first, second = 1<<32 | 1, 2<<32 | 1
 	j.add(1, 0)
-	j.add(2, 20)
+	j.add(2, resulthash.WithoutResult(first))
+	j.add(3, first)
 	j.write()
-	require.Zero(t, j.add(1, 10))
-	require.EqualValues(t, 20, j.add(2, 21))
+	for index := range uint64(3) {
+		j.add(index+1, second)
+	}
 	j.write()
 	_, hashes := openOn(t, d, JournalConfig{}).Recall(0, 16)
-	require.Equal(t, []uint64{10, 20}, hashes)
+	require.Equal(t, []uint64{second, second, first}, hashes)
 }
 
 func TestAFarSnapshotLeavesNoGapInMemory(t *testing.T) {

@@ -1,12 +1,15 @@
 package replay
 
+import "github.com/tenet-go/tenet/replicated/internal/resulthash"
+
 // maxGap is how many indexes in a row may lack a hash before the earlier hashes are
 // dropped. Only a snapshot that the node has received makes such a gap, and then they
 // are useless.
 const maxGap = 1 << 16
 
 // record has the hashes of the first results that this node has computed for the indexes
-// after base. A hash is 0 if there is no such result.
+// after base. A hash is 0 if there is no such result. A hash without a result only shows
+// that another node has executed the command.
 type record struct {
 	base   uint64
 	hashes []uint64
@@ -22,13 +25,14 @@ func (r *record) get(index uint64) uint64 {
 	return r.hashes[index-r.base-1]
 }
 
-// add stores a hash, unless the index has one. It reports whether the record has changed.
+// add stores a hash, unless the index has one with a result. It reports whether the record has changed.
 func (r *record) add(index, hash uint64) bool {
 	if index <= r.base {
 		return false
 	}
 	if index <= r.last() {
-		if hash == 0 || r.get(index) != 0 {
+		old := r.get(index)
+		if hash == 0 || hash == old || resulthash.HasResult(old) {
 			return false
 		}
 		r.hashes[index-r.base-1] = hash

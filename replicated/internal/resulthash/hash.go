@@ -50,6 +50,12 @@ func CommandsDiffer(a, b uint64) bool { return (a^b)&commandBits != 0 }
 // their commands.
 func ResultsDiffer(a, b uint64) bool { return (a^b)&^commandBits != 0 }
 
+// WithoutResult returns a hash that identifies the command of another, and no result.
+func WithoutResult(hash uint64) uint64 { return hash & commandBits }
+
+// HasResult is false for 0, and for what WithoutResult returns.
+func HasResult(hash uint64) bool { return hash != WithoutResult(hash) }
+
 // Mix is the output function of SplitMix64, a bijection. It keeps two wrong
 // results from canceling each other in a sum.
 func Mix(x uint64) uint64 {
