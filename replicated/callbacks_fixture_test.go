@@ -227,6 +227,11 @@ func (n *trappedNode) asClient(call func(*replicated.Client) error) error {
 
 func (n *trappedNode) doRemotely() error {
 	return n.asClient(func(c *replicated.Client) error {
+		// A client sends its spans only after a heartbeat has told it that the node traces.
+		if _, err := c.Members(n.soon()); err != nil {
+			return err
+		}
+		time.Sleep(time.Millisecond) // virtual
 		_, err := c.Do(n.soon(), "command")
 		return err
 	})
