@@ -20,6 +20,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/selftest/faulty"
 	"github.com/tenet-go/tenet/internal/selftest/logtest"
 	"github.com/tenet-go/tenet/replicated"
@@ -114,6 +115,9 @@ type four struct {
 }
 
 func runFour(t *testing.T, checkpointBlocks uint32, test func(c *four)) {
+	// Virtual time would stand still while the node waits for the lock of a blocked call.
+	sched.PollLocks.Store(true)
+	defer sched.PollLocks.Store(false)
 	synctest.Test(t, func(t *testing.T) {
 		c := &four{T: t, network: transporttest.New(1), members: grouptest.Members([]string{"n1:1", "n2:1", "n3:1", "n4:1"}, 1)}
 		c.members.CheckpointBlocks = checkpointBlocks
