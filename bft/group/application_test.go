@@ -134,6 +134,7 @@ func runFour(t *testing.T, checkpointBlocks uint32, test func(c *four)) {
 				c.at[id].fault.Repair()
 				c.stop(id)
 			}
+			time.Sleep(time.Minute) // virtual; a shutdown that has given up finishes in the background
 		}()
 		test(c)
 	})
