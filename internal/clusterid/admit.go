@@ -1,0 +1,261 @@
+package clusterid
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/internal/datadir"
+)
+
+// This file has the rules by which a host refuses a wrong data directory. rivals.go has
+// those for two clusters that may both have data.
+
+const (
+	seeLostDisk    = `"A lost disk" in docs/operate/failures.md`
+	seeTwoClusters = `"Two clusters with one name" in docs/operate/failures.md`
+)
+
+// admit decides for a host (operator Admit in spec/clusterid/ClusterID.tla).
+func (v view) admit() Decision {
+	if original := v.original(); original != "" {
+		d := decide(Stop, "node %d is %w: it already runs at %s, or has run there, and this data directory is a clone. "+
+			`To move a node, stop it before you copy its directory. To use a copy, see "A staging copy" in docs/operate/backup.md`,
+			v.Self.ID, ErrRejected, original)
+		d.CopyOf = original
+		return d
+	}
+	foreign := v.reports.where(v.isForeign)
+	if earlier := foreign.where(v.precedes); len(earlier) > 0 {
+		return v.giveWay(earlier)
+	}
+	if d, ok := v.rejection(foreign); ok {
+		return d
+	}
+	if err := v.stillYields(); err != nil {
+		return Decision{Action: Stop, Reason: err}
+	}
+	d := v.contest(foreign)
+	// A node of another cluster that merely runs at the address of a former member is no
+	// problem. Named nodes report each other by name.
+	reported := foreign.where(func(r Report) bool { return r.Name == "" && (v.isMember(r) || r.Expects) })
+	if d.Action != Stop && len(reported) > 0 {
+		d.Peers = reported
+		d.Reason = fmt.Errorf("nodes %v belong to another cluster with this name: %s. See %s",
+			reported.ids(), v.difference(reported[0]), seeTwoClusters)
+	}
+	return d
+}
+
+// IsAlly reports whether a host belongs to this node's cluster.
+func (f Facts) IsAlly(r Report) bool {
+	return r.ID != f.Self.ID && !f.foundedApart(r) && !r.knewOtherDirectory(f.Self) && !f.Self.knewOtherDirectory(r)
+}
+
+// isForeign reports whether a host belongs to another cluster, or refuses this node.
+func (v view) isForeign(r Report) bool {
+	if r.ID == v.Self.ID {
+		return r.Listed && r.directory() != v.Self.directory() // the seeds may lead to any ID
+	}
+	return !v.IsAlly(r)
+}
+
+// foundedApart reports whether a node has another origin or other initial members. Only
+// Dynamic hosts need equal lists of members.
+func (f Facts) foundedApart(r Report) bool {
+	switch {
+	case r.Cluster.Origin != f.Self.Cluster.Origin:
+		return true
+	case f.Dynamic:
+		return !slices.Equal(r.Cluster.Nodes, f.Self.Cluster.Nodes)
+	case f.MembersChange:
+		return false
+	}
+	return !slices.Contains(r.Cluster.Nodes, f.Self.ID)
+}
+
+// isMember reports whether a node responds in the place of a member.
+func (v view) isMember(r Report) bool { return r.Sought && slices.Contains(v.Members, r.ID) }
+
+// original returns the address of the node whose data directory this one has cloned.
+func (v view) original() string {
+	for _, r := range v.reports {
+		// This node does not listen yet, so the report is that of another process.
+		if v.Stage == Opening && !v.Empty && r.ID == v.Self.ID && r.directory() == v.Self.directory() {
+			return r.Address
+		}
+	}
+	return v.CopyOf
+}
+
+// established reports whether this node's cluster may have data.
+func (v view) established() bool {
+	if v.Founding {
+		return false
+	}
+	if v.reports.any(func(r Report) bool { return v.IsAlly(r) && r.Cluster.established() }) {
+		return true
+	}
+	// With MembersChange, groups need no majority to have data.
+	return !v.Empty && (v.Self.Cluster.established() || v.MembersChange)
+}
+
+// precedes reports whether a foreign node shows that this node must not have started.
+// That needs no comparison of ranks: the node has nothing to serve yet, has lost its
+// votes, or has founded its cluster in the place of the other.
+func (v view) precedes(r Report) bool {
+	if v.replaces(r) || v.misdirected(r) {
+		return false
+	}
+	knewThisNode := r.knewOtherDirectory(v.Self)
+	if !v.established() {
+		// Most clusters use the same node IDs, so a caller does not stand for a member.
+		takesPart := r.Expects && !slices.Contains(v.Members, r.ID)
+		seeded := v.Named && r.Listed && r.SharesSeed(v.Self)
+		concerned := v.Empty || v.isMember(r) || takesPart || seeded
+		return concerned && (knewThisNode || r.Cluster.established())
+	}
+	if !succeeds(v.Self, r) || v.Created.IsZero() {
+		return false
+	}
+	if !knewThisNode {
+		return r.Listed && r.Expects && r.Quorum && !r.Founded.After(v.Self.Founded)
+	}
+	if r.Founded.After(v.Created) || !r.Expects && !v.Named {
+		return false
+	}
+	// Groups that need no majority have no votes. One leftover must not stop them.
+	hasVotes := !v.MembersChange || !v.reports.any(v.IsAlly)
+	return v.isMember(r) && hasVotes || r.Listed && r.Quorum
+}
+
+// succeeds reports whether a node has begun in the place of another's cluster: it has
+// taken over one of its node IDs, or was founded with a longer list of its members. That
+// never holds in both directions, and needs no clock.
+func succeeds(later, earlier Report) bool {
+	if later.Cluster.Origin != earlier.Cluster.Origin || later.knewOtherDirectory(earlier) {
+		return false
+	}
+	if later.restoredAlone() {
+		return false // each restore of a backup takes the same node ID
+	}
+	lists := func(a, b Report) bool { return slices.Contains(a.Cluster.Nodes, b.ID) }
+	return earlier.knewOtherDirectory(later) || lists(later, earlier) && !lists(earlier, later)
+}
+
+// replaces reports whether a node has taken the place of one that this node or an ally
+// knew: it has another data directory, or was recovered since.
+func (v view) replaces(r Report) bool {
+	knewBefore := func(witness Report) bool {
+		recovered := witness.Cluster.knows(r.ID) && witness.Cluster.Origin != r.Cluster.Origin
+		return recovered || witness.knewOtherDirectory(r)
+	}
+	return knewBefore(v.Self) || v.reports.where(v.IsAlly).any(knewBefore)
+}
+
+// misdirected reports whether a node merely has a wrong address: the one that it knows
+// under this node's ID runs elsewhere, so this one has not replaced it.
+func (v view) misdirected(r Report) bool {
+	runsElsewhere := func(other Report) bool { return other.ID == v.Self.ID && !r.knewOtherDirectory(other) }
+	return !v.isMember(r) && r.knewOtherDirectory(v.Self) && v.reports.any(runsElsewhere)
+}
+
+// rejection stops a node whose data directory a majority of the members rejects.
+func (v view) rejection(foreign reports) (_ Decision, ok bool) {
+	rejecting := foreign.where(func(r Report) bool {
+		if !v.isMember(r) || r.Stale || v.Presumed && !r.Expects {
+			return false // it may only have the address of a former member
+		}
+		// A majority that was restored supersedes the node, but an empty one does not.
+		restored := r.Cluster.Origin != "" && r.Cluster.Origin != v.Self.Cluster.Origin
+		return restored || r.knewOtherDirectory(v.Self)
+	})
+	if len(rejecting) == 0 {
+		return Decision{}, false
+	}
+	// Those that have stopped the node count while they are down. Otherwise a node in a
+	// restart loop would serve during the restart of a peer.
+	for _, r := range v.RejectedBy {
+		if !v.reports.has(r.ID) {
+			rejecting = append(rejecting, r)
+		}
+	}
+	if !isMajority(v.Members, rejecting.has) {
+		return Decision{}, false
+	}
+	d := decide(Stop, "node %d is %w %v: %s. Start it on its own data directory, or see %s",
+		v.Self.ID, ErrRejected, rejecting.ids(), v.difference(rejecting[0]), seeLostDisk)
+	d.RejectedBy = rejecting
+	return d, true
+}
+
+// stillYields returns an error if the nodes to which this one has given way before are
+// all silent. Silence does not show that their cluster is gone.
+func (v view) stillYields() error {
+	if len(v.YieldedTo) == 0 {
+		return nil
+	}
+	responds := func(earlier Report) bool {
+		return v.reports.any(func(r Report) bool { return r.Address == earlier.Address })
+	}
+	// If its cluster runs without it, this node would not start a second one.
+	ownClusterRuns := func(r Report) bool { return v.IsAlly(r) && (r.Quorum || v.Empty && r.Cluster.established()) }
+	if reports(v.YieldedTo).any(responds) || v.reports.any(ownClusterRuns) {
+		return nil
+	}
+	cause := ErrTwoClusters
+	if v.Empty { // it may have been either
+		cause = fmt.Errorf("%w, or node %d is %w", ErrTwoClusters, v.Self.ID, ErrRejected)
+	}
+	return fmt.Errorf("%w: nodes %v have stopped this node before, and do not respond now. %s. "+
+		"If their cluster is gone for good, delete %s in the data directory",
+		cause, reports(v.YieldedTo).ids(), v.remedy(v.YieldedTo[0]), datadir.RivalsFolder)
+}
+
+// giveWay stops the node for the nodes of another cluster.
+func (v view) giveWay(to reports) Decision {
+	r := to[0]
+	reason := "older"
+	switch {
+	case recoveries(r) > recoveries(v.Self):
+		reason = "recovered"
+	case v.displacedBy(to):
+		reason = "restored"
+	}
+	d := decide(Stop, "%w, and nodes %v have the %s one: %s. %s", ErrTwoClusters, to.ids(), reason, v.difference(r), v.remedy(r))
+	if knewID := to.where(func(r Report) bool { return r.Cluster.knows(v.Self.ID) }); v.Empty && len(knewID) > 0 {
+		d = decide(Stop, "node %d is %w %v: %w; an empty data directory needs a new one. See %s",
+			v.Self.ID, ErrRejected, knewID.ids(), ErrUsedID, seeLostDisk)
+	}
+	d.YieldedTo = to
+	return d
+}
+
+// remedy returns what to do with a node that gives way to another.
+func (v view) remedy(r Report) string {
+	join := fmt.Sprintf(`start it with Join (flag -join), and run "tenet node add %d=%s %s"`, v.Self.ID, v.Self.Address, r.Address)
+	if v.Empty {
+		return "To add this node to their cluster, " + join
+	}
+	remedy := "Both clusters may have accepted writes, and nothing was erased. See " + seeTwoClusters
+	// The node may have been meant as an addition, and its ID is still free for that.
+	if v.Dynamic && r.Cluster.Exists() && !r.Cluster.knows(v.Self.ID) && slices.Contains(v.Self.Cluster.Nodes, r.ID) {
+		remedy += ". To add this node to their cluster, move its data directory away, " + join
+	}
+	return remedy
+}
+
+// difference describes why a node is no ally.
+func (v view) difference(r Report) string {
+	own := v.Self
+	switch {
+	case r.Cluster.Origin != own.Cluster.Origin:
+		return fmt.Sprintf("the origin (a backup or a recovery) is %s at node %d, but %s at node %d",
+			cmp.Or(own.Cluster.Origin, "none"), own.ID, cmp.Or(r.Cluster.Origin, "none"), r.ID)
+	case r.knewOtherDirectory(own):
+		return fmt.Sprintf("node %d has a different data directory than before, according to node %d", own.ID, r.ID)
+	case v.foundedApart(r):
+		return fmt.Sprintf("node %d has the initial members %v, but node %d has %v", own.ID, own.Cluster.Nodes, r.ID, r.Cluster.Nodes)
+	}
+	return fmt.Sprintf("node %d has a different data directory than before, according to node %d", r.ID, own.ID)
+}

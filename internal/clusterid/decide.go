@@ -1,0 +1,157 @@
+package clusterid
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+var (
+	// ErrTwoClusters is host.ErrTwoClusters.
+	ErrTwoClusters = errors.New("two clusters have the same name")
+	// ErrRejected is host.ErrRejected.
+	ErrRejected = errors.New("rejected by its peers")
+	// ErrUsedID means that a node on an empty data directory does not start, because
+	// its peers have known its node ID with another directory.
+	ErrUsedID = errors.New("the cluster has already used this node ID")
+)
+
+// Action is what a node does next.
+type Action uint8
+
+// The actions.
+const (
+	// Serve starts or goes on with the node's data.
+	Serve Action = iota
+	// Wait repeats the survey before the node starts.
+	Wait
+	// Found starts as an initial member.
+	Found
+	// Join starts as a node that needs an admission.
+	Join
+	// Withdraw goes on, but sets Report.Withdrawn, and then repeats the survey. Any other
+	// action clears that flag.
+	Withdraw
+	// Stop ends the node, or fails its start. Its data stays in place.
+	Stop
+	// SetAside renames the node's files. It then starts as an empty node.
+	SetAside
+	// Erase removes the node's files. It then starts as an empty node.
+	Erase
+)
+
+// Stage is the point in a node's life at which it decides.
+type Stage uint8
+
+// The stages. A named node passes through all of them.
+const (
+	// Entering is that of a named node before its host opens.
+	Entering Stage = iota
+	// Opening is that of a host that does not listen yet, and Joining that of one that
+	// takes the identity of its peers.
+	Opening
+	Joining
+	// Running is that of a host that listens.
+	Running
+	// Replicating is that of a named node that has read its log.
+	Replicating
+)
+
+// Facts are what a node knows without its peers.
+type Facts struct {
+	Stage Stage
+	// Self is the node's own report, as it was before the survey began.
+	Self Report
+
+	// These are the settings of the same names in host.Config and replicated.Naming.
+	Named, Dynamic, MembersChange, JoinOnly bool
+	// Seeds is the number of addresses for which the seeds stand. Self.Listed means that
+	// one of them leads to this node's own cluster.
+	Seeds int
+
+	// Blind means that no lookup of a seed has had an answer, and no node has responded.
+	Blind bool
+	// Mute has the addresses that have accepted a connection, but sent no report.
+	Mute []string
+	// Patient means that the node has looked for others long enough to start alone.
+	Patient bool
+	// Removed means that the node's removal is committed, and Outdated that its data
+	// directory is known to be an old copy.
+	Removed, Outdated bool
+	// Log is nil if it is not available.
+	Log *Log
+
+	// Empty means that the host's data directory has no identity yet, and Founding that
+	// the host is a lone founder that has not run a group yet.
+	Empty, Founding bool
+	// Created is the earliest time at which the data directory may have been created.
+	// It is zero if that is unknown.
+	Created time.Time
+	// Members are the nodes of this node's cluster, including itself. Presumed means that
+	// no group has listed them yet, so some may have left long ago.
+	Members  []machine.NodeID
+	Presumed bool
+	// CopyOf is the address at which the original of this data directory has run, or "".
+	CopyOf string
+	// RejectedBy and YieldedTo have the nodes that have stopped this one before, with
+	// ErrRejected and otherwise. Only the IDs and addresses are set.
+	RejectedBy, YieldedTo []Report
+}
+
+// Log is the evidence by which nodes detect an old copy of a disk.
+type Log struct {
+	// Last is the index of the last entry.
+	Last uint64
+	// Lost has the members that lack entries which they have acknowledged, with the
+	// last of those that is committed. Only a leader knows any.
+	Lost map[machine.NodeID]uint64
+	// OnlyVoter means that no other node votes in the last membership of the log,
+	// which is at the index Membership.
+	OnlyVoter  bool
+	Membership uint64
+}
+
+// Decision is the result of Decide.
+type Decision struct {
+	Action Action
+	// Reason says why, and what an operator can do. For Serve, it is a warning or nil.
+	Reason error
+	// Peers are the nodes with which to found or join a cluster, or those that a warning
+	// is about.
+	Peers []Report
+
+	// The node stores each of the following that is not zero, before it acts. They
+	// become the facts of the same names.
+	Met                   Cluster
+	Proposal              []machine.NodeID
+	Outdated              bool
+	CopyOf                string
+	RejectedBy, YieldedTo []Report
+}
+
+// Decide returns what a node does, given the reports of one survey, sorted by node ID.
+// No decision may use the reports of an earlier survey, unless they are marked as stale.
+func Decide(facts Facts, survey []Report) Decision {
+	v := view{Facts: facts, reports: survey}
+	switch v.Stage {
+	case Entering:
+		return v.enter()
+	case Joining:
+		return v.join()
+	case Replicating:
+		return v.checkLog()
+	}
+	return v.admit()
+}
+
+// view has the arguments of Decide.
+type view struct {
+	Facts
+	reports reports
+}
+
+func decide(action Action, format string, args ...any) Decision {
+	return Decision{Action: action, Reason: fmt.Errorf(format, args...)}
+}

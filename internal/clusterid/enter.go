@@ -1,0 +1,201 @@
+package clusterid
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/internal/datadir"
+)
+
+// This file has the rules for a node that has not started.
+
+// enter decides for a named node (operator Enter in spec/clusterid/ClusterID.tla).
+func (v view) enter() Decision {
+	if !v.Self.Cluster.Exists() {
+		return v.enroll()
+	}
+	// A leader shows that other nodes have the data, and can admit a successor.
+	led := v.reports.of(v.Self.Cluster).any(hasQuorum)
+	switch {
+	case v.Outdated && led:
+		return decide(SetAside, "a peer has shown that the data directory is an old copy")
+	case v.Removed && led:
+		return decide(Erase, "the node was removed from the cluster, so it erases its data and joins with a new node ID")
+	case v.Removed:
+		return decide(Wait, "this node was removed, and keeps its data until it reaches a member that has a leader")
+	case v.defects():
+		return decide(SetAside, "the node has never served, and only another cluster has a leader, so it joins that one")
+	case v.Outdated:
+		// If most nodes run on old copies, an operator needs their files in place.
+		return decide(Wait, "the data directory is an old copy, and this node keeps it until it reaches a member "+
+			`that has a leader: start the other nodes, or see "An old copy of a disk" in docs/operate/names.md`)
+	case v.Self.Untried && v.Self.restoredAlone() && datadir.Recoveries(v.Self.Cluster.Origin) == 0:
+		return v.startRestored()
+	}
+	return Decision{Action: Serve}
+}
+
+// defects reports whether a node that has never served leaves its cluster for another.
+func (v view) defects() bool {
+	if !v.Self.Untried || v.reports.of(v.Self.Cluster).any(hasQuorum) {
+		return false
+	}
+	return v.reports.any(func(r Report) bool {
+		if v.Self.restoredAlone() {
+			// An operator has chosen its data, so only an equal replaces it.
+			return r.Quorum && r.Cluster.Twin(v.Self.Cluster)
+		}
+		return r.Quorum && r.Listed && r.SharesSeed(v.Self)
+	})
+}
+
+// startRestored decides for a node that was restored as a cluster of its own. Others may
+// have restored the same backup, and only one of them may start.
+func (v view) startRestored() Decision {
+	met := v.Self.Met
+	for _, r := range v.reports {
+		if r.Cluster.Twin(v.Self.Cluster) && (!r.Untried || r.Name < v.Self.Name) {
+			met = r.Cluster // it is stored, because the twin is silent while it starts
+			break
+		}
+	}
+	if met.Exists() {
+		d := decide(Wait, "another node has restored the same backup, and this one will join it: "+
+			"if it is gone, delete the subdirectory roster")
+		d.Met = met
+		return d
+	}
+	for _, name := range v.Self.Founders {
+		silent := len(v.named(name)) == 0
+		if silent && (!v.Patient || v.JoinOnly) {
+			return decide(Wait, "the founder %q does not respond, and may have restored the same backup: "+
+				"start it, or unset -join-only", name)
+		}
+	}
+	return Decision{Action: Serve}
+}
+
+// enroll decides for a named node without data.
+func (v view) enroll() Decision {
+	members := v.candidates()
+	if len(members) == 0 {
+		return v.found()
+	}
+	cluster := members[0].Cluster
+	d := Decision{Action: Join, Peers: members}
+	if slices.Contains(cluster.Nodes, v.Self.ID) {
+		d.Action = Found // another founder was the first to see that all agree
+	}
+	others := members.where(func(r Report) bool { return r.Cluster.Rivals(cluster) })
+	namesakes := v.reports.where(func(r Report) bool { return r.Name == v.Self.Name && !r.Cluster.Rivals(cluster) })
+	switch {
+	case len(namesakes) > 0:
+		d = Decision{Action: Wait, Reason: SameName(v.Self, namesakes[0])}
+	case len(others) > 0:
+		d = Decision{Action: Wait, Reason: DifferentClusters(members[0], others[0])}
+	}
+	d.Met = cluster
+	return d
+}
+
+// candidates returns the nodes of the clusters that an empty node could join. Leftovers
+// and strangers count only if there is nothing better.
+func (v view) candidates() reports {
+	members := v.reports.where(func(r Report) bool { return r.Cluster.Exists() })
+	if v.Named {
+		members = members.prefer(func(r Report) bool { return slices.Contains(r.Cluster.Nodes, v.Self.ID) })
+		members = members.prefer(func(r Report) bool { return members.of(r.Cluster).any(v.Self.SharesSeed) })
+	}
+	return members.prefer(func(r Report) bool { return members.of(r.Cluster).any(hasQuorum) })
+}
+
+// found decides for an empty named node that reaches no cluster. Founding takes two
+// rounds, because a founder that was empty when it responded may have founded a cluster
+// since. That cannot be a different cluster than the one that it has last proposed.
+func (v view) found() Decision {
+	all := append(slices.Clone(v.reports), v.Self)
+	witnesses := all.where(func(r Report) bool { return r.Met.Exists() })
+	switch namesakes := v.named(v.Self.Name); {
+	case len(namesakes) > 1:
+		return Decision{Action: Wait, Reason: SameName(v.Self, namesakes[0])}
+	case slices.Contains(v.Self.Met.Nodes, v.Self.ID):
+		return Decision{Action: Found} // it has agreed to found that cluster
+	case v.JoinOnly:
+		return decide(Wait, "no member responds, and this node must not found a cluster (flag -join-only)")
+	case len(witnesses) > 0:
+		return decide(Wait, "no member responds, but the node %q has met one: "+
+			"start a member, or empty that node's data directory to found a new cluster", witnesses[0].Name)
+	case v.Blind:
+		return decide(Wait, "a lookup of the seeds has failed, and none has had an answer, so a cluster may exist: "+
+			"repair the lookup, or correct the seeds")
+	case len(v.Mute) > 0:
+		return decide(Wait, "the node at %s may have data, but has no name or does not respond: all nodes need names", v.Mute[0])
+	case !slices.Contains(v.Self.Founders, v.Self.Name):
+		return decide(Wait, "no member responds, and this node is not among the founders %q", v.Self.Founders)
+	}
+	founders, err := v.founders()
+	if err != nil {
+		return Decision{Action: Wait, Reason: err}
+	}
+
+	proposal := slices.Sorted(slices.Values(founders.ids()))
+	for _, f := range founders {
+		if !slices.Equal(f.Proposal, proposal) {
+			d := decide(Wait, "the founder %q has not reached all founders yet", f.Name)
+			d.Proposal = proposal
+			return d
+		}
+	}
+	if len(founders) == 1 && !v.Patient {
+		return decide(Wait, "the only founder still looks for an existing cluster")
+	}
+	return Decision{Action: Found, Peers: founders}
+}
+
+// founders returns a report of each founder, or why there is none.
+func (v view) founders() (founders reports, _ error) {
+	for _, name := range v.Self.Founders {
+		named := v.named(name)
+		switch {
+		case len(named) == 0:
+			return nil, fmt.Errorf("the founder %q does not respond, and a new cluster needs all of %q", name, v.Self.Founders)
+		case len(named) > 1:
+			return nil, SameName(named[0], named[1])
+		case !slices.Equal(named[0].Founders, v.Self.Founders):
+			return nil, fmt.Errorf("the founders are %q here and %q at node %q: make them equal", v.Self.Founders, named[0].Founders, name)
+		}
+		founders = append(founders, named[0])
+	}
+	return founders, nil
+}
+
+// named returns the reports with a name. This node's own is the last.
+func (v view) named(name string) reports {
+	return append(slices.Clone(v.reports), v.Self).where(func(r Report) bool { return r.Name == name })
+}
+
+// join decides whose identity an empty host takes. At least one node has responded.
+func (v view) join() Decision {
+	members := v.candidates()
+	for _, r := range members {
+		if r.Cluster.Rivals(members[0].Cluster) {
+			return Decision{Action: Stop, Reason: errors.New("its peers belong to different clusters with one name, expected one cluster")}
+		}
+		if r.Cluster.knows(v.Self.ID) || slices.Contains(r.Cluster.Nodes, v.Self.ID) {
+			return decide(Stop, "%w; an empty data directory needs a new one", ErrUsedID)
+		}
+	}
+	return Decision{Action: Join, Peers: members}
+}
+
+// SameName describes two running nodes with one name.
+func SameName(a, b Report) error {
+	return fmt.Errorf("the nodes at %s and %s are both named %q: stop one of them", a.Address, b.Address, a.Name)
+}
+
+// DifferentClusters describes two named nodes of different clusters.
+func DifferentClusters(a, b Report) error {
+	return fmt.Errorf("the nodes %q at %s and %q at %s have the data of different clusters: "+
+		"correct the seeds, or empty the data directories of the wrong cluster", a.Name, a.Address, b.Name, b.Address)
+}

@@ -1,0 +1,191 @@
+package clusterid
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Cluster identifies a cluster, as far as one node knows it. It is zero for a node
+// without data. Named nodes store and send it as JSON.
+type Cluster struct {
+	// Origin is the backup or recovery from which the cluster has started, or "".
+	Origin string `json:"origin,omitempty"`
+	// Nodes are the initial members, in ascending order.
+	Nodes []machine.NodeID `json:"nodes"`
+	// Directories has the IDs of the data directories with which the node knows itself
+	// and others. Unrelated clusters often agree in everything else.
+	Directories map[machine.NodeID]string `json:"directories,omitempty"`
+	// Directory repeats the entry of a sole initial member. Releases up to 234cdcbd
+	// store and send only that.
+	Directory string `json:"directory,omitempty"`
+}
+
+// Exists reports whether c is not zero.
+func (c Cluster) Exists() bool { return len(c.Nodes) > 0 }
+
+// Equal reports whether nothing shows c and other to be different clusters.
+func (c Cluster) Equal(other Cluster) bool {
+	if c.Origin != other.Origin || !slices.Equal(c.Nodes, other.Nodes) {
+		return false
+	}
+	// One different directory may be a lost disk, if they agree on another.
+	differ := false
+	for _, id := range c.Nodes {
+		if !c.knows(id) || !other.knows(id) {
+			continue
+		}
+		if c.directory(id) == other.directory(id) {
+			return true
+		}
+		differ = true
+	}
+	return !differ
+}
+
+// Rivals reports whether both clusters exist, and differ.
+func (c Cluster) Rivals(other Cluster) bool { return c.Exists() && other.Exists() && !c.Equal(other) }
+
+// Twin reports whether both clusters are separate restores of one backup.
+func (c Cluster) Twin(other Cluster) bool {
+	return c.Origin != "" && c.Origin == other.Origin && c.Rivals(other)
+}
+
+func (c Cluster) directory(id machine.NodeID) string {
+	if c.Directory != "" && slices.Contains(c.Nodes, id) {
+		return c.Directory
+	}
+	return c.Directories[id]
+}
+
+func (c Cluster) knows(id machine.NodeID) bool { return c.directory(id) != "" }
+
+// established reports whether the cluster may have committed data: it was restored, or
+// a majority of its initial members has met.
+func (c Cluster) established() bool {
+	return c.Origin != "" || isMajority(c.Nodes, c.knows)
+}
+
+// key orders clusters without a clock.
+func (c Cluster) key() string { return fmt.Sprint(c.Origin, c.Nodes, c.directory(c.Nodes[0])) }
+
+// Report is what a node says about itself, and how it was reached. Named nodes send the
+// fields with JSON names to each other.
+type Report struct {
+	ID      machine.NodeID `json:"id"`
+	Address string         `json:"address"`
+	Cluster Cluster        `json:"cluster,omitzero"`
+	// Quorum means that the node reaches a quorum of its cluster.
+	Quorum bool `json:"serving,omitempty"`
+
+	// The following are those of a named node.
+	Name     string   `json:"name"`
+	Founders []string `json:"founders"`
+	// Seeds are the configured ones, sorted. Releases up to 234cdcbd send none.
+	Seeds []string `json:"seeds,omitempty"`
+	// Proposal has the node IDs with which an empty founder offers to found a cluster,
+	// in ascending order.
+	Proposal []machine.NodeID `json:"proposal,omitempty"`
+	// Met is the cluster whose data the node has met before it first served. Such a
+	// node never starts another.
+	Met Cluster `json:"met,omitzero"`
+	// Untried means that the node has never served under its name: it waits for its
+	// admission, or was restored and has not started.
+	Untried bool `json:"untried,omitempty"`
+	// Lost is Log.Lost, if the node leads a quorum without those members.
+	Lost map[machine.NodeID]uint64 `json:"lost,omitempty"`
+	// Committed is the last membership that the node knows to be committed.
+	Committed Membership `json:"committed,omitzero"`
+
+	// The following are those of a host.
+	Voters []machine.NodeID `json:"-"`
+	// Founded is when the cluster was founded, on this node's clock, or zero if that is
+	// unknown. It errs on the early side, so that of two clusters of one age, at least
+	// one takes the other for older.
+	Founded time.Time `json:"-"`
+	// Withdrawn means that the node is about to give way. See Withdraw.
+	Withdrawn bool `json:"-"`
+
+	// Sought means that this node had the sender's address, and Listed that it is among
+	// its Peers or seeds. Otherwise the sender has merely called.
+	Sought, Listed bool `json:"-"`
+	// Expects means that the sender looks for this node's ID at this node's address.
+	Expects bool `json:"-"`
+	// Stale means that the sender has left this report, and no longer responds.
+	Stale bool `json:"-"`
+}
+
+// Membership is a committed membership of a log.
+type Membership struct {
+	Index  uint64           `json:"index"`
+	Voters []machine.NodeID `json:"voters"`
+}
+
+// SharesSeed reports whether two named nodes may have been configured for one cluster.
+func (r Report) SharesSeed(other Report) bool {
+	if len(r.Seeds) == 0 || len(other.Seeds) == 0 {
+		return true // an older release
+	}
+	shared := func(seed string) bool { return seed == other.Address || slices.Contains(other.Seeds, seed) }
+	return slices.ContainsFunc(r.Seeds, shared)
+}
+
+func (r Report) directory() string { return r.Cluster.directory(r.ID) }
+
+// knewOtherDirectory reports whether the sender has recorded another data directory for
+// a node than the one that the node has.
+func (r Report) knewOtherDirectory(of Report) bool {
+	return r.Cluster.knows(of.ID) && r.Cluster.directory(of.ID) != of.directory()
+}
+
+// restoredAlone reports whether the node is the sole initial member of a cluster that
+// was restored or recovered.
+func (r Report) restoredAlone() bool {
+	return r.Cluster.Origin != "" && slices.Equal(r.Cluster.Nodes, []machine.NodeID{r.ID})
+}
+
+// reports are sorted by node ID.
+type reports []Report
+
+func (all reports) where(match func(Report) bool) reports {
+	return slices.DeleteFunc(slices.Clone(all), func(r Report) bool { return !match(r) })
+}
+
+// prefer returns the reports that match, or all if none does.
+func (all reports) prefer(match func(Report) bool) reports {
+	if all.any(match) {
+		return all.where(match)
+	}
+	return all
+}
+
+func (all reports) any(match func(Report) bool) bool { return slices.ContainsFunc(all, match) }
+
+func (all reports) has(id machine.NodeID) bool {
+	return all.any(func(r Report) bool { return r.ID == id })
+}
+
+func (all reports) of(c Cluster) reports {
+	return all.where(func(r Report) bool { return r.Cluster.Equal(c) })
+}
+
+func (all reports) ids() (ids []machine.NodeID) {
+	for _, r := range all {
+		ids = append(ids, r.ID)
+	}
+	return slices.Compact(ids)
+}
+
+func hasQuorum(r Report) bool { return r.Quorum }
+
+func isMajority(all []machine.NodeID, counts func(machine.NodeID) bool) bool {
+	count := 0
+	for _, id := range all {
+		if counts(id) {
+			count++
+		}
+	}
+	return 2*count > len(all)
+}
