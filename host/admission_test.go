@@ -147,20 +147,28 @@ func TestAMajorityOnEmptyDisksGivesWay(t *testing.T) {
 	})
 }
 
-func TestALoneFounderGivesWayToCallers(t *testing.T) {
+func TestALoneFounderGivesWayToCallersOnlyBeforeItServes(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(1, 1)
+		require.NoError(s, s.open(dynamic(s.network, 2, 1)))
+		s.meet(2, 1)
+		s.stop(1)
+		require.ErrorIs(s, s.open(s.empty(1, 1)), host.ErrTwoClusters)
+		began := time.Now()
+		require.ErrorIs(s, s.open(s.configs[1]), host.ErrTwoClusters)
+		require.Zero(s, time.Since(began), "it remembers whom to ask")
+		s.stop(2)
+		require.ErrorIs(s, s.open(s.configs[1]), host.ErrTwoClusters, "their silence changes nothing")
+	})
+	// Once it serves, it cannot tell them from strangers that dial a reused address.
 	onSite(t, func(s *site) {
 		s.found(3, 1, 2, 3)
 		s.stop(1, 2, 3)
 		s.found(1, 1)
-		s.restart(2)
-		require.NoError(s, s.hosts[1].Err(), "the older cluster has no quorum")
-		s.restart(3)
-		s.stopped(host.ErrTwoClusters, 1)
-		began := time.Now()
-		require.ErrorIs(s, s.open(s.configs[1]), host.ErrTwoClusters)
-		require.Zero(s, time.Since(began), "it remembers whom to ask")
-		s.stop(2, 3)
-		require.ErrorIs(s, s.open(s.configs[1]), host.ErrTwoClusters, "their silence changes nothing")
+		s.restart(2, 3)
+		require.Contains(s, s.problems(1), "nodes [2 3] belong to another cluster")
+		require.Contains(s, s.problems(2), "nodes [1] belong to another cluster")
+		s.stop(1, 2, 3)
 	})
 }
 
@@ -245,42 +253,40 @@ func (s *site) redirect(address string) {
 	s.restart(2, 3)
 }
 
-func TestStrangersDoNotRespondForTheMembers(t *testing.T) {
-	onSite(t, func(s *site) {
-		s.found(3, 1, 2, 3)
-		other := s.strangers()
-		other.stop(2, 3)
-		for _, id := range []machine.NodeID{2, 3} {
-			other.configs[id].Peers[1] = "node1:1"
-			require.ErrorIs(s, other.open(other.configs[id]), host.ErrTwoClusters)
-			other.configs[id].Peers[1] = "other1:1"
-			other.restart(id)
+func TestAWrongAddressStopsNeitherCluster(t *testing.T) {
+	for _, size := range []machine.NodeID{1, 3} {
+		for _, strangersAreOlder := range []bool{false, true} {
+			onSite(t, func(s *site) {
+				ids := []machine.NodeID{1, 2, 3}[:size]
+				var other *site
+				if strangersAreOlder {
+					other = s.strangers()
+				}
+				s.found(size, ids...)
+				if !strangersAreOlder {
+					other = s.strangers()
+				}
+				other.redirect("node1:1")
+				require.Contains(s, s.problems(1), "nodes [2 3] belong to another cluster")
+				require.Contains(s, other.problems(2), "nodes [1] belong to another cluster")
+
+				// Now node 1 looks like their own after the loss of its disk.
+				other.stop(1)
+				s.stop(1)
+				s.restart(1)
+				s.stop(ids...)
+				other.stop(2, 3)
+			})
 		}
-		s.stop(1, 2, 3)
-	})
-	onSite(t, func(s *site) {
-		other := s.strangers()
-		s.found(3, 1, 2, 3)
-		other.redirect("node1:1")
-		s.stop(1, 2, 3)
-	})
+	}
 }
 
-func TestASingleNodeGivesWayOnlyIfItMayHaveReplacedAMember(t *testing.T) {
+// The other cluster's node 1 has moved, and its peers still dial its former address.
+func TestALoneFounderIgnoresCallersWhoseNodeRunsElsewhere(t *testing.T) {
 	onSite(t, func(s *site) {
 		other := s.strangers()
-		s.found(1, 1)
 		other.redirect("node1:1")
-		require.Contains(s, s.problems(1), "belong to another cluster")
-		s.stop(1)
-		s.restart(1)
-		require.NoError(s, s.hosts[1].Err())
-
-		other.stop(1)
-		settle()
-		s.stopped(host.ErrTwoClusters, 1)
-		other.redirect("other1:1")
-		s.restart(1)
+		s.found(1, 1)
 		s.stop(1)
 	})
 }
@@ -370,7 +376,8 @@ func TestACloneDoesNotStopTheOriginal(t *testing.T) {
 		require.ErrorContains(s, other.open(clone), "already runs at node3:1")
 
 		s.network.Isolate("node3")
-		require.NoError(s, other.open(clone), "the node may have moved")
+		require.ErrorContains(s, other.open(clone), "already runs at node3:1", "it remembers")
+		require.NoError(s, other.open(s.clone(3)), "the node may have moved")
 		require.NoError(s, other.tryGroup(3))
 		settle()
 		other.stop(3)
@@ -406,9 +413,13 @@ func TestRefusalsOfReleasedPeersCount(t *testing.T) {
 		onSite(t, func(s *site) {
 			s.static = true
 			s.found(3, 1, 2, 3)
-			s.stop(3)
-			s.hosts[1].Serve("host: survey", nil)
-			s.hosts[2].Serve("host: survey", nil)
+			s.stop(1, 2, 3)
+			for _, id := range []machine.NodeID{1, 2} {
+				c := s.configs[id]
+				c.Byzantine = true // so that it surveys no node
+				require.NoError(s, s.open(c))
+				s.hosts[id].Serve("host: survey", nil)
+			}
 			c := s.empty(3, 3)
 			c.Byzantine = byzantine
 			require.NoError(s, s.open(c))

@@ -10,10 +10,14 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// serveDescription responds to a node that joins or surveys. It changes nothing.
+// serveDescription responds to a node that joins or surveys. One that is not recognized
+// here sends its own description in return.
 func (h *Host) serveDescription(conn net.Conn) {
 	defer conn.Close()
 	h.describe().Send(h.rt, conn)
+	if theirs, err := survey.Receive(h.rt, conn); err == nil {
+		h.admission.Introduced(theirs)
+	}
 }
 
 // describe collects from the parts what other nodes need to know about this one.
@@ -25,12 +29,13 @@ func (h *Host) describe() *survey.Description {
 	d.Overridden = h.addresses.Overridden()
 	d.Progress = past.Progress
 	d.Former = past.Former
-	if !past.LatestFounded.IsZero() {
-		now := h.rt.Now()
-		d.Age = new(now.Sub(h.history.DatesAt(now).LatestFounded))
-	}
+	d.Age = h.history.Age(h.rt.Now())
 	d.Connected = control.Connected(&h.network)
-	d.Quorum = new(h.hasQuorum(d))
+	voters, quorum := h.quorum(d)
+	d.Voters = voters
+	d.Withdrawn = h.admission.Withdrawn()
+	// A host that has stopped responds until it is closed.
+	d.Quorum = new(quorum && !d.Withdrawn && h.Err() == nil)
 	return d
 }
 
@@ -43,14 +48,14 @@ func (h *Host) allDirectoryIDs() map[machine.NodeID]string {
 
 // quorumReporter is an Application whose group has members without a vote.
 type quorumReporter interface {
-	HasQuorum(_ private.Key, reaches func(machine.NodeID) bool) bool
+	Quorum(_ private.Key, reaches func(machine.NodeID) bool) (voters []machine.NodeID, reached bool)
 }
 
-// hasQuorum returns the value of Quorum for this node's description.
-func (h *Host) hasQuorum(own *survey.Description) bool {
+// quorum returns the voters of this node's cluster, and whether it reaches enough of them.
+func (h *Host) quorum(own *survey.Description) (voters []machine.NodeID, reached bool) {
 	for _, g := range h.groups.Running() {
 		if app, ok := g.app.(quorumReporter); ok {
-			return app.HasQuorum(private.Key{}, own.Reaches)
+			return app.Quorum(private.Key{}, own.Reaches)
 		}
 	}
 	nodes, current := h.members.Neighbors()
@@ -58,5 +63,6 @@ func (h *Host) hasQuorum(own *survey.Description) bool {
 		// The cluster may have grown beyond its initial members.
 		nodes = append(nodes, nodeset.Sorted(own.DirectoryIDs)...)
 	}
-	return own.ReachesMajority(nodeset.Union(nodes, []machine.NodeID{own.Node}))
+	nodes = nodeset.Union(nodes, []machine.NodeID{own.Node})
+	return nodes, own.ReachesMajority(nodes)
 }

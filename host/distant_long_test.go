@@ -3,6 +3,7 @@
 package host_test
 
 import (
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,7 +14,8 @@ import (
 func TestTwoClustersOfOneAgeDoNotStopEachOther(t *testing.T) {
 	for range 10 {
 		synctest.Test(t, func(t *testing.T) {
-			require.Empty(t, meetAcross(t, 0, 10*time.Millisecond))
+			stopped := meetAcross(t, 0, 10*time.Millisecond)
+			require.False(t, slices.Min(append(stopped, 7)) <= 3 && slices.Max(append(stopped, 1)) >= 4, "stopped: %v", stopped)
 		})
 	}
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // meetAcross founds the nodes 1 to 3 and, later by a time, the nodes 4 to 7, which list all
-// seven. Then they meet over links with a latency. It returns the nodes that have stopped.
+// seven. Then the first three list all seven too, and they meet over links with a latency. It returns the nodes that have stopped.
 func meetAcross(t *testing.T, later, latency time.Duration) (stopped []machine.NodeID) {
 	s := newSite(t)
 	across := func(do func(from, to string)) {
@@ -28,12 +28,14 @@ func meetAcross(t *testing.T, later, latency time.Duration) (stopped []machine.N
 	}
 	across(s.network.Cut)
 	var hosts [8]*host.Host
+	var configs [8]host.Config
 	var opening sync.WaitGroup
 	for id := machine.NodeID(1); id <= 7; id++ {
 		c, delay := s.empty(id, 7), later
 		if id <= 3 { // the others wait that long for silent peers
 			c, delay = s.empty(id, 3), time.Second
 		}
+		configs[id] = c
 		opening.Go(func() {
 			time.Sleep(delay)
 			h, err := host.Open(c)
@@ -45,6 +47,12 @@ func meetAcross(t *testing.T, later, latency time.Duration) (stopped []machine.N
 	}
 	opening.Wait()
 	settle()
+	for id := machine.NodeID(1); id <= 3; id++ {
+		require.NoError(t, hosts[id].Close())
+		configs[id].Peers = configs[7].Peers
+		require.NoError(t, s.open(configs[id]))
+		hosts[id] = s.hosts[id]
+	}
 	across(func(from, to string) { s.network.Delay(from, to, latency/2, latency) })
 	across(s.network.Heal)
 	time.Sleep(time.Minute)

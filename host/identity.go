@@ -6,7 +6,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/internal/founding"
 	"github.com/tenet-go/tenet/host/internal/identity"
-	"github.com/tenet-go/tenet/host/internal/rank"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -77,13 +77,14 @@ var ErrMetadata = metafile.ErrCorrupt
 // Open can be retried.
 var ErrNoResponse = founding.ErrNoResponse
 
-// ErrTwoClusters means that the node refuses to run, because other nodes have
-// a cluster with the same name that is older, or was recovered from a loss.
-var ErrTwoClusters = rank.ErrTwoClusters
+// ErrTwoClusters means that the node refuses to run, because its configuration
+// leads to another cluster with the same name that is older, or was recovered
+// from a loss.
+var ErrTwoClusters = clusterid.ErrTwoClusters
 
 // ErrRejected means that the node refuses to run, because its peers reject its
 // settings, or its data directory as empty, foreign, a clone or an old copy.
-var ErrRejected = rank.ErrRejected
+var ErrRejected = clusterid.ErrRejected
 
 // NewOrigin returns a new random value for Identity.Origin.
 func NewOrigin() string { return sched.Of().Text() }

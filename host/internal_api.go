@@ -25,11 +25,11 @@ func (a internalAPI) NeverJoined(ctx context.Context, absent, others []machine.N
 	return a.host.config.surveyClient().NeverJoined(ctx, a.host.describe(), absent, others)
 }
 
-func (a internalAPI) CompareClusters(addresses []string) error {
+func (a internalAPI) CompareClusters(seeds hostapi.Seeds) error {
 	if !a.host.config.trustsPeers() {
 		return nil
 	}
-	return a.host.admission.CompareClusters(addresses)
+	return a.host.admission.CompareClusters(seeds)
 }
 
 func (a internalAPI) GroupDir(group uint64) (disk.Folder, error) {

@@ -61,7 +61,7 @@ func TestNodesThatFoundedOnSilenceStayStopped(t *testing.T) {
 	})
 }
 
-func TestALostDiskIsRememberedUntilThePeerIsEmptyToo(t *testing.T) {
+func TestALostDiskIsRememberedUntilThePeersHaveFoundedAgain(t *testing.T) {
 	onSite(t, func(s *site) {
 		s.found(3, 1, 2, 3)
 		s.stop(2, 3)
@@ -70,6 +70,8 @@ func TestALostDiskIsRememberedUntilThePeerIsEmptyToo(t *testing.T) {
 		require.ErrorIs(s, s.open(s.configs[2]), host.ErrRejected)
 
 		s.found(3, 1)
+		require.ErrorIs(s, s.open(s.configs[2]), host.ErrRejected, "node 3 may still have the data")
+		s.found(3, 3)
 		s.restart(2)
 		require.True(s, s.hosts[2].Peers()[1].Connected)
 	})
@@ -81,9 +83,8 @@ func TestAnOlderClusterWithAQuorumOutranksARestore(t *testing.T) {
 		s.stop(1)
 		c := s.empty(1, 1)
 		require.NoError(s, host.Create(c, "backup", func(*host.Host) error { return nil }))
-		require.NoError(s, s.open(c))
-		settle()
-		s.stopped(host.ErrTwoClusters, 1)
+		c.Peers = s.configs[2].Peers
+		require.ErrorIs(s, s.open(c), host.ErrTwoClusters)
 		s.stop(2, 3)
 	})
 }
@@ -169,4 +170,40 @@ func (s *site) meet(id, other machine.NodeID) {
 	g.SetPeers(map[machine.NodeID]string{other: s.configs[other].Peers[other]})
 	settle()
 	require.True(s, s.hosts[id].Peers()[other].Connected)
+}
+
+// Node 1 starts after the others, and exits before they can survey it.
+func TestANodeThatExitsAtOnceIsNotForgotten(t *testing.T) {
+	for _, others := range [][]machine.NodeID{{2}, {2, 3}} {
+		onSite(t, func(s *site) {
+			s.listThree()
+			s.found(3, others...)
+			c := s.configs[1]
+			c.Listen = "node1:2" // so that no survey reaches it
+			require.NoError(s, s.open(c))
+			s.stop(1)
+			settle()
+			s.stopped(host.ErrTwoClusters, others...)
+			for _, id := range others {
+				require.ErrorIs(s, s.open(s.configs[id]), host.ErrTwoClusters)
+			}
+		})
+	}
+}
+
+func TestANodeJoinsBesideALeftover(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(3, 1, 2, 3)
+		s.stop(1, 2, 3)
+		leftover := s.configs[3]
+		s.found(3, 1, 2, 3)
+		s.stop(3)
+		s.network.Cut("node3", "node2") // so that no majority rejects the leftover
+		require.NoError(s, s.open(leftover))
+		settle()
+		require.NoError(s, s.hosts[3].Err())
+
+		require.NoError(s, s.open(dynamic(s.network, 4, 1, 2, 3)))
+		s.meet(4, 1)
+	})
 }

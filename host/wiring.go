@@ -59,7 +59,7 @@ func (h *Host) connect(first admission.FirstSurvey) error {
 
 	if c.trustsPeers() {
 		h.progress.Begin(h.identity.DirectoryID(), h.rt.Rand().Uint64())
-		if err := h.admission.Admit(first, h.hasRecords()); err != nil {
+		if err := h.admission.Admit(first, h.hasRecords(), h.foundsAlone()); err != nil {
 			return c.inDir(err)
 		}
 	}
@@ -172,7 +172,6 @@ func (h *Host) wireAdmission() {
 	})
 	h.admission = admission.New(h.rt, admission.Config{
 		Local:       h.local(),
-		DirectoryID: h.identity.DirectoryID(),
 		Life:        h.life,
 		Logger:      h.config.Logger,
 		Members:     h.members,

@@ -115,7 +115,13 @@ func (n application) PeerChanged(id machine.NodeID) {
 // PeerStopped starts an election if the peer is the leader.
 func (n application) PeerStopped(id machine.NodeID) { n.elections.PeerStopped(id) }
 
-// HasQuorum reports whether this node reaches enough members to serve.
-func (n application) HasQuorum(_ private.Key, reaches func(machine.NodeID) bool) bool {
-	return n.views.Current().HasQuorum(reaches)
+// Quorum returns the voters, and whether this node reaches enough members to serve.
+func (n application) Quorum(_ private.Key, reaches func(machine.NodeID) bool) (voters []machine.NodeID, reached bool) {
+	v := n.views.Current()
+	for _, m := range v.Members {
+		if v.Votes(m.ID) {
+			voters = append(voters, m.ID)
+		}
+	}
+	return voters, v.HasQuorum(reaches)
 }

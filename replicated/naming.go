@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
-	"github.com/tenet-go/tenet/internal/hostapi"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -116,7 +116,7 @@ func enterCluster(ctx context.Context, c Config, names roster.Config) (*Server, 
 	}
 	c.ID, c.Peers, c.Join, c.PeersAreHints = start.ID, start.Peers, start.Join, true
 	s, err := Open(c)
-	if errors.Is(err, hostapi.ErrUsedID) {
+	if errors.Is(err, clusterid.ErrUsedID) {
 		return nil, nil, fmt.Errorf("replicated: %w", r.GiveUpID())
 	} else if err != nil {
 		return nil, nil, err

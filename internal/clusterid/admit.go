@@ -20,8 +20,9 @@ const (
 func (v view) admit() Decision {
 	if original := v.original(); original != "" {
 		d := decide(Stop, "node %d is %w: it already runs at %s, or has run there, and this data directory is a clone. "+
-			`To move a node, stop it before you copy its directory. To use a copy, see "A staging copy" in docs/operate/backup.md`,
-			v.Self.ID, ErrRejected, original)
+			`To move a node, stop it, and copy its directory again. If the original is gone, see %s. `+
+			`To run the copy by itself, see "A staging copy" in docs/operate/backup.md`,
+			v.Self.ID, ErrRejected, original, seeLostDisk)
 		d.CopyOf = original
 		return d
 	}
@@ -64,7 +65,7 @@ func (v view) isForeign(r Report) bool {
 // Dynamic hosts need equal lists of members.
 func (f Facts) foundedApart(r Report) bool {
 	switch {
-	case r.Cluster.Origin != f.Self.Cluster.Origin:
+	case r.Cluster.Origin != f.Self.Cluster.Origin, r.Cluster.Twin(f.Self.Cluster):
 		return true
 	case f.Dynamic:
 		return !slices.Equal(r.Cluster.Nodes, f.Self.Cluster.Nodes)
@@ -93,11 +94,11 @@ func (v view) established() bool {
 	if v.Founding {
 		return false
 	}
-	if v.reports.any(func(r Report) bool { return v.IsAlly(r) && r.Cluster.established() }) {
+	if v.reports.any(func(r Report) bool { return v.IsAlly(r) && r.Cluster.Established() }) {
 		return true
 	}
 	// With MembersChange, groups need no majority to have data.
-	return !v.Empty && (v.Self.Cluster.established() || v.MembersChange)
+	return !v.Empty && (v.Self.Cluster.Established() || v.MembersChange)
 }
 
 // precedes reports whether a foreign node shows that this node must not have started.
@@ -113,34 +114,36 @@ func (v view) precedes(r Report) bool {
 		takesPart := r.Expects && !slices.Contains(v.Members, r.ID)
 		seeded := v.Named && r.Listed && r.SharesSeed(v.Self)
 		concerned := v.Empty || v.isMember(r) || takesPart || seeded
-		return concerned && (knewThisNode || r.Cluster.established())
+		return concerned && (knewThisNode || r.Cluster.Established())
 	}
-	if !succeeds(v.Self, r) || v.Created.IsZero() {
-		return false
+	if v.Created.IsZero() {
+		return false // nothing shows that this node came later
 	}
-	if !knewThisNode {
-		return r.Listed && r.Expects && r.Quorum && !r.Founded.After(v.Self.Founded)
+	prevails := r.Listed && r.Quorum && !r.Withdrawn && v.leadsTo(reports{r})
+	if tookOver(v.Self, r) && !r.Founded.After(v.Created) {
+		// Groups that need no majority have no votes. One leftover must not stop them.
+		hasVotes := !v.MembersChange || !v.reports.any(v.IsAlly)
+		return prevails || hasVotes && v.isMember(r) && (r.Expects || v.Named)
 	}
-	if r.Founded.After(v.Created) || !r.Expects && !v.Named {
-		return false
-	}
-	// Groups that need no majority have no votes. One leftover must not stop them.
-	hasVotes := !v.MembersChange || !v.reports.any(v.IsAlly)
-	return v.isMember(r) && hasVotes || r.Listed && r.Quorum
+	// A contest would decide this too, but it needs a response with an age.
+	uncontested := r.Stale || r.Founded.IsZero()
+	return uncontested && prevails && extends(v.Self, r) && !r.Founded.After(v.Self.Founded)
 }
 
-// succeeds reports whether a node has begun in the place of another's cluster: it has
-// taken over one of its node IDs, or was founded with a longer list of its members. That
-// never holds in both directions, and needs no clock.
-func succeeds(later, earlier Report) bool {
-	if later.Cluster.Origin != earlier.Cluster.Origin || later.knewOtherDirectory(earlier) {
-		return false
+// tookOver reports whether a node has taken a node ID of another's cluster, after the
+// loss of a disk. That never holds in both directions, and needs no clock.
+func tookOver(later, earlier Report) bool {
+	if later.Cluster.Origin != earlier.Cluster.Origin || later.restoredAlone() {
+		return false // each restore of a backup takes the same node IDs
 	}
-	if later.restoredAlone() {
-		return false // each restore of a backup takes the same node ID
-	}
-	lists := func(a, b Report) bool { return slices.Contains(a.Cluster.Nodes, b.ID) }
-	return earlier.knewOtherDirectory(later) || lists(later, earlier) && !lists(earlier, later)
+	return earlier.knewOtherDirectory(later) && !later.knewOtherDirectory(earlier)
+}
+
+// extends reports whether a node's cluster was founded by adding that node to the list
+// of another's initial members.
+func extends(later, earlier Report) bool {
+	added := slices.Contains(later.Cluster.Nodes, earlier.ID) && !slices.Contains(earlier.Cluster.Nodes, later.ID)
+	return added && later.Cluster.Origin == ""
 }
 
 // replaces reports whether a node has taken the place of one that this node or an ally
@@ -190,16 +193,16 @@ func (v view) rejection(foreign reports) (_ Decision, ok bool) {
 }
 
 // stillYields returns an error if the nodes to which this one has given way before are
-// all silent. Silence does not show that their cluster is gone.
+// all silent or empty. Neither shows that their cluster is gone.
 func (v view) stillYields() error {
 	if len(v.YieldedTo) == 0 {
 		return nil
 	}
 	responds := func(earlier Report) bool {
-		return v.reports.any(func(r Report) bool { return r.Address == earlier.Address })
+		return v.reports.any(func(r Report) bool { return r.Address == earlier.Address && r.Cluster.Established() })
 	}
 	// If its cluster runs without it, this node would not start a second one.
-	ownClusterRuns := func(r Report) bool { return v.IsAlly(r) && (r.Quorum || v.Empty && r.Cluster.established()) }
+	ownClusterRuns := func(r Report) bool { return v.IsAlly(r) && (r.Quorum || v.Empty && r.Cluster.Established()) }
 	if reports(v.YieldedTo).any(responds) || v.reports.any(ownClusterRuns) {
 		return nil
 	}
@@ -207,7 +210,7 @@ func (v view) stillYields() error {
 	if v.Empty { // it may have been either
 		cause = fmt.Errorf("%w, or node %d is %w", ErrTwoClusters, v.Self.ID, ErrRejected)
 	}
-	return fmt.Errorf("%w: nodes %v have stopped this node before, and do not respond now. %s. "+
+	return fmt.Errorf("%w: nodes %v have stopped this node before, and do not respond now, or have no data. %s. "+
 		"If their cluster is gone for good, delete %s in the data directory",
 		cause, reports(v.YieldedTo).ids(), v.remedy(v.YieldedTo[0]), datadir.RivalsFolder)
 }
@@ -254,6 +257,8 @@ func (v view) difference(r Report) string {
 			cmp.Or(own.Cluster.Origin, "none"), own.ID, cmp.Or(r.Cluster.Origin, "none"), r.ID)
 	case r.knewOtherDirectory(own):
 		return fmt.Sprintf("node %d has a different data directory than before, according to node %d", own.ID, r.ID)
+	case r.Cluster.Twin(own.Cluster):
+		return fmt.Sprintf("nodes %d and %d come from separate restores of one backup", own.ID, r.ID)
 	case v.foundedApart(r):
 		return fmt.Sprintf("node %d has the initial members %v, but node %d has %v", own.ID, own.Cluster.Nodes, r.ID, r.Cluster.Nodes)
 	}

@@ -16,12 +16,17 @@ func (v view) enter() Decision {
 		return v.enroll()
 	}
 	// A leader shows that other nodes have the data, and can admit a successor.
-	led := v.reports.of(v.Self.Cluster).any(hasQuorum)
+	leading := v.reports.of(v.Self.Cluster).where(hasQuorum)
+	led := len(leading) > 0
+	// The leader itself may run on an old copy of its disk.
+	current := leading.any(func(r Report) bool { return r.Committed.Index >= v.Self.Committed.Index })
 	switch {
 	case v.Outdated && led:
 		return decide(SetAside, "a peer has shown that the data directory is an old copy")
-	case v.Removed && led:
+	case v.Removed && current:
 		return decide(Erase, "the node was removed from the cluster, so it erases its data and joins with a new node ID")
+	case v.Removed && led:
+		return decide(SetAside, "the node was removed, but the members may lack some of its data")
 	case v.Removed:
 		return decide(Wait, "this node was removed, and keeps its data until it reaches a member that has a leader")
 	case v.defects():
@@ -99,14 +104,11 @@ func (v view) enroll() Decision {
 	return d
 }
 
-// candidates returns the nodes of the clusters that an empty node could join. Leftovers
+// candidates returns the nodes of the clusters that an empty named node could join. Leftovers
 // and strangers count only if there is nothing better.
 func (v view) candidates() reports {
 	members := v.reports.where(func(r Report) bool { return r.Cluster.Exists() })
-	if v.Named {
-		members = members.prefer(func(r Report) bool { return slices.Contains(r.Cluster.Nodes, v.Self.ID) })
-		members = members.prefer(func(r Report) bool { return members.of(r.Cluster).any(v.Self.SharesSeed) })
-	}
+	members = members.prefer(func(r Report) bool { return members.of(r.Cluster).any(v.Self.SharesSeed) })
 	return members.prefer(func(r Report) bool { return members.of(r.Cluster).any(hasQuorum) })
 }
 
@@ -177,7 +179,11 @@ func (v view) named(name string) reports {
 
 // join decides whose identity an empty host takes. At least one node has responded.
 func (v view) join() Decision {
-	members := v.candidates()
+	// A leftover or a stranger at one of its Peers does not keep it out of a healthy cluster.
+	members := v.reports.prefer(func(r Report) bool {
+		cluster := v.reports.of(r.Cluster)
+		return cluster.any(hasQuorum) && 2*len(cluster) > len(v.reports)
+	})
 	for _, r := range members {
 		if r.Cluster.Rivals(members[0].Cluster) {
 			return Decision{Action: Stop, Reason: errors.New("its peers belong to different clusters with one name, expected one cluster")}

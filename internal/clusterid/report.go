@@ -62,14 +62,19 @@ func (c Cluster) directory(id machine.NodeID) string {
 
 func (c Cluster) knows(id machine.NodeID) bool { return c.directory(id) != "" }
 
-// established reports whether the cluster may have committed data: it was restored, or
+// Established reports whether the cluster may have committed data: it was restored, or
 // a majority of its initial members has met.
-func (c Cluster) established() bool {
+func (c Cluster) Established() bool {
 	return c.Origin != "" || isMajority(c.Nodes, c.knows)
 }
 
 // key orders clusters without a clock.
-func (c Cluster) key() string { return fmt.Sprint(c.Origin, c.Nodes, c.directory(c.Nodes[0])) }
+func (c Cluster) key() string {
+	if !c.Exists() {
+		return ""
+	}
+	return fmt.Sprint(c.Origin, c.Nodes, c.directory(c.Nodes[0]))
+}
 
 // Report is what a node says about itself, and how it was reached. Named nodes send the
 // fields with JSON names to each other.
@@ -128,8 +133,7 @@ func (r Report) SharesSeed(other Report) bool {
 	if len(r.Seeds) == 0 || len(other.Seeds) == 0 {
 		return true // an older release
 	}
-	shared := func(seed string) bool { return seed == other.Address || slices.Contains(other.Seeds, seed) }
-	return slices.ContainsFunc(r.Seeds, shared)
+	return slices.ContainsFunc(r.Seeds, func(seed string) bool { return slices.Contains(other.Seeds, seed) })
 }
 
 func (r Report) directory() string { return r.Cluster.directory(r.ID) }

@@ -14,12 +14,12 @@ import (
 // cluster that has not withdrawn. Of two clusters, the one whose majority withdraws last
 // cannot find that.
 func (v view) contest(foreign reports) Decision {
-	if v.Self.Cluster.Origin != "" && !v.Self.Quorum {
+	if own := v.Self.Cluster; own.Origin != "" && !isMajority(own.Nodes, own.knows) {
 		// A restored node that waits for its peers serves nothing, and the old nodes may
 		// be about to be replaced.
 		return Decision{Action: Serve}
 	}
-	running := foreign.where(func(r Report) bool { return r.Quorum && !r.Stale })
+	running := foreign.where(func(r Report) bool { return r.Listed && r.Quorum && !r.Stale })
 	result := Decision{Action: Serve}
 	for _, r := range running {
 		rival := running.of(r.Cluster)
@@ -47,7 +47,7 @@ func (v view) losesTo(r Report, rival reports) bool {
 	switch {
 	case !v.leadsTo(rival):
 		return false
-	case succeeds(r, v.Self):
+	case tookOver(r, v.Self):
 		return false // it may stop without withdrawing: see precedes
 	case v.displacedBy(rival):
 		return true
@@ -56,11 +56,11 @@ func (v view) losesTo(r Report, rival reports) bool {
 		// a script may restore a backup into any empty volume.
 		return recoveries(r) > recoveries(v.Self)
 	}
-	return !r.Founded.IsZero() && r.Founded.Before(v.Self.Founded)
+	return !r.Founded.IsZero() && !r.Founded.After(v.Self.Founded)
 }
 
-// leadsTo reports whether this node's configuration leads to a cluster. A stranger at a
-// configured address does not have the same configuration.
+// leadsTo reports whether this node's configuration leads to a cluster, given the reports
+// from configured addresses. A stranger at one of them has another configuration.
 func (v view) leadsTo(rival reports) bool {
 	sameConfiguration := func(r Report) bool {
 		if v.Named {
@@ -68,11 +68,11 @@ func (v view) leadsTo(rival reports) bool {
 		}
 		return r.Expects
 	}
-	return rival.any(func(r Report) bool { return r.Listed && sameConfiguration(r) }) || v.mostSeedsLeadTo(rival)
+	return rival.any(sameConfiguration) || v.mostSeedsLeadTo(rival)
 }
 
 func (v view) mostSeedsLeadTo(rival reports) bool {
-	seeded := len(rival.where(func(r Report) bool { return r.Listed && r.SharesSeed(v.Self) }))
+	seeded := len(rival.where(v.Self.SharesSeed))
 	return v.Named && seeded > 1 && 2*seeded > v.Seeds
 }
 

@@ -4,16 +4,23 @@ package hostapi
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/machine"
 )
 
-// ErrUsedID means that a host on an empty data directory does not start, because
-// its peers have known its node ID with another directory.
-var ErrUsedID = errors.New("the cluster has already used this node ID")
+// Seeds describes where the seeds of a named node lead.
+type Seeds struct {
+	// Names are the configured seeds, and Addresses is the number of their addresses.
+	Names     []string
+	Addresses int
+	// LeadHome means that one of the addresses is that of a node of the own cluster.
+	LeadHome bool
+	// Rivals are the nodes of other clusters at those addresses.
+	Rivals []clusterid.Report
+}
 
 // Host is the internal interface of a host.Host. It is safe for concurrent use.
 type Host interface {
@@ -30,10 +37,10 @@ type Host interface {
 	// not respond, the result is false.
 	NeverJoined(ctx context.Context, absent, others []machine.NodeID) bool
 
-	// CompareClusters applies the rule for two clusters to the nodes at some
-	// addresses, which a service has found in another cluster. If this node must give
-	// way, the host stops with the returned error.
-	CompareClusters(addresses []string) error
+	// CompareClusters applies the rule for two clusters to the nodes that the seeds
+	// lead to, until its next call. If this node must give way, the host stops with the
+	// returned error.
+	CompareClusters(Seeds) error
 
 	// GroupDir returns the directory of a group's blobs. A repair sets its files aside,
 	// and they are removed with the group. Package datadir must know their names.

@@ -2,41 +2,26 @@ package roster
 
 import (
 	"errors"
-	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/machine"
 )
 
-// card is what a node tells others about itself. It is sent as JSON.
+// card is what a node tells others about itself. It is sent as JSON. Its Quorum means
+// that the node knows a leader.
 type card struct {
-	Name     string         `json:"name"`
-	ID       machine.NodeID `json:"id"`
-	Address  string         `json:"address"`
-	Zone     string         `json:"zone,omitempty"`
-	Founders []string       `json:"founders"`
-	// Proposal has the node IDs with which an empty founder offers to found a
-	// cluster, in ascending order.
-	Proposal []machine.NodeID `json:"proposal,omitempty"`
-	// Cluster is the cluster to which the node's data directory belongs.
-	Cluster cluster `json:"cluster,omitzero"`
-	// Met is the cluster whose data a node without data has met.
-	Met cluster `json:"met,omitzero"`
-	// Untried is record.Untried.
-	Untried bool `json:"untried,omitempty"`
-	// Joining means that the node may need an admission, Serving that it knows
-	// a leader, and Leaving that it is shutting down.
+	clusterid.Report
+	Zone string `json:"zone,omitempty"`
+	// Joining means that the node may need an admission, and Leaving that it is
+	// shutting down.
 	Joining bool `json:"joining,omitempty"`
-	Serving bool `json:"serving,omitempty"`
 	Leaving bool `json:"leaving,omitempty"`
 	// Released are the leaving nodes that are not active, and that this node is no
 	// longer trying to admit.
 	Released []machine.NodeID `json:"released,omitempty"`
-	// Lost is Log.Lost, if the node leads a quorum without those members.
-	Lost map[machine.NodeID]uint64 `json:"lost,omitempty"`
-	// Committed is the last membership that the node knows to be committed.
-	Committed membership `json:"committed,omitzero"`
 	// Neighbors are the addresses of the nodes that have just responded to it,
 	// except for those of other clusters.
 	Neighbors []string `json:"neighbors,omitempty"`
@@ -52,56 +37,23 @@ func (c *card) check() error {
 
 func (c *card) founder() bool { return slices.Contains(c.Founders, c.Name) }
 
-// restored reports whether the node is the sole initial member of a cluster that
-// was restored or recovered.
-func (c *card) restored() bool {
-	return c.Cluster.Origin != "" && slices.Equal(c.Cluster.Nodes, []machine.NodeID{c.ID})
-}
-
-// cluster identifies a cluster, by the fields of host.Identity.
-type cluster struct {
-	Origin string           `json:"origin,omitempty"`
-	Nodes  []machine.NodeID `json:"nodes"`
-	// Directory is the ID of the data directory of a sole initial member, or "" if
-	// that is unknown. Several nodes may have restored one backup as node 1.
-	Directory string `json:"directory,omitempty"`
-}
-
-// clusterOf returns the cluster of a node that knows these directory IDs.
-func clusterOf(id host.Identity, directories map[machine.NodeID]string) cluster {
-	c := cluster{Origin: id.Origin, Nodes: id.Nodes}
+// clusterOf returns the cluster of a node that knows these directory IDs. It keeps them.
+func clusterOf(id host.Identity, directories map[machine.NodeID]string) clusterid.Cluster {
+	c := clusterid.Cluster{Origin: id.Origin, Nodes: id.Nodes}
 	if len(id.Nodes) == 1 {
 		c.Directory = directories[id.Nodes[0]]
+		return c
+	}
+	// Drawn node IDs tell clusters apart by themselves.
+	maps.DeleteFunc(directories, func(node machine.NodeID, _ string) bool { return drawn(node) || !slices.Contains(id.Nodes, node) })
+	if len(directories) > 0 {
+		c.Directories = directories
 	}
 	return c
 }
 
-func (c cluster) exists() bool { return len(c.Nodes) > 0 }
-
-func (c cluster) equal(other cluster) bool {
-	apart := c.Directory != "" && other.Directory != "" && c.Directory != other.Directory
-	return c.Origin == other.Origin && slices.Equal(c.Nodes, other.Nodes) && !apart
-}
-
-// rivals reports whether both clusters exist, and differ.
-func (c cluster) rivals(other cluster) bool { return c.exists() && other.exists() && !c.equal(other) }
-
-// twin reports whether both clusters are separate restores of one backup.
-func (c cluster) twin(other cluster) bool {
-	return c.Origin != "" && c.Origin == other.Origin && c.rivals(other)
-}
-
-// superseded reports whether no node of c knows a leader, while a restored or
-// recovered cluster has one.
-func (c cluster) superseded(cards []card) bool {
-	serving := where(cards, func(other card) bool { return other.Serving })
-	own := func(other card) bool { return other.Cluster.equal(c) }
-	restored := func(other card) bool { return other.Cluster.Origin != "" }
-	return !slices.ContainsFunc(serving, own) && slices.ContainsFunc(serving, restored)
-}
-
 // survey is the result of one round of requests. No decision uses an older
-// round: the safety of enroll depends on that.
+// round: the safety of founding depends on that.
 type survey struct {
 	// cards are those of the other nodes, sorted by node ID.
 	cards []card
@@ -112,6 +64,9 @@ type survey struct {
 	failures []string
 	// blind means that no lookup of a seed has had an answer, and no node has responded.
 	blind bool
+	// seeds is the number of the seeds' addresses. seeded means that one is this node's.
+	seeds  int
+	seeded bool
 	// leaving means that the requests have announced that this node is leaving.
 	leaving bool
 }
@@ -121,13 +76,25 @@ func where(cards []card, match func(card) bool) []card {
 	return slices.DeleteFunc(slices.Clone(cards), func(c card) bool { return !match(c) })
 }
 
+// within returns the cards of a cluster's nodes.
+func within(cluster clusterid.Cluster, cards []card) []card {
+	return where(cards, func(c card) bool { return c.Cluster.Equal(cluster) })
+}
+
+func reports(cards []card) (all []clusterid.Report) {
+	for _, c := range cards {
+		all = append(all, c.Report)
+	}
+	return all
+}
+
+func addresses(cards []card) map[machine.NodeID]string {
+	peers := map[machine.NodeID]string{}
+	for _, c := range cards {
+		peers[c.ID] = c.Address
+	}
+	return peers
+}
+
 // sameNode reports whether two cards are of one node, reached at two addresses.
-func sameNode(a, b card) bool { return a.ID == b.ID && !a.Cluster.rivals(b.Cluster) }
-
-func sameName(a, b card) string {
-	return fmt.Sprintf("the nodes at %s and %s are both named %q: stop one of them", a.Address, b.Address, a.Name)
-}
-
-func twoClusters(a, b card) string {
-	return fmt.Sprintf("the nodes %q and %q have the data of different clusters: correct the seeds, or empty the data directories of the wrong cluster", a.Name, b.Name)
-}
+func sameNode(a, b card) bool { return a.ID == b.ID && !a.Cluster.Rivals(b.Cluster) }

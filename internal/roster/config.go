@@ -64,6 +64,7 @@ func (c *Config) complete() error {
 	if len(c.Seeds) == 0 || len(c.Seeds) > maxNodes {
 		fail("there are %d seeds (flag -seeds), expected 1 to %d", len(c.Seeds), maxNodes)
 	}
+	c.Seeds = slices.Compact(slices.Sorted(slices.Values(c.Seeds))) // nodes compare them
 	for _, seed := range c.Seeds {
 		if !dialable(seed) {
 			fail("a seed is %q (flag -seeds), expected host:port", seed)

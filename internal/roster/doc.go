@@ -2,8 +2,8 @@
 // configuration, and found, join and leave their cluster by themselves.
 //
 // Nodes exchange cards, on which each describes itself. Two deterministic
-// functions turn cards into decisions: enroll tells an empty node whether to
-// found or join a cluster, and situation.steps tells a member how to change the
+// functions turn cards into decisions: clusterid.Decide tells a node to which
+// cluster it belongs, and situation.steps tells a member how to change the
 // membership. A [Service] makes those changes by consensus, so a wrong or stale
 // card can delay a change, but cannot force a quorum.
 //

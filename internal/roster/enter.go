@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -25,6 +27,17 @@ const (
 	// reportInterval is the time between two warnings of a node that waits.
 	reportInterval = 10 * time.Second
 )
+
+// Start has the fields of host.Config that a named node finds out by itself.
+type Start struct {
+	ID    machine.NodeID
+	Peers map[machine.NodeID]string
+	Join  bool
+}
+
+// unknownAddress stands for that of an initial member which does not respond.
+// No node listens there.
+const unknownAddress = "0.0.0.0:0"
 
 // Enter finds out how the node's host must start. A node without data waits
 // until it can found or join a cluster, or until ctx ends.
@@ -69,11 +82,14 @@ func (r *Roster) enter(ctx context.Context) (Start, error) {
 		if s.blind {
 			began = r.rt.Now()
 		}
-		e, err := r.decide(s, r.rt.Since(began))
-		if err != nil || e.waits == "" {
-			return e.start, err
+		d, err := r.decide(s, r.rt.Since(began) >= loneTime)
+		if err != nil {
+			return Start{}, err
 		}
-		why = strings.Join(append([]string{e.waits}, s.failures[:min(len(s.failures), 3)]...), "; ")
+		if d.Action != clusterid.Wait {
+			return r.start(d, s)
+		}
+		why = strings.Join(append([]string{d.Reason.Error()}, s.failures[:min(len(s.failures), 3)]...), "; ")
 		if r.rt.Since(reported) >= reportInterval {
 			c.Logger.Warn("the node is waiting for its cluster", "reason", why)
 			reported = r.rt.Now()
@@ -83,114 +99,92 @@ func (r *Roster) enter(ctx context.Context) (Start, error) {
 	return Start{}, fmt.Errorf("the node %q was waiting for its cluster: %s: %w", c.Name, why, ctx.Err())
 }
 
-// decide acts on one survey of a node that has not started. looked is for how long
-// its surveys have not been blind.
-func (r *Roster) decide(s survey, looked time.Duration) (enrollment, error) {
+// decide acts on one survey of a node that has not started, until it can start or must
+// wait.
+func (r *Roster) decide(s survey, patient bool) (clusterid.Decision, error) {
 	self := r.card()
-	if !self.Cluster.exists() {
-		return r.decideAsEmpty(s, looked)
+	facts := clusterid.Facts{
+		Stage:    clusterid.Entering,
+		Self:     self.Report,
+		Named:    true,
+		JoinOnly: r.config.JoinOnly,
+		Blind:    s.blind,
+		Mute:     s.mute,
+		Patient:  patient,
+		Removed:  self.with(within(self.Cluster, s.cards)).removed(self.ID),
+		Outdated: r.stored.Overtaken || r.outdated(),
 	}
-	ours := where(append(slices.Clone(s.cards), self), func(c card) bool { return c.Cluster.equal(self.Cluster) })
-	removed := self.with(ours).removed(self.ID)
-	led := slices.ContainsFunc(ours, func(c card) bool { return c.Serving })
-	outdated := r.stored.Overtaken || r.outdated()
-	var err error
-	switch {
-	case outdated && led:
-		r.config.Logger.Warn("a peer has shown that the data directory is an old copy", "node", self.ID)
-		err = r.setAside()
-	case removed && !led:
-		return wait("this node was removed, and keeps its data until it reaches a member that has a leader"), nil
-	case removed:
-		r.config.Logger.Warn("the node was removed from the cluster, so it erases its data and joins with a new node ID", "node", self.ID)
-		err = r.renew()
-	case defects(self, s.cards):
-		r.config.Logger.Warn("the node has never served, and a restored or recovered cluster has a leader, so it joins that one", "node", self.ID)
-		err = r.setAside()
-	case outdated:
-		// No successor can be admitted without a leader. If most nodes run on old
-		// copies, an operator needs their files in place.
-		return wait("the data directory is an old copy, and this node keeps it until it reaches a member that has a leader: " +
-			`start the other nodes, or see "An old copy of a disk" in docs/operate/names.md`), nil
-	case self.Untried && self.restored() && !recovered(self.Cluster.Origin): // a recovery has no twins
-		return r.decideAsRestored(self, s, looked)
-	default:
-		return resume(self, self.Cluster, s), nil
-	}
-	if err != nil {
-		return enrollment{}, err
-	}
-	return r.decideAsEmpty(s, looked)
-}
+	d := clusterid.Decide(facts, reports(s.cards))
 
-// defects reports whether a node that has never served should leave its cluster
-// for a restored or recovered one.
-func defects(self card, cards []card) bool {
-	if self.restored() { // an operator has chosen its data, so only an equal replaces it
-		cards = where(cards, func(c card) bool { return c.Cluster.twin(self.Cluster) })
+	if d.Action == clusterid.SetAside || d.Action == clusterid.Erase {
+		r.config.Logger.Warn(d.Reason.Error(), "node", self.ID)
+		vacate := r.renew
+		if d.Action == clusterid.SetAside {
+			vacate = r.setAside
+		}
+		if err := vacate(); err != nil {
+			return d, err
+		}
+		return r.decide(s, patient) // as an empty node, so this happens once
 	}
-	return self.Untried && self.Cluster.superseded(cards)
-}
-
-// decideAsRestored decides for a node that was restored as a cluster of its own.
-// Others may have restored the same backup, and only one of them may start.
-func (r *Roster) decideAsRestored(self card, s survey, looked time.Duration) (enrollment, error) {
-	next := r.stored
-	if twin, ok := precedingTwin(self, s.cards); ok {
-		next.Met = twin.Cluster // the twin is silent while it starts
-	}
-	if err := r.store(next); err != nil {
-		return enrollment{}, err
-	}
-	silent := silentFounder(self, s.cards)
-	switch {
-	case next.Met.exists():
-		return wait("another node has restored the same backup, and this one will join it: if it is gone, delete the subdirectory %s", recordFolder), nil
-	case silent != "" && (looked < loneTime || r.config.JoinOnly):
-		return wait("the founder %q does not respond, and may have restored the same backup: start it, or unset -join-only", silent), nil
-	}
-	return resume(self, self.Cluster, s), nil
-}
-
-func (r *Roster) decideAsEmpty(s survey, looked time.Duration) (enrollment, error) {
-	next := r.stored
-	if members := where(s.cards, func(c card) bool { return c.Cluster.exists() }); len(members) > 0 {
-		next.Met = members[0].Cluster
-	}
-	if err := r.store(next); err != nil {
-		return enrollment{}, err
-	}
-	e := enroll(r.card(), s, r.config.JoinOnly)
-	if e.proposal != nil {
+	if d.Proposal != nil {
 		r.mu.Lock()
-		r.proposal = e.proposal
+		r.proposal = d.Proposal
 		r.mu.Unlock()
 	}
-	if len(e.start.Peers) == 1 && looked < loneTime {
-		return wait("the only founder looks for an existing cluster for %v", loneTime), nil
+	next := r.stored
+	if d.Met.Exists() {
+		next.Met = d.Met
 	}
-	if e.waits != "" {
-		return e, nil
+	return d, r.store(next)
+}
+
+// start returns how the host starts after a decision.
+func (r *Roster) start(d clusterid.Decision, s survey) (Start, error) {
+	next := r.stored
+	cluster := next.Cluster
+	if !cluster.Exists() {
+		cluster = next.Met
 	}
-	// A founder may lose its disk before the next survey, and only its name lets a
-	// successor replace it.
-	next.registry = registry{}.with(where(s.cards, func(c card) bool { return !c.Cluster.exists() || !c.Cluster.superseded(s.cards) }))
-	next.Untried = e.start.Join
-	return e, r.store(next)
+	others := where(s.cards, func(c card) bool { return !c.Cluster.Rivals(cluster) })
+
+	start := Start{ID: next.ID, Peers: map[machine.NodeID]string{}, Join: d.Action == clusterid.Join}
+	// A founder lists all initial members, because a host takes them from Peers until a
+	// start has succeeded.
+	if cluster.Origin == "" && slices.Contains(cluster.Nodes, next.ID) {
+		known := addresses(others)
+		for _, id := range cluster.Nodes {
+			start.Peers[id] = cmp.Or(known[id], unknownAddress)
+		}
+	} else {
+		for _, peer := range d.Peers {
+			start.Peers[peer.ID] = peer.Address
+		}
+	}
+	start.Peers[next.ID] = r.config.Advertise
+
+	if d.Action != clusterid.Serve {
+		// A founder may lose its disk before the next survey, and only its name lets a
+		// successor replace it.
+		next.registry = registry{}.with(others)
+		next.Untried = start.Join
+	}
+	return start, r.store(next)
 }
 
 // Opened records that the node ID is in use, and lets the host serve the card.
 // No group may start before it has succeeded. It fails with host.ErrTwoClusters
 // if the node has found a cluster to which its own must give way.
 func (r *Roster) Opened(h *host.Host) error {
-	next, id := r.stored, h.Identity()
-	next.Cluster, next.Met = clusterOf(id, h.Internal(private.Key{}).DirectoryIDs()), cluster{}
-	h.Locate(addresses(where(r.last.cards, func(c card) bool { return c.Cluster.equal(next.Cluster) })))
-	if err := confrontRivals(h, next.Cluster, r.last.cards); err != nil {
+	next := r.stored
+	next.Cluster = clusterOf(h.Identity(), h.Internal(private.Key{}).DirectoryIDs())
+	next.Met = clusterid.Cluster{}
+	h.Locate(addresses(within(next.Cluster, r.last.cards)))
+	if err := r.compareClusters(h, next.Cluster, r.last); err != nil {
 		return err
 	}
 	// An initial member can serve from now on. Any other needs an admission first.
-	next.Untried = next.Untried && id.Joined()
+	next.Untried = next.Untried && h.Identity().Joined()
 	if err := r.store(next); err != nil {
 		return err
 	}

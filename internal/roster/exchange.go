@@ -44,23 +44,26 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 	}
 	asking.Wait(r.rt)
 
-	s := survey{leaving: self.Leaving}
+	seeds = slices.Compact(slices.Sorted(slices.Values(seeds)))
+	s := survey{leaving: self.Leaving, seeds: len(seeds), seeded: slices.Contains(seeds, self.Address)}
 	for _, err := range unresolved {
 		s.failures = append(s.failures, err.Error())
 	}
 	for i, err := range failed {
+		cards[i].Listed = slices.Contains(seeds, targets[i])
 		switch {
 		case errors.Is(err, errNoCard):
 			s.mute = append(s.mute, targets[i])
 			s.failures = append(s.failures, err.Error())
 		case err != nil:
 			s.failures = append(s.failures, err.Error())
-		case !sameNode(cards[i], self):
-			s.cards = append(s.cards, cards[i])
+		case sameNode(cards[i], self):
+			s.seeded = s.seeded || cards[i].Listed
+		default:
+			s.add(cards[i])
 		}
 	}
 	slices.SortStableFunc(s.cards, func(a, b card) int { return cmp.Compare(a.ID, b.ID) })
-	s.cards = slices.CompactFunc(s.cards, sameNode)
 	// One failure is not enough: the lookup of a misspelled seed may fail forever.
 	answered := len(unresolved) < len(r.config.Seeds) || slices.ContainsFunc(unresolved, noSuchName)
 	s.blind = !answered && len(s.cards) == 0
@@ -74,13 +77,23 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 	return s
 }
 
+// add adds a card, unless its node has responded at another address.
+func (s *survey) add(c card) {
+	i := slices.IndexFunc(s.cards, func(other card) bool { return sameNode(c, other) })
+	if i < 0 {
+		s.cards = append(s.cards, c)
+		return
+	}
+	s.cards[i].Listed = s.cards[i].Listed || c.Listed
+}
+
 // follow notes the addresses on a card for the next survey. r.mu must be held.
 func (r *Roster) follow(c card) {
 	// Another restore of the same backup may be known only from its call, and a node
 	// that has not started yet must give way to it.
-	earlierRestore := r.stored.Untried && c.Cluster.twin(r.stored.Cluster)
+	earlierRestore := r.stored.Untried && c.Cluster.Twin(r.stored.Cluster)
 	// Other clusters are ignored, or else two that have met once would never part.
-	if c.Cluster.rivals(r.stored.Cluster) && !earlierRestore {
+	if c.Cluster.Rivals(r.stored.Cluster) && !earlierRestore {
 		return
 	}
 	for _, address := range append([]string{c.Address}, c.Neighbors...) {
@@ -171,16 +184,22 @@ func (r *Roster) answer(conn net.Conn) {
 	}
 	self := r.card()
 	r.mu.Lock()
-	r.follow(theirs)
+	// A stranger calls the former address of one of its members. An empty node that
+	// has got that address must not follow it.
+	related := theirs.SharesSeed(self.Report) || slices.Contains(theirs.Seeds, self.Address)
+	stranger := theirs.Cluster.Exists() && !self.Cluster.Exists() && !related
+	if !stranger {
+		r.follow(theirs)
+	}
 	known := theirs.ID == self.ID || slices.ContainsFunc(r.last.cards, func(c card) bool {
 		return c.ID == theirs.ID && c.Address == theirs.Address && c.Joining == theirs.Joining && c.Leaving == theirs.Leaving
 	})
-	rival := theirs.Cluster.rivals(self.Cluster)
+	rival := theirs.Cluster.Rivals(self.Cluster)
 	if rival {
 		r.rival, r.rivalAt = theirs, r.rt.Now()
 	}
 	r.mu.Unlock()
-	if !known && !rival {
+	if !known && !rival && !stranger {
 		r.hurry()
 	}
 	_ = json.NewEncoder(conn).Encode(self) // the caller reports it

@@ -67,7 +67,7 @@ func (r *Roster) released() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.last.leaving && !slices.ContainsFunc(r.last.cards, func(c card) bool {
-		return c.Cluster.equal(r.stored.Cluster) && !c.Joining && !slices.Contains(c.Released, r.stored.ID)
+		return c.Cluster.Equal(r.stored.Cluster) && !c.Joining && !slices.Contains(c.Released, r.stored.ID)
 	})
 }
 
@@ -75,7 +75,7 @@ func (r *Roster) released() bool {
 func (r *Roster) othersServe() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.ContainsFunc(r.last.cards, func(c card) bool { return c.Cluster.equal(r.stored.Cluster) && c.Serving })
+	return slices.ContainsFunc(r.last.cards, func(c card) bool { return c.Cluster.Equal(r.stored.Cluster) && c.Quorum })
 }
 
 func stopped(service Service) bool {

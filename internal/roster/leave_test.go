@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -20,7 +21,7 @@ func (joining) Done() <-chan struct{} { return nil }
 
 func TestAJoiningNodeWaitsUntilItIsReleased(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r := &Roster{config: Config{Logger: quiet}, stored: record{ID: 2}, last: survey{cards: []card{{ID: 1, Serving: true}}, leaving: true}}
+		r := &Roster{config: Config{Logger: quiet}, stored: record{ID: 2}, last: survey{cards: []card{{Report: clusterid.Report{ID: 1, Quorum: true}}}, leaving: true}}
 		time.AfterFunc(2*leaderlessTime, func() {
 			r.mu.Lock()
 			defer r.mu.Unlock()

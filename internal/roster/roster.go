@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -46,13 +47,14 @@ type Roster struct {
 // card returns this node's card.
 func (r *Roster) card() card {
 	r.mu.Lock()
-	c := card{
-		Name: r.config.Name, Address: r.config.Advertise, Founders: r.config.Founders,
-		ID: r.stored.ID, Cluster: r.stored.Cluster, registry: r.stored.registry, Proposal: r.proposal, Leaving: r.leaving,
-		Met: r.stored.Met, Untried: r.stored.Untried, Lost: r.lost, Committed: r.stored.Committed,
+	c := card{Leaving: r.leaving, registry: r.stored.registry}
+	c.Report = clusterid.Report{
+		ID: r.stored.ID, Name: r.config.Name, Address: r.config.Advertise, Founders: r.config.Founders, Seeds: r.config.Seeds,
+		Cluster: r.stored.Cluster, Proposal: r.proposal, Met: r.stored.Met, Untried: r.stored.Untried,
+		Lost: r.lost, Committed: r.stored.Committed,
 	}
 	for _, other := range r.last.cards {
-		if !other.Cluster.rivals(c.Cluster) {
+		if !other.Cluster.Rivals(c.Cluster) {
 			c.Neighbors = append(c.Neighbors, other.Address)
 		}
 	}
@@ -60,9 +62,9 @@ func (r *Roster) card() card {
 	r.mu.Unlock()
 	if service != nil {
 		v := service.View()
-		c.Zone, c.Joining, c.Serving = v.Zone, v.Joining, v.Leader != 0 && !v.Removed
-		c.Committed = c.Committed.updated(v) // the stored one may be a round behind
-		for _, other := range others {       // the steps of earlier surveys have returned
+		c.Zone, c.Joining, c.Quorum = v.Zone, v.Joining, v.Leader != 0 && !v.Removed
+		c.Committed = committed(c.Committed, v) // the stored one may be a round behind
+		for _, other := range others {          // the steps of earlier surveys have returned
 			if m, _ := v.member(other.ID); other.Leaving && !m.Active && !v.Changing {
 				c.Released = append(c.Released, other.ID)
 			}

@@ -280,8 +280,11 @@ func TestTwoClustersPartOnceTheSeedsAreCorrected(t *testing.T) {
 		start('b', "a", "a")
 
 		f.stop("b")
-		require.ErrorIs(t, f.try('b', config('b', "a", "ax")), host.ErrTwoClusters)
+		start('b', "a", "ax")
 		time.Sleep(15 * time.Second) // virtual: addresses spread
+		require.True(t, reports('b') && reports('x'))
+		f.supervise("abx")
+		f.stop("b")
 		start('b', "a", "a")
 		f.await("the reports end", time.Minute, func() bool { return !reports('a') && !reports('b') && !reports('x') })
 	})

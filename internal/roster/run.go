@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/clusterid"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -59,15 +61,15 @@ func (k *keeper) round(ctx context.Context) time.Duration {
 	for _, m := range k.service.View().Members {
 		known = append(known, m.Address)
 	}
-	others := k.survey(ctx, known...).cards
+	last := k.survey(ctx, known...)
 	if ctx.Err() != nil {
 		return 0
 	}
 	k.storeProgress()
 	self := k.card()
-	k.checkStanding(ctx, self, others)
-	s := k.observe(where(append(slices.Clone(others), self), func(c card) bool { return c.Cluster.equal(self.Cluster) }))
-	problems := k.conflicts(self, others)
+	k.checkStanding(ctx, self, last)
+	s := k.observe(append(within(self.Cluster, last.cards), self))
+	problems := k.conflicts(self, last.cards)
 	if err := k.act(ctx, s); err != nil && k.rt.Since(k.failingSince) >= reportInterval {
 		problems = append(problems, k.describe(err))
 	}
@@ -78,13 +80,14 @@ func (k *keeper) round(ctx context.Context) time.Duration {
 	return idleInterval
 }
 
-// storeProgress stores that the node may have data worth keeping, and which
-// membership it knows to be committed.
+// storeProgress stores that the node may have data worth keeping, which membership it
+// knows to be committed, and which initial members it has met.
 func (k *keeper) storeProgress() {
 	view := k.service.View()
 	next := k.stored
 	next.Untried = next.Untried && view.Joining
-	next.Committed = next.Committed.updated(view)
+	next.Committed = committed(next.Committed, view)
+	next.Cluster = clusterOf(k.host.Identity(), k.host.Internal(private.Key{}).DirectoryIDs())
 	if err := k.store(next); err != nil {
 		k.config.Logger.Warn("the admission of the node cannot be stored", "error", err)
 	}
@@ -174,14 +177,16 @@ func (k *keeper) remember(facts registry) {
 func (k *keeper) conflicts(self card, others []card) (problems []string) {
 	for _, c := range others {
 		switch {
-		case c.Cluster.rivals(self.Cluster):
-			problems = append(problems, twoClusters(self, c))
+		case c.Cluster.Rivals(self.Cluster):
+			problems = append(problems, clusterid.DifferentClusters(self.Report, c.Report).Error())
 		case c.Name == self.Name:
-			problems = append(problems, sameName(self, c))
+			problems = append(problems, clusterid.SameName(self.Report, c.Report).Error())
 		}
 	}
-	if caller, ok := k.recentRival(); ok && len(problems) == 0 {
-		return []string{twoClusters(self, caller)}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if len(problems) == 0 && k.rt.Since(k.rivalAt) < 3*idleInterval { // it still calls
+		return []string{clusterid.DifferentClusters(self.Report, k.rival.Report).Error()}
 	}
 	return problems
 }

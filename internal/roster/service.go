@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -43,17 +44,7 @@ type View struct {
 }
 
 // Log is the evidence by which nodes detect an old copy of a disk.
-type Log struct {
-	// Last is the index of the last entry.
-	Last uint64
-	// Lost has the members that lack entries which they have acknowledged, with the
-	// last of those that is committed. Only a leader knows any.
-	Lost map[machine.NodeID]uint64
-	// OnlyVoter means that no other node votes in the last membership of the log,
-	// which is at the index Membership.
-	OnlyVoter  bool
-	Membership uint64
-}
+type Log = clusterid.Log
 
 // Member is a member of the cluster.
 type Member struct {

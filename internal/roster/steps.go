@@ -38,7 +38,7 @@ type situation struct {
 func (s situation) coordinator() machine.NodeID {
 	able := where(s.cards, func(c card) bool {
 		m, _ := s.member(c.ID)
-		return m.Active && c.Serving && !c.Leaving
+		return m.Active && c.Quorum && !c.Leaving
 	})
 	switch {
 	case len(able) == 0:

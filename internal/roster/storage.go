@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
@@ -26,16 +27,16 @@ type record struct {
 	// a new cluster the majority of its initial members.
 	ID machine.NodeID `json:"id"`
 	// Cluster is stored before the node first votes.
-	Cluster cluster `json:"cluster,omitzero"`
+	Cluster clusterid.Cluster `json:"cluster,omitzero"`
 	// Met is the cluster that a node has met before it first served. Such a node
 	// never starts another.
-	Met cluster `json:"met,omitzero"`
+	Met clusterid.Cluster `json:"met,omitzero"`
 	// Untried means that the node has never served under its name: it waits for its
 	// admission, or was restored and has not started.
 	Untried bool `json:"untried,omitempty"`
 	// Committed is the last membership that the node has known to be committed. It is
 	// stored because a log forgets that at a restart.
-	Committed membership `json:"committed,omitzero"`
+	Committed clusterid.Membership `json:"committed,omitzero"`
 	// Overtaken means that the node was the only voter, and that a member has shown a
 	// membership which its log lacks. So its data directory must not serve again.
 	Overtaken bool `json:"overtaken,omitempty"`
@@ -52,7 +53,7 @@ func (r record) vacating() bool { return r.Erasing || r.Aside != "" }
 // successor returns the record of the next node in this data directory.
 func (r *Roster) successor() record {
 	next := record{Name: r.config.Name, ID: r.newID(), Met: r.stored.Met}
-	if r.stored.Cluster.exists() {
+	if r.stored.Cluster.Exists() {
 		next.Met = r.stored.Cluster
 	}
 	return next
@@ -60,11 +61,11 @@ func (r *Roster) successor() record {
 
 // describes reports whether the record is that of the node with this identity.
 func (r record) describes(id host.Identity) bool {
-	return r.ID == id.Node && r.Cluster.equal(ownCluster(id))
+	return r.ID == id.Node && r.Cluster.Equal(ownCluster(id))
 }
 
 // ownCluster returns the cluster of a node by its identity alone.
-func ownCluster(id host.Identity) cluster {
+func ownCluster(id host.Identity) clusterid.Cluster {
 	return clusterOf(id, map[machine.NodeID]string{id.Node: hex.EncodeToString(id.Folder[:])})
 }
 
@@ -126,7 +127,7 @@ func (r *Roster) load() (err error) {
 	switch old := r.stored; {
 	case errors.Is(err, fs.ErrNotExist) && old.vacating():
 		return r.renew()
-	case errors.Is(err, fs.ErrNotExist) && (old.Name != r.config.Name || old.Cluster.exists()):
+	case errors.Is(err, fs.ErrNotExist) && (old.Name != r.config.Name || old.Cluster.Exists()):
 		return r.store(r.successor()) // the old ID may have voted
 	case errors.Is(err, fs.ErrNotExist):
 		return nil
@@ -134,8 +135,8 @@ func (r *Roster) load() (err error) {
 		return err
 	case id.Cluster != r.config.Cluster:
 		return fmt.Errorf("%w: it belongs to the cluster %q, expected %q", host.ErrIdentity, id.Cluster, r.config.Cluster)
-	case old.ID == id.Node && old.Name == r.config.Name && !old.Cluster.exists(): // it has ended before Opened
-		old.Cluster, old.Met = own, cluster{}
+	case old.ID == id.Node && old.Name == r.config.Name && !old.Cluster.Exists(): // it has ended before Opened
+		old.Cluster, old.Met = own, clusterid.Cluster{}
 		return r.store(old)
 	case !old.describes(id): // it had no name, or was restored
 		restoredAlone := id.Restored && len(id.Nodes) == 1 && !id.Joined()

@@ -14,9 +14,10 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/internal/history"
-	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/internal/node"
 	"github.com/tenet-go/tenet/host/internal/survey"
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -62,30 +63,28 @@ func TestAnEmptyNodeRemembersToWhomItHasYielded(t *testing.T) {
 	require.NoError(t, err)
 }
 
-func TestADirectoryIsACloneOnlyWhileTheOriginalResponds(t *testing.T) {
-	id := identity.Identity{Node: 1, Directory: [16]byte{1}}
-	known := table{1: id.DirectoryID()}
-	nodes := map[string]*survey.Description{
-		"two":      {Node: 2, DirectoryIDs: known, Connected: []machine.NodeID{1}, Addresses: table{1: "original"}},
-		"original": {Node: 1, DirectoryIDs: known},
+func TestCallersAreBoundedAndExpire(t *testing.T) {
+	var c callers
+	now := time.Now()
+	call := func(id machine.NodeID, at time.Time) {
+		c.add(survey.Response{Target: survey.Target{ID: id}, Received: at})
 	}
-	l := localOf(nodes)
-	require.NoError(t, identity.Write(l.Dir, id))
-	_, err := l.SurveyFirst(t.Context())
-	require.ErrorContains(t, err, "already runs at original")
-
-	delete(nodes, "original")
-	_, err = l.SurveyFirst(t.Context())
-	require.NoError(t, err)
+	for id := range machine.NodeID(2 * maxTargets) {
+		call(id, now)
+	}
+	require.Len(t, c.take(now), maxTargets)
+	call(1, now)
+	call(2, now.Add(time.Second))
+	require.Len(t, c.take(now.Add(callerLifetime+1)), 1)
 }
 
-func TestDialersAreBoundedAndExpire(t *testing.T) {
-	var s suspects
-	now := time.Now()
-	for id := range machine.NodeID(2 * survey.MaxTargets) {
-		s.addDialer(id, "first", now)
-	}
-	require.Len(t, s.recentDialers(now), survey.MaxTargets)
-	s.addDialer(1, "again", now.Add(time.Second))
-	require.Len(t, s.recentDialers(now.Add(dialerLifetime+1)), 1)
+func TestSettingsIsolateOnlyANodeThatHasNeverConnected(t *testing.T) {
+	facts := clusterid.Facts{Members: []machine.NodeID{1, 2, 3}}
+	own := &survey.Description{Node: 1, DirectoryIDs: table{1: "a"}}
+	result := survey.Result{Errors: map[machine.NodeID]error{2: transport.OtherSettings}}
+	require.NoError(t, isolation(facts, own, result), "one is no majority")
+	result.Errors[3] = transport.OtherSettings
+	require.ErrorIs(t, isolation(facts, own, result), clusterid.ErrRejected)
+	own.DirectoryIDs[2] = "b"
+	require.NoError(t, isolation(facts, own, result))
 }

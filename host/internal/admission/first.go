@@ -14,8 +14,10 @@ import (
 	"github.com/tenet-go/tenet/host/internal/layout"
 	"github.com/tenet-go/tenet/host/internal/node"
 	"github.com/tenet-go/tenet/host/internal/nodeset"
-	"github.com/tenet-go/tenet/host/internal/rank"
 	"github.com/tenet-go/tenet/host/internal/survey"
+	"github.com/tenet-go/tenet/internal/clusterid"
+	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -35,7 +37,7 @@ type FirstSurvey struct {
 }
 
 // SurveyFirst loads the history, and surveys the peers of a host that opens. It fails if
-// the data directory is empty and must stay so, or is a clone of a running node's.
+// the data directory is empty and must stay so.
 func (l Local) SurveyFirst(ctx context.Context) (FirstSurvey, error) {
 	id, err := identity.Read(l.Dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -47,81 +49,100 @@ func (l Local) SurveyFirst(ctx context.Context) (FirstSurvey, error) {
 	if err := l.History.Load(l.Client.Scheduler.Now()); err != nil {
 		return FirstSurvey{}, err
 	}
-	peers, err := l.knownPeers()
-	if err != nil {
-		return FirstSurvey{}, err
-	}
 	yieldedTo, err := l.readYielded(false)
 	if err != nil {
 		return FirstSurvey{}, err
 	}
-
-	// The nodes that have stopped this one are surveyed as peers, and not as dialers:
-	// their configuration may have been corrected.
-	addresses := map[machine.NodeID]string{}
-	maps.Copy(addresses, l.History.Read().ExcludedBy)
-	maps.Copy(addresses, yieldedTo)
-	maps.Copy(addresses, peers)
-	result := l.Client.Survey(ctx, survey.Request{DirectoryID: id.DirectoryID(), Peers: addresses})
-	if err := l.checkClone(ctx, id.DirectoryID(), result); err != nil {
+	// The node may dial the stored addresses too. Those of a clone lead to the peers of
+	// its original, which may respond later than the other clones.
+	stored, err := layout.ReadTable(l.Dir, layout.AddressesFile)
+	if err != nil {
 		return FirstSurvey{}, err
 	}
-	return FirstSurvey{result: result, yieldedTo: yieldedTo}, nil
-}
-
-// knownPeers returns the configured peers or, if there are none, the stored ones that
-// have not left.
-func (l Local) knownPeers() (map[machine.NodeID]string, error) {
-	if len(l.Node.Nodes()) > 1 {
-		return l.Node.Peers, nil
+	past := l.History.Read()
+	nodeset.Delete(stored, past.Former)
+	if !l.Node.PeersAreHints {
+		nodeset.Delete(stored, l.Node.Nodes())
 	}
-	peers, err := layout.ReadTable(l.Dir, layout.AddressesFile)
-	if err != nil {
-		return nil, err
-	}
-	nodeset.Delete(peers, l.History.Read().Former)
-	return peers, nil
-}
-
-// checkClone returns an error if a peer is connected to a running process with this
-// directory ID. This node does not listen yet, so that is another process.
-func (l Local) checkClone(ctx context.Context, directoryID string, result survey.Result) error {
-	self := l.Node.ID
-	r, ok := result.First(func(r survey.Response) bool {
-		return r.DirectoryIDs[self] == directoryID && slices.Contains(r.Connected, self)
+	moved := slices.ContainsFunc(l.Node.Nodes(), func(id machine.NodeID) bool {
+		return stored[id] != "" && stored[id] != l.Node.Peers[id]
 	})
-	if !ok {
-		return nil
-	}
-	// The peer may not have noticed yet that this node's last process has ended.
-	if l.Client.DirectoryIDAt(ctx, r.Addresses[self]) != directoryID {
-		return nil
-	}
-	return fmt.Errorf("host: node %d is %w: it already runs at %s, and this data directory is a clone. "+
-		"Stop a node before you move its directory", self, rank.ErrRejected, r.Addresses[self])
+
+	own := &survey.Description{Node: id.Node, DirectoryIDs: map[machine.NodeID]string{id.Node: id.DirectoryID()}}
+	targets := l.targets(l.Node.Peers, stored, yieldedTo, past.ExcludedBy)
+	return FirstSurvey{result: l.Client.Survey(ctx, own, targets, moved), yieldedTo: yieldedTo}, nil
 }
 
 // surveyAsEmpty is SurveyFirst for an empty data directory. It applies the rules at once,
 // so that a node that must not found a cluster stores no identity.
 func (l Local) surveyAsEmpty(ctx context.Context) (FirstSurvey, error) {
-	first := FirstSurvey{result: l.Client.Survey(ctx, survey.Request{Peers: l.Node.Peers})}
+	own := survey.Describe(l.Node, identity.Identity{Node: l.Node.ID, Nodes: l.Node.Nodes()})
+	first := FirstSurvey{result: l.Client.Survey(ctx, own, l.targets(l.Node.Peers), false)}
 	if l.Node.Join {
-		return first, nil // joining has checks of its own
-	}
-	view := rank.View{
-		Config:  l.Node,
-		Own:     survey.Describe(l.Node, identity.Identity{Node: l.Node.ID, Nodes: l.Node.Nodes()}),
-		Survey:  first.result,
-		Empty:   true,
-		Members: l.Node.Nodes(),
-	}
-	view.Dates = view.NewDates(l.Client.Scheduler.Now())
-	if by, err := view.Exclusion(); err != nil {
-		return FirstSurvey{}, l.storeYielded(view.Addresses(by), err)
+		return first, nil // joining has rules of its own
 	}
 	yieldedTo, err := l.readYielded(true)
 	if err != nil {
 		return FirstSurvey{}, err
 	}
-	return first, view.StillYields(yieldedTo)
+	facts := l.facts(clusterid.Opening, own)
+	facts.Empty = true
+	facts.Members = l.Node.Nodes()
+	facts.YieldedTo = survey.Sought(yieldedTo)
+	return first, l.execute(clusterid.Decide(facts, l.reports(first.result)))
+}
+
+// execute stores what a decision has found out. It returns an error if the host must stop.
+func (l Local) execute(d clusterid.Decision) error {
+	if d.Action != clusterid.Stop {
+		return nil
+	}
+	stop := fmt.Errorf("host: %w", d.Reason)
+	if d.CopyOf != "" {
+		l.History.MarkClone(d.CopyOf)
+	}
+	if len(d.RejectedBy) > 0 {
+		l.History.Exclude(addresses(d.RejectedBy))
+	}
+	l.History.Flush() // the process may exit without Close
+	if len(d.YieldedTo) == 0 {
+		return stop
+	}
+	// Otherwise the node would found or serve a second cluster at its next start, if
+	// those nodes happen to be down.
+	sub, err := l.Dir.Sub(datadir.RivalsFolder)
+	if err == nil {
+		err = metafile.WriteJSON(sub, datadir.RivalsFile, addresses(d.YieldedTo))
+	}
+	if err != nil {
+		return errors.Join(stop, fmt.Errorf("host: store the nodes of the other cluster: %w", err))
+	}
+	return stop
+}
+
+// readYielded returns the addresses of the nodes to which this one has given way, except
+// those that the configuration has corrected since. empty means that the data directory
+// has no identity.
+func (l Local) readYielded(empty bool) (map[machine.NodeID]string, error) {
+	// Sub would create the directory, so look for it first.
+	subs, err := l.Dir.Subs()
+	if err != nil || !slices.Contains(subs, datadir.RivalsFolder) {
+		return nil, err
+	}
+	sub, err := l.Dir.Sub(datadir.RivalsFolder)
+	if err != nil {
+		return nil, err
+	}
+	yieldedTo, err := layout.ReadTable(sub, datadir.RivalsFile)
+	if err != nil {
+		return nil, err
+	}
+	c := l.Node
+	configured := slices.Collect(maps.Values(c.Peers))
+	maps.DeleteFunc(yieldedTo, func(id machine.NodeID, address string) bool {
+		// A node with data also gives way to nodes that Peers does not list.
+		listed := id != c.ID && c.Peers[id] != "" && !c.PeersAreHints
+		return (empty || listed) && !slices.Contains(configured, address)
+	})
+	return yieldedTo, nil
 }

@@ -1,26 +1,27 @@
 // Package admission keeps a node from serving unless it belongs to its peers' cluster.
 //
 // The node surveys its peers before it listens, so nodes that start together never wait
-// for each other. It surveys them again whenever a handshake is refused. Package rank
-// has the rules, and this package acts on them.
+// for each other. It surveys them again whenever a handshake is refused. Package
+// clusterid has the rules. This package collects their arguments, and executes them.
 package admission
 
 import (
-	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
-	"sync"
+	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/host/internal/control"
+	"github.com/tenet-go/tenet/host/internal/history"
 	"github.com/tenet-go/tenet/host/internal/lifecycle"
 	"github.com/tenet-go/tenet/host/internal/nodeset"
-	"github.com/tenet-go/tenet/host/internal/rank"
 	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/hostapi"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -50,11 +51,10 @@ type Fitness interface {
 // Config connects a Monitor to its host.
 type Config struct {
 	Local
-	DirectoryID string
-	Life        *lifecycle.Lifecycle
-	Logger      *slog.Logger
-	Members     Members
-	Fitness     Fitness
+	Life    *lifecycle.Lifecycle
+	Logger  *slog.Logger
+	Members Members
+	Fitness Fitness
 	// Describe returns the current description of this node.
 	Describe func() *survey.Description
 	// AddressOf returns the address of a node, or "".
@@ -66,54 +66,53 @@ type Config struct {
 // Monitor surveys the peers of an open host, and stops the host if it must give way. It
 // is safe for concurrent use.
 type Monitor struct {
-	rt       *sched.Scheduler
-	config   Config
-	due      lifecycle.Trigger
-	suspects suspects
+	rt      *sched.Scheduler
+	config  Config
+	due     lifecycle.Trigger
+	callers callers
 
-	// ranking is held while the node compares its age with that of another cluster, and
-	// acts on the result. It guards yielded, which says that the node has given way.
-	ranking sync.Mutex
-	yielded bool
-
-	// created means that this process has created the data directory. founding is then
-	// set during AwaitDialers.
-	created  bool
+	// turn is held for a survey and its decision, so that withdrawn does not change in
+	// between.
+	turn      chan struct{}
+	withdrawn atomic.Bool
+	seeds     atomic.Pointer[hostapi.Seeds]
+	// founding is clusterid.Facts.Founding.
 	founding atomic.Bool
+	// warning is that of the last decision, or nil.
+	warning atomic.Pointer[string]
 }
 
 // New returns a Monitor that surveys nothing until Start.
 func New(rt *sched.Scheduler, c Config) *Monitor {
-	return &Monitor{rt: rt, config: c, due: lifecycle.NewTrigger()}
+	m := &Monitor{rt: rt, config: c, due: lifecycle.NewTrigger(), turn: make(chan struct{}, 1)}
+	m.seeds.Store(&hostapi.Seeds{})
+	return m
 }
 
 // Admit acts on the first survey, before the host listens. hasRecords means that some
-// group has records in the log.
-func (m *Monitor) Admit(first FirstSurvey, hasRecords bool) error {
-	history := m.config.History
+// group has records in the log, and alone that the host will call AwaitDialers.
+func (m *Monitor) Admit(first FirstSurvey, hasRecords, alone bool) error {
+	c := &m.config
 	// A directory with records but no dates is of an older release. Its age stays unknown.
-	if history.Read().Created.IsZero() && !hasRecords {
-		view := m.view(first.result)
+	created := c.History.Read().Created.IsZero() && !hasRecords
+	if created {
+		// A node that arrives late inherits the age of its cluster.
 		now := m.rt.Now()
-		history.Begin(now, view.NewDates(now), view.FormerPeers())
-		m.created = true
+		peers := allies(c.facts(clusterid.Opening, c.Describe()), first.result)
+		c.History.Begin(now, history.NewDates(now, oldestFounding(peers, now)), formerPeers(peers))
 	}
-	defer history.Flush()
+	defer c.History.Flush()
 
-	view := m.view(first.result)
-	if err := m.enforce(view); err != nil {
+	m.founding.Store(alone && (created || len(first.yieldedTo) > 0))
+	if err := m.decide(clusterid.Opening, first.result, first.yieldedTo); err != nil {
 		return err
 	}
-	if err := view.StillYields(first.yieldedTo); err != nil {
-		return err
-	}
-	return datadir.ForgetRivals(m.config.Dir)
+	return datadir.ForgetRivals(c.Dir)
 }
 
 // Start starts the goroutine that repeats the survey.
 func (m *Monitor) Start() {
 	m.config.Life.OnRequest(m.due, survey.Timeout, m.resurvey)
-	m.followUp()
 }
 
 // AwaitDialers delays a lone founder. It has no peer to survey, but may be the first
@@ -121,7 +120,6 @@ func (m *Monitor) Start() {
 // FounderRedial.
 func (m *Monitor) AwaitDialers() {
 	m.config.Logger.Info("listening for members of an existing cluster before founding one", "for", foundingDelay)
-	m.founding.Store(m.created)
 	defer m.founding.Store(false)
 	if m.config.Life.Sleep(foundingDelay) {
 		m.resurvey() // the background goroutine may be in its pause
@@ -130,11 +128,30 @@ func (m *Monitor) AwaitDialers() {
 
 // Refused requests a survey. It is the transport's Refused: address is "" if this node
 // has dialed.
-func (m *Monitor) Refused(id machine.NodeID, address string) {
+func (m *Monitor) Refused(id machine.NodeID, address string) { m.called(id, address, nil) }
+
+// Introduced requests a survey, because a node has left its description here.
+func (m *Monitor) Introduced(d *survey.Description) { m.called(d.Node, d.Addresses[d.Node], d) }
+
+func (m *Monitor) called(id machine.NodeID, address string, left *survey.Description) {
 	if address != "" && id != m.config.Node.ID {
-		m.suspects.addDialer(id, address, m.rt.Now())
+		now := m.rt.Now()
+		caller := survey.Target{ID: id, Address: address, Expects: true}
+		m.callers.add(survey.Response{Description: left, Target: caller, Requested: now, Received: now})
 	}
 	m.due.Request()
+}
+
+// Withdrawn reports whether the node is about to give way to another cluster.
+func (m *Monitor) Withdrawn() bool { return m.withdrawn.Load() }
+
+// CompareClusters implements hostapi.Host.
+func (m *Monitor) CompareClusters(seeds hostapi.Seeds) error {
+	m.seeds.Store(&seeds)
+	if len(seeds.Rivals) > 0 {
+		m.resurvey()
+	}
+	return m.config.Life.Err()
 }
 
 // Problems describes the peers that refuse this node, or belong to another cluster.
@@ -146,95 +163,123 @@ func (m *Monitor) Problems() []string {
 		problems = append(problems,
 			fmt.Sprintf("the connections to nodes %v are refused: %v", ids, refused[ids[0]]))
 	}
-	if _, warning := m.suspects.conflicts(); warning != "" {
-		problems = append(problems, warning)
+	if warning := m.warning.Load(); warning != nil {
+		problems = append(problems, *warning)
 	}
 	return problems
 }
 
 // resurvey surveys the peers of a running host, and acts on the result.
 func (m *Monitor) resurvey() {
-	view := m.view(m.survey())
-	if err := m.enforce(view); err != nil {
+	sched.Acquire(m.rt, m.turn)
+	hadWithdrawn := m.withdrawn.Load()
+	err := m.decide(clusterid.Running, m.survey(), nil)
+	if err == nil && m.withdrawn.Load() && !hadWithdrawn {
+		err = m.decide(clusterid.Running, m.survey(), nil)
+	}
+	if err != nil {
 		m.config.Life.Stop(err)
 	}
-	m.followUp()
+	<-sched.Wait(m.rt, m.turn)
 }
 
-// followUp repeats the survey for as long as it finds something wrong.
-func (m *Monitor) followUp() {
-	_, warning := m.suspects.conflicts()
-	if warning != "" || m.config.Fitness.Isolated() {
-		m.due.Request()
-	}
-}
-
-// survey surveys the members and the suspects.
+// survey surveys the members, the callers, and the nodes that the configuration leads to.
 func (m *Monitor) survey() survey.Result {
 	c := &m.config
-	conflicting, _ := m.suspects.conflicts()
-	peers := map[machine.NodeID]string{}
-	maps.Copy(peers, conflicting)
+	members := map[machine.NodeID]string{}
 	neighbors, _ := c.Members.Neighbors()
 	for _, id := range nodeset.Union(neighbors, c.Members.Unlisted()) {
-		peers[id] = c.AddressOf(id)
+		members[id] = c.AddressOf(id)
 	}
-
-	dialers := map[machine.NodeID]string{}
-	for id, d := range m.suspects.recentDialers(m.rt.Now()) {
-		// Most clusters use the same node IDs. A node of another cluster must not respond
-		// in place of this cluster's node.
-		if known := c.AddressOf(id); known != "" && known != d.address {
-			peers[id] = known
-		} else {
-			dialers[id] = d.address
+	delete(members, c.Node.ID)
+	own := c.Describe()
+	targets := c.targets(members)
+	if !c.Node.PeersAreHints {
+		targets = c.targets(members, c.Node.Peers)
+	}
+	callers := m.callers.take(m.rt.Now())
+	for _, caller := range callers {
+		if i := indexOf(targets, caller.Target); i >= 0 {
+			targets[i].Expects = true
+			continue
 		}
+		target := caller.Target
+		target.Listed = c.lists(target)
+		targets = append(targets, target)
 	}
+	rivals := m.seeds.Load().Rivals
+	targets = append(targets, rivals...)
 
 	// A node of another cluster may be farther away than those of this one, and respond
 	// last.
-	awaitAll := len(conflicting) > 0 || len(dialers) > 0 || len(refusedHandshakes(c.Connections())) > 0
-	request := survey.Request{DirectoryID: c.DirectoryID, Peers: peers, Dialers: dialers, AwaitAll: awaitAll}
-	result := c.Client.Survey(c.Life.Context(), request)
+	refused := refusedHandshakes(c.Connections())
+	awaitAll := len(callers) > 0 || len(rivals) > 0 || len(refused) > 0 || m.warning.Load() != nil
+	result := c.Client.Survey(c.Life.Context(), own, targets, awaitAll)
 	// A peer that responds to no survey may still have refused the transport's handshake.
 	maps.Copy(result.Errors, refusedHandshakes(c.Connections()))
+
+	facts := c.facts(clusterid.Running, own)
+	for _, caller := range callers {
+		i := slices.IndexFunc(result.Responses, func(r survey.Response) bool { return sameTarget(r.Target, caller.Target) })
+		switch {
+		case i >= 0 && !facts.IsAlly(result.Responses[i].Report()):
+			m.callers.add(caller)
+		case i < 0 && caller.Description != nil:
+			caller.Target = targets[indexOf(targets, caller.Target)]
+			caller.Target.Stale = true
+			result.Responses = append(result.Responses, caller)
+		}
+	}
 	return result
 }
 
-// refusedHandshakes returns the errors of the peers that run, but cannot connect.
-func refusedHandshakes(peers map[machine.NodeID]transport.PeerStats) map[machine.NodeID]error {
-	refused := map[machine.NodeID]error{}
-	for id, p := range peers {
-		if p.Connected || errors.Is(p.LastError, transport.Busy) {
-			continue
-		}
-		if errors.As(p.LastError, new(*transport.RefusedError)) {
-			refused[id] = p.LastError
-		}
-	}
-	return refused
-}
-
-// view combines a survey with what this node knows.
-func (m *Monitor) view(result survey.Result) *rank.View {
+// decide applies the rules to a survey. It returns an error if the host must stop.
+func (m *Monitor) decide(stage clusterid.Stage, result survey.Result, yieldedTo map[machine.NodeID]string) error {
 	c := &m.config
 	own := c.Describe()
-	members, current := c.Members.Neighbors()
-	if !current {
-		// The cluster may have grown, so each surveyed node that this one knows counts.
-		members = append(members, nodeset.Filter(result.Targets, own.Knows)...)
+	peers := allies(c.facts(stage, own), result)
+	if len(peers) < len(result.Responses) {
+		// Founders start at different times, and should rank their cluster alike.
+		if founded := oldestFounding(peers, m.rt.Now()); !founded.IsZero() {
+			c.History.Backdate(history.WallTime(founded))
+		}
 	}
-	view := &rank.View{
-		Config:          c.Node,
-		Own:             own,
-		Dates:           c.History.DatesAt(m.rt.Now()),
-		Survey:          result,
-		Founding:        m.founding.Load(),
-		Members:         nodeset.Union(members, []machine.NodeID{c.Node.ID}),
-		MembersPresumed: c.Node.Dynamic && !current,
+
+	facts := m.hostFacts(stage, result)
+	facts.YieldedTo = survey.Sought(yieldedTo)
+	d := clusterid.Decide(facts, c.reports(result))
+	if err := c.execute(d); err != nil {
+		return err // the node stays withdrawn until it has stopped
 	}
-	if past := c.History.Read(); past.Excluded {
-		view.ExcludedBy = past.ExcludedBy
+	m.withdrawn.Store(d.Action == clusterid.Withdraw)
+
+	// A survey without responses clears no node.
+	if len(facts.RejectedBy) > 0 && len(result.Responses) > 0 {
+		c.History.ClearExclusion()
 	}
-	return view
+	for _, r := range peers {
+		c.Fitness.CheckProgress(r.Node, r.Progress[c.Node.ID])
+	}
+	c.Fitness.SetIsolation(isolation(facts, own, result))
+	m.warn(d.Reason)
+	if stage == clusterid.Opening && len(d.Peers) > 0 {
+		c.Client.Survey(c.Life.Context(), own, d.Peers, true) // which leaves own with them
+	}
+	// The survey is repeated for as long as it finds something wrong.
+	if d.Action == clusterid.Withdraw || d.Reason != nil || c.Fitness.Isolated() {
+		m.due.Request()
+	}
+	return nil
+}
+
+// warn replaces the warning, and logs it if it is new.
+func (m *Monitor) warn(reason error) {
+	if reason == nil {
+		m.warning.Store(nil)
+		return
+	}
+	warning := reason.Error()
+	if last := m.warning.Swap(&warning); last == nil || *last != warning {
+		m.config.Logger.Warn(warning)
+	}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/host/internal/history"
 	"github.com/tenet-go/tenet/host/internal/identity"
-	"github.com/tenet-go/tenet/host/internal/rank"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -99,5 +99,5 @@ func (g *Guard) outdated() error {
 	return fmt.Errorf("host: node %d is %w: it runs on an old copy of its data directory, "+
 		"and lacks records that it had reported to node %d. "+
 		`See "An old copy of a data directory" in docs/operate/failures.md`,
-		g.config.Identity.Node, rank.ErrRejected, peer)
+		g.config.Identity.Node, clusterid.ErrRejected, peer)
 }

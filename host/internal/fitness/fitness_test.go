@@ -11,7 +11,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/host/internal/history"
 	"github.com/tenet-go/tenet/host/internal/identity"
-	"github.com/tenet-go/tenet/host/internal/rank"
+	"github.com/tenet-go/tenet/internal/clusterid"
 )
 
 // behind is a Reporter whose log lacks whatever a peer has seen.
@@ -39,7 +39,7 @@ func TestIsolationStopsOnlyAnEnforcedHost(t *testing.T) {
 }
 
 func TestAnOldCopyStaysUnfitUnlessItWasRepaired(t *testing.T) {
-	for repaired, want := range map[bool]error{false: rank.ErrRejected, true: nil} {
+	for repaired, want := range map[bool]error{false: clusterid.ErrRejected, true: nil} {
 		var failure error
 		g := newGuard(identity.Identity{Repaired: repaired}, &failure)
 		g.CheckProgress(2, control.Progress{})

@@ -17,7 +17,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/node"
 	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/host/internal/survey"
-	"github.com/tenet-go/tenet/internal/hostapi"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -78,7 +78,7 @@ func TestJoin(t *testing.T) {
 		want error
 	}{
 		"a new ID":    {&survey.Description{Nodes: initial, DirectoryIDs: table{1: "a"}}, nil},
-		"a used ID":   {&survey.Description{Nodes: initial, DirectoryIDs: table{1: "a", 2: "b"}}, hostapi.ErrUsedID},
+		"a used ID":   {&survey.Description{Nodes: initial, DirectoryIDs: table{1: "a", 2: "b"}}, clusterid.ErrUsedID},
 		"no response": {nil, ErrNoResponse},
 	} {
 		s := startOf(node.Config{ID: 2, Cluster: "test", Dynamic: true, Join: true, Peers: table{1: "one:1"}})

@@ -30,6 +30,8 @@ type File struct {
 	ExcludedBy map[machine.NodeID]string `json:"witnesses,omitempty"`
 	// Excluded means that no later survey has cleared the node.
 	Excluded bool `json:"excluded,omitempty"`
+	// CopyOf is the address at which the original of this data directory has run.
+	CopyOf string `json:"copy_of,omitempty"`
 	// Progress has the last report of each peer.
 	Progress map[machine.NodeID]control.Progress `json:"progress,omitempty"`
 	datadir.Verdict
@@ -124,13 +126,16 @@ func (h *History) Backdate(founded time.Time) {
 	})
 }
 
-// AddAge increases the age that the node reports.
-func (h *History) AddAge(d time.Duration) {
-	h.update(func(f *File) {
-		f.LatestFounded = f.LatestFounded.Add(-d)
-		f.EarliestFounded = Earlier(f.EarliestFounded, f.LatestFounded)
-	})
+// Age returns the least time since the cluster was founded, or nil if that is unknown.
+func (h *History) Age(now time.Time) *time.Duration {
+	if h.Read().LatestFounded.IsZero() {
+		return nil
+	}
+	return new(now.Sub(h.DatesAt(now).LatestFounded))
 }
+
+// MarkClone records that the original of the data directory has run at an address.
+func (h *History) MarkClone(original string) { h.update(func(f *File) { f.CopyOf = original }) }
 
 // Exclude records that the nodes at these addresses have stopped this one.
 func (h *History) Exclude(by map[machine.NodeID]string) {

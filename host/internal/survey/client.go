@@ -5,9 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/jsonread"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -44,17 +45,36 @@ type Client struct {
 // Response is a peer's description, with the circumstances of its arrival.
 type Response struct {
 	*Description
-	Address string
-	// Dialed means that the peer has tried to connect to this node.
-	Dialed bool
-	// Founded is Age as a time of this node's clock, or zero if the age is unknown.
-	Founded time.Time
+	Target Target
+	// Requested and Received bound the time of the description.
+	Requested, Received time.Time
 }
 
-// fetch returns the response of the node at an address.
-func (c Client) fetch(ctx context.Context, address string) (Response, error) {
+// Report returns the response as the rules need it.
+func (r Response) Report() clusterid.Report {
+	report := r.Target
+	report.ID = r.Node
+	report.Cluster = r.Cluster()
+	report.Quorum = r.HasQuorum() || r.Withdrawn
+	report.Withdrawn = r.Withdrawn
+	report.Voters = r.Voters
+	if len(r.Voters) == 0 { // an older release
+		report.Voters = []machine.NodeID{r.Node}
+	}
+	if r.Age != nil {
+		report.Founded = r.Requested.Add(-*r.Age)
+	}
+	return report
+}
+
+// fetch returns the response of a target. If the configuration has led this node to
+// another cluster, it leaves its own description there, since it may be gone before
+// that node can ask for it. It does so only once it claims a quorum or denies one: a
+// node that opens may still give way.
+func (c Client) fetch(ctx context.Context, target Target, own *Description) (Response, error) {
 	rt := c.Scheduler
-	conn, err := c.Dial(ctx, address)
+	r := Response{Target: target, Requested: rt.Now()}
+	conn, err := c.Dial(ctx, target.Address)
 	if err != nil {
 		return Response{}, err
 	}
@@ -62,64 +82,33 @@ func (c Client) fetch(ctx context.Context, address string) (Response, error) {
 	// A read does not observe ctx, but ends when the connection is closed.
 	stop := rt.OnDone(ctx, func() { conn.Close() })
 	defer stop()
-	_ = conn.SetDeadline(rt.Now().Add(transferTimeout))
 
-	var d Description
-	if err := jsonread.Value(conn, maxDescription, &d); err != nil {
-		return Response{}, fmt.Errorf("the node at %s does not accept new nodes: %w", address, err)
-	}
-	return Response{Description: &d, Address: address}, nil
-}
-
-// date sets Founded for a response that has just arrived.
-func (r *Response) date(now time.Time) {
-	if r.Age != nil {
-		r.Founded = now.Add(-*r.Age)
-	}
-}
-
-// Fetch returns the response of the node at an address. It takes at most Timeout.
-func (c Client) Fetch(ctx context.Context, address string) (Response, error) {
-	ctx, cancel := c.Scheduler.WithTimeout(ctx, Timeout)
-	defer cancel()
-	r, err := c.fetch(ctx, address)
+	r.Description, err = Receive(rt, conn)
 	if err != nil {
-		return Response{}, err
+		return Response{}, fmt.Errorf("the node at %s does not accept new nodes: %w", target.Address, err)
 	}
-	r.date(c.Scheduler.Now())
+	r.Received = rt.Now()
+	if r.Node == 0 {
+		r.Node = target.ID // releases up to d16ed477 do not name themselves
+	}
+	if target.Listed && r.Node == target.ID && own.Quorum != nil && !r.recognizes(own) {
+		own.Send(rt, conn)
+	}
 	return r, nil
 }
 
-// DirectoryIDAt returns the directory ID of the process at an address if that has this
-// node's ID, or else "".
-func (c Client) DirectoryIDAt(ctx context.Context, address string) string {
-	r, err := c.Fetch(ctx, address)
-	if err != nil || r.Node != c.Self {
-		return ""
-	}
-	return r.DirectoryID()
-}
-
-// FetchEach returns the descriptions of those peers that respond, and the errors of the
-// others. Unlike a survey, it waits for all of them.
-func (c Client) FetchEach(
-	ctx context.Context, peers []machine.NodeID, addresses map[machine.NodeID]string,
-) (map[machine.NodeID]*Description, error) {
-	responses := make([]Response, len(peers))
-	failures := make([]error, len(peers))
+// FetchEach returns the responses of the targets that respond, in order, and the errors
+// of the others. Unlike a survey, it waits for all of them.
+func (c Client) FetchEach(ctx context.Context, targets []Target) ([]Response, error) {
+	responses := make([]Response, len(targets))
+	failures := make([]error, len(targets))
 	var requests sched.WaitGroup
-	for i, id := range peers {
-		requests.Go(c.Scheduler, func() { responses[i], failures[i] = c.fetch(ctx, addresses[id]) })
+	for i, target := range targets {
+		requests.Go(c.Scheduler, func() { responses[i], failures[i] = c.fetch(ctx, target, &Description{}) })
 	}
 	requests.Wait(c.Scheduler)
-
-	descriptions := map[machine.NodeID]*Description{}
-	for i, id := range peers {
-		if failures[i] == nil {
-			descriptions[id] = responses[i].Description
-		}
-	}
-	return descriptions, errors.Join(failures...)
+	responses = slices.DeleteFunc(responses, func(r Response) bool { return r.Description == nil })
+	return responses, errors.Join(failures...)
 }
 
 // NeverJoined reports whether it is certain that the absent nodes have never taken part
@@ -130,18 +119,18 @@ func (c Client) NeverJoined(ctx context.Context, own *Description, absent, other
 	if !own.foundedWithout(absent) {
 		return false
 	}
-	// The configured addresses may be outdated, so these are the current ones.
-	descriptions, err := c.FetchEach(ctx, others, own.Addresses)
+	var targets []Target
+	for _, id := range others {
+		// The configured addresses may be outdated, so these are the current ones.
+		targets = append(targets, Target{ID: id, Address: own.Addresses[id]})
+	}
+	responses, err := c.FetchEach(ctx, targets)
 	if err != nil {
 		return false
 	}
-	for _, id := range others {
-		d := descriptions[id]
+	for _, r := range responses {
 		// Another node, or one of another cluster, may have taken the address.
-		if d.Node != id || d.DirectoryIDs[own.Node] != own.DirectoryID() {
-			return false
-		}
-		if !d.foundedWithout(absent) {
+		if r.Node != r.Target.ID || !r.recognizes(own) || !r.foundedWithout(absent) {
 			return false
 		}
 	}

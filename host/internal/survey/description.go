@@ -13,6 +13,8 @@ import (
 	"github.com/tenet-go/tenet/host/internal/node"
 	"github.com/tenet-go/tenet/host/internal/nodeset"
 	"github.com/tenet-go/tenet/host/internal/settings"
+	"github.com/tenet-go/tenet/internal/clusterid"
+	"github.com/tenet-go/tenet/internal/jsonread"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -49,6 +51,13 @@ type Description struct {
 	// Quorum means that the sender reaches a quorum of its cluster. Releases up to
 	// 81f45b62 do not send it.
 	Quorum *bool `json:"quorum,omitempty"`
+
+	// Releases up to 234cdcbd send none of the following. Voters are those of the
+	// sender's cluster, or all its members.
+	Voters []machine.NodeID `json:"voters,omitempty"`
+	// Withdrawn means that the sender is about to give way. It then claims no quorum, so
+	// that older releases do not give way to it either.
+	Withdrawn bool `json:"withdrawn,omitempty"`
 }
 
 // Describe returns the description of a node that knows no peer.
@@ -69,23 +78,30 @@ func (d *Description) Send(rt *sched.Scheduler, conn net.Conn) {
 	_ = json.NewEncoder(conn).Encode(d) // the other end reports what is missing
 }
 
+// Receive reads a description.
+func Receive(rt *sched.Scheduler, conn net.Conn) (*Description, error) {
+	_ = conn.SetDeadline(rt.Now().Add(transferTimeout)) // or else the read fails
+	var d Description
+	if err := jsonread.Value(conn, maxDescription, &d); err != nil {
+		return nil, err
+	}
+	return &d, nil
+}
+
 // DirectoryID returns the ID of the sender's own data directory, or "" if it is empty.
 func (d *Description) DirectoryID() string { return d.DirectoryIDs[d.Node] }
 
 // Knows reports whether the sender has recorded a directory ID for a node.
 func (d *Description) Knows(id machine.NodeID) bool { return d.DirectoryIDs[id] != "" }
 
-// KnewOtherDirectory reports whether the sender has recorded another data directory
-// for a node than the one that the node has.
-func (d *Description) KnewOtherDirectory(of *Description) bool {
-	return d.Knows(of.Node) && d.DirectoryIDs[of.Node] != of.DirectoryID()
+// recognizes reports whether the sender knows a node with the data directory that it has.
+func (d *Description) recognizes(other *Description) bool {
+	return d.Knows(other.Node) && d.DirectoryIDs[other.Node] == other.DirectoryID()
 }
 
-// Established reports whether the sender's cluster may have committed data: it was
-// restored, or the sender knows a majority of the initial members.
-func (d *Description) Established() bool {
-	known := nodeset.Filter(d.Nodes, d.Knows)
-	return d.Origin != "" || 2*len(known) > len(d.Nodes)
+// Cluster returns the sender's cluster.
+func (d *Description) Cluster() clusterid.Cluster {
+	return clusterid.Cluster{Origin: d.Origin, Nodes: d.Nodes, Directories: d.DirectoryIDs}
 }
 
 // HasQuorum reports whether the sender reaches a quorum of its cluster.
@@ -105,16 +121,6 @@ func (d *Description) Reaches(id machine.NodeID) bool {
 // ReachesMajority reports whether the sender reaches a majority of the members.
 func (d *Description) ReachesMajority(members []machine.NodeID) bool {
 	return 2*len(nodeset.Filter(members, d.Reaches)) > len(members)
-}
-
-// SameCluster reports whether nothing shows two nodes to be of different clusters.
-func (d *Description) SameCluster(other *Description) bool {
-	if d.Origin != other.Origin || !slices.Equal(d.Nodes, other.Nodes) {
-		return false
-	}
-	return !slices.ContainsFunc(d.Nodes, func(id machine.NodeID) bool {
-		return d.Knows(id) && other.Knows(id) && d.DirectoryIDs[id] != other.DirectoryIDs[id]
-	})
 }
 
 // foundedWithout reports whether the sender knows none of the nodes, in a cluster of

@@ -2,11 +2,12 @@ package survey
 
 import (
 	"context"
-	"maps"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/tenet-go/tenet/host/internal/nodeset"
+	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -17,66 +18,25 @@ const (
 	// grace is how long a survey waits for the other peers once half of them have
 	// recognized this node.
 	grace = 100 * time.Millisecond
-	// MaxTargets bounds the Peers of a survey, and separately its Dialers.
-	MaxTargets = 8
 )
 
-// Request describes a survey.
-type Request struct {
-	// DirectoryID is that of this node, or "" if its data directory is empty.
-	DirectoryID string
-	// Peers has the addresses of the nodes that this one knows. Only the MaxTargets
-	// with the lowest IDs are surveyed.
-	Peers map[machine.NodeID]string
-	// Dialers has the addresses of nodes that have tried to connect to this one.
-	Dialers map[machine.NodeID]string
-	// AwaitAll keeps the survey from ending early when half have recognized this node.
-	AwaitAll bool
-}
+// Target is what a node knows about another before it responds: at least its ID, its
+// address, and where the address comes from.
+type Target = clusterid.Report
 
 // Result is the outcome of a survey.
 type Result struct {
-	// Targets lists the nodes that were surveyed, in order.
-	Targets   []machine.NodeID
-	Responses map[machine.NodeID]Response
-	Errors    map[machine.NodeID]error
-	// Duplicate is the directory ID of another running process that a peer knows under
-	// this node's ID, or "".
-	Duplicate string
+	Targets   []Target
+	Responses []Response
+	// Errors are those of the sought targets.
+	Errors map[machine.NodeID]error
 }
 
-// First returns the matching response with the lowest node ID.
-func (r Result) First(match func(Response) bool) (Response, bool) {
-	for _, id := range r.Targets {
-		response, ok := r.Responses[id]
-		if ok && match(response) {
-			return response, true
-		}
-	}
-	return Response{}, false
-}
-
-// targets returns the addresses to survey.
-func (c Client) targets(q Request) map[machine.NodeID]string {
-	addresses := map[machine.NodeID]string{}
-	for _, id := range nodeset.Sorted(q.Peers) {
-		if id != c.Self && q.Peers[id] != "" && len(addresses) < MaxTargets {
-			addresses[id] = q.Peers[id]
-		}
-	}
-	maps.Copy(addresses, q.Dialers)
-	return addresses
-}
-
-// Survey fetches the descriptions of several nodes at once.
-func (c Client) Survey(parent context.Context, q Request) Result {
+// Survey fetches the descriptions of several nodes at once. own describes this node.
+// Unless awaitAll is set, the survey ends soon after half of them have recognized it.
+func (c Client) Survey(parent context.Context, own *Description, targets []Target, awaitAll bool) Result {
 	rt := c.Scheduler
-	addresses := c.targets(q)
-	result := Result{
-		Targets:   nodeset.Sorted(addresses),
-		Responses: map[machine.NodeID]Response{},
-		Errors:    map[machine.NodeID]error{},
-	}
+	result := Result{Targets: targets, Errors: map[machine.NodeID]error{}}
 
 	// A timer cancels the requests, because a context's deadline could not be shortened.
 	ctx, cancel := context.WithCancel(parent)
@@ -88,52 +48,70 @@ func (c Client) Survey(parent context.Context, q Request) Result {
 	var mu sync.Mutex // guards result and recognizing
 	recognizing := 0
 	var requests sched.WaitGroup
-	for _, id := range result.Targets {
+	for _, target := range targets {
 		requests.Go(rt, func() {
-			r, err := c.fetch(ctx, addresses[id])
+			r, err := c.fetch(ctx, target, own)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
-				result.Errors[id] = err
+				if target.Sought {
+					result.Errors[target.ID] = err
+				}
 				return
 			}
-			if r.Node == 0 {
-				r.Node = id // releases up to d16ed477 do not name themselves
-			}
-			if r.Node != id && q.DirectoryID != "" {
+			if r.Node != target.ID && own.DirectoryID() != "" {
 				return // the address is stale
 			}
-			r.Dialed = q.Dialers[id] != ""
-			r.date(rt.Now())
-			result.Responses[id] = r
-
-			recognizes := q.DirectoryID != "" && r.DirectoryIDs[c.Self] == q.DirectoryID
-			if !recognizes || q.AwaitAll {
+			result.Responses = append(result.Responses, r)
+			if awaitAll || !r.recognizes(own) {
 				return
 			}
 			recognizing++
-			if recognizing == (len(result.Targets)+1)/2 {
+			if recognizing == (len(targets)+1)/2 {
 				timer.Reset(min(grace, rt.Until(deadline)))
 			}
 		})
 	}
 	requests.Wait(rt)
-	result.Duplicate = c.findDuplicate(parent, q.DirectoryID, result)
+	result.Responses = append(result.Responses, c.findNamesakes(parent, own, result.Responses)...)
 	return result
 }
 
-// findDuplicate returns the value for Result.Duplicate.
-func (c Client) findDuplicate(ctx context.Context, directoryID string, result Result) string {
-	if directoryID == "" {
-		return ""
+// findNamesakes returns the responses of other processes with this node's ID. It looks
+// only where a response gives cause, since a former address may take long to fail.
+func (c Client) findNamesakes(ctx context.Context, own *Description, responses []Response) []Response {
+	if own.DirectoryID() == "" {
+		return nil
 	}
-	// A peer that knows another directory under this node's ID may also have the address
-	// that the node with that directory has advertised.
-	r, ok := result.First(func(r Response) bool {
-		return r.DirectoryIDs[c.Self] != directoryID && r.Overridden[c.Self] != ""
-	})
-	if !ok {
-		return ""
+	var targets []Target
+	for _, r := range responses {
+		target := Target{ID: c.Self}
+		if !r.recognizes(own) {
+			// The node that the peer knows may have advertised another address.
+			target.Address = r.Overridden[c.Self]
+		} else if len(own.Connected) == 0 && r.Reaches(c.Self) {
+			// It is connected to the original, or has not noticed that the last process has ended.
+			target.Address = r.Addresses[c.Self]
+		}
+		known := slices.ContainsFunc(targets, func(t Target) bool { return t.Address == target.Address })
+		if target.Address != "" && !known {
+			targets = append(targets, target)
+		}
 	}
-	return c.DirectoryIDAt(ctx, r.Overridden[c.Self])
+	if len(targets) == 0 {
+		return nil
+	}
+	// Without a directory ID, the survey looks no further.
+	found := c.Survey(ctx, &Description{}, targets, true).Responses
+	return slices.DeleteFunc(found, func(r Response) bool { return r.Node != c.Self })
+}
+
+// Sought returns the targets for a table of addresses, in order.
+func Sought(addresses map[machine.NodeID]string) (targets []Target) {
+	for _, id := range nodeset.Sorted(addresses) {
+		if addresses[id] != "" {
+			targets = append(targets, Target{ID: id, Address: addresses[id], Sought: true})
+		}
+	}
+	return targets
 }

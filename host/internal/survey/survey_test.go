@@ -43,21 +43,21 @@ func clientOf(nodes map[string]*Description) Client {
 func TestHowLongASurveyWaitsForASilentPeer(t *testing.T) {
 	client := clientOf(map[string]*Description{"two": {Node: 2, DirectoryIDs: table{1: "a"}}})
 	for name, c := range map[string]struct {
-		request Request
-		want    time.Duration
+		directory string
+		awaitAll  bool
+		want      time.Duration
 	}{
-		"recognized":     {Request{DirectoryID: "a"}, grace},
-		"not recognized": {Request{DirectoryID: "b"}, Timeout},
-		"empty":          {Request{}, Timeout},
-		"suspicious":     {Request{DirectoryID: "a", AwaitAll: true}, Timeout},
+		"recognized":     {"a", false, grace},
+		"not recognized": {"b", false, Timeout},
+		"empty":          {"", false, Timeout},
+		"suspicious":     {"a", true, Timeout},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			c.request.Peers = table{1: "one", 2: "two", 3: "three"}
+			own := &Description{Node: 1, DirectoryIDs: table{1: c.directory}}
 			begun := time.Now()
-			result := client.Survey(t.Context(), c.request)
+			result := client.Survey(t.Context(), own, Sought(table{2: "two", 3: "three"}), c.awaitAll)
 			require.Equal(t, c.want, time.Since(begun), name)
-			require.Equal(t, []machine.NodeID{2, 3}, result.Targets)
-			require.Contains(t, result.Responses, machine.NodeID(2))
+			require.Len(t, result.Responses, 1)
 			require.Error(t, result.Errors[3])
 		})
 	}
@@ -65,9 +65,9 @@ func TestHowLongASurveyWaitsForASilentPeer(t *testing.T) {
 
 func TestAnotherNodeAtAPeersAddressCountsOnlyForAnEmptyNode(t *testing.T) {
 	client := clientOf(map[string]*Description{"two": {Node: 9}})
-	peers := table{2: "two"}
-	require.Empty(t, client.Survey(t.Context(), Request{DirectoryID: "a", Peers: peers}).Responses)
-	require.Len(t, client.Survey(t.Context(), Request{Peers: peers}).Responses, 1)
+	targets := Sought(table{2: "two"})
+	require.Empty(t, client.Survey(t.Context(), &Description{Node: 1, DirectoryIDs: table{1: "a"}}, targets, false).Responses)
+	require.Len(t, client.Survey(t.Context(), &Description{Node: 1}, targets, false).Responses, 1)
 }
 
 func TestNeverJoined(t *testing.T) {

@@ -75,7 +75,7 @@ func wallTimes(t *tree) []violation {
 // replicas compute.
 func mustBePure(dir string) bool {
 	_, core := protocolOf(dir)
-	return core || underAny(dir, "rsm", "twopc/coordinator/internal/decision") || underAny(dir, foundations...) || underAny(dir, coreParts...)
+	return core || underAny(dir, "rsm", "twopc/coordinator/internal/decision", "internal/clusterid") || underAny(dir, foundations...) || underAny(dir, coreParts...)
 }
 
 func impurities(t *tree, f *file) []violation {
