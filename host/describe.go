@@ -34,8 +34,10 @@ func (h *Host) describe() *survey.Description {
 	voters, quorum := h.quorum(d)
 	d.Voters = voters
 	d.Withdrawn = h.admission.Withdrawn()
-	// A host that has stopped responds until it is closed.
-	d.Quorum = new(quorum && !d.Withdrawn && h.Err() == nil)
+	// No node must give way to one that may stop at once, or has stopped: a host responds
+	// until it is closed.
+	standing := !d.Withdrawn && !h.admission.Founding() && h.Err() == nil
+	d.Quorum = new(quorum && standing)
 	return d
 }
 

@@ -112,8 +112,10 @@ func (v view) precedes(r Report) bool {
 	if !v.established() {
 		// Most clusters use the same node IDs, so a caller does not stand for a member.
 		takesPart := r.Expects && !slices.Contains(v.Members, r.ID)
-		seeded := v.Named && r.Listed && r.SharesSeed(v.Self)
-		concerned := v.Empty || v.isMember(r) || takesPart || seeded
+		seeded := v.Named && r.Listed && r.sharesSeed(v.Self)
+		// A lone founder stays stopped only for as long as the other node looks for it.
+		remembered := !v.Founding && reports(v.YieldedTo).any(func(y Report) bool { return y.Address == r.Address })
+		concerned := v.Empty || v.isMember(r) || takesPart || seeded || remembered
 		return concerned && (knewThisNode || r.Cluster.Established())
 	}
 	if v.Created.IsZero() {

@@ -51,7 +51,7 @@ func (v view) defects() bool {
 			// An operator has chosen its data, so only an equal replaces it.
 			return r.Quorum && r.Cluster.Twin(v.Self.Cluster)
 		}
-		return r.Quorum && r.Listed && r.SharesSeed(v.Self)
+		return r.Quorum && r.Listed && r.sharesSeed(v.Self)
 	})
 }
 
@@ -88,6 +88,11 @@ func (v view) enroll() Decision {
 		return v.found()
 	}
 	cluster := members[0].Cluster
+	seeded := members.where(func(r Report) bool { return r.Listed })
+	if !members.any(v.Self.IsRelated) && 2*len(seeded) < v.Seeds {
+		return decide(Wait, "the node %q at %s has data, but has other seeds, and most seeds do not lead to its cluster: "+
+			"to join it, give this node one of its seeds %q", members[0].Name, members[0].Address, members[0].Seeds)
+	}
 	d := Decision{Action: Join, Peers: members}
 	if slices.Contains(cluster.Nodes, v.Self.ID) {
 		d.Action = Found // another founder was the first to see that all agree
@@ -108,7 +113,7 @@ func (v view) enroll() Decision {
 // and strangers count only if there is nothing better.
 func (v view) candidates() reports {
 	members := v.reports.where(func(r Report) bool { return r.Cluster.Exists() })
-	members = members.prefer(func(r Report) bool { return members.of(r.Cluster).any(v.Self.SharesSeed) })
+	members = members.prefer(func(r Report) bool { return members.of(r.Cluster).any(v.Self.sharesSeed) })
 	return members.prefer(func(r Report) bool { return members.of(r.Cluster).any(hasQuorum) })
 }
 

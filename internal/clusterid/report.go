@@ -128,8 +128,13 @@ type Membership struct {
 	Voters []machine.NodeID `json:"voters"`
 }
 
-// SharesSeed reports whether two named nodes may have been configured for one cluster.
-func (r Report) SharesSeed(other Report) bool {
+// IsRelated reports whether a named node may be meant to join the cluster of another.
+func (r Report) IsRelated(member Report) bool {
+	return r.sharesSeed(member) || slices.Contains(member.Seeds, r.Address)
+}
+
+// sharesSeed reports whether two named nodes may have been configured for one cluster.
+func (r Report) sharesSeed(other Report) bool {
 	if len(r.Seeds) == 0 || len(other.Seeds) == 0 {
 		return true // an older release
 	}

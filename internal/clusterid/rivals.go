@@ -72,7 +72,7 @@ func (v view) leadsTo(rival reports) bool {
 }
 
 func (v view) mostSeedsLeadTo(rival reports) bool {
-	seeded := len(rival.where(v.Self.SharesSeed))
+	seeded := len(rival.where(v.Self.sharesSeed))
 	return v.Named && seeded > 1 && 2*seeded > v.Seeds
 }
 

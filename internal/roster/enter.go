@@ -108,6 +108,7 @@ func (r *Roster) decide(s survey, patient bool) (clusterid.Decision, error) {
 		Self:     self.Report,
 		Named:    true,
 		JoinOnly: r.config.JoinOnly,
+		Seeds:    s.seeds,
 		Blind:    s.blind,
 		Mute:     s.mute,
 		Patient:  patient,

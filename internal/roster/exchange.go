@@ -186,8 +186,7 @@ func (r *Roster) answer(conn net.Conn) {
 	r.mu.Lock()
 	// A stranger calls the former address of one of its members. An empty node that
 	// has got that address must not follow it.
-	related := theirs.SharesSeed(self.Report) || slices.Contains(theirs.Seeds, self.Address)
-	stranger := theirs.Cluster.Exists() && !self.Cluster.Exists() && !related
+	stranger := theirs.Cluster.Exists() && !self.Cluster.Exists() && !self.IsRelated(theirs.Report)
 	if !stranger {
 		r.follow(theirs)
 	}

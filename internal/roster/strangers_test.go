@@ -181,3 +181,18 @@ func TestAReplacementJoinsBesideALeftover(t *testing.T) {
 		})
 	}
 }
+
+func TestAnEmptyNodeWithOtherSeedsJoinsOnlyIfHalfOfThemLeadThere(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.start("abc")
+		f.settle()
+		other := f.neighbor()
+		defer other.stopAll()
+		other.listHosts("silent1", "silent2", f.hosts['a'])
+		require.ErrorContains(t, other.try('d', other.config('d')), `give this node one of its seeds ["all:1"]`)
+
+		other.listHosts("silent1", f.hosts['a'])
+		other.start("d")
+		other.supervise("d")
+	})
+}

@@ -145,6 +145,9 @@ func (m *Monitor) called(id machine.NodeID, address string, left *survey.Descrip
 // Withdrawn reports whether the node is about to give way to another cluster.
 func (m *Monitor) Withdrawn() bool { return m.withdrawn.Load() }
 
+// Founding reports whether the node is a lone founder that may still give way at once.
+func (m *Monitor) Founding() bool { return m.founding.Load() }
+
 // CompareClusters implements hostapi.Host.
 func (m *Monitor) CompareClusters(seeds hostapi.Seeds) error {
 	m.seeds.Store(&seeds)
