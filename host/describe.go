@@ -10,8 +10,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// serveDescription responds to a node that joins or surveys. One that is not recognized
-// here sends its own description in return.
+// serveDescription responds to a node that joins or surveys. One of another cluster may
+// send its own description in return.
 func (h *Host) serveDescription(conn net.Conn) {
 	defer conn.Close()
 	h.describe().Send(h.rt, conn)

@@ -41,7 +41,7 @@ func (v view) admit() Decision {
 	// problem. Named nodes report each other by name.
 	reported := foreign.where(func(r Report) bool { return r.Name == "" && (v.isMember(r) || r.Expects) })
 	if d.Action != Stop && len(reported) > 0 {
-		d.Peers = reported
+		d.Notify = reported.where(func(r Report) bool { return r.Listed && !v.losesTo(r, reports{r}) })
 		d.Reason = fmt.Errorf("nodes %v belong to another cluster with this name: %s. See %s",
 			reported.ids(), v.difference(reported[0]), seeTwoClusters)
 	}
@@ -125,10 +125,11 @@ func (v view) precedes(r Report) bool {
 	if tookOver(v.Self, r) && !r.Founded.After(v.Created) {
 		// Groups that need no majority have no votes. One leftover must not stop them.
 		hasVotes := !v.MembersChange || !v.reports.any(v.IsAlly)
-		return prevails || hasVotes && v.isMember(r) && (r.Expects || v.Named)
+		return prevails || hasVotes && v.isMember(r) && r.Expects
 	}
-	// A contest would decide this too, but it needs a response with an age.
-	uncontested := r.Stale || r.Founded.IsZero()
+	// A contest would decide this too, but it needs a response with an age. A sole voter
+	// leaves its report only if its cluster will not give way to this one.
+	uncontested := r.Stale && len(r.Voters) == 1 || r.Founded.IsZero()
 	return uncontested && prevails && extends(v.Self, r) && !r.Founded.After(v.Self.Founded)
 }
 

@@ -118,9 +118,11 @@ type Decision struct {
 	Action Action
 	// Reason says why, and what an operator can do. For Serve, it is a warning or nil.
 	Reason error
-	// Peers are the nodes with which to found or join a cluster, or those that a warning
-	// is about.
+	// Peers are the nodes with which to found or join a cluster.
 	Peers []Report
+	// Notify are nodes of other clusters with which the node leaves its report, since it
+	// may be gone before they can ask for it.
+	Notify []Report
 
 	// The node stores each of the following that is not zero, before it acts. They
 	// become the facts of the same names.

@@ -93,10 +93,13 @@ func (v view) enroll() Decision {
 		return decide(Wait, "the node %q at %s has data, but has other seeds, and most seeds do not lead to its cluster: "+
 			"to join it, give this node one of its seeds %q", members[0].Name, members[0].Address, members[0].Seeds)
 	}
-	d := Decision{Action: Join, Peers: members}
-	if slices.Contains(cluster.Nodes, v.Self.ID) {
-		d.Action = Found // another founder was the first to see that all agree
+	founded := func(r Report) bool { return slices.Contains(r.Cluster.Nodes, v.Self.ID) }
+	if founded(members[0]) && v.Self.Met.Rivals(cluster) && !members.any(hasQuorum) {
+		return decide(Wait, "this node has met the data of another cluster while it was founding one: "+
+			"start a member, or empty its data directory to found a new cluster")
 	}
+
+	d := Decision{Action: Join, Peers: members}
 	others := members.where(func(r Report) bool { return r.Cluster.Rivals(cluster) })
 	namesakes := v.reports.where(func(r Report) bool { return r.Name == v.Self.Name && !r.Cluster.Rivals(cluster) })
 	switch {
@@ -104,8 +107,11 @@ func (v view) enroll() Decision {
 		d = Decision{Action: Wait, Reason: SameName(v.Self, namesakes[0])}
 	case len(others) > 0:
 		d = Decision{Action: Wait, Reason: DifferentClusters(members[0], others[0])}
+	case founded(members[0]):
+		d.Action = Found // another founder was the first to see that all agree
 	}
-	d.Met = cluster
+	// The node would resume a founding of its own, so any other cluster matters more.
+	d.Met = members.prefer(func(r Report) bool { return !founded(r) })[0].Cluster
 	return d
 }
 

@@ -226,6 +226,7 @@ func (m *Monitor) survey() survey.Result {
 		i := slices.IndexFunc(result.Responses, func(r survey.Response) bool { return sameTarget(r.Target, caller.Target) })
 		switch {
 		case i >= 0 && !facts.IsAlly(result.Responses[i].Report()):
+			caller.Description = nil // it is outdated
 			m.callers.add(caller)
 		case i < 0 && caller.Description != nil:
 			caller.Target = targets[indexOf(targets, caller.Target)]
@@ -265,8 +266,8 @@ func (m *Monitor) decide(stage clusterid.Stage, result survey.Result, yieldedTo 
 	}
 	c.Fitness.SetIsolation(isolation(facts, own, result))
 	m.warn(d.Reason)
-	if stage == clusterid.Opening && len(d.Peers) > 0 {
-		c.Client.Survey(c.Life.Context(), own, d.Peers, true) // which leaves own with them
+	if d.Action == clusterid.Serve && len(d.Notify) > 0 {
+		c.Client.Notify(c.Life.Context(), c.Describe(), d.Notify)
 	}
 	// The survey is repeated for as long as it finds something wrong.
 	if d.Action == clusterid.Withdraw || d.Reason != nil || c.Fitness.Isolated() {

@@ -67,10 +67,7 @@ func (r Response) Report() clusterid.Report {
 	return report
 }
 
-// fetch returns the response of a target. If the configuration has led this node to
-// another cluster, it leaves its own description there, since it may be gone before
-// that node can ask for it. It does so only once it claims a quorum or denies one: a
-// node that opens may still give way.
+// fetch returns the response of a target, and then sends it own, unless that is nil.
 func (c Client) fetch(ctx context.Context, target Target, own *Description) (Response, error) {
 	rt := c.Scheduler
 	r := Response{Target: target, Requested: rt.Now()}
@@ -91,10 +88,22 @@ func (c Client) fetch(ctx context.Context, target Target, own *Description) (Res
 	if r.Node == 0 {
 		r.Node = target.ID // releases up to d16ed477 do not name themselves
 	}
-	if target.Listed && r.Node == target.ID && own.Quorum != nil && !r.recognizes(own) {
+	if own != nil && r.Node == target.ID {
 		own.Send(rt, conn)
 	}
 	return r, nil
+}
+
+// Notify leaves this node's description with the targets. It takes at most Timeout.
+func (c Client) Notify(ctx context.Context, own *Description, targets []Target) {
+	ctx, cancel := c.Scheduler.WithTimeout(ctx, Timeout)
+	defer cancel()
+	var requests sched.WaitGroup
+	for _, target := range targets {
+		// A target that fails is notified after the next survey.
+		requests.Go(c.Scheduler, func() { _, _ = c.fetch(ctx, target, own) })
+	}
+	requests.Wait(c.Scheduler)
 }
 
 // FetchEach returns the responses of the targets that respond, in order, and the errors
@@ -104,7 +113,7 @@ func (c Client) FetchEach(ctx context.Context, targets []Target) ([]Response, er
 	failures := make([]error, len(targets))
 	var requests sched.WaitGroup
 	for i, target := range targets {
-		requests.Go(c.Scheduler, func() { responses[i], failures[i] = c.fetch(ctx, target, &Description{}) })
+		requests.Go(c.Scheduler, func() { responses[i], failures[i] = c.fetch(ctx, target, nil) })
 	}
 	requests.Wait(c.Scheduler)
 	responses = slices.DeleteFunc(responses, func(r Response) bool { return r.Description == nil })

@@ -50,7 +50,7 @@ func (c Client) Survey(parent context.Context, own *Description, targets []Targe
 	var requests sched.WaitGroup
 	for _, target := range targets {
 		requests.Go(rt, func() {
-			r, err := c.fetch(ctx, target, own)
+			r, err := c.fetch(ctx, target, nil)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
