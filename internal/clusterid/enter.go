@@ -88,12 +88,12 @@ func (v view) enroll() Decision {
 		return v.found()
 	}
 	cluster := members[0].Cluster
+	founded := func(r Report) bool { return slices.Contains(r.Cluster.Nodes, v.Self.ID) }
 	seeded := members.where(func(r Report) bool { return r.Listed })
 	if !members.any(v.Self.IsRelated) && 2*len(seeded) < v.Seeds {
 		return decide(Wait, "the node %q at %s has data, but has other seeds, and most seeds do not lead to its cluster: "+
 			"to join it, give this node one of its seeds %q", members[0].Name, members[0].Address, members[0].Seeds)
 	}
-	founded := func(r Report) bool { return slices.Contains(r.Cluster.Nodes, v.Self.ID) }
 	if founded(members[0]) && v.Self.Met.Rivals(cluster) && !members.any(hasQuorum) {
 		return decide(Wait, "this node has met the data of another cluster while it was founding one: "+
 			"start a member, or empty its data directory to found a new cluster")
