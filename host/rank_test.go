@@ -207,3 +207,15 @@ func TestANodeJoinsBesideALeftover(t *testing.T) {
 		s.meet(4, 1)
 	})
 }
+
+func TestRefusedNodesStartOnceTheOnlyNodeWithDataIsEmptied(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.listThree()
+		s.restart(1)
+		require.ErrorIs(s, s.open(s.empty(2, 3)), host.ErrTwoClusters)
+		s.stop(1)
+		s.found(3, 1)
+		s.restart(2)
+		require.True(s, s.hosts[2].Peers()[1].Connected)
+	})
+}

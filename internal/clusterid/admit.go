@@ -114,7 +114,7 @@ func (v view) precedes(r Report) bool {
 		takesPart := r.Expects && !slices.Contains(v.Members, r.ID)
 		seeded := v.Named && r.Listed && r.sharesSeed(v.Self)
 		// A lone founder stays stopped only for as long as the other node looks for it.
-		remembered := !v.Founding && reports(v.YieldedTo).any(func(y Report) bool { return y.Address == r.Address })
+		remembered := !v.Founding && v.remembers(r)
 		concerned := v.Empty || v.isMember(r) || takesPart || seeded || remembered
 		return concerned && (knewThisNode || r.Cluster.Established())
 	}
@@ -195,27 +195,32 @@ func (v view) rejection(foreign reports) (_ Decision, ok bool) {
 	return d, true
 }
 
-// stillYields returns an error if the nodes to which this one has given way before are
-// all silent or empty. Neither shows that their cluster is gone.
+// remembers reports whether this node has given way to the node at a report's address.
+func (v view) remembers(r Report) bool {
+	return reports(v.YieldedTo).any(func(earlier Report) bool { return earlier.Address == r.Address })
+}
+
+// stillYields returns an error if the data to which this node has given way before may
+// still exist, and no node shows it now. Silence does not show that it is gone.
 func (v view) stillYields() error {
-	if len(v.YieldedTo) == 0 {
-		return nil
-	}
-	responds := func(earlier Report) bool {
-		return v.reports.any(func(r Report) bool { return r.Address == earlier.Address && r.Cluster.Established() })
-	}
+	responding := v.reports.where(v.remembers)
+	silent := reports(v.YieldedTo).where(func(earlier Report) bool {
+		return !responding.any(func(r Report) bool { return r.Address == earlier.Address })
+	})
+	// The other rules judge a node that still has that data.
+	judged := responding.any(func(r Report) bool { return !v.IsAlly(r) && r.Cluster.Established() })
 	// If its cluster runs without it, this node would not start a second one.
 	ownClusterRuns := func(r Report) bool { return v.IsAlly(r) && (r.Quorum || v.Empty && r.Cluster.Established()) }
-	if reports(v.YieldedTo).any(responds) || v.reports.any(ownClusterRuns) {
+	if len(silent) == 0 || judged || v.reports.any(ownClusterRuns) {
 		return nil
 	}
 	cause := ErrTwoClusters
 	if v.Empty { // it may have been either
 		cause = fmt.Errorf("%w, or node %d is %w", ErrTwoClusters, v.Self.ID, ErrRejected)
 	}
-	return fmt.Errorf("%w: nodes %v have stopped this node before, and do not respond now, or have no data. %s. "+
+	return fmt.Errorf("%w: this node was stopped for the cluster of nodes %v before, and they do not respond now. %s. "+
 		"If their cluster is gone for good, delete %s in the data directory",
-		cause, reports(v.YieldedTo).ids(), v.remedy(v.YieldedTo[0]), datadir.RivalsFolder)
+		cause, silent.ids(), v.remedy(silent[0]), datadir.RivalsFolder)
 }
 
 // giveWay stops the node for the nodes of another cluster.
@@ -234,6 +239,12 @@ func (v view) giveWay(to reports) Decision {
 			v.Self.ID, ErrRejected, knewID.ids(), ErrUsedID, seeLostDisk)
 	}
 	d.YieldedTo = to
+	// After the loss of a disk, any other member may have the data too.
+	for _, id := range v.Members {
+		if !v.Named && tookOver(v.Self, r) && id != v.Self.ID && !to.has(id) {
+			d.YieldedTo = append(d.YieldedTo, Report{ID: id})
+		}
+	}
 	return d
 }
 

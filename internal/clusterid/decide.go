@@ -125,7 +125,8 @@ type Decision struct {
 	Notify []Report
 
 	// The node stores each of the following that is not zero, before it acts. They
-	// become the facts of the same names.
+	// become the facts of the same names. A report without an address stands for the
+	// node at the configured one.
 	Met                   Cluster
 	Proposal              []machine.NodeID
 	Outdated              bool

@@ -46,10 +46,10 @@ func indexOf(targets []survey.Target, t survey.Target) int {
 
 func sameTarget(a, b survey.Target) bool { return a.ID == b.ID && a.Address == b.Address }
 
-func addresses(reports []clusterid.Report) map[machine.NodeID]string {
+func (l Local) addresses(reports []clusterid.Report) map[machine.NodeID]string {
 	table := map[machine.NodeID]string{}
 	for _, r := range reports {
-		table[r.ID] = r.Address
+		table[r.ID] = cmp.Or(r.Address, l.Node.Peers[r.ID])
 	}
 	return table
 }

@@ -102,7 +102,7 @@ func (l Local) execute(d clusterid.Decision) error {
 		l.History.MarkClone(d.CopyOf)
 	}
 	if len(d.RejectedBy) > 0 {
-		l.History.Exclude(addresses(d.RejectedBy))
+		l.History.Exclude(l.addresses(d.RejectedBy))
 	}
 	l.History.Flush() // the process may exit without Close
 	if len(d.YieldedTo) == 0 {
@@ -112,7 +112,7 @@ func (l Local) execute(d clusterid.Decision) error {
 	// those nodes happen to be down.
 	sub, err := l.Dir.Sub(datadir.RivalsFolder)
 	if err == nil {
-		err = metafile.WriteJSON(sub, datadir.RivalsFile, addresses(d.YieldedTo))
+		err = metafile.WriteJSON(sub, datadir.RivalsFile, l.addresses(d.YieldedTo))
 	}
 	if err != nil {
 		return errors.Join(stop, fmt.Errorf("host: store the nodes of the other cluster: %w", err))
