@@ -6,10 +6,12 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/internal/founding"
 	"github.com/tenet-go/tenet/host/internal/history"
 	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/internal/repair"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -94,6 +96,27 @@ func Adopt(c Config) error {
 	err = founding.MoveToNewCluster(h.rt, h.dir, c.node(), h.identity)
 	h.beginHistory()
 	return errors.Join(err, h.Close())
+}
+
+// Detach is for Tenet's own services. It makes a copy of a data directory of the
+// cluster copyOf the only node of the cluster c.Cluster, with a new directory ID.
+// rewrite must remove the old members from the groups, and from other files in dir.
+//
+// If Detach is interrupted, the node cannot start until Detach is called again. Once
+// it has finished, a further call does nothing.
+func Detach(_ private.Key, c Config, copyOf string, rewrite func(h *Host, dir disk.Folder) error) error {
+	c.Offline = true
+	begin := func(h *Host) (identity.Identity, error) {
+		return founding.BeginDetach(h.rt, h.dir, copyOf, c.Cluster)
+	}
+	err := build(c, begin, func(h *Host) error {
+		h.beginHistory()
+		return rewrite(h, h.dir)
+	})
+	if errors.Is(err, founding.ErrDetached) {
+		return nil
+	}
+	return err
 }
 
 // Repair gives a stopped node a new log, and keeps its identity. Each group

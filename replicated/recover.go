@@ -117,6 +117,33 @@ func Recover(c Config, others ...Config) error {
 	return nil
 }
 
+// Detach turns a copy of a data directory, such as a disk snapshot, into the only
+// node of an independent cluster. Set c.Dir or c.Folder, c.Cluster to the new name,
+// and c.Log if the log is neither Raft nor MultiPaxos. copyOf is the name of the
+// original cluster, which must differ.
+//
+// The node keeps its node ID and its data, as after [Recover], but forgets all peers
+// and addresses. Start it with the new cluster name and only itself in Peers, or with
+// a name and the new cluster's seeds. Then add new nodes. An application with a
+// database needs a copy of that too.
+//
+// Detach refuses the directory of a running node, but cannot tell a copy from a
+// stopped original, whose cluster would lose that node. If it is interrupted, the node
+// cannot start until Detach is called again. A call after it has finished does nothing.
+func Detach(c Config, copyOf string) error {
+	if c.Cluster == "" || c.Cluster == copyOf || len(c.Cluster) > maxClusterName {
+		return fmt.Errorf("replicated: detach a copy: Cluster is %q, expected a name of 1 to %d bytes that differs from %q",
+			c.Cluster, maxClusterName, copyOf)
+	}
+	if err := offline.Detach(c.offline(), copyOf, c.Cluster); err != nil {
+		return fmt.Errorf("replicated: detach a copy: %w", err)
+	}
+	return nil
+}
+
+// maxClusterName is the longest cluster name that fits into a handshake, in bytes.
+const maxClusterName = 1024
+
 // offline locates the data directory. Without c.Log, the logs of this module are tried.
 func (c *Config) offline() offline.Config {
 	directory := offline.Config{Dir: c.Dir, Folder: c.Folder, Logger: c.Logger}

@@ -26,7 +26,7 @@ import (
 
 // ErrUnfinished is host.ErrUnfinished.
 var ErrUnfinished = errors.New(
-	"host: the data directory is incomplete, because a restore or repair did not finish: run it again")
+	"host: the data directory is incomplete, because a restore, repair or detach did not finish: run it again")
 
 // Start is one start of a node on a data directory.
 type Start struct {

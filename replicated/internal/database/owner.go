@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -37,6 +38,18 @@ func newOwner(id host.Identity, group uint64, discarded string) owner {
 func (o owner) directory() string {
 	directory, _, _ := strings.Cut(string(o), originLabel)
 	return directory
+}
+
+// detached returns the owner with the directory ID that Detach has given to a copy, if
+// it names the original of that copy. The database was copied along, and so continues
+// as after Recover.
+func (o owner) detached(id host.Identity) owner {
+	original := datadir.DetachedFrom(id.Origin)
+	if original == "" {
+		return o
+	}
+	const label = "data directory "
+	return owner(strings.Replace(string(o), label+original, label+hex.EncodeToString(id.Folder[:]), 1))
 }
 
 // isForeign reports whether the owner may be of another group or cluster. Clusters can

@@ -22,7 +22,7 @@ func (d *Database) Resume(s *Startup) error {
 	}
 	expected := newOwner(s.Identity, c.GroupID, discarded)
 	text, readErr := rsm.Owner(c.App)
-	stored := owner(text)
+	stored := owner(text).detached(s.Identity)
 	foreign := readErr == nil && stored != "" && stored.isForeign(c.GroupID, s.DirectoryIDs())
 	// Another cluster may still need a foreign database, so only a backup overwrites it.
 	if foreign && !s.restoresBackup() {
