@@ -4,6 +4,8 @@ import (
 	"net"
 
 	"github.com/tenet-go/tenet/host/internal/control"
+	"github.com/tenet-go/tenet/internal/pinning"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -83,6 +85,10 @@ func (r receiver) Part(from machine.NodeID, channel uint64, message, body []byte
 // Serve gives a client's connection to the function that serves its kind.
 func (r receiver) Serve(kind string, conn net.Conn) {
 	h := r.host
+	if kind == pinning.Kind {
+		h.ReportForClients(private.Key{}).Send(h.rt, conn)
+		return
+	}
 	h.mu.RLock()
 	serve := h.handlers[kind]
 	h.mu.RUnlock()

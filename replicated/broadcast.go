@@ -40,7 +40,8 @@ func (n *Node) broadcast(ctx context.Context, question string, accept func(strin
 			addresses = append(addresses, n.host.AddressOf(m.ID))
 		}
 	}
-	c := newClient(n.config.Client(n.number), finder.Config{
+	config := n.config.Client(n.number)
+	c := newGuardedClient(config.Guard(private.Key{}, nil, n.host), config, finder.Config{
 		Addresses: addresses,
 		Lazy:      true,
 		Origin:    new(n.host.Identity().Origin),

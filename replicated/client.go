@@ -5,8 +5,10 @@ import (
 	"errors"
 	"net"
 
+	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/deadline"
+	"github.com/tenet-go/tenet/internal/pinning"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated/internal/finder"
@@ -42,10 +44,23 @@ func (c *ClientConfig) dial(ctx context.Context, address string, kind func(uint6
 	return transport.Dial(ctx, c.Network, address, c.Cluster, kind(c.Group), c.TLS)
 }
 
+// Guard is for Tenet's own services. It returns what keeps a client with the cluster
+// at these addresses or, if home is not nil, with the cluster of that host.
+func (c ClientConfig) Guard(key private.Key, addresses []string, home *host.Host) *pinning.Guard {
+	config := pinning.Config{Cluster: clusterName(c.Cluster), TLS: c.TLS, Network: c.Network, Addresses: addresses}
+	if home != nil {
+		config.Home = func() pinning.Report { return home.ReportForClients(key) }
+	}
+	return pinning.New(config)
+}
+
 // Client is a remote client of a cluster. It finds the leader and retries after
 // a node or connection fails, without applying a command twice. It tracks
 // membership changes, so it keeps working after the nodes passed to Dial are
-// replaced. It is safe for concurrent use.
+// replaced. It [stays with its cluster] if another one gets some of its addresses.
+// It is safe for concurrent use.
+//
+// [stays with its cluster]: https://github.com/tenet-go/tenet/blob/main/docs/build/replicated.md#a-client-stays-with-its-cluster
 type Client struct {
 	rt     *sched.Scheduler
 	config ClientConfig
@@ -55,7 +70,8 @@ type Client struct {
 
 // Dial connects to a cluster, given the addresses of some of its nodes. It
 // returns when one node accepts the connection, when ctx ends, or when all
-// nodes reject the client with an error such as [transport.OtherCluster].
+// nodes reject the client with an error such as [transport.OtherCluster]. It waits
+// up to 500 ms more until most of the addresses agree on the cluster.
 func Dial(ctx context.Context, addresses []string, c ClientConfig) (*Client, error) {
 	client := newClient(c, finder.Config{Addresses: addresses})
 	if _, err := client.remote.Finder.Connected(ctx); err != nil {
@@ -72,12 +88,26 @@ func NewClient(addresses []string, c ClientConfig) *Client {
 	return newClient(c, finder.Config{Addresses: addresses, Lazy: true})
 }
 
-// newClient completes connections with the fields that depend on config.
+// NewGuardedClient is for Tenet's own services, whose clients of several groups must all
+// stay with one cluster. It is NewClient with the guard that they share.
+func NewGuardedClient(_ private.Key, guard *pinning.Guard, addresses []string, c ClientConfig) *Client {
+	return newGuardedClient(guard, c, finder.Config{Addresses: addresses, Lazy: true})
+}
+
+// newClient returns a client that has a guard of its own.
 func newClient(config ClientConfig, connections finder.Config) *Client {
+	guard := config.Guard(private.Key{}, connections.Addresses, nil)
+	connections.Members = guard.SetMembers
+	return newGuardedClient(guard, config, connections)
+}
+
+// newGuardedClient completes connections with the fields that depend on guard and config.
+func newGuardedClient(guard *pinning.Guard, config ClientConfig, connections finder.Config) *Client {
 	config.complete()
 	connections.Group = config.Group
+	connections.Moves = guard.Moves
 	connections.Dial = func(ctx context.Context, address string) (net.Conn, error) {
-		return config.dial(ctx, address, clientKind)
+		return guard.Dial(ctx, address, clientKind(config.Group))
 	}
 	rt := sched.Of(config.Network)
 	c := &Client{
@@ -122,9 +152,9 @@ func (c *Client) Query(ctx context.Context, question string) (string, error) {
 // it is from [NewClient].
 //
 // After a restore or a recovery, calls fail with ErrReplaced. A cluster that was
-// founded again on empty disks serves the client, and the next call of
-// SameCluster returns a context for that cluster. Nodes of release 81f45b62 and
-// earlier do not report such a founding.
+// founded again on empty disks, at most of the client's addresses, serves the client.
+// The next call of SameCluster then returns a context for that cluster. Nodes of
+// release 81f45b62 and earlier do not report such a founding.
 func (c *Client) SameCluster() context.Context { return c.remote.Finder.SameCluster() }
 
 // SetAddresses is for Tenet's own services, which may know where the nodes have

@@ -2,10 +2,10 @@ package finder
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/pinning"
 	"github.com/tenet-go/tenet/replicated/internal/lifecycle"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 )
@@ -13,7 +13,8 @@ import (
 // This file has the rules by which a client notices that another cluster has
 // taken the place of its own. A restored cluster has another origin, which is
 // in every hello. A cluster that was founded again on empty disks has the same
-// origin, but other data directories.
+// origin, but other data directories. Package pinning decides whether the client
+// follows that one.
 
 // restoredTimeout is how long a client that has met a restored cluster keeps
 // looking for its own.
@@ -43,7 +44,7 @@ func (maybeReplacedError) Is(target error) bool { return target == ErrReplaced }
 
 // errOtherOrigin is the rejection by one node. It is not ErrReplaced, because
 // the client's cluster may still run at other addresses.
-var errOtherOrigin = errors.New("the node belongs to a restored or recovered cluster")
+var errOtherOrigin = pinning.ErrOtherOrigin
 
 // knownCluster is what a client knows about the cluster that it calls.
 type knownCluster struct {
@@ -71,7 +72,23 @@ func (f *Finder) forgetCluster() {
 	f.cluster = newKnownCluster(f.ctx)
 }
 
-// learnFounders compares the founders that a node reports with the known ones.
+// noticeMove forgets the cluster if a dial has followed another one.
+func (f *Finder) noticeMove() {
+	if f.config.Moves == nil {
+		return
+	}
+	moves := f.config.Moves()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if moves > f.moves {
+		f.moves = moves
+		f.book.version = 0 // the new cluster counts its memberships from the start
+		f.forgetCluster()
+	}
+}
+
+// learnFounders compares the founders that a node reports with the known ones. Only
+// they show that nodes of release 234cdcbd have founded a cluster again.
 func (f *Finder) learnFounders(reported message.Founders) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/pinning"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated/internal/lifecycle"
 	"github.com/tenet-go/tenet/replicated/internal/link"
@@ -25,6 +27,8 @@ type search struct {
 	dials int
 	// refusals counts the permanent rejections in a row.
 	refusals int
+	// stranger is the last refusal of another cluster's node, or nil.
+	stranger error
 }
 
 // candidate is the next step of a search.
@@ -66,6 +70,9 @@ func (f *Finder) Connected(ctx context.Context) (*link.Link, error) {
 		} else {
 			s.refusals = 0
 		}
+		if errors.Is(dialErr, pinning.ErrStranger) || errors.Is(dialErr, pinning.ErrAmbiguous) {
+			s.stranger = fmt.Errorf("replicated: connect to %s: %w", c.address, dialErr)
+		}
 		if err := f.reasonToStop(dialErr, s.refusals >= c.known); err != nil {
 			return nil, fmt.Errorf("replicated: connect to %s: %w", c.address, err)
 		}
@@ -73,6 +80,9 @@ func (f *Finder) Connected(ctx context.Context) (*link.Link, error) {
 		case <-sched.Case(f.rt, f.rt.After(pause)):
 		case <-sched.Case(f.rt, f.ctx.Done()): // nextCandidate reports it
 		case <-sched.Wait(f.rt, ctx.Done()):
+			if s.stranger != nil { // it tells more than an address that is down
+				return nil, fmt.Errorf("%w: %w", s.stranger, ctx.Err())
+			}
 			return nil, fmt.Errorf("replicated: connect to %s: %w: %w", c.address, dialErr, ctx.Err())
 		}
 	}
@@ -163,6 +173,7 @@ func (f *Finder) Connect(ctx context.Context, address string) (*link.Link, error
 	if err != nil {
 		return nil, err
 	}
+	f.noticeMove()
 	l := link.New(f.rt, conn, link.Config{Address: address, NextID: f.nextID, Resumed: f.raiseDoubt})
 
 	deadline := f.rt.Now().Add(message.MaxSilence)
@@ -219,6 +230,9 @@ func (f *Finder) learnMembers(h message.Hello) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.book.learn(h.Version, h.Members)
+	if f.config.Members != nil {
+		f.config.Members(slices.Clone(f.book.members))
+	}
 }
 
 // receive handles a node's messages until the connection ends or times out.

@@ -24,6 +24,10 @@ type Config struct {
 	// Dial opens a client's connection to the group at an address.
 	Dial  func(ctx context.Context, address string) (net.Conn, error)
 	Group uint64 // for error messages
+	// Moves is pinning.Guard.Moves, and Members is pinning.Guard.SetMembers. Both may
+	// be nil.
+	Moves   func() int
+	Members func(addresses []string)
 	// Lazy means that an idle client pauses the heartbeats, and does not redial.
 	Lazy bool
 	// Origin, unless it is nil, is that of the client's cluster. Otherwise the first
@@ -57,6 +61,7 @@ type Finder struct {
 	closed  bool
 	origin  *string
 	cluster knownCluster
+	moves   int // the last result of config.Moves
 	// restoredAt is when a search for a node first met a restored cluster. It is
 	// zero again once a node of the client's cluster responds.
 	restoredAt time.Time

@@ -1,0 +1,302 @@
+package pinning
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/jsonread"
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// The reasons for which Dial refuses a node.
+var (
+	// ErrStranger means that the node belongs to another cluster of the same origin.
+	ErrStranger = errors.New("the node belongs to another cluster with the same name: " +
+		"start this client's cluster or, if it is gone for good, call Dial again or restart the client")
+	// ErrOtherOrigin is ErrStranger for a node of another origin.
+	ErrOtherOrigin = errors.New("the node belongs to another cluster, and one of the two was restored or recovered: " +
+		"if it has replaced this client's cluster, call Dial again")
+	// ErrReplaced is the verdict Replaced. It matches ErrOtherOrigin.
+	ErrReplaced error = replacedError{}
+	// ErrAmbiguous means that a client without a cluster has found several.
+	ErrAmbiguous = errors.New("the addresses lead to different clusters with the same name: " +
+		"correct them, or give each cluster its own name")
+)
+
+type replacedError struct{}
+
+func (replacedError) Error() string {
+	return "the cluster was restored or recovered after this client connected: call Dial again"
+}
+
+func (replacedError) Unwrap() error { return ErrOtherOrigin }
+
+// Config configures a Guard.
+type Config struct {
+	// Cluster is the cluster name, by default "tenet".
+	Cluster string
+	// TLS is nil for plaintext, and Network for TCP.
+	TLS     *transport.TLS
+	Network transport.Network
+	// Addresses are those that the caller has configured.
+	Addresses []string
+	// Home is set for a client inside a node, and returns that node's report. Such a
+	// client never follows another cluster.
+	Home func() Report
+}
+
+// Guard opens the connections of one client. It has no goroutines between calls, and is
+// safe for concurrent use.
+type Guard struct {
+	rt     *sched.Scheduler
+	config Config
+	// deciding has a value while a goroutine polls. It guards poll and polledAt.
+	deciding chan struct{}
+	poll     Poll
+	polledAt time.Time
+
+	mu    sync.Mutex
+	own   *Report // nil before the first connection; the report is immutable
+	moves int
+	// members and wasMember are as in Poll.
+	members   []string
+	wasMember bool
+}
+
+// New returns a Guard.
+func New(c Config) *Guard {
+	c.Cluster = cmp.Or(c.Cluster, "tenet")
+	c.Addresses = slices.Clone(c.Addresses)
+	g := &Guard{rt: sched.Of(c.Network), config: c, deciding: make(chan struct{}, 1)}
+	if c.Home != nil {
+		g.own = new(c.Home())
+	}
+	return g
+}
+
+// SetMembers replaces the members' addresses, for a client that follows the membership.
+// It ignores an empty list.
+func (g *Guard) SetMembers(addresses []string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.setMembers(addresses)
+}
+
+// setMembers is SetMembers. mu is held.
+func (g *Guard) setMembers(addresses []string) {
+	if len(addresses) == 0 {
+		return
+	}
+	g.members = addresses
+	for _, given := range g.config.Addresses {
+		g.wasMember = g.wasMember || slices.Contains(addresses, given)
+	}
+}
+
+// Moves returns how often the client has left its cluster for another one.
+func (g *Guard) Moves() int {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.moves
+}
+
+// Dial is transport.Dial, but only to a node of the client's cluster. A node that it
+// refuses has got no request.
+func (g *Guard) Dial(ctx context.Context, address, kind string) (net.Conn, error) {
+	conn, node, err := g.handshake(ctx, address, kind)
+	if err != nil {
+		return nil, err
+	}
+	// A named node has no data directory while it looks for its cluster. It only
+	// closes the connection.
+	if node.Directories == nil {
+		return conn, nil
+	}
+	if err := g.check(ctx, address, node); err != nil {
+		conn.Close() // nothing was sent on it
+		return nil, err
+	}
+	return conn, nil
+}
+
+// handshake connects, and returns what the node has told about itself.
+func (g *Guard) handshake(ctx context.Context, address, kind string) (net.Conn, Report, error) {
+	c := &g.config
+	conn, responder, err := transport.DialResponder(ctx, private.Key{}, c.Network, address, c.Cluster, kind, c.TLS)
+	if err != nil {
+		return nil, Report{}, err
+	}
+	node := Report{Node: responder.Node, Origin: responder.Origin}
+	if responder.Folder != [16]byte{} {
+		node.Directories = map[machine.NodeID]string{node.Node: hex.EncodeToString(responder.Folder[:])}
+	}
+	return conn, node, nil
+}
+
+// fetch returns the report of the node at an address.
+func (g *Guard) fetch(ctx context.Context, address string) (Report, error) {
+	conn, node, err := g.handshake(ctx, address, Kind)
+	if err != nil {
+		return Report{}, err
+	}
+	defer conn.Close()
+	if node.Directories == nil {
+		return Report{}, errors.New("the node is starting")
+	}
+	// A read does not observe ctx, but ends when the connection is closed.
+	stop := g.rt.OnDone(ctx, func() { conn.Close() })
+	defer stop()
+	_ = conn.SetDeadline(g.rt.Now().Add(reportTimeout))
+
+	var r Report
+	err = jsonread.Value(conn, maxReport, &r)
+	switch {
+	case ctx.Err() != nil:
+		return Report{}, ctx.Err()
+	case errors.Is(err, io.EOF):
+		return node, nil // an old release
+	case err != nil:
+		return Report{}, err
+	case !r.lists(node):
+		return Report{}, errors.New("the report lacks its sender")
+	}
+	return r, nil
+}
+
+// check returns nil if the client may use the node of a handshake.
+func (g *Guard) check(ctx context.Context, address string, node Report) error {
+	if g.knows(node) {
+		return nil
+	}
+	r, err := g.fetch(ctx, address)
+	if err != nil {
+		return fmt.Errorf("identify the cluster of the node at %s: %w", address, err)
+	}
+	switch {
+	case r.lists(node) && r.Origin == node.Origin:
+		// Behind a load balancer, the report may be that of a peer.
+		r.Node = node.Node
+	case r.oldRelease():
+		r = node
+	default:
+		return fmt.Errorf("the address %s leads to nodes that do not know each other", address)
+	}
+	if g.stays(r) {
+		return nil
+	}
+	if g.config.Home != nil {
+		return refusal(g.cluster(), r)
+	}
+	return g.decide(ctx, address, r)
+}
+
+func (g *Guard) cluster() *Report {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.own
+}
+
+// knows reports whether the client needs no report from a node.
+func (g *Guard) knows(node Report) bool {
+	listed := func(r Report) bool { return r.Origin == node.Origin && r.lists(node) }
+	own := g.cluster()
+	if g.config.Home != nil {
+		return listed(*own) || listed(g.config.Home())
+	}
+	// Until the client knows enough directories, each report may add some.
+	return own != nil && !own.oldRelease() && own.established() && listed(*own)
+}
+
+// stays reports whether a node belongs to the client's cluster, and if so learns from it.
+func (g *Guard) stays(node Report) bool {
+	var home Report
+	if g.config.Home != nil {
+		home = g.config.Home()
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.own == nil {
+		return false
+	}
+	if g.config.Home != nil {
+		g.own = new(g.own.with(home))
+	}
+	if Decide(g.own, node, Poll{}) != Stay {
+		return false
+	}
+	g.own = new(g.own.with(node))
+	g.setMembers(node.Members)
+	return true
+}
+
+// decide polls the client's addresses about a node that is not of its cluster.
+func (g *Guard) decide(ctx context.Context, address string, node Report) error {
+	select {
+	case sched.Slot(g.rt, g.deciding) <- struct{}{}:
+	case <-sched.Wait(g.rt, ctx.Done()):
+		return errors.Join(refusal(g.cluster(), node), ctx.Err())
+	}
+	defer func() { <-sched.Wait(g.rt, g.deciding) }()
+	if g.stays(node) { // another goroutine has followed its cluster meanwhile
+		return nil
+	}
+
+	own := g.cluster()
+	// An earlier poll can only postpone a move, never cause one.
+	recent := g.poll.Reports != nil && g.rt.Since(g.polledAt) < pollInterval
+	if recent && own != nil && Decide(own, node, g.poll) == Refuse {
+		return refusal(own, node)
+	}
+	p := g.pollAbout(ctx, own, address, node)
+	if ctx.Err() != nil {
+		// The client's own cluster may not have had the time to respond.
+		return errors.Join(refusal(own, node), ctx.Err())
+	}
+	g.poll = p
+	g.polledAt = g.rt.Now()
+
+	switch Decide(own, node, p) {
+	case Follow:
+		g.follow(node)
+		return nil
+	case Replaced:
+		return ErrReplaced
+	}
+	if own == nil {
+		return ErrAmbiguous
+	}
+	return refusal(own, node)
+}
+
+func (g *Guard) follow(node Report) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.own != nil {
+		g.moves++
+	}
+	g.own = &node
+	g.setMembers(node.Members)
+}
+
+// refusal returns the error for a node that the client does not use, or nil if the
+// client has no cluster yet.
+func refusal(own *Report, node Report) error {
+	switch {
+	case own == nil:
+		return nil
+	case own.Origin != node.Origin:
+		return ErrOtherOrigin
+	}
+	return ErrStranger
+}

@@ -1,0 +1,147 @@
+package pinning
+
+import (
+	"context"
+	"net"
+	"net/netip"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/sched"
+)
+
+const (
+	// pollTimeout is how long a client waits for silent addresses before it leaves its
+	// cluster, and firstPollTimeout before it chooses its first one.
+	pollTimeout      = 2 * time.Second
+	firstPollTimeout = 500 * time.Millisecond
+	// pollInterval is for how long a poll that has refused a cluster is reused.
+	pollInterval = 250 * time.Millisecond
+	// maxPolled bounds the given addresses of a poll, and also the members' addresses.
+	maxPolled = 32
+)
+
+// pollAbout collects the reports for a decision about the node at an address. It ends as
+// soon as further reports cannot change that.
+func (g *Guard) pollAbout(ctx context.Context, own *Report, address string, node Report) Poll {
+	ctx, cancel := g.rt.WithTimeout(ctx, g.timeout(ctx, own))
+	defer cancel()
+	g.mu.Lock()
+	members, wasMember := g.members, g.wasMember
+	g.mu.Unlock()
+	p := Poll{
+		Given:     sample(g.resolveAll(ctx, members)),
+		Members:   sample(members),
+		WasMember: wasMember,
+		Reports:   map[string]Report{address: node},
+	}
+	decided := func() bool {
+		if own == nil {
+			return p.hasMajority(node, p.Given)
+		}
+		return p.finds(*own)
+	}
+
+	type response struct {
+		address string
+		report  Report
+		err     error
+	}
+	others := slices.DeleteFunc(unique(slices.Concat(p.Given, p.Members)), func(a string) bool { return a == address })
+	responses := make(chan response, len(others))
+	var requests sched.WaitGroup
+	for _, other := range others {
+		requests.Go(g.rt, func() {
+			r, err := g.fetch(ctx, other)
+			responses <- response{other, r, err}
+		})
+	}
+	for pending := len(others); pending > 0 && !decided(); pending-- {
+		if r := <-sched.Wait(g.rt, responses); r.err == nil {
+			p.Reports[r.address] = r.report
+		}
+	}
+	cancel()
+	requests.Wait(g.rt)
+	return p
+}
+
+func (g *Guard) timeout(ctx context.Context, own *Report) time.Duration {
+	if own != nil {
+		return pollTimeout
+	}
+	// A silent address must not make the first call of a client time out.
+	if deadline, ok := ctx.Deadline(); ok {
+		return min(firstPollTimeout, g.rt.Until(deadline)/2)
+	}
+	return firstPollTimeout
+}
+
+func unique(addresses []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(addresses)))
+}
+
+// sample returns at most maxPolled different addresses.
+func sample(addresses []string) []string {
+	all := unique(addresses)
+	return all[:min(len(all), maxPolled)]
+}
+
+// resolveAll returns the addresses for which the configured ones stand.
+func (g *Guard) resolveAll(ctx context.Context, members []string) []string {
+	given := sample(g.config.Addresses)
+	resolved := make([][]string, len(given))
+	var lookups sched.WaitGroup
+	for i, address := range given {
+		lookups.Go(g.rt, func() { resolved[i] = expand(address, g.lookup(ctx, address), members) })
+	}
+	lookups.Wait(g.rt)
+	return slices.Concat(resolved...)
+}
+
+// resolver is a transport.Network that has its own DNS.
+type resolver interface {
+	LookupHost(ctx context.Context, host string) ([]string, error)
+}
+
+// lookup returns the hosts of a DNS name with its port, or nil if they are unknown.
+func (g *Guard) lookup(ctx context.Context, address string) []string {
+	dns, resolves := g.config.Network.(resolver)
+	if g.config.Network == nil || g.config.Network == transport.TCP {
+		dns, resolves = net.DefaultResolver, true
+	}
+	name, port, err := net.SplitHostPort(address)
+	if err != nil || !resolves {
+		return nil
+	}
+	hosts, _ := dns.LookupHost(ctx, name) // after a failure, the name counts as one address
+	var addresses []string
+	for _, host := range hosts {
+		addresses = append(addresses, net.JoinHostPort(host, port))
+	}
+	return addresses
+}
+
+// expand returns the addresses for which a name with these DNS records counts.
+func expand(name string, records, members []string) []string {
+	// A node that has both an IPv4 and an IPv6 address must count only once.
+	family := slices.DeleteFunc(slices.Clone(records), isIPv6)
+	if len(family) == 0 {
+		family = records
+	}
+	if len(family) > 1 {
+		return family
+	}
+	for _, record := range records {
+		if slices.Contains(members, record) {
+			return []string{record} // the name leads to only one member
+		}
+	}
+	return []string{name}
+}
+
+func isIPv6(address string) bool {
+	ip, err := netip.ParseAddrPort(address)
+	return err == nil && ip.Addr().Is6()
+}

@@ -1,0 +1,128 @@
+// Package pinning keeps a client with its cluster.
+//
+// Unrelated clusters can have the same name, origin and node IDs, and addresses are
+// reused. Only the random IDs of their data directories tell them apart. So a client
+// opens all its connections through a [Guard], which remembers those IDs. [Decide] is
+// the rule, and docs/build/replicated.md states it for users.
+package pinning
+
+import (
+	"encoding/json"
+	"maps"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// Kind is the kind of connection on which a host sends its Report. Releases up to
+// 234cdcbd close such a connection.
+const Kind = "host: report for a client"
+
+const (
+	// reportTimeout is how long a report may take once it has a connection.
+	reportTimeout = 5 * time.Second
+	// maxReport bounds the size of a report, in bytes.
+	maxReport = 1 << 20
+	// maxDirectories bounds the directory IDs that a client collects over time.
+	maxDirectories = 4096
+)
+
+// Report is what a node knows about its cluster. It is sent as JSON.
+//
+// For a node of an old release, a client has only the handshake: Node, Origin, and the
+// node's own directory.
+type Report struct {
+	Node   machine.NodeID `json:"node"`
+	Origin string         `json:"origin"`
+	// Initial lists the initial members.
+	Initial []machine.NodeID `json:"initial"`
+	// Directories has the directory IDs of the node, and of its current and former peers.
+	Directories map[machine.NodeID]string `json:"directories"`
+	// Members has the addresses of the node and its current peers.
+	Members []string `json:"members"`
+}
+
+// Send writes the report to a client, and closes the connection.
+func (r Report) Send(rt *sched.Scheduler, conn net.Conn) {
+	defer conn.Close()
+	_ = conn.SetDeadline(rt.Now().Add(reportTimeout))
+	_ = json.NewEncoder(conn).Encode(r) // the client reports what is missing
+}
+
+// oldRelease reports whether r comes from a handshake alone.
+func (r Report) oldRelease() bool { return len(r.Initial) == 0 }
+
+// established reports whether the node has met enough peers for a quorum. One that has
+// not may be on an empty disk that its peers will reject.
+func (r Report) established() bool { return 2*len(r.Directories) > len(r.Initial) }
+
+// lists reports whether r has the other node's own directory.
+func (r Report) lists(other Report) bool {
+	directory := r.Directories[other.Node]
+	return directory != "" && directory == other.Directories[other.Node]
+}
+
+// compare counts the node IDs for which both reports have the same directory, and those
+// for which they have different ones.
+func (r Report) compare(other Report) (equal, different int) {
+	for id, directory := range other.Directories {
+		switch r.Directories[id] {
+		case "":
+		case directory:
+			equal++
+		default:
+			different++
+		}
+	}
+	return equal, different
+}
+
+// includes reports whether another node belongs to the cluster that r describes.
+func (r Report) includes(other Report) bool {
+	equal, different := r.compare(other)
+	switch {
+	case r.Origin != other.Origin:
+		return false
+	case r.lists(other), r.oldRelease() && other.oldRelease():
+		return true
+	case equal > 0 || different > 0:
+		// One may differ within a cluster: members that never met a node's first
+		// directory accept its second.
+		return equal > different
+	case r.oldRelease() || other.oldRelease():
+		return true // they cannot be compared
+	}
+	// Any two majorities of the initial members overlap. Only before r has one can a
+	// node of its cluster have a quorum without a directory that r knows.
+	return !r.established() && slices.Equal(r.Initial, other.Initial)
+}
+
+// recoveredFrom reports whether r's cluster began as a node of the other one. A recovery
+// changes the origin, and keeps the data directory.
+func (r Report) recoveredFrom(other Report) bool {
+	if len(r.Initial) != 1 {
+		return false
+	}
+	later := datadir.Recoveries(r.Origin) > datadir.Recoveries(other.Origin)
+	survivor := r.Initial[0]
+	directory := r.Directories[survivor]
+	return directory != "" && directory == other.Directories[survivor] && later
+}
+
+// with returns what a client knows after it has accepted another node of its cluster.
+func (r Report) with(other Report) Report {
+	switch {
+	case other.oldRelease() && !r.oldRelease():
+		return r // the node was accepted without evidence
+	case r.oldRelease(), len(r.Directories) > maxDirectories:
+		return other
+	}
+	all := maps.Clone(r.Directories)
+	maps.Copy(all, other.Directories)
+	other.Directories = all
+	return other
+}

@@ -1,0 +1,101 @@
+package pinning
+
+import "slices"
+
+// Verdict is what a client does with a node.
+type Verdict int
+
+const (
+	// Refuse means that the node is a stranger.
+	Refuse Verdict = iota
+	// Stay means that the node belongs to the client's cluster.
+	Stay
+	// Follow means that the node's cluster becomes the client's.
+	Follow
+	// Replaced means that a restored or recovered cluster has taken the place of the
+	// client's. It may have given the client's sessions to others, so the caller must
+	// create a new client.
+	Replaced
+)
+
+// Poll is what a client has found at its addresses.
+type Poll struct {
+	// Given are the addresses that the caller has configured, and Members the last known
+	// addresses of the members. Neither has duplicates.
+	Given, Members []string
+	// WasMember means that a given address has been that of a member.
+	WasMember bool
+	// Reports has an entry for each address that has responded.
+	Reports map[string]Report
+}
+
+// Decide is the rule. own is nil until the client has a cluster.
+func Decide(own *Report, node Report, p Poll) Verdict {
+	switch {
+	case own == nil && p.prevails(node):
+		return Follow
+	case own == nil:
+		return Refuse
+	case own.includes(node):
+		return Stay
+	case p.finds(*own):
+		return Refuse
+	case node.recoveredFrom(*own):
+		return Replaced
+	case !node.established() || !p.takenOverBy(node):
+		return Refuse
+	case node.Origin != own.Origin:
+		return Replaced
+	}
+	return Follow
+}
+
+// count returns at how many of the addresses a cluster has responded.
+func (p Poll) count(cluster Report, addresses []string) int {
+	count := 0
+	for _, address := range addresses {
+		if r, responded := p.Reports[address]; responded && cluster.includes(r) {
+			count++
+		}
+	}
+	return count
+}
+
+// finds reports whether a cluster has responded at any address.
+func (p Poll) finds(cluster Report) bool {
+	return p.count(cluster, p.Given) > 0 || p.count(cluster, p.Members) > 0
+}
+
+// hasMajority reports whether a cluster has responded at more than half of the addresses.
+func (p Poll) hasMajority(cluster Report, addresses []string) bool {
+	return 2*p.count(cluster, addresses) > len(addresses)
+}
+
+// takenOverBy reports whether a cluster has most of the members' or the given addresses.
+func (p Poll) takenOverBy(cluster Report) bool {
+	// The address of a load balancer stands for a whole cluster, but that of a member does not.
+	oneMember := len(p.Given) == 1 && (p.WasMember || slices.Contains(p.Members, p.Given[0]))
+	return p.hasMajority(cluster, p.Members) || !oneMember && p.hasMajority(cluster, p.Given)
+}
+
+// prevails reports whether a node's cluster is a better first choice than each other one.
+func (p Poll) prevails(node Report) bool {
+	for _, address := range p.Given {
+		other, responded := p.Reports[address]
+		if responded && !node.includes(other) && !p.prefers(node, other) {
+			return false
+		}
+	}
+	return true
+}
+
+// prefers reports whether a client without a cluster chooses a rather than b.
+func (p Poll) prefers(a, b Report) bool {
+	switch {
+	case a.recoveredFrom(b) || b.recoveredFrom(a):
+		return a.recoveredFrom(b)
+	case a.established() != b.established():
+		return a.established()
+	}
+	return p.count(a, p.Given) > p.count(b, p.Given)
+}
