@@ -13,6 +13,8 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/pinning"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
@@ -29,6 +31,7 @@ type storeView struct {
 // askStore fetches the status of some nodes, and of the members that they name.
 func askStore(ctx context.Context, addresses []string, c replicated.ClientConfig) *storeView {
 	v := &storeView{byAddress: map[string]*cluster.Status{}, byID: map[machine.NodeID]*cluster.Status{}}
+	guard := c.Guard(private.Key{}, addresses, nil)
 	var mu sync.Mutex
 	var asking sync.WaitGroup
 	var ask func(address string) // mu is held
@@ -38,6 +41,11 @@ func askStore(ctx context.Context, addresses []string, c replicated.ClientConfig
 		}
 		v.byAddress[address] = nil
 		asking.Go(func() {
+			conn, err := guard.Dial(ctx, address, pinning.Kind)
+			if err != nil {
+				return // it may be a node of another store
+			}
+			conn.Close()
 			s, err := cluster.FetchStatus(ctx, address, c)
 			if err != nil {
 				return

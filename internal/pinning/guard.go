@@ -34,6 +34,12 @@ var (
 		"correct them, or give each cluster its own name")
 )
 
+// Refused reports whether an error has one of those reasons. It tells a caller more than
+// that another address is down.
+func Refused(err error) bool {
+	return errors.Is(err, ErrStranger) || errors.Is(err, ErrOtherOrigin) || errors.Is(err, ErrAmbiguous)
+}
+
 type replacedError struct{}
 
 func (replacedError) Error() string {

@@ -104,11 +104,11 @@ func (r Report) includes(other Report) bool {
 // recoveredFrom reports whether r's cluster began as a node of the other one. A recovery
 // changes the origin, and keeps the data directory.
 func (r Report) recoveredFrom(other Report) bool {
-	if len(r.Initial) != 1 {
-		return false
+	survivor := r.Node
+	if !r.oldRelease() {
+		survivor = r.Initial[0] // a recovered cluster has only one
 	}
 	later := datadir.Recoveries(r.Origin) > datadir.Recoveries(other.Origin)
-	survivor := r.Initial[0]
 	directory := r.Directories[survivor]
 	return directory != "" && directory == other.Directories[survivor] && later
 }

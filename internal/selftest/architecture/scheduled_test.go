@@ -20,7 +20,7 @@ const (
 var simulated = []string{
 	"host", "host/blob", "host/transport", "host/transport/transporttest", "host/wal", "replicated", "recovery",
 	"lock/client", "kv/client", "kv/shard/client", "kv/cluster", "kv/discovery", "detector/gossip", "twopc/coordinator",
-	"internal/tick", "internal/rpc", "internal/roster", "internal/harness/sim/bare", "internal/harness/sim/cluster", "internal/harness/sim/hosted", "internal/harness/contract",
+	"internal/tick", "internal/rpc", "internal/pinning", "internal/roster", "internal/harness/sim/bare", "internal/harness/sim/cluster", "internal/harness/sim/hosted", "internal/harness/contract",
 	"internal/harness/sim/named", "internal/harness/firewall", "internal/admission",
 }
 

@@ -70,7 +70,7 @@ func (f *Finder) Connected(ctx context.Context) (*link.Link, error) {
 		} else {
 			s.refusals = 0
 		}
-		if errors.Is(dialErr, pinning.ErrStranger) || errors.Is(dialErr, pinning.ErrAmbiguous) {
+		if pinning.Refused(dialErr) {
 			s.stranger = fmt.Errorf("replicated: connect to %s: %w", c.address, dialErr)
 		}
 		if err := f.reasonToStop(dialErr, s.refusals >= c.known); err != nil {
