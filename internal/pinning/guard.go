@@ -19,6 +19,9 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
+// maxFetches bounds the reports that a client requests to identify one node.
+const maxFetches = 3
+
 // The reasons for which Dial refuses a node.
 var (
 	// ErrStranger means that the node belongs to another cluster of the same origin.
@@ -185,18 +188,9 @@ func (g *Guard) check(ctx context.Context, address string, node Report) error {
 	if g.knows(node) {
 		return nil
 	}
-	r, err := g.fetch(ctx, address)
+	r, err := g.identify(ctx, address, node)
 	if err != nil {
 		return fmt.Errorf("identify the cluster of the node at %s: %w", address, err)
-	}
-	switch {
-	case r.lists(node) && r.Origin == node.Origin:
-		// Behind a load balancer, the report may be that of a peer.
-		r.Node = node.Node
-	case r.oldRelease():
-		r = node
-	default:
-		return fmt.Errorf("the address %s leads to nodes that do not know each other", address)
 	}
 	if g.stays(r) {
 		return nil
@@ -205,6 +199,24 @@ func (g *Guard) check(ctx context.Context, address string, node Report) error {
 		return refusal(g.cluster(), r)
 	}
 	return g.decide(ctx, address, r)
+}
+
+// identify returns a report that describes the node of a handshake. Behind a load
+// balancer, the connection for the report may reach another node.
+func (g *Guard) identify(ctx context.Context, address string, node Report) (Report, error) {
+	for range maxFetches {
+		r, err := g.fetch(ctx, address)
+		switch {
+		case err != nil:
+			return Report{}, err
+		case r.lists(node) && r.Origin == node.Origin:
+			r.Node = node.Node
+			return r, nil
+		case r.oldRelease():
+			return node, nil
+		}
+	}
+	return Report{}, errors.New("the address leads to nodes that do not know each other")
 }
 
 func (g *Guard) cluster() *Report {
