@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"sync"
 	"time"
 
@@ -42,6 +43,9 @@ type Config struct {
 	// TLS is nil for plaintext, and Network for TCP.
 	TLS     *transport.TLS
 	Network transport.Network
+	// Dial, unless it is nil, opens the connections in place of Cluster and TLS. See
+	// pinning.Guard.Dial.
+	Dial func(ctx context.Context, address, kind string) (net.Conn, error)
 }
 
 // Client calls any number of servers. It is safe for concurrent use.
@@ -72,6 +76,11 @@ type link struct {
 // NewClient returns a client, which connects to a server at its first call.
 func NewClient(c Config) *Client {
 	c.Cluster = cmp.Or(c.Cluster, "tenet")
+	if c.Dial == nil {
+		c.Dial = func(ctx context.Context, address, kind string) (net.Conn, error) {
+			return transport.Dial(ctx, c.Network, address, c.Cluster, kind, c.TLS)
+		}
+	}
 	client := &Client{rt: sched.Of(c.Network), config: c, links: map[string]*link{}}
 	client.ctx, client.cancel = context.WithCancel(context.Background())
 	return client
@@ -211,7 +220,7 @@ func (c *Client) run(address string, l *link) {
 // connect waits for the server's first frame, because a host completes the
 // handshake even for a kind that it does not serve.
 func (c *Client) connect(address string) (*stream, error) {
-	conn, err := transport.Dial(c.ctx, c.config.Network, address, c.config.Cluster, c.config.Kind, c.config.TLS)
+	conn, err := c.config.Dial(c.ctx, address, c.config.Kind)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
@@ -114,7 +115,9 @@ func (s *Store) members(ctx context.Context, p plan) (members []Member, _ error)
 
 // peerClient returns a client for callAt. The caller must close its calls.
 func (s *Store) peerClient() *Client {
-	return &Client{rt: s.rt, calls: newCalls(s.server.Config().Client(1)), generation: s.generation}
+	c := s.server.Config().Client(1)
+	guard := c.Guard(private.Key{}, nil, s.server.Host())
+	return &Client{rt: s.rt, calls: newCalls(c, guard), generation: s.generation}
 }
 
 func (c *Client) operate(ctx context.Context, kind byte, a arguments) error {

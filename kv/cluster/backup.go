@@ -10,7 +10,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/eventual"
@@ -193,7 +192,7 @@ func (c *Client) Backup(ctx context.Context, w io.Writer) (info BackupInfo, err 
 	soon, cancel := c.rt.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	if _, err = c.Members(soon); err == nil { // which finds a node with a majority
-		conn, err = transport.Dial(soon, c.config.Network, *c.address.Load(), cmp.Or(c.config.Cluster, "tenet"), backupKind, c.config.TLS)
+		conn, err = c.guard.Dial(soon, *c.address.Load(), backupKind)
 	}
 	if err == nil {
 		defer conn.Close()

@@ -11,6 +11,8 @@ import (
 
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/pinning"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/wire"
@@ -26,6 +28,8 @@ import (
 // version without remote clients.
 var ErrNotStore = errors.New("the node is not part of a kv/cluster that serves remote clients")
 
+var errRestored = errors.New("the store was restored after this client connected: call Dial again")
+
 // Client is a client of a store that runs in other processes. It implements
 // [kv.Mixed] with the guarantees of [Store], and is safe for concurrent use.
 //
@@ -34,13 +38,13 @@ var ErrNotStore = errors.New("the node is not part of a kv/cluster that serves r
 // tries the others until ctx is done. After a call has timed out in 500 ms or
 // more, the next begins at another node. A write is repeated only if it is known to
 // have had no effect. Without a [kv.Session], causal reads may go back in time when
-// the client changes nodes.
+// the client changes nodes. It stays with its store as a [replicated.Client] does.
 type Client struct {
 	rt         *sched.Scheduler
-	config     replicated.ClientConfig
 	seeds      []string
 	shards     *shard.Store
 	calls      *rpc.Client
+	guard      *pinning.Guard // opens all connections; only Dial sets it
 	generation uint64
 	// address is that of the node that has served the last call.
 	address atomic.Pointer[string]
@@ -55,7 +59,8 @@ func Dial(ctx context.Context, addresses []string, c replicated.ClientConfig) (*
 	if len(addresses) == 0 || c.Group > 1 {
 		return nil, fmt.Errorf("cluster: dial: got %d addresses and Group %d, expected at least one address and no Group", len(addresses), c.Group)
 	}
-	client := &Client{rt: sched.Of(c.Network), config: c, seeds: slices.Clone(addresses), calls: newCalls(c)}
+	guard := c.Guard(private.Key{}, addresses, nil)
+	client := &Client{rt: sched.Of(c.Network), seeds: slices.Clone(addresses), guard: guard, calls: newCalls(c, guard)}
 	client.address.Store(&client.seeds[client.rt.Rand().IntN(len(addresses))])
 	r, err := client.call(ctx, callHello, wire.AppendString(nil, ""))
 	if err == nil {
@@ -66,12 +71,12 @@ func Dial(ctx context.Context, addresses []string, c replicated.ClientConfig) (*
 		client.calls.Close()
 		return nil, fmt.Errorf("cluster: dial: %w", err)
 	}
-	client.shards = shard.Connect(addresses, c)
+	client.shards = shard.ConnectGuarded(private.Key{}, guard, addresses, c)
 	return client, nil
 }
 
-func newCalls(c replicated.ClientConfig) *rpc.Client {
-	return rpc.NewClient(rpc.Config{Cluster: c.Cluster, Kind: callKind, TLS: c.TLS, Network: c.Network})
+func newCalls(c replicated.ClientConfig, guard *pinning.Guard) *rpc.Client {
+	return rpc.NewClient(rpc.Config{Kind: callKind, Network: c.Network, Dial: guard.Dial})
 }
 
 // addresses returns those of Dial and of the known members, beginning with first.
@@ -109,6 +114,7 @@ func (c *Client) call(ctx context.Context, kind byte, body []byte) (*wire.Reader
 				return r, nil
 			case !errors.Is(err, errElsewhere):
 				return nil, err
+			case pinning.Refused(last) && errors.As(err, new(unreached)): // the refusal tells more
 			case ctx.Err() == nil || last == nil:
 				last = err
 			}
@@ -175,6 +181,8 @@ func (c *Client) callAt(ctx context.Context, address string, kind byte, body []b
 		return decodeResponse(response)
 	case !reads && !errors.Is(err, rpc.ErrNotSent):
 		return nil, outcome.Unknown(err)
+	case errors.Is(err, pinning.ErrReplaced):
+		return nil, outcome.NotApplied(errRestored)
 	case errors.Is(err, rpc.ErrClosed) || errors.As(err, new(rpc.RemoteError)):
 		return nil, outcome.NotApplied(err)
 	}

@@ -48,7 +48,7 @@ func (s *Store) execute(ctx context.Context, r *wire.Reader) ([]byte, error) {
 		}
 		return wire.AppendUint(nil, s.generation), nil
 	case kind != callStatus && generation != s.generation:
-		return nil, outcome.NotApplied(errors.New("the store was restored after this client connected: call Dial again"))
+		return nil, outcome.NotApplied(errRestored)
 	case kind == callRead || kind == callWrite || kind == callKeys:
 		return s.serveWeak(ctx, kind, r)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
 	"github.com/tenet-go/tenet/machine"
@@ -74,7 +75,7 @@ func replicaStatus(r shard.Replica) ReplicaStatus {
 
 // FetchStatus returns the [Status] of the node at address.
 func FetchStatus(ctx context.Context, address string, c replicated.ClientConfig) (status Status, err error) {
-	client := &Client{rt: sched.Of(c.Network), calls: newCalls(c)}
+	client := &Client{rt: sched.Of(c.Network), calls: rpc.NewClient(rpc.Config{Cluster: c.Cluster, Kind: callKind, TLS: c.TLS, Network: c.Network})}
 	defer client.calls.Close()
 	r, err := client.callAt(ctx, address, callStatus, arguments{}.encode())
 	if err == nil {

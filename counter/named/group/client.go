@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/pinning"
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -34,7 +35,8 @@ type ClientConfig struct {
 //
 // A call tries each address at most once, and moves on only if the update was
 // certainly not applied, so it never counts twice. After a failover, reads may
-// lack the client's own latest updates.
+// lack the client's own latest updates. It stays with its cluster as a
+// replicated.Client does.
 type Client struct {
 	rt        *sched.Scheduler
 	rpc       *rpc.Client
@@ -47,9 +49,10 @@ func NewClient(c ClientConfig) (*Client, error) {
 	if len(c.Addresses) == 0 {
 		return nil, errors.New("counters: Addresses is empty, expected the address of a member")
 	}
+	guard := pinning.New(pinning.Config{Cluster: c.Cluster, TLS: c.TLS, Network: c.Network, Addresses: c.Addresses})
 	return &Client{
 		rt: sched.Of(c.Network), addresses: slices.Clone(c.Addresses),
-		rpc: rpc.NewClient(rpc.Config{Cluster: c.Cluster, Kind: kind(c.ID), TLS: c.TLS, Network: c.Network}),
+		rpc: rpc.NewClient(rpc.Config{Kind: kind(c.ID), Network: c.Network, Dial: guard.Dial}),
 	}, nil
 }
 

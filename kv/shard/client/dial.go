@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/pinning"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv/internal/directory"
@@ -59,14 +61,14 @@ func decodeLayout(b []byte) (*layout, error) {
 // ctx ends, or when all nodes reject the client. c.Group is Config.FirstGroup.
 //
 // The client has no replicas. It follows the store's map and membership, and
-// sends each request to the nodes of its shard. If the store is replaced by a
-// restored or recovered one, the client stops, and calls fail with
-// replicated.ErrClosed.
+// sends each request to the nodes of its shard. It stays with its store as a
+// [replicated.Client] does. If the store is recovered, or restored at most of its
+// addresses, the client stops, and calls fail with replicated.ErrClosed.
 func Dial(ctx context.Context, addresses []string, c replicated.ClientConfig) (*Store, error) {
 	if len(addresses) == 0 {
 		return nil, errors.New("shard: no address to dial")
 	}
-	s, open := newClient(addresses, c)
+	s, open := newClient(addresses, c, c.Guard(private.Key{}, addresses, nil))
 	if open(ctx); s.openErr != nil {
 		s.end()
 		s.calls.Close()
@@ -78,15 +80,21 @@ func Dial(ctx context.Context, addresses []string, c replicated.ClientConfig) (*
 // Connect is like [Dial], but returns immediately. Calls wait until a node has
 // responded, and Layout is empty until then.
 func Connect(addresses []string, c replicated.ClientConfig) *Store {
-	s, open := newClient(addresses, c)
+	return ConnectGuarded(private.Key{}, c.Guard(private.Key{}, addresses, nil), addresses, c)
+}
+
+// ConnectGuarded is for Tenet's own services. It is [Connect] with the guard that the
+// caller's other connections have.
+func ConnectGuarded(_ private.Key, guard *pinning.Guard, addresses []string, c replicated.ClientConfig) *Store {
+	s, open := newClient(addresses, c, guard)
 	s.loops.Go(s.rt, func() { open(s.life) })
 	return s
 }
 
 // newClient returns a client, and a function that fetches its first layout.
-func newClient(addresses []string, c replicated.ClientConfig) (s *Store, open func(context.Context)) {
+func newClient(addresses []string, c replicated.ClientConfig, guard *pinning.Guard) (s *Store, open func(context.Context)) {
 	c.Group, addresses = max(c.Group, 1), slices.Clone(addresses)
-	s = newStore(sched.Of(c.Network), c)
+	s = newStore(sched.Of(c.Network), c, guard)
 	var members atomic.Pointer[[]replicated.Member]
 	members.Store(new([]replicated.Member))
 	s.members = func() []replicated.Member { return slices.Clone(*members.Load()) }
@@ -145,7 +153,7 @@ func (s *Store) firstLayout(ctx context.Context, addresses []string) (*layout, e
 			if err == nil && l.directory != nil {
 				return l, nil
 			}
-			if ctx.Err() == nil {
+			if ctx.Err() == nil && !pinning.Refused(last) {
 				last = err
 			}
 			if errors.Is(err, transport.OtherCluster) || errors.Is(err, transport.NoCommonVersion) || errors.Is(err, transport.WrongRole) {
@@ -166,21 +174,13 @@ func (s *Store) firstLayout(ctx context.Context, addresses []string) (*layout, e
 // followLayout polls the nodes in turn, so that one that is stale or silent delays
 // the client for only one call. The client's directory never goes back (S12).
 func (s *Store) followLayout(seeds []string, members *atomic.Pointer[[]replicated.Member]) {
-	restored := false // a node of another origin has responded since the last success
 	for turn, failures := s.rt.Rand().IntN(1<<20), 0; s.life.Err() == nil; turn++ {
 		addresses := slices.Concat(seeds, addressesOf(*members.Load()))
 		t := s.table.Load()
-		next := t.Version + 1
-		if restored {
-			next = 0 // so that nodes respond immediately
-		}
 		attempt, cancel := s.attempt(s.life, failures/len(addresses))
-		l, err := s.fetchLayout(attempt, addresses[turn%len(addresses)], next)
+		l, err := s.fetchLayout(attempt, addresses[turn%len(addresses)], t.Version+1)
 		if cancel(); err != nil {
-			if errors.Is(err, errRestored) && !restored {
-				restored, failures = true, 0
-			}
-			if restored && failures == len(addresses) { // it is not just a stray node
+			if errors.Is(err, pinning.ErrReplaced) {
 				s.fail(errRestored)
 				s.disconnect()
 			}
@@ -196,7 +196,8 @@ func (s *Store) followLayout(seeds []string, members *atomic.Pointer[[]replicate
 			}
 		}
 		members.Store(&l.members)
-		if failures, restored = 0, false; l.directory != nil && l.directory.Version > t.Version {
+		s.guard.SetMembers(addressesOf(l.members))
+		if failures = 0; l.directory != nil && l.directory.Version > t.Version {
 			s.publish(l.directory)
 		}
 	}

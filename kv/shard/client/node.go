@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/syncmap"
@@ -65,7 +66,8 @@ func Start(ctx context.Context, server *replicated.Server, c Config) (*Store, er
 	}
 	c.Splits, c.FirstGroup = slices.Clone(c.Splits), cmp.Or(c.FirstGroup, 1)
 	settings := server.Config()
-	s := newStore(sched.Of(server.Host()), settings.Client(c.FirstGroup))
+	dial := settings.Client(c.FirstGroup)
+	s := newStore(sched.Of(server.Host()), dial, dial.Guard(private.Key{}, nil, server.Host()))
 	n := &node{Store: s, config: c, server: server, id: settings.ID, logger: settings.Logger, local: map[int]*replica{}}
 	s.node, s.timeout, s.interval = n, cmp.Or(c.Timeout, 2*time.Second), settings.ElectionTimeout
 	n.static, n.endStatic = context.WithCancel(s.life)

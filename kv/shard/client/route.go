@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/wire"
@@ -220,7 +221,7 @@ func (r *route) acquire() (*replicated.Client, error) {
 		}
 		config := r.store.dial
 		config.Group += uint64(r.Number)
-		r.client = replicated.NewClient(addressesOf(holders), config)
+		r.client = replicated.NewGuardedClient(private.Key{}, r.store.guard, addressesOf(holders), config)
 	}
 	r.users, r.used = r.users+1, true
 	return r.client, nil

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/pinning"
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/syncmap"
@@ -32,6 +33,8 @@ type Store struct {
 	dial    replicated.ClientConfig
 	members func() []replicated.Member
 	calls   *rpc.Client
+	// guard opens all connections, those of calls and those of the routes.
+	guard *pinning.Guard
 	// silent has the IDs of the nodes at which a read timed out since the last sweep.
 	silent syncmap.Map
 
@@ -66,10 +69,10 @@ type Store struct {
 	done     chan struct{}
 }
 
-func newStore(rt *sched.Scheduler, c replicated.ClientConfig) *Store {
-	s := &Store{rt: rt, dial: c, untidy: map[int]*cleanup{}, opened: make(chan struct{}), done: make(chan struct{})}
+func newStore(rt *sched.Scheduler, c replicated.ClientConfig, guard *pinning.Guard) *Store {
+	s := &Store{rt: rt, dial: c, guard: guard, untidy: map[int]*cleanup{}, opened: make(chan struct{}), done: make(chan struct{})}
 	s.number.Store(rt.Rand().Uint64())
-	s.calls = rpc.NewClient(rpc.Config{Cluster: c.Cluster, Kind: callKind(c.Group), TLS: c.TLS, Network: c.Network})
+	s.calls = rpc.NewClient(rpc.Config{Kind: callKind(c.Group), Network: c.Network, Dial: guard.Dial})
 	s.life, s.fail = context.WithCancelCause(context.Background())
 	s.tap, _ = c.Network.(tap)
 	rt.Track("shards with queued cleanup", s.life.Done(), func() int { return len(s.untidy) })
