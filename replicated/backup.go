@@ -8,6 +8,7 @@ import (
 	"io"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/replicated/internal/backupfile"
 	"github.com/tenet-go/tenet/replicated/internal/offline"
@@ -54,7 +55,7 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	}
 	err := backupfile.WriteHeader(w, backupfile.Header{
 		Cluster:     n.config.Cluster,
-		Origin:      n.rt.Text(),
+		Origin:      datadir.DerivedOrigin(n.identity().Origin, n.rt.Text()),
 		Group:       n.number,
 		Index:       snapshot.Index(),
 		Term:        n.views.Current().Term,

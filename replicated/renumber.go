@@ -5,6 +5,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/replicated/internal/guard"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/renumber"
@@ -51,9 +53,25 @@ func (n *Node) newRenumberGate() *renumber.Gate {
 	return renumber.New(n.rt, renumber.Config{
 		App:      app,
 		Identity: n.identity(),
+		Time:     n.renumberTime(),
 		Propose:  n.proposeRenumbering,
 		Explain:  n.leaderless,
 	})
+}
+
+// shortNumberer is one of Tenet's own applications. It keeps its numbers short, by
+// choosing the time that Renumber gets on all replicas.
+type shortNumberer interface {
+	RenumberTime(_ private.Key, now time.Time) time.Time
+}
+
+// renumberTime returns nil if Renumber gets the wall clock.
+func (n *Node) renumberTime() func(time.Time) time.Time {
+	app, ok := n.app.(shortNumberer)
+	if !ok || !datadir.AllowsShortNumbers(n.identity().Origin) {
+		return nil
+	}
+	return func(now time.Time) time.Time { return app.RenumberTime(private.Key{}, now) }
 }
 
 // proposeRenumbering is proposeOnce for the one entry that the gate does not hold back.

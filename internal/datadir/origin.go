@@ -9,7 +9,7 @@ const recoveredOrigin = "recovery-%d-%s"
 // RecoveredOrigin returns the origin that a cluster gets by one more recovery.
 // random tells it from other recoveries of the same cluster.
 func RecoveredOrigin(origin, random string) string {
-	return fmt.Sprintf(recoveredOrigin, Recoveries(origin)+1, random)
+	return DerivedOrigin(origin, fmt.Sprintf(recoveredOrigin, Recoveries(origin)+1, random))
 }
 
 // Recoveries returns how often the cluster with this origin has been recovered.

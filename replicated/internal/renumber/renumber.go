@@ -32,6 +32,8 @@ type Config struct {
 	// App is nil if the application issues no numbers.
 	App      App
 	Identity host.Identity
+	// Time, unless it is nil, converts the wall clock to the time of the entry.
+	Time func(now time.Time) time.Time
 	// Propose waits for a leader, and makes one attempt to append an entry to the log.
 	// It must not wait for the Gate.
 	Propose func(entry string) (rsm.Outcome, error)
@@ -66,7 +68,11 @@ func (g *Gate) Run() {
 	}
 	defer close(g.done)
 	for {
-		entry := binary.BigEndian.AppendUint64([]byte(Tag), session.Now(g.rt))
+		milliseconds := session.Now(g.rt)
+		if convert := g.config.Time; convert != nil {
+			milliseconds = uint64(convert(time.UnixMilli(int64(milliseconds))).UnixMilli())
+		}
+		entry := binary.BigEndian.AppendUint64([]byte(Tag), milliseconds)
 		outcome, err := g.config.Propose(string(entry) + g.config.Identity.Origin)
 		if err != nil {
 			g.err = err

@@ -1,0 +1,38 @@
+package server
+
+import (
+	"time"
+
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/kv"
+)
+
+// After a recovery, the store's revision skips to the time of a log entry, in
+// microseconds. The wall clock would give it 16 digits, but Lua's cjson, which some
+// of etcd's clients use, rounds numbers to 14. So the server puts the time of a
+// slower clock into that entry. The rule that applies the entry is that of all
+// releases, so older members and replays of older logs get the same revisions.
+const (
+	// longRevision is the first revision with more than 14 digits.
+	longRevision = 100_000_000_000_000
+	// slowdown lets the slow clock count 50,000 revisions a second. It reaches
+	// longRevision in the year 2063.
+	slowdown = 20
+)
+
+// slowEpoch is when the slow clock has started.
+var slowEpoch = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
+
+// RenumberTime returns the time for the entry that renumbers the store. The node
+// asks only if no older release can have renumbered these data.
+func (a withMetadata) RenumberTime(_ private.Key, now time.Time) time.Time {
+	var revision uint64
+	a.View(func(state *kv.State) { revision = state.Revision() })
+	// An import can have such revisions. The slow clock is behind them, so it would
+	// give two restores of one backup the same numbers.
+	if revision >= longRevision {
+		return now
+	}
+	elapsed := max(now.Sub(slowEpoch), 0)
+	return time.UnixMilli(elapsed.Milliseconds() / slowdown)
+}
