@@ -88,6 +88,11 @@ func TestEveryMethodChecksItsCaller(t *testing.T) {
 				if methods = append(methods, method); slices.Contains(publicMethods, m.Name) || service == "grpc.health.v1.Health" {
 					continue
 				}
+				if m.Name == "Watch" { // it refuses each watcher instead
+					refused := must(watching(t.Context(), conn, &pb.WatchCreateRequest{Key: []byte("a")}).Recv())
+					require.Equal(t, rpctypes.ErrGRPCUserEmpty.Error(), refused.CancelReason)
+					continue
+				}
 				require.ErrorIs(t, call(t.Context(), method), rpctypes.ErrGRPCUserEmpty, method)
 				assert.Equal(t, !slices.Contains(userMethods, m.Name), status.Code(call(ann, method)) == codes.PermissionDenied, method)
 				options := must(protoregistry.GlobalFiles.FindDescriptorByName(protoreflect.FullName(service + "." + m.Name))).Options()
@@ -98,15 +103,17 @@ func TestEveryMethodChecksItsCaller(t *testing.T) {
 			}
 		}
 		require.GreaterOrEqual(t, len(methods), 49)
-		require.GreaterOrEqual(t, routes, 46)
+		require.GreaterOrEqual(t, routes, 45)
 		for _, method := range methods { // root may call all, and those that are unsupported name a remedy
 			if method != pb.Auth_AuthDisable_FullMethodName {
 				assert.NotRegexp(t, "not implemented$|permission denied", fmt.Sprint(call(root, method)), method)
 			}
 		}
 		assert.Equal(t, codes.Unimplemented, status.Code(call(ann, "/no.Such/Method")))
-		disarm := &pb.AlarmRequest{Action: pb.AlarmRequest_DEACTIVATE, Alarm: pb.AlarmType_NOSPACE}
-		require.ErrorIs(t, failure(pb.NewMaintenanceClient(conn.ActiveConnection()).Alarm(ann, disarm)), rpctypes.ErrGRPCPermissionDenied)
+		for _, action := range []pb.AlarmRequest_AlarmAction{pb.AlarmRequest_ACTIVATE, pb.AlarmRequest_DEACTIVATE} {
+			change := &pb.AlarmRequest{Action: action, Alarm: pb.AlarmType_NOSPACE}
+			require.ErrorIs(t, failure(pb.NewMaintenanceClient(conn.ActiveConnection()).Alarm(ann, change)), rpctypes.ErrGRPCPermissionDenied)
+		}
 	})
 }
 

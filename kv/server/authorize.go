@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"errors"
+	"io"
 	"maps"
 	"slices"
 	"strings"
@@ -114,6 +115,14 @@ func (s *Server) enter(ctx context.Context, n need) (*rules, error) {
 	return r, nil
 }
 
+// extendToken counts a request on an open stream as a use of the stream's token, as
+// etcd does. A client that only renews a lease can then reconnect with that token.
+func (s *Server) extendToken(ctx context.Context) {
+	if token := token(ctx); token != "" && s.user(ctx).account != "" {
+		s.access.tokens.Extend(token, time.Now())
+	}
+}
+
 // authorized runs the handler of a unary request if the caller has permission.
 func (s *Server) authorized(ctx context.Context, method string, request any, handle grpc.UnaryHandler) (response any, err error) {
 	for n := needOf(method, request); ctx.Err() == nil; {
@@ -207,13 +216,15 @@ func (all *guards) check() {
 }
 
 // guarded runs the handler of a stream while the caller has permission.
-func (s *Server) guarded(stream grpc.ServerStream, method string, handle func(grpc.ServerStream) error) error {
-	n := needOf(method, nil)
-	r, err := s.enter(stream.Context(), n)
-	if err != nil {
-		return err
-	} else if n == needNothing {
+func (s *Server) guarded(stream grpc.ServerStream, info *grpc.StreamServerInfo, handle func(grpc.ServerStream) error) error {
+	if needOf(info.FullMethod, nil) == needNothing {
 		return handle(stream)
+	}
+	stream, r, err := s.enterStream(stream, info)
+	if errors.Is(err, io.EOF) {
+		return nil
+	} else if err != nil {
+		return err
 	}
 	g := &guard{ServerStream: stream, server: s, rules: r, held: s.identify(stream.Context(), r)}
 	g.ctx, g.cancel = context.WithCancelCause(context.WithValue(stream.Context(), guardKey{}, g))

@@ -50,9 +50,10 @@ func TestInProcess(t *testing.T) {
 
 func TestEveryMethodIsCalled(t *testing.T) {
 	servicetest.CallsEveryMethod(t, &service.Description{API: []any{(*Server)(nil)}, Uncalled: map[string]string{
-		"Server.Close": "Shutdown is another name for it",
-		"Server.Wait":  "it only waits for Done or a signal, and calls Close",
-		"Server.Ready": "the contract calls /readyz, as an operator would",
+		"Server.Close":     "Shutdown is another name for it",
+		"Server.Wait":      "it only waits for Done or a signal, and calls Close",
+		"Server.Ready":     "the contract calls /readyz, as an operator would",
+		"Server.Monitored": "it only adds lines to the node's status",
 	}}, "contract_test.go")
 }
 

@@ -58,7 +58,7 @@ func (s *Server) unhealthy(r *http.Request) string {
 	node, _ := s.node.Status() // the checks below report a stopped node
 	for _, a := range s.alarms(node) {
 		// A corrupt member stops, and does not affect the others.
-		if (a.Alarm != pb.AlarmType_CORRUPT || a.MemberID == uint64(node.ID)) && !slices.Contains(query["exclude"], a.Alarm.String()) {
+		if (a.Alarm != pb.AlarmType_CORRUPT || s.checkIntact(r.Context()) != nil) && !slices.Contains(query["exclude"], a.Alarm.String()) {
 			return "ALARM " + a.Alarm.String()
 		}
 	}
@@ -124,7 +124,7 @@ func (s *Server) checkVoter(context.Context) error {
 }
 
 func (s *Server) checkIntact(context.Context) error {
-	if node, _ := s.node.Status(); node.Diverged != 0 {
+	if node, _ := s.node.Status(); node.Diverged != 0 || clientRaised(s.meta.Table(), pb.AlarmType_CORRUPT) {
 		return errors.New("alarm activated: CORRUPT")
 	}
 	return nil

@@ -21,7 +21,7 @@ type withMetadata struct {
 	meta *meta.Replica
 }
 
-func (withMetadata) ApplicationVersion() uint64 { return rulesVersion }
+func (withMetadata) ApplicationVersion() uint64 { return clientAlarmsVersion }
 
 func (a withMetadata) Apply(index uint64, command string) string {
 	if renewal, tagged := strings.CutPrefix(command, withTTLTag); tagged {
@@ -29,6 +29,9 @@ func (a withMetadata) Apply(index uint64, command string) string {
 	}
 	if result, handled := a.meta.Apply(command); handled {
 		a.followRules()
+		return result
+	}
+	if result, stopped := a.stoppedByAlarm(command); stopped {
 		return result
 	}
 	return a.Service.Apply(index, command)
@@ -58,6 +61,12 @@ func (s *Server) catchUp(ctx context.Context) error {
 // change ends the update, and change must not call updateMetadata.
 // After success, s.meta.Table() includes the changes.
 func (s *Server) updateMetadata(ctx context.Context, change func(*meta.Table) (meta.Changes, error)) error {
+	return s.updateMetadataFrom(ctx, meta.Version, change)
+}
+
+// updateMetadataFrom is updateMetadata for a change that needs all members to run
+// at least the given application version.
+func (s *Server) updateMetadataFrom(ctx context.Context, required uint64, change func(*meta.Table) (meta.Changes, error)) error {
 	ctx, cancel := s.limited(ctx)
 	defer cancel()
 	select { // concurrent updates would only invalidate each other
@@ -80,8 +89,8 @@ func (s *Server) updateMetadata(ctx context.Context, change func(*meta.Table) (m
 		} else if after.Encode() == before.Encode() {
 			return nil
 		}
-		version := uint64(meta.Version)
-		if auth.LacksSecret(before) {
+		version := required
+		if required == meta.Version && auth.LacksSecret(before) {
 			// Every member has loaded the imported table, or cannot start. Logins
 			// must not wait for the announcement of one that is down.
 			version = 0

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -18,7 +19,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
-	"google.golang.org/grpc/status"
 
 	"github.com/tenet-go/tenet/kv"
 )
@@ -62,7 +62,7 @@ func (m *metrics) register(s *Server) {
 	}
 	started := add.NewCounterVec(prometheus.CounterOpts{Name: "grpc_server_started_total", Help: "RPCs started."}, labels[:3])
 	handled := add.NewCounterVec(prometheus.CounterOpts{Name: "grpc_server_handled_total", Help: "RPCs completed."}, labels)
-	seconds := add.NewHistogramVec(prometheus.HistogramOpts{Name: "grpc_server_handling_seconds", Help: "Latency of unary RPCs."}, labels[:3])
+	seconds := add.NewHistogramVec(prometheus.HistogramOpts{Name: "grpc_server_handling_seconds", Help: "Latency of unary RPCs, except those that are slow by design."}, labels[:3])
 	for service, info := range s.grpc.GetServiceInfo() {
 		for _, method := range info.Methods {
 			one, kind := &methodMetrics{}, "unary"
@@ -113,8 +113,10 @@ func (m *metrics) unary(ctx context.Context, request any, info *grpc.UnaryServer
 	if errors.Is(err, rpctypes.ErrGRPCNoSpace) {
 		m.server.raiseNoSpace()
 	}
-	method.handled[status.Code(err)].Inc()
-	method.seconds.Observe(time.Since(began).Seconds())
+	method.handled[countedCode(info.FullMethod, err)].Inc()
+	if !slowByDesign(info.FullMethod, request) {
+		method.seconds.Observe(time.Since(began).Seconds())
+	}
 	return response, err
 }
 
@@ -125,7 +127,7 @@ func (m *metrics) streaming(service any, stream grpc.ServerStream, info *grpc.St
 	}
 	m.begin(stream.Context(), "stream", method)
 	err := handle(service, stream)
-	method.handled[status.Code(err)].Inc()
+	method.handled[countedCode(info.FullMethod, err)].Inc()
 	return err
 }
 
@@ -175,6 +177,10 @@ func (m *metrics) Collect(out chan<- prometheus.Metric) {
 	counter("etcd_network_peer_received_bytes_total", "Bytes received on all peer connections.", m.peers.received.Load())
 	counter("etcd_network_peer_sent_bytes_total", "Bytes sent on all peer connections.", m.peers.sent.Load())
 	counter("tenet_kv_rejected_connections_total", "Connections closed for lack of file descriptors.", uint64(s.conns.rejected.Load()))
+	if certificates := s.keyring.expiring(); len(certificates) > 0 {
+		first := slices.MinFunc(certificates, func(a, b expiring) int { return a.NotAfter.Compare(b.NotAfter) })
+		gauge("tenet_kv_certificate_expiry_timestamp_seconds", "When the client port's certificate or CA expires, in Unix time.", uint64(max(first.NotAfter.Unix(), 0)))
+	}
 	for _, p := range node.Peers {
 		report(prometheus.CounterValue, "etcd_network_peer_sent_failures_total", "Messages to a peer that were dropped.",
 			p.Dropped, prometheus.Labels{"To": fmt.Sprintf("%x", uint64(p.ID))})

@@ -39,6 +39,7 @@ func (a withMetadata) applyWithTTL(index uint64, command string) string {
 // renew responds with a TTL of 0 if the user has no such lease. An error would
 // end the stream, and with it the renewals of the client's other leases.
 func (s leases) renew(ctx context.Context, id int64) (*pb.LeaseKeepAliveResponse, error) {
+	s.extendToken(ctx)
 	var l kv.LeaseState
 	a, err := s.do(ctx, s.user(ctx), kv.Renew{Lease: uint64(id)})
 	switch {

@@ -42,17 +42,13 @@ func (s *Server) streaming(service any, stream grpc.ServerStream, info *grpc.Str
 	if err := s.awaitElection(stream.Context()); err != nil {
 		return err
 	}
-	handled, err := false, cmp.Or(s.admit(stream.Context()), respondUncompressed(stream.Context()))
-	if err == nil {
-		err = etcdError(s.guarded(stream, info.FullMethod, func(stream grpc.ServerStream) error {
-			handled = true
-			return handle(service, stream)
-		}))
+	if err := cmp.Or(s.admit(stream.Context()), respondUncompressed(stream.Context())); err != nil {
+		if info.IsClientStream {
+			awaitRequest(stream)
+		}
+		return err
 	}
-	if !handled && info.IsClientStream {
-		awaitRequest(stream)
-	}
-	return err
+	return etcdError(s.guarded(stream, info, func(stream grpc.ServerStream) error { return handle(service, stream) }))
 }
 
 // awaitRequest waits up to a second for the first request of a rejected stream.
@@ -170,6 +166,9 @@ func (s *Server) do(ctx context.Context, u *user, action kv.Action) (kv.Answer, 
 	s.metrics.pendingProposals.Add(-1)
 	if err != nil {
 		return kv.Answer{}, err
+	}
+	if result == stoppedAsCorrupt {
+		return kv.Answer{}, rpctypes.ErrGRPCCorrupt
 	}
 	a, err := kv.DecodeAnswer(result)
 	if err != nil {

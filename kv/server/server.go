@@ -159,6 +159,9 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 	if c.Retention != (Retention{}) {
 		s.background.Go(s.compact)
 	}
+	if c.TLS != (TLS{}) {
+		s.background.Go(s.watchCertificates)
+	}
 	if ring.shared {
 		s.background.Go(func() { s.followMetadata(s.running, s.stopIfAuthEnabled) })
 	}

@@ -168,7 +168,7 @@ func TestWhatIsMissingIsNamed(t *testing.T) {
 		ctx, conn := t.Context(), c.dial(c.follower)
 		for name, err := range map[string]error{
 			"etcdutl":  failure(conn.Downgrade(ctx, clientv3.DowngradeValidate, "3.6")),
-			"ACTIVATE": failure(pb.NewMaintenanceClient(conn.ActiveConnection()).Alarm(ctx, &pb.AlarmRequest{Action: pb.AlarmRequest_ACTIVATE})),
+			"ACTIVATE": failure(pb.NewMaintenanceClient(conn.ActiveConnection()).Alarm(ctx, &pb.AlarmRequest{Action: 9})),
 		} {
 			require.Equal(t, codes.Unimplemented, status.Code(err))
 			require.ErrorContains(t, err, name)

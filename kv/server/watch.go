@@ -156,6 +156,7 @@ func (s *watchStream) handle(ctx context.Context, r *pb.WatchRequest) error {
 	}
 	switch r := r.GetRequestUnion().(type) {
 	case *pb.WatchRequest_CreateRequest:
+		s.extendToken(ctx)
 		return s.create(r.CreateRequest)
 	case *pb.WatchRequest_CancelRequest:
 		if w := s.watchers[r.CancelRequest.WatchId]; w != nil {
@@ -176,7 +177,7 @@ func (s *watchStream) create(r *pb.WatchCreateRequest) error {
 		why = errTooManyWatchers.Error()
 	}
 	if why != "" {
-		return s.report(&pb.WatchResponse{Header: s.header(now), WatchId: noWatcher, Created: true, Canceled: true, CancelReason: why})
+		return s.report(s.refusedWatcher(why))
 	}
 	w := &watcher{id: r.WatchId, start: cmp.Or(uint64(r.StartRevision), now), progress: r.ProgressNotify}
 	g := &group{interest: interest{

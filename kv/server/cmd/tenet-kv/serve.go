@@ -62,7 +62,7 @@ serves etcd's API.`,
 	f.DurationVar(&c.Progress, "watch-progress", 10*time.Minute, "interval between progress notifications to idle watchers that request them")
 	f.DurationVar(&node.ElectionTimeout, "election-timeout", time.Second, "how long to wait for the leader before starting an election")
 	f.UintVar(&node.Priority, "priority", 0, "take over from a leader whose priority is below this `number`")
-	web := f.String("http", "", "serve /live, /ready, /status and /metrics at this `address`, without authentication")
+	web := f.String("http", "", "serve /live, /ready, /problems, /status and /metrics at this `address`, without authentication")
 	f.AddGoFlagSet(shared)
 	command.RunE = func(command *cobra.Command, _ []string) (err error) {
 		if node.Dir == "" {
@@ -143,7 +143,7 @@ func serve(command *cobra.Command, c server.Config, web string) (err error) {
 		return err
 	}
 	if l != nil {
-		go serveMonitor(l, monitor.Handler(s.Node()))
+		go serveMonitor(l, monitor.Handler(s.Monitored()))
 	}
 	if s.Ready(ctx) == nil {
 		node, _ := s.Node().Status() // the ID is always set

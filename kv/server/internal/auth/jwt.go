@@ -154,3 +154,6 @@ func (t *webTokens) Admit(s *State, token string, now time.Time, administrative 
 	}
 	return nil
 }
+
+// Extend does nothing, because a JWT has a fixed end.
+func (*webTokens) Extend(string, time.Time) {}

@@ -20,6 +20,9 @@ type Tokens interface {
 	User(s *State, token string) string
 	// Admit checks that a token for which User succeeds may begin a call.
 	Admit(s *State, token string, now time.Time, administrative bool) error
+	// Extend records another use of a token that was admitted. It revives none that
+	// has expired.
+	Extend(token string, now time.Time)
 }
 
 // Simple returns the tokens of [State.Token], which expire if unused for ttl.
@@ -42,6 +45,8 @@ func (t *simple) Admit(s *State, token string, now time.Time, _ bool) error {
 	}
 	return nil
 }
+
+func (t *simple) Extend(token string, now time.Time) { t.expiry.Use(token, time.Time{}, now) }
 
 // Token returns a token for a user. It holds the name and the time, signed with
 // the cluster's secret, so every member can verify it without a record of it.
