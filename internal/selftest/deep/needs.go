@@ -24,6 +24,8 @@ const (
 	needsCommitted = "committed changes"
 	needsPostgres  = "postgresql"
 	needsMariaDB   = "mariadb-server"
+	needsJDK       = "default-jdk-headless"
+	needsMaven     = "maven"
 )
 
 // programsOf has the Debian packages that are not named after a program in PATH.
@@ -31,6 +33,8 @@ const (
 var programsOf = map[string][]string{
 	needsPostgres:               {"initdb", "/usr/lib/postgresql/*/bin/initdb"},
 	needsMariaDB:                {"mariadb-install-db"},
+	needsJDK:                    {"javac"},
+	needsMaven:                  {"mvn"},
 	"pgbouncer":                 {"pgbouncer", "/usr/sbin/pgbouncer"},
 	"qemu-user":                 {"qemu-aarch64"},
 	"wine64":                    {"wine64", "/usr/lib/wine/wine64"},

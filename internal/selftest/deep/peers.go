@@ -43,6 +43,7 @@ func (c *catalog) benchmarks() (all []check) {
 		check{name: "peers/etcd-procedures", command: "bench/kv/operate.sh", expect: "all procedures worked", needs: []string{"openssl", "curl"}, inputs: server},
 		check{name: "peers/etcd-runbooks", command: "bench/kv/runbooks.sh", expect: "all runbooks worked", needs: []string{"openssl", "curl"}, inputs: server},
 		check{name: "peers/patroni", command: "bench/kv/patroni.sh", expect: "has all 3 rows", needs: []string{"python3", needsPostgres}, inputs: server},
+		check{name: "peers/jetcd", command: "bench/kv/jetcd.sh", expect: "jetcd has missed no event", needs: []string{needsJDK, needsMaven}, inputs: server},
 		check{name: "peers/etcd-tests", command: "bench/kv/etcd-tests.sh", expect: `\| all \| [1-9]`, inputs: server},
 		check{name: "peers/etcd-versions", command: "bench/kv/etcd-versions.sh", expect: "the round trip holds", needs: []string{"micromamba"}, inputs: server},
 		check{name: "peers/k8s-storage", command: "bench/kv/k8s-storage.sh", expect: `\| etcd3 \| [1-9].*\n\| cacher \| [1-9]`, inputs: server},
