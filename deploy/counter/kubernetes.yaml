@@ -80,6 +80,7 @@ spec:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            - {name: GOMEMLIMIT, value: 230MiB} # a goal for the garbage collector: keep it below the request
           ports:
             - {name: client, containerPort: 8080}
             - {name: peer, containerPort: 7000}
@@ -97,6 +98,7 @@ spec:
             timeoutSeconds: 2
           resources:
             requests: {cpu: 100m, memory: 256Mi}
+            limits: {memory: 512Mi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

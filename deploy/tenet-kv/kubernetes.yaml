@@ -105,6 +105,7 @@ spec:
             timeoutSeconds: 2
           resources:
             requests: {cpu: 500m, memory: 1Gi}
+            limits: {memory: 2Gi} # with room for a very large response
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

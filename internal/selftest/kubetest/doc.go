@@ -20,7 +20,11 @@
 //  4. All are killed and return at new addresses, and then at each other's.
 //  5. The four that left are removed, and one of them returns on its volume.
 //
-// The probes' timing, the disruption budget, the spread, the resource requests,
+// A third test reads the commands to repair, recover and restore tenet-kv from the
+// manual, and runs them on such pods. It plays the part of kubectl. The script
+// on-volume.sh runs unchanged, and its command gets the pod's directory for /data.
+//
+// The probes' timing, the disruption budget, the spread, the resources,
 // the security context and volume permissions are at most validated. Cluster DNS
 // with its caches and search domains, IPv6 and the update of a mounted Secret
 // are not tested.

@@ -4,6 +4,7 @@ package kubetest
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -51,13 +52,14 @@ type podSpec struct {
 type container struct {
 	Args []string
 	Env  []struct {
-		Name      string
-		ValueFrom struct{ FieldRef struct{ FieldPath string } }
+		Name, Value string
+		ValueFrom   struct{ FieldRef struct{ FieldPath string } }
 	}
 	Ports []struct {
 		Name          string
 		ContainerPort int
 	}
+	Resources                                   struct{ Requests, Limits struct{ Memory string } }
 	VolumeMounts                                []struct{ Name, MountPath string }
 	StartupProbe, LivenessProbe, ReadinessProbe probe
 }
@@ -91,6 +93,26 @@ func TestManifests(t *testing.T) {
 		require.Equal(t, labels, peers.Selector)
 		require.Equal(t, labels, m["Service/"+name].Spec.Selector)
 		require.Equal(t, labels, m["PodDisruptionBudget/"+name].Spec.Selector["matchLabels"])
+	}
+}
+
+func TestManifestsLimitMemory(t *testing.T) {
+	mebibytes := func(quantity string) int {
+		var number int
+		var unit string
+		_, err := fmt.Sscanf(strings.TrimSuffix(quantity, "B"), "%d%s", &number, &unit)
+		require.NoError(t, err, "the quantity %q", quantity)
+		return number * map[string]int{"Mi": 1, "Gi": 1024}[unit]
+	}
+	for name := range programs {
+		c := readManifest(t, name)["StatefulSet/"+name].Spec.Template.Spec.Containers[0]
+		variables := map[string]string{}
+		for _, e := range c.Env {
+			variables[e.Name] = e.Value
+		}
+		request := mebibytes(c.Resources.Requests.Memory)
+		require.Less(t, mebibytes(variables["GOMEMLIMIT"]), request, "a pod above its request is evicted first")
+		require.LessOrEqual(t, request, mebibytes(c.Resources.Limits.Memory))
 	}
 }
 

@@ -10,6 +10,9 @@ import (
 )
 
 func init() {
+	if os.Getenv("KUBETEST_NO_POD") != "" { // a command on a volume ends by itself
+		return
+	}
 	net.DefaultResolver.PreferGo = true
 	net.DefaultResolver.Dial = func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "udp", os.Getenv("KUBETEST_DNS"))
