@@ -60,18 +60,18 @@ func (n *Node) newRenumberGate() *renumber.Gate {
 }
 
 // shortNumberer is one of Tenet's own applications. It keeps its numbers short, by
-// choosing the time that Renumber gets on all replicas.
+// choosing the time that Renumber gets on all replicas, in milliseconds of Unix time.
 type shortNumberer interface {
-	RenumberTime(_ private.Key, now time.Time) time.Time
+	RenumberTime(_ private.Key, now uint64) uint64
 }
 
 // renumberTime returns nil if Renumber gets the wall clock.
-func (n *Node) renumberTime() func(time.Time) time.Time {
+func (n *Node) renumberTime() func(uint64) uint64 {
 	app, ok := n.app.(shortNumberer)
 	if !ok || !datadir.AllowsShortNumbers(n.identity().Origin) {
 		return nil
 	}
-	return func(now time.Time) time.Time { return app.RenumberTime(private.Key{}, now) }
+	return func(now uint64) uint64 { return app.RenumberTime(private.Key{}, now) }
 }
 
 // proposeRenumbering is proposeOnce for the one entry that the gate does not hold back.

@@ -1,8 +1,6 @@
 package server
 
 import (
-	"time"
-
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/kv"
 )
@@ -18,14 +16,15 @@ const (
 	// slowdown lets the slow clock count 50,000 revisions a second. It reaches
 	// longRevision in the year 2063.
 	slowdown = 20
+	// slowEpoch is the start of the slow clock and of the year 2000, in milliseconds
+	// of Unix time.
+	slowEpoch = 946_684_800_000
 )
 
-// slowEpoch is when the slow clock has started.
-var slowEpoch = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
-
-// RenumberTime returns the time for the entry that renumbers the store. The node
-// asks only if no older release can have renumbered these data.
-func (a withMetadata) RenumberTime(_ private.Key, now time.Time) time.Time {
+// RenumberTime returns the time for the entry that renumbers the store. Both times
+// are in milliseconds of Unix time. The node asks only if no older release can have
+// renumbered these data.
+func (a withMetadata) RenumberTime(_ private.Key, now uint64) uint64 {
 	var revision uint64
 	a.View(func(state *kv.State) { revision = state.Revision() })
 	// An import can have such revisions. The slow clock is behind them, so it would
@@ -33,6 +32,6 @@ func (a withMetadata) RenumberTime(_ private.Key, now time.Time) time.Time {
 	if revision >= longRevision {
 		return now
 	}
-	elapsed := max(now.Sub(slowEpoch), 0)
-	return time.UnixMilli(elapsed.Milliseconds() / slowdown)
+	elapsed := max(now, slowEpoch) - slowEpoch
+	return elapsed / slowdown
 }

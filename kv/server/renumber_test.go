@@ -93,7 +93,7 @@ func TestRevisionsOfAnImportKeepTheirLength(t *testing.T) {
 			l.restore(backupOf(t, "etcd-import", state))
 			l.serve()
 			l.exercise()
-			require.Equal(t, revision < 1e14, l.last < 1e14, l.last)
+			require.Equal(t, revision < 1e14, l.last < 1e14, "the last revision is %d", l.last)
 		})
 	}
 }

@@ -32,8 +32,9 @@ type Config struct {
 	// App is nil if the application issues no numbers.
 	App      App
 	Identity host.Identity
-	// Time, unless it is nil, converts the wall clock to the time of the entry.
-	Time func(now time.Time) time.Time
+	// Time, unless it is nil, converts the wall clock to the time of the entry. Both
+	// are in milliseconds of Unix time.
+	Time func(now uint64) uint64
 	// Propose waits for a leader, and makes one attempt to append an entry to the log.
 	// It must not wait for the Gate.
 	Propose func(entry string) (rsm.Outcome, error)
@@ -70,7 +71,7 @@ func (g *Gate) Run() {
 	for {
 		milliseconds := session.Now(g.rt)
 		if convert := g.config.Time; convert != nil {
-			milliseconds = uint64(convert(time.UnixMilli(int64(milliseconds))).UnixMilli())
+			milliseconds = convert(milliseconds)
 		}
 		entry := binary.BigEndian.AppendUint64([]byte(Tag), milliseconds)
 		outcome, err := g.config.Propose(string(entry) + g.config.Identity.Origin)
