@@ -141,6 +141,8 @@ func (c *catalog) realServers() []check {
 	sql := slices.Concat(c.below("examples/transfer"), c.codeBelow("twopc/sqltx"), c.codeBelow("twopc/coordinator"), c.codeBelow("internal/sqlserver"))
 	faults := slices.Concat(c.below("examples/faults"), c.codeBelow("faulttest"), c.codeBelow("kv/server"))
 	kubernetes := append(c.below("internal/selftest/kubetest"), files("deploy"), code("examples/counter"), code("kv/server/cmd/tenet-kv"))
+	// A test runs the commands of that page.
+	kubernetes = append(kubernetes, files("docs/operate/kubernetes.md"), code("cmd/tenet"))
 	// The pages are embedded, and so are no part of the code.
 	page := []input{files("linearizability/page"), tests("linearizability/page"), files("internal/check/pageshell")}
 	demo := []input{files("cmd/tenet/internal/demo"), tests("cmd/tenet/internal/demo")}
