@@ -219,3 +219,31 @@ func TestRefusedNodesStartOnceTheOnlyNodeWithDataIsEmptied(t *testing.T) {
 		require.True(s, s.hosts[2].Peers()[1].Connected)
 	})
 }
+
+func TestARecoveredNodeWithoutPeersStopsItsFormerMajority(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(3, 1, 2, 3)
+		s.stop(1)
+		c := s.configs[1]
+		c.Peers = map[machine.NodeID]string{1: c.Peers[1]}
+		require.NoError(s, host.Adopt(host.Config{ID: 1, Cluster: "test", Folder: c.Folder, SegmentBytes: 1 << 16}))
+		require.NoError(s, s.open(c))
+		settle()
+		s.stopped(host.ErrTwoClusters, 2, 3)
+		s.stop(1)
+	})
+}
+
+func TestARejectedNodeStartsOnceItsPeersAreCorrected(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.static = true
+		s.strangers()
+		s.found(3, 1, 2, 3)
+		s.stop(3)
+		right := s.configs[3]
+		wrong := right
+		wrong.Peers = map[machine.NodeID]string{1: "other1:1", 2: "other2:1", 3: "node3:1"}
+		require.ErrorIs(s, s.open(wrong), host.ErrRejected)
+		require.NoError(s, s.open(right))
+	})
+}

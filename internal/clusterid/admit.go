@@ -20,7 +20,7 @@ const (
 func (v view) admit() Decision {
 	if original := v.original(); original != "" {
 		d := decide(Stop, "node %d is %w: it already runs at %s, or has run there, and this data directory is a clone. "+
-			`To move a node, stop it, and copy its directory again. If the original is gone, see %s. `+
+			`To move a node, stop it, and copy its directory again. If that process is gone, empty this directory, and see %s. `+
 			`To run the copy by itself, see "A staging copy" in docs/operate/backup.md`,
 			v.Self.ID, ErrRejected, original, seeLostDisk)
 		d.CopyOf = original
@@ -111,7 +111,9 @@ func (v view) precedes(r Report) bool {
 	knewThisNode := r.knewOtherDirectory(v.Self)
 	if !v.established() {
 		// Most clusters use the same node IDs, so a caller does not stand for a member.
-		takesPart := r.Expects && !slices.Contains(v.Members, r.ID)
+		// And Peers may list a node that was removed long ago.
+		seeksThisNode := r.Expects && (!r.Sought || slices.Contains(r.Voters, v.Self.ID))
+		takesPart := seeksThisNode && !slices.Contains(v.Members, r.ID)
 		seeded := v.Named && r.Listed && r.sharesSeed(v.Self)
 		// A lone founder stays stopped only for as long as the other node looks for it.
 		remembered := !v.Founding && v.remembers(r)
@@ -230,7 +232,7 @@ func (v view) giveWay(to reports) Decision {
 	switch {
 	case recoveries(r) > recoveries(v.Self):
 		reason = "recovered"
-	case v.displacedBy(to):
+	case v.isSuccessor(r):
 		reason = "restored"
 	}
 	d := decide(Stop, "%w, and nodes %v have the %s one: %s. %s", ErrTwoClusters, to.ids(), reason, v.difference(r), v.remedy(r))

@@ -67,8 +67,7 @@ type Facts struct {
 
 	// These are the settings of the same names in host.Config and replicated.Naming.
 	Named, Dynamic, MembersChange, JoinOnly bool
-	// Seeds is the number of addresses for which the seeds stand. Self.Listed means that
-	// one of them leads to this node's own cluster.
+	// Seeds is the number of addresses for which the seeds stand.
 	Seeds int
 
 	// Blind means that no lookup of a seed has had an answer, and no node has responded.
@@ -80,6 +79,8 @@ type Facts struct {
 	// Removed means that the node's removal is committed, and Outdated that its data
 	// directory is known to be an old copy.
 	Removed, Outdated bool
+	// Yielded means that the host has stored YieldedTo.
+	Yielded bool
 	// Log is nil if it is not available.
 	Log *Log
 

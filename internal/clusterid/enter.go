@@ -35,6 +35,9 @@ func (v view) enter() Decision {
 		// If most nodes run on old copies, an operator needs their files in place.
 		return decide(Wait, "the data directory is an old copy, and this node keeps it until it reaches a member "+
 			`that has a leader: start the other nodes, or see "An old copy of a disk" in docs/operate/names.md`)
+	case v.Yielded && v.Seeds == 0:
+		return decide(Wait, "this node has given way to another cluster, and its seeds have no address now: "+
+			"repair the lookup, or delete %s in the data directory", datadir.RivalsFolder)
 	case v.Self.Untried && v.Self.restoredAlone() && datadir.Recoveries(v.Self.Cluster.Origin) == 0:
 		return v.startRestored()
 	}
@@ -89,8 +92,7 @@ func (v view) enroll() Decision {
 	}
 	cluster := members[0].Cluster
 	founded := func(r Report) bool { return slices.Contains(r.Cluster.Nodes, v.Self.ID) }
-	seeded := members.where(func(r Report) bool { return r.Listed })
-	if !members.any(v.Self.IsRelated) && 2*len(seeded) < v.Seeds {
+	if !members.any(v.Self.IsRelated) && !v.enoughSeedsLeadTo(members) {
 		return decide(Wait, "the node %q at %s has data, but has other seeds, and most seeds do not lead to its cluster: "+
 			"to join it, give this node one of its seeds %q", members[0].Name, members[0].Address, members[0].Seeds)
 	}
@@ -115,6 +117,16 @@ func (v view) enroll() Decision {
 	return d
 }
 
+// enoughSeedsLeadTo reports whether an empty node may join a cluster with other seeds. A
+// founder may be at its first deployment, with a stale address among few.
+func (v view) enoughSeedsLeadTo(members reports) bool {
+	seeded := len(members.where(func(r Report) bool { return r.Listed }))
+	if slices.Contains(v.Self.Founders, v.Self.Name) {
+		return 2*seeded > v.Seeds
+	}
+	return 2*seeded >= v.Seeds
+}
+
 // candidates returns the nodes of the clusters that an empty named node could join. Leftovers
 // and strangers count only if there is nothing better.
 func (v view) candidates() reports {
@@ -135,7 +147,8 @@ func (v view) found() Decision {
 	case slices.Contains(v.Self.Met.Nodes, v.Self.ID):
 		return Decision{Action: Found} // it has agreed to found that cluster
 	case v.JoinOnly:
-		return decide(Wait, "no member responds, and this node must not found a cluster (flag -join-only)")
+		return decide(Wait, "no member responds, and this node must not found a cluster: "+
+			"start a member or, at the first deployment, unset -join-only")
 	case len(witnesses) > 0:
 		return decide(Wait, "no member responds, but the node %q has met one: "+
 			"start a member, or empty that node's data directory to found a new cluster", witnesses[0].Name)
@@ -145,7 +158,7 @@ func (v view) found() Decision {
 	case len(v.Mute) > 0:
 		return decide(Wait, "the node at %s may have data, but has no name or does not respond: all nodes need names", v.Mute[0])
 	case !slices.Contains(v.Self.Founders, v.Self.Name):
-		return decide(Wait, "no member responds, and this node is not among the founders %q", v.Self.Founders)
+		return decide(Wait, "no member responds, and this node is not among the founders %q: start those", v.Self.Founders)
 	}
 	founders, err := v.founders()
 	if err != nil {
@@ -172,7 +185,7 @@ func (v view) founders() (founders reports, _ error) {
 		named := v.named(name)
 		switch {
 		case len(named) == 0:
-			return nil, fmt.Errorf("the founder %q does not respond, and a new cluster needs all of %q", name, v.Self.Founders)
+			return nil, fmt.Errorf("the founder %q does not respond, and a new cluster needs all of %q: start it", name, v.Self.Founders)
 		case len(named) > 1:
 			return nil, SameName(named[0], named[1])
 		case !slices.Equal(named[0].Founders, v.Self.Founders):

@@ -130,7 +130,7 @@ type Membership struct {
 
 // IsRelated reports whether a named node may be meant to join the cluster of another.
 func (r Report) IsRelated(member Report) bool {
-	return r.sharesSeed(member) || slices.Contains(member.Seeds, r.Address) || slices.Contains(member.Cluster.Nodes, r.ID)
+	return r.sharesSeed(member) || slices.Contains(member.Cluster.Nodes, r.ID)
 }
 
 // sharesSeed reports whether two named nodes may have been configured for one cluster.

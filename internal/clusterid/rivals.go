@@ -44,43 +44,51 @@ func (v view) contest(foreign reports) Decision {
 // losesTo reports whether this node's cluster should give way to that of a node. rival
 // has all reports of that cluster.
 func (v view) losesTo(r Report, rival reports) bool {
-	switch {
-	case !v.leadsTo(rival):
+	if !v.leadsTo(rival) {
 		return false
-	case tookOver(r, v.Self):
+	}
+	if tookOver(r, v.Self) {
 		return false // it may stop without withdrawing: see precedes
-	case v.displacedBy(rival):
+	}
+	older := !r.Founded.IsZero() && !r.Founded.After(v.Self.Founded)
+	switch {
+	case v.isSuccessor(r):
 		return true
+	case older && supersedes(v.Self, r, len(r.Founders)):
+		return false
 	case recoveries(r) != recoveries(v.Self):
-		// An operator has declared the other cluster lost. A restore says no such thing:
-		// a script may restore a backup into any empty volume.
+		// An operator has declared the other cluster lost.
 		return recoveries(r) > recoveries(v.Self)
 	}
-	return !r.Founded.IsZero() && !r.Founded.After(v.Self.Founded)
+	return older
+}
+
+// isSuccessor reports whether a node's cluster was restored in the place of this one.
+func (v view) isSuccessor(r Report) bool {
+	return r.Founded.After(v.Self.Founded) && supersedes(r, v.Self, len(r.Founders))
+}
+
+// supersedes reports whether a younger cluster takes the place of an older one, as after
+// the loss of a region. One restored node does not: a script may restore a backup into
+// any empty volume.
+func supersedes(younger, older Report, founders int) bool {
+	restored := younger.Cluster.Origin != "" && younger.Cluster.Origin != older.Cluster.Origin
+	return restored && len(younger.Voters) >= max(2, founders)
 }
 
 // leadsTo reports whether this node's configuration leads to a cluster, given the reports
 // from configured addresses. A stranger at one of them has another configuration.
 func (v view) leadsTo(rival reports) bool {
-	sameConfiguration := func(r Report) bool {
-		if v.Named {
-			return len(r.Seeds) > 0 && slices.Equal(r.Seeds, v.Self.Seeds)
-		}
-		return r.Expects
+	if !v.Named {
+		// A member that was recovered keeps its data directory, but may list no peers.
+		wasMember := func(r Report) bool { return v.Self.Cluster.knows(r.ID) && !v.Self.knewOtherDirectory(r) }
+		return rival.any(func(r Report) bool { return r.Expects || wasMember(r) && recoveries(r) > recoveries(v.Self) })
 	}
-	return rival.any(sameConfiguration) || v.mostSeedsLeadTo(rival)
-}
-
-func (v view) mostSeedsLeadTo(rival reports) bool {
-	seeded := len(rival.where(v.Self.sharesSeed))
-	return v.Named && seeded > 1 && 2*seeded > v.Seeds
-}
-
-// displacedBy reports whether the seeds have moved on to a restored cluster, as they do
-// when a lost region is replaced.
-func (v view) displacedBy(rival reports) bool {
-	origin := rival[0].Cluster.Origin
-	return origin != "" && origin != v.Self.Cluster.Origin && !v.Self.Listed && v.mostSeedsLeadTo(rival)
+	if rival.any(func(r Report) bool { return len(r.Seeds) > 0 && slices.Equal(r.Seeds, v.Self.Seeds) }) {
+		return true
+	}
+	related := len(rival.where(v.Self.sharesSeed))
+	return related > 1 && 2*related > v.Seeds
 }
 
 func recoveries(r Report) int { return datadir.Recoveries(r.Cluster.Origin) }

@@ -38,6 +38,22 @@ type Verdict struct {
 	OutdatedBy machine.NodeID `json:"outdated_by,omitempty"`
 }
 
+// HasRivals reports whether RivalsFolder has files. The host reports a directory that
+// cannot be read.
+func HasRivals(folder disk.Folder) bool {
+	// Sub would create the directory, so look for it first.
+	subs, err := folder.Subs()
+	if err != nil || !slices.Contains(subs, RivalsFolder) {
+		return false
+	}
+	sub, err := folder.Sub(RivalsFolder)
+	if err != nil {
+		return false
+	}
+	names, _ := sub.Names()
+	return len(names) > 0
+}
+
 // ForgetRivals removes RivalsFolder, if it exists.
 func ForgetRivals(folder disk.Folder) error {
 	subs, err := folder.Subs()

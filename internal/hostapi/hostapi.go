@@ -16,8 +16,6 @@ type Seeds struct {
 	// Names are the configured seeds, and Addresses is the number of their addresses.
 	Names     []string
 	Addresses int
-	// LeadHome means that one of the addresses is that of a node of the own cluster.
-	LeadHome bool
 	// Rivals are the nodes of other clusters at those addresses.
 	Rivals []clusterid.Report
 }

@@ -37,6 +37,12 @@ func (c *card) check() error {
 
 func (c *card) founder() bool { return slices.Contains(c.Founders, c.Name) }
 
+// ignores reports whether an empty node follows no address on another card. A stranger
+// calls the former address of one of its members, which this node may have got.
+func (c *card) ignores(other card) bool {
+	return !c.Cluster.Exists() && other.Cluster.Exists() && !c.IsRelated(other.Report)
+}
+
 // clusterOf returns the cluster of a node that knows these directory IDs. It keeps them.
 func clusterOf(id host.Identity, directories map[machine.NodeID]string) clusterid.Cluster {
 	c := clusterid.Cluster{Origin: id.Origin, Nodes: id.Nodes}
@@ -64,9 +70,8 @@ type survey struct {
 	failures []string
 	// blind means that no lookup of a seed has had an answer, and no node has responded.
 	blind bool
-	// seeds is the number of the seeds' addresses. seeded means that one is this node's.
-	seeds  int
-	seeded bool
+	// seeds is the number of the seeds' addresses.
+	seeds int
 	// leaving means that the requests have announced that this node is leaving.
 	leaving bool
 }

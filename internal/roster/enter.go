@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/clusterid"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -106,7 +107,6 @@ func (r *Roster) decide(s survey, patient bool) (clusterid.Decision, error) {
 	facts := clusterid.Facts{
 		Stage:    clusterid.Entering,
 		Self:     self.Report,
-		Named:    true,
 		JoinOnly: r.config.JoinOnly,
 		Seeds:    s.seeds,
 		Blind:    s.blind,
@@ -114,6 +114,7 @@ func (r *Roster) decide(s survey, patient bool) (clusterid.Decision, error) {
 		Patient:  patient,
 		Removed:  self.with(within(self.Cluster, s.cards)).removed(self.ID),
 		Outdated: r.stored.Overtaken || r.outdated(),
+		Yielded:  datadir.HasRivals(r.config.Folder),
 	}
 	d := clusterid.Decide(facts, reports(s.cards))
 

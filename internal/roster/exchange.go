@@ -45,7 +45,7 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 	asking.Wait(r.rt)
 
 	seeds = slices.Compact(slices.Sorted(slices.Values(seeds)))
-	s := survey{leaving: self.Leaving, seeds: len(seeds), seeded: slices.Contains(seeds, self.Address)}
+	s := survey{leaving: self.Leaving, seeds: len(seeds)}
 	for _, err := range unresolved {
 		s.failures = append(s.failures, err.Error())
 	}
@@ -57,9 +57,8 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 			s.failures = append(s.failures, err.Error())
 		case err != nil:
 			s.failures = append(s.failures, err.Error())
-		case sameNode(cards[i], self):
-			s.seeded = s.seeded || cards[i].Listed
-		default:
+		case sameNode(cards[i], self): // at another address
+		case cards[i].Listed || !self.ignores(cards[i]):
 			s.add(cards[i])
 		}
 	}
@@ -72,7 +71,9 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 	defer r.mu.Unlock()
 	r.last = s
 	for _, c := range s.cards {
-		r.follow(c)
+		if !self.ignores(c) {
+			r.follow(c)
+		}
 	}
 	return s
 }
@@ -184,9 +185,7 @@ func (r *Roster) answer(conn net.Conn) {
 	}
 	self := r.card()
 	r.mu.Lock()
-	// A stranger calls the former address of one of its members. An empty node that
-	// has got that address must not follow it.
-	stranger := theirs.Cluster.Exists() && !self.Cluster.Exists() && !self.IsRelated(theirs.Report)
+	stranger := self.ignores(theirs)
 	if !stranger {
 		r.follow(theirs)
 	}

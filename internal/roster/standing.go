@@ -37,7 +37,7 @@ func (r *Roster) CheckLog(log *Log) error { return r.checkLog(r.card(), log, r.l
 
 // checkLog returns the error with which the node stops, or nil.
 func (r *Roster) checkLog(self card, log *Log, others []card) error {
-	facts := clusterid.Facts{Stage: clusterid.Replicating, Self: self.Report, Named: true, Log: log}
+	facts := clusterid.Facts{Stage: clusterid.Replicating, Self: self.Report, Log: log}
 	d := clusterid.Decide(facts, reports(others))
 	switch {
 	case d.Action == clusterid.SetAside: // at the next start, when the files are closed
@@ -53,15 +53,8 @@ func (r *Roster) checkLog(self card, log *Log, others []card) error {
 // compareClusters tells the host where the seeds lead. The host applies the rule for two
 // clusters, and stops if it returns an error.
 func (r *Roster) compareClusters(h *host.Host, own clusterid.Cluster, s survey) error {
-	seeds := hostapi.Seeds{Names: r.config.Seeds, Addresses: s.seeds, LeadHome: s.seeded}
-	for _, c := range where(s.cards, func(c card) bool { return c.Listed }) {
-		switch {
-		case c.Cluster.Equal(own):
-			seeds.LeadHome = true
-		case c.Cluster.Exists() && len(seeds.Rivals) < maxRivals:
-			seeds.Rivals = append(seeds.Rivals, c.Report)
-		}
-	}
+	rivals := where(s.cards, func(c card) bool { return c.Listed && c.Cluster.Rivals(own) })
+	seeds := hostapi.Seeds{Names: r.config.Seeds, Addresses: s.seeds, Rivals: reports(rivals[:min(len(rivals), maxRivals)])}
 	return h.Internal(private.Key{}).CompareClusters(seeds)
 }
 

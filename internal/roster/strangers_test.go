@@ -4,6 +4,8 @@ package roster_test
 
 import (
 	"bytes"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -87,6 +89,7 @@ func TestAnOlderStrangerAtAMembersAddressIsOnlyReported(t *testing.T) {
 
 func TestAnEmptyNodeDoesNotFollowAStrangersCall(t *testing.T) {
 	withFleet(t, func(t *testing.T, f *fleet) {
+		f.template.Naming.Seeds = []string{"all:1", "c1:1", "c2:1", "c3:1"} // one is c's address
 		f.start("abc")
 		f.settle()
 		reused := f.hosts['c']
@@ -109,30 +112,45 @@ func TestAnEmptyNodeDoesNotFollowAStrangersCall(t *testing.T) {
 	})
 }
 
-func TestALostRegionGivesWayToTheClusterThatItsSeedsName(t *testing.T) {
-	withFleet(t, func(t *testing.T, f *fleet) {
-		f.start("abc")
-		f.settle()
-		var backup bytes.Buffer
-		require.NoError(t, f.nodes['a'].Backup(t.Context(), &backup))
-		f.stop("abc")
+func TestALostRegionGivesWayToItsSuccessor(t *testing.T) {
+	for _, oneService := range []bool{false, true} {
+		withFleet(t, func(t *testing.T, f *fleet) {
+			f.start("abc")
+			f.settle()
+			var backup bytes.Buffer
+			require.NoError(t, f.nodes['a'].Backup(t.Context(), &backup))
+			f.stop("abc")
+			time.Sleep(time.Minute) // virtual
 
-		restored := f.neighbor()
-		defer restored.stopAll()
-		restored.template.Naming.Seeds = f.template.Naming.Seeds
-		restored.count = f.count
-		restored.restore('a', backup.Bytes())
-		restored.start("abc")
-		restored.settle()
+			restored := f.neighbor()
+			defer restored.stopAll()
+			restored.template.Naming.Seeds = f.template.Naming.Seeds
+			restored.count = f.count
+			restored.restore('a', backup.Bytes())
+			restored.start("abc")
+			restored.settle()
+			successors := slices.Collect(maps.Values(restored.hosts))
 
-		f.listHosts(restored.hosts['a'], restored.hosts['b'], restored.hosts['c'])
-		f.each("abc", func(name rune) {
-			err := f.try(name, f.config(name))
-			assert.ErrorIs(t, err, host.ErrTwoClusters)
-			assert.ErrorContains(t, err, "the restored one")
+			if oneService { // which lists both, once the old nodes have a quorum
+				f.start("abc")
+				f.supervise("abc")
+				all := slices.AppendSeq(successors, maps.Values(f.hosts))
+				restored.listHosts(all...)
+				time.Sleep(time.Minute) // virtual
+				f.listHosts(all...)
+				for _, name := range "abc" {
+					f.await("the old nodes stop", time.Minute, func() bool { return f.nodes[name].Err() != nil })
+				}
+				f.stop("abc")
+			}
+			f.listHosts(successors...)
+			f.each("abc", func(name rune) { assert.ErrorContains(t, f.try(name, f.config(name)), "the restored one") })
+			restored.settle()
+
+			f.fixDNS(errServerFailure)
+			require.ErrorContains(t, f.try('a', f.config('a')), "has given way to another cluster")
 		})
-		restored.settle()
-	})
+	}
 }
 
 func TestCopiesOfAllDisksNeverServe(t *testing.T) {
@@ -194,5 +212,40 @@ func TestAnEmptyNodeWithOtherSeedsJoinsOnlyIfHalfOfThemLeadThere(t *testing.T) {
 		other.listHosts("silent1", f.hosts['a'])
 		other.start("d")
 		other.supervise("d")
+	})
+}
+
+func TestAStaleRecordOnlyDelaysANewDeployment(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.start("abc")
+		f.settle()
+		other := f.neighbor()
+		defer other.stopAll()
+		other.listHosts("a101", f.hosts['b'])
+		time.AfterFunc(10*time.Second, func() { other.fixDNS(nil)() })
+		other.start("abc")
+		other.settle()
+		f.settle()
+	})
+}
+
+func TestTheOriginalReturnsOnceACopyHasLeftItsPlace(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.start("abc")
+		f.settle()
+		home := f.hosts['c']
+		f.stop("c")
+		original := f.disks['c']
+		image, err := corrupt.Read(original.Folder())
+		require.NoError(t, err)
+		f.disks['c'] = disktest.New(1)
+		require.NoError(t, image.Write(f.disks['c'].Folder()))
+		f.start("c")
+		f.supervise("c")
+
+		f.disks['c'] = original
+		require.ErrorContains(t, f.startAt('c', home), "is a clone")
+		f.stop("c")
+		require.NoError(t, f.startAt('c', home))
 	})
 }

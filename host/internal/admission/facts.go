@@ -87,7 +87,6 @@ func (m *Monitor) hostFacts(stage clusterid.Stage, result survey.Result) cluster
 	f.Founding = m.founding.Load()
 	seeds := m.seeds.Load()
 	f.Self.Seeds = seeds.Names
-	f.Self.Listed = seeds.LeadHome
 	f.Seeds = seeds.Addresses
 
 	dates := c.History.DatesAt(m.rt.Now())

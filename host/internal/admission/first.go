@@ -61,15 +61,17 @@ func (l Local) SurveyFirst(ctx context.Context) (FirstSurvey, error) {
 	}
 	past := l.History.Read()
 	nodeset.Delete(stored, past.Former)
-	if !l.Node.PeersAreHints {
+	excludedBy := maps.Clone(past.ExcludedBy)
+	if !l.Node.PeersAreHints { // so Peers may have corrected an address
 		nodeset.Delete(stored, l.Node.Nodes())
+		nodeset.Delete(excludedBy, l.Node.Nodes())
 	}
 	moved := slices.ContainsFunc(l.Node.Nodes(), func(id machine.NodeID) bool {
 		return stored[id] != "" && stored[id] != l.Node.Peers[id]
 	})
 
 	own := &survey.Description{Node: id.Node, DirectoryIDs: map[machine.NodeID]string{id.Node: id.DirectoryID()}}
-	targets := l.targets(l.Node.Peers, stored, yieldedTo, past.ExcludedBy)
+	targets := l.targets(l.Node.Peers, stored, yieldedTo, excludedBy)
 	return FirstSurvey{result: l.Client.Survey(ctx, own, targets, moved), yieldedTo: yieldedTo}, nil
 }
 
@@ -98,7 +100,10 @@ func (l Local) execute(d clusterid.Decision) error {
 		return nil
 	}
 	stop := fmt.Errorf("host: %w", d.Reason)
-	if d.CopyOf != "" {
+	// A node that has stayed at its address is the original, and a copy has taken its place.
+	own := l.Node.Address()
+	isOriginal := l.History.Read().Address == own && d.CopyOf != own
+	if d.CopyOf != "" && !isOriginal {
 		l.History.MarkClone(d.CopyOf)
 	}
 	if len(d.RejectedBy) > 0 {

@@ -107,6 +107,7 @@ func (m *Monitor) Admit(first FirstSurvey, hasRecords, alone bool) error {
 	if err := m.decide(clusterid.Opening, first.result, first.yieldedTo); err != nil {
 		return err
 	}
+	c.History.SetAddress(c.Node.Address())
 	return datadir.ForgetRivals(c.Dir)
 }
 

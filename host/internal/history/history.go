@@ -30,6 +30,8 @@ type File struct {
 	ExcludedBy map[machine.NodeID]string `json:"witnesses,omitempty"`
 	// Excluded means that no later survey has cleared the node.
 	Excluded bool `json:"excluded,omitempty"`
+	// Address is the node's own at its last start.
+	Address string `json:"address,omitempty"`
 	// CopyOf is the address at which the original of this data directory has run.
 	CopyOf string `json:"copy_of,omitempty"`
 	// Progress has the last report of each peer.
@@ -132,6 +134,13 @@ func (h *History) Age(now time.Time) *time.Duration {
 		return nil
 	}
 	return new(now.Sub(h.DatesAt(now).LatestFounded))
+}
+
+// SetAddress records the node's own address.
+func (h *History) SetAddress(address string) {
+	if h.Read().Address != address {
+		h.update(func(f *File) { f.Address = address })
+	}
 }
 
 // MarkClone records that the original of the data directory has run at an address.
