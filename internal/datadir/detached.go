@@ -18,6 +18,6 @@ func DetachedFrom(origin string) string {
 	if Recoveries(origin) == 0 {
 		return "" // the origin of an imported backup can be any text
 	}
-	_, directory, _ := strings.Cut(origin, detachedLabel)
+	_, directory, _ := strings.Cut(strings.TrimSuffix(origin, shortSuffix), detachedLabel)
 	return directory
 }
