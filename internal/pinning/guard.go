@@ -123,6 +123,14 @@ func (g *Guard) Moves() int {
 // Dial is transport.Dial, but only to a node of the client's cluster. A node that it
 // refuses has got no request.
 func (g *Guard) Dial(ctx context.Context, address, kind string) (net.Conn, error) {
+	fetch := func() (Report, error) { return g.fetch(ctx, address) }
+	if g.needsReports() {
+		// One after the other, two handshakes would not fit into a deadline that is
+		// meant for one.
+		var stop func()
+		fetch, stop = g.fetchAhead(ctx, address)
+		defer stop()
+	}
 	conn, node, err := g.handshake(ctx, address, kind)
 	if err != nil {
 		return nil, err
@@ -132,7 +140,7 @@ func (g *Guard) Dial(ctx context.Context, address, kind string) (net.Conn, error
 	if node.Directories == nil {
 		return conn, nil
 	}
-	if err := g.check(ctx, address, node); err != nil {
+	if err := g.check(ctx, address, node, fetch); err != nil {
 		conn.Close() // nothing was sent on it
 		return nil, err
 	}
@@ -183,12 +191,40 @@ func (g *Guard) fetch(ctx context.Context, address string) (Report, error) {
 	return r, nil
 }
 
-// check returns nil if the client may use the node of a handshake.
-func (g *Guard) check(ctx context.Context, address string, node Report) error {
+// fetchAhead requests a report in the background. The first call of fetch waits for that
+// one, and later calls request another. The caller must call stop.
+func (g *Guard) fetchAhead(ctx context.Context, address string) (fetch func() (Report, error), stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var (
+		request sched.WaitGroup
+		first   Report
+		err     error
+		used    bool
+	)
+	request.Go(g.rt, func() { first, err = g.fetch(ctx, address) })
+	fetch = func() (Report, error) {
+		request.Wait(g.rt)
+		// The request may have failed just before the node began to listen.
+		if used || err != nil {
+			return g.fetch(ctx, address)
+		}
+		used = true
+		return first, nil
+	}
+	stop = func() {
+		cancel()
+		request.Wait(g.rt)
+	}
+	return fetch, stop
+}
+
+// check returns nil if the client may use the node of a handshake. fetch returns a
+// report from its address.
+func (g *Guard) check(ctx context.Context, address string, node Report, fetch func() (Report, error)) error {
 	if g.knows(node) {
 		return nil
 	}
-	r, err := g.identify(ctx, address, node)
+	r, err := identify(node, fetch)
 	if err != nil {
 		return fmt.Errorf("identify the cluster of the node at %s: %w", address, err)
 	}
@@ -203,9 +239,9 @@ func (g *Guard) check(ctx context.Context, address string, node Report) error {
 
 // identify returns a report that describes the node of a handshake. Behind a load
 // balancer, the connection for the report may reach another node.
-func (g *Guard) identify(ctx context.Context, address string, node Report) (Report, error) {
+func identify(node Report, fetch func() (Report, error)) (Report, error) {
 	for range maxFetches {
-		r, err := g.fetch(ctx, address)
+		r, err := fetch()
 		switch {
 		case err != nil:
 			return Report{}, err
@@ -232,9 +268,15 @@ func (g *Guard) knows(node Report) bool {
 	if g.config.Home != nil {
 		return listed(*own) || listed(g.config.Home())
 	}
-	// Until the client knows enough directories, each report may add some.
-	return own != nil && !own.oldRelease() && own.established() && listed(*own)
+	return sufficient(own) && listed(*own)
 }
+
+// needsReports reports whether the client needs a report from every node.
+func (g *Guard) needsReports() bool { return g.config.Home == nil && !sufficient(g.cluster()) }
+
+// sufficient reports whether a client knows enough directories. Until then, each report
+// may add some.
+func sufficient(own *Report) bool { return own != nil && !own.oldRelease() && own.established() }
 
 // stays reports whether a node belongs to the client's cluster, and if so learns from it.
 func (g *Guard) stays(node Report) bool {

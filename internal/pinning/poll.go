@@ -25,17 +25,20 @@ const (
 // pollAbout collects the reports for a decision about the node at an address. It ends as
 // soon as further reports cannot change that.
 func (g *Guard) pollAbout(ctx context.Context, own *Report, address string, node Report) Poll {
-	ctx, cancel := g.rt.WithTimeout(ctx, g.timeout(ctx, own))
-	defer cancel()
 	g.mu.Lock()
 	members, wasMember := g.members, g.wasMember
 	g.mu.Unlock()
+	given, unresolved := g.resolveAll(ctx, g.timeout(ctx, own), members)
 	p := Poll{
-		Given:     sample(g.resolveAll(ctx, members)),
-		Members:   sample(members),
-		WasMember: wasMember,
-		Reports:   map[string]Report{address: node},
+		Given:      sample(given),
+		Members:    sample(members),
+		Unresolved: unresolved,
+		WasMember:  wasMember,
+		Reports:    map[string]Report{address: node},
 	}
+	// This begins after the lookups, so that a slow one does not make all nodes seem silent.
+	ctx, cancel := g.rt.WithTimeout(ctx, g.timeout(ctx, own))
+	defer cancel()
 	decided := func() bool {
 		if own == nil {
 			return p.hasMajority(node, p.Given)
@@ -88,16 +91,26 @@ func sample(addresses []string) []string {
 	return all[:min(len(all), maxPolled)]
 }
 
-// resolveAll returns the addresses for which the configured ones stand.
-func (g *Guard) resolveAll(ctx context.Context, members []string) []string {
+// resolveAll returns the addresses for which the configured ones stand. A name whose
+// lookup fails stands for itself, and is also in unresolved.
+func (g *Guard) resolveAll(ctx context.Context, timeout time.Duration, members []string) (all, unresolved []string) {
+	ctx, cancel := g.rt.WithTimeout(ctx, timeout)
+	defer cancel()
 	given := sample(g.config.Addresses)
-	resolved := make([][]string, len(given))
+	records := make([][]string, len(given))
+	failures := make([]error, len(given))
 	var lookups sched.WaitGroup
 	for i, address := range given {
-		lookups.Go(g.rt, func() { resolved[i] = expand(address, g.lookup(ctx, address), members) })
+		lookups.Go(g.rt, func() { records[i], failures[i] = g.lookup(ctx, address) })
 	}
 	lookups.Wait(g.rt)
-	return slices.Concat(resolved...)
+	for i, address := range given {
+		all = append(all, expand(address, records[i], members)...)
+		if failures[i] != nil {
+			unresolved = append(unresolved, address)
+		}
+	}
+	return all, unresolved
 }
 
 // resolver is a transport.Network that has its own DNS.
@@ -105,22 +118,23 @@ type resolver interface {
 	LookupHost(ctx context.Context, host string) ([]string, error)
 }
 
-// lookup returns the hosts of a DNS name with its port, or nil if they are unknown.
-func (g *Guard) lookup(ctx context.Context, address string) []string {
+// lookup returns the hosts of a DNS name with its port. It returns none for an address
+// without a name, and on a network without DNS.
+func (g *Guard) lookup(ctx context.Context, address string) ([]string, error) {
 	dns, resolves := g.config.Network.(resolver)
 	if g.config.Network == nil || g.config.Network == transport.TCP {
 		dns, resolves = net.DefaultResolver, true
 	}
-	name, port, err := net.SplitHostPort(address)
-	if err != nil || !resolves {
-		return nil
+	name, port, _ := net.SplitHostPort(address) // another form of address has no name
+	if name == "" || !resolves {
+		return nil, nil
 	}
-	hosts, _ := dns.LookupHost(ctx, name) // after a failure, the name counts as one address
+	hosts, err := dns.LookupHost(ctx, name)
 	var addresses []string
 	for _, host := range hosts {
 		addresses = append(addresses, net.JoinHostPort(host, port))
 	}
-	return addresses
+	return addresses, err
 }
 
 // expand returns the addresses for which a name with these DNS records counts.

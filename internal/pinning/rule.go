@@ -23,6 +23,8 @@ type Poll struct {
 	// Given are the addresses that the caller has configured, and Members the last known
 	// addresses of the members. Neither has duplicates.
 	Given, Members []string
+	// Unresolved has the given DNS names whose lookup has failed.
+	Unresolved []string
 	// WasMember means that a given address has been that of a member.
 	WasMember bool
 	// Reports has an entry for each address that has responded.
@@ -75,7 +77,10 @@ func (p Poll) hasMajority(cluster Report, addresses []string) bool {
 func (p Poll) takenOverBy(cluster Report) bool {
 	// The address of a load balancer stands for a whole cluster, but that of a member does not.
 	oneMember := len(p.Given) == 1 && (p.WasMember || slices.Contains(p.Members, p.Given[0]))
-	return p.hasMajority(cluster, p.Members) || !oneMember && p.hasMajority(cluster, p.Given)
+	// An unresolved name may have many records, of which the cluster has only one.
+	resolved := slices.DeleteFunc(slices.Clone(p.Given), func(a string) bool { return slices.Contains(p.Unresolved, a) })
+	mostGiven := 2*p.count(cluster, resolved) > len(p.Given)
+	return p.hasMajority(cluster, p.Members) || !oneMember && mostGiven
 }
 
 // prevails reports whether a node's cluster is a better first choice than each other one.
