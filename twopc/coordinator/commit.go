@@ -96,6 +96,7 @@ func causeOfAbort(ctx context.Context, err error) error {
 
 // logCommit writes the commit record.
 func (tx *Tx) logCommit() (decision.Answer, error) {
+	tx.queueReceipts()
 	record, seq := tx.in.commit(tx)
 	err := tx.c.log.wait(tx.c.life, record)
 	if err == nil {
@@ -150,11 +151,19 @@ func (tx *Tx) leaderAttempted(b *branch, err error) {
 func (tx *Tx) committer(b *branch) func(context.Context, string) error {
 	return func(ctx context.Context, id string) error {
 		failure := b.Commit(ctx, id)
+		if isDoubt(failure) {
+			b.isDoubted = true
+			tx.c.setDoubt(b.name, id, failure)
+			return nil
+		}
 		if !errors.Is(failure, ErrBranchLost) {
 			return failure
 		}
 		if tx.c.isExplainedByTakeover(id, failure) {
 			return tx.c.Err()
+		}
+		if isExplained, err := tx.c.isExplainedBySweep(b.name, id); isExplained || err != nil {
+			return err
 		}
 		err := tx.c.recordLoss(b.name, id, failure)
 		tx.mu.Lock()

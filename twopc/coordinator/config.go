@@ -24,6 +24,21 @@ import (
 // true only if the branch has no changes.
 //
 //	Unchanged(ctx context.Context, branch string) bool
+//
+// A resource may need evidence from the prepare to tell the outcome of a branch
+// that is gone. The coordinator calls Receipt after Prepare, and logs up to 255
+// bytes with the commit record. Recovery then calls CommitWithReceipt instead of
+// Commit. An empty or longer receipt is not logged.
+//
+//	Receipt(branch string) string
+//	CommitWithReceipt(ctx context.Context, branch, receipt string) error
+//
+// A resource may write a marker in each branch, as evidence of its commit. Every
+// second, the coordinator lists some committed markers whose branch IDs have a
+// prefix, and deletes those that it no longer needs.
+//
+//	Markers(ctx context.Context, prefix string) (branches []string, err error)
+//	DeleteMarkers(ctx context.Context, branches []string) error
 type Resource interface {
 	// Prepare makes a branch durable, so that it can commit even after a crash.
 	// It is called at most once for a branch. An error aborts the transaction.
@@ -32,7 +47,8 @@ type Resource interface {
 	// prepared. The call is repeated after a crash, so it returns nil if the branch
 	// has committed before, once that commit is durable. It returns [ErrBranchLost]
 	// if the branch is known to be gone without a commit. A resource that cannot
-	// tell the two apart returns nil if the branch does not exist.
+	// tell the two apart returns [ErrCommitAssumed] or [ErrCommitUnconfirmed] if the
+	// branch does not exist. With nil, the coordinator forgets the decision.
 	Commit(ctx context.Context, branch string) error
 	// Abort rolls back a branch, prepared or not. It returns nil if the branch
 	// does not exist.

@@ -38,6 +38,16 @@ var (
 	// commit, and the transaction is reported as [Damaged]. If Run learns of it in
 	// time, its error matches both ErrBranchLost and ErrUnknown.
 	ErrBranchLost = errors.New("the prepared branch is lost")
+	// ErrCommitAssumed is for Resource.Commit, and Run never returns it. It means
+	// that the branch is gone, and that only a rollback by someone else could have
+	// kept it from committing. The coordinator logs a warning, and keeps the
+	// decision among its newest 1,024, in case the branch returns.
+	ErrCommitAssumed = errors.New("the commit is assumed")
+	// ErrCommitUnconfirmed is like ErrCommitAssumed, for a commit that a failover
+	// could still undo. The other branches commit. The commit record stays, and the
+	// transaction is reported as [Committing], until Commit returns something else
+	// or an operator resolves it.
+	ErrCommitUnconfirmed = errors.New("the commit is not confirmed")
 	// ErrClosed means that the coordinator was closed.
 	ErrClosed = outcome.Closed("coordinator: closed")
 )
@@ -81,6 +91,9 @@ type Coordinator struct {
 
 	// failures has the last error of each branch that a goroutine is retrying.
 	failures map[string]error
+	// doubts has the last result of Commit for each branch for which that is a doubt.
+	doubts      map[string]error
+	sweepErrors []error // by resource
 }
 
 // observer lets a test compare the decisions with the specs. A Tx holds its lock
@@ -112,6 +125,7 @@ func open(ctx context.Context, config Config, o observer) (*Coordinator, error) 
 	c := &Coordinator{
 		config: config, names: config.names(), retrying: make([]atomic.Int64, len(config.Resources)),
 		live: map[string]bool{}, failures: map[string]error{}, done: make(chan struct{}), observer: o,
+		doubts: map[string]error{}, sweepErrors: make([]error, len(config.Resources)),
 	}
 	if err := c.openStore(ctx); err != nil {
 		return nil, fmt.Errorf("coordinator: data directory %q: %w", config.Dir, err)
@@ -134,6 +148,7 @@ func open(ctx context.Context, config Config, o observer) (*Coordinator, error) 
 		<-sched.Wait(c.rt, opened)
 		c.recoverForever()
 	})
+	c.startSweeps()
 	c.rt.Go(c.supervise)
 	if c.node != nil {
 		return c, nil
@@ -335,6 +350,11 @@ func (c *Coordinator) Health(ctx context.Context) host.Health {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	h.Problems = append(h.Problems, c.problems...)
+	for i, err := range c.sweepErrors {
+		if err != nil {
+			h.Problems = append(h.Problems, fmt.Sprintf("cannot delete the markers of resource %q: %v", c.names[i], err))
+		}
+	}
 	for _, calls := range []*running.Calls{c.guard.calls, c.functions} {
 		if err := calls.LongerThan(c.config.attemptTimeout() + running.Limit); err != nil {
 			h.Problems = append(h.Problems, err.Error()+", although its context has ended")

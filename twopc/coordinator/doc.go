@@ -23,7 +23,8 @@
 //
 // A branch that a resource does not list has not thereby committed. A commit
 // record stays until Commit has succeeded at each resource. If one reports
-// [ErrBranchLost], the transaction is [Damaged].
+// [ErrBranchLost], the transaction is [Damaged]. If one can only assume the
+// commit, the decision is kept: see [ErrCommitAssumed].
 //
 // # Limits
 //

@@ -30,6 +30,7 @@ type plan struct {
 // A call commits or aborts a branch.
 type call struct {
 	branch, resource string
+	receipt          string // from the log, or ""
 	// isSkipped means that the call counts as a success, and isImpossible that it
 	// cannot succeed in this round. Neither is made.
 	isSkipped, isImpossible bool
@@ -64,14 +65,14 @@ func (s *survey) plan(txn string, commit bool) plan {
 func (s *survey) planOfRecord(txn string) plan {
 	resources := s.ledger.decisions[txn].resources
 	p := plan{commit: true, order: s.evidence(txn).Order(len(resources)), isWholeRecord: true}
-	for _, name := range resources {
+	for i, name := range resources {
 		id := s.branchAt(txn, resources[0], name)
 		listedAt := s.prepared[txn][id]
 		isScanned := id != "" && s.unscanned(name) == ""
 		p.isWholeRecord = p.isWholeRecord && isScanned
 		p.calls = append(p.calls, call{
-			branch: id, resource: cmp.Or(listedAt, name),
-			isSkipped:    listedAt == "" && s.isConfirmed(txn),
+			branch: id, resource: cmp.Or(listedAt, name), receipt: s.receipt(txn, i),
+			isSkipped:    listedAt == "" && s.isConfirmed(txn) && s.doubts[id] == nil,
 			isImpossible: listedAt == "" && !isScanned,
 		})
 	}
@@ -104,6 +105,11 @@ func (c *Coordinator) finishAll(s *survey, found []finding, round int) {
 				f.Reason = err.Error()
 			}
 			f.ended = isComplete && p.isWholeRecord
+			f.doubt = c.doubtOf(p)
+			if f.ended && errors.Is(f.doubt, ErrCommitUnconfirmed) {
+				f.ended = false
+				f.Reason = describeUnconfirmed(f.doubt)
+			}
 		}
 	})
 }
@@ -129,18 +135,15 @@ func (c *Coordinator) finishBranch(ctx context.Context, call call, commit bool, 
 	if err, ok := hung.Load(call.resource); ok {
 		return err.(error)
 	}
-	finish, verb := Resource.Abort, "abort"
-	if commit {
-		finish, verb = Resource.Commit, "commit"
-	}
 	ctx, cancel := c.rt.WithTimeout(ctx, c.config.attemptTimeout())
 	defer cancel()
-	err := finish(c.config.Resources[call.resource], ctx, call.branch)
-	if commit && errors.Is(err, ErrBranchLost) {
-		if c.isExplainedByTakeover(call.branch, err) {
-			return c.Err()
-		}
-		err = c.recordLoss(call.resource, call.branch, err)
+	var err error
+	verb := "abort"
+	if commit {
+		verb = "commit"
+		err = c.commitBranch(ctx, call)
+	} else {
+		err = c.config.Resources[call.resource].Abort(ctx, call.branch)
 	}
 	if err == nil {
 		return nil
@@ -150,4 +153,27 @@ func (c *Coordinator) finishBranch(ctx context.Context, call call, commit bool, 
 		hung.Store(call.resource, err)
 	}
 	return err
+}
+
+// commitBranch returns nil if the other branches may commit.
+func (c *Coordinator) commitBranch(ctx context.Context, call call) error {
+	err := c.config.Resources[call.resource].(*guardedResource).commitWith(ctx, call.branch, call.receipt)
+	if err == nil || isDoubt(err) {
+		c.setDoubt(call.resource, call.branch, err)
+		return nil
+	}
+	if !errors.Is(err, ErrBranchLost) {
+		return err
+	}
+	if c.isExplainedByTakeover(call.branch, err) {
+		return c.Err()
+	}
+	if isExplained, failure := c.isExplainedBySweep(call.resource, call.branch); isExplained || failure != nil {
+		return failure
+	}
+	if failure := c.recordLoss(call.resource, call.branch, err); failure != nil {
+		return failure
+	}
+	c.setDoubt(call.resource, call.branch, nil)
+	return nil
 }

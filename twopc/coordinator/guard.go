@@ -28,6 +28,7 @@ func guardResources(rt *sched.Scheduler, config Config, stop func(error)) *guard
 		config.Resources[name] = &guardedResource{
 			guard: g, inner: r,
 			prepare: "Prepare" + of, commit: "Commit" + of, abort: "Abort" + of, list: "Recover" + of, unchanged: "Unchanged" + of,
+			receipt: "Receipt" + of,
 		}
 	}
 	return g
@@ -58,7 +59,7 @@ type guardedResource struct {
 	*guard
 	inner Resource
 	// These are the names of its methods in errors.
-	prepare, commit, abort, list, unchanged string
+	prepare, commit, abort, list, unchanged, receipt string
 }
 
 func (r *guardedResource) Prepare(ctx context.Context, branch string) error {
@@ -67,6 +68,31 @@ func (r *guardedResource) Prepare(ctx context.Context, branch string) error {
 
 func (r *guardedResource) Commit(ctx context.Context, branch string) error {
 	return r.finish(r.commit, func() error { return r.inner.Commit(ctx, branch) })
+}
+
+// commitWith is Commit with a receipt from the log, which may be "".
+func (r *guardedResource) commitWith(ctx context.Context, branch, receipt string) error {
+	keeper, ok := r.inner.(receiptKeeper)
+	if !ok || receipt == "" {
+		return r.Commit(ctx, branch)
+	}
+	return r.finish(r.commit, func() error { return keeper.CommitWithReceipt(ctx, branch, receipt) })
+}
+
+// receiptOf returns the receipt of a prepared branch, or "".
+func (r *guardedResource) receiptOf(branch string) (receipt string) {
+	keeper, ok := r.inner.(receiptKeeper)
+	if !ok {
+		return ""
+	}
+	err := r.try(r.receipt, func() error {
+		receipt = keeper.Receipt(branch)
+		return nil
+	})
+	if err != nil || len(receipt) > maxReceipt {
+		return ""
+	}
+	return receipt
 }
 
 func (r *guardedResource) Abort(ctx context.Context, branch string) error {

@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/tenet-go/tenet/internal/tap"
@@ -96,7 +97,13 @@ func (in *incarnation) end(tx *Tx) {
 	for _, b := range tx.branches {
 		in.step(machine.Receive{From: b.node(), Message: twopc.Ack{Txn: tx.txn}})
 	}
+	if slices.ContainsFunc(tx.branches, func(b *branch) bool { return b.isDoubted }) {
+		return // recovery decides how long the commit record stays
+	}
 	in.log.add(record{kind: kindEnd, id: tx.id})
+	if tx.hasReceipts {
+		in.log.add(record{kind: kindExpire, id: noteReceipts.id(tx.id)})
+	}
 	if tx.noted {
 		in.log.add(record{kind: kindExpire, id: noteDeputy.id(tx.id)})
 	}

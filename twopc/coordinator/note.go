@@ -22,6 +22,9 @@ const (
 	// noteLost means that a branch of a committed transaction did not commit.
 	// The record names its resource.
 	noteLost note = 1 << 62
+	// noteReceipts has the receipt of each branch in place of a resource's name,
+	// in the order of the commit record.
+	noteReceipts note = 1 << 61
 
 	// Several branches can be lost, so the ID of noteLost has the index of the
 	// resource, above the bits of the transaction's number.
@@ -96,9 +99,14 @@ func (c *Coordinator) isExplainedByTakeover(branch string, loss error) bool {
 // recordLoss writes the note of a lost branch.
 func (c *Coordinator) recordLoss(resource, branch string, loss error) error {
 	c.config.Logger.Error("coordinator: a committed transaction has lost a branch", "resource", resource, "branch", branch, "error", loss)
+	return c.log.write(c.life, record{kind: kindAbort, id: lossID(branch), resources: []string{resource}})
+}
+
+// lossID returns the ID of the note that a branch is lost.
+func lossID(branch string) string {
 	_, index := indexesOf(branch)
 	n := noteLost | note(index)<<numberBits
-	return c.log.write(c.life, record{kind: kindAbort, id: n.id(parentOf(branch)), resources: []string{resource}})
+	return n.id(parentOf(branch))
 }
 
 // losses returns the notes of lost branches, by transaction.

@@ -16,7 +16,8 @@ import (
 // State is the state of a transaction in doubt.
 type State string
 
-// The states. Only Unvouched and Damaged need an operator.
+// The states. Only Unvouched and Damaged need an operator, and a Committing
+// transaction whose commit stays unconfirmed.
 const (
 	// Undecided waits for its coordinator, or for the resource of its first branch.
 	Undecided State = "undecided"
@@ -86,9 +87,13 @@ func (s *survey) unvouched() (ids []string) {
 func (s *survey) list() ([]Transaction, error) {
 	list := []Transaction{}
 	for _, f := range s.findings() {
-		// A commit record that only awaits its confirmation holds no locks.
-		if f.action == decision.CommitBranches && f.Branches == nil && s.plan(f.ID, true).isWholeRecord {
-			continue
+		if f.action == decision.CommitBranches && f.Branches == nil {
+			p := s.plan(f.ID, true)
+			if doubt := p.gravest(s.doubts); errors.Is(doubt, ErrCommitUnconfirmed) {
+				f.Reason = describeUnconfirmed(doubt)
+			} else if p.isWholeRecord {
+				continue // a commit record that only awaits its confirmation holds no locks
+			}
 		}
 		list = append(list, f.Transaction)
 	}
@@ -141,7 +146,8 @@ func Inspect(ctx context.Context, config Config) ([]Transaction, error) {
 // The decision is logged first, and also applies to branches that are found later.
 // It is safe to repeat the call.
 //
-// For a transaction that is Damaged, commit ends the report and changes no data.
+// For a transaction that is Damaged, or whose commit is only unconfirmed, commit
+// ends the report and changes no data.
 func (c *Coordinator) Resolve(ctx context.Context, id string, commit bool) error {
 	if c.listener != nil {
 		c.listener.Note(tap.Resolving{Txn: id})

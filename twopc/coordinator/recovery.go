@@ -22,6 +22,7 @@ func (c *Coordinator) survey(ctx context.Context) (_ *survey, err error) {
 		s.own, s.core = c.current.id, c.current.snapshot()
 	}
 	s.live = maps.Clone(c.live)
+	s.doubts = maps.Clone(c.doubts)
 	s.failures = map[string]error{}
 	for _, branch := range sortedKeys(c.failures) {
 		if txn := parentOf(branch); c.live[txn] {
@@ -95,9 +96,10 @@ func (c *Coordinator) recoverOnce(r *recovery) (again bool) {
 	var ends batch
 	for _, f := range found {
 		if f.ended {
-			ends = append(ends, record{kind: kindEnd, id: f.ID})
+			ends = append(ends, c.closingRecord(s, f))
 		}
 	}
+	c.dropDoubts(s)
 	r.rounds++
 	c.report(r.problems(s, found, now))
 	var last *pending

@@ -33,6 +33,8 @@ type Tx struct {
 	// settled is signaled when Run need not wait any longer.
 	settled chan struct{}
 	noted   bool // the log may have a noteDeputy
+	// hasReceipts means that the log may have a noteReceipts.
+	hasReceipts bool
 
 	mu       sync.Mutex
 	branches []*branch // once sealed, only drive uses the elements
@@ -47,6 +49,8 @@ type branch struct {
 	*guardedResource
 	id, name string
 	index    int // of the resource
+	// isDoubted means that its commit is only assumed or unconfirmed.
+	isDoubted bool
 }
 
 func (b *branch) node() machine.NodeID { return machine.NodeID(b.index) }

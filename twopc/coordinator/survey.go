@@ -29,6 +29,7 @@ type survey struct {
 	live map[string]bool
 	// failures has an error for each live transaction that is retrying a branch.
 	failures map[string]error
+	doubts   map[string]error // by branch
 
 	ledger *ledger
 
@@ -99,8 +100,10 @@ func (s *survey) unscanned(resources ...string) string {
 type finding struct {
 	Transaction
 	action decision.Action
-	// ended means that each resource in the commit record has confirmed its commit.
+	// ended means that each resource in the commit record has confirmed its commit,
+	// or assumes it for the reason in doubt.
 	ended bool
+	doubt error
 }
 
 // findings returns the unfinished transactions, sorted by ID.
@@ -205,7 +208,7 @@ func (s *survey) describe(txn string, v decision.Verdict) (_ State, reason strin
 	case decision.AbortIsRecorded:
 		return Aborting, "the log has an abort record"
 	case decision.CommitIsForced:
-		return Committing, "an operator has committed it"
+		return Committing, "an operator has committed it, or its commit was assumed"
 	case decision.CommitAwaitsFirst:
 		return Committing, "the first branch must commit first, but " + s.unscanned(first)
 	case decision.CommitAwaitsDeputy:
@@ -265,9 +268,13 @@ func (s *survey) busy() map[string]bool {
 
 // garbage returns the records that remove what the log no longer needs.
 func (s *survey) garbage() batch {
-	var decisions, incarnations []entry
+	var decisions, receipts, incarnations []entry
 	for _, id := range sortedKeys(s.ledger.decisions) {
-		if d := s.ledger.decisions[id]; !s.needs(d) {
+		switch d := s.ledger.decisions[id]; {
+		case s.needs(d):
+		case noteReceipts.marks(id):
+			receipts = append(receipts, d)
+		default:
 			decisions = append(decisions, d)
 		}
 	}
@@ -277,7 +284,11 @@ func (s *survey) garbage() batch {
 			incarnations = append(incarnations, in)
 		}
 	}
-	return slices.Concat(dropOldest(decisions, keptDecisions, kindExpire), dropOldest(incarnations, keptIncarnations, kindRetire))
+	return slices.Concat(
+		dropOldest(receipts, 0, kindExpire),
+		dropOldest(decisions, keptDecisions, kindExpire),
+		dropOldest(incarnations, keptIncarnations, kindRetire),
+	)
 }
 
 // needs reports whether a decision or note must stay, however old it is.
@@ -287,6 +298,8 @@ func (s *survey) needs(d entry) bool {
 		return true // until its resources confirm it
 	case noteLost.marks(d.id):
 		return true // until an operator has seen it
+	case noteReceipts.marks(d.id):
+		return s.isDriven(txn) || s.ledger.decisions[txn].kind == kindCommit
 	case noteDeputy.marks(d.id):
 		everywhere := s.ledger.incarnations[parentOf(txn)].resources
 		return s.prepared[txn] != nil || s.unscanned(everywhere...) != "" || s.isDriven(txn) || s.ledger.decisions[txn].kind == kindCommit

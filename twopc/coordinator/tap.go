@@ -56,7 +56,7 @@ func (r *replica) applyAndReport(rs batch) (accepted string) {
 	for _, one := range rs {
 		before := l.decisions[one.id].kind.asRecord()
 		event := tap.Logged{Resources: one.resources}
-		if one.kind >= kindCommit && !noteLost.marks(one.id) {
+		if one.kind >= kindCommit && !noteLost.marks(one.id) && !noteReceipts.marks(one.id) {
 			decided, _ := decision.Apply(before, one.kind.asRecord(), l.incarnationOf(one.id))
 			event.Txn = subjectOf(one.id)
 			event.IsNote = noteDeputy.marks(one.id)
