@@ -20,9 +20,14 @@ type branch struct {
 	conn    *sql.Conn       // nil if the branch has failed to begin, or has given it up
 	xid     xid
 	counted counted
+	// isUnchanged means that the branch is known to have no changes.
+	isUnchanged bool
 	// abandoned means that the connection was closed before the branch was
 	// prepared, and that its session may still run.
 	abandoned bool
+	// holdsSlot means that such a session still counts, so that those which wait
+	// for a replica do not pile up at the server.
+	holdsSlot bool
 	// preparing is when Prepare was called.
 	preparing time.Time
 	// keep cancels the release at the end of Run. It is nil until the branch is
@@ -55,8 +60,8 @@ func (d *database) release(b *branch, reuse bool) {
 	<-d.slots
 }
 
-func (d *database) begin(ctx context.Context, id, modes string) (_ *branch, err error) {
-	b := &branch{run: ctx}
+func (d *database) begin(ctx context.Context, id, modes string, readOnly bool) (_ *branch, err error) {
+	b := &branch{run: ctx, isUnchanged: readOnly}
 	defer d.put(id, b) // also after an error, so that Abort needs no server
 	if err := d.probe(ctx); err != nil {
 		return nil, err
@@ -64,7 +69,7 @@ func (d *database) begin(ctx context.Context, id, modes string) (_ *branch, err 
 	if err := d.takeSlot(ctx); err != nil {
 		return nil, err
 	}
-	b.conn, err = d.connect(ctx, func(conn *sql.Conn) (err error) {
+	b.conn, err = connect(ctx, d.pool, d.pool.Conn, func(conn *sql.Conn) (err error) {
 		b.xid, err = d.dialect.begin(ctx, conn, id, modes)
 		return err
 	})
@@ -81,8 +86,14 @@ func (d *database) Unchanged(ctx context.Context, id string) bool {
 		return false
 	}
 	defer d.put(id, b)
-	return b.conn != nil && d.dialect.forgets(ctx, b.conn, b.xid, b.counted)
+	if b.conn == nil || d.needsMarker(b) || !d.dialect.forgets(ctx, b.conn, b.xid, b.counted) {
+		return false
+	}
+	b.isUnchanged = true
+	return true
 }
+
+func (d *database) needsMarker(b *branch) bool { return d.markers != "" && !b.isUnchanged }
 
 func (d *database) Prepare(ctx context.Context, id string) error {
 	b := d.take(id)
@@ -90,13 +101,27 @@ func (d *database) Prepare(ctx context.Context, id string) error {
 		return errors.New("the database has no open transaction: pass its name to Manager.Run, and not to Tx.Branch")
 	}
 	b.preparing = time.Now()
-	r, err := d.dialect.prepare(ctx, b.conn, b.xid)
+	var marker string
+	if d.needsMarker(b) {
+		marker = d.insertMarker(id)
+	}
+	hasChanges := marker != "" || d.dialect.hasChanges(ctx, b.conn, b.counted)
+	r, err := d.dialect.prepare(ctx, b.conn, b.xid, marker)
 	if err != nil {
-		d.release(b, false)
-		d.put(id, &branch{xid: b.xid, preparing: b.preparing, abandoned: true})
+		discard(b.conn)
+		holdsSlot := d.dialect.leavesSessions()
+		if !holdsSlot {
+			<-d.slots
+		}
+		d.put(id, &branch{xid: b.xid, preparing: b.preparing, abandoned: true, holdsSlot: holdsSlot})
 		return err
 	}
 	r.preparing = b.preparing
+	r.isUnchanged = b.isUnchanged
+	r.hasChanges = hasChanges
+	if marker != "" {
+		r.markerTable = d.options.MarkerTable
+	}
 	// If Run returns first, the decision may be left to another process.
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -111,27 +136,38 @@ func (d *database) Prepare(ctx context.Context, id string) error {
 	return nil
 }
 
-func (d *database) Commit(ctx context.Context, id string) error { return d.finish(ctx, id, commit) }
-func (d *database) Abort(ctx context.Context, id string) error  { return d.finish(ctx, id, rollback) }
+func (d *database) Commit(ctx context.Context, id string) error {
+	return d.finishForGood(ctx, id, commit)
+}
 
-func (d *database) finish(ctx context.Context, id string, v verb) (err error) {
-	switch b := d.take(id); {
-	case b == nil:
-		err = d.finishDetached(ctx, id, v)
-	case b.abandoned:
-		err = d.terminate(ctx, id, b)
-	case b.conn == nil:
-	case b.keep == nil:
-		err = d.abortOpen(ctx, id, b)
-	default:
-		err = d.finishAttached(ctx, id, b, v)
-	}
+func (d *database) Abort(ctx context.Context, id string) error {
+	return d.finishForGood(ctx, id, rollback)
+}
+
+// finishForGood also drops the receipt, unless there will be another call.
+func (d *database) finishForGood(ctx context.Context, id string, v verb) error {
+	err := d.finish(ctx, id, v)
 	if err == nil || errors.Is(err, errLost) {
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		delete(d.receipts, id)
 	}
 	return err
+}
+
+func (d *database) finish(ctx context.Context, id string, v verb) error {
+	switch b := d.take(id); {
+	case b == nil:
+		return d.finishDetached(ctx, id, v)
+	case b.abandoned:
+		return d.terminate(ctx, id, b)
+	case b.conn == nil:
+		return nil
+	case b.keep == nil:
+		return d.abortOpen(ctx, id, b)
+	default:
+		return d.finishAttached(ctx, id, b, v)
+	}
 }
 
 // abortOpen rolls back a branch that is not prepared.
@@ -148,14 +184,18 @@ func (d *database) abortOpen(ctx context.Context, id string, b *branch) error {
 
 // terminate ends an abandoned branch at the server, with its statement and locks.
 func (d *database) terminate(ctx context.Context, id string, b *branch) error {
+	isPreparing := !b.preparing.IsZero()
 	if d.dialect.leavesSessions() {
-		err := d.withReserve(ctx, func(conn *sql.Conn) error { return d.dialect.terminate(ctx, conn, b.xid) })
+		err := d.withReserve(ctx, func(conn *sql.Conn) error { return d.dialect.terminate(ctx, conn, b.xid, isPreparing) })
 		if err != nil {
 			d.put(id, b) // for the retry
 			return err
 		}
 	}
-	if b.preparing.IsZero() {
+	if b.holdsSlot {
+		<-d.slots
+	}
+	if !isPreparing {
 		return nil
 	}
 	// A prepare request that has failed may still have taken effect.
@@ -183,7 +223,7 @@ func (d *database) setReceipt(id string, r receipt) {
 	d.receipts[id] = r
 }
 
-// receipt returns the zero value for a branch of another process.
+// receipt returns the zero value for an unknown branch.
 func (d *database) receipt(id string) receipt {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -204,15 +244,17 @@ func (d *database) finishDetached(ctx context.Context, id string, v verb) error 
 		i := slices.IndexFunc(xids, func(x xid) bool { return x.branch == id })
 		switch {
 		case i < 0 && v == commit:
-			return d.dialect.confirm(ctx, conn, r)
+			return d.confirm(ctx, conn, id, s)
 		case i < 0:
 			return nil
-		case r.server != "":
+		case r.origin != "":
 			// This server has the branch, so nobody has finished it, and its
 			// transaction ID is valid here. The position stays, since this
 			// server's log includes it.
 			r.refused = false
+			r.goneAt = ""
 			r.server = s.id
+			r.origin = s.origin
 			r.timeline = s.timeline
 			d.setReceipt(id, r)
 		}
@@ -220,7 +262,7 @@ func (d *database) finishDetached(ctx context.Context, id string, v verb) error 
 			return err
 		}
 		// The receipt is about another session, and perhaps another server.
-		return d.dialect.finish(ctx, conn, xids[i], receipt{hasRole: true, hasStandbys: true}, v)
+		return d.dialect.finish(ctx, conn, xids[i], receipt{hasRole: true, hasStandbys: s.standbys != ""}, v)
 	})
 }
 
@@ -241,11 +283,14 @@ func (d *database) list(ctx context.Context, conn *sql.Conn) ([]xid, server, err
 
 func (d *database) Recover(ctx context.Context) (ids []string, err error) {
 	err = d.withReserve(ctx, func(conn *sql.Conn) error {
-		xids, _, err := d.list(ctx, conn)
+		xids, s, err := d.list(ctx, conn)
+		if err != nil {
+			return err
+		}
 		for _, x := range xids {
 			ids = append(ids, x.branch)
 		}
-		return err
+		return d.inspectReplicas(ctx, conn, s)
 	})
 	if err == nil {
 		d.dropReceipts(ids)

@@ -47,6 +47,9 @@ func (c *connCache[T]) get(conn *sql.Conn, create func() (T, error)) (value T, e
 func driverConn(conn *sql.Conn) (raw any, err error) {
 	err = conn.Raw(func(c any) error {
 		raw = c
+		if wrapper, ok := c.(*lendable); ok {
+			raw = wrapper.Conn
+		}
 		return nil
 	})
 	return raw, err

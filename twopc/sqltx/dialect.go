@@ -1,6 +1,7 @@
 package sqltx
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -8,15 +9,10 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
-
-	"github.com/tenet-go/tenet/twopc/coordinator"
 )
 
 // errUnsuitable marks the errors that only a change of configuration ends.
 var errUnsuitable = errors.New("cannot run two-phase commit")
-
-// errLost marks a prepared branch that is gone without a commit.
-var errLost = coordinator.ErrBranchLost
 
 // A dialect has the statements of one kind of server. It relies on few error
 // codes, since each driver exposes them differently.
@@ -25,6 +21,8 @@ type dialect interface {
 	checkPrivileges(context.Context, *sql.Conn) error
 	// inspect fails unless the server is a primary with suitable settings.
 	inspect(context.Context, *sql.Conn) (server, error)
+	// failoverRisks names the settings under which a failover can lose a branch.
+	failoverRisks(ctx context.Context, conn *sql.Conn, s server, hasMarkers bool) ([]string, error)
 	// begin starts a branch. modes are those of SET TRANSACTION, or "".
 	begin(ctx context.Context, conn *sql.Conn, branch, modes string) (xid, error)
 	// forgets reports whether an open branch is known to have no changes, at a
@@ -38,16 +36,22 @@ type dialect interface {
 	// leavesSessions reports whether a statement can run on after its connection
 	// was closed. If so, terminate ends that session from another connection.
 	leavesSessions() bool
-	terminate(context.Context, *sql.Conn, xid) error
-	prepare(context.Context, *sql.Conn, xid) (receipt, error)
+	terminate(ctx context.Context, conn *sql.Conn, x xid, isPreparing bool) error
+	// prepare executes the statement last, unless that is "", and prepares a branch.
+	prepare(ctx context.Context, conn *sql.Conn, x xid, last string) (receipt, error)
+	// hasChanges reports whether an open branch is known to have changes.
+	hasChanges(context.Context, *sql.Conn, counted) bool
 	// finish ends a prepared branch. A commit is durable when it returns nil.
 	finish(context.Context, *sql.Conn, xid, receipt, verb) error
 	// isNotFound reports whether the server has responded to finish that it has
 	// no such branch.
 	isNotFound(error) bool
-	// confirm returns nil if a branch that the primary does not list has durably
-	// committed, as far as the server can tell, and errLost if it has not.
-	confirm(context.Context, *sql.Conn, receipt) error
+	// outcome returns nil if the primary can show that a branch which it does not
+	// list has committed. Otherwise it returns errAssumed or errLost.
+	outcome(context.Context, *sql.Conn, receipt, server) error
+	// awaitReplicas returns nil if that commit is as durable as one that the server
+	// acknowledges. write, if not nil, commits a write.
+	awaitReplicas(ctx context.Context, conn *sql.Conn, r receipt, write func() error) error
 	// reusable reports whether a connection that has just finished its branch may
 	// return to the pool. preparing is when it began to prepare the branch.
 	reusable(preparing time.Time) bool
@@ -55,6 +59,17 @@ type dialect interface {
 	prepared(context.Context, *sql.Conn) ([]xid, error)
 	// adopt lets a connection finish a branch that another one has prepared.
 	adopt(context.Context, *sql.Conn, xid) error
+
+	// transact calls f in a local transaction, which it ends with a verb, or with a
+	// rollback after an error.
+	transact(ctx context.Context, conn *sql.Conn, level string, end verb, f func() error) error
+	// writeLevel is the isolation level for changes to markers.
+	writeLevel() string
+	// findTable returns the quoted and qualified name of a durable, transactional
+	// table, or sql.ErrNoRows.
+	findTable(ctx context.Context, conn *sql.Conn, name string) (string, error)
+	// deleteMarkers returns a statement that waits for no other rows.
+	deleteMarkers(table string, ids ...string) string
 }
 
 // An xid identifies a branch to its server.
@@ -66,25 +81,12 @@ type xid struct {
 // A server is what a connection leads to.
 type server struct {
 	id       string   // differs between the servers of one database
+	origin   string   // like id, but in MySQL it follows the data to another host
 	timeline int64    // of PostgreSQL's log, or 0 if it is unknown
+	hasLog   bool     // MySQL has a binary log, so it can have replicas
+	standbys string   // PostgreSQL's synchronous_standby_names
 	capacity int      // how many branches may be open
 	risks    []string // the settings that put atomicity or locks at risk
-}
-
-// A receipt is what a process knows about a branch that it has prepared.
-type receipt struct {
-	server    string
-	preparing time.Time
-	// refused means that the server had no such branch when the first request to
-	// finish it arrived. So someone else has finished it.
-	refused bool
-
-	// The other fields are for PostgreSQL.
-	number      int64  // the transaction ID, or 0 if it is unknown
-	timeline    int64  // of the write-ahead log
-	position    string // the end of that log before the prepare, or "" if it is unknown
-	hasRole     bool   // the session's role may not be the branch's owner
-	hasStandbys bool   // the server may have synchronous standbys
 }
 
 type verb string
@@ -129,6 +131,20 @@ func exec(ctx context.Context, conn *sql.Conn, statements ...string) error {
 		}
 	}
 	return nil
+}
+
+// conclude calls f in an open transaction, and ends that. end returns the
+// statement for a verb.
+func conclude(ctx context.Context, conn *sql.Conn, v verb, end func(verb) string, f func() error) error {
+	failure := f()
+	if failure != nil {
+		v = rollback
+	}
+	err := exec(ctx, conn, end(v))
+	if err != nil {
+		discard(conn) // it may still be in the transaction
+	}
+	return cmp.Or(failure, err)
 }
 
 // forEachRow scans each row of a query into columns, and then calls f.

@@ -8,7 +8,7 @@ import (
 )
 
 // interpose returns a Tx whose calls go to a loan, and a function that undoes
-// that after the Tx has ended.
+// that after the Tx has ended. It is for a pool that is not from OpenDB.
 //
 // Tx.Stmt accepts only statements of the Tx's own pool, and database/sql has no
 // way to wrap one connection of a pool. So the loan takes the place of the
@@ -29,12 +29,23 @@ func interpose(conn *sql.Conn, field *driver.Conn, l *loan) (tx *sql.Tx, undo fu
 	_ = conn.Raw(func(any) error {
 		original = *field
 		*field = l
+		// Tx.Stmt reuses what the pool has prepared on this connection.
+		for _, stmt := range statementFields(conn) {
+			if s, ok := (*stmt).(contextStmt); ok {
+				*stmt = boundStmt{contextStmt: s, loan: l}
+			}
+		}
 		return nil
 	})
 	undo = func() {
 		_ = conn.Raw(func(any) error {
 			*field = original
 			l.ended = true
+			for _, stmt := range statementFields(conn) {
+				if s, ok := (*stmt).(boundStmt); ok {
+					*stmt = s.contextStmt
+				}
+			}
 			return nil
 		})
 	}
@@ -45,13 +56,36 @@ func interpose(conn *sql.Conn, field *driver.Conn, l *loan) (tx *sql.Tx, undo fu
 
 // driverField returns the address of the driver's connection in conn, or nil.
 func driverField(conn *sql.Conn) *driver.Conn {
-	pooled := reflect.ValueOf(conn).Elem().FieldByName("dc")
-	if pooled.Kind() != reflect.Pointer || pooled.Elem().Kind() != reflect.Struct {
+	return addressOf[driver.Conn](fieldOf(fieldOf(reflect.ValueOf(conn), "dc"), "ci"))
+}
+
+// statementFields returns the addresses of the driver's statements that belong to
+// statements of the pool. The caller is inside conn.Raw.
+func statementFields(conn *sql.Conn) (fields []*driver.Stmt) {
+	open := fieldOf(fieldOf(reflect.ValueOf(conn), "dc"), "openStmt")
+	if open.Kind() != reflect.Map {
 		return nil
 	}
-	field := pooled.Elem().FieldByName("ci")
-	if !field.IsValid() || field.Type() != reflect.TypeFor[driver.Conn]() {
+	for stmt := range open.Seq() {
+		if field := addressOf[driver.Stmt](fieldOf(stmt, "si")); field != nil {
+			fields = append(fields, field)
+		}
+	}
+	return fields
+}
+
+// fieldOf returns a field of the struct behind a pointer, or the zero Value.
+func fieldOf(pointer reflect.Value, name string) reflect.Value {
+	if pointer.Kind() != reflect.Pointer || pointer.Elem().Kind() != reflect.Struct {
+		return reflect.Value{}
+	}
+	return pointer.Elem().FieldByName(name)
+}
+
+// addressOf returns nil unless the field has type T.
+func addressOf[T any](field reflect.Value) *T {
+	if !field.IsValid() || field.Type() != reflect.TypeFor[T]() {
 		return nil
 	}
-	return (*driver.Conn)(field.Addr().UnsafePointer())
+	return (*T)(field.Addr().UnsafePointer())
 }

@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"database/sql/driver"
 	"errors"
-	"fmt"
 	"strings"
 )
 
@@ -19,17 +18,7 @@ var errEnded = errors.New("sqltx: the function tried to end a transaction itself
 // open, and invalidates the Tx.
 func (d *database) lend(ctx context.Context, b *branch, f func(*sql.Tx) error) (result error) {
 	l := &loan{ctx: ctx, dialect: d.dialect}
-	err := b.conn.Raw(func(raw any) error {
-		var ok bool
-		if l.inner, ok = raw.(contextConn); !ok {
-			return fmt.Errorf("sqltx: %T does not support contexts: use a current driver", raw)
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	tx, undo, err := interpose(b.conn, d.findDriver(b.conn), l)
+	tx, undo, err := d.startLoan(b.conn, l)
 	if err != nil {
 		undo()
 		return err
@@ -45,6 +34,31 @@ func (d *database) lend(ctx context.Context, b *branch, f func(*sql.Tx) error) (
 		}
 	}()
 	return f(tx)
+}
+
+// startLoan returns a Tx whose calls go to a loan, and a function that undoes
+// that after the Tx has ended or has failed to begin.
+func (d *database) startLoan(conn *sql.Conn, l *loan) (tx *sql.Tx, undo func(), err error) {
+	var own *lendable
+	err = conn.Raw(func(raw any) error {
+		switch c := raw.(type) {
+		case *lendable:
+			own = c
+			l.inner = c.statements
+		case contextConn:
+			l.inner = c
+		default:
+			return errNoContexts(raw)
+		}
+		return nil
+	})
+	switch {
+	case err != nil:
+		return nil, func() {}, err
+	case own != nil:
+		return own.lend(conn, l)
+	}
+	return interpose(conn, d.findDriver(conn), l)
 }
 
 // counted is what the row counts of a branch's statements show. It spares most

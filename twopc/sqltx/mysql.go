@@ -18,6 +18,8 @@ type mysql struct {
 	isMariaDB bool
 	sightings sightings // guarded by database.reserve
 	sessions  connCache[session]
+
+	lastCommit lastCommit
 }
 
 func newMySQL(version string) (dialect, error) {
@@ -62,20 +64,30 @@ func (m *mysql) checkPrivileges(ctx context.Context, conn *sql.Conn) error {
 // mysqlServer identifies a server among those of a replication topology.
 const mysqlServer = "CONCAT_WS(':', @@server_id, @@hostname, @@port)"
 
-func (*mysql) inspect(ctx context.Context, conn *sql.Conn) (s server, err error) {
+// origin is the ID that must differ between a server and its replicas. A server
+// keeps it when it restarts under another host name, as in a container.
+func (m *mysql) origin() string {
+	if m.isMariaDB {
+		return "@@server_id"
+	}
+	return "@@server_uuid"
+}
+
+func (m *mysql) inspect(ctx context.Context, conn *sql.Conn) (s server, err error) {
 	// LIMIT overrides the session's sql_select_limit.
-	const query = "SELECT " + mysqlServer + ", @@max_connections, @@read_only, version(), " +
+	query := "SELECT " + mysqlServer + ", " + m.origin() + ", @@max_connections, @@read_only, version(), " +
 		"@@innodb_flush_log_at_trx_commit, @@log_bin LIMIT 1"
 	var connections int
 	var readOnly, version, flush, binaryLog string
-	if err := conn.QueryRowContext(ctx, query).Scan(&s.id, &connections, &readOnly, &version, &flush, &binaryLog); err != nil {
+	if err := conn.QueryRowContext(ctx, query).Scan(&s.id, &s.origin, &connections, &readOnly, &version, &flush, &binaryLog); err != nil {
 		return s, err
 	}
 	if isOn(readOnly) { // a branch that a replica lacks would be taken for finished
 		return s, fmt.Errorf("%w: the server is read-only: connect to the primary", errUnsuitable)
 	}
 	s.capacity = connections / 2
-	s.risks = mysqlRisks(version, flush, isOn(binaryLog))
+	s.hasLog = isOn(binaryLog)
+	s.risks = mysqlRisks(version, flush, s.hasLog)
 	return s, nil
 }
 
@@ -112,14 +124,19 @@ func (m *mysql) begin(ctx context.Context, conn *sql.Conn, branch, modes string)
 // InnoDB keeps a prepared transaction in its undo log, which one without
 // changes does not have.
 func (m *mysql) forgets(ctx context.Context, conn *sql.Conn, x xid, c counted) bool {
-	if c == countedChanges {
-		return false
-	}
-	if s, err := m.session(ctx, conn); err == nil && c == countedMatches && s.countsChanges {
+	if m.hasChanges(ctx, conn, c) {
 		return false
 	}
 	status, err := innodbStatus(ctx, conn)
 	return err == nil && !mayHaveChanges(status, x.connectionID())
+}
+
+func (m *mysql) hasChanges(ctx context.Context, conn *sql.Conn, c counted) bool {
+	if c != countedMatches {
+		return c == countedChanges
+	}
+	s, err := m.session(ctx, conn)
+	return err == nil && s.countsChanges
 }
 
 // Inside an XA branch, the server refuses COMMIT, ROLLBACK and DDL.
@@ -130,29 +147,37 @@ func (m *mysql) rollback(ctx context.Context, conn *sql.Conn, x xid) error {
 	return exec(ctx, conn, "XA ROLLBACK "+m.quote(x))
 }
 
-func (m *mysql) prepare(ctx context.Context, conn *sql.Conn, x xid) (receipt, error) {
+func (m *mysql) prepare(ctx context.Context, conn *sql.Conn, x xid, last string) (receipt, error) {
 	s, err := m.session(ctx, conn)
 	if err != nil {
 		return receipt{}, err
 	}
-	r := receipt{server: s.server}
+	r := receipt{server: s.server, evidence: evidence{origin: s.origin}}
 	id := m.quote(x)
-	if m.isMariaDB {
-		// This saves a round trip. The block ends at the first error.
-		return r, exec(ctx, conn, "BEGIN NOT ATOMIC XA END "+id+"; XA PREPARE "+id+"; END")
+	statements := []string{"XA END " + id, "XA PREPARE " + id}
+	if last != "" {
+		statements = slices.Insert(statements, 0, last)
 	}
-	return r, exec(ctx, conn, "XA END "+id, "XA PREPARE "+id)
+	if m.isMariaDB {
+		// This saves round trips. The block ends at the first error.
+		return r, exec(ctx, conn, "BEGIN NOT ATOMIC "+strings.Join(statements, "; ")+"; END")
+	}
+	return r, exec(ctx, conn, statements...)
 }
 
-func (m *mysql) finish(ctx context.Context, conn *sql.Conn, x xid, _ receipt, v verb) error {
+func (m *mysql) finish(ctx context.Context, conn *sql.Conn, x xid, r receipt, v verb) error {
 	statement := "XA " + string(v) + " " + m.quote(x)
+	sent := time.Now()
 	err := exec(ctx, conn, statement)
+	if err == nil && v == commit && r.hasChanges {
+		m.lastCommit.note(r.server, sent)
+	}
 	if err == nil || !strings.Contains(err.Error(), "XAER_OUTSIDE") && !strings.Contains(err.Error(), "XAER_RMFAIL") {
 		return err
 	}
 	// A session can finish a detached branch only outside of a transaction, and
 	// with autocommit. Setting that would commit what the application has left.
-	if exec(ctx, conn, "ROLLBACK AND NO CHAIN NO RELEASE", "SET @tenet_autocommit = @@autocommit", "SET autocommit = 1") != nil {
+	if exec(ctx, conn, mysqlEnd(rollback), "SET @tenet_autocommit = @@autocommit", "SET autocommit = 1") != nil {
 		return err
 	}
 	err = exec(ctx, conn, statement)
@@ -164,13 +189,17 @@ func (m *mysql) finish(ctx context.Context, conn *sql.Conn, x xid, _ receipt, v 
 
 func (*mysql) isNotFound(err error) bool { return strings.Contains(err.Error(), "XAER_NOTA") }
 
-// The server keeps no outcomes. So a lost response to a commit looks the same
-// as a rollback by someone else, and counts as a commit.
-func (*mysql) confirm(_ context.Context, _ *sql.Conn, r receipt) error {
-	if r.refused {
+// The server keeps no outcomes. At the server that has had the branch, a lost
+// response to a commit looks the same as a rollback by someone else. At another
+// one, it also looks the same as a prepare that has never arrived.
+func (*mysql) outcome(_ context.Context, _ *sql.Conn, r receipt, s server) error {
+	switch {
+	case r.refused:
 		return finishedElsewhere{fmt.Errorf("%w: someone else has finished it", errLost)}
+	case r.origin != "" && r.origin != s.origin:
+		return fmt.Errorf("%w, or has committed: server %s has prepared it, and server %s does not list it; %s", errLost, r.origin, s.origin, markerAdvice)
 	}
-	return nil
+	return assume("the server keeps no outcomes")
 }
 
 // finishedElsewhere tells the coordinator that a branch is not lost if another
@@ -194,4 +223,37 @@ func (m *mysql) prepared(ctx context.Context, conn *sql.Conn) (xids []xid, err e
 		m.sightings.note(xids, start, time.Now())
 	}
 	return xids, err
+}
+
+// mysqlEnd overrides the session's completion_type.
+func mysqlEnd(v verb) string { return string(v) + " AND NO CHAIN NO RELEASE" }
+
+func (*mysql) transact(ctx context.Context, conn *sql.Conn, level string, end verb, f func() error) error {
+	// Without autocommit, the application may have left a transaction open.
+	if err := exec(ctx, conn, mysqlEnd(rollback), "SET TRANSACTION ISOLATION LEVEL "+level, "START TRANSACTION"); err != nil {
+		return err
+	}
+	return conclude(ctx, conn, end, mysqlEnd, f)
+}
+
+// With binlog_format = STATEMENT, InnoDB refuses writes at a lower level.
+func (*mysql) writeLevel() string { return repeatableRead }
+
+func (*mysql) findTable(ctx context.Context, conn *sql.Conn, name string) (string, error) {
+	schema := "DATABASE()"
+	if before, after, isQualified := strings.Cut(name, "."); isQualified {
+		schema = "'" + before + "'"
+		name = after
+	}
+	query := "SELECT table_schema FROM information_schema.tables " +
+		"WHERE table_schema = " + schema + " AND table_name = '" + name + "' AND engine = 'InnoDB'"
+	err := conn.QueryRowContext(ctx, query).Scan(&schema)
+	return "`" + strings.ReplaceAll(schema, "`", "``") + "`.`" + name + "`", err
+}
+
+// With a list of keys, InnoDB also locks the next row, which may be that of a
+// prepared branch. A join looks up each key alone.
+func (*mysql) deleteMarkers(table string, ids ...string) string {
+	keys := "SELECT '" + strings.Join(ids, "' AS id UNION ALL SELECT '") + "' AS id"
+	return "DELETE " + table + " FROM (" + keys + ") AS ended STRAIGHT_JOIN " + table + " FORCE INDEX (PRIMARY) ON branch = ended.id"
 }

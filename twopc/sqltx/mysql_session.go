@@ -49,6 +49,7 @@ func (s *sightings) overdue(x xid) bool {
 type session struct {
 	name   string // CONNECTION_ID-NONCE
 	server string
+	origin string
 	// countsChanges means that the count of an UPDATE is known to omit the rows
 	// that have kept their values.
 	countsChanges bool
@@ -62,7 +63,7 @@ func (x xid) connectionID() string {
 // session caches the results of nameSession.
 func (m *mysql) session(ctx context.Context, conn *sql.Conn) (session, error) {
 	return m.sessions.get(conn, func() (session, error) {
-		s, err := nameSession(ctx, conn)
+		s, err := m.nameSession(ctx, conn)
 		s.countsChanges = countsChanges(conn)
 		return s, err
 	})
@@ -84,11 +85,11 @@ func countsChanges(conn *sql.Conn) bool {
 
 // nameSession takes a user lock with the session's name, for the rest of the
 // session. The name has a nonce, since a restarted server reuses connection IDs.
-func nameSession(ctx context.Context, conn *sql.Conn) (s session, err error) {
+func (m *mysql) nameSession(ctx context.Context, conn *sql.Conn) (s session, err error) {
 	err = exec(ctx, conn, "SET @tenet_session = COALESCE(@tenet_session, CONCAT(CONNECTION_ID(), '-"+rand.Text()+"'))")
 	if err == nil {
-		const query = "SELECT @tenet_session, GET_LOCK(@tenet_session, 0), " + mysqlServer
-		err = conn.QueryRowContext(ctx, query).Scan(&s.name, new(int), &s.server)
+		query := "SELECT @tenet_session, GET_LOCK(@tenet_session, 0), " + mysqlServer + ", " + m.origin()
+		err = conn.QueryRowContext(ctx, query).Scan(&s.name, new(int), &s.server, &s.origin)
 	}
 	return s, err
 }
@@ -110,16 +111,35 @@ func kill(ctx context.Context, conn *sql.Conn, x xid) error {
 	return nil
 }
 
+// killIdle is kill for a session that may be preparing or finishing its branch.
+//
+// In MariaDB, one session waits for the replica on behalf of a whole group of
+// commits. If it is killed, the others are acknowledged without the replica.
+func killIdle(ctx context.Context, conn *sql.Conn, x xid) error {
+	query := "SELECT COUNT(*) FROM information_schema.processlist WHERE command = 'Query' AND id = " + x.connectionID()
+	var busy int
+	if err := conn.QueryRowContext(ctx, query).Scan(&busy); err != nil {
+		return err
+	}
+	if busy > 0 {
+		return fmt.Errorf("session %s is still preparing or finishing the branch, and may be waiting for a replica", x.connectionID())
+	}
+	return kill(ctx, conn, x)
+}
+
 // To cancel a statement, the driver only closes its socket. The server does not
 // notice that while the statement runs or waits for a lock.
 func (*mysql) leavesSessions() bool { return true }
 
 // terminate ends a session whose connection this process has closed. Nobody else
 // can be using it.
-func (*mysql) terminate(ctx context.Context, conn *sql.Conn, x xid) error {
+func (*mysql) terminate(ctx context.Context, conn *sql.Conn, x xid, isPreparing bool) error {
 	alive, err := isAlive(ctx, conn, x)
 	if err != nil || !alive {
 		return err
+	}
+	if isPreparing {
+		return killIdle(ctx, conn, x)
 	}
 	return kill(ctx, conn, x)
 }
@@ -140,7 +160,7 @@ func (m *mysql) adopt(ctx context.Context, conn *sql.Conn, x xid) error {
 		if !m.sightings.overdue(x) {
 			return fmt.Errorf("session %s holds the branch: recovery ends it after %v", id, killAfter)
 		}
-		if err := kill(ctx, conn, x); err != nil {
+		if err := killIdle(ctx, conn, x); err != nil {
 			return err
 		}
 	}

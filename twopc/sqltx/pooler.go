@@ -17,7 +17,7 @@ const (
 	maxCountPause = time.Minute
 
 	poolerAdvice = "behind a pooler, transactions that wait for a prepared branch can take all server connections: " +
-		"keep the sum of SetMaxOpenConns of all clients within default_pool_size"
+		"keep the sum of SetMaxOpenConns of all clients, plus 1 for each pool of OpenDB, within default_pool_size"
 )
 
 // A poolerLimit leaves one of a pooler's sessions for commits, if the pool has no
@@ -71,7 +71,7 @@ func (d *database) firstLookForPooler(ctx context.Context, conn *sql.Conn) {
 	// The application may be using all other connections.
 	waiting, cancel := context.WithTimeout(ctx, spareTimeout)
 	defer cancel()
-	other, err := d.pool.Conn(waiting)
+	other, err := d.recovery.Conn(waiting)
 	if err == nil {
 		defer func() { _ = other.Close() }()
 	}

@@ -13,10 +13,11 @@ import (
 
 // The values of SQLSTATE on which the dialect acts.
 const (
-	divisionByZero     = "22012"
-	undefinedStatement = "26000"
-	undefinedObject    = "42704"
-	duplicateStatement = "42P05"
+	divisionByZero        = "22012"
+	undefinedStatement    = "26000"
+	insufficientPrivilege = "42501"
+	undefinedObject       = "42704"
+	duplicateStatement    = "42P05"
 )
 
 // postgres is the dialect of PostgreSQL. Behind a pooler, its statements take no
@@ -27,6 +28,9 @@ type postgres struct {
 	// role is the role of a new session, as the application or a pooler may set
 	// it on each connection. Recovery on every node has that role too.
 	role string
+	// hasStatus means that the server shows its start time and the status of a
+	// transaction.
+	hasStatus bool
 	// hasHistory means that the server shows its timeline and log position.
 	hasHistory bool
 
@@ -43,7 +47,10 @@ func newPostgres(ctx context.Context, conn *sql.Conn, pooled *atomic.Bool) (_ di
 	}
 	// Another Manager of the same pool may have another role.
 	p.statement = fmt.Sprintf("tenet_receipt_%x", crc32.ChecksumIEEE([]byte(p.role)))
-	if p.hasHistory, err = showsHistory(ctx, conn); err != nil {
+	if p.hasStatus, err = allows(ctx, conn, statusFunctions); err != nil {
+		return nil, err
+	}
+	if p.hasHistory, err = allows(ctx, conn, statusFunctions+", "+historyFunctions); err != nil {
 		return nil, err
 	}
 	return p, nil
@@ -61,12 +68,12 @@ const postgresServer = "extract(epoch FROM pg_postmaster_start_time())::text"
 func (p *postgres) inspect(ctx context.Context, conn *sql.Conn) (s server, err error) {
 	// On a standby, the function for the timeline fails.
 	timeline := "CASE WHEN pg_is_in_recovery() THEN 0 ELSE " + p.timelineColumn() + " END"
-	query := "SELECT " + postgresServer + ", " + timeline + ", pg_is_in_recovery(), current_setting('max_prepared_transactions'), " +
-		"current_setting('max_connections'), current_setting('fsync'), " + standbysAreHidden
+	query := "SELECT " + p.serverColumn() + ", " + timeline + ", pg_is_in_recovery(), current_setting('max_prepared_transactions'), " +
+		"current_setting('max_connections'), current_setting('fsync'), current_setting('synchronous_standby_names')"
 	var prepared, connections int
-	var standby, hidden bool
+	var standby bool
 	var fsync string
-	switch err := conn.QueryRowContext(ctx, query).Scan(&s.id, &s.timeline, &standby, &prepared, &connections, &fsync, &hidden); {
+	switch err := conn.QueryRowContext(ctx, query).Scan(&s.id, &s.timeline, &standby, &prepared, &connections, &fsync, &s.standbys); {
 	case err != nil:
 		return s, err
 	case standby: // it may lack a branch, which would be taken for finished
@@ -75,17 +82,13 @@ func (p *postgres) inspect(ctx context.Context, conn *sql.Conn) (s server, err e
 		return s, fmt.Errorf("%w: max_prepared_transactions is 0: run ALTER SYSTEM SET max_prepared_transactions = %d, "+
 			"and restart PostgreSQL, on the standbys first", errUnsuitable, connections)
 	}
+	s.origin = s.id
 	s.capacity = min(prepared, connections/2)
 	if fsync != "on" {
 		s.risks = append(s.risks, "fsync is off, so a power failure can lose a prepared branch: set fsync = on")
 	}
-	if hidden {
-		s.risks = append(s.risks, "the progress of the synchronous standbys is hidden, so a commit whose wait for them "+
-			"is canceled can count as replicated: grant pg_read_all_stats")
-	}
-	if !p.hasHistory {
-		s.risks = append(s.risks, "pg_walfile_name or pg_last_wal_replay_lsn is not available, "+
-			"so a branch that a failover loses can count as committed: grant EXECUTE on the functions for the write-ahead log")
+	if s.standbys != "" {
+		s.risks = append(s.risks, missingForStandbys(ctx, conn)...)
 	}
 	return s, nil
 }
@@ -104,14 +107,17 @@ func (p *postgres) begin(ctx context.Context, conn *sql.Conn, branch, modes stri
 // PostgreSQL keeps a prepared transaction even if it has no changes.
 func (*postgres) forgets(context.Context, *sql.Conn, xid, counted) bool { return false }
 
+// Only MySQL depends on the answer.
+func (*postgres) hasChanges(context.Context, *sql.Conn, counted) bool { return false }
+
 func (*postgres) rollback(ctx context.Context, conn *sql.Conn, _ xid) error {
 	return exec(ctx, conn, "ROLLBACK")
 }
 
 // The drivers cancel a statement at the server, which then sees that its client
 // is gone.
-func (*postgres) leavesSessions() bool                            { return false }
-func (*postgres) terminate(context.Context, *sql.Conn, xid) error { return nil }
+func (*postgres) leavesSessions() bool                                  { return false }
+func (*postgres) terminate(context.Context, *sql.Conn, xid, bool) error { return nil }
 
 func (p *postgres) finish(ctx context.Context, conn *sql.Conn, x xid, r receipt, v verb) error {
 	statement := string(v) + " PREPARED " + p.quote(x)
@@ -172,3 +178,25 @@ func (*postgres) prepared(ctx context.Context, conn *sql.Conn) (xids []xid, err 
 }
 
 func (*postgres) adopt(context.Context, *sql.Conn, xid) error { return nil }
+
+func (*postgres) transact(ctx context.Context, conn *sql.Conn, level string, end verb, f func() error) error {
+	if err := exec(ctx, conn, "BEGIN ISOLATION LEVEL "+level); err != nil {
+		return err
+	}
+	return conclude(ctx, conn, end, func(v verb) string { return string(v) }, f)
+}
+
+// At a higher level, two nodes that delete the same marker would conflict.
+func (*postgres) writeLevel() string { return readCommitted }
+
+// findTable qualifies the name, since the application may change search_path.
+func (*postgres) findTable(ctx context.Context, conn *sql.Conn, name string) (table string, err error) {
+	query := "SELECT relnamespace::regnamespace::text || '.' || quote_ident(relname) FROM pg_catalog.pg_class " +
+		"WHERE oid = to_regclass(" + literal(name) + ") AND relkind IN ('r', 'p') AND relpersistence = 'p'"
+	err = conn.QueryRowContext(ctx, query).Scan(&table)
+	return table, err
+}
+
+func (*postgres) deleteMarkers(table string, ids ...string) string {
+	return "DELETE FROM " + table + " WHERE branch IN " + quoteIDs(ids...)
+}

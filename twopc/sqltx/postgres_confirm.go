@@ -12,14 +12,34 @@ const (
 	currentPosition = "pg_current_wal_insert_lsn()"
 )
 
-// showsHistory reports whether the server allows the functions for its log.
-// Two-phase commit does not need them.
-func showsHistory(ctx context.Context, conn *sql.Conn) (bool, error) {
-	const query = "SELECT " + currentTimeline + ", pg_last_wal_replay_lsn(), pg_last_xact_replay_timestamp()"
-	if conn.QueryRowContext(ctx, query).Scan(new(any), new(any), new(any)) != nil {
+// The functions that give evidence. An administrator may have revoked them, and
+// two-phase commit does not need them.
+const (
+	statusFunctions  = postgresServer + ", txid_status(txid_current()), txid_snapshot_xmax(txid_current_snapshot())"
+	historyFunctions = currentTimeline + ", pg_last_wal_replay_lsn(), pg_last_xact_replay_timestamp()"
+)
+
+// allows reports whether the server executes a query for these columns. It fails
+// only with the connection.
+func allows(ctx context.Context, conn *sql.Conn, columns string) (bool, error) {
+	if forEachRow(ctx, conn, "SELECT ROW("+columns+")::text", []any{new(any)}, func() {}) != nil {
 		return false, conn.PingContext(ctx)
 	}
 	return true, nil
+}
+
+func (p *postgres) serverColumn() string {
+	if !p.hasStatus {
+		return "'unknown'"
+	}
+	return postgresServer
+}
+
+func (p *postgres) numberColumn() string {
+	if !p.hasStatus {
+		return "0"
+	}
+	return "txid_current()"
 }
 
 func (p *postgres) timelineColumn() string {
@@ -36,9 +56,15 @@ func (p *postgres) positionColumn() string {
 	return currentPosition
 }
 
-func (*postgres) confirm(ctx context.Context, conn *sql.Conn, r receipt) error {
-	if r.number == 0 {
-		return awaitStandbys(ctx, conn) // another process has prepared it
+func (p *postgres) outcome(ctx context.Context, conn *sql.Conn, r receipt, s server) error {
+	if r.number == 0 || !p.hasStatus {
+		if r.refused {
+			return finishedElsewhere{fmt.Errorf("%w: someone else has finished it", errLost)}
+		}
+		return assume("its transaction ID is unknown")
+	}
+	if !p.hasHistory {
+		r.position = "" // another node may have had the privileges
 	}
 	if err := checkHistory(ctx, conn, r); err != nil {
 		return err
@@ -55,6 +81,21 @@ func (*postgres) confirm(ctx context.Context, conn *sql.Conn, r receipt) error {
 		return fmt.Errorf("%w: the server has transaction %d as %s", errLost, r.number, status.String)
 	case "in progress":
 		return fmt.Errorf("transaction %d is not prepared, but still in progress", r.number)
+	case "":
+		return assume("the server has forgotten the status of its transaction")
+	}
+	if r.position == "" && r.origin != s.origin {
+		return assume("a restart cannot be told from a failover")
+	}
+	return nil
+}
+
+func (*postgres) awaitReplicas(ctx context.Context, conn *sql.Conn, _ receipt, _ func() error) error {
+	// Without standbys, the user needs no privilege for awaitStandbys.
+	var names string
+	err := conn.QueryRowContext(ctx, "SELECT current_setting('synchronous_standby_names')").Scan(&names)
+	if err != nil || names == "" {
+		return err
 	}
 	return awaitStandbys(ctx, conn)
 }
@@ -74,7 +115,7 @@ type history struct {
 // a transaction assigns its ID to another one.
 func checkHistory(ctx context.Context, conn *sql.Conn, r receipt) error {
 	if r.position == "" {
-		return nil // Health reports that the server has no such evidence
+		return nil // with standbys, Health reports that the server has no such evidence
 	}
 	query := "SELECT " + postgresServer + ", " + currentTimeline + ", pg_last_xact_replay_timestamp() IS NOT NULL, " +
 		"COALESCE(pg_last_wal_replay_lsn() < " + literal(r.position) + ", false)"
@@ -87,7 +128,7 @@ func checkHistory(ctx context.Context, conn *sql.Conn, r receipt) error {
 
 func (h history) check(r receipt) error {
 	switch {
-	case h.server == r.server:
+	case h.server == r.origin:
 		return nil
 	case h.fallsShort:
 		return fmt.Errorf("%w: the server has started without the log up to %s", errLost, r.position)

@@ -16,11 +16,15 @@ const savepoint = "SAVEPOINT tenet; "
 // errNeedsTwoSteps means that prepareAtOnce has stopped before the prepare.
 var errNeedsTwoSteps = errors.New("the branch cannot be prepared in one request")
 
-func (p *postgres) prepare(ctx context.Context, conn *sql.Conn, x xid) (r receipt, err error) {
+func (p *postgres) prepare(ctx context.Context, conn *sql.Conn, x xid, last string) (r receipt, err error) {
+	final := "PREPARE TRANSACTION " + p.quote(x)
+	if last != "" {
+		final = last + "; " + final
+	}
 	if p.preparesAtOnce() {
-		r, err = p.prepareAtOnce(ctx, conn, x)
+		r, err = p.prepareAtOnce(ctx, conn, final)
 	} else {
-		r, err = p.prepareInTwoSteps(ctx, conn, x)
+		r, err = p.prepareInTwoSteps(ctx, conn, final)
 	}
 	if errors.Is(err, errNeedsTwoSteps) {
 		// The application will do the same again, and each failure is in the server's log.
@@ -28,8 +32,9 @@ func (p *postgres) prepare(ctx context.Context, conn *sql.Conn, x xid) (r receip
 		if err := exec(ctx, conn, "ROLLBACK TO tenet"); err != nil {
 			return r, err
 		}
-		r, err = p.prepareInTwoSteps(ctx, conn, x)
+		r, err = p.prepareInTwoSteps(ctx, conn, final)
 	}
+	r.origin = r.server
 	if err != nil && strings.Contains(err.Error(), "prepared transactions") { // drivers omit the server's hint
 		return r, fmt.Errorf("%w: raise max_prepared_transactions, or finish old transactions in pg_prepared_xacts", err)
 	}
@@ -39,9 +44,10 @@ func (p *postgres) prepare(ctx context.Context, conn *sql.Conn, x xid) (r receip
 	return r, err
 }
 
-// prepareInTwoSteps reads the receipt, and then prepares the branch.
-func (p *postgres) prepareInTwoSteps(ctx context.Context, conn *sql.Conn, x xid) (r receipt, err error) {
-	query := "SELECT txid_current(), " + postgresServer + ", " + p.timelineColumn() + ", " + p.positionColumn() +
+// prepareInTwoSteps reads the receipt, and then executes the final statements,
+// which prepare the branch.
+func (p *postgres) prepareInTwoSteps(ctx context.Context, conn *sql.Conn, final string) (r receipt, err error) {
+	query := "SELECT " + p.numberColumn() + ", " + p.serverColumn() + ", " + p.timelineColumn() + ", " + p.positionColumn() +
 		", current_setting('role'), current_setting('synchronous_standby_names')"
 	var role, standbys string
 	if err := conn.QueryRowContext(ctx, query).Scan(&r.number, &r.server, &r.timeline, &r.position, &role, &standbys); err != nil {
@@ -56,7 +62,7 @@ func (p *postgres) prepareInTwoSteps(ctx context.Context, conn *sql.Conn, x xid)
 		// the role of a new session. Deferred triggers run under the current one.
 		statements += "SET CONSTRAINTS ALL IMMEDIATE; SET LOCAL role TO " + literal(p.role) + "; "
 	}
-	return r, exec(ctx, conn, statements+"PREPARE TRANSACTION "+p.quote(x))
+	return r, exec(ctx, conn, statements+final)
 }
 
 // canBatch reports whether the driver returns the rows of several statements in
@@ -71,12 +77,12 @@ func (p *postgres) declareReceipt(ctx context.Context, conn *sql.Conn) error {
 	_, err := p.declared.get(conn, func() (struct{}, error) {
 		// These stay the same for the session, so they become constants.
 		var server, timeline string
-		if err := conn.QueryRowContext(ctx, "SELECT "+postgresServer+", "+p.timelineColumn()).Scan(&server, &timeline); err != nil {
+		if err := conn.QueryRowContext(ctx, "SELECT "+p.serverColumn()+", "+p.timelineColumn()).Scan(&server, &timeline); err != nil {
 			return struct{}{}, err
 		}
 		// The division fails if the role has to change before the prepare.
 		guard := "1 / (current_setting('role') = " + literal(p.role) + ")::int"
-		columns := []string{"txid_current()", literal(server), literal(timeline), p.positionColumn(), guard}
+		columns := []string{p.numberColumn(), literal(server), literal(timeline), p.positionColumn(), guard}
 		err := exec(ctx, conn, "PREPARE "+p.statement+" AS SELECT "+strings.Join(columns, ", "))
 		if sqlState(err) == duplicateStatement {
 			return struct{}{}, nil
@@ -88,9 +94,8 @@ func (p *postgres) declareReceipt(ctx context.Context, conn *sql.Conn) error {
 
 // prepareAtOnce is prepareInTwoSteps in one round trip, for a branch that has
 // the role of a new session.
-func (p *postgres) prepareAtOnce(ctx context.Context, conn *sql.Conn, x xid) (r receipt, err error) {
-	rows, err := conn.QueryContext(ctx, savepoint+"EXECUTE "+p.statement+"; "+
-		"PREPARE TRANSACTION "+p.quote(x)+"; SHOW synchronous_standby_names")
+func (p *postgres) prepareAtOnce(ctx context.Context, conn *sql.Conn, final string) (r receipt, err error) {
+	rows, err := conn.QueryContext(ctx, savepoint+"EXECUTE "+p.statement+"; "+final+"; SHOW synchronous_standby_names")
 	if state := sqlState(err); state == divisionByZero || state == undefinedStatement {
 		return r, errNeedsTwoSteps
 	}

@@ -11,10 +11,65 @@ import (
 	"strings"
 )
 
-// standbysAreHidden is true if the server waits for standbys, and pg_stat_replication
-// does not show their progress to this user.
-const standbysAreHidden = "current_setting('synchronous_standby_names') <> '' AND NOT EXISTS " +
-	"(SELECT FROM pg_catalog.pg_roles WHERE rolname = 'pg_read_all_stats' AND pg_has_role(oid, 'USAGE'))"
+// missingForStandbys names the privileges that awaitStandbys lacks.
+func missingForStandbys(ctx context.Context, conn *sql.Conn) (risks []string) {
+	const query = "SELECT " +
+		"(SELECT bool_and(has_function_privilege(oid, 'EXECUTE')) FROM pg_catalog.pg_proc WHERE proname = 'pg_logical_emit_message'), " +
+		"has_table_privilege('pg_catalog.pg_stat_replication', 'SELECT'), " +
+		"EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = 'pg_read_all_stats' AND pg_has_role(oid, 'USAGE'))"
+	var canWrite, seesStandbys, seesProgress bool
+	if err := conn.QueryRowContext(ctx, query).Scan(&canWrite, &seesStandbys, &seesProgress); err != nil {
+		return []string{fmt.Sprintf("cannot check the privileges that synchronous standbys need: %v", err)}
+	}
+	const fails = "with synchronous standbys, no branch can be prepared or committed: "
+	if !canWrite {
+		risks = append(risks, fails+"grant EXECUTE on pg_logical_emit_message")
+	}
+	if !seesStandbys {
+		risks = append(risks, fails+"grant SELECT on pg_stat_replication")
+	}
+	if !seesProgress {
+		risks = append(risks, "the progress of the synchronous standbys is hidden, so a commit whose wait for them "+
+			"is canceled can count as replicated: grant pg_read_all_stats")
+	}
+	return risks
+}
+
+func (p *postgres) failoverRisks(ctx context.Context, conn *sql.Conn, s server, hasMarkers bool) (risks []string, _ error) {
+	if s.standbys == "" {
+		if found, err := hasStandby(ctx, conn); !found {
+			return nil, err
+		}
+		risks = append(risks, "synchronous_standby_names is empty, so the server does not wait for its standbys, "+
+			"and a failover can lose a branch: set it, "+noFailoverAdvice)
+	}
+	var level string
+	if err := conn.QueryRowContext(ctx, "SELECT current_setting('synchronous_commit')").Scan(&level); err != nil {
+		return nil, err
+	}
+	if level == "off" || level == "local" {
+		risks = append(risks, "synchronous_commit is "+level+", so the server does not wait for its standbys, "+
+			"and a failover can lose a branch: set it to on")
+	}
+	if !p.hasHistory && !hasMarkers {
+		risks = append(risks, "txid_status, pg_walfile_name or a related function is not available, so a branch that a failover loses "+
+			"can count as committed: set Options.MarkerTable, or grant EXECUTE on the functions for transaction IDs and the write-ahead log")
+	}
+	return risks, nil
+}
+
+// hasStandby reports whether a standby is connected. Logical replication connects
+// to a database, and a standby does not. It is no error that a user may not look,
+// since a server without standbys must need no further privilege.
+func hasStandby(ctx context.Context, conn *sql.Conn) (found bool, _ error) {
+	const query = "SELECT EXISTS (SELECT FROM pg_catalog.pg_stat_replication r JOIN pg_catalog.pg_stat_activity a USING (pid) " +
+		"WHERE a.datid IS NULL AND r.application_name NOT IN ('pg_basebackup', 'pg_receivewal'))"
+	err := conn.QueryRowContext(ctx, query).Scan(&found)
+	if sqlState(err) == insufficientPrivilege {
+		return false, nil
+	}
+	return found, err
+}
 
 // awaitStandbys returns nil once all that the server has logged so far is as
 // durable as its settings promise.
@@ -25,7 +80,7 @@ const standbysAreHidden = "current_setting('synchronous_standby_names') <> '' AN
 // whose wait statement_timeout does not end, and then reads the standbys'
 // progress.
 func awaitStandbys(ctx context.Context, conn *sql.Conn) error {
-	// A logical message is a write that needs neither a table nor a privilege.
+	// A logical message is a write that needs no table, and by default no privilege.
 	const write = "SELECT pg_logical_emit_message(true, 'tenet', '')::text, " +
 		"current_setting('synchronous_standby_names'), current_setting('synchronous_commit') " +
 		"WHERE current_setting('synchronous_standby_names') <> '' AND current_setting('synchronous_commit') NOT IN ('off', 'local')"

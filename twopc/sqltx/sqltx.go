@@ -2,6 +2,8 @@
 // applications. It supports PostgreSQL, MySQL and MariaDB through database/sql,
 // and embeds a [coordinator.Coordinator], which recovers from crashes.
 //
+//	orders := sqltx.OpenDB(ordersConnector, sqltx.Options{})
+//	stock := sqltx.OpenDB(stockConnector, sqltx.Options{MarkerTable: "tenet_markers"})
 //	m, err := sqltx.Open(ctx, coordinator.Config{Dir: "data", Name: "shop"},
 //		map[string]*sql.DB{"orders": orders, "stock": stock})
 //	err = m.Run(ctx, func(ctx context.Context, tx *sqltx.Tx) error {
@@ -15,6 +17,9 @@
 // Transactions are atomic, but not isolated across databases: a reader can see
 // one database committed and another not yet. Only a deadline ends a deadlock
 // across databases. See [docs/build/transactions.md].
+//
+// Open also accepts a pool of [sql.Open]. To lend its connections, each branch
+// then overwrites unexported fields of database/sql through unsafe pointers.
 //
 // [docs/build/transactions.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/transactions.md
 package sqltx
@@ -54,7 +59,8 @@ type Tx struct {
 
 // Open starts a coordinator for the databases and for any config.Resources. A
 // name must mean the same database on all nodes and across restarts. Configure
-// the pools first. One connection of each is reserved for recovery.
+// the pools first. Prefer those of [OpenDB]: recovery reserves a connection of any
+// other pool, and exceeds SetMaxOpenConns by one to replace it while that is full.
 //
 // Open fails if a database cannot take part, as with max_prepared_transactions
 // = 0. If it cannot connect within 2 s, even because of a wrong password, the
@@ -109,9 +115,20 @@ func newManager(config *coordinator.Config, pools map[string]*sql.DB) (*Manager,
 		seen[pool] = true
 		m.databases[name] = newDatabase(pool)
 		resources[name] = m.databases[name]
+		if pool != nil {
+			m.databases[name].useConnector()
+		}
+		if table := m.databases[name].options.MarkerTable; table != "" && !validMarkerTable.MatchString(table) {
+			wrong = append(wrong, fmt.Errorf("sqltx: database %q: invalid MarkerTable %q: use table or schema.table, "+
+				"each of up to 63 letters, digits and underscores", name, table))
+		}
+	}
+	if len(wrong) > 0 {
+		m.release()
+		return nil, errors.Join(wrong...)
 	}
 	config.Resources = resources
-	return m, errors.Join(wrong...)
+	return m, nil
 }
 
 func (m *Manager) probe(ctx context.Context) error {
@@ -163,7 +180,8 @@ func (m *Manager) RunTx(ctx context.Context, options sql.TxOptions, f func(ctx c
 		if err != nil {
 			return err
 		}
-		return m.enlist(ctx, &Tx{Tx: global, DB: map[string]*sql.Tx{}}, names, modes, f)
+		begin := func(d *database, id string) (*branch, error) { return d.begin(ctx, id, modes, options.ReadOnly) }
+		return m.enlist(ctx, &Tx{Tx: global, DB: map[string]*sql.Tx{}}, names, begin, f)
 	})
 }
 
@@ -181,7 +199,7 @@ func (m *Manager) Health(ctx context.Context) host.Health {
 
 // enlist adds the databases to tx, and calls f. It is recursive because each
 // connection is lent only for the duration of a call.
-func (m *Manager) enlist(ctx context.Context, tx *Tx, names []string, modes string, f func(context.Context, *Tx) error) error {
+func (m *Manager) enlist(ctx context.Context, tx *Tx, names []string, begin func(*database, string) (*branch, error), f func(context.Context, *Tx) error) error {
 	if len(names) == 0 {
 		return f(ctx, tx)
 	}
@@ -194,12 +212,12 @@ func (m *Manager) enlist(ctx context.Context, tx *Tx, names []string, modes stri
 	if err != nil {
 		return err
 	}
-	b, err := d.begin(ctx, id, modes)
+	b, err := begin(d, id)
 	if err != nil {
 		return fmt.Errorf("sqltx: begin in database %q: %w", name, err)
 	}
 	return d.lend(ctx, b, func(local *sql.Tx) error {
 		tx.DB[name] = local
-		return m.enlist(ctx, tx, names[1:], modes, f)
+		return m.enlist(ctx, tx, names[1:], begin, f)
 	})
 }

@@ -100,7 +100,7 @@ func TestCountOf(t *testing.T) {
 }
 
 func TestHistory(t *testing.T) {
-	r := receipt{server: "a", timeline: 3}
+	r := receipt{evidence: evidence{origin: "a", timeline: 3}}
 	for h, isValid := range map[history]bool{
 		{server: "a", timeline: 3}:                                   true,
 		{server: "b", timeline: 3}:                                   true,
@@ -142,6 +142,42 @@ func TestRisks(t *testing.T) {
 	require.Empty(t, mysqlRisks("5.7.44", "1", false))
 	require.Empty(t, mysqlRisks("8.0.30", "1", true))
 	require.Empty(t, mysqlRisks("10.11.6-MariaDB", "1", true))
+}
+
+func TestRisksOfReplication(t *testing.T) {
+	safe := map[string]string{
+		"log_bin": "ON", "sync_binlog": "1",
+		"rpl_semi_sync_source_enabled": "ON", "rpl_semi_sync_source_wait_point": "AFTER_SYNC", "rpl_semi_sync_source_status": "ON",
+		"rpl_semi_sync_source_timeout": "1000000000", "rpl_semi_sync_source_wait_no_replica": "ON",
+	}
+	risksWith := func(name, value string) []string {
+		r := replication{}
+		for name, value := range safe {
+			r.set(strings.ToUpper(name), value)
+		}
+		r.set(name, value)
+		return r.risks()
+	}
+	require.Empty(t, risksWith("log_bin", "ON"))
+	for name, value := range map[string]string{
+		"sync_binlog": "0", "rpl_semi_sync_source_enabled": "OFF", "rpl_semi_sync_source_status": "OFF",
+		"rpl_semi_sync_source_wait_point": "AFTER_COMMIT", "rpl_semi_sync_source_timeout": "10000", "rpl_semi_sync_source_wait_no_replica": "OFF",
+	} {
+		risks := risksWith(name, value)
+		require.Len(t, risks, 1, name)
+		require.Contains(t, risks[0], name+" is "+value)
+	}
+	require.Regexp(t, "rpl_semi_sync_source_enabled is missing", replication{}.risks())
+}
+
+// The coordinator's log has these texts.
+func TestEvidenceFormat(t *testing.T) {
+	const stored = `"1798945200.5" "bank.markers" false 731 2 "0/1A2B3C4"`
+	e := evidence{origin: "1798945200.5", markerTable: "bank.markers", number: 731, timeline: 2, position: "0/1A2B3C4"}
+	require.Equal(t, stored, e.String())
+	require.Equal(t, e, parseEvidence(stored))
+	require.Equal(t, e, parseEvidence(stored+" later"))
+	require.Zero(t, parseEvidence(stored[:20]))
 }
 
 func TestRequiredStandbys(t *testing.T) {
@@ -189,6 +225,8 @@ var errDown = errors.New("the server is down")
 
 type down struct{ driver.Connector }
 
+func (down) Driver() driver.Driver { return nil }
+
 func (down) Connect(context.Context) (driver.Conn, error) { return nil, errDown }
 
 func TestOpen(t *testing.T) {
@@ -197,6 +235,11 @@ func TestOpen(t *testing.T) {
 	config := coordinator.Config{Dir: t.TempDir(), Resources: map[string]coordinator.Resource{"a": newDatabase(db)}}
 	_, err := Open(t.Context(), config, map[string]*sql.DB{"a": db, "b": db, "c": nil})
 	require.Regexp(t, `"a" is also in.*\n.*"b" shares.*\n.*"c" is nil`, err)
+
+	misnamed := OpenDB(down{}, Options{MarkerTable: "my markers"})
+	_, err = Open(t.Context(), config, map[string]*sql.DB{"b": misnamed})
+	require.ErrorContains(t, err, `invalid MarkerTable "my markers"`)
+	require.NoError(t, misnamed.Close())
 
 	m, err := Open(t.Context(), config, map[string]*sql.DB{"b": db})
 	require.NoError(t, err, "a server may be down")

@@ -1,0 +1,149 @@
+package sqltx
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A marker is a row with the ID of a branch, which that branch inserts. So the
+// row exists wherever the branch has committed, and nowhere else.
+
+const (
+	maxListedMarkers = 10_000
+	// maxDeletedMarkers limits one statement. In MySQL and MariaDB, a longer one
+	// costs more for each row.
+	maxDeletedMarkers = 100
+)
+
+var validMarkerTable = regexp.MustCompile(`^([A-Za-z_]\w{0,62}\.)?[A-Za-z_]\w{0,62}$`)
+
+// The isolation levels of the transactions on markers. They do not depend on the
+// session's default, under which a read might wait for a prepared branch.
+const (
+	repeatableRead  = "REPEATABLE READ"
+	readCommitted   = "READ COMMITTED"
+	readUncommitted = "READ UNCOMMITTED"
+)
+
+// A branch ID needs no escaping in any dialect.
+func quoteIDs(ids ...string) string { return "('" + strings.Join(ids, "', '") + "')" }
+
+func (d *database) insertMarker(id string) string {
+	return "INSERT INTO " + d.markers + " (branch) VALUES " + quoteIDs(id)
+}
+
+// findMarkers sets d.markers, and fails if the table cannot serve.
+func (d *database) findMarkers(ctx context.Context, conn *sql.Conn) error {
+	name := d.options.MarkerTable
+	if name == "" {
+		return nil
+	}
+	err := d.dialect.transact(ctx, conn, readCommitted, rollback, func() (err error) {
+		d.markers, err = d.dialect.findTable(ctx, conn, name)
+		return err
+	})
+	if errors.Is(err, sql.ErrNoRows) {
+		err = errors.New("no such table is visible, or it is not durable and transactional")
+	}
+	if err == nil {
+		// These change nothing, but need the privileges.
+		err = d.dialect.transact(ctx, conn, d.dialect.writeLevel(), rollback, func() error {
+			return exec(ctx, conn,
+				"INSERT INTO "+d.markers+" (branch) SELECT branch FROM "+d.markers+" WHERE 1 = 0",
+				d.dialect.deleteMarkers(d.markers, ""))
+		})
+	}
+	if err != nil && conn.PingContext(ctx) == nil {
+		return fmt.Errorf("%w: MarkerTable %q: %w: run CREATE TABLE %s (branch VARCHAR(64) PRIMARY KEY), "+
+			"and grant SELECT, INSERT and DELETE on it", errUnsuitable, name, err, name)
+	}
+	return err
+}
+
+// readMarker returns nil if an unlisted branch has committed, and errLost if it
+// has not.
+func (d *database) readMarker(ctx context.Context, conn *sql.Conn, id string) error {
+	count := func(level string) (n int, err error) {
+		err = d.dialect.transact(ctx, conn, level, rollback, func() error {
+			query := "SELECT COUNT(*) FROM " + d.markers + " WHERE branch IN " + quoteIDs(id)
+			return conn.QueryRowContext(ctx, query).Scan(&n)
+		})
+		return n, err
+	}
+	if n, err := count(readCommitted); err != nil || n > 0 {
+		return err
+	}
+	// MariaDB can stop listing a branch before InnoDB has committed it.
+	n, err := count(readUncommitted)
+	switch {
+	case err != nil:
+		return err
+	case n > 0:
+		return errors.New("the branch is not prepared, but its marker is not committed yet")
+	}
+	return fmt.Errorf("%w: table %s lacks its marker", errLost, d.options.MarkerTable)
+}
+
+// writeNothing commits a transaction that replicas must receive, and that leaves
+// no row.
+func (d *database) writeNothing(ctx context.Context, conn *sql.Conn, id string) error {
+	key := "+" + id
+	return d.dialect.transact(ctx, conn, d.dialect.writeLevel(), commit, func() error {
+		return exec(ctx, conn, d.insertMarker(key), d.dialect.deleteMarkers(d.markers, key))
+	})
+}
+
+// Markers is an optional method of a coordinator.Resource.
+func (d *database) Markers(ctx context.Context, prefix string) (ids []string, _ error) {
+	// Until a check has succeeded, recovery reports the reason.
+	if d.options.MarkerTable == "" || !d.probed.Load() {
+		return nil, nil
+	}
+	err := d.withSlot(ctx, func(conn *sql.Conn) error {
+		return d.dialect.transact(ctx, conn, readCommitted, rollback, func() error {
+			var id string
+			query := fmt.Sprintf("SELECT branch FROM %s WHERE branch LIKE '%s%%' LIMIT %d", d.markers, prefix, maxListedMarkers)
+			return forEachRow(ctx, conn, query, []any{&id}, func() { ids = append(ids, id) })
+		})
+	})
+	return ids, err
+}
+
+// DeleteMarkers is an optional method of a coordinator.Resource.
+func (d *database) DeleteMarkers(ctx context.Context, ids []string) error {
+	slices.Sort(ids) // so that two nodes do not deadlock
+	return d.withSlot(ctx, func(conn *sql.Conn) error {
+		return d.dialect.transact(ctx, conn, d.dialect.writeLevel(), commit, func() error {
+			for part := range slices.Chunk(ids, maxDeletedMarkers) {
+				if err := exec(ctx, conn, d.dialect.deleteMarkers(d.markers, part...)); err != nil {
+					return err
+				}
+			}
+			return nil
+		})
+	})
+}
+
+// withSlot calls f with a connection that counts as a branch's. So a wait for a
+// replica does not block recovery.
+func (d *database) withSlot(ctx context.Context, f func(*sql.Conn) error) error {
+	if err := d.takeSlot(ctx); err != nil {
+		return err
+	}
+	defer func() { <-d.slots }()
+	conn, err := connect(ctx, d.pool, d.pool.Conn, func(conn *sql.Conn) error { return conn.PingContext(ctx) })
+	if err != nil {
+		return err
+	}
+	if err := f(conn); err != nil {
+		discard(conn)
+		return err
+	}
+	_ = conn.Close() // it fails only if conn is closed
+	return nil
+}
