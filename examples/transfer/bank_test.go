@@ -5,6 +5,7 @@ package transfer
 import (
 	"context"
 	"database/sql"
+	"database/sql/driver"
 	"errors"
 	"flag"
 	"fmt"
@@ -17,7 +18,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 	_ "github.com/jackc/pgx/v5/stdlib"
-	_ "github.com/lib/pq"
+	"github.com/lib/pq"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
@@ -107,6 +108,20 @@ func (s source) open(t *testing.T) *sql.DB {
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = db.Close() }) // it fails for connections to a killed server
 	return db
+}
+
+func (s source) connector(t *testing.T) driver.Connector {
+	if s.Driver == "postgres" {
+		c, err := pq.NewConnector(s.DSN)
+		require.NoError(t, err)
+		return c
+	}
+	db, err := sql.Open(s.Driver, s.DSN)
+	require.NoError(t, err)
+	require.NoError(t, db.Close())
+	c, err := db.Driver().(driver.DriverContext).OpenConnector(s.DSN)
+	require.NoError(t, err)
+	return c
 }
 
 // A bank has accounts and a journal in each of the databases a and b. The
@@ -243,6 +258,18 @@ func (b *bank) pools(h hook) map[string]*sql.DB {
 			_ = db.Close() // it fails for connections to a killed server
 		}
 	})
+	return pools
+}
+
+// ownPools returns pools of sqltx.OpenDB.
+func (b *bank) ownPools(options sqltx.Options) map[string]*sql.DB {
+	pools := map[string]*sql.DB{}
+	for i, name := range []string{"a", "b"} {
+		db := sqltx.OpenDB(b.sources[i].connector(b.T), options)
+		db.SetMaxIdleConns(100)
+		b.Cleanup(func() { _ = db.Close() }) // it fails for connections to a killed server
+		pools[name] = db
+	}
 	return pools
 }
 

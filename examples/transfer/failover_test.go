@@ -169,6 +169,8 @@ func TestFailoverThatLosesABranch(t *testing.T) {
 		return false
 	})))
 	require.ErrorIs(t, move(m, 1), coordinator.ErrBranchLost)
+	b.expectProblem(m, "synchronous_standby_names is empty")
+	pair.standby.Kill()
 	b.expectDamage(m)
 }
 
@@ -387,4 +389,71 @@ func TestTransfersUnderFailovers(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Recovery commits the first branch at the new primary, and needs further rounds
+// for the other one. The log's receipt is still that of the former primary.
+func TestRecoveryRemembersItsCommitAfterASwitchover(t *testing.T) {
+	pair := newMariaDBPair(t)
+	b := newBankAt(t, direct(postgres), pair.source)
+	b.sources = [2]source{b.sources[1], b.sources[0]}
+	n := node{Dir: t.TempDir()}
+	b.start(job{Paused: map[int]node{decided: n}}).kill()
+	pair.switchOver(b)
+	var commits atomic.Int64
+	m := b.open(n.config(), b.pools(func(query string, execute func(string) error) error {
+		if strings.HasPrefix(query, "COMMIT PREPARED") && commits.Add(1) <= 2 {
+			return errLost
+		}
+		return execute(query)
+	}))
+	require.Empty(t, b.audit(outcomes{decided: true}))
+	list, err := m.InDoubt(t.Context())
+	require.NoError(t, err)
+	require.Empty(t, list)
+}
+
+// No replica responds. A KILL would let MariaDB acknowledge the prepares that wait
+// behind the killed one.
+func TestPreparesThatWaitForAReplica(t *testing.T) {
+	const callers = 4
+	needServers(t)
+	primary := own(t)(sqlserver.MariaDB("mysql", "log-bin=log"))
+	b := newBankAt(t, direct(postgres), direct(primary))
+	var kills atomic.Int64
+	pools := b.pools(func(query string, execute func(string) error) error {
+		if strings.HasPrefix(query, "KILL") {
+			kills.Add(1)
+		}
+		return execute(query)
+	})
+	pools["b"].SetMaxOpenConns(callers + 1)
+	m := b.open(b.config(""), pools)
+	b.exec(b.my, "SET GLOBAL rpl_semi_sync_master_timeout = 1000000000", "SET GLOBAL rpl_semi_sync_master_wait_point = AFTER_SYNC",
+		"SET GLOBAL rpl_semi_sync_master_enabled = ON")
+	preparing := func() int {
+		return len(b.ints(b.my, "SELECT 1 FROM information_schema.processlist WHERE info LIKE 'XA PREPARE%'"))
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	want := outcomes{}
+	var calls sync.WaitGroup
+	for id := range callers {
+		want[id] = false
+		calls.Go(func() { assert.ErrorIs(t, moveWithin(ctx, m, id), coordinator.ErrAborted) })
+	}
+	b.await("all prepares wait", func() bool { return preparing() == callers })
+	cancel()
+	calls.Wait()
+	b.expectProblem(m, "may be waiting for a replica")
+	require.Zero(t, kills.Load())
+
+	brief, stop := context.WithTimeout(t.Context(), 3*time.Second)
+	defer stop()
+	require.ErrorIs(t, moveWithin(brief, m, callers), coordinator.ErrAborted)
+	require.Equal(t, callers, preparing(), "the sessions do not pile up")
+
+	b.exec(b.my, "SET GLOBAL rpl_semi_sync_master_enabled = OFF")
+	require.Empty(t, b.audit(want))
+	require.NoError(t, move(m, callers))
 }

@@ -64,7 +64,7 @@ func (q *sqlcQueries) AddEntry(ctx context.Context, id int) error {
 
 func TestWithSqlc(t *testing.T) {
 	b := newBank(t)
-	pools := b.pools(nil)
+	pools := b.ownPools(sqltx.Options{})
 	stmt, err := pools["a"].Prepare("INSERT INTO journal VALUES ($1)")
 	require.NoError(t, err)
 	queries := &sqlcQueries{addEntryStmt: stmt}
@@ -75,7 +75,7 @@ func TestWithSqlc(t *testing.T) {
 
 func TestWithSqlx(t *testing.T) {
 	b := newBank(t)
-	pools := b.pools(nil)
+	pools := b.ownPools(sqltx.Options{})
 	db := sqlx.NewDb(pools["a"], "pgx")
 	b.useToolkit(pools, func(ctx context.Context, tx *sqltx.Tx, id int) error {
 		branch := &sqlx.Tx{Tx: tx.DB["a"], Mapper: db.Mapper}
@@ -90,7 +90,7 @@ func TestWithSqlx(t *testing.T) {
 
 func TestWithGORM(t *testing.T) {
 	b := newBank(t)
-	pools := b.pools(nil)
+	pools := b.ownPools(sqltx.Options{})
 	db, err := gorm.Open(gormpostgres.New(gormpostgres.Config{Conn: pools["a"]}))
 	require.NoError(t, err)
 	b.useToolkit(pools, func(ctx context.Context, tx *sqltx.Tx, id int) error {

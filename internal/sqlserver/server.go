@@ -107,6 +107,35 @@ func (s *Server) Standby() (*Server, error) {
 	})
 }
 
+// Copy starts a server on a copy of the data of one that is stopped, which is
+// faster than a new one. Its settings follow those of the original. Copy may be
+// called concurrently.
+func (s *Server) Copy(settings ...string) (*Server, error) {
+	return create(s.Driver, settings, func(c *Server) error {
+		c.follow(s)
+		for _, arg := range s.args {
+			if arg == s.port || arg == "--port="+s.port {
+				arg = strings.Replace(arg, s.port, c.port, 1)
+			}
+			c.args = append(c.args, strings.Replace(arg, s.dir.Path, c.dir.Path, 1))
+		}
+		if err := c.run("cp", "-a", s.dir.Path+"/.", "."); err != nil {
+			return err
+		}
+		// MySQL replicates only between different UUIDs, and makes a new one if this is missing.
+		return os.RemoveAll(filepath.Join(c.dir.Path, "data", "auto.cnf"))
+	})
+}
+
+// Demote restarts a PostgreSQL server as a standby that follows no primary.
+func (s *Server) Demote() error {
+	s.Stop()
+	if err := s.write("data/standby.signal", ""); err != nil {
+		return err
+	}
+	return s.Start()
+}
+
 // PgBouncer starts a pooler in transaction mode. It leads to an address at which
 // this PostgreSQL server is reached. Further settings have the form name=value.
 func (s *Server) PgBouncer(address string, further ...string) (*Server, error) {
@@ -242,12 +271,17 @@ func (s *Server) Kill() {
 	}
 }
 
-// Close stops the server and removes its data.
-func (s *Server) Close() error {
+// Stop is like [Server.Kill], for a server that may never start again.
+func (s *Server) Stop() {
 	if s.process != nil && s.args[0] == "postgres" {
 		s.process.Signal(syscall.SIGQUIT) // SIGKILL would leak a System V memory segment
 		<-s.process.Done
 	}
 	s.Kill()
+}
+
+// Close stops the server and removes its data.
+func (s *Server) Close() error {
+	s.Stop()
 	return s.dir.Remove()
 }

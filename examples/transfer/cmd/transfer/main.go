@@ -10,8 +10,9 @@ import (
 	"fmt"
 	"log"
 
-	_ "github.com/go-sql-driver/mysql"
-	_ "github.com/jackc/pgx/v5/stdlib"
+	"github.com/go-sql-driver/mysql"
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/tenet-go/tenet/examples/transfer"
 	"github.com/tenet-go/tenet/twopc/coordinator"
@@ -19,16 +20,20 @@ import (
 )
 
 func main() {
-	postgres := flag.String("postgres", "", "`DSN`, such as postgres://user:password@localhost/bank")
-	mysql := flag.String("mysql", "", "`DSN`, such as user:password@tcp(localhost)/bank")
+	postgresDSN := flag.String("postgres", "", "`DSN`, such as postgres://user:password@localhost/bank")
+	mysqlDSN := flag.String("mysql", "", "`DSN`, such as user:password@tcp(localhost)/bank")
 	dir := flag.String("dir", "data", "data `directory` of the coordinator")
 	amount := flag.Int("amount", 30, "amount to move")
 	flag.Parse()
-	if *postgres == "" || *mysql == "" {
+	if *postgresDSN == "" || *mysqlDSN == "" {
 		log.Fatal("missing database: set -postgres and -mysql")
 	}
 	ctx := context.Background()
-	checking, savings := must(sql.Open("pgx", *postgres)), must(sql.Open("mysql", *mysql))
+	postgresConfig := must(pgx.ParseConfig(*postgresDSN))
+	mysqlConnector := must(mysql.NewConnector(must(mysql.ParseDSN(*mysqlDSN))))
+
+	checking := sqltx.OpenDB(stdlib.GetConnector(*postgresConfig), sqltx.Options{})
+	savings := sqltx.OpenDB(mysqlConnector, sqltx.Options{})
 	m, err := sqltx.Open(ctx, coordinator.Config{Dir: *dir, Name: "bank"},
 		map[string]*sql.DB{"checking": checking, "savings": savings})
 	if err != nil {

@@ -1,0 +1,158 @@
+//go:build linux
+
+package transfer
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"testing"
+
+	"github.com/jackc/pgx/v5/stdlib"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sqlserver"
+	"github.com/tenet-go/tenet/twopc/coordinator"
+	"github.com/tenet-go/tenet/twopc/sqltx"
+)
+
+var withMarkers = sqltx.Options{MarkerTable: markerTable}
+
+func (b *bank) createMarkers() {
+	for _, db := range []*sql.DB{b.pg, b.my} {
+		b.exec(db, "DROP TABLE IF EXISTS "+markerTable, markerSchema)
+	}
+}
+
+func (b *bank) markers() int {
+	const query = "SELECT 1 FROM " + markerTable
+	return len(b.ints(b.pg, query)) + len(b.ints(b.my, query))
+}
+
+func TestMarkersAreDeleted(t *testing.T) {
+	eachBank(t, func(b *bank) {
+		b.createMarkers()
+		// Neither a marker of another log nor that of a prepared branch is in the way.
+		const foreign = "INSERT INTO " + markerTable + " VALUES ('tenet-00000000-00000000-0000000000000000-%d-0000')"
+		b.exec(b.my, fmt.Sprintf(foreign, 1))
+		open, err := b.my.Begin()
+		require.NoError(b, err)
+		defer func() { _ = open.Rollback() }() // for a test that fails
+		_, err = open.Exec(fmt.Sprintf(foreign, 2))
+		require.NoError(b, err)
+		_, err = open.Exec("INSERT INTO " + markerTable + " VALUES ('the last')")
+		require.NoError(b, err)
+
+		m := b.open(b.config(""), b.ownPools(withMarkers))
+		for id := range 50 {
+			require.NoError(b, move(m, 1000+id))
+		}
+		b.await("only the foreign marker is left", func() bool { return b.markers() == 1 })
+		require.NoError(b, open.Rollback())
+
+		b.moveAll(m, 100)
+		b.await("only the foreign marker is left", func() bool { return b.markers() == 1 })
+		require.Empty(b, m.Health(b.Context()).Problems)
+	})
+}
+
+func TestMarkersInAnySession(t *testing.T) {
+	eachBank(t, func(b *bank) {
+		b.createMarkers()
+		b.exec(b.pg, "CREATE ROLE tenant")
+		defer b.exec(b.pg, "DROP ROLE tenant")
+		pg, my := b.names()
+		b.sources[my[0]-'a'].DSN += "&autocommit=0&completion_type=1&sql_select_limit=1"
+		m := b.open(b.config(""), b.ownPools(withMarkers))
+		for id, statement := range []string{"SET LOCAL search_path = pg_catalog", "SET LOCAL ROLE tenant"} {
+			require.NoError(b, m.Run(b.Context(), func(_ context.Context, tx *sqltx.Tx) error {
+				if err := book(tx, id); err != nil {
+					return err
+				}
+				_, err := tx.DB[pg].Exec(statement)
+				return err
+			}))
+		}
+		idle := func(context.Context, *sqltx.Tx) error { return nil }
+		require.NoError(b, m.RunTx(b.Context(), sql.TxOptions{ReadOnly: true}, idle))
+		b.await("the markers are deleted", func() bool { return b.markers() == 0 })
+		require.Empty(b, b.audit(outcomes{0: true, 1: true}))
+	})
+}
+
+// A table that outlasts a rollback, or not a crash, would be false evidence.
+func TestUnsuitableMarkerTables(t *testing.T) {
+	b := newBank(t)
+	for _, c := range []struct {
+		db     *sql.DB
+		create string
+	}{
+		{b.pg, "SELECT 1"},
+		{b.pg, "CREATE UNLOGGED TABLE tenet_markers (branch VARCHAR(64) PRIMARY KEY)"},
+		{b.pg, "CREATE TABLE tenet_markers (id INT)"},
+		{b.my, "SELECT 1"},
+		{b.my, markerSchema + " ENGINE = MyISAM"},
+		{b.my, "CREATE TABLE tenet_markers (branch VARCHAR(64))"},
+	} {
+		b.createMarkers()
+		b.exec(c.db, "DROP TABLE "+markerTable, c.create)
+		require.ErrorContains(t, b.refusal(b.ownPools(withMarkers)), "run "+markerSchema, c.create)
+	}
+}
+
+// The pool behaves like the driver's own outside of Run.
+func TestPoolOfOpenDB(t *testing.T) {
+	b := newBank(t)
+	pools := b.ownPools(sqltx.Options{})
+	for _, db := range pools {
+		db.SetMaxOpenConns(1) // recovery needs none of them
+	}
+	require.NoError(t, move(b.open(b.config(""), pools), 1))
+
+	for _, db := range pools {
+		tx, err := db.BeginTx(t.Context(), &sql.TxOptions{ReadOnly: true})
+		require.NoError(t, err)
+		_, err = tx.Exec("DELETE FROM journal")
+		require.Regexp(t, "(?i)read.only", errors.Join(err, tx.Rollback()))
+	}
+	var length int
+	require.NoError(t, pools["a"].QueryRow("SELECT cardinality($1::int[])", []int{1, 2}).Scan(&length))
+	require.Equal(t, 2, length, "the driver converts the arguments")
+	conn, err := pools["a"].Conn(t.Context())
+	require.NoError(t, err)
+	require.NoError(t, conn.Raw(func(raw any) error {
+		require.IsType(t, &stdlib.Conn{}, raw.(interface{ Unwrap() driver.Conn }).Unwrap())
+		return nil
+	}))
+	require.NoError(t, conn.Close())
+	require.Empty(t, b.audit(outcomes{1: true}))
+}
+
+func TestHealthNamesWhatAFailoverOfPostgresNeeds(t *testing.T) {
+	needServers(t)
+	primary := own(t)(sqlserver.Postgres("pgx", "max_prepared_transactions=100"))
+	b := newBankAt(t, direct(primary), direct(mariadb))
+	b.exec(b.pg, "CREATE USER app PASSWORD 'app'", "GRANT ALL ON accounts, journal TO app", "GRANT pg_read_all_stats TO app",
+		"REVOKE EXECUTE ON FUNCTION pg_logical_emit_message(boolean, text, text) FROM PUBLIC")
+	b.sources[0] = asApp(b.sources[0])
+	atStart := func(options sqltx.Options) []string {
+		m := b.open(b.config(""), b.ownPools(options))
+		// Open waits only briefly for its check, and Run completes it.
+		_ = m.Run(t.Context(), func(context.Context, *sqltx.Tx) error { return coordinator.ErrAborted })
+		return m.Health(t.Context()).Problems
+	}
+	require.Empty(t, atStart(sqltx.Options{}))
+
+	own(t)(primary.Standby())
+	b.await("the standby is connected", func() bool {
+		return b.ints(b.pg, "SELECT 1 FROM pg_stat_replication WHERE application_name = 'walreceiver'") != nil
+	})
+	require.Regexp(t, "synchronous_standby_names is empty", atStart(sqltx.Options{}))
+	require.Empty(t, atStart(sqltx.Options{NoFailover: true}))
+
+	b.exec(b.pg, "ALTER USER app SET synchronous_commit = local", "ALTER SYSTEM SET synchronous_standby_names = '*'", "SELECT pg_reload_conf()")
+	b.await("the standby is synchronous", func() bool { return b.ints(b.pg, "SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'") != nil })
+	require.Regexp(t, "grant EXECUTE on pg_logical_emit_message.*synchronous_commit is local", atStart(sqltx.Options{}))
+}
