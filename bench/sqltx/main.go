@@ -6,25 +6,28 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"database/sql/driver"
 	"errors"
 	"flag"
 	"fmt"
 	"log"
 	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	_ "github.com/go-sql-driver/mysql"
-	_ "github.com/lib/pq"
+	"github.com/go-sql-driver/mysql"
+	"github.com/lib/pq"
 
 	"github.com/tenet-go/tenet/internal/sqlserver"
 	"github.com/tenet-go/tenet/twopc/coordinator"
 	"github.com/tenet-go/tenet/twopc/sqltx"
 )
 
-// connections is what sqltx uses at PostgreSQL's default max_connections.
+// connections is what sqltx uses at PostgreSQL's default max_connections. Each
+// variant has that many.
 const connections = 50
 
 var (
@@ -41,12 +44,12 @@ func main() {
 
 func run() (err error) {
 	closing := func(f func() error) { err = errors.Join(err, f()) }
-	postgres, err := sqlserver.Postgres("postgres", "max_prepared_transactions=100")
+	postgres, err := sqlserver.Postgres("postgres", "max_prepared_transactions=100", "max_connections=200")
 	if err != nil {
 		return err
 	}
 	defer closing(postgres.Close)
-	mariadb, err := sqlserver.MariaDB("mysql")
+	mariadb, err := sqlserver.MariaDB("mysql", "max-connections=200")
 	if err != nil {
 		return err
 	}
@@ -57,46 +60,66 @@ func run() (err error) {
 	}
 	defer closing(func() error { return os.RemoveAll(dir) })
 
-	var b bank
-	if b.pg, err = open(postgres, "generate_series(0, 199) seq"); err != nil {
-		return err
-	}
-	if b.my, err = open(mariadb, "seq_0_to_199"); err != nil {
-		return err
-	}
-	b.manager, err = sqltx.Open(context.Background(), coordinator.Config{Dir: dir}, map[string]*sql.DB{"a": b.pg, "b": b.my})
+	pgConnector, err := pq.NewConnector(postgres.DSN)
 	if err != nil {
 		return err
 	}
-	defer closing(b.manager.Close)
-	fmt.Println("| callers | without a log, transfers/s | sqltx, transfers/s | ratio | range of ratios |\n|---|---|---|---|---|")
+	myConnector, err := mysql.MySQLDriver{}.OpenConnector(mariadb.DSN)
+	if err != nil {
+		return err
+	}
+	b := bank{pg: limit(sql.OpenDB(pgConnector)), my: limit(sql.OpenDB(myConnector))}
+	if err := errors.Join(create(b.pg, "generate_series(0, 199) seq"), create(b.my, "seq_0_to_199")); err != nil {
+		return err
+	}
+	if b.plain, err = open(filepath.Join(dir, "plain"), pgConnector, myConnector, sqltx.Options{}); err != nil {
+		return err
+	}
+	defer closing(b.plain.Close)
+	if b.marked, err = open(filepath.Join(dir, "marked"), pgConnector, myConnector, sqltx.Options{MarkerTable: "markers"}); err != nil {
+		return err
+	}
+	defer closing(b.marked.Close)
+	fmt.Println("| callers | without a log, transfers/s | sqltx | ratio (range) | sqltx with markers | ratio (range) |\n|---|---|---|---|---|---|")
 	return errors.Join(b.compare(16), b.compare(200))
 }
 
-func open(s *sqlserver.Server, ids string) (*sql.DB, error) {
-	db, err := sql.Open(s.Driver, s.DSN)
-	if err != nil {
-		return nil, err
-	}
-	db.SetMaxOpenConns(connections + 1) // sqltx reserves one
+func limit(db *sql.DB) *sql.DB {
+	db.SetMaxOpenConns(connections)
 	db.SetMaxIdleConns(connections)
-	if _, err = db.Exec("CREATE TABLE accounts (id INT PRIMARY KEY, balance BIGINT)"); err == nil {
-		_, err = db.Exec("INSERT INTO accounts SELECT seq, 0 FROM " + ids)
+	return db
+}
+
+func create(db *sql.DB, ids string) error {
+	for _, statement := range []string{
+		"CREATE TABLE markers (branch VARCHAR(64) PRIMARY KEY)",
+		"CREATE TABLE accounts (id INT PRIMARY KEY, balance BIGINT)",
+		"INSERT INTO accounts SELECT seq, 0 FROM " + ids,
+	} {
+		if _, err := db.Exec(statement); err != nil {
+			return err
+		}
 	}
-	return db, err
+	return nil
+}
+
+func open(dir string, pg, my driver.Connector, options sqltx.Options) (*sqltx.Manager, error) {
+	pools := map[string]*sql.DB{"a": limit(sqltx.OpenDB(pg, options)), "b": limit(sqltx.OpenDB(my, options))}
+	return sqltx.Open(context.Background(), coordinator.Config{Dir: dir, Name: dir}, pools)
 }
 
 type bank struct {
-	pg, my  *sql.DB
-	manager *sqltx.Manager
+	pg, my *sql.DB
+	// The managers have pools of their own.
+	plain, marked *sqltx.Manager
 }
 
 func update(account, amount int) string {
 	return fmt.Sprintf("UPDATE accounts SET balance = balance + %d WHERE id = %d", amount, account)
 }
 
-func (b bank) withLog(account int) error {
-	return b.manager.Run(context.Background(), func(ctx context.Context, tx *sqltx.Tx) error {
+func withLog(m *sqltx.Manager, account int) error {
+	return m.Run(context.Background(), func(ctx context.Context, tx *sqltx.Tx) error {
 		if _, err := tx.DB["a"].ExecContext(ctx, update(account, -1)); err != nil {
 			return err
 		}
@@ -137,21 +160,49 @@ func (b bank) withoutLog(account int) error {
 
 // compare alternates between the variants, and prints medians. Round 0 warms up.
 func (b bank) compare(callers int) error {
-	var without, with, ratios []float64
+	variants := []func(account int) error{
+		b.withoutLog,
+		func(account int) error { return withLog(b.plain, account) },
+		func(account int) error { return withLog(b.marked, account) },
+	}
+	rates := make([][]float64, len(variants))
 	for round := range max(*rounds, 1) + 1 {
-		x, err := rate(callers, b.withoutLog)
-		if err != nil {
-			return err
+		for i, variant := range variants {
+			r, err := rate(callers, variant)
+			if err != nil {
+				return err
+			}
+			if round > 0 {
+				rates[i] = append(rates[i], r)
+			}
 		}
-		y, err := rate(callers, b.withLog)
-		if err != nil {
+		if err := b.awaitSweep(); err != nil {
 			return err
-		}
-		if round > 0 {
-			without, with, ratios = append(without, x), append(with, y), append(ratios, y/x)
 		}
 	}
-	fmt.Printf("| %d | %.0f | %.0f | %.2f | %.2f to %.2f |\n", callers, median(without), median(with), median(ratios), slices.Min(ratios), slices.Max(ratios))
+	fmt.Printf("| %d | %.0f |", callers, median(rates[0]))
+	for _, measured := range rates[1:] {
+		var ratios []float64
+		for round, r := range measured {
+			ratios = append(ratios, r/rates[0][round])
+		}
+		fmt.Printf(" %.0f | %.2f (%.2f to %.2f) |", median(measured), median(ratios), slices.Min(ratios), slices.Max(ratios))
+	}
+	fmt.Println()
+	return nil
+}
+
+// awaitSweep keeps the deletion of the last markers from slowing the baseline.
+func (b bank) awaitSweep() error {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	for _, db := range []*sql.DB{b.pg, b.my} {
+		for left := 1; left > 0; time.Sleep(20 * time.Millisecond) {
+			if err := db.QueryRowContext(ctx, "SELECT COUNT(*) FROM markers").Scan(&left); err != nil {
+				return fmt.Errorf("wait for the deletion of markers: %w", err)
+			}
+		}
+	}
 	return nil
 }
 
