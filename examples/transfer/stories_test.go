@@ -75,7 +75,6 @@ func failOverWhileCommitsWait(s *stage) {
 	s.resume()
 }
 
-// The slowest stories come first.
 var stories = []story{
 	{
 		name: "a synchronous replica lacks the commit", replica: synchronous,

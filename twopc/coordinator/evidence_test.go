@@ -199,3 +199,19 @@ func TestADeletedMarkerIsNoLoss(t *testing.T) {
 		require.Empty(t, p.inDoubt())
 	})
 }
+
+type panickingWitness struct{ witness }
+
+func (panickingWitness) Receipt(string) string                         { panic("no receipt") }
+func (panickingWitness) DeleteMarkers(context.Context, []string) error { panic("no deletion") }
+
+func TestAPanicAboutEvidenceStopsNothing(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		p := w.start(func(p *process) {
+			p.config.Resources["a"] = panickingWitness{witness{database{p, "a"}, new(sync.Map)}}
+		})
+		w.expect(p.must(nil), "Commit a, Commit b")
+		require.Regexp(t, `cannot delete the markers of resource "a".*no deletion`, p.problems())
+		require.NoError(t, p.Err())
+	})
+}
