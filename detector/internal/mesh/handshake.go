@@ -1,6 +1,7 @@
 package mesh
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -29,9 +30,12 @@ const (
 
 // greeting is a handshake that this node initiates.
 type greeting struct {
-	id    machine.NodeID // 0 for a seed
+	id    machine.NodeID // 0 for a seed or a lost member
 	addr  string
 	relay machine.NodeID // the member that has listed it, or 0
+	// lost is the member that had the address when it failed, or 0. The hello is for
+	// that process, but a stranded one may respond too.
+	lost machine.NodeID
 	// doubted means that another member cannot reach this peer.
 	doubted bool
 
@@ -76,7 +80,7 @@ func (n *Node) startGreeting(g *greeting) {
 func (n *Node) attempt(g *greeting) {
 	g.attempts++
 	g.retry, g.challenged = n.now+n.interval/3, false
-	n.send(g.addr, &packet{kind: hello, from: n.id, to: g.id, nonce: g.nonce})
+	n.send(g.addr, &packet{kind: hello, from: n.id, to: cmp.Or(g.id, g.lost), nonce: g.nonce})
 	if relay := n.peers[g.relay]; relay != nil && g.attempts > directAttempts {
 		n.send(relay.Addr, &packet{kind: hello, from: n.id, to: g.id, via: relay.id, nonce: g.nonce})
 	}
@@ -130,7 +134,7 @@ func (n *Node) handleHandshake(source string, p *packet) {
 	switch g := n.greetingOf(p); {
 	case p.via == n.id:
 		n.relay(p)
-	case p.to != n.id && p.to != 0:
+	case !n.isRecipient(p):
 	case p.kind == hello && p.from == n.id && g != nil:
 		n.seeds.includeSelf = true
 		n.endGreeting(g)
@@ -146,6 +150,12 @@ func (n *Node) handleHandshake(source string, p *packet) {
 	case p.kind == clash && len(n.peers) == 0:
 		n.drawIdentity()
 	}
+}
+
+// isRecipient reports whether a packet of a handshake is for this node. A hello for a
+// former process at this address may come from an unrelated cluster.
+func (n *Node) isRecipient(p *packet) bool {
+	return p.to == n.id || p.to == 0 || p.kind == hello && n.isStranded()
 }
 
 func (n *Node) respond(addr string, request, response *packet) {

@@ -223,7 +223,7 @@ func (n *Node) forget() {
 		n.prober.Forget(private.Key{}, p.id, &out)
 		n.execute(&out)
 		if p.status == detector.Dead && n.holders[p.Name] == nil {
-			n.seeds.lose(p.Addr, n.now+lostIntervals*n.interval)
+			n.seeds.lose(p, n.now+lostIntervals*n.interval)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/detector"
+	"github.com/tenet-go/tenet/machine"
 )
 
 const (
@@ -25,10 +26,12 @@ const (
 	eagerGreeters = 4
 	// seedsPerRound limits the addresses that a round greets.
 	seedsPerRound = 16
-	// The last maxLost members that failed serve as seeds for lostIntervals, so that
+	// The last maxLost members that failed are greeted for lostIntervals, so that
 	// a partition also heals when the configured seeds are gone.
 	maxLost       = 8
 	lostIntervals = 24 * 60 * 60
+	// strandedIntervals is how long a new process tries nothing but its seeds.
+	strandedIntervals = 15
 )
 
 type seedState struct {
@@ -47,6 +50,7 @@ type seedState struct {
 }
 
 type lostMember struct {
+	id      machine.NodeID
 	addr    string
 	expires time.Duration
 }
@@ -55,8 +59,8 @@ func (s *seedState) found(addr string) {
 	s.lost = slices.DeleteFunc(s.lost, func(m lostMember) bool { return m.addr == addr })
 }
 
-func (s *seedState) lose(addr string, expires time.Duration) {
-	if s.lost = append(s.lost, lostMember{addr, expires}); len(s.lost) > maxLost {
+func (s *seedState) lose(p *peer, expires time.Duration) {
+	if s.lost = append(s.lost, lostMember{p.id, p.Addr, expires}); len(s.lost) > maxLost {
 		s.lost = slices.Delete(s.lost, 0, 1)
 	}
 }
@@ -74,8 +78,22 @@ func (n *Node) reseed() {
 	n.effects.Resolve = n.config.HasSeeds
 	s.lost = slices.DeleteFunc(s.lost, func(m lostMember) bool { return m.expires <= n.now })
 	if len(s.lost) > 0 {
-		n.greetSeed(s.lost[n.randomBelow(len(s.lost))].addr)
+		n.greetLost(s.lost[n.randomBelow(len(s.lost))])
 	}
+}
+
+// greetLost greets a member that has failed. Unlike the address of a seed, its address
+// says nothing about the cluster of a later process there.
+func (n *Node) greetLost(m lostMember) {
+	if !n.isMember(m.addr) && !n.isGreeting(m.addr) {
+		n.startGreeting(&greeting{addr: m.addr, lost: m.id})
+	}
+}
+
+// isStranded reports whether the node has found no cluster through its seeds. If it has
+// restarted and the seeds are gone, only a greeting of its former process brings it back.
+func (n *Node) isStranded() bool {
+	return !n.seeds.ready && len(n.peers) == 0 && n.now >= strandedIntervals*n.interval
 }
 
 // Resolved takes the addresses of the seeds, and greets those that are no members.
@@ -124,7 +142,9 @@ func (n *Node) recallSeed() {
 }
 
 func (n *Node) greetSeed(addr string) {
-	if !n.isMember(addr) && !n.isGreeting(addr) {
+	// A seed that has restarted ignores the greeting of its former process.
+	suffices := func(g *greeting) bool { return g.addr == addr && g.lost == 0 }
+	if !n.isMember(addr) && !slices.ContainsFunc(n.greetings.active, suffices) {
 		n.startGreeting(&greeting{addr: addr})
 	}
 }
