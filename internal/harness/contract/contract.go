@@ -117,6 +117,9 @@ var scenarios = []scenario{
 	{"addresses", service.Operable, (*trial).newAddresses, 2},
 	{"restore", service.Operable, (*trial).restore, 3},
 	{"repairs", service.Operable, (*trial).repairs, 3},
+	// No seed draws these: another weight would change what all seeds draw.
+	{"neighbor", service.OneCluster, (*trial).neighbor, 0},
+	{"named-neighbor", service.OneCluster, (*trial).namedNeighbor, 0},
 }
 
 // applies reports whether the service has the operations that the scenario needs.
@@ -134,6 +137,8 @@ func (t *trial) applies() bool {
 		return t.work.Backup != nil
 	case "repairs":
 		return t.d.Repair != nil && t.run.Consensus()
+	case "named-neighbor":
+		return t.d.Named && t.run.Consensus()
 	}
 	return true
 }

@@ -75,6 +75,10 @@ func (t *trial) addNode() *node {
 	n := &node{id: machine.NodeID(len(t.nodes) + 1), disk: t.newDisk(), database: t.newDisk()}
 	n.host = fmt.Sprint(t.prefix, "node", n.id)
 	n.address = n.host + ":7000"
+	if t.inDNS {
+		n.address = n.host + ".example:7000"
+		t.publish(n)
+	}
 	t.nodes = append(t.nodes, n)
 	return n
 }
@@ -101,6 +105,9 @@ func (t *trial) environment(p *process, n *node) *service.Process {
 	e.StartTimeout = n.startTimeout
 	if t.replacing {
 		e.Config.ReplaceDead = replaceDead
+	}
+	if t.adjust != nil {
+		t.adjust(e)
 	}
 	if n.mistake != nil {
 		n.mistake(e)

@@ -23,6 +23,10 @@ type trial struct {
 	outcome  *Outcome
 	// prefix begins the names of its hosts.
 	prefix string
+	// adjust, unless it is nil, changes the configuration of each node.
+	adjust func(*service.Process)
+	// inDNS gives the nodes addresses that they keep on another host.
+	inDNS bool
 
 	// nodes has all that there ever were, by node ID minus 1.
 	nodes, members []*node

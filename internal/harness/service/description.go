@@ -22,6 +22,11 @@ type Description struct {
 	Membership Membership
 	// MembershipFor, unless it is nil, replaces Membership.
 	MembershipFor func(Settings) Membership
+	// Named says that Start obeys Config.Naming, by Process.NodeConfig.
+	Named bool
+	// TrustsSeeds says that a cluster is known only by its name, so that two with the
+	// same name merge through the reused address of a seed.
+	TrustsSeeds bool
 	// MinNodes, unless it is 0, is the size of the smallest cluster that tolerates a
 	// fault. Scenarios then use that size, and otherwise 3 to 5 nodes.
 	MinNodes int

@@ -63,6 +63,16 @@ func (p *Process) Addresses() []string {
 	return all
 }
 
+// NodeConfig returns Config for a service that takes a name. A named node chooses its
+// ID and finds its peers by itself, so only the harness may know them.
+func (p *Process) NodeConfig() replicated.Config {
+	c := p.Config
+	if c.Naming.Name != "" {
+		c.ID, c.Peers = 0, nil
+	}
+	return c
+}
+
 // HostConfig returns the configuration of a host that stops with its only group.
 func (p *Process) HostConfig() host.Config {
 	c := p.Config

@@ -22,8 +22,8 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/sim/named"
 )
 
-// WithHost is All with the systems host and named, which have no description.
-func WithHost() []*sim.System { return append(All(), bare.System, named.System) }
+// WithHost is All with the systems host, named and neighbors, which have no description.
+func WithHost() []*sim.System { return append(All(), bare.System, named.System, named.Neighbors) }
 
 // All returns the systems of all services. Saved inputs of FuzzCluster refer to their order.
 func All() []*sim.System {

@@ -27,7 +27,7 @@ import (
 var Description = &service.Description{
 	Name:     "coordinator",
 	Settings: []service.Setting{operator.Think, service.Choice("remote-clients", "0")},
-	OnLog:    true, Membership: service.Agreed, Start: start,
+	OnLog:    true, Named: true, Membership: service.Agreed, Start: start,
 	Repair:   func(p *service.Process) error { return replicated.Repair(p.Config) },
 	Mistakes: []func(*service.Process){func(p *service.Process) { p.Config.Application = "other" }},
 	New:      func(r *service.Run) *service.Workload { return newWorkload(r).hooks() },
@@ -77,7 +77,7 @@ func startWith(r resource) (service.Node, error) {
 	}
 	ctx, cancel := p.Starting()
 	defer cancel()
-	c, err := coordinator.Open(ctx, coordinator.Config{Resources: resources, Replicated: &p.Config, Logger: p.Config.Logger})
+	c, err := coordinator.Open(ctx, coordinator.Config{Resources: resources, Replicated: new(p.NodeConfig()), Logger: p.Config.Logger})
 	if err != nil {
 		return nil, err
 	}

@@ -23,8 +23,8 @@ var Description = &service.Description{
 	Settings: []service.Setting{
 		service.Choice("nodes", "3 3 3 1 2 4 5 5 7 9 9"), service.Choice("encryption", "off on"),
 	},
-	Membership: service.Gossiped,
-	Start:      start, New: newWorkload,
+	Membership: service.Gossiped, TrustsSeeds: true,
+	Start: start, New: newWorkload,
 	Mistakes: []func(*service.Process){func(p *service.Process) {
 		p.Settings["encryption"] = map[bool]string{true: "off", false: "on"}[p.Settings.Bool("encryption")]
 	}},

@@ -31,7 +31,7 @@ import (
 
 // Description is the key-value store.
 var Description = &service.Description{
-	Name: "kv", OnLog: true, Membership: service.Agreed,
+	Name: "kv", OnLog: true, Named: true, Membership: service.Agreed,
 	Settings: []service.Setting{operator.Think},
 	Start:    start, Dial: dial, Repair: func(p *service.Process) error { return replicated.Repair(p.Config) },
 	Mistakes: []func(*service.Process){func(p *service.Process) {
@@ -104,7 +104,7 @@ func start(p *service.Process) (service.Node, error) {
 	s := client.NewService()
 	ctx, cancel := p.Starting()
 	defer cancel()
-	n, err := replicated.Start(ctx, reporter{s, p}, p.Config)
+	n, err := replicated.Start(ctx, reporter{s, p}, p.NodeConfig())
 	if err != nil {
 		return nil, err
 	}

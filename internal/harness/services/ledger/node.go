@@ -44,7 +44,7 @@ type variant struct {
 func (v variant) describe(name string, settings ...service.Setting) *service.Description {
 	const ownServices = "only Tenet's own services use it"
 	return &service.Description{
-		Name: name, Settings: settings, OnLog: true, Membership: service.Agreed,
+		Name: name, Settings: settings, OnLog: true, Named: true, Membership: service.Agreed,
 		Start: v.start, Dial: v.dial, Repair: v.repair, Events: Events, Errors: Errors,
 		New: func(r *service.Run) *service.Workload {
 			delete(r.Settings, idleSetting.Name) // scenarios keep the default
@@ -84,7 +84,7 @@ func (n *node) hasDatabase() bool {
 }
 
 func (v variant) config(p *service.Process) replicated.Config {
-	config := p.Config
+	config := p.NodeConfig()
 	config.Application = cmp.Or(config.Application, "simulated")
 	if v.onDisk {
 		config.CommitDelay = p.Settings.Duration("commit-delay")
@@ -133,7 +133,8 @@ func (v variant) start(p *service.Process) (service.Node, error) {
 
 // open starts the groups, in either of the two ways.
 func (n *node) open(ctx context.Context) (err error) {
-	if len(n.apps) == 1 && n.config.ID%2 == 1 {
+	named := n.config.Naming.Name != "" // which only Start supports
+	if len(n.apps) == 1 && (n.config.ID%2 == 1 || named) {
 		g, err := replicated.Start(ctx, n.apps[0], n.config)
 		n.groups = []*replicated.Node{g}
 		return err

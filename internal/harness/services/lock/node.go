@@ -29,7 +29,7 @@ var Description = &service.Description{
 		service.Tuning("drift-margin", "0 0 0 20"), // the least Config.Drift, in percent
 		service.Choice("wrong-clock", "off on"),
 	},
-	OnLog: true, Membership: service.Agreed, Start: start, Dial: dial,
+	OnLog: true, Named: true, Membership: service.Agreed, Start: start, Dial: dial,
 	Repair: func(p *service.Process) error { return replicated.Repair(p.Config) },
 	Mistakes: []func(*service.Process){
 		func(p *service.Process) { p.Config.Application = "other" },
@@ -80,7 +80,7 @@ func start(p *service.Process) (service.Node, error) {
 	longpoll.Adopt(table)
 	ctx, cancel := p.Starting()
 	defer cancel()
-	n, err := replicated.Start(ctx, table, p.Config)
+	n, err := replicated.Start(ctx, table, p.NodeConfig())
 	if err != nil {
 		return nil, err
 	}

@@ -82,7 +82,7 @@ var placementSettings = service.Merge(staticSettings, []service.Setting{
 
 func (v variant) describe(name string, settings []service.Setting) *service.Description {
 	return &service.Description{
-		Name: name, Settings: settings, OnLog: true, Membership: service.Agreed,
+		Name: name, Settings: settings, OnLog: true, Named: v.mixed, Membership: service.Agreed,
 		Start: v.start, Dial: v.dial, Mistakes: []func(*service.Process){otherSplits},
 		New:    func(r *service.Run) *service.Workload { return newWorkload(r, v).hooks() },
 		Errors: []error{errDeclined, errOwnWrite}, Events: []any{attempt{}, abandoned{}},

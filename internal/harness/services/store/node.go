@@ -61,9 +61,9 @@ func handleOf(c *service.Client) *handle { return c.Local.(*handle) }
 
 func (v variant) config(p *service.Process) kvcluster.Config {
 	s := p.Settings
-	c := kvcluster.Config{Config: p.Config, Splits: splitsOf(s), TxnTimeout: s.Duration("txn-timeout"), ReplicationFactor: v.factor}
+	c := kvcluster.Config{Config: p.NodeConfig(), Splits: splitsOf(s), TxnTimeout: s.Duration("txn-timeout"), ReplicationFactor: v.factor}
 	if v.factor > 0 {
-		c.Region, c.LeaderRegion, c.ShardBytes = regionOf(s, c.ID), regionOf(s, 1), int64(v.shardBytes(s))
+		c.Region, c.LeaderRegion, c.ShardBytes = regionOf(s, p.Config.ID), regionOf(s, 1), int64(v.shardBytes(s))
 	}
 	if v.sloppy {
 		c.Eventual.Replicas, c.Eventual.Sloppy = 1, true

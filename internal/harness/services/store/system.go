@@ -40,7 +40,7 @@ var ClusterSystem = &sim.System{
 }
 
 // longScenarios can last for minutes, and have time bounds of seconds.
-var longScenarios = strings.Fields("turmoil lasting-faults wrong-disk scale-up deaths dead-holder churn operators addresses")
+var longScenarios = strings.Fields("turmoil lasting-faults wrong-disk scale-up deaths dead-holder churn operators addresses neighbor named-neighbor")
 
 // plannedSettings are those that only planned faults obey.
 var plannedSettings = append(slices.Clone(cluster.Settings),

@@ -50,6 +50,9 @@ func (f *fleet) breakDNS(fault sim.Fault, m *sim.Machine) bool {
 // hosts returns the correct answer to any lookup.
 func (f *fleet) hosts() (hosts []string) {
 	for _, m := range f.w.InUse() {
+		if f.podOn(m) == nil { // it belongs to a neighbor
+			continue
+		}
 		name, _, _ := strings.Cut(m.Address, ":")
 		hosts = append(hosts, name)
 	}

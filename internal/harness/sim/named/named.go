@@ -50,8 +50,9 @@ type fleet struct {
 	// backup is the latest one, or nil.
 	backup *backup
 
-	// founders and joinOnly configure the nodes at their next start. If numbered is
-	// set, the nodes have ID and Peers instead of names.
+	// seed, founders and joinOnly configure the nodes at their next start. If numbered
+	// is set, the nodes have ID and Peers instead of names.
+	seed               string
 	founders           []string
 	joinOnly, numbered bool
 
@@ -166,7 +167,7 @@ func (f *fleet) config(p *sim.Process, pod *pod, net *network) replicated.Config
 		return c
 	}
 	c.ReplaceDead = f.w.Duration("replace-dead")
-	c.Naming = replicated.Naming{Name: pod.name, Advertise: p.Machine.Address, Seeds: []string{"all:7000"}, Founders: f.founders, Insecure: true}
+	c.Naming = replicated.Naming{Name: pod.name, Advertise: p.Machine.Address, Seeds: []string{f.seed}, Founders: f.founders, Insecure: true}
 	c.Naming.JoinOnly = net.joinOnly
 	return c
 }

@@ -13,7 +13,7 @@ import (
 type action = func(sim.Fault, *sim.Machine) bool
 
 func newFleet(w *sim.World) sim.Service {
-	f := &fleet{w: w, era: newEra(len(w.Machines), nil)}
+	f := &fleet{w: w, seed: "all:7000", era: newEra(len(w.Machines), nil)}
 	f.workload = f.newWorkload()
 	f.numbered = f.log != nil && len(w.Machines) == 1 && w.Setting("naming") == "peers"
 	for range len(w.Machines) + extraPods {
