@@ -69,6 +69,8 @@ func (t *trial) liveBeside(other *trial) {
 	demandBothServe := func() {
 		t.Together(len(both), func(i int) { both[i].demandService(service.OneCluster) })
 	}
+	resumeTasks := ours.suspendTasks()
+	theirs.suspendTasks()
 	t.exchangeHosts(ours, theirs)
 	t.Sleep(meetingTime)
 	demandBothServe()
@@ -89,7 +91,17 @@ func (t *trial) liveBeside(other *trial) {
 	theirs.leave()
 	t.tell("neighbor", "the other cluster has gone")
 	ours.correctAddresses()
+	resumeTasks()
 	t.demandService(service.OneCluster)
+}
+
+// suspendTasks keeps the operator from beginning tasks. Some use a tool, which is given
+// one address, and cannot know which cluster should respond there.
+func (t *trial) suspendTasks() (resume func()) {
+	administer, backup := t.work.Administer, t.work.Backup
+	t.awaitTasks()
+	t.work.Administer, t.work.Backup = nil, nil
+	return func() { t.work.Administer, t.work.Backup = administer, backup }
 }
 
 // newNeighbor returns a cluster that has not begun. It may have only one node.
@@ -100,7 +112,9 @@ func (t *trial) newNeighbor() *trial {
 		// With a single address, a client cannot tell a neighbor from a successor.
 		d.Dial = nil
 	}
-	other := newTrial(t.Platform, &d, t.scenario, maps.Clone(t.run.Settings), t.outcome, "other-")
+	settings := maps.Clone(t.run.Settings)
+	settings["clients"], settings["think"] = "1", "2s" // a light load makes the run cheaper
+	other := newTrial(t.Platform, &d, t.scenario, settings, t.outcome, "other-")
 	if d.TrustsSeeds { // so the manual asks for different names
 		other.adjust = func(e *service.Process) { e.Config.Cluster = "other" }
 	}

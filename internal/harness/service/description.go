@@ -22,7 +22,7 @@ type Description struct {
 	Membership Membership
 	// MembershipFor, unless it is nil, replaces Membership.
 	MembershipFor func(Settings) Membership
-	// Named says that Start obeys Config.Naming, by Process.NodeConfig.
+	// Named says that Start obeys Config.Naming, by NodeConfig.
 	Named bool
 	// TrustsSeeds says that a cluster is known only by its name, so that two with the
 	// same name merge through the reused address of a seed.

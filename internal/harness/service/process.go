@@ -63,10 +63,9 @@ func (p *Process) Addresses() []string {
 	return all
 }
 
-// NodeConfig returns Config for a service that takes a name. A named node chooses its
-// ID and finds its peers by itself, so only the harness may know them.
-func (p *Process) NodeConfig() replicated.Config {
-	c := p.Config
+// NodeConfig returns Process.Config for a service that takes a name. A named node
+// finds its ID and its peers by itself, so only the harness may know them.
+func NodeConfig(c replicated.Config) replicated.Config {
 	if c.Naming.Name != "" {
 		c.ID, c.Peers = 0, nil
 	}

@@ -77,7 +77,7 @@ func startWith(r resource) (service.Node, error) {
 	}
 	ctx, cancel := p.Starting()
 	defer cancel()
-	c, err := coordinator.Open(ctx, coordinator.Config{Resources: resources, Replicated: new(p.NodeConfig()), Logger: p.Config.Logger})
+	c, err := coordinator.Open(ctx, coordinator.Config{Resources: resources, Replicated: new(service.NodeConfig(p.Config)), Logger: p.Config.Logger})
 	if err != nil {
 		return nil, err
 	}

@@ -104,7 +104,7 @@ func start(p *service.Process) (service.Node, error) {
 	s := client.NewService()
 	ctx, cancel := p.Starting()
 	defer cancel()
-	n, err := replicated.Start(ctx, reporter{s, p}, p.NodeConfig())
+	n, err := replicated.Start(ctx, reporter{s, p}, service.NodeConfig(p.Config))
 	if err != nil {
 		return nil, err
 	}

@@ -84,7 +84,7 @@ func (n *node) hasDatabase() bool {
 }
 
 func (v variant) config(p *service.Process) replicated.Config {
-	config := p.NodeConfig()
+	config := p.Config
 	config.Application = cmp.Or(config.Application, "simulated")
 	if v.onDisk {
 		config.CommitDelay = p.Settings.Duration("commit-delay")
@@ -135,7 +135,7 @@ func (v variant) start(p *service.Process) (service.Node, error) {
 func (n *node) open(ctx context.Context) (err error) {
 	named := n.config.Naming.Name != "" // which only Start supports
 	if len(n.apps) == 1 && (n.config.ID%2 == 1 || named) {
-		g, err := replicated.Start(ctx, n.apps[0], n.config)
+		g, err := replicated.Start(ctx, n.apps[0], service.NodeConfig(n.config))
 		n.groups = []*replicated.Node{g}
 		return err
 	}

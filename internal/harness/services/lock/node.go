@@ -80,7 +80,7 @@ func start(p *service.Process) (service.Node, error) {
 	longpoll.Adopt(table)
 	ctx, cancel := p.Starting()
 	defer cancel()
-	n, err := replicated.Start(ctx, table, p.NodeConfig())
+	n, err := replicated.Start(ctx, table, service.NodeConfig(p.Config))
 	if err != nil {
 		return nil, err
 	}

@@ -61,7 +61,7 @@ func handleOf(c *service.Client) *handle { return c.Local.(*handle) }
 
 func (v variant) config(p *service.Process) kvcluster.Config {
 	s := p.Settings
-	c := kvcluster.Config{Config: p.NodeConfig(), Splits: splitsOf(s), TxnTimeout: s.Duration("txn-timeout"), ReplicationFactor: v.factor}
+	c := kvcluster.Config{Config: service.NodeConfig(p.Config), Splits: splitsOf(s), TxnTimeout: s.Duration("txn-timeout"), ReplicationFactor: v.factor}
 	if v.factor > 0 {
 		c.Region, c.LeaderRegion, c.ShardBytes = regionOf(s, p.Config.ID), regionOf(s, 1), int64(v.shardBytes(s))
 	}
