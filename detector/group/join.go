@@ -29,10 +29,40 @@ type applicant struct {
 	folder     string // the ID of its data directory
 	first      bool   // that directory has no records
 	heartbeats bool
+	// met has the directory IDs of the nodes that it has met, and its own.
+	met map[machine.NodeID]string
 }
 
 func (b *addressBook) applicant(c *Config, first bool) applicant {
-	return applicant{c.ID, b.host.Internal(private.Key{}).DirectoryIDs()[c.ID], first, c.Detection.Heartbeats != nil}
+	met := b.host.Internal(private.Key{}).DirectoryIDs()
+	return applicant{c.ID, met[c.ID], first, c.Detection.Heartbeats != nil, met}
+}
+
+// isStranger reports whether a seed runs in another group: it is, or has met, another
+// node than this member knows under the same ID.
+func (a applicant) isStranger(l *memberList) bool {
+	for id, theirs := range l.Folders {
+		// A seed of the member's own group objects to a wrong disk by the member's ID alone.
+		onlyObjects := id == a.id && l.Node != a.id
+		if !onlyObjects && a.met[id] != "" && a.met[id] != theirs {
+			return true
+		}
+	}
+	return false
+}
+
+// withoutStrangers drops the responses of another group, which may have got the address
+// of a seed. If most seeds lead there, it is rather this member's disk that is foreign.
+func (a applicant) withoutStrangers(c *Config, lists []*memberList) []*memberList {
+	own := slices.DeleteFunc(slices.Clone(lists), a.isStranger)
+	asked := len(c.Seeds)
+	if slices.Contains(c.Seeds, c.Address) {
+		asked--
+	}
+	if strangers := len(lists) - len(own); a.first || 2*strangers > asked {
+		return lists
+	}
+	return own
 }
 
 // objection returns why the member does not belong to a seed's group, or nil.
@@ -74,6 +104,7 @@ func (a applicant) choose(lists []*memberList) (*memberList, error) {
 func (b *addressBook) bootstrap(c *Config, first bool) (*memberList, error) {
 	self := b.applicant(c, first)
 	lists, errs := b.consult(c, self, c.Seeds)
+	lists = self.withoutStrangers(c, lists)
 	if len(lists) == 0 && first && len(c.Seeds) > 0 && c.Seeds[0] != c.Address {
 		return nil, fmt.Errorf("member %d cannot join: no seed responds: %w", c.ID, errors.Join(errs...))
 	}

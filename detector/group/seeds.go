@@ -158,7 +158,8 @@ func (d *Detector) learnFromSeeds(ctx context.Context, c *Config) {
 			d.discover(list.Running)
 		}
 	})
-	_, err := self.choose(slices.DeleteFunc(lists, func(l *memberList) bool { return l.Node == c.ID }))
+	lists = slices.DeleteFunc(lists, func(l *memberList) bool { return l.Node == c.ID })
+	_, err := self.choose(self.withoutStrangers(c, lists))
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.view.alone() {
