@@ -27,6 +27,7 @@ var byPath = []struct{ prefixes, systems string }{
 	{"lock/", "lock"},
 	{"internal/tick/ internal/renumber/", "lock kv"},
 	{"internal/rpc/", "host host host kv-cluster"},
+	{"internal/clusterid/", "named replicated neighbors"},
 	{"internal/roster/ replicated/naming.go", "named"},
 	{"clock/", "causal eventual"},
 	{"counter/named/ counter/internal/named/", "counters"},

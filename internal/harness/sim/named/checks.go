@@ -18,6 +18,7 @@ import (
 const (
 	oneCluster    = "at most one cluster takes writes"
 	nothingIsLost = "nothing acknowledged is lost"
+	noMutualStop  = "two clusters never stop each other"
 )
 
 // meetingTime is how long two clusters may serve after the faults. They have to
@@ -71,10 +72,6 @@ func (f *fleet) checkFounding(p *pod, id host.Identity, hidden bool) {
 		f.w.Logf("%s founds a second cluster, while the first is hidden", p.name)
 		f.foundedOnSilence = true
 		f.excused++
-		// With drift, clocks jump at restarts. Nodes of both clusters may then stop.
-		if f.w.Int("drift") > 0 {
-			f.unprotected = true
-		}
 	}
 	f.founded[c] = true
 }
@@ -120,8 +117,10 @@ func (f *fleet) mayYield(p *pod, id host.Identity) bool {
 	switch {
 	case f.unprotected:
 		return true
-	case p.hasData(): // any of several restores may be the oldest
-		return f.excused > 0 && (f.restored != nil || clusterOf(p.identity) != f.eldest)
+	case p.hasData():
+		// Any of several restores may be the oldest. After a clock jump, any cluster may seem so.
+		anyMayWin := f.restored != nil || f.clocksJump()
+		return f.excused > 0 && (anyMayWin || clusterOf(p.identity) != f.eldest)
 	case f.numbered: // the list of peers has grown
 		return f.eldest.nodes == "[1]"
 	}
@@ -130,22 +129,57 @@ func (f *fleet) mayYield(p *pod, id host.Identity) bool {
 	return f.excused > 0 || founding && (len(f.founded) > 0 || f.restored != nil)
 }
 
+// clocksJump reports whether a restart may give a node a wrong age of its cluster.
+func (f *fleet) clocksJump() bool { return f.w.Int("drift") > 0 }
+
+// writers returns the name of a pod for each cluster that takes a write.
+func (f *fleet) writers() []string {
+	byHistory := map[int]string{}
+	for _, p := range f.placed() {
+		if n := p.node; p.running() && f.w.Call(p.process, 10*time.Second, n.work) == nil {
+			byHistory[n.counter.history] = p.name
+		}
+	}
+	return slices.Sorted(maps.Values(byHistory))
+}
+
 // awaitOneCluster checks that of several clusters, all but one stop.
 func (f *fleet) awaitOneCluster() {
-	for end := f.w.Elapsed() + meetingTime; f.excused > 0; f.w.Sleep(time.Second) {
-		writers := map[int]string{}
-		for _, p := range f.placed() {
-			if n := p.node; p.running() && f.w.Call(p.process, 10*time.Second, n.work) == nil {
-				writers[n.counter.history] = p.name
-			}
-		}
+	bound := meetingTime
+	if f.clocksJump() && f.foundedOnSilence { // see endStalemate
+		bound = sim.RecoveryBound
+	}
+	for end := f.w.Elapsed() + bound; f.excused > 0; f.w.Sleep(time.Second) {
+		writers := f.writers()
 		if len(writers) <= 1 {
 			return
 		}
 		if f.w.Elapsed() > end {
-			f.w.Failf(oneCluster, "%v are in different clusters, which take writes %v after the faults", slices.Sorted(maps.Values(writers)), meetingTime)
+			f.w.Failf(oneCluster, "%v are in different clusters, which take writes %v after the faults", writers, bound)
 		}
 	}
+}
+
+// endStalemate starts over if nodes of two clusters still run after the faults, because
+// each takes its own for the older one. Clocks may cause that, but never that both stop.
+func (f *fleet) endStalemate() {
+	for !f.w.Healed() {
+		f.w.Sleep(time.Second)
+	}
+	f.w.Sleep(meetingTime)
+	clusters := map[clusterID]bool{}
+	for _, p := range f.placed() {
+		if p.running() && !p.identity.Joined() {
+			clusters[clusterOf(p.identity)] = true
+		}
+	}
+	if !f.foundedOnSilence || len(clusters) < 2 {
+		return
+	}
+	if len(f.writers()) == 0 {
+		f.w.Failf(noMutualStop, "no cluster takes writes %v after the faults", meetingTime)
+	}
+	f.unprotected = true
 }
 
 // settled returns nil if all placed pods run, and each knows that exactly they
@@ -187,6 +221,9 @@ func (f *fleet) check() {
 	f.awaitOneCluster()
 	f.awaitService()
 	if f.numbered {
+		if f.find((*pod).stays) == nil {
+			f.w.Failf(noMutualStop, "all nodes have given way")
+		}
 		return
 	}
 	for _, p := range slices.Backward(f.extras()) {

@@ -26,6 +26,9 @@ func newFleet(w *sim.World) sim.Service {
 	}
 	f.setFounders(len(w.Machines))
 	w.Go(f.reconcile)
+	if f.clocksJump() {
+		w.Go(f.endStalemate)
+	}
 	if w.Bool("restless") {
 		w.Go(f.disturb)
 	}
