@@ -93,13 +93,13 @@ func (n *neighbors) run() {
 
 	w.Logf("supervisor: %s is up to date", n.ours.seed)
 	n.ours.outages = nil
-	n.ours.awaitService()
+	n.ours.awaitServiceAmidCalls()
 	if r.IntN(2) == 0 {
 		// Only the neighbor's stale DNS leads here. An empty node would join any cluster
 		// to which its own seeds lead.
 		w.Logf("supervisor: %s of %s restarts on an empty volume", ourMover.name, n.ours.seed)
 		ourMover.mount(n.ours.emptyVolume())
-		n.ours.awaitService()
+		n.ours.awaitServiceAmidCalls()
 	}
 
 	w.Logf("supervisor: %s is up to date", n.theirs.seed)
@@ -158,6 +158,13 @@ func (f *fleet) restartSome() {
 		f.halt(p.machine)
 	}
 	f.w.Sleep(f.w.Jitter(staleTime))
+}
+
+// awaitServiceAmidCalls is awaitService while the neighbor still calls, which a node
+// reports as a problem.
+func (f *fleet) awaitServiceAmidCalls() {
+	f.w.Eventually(f.settled)
+	f.awaitServiceWithout(nil)
 }
 
 // awaitServiceWithout demands that the pods which have not moved serve, and know only
