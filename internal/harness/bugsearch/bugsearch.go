@@ -43,7 +43,7 @@ var byPath = []struct{ prefixes, systems string }{
 	{"benor/", "benor"},
 	{"bft/", "bft"},
 
-	{"host/internal/rank/rank.go host/internal/rank/verdict.go host/internal/admission/enforce.go host/internal/admission/yielded.go", "named replicated"},
+	{"host/internal/admission/monitor.go host/internal/admission/facts.go host/internal/admission/callers.go", "named replicated"},
 	{"host/catalog.go host/internal/catalog/", "host host host placement replicated"},
 	{"rsm/journal.go rsm/batch.go replicated/database.go replicated/internal/checkpoint/ replicated/internal/database/", "persistent"},
 	{"replicated/internal/snapshot/store.go", "persistent"},
@@ -51,7 +51,7 @@ var byPath = []struct{ prefixes, systems string }{
 	{"replicated/groups.go replicated/server.go", "placement replicated"},
 	{"host/runner.go host/service.go host/internal/drain/", "host host host host eventual counter register paxoscommit causal"},
 	{"host/create.go host/internal/founding/join.go host/internal/founding/restore.go host/internal/repair/ host/internal/loop/handle.go", "replicated replicated replicated persistent"},
-	{"host/internal/founding/ host/internal/identity/ host/internal/node/ host/internal/rank/ host/internal/settings/", "replicated replicated persistent counter register host"},
+	{"host/internal/founding/ host/internal/identity/ host/internal/node/ host/internal/settings/", "replicated replicated persistent counter register host"},
 	{"host/config.go host/internal/layout/empty.go", "replicated replicated persistent counter register host"},
 	{"host/", "replicated host host replicated host persistent host replicated host counter host replicated eventual placement"},
 	{"", "replicated replicated replicated persistent"},
