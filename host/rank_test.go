@@ -247,3 +247,20 @@ func TestARejectedNodeStartsOnceItsPeersAreCorrected(t *testing.T) {
 		require.NoError(s, s.open(right))
 	})
 }
+
+// The other cluster still dials the address of its node 3.
+func TestAStrangersCallIsNotStored(t *testing.T) {
+	onSite(t, func(s *site) {
+		other := s.strangers()
+		other.stop(1, 2, 3)
+		for _, id := range []machine.NodeID{1, 2} {
+			other.configs[id].Peers[3] = "node3:1"
+		}
+		other.restart(1, 2)
+		s.found(3, 3)
+		s.found(3, 1, 2)
+		require.True(s, s.hosts[3].Peers()[1].Connected)
+		s.stop(1, 2, 3)
+		other.stop(1, 2)
+	})
+}

@@ -100,3 +100,6 @@ func (r receiver) Serve(kind string, conn net.Conn) {
 	}
 	serve(conn)
 }
+
+// DirectoryOf lets the transport tell a peer which data directory it expects there.
+func (r receiver) DirectoryOf(peer machine.NodeID) string { return r.host.directoryIDs.Of(peer) }

@@ -180,7 +180,7 @@ func TestReleasedPeersCountAsAgreeing(t *testing.T) {
 		defer cancel()
 		require.ErrorIs(t, h.Confirm(ctx, 7), context.DeadlineExceeded)
 
-		old, err := transport.Start(transport.Config{Self: 2, Cluster: "test", Peers: c.Peers, Settings: "first nodes [1 2]", Network: network.Host("node2"), Handler: receiver{}})
+		old, err := transport.Start(transport.Config{Self: 2, Cluster: "test", Peers: c.Peers, Settings: "first nodes [1 2]", Network: network.Host("node2"), Handler: struct{ transport.Handler }{receiver{}}})
 		require.NoError(t, err)
 		defer func() { require.NoError(t, old.Close()) }()
 		require.NoError(t, h.Confirm(t.Context(), 7))

@@ -20,7 +20,7 @@ import (
 // Member 3 dies, and a member of an unrelated group with the same name gets its address.
 func TestAReusedAddressMergesNoGroups(t *testing.T) {
 	// The last ID is that of the member at the address.
-	for _, ids := range [][]machine.NodeID{{1, 2, 3}, {4, 5, 3}, {4, 5, 6}, {6}} {
+	for _, ids := range [][]machine.NodeID{{1, 2, 3}, {4, 5, 3}, {4, 5, 6}, {6}, {3}} {
 		t.Run(fmt.Sprint(ids), func(t *testing.T) {
 			eachMethod(t, func(t *testing.T, config detector.Config) {
 				ours := startSeeded(t, config, 3)
@@ -35,20 +35,6 @@ func TestAReusedAddressMergesNoGroups(t *testing.T) {
 			})
 		})
 	}
-}
-
-// The manual states this limit: the new member looks like member 3 after the loss of its disk.
-func TestALoneNamesakeAtAReusedAddressStops(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ours := startSeeded(t, detector.Config{}, 3)
-		require.NoError(t, ours.members[3].Close())
-		delete(ours.members, 3)
-		lone, err := group.Join(group.Config{ID: 3, Address: "node3:1", Folder: disktest.New(4).Folder(), Network: ours.network.Host("node3")})
-		require.NoError(t, err)
-		time.Sleep(time.Minute)
-		require.ErrorIs(t, lone.Close(), host.ErrTwoClusters)
-		require.Equal(t, []string{"node1:1", "node2:1"}, addressesOfLiving(t, ours.members[1]))
-	})
 }
 
 // A member restarts while its own group is down, so only another group responds.

@@ -3,6 +3,7 @@ package transport
 import (
 	"bytes"
 	"encoding/binary"
+	"encoding/hex"
 	"errors"
 	"net"
 	"sync"
@@ -161,6 +162,11 @@ func (p *peer) admit(h *hello) *RefusedError {
 
 // listen receives from a peer that has connected from host.
 func (t *Transport) listen(conn net.Conn, host string, theirs *hello, version uint16) error {
+	// The caller means a node with another data directory, and will refuse the response.
+	// It may be a stranger at this node's address, so nothing about it is stored.
+	if theirs.expects != "" && theirs.expects != hex.EncodeToString(t.config.Folder[:]) {
+		return t.answer(conn, theirs, version, nil)
+	}
 	p := t.hold(theirs.from)
 	if p == nil {
 		return net.ErrClosed

@@ -8,6 +8,7 @@ import (
 	"net"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
@@ -16,25 +17,8 @@ import (
 // is passed to [Handler.Serve]. A nil network means [TCP], and a nil tls means
 // plaintext. ctx limits only the time to connect.
 func Dial(ctx context.Context, network Network, address, cluster, kind string, tls *TLS) (net.Conn, error) {
-	if network == nil {
-		network = TCP
-	}
-	if len(cluster) > maxName || len(kind) > maxName {
-		return nil, fmt.Errorf("transport: the cluster name and the kind may have at most %d bytes each", maxName)
-	}
-	ctx, cancel := sched.Of(network).WithTimeout(ctx, handshakeTimeout)
-	defer cancel()
-	raw, err := network.Dial(ctx, address)
-	if err != nil {
-		return nil, fmt.Errorf("transport: connecting to %s: %w", address, err)
-	}
-	conn, _, err := greet(ctx, raw, tls, &hello{versions: ours, purpose: forClient, cluster: cluster, kind: kind})
-	if err != nil {
-		raw.Close() // it is not used
-		err = explainHangUp(ctx, network, address, tls.forDialed(raw), err)
-		return nil, fmt.Errorf("transport: connecting to %s: %w", address, err)
-	}
-	return conn, nil
+	conn, _, err := DialResponder(ctx, private.Key{}, network, address, cluster, kind, tls)
+	return conn, err
 }
 
 // greet does TLS and the handshake on a connection that this end has made.

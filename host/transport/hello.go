@@ -53,6 +53,9 @@ type hello struct {
 	address  string // of the node that connects
 	// shared is Config.Shared. Release 20c9781 does not send it.
 	shared string
+	// expects is the hexadecimal directory ID with which the node that connects knows
+	// the other, or "". Releases up to 234cdcbd do not send it.
+	expects string
 
 	version uint16
 	refusal Reason
@@ -80,7 +83,7 @@ func (h *hello) write(w io.Writer) error {
 	b = append(b, h.folder[:]...)
 	b = binary.LittleEndian.AppendUint16(b, h.version)
 	b = append(b, byte(h.refusal))
-	for _, s := range []string{h.cluster, h.kind, h.text, h.origin, h.settings, h.address, h.shared} {
+	for _, s := range []string{h.cluster, h.kind, h.text, h.origin, h.settings, h.address, h.shared, h.expects} {
 		s = s[:min(len(s), maxName)]
 		b = append(binary.LittleEndian.AppendUint16(b, uint16(len(s))), s...)
 	}
@@ -142,8 +145,8 @@ func decodeHello(b []byte) (*hello, error) {
 		refusal:  Reason(b[31]),
 	}
 	b = b[helloFixed:]
-	for _, s := range []*string{&h.cluster, &h.kind, &h.text, &h.origin, &h.settings, &h.address, &h.shared} {
-		if len(b) == 0 && (s == &h.settings || s == &h.shared) {
+	for _, s := range []*string{&h.cluster, &h.kind, &h.text, &h.origin, &h.settings, &h.address, &h.shared, &h.expects} {
+		if len(b) == 0 && (s == &h.settings || s == &h.shared || s == &h.expects) {
 			break
 		}
 		if len(b) < 2 || len(b)-2 < int(binary.LittleEndian.Uint16(b)) {

@@ -265,12 +265,22 @@ func (p *peer) release(why purpose) bool {
 	return true
 }
 
+// directoryKeeper is a Handler that remembers the data directories of peers.
+type directoryKeeper interface {
+	// DirectoryOf returns the hexadecimal ID of a peer's directory, or "".
+	DirectoryOf(machine.NodeID) string
+}
+
 // greet does the handshake, within the time of ctx.
 func (p *peer) greet(ctx context.Context, raw net.Conn, why purpose) (net.Conn, *hello, error) {
 	c := &p.t.config
+	expects := ""
+	if h, ok := c.Handler.(directoryKeeper); ok {
+		expects = h.DirectoryOf(p.id)
+	}
 	return greet(ctx, raw, c.TLS, &hello{
 		versions: p.t.versions, purpose: why, from: c.Self, to: p.id, folder: c.Folder, cluster: c.Cluster, origin: c.Origin,
-		settings: c.Settings, shared: c.Shared, address: p.t.lookUp(c.Self),
+		settings: c.Settings, shared: c.Shared, address: p.t.lookUp(c.Self), expects: expects,
 	})
 }
 

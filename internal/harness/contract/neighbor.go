@@ -107,9 +107,7 @@ func (t *trial) suspendTasks() (resume func()) {
 // newNeighbor returns a cluster that has not begun. It may have only one node.
 func (t *trial) newNeighbor() *trial {
 	d := *t.d
-	// An open group admits any caller with a node ID that it has not met yet.
-	admitsCallers := d.Membership == service.Gossiped && !d.TrustsSeeds
-	if d.MinNodes == 0 && !admitsCallers && t.oneIn(4) {
+	if d.MinNodes == 0 && t.oneIn(4) {
 		d.MinNodes = 1
 		// With a single address, a client cannot tell a neighbor from a successor.
 		d.Dial = nil
