@@ -1,0 +1,22 @@
+------------------------------ MODULE MCClones ------------------------------
+\* Staging starts from snapshots of production's disks, with seeds of its own. The
+\* copies have stored production's addresses. Then production has a rolling restart.
+EXTENDS ClusterID
+
+Production == {11, 12, 13}
+Staging == {21, 22}
+
+Clones ==
+    LET snapshot(n) == NamedDisk(10 + Digit(n), Production, 2)
+        machine(owner, n, dns) == [WithName(owner, n, dns, snapshot(n)) EXCEPT !.peers = StoredBy(snapshot(n))]
+        original(n) == machine("production", n, Production)
+        clone(n) == [Stopped(machine("staging", n, Staging)) EXCEPT !.genuine = FALSE]
+    IN [Story([n \in Production \cup Staging |-> IF n \in Staging THEN clone(n) ELSE original(n)])
+           EXCEPT !.faults = {<<"crash", 11>>, <<"crash", 12>>}]
+
+MCStories == [clones |-> Clones]
+
+\* At its first start, a clone reaches its original. Otherwise nothing tells it from
+\* a node that has moved.
+MCAssumed(n, R) == (n \in Staging /\ stage[n] = "Opening" /\ stoppedFor[n] = {}) => \E r \in R : r.machine = n - 10
+=============================================================================
