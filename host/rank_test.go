@@ -264,3 +264,21 @@ func TestAStrangersCallIsNotStored(t *testing.T) {
 		other.stop(1, 2)
 	})
 }
+
+func TestAFirstStartSucceedsOnceAStrangerHasLeft(t *testing.T) {
+	onSite(t, func(s *site) {
+		other := s.strangers()
+		other.stop(3)
+		moved := other.configs[3]
+		moved.Network = s.network.Host("node3")
+		require.NoError(s, other.open(moved))
+		for _, id := range []machine.NodeID{1, 2} {
+			require.ErrorIs(s, s.open(s.empty(id, 3)), host.ErrRejected)
+		}
+
+		other.stop(3)
+		s.found(3, 3)
+		s.restart(1, 2)
+		require.True(s, s.hosts[3].Peers()[1].Connected)
+	})
+}

@@ -241,9 +241,11 @@ func (v view) giveWay(to reports) Decision {
 			v.Self.ID, ErrRejected, knewID.ids(), ErrUsedID, seeLostDisk)
 	}
 	d.YieldedTo = to
-	// After the loss of a disk, any other member may have the data too.
+	// After the loss of a disk, any other member may have the data too. A stranger with
+	// the same node IDs does not expect this node.
+	lostDisk := !v.Named && r.Expects && tookOver(v.Self, r)
 	for _, id := range v.Members {
-		if !v.Named && tookOver(v.Self, r) && id != v.Self.ID && !to.has(id) {
+		if lostDisk && id != v.Self.ID && !to.has(id) {
 			d.YieldedTo = append(d.YieldedTo, Report{ID: id})
 		}
 	}

@@ -219,7 +219,8 @@ StillYields(f, R) ==
 \* After the loss of a disk, any other member may have the data too.
 GiveWay(f, to) ==
     LET usedID == f.empty /\ \E r \in to : Knows(r.cluster, f.self.id)
-        others == IF ~f.named /\ TookOver(f.self, First(to)) THEN f.members \ IDs(to \cup {f.self}) ELSE {}
+        lostDisk == ~f.named /\ First(to).expects /\ TookOver(f.self, First(to))
+        others == IF lostDisk THEN f.members \ IDs(to \cup {f.self}) ELSE {}
     IN [Stop(IF usedID THEN "used ID" ELSE "gives way") EXCEPT
           !.yieldedTo = Places(to) \cup {[id |-> id, address |-> 0] : id \in others}]
 
