@@ -109,10 +109,12 @@ type Call struct {
 	runner  *Runner
 	id      machine.RequestID
 	request Request
-	ended   bool          // guarded by runner.mu
-	done    chan struct{} // closed when result and err are set
-	result  machine.Result
-	err     error
+	// deadline is that of the context of Runner.Do, or zero.
+	deadline time.Time
+	ended    bool          // guarded by runner.mu
+	done     chan struct{} // closed when result and err are set
+	result   machine.Result
+	err      error
 }
 
 // Do submits a request and returns its response. If the limit of pending
@@ -130,7 +132,8 @@ func (r *Runner) Do(ctx context.Context, q Request) (_ machine.Result, err error
 	if err := r.acquire(ctx, q.Deadline); err != nil {
 		return nil, outcome.NotApplied(err)
 	}
-	c, err := r.submit(q, entered)
+	deadline, _ := ctx.Deadline()
+	c, err := r.submit(q, deadline, entered)
 	if err != nil {
 		return nil, err
 	}
@@ -155,7 +158,7 @@ func (r *Runner) start(q Request, entered bool) (*Call, error) {
 	if !r.tryAcquire() {
 		return nil, outcome.NotApplied(r.full())
 	}
-	return r.submit(q, entered)
+	return r.submit(q, time.Time{}, entered)
 }
 
 // Post submits a request whose response is ignored. It is not tracked, so the
@@ -165,6 +168,22 @@ func (r *Runner) Post(op machine.Op) {
 	defer r.mu.Unlock()
 	r.last++
 	r.group.Request(r.last, op)
+}
+
+// Pending is for Tenet's own services. It returns a request that is pending. Its
+// Deadline is that of its caller, if that is earlier.
+func (r *Runner) Pending(_ private.Key, id machine.RequestID) (q Request, ok bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	c := r.pending[id]
+	if c == nil {
+		return Request{}, false
+	}
+	q = c.request
+	if !c.deadline.IsZero() && (q.Deadline.IsZero() || c.deadline.Before(q.Deadline)) {
+		q.Deadline = c.deadline
+	}
+	return q, true
 }
 
 func (r *Runner) full() error {
@@ -213,10 +232,10 @@ func (r *Runner) acquire(ctx context.Context, deadline time.Time) error {
 }
 
 // submit submits a request that holds a slot.
-func (r *Runner) submit(q Request, entered bool) (*Call, error) {
+func (r *Runner) submit(q Request, deadline time.Time, entered bool) (*Call, error) {
 	r.mu.Lock()
 	r.last++
-	c := &Call{runner: r, id: r.last, request: q, done: make(chan struct{})}
+	c := &Call{runner: r, id: r.last, request: q, deadline: deadline, done: make(chan struct{})}
 	// The lock keeps Request.Cancel from overtaking the request.
 	submitted := r.checkOpen(entered) == nil
 	if submitted && q.Op != nil {

@@ -57,8 +57,9 @@ func (n application) Tell(from machine.NodeID, encoded []byte) {
 	case message.Forward:
 		n.admitForward(from, m)
 	case message.ForwardBatch:
-		respond := message.Responder(&n.reconnects, func(r machine.Data) { n.group.Tell(from, r) })
-		n.intake.Admit(m.Batch(n.rt.Now(), respond))
+		received := n.rt.Now()
+		respond := message.Responder(&n.reconnects, func(r machine.Data) { n.group.Tell(from, m.Respond(received, r)) })
+		n.intake.Admit(m.Batch(received, respond))
 	case message.Edit:
 		n.editForwarder.Serve(from, m)
 	case message.Response:
@@ -75,13 +76,14 @@ func (n application) admitForward(from machine.NodeID, f message.Forward) {
 		}
 	}
 	trace := n.tracer.Resume(context.Background(), f.Span, tracing.Propose)
+	received := n.rt.Now()
 	n.intake.Admit(&proposal.Batch{
 		Entries:   []string{n.large.Strip(f.Entry)},
-		Deadlines: []time.Time{f.Deadline(n.rt.Now())},
+		Deadlines: []time.Time{f.Deadline(received)},
 		Options:   proposal.Options{Trace: trace.Context},
 		Receive: func(_ int, outcomes []rsm.Outcome) {
 			trace.Finish(outcomes[0])
-			n.group.Tell(from, message.Response{ID: f.ID, Outcome: outcomes[0]})
+			n.group.Tell(from, f.Respond(received, outcomes[0]))
 		},
 	})
 }

@@ -7,7 +7,9 @@
 // attachment ([Transport.SendPart]). Each pair of nodes also shares an express
 // connection for heartbeats (machine.Express), so that these never wait behind a
 // snapshot or a large entry. Messages can be lost when a connection breaks or a
-// queue is full, but are not duplicated, and checksums detect corruption.
+// queue is full, but are not duplicated, and checksums detect corruption. A queue
+// also drops a response of Tenet's own services if its caller's deadline passes
+// before its first byte is sent.
 //
 // The receiver of messages or parts acknowledges their bytes, and the sender
 // limits the bytes in flight to about 100 ms of queueing. So heartbeats also pass

@@ -110,13 +110,16 @@ func (ls *lanes) divert(channel uint64, m machine.Data, b *batch, start int) *ba
 // takeTurn moves half a window from the first lane to the end of the queue.
 func (q *queue) takeTurn() {
 	ls := &q.lanes
+	for len(ls.waiting) > 0 && !q.skipExpired(ls.waiting[0]) {
+		ls.waiting = slices.Delete(ls.waiting, 0, 1)
+	}
 	if len(ls.waiting) == 0 {
 		return
 	}
 	l, room := ls.waiting[0], min(ls.window.bytes()/2, maxFragment)
 	l.credit = max(l.credit-room, 0)
 	room -= q.move(l, room)
-	for len(l.messages) > 0 && len(l.messages[0].frames) <= room {
+	for q.skipExpired(l) && len(l.messages[0].frames) <= room {
 		room -= q.move(l, room)
 	}
 	ls.waiting = slices.Delete(ls.waiting, 0, 1)

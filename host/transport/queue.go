@@ -38,6 +38,8 @@ type batch struct {
 	oversized int // its share of queue.oversized
 	// fragmented means that a frame is a fragment.
 	fragmented bool
+	// expiring has the frames that may yet be dropped, in order.
+	expiring []expiringFrame
 }
 
 // batchSize is the size at which the next batch is begun. So queues grow without
@@ -76,6 +78,7 @@ func newQueue(rt *sched.Scheduler, limit int) *queue {
 
 // add encodes a message behind the others.
 func (q *queue) add(channel uint64, m machine.Data) (tooLong bool) {
+	m, expiry, instead := unwrap(m)
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	key := retryKeyOf(channel, m)
@@ -101,6 +104,12 @@ func (q *queue) add(channel uint64, m machine.Data) (tooLong bool) {
 	last.frames = b
 	last = q.lanes.divert(channel, m, last, start)
 	last.messages++
+	if !expiry.IsZero() {
+		end := len(last.frames)
+		last.expiring = append(last.expiring, expiringFrame{
+			start: end - added, end: end, at: expiry, channel: channel, instead: instead, key: key, oversized: oversized,
+		})
+	}
 	if key.message != nil {
 		last.retried = append(last.retried, key)
 		q.transit.add(q.rt.Now(), key)
@@ -142,16 +151,21 @@ func (q *queue) open() *batch {
 func (q *queue) next() []byte {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.takeTurn()
-	if len(q.batches) == 0 || len(q.batches[0].frames) == 0 {
-		q.sleeping = true
-		return nil
+	for {
+		q.takeTurn()
+		if len(q.batches) == 0 || len(q.batches[0].frames) == 0 {
+			q.sleeping = true
+			return nil
+		}
+		q.writing = q.batches[0]
+		n := copy(q.batches, q.batches[1:])
+		q.batches[n] = batch{}
+		q.batches = q.batches[:n]
+		q.dropExpired(&q.writing)
+		if len(q.writing.frames) > 0 {
+			return q.writing.frames
+		}
 	}
-	q.writing = q.batches[0]
-	n := copy(q.batches, q.batches[1:])
-	q.batches[n] = batch{}
-	q.batches = q.batches[:n]
-	return q.writing.frames
 }
 
 func (q *queue) wake() <-chan struct{} { return q.ready }

@@ -1,6 +1,7 @@
 // Package deadline translates between a context and the deadline for load shedding,
 // which the stages of a service take as an argument. Only calls with a deadline are
-// shed.
+// shed. It also carries a deadline across the wire, so that no link is kept busy with
+// responses for callers that have left: see [Expiring].
 package deadline
 
 import (

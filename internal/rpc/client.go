@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 )
@@ -102,7 +103,12 @@ func (c *Client) Call(ctx context.Context, address string, request []byte) ([]by
 	if l == nil {
 		return notSent(ErrClosed)
 	}
-	defer c.take(l, id)
+	late := false
+	defer func() {
+		if !late { // run takes a late call, or drops its link
+			c.take(l, id)
+		}
+	}()
 	select {
 	case <-sched.Case(c.rt, l.ready):
 	case <-sched.Wait(c.rt, ctx.Done()):
@@ -111,9 +117,33 @@ func (c *Client) Call(ctx context.Context, address string, request []byte) ([]by
 	if l.err != nil {
 		return notSent(c.closedOr(l.err))
 	}
-	if err := l.send(ctx, frame{tagRequest, id, request}); err != nil {
+	if err := l.send(ctx, outgoing{frame: frame{tagRequest, id, request}, deadline: deadline.Of(ctx)}); err != nil {
 		return notSent(c.closedOr(err))
 	}
+	body, err := c.await(ctx, address, l, response)
+	if cause := ctx.Err(); cause == nil || !errors.Is(err, cause) {
+		return body, err
+	}
+	if late = l.arriving.Load() == id; late {
+		resume := func(ctx context.Context) ([]byte, error) { return c.await(ctx, address, l, response) }
+		return nil, &LateError{error: err, Await: resume}
+	}
+	l.signal(tagCancel, id)
+	return nil, err
+}
+
+// LateError means that a call's context has ended while its response was arriving. The
+// rest arrives in any case, so a caller that would retry can Await it instead.
+type LateError struct {
+	error
+	Await func(context.Context) ([]byte, error)
+}
+
+// Unwrap returns the error of the context.
+func (e *LateError) Unwrap() error { return e.error }
+
+// await waits for the response to a request that was sent.
+func (c *Client) await(ctx context.Context, address string, l *link, response chan frame) ([]byte, error) {
 	var f frame
 	select {
 	case f = <-sched.Case(c.rt, response):
@@ -124,12 +154,11 @@ func (c *Client) Call(ctx context.Context, address string, request []byte) ([]by
 			return nil, fmt.Errorf("rpc: call %s: %w", address, c.closedOr(l.lost()))
 		}
 	case <-sched.Wait(c.rt, ctx.Done()):
-		l.signal(tagCancel, id)
 		return nil, fmt.Errorf("rpc: call %s: %w", address, ctx.Err())
 	}
 	switch f.tag {
 	case tagBusy:
-		return notSent(ErrBusy)
+		return nil, fmt.Errorf("rpc: call %s: %w: %w", address, ErrNotSent, ErrBusy)
 	case tagError:
 		return nil, RemoteError(f.body)
 	}

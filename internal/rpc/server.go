@@ -7,8 +7,10 @@ import (
 	"net"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
@@ -115,16 +117,20 @@ func (s *Server) serve(conn net.Conn) {
 	c.signal(tagAlive, 0)
 	running.Go(s.rt, func() { c.write(func() {}) })
 	ctx := context.WithValue(c.ctx, callerKey{}, c)
+	var nextExpiry time.Time
 	for {
 		f, err := c.read(MaxRequest)
 		if err != nil {
 			return
 		}
+		expiry := nextExpiry
+		nextExpiry = time.Time{}
 		c.calling.Lock()
 		cancel, calls := c.calls[f.id], len(c.calls)
 		c.calling.Unlock()
 		switch size := int64(len(f.body) + callOverhead); {
 		case f.tag == tagAlive:
+			nextExpiry = deadline.Expiry(s.rt.Now(), deadline.Microseconds(f.id))
 		case f.tag == tagCancel:
 			if cancel != nil {
 				cancel()
@@ -133,7 +139,7 @@ func (s *Server) serve(conn net.Conn) {
 			return
 		case s.serving.Add(size) > s.limit || calls >= maxCalls:
 			s.serving.Add(-size)
-			_ = c.send(ctx, frame{tag: tagBusy, id: f.id}) // reading fails too then
+			_ = c.send(ctx, outgoing{frame: frame{tag: tagBusy, id: f.id}}) // reading fails too then
 		default:
 			ctx, cancel := context.WithCancel(ctx)
 			c.calling.Lock()
@@ -142,7 +148,7 @@ func (s *Server) serve(conn net.Conn) {
 			running.Go(s.rt, func() {
 				defer s.serving.Add(-size)
 				defer cancel()
-				_ = c.send(ctx, s.execute(ctx, f)) // nobody waits for it then
+				_ = c.send(ctx, outgoing{frame: s.execute(ctx, f), expiry: expiry}) // nobody waits for it then
 				c.calling.Lock()
 				defer c.calling.Unlock()
 				delete(c.calls, f.id)

@@ -8,6 +8,8 @@
 // server runs at most 16,384 handlers for one connection, and holds at most
 // 256 MiB of requests for all its handlers. It refuses further requests with
 // [ErrBusy]. Messages are not interleaved, so a large one delays the others.
+// A large response is dropped if its caller cancels, or its caller's deadline
+// passes, before its first byte is sent.
 //
 // Both ends send a keep-alive frame in each idle second, and close a connection
 // that is silent for four. A client closes a connection after 30 seconds without
@@ -16,6 +18,7 @@ package rpc
 
 import (
 	"bufio"
+	"container/list"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -23,8 +26,10 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
@@ -37,14 +42,16 @@ const (
 const (
 	keepAlive = time.Second
 	silence   = 4 * keepAlive
-	// pieceSize is how many bytes must be written within silence.
+	// pieceSize is how many bytes must be written within silence. It is also the
+	// backlog at which senders wait, since a frame that is queued cannot be withdrawn.
 	pieceSize = 64 << 10
-	// maxQueued is the size of the send queue at which senders wait.
-	maxQueued = 1 << 20
+	// maxKept is the size of the largest write buffer that is reused.
+	maxKept = 2 << 20
 )
 
 // A frame has a tag, a call ID of 8 bytes, a length of 4 bytes, both big-endian,
-// and a body. The server begins with tagAlive.
+// and a body. The server begins with tagAlive. Right before a request, the ID of a
+// tagAlive is the caller's remaining time in microseconds, which older servers ignore.
 const (
 	tagAlive byte = iota + 1
 	tagRequest
@@ -62,6 +69,19 @@ type frame struct {
 	body []byte
 }
 
+// outgoing is a frame that is to be sent.
+type outgoing struct {
+	frame
+	// deadline is that of a request's caller, and expiry that of a response. Zero is none.
+	deadline, expiry time.Time
+}
+
+// waiter is a sender that waits for room.
+type waiter struct {
+	outgoing
+	done chan struct{} // closed when the frame is queued, or has expired
+}
+
 // stream is either end of a connection. One goroutine calls read, and one write.
 type stream struct {
 	rt   *sched.Scheduler
@@ -71,10 +91,14 @@ type stream struct {
 	ctx  context.Context
 	end  context.CancelCauseFunc
 	wake chan struct{}
+	// arriving is the ID of the frame whose body is being read, or 0.
+	arriving atomic.Uint64
 
 	mu    sync.Mutex
 	queue []byte
-	room  sched.Notifier
+	// writing is the size of the write in progress.
+	writing int
+	waiters list.List // of *waiter, the first is the oldest
 }
 
 func newStream(ctx context.Context, rt *sched.Scheduler, conn net.Conn) *stream {
@@ -103,6 +127,8 @@ func (s *stream) read(limit int) (frame, error) {
 		return f, fmt.Errorf("a message has %d bytes, expected at most %d", size, limit)
 	}
 	_, _ = s.in.Discard(headerSize) // it is buffered
+	s.arriving.Store(f.id)
+	defer s.arriving.Store(0)
 	for err == nil && len(f.body) < int(size) {
 		at := len(f.body)
 		more := min(int(size)-at, max(3*at, pieceSize))
@@ -112,27 +138,75 @@ func (s *stream) read(limit int) (frame, error) {
 	return f, err
 }
 
-// send waits for room, and queues a frame. After an error, it is not queued.
-func (s *stream) send(ctx context.Context, f frame) error {
-	for ctx.Err() == nil && s.ctx.Err() == nil {
-		s.mu.Lock()
-		if len(s.queue) < maxQueued {
-			s.push(f)
-			s.mu.Unlock()
-			return nil
-		}
-		room := s.room.Next(s.rt)
-		s.mu.Unlock()
-		select {
-		case <-sched.Case(s.rt, room):
-		case <-sched.Case(s.rt, s.ctx.Done()):
-		case <-sched.Wait(s.rt, ctx.Done()):
-		}
+// send waits for room, and queues a frame unless that has expired. After an error, it
+// is not queued.
+func (s *stream) send(ctx context.Context, f outgoing) error {
+	if err := s.check(ctx); err != nil {
+		return err
 	}
+	s.mu.Lock()
+	if s.waiters.Len() == 0 && s.hasRoom() {
+		s.admit(f)
+		s.mu.Unlock()
+		return nil
+	}
+	w := &waiter{outgoing: f, done: make(chan struct{})}
+	place := s.waiters.PushBack(w)
+	s.mu.Unlock()
+
+	select {
+	case <-sched.Case(s.rt, w.done):
+		return nil
+	case <-sched.Case(s.rt, s.ctx.Done()):
+	case <-sched.Wait(s.rt, ctx.Done()):
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	select {
+	case <-w.done: // meanwhile
+		return nil
+	default:
+		s.waiters.Remove(place)
+		return s.check(ctx)
+	}
+}
+
+// check returns an error if ctx or the connection has ended.
+func (s *stream) check(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	return s.lost()
+	if s.ctx.Err() != nil {
+		return s.lost()
+	}
+	return nil
+}
+
+// hasRoom reports whether a frame that is queued now begins soon. The caller holds mu.
+func (s *stream) hasRoom() bool { return s.writing+len(s.queue) < pieceSize }
+
+// admit queues a frame, unless it has expired. The caller holds mu.
+func (s *stream) admit(f outgoing) {
+	if len(f.body) > deadline.SmallResponse && deadline.Passed(f.expiry, s.rt.Now()) {
+		return
+	}
+	if !f.deadline.IsZero() {
+		remaining := deadline.Remaining(s.rt.Now(), f.deadline)
+		s.push(frame{tag: tagAlive, id: uint64(remaining.Microseconds())})
+	}
+	s.push(f.frame)
+}
+
+// written ends a write, and gives its room to the senders that wait.
+func (s *stream) written() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.writing = 0
+	for s.waiters.Len() > 0 && s.hasRoom() {
+		w := s.waiters.Remove(s.waiters.Front()).(*waiter)
+		s.admit(w.outgoing)
+		close(w.done)
+	}
 }
 
 // lost returns the error of a connection that has ended. It does not wrap the
@@ -179,7 +253,7 @@ func (s *stream) write(tick func()) {
 		}
 		s.mu.Lock()
 		out, s.queue = s.queue, out[:0]
-		s.room.Notify()
+		s.writing = len(out)
 		s.mu.Unlock()
 		for piece := range slices.Chunk(out, pieceSize) {
 			_ = s.conn.SetWriteDeadline(s.rt.Now().Add(silence)) // writing fails too then
@@ -188,7 +262,8 @@ func (s *stream) write(tick func()) {
 				return
 			}
 		}
-		if idle = idle && len(out) <= headerSize; cap(out) > 2*maxQueued {
+		s.written()
+		if idle = idle && len(out) <= headerSize; cap(out) > maxKept {
 			out = nil
 		}
 	}

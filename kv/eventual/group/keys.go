@@ -49,6 +49,9 @@ func (s *Store) keys(ctx context.Context, prefix string, sloppy bool) (keys []st
 		return nil, err
 	}
 	defer s.runner.Leave()
+	if err := s.outvoted.Load(); err != nil {
+		return nil, outcome.NotApplied(*err)
+	}
 	v := s.peers.view.Load()
 	listings := s.listings(ctx, v, prefix)
 	owners := s.countOwners(listings)
@@ -183,6 +186,7 @@ func (s *Store) listingOf(ctx context.Context, node machine.NodeID, l list, page
 			if l.id = id; node == s.id {
 				s.list(l, func(page listing) { s.runner.Reply(id, page) })
 			} else {
+				s.announce(node, id)
 				s.group.Tell(node, l)
 			}
 		}})

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/clock"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv/eventual"
@@ -36,7 +37,7 @@ type (
 		id    machine.RequestID
 		write eventual.Write
 	}
-	// written is the response to a forward.
+	// written is the response to a forward. With the ID 0, see expiry.go.
 	written struct {
 		id machine.RequestID
 		// is has a bit for each of causes that the error matches. It is 0 without an
@@ -119,9 +120,14 @@ func (a application) Tell(from machine.NodeID, b []byte) {
 	case forward:
 		a.coordinate(from, note)
 	case written:
-		a.Reply(note.id, remoteError{from, note})
+		if note.id == 0 {
+			a.expiries.add(a.rt.Now(), from, note.text)
+		} else {
+			a.Reply(note.id, remoteError{from, note})
+		}
 	case list:
-		a.list(note, func(page listing) { a.group.Tell(from, page) })
+		expiry := a.expiries.take(from, note.id)
+		a.list(note, func(page listing) { a.group.Tell(from, deadline.Expiring{Data: page, At: expiry}) })
 	case listing:
 		a.Reply(note.id, note)
 	default:

@@ -205,7 +205,8 @@ func (s *Store) run(every time.Duration) {
 			return
 		case <-sched.Wait(s.rt, ticker.C):
 		}
-		s.look(func(n *eventual.Node) { s.beat(n, tick) }) // so that a node whose disk hangs is silent
+		s.look(func(n *eventual.Node) { s.beat(n, tick) })            // so that a node whose disk hangs is silent
+		s.look(func(*eventual.Node) { s.expiries.sweep(s.rt.Now()) }) // behind the requests that wait
 		s.group.Request(0, s.congestion())
 		if tick%healTicks == 0 {
 			s.group.Decide(0, s.heal)

@@ -36,12 +36,13 @@ func (s *sizes) DecodeMessage(b []byte) (machine.Message, error) {
 	return decoded, err
 }
 
-func (s *sizes) noteEntry(e eventual.Entry) {
-	bytes := 0
+func (s *sizes) noteEntry(e eventual.Entry) { s.note(s.placement.Partition(e.Key), valueBytes(e)) }
+
+func valueBytes(e eventual.Entry) (bytes int) {
 	for _, sibling := range e.Siblings {
 		bytes += len(sibling.Value)
 	}
-	s.note(s.placement.Partition(e.Key), bytes)
+	return bytes
 }
 
 // note records a size, and returns the largest of the partition.

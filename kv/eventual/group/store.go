@@ -37,6 +37,7 @@ type Store struct {
 	runner   *host.Runner
 	peers    peers
 	sizes    *sizes
+	expiries expiries
 	unread   sync.Once     // logs a note that cannot be read
 	stopped  chan struct{} // closed when run has returned
 
@@ -210,7 +211,7 @@ func (s *Store) admitAndWrite(ctx context.Context, w kv.Write, dequeued func()) 
 	var q host.Request
 	if to := s.coordinator(v, w.Key); to != s.id {
 		// A forwarded write is never sent again: it could be made twice.
-		q = host.Request{Deadline: deadline, Send: func(id machine.RequestID) { s.group.Tell(to, forward{id, op}) }}
+		q = host.Request{Deadline: deadline, Send: func(id machine.RequestID) { s.forward(to, forward{id, op}) }}
 	} else if q, err = s.local(op, deadline); err != nil {
 		return err
 	}

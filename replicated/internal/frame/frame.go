@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -179,7 +180,8 @@ var writeBuffers = sync.Pool{New: func() any { return new([]byte) }}
 // written.
 //
 // Messages of concurrent calls share one write. Such a call may return before
-// that write, so its message must not be changed afterwards.
+// that write, so its message must not be changed afterwards. A deadline.Expiring can
+// expire while it waits for earlier writes.
 func (c *Conn) Write(ctx context.Context, m machine.Data) (sent bool, err error) {
 	if err := ctx.Err(); err != nil {
 		return false, err
@@ -218,13 +220,35 @@ func (c *Conn) Post(ctx context.Context, m machine.Data) { _, _ = c.Write(ctx, m
 // InLongWrite reports whether a write of more than one piece is in progress.
 func (c *Conn) InLongWrite() bool { return c.long.Load() }
 
+// Prefixed is a message that is written right behind another, in a frame of its own.
+type Prefixed struct {
+	machine.Data
+	Prefix machine.Data
+}
+
+// appendFrames encodes a message that is about to be written.
+func (c *Conn) appendFrames(out []byte, m machine.Data) []byte {
+	switch m := m.(type) {
+	case nil: // in place of an expired message
+		return out
+	case Prefixed:
+		return c.appendFrames(c.appendFrames(out, m.Prefix), m.Data)
+	case deadline.Expiring:
+		if deadline.Passed(m.At, c.rt.Now()) {
+			return c.appendFrames(out, m.Instead)
+		}
+	}
+	start := len(out)
+	out = append(out, 0, 0, 0, 0) // the length is known only afterwards
+	out = m.AppendTo(out)
+	binary.BigEndian.PutUint32(out[start:], uint32(len(out)-start-headerSize))
+	return out
+}
+
 // gather encodes a message, and those that wait to join it.
 func (c *Conn) gather(out []byte, m machine.Data) []byte {
 	for {
-		start := len(out)
-		out = append(out, 0, 0, 0, 0) // the length is known only afterwards
-		out = m.AppendTo(out)
-		binary.BigEndian.PutUint32(out[start:], uint32(len(out)-start-headerSize))
+		out = c.appendFrames(out, m)
 		if len(out) >= pieceSize {
 			return out
 		}

@@ -3,8 +3,10 @@ package link
 import (
 	"context"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/frame"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/rsm"
@@ -28,7 +30,7 @@ func (l *Link) Call(ctx context.Context, build func(machine.RequestID) machine.D
 	}
 
 	request := build(id)
-	sent, err := l.frames.Write(ctx, request)
+	sent, err := l.frames.Write(ctx, l.withRemaining(ctx, request))
 	if !sent {
 		l.removeCall(id)
 		return rsm.Outcome{Kind: rsm.NotApplied}, err
@@ -52,6 +54,16 @@ func (l *Link) Call(ctx context.Context, build func(machine.RequestID) machine.D
 		l.removeCall(id)
 	})
 	return o, proposal.InFlightError{Cause: ctx.Err(), Ended: done}
+}
+
+// withRemaining adds the caller's remaining time to a query. A Forward has a field for it.
+func (l *Link) withRemaining(ctx context.Context, request machine.Data) machine.Data {
+	until, limited := ctx.Deadline()
+	if _, isQuery := request.(message.Query); !isQuery || !limited {
+		return request
+	}
+	remaining := message.Remaining(deadline.Remaining(l.rt.Now(), until))
+	return frame.Prefixed{Prefix: remaining.Notification(), Data: request}
 }
 
 // await waits for a response. The outcome is Unknown if the connection is lost.

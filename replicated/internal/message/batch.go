@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
@@ -54,7 +55,7 @@ func Forwards(
 		f := Forward{
 			ID:      id + machine.RequestID(i),
 			Entry:   entry,
-			Timeout: TimeoutUntil(now, b.Deadlines[i]),
+			Timeout: deadline.Remaining(now, b.Deadlines[i]),
 			Span:    span,
 		}
 		messages = append(messages, f.For(reads))
@@ -69,7 +70,7 @@ func forwardBatches(now time.Time, id machine.RequestID, b *proposal.Batch) []ma
 	first := 0
 	bytes := 0
 	for i, entry := range b.Entries {
-		timeouts[i] = TimeoutUntil(now, b.Deadlines[i])
+		timeouts[i] = deadline.Remaining(now, b.Deadlines[i])
 		bytes += len(entry)
 		next := i + 1
 		full := bytes >= forwardBytes && !staysWithPrevious(b, next)

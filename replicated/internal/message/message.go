@@ -12,6 +12,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
@@ -43,12 +44,8 @@ const (
 	MaxSpan = 512
 )
 
-const (
-	// assumedTimeout is that of a Forward without one.
-	assumedTimeout = time.Second
-	// maxTimeout is the longest timeout in a message. Longer ones are cut.
-	maxTimeout = 24 * time.Hour
-)
+// assumedTimeout is that of a Forward without one.
+const assumedTimeout = time.Second
 
 // Decode reads a message. The result has one of the types of this package, and
 // does not refer to b.
@@ -142,17 +139,7 @@ func readForward(r *wire.Reader, tag byte) Forward {
 	return f
 }
 
-// TimeoutUntil converts a deadline for a message. Zero means none in both forms.
-func TimeoutUntil(now, deadline time.Time) time.Duration {
-	if deadline.IsZero() {
-		return 0
-	}
-	// A deadline that has passed must not be encoded as 0.
-	timeout := max(deadline.Sub(now), time.Microsecond)
-	return min(timeout, maxTimeout)
-}
-
-// deadlineAfter is the inverse of TimeoutUntil.
+// deadlineAfter is the inverse of deadline.Remaining.
 func deadlineAfter(now time.Time, timeout time.Duration) time.Time {
 	if timeout == 0 {
 		return time.Time{}
@@ -165,9 +152,7 @@ func appendTimeout(b []byte, timeout time.Duration) []byte {
 }
 
 func readTimeout(r *wire.Reader) time.Duration {
-	// The bound comes first, so that the multiplication cannot overflow.
-	microseconds := min(r.Uvarint("the timeout"), uint64(maxTimeout.Microseconds()))
-	return time.Duration(microseconds) * time.Microsecond
+	return deadline.Microseconds(r.Uvarint("the timeout"))
 }
 
 // Response is the outcome of a Forward, a Query or an Edit. With ID 0, it is a
@@ -207,6 +192,8 @@ func readOutcome(r *wire.Reader) rsm.Outcome {
 type Query struct {
 	ID   machine.RequestID
 	Text string
+	// Expiry is not encoded. A node sets it if a Remaining has preceded the query.
+	Expiry time.Time
 }
 
 func (q Query) String() string { return fmt.Sprintf("query %d: %q", q.ID, q.Text) }

@@ -20,8 +20,9 @@ const (
 	kindPause     = 1 // only from a client
 	kindTraces    = 2
 	kindBatches   = 3
-	kindRunning   = 4 // only to a client
-	kindAbandoned = 5 // only from a client
+	kindRunning   = 4          // only to a client
+	kindAbandoned = 5          // only from a client
+	kindRemaining = 0x6c656674 // only from a client
 	kindFounders  = 0x666f756e64
 )
 

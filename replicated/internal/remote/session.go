@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/link"
@@ -97,16 +98,16 @@ func (c *Client) propose(ctx context.Context, entry string, priority proposal.Pr
 	return c.ProposeAt(ctx, l, entry, priority.Deadline)
 }
 
-// ProposeAt makes one attempt to propose an entry through a connection. deadline is
-// for admission control.
+// ProposeAt makes one attempt to propose an entry through a connection. until is the
+// deadline for admission control, and for the result.
 func (c *Client) ProposeAt(
-	ctx context.Context, l *link.Link, entry string, deadline time.Time,
+	ctx context.Context, l *link.Link, entry string, until time.Time,
 ) (rsm.Outcome, error) {
 	return l.Call(ctx, func(id machine.RequestID) machine.Data {
 		f := message.Forward{
 			ID:      id,
 			Entry:   entry,
-			Timeout: message.TimeoutUntil(c.rt.Now(), deadline),
+			Timeout: deadline.Remaining(c.rt.Now(), until),
 			Span:    c.tracer.EncodeFor(ctx, entry),
 		}
 		return f.For(l.Features())

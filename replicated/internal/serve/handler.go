@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/callback"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/membership"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
@@ -69,8 +71,9 @@ func (h *Handler) Handle(connected context.Context, c *Conn, request any) {
 	defer cancel()
 	switch m := request.(type) {
 	case message.Forward:
+		received := h.rt.Now()
 		o := h.forward(connected, limited, m)
-		c.respond(message.Response{ID: m.ID, Outcome: o})
+		c.respond(m.Respond(received, o))
 	case message.ForwardBatch:
 		h.forwardBatch(connected, c, m)
 	case message.Query:
@@ -83,7 +86,7 @@ func (h *Handler) Handle(connected context.Context, c *Conn, request any) {
 
 // respond takes no context, because the end of one would close the connection. The
 // write has a timeout of its own.
-func (c *Conn) respond(r message.Response) { c.frames.Post(context.Background(), r) }
+func (c *Conn) respond(r machine.Data) { c.frames.Post(context.Background(), r) }
 
 // forward proposes a client's entry. Only the wait for a leader is limited: once the
 // leader has the entry, a retry would add a second copy.
@@ -102,7 +105,7 @@ func (h *Handler) forward(connected, limited context.Context, m message.Forward)
 	return o
 }
 
-func (h *Handler) propose(ctx context.Context, v *view.View, entry string, deadline time.Time) rsm.Outcome {
+func (h *Handler) propose(ctx context.Context, v *view.View, entry string, until time.Time) rsm.Outcome {
 	e, err := proposal.Decode(entry)
 	if err != nil {
 		return malformed
@@ -112,7 +115,7 @@ func (h *Handler) propose(ctx context.Context, v *view.View, entry string, deadl
 	}
 	entry = string(restamp(e, session.Now(h.rt)).AppendTo(nil))
 	// The client needs only the outcome: it knows its own limits.
-	o, _ := h.config.Proposer.ProposeIn(ctx, v, entry, proposal.Priority{Deadline: deadline}, nil)
+	o, _ := h.config.Proposer.ProposeIn(ctx, v, entry, proposal.Priority{Deadline: until}, nil)
 	return o
 }
 
@@ -175,7 +178,7 @@ func (h *Handler) forwardBatch(connected context.Context, c *Conn, m message.For
 			for _, o := range r.Outcomes {
 				h.observe(begun, o)
 			}
-			c.frames.Post(context.Background(), r)
+			c.respond(m.Respond(begun, r))
 		case <-sched.Wait(h.rt, connected.Done()):
 			// Nobody waits for the commands that are still queued at the gate.
 			for i := range m.Entries {
@@ -212,12 +215,12 @@ func (h *Handler) query(connected, limited context.Context, c *Conn, m message.Q
 	switch {
 	case h.config.Query == nil:
 		o = malformed
-	case err != nil || connected.Err() != nil:
+	case err != nil || connected.Err() != nil || deadline.Passed(m.Expiry, h.rt.Now()):
 		o = notApplied
 	default:
 		o = h.runQuery(connected, c, m)
 	}
-	c.respond(message.Response{ID: m.ID, Outcome: o})
+	c.respond(m.Respond(o))
 }
 
 func (h *Handler) runQuery(connected context.Context, c *Conn, m message.Query) rsm.Outcome {

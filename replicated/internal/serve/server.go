@@ -9,7 +9,9 @@ import (
 	"net"
 	"slices"
 	"sync/atomic"
+	"time"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/longpoll"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -139,6 +141,7 @@ func (s *Server) newConn(conn net.Conn) *Conn {
 func (s *Server) readRequests(connected context.Context, c *Conn) error {
 	connected, abandon := context.WithCancel(connected)
 	defer abandon()
+	var expiry time.Time // of the next query
 	for {
 		b, err := c.frames.Read()
 		if errors.Is(err, frame.ErrTooLarge) || errors.Is(err, frame.ErrNoMemory) {
@@ -164,6 +167,17 @@ func (s *Server) readRequests(connected context.Context, c *Conn) error {
 			abandon()
 			continue
 		}
+		switch next := m.(type) {
+		case message.Response:
+			if remaining, ok := next.Remaining(); ok {
+				expiry = deadline.Expiry(s.rt.Now(), remaining)
+				continue
+			}
+		case message.Query:
+			next.Expiry = expiry
+			m = next
+		}
+		expiry = time.Time{}
 		if wait := s.admitLongPoll(m); wait != nil {
 			c.goroutines.Go(s.rt, func() { s.serveLongPoll(connected, c, m.(message.Query), wait) })
 			continue

@@ -1,0 +1,89 @@
+package message
+
+import (
+	"slices"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/deadline"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// An expired result is replaced by an outcome after which a caller retries. So the caller
+// gets back the permit of its command, and one that still waits gets its result after all.
+
+// Remaining is how long the caller of the next Query on a connection still waits. It is
+// a notification, so that it can be sent before the node has announced any format.
+type Remaining time.Duration
+
+// Notification returns the message that carries r to a node.
+func (r Remaining) Notification() Response {
+	return Response{Outcome: rsm.Outcome{Seq: kindRemaining, Session: uint64(time.Duration(r).Microseconds())}}
+}
+
+// Remaining returns the time that a notification carries, and whether it is of that kind.
+func (r Response) Remaining() (_ time.Duration, ok bool) {
+	if r.ID != 0 || r.Outcome.Seq != kindRemaining {
+		return 0, false
+	}
+	return deadline.Microseconds(r.Outcome.Session), true
+}
+
+// Respond returns the response to q for a send queue.
+func (q Query) Respond(o rsm.Outcome) machine.Data {
+	r := Response{ID: q.ID, Outcome: o}
+	if q.Expiry.IsZero() || !mayExpire(o) {
+		return r
+	}
+	retry := Response{ID: q.ID, Outcome: rsm.Outcome{Kind: rsm.NotApplied}}
+	return deadline.Expiring{Data: r, At: q.Expiry, Instead: retry}
+}
+
+// Respond returns the response to f for a send queue.
+func (f Forward) Respond(received time.Time, o rsm.Outcome) machine.Data {
+	return expiringResponse(Response{ID: f.ID, Outcome: o}, deadline.Expiry(received, f.Timeout))
+}
+
+// Respond prepares a Response or ResponseBatch for a send queue. A batch expires with the
+// last of the callers of its large results.
+func (f ForwardBatch) Respond(received time.Time, response machine.Data) machine.Data {
+	expiryOf := func(id machine.RequestID) time.Time { return deadline.Expiry(received, f.Timeouts[id-f.ID]) }
+	switch r := response.(type) {
+	case Response:
+		return expiringResponse(r, expiryOf(r.ID))
+	case ResponseBatch:
+		if slices.ContainsFunc(r.Outcomes, mayExpire) {
+			return expiringBatch(r, expiryOf)
+		}
+	}
+	return response
+}
+
+func expiringResponse(r Response, expiry time.Time) machine.Data {
+	if expiry.IsZero() || !mayExpire(r.Outcome) {
+		return r
+	}
+	return deadline.Expiring{Data: r, At: expiry, Instead: Response{ID: r.ID, Outcome: rsm.Outcome{Kind: rsm.Unknown}}}
+}
+
+func expiringBatch(r ResponseBatch, expiryOf func(machine.RequestID) time.Time) machine.Data {
+	var latest time.Time
+	instead := ResponseBatch{ID: r.ID, Outcomes: slices.Clone(r.Outcomes)}
+	for i, o := range r.Outcomes {
+		expiry := expiryOf(r.ID + machine.RequestID(i))
+		if expiry.IsZero() || !mayExpire(o) {
+			continue
+		}
+		instead.Outcomes[i] = rsm.Outcome{Kind: rsm.Unknown}
+		if expiry.After(latest) {
+			latest = expiry
+		}
+	}
+	return deadline.Expiring{Data: r, At: latest, Instead: instead}
+}
+
+// mayExpire is false for the result of a retry, which shows that its caller has waited
+// for longer than a node assumed. A node assumes a timeout for a client that sends none.
+func mayExpire(o rsm.Outcome) bool {
+	return o.Kind == rsm.Applied && !o.Cached && len(o.Result) > deadline.SmallResponse
+}
