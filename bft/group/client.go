@@ -429,6 +429,16 @@ func (c *Client) use(l *link, conn net.Conn) error {
 		}
 	})
 	for in := bufio.NewReaderSize(conn, 1024); ; {
+		head, err := in.Peek(4)
+		if err != nil {
+			return err
+		}
+		// A response that has begun gets the time for its size.
+		size := min(binary.BigEndian.Uint32(head), format.MaxResponse)
+		c.mu.Lock()
+		expecting = true
+		_ = conn.SetReadDeadline(c.rt.Now().Add(ioTimeout + transferTime(int(size)))) // if it fails, so does the read
+		c.mu.Unlock()
 		response, err := readFrame(in, format.MaxResponse)
 		if err != nil {
 			return err

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/bft"
 	"github.com/tenet-go/tenet/bft/group/internal/format"
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
@@ -20,6 +21,7 @@ type caller struct {
 	batch    format.ID
 	begun    time.Time // when batch first arrived
 	response string    // the latest, until it is sent
+	sent     string    // the response to batch that has begun, if any
 	send     signal
 	waiting  *format.Batch // until there is a response
 }
@@ -75,6 +77,11 @@ func (n *Node) respond(ctx context.Context, c *caller, conn net.Conn) {
 		n.mu.Lock()
 		body := c.response
 		c.response = ""
+		if body == c.sent && len(body) > deadline.SmallResponse {
+			body = "" // the client has repeated its batch while the first copy was in flight
+		} else if body != "" {
+			c.sent = body
+		}
 		n.mu.Unlock()
 		if body != "" && n.hooks.Respond != nil {
 			body = n.hooks.Respond(body)
@@ -96,6 +103,8 @@ func (n *Node) admit(b *format.Batch, c *caller) bool {
 	if c != nil {
 		if c.batch != b.ID {
 			c.begun = n.rt.Now()
+			// The client has given up the earlier batch, or has its result.
+			c.response, c.sent = "", ""
 		}
 		n.forget(c)
 		c.batch, n.callers[b.Session] = b.ID, c

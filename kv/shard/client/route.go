@@ -275,6 +275,8 @@ func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error)
 		return shard.Answer{}, fmt.Errorf("the read set has %d bytes, expected at most %d", len(request), rpc.MaxRequest)
 	}
 	_, watches := q.(shard.Changes)
+	ctx, late := r.newLateAnswers(ctx, q)
+	defer late.stop()
 	for retries := 0; ; retries++ {
 		t := s.table.Load()
 		holders, err := r.holders()
@@ -291,6 +293,7 @@ func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error)
 				s.silent.Delete(m.ID)
 				return a, nil
 			}
+			late.await(ctx, m, err)
 			if ctx.Err() != nil || r.isClosed() {
 				break
 			}
@@ -299,6 +302,9 @@ func (r *route) ask(ctx context.Context, q shard.Question) (shard.Answer, error)
 			return shard.Answer{}, s.closed(replicated.ErrClosed)
 		}
 		if stop := s.backOff(ctx, t, retries); stop != nil {
+			if a := late.first.Load(); a != nil {
+				return *a, nil
+			}
 			return shard.Answer{}, fmt.Errorf("%w: no replica of shard %d responds: %v", stop, r.Number, err) //nolint:errorlint // only the reason to stop is the cause
 		}
 	}
@@ -322,6 +328,10 @@ func (r *route) call(ctx context.Context, m replicated.Member, request []byte) (
 	if err != nil {
 		return shard.Answer{}, err
 	}
+	return r.decodeResponse(m, response)
+}
+
+func (r *route) decodeResponse(m replicated.Member, response []byte) (shard.Answer, error) {
 	in := wire.InPlace(response)
 	leader, result := in.Uvarint("leader"), in.String("answer")
 	if err := in.End(); err != nil {
