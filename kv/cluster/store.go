@@ -262,8 +262,8 @@ func (s *Store) Err() error {
 
 // Close stops the node gracefully, transferring leadership of the shards that
 // it leads. It completes the causal and eventual writes in flight, and waits up
-// to 5 s until a peer has its causal writes. If ctx is done first, it stops
-// immediately. Other calls in flight fail.
+// to 5 s until its peers have them, or else logs a warning. If ctx is done first,
+// it stops immediately. Other calls in flight fail.
 //
 // A named node that is not a founder first leaves the store, and waits up to 5 minutes
 // for its data to move. See [docs/operate/names.md].

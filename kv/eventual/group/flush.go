@@ -3,6 +3,7 @@ package group
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"sync/atomic"
@@ -21,11 +22,17 @@ const (
 	flushKeys = 16
 )
 
-var errNoListing = errors.New("the keys were not listed in time, or the rings differ")
+const notHandedOver = "a peer may lack this node's last eventual writes: restart the node to pass them on"
+
+var (
+	errNoListing = errors.New("the keys were not listed in time, or the rings differ")
+	errSuspected = errors.New("the peer does not respond")
+)
 
 // flush brings the trusted peers up to date before a shutdown. It uses only messages that
 // all releases serve. A store that is too large to list in time relies on anti-entropy,
-// which goes on meanwhile. If both fail, the writes are still on this node's disk.
+// which goes on meanwhile. If both fail, it warns. The writes are still on this node's
+// disk.
 func (s *Store) flush(ctx context.Context) {
 	ctx, cancel := s.rt.WithTimeout(ctx, flushTimeout)
 	defer cancel()
@@ -36,20 +43,59 @@ func (s *Store) flush(ctx context.Context) {
 	v := s.peers.view.Load()
 	own := s.allKeysOf(ctx, v, s.id)
 	var wg sched.WaitGroup
+	var incomplete atomic.Bool
 	for _, peer := range v.ring.Nodes {
-		if peer.ID == s.id || slices.Contains(v.suspects, peer.ID) {
+		if peer.ID == s.id {
 			continue
 		}
 		wg.Go(s.rt, func() {
-			if err := s.flushTo(ctx, v, peer.ID, own); err != nil {
-				s.logger.Info("stopping although a peer may lack some writes of this node", "peer", peer.ID, "error", err)
+			if err := s.flushTo(ctx, v, peer.ID, own); err != nil && s.sharesKeys(v, peer.ID) {
+				incomplete.Store(true)
+				s.logger.Warn(notHandedOver, "peer", peer.ID, "error", err)
 			}
 		})
 	}
 	wg.Wait(s.rt)
+	if incomplete.Load() {
+		return
+	}
+	if err := s.awaitHandoffs(ctx); err != nil {
+		s.logger.Warn(notHandedOver, "error", err)
+	}
+}
+
+// sharesKeys reports whether this node and a peer own a partition together.
+func (s *Store) sharesKeys(v *view, peer machine.NodeID) bool {
+	for p := range s.config.Partitions {
+		owners := v.placement.Owners(p)
+		if slices.Contains(owners, s.id) && slices.Contains(owners, peer) {
+			return true
+		}
+	}
+	return false
+}
+
+// awaitHandoffs waits until the owners have what this node holds for them. No listing
+// shows a deletion among that.
+func (s *Store) awaitHandoffs(ctx context.Context) error {
+	for {
+		status, err := s.Status(ctx)
+		switch {
+		case err != nil:
+			return err
+		case status.Holding == 0:
+			return nil
+		case ctx.Err() != nil:
+			return fmt.Errorf("it still holds data of %d partitions for other nodes", status.Holding)
+		}
+		s.rt.Sleep(settlePause)
+	}
 }
 
 func (s *Store) flushTo(ctx context.Context, v *view, peer machine.NodeID, own listing) error {
+	if slices.Contains(v.suspects, peer) {
+		return errSuspected
+	}
 	// The writes that are on their way must arrive first, or they would be sent again.
 	if err := s.roundTrip(ctx, peer); err != nil {
 		return err

@@ -17,7 +17,7 @@ import (
 //
 // With a WriteQuorum of 1, this node may have the only copy of a write. So it first tries
 // for up to 5 s to send each peer that is not suspected the keys in which the two differ.
-// It logs the peers for which that fails.
+// If a peer may still lack a write, it logs a warning, and returns no error for that.
 func (s *Store) Shutdown(ctx context.Context) error {
 	defer s.Close()
 	s.stopping.Store(true)
