@@ -285,7 +285,7 @@ type clusterReport struct {
 	Violations []*clusterViolation      `json:"violations,omitempty"` // with --keep-going
 	// Diverged says, with --replay, why the run may not be the one that was saved.
 	Diverged string `json:"diverged,omitempty"`
-	// Known counts the runs that have met each known failure, by its summary.
+	// Known is always empty, since no failure is excused. Releases have the field.
 	Known map[string]int `json:"known_failures,omitempty"`
 	// Proofs counts the runs that have kept the assumptions of each code proof.
 	Proofs assumed.Tally `json:"proofs,omitempty"`
@@ -324,10 +324,7 @@ type clusterViolation struct {
 func newClusterReport(system string, s *sim.Search, t *sim.Totals) *clusterReport {
 	r := &clusterReport{
 		System: system, Outcome: "holds", Seed: s.Seed, clusterTotals: newClusterTotals(t), Systems: map[string]clusterTotals{},
-		Reached: t.Reached, Unreached: t.Unreached(s.Systems...), totals: t, Known: map[string]int{}, Proofs: t.Proofs,
-	}
-	for k, runs := range t.Known {
-		r.Known[k.Summary] += runs
+		Reached: t.Reached, Unreached: t.Unreached(s.Systems...), totals: t, Proofs: t.Proofs,
 	}
 	for name, own := range t.Systems {
 		r.Systems[name] = newClusterTotals(own)
@@ -344,9 +341,6 @@ func newClusterReport(system string, s *sim.Search, t *sim.Totals) *clusterRepor
 func (f *clusterFlags) print(command *cobra.Command, r *clusterReport) error {
 	return printReport(command, r.Outcome, f.json, r, func(w io.Writer) error {
 		headline := map[string]string{"holds": "HOLDS: no run shows a violation", "violated": "VIOLATION", "undecided": "UNDECIDED: " + r.Limit}[r.Outcome]
-		if r.Outcome == "holds" && len(r.Known) > 0 {
-			headline += ", apart from known failures"
-		}
 		fmt.Fprintf(w, "%s: %s\n  seeds %d to %d, trace %s\n  %s\n", r.System, headline, r.Seed, r.Seed+uint64(max(r.Runs, 1)-1), r.TraceHash, summarizeRuns(r.totals))
 		fmt.Fprintf(w, "  %s operations succeeded during faults, %s restarts, %s elections\n", digits.Grouped(r.AmidFaults), digits.Grouped(r.Restarts), digits.Grouped(r.Elections))
 		for _, name := range slices.Sorted(maps.Keys(r.Systems)) {
@@ -356,9 +350,6 @@ func (f *clusterFlags) print(command *cobra.Command, r *clusterReport) error {
 		}
 		for _, kind := range slices.Sorted(maps.Keys(r.Faults)) {
 			fmt.Fprintf(w, "  %11s %s\n", digits.Grouped(r.Faults[kind]), kind)
-		}
-		for _, summary := range slices.Sorted(maps.Keys(r.Known)) {
-			fmt.Fprintf(w, "  known failure, in %d of the runs: %s\n", r.Known[summary], summary)
 		}
 		fmt.Fprint(w, r.Proofs)
 		for _, v := range r.Violations {

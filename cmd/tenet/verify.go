@@ -56,7 +56,7 @@ full. The checks:
 
 The name cluster selects the deterministic simulation of whole nodes. On its own, it
 also runs each scenario of the service contract, which takes a few minutes, and prints
-a table of services by promises, with the known failures. Those fail no check.
+a table of services by promises.
 
 Naming a protocol also selects its parts: kv has eventual, causal, shard and handoff, and
 twopc has paxoscommit. Large models run only with --deep, and a few of medium size only
@@ -188,8 +188,8 @@ func (f *verifyFlags) run(command *cobra.Command, args []string) error {
 		table.row(l)
 	}
 	for _, l := range ladders {
-		if l.Protocol == wholeNodes.Name {
-			writeContract(table.out, l, len(chosen) == 1 || f.deep)
+		if l.Protocol == wholeNodes.Name && (len(chosen) == 1 || f.deep) {
+			writeContract(table.out, l)
 		}
 	}
 	table.summary(ladders, len(chosen), f.details, time.Since(progress.line.start))

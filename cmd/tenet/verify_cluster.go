@@ -119,10 +119,7 @@ func verifySystem(ctx context.Context, system *sim.System, o evidence.Options, r
 		Rung: 4, Name: system.Name, Outcome: evidence.Holds, Result: summarizeRuns(t), Seconds: time.Since(begun).Seconds(),
 		Figures: evidence.Figures{"runs": t.Runs, "faults": t.Injected(), "operations": t.Operations},
 	}
-	if len(t.Known) > 0 {
-		r.Result += fmt.Sprintf("; known failures met: %d", len(t.Known))
-	}
-	row := contract.NewRow(system.Description, t.Demands, t.Broken...)
+	row := contract.NewRow(system.Description, t.Demands)
 	if r.Figures["promises"] = row; t.Violation != nil {
 		r.Outcome, row[cmp.Or(t.Violation.Promise, service.Consistent)] = evidence.Violated, contract.Violated
 		var fixed []string
@@ -138,15 +135,8 @@ func verifySystem(ctx context.Context, system *sim.System, o evidence.Options, r
 	return r
 }
 
-// writeContract prints the table of services by promises, or only that there are
-// known failures.
-func writeContract(w io.Writer, l *evidence.Ladder, table bool) {
-	if !table {
-		if len(contract.Known) > 0 {
-			fmt.Fprintf(w, "\nKnown failures of the services: %d. They fail no check, and tenet verify cluster lists them.\n", len(contract.KnownFaults()))
-		}
-		return
-	}
+// writeContract prints the table of services by promises.
+func writeContract(w io.Writer, l *evidence.Ladder) {
 	var t contract.Table
 	for _, r := range l.Rungs {
 		if system, err := sim.Find(systems.All(), r.Name); err == nil {

@@ -1,6 +1,5 @@
 // Package contract checks the ten promises of docs/reference/contract.md against
-// any service, for Tenet's own tests. It knows no service by name, except in the
-// list of known failures.
+// any service, for Tenet's own tests. It knows no service by name.
 //
 // A scenario is something that happens to deployments, with its details drawn from
 // the seed. It makes demands of the service meanwhile. The service's own clients
@@ -68,12 +67,8 @@ type Program struct {
 
 // Outcome is what a run has shown.
 type Outcome struct {
-	// Failure is the first that is not known, or nil.
+	// Failure is the first, or nil.
 	Failure *Failure
-	// Known has the known failures that the run has met, and Broken the promise that
-	// each has broken there.
-	Known  []*KnownFailure
-	Broken []service.Promise
 	// Demands counts the checks of each promise, and Faults the faults by kind.
 	Demands map[service.Promise]int
 	Faults  map[string]int
@@ -81,8 +76,6 @@ type Outcome struct {
 	Operations, Succeeded int
 	// AmidFaults counts the successes from the first fault to the last checks.
 	AmidFaults, Restarts int
-
-	over bool
 }
 
 // Failure is a broken promise.
@@ -113,6 +106,7 @@ var scenarios = []scenario{
 	{"overload", service.Overload, (*trial).overload, 1},
 	{"churn", service.Consistent, (*trial).churn, 1},
 	{"large-data", service.Consistent, (*trial).largeData, 1},
+	{"abandoned-calls", service.Consistent, (*trial).abandonedCalls, 1},
 	{"operators", service.Operable, (*trial).operators, 3},
 	{"addresses", service.Operable, (*trial).newAddresses, 2},
 	{"restore", service.Operable, (*trial).restore, 3},

@@ -3,8 +3,6 @@
 package contract_test
 
 import (
-	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -87,33 +85,9 @@ func TestNoSeedDrawsAScenarioThatDoesNotApply(t *testing.T) {
 	require.NotContains(t, drawn, "dead-holder")
 }
 
-func TestAKnownFailureExcusesOnlyItself(t *testing.T) {
-	defer func(was []*contract.KnownFailure) { contract.Known = was }(contract.Known)
-	known := contract.KnownFailure{Services: "tally", Scenarios: "turmoil", Promise: service.Consistent, Pattern: `counts \d+ after`, Summary: "It forgets."}
-	contract.Known = []*contract.KnownFailure{&known}
-	d := tally(service.Consistent)
-	r := run(d, "turmoil", 1)
-	require.Nil(t, r.Violation)
-	require.Equal(t, 1, r.Known[&known])
-
+func TestTheTableShowsOnlyWhatWasChecked(t *testing.T) {
+	d := tally("")
 	var table contract.Table
 	table.Add(d, contract.NewRow(d, map[service.Promise]int{service.Consistent: 1, service.Available: 1}))
-	require.Regexp(t, `tally +fails +- +ok +-`, table.String())
-	require.Contains(t, table.String(), "known failure: consistent (tally): It forgets.")
-
-	for _, other := range []*string{&known.Services, &known.Scenarios, &known.Pattern} {
-		was := *other
-		*other = "other"
-		require.NotNil(t, run(d, "turmoil", 1).Violation)
-		*other = was
-	}
-}
-
-func TestKnownFailuresAreWellFormed(t *testing.T) {
-	for _, k := range contract.Known {
-		require.Contains(t, service.Promises, k.Promise, k.Summary)
-		require.NotEmpty(t, k.Scenarios, k.Summary)
-		require.Subset(t, slices.Concat(contract.Scenarios(), []string{sim.PlannedFaults}), strings.Fields(k.Scenarios), k.Summary)
-		require.NotRegexp(t, k.Pattern, string(k.Promise)+": any property: any message", k.Summary)
-	}
+	require.Regexp(t, `tally +ok +- +ok +-`, table.String())
 }

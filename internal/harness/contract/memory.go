@@ -54,12 +54,8 @@ func (t *trial) demandNoResidue() {
 			continue
 		}
 		typical = t.censusAfterRestart(n)
-		residue := aged.residue(typical)
-		for _, err := range residue {
+		for _, err := range aged.residue(typical) {
 			t.demand(service.Bounded, "memory follows live data", fmt.Errorf("%v has been idle for %v, but %w", n, service.RecoveryBound, err))
-		}
-		if len(residue) > 0 { // a known failure
-			return
 		}
 	}
 }

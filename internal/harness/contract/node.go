@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
@@ -39,10 +38,6 @@ type node struct {
 }
 
 func (n *node) String() string { return fmt.Sprint("node ", n.id) }
-
-func (n *node) namedIn(text string) bool {
-	return regexp.MustCompile(fmt.Sprintf(`node ?%d\b`, n.id)).MatchString(text)
-}
 
 func (n *node) healthy() bool { return n.fault == noFault || n.fault == slow }
 

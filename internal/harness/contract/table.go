@@ -16,7 +16,6 @@ type Verdict string
 const (
 	Holds        Verdict = "ok"
 	Violated     Verdict = "VIOLATED"
-	KnownToFail  Verdict = "fails"
 	DoesNotApply Verdict = "n/a"
 	NotChecked   Verdict = "-"
 )
@@ -24,14 +23,11 @@ const (
 // Row has the verdicts of one service.
 type Row map[service.Promise]Verdict
 
-// NewRow returns the verdicts after runs without a violation. A known failure counts
-// whether or not these runs have met it. broken are the promises under which they have.
-func NewRow(d *service.Description, demands map[service.Promise]int, broken ...service.Promise) Row {
+// NewRow returns the verdicts after runs without a violation.
+func NewRow(d *service.Description, demands map[service.Promise]int) Row {
 	row := Row{}
 	for _, promise := range service.Promises {
 		switch {
-		case slices.Contains(broken, promise), slices.ContainsFunc(Known, func(k *KnownFailure) bool { return k.Of(d.Name) && k.Promise == promise }):
-			row[promise] = KnownToFail
 		case d.Exempt[promise] != "":
 			row[promise] = DoesNotApply
 		case demands[promise] > 0:
@@ -58,7 +54,7 @@ func (t *Table) Add(d *service.Description, row Row) {
 // Nested are the services in other modules, which only their own tests can run.
 var Nested = []struct{ Name, Module string }{{"kv-server", "kv/server"}, {"hashicorp", "replicated/hashicorp"}}
 
-// AddNested adds the known failures of the services in other modules.
+// AddNested adds a row for each of the services in other modules.
 func (t *Table) AddNested() {
 	for _, n := range Nested {
 		d := &service.Description{Name: n.Name}
@@ -81,8 +77,8 @@ func (t *Table) String() string {
 		}
 	}
 	_ = w.Flush() // to memory
-	text.WriteString("\n\nok: held in these runs, fails: a known failure, n/a: does not apply, -: not checked by these runs.\n")
-	for _, line := range slices.Concat(t.notes, t.exemptions(), t.knownFailures()) {
+	text.WriteString("\n\nok: held in these runs, n/a: does not apply, -: not checked by these runs.\n")
+	for _, line := range slices.Concat(t.notes, t.exemptions()) {
 		text.WriteString(line + "\n")
 	}
 	return text.String()
@@ -93,17 +89,6 @@ func (t *Table) exemptions() (lines []string) {
 		for _, promise := range service.Promises {
 			if reason := d.Exempt[promise]; reason != "" {
 				lines = append(lines, fmt.Sprintf("does not apply: %s (%s): %s", promise, d.Name, reason))
-			}
-		}
-	}
-	return lines
-}
-
-func (t *Table) knownFailures() (lines []string) {
-	for _, promise := range service.Promises {
-		for _, k := range KnownFaults() {
-			if k.Promise == promise && slices.ContainsFunc(t.services, func(d *service.Description) bool { return k.Of(d.Name) }) {
-				lines = append(lines, fmt.Sprintf("known failure: %s (%s): %s", promise, strings.ReplaceAll(k.Services, " ", ", "), k.Summary))
 			}
 		}
 	}

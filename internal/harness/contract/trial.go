@@ -87,13 +87,13 @@ func (t *trial) finish() {
 	if len(t.healthy()) < len(t.members) {
 		return
 	}
-	if t.paused = true; len(t.outcome.Known) == 0 {
-		if t.work.Leader != nil && t.run.Consensus() && (t.d.Config(t.run.Settings).Quiet || t.oneIn(8)) {
-			t.isolateIdleLeader()
-		}
-		if t.demandNoLeaks(); t.scenario.promise != service.OneCluster { // after which a member may be one in name only
-			t.demandNoResidue()
-		}
+	t.paused = true
+	if t.work.Leader != nil && t.run.Consensus() && (t.d.Config(t.run.Settings).Quiet || t.oneIn(8)) {
+		t.isolateIdleLeader()
+	}
+	t.demandNoLeaks()
+	if t.scenario.promise != service.OneCluster { // after which a member may be one in name only
+		t.demandNoResidue()
 	}
 	if t.work.Finish != nil {
 		t.work.Finish()
@@ -117,8 +117,8 @@ func (t *trial) tell(kind, format string, args ...any) {
 	t.planMeddling()
 }
 
-// demand counts a check of a promise, which is broken unless err is nil. It returns
-// false after a known failure that lets the run go on.
+// demand counts a check of a promise, which is broken unless err is nil. It reports
+// whether the promise has held.
 func (t *trial) demand(promise service.Promise, property string, err error) bool {
 	t.outcome.Demands[promise]++
 	if err != nil {
@@ -133,36 +133,18 @@ const storyLength = 12
 
 func (t *trial) Fail(promise service.Promise, property, message string) {
 	o := t.outcome
-	if o.over {
+	if o.Failure != nil {
 		return
 	}
 	if promise == service.Consistent && len(t.story) > 0 {
 		promise = t.scenario.promise
 	}
-	if slices.ContainsFunc(t.members, func(n *node) bool { return n.fault == hungDisk && n.namedIn(message) }) {
-		message += "\nhung: the message names a node with a hung disk"
-	}
-	if sessions := t.run.Settings["sessions"]; sessions != "" && t.bandwidth > 0 {
-		message += "\nsessions: " + sessions
-	}
-	if !t.run.Consensus() {
-		message += "\nlog: " + t.run.Setting("log")
-	}
 	if len(t.story) > 0 {
 		message += "\nafter: " + strings.Join(t.story[max(len(t.story)-storyLength, 0):], "; ")
 	}
-	f := &Failure{promise, property, message}
-	known := Recognize(t.d.Name, t.scenario.name, f)
-	if known == nil {
-		t.Logf("VIOLATION of %v", f)
-		o.Failure = f
-	} else {
-		t.Logf("KNOWN FAILURE of %v", f)
-		o.Known, o.Broken = append(o.Known, known), append(o.Broken, promise)
-	}
-	if o.over = known == nil || !known.GoesOn || property == service.Liveness; o.over {
-		t.Stop()
-	}
+	o.Failure = &Failure{promise, property, message}
+	t.Logf("VIOLATION of %v", o.Failure)
+	t.Stop()
 }
 
 func (t *trial) Members() []machine.NodeID { return idsOf(t.members) }

@@ -43,6 +43,9 @@ type Workload struct {
 	// Fill stores about so many bytes in values of a size, or of the largest size
 	// that the service accepts. Check must find them.
 	Fill func(ctx context.Context, c *Client, bytes, size int) error
+	// Fetch makes a small request with a large response, such as a read of the value
+	// that Fill has stored.
+	Fetch Call
 	// Shards returns how many there are, if their number follows the live data. It
 	// runs in the driver's thread.
 	Shards func() int

@@ -8,9 +8,7 @@ package servicetest
 import (
 	"flag"
 	"io"
-	"maps"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
@@ -30,11 +28,10 @@ var (
 	logFlag      = flag.Bool("log", false, "print the log of each run")
 )
 
-// runner makes one run, and returns the known failures that it has met.
-type runner func(t *testing.T, scenario string, seed uint64, fixed service.Settings, log io.Writer) ([]*contract.KnownFailure, error)
+// runner makes one run.
+type runner func(t *testing.T, scenario string, seed uint64, fixed service.Settings, log io.Writer) error
 
-// Simulated runs each scenario in the simulator, and demands that each known failure
-// of the service is still found. It runs in the deep tier.
+// Simulated runs each scenario in the simulator. It runs in the deep tier.
 func Simulated(t *testing.T, s *sim.System) {
 	t.Helper()
 	if *runsFlag == 0 {
@@ -43,16 +40,15 @@ func Simulated(t *testing.T, s *sim.System) {
 	if testing.Short() {
 		t.Skip("the simulator has no parallel goroutines for the race detector: run it without -short")
 	}
-	run := func(t *testing.T, scenario string, seed uint64, fixed service.Settings, log io.Writer) (met []*contract.KnownFailure, _ error) {
+	run := func(t *testing.T, scenario string, seed uint64, fixed service.Settings, log io.Writer) error {
 		_, plan := checked(t, s, scenario, fixed).Draw(seed)
 		r := s.Run(plan, log)
 		if v := r.Violation; v != nil {
-			return nil, &contract.Failure{Promise: v.Promise, Property: v.Property, Message: v.Message}
+			return &contract.Failure{Promise: v.Promise, Property: v.Property, Message: v.Message}
 		}
-		return slices.DeleteFunc(slices.Clone(contract.Known), func(k *contract.KnownFailure) bool { return r.Known[k] == 0 }), nil
+		return nil
 	}
 	search(t, append(contract.Scenarios(), sim.PlannedFaults), run)
-	findKnown(t, s.Name, run)
 }
 
 // InProcess runs the scenario turmoil with real goroutines. A service that the
@@ -70,7 +66,6 @@ func OnlyInProcess(t *testing.T, d *service.Description) {
 		return
 	}
 	search(t, contract.Scenarios(), inProcess(d))
-	findKnown(t, d.Name, inProcess(d))
 }
 
 // CallsEveryMethod checks a description that the given test files of its service have.
@@ -91,7 +86,7 @@ func CallsEveryMethod(t *testing.T, d *service.Description, files ...string) {
 }
 
 func inProcess(d *service.Description) runner {
-	return func(t *testing.T, scenario string, seed uint64, fixed service.Settings, log io.Writer) ([]*contract.KnownFailure, error) {
+	return func(t *testing.T, scenario string, seed uint64, fixed service.Settings, log io.Writer) error {
 		checked(t, &sim.System{Name: d.Name, Description: d, Settings: d.AllSettings()}, scenario, fixed)
 		var kept strings.Builder // since the seed may not repeat the run
 		if log == nil {
@@ -99,12 +94,12 @@ func inProcess(d *service.Description) runner {
 		}
 		o := inprocess.Run(t, d, scenario, seed, fixed, log)
 		if o.Failure == nil {
-			return o.Known, nil
+			return nil
 		}
 		if *runsFlag == 0 {
 			t.Log(kept.String())
 		}
-		return nil, o.Failure
+		return o.Failure
 	}
 }
 
@@ -138,12 +133,8 @@ func search(t *testing.T, scenarios []string, run runner) {
 	for _, scenario := range scenarios {
 		t.Run(scenario, func(t *testing.T) {
 			for seed := first; seed < first+uint64(runs); seed++ {
-				met, err := run(t, scenario, seed, fixedSettings(), log)
-				if err != nil {
+				if err := run(t, scenario, seed, fixedSettings(), log); err != nil {
 					t.Errorf("seed %d: %v", seed, err)
-				}
-				for _, k := range slices.Compact(met) {
-					t.Logf("seed %d: known failure: %s", seed, k.Summary)
 				}
 			}
 		})
@@ -158,34 +149,4 @@ func fixedSettings() service.Settings {
 		}
 	}
 	return fixed
-}
-
-// knownSeeds is how many seeds may be needed to find a known failure.
-const knownSeeds = 300
-
-// findKnown fails for each known failure that names a service first, and that no seed shows.
-func findKnown(t *testing.T, name string, run runner) {
-	t.Helper()
-	if *runsFlag > 0 {
-		return
-	}
-	for _, k := range contract.Known {
-		if strings.Fields(k.Services)[0] != name {
-			continue
-		}
-		t.Run("known/"+k.Summary, func(t *testing.T) {
-			scenario := strings.Fields(k.Scenarios)[0]
-			for seed := uint64(1); seed <= knownSeeds; seed++ {
-				met, err := run(t, scenario, seed, maps.Clone(k.Favored), nil)
-				if err != nil {
-					t.Errorf("seed %d of %s, with %v: %v", seed, scenario, k.Favored, err)
-				}
-				if slices.Contains(met, k) {
-					t.Logf("found by seed %d of %s", seed, scenario)
-					return
-				}
-			}
-			t.Fatalf("%d seeds of %s do not show it: if it is fixed, remove it from contract.Known", knownSeeds, scenario)
-		})
-	}
 }

@@ -91,9 +91,6 @@ func (d driver) Calm() bool                      { return d.s.World.Healing() }
 func (d driver) Serving() []machine.NodeID       { return d.Members() }
 
 func (d driver) Fail(promise service.Promise, property, message string) {
-	if settings := d.s.World.Settings; !settings.Consensus() { // as in a scenario, for the known failures
-		message += "\nlog: " + settings.Setting("log")
-	}
 	d.s.World.fail(&Violation{Property: property, Message: message, Promise: promise})
 }
 

@@ -10,7 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/harness/contract"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim/assumed"
 	"github.com/tenet-go/tenet/internal/tap"
@@ -28,28 +27,19 @@ func TestABrokenAssumptionFailsARun(t *testing.T) {
 	broken := Assumption(assumed.Sessions, assumed.OrderedEntries)
 	fail := func(context.Context) error { return errors.New("no") }
 	for _, test := range []struct {
-		name string
-		op   func(context.Context) error
-		// known is the pattern of a known failure, if there is one.
-		known       string
+		name        string
+		op          func(context.Context) error
 		skipsProofs bool
 		// violated is the property of the run's violation, if there is one.
 		violated string
 	}{
 		{name: "alone", op: succeed, violated: broken},
 		{name: "another failure comes first", op: fail, violated: service.Liveness},
-		{name: "the other failure is known", op: fail, known: "no operation succeeds", violated: broken},
-		{name: "it is known itself", op: succeed, known: broken},
 		{name: "the system skips the proofs", op: succeed, skipsProofs: true},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			s := toy(skipsAnEntry, test.op)
 			s.SkipsProofs = test.skipsProofs
-			if test.known != "" {
-				before := contract.Known
-				t.Cleanup(func() { contract.Known = before })
-				contract.Known = []*contract.KnownFailure{{Services: s.Name, Scenarios: PlannedFaults, Pattern: test.known}}
-			}
 
 			v := s.Run(Plan{System: s.Name, Duration: time.Second}, nil).Violation
 			if test.violated == "" {

@@ -153,21 +153,9 @@ func (w platform) Spawn(host string) *contract.Program {
 // addOutcome adds what a scenario has shown.
 func (r *Result) addOutcome(o *contract.Outcome) {
 	r.Operations, r.Succeeded, r.Faults, r.Demands = o.Operations, o.Succeeded, o.Faults, o.Demands
-	for _, k := range o.Known {
-		r.Known[k] = 1
-	}
-	r.Broken, r.AmidFaults, r.Restarts = o.Broken, o.AmidFaults, o.Restarts
+	r.AmidFaults, r.Restarts = o.AmidFaults, o.Restarts
 	if f := o.Failure; f != nil {
 		r.Violation = &Violation{Property: f.Property, Message: f.Message, At: r.Elapsed, Promise: f.Promise}
-	}
-}
-
-// recognize turns a violation that is a known failure into that.
-func (r *Result) recognize(p Plan) {
-	if v := r.Violation; v != nil {
-		if k := contract.Recognize(p.System, p.Scenario(), &contract.Failure{Promise: v.Promise, Property: v.Property, Message: v.Message}); k != nil {
-			r.Known[k], r.Broken, r.Violation = 1, append(r.Broken, k.Promise), nil
-		}
 	}
 }
 

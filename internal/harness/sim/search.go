@@ -191,10 +191,6 @@ func (t *Totals) sum(r *Result) {
 	for promise, n := range r.Demands {
 		t.Demands[promise] += n
 	}
-	t.Broken = slices.Compact(slices.Sorted(slices.Values(append(t.Broken, r.Broken...))))
-	for known, n := range r.Known {
-		t.Known[known] += n
-	}
 	t.Proofs.Add(r.Proofs)
 	for mark := range r.Reached {
 		t.Reached[mark]++ // counts runs

@@ -97,12 +97,8 @@ type Result struct {
 	// Faults counts the faults that have had an effect, by kind.
 	Faults  map[string]int
 	Reached map[sched.Mark]int
-	// Demands counts the checks of each promise, and Known the runs that have met
-	// each known failure.
+	// Demands counts the checks of each promise.
 	Demands map[service.Promise]int
-	Known   map[*contract.KnownFailure]int
-	// Broken has the promises that known failures have broken.
-	Broken []service.Promise
 	// Proofs counts the runs that have kept the assumptions of each code proof.
 	Proofs assumed.Tally
 }
@@ -110,7 +106,7 @@ type Result struct {
 func newResult() *Result {
 	return &Result{
 		Faults: map[string]int{}, Reached: map[sched.Mark]int{}, Demands: map[service.Promise]int{},
-		Known: map[*contract.KnownFailure]int{}, Proofs: assumed.Tally{},
+		Proofs: assumed.Tally{},
 	}
 }
 
@@ -209,11 +205,8 @@ func (s *System) runWith(ctx context.Context, p Plan, log io.Writer, g *drawing)
 			r.Violation.Property = "no panic"
 		}
 	}
-	r.recognize(p)
-	// A known failure must not hide a broken assumption, which may be known itself.
 	if r.Violation == nil {
 		r.Violation = w.broken
-		r.recognize(p)
 	}
 	if r.Violation != nil {
 		r.Violation.trace = r.Trace

@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/harness/contract"
 	"github.com/tenet-go/tenet/internal/harness/methods"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/machine"
@@ -40,18 +39,4 @@ func TestEveryMethodIsCalled(t *testing.T) {
 		require.NoError(t, err)
 		require.Contains(t, unlisted, "github.com/tenet-go/tenet/replicated.Client")
 	})
-}
-
-// No test would try to find the known failure of a misspelled service.
-func TestKnownFailuresNameServices(t *testing.T) {
-	var names []string
-	for _, system := range All() {
-		names = append(names, system.Name)
-	}
-	for _, nested := range contract.Nested {
-		names = append(names, nested.Name)
-	}
-	for _, k := range contract.Known {
-		require.Subset(t, names, strings.Fields(k.Services), k.Summary)
-	}
 }

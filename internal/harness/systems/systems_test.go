@@ -34,7 +34,7 @@ func TestTheSameSeedGivesTheSameTrace(t *testing.T) {
 				first := system.Run(plan, nil)
 				require.Nil(t, first.Violation, "seed %d", plan.Seed)
 				require.Equal(t, first, system.Run(plan, io.Discard), "seed %d", plan.Seed)
-				if plan.Scenario() == sim.PlannedFaults { // a known failure can end another before the first call
+				if plan.Scenario() == sim.PlannedFaults { // a scenario may not apply, and then makes no call
 					require.Positive(t, first.Succeeded)
 					require.False(t, traces[first.Trace], "two seeds have one trace")
 					traces[first.Trace] = true

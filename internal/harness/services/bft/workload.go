@@ -40,7 +40,7 @@ func newWorkload(r *service.Run) *workload {
 func (w *workload) hooks() *service.Workload {
 	return &service.Workload{
 		Operate: w.operate, Attend: w.glance, Observe: w.observe, Check: w.check, Finish: w.finish, Summary: w.summary,
-		Probes: w.probes, Fill: w.fill,
+		Probes: w.probes, Fill: w.fill, Fetch: w.fetch,
 		NeverIdle: lies(w.Settings) != 0,
 	}
 }
@@ -150,6 +150,10 @@ func (w *workload) fill(ctx context.Context, c *service.Client, bytes, size int)
 		}
 	}
 	return nil
+}
+
+func (w *workload) fetch(ctx context.Context, c *service.Client) error {
+	return w.query(ctx, c, operation{resultSize: group.MaxResult}, 0)
 }
 
 // check waits until the correct nodes have applied all commands, have emptied their

@@ -64,7 +64,7 @@ func (w *workload) operator() operator.Operator {
 func (w *workload) hooks() *service.Workload {
 	return w.operator().Complete(&service.Workload{
 		Operate: w.operate, Attend: w.attend, Observe: w.observe, Check: w.check, Finish: w.finish, Summary: w.summary,
-		Probes: w.probes, Hold: w.hold, Fill: w.fill,
+		Probes: w.probes, Hold: w.hold, Fill: w.fill, Fetch: w.fetch,
 	})
 }
 
@@ -139,6 +139,19 @@ func (w *workload) fill(ctx context.Context, c *service.Client, bytes, size int)
 		}
 	}
 	return nil
+}
+
+// fetch gets the first value of fill. A read at a node crosses no link, so a node
+// gets it as the result of a command. etcd's API cannot: it ends a command after its own
+// timeout, which is shorter than the value needs on a slow link.
+func (w *workload) fetch(ctx context.Context, c *service.Client) error {
+	value := kv.Get(kv.Span{Key: filled + "0"})
+	throughEtcd := w.at(c).throughEtcd()
+	if !throughEtcd && (c.ID != 0 || w.Rand().IntN(2) == 0) {
+		return w.write(ctx, c, value, kv.Put(probed, w.unique()))
+	}
+	_, err := w.at(c).Get(ctx, value, 0)
+	return err
 }
 
 func (w *workload) check() {

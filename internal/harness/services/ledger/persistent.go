@@ -146,7 +146,7 @@ func (p *persistent) Sync() error {
 }
 
 // Query returns the committed state.
-func (p *persistent) Query(string) string {
+func (p *persistent) Query(query string) string {
 	s := p.committed.Load()
 	if s == nil {
 		p.failf(api, "serves a read from an unfinished Restore")
@@ -155,7 +155,7 @@ func (p *persistent) Query(string) string {
 	if p.open.Load() {
 		p.p.Reach(markBeside)
 	}
-	return p.respond(*s)
+	return p.respond(*s) + paddingOf(query)
 }
 
 func (p *persistent) Snapshot() io.WriterTo { return p.takeView("Snapshot", p.replica.Snapshot) }

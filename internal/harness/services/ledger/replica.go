@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"strings"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -166,6 +167,9 @@ func (r *replica) apply(index uint64, encoded string) string {
 // wholeState is the query whose response has a hash of the state.
 const wholeState = "whole state"
 
+// paddedState is the query whose response is padded with 1 MiB of spaces.
+const paddedState = "padded state"
+
 // Query returns the state as JSON.
 func (r *replica) Query(query string) string {
 	r.checkIntact("Query")
@@ -173,7 +177,14 @@ func (r *replica) Query(query string) string {
 	if s.Whole && r.kind != &checksums {
 		r.p.Report(shown{s})
 	}
-	return r.respond(s)
+	return r.respond(s) + paddingOf(query)
+}
+
+func paddingOf(query string) string {
+	if query == paddedState {
+		return strings.Repeat(" ", 1<<20)
+	}
+	return ""
 }
 
 func (r *replica) checkIntact(method string) {

@@ -83,7 +83,7 @@ func (w *Workload) Hooks() *service.Workload {
 		{Name: "Read", Call: func(ctx context.Context, c *service.Client) error { return w.read(ctx, c, 0) }},
 	}
 	return &service.Workload{
-		Observe: w.observe, Check: w.checkReplicas, Summary: w.summary, Fill: w.fill,
+		Observe: w.observe, Check: w.checkReplicas, Summary: w.summary, Fill: w.fill, Fetch: w.fetch,
 		Probes: func() []service.Probe { return slices.Clone(probes) },
 		Operate: func(ctx context.Context, c *service.Client) error {
 			if w.oneIn(2) {
@@ -202,6 +202,11 @@ func (w *Workload) fill(ctx context.Context, c *service.Client, bytes, size int)
 	}
 	w.filled = 0
 	return nil
+}
+
+func (w *Workload) fetch(ctx context.Context, c *service.Client) error {
+	_, err := w.query(ctx, c, question{Text: paddedState})
+	return err
 }
 
 func (w *Workload) checkReplicas() {

@@ -39,7 +39,7 @@ func newWorkload(r *service.Run) *service.Workload {
 	}
 	return &service.Workload{
 		Operate: w.contended(w.operate), Attend: w.attend, Observe: w.observe, Check: w.check, Finish: w.finish, Summary: w.summary,
-		Probes: w.probes, Fill: w.fill, Administer: w.administer, Change: w.change, Members: w.members,
+		Probes: w.probes, Fill: w.fill, Fetch: w.models[steady].read, Administer: w.administer, Change: w.change, Members: w.members,
 	}
 }
 

@@ -273,9 +273,6 @@ func (k *weakKeys) converge(keys []*weakKey, bound time.Duration) {
 		k.Failf("acknowledged writes reach all nodes", "after %v: %v", bound, err)
 	}
 	for _, key := range keys {
-		if err != nil { // a known failure is reported once
-			key.acknowledged = key.spread
-		}
 		key.spread = k.kept(key)
 	}
 }

@@ -111,7 +111,7 @@ func newWorkload(r *service.Run, v variant) *workload {
 func (w *workload) hooks() *service.Workload {
 	hooks := &service.Workload{
 		Operate: w.operate, Attend: w.attend, Observe: w.observe, Check: w.check, Finish: w.finish, Summary: w.summary,
-		Probes: w.probes, Lost: w.lose, Leader: leader, Hold: w.hold, Fill: w.fill,
+		Probes: w.probes, Lost: w.lose, Leader: leader, Hold: w.hold, Fill: w.fill, Fetch: w.readBulk,
 		Administer: w.administer, Change: w.change, Members: w.members,
 	}
 	if w.mixed {

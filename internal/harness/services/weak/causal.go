@@ -39,7 +39,7 @@ func newCausalWorkload(r *service.Run) *service.Workload {
 	probes := append(w.probes(keys, service.OwnNode), w.listProbe("Keys", listKeys, service.OwnNode))
 	return &service.Workload{
 		Operate: w.admit(w.operate), Attend: w.attend, Check: w.check, Summary: w.summary,
-		Probes: func() []service.Probe { return probes }, Lost: w.lose, Fill: w.fill, Administer: w.handOver, Change: w.change,
+		Probes: func() []service.Probe { return probes }, Lost: w.lose, Fill: w.fill, Fetch: w.fetch, Administer: w.handOver, Change: w.change,
 		Copying: w.copying,
 	}
 }

@@ -1,7 +1,6 @@
 package weak
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,35 +23,22 @@ type eventualWorkload struct {
 	// probed is the partition of the probes' keys.
 	probed int
 	deaths int
+	// dissenter is the node that runs with other quorums than the rest, or 0.
+	dissenter machine.NodeID
 	// target has the nodes of the last change that may have moved data. They differ
 	// from the members if the operator has abandoned that change.
 	target []machine.NodeID
 }
 
-// labeled names the quorums in each failure, since some known failures need weak ones.
-type labeled struct {
-	service.Driver
-	quorums string
-}
-
-func (l labeled) Fail(promise service.Promise, property, message string) {
-	l.Driver.Fail(promise, property, message+" (quorums: "+l.quorums+")")
-}
-
 func newEventualWorkload(r *service.Run) *service.Workload {
 	w := &eventualWorkload{layout: layoutOf(r.Settings)}
-	quorums := cmp.Or(r.Setting("quorums"), "majority")
-	if w.config.Replicas == 1 {
-		quorums = "one replica, " + quorums
-	}
-	r.Driver = labeled{r.Driver, quorums}
 	w.workload = workload{Run: r, plain: w.caller, maxKey: eventual.MaxKey, maxValue: eventual.MaxValue, nodes: map[machine.NodeID]*usage{}}
 	w.eventual = true
 	probes := append(w.probes(w.chooseProbeKeys(), w.keyNeeds), w.listProbe("StrictKeys", strictKeys, w.listNeeds))
 	probes[0].LongOnset = true // the coordinator syncs a write before the other owners do
 	return &service.Workload{
-		Operate: w.admit(w.operate), Attend: func(c *service.Client) { w.usage(c.ID) }, Check: w.check, Summary: w.summary,
-		Probes: func() []service.Probe { return probes }, Lost: w.lose, Fill: w.fill, Change: w.change,
+		Operate: w.admit(w.operate), Attend: w.attend, Observe: w.observe, Check: w.check, Summary: w.summary,
+		Probes: func() []service.Probe { return probes }, Lost: w.lose, Fill: w.fill, Fetch: w.fetch, Change: w.change, Copying: w.copying,
 		Members: func(ctx context.Context, c *service.Client) ([]machine.NodeID, error) {
 			s, err := Status.Call(ctx, c, service.None{})
 			return s.members(), err
@@ -69,7 +55,7 @@ func (s State) members() (ids []machine.NodeID) {
 }
 
 func (w *eventualWorkload) caller(c *service.Client) *caller {
-	if w.overlap() {
+	if w.overlap() && c.ID != w.dissenter {
 		return &caller{Client: c, past: &w.shared}
 	}
 	return &caller{Client: c, past: new(big.Int)}
@@ -129,6 +115,19 @@ func (w *eventualWorkload) lose(machine.NodeID) {
 	for _, old := range w.writes {
 		old.excused = old.excused || !old.settled
 	}
+}
+
+// copying reports whether a large value is on its way to an owner that has missed it.
+func (w *eventualWorkload) copying() (busy bool) {
+	const largerThanACall = 16 << 10
+	for _, id := range w.Serving() {
+		_ = w.At(id, func(ctx context.Context, c *service.Client) error { // a node that is down sends nothing
+			bytes, err := backlog.Call(ctx, c, service.None{})
+			busy = busy || bytes > largerThanACall
+			return err
+		})
+	}
+	return busy
 }
 
 func (w *eventualWorkload) change(ctx context.Context, c *service.Client, members replicated.Peers) error {

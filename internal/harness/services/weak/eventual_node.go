@@ -32,7 +32,7 @@ var EventualDescription = &service.Description{
 			} else {
 				p.Settings["quorums"] = "sloppy-one"
 			}
-			p.Settings[lateStart] = "on"
+			p.Settings[otherQuorums] = "on"
 		},
 	},
 	API: []any{(*group.Store)(nil)},
@@ -88,21 +88,23 @@ func ringNodes(ids []machine.NodeID) (nodes []ring.Node) {
 
 type eventualNode struct {
 	*group.Store
+	host *host.Host
 }
 
-// lateStart is the setting of a node that misses some writes before it starts. Without
-// that, a read with too small a quorum would almost always be right.
-const lateStart = "late-start"
-
 func startEventual(p *service.Process) (service.Node, error) {
-	if p.Settings[lateStart] == "on" {
+	dissents := p.Settings[otherQuorums] == "on"
+	if dissents {
+		// Unless it misses some writes, a read with too small a quorum is almost always right.
 		p.Sleep(2 * time.Second)
+	}
+	if p.Settings["scenario"] == "wrong-disk" {
+		p.Report(starting{dissents})
 	}
 	c := eventualConfig(p.Settings)
 	c.Logger = p.Config.Logger
 	return onHost(p, func(h *host.Host) (service.Node, error) {
 		store, err := group.Start(h, c)
-		return eventualNode{store}, err
+		return eventualNode{store, h}, err
 	})
 }
 
@@ -141,6 +143,13 @@ var (
 	strictKeys = newOp("eventual.StrictKeys", func(ctx context.Context, n eventualNode, q kv.Write, r *Response) (err error) {
 		r.Keys, err = n.StrictKeys(ctx, q.Key)
 		return err
+	})
+	// backlog returns the bytes in the node's send queues.
+	backlog = service.NewOp("eventual.backlog", func(_ context.Context, n eventualNode, _ service.None) (bytes int, _ error) {
+		for _, peer := range n.host.Peers() {
+			bytes += peer.Queued
+		}
+		return bytes, nil
 	})
 	changeRing = service.NewOp("eventual.Change", func(ctx context.Context, n eventualNode, nodes []machine.NodeID) (service.None, error) {
 		return service.None{}, n.Change(ctx, ringNodes(nodes))

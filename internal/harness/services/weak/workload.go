@@ -8,6 +8,7 @@ import (
 	"math/big"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/internal/harness/service"
@@ -30,6 +31,9 @@ type workload struct {
 	// conflicts those with siblings.
 	filled, reads, conflicts int
 	bulks                    int // calls of bulk
+	// weakUntil is until when a node had other quorums. Any node may have forwarded a
+	// write to it, so later reads need not reflect a write that began before.
+	weakUntil time.Duration
 }
 
 // usage is what clients do at a node.
@@ -159,12 +163,15 @@ func (w *workload) list(ctx context.Context, c *caller, list op, prefix string) 
 func (w *workload) write(ctx context.Context, c *caller, next *write, size int) error {
 	next.at = c.ID
 	w.begin(next, size, c.past)
+	begun := w.Elapsed()
 	_, err := c.call(ctx, Write, next.Write)
 	w.Logf("%s: write %v to %s (blind %v, delete %v, replaces %v): %v", c.Name, next, next.Key, next.Blind, next.Delete, next.read, err)
 	switch {
 	case err == nil:
 		next.acknowledged = true
-		c.past.SetBit(c.past, next.number, 1)
+		if begun >= w.weakUntil {
+			c.past.SetBit(c.past, next.number, 1)
+		}
 		w.confirm(next)
 	case w.NotApplied("Write", err):
 		if next.refused = err; next.durable {
@@ -222,6 +229,12 @@ func (w *workload) fill(ctx context.Context, c *service.Client, bytes, size int)
 		}
 	}
 	return nil
+}
+
+// fetch reads the first value of fill.
+func (w *workload) fetch(ctx context.Context, c *service.Client) error {
+	_, _, err := w.read(ctx, w.plain(c), Read, "fill/0")
+	return err
 }
 
 // converged returns the existing keys if the nodes have the same values in the same
