@@ -77,6 +77,11 @@ func (n application) admitForward(from machine.NodeID, f message.Forward) {
 	}
 	trace := n.tracer.Resume(context.Background(), f.Span, tracing.Propose)
 	received := n.rt.Now()
+	if !f.Timed {
+		// After each change of leader, a follower's first commands come without a timeout.
+		// If such a caller waits for longer than assumed, its retry gets the result.
+		f.Timeout = f.Deadline(received).Sub(received)
+	}
 	n.intake.Admit(&proposal.Batch{
 		Entries:   []string{n.large.Strip(f.Entry)},
 		Deadlines: []time.Time{f.Deadline(received)},

@@ -2,7 +2,6 @@ package contract
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
@@ -40,10 +39,14 @@ func (t *trial) abandonedCalls() {
 		call, timeout = t.work.Probes()[0].Call, t.run.Duration("latency")+time.Millisecond
 	}
 
-	// The calls of a leader may need no response over a link.
-	follower := pick(t, without(t.healthy(), t.leader(t.someone()))...)
-	for _, p := range append(slices.Clone(t.outside), follower.process) {
+	follower := pick(t, without(t.healthy(), t.leader(t.someone()))...) // a leader's calls may cross no link
+	for _, p := range t.outside {
 		t.abandon(p.client, call, timeout)
+	}
+	// A node that receives a large result falls behind meanwhile. With drawn settings, bft's
+	// log is so short that it then needs a snapshot, which takes the time of several values.
+	if t.d.OnLog || len(t.outside) == 0 || t.run.Setting("tuning") == "default" {
+		t.abandon(follower.client(), call, timeout)
 	}
 }
 
