@@ -149,8 +149,12 @@ func (tx *Tx) leaderAttempted(b *branch, err error) {
 // committer returns the call that commits a branch. No retry brings a lost
 // branch back, so that one is finished as soon as the log has its note.
 func (tx *Tx) committer(b *branch) func(context.Context, string) error {
+	var failure error
 	return func(ctx context.Context, id string) error {
-		failure := b.Commit(ctx, id)
+		// A resource may drop its evidence once it has reported a loss.
+		if !errors.Is(failure, ErrBranchLost) {
+			failure = b.Commit(ctx, id)
+		}
 		if isDoubt(failure) {
 			b.isDoubted = true
 			tx.c.setDoubt(b.name, id, failure)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -197,6 +198,54 @@ func TestADeletedMarkerIsNoLoss(t *testing.T) {
 		p.finishAll(stale, found, 0)
 		require.True(t, slices.ContainsFunc(found, func(f finding) bool { return f.ended }))
 		require.Empty(t, p.inDoubt())
+	})
+}
+
+// forgetfulWitness knows of a loss only in the first call, like a resource that
+// then drops its receipt.
+type forgetfulWitness struct {
+	witness
+	hasTold *atomic.Bool
+}
+
+func (d forgetfulWitness) Commit(_ context.Context, branch string) error {
+	d.w.set(branch, "Abort")
+	if d.hasTold.Swap(true) {
+		return ErrCommitAssumed
+	}
+	return ErrBranchLost
+}
+
+func (d forgetfulWitness) CommitWithReceipt(ctx context.Context, branch, _ string) error {
+	return d.Commit(ctx, branch)
+}
+
+// unreadableStore fails its next read, like a replicated log during an election.
+type unreadableStore struct {
+	store
+	hasFailed atomic.Bool
+}
+
+func (s *unreadableStore) read(ctx context.Context) (*ledger, error) {
+	if !s.hasFailed.Swap(true) {
+		return nil, context.DeadlineExceeded
+	}
+	return s.store.read(ctx)
+}
+
+func TestALossOutlastsAFailedReadOfTheLog(t *testing.T) {
+	eachPosition(t, func(t *testing.T, w *world, name string) {
+		p := w.start(func(p *process) {
+			p.config.Resources[name] = forgetfulWitness{witness{database{p, name}, new(sync.Map)}, new(atomic.Bool)}
+		})
+		runFor(scanInterval / 10)
+		p.mu.Lock()
+		p.store = &unreadableStore{store: p.store}
+		p.mu.Unlock()
+
+		_, _ = p.transact("ab") // it may return before the loss is logged
+		runFor(4 * scanInterval)
+		require.Regexp(t, "damaged transactions: 1", p.problems())
 	})
 }
 
