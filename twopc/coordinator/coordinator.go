@@ -148,7 +148,7 @@ func open(ctx context.Context, config Config, o observer) (*Coordinator, error) 
 		<-sched.Wait(c.rt, opened)
 		c.recoverForever()
 	})
-	c.startSweeps()
+	c.startSweeps(opened)
 	c.rt.Go(c.supervise)
 	if c.node != nil {
 		return c, nil

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // This file has what the coordinator does about a branch that has a commit
@@ -138,11 +140,15 @@ func (c *Coordinator) markerKeeper(resource string) markerKeeper {
 }
 
 // startSweeps gives each resource with markers a goroutine, so that one that
-// hangs delays neither the others nor recovery.
-func (c *Coordinator) startSweeps() {
+// hangs delays neither the others nor recovery. The first sweep begins as soon as
+// an incarnation is open, since the process may end before a second one.
+func (c *Coordinator) startSweeps(opened chan struct{}) {
 	for i, name := range c.names {
 		if c.markerKeeper(name) != nil {
-			c.loops.Go(c.rt, func() { c.sweepForever(i) })
+			c.loops.Go(c.rt, func() {
+				<-sched.Wait(c.rt, opened)
+				c.sweepForever(i)
+			})
 		}
 	}
 }

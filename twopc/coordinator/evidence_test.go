@@ -201,6 +201,21 @@ func TestADeletedMarkerIsNoLoss(t *testing.T) {
 	})
 }
 
+// An application may never run for as long as the pause between two sweeps.
+func TestAShortRunDeletesTheMarkersOfTheLast(t *testing.T) {
+	inWorld(t, func(t *testing.T, w *world) {
+		p := w.start(withEvidence(new(sync.Map)))
+		runFor(scanInterval / 10)
+		id := p.must(nil)
+		require.NoError(t, p.Shutdown(t.Context()))
+		require.Equal(t, "Commit a, Commit b", w.states(id))
+
+		w.start(withEvidence(new(sync.Map)))
+		runFor(scanInterval / 10)
+		require.Equal(t, "Swept a, Swept b", w.states(id))
+	})
+}
+
 // forgetfulWitness knows of a loss only in the first call, like a resource that
 // then drops its receipt.
 type forgetfulWitness struct {
