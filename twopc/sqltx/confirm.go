@@ -77,8 +77,11 @@ func (d *database) Receipt(id string) string { return d.receipt(id).String() }
 // CommitWithReceipt is an optional method of a coordinator.Resource.
 func (d *database) CommitWithReceipt(ctx context.Context, id, logged string) error {
 	d.mu.Lock()
-	if _, known := d.receipts[id]; !known {
-		d.receipts[id] = receipt{evidence: parseEvidence(logged), preparing: time.Now()}
+	// After dropReceipts, a call of Commit can have left a receipt without evidence.
+	if r := d.receipts[id]; r.evidence == (evidence{}) {
+		r.evidence = parseEvidence(logged)
+		r.preparing = time.Now()
+		d.receipts[id] = r
 	}
 	d.mu.Unlock()
 	err := d.finish(ctx, id, commit)

@@ -127,6 +127,18 @@ func TestReceiptsAreBounded(t *testing.T) {
 	require.Contains(t, d.receipts, strconv.Itoa(keptReceipts))
 }
 
+// A call of Commit after dropReceipts leaves a receipt without evidence.
+func TestALoggedReceiptReplacesAnEmptyOne(t *testing.T) {
+	d := newDatabase(nil)
+	d.noteGone("id", server{id: "primary"})
+	<-d.reserve // so that the call ends before it needs a server
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	logged := evidence{origin: "1", markerTable: "markers"}
+	require.ErrorIs(t, d.CommitWithReceipt(ctx, "id", logged.String()), context.Canceled)
+	require.Equal(t, logged, d.receipt("id").evidence)
+}
+
 func TestIsListed(t *testing.T) {
 	for names, want := range map[string]bool{
 		"*": true, "b, ANY": true, `FIRST 1 ("any", b)`: true, "2(*)": true,
