@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/tenet-go/tenet/twopc/coordinator"
 )
 
 // A marker is a row with the ID of a branch, which that branch inserts. So the
@@ -98,10 +100,21 @@ func (d *database) writeNothing(ctx context.Context, conn *sql.Conn, id string) 
 	})
 }
 
+// A markedDatabase adds the methods for markers. The coordinator takes them as a
+// sign that a branch can look lost only because its marker is deleted.
+type markedDatabase struct{ *database }
+
+func (d *database) asResource() coordinator.Resource {
+	if d.options.MarkerTable == "" {
+		return d
+	}
+	return markedDatabase{d}
+}
+
 // Markers is an optional method of a coordinator.Resource.
-func (d *database) Markers(ctx context.Context, prefix string) (ids []string, _ error) {
+func (d markedDatabase) Markers(ctx context.Context, prefix string) (ids []string, _ error) {
 	// Until a check has succeeded, recovery reports the reason.
-	if d.options.MarkerTable == "" || !d.probed.Load() {
+	if !d.probed.Load() {
 		return nil, nil
 	}
 	err := d.withSlot(ctx, func(conn *sql.Conn) error {
@@ -115,7 +128,7 @@ func (d *database) Markers(ctx context.Context, prefix string) (ids []string, _ 
 }
 
 // DeleteMarkers is an optional method of a coordinator.Resource.
-func (d *database) DeleteMarkers(ctx context.Context, ids []string) error {
+func (d markedDatabase) DeleteMarkers(ctx context.Context, ids []string) error {
 	slices.Sort(ids) // so that two nodes do not deadlock
 	return d.withSlot(ctx, func(conn *sql.Conn) error {
 		return d.dialect.transact(ctx, conn, d.dialect.writeLevel(), commit, func() error {

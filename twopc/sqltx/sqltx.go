@@ -114,10 +114,10 @@ func newManager(config *coordinator.Config, pools map[string]*sql.DB) (*Manager,
 		}
 		seen[pool] = true
 		m.databases[name] = newDatabase(pool)
-		resources[name] = m.databases[name]
 		if pool != nil {
 			m.databases[name].useConnector()
 		}
+		resources[name] = m.databases[name].asResource()
 		if table := m.databases[name].options.MarkerTable; table != "" && !validMarkerTable.MatchString(table) {
 			wrong = append(wrong, fmt.Errorf("sqltx: database %q: invalid MarkerTable %q: use table or schema.table, "+
 				"each of up to 63 letters, digits and underscores", name, table))

@@ -139,6 +139,23 @@ func TestALoggedReceiptReplacesAnEmptyOne(t *testing.T) {
 	require.Equal(t, logged, d.receipt("id").evidence)
 }
 
+// The coordinator excuses some losses at a resource that has the methods for markers.
+func TestOnlyADatabaseWithATableHasMarkers(t *testing.T) {
+	for _, table := range []string{"", "markers"} {
+		pool := OpenDB(nil, Options{MarkerTable: table})
+		var config coordinator.Config
+		m, err := newManager(&config, map[string]*sql.DB{"a": pool})
+		require.NoError(t, err)
+		m.release()
+		require.NoError(t, pool.Close())
+		_, hasMarkers := config.Resources["a"].(interface {
+			Markers(context.Context, string) ([]string, error)
+			DeleteMarkers(context.Context, []string) error
+		})
+		require.Equal(t, table != "", hasMarkers)
+	}
+}
+
 func TestIsListed(t *testing.T) {
 	for names, want := range map[string]bool{
 		"*": true, "b, ANY": true, `FIRST 1 ("any", b)`: true, "2(*)": true,
