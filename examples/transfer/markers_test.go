@@ -82,7 +82,9 @@ func TestMarkersInAnySession(t *testing.T) {
 	})
 }
 
-// A table that outlasts a rollback, or not a crash, would be false evidence.
+// A table that outlasts a rollback, or not a crash, would be false evidence. So
+// would a column that pads its values. With another key, InnoDB would make recovery
+// wait for the branches that it has to finish.
 func TestUnsuitableMarkerTables(t *testing.T) {
 	b := newBank(t)
 	for _, c := range []struct {
@@ -92,6 +94,12 @@ func TestUnsuitableMarkerTables(t *testing.T) {
 		{b.pg, "SELECT 1"},
 		{b.pg, "CREATE UNLOGGED TABLE tenet_markers (branch VARCHAR(64) PRIMARY KEY)"},
 		{b.pg, "CREATE TABLE tenet_markers (id INT)"},
+		{b.pg, "CREATE TABLE tenet_markers (branch CHAR(64) PRIMARY KEY)"},
+		{b.pg, "CREATE TABLE tenet_markers (branch VARCHAR(60) PRIMARY KEY)"},
+		{b.pg, "CREATE TABLE tenet_markers (branch VARCHAR(64) PRIMARY KEY, id INT NOT NULL)"},
+		{b.my, "CREATE TABLE tenet_markers (branch BINARY(64) PRIMARY KEY)"},
+		{b.my, "CREATE TABLE tenet_markers (branch VARCHAR(60) PRIMARY KEY)"},
+		{b.my, "CREATE TABLE tenet_markers (id INT AUTO_INCREMENT PRIMARY KEY, branch VARCHAR(64) UNIQUE)"},
 		{b.my, "SELECT 1"},
 		{b.my, markerSchema + " ENGINE = MyISAM"},
 		{b.my, "CREATE TABLE tenet_markers (branch VARCHAR(64))"},

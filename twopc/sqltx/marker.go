@@ -2,6 +2,7 @@ package sqltx
 
 import (
 	"context"
+	"crypto/rand"
 	"database/sql"
 	"errors"
 	"fmt"
@@ -20,6 +21,8 @@ const (
 	// maxDeletedMarkers limits one statement. In MySQL and MariaDB, a longer one
 	// costs more for each row.
 	maxDeletedMarkers = 100
+	// maxMarker is the length of the longest branch ID, plus the sign of writeNothing.
+	maxMarker = 63
 )
 
 var validMarkerTable = regexp.MustCompile(`^([A-Za-z_]\w{0,62}\.)?[A-Za-z_]\w{0,62}$`)
@@ -50,21 +53,41 @@ func (d *database) findMarkers(ctx context.Context, conn *sql.Conn) error {
 		return err
 	})
 	if errors.Is(err, sql.ErrNoRows) {
-		err = errors.New("no such table is visible, or it is not durable and transactional")
+		err = errors.New("no such table is visible, or it is not durable and transactional, or branch is not its primary key")
 	}
 	if err == nil {
-		// These change nothing, but need the privileges.
-		err = d.dialect.transact(ctx, conn, d.dialect.writeLevel(), rollback, func() error {
-			return exec(ctx, conn,
-				"INSERT INTO "+d.markers+" (branch) SELECT branch FROM "+d.markers+" WHERE 1 = 0",
-				d.dialect.deleteMarkers(d.markers, ""))
-		})
+		err = d.dialect.transact(ctx, conn, d.dialect.writeLevel(), rollback, func() error { return d.tryMarkers(ctx, conn) })
 	}
 	if err != nil && conn.PingContext(ctx) == nil {
 		return fmt.Errorf("%w: MarkerTable %q: %w: run CREATE TABLE %s (branch VARCHAR(64) PRIMARY KEY), "+
 			"and grant SELECT, INSERT and DELETE on it", errUnsuitable, name, err, name)
 	}
 	return err
+}
+
+// tryMarkers inserts, lists and deletes a short and a long marker. A column that
+// pads or cuts them would hide commits, and keep its rows forever.
+func (d *database) tryMarkers(ctx context.Context, conn *sql.Conn) error {
+	short := "+" + rand.Text()
+	long := short + strings.Repeat("0", maxMarker-len(short))
+	if err := exec(ctx, conn, d.insertMarker(short), d.insertMarker(long)); err != nil {
+		return err
+	}
+	listed, err := d.listMarkers(ctx, conn, short)
+	if err != nil {
+		return err
+	}
+	if !slices.Contains(listed, short) || !slices.Contains(listed, long) {
+		return errors.New("it does not return the values that were inserted")
+	}
+	return exec(ctx, conn, d.dialect.deleteMarkers(d.markers, short, long))
+}
+
+func (d *database) listMarkers(ctx context.Context, conn *sql.Conn, prefix string) (ids []string, _ error) {
+	var id string
+	query := fmt.Sprintf("SELECT branch FROM %s WHERE branch LIKE '%s%%' LIMIT %d", d.markers, prefix, maxListedMarkers)
+	err := forEachRow(ctx, conn, query, []any{&id}, func() { ids = append(ids, id) })
+	return ids, err
 }
 
 // readMarker returns nil if an unlisted branch has committed, and errLost if it
@@ -118,10 +141,9 @@ func (d markedDatabase) Markers(ctx context.Context, prefix string) (ids []strin
 		return nil, nil
 	}
 	err := d.withSlot(ctx, func(conn *sql.Conn) error {
-		return d.dialect.transact(ctx, conn, readCommitted, rollback, func() error {
-			var id string
-			query := fmt.Sprintf("SELECT branch FROM %s WHERE branch LIKE '%s%%' LIMIT %d", d.markers, prefix, maxListedMarkers)
-			return forEachRow(ctx, conn, query, []any{&id}, func() { ids = append(ids, id) })
+		return d.dialect.transact(ctx, conn, readCommitted, rollback, func() (err error) {
+			ids, err = d.listMarkers(ctx, conn, prefix)
+			return err
 		})
 	})
 	return ids, err

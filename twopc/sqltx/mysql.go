@@ -239,14 +239,17 @@ func (*mysql) transact(ctx context.Context, conn *sql.Conn, level string, end ve
 // With binlog_format = STATEMENT, InnoDB refuses writes at a lower level.
 func (*mysql) writeLevel() string { return repeatableRead }
 
+// With another primary key, a deletion would scan the table, and wait for each
+// prepared branch.
 func (*mysql) findTable(ctx context.Context, conn *sql.Conn, name string) (string, error) {
 	schema := "DATABASE()"
 	if before, after, isQualified := strings.Cut(name, "."); isQualified {
 		schema = "'" + before + "'"
 		name = after
 	}
-	query := "SELECT table_schema FROM information_schema.tables " +
-		"WHERE table_schema = " + schema + " AND table_name = '" + name + "' AND engine = 'InnoDB'"
+	where := " WHERE table_schema = " + schema + " AND table_name = '" + name + "'"
+	key := "SELECT LOWER(GROUP_CONCAT(column_name)) FROM information_schema.statistics" + where + " AND index_name = 'PRIMARY'"
+	query := "SELECT table_schema FROM information_schema.tables" + where + " AND engine = 'InnoDB' AND (" + key + ") = 'branch'"
 	err := conn.QueryRowContext(ctx, query).Scan(&schema)
 	return "`" + strings.ReplaceAll(schema, "`", "``") + "`.`" + name + "`", err
 }
