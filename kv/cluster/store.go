@@ -262,7 +262,7 @@ func (s *Store) Err() error {
 
 // Close stops the node gracefully, transferring leadership of the shards that
 // it leads. It completes the causal and eventual writes in flight, and waits up
-// to 5 s until its peers have them, or else logs a warning. If ctx is done first,
+// to 5 s until a peer has them, or else logs a warning. If ctx is done first,
 // it stops immediately. Other calls in flight fail.
 //
 // A named node that is not a founder first leaves the store, and waits up to 5 minutes

@@ -149,6 +149,7 @@ func (c *catalog) realServers() []check {
 	return []check{
 		server("databases/postgresql", sql, needsLinux, needsPostgres, needsMariaDB, "pgbouncer"),
 		server("databases/mysql", sql, needsLinux, needsPostgres, needsMariaDB, "pgbouncer", "micromamba"),
+		server("databases/stories", sql, needsLinux, needsPostgres, needsMariaDB, "micromamba"),
 		server("servers/faulttest", c.below("faulttest"), needsLinux),
 		server("servers/page", page, "chromium"),
 		server("servers/demo", demo, "chromium"),
