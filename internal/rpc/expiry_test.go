@@ -84,7 +84,9 @@ func TestACallerWithoutADeadlineGetsItsResponse(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 				defer cancel()
 				_, err := p.client.Call(ctx, address, make([]byte, valueSize))
-				assert.ErrorIs(t, err, context.DeadlineExceeded)
+				if !assert.ErrorIs(t, err, context.DeadlineExceeded) {
+					return
+				}
 				p.echo(t, make([]byte, valueSize))
 			})
 		}
