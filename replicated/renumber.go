@@ -71,7 +71,13 @@ func (n *Node) renumberTime() func(uint64) uint64 {
 	if !ok || !datadir.AllowsShortNumbers(n.identity().Origin) {
 		return nil
 	}
-	return func(now uint64) uint64 { return app.RenumberTime(private.Key{}, now) }
+	return func(now uint64) uint64 {
+		// The application looks at its numbers, and is empty until the applier has
+		// restored the snapshot. The wait fails only on a node that has stopped, whose
+		// proposal fails too, or on a witness, which never has a state.
+		_ = n.applier.AwaitAbove(context.Background(), 0)
+		return app.RenumberTime(private.Key{}, now)
+	}
 }
 
 // proposeRenumbering is proposeOnce for the one entry that the gate does not hold back.
