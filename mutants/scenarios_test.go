@@ -5,7 +5,6 @@ package mutants
 import (
 	"io/fs"
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -32,10 +31,10 @@ var (
 	listItem     = regexp.MustCompile(`(?m)^- .*\n(  .*\n)*`)
 )
 
-// Each entry of docs/reference/scenarios.md needs a test, and each test or
+// Each entry of scenarios.md needs a test, and each test or
 // injected bug with a scenario ID in its name needs an entry.
 func TestScenariosMatchTheirTestsAndInjectedBugs(t *testing.T) {
-	stored, err := os.ReadFile(filepath.Join(root, "docs", "reference", "scenarios.md"))
+	stored, err := os.ReadFile("scenarios.md")
 	require.NoError(t, err)
 	page := strings.ReplaceAll(string(stored), "\r\n", "\n")
 	exists, tests := findTests(t)

@@ -28,13 +28,13 @@ const (
 	regenerate    = "`go test -tags extended ./internal/selftest/docs -run Reference -update`"
 	introduction  = `# Settings and metrics
 
-This page lists the [flags](#flags), [configuration fields](#configuration) and [metrics](#metrics)
+This page lists the [flags](#flags), [configuration structs](#configuration) and [metrics](#metrics)
 of the services. [Operating a cluster](../operate/cluster.md) says which settings can change later,
 and which metrics deserve an alert. The page is generated from the source code by
 ` + regenerate + ".\n"
 )
 
-// configurations are the structs that the page describes.
+// configurations are the structs that the page links to.
 var configurations = []struct{ title, file, name string }{
 	{"Node", "replicated/config.go", "Config"},
 	{"TLS", "host/transport/credentials.go", "TLS"},
@@ -63,11 +63,7 @@ func TestReferenceIsCurrent(t *testing.T) {
 	var page strings.Builder
 	page.WriteString(introduction)
 	writeFlags(&page)
-	page.WriteString("\n## Configuration\n")
-	for _, c := range configurations {
-		fmt.Fprintf(&page, "\n### %s\n\nIn package [`%s`](../../%s):\n\n", c.title, path.Dir(c.file), c.file)
-		fmt.Fprintf(&page, "```go\n%s```\n", declaration(t, c.file, c.name))
-	}
+	writeConfigurations(t, &page)
 	writeNodeMetrics(t, &page)
 	writeServerMetrics(t, &page)
 
@@ -100,11 +96,14 @@ func writeFlags(page *strings.Builder) {
 	page.WriteString("\n`tenet-kv serve --help` and `tenet-kv etcd --help` list the flags of the etcd server.\n")
 }
 
-// declaration returns the source of a struct type, with its doc comment.
-func declaration(t *testing.T, file, name string) string {
-	source := regexp.MustCompile(`(?m)^(//.*\n)*type ` + name + ` struct \{\n(.*\n)*?\}\n`).FindString(read(t, file))
-	require.NotEmpty(t, source, "%s has no struct %s: correct the list of configurations", file, name)
-	return source
+func writeConfigurations(t *testing.T, page *strings.Builder) {
+	page.WriteString("\n## Configuration\n\nThe comments of each struct describe its fields and their defaults. In a checkout, `go doc` prints them,\n" +
+		"as in `go doc ./replicated Config`.\n\n| to configure | package | struct |\n|---|---|---|\n")
+	for _, c := range configurations {
+		declared := strings.Contains(read(t, c.file), "\ntype "+c.name+" struct {")
+		require.True(t, declared, "%s has no struct %s: correct the list of configurations", c.file, c.name)
+		fmt.Fprintf(page, "| %s | `%s` | [`%s`](../../%s) |\n", c.title, path.Dir(c.file), c.name, c.file)
+	}
 }
 
 // leader is a node that has a sample of every metric.
