@@ -103,13 +103,16 @@ var (
 	failedUnderRace = regexp.MustCompile(`--- FAIL|DATA RACE`)
 	crashedDetector = regexp.MustCompile(`(?m)^ThreadSanitizer: CHECK failed`)
 	failedPackage   = regexp.MustCompile(`(?m)^FAIL\t`)
+	// All timers of a synctest bubble share one context of the detector, although two
+	// threads can run them at once. That also ends in a signal, on the system stack.
+	crashedInTimer = regexp.MustCompile(`(?m)\[running, synctest bubble \d+\]:\nruntime\.systemstack_switch.*\n.*\nruntime\.\(\*timer\)\.maybeRunChan`)
 )
 
-// onlyTheDetectorCrashed reports whether each package that failed was ended by an
-// assertion of the race detector itself, before any test had failed. See
+// onlyTheDetectorCrashed reports whether each package that failed was ended by a
+// fault of the race detector itself, before any test had failed. See
 // https://github.com/golang/go/issues/78156.
 func onlyTheDetectorCrashed(output []byte) bool {
-	crashes := len(crashedDetector.FindAll(output, -1))
+	crashes := len(crashedDetector.FindAll(output, -1)) + len(crashedInTimer.FindAll(output, -1))
 	failures := len(failedPackage.FindAll(output, -1))
 	return crashes > 0 && crashes == failures && !failedUnderRace.Match(output)
 }

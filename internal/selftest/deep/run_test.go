@@ -172,6 +172,8 @@ func TestEachMemberOfABatchHasItsOwnResult(t *testing.T) {
 	const a, b = "ok  \t" + modulePath + "\t3.0s\n", "ok  \t" + modulePath + "/b\t1.0s\n"
 	const bFails = "FAIL\t" + modulePath + "/b\t1.0s\n"
 	const crash = "ThreadSanitizer: CHECK failed: tsan_rtl.cpp\n" + bFails
+	const signal = "SIGSEGV: segmentation violation\n\ngoroutine 7 [running, synctest bubble 1]:\nruntime.systemstack_switch()\n\tasm_amd64.s:516\n"
+	const inTimer = signal + "runtime.(*timer).maybeRunChan(0x1, 0x2)\n" + bFails
 	for _, c := range []struct {
 		name, first, second string
 		exit                int
@@ -184,6 +186,8 @@ func TestEachMemberOfABatchHasItsOwnResult(t *testing.T) {
 		{name: "nothing explains the exit code", first: a + b, exit: 1, ofA: fail, ofB: fail},
 
 		{name: "the race detector crashes once", first: a + crash, second: a + b, exit: 1, ofA: pass, ofB: pass},
+		{name: "it crashes in a timer", first: a + inTimer, second: a + b, exit: 1, ofA: pass, ofB: pass},
+		{name: "a signal comes elsewhere", first: a + signal + "runtime.mallocgc()\n" + bFails, second: a + b, exit: 1, ofA: pass, ofB: fail},
 		{name: "it crashes twice", first: a + crash, second: a + crash, exit: 1, ofA: pass, ofB: fail},
 		{name: "a test fails before it", first: a + "--- FAIL: TestB\n" + crash, second: a + b, exit: 1, ofA: pass, ofB: fail},
 		{name: "a race comes before it", first: a + "WARNING: DATA RACE\n" + crash, second: a + b, exit: 1, ofA: pass, ofB: fail},
