@@ -208,8 +208,9 @@ func (q *inquiry) mayBeReply(col *column, values []history.Value) bool {
 
 func isRelease(f string) bool { return strings.Contains(f, "release") || strings.Contains(f, "unlock") }
 
-// mayBeKey asks whether a column names the object. Its values must then repeat, and
-// a read must never return what was written only under another one.
+// mayBeKey asks whether a column names the object. Its values must then repeat. A read
+// that returns what was written only under another value is either the violation, or
+// shows that the column is something else, such as a server. Only the name tells which.
 func (q *inquiry) mayBeKey(col *column, values []history.Value) {
 	if col.isInValue() && q.likely == q.opts.Mapping { // the rest of the value would be lost
 		return
@@ -231,7 +232,9 @@ func (q *inquiry) mayBeKey(col *column, values []history.Value) {
 		mixes, oneFunction = mixes || functions[v] != q.ops[i].F, oneFunction && q.ops[i].F == q.ops[0].F
 		writes[write{v, q.ops[i].Key, q.arguments[i]}] = true
 	}
-	if r, _ := usualRole(canonical(col.leaf)); r == roleKey && !hasKey && len(calls) > 1 {
+	mayName := len(calls) > 1 && len(calls) < len(values) && (mixes || oneFunction)
+	r, _ := usualRole(canonical(col.leaf))
+	if !hasKey && (r == roleKey && len(calls) > 1 || mayName && isIdentifier(col.leaf)) {
 		q.ask(col, roleKey, anyVerdict)
 		return
 	}
@@ -240,9 +243,21 @@ func (q *inquiry) mayBeKey(col *column, values []history.Value) {
 	crosses := q.any(func(i int) bool {
 		return written[q.results[i]] && !writes[write{values[i], q.ops[i].Key, q.results[i]}]
 	})
-	if len(calls) > 1 && len(calls) < len(values) && (mixes || oneFunction) && (counts || !crosses) {
+	if mayName && (counts || !crosses) {
 		q.ask(col, roleKey, engine.Invalid)
 	}
+}
+
+// isIdentifier reports whether a name such as user_id or fileName says that its field
+// identifies something. isExempt has removed the identifiers of servers and requests.
+func isIdentifier(name string) bool {
+	words := wordsOf(name)
+	if len(words) == 0 || !slices.Contains([]string{"id", "uuid", "key", "name"}, words[len(words)-1]) {
+		return false
+	}
+	// A field such as session_id identifies the caller.
+	identified, _ := usualRole(strings.Join(words[:len(words)-1], ""))
+	return identified != roleClient
 }
 
 // mayBeOwner asks whether a column names the holder of a lock: each release has the
