@@ -23,7 +23,8 @@ import (
 // understand. If a limit is reached or ctx ends first, the outcome is
 // Undecided. It is also Undecided if no operation succeeded, if all reads or all
 // writes failed, or if h supports readings with different outcomes, which
-// [history.Readings] settles.
+// [history.Readings] settles. The same holds if the outcome rests on doubtful
+// initial values, which [model.Options] can give.
 func Check(ctx context.Context, m model.Model, h *history.History, o Options) (*Verdict, error) {
 	o, err := o.withDefaults()
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 // checkReadings checks the default reading of h, and compares its outcome with
 // those of the other readings that h supports.
 func checkReadings(ctx context.Context, m model.Model, h *history.History, o Options) (*Verdict, error) {
+	given, options := h, o
 	if _, opaque := m.(*adapter); opaque { // a Porcupine model gets every value as it is
 		return checkReading(ctx, account.Reading{History: h, Model: m}, o)
 	}
@@ -41,8 +42,14 @@ func checkReadings(ctx context.Context, m model.Model, h *history.History, o Opt
 		return nil, account.NoClients(h, "a "+o.Consistency.String()+" "+m.Name())
 	}
 	v.Assumptions = a.Assumptions(usual)
-	v.doubt(a.Compare(v.Outcome, check))
-	return v, nil
+	outcome := v.Outcome
+	v.doubt(a.Compare(outcome, check))
+	// Another initial value helps neither a search that reached a limit, nor a
+	// history that the default explains.
+	if outcome == engine.Undecided || v.Vacuous() || v.Outcome == engine.Valid && usual.InitWhy == "" {
+		return v, nil
+	}
+	return checkStarts(ctx, v, a.Start(usual, o.Consistency == Sequential), given, options)
 }
 
 func outcomeOf(v *Verdict, err error) (engine.Outcome, error) {

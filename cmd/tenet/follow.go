@@ -141,7 +141,11 @@ func (f *followFlags) run(ctx context.Context, command *cobra.Command, c *checkF
 	if err != nil {
 		return nil, err
 	}
-	checker, err := follow.New(m, follow.Options{Name: r.File, Window: f.window, Readings: c.model.chosenReadings()})
+	presumed, err := c.presumedModel(r)
+	if err != nil {
+		return nil, err
+	}
+	checker, err := follow.New(m, follow.Options{Name: r.File, Window: f.window, Presumed: presumed, Readings: c.model.chosenReadings()})
 	if err != nil {
 		return nil, err
 	}
@@ -154,6 +158,17 @@ func (f *followFlags) run(ctx context.Context, command *cobra.Command, c *checkF
 	err = follow.Follow(ctx, checker, events, follow.Loop{All: c.all, Report: func(s follow.Status) { line.at(s.Events) }})
 	r.Notes = append(r.Notes, notesOf(reader.Notes())...)
 	return checker, err
+}
+
+// presumedModel returns the model with the initial value of the input's format, or
+// nil. Porcupine's keys start as "", which a history may show too late to infer it.
+func (f *checkFlags) presumedModel(r *report) (model.Model, error) {
+	o, err := f.model.options()
+	if err != nil || o.HasInit || r.Format != string(format.KVLog) || r.Model != "kv" {
+		return nil, err
+	}
+	o.Init, o.HasInit = history.String(""), true
+	return model.New(r.Model, o)
 }
 
 // independentEvents applies --independent to each event.
@@ -217,7 +232,7 @@ func (r *report) certifyRecent(m model.Model) {
 		return
 	}
 	operations, objects, seconds := r.Operations, r.Objects, r.Seconds
-	v.Assumptions = nil // the checker has listed those of all objects
+	v.Assumptions, v.InitWhy = nil, r.Init // the checker has listed those of all objects
 	r.fill(v)
 	r.Engine, r.Operations, r.Objects, r.Seconds = streamEngine, operations, objects, seconds
 }

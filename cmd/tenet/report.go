@@ -207,8 +207,8 @@ func (r *report) writeText(w io.Writer, columns int) error {
 		line("", fmt.Sprintf("and %d more", r.Omitted))
 	}
 	line("why", r.Why)
-	line("note", r.Note)
 	line("initial", r.Init)
+	line("note", r.Note)
 	for _, note := range r.Notes {
 		line(noteLabel(note, r.Assumptions), note)
 	}

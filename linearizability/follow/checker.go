@@ -21,6 +21,7 @@ type Checker struct {
 	status  Status // without the fields that Status computes
 	model   model.Model
 	reading
+	start
 	anyKnown bool // the model has used an operation of known outcome
 
 	pairing *pairing
@@ -65,6 +66,7 @@ func New(m model.Model, o Options) (*Checker, error) {
 // restart begins from the first event, with m.
 func (c *Checker) restart(m model.Model, initWhy string) {
 	c.model, c.status, c.toBeJudged = m, Status{Model: m, InitWhy: initWhy}, c.begin
+	c.review, c.loosened, c.presumption = nil, false, nil
 	c.anyKnown, c.compared, c.disagreement = false, engine.Undecided, ""
 	c.pairing, c.objects, c.byKey = newPairing(c.options.Name), nil, map[history.Value]*object{}
 }
@@ -238,19 +240,20 @@ func (c *Checker) judge(ctx context.Context, o *object, least int) error {
 		if death == nil {
 			continue
 		}
-		if c.infer() || c.adopt(ctx) {
+		if c.infer() || c.adopt(ctx) || c.loosen(o.key) {
 			return nil
 		}
-		if c.unsound != nil {
-			return c.unsound
+		if err := c.unsoundness(); err != nil {
+			return err
 		}
 		v := c.violation(o, death)
-		inUse := v.Complete && c.options.Infer > 0 && c.account.ShowsOtherInit(c.model, v.Recent, o.key, c.answers)
+		inUse := v.Complete && !c.keeps && c.released != nil && c.released.MayExcuse(c.model, v.Recent, o.key)
 		if inUse {
 			v.Sentence = of(o.key) + "a first result may show an initial value, too late to infer it: use --init, or check the history without --follow"
 		}
 		if death.Certain && !inUse {
 			c.status.Violations = append(c.status.Violations, v)
+			c.presume(o.key)
 			c.compare(ctx, engine.Invalid)
 		} else {
 			c.status.Doubts = append(c.status.Doubts, v)
@@ -258,26 +261,6 @@ func (c *Checker) judge(ctx context.Context, o *object, least int) error {
 		o.end()
 	}
 	return nil
-}
-
-// infer begins again with another initial state if the events so far show one.
-func (c *Checker) infer() bool {
-	if !c.mayInfer || !c.keeps {
-		return false
-	}
-	c.mayInfer = false
-	b := history.Builder{Name: c.options.Name}
-	for _, e := range c.begin {
-		if b.Add(e) != nil {
-			return false // impossible, since c.pairing accepted the event
-		}
-	}
-	r := c.account.Read(b.History(), c.answers)
-	if r.InitWhy == "" {
-		return false
-	}
-	c.restart(r.Model, r.InitWhy)
-	return true
 }
 
 // Flush checks all events that can be checked, however few. Its errors are those

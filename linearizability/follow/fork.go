@@ -12,6 +12,7 @@ import (
 func (c *Checker) fork(answers account.Answers) *Checker {
 	f := new(*c)
 	f.reading = c.readingOf(answers)
+	f.start = start{released: c.released}
 	f.status.Violations, f.status.Doubts = slices.Clone(c.status.Violations), slices.Clone(c.status.Doubts)
 	f.objects, f.byKey = nil, map[history.Value]*object{}
 

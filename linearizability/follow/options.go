@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/model"
 )
 
 // Options adjust a Checker. The zero Options are good defaults.
@@ -30,13 +31,17 @@ type Options struct {
 	Batch int
 	// Infer is the number of events, from the beginning, from which the initial
 	// state may be inferred. This is done if the model supports it and there is
-	// a violation in these events; linearizability.Check does the same with the
+	// a violation in these events; linearizability.Check obeys the same rule for the
 	// whole history. The events are kept until there are more. 0 means 10,000;
 	// a negative number means that nothing is inferred.
 	//
 	// Other readings of the history are checked to its end. A reading is undecided
 	// if a result after these events changes what it makes of earlier operations.
 	Infer int
+	// Presumed, if not nil, is the same model with the initial value that is usual for
+	// the source of the history. The check begins with it, and infers another value
+	// only if it does not explain the first events.
+	Presumed model.Model
 	// Readings settles how ambiguous operations are read.
 	Readings history.Readings
 }

@@ -28,6 +28,9 @@ func (c *Checker) otherAnswers() []account.Answers {
 // release starts the other readings, and drops the first events. If ctx ends, it
 // keeps the events for another attempt.
 func (c *Checker) release(ctx context.Context) {
+	if !c.settleStart(ctx) {
+		return
+	}
 	if c.status.Judged > 0 && len(c.status.Violations) == 0 {
 		c.account.Confirm()
 	}
@@ -37,6 +40,7 @@ func (c *Checker) release(ctx context.Context) {
 		if other.Flush(ctx) != nil && ctx.Err() != nil {
 			return
 		}
+		other.released = c.released
 		other.keeps, other.begin, other.toBeJudged = false, nil, nil
 		others = append(others, other)
 	}
@@ -91,6 +95,6 @@ func (c *Checker) readingOf(answers account.Answers) reading {
 // fromStart returns a Checker of another reading that has yet to check the kept events.
 func (c *Checker) fromStart(answers account.Answers) *Checker {
 	other := &Checker{options: c.options, reading: c.readingOf(answers), begin: c.begin, keeps: true, mayInfer: true}
-	other.restart(c.account.Model(answers), "")
+	other.restartAsUsual()
 	return other
 }

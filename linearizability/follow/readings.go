@@ -66,6 +66,16 @@ func (c *Checker) admit(e *history.Event) error {
 	return nil
 }
 
+// unsoundness returns the reason why a violation could be false, or nil.
+func (c *Checker) unsoundness() *history.Error {
+	op := c.account.NamesKey()
+	if c.unsound != nil || c.alternative || op == nil {
+		return c.unsound
+	}
+	msg := fmt.Sprintf("%s of %.60s may name a key: use --independent, or --reading scopes=ignored", op.F, op.Input)
+	return &history.Error{Name: c.options.Name, Line: int(op.CallLine), Msg: msg}
+}
+
 // observe accounts for the current operation, which has completed. If it changes
 // the meaning of earlier ones, the check starts again.
 func (c *Checker) observe() (restarted bool, err error) {
@@ -150,7 +160,7 @@ func (c *Checker) adopt(ctx context.Context) bool {
 func (c *Checker) reread() {
 	c.answers, c.mayInfer = c.account.Default(), true
 	c.rules = c.account.Rules(nil, &c.answers)
-	c.restart(c.account.Model(c.answers), "")
+	c.restartAsUsual()
 }
 
 // decider returns a function that checks another reading of the events so far.
@@ -180,15 +190,19 @@ func (c *Checker) qualify(s *Status) {
 		return
 	}
 	s.Assumptions = c.account.Assumptions(account.Reading{Answers: c.answers, InitWhy: s.InitWhy})
+	s.Assumptions = append(slices.Clone(c.presumption), s.Assumptions...)
 	if c.model.Shape() == model.Revisions { // checking them needs the whole history in advance
 		s.Assumptions = append(s.Assumptions, history.Assumption{Text: "results read at old revisions are correct: to check them, omit --follow"})
 	}
-	if c.unsound != nil {
-		s.Assumptions = append(s.Assumptions, history.Assumption{Text: "warning: " + c.unsound.Error()})
+	if err := c.unsoundness(); err != nil {
+		s.Assumptions = append(s.Assumptions, history.Assumption{Text: "warning: " + err.Error()})
 	}
 	why := c.disagreement
 	if c.compared != s.Outcome {
 		why = c.account.Compare(s.Outcome, c.outcomeSoFar)
+	}
+	if why == "" && s.Outcome == engine.Valid {
+		why = c.startDoubt()
 	}
 	if c.misread {
 		why = "late results change the meaning of earlier ones: check the history without --follow, or for a counter use --reading add-results=new"

@@ -12,6 +12,9 @@ import (
 type counter struct {
 	init    int64
 	hasInit bool
+	// inits has the keys with their own initial value, if any. It never changes, and
+	// is a pointer so that counters can be compared.
+	inits *map[history.Value]history.Value
 }
 
 const (
@@ -29,12 +32,23 @@ var counterVerbs = verbs{
 
 func newCounter(o Options) Model {
 	n, _ := o.Init.Int()
-	return counter{n, o.HasInit}
+	return counter{init: n, hasInit: o.HasInit}
 }
 
 func (counter) Name() string { return "counter" }
 
 func (m counter) Init() State { return &counterState{m.init} }
+
+// OfKey returns the model of a key, with its initial value.
+func (m counter) OfKey(key history.Value) Model {
+	if m.inits == nil {
+		return m
+	}
+	if init, known := (*m.inits)[key]; known {
+		return m.WithInit(init)
+	}
+	return m
+}
 
 // Shape returns Counter.
 func (counter) Shape() Shape { return Counter }

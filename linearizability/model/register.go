@@ -12,6 +12,7 @@ type register struct {
 	name    string
 	init    history.Value
 	hasInit bool
+	inits   map[history.Value]history.Value // of keys with their own initial value; never changed
 	readings
 	verbs   verbs
 	expects string
@@ -52,6 +53,14 @@ func newCASRegister(o Options) Model {
 func (m *register) Name() string { return m.name }
 
 func (m *register) Init() State { return &registerState{m.init} }
+
+// OfKey returns the model of a key, with its initial value.
+func (m *register) OfKey(key history.Value) Model {
+	if init, known := m.inits[key]; known {
+		return m.WithInit(init)
+	}
+	return m
+}
 
 func (m *register) Shape() Shape { return Register }
 

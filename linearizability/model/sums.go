@@ -43,9 +43,9 @@ func (m *sumCounter) Shape() Shape { return Opaque }
 // OfKey returns the model of a key, with its initial value.
 func (m *sumCounter) OfKey(key history.Value) Model {
 	if init, known := m.inits[key]; known {
-		return &sumCounter{plain: counter{init, true}, sums: m.sums}
+		return &sumCounter{plain: counter{init: init, hasInit: true}, sums: m.sums}
 	}
-	return m
+	return WithSums(m.plain.OfKey(key), m.sums)
 }
 
 // Decode puts the value before an addition in B, and its result in C.

@@ -2,6 +2,8 @@ package model
 
 import "github.com/tenet-go/tenet/linearizability/history"
 
+type registerValue struct{ register, value history.Value }
+
 // Trace marks the transactions that wrote the values that marked transactions
 // read.
 //

@@ -51,6 +51,7 @@ type Account struct {
 	counter   counterEvidence
 	replies   replyEvidence
 	scopes    scopeEvidence
+	arguments argumentKeys
 	// ones is true if a dropped result is 1, so that 0 may be its opposite.
 	ones bool
 	// lastWrite is the key and value of the last write, and swaps is true if a write
@@ -59,9 +60,6 @@ type Account struct {
 	swaps     bool
 	// repairs is true if the model needs the result of an operation in another form.
 	repairs bool
-	// borrowed is a read whose value is inferred as initial, and was written to
-	// another key.
-	borrowed *history.Operation
 
 	statuses  [history.Fail + 1]int
 	firstLine [history.Fail + 1]int32 // of each status
@@ -101,6 +99,7 @@ func Of(h *history.History, s Subject) (*Account, *history.History, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	a.arguments.mayRewrite = true
 	a.listed.Assumptions, a.listed.OneValue = slices.Clone(h.Assumptions), h.OneValue
 	if h, err = a.prepare(h); err != nil {
 		return nil, nil, err
@@ -143,6 +142,7 @@ func (a *Account) Observe(op *history.Operation) error {
 	}
 	a.observeReply(op)
 	a.scopes.observe(op)
+	a.observeKeys(op)
 	a.anyValue = a.anyValue || !op.Input.IsNil() || !op.Output.IsNil() && a.builtIn == ""
 	if !a.anyValue && a.writesValue(op) {
 		keep(&a.valueless, op)

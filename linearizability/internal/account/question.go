@@ -51,8 +51,8 @@ var meanings = map[string]string{
 	"initial=default":      "a first result does not show the initial value",
 	"replies=literal":      "a result that looks like a printed reply is itself the value",
 	"replies=decoded":      "a result that looks like a printed reply stands for a value, nil or an error",
-	"scopes=ignored":       "an unused field such as a path or bucket does not name the object",
-	"scopes=keys":          "an unused field such as a path or bucket is part of the key",
+	"scopes=ignored":       "an unused field or argument, such as a path or bucket, does not name the object",
+	"scopes=keys":          "an unused field or argument, such as a path or bucket, is part of the key",
 }
 
 // question is a topic with the answers that a history supports.
@@ -111,7 +111,7 @@ func (a *Account) questions() []question {
 		sums,
 		a.settle(a.initialQuestion(a.builtIn == "counter" && sums.usual != "ignored")),
 		a.settle(a.replyQuestion()),
-		a.settle(a.scopes.question()),
+		a.settle(a.scopeQuestion()),
 	}
 }
 
@@ -172,9 +172,7 @@ func (a *Account) initialQuestion(checksSums bool) question {
 		q.offer("inferred", ifInvalid, !a.counter.confirmed)
 		return q
 	}
-	q := question{topic: initial, example: a.borrowed, usual: "inferred"}
-	q.offer("default", ifValid, true)
-	return q
+	return question{topic: initial, usual: "inferred"} // Start raises it
 }
 
 // Default returns the user's answers, and the default for the other questions.

@@ -29,25 +29,8 @@ func (a *Account) Read(h *history.History, answers Answers) Reading {
 	if why != "" && answers[initial] == "default" && !a.checksSums(&answers) {
 		return r
 	}
-	if r.Model, r.InitWhy = inferred, why; why != "" && answers == a.Default() {
-		a.borrowed = borrowed(r.Model, r.History)
-	}
+	r.Model, r.InitWhy = inferred, why
 	return r
-}
-
-// ShowsOtherInit reports whether h, which has all operations of one key, shows
-// another initial value for that key than m has.
-func (a *Account) ShowsOtherInit(m model.Model, h *history.History, key history.Value, answers Answers) bool {
-	if chosen, _ := a.chosen.Answer(topics[initial]); chosen == "default" || a.builtIn != "kv" && !a.counter.confirmed {
-		return false
-	}
-	answers[initial] = "inferred"
-	inferrer, infers := a.Model(answers).(model.Inferrer)
-	if !infers {
-		return false
-	}
-	inferred, why := inferrer.InferInit(h)
-	return why != "" && model.OfKey(inferred, key).Init().String() != model.OfKey(m, key).Init().String()
 }
 
 // Model returns the model of a reading, without an inferred initial state.
@@ -92,6 +75,9 @@ func (a *Account) rewritesResults(answers *Answers) bool {
 
 // Rewrite changes an observed operation to what the answers make of it.
 func (a *Account) Rewrite(op *history.Operation, answers *Answers) {
+	if a.arguments.offered() && answers[scopes] == "keys" {
+		rewriteKey(op)
+	}
 	if op.Scope != nil && answers[scopes] == "keys" {
 		rewriteScope(op)
 	}

@@ -23,12 +23,19 @@ func (s *scopeEvidence) observe(op *history.Operation) {
 	}
 }
 
-func (s *scopeEvidence) question() question {
+func (a *Account) scopeQuestion() question {
 	q := question{topic: scopes, usual: "ignored"}
-	if len(s.function) > 1 {
-		q.example = s.shared
+	when := always
+	switch {
+	case len(a.scopes.function) > 1 && a.scopes.shared != nil:
+		q.example = a.scopes.shared
+	case a.arguments.offered():
+		q.example = a.arguments.ignored
+		if _, _, isPair := splitKey(q.example.Input); !isPair { // it may be a mere placeholder
+			when = ifInvalid
+		}
 	}
-	q.offer("keys", always, true)
+	q.offer("keys", when, true)
 	return q
 }
 

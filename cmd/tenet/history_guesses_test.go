@@ -1,0 +1,225 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/anishathalye/porcupine"
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+)
+
+// inTurn returns a CSV file of calls such as "get x 1", one after the other.
+func inTurn(calls ...string) string {
+	file := "client,op,key,value,start,end\n"
+	for i, c := range calls {
+		file += fmt.Sprintf("a,%s,%d,%d\n", strings.ReplaceAll(c, " ", ","), 20*i, 20*i+10)
+	}
+	return file
+}
+
+func TestInitialValueRule(t *testing.T) {
+	future := inTurn("get cart order-71", "put cart order-71", "get cart order-71")
+	garbage := inTurn("get k1 nil", "get k2 nil", "put k1 alpha", "get k3 lpha", "get k1 alpha")
+	casFirst := func(old string) string {
+		return recorded("0 invoke cas ["+old+" 3]", "0 ok cas ["+old+" 3]", "1 invoke read nil", "1 ok read 3")
+	}
+	failedZero := recorded("0 invoke write 0", "0 fail write 0", "1 invoke read nil", "1 ok read 0")
+	stale := recorded("0 invoke write 1", "0 ok write 1", "0 invoke write 2", "0 ok write 2", "1 invoke read nil", "1 ok read 1")
+	asks := []string{"--init nil", "--reading initial=inferred"}
+	runVerdicts(t, []verdictCase{
+		{"a read from the future", future, "", exitUndecided, append(asks, "(line 3) writes that value")},
+		{"in a new store", future, "--init nil", exitViolated, nil},
+		{"in a used store", future, "--reading initial=inferred", exitHolds, []string{`initial    the initial value of key "cart"`}},
+		{"in a transaction", recorded("0 invoke txn [[:read 1 nil]]", "0 ok txn [[:read 1 7]]", "0 invoke txn [[:write 2 7]]", "0 ok txn [[:write 2 7]]"),
+			"", exitUndecided, asks},
+		{"which sequential consistency allows", recorded("0 invoke read nil", "0 ok read 7", "1 invoke write 7", "1 ok write 7"),
+			"--consistency sequential", exitHolds, nil},
+
+		{"garbage beside empty keys", garbage, "", exitUndecided, append(asks, `key "k1" starts as nil`)},
+		{"beside zeros", inTurn("read x 0", "read y 77"), "", exitUndecided, asks},
+		{"beside a first append", inTurn("append x a", "get x a", "get y b", "get z c"), "-m kv", exitUndecided, asks},
+		{"beside a new counter", inTurn("read x 0", "read y 77"), "-m counter", exitUndecided, []string{"--init 0"}},
+
+		{"a cas finds 0", casFirst("0"), "", exitHolds, []string{"the initial value is 0"}},
+		{"a cas finds another value", casFirst("9"), "", exitHolds, []string{"the initial value is 9"}},
+		{"a cas of unknown outcome expects 0", strings.Replace(casFirst("0"), ":ok", ":info", 1), "", exitHolds, []string{"the initial value is 0"}},
+		{"a write of 0 has failed", failedZero + casFirst("0"), "", exitHolds, []string{"the initial value is 0"}},
+		{"and a later read is stale", failedZero + stale, "", exitViolated, []string{"read -> 1", "the initial value is 0"}},
+		{"a write of another value has failed", recorded("0 invoke write 3", "0 fail write 3", "1 invoke read nil", "1 ok read 3"),
+			"", exitViolated, []string{"assumes    the initial value is nil"}},
+
+		{"preloaded keys", inTurn("get k1 seed-1", "get k2 seed-2", "put k1 alpha", "get k1 alpha"), "", exitHolds, nil},
+		{"preloaded registers", inTurn("read x 5", "read y 9"), "", exitHolds, nil},
+		{"preloaded counters", inTurn("read x 5", "read y 9"), "-m counter", exitHolds, nil},
+		{"that start alike", inTurn("read x 5", "add y 1", "read y 6"), "-m counter", exitHolds, nil},
+		{"one changes before it is read", inTurn("read x 5", "add y 1", "read y 10"), "-m counter", exitUndecided, []string{"--init"}},
+		{"and fits no start", inTurn("read x 5", "add y 1", "read y 10", "read y 11"), "-m counter", exitViolated, []string{"read -> 11"}},
+		{"and another fits no start", inTurn("read x 5", "add y 1", "read y 10", "add x 1", "add x 1", "read x 6"), "-m counter", exitViolated, []string{`key "x"`}},
+	})
+}
+
+// TestInitialValueRuleOfLongStreams has the decisive events before and after those that --follow keeps.
+func TestInitialValueRuleOfLongStreams(t *testing.T) {
+	call := func(f, key, argument, result string) string {
+		const event = "{:process 0, :type :%s, :f :%s, :key %q, :value %s}\n"
+		return fmt.Sprintf(event, "invoke", f, key, argument) + fmt.Sprintf(event, "ok", f, key, result)
+	}
+	get := func(key, result string) string { return call("get", key, "nil", result) }
+	put := func(key, value string) string { return call("put", key, value, value) }
+	busy := strings.Repeat(put("busy", `"b"`), 5100)
+	const follow = "-m kv --follow"
+	runVerdicts(t, []verdictCase{
+		{"preloaded", get("x", `"a"`) + busy + get("x", `"a"`), follow, exitHolds, nil},
+		{"a late write of the value", get("x", `"a"`) + busy + put("y", `"a"`), follow, exitUndecided, []string{"writes that value"}},
+		{"a late empty key", get("x", `"a"`) + busy + get("y", "nil"), follow, exitUndecided, []string{`key "y" starts as nil`}},
+		{"a late preloaded key", get("x", `"a"`) + busy + get("y", `"c"`), follow, exitUndecided, []string{"too late"}},
+		{"a late zero", get("x", "0") + busy + get("y", "0"), follow, exitHolds, []string{"the initial value is 0"}},
+		{"a late empty text, in Porcupine's format", busy + get("y", `""`), follow, exitHolds, []string{`keys start as ""`}},
+		{"nil, in Porcupine's format", get("x", "nil") + busy + get("y", "nil"), follow, exitHolds, nil},
+		{"a late stale read", get("x", `"a"`) + busy + put("x", `"c"`) + get("x", `"a"`), follow, exitViolated, nil},
+	})
+}
+
+func TestKeysInArgumentsAndFields(t *testing.T) {
+	nested := func(argument, result string) string {
+		return `[{"op":"put","input":{"key":"p","value":"v1"},"result":null,"start":1.5,"end":1.7},
+			{"op":"put","input":{"key":"q","value":"v2"},"result":null,"start":1.8,"end":1.9},
+			{"op":"read","input":` + argument + `,"result":` + result + `,"start":2.5,"end":2.7}]`
+	}
+	whole := nested(`{"key":"p"}`, `{"key":"p","value":"v1"}`)
+	pairs := recorded("0 invoke write [:p 1]", "0 ok write [:p 1]", "0 invoke write [:q 2]", "0 ok write [:q 2]", "0 invoke read :p", "0 ok read 1")
+	column := func(name string) string {
+		return "thread,op," + name + ",value,start,end\n1,put,17,red,10,20\n2,put,42,blue,30,40\n1,get,17,blue,50,60\n"
+	}
+	asks := []string{"--reading scopes=keys"}
+	runVerdicts(t, []verdictCase{
+		{"a read names its key", whole, "", exitUndecided, asks},
+		{"settled", whole, "--reading scopes=keys", exitHolds, nil},
+		{"settled otherwise", whole, "--reading scopes=ignored", exitViolated, nil},
+		{"with a bare result", nested(`{"key":"p"}`, `"v1"`), "", exitUndecided, asks},
+		{"with the result of another key", nested(`{"key":"p"}`, `{"key":"q","value":"v2"}`), "", exitUndecided, asks},
+		{"with a violation either way", nested(`{"key":"p"}`, `{"key":"p","value":"v3"}`), "", exitViolated, nil},
+		{"with a bare key", pairs, "-m register", exitUndecided, asks},
+		{"in a stream", pairs, "-m register --follow", exitUsage, []string{"--independent"}},
+		{"a pair is the value", recorded("0 invoke write [1 2]", "0 ok write [1 2]", "0 invoke read [1 2]", "0 ok read [1 2]"), "", exitHolds, nil},
+
+		{"a user reads the value of another", column("user_id"), "", exitUsage, []string{"--field key=user_id"}},
+		{"the field is the key", column("user_id"), "--field key=user_id", exitViolated, nil},
+		{"the field is no key", column("user_id"), "--field key=-", exitHolds, nil},
+		{"a file has the content of another", column("fileName"), "", exitUsage, []string{"--field key=fileName"}},
+		{"servers share a register", column("server_id"), "", exitHolds, nil},
+		{"so do sessions", column("session_name"), "", exitHolds, nil},
+		{"and anything else", column("color"), "", exitHolds, nil},
+	})
+}
+
+// keyedCall is a put or get of a store whose keys start empty. The value 0 stands for nil.
+type keyedCall struct {
+	put        bool
+	key, value int
+}
+
+// TestHiddenKeys records the keys of a store where the command does not expect them.
+// Porcupine is told the keys.
+//
+// A verdict may differ from Porcupine's only if no reader of the file could avoid it:
+// Porcupine gives that verdict for a single register, and the file does not mark the
+// field as a key. A field is marked if a put and a get have the same value in it, and
+// either its name says that it identifies something, or the register is in violation and
+// every get returns a value of its own key. An argument of a get is always marked.
+func TestHiddenKeys(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	codes := map[int]int{}
+	rapid.Check(t, func(r *rapid.T) {
+		calls := drawKeyedCalls(r)
+		place := rapid.SampledFrom([]string{"argument", "user_id", "color"}).Draw(r, "place")
+		file := keyedFile(calls, place)
+		code, out, errs := tenet(t, file, "history", "check", "--page", "none", "--init", "nil", "-")
+		codes[code]++
+		truth := porcupineCode(calls, func(c keyedCall) int { return c.key })
+		asOne := porcupineCode(calls, func(keyedCall) int { return 0 })
+		switch code {
+		case truth:
+		case exitUsage, exitUndecided:
+			require.Regexp(r, "--field key=|--reading scopes=|--mapping", out+errs, file)
+		default:
+			require.Equal(r, asOne, code, file+out)
+			require.NotEqual(r, "argument", place, file+out)
+			require.False(r, sharesKey(calls) && (place == "user_id" || asOne == exitViolated && !crossesKeys(calls)), file+out)
+		}
+	})
+	t.Log(codes)
+	require.Positive(t, codes[exitHolds])
+	require.Positive(t, codes[exitUsage]+codes[exitUndecided])
+}
+
+func drawKeyedCalls(t *rapid.T) []keyedCall {
+	calls := []keyedCall{{put: true, key: 1, value: 1}}
+	values := map[int]int{1: 1}
+	for n := range rapid.IntRange(1, 6).Draw(t, "calls") {
+		c := keyedCall{put: rapid.Bool().Draw(t, "put"), key: rapid.IntRange(1, 3).Draw(t, "key")}
+		if c.put {
+			values[c.key] = n + 2
+		}
+		c.value = values[c.key]
+		calls = append(calls, c)
+	}
+	// The last get may return the value of any call.
+	last := keyedCall{key: rapid.IntRange(1, 3).Draw(t, "key")}
+	last.value = rapid.SampledFrom([]int{values[last.key], rapid.SampledFrom(calls).Draw(t, "other").value}).Draw(t, "result")
+	return append(calls, last)
+}
+
+// keyedFile returns calls that run one after the other, with the key in the argument or in a field.
+func keyedFile(calls []keyedCall, place string) string {
+	var b strings.Builder
+	for i, c := range calls {
+		op, value := map[bool]string{true: "put", false: "get"}[c.put], "null"
+		if c.value != 0 {
+			value = fmt.Sprintf(`"v%d"`, c.value)
+		}
+		fields := fmt.Sprintf(`%q:"k%d","value":%s`, place, c.key, value)
+		if pair := fmt.Sprintf(`{"key":"k%d","value":%s}`, c.key, value); place == "argument" && c.put {
+			fields = `"input":` + pair + `,"result":null`
+		} else if place == "argument" {
+			fields = fmt.Sprintf(`"input":{"key":"k%d"},"result":%s`, c.key, pair)
+		}
+		fmt.Fprintf(&b, `{"client":1,"op":%q,%s,"start":%d,"end":%d}`+"\n", op, fields, 20*i, 20*i+10)
+	}
+	return b.String()
+}
+
+// porcupineCode returns the exit code for Porcupine's verdict.
+func porcupineCode(calls []keyedCall, keyOf func(keyedCall) int) int {
+	type store [4]int
+	var ops []porcupine.Operation
+	for i, c := range calls {
+		ops = append(ops, porcupine.Operation{Input: c, Call: int64(2 * i), Return: int64(2*i + 1)})
+	}
+	step := func(state, input, _ any) (bool, any) {
+		s, c := state.(store), input.(keyedCall)
+		if c.put {
+			s[keyOf(c)] = c.value
+		}
+		return s[keyOf(c)] == c.value, s
+	}
+	if porcupine.CheckOperations(porcupine.Model{Init: func() any { return store{} }, Step: step}, ops) {
+		return exitHolds
+	}
+	return exitViolated
+}
+
+func sharesKey(calls []keyedCall) bool {
+	return slices.ContainsFunc(calls, func(get keyedCall) bool {
+		return !get.put && slices.ContainsFunc(calls, func(put keyedCall) bool { return put.put && put.key == get.key })
+	})
+}
+
+func crossesKeys(calls []keyedCall) bool {
+	return slices.ContainsFunc(calls, func(get keyedCall) bool {
+		return !get.put && get.value != 0 && !slices.Contains(calls, keyedCall{true, get.key, get.value})
+	})
+}

@@ -1,0 +1,157 @@
+package follow
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/tenet-go/tenet/linearizability/history"
+	"github.com/tenet-go/tenet/linearizability/internal/account"
+	"github.com/tenet-go/tenet/linearizability/internal/initial"
+)
+
+// start is how far a Checker has come with the rule of account.Start.
+type start struct {
+	// tried has a description of each initial state that the check has begun with.
+	// More events cannot rescue one that has failed.
+	tried map[string]bool
+	// latest is the last result of suggest.
+	latest *suggestions
+	// review watches the checked operations, if initial values were inferred.
+	review *initial.Review
+	// loosened is true if some keys may start with any value.
+	loosened bool
+	// presumption names the default on which the first violation may rest.
+	presumption []history.Assumption
+	// released is what the kept events showed, once they are released.
+	released *account.Start
+}
+
+// restartAsUsual begins from the first event, before anything is inferred.
+func (c *Checker) restartAsUsual() {
+	m, why := c.account.Model(c.answers), ""
+	if presumed := c.options.Presumed; presumed != nil {
+		m, why = presumed, fmt.Sprintf("keys start as %s, as is usual for such a history", presumed.Init())
+	}
+	c.tried = map[string]bool{why: true}
+	c.latest = nil
+	c.restart(m, why)
+}
+
+// try begins again with the model of r, unless that has failed before.
+func (c *Checker) try(r account.Reading, description string) bool {
+	if c.tried[description] {
+		return false
+	}
+	c.tried[description] = true
+	c.restart(r.Model, r.InitWhy)
+	return true
+}
+
+// suggestions are the initial states that the kept events suggest.
+type suggestions struct {
+	events   int // the number of kept events
+	inferred account.Reading
+	// The other fields are zero unless the model has initial values.
+	rule     *account.Start
+	defaults []account.Reading
+	loosened account.Reading
+	open     map[history.Value]bool // the keys that may start with any value in loosened
+}
+
+// suggest returns the suggestions of the kept events, or nil if nothing may be inferred.
+func (c *Checker) suggest() *suggestions {
+	if !c.mayInfer || !c.keeps {
+		return nil
+	}
+	if c.latest != nil && c.latest.events == len(c.begin) { // many keys may fail at once
+		return c.latest
+	}
+	b := history.Builder{Name: c.options.Name}
+	for _, e := range c.begin {
+		if b.Add(e) != nil {
+			return nil // impossible, since c.pairing accepted the event
+		}
+	}
+	s := &suggestions{events: len(c.begin), inferred: c.account.Read(b.History(), c.answers)}
+	if s.rule = c.account.Start(s.inferred, false); s.rule != nil {
+		s.defaults = s.rule.Defaults()
+		s.loosened, s.open = s.rule.Loosened()
+	}
+	c.latest = s
+	return s
+}
+
+// infer begins again with another initial state if the events so far suggest one.
+func (c *Checker) infer() bool {
+	s := c.suggest()
+	if s == nil {
+		return false
+	}
+	if s.rule == nil { // the model infers its state in its own way, once
+		c.mayInfer = false
+		return c.try(s.inferred, s.inferred.InitWhy)
+	}
+	// A default comes first, because it also covers the keys that appear later.
+	for _, r := range s.defaults {
+		if c.try(r, r.InitWhy) {
+			return true
+		}
+	}
+	if !c.try(s.inferred, s.inferred.InitWhy) {
+		return false
+	}
+	c.review = s.rule.Review()
+	return true
+}
+
+// loosen begins again with any initial value for the keys that do not show theirs,
+// so that a violation is certain.
+func (c *Checker) loosen(failed history.Value) bool {
+	s := c.suggest()
+	if s == nil || c.alternative || !s.open[failed] {
+		return false
+	}
+	if !c.try(s.loosened, fmt.Sprintf("%s, and any value for %d keys", s.loosened.InitWhy, len(s.open))) {
+		return false
+	}
+	c.loosened = true
+	return true
+}
+
+// presume notes whether the first violation may rest on the default initial value
+// of its key.
+func (c *Checker) presume(failed history.Value) {
+	rule := c.released
+	if s := c.suggest(); s != nil {
+		rule = s.rule
+	}
+	if rule != nil && len(c.status.Violations) == 1 && c.status.InitWhy == "" {
+		c.presumption = rule.Presumption(failed)
+	}
+}
+
+// settleStart checks the kept events while the check can still begin again. It
+// returns false if it was interrupted.
+func (c *Checker) settleStart(ctx context.Context) bool {
+	if !c.account.InfersValues() {
+		return true
+	}
+	if c.Flush(ctx) != nil {
+		return false
+	}
+	if s := c.suggest(); s != nil {
+		c.released = s.rule
+	}
+	return true
+}
+
+// startDoubt returns why a history without a violation is undecided, or "".
+func (c *Checker) startDoubt() string {
+	switch {
+	case c.loosened:
+		return account.NotShown
+	case c.review != nil:
+		return c.account.DoubtOf(c.review)
+	}
+	return ""
+}

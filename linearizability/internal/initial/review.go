@@ -1,0 +1,95 @@
+package initial
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/tenet-go/tenet/linearizability/history"
+)
+
+// Review looks for operations that speak against inferred initial values.
+type Review struct {
+	// clues has the beginning of each key, including the keys that appear after
+	// the values were inferred.
+	clues *Clues
+	// inferred has a find of each inferred value that is not blank.
+	inferred map[history.Value]Find
+	// usual is the initial value of the keys that show none.
+	usual history.Value
+	// rewritten describes the first write of such a value.
+	rewritten string
+	scratch   []Access
+}
+
+// Review returns a review of the values that c shows, where other keys start with
+// the usual value. It has seen no operation.
+func (c *Clues) Review(usual history.Value) *Review {
+	r := &Review{usual: usual, clues: New(c.source), inferred: map[history.Value]Find{}}
+	for _, f := range slices.Backward(c.Shown()) {
+		if !IsBlank(f.Value) {
+			r.inferred[f.Value] = f
+		}
+	}
+	return r
+}
+
+// Add takes an operation, like [Clues.Add].
+func (r *Review) Add(op *history.Operation) {
+	r.clues.Add(op)
+	if r.rewritten != "" || len(r.inferred) == 0 {
+		return
+	}
+	r.scratch = r.clues.source.AppendAccesses(r.scratch[:0], op)
+	for _, a := range r.scratch {
+		if f, isInferred := r.inferred[a.Value]; isInferred && (a.Kind == Writes || a.Kind == Changes) {
+			r.rewritten = fmt.Sprintf("%s, but process %d%s writes that value", f, op.Process, line(op.CallLine))
+			return
+		}
+	}
+}
+
+// Objection returns what speaks against the inferred values, or "".
+func (r *Review) Objection() string {
+	// A bug may have returned the value too early, or for the wrong key.
+	if r.rewritten != "" {
+		return r.rewritten
+	}
+	// If one key is new, all may be, and a bug has invented the other values.
+	shown := r.clues.Shown()
+	blank := slices.IndexFunc(shown, func(f Find) bool { return IsBlank(f.Value) })
+	if blank >= 0 && !AllAre(shown, shown[blank].Value) {
+		other := slices.IndexFunc(shown, func(f Find) bool { return f.Value != shown[blank].Value })
+		return fmt.Sprintf("%s, but %s", shown[other], shown[blank])
+	}
+	if IsBlank(r.usual) && !AllAre(shown, r.usual) && r.clues.needsNewKey() {
+		return fmt.Sprintf("%s, but another key seems to start as %s", shown[0], r.usual)
+	}
+	return ""
+}
+
+// needsNewKey reports whether the reads of a key that shows no initial value may be
+// valid only because the key is checked as a new one.
+func (c *Clues) needsNewKey() bool {
+	for name := range c.Open(false) {
+		if k := c.keys[name]; k.observed && (k.changed != history.Never || k.mayBeBlank) {
+			return true
+		}
+	}
+	return false
+}
+
+// String returns a clause such as `key "x" starts as 5 (line 2)`.
+func (f Find) String() string {
+	subject := "the object"
+	if !f.Key.IsNil() {
+		subject = fmt.Sprintf("key %.60s", f.Key)
+	}
+	return fmt.Sprintf("%s starts as %.60s%s", subject, f.Value, line(f.Op.ReturnLine))
+}
+
+func line(number int32) string {
+	if number <= 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (line %d)", number)
+}
