@@ -134,7 +134,7 @@ func (c *calls) setStatus(op *history.Operation, r *record) (wrong string) {
 }
 
 // readers are the operations for which a single value is the result.
-var readers = append(strings.Fields("read get r load elements generate"), removals...)
+var readers = append(strings.Fields("read get r load elements generate peek"), removals...)
 
 // removals are the readers that take their result out of a container.
 var removals = strings.Fields("dequeue deq pop poll take receive")

@@ -22,7 +22,7 @@ func (m *Mapping) separator() string {
 // splitCollection makes a list of the result of a read. A text cannot tell 1 from "1", so
 // the elements that other calls name get their types by the same rule.
 func splitCollection(op *history.Operation, separator string) {
-	if !slices.Contains(readers, op.F) || slices.Contains(removals, op.F) {
+	if !slices.Contains(readers, op.F) || slices.Contains(removals, op.F) || op.F == "peek" {
 		op.Input, op.Output = asElement(op.Input), asElement(op.Output)
 		return
 	}

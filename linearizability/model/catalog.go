@@ -84,6 +84,7 @@ var entries = []entry{
 		Info{"queue", "a queue: first in, first out", []string{
 			"enqueue V (enq, add, push, put, offer, send, insert)",
 			"dequeue -> V or nil or empty (deq, remove, poll, pop, take, receive)",
+			"peek -> V or nil or empty",
 		}},
 		0, newQueue,
 	},
@@ -96,7 +97,7 @@ var entries = []entry{
 	},
 	{
 		Info{"stack", "a stack: last in, first out", []string{
-			"push V (add, put, insert)", "pop -> V or nil or empty (remove, poll, take)",
+			"push V (add, put, insert)", "pop -> V or nil or empty (remove, poll, take)", "peek -> V or nil or empty",
 		}},
 		0, newStack,
 	},
@@ -104,6 +105,7 @@ var entries = []entry{
 		Info{"priority-queue", "a priority queue: least first", []string{
 			"insert V (add, enqueue, push, put, offer)",
 			"delete-min -> V or nil or empty (remove-min, extract-min, remove, dequeue, poll, pop, take)",
+			"peek -> V or nil or empty",
 		}},
 		0, newPriorityQueue,
 	},

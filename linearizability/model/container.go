@@ -8,8 +8,8 @@ import (
 )
 
 // container is the common part of queue, stack and priority-queue: operations
-// that insert a value, and operations that remove a value, which the container
-// chooses.
+// that insert a value, and operations that remove or peek at a value, which the
+// container chooses.
 type container struct {
 	name    string
 	shape   Shape
@@ -19,6 +19,13 @@ type container struct {
 	remove  string
 	empty   State
 }
+
+// peek returns the value that a removal would return, and leaves it inside.
+const peek = "peek"
+
+// peeked is the Code of a RemoveEmpty that is a peek. On an empty container, a
+// peek and a removal are the same.
+const peeked = 1
 
 func (m *container) Name() string { return m.name }
 
@@ -38,6 +45,12 @@ func (m *container) Decode(op *history.Operation) (Action, error) {
 			return Action{}, fmt.Errorf("%s of %s: expected a value that cannot be mistaken for the result of an empty %s", op.F, op.Input, m.name)
 		}
 		return Action{Op: Insert, Known: known, A: op.Input}, nil
+	case verb == Read && !known:
+		return Action{}, nil
+	case verb == Read && isEmpty(op.Output):
+		return Action{Op: RemoveEmpty, Code: peeked, Known: true, ReadOnly: true}, nil
+	case verb == Read:
+		return Action{Op: Read, Known: true, ReadOnly: true, A: op.Output}, nil
 	case !known:
 		return Action{Op: Remove}, nil
 	case isEmpty(op.Output):
@@ -57,6 +70,10 @@ func (m *container) Describe(a Action) string {
 	switch {
 	case a.Op == Insert:
 		return m.insert + " " + a.A.String()
+	case a.Op == Read:
+		return peek + " -> " + a.A.String()
+	case a.Op == RemoveEmpty && a.Code == peeked:
+		return peek + " -> empty"
 	case a.Op == RemoveEmpty:
 		return m.remove + " -> empty"
 	case a.Op == Remove && a.Known:
@@ -67,17 +84,17 @@ func (m *container) Describe(a Action) string {
 	return "nothing"
 }
 
-// Touches returns the value that is inserted or removed.
+// Touches returns the value that is inserted, removed or peeked at.
 //
 // Leaving out values is sound for this reason: take an order that explains the
 // whole history, and leave out all actions on a set of values. By induction, at
 // each moment the container holds the same values as before except those of the
-// set, in the same order. So a removal of another value still finds it at the
-// front, on top, or least. A removal that found nothing still finds nothing. A
-// removal of unknown outcome that took one of the values in the set may be left
-// out.
+// set, in the same order. So a removal of another value, or a peek at it, still
+// finds it at the front, on top, or least. A removal that found nothing still
+// finds nothing. A removal of unknown outcome that took one of the values in the
+// set may be left out.
 func (m *container) Touches(a Action) ([]history.Value, bool) {
-	if a.Op == Insert || a.Op == Remove && a.Known {
+	if a.Op == Insert || a.Op == Read || a.Op == Remove && a.Known {
 		return []history.Value{a.A}, true
 	}
 	return nil, true

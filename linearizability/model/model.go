@@ -40,9 +40,9 @@ type Shape uint8
 const (
 	Opaque        Shape = iota // any; only Step is known
 	Register                   // Read, Write, CAS, CASFailed
-	Queue                      // Insert, Remove, RemoveEmpty: first in, first out
-	Stack                      // Insert, Remove, RemoveEmpty: last in, first out
-	PriorityQueue              // Insert, Remove, RemoveEmpty: least first
+	Queue                      // Insert, Remove, RemoveEmpty, Read: first in, first out
+	Stack                      // Insert, Remove, RemoveEmpty, Read: last in, first out
+	PriorityQueue              // Insert, Remove, RemoveEmpty, Read: least first
 	Set                        // Insert, Remove, RemoveEmpty (absent), Contains, ReadAll
 	Log                        // Append, ReadAll: a list that only grows
 	Bag                        // Insert, Remove, RemoveEmpty: any value
@@ -58,7 +58,7 @@ const (
 	// Skip marks an operation that does not affect the check, such as a failed
 	// one.
 	Skip Op = iota
-	// Read returns A.
+	// Read returns A. In a container it is a peek: A is the next value to remove.
 	Read
 	// Write sets the register to A.
 	Write

@@ -8,13 +8,14 @@ import (
 
 func newPriorityQueue(Options) Model {
 	return &container{
-		name: "priority-queue", shape: PriorityQueue, expects: "insert or delete-min",
+		name: "priority-queue", shape: PriorityQueue, expects: "insert, delete-min or peek",
 		insert: "insert", remove: "delete-min", empty: &heapState{},
 		verbs: verbs{
 			"insert": Insert, "add": Insert, "enqueue": Insert, "push": Insert, "put": Insert,
 			"offer":      Insert,
 			"delete-min": Remove, "remove-min": Remove, "extract-min": Remove, "remove": Remove,
 			"dequeue": Remove, "poll": Remove, "pop": Remove, "take": Remove,
+			peek: Read,
 		},
 	}
 }
@@ -44,6 +45,8 @@ func (s *heapState) Step(a Action) (State, bool) {
 			return &heapState{s.counts.with(least.key, least.value-1), s.size - 1}, true
 		}
 		return &heapState{s.counts.without(least.key), s.size - 1}, true
+	case Read:
+		return s, s.size > 0 && s.counts.least().key == a.A
 	case RemoveEmpty:
 		return s, s.size == 0
 	}

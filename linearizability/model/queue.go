@@ -8,9 +8,9 @@ import (
 
 func newQueue(Options) Model {
 	return &container{
-		name: "queue", shape: Queue, expects: "enqueue or dequeue",
+		name: "queue", shape: Queue, expects: "enqueue, dequeue or peek",
 		insert: "enqueue", remove: "dequeue", empty: &queueState{},
-		verbs: queueVerbs,
+		verbs: queueVerbs.and(verbs{peek: Read}),
 	}
 }
 
@@ -51,6 +51,8 @@ func (s *queueState) Step(a Action) (State, bool) {
 			return s, false
 		}
 		return s.rest(), true
+	case Read:
+		return s, s.size > 0 && s.front.value == a.A
 	case RemoveEmpty:
 		return s, s.size == 0
 	}

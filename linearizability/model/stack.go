@@ -9,11 +9,12 @@ import (
 
 func newStack(Options) Model {
 	return &container{
-		name: "stack", shape: Stack, expects: "push or pop",
+		name: "stack", shape: Stack, expects: "push, pop or peek",
 		insert: "push", remove: "pop", empty: &stackState{},
 		verbs: verbs{
 			"push": Insert, "add": Insert, "put": Insert, "insert": Insert,
 			"pop": Remove, "remove": Remove, "poll": Remove, "take": Remove,
+			peek: Read,
 		},
 	}
 }
@@ -36,6 +37,8 @@ func (s *stackState) Step(a Action) (State, bool) {
 			return s, false
 		}
 		return &stackState{s.top.next, s.size - 1}, true
+	case Read:
+		return s, s.size > 0 && s.top.value == a.A
 	case RemoveEmpty:
 		return s, s.size == 0
 	}

@@ -46,6 +46,8 @@ type instance struct {
 	empties []int32
 	// pending are the removes of unknown outcome.
 	pending []int32
+	// hasPeeks is true if a peek found a value. Such peeks are not in the instance.
+	hasPeeks bool
 }
 
 // spanOf returns where operation i can be ordered.
@@ -99,7 +101,7 @@ func valuesOfClasses(p *engine.Problem) (valueOf []int32, count int, why string)
 		a := &p.Classes[class]
 		valueOf[class] = none
 		switch a.Op {
-		case model.RemoveEmpty:
+		case model.RemoveEmpty, model.Read:
 			continue
 		case model.Remove:
 			if !a.Known {
@@ -132,6 +134,8 @@ func (in *instance) pair(valueOf []int32, count int) (ofOps []value, why string)
 		case a.Op == model.RemoveEmpty && !p.Pending(i):
 			in.empties = append(in.empties, i)
 		case a.Op == model.RemoveEmpty:
+		case a.Op == model.Read:
+			in.hasPeeks = true
 		case a.Op == model.Insert && ofOps[k].insert != none:
 			return nil, fmt.Sprintf("%v is inserted twice, by %s and %s", a.A, p.Describe(ofOps[k].insert), p.Describe(i))
 		case a.Op == model.Insert:

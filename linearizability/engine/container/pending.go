@@ -33,6 +33,9 @@ type solver func(ctx context.Context, in *instance) (order []int32, bad *violati
 // history is not linearizable. If there is an order, and the removes of unknown
 // outcome suffice for it, the history is linearizable. Otherwise the engine is
 // undecided.
+//
+// Peeks that found a value are left out. They change nothing, so a violation
+// without them is one with them. If there is none, the engine is undecided.
 func decide(ctx context.Context, p *engine.Problem, name string, shape model.Shape, solve solver) engine.Result {
 	if why := applies(p, name, shape); why != "" {
 		return engine.Result{Why: why}
@@ -54,6 +57,8 @@ func decide(ctx context.Context, p *engine.Problem, name string, shape model.Sha
 	switch {
 	case ctx.Err() != nil:
 		return stopped(ctx)
+	case bad == nil && in.hasPeeks:
+		return engine.Result{Why: onlyPeeksLeft}
 	case bad == nil:
 		return engine.Result{Outcome: engine.Valid, Order: known(order)}
 	case len(in.pending) == 0 || !in.relax():
@@ -65,12 +70,16 @@ func decide(ctx context.Context, p *engine.Problem, name string, shape model.Sha
 		return stopped(ctx)
 	case bad != nil:
 		return invalid(p, bad, unknownRemove)
+	case in.hasPeeks:
+		return engine.Result{Why: onlyPeeksLeft}
 	}
 	if order, ok := in.assign(order); ok {
 		return engine.Result{Outcome: engine.Valid, Order: order}
 	}
 	return engine.Result{Why: fmt.Sprintf("%d removes of unknown outcome may or may not explain the history", len(in.pending))}
 }
+
+const onlyPeeksLeft = "it cannot check peeks, and has found no violation without them"
 
 // known drops the removes that no known operation did.
 func known(order []int32) []int32 {

@@ -40,10 +40,10 @@ import (
 // the pattern of Henzinger, Sezgin and Vafeiadis: b was inserted after a, and
 // removed before it.
 //
-// The engine is undecided if there are other operations than inserting and
-// removing, if a value is inserted twice, if the queue is not empty at first,
-// or if its context ends. It may be undecided if the answer depends on removes
-// of unknown outcome.
+// The engine is undecided if the answer depends on a peek that found a value,
+// if a value is inserted twice, if the queue is not empty at first, or if its
+// context ends. It may be undecided if the answer depends on removes of unknown
+// outcome.
 func Queue() engine.Engine { return queueEngine{} }
 
 type queueEngine struct{}
