@@ -117,10 +117,15 @@ func (f *inputFlags) withDraft(ctx context.Context, command *cobra.Command, path
 	if !errors.As(err, new(*history.Error)) && !errors.As(err, new(inferenceError)) {
 		return err
 	}
-	if draft := f.draft(ctx, command, paths, err); draft != "" {
-		return fmt.Errorf("%w\n%s", err, strings.TrimSuffix(draft, "\n"))
+	draft := f.draft(ctx, command, paths, err)
+	if draft == "" {
+		return err
 	}
-	return err
+	// The list of all formats and the draft would not fit on one screen.
+	if cause, _, listsFormats := strings.Cut(err.Error(), ": expected one of\n"); listsFormats {
+		err = fmt.Errorf("%s: expected one that tenet history --help lists, or a --mapping", cause)
+	}
+	return fmt.Errorf("%w\n%s", err, strings.TrimSuffix(draft, "\n"))
 }
 
 // draft returns an empty line and the mapping that would settle the cause, or "".

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/check/maintenance"
 	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/display"
@@ -36,6 +37,8 @@ type audit struct {
 	skipped   int // lines of a log
 	anonymous bool
 	invoked   bool // an invocation was seen
+	// functions has those of the events so far, except for :info.
+	functions map[string]bool
 
 	// first and latest are the earliest and latest times so far, and
 	// latestReturn is the latest time of a completion.
@@ -62,6 +65,7 @@ type stepBack struct {
 func newAudit(name string, decoder eventDecoder, opts *Options) *audit {
 	a := &audit{name: name, order: opts.Order, chosen: opts.Fields, clients: opts.clients, shared: opts.clients != nil}
 	a.ignored.chosen, a.ambiguity = opts.Fields, cmp.Or(opts.ambiguity, &ambiguity{})
+	a.functions = map[string]bool{}
 	if !a.shared {
 		a.clients = &clients{}
 	}
@@ -92,8 +96,15 @@ func (a *audit) next(e *history.Event, err error) error {
 	if err != nil {
 		return err
 	}
+	if a.isReport(e) {
+		e.External, e.HasProcess = true, false
+		return nil
+	}
 	if a.clients.resolve(e, a.invoked); e.External {
 		return nil
+	}
+	if e.Type != history.EventInfo {
+		a.functions[e.F] = true
 	}
 	a.anonymous = !e.HasProcess
 	a.invoked = a.invoked || e.Type == history.EventInvoke
@@ -105,7 +116,7 @@ func (a *audit) next(e *history.Event, err error) error {
 	}
 	if a.log != nil && !a.log.failure.IsNil() && e.Type != history.EventInvoke {
 		var s signals
-		s.add(a.ignored.add(history.Keyword("error")).signal(a.log.failure, e.Key))
+		s.addValue(a.ignored.add(history.Keyword("error")).signal(a.log.failure, e.Key), a.log.failure, e.Key)
 		s.setHint(e)
 	}
 	switch {
@@ -117,6 +128,12 @@ func (a *audit) next(e *history.Event, err error) error {
 		return a.checkTime(e)
 	}
 	return nil
+}
+
+// isReport reports whether a numbered process logs maintenance as a nemesis does:
+// with :info alone. Nothing has invoked the function, so e completes no operation.
+func (a *audit) isReport(e *history.Event) bool {
+	return e.HasProcess && e.Type == history.EventInfo && !a.functions[e.F] && maintenance.Is(e.F, !e.Value.IsNil())
 }
 
 // Jepsen's threads take the time before they log an event, so times go back a

@@ -37,7 +37,7 @@ type record struct {
 	ifRead bool
 	// jepsen is true if the call ended with Jepsen's :info or :fail.
 	jepsen bool
-	// skips is true if the mapping skips the operation.
+	// skips is true if the mapping skips the record, or its operation.
 	skips bool
 	// fields has all fields of the record. Only a survey keeps them.
 	fields []field
@@ -88,6 +88,10 @@ type calls struct {
 	// untyped is true for a table or log. numbers then parses its times.
 	untyped bool
 	numbers *table.Numbers
+	// hasOperationFields is true if the field that is filled shows the operation.
+	hasOperationFields bool
+	// lacksHeader is true for a table whose columns have numbers for names.
+	lacksHeader bool
 	// ignoresTypes is true if 1, 1.0 and "1" are the same key or value.
 	ignoresTypes bool
 
@@ -154,6 +158,8 @@ func (c *calls) add(r record) error {
 	return nil
 }
 
+const noFieldFor = "no field for "
+
 // requireColumns returns an error if a required or chosen column is missing.
 func (c *calls) requireColumns() error {
 	for r := range noRole {
@@ -168,7 +174,7 @@ func (c *calls) requireColumns() error {
 		case (r == roleStart || r == roleEnd) && (c.hasEvents || c.isTimeless()):
 		case r == roleEnd && c.usesDuration(), r == roleStart && c.usesDuration() && c.column[roleEnd] != "":
 		case r == roleOp || r == roleStart || r == roleEnd:
-			return fail(c.name, 0, fmt.Sprintf("no field for %q%s: expected op, start and end for each call; choose one with --field %[1]s=NAME", name, others))
+			return fail(c.name, 0, noFieldFor+fmt.Sprintf("%q%s: expected op, start and end for each call; choose one with --field %[1]s=NAME", name, others))
 		}
 	}
 	return c.checkMapped()
@@ -234,6 +240,9 @@ func (c *calls) setOperation(h *history.History, op *history.Operation, r *recor
 	c.setVersion(op, r)
 	if separator := c.opts.Mapping.separator(); separator != "" {
 		splitCollection(op, separator)
+	}
+	if c.opts.Mapping.setting(prioritySetting) != "" {
+		return negateValues(op)
 	}
 	return ""
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"iter"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -50,6 +51,9 @@ func (c *calls) tableError(err error) error {
 }
 
 func (c *calls) readTable(r io.Reader) error {
+	if c.opts.Mapping.setting(headerSetting) == noHeader {
+		return c.readHeaderless(r)
+	}
 	t, err := table.NewReader(r, func(name string) bool {
 		_, isMapped := c.opts.Mapping.lookup(inFields, name)
 		return hasRole(c.opts.Fields)(name) || isMapped && !table.IsNumber(name)
@@ -57,6 +61,11 @@ func (c *calls) readTable(r io.Reader) error {
 	if err != nil {
 		return err
 	}
+	return c.readRows(t, t.All())
+}
+
+func (c *calls) readRows(t *table.Reader, rows iter.Seq2[table.Row, error]) error {
+	c.lacksHeader = !t.HasHeader
 	columns, err := c.tableColumns(t)
 	if err != nil {
 		return err
@@ -67,11 +76,11 @@ func (c *calls) readTable(r io.Reader) error {
 		c.numbers.Learn(row.Cell(position(roleEnd)))
 	}
 	var fields []field
-	for row, err := range t.All() {
+	for row, err := range rows {
 		if err != nil {
 			return err
 		}
-		if c.isCutShort(columns, row) {
+		if c.opts.Mapping.setting(headerSetting) == "" && c.isCutShort(columns, row) {
 			return table.Errorf(row.Line, "%d columns, expected %d", len(row.Cells), len(columns))
 		}
 		fields = fields[:0]

@@ -49,6 +49,7 @@ type recordDecoder interface {
 
 func (c *calls) readObjects(d recordDecoder) error {
 	var row []field
+	others, _ := c.opts.Mapping.lookup(inFields, otherFields)
 	for {
 		v, line, err := d.DecodeRecord()
 		switch {
@@ -60,6 +61,9 @@ func (c *calls) readObjects(d recordDecoder) error {
 			v = byPosition(v)
 		case v.Kind() != history.KindMap:
 			return fail(c.name, line, fmt.Sprintf("found a %s: expected an object for each call", v.Kind()))
+		}
+		if strings.HasPrefix(others, asRecords) {
+			v = c.gatherOthers(v)
 		}
 		row = c.objectFields(row[:0], v)
 		if err := c.addRow(line, row); err != nil {

@@ -193,7 +193,7 @@ func (c *calls) account(h *history.History, op *history.Operation, r *record) {
 		return
 	}
 	if op.Status != history.OK {
-		r.signals.add(cmp.Or(signalOf(failure, op.Key), signalOf(status, op.Key)))
+		r.signals.addValue(cmp.Or(signalOf(failure, op.Key), signalOf(status, op.Key)), failure, op.Key)
 	}
 	hasResult := slices.Contains(readers, op.F) && !isUnset(op.Output) && op.Output != op.Input
 	switch op.Hint = r.signals.hint(op.F, op.Status, op.Output); {
@@ -202,7 +202,7 @@ func (c *calls) account(h *history.History, op *history.Operation, r *record) {
 	case op.Hint != history.NoHint:
 		// The word failed, unlike false, is not how programs say "not found".
 		onlyFailed := slices.Contains(readers, op.F) && isNoError(failure) && strings.HasPrefix(canonical(textOf(status)), "fail") && !r.signals.has(absent)
-		op.Defined = op.Status == history.Info && (r.isDefined() || onlyFailed)
+		op.Defined = op.Status == history.Info && (r.isDefined() || onlyFailed) || r.jepsen && r.signals.has(vague)
 	case r.contradictsFail(op):
 		op.Hint = history.HintFailed
 	case op.Status == history.Info && hasResult && status.IsNil() && !r.signals.has(failed) && failure.Kind() != history.KindBool:

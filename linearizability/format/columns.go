@@ -23,14 +23,19 @@ type column struct {
 	title string
 	label history.Value
 
-	role role
-	unit int64
+	// usual is the role that the name alone suggests.
+	role, usual role
+	unit        int64
 	// meaning is what the mapping says about the field, or "".
 	meaning string
 	// sumUnit is the unit of a field that is one term of a time, or 0.
 	sumUnit int64
 	// alsoOld is true if the field holds the old value in a compare-and-set.
 	alsoOld bool
+	// operation is that of the records in which the field is filled, or "".
+	operation string
+	// groupRole is the role of the names in a map of records, or "".
+	groupRole string
 	// split is true if the mapping names parts of the field.
 	split    bool
 	patterns []*regexp.Regexp
@@ -48,6 +53,8 @@ type column struct {
 	// that reading does not look at.
 	samples              []history.Value
 	holdsRecords, hidden bool
+	// holdsGroups is true if the field is a map of lists of records.
+	holdsGroups bool
 }
 
 // field is the value of a column in one record.
@@ -84,6 +91,7 @@ func (c *calls) columnOf(parent *column, key history.Value) *column {
 		col.name = parent.name + "." + leaf
 		col.title, col.label = col.name, history.String(col.name)
 	}
+	col.usual, _ = usualRole(canonical(leaf))
 	c.assignRole(col)
 	if len(c.columns) < maxColumns {
 		if *siblings == nil {
@@ -111,16 +119,19 @@ func (c *calls) assignRole(col *column) {
 	if col.parent != nil && col.parent.patterns != nil && col.role == noRole { // the user has named the group
 		col.role, col.unit = roleOf(col.leaf, c.opts.Fields)
 	}
-	meaning, isMapped := m.lookup(inFields, col.name)
-	if isMapped {
-		c.opts.used.add(inFields, col.name, meaning)
-	}
+	meaning, isMapped := c.meaningOfColumn(col)
 	switch {
 	case col.role != noRole && c.opts.Fields[roles[col.role].name] != "":
 	case isMapped:
 		name, more, _ := strings.Cut(meaning, " ")
 		col.meaning, col.role, col.alsoOld = name, roleNamed(name), more == roles[roleOld].name
 		col.unit = cmp.Or(timeUnits[more], col.unit)
+		if function, found := strings.CutPrefix(more, ofOperation); found {
+			col.operation, c.hasOperationFields = function, true
+		}
+		if groupRole, found := strings.CutPrefix(more, byRole); found {
+			col.groupRole = groupRole
+		}
 		if col.sumUnit = m.sumUnit(meaning); col.sumUnit != 0 {
 			col.unit = timeUnits["ns"] // that of the sum
 		}
@@ -131,6 +142,20 @@ func (c *calls) assignRole(col *column) {
 		col.role = noRole
 	}
 	c.assignUnit(col)
+}
+
+// meaningOfColumn returns what the mapping says about a column.
+func (c *calls) meaningOfColumn(col *column) (meaning string, isMapped bool) {
+	if meaning, isMapped = c.opts.Mapping.lookup(inFields, col.name); isMapped {
+		c.opts.used.add(inFields, col.name, meaning)
+		return meaning, true
+	}
+	isGroup := col.parent != nil && col.parent.patterns != nil // the user has named it
+	if others, _ := c.opts.Mapping.lookup(inFields, otherFields); others != noMeaning || isGroup {
+		return "", false
+	}
+	c.opts.used.add(inFields, otherFields, noMeaning)
+	return noMeaning, true
 }
 
 // assignUnit takes the unit of a time from a name such as sent_ms.
@@ -261,6 +286,12 @@ func (c *calls) addRow(line int, row []field) error {
 	if slices.ContainsFunc(row, field.isAccessSet) {
 		return c.addAccessSets(line, row)
 	}
+	if c.hasOperationFields {
+		var wrong string
+		if row, wrong = c.withOperation(row); wrong != "" && c.opts.survey == nil {
+			return fail(c.name, line, wrong)
+		}
+	}
 	c.detectEvents(row)
 	r := record{line: line, returnLine: line, position: c.rows}
 	c.rows++
@@ -277,6 +308,10 @@ func (c *calls) addRow(line int, row []field) error {
 	}
 	skips := c.rename(&r)
 	c.stateOutcome(&r, row)
+	if r.skips { // the line is no record, so its cells may be anything
+		c.skipped++
+		return nil
+	}
 	if wrong := cmp.Or(c.conflict, c.typeCells(&r)); wrong != "" && c.opts.survey == nil {
 		return fail(c.name, line, wrong)
 	}
@@ -288,48 +323,6 @@ func (c *calls) addRow(line int, row []field) error {
 		return nil
 	}
 	return c.add(r)
-}
-
-// isNested reports whether the mapping calls f a list of calls or of statements.
-func (f field) isNested() bool { return f.meaning == asRecords || f.meaning == asStatements }
-
-// addNested adds a record for each element of the list row[at]. Each also has the
-// other fields of the row.
-func (c *calls) addNested(line int, row []field, at int) error {
-	list, shared := row[at], slices.Delete(slices.Clone(row), at, at+1)
-	if list.meaning == asStatements {
-		txn := &column{name: list.name, title: list.name, role: roleTxn, meaning: roles[roleTxn].name}
-		shared = append(shared, field{txn, history.Int(int64(c.rows)), roleTxn, false})
-	}
-	elements := list.typed()
-	if elements.Kind() != history.KindList && !elements.IsNil() {
-		return fail(c.name, line, fmt.Sprintf("%q is %s: expected a list of %s", list.name, opfield.Short(elements), list.meaning))
-	}
-	for _, element := range elements.Elems() {
-		inner := slices.Clone(shared)
-		for _, part := range c.partsOf(field{column: list.column, value: element}) {
-			if part.meaning == "" && part.role == noRole {
-				part.role = c.nestedRole(part.column)
-			}
-			inner = c.expand(inner, part)
-		}
-		if err := c.addRow(line, inner); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// nestedRole gives a field of a nested record the role that its own name has.
-func (c *calls) nestedRole(col *column) role {
-	if col.role != noRole { // Options.Fields has its path
-		return col.role
-	}
-	col.role, col.unit = roleOf(col.leaf, c.opts.Fields)
-	if slices.Contains(singleRoles, col.role) && c.opts.Mapping.gives(col.role) {
-		col.role = noRole
-	}
-	return col.role
 }
 
 // set stores a field in the cell of its role.

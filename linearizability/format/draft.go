@@ -20,33 +20,46 @@ import (
 // ? for each meaning that only the user knows. The cause is the error of reading,
 // of the check or of [Review], or the reason why the verdict is undecided.
 //
-// Draft calls read once, which must read the input from its start with the given
-// options. It looks at the first 250,000 records or 100 MiB of each file, and lists
-// up to 64 words in a section. It returns "" if no mapping can help, as with a
+// Each call of read must read the input from its start with the given options. Draft
+// looks at the first 250,000 records or 100 MiB of each file, and shortens a section
+// that would not fit on a screen. It returns "" if no mapping can help, as with a
 // syntax error.
 func Draft(opts Options, read func(Options) (*history.History, error), cause error) string {
 	s := takeSurvey(opts, read, false)
 	if s == nil || s.rows == 0 {
 		return ""
 	}
-	doubts := s.doubts()
-	d := newDraft(s, doubts, cause, false)
+	given := opts.Mapping
+	d := newDraft(s, given, cause, false)
+	// What a draft proposes shows more of the input, such as the fields of nested
+	// records, or the words of the operation. One round of editing needs those too.
+	for range maxPathDepth {
+		if d.proposed == s.opts.Mapping {
+			break
+		}
+		opts.Mapping = d.proposed
+		next := takeSurvey(opts, read, false)
+		if next == nil || next.rows == 0 {
+			break
+		}
+		s, d = next, newDraft(next, given, cause, false)
+	}
 	// Without a ?, a draft helps only if it changes how the input is read.
-	if d.blanks == 0 && !d.proposes && (s.detected.hasRecords() || d.isNative()) {
+	if d.blanks == 0 && d.proposed == given && !d.groupsStatements() && (s.detected.hasRecords() || d.isNative()) {
 		var flaw *history.Error
 		if !s.detected.hasRecords() || !errors.As(cause, &flaw) || flaw.Line == 0 {
 			return ""
 		}
 		// A record is wrong although all its fields have roles, so a role may be wrong.
-		if d = newDraft(s, doubts, cause, true); d.blanks == 0 {
+		if d = newDraft(s, given, cause, true); d.blanks == 0 {
 			return ""
 		}
 	}
 	return fmt.Sprintf("# Draft mapping for %s. Save it, replace each ?, and pass it with --mapping FILE.\n%s", display.Clean(s.name), &d.text)
 }
 
-func newDraft(s *survey, doubts []doubt, cause error, doubtsRoles bool) *draft {
-	d := &draft{survey: s, cause: cause.Error(), doubts: doubts, doubtsRoles: doubtsRoles}
+func newDraft(s *survey, given *Mapping, cause error, doubtsRoles bool) *draft {
+	d := &draft{survey: s, given: given, proposed: s.opts.Mapping, cause: cause.Error(), doubts: s.doubts(), doubtsRoles: doubtsRoles}
 	errors.As(cause, &d.question)
 	d.writeFields()
 	d.writeOperations()
@@ -65,17 +78,18 @@ func newDraft(s *survey, doubts []doubt, cause error, doubtsRoles bool) *draft {
 // draft is the text of a mapping while it is written.
 type draft struct {
 	*survey
-	cause    string
-	question *question // nil unless Review has made the cause
-	doubts   []doubt
+	// given is the user's mapping. proposed also has the lines that the reader does
+	// not find itself.
+	given, proposed *Mapping
+	cause           string
+	question        *question // nil unless Review has made the cause
+	doubts          []doubt
 	// doubtsRoles opens the roles of the key and all values.
 	doubtsRoles bool
 
 	text strings.Builder
 	// blanks counts the lines with a ?, and blankOperations those about operations.
 	blanks, blankOperations int
-	// proposes is true if a line has a meaning that the reader does not find itself.
-	proposes bool
 }
 
 // line is an entry of a draft. An inactive one is only shown, as a comment.
@@ -92,6 +106,49 @@ func (d *draft) isNative() bool {
 			_, known := opfield.TypeOf([]byte(word))
 			return !known
 		})
+}
+
+// groupsStatements reports whether any mapping would turn the records into transactions.
+func (d *draft) groupsStatements() bool {
+	return d.given == nil && slices.ContainsFunc(d.operations, func(name string) bool { return functionName(name) == "commit" })
+}
+
+// maxOpenWords limits the questions in a section of words, so that a draft fits on a screen.
+const maxOpenWords = 10
+
+// writeWords writes a section of words. It ends with a comment on those that do not fit.
+func (d *draft) writeWords(section, help string, lines []line) {
+	var shown []line
+	var rest []string
+	open := 0
+	for _, l := range lines {
+		switch {
+		case l.inactive && len(lines) > maxOpenWords:
+		case l.right != unanswered:
+			shown = append(shown, l)
+		case open < maxOpenWords:
+			shown = append(shown, l)
+			open++
+		default:
+			rest = append(rest, quoteIfNeeded(l.left))
+		}
+	}
+	d.writeSection(section, help, shown)
+	if len(rest) > 0 {
+		d.writeNames("These need lines too", rest)
+	}
+}
+
+// writeNames lists names in a short comment.
+func (d *draft) writeNames(title string, names []string) {
+	const twoLines = 180
+	d.writeComment(display.Abbreviate(title+": "+strings.Join(names, ", "), twoLines))
+}
+
+func (d *draft) writeComment(text string) {
+	for _, wrapped := range display.Wrap(display.Clean(text), "# ", "# ", 100) {
+		d.text.WriteString(wrapped + "\n")
+	}
 }
 
 // writeSection writes the lines of the user's mapping that lines lacks, and lines.
@@ -111,10 +168,8 @@ func (d *draft) writeSection(section, help string, lines []line) {
 	if section != settings {
 		fmt.Fprintf(&d.text, "\n[%s]\n", section)
 	}
-	for _, text := range display.Wrap(help, "# ", "# ", 100) {
-		if help != "" {
-			d.text.WriteString(text + "\n")
-		}
+	if help != "" {
+		d.writeComment(help)
 	}
 	for _, l := range lines {
 		text := quoteIfNeeded(l.left) + " = " + l.right
@@ -167,7 +222,22 @@ func (d *draft) writeSettings() {
 		lines = append(lines, line{left: "order", right: unanswered, inactive: d.blanks > 0,
 			comment: "without a start and an end: file if each call ended before the next record, or none"})
 	}
+	if d.column[roleOp] == "" {
+		lines = append(lines, d.optionalSettings()...)
+	}
 	d.writeSection(settings, "", lines)
+}
+
+// optionalSettings are those that an input may need once its operations are known.
+func (d *draft) optionalSettings() []line {
+	var lines []line
+	if d.info.Format == CallsCSV && !d.lacksHeader {
+		lines = append(lines, line{left: headerSetting, right: noHeader, inactive: true, comment: "if the first line is a call; the fields are then 1, 2 and so on"})
+	}
+	if d.opts.Mapping.setting("model") == "" {
+		lines = append(lines, line{left: "model", right: "queue", inactive: true, comment: "if the operations fit several of those in tenet history --help"})
+	}
+	return lines
 }
 
 func (d *draft) asksEncoding() bool { return d.question != nil && d.question.field == "" }
@@ -199,15 +269,14 @@ func (d *draft) lacksTime() bool {
 	return !d.isTimeless() && !(hasStart && hasEnd) && !((hasStart || hasEnd) && d.usesDuration())
 }
 
-// writePatterns offers to split a text that seems to hold several fields.
+// writePatterns offers to split a text into fields.
 func (d *draft) writePatterns() {
 	var lines []line
-	hasSpace := func(name string) bool { return strings.Contains(name, " ") }
 	switch {
 	case len(d.opts.Mapping.entries(inPatterns)) > 0:
 	case strings.Contains(d.cause, "has no old value") && d.blanks == 0:
 		lines = append(lines, line{left: cmp.Or(d.column[roleInput], d.column[roleValue]), right: unanswered, comment: "such as `(?P<old>.*)->(?P<new>.*)`"})
-	case slices.ContainsFunc(d.operations, hasSpace):
+	case d.blankOperations > maxOpenWords:
 		lines = append(lines, line{left: d.column[roleOp], right: `(?P<op>\S+) (?P<key>\S+) ?(?P<value>.*)`, inactive: true})
 	case d.info.Format == CallsLog && d.column[roleOp] == "":
 		lines = append(lines, line{left: logLine, right: `(?P<client>\S+) (?P<op>\S+) ...`, inactive: true, comment: "in place of the fields above"})
@@ -215,200 +284,9 @@ func (d *draft) writePatterns() {
 	d.writeSection(inPatterns, "A regular expression for a field. Its named groups become fields.", lines)
 }
 
-func (d *draft) writeFields() {
-	var lines []line
-	for _, col := range d.columns {
-		if l, isShown := d.fieldLine(col); isShown {
-			lines = append(lines, l)
-		}
-	}
-	d.writeSection(inFields, "The role of each field: "+strings.Join(fieldMeanings(), ", ")+" (none). "+
-		"if-version counts the writes of a key, and if-revision is any other version that a put expects.", lines)
-}
-
-func (d *draft) fieldLine(col *column) (l line, isShown bool) {
-	l = line{left: col.name, right: unanswered, comment: "such as " + samplesOf(col)}
-	var roleDoubts, likely words
-	for _, doubt := range d.doubts {
-		if doubt.column != col || doubt.values != nil {
-			continue
-		}
-		roleDoubts.add(doubt.meaning)
-		// A role that could only overturn one verdict has no support until it has done so.
-		if doubt.overturns == anyVerdict || d.question != nil && d.question.field == col.name {
-			likely.add(doubt.meaning)
-		}
-	}
-	if len(likely) > 0 {
-		l.comment = "perhaps " + strings.Join(likely, " or ") + "; " + l.comment
-	}
-	if col.parent != nil && isSplitTime(col.parent) {
-		l.comment = "perhaps " + roles[col.parent.role].name + " and a unit: s, ms, us or ns; " + l.comment
-	}
-	stated, isMapped := d.opts.Mapping.lookup(inFields, col.name)
-	switch {
-	case isMapped && col.meaning != "":
-		l.right = stated
-		mayPair := stated == noMeaning && d.doubtsRoles && d.lacksPairing()
-		// While the whole has a role, an answer about a part would have no effect.
-		hidesPart := col.role >= roleValue && col.role <= roleNew && d.hasOpenPart(col)
-		if d.isBlamed(col) || mayPair || hidesPart {
-			l.right, l.comment = unanswered, "was "+stated+"; "+l.comment
-		}
-		return l, true
-	case len(col.samples) == 0 && (col.role == noRole || col.parts != nil):
-		return l, false
-	case d.column[roleOp] == "" && col.isInRecords(): // the next draft has them, without positions
-		return l, false
-	case d.mayBeAccessSet(col):
-		l.comment = "reads or writes if it has the keys and values of a transaction, or -; " + l.comment
-	case col.holdsRecords:
-		l.comment = "records if each element is a call, statements if the list is a transaction, or -"
-	case len(roleDoubts) > 0:
-	case col.role != noRole && (d.contested[col.role] || d.isBlamed(col)):
-		l.comment = "perhaps " + roles[col.role].name + "; " + l.comment
-	case d.lacksTime() && d.isStrayOperand(col.role): // from and to may be the times
-	case col.role != noRole:
-		l.right = roles[col.role].name
-		l.inactive = d.hasOpenPart(col)
-	case col.parts != nil && col.isInValue(): // its parts have lines
-		return l, false
-	case col.parts != nil:
-		// A list is as likely one value as a tuple. A map mostly just groups fields.
-		l.inactive = col.samples[0].Kind() != history.KindList
-		l.comment = "a role if it is one value, with - for its parts; or -; " + l.comment
-	case col.isInValue() && !d.hasOpenPart(col.root()) && !d.isBlamed(col.root()):
-		// A line about a part would take the role from the whole.
-		l.inactive = true
-		return l, col.parent.samples[0].Kind() == history.KindMap || !isJepsen(d.detected)
-	default:
-		l.right = d.guessRole(col)
-	}
-	return l, true
-}
-
-// isInRecords reports whether a column is part of a list that may hold records.
-func (col *column) isInRecords() bool {
-	return col.parent != nil && (col.parent.holdsRecords || col.parent.isInRecords())
-}
-
-// mayBeAccessSet reports whether a column may have the keys that a transaction read
-// or wrote. It is a map, and no field of the input is named like an operation.
-func (d *draft) mayBeAccessSet(col *column) bool {
-	namesOperation := slices.ContainsFunc(d.columns, func(other *column) bool {
-		r, _ := usualRole(canonical(other.leaf))
-		return r == roleOp || other.role == roleOp
-	})
-	return !namesOperation && col.role == noRole && col.samples[0].Kind() == history.KindMap && !hasUsualPart(col)
-}
-
-func hasUsualPart(col *column) bool {
-	for _, part := range col.parts {
-		if r, _ := usualRole(canonical(part.leaf)); r != noRole {
-			return true
-		}
-	}
-	return false
-}
-
-// lacksPairing reports whether no field says to which call a return belongs.
-func (d *draft) lacksPairing() bool {
-	return d.hasEvents && d.column[roleClient] == "" && d.column[roleID] == "" && !d.pairsByID
-}
-
-func (col *column) root() *column {
-	for col.parent != nil && col.hidden {
-		col = col.parent
-	}
-	return col
-}
-
-// hasOpenPart reports whether the draft asks about the parts of a field with a role:
-// one is in doubt, or is named like a role that no field has.
-func (d *draft) hasOpenPart(col *column) bool {
-	if isSplitTime(col) {
-		return true
-	}
-	if d.column[roleOp] == "" && col.parts != nil && len(col.samples) > 0 && col.samples[0].Kind() == history.KindMap {
-		return true // without operations, there are no doubts
-	}
-	for _, part := range col.parts {
-		r, _ := usualRole(canonical(part.leaf))
-		lacksRole := (r == roleOp || r == roleKey) && d.column[r] == ""
-		if lacksRole || slices.ContainsFunc(d.doubts, func(doubt doubt) bool { return doubt.column == part }) || d.hasOpenPart(part) {
-			return true
-		}
-	}
-	return false
-}
-
-// isBlamed reports whether the cause is about a value of the column, or proposes to
-// choose another field for its role.
-func (d *draft) isBlamed(col *column) bool {
-	if col.role == noRole || d.question != nil {
-		return false
-	}
-	if d.doubtsRoles && strings.Contains(d.cause, endsEarly) {
-		return isTime(col.role)
-	}
-	if d.doubtsRoles {
-		return col.role >= roleKey && col.role <= roleNew
-	}
-	hasWrongValue := strings.Contains(d.cause, strconv.Quote(col.title)+" is ") && col.role != roleOp
-	return hasWrongValue || strings.Contains(d.cause, "--field "+roles[col.role].name+"=")
-}
-
-// guessRole returns the meaning of an unused field if its name shows it, or a ?.
-func (d *draft) guessRole(col *column) string {
-	r, _ := usualRole(canonical(col.leaf))
-	rivals := slices.ContainsFunc(d.columns, func(other *column) bool {
-		usual, _ := usualRole(canonical(other.leaf))
-		return other != col && other.parts == nil && usual == r
-	})
-	switch {
-	case d.usesDuration() && d.column[roleDuration] == "" && col.label == d.ignored.duration:
-		return roles[roleDuration].name
-	case d.hasEvents && col.parent == nil && slices.Contains(idNames, canonical(col.leaf)) && d.pairsByID:
-		return roles[roleID].name
-	case d.isStrayOperand(r):
-		return unanswered
-	case r == roleStatus && col.parent != nil && slices.ContainsFunc(col.samples, isNoStatus):
-		return unanswered // it may be the result, as in {"Ok": 7}
-	case r != noRole && d.column[r] == "" && !rivals:
-		d.proposes = true
-		return roles[r].name
-	case slices.Contains(d.outcomeFields, col.name), col.name == logLine, col.leaf == doubtField, col.name == "index" && d.hasEvents:
-		return noMeaning
-	case d.lacksPairing(): // even a field such as node may be the client
-	case d.isExempt(col) && !d.lacksTime() && !strings.Contains(d.cause, "--field") && !strings.Contains(d.cause, "the role id"):
-		return noMeaning
-	case d.isExempt(col) && d.question != nil:
-		return noMeaning
-	}
-	return unanswered
-}
-
-// isStrayOperand reports whether r is old or new in an input without a
-// compare-and-set. Names such as from and to then mean something else.
-func (d *draft) isStrayOperand(r role) bool {
-	return (r == roleOld || r == roleNew) && !slices.ContainsFunc(d.ops, func(op history.Operation) bool { return isCAS(op.F) })
-}
-
-func isNoStatus(v history.Value) bool {
-	_, isStatus := statusOf(v)
-	return !isStatus
-}
-
-func samplesOf(col *column) string {
-	var texts []string
-	for _, v := range col.samples {
-		texts = append(texts, opfield.Short(v))
-	}
-	return cmp.Or(strings.Join(texts, ", "), "nil")
-}
-
 func (d *draft) writeOperations() {
 	if d.column[roleOp] == "" {
+		d.writeWordsHelp()
 		return
 	}
 	var lines []line
@@ -421,6 +299,8 @@ func (d *draft) writeOperations() {
 		isRefused := strings.Contains(d.cause, "unknown function "+strconv.Quote(meaning))
 		if name == "" && !isMapped {
 			l.comment = "records without an operation"
+			// They are returns if a field that is still open is the event.
+			l.inactive = d.blanks > 0 && !d.hasEvents && d.lacksTime()
 		}
 		if isRefused || !isMapped && !isFunction(meaning) {
 			l.right = unanswered
@@ -428,9 +308,20 @@ func (d *draft) writeOperations() {
 		}
 		lines = append(lines, l)
 	}
-	d.proposes = d.proposes || d.opts.Mapping == nil && slices.ContainsFunc(lines, func(l line) bool { return l.right == "commit" })
-	d.writeSection(inOperations, "A function that tenet history --help lists, such as get, put, cas, put-if-absent, delete, add, "+
+	d.writeWords(inOperations, "A function that tenet history --help lists, such as get, put, cas, put-if-absent, delete, add, "+
 		"enqueue, dequeue, acquire or release; put-if for a put with an if- field; begin, commit or abort; or skip.", lines)
+}
+
+// writeWordsHelp shows the sections of words, which depend on roles that are still open.
+func (d *draft) writeWordsHelp() {
+	d.text.WriteString(`
+# Without a field for the op, name it after a field that is filled: "input of put", "output of get".
+# Words such as get, put, cas, push, pop, peek, call, return and ok need no line. For others, add:
+# [operations]               # W = put, or skip
+# [events]                   # sent = call, or return
+# [outcomes FIELD]           # -1 = not-found, or ok, fail (no effect), unknown, refused, true, false, skip
+`)
+	d.writeSection(inOperations, "", nil)
 }
 
 // isFunction reports whether some model or workload check has a function.
@@ -456,19 +347,19 @@ func (d *draft) writeEvents() {
 			lines[len(lines)-1].right = unanswered
 		}
 	}
-	d.writeSection(inEvents, "call, return, or a return with an outcome: ok, fail (no effect) or unknown; or skip.", lines)
+	d.writeWords(inEvents, "call, return, or a return with an outcome: ok, fail (no effect) or unknown; or skip.", lines)
 }
 
 // writeOutcomes lists the statuses and errors, and the values that may be such.
 func (d *draft) writeOutcomes() {
-	help := "ok, fail (no effect), unknown, not-found, refused (a condition did not hold), or value (no outcome). * stands for any text."
+	help := "ok, fail (no effect), unknown, not-found, refused (a condition did not hold), value (no outcome), or skip. * stands for any text."
 	for _, col := range d.columns {
 		var lines []line
 		for _, text := range d.outcomeTexts(col) {
 			lines = append(lines, d.outcomeLine(col, text))
 		}
 		if len(lines) > 0 || slices.Contains(d.outcomeFields, col.name) {
-			d.writeSection(inOutcomes+col.name, help, lines)
+			d.writeWords(inOutcomes+col.name, help, lines)
 			help = ""
 		}
 	}
@@ -511,18 +402,14 @@ func (d *draft) outcomeTexts(col *column) words {
 // longNumber matches the numbers in a text, unless they may be a status code.
 var longNumber = regexp.MustCompile(`\b\d{4,}\b|\b\d\d?\b|\B\d+`)
 
+// outcomeLine fills in only what the reader knows anyway.
 func (d *draft) outcomeLine(col *column, text string) line {
 	l, v := line{left: text, right: unanswered}, history.String(text)
 	status, isStatus := statusOf(v)
-	s := signalOf(v, history.Nil)
-	switch {
-	case s == absent:
-		l.comment = "perhaps not-found"
-	case s == refused:
-		l.comment = "perhaps refused"
+	switch s := signalOf(v, history.Nil); {
+	case s == absent || s == refused:
 	case col.role == roleStatus && d.isInQuestion(col, text):
 		// A meaning that the draft filled in would override the answer under [readings].
-		l.comment = "perhaps not-found, refused or unknown"
 	case col.role == roleStatus && isStatus && s != negative:
 		l.right = strings.Replace(status.String(), "info", "unknown", 1)
 	case col.role == roleError && isUnreached(canonical(text)) && !d.isAskedAbout(text):

@@ -21,6 +21,7 @@ const (
 	failed            // the call ended with an error
 	negative          // false: any of the three
 	rolledBack        // an update was not committed
+	vague             // only a part of the error suggests absent or refused
 )
 
 // Words are in canonical form.
@@ -188,6 +189,23 @@ type signals uint8
 
 func (s *signals) add(one signal) { *s |= 1 << one }
 
+// addValue adds the signal that the value v has given.
+func (s *signals) addValue(one signal, v, key history.Value) {
+	s.add(one)
+	if (one == absent || one == refused) && isVague(withoutKey(v, key)) {
+		s.add(vague)
+	}
+}
+
+// isVague reports whether an error in canonical form, such as nonodeavailable, only
+// contains a word for absence or refusal. It may then be about a server. Such an
+// error does not call Jepsen's :fail into question.
+func isVague(text string) bool {
+	words := slices.Concat(absenceWords, refusalWords)
+	isAboutObject := containsAny(text, []string{"key", "condition", "mismatch"})
+	return containsAny(text, words) && !slices.Contains(words, text) && !isAboutObject
+}
+
 func (s signals) has(one signal) bool { return s&(1<<one) != 0 }
 
 // hint returns the other reading that the signals support for a completed call.
@@ -224,7 +242,8 @@ func (s signals) hint(f string, status history.Status, output history.Value) his
 func (s signals) setHint(e *history.Event) {
 	statuses := [...]history.Status{history.EventOK: history.OK, history.EventFail: history.Fail, history.EventInfo: history.Info}
 	e.Hint = s.hint(e.F, statuses[e.Type], e.Value)
-	e.Defined = e.Hint != history.NoHint && e.Type == history.EventInfo
+	isDefined := e.Type == history.EventInfo || e.Type == history.EventFail && s.has(vague)
+	e.Defined = e.Hint != history.NoHint && isDefined
 }
 
 func isConditional(f string) bool {
@@ -258,6 +277,9 @@ func hintField(e *history.Event) (name string, v history.Value) {
 	isOpen := e.Type == history.EventInfo && !e.Defined || e.Type == history.EventFail && e.Hint == history.HintFailed
 	if isOpen && doubtWords[e.Hint] != "" {
 		return doubtField, history.String(doubtWords[e.Hint])
+	}
+	if e.Type == history.EventFail && e.Defined { // an error text would raise a question
+		return "", history.Nil
 	}
 	switch e.Hint {
 	case history.HintAbsent:

@@ -54,6 +54,15 @@ const (
 // encodingSetting names one of the encodings.
 const encodingSetting = "encoding"
 
+// headerSetting is noHeader if the first line of a table is a record.
+const headerSetting, noHeader = "header", "none"
+
+// tiesSetting says that a call precedes those that start at the time of its end.
+const tiesSetting = "ties"
+
+// otherFields stands in [fields] for the fields that have no line of their own.
+const otherFields = "*"
+
 // These meanings are not roles, since they say how to treat a whole field or record.
 const (
 	noMeaning    = "-"
@@ -68,9 +77,12 @@ const (
 	unordered = "none"
 )
 
+// These words follow a meaning, as in "input of put" and "records by key".
+const ofOperation, byRole = "of ", "by "
+
 var (
 	eventMeanings   = []string{"call", "return", "ok", "fail", "unknown", skipped}
-	outcomeMeanings = []string{"ok", "fail", "unknown", "not-found", "refused", "value"}
+	outcomeMeanings = []string{"ok", "fail", "unknown", "not-found", "refused", "value", "true", "false", skipped}
 )
 
 // maxMapping is the largest size of a mapping in bytes.
@@ -168,17 +180,33 @@ func checkEntry(section, left, right string) (wrong string) {
 			return oneOf(right, encodingNames()...)
 		case "types":
 			return oneOf(right, "ignored")
+		case headerSetting:
+			return oneOf(right, noHeader)
+		case tiesSetting:
+			return oneOf(right, "ordered")
+		case prioritySetting:
+			return oneOf(right, "greatest")
 		case separatorSetting:
 			return ""
 		}
-		return oneOf(left, "format", "model", "order", "time-format", "types", encodingSetting, separatorSetting)
+		return oneOf(left, "format", "model", "order", "time-format", "types", encodingSetting, separatorSetting, headerSetting, tiesSetting, prioritySetting)
 	case inFields:
 		name, more, _ := strings.Cut(right, " ")
 		if slices.Contains(fieldMeanings(), left) && !slices.Contains(fieldMeanings(), name) {
 			return oneOf(name, fieldMeanings()...) + "; the field is on the left, and its role on the right"
 		}
-		if _, isUnit := timeUnits[more]; !isUnit && more != roles[roleOld].name {
-			return fmt.Sprintf("found %.60q after the role: expected a unit such as ms, or old", more)
+		_, isUnit := timeUnits[more]
+		function, namesOperation := strings.CutPrefix(more, ofOperation)
+		groupRole, isGrouped := strings.CutPrefix(more, byRole)
+		switch {
+		case left == otherFields && name != asRecords:
+			return oneOf(right, noMeaning, asRecords)
+		case namesOperation && (name == noMeaning || roleNamed(name) != noRole && roleNamed(name) != roleOp):
+			return checkFunction(function)
+		case isGrouped && name == asRecords:
+			return oneOf(groupRole, roles[roleKey].name, roles[roleClient].name, roles[roleTxn].name, roles[roleID].name)
+		case !isUnit && more != roles[roleOld].name:
+			return fmt.Sprintf("found %.60q after the role: expected a unit such as ms, or a form such as input old, input of put or records by key", more)
 		}
 		return oneOf(name, fieldMeanings()...)
 	case inPatterns:
@@ -231,8 +259,8 @@ func (m *Mapping) setting(name string) string {
 // gives reports whether the mapping gives a role to some field.
 func (m *Mapping) gives(r role) bool {
 	return slices.ContainsFunc(m.entries(inFields), func(e mappingLine) bool {
-		name, _, _ := strings.Cut(e.right, " ")
-		return name == roles[r].name
+		name, more, _ := strings.Cut(e.right, " ")
+		return name == roles[r].name || more == byRole+roles[r].name || r == roleOp && strings.HasPrefix(more, ofOperation)
 	})
 }
 
@@ -281,7 +309,7 @@ func (m *Mapping) describesRecords() bool {
 			return true
 		}
 	}
-	return m.separator() != ""
+	return m.separator() != "" || m.setting(headerSetting) != "" || m.setting(prioritySetting) != ""
 }
 
 // with returns a copy of the mapping with one more line, or a changed one.
@@ -311,6 +339,9 @@ func (m *Mapping) finish(h *history.History, info *Info) {
 	m.decode(h)
 	if slices.ContainsFunc(m.entries(inFields), func(e mappingLine) bool { return e.right == asExpiry }) {
 		skipEmptyReads(h)
+	}
+	if m.setting(prioritySetting) != "" {
+		h.Assume(0, "the greatest value is served first, so the output shows all values negated (priority = greatest)")
 	}
 	var readings []string
 	for _, e := range m.entries(inReadings) {

@@ -95,7 +95,7 @@ func OpenAll(ctx context.Context, paths []string, opts Options) (*history.Histor
 	}
 	lines := fmt.Sprintf("line %d is line 1 of %q, line %d is line 1 of %q, and so on", step+1, paths[0], 2*step+1, paths[1])
 	total.note(fmt.Sprintf("merged %d files by time; %s", len(paths), lines))
-	if _, err := limited(all, sortByTime(all, &total, opts.clients), &opts); err != nil {
+	if _, err := limited(all, sortByTime(all, &total, &opts), &opts); err != nil {
 		return nil, total, fmt.Errorf("%w (%s)", err, lines)
 	}
 	finish(all, &total, &opts)
@@ -123,8 +123,9 @@ func readPart(ctx context.Context, path string, opts *Options) (*history.History
 // Operations that meet at one time are concurrent, but a client that starts a
 // call at the time at which its previous call ended has ordered the two.
 // Positions can express this for one client per time: its events come after the
-// calls and before the returns of the other clients.
-func sortByTime(h *history.History, info *Info, c *clients) error {
+// calls and before the returns of the other clients. A mapping may say that all
+// such calls are ordered.
+func sortByTime(h *history.History, info *Info, opts *Options) error {
 	if err := cmp.Or(requireTimes(h), requireKeys(h), requireOneSpelling(h)); err != nil {
 		return err
 	}
@@ -145,7 +146,11 @@ func sortByTime(h *history.History, info *Info, c *clients) error {
 	slices.SortStableFunc(ops, func(a, b history.Operation) int {
 		return cmp.Or(cmp.Compare(a.CallTime, b.CallTime), cmp.Compare(end(&a), end(&b)))
 	})
-	ordered := separate(ops, concurrentClients(ops, unsorted), info, c)
+	ordered, ties := separate(ops, concurrentClients(ops, unsorted), info, opts.clients)
+	ordersTies := opts.Mapping.setting(tiesSetting) != ""
+	if ties > 0 && !ordersTies {
+		info.note(fmt.Sprintf("the times are too coarse to order %s after the client's previous call; treating them as concurrent can hide a violation", display.Plural(ties, "call")))
+	}
 	type event struct {
 		time  int64
 		phase int8
@@ -161,6 +166,9 @@ func sortByTime(h *history.History, info *Info, c *clients) error {
 			e := event{time, int8(2 * isReturn), 2*i + isReturn}
 			if p, some := ordered[time]; some && p == ops[i].Process {
 				e.phase = 1
+			}
+			if ordersTies && ops[i].CallTime < returned { // calls that take no time lie between
+				e.phase = [...]int8{3, -1}[isReturn]
 			}
 			events = append(events, e)
 		}
@@ -200,11 +208,12 @@ func concurrentClients(ops []history.Operation, unsorted map[int64]bool) map[int
 
 // separate gives a client additional processes where its operations overlap or
 // follow one of unknown outcome. It returns, for each time at which an operation
-// of a process ends and its next one starts, the first such process.
-func separate(ops []history.Operation, concurrent map[int64]bool, info *Info, c *clients) map[int64]int64 {
+// of a process ends and its next one starts, the first such process, and the
+// number of calls of other processes at these times.
+func separate(ops []history.Operation, concurrent map[int64]bool, info *Info, c *clients) (ordered map[int64]int64, ties int) {
 	type lane struct{ process, free int64 }
 	lanes, ordered := map[int64][]lane{}, map[int64]int64{}
-	overlaps, ties := 0, 0
+	overlaps := 0
 	for i := range ops {
 		op := &ops[i]
 		if info.Anonymous {
@@ -236,8 +245,5 @@ func separate(ops []history.Operation, concurrent map[int64]bool, info *Info, c 
 	if overlaps > 0 {
 		info.note("calls of one client overlap, so they count as calls of different processes")
 	}
-	if ties > 0 {
-		info.note(fmt.Sprintf("the times are too coarse to order %s after the client's previous call; treating them as concurrent can hide a violation", display.Plural(ties, "call")))
-	}
-	return ordered
+	return ordered, ties
 }

@@ -48,7 +48,8 @@ func (a *audit) checkFields(e *history.Event) error {
 		}
 		field, v := a.ignored.add(key), a.fields.ExtraValues[i]
 		r := field.role
-		if s.add(field.signal(v, e.Key)); field.isResult && a.chosen["value"] == "" {
+		s.addValue(field.signal(v, e.Key), v, e.Key)
+		if field.isResult && a.chosen["value"] == "" {
 			result = v
 		}
 		name, _ := key.Text()

@@ -44,6 +44,10 @@ func (c *calls) stateOutcome(r *record, row []field) {
 		line := c.opts.Mapping.lineAbout(name, f.value)
 		meaning := line.right
 		c.opts.used.add(inOutcomes+name, line.left, meaning)
+		if meaning == skipped {
+			r.skips = true
+			continue
+		}
 		isCall := c.hasEvents && c.eventMeaning(r.cell(roleEvent)) == "call"
 		if isArgument := f.role == roleValue && !c.hasEvents && !isReader(r.cells[roleOp]); isArgument || isCall {
 			meaning = ""
@@ -52,6 +56,10 @@ func (c *calls) stateOutcome(r *record, row []field) {
 		switch {
 		case meaning == "" || meaning == "value":
 			r.literal = r.literal || meaning == "value"
+			c.set(r, f)
+			continue
+		case meaning == "true" || meaning == "false":
+			f.value, f.untyped = history.Bool(meaning == "true"), false
 			c.set(r, f)
 			continue
 		case f.role == roleStatus && (meaning == "ok" || meaning == "fail" || meaning == "unknown"):

@@ -89,6 +89,8 @@ func (c *calls) addEvent(r *record, skips bool) error {
 		c.skipped++
 	case meaning == "call":
 		return c.addCall(r, skips)
+	case skips && !c.returnsSkipped(r):
+		c.skipped++
 	case meaning == "":
 		wrong = fmt.Sprintf("the event is %s: expected call or return, or a mapping with its meaning", opfield.Short(event))
 	default:
@@ -133,6 +135,13 @@ func (c *calls) openCall(key pairKey) (at int, found bool) {
 		at, found = c.open[key]
 	}
 	return at, found && c.records[at].returnLine == 0
+}
+
+// returnsSkipped reports whether r returns from a call that the mapping skips. A
+// monitor's report has no call.
+func (c *calls) returnsSkipped(r *record) bool {
+	at, found := c.openCall(r.pairKey())
+	return found && c.records[at].skips
 }
 
 func (c *calls) complete(r *record, meaning string) (wrong string) {
@@ -256,7 +265,7 @@ func (c *calls) order(h *history.History) (unsorted bool, err error) {
 	for i := range h.Operations {
 		h.Operations[i].CallTime, h.Operations[i].ReturnTime = c.positions(&c.records[i])
 	}
-	if err := cmp.Or(c.groupStatements(h), sortByTime(h, &c.info, c.opts.clients)); err != nil {
+	if err := cmp.Or(c.groupStatements(h), sortByTime(h, &c.info, c.opts)); err != nil {
 		return false, err
 	}
 	for i := range h.Operations {

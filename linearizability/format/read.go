@@ -146,7 +146,7 @@ func Read(ctx context.Context, r io.Reader, name string, opts Options) (*history
 	opts.Mapping.applySettings(&opts)
 	h, info, unsorted, err := read(ctx, r, name, &opts)
 	if err == nil && unsorted {
-		err = sortByTime(h, &info, opts.clients)
+		err = sortByTime(h, &info, &opts)
 	}
 	if err != nil {
 		return nil, info, err

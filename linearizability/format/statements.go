@@ -22,12 +22,8 @@ func (f field) isAccessSet() bool { return f.meaning == asReads || f.meaning == 
 // addAccessSets adds a statement for each key in the read and write sets of a row.
 // Each statement also has the other fields of the row.
 func (c *calls) addAccessSets(line int, row []field) error {
-	cell := func(r role, v history.Value) field {
-		name := roles[r].name
-		return field{&column{name: name, title: name, role: r, meaning: name}, v, r, false}
-	}
 	shared := slices.DeleteFunc(slices.Clone(row), field.isAccessSet)
-	shared = append(shared, cell(roleTxn, history.Int(int64(c.rows))))
+	shared = append(shared, fieldWithRole(roleTxn, history.Int(int64(c.rows))))
 	// A read set has what the transaction found, so its reads precede its writes.
 	for _, kind := range []struct{ meaning, op string }{{asReads, "read"}, {asWrites, "write"}} {
 		for _, f := range row {
@@ -39,7 +35,7 @@ func (c *calls) addAccessSets(line int, row []field) error {
 				return fail(c.name, line, fmt.Sprintf("%q is %s: expected a map from keys to values", f.name, opfield.Short(set)))
 			}
 			for _, e := range set.Entries() {
-				statement := append(slices.Clone(shared), cell(roleOp, history.String(kind.op)), cell(roleKey, e.Key), cell(roleValue, e.Value))
+				statement := append(slices.Clone(shared), fieldWithRole(roleOp, history.String(kind.op)), fieldWithRole(roleKey, e.Key), fieldWithRole(roleValue, e.Value))
 				if err := c.addRow(line, statement); err != nil {
 					return err
 				}

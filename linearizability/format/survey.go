@@ -35,6 +35,9 @@ type survey struct {
 // draftScale times as large, so that it has the rare words too.
 const sampleRecords, sampleBytes, draftScale = 10_000, 4 << 20, 25
 
+// maxSamples limits the distinct values that a survey keeps of a column.
+const maxSamples = 9
+
 var errSampled = errors.New("the sample is complete")
 
 // takeSurvey reads an input. It returns nil unless the input consists of records.
@@ -44,8 +47,11 @@ func takeSurvey(opts Options, read func(Options) (*history.History, error), samp
 	if h, err := read(opts); err == nil && h != nil { // it gets an empty history, and may well refuse that
 		s.readings = h.Readings
 	}
-	if s.calls == nil || s.broken {
+	if s.calls == nil {
 		return nil
+	}
+	if s.broken {
+		return s.withoutHeader(opts, read)
 	}
 	s.prepare()
 	clocks := s.clocks()
@@ -55,6 +61,16 @@ func takeSurvey(opts Options, read func(Options) (*history.History, error), samp
 		_ = s.setOperation(&history.History{}, &s.ops[i], &s.records[i], clocks)
 	}
 	return s
+}
+
+// withoutHeader surveys a broken table again, if no header has named its operation.
+// Its rows may differ in length, or some of them may have looked like a header.
+func (s *survey) withoutHeader(opts Options, read func(Options) (*history.History, error)) *survey {
+	if s.sampled || s.info.Format != CallsCSV || s.column[roleOp] != "" && !s.lacksHeader || opts.Mapping.setting(headerSetting) != "" {
+		return nil
+	}
+	opts.Mapping = opts.Mapping.with(settings, headerSetting, noHeader)
+	return takeSurvey(opts, read, false)
 }
 
 // read adds the records of one file. opened is the error of opening it.
@@ -104,7 +120,6 @@ func (c *calls) noteFields(r *record, row []field) {
 }
 
 func (c *calls) noteField(r *record, f field, depth int) {
-	const maxSamples = 4
 	if f.role != noRole && f.column.role == noRole { // a field named type
 		f.column.role = f.role
 	}
@@ -117,7 +132,8 @@ func (c *calls) noteField(r *record, f field, depth int) {
 		f.samples = append(f.samples, v)
 	}
 	isList := v.Kind() == history.KindList
-	if isList && v.Len() > 0 && f.role == noRole && v.Elems()[0].Kind() == history.KindMap {
+	mayHoldRecords := f.role == noRole || isTime(f.role) // calls is also named like a time in seconds
+	if isList && v.Len() > 0 && mayHoldRecords && v.Elems()[0].Kind() == history.KindMap {
 		f.holdsRecords = true
 		if v.Len() > 1 { // a single one may be the result of a call, as a row of a query is
 			return

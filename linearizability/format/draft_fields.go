@@ -1,0 +1,305 @@
+package format
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tenet-go/tenet/linearizability/format/internal/opfield"
+	"github.com/tenet-go/tenet/linearizability/history"
+)
+
+// This file writes the section [fields] of a draft.
+
+// These limit the lines of a draft, so that it fits on a screen.
+const (
+	// maxFieldLines is the number of fields from which those without a role share a line.
+	maxFieldLines = 20
+	// maxPartLines is the number of names from which a map is shown as a whole.
+	maxPartLines = 12
+)
+
+func (d *draft) writeFields() {
+	d.proposeStructure()
+	var lines []line
+	var others []string
+	for _, col := range d.columns {
+		l, isShown := d.fieldLine(col)
+		switch {
+		case !isShown:
+		case d.isEssential(col, l):
+			lines = append(lines, l)
+		case col.hidden && len(col.parent.parts) > maxPartLines:
+		case len(lines) < maxFieldLines:
+			lines = append(lines, l)
+		case !l.inactive:
+			others = append(others, quoteIfNeeded(col.name))
+		}
+	}
+	_, hasOthers := d.opts.Mapping.lookup(inFields, otherFields)
+	if len(others) > 0 && !hasOthers {
+		lines = append(lines, line{left: otherFields, right: unanswered, comment: "- if no field without a line has a role"})
+	}
+	d.writeSection(inFields, "The role of each field: "+strings.Join(fieldMeanings(), ", ")+" (none). "+
+		"if-version counts the writes of a key, and if-revision is any other version that a put expects.", lines)
+	if len(others) > 0 {
+		d.writeNames("Fields without a line", others)
+	}
+}
+
+// isEssential reports whether the line of a column is shown however long the draft is.
+func (d *draft) isEssential(col *column, l line) bool {
+	_, isMapped := d.opts.Mapping.lookup(inFields, col.name)
+	isAsked := d.question != nil && d.question.field == col.name
+	return isMapped || isAsked || col.role != noRole || l.right != unanswered && l.right != noMeaning
+}
+
+// proposeStructure finds what the reader must know before it sees any call: where
+// the records are, and that they are Jepsen's events.
+func (d *draft) proposeStructure() {
+	if kind := d.top["type"]; kind != nil && isJepsen(d.detected) && !d.hasEvents && kind.meaning == "" {
+		if slices.ContainsFunc(kind.samples, func(v history.Value) bool { return textOf(v) == "invoke" }) {
+			d.propose(kind.name, roles[roleEvent].name)
+		}
+	}
+	if d.column[roleOp] != "" {
+		return
+	}
+	var inside, longest *column
+	for _, col := range d.columns {
+		if col.meaning == asRecords && col.parts != nil { // only its own fields are left to look into
+			inside = col
+		}
+	}
+	for _, col := range d.columns {
+		isOpen := col.holdsRecords && col.meaning == "" && !col.isInRecords() && (inside == nil || col.parent == inside)
+		if isOpen && (longest == nil || col.samples[0].Len() > longest.samples[0].Len()) {
+			longest = col
+		}
+	}
+	if longest == nil {
+		return
+	}
+	name, siblings := otherFields, d.top
+	if longest.parent != nil {
+		name, siblings = longest.parent.name, longest.parent.parts
+	}
+	isMapOfLists := len(siblings) > 1
+	for _, col := range siblings {
+		isMapOfLists = isMapOfLists && col.holdsRecords
+	}
+	if !isMapOfLists || longest.parent == inside && inside != nil {
+		name = longest.name
+	}
+	d.propose(name, asRecords)
+}
+
+func (d *draft) propose(field, meaning string) {
+	d.proposed = d.proposed.with(inFields, field, meaning)
+}
+
+const aboutRecords = "records if each element is a call, statements if the list is a transaction, or -"
+
+// recordsLine asks about a field whose records the draft has listed on trial.
+func recordsLine(col *column) line {
+	if col.holdsGroups {
+		return line{left: col.name, right: unanswered, comment: "records by key or records by client, for what the names in this map are; or records"}
+	}
+	return line{left: col.name, right: unanswered, comment: aboutRecords}
+}
+
+func (d *draft) fieldLine(col *column) (l line, isShown bool) {
+	l = line{left: col.name, right: unanswered, comment: samplesOf(col)}
+	var roleDoubts, likely words
+	for _, doubt := range d.doubts {
+		if doubt.column != col || doubt.values != nil {
+			continue
+		}
+		roleDoubts.add(doubt.meaning)
+		// A role that could only overturn one verdict has no support until it has done so.
+		if doubt.overturns == anyVerdict || d.question != nil && d.question.field == col.name {
+			likely.add(doubt.meaning)
+		}
+	}
+	if len(likely) > 0 {
+		l.comment = "perhaps " + strings.Join(likely, " or ") + "; " + l.comment
+	}
+	if col.parent != nil && isSplitTime(col.parent) {
+		l.comment = "perhaps " + roles[col.parent.role].name + " and a unit: s, ms, us or ns; " + l.comment
+	}
+	stated, isMapped := d.opts.Mapping.lookup(inFields, col.name)
+	_, isGiven := d.given.lookup(inFields, col.name)
+	switch {
+	case stated == asRecords && !isGiven:
+		return recordsLine(col), true
+	case !isMapped && col.meaning != "": // otherFields stands for it
+		return l, false
+	case isMapped && col.meaning != "":
+		l.right = stated
+		mayPair := stated == noMeaning && d.doubtsRoles && d.lacksPairing()
+		// While the whole has a role, an answer about a part would have no effect.
+		hidesPart := col.role >= roleValue && col.role <= roleNew && d.hasOpenPart(col)
+		if d.isBlamed(col) || mayPair || hidesPart {
+			l.right, l.comment = unanswered, "was "+stated+"; "+l.comment
+		}
+		return l, true
+	case len(col.samples) == 0 && (col.role == noRole || col.parts != nil):
+		return l, false
+	case d.column[roleOp] == "" && col.isInRecords(): // the next draft has them, without positions
+		return l, false
+	case col.hidden && d.mayBeAccessSet(col.parent) && len(roleDoubts) == 0: // it may be a key
+		l.inactive = true
+	case d.mayBeAccessSet(col):
+		l.comment = "reads or writes if it has the keys and values of a transaction, or -; " + l.comment
+	case col.holdsRecords:
+		l.comment = aboutRecords
+	case len(roleDoubts) > 0:
+	case col.role != noRole && (d.contested[col.role] || d.isBlamed(col)):
+		l.comment = "perhaps " + roles[col.role].name + "; " + l.comment
+	case d.lacksTime() && d.isStrayOperand(col.role): // from and to may be the times
+	case col.role != noRole:
+		l.right = roles[col.role].name
+		l.inactive = d.hasOpenPart(col)
+	case col.parts != nil && col.isInValue(): // its parts have lines
+		return l, false
+	case col.parts != nil:
+		// A list is as likely one value as a tuple. A map mostly just groups fields.
+		l.inactive = col.samples[0].Kind() != history.KindList && len(col.parts) <= maxPartLines
+		l.comment = "a role if it is one value, with - for its parts; or -; " + l.comment
+	case col.isInValue() && !d.hasOpenPart(col.root()) && !d.isBlamed(col.root()):
+		// A line about a part would take the role from the whole.
+		l.inactive = true
+		return l, col.parent.samples[0].Kind() == history.KindMap || !isJepsen(d.detected)
+	default:
+		l.right = d.guessRole(col)
+	}
+	return l, true
+}
+
+// isInRecords reports whether a column is part of a list that may hold records.
+func (col *column) isInRecords() bool {
+	return col.parent != nil && (col.parent.holdsRecords || col.parent.isInRecords())
+}
+
+// mayBeAccessSet reports whether a column may have the keys that a transaction read
+// or wrote. It is a map, and no field of the input is named like an operation.
+func (d *draft) mayBeAccessSet(col *column) bool {
+	if col.role != noRole || len(col.samples) == 0 || col.samples[0].Kind() != history.KindMap {
+		return false
+	}
+	namesOperation := slices.ContainsFunc(d.columns, func(other *column) bool { return other.usual == roleOp || other.role == roleOp })
+	return !namesOperation && !hasUsualPart(col)
+}
+
+func hasUsualPart(col *column) bool {
+	for _, part := range col.parts {
+		if part.usual != noRole {
+			return true
+		}
+	}
+	return false
+}
+
+// lacksPairing reports whether no field says to which call a return belongs.
+func (d *draft) lacksPairing() bool {
+	return d.hasEvents && d.column[roleClient] == "" && d.column[roleID] == "" && !d.pairsByID
+}
+
+func (col *column) root() *column {
+	for col.parent != nil && col.hidden {
+		col = col.parent
+	}
+	return col
+}
+
+// hasOpenPart reports whether the draft asks about the parts of a field with a role:
+// one is in doubt, or is named like a role that no field has.
+func (d *draft) hasOpenPart(col *column) bool {
+	if isSplitTime(col) {
+		return true
+	}
+	if d.column[roleOp] == "" && col.parts != nil && len(col.samples) > 0 && col.samples[0].Kind() == history.KindMap {
+		return true // without operations, there are no doubts
+	}
+	for _, part := range col.parts {
+		lacksRole := (part.usual == roleOp || part.usual == roleKey) && d.column[part.usual] == ""
+		if lacksRole || slices.ContainsFunc(d.doubts, func(doubt doubt) bool { return doubt.column == part }) || d.hasOpenPart(part) {
+			return true
+		}
+	}
+	return false
+}
+
+// isBlamed reports whether the cause is about a value of the column, or proposes to
+// choose another field for its role.
+func (d *draft) isBlamed(col *column) bool {
+	// If a role was missing, the draft itself has found its field.
+	if col.role == noRole || d.question != nil || strings.Contains(d.cause, noFieldFor) {
+		return false
+	}
+	if d.doubtsRoles && strings.Contains(d.cause, endsEarly) {
+		return isTime(col.role)
+	}
+	if d.doubtsRoles {
+		return col.role >= roleKey && col.role <= roleNew
+	}
+	hasWrongValue := strings.Contains(d.cause, strconv.Quote(col.title)+" is ") && col.role != roleOp
+	return hasWrongValue || strings.Contains(d.cause, "--field "+roles[col.role].name+"=")
+}
+
+// guessRole returns the meaning of an unused field if its name shows it, or a ?.
+func (d *draft) guessRole(col *column) string {
+	r := col.usual
+	isRival := func(other *column) bool { return other != col && other.parts == nil && other.usual == r }
+	switch {
+	case d.usesDuration() && d.column[roleDuration] == "" && col.label == d.ignored.duration:
+		return roles[roleDuration].name
+	case d.hasEvents && col.parent == nil && slices.Contains(idNames, canonical(col.leaf)) && d.pairsByID:
+		return roles[roleID].name
+	case d.isStrayOperand(r):
+		return unanswered
+	case r == roleStatus && col.parent != nil && slices.ContainsFunc(col.samples, isNoStatus):
+		return unanswered // it may be the result, as in {"Ok": 7}
+	case r != noRole && d.column[r] == "" && !slices.ContainsFunc(d.columns, isRival):
+		d.propose(col.name, roles[r].name)
+		return roles[r].name
+	case slices.Contains(d.outcomeFields, col.name), col.name == logLine, col.leaf == doubtField, col.name == "index" && d.hasEvents:
+		return noMeaning
+	case d.lacksPairing(): // even a field such as node may be the client
+	case d.isExempt(col) && !d.lacksTime() && !strings.Contains(d.cause, "--field") && !strings.Contains(d.cause, "the role id"):
+		return noMeaning
+	case d.isExempt(col) && d.question != nil:
+		return noMeaning
+	}
+	return unanswered
+}
+
+// isStrayOperand reports whether r is old or new in an input without a
+// compare-and-set. Names such as from and to then mean something else.
+func (d *draft) isStrayOperand(r role) bool {
+	return (r == roleOld || r == roleNew) && !slices.ContainsFunc(d.ops, func(op history.Operation) bool { return isCAS(op.F) })
+}
+
+func isNoStatus(v history.Value) bool {
+	_, isStatus := statusOf(v)
+	return !isStatus
+}
+
+// samplesOf lists all values of a column if they are a few short words, since these
+// may need lines of their own. Otherwise it gives examples.
+func samplesOf(col *column) string {
+	const examples, width = 3, 70
+	var texts []string
+	for _, v := range col.samples {
+		texts = append(texts, opfield.Short(v))
+	}
+	if all := strings.Join(texts, ", "); len(texts) < maxSamples && len(all) <= width {
+		return "has " + cmp.Or(all, "nil")
+	}
+	texts = texts[:min(len(texts), examples)]
+	for len(texts) > 1 && len(strings.Join(texts, ", ")) > width {
+		texts = texts[:len(texts)-1]
+	}
+	return "such as " + strings.Join(texts, ", ")
+}
