@@ -51,6 +51,10 @@ func TestOneRoundSettlesADraft(t *testing.T) {
 			"bob":[{"op":"Fetch","value":null,"start":3,"end":4}]}}`,
 		answers: "seed = -; logs = records by client; Fetch = get",
 	}, {
+		file:    "list-of-lists.json",
+		input:   "[[" + repeated(30, `{"op":"put","value":N,"start":N0,"end":N1},`) + `{"op":"get","value":1,"start":900,"end":901}],[]]`,
+		answers: "* = records by client",
+	}, {
 		file: "two-lists.json",
 		input: `{"nodes":[{"name":"a"}],"title":"t","calls":[{"kind":"W","value":1,"start":1,"end":2},
 			{"kind":"R","value":null,"start":3,"end":4}]}`,
@@ -66,6 +70,10 @@ func TestOneRoundSettlesADraft(t *testing.T) {
 		input:   "5,<nil>,0.1,0.2\nPerSecond 1 2\n6,<nil>,0.3,0.4\n<nil>,5,0.5,0.6\n",
 		answers: "1 = input of put; 2 = output of get; 3 = start; 4 = end",
 		added:   "[outcomes 1]\nPerSecond* = skip",
+	}, {
+		file:    "tuples.json",
+		input:   `[[1,"put",5,10,20],[2,"get",null,30,40]]`,
+		answers: "0 = client; 1 = op; 2 = value; 3 = start; 4 = end",
 	}, {
 		file:    "ragged.csv",
 		input:   "c1,get,x,10,20\nc1,put,x,30,40,5\nc1,get,x,50,60\n",

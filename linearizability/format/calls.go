@@ -90,6 +90,8 @@ type calls struct {
 	numbers *table.Numbers
 	// hasOperationFields is true if the field that is filled shows the operation.
 	hasOperationFields bool
+	// hasListsOfRecords is true if a record is itself a long list of records.
+	hasListsOfRecords bool
 	// lacksHeader is true for a table whose columns have numbers for names.
 	lacksHeader bool
 	// ignoresTypes is true if 1, 1.0 and "1" are the same key or value.

@@ -50,14 +50,17 @@ type recordDecoder interface {
 func (c *calls) readObjects(d recordDecoder) error {
 	var row []field
 	others, _ := c.opts.Mapping.lookup(inFields, otherFields)
-	for {
+	for position := 0; ; position++ {
 		v, line, err := d.DecodeRecord()
 		switch {
 		case errors.Is(err, io.EOF):
 			return nil
 		case err != nil:
 			return explain(c.name, err)
+		case isListOfRecords(v) && strings.HasPrefix(others, asRecords): // such as the calls of one client
+			v = history.Map(history.Entry{Key: history.Int(int64(position)), Value: v})
 		case v.Kind() == history.KindList && (c.opts.Mapping != nil || c.opts.survey != nil):
+			c.hasListsOfRecords = c.hasListsOfRecords || isListOfRecords(v) && v.Len() > maxListParts
 			v = byPosition(v)
 		case v.Kind() != history.KindMap:
 			return fail(c.name, line, fmt.Sprintf("found a %s: expected an object for each call", v.Kind()))
@@ -70,6 +73,10 @@ func (c *calls) readObjects(d recordDecoder) error {
 			return err
 		}
 	}
+}
+
+func isListOfRecords(v history.Value) bool {
+	return v.Kind() == history.KindList && (v.Len() == 0 || v.Elems()[0].Kind() == history.KindMap)
 }
 
 // byPosition names the elements of a list by their positions, from 0.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -154,12 +155,17 @@ func isCallRecord(record history.Value, format Format, chosen map[string]string)
 	return found[roleOp] && (saysCall || found[roleEvent] || format == CallsEDN && found[roleStart])
 }
 
-// syntaxOf returns the format of a text without any usual name: a table if its
-// first two lines have the same separators, and otherwise a log.
+var listOfLists = regexp.MustCompile(`^\[\s*\[\s*[{"\d\]]`)
+
+// syntaxOf returns the format of a text without any usual name: JSON if it is a list
+// of lists, a table if its first two lines have the same separators, and otherwise a log.
 func syntaxOf(text []byte) Format {
 	text = skipComments(text)
 	if len(text) == 0 || bytes.IndexByte(text, 0) >= 0 {
 		return ""
+	}
+	if listOfLists.Match(text) {
+		return CallsJSON
 	}
 	first, rest, _ := bytes.Cut(text, []byte("\n"))
 	second, _, _ := bytes.Cut(rest, []byte("\n"))

@@ -66,6 +66,10 @@ func (d *draft) proposeStructure() {
 	if d.column[roleOp] != "" {
 		return
 	}
+	if d.top[otherFields] == nil && d.hasListsOfRecords {
+		d.propose(otherFields, asRecords)
+		return
+	}
 	var inside, longest *column
 	for _, col := range d.columns {
 		if col.meaning == asRecords && col.parts != nil { // only its own fields are left to look into
@@ -104,7 +108,7 @@ const aboutRecords = "records if each element is a call, statements if the list 
 // recordsLine asks about a field whose records the draft has listed on trial.
 func recordsLine(col *column) line {
 	if col.holdsGroups {
-		return line{left: col.name, right: unanswered, comment: "records by key or records by client, for what the names in this map are; or records"}
+		return line{left: col.name, right: unanswered, comment: "records by key or records by client, for what its names or positions are; or records"}
 	}
 	return line{left: col.name, right: unanswered, comment: aboutRecords}
 }

@@ -158,7 +158,7 @@ func Read(ctx context.Context, r io.Reader, name string, opts Options) (*history
 // finish completes a history whose operations are in order.
 func finish(h *history.History, info *Info, opts *Options) {
 	if opts.statements {
-		info.Model = modelOfStatements(h)
+		info.Model = modelOfStatements(h, opts.Mapping)
 	}
 	opts.Mapping.finish(h, info)
 	info.note(opts.Mapping.unusedNote(opts.used))

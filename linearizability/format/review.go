@@ -41,6 +41,16 @@ func Review(opts Options, verdict engine.Outcome, read func(Options) (*history.H
 			}
 		}
 	}
+	if verdict == engine.Valid && s.doubtsInitialValues() {
+		fromEmpty := opts
+		fromEmpty.Mapping = opts.Mapping.with(inReadings, "initial", "default")
+		if h, err := read(fromEmpty); err == nil {
+			if other, err := check(h); err == nil && other != verdict {
+				return fail(s.name, 0, "the history is valid only if a first read shows the initial value of its key: "+
+					"expected --reading initial=inferred, or a --mapping with initial = default if keys start as nil or 0")
+			}
+		}
+	}
 	tried := 0
 	for _, d := range s.doubts() {
 		if d.overturns != engine.Undecided && d.overturns != verdict {

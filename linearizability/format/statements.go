@@ -3,6 +3,7 @@ package format
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -174,7 +175,7 @@ func (t *transaction) operation(commits bool) history.Operation {
 
 // modelOfStatements returns the model that can check grouped statements. The
 // isolation levels need each write to be unique, and nil as the initial value.
-func modelOfStatements(h *history.History) string {
+func modelOfStatements(h *history.History, m *Mapping) string {
 	written := map[history.Entry]bool{}
 	appends, repeats := false, false
 	for i := range h.Operations {
@@ -188,7 +189,7 @@ func modelOfStatements(h *history.History) string {
 	switch {
 	case appends:
 		return "list-append"
-	case repeats || !clearInitialValues(h, written):
+	case repeats || !clearInitialValues(h, written, m):
 		h.Assume(0, "a key has the same value twice, so only strict serializability can be checked")
 		return "multi-register"
 	}
@@ -207,8 +208,11 @@ func accessOf(micro history.Value) (name string, access history.Entry) {
 // read of a key shows its initial value if it ended before any write of that value
 // began, and began before any write of the key ended. It returns false, and changes
 // nothing, if such a value is written again.
-func clearInitialValues(h *history.History, written map[history.Entry]bool) bool {
+func clearInitialValues(h *history.History, written map[history.Entry]bool, m *Mapping) bool {
 	initial := initialValues(h, written)
+	if answer, _ := m.lookup(inReadings, "initial"); answer == "default" {
+		maps.DeleteFunc(initial, func(_, v history.Value) bool { return !isZero(v) })
+	}
 	var example history.Entry
 	for key, v := range initial {
 		access := history.Entry{Key: key, Value: v}
@@ -233,6 +237,30 @@ func clearInitialValues(h *history.History, written map[history.Entry]bool) bool
 	}
 	h.Assume(0, "a first read shows the initial value of a key, such as %.40s of %.40s; the output shows it as nil", example.Value, example.Key)
 	return true
+}
+
+// doubtsInitialValues reports whether the input has statements that speak against
+// taking a first read for an initial value: one read returns what nothing wrote to
+// its key, although another finds nothing.
+func (s *survey) doubtsInitialValues() bool {
+	answer, _ := s.readings.Answer("initial")
+	commits := slices.ContainsFunc(s.ops, func(op history.Operation) bool { return op.F == "commit" })
+	if answer == "inferred" || s.column[roleTxn] == "" && !commits {
+		return false
+	}
+	written := map[history.Entry]bool{}
+	for i := range s.ops {
+		written[history.Entry{Key: s.ops[i].Key, Value: writtenBy(&s.ops[i])}] = true
+	}
+	findsNothing, findsUnwritten := false, false
+	for i := range s.ops {
+		if op := &s.ops[i]; isSuccessfulRead(op) {
+			findsNothing = findsNothing || op.Output.IsNil()
+			findsUnwritten = findsUnwritten || !isZero(op.Output) && !written[history.Entry{Key: op.Key, Value: op.Output}]
+		}
+	}
+	// The reader does not see an answer of the flag, so that one is checked too.
+	return findsUnwritten && (findsNothing || answer == "default") && !combines(s.ops)
 }
 
 func initialValues(h *history.History, written map[history.Entry]bool) map[history.Value]history.Value {
