@@ -37,9 +37,10 @@ func applyToSlice(kind string, values []int64, op *history.Operation) (after []i
 	return slices.Delete(slices.Clone(values), at, at+1), history.Int(values[at])
 }
 
-// withPeeks runs a container, and then changes some results.
-func withPeeks(rng *rand.Rand, kind string) *history.History {
-	count, overlap := 4+rng.IntN(7), 1+rng.Int64N(40)
+// withPeeks runs a container for count calls. It forgets the outcome of about one,
+// and changes the results of a few.
+func withPeeks(rng *rand.Rand, kind string, count int) *history.History {
+	overlap := 1 + rng.Int64N(40)
 	unique, repeats := rng.Perm(count), rng.IntN(4) == 0
 	h := &history.History{}
 	var values []int64
@@ -53,7 +54,7 @@ func withPeeks(rng *rand.Rand, kind string) *history.History {
 			op.Input = history.Int(1 + int64(unique[i]))
 		}
 		values, op.Output = applyToSlice(kind, values, &op)
-		switch rng.IntN(12) {
+		switch rng.IntN(count + 5) {
 		case 0:
 			op.Status, op.Output, op.Return = history.Info, history.Nil, history.Never
 		case 1, 2, 3, 4:
@@ -87,6 +88,17 @@ func porcupineOnSlice(kind string, h *history.History) bool {
 	return porcupine.CheckOperations(container, ops)
 }
 
+func repeatsValue(h *history.History) bool {
+	seen := map[history.Value]bool{}
+	for _, op := range h.Operations {
+		if op.F == "push" && seen[op.Input] {
+			return true
+		}
+		seen[op.Input] = true
+	}
+	return false
+}
+
 // TestDifferentialPeek compares every engine, and Check with its certificates,
 // with Porcupine on a model of its own.
 func TestDifferentialPeek(t *testing.T) {
@@ -97,18 +109,52 @@ func TestDifferentialPeek(t *testing.T) {
 			rng := rand.New(rand.NewPCG(*seed, 0))
 			n := newTally()
 			for range *histories {
-				h := withPeeks(rng, kind)
+				h := withPeeks(rng, kind, 4+rng.IntN(7))
 				o, err := compare(m, h)
 				if err != nil {
 					t.Fatal(minimal(m, h, err))
 				}
 				require.Equal(t, porcupineOnSlice(kind, h), o.truth == engine.Valid, "%+v", h.Operations)
 				n.add(o)
+				if !o.pending && !repeatsValue(h) {
+					require.Equal(t, o.truth, o.engines[kind], "the fast engine must decide %+v", h.Operations)
+				}
 			}
 			t.Logf("%d valid, %d invalid, decided by %v", n.valid, n.invalid, n.decided)
 			assert.Greater(t, n.valid, n.histories/5)
 			assert.Greater(t, n.invalid, n.histories/5)
-			assert.Greater(t, n.decided[kind], n.histories/20)
+			assert.Greater(t, n.decided[kind], n.histories/2)
+		})
+	}
+}
+
+// TestPeekInLongHistories lets the fast engines alone decide histories that are too
+// long for Porcupine. The certificates show that they are right.
+func TestPeekInLongHistories(t *testing.T) {
+	for kind := range nextIn {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			m := subject{kind: kind}.model(t)
+			rng := rand.New(rand.NewPCG(*seed, 1))
+			outcomes := map[engine.Outcome]int{}
+			for range max(*histories/8, 100) {
+				h := withPeeks(rng, kind, 10+rng.IntN(50))
+				if repeatsValue(h) {
+					continue
+				}
+				v, err := Check(t.Context(), m, h, Options{Engines: []string{kind}, Memory: -1, Workers: 1})
+				require.NoError(t, err)
+				outcomes[v.Outcome]++
+				lostRemove := slices.ContainsFunc(h.Operations, func(op history.Operation) bool { return op.F == "pop" && op.Status == history.Info })
+				if v.Outcome == engine.Undecided && (lostRemove || v.Vacuous()) {
+					require.NotContains(t, v.Why, "refused")
+					continue
+				}
+				require.True(t, v.Certified, "%s: %s: %+v", v.Outcome, v.Why, h.Operations)
+			}
+			t.Log(outcomes)
+			assert.Positive(t, outcomes[engine.Valid])
+			assert.Positive(t, outcomes[engine.Invalid])
 		})
 	}
 }

@@ -81,3 +81,22 @@ func (c *cover) search(k int, cells, where span, above int32, found []int32) []i
 	c.least[k] = min(c.least[2*k], c.least[2*k+1]) + c.added[k]
 	return found
 }
+
+// leastIn returns the least count of the cells of where.
+func (c *cover) leastIn(where span) int32 {
+	return c.leastBelow(1, span{0, int32(c.size) - 1}, where)
+}
+
+// leastBelow is leastIn for the cells of node k, without the added of its ancestors.
+func (c *cover) leastBelow(k int, cells, where span) int32 {
+	switch {
+	case cells.hi < where.lo || where.hi < cells.lo:
+		return covered
+	case where.lo <= cells.lo && cells.hi <= where.hi:
+		return c.least[k]
+	}
+	middle := cells.lo + (cells.hi-cells.lo)/2
+	left := c.leastBelow(2*k, span{cells.lo, middle}, where)
+	right := c.leastBelow(2*k+1, span{middle + 1, cells.hi}, where)
+	return min(left, right) + c.added[k]
+}

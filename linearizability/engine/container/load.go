@@ -46,8 +46,9 @@ type instance struct {
 	empties []int32
 	// pending are the removes of unknown outcome.
 	pending []int32
-	// hasPeeks is true if a peek found a value. Such peeks are not in the instance.
-	hasPeeks bool
+	// peeks has, for the insert of a value, the peeks that found it. It is nil
+	// unless loadWithPeeks made the instance.
+	peeks map[int32][]int32
 }
 
 // spanOf returns where operation i can be ordered.
@@ -134,8 +135,7 @@ func (in *instance) pair(valueOf []int32, count int) (ofOps []value, why string)
 		case a.Op == model.RemoveEmpty && !p.Pending(i):
 			in.empties = append(in.empties, i)
 		case a.Op == model.RemoveEmpty:
-		case a.Op == model.Read:
-			in.hasPeeks = true
+		case a.Op == model.Read: // see loadWithPeeks
 		case a.Op == model.Insert && ofOps[k].insert != none:
 			return nil, fmt.Sprintf("%v is inserted twice, by %s and %s", a.A, p.Describe(ofOps[k].insert), p.Describe(i))
 		case a.Op == model.Insert:

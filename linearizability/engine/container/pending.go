@@ -3,6 +3,7 @@ package container
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/model"
@@ -33,9 +34,6 @@ type solver func(ctx context.Context, in *instance) (order []int32, bad *violati
 // history is not linearizable. If there is an order, and the removes of unknown
 // outcome suffice for it, the history is linearizable. Otherwise the engine is
 // undecided.
-//
-// Peeks that found a value are left out. They change nothing, so a violation
-// without them is one with them. If there is none, the engine is undecided.
 func decide(ctx context.Context, p *engine.Problem, name string, shape model.Shape, solve solver) engine.Result {
 	if why := applies(p, name, shape); why != "" {
 		return engine.Result{Why: why}
@@ -43,6 +41,18 @@ func decide(ctx context.Context, p *engine.Problem, name string, shape model.Sha
 	if _, empty := p.Model.Init().Step(model.Action{Op: model.RemoveEmpty, Known: true, ReadOnly: true}); !empty {
 		return engine.Result{Why: "it is not empty at first"}
 	}
+	// Peeks change nothing, so a violation without them is one with them. The
+	// engines have sentences only for such violations.
+	r := decideLoaded(ctx, p, load, solve)
+	hasPeeks := slices.ContainsFunc(p.Classes, func(a model.Action) bool { return a.Op == model.Read })
+	if r.Outcome == engine.Invalid || !hasPeeks {
+		return r
+	}
+	return withPeeks(p, decideLoaded(ctx, p, loadWithPeeks, solve))
+}
+
+// decideLoaded solves the instance that load makes of p.
+func decideLoaded(ctx context.Context, p *engine.Problem, load func(*engine.Problem) (*instance, *violation, string), solve solver) engine.Result {
 	// Such an operation may have removed any value, so it cannot be left out
 	// together with a value.
 	unknownRemove := func(i int32) bool { return p.Action(i).Op == model.Remove && !p.Action(i).Known }
@@ -57,8 +67,6 @@ func decide(ctx context.Context, p *engine.Problem, name string, shape model.Sha
 	switch {
 	case ctx.Err() != nil:
 		return stopped(ctx)
-	case bad == nil && in.hasPeeks:
-		return engine.Result{Why: onlyPeeksLeft}
 	case bad == nil:
 		return engine.Result{Outcome: engine.Valid, Order: known(order)}
 	case len(in.pending) == 0 || !in.relax():
@@ -70,16 +78,12 @@ func decide(ctx context.Context, p *engine.Problem, name string, shape model.Sha
 		return stopped(ctx)
 	case bad != nil:
 		return invalid(p, bad, unknownRemove)
-	case in.hasPeeks:
-		return engine.Result{Why: onlyPeeksLeft}
 	}
 	if order, ok := in.assign(order); ok {
 		return engine.Result{Outcome: engine.Valid, Order: order}
 	}
 	return engine.Result{Why: fmt.Sprintf("%d removes of unknown outcome may or may not explain the history", len(in.pending))}
 }
-
-const onlyPeeksLeft = "it cannot check peeks, and has found no violation without them"
 
 // known drops the removes that no known operation did.
 func known(order []int32) []int32 {
@@ -101,6 +105,7 @@ func (in *instance) relax() bool {
 	for k := range in.values {
 		if v := &in.values[k]; v.remove == none {
 			v.rem.lo = first
+			in.narrow(v)
 			v.tighten()
 			found = true
 		}
@@ -117,6 +122,9 @@ func (in *instance) assign(order []int32) (assigned []int32, ok bool) {
 	for k, op := range order {
 		if op >= 0 && p.Action(op).Op != model.Insert {
 			last = k
+		}
+		if op < 0 && len(in.peeks[^op]) > 0 { // a peek needs the values before it gone
+			last = k - 1
 		}
 	}
 	// latest[k] is the least return of the operations from place k on: an

@@ -45,6 +45,9 @@ import (
 // since free slots only become fewer. An order is then made from the greatest
 // to the least, as above.
 //
+// A peek needs a free slot as a remove does, and likewise cuts the history of
+// the smaller values.
+//
 // The engine is undecided in the same cases as that of Queue, and if two
 // different values compare as equal.
 func PriorityQueue() engine.Engine { return priorityQueueEngine{} }
@@ -82,6 +85,7 @@ func ties(p *engine.Problem) (why string) {
 func solvePriority(ctx context.Context, in *instance) (order []int32, bad *violation) {
 	least := in.leastFirst()
 	free := make([]int32, len(in.values)) // a free slot for each remove
+	peekSlots := map[int32][]int32{}      // and for each peek at a value
 	next := newNextFree(in.end + 1)
 	for rank, k := range least {
 		if rank&0xffff == 0 && ctx.Err() != nil {
@@ -90,6 +94,15 @@ func solvePriority(ctx context.Context, in *instance) (order []int32, bad *viola
 		v := &in.values[k]
 		if free[k] = next.from(v.rem.lo); free[k] > v.rem.hi {
 			return nil, in.overtaken(least[:rank], k)
+		}
+		for _, peek := range in.peeks[v.insert] {
+			where := in.spanOf(peek)
+			where = span{max(where.lo, v.ins.lo), min(where.hi, v.rem.hi)}
+			slot := next.from(where.lo)
+			if slot > where.hi {
+				return nil, in.hidden(least[:rank], k, where)
+			}
+			peekSlots[k] = append(peekSlots[k], slot)
 		}
 		next.take(v.inner())
 	}
@@ -105,7 +118,7 @@ func solvePriority(ctx context.Context, in *instance) (order []int32, bad *viola
 	slices.Reverse(least)
 	l := newLine(in, cuts)
 	for _, k := range least {
-		l.place(k, free[k])
+		l.place(k, free[k], peekSlots[k])
 	}
 	return l.order(), nil
 }
@@ -180,10 +193,19 @@ func (in *instance) overtaken(smaller []int32, k int32) *violation {
 	}
 }
 
+// hidden returns value k, and smaller values that are inside in all slots of where.
+func (in *instance) hidden(smaller []int32, k int32, where span) *violation {
+	use := make([]bool, len(in.values))
+	for _, s := range smaller {
+		use[s] = true
+	}
+	return &violation{values: append(in.chain(where, func(k int) bool { return use[k] }), in.values[k])}
+}
+
 // line is the order in which values are removed. It is built from the greatest
 // value to the least. The removes in a slot are a linked list of places: places
 // 0 to len(values)-1 are values, and the places after that are the operations
-// that found the queue empty.
+// that found the queue empty. The last places are the peeks.
 type line struct {
 	in          *instance
 	cuts        []cut
@@ -191,6 +213,7 @@ type line struct {
 	first, last []int32  // the list of each slot, or none
 	next        []int32
 	insertAt    []int32 // the slot of the insert of each value
+	peeked      []int32 // the value of each peek
 }
 
 func newLine(in *instance, cuts []cut) *line {
@@ -225,20 +248,41 @@ func (l *line) push(slot, place int32, front bool) {
 // place puts value k in the line. Its remove must lie between two of the
 // removes that are already there: the last one that is not after the last slot
 // of its insert, and the next one. The remove gets the slot free, or the
-// nearest slot within these limits.
-func (l *line) place(k, free int32) {
+// nearest slot within these limits. So do the peeks at it.
+func (l *line) place(k, free int32, peekSlots []int32) {
 	v := &l.in.values[k]
 	from, to := l.slots.atOrBefore(v.ins.hi), l.slots.after(v.ins.hi)
 	slot := max(free, from)
 	if to != none {
 		slot = min(slot, to)
 	}
+	// In each slot, the peeks come before the remove.
+	if slot != to {
+		l.placePeeks(k, peekSlots, from, to)
+	}
 	l.push(slot, k, slot == to)
+	if slot == to {
+		l.placePeeks(k, peekSlots, from, to)
+	}
 	l.insertAt[k] = max(v.ins.lo, from)
 }
 
-// order lists the operations by slots. An insert whose remove is in the same
-// slot comes just before it, and other inserts come last.
+// placePeeks keeps places for the peeks at value k, between the slots from and to.
+func (l *line) placePeeks(k int32, slots []int32, from, to int32) {
+	for _, slot := range slots {
+		if slot = max(slot, from); to != none {
+			slot = min(slot, to)
+		}
+		place := int32(len(l.next))
+		l.next = append(l.next, none)
+		l.peeked = append(l.peeked, k)
+		l.push(slot, place, slot == to)
+	}
+}
+
+// order lists the operations by slots, except for the peeks. An insert
+// whose remove or first peek is in the same slot comes just before it, and other
+// inserts come last.
 func (l *line) order() []int32 {
 	in := l.in
 	inserts := make([]int32, len(l.first)) // a list for each slot
@@ -251,21 +295,29 @@ func (l *line) order() []int32 {
 		nextInsert[k], inserts[s] = inserts[s], int32(k)
 	}
 	removed := make([]bool, len(in.values))
+	inserted := make([]bool, len(in.values)) // for a peek
 	order := make([]int32, 0, 2*len(in.values)+len(l.cuts))
 	for s := range l.first {
 		for place := l.first[s]; place != none; place = l.next[place] {
+			if peek := int(place) - len(in.values) - len(l.cuts); peek >= 0 {
+				if k := l.peeked[peek]; int(l.insertAt[k]) == s && !inserted[k] {
+					order = append(order, in.values[k].insert)
+					inserted[k] = true
+				}
+				continue
+			}
 			if int(place) >= len(in.values) {
 				order = append(order, l.cuts[int(place)-len(in.values)].op)
 				continue
 			}
-			if int(l.insertAt[place]) == s {
+			if int(l.insertAt[place]) == s && !inserted[place] {
 				order = append(order, in.values[place].insert)
 			}
 			order = append(order, in.removeOf(place))
 			removed[place] = true
 		}
 		for k := inserts[s]; k != none; k = nextInsert[k] {
-			if !removed[k] {
+			if !removed[k] && !inserted[k] {
 				order = append(order, in.values[k].insert)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/model"
@@ -40,10 +41,14 @@ import (
 // the pattern of Henzinger, Sezgin and Vafeiadis: b was inserted after a, and
 // removed before it.
 //
-// The engine is undecided if the answer depends on a peek that found a value,
-// if a value is inserted twice, if the queue is not empty at first, or if its
-// context ends. It may be undecided if the answer depends on removes of unknown
-// outcome.
+// With peeks, a < b also holds if a peek at a returned before the remove of b,
+// or a peek at b, was called. The peeks at value i then fit between d(i-1) and
+// d(i).
+//
+// The engine is undecided if there are other operations than inserting,
+// removing and peeking, if a value is inserted twice, if the queue is not empty
+// at first, or if its context ends. It may be undecided if the answer depends on
+// removes of unknown outcome.
 func Queue() engine.Engine { return queueEngine{} }
 
 type queueEngine struct{}
@@ -69,6 +74,8 @@ func solveQueue(ctx context.Context, in *instance) (order []int32, bad *violatio
 	switch {
 	case ctx.Err() != nil:
 		return nil, nil
+	case len(served) < len(in.values) && in.peeks != nil:
+		return nil, in.cycle(served)
 	case len(served) < len(in.values):
 		in.values = raw // cuts make no cycles where there were none
 		return nil, in.reordered()
@@ -82,7 +89,7 @@ func (in *instance) serve(ctx context.Context) (served []int32) {
 	n := len(in.values)
 	sweeps := [2]sweep{
 		newSweep(in, func(v *value) span { return v.ins }),
-		newSweep(in, func(v *value) span { return v.rem }),
+		newSweep(in, in.atFront),
 	}
 	served = make([]int32, 0, n)
 	taken := make([]bool, n)
@@ -127,11 +134,23 @@ type sweep struct {
 	in         *instance
 	of         func(*value) span
 	byLo, byHi []int32
+	// early is the last value that reversedFirst has returned.
+	early int32
+}
+
+// atFront returns the latest call and the earliest return of the operations that
+// find a value at the front. With peeks, the return may be before the call.
+func (in *instance) atFront(v *value) span {
+	front := v.rem
+	for _, peek := range in.peeks[v.insert] {
+		front.hi = min(front.hi, in.spanOf(peek).hi)
+	}
+	return front
 }
 
 func newSweep(in *instance, of func(*value) span) sweep {
 	return sweep{
-		in: in, of: of,
+		in: in, of: of, early: none,
 		byLo: in.sorted(func(v *value) int32 { return of(v).lo }),
 		byHi: in.sorted(func(v *value) int32 { return of(v).hi }),
 	}
@@ -152,7 +171,45 @@ func (s *sweep) advance(taken []bool) (found []int32) {
 		k++
 	}
 	found, s.byLo = s.byLo[:k], s.byLo[k:]
-	return found
+	if s.in.peeks == nil {
+		return found
+	}
+	found = slices.DeleteFunc(slices.Clone(found), func(k int32) bool { return taken[k] }) // by reversedFirst
+	return append(found, s.reversedFirst(taken)...)
+}
+
+// reversedFirst returns the value with the least hi, if only its own span keeps it
+// from coming next. A value need not come before itself.
+func (s *sweep) reversedFirst(taken []bool) []int32 {
+	for len(s.byHi) > 1 && taken[s.byHi[1]] {
+		s.byHi[1] = s.byHi[0]
+		s.byHi = s.byHi[1:]
+	}
+	if len(s.byHi) == 0 || s.byHi[0] == s.early {
+		return nil
+	}
+	first := s.of(&s.in.values[s.byHi[0]])
+	if first.lo <= first.hi || len(s.byHi) > 1 && s.of(&s.in.values[s.byHi[1]]).hi < first.lo {
+		return nil
+	}
+	s.early = s.byHi[0]
+	return []int32{s.early}
+}
+
+// cycle returns values that serve could not order. Each value that is left must come
+// after the one that is first inserted, or after one of the two that are first at the
+// front. So these three have a cycle.
+func (in *instance) cycle(served []int32) *violation {
+	taken := make([]bool, len(in.values))
+	for _, k := range served {
+		taken[k] = true
+	}
+	left := func(slot func(*value) int32) []int32 {
+		return slices.DeleteFunc(in.sorted(slot), func(k int32) bool { return taken[k] })
+	}
+	byInsert := left(func(v *value) int32 { return v.ins.hi })
+	byFront := left(func(v *value) int32 { return in.atFront(v).hi })
+	return &violation{values: []value{in.values[byInsert[0]], in.values[byFront[0]], in.values[byFront[1]]}}
 }
 
 // sorted returns the values sorted by a slot.

@@ -39,6 +39,9 @@ import (
 // cover L to R are a witness: they form a segment themselves, and have no
 // outermost value either.
 //
+// A peek at the outermost value happens while no other value is inside. So it
+// needs a slot that is in no other inner range, and any such slot is good.
+//
 // The engine is undecided in the same cases as that of Queue.
 func Stack() engine.Engine { return stackEngine{} }
 
@@ -191,8 +194,32 @@ func (n *nesting) segments(where span, free *[]int32) []span {
 // inserted in the first and removed in the second.
 func (n *nesting) outermost(before, after int32) int32 {
 	return n.stabbing.find(before, func(k int32) bool {
-		return !n.taken[k] && n.in.values[k].rem.has(after)
+		return !n.taken[k] && n.in.values[k].rem.has(after) && n.fitsPeeks(k, before, after)
 	})
+}
+
+// fitsPeeks reports whether each peek at value k has a slot from before to after that
+// is in no inner range of another value.
+func (n *nesting) fitsPeeks(k, before, after int32) bool {
+	// Each slot of a segment is in some inner range, so only those of k itself can do.
+	own := n.cells(k)
+	for _, peek := range n.in.peeks[n.in.values[k].insert] {
+		where := n.in.spanOf(peek)
+		if where.lo <= before || where.hi >= after {
+			continue
+		}
+		cells := span{max(n.cellWith(where.lo), own.lo), min(n.cellWith(where.hi), own.hi)}
+		if cells.hi < cells.lo || n.cover.leastIn(cells) > 1 {
+			return false
+		}
+	}
+	return true
+}
+
+// cellWith returns the cell that has a slot.
+func (n *nesting) cellWith(slot int32) int32 {
+	next, _ := slices.BinarySearch(n.start, slot+1)
+	return int32(next) - 1
 }
 
 // merge puts the values with empty inner ranges between the others.
@@ -222,6 +249,9 @@ func (n *nesting) merge() []int32 {
 // unnested describes the segment that has no outermost value by a few of its
 // values.
 func (n *nesting) unnested() *violation {
+	if n.in.peeks != nil { // any value of the segment may hide a peek
+		return &violation{values: n.valuesIn(n.failed)}
+	}
 	chain := n.in.chain(n.failed, func(k int) bool { return !n.taken[k] })
 	chain = n.in.shrink(chain)
 	return &violation{
@@ -229,6 +259,16 @@ func (n *nesting) unnested() *violation {
 		reason:  n.in.noOutermostReason(chain),
 		values:  chain,
 	}
+}
+
+// valuesIn returns the values of a segment.
+func (n *nesting) valuesIn(segment span) (values []value) {
+	for k, v := range n.in.values {
+		if !n.taken[k] && segment.has(v.inner().lo) {
+			values = append(values, v)
+		}
+	}
+	return values
 }
 
 // shrink leaves out values of a chain as long as the others still have no
