@@ -194,13 +194,13 @@ func (n *nesting) segments(where span, free *[]int32) []span {
 // inserted in the first and removed in the second.
 func (n *nesting) outermost(before, after int32) int32 {
 	return n.stabbing.find(before, func(k int32) bool {
-		return !n.taken[k] && n.in.values[k].rem.has(after) && n.fitsPeeks(k, before, after)
+		return !n.taken[k] && n.in.values[k].rem.has(after) && n.hiddenPeek(k, before, after) == none
 	})
 }
 
-// fitsPeeks reports whether each peek at value k has a slot from before to after that
-// is in no inner range of another value.
-func (n *nesting) fitsPeeks(k, before, after int32) bool {
+// hiddenPeek returns a peek at value k whose slots are all between before and after,
+// and in inner ranges of other values. It returns none if there is no such peek.
+func (n *nesting) hiddenPeek(k, before, after int32) int32 {
 	// Each slot of a segment is in some inner range, so only those of k itself can do.
 	own := n.cells(k)
 	for _, peek := range n.in.peeks[n.in.values[k].insert] {
@@ -210,10 +210,10 @@ func (n *nesting) fitsPeeks(k, before, after int32) bool {
 		}
 		cells := span{max(n.cellWith(where.lo), own.lo), min(n.cellWith(where.hi), own.hi)}
 		if cells.hi < cells.lo || n.cover.leastIn(cells) > 1 {
-			return false
+			return peek
 		}
 	}
-	return true
+	return none
 }
 
 // cellWith returns the cell that has a slot.
@@ -249,10 +249,10 @@ func (n *nesting) merge() []int32 {
 // unnested describes the segment that has no outermost value by a few of its
 // values.
 func (n *nesting) unnested() *violation {
-	if n.in.peeks != nil { // any value of the segment may hide a peek
-		return &violation{values: n.valuesIn(n.failed)}
-	}
 	chain := n.in.chain(n.failed, func(k int) bool { return !n.taken[k] })
+	if n.in.peeks != nil {
+		return &violation{values: append(chain, n.withHiddenPeeks()...)}
+	}
 	chain = n.in.shrink(chain)
 	return &violation{
 		pattern: noOutermost,
@@ -261,12 +261,18 @@ func (n *nesting) unnested() *violation {
 	}
 }
 
-// valuesIn returns the values of a segment.
-func (n *nesting) valuesIn(segment span) (values []value) {
+// withHiddenPeeks returns the values that only a peek keeps from being outermost in
+// the failed segment, and the values that hide these peeks.
+func (n *nesting) withHiddenPeeks() (values []value) {
+	before, after := n.failed.lo-1, n.failed.hi+1
 	for k, v := range n.in.values {
-		if !n.taken[k] && segment.has(v.inner().lo) {
-			values = append(values, v)
+		if n.taken[k] || !v.ins.has(before) || !v.rem.has(after) {
+			continue
 		}
+		peek := n.hiddenPeek(int32(k), before, after)
+		isOther := func(other int) bool { return other != k && !n.taken[other] }
+		values = append(values, v)
+		values = append(values, n.in.chain(n.in.spanOf(peek), isOther)...)
 	}
 	return values
 }
