@@ -366,9 +366,9 @@ func (d *draft) writeOutcomes() {
 }
 
 // outcomeTexts returns the values of a column that may be outcomes, and that the
-// mapping lacks. The key in a text becomes a *, and so do numbers if there are many texts.
+// mapping lacks. The key in a text becomes a *.
 func (d *draft) outcomeTexts(col *column) words {
-	var texts, general words
+	var texts words
 	if d.question != nil && d.question.field == col.name {
 		texts = slices.Clone(d.question.values)
 	}
@@ -388,19 +388,10 @@ func (d *draft) outcomeTexts(col *column) words {
 		default:
 			continue
 		}
-		text := replaceKey(textOf(v), textOf(op.Key), "*")
-		texts.add(text)
-		general.add(longNumber.ReplaceAllString(text, "*"))
-	}
-	const many = 12
-	if len(texts) > many {
-		return general
+		texts.add(replaceKey(textOf(v), textOf(op.Key), "*"))
 	}
 	return texts
 }
-
-// longNumber matches the numbers in a text, unless they may be a status code.
-var longNumber = regexp.MustCompile(`\b\d{4,}\b|\b\d\d?\b|\B\d+`)
 
 // outcomeLine fills in only what the reader knows anyway.
 func (d *draft) outcomeLine(col *column, text string) line {
