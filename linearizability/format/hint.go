@@ -278,8 +278,11 @@ func hintField(e *history.Event) (name string, v history.Value) {
 	if isOpen && doubtWords[e.Hint] != "" {
 		return doubtField, history.String(doubtWords[e.Hint])
 	}
-	if e.Type == history.EventFail && e.Defined { // an error text would raise a question
-		return "", history.Nil
+	if e.Type == history.EventFail && e.Defined { // a plain error would raise a question; see isVague
+		if e.Hint == history.HintAbsent {
+			return "error", history.String("maybe not found")
+		}
+		return "error", history.String("maybe a conflict")
 	}
 	switch e.Hint {
 	case history.HintAbsent:
