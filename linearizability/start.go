@@ -32,7 +32,10 @@ func checkStarts(ctx context.Context, v *Verdict, start *account.Start, h *histo
 			other.Assumptions = slices.Insert(other.Assumptions, 0, history.Assumption{Text: r.InitWhy})
 		}
 		switch {
-		case other.Outcome == engine.Valid, other.Vacuous():
+		case other.Outcome == engine.Valid:
+			other.doubt(start.DoubtOfDefault(r))
+			return other, nil
+		case other.Vacuous():
 			return other, nil
 		case v.Outcome == engine.Invalid && !sameViolation(v, other):
 			// Either the violation is not certain, or the default has explained it

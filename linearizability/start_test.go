@@ -31,7 +31,7 @@ import (
 //     blank, or came after the call of an operation that could have produced it.
 //
 // A question is never wrong, but it must be needed: some start explains the history, and
-// no start that is empty or zero for all keys does.
+// the model's default does not. Any other start must show in a read before it gives "valid".
 func TestHiddenInitialValues(t *testing.T) {
 	seen := map[string]int{}
 	for _, name := range []string{"register", "cas-register", "multi-register", "kv", "counter"} {
@@ -49,7 +49,7 @@ func TestHiddenInitialValues(t *testing.T) {
 			switch {
 			case v.Outcome == engine.Undecided:
 				require.Contains(t, v.Why, "--init")
-				require.False(t, s.fitsDefault(), v.Why)
+				require.False(t, s.fitsAll(s.blanks()[0]), v.Why)
 				require.True(t, s.fitsSome(func(history.Value) bool { return true }), v.Why)
 			case v.Outcome == engine.Valid && !healthy:
 				require.True(t, s.fitsDefault() || s.fitsSome(s.isForeign), "an avoidable valid: %s", v.InitWhy)
@@ -59,6 +59,8 @@ func TestHiddenInitialValues(t *testing.T) {
 			}
 			if v.Outcome == engine.Valid && !s.fitsAll(s.blanks()[0]) {
 				require.NotEmpty(t, v.InitWhy, "the verdict names its assumption")
+				isRead := func(c storeCall) bool { return c.f == "read" && c.status == history.OK }
+				require.True(t, slices.ContainsFunc(s.calls, isRead), v.InitWhy)
 			}
 			followed := followHistory(t, m, h)
 			require.Equal(t, v.Outcome, followed.Outcome, "with --follow: %s; without: %s", followed.Why, v.Why)

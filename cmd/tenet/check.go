@@ -306,13 +306,68 @@ func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *re
 	return nil
 }
 
-// newModel returns the model that the flags ask for.
+// newModel returns the model that the flags ask for. In Porcupine's text
+// format, all values are empty strings at the beginning.
 func (f *checkFlags) newModel(r *report) (model.Model, error) {
 	o, err := f.model.options()
 	if err != nil {
 		return nil, err
 	}
+	isPorcupine := r.Format == string(format.KVLog) && r.Model == "kv" && r.history != nil // for a stream, see presumedModel
+	if isPorcupine && !o.HasInit && !findsNil(r.history) && !beginsInUse(r.history) {
+		o.Init, o.HasInit = history.String(""), true
+		r.assume([]history.Assumption{{Text: `keys start as "", as in Porcupine; --init overrides this`}})
+	}
 	return model.New(r.Model, o)
+}
+
+// findsNil reports whether a call of model kv found nil in a key. In a store that
+// begins with empty strings, none does, unless nil was stored there before.
+func findsNil(h *history.History) bool {
+	if readsNil(h) { // releases count a plain read even if nil was stored
+		return true
+	}
+	// A call such as put-if-absent finds the initial value, and must not count.
+	m, err := model.New("kv", model.Options{Init: history.String(""), HasInit: true})
+	if err != nil {
+		return false
+	}
+	var found []*history.Operation
+	firstStore := map[history.Value]*history.Operation{} // of nil, by key
+	for i := range h.Operations {
+		op := &h.Operations[i]
+		action, err := m.Decode(op)
+		if err != nil { // the check reports it
+			continue
+		}
+		sawA := action.Op == model.Read || action.Op == model.CAS
+		if op.Status == history.OK && sawA && action.A.IsNil() {
+			found = append(found, op)
+		}
+		storesNil := action.Op == model.Write && action.A.IsNil() || action.Op == model.CAS && action.B.IsNil()
+		if first := firstStore[op.Key]; storesNil && (first == nil || op.Call < first.Call) {
+			firstStore[op.Key] = op
+		}
+	}
+	return slices.ContainsFunc(found, func(op *history.Operation) bool {
+		store := firstStore[op.Key]
+		return store == nil || op.Return < store.Call
+	})
+}
+
+// beginsInUse reports whether a key of a store had a text as its value before h
+// began.
+func beginsInUse(h *history.History) bool {
+	m, err := model.New("kv", model.Options{})
+	inferrer, ok := m.(model.Inferrer)
+	if err != nil || !ok {
+		return false
+	}
+	inferred, _ := inferrer.InferInit(h)
+	return slices.ContainsFunc(h.Operations, func(op history.Operation) bool {
+		init := model.OfKey(inferred, op.Key).Init().String()
+		return init != "nil" && init != `""`
+	})
 }
 
 // printed is a report on a history.

@@ -28,6 +28,7 @@ func TestInitialValueRule(t *testing.T) {
 	}
 	failedZero := recorded("0 invoke write 0", "0 fail write 0", "1 invoke read nil", "1 ok read 0")
 	stale := recorded("0 invoke write 1", "0 ok write 1", "0 invoke write 2", "0 ok write 2", "1 invoke read nil", "1 ok read 1")
+	duringWrite := inTurn("write x 1") + "b,read,x,130,5,15\n"
 	asks := []string{"--init nil", "--reading initial=inferred"}
 	runVerdicts(t, []verdictCase{
 		{"a read from the future", future, "", exitUndecided, append(asks, "(line 3) writes that value")},
@@ -43,17 +44,28 @@ func TestInitialValueRule(t *testing.T) {
 		{"beside a first append", inTurn("append x a", "get x a", "get y b", "get z c"), "-m kv", exitUndecided, asks},
 		{"beside a new counter", inTurn("read x 0", "read y 77"), "-m counter", exitUndecided, []string{"--init 0"}},
 
-		{"a cas finds 0", casFirst("0"), "", exitHolds, []string{"the initial value is 0"}},
-		{"a cas finds another value", casFirst("9"), "", exitHolds, []string{"the initial value is 9"}},
-		{"a cas of unknown outcome expects 0", strings.Replace(casFirst("0"), ":ok", ":info", 1), "", exitHolds, []string{"the initial value is 0"}},
-		{"a write of 0 has failed", failedZero + casFirst("0"), "", exitHolds, []string{"the initial value is 0"}},
+		{"a cas finds 0", casFirst("0"), "", exitUndecided, asks},
+		{"a cas finds another value", casFirst("9"), "", exitUndecided, asks},
+		{"in a stream", casFirst("9"), "-m cas-register --follow", exitUndecided, asks},
+		{"in a key", strings.ReplaceAll(casFirst("9"), ":f ", ":key 1, :f "), "-m kv", exitUndecided, asks},
+		{"of a used store", casFirst("9"), "--reading initial=inferred", exitHolds, []string{"the initial value is 9"}},
+		{"without questions", casFirst("9"), "--reading defaults", exitViolated, nil},
+		{"a read finds it too", recorded("2 invoke cas [9 3]", "1 invoke read nil", "1 ok read 9", "2 ok cas [9 3]"), "", exitHolds, nil},
+		{"a cas of unknown outcome expects 0", strings.Replace(casFirst("0"), ":ok", ":info", 1), "", exitUndecided, []string{"--init 0 or --init nil"}},
+		{"a write of 0 has failed", failedZero, "", exitUndecided, []string{"--init 0 or --init nil"}},
+		{"also in a stream", failedZero, "-m register --follow", exitUndecided, []string{"--init 0 or --init nil"}},
+		{"also without questions", failedZero, "--reading defaults", exitViolated, nil},
 		{"and a later read is stale", failedZero + stale, "", exitViolated, []string{"read -> 1", "the initial value is 0"}},
 		{"a write of another value has failed", recorded("0 invoke write 3", "0 fail write 3", "1 invoke read nil", "1 ok read 3"),
 			"", exitViolated, []string{"assumes    the initial value is nil"}},
 
 		{"preloaded keys", inTurn("get k1 seed-1", "get k2 seed-2", "put k1 alpha", "get k1 alpha"), "", exitHolds, nil},
-		{"preloaded registers", inTurn("read x 5", "read y 9"), "", exitHolds, nil},
-		{"preloaded counters", inTurn("read x 5", "read y 9"), "-m counter", exitHolds, nil},
+		{"registers that differ", inTurn("read x 5", "read y 9"), "", exitUndecided, asks},
+		{"counters that differ", inTurn("read x 5", "read y 9"), "-m counter", exitUndecided, []string{"--init 0"}},
+		{"and were in use", inTurn("read x 5", "read y 9"), "-m counter --reading initial=inferred", exitHolds, nil},
+		{"a counter is read after another has changed", inTurn("add x 1", "read y 5"), "-m counter", exitUndecided, []string{"--init 0"}},
+		{"one key of two is read, during a write", duringWrite + "a,write,y,1,50,60\n", "", exitUndecided, asks},
+		{"the only key is", duringWrite, "", exitHolds, nil},
 		{"that start alike", inTurn("read x 5", "add y 1", "read y 6"), "-m counter", exitHolds, nil},
 		{"one changes before it is read", inTurn("read x 5", "add y 1", "read y 10"), "-m counter", exitUndecided, []string{"--init"}},
 		{"and fits no start", inTurn("read x 5", "add y 1", "read y 10", "read y 11"), "-m counter", exitViolated, []string{"read -> 11"}},
@@ -72,11 +84,12 @@ func TestInitialValueRuleOfLongStreams(t *testing.T) {
 	busy := strings.Repeat(put("busy", `"b"`), 5100)
 	const follow = "-m kv --follow"
 	runVerdicts(t, []verdictCase{
-		{"preloaded", get("x", `"a"`) + busy + get("x", `"a"`), follow, exitHolds, nil},
+		{"preloaded", get("x", `"a"`) + busy + get("x", `"a"`), follow + " --format jepsen-edn", exitHolds, nil},
+		{"preloaded, in Porcupine's format", get("x", `"a"`), follow, exitUndecided, []string{`do not start as ""`}},
 		{"a late write of the value", get("x", `"a"`) + busy + put("y", `"a"`), follow, exitUndecided, []string{"writes that value"}},
 		{"a late empty key", get("x", `"a"`) + busy + get("y", "nil"), follow, exitUndecided, []string{`key "y" starts as nil`}},
 		{"a late preloaded key", get("x", `"a"`) + busy + get("y", `"c"`), follow, exitUndecided, []string{"too late"}},
-		{"a late zero", get("x", "0") + busy + get("y", "0"), follow, exitHolds, []string{"the initial value is 0"}},
+		{"a late zero", get("x", "0") + busy + get("y", "0"), follow, exitUndecided, []string{"too late"}},
 		{"a late empty text, in Porcupine's format", busy + get("y", `""`), follow, exitHolds, []string{`keys start as ""`}},
 		{"nil, in Porcupine's format", get("x", "nil") + busy + get("y", "nil"), follow, exitHolds, nil},
 		{"a late stale read", get("x", `"a"`) + busy + put("x", `"c"`) + get("x", `"a"`), follow, exitViolated, nil},

@@ -66,7 +66,7 @@ func New(m model.Model, o Options) (*Checker, error) {
 // restart begins from the first event, with m.
 func (c *Checker) restart(m model.Model, initWhy string) {
 	c.model, c.status, c.toBeJudged = m, Status{Model: m, InitWhy: initWhy}, c.begin
-	c.review, c.loosened, c.presumption = nil, false, nil
+	c.review, c.assumed, c.loosened, c.presumption = nil, nil, false, nil
 	c.anyKnown, c.compared, c.disagreement = false, engine.Undecided, ""
 	c.pairing, c.objects, c.byKey = newPairing(c.options.Name), nil, map[history.Value]*object{}
 }

@@ -39,8 +39,8 @@ type Options struct {
 	// if a result after these events changes what it makes of earlier operations.
 	Infer int
 	// Presumed, if not nil, is the same model with the initial value that is usual for
-	// the source of the history. The check begins with it, and infers another value
-	// only if it does not explain the first events.
+	// the source of the history. The check begins with it. If only another value,
+	// except nil, explains the first events, the outcome is undecided.
 	Presumed model.Model
 	// Readings settles how ambiguous operations are read.
 	Readings history.Readings

@@ -18,6 +18,8 @@ type start struct {
 	latest *suggestions
 	// review watches the checked operations, if initial values were inferred.
 	review *initial.Review
+	// assumed has the initial values with which the check has begun again, or is nil.
+	assumed *account.Reading
 	// loosened is true if some keys may start with any value.
 	loosened bool
 	// presumption names the default on which the first violation may rest.
@@ -44,6 +46,7 @@ func (c *Checker) try(r account.Reading, description string) bool {
 	}
 	c.tried[description] = true
 	c.restart(r.Model, r.InitWhy)
+	c.assumed = &r
 	return true
 }
 
@@ -91,17 +94,16 @@ func (c *Checker) infer() bool {
 		c.mayInfer = false
 		return c.try(s.inferred, s.inferred.InitWhy)
 	}
-	// A default comes first, because it also covers the keys that appear later.
+	if c.try(s.inferred, s.inferred.InitWhy) {
+		c.review = s.rule.Review()
+		return true
+	}
 	for _, r := range s.defaults {
 		if c.try(r, r.InitWhy) {
 			return true
 		}
 	}
-	if !c.try(s.inferred, s.inferred.InitWhy) {
-		return false
-	}
-	c.review = s.rule.Review()
-	return true
+	return false
 }
 
 // loosen begins again with any initial value for the keys that do not show theirs,
@@ -118,14 +120,18 @@ func (c *Checker) loosen(failed history.Value) bool {
 	return true
 }
 
+// rule returns what the first events show about initial values, or nil.
+func (c *Checker) rule() *account.Start {
+	if s := c.suggest(); s != nil {
+		return s.rule
+	}
+	return c.released
+}
+
 // presume notes whether the first violation may rest on the default initial value
 // of its key.
 func (c *Checker) presume(failed history.Value) {
-	rule := c.released
-	if s := c.suggest(); s != nil {
-		rule = s.rule
-	}
-	if rule != nil && len(c.status.Violations) == 1 && c.status.InitWhy == "" {
+	if rule := c.rule(); rule != nil && len(c.status.Violations) == 1 && c.status.InitWhy == "" {
 		c.presumption = rule.Presumption(failed)
 	}
 }
@@ -147,11 +153,26 @@ func (c *Checker) settleStart(ctx context.Context) bool {
 
 // startDoubt returns why a history without a violation is undecided, or "".
 func (c *Checker) startDoubt() string {
-	switch {
-	case c.loosened:
+	if c.loosened {
 		return account.NotShown
-	case c.review != nil:
-		return c.account.DoubtOf(c.review)
+	}
+	if c.assumed == nil {
+		return ""
+	}
+	if c.review != nil {
+		if why := c.account.DoubtOf(c.review); why != "" {
+			return why
+		}
+	}
+	// The events since the check began again may support the value, or no longer do.
+	if rule := c.rule(); rule != nil {
+		if why := rule.DoubtOfDefault(*c.assumed); why != "" {
+			return why
+		}
+	}
+	answer, _ := c.options.Readings.Answer("initial")
+	if presumed := c.options.Presumed; presumed != nil && answer == "" && c.status.InitWhy != "" {
+		return fmt.Sprintf("the history is valid only if keys do not start as %s: pass --init, or --reading initial=inferred", presumed.Init())
 	}
 	return ""
 }

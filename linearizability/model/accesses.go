@@ -34,11 +34,11 @@ func appendAccesses(list []initial.Access, key history.Value, a Action) []initia
 	}
 	switch {
 	case a.Op == Read:
-		add(initial.Finds, a.A)
+		list = append(list, initial.Access{Kind: initial.Finds, Key: key, Value: a.A, ByCAS: a.Code == codeSameCAS})
 	case a.Op == Write:
 		add(initial.Writes, a.A)
 	case a.Op == CAS && a.Known:
-		add(initial.Finds, a.A)
+		list = append(list, initial.Access{Kind: initial.Finds, Key: key, Value: a.A, ByCAS: true})
 		add(initial.Writes, a.B)
 	case a.Op == CAS:
 		add(initial.Expects, a.A)

@@ -29,6 +29,9 @@ func (a *Account) Read(h *history.History, answers Answers) Reading {
 	if why != "" && answers[initial] == "default" && !a.checksSums(&answers) {
 		return r
 	}
+	if why != "" && a.declines(inferred, &r) {
+		return r
+	}
 	r.Model, r.InitWhy = inferred, why
 	return r
 }

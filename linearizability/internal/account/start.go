@@ -3,6 +3,7 @@ package account
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tenet-go/tenet/linearizability/history"
 	clues "github.com/tenet-go/tenet/linearizability/internal/initial"
@@ -32,7 +33,8 @@ type loosener interface {
 //
 //  1. They check the reading, whose model has the values that the history shows.
 //  2. If it is valid, but [Start.Doubt] objects, the outcome is undecided.
-//  3. If it is not valid, they try the [Start.Defaults]. One that fits is accepted.
+//  3. If it is not valid, they try the [Start.Defaults]. One that fits is
+//     accepted, unless [Start.DoubtOfDefault] objects.
 //  4. A violation must also hold for [Start.Loosened]. Otherwise it is undecided.
 type Start struct {
 	account *Account
@@ -74,7 +76,24 @@ func (s *Start) Review() *clues.Review {
 		return nil
 	}
 	usual, _ := s.model.UsualInit()
-	return s.clues.Review(usual)
+	return s.clues.Review(usual, s.account.startsAlike(&s.reading.Answers))
+}
+
+// startsAlike reports whether all keys are expected to have one initial value.
+func (a *Account) startsAlike(answers *Answers) bool {
+	countersInUse := a.checksSums(answers) && answers[initial] == "inferred"
+	return a.builtIn != "kv" && a.builtIn != "multi-register" && !countersInUse
+}
+
+// declines reports whether inferred values that would raise a question must not be
+// used, because the user wants no questions. They would hide a violation silently.
+func (a *Account) declines(inferred model.Model, r *Reading) bool {
+	m, isValued := inferred.(valued)
+	if answer, settled := a.chosen.Answer(topics[initial]); !isValued || !settled || answer != "" {
+		return false
+	}
+	usual, _ := m.UsualInit()
+	return clues.Of(m, r.History).Weakness(usual, a.startsAlike(&r.Answers)) != ""
 }
 
 // Doubt returns why a valid reading is undecided, or "".
@@ -99,6 +118,30 @@ func (a *Account) DoubtOf(review *clues.Review) string {
 		" (in Go, model.Options or history.Readings)", objection, a.emptyValue())
 }
 
+// DoubtOfDefault returns why a history is undecided that is valid with the usual initial
+// value of r, or "". A new store with a bug often returns 0, so a read must show that value.
+func (s *Start) DoubtOfDefault(r Reading) string {
+	value, _ := r.Model.(valued).UsualInit()
+	inferred, _ := s.model.UsualInit()
+	empty := s.account.emptyValue()
+	switch {
+	case s.settled, value == empty:
+		return ""
+	case value == inferred:
+		return s.Doubt()
+	}
+	return fmt.Sprintf("the history is valid if the initial value is %s, but not if it is %s: pass --init %s or --init %[2]s (in Go, model.Options)",
+		value, empty, shellWord(value))
+}
+
+// shellWord returns a value as the argument of a flag.
+func shellWord(v history.Value) string {
+	if strings.ContainsAny(v.String(), `"[{`) {
+		return "'" + v.String() + "'"
+	}
+	return v.String()
+}
+
 func (a *Account) emptyValue() history.Value {
 	if a.builtIn == "counter" {
 		return history.Int(0)
@@ -109,7 +152,7 @@ func (a *Account) emptyValue() history.Value {
 // Defaults returns the reading with each empty or zero value for all keys, if that
 // might explain more than the reading does.
 func (s *Start) Defaults() []Reading {
-	if s.answer != "" {
+	if s.settled {
 		return nil
 	}
 	blanks := clues.Blanks(s.model, s.reading.History)

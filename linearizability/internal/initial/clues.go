@@ -29,6 +29,8 @@ const (
 type Access struct {
 	Kind       Kind
 	Key, Value history.Value
+	// ByCAS is true for a find by a compare-and-set.
+	ByCAS bool
 }
 
 // Source is a model whose objects hold a value.
@@ -41,8 +43,8 @@ type Source interface {
 
 // Find is an operation that found a value in a key.
 type Find struct {
-	Key, Value history.Value
-	Op         *history.Operation
+	Access
+	Op *history.Operation
 }
 
 // Clues is what the beginning of each key shows. An operation is early if it was
@@ -65,8 +67,9 @@ type Clues struct {
 
 // key is the beginning of one key. A time is history.Never until its event occurs.
 type key struct {
-	// overwritten is the earliest return of a successful write.
-	overwritten int64
+	// overwritten is the earliest return of a successful write, and firstWrite the
+	// earliest call of any.
+	overwritten, firstWrite int64
 	// changed is the earliest call of an append or addition.
 	changed int64
 	// lastFind is the latest return of the key's finds. Writes matter until then.
@@ -116,7 +119,7 @@ func (c *Clues) Add(op *history.Operation) {
 func (c *Clues) key(name history.Value) *key {
 	k := c.keys[name]
 	if k == nil {
-		k = &key{overwritten: history.Never, changed: history.Never, lastFind: -1, newest: -1}
+		k = &key{overwritten: history.Never, firstWrite: history.Never, changed: history.Never, lastFind: -1, newest: -1}
 		c.keys[name] = k
 	}
 	return k
@@ -135,6 +138,7 @@ func (c *Clues) add(k *key, a Access, op *history.Operation) {
 		if _, earlier := c.written[entry]; !earlier {
 			c.written[entry] = op.Call
 		}
+		k.firstWrite = min(k.firstWrite, op.Call)
 		if op.Status == history.OK {
 			k.overwritten = min(k.overwritten, op.Return)
 		}
@@ -152,7 +156,7 @@ func (c *Clues) add(k *key, a Access, op *history.Operation) {
 	}
 	if a.Kind == Finds {
 		k.observed = true
-		c.addFind(k, Find{a.Key, a.Value, op})
+		c.addFind(k, Find{a, op})
 	}
 }
 
@@ -162,12 +166,17 @@ func (c *Clues) addFind(k *key, f Find) {
 	}
 	// A key that is only read must not fill the memory. Of equal finds, the first
 	// to return is the hardest to explain.
-	if k.newest >= 0 && c.finds[k.newest].Value == f.Value && c.finds[k.newest].Op.Return <= f.Op.Return {
+	if k.newest >= 0 && c.finds[k.newest].covers(f) {
 		return
 	}
 	k.newest = len(c.finds)
 	k.lastFind = max(k.lastFind, f.Op.Return)
 	c.finds = append(c.finds, f)
+}
+
+// covers reports whether a later find in the same key shows no more than f does.
+func (f Find) covers(later Find) bool {
+	return f.Value == later.Value && f.Op.Return <= later.Op.Return && (!f.ByCAS || later.ByCAS)
 }
 
 // isExplained reports whether an operation could have produced the value in time.
@@ -178,8 +187,8 @@ func (c *Clues) isExplained(f Find) bool {
 
 // Shown returns, for each key that shows its initial value, an early operation
 // that found the value before any operation could have produced it. If a key
-// shows several values, the history is in violation. Shown then prefers nil, and
-// otherwise the first.
+// shows several values, the history is in violation. Shown then prefers nil, then a
+// read, and otherwise the first.
 func (c *Clues) Shown() []Find {
 	position := map[history.Value]int{}
 	var shown []Find
@@ -190,7 +199,7 @@ func (c *Clues) Shown() []Find {
 		case !seen:
 			position[f.Key] = len(shown)
 			shown = append(shown, f)
-		case f.Value.IsNil():
+		case f.Value.IsNil(), shown[i].ByCAS && !f.ByCAS:
 			shown[i] = f
 		}
 	}

@@ -68,7 +68,7 @@ func TestObjections(t *testing.T) {
 		"key :x starts as 7, but another key seems to start as nil": {"1-2 x finds 7", "3-4 y changes 1", "5-6 y finds 1"},
 	} {
 		h := historyOf(t, ops)
-		review := Of(plain{}, h).Review(history.Nil)
+		review := Of(plain{}, h).Review(history.Nil, false)
 		for i := range h.Operations {
 			review.Add(&h.Operations[i])
 		}

@@ -1,6 +1,7 @@
 package initial
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -16,6 +17,7 @@ type Review struct {
 	inferred map[history.Value]Find
 	// usual is the initial value of the keys that show none.
 	usual history.Value
+	alike bool // see Clues.Weakness
 	// rewritten describes the first write of such a value.
 	rewritten string
 	scratch   []Access
@@ -23,8 +25,8 @@ type Review struct {
 
 // Review returns a review of the values that c shows, where other keys start with
 // the usual value. It has seen no operation.
-func (c *Clues) Review(usual history.Value) *Review {
-	r := &Review{usual: usual, clues: New(c.source), inferred: map[history.Value]Find{}}
+func (c *Clues) Review(usual history.Value, alike bool) *Review {
+	r := &Review{usual: usual, alike: alike, clues: New(c.source), inferred: map[history.Value]Find{}}
 	for _, f := range slices.Backward(c.Shown()) {
 		if !IsBlank(f.Value) {
 			r.inferred[f.Value] = f
@@ -63,6 +65,50 @@ func (r *Review) Objection() string {
 	}
 	if IsBlank(r.usual) && !AllAre(shown, r.usual) && r.clues.needsNewKey() {
 		return fmt.Sprintf("%s, but another key seems to start as %s", shown[0], r.usual)
+	}
+	// A read that overlaps a write may be torn. That is as likely as a used store,
+	// if there are keys that show nothing.
+	if r.clues.InUse() && len(shown) < len(r.clues.keys) && !r.clues.findsBeforeWrites() {
+		return fmt.Sprintf("%s, which only a read during a write shows", shown[0])
+	}
+	return r.clues.Weakness(r.usual, r.alike)
+}
+
+// findsBeforeWrites reports whether some find returned before any other write of its
+// key was called.
+func (c *Clues) findsBeforeWrites() bool {
+	return slices.ContainsFunc(c.finds, func(f Find) bool {
+		first := c.keys[f.Key].firstWrite
+		return !c.isExplained(f) && (f.Op.Return < first || f.Op.Call == first)
+	})
+}
+
+// Weakness returns why the shown values are too weak to excuse a violation, or "".
+// Only a read counts, since a compare-and-set that ignores a missing key is a common
+// bug. If the keys should start alike, as registers and counters do, one read counts
+// for all keys, but it must precede every addition.
+func (c *Clues) Weakness(usual history.Value, alike bool) string {
+	const onlyCAS = "%s, which no read shows"
+	shown := c.Shown()
+	if !alike || len(shown) == 0 {
+		if i := slices.IndexFunc(shown, func(f Find) bool { return f.ByCAS && f.Value != usual }); i >= 0 {
+			return fmt.Sprintf(onlyCAS, shown[i])
+		}
+		return ""
+	}
+	if i := slices.IndexFunc(shown, func(f Find) bool { return f.Value != shown[0].Value }); i >= 0 {
+		return fmt.Sprintf("%s and %s", shown[0], shown[i])
+	}
+	reads := slices.DeleteFunc(slices.Clone(shown), func(f Find) bool { return f.ByCAS })
+	if len(reads) == 0 {
+		return fmt.Sprintf(onlyCAS, shown[0])
+	}
+	// A stream adds its operations key by key, so the order of the finds says nothing.
+	first := slices.MinFunc(reads, func(a, b Find) int { return cmp.Compare(a.Op.Call, b.Op.Call) })
+	for _, k := range c.keys {
+		if k.changed <= first.Op.Return {
+			return fmt.Sprintf("%s, which no read shows before the first addition", first)
+		}
 	}
 	return ""
 }
