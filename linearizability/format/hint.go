@@ -21,7 +21,7 @@ const (
 	failed            // the call ended with an error
 	negative          // false: any of the three
 	rolledBack        // an update was not committed
-	vague             // only a part of the error suggests absent or refused
+	vague             // what is absent or refuses may be a server
 )
 
 // Words are in canonical form.
@@ -36,6 +36,7 @@ var (
 	rejectionWords    = strings.Fields("nosuchhost hostnotfound leadernotfound noleaderfound regionnotfound shardnotfound " +
 		"leader noroute unreachable connectionrefused econnrefused denied unauthorized forbidden abort rollback rolledback serializ deadlock")
 	failureWords = strings.Fields("refused unknown fail error exception")
+	serverWords  = strings.Fields("available node server quorum replica cluster connection pool")
 
 	errorNames     = strings.Fields("err exception failure failed timeout timedout")
 	statusNames    = strings.Fields("status code outcome")
@@ -197,13 +198,11 @@ func (s *signals) addValue(one signal, v, key history.Value) {
 	}
 }
 
-// isVague reports whether an error in canonical form, such as nonodeavailable, only
-// contains a word for absence or refusal. It may then be about a server. Such an
-// error does not call Jepsen's :fail into question.
+// isVague reports whether an error in canonical form, such as nonodeavailable, says
+// that a server is absent or busy. Such an error does not call Jepsen's :fail into
+// question. ZooKeeper's plain NoNode is about the key.
 func isVague(text string) bool {
-	words := slices.Concat(absenceWords, refusalWords)
-	isAboutObject := containsAny(text, []string{"key", "condition", "mismatch"})
-	return containsAny(text, words) && !slices.Contains(words, text) && !isAboutObject
+	return containsAny(strings.ReplaceAll(text, "nonode", ""), serverWords) && !strings.Contains(text, "key")
 }
 
 func (s signals) has(one signal) bool { return s&(1<<one) != 0 }
@@ -280,9 +279,9 @@ func hintField(e *history.Event) (name string, v history.Value) {
 	}
 	if e.Type == history.EventFail && e.Defined { // a plain error would raise a question; see isVague
 		if e.Hint == history.HintAbsent {
-			return "error", history.String("maybe not found")
+			return "error", history.String("server not found")
 		}
-		return "error", history.String("maybe a conflict")
+		return "error", history.String("server busy")
 	}
 	switch e.Hint {
 	case history.HintAbsent:
