@@ -55,6 +55,10 @@ func Draft(opts Options, read func(Options) (*history.History, error), cause err
 			return ""
 		}
 	}
+	if d.needsOnlyReadings() && !errors.As(cause, new(*history.Error)) {
+		d.text.Reset()
+		d.writeReadings()
+	}
 	return fmt.Sprintf("# Draft mapping for %s. Save it, replace each ?, and pass it with --mapping FILE.\n%s", display.Clean(s.name), &d.text)
 }
 
@@ -88,8 +92,8 @@ type draft struct {
 	doubtsRoles bool
 
 	text strings.Builder
-	// blanks counts the lines with a ?, and blankOperations those about operations.
-	blanks, blankOperations int
+	// blanks counts the lines with a ?, and the others those of one section.
+	blanks, blankOperations, blankReadings int
 }
 
 // line is an entry of a draft. An inactive one is only shown, as a comment.
@@ -106,6 +110,15 @@ func (d *draft) isNative() bool {
 			_, known := opfield.TypeOf([]byte(word))
 			return !known
 		})
+}
+
+// needsOnlyReadings reports whether the other sections would repeat what the reader
+// finds itself. Jepsen's errors need no lines, since its :fail and :info have a meaning.
+func (d *draft) needsOnlyReadings() bool {
+	if d.given != nil || d.blankReadings == 0 || d.groupsStatements() {
+		return false
+	}
+	return d.blanks == d.blankReadings || isJepsen(d.detected)
 }
 
 // groupsStatements reports whether any mapping would turn the records into transactions.
@@ -450,5 +463,6 @@ func (d *draft) writeReadings() {
 			lines = append(lines, line{left: name, right: unanswered, comment: strings.ReplaceAll(answers, "|", ", ")})
 		}
 	}
+	d.blankReadings = len(lines)
 	d.writeSection(inReadings, "The answers of --reading, for the whole history.", lines)
 }
