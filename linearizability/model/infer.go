@@ -76,7 +76,7 @@ func (m *kv) emptyIsMissing(h *history.History) bool {
 	if !found || !written {
 		return found
 	}
-	return slices.ContainsFunc(initial.Of(m, h).Shown(), func(f initial.Find) bool { return f.Value == emptyText })
+	return slices.ContainsFunc(initial.Of(m, h).Shown(), func(f initial.Find) bool { return f.Value == emptyText && !f.ByCAS })
 }
 
 // namesValues reports whether a function of kv spells out the values that it finds.

@@ -60,6 +60,8 @@ type Clues struct {
 	written map[history.Entry]int64
 	// finds may show initial values, unless a concurrent write explains them.
 	finds []Find
+	// firstFind is the first early operation that found a value in any key.
+	firstFind *history.Operation
 	// blanks has the blank values that early operations found or expected.
 	blanks  map[history.Value]bool
 	scratch []Access
@@ -156,6 +158,9 @@ func (c *Clues) add(k *key, a Access, op *history.Operation) {
 	}
 	if a.Kind == Finds {
 		k.observed = true
+		if c.firstFind == nil || op.Call < c.firstFind.Call {
+			c.firstFind = op
+		}
 		c.addFind(k, Find{a, op})
 	}
 }

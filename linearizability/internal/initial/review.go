@@ -1,7 +1,6 @@
 package initial
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -86,7 +85,7 @@ func (c *Clues) findsBeforeWrites() bool {
 // Weakness returns why the shown values are too weak to excuse a violation, or "".
 // Only a read counts, since a compare-and-set that ignores a missing key is a common
 // bug. If the keys should start alike, as registers and counters do, one read counts
-// for all keys, but it must precede every addition.
+// for all keys, but the first read must precede every addition.
 func (c *Clues) Weakness(usual history.Value, alike bool) string {
 	const onlyCAS = "%s, which no read shows"
 	shown := c.Shown()
@@ -99,15 +98,12 @@ func (c *Clues) Weakness(usual history.Value, alike bool) string {
 	if i := slices.IndexFunc(shown, func(f Find) bool { return f.Value != shown[0].Value }); i >= 0 {
 		return fmt.Sprintf("%s and %s", shown[0], shown[i])
 	}
-	reads := slices.DeleteFunc(slices.Clone(shown), func(f Find) bool { return f.ByCAS })
-	if len(reads) == 0 {
+	if !slices.ContainsFunc(shown, func(f Find) bool { return !f.ByCAS }) {
 		return fmt.Sprintf(onlyCAS, shown[0])
 	}
-	// A stream adds its operations key by key, so the order of the finds says nothing.
-	first := slices.MinFunc(reads, func(a, b Find) int { return cmp.Compare(a.Op.Call, b.Op.Call) })
 	for _, k := range c.keys {
-		if k.changed <= first.Op.Return {
-			return fmt.Sprintf("%s, which no read shows before the first addition", first)
+		if k.changed <= c.firstFind.Return {
+			return fmt.Sprintf("%s, but an addition begins before the first read ends", shown[0])
 		}
 	}
 	return ""
