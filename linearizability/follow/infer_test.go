@@ -24,9 +24,9 @@ func TestInfersTheInitialState(t *testing.T) {
 		want    engine.Outcome
 		why     string
 	}{
-		{"shown at once", read("0", "7") + good + read("1", "1"), Options{Batch: 1}, engine.Valid, "process 0 read it (line 2)"},
-		{"shown in the last batch", read("0", "7") + read("1", "7"), Options{}, engine.Valid, "process 0 read it (line 2)"},
-		{"and wrong later", read("0", "7") + good + read("1", "7"), Options{Batch: 2}, engine.Invalid, "process 0 read it (line 2)"},
+		{"shown at once", read("0", "7") + good + read("1", "1"), Options{Batch: 1}, engine.Valid, "process 0 found it (line 2)"},
+		{"shown in the last batch", read("0", "7") + read("1", "7"), Options{}, engine.Valid, "process 0 found it (line 2)"},
+		{"and wrong later", read("0", "7") + good + read("1", "7"), Options{Batch: 2}, engine.Invalid, "process 0 found it (line 2)"},
 		{"not wanted", read("0", "7"), Options{Infer: -1}, engine.Invalid, ""},
 		{"too late", good + read("0", "1") + read("0", "7"), Options{Infer: 4}, engine.Invalid, ""},
 		{"not shown", good + read("0", "7"), Options{Batch: 1}, engine.Invalid, ""},

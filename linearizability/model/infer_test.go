@@ -96,8 +96,8 @@ func TestInferInitOfKeys(t *testing.T) {
 	inferrer, isInferrer := newModel(t, "kv").(model.Inferrer)
 	require.True(t, isInferrer)
 	m, why := inferrer.InferInit(h)
-	require.Equal(t, "the initial value of key :x is 1: process 5 read it before anything could have written it; "+
-		"the initial value of key :y is 2: process 5 read it before anything could have written it", why)
+	require.Equal(t, "the initial value of key :x is 1: process 5 found it before anything could have written it; "+
+		"the initial value of key :y is 2: process 5 found it before anything could have written it", why)
 	for key, want := range map[history.Value]string{x: "1", y: "2", text: "nil", nilValue: "nil"} {
 		require.Equal(t, want, model.OfKey(m, key).Init().String())
 	}
@@ -119,7 +119,7 @@ func TestInferInitOfRegisters(t *testing.T) {
 	inferrer, isInferrer := m.(model.Inferrer)
 	require.True(t, isInferrer)
 	inferred, why := inferrer.InferInit(&history.History{Operations: []history.Operation{first}})
-	require.Equal(t, "the initial value of register :y is 2: process 5 read it before anything could have written it", why)
+	require.Equal(t, "the initial value of register :y is 2: process 5 found it before anything could have written it", why)
 	require.True(t, newProblem(t, inferred, &history.History{Operations: []history.Operation{first}}).linearizable())
 	require.False(t, newProblem(t, m, &history.History{Operations: []history.Operation{first}}).linearizable())
 }
