@@ -39,6 +39,7 @@
 // queue.go are the memory of the search, which memory.go divides among them.
 // checkpoint.go, snapshot.go and header.go save and restore it. trace.go makes
 // counterexamples. temporal.go has [RunTemporal], which checks properties about
-// whole behaviors too, on the graph of graph.go and recorder.go. view.go replays
-// the counterexamples that it finds with a VIEW.
+// whole behaviors too, on the graph of graph.go and recorder.go. partial.go checks
+// them before the search is complete. view.go replays the counterexamples that
+// are found with a VIEW.
 package check

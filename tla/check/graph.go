@@ -32,13 +32,15 @@ type stateGraph struct {
 	mu    sync.Mutex // guards the pool while the graph is recorded
 	pool  *paged.Pool
 	fps   *paged.Array // by node
-	ends  *paged.Array // until link: the fingerprint of the end of each step that does not stutter
+	ends  *paged.Array // until linkAll: the fingerprint of the end of each step that does not stutter
 	notes *paged.Text  // by node, as note encodes them
 	// unwritable has the states that have no encoding, by node.
 	unwritable map[uint64]eval.State
 	// failure is the first atom that could not be evaluated. It is reported after
 	// the search, which may yet find that an invariant is violated.
 	failure atomic.Pointer[atomFailure]
+
+	doublings doublings
 }
 
 type atomFailure struct {
@@ -121,33 +123,31 @@ func (g *stateGraph) notesOf(nodes []uint64) (map[uint64]note, error) {
 // errUnsteadyView means that a step ends in no node.
 var errUnsteadyView = errors.New("liveness cannot be checked, because the VIEW gave different values for one state; check without the VIEW")
 
-// link replaces the fingerprints at the ends of steps by nodes. If a table of all
-// nodes takes more than memory, it makes several passes over the steps, each
-// with a table of some nodes. So all its reads and writes are in order.
-func (g *stateGraph) link(ctx context.Context, memory int64) error {
-	size := min(g.Len(), maxLinks)
+// link gives the steps of the first nodes their ends, and returns how many of them
+// end in these nodes. The others lead nowhere, until a later call with more nodes.
+// If a table of the nodes takes more than memory, link makes several passes over
+// the steps, each with a table of some nodes. So all its reads and writes are in
+// order.
+func (g *stateGraph) link(ctx context.Context, nodes uint64, memory int64) (linked uint64) {
+	size := min(nodes, maxLinks)
 	if memory > 0 {
 		size = min(size, max(1, uint64(memory)/bytesPerLink))
 	}
-	t, linked := newLinks(size), uint64(0)
-	for first := uint64(0); first < g.Len(); first += size {
+	t := newLinks(size)
+	for first := uint64(0); first < nodes && ctx.Err() == nil; first += size {
 		clear(t.places)
-		for node := first; node < min(first+size, g.Len()); node++ {
+		for node := first; node < min(first+size, nodes); node++ {
 			t.add(g.fps.At(node), node-first)
 		}
-		linked += g.linkTo(ctx, t, first)
+		linked += g.linkTo(ctx, nodes, t, first)
 	}
-	if linked != g.ends.Len() && ctx.Err() == nil {
-		return errUnsteadyView
-	}
-	g.ends.Clear()
-	return nil
+	return linked
 }
 
 // linkTo links the steps that end in the nodes of a table, and returns their
-// number.
-func (g *stateGraph) linkTo(ctx context.Context, t links, first uint64) (linked uint64) {
-	for node := range g.Len() {
+// number. The pass with the first table lets all other steps lead nowhere.
+func (g *stateGraph) linkTo(ctx context.Context, nodes uint64, t links, first uint64) (linked uint64) {
+	for node := range nodes {
 		if node%(1<<12) == 0 && ctx.Err() != nil {
 			break
 		}
@@ -157,10 +157,21 @@ func (g *stateGraph) linkTo(ctx context.Context, t links, first uint64) (linked 
 			if place, found := t.find(g.ends.At(step - node - 1)); found {
 				g.SetEnd(step, first+place)
 				linked++
+			} else if first == 0 {
+				g.SetEnd(step, fairpath.Nowhere)
 			}
 		}
 	}
 	return linked
+}
+
+// linkAll links the graph of a search that has ended.
+func (g *stateGraph) linkAll(ctx context.Context, memory int64) error {
+	if linked := g.link(ctx, g.Len(), memory); linked != g.ends.Len() && ctx.Err() == nil {
+		return errUnsteadyView
+	}
+	g.ends.Clear()
+	return nil
 }
 
 // links is an open-addressed table from fingerprints to small numbers. A map

@@ -32,6 +32,8 @@ type header struct {
 	// FailedAtom and AtomError are the failure of the graph, if it has one.
 	FailedAtom int
 	AtomError  *eval.Error
+	// Doublings are those of the graph. A checkpoint without them is valid.
+	Doublings doublings
 }
 
 type registers struct {
@@ -64,6 +66,9 @@ func (s *search) header() (_ *header, err error) {
 		for _, w := range s.workers {
 			h.Registers = append(h.Registers, registers{encoded(w.host.registers, &s.frontier.parts), encoded(w.host.named, &s.frontier.parts)})
 		}
+	}
+	if s.graph != nil {
+		h.Doublings = s.graph.doublings
 	}
 	if s.graph != nil && s.graph.failure.Load() != nil {
 		f := s.graph.failure.Load()
@@ -109,6 +114,9 @@ func (s *search) adopt(h *header, decode decoder) error {
 		first.actions[i].Generated, first.actions[i].Distinct = a[0], a[1]
 	}
 	s.vacuity.restore(h)
+	if s.graph != nil {
+		s.graph.doublings = h.Doublings
+	}
 	if h.AtomError != nil {
 		s.graph.failure.Store(&atomFailure{h.FailedAtom, h.AtomError})
 	}

@@ -23,6 +23,14 @@ type Options struct {
 	// MaxDepth is the greatest level of states that the search finds. Initial
 	// states have level 1. 0 is no limit.
 	MaxDepth int
+	// MaxDuration ends the search for states after this time, as the end of the
+	// context does; 0 is no limit. Liveness is then checked on the states that
+	// were expanded, however long that takes.
+	MaxDuration time.Duration
+	// LivenessAtEnd makes RunTemporal check liveness only when the search has
+	// ended, like TLC's -lncheck final. A violation of safety is then always
+	// found first.
+	LivenessAtEnd bool
 	// Memory is approximately how many bytes the search may take for
 	// fingerprints, the queue, the parents of states and the graph for liveness;
 	// 0 is no limit. What exceeds it goes to temporary files. The memory of the
@@ -71,7 +79,7 @@ func (o *Options) validate() error {
 		name  string
 		value int64
 	}{{"MaxStates", o.MaxStates}, {"MaxDepth", int64(o.MaxDepth)}, {"Memory", o.Memory}, {"Interval", int64(o.Interval)},
-		{"Checkpoints.Interval", int64(o.Checkpoints.Interval)}} {
+		{"MaxDuration", int64(o.MaxDuration)}, {"Checkpoints.Interval", int64(o.Checkpoints.Interval)}} {
 		if field.value < 0 {
 			wrong = append(wrong, fmt.Errorf("%s is %d, expected 0 or more", field.name, field.value))
 		}

@@ -12,8 +12,8 @@ type Progress struct {
 	// Generated and distinct states per minute, since the last call.
 	GeneratedRate, DistinctRate int64
 	Elapsed                     time.Duration
-	// Visited is the number of nodes that the check of liveness has visited. It
-	// begins when the queue is empty, and may visit a state several times.
+	// Visited is the number of nodes that the check of liveness has visited, or 0
+	// while no such check runs. It may visit a state several times.
 	Visited int64
 }
 

@@ -76,14 +76,17 @@ func identical(s, t eval.State) bool {
 // the graph is no longer needed.
 func (r *recorder) finish() {
 	s := r.w.s
-	if r.g.failure.Load() != nil || s.stopped.Load() && !s.exited() {
+	stopped := s.stopped.Load() // once: an interrupt in between must not give the node a wrong queue
+	if r.g.failure.Load() != nil || stopped && !s.exited() {
 		return
 	}
-	if r.g.queues && !s.stopped.Load() {
+	if r.g.queues && !stopped {
 		r.queue = s.queue()
 	}
 	if failure := r.label(); failure != nil {
-		r.g.failure.CompareAndSwap(nil, failure)
+		if !s.canceled.Load() { // an interrupted evaluation is no fault of the atom
+			r.g.failure.CompareAndSwap(nil, failure)
+		}
 		return
 	}
 	var err error

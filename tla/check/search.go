@@ -40,6 +40,10 @@ type search struct {
 
 	room []byte
 
+	// violation is the violation of liveness in a partial graph that ended the
+	// search, or nil.
+	violation *Result
+
 	// alone is set while only the first worker works, before and after the
 	// search. All workers get the values that it writes to registers.
 	alone bool
@@ -97,17 +101,29 @@ func check(ctx context.Context, spec *Spec, b *eval.Behaviors, o Options) (r *Re
 		}
 		defer func() { r, err = s.keeper.close(r, err) }()
 	}
-	defer s.follow(ctx)()
-	s.begin(ctx)
+	// MaxDuration ends only the search for states, not the last check of liveness.
+	searching := ctx
+	if o.MaxDuration > 0 {
+		var cancel context.CancelFunc
+		searching, cancel = context.WithTimeoutCause(ctx, o.MaxDuration, fmt.Errorf("the time limit of %v was reached", o.MaxDuration))
+		defer cancel()
+	}
+	defer s.follow(searching)()
+	s.begin(searching)
 	defer tell(o.Progress, o.Interval, s.progress)() // its rates leave out what was recovered
-	s.run(ctx)
+	s.run(searching)
 	if r, err = s.result(); err != nil {
 		return nil, err
 	}
-	if s.graph != nil && (r.Verdict == OK || r.Complete) {
-		if err := s.checkLiveness(ctx, r); err != nil {
-			return nil, err
-		}
+	switch {
+	case s.graph == nil:
+	case r.Verdict == OK || r.Complete:
+		err = s.checkLiveness(ctx, r)
+	case r.Verdict == Undecided:
+		err = s.checkUnfinished(ctx, r)
+	}
+	if err != nil {
+		return nil, err
 	}
 	r.Stats.Duration = time.Since(s.start)
 	return r, nil
@@ -204,7 +220,11 @@ func (s *search) begin(ctx context.Context) {
 // run expands the levels. The workers return at the end of a level, and when the
 // search must pause.
 func (s *search) run(ctx context.Context) {
-	for s.advance() {
+	for {
+		s.checkDoubled(ctx)
+		if !s.advance() {
+			break
+		}
 		s.expand()
 		s.useDisk(ctx)
 	}
@@ -385,6 +405,8 @@ func (s *search) result() (*Result, error) {
 			return nil, err
 		}
 		r.Complete = found.concluding && limit == ""
+	case s.violation != nil:
+		r.adopt(s.violation)
 	case limit == "":
 		r.Complete = true
 	case !exit:

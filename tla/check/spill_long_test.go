@@ -18,6 +18,7 @@ import (
 // have almost no memory, and with checks that are interrupted again and again.
 func TestSpillingAndResumingChangeNothing(t *testing.T) {
 	check.WithoutLeastMemory(t)
+	check.WithSmallPartialGraphs(t)
 	seed, verdicts, resumed := sample.Seed(t), map[check.Verdict]int{}, 0
 	cases, sizes := uint64(1), 1
 	if sample.Full() {
@@ -69,4 +70,13 @@ func TestManyInitialStatesSpill(t *testing.T) {
 	r, err := m.check(check.Options{Memory: 1}, 0)
 	require.NoError(t, err)
 	require.Equal(t, check.Stats{Initial: 18000, Generated: 27000, Distinct: 9000, Depth: 1, Spilled: 9000, Duration: r.Stats.Duration}, r.Stats)
+}
+
+func TestUnfinishedCheckOfAPartialGraphIsReported(t *testing.T) {
+	check.WithoutPartialGrace(t)
+	r, err := retrying(t, 0, weakDelivery, "").check(check.Options{LivenessAtEnd: true}, 20)
+	require.NoError(t, err)
+	require.Equal(t, check.Undecided, r.Verdict)
+	require.Len(t, r.Warnings, 1)
+	require.Contains(t, r.Warnings[0], "interrupted too")
 }

@@ -107,7 +107,8 @@ Live == %s`, n, r.IntN(4),
 	return body, config
 }
 
-// resume interrupts and recovers a check until it has a verdict.
+// resume interrupts and recovers a check until it has a verdict that is not due
+// to an interrupt.
 func resume(t *testing.T, m model, options func() check.Options, interruptAt func() int64) (r *check.Result, interrupts int) {
 	for dir := t.TempDir(); ; interrupts++ {
 		o := options()
@@ -117,8 +118,12 @@ func resume(t *testing.T, m model, options func() check.Options, interruptAt fun
 		left, err := os.ReadDir(cmp.Or(o.Dir, t.TempDir()))
 		require.NoError(t, err)
 		require.Empty(t, left, "temporary files are removed")
-		if r.Verdict != check.Undecided {
+		if r.Verdict != check.Undecided && (r.Verdict != check.TemporalViolated || r.Limit == "") {
 			return r, interrupts
+		}
+		if r.Verdict == check.TemporalViolated {
+			m.requireSteps(t, r.Trace)
+			m.requireViolation(t, r)
 		}
 		require.Equal(t, dir, r.Checkpoint)
 	}

@@ -19,10 +19,16 @@ const NoFairBehavior = "No behavior is fair, so every property about whole behav
 // viewWarning is the warning that liveness was checked modulo a view.
 const viewWarning = "Liveness was checked with a VIEW. A view hides violations if it merges states that have different futures."
 
-// RunTemporal is like Run. If all states were visited without an error, it then
-// checks the properties about whole behaviors. A violation of these is reported
-// in preference to a postcondition that fails. RunTemporal records all states
-// and steps, within Options.Memory. Options.Watch must not be set.
+// RunTemporal is like Run, and also checks the properties about whole behaviors.
+// It checks them when all states were visited without an error. A violation of
+// these is reported in preference to a postcondition that fails.
+//
+// A violation may be found earlier, among the states that were expanded so far.
+// These are checked as their number doubles, and when a limit or the context ends
+// the search. That last check may outlast the context by 10 seconds.
+//
+// RunTemporal records all states and steps, within Options.Memory. Options.Watch
+// must not be set.
 func RunTemporal(ctx context.Context, spec *Spec, b *eval.Behaviors, o Options) (*Result, error) {
 	if o.Watch != nil {
 		return nil, errors.New("check: options: Watch is set, expected nil for properties about whole behaviors")
@@ -37,16 +43,16 @@ func (s *search) checkLiveness(ctx context.Context, r *Result) (err error) {
 	if err := s.recordRest(); err != nil {
 		return err
 	}
-	s.forget()
-	if r.Stats.Distinct >= roomAbove {
-		runtime.GC() // so that the next phase reuses that memory
+	if !r.Complete && s.canceled.Load() { // some of those states may be missing
+		r.Verdict = Undecided
+		return s.checkUnfinished(ctx, r)
 	}
+	s.giveMemoryToGraph()
 	g := s.graph
-	g.pool.Allow(s.budget.paths)
 	if f := g.failure.Load(); f != nil {
 		a := g.b.Atoms[f.atom]
 		r.Verdict, r.Property, r.File, r.Span, r.Err = SpecFailed, a.Name, a.File, a.Span, f.err
-	} else if err := g.link(ctx, s.budget.links); err != nil {
+	} else if err := g.linkAll(ctx, s.budget.links); err != nil {
 		r.Verdict, r.Property, r.Err = SpecFailed, "VIEW", err
 	} else if err := g.judge(ctx, r); err != nil {
 		return err
@@ -55,6 +61,16 @@ func (s *search) checkLiveness(ctx context.Context, r *Result) (err error) {
 		*r = Result{Verdict: Undecided, Limit: interrupted(ctx), Stats: r.Stats}
 	}
 	return nil
+}
+
+// giveMemoryToGraph frees the memory of a search that has ended, for the last
+// check of liveness.
+func (s *search) giveMemoryToGraph() {
+	s.forget()
+	if s.distinct() >= roomAbove {
+		runtime.GC() // so that the next phase reuses that memory
+	}
+	s.graph.pool.Allow(s.budget.paths)
 }
 
 // recordRest adds the states that are still queued if the specification has ended

@@ -32,6 +32,9 @@ const (
 	stateMask = 1<<stateBits - 1
 )
 
+// Nowhere is the end of a step that no path can take.
+const Nowhere = stateMask
+
 func (s step) end() uint64 { return s[0] & stateMask }
 
 func (s step) has(atom int) bool {

@@ -119,6 +119,9 @@ func (p *product) edges(from node) cursor {
 func (p *product) next(c *cursor, e *edge) bool {
 	for ; c.step < c.end; c.step++ {
 		s := p.graph.step(c.step)
+		if s.end() == Nowhere {
+			continue
+		}
 		ways := p.ways(c.from, s)
 		if len(ways) == 0 {
 			continue
