@@ -102,7 +102,7 @@ func (m *Model) warned(r *check.Result) *check.Result {
 	for _, f := range distinct(m.LeftOut) {
 		r.Warnings = append(r.Warnings, "The property "+describeFormula(f)+" was left out: it is about whole behaviors.")
 	}
-	r.Warnings = slices.Concat(plusCalProblems(sources(m.Spec)), r.Warnings, m.Program.FileWarnings())
+	r.Warnings = slices.Concat(m.Overrides, plusCalProblems(sources(m.Spec)), r.Warnings, m.Program.FileWarnings())
 	for _, n := range m.Config.Ignored {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("The engine ignores %s (%s:%v).", n.Text, m.Config.File, n.Pos))
 	}

@@ -25,6 +25,9 @@ type Model struct {
 	// LeftOut lists the properties, and parts of properties, that
 	// LeaveOutTemporal skipped.
 	LeftOut []eval.Formula
+	// Overrides has a warning for each module with a Java override, which TLC
+	// would use and this engine does not. Check and Simulate repeat them.
+	Overrides []string
 	// Out receives the output of Print and PrintT in expressions that Evaluate
 	// computes. If it is nil, the output is discarded.
 	Out io.Writer
@@ -84,14 +87,12 @@ func Load(files fs.FS, cfg string, options ...Option) (*Model, error) {
 	if err != nil {
 		return nil, &LoadError{Configuration, fmt.Errorf("read the configuration: %w", err)}
 	}
-	if text, err = config.Text(cfg, text); err != nil {
-		return nil, &LoadError{Configuration, err}
-	}
-	model, err := config.Parse(cfg, text)
+	model, err := ParseConfig(cfg, text)
 	if err != nil {
 		return nil, &LoadError{Configuration, err}
 	}
-	spec, err := LoadModule(files, l.file(files, cfg), l.folders...)
+	root := l.file(files, cfg)
+	spec, err := LoadModule(files, root, l.folders...)
 	var missing *semantic.NotFoundError
 	switch {
 	case errors.As(err, &missing) && missing.Module == byName && l.module == byName:
@@ -103,6 +104,7 @@ func Load(files fs.FS, cfg string, options ...Option) (*Model, error) {
 	if err != nil {
 		return nil, err
 	}
+	m.Overrides = overrideWarnings(files, spec, append([]string{path.Dir(root)}, l.folders...))
 	if l.leaveOut {
 		m.LeftOut = m.Program.Temporal
 	} else if l.temporal && len(m.Program.Temporal) > 0 {
@@ -111,6 +113,19 @@ func Load(files fs.FS, cfg string, options ...Option) (*Model, error) {
 		}
 	}
 	return m, nil
+}
+
+// ParseConfig parses the configuration in the contents of a .cfg or .tla file, as
+// Load does.
+func ParseConfig(file string, content []byte) (*config.Config, error) {
+	text, err := config.Text(file, content)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkNesting(file, text); err != nil {
+		return nil, err
+	}
+	return config.Parse(file, text)
 }
 
 // Compile makes a model from a parsed specification and configuration. The
