@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -20,21 +21,30 @@ var tlcOptions = map[string]struct {
 	values int
 	// An option without a remedy cannot change the verdict, and gets a warning.
 	remedy string
+	note   string // ends the warning
 }{
-	"aril": {1, ""}, "fp": {1, ""}, "fpbits": {1, ""}, "fpmem": {1, ""}, "lncheck": {1, ""}, "maxSetSize": {1, ""},
-	"teSpecOutDir": {1, ""}, "cleanup": {}, "debug": {}, "difftrace": {}, "gzip": {}, "modelcheck": {}, "noTE": {},
-	"noGenerateSpecTE": {}, "noTEBin": {}, "nowarning": {}, "terse": {}, "view": {},
+	"aril": {values: 1}, "fp": {values: 1}, "fpbits": {values: 1}, "fpmem": {values: 1}, "maxSetSize": {values: 1},
+	"teSpecOutDir": {values: 1}, "cleanup": {}, "debug": {}, "difftrace": {}, "gzip": {}, "modelcheck": {}, "noTE": {},
+	"noGenerateSpecTE": {}, "noTEBin": {}, "nowarning": {}, "terse": {}, "view": {}, "suppressMessages": {values: 1},
+	"cp": {values: 1}, "classpath": {values: 1}, "jar": {values: 1}, "ea": {}, "server": {},
 
-	"continue": {0, "the check stops at the first violation"}, "dfid": {1, "the search is breadth-first"},
-	"generate": {0, "use -simulate"}, "tool": {0, "use --json"},
-	"dumpTrace": {2, "use --json, which includes the trace"}, "generateSpecTE": {0, "use --json, which includes the trace"},
-	"userFile": {1, "redirect standard error"}, "debugger": {0, "run TLC itself"},
-	"inv": {1, "add an INVARIANT to the configuration"}, "postCondition": {1, "add a POSTCONDITION to the configuration"},
+	"continue":       {note: "the check stops at the first violation"},
+	"tool":           {note: "use --json"},
+	"dumpTrace":      {values: 2, note: "use --json, which includes the trace"},
+	"generateSpecTE": {note: "use --json, which includes the trace"},
+	"userFile":       {values: 1, note: "redirect standard error"},
+
+	"dfid":          {remedy: "the search is breadth-first"},
+	"generate":      {remedy: "use -simulate"},
+	"debugger":      {remedy: "run TLC itself"},
+	"inv":           {remedy: "add an INVARIANT to the configuration"},
+	"postCondition": {remedy: "add a POSTCONDITION to the configuration"},
 }
 
 var (
-	singleDash = regexp.MustCompile(`^-[a-zA-Z]\w`)
-	shorthands = regexp.MustCompile(`^-[qh]+$`)
+	singleDash     = regexp.MustCompile(`^-[a-zA-Z]\w`)
+	shorthands     = regexp.MustCompile(`^-[qh]+$`)
+	simulateOption = regexp.MustCompile(`^--?simulate(=|$)`)
 )
 
 // fromTLC rewrites the single-dash options in a command line of tenet spec check
@@ -44,6 +54,7 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 	if command == nil || command.CommandPath() != "tenet spec check" {
 		return args, nil
 	}
+	simulates := slices.ContainsFunc(args, simulateOption.MatchString)
 	next := func() (arg string) {
 		if len(args) > 0 {
 			arg, args = args[0], args[1:]
@@ -55,7 +66,7 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 		arg := next()
 		name := strings.TrimPrefix(arg, "-")
 		option, known := tlcOptions[name]
-		switch library, isLibrary := strings.CutPrefix(arg, "-DTLA-Library="); {
+		switch {
 		case arg == "--":
 			return append(append(rewritten, arg), args...), nil
 		case arg == "-workers", arg == "--workers":
@@ -64,10 +75,33 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 				workers = strconv.Itoa(runtime.GOMAXPROCS(0))
 			}
 			add("--workers", workers)
+		case arg == "tlc2.TLC": // the main class stands between Java's options and TLC's
 		case !singleDash.MatchString(arg), shorthands.MatchString(arg):
 			add(arg)
-		case isLibrary:
-			add("--library", strings.Join(filepath.SplitList(library), ","))
+		case strings.HasPrefix(arg, "-D"):
+			flags, err := fromProperty(root, arg)
+			if err != nil {
+				return nil, err
+			}
+			add(flags...)
+		case name == "lncheck":
+			switch when := next(); when {
+			case lncheckDefault, lncheckFinal:
+				add("--lncheck=" + when)
+			case "seqfinal": // TLC's prefix seq only limits its threads
+				add("--lncheck=" + lncheckFinal)
+			default:
+				if when == "" || when[0] == '-' {
+					return nil, errors.New("the option -lncheck needs a value")
+				}
+				root.PrintErrf("warning: the option -lncheck %s has no effect here\n", when)
+			}
+		case !simulates && (name == "depth" || name == "seed"):
+			value := next()
+			if _, err := strconv.ParseFloat(value, 64); err != nil {
+				return nil, fmt.Errorf("the option %s needs a number", arg)
+			}
+			root.PrintErrf("warning: the option %s %s has no effect without -simulate\n", arg, value)
 		case name == "deadlock":
 			add("--no-deadlock")
 		case name == "checkpoint", name == "recover", name == "metadir":
@@ -114,7 +148,11 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 				}
 				arg += " " + value
 			}
-			root.PrintErrf("warning: the option %s has no effect here\n", arg)
+			warning := "warning: the option " + arg + " has no effect here"
+			if option.note != "" {
+				warning += ": " + option.note
+			}
+			root.PrintErrln(warning)
 		case name == "help", command.Flag(strings.Split(name, "=")[0]) != nil:
 			add("-" + arg)
 		default:
@@ -122,6 +160,26 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 		}
 	}
 	return rewritten, nil
+}
+
+// fromProperty returns the flags for a Java system property, -Dname=value. Java
+// accepts any name, so an unknown one gets only a warning.
+func fromProperty(root *cobra.Command, arg string) (flags []string, err error) {
+	name, value, _ := strings.Cut(strings.TrimPrefix(arg, "-D"), "=")
+	switch name {
+	case "TLA-Library":
+		return []string{"--library", strings.Join(filepath.SplitList(value), ",")}, nil
+	case "tlc2.TLC.stopAfter":
+		seconds, err := strconv.ParseInt(value, 10, 32)
+		if err != nil {
+			return nil, fmt.Errorf("%s: expected a whole number of seconds", arg)
+		}
+		return []string{fmt.Sprintf("--timeout=%ds", max(seconds, 0))}, nil // -1 is TLC's default: no limit
+	case "tlc2.overrides.TLCOverrides":
+		return nil, fmt.Errorf("%s is not supported: Java overrides can change the verdict, so run TLC itself", arg)
+	}
+	root.PrintErrf("warning: the option %s has no effect here\n", arg)
+	return nil, nil
 }
 
 // model returns the configuration file for the argument. If the argument is a

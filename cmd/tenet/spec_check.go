@@ -31,6 +31,12 @@ const (
 	engineBoth = "both"
 )
 
+// The values of --lncheck, as in TLC.
+const (
+	lncheckDefault = "default" // also during the search
+	lncheckFinal   = "final"
+)
+
 const moduleUsage = "root module, by name or file, if its name differs from the configuration's"
 
 var engines = []string{engineGo, engineTLC, engineBoth}
@@ -48,6 +54,8 @@ type specCheckFlags struct {
 	noDeadlock bool
 	leaveOut   bool
 	temporal   bool
+	lncheck    string
+	timeout    time.Duration
 	coverage   bool
 	simulate   int64
 	depth      int
@@ -74,8 +82,10 @@ assumptions and postconditions that the configuration names, and checks for dead
               after the module, and liveness properties are checked.
 
 TLC's options work too: -config, -workers N|auto, -deadlock, -simulate [num=N], -depth, -seed,
--coverage, -dump, -checkpoint, -recover, -metadir and -DTLA-Library. Any other option of TLC gets a
-warning or an error.
+-coverage, -dump, -checkpoint, -recover, -metadir, -lncheck, -DTLA-Library and -Dtlc2.TLC.stopAfter.
+Any other option of TLC or Java gets a warning or an error.
+
+Liveness is checked during the search too, and on an interrupt or a --timeout.
 
 What exceeds --memory goes to disk. With --checkpoint, a check that is interrupted or killed can be
 resumed: repeat its command with --recover and the directory that it printed.
@@ -111,6 +121,8 @@ Exit codes are TLC's, except those marked *:
 	flags.BoolVar(&f.noDeadlock, "no-deadlock", false, "do not check for deadlock")
 	flags.BoolVar(&f.leaveOut, "leave-out-temporal", false, "skip temporal properties, such as liveness")
 	flags.BoolVar(&f.temporal, "temporal", false, "check temporal properties too, such as liveness")
+	flags.StringVar(&f.lncheck, "lncheck", "", "`when` to check liveness: default (during the search too) or final (only at its end)")
+	flags.DurationVar(&f.timeout, "timeout", 0, "stop the search or the random walks after this time (0: no limit)")
 	flags.BoolVar(&f.coverage, "coverage", false, "print how often each action was taken, and each warning in full")
 	flags.Int64Var(&f.simulate, "simulate", 0, "take this many random walks instead of a full search")
 	flags.IntVar(&f.depth, "depth", 0, "maximum number of states in a random walk (default 100)")
@@ -121,6 +133,7 @@ Exit codes are TLC's, except those marked *:
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "do not print progress, the specification's output, or TLC's output")
 	f.page.register(command, "a counterexample")
 	complete(command, "engine", engines)
+	complete(command, "lncheck", []string{lncheckDefault, lncheckFinal})
 	command.RunE = func(command *cobra.Command, args []string) error {
 		f.seeded = flags.Changed("seed")
 		return f.run(command, args[0])
@@ -141,6 +154,10 @@ func (f *specCheckFlags) validate() error {
 	switch {
 	case f.workers < 0 || f.workers > check.MaxWorkers:
 		return fmt.Errorf("--workers %d: expected 0 to %d", f.workers, check.MaxWorkers)
+	case f.lncheck != "" && f.lncheck != lncheckDefault && f.lncheck != lncheckFinal:
+		return fmt.Errorf("--lncheck %q: expected default or final", f.lncheck)
+	case f.timeout < 0:
+		return fmt.Errorf("--timeout %v: expected 0 or more", f.timeout)
 	case f.dump != "" && f.engine != engineTLC:
 		return errors.New("--dump needs --engine tlc")
 	case f.serve != "" && (f.engine != engineTLC || f.workers != 0):
@@ -189,11 +206,14 @@ func (f *specCheckFlags) run(command *cobra.Command, arg string) error {
 		}
 	}
 	if f.engine == engineTLC || f.engine == engineBoth && r.Outcome != outcomeUndecided && r.Outcome != outcomeSingle {
-		o, err := f.checkTLC(command, config)
+		o, err := f.checkTLC(command, config, f.earlyInTLC(r))
 		if err != nil {
 			return fmt.Errorf("%w%s", err, nearbyModels(config))
 		}
 		if f.engine == engineBoth {
+			if err := f.repeatIfEarly(command, config, r, o); err != nil {
+				return err
+			}
 			r.compare(o)
 		} else {
 			r.opinion = *o
@@ -205,6 +225,40 @@ func (f *specCheckFlags) run(command *cobra.Command, arg string) error {
 		r.Text += nearbyModels(config)
 	}
 	return f.print(command, r)
+}
+
+// earlyInTLC reports whether TLC is to check liveness during its search. It does
+// that at times that depend on its speed, so its result is then not reproducible.
+func (f *specCheckFlags) earlyInTLC(r *specReport) bool {
+	switch {
+	case f.lncheck != "" && f.engine == engineTLC:
+		return f.lncheck == lncheckDefault
+	case f.engine == engineTLC:
+		return f.workers != 1
+	}
+	return r.violatedEarly() // the model may be infinite
+}
+
+// repeatIfEarly repeats the check of the engine go with --lncheck final, if it
+// has found a violation of liveness early and TLC has another result. A model can
+// have several errors, and the engines must look for them in the same order.
+func (f *specCheckFlags) repeatIfEarly(command *cobra.Command, config string, r *specReport, o *opinion) error {
+	if !r.violatedEarly() || o.ExitCode == r.ExitCode || o.Outcome == outcomeUndecided {
+		return nil
+	}
+	final := *f
+	final.lncheck = lncheckFinal
+	final.recover, final.interval = "", 0 // the checkpoints belong to the first check
+	*r = specReport{Model: r.Model, Engine: r.Engine, obsolete: r.obsolete}
+	return final.checkGo(command, config, r)
+}
+
+// limited returns a context that also ends after --timeout.
+func (f *specCheckFlags) limited(ctx context.Context) (context.Context, context.CancelFunc) {
+	if f.timeout == 0 {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeoutCause(ctx, f.timeout, fmt.Errorf("the time limit of %v was reached", f.timeout))
 }
 
 // print prints a report, and returns its exit code as an error.
@@ -274,6 +328,9 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 		}
 		if cause := context.Cause(command.Context()); cause != nil && r.Outcome == outcomeSampled {
 			r.Outcome, r.ExitCode, r.Text = outcomeUndecided, check.Undecided.ExitCode(), "The walks ended early: "+causeOf(cause).Error()+"."
+		} else if r.Outcome == outcomeSampled && f.timeout > 0 && r.Result.Limit != "" && r.Result.Simulation.Longest <= 1 {
+			// A --timeout is the usual end of a simulation, but not before its first step.
+			r.Outcome, r.ExitCode, r.Text = outcomeUndecided, check.Undecided.ExitCode(), "No walk has taken a step: "+r.Result.Limit+"."
 		}
 	}
 	r.Seconds = time.Since(begin).Seconds()
@@ -292,7 +349,9 @@ func (f *specCheckFlags) search(command *cobra.Command, config string, m *tla.Mo
 		out = command.ErrOrStderr()
 	}
 	if f.simulate > 0 {
-		return m.Simulate(command.Context(), check.SimulateOptions{
+		ctx, cancel := f.limited(command.Context())
+		defer cancel()
+		return m.Simulate(ctx, check.SimulateOptions{
 			Traces: f.simulate, Depth: f.depth, Seed: f.seed, Workers: f.workers, Out: out, Progress: progress, Interval: interval,
 		})
 	}
@@ -308,6 +367,7 @@ func (f *specCheckFlags) search(command *cobra.Command, config string, m *tla.Mo
 	}
 	return m.Check(command.Context(), check.Options{
 		Workers: f.workers, Memory: memory, Dir: f.metadir, Checkpoints: checkpoints, Out: out, Progress: progress, Interval: interval,
+		MaxDuration: f.timeout, LivenessAtEnd: f.lncheck == lncheckFinal,
 	})
 }
 
@@ -328,7 +388,7 @@ func (f *specCheckFlags) progress(command *cobra.Command, line *statusLine) (sho
 }
 
 // checkTLC checks the model with TLC.
-func (f *specCheckFlags) checkTLC(command *cobra.Command, config string) (*opinion, error) {
+func (f *specCheckFlags) checkTLC(command *cobra.Command, config string, earlyLiveness bool) (*opinion, error) {
 	ctx := command.Context()
 	if _, err := os.Stat(config); err != nil {
 		return nil, err
@@ -345,10 +405,12 @@ func (f *specCheckFlags) checkTLC(command *cobra.Command, config string) (*opini
 	if err := writeModules(community); err != nil {
 		return nil, err
 	}
-	o := tlc.Options{Workers: f.workers, Dump: f.dump, Memory: f.bytes, NoDeadlock: f.noDeadlock, Serve: f.serve}
+	o := tlc.Options{Workers: f.workers, Dump: f.dump, Memory: f.bytes, NoDeadlock: f.noDeadlock, Serve: f.serve, EarlyLiveness: earlyLiveness}
 	if !f.quiet && !f.json {
 		o.Out = command.ErrOrStderr()
 	}
+	ctx, cancel := f.limited(ctx)
+	defer cancel()
 	begin := time.Now()
 	result, err := checker.Check(ctx, tlc.Model{Module: f.rootModule(config), Config: config, Libraries: append(f.beside(config), community)}, o)
 	if broken, ok := errors.AsType[*tlc.SpecError](err); ok && f.serve != "" {

@@ -58,6 +58,7 @@ func (f *specEvalFlags) run(command *cobra.Command, expr string) error {
 	if err != nil {
 		return specFailure(command, err)
 	}
+	warnOfOverrides(command, m)
 	m.Out = command.ErrOrStderr()
 	v, err := m.Evaluate(expr)
 	if err != nil {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/tenet-go/tenet/internal/check/pluscal"
 	"github.com/tenet-go/tenet/tla"
-	"github.com/tenet-go/tenet/tla/config"
 	"github.com/tenet-go/tenet/tla/syntax"
 )
 
@@ -105,10 +104,7 @@ func (f *specParseFlags) file(command *cobra.Command, file string) (*parsedFile,
 	case filepath.Ext(file) == ".cfg":
 		code = exitSpecOther
 		if err == nil {
-			text, err = config.Text(file, text)
-		}
-		if err == nil {
-			_, err = config.Parse(file, text)
+			_, err = tla.ParseConfig(file, text)
 		}
 	case err == nil:
 		err = f.module(command, file, text, parsed)

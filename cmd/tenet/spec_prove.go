@@ -124,6 +124,7 @@ func (f *specProveFlags) run(command *cobra.Command, config string) error {
 	if err != nil {
 		return specFailure(command, err)
 	}
+	warnOfOverrides(command, m)
 	if f.infer.enabled {
 		return f.runInfer(command, config, m)
 	}

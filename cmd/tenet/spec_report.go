@@ -101,6 +101,12 @@ func (r *specReport) fill(found *check.Result) {
 	}
 }
 
+// violatedEarly reports whether the engine go has found a violation of liveness
+// before its search was complete.
+func (r *specReport) violatedEarly() bool {
+	return r.Result != nil && r.Result.Verdict == check.TemporalViolated && !r.Result.Complete
+}
+
 // checkPlusCal adds a warning if the PlusCal translation in a module is missing or
 // stale. If TLC is installed, it compares the translation with a new one.
 func (r *specReport) checkPlusCal(ctx context.Context, file string) {

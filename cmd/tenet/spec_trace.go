@@ -134,6 +134,7 @@ func (f *specTraceFlags) run(command *cobra.Command, paths []string) error {
 	if err != nil {
 		return specFailure(command, err)
 	}
+	warnOfOverrides(command, m)
 	memory, err := (&limitFlags{memory: f.memory}).bytes()
 	if err != nil {
 		return err

@@ -43,6 +43,9 @@ type Options struct {
 	// NoDeadlock allows states without successors, regardless of the
 	// configuration.
 	NoDeadlock bool
+	// EarlyLiveness lets TLC check liveness during the search too, at times that
+	// depend on its speed. By default it checks once, on the whole graph.
+	EarlyLiveness bool
 	// Brief tunes Java for a run of a few seconds, in which its optimizing compiler
 	// costs more than it saves.
 	Brief bool
@@ -207,10 +210,13 @@ func (t *TLC) arguments(m Model, o Options, work string) ([]string, error) {
 		workers = runtime.GOMAXPROCS(0)
 	}
 	args := append(t.javaOptions(o, work), "-DTLA-Library="+strings.Join(folders, string(filepath.ListSeparator)))
-	// Without -fp, TLC chooses the fingerprint polynomial at random. Liveness
-	// is checked once, on the whole graph.
+	lncheck := "final"
+	if o.EarlyLiveness {
+		lncheck = "default"
+	}
+	// Without -fp, TLC chooses the fingerprint polynomial at random.
 	args = append(args, "tlc2.TLC", "-workers", strconv.Itoa(workers), "-metadir", work,
-		"-fp", "0", "-lncheck", "final", "-config", config)
+		"-fp", "0", "-lncheck", lncheck, "-config", config)
 	if o.NoDeadlock {
 		args = append(args, "-deadlock")
 	}

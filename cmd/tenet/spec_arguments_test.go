@@ -1,0 +1,99 @@
+package main
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/tla/tlc"
+)
+
+// writeRetry changes to a directory with an infinite model whose client can retry
+// forever, and with configurations for it.
+func writeRetry(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for file, text := range map[string]string{
+		"Retry.tla": `---- MODULE Retry ----
+EXTENDS Naturals
+VARIABLES sent, clock
+Flip == sent' = ~sent /\ UNCHANGED clock
+Tick == clock' = clock + 1 /\ UNCHANGED sent
+Spec == sent = FALSE /\ clock = 0 /\ [][Flip \/ Tick]_<<sent, clock>> /\ WF_sent(Flip)
+Rests == <>[]sent
+Young == clock < 2500
+Small == clock < 3
+====`,
+		"Retry.cfg":   "SPECIFICATION Spec PROPERTY Rests",
+		"Both.cfg":    "SPECIFICATION Spec PROPERTY Rests INVARIANT Young",
+		"Endless.cfg": "SPECIFICATION Spec",
+		"Small.cfg":   "SPECIFICATION Spec CONSTRAINT Small",
+	} {
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+	}
+}
+
+func TestSpecCheckTakesTheOptionsOfScripts(t *testing.T) {
+	writeRetry(t)
+	for _, c := range []struct {
+		args string
+		code int
+		want string
+	}{
+		{"", 13, "VIOLATION: Rests"},
+		{"-config Both", 13, "VIOLATION: Rests"},
+		{"-config Both -lncheck final", 12, "VIOLATION: Young"},
+		{"-config Both -lncheck seqfinal", 12, "VIOLATION: Young"},
+		{"-config Endless --timeout 10ms", 16, "the time limit of 10ms was reached"},
+		{"-config Endless -simulate --timeout 1ns", 16, "No walk has taken a step"},
+		{"-config Small -Dtlc2.TLC.stopAfter=-1", 0, "HOLDS"},
+		{"-ea -XX:+UseParallelGC -Dtlc2.TLC.stopAfter=180 -Dtlc2.TLC.ide=Github -cp tla2tools.jar tlc2.TLC -workers auto -tool -config Small",
+			0, "-tool has no effect here: use --json"},
+		{"-jar tla2tools.jar -dumpTrace json t.json -continue -userFile out -config Small", 0, "-dumpTrace json t.json has no effect"},
+		{"-seed -1 -depth 5 -config Small", 0, "-seed -1 has no effect without -simulate"},
+		{"-depth 2 -simulate num=3 -config Small", 0, "the longest of 2 states"},
+		{"-lncheck off -config Small", 0, "-lncheck off has no effect"},
+		{"-lncheck -deadlock", exitUsage, "-lncheck needs a value"},
+		{"--lncheck never", exitUsage, "expected default or final"},
+		{"-seed", exitUsage, "-seed needs a number"},
+		{"--timeout -1s", exitUsage, "expected 0 or more"},
+		{"-Dtlc2.TLC.stopAfter=1m", exitUsage, "expected a whole number of seconds"},
+		{"-Dtlc2.overrides.TLCOverrides=my.Overrides", exitUsage, "Java overrides can change the verdict"},
+	} {
+		code, out, errs := tenet(t, "", strings.Fields("spec check "+c.args+" Retry.tla")...)
+		require.Equal(t, c.code, code, "%s: %s%s", c.args, out, errs)
+		require.Contains(t, out+errs, c.want, c.args)
+	}
+}
+
+func TestStopAfterIsATimeoutInSeconds(t *testing.T) {
+	args, err := fromTLC(newRoot(), strings.Fields("spec check -Dtlc2.TLC.stopAfter=90 M.tla"))
+	require.NoError(t, err)
+	require.Equal(t, strings.Fields("spec check --timeout=90s M.tla"), args)
+}
+
+func TestSpecCommandsWarnOfJavaOverrides(t *testing.T) {
+	writeRetry(t)
+	require.NoError(t, os.WriteFile("Retry.class", nil, 0o600))
+	for _, args := range []string{"check --module Retry Small.cfg", "eval --module Retry --cfg Small.cfg 1", "trace --module Retry --spec Small.cfg -"} {
+		code, out, errs := tenet(t, `{"state": {"clock": 0}}`, strings.Fields("spec "+args)...)
+		require.Zero(t, code, "%s: %s%s", args, out, errs)
+		require.Contains(t, out+errs, "Retry.class is a Java override", args)
+	}
+}
+
+func TestBothEnginesOnAnEarlyViolation(t *testing.T) {
+	sample.Deep(t)
+	if _, err := tlc.Find(t.Context()); err != nil {
+		t.Skip(err)
+	}
+	writeRetry(t)
+	// In Both.cfg, which of the two violations TLC finds depends on its speed.
+	for config, codes := range map[string][]int{"Retry": {13}, "Both": {12, 13}} {
+		code, out, errs := tenet(t, "", "spec", "check", "-q", "--engine", "both", "-config", config, "Retry.tla")
+		require.Contains(t, codes, code, "%s%s", out, errs)
+		require.Contains(t, out, "the engines agree")
+	}
+}
