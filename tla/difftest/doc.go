@@ -9,6 +9,7 @@
 //   - models.txt, rules.txt: generated and handwritten models
 //   - mapped.txt: generated models with ENABLED and fairness under a refinement
 //     mapping, and with liveness under a VIEW
+//   - fair.txt: generated models with fairness, for checks of partial graphs
 //   - infinite.txt: generated questions about infinite sets, with TLC's results
 //     for equivalent finite sets
 //
