@@ -41,6 +41,7 @@ type stateGraph struct {
 	failure atomic.Pointer[atomFailure]
 
 	doublings doublings
+	final     bool // linkAll has run, so the graph is no longer partial
 }
 
 type atomFailure struct {
@@ -171,6 +172,7 @@ func (g *stateGraph) linkAll(ctx context.Context, memory int64) error {
 		return errUnsteadyView
 	}
 	g.ends.Clear()
+	g.final = true
 	return nil
 }
 

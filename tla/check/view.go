@@ -14,9 +14,13 @@ import (
 // counter makes a loop of steps that must end. So a counterexample that was found
 // with a view is replayed on whole states before it is reported.
 
-// replaySteps is how many steps of its loop a counterexample is replayed for, if
-// no whole state repeats.
-const replaySteps = 1000
+// How many steps of its loop a counterexample is replayed for, if no whole state
+// repeats. Each partial graph may have the same such loop, and states that grow
+// make a long replay slow, so those graphs get fewer steps.
+const (
+	replaySteps        = 1000
+	partialReplaySteps = 100
+)
 
 // unconfirmed returns the error for a counterexample to the property in r that
 // is not known to be a behavior.
@@ -47,6 +51,10 @@ func (g *stateGraph) confirm(ctx context.Context, initial note, prefix, loop []h
 		return g.get(what, &p.node)
 	}}
 	p.next, p.judge = g.spec.New(host), g.spec.New(host)
+	mostSteps := partialReplaySteps
+	if g.final {
+		mostSteps = replaySteps
+	}
 	err := p.follow(prefix)
 	var rounds []int // the length of the trace at the start of each round of the loop
 	for err == nil {
@@ -55,7 +63,7 @@ func (g *stateGraph) confirm(ctx context.Context, initial note, prefix, loop []h
 			r.Trace, r.Loop = p.trace, rounds[i]
 			return
 		}
-		if len(rounds) > 1 && (len(p.trace)-rounds[0] >= replaySteps || ctx.Err() != nil) {
+		if len(rounds) > 1 && (len(p.trace)-rounds[0] >= mostSteps || ctx.Err() != nil) {
 			r.Verdict, r.Trace, r.Loop = SpecFailed, p.trace[:rounds[1]], 0
 			r.Err = unconfirmed(r, fmt.Sprintf("the property is violated if the steps from state %d to state %d can repeat forever, which is not proved: "+
 				"they return to the same VIEW, but no state repeated in %d steps", rounds[0], rounds[1], len(p.trace)-rounds[0]))
