@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/tla/check"
 	"github.com/tenet-go/tenet/tla/tlc"
 )
 
@@ -95,5 +96,38 @@ func TestBothEnginesOnAnEarlyViolation(t *testing.T) {
 		code, out, errs := tenet(t, "", "spec", "check", "-q", "--engine", "both", "-config", config, "Retry.tla")
 		require.Contains(t, codes, code, "%s%s", out, errs)
 		require.Contains(t, out, "the engines agree")
+	}
+}
+
+func TestEarlyViolationComparedWithTLC(t *testing.T) {
+	for name, c := range map[string]struct {
+		tlc      opinion
+		repeated bool
+		outcome  string // if the engine go gets no further
+	}{
+		"the same":           {opinion{Outcome: outcomeViolated, ExitCode: 13}, false, outcomeViolated},
+		"an invariant":       {opinion{Outcome: outcomeViolated, ExitCode: 12}, true, outcomeUndecided},
+		"a wrong expression": {opinion{Outcome: outcomeFailed, ExitCode: 75}, true, outcomeUndecided},
+		"no error":           {opinion{Outcome: outcomeHolds}, false, outcomeDisagree},
+		"a syntax error":     {opinion{Outcome: outcomeFailed, ExitCode: 150}, false, outcomeDisagree},
+		"Unicode": {
+			opinion{Outcome: outcomeFailed, ExitCode: 150, Text: `Lexical error at line 6, column 24.  Encountered: "\u2227" (8743), after : ""`},
+			false, outcomeSingle,
+		},
+	} {
+		r := &specReport{Result: &check.Result{Verdict: check.TemporalViolated}}
+		r.Outcome, r.ExitCode = outcomeViolated, 13
+		require.Equal(t, c.repeated, r.mayHaveBothErrors(&c.tlc), name)
+		r.compare(&c.tlc)
+		require.Equal(t, c.outcome, r.Outcome, name)
+	}
+}
+
+func TestUnfinishedRepetitionIsNoDisagreement(t *testing.T) {
+	for _, outcome := range []string{outcomeUndecided, outcomeSingle} {
+		r := &specReport{opinion: opinion{Outcome: outcome}}
+		r.compare(&opinion{Outcome: outcomeViolated, ExitCode: 12})
+		require.Equal(t, outcome, r.Outcome)
+		require.Empty(t, r.Differences)
 	}
 }

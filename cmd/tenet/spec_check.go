@@ -240,11 +240,14 @@ func (f *specCheckFlags) earlyInTLC(r *specReport) bool {
 }
 
 // repeatIfEarly repeats the check of the engine go with --lncheck final, if it
-// has found a violation of liveness early and TLC has another result. A model can
+// has found a violation of liveness early and TLC another error. A model can
 // have several errors, and the engines must look for them in the same order.
 func (f *specCheckFlags) repeatIfEarly(command *cobra.Command, config string, r *specReport, o *opinion) error {
-	if !r.violatedEarly() || o.ExitCode == r.ExitCode || o.Outcome == outcomeUndecided {
+	if !r.mayHaveBothErrors(o) {
 		return nil
+	}
+	if !f.quiet {
+		command.PrintErrln("The engine go has found a violation of liveness, and TLC another error. Checking again with --lncheck final.")
 	}
 	final := *f
 	final.lncheck = lncheckFinal

@@ -107,6 +107,16 @@ func (r *specReport) violatedEarly() bool {
 	return r.Result != nil && r.Result.Verdict == check.TemporalViolated && !r.Result.Complete
 }
 
+// mayHaveBothErrors reports whether TLC has found an error that the engine go may
+// not have reached, because a violation of liveness ended its search.
+func (r *specReport) mayHaveBothErrors(o *opinion) bool {
+	if !r.violatedEarly() || o.ExitCode == r.ExitCode || r.unreadable(o) != "" {
+		return false
+	}
+	cannotEvaluate := o.ExitCode == check.SpecFailed.ExitCode() || o.ExitCode == check.InvariantFailed.ExitCode()
+	return o.Outcome == outcomeViolated || cannotEvaluate
+}
+
 // checkPlusCal adds a warning if the PlusCal translation in a module is missing or
 // stale. If TLC is installed, it compares the translation with a new one.
 func (r *specReport) checkPlusCal(ctx context.Context, file string) {
@@ -133,8 +143,12 @@ func (r *specReport) checkPlusCal(ctx context.Context, file string) {
 // compare compares the result of the engine go with that of TLC.
 func (r *specReport) compare(o *opinion) {
 	r.TLC = o
-	if o.Outcome == outcomeUndecided {
-		r.Outcome, r.ExitCode = o.Outcome, o.ExitCode
+	if r.Outcome == outcomeSingle {
+		return // the repeated check has reached an expression that only TLC supports
+	}
+	// A search that was cut short is no evidence against the other engine.
+	if o.Outcome == outcomeUndecided || r.Outcome == outcomeUndecided || r.mayHaveBothErrors(o) {
+		r.Outcome, r.ExitCode = outcomeUndecided, check.Undecided.ExitCode()
 		return
 	}
 	if why := r.unreadable(o); why != "" {
