@@ -131,3 +131,19 @@ func TestUnfinishedRepetitionIsNoDisagreement(t *testing.T) {
 		require.Empty(t, r.Differences)
 	}
 }
+
+func TestWhenTLCChecksLivenessEarly(t *testing.T) {
+	for name, c := range map[string]struct {
+		flags specCheckFlags
+		early bool
+	}{
+		"by default":        {specCheckFlags{}, true},
+		"one worker":        {specCheckFlags{workers: 1}, false},
+		"a dump":            {specCheckFlags{dump: "graph.dot"}, false},
+		"a dump on request": {specCheckFlags{dump: "graph.dot", lncheck: lncheckDefault}, true},
+		"final":             {specCheckFlags{lncheck: lncheckFinal}, false},
+	} {
+		c.flags.engine = engineTLC
+		require.Equal(t, c.early, c.flags.earlyInTLC(&specReport{}), name)
+	}
+}

@@ -234,7 +234,7 @@ func (f *specCheckFlags) earlyInTLC(r *specReport) bool {
 	case f.lncheck != "" && f.engine == engineTLC:
 		return f.lncheck == lncheckDefault
 	case f.engine == engineTLC:
-		return f.workers != 1
+		return f.workers != 1 && f.dump == "" // an early violation would leave half a graph in the dump
 	}
 	return r.violatedEarly() // the model may be infinite
 }
