@@ -91,8 +91,7 @@ func Load(files fs.FS, cfg string, options ...Option) (*Model, error) {
 	if err != nil {
 		return nil, &LoadError{Configuration, err}
 	}
-	root := l.file(files, cfg)
-	spec, err := LoadModule(files, root, l.folders...)
+	spec, err := LoadModule(files, l.file(files, cfg), l.folders...)
 	var missing *semantic.NotFoundError
 	switch {
 	case errors.As(err, &missing) && missing.Module == byName && l.module == byName:
@@ -104,7 +103,7 @@ func Load(files fs.FS, cfg string, options ...Option) (*Model, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.Overrides = overrideWarnings(files, spec, append([]string{path.Dir(root)}, l.folders...))
+	m.Overrides = OverrideWarnings(files, spec, l.folders...)
 	if l.leaveOut {
 		m.LeftOut = m.Program.Temporal
 	} else if l.temporal && len(m.Program.Temporal) > 0 {

@@ -78,7 +78,14 @@ func TestStopAfterIsATimeoutInSeconds(t *testing.T) {
 func TestSpecCommandsWarnOfJavaOverrides(t *testing.T) {
 	writeRetry(t)
 	require.NoError(t, os.WriteFile("Retry.class", nil, 0o600))
-	for _, args := range []string{"check --module Retry Small.cfg", "eval --module Retry --cfg Small.cfg 1", "trace --module Retry --spec Small.cfg -"} {
+	require.NoError(t, os.WriteFile("Outer.tla", []byte("---- MODULE Outer ----\nEXTENDS Retry\n===="), 0o600))
+	for _, args := range []string{
+		"check --module Retry Small.cfg",
+		"eval --module Retry --cfg Small.cfg 1",
+		"eval --module Retry 1",
+		"eval --module Outer.tla 1",
+		"trace --module Retry --spec Small.cfg -",
+	} {
 		code, out, errs := tenet(t, `{"state": {"clock": 0}}`, strings.Fields("spec "+args)...)
 		require.Zero(t, code, "%s: %s%s", args, out, errs)
 		require.Contains(t, out+errs, "Retry.class is a Java override", args)

@@ -102,7 +102,12 @@ func (f *specEvalFlags) load() (*tla.Model, error) {
 		if len(spec.Root.Constants) > 0 {
 			return nil, &tla.LoadError{Part: tla.Assignment, Err: errors.New("the module has constants: pass a configuration with --cfg")}
 		}
-		return tla.Compile(spec, &config.Config{File: f.module})
+		m, err := tla.Compile(spec, &config.Config{File: f.module})
+		if err != nil {
+			return nil, err
+		}
+		m.Overrides = tla.OverrideWarnings(disk{}, spec, f.beside(f.module)...)
+		return m, nil
 	}
 	return tla.Calculator()
 }
