@@ -26,8 +26,10 @@ var tlcOptions = map[string]struct {
 	"aril": {values: 1}, "fp": {values: 1}, "fpbits": {values: 1}, "fpmem": {values: 1}, "maxSetSize": {values: 1},
 	"teSpecOutDir": {values: 1}, "cleanup": {}, "debug": {}, "difftrace": {}, "gzip": {}, "modelcheck": {}, "noTE": {},
 	"noGenerateSpecTE": {}, "noTEBin": {}, "nowarning": {}, "terse": {}, "view": {}, "suppressMessages": {values: 1},
-	"cp": {values: 1}, "classpath": {values: 1}, "jar": {values: 1}, "ea": {}, "server": {},
+	"jar": {values: 1}, "ea": {}, "server": {},
 
+	"cp":             {values: 1, note: classPathNote},
+	"classpath":      {values: 1, note: classPathNote},
 	"continue":       {note: "the check stops at the first violation"},
 	"tool":           {note: "use --json"},
 	"dumpTrace":      {values: 2, note: "use --json, which includes the trace"},
@@ -40,6 +42,8 @@ var tlcOptions = map[string]struct {
 	"inv":           {remedy: "add an INVARIANT to the configuration"},
 	"postCondition": {remedy: "add a POSTCONDITION to the configuration"},
 }
+
+const classPathNote = "modules and Java overrides on that path are not used"
 
 var (
 	singleDash     = regexp.MustCompile(`^-[a-zA-Z]\w`)
@@ -147,6 +151,9 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 					return nil, fmt.Errorf("the option %s needs a value", arg)
 				}
 				arg += " " + value
+			}
+			if name == "generateSpecTE" && len(args) > 0 && args[0] == "nomonolith" { // its only value is optional
+				arg += " " + next()
 			}
 			warning := "warning: the option " + arg + " has no effect here"
 			if option.note != "" {
