@@ -11,7 +11,7 @@ import (
 // maxNesting is the deepest nesting of sets that config.Parse accepts.
 const maxNesting = 1001
 
-// checkNesting refuses a configuration whose sets are nested too deeply.
+// checkNesting refuses a configuration whose brackets are nested too deeply.
 // config.Parse refuses it too, but only after it has made tokens of the whole
 // text, which takes seconds for a few megabytes of braces.
 func checkNesting(file string, text []byte) error {
@@ -21,14 +21,14 @@ func checkNesting(file string, text []byte) error {
 	}
 	lineStart := bytes.LastIndexByte(text[:at], '\n') + 1
 	pos := syntax.Pos{Line: bytes.Count(text[:at], []byte("\n")) + 1, Col: utf8.RuneCount(text[lineStart:at]) + 1}
-	message := fmt.Sprintf("sets are nested more than %d deep: define the value in the module, and assign it with <-", maxNesting)
+	message := fmt.Sprintf("brackets are nested more than %d deep: define the value in the module, and assign it with <-", maxNesting)
 	return syntax.NewError(file, text[:at+1], pos, message)
 }
 
-// tooDeep returns the offset of the first brace that exceeds maxNesting, or -1.
-// Braces in comments and strings do not count.
+// tooDeep returns the offset of the first bracket of any kind that exceeds
+// maxNesting, or -1. Brackets in comments and strings do not count.
 func tooDeep(text []byte) int {
-	sets, comments := 0, 0
+	depth, comments := 0, 0
 	for at := 0; at < len(text); at++ {
 		switch rest := text[at:]; {
 		case bytes.HasPrefix(rest, []byte("(*")):
@@ -47,13 +47,19 @@ func tooDeep(text []byte) int {
 			at += length
 		case rest[0] == '"':
 			at += closingQuote(rest)
-		case rest[0] == '}':
-			sets--
-		case rest[0] == '{':
-			sets++
-			if sets > maxNesting {
-				return at
-			}
+		case bytes.HasPrefix(rest, []byte(">>")):
+			depth--
+			at++
+		case bytes.HasPrefix(rest, []byte("<<")):
+			depth++
+			at++
+		case rest[0] == '}', rest[0] == ']', rest[0] == ')':
+			depth--
+		case rest[0] == '{', rest[0] == '[', rest[0] == '(':
+			depth++
+		}
+		if depth > maxNesting {
+			return at
 		}
 	}
 	return -1

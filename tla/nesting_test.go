@@ -15,9 +15,11 @@ func nested(depth int) string { return strings.Repeat("{", depth) + strings.Repe
 func TestDeepConfigurationsAreRefusedBeforeTheyAreScanned(t *testing.T) {
 	// The scanner would complain about the string that does not end.
 	for text, want := range map[string]string{
-		"CONSTANT C = " + nested(1002) + ` "`:                          "M.cfg:1:1015: sets are nested more than 1001 deep",
-		"\\* é\nCONSTANT C = " + strings.Repeat("{1,", 1<<16) + ` "`:   "M.cfg:2:3017: sets are nested",
-		`CONSTANT S = "(*" (* (* " *) } *) C = ` + nested(5000) + ` "`: "sets are nested",
+		"CONSTANT C = " + nested(1002) + ` "`:                          "M.cfg:1:1015: brackets are nested more than 1001 deep",
+		"\\* é\nCONSTANT C = " + strings.Repeat("{1,", 1<<16) + ` "`:   "M.cfg:2:3017: brackets are nested",
+		`CONSTANT S = "(*" (* (* " *) } *) C = ` + nested(5000) + ` "`: "brackets are nested",
+		"CONSTANT C = " + strings.Repeat("<<", 1002) + ` "`:            "brackets are nested",
+		"CONSTANT C = " + strings.Repeat("[a |-> (", 501) + ` "`:       "brackets are nested",
 	} {
 		_, err := tla.ParseConfig("M.cfg", []byte(text))
 		var refused *config.Error
@@ -30,6 +32,7 @@ func TestBracesThatAreNoDeepSetsAreAccepted(t *testing.T) {
 	open := strings.Repeat("{", 2000)
 	for _, text := range []string{
 		"CONSTANT C = " + nested(1001),
+		"CONSTANT " + strings.Repeat("C <- [M] D ", 2000),
 		"CONSTANT C = {" + strings.Repeat("{1}, ", 2000) + "{}}",
 		`CONSTANT C = "\"` + open + `"`,
 		"(* (* *) " + open + " *) CONSTANT C = 1",
