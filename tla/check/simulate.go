@@ -106,10 +106,14 @@ func Simulate(ctx context.Context, spec *Spec, o SimulateOptions) (*Result, erro
 	for id := range workers(o.Workers) {
 		s.walkers = append(s.walkers, newWalker(s, id))
 	}
-	defer context.AfterFunc(ctx, func() {
+	interrupt := func() {
 		s.stopped.Store(true)
 		s.canceled.Store(true)
-	})()
+	}
+	defer context.AfterFunc(ctx, interrupt)()
+	if ctx.Err() != nil {
+		interrupt() // AfterFunc uses a goroutine, which the first walks could outrun
+	}
 	stop := tell(o.Progress, o.Interval, s.progress)
 	s.run()
 	stop()

@@ -112,3 +112,14 @@ func TestSimulationEndsWithItsContext(t *testing.T) {
 	require.Equal(t, "interrupted: context canceled", r.Limit)
 	require.Positive(t, r.Simulation.Traces)
 }
+
+func TestSimulationWithAnEndedContextTakesNoStep(t *testing.T) {
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	for range 200 {
+		r, err := check.Simulate(ended, &grid(3, 30).Spec, check.SimulateOptions{Traces: 1})
+		require.NoError(t, err)
+		require.LessOrEqual(t, r.Simulation.Longest, 1)
+		require.Contains(t, r.Limit, "interrupted")
+	}
+}
