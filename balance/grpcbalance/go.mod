@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270103021928-49823ff2ea78
+	github.com/tenet-go/tenet v0.0.0-20270103072036-432b863dc1b9
 	google.golang.org/grpc v1.83.2
 	google.golang.org/protobuf v1.36.12
 )
