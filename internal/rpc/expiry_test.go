@@ -84,9 +84,7 @@ func TestACallerWithoutADeadlineGetsItsResponse(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 				defer cancel()
 				_, err := p.client.Call(ctx, address, make([]byte, valueSize))
-				if !assert.ErrorIs(t, err, context.DeadlineExceeded) {
-					return
-				}
+				assert.ErrorIs(t, err, context.DeadlineExceeded) //nolint:testifylint // require must not be used in a goroutine
 				p.echo(t, make([]byte, valueSize))
 			})
 		}
