@@ -129,6 +129,8 @@ func (s *Start) DoubtOfDefault(r Reading) string {
 		return ""
 	case value == inferred:
 		return s.Doubt()
+	case s.clues.ReadShowsOnly(value): // kv and multi-register infer a value for each key, and no usual one
+		return ""
 	}
 	return fmt.Sprintf("the history is valid if the initial value is %s, but not if it is %s: pass --init %s or --init %[2]s (in Go, model.Options)",
 		value, empty, shellWord(value))

@@ -235,6 +235,12 @@ func (c *Clues) InUse() bool {
 	return slices.ContainsFunc(c.Shown(), func(f Find) bool { return !IsBlank(f.Value) })
 }
 
+// ReadShowsOnly reports whether a read shows this initial value, and no key shows another.
+func (c *Clues) ReadShowsOnly(value history.Value) bool {
+	shown := c.Shown()
+	return AllAre(shown, value) && slices.ContainsFunc(shown, func(f Find) bool { return !f.ByCAS })
+}
+
 // AllAre reports whether all finds have the value.
 func AllAre(finds []Find, value history.Value) bool {
 	return !slices.ContainsFunc(finds, func(f Find) bool { return f.Value != value })
