@@ -65,6 +65,11 @@ func (r *Raft) begin() error {
 		return err
 	}
 	r.used = slices.Contains(subs, rejoining)
+	if !r.used { // otherwise an erasure may have been interrupted
+		if err := checkUnused(folder); err != nil {
+			return err
+		}
+	}
 	if len(c.Servers) == 0 || r.used && r.outlivesRemoval() {
 		return r.wait()
 	}
