@@ -168,7 +168,7 @@ func (r *Raft) tend(ctx context.Context, n *incarnation) {
 			astray = astray || lost && n.config.Peers[m.ID] == ""
 			if t, err := r.leading(); err == nil && lost {
 				r.replace(t, m)
-			} else if err == nil && r.name(n, m.ID) == "" {
+			} else if err == nil && r.machine.state.Load().Names[m.ID] == "" {
 				t.learnName(m)
 			}
 		}

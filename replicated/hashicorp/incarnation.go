@@ -56,6 +56,7 @@ func (r *Raft) begin() error {
 	if err != nil {
 		return err
 	}
+	r.loadNames(folder)
 	c := r.config
 	if identity, err := host.ReadIdentity(folder); !errors.Is(err, fs.ErrNotExist) { // the node reports other errors
 		return r.launch(findName(c.LocalID, identity.Node), c.Node, c.Servers)
@@ -227,6 +228,7 @@ func (r *Raft) run() {
 	defer close(r.stopped)
 	r.background.Go(r.propose)
 	r.background.Go(r.watch)
+	r.background.Go(r.keepNames)
 	for r.running.Err() == nil {
 		select {
 		case task := <-r.tasks:

@@ -22,7 +22,7 @@ func (r *Raft) name(n *incarnation, id machine.NodeID) raft.ServerID {
 	if i := slices.IndexFunc(n.servers, func(s raft.Server) bool { return nodeID(s.ID) == id }); i >= 0 {
 		return n.servers[i].ID
 	}
-	return r.machine.state.Load().Names[id]
+	return cmp.Or(r.machine.state.Load().Names[id], r.storedNames[id])
 }
 
 // address returns the address at which this server dials a member. The stored

@@ -99,6 +99,8 @@ func (c Config) node() (replicated.Config, error) {
 type Raft struct {
 	config  Config
 	machine *stateMachine
+	// storedNames are those that the data directory had at the start.
+	storedNames names
 	// node is the latest node, which may have stopped, or nil.
 	node atomic.Pointer[incarnation]
 	// term is nil unless this server is the leader, and has applied all earlier
