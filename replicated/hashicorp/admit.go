@@ -19,7 +19,7 @@ import (
 // earlier nodes. If that node was removed, the server first starts another one.
 func (r *Raft) admit(ctx context.Context, t *term, s raft.Server) error {
 	n := t.node
-	if slices.ContainsFunc(r.nodesOf(n, s.ID), func(m replicated.Member) bool { return m.Kind == replicated.Voter }) {
+	if slices.ContainsFunc(r.nodesOf(n, s.ID), func(m replicated.Member) bool { return m.Kind == replicated.Voter || r.isStaged(m.ID) }) {
 		s.Suffrage = raft.Voter
 	}
 	name, err := r.identify(ctx, n, s)
@@ -104,7 +104,13 @@ func (r *Raft) addNode(ctx context.Context, t *term, name raft.ServerID, s raft.
 	n, m := t.node, replicated.Member{ID: nodeID(name), Address: string(s.Address)}
 	for _, old := range n.Members() {
 		switch {
-		case old.ID != m.ID || old.Kind != replicated.Voter:
+		case old.ID != m.ID:
+		case old.Kind != replicated.Voter:
+			// Adding it again would undo the progress of an earlier call, or fail if
+			// that call's promotion completes first.
+			if old.Address == m.Address && s.Suffrage != raft.Nonvoter && r.machine.state.Load().Names[m.ID] == name {
+				return r.promoteOrStage(ctx, n, m.ID)
+			}
 		case n.address(old) == s.Address:
 			return n.Promote(ctx, m.ID) // waits if that configuration is not committed yet
 		case n.configured(m.ID) != "":
@@ -120,10 +126,11 @@ func (r *Raft) addNode(ctx context.Context, t *term, name raft.ServerID, s raft.
 	if err := r.machine.state.Load().Names.check(name); err != nil { // a concurrent call may have won
 		return err
 	}
-	if s.Suffrage == raft.Nonvoter {
-		m.Kind = replicated.Learner
+	m.Kind = replicated.Learner
+	if err := n.Add(ctx, m); err != nil || s.Suffrage == raft.Nonvoter {
+		return err
 	}
-	return n.Add(ctx, m)
+	return r.promoteOrStage(ctx, n, m.ID)
 }
 
 // nodesOf returns the members that belong to a server. There are several while one
@@ -145,20 +152,8 @@ func (r *Raft) removeNodes(ctx context.Context, n *incarnation, id raft.ServerID
 	return nil
 }
 
-// exclusively keeps the replacement of a server from undoing its removal.
-func (r *Raft) exclusively(ctx context.Context, id raft.ServerID, f func() error) error {
-	stored, _ := r.changing.LoadOrStore(id, make(chan struct{}, 1))
-	lock := stored.(chan struct{})
-	select {
-	case lock <- struct{}{}:
-		defer func() { <-lock }()
-		return f()
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-// tend looks for the members that the node cannot reach or name, until ctx ends.
+// tend looks for the members that the node cannot reach or name, or must promote,
+// until ctx ends.
 func (r *Raft) tend(ctx context.Context, n *incarnation) {
 	for pause(ctx, 2*n.config.ElectionTimeout) {
 		peers, astray := n.host.Peers(), false
@@ -172,6 +167,7 @@ func (r *Raft) tend(ctx context.Context, n *incarnation) {
 				t.learnName(m)
 			}
 		}
+		r.tendStaged(n)
 		if astray {
 			n.locate(ctx)
 		}
@@ -185,14 +181,13 @@ func (r *Raft) replace(t *term, m replicated.Member) {
 	if name, err := n.greet(t.ctx, s, greeting{}); err != nil || name == r.name(n, m.ID) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(t.ctx, 5*n.config.ElectionTimeout)
-	defer cancel()
-	if err := r.exclusively(ctx, s.ID, func() error {
+	replaced := r.change(s.ID, 0, 5*n.config.ElectionTimeout, func(ctx context.Context, t *term) error {
 		if !slices.Contains(n.Members(), m) {
 			return nil
 		}
-		return r.admit(ctx, t, s)
-	}); err != nil {
+		return r.admit(ctx, t, r.server(n, m)) // an earlier change may have altered its suffrage
+	})
+	if err := replaced.Error(); err != nil {
 		n.config.Logger.Warn("a server has lost its data, and is not replaced yet", "server", s.ID, "error", err)
 	}
 }

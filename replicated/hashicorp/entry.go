@@ -17,8 +17,12 @@ const (
 	itemSize    = 1 + 2*4
 
 	itemCommand = 1 // data and extensions
-	itemName    = 2 // a server ID
+	itemName    = 2 // a server ID, and nothing or a mark
 )
+
+// The marks say whether a node is staged. They are no items of their own, because
+// releases up to 234cdcbd reject unknown items, but ignore marks.
+const markStaged, markUnstaged = "staged", "unstaged"
 
 func appendHeader(b []byte, id, term uint64, now time.Time) []byte {
 	b = binary.BigEndian.AppendUint64(append(b, entryFormat), id)
@@ -35,11 +39,25 @@ func nameEntry(id raft.ServerID) string {
 	return string(appendItem(appendHeader(nil, 0, 0, time.Now()), itemName, []byte(id), nil))
 }
 
+func stageEntry(name raft.ServerID, staged bool) string {
+	mark := markUnstaged
+	if staged {
+		mark = markStaged
+	}
+	return string(appendItem(appendHeader(nil, 0, 0, time.Now()), itemName, []byte(name), []byte(mark)))
+}
+
+// markedName is a decoded itemName.
+type markedName struct {
+	name raft.ServerID
+	mark string
+}
+
 // entry is a decoded entry. Its logs have no index yet.
 type entry struct {
 	id    uint64
 	logs  []*raft.Log
-	names []raft.ServerID
+	names []markedName
 }
 
 var errEntry = errors.New("hashicorp: the command was not made by Raft.Apply, and was ignored")
@@ -60,7 +78,7 @@ func decodeEntry(s string) (entry, error) {
 		case end > uint64(len(s)) || kind != itemCommand && kind != itemName:
 			return entry{}, errEntry
 		case kind == itemName:
-			e.names = append(e.names, raft.ServerID(s[:middle]))
+			e.names = append(e.names, markedName{raft.ServerID(s[:middle]), s[middle:end]})
 		default:
 			// Each log has its own memory, because the FSM may keep it.
 			e.logs = append(e.logs, &raft.Log{

@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/tenet-go/tenet/internal/callback"
+	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -46,6 +47,8 @@ type state struct {
 	// BaseTerm is the last term of the imported cluster. It is added to terms.
 	BaseTerm uint64 `json:"base_term"`
 	Names    names  `json:"names"`
+	// Staged has the learners that the leader must promote.
+	Staged map[machine.NodeID]bool `json:"staged,omitempty"`
 	// Ahead, if not 0, exceeds Index. It is the last command that the FSM has applied
 	// under an earlier node of its server, and Term is that command's.
 	Ahead uint64 `json:"ahead,omitempty"`
@@ -64,6 +67,26 @@ func (s *state) setApplied(index uint64) {
 	if index > s.Index {
 		s.Format, s.Ahead = aheadFormat, index
 	}
+}
+
+// record applies a name and its mark. It copies the maps, which earlier states share.
+func (s *state) record(item markedName) {
+	if s.Names.check(item.name) != nil {
+		return
+	}
+	id := nodeID(item.name)
+	s.Names = maps.Clone(s.Names)
+	s.Names[id] = item.name
+
+	staged := map[machine.NodeID]bool{}
+	maps.Copy(staged, s.Staged)
+	switch item.mark {
+	case markStaged:
+		staged[id] = true
+	case markUnstaged:
+		delete(staged, id)
+	}
+	s.Staged = staged
 }
 
 // rewind prepares for a node that receives the log from its beginning. The FSM keeps
@@ -121,11 +144,8 @@ func (m *stateMachine) ApplyBatch(batch []rsm.Call) error {
 				logs = append(logs, log)
 			}
 		}
-		for _, id := range e.names {
-			if next.Names.check(id) == nil {
-				next.Names = maps.Clone(next.Names)
-				next.Names[nodeID(id)] = id
-			}
+		for _, item := range e.names {
+			next.record(item)
 		}
 	}
 	next.setApplied(next.applied())

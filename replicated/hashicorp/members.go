@@ -47,6 +47,9 @@ func (r *Raft) server(n *incarnation, m replicated.Member) raft.Server {
 	s := raft.Server{ID: cmp.Or(idOf(r.name(n, m.ID)), raft.ServerID(fmt.Sprint(uint32(m.ID)))), Address: n.address(m)}
 	if m.Kind == replicated.Learner {
 		s.Suffrage = raft.Nonvoter
+		if r.isStaged(m.ID) {
+			s.Suffrage = staging
+		}
 	}
 	return s
 }
@@ -80,8 +83,13 @@ func (f configurationFuture) Configuration() raft.Configuration { return raft.Co
 
 // AddVoter adds a server (also one that was removed), promotes a nonvoter, or changes
 // an address. The server is a nonvoter until it has caught up, and the future
-// waits for that. A positive timeout limits the whole call; after it, the change
-// may still complete, and the call can be repeated. prevIndex must be 0.
+// waits for that. If the server is unreachable, the future succeeds earlier: the
+// server is then raft.Staging, and gets its vote once it has caught up.
+//
+// Membership changes and leadership transfers run in the order of their calls. A
+// positive timeout limits the whole call. After raft.ErrEnqueueTimeout the change
+// has no effect; after another timeout it may still complete, and the call can be
+// repeated. prevIndex must be 0.
 func (r *Raft) AddVoter(id raft.ServerID, address raft.ServerAddress, prevIndex uint64, timeout time.Duration) raft.IndexFuture {
 	return r.add(raft.Server{ID: id, Address: address}, prevIndex, timeout)
 }
@@ -100,19 +108,17 @@ func (r *Raft) add(s raft.Server, prevIndex uint64, timeout time.Duration) *futu
 // Config.NoShutdownOnRemove. prevIndex and timeout are as for AddVoter.
 func (r *Raft) RemoveServer(id raft.ServerID, prevIndex uint64, timeout time.Duration) raft.IndexFuture {
 	return r.change(id, prevIndex, timeout, func(ctx context.Context, t *term) error {
-		return r.exclusively(ctx, id, func() error {
-			last := r.nodeOf(t.node, id)
-			if err := r.removeNodes(ctx, t.node, id, last); err != nil {
-				return err
-			}
-			if id != r.config.LocalID {
-				return t.node.Remove(ctx, last)
-			}
-			r.leaving.Store(true)
-			err := t.node.Remove(ctx, last)
-			r.leaving.Store(err == nil || errors.Is(err, replicated.ErrUnknown))
+		last := r.nodeOf(t.node, id)
+		if err := r.removeNodes(ctx, t.node, id, last); err != nil {
 			return err
-		})
+		}
+		if id != r.config.LocalID {
+			return t.node.Remove(ctx, last)
+		}
+		r.leaving.Store(true)
+		err := t.node.Remove(ctx, last)
+		r.leaving.Store(err == nil || errors.Is(err, replicated.ErrUnknown))
+		return err
 	})
 }
 
@@ -129,7 +135,7 @@ func (r *Raft) nodeOf(n *incarnation, id raft.ServerID) machine.NodeID {
 
 // LeadershipTransfer makes the connected voter with the longest log the leader.
 func (r *Raft) LeadershipTransfer() raft.Future {
-	return r.change(r.config.LocalID, 0, r.transferTimeout(), func(ctx context.Context, t *term) error {
+	return r.transfer(r.config.LocalID, func(ctx context.Context, t *term) error {
 		s, err := t.node.Status()
 		if err != nil {
 			return err
@@ -147,50 +153,18 @@ func (r *Raft) LeadershipTransfer() raft.Future {
 
 // LeadershipTransferToServer makes a voter the leader. The address is ignored.
 func (r *Raft) LeadershipTransferToServer(id raft.ServerID, _ raft.ServerAddress) raft.Future {
-	return r.change(id, 0, r.transferTimeout(), func(ctx context.Context, t *term) error { return t.node.Transfer(ctx, r.nodeOf(t.node, id)) })
+	return r.transfer(id, func(ctx context.Context, t *term) error { return t.node.Transfer(ctx, r.nodeOf(t.node, id)) })
+}
+
+// transfer runs a leadership transfer, whose timeout begins with its turn.
+func (r *Raft) transfer(id raft.ServerID, f func(context.Context, *term) error) *future {
+	return r.change(id, 0, 0, func(ctx context.Context, t *term) error {
+		ctx, cancel := context.WithTimeout(ctx, r.transferTimeout())
+		defer cancel()
+		return f(ctx, t)
+	})
 }
 
 func (r *Raft) transferTimeout() time.Duration {
 	return 5 * r.electionTimeout()
-}
-
-// change runs a call that concerns a server. It must begin on the leader, but
-// can outlast the term.
-func (r *Raft) change(id raft.ServerID, prevIndex uint64, timeout time.Duration, f func(context.Context, *term) error) *future {
-	return r.asLeader(func(t *term) error {
-		if prevIndex != 0 {
-			return fmt.Errorf("hashicorp: prevIndex is %d, expected 0: %w", prevIndex, errors.ErrUnsupported)
-		}
-		ctx := r.running
-		if timeout > 0 {
-			var cancel context.CancelFunc
-			ctx, cancel = context.WithTimeout(ctx, timeout)
-			defer cancel()
-		}
-		err := r.machine.state.Load().Names.check(id)
-		if err == nil {
-			err = f(ctx, t)
-			r.awaitTerm(ctx, t.node)
-			r.observe()
-		}
-		switch {
-		case err == nil:
-			return nil
-		case errors.Is(err, replicated.ErrNotLeader) || r.State() == raft.Shutdown:
-			return r.lost()
-		}
-		return fmt.Errorf("hashicorp: server %q (node %d): %w", id, r.nodeOf(t.node, id), err)
-	})
-}
-
-// awaitTerm waits until a server that still leads accepts calls again. With
-// Multi-Paxos, each membership change begins a term.
-func (r *Raft) awaitTerm(ctx context.Context, n *incarnation) {
-	ctx, cancel := context.WithTimeout(ctx, n.config.ElectionTimeout)
-	defer cancel()
-	for r.State() == raft.Follower && !r.leaving.Load() {
-		if leader, _ := n.Leader(); leader != 0 && leader != n.config.ID || !pause(ctx, time.Millisecond) {
-			return
-		}
-	}
 }

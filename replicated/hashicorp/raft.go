@@ -109,8 +109,9 @@ type Raft struct {
 	queue    *queue
 	leaderCh chan bool
 	audience chan *audience // holds it while it is not in use
-	changing sync.Map       // a chan struct{} for each server ID; see exclusively
 	leaving  atomic.Bool    // the server has removed itself
+	// changeQueue also keeps the replacement of a server from undoing its removal.
+	changeQueue changeQueue
 	// panics are those in the server's own goroutines. The node has those in its calls.
 	panics callback.Panics
 	// running ends at Shutdown, or when the last node stops. stopped is
@@ -281,7 +282,11 @@ func (r *Raft) LeaderCh() <-chan bool { return r.leaderCh }
 // VerifyLeader confirms with a quorum that this server is the leader. The FSM
 // has then applied every command that was acknowledged before the call.
 func (r *Raft) VerifyLeader() raft.Future {
-	return r.asLeader(func(t *term) error {
+	t, err := r.leading()
+	if err != nil {
+		return failed(err)
+	}
+	return start(func() error {
 		err := t.node.Read(t.ctx, func() {})
 		if now, _ := r.leading(); err != nil || now != t {
 			return r.lost()
@@ -365,15 +370,7 @@ func start(f func() error) *future {
 	return result
 }
 
-func (r *Raft) asLeader(f func(*term) error) *future {
-	t, err := r.leading()
-	return start(func() error {
-		if err != nil {
-			return err
-		}
-		return f(t)
-	})
-}
+func failed(err error) *future { return start(func() error { return err }) }
 
 func (f *future) Error() error {
 	<-f.done

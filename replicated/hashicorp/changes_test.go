@@ -1,0 +1,114 @@
+package hashicorp_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/hashicorp/raft"
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/replicated/hashicorp"
+)
+
+// suffrage returns "Voter", "Nonvoter" or "Staging", or "" if id is no member.
+func (s *server) suffrage(id raft.ServerID) string {
+	for _, m := range s.members() {
+		if m.ID == id {
+			return m.Suffrage.String()
+		}
+	}
+	return ""
+}
+
+// runOnEachLog runs a test on a fleet with Raft, and on one with Multi-Paxos.
+func runOnEachLog(t *testing.T, test func(*fleet)) {
+	for name, log := range map[string]replicated.Log{"raft": replicated.Raft, "multipaxos": replicated.MultiPaxos} {
+		t.Run(name, func(t *testing.T) {
+			runAdjustedFleet(t, false, func(c *hashicorp.Config) { c.Node.Log = log }, test)
+		})
+	}
+}
+
+func TestAVoterThatIsDownGetsItsVoteLater(t *testing.T) {
+	for _, timeout := range []time.Duration{0, time.Second} {
+		runOnEachLog(t, func(f *fleet) {
+			require.NoError(f, f.a.AddVoter("d", "d:7000", 0, timeout).Error())
+			require.Equal(f, "Staging", f.a.suffrage("d"))
+			require.NoError(f, f.a.AddNonvoter("d", "d:7000", 0, 0).Error())
+			require.Equal(f, "Staging", f.a.suffrage("d"))
+
+			// Another leader promotes it, after a snapshot and a restart.
+			for range 3 {
+				f.replicate(f.b, f.c)
+			}
+			f.stopAll()
+			f.b, f.c = f.start("b", "b"), f.start("c", "c")
+			d := f.start("d", "d")
+			f.await(func() bool { return d.suffrage("d") == "Voter" })
+			require.Len(f, d.fsm.items(), 4)
+		})
+	}
+}
+
+func TestChangesKeepTheirOrder(t *testing.T) {
+	runOnEachLog(t, func(f *fleet) {
+		d := f.start("d", "d")
+		futures := []raft.Future{
+			f.a.AddVoter("e", "e:7000", 0, 0),
+			f.a.RemoveServer("e", 0, 0),
+			f.a.AddVoter("d", d.Address, 0, 0),
+			f.a.RemoveServer("b", 0, 0),
+			f.a.RemoveServer("c", 0, 0),
+			f.a.LeadershipTransferToServer("d", d.Address),
+		}
+		late := f.a.RemoveServer("d", 0, 0)
+		for i, future := range futures {
+			require.NoError(f, future.Error(), i)
+		}
+		require.Same(f, raft.ErrNotLeader, late.Error())
+		f.await(func() bool { return d.State() == raft.Leader })
+		require.Equal(f, []raft.Server{f.a.Server, d.Server}, d.members())
+	})
+}
+
+func TestABlockedChangeGivesWay(t *testing.T) {
+	runFleet(t, false, func(f *fleet) {
+		f.steps("stop", "wait")
+		blocked := f.a.RemoveServer("b", 0, 0) // a and c would have no quorum
+		impatient := f.a.AddNonvoter("d", "d:7000", 0, time.Second)
+		remedy := f.a.RemoveServer("c", 0, 0)
+		require.Same(f, raft.ErrEnqueueTimeout, impatient.Error())
+		require.ErrorContains(f, blocked.Error(), "holds up other changes")
+		require.NoError(f, remedy.Error())
+		require.Equal(f, []raft.Server{f.a.Server, f.b.Server}, f.a.members())
+	})
+}
+
+func TestASlowVoterIsStagedOnlyIfOthersWait(t *testing.T) {
+	for _, othersWait := range []bool{false, true} {
+		runFleet(t, false, func(f *fleet) {
+			require.NoError(f, f.a.Apply(make([]byte, 3<<20), 0).Error())
+			d := f.start("d", "d")
+			f.net.Slow("a", "d", 100<<10) // the snapshot takes 40 s
+			added := f.a.AddVoter("d", d.Address, 0, 0)
+			want := "Voter"
+			if othersWait {
+				require.NoError(f, f.a.RemoveServer("c", 0, 0).Error())
+				want = "Staging"
+			}
+			require.NoError(f, added.Error())
+			require.Equal(f, want, f.a.suffrage("d"))
+			f.await(func() bool { return f.a.suffrage("d") == "Voter" })
+		})
+	}
+}
+
+func TestAChangeEndsWithTheLeadership(t *testing.T) {
+	runFleet(t, false, func(f *fleet) {
+		f.net.Isolate("a")
+		running, waiting := f.a.RemoveServer("b", 0, 0), f.a.RemoveServer("c", 0, 0)
+		require.Same(f, raft.ErrLeadershipLost, running.Error())
+		require.Same(f, raft.ErrNotLeader, waiting.Error())
+	})
+}
