@@ -112,3 +112,42 @@ func TestAChangeEndsWithTheLeadership(t *testing.T) {
 		require.Same(f, raft.ErrNotLeader, waiting.Error())
 	})
 }
+
+func TestDemoteVoter(t *testing.T) {
+	runOnEachLog(t, func(f *fleet) {
+		require.Same(f, raft.ErrNotLeader, f.b.DemoteVoter("c", 0, 0).Error())
+		require.NoError(f, f.a.DemoteVoter("unknown", 0, 0).Error())
+		require.NoError(f, f.a.AddVoter("d", "d:7000", 0, 0).Error())
+		for _, id := range []raft.ServerID{"c", "c", "d"} {
+			require.NoError(f, f.a.DemoteVoter(id, 0, 0).Error())
+			require.Equal(f, "Nonvoter", f.a.suffrage(id))
+		}
+		d := f.start("d", "d")
+		f.replicate(f.c, d)
+		f.step("wait")
+		require.Equal(f, "Nonvoter", f.a.suffrage("d"), "it is no longer staged")
+
+		require.NoError(f, f.a.DemoteVoter("a", 0, 0).Error())
+		f.await(func() bool { return f.b.State() == raft.Leader })
+		require.Equal(f, raft.Follower, f.a.State())
+		require.ErrorIs(f, f.b.DemoteVoter("b", 0, 0).Error(), replicated.ErrMembers, "the last voter")
+	})
+}
+
+// raft-autopilot compares each server's statistics with the leader's.
+func TestStatsShowALaggingServer(t *testing.T) {
+	runFleet(t, false, func(f *fleet) {
+		f.net.Isolate("c")
+		f.replicate(f.b)
+		f.step("wait")
+		require.EqualValues(f, 2, f.a.LastIndex())
+		term := f.a.Stats()["term"]
+		require.Subset(f, f.a.Stats(), map[string]string{"last_log_index": "2", "last_log_term": term, "last_contact": "0"})
+		require.Subset(f, f.b.Stats(), map[string]string{"last_log_index": "2", "last_log_term": term})
+		require.Equal(f, "1", f.c.Stats()["last_log_index"])
+		age, err := time.ParseDuration(f.c.Stats()["last_contact"])
+		require.NoError(f, err)
+		require.GreaterOrEqual(f, age, 10*time.Second) // virtual
+		require.Equal(f, "never", f.start("d", "d").Stats()["last_contact"])
+	})
+}

@@ -112,7 +112,8 @@ func changeAt(ctx context.Context, c *service.Client, peers replicated.Peers) er
 func spareAt(ctx context.Context, c *service.Client, spares []machine.NodeID) error {
 	return at(c, func(s *server) (err error) {
 		for _, id := range spares {
-			err = errors.Join(err, s.withNode(func(n *replicated.Node) error { return n.Demote(ctx, s.raft.nodeOf(s.raft.node.Load(), nameOf(id))) }))
+			_, failure := s.forward(ctx, apiRequest{Demoted: nameOf(id)})
+			err = errors.Join(err, failure)
 		}
 		return err
 	})
@@ -205,14 +206,21 @@ func compareReports(s, leader *server) error {
 			peers++
 		}
 	}
+	if !slices.ContainsFunc(leader.servers(), func(m raft.Server) bool { return m.ID == s.self().ID && m.Suffrage == raft.Voter }) {
+		peers = 0
+	}
 	if age := time.Since(s.raft.LastContact()); s != leader && age > time.Minute && !s.process.Config.Quiet {
 		return fmt.Errorf("its last contact with the leader was %v ago", age)
 	}
 	want := map[string]string{
 		"state": role.String(), "term": fmt.Sprint(leader.raft.CurrentTerm()), "applied_index": fmt.Sprint(leader.raft.AppliedIndex()),
 		"num_peers": fmt.Sprint(peers), "latest_configuration": fmt.Sprintf("%+v", leader.servers()),
+		"commit_index": fmt.Sprint(leader.raft.CommitIndex()), "last_log_index": fmt.Sprint(leader.raft.LastIndex()),
+		"last_log_term": leader.raft.Stats()["last_log_term"],
 	}
-	if stats := s.raft.Stats(); !maps.Equal(stats, want) || s.raft.Leader() != leader.self().Address {
+	stats := s.raft.Stats()
+	delete(stats, "last_contact") // it differs between servers
+	if !maps.Equal(stats, want) || s.raft.Leader() != leader.self().Address {
 		return fmt.Errorf("it reports %v and the leader %q, expected %v and %v", stats, s.raft.Leader(), want, leader.self())
 	}
 	return nil

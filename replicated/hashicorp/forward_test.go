@@ -19,6 +19,7 @@ type apiRequest struct {
 	Deadline time.Time
 	Command  string
 	Voters   []raft.Server
+	Demoted  raft.ServerID
 	// Returning asks whether a server has moved, and Moved readmits it.
 	Returning, Moved raft.Server
 }
@@ -60,6 +61,8 @@ func (s *server) execute(ctx context.Context, q apiRequest) (string, error) {
 		return "", outcome.NotApplied(raft.ErrNotLeader)
 	case q.Voters != nil:
 		return "", s.change(ctx, q.Voters)
+	case q.Demoted != "":
+		return "", s.demote(ctx, q.Demoted)
 	case q.Moved.ID != "":
 		return "", s.readmit(ctx, q.Moved)
 	case s.hasMoved(q.Returning):

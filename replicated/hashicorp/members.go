@@ -104,6 +104,28 @@ func (r *Raft) add(s raft.Server, prevIndex uint64, timeout time.Duration) *futu
 	return r.change(s.ID, prevIndex, timeout, func(ctx context.Context, t *term) error { return r.admit(ctx, t, s) })
 }
 
+// DemoteVoter makes a server a nonvoter. It does nothing if the server is no member.
+// A leader that demotes itself steps down, and keeps running. prevIndex and timeout
+// are as for AddVoter.
+func (r *Raft) DemoteVoter(id raft.ServerID, prevIndex uint64, timeout time.Duration) raft.IndexFuture {
+	return r.change(id, prevIndex, timeout, func(ctx context.Context, t *term) error {
+		// A deposed leader may not know the server.
+		if err := t.node.Read(ctx, func() {}); err != nil {
+			return err
+		}
+		for _, m := range r.nodesOf(t.node, id) {
+			// This is first, because the leader would promote a staged node again.
+			if err := r.setStaged(ctx, m.ID, false); err != nil {
+				return err
+			}
+			if err := t.node.Demote(ctx, m.ID); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
 // RemoveServer removes a server, which then shuts down; but see
 // Config.NoShutdownOnRemove. prevIndex and timeout are as for AddVoter.
 func (r *Raft) RemoveServer(id raft.ServerID, prevIndex uint64, timeout time.Duration) raft.IndexFuture {

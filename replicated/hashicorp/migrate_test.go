@@ -29,6 +29,7 @@ type consensus interface {
 	LeaderCh() <-chan bool
 	AddVoter(raft.ServerID, raft.ServerAddress, uint64, time.Duration) raft.IndexFuture
 	AddNonvoter(raft.ServerID, raft.ServerAddress, uint64, time.Duration) raft.IndexFuture
+	DemoteVoter(raft.ServerID, uint64, time.Duration) raft.IndexFuture
 	RemoveServer(raft.ServerID, uint64, time.Duration) raft.IndexFuture
 	GetConfiguration() raft.ConfigurationFuture
 	LeadershipTransfer() raft.Future
@@ -36,6 +37,7 @@ type consensus interface {
 	Snapshot() raft.SnapshotFuture
 	Stats() map[string]string
 	AppliedIndex() uint64
+	LastIndex() uint64
 	CurrentTerm() uint64
 	Shutdown() raft.Future
 }

@@ -330,19 +330,48 @@ func (r *Raft) CurrentTerm() uint64 {
 	return r.machine.state.Load().BaseTerm + number
 }
 
-// Stats returns state, term, applied_index, num_peers and latest_configuration.
-// The Status of [Raft.Node] has much more.
+// LastIndex returns CommitIndex, because a command gets its index only when it is
+// committed. It is 0 before the first command. After a restart it begins at the
+// latest snapshot, so it does not show how much of the log is left to replay.
+func (r *Raft) LastIndex() uint64 { return r.CommitIndex() }
+
+// Stats returns state, term, last_log_index, last_log_term, commit_index,
+// applied_index, last_contact, num_peers and latest_configuration. last_log_term is
+// the term of the last applied command. The Status of [Raft.Node] has much more.
 func (r *Raft) Stats() map[string]string {
-	servers, peers := r.configuration().Servers, 0
-	for _, s := range servers {
-		if s.Suffrage == raft.Voter && s.ID != r.config.LocalID {
-			peers++
-		}
-	}
+	servers := r.configuration().Servers
 	return map[string]string{
-		"state": r.State().String(), "term": fmt.Sprint(r.CurrentTerm()), "applied_index": fmt.Sprint(r.AppliedIndex()),
-		"num_peers": strconv.Itoa(peers), "latest_configuration": fmt.Sprintf("%+v", servers),
+		"state":                r.State().String(),
+		"term":                 fmt.Sprint(r.CurrentTerm()),
+		"applied_index":        fmt.Sprint(r.AppliedIndex()),
+		"commit_index":         fmt.Sprint(r.CommitIndex()),
+		"last_log_index":       fmt.Sprint(r.LastIndex()),
+		"last_log_term":        fmt.Sprint(r.machine.state.Load().Term),
+		"last_contact":         r.contactAge(),
+		"num_peers":            strconv.Itoa(r.countPeers(servers)),
+		"latest_configuration": fmt.Sprintf("%+v", servers),
 	}
+}
+
+// contactAge returns the age of LastContact in the format of hashicorp/raft.
+func (r *Raft) contactAge() string {
+	if r.State() == raft.Leader {
+		return "0"
+	}
+	last := r.LastContact()
+	if last.IsZero() {
+		return "never"
+	}
+	return time.Since(last).String()
+}
+
+// countPeers counts the other voters. As in hashicorp/raft, only a voter has peers.
+func (r *Raft) countPeers(servers []raft.Server) int {
+	voters := slices.DeleteFunc(slices.Clone(servers), func(s raft.Server) bool { return s.Suffrage != raft.Voter })
+	if !hasServer(voters, r.config.LocalID) {
+		return 0
+	}
+	return len(voters) - 1
 }
 
 // Shutdown stops the server, and transfers leadership if it is the leader.

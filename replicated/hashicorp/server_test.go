@@ -280,6 +280,10 @@ func (s *server) change(ctx context.Context, voters []raft.Server) error {
 	return nil
 }
 
+func (s *server) demote(ctx context.Context, id raft.ServerID) error {
+	return s.raft.DemoteVoter(id, 0, timeLeft(ctx)).Error()
+}
+
 // rejoin tells the leader the server's address after a start. Only a member that has
 // moved asks to be added, so as not to undo the changes of the operator.
 func (s *server) rejoin() {
