@@ -104,6 +104,16 @@ func TestASlowVoterIsStagedOnlyIfOthersWait(t *testing.T) {
 	}
 }
 
+func TestDifferencesOfChanges(t *testing.T) {
+	runFleet(t, false, func(f *fleet) {
+		require.NoError(f, f.a.LeadershipTransferToServer("a", f.a.Address).Error())
+		require.ErrorContains(f, f.a.AddNonvoter("d", f.c.Address, 0, 0).Error(), `its ID is "c"`)
+		f.step("stop")
+		require.NoError(f, f.a.AddNonvoter("d", f.c.Address, 0, 0).Error())
+		require.ErrorContains(f, f.a.LeadershipTransferToServer("d", f.c.Address).Error(), "expected a voter")
+	})
+}
+
 func TestAChangeEndsWithTheLeadership(t *testing.T) {
 	runFleet(t, false, func(f *fleet) {
 		f.net.Isolate("a")
