@@ -243,4 +243,7 @@ func (r *Raft) run() {
 	}
 	r.background.Wait()
 	r.closeErr = r.vacate()
+	if r.config.Stream != nil {
+		_ = r.config.Stream.Close() // the application may have closed it first
+	}
 }

@@ -28,7 +28,7 @@ import (
 )
 
 // Config configures one server. It needs LocalID, Node.Dir, and either Address or
-// Servers.
+// Servers. With Stream, it may have neither.
 type Config struct {
 	// LocalID is this server's ID. An ID such as "3" is also the server's first
 	// node ID in Tenet's logs and commands; other IDs are hashed.
@@ -41,6 +41,10 @@ type Config struct {
 	// Node.Join, it lists this server and at least one running server. After the
 	// first start, it only overrides the members' addresses.
 	Servers []raft.Server
+	// Stream, if not nil, carries all connections between the servers, as it does for
+	// raft.NewNetworkTransport. Its Addr is the default for Address. The server closes
+	// it when it shuts down, and so does a NewRaft that fails.
+	Stream raft.StreamLayer
 	// NoShutdownOnRemove makes a server that another one has removed wait to be
 	// added again. Address implies it.
 	NoShutdownOnRemove bool
@@ -139,6 +143,26 @@ type term struct {
 // NewRaft starts a server. It returns after fsm has been restored from the
 // latest snapshot, if there is one. fsm must be in its initial state.
 func NewRaft(c Config, fsm raft.FSM) (*Raft, error) {
+	if c.Stream == nil {
+		return newRaft(c, fsm)
+	}
+	if c.Node.Network != nil {
+		_ = c.Stream.Close() // the other error matters more
+		return nil, errors.New("hashicorp: configuration: both Stream and Node.Network are set, expected one of them")
+	}
+	if c.Address == "" && len(c.Servers) == 0 {
+		c.Address = raft.ServerAddress(c.Stream.Addr().String())
+	}
+	network := newStreamNetwork(c.Stream)
+	c.Node.Network, c.Stream = network, network.layer
+	r, err := newRaft(c, fsm)
+	if err != nil {
+		_ = c.Stream.Close() // likewise
+	}
+	return r, err
+}
+
+func newRaft(c Config, fsm raft.FSM) (*Raft, error) {
 	m, err := newStateMachine(fsm)
 	if err != nil {
 		return nil, err
