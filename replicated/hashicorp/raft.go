@@ -1,7 +1,10 @@
-// Package hashicorp runs an unchanged raft.FSM of github.com/hashicorp/raft on
-// package replicated, for applications that move to Tenet. [Raft] has the common
-// methods of raft.Raft, with the same signatures, futures and errors. [Import]
-// and [Restore] move an existing cluster's data.
+// Package hashicorp runs a raft.FSM of github.com/hashicorp/raft on package
+// replicated, for applications that move to Tenet. [Raft] has the common methods
+// of raft.Raft, with the same signatures, futures and errors. [Import] and
+// [Restore] move an existing cluster's data.
+//
+// The FSM must start empty, change only by Apply and Restore, and write its whole
+// state to each snapshot.
 //
 // The nodes do not speak hashicorp/raft's protocol, so the whole cluster moves
 // at once. [docs/build/hashicorp.md] has the steps, and lists what differs.
