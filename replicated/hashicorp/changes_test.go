@@ -161,3 +161,28 @@ func TestStatsShowALaggingServer(t *testing.T) {
 		require.Equal(f, "never", f.start("d", "d").Stats()["last_contact"])
 	})
 }
+
+// After a rolling upgrade, only some servers may know that a server is staged.
+func TestServersAgreeOnStagingAfterAChange(t *testing.T) {
+	t.Run("DemoteVoter on a leader without the mark", func(t *testing.T) {
+		runOnEachLog(t, func(f *fleet) {
+			require.NoError(f, f.a.AddVoter("d", "d:7000", 0, 0).Error())
+			hashicorp.ForgetStaged(f.a.Raft)
+			require.NoError(f, f.a.DemoteVoter("d", 0, 0).Error())
+			require.NoError(f, f.a.LeadershipTransferToServer("b", f.b.Address).Error())
+			f.start("d", "d")
+			f.steps("wait", "wait")
+			require.Equal(f, "Nonvoter", f.b.suffrage("d"))
+		})
+	})
+	t.Run("AddVoter with a follower without the mark", func(t *testing.T) {
+		runOnEachLog(t, func(f *fleet) {
+			require.NoError(f, f.a.AddVoter("d", "d:7000", 0, 0).Error())
+			f.step("wait")
+			hashicorp.ForgetStaged(f.b.Raft)
+			require.NoError(f, f.a.AddVoter("d", "d:7000", 0, 0).Error())
+			f.step("wait")
+			require.Equal(f, "Staging", f.b.suffrage("d"))
+		})
+	})
+}

@@ -65,16 +65,15 @@ func (n *incarnation) promoteIfReachable(ctx context.Context, id machine.NodeID)
 	return err
 }
 
-// setStaged records whether the leader must promote a node.
+// setStaged records whether the leader must promote a node. It does so even if this
+// server has that mark already. Others may differ, because the snapshots of releases
+// up to 234cdcbd have no marks.
 func (r *Raft) setStaged(ctx context.Context, id machine.NodeID, staged bool) error {
 	// With Multi-Paxos, an earlier step of the change has ended its term.
 	r.awaitTerm(ctx, r.node.Load())
 	t, err := r.leading()
 	if err != nil {
 		return replicated.ErrNotLeader
-	}
-	if r.isStaged(id) == staged {
-		return nil
 	}
 	_, err = t.Do(ctx, stageEntry(r.name(t.node, id), staged))
 	return err
