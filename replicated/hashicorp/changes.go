@@ -96,7 +96,7 @@ func (r *Raft) runChange(ctx context.Context, id raft.ServerID, f func(context.C
 	}
 	supervised, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	go func() { cancel(r.supervise(supervised)) }()
+	go func() { cancel(r.supervise(supervised, t.node)) }()
 
 	err = r.machine.state.Load().Names.check(id)
 	if err == nil {
@@ -117,11 +117,12 @@ func (r *Raft) runChange(ctx context.Context, id raft.ServerID, f func(context.C
 }
 
 // supervise returns why the running change must end, or nil when ctx has ended.
-func (r *Raft) supervise(ctx context.Context) error {
+func (r *Raft) supervise(ctx context.Context, n *incarnation) error {
 	begun := time.Now()
 	led := begun
 	for pause(ctx, r.electionTimeout()/10) {
-		if r.State() == raft.Leader {
+		// The node forwards the change if another one leads.
+		if leader, _ := n.Leader(); leader != 0 {
 			led = time.Now()
 		}
 		// A change may itself end the term, and then needs time to learn its outcome.

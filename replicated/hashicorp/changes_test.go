@@ -186,3 +186,20 @@ func TestServersAgreeOnStagingAfterAChange(t *testing.T) {
 		})
 	})
 }
+
+func TestAddVoterOutlastsAChangeOfLeader(t *testing.T) {
+	runOnEachLog(t, func(f *fleet) {
+		require.NoError(f, f.a.Apply(make([]byte, 3<<20), 0).Error())
+		d := f.start("d", "d")
+		for _, from := range []string{"a", "b", "c"} {
+			f.net.Slow(from, "d", 100<<10) // the snapshot takes 40 s
+		}
+		added := f.a.AddVoter("d", d.Address, 0, 0)
+		f.step("wait")
+		status, err := f.b.Node().Status()
+		require.NoError(f, err)
+		require.NoError(f, f.a.Node().Transfer(f.Context(), status.ID))
+		require.NoError(f, added.Error())
+		f.await(func() bool { return f.b.suffrage("d") == "Voter" })
+	})
+}
