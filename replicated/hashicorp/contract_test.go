@@ -3,6 +3,7 @@ package hashicorp
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -54,6 +55,8 @@ func repairServer(p *service.Process) error {
 type workload struct{ *ledger.Workload }
 
 func newWorkload(r *service.Run) *service.Workload {
+	// Each cluster has its own Run, whose settings all its processes get.
+	r.Settings[deploymentSetting] = rand.Text()
 	w := workload{ledger.New(r)}
 	hooks := w.Hooks()
 	observe := hooks.Observe

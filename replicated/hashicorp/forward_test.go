@@ -14,12 +14,20 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// apiRequest is what only the leader can do. One field is set besides Deadline.
+// deploymentSetting has a value that only the servers of one cluster share. Requests
+// carry it, since Tenet does not see the application's own connections, and the address
+// of a former leader may by now be that of another cluster's server.
+const deploymentSetting = "deployment"
+
+var errOtherDeployment = errors.New("the request is from another deployment")
+
+// apiRequest is what only the leader can do. One field is set besides Deployment and Deadline.
 type apiRequest struct {
-	Deadline time.Time
-	Command  string
-	Voters   []raft.Server
-	Demoted  raft.ServerID
+	Deployment string
+	Deadline   time.Time
+	Command    string
+	Voters     []raft.Server
+	Demoted    raft.ServerID
 	// Returning asks whether a server has moved, and Moved readmits it.
 	Returning, Moved raft.Server
 }
@@ -80,6 +88,7 @@ func (s *server) send(ctx context.Context, to raft.ServerAddress, q apiRequest) 
 		return "", outcome.NotApplied(err)
 	}
 	defer conn.Close()
+	q.Deployment = s.process.Settings[deploymentSetting]
 	q.Deadline, _ = ctx.Deadline()
 	var r apiResponse
 	switch err := cmp.Or(conn.SetDeadline(q.Deadline), json.NewEncoder(conn).Encode(q), json.NewDecoder(conn).Decode(&r)); {
@@ -103,6 +112,14 @@ func (s *server) serve() {
 	}
 }
 
+// executeOwn refuses a request from another cluster, whose sender may then try elsewhere.
+func (s *server) executeOwn(ctx context.Context, q apiRequest) (string, error) {
+	if q.Deployment != s.process.Settings[deploymentSetting] {
+		return "", outcome.NotApplied(errOtherDeployment)
+	}
+	return s.execute(ctx, q)
+}
+
 func (s *server) respond(conn net.Conn) {
 	defer conn.Close()
 	var q apiRequest
@@ -111,7 +128,7 @@ func (s *server) respond(conn net.Conn) {
 	}
 	ctx, cancel := context.WithDeadline(context.Background(), q.Deadline)
 	defer cancel()
-	result, err := s.execute(ctx, q)
+	result, err := s.executeOwn(ctx, q)
 	r := apiResponse{Result: result, NotApplied: errors.Is(err, machine.ErrNotApplied)}
 	if err != nil {
 		r.Error = err.Error()
