@@ -148,7 +148,7 @@ func (s *Server) serve(conn net.Conn) {
 			running.Go(s.rt, func() {
 				defer s.serving.Add(-size)
 				defer cancel()
-				_ = c.send(ctx, outgoing{frame: s.execute(ctx, f), expiry: expiry}) // nobody waits for it then
+				_ = c.send(ctx, outgoing{frame: s.execute(ctx, f), expiry: expiry}) // after an error, no caller waits for it
 				c.calling.Lock()
 				defer c.calling.Unlock()
 				delete(c.calls, f.id)

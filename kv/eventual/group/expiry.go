@@ -16,7 +16,7 @@ import (
 // request. That note is a [written] with the ID 0, which older releases ignore as the
 // response to no request. Its text has pairs of a request ID and microseconds.
 //
-// To the core, a message that expires is lost. A read that still waits asks again.
+// To the core, a message that expires is lost. A read that still waits retries.
 
 // expiryGrace is how long an expiry is kept after it has passed, for a response that waits
 // for the disk.

@@ -117,7 +117,7 @@ func (w *eventualWorkload) lose(machine.NodeID) {
 	}
 }
 
-// copying reports whether a large value is on its way to an owner that has missed it.
+// copying reports whether a large value is in flight to an owner that has missed it.
 func (w *eventualWorkload) copying() (busy bool) {
 	const largerThanACall = 16 << 10
 	for _, id := range w.Serving() {
