@@ -55,7 +55,8 @@ func (l *Loop) acknowledge(durable machine.Seq) {
 	if l.tap != nil {
 		l.tap.Persisted(durable)
 	}
-	l.waiting.release(durable, l.execute)
+	l.effects.Synced(durable)
+	l.executeReady()
 	l.config.Blobs.Persisted(durable)
 	// One notification of the log may stand for several batches.
 	for l.durable < durable {

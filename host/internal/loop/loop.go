@@ -85,7 +85,7 @@ type Loop struct {
 	summarizer *summary.Summarizer
 	timers     *timers.Set
 	pacing     *pacing.Sender
-	waiting    effectQueue
+	effects    machine.Queue
 	lostParts  []lostPart
 	tap        tap.Group // nil outside of a simulation
 

@@ -120,14 +120,3 @@ func TestTimersAreDelayedOnlyByThePause(t *testing.T) {
 		require.True(t, due)
 	})
 }
-
-func TestEffectsLeaveInTheOrderOfTheirBatches(t *testing.T) {
-	var q effectQueue
-	for id, after := range []machine.Seq{2, 1, 3, 1} {
-		q.add(effect{after: after, id: machine.RequestID(id)})
-	}
-	var released []machine.RequestID
-	q.release(2, func(e *effect) { released = append(released, e.id) })
-	require.Equal(t, []machine.RequestID{1, 3, 0}, released)
-	require.Len(t, q.effects, 1)
-}

@@ -13,15 +13,8 @@ func (l *Loop) executeOutput() {
 		l.write(out.Seq, out.Records)
 	}
 	l.stayAwakeWhileWriting()
-	for _, s := range out.Sends {
-		l.schedule(effect{after: s.After, to: s.To, message: s.Message})
-	}
-	for _, a := range out.Applies {
-		l.schedule(effect{after: a.After, command: a.Command})
-	}
-	for _, r := range out.Replies {
-		l.schedule(effect{after: r.After, id: r.ID, result: r.Result})
-	}
+	l.effects.Add(out)
+	l.executeReady()
 	l.timers.Change(out.Timers)
 }
 
@@ -54,34 +47,35 @@ func (l *Loop) write(seq machine.Seq, records []machine.Record) {
 	l.summarizer.Reclaim(records)
 }
 
-// schedule executes an effect as soon as its batch is durable.
-func (l *Loop) schedule(e effect) {
-	if e.after <= l.durable {
+// executeReady executes the effects whose batches are durable.
+func (l *Loop) executeReady() {
+	for {
+		e, ok := l.effects.Next()
+		if !ok {
+			return
+		}
 		l.execute(&e)
-		return
 	}
-	l.waiting.add(e)
 }
 
-// execute executes an effect that waits for nothing.
-func (l *Loop) execute(e *effect) {
-	switch {
-	case e.message != nil:
-		l.send(e.to, e.message)
-	case e.command != nil:
+func (l *Loop) execute(e *machine.Effect) {
+	switch e.Kind {
+	case machine.SendEffect:
+		l.send(e.To, e.Message)
+	case machine.ApplyEffect:
 		// The host may have failed because the previous command could not be applied.
 		if l.config.Life.Failure() != nil {
 			return
 		}
 		if l.tap != nil {
-			l.tap.Applies(e.command)
+			l.tap.Applies(e.Command)
 		}
-		l.app.Apply(e.command)
-	default:
+		l.app.Apply(e.Command)
+	case machine.ReplyEffect:
 		if l.tap != nil {
-			l.tap.Replies(e.id, e.result)
+			l.tap.Replies(e.ID, e.Result)
 		}
-		l.app.Reply(e.id, e.result)
+		l.app.Reply(e.ID, e.Result)
 	}
 }
 
