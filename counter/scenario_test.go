@@ -12,7 +12,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// The scenarios of docs/reference/scenarios.md that are about counters. Those about clocks
+// The scenarios of mutants/scenarios.md that are about counters. Those about clocks
 // are in package clock.
 
 func started(node machine.NodeID, incarnation uint64, counts ...int64) *counter.Counter {

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The scenarios are those of docs/reference/scenarios.md. Those about time on real clocks
+// The scenarios are those of mutants/scenarios.md. Those about time on real clocks
 // are in package client.
 
 func do(t *testing.T, table *Table, seen uint64, op Op) Answer {

@@ -89,7 +89,7 @@ func (n *Node) handleSupport(from machine.NodeID, m Support, out *machine.Output
 
 // prepare begins a ballot (PMS, phase 1a). Its messages wait until the node's own
 // promise is durable, so that it never begins the same ballot again after a
-// crash (P06 in docs/reference/scenarios.md).
+// crash (P06 in mutants/scenarios.md).
 func (n *Node) prepare(succeeds paxos.Ballot, out *machine.Output) {
 	n.grant.Until = 0
 	n.promised = n.nextBallot()
@@ -103,7 +103,7 @@ func (n *Node) prepare(succeeds paxos.Ballot, out *machine.Output) {
 // this node (phase 1b; action HandlePrepare in spec/multipaxos/MultiPaxos.tla).
 // It ignores other proposers while it hears a leader, unless that leader has
 // asked for the ballot. It cannot promise if it no longer has all votes that the
-// proposer needs (P08 in docs/reference/scenarios.md).
+// proposer needs (P08 in mutants/scenarios.md).
 func (n *Node) handlePrepare(from machine.NodeID, m Prepare, out *machine.Output) {
 	order := m.Ballot.Compare(n.promised)
 	if order < 0 {
@@ -161,7 +161,7 @@ func (n *Node) countPromise(vote quorum.Set, out *machine.Output) {
 
 // becomeLeader makes the node the leader. It votes in its own ballot for what
 // phase 1 has found: the entry with the highest vote in each slot, and no-ops in
-// the gaps (PMS, section 3; P14 in docs/reference/scenarios.md). No slot needs a phase 1
+// the gaps (PMS, section 3; P14 in mutants/scenarios.md). No slot needs a phase 1
 // again, up to the next roster: what comes after that is for other voters to choose
 // (P20). The first leader of a roster has at least a no-op chosen, which ends the
 // change.
@@ -212,7 +212,7 @@ func (n *Node) handleReject(m Reject, out *machine.Output) {
 // quorumTimeout runs at a leader after each election timeout (action
 // QuorumTimeout in spec/multipaxos/MultiPaxos.tla). The leader steps down if the
 // nodes that have answered since the last timeout are no quorum of phase 2 (P21 in
-// docs/reference/scenarios.md): it could have nothing chosen. A chunk of a snapshot that has
+// mutants/scenarios.md): it could have nothing chosen. A chunk of a snapshot that has
 // been on its way since then counts as lost and is sent again. A leadership
 // transfer that has not ended by now has failed.
 func (n *Node) quorumTimeout(out *machine.Output) {

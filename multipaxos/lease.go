@@ -104,7 +104,7 @@ func (n *Node) askForLease() {
 }
 
 // extendLease extends the lease if a quorum of phase 2 has answered its round (P21
-// in docs/reference/scenarios.md).
+// in mutants/scenarios.md).
 func (n *Node) extendLease() {
 	if l := &n.lead.lease; l.Round != 0 && n.confirmed(l.Round) {
 		l.Until, l.Round, l.Next = l.Next, 0, 0

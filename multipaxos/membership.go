@@ -119,7 +119,7 @@ func (n *Node) readmits() bool {
 }
 
 // areReady reports whether voters could take over: those that are added have caught
-// up (P18 in docs/reference/scenarios.md), and quorums of both phases answer.
+// up (P18 in mutants/scenarios.md), and quorums of both phases answer.
 func (n *Node) areReady(voters *quorum.System) bool {
 	ready := voters.Add(0, n.id)
 	for i := range n.lead.followers {

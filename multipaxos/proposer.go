@@ -118,7 +118,7 @@ func (n *Node) sendAll(m machine.Message, after machine.Seq, out *machine.Output
 // handleAccepted counts the votes of an acceptor (action HandleAccepted in
 // spec/multipaxos/MultiPaxos.tla). They count only if it has the log up to the
 // roster, so that the old voters are not needed once a later slot is chosen (P09 in
-// docs/reference/scenarios.md).
+// mutants/scenarios.md).
 func (n *Node) handleAccepted(from machine.NodeID, m Accepted, out *machine.Output) {
 	if n.role != Leader || m.Ballot != n.promised || m.Last > n.lead.written {
 		return

@@ -35,9 +35,9 @@ type Roster struct {
 
 // Seat is an acceptor: a node together with its storage. A node that has lost its
 // storage has another Life, and so is another acceptor (P10 in
-// [docs/reference/scenarios.md]).
+// [mutants/scenarios.md]).
 //
-// [docs/reference/scenarios.md]: https://github.com/tenet-go/tenet/blob/main/docs/reference/scenarios.md
+// [mutants/scenarios.md]: https://github.com/tenet-go/tenet/blob/main/mutants/scenarios.md
 type Seat struct {
 	ID machine.NodeID
 	// Life is the Config.Join with which the storage began.

@@ -6,7 +6,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// Each scenario of docs/reference/scenarios.md is a transcript in testdata. The transcripts
+// Each scenario of mutants/scenarios.md is a transcript in testdata. The transcripts
 // are written again by go test ./multipaxos -run Scenario -rewrite.
 
 func TestScenarioP01_VotesKeepTheirBallots(t *testing.T)                   { scenario(t, "P01.txt") }

@@ -12,11 +12,11 @@
 //
 // The source files are not modified: the go command reads the changed files
 // through -overlay. Tests require that each patch still applies and compiles.
-// [docs/reference/scenarios.md] lists the failures of real systems that the
+// [mutants/scenarios.md] lists the failures of real systems that the
 // patches reproduce.
 //
 // Deprecated: This package exists only to test Tenet itself. To run the
 // mutants, use the command tenet mutants.
 //
-// [docs/reference/scenarios.md]: https://github.com/tenet-go/tenet/blob/main/docs/reference/scenarios.md
+// [mutants/scenarios.md]: https://github.com/tenet-go/tenet/blob/main/mutants/scenarios.md
 package mutants

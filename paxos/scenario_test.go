@@ -6,7 +6,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// Each scenario of docs/reference/scenarios.md is a transcript in testdata. The transcripts
+// Each scenario of mutants/scenarios.md is a transcript in testdata. The transcripts
 // are written again by go test ./paxos -run Scenario -rewrite. P15 is in package
 // quorum, and the remedy of P13 also in paxostest, because it needs time.
 

@@ -194,7 +194,7 @@ func (n *Node) becomeLeader(out *machine.Output) {
 // steps down if no quorum has answered since the last timeout (thesis §6.2). A
 // chunk of a snapshot that has been on its way since then counts as lost and is
 // sent again. A leadership transfer that has not ended by now has failed (R23
-// in docs/reference/scenarios.md).
+// in mutants/scenarios.md).
 func (n *Node) quorumTimeout(out *machine.Output) {
 	if n.role != Leader {
 		return

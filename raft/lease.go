@@ -82,7 +82,7 @@ func (n *Node) stampLease() {
 }
 
 // extendLease follows a commitment. Nothing else extends a lease: a leader that
-// cannot commit loses it (R38 in docs/reference/scenarios.md).
+// cannot commit loses it (R38 in mutants/scenarios.md).
 func (n *Node) extendLease() {
 	if l := &n.lead.lease; l.Index != 0 && l.Index <= n.commitIndex {
 		*l = Lease{Until: l.Next}

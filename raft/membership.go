@@ -85,13 +85,13 @@ func (n *Node) enlist() {
 
 // mayConfigure reports whether the leader may append a configuration: the last
 // one is committed, and so is an entry of its own term (R02, R15 in
-// docs/reference/scenarios.md).
+// mutants/scenarios.md).
 func (n *Node) mayConfigure() bool {
 	return n.commitIndex >= max(n.members.index, n.lead.start) && n.lead.transfer.id == 0
 }
 
 // isNextPhaseDue reports whether the next phase of a change begins. That depends
-// on the log alone, not on who was asked (R14 in docs/reference/scenarios.md).
+// on the log alone, not on who was asked (R14 in mutants/scenarios.md).
 func (n *Node) isNextPhaseDue() bool {
 	m := n.members
 	if m.Phase == Final || !n.mayConfigure() {
@@ -181,7 +181,7 @@ func (n *Node) isGone(id machine.NodeID) bool {
 }
 
 // dismiss answers a removed node that looks for a leader or for votes. Its term
-// is not taken (R30 in docs/reference/scenarios.md; action Dismiss in spec/raft/Raft.tla).
+// is not taken (R30 in mutants/scenarios.md; action Dismiss in spec/raft/Raft.tla).
 func (n *Node) dismiss(id machine.NodeID, out *machine.Output) {
 	out.Action = ActionDismiss
 	n.send(id, Dismissal{}, out)
@@ -208,7 +208,7 @@ func (n *Node) stand(s Standing, out *machine.Output) {
 }
 
 // loadMembers finds the members in the log or the snapshot, and forgets all others
-// (R15, R16 in docs/reference/scenarios.md).
+// (R15, R16 in mutants/scenarios.md).
 func (n *Node) loadMembers() { n.members = n.findMembers(n.log.last()) }
 
 // membersAt returns the members that are in effect after the entry at i, which is

@@ -96,7 +96,7 @@ func (n *Node) Step(in machine.Input, out *machine.Output) {
 }
 
 // receive gives a message to its handler. The sender need not be a member: it
-// may know newer members than this node (R35 in docs/reference/scenarios.md).
+// may know newer members than this node (R35 in mutants/scenarios.md).
 func (n *Node) receive(from machine.NodeID, m machine.Message, out *machine.Output) {
 	if from == n.id || from == None || n.standing.Removed {
 		return
@@ -154,7 +154,7 @@ func (n *Node) receive(from machine.NodeID, m machine.Message, out *machine.Outp
 }
 
 // receiveVoteRequest does not ask whether this node is a voter: it may have been
-// promoted without knowing it (R12 in docs/reference/scenarios.md).
+// promoted without knowing it (R12 in mutants/scenarios.md).
 func (n *Node) receiveVoteRequest(from machine.NodeID, m VoteRequest, out *machine.Output) {
 	switch {
 	case n.isGone(from):
@@ -258,7 +258,7 @@ func (n *Node) meaning(records []machine.Record) batch {
 // disk are held back by the host. A node leads only when everything that it
 // wrote before its term is durable, because its requests for votes have waited
 // for that. So a leader never gets an acknowledgement of entries that were
-// overwritten later (R26 in docs/reference/scenarios.md).
+// overwritten later (R26 in mutants/scenarios.md).
 func (n *Node) persist(seq machine.Seq, out *machine.Output) {
 	out.Action = ActionPersist
 	n.journal.Acknowledge(seq)

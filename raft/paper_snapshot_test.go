@@ -223,7 +223,7 @@ func TestPaper_7_InstallingDropsWhatHasArrivedOfOthers(t *testing.T) {
 
 // TestPaper_7_LostChunksAreSentAgain: a chunk is sent again when it has been on
 // its way for an election timeout, and not with each heartbeat (R40 in
-// docs/reference/scenarios.md).
+// mutants/scenarios.md).
 func TestPaper_7_LostChunksAreSentAgain(t *testing.T) {
 	s := compacted(t, 3)
 	s.must(t, fire(1, raft.QuorumTimer))
@@ -285,7 +285,7 @@ func TestPaper_7_ProposalsUnderASnapshot(t *testing.T) {
 }
 
 // TestPaper_7_AppendsFromBeforeTheSnapshot: the entries that the snapshot
-// covers are left out, and the others follow it (R18 in docs/reference/scenarios.md).
+// covers are left out, and the others follow it (R18 in mutants/scenarios.md).
 func TestPaper_7_AppendsFromBeforeTheSnapshot(t *testing.T) {
 	for prev := range raft.Index(4) {
 		storage := storageOf(t, "1:- 1:a 1:b")

@@ -38,7 +38,7 @@ func (n *Node) handleReadRequest(from machine.NodeID, m ReadRequest, out *machin
 // waitForRound notes a read, which must wait until the larger of two indexes is
 // committed: the current commit index and the leader's own first entry. By
 // then, everything that was acknowledged before the read is committed, too (R05
-// in docs/reference/scenarios.md).
+// in mutants/scenarios.md).
 func (n *Node) waitForRound(id machine.RequestID, from machine.NodeID) {
 	n.lead.reads.Add(id, from, max(n.commitIndex, n.lead.start))
 }
@@ -52,7 +52,7 @@ func (n *Node) handleReadResponse(m ReadResponse, out *machine.Output) {
 
 // confirmReads answers the reads whose index is committed and whose round a
 // quorum has answered: only rounds that began after the read count (thesis
-// §6.4, R06 in docs/reference/scenarios.md).
+// §6.4, R06 in mutants/scenarios.md).
 func (n *Node) confirmReads(out *machine.Output) {
 	l := n.lead
 	if len(l.reads.Waiting) == 0 {

@@ -55,7 +55,7 @@ func (n *Node) handleAppendRequest(from machine.NodeID, m AppendRequest, out *ma
 // rejectOld answers a leader of an earlier term. The answer contains nothing
 // but the current term: the sender may lead again by then, and must not take an
 // answer to a message of its earlier term for an answer to one of its new term
-// (R06 in docs/reference/scenarios.md). The answer does not wait for the disk: if this
+// (R06 in mutants/scenarios.md). The answer does not wait for the disk: if this
 // node forgets the term in a crash, that does no harm to a node that has
 // adopted it.
 func (n *Node) rejectOld(from machine.NodeID, out *machine.Output) {
@@ -81,7 +81,7 @@ func (n *Node) possible(m AppendRequest) bool {
 }
 
 // uncompacted leaves out the entries up to the log's base: they are committed,
-// so the leader has the same ones (R18 in docs/reference/scenarios.md).
+// so the leader has the same ones (R18 in mutants/scenarios.md).
 func (n *Node) uncompacted(m AppendRequest) (prev Index, prevTerm Term, entries []Entry) {
 	if m.PrevIndex >= n.log.base {
 		return m.PrevIndex, m.PrevTerm, m.Entries
@@ -105,7 +105,7 @@ func (n *Node) reject(from machine.NodeID, m AppendRequest, out *machine.Output)
 
 // replace puts entries after prev. Entries that are already there stay, and so
 // do all that follow them: the message may be an old one (Raft §5.3, R20 in
-// docs/reference/scenarios.md). The log is truncated only if an entry conflicts.
+// mutants/scenarios.md). The log is truncated only if an entry conflicts.
 func (n *Node) replace(prev Index, entries []Entry, out *machine.Output) {
 	for len(entries) > 0 && n.log.matches(prev+1, entries[0].Term) {
 		prev++
@@ -158,7 +158,7 @@ func (n *Node) handleAppendResponse(from machine.NodeID, m AppendResponse, out *
 	} else {
 		f.Accept(m.Index)
 		if f.State == progress.Snapshot && f.Match >= n.log.base {
-			f.Replicate() // it has caught up without this snapshot, or with another one (R22 in docs/reference/scenarios.md)
+			f.Replicate() // it has caught up without this snapshot, or with another one (R22 in mutants/scenarios.md)
 		}
 	}
 	n.advanceCommit(out)

@@ -6,7 +6,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// Each scenario of docs/reference/scenarios.md is a transcript in testdata. The
+// Each scenario of mutants/scenarios.md is a transcript in testdata. The
 // transcripts are written again by go test ./raft -run Scenario -rewrite, but
 // the facts in their "expect" lines must still be true.
 

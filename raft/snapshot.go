@@ -88,7 +88,7 @@ func (m *SnapshotRequest) possible() bool {
 }
 
 // install replaces the log up to the snapshot's last entry with the snapshot,
-// and the whole log if it conflicts (Raft §7, R17 in docs/reference/scenarios.md). One
+// and the whole log if it conflicts (Raft §7, R17 in mutants/scenarios.md). One
 // record does both.
 func (n *Node) install(s SnapshotMeta, out *machine.Output) {
 	n.incoming = Incoming{}

@@ -59,7 +59,7 @@ func TestThesis_6_2_LeadersStayWithAQuorum(t *testing.T) {
 }
 
 // TestThesis_6_2_TransfersAreNoAnswers: a follower that is sent a snapshot
-// counts when it answers, and not before (R11 in docs/reference/scenarios.md).
+// counts when it answers, and not before (R11 in mutants/scenarios.md).
 func TestThesis_6_2_TransfersAreNoAnswers(t *testing.T) {
 	n := leading(t, raft.Config{CheckQuorum: true})
 	give(n, request(9, raft.TakeSnapshot{Index: 1, Size: 3}))
@@ -141,7 +141,7 @@ func TestThesis_9_6_WhoHearsALeaderGivesNoPreVote(t *testing.T) {
 
 // TestThesis_9_6_HalfASnapshotSilencesNobody: a node with a part of a snapshot
 // still votes. The leader that has sent it may be gone, and this vote may be
-// needed (R08 in docs/reference/scenarios.md).
+// needed (R08 in mutants/scenarios.md).
 func TestThesis_9_6_HalfASnapshotSilencesNobody(t *testing.T) {
 	n := recovered(t, raft.Config{Voters: []machine.NodeID{1, 2, 3}, PreVote: true, CheckQuorum: true}, &raft.Storage{})
 	meta := raft.SnapshotMeta{Index: 4, Term: 1, Size: 6, Handle: 2}
@@ -254,7 +254,7 @@ func TestThesis_6_4_SingleNodesAreSure(t *testing.T) {
 }
 
 // TestThesis_6_4_RoundsGoToThoseWhoAreProbed: a follower that is being probed
-// gets the round without the entries of the probe (R40 in docs/reference/scenarios.md).
+// gets the round without the entries of the probe (R40 in mutants/scenarios.md).
 func TestThesis_6_4_RoundsGoToThoseWhoAreProbed(t *testing.T) {
 	n := leading(t, raft.Config{})
 	give(n, request(7, raft.Read{}))

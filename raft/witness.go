@@ -10,7 +10,7 @@ import (
 // A witness has the terms of the entries and the members, but no commands. It
 // refuses its vote to a shorter log like any other node. So if only the leader
 // and a witness have an entry, the cluster waits for that leader, and does not
-// lose the entry (R36 in docs/reference/scenarios.md). To keep that rare, a witness is
+// lose the entry (R36 in mutants/scenarios.md). To keep that rare, a witness is
 // sent only committed entries as long as the voters alone make a quorum.
 
 // Reliance says whether a leader needs its witnesses to commit.

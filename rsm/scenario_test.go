@@ -12,7 +12,7 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Scenario R31 of docs/reference/scenarios.md: a retried proposal is applied twice, and
+// Scenario R31 of mutants/scenarios.md: a retried proposal is applied twice, and
 // the client cannot tell "not applied" from "unknown". The transcripts are
 // written again by go test ./rsm -run Scenario -rewrite.
 

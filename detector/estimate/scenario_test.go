@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The scenarios are those of docs/reference/scenarios.md.
+// The scenarios are those of mutants/scenarios.md.
 
 // regular returns the state after n heartbeats, one a second, and the time of
 // the last one.

@@ -56,7 +56,7 @@ var (
 		"too many watchers for the server's memory budget: cancel some, watch a prefix instead of its keys, or raise --client-memory")
 )
 
-// budget limits the memory of responses and watchers (H45 in docs/reference/scenarios.md).
+// budget limits the memory of responses and watchers (H45 in mutants/scenarios.md).
 type budget struct {
 	logger *slog.Logger
 	// attached maps a handler's response to its *hold, until the codec takes it.

@@ -18,7 +18,7 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// The scenarios are those of docs/reference/scenarios.md.
+// The scenarios are those of mutants/scenarios.md.
 
 func TestScenarioL01_AWaiterWhoseSessionIsOverIsTold(t *testing.T) {
 	cluster(t, func(t *testing.T, c *replicatedtest.Cluster) {

@@ -22,7 +22,7 @@ func Subject() *matrix.Subject {
 	}
 }
 
-// rungs returns who looks for mistakes: examples and properties, the transcripts of docs/reference/scenarios.md, a second implementation of the sessions, and
+// rungs returns who looks for mistakes: examples and properties, the transcripts of mutants/scenarios.md, a second implementation of the sessions, and
 // their specification.
 func rungs(scratch string) []matrix.Rung {
 	const reference, specification, scenarios = "^TestSessionsAreThoseOfTheReference$", "^TestSessionsAreThoseOfTheSpecification$", "^TestScenario"

@@ -111,7 +111,7 @@ func TestRejectionGoesBackToProbing(t *testing.T) {
 
 // TestWhoRejectsWhatItHadIsLost: a follower that rejects entries that it had
 // acknowledged is not asked again before a heartbeat (R41 in
-// docs/reference/scenarios.md). If the rejection was an old one, the next answer resets
+// mutants/scenarios.md). If the rejection was an old one, the next answer resets
 // Lost.
 func TestWhoRejectsWhatItHadIsLost(t *testing.T) {
 	f := replicating(7, 9)

@@ -16,7 +16,7 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// The scenarios are those of docs/reference/scenarios.md.
+// The scenarios are those of mutants/scenarios.md.
 
 func run(t *testing.T, change func(*replicated.Config), f func(*testing.T, *replicatedtest.Cluster)) {
 	t.Helper()

@@ -42,7 +42,7 @@ type Copier struct {
 	copied map[uint64][]machine.Record
 	// postponed are copied once a group runs. Until then the log does not grow, and on a
 	// full disk the write could keep the node from starting (scenario H14 in
-	// docs/reference/scenarios.md).
+	// mutants/scenarios.md).
 	postponed []uint64
 	resumed   bool
 }
