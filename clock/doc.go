@@ -19,6 +19,10 @@
 // The package reads no clock; physical time is an argument. Each encoding is
 // canonical. Methods that run for every event do not allocate.
 //
+// Vectors detect concurrency, and timestamps do not. One of two concurrent
+// events always has the lower timestamp, so "last write wins" discards it. An
+// encoded vector takes about 4 bytes for each node, a dot 4, and a timestamp 12.
+//
 // # Limits
 //
 // A node must persist its event count. After losing its data, it must use a new

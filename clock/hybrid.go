@@ -54,6 +54,11 @@ const sign = 1 << 63
 // and an effect has a later timestamp than its cause.
 //
 // Create one with [NewHybrid]. It is not safe for concurrent use.
+//
+// The clock never goes back. After you correct a fast physical clock, peers keep
+// rejecting that node for about as long as it was ahead. Either wait, or restart
+// the node with a new node ID, no data and a new Hybrid. Its earlier events keep
+// their future timestamps.
 type Hybrid struct {
 	last  Timestamp
 	ahead time.Duration

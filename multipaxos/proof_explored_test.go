@@ -20,6 +20,8 @@ import (
 // Config.MaxRound.
 const maxRound = 10
 
+// The theorems run on a model of one node, and in simulations with crashes,
+// snapshots and transfers, half of them with flexible quorums.
 func TestTheoremsHoldInRuns(t *testing.T) {
 	var all prooftest.Coverage
 	single := multipaxostest.Config{Name: "one node", Nodes: 1, Phase1: 1, Phase2: 1, MaxRound: 2, Commands: 1, Crashes: 1}

@@ -22,6 +22,8 @@ import (
 // maxRound bounds the ballots of the rules in simulations.
 const maxRound = 40
 
+// The theorems run on all transitions of two small models, and in simulations
+// with default settings, crashes and lost disks.
 func TestTheoremsHoldInRuns(t *testing.T) {
 	var all prooftest.Coverage
 	for _, m := range paxostest.Models {

@@ -24,6 +24,9 @@ const maxTerm = 12
 // changeUntil is the last index after which a change of the members may begin.
 const changeUntil = 10
 
+// The theorems run on a model of one node, and in simulations with crashes,
+// snapshots and reads. Two thirds of those have the options of package
+// replicated, and one third also changes the members.
 func TestTheoremsHoldInRuns(t *testing.T) {
 	var all prooftest.Coverage
 	system, options := proved(t, rafttest.Config{Name: "one node", Nodes: 1, MaxTerm: 2, Commands: 1, Reads: 1, Crashes: 1}, 2)

@@ -17,6 +17,8 @@ import (
 	"github.com/tenet-go/tenet/twopc/twopctest"
 )
 
+// The theorems run on all transitions of two small models, and in simulations
+// with 2 coordinators and 3 participants.
 func TestTheoremsHoldInRuns(t *testing.T) {
 	var all prooftest.Coverage
 	for _, c := range []twopctest.Config{

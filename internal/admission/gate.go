@@ -98,6 +98,8 @@ func (g *gate) pass(now time.Time, bytes int, deadline time.Time) (slot, bool) {
 }
 
 // judge limits the window when a queue stands, and lifts the limit when none does.
+// A queue stands if commands are late, new ones wait too, and more are in progress
+// than can finish within their timeout.
 func (g *gate) judge(now time.Time) {
 	w := &g.window
 	switch {

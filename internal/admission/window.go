@@ -101,8 +101,9 @@ func (w *window) behind(now time.Time, waiting int) bool {
 	return float64(backlog) > float64(finished)*float64(w.timeout())/float64(elapsed)
 }
 
-// overdue reports whether commands take longer than the target. That is not known
-// before the first has been served, or has expired.
+// overdue reports whether commands take longer than the target: the oldest has
+// exceeded it, and half of them have taken half of it. That is not known before
+// the first has been served, or has expired.
 func (w *window) overdue(now time.Time) bool {
 	if w.latency == 0 || w.commands == 0 {
 		return false
@@ -114,7 +115,9 @@ func (w *window) overdue(now time.Time) bool {
 }
 
 // flowing reports whether new commands get through without waiting. The others are
-// then slow for reasons of their own. There is at least one command in flight.
+// then slow for reasons of their own. That is so if a quarter of the recent commands
+// have overtaken nearly all others, and one did so within the last target latency.
+// There is at least one command in flight.
 func (w *window) flowing(now time.Time) bool {
 	if now.Sub(w.quickAt) > w.target() {
 		return false
@@ -164,6 +167,10 @@ func (w *window) remove(now time.Time, s slot, how ending) {
 }
 
 // measure adapts the window to a command that is about to be removed.
+//
+// If the command has met the target, the limit grows to what fits into the
+// target, but at most to smallWindow or twice what was in flight. Otherwise it
+// shrinks to what fits, or to minWindow if the caller has given up.
 func (w *window) measure(now time.Time, how ending) {
 	s := w.starts.Items()[0]
 	latency := max(now.Sub(s.at), 1)

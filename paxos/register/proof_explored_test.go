@@ -20,6 +20,8 @@ import (
 	"github.com/tenet-go/tenet/quorum"
 )
 
+// The theorems run on one small model, and in simulations of the core. Package
+// paxos/group does not run.
 func TestTheoremsHoldInRuns(t *testing.T) {
 	var all prooftest.Coverage
 	system, options := proved(paxostest.Registers["MCRegisterForgets"])

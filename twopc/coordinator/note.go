@@ -11,6 +11,7 @@ import (
 // The log stores a note as the abort record of a transaction that never runs:
 // its number is that of the note's subject, with high bits set. So the log has
 // one format, and a node that does not know notes ignores them.
+// Such a node reports no loss, and may expire the note.
 type note uint64
 
 const (
@@ -56,6 +57,10 @@ func (tx *Tx) firstChanged(ctx context.Context) (int, error) {
 
 // appointDeputy makes sure that the transaction has a branch whose presence
 // outlasts a restart of its resource. A deputy becomes the second branch.
+//
+// Run must not return nil before the deputy has committed. Recovery from a copy
+// of the log with only the note would find the deputy prepared, and abort an
+// acknowledged transaction.
 func (tx *Tx) appointDeputy(ctx context.Context) error {
 	if len(tx.branches) == 1 {
 		return nil

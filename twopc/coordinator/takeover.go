@@ -4,6 +4,8 @@ import "time"
 
 // takeoverTimeout is how long a node with unfinished transactions may write nothing
 // before it is fenced. Safety does not depend on it.
+// A resource that ties a prepared branch to its connection can finish it only
+// once that connection has ended, so a takeover may take longer.
 const takeoverTimeout = 5 * time.Second
 
 // suspects are the open incarnations of other nodes that have unfinished

@@ -113,6 +113,11 @@ type history struct {
 // checkHistory returns nil if the transaction ID of a receipt means that
 // transaction at this server. A standby that is promoted before it has received
 // a transaction assigns its ID to another one.
+//
+// The receipt's timeline is that of the last server that has prepared or listed
+// the branch. A promotion skips a number if the archive has the history file of
+// an earlier one, and the check then fails. Two standbys that are promoted
+// without a shared archive can get the same number, which passes for a restart.
 func checkHistory(ctx context.Context, conn *sql.Conn, r receipt) error {
 	if r.position == "" {
 		return nil // with standbys, Health reports that the server has no such evidence

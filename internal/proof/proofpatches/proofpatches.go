@@ -1,6 +1,6 @@
 // Package proofpatches reads what the proof of a package is expected to do with
 // each injected bug and refactoring, for Tenet's own tests. The format is in
-// docs/check/code-proofs.md.
+// docs/internals/verifier.md.
 package proofpatches
 
 import (

@@ -22,7 +22,8 @@ func (c *catalog) fuzzTargets() (all []check) {
 	for _, t := range c.targets {
 		one := check{name: "fuzz/" + path.Join(t.dir, t.name), expect: "now fuzzing with", inputs: []input{tests(t.dir)}, interpret: fuzzVerdict}
 		seconds := 120 / c.shorten(30)
-		if strings.HasSuffix(t.name, "AgainstTLC") { // each input takes seconds
+		// Each input takes seconds. On a busy machine, a short run may compare only the seeds.
+		if strings.HasSuffix(t.name, "AgainstTLC") {
 			one.needs, seconds = []string{needsTLC}, 10*seconds
 		}
 		length := fmt.Sprint(seconds, "s")

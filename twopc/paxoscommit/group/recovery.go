@@ -20,6 +20,10 @@ import (
 //   - After Start, a Commit or Abort that fails is retried, with pauses of up to
 //     1 s. The node keeps running, and is not ready until the call succeeds.
 //   - An Enlist that fails is followed by Abort, since it may have taken effect.
+//
+// If a listed branch is not in the node's log although its transaction may have
+// committed, the branch stays open, and Health reports it. End it in the
+// database, and restart the node.
 type DurableManager interface {
 	Manager
 	// Branches lists the transactions for which this node has called Enlist, and
@@ -77,6 +81,11 @@ func (n *Node) resolveOrphans(ctx context.Context, orphans []twopc.Txn) {
 
 // resolveOrphan aborts an orphan. A vote waits for its record, so an orphan has not
 // voted, unless the data directory has lost records. The acceptors may know of that.
+//
+// So it first resolves the transaction, which can need a majority of them. If
+// the transaction is committed, or cannot have begun, the branch stays open, and
+// Health reports it. Acceptors forget acknowledged commits, so this does not
+// replace the host's check for an old disk.
 func (n *Node) resolveOrphan(ctx context.Context, t twopc.Txn) error {
 	if err := n.confirm(ctx); err != nil {
 		return err

@@ -203,8 +203,16 @@ func addLearners(ctx context.Context, c *service.Client, peers replicated.Peers)
 
 func doNothing(context.Context, *service.Client) error { return nil }
 
-// TestScaling prints the tables of docs/internals/placement.md. It checks each size against
-// the ceilings that are derived there, and against the first size.
+// TestScaling prints the table of docs/internals/placement.md. It checks the
+// busy means of each size against those of the first size, and against ceilings.
+// Apart from opening connections and keeping idle ones, the costs are at most:
+//
+//   - A put: 6 messages, which are the entry, its acknowledgment and the commit
+//     index for two followers, and 3 syncs. At a node that does not lead the
+//     shard, it takes 2 more messages, and 3 for the connection's heartbeats.
+//   - A shard that is not quiet, each second: 160 messages for Raft's
+//     heartbeats, and 24 to compare results.
+//   - A node, each second: 4 reports, and 3 keep-alives for each peer.
 func TestScaling(t *testing.T) {
 	t.Log("nodes | shards | keys | idle: messages, keep-alives | busy: messages, keep-alives, kB, syncs | added node: gained, copied")
 	var first *scale
