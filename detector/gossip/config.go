@@ -30,7 +30,7 @@ type Config struct {
 	Advertise string
 	// Seeds has the "host:port" of some members, and may include this one. A DNS name
 	// stands for all its addresses. Seeds are resolved and retried for as long as
-	// the member runs.
+	// the member runs. [Node.SetSeeds] replaces them.
 	Seeds []string
 	// Cluster is a label that keeps clusters apart. All members need the same.
 	Cluster string

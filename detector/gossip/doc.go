@@ -13,6 +13,9 @@
 // sooner than a silent host, because its closed port shows that it has not merely
 // stalled.
 //
+// If the seeds come from service discovery, pass them to [Node.SetSeeds] when
+// they change. [Node.Join] reports whether one was reached.
+//
 // # Limits
 //
 // A member that is reported as failed may be stalled or partitioned, and then joins

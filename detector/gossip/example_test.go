@@ -43,3 +43,39 @@ func Example() {
 	}
 	// Output: b joined
 }
+
+// A member starts without seeds, and gets them from service discovery later.
+func ExampleNode_SetSeeds() {
+	ctx := context.Background()
+	a, err := gossip.Start(gossip.Config{Name: "a", Listen: "127.0.0.1:0"})
+	if err != nil {
+		log.Panic(err)
+	}
+	b, err := gossip.Start(gossip.Config{Name: "b", Listen: "127.0.0.1:0"})
+	if err != nil {
+		log.Panic(err)
+	}
+
+	// Call SetSeeds whenever the list changes.
+	err = b.SetSeeds(a.Self().Addr)
+	if err != nil {
+		log.Panic(err)
+	}
+
+	// The member joins in the background. Join waits for the result.
+	reached, err := b.Join(ctx)
+	if err != nil {
+		log.Panic(err)
+	}
+	fmt.Println(reached, "seed,", len(b.Members()), "members")
+
+	err = b.Shutdown(ctx)
+	if err != nil {
+		log.Panic(err)
+	}
+	err = a.Shutdown(ctx)
+	if err != nil {
+		log.Panic(err)
+	}
+	// Output: 1 seed, 2 members
+}

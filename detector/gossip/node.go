@@ -50,8 +50,10 @@ type Node struct {
 	timer     sched.Timer
 	deadline  time.Duration // of timer
 	isReady   bool
+	seeds     seedList
 	resolving bool
-	knocks    int // in progress
+	joining   *joinAttempt // nil unless one is in progress
+	knocks    int          // in progress
 	readers   []*eventQueue
 	inbox     []Message
 	hasInbox  bool           // Messages was called
@@ -84,6 +86,7 @@ func Start(c Config) (*Node, error) {
 	}
 	n.metricSource = n.metrics
 	n.running, n.cancel = context.WithCancel(context.Background())
+	n.seeds = n.newSeedList(c.Seeds, 0)
 	n.workers.Go(rt, n.receive)
 	rt.Go(n.run)
 	return n, nil
@@ -93,6 +96,7 @@ func Start(c Config) (*Node, error) {
 // respond. A member starts a cluster instead if it has no seeds, or if it is a seed
 // itself, no other responds, and no member greets it within 2 intervals. If ctx ends
 // first, the error says what is missing, unless only those intervals are left.
+// To wait for seeds that were set later, use [Node.Join].
 func (n *Node) Ready(ctx context.Context) error {
 	select {
 	case <-sched.Case(n.rt, n.ready):

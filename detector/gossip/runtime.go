@@ -108,9 +108,11 @@ func (n *Node) perform() {
 		n.knocks++
 		n.workers.Go(n.rt, func() { n.knock(addr) })
 	}
-	if effects.Resolve && !n.resolving {
-		n.resolving = true
-		n.workers.Go(n.rt, n.resolve)
+	if effects.Resolve {
+		n.startResolving()
+	}
+	if effects.Joined != nil {
+		n.finishJoin(effects.Joined)
 	}
 	if deadline := n.mesh.Deadline(); deadline != n.deadline {
 		n.deadline = deadline
@@ -144,11 +146,24 @@ func (n *Node) knock(addr string) {
 	})
 }
 
-func (n *Node) resolve() {
+// startResolving looks up the seeds, unless a lookup is in progress.
+func (n *Node) startResolving() {
+	if n.resolving || len(n.seeds.names) == 0 {
+		return
+	}
+	n.resolving = true
+	seeds := n.seeds
+	n.workers.Go(n.rt, func() { n.resolve(seeds) })
+}
+
+func (n *Node) resolve(seeds seedList) {
 	var all []string
 	var failure error
-	for _, seed := range n.config.Seeds {
-		ctx, cancel := n.rt.WithTimeout(n.running, resolveTimeout)
+	for _, seed := range seeds.names {
+		if seeds.current.Err() != nil {
+			break
+		}
+		ctx, cancel := n.rt.WithTimeout(seeds.current, resolveTimeout)
 		addrs, err := n.config.Socket.Resolve(ctx, seed)
 		cancel()
 		if all = append(all, addrs...); err != nil {
@@ -156,10 +171,19 @@ func (n *Node) resolve() {
 		}
 	}
 	n.step(func(now time.Duration) {
-		if n.resolving = false; failure != nil {
+		n.resolving = false
+		if seeds.current.Err() != nil {
+			// The seeds were replaced, and the new ones have waited for this lookup.
+			n.startResolving()
+			return
+		}
+		if failure != nil {
 			n.warn(unresolved, failure)
 		}
-		if problem := n.mesh.Problem(); problem != nil && now > 2*n.config.Interval { // the last round has not helped
+		if n.joining != nil {
+			n.joining.lookupErr = failure
+		}
+		if problem := n.mesh.Problem(); problem != nil && now > seeds.since+2*n.config.Interval { // the last round has not helped
 			n.warn(unjoined, problem)
 		}
 		n.mesh.Resolved(now, all)

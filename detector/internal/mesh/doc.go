@@ -11,5 +11,5 @@
 //   - A departed member is remembered for longer than a handshake is valid.
 //
 // In reading order: packet.go, node.go, members.go, handshake.go, swim.go,
-// verdicts.go, sync.go, seeds.go, broadcast.go, leave.go.
+// verdicts.go, sync.go, seeds.go, join.go, broadcast.go, leave.go.
 package mesh

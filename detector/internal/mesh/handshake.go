@@ -38,6 +38,8 @@ type greeting struct {
 	lost machine.NodeID
 	// doubted means that another member cannot reach this peer.
 	doubted bool
+	// forJoin means that the join in progress waits for this greeting.
+	forJoin bool
 
 	nonce          uint64
 	retry, expires time.Duration
@@ -137,6 +139,9 @@ func (n *Node) handleHandshake(source string, p *packet) {
 	case !n.isRecipient(p):
 	case p.kind == hello && p.from == n.id && g != nil:
 		n.seeds.includeSelf = true
+		if g.forJoin {
+			n.join.settle(g.addr)
+		}
 		n.endGreeting(g)
 	case p.kind == hello:
 		n.respond(source, p, &packet{kind: challenge, cookie: n.cookie(source, p.from, 0)})
@@ -222,6 +227,7 @@ func (n *Node) handleWelcome(g *greeting, p *packet) {
 	if g.version != n.version {
 		n.greet(greeting{id: peer.id, addr: peer.Addr, relay: g.relay})
 	}
+	n.noteWelcome(g, peer)
 	if g.id == 0 {
 		n.startPull(peer)
 	}

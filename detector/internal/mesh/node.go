@@ -27,6 +27,8 @@ type Effects struct {
 	Knocks []string
 	// Resolve requests the addresses of the seeds. See [Node.Resolved].
 	Resolve bool
+	// Joined is the result of [Node.Join], or nil.
+	Joined *JoinResult
 }
 
 // Send is a packet for an address.
@@ -58,6 +60,7 @@ type Node struct {
 	sync      syncState
 	seeds     seedState
 	outbox    outbox
+	join      *join     // nil unless one is in progress
 	farewell  *farewell // nil until the node leaves
 }
 
@@ -118,6 +121,7 @@ func (n *Node) Tick(now time.Duration) {
 	n.updateReadiness()
 	n.reseed()
 	n.recallSeed()
+	n.advanceJoin()
 }
 
 // Receive handles a packet, and returns an error if it is malformed. Its source
@@ -142,6 +146,7 @@ func (n *Node) Receive(now time.Duration, source string, b []byte) error {
 		n.send(source, &packet{kind: gone, from: p.to, to: p.from})
 	}
 	n.updateReadiness()
+	n.advanceJoin()
 	return nil
 }
 

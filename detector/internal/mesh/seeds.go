@@ -96,17 +96,49 @@ func (n *Node) isStranded() bool {
 	return !n.seeds.ready && len(n.peers) == 0 && n.now >= strandedIntervals*n.interval
 }
 
+// ReplaceSeeds forgets the seeds, and begins a round with the new ones, if there
+// are any. The runtime must not pass a lookup of the former seeds to Resolved.
+func (n *Node) ReplaceSeeds(now time.Duration, hasSeeds bool) {
+	n.now = now
+	n.config.HasSeeds = hasSeeds
+	n.effects.Resolve = hasSeeds
+
+	// The missing seed stays, since the new list may have it too.
+	n.seeds.resolved = nil
+	n.seeds.includeSelf = false
+	n.seeds.rejecter = ""
+	for _, g := range slices.Clone(n.greetings.active) {
+		if g.id == 0 && g.lost == 0 {
+			n.endGreeting(g)
+		}
+	}
+	if n.join != nil {
+		n.join = &join{}
+		n.resolveForJoin()
+	}
+}
+
 // Resolved takes the addresses of the seeds, and greets those that are no members.
 func (n *Node) Resolved(now time.Duration, addrs []string) {
-	if len(addrs) == 0 || n.farewell != nil {
+	if n.farewell != nil {
 		return
 	}
-	n.now, n.seeds.rejecter = now, ""
+	n.now = now
+	n.startJoin(addrs) // first, so that the round does not repeat its greetings
+	if len(addrs) == 0 {
+		return
+	}
+	n.seeds.rejecter = ""
 	n.seeds.resolved = slices.Clone(addrs)
 	n.seeds.includeSelf = n.seeds.includeSelf || slices.Contains(addrs, n.self.Addr)
 	first := n.randomBelow(len(addrs))
-	for i := range min(len(addrs), seedsPerRound) {
-		n.greetSeed(addrs[(first+i)%len(addrs)])
+	// Members do not count, or a long list of them would hide a new seed.
+	strangers := 0
+	for i := 0; i < len(addrs) && strangers < seedsPerRound; i++ {
+		if addr := addrs[(first+i)%len(addrs)]; !n.isMember(addr) {
+			strangers++
+			n.greetSeed(addr)
+		}
 	}
 	n.updateReadiness()
 }
@@ -128,7 +160,7 @@ func (n *Node) missSeed(p *peer) {
 // member. When it restarts, it has no other way to find the cluster.
 func (n *Node) recallSeed() {
 	s := &n.seeds
-	if s.missing == "" {
+	if s.missing == "" || s.resolved == nil { // new seeds are not resolved yet
 		return
 	}
 	if n.now >= s.recallUntil || !slices.Contains(s.resolved, s.missing) || slices.ContainsFunc(s.resolved, n.isMember) {
@@ -163,20 +195,29 @@ func (n *Node) Rejected(addr string) {
 	if n.isGreeting(addr) {
 		n.seeds.rejecter = addr
 	}
+	if n.join != nil && slices.Contains(n.join.result.Missed, addr) {
+		n.join.result.Rejecter = addr
+	}
 }
 
 // updateReadiness makes the node ready once it has tried to greet everybody on a
 // member's list. A node that is a seed itself is also ready if no other responds,
 // and no member greets it.
 func (n *Node) updateReadiness() {
-	switch s, gs := &n.seeds, &n.greetings; {
+	switch s := &n.seeds; {
 	case s.ready || n.holders[n.self.Name] != nil: // a name conflict is settled first
 	case len(n.live) == 0:
 		s.ready = n.Listening() && n.now >= listenIntervals*n.interval
 	default:
-		untried := func(g *greeting) bool { return g.id != 0 && g.attempts <= directAttempts }
-		s.ready = n.sync.listed && len(gs.waiting) == 0 && !slices.ContainsFunc(gs.active, untried)
+		s.ready = n.sync.listed && n.hasTriedListed()
 	}
+}
+
+// hasTriedListed reports whether each member on the lists that have arrived has
+// responded, or has had its direct attempts.
+func (n *Node) hasTriedListed() bool {
+	untried := func(g *greeting) bool { return g.id != 0 && g.attempts <= directAttempts }
+	return len(n.greetings.waiting) == 0 && !slices.ContainsFunc(n.greetings.active, untried)
 }
 
 // Listening reports whether the node is a seed that has found no other, and only
@@ -202,6 +243,8 @@ func (n *Node) Problem() error {
 		return errors.New("this seed has just started, and waits for the members of a running cluster")
 	case alone && n.config.HasSeeds && (!s.ready || !s.includeSelf):
 		return errors.New("no seed responds: check Seeds, Advertise, and that the network passes UDP")
+	case alone && !s.ready:
+		return errors.New("the seeds were removed before one responded: call SetSeeds")
 	case alone && slices.ContainsFunc(n.departed, func(p *peer) bool { return p.status == detector.Dead }):
 		return errors.New("all other members have failed: this one may be partitioned")
 	case !s.ready:

@@ -102,6 +102,7 @@ func (n *Node) handlePage(sender *peer, response *packet) {
 	switch {
 	case response.after == 0:
 		n.sync.source, n.sync.listed = 0, true
+		n.noteList(sender)
 	case response.after > n.sync.after: // not a duplicate
 		n.pull(sender, response.after)
 	}

@@ -38,6 +38,7 @@ type process struct {
 	started, wakes, thaws time.Duration
 	changes               [Failed + 1]int
 	messages              []Message
+	joined                *JoinResult // the last one
 }
 
 type appointment struct {
@@ -119,6 +120,9 @@ func (w *world) call(p *process, f func(now time.Duration)) {
 		p.changes[event.Change]++
 	}
 	p.messages = append(p.messages, e.Messages...)
+	if e.Joined != nil {
+		p.joined = e.Joined
+	}
 	for _, addr := range e.Knocks {
 		if w.closed[addr] {
 			w.later(w.now+time.Millisecond, p, func(now time.Duration) { p.Refused(now, addr) })
