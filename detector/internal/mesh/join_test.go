@@ -56,16 +56,18 @@ func TestAJoinMergesTwoClusters(t *testing.T) {
 // At first, the other side is still remembered as failed, and must refute that.
 func TestAJoinEndsAPartition(t *testing.T) {
 	for _, duration := range []time.Duration{0, 2 * time.Minute} {
-		w := newWorld(t, 5)
-		w.partition("m4")
-		p := w.at["m4"]
-		for ; len(p.live) > 0; w.run(time.Second) {
-			require.Less(t, w.now, 5*time.Minute)
+		for size := 2; size <= 8; size++ {
+			w := newWorld(t, size)
+			w.partition("m1")
+			p := w.at["m1"]
+			for ; len(p.live) > 0; w.run(time.Second) {
+				require.Less(t, w.now, 5*time.Minute)
+			}
+			w.run(duration)
+			w.cut = nil
+			require.Equal(t, 1, w.joinSeeds(p, "m0").Reached)
+			require.Len(t, p.Members(), size, "after %v", duration)
 		}
-		w.run(duration)
-		w.cut = nil
-		require.Equal(t, 1, w.joinSeeds(p, "m1").Reached)
-		require.Len(t, p.Members(), 5, "after %v", duration)
 	}
 }
 
@@ -93,15 +95,33 @@ func TestARoundFindsANewSeedAmongManyMembers(t *testing.T) {
 }
 
 func TestAMissingSeedIsRecalledOnlyWhileItIsListed(t *testing.T) {
-	for seed, members := range map[string]int{"m0": 2, "other": 1} {
-		w := newWorld(t, 2)
+	for _, c := range []struct {
+		seeds   []string
+		members int
+	}{{[]string{"m0", "new"}, 3}, {[]string{"new"}, 1}, {nil, 1}} {
+		w := newWorld(t, 3)
 		w.run(10 * time.Second)
 		w.kill(w.at["m0"])
 		w.run(10 * time.Second)
-		w.setSeeds(w.at["m1"], seed, "new")
-		w.run(time.Second)
+		for _, p := range w.processes {
+			p.seeds = c.seeds
+			p.ReplaceSeeds(w.now-p.started, len(c.seeds) > 0)
+			p.Take() // the lookup takes a second
+			w.later(w.now+time.Second, p, func(now time.Duration) { p.Resolved(now, c.seeds) })
+		}
+		w.run(5 * time.Second) // until the greetings of that round have ended
+
 		restarted := w.join("m0")
-		w.run(time.Second) // less than the time until the next round
-		require.Len(t, restarted.Members(), members, seed)
+		w.run(time.Second) // the next round is later
+		require.Len(t, restarted.Members(), c.members, c.seeds)
 	}
+}
+
+func TestAMemberThatIsNoLongerASeedStartsNoCluster(t *testing.T) {
+	w := newWorld(t, 1)
+	p := w.start(Member{Name: "new", Addr: "new"}, "new")
+	w.run(time.Second)
+	w.setSeeds(p, "silent")
+	w.run(time.Minute)
+	require.False(t, p.Ready())
 }
