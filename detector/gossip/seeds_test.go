@@ -297,6 +297,26 @@ func TestJoinFindsOneSeedAmongTheMost(t *testing.T) {
 	})
 }
 
+// SetSeeds and the timer begin rounds of greetings, which must not delay Join.
+func TestSilentSeedsDelayJoinByThreeIntervalsForEvery64(t *testing.T) {
+	for _, batches := range []int{1, 3} {
+		onSite(t, func(s site) {
+			var seeds []string
+			for i := range batches * 64 {
+				seeds = append(seeds, fmt.Sprint("n:", 2+i))
+			}
+			n := s.start("n", Config{})
+			require.NoError(s, n.SetSeeds(seeds...))
+			synctest.Wait()
+
+			begun := time.Now()
+			_, err := n.Join(s.Context())
+			require.ErrorContains(s, err, "no response")
+			require.LessOrEqual(s, time.Since(begun), time.Duration(batches)*3*time.Second) // virtual
+		})
+	}
+}
+
 func TestSeedsThatRespondAreNotWarnedAbout(t *testing.T) {
 	onSite(t, func(s site) {
 		var log logtest.Log

@@ -11,7 +11,8 @@ import (
 // A join is one attempt to reach every seed, whose result the application waits
 // for. It has three overlapping stages: a handshake with each address, a pull
 // of the list of each seed that has responded, and a handshake with each member
-// on those lists. The periodic rounds of seeds.go go on beside it.
+// on those lists. The periodic rounds of seeds.go pause while it has addresses
+// left to greet.
 type join struct {
 	// resolved means that the addresses of the seeds have arrived.
 	resolved bool
@@ -76,6 +77,8 @@ func (n *Node) startJoin(addrs []string) {
 		return
 	}
 	j.resolved = true
+	// The join repeats the greetings of the last rounds, and needs their slots.
+	n.endSeedGreetings()
 	// Two names may stand for one address.
 	j.ungreeted = slices.Compact(slices.Sorted(slices.Values(addrs)))
 	j.result.Missed = slices.Clone(j.ungreeted)

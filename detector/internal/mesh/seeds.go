@@ -107,14 +107,20 @@ func (n *Node) ReplaceSeeds(now time.Duration, hasSeeds bool) {
 	n.seeds.resolved = nil
 	n.seeds.includeSelf = false
 	n.seeds.rejecter = ""
+	n.endSeedGreetings()
+	if n.join != nil {
+		n.join = &join{}
+		n.resolveForJoin()
+	}
+}
+
+// endSeedGreetings abandons the handshakes with seeds, and keeps those with
+// members, including lost ones.
+func (n *Node) endSeedGreetings() {
 	for _, g := range slices.Clone(n.greetings.active) {
 		if g.id == 0 && g.lost == 0 {
 			n.endGreeting(g)
 		}
-	}
-	if n.join != nil {
-		n.join = &join{}
-		n.resolveForJoin()
 	}
 }
 
@@ -131,6 +137,15 @@ func (n *Node) Resolved(now time.Duration, addrs []string) {
 	n.seeds.rejecter = ""
 	n.seeds.resolved = slices.Clone(addrs)
 	n.seeds.includeSelf = n.seeds.includeSelf || slices.Contains(addrs, n.self.Addr)
+	// A join greets every seed, and a round would only take its free slots.
+	if n.join == nil || len(n.join.ungreeted) == 0 {
+		n.greetSomeSeeds(addrs)
+	}
+	n.updateReadiness()
+}
+
+// greetSomeSeeds greets up to seedsPerRound addresses, from a random one on.
+func (n *Node) greetSomeSeeds(addrs []string) {
 	first := n.randomBelow(len(addrs))
 	// Members do not count, or a long list of them would hide a new seed.
 	strangers := 0
@@ -140,7 +155,6 @@ func (n *Node) Resolved(now time.Duration, addrs []string) {
 			n.greetSeed(addr)
 		}
 	}
-	n.updateReadiness()
 }
 
 // missSeed notes the departure of a member, which may be a seed.
