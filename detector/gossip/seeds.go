@@ -93,15 +93,21 @@ type joinAttempt struct {
 
 // Join contacts every seed now, and returns how many of their addresses it has
 // reached, not counting this member's own. [Node.Members] then has those seeds,
-// and each of their members that they do not suspect, and that responds. The
-// other members of both clusters learn of each other by gossip.
+// and each of their members that they do not suspect, and that responds. A
+// process that has restarted is listed only once its predecessor has departed.
+// The other members of both clusters learn of each other by gossip.
 //
 // If it reaches none, the error says why. If there is no seed other than this
-// member, it returns 0 and nil. Silent addresses delay it by up to 3 intervals
-// for every 64. Whatever the result, the member keeps retrying its seeds.
+// member, it returns 0 and nil. Whatever the result, the member keeps retrying
+// its seeds.
 //
-// Concurrent calls share one attempt. If [Node.SetSeeds] changes the seeds
-// meanwhile, the attempt starts again with those.
+// Silent addresses delay it by about 3 intervals for every 64, and each seed
+// whose member list does not arrive by 6. If ctx ends first, it returns the
+// count so far with the context's error, and Members may be incomplete.
+//
+// The attempt outlasts ctx, and a call shares an attempt that is in progress.
+// Each time that [Node.SetSeeds] changes the seeds, the attempt starts again, so
+// give ctx a deadline if they change often.
 func (n *Node) Join(ctx context.Context) (reached int, err error) {
 	var attempt *joinAttempt
 	err = n.call(func(now time.Duration) error {
@@ -127,9 +133,26 @@ func (n *Node) Join(ctx context.Context) (reached int, err error) {
 		return 0, err
 	}
 	if n.joining == attempt {
-		return 0, fmt.Errorf("gossip: %w: the member is still contacting its seeds", ctx.Err())
+		return n.unfinishedJoin(ctx.Err())
 	}
 	return attempt.reached, attempt.err
+}
+
+// unfinishedJoin returns the result for a caller that stops waiting: the count
+// so far, and what the attempt is waiting for.
+func (n *Node) unfinishedJoin(ctxErr error) (reached int, err error) {
+	progress := n.mesh.JoinProgress()
+	switch {
+	case progress == nil:
+		return 0, fmt.Errorf("gossip: %w: the member is still resolving its seeds", ctxErr)
+	case progress.Reached > 0:
+		return progress.Reached, fmt.Errorf("gossip: %w: the member has reached a seed, and is still contacting other members", ctxErr)
+	}
+	err = fmt.Errorf("gossip: %w: no seed was reached so far", ctxErr)
+	if cause := errors.Join(n.explainMissed(progress), n.joining.lookupErr); cause != nil {
+		err = fmt.Errorf("%w: %w", err, cause)
+	}
+	return 0, err
 }
 
 // finishJoin hands the result to the waiting calls of Join.
@@ -151,7 +174,8 @@ func (n *Node) explainMissed(result *mesh.JoinResult) error {
 	case len(result.Missed) == 0:
 		return nil
 	case result.Responded:
-		return fmt.Errorf("a seed has responded, but its member list did not arrive: if it cannot reach %s, set Advertise", n.mesh.Self().Addr)
+		// A handshake uses source addresses, and a pull both advertised ones.
+		return fmt.Errorf("a seed has responded, but its member list did not arrive: check Advertise on the seed, and on this member (%s)", n.mesh.Self().Addr)
 	case result.Rejecter != "":
 		return fmt.Errorf("the seed %s has another cluster label, key or wire version: compare Cluster and Keys", result.Rejecter)
 	}

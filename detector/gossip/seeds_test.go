@@ -150,7 +150,7 @@ func TestJoinSaysWhyNoSeedWasReached(t *testing.T) {
 		{"cannot resolve the seed unknown:1", Config{}, []string{"unknown:1"}},
 		{"the seed a:1 has another cluster label, key", Config{Cluster: "other"}, []string{"a:1"}},
 		{"the seed a:1 has another cluster label, key", Config{Keys: [][]byte{oldKey}}, []string{"a:1"}},
-		{"cannot reach nowhere:1, set Advertise", Config{Advertise: "nowhere:1"}, []string{"a:1"}},
+		{"Advertise on the seed, and on this member (nowhere:1)", Config{Advertise: "nowhere:1"}, []string{"a:1"}},
 	} {
 		onSite(t, func(s site) {
 			s.cluster("a", "b")
@@ -164,6 +164,48 @@ func TestJoinSaysWhyNoSeedWasReached(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestJoinReportsItsProgressWhenItsContextEnds(t *testing.T) {
+	for _, c := range []struct {
+		want    string
+		reached int
+		seeds   []string
+	}{
+		{"still resolving", 0, []string{"slow:1"}},
+		{"no response from n:2", 0, []string{"n:2"}},
+		{"cannot resolve the seed unknown:1", 0, []string{"n:2", "unknown:1"}},
+		{"the seed foreign:1 has another cluster label", 0, []string{"foreign:1"}},
+		{"check Advertise on the seed", 0, []string{"hidden:1"}},
+		{"has reached a seed", 1, []string{"a:1", "n:2"}},
+	} {
+		onSite(t, func(s site) {
+			s.cluster("a")
+			s.start("foreign", Config{Cluster: "other"})
+			s.start("hidden", Config{Advertise: "nowhere:1"})
+			n := s.start("n", Config{})
+			require.NoError(s, n.SetSeeds(c.seeds...))
+
+			ctx, cancel := context.WithTimeout(s.Context(), 500*time.Millisecond)
+			defer cancel()
+			reached, err := n.Join(ctx)
+			require.ErrorIs(s, err, context.DeadlineExceeded)
+			require.ErrorContains(s, err, c.want)
+			require.Equal(s, c.reached, reached)
+		})
+	}
+}
+
+func TestEachMissingListDelaysJoinBySixIntervals(t *testing.T) {
+	onSite(t, func(s site) {
+		s.cluster("a", "b", "c")
+		n := s.start("n", Config{Advertise: "nowhere:1"})
+		begun := time.Now()
+		_, err := s.join(n, "a:1", "b:1", "c:1")
+		require.ErrorContains(s, err, "check Advertise")
+		// The first pull may wait an interval for that of the handshake.
+		require.InDelta(s, 3*6+1, time.Since(begun).Seconds(), 1) // virtual
+	})
 }
 
 func TestJoinDoesNotCountAMemberThatHasJustFailed(t *testing.T) {

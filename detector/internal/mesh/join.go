@@ -60,6 +60,18 @@ func (n *Node) Join(now time.Duration) {
 	n.resolveForJoin()
 }
 
+// JoinProgress returns the result so far of the join in progress, in which
+// Missed includes the addresses that may still respond. It returns nil if there
+// is no join, or if the addresses have not arrived.
+func (n *Node) JoinProgress() *JoinResult {
+	if n.join == nil || !n.join.resolved {
+		return nil
+	}
+	progress := n.join.result
+	progress.Missed = slices.Clone(progress.Missed)
+	return &progress
+}
+
 // resolveForJoin requests the addresses for a join that has none.
 func (n *Node) resolveForJoin() {
 	if n.config.HasSeeds {
