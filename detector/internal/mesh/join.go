@@ -89,8 +89,9 @@ func (n *Node) startJoin(addrs []string) {
 		return
 	}
 	j.resolved = true
-	// The join repeats the greetings of the last rounds, and needs their slots.
-	n.endSeedGreetings()
+	// The join needs the slots of the greetings that it repeats. The others go
+	// on, or a failed lookup could let this node start a cluster too early.
+	n.endSeedGreetings(func(addr string) bool { return slices.Contains(addrs, addr) })
 	// Two names may stand for one address.
 	j.ungreeted = slices.Compact(slices.Sorted(slices.Values(addrs)))
 	j.result.Missed = slices.Clone(j.ungreeted)

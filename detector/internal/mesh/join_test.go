@@ -125,3 +125,17 @@ func TestAMemberThatIsNoLongerASeedStartsNoCluster(t *testing.T) {
 	w.run(time.Minute)
 	require.False(t, p.Ready())
 }
+
+func TestAJoinWhoseLookupFailsKeepsTheGreetingsOfTheRound(t *testing.T) {
+	w := newWorld(t, 1)
+	w.partition("new")
+	p := w.start(Member{Name: "new", Addr: "new"}, "new", "m0")
+	w.run(time.Second)
+
+	p.seeds = []string{"new"} // m0 does not resolve this time
+	w.call(p, p.Join)
+	w.run(100 * time.Millisecond)
+	w.cut = nil
+	w.run(time.Second)
+	require.Len(t, p.Members(), 2)
+}

@@ -107,18 +107,18 @@ func (n *Node) ReplaceSeeds(now time.Duration, hasSeeds bool) {
 	n.seeds.resolved = nil
 	n.seeds.includeSelf = false
 	n.seeds.rejecter = ""
-	n.endSeedGreetings()
+	n.endSeedGreetings(func(string) bool { return true })
 	if n.join != nil {
 		n.join = &join{}
 		n.resolveForJoin()
 	}
 }
 
-// endSeedGreetings abandons the handshakes with seeds, and keeps those with
-// members, including lost ones.
-func (n *Node) endSeedGreetings() {
+// endSeedGreetings abandons the handshakes with the seeds whose addresses match.
+// It keeps those with members, including lost ones.
+func (n *Node) endSeedGreetings(matches func(addr string) bool) {
 	for _, g := range slices.Clone(n.greetings.active) {
-		if g.id == 0 && g.lost == 0 {
+		if g.id == 0 && g.lost == 0 && matches(g.addr) {
 			n.endGreeting(g)
 		}
 	}
