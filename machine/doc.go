@@ -27,6 +27,11 @@
 // each send, reply and application command names the batch that must be durable
 // first, or is 0 for none.
 //
+// A [Queue] holds those effects until their batches are durable. A host that
+// executes them earlier can lose acknowledged data in a crash.
+// [docs/build/own-host.md] lists the duties of a host, and
+// [github.com/tenet-go/tenet/machine/machinetest.CheckHost] checks them.
+//
 // A crash discards all waiting effects, and keeps any prefix of the
 // unacknowledged records. A disk error counts as a crash: the host stops the
 // machine, and never retries the write. Recovery sees a [Durable], which is the
@@ -46,4 +51,6 @@
 // If no rule applies to an input, the machine refuses it: the state does not
 // change, and the Output stays empty. Otherwise the machine sets
 // [Output.Action] to the name of the rule's action in the TLA+ spec.
+//
+// [docs/build/own-host.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/own-host.md
 package machine

@@ -1,5 +1,7 @@
-// Package machinetest checks that a protocol's machines follow the contract of
-// package machine, for protocol authors.
+// Package machinetest checks that machines and hosts follow the contract of
+// package machine, for protocol authors and for users of a bare protocol core.
+//
+// # Machines
 //
 // Call [Run] once per protocol. It runs random schedules, and checks at every
 // step:
@@ -21,4 +23,9 @@
 //
 // A failure is reported as a violation of the property "contract", with a
 // shrunk schedule and its transcript.
+//
+// # Hosts
+//
+// Call [CheckHost] for a host of your own. It runs the host on real files, with
+// slow syncs and crashes, and names the first duty that the host breaks.
 package machinetest
