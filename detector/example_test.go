@@ -16,25 +16,52 @@ func Example() {
 		fmt.Println(err)
 		return
 	}
+	var now time.Duration
+	disk := protocol.Empty(1) // a real host writes and syncs a file
 	var out machine.Output
-	m := protocol.Recover(1, protocol.Empty(1), &out)
-	step := func(now time.Duration, in machine.Input) {
-		out.Reset()
-		m.Step(machine.At{Now: now, Input: in}, &out)
-		for _, a := range out.Applies {
-			fmt.Println(now, a.Command)
+	node := protocol.Recover(1, disk, &out)
+	// The queue holds back each effect until the records that it needs are durable.
+	var effects machine.Queue
+	var inputs []machine.Input
+	execute := func() {
+		effects.Add(&out)
+		for _, record := range out.Records {
+			if err := disk.Add(record); err != nil {
+				panic(err) // a node must stop after a failed write
+			}
 		}
-		for _, s := range out.Sends {
-			if ping, ok := s.Message.(detector.Ping); ok && s.To == 3 {
-				answer := machine.Receive{From: 3, Message: detector.Ack{At: ping.At}}
-				m.Step(machine.At{Now: now, Input: answer}, &machine.Output{})
+		if len(out.Records) > 0 {
+			effects.Synced(out.Seq)
+			inputs = append(inputs, machine.Persisted{Seq: out.Seq})
+		}
+		for e, ok := effects.Next(); ok; e, ok = effects.Next() {
+			switch e.Kind {
+			case machine.SendEffect:
+				if ping, ok := e.Message.(detector.Ping); ok && e.To == 3 {
+					inputs = append(inputs, machine.Receive{From: 3, Message: detector.Ack{At: ping.At}})
+				}
+			case machine.ApplyEffect:
+				fmt.Println(now, e.Command)
 			}
 		}
 	}
-	step(0, machine.Persisted{Seq: out.Seq})
-	for now := time.Second; now <= 5*time.Second; now += time.Second {
-		step(now, machine.Fire{Timer: detector.ProbeTimer{}})
-		step(now, machine.Fire{Timer: detector.JudgeTimer{}})
+	// step returns when the input has had all its consequences.
+	step := func(in machine.Input) {
+		inputs = append(inputs, in)
+		for len(inputs) > 0 {
+			out.Reset()
+			node.Step(machine.At{Now: now, Input: inputs[0]}, &out)
+			inputs = inputs[1:]
+			execute()
+		}
+	}
+	execute() // recovery has effects too
+
+	step(machine.Flush{})
+	// A real host fires the timers that out.Timers sets.
+	for now = time.Second; now <= 5*time.Second; now += time.Second {
+		step(machine.Fire{Timer: detector.ProbeTimer{}})
+		step(machine.Fire{Timer: detector.JudgeTimer{}})
 	}
 	// Output:
 	// 2s 2 is suspect in 1.0

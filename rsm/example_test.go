@@ -95,6 +95,8 @@ func ExampleOutcome_Err() {
 // Raft into outcomes and answers.
 type raftHost struct {
 	node     machine.Machine
+	disk     machine.Durable // a real host writes and syncs a file
+	effects  machine.Queue
 	app      *counter
 	replica  *rsm.Replica
 	reads    rsm.Reads
@@ -104,24 +106,43 @@ type raftHost struct {
 func (h *raftHost) step(in machine.Input) {
 	var out machine.Output
 	h.node.Step(in, &out)
-	for _, a := range out.Applies {
-		h.apply(a.Command)
-	}
-	for _, r := range out.Replies {
-		switch result := r.Result.(type) {
-		case raft.NotApplied:
-			h.answer(r.ID, rsm.Outcome{Kind: rsm.NotApplied})
-		case raft.Unknown:
-			h.answer(r.ID, rsm.Outcome{Kind: rsm.Unknown})
-		case raft.ReadAt:
-			h.reads.Add(r.ID, result.Index)
+	h.execute(&out)
+}
+
+func (h *raftHost) execute(out *machine.Output) {
+	// The queue holds back each effect until the records that it needs are durable.
+	h.effects.Add(out)
+	for e, ok := h.effects.Next(); ok; e, ok = h.effects.Next() {
+		switch e.Kind { // a single node sends nothing
+		case machine.ApplyEffect:
+			h.apply(e.Command)
+		case machine.ReplyEffect:
+			h.reply(e.ID, e.Result)
 		}
 	}
 	for _, id := range h.reads.Due(h.replica.Applied(), nil) {
 		fmt.Printf("request %d: the counter is %d\n", id, h.app.sum)
 	}
-	if len(out.Records) > 0 { // a real host would write them before
-		h.step(machine.Persisted{Seq: out.Seq})
+	if len(out.Records) == 0 {
+		return
+	}
+	for _, record := range out.Records {
+		if err := h.disk.Add(record); err != nil {
+			panic(err) // a node must stop after a failed write
+		}
+	}
+	h.effects.Synced(out.Seq)
+	h.step(machine.Persisted{Seq: out.Seq})
+}
+
+func (h *raftHost) reply(id machine.RequestID, result machine.Result) {
+	switch result := result.(type) {
+	case raft.NotApplied, raft.ReadFailed:
+		h.answer(id, rsm.Outcome{Kind: rsm.NotApplied})
+	case raft.Unknown:
+		h.answer(id, rsm.Outcome{Kind: rsm.Unknown})
+	case raft.ReadAt:
+		h.reads.Add(id, result.Index)
 	}
 }
 
@@ -132,17 +153,14 @@ func (h *raftHost) apply(c machine.Command) {
 			panic(err) // a real host stops the node, and looks for another copy
 		}
 	case raft.ApplyEntries:
-		asked := c.Requests
-		for i, e := range c.Entries {
-			index := c.First + raft.Index(i)
-			if e.Kind == raft.NoOp {
-				h.replica.Pass(index)
+		for entry := range c.Committed() {
+			if entry.Internal { // a no-op or a configuration
+				h.replica.Pass(entry.Index)
 				continue
 			}
-			o := h.replica.Apply(index, e.Data)
-			if len(asked) > 0 && asked[0].Index == index {
-				h.answer(asked[0].ID, o)
-				asked = asked[1:]
+			o := h.replica.Apply(entry.Index, entry.Data)
+			if entry.Request != 0 {
+				h.answer(entry.Request, o)
 			}
 		}
 	}
@@ -164,7 +182,10 @@ func Example_raft() {
 		fmt.Println(err)
 		return
 	}
-	h := &raftHost{node: protocol.Recover(1, protocol.Empty(1), &machine.Output{}), app: app, replica: replica}
+	h := &raftHost{disk: protocol.Empty(1), app: app, replica: replica}
+	var out machine.Output
+	h.node = protocol.Recover(1, h.disk, &out)
+	h.execute(&out)
 	h.step(machine.Fire{Timer: raft.ElectionTimer})
 	h.step(machine.Flush{})
 

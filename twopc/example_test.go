@@ -1,55 +1,29 @@
 package twopc_test
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/twopc"
 )
 
-// A cluster of machines whose host is a loop: messages arrive at once, and
-// records are durable at once.
+// A coordinator and two participants commit a transaction, in one process.
 func Example() {
 	protocol, err := twopc.New(twopc.Config{Coordinators: []machine.NodeID{0}, Participants: []machine.NodeID{1, 2}})
 	if err != nil {
 		fmt.Println(err)
 		return
 	}
-	nodes := map[machine.NodeID]machine.Machine{}
-	var deliver func(id machine.NodeID, out *machine.Output)
-	step := func(id machine.NodeID, in machine.Input) {
-		var out machine.Output
-		nodes[id].Step(in, &out)
-		deliver(id, &out)
-	}
-	deliver = func(id machine.NodeID, out *machine.Output) {
-		// A real host writes out.Records, and waits for the disk before it
-		// carries out effects that have After.
-		if len(out.Records) > 0 {
-			step(id, machine.Persisted{Seq: out.Seq})
-		}
-		for _, r := range out.Replies {
-			fmt.Printf("request %d: %v\n", r.ID, r.Result)
-		}
-		for _, a := range out.Applies {
-			fmt.Printf("application at %d: %v\n", id, a.Command)
-		}
-		for _, m := range out.Sends {
-			step(m.To, machine.Receive{From: id, Message: m.Message})
-		}
-	}
+	h := &exampleHost{nodes: map[machine.NodeID]*exampleNode{}}
 	for _, id := range []machine.NodeID{0, 1, 2} {
-		var out machine.Output
-		nodes[id] = protocol.Recover(id, protocol.Empty(id), &out)
-		deliver(id, &out)
+		h.start(protocol, id)
 	}
 
 	t := twopc.Txn{Coordinator: 0, Epoch: 1, Number: 1}
-	step(0, machine.Request{ID: 1, Op: twopc.Begin{}})
-	step(1, machine.Request{ID: 2, Op: twopc.Enlist{Txn: t, Work: "-10"}})
-	step(2, machine.Request{ID: 3, Op: twopc.Enlist{Txn: t, Work: "+10"}})
-	step(0, machine.Request{ID: 4, Op: twopc.Commit{Txn: t, Participants: twopc.NewNodeSet(1, 2)}})
+	h.run(0, machine.Request{ID: 1, Op: twopc.Begin{}})
+	h.run(1, machine.Request{ID: 2, Op: twopc.Enlist{Txn: t, Work: "-10"}})
+	h.run(2, machine.Request{ID: 3, Op: twopc.Enlist{Txn: t, Work: "+10"}})
+	h.run(0, machine.Request{ID: 4, Op: twopc.Commit{Txn: t, Participants: twopc.NewNodeSet(1, 2)}})
 	// Output:
 	// request 1: began 0/1.1
 	// request 2: enlisted 0/1.1
@@ -59,38 +33,78 @@ func Example() {
 	// application at 2: commit 0/1.1, work "+10"
 }
 
-// What a client does with an error.
-func ExampleEnded_Err() {
-	t := twopc.Txn{Coordinator: 0, Epoch: 1, Number: 1}
-	for _, err := range []error{
-		twopc.Ended{Txn: t, Outcome: twopc.Committed}.Err(),
-		twopc.Ended{Txn: t, Outcome: twopc.Aborted}.Err(),
-		twopc.Unknown(t),
-	} {
-		switch {
-		case err == nil:
-			fmt.Println("committed")
-		case errors.Is(err, twopc.ErrNotApplied):
-			fmt.Println("run it again, in another transaction")
-		case errors.Is(err, twopc.ErrUnknown):
-			fmt.Println("read what it would have changed")
-		}
-	}
-	// Output:
-	// committed
-	// run it again, in another transaction
-	// read what it would have changed
+// exampleHost runs all nodes in one goroutine. Its network and its disks are a
+// list of events. It has no clock, so it ignores Output.Timers. For a host with
+// a file, a network and timers, see examples/ownhost.
+type exampleHost struct {
+	nodes  map[machine.NodeID]*exampleNode
+	events []func()
 }
 
-// If a machine refuses a request, its host answers with the reason.
-func ExampleParticipant_Check() {
-	protocol, err := twopc.New(twopc.Config{Coordinators: []machine.NodeID{0}, Participants: []machine.NodeID{1}})
-	if err != nil {
-		fmt.Println(err)
-		return
+type exampleNode struct {
+	id      machine.NodeID
+	core    machine.Machine
+	disk    machine.Durable // a real host writes and syncs a file
+	effects machine.Queue
+}
+
+func (h *exampleHost) start(protocol machine.Protocol, id machine.NodeID) {
+	n := &exampleNode{id: id, disk: protocol.Empty(id)}
+	h.nodes[id] = n
+	var out machine.Output
+	n.core = protocol.Recover(id, n.disk, &out)
+	h.execute(n, &out)
+}
+
+// run gives a node an input, and returns when no event is left.
+func (h *exampleHost) run(id machine.NodeID, in machine.Input) {
+	h.events = append(h.events, func() { h.step(h.nodes[id], in) })
+	for len(h.events) > 0 {
+		event := h.events[0]
+		h.events = h.events[1:]
+		event()
 	}
-	p := protocol.Recover(1, protocol.Empty(1), &machine.Output{}).(*twopc.Participant)
-	fmt.Println(p.Check(twopc.Forget{Txn: twopc.Txn{Coordinator: 0, Epoch: 1, Number: 1}}))
-	// Output:
-	// twopc: forget 0/1.1: only a branch that has ended can be forgotten, but this one is absent
+}
+
+// step passes a burst of one input. Every burst ends with a Flush.
+func (h *exampleHost) step(n *exampleNode, in machine.Input) {
+	var out, flushed machine.Output
+	n.core.Step(in, &out)
+	if request, ok := in.(machine.Request); ok && out.Action == "" {
+		fmt.Printf("request %d: refused\n", request.ID) // the core will not reply
+	}
+	h.execute(n, &out)
+	n.core.Step(machine.Flush{}, &flushed)
+	h.execute(n, &flushed)
+}
+
+func (h *exampleHost) execute(n *exampleNode, out *machine.Output) {
+	if len(out.Records) > 0 {
+		h.events = append(h.events, func() { h.persist(n, out.Seq, out.Records) })
+	}
+	// The queue holds back each effect until the records that it needs are durable.
+	n.effects.Add(out)
+	for e, ok := n.effects.Next(); ok; e, ok = n.effects.Next() {
+		switch e.Kind {
+		case machine.SendEffect:
+			in := machine.Receive{From: n.id, Message: e.Message}
+			to := h.nodes[e.To]
+			h.events = append(h.events, func() { h.step(to, in) })
+		case machine.ApplyEffect:
+			fmt.Printf("application at %d: %v\n", n.id, e.Command)
+		case machine.ReplyEffect:
+			fmt.Printf("request %d: %v\n", e.ID, e.Result)
+		}
+	}
+}
+
+// persist writes a batch, and only then tells the queue and the core.
+func (h *exampleHost) persist(n *exampleNode, seq machine.Seq, records []machine.Record) {
+	for _, record := range records {
+		if err := n.disk.Add(record); err != nil {
+			panic(err) // a node must stop after a failed write
+		}
+	}
+	n.effects.Synced(seq)
+	h.step(n, machine.Persisted{Seq: seq})
 }

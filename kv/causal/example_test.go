@@ -15,28 +15,53 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	node := p.Recover(1, p.Empty(1), &machine.Output{})
-	for _, in := range []machine.Input{
-		machine.Request{ID: 1, Op: causal.Write{Key: "k", Value: "v", Blind: true}},
-		machine.Flush{},
-		machine.Request{ID: 2, Op: causal.Read{Key: "k"}},
-		machine.Persisted{Seq: 1},
-		machine.Request{ID: 3, Op: causal.Read{Key: "k"}},
-	} {
-		var out machine.Output
-		node.Step(in, &out)
-		fmt.Println(in)
-		for _, r := range out.Replies {
-			fmt.Printf("  answer to %d, after batch %d: %v\n", r.ID, r.After, r.Result)
+	disk := p.Empty(1) // a real host writes and syncs a file
+	var unwritten []machine.Output
+	// The queue holds back each reply until the records that it needs are durable.
+	var effects machine.Queue
+	execute := func(out machine.Output) {
+		if len(out.Records) > 0 {
+			unwritten = append(unwritten, out)
+		}
+		effects.Add(&out)
+		for e, ok := effects.Next(); ok; e, ok = effects.Next() {
+			if e.Kind == machine.ReplyEffect { // a single node sends nothing
+				fmt.Printf("  answer to %d: %v\n", e.ID, e.Result)
+			}
 		}
 	}
+	var recovery machine.Output
+	node := p.Recover(1, disk, &recovery)
+	execute(recovery)
+	step := func(in machine.Input) {
+		fmt.Println(in)
+		var out machine.Output
+		node.Step(in, &out)
+		execute(out)
+	}
+
+	step(machine.Request{ID: 1, Op: causal.Write{Key: "k", Value: "v", Blind: true}})
+	step(machine.Flush{})
+	step(machine.Request{ID: 2, Op: causal.Read{Key: "k"}})
+	for len(unwritten) > 0 {
+		batch := unwritten[0]
+		unwritten = unwritten[1:]
+		for _, record := range batch.Records {
+			if err := disk.Add(record); err != nil {
+				log.Fatal(err)
+			}
+		}
+		effects.Synced(batch.Seq)
+		step(machine.Persisted{Seq: batch.Seq})
+	}
+	step(machine.Request{ID: 3, Op: causal.Read{Key: "k"}})
 	// Output:
 	// request 1: blind "k"="v" over {} after {}
 	// flush
-	//   answer to 1, after batch 1: written 1:1
 	// request 2: read "k" after {}
-	//   answer to 2, after batch 0: found [] in {}
+	//   answer to 2: found [] in {}
 	// persisted 1
+	//   answer to 1: written 1:1
 	// request 3: read "k" after {}
-	//   answer to 3, after batch 0: found [1:1 rank 1 "k"="v" replaces {}] in {1:1}
+	//   answer to 3: found [1:1 rank 1 "k"="v" replaces {}] in {1:1}
 }

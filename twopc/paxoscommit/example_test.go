@@ -8,33 +8,55 @@ import (
 	"github.com/tenet-go/tenet/twopc/paxoscommit"
 )
 
-// A node that is all of its cluster, whose host is a loop. Package group has a
-// real host.
+// A node that is all of its cluster, whose host is a loop without timers. Package
+// group has a real host.
 func Example() {
 	protocol, err := paxoscommit.New(paxoscommit.Config{Nodes: []machine.NodeID{1}})
 	if err != nil {
 		fmt.Println(err)
 		return
 	}
-	node := protocol.Recover(1, protocol.Empty(1), &machine.Output{})
-	var step func(in machine.Input)
-	step = func(in machine.Input) {
-		var out machine.Output
-		node.Step(in, &out)
-		if len(out.Records) > 0 { // a real host waits for the disk here
+	disk := protocol.Empty(1) // a real host writes and syncs a file
+	var out machine.Output
+	node := protocol.Recover(1, disk, &out)
+	// The queue holds back each effect until the records that it needs are durable.
+	var effects machine.Queue
+	var inputs []machine.Input
+	execute := func() {
+		effects.Add(&out)
+		for _, record := range out.Records {
+			if err := disk.Add(record); err != nil {
+				panic(err) // a node must stop after a failed write
+			}
+		}
+		if len(out.Records) > 0 {
 			fmt.Println("write", out.Records)
-			step(machine.Persisted{Seq: out.Seq})
+			effects.Synced(out.Seq)
+			inputs = append(inputs, machine.Persisted{Seq: out.Seq})
 		}
-		for _, r := range out.Replies {
-			fmt.Println("answer:", r.Result)
-		}
-		for _, a := range out.Applies {
-			fmt.Println("application:", a.Command)
-		}
-		for _, m := range out.Sends {
-			step(machine.Receive{From: 1, Message: m.Message})
+		for e, ok := effects.Next(); ok; e, ok = effects.Next() {
+			switch e.Kind {
+			case machine.SendEffect:
+				inputs = append(inputs, machine.Receive{From: 1, Message: e.Message})
+			case machine.ApplyEffect:
+				fmt.Println("application:", e.Command)
+			case machine.ReplyEffect:
+				fmt.Println("answer:", e.Result)
+			}
 		}
 	}
+	// step returns when the input has had all its consequences.
+	step := func(in machine.Input) {
+		inputs = append(inputs, in)
+		for len(inputs) > 0 {
+			out.Reset()
+			node.Step(inputs[0], &out)
+			inputs = inputs[1:]
+			execute()
+		}
+	}
+	execute() // recovery has effects too
+
 	t := twopc.Txn{Coordinator: 1, Epoch: 1, Number: 1}
 	step(machine.Request{ID: 1, Op: twopc.Begin{}})
 	step(machine.Request{ID: 2, Op: twopc.Enlist{Txn: t, Work: "+10"}})
