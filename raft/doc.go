@@ -25,7 +25,7 @@
 // This package is the core of the algorithm, for protocol authors who bring
 // their own storage and network. It is a pure state machine without I/O, clocks
 // or goroutines. [Protocol] creates a [Node] for each member, and package
-// machine describes how a host drives it.
+// machine describes how a host drives it. [examples/ownhost] is a complete host.
 //
 // The implementation follows Ongaro and Ousterhout, "In Search of an
 // Understandable Consensus Algorithm" (2014, cited as "Raft"), and Ongaro's
@@ -61,5 +61,6 @@
 // lists the host's duties and the differences from the paper.
 //
 // [docs/internals/raft.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/raft.md
+// [examples/ownhost]: https://github.com/tenet-go/tenet/blob/main/examples/ownhost/README.md
 // [ExampleStart]: https://github.com/tenet-go/tenet/blob/main/replicated/example_start_test.go
 package raft

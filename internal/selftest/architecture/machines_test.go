@@ -17,8 +17,9 @@ var machineRules = []rule{
 
 // hosts run a core without wrapping it. The participants of twopc/coordinator are
 // not nodes, so it cannot use package host. internal/proof is a checker, with the
-// model of a host for which the code proofs hold.
-var hosts = []string{"host/internal/loop", "twopc/coordinator", "internal/proof"}
+// model of a host for which the code proofs hold. examples/ownhost shows users how
+// to write a host.
+var hosts = []string{"host/internal/loop", "twopc/coordinator", "internal/proof", "examples/ownhost"}
 
 // mayDefineMachines reports whether a directory is a core, a checker, or an
 // example of writing a protocol.

@@ -1,0 +1,148 @@
+package main
+
+import (
+	"context"
+	"math/rand/v2"
+	"time"
+
+	"github.com/tenet-go/tenet/machine"
+)
+
+const (
+	maxEvents = 256                   // that wait for the loop
+	tick      = 10 * time.Millisecond // the resolution of the timers
+)
+
+// application is the part of the program that knows the protocol.
+type application interface {
+	// execute sends a message, applies a command, or handles a reply.
+	execute(machine.Effect) error
+	// idle is called when all records are durable and all effects are executed.
+	idle()
+}
+
+// host drives a core. Other goroutines may only call post.
+type host struct {
+	core   machine.Machine
+	timing machine.Timed
+	log    *logFile
+	app    application
+
+	events  chan func()
+	timers  map[machine.Timer]time.Time
+	effects machine.Queue
+	// records are not durable yet, and batches has the numbers of their batches.
+	records []machine.Record
+	batches []machine.Seq
+}
+
+// recoverHost creates a core from the log. The protocol must be a machine.Timed.
+func recoverHost(protocol machine.Protocol, id machine.NodeID, log *logFile, app application) *host {
+	h := &host{
+		timing: protocol.(machine.Timed), log: log, app: app,
+		events: make(chan func(), maxEvents), timers: map[machine.Timer]time.Time{},
+	}
+	var out machine.Output
+	h.core = protocol.Recover(id, log.storage, &out)
+	h.collect(&out)
+	return h
+}
+
+// run is the loop. After an error the process must exit: the core is ahead of
+// the disk, and a sync that has failed cannot be repeated.
+func (h *host) run(ctx context.Context) error {
+	ticker := time.NewTicker(tick)
+	defer ticker.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-ticker.C:
+		case event := <-h.events:
+			event()
+		}
+		// Inputs that arrived during the last write share the next one.
+		for range len(h.events) {
+			event := <-h.events
+			event()
+		}
+		h.fireTimers()
+		if err := h.settle(); err != nil {
+			return err
+		}
+		h.app.idle()
+	}
+}
+
+// settle writes records and executes effects until none are left.
+func (h *host) settle() error {
+	for {
+		h.step(machine.Flush{})
+		// The queue holds back every effect that depends on an unwritten record.
+		// The others go first, so that a leader and its followers write in parallel.
+		for e, ok := h.effects.Next(); ok; e, ok = h.effects.Next() {
+			if err := h.app.execute(e); err != nil {
+				return err
+			}
+		}
+		if len(h.batches) == 0 {
+			return nil
+		}
+		if err := h.log.write(h.records); err != nil {
+			return err
+		}
+		// The steps below may add batches, which are not durable.
+		durable := h.batches
+		h.records, h.batches = nil, nil
+		for _, seq := range durable {
+			h.effects.Synced(seq)
+			h.step(machine.Persisted{Seq: seq})
+		}
+	}
+}
+
+// step gives the core one input.
+func (h *host) step(in machine.Input) {
+	var out machine.Output
+	h.core.Step(in, &out)
+	h.collect(&out)
+}
+
+// collect takes the output of a step, or of the recovery.
+func (h *host) collect(out *machine.Output) {
+	if len(out.Records) > 0 {
+		h.records = append(h.records, out.Records...)
+		h.batches = append(h.batches, out.Seq)
+	}
+	h.effects.Add(out)
+	for _, change := range out.Timers {
+		if change.Stop {
+			delete(h.timers, change.Timer)
+			continue
+		}
+		least, most := h.timing.Timeout(change.Timer)
+		h.timers[change.Timer] = time.Now().Add(least + rand.N(most-least+1))
+	}
+}
+
+// fireTimers reads each deadline just before it fires, because the step for one
+// timer may stop or restart another.
+func (h *host) fireTimers() {
+	now := time.Now()
+	for timer, deadline := range h.timers {
+		if deadline.Before(now) {
+			delete(h.timers, timer)
+			h.step(machine.Fire{Timer: timer})
+		}
+	}
+}
+
+// post makes the loop call event. It returns false if the queue is full.
+func (h *host) post(event func()) bool {
+	select {
+	case h.events <- event:
+		return true
+	default:
+		return false
+	}
+}
