@@ -117,6 +117,7 @@ func await(ctx context.Context, n *faulttest.Node, what string, holds func(statu
 }
 
 func retry(ctx context.Context, attempt func() error) error {
+	var previous error
 	for {
 		err := attempt()
 		if err == nil {
@@ -124,8 +125,9 @@ func retry(ctx context.Context, attempt func() error) error {
 		}
 		select {
 		case <-ctx.Done():
-			return err
+			return errors.Join(previous, err) // the last error may only be the timeout
 		case <-time.After(50 * time.Millisecond):
+			previous = err
 		}
 	}
 }
