@@ -1,6 +1,8 @@
 // Command ownhost is a replicated map on the bare core of package raft, with its
 // own log file and HTTP transport. Read host.go first, which has the loop.
-// README.md shows how to run a cluster.
+// The [README] shows how to run a cluster.
+//
+// [README]: https://github.com/tenet-go/tenet/blob/main/examples/ownhost/README.md
 package main
 
 import (

@@ -89,7 +89,7 @@ func TestAFullMapSurvivesARestart(t *testing.T) {
 	value := strings.Repeat("\xff", maxValueBytes) // not UTF-8, like the keys
 	fitting := maxMapBytes/maxValueBytes - 1
 	for i := range fitting {
-		require.Equal(t, http.StatusNoContent, node.do("PUT", fmt.Sprint("/keys/%FF", i), value).status)
+		require.Equal(t, http.StatusNoContent, node.do("PUT", fmt.Sprintf("/keys/%%FF%d", i), value).status)
 	}
 	for range 2 * fitting {
 		require.Equal(t, http.StatusInsufficientStorage, node.do("PUT", "/keys/more", value).status)
@@ -101,7 +101,7 @@ func TestAFullMapSurvivesARestart(t *testing.T) {
 
 	defer node.start()()
 	for i := range fitting {
-		require.Equal(t, response{http.StatusOK, value}, node.do("GET", fmt.Sprint("/keys/%FF", i), ""))
+		require.Equal(t, response{http.StatusOK, value}, node.do("GET", fmt.Sprintf("/keys/%%FF%d", i), ""))
 	}
 	require.Equal(t, http.StatusInsufficientStorage, node.do("PUT", "/keys/more", value).status)
 	require.Equal(t, http.StatusNoContent, node.do("PUT", "/keys/%FF0", "shorter").status)
