@@ -47,6 +47,12 @@ func stageEntry(name raft.ServerID, staged bool) string {
 	return string(appendItem(appendHeader(nil, 0, 0, time.Now()), itemName, []byte(name), []byte(mark)))
 }
 
+// blankEntry returns an entry without effect that has more than padding bytes. All
+// releases ignore an empty name.
+func blankEntry(padding int) string {
+	return string(appendItem(appendHeader(nil, 0, 0, time.Now()), itemName, nil, make([]byte, padding)))
+}
+
 // markedName is a decoded itemName.
 type markedName struct {
 	name raft.ServerID

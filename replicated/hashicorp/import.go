@@ -69,6 +69,9 @@ func Restore(c Config, backup io.Reader) error {
 	if err != nil {
 		return err
 	}
+	if err := c.checkEmptyStore(); err != nil {
+		return err
+	}
 	return replicated.Restore(node, backup)
 }
 

@@ -70,6 +70,13 @@ func (r *Raft) begin() error {
 		if err := checkUnused(folder); err != nil {
 			return err
 		}
+		if err := c.checkEmptyStore(); err != nil {
+			return err
+		}
+	}
+	// A server that waits compares its AppliedIndex with that of the leader.
+	if err := r.loadStore(); err != nil {
+		return err
 	}
 	if len(c.Servers) == 0 || r.used && r.outlivesRemoval() {
 		return r.wait()
@@ -138,6 +145,9 @@ func (r *Raft) launch(name raft.ServerID, c replicated.Config, servers []raft.Se
 		return err
 	}
 	roster.OwnServer(s)
+	if err := r.adoptStore(s.Host().Identity()); err != nil {
+		return errors.Join(err, s.Close())
+	}
 	r.machine.rewind()
 	n := &incarnation{name: name, config: s.Config(), host: s.Host(), servers: servers}
 	if n.Node, err = s.Start(context.Background(), 1, r.machine); err != nil {

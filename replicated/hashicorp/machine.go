@@ -16,7 +16,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/tenet-go/tenet/internal/callback"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -35,6 +34,8 @@ type stateMachine struct {
 	queue     queue
 	// partial means that the FSM's last Restore has failed. mu guards it.
 	partial bool
+	// store is nil without Config.UseSnapshotStore.
+	store *snapshotStore
 }
 
 // state is the replicated state beside the FSM's. It is immutable. A snapshot is
@@ -50,7 +51,8 @@ type state struct {
 	// Staged has the learners that the leader must promote.
 	Staged map[machine.NodeID]bool `json:"staged,omitempty"`
 	// Ahead, if not 0, exceeds Index. It is the last command that the FSM has applied
-	// under an earlier node of its server, and Term is that command's.
+	// under an earlier node of its server, or has from Config.Snapshots. Term is then
+	// that command's.
 	Ahead uint64 `json:"ahead,omitempty"`
 }
 
@@ -184,7 +186,13 @@ func applyLogs(fsm raft.FSM, logs []*raft.Log) ([]any, error) {
 }
 
 func (m *stateMachine) Snapshot() io.WriterTo {
-	s, err := m.snapshot()
+	var s io.WriterTo
+	var err error
+	if m.store != nil {
+		s, err = m.snapshotThroughStore()
+	} else {
+		s, err = m.snapshot()
+	}
 	if err != nil {
 		return rsm.FailedSnapshot(err)
 	}
@@ -205,6 +213,10 @@ func (m *stateMachine) snapshot() (*snapshot, error) {
 }
 
 func (m *stateMachine) Restore(r io.Reader) error {
+	if m.store != nil {
+		release := m.store.acquire()
+		defer release()
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	in, s := bufio.NewReader(r), state{Names: names{}}
@@ -215,10 +227,10 @@ func (m *stateMachine) Restore(r io.Reader) error {
 	if json.Unmarshal(line, &s) != nil || s.Format != snapshotFormat && s.Format != aheadFormat || s.Names == nil {
 		return fmt.Errorf("hashicorp: the snapshot begins with %.40q, expected a header of format %d", line, snapshotFormat)
 	}
-	if old := m.state.Load(); old.Ahead > s.applied() && !m.partial {
+	if old := m.state.Load(); m.covers(&s) {
 		s.Term = old.Term
 		s.setApplied(old.Ahead)
-	} else if err := m.fsm.Restore(io.NopCloser(in)); err != nil {
+	} else if err := m.restoreFSM(&s, in); err != nil {
 		m.partial = true
 		return fmt.Errorf("hashicorp: the FSM's Restore failed: %w", err)
 	}
@@ -228,6 +240,32 @@ func (m *stateMachine) Restore(r io.Reader) error {
 	return err
 }
 
+// covers reports whether the FSM has all commands of a snapshot already. mu is held.
+func (m *stateMachine) covers(snapshot *state) bool {
+	ahead := m.state.Load().Ahead
+	if m.partial || ahead == 0 {
+		return false
+	}
+	// Of two snapshots with one index, the store's was written last.
+	return ahead > snapshot.applied() || m.store != nil && ahead == snapshot.applied()
+}
+
+func (m *stateMachine) restoreFSM(at *state, content io.Reader) error {
+	if m.store != nil {
+		return m.store.install(m.fsm, at, content)
+	}
+	return m.fsm.Restore(io.NopCloser(content))
+}
+
+// writeHeader writes the line with which a snapshot begins.
+func (s *state) writeHeader(w io.Writer) (int64, error) {
+	var header bytes.Buffer
+	if err := json.NewEncoder(&header).Encode(s); err != nil {
+		return 0, err
+	}
+	return header.WriteTo(w)
+}
+
 // snapshot is a raft.FSMSnapshot as a snapshot of package rsm.
 type snapshot struct {
 	*state
@@ -235,11 +273,7 @@ type snapshot struct {
 }
 
 func (s *snapshot) WriteTo(w io.Writer) (int64, error) {
-	var header bytes.Buffer
-	if err := json.NewEncoder(&header).Encode(s.state); err != nil {
-		return 0, err
-	}
-	size, err := header.WriteTo(w)
+	size, err := s.writeHeader(w)
 	if err != nil {
 		return size, err
 	}
@@ -290,59 +324,4 @@ func (s *sink) Close() error {
 func (s *sink) Cancel() error {
 	s.canceled = s.canceled || !s.closed
 	return nil
-}
-
-// Snapshot writes the FSM's state to Config.Snapshots, in the FSM's own format.
-// It does not compact the log: the node does that as the log grows.
-func (r *Raft) Snapshot() raft.SnapshotFuture {
-	f := &snapshotFuture{store: r.config.Snapshots}
-	f.future = start(func() error {
-		if r.State() == raft.Shutdown {
-			return raft.ErrRaftShutdown
-		}
-		if r.AppliedIndex() == 0 {
-			return raft.ErrNothingNewToSnapshot
-		}
-		// A panic in this goroutine would end the process.
-		err := callback.Run("FSM.Snapshot, Release or SnapshotStore", func() error { return r.storeSnapshot(f) })
-		r.panics.Note(r.config.Node.Logger, time.Now(), err)
-		return err
-	})
-	return f
-}
-
-func (r *Raft) storeSnapshot(f *snapshotFuture) error {
-	s, err := r.machine.snapshot()
-	if err != nil {
-		return err
-	}
-	defer s.view.Release()
-	_, addresses := raft.NewInmemTransport("") // Create needs one to encode addresses
-	out, err := f.store.Create(raft.SnapshotVersionMax, s.applied(), s.Term, r.configuration(), s.applied(), addresses)
-	if err != nil {
-		return err
-	}
-	// The sink must be canceled after a panic too.
-	err = callback.Run("FSMSnapshot.Persist", func() error {
-		_, err := s.persist(out, out.ID())
-		return err
-	})
-	if err != nil {
-		return errors.Join(err, out.Cancel())
-	}
-	f.id = out.ID()
-	return out.Close()
-}
-
-type snapshotFuture struct {
-	*future
-	store raft.SnapshotStore
-	id    string
-}
-
-func (f *snapshotFuture) Open() (*raft.SnapshotMeta, io.ReadCloser, error) {
-	if err := f.Error(); err != nil {
-		return nil, nil, err
-	}
-	return f.store.Open(f.id)
 }

@@ -3,8 +3,8 @@
 // of raft.Raft, with the same signatures, futures and errors. [Import] and
 // [Restore] move an existing cluster's data.
 //
-// The FSM must start empty, change only by Apply and Restore, and write its whole
-// state to each snapshot.
+// The FSM must start empty, and write its whole state to each snapshot, unless
+// Config.UseSnapshotStore is set.
 //
 // The nodes do not speak hashicorp/raft's protocol, so the whole cluster moves
 // at once. [docs/build/hashicorp.md] has the steps, and lists what differs.
@@ -61,8 +61,17 @@ type Config struct {
 	// leader again.
 	NotifyCh chan<- bool
 	// Snapshots receives the snapshots of [Raft.Snapshot]. By default the latest
-	// is kept in memory. The node does not read this store.
+	// is kept in memory. The node reads this store only with UseSnapshotStore.
 	Snapshots raft.SnapshotStore
+	// UseSnapshotStore makes all snapshots pass through Snapshots, one at a time: the
+	// FSM persists only to its sinks, and restores only what it opens. An FSM with
+	// incremental snapshots needs that. The node keeps a copy of the whole state for
+	// other servers. The store must be empty at first, and belong to this server alone.
+	UseSnapshotStore bool
+	// NoSnapshotRestoreOnStart means that the FSM starts with exactly the state of
+	// the latest snapshot in Snapshots, or empty if there is none. It needs
+	// UseSnapshotStore.
+	NoSnapshotRestoreOnStart bool
 	// Node has all other settings. Its ID and Peers are derived from LocalID and
 	// Servers. Its Logger defaults to slog.Default().
 	Node replicated.Config
@@ -77,6 +86,12 @@ func (c Config) node() (replicated.Config, error) {
 		c.Servers, n.PeersAreHints = []raft.Server{{ID: c.LocalID, Address: c.Address}}, true
 	} else if c.Address != "" {
 		wrong = append(wrong, errors.New("both Address and Servers are set, expected one of them"))
+	}
+	if c.UseSnapshotStore && c.Snapshots == nil {
+		wrong = append(wrong, errors.New("UseSnapshotStore is set, but Snapshots is nil"))
+	}
+	if c.NoSnapshotRestoreOnStart && !c.UseSnapshotStore {
+		wrong = append(wrong, errors.New("NoSnapshotRestoreOnStart is set, expected it only with UseSnapshotStore"))
 	}
 	known, listed := names{}, false
 	for _, s := range c.Servers {
@@ -144,7 +159,8 @@ type term struct {
 }
 
 // NewRaft starts a server. It returns after fsm has been restored from the
-// latest snapshot, if there is one. fsm must be in its initial state.
+// latest snapshot, if there is one. fsm must be in its initial state, except with
+// Config.NoSnapshotRestoreOnStart.
 func NewRaft(c Config, fsm raft.FSM) (*Raft, error) {
 	if c.Stream == nil {
 		return newRaft(c, fsm)
@@ -183,6 +199,9 @@ func newRaft(c Config, fsm raft.FSM) (*Raft, error) {
 	}
 	r.audience <- &audience{}
 	r.running, r.stop = context.WithCancel(context.Background())
+	if c.UseSnapshotStore {
+		m.store = &snapshotStore{SnapshotStore: c.Snapshots, running: r.running, configuration: r.configuration, turn: make(chan struct{}, 1)}
+	}
 	if err := r.begin(); err != nil {
 		r.stop()
 		return nil, err

@@ -1,0 +1,176 @@
+package hashicorp
+
+import (
+	"errors"
+	"io"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/tenet-go/tenet/internal/callback"
+)
+
+const (
+	// trailingBytes is the most that Raft and Multi-Paxos keep of the entries before a
+	// snapshot, for followers that lag.
+	trailingBytes = 16 << 20
+	// compactInterval is the time between two attempts to compact the log.
+	compactInterval = 5 * time.Millisecond
+)
+
+// Snapshot writes the FSM's state to Config.Snapshots, in the FSM's own format. A
+// restart of this server then begins from that state. It fails with
+// raft.ErrNothingNewToSnapshot before the first command.
+//
+// Without Config.UseSnapshotStore, the node also takes a snapshot of its own, so
+// FSM.Snapshot is called twice. A follower skips that if it has applied nothing
+// since its last one.
+//
+// A server that joins later may still get the log instead: see [Raft.Compact].
+func (r *Raft) Snapshot() raft.SnapshotFuture {
+	f := &snapshotFuture{store: r.config.Snapshots}
+	f.future = start(func() error {
+		if r.State() == raft.Shutdown {
+			return raft.ErrRaftShutdown
+		}
+		if r.AppliedIndex() == 0 {
+			return raft.ErrNothingNewToSnapshot
+		}
+		// A panic in this goroutine would end the process.
+		err := callback.Run("FSM.Snapshot, Release or SnapshotStore", func() error { return r.storeSnapshot(f) })
+		r.panics.Note(r.config.Node.Logger, time.Now(), err)
+		if err != nil || r.config.UseSnapshotStore {
+			return err
+		}
+		return r.snapshotNode()
+	})
+	return f
+}
+
+func (r *Raft) storeSnapshot(f *snapshotFuture) (err error) {
+	if r.config.UseSnapshotStore {
+		f.id, err = r.machine.takeIntoStore()
+		return err
+	}
+	s, err := r.machine.snapshot()
+	if err != nil {
+		return err
+	}
+	defer s.view.Release()
+	_, addresses := raft.NewInmemTransport("") // Create needs one to encode addresses
+	out, err := f.store.Create(raft.SnapshotVersionMax, s.applied(), s.Term, r.configuration(), s.applied(), addresses)
+	if err != nil {
+		return err
+	}
+	// The sink must be canceled after a panic too.
+	err = callback.Run("FSMSnapshot.Persist", func() error {
+		_, err := s.persist(out, out.ID())
+		return err
+	})
+	if err != nil {
+		return errors.Join(err, out.Cancel())
+	}
+	f.id = out.ID()
+	return out.Close()
+}
+
+type snapshotFuture struct {
+	*future
+	store raft.SnapshotStore
+	id    string
+}
+
+func (f *snapshotFuture) Open() (*raft.SnapshotMeta, io.ReadCloser, error) {
+	if err := f.Error(); err != nil {
+		return nil, nil, err
+	}
+	return f.store.Open(f.id)
+}
+
+// snapshotNode makes the node take its own snapshot.
+func (r *Raft) snapshotNode() error {
+	if t, err := r.leading(); err == nil {
+		err := r.compactAsLeader(t, 0)
+		if !errors.Is(err, raft.ErrLeadershipLost) {
+			return err
+		}
+		// Snapshot needs no quorum.
+	}
+	n := r.node.Load()
+	if n == nil || n.vacated.Load() || r.awaitsReturn(n) {
+		return nil // the server waits to be added, and has no log to compact
+	}
+	return r.compact(n)
+}
+
+// Compact takes a snapshot on the leader, and discards all of its log before the
+// call. So every server that joins later begins from a snapshot. It replaces a
+// Snapshot with a TrailingLogs of 0 or 1.
+//
+// Call it after you have loaded data into the FSM of a single server without Apply,
+// and add no server until it has succeeded. It writes 16 MiB to the log, and a copy
+// of the whole state. With a custom Node.Log, the log may keep earlier entries.
+func (r *Raft) Compact() raft.Future {
+	t, err := r.leading()
+	if err != nil {
+		return failed(err)
+	}
+	return start(func() error {
+		if r.machine.store != nil {
+			r.machine.store.outdate()
+		}
+		// The padding displaces the entries that the log would keep.
+		return r.compactAsLeader(t, trailingBytes)
+	})
+}
+
+// compactAsLeader returns when the node has a durable snapshot that was begun after
+// the call.
+func (r *Raft) compactAsLeader(t *term, padding int) error {
+	// The log accepts a snapshot only at a new index. That index also tells this
+	// snapshot from one that is being written.
+	if _, err := t.Do(t.ctx, blankEntry(padding)); err != nil {
+		return r.lost()
+	}
+	if err := r.compact(t.node); err != nil {
+		return err
+	}
+	// The node shows a snapshot that it has taken by itself before that is durable.
+	// Its disk stores this entry later.
+	if _, err := t.Do(t.ctx, blankEntry(0)); err != nil {
+		return r.lost()
+	}
+	return nil
+}
+
+// compact returns when the node's snapshot covers all that it knows to be committed.
+func (r *Raft) compact(n *incarnation) error {
+	var target *uint64
+	var failure error
+	for {
+		s, err := n.Status()
+		if err != nil {
+			return raft.ErrRaftShutdown
+		}
+		// The status of a paused node may be old.
+		if !s.Paused {
+			if target == nil {
+				target = &s.Committed
+			}
+			// This precedes the failure, because the log refuses a snapshot that one from
+			// the leader has overtaken.
+			if s.Snapshot >= *target {
+				return nil
+			}
+			if failure != nil {
+				return failure
+			}
+			if s.Applied >= *target {
+				failure = n.Compact() // it does nothing while a snapshot is being written
+			}
+		}
+		if !pause(r.running, compactInterval) {
+			return raft.ErrRaftShutdown
+		}
+	}
+}
