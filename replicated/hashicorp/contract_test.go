@@ -35,6 +35,7 @@ var description = &service.Description{
 		service.Tuning("log", "raft raft multipaxos"),
 		service.Choice("batching", "off on"),
 		service.Choice("rejoin", "off on"), // see server.rejoin
+		service.Choice("store", "off on"),
 	},
 	OnLog: true, Membership: service.Agreed, Start: startServer, Repair: repairServer, New: newWorkload,
 	Mistakes: []func(*service.Process){
@@ -42,6 +43,9 @@ var description = &service.Description{
 		func(p *service.Process) { p.Config.Leases = !p.Config.Leases },
 	},
 	API: []any{(*Raft)(nil)},
+	Uncalled: map[string]string{
+		"Raft.Compact": "each call writes 16 MiB; see TestCompactPassesALoadedStateToLaterServers",
+	},
 }
 
 func repairServer(p *service.Process) error {
@@ -147,6 +151,10 @@ func (w workload) administer(ctx context.Context, c *service.Client) error {
 
 // checkSnapshot restores a snapshot into a new replica, which reports its state.
 func checkSnapshot(s *server) error {
+	if s.process.Settings.Bool("store") {
+		// The store keeps one snapshot, which the node may replace at any time.
+		return s.raft.Snapshot().Error()
+	}
 	least := s.raft.AppliedIndex()
 	meta, in, err := s.raft.Snapshot().Open()
 	if err != nil {

@@ -63,7 +63,7 @@ func Import(w io.Writer, fsm raft.FSM, servers ...Stores) (index uint64, err err
 
 // Restore creates a server's data directory from a backup of [Import] or of
 // Node.Backup. Restore the same backup on every server in c.Servers, and then
-// call NewRaft. See replicated.Restore.
+// call NewRaft, with Servers or without. See replicated.Restore.
 func Restore(c Config, backup io.Reader) error {
 	node, err := c.node()
 	if err != nil {
@@ -72,6 +72,8 @@ func Restore(c Config, backup io.Reader) error {
 	if err := c.checkEmptyStore(); err != nil {
 		return err
 	}
+	// This stores the addresses, which a start with only Address or Stream lacks.
+	node.PeersAreHints = true
 	return replicated.Restore(node, backup)
 }
 

@@ -29,6 +29,8 @@ type incarnation struct {
 	name   raft.ServerID
 	config replicated.Config
 	host   *host.Host
+	// started is when the FSM had its snapshot.
+	started time.Time
 	// servers are those whose IDs the node knows without the log.
 	servers []raft.Server
 	located atomic.Pointer[replicated.Peers] // by locate
@@ -159,6 +161,7 @@ func (r *Raft) launch(name raft.ServerID, c replicated.Config, servers []raft.Se
 	if err := n.awaitSnapshot(); err != nil && !r.awaitsReturn(n) {
 		return errors.Join(err, n.close())
 	}
+	n.started = time.Now()
 	r.node.Store(n)
 	n.host.Serve(greetingKind, r.respond)
 

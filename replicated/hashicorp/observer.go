@@ -69,16 +69,26 @@ type audience struct {
 	failed  map[raft.ServerID]time.Time // when that was last reported
 }
 
-// RegisterObserver sends later changes to an observer.
+// RegisterObserver sends later changes to an observer. If the server is the only
+// member and has started less than an election timeout ago, the first observer also
+// learns of its election.
 func (r *Raft) RegisterObserver(o *Observer) {
 	a := <-r.audience
 	defer func() { r.audience <- a }()
-	if len(a.observers) == 0 {
+	if len(a.observers) == 0 && !r.electedEarly() {
 		r.changes(a) // these precede the observer
 	}
 	if !slices.Contains(a.observers, o) {
 		a.observers = append(a.observers, o)
 	}
+}
+
+// electedEarly reports whether hashicorp/raft would not have held its first election
+// yet. It waits for a timeout even without other members, so applications register
+// their observers after the start. A node that is alone elects itself at once.
+func (r *Raft) electedEarly() bool {
+	n := r.node.Load()
+	return n != nil && len(n.Members()) == 1 && time.Since(n.started) < r.electionTimeout()
 }
 
 // DeregisterObserver removes an observer. Its channel receives nothing afterwards.

@@ -124,6 +124,9 @@ func startServer(p *service.Process) (_ service.Node, err error) {
 	}
 	config, notifications := configOf(p), make(chan bool)
 	config.NotifyCh, config.ShedLoad, config.NoShutdownOnRemove = notifications, true, p.Settings.Bool("rejoin")
+	if p.Settings.Bool("store") {
+		config.Snapshots, config.UseSnapshotStore = raft.NewInmemSnapshotStore(), true
+	}
 	if s.raft, err = NewRaft(config, fsm); err != nil {
 		return nil, errors.Join(err, s.listener.Close())
 	}
