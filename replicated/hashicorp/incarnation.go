@@ -256,6 +256,9 @@ func (r *Raft) run() {
 	}
 	r.background.Wait()
 	r.closeErr = r.vacate()
+	if r.machine.store != nil {
+		r.closeErr = errors.Join(r.closeErr, r.machine.store.drain())
+	}
 	if r.config.Stream != nil {
 		_ = r.config.Stream.Close() // the application may have closed it first
 	}

@@ -29,6 +29,10 @@ import (
 // accepted. One that merges incremental snapshots is locked meanwhile.
 const busyTimeout = time.Minute
 
+// drainTimeout is how long Shutdown waits for a snapshot. The node waits as long for
+// other calls of the application.
+const drainTimeout = 10 * time.Second
+
 const emptyStoreRemedy = "give the server an empty store, or correct the paths"
 
 // snapshotStore is Config.Snapshots, as the node's store.
@@ -232,12 +236,27 @@ func (s *snapshotStore) install(fsm raft.FSM, at *state, content io.Reader) erro
 func (m *stateMachine) takeIntoStore() (id string, err error) {
 	release := m.store.acquire()
 	defer release()
+	if m.store.running.Err() != nil { // the application may have closed its store
+		return "", raft.ErrRaftShutdown
+	}
 	s, err := m.snapshot()
 	if err != nil {
 		return "", err
 	}
 	defer s.view.Release()
 	return m.store.write(s.state, s.view.Persist)
+}
+
+// drain waits for the snapshot in progress, so that the application can close its
+// store after Shutdown.
+func (s *snapshotStore) drain() error {
+	select {
+	case s.turn <- struct{}{}:
+		<-s.turn
+		return nil
+	case <-time.After(drainTimeout):
+		return fmt.Errorf("hashicorp: a snapshot has not ended within %v, so Config.Snapshots is still in use", drainTimeout)
+	}
 }
 
 // outdate makes the next snapshot call the FSM, even if that has applied no command

@@ -31,6 +31,8 @@ type diary struct {
 	// saved counts the words that the store has.
 	saved    int
 	restores int
+	// stall is how long Persist takes.
+	stall time.Duration
 	// store is told of each Restore, so that it can crash there.
 	store *chain
 }
@@ -96,6 +98,7 @@ type increment struct {
 func (*increment) Release() {}
 
 func (i *increment) Persist(sink raft.SnapshotSink) error {
+	time.Sleep(i.diary.stall)
 	if _, err := fmt.Fprintf(sink, "%d %s", i.omitted, strings.Join(i.words, " ")); err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/require"
@@ -172,6 +173,28 @@ func TestAStoreOfAnotherLogIsRefused(t *testing.T) {
 		a.restart()
 		require.Equal(t, a.written, a.fsm.all())
 	})
+}
+
+func TestShutdownWaitsForASnapshot(t *testing.T) {
+	for stall, inTime := range map[time.Duration]bool{5 * time.Second: true, time.Minute: false} {
+		runDiarists(t, func(t *testing.T, a, _ *diarist) {
+			a.write(1)
+			a.fsm.stall = stall
+			running := a.Snapshot()
+			synctest.Wait()
+			waiting := a.Snapshot()
+			synctest.Wait()
+
+			if err := a.Shutdown().Error(); inTime {
+				require.NoError(t, err)
+				require.Equal(t, a.written, a.store.words)
+			} else {
+				require.ErrorContains(t, err, "still in use")
+			}
+			require.NoError(t, running.Error())
+			require.Same(t, raft.ErrRaftShutdown, waiting.Error())
+		})
+	}
 }
 
 func TestInvalidSnapshotConfig(t *testing.T) {
