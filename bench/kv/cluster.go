@@ -72,6 +72,9 @@ func start(ctx context.Context, s *system, dir string) (*cluster, error) {
 func (c *cluster) start(ctx context.Context, i int) error {
 	command := exec.CommandContext(ctx, c.commands[i][0], c.commands[i][1:]...)
 	command.Dir = c.dir
+	if *verbose {
+		command.Stderr = os.Stderr
+	}
 	if err := command.Start(); err != nil {
 		return err
 	}

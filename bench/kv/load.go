@@ -173,31 +173,3 @@ func fanOut(ctx context.Context, conns []connection) (sample, error) {
 	}
 	return sample{took: time.Since(*sent[0].Load()), latencies: slices.Concat(latencies...)}, nil
 }
-
-// recovery kills the leader, and measures until a client of a follower has put a
-// key. It tries each 100 ms, since etcd drops what was sent to the dead leader.
-func recovery(ctx context.Context, s *system) (_ time.Duration, err error) {
-	leader, err := s.cluster.leader(ctx)
-	if err != nil {
-		return 0, err
-	}
-	conn, err := s.dial(ctx, s.cluster, (leader+1)%nodes)
-	if err != nil {
-		return 0, err
-	}
-	defer func() { _ = conn.Close() }()
-	if err := put(ctx, conn, 0); err != nil {
-		return 0, err
-	}
-	began := time.Now()
-	s.cluster.kill(leader)
-	for ctx.Err() == nil && time.Since(began) < time.Minute {
-		attempt, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
-		err = put(attempt, conn, 0)
-		cancel()
-		if took := time.Since(began); err == nil {
-			return took, s.cluster.start(ctx, leader)
-		}
-	}
-	return 0, fmt.Errorf("no put succeeds: %w", err)
-}

@@ -29,6 +29,7 @@ var (
 	named       = flag.String("system", "", "run only the system with this `name`: etcd or Tenet")
 	programs    = flag.String("programs", "", "do not build the servers, but run \"server\" (etcd) and \"tenet-kv\" from this absolute `directory`")
 	fill        = flag.Uint("fill", 0, "instead of the loads, put this many `MB` of new keys, and print the longest pause")
+	verbose     = flag.Bool("verbose", false, "print the logs of the clusters' servers, and each failover")
 )
 
 // The programs, as go build names them.
@@ -68,9 +69,8 @@ func run(ctx context.Context) (err error) {
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	if *programs == "" {
-		fmt.Fprintln(os.Stderr, "building the servers")
-		if out, err := exec.CommandContext(ctx, "go", "build", "-o", dir, "go.etcd.io/etcd/server/v3", "github.com/tenet-go/tenet/kv/server/cmd/tenet-kv").CombinedOutput(); err != nil {
-			return fmt.Errorf("go build, which must run in bench/kv: %w\n%s", err, out)
+		if err := build(ctx, dir); err != nil {
+			return err
 		}
 	}
 	if *size > 0 {
@@ -105,22 +105,17 @@ func run(ctx context.Context) (err error) {
 	if err := compareLoads(ctx, systems); err != nil || *kills == 0 {
 		return err
 	}
-	return compareRecovery(ctx, systems)
+	return compareFailovers(ctx, systems)
 }
 
-func compareRecovery(ctx context.Context, systems []*system) error {
-	fmt.Println("\n| system | from killing the leader to the next put, ms |\n|---|---|")
-	for _, s := range systems {
-		var all []int64
-		for range *kills {
-			took, err := recovery(ctx, s)
-			if err != nil {
-				return fmt.Errorf("%s: recovery: %w", s.name, err)
-			}
-			all = append(all, took.Milliseconds())
-		}
-		slices.Sort(all)
-		fmt.Printf("| %s | %s |\n", s.name, strings.ReplaceAll(strings.Trim(fmt.Sprint(all), "[]"), " ", ", "))
+// build builds both servers into dir. Their releases have no cgo, with which Pebble
+// would take its memory from malloc instead of Go's heap.
+func build(ctx context.Context, dir string) error {
+	fmt.Fprintln(os.Stderr, "building the servers")
+	command := exec.CommandContext(ctx, "go", "build", "-o", dir, "go.etcd.io/etcd/server/v3", "github.com/tenet-go/tenet/kv/server/cmd/tenet-kv")
+	command.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := command.CombinedOutput(); err != nil {
+		return fmt.Errorf("go build, which must run in bench/kv: %w\n%s", err, out)
 	}
 	return nil
 }
