@@ -204,6 +204,7 @@ func (p *peer) connect(why purpose, from source, address string) error {
 	}
 	defer p.leave()
 	p.endOutage(why)
+	from.connected()
 	handle := func([]byte) error { return errAnswered }
 	idled, intervals := false, 0
 	idle := func() bool {
@@ -224,9 +225,6 @@ func (p *peer) connect(why purpose, from source, address string) error {
 			}
 		}()
 		p.need(forExpress)
-	}
-	if why == forParts {
-		p.parts.connected()
 	}
 	s := p.t.newStream(conn)
 	if why == forExpress {

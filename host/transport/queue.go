@@ -22,6 +22,8 @@ type frameSource interface {
 // source is a frameSource with a queue, which outlives its connections.
 type source interface {
 	frameSource
+	// connected reports a new connection, before it calls next.
+	connected()
 	// discard drops everything that waits.
 	discard()
 	// close refuses everything that is added from now on.
@@ -200,6 +202,12 @@ func (q *queue) keep(b []byte) {
 		q.spare = append(q.spare, b)
 		q.kept += cap(b)
 	}
+}
+
+func (q *queue) connected() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.transit.restart(q.rt.Now())
 }
 
 func (q *queue) discard() {

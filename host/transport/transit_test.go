@@ -72,3 +72,20 @@ func TestWaitingForAConnectionDoesNotKeepAPartInTransit(t *testing.T) {
 		require.Len(t, c.received(2), 1, "the copy")
 	})
 }
+
+func TestWaitingForAConnectionDoesNotKeepAMessageInTransit(t *testing.T) {
+	simulate(t, 2, func(t *testing.T, c *cluster) {
+		c.net.Isolate("n2")
+		c.run(c.config(1))
+		c.run(c.config(2))
+		c.nodes[1].Send(2, 0, repeated{"message"})
+		time.Sleep(maxLinger)
+
+		c.net.Rejoin("n2")
+		time.Sleep(100 * time.Millisecond)
+		require.Len(t, c.received(2), 1)
+		c.nodes[1].Send(2, 0, repeated{"message"})
+		time.Sleep(100 * time.Millisecond)
+		require.Len(t, c.received(2), 1, "the copy")
+	})
+}
