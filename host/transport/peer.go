@@ -204,6 +204,7 @@ func (p *peer) connect(why purpose, from source, address string) error {
 	}
 	defer p.leave()
 	p.endOutage(why)
+	p.senders[why].opened = p.t.rt.Now()
 	from.connected()
 	handle := func([]byte) error { return errAnswered }
 	idled, intervals := false, 0

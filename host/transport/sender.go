@@ -14,6 +14,8 @@ type sender struct {
 	// The goroutine that has set running owns these.
 	attempts int
 	backOff  time.Duration
+	// opened is when the current attempt completed its handshake, or zero.
+	opened time.Time
 }
 
 // need requests a connection. The caller has a hold on the peer, and has not
@@ -74,12 +76,18 @@ func (p *peer) takeNeed(why purpose) bool {
 // attempt makes a connection, uses it until it ends, and backs off.
 func (p *peer) attempt(why purpose) {
 	s, began := &p.senders[why], p.t.rt.Now()
+	s.opened = time.Time{}
 	err := p.connect(why, s.from, p.addressFor(why, s.attempts))
 	if p.t.closing.Err() != nil {
 		return
 	}
 	p.failed(why, err)
-	if s.attempts == 0 || p.t.rt.Since(began) > mostBackOff {
+	// A connection that has worked ends the outage, and so the back-off. The next
+	// dial is urgent: it finds out whether the peer has stopped, and a failover
+	// waits for that. A peer that hangs up at once does not count, or it would be
+	// dialed 20 times a second.
+	worked := !s.opened.IsZero() && p.t.rt.Since(s.opened) > leastBackOff
+	if worked || s.attempts == 0 || p.t.rt.Since(began) > mostBackOff {
 		s.backOff = leastBackOff
 	}
 	if errors.As(err, new(*RefusedError)) {
