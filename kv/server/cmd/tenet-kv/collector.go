@@ -16,7 +16,7 @@ import (
 const (
 	// ballast is memory that is never touched, and makes the heap look larger. Without
 	// it, a small store would collect after each few thousand requests.
-	ballast = 24 << 20
+	ballast = 16 << 20
 	// minGarbage is how much garbage the collector allows for any heap.
 	minGarbage = 2 * ballast
 	// plainPerGarbage is how many live bytes without pointers allow one more byte of
