@@ -20,7 +20,7 @@ func Benchmark(b *testing.B) {
 		{16, 1, keys}, {16, 16, keys}, {16, 256, keys}, {16, 2048, keys},
 		{1024, 256, keys}, {100 << 10, 16, 100},
 	}
-	for _, s := range systems {
+	for _, s := range slices.Concat(systems, []system{{"floor", startFloor}}) {
 		with(b, s, 0, 16, keys, func(start func(testing.TB) cluster) {
 			for _, l := range loads {
 				b.Run(fmt.Sprintf("system=%s/bytes=%d/clients=%d", s.name, l.bytes, l.clients), func(b *testing.B) {

@@ -34,7 +34,8 @@ for ((count = 0; count < ${COUNT:-5}; count++)); do
   for load in Benchmark/bytes={16/clients={1,16,256,2048},1024/clients=256,102400/clients=16} BenchmarkDelay/clients={1,256,2048} \
     BenchmarkRead/clients={1,16,256} BenchmarkSnapshot; do
     [[ $load =~ ${LOADS:-.} ]] || continue
-    for system in ${SYSTEMS:-tenet hashicorp dragonboat_pebble dragonboat_tan etcd}; do
+    for system in ${SYSTEMS:-tenet hashicorp dragonboat_pebble dragonboat_tan etcd floor}; do
+      [[ $system != floor || $load == Benchmark/* ]] || continue # it only applies commands
       rest=${load#"${load%%/*}"}
       measure "^${load%%/*}\$/^system=$system${rest//\//\$/^}\$"
     done

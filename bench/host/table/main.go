@@ -33,12 +33,16 @@ var metrics = []struct{ unit, title string }{
 	{"p50-ms", "Median latency, ms"},
 	{"p99-ms", "99th percentile of latency, ms"},
 	{"cpu-s/1000-ops", "CPU-seconds per 1,000 operations, all nodes and clients"},
+	{"B/op", "Bytes allocated for each operation, all nodes and clients"},
 	{"peak-MB", "Peak resident memory of the process, MB"},
 }
 
 // order is the order of the columns. Ratios compare the first system with the
-// fastest of the others.
-var order = []string{"tenet", "hashicorp", "dragonboat_pebble", "dragonboat_tan", "etcd"}
+// fastest of its peers.
+var order = []string{"tenet", "hashicorp", "dragonboat_pebble", "dragonboat_tan", "etcd", floor}
+
+// floor is no replicated system, and so nobody's peer.
+const floor = "floor"
 
 // names maps benchmarks to their names in the tables.
 var names = map[string]string{
@@ -126,7 +130,7 @@ func (r *results) print(w io.Writer) error {
 			fmt.Fprintf(out, " %s |", system)
 		}
 		columns := 1 + len(r.systems)
-		if len(r.systems) > 1 {
+		if len(r.peers()) > 0 {
 			fmt.Fprintf(out, " %s / fastest peer |", r.systems[0])
 			columns++
 		}
@@ -137,6 +141,16 @@ func (r *results) print(w io.Writer) error {
 		fmt.Fprintln(out)
 	}
 	return out.Flush()
+}
+
+// peers returns the systems with which the first is compared.
+func (r *results) peers() (peers []string) {
+	for i, system := range r.systems {
+		if i > 0 && system != floor {
+			peers = append(peers, system)
+		}
+	}
+	return peers
 }
 
 // has reports whether any run has reported a metric.
@@ -167,9 +181,9 @@ func (r *results) row(w io.Writer, load, unit string) {
 	for _, system := range r.systems {
 		fmt.Fprintf(w, " %s |", r.cell(run{load, system, unit}))
 	}
-	if len(r.systems) > 1 {
+	if peers := r.peers(); len(peers) > 0 {
 		rate := metrics[0].unit
-		fastest := slices.MaxFunc(r.systems[1:], func(a, b string) int { return cmp.Compare(value(a, rate), value(b, rate)) })
+		fastest := slices.MaxFunc(peers, func(a, b string) int { return cmp.Compare(value(a, rate), value(b, rate)) })
 		fmt.Fprintf(w, " %s |", number(value(r.systems[0], unit)/value(fastest, unit)))
 	}
 	fmt.Fprintln(w)

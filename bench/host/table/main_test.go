@@ -42,6 +42,12 @@ func TestRatiosAreToThePeerWithTheHighestRate(t *testing.T) {
 	require.Contains(t, tables, "| 0.5 | 1 | 2 | 0.25 |\n")
 }
 
+func TestTheFloorIsNoPeer(t *testing.T) {
+	tables := printed(t, output+"Benchmark/system=floor/bytes=16/clients=1-2 100 9000 ops/s 50 B/op\n")
+	require.Contains(t, tables, "| 5000 | 2000 (100 to 2100) | 9000 | 2.5 |\n")
+	require.Contains(t, tables, "| 300 | 300 | 50 | 1 |\n")
+}
+
 func TestTableOfOneSystemHasNoRatios(t *testing.T) {
 	text := strings.ReplaceAll(output, "tenet", "hashicorp")
 	require.Contains(t, printed(t, text), "| commands, 16 bytes, 1 client | 2050 (100 to 5000) |\n")
