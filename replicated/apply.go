@@ -66,7 +66,7 @@ func (n applierOwner) Settle(first machine.RequestID, outcomes []rsm.Outcome) {
 	n.intake.Settle(first, outcomes...)
 }
 
-func (n applierOwner) Applied(entries []rsm.Logged) {
+func (n applierOwner) Applied(entries []rsm.Logged, hashes []uint64) {
 	n.observeVersion()
 	for i := range entries {
 		e := &entries[i]
@@ -76,7 +76,7 @@ func (n applierOwner) Applied(entries []rsm.Logged) {
 		}
 		n.large.Observe(e)
 	}
-	n.comparison.Observe(entries)
+	n.comparison.Observe(entries[0].Index, hashes)
 }
 
 func (n applierOwner) Publishing() { n.reclaimer.Check() }

@@ -31,9 +31,9 @@ type Owner interface {
 
 	// The other methods are called while the State is locked.
 
-	// Applied takes entries with their outcomes. A control entry comes alone, after all
-	// earlier commands were committed.
-	Applied(entries []rsm.Logged)
+	// Applied takes consecutive entries with their outcomes, and the hashes of those. A
+	// control entry comes alone, after all earlier commands were committed.
+	Applied(entries []rsm.Logged, hashes []uint64)
 	// Publishing precedes the commit that Published follows.
 	Publishing()
 	// Failed and Panicked return the error with which the node stops.
@@ -62,7 +62,8 @@ type Config struct {
 	// if that is not traced.
 	Trace func(id machine.RequestID, index uint64) (end func(error))
 	// Prepare, unless it is nil, is called with the State locked, before entries are
-	// applied. It may replace their Data with a copy.
+	// applied. It may replace their Data with a copy. If the next Check gets only the
+	// first of them, Prepare is called again for the others.
 	Prepare func([]rsm.Logged)
 	// Check, unless it is nil, is called with the State locked, before results are used.
 	// An error discards them and the state, and ends Run.

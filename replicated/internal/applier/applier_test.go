@@ -5,6 +5,7 @@ package applier
 import (
 	"fmt"
 	"io"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -23,9 +24,14 @@ type node struct {
 	*Applier
 	deliveries chan []string
 	ended      chan error
+	// calls has the commands that Apply has got, and runs the hashes of each call of
+	// Applied.
+	calls []string
+	runs  [][]uint64
 }
 
-func (*node) Apply(_ uint64, command string) string {
+func (n *node) Apply(_ uint64, command string) string {
+	n.calls = append(n.calls, command)
 	switch command {
 	case "slow":
 		time.Sleep(time.Minute) // virtual
@@ -43,10 +49,13 @@ func (n *node) Settle(_ machine.RequestID, outcomes []rsm.Outcome) {
 	n.deliveries <- results
 }
 
+func (n *node) Applied(_ []rsm.Logged, hashes []uint64) {
+	n.runs = append(n.runs, slices.Clone(hashes))
+}
+
 func (*node) Snapshot() io.WriterTo              { return nil }
 func (*node) Restore(io.Reader) error            { return nil }
 func (*node) Published(int64)                    {}
-func (*node) Applied([]rsm.Logged)               {}
 func (*node) Publishing()                        {}
 func (*node) Failed(err error) error             { return err }
 func (*node) Panicked(index uint64, _ any) error { return fmt.Errorf("panic at %d", index) }

@@ -1,7 +1,6 @@
 package applier
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/resulthash"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -19,6 +19,9 @@ import (
 const (
 	// A batch of an rsm.Batcher ends at this many entries or bytes.
 	maxBatch, maxBatchBytes = 1024, 4 << 20
+	// maxRun is the most entries that a plain application gets before their results
+	// are recorded. Longer runs would save little more.
+	maxRun = 64
 	// A transaction ends once it has this many bytes of entries.
 	maxTransaction = 16 << 20
 	// EntryOverhead is how many bytes an entry takes in the log in addition to its data.
@@ -28,20 +31,28 @@ const (
 // batch has the entries that are waiting to be applied. Only the applier's
 // goroutine changes it.
 type batch struct {
-	// limit is how many entries can be applied at once, and delay is how long a
-	// transaction may stay open.
-	limit int
+	// plain means that the application is no rsm.Batcher.
+	plain bool
+	// delay is how long a transaction may stay open.
 	delay time.Duration
 	// fit is how many entries probably take no longer than admission.WindowSlack, or than
 	// twice single. That is the time of the last batch of one entry, or of a
-	// later batch that was faster.
+	// later batch that was faster. For a plain application, fit is always maxRun.
 	fit    int
 	single time.Duration
 
-	// entries are not yet applied. requests has the proposer of each, or 0.
+	// entries wait for flush. requests has the proposer of each, or 0.
 	entries  []rsm.Logged
 	requests []machine.RequestID
 	bytes    int
+	// During flush, entries[:applied] have their outcomes, and entries[:finished]
+	// have been passed on. mark precedes the last call of the replica.
+	applied, finished int
+	mark              undecoded.Mark
+	// hasher and hashes are scratch space of finishRun.
+	hasher resulthash.Hasher
+	hashes []uint64
+
 	// last is the last index that is applied or among the entries.
 	last uint64
 	// unpublished is the size in the log of the entries since the last publish,
@@ -52,14 +63,13 @@ type batch struct {
 }
 
 func newBatch(app rsm.StateMachine, delay time.Duration) batch {
-	b := batch{limit: 1}
+	b := batch{plain: true, fit: maxRun}
 	if _, ok := app.(rsm.Batcher); ok {
-		b.limit = maxBatch
+		b = batch{fit: maxBatch}
 	}
 	if _, ok := app.(rsm.Persistent); ok {
 		b.delay = delay
 	}
-	b.fit = b.limit
 	return b
 }
 
@@ -72,6 +82,14 @@ func (b *batch) measure(took time.Duration) {
 	}
 	target := max(2*b.single, admission.WindowSlack)
 	b.fit = int(min(max(int64(len(b.entries))*int64(target)/int64(max(took, 1)), 1), maxBatch))
+}
+
+// current returns the index of the entry that is being applied, or else of the last.
+func (b *batch) current() uint64 {
+	if b.applied < len(b.entries) {
+		return b.entries[b.applied].Index
+	}
+	return b.last
 }
 
 // applyEntries applies entries, and completes the calls that proposed them. The
@@ -91,10 +109,13 @@ func (a *Applier) applyEntries(c replog.Committed) error {
 				return err
 			}
 		}
+		if b.plain {
+			return a.flush()
+		}
 		return nil
 	})
 	a.settle()
-	if err == nil && (b.limit == 1 || len(b.entries) == 0 || b.unpublished >= maxBatchBytes || a.rt.Since(b.since) > uncountedLag) {
+	if err == nil && (len(b.entries) == 0 || b.unpublished >= maxBatchBytes || a.rt.Since(b.since) > uncountedLag) {
 		return a.publish(false)
 	}
 	return err
@@ -113,7 +134,12 @@ func (a *Applier) change(f func() error) (err error) {
 			return // the panic is not the application's
 		}
 		if value := recover(); value != nil {
-			index := a.batch.last - uint64(max(len(a.batch.entries), 1)) + 1
+			// The commands before the panic were executed. If one of their results
+			// stops the node, the panic may be only a consequence.
+			if err = a.finishRun(); err != nil {
+				return
+			}
+			index := a.batch.current()
 			_ = a.poison(fmt.Errorf("replicated: Apply panicked at log index %d, so the node has stopped", index))
 			err = a.config.Owner.Panicked(index, value)
 		}
@@ -124,7 +150,7 @@ func (a *Applier) change(f func() error) (err error) {
 // add adds the next entry to the batch, and applies the batch if it is full.
 func (a *Applier) add(e replog.Entry) error {
 	b := &a.batch
-	if b.unpublished == 0 && b.limit > 1 {
+	if b.unpublished == 0 && !b.plain {
 		b.since = a.rt.Now()
 	}
 	b.unpublished += int64(len(e.Data)) + EntryOverhead
@@ -149,7 +175,11 @@ func (a *Applier) add(e replog.Entry) error {
 	}
 	b.entries = append(b.entries, rsm.Logged{Index: e.Index, Data: unshared(e.Data)})
 	b.requests = append(b.requests, e.Request)
-	if b.bytes += len(e.Data); control || len(b.entries) >= b.fit || b.bytes >= maxBatchBytes {
+	b.bytes += len(e.Data)
+	// A result must be recorded before its caller gets it, and the next command may
+	// take any time. So the run of a plain application ends where a caller waits.
+	awaited := b.plain && e.Request != 0
+	if control || awaited || len(b.entries) >= b.fit || b.bytes >= maxBatchBytes {
 		return a.flush()
 	}
 	return nil
@@ -163,70 +193,6 @@ func unshared(data string) string {
 		return data
 	}
 	return strings.Clone(data)
-}
-
-// flush applies the batch. Its calls complete before the transaction ends: the
-// log has made the commands durable, and determines their results.
-func (a *Applier) flush() error {
-	b := &a.batch
-	if len(b.entries) == 0 {
-		return nil
-	}
-	if prepare := a.config.Prepare; prepare != nil {
-		prepare(b.entries)
-	}
-	a.outbox.expect(b.requests[0])
-	var begun time.Time
-	if b.limit > 1 {
-		begun = a.rt.Now()
-	}
-	a.reportBatch()
-	mark := undecoded.Now()
-	err := a.applyBatch()
-	if a.config.Listener != nil {
-		a.Report(tap.Applied{Err: err})
-	}
-	if err != nil {
-		return a.poison(a.config.Owner.Failed(err))
-	}
-	if b.limit > 1 {
-		b.measure(a.rt.Since(begun))
-	}
-	if check := a.config.Check; check != nil {
-		if err := check(Results{Entries: b.entries, Requests: b.requests, Mark: mark}); err != nil {
-			return a.poison(err)
-		}
-	}
-	a.config.Owner.Applied(b.entries)
-	for i, id := range b.requests {
-		a.outbox.add(id, b.entries[i].Outcome)
-	}
-	if b.limit > 1 {
-		a.settle()
-	}
-	clear(b.entries)
-	b.entries, b.requests, b.bytes = b.entries[:0], b.requests[:0], 0
-	return nil
-}
-
-var errPanicked = errors.New("the application panicked")
-
-// applyBatch passes the batch to the replica, within the spans of its traced commands.
-func (a *Applier) applyBatch() error {
-	if a.config.Trace != nil {
-		return a.applyTraced()
-	}
-	return a.Replica.ApplyBatch(a.batch.entries)
-}
-
-func (a *Applier) applyTraced() (err error) {
-	for i, id := range a.batch.requests {
-		if end := a.config.Trace(id, a.batch.entries[i].Index); end != nil {
-			defer func() { end(err) }() //nolint:gocritic // each span lasts as long as the batch
-		}
-	}
-	err = errPanicked // unless it returns
-	return a.Replica.ApplyBatch(a.batch.entries)
 }
 
 // commit ends the open transaction, if there is one. The applier's lock is held.

@@ -32,6 +32,22 @@ func (o *outbox) add(id machine.RequestID, outcome rsm.Outcome) {
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	o.put(id, outcome)
+}
+
+// addAll is add for each entry, with its request.
+func (o *outbox) addAll(ids []machine.RequestID, entries []rsm.Logged) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for i, id := range ids {
+		if id != 0 {
+			o.put(id, entries[i].Outcome)
+		}
+	}
+}
+
+// put is add with mu held, for an id that is not 0.
+func (o *outbox) put(id machine.RequestID, outcome rsm.Outcome) {
 	if !o.continues(id) {
 		o.send()
 		o.first = id

@@ -12,10 +12,13 @@ import (
 // Results are those of entries that the application has just applied. Nothing else has
 // seen them yet, and a database has not committed them.
 type Results struct {
+	// Entries have consecutive indexes.
 	Entries []rsm.Logged
+	// Hashes has the hash of each outcome: see resulthash.Hasher.
+	Hashes []uint64
 	// Requests has this node's request for each entry, or 0.
 	Requests []machine.RequestID
-	// Mark precedes the call of the application.
+	// Mark precedes any call of the application that has returned undecoded.Result.
 	Mark undecoded.Mark
 }
 

@@ -1,6 +1,9 @@
 package applier
 
-import "github.com/tenet-go/tenet/internal/tap"
+import (
+	"github.com/tenet-go/tenet/internal/tap"
+	"github.com/tenet-go/tenet/rsm"
+)
 
 // Report tells a simulation of a call of the replica. Making an event may allocate,
 // so the path of a command first checks that there is a listener.
@@ -11,12 +14,12 @@ func (a *Applier) Report(event any) {
 }
 
 // reportBatch reports the entries that the replica is about to get.
-func (a *Applier) reportBatch() {
+func (a *Applier) reportBatch(batch []rsm.Logged) {
 	if a.config.Listener == nil {
 		return
 	}
-	entries := make([]tap.Entry, len(a.batch.entries))
-	for i, e := range a.batch.entries {
+	entries := make([]tap.Entry, len(batch))
+	for i, e := range batch {
 		entries[i] = tap.Entry{Index: e.Index, Data: e.Data}
 	}
 	a.Report(tap.Applying{Entries: entries})

@@ -166,9 +166,10 @@ func TestComparerDoesNotAddUpOldVotes(t *testing.T) {
 
 func BenchmarkObserve(b *testing.B) {
 	m := New(nil, Config{Self: 1})
+	var hasher resulthash.Hasher
 	o := rsm.Outcome{Kind: rsm.Applied, Result: string(make([]byte, 64))}
 	b.ReportAllocs()
 	for index := uint64(1); b.Loop(); index++ {
-		m.Observe([]rsm.Logged{{Index: index, Outcome: o}})
+		m.Observe(index, []uint64{hasher.Hash(index, o)})
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/resulthash"
-	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -66,7 +65,6 @@ type Monitor struct {
 	config Config
 	// urgent makes Run act at once, and news in the next round.
 	urgent, news chan struct{}
-	hasher       resulthash.Hasher // only for Observe
 
 	mu       sync.Mutex
 	comparer *comparer
@@ -112,18 +110,19 @@ func (m *Monitor) lock() *comparer {
 	return c
 }
 
-// Observe records the outcomes of entries. Only the applier's goroutine calls it.
-func (m *Monitor) Observe(entries []rsm.Logged) {
-	for i := range entries {
-		e := &entries[i]
-		m.record(e.Index, m.hasher.Hash(e.Index, e.Outcome))
-	}
-}
-
-func (m *Monitor) record(index, hash uint64) {
+// Observe records the hashes of the outcomes of consecutive entries, from the index
+// first on.
+func (m *Monitor) Observe(first uint64, hashes []uint64) {
 	// This is on the path of each command, and does not depend on the view.
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	for i, hash := range hashes {
+		m.record(first+uint64(i), hash)
+	}
+}
+
+// record records one hash. mu is held.
+func (m *Monitor) record(index, hash uint64) {
 	hashes := &m.comparer.hashes
 	hashes.Add(index, hash)
 	m.unrequested++

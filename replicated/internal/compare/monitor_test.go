@@ -12,7 +12,6 @@ import (
 
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/machine"
-	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -66,7 +65,7 @@ func TestWhomPollWaitsFor(t *testing.T) {
 
 func TestLaggingNeedsAReportedResult(t *testing.T) {
 	m := newMonitor()
-	m.Observe([]rsm.Logged{{Index: 9}})
+	m.Observe(9, []uint64{0})
 	announce(m, 2, Announcement{Epoch: 1, last: 5})
 	announce(m, 3, Announcement{Epoch: 1})
 	require.Equal(t, map[machine.NodeID]uint64{2: 5}, m.Lagging())

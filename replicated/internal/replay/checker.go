@@ -61,7 +61,6 @@ type Config struct {
 // Awaited are safe for concurrent use; the other methods are for the applier's goroutine.
 type Checker struct {
 	config Config
-	hasher resulthash.Hasher
 	peers  *Peers // nil before the node runs
 	// copied means that the leader's record was requested after the start.
 	copied bool
@@ -135,9 +134,13 @@ func (c *Checker) Release() {
 // Check is applier.Config.Check. The error is a *Refusal, a *Difference or ErrStopped.
 func (c *Checker) Check(results applier.Results) error {
 	c.Release()
-	for i := range results.Entries {
+	// Usually all commands were decoded, and there are no earlier results to compare.
+	decoded := results.Mark == undecoded.Now()
+	if decoded && c.config.Journal.extend(results.Entries[0].Index, results.Hashes) {
+		return nil
+	}
+	for i, hash := range results.Hashes {
 		e := &results.Entries[i]
-		hash := c.hasher.Hash(e.Index, e.Outcome)
 		var err error
 		// The hash is 0 unless the application was called.
 		if hash != 0 && results.Mark.Failed(e.Outcome.Result) {

@@ -108,10 +108,28 @@ func (j *Journal) add(index, hash uint64) (earlier uint64) {
 	if !j.record.add(index, hash) {
 		return earlier
 	}
+	j.changed(index)
+	return earlier
+}
+
+// extend records the hashes from an index on, if the record ends just before that. It
+// reports whether it did.
+func (j *Journal) extend(first uint64, hashes []uint64) bool {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if first != j.record.last()+1 {
+		return false
+	}
+	j.record.hashes = append(j.record.hashes, hashes...)
+	j.changed(first)
+	return true
+}
+
+// changed makes Run write the record from an index on. mu is held.
+func (j *Journal) changed(index uint64) {
 	j.written = min(j.written, index-1)
 	select {
 	case j.added <- struct{}{}:
 	default:
 	}
-	return earlier
 }

@@ -117,6 +117,29 @@ func TestAFarSnapshotLeavesNoGapInMemory(t *testing.T) {
 	require.Equal(t, record{base: 1<<40 - 1, hashes: []uint64{20}}, r)
 }
 
+func TestARunExtendsOnlyTheEndOfTheRecord(t *testing.T) {
+	d := disktest.New(1)
+	j := openOn(t, d, JournalConfig{})
+	want := []uint64{hashOf(1), 0, hashOf(3)}
+	require.True(t, j.extend(1, want))
+	require.False(t, j.extend(3, want), "the first result of index 3 must be compared")
+	require.False(t, j.extend(5, want), "index 4 is missing")
+	j.write()
+	_, hashes := openOn(t, d, JournalConfig{}).Recall(0, 16)
+	require.Equal(t, want, hashes)
+}
+
+func TestARecordFreesTheMemoryOfABurst(t *testing.T) {
+	var r record
+	for index := uint64(1); index <= 10_000; index++ {
+		r.add(index, hashOf(index))
+	}
+	r.dropThrough(9_900)
+	r.dropThrough(9_990)
+	require.Less(t, cap(r.hashes), 100)
+	require.Equal(t, hashOf(9_991), r.get(9_991))
+}
+
 func TestMemoryAndFileFollowTheSnapshot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const commands, snapshotEvery = 1_000_000, 10_000

@@ -1,6 +1,10 @@
 package replay
 
-import "github.com/tenet-go/tenet/replicated/internal/resulthash"
+import (
+	"slices"
+
+	"github.com/tenet-go/tenet/replicated/internal/resulthash"
+)
 
 // maxGap is how many indexes in a row may lack a hash before the earlier hashes are
 // dropped. Only a snapshot that the node has received makes such a gap, and then they
@@ -54,8 +58,13 @@ func (r *record) dropThrough(index uint64) {
 		return
 	}
 	dropped := min(index-r.base, uint64(len(r.hashes)))
-	// A copy frees the memory of the dropped hashes.
-	r.hashes = append([]uint64(nil), r.hashes[dropped:]...)
+	if len(r.hashes) >= cap(r.hashes)/2 {
+		// The record has needed this memory, and will soon be as long again.
+		r.hashes = slices.Delete(r.hashes, 0, int(dropped))
+	} else {
+		// A copy frees the memory that a longer record has left behind.
+		r.hashes = append([]uint64(nil), r.hashes[dropped:]...)
+	}
 	r.base = index
 }
 

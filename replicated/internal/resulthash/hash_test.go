@@ -32,3 +32,17 @@ func TestWindowForgetsTheOldestHashes(t *testing.T) {
 	require.True(t, w.Has(12, 16))
 	require.EqualValues(t, 13+16, w.Digest(12, 16))
 }
+
+func TestWindowKeepsItsHashesOverManyTurns(t *testing.T) {
+	for limit := uint64(1); limit <= 9; limit++ {
+		w := NewWindow(limit)
+		for index := uint64(100); index < 200; index++ {
+			w.Add(index, index)
+			require.Equal(t, max(99, index-limit), w.Base())
+			for known := w.Base() + 1; known <= index; known++ {
+				require.Equal(t, known, w.Digest(known-1, known))
+			}
+		}
+		require.EqualValues(t, limit+1, cap(w.sums))
+	}
+}

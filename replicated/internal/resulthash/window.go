@@ -8,8 +8,9 @@ const WindowSize = 1 << 18
 // and has no room. A Window is not safe for concurrent use.
 type Window struct {
 	base, last uint64
-	// sums is a ring that grows to limit+1 elements. Its first element was the
-	// sum at origin. Before the first result it is empty.
+	// sums is a ring that grows to limit+1 elements. Its first element is or was
+	// the sum at origin, which is less than one turn before base, so that sumAt needs
+	// no division. Before the first result it is empty.
 	sums          []uint64
 	origin, limit uint64
 }
@@ -44,16 +45,40 @@ func (w *Window) Add(index, hash uint64) {
 			sum += hash
 		}
 		if uint64(len(w.sums)) <= w.limit {
+			w.reserve()
 			w.sums = append(w.sums, sum)
 			continue
 		}
 		// The ring is full, so this overwrites the oldest sum.
-		*w.sumAt(w.last) = sum
+		*w.sumAt(w.base) = sum
 		w.base++
+		if w.base-w.origin > w.limit {
+			w.origin = w.base
+		}
 	}
 }
 
-func (w *Window) sumAt(index uint64) *uint64 { return &w.sums[(index-w.origin)%(w.limit+1)] }
+// reserve makes room for another sum. It doubles the capacity, up to that of the full
+// ring: append adds only a quarter, and so would copy each sum four times.
+func (w *Window) reserve() {
+	if len(w.sums) < cap(w.sums) {
+		return
+	}
+	capacity := 2 * uint64(len(w.sums))
+	if capacity >= w.limit {
+		capacity = w.limit + 1
+	}
+	w.sums = append(make([]uint64, 0, capacity), w.sums...)
+}
+
+// sumAt returns the place of an index from Base to Last.
+func (w *Window) sumAt(index uint64) *uint64 {
+	at := index - w.origin
+	if at > w.limit {
+		at -= w.limit + 1
+	}
+	return &w.sums[at]
+}
 
 // Has reports whether (from, to] is a known range that is not empty.
 func (w *Window) Has(from, to uint64) bool { return w.base <= from && from < to && to <= w.last }

@@ -1,0 +1,146 @@
+package applier
+
+import (
+	"errors"
+
+	"github.com/tenet-go/tenet/internal/tap"
+	"github.com/tenet-go/tenet/internal/undecoded"
+)
+
+// A run is consecutive entries that share their bookkeeping: the replica
+// applies them, and then their results are hashed, checked, recorded and
+// delivered in one step each. The replica decides about each entry by itself,
+// so the ends of runs change no outcome.
+
+// flush applies the batch. Its calls complete before the transaction ends: the
+// log has made the commands durable, and determines their results.
+func (a *Applier) flush() error {
+	b := &a.batch
+	for b.applied < len(b.entries) {
+		if err := a.applyRun(); err != nil {
+			return err
+		}
+	}
+	clear(b.entries)
+	b.entries = b.entries[:0]
+	b.requests = b.requests[:0]
+	b.bytes, b.applied, b.finished = 0, 0, 0
+	return nil
+}
+
+// applyRun applies at least one more entry, and passes the results on.
+func (a *Applier) applyRun() error {
+	b := &a.batch
+	if prepare := a.config.Prepare; prepare != nil {
+		prepare(b.entries[b.applied:])
+	}
+	a.outbox.expect(b.requests[b.applied])
+
+	var failure error
+	if b.plain {
+		failure = a.applyOneByOne()
+	} else {
+		failure = a.applyTogether()
+	}
+	// The results before a failure are valid.
+	if err := a.finishRun(); err != nil {
+		return err
+	}
+	if failure != nil {
+		return a.poison(a.config.Owner.Failed(failure))
+	}
+	if !b.plain {
+		a.settle()
+	}
+	return nil
+}
+
+// applyOneByOne passes entries to a plain application. It calls the replica for
+// each, so that a panic or an error is attributed to its entry.
+func (a *Applier) applyOneByOne() error {
+	b := &a.batch
+	for b.applied < len(b.entries) {
+		if err := a.applyNext(1); err != nil {
+			return err
+		}
+		// Config.Check may find that the command must not be skipped. The
+		// application must not get another one before that is decided.
+		if b.entries[b.applied-1].Outcome.Result == undecoded.Result {
+			break
+		}
+	}
+	return nil
+}
+
+// applyTogether passes the whole batch to an rsm.Batcher.
+func (a *Applier) applyTogether() error {
+	begun := a.rt.Now()
+	if err := a.applyNext(len(a.batch.entries)); err != nil {
+		return err
+	}
+	a.batch.measure(a.rt.Since(begun))
+	return nil
+}
+
+// applyNext passes the next n entries to the replica in one call.
+func (a *Applier) applyNext(n int) error {
+	b := &a.batch
+	from, to := b.applied, b.applied+n
+	a.reportBatch(b.entries[from:to])
+	b.mark = undecoded.Now()
+	var err error
+	if a.config.Trace != nil {
+		err = a.applyTraced(from, to)
+	} else {
+		err = a.Replica.ApplyBatch(b.entries[from:to])
+	}
+	if a.config.Listener != nil {
+		a.Report(tap.Applied{Err: err})
+	}
+	if err == nil {
+		b.applied = to
+	}
+	return err
+}
+
+var errPanicked = errors.New("the application panicked")
+
+// applyTraced passes entries to the replica, within the spans of their traced
+// commands.
+func (a *Applier) applyTraced(from, to int) (err error) {
+	b := &a.batch
+	for i := from; i < to; i++ {
+		if end := a.config.Trace(b.requests[i], b.entries[i].Index); end != nil {
+			defer func() { end(err) }() //nolint:gocritic // each span lasts as long as the batch
+		}
+	}
+	err = errPanicked // unless it returns
+	return a.Replica.ApplyBatch(b.entries[from:to])
+}
+
+// finishRun passes on the results of the entries that were applied since its
+// last call.
+func (a *Applier) finishRun() error {
+	b := &a.batch
+	entries := b.entries[b.finished:b.applied]
+	requests := b.requests[b.finished:b.applied]
+	if len(entries) == 0 {
+		return nil
+	}
+	// This comes first, because a panic below leads here again.
+	b.finished = b.applied
+
+	b.hashes = b.hashes[:0]
+	for i := range entries {
+		b.hashes = append(b.hashes, b.hasher.Hash(entries[i].Index, entries[i].Outcome))
+	}
+	if check := a.config.Check; check != nil {
+		err := check(Results{Entries: entries, Hashes: b.hashes, Requests: requests, Mark: b.mark})
+		if err != nil {
+			return a.poison(err)
+		}
+	}
+	a.config.Owner.Applied(entries, b.hashes)
+	a.outbox.addAll(requests, entries)
+	return nil
+}
