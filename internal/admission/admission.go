@@ -91,18 +91,49 @@ func (a *Controller) pass(bytes int, deadline time.Time) (Permit, bool) {
 	return Permit{s, g}, ok
 }
 
-// PassAll admits the first of n commands, up to one that would have to wait, and
-// appends their permits.
-func (a *Controller) PassAll(permits []Permit, n int, bytes func(i int) int) []Permit {
+// Permits are the permits of commands that were admitted together. They take the
+// memory of one, because they differ only in their numbers and sizes.
+type Permits struct {
+	first Permit
+	count int
+}
+
+// Len returns the number of commands.
+func (ps Permits) Len() int { return ps.count }
+
+// At returns the permit of command i. bytes must be the size that PassAll was given.
+func (ps Permits) At(i, bytes int) Permit {
+	p := ps.first
+	p.number += i
+	p.bytes = bytes
+	return p
+}
+
+// Part returns the permits from command from up to, but not including, command to.
+func (ps Permits) Part(from, to int) Permits {
+	ps.first.number += from
+	ps.count = to - from
+	return ps
+}
+
+// Alone returns Permits that consist of p.
+func (p Permit) Alone() Permits { return Permits{first: p, count: 1} }
+
+// PassAll admits the first of n commands, up to one that would have to wait.
+func (a *Controller) PassAll(n int, bytes func(i int) int) Permits {
 	now := a.rt.Now()
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	var permits Permits
 	for i := range n {
 		s, ok := a.gate.pass(now, bytes(i), time.Time{})
 		if !ok {
 			break
 		}
-		permits = append(permits, Permit{s, a.gate})
+		if i == 0 {
+			permits.first = Permit{s, a.gate}
+		}
+		permits.count++
 	}
 	return permits
 }

@@ -57,24 +57,24 @@ func (in *Intake) Admit(b *proposal.Batch) {
 	}
 	if b.Urgent {
 		for i := range entries {
-			in.submit(b, i, entries[i:i+1], nil)
+			in.submit(b, i, entries[i:i+1], admission.Permits{})
 		}
 		return
 	}
-	permits := in.Gate.PassAll(make([]admission.Permit, 0, len(entries)), len(entries), func(i int) int { return len(entries[i]) })
-	for from := 0; from < len(permits); from += in.config.MaxAppend {
-		to := min(from+in.config.MaxAppend, len(permits))
-		in.submit(b, from, entries[from:to], permits[from:to])
+	permits := in.Gate.PassAll(len(entries), func(i int) int { return len(entries[i]) })
+	for from := 0; from < permits.Len(); from += in.config.MaxAppend {
+		to := min(from+in.config.MaxAppend, permits.Len())
+		in.submit(b, from, entries[from:to], permits.Part(from, to))
 	}
 	var group admission.Group
-	for i := len(permits); i < len(entries); i++ {
+	for i := permits.Len(); i < len(entries); i++ {
 		if i > 0 && !b.Deadlines[i].Equal(b.Deadlines[i-1]) { // so it is another call
 			group = admission.Group{}
 		}
 		b.Queued(i, in.Gate.WaitWith(&group, len(entries[i]), b.Deadlines[i], func(p admission.Permit, v admission.Verdict) {
 			switch v {
 			case admission.Admitted:
-				in.submit(b, i, entries[i:i+1], []admission.Permit{p})
+				in.submit(b, i, entries[i:i+1], p.Alone())
 			case admission.Late:
 				b.Settle(i, proposal.Overloaded)
 			default:
@@ -86,7 +86,7 @@ func (in *Intake) Admit(b *proposal.Batch) {
 
 // submit proposes the entries of b from offset on. They form a batch of their own,
 // which keeps its permits until the log responds, even if b is abandoned.
-func (in *Intake) submit(b *proposal.Batch, offset int, entries []string, permits []admission.Permit) {
+func (in *Intake) submit(b *proposal.Batch, offset int, entries []string, permits admission.Permits) {
 	part := &proposal.Batch{Entries: entries, Options: b.Options}
 	part.Receive = func(first int, outcomes []rsm.Outcome) {
 		in.barrier.leave(part)
@@ -94,11 +94,12 @@ func (in *Intake) submit(b *proposal.Batch, offset int, entries []string, permit
 			o.Result = in.held.hold(in.rt, entries[0])
 			outcomes = []rsm.Outcome{o}
 		}
-		if permits != nil {
+		if permits.Len() > 0 {
 			// Entries that do not reach Apply, such as registrations, are too cheap to
 			// show the capacity.
 			in.Gate.LeaveAll(len(outcomes), func(i int) (admission.Permit, bool) {
-				return permits[first+i], outcomes[i].Kind == rsm.Applied && !outcomes[i].Cached
+				permit := permits.At(first+i, len(entries[first+i]))
+				return permit, outcomes[i].Kind == rsm.Applied && !outcomes[i].Cached
 			})
 		}
 		b.Settle(offset+first, outcomes...)

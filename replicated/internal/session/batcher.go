@@ -28,8 +28,6 @@ type Batcher struct {
 
 	queue   []*call
 	sending bool // the sender runs
-	// permits is scratch space of the sender.
-	permits []admission.Permit
 	// waking counts the callers that have their results, but have not run yet.
 	waking atomic.Int64
 	// callers is not global, because a channel must stay in its synctest bubble.

@@ -122,7 +122,7 @@ func TestAbandonedCommandsKeepTheirPermitsUntilTheyEnd(t *testing.T) {
 			require.ErrorIs(t, (<-responses).err, rsm.ErrUnknown)
 		}
 		require.ErrorIs(t, (<-responses).err, rsm.ErrNotApplied, "it has waited at the gate")
-		free := func() int { return len(m.Gate.PassAll(nil, window, func(int) int { return 0 })) }
+		free := func() int { return m.Gate.PassAll(window, func(int) int { return 0 }).Len() }
 		require.Zero(t, free())
 		b.Refuse()
 		require.Equal(t, window, free())

@@ -77,16 +77,14 @@ func (b *Batcher) admit(calls []*call) (admitted, waiting []*call) {
 	if slices.ContainsFunc(calls, (*call).admitted) {
 		fresh = slices.DeleteFunc(slices.Clone(calls), (*call).admitted)
 	}
-	b.permits = b.Gate.PassAll(b.permits, len(fresh), func(i int) int { return len(fresh[i].data) })
-	for i, p := range b.permits {
-		fresh[i].permit = p
+	permits := b.Gate.PassAll(len(fresh), func(i int) int { return len(fresh[i].data) })
+	for i, c := range fresh[:permits.Len()] {
+		c.permit = permits.At(i, len(c.data))
 	}
-	for _, c := range fresh[len(b.permits):] {
+	for _, c := range fresh[permits.Len():] {
 		c.stage, c.caller.retained = gated, true
 		waiting = append(waiting, c)
 	}
-	clear(b.permits) // they refer to the gate
-	b.permits = b.permits[:0]
 	return slices.DeleteFunc(calls, func(c *call) bool { return c.stage == gated }), waiting
 }
 
