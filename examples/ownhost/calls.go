@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,8 +8,8 @@ import (
 	"io"
 	"math"
 	"math/rand/v2"
-	"net"
 	"net/http"
+	"net/url"
 	"slices"
 	"time"
 
@@ -20,9 +19,8 @@ import (
 )
 
 const (
-	maxCalls      = 1024 // that wait for the core
-	maxValueBytes = 64 << 10
-	callTimeout   = 5 * time.Second
+	maxCalls    = 32 // that wait for the core; each write delays the loop
+	callTimeout = 5 * time.Second
 )
 
 // response is the result of a call. The body of a redirect is its target.
@@ -38,29 +36,28 @@ var (
 
 // call is a client's request.
 type call struct {
-	ctx                 context.Context
-	path, name, content string // name is the key or the node ID in the path
-	// confirmed is set when a read has its index, readAt.
-	confirmed bool
-	readAt    raft.Index
-	done      chan response // has room for the only response
+	ctx             context.Context
+	path, key, body string
+	readAt          *raft.ReadAt  // set when the core has confirmed a read
+	done            chan response // has room for the only response
 }
 
 // handler returns an HTTP handler that runs start on the loop's goroutine.
 func (s *store) handler(start func(*call)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		content, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxValueBytes))
+		body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxCommandBytes))
 		if err != nil {
-			http.Error(w, fmt.Sprintf("%v: send at most %d bytes", err, maxValueBytes), http.StatusBadRequest)
+			http.Error(w, fmt.Sprintf("%v: send at most %d bytes", err, maxCommandBytes), http.StatusBadRequest)
 			return
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), callTimeout)
 		defer cancel()
-		c := &call{ctx: ctx, path: r.URL.EscapedPath(), name: r.PathValue("name"), content: string(content), done: make(chan response, 1)}
-		if !s.host.post(func() { start(c) }) {
-			c.done <- notApplied
-		}
+		c := &call{ctx: ctx, path: r.URL.EscapedPath(), key: r.PathValue("key"), body: string(body), done: make(chan response, 1)}
 		result := unknown
+		select {
+		case s.host.events <- func() { start(c) }:
+		case <-ctx.Done():
+		}
 		select {
 		case result = <-c.done:
 		case <-ctx.Done():
@@ -74,60 +71,38 @@ func (s *store) handler(start func(*call)) http.HandlerFunc {
 	}
 }
 
-func (s *store) startPut(c *call) {
-	s.submit(c, raft.Propose{Data: string(appendFields(nil, c.name, c.content))})
-}
-
 func (s *store) startGet(c *call) { s.submit(c, raft.Read{}) }
 
-// startAdd adds a voter, or changes its address.
-func (s *store) startAdd(c *call) {
-	id, idErr := parseID(c.name)
-	_, _, addressErr := net.SplitHostPort(c.content)
-	if err := errors.Join(idErr, addressErr); err != nil {
-		c.done <- response{http.StatusBadRequest, fmt.Sprintln(err)}
+func (s *store) startPut(c *call) {
+	command := url.Values{c.key: {c.body}}.Encode()
+	if len(command) > maxCommandBytes {
+		c.done <- response{http.StatusBadRequest, fmt.Sprintf("key and value may have at most %d bytes, URL-encoded\n", maxCommandBytes)}
 		return
 	}
-	members := append(s.membersWithout(id), replog.Member{ID: id, Kind: replog.Voter, Address: c.content})
-	slices.SortFunc(members, func(a, b replog.Member) int { return cmp.Compare(a.ID, b.ID) })
-	s.submit(c, raft.ChangeMembers{Members: members})
+	s.submit(c, raft.Propose{Data: command})
 }
 
-func (s *store) startRemove(c *call) {
-	id, err := parseID(c.name)
-	if err != nil {
-		c.done <- response{http.StatusBadRequest, fmt.Sprintln(err)}
+// startChange replaces the members. The core lets new ones catch up first.
+func (s *store) startChange(c *call) {
+	var ids []machine.NodeID
+	err := json.Unmarshal([]byte(c.body), &ids)
+	if err != nil || slices.ContainsFunc(ids, func(id machine.NodeID) bool { return s.peers[id].address == "" }) {
+		c.done <- response{http.StatusBadRequest, "expected the IDs of nodes in -peers, such as [2,3,4]\n"}
 		return
 	}
-	s.submit(c, raft.ChangeMembers{Members: s.membersWithout(id)})
-}
-
-// membersWithout starts from the goal of the latest change. So removing a node
-// that never catches up cancels its addition.
-func (s *store) membersWithout(id machine.NodeID) []replog.Member {
-	config, _ := s.node.Configuration()
-	return slices.DeleteFunc(slices.Clone(config.New), func(m replog.Member) bool { return m.ID == id })
+	s.submit(c, raft.ChangeMembers{Members: replog.Voters(ids...)})
 }
 
 // status is this node's view, which may be stale.
 type status struct {
-	Leader                            machine.NodeID
-	Members                           []machine.NodeID
-	Changing, Removed                 bool
-	Applied                           raft.Index
-	SnapshotsTaken, SnapshotsRestored int
+	Leader            machine.NodeID
+	Membership        replog.Membership
+	SnapshotIndex     raft.Index
+	SnapshotsRestored int
 }
 
 func (s *store) startStatus(c *call) {
-	membership := s.node.Membership()
-	view := status{
-		Leader: s.node.Leader(), Changing: membership.Changing, Removed: membership.Removed,
-		Applied: s.applied, SnapshotsTaken: s.taken, SnapshotsRestored: s.restored,
-	}
-	for _, m := range membership.Members {
-		view.Members = append(view.Members, m.ID)
-	}
-	text, _ := json.Marshal(view) // numbers and booleans cannot fail
+	text, _ := json.Marshal(status{s.node.Leader(), s.node.Membership(), s.node.Snapshot().Index, s.restored}) // cannot fail
 	c.done <- response{http.StatusOK, string(text) + "\n"}
 }
 
@@ -136,8 +111,8 @@ func (s *store) startStatus(c *call) {
 func (s *store) submit(c *call, op machine.Op) {
 	var notLeader *raft.NotLeaderError
 	switch err := s.node.Check(op); {
-	case errors.As(err, &notLeader) && s.address(notLeader.Leader) != "":
-		c.done <- response{http.StatusTemporaryRedirect, "http://" + s.address(notLeader.Leader) + c.path}
+	case errors.As(err, &notLeader) && notLeader.Leader != raft.None:
+		c.done <- response{http.StatusTemporaryRedirect, "http://" + s.peers[notLeader.Leader].address + c.path}
 	case errors.Is(err, raft.ErrMembers):
 		c.done <- response{http.StatusBadRequest, fmt.Sprintln(err)}
 	case err != nil:
@@ -160,12 +135,10 @@ func (s *store) reply(id machine.RequestID, result machine.Result) {
 	switch result := result.(type) {
 	case raft.ReadAt:
 		if c := s.calls[id]; c != nil {
-			c.confirmed, c.readAt = true, result.Index
+			c.readAt = &result
 		}
 	case raft.MembersChanged:
 		s.respond(id, response{status: http.StatusNoContent})
-	case raft.SnapshotTaken:
-		s.taken++
 	case raft.NotApplied, raft.ReadFailed:
 		s.respond(id, notApplied)
 	default:
@@ -180,18 +153,14 @@ func (s *store) finishCalls() {
 		switch {
 		case c.ctx.Err() != nil:
 			delete(s.calls, id)
-		case c.confirmed && c.readAt <= s.applied:
-			s.respond(id, s.get(c.name))
+		case c.readAt == nil || c.readAt.Index > s.applied:
+			// The call keeps waiting.
+		case s.values.Has(c.key):
+			s.respond(id, response{http.StatusOK, s.values.Get(c.key)})
+		default:
+			s.respond(id, response{http.StatusNotFound, "key not found\n"})
 		}
 	}
-}
-
-func (s *store) get(key string) response {
-	value, exists := s.values[key]
-	if !exists {
-		return response{http.StatusNotFound, "key not found\n"}
-	}
-	return response{http.StatusOK, value}
 }
 
 // respond does nothing if no call waits under the ID.

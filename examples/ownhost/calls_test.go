@@ -3,7 +3,11 @@
 package main
 
 import (
+	"encoding/json"
+	"fmt"
 	"net/http"
+	"net/url"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -15,19 +19,38 @@ import (
 // A follower usually has the entries before it gets the read index, so the test
 // under faults rarely reaches this case.
 func TestAReadWaitsUntilItsIndexIsApplied(t *testing.T) {
-	read := &call{ctx: t.Context(), name: "color", done: make(chan response, 1)}
-	s := &store{values: map[string]string{}, calls: map[machine.RequestID]*call{7: read}}
+	read := &call{ctx: t.Context(), key: "color", done: make(chan response, 1)}
+	s := &store{node: &raft.Node{}, values: url.Values{}, calls: map[machine.RequestID]*call{7: read}}
 	apply := func(index raft.Index, entry raft.Entry) {
 		require.NoError(t, s.apply(raft.ApplyEntries{First: index, Entries: []raft.Entry{entry}}))
 		s.finishCalls()
 	}
 
-	apply(1, raft.Entry{Data: string(appendFields(nil, "color", "red"))})
+	apply(1, raft.Entry{Data: "color=red"})
 	require.Empty(t, read.done, "the read has no index")
 	s.reply(7, raft.ReadAt{Index: 3})
-	apply(2, raft.Entry{Data: string(appendFields(nil, "color", "blue"))})
+	apply(2, raft.Entry{Data: "color=blue"})
 	require.Empty(t, read.done, "the index is not applied")
 	apply(3, raft.Entry{Kind: raft.NoOp})
 	require.Len(t, read.done, 1)
 	require.Equal(t, response{http.StatusOK, "blue"}, <-read.done)
+}
+
+func TestAFullMapFitsIntoOneMessage(t *testing.T) {
+	s := &store{values: url.Values{}}
+	value := strings.Repeat("x", maxCommandBytes-len("0000="))
+	for i := range maxKeys {
+		require.Equal(t, http.StatusNoContent, s.put(url.Values{fmt.Sprintf("%04d", i): {value}}).status)
+	}
+	require.Equal(t, http.StatusInsufficientStorage, s.put(url.Values{"more": {""}}).status)
+	require.Equal(t, http.StatusNoContent, s.put(url.Values{"0000": {value}}).status, "the key exists")
+
+	snapshot := s.values.Encode()
+	require.LessOrEqual(t, len(snapshot), maxSnapshotBytes)
+	body, err := json.Marshal(envelope{Snapshot: []byte(snapshot)})
+	require.NoError(t, err)
+	require.Less(t, len(body), maxEnvelopeBytes/2)
+	restored, err := url.ParseQuery(snapshot)
+	require.NoError(t, err)
+	require.Equal(t, s.values, restored)
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/tenet-go/tenet/faulttest"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // TestMain makes the test binary act as the program if its first argument is "node".
@@ -41,10 +42,13 @@ func TestLinearizableUnderFaults(t *testing.T) {
 	program, err := os.Executable()
 	require.NoError(t, err)
 	command := func(n *faulttest.Node) []string {
-		founders := fmt.Sprintf("1=%s,2=%s,3=%s", peerAddress(n.Cluster[0]), peerAddress(n.Cluster[1]), peerAddress(n.Cluster[2]))
+		var peers []string
+		for _, peer := range n.Cluster {
+			peers = append(peers, peerAddress(peer))
+		}
 		return []string{
-			program, "node", "-id", strconv.Itoa(n.ID), "-founders", founders,
-			"-file", "map.log", "-listen", clientAddress(n), "-snapshot-entries", "25",
+			program, "node", "-id", strconv.Itoa(n.ID), "-peers", strings.Join(peers, ","),
+			"-file", "map", "-listen", clientAddress(n),
 		}
 	}
 	round := []faulttest.Fault{
@@ -78,32 +82,30 @@ type replacer struct {
 	spare   machine.NodeID
 }
 
-// replace adds a spare node and removes the leader. It fails unless the leader
-// has taken a snapshot, the spare node has installed one, and both nodes have
-// seen the change.
+// replace swaps the leader for a spare node. It fails unless the leader has a
+// snapshot, the spare node has installed one, and both nodes have seen the change.
 func (r *replacer) replace(ctx context.Context, leader *faulttest.Node) (func(context.Context) error, error) {
 	spare := leader.Cluster[r.spare-1]
 	r.members = slices.DeleteFunc(append(r.members, r.spare), func(id machine.NodeID) bool { return int(id) == leader.ID })
 	r.spare++
 	admin := &client{cluster: leader.Cluster}
 
-	if err := await(ctx, leader, "a snapshot", func(s status) bool { return s.SnapshotsTaken > 0 }); err != nil {
+	if err := await(ctx, leader, "a snapshot", func(s status) bool { return s.SnapshotIndex > 0 }); err != nil {
 		return nil, err
 	}
-	if err := admin.change(ctx, http.MethodPut, spare.ID, peerAddress(spare)); err != nil {
+	if err := admin.change(ctx, r.members); err != nil {
 		return nil, err
 	}
 	// The spare node has never had data, so it cannot have restored its own snapshot.
 	if err := await(ctx, spare, "an installed snapshot", func(s status) bool { return s.SnapshotsRestored > 0 }); err != nil {
 		return nil, err
 	}
-	if err := admin.change(ctx, http.MethodDelete, leader.ID, ""); err != nil {
+	if err := await(ctx, leader, "its removal", func(s status) bool { return s.Membership.Removed }); err != nil {
 		return nil, err
 	}
-	if err := await(ctx, leader, "its removal", func(s status) bool { return s.Removed }); err != nil {
-		return nil, err
-	}
-	return nil, await(ctx, spare, "the new members", func(s status) bool { return !s.Changing && slices.Equal(s.Members, r.members) })
+	return nil, await(ctx, spare, "the new members", func(s status) bool {
+		return !s.Membership.Changing && slices.Equal(s.Membership.Members, replog.Voters(r.members...))
+	})
 }
 
 func await(ctx context.Context, n *faulttest.Node, what string, holds func(status) bool) error {
@@ -181,10 +183,14 @@ func (c *client) Read(ctx context.Context, key int) (int, error) {
 	return strconv.Atoi(r.body)
 }
 
-// change retries after any error, because adding and removing are idempotent.
-func (c *client) change(ctx context.Context, method string, id int, address string) error {
+// change retries after any error, because the request is idempotent.
+func (c *client) change(ctx context.Context, members []machine.NodeID) error {
+	body, err := json.Marshal(members)
+	if err != nil {
+		return err
+	}
 	return retry(ctx, func() error {
-		_, err := c.do(ctx, method, fmt.Sprint("/members/", id), address)
+		_, err := c.do(ctx, http.MethodPut, "/members", string(body))
 		return err
 	})
 }

@@ -8,27 +8,14 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-const (
-	maxEvents = 256                   // that wait for the loop
-	tick      = 10 * time.Millisecond // the resolution of the timers
-)
-
-// application is the part of the program that knows the protocol.
-type application interface {
-	// execute sends a message, applies a command, or handles a reply.
-	execute(machine.Effect) error
-	// idle is called when all records are durable and all effects are executed.
-	idle()
-}
-
-// host drives a core. Other goroutines may only call post.
+// host drives a core. Other goroutines may only send to events.
 type host struct {
-	core   machine.Machine
-	timing machine.Timed
-	log    *logFile
-	app    application
+	core    machine.Machine
+	timing  machine.Timed
+	file    *stateFile
+	execute func(machine.Effect) error // sends, applies or replies
+	events  chan func()                // each gives the core at most one input
 
-	events  chan func()
 	timers  map[machine.Timer]time.Time
 	effects machine.Queue
 	// records are not durable yet, and batches has the numbers of their batches.
@@ -36,14 +23,14 @@ type host struct {
 	batches []machine.Seq
 }
 
-// recoverHost creates a core from the log. The protocol must be a machine.Timed.
-func recoverHost(protocol machine.Protocol, id machine.NodeID, log *logFile, app application) *host {
+// recoverHost creates a core from the file. The protocol must be machine.Timed.
+func recoverHost(protocol machine.Protocol, id machine.NodeID, file *stateFile, execute func(machine.Effect) error) *host {
 	h := &host{
-		timing: protocol.(machine.Timed), log: log, app: app,
-		events: make(chan func(), maxEvents), timers: map[machine.Timer]time.Time{},
+		timing: protocol.(machine.Timed), file: file, execute: execute,
+		events: make(chan func()), timers: map[machine.Timer]time.Time{},
 	}
 	var out machine.Output
-	h.core = protocol.Recover(id, log.storage, &out)
+	h.core = protocol.Recover(id, file.storage, &out)
 	h.collect(&out)
 	return h
 }
@@ -51,26 +38,20 @@ func recoverHost(protocol machine.Protocol, id machine.NodeID, log *logFile, app
 // run is the loop. After an error the process must exit: the core is ahead of
 // the disk, and a sync that has failed cannot be repeated.
 func (h *host) run(ctx context.Context) error {
-	ticker := time.NewTicker(tick)
+	ticker := time.NewTicker(10 * time.Millisecond)
 	defer ticker.Stop()
 	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.C:
-		case event := <-h.events:
-			event()
-		}
-		// Inputs that arrived during the last write share the next one.
-		for range len(h.events) {
-			event := <-h.events
-			event()
-		}
-		h.fireTimers()
 		if err := h.settle(); err != nil {
 			return err
 		}
-		h.app.idle()
+		select {
+		case event := <-h.events:
+			event()
+		case <-ticker.C:
+			h.fireTimers()
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
 	}
 }
 
@@ -81,14 +62,14 @@ func (h *host) settle() error {
 		// The queue holds back every effect that depends on an unwritten record.
 		// The others go first, so that a leader and its followers write in parallel.
 		for e, ok := h.effects.Next(); ok; e, ok = h.effects.Next() {
-			if err := h.app.execute(e); err != nil {
+			if err := h.execute(e); err != nil {
 				return err
 			}
 		}
 		if len(h.batches) == 0 {
 			return nil
 		}
-		if err := h.log.write(h.records); err != nil {
+		if err := h.file.write(h.records); err != nil {
 			return err
 		}
 		// The steps below may add batches, which are not durable.
@@ -101,7 +82,6 @@ func (h *host) settle() error {
 	}
 }
 
-// step gives the core one input.
 func (h *host) step(in machine.Input) {
 	var out machine.Output
 	h.core.Step(in, &out)
@@ -134,15 +114,5 @@ func (h *host) fireTimers() {
 			delete(h.timers, timer)
 			h.step(machine.Fire{Timer: timer})
 		}
-	}
-}
-
-// post makes the loop call event. It returns false if the queue is full.
-func (h *host) post(event func()) bool {
-	select {
-	case h.events <- event:
-		return true
-	default:
-		return false
 	}
 }

@@ -34,19 +34,18 @@ type checkedHost struct {
 
 func startChecked(env machinetest.HostEnv) (machinetest.Host, error) {
 	afterSync(func(*os.File) { env.Synced() })
-	path := filepath.Join(env.Dir, "map.log")
-	if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {
-		if err := createLog(path, "node"); err != nil {
+	file := &stateFile{path: filepath.Join(env.Dir, "map"), storage: env.Protocol.Empty(env.ID)}
+	if _, err := os.Stat(file.path); errors.Is(err, os.ErrNotExist) {
+		if err := file.write(nil); err != nil {
 			return nil, err
 		}
 	}
-	log, err := openLog(path, "node", env.Protocol.Empty(env.ID), env.Codec)
-	if err != nil {
+	if err := file.load(env.Codec); err != nil {
 		return nil, err
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	c := &checkedHost{env: env, waiting: map[machine.RequestID]chan machine.Result{}, stop: stop, stopped: make(chan error, 1)}
-	c.host = recoverHost(env.Protocol, env.ID, log, c)
+	c.host = recoverHost(env.Protocol, env.ID, file, c.execute)
 	go func() { c.stopped <- c.host.run(ctx) }()
 	return c, nil
 }
@@ -66,11 +65,9 @@ func (c *checkedHost) execute(e machine.Effect) error {
 	return nil
 }
 
-func (c *checkedHost) idle() {}
-
 func (c *checkedHost) Request(ctx context.Context, op machine.Op) (machine.Result, error) {
 	done := make(chan machine.Result, 1)
-	posted := c.host.post(func() {
+	event := func() {
 		id := newRequestID()
 		var out machine.Output
 		c.host.core.Step(machine.Request{ID: id, Op: op}, &out)
@@ -80,9 +77,11 @@ func (c *checkedHost) Request(ctx context.Context, op machine.Op) (machine.Resul
 		}
 		c.waiting[id] = done
 		c.host.collect(&out)
-	})
-	if !posted {
-		return nil, errors.New("the queue is full")
+	}
+	select {
+	case c.host.events <- event:
+	case <-ctx.Done():
+		return nil, ctx.Err()
 	}
 	select {
 	case <-ctx.Done():
@@ -97,6 +96,8 @@ func (c *checkedHost) Request(ctx context.Context, op machine.Op) (machine.Resul
 
 func (c *checkedHost) Close() error {
 	c.stop()
-	err := <-c.stopped
-	return errors.Join(err, c.host.log.file.Close())
+	if err := <-c.stopped; !errors.Is(err, context.Canceled) {
+		return err
+	}
+	return nil
 }

@@ -1,5 +1,5 @@
 // Command ownhost is a replicated map on the bare core of package raft, with its
-// own log file and HTTP transport. Read host.go first, which has the loop.
+// own file and HTTP transport. Read host.go first, which has the loop.
 // The [README] shows how to run a cluster.
 //
 // [README]: https://github.com/tenet-go/tenet/blob/main/examples/ownhost/README.md
@@ -11,13 +11,12 @@ import (
 	"flag"
 	"fmt"
 	"log"
-	"maps"
 	"math"
 	"math/rand/v2"
 	"net"
 	"net/http"
-	"slices"
-	"strconv"
+	"net/url"
+	"os"
 	"strings"
 	"time"
 
@@ -25,20 +24,22 @@ import (
 	"github.com/tenet-go/tenet/raft"
 )
 
+// founders are the first members. They stay the same when the members change.
+var founders = []machine.NodeID{1, 2, 3}
+
 type options struct {
-	id, founders, file, listen string
-	create                     bool
-	snapshotEntries            uint64
+	id                  int
+	peers, file, listen string
+	create              bool
 }
 
 func main() {
 	var o options
-	flag.StringVar(&o.id, "id", "", "this node's ID, which no other node has ever had")
-	flag.StringVar(&o.founders, "founders", "", "the first members, as 1=host:port,2=host:port,...; the same on all nodes, forever")
-	flag.StringVar(&o.file, "file", "", "the log file, in a directory that exists")
+	flag.IntVar(&o.id, "id", 0, "this node's ID, which no other node has ever had")
+	flag.StringVar(&o.peers, "peers", "", "the addresses of the nodes 1, 2, 3 and so on, as host:port,host:port,...")
+	flag.StringVar(&o.file, "file", "", "this node's file, in a directory that exists")
 	flag.StringVar(&o.listen, "listen", "", "the address for clients and peers")
-	flag.BoolVar(&o.create, "init", false, "create the log file of a new node, and exit")
-	flag.Uint64Var(&o.snapshotEntries, "snapshot-entries", 1000, "the number of entries between two snapshots")
+	flag.BoolVar(&o.create, "init", false, "create the file of a new node, and exit")
 	flag.Parse()
 	// There is no shutdown: a node may be killed at any time.
 	if err := run(context.Background(), o); err != nil {
@@ -47,18 +48,50 @@ func main() {
 }
 
 func run(ctx context.Context, o options) error {
-	id, idErr := parseID(o.id)
-	founders, foundersErr := parseFounders(o.founders)
-	if err := errors.Join(idErr, foundersErr); err != nil {
-		return fmt.Errorf("-id and -founders: %w", err)
+	addresses := strings.Split(o.peers, ",")
+	if len(addresses) < len(founders) || o.id < 1 || o.id > len(addresses) {
+		return fmt.Errorf("-peers needs at least %d addresses, and -id is a position in that list, from 1", len(founders))
 	}
-	if o.file == "" || o.listen == "" && !o.create || o.snapshotEntries == 0 {
-		return errors.New("a flag is missing: set -file, -listen or -init, and a positive -snapshot-entries")
+	if o.file == "" || o.listen == "" && !o.create {
+		return errors.New("a flag is missing: set -file, and -listen or -init")
 	}
+	id := machine.NodeID(o.id)
+	config := raft.Config{
+		Voters:              founders,
+		PreVote:             true,
+		CheckQuorum:         true,
+		ChunkBytes:          maxSnapshotBytes, // a snapshot is one message
+		MaxUncommittedBytes: 1 << 20,
+		TrailingEntries:     snapshotEntries / 5,
+	}
+	if o.id > len(founders) {
+		config.Join = 1 + rand.Uint64N(math.MaxUint64)
+	}
+	protocol, err := raft.New(config)
+	if err != nil {
+		return err
+	}
+	s := &store{
+		cluster: strings.Join(addresses[:len(founders)], ","),
+		peers:   map[machine.NodeID]peer{},
+		calls:   map[machine.RequestID]*call{},
+		values:  url.Values{},
+	}
+	for i, address := range addresses {
+		if _, _, err := net.SplitHostPort(address); err != nil {
+			return fmt.Errorf("-peers: %w", err)
+		}
+		s.peers[machine.NodeID(i+1)] = peer{address, make(chan envelope, 256)}
+	}
+	file := &stateFile{path: o.file, identity: identity(id, s.cluster), storage: protocol.Empty(id)}
+
 	// Creation is a step of its own. A node that started with an empty file after
 	// losing the old one could vote twice in a term.
 	if o.create {
-		return createLog(o.file, identity(id, o.founders))
+		if _, err := os.Stat(o.file); err == nil {
+			return fmt.Errorf("%s already exists: start the node without -init", o.file)
+		}
+		return file.write(nil)
 	}
 	// Listening comes first, so that a second start fails before it opens the file.
 	listener, err := net.Listen("tcp", o.listen)
@@ -66,86 +99,34 @@ func run(ctx context.Context, o options) error {
 		return err
 	}
 	defer listener.Close()
-	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	s, err := recoverStore(ctx, id, founders, o)
-	if err != nil {
+	if err := file.load(raft.Codec{}); err != nil {
 		return err
 	}
-	defer func() { _ = s.host.log.file.Close() }() // every write was synced
+	s.host = recoverHost(protocol, id, file, s.execute)
+	s.node = s.host.core.(*raft.Node)
+	return s.serve(ctx, listener)
+}
 
+// serve runs the transport, the HTTP server and the loop, until one fails.
+func (s *store) serve(ctx context.Context, listener net.Listener) error {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	for _, p := range s.peers {
+		go p.deliver(ctx)
+	}
 	mux := http.NewServeMux()
-	mux.Handle("POST /raft", s.receiver(id))
-	mux.Handle("PUT /keys/{name}", s.handler(s.startPut))
-	mux.Handle("GET /keys/{name}", s.handler(s.startGet))
-	mux.Handle("PUT /members/{name}", s.handler(s.startAdd))
-	mux.Handle("DELETE /members/{name}", s.handler(s.startRemove))
+	mux.Handle("POST /raft", s.receiver(s.node.ID()))
+	mux.Handle("PUT /keys/{key}", s.handler(s.startPut))
+	mux.Handle("GET /keys/{key}", s.handler(s.startGet))
+	mux.Handle("PUT /members", s.handler(s.startChange))
 	mux.Handle("GET /status", s.handler(s.startStatus))
 	server := &http.Server{Handler: mux, ReadTimeout: time.Minute, WriteTimeout: time.Minute, MaxHeaderBytes: 8 << 10}
 	defer func() { _ = server.Close() }()
 	go func() { stop(server.Serve(listener)) }()
-
-	if err := s.host.run(ctx); err != nil {
-		return err
-	}
-	return context.Cause(ctx)
+	return s.host.run(ctx)
 }
 
-// recoverStore creates a node from its file.
-func recoverStore(ctx context.Context, id machine.NodeID, founders map[machine.NodeID]string, o options) (*store, error) {
-	config := raft.Config{
-		Voters:              slices.Collect(maps.Keys(founders)),
-		PreVote:             true,
-		CheckQuorum:         true,
-		ChunkBytes:          maxMapBytes, // a snapshot is one chunk
-		MaxUncommittedBytes: 16 << 20,
-		TrailingEntries:     1 + o.snapshotEntries/10,
-	}
-	if founders[id] == "" {
-		config.Join = 1 + rand.Uint64N(math.MaxUint64)
-	}
-	protocol, err := raft.New(config)
-	if err != nil {
-		return nil, err
-	}
-	file, err := openLog(o.file, identity(id, o.founders), protocol.Empty(id), raft.Codec{})
-	if err != nil {
-		return nil, err
-	}
-	s := &store{
-		transport:       &transport{ctx: ctx, cluster: o.founders, addresses: founders, queues: map[string]chan envelope{}},
-		calls:           map[machine.RequestID]*call{},
-		values:          map[string]string{},
-		snapshotEntries: o.snapshotEntries,
-	}
-	s.host = recoverHost(protocol, id, file, s)
-	s.node = s.host.core.(*raft.Node)
-	return s, nil
-}
-
-// identity names a node. The list of founders serves as the cluster's name.
-func identity(id machine.NodeID, founders string) string {
-	return fmt.Sprintf("node %d of the cluster %s", id, founders)
-}
-
-func parseID(text string) (machine.NodeID, error) {
-	id, err := strconv.ParseUint(text, 10, 32)
-	if err != nil || id == 0 {
-		return 0, fmt.Errorf("invalid node ID %q: expected a positive 32-bit number", text)
-	}
-	return machine.NodeID(id), nil
-}
-
-func parseFounders(list string) (map[machine.NodeID]string, error) {
-	founders := map[machine.NodeID]string{}
-	for founder := range strings.SplitSeq(list, ",") {
-		number, address, _ := strings.Cut(founder, "=")
-		id, idErr := parseID(number)
-		_, _, addressErr := net.SplitHostPort(address)
-		if idErr != nil || addressErr != nil || founders[id] != "" {
-			return nil, fmt.Errorf("invalid founder %q: expected ID=host:port, and each ID once", founder)
-		}
-		founders[id] = address
-	}
-	return founders, nil
+// identity names a node. The founders' addresses serve as the cluster's name.
+func identity(id machine.NodeID, cluster string) string {
+	return fmt.Sprintf("node %d of the cluster %s", id, cluster)
 }

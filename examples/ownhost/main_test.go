@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -47,11 +46,15 @@ type single struct {
 func newSingle(t *testing.T) single {
 	others := goleak.IgnoreCurrent()
 	t.Cleanup(func() { goleak.VerifyNone(t, others) })
-	addresses, err := loopback.Addresses(1)
+	three := founders
+	founders = founders[:1]
+	t.Cleanup(func() { founders = three })
+	addresses, err := loopback.Addresses(2) // node 2 never runs
 	require.NoError(t, err)
-	file := filepath.Join(t.TempDir(), "map.log")
-	o := options{id: "1", founders: "1=" + addresses[0], file: file, listen: addresses[0], snapshotEntries: 10}
-	require.NoError(t, createLog(file, identity(1, o.founders)))
+	o := options{id: 1, peers: strings.Join(addresses, ","), file: filepath.Join(t.TempDir(), "map"), listen: addresses[0]}
+	create := o
+	create.create = true
+	require.NoError(t, run(t.Context(), create))
 	return single{t, o}
 }
 
@@ -83,57 +86,60 @@ func (s single) do(method, path, body string) response {
 	return unknown
 }
 
-func TestAFullMapSurvivesARestart(t *testing.T) {
+// snapshotFrom2 returns the body of a request with a snapshot of the bytes "a=1".
+func (s single) snapshotFrom2(term raft.Term, bytes string) string {
+	meta := raft.SnapshotMeta{Index: 9, Term: 1, Size: 3, Handle: handleOf("a=1")}
+	m := raft.SnapshotRequest{Term: term, Snapshot: meta, Length: meta.Size}
+	return s.encode(envelope{Cluster: s.options.listen, From: 2, To: 1, Message: m.AppendTo(nil), Snapshot: []byte(bytes)})
+}
+
+func (s single) encode(e envelope) string {
+	text, err := json.Marshal(e)
+	require.NoError(s.t, err)
+	return string(text)
+}
+
+func TestTheSnapshotSurvivesAnOutdatedOneAndARestart(t *testing.T) {
 	node := newSingle(t)
 	stop := node.start()
-	value := strings.Repeat("\xff", maxValueBytes) // not UTF-8, like the keys
-	fitting := maxMapBytes/maxValueBytes - 1
-	for i := range fitting {
+	const value = "\xff&a=b;%\n" // not UTF-8, like the keys
+	for i := range snapshotEntries {
 		require.Equal(t, http.StatusNoContent, node.do("PUT", fmt.Sprintf("/keys/%%FF%d", i), value).status)
 	}
-	for range 2 * fitting {
-		require.Equal(t, http.StatusInsufficientStorage, node.do("PUT", "/keys/more", value).status)
-	}
+	require.Equal(t, http.StatusOK, node.do("POST", "/raft", node.snapshotFrom2(1, "a=1")).status)
+	require.Equal(t, http.StatusNoContent, node.do("PUT", "/keys/last", "").status, "this rewrites the file")
 	stop()
-	info, err := os.Stat(node.options.file)
-	require.NoError(t, err)
-	require.Less(t, info.Size(), int64(2*maxMapBytes), "the commands were three times the map")
 
 	defer node.start()()
-	for i := range fitting {
+	require.Contains(t, node.do("GET", "/status", "").body, `"SnapshotsRestored":1`)
+	for i := range snapshotEntries {
 		require.Equal(t, response{http.StatusOK, value}, node.do("GET", fmt.Sprintf("/keys/%%FF%d", i), ""))
 	}
-	require.Equal(t, http.StatusInsufficientStorage, node.do("PUT", "/keys/more", value).status)
-	require.Equal(t, http.StatusNoContent, node.do("PUT", "/keys/%FF0", "shorter").status)
+	require.Equal(t, response{http.StatusOK, ""}, node.do("GET", "/keys/last", ""))
 }
 
 func TestBadRequests(t *testing.T) {
 	node := newSingle(t)
 	defer node.start()()
-	encoded := func(e envelope) string {
-		text, err := json.Marshal(e)
-		require.NoError(t, err)
-		return string(text)
-	}
-	cluster := node.options.founders
+	cluster := node.options.listen
 	call := raft.Call{}.AppendTo(nil)
-	meta := raft.SnapshotMeta{Index: 9, Term: 9, Size: 1, Handle: handleOf([]byte("a"))}
-	snapshot := raft.SnapshotRequest{Term: 9, Snapshot: meta, Length: 1}.AppendTo(nil)
 	for _, c := range []struct {
 		method, path, body string
 		status             int
 		reason             string
 	}{
-		{"PUT", "/keys/k", strings.Repeat("x", maxValueBytes+1), 400, "at most 65536 bytes"},
-		{"PUT", "/members/0", node.options.listen, 400, "invalid node ID"},
-		{"PUT", "/members/2", "nowhere", 400, "missing port"},
-		{"DELETE", "/members/x", "", 400, "invalid node ID"},
-		{"DELETE", "/members/1", "", 400, "no voter"},
+		{"PUT", "/keys/k", strings.Repeat("x", maxCommandBytes+1), 400, "at most 1024 bytes"},
+		{"PUT", "/keys/k", strings.Repeat("&", maxCommandBytes/2), 400, "at most 1024 bytes, URL-encoded"},
+		{"PUT", "/members", "1,2", 400, "such as [2,3,4]"},
+		{"PUT", "/members", "[1,3]", 400, "nodes in -peers"},
+		{"PUT", "/members", "[1,1]", 400, "raft: "},
+		{"PUT", "/members", "[]", 400, "no voter"},
 		{"POST", "/raft", "{", 400, "EOF"},
-		{"POST", "/raft", encoded(envelope{Cluster: cluster, From: 2, To: 1}), 400, "raft: message"},
-		{"POST", "/raft", encoded(envelope{Cluster: "other", From: 2, To: 1, Message: call}), 421, "this is node 1"},
-		{"POST", "/raft", encoded(envelope{Cluster: cluster, From: 2, To: 3, Message: call}), 421, "this is node 1"},
-		{"POST", "/raft", encoded(envelope{Cluster: cluster, From: 2, To: 1, Message: snapshot, Snapshot: []byte("b")}), 400, "not those of"},
+		{"POST", "/raft", node.encode(envelope{Cluster: cluster, From: 2, To: 1}), 400, "raft: message"},
+		{"POST", "/raft", node.encode(envelope{Cluster: "other", From: 2, To: 1, Message: call}), 421, "this is node 1"},
+		{"POST", "/raft", node.encode(envelope{Cluster: cluster, From: 2, To: 3, Message: call}), 421, "this is node 1"},
+		{"POST", "/raft", node.encode(envelope{Cluster: cluster, From: 3, To: 1, Message: call}), 421, "the same -peers"},
+		{"POST", "/raft", node.snapshotFrom2(9, "a=2"), 400, "not those of"},
 	} {
 		r := node.do(c.method, c.path, c.body)
 		require.Equal(t, c.status, r.status, r.body)
@@ -145,13 +151,13 @@ func TestBadRequests(t *testing.T) {
 func TestBadStarts(t *testing.T) {
 	node := newSingle(t)
 	for reason, change := range map[string]func(*options){
-		"invalid node ID":   func(o *options) { o.id = "" },
-		"each ID once":      func(o *options) { o.founders += "," + o.founders },
+		"-id is a position": func(o *options) { o.id = 3 },
+		"missing port":      func(o *options) { o.peers += ",nowhere" },
 		"a flag is missing": func(o *options) { o.listen = "" },
 		"already exists":    func(o *options) { o.create = true },
 		"use -init":         func(o *options) { o.file += ".lost" },
-		"not to node 2":     func(o *options) { o.id = "2" },
-		"check -id and":     func(o *options) { o.founders += ",2=" + o.listen },
+		"not to node 2":     func(o *options) { o.id = 2 },
+		"check the flags":   func(o *options) { o.peers = strings.TrimPrefix(o.peers, o.listen+",") },
 	} {
 		o := node.options
 		change(&o)

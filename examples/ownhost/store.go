@@ -1,35 +1,40 @@
 package main
 
 import (
-	"crypto/sha256"
-	"encoding/binary"
 	"fmt"
+	"hash/crc64"
+	"maps"
 	"net/http"
+	"net/url"
 
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 )
 
-// maxMapBytes limits the encoded map, so that a snapshot fits into one message.
-// It decides the results of commands, so all nodes need the same value.
-const maxMapBytes = 4 << 20
+const (
+	// maxKeys decides the results of commands, so all nodes need the same value.
+	maxKeys          = 1000
+	maxCommandBytes  = 1024
+	maxSnapshotBytes = maxKeys * (maxCommandBytes + 1)
+	snapshotEntries  = 50 // between two snapshots; few, to keep the file small
+)
 
-// store is the replicated map. Its state belongs to the loop's goroutine.
+// store is the replicated map. Commands and snapshots are URL-encoded, as in
+// "color=blue&size=9". Only the loop's goroutine uses the fields that change.
 type store struct {
-	host      *host
-	node      *raft.Node // the host's core
-	transport *transport
-	calls     map[machine.RequestID]*call
+	host    *host
+	node    *raft.Node // the host's core
+	cluster string
+	peers   map[machine.NodeID]peer
 
-	values  map[string]string
-	bytes   int // the size of a snapshot of values
-	applied raft.Index
-
-	snapshotEntries uint64 // between two snapshots
-	taken, restored int    // snapshots since the start
+	calls    map[machine.RequestID]*call
+	values   url.Values
+	applied  raft.Index
+	restored int // snapshots since the start
 }
 
 func (s *store) execute(e machine.Effect) error {
+	defer s.finishCalls()
 	switch e.Kind {
 	case machine.SendEffect:
 		s.send(e.To, e.Message)
@@ -46,85 +51,62 @@ func (s *store) execute(e machine.Effect) error {
 	return nil
 }
 
-func (s *store) idle() {
-	s.finishCalls()
-	// Nothing is in flight, so no record or effect names another snapshot.
-	for handle := range s.host.log.snapshots {
-		if handle != s.node.Snapshot().Handle {
-			delete(s.host.log.snapshots, handle)
-		}
-	}
-	if s.isSnapshotDue() {
-		s.takeSnapshot()
-	}
-}
-
 func (s *store) apply(entries raft.ApplyEntries) error {
 	for entry := range entries.Committed() {
 		s.applied = entry.Index
 		if entry.Internal {
 			continue // a no-op or a configuration, which the core has handled
 		}
-		fields, ok := splitFields([]byte(entry.Data))
-		if !ok || len(fields) != 2 {
+		update, err := url.ParseQuery(entry.Data)
+		if err != nil {
 			// A node that skipped the entry would diverge from the others.
-			return fmt.Errorf("entry %d has an unknown command: run the same version on all nodes", entry.Index)
+			return fmt.Errorf("entry %d: %w: run the same version on all nodes", entry.Index, err)
 		}
-		s.respond(entry.Request, s.put(fields[0], fields[1]))
+		s.respond(entry.Request, s.put(update))
+	}
+	if s.applied >= s.node.Snapshot().Index+snapshotEntries {
+		snapshot := s.values.Encode()
+		op := raft.TakeSnapshot{Index: s.applied, Size: uint64(len(snapshot)), Handle: handleOf(snapshot)}
+		s.stepWithSnapshot(machine.Request{ID: newRequestID(), Op: op}, snapshot)
 	}
 	return nil
 }
 
-func (s *store) put(key, value string) response {
-	growth := 4 + len(key) + 4 + len(value)
-	if old, exists := s.values[key]; exists {
-		growth = len(value) - len(old)
+// stepWithSnapshot keeps the bytes only if the core accepts the snapshot. Those
+// of an outdated one must not replace the bytes that recovery needs.
+func (s *store) stepWithSnapshot(in machine.Input, snapshot string) {
+	before := s.node.Snapshot()
+	s.host.step(in)
+	if s.node.Snapshot() != before {
+		s.host.file.snapshot = snapshot
 	}
-	if s.bytes+growth > maxMapBytes {
-		return response{http.StatusInsufficientStorage, fmt.Sprintf("the map would exceed %d bytes\n", maxMapBytes)}
+}
+
+func (s *store) put(update url.Values) response {
+	for key := range update {
+		if !s.values.Has(key) && len(s.values) >= maxKeys {
+			return response{http.StatusInsufficientStorage, fmt.Sprintf("the map is full: it has %d keys\n", maxKeys)}
+		}
 	}
-	s.values[key] = value
-	s.bytes += growth
+	maps.Copy(s.values, update)
 	return response{status: http.StatusNoContent}
 }
 
-func (s *store) isSnapshotDue() bool {
-	entries := s.applied - s.node.Snapshot().Index
-	if s.node.SendingSnapshot() {
-		// A new snapshot would restart the transfer, but the log must not grow forever.
-		return entries/4 >= s.snapshotEntries
-	}
-	return entries >= s.snapshotEntries
-}
-
-func (s *store) takeSnapshot() {
-	var snapshot []byte
-	for key, value := range s.values {
-		snapshot = appendFields(snapshot, key, value)
-	}
-	op := raft.TakeSnapshot{Index: s.applied, Size: uint64(len(snapshot)), Handle: handleOf(snapshot)}
-	s.host.log.snapshots[op.Handle] = snapshot
-	s.host.step(machine.Request{ID: newRequestID(), Op: op})
-}
-
+// restore finds the right bytes, because the loop takes no other input between
+// the arrival of a snapshot and this effect. A loop that does must keep the
+// bytes of several snapshots, by handle.
 func (s *store) restore(meta raft.SnapshotMeta) error {
-	snapshot, found := s.host.log.snapshots[meta.Handle]
-	fields, ok := splitFields(snapshot)
-	if !found || !ok || len(fields)%2 != 0 {
+	values, err := url.ParseQuery(s.host.file.snapshot)
+	if err != nil || handleOf(s.host.file.snapshot) != meta.Handle {
 		return fmt.Errorf("%v is missing or has an unknown format: run the same version on all nodes", meta)
 	}
-	clear(s.values)
-	for i := 0; i < len(fields); i += 2 {
-		s.values[fields[i]] = fields[i+1]
-	}
-	s.bytes = len(snapshot)
+	s.values = values
 	s.applied = meta.Index
 	s.restored++
 	return nil
 }
 
 // handleOf names a snapshot by its bytes.
-func handleOf(snapshot []byte) uint64 {
-	sum := sha256.Sum256(snapshot)
-	return binary.BigEndian.Uint64(sum[:])
+func handleOf(snapshot string) uint64 {
+	return crc64.Checksum([]byte(snapshot), crc64.MakeTable(crc64.ECMA))
 }
