@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"time"
@@ -80,7 +82,6 @@ type simpleHost struct {
 	unwritten      []byte
 	issued, synced machine.Seq
 	deadlines      map[machine.Timer]time.Time
-	lastID         machine.RequestID
 	callers        map[machine.RequestID]chan response
 }
 
@@ -186,11 +187,13 @@ func (h *simpleHost) executeReady() {
 }
 
 func (h *simpleHost) request(r request) {
-	h.lastID++
-	h.callers[h.lastID] = r.response
-	h.step(machine.Request{ID: h.lastID, Op: r.op})
+	// A counter would start again after a crash, and a late reply to an old Raft
+	// read could then confirm a new one.
+	id := machine.RequestID(1 + rand.Uint64N(math.MaxUint64))
+	h.callers[id] = r.response
+	h.step(machine.Request{ID: id, Op: r.op})
 	if h.out.Empty() {
-		h.respond(h.lastID, response{err: errRefused})
+		h.respond(id, response{err: errRefused})
 	}
 }
 
@@ -207,9 +210,9 @@ func (h *simpleHost) changeTimers(changes []machine.TimerChange) {
 			delete(h.deadlines, change.Timer)
 			continue
 		}
-		// A host for Raft draws a random time between the two results.
-		duration, _ := h.config.Protocol.(machine.Timed).Timeout(change.Timer)
-		h.deadlines[change.Timer] = time.Now().Add(duration)
+		// With equal timeouts, Raft nodes would keep splitting their votes.
+		least, most := h.config.Protocol.(machine.Timed).Timeout(change.Timer)
+		h.deadlines[change.Timer] = time.Now().Add(least + rand.N(most-least+1))
 	}
 }
 

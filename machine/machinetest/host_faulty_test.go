@@ -39,6 +39,7 @@ const (
 	ignoresRefusals
 	losesHeldReplies
 	usesOneID
+	countsIDsFromZero
 	neverFlushes
 	ignoresRecoverOutput
 	keepsOldReplies
@@ -209,6 +210,9 @@ func (h *asyncHost) request(r request) {
 		h.lastID++
 	}
 	id := h.lastID
+	if h.fault == countsIDsFromZero {
+		id--
+	}
 	h.callers[id] = r.response
 	accepted := h.step(machine.Request{ID: id, Op: r.op})
 	if !accepted && h.fault != ignoresRefusals {

@@ -24,10 +24,11 @@ func TestCheckHostNamesTheBrokenDuty(t *testing.T) {
 	const (
 		holdEffects = ". Hold each effect until the batch in its After field is durable, as machine.Queue does"
 		inOrder     = ". Step Persisted once for each batch, in order, even if one sync covers several"
-		writeAll    = ". Write every record of a batch, flush buffers before the sync, and truncate an incomplete write at recovery"
-		checkTimer  = ". Check that a timer is still pending right before the Fire step: it may expire during the step that stops or restarts it"
-		applyAll    = ". Execute the output of Recover and of every step, and apply each command once, in order"
-		overtaken   = ", while the host served 100 later requests. "
+		writeAll    = ". Write every record of a batch, flush buffers before the sync, sync the directory after a rename, " +
+			"and truncate an incomplete write at recovery"
+		checkTimer = ". Check that a timer is still pending right before the Fire step: it may expire during the step that stops or restarts it"
+		applyAll   = ". Execute the output of Recover and of every step, and apply each command once, in order"
+		overtaken  = ", while the host served 100 later requests. "
 		// The loop and the writer race to the first sync.
 		unsynced = "{before any batch was synced (by the calls of HostEnv.Synced)|while the sync of that batch was still running}"
 	)
@@ -89,6 +90,9 @@ func TestCheckHostNamesTheBrokenDuty(t *testing.T) {
 		{"uses one request ID", usesOneID,
 			"wrong reply: Request returned reply 1 and no error for request N, which is not the machine's reply to it. " +
 				"Give each pending request its own ID, and return an error if the machine refuses it"},
+		{"counts request IDs from 0", countsIDsFromZero,
+			"invalid request ID: the machine got request 1 with the ID 0, which means no request. " +
+				"Give each pending request its own ID, other than 0"},
 		{"ignores the output of Recover", ignoresRecoverOutput,
 			"skipped command: the host applied command N, but not the earlier command 1, from the output of Recover" + applyAll},
 		{"applies twice", appliesTwice,

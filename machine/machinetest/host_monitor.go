@@ -341,7 +341,8 @@ func (m *monitor) observeRecovery(records []uint64) {
 		evidence := fmt.Sprintf("record %d is missing after crash %d, %s, although %s",
 			m.log[same], m.crashes, m.lastCrash, m.promises[same])
 		m.fail(broken("lost record", evidence,
-			"Write every record of a batch, flush buffers before the sync, and truncate an incomplete write at recovery"))
+			"Write every record of a batch, flush buffers before the sync, sync the directory after a rename, "+
+				"and truncate an incomplete write at recovery"))
 	case same < len(records):
 		evidence := fmt.Sprintf("after crash %d, %s, position %d of the log has record %d, which was not written there",
 			m.crashes, m.lastCrash, same+1, records[same])

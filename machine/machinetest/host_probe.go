@@ -137,6 +137,10 @@ func (p probe) callOf(r machine.Request) *call {
 func (p probe) request(in machine.Request, out *machine.Output) {
 	m := p.m
 	c := p.callOf(in)
+	if c != nil && in.ID == 0 {
+		m.fail(broken("invalid request ID", fmt.Sprintf("the machine got %v with the ID 0, which means no request", c.token),
+			"Give each pending request its own ID, other than 0"))
+	}
 	if c == nil || c.op == opRefuse {
 		return
 	}
