@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	maxCalls    = 32 // that wait for the core; each write delays the loop
+	maxCalls    = 128 // that wait for the core
 	callTimeout = 5 * time.Second
 )
 

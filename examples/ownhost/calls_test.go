@@ -3,10 +3,12 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -53,4 +55,30 @@ func TestAFullMapFitsIntoOneMessage(t *testing.T) {
 	restored, err := url.ParseQuery(snapshot)
 	require.NoError(t, err)
 	require.Equal(t, s.values, restored)
+}
+
+// The node keeps the bytes of only one snapshot.
+func TestSnapshotsInOneBurstAreRestoredInOrder(t *testing.T) {
+	protocol, err := raft.New(raft.Config{Voters: founders})
+	require.NoError(t, err)
+	file := fileAt(filepath.Join(t.TempDir(), "map"))
+	s := &store{}
+	s.host = recoverHost(protocol, 1, file, s.execute)
+	s.node = s.host.core.(*raft.Node)
+	for i, snapshot := range []string{"a=1", "a=2"} {
+		meta := raft.SnapshotMeta{Index: raft.Index(10 + i), Term: 1, Size: 3, Handle: handleOf(snapshot)}
+		in := machine.Receive{From: 2, Message: raft.SnapshotRequest{Term: 1, Snapshot: meta, Length: meta.Size}}
+		s.host.events <- func() { s.stepWithSnapshot(in, snapshot) }
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	s.host.events <- stop
+	require.ErrorIs(t, s.host.run(ctx), context.Canceled)
+	require.Equal(t, 2, s.restored)
+	require.Equal(t, "2", s.values.Get("a"))
+
+	recovered := fileAt(file.path)
+	require.NoError(t, recovered.load(raft.Codec{}))
+	require.Equal(t, "a=2", recovered.snapshot)
+	require.Equal(t, handleOf("a=2"), recovered.storage.(*raft.Storage).Snapshot().Handle)
 }

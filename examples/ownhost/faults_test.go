@@ -90,7 +90,7 @@ func (r *replacer) replace(ctx context.Context, leader *faulttest.Node) (func(co
 	r.spare++
 	admin := &client{cluster: leader.Cluster}
 
-	if err := await(ctx, leader, "a snapshot", func(s status) bool { return s.SnapshotIndex > 0 }); err != nil {
+	if err := await(ctx, leader, "a compacted log", func(s status) bool { return s.SnapshotIndex > snapshotEntries }); err != nil {
 		return nil, err
 	}
 	if err := admin.change(ctx, r.members); err != nil {

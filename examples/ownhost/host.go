@@ -27,7 +27,7 @@ type host struct {
 func recoverHost(protocol machine.Protocol, id machine.NodeID, file *stateFile, execute func(machine.Effect) error) *host {
 	h := &host{
 		timing: protocol.(machine.Timed), file: file, execute: execute,
-		events: make(chan func()), timers: map[machine.Timer]time.Time{},
+		events: make(chan func(), 256), timers: map[machine.Timer]time.Time{},
 	}
 	var out machine.Output
 	h.core = protocol.Recover(id, file.storage, &out)
@@ -45,13 +45,22 @@ func (h *host) run(ctx context.Context) error {
 			return err
 		}
 		select {
-		case event := <-h.events:
-			event()
-		case <-ticker.C:
-			h.fireTimers()
 		case <-ctx.Done():
 			return context.Cause(ctx)
+		case <-ticker.C:
+		case event := <-h.events:
+			event()
 		}
+		// Inputs that arrived during the last write share the next one.
+		for range len(h.events) {
+			// A snapshot must be restored before the next input can replace it.
+			if err := h.executeReady(); err != nil {
+				return err
+			}
+			event := <-h.events
+			event()
+		}
+		h.fireTimers()
 	}
 }
 
@@ -59,12 +68,9 @@ func (h *host) run(ctx context.Context) error {
 func (h *host) settle() error {
 	for {
 		h.step(machine.Flush{})
-		// The queue holds back every effect that depends on an unwritten record.
-		// The others go first, so that a leader and its followers write in parallel.
-		for e, ok := h.effects.Next(); ok; e, ok = h.effects.Next() {
-			if err := h.execute(e); err != nil {
-				return err
-			}
+		// Effects go first, so that a leader and its followers write in parallel.
+		if err := h.executeReady(); err != nil {
+			return err
 		}
 		if len(h.batches) == 0 {
 			return nil
@@ -80,6 +86,16 @@ func (h *host) settle() error {
 			h.step(machine.Persisted{Seq: seq})
 		}
 	}
+}
+
+// executeReady leaves the effects that wait for an unwritten record in the queue.
+func (h *host) executeReady() error {
+	for e, ok := h.effects.Next(); ok; e, ok = h.effects.Next() {
+		if err := h.execute(e); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (h *host) step(in machine.Input) {

@@ -62,7 +62,7 @@ func run(ctx context.Context, o options) error {
 		CheckQuorum:         true,
 		ChunkBytes:          maxSnapshotBytes, // a snapshot is one message
 		MaxUncommittedBytes: 1 << 20,
-		TrailingEntries:     snapshotEntries / 5,
+		TrailingEntries:     snapshotEntries,
 	}
 	if o.id > len(founders) {
 		config.Join = 1 + rand.Uint64N(math.MaxUint64)

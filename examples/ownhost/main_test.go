@@ -45,7 +45,9 @@ type single struct {
 
 func newSingle(t *testing.T) single {
 	others := goleak.IgnoreCurrent()
-	t.Cleanup(func() { goleak.VerifyNone(t, others) })
+	// After a body that is too large, net/http sleeps for longer than goleak waits.
+	lingering := goleak.IgnoreAnyFunction("net/http.(*conn).closeWriteAndWait")
+	t.Cleanup(func() { goleak.VerifyNone(t, others, lingering) })
 	three := founders
 	founders = founders[:1]
 	t.Cleanup(func() { founders = three })
