@@ -145,6 +145,9 @@
 // refuses what it does not model exactly:
 //
 //   - a range over a map, because Go leaves its order open
+//   - a map literal whose keys may be equal, for the same reason
+//   - an access through a pointer to an array that may overlap a slice, such as
+//     a parameter of the theorem
 //   - clear, a map in a package variable, and a map in the machine of a node
 //   - an output, other than an error, whose type contains an interface
 //   - a statement in which a call may change an operand, if Go leaves their

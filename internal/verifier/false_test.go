@@ -92,6 +92,8 @@ type witness struct {
 
 func (w *witness) Assert(_ string, ok bool) { w.holds = w.holds && ok }
 
+func (w *witness) Given(hypothesis func()) { hypothesis() }
+
 func refute(name string, call func()) {
 	w := &witness{holds: true}
 	proof.Run(w, call)

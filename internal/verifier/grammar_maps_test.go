@@ -12,12 +12,13 @@ var mapStatements = slices.Concat(
 		"alias = table(m)", "v.a = digits(m == nil, alias != nil)", "box = m\nbox.(map[uint8]uint8)[#I] = #N",
 		"{\nwords := map[string]plain{`a`: {#N}}\nwords[#W] = r.inner\ndelete(words, #W)\nr.inner = words[#W]\nv.a = uint8(len(words))\n}",
 		"{\ncells := map[bool]*cell{#C: r}\nif c := cells[#C]; c != nil {\nc.n = #N\n}\n}",
-		"{\nlists := map[int8][]uint8{-1: #S, v.c: v.s}\nlists[-1] = push(lists[-1], #N)\nv.t = lists[v.c]\n}",
+		"{\nlists := map[int8][]uint8{-1: #S, 1: v.t}\nlists[v.c] = v.s\nlists[-1] = push(lists[-1], #N)\nv.t = lists[v.c]\n}",
 		"{\nnested := map[int64]map[uint8]uint8{v.d: m}\nnested[v.d][#I] = #N\nv.a = nested[0][1]\n}",
 	),
 	loose(
 		"for key := range m {\nv.a = key\n}", "clear(m)", "for _, n := range #S {\nm[n] = n\n}", "for n := range v.b {\ndelete(m, n)\n}",
 		"v.a = m[1] + enter(alias, #I)", "m[1] += enter(alias, #I)", "v.a = uint8(len(m)) + enter(alias, #I)",
 		"v.a = enter(alias, #I) + m[1]", "m[v.a] = put(&v.a, #K)", "v.a = map[plain]uint8{r.inner: 3}[plain{#N}]",
+		"v.a = map[uint8]uint8{v.b % 2: #N, 0: 2}[0]",
 	),
 )

@@ -30,6 +30,9 @@ func modifiesAll(x *executor, c invocation) value {
 		default:
 			panic(refuse("ModifiesAll of a %s; pass a pointer, a slice or a map", typeName(t)))
 		}
+		if _, isArray := element(t).Underlying().(*types.Array); isArray && kindOf(t) == "pointer" {
+			panic(unknownArray)
+		}
 		for _, leaf := range x.referent(t).leaves {
 			w.modifies = append(w.modifies, area{leaf, anywhere(), term.Int(0), term.Int(1), term.True})
 		}

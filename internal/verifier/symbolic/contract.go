@@ -203,6 +203,7 @@ func modifies(x *executor, c invocation) value {
 				areas = append(areas, area{leaf, s.ref, s.offset, term.Add(s.offset, s.cap), term.True})
 			}
 		} else {
+			x.needKnownArray(t, v)
 			for _, at := range x.targets(v) {
 				areas = append(areas, at.areas(element(t))...)
 			}

@@ -19,7 +19,7 @@ func (x *executor) instruction(instr ssa.Instruction) value {
 		return x.expression(instr)
 	case *ssa.DebugRef:
 	case *ssa.Store:
-		x.store(instr.Val.Type(), x.value(instr.Addr), x.value(instr.Val))
+		x.store(instr.Val.Type(), x.address(instr.Addr), x.value(instr.Val))
 	case *ssa.MapUpdate:
 		x.updateMap(instr)
 	case *ssa.Jump:
@@ -51,7 +51,7 @@ func (x *executor) expression(v ssa.Value) value {
 		return x.binary(v.Op, v.X.Type(), x.value(v.X), x.value(v.Y))
 	case *ssa.UnOp:
 		if v.Op == token.MUL {
-			return x.load(v.Type(), x.value(v.X))
+			return x.load(v.Type(), x.address(v.X))
 		}
 		return x.unary(v.Op, v.Type(), scalar(x.value(v.X)))
 	case *ssa.Convert:
@@ -93,6 +93,32 @@ func (x *executor) expression(v ssa.Value) value {
 	}
 	panic(refuse("%v", v))
 }
+
+// address returns the value of a pointer whose target is about to be accessed.
+func (x *executor) address(pointer ssa.Value) value {
+	// The array that s[i] selects is known to be an element of s.
+	if _, isElement := pointer.(*ssa.IndexAddr); !isElement {
+		x.needKnownArray(pointer.Type(), x.value(pointer))
+	}
+	return x.value(pointer)
+}
+
+// needKnownArray refuses a pointer of type t that may be an unknown pointer to an
+// array. In Go, that may point into any slice of the array's elements. Here it has
+// another place than such a slice, so the two would never overlap.
+func (x *executor) needKnownArray(t types.Type, pointer value) {
+	options, _ := pointer.(choice)
+	for _, o := range options {
+		p := targetOf(o).place
+		_, isArray := p.typ.Underlying().(*types.Array)
+		_, isVariable := spread(element(t), p)
+		if isArray && !isVariable && x.roots.At(p.typ.Underlying()) == p {
+			panic(unknownArray)
+		}
+	}
+}
+
+const unknownArray refusal = "a pointer to an array that may overlap a slice; use a slice, or a pointer to a struct with the array"
 
 // variable returns a pointer to a new variable.
 func (x *executor) variable(t types.Type, private bool) choice {
@@ -147,7 +173,7 @@ func (x *executor) indexAddress(v *ssa.IndexAddr) value {
 		x.safe("the index is in range", term.Between(term.Int(0), i, s.len))
 		return pointer(x.root(element(v.X.Type())), s.ref, term.Add(s.offset, i))
 	}
-	return x.derive(x.value(v.X), func(t target) value {
+	return x.derive(x.address(v.X), func(t target) value {
 		if n, ok := spread(element(v.X.Type()), t.place); ok {
 			x.safe("the index is in range", term.Between(term.Int(0), i, term.Int(n)))
 			return pointer(t.place, t.ref, term.Add(t.index, i))

@@ -1,6 +1,7 @@
 package symbolic
 
 import (
+	"go/ast"
 	"go/token"
 	"go/types"
 
@@ -13,7 +14,8 @@ import (
 // treatment of nil, of aliases and of loops with all other pointers.
 //
 // A range over a map is refused, because Go leaves its order open. So is a key
-// that is not an integer, a string or a Boolean.
+// that is not an integer, a string or a Boolean, and a literal whose keys may be
+// equal.
 
 // mapConstructs are the operations on maps that the verifier accepts.
 var mapConstructs = []string{
@@ -133,8 +135,24 @@ func (x *executor) updateMap(instr *ssa.MapUpdate) {
 	s := x.slotOfKey(instr.Map, instr.Key)
 	x.safe("the map is not nil", s.when)
 	s.when = term.True
+	if x.program.literalEntries[instr.Pos()] {
+		// Go leaves the order of a literal's entries open. go/ssa keeps that of
+		// the source, but the compiler stores the constant entries first.
+		x.prove("the verifier cannot execute this: a map literal whose keys may be equal; "+
+			"assign the entries one by one", term.Not(x.hasKey(s)))
+	}
 	x.setPresent(s, term.True)
 	x.writePart(s, elementPart, x.value(instr.Value))
+}
+
+// noteLiteralEntries remembers the colon of each "key: value" in a file. That is
+// the position of the MapUpdate for an entry of a map literal.
+func (p *Program) noteLiteralEntries(file *ast.File) {
+	for node := range ast.Preorder(file) {
+		if entry, ok := node.(*ast.KeyValueExpr); ok {
+			p.literalEntries[entry.Colon] = true
+		}
+	}
 }
 
 // setPresent adds or removes a key, and counts it.

@@ -58,6 +58,8 @@ type Program struct {
 	initOrder  map[types.Object]int       // of the variables with initializers, from 1
 	printers   []types.Type               // see notePrinter
 	printable  typeutil.Map               // see printEffects
+
+	literalEntries map[token.Pos]bool // see noteLiteralEntries
 }
 
 // Load reads a package, with the build tag "proof".
@@ -69,11 +71,13 @@ func Load(ctx context.Context, s Source) (*Program, error) {
 	p := &Program{source: s, root: root, functions: map[*ssa.Function]*function{}, assigned: map[*ssa.Global]bool{}, proofFiles: map[string]*ast.File{}}
 	p.constructs = map[ssa.Instruction]string{}
 	p.initOrder = map[types.Object]int{}
+	p.literalEntries = map[token.Pos]bool{}
 	p.ssa, _ = ssautil.Packages(all, ssa.InstantiateGenerics|ssa.GlobalDebug)
 	p.ssa.Build()
 	for _, pkg := range all {
 		p.noteDeclarations(pkg)
 		for _, file := range pkg.Syntax {
+			p.noteLiteralEntries(file)
 			if len(file.Comments) > 0 && file.Comments[0].List[0].Text == proofConstraint {
 				p.proofFiles[p.ssa.Fset.File(file.Pos()).Name()] = file
 			}

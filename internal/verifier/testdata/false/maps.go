@@ -158,6 +158,49 @@ func floatKeys() {
 	proof.Assert("a key is found again", m[zero/zero])
 }
 
+// fails: a map literal whose keys may be equal
+// false for: lastEntryWins(0)
+//
+//proof:theorem
+func lastEntryWins(key int) {
+	m := map[int]int{key: 1, 0: 2}
+	proof.Assert("the last entry of a literal wins", m[0] == 2)
+}
+
+// The keys are constant and variable, as above, but in a literal without a type.
+//
+// fails: a map literal whose keys may be equal
+// false for: lastEntryWinsInInnerLiteral("a")
+//
+//proof:theorem
+func lastEntryWinsInInnerLiteral(key string) {
+	all := []map[string]int{{key: 1, "b": 2, "a": 3}}
+	proof.Assert("the last entry of a literal wins", all[0]["a"] == 3)
+}
+
+func flagsOf[K ~bool](key K) map[K]int { return map[K]int{key: 1, true: 2} }
+
+// A hypothesis must not assume that the keys differ.
+//
+// fails: a map literal whose keys may be equal
+// false for: lastEntryWinsInHypothesis(true)
+//
+//proof:theorem
+func lastEntryWinsInHypothesis(key bool) {
+	var last int
+	proof.Given(func() { last = flagsOf(key)[true] })
+	proof.Assert("the last entry of a literal wins", last == 2)
+}
+
+//proof:theorem
+func literalHasDifferentKeys(key int) {
+	if key != 0 {
+		m := map[int]int{key: 1, 0: 2}
+		m[key] = 3
+		proof.Assert("each key has its value", m[0] == 2 && m[key] == 3)
+	}
+}
+
 var fromLiteral = map[int]int{1: 2}[1]
 
 // fails: a map in the initializer of a package variable
