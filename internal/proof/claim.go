@@ -20,6 +20,11 @@ func Separately(body func()) { body() }
 // asserts or assumes, so they prove only the very same formulas later.
 func Hide(body func()) { body() }
 
+// Aside calls body. The solver looks into the quantified formulas that it asserts
+// or assumes only for the obligations of this and later calls of Aside. So one part
+// of a proof does not slow down the others.
+func Aside(body func()) { body() }
+
 // Whichever makes the assertions of claim for p. If p depends on which branches the
 // code has taken, the verifier makes them for each pointer that p may be. So they can be
 // the very formulas that Hide has kept about one of those.

@@ -72,7 +72,7 @@
 //   - If the proof fails for a branch that no theorem takes, copy the
 //     proof:unreachable line from the failure, and give the reason above it.
 //   - If the solver reaches its limit, make its problems smaller with
-//     proof:split, [Split], [Separately], [Hide] and [Whichever].
+//     proof:split, [Split], [Separately], [Aside], [Hide] and [Whichever].
 //
 // A machine or a storage may write an object that it has just allocated, or one
 // of a type that nothing else can reach. For any other slice, call [Own] in
@@ -101,6 +101,9 @@
 // cannot refer to the state. The verifier does not check that a transition
 // keeps the state out of interface values.
 //
+// The proof may be in another package than the type, as that of machine.Queue
+// is. The verifier then looks at the functions of the type's package.
+//
 // Ghost fields that nothing constrains are arbitrary. So a proof can follow one
 // command or one lock, and needs no quantifier over all of them.
 //
@@ -123,7 +126,9 @@
 //
 // A contract calls its function once. What it asserts before the call is the
 // precondition, and what it asserts after the call is the postcondition.
-// [Modifies] and [ModifiesAll] list what the function may write.
+// [Modifies], [ModifiesAll] and [ModifiesFields] list what the function may
+// write. In the proof of a state machine, that includes the ghost state which
+// a proof:around or a model updates during the call.
 //
 // A contract may have further parameters, such as one arbitrary key of a table
 // (see twopc/proof_table.go). It is proved for all their values, and each call

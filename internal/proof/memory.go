@@ -45,6 +45,10 @@ func Modifies(places ...any) { panic(symbolicOnly) }
 // pointer, a slice or a map, of which only the type counts.
 func ModifiesAll(examples ...any) { panic(symbolicOnly) }
 
+// ModifiesFields is like ModifiesAll, for some fields of all objects: each argument
+// is the address of a field, in any object of its type.
+func ModifiesFields(examples ...any) { panic(symbolicOnly) }
+
 // BeforeSort returns the index that element i had before the latest call of
 // slices.Sort.
 func BeforeSort(i int) int { panic(symbolicOnly) }

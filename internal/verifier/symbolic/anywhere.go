@@ -6,9 +6,8 @@ import (
 	"github.com/tenet-go/tenet/internal/verifier/term"
 )
 
-// modifiesAll implements proof.ModifiesAll. Its areas have the reference anywhere,
-// as the footprint of a loop has.
-func modifiesAll(x *executor, c invocation) value {
+// contractOfModifiesAll returns the contract that calls ModifiesAll or ModifiesFields.
+func (x *executor) contractOfModifiesAll() *wrapping {
 	f := x.frame
 	for f != nil && f.wrapping == nil {
 		f = f.caller
@@ -23,6 +22,12 @@ func modifiesAll(x *executor, c invocation) value {
 			panic(refuse("a pointer to a field is passed to a contract with ModifiesAll"))
 		}
 	}
+	return w
+}
+
+// modifiesAll implements proof.ModifiesAll.
+func modifiesAll(x *executor, c invocation) value {
+	w := x.contractOfModifiesAll()
 	for _, arg := range x.list(c.typ(0), c.args[0]) {
 		t, _ := unbox(arg)
 		switch t.Underlying().(type) {
@@ -33,11 +38,31 @@ func modifiesAll(x *executor, c invocation) value {
 		if _, isArray := element(t).Underlying().(*types.Array); isArray && kindOf(t) == "pointer" {
 			panic(unknownArray)
 		}
-		for _, leaf := range x.referent(t).leaves {
-			w.modifies = append(w.modifies, area{leaf, anywhere(), term.Int(0), term.Int(1), term.True})
-		}
+		w.modifiesAnywhere(x.referent(t))
 	}
 	return tuple{}
+}
+
+// modifiesFields implements proof.ModifiesFields.
+func modifiesFields(x *executor, c invocation) value {
+	w := x.contractOfModifiesAll()
+	for _, arg := range x.list(c.typ(0), c.args[0]) {
+		t, v := unbox(arg)
+		field, _ := v.(choice)
+		if kindOf(t) != "pointer" || len(field) != 1 || field[0].kind == x.referent(t) {
+			panic(refuse("ModifiesFields of a %s; pass the address of a field", typeName(t)))
+		}
+		w.modifiesAnywhere(targetOf(field[0]).place)
+	}
+	return tuple{}
+}
+
+// modifiesAnywhere adds a place in all objects to the frame. Its areas have the
+// reference anywhere, as the footprint of a loop has.
+func (w *wrapping) modifiesAnywhere(p *place) {
+	for _, leaf := range p.leaves {
+		w.modifies = append(w.modifies, area{leaf, anywhere(), term.Int(0), term.Int(1), term.True})
+	}
 }
 
 // writeAnywhere is write for an area of modifiesAll, with unknown content.

@@ -21,6 +21,10 @@ type event struct {
 	dropped bool
 	guard   []*term.Term // of a fact: under which it is known
 	hidden  bool         // see proof.Hide
+	aside   bool         // see proof.Aside
+
+	iteration *iteration // that begins or ends here
+	retired   bool       // the solver no longer needs the fact: see iteration
 }
 
 type eventKind int
@@ -31,6 +35,8 @@ const (
 	witness
 	quiet // a fact that the solver does not need
 	local // a fact that ends with its quantifier
+	iterationBegins
+	iterationEnds
 )
 
 // knowledge indexes the facts, so that much is decided without the solver.
@@ -128,7 +134,7 @@ func (x *executor) learn(kind eventKind, c *term.Term) {
 		if kind == local {
 			continue
 		}
-		e := &event{kind: kind, formula: term.Implies(term.And(outer...), formula), guard: outer, hidden: x.hiding}
+		e := &event{kind: kind, formula: term.Implies(term.And(outer...), formula), guard: outer, hidden: x.hiding || x.aside, aside: x.aside}
 		x.events = append(x.events, e)
 		x.known.add(formula, e)
 	}
@@ -165,7 +171,7 @@ func (x *executor) demand(name string, c *term.Term) {
 	for _, g := range goals {
 		if g != term.True {
 			formula := term.Bind(term.Implies(term.And(hypotheses...), g), term.Scope()...)
-			x.events = append(x.events, &event{kind: goal, formula: formula, name: x.context + name, stack: x.stack()})
+			x.events = append(x.events, &event{kind: goal, formula: formula, name: x.context + name, stack: x.stack(), aside: x.aside})
 		}
 	}
 }

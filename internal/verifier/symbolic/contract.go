@@ -68,7 +68,12 @@ func (x *executor) wrapped(w *wrapping, args tuple) value {
 	case w == x.proving:
 		before := x.rules
 		x.assuming, w.inside, w.start = false, true, x.mark()
+		permitted := x.permitted
+		if x.program.machine != nil {
+			x.permitted = ghostWrites // checkFrame demands that Modifies lists them
+		}
 		w.result = x.perform(d.target, args, nil)
+		x.permitted = permitted
 		w.inside, w.start = false, x.mark()
 		x.needPlain(x.plain(resultType(d.target.Signature), w.result))
 		if !x.dead() && !sameRules(before, x.rules) {

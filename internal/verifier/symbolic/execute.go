@@ -41,6 +41,7 @@ type executor struct {
 	citing   *citation
 	apart    bool   // see proof.Separately
 	hiding   bool   // see proof.Hide
+	aside    bool   // see proof.Aside
 	context  string // begins the names of goals
 	pruner   *smt.Solver
 	told     int // events

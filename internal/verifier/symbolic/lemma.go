@@ -62,6 +62,24 @@ func hide(x *executor, c invocation) value {
 	return tuple{}
 }
 
+func aside(x *executor, c invocation) value {
+	defer func(before bool) { x.aside = before }(x.aside)
+	x.aside = true
+	x.test(c, 0)
+	return tuple{}
+}
+
+// withAsides adds the facts of proof.Aside among some events to a formula. The
+// solver has been told them only as it is told hidden ones.
+func withAsides(events []*event, formula *term.Term) *term.Term {
+	for _, e := range events {
+		if e.kind == fact && e.aside && !e.retired && e.formula.Quantified {
+			formula = term.And(formula, e.formula)
+		}
+	}
+	return formula
+}
+
 // whichever implements proof.Whichever.
 func whichever(x *executor, c invocation) value {
 	var visit func(p choice)

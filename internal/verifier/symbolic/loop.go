@@ -45,6 +45,7 @@ func (x *executor) loop(l *loop, entry edge) {
 	outside, changes := maps.Clone(f.incoming), len(x.changes)
 	defer func() { delete(f.incoming, l.header) }()
 	var head edge
+	var it *iteration
 	for {
 		undo := x.checkpoint()
 		f.incoming, x.changes, x.next, x.private = maps.Clone(outside), x.changes[:changes], p.start.next, p.start.private
@@ -55,6 +56,7 @@ func (x *executor) loop(l *loop, entry edge) {
 		x.invariant(l, invariants, "")
 		f.incoming[l.header] = []edge{{x.state, head.value}}
 		written := len(x.changes)
+		it = x.beginIteration()
 		x.run(l)
 		if !x.widen(l, p, entry, x.changes[written:]) {
 			break
@@ -64,6 +66,7 @@ func (x *executor) loop(l *loop, entry edge) {
 	if back := f.incoming[l.header]; len(back) > 0 {
 		x.enter(l.header, x.join(back))
 		x.invariant(l, invariants, "after an iteration")
+		x.endIteration(it)
 		x.assume(term.False) // these executions go on as the arbitrary iteration
 		x.enter(l.header, head)
 	}

@@ -216,11 +216,20 @@ func (pr *prover) discharge(x *executor, label string, args tuple) (err error) {
 		switch {
 		case pr.enough() || err != nil:
 			return err
+		case e.kind == iterationBegins:
+			tell(i)
+			e.iteration.scope = pr.solver.Push()
+		case e.kind == iterationEnds:
+			e.iteration.retire(pr.solver)
+			told = e.iteration.begin // its other facts are told again
 		case e.kind == fact:
 			known.learn(e.formula)
 		case e.kind == witness:
 			if s := (site{e.stack[0], e.name}); !pr.reached[s] {
-				pr.reached[s] = known.reachable(e.formula, func() bool { tell(i); return check(pr.solver, e.formula) != smt.Unsat })
+				pr.reached[s] = known.reachable(e.formula, func() bool {
+					tell(i)
+					return check(pr.solver, withAsides(x.events[:i], e.formula)) != smt.Unsat
+				})
 			}
 		case e.kind != goal || i < x.proved && pr.Case == nil:
 		case known.has(e.formula):
@@ -238,9 +247,11 @@ func (pr *prover) discharge(x *executor, label string, args tuple) (err error) {
 
 func assertFacts(s *smt.Solver, events []*event) {
 	for _, e := range events {
-		if e.kind == fact && e.hidden {
+		switch {
+		case e.kind != fact || e.retired:
+		case e.hidden:
 			s.AssertOpaque(e.formula)
-		} else if e.kind == fact {
+		default:
 			s.Assert(e.formula)
 		}
 	}
@@ -256,14 +267,18 @@ func check(s *smt.Solver, formula *term.Term) smt.Answer {
 func (pr *prover) goal(x *executor, i int, label string, args tuple) (err error) {
 	e, began := x.events[i], time.Now()
 	pr.Queries++
-	first := check(pr.solver, term.Not(e.formula))
+	denial := term.Not(e.formula)
+	if e.aside {
+		denial = withAsides(x.events[:i], denial)
+	}
+	first := check(pr.solver, denial)
 	answer := first
 	if answer != smt.Unsat && answer != smt.Sat {
 		s, err := pr.restart(x.events[:i], smt.Models)
 		if err != nil {
 			return err
 		}
-		answer = check(s, term.Not(e.formula))
+		answer = check(s, denial)
 		if err := s.Close(); err != nil {
 			return err
 		}

@@ -31,7 +31,7 @@ func init() {
 			x.align()
 			return tuple{}
 		},
-		"Separately": separately, "Hide": hide, "Whichever": whichever, "BeforeSort": beforeSort,
+		"Separately": separately, "Hide": hide, "Aside": aside, "Whichever": whichever, "BeforeSort": beforeSort,
 		"Each":   func(x *executor, c invocation) value { return each(x, c) },
 		"Forall": func(x *executor, c invocation) value { return each(x, c) },
 		"Exists": func(x *executor, c invocation) value {
@@ -46,7 +46,8 @@ func init() {
 		"Name":  name,
 
 		"Disjoint": disjoint, "Same": same, "Modifies": modifies, "ModifiesAll": modifiesAll, "At": at, "Entry": entry,
-		"Now": func(x *executor, _ invocation) value { return term.Int(int64(x.now())) },
+		"ModifiesFields": modifiesFields,
+		"Now":            func(x *executor, _ invocation) value { return term.Int(int64(x.now())) },
 		"Fresh": func(x *executor, c invocation) value {
 			return term.Or(term.Eq(c.slice(1).cap, term.Int(0)), x.moment(c).since(c.slice(1).ref))
 		},

@@ -93,9 +93,14 @@ func (m *stateMachine) fieldsRead() (all []types.Type) {
 	return all
 }
 
-// exported returns the functions of the package that other code can run.
+// exported returns the functions that other code can run, of the package that
+// declares the state. That need not be the package of the proof.
 func (p *Program) exported() (all []*ssa.Function) {
-	members := p.ssa.Package(p.root.Types).Members
+	declaring := p.root.Types
+	if named, ok := types.Unalias(element(p.machine.state)).(*types.Named); ok {
+		declaring = named.Obj().Pkg()
+	}
+	members := p.ssa.Package(declaring).Members
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		switch member := members[name].(type) {
 		case *ssa.Function:

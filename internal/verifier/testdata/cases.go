@@ -512,3 +512,39 @@ func namedLikeACounter(s [3]int) {
 		_ = s[rangeindex]
 	}
 }
+
+func arePositive(s []int) {
+	proof.Each(0, len(s), func(i int) { proof.Assert("an element is positive", s[i] > 0) })
+}
+
+//proof:theorem
+func asideIsKnownAside(s []int) {
+	proof.Aside(func() { proof.Given(func() { arePositive(s) }) })
+	if len(s) > 0 {
+		proof.Aside(func() { proof.Assert("the first is positive", s[0] > 0) })
+		proof.Assert("what has no quantifier is known everywhere", s[0] >= 0)
+	}
+}
+
+// fails: the first is positive
+//
+//proof:theorem
+func asideIsUnknownElsewhere(s []int) {
+	proof.Aside(func() { proof.Given(func() { arePositive(s) }) })
+	proof.Assert("the first is positive", len(s) == 0 || s[0] > 0)
+}
+
+// fails: an element is positive
+//
+//proof:theorem
+func asideIsProved(s []int) {
+	proof.Aside(func() { arePositive(s) })
+}
+
+// fails: the hypotheses contradict each other
+//
+//proof:theorem
+func asideContradicts(s []int) {
+	proof.Aside(func() { proof.Given(func() { arePositive(s) }) })
+	proof.Assume("the first is negative", len(s) > 0 && s[0] < 0)
+}
