@@ -13,7 +13,8 @@ import (
 
 // This is the proof that a Replica passes a command to its application at most
 // once, and answers each retry with the result of that execution. This file has
-// the claims, and proof_steps.go what the verifier needs to show them.
+// the claims, proof_decisions.go the exact outcome of each entry, and
+// proof_order.go and proof_steps.go what the verifier needs to show them.
 // docs/check/code-proofs.md explains the method.
 
 // watcher is the ghost state. It follows one command, whose session and number
@@ -27,6 +28,12 @@ type watcher struct {
 	executed uint64
 	// waitsAt is the position of the command among the pending calls, or -1.
 	waitsAt int
+
+	model model
+	// decided is the model's outcome for the entry at position, and isEvicted says
+	// that the current entry evicts the session.
+	decided   Kind
+	isEvicted bool
 
 	// These arbitrary functions name what the replica gets from others: the data at
 	// each log index, the meaning of data, and the application's response at each index.
@@ -126,6 +133,7 @@ func (w *watcher) isApp(app StateMachine) bool {
 func replicaStarts(app StateMachine, limits Limits, w *watcher) (*Replica, error) {
 	proof.Assume("the application only returns results or an error: it does not call the replica, or keep a batch", w.isApp(app))
 	w.executed = 0
+	w.model = model{limits: limits, uses: uses{used: w.model.used}}
 	return NewReplica(app, limits)
 }
 
@@ -134,6 +142,7 @@ func replicaPasses(r *Replica, index uint64, w *watcher) {
 	proof.Assume(inOrder, r.broken == nil && r.applied < maxIndex && index == r.applied+1)
 	wasOver := w.isOver(r)
 	r.Pass(index)
+	w.model.index = index
 	w.hasAdvanced(r, index, wasOver)
 }
 
@@ -144,24 +153,35 @@ const (
 
 //proof:transition (*Replica).ApplyBatch
 func replicaApplies(r *Replica, entries []Logged, w *watcher) error {
-	proof.Assume(inOrder, r.broken == nil && r.applied < maxIndex && proof.Forall(0, len(entries), func(i int) bool {
-		return entries[i].Index == r.applied+1+uint64(i) && entries[i].Data == w.log(entries[i].Index)
-	}))
+	proof.Assume(inOrder, w.isNext(r, entries))
 	w.waitsAt = -1
 	base, wasOver := r.applied, w.isOver(r)
 	if err := r.ApplyBatch(entries); err != nil {
 		proof.Assert("an error stops the replica", r.broken != nil)
 		return err
 	}
+	w.hasApplied(r, entries, base, wasOver)
+	return nil
+}
+
+// isNext reports whether a batch has the next entries of the log.
+func (w *watcher) isNext(r *Replica, entries []Logged) bool {
+	return r.broken == nil && r.applied < maxIndex && proof.Forall(0, len(entries), func(i int) bool {
+		return entries[i].Index == r.applied+1+uint64(i) && entries[i].Data == w.log(entries[i].Index)
+	})
+}
+
+// hasApplied is true after a batch without an error, which has followed the index base.
+func (w *watcher) hasApplied(r *Replica, entries []Logged, base uint64, wasOver bool) {
 	proof.Each(0, len(entries), func(i int) {
 		proof.Assert("an entry keeps its index", entries[i].Index == base+1+uint64(i))
 	})
 	w.hasAdvanced(r, base+uint64(len(entries)), wasOver)
 	w.namesSession(entries)
+	w.hasDecidedIn(entries)
 	if e, ok := w.attemptIn(entries); ok {
 		w.hasAnswered(r, e, wasOver)
 	}
-	return nil
 }
 
 //proof:transition (*Replica).Apply
@@ -175,6 +195,7 @@ func replicaAppliesOne(r *Replica, index uint64, data string, w *watcher) {
 	if w.position == 0 {
 		e := Logged{Index: index, Outcome: o}
 		w.namesSession([]Logged{e})
+		w.hasDecidedIn([]Logged{e})
 		if w.isAttempt(index) {
 			w.hasAnswered(r, e, wasOver)
 		}
@@ -262,6 +283,7 @@ func invariant(r *Replica, w *watcher) {
 	proof.Assert("no call is pending", r.pending != nil && len(r.pending.calls) == 0 && len(r.pending.places) == 0)
 	w.isRemembered(r, w.executed)
 	w.hasResult(r.sessions)
+	w.agreesWithModel(r, w.executed)
 }
 
 // isRemembered says that the sessions know whether they have let the command

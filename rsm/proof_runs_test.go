@@ -83,6 +83,7 @@ func newWatcher(log []string, c Command, random *rand.Rand) *watcher {
 	return &watcher{
 		session: c.Session,
 		seq:     c.Seq,
+		model:   model{uses: uses{used: func(uint64) uint64 { return 0 }}},
 		log:     func(index uint64) string { return log[index] },
 		results: func(index uint64) string { return fmt.Sprint("result ", index) },
 		fails:   func(index uint64) bool { return index == failsAt },
@@ -116,6 +117,7 @@ func replay(t *testing.T, random *rand.Rand, log []string, app StateMachine, w *
 			// Apply panics if the application fails.
 			if index := r.applied + 1; !w.fails(index) {
 				w.position = 0
+				followBatch(r, []Logged{{Index: index, Data: log[index]}}, w)
 				replicaAppliesOne(r, index, log[index], w)
 			}
 		default:
@@ -125,10 +127,27 @@ func replay(t *testing.T, random *rand.Rand, log []string, app StateMachine, w *
 				batch = append(batch, Logged{Index: index, Data: log[index]})
 			}
 			w.position = random.IntN(len(batch))
+			followBatch(r, batch, w)
 			_ = replicaApplies(r, batch, w) // an error sets r.broken
 		}
 	}
 	invariant(r, w)
+}
+
+// followBatch advances the model, as appliesEntry does in the middle of a batch.
+// It takes the evictions from a copy of the sessions, which has no batches.
+func followBatch(r *Replica, batch []Logged, w *watcher) {
+	s := r.Sessions()
+	for i, e := range batch {
+		if d := w.decoded(e.Data); d.tag == tagRegister {
+			s.advance(d.entry.Now)
+			w.decideEviction(s, d.entry.Now)
+		}
+		s.Apply(e.Index, e.Data, echo{})
+		if kind := w.follow(e.Index); i == w.position {
+			w.decided = kind
+		}
+	}
 }
 
 // resumed returns a replica of app that continues from the records of a database.

@@ -18,7 +18,28 @@ import (
 // This file has the loop invariants of the proof, and what it takes for granted
 // in the middle of a batch.
 
-// The sums of bytes and the idle times may wrap around: no theorem depends on them.
+// Apply and ApplyBatch both call applyBatch, so this is proved once for both.
+//
+//proof:contract (*Replica).applyBatch
+//nolint:unparam // it takes proof.Modifies for a panic
+func appliesBatch(r *Replica, entries []Logged, w *watcher) {
+	proof.ModifiesAll(map[uint64]*session(nil), (*session)(nil), []result(nil), []Call(nil), []int(nil))
+	proof.Assert("the batch continues the log", r != nil && w != nil && w.waitsAt == -1 && w.isNext(r, entries))
+	invariant(r, w)
+	proof.Modifies(&r.applied, r.sessions, r.pending, entries)
+	proof.Modifies(&w.executed, &w.waitsAt, &w.model, &w.decided, &w.isEvicted)
+	base, wasOver := r.applied, w.isOver(r)
+	if err := r.applyBatch(entries); err != nil {
+		return
+	}
+	proof.Separately(func() {
+		w.hasApplied(r, entries, base, wasOver)
+		invariant(r, w)
+	})
+}
+
+// The sums of bytes may wrap around: no theorem depends on them. That idle times do
+// not wrap around follows from the order of the sessions.
 //
 //proof:wraps sizeOf
 //proof:wraps (*Sessions).add
@@ -55,7 +76,9 @@ func (w *watcher) hasSeen(r *Replica, entries []Logged, done int) {
 		w.hasResult(r.sessions)
 	}
 	w.isRemembered(r, first)
+	w.agreesWithModel(r, first)
 	w.namesSession(entries[:done])
+	w.hasDecidedIn(entries[:done])
 	if e, ok := w.attemptIn(entries[:done]); ok {
 		w.explains(r.sessions, e, first)
 		proof.Assert("each command of a session that is over is Expired", !wasOver || e.Outcome.Kind == Expired)
@@ -76,7 +99,7 @@ func (w *watcher) first(r *Replica) uint64 {
 // This is a step toward entriesSoFar, before a flush makes the formulas larger.
 //
 //proof:around (*Sessions).Apply
-func appliesEntry(s *Sessions, index uint64, data string, app Applier, r *Replica, w *watcher) {
+func appliesEntry(s *Sessions, index uint64, data string, app Applier, r *Replica, i int, w *watcher) {
 	before := w.first(r)
 	o := s.Apply(index, data, app)
 	first := w.first(r)
@@ -84,6 +107,21 @@ func appliesEntry(s *Sessions, index uint64, data string, app Applier, r *Replic
 	if w.isAttempt(index) {
 		w.explains(s, Logged{Index: index, Outcome: o}, first)
 	}
+	proof.Hide(func() { w.isRemembered(r, first) })
+	kind := w.follow(index)
+	if i == w.position {
+		w.decided = kind
+	}
+	w.agreesWithModel(r, first)
+	proof.Assert("the log alone decides the kind of an outcome", kind == Unknown || o.Kind == kind)
+}
+
+// e is the decoded entry in Sessions.Apply.
+//
+//proof:around (*Sessions).register
+func evicts(s *Sessions, index uint64, e Command, w *watcher) {
+	w.decideEviction(s, e.Now)
+	s.register(index)
 }
 
 //proof:around (*pending).Apply
@@ -155,25 +193,6 @@ func stores(old []result, at int, more []result, x *session, w *watcher) {
 		proof.Assert("no result changes", !isRight || w.isStoredAs(w.results(w.executed), all))
 	}
 }
-
-//proof:loop (*Sessions).advance 1
-func onlyExpires(s *Sessions) {
-	proof.Every(func(id uint64) {
-		existed := proof.At(proof.Entry(), func() bool { return s.byID[id] != nil })
-		proof.Assert("expiry adds no session", s.byID[id] == nil || existed)
-	})
-}
-
-// The theorems hold whichever session expires, so they do not describe the queue.
-//
-//proof:around (*Sessions).expire
-func expires(s *Sessions, x *session) {
-	queueIsNotEmpty(x)
-	s.expire(x)
-}
-
-//proof:axiom a full table has a least recently used session; otherwise `ApplyBatch` panics
-func queueIsNotEmpty(oldest *session) { proof.Assert("there is a session", oldest != nil) }
 
 //proof:around (*Sessions).result
 func findsResult(s *Sessions, o Outcome, w *watcher) {

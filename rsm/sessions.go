@@ -92,6 +92,13 @@ func (s *Sessions) add(x *session) {
 	s.order.push(x)
 }
 
+// touch makes x the most recently used session.
+func (s *Sessions) touch(x *session) {
+	s.order.remove(x)
+	s.order.push(x)
+	x.active = s.time
+}
+
 // command applies a command, unless its session shows that this must not
 // happen. If there is a session, the acknowledgment in the entry counts in any
 // case.
@@ -102,9 +109,7 @@ func (s *Sessions) command(index uint64, e *Command, app Applier) Outcome {
 		o.Kind = Expired
 		return o
 	}
-	s.order.remove(x)
-	s.order.push(x)
-	x.active = s.time
+	s.touch(x)
 	s.resultBytes -= x.acknowledge(e.Acknowledged)
 	if e.Seq <= x.acknowledged {
 		o.Kind = Freed
