@@ -11,14 +11,17 @@ import (
 
 // This is the proof that a Table gives no lock more holders than their limits
 // allow, takes a lock only from a holder that has released it or has expired, and
-// issues tokens that only rise. This file has the claims, and proof_steps.go what
-// the verifier needs to show them. docs/check/code-proofs.md explains the method.
+// issues tokens that only rise. This file has the claims, proof_decisions.go the
+// exact outcome of each command, and proof_requests.go and proof_steps.go what the
+// verifier needs to show them. docs/check/code-proofs.md explains the method.
 
 // watcher is the ghost state. It follows one lock, and one holder that the lock
 // may have. Both are arbitrary, so the theorems hold for all.
 type watcher struct {
 	name   string
 	holder request
+	// live is the holder's session, if that exists.
+	live *session
 	// asked is set once an Acquire has had the holder's session, number and limit.
 	asked bool
 	// earlier is any holder that the lock has had before the current call, or zero.
@@ -33,6 +36,8 @@ type watcher struct {
 	// current call, and handedAt is an arbitrary index.
 	handedBy proof.Map[int, string]
 	handedAt int
+	// decision is what the current command must lead to, unless it is malformed.
+	decision decision
 
 	// These arbitrary functions give the meaning of encoded commands and responses.
 	// A malformed command has no Op.
@@ -74,6 +79,7 @@ func (w *watcher) isAsked(r request) bool { return w.asked || !w.isLikeHolder(r)
 //proof:initial NewTable
 func tableStarts(w *watcher) *Table {
 	w.asked = false
+	w.live = nil
 	w.earlier = request{}
 	return NewTable()
 }
@@ -86,7 +92,7 @@ const belowLimit = "ticks, tokens and session IDs stay below 2^63"
 //proof:split (*Table).acquire
 func tableApplies(t *Table, index uint64, command string, w *watcher) string {
 	proof.Assume(belowLimit, t.tick < 1<<63)
-	c, tick, last, sessions := w.commands(command), t.tick, t.last, len(t.sessions)
+	c, tick, last := w.commands(command), t.tick, t.last
 	if op, ok := c.Op.(Acquire); proof.Split(ok && op.Name == w.name) {
 		w.asked = w.asked || w.isLikeHolder(request{session: op.Session, number: op.Request, limit: op.Limit})
 	}
@@ -97,6 +103,7 @@ func tableApplies(t *Table, index uint64, command string, w *watcher) string {
 	}
 	expires := advances && mine != nil && tick-before.renewed >= before.ttl
 	isMisused := w.isMisusedBy(c.Op, mine)
+	w.follow(t, mine)
 	w.begin(t, expires || w.isGivenUpBy(c.Op))
 
 	result := t.Apply(index, command)
@@ -106,6 +113,7 @@ func tableApplies(t *Table, index uint64, command string, w *watcher) string {
 		w.hasChangedRightly(t)
 		w.isGranted(t, c.Op, a, isMisused)
 		w.listsOnlyGrants(t)
+		w.hasDecided(c.Op, a)
 		// A client that saw a tick before it began would end that tick too early.
 		proof.Assert("a response has the current tick", a.Tick == t.tick)
 		proof.Assert("a command advances the time by one tick, if it has seen the current one", advances && t.tick == tick+1 || !advances && t.tick == tick)
@@ -125,15 +133,17 @@ func tableApplies(t *Table, index uint64, command string, w *watcher) string {
 		if w.isRenewedBy(c.Op) && a.Outcome != Gone {
 			proof.Assert("unless the response is Gone, the session lives and is renewed", mine != nil && !expires && mine.renewed == t.tick)
 		}
-		if mine == nil || expires {
+		if mine == nil {
+			return
+		}
+		ends := expires || c.Op != nil && w.decision.ends
+		proof.Assert("a session ends if and only if it expires, is closed or is evicted", slices.Contains(t.sessions, mine) == !ends)
+		if expires {
 			return
 		}
 		if all, ok := c.Op.(RenewAll); ok && slices.Contains(all.Sessions, mine.id) {
 			proof.Assert("RenewAll renews each of its sessions that lives", mine.renewed == t.tick)
 		}
-		mayBeEvicted := opens && sessions >= maxSessions && len(before.requests) == 0
-		proof.Assert("a session lasts until it expires or is closed, unless it is idle in a full table",
-			slices.Contains(t.sessions, mine) || c.Op == Close{mine.id} || mayBeEvicted)
 	})
 	return result
 }
@@ -266,6 +276,7 @@ func isAmong(holders []request, told Handover) bool {
 func invariant(t *Table, w *watcher) {
 	hasSoundSessions(t)
 	w.hasSoundQueue(t)
+	w.hasSoundLive(t)
 }
 
 func hasSoundSessions(t *Table) {
@@ -302,7 +313,11 @@ func isApart(q *queue, other []request) bool {
 }
 
 func (w *watcher) areAsked(waiters []request) {
-	proof.Each(0, len(waiters), func(i int) { proof.Assert("a waiter has the limit of its Acquire", w.isAsked(waiters[i])) })
+	proof.Each(0, len(waiters), func(i int) {
+		// With a limit above 0, a waiter fits a lock without holders. So the queue
+		// that handOn deletes is empty.
+		proof.Assert("a waiter has the limit of its Acquire", w.isAsked(waiters[i]) && waiters[i].limit > 0)
+	})
 }
 
 // mayHold says that requests may hold a lock together.

@@ -79,14 +79,17 @@ func replay(t *testing.T, random *rand.Rand, log []string, w *watcher) {
 		w.handedAt = random.IntN(2)
 		w.handedBy = locksOfHanded(table)
 		decodes(command, w)
+		decideOnCopy(t, table, commandOf(command), w)
 		encodes(w.answers(tableApplies(table, uint64(i), command, w)), w)
 		tableListsGrants(table, w)
 		tableTellsTime(table, w)
+		w.live = w.sessionIn(table) // as decides does
 		invariant(table, w)
 		if random.IntN(10) == 0 {
 			restored := NewTable()
 			require.NoError(t, restored.Restore(bytes.NewReader(written(t, table))))
 			table = restored
+			w.live = w.sessionIn(table)
 			invariant(table, w)
 		}
 		// This changes all later session IDs, so it comes near the end.
@@ -95,6 +98,19 @@ func replay(t *testing.T, random *rand.Rand, log []string, w *watcher) {
 			tableRenumbers(table, "backup", time.Unix(1, 0), w)
 		}
 	}
+}
+
+// decideOnCopy does what decides does in the middle of a command. The copy comes
+// from a snapshot, so the decision can depend on nothing else.
+func decideOnCopy(t *testing.T, table *Table, c Command, w *watcher) {
+	if c.Op == nil {
+		return
+	}
+	restored := NewTable()
+	require.NoError(t, restored.Restore(bytes.NewReader(written(t, table))))
+	restored.last = max(restored.last, c.Wall)
+	restored.pass(c.Seen)
+	w.decision = w.decide(restored, c.Op, w.sessionIn(restored))
 }
 
 // locksOfHanded returns the lock of each entry that the next command adds to Handed.

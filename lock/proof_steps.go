@@ -74,8 +74,9 @@ func hasGranted(t *Table, w *watcher, before issued) {
 //nolint:unparam // it takes proof.Modifies for a panic
 func grantsToWaiters(t *Table, lock string, w *watcher) {
 	proof.Assert("the arguments are valid", t != nil && w != nil)
-	before := mayGrant(t, w)
+	before, wasQueued := mayGrant(t, w), w.isQueued(t)
 	t.handOn(lock)
+	assertAside("a request stays in its queue when the lock is handed on", !wasQueued || w.isQueued(t))
 	if before.handed <= w.handedAt && w.handedAt < len(t.handed) {
 		definesHandedBy(w, lock)
 	}
@@ -96,7 +97,11 @@ func leaves(t *Table, ended []*session, w *watcher) {
 	proof.Assert("the arguments are valid", t != nil && w != nil)
 	before := mayGrant(t, w)
 	haveEnded(ended, w)
+	proof.Aside(func() { w.endsOnce(ended, w.live) })
+	w.hasSoundRequests(t, w.live)
+	stays := w.isQueued(t) && !w.isAmong(ended)
 	t.leave(ended)
+	assertAside("only the requests of ended sessions leave their queues", !stays || w.isQueued(t))
 	hasGranted(t, w, before)
 }
 
@@ -106,14 +111,17 @@ func leaves(t *Table, ended []*session, w *watcher) {
 //proof:split (*Table).pass
 //nolint:unparam // it takes proof.Modifies for a panic
 func passes(t *Table, seen uint64, mine *session, w *watcher) {
-	proof.Assert("the arguments are valid", t != nil && w != nil && t.tick < 1<<63)
+	proof.Assert("the arguments are valid", t != nil && w != nil && t.tick < 1<<63 && w.live == mine)
 	before, tick := mayGrant(t, w), t.tick
 	proof.Modifies(&t.tick, &t.sessions, t.sessions)
 	hasSoundSessions(t)
 	w.hasOnly(t, mine)
 	proof.Assert("an expiry may end the lock", seen != tick || mine == nil || tick-mine.renewed < mine.ttl || w.mayEnd)
 	lives := slices.Contains(t.sessions, mine) && (seen != tick || tick-mine.renewed < mine.ttl)
-	sessions := len(t.sessions)
+	sessions, wasQueued := len(t.sessions), w.isQueued(t)
+	w.hasSoundRequests(t, mine)
+	// As a precondition, this would slow the solver down for all other claims.
+	ownedRequests := w.ownsRequests(t, mine)
 	t.pass(seen)
 	proof.Assert("only expired sessions end", len(t.sessions) <= sessions && (!lives || slices.Contains(t.sessions, mine)))
 	proof.Assert("only the current tick is passed", seen == tick && t.tick == tick+1 || seen != tick && t.tick == tick)
@@ -123,6 +131,8 @@ func passes(t *Table, seen uint64, mine *session, w *watcher) {
 	if seen == tick && mine != nil && tick-mine.renewed >= mine.ttl {
 		w.hasOnly(t, nil) // the session is gone
 	}
+	assertAside("only the requests of expired sessions leave their queues", !lives || !wasQueued || w.isQueued(t))
+	assertAside("sessions share no requests", !ownedRequests || w.ownsRequests(t, mine))
 }
 
 func (w *watcher) hasOnly(t *Table, mine *session) {
@@ -173,7 +183,10 @@ func permitsInUse(q *queue, at int) {
 }
 
 //proof:loop slices.BinarySearchFunc 1
-func searches(i, j, n int) { proof.Assert("the search stays in the slice", 0 <= i && i <= j && j <= n) }
+func searches(x []place, target uint64, i, j, n int) {
+	proof.Assert("the search stays in the slice", 0 <= i && i <= j && j <= n)
+	proof.Assert("the number belongs between the bounds", (i == 0 || x[i-1].number < target) && (j == n || target <= x[j].number))
+}
 
 //proof:loop (*Table).Renumber 1
 func renumbersLocks(t *Table, names []string, done int, w *watcher) {
@@ -200,7 +213,7 @@ func renumbersHolders(t *Table, name string, done int, w *watcher) {
 func addsHolder(old []request, at int, more []request, q *queue, t *Table, w *watcher) {
 	proof.Assert("the arguments are valid", t != nil && w != nil && 0 <= at && at <= len(old) && len(more) == 1)
 	before, added, held := proof.Now(), more[0], slices.Contains(old, w.holder)
-	wasTold := isAmong(old, handoverOf(w.holder))
+	wasTold, wasIn := isAmong(old, handoverOf(w.holder)), w.isIn(old)
 	isWatched := q == t.locks[w.name]
 	if isWatched {
 		w.mayHold(old, t.last)
@@ -219,21 +232,24 @@ func addsHolder(old []request, at int, more []request, q *queue, t *Table, w *wa
 	all := slices.Insert(old, at, more...)
 	proof.Assert("one holder is added", len(all) == len(old)+1 && all[at] == added)
 	proof.Assert("the holders stay in their memory, or get new memory", proof.Same(all[:0], old[:0]) || proof.Fresh(before, all))
-	if isWatched {
-		w.mayHold(all, t.last)
-		proof.Assert("the other holders stay", slices.Contains(all, w.holder) == (held || added == w.holder))
-		proof.Assert("a Handover stays true", !wasTold || isAmong(all, handoverOf(w.holder)))
-	}
+	proof.Separately(func() {
+		if isWatched {
+			w.mayHold(all, t.last)
+			proof.Assert("the other holders stay", slices.Contains(all, w.holder) == (held || added == w.holder))
+			proof.Assert("a Handover stays true", !wasTold || isAmong(all, handoverOf(w.holder)))
+		}
+		assertAside("no request is dropped", w.isIn(all) || !wasIn && !w.isRequest(added))
+	})
 }
 
 //proof:contract (*queue).remove
 //proof:split (*queue).remove
 //nolint:unparam // it takes proof.Modifies for a panic
 func removes(q *queue, session, number uint64, t *Table, w *watcher) {
-	hasQueue(q)
-	proof.Assert("the arguments are valid", t != nil && w != nil)
+	proof.Assert("the arguments are valid", q != nil && t != nil && w != nil)
 	old, held := *q, slices.Contains(q.holding, w.holder)
 	wasTold := isAmong(q.holding, handoverOf(w.holder))
+	wasHolding, wasWaiting := w.isIn(q.holding), w.isIn(q.waiting)
 	isWatched := q == t.locks[w.name]
 	if isWatched {
 		proof.Assert("holders and waiters share no memory", areApart(q.holding, q.waiting))
@@ -243,26 +259,20 @@ func removes(q *queue, session, number uint64, t *Table, w *watcher) {
 	proof.Modifies(q, q.holding, q.waiting)
 	q.remove(session, number)
 	proof.Assert("the requests stay in their memory", proof.Same(q.holding[:0], old.holding[:0]) && proof.Same(q.waiting[:0], old.waiting[:0]))
-	if isWatched {
+	if !isWatched {
+		return
+	}
+	proof.Separately(func() {
 		w.areAsked(q.waiting)
 		w.mayHold(q.holding, t.last)
 		holds := slices.Contains(q.holding, w.holder)
 		isNamed := session == w.holder.session && number == w.holder.number
 		proof.Assert("only the named request is removed", holds == held || held && isNamed)
 		proof.Assert("the Handover of another request stays true", !wasTold || isNamed || isAmong(q.holding, handoverOf(w.holder)))
-	}
+		assertAside("another holder stays in the queue", !wasHolding || isNamed || w.isIn(q.holding))
+		assertAside("another waiter stays in the queue", !wasWaiting || isNamed || w.isIn(q.waiting))
+	})
 }
-
-//proof:around (*Table).stands
-func findsRequest(t *Table, lock string, session, number uint64) {
-	hasQueue(t.locks[lock])
-	t.stands(lock, session, number)
-}
-
-// The theorems do not need the sessions' lists of their requests to be right.
-//
-//proof:axiom the lock of a session's request has a queue; otherwise `Apply` panics
-func hasQueue(q *queue) { proof.Assert("there is a queue", q != nil) }
 
 //proof:around (*Table).next
 func issues(t *Table) {
@@ -273,7 +283,7 @@ func issues(t *Table) {
 //proof:axiom ticks, tokens and session IDs stay below 2^63
 func staysBelowLimit(last uint64) { proof.Assert("there is a further number", last < 1<<63) }
 
-//proof:trusted DecodeCommand its result depends only on the text, and has one of the six operations or an error
+//proof:trusted DecodeCommand its result depends only on the text, and is an error or one of the six operations, with a limit above 0
 func decodes(text string, w *watcher) {
 	c, err := DecodeCommand(text)
 	want := w.commands(text)
@@ -283,6 +293,8 @@ func decodes(text string, w *watcher) {
 		areSame[Open](c, want) || areSame[Renew](c, want) ||
 		areSame[Acquire](c, want) || areSame[Release](c, want) || areSame[Close](c, want)
 	proof.Assert("the text has one meaning", err != nil && want.Op == nil || err == nil && isSame && c.Stamp == want.Stamp)
+	acquire, isAcquire := want.Op.(Acquire)
+	proof.Assert("an Acquire has a limit", !isAcquire || acquire.Limit > 0)
 }
 
 // areSame reports whether two commands have the same operation, of type T.
