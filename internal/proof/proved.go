@@ -4,10 +4,13 @@ import "strings"
 
 // Proved lists the packages whose proofs are complete. CI proves them, tenet verify
 // reports them, and the manual lists their assumptions.
-var Proved = []string{"paxos", "twopc", "raft", "multipaxos", "rsm", "lock", "counter/internal/named", "paxos/register", "twopc/coordinator/internal/decision"}
+var Proved = []string{
+	"paxos", "twopc", "raft", "multipaxos", "rsm", "lock", "counter/internal/named", "paxos/register",
+	"twopc/coordinator/internal/decision", "machine/internal/queueproof",
+}
 
 // WithoutNodes lists those of Proved whose proofs declare no Kind.
-var WithoutNodes = []string{"rsm", "lock", "counter/internal/named", "twopc/coordinator/internal/decision"}
+var WithoutNodes = []string{"rsm", "lock", "counter/internal/named", "twopc/coordinator/internal/decision", "machine/internal/queueproof"}
 
 // BugsOf returns the directory with the injected bugs of a proved package.
 func BugsOf(core string) string {
