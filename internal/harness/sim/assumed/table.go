@@ -13,6 +13,7 @@ const (
 	Counters    = "counter/internal/named"
 	TwoPC       = "twopc"
 	Coordinator = "twopc/coordinator/internal/decision"
+	Queue       = "machine/internal/queueproof"
 )
 
 // Assumption says how runs check an assumption of a proof, or why they cannot.
@@ -119,6 +120,7 @@ var Table = map[string][]Assumption{
 		{Text: "outside the proof: `(*Replica).Commit`, which changes only the journal, or stops the replica", Unchecked: ownCode},
 		{Text: "outside the proof: `(*Replica).Snapshot`, which changes the replica only by `Commit`", Unchecked: ownCode},
 		{Text: "a full table has a least recently used session; otherwise `ApplyBatch` panics", Unchecked: ownCode},
+		{Text: "any session has its place in the order of last uses, as it is proved for an arbitrary one", Unchecked: ownCode},
 		{Text: "a retry finds its stored result a second time in any session, as it is proved for an arbitrary one", Unchecked: ownCode},
 		{
 			Text:      "assumed contract of `setResults`: a `Batcher` that succeeds has set the result of each call",
@@ -133,8 +135,15 @@ var Table = map[string][]Assumption{
 			Checks: []Check{TrueRestore},
 		},
 		{Text: "outside the proof: `(*Table).Snapshot`, which only reads the table", Unchecked: ownCode},
-		{Text: "the lock of a session's request has a queue; otherwise `Apply` panics", Unchecked: ownCode},
+		{Text: "the lock of any request has a queue, as it is proved for an arbitrary request", Unchecked: ownCode},
 		{Text: "by definition, the lock of an entry of `Handed` is the one for which `handOn` appends it", Unchecked: ownCode},
+	},
+
+	Queue: {
+		{
+			Text:      "`Add` gets an `Output` that is not nil, and fewer than 2^62 effects in all",
+			Unchecked: "a nil Output panics, and no run has that many effects",
+		},
 	},
 
 	Register: {
