@@ -90,6 +90,32 @@ func TestEachFlawOfAStateMachineFails(t *testing.T) {
 	}
 }
 
+func TestAContractListsTheGhostStateThatItsFunctionUpdates(t *testing.T) {
+	const code = "func outer() { inner() }\nfunc inner() {}"
+	const steps = `
+//proof:around inner
+func notes(g *ghost) {
+	g.calls = true
+	inner()
+}
+
+//proof:contract outer
+func calls(g *ghost) {
+	proof.Assert("there is ghost state", g != nil)
+	proof.Modifies(FRAME)
+	outer()
+}
+
+//proof:invariant`
+	failures := func(frame string) []symbolic.Failure {
+		return proveAll(t, stock(t, code, "//proof:invariant", strings.Replace(steps, "FRAME", frame, 1))).Failures
+	}
+	require.Empty(t, failures("&g.calls"))
+	unlisted := failures("")
+	require.NotEmpty(t, unlisted)
+	require.Contains(t, unlisted[0].Name, "Modifies of calls lists")
+}
+
 func TestEachWayToChangeAStateIsFound(t *testing.T) {
 	writers := map[string]string{
 		"(*Stock).Sets":          `func (s *Stock) Sets() { s.items[""].count = -1 }`,
