@@ -368,6 +368,8 @@ func contractReturnsField(h *holder) {
 
 func setBoth(a *[1]int, p *int) { a[0], *p = 1, 2 }
 
+// fails: the verifier cannot execute this: a pointer to an array that may overlap a slice
+//
 //proof:contract setBoth
 func setsBoth(a *[1]int, p *int) {
 	proof.Assert("not nil", a != nil && p != nil)
