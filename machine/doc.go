@@ -30,7 +30,7 @@
 // A [Queue] holds those effects until their batches are durable. A host that
 // executes them earlier can lose acknowledged data in a crash.
 // [docs/build/own-host.md] lists the duties of a host, and
-// [github.com/tenet-go/tenet/machine/machinetest.CheckHost] checks them.
+// [github.com/tenet-go/tenet/machine/machinetest.CheckHost] checks most of them.
 //
 // A crash discards all waiting effects, and keeps any prefix of the
 // unacknowledged records. A disk error counts as a crash: the host stops the
