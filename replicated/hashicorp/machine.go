@@ -240,14 +240,20 @@ func (m *stateMachine) Restore(r io.Reader) error {
 	return err
 }
 
-// covers reports whether the FSM has all commands of a snapshot already. mu is held.
+// covers reports whether the FSM has all commands of a snapshot already. The caller
+// holds mu, and the store's turn.
 func (m *stateMachine) covers(snapshot *state) bool {
 	ahead := m.state.Load().Ahead
 	if m.partial || ahead == 0 {
 		return false
 	}
-	// Of two snapshots with one index, the store's was written last.
-	return ahead > snapshot.applied() || m.store != nil && ahead == snapshot.applied()
+	if ahead != snapshot.applied() {
+		return ahead > snapshot.applied()
+	}
+	// Two states with one index differ if data was loaded outside the log. The store is
+	// written after the node's copy, so it wins. But a server that returns must get
+	// what the leader has loaded in its absence.
+	return m.store != nil && !m.store.inherited
 }
 
 func (m *stateMachine) restoreFSM(at *state, content io.Reader) error {

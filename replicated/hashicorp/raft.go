@@ -216,6 +216,13 @@ func (r *Raft) electionTimeout() time.Duration {
 
 // lead runs while this server is the leader.
 func (r *Raft) lead(ctx context.Context, t *replicated.Term) error {
+	// A leader has applied all committed commands, so the FSM's further ones are from
+	// another history. The server would skip as many new commands.
+	if s := r.machine.state.Load(); s.Ahead != 0 {
+		return fmt.Errorf("hashicorp: the FSM has %d commands, but the cluster's log only %d: "+
+			"the data directory may be older than Config.Snapshots; correct the paths, "+
+			"or empty the store to drop those commands", s.Ahead, s.Index)
+	}
 	n := r.node.Load()
 	// Servers that join later learn the initial servers' IDs from the log.
 	for _, s := range slices.Concat(n.servers, []raft.Server{{ID: n.name}}) {

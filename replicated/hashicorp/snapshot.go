@@ -24,7 +24,7 @@ const (
 //
 // Without Config.UseSnapshotStore, the node also takes a snapshot of its own, so
 // FSM.Snapshot is called twice. A follower skips that if it has applied nothing
-// since its last one.
+// since its last one, and the leader while it sends its last one to a follower.
 //
 // A server that joins later may still get the log instead: see [Raft.Compact].
 func (r *Raft) Snapshot() raft.SnapshotFuture {
@@ -90,6 +90,11 @@ func (f *snapshotFuture) Open() (*raft.SnapshotMeta, io.ReadCloser, error) {
 // snapshotNode makes the node take its own snapshot.
 func (r *Raft) snapshotNode() error {
 	if t, err := r.leading(); err == nil {
+		// A new snapshot restarts the transfer, so calls from a timer could keep a
+		// follower behind forever.
+		if t.node.sendsSnapshot() {
+			return nil
+		}
 		err := r.compactAsLeader(t, 0)
 		if !errors.Is(err, raft.ErrLeadershipLost) {
 			return err
@@ -103,13 +108,29 @@ func (r *Raft) snapshotNode() error {
 	return r.compact(n)
 }
 
+// sendsSnapshot reports whether a connected follower is receiving the node's snapshot.
+func (n *incarnation) sendsSnapshot() bool {
+	s, err := n.Status()
+	if err != nil {
+		return false
+	}
+	peers := n.host.Peers()
+	for _, f := range s.Followers {
+		if f.State == "snapshot" && peers[f.ID].Connected {
+			return true
+		}
+	}
+	return false
+}
+
 // Compact takes a snapshot on the leader, and discards all of its log before the
 // call. So every server that joins later begins from a snapshot. It replaces a
 // Snapshot with a TrailingLogs of 0 or 1.
 //
 // Call it after you have loaded data into the FSM of a single server without Apply,
 // and add no server until it has succeeded. It writes 16 MiB to the log, and a copy
-// of the whole state. With a custom Node.Log, the log may keep earlier entries.
+// of the whole state. With a custom Node.Log, the log may keep earlier entries. It
+// fails if FSM.Snapshot does, even if only because nothing has changed.
 func (r *Raft) Compact() raft.Future {
 	t, err := r.leading()
 	if err != nil {

@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"io"
-	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -48,26 +46,20 @@ type snapshotStore struct {
 	// incremental snapshot builds on the store's latest one. It is taken before
 	// stateMachine.mu, and guards the other fields.
 	turn chan struct{}
-	// cluster is the fingerprint for new snapshots.
-	cluster uint64
+	// owner is the current node, or the writer of the latest snapshot while there is none.
+	owner owner
+	// inherited means that the FSM's state may be from an earlier node of this server.
+	inherited bool
 	// latest is the index of the store's latest snapshot. It can stand for the FSM at
 	// that index only if reusable is set.
 	latest   uint64
 	reusable bool
 }
 
-// acquire takes the turn. release may be called several times.
+// acquire takes the turn.
 func (s *snapshotStore) acquire() (release func()) {
 	s.turn <- struct{}{}
-	return sync.OnceFunc(func() { <-s.turn })
-}
-
-// fingerprint identifies the history to which the indexes of snapshots refer. It is
-// stored as their ConfigurationIndex, which Tenet has no other use for. The offset
-// keeps it apart from the indexes of hashicorp/raft.
-func fingerprint(id host.Identity) uint64 {
-	text := fmt.Appendf(nil, "%q %q %d", id.Cluster, id.Origin, id.Nodes)
-	return 1<<48 + uint64(crc32.ChecksumIEEE(text))
+	return func() { <-s.turn }
 }
 
 // latestOf returns the latest snapshot of a store, or nil.
@@ -106,16 +98,28 @@ func (r *Raft) adoptStore(id host.Identity) error {
 	if err != nil {
 		return err
 	}
-	if meta != nil && meta.ConfigurationIndex != fingerprint(id) {
-		return fmt.Errorf("hashicorp: the snapshot %s of Config.Snapshots is of another cluster, "+
-			"or precedes UseSnapshotStore, a restore or a recovery: %s", meta.ID, emptyStoreRemedy)
+	own := ownerOf(id)
+	var writer owner
+	if meta != nil {
+		writer = decodeOwner(meta.ConfigurationIndex)
+		if writer.cluster != own.cluster {
+			return fmt.Errorf("hashicorp: the snapshot %s of Config.Snapshots is of another cluster, "+
+				"or was taken without UseSnapshotStore, or before a restore or a recovery: %s", meta.ID, emptyStoreRemedy)
+		}
+		// Only a server that has returned has had an earlier data directory.
+		returned := id.Node != nodeID(r.config.LocalID)
+		if writer.directory != own.directory && !returned {
+			return fmt.Errorf("hashicorp: the snapshot %s of Config.Snapshots belongs to another data directory: %s",
+				meta.ID, emptyStoreRemedy)
+		}
 	}
 	if err := r.loadStore(); err != nil {
 		return err
 	}
 	release := s.acquire()
 	defer release()
-	s.cluster = fingerprint(id)
+	s.owner = own
+	s.inherited = writer != own
 	return nil
 }
 
@@ -144,7 +148,7 @@ func (r *Raft) loadStore() error {
 		}
 	}
 	m.state.Store(&state{Format: snapshotFormat, Index: meta.Index, Term: meta.Term, Names: names{}})
-	s.cluster = meta.ConfigurationIndex
+	s.owner = decodeOwner(meta.ConfigurationIndex)
 	s.latest = meta.Index
 	s.reusable = true
 	s.loaded = true
@@ -163,8 +167,13 @@ func (s *snapshotStore) restoreAtStart(fsm raft.FSM, id string) error {
 // write adds a snapshot to the store, and returns its ID. The caller has the turn.
 func (s *snapshotStore) write(at *state, persist func(raft.SnapshotSink) error) (id string, err error) {
 	s.reusable = false // a store may list a snapshot that has failed
-	_, addresses := raft.NewInmemTransport("")
-	out, err := s.Create(raft.SnapshotVersionMax, at.applied(), at.Term, s.configuration(), s.cluster, addresses)
+	writer := s.owner
+	if s.inherited && at.Ahead != 0 {
+		// The node has not caught up, so this is still the state of an earlier node.
+		writer.directory = 0
+	}
+	_, addresses := raft.NewInmemTransport("") // Create needs one to encode addresses
+	out, err := s.Create(raft.SnapshotVersionMax, at.applied(), at.Term, s.configuration(), writer.encode(), addresses)
 	if err != nil {
 		return "", fmt.Errorf("hashicorp: create a snapshot in Config.Snapshots: %w", err)
 	}
@@ -217,6 +226,7 @@ func (s *snapshotStore) tryToOpenLatest() (io.ReadCloser, int64, error) {
 // install passes the FSM's part of a snapshot of the node through the store to fsm.
 // The caller has the turn.
 func (s *snapshotStore) install(fsm raft.FSM, at *state, content io.Reader) error {
+	s.inherited = false
 	_, err := s.write(at, func(out raft.SnapshotSink) error {
 		_, err := io.Copy(out, content)
 		return err
@@ -270,11 +280,12 @@ func (s *snapshotStore) outdate() {
 // storedSnapshot is a snapshot of package rsm whose content is from the store.
 type storedSnapshot struct {
 	*state
-	store *snapshotStore
-	// view is nil if the store has the snapshot.
-	view raft.FSMSnapshot
-	// release gives back the store's turn.
-	release func()
+	// opening sets content and size. It holds the store's turn, and runs in its own
+	// goroutine: otherwise a backup whose writer stalls would hold up the node's next
+	// snapshot, and all commands with it.
+	opening *future
+	content io.ReadCloser
+	size    int64
 }
 
 // snapshotThroughStore is called between two batches.
@@ -286,47 +297,54 @@ func (m *stateMachine) snapshotThroughStore() (result *storedSnapshot, _ error) 
 		}
 	}()
 	// An incremental FSM may refuse a snapshot without changes.
-	if at := m.state.Load(); m.store.reusable && m.store.latest == at.applied() {
-		return &storedSnapshot{state: at, store: m.store, release: release}, nil
+	s := &snapshot{state: m.state.Load()}
+	if !m.store.reusable || m.store.latest != s.applied() {
+		var err error
+		if s, err = m.snapshot(); err != nil {
+			return nil, err
+		}
 	}
-	s, err := m.snapshot()
-	if err != nil {
-		return nil, err
+	stored := &storedSnapshot{state: s.state}
+	stored.opening = start(func() error {
+		defer release()
+		// A panic in this goroutine would end the process.
+		return callback.Run("FSMSnapshot.Release or SnapshotStore", func() error { return stored.open(m.store, s.view) })
+	})
+	return stored, nil
+}
+
+// open writes view to the store, unless it is nil, and opens the latest snapshot.
+func (s *storedSnapshot) open(store *snapshotStore, view raft.FSMSnapshot) (err error) {
+	if view != nil {
+		defer view.Release()
+		if _, err := store.write(s.state, view.Persist); err != nil {
+			return err
+		}
 	}
-	return &storedSnapshot{state: s.state, store: m.store, view: s.view, release: release}, nil
+	s.content, s.size, err = store.openLatest()
+	return err
 }
 
 func (s *storedSnapshot) WriteTo(w io.Writer) (int64, error) {
-	if s.view != nil {
-		if _, err := s.store.write(s.state, s.view.Persist); err != nil {
-			return 0, err
-		}
-	}
-	in, size, err := s.store.openLatest()
-	if err != nil {
+	if err := s.opening.Error(); err != nil {
 		return 0, err
 	}
-	defer func() { _ = in.Close() }() // it was only read
-	// The copy may be slow, and must not hold up other snapshots.
-	_ = s.Close()
-
 	header, err := s.writeHeader(w)
 	if err != nil {
 		return header, err
 	}
-	copied, err := io.Copy(w, in)
-	if err == nil && copied != size {
-		err = fmt.Errorf("hashicorp: the snapshot of index %d in Config.Snapshots has %d bytes, expected %d", s.applied(), copied, size)
+	copied, err := io.Copy(w, s.content)
+	if err == nil && copied != s.size {
+		err = fmt.Errorf("hashicorp: the snapshot of index %d in Config.Snapshots has %d bytes, expected %d", s.applied(), copied, s.size)
 	}
 	return header + copied, err
 }
 
-// Close may be called several times, and never fails.
+// Close never fails, because the content was only read.
 func (s *storedSnapshot) Close() error {
-	defer s.release()
-	if view := s.view; view != nil {
-		s.view = nil
-		view.Release()
+	_ = s.opening.Error() // WriteTo reports it
+	if s.content != nil {
+		_ = s.content.Close()
 	}
 	return nil
 }

@@ -237,8 +237,10 @@ func TestCompactPassesALoadedStateToLaterServers(t *testing.T) {
 				a.config.Node.SegmentBytes = 0
 				a.start().found().write(1)
 				require.NoError(t, a.Snapshot().Error())
-				a.fsm.load("dump")
-				require.NoError(t, a.Compact().Error())
+				for _, dump := range []string{"earlier", "dump"} { // with no command in between
+					a.fsm.load(dump)
+					require.NoError(t, a.Compact().Error())
+				}
 				a.restart()
 
 				require.Same(t, raft.ErrNotLeader, b.start().Compact().Error())
