@@ -21,7 +21,7 @@ import (
 func startAlone(t *testing.T, network *transporttest.Net, host string) *server {
 	t.Helper()
 	node, err := startServer(&service.Process{
-		Settings: service.Settings{deploymentSetting: host, "batching": "off", "rejoin": "off"},
+		Settings: service.Settings{deploymentSetting: host, "batching": "off", "rejoin": "off", "store": "off"},
 		Config: replicated.Config{
 			ID: 1, Peers: replicated.Peers{1: host + ":7000"},
 			Folder: disktest.New(1).Folder(), Network: network.Host(host), SegmentBytes: 64 << 10, Logger: slog.New(slog.DiscardHandler),
