@@ -17,6 +17,23 @@ import (
 // A neighbor is a second cluster of the same service, with the same cluster name and
 // the same node IDs or names. Each cluster has its own clients and checker, so data
 // that crosses over is a result which that checker cannot explain.
+//
+// The neighbor is older or younger, and may have one node. One of its nodes
+// restarts at a member's address. That member moves to the other's address or
+// to a new one. Peers, seeds or DNS stay stale for at least meetingTime, and
+// meanwhile one node restarts, or several do. These are the demands:
+//
+//   - No node of either cluster stops, and the nodes that have not moved serve.
+//   - No node stores a node of the other cluster as a peer, or an address that
+//     only that cluster has had.
+//   - No client gets the other cluster's data, not even a remote client that
+//     was already connected.
+//   - Once the addresses are corrected and the neighbor has gone, all nodes
+//     serve.
+//
+// The neighbor of the gossip service has another label, because clusters with
+// one label merge through the address of a seed. A neighbor of one node has no
+// stale address of its own, and no remote client.
 
 // displaced is the fault of a node whose peers still have its former address. It need
 // not serve, but it must not stop.

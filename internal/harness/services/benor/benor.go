@@ -1,5 +1,7 @@
 // Package benor describes package benor/group to the drivers, for Tenet's own tests.
 // Package decision has the workload.
+//
+// Its step rules check that votes are durable, and follow from a quorum.
 package benor
 
 import (

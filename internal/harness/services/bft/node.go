@@ -1,6 +1,9 @@
 // Package bft describes package bft/group to the drivers, for Tenet's own tests.
 // The last f nodes may be faulty from start to end. It checks that calls are
 // linearizable and applied once, and that only faulty nodes are accused.
+//
+// Its step rules check quorums, that votes are durable, and that snapshots at
+// equal heights are equal.
 package bft
 
 import (

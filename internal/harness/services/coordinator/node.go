@@ -4,6 +4,9 @@
 //
 // All nodes share the databases, which are part of the workload. A node gets their
 // responses through its events, so it cannot be a real process.
+//
+// Results must also be true across a restore, and foreign branches must be left
+// untouched.
 package coordinator
 
 import (

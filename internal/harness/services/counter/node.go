@@ -1,6 +1,9 @@
 // Package counter describes package counter/group to the drivers, for Tenet's own
 // tests. It checks the bounds of each value, that the nodes converge to a sum that
 // counts each call once, and that no right is lost.
+//
+// Its step rules check that only durable versions are exposed, and that
+// Shutdown reaches a peer, or warns for a cause.
 package counter
 
 import (

@@ -1,6 +1,9 @@
 // Package detector describes package detector/group to the drivers, for Tenet's own
 // tests. It checks that the dead stay dead, that each start is a new incarnation,
 // completeness, eventual accuracy, detection times, and the addresses of members.
+//
+// Its step rules check that each suspicion has a cause, and the reverse, and
+// that verdicts are neither early nor late.
 package detector
 
 import (

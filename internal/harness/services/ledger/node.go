@@ -5,6 +5,30 @@
 //
 // Another way to replicate a state machine needs only [NewReplica], [Endpoint]
 // and [New].
+//
+// # Further checks
+//
+//   - Exactly-once execution is checked by a model of the sessions.
+//   - Backups equal the replicas, and goodput holds under overload.
+//   - ReadStale shows exactly the state of its index, which never decreases
+//     within a process.
+//   - With the setting lead, terms are fenced, and events have no gaps.
+//   - Each queue is checked against its bound whenever it changes. Retained
+//     results, goroutines and log size are checked at the end, against loose
+//     bounds.
+//   - Calls without a deadline outlast the faults.
+//
+// The system persistent checks the same with a database, which every disk fault
+// hits. It also calls DoVersion and Verify.
+//
+// # Drills
+//
+// Only runs with drills=on have the drills of the systems replicated and
+// persistent. They include elections with rival logs, transfers beside a fault,
+// lost responses across restarts, a stuck leader or follower, too many
+// connections, clients whose clocks are hours off, concurrent membership
+// changes, upgrades, and the replacement of all nodes. Most need three voters
+// and no witness. A user's application gets only the drills of storage.
 package ledger
 
 import (

@@ -1,6 +1,8 @@
 // Package paxoscommit describes package twopc/paxoscommit/group to the drivers, for
 // Tenet's own tests. It checks atomicity, the calls of the resource managers, the
 // timeouts, and that each transaction is decided and forgotten.
+//
+// Its step rules check quorums, promises, durability and timers.
 package paxoscommit
 
 import (

@@ -1,6 +1,9 @@
 // Package register describes package paxos/group to the drivers, for Tenet's own
 // tests. It checks linearizability, also during moves, that an update takes effect
 // at most once, and deletion.
+//
+// Its step rules check that promises and votes are durable, and follow from a
+// quorum.
 package register
 
 import (

@@ -14,6 +14,25 @@
 //
 // In the simulator, a tap (tap.go) shows each command and each map to an audit
 // (audit.go), and makes inner steps fail or wait.
+//
+// # The audit
+//
+// Each command is checked when the first replica applies it, also in the
+// scenarios other than scale-up and wrong-disk:
+//
+//   - Locks, claims and read sets are respected, and each branch ends as its
+//     home shard has decided.
+//   - Sampled reads, range reads and snapshots match a model.
+//   - Only a key's owner serves it. A handoff commits only if its targets equal
+//     its frozen sources.
+//   - A shard or map that is restored from a snapshot equals the original.
+//
+// With the setting mishaps, single internal commands are rejected, delayed,
+// repeated or lose their response. Drills include a shard that fills amid a
+// commit, a lease that ends on a locked key, and a backup while a node is down.
+//
+// At the end of a run of the system placement, each shard must have its factor
+// and regions, and no other replica or snapshot may be left.
 package store
 
 import (

@@ -1,5 +1,10 @@
 // Package weak describes the two stores that implement kv.Weak to the drivers, for
 // Tenet's own tests. They share their clients and their checker of siblings.
+//
+// The step rules of the causal store check that updates show with their
+// dependencies, that they are sent only when durable, and that images are
+// exact. Those of the eventual store check that a quorum of disks has each
+// result, and that Change waits until the new owners have stored all data.
 package weak
 
 import (

@@ -6,6 +6,25 @@
 //
 // A run has two phases. Under the faults of its plan, operations may fail. In the
 // drills that follow, each operation must succeed, and each report needs a cause.
+//
+// # Checks
+//
+// File operations and Accept also fail at random here.
+//
+//   - What a host has acknowledged would survive a power loss at that moment:
+//     records, snapshots, peers, addresses, settings and groups. The check
+//     opens a crashed copy of the disk at sampled moments.
+//   - No timer fires early, commands and ordinary messages keep their order,
+//     and calls report their true outcome.
+//   - Without a fault, every message arrives unless a later one makes it
+//     obsolete, timers fire on time, and the host logs no warning.
+//   - Stalls, full disks and lost peers are reported in time, and only while
+//     they last. Nodes reconnect within their backoff.
+//   - No closed, unopened or destroyed group pins the log. A log with a tiny
+//     state has at most 4 segments.
+//
+// The system is called host, and has no scenarios. The extended tests run it;
+// "--system all" and tenet verify do not.
 package bare
 
 import (

@@ -1,6 +1,12 @@
 // Package cluster simulates the nodes of package replicated, for Tenet's own
 // tests. It runs any application, and an operator who reconfigures, repairs and
 // restores the nodes.
+//
+// After a membership change, a node that serves a read must know the new
+// members. Operator mistakes must be rejected. With the setting replace-dead,
+// the number of voters must never change, and a spare that has caught up must
+// replace a dead voter, but not early. Package logrules has the step rules of
+// the log.
 package cluster
 
 import (

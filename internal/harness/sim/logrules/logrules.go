@@ -7,6 +7,27 @@
 // of the logs is not used. Raft must run with PreVote and CheckQuorum, and all
 // quorums must be majorities. Where the logs share the name of an action, the
 // constant of package raft stands for all.
+//
+// # Rules
+//
+//   - Votes and acknowledgments are durable when they are sent. A node without
+//     writes in flight has in memory what it has on disk.
+//   - Every election, commit, and read without a lease has responses from a
+//     majority of each voter set in effect. In a chain, a commit is durable at
+//     each member instead. A membership entry of Multi-Paxos is not checked
+//     this way.
+//   - Each read index, and each lease of Raft or Multi-Paxos, covers all that
+//     any node has committed. All nodes apply the same entry at each index.
+//   - A lease counts from before the messages that a quorum has acknowledged. A
+//     successor waits for earlier leases, also after a restart.
+//   - A new leader has all committed entries: the highest votes in Multi-Paxos,
+//     and the most recent log of a majority in a view change.
+//   - Raft's rules for votes, pre-votes, log matching, witnesses, repairs and
+//     membership changes hold.
+//   - In Raft and Multi-Paxos, each role has its timers, a quorum check deposes
+//     only a leader without a quorum, and lost snapshot parts are resent.
+//   - Proposals, reads and transfers are not forgotten. Retries back off: Raft
+//     or Multi-Paxos refuses one command at most 15 times a second.
 package logrules
 
 import (

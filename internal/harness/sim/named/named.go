@@ -1,6 +1,3 @@
-// Package named simulates named nodes under a supervisor such as Kubernetes, for
-// Tenet's own tests. The supervisor only starts and stops nodes, and changes their
-// disks and configuration. No operator changes the membership.
 package named
 
 import (

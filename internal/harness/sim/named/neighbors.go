@@ -13,6 +13,10 @@ import (
 // Neighbors runs two clusters with the same cluster name and founders. Each has its own
 // seed, a name in DNS that is stale after the clusters have exchanged an address.
 // The checks of each fleet apply, so no node may stop, or list a pod of the other.
+//
+// Unlike in the scenario neighbor of package contract, which describes the
+// situation, the clusters begin with names, so their node IDs are random. The
+// member that moves may then lose its disk.
 var Neighbors = &sim.System{
 	Name: "neighbors",
 	Settings: service.Merge(service.LogSettings, []sim.Setting{

@@ -1,0 +1,42 @@
+// Package named simulates named nodes under a supervisor such as Kubernetes, for
+// Tenet's own tests. The supervisor only starts and stops nodes, and changes their
+// disks and configuration. No operator changes the membership.
+//
+// The deep tier runs the system named with each of its four services; "--system
+// all" and tenet verify do not run it. docs/reference/simulator.md#named-nodes
+// lists its settings and faults.
+//
+// # Checks
+//
+// The checks are the same for all faults:
+//
+//   - At most one cluster takes writes. A node may start a second one only on
+//     silence (docs/internals/cluster-identity.md#founding): it lacks JoinOnly,
+//     has had an answer, and reaches no node with data. With Peers, a node that
+//     was silent during the first survey counts as not reached. Within 30 s
+//     after the faults, all clusters but one then stop. Unless they were
+//     restored, or clocks jump (here, with the setting drift), the oldest
+//     remains.
+//   - Nothing acknowledged is lost. In the service replicated, the replicas of
+//     a cluster apply the same commands, a new command follows all that were
+//     acknowledged, and a restored cluster has those from before the backup. In
+//     the lock service, each token is new, and above all that were granted
+//     before the request. In a store, a transaction on two shards is atomic,
+//     and sees all that were acknowledged.
+//   - No node ID has two data directories, except on an old copy of a disk.
+//   - A node stops only with the error that the manual gives for its situation.
+//     If it has given way to another cluster, the supervisor empties its disk
+//     after the faults, or with Peers leaves it stopped.
+//   - After the faults, exactly the running nodes become the voters (in a
+//     placed store, the members), at their current addresses, and all serve.
+//     That holds again after scaling down to the founders, and after new nodes
+//     are stopped while they join.
+//   - In a store, no node keeps reporting a problem after the faults, and
+//     causal and eventual keys written from then on survive.
+//
+// The manual promises no service after the loss of a majority. If clocks jump,
+// two clusters may both go on, but never both stop. In these two cases, the
+// supervisor restores a backup after the faults, or empties all disks, and one
+// serving cluster is demanded only then. No run recovers a cluster from a
+// survivor.
+package named
