@@ -1,5 +1,3 @@
-// Package protocols lists the protocols of this module, for Tenet's own tests
-// and commands.
 package protocols
 
 import (

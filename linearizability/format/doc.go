@@ -19,4 +19,16 @@
 // A [Mapping] says what the fields and words of an input mean, and [Draft]
 // proposes one. Reading ignores the fields that have no role. After a check,
 // call [Review], which returns an error if one of them could change the verdict.
+//
+// # For contributors: adding a format
+//
+//  1. Name it in format.go, with a sample line.
+//  2. Detect it by content in detect.go. If a file could match two formats,
+//     document which wins.
+//  3. Read it as a stream of history.Event with line numbers, and register the
+//     reader in read.go. history.Builder pairs the events and rejects malformed
+//     histories.
+//  4. If "tenet history convert" should produce it, add a writer to write.go.
+//  5. Add a fuzz target, and a table of good and bad inputs with the line and
+//     text of each error.
 package format

@@ -12,4 +12,17 @@
 // with the previous state and costs O(1) or O(log n), unless its comment gives
 // another cost. A matching read of a whole set or list costs the size of its
 // result.
+//
+// # For contributors: adding a model
+//
+//  1. Write Decode, which turns an operation into an [Action], and a [State]
+//     with Step. States are immutable, and equal states have equal keys. Accept
+//     the operation names of other tools too.
+//  2. Give it the [Shape] whose laws it obeys, or [Opaque]. A wrong shape gives
+//     wrong verdicts.
+//  3. Add it to the catalog with a description of its operations, which the
+//     command line's help prints.
+//  4. Add an independent implementation to linearizability/generate. The
+//     differential test then compares every engine with brute force and with
+//     Porcupine.
 package model

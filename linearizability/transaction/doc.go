@@ -19,4 +19,19 @@
 // execution finds what transactions observed, version orders the versions, and
 // dependency, saturate and solve decide the levels. Packages explain and page
 // present the findings.
+//
+// # For contributors: adding a level or an anomaly
+//
+//  1. Write the definition in internal/oracle, as a search over all orders, and
+//     cite its source.
+//  2. Add the name to package isolation, with what it implies or excludes.
+//  3. Make an engine decide it and return a proof, and make package certificate
+//     verify that proof from the history alone. The differential test compares
+//     engine, proof and definition.
+//  4. For an anomaly, add a generator to package generate, an explanation to
+//     package explain, and an example to [docs/check/anomalies.md], which a
+//     test finds by name.
+//  5. Inject bugs in mutants/transaction.
+//
+// [docs/check/anomalies.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/anomalies.md
 package transaction
