@@ -18,6 +18,9 @@ const markBytes = 24
 // mark is a statement about the log that is stored apart from the frames it
 // describes. It stays true for as long as the log exists, except that a later
 // mark can raise oldest.
+//
+// The log writes a mark to both segments before it moves to the next, and one
+// before it removes the oldest.
 type mark struct {
 	// The segments from oldest to newest are needed. oldest is 0 if unknown.
 	oldest, newest uint32

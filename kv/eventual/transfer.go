@@ -16,6 +16,9 @@ import (
 
 // transferPause is about how long the giver ignores starts after a large page, and so how
 // much later a sweep resumes that was really lost. It lets a slow link carry a few pages.
+//
+// The pause counts whole rounds of anti-entropy. So it grows with them in a
+// ring of more than 9 nodes, and is zero with an Interval above 4 s.
 const transferPause = 4 * time.Second
 
 // transfer is a Join or Handoff of one partition that this node is giving.

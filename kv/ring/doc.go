@@ -10,6 +10,10 @@
 // node that exceeds the load bound passes some of its partitions to other nodes
 // (Mirrokni, Thorup and Zadimoghaddam, 2018).
 //
+// That paper bounds the load by walking to the next node that has room. With
+// replicas and zones, that walk can fail. Here a full node may accept a
+// partition and give up another one; this method always finds a placement.
+//
 // # Guarantees
 //
 //   - The owners of a partition span as many zones as possible, as evenly as

@@ -12,6 +12,17 @@ import (
 // In a FIFO queue that is longer than the deadlines, the first waiter is always
 // about to give up. The lock then passes from one such waiter to the next, and
 // serves nobody. Faster withdrawals do not help; only a shorter queue does.
+//
+// The table reads no clock, and cannot know who has given up. Three things
+// outside the replicated state prevent the collapse, so replicas of all
+// versions apply every command alike:
+//
+//   - A client sends the release of each abandoned request at once,
+//     concurrently with others (withdraw.go).
+//   - A node measures the pace of each queue on its own clock, while it applies
+//     the log (this file).
+//   - A client asks a node before it joins a queue in which one of its requests
+//     has given up or waited long (admit.go).
 
 // paceSamples is about how many turns the pace is averaged over.
 const paceSamples = 32

@@ -30,4 +30,21 @@
 //
 // Only one goroutine at a time may use an Evaluator. Several goroutines may
 // share a Program.
+//
+// # For contributors: adding an operator
+//
+// Define an operator of a library module in TLA+ first, in tla/modules, where
+// TLC can use it too (-DTLA-Library=tla/modules). If it is slow, add a Go
+// implementation in native_<module>.go:
+//
+//	var _ = register("Bitwise", map[string]native{
+//		"&": {binary: bitwise("&", func(x, y int64) int64 { return x & y })},
+//	})
+//
+// The type native documents these fields. A user's module of the same name
+// hides the library module and its Go code.
+//
+// Add a line to the table of expressions and values in the tests of
+// tla/modules. These tests check the TLA+ definition with TLC, and the Go
+// implementation with this engine.
 package eval

@@ -112,6 +112,8 @@ func (s *Store) heal(m machine.Machine) machine.Op {
 // outranks reports whether concurrent changes have left a peer with another ring of
 // the same version, and this node's ring wins. All nodes with the winning ring make
 // the same successor.
+//
+// The other nodes adopt that successor, and copy their partitions again.
 func (p *peers) outranks(own eventual.Epoch) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -131,6 +131,10 @@ func (c *copier) copyFrozen() error {
 // precopy copies the source while it serves, until a pass is short or the passes
 // stop shrinking. The sources of a merge wait for each other, or the first would
 // be frozen while the others copy. It returns what the targets then have, or nil.
+//
+// Each pass after the first has the difference between two copy-on-write views,
+// so it needs no history. Passes have stopped shrinking if one is not a quarter
+// smaller than the previous one.
 func (c *copier) precopy() (earlier *shard.Copy, err error) {
 	n, sources := c.node, uint64(len(c.handoff.From()))
 	for previous, retries := uint64(math.MaxUint64), 0; ; {

@@ -11,6 +11,11 @@ import (
 
 // A replaced shard delivers its last decisions, and then asks to be forgotten. It
 // may lose its majority first, so the directory has a copy of those decisions.
+//
+// Any replica that has applied Retire can send Forget. If the source is still
+// listed 20 election timeouts after the handoff, the directory's leader
+// delivers the outbox, and then sends Forget. That needs no replica of the
+// source.
 
 var markOverdue = sched.NewMark("shard: a replaced shard is forgotten without its replicas")
 

@@ -28,8 +28,9 @@
 //   - A shard or map that is restored from a snapshot equals the original.
 //
 // With the setting mishaps, single internal commands are rejected, delayed,
-// repeated or lose their response. Drills include a shard that fills amid a
-// commit, a lease that ends on a locked key, and a backup while a node is down.
+// repeated or lose their response, and nodes act on stale maps. Drills include
+// a shard that fills amid a commit, a lease that ends on a locked key, and a
+// backup while a node is down.
 //
 // At the end of a run of the system placement, each shard must have its factor
 // and regions, and no other replica or snapshot may be left.
