@@ -12,10 +12,10 @@ import (
 // updates as rumors: piggybacked on other messages, and in dedicated messages
 // while any rumor is active.
 //
-// A rumor reaches nearly all members. One that has missed it is corrected when
-// it sends stale information. Each member of a large group also sends its whole
-// list to a random one after each round of probes, which takes one interval per
-// member.
+// A rumor reaches nearly all members. A member that has missed it is corrected
+// when it sends stale information. Each member of a large group also sends its
+// whole list to a random one after each round of probes, which takes one
+// interval per member.
 const (
 	// whole is how many members a small group has at most.
 	whole = 8
