@@ -12,7 +12,8 @@
 //   - Backups equal the replicas, and goodput holds under overload.
 //   - ReadStale shows exactly the state of its index, which never decreases
 //     within a process.
-//   - With the setting lead, terms are fenced, and events have no gaps.
+//   - With the setting lead, terms are fenced, and events have no gaps: see
+//     docs/internals/replicated.md#how-terms-are-fenced.
 //   - Each queue is checked against its bound whenever it changes. Retained
 //     results, goroutines and log size are checked at the end, against loose
 //     bounds.
