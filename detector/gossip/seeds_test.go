@@ -384,9 +384,13 @@ func TestSeedsChangeConcurrentlyOverUDP(t *testing.T) {
 	for _, seeds := range lists {
 		callers.Go(func() {
 			for range 20 {
-				assert.NoError(t, n.SetSeeds(seeds...))
+				if !assert.NoError(t, n.SetSeeds(seeds...)) {
+					return
+				}
 				reached, err := n.Join(t.Context())
-				assert.NoError(t, err)
+				if !assert.NoError(t, err) {
+					return
+				}
 				assert.Positive(t, reached)
 			}
 		})
