@@ -384,13 +384,9 @@ func TestSeedsChangeConcurrentlyOverUDP(t *testing.T) {
 	for _, seeds := range lists {
 		callers.Go(func() {
 			for range 20 {
-				if !assert.NoError(t, n.SetSeeds(seeds...)) {
-					return
-				}
+				assert.NoError(t, n.SetSeeds(seeds...)) //nolint:testifylint // require must not run on this goroutine
 				reached, err := n.Join(t.Context())
-				if !assert.NoError(t, err) {
-					return
-				}
+				assert.NoError(t, err) //nolint:testifylint // as above
 				assert.Positive(t, reached)
 			}
 		})
