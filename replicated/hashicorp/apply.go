@@ -112,7 +112,7 @@ func (r *Raft) propose() {
 			}
 		}
 		t, p := next.term, &proposal{id: rand.Uint64() | 1}
-		entry := appendHeader(nil, p.id, t.Number(), time.Now())
+		entry := newHeader(p.id, t.Number(), time.Now())
 		for next != nil && next.term == t && len(p.calls) < maxBatch && len(entry) < batchBytes {
 			if p.calls = append(p.calls, next); next.log.Type == raft.LogCommand {
 				entry = appendItem(entry, itemCommand, next.log.Data, next.log.Extensions)

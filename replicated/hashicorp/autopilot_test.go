@@ -78,10 +78,10 @@ func (in *inventory) parseStats(stats map[string]string) *autopilot.ServerStats 
 	var err error
 	if stats["last_contact"] != "never" {
 		parsed.LastContact, err = time.ParseDuration(stats["last_contact"])
-		assert.NoError(in.t, err)
+		assert.NoError(in.t, err) //nolint:testifylint // see above
 	}
 	parsed.LastIndex, err = strconv.ParseUint(stats["last_log_index"], 10, 64)
-	assert.NoError(in.t, err)
+	assert.NoError(in.t, err) //nolint:testifylint // see above
 	parsed.LastTerm, err = strconv.ParseUint(stats["last_log_term"], 10, 64)
 	assert.NoError(in.t, err)
 	return parsed

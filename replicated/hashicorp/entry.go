@@ -24,8 +24,8 @@ const (
 // releases up to 234cdcbd reject unknown items, but ignore marks.
 const markStaged, markUnstaged = "staged", "unstaged"
 
-func appendHeader(b []byte, id, term uint64, now time.Time) []byte {
-	b = binary.BigEndian.AppendUint64(append(b, entryFormat), id)
+func newHeader(id, term uint64, now time.Time) []byte {
+	b := binary.BigEndian.AppendUint64([]byte{entryFormat}, id)
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, term), uint64(now.UnixNano()))
 }
 
@@ -36,7 +36,7 @@ func appendItem(b []byte, kind byte, first, second []byte) []byte {
 }
 
 func nameEntry(id raft.ServerID) string {
-	return string(appendItem(appendHeader(nil, 0, 0, time.Now()), itemName, []byte(id), nil))
+	return string(appendItem(newHeader(0, 0, time.Now()), itemName, []byte(id), nil))
 }
 
 func stageEntry(name raft.ServerID, staged bool) string {
@@ -44,13 +44,13 @@ func stageEntry(name raft.ServerID, staged bool) string {
 	if staged {
 		mark = markStaged
 	}
-	return string(appendItem(appendHeader(nil, 0, 0, time.Now()), itemName, []byte(name), []byte(mark)))
+	return string(appendItem(newHeader(0, 0, time.Now()), itemName, []byte(name), []byte(mark)))
 }
 
 // blankEntry returns an entry without effect that has more than padding bytes. All
 // releases ignore an empty name.
 func blankEntry(padding int) string {
-	return string(appendItem(appendHeader(nil, 0, 0, time.Now()), itemName, nil, make([]byte, padding)))
+	return string(appendItem(newHeader(0, 0, time.Now()), itemName, nil, make([]byte, padding)))
 }
 
 // markedName is a decoded itemName.
