@@ -30,6 +30,10 @@ var Description = &service.Description{
 	}},
 	Exempt: map[service.Promise]string{service.Overload: "no call waits for another member or for the application"},
 	API:    []any{(*gossip.Node)(nil)},
+	Uncalled: map[string]string{
+		"Node.SetSeeds": "the faults and checks assume the seeds of a process's start; the simulation of mesh changes seeds",
+		"Node.Join":     "it follows SetSeeds; the simulation of mesh runs it",
+	},
 }
 
 // System is the service in the simulator.
