@@ -231,7 +231,10 @@ func (c *catalog) checksOfProofs() []check {
 	var theorems []check
 	for _, core := range proof.Proved {
 		// The verifier's tests load each proof, and apply its patches.
-		verifier.inputs = append(verifier.inputs, code(core), files(core+"/testdata/proof"), files(proof.BugsOf(core)))
+		verifier.inputs = append(verifier.inputs, code(core), files(core+"/testdata/proof"))
+		if !strings.HasPrefix(core, "machine/") { // machine is no protocol, and has no injected bugs of its own
+			verifier.inputs = append(verifier.inputs, files(proof.BugsOf(core)))
+		}
 
 		dir := core
 		if strings.HasPrefix(core, "twopc/coordinator/") {
