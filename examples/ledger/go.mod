@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270103072036-432b863dc1b9
+	github.com/tenet-go/tenet v0.0.0-20270103113623-8b5ea6470b11
 	go.etcd.io/bbolt v1.5.0
 	go.uber.org/goleak v1.3.0
 )
