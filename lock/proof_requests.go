@@ -63,7 +63,6 @@ func areSorted(listed []place) {
 // This is the call in acquire.
 //
 //proof:contract slices.Insert
-//nolint:unparam // it takes proof.Modifies for a panic
 func listsRequest(old []place, at int, more []place, s *session, w *watcher) {
 	proof.Assert("the arguments are valid", s != nil && w != nil && 0 <= at && at <= len(old) && len(more) == 1)
 	before, added, wasListed := proof.Now(), more[0], w.isListedIn(old)
