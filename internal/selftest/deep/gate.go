@@ -206,7 +206,11 @@ func proofs() []check {
 	}}
 	for _, core := range proof.Proved {
 		protocol, _, _ := strings.Cut(core, "/")
-		one := b.check("gate/code/proof/"+core, core, code(core), files("spec/"+protocol), files("spec/abstract"))
+		inputs := []input{code(core)}
+		if protocol != "machine" { // machine is no protocol, and has no spec
+			inputs = append(inputs, files("spec/"+protocol), files("spec/abstract"))
+		}
+		one := b.check("gate/code/proof/"+core, core, inputs...)
 		one.inputs = append(one.inputs, code(verifierDir), files(verifierDir+"/proofs_test.go"), files(verifierDir+"/cases_test.go"))
 		one.inputs = append(one.inputs, files(verifierDir+"/testdata/assumptions/"+core+".txt"))
 		one.needs = []string{"z3"}
