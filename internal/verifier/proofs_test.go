@@ -61,7 +61,7 @@ func TestBadInput(t *testing.T) {
 		{"./clock", "./clock has no proof"},
 		{"paxos", "expected a package such as ./paxos"},
 		{"./paxos -run acceptorStarts", "after all flags"},
-		{"./machine/...", "matches 2 packages"},
+		{"./machine/...", "matches 3 packages"},
 	} {
 		var out, complaint bytes.Buffer
 		require.Equal(t, badInput, run(t.Context(), strings.Fields(test.args), &out, &complaint), test.args)
