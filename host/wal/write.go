@@ -12,6 +12,9 @@ import (
 const (
 	// frameFull is the size at which a frame takes no more records.
 	frameFull = 4 << 20
+	// reusedFrame is the largest buffer that is kept for another frame. A full frame
+	// carries as many bytes of a summary again, and its buffer has grown beyond both.
+	reusedFrame = 3 * frameFull
 	// partBytes is how many bytes of a summary go into one frame on a fast disk:
 	// enough to need few syncs, but not so many that appends wait long for them.
 	partBytes = 64 << 10
@@ -336,7 +339,7 @@ func (l *Log) finish(f *frame) {
 	l.stats.Bytes += uint64(len(f.buf))
 	l.stats.FrameTimes.add(l.rt.Now().Sub(l.writing))
 	l.writing = time.Time{}
-	if cap(f.buf) <= 2*frameFull && len(l.free) < 2 {
+	if cap(f.buf) <= reusedFrame && len(l.free) < 2 {
 		f.reset()
 		l.free = append(l.free, f)
 	}
