@@ -15,4 +15,16 @@
 // A valid verdict has no certificate. A violation comes with the latest
 // operations only, and these prove it only if they are all operations on the
 // key.
+//
+// # Readings
+//
+// A Checker keeps the first [Options.Infer] events, and within those compares
+// readings only at a violation and at the end. After that it forks the check
+// when a question arises, and runs the readings side by side, each with its own
+// time. It does not wait for the others once the default reading has a
+// violation.
+//
+// A late result can change the meaning of earlier operations, and the outcome
+// is then undecided. Examples are a first 1 after updates that returned 0, and
+// the first sign that updates return previous values or sums.
 package follow

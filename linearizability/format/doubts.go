@@ -12,6 +12,9 @@ import (
 // This file finds the roles that an unused field may have. The evidence is in which
 // calls have the field, and in how its values relate to those that are used. A name
 // can add a doubt, but only isExempt can remove one.
+//
+// The roles client and expiry are tried only to explain a violation. So is a key
+// or a failure that has no other evidence.
 
 // doubt is another meaning that the input supports for a field, or for some values.
 type doubt struct {
@@ -144,6 +147,8 @@ func (q *inquiry) onlyUpdatesHave(values []history.Value) bool {
 }
 
 // mayBeValue asks whether a column holds arguments or results that the calls lack.
+// It may if it is set where a call lacks that value, or if it has the values
+// that reads or writes lack.
 func (q *inquiry) mayBeValue(col *column, values []history.Value) {
 	updates := func(i int) bool { return !q.reads(i) }
 	written, returned := setOf(q.arguments, nil), setOf(q.results, nil)

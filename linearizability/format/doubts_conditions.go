@@ -16,6 +16,7 @@ func isVersionName(name string) bool {
 }
 
 // mayBeCondition asks whether a column makes a put conditional.
+// It may if, in puts, it holds earlier values, a flag or a version.
 func (q *inquiry) mayBeCondition(col *column, values []history.Value) {
 	isPut := func(i int) bool { return slices.Contains(puts, q.ops[i].F) }
 	count, distinct, kind := 0, map[history.Entry]bool{}, history.KindNil

@@ -18,6 +18,12 @@ func combines(ops []history.Operation) bool {
 
 // mayBeEncoded asks whether reads spell the written values in another way. It decodes
 // q.ops, since the other doubts compare results with arguments.
+//
+// It tries the encoding number if a result that nothing wrote equals a written
+// number, and the others if no written value is read back as it is. It suspects
+// an unknown encoding if, in addition, reads return two or more values that are
+// not initial ones, but no more than were written. It looks for none beside add
+// or append.
 func (q *inquiry) mayBeEncoded() {
 	if stated := q.opts.Mapping.setting(encodingSetting); stated != "" {
 		decodeResults(q.ops, stated)

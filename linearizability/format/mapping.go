@@ -25,10 +25,14 @@ import (
 //	[outcomes err]
 //	"no such key*" = not-found
 //
-// [Draft] writes such a text, and [docs/check/checking-histories.md] describes
+// [Draft] writes such a text, and [docs/reference/history-formats.md] describes
 // it. A Mapping is immutable.
 //
-// [docs/check/checking-histories.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/checking-histories.md#mappings
+// The notes of a read list the lines that match nothing in the input. If the
+// input is one file, it is an error to give a role or outcomes to a field that
+// it lacks.
+//
+// [docs/reference/history-formats.md]: https://github.com/tenet-go/tenet/blob/main/docs/reference/history-formats.md#mappings
 type Mapping struct {
 	sections map[string][]mappingLine
 	// putsOnly keeps the versions of reads out of a reading that Review tries. It

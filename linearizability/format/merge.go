@@ -19,6 +19,9 @@ import (
 // client, and calls without a client belong to a client named after their file.
 // Line numbers get the number of their file as a prefix; see [Info.Notes].
 // With one path, OpenAll is the same as [Open].
+//
+// Files of events can be merged too, if the events have times. All files must
+// have the same kind of time, such as dates with a zone.
 func OpenAll(ctx context.Context, paths []string, opts Options) (*history.History, Info, error) {
 	switch {
 	case len(paths) == 0:

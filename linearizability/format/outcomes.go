@@ -127,6 +127,9 @@ func (r *record) isDefined() bool {
 // rule this out in three ways. An unconditional update has the same error, or each
 // call with it took much longer than a successful one. For reads it may also show
 // what finding nothing looks like.
+//
+// None of the three applies to an error that says what it means, such as "key
+// not found" or "mismatch", which already has its hint.
 func (c *calls) doubtTexts(ops []history.Operation) {
 	texts := map[int]history.Value{}
 	for i := range ops {

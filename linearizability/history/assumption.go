@@ -92,9 +92,9 @@ var questions = []string{
 }
 
 // Questions returns what Readings can settle, as QUESTION=ANSWER|ANSWER....
-// [docs/check/checking-histories.md] explains the answers.
+// [docs/reference/history-formats.md] explains the answers.
 //
-// [docs/check/checking-histories.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/checking-histories.md
+// [docs/reference/history-formats.md]: https://github.com/tenet-go/tenet/blob/main/docs/reference/history-formats.md#readings
 func Questions() []string { return slices.Clone(questions) }
 
 // Answer returns the chosen answer to a question, or "". The entry "defaults"

@@ -14,6 +14,7 @@ import (
 // results of h violate, or nil. It looks for a counter that only grows, and yet
 // repeats a number or goes back. A search would have to consider every earlier
 // addition of unknown outcome to show that.
+// This takes n log n steps.
 func (m *sumCounter) Weaken(h *history.History) Model {
 	var keys []history.Value
 	rises, mayFall := map[history.Value][]rise{}, map[history.Value]bool{}

@@ -10,6 +10,8 @@ import (
 //
 // A history need not show every version. The state therefore holds what is known
 // about the version, and the first operation that names one fixes it.
+// So a refusal is checked only once the version is known. An expected version
+// of nil or below 0 is no condition. These histories need the general search.
 
 // Codes of the actions that only kvState.stepConditional understands. Their Op is
 // Other. B is the value, and C is the list [expected reported] of two versions,

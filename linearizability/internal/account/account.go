@@ -179,6 +179,10 @@ func (a *Account) writesValue(op *history.Operation) bool {
 
 // Assumptions lists what the verdict on a reading assumes. Those that another
 // answer could change come first, and what the formats define comes last.
+//
+// A value is listed if it makes no difference to the model, such as the
+// revision of a put, or the length after a push. Empty values, acknowledgments
+// such as "ok", and results that repeat the argument are not listed.
 func (a *Account) Assumptions(r Reading) []history.Assumption {
 	var all history.History
 	for _, q := range a.questions() {

@@ -45,6 +45,11 @@ func (a *Account) isCounter() bool { return a.builtIn == "counter" || a.subject.
 // Adopt is called if the default reading has a violation. It looks for a convention
 // that explains every result of a counter. If there is one, it becomes the default,
 // and Adopt returns true.
+//
+// The conventions are that additions return the old value, and that the counter
+// was already in use. For example, two increments that return 101 and 102 are
+// valid, because the counter evidently began at 100. If they return 2 and 3,
+// the history is undecided, because the first may have been applied twice.
 func (a *Account) Adopt(check func(Answers) (engine.Outcome, error)) bool {
 	c := &a.counter
 	if !a.hasSums() || c.convention != (convention{}) {
@@ -124,6 +129,14 @@ func (a *Account) hasSums() bool {
 	return slices.ContainsFunc(a.functions, func(f *function) bool { return f.sums.likely() })
 }
 
+// sumQuestion returns the question add-results. Its default is new, except in
+// two cases, in which it is ignored:
+//
+//   - All results repeat the argument, as in Jepsen, and they are not one
+//     constant in a field for results.
+//   - The check is a counter workload. Then new or old is tried.
+//
+// If the results look like codes or revisions, ignored is tried too.
 func (a *Account) sumQuestion() question {
 	c := &a.counter
 	q := question{topic: addResults, example: c.first, usual: "ignored"}

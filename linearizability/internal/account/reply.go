@@ -88,6 +88,8 @@ func decodeEnvelope(v history.Value) (form, history.Value) {
 }
 
 // replyEvidence describes the forms of all arguments and results.
+// In a history with deletes or removals and no result of nil, a 0 or -1 that
+// nothing wrote may be a sentinel for nil.
 type replyEvidence struct {
 	written  [forms]bool
 	returned [forms]*history.Operation

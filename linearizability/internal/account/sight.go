@@ -198,6 +198,13 @@ func (a *Account) mayWriteZero(op *history.Operation) bool {
 func isZero(v history.Value) bool { return v == history.Int(0) || v == history.Bool(false) }
 
 // unobserved returns why a valid history is no evidence, or "".
+//
+// The calls of a lock do not count as failed writes. With etcd or a model of
+// the user's, only a history without any successful operation is undecided.
+//
+// Package workload has its own form of this rule. A check with reads is
+// undecided if none succeeded, except for a jepsen-counter that no client tried
+// to read. Every read of bank counts as returning a value.
 func (a *Account) unobserved() string {
 	s := a.sight
 	changed := s.wrote || s.readValue || s.readZero && s.mayHaveWrittenZero
