@@ -32,6 +32,23 @@ import (
 // replays it. Go's own minimizer is off unless -fuzzminimizetime is given. See
 // [docs/check/simulation.md].
 //
+// An input chooses the settings nodes (1 to 5), log, leases, quiet,
+// snapshot-bytes and sessions, and up to 32 steps:
+//
+//   - one command, 12 concurrent commands, a read, or a wait;
+//   - take a snapshot, or let a node fall behind and catch up from one;
+//   - isolate a node, cut its outgoing links, reset its connections, or heal;
+//   - kill, shut down or restart a node, or cut the power (also before a sync,
+//     or of all nodes);
+//   - transfer leadership, demote a voter, or promote a learner.
+//
+// The defaults are 3 Raft nodes, with election-timeout=300ms, latency=50us,
+// segment-bytes=4096 and limits-divisor=4096. Simulation.Settings overrides
+// them and the input. With limits-divisor=1, which large commands need, a node
+// that falls behind catches up from the log and not from a snapshot. The
+// settings groups, density, lead, replace-dead, first-start and load have no
+// effect, and neither have those of the workload.
+//
 // [docs/check/simulation.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/simulation.md
 func Fuzz[A rsm.StateMachine](f *testing.F, s Simulation[A]) {
 	f.Helper()

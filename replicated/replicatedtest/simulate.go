@@ -57,6 +57,20 @@ type Simulation[A rsm.StateMachine] struct {
 // saved plans first. The environment variable TENET_SEED is the first seed, by
 // default 1. See [docs/check/simulation.md].
 //
+// These guarantees are checked:
+//
+//   - The clients' results are linearizable.
+//   - No command is applied twice, or after its caller was told "not applied".
+//   - Each step of the log obeys its rules, such as that a vote is durable when
+//     it is sent.
+//   - No node panics, loses an acknowledged record, or leaks a goroutine.
+//   - Within 90 s after the faults, every node and every client is served
+//     again.
+//
+// Each run of Raft or Multi-Paxos that has three voters, no witness and no
+// replace-dead ends with four rare situations: a catch-up from a snapshot,
+// corruption, Recover, and a wrong node.
+//
 // [docs/check/simulation.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/simulation.md
 func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	t.Helper()

@@ -1,18 +1,3 @@
-// Package contract checks the ten promises of docs/reference/contract.md against
-// any service, for Tenet's own tests. It knows no service by name.
-//
-// A scenario is something that happens to deployments, with its details drawn from
-// the seed. It makes demands of the service meanwhile. The service's own clients
-// and checker run throughout.
-//
-// Some scenarios adapt to the service or to its settings:
-//
-//   - With drawn settings, abandoned-calls calls the services bft and counters
-//     only from outside, because a node that falls behind may need a snapshot.
-//   - The bytes of a call are measured between handoffs. An idle store must
-//     reach such a moment within 2 minutes.
-//   - If one of 8 concurrent calls takes over half of its deadline, the
-//     scenario overload doubles the disk's speed before it measures.
 package contract
 
 import (

@@ -29,9 +29,41 @@
 // The scenarios of package contract have the same clients and result checks,
 // but no step rules, and only the drill of the lock service.
 //
-// docs/reference/simulator-checks.md lists what holds for every service, and
-// what is not checked. In Tenet's own systems, an idle node must also have
-// given back all slots, budgets, holds and unfinished files (sched.Resource).
-// So a leak on an error path shows after its first occurrence. The comment of
-// each system's package has its further checks.
+// Every run checks the following:
+//
+//   - No node panics, or stops without a fault that explains its error.
+//   - A restart recovers exactly the acknowledged records, and possibly some
+//     later ones.
+//   - Within 90 s after the faults, every node and every client is served
+//     again.
+//   - A closed node leaks no goroutines.
+//
+// In Tenet's own systems, an idle node must also have given back all slots,
+// budgets, holds and unfinished files (sched.Resource). So a leak on an error
+// path shows after its first occurrence. Package assumed evaluates the
+// assumptions of the code proofs in those systems.
+//
+// The comment of each system's package has its further checks. The systems
+// named, neighbors and host are in the subpackages named and bare. The others
+// are in internal/harness/services, under their own names or these:
+//
+//	replicated, persistent          ledger
+//	shard, placement, kv-cluster    store
+//	causal, eventual                weak
+//
+// # Not checked
+//
+//   - Options that package replicated does not offer, such as flexible quorums,
+//     are left to the explorer.
+//   - No run has a Tracer, TolerateDivergence, ShardLoad, zones, the detector's
+//     Relays or AckTimeout, or a restore that changes Limits. None reaches
+//     lock/fence, the lock table's limit of sessions, or kv.MaxAnswer.
+//   - After a restore, or once a session has expired, a call without a deadline
+//     may return ErrUnknown.
+//   - Renewals and ticks need not be on time while a process is starved.
+//   - Phi accrual has no upper time bound, and the length of ticks is not
+//     checked after a restore.
+//   - In groups that an application creates at run time, step rules check each
+//     node by itself.
+//   - The systems counters and gossip have no step rules.
 package sim

@@ -16,6 +16,12 @@ import (
 
 // Draw returns the plan of a seed. Each plan has only some kinds of faults, at
 // rates of their own (Groce et al., "Swarm Testing", 2012).
+//
+// Half of all seeds draw a dense plan: one to three bursts of up to 420
+// overlapping faults, and calls among them. A sparse plan has a few kinds of
+// faults, which start within about 30 s, and last up to 10 s. A sparse plan,
+// and most bursts, also get one fault of any kind and one of the system's own,
+// at any moment. Most runs have three nodes.
 func (s *System) Draw(seed uint64) Plan { return s.draw(seed, nil) }
 
 // draw is Draw with some settings fixed.

@@ -2,6 +2,8 @@
 // tests. It checks mutual exclusion, that locks are granted in order and with
 // growing fencing tokens, and that they end neither early nor late. A model checks
 // each command of the log, and in the simulator an audit checks those of each client.
+//
+// So no request may be leaked, and a dead holder's lock must be taken over.
 package lock
 
 import (

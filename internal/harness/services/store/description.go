@@ -10,7 +10,8 @@
 //	a~ to b!            conditional.go: all options of a conditional transaction
 //	causal, eventual    weak.go
 //
-// Range reads and watches cover all strong keys except for the bulk data.
+// Range reads and watches cover all strong keys except for the bulk data. Some
+// clients are remote. The system kv-cluster also checks backups.
 //
 // In the simulator, a tap (tap.go) shows each command and each map to an audit
 // (audit.go), and makes inner steps fail or wait.

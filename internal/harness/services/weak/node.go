@@ -5,6 +5,9 @@
 // dependencies, that they are sent only when durable, and that images are
 // exact. Those of the eventual store check that a quorum of disks has each
 // result, and that Change waits until the new owners have stored all data.
+//
+// The clients check the promised consistency, convergence, and that no write is
+// lost.
 package weak
 
 import (

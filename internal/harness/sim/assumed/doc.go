@@ -11,6 +11,9 @@
 //   - The run has left the scope of a proof, for example because a node was repaired.
 //     The run goes on, and its [Tally] counts it as outside that proof.
 //
+// "tenet simulate cluster" counts those runs for each proof, and --json has the
+// counts in the field proofs.
+//
 // No check waits or draws a random number, so a run is the same with and without them.
 //
 // Tests show that runs evaluate each check, and that made-up events make each

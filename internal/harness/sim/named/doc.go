@@ -3,8 +3,36 @@
 // disks and configuration. No operator changes the membership.
 //
 // The deep tier runs the system named with each of its four services; "--system
-// all" and tenet verify do not run it. docs/reference/simulator.md#named-nodes
-// lists its settings and faults.
+// all" and tenet verify run neither it nor the system neighbors.
+//
+// # Settings
+//
+//   - service: replicated, lock, kv-cluster or placement.
+//   - nodes: the number of founders.
+//   - join-only=on: nodes that start after the cluster has settled have
+//     JoinOnly.
+//   - losses=minority: fewer than half of the voters are lost at a time, and in
+//     a store one in a run. With losses=any, the service replicated has no
+//     limit.
+//   - naming=peers: a lone founder of replicated has ID and Peers. Of the
+//     faults below, dns, grow, rollout and restore then apply.
+//
+// # Faults
+//
+// These overlap with each other and with the common faults:
+//
+//   - dns: lookups of one node or all fail, time out or are stale. With
+//     JoinOnly, they may deny the name.
+//   - scale-up, scale-down, rollout, move: nodes start, stop, restart in turn,
+//     or get a new address.
+//   - wipe: a node restarts on an empty disk, mostly at a new address.
+//   - replace: a node with a new name starts, and another stops for good.
+//   - old-disk: a node restarts on an old copy of its disk, once the others
+//     have committed a write without it.
+//   - grow, only for replicated and lock: the list of founders, or of Peers, is
+//     edited from one node to three.
+//   - restore, only for replicated: one backup is restored on one node, on each
+//     node as a cluster of one, or on the founders together.
 //
 // # Checks
 //
