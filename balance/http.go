@@ -28,6 +28,9 @@ var errResponse = errors.New("balance: the response counts as a failure")
 // its context is done. A failed request ends when the response header arrives.
 // An upgraded connection, such as a WebSocket, counts as open until it is closed
 // or a read fails. Its latency is that of the handshake.
+//
+// A panic in Base, Proxy, Key or Failed continues in the caller, and the
+// request no longer counts as open.
 type Transport struct {
 	Pool *Pool
 	// Base sends the requests. Nil means [http.DefaultTransport].

@@ -41,6 +41,9 @@ var ErrBackup = backupfile.ErrInvalid
 //
 // The error matches errors.ErrUnsupported if Config.NoBackup is set, or if the
 // application is one of several shards of a store.
+//
+// A Backup that already waits for the lock of the state does not notice the end
+// of ctx.
 func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	if err := n.refuseBackup(); err != nil {
 		return err

@@ -17,6 +17,9 @@ import (
 // write. With Config.Leases, the leader skips the round trip. If ctx ends or
 // the node stops first, or if the node is a witness, Read returns an error
 // without calling f.
+//
+// A Read that already waits for the lock of the state does not notice the end
+// of ctx.
 func (n *Node) Read(ctx context.Context, f func()) (err error) {
 	begun := n.rt.Now()
 	defer func() { n.host.Observe(begun, true, err) }()

@@ -95,6 +95,20 @@ const (
 
 // Start starts a node. app must be in its initial state: the node restores it
 // from its last snapshot, and applies the later commands.
+//
+// The effect of a panic in app depends on the method:
+//
+//   - Apply, ApplyBatch or Restore: the node stops, or Start fails. The error
+//     has the method and the stack.
+//   - Query: only that query fails.
+//   - Snapshot, or a snapshot's WriteTo: that snapshot is skipped, which is a
+//     problem in [Node.Health].
+//   - A snapshot's Close: nothing fails.
+//
+// A panic that the node survives is logged, and counted in Status.Panics.
+//
+// A call that never returns makes the node not ready. For WriteTo and Close,
+// that happens once the next snapshot is due. Health names the call after 5 s.
 func Start(app rsm.StateMachine, c Config) (*Node, error) {
 	n, protocol, err := newNode(app, &c)
 	if err != nil {
@@ -274,6 +288,9 @@ func (n *Node) Proofs() (proofs []Proof) {
 // ReadStale calls f, which may read the state machine, between two blocks. The
 // state is a committed one, but may be arbitrarily old. [Client.Query] is
 // linearizable.
+//
+// A panic in f continues in the caller. If f blocks, the node is not ready, and
+// [Node.Health] names f.
 func (n *Node) ReadStale(f func()) error {
 	n.rt.Lock(&n.replica.mu)
 	defer n.replica.mu.Unlock()

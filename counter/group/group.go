@@ -48,6 +48,9 @@ type Config struct {
 	// means 100 ms. See [counter.Config].
 	Interval time.Duration
 	// Changed, if not nil, is called with each new value. It must not block.
+	// A blocked call makes the node not ready, and after 5 s Health names it,
+	// as does the error of a Shutdown whose context has ended. A panic is
+	// logged, and the node continues.
 	Changed func(value int64)
 	// Logger receives warnings for operators; nil means slog.Default().
 	Logger *slog.Logger

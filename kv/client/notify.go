@@ -18,6 +18,8 @@ import (
 // must not block or call the service. It is not called after the returned stop
 // function has returned. Callbacks run in no particular order. If f panics during a
 // command, that is logged to slog.Default(), and the node continues.
+// A panic before Notify returns continues in the caller. A blocked f holds up
+// this node's Apply.
 func (s *Service) Notify(span kv.Span, from uint64, f func(from uint64)) (stop func()) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -135,6 +135,8 @@ func (s *Service) read(short bool, f func(*kv.State)) {
 
 // View calls f with the local state, which may be stale. f must not modify the
 // state or block.
+// A blocked f holds up this node's commands. A panic in f continues in the
+// caller.
 func (s *Service) View(f func(*kv.State)) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -21,6 +21,7 @@ import (
 // an address is an invalid value. While the store is unreachable, the pool keeps
 // its backends. report must not call stop or block. If it panics, that is logged to
 // slog.Default(), and the feed continues.
+// If it blocks, the pool keeps its backends.
 func Feed(ctx context.Context, store kv.Source, prefix string, pool *balance.Pool, report func(error)) (stop func(), err error) {
 	if pool == nil || report == nil {
 		return nil, errors.New("discovery: feed: pool or report is nil, expected both")

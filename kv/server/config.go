@@ -57,6 +57,8 @@ type Config struct {
 	TLS TLS
 	// AdjustTLS, if not nil, may change the TLS configuration of each client
 	// connection, such as its versions and cipher suites.
+	// If it panics, that is logged, and the connection fails. If it blocks, the
+	// connection fails after 6 s, with a warning.
 	AdjustTLS func(*tls.Config)
 	// PeerNames restricts the certificates that the peer port accepts.
 	PeerNames PeerNames

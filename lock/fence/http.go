@@ -51,6 +51,9 @@ func (t Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 // To interrupt requests, Handler sets deadlines on net/http's ResponseWriter.
 // If middleware wraps the ResponseWriter without an Unwrap method, set the
 // server's ReadTimeout and WriteTimeout to bound the wait instead.
+//
+// If next panics, the guard is freed. If it never returns, requests with higher
+// tokens wait until their contexts end.
 func Handler(g *lock.Guard, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		values := r.Header.Values(Header)

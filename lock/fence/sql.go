@@ -42,6 +42,9 @@ type Tokens struct {
 // abort overlapping transactions; retry Do in that case. The first call for a
 // name inserts its row with token 0, outside the transaction. Never delete
 // rows.
+//
+// If f panics, the transaction rolls back, and the panic continues in the
+// caller.
 func (t Tokens) Do(ctx context.Context, db *sql.DB, name string, token lock.Token, f func(*sql.Tx) error) error {
 	if token == 0 {
 		return fmt.Errorf("fence: %q: %w", name, lock.ErrNoToken)

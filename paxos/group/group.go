@@ -180,6 +180,10 @@ func (r *Register[T]) Read(ctx context.Context) (value T, err error) {
 //
 // Like encoding/json, Update drops the stored fields that T lacks. The first time
 // that happens to a type, it logs a warning to slog.Default().
+//
+// A panic in f continues in the caller, and nothing is written. If f never
+// returns, this node's calls fail, and other nodes serve. After 5 s, Health
+// names f, and so does the error of a Shutdown whose context has ended.
 func (r *Register[T]) Update(ctx context.Context, f func(old T) (T, error)) error {
 	if err := r.begin(ctx); err != nil {
 		return err

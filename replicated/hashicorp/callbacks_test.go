@@ -83,7 +83,7 @@ func withTrap(t *testing.T, blocks bool, test func(*testing.T, *trapped)) {
 	})
 }
 
-// TestCallbacks backs the table in docs/reference/callbacks.md.
+// TestCallbacks backs the comments of NewRaft and NewObserver.
 func TestCallbacks(t *testing.T) {
 	for name, c := range map[string]struct {
 		method  string

@@ -23,6 +23,8 @@ type Observer struct {
 // unless blocking is set. A blocked observer keeps the server from becoming the leader.
 // If filter panics, that is logged, and the observation is dropped.
 //
+// A filter that never returns holds up [Raft.Shutdown].
+//
 // Observation.Raft is nil. Observation.Data is a raft.RaftState or
 // raft.LeaderObservation, and on the leader also a raft.PeerObservation,
 // raft.FailedHeartbeatObservation or raft.ResumedHeartbeatObservation.

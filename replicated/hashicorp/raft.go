@@ -161,6 +161,18 @@ type term struct {
 // NewRaft starts a server. It returns after fsm has been restored from the
 // latest snapshot, if there is one. fsm must be in its initial state, except with
 // Config.NoSnapshotRestoreOnStart.
+//
+// The server treats a panic or a blocked call of fsm as a replicated.Node does:
+//
+//   - A panic in Apply or Restore stops the server, or fails NewRaft. A call
+//     that never returns holds up commands, or NewRaft. A blocked Apply is
+//     reported as ApplyBatch.
+//   - A panic in Snapshot, Persist or Release counts as one in a state
+//     machine's Snapshot, WriteTo or Close, so the server continues. In
+//     [Raft.Snapshot], it fails the future and is logged, and a blocked call
+//     keeps the future from completing.
+//   - With Config.UseSnapshotStore, a blocked snapshot also holds up other
+//     snapshots, and then commands. [Raft.Shutdown] reports it.
 func NewRaft(c Config, fsm raft.FSM) (*Raft, error) {
 	if c.Stream == nil {
 		return newRaft(c, fsm)

@@ -32,7 +32,7 @@ func respond(t *testing.T, h http.Handler, path string) *httptest.ResponseRecord
 	return w
 }
 
-// TestCallbacks backs the table in docs/reference/callbacks.md. All callbacks run in the
+// TestCallbacks backs the comments of Service.Health and Collect. All callbacks run in the
 // caller's goroutine, where net/http recovers a panic.
 func TestCallbacks(t *testing.T) {
 	get := func(path string) func(*testing.T, func()) {

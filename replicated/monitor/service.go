@@ -17,6 +17,8 @@ import (
 // or a register.
 type Service interface {
 	// Health must return within a second, even if the context has no deadline.
+	// A panic in it continues in the caller, such as net/http, which recovers
+	// it. A call that blocks holds up that request.
 	Health(context.Context) host.Health
 	Done() <-chan struct{}
 	Err() error
@@ -93,6 +95,7 @@ func inspect(ctx context.Context, n Node) (report, error) {
 
 // Collect calls value for each sample of the node's metrics, in the order of
 // [Figures]. label is as in [Figure.Read].
+// A panic in value continues in the caller.
 func Collect(ctx context.Context, n Node, value func(f Figure, label string, v float64)) {
 	r, err := inspect(ctx, n)
 	status := &r.status

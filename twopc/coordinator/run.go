@@ -97,6 +97,9 @@ func (tx *Tx) Branch(resource string) (string, error) {
 // outcome is unknown if the log or the first branch does not commit in time.
 //
 // Under overload, calls queue, or fail with [ErrOverloaded] before f is called.
+//
+// If f never returns, its branches keep their locks, and [Coordinator.Health]
+// names f 5 s after its timeout.
 func (c *Coordinator) Run(ctx context.Context, f func(ctx context.Context, tx *Tx) error) (err error) {
 	ctx, cancel := c.bound(ctx, c.config.Timeout)
 	defer cancel()

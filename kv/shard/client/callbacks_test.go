@@ -13,7 +13,7 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-// TestCallbacks backs the table in docs/reference/callbacks.md. Each function fails in
+// TestCallbacks backs the comment of Store.Txn. Each function fails in
 // its second run, where a transaction has claimed its keys.
 func TestCallbacks(t *testing.T) {
 	type call func(*Store, context.Context, func(*kv.Txn) error) error

@@ -27,6 +27,9 @@ var ErrReadOnly = errors.New("a view cannot put or delete: use Txn")
 // If f fails, Txn writes nothing and returns f's error. Any other error matches
 // replicated.ErrUnknown if the writes may have taken effect or may do so later,
 // and replicated.ErrNotApplied otherwise.
+//
+// A panic in f continues in the caller, and nothing is written. If f blocks in
+// a retry, the transaction keeps its claims until ctx ends.
 func (s *Store) Txn(ctx context.Context, f func(t *kv.Txn) error) error { return s.run(ctx, false, f) }
 
 // View is like Txn for a read-only function. It takes no locks and never aborts

@@ -21,6 +21,12 @@ import (
 //
 // A panic in Enlist aborts the transaction, is logged to slog.Default(), and is
 // followed by Abort. A panic in any other method stops the host.
+// The error has the method and the stack. For Restore and Branches, Start
+// fails.
+//
+// A call that never returns makes the node not ready, or for those two blocks
+// Start. After 5 s, Health names the call, and so does the error of a Shutdown
+// whose context has ended.
 type Manager interface {
 	// Enlist validates the work and acquires its locks. It must change nothing
 	// else, and need not write to disk. Its result is returned to the client. An
