@@ -242,6 +242,7 @@ func (f *specCheckFlags) earlyInTLC(r *specReport) bool {
 // repeatIfEarly repeats the check of the engine go with --lncheck final, if it
 // has found a violation of liveness early and TLC another error. A model can
 // have several errors, and the engines must look for them in the same order.
+// If the second check is cut short, the result is undecided.
 func (f *specCheckFlags) repeatIfEarly(command *cobra.Command, config string, r *specReport, o *opinion) error {
 	if !r.mayHaveBothErrors(o) {
 		return nil

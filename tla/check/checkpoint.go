@@ -18,6 +18,17 @@ import (
 // search writes one at intervals, when its context ends, and before it checks
 // liveness. The last one stays even if the search has a verdict, so that the
 // caller can first record that verdict, and then remove Result.Checkpoint.
+//
+// A resumed search has the same counts as an uninterrupted one, if it
+// completes. With one worker, it also has the same counterexample. The
+// interrupt itself may find a violation of liveness, which then is the verdict.
+// After TLCSet("exit", TRUE), the last checkpoint stays.
+//
+// Computing the initial states, and the search for fair cycles, have no
+// checkpoints of their own and start again. If an evaluation is still running 5
+// seconds after the context has ended, the search ends with its previous
+// checkpoint. If a queued state, or with liveness any state, contains an
+// infinite set, the checkpoint is skipped with a message.
 type Checkpoints struct {
 	// Dir is the directory of the checkpoint. The search creates and locks it.
 	// It must have a checkpoint if Recover is set, and none otherwise.

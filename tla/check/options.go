@@ -36,6 +36,9 @@ type Options struct {
 	// 0 is no limit. What exceeds it goes to temporary files. The memory of the
 	// evaluation does not count, and nor do states with infinite values, which
 	// cannot be written.
+	// A counterexample stays in memory too, and so do the fingerprints of one
+	// state's successors until that state is expanded. Except on Windows, the
+	// files have no name, so even a killed process leaves none behind.
 	Memory int64
 	// Seed is the seed of random operators such as RandomElement. They give the
 	// same results each time they are evaluated for the same state.

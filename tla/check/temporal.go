@@ -29,6 +29,10 @@ const viewWarning = "Liveness was checked with a VIEW. A view hides violations i
 //
 // RunTemporal records all states and steps, within Options.Memory. Options.Watch
 // must not be set.
+//
+// All workers build the graph of states and steps. One processor searches it
+// for fair cycles, while the workers pause. Which partial graphs are checked
+// does not depend on time, workers or memory.
 func RunTemporal(ctx context.Context, spec *Spec, b *eval.Behaviors, o Options) (*Result, error) {
 	if o.Watch != nil {
 		return nil, errors.New("check: options: Watch is set, expected nil for properties about whole behaviors")
