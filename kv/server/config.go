@@ -33,6 +33,11 @@ type Config struct {
 	// on all members. The defaults are "node" with the node ID, the address in
 	// Endpoints, and the address in Node.Peers. With Node.Naming, they are the
 	// node's name, the address of the first client port, and the advertised address.
+	//
+	// A member that has not started lacks its name, or is a founder with the
+	// defaults. A named node appears once it has been a voter, and publishes
+	// these at every start. In its default URL, the advertised host replaces a
+	// wildcard.
 	Name                 string
 	ClientURLs, PeerURLs []string
 	// Endpoints lists client addresses. Unless ClientURLs is set, it must include
@@ -85,6 +90,8 @@ type Config struct {
 	JWT string
 	// BcryptCost is the cost of new password hashes, from 4 to 16. 0 means 10, as
 	// in etcd.
+	// A server runs bcrypt on a quarter of its cores, and at least one. Up to
+	// 1,024 calls wait for their turn.
 	BcryptCost int
 	// Memory, if not zero, replaces the store's size limits on all servers once
 	// this server has started. They apply on disk as in memory. A zero field takes

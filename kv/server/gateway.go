@@ -106,6 +106,12 @@ func exceptOnMetricsPorts(next http.Handler) http.HandlerFunc {
 }
 
 // HTTP configures HTTP on the client ports.
+//
+// A request body, also that of a whole stream, has at most twice
+// Config.MaxRequest plus 1 MiB, and its header at most 64 KiB. A request must
+// arrive within 30 seconds, except for the chunked body of a watch or
+// keep-alive stream. A malformed request ends its stream. A response has at
+// most 2 GiB before it is converted to JSON.
 type HTTP struct {
 	// NoGateway disables the JSON gateway.
 	NoGateway bool

@@ -23,6 +23,10 @@ import (
 )
 
 // Port is an address at which a server accepts clients.
+//
+// A connection carries either gRPC or HTTP. Plaintext HTTP/2 is taken as gRPC.
+// If a TLS client offers both HTTP versions, its first request decides; after 1
+// s without a request, it gets gRPC.
 type Port struct {
 	// URL is http://HOST:PORT or unix://PATH for plaintext, and https://HOST:PORT
 	// or unixs://PATH for Config.TLS. Plaintext clients have no certificate, so
