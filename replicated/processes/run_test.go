@@ -58,6 +58,9 @@ func TestProcessesUnderFaults(t *testing.T) {
 	}
 }
 
+// TestRollingReplacement replaces every node of a cluster of real processes
+// under load, on Raft and on Multi-Paxos. Clients must see no errors, and their
+// history must be linearizable. It needs TENET_FULL=1.
 func TestRollingReplacement(t *testing.T) {
 	sample.Deep(t)
 	needSignals(t)
