@@ -85,6 +85,8 @@ func (s *System) AllMarks() []sched.Mark {
 }
 
 // Plan decides a run completely. It can be written as JSON.
+// A plan lasts at most 1 hour, and has at most 20,000 faults, in any order.
+// Settings are as for --set.
 type Plan struct {
 	System string `json:"system"`
 	// Seed is for the choices within the run: scheduling, latencies, operations.
@@ -98,12 +100,14 @@ type Plan struct {
 }
 
 // Fault is one fault of a plan.
+// At is its start, within the plan's duration, and For its length.
 type Fault struct {
 	Kind string        `json:"kind"`
 	At   time.Duration `json:"at_nanoseconds"`
 	For  time.Duration `json:"for_nanoseconds"`
-	// Node counts through the machines in use, from 1. 0 is the leader.
-	// With On, the fault hits the node that has reached it, and Node is ignored.
+	// Node counts through the machines in use, from 1, and wraps around. 0 is the
+	// leader. With On, the fault hits the node that has reached it, and Node is
+	// ignored.
 	Node machine.NodeID `json:"node"`
 	// On delays the fault until a node reaches this mark, unless it is "".
 	On sched.Mark `json:"on,omitempty"`
