@@ -34,10 +34,11 @@ type Config struct {
 	// Endpoints, and the address in Node.Peers. With Node.Naming, they are the
 	// node's name, the address of the first client port, and the advertised address.
 	//
-	// A member that has not started lacks its name, or is a founder with the
-	// defaults. A named node appears once it has been a voter, and publishes
-	// these at every start. In its default URL, the advertised host replaces a
-	// wildcard.
+	// Until a member has started, MemberList lacks its name, and shows a
+	// founder with the defaults. A named node appears with its name and client
+	// URLs once it has been a voter, and publishes them at every start. If its
+	// client port listens on a wildcard, the default URL has the advertised
+	// host instead.
 	Name                 string
 	ClientURLs, PeerURLs []string
 	// Endpoints lists client addresses. Unless ClientURLs is set, it must include

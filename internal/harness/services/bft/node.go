@@ -4,6 +4,9 @@
 //
 // Its step rules check quorums, that votes are durable, and that snapshots at
 // equal heights are equal.
+//
+// A faulty node may lie, or run as twins. The others must make progress beside
+// it.
 package bft
 
 import (

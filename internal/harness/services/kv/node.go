@@ -9,6 +9,8 @@
 //   - A call is applied at most once, before it returns, or never if it was refused.
 //   - A read has a state that is not older than any response before the read.
 //   - Watches and followers get the model's revisions, and in the end all of them.
+//
+// The checks also cover leases and snapshots.
 package kv
 
 import (
