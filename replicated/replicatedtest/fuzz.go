@@ -28,10 +28,6 @@ import (
 //		replicatedtest.Fuzz(f, replicatedtest.Simulation[*stock]{App: newStock, Command: order})
 //	}
 //
-// A failing input is shrunk and saved in testdata/fuzz/TESTNAME, where go test
-// replays it. Go's own minimizer is off unless -fuzzminimizetime is given. See
-// [docs/check/simulation.md].
-//
 // An input chooses the settings nodes (1 to 5), log, leases, quiet,
 // snapshot-bytes and sessions, and up to 32 steps:
 //
@@ -48,6 +44,10 @@ import (
 // that falls behind catches up from the log and not from a snapshot. The
 // settings groups, density, lead, replace-dead, first-start and load have no
 // effect, and neither have those of the workload.
+//
+// A failing input is shrunk and saved in testdata/fuzz/TESTNAME, where go test
+// replays it. Go's own minimizer is off unless -fuzzminimizetime is given. See
+// [docs/check/simulation.md].
 //
 // [docs/check/simulation.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/simulation.md
 func Fuzz[A rsm.StateMachine](f *testing.F, s Simulation[A]) {

@@ -52,11 +52,6 @@ type Simulation[A rsm.StateMachine] struct {
 // violated. It prints a warning if no command can be decoded, or if none changes
 // the state.
 //
-// When a run fails, Simulate shrinks its plan (the input that reproduces the
-// run) and saves it in testdata/simulation/TESTNAME. Later calls replay the
-// saved plans first. The environment variable TENET_SEED is the first seed, by
-// default 1. See [docs/check/simulation.md].
-//
 // These guarantees are checked:
 //
 //   - The clients' results are linearizable.
@@ -70,6 +65,11 @@ type Simulation[A rsm.StateMachine] struct {
 // Each run of Raft or Multi-Paxos that has three voters, no witness and no
 // replace-dead ends with four rare situations: a catch-up from a snapshot,
 // corruption, Recover, and a wrong node.
+//
+// When a run fails, Simulate shrinks its plan (the input that reproduces the
+// run) and saves it in testdata/simulation/TESTNAME. Later calls replay the
+// saved plans first. The environment variable TENET_SEED is the first seed, by
+// default 1. See [docs/check/simulation.md].
 //
 // [docs/check/simulation.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/simulation.md
 func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {

@@ -19,11 +19,12 @@ import (
 // when their context ends. Errors of all but Prepare are retried. A panic in Commit or
 // Abort stops the coordinator, and one in another method counts as an error.
 //
-// After a panic in Commit, Abort or CommitWithReceipt, the next start finishes
-// the transaction. Other panics are logged. One in Prepare or Unchanged aborts
-// the transaction. After one in Recover, the resource counts as unavailable.
-// After one in Receipt, the log gets no receipt. One in Markers or
-// DeleteMarkers is a problem in [Coordinator.Health], and is retried.
+// A panic in CommitWithReceipt counts as one in Commit. After such a stop, the
+// next start finishes the transaction. Other panics are logged. One in Prepare
+// or Unchanged aborts the transaction. After one in Recover, the resource
+// counts as unavailable. After one in Receipt, the log gets no receipt. One in
+// Markers or DeleteMarkers is a problem in [Coordinator.Health], and is
+// retried.
 //
 // Health names a call that ignores the end of its context, from 5 s after its
 // timeout. Run still returns at its deadline. A blocked Recover holds up

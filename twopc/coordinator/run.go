@@ -91,15 +91,15 @@ func (tx *Tx) Branch(resource string) (string, error) {
 // error or panics, or a branch fails to prepare, Run aborts them all. A panic then
 // continues. The context of f ends after Config.Timeout at the latest.
 //
+// If f never returns, its branches keep their locks, and [Coordinator.Health]
+// names f 5 s after its timeout.
+//
 // nil means that the transaction is committed. It is then visible at all resources,
 // except at one that has failed or missed the deadline, where the commit is retried
 // in the background. An error matches either [ErrAborted] or [ErrUnknown]. The
 // outcome is unknown if the log or the first branch does not commit in time.
 //
 // Under overload, calls queue, or fail with [ErrOverloaded] before f is called.
-//
-// If f never returns, its branches keep their locks, and [Coordinator.Health]
-// names f 5 s after its timeout.
 func (c *Coordinator) Run(ctx context.Context, f func(ctx context.Context, tx *Tx) error) (err error) {
 	ctx, cancel := c.bound(ctx, c.config.Timeout)
 	defer cancel()
