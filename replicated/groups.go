@@ -24,7 +24,9 @@ var ErrDestroyed = host.ErrDestroyed
 // another group. A node that is not in members waits for Node.Add.
 //
 // Create stores the members. After a restart, reopen the group with
-// [Server.Start], or by repeating Create.
+// [Server.Start], or by repeating Create. A node drops the messages of a group
+// until it has created it. Each Create or Destroy rewrites the file
+// NODE-GROUPS, which lists the groups and has at most 1 MiB.
 //
 // On each node, group IDs must ascend from call to call. The IDs that Create
 // skips count as destroyed, except for groups that already exist. So keep the

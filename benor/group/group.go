@@ -75,7 +75,9 @@ func Start(h *host.Host, c Config) (_ *Decision, err error) {
 // Propose proposes a value, unless this node has voted already, and returns the
 // decision once it is durable on this node. It may be called again, also after a
 // restart, and always returns the same decision. While the host's disk is
-// overloaded, a proposal with a deadline may wait for others.
+// overloaded, a proposal with a deadline may wait for others. It fails with
+// machine.ErrNotApplied if its deadline passes meanwhile. Proposals without a
+// deadline, and votes on those of other nodes, never wait.
 //
 // An error wraps host.ErrClosed or the context's error. It matches
 // machine.ErrUnknown if the value may still be decided because of this call, and

@@ -11,7 +11,8 @@ const maxRetained = checkpointBytes
 
 // retention delays the truncation of the log for peers to which this node transfers a
 // snapshot or a large block. Without the later blocks, they would need the next
-// snapshot. It is deterministic.
+// snapshot. It is deterministic. The delay ends after maxRetained, or if the
+// transfer stalls.
 type retention struct {
 	patience int         // the ticks for which a peer may make no progress
 	peers    []straggler // by node

@@ -101,6 +101,16 @@ func (a applicant) choose(lists []*memberList) (*memberList, error) {
 }
 
 // bootstrap returns the member list of a seed, or nil if the member starts without.
+//
+// It also checks that the seeds know this member, within limits:
+//
+//   - If no seed responds, the member starts, and assumes that its stored
+//     members are alive.
+//   - A member continues after the highest restart counter that a seed knows.
+//     An old copy of a disk that reaches no such node repeats an incarnation,
+//     so members that have not noticed its absence miss that restart.
+//   - A new member checks only whether the seed knows another node under its
+//     own ID.
 func (b *addressBook) bootstrap(c *Config, first bool) (*memberList, error) {
 	self := b.applicant(c, first)
 	lists, errs := b.consult(c, self, c.Seeds)

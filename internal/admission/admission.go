@@ -185,6 +185,8 @@ func (a *Controller) WaitWith(group *Group, bytes int, deadline time.Time, decid
 
 // Enter blocks until a command is admitted. It returns ErrOverloaded or the
 // context's error. A command whose deadline is zero is never rejected as late.
+// If the deadline passes before any turn is free, the error is that of the
+// context.
 func (a *Controller) Enter(ctx context.Context, deadline time.Time, bytes int) (Permit, error) {
 	if p, ok := a.pass(bytes, deadline); ok {
 		return p, nil

@@ -100,6 +100,11 @@ func (g *gate) pass(now time.Time, bytes int, deadline time.Time) (slot, bool) {
 // judge limits the window when a queue stands, and lifts the limit when none does.
 // A queue stands if commands are late, new ones wait too, and more are in progress
 // than can finish within their timeout.
+//
+// All that arrives within the target latency starts, even in an overload.
+// Holding commands back sooner would waste less work. But it would also reject
+// commands when a disk has only become slower, and could serve them all in one
+// sync.
 func (g *gate) judge(now time.Time) {
 	w := &g.window
 	switch {

@@ -32,6 +32,17 @@ type Poll struct {
 }
 
 // Decide is the rule. own is nil until the client has a cluster.
+//
+//  1. A client begins with the cluster that responds at the most of its given
+//     addresses within firstPollTimeout, and refuses a tie. A DNS name counts
+//     as all its records.
+//  2. It then uses only nodes that share that cluster's data directory IDs,
+//     which new members inherit.
+//  3. It follows a cluster that was founded again only if its own responds
+//     nowhere within pollTimeout, and the new one has most of the members' or
+//     of the given addresses. One given address is not enough for that if it
+//     was a member's.
+//  4. It never follows a restored or recovered cluster: see Replaced.
 func Decide(own *Report, node Report, p Poll) Verdict {
 	switch {
 	case own == nil && p.prevails(node):

@@ -44,6 +44,15 @@ const (
 //
 // Strong keys get new revisions, above those of the old store. The new store
 // rejects the old one's session tokens and contexts.
+//
+// The backup has the shards' memory limits. With a ReplicationFactor, the load
+// waits for a full shard to split. A client of the old store that has not
+// noticed the restore can read and write strong keys during the load, which
+// does not overwrite what that client wrote.
+//
+// Eventual keys are loaded with ordinary writes. With Sloppy, or unless
+// R + W > N, reads may miss some until the replicas have converged. An
+// interrupted load may leave an eventual key with the same sibling twice.
 func Restore(c Config, backup io.Reader) (BackupInfo, error) {
 	info, err := restore(c.Config, backup)
 	if err != nil {

@@ -28,7 +28,14 @@
 // # Limits
 //
 // A ring does not move data or track which nodes are up. Nodes have no weights.
-// The load bound counts partitions, not bytes or requests.
+// The load bound counts partitions, not bytes or requests. So it does not
+// spread a large or hot key, and a node may own less than its share. The hash
+// is not cryptographic, so a client that chooses keys can put them all in one
+// partition. A ring has at most 1,024 nodes and 16,384 partitions.
+//
+// With zones of unequal size, spreading the owners over zones takes priority
+// over equal shares. For example, with 3 replicas and 3 zones, each zone stores
+// every key, so a node that is alone in its zone owns all partitions.
 //
 // See [docs/internals/eventual.md].
 //

@@ -57,6 +57,11 @@ var (
 )
 
 // budget limits the memory of responses and watchers (H45 in mutants/scenarios.md).
+//
+// A range in key order counts its encoded size, and has no size limit as a
+// RangeStream. Other responses count the cost of their pairs. A sorted range
+// with a limit needs memory for about twice that many pairs. A request fails
+// after maxWait, but a watch keeps waiting.
 type budget struct {
 	logger *slog.Logger
 	// attached maps a handler's response to its *hold, until the codec takes it.

@@ -25,6 +25,15 @@
 // dependency, saturate and solve decide the levels. Packages explain and page
 // present the findings.
 //
+// The levels are divided as follows:
+//
+//   - dependency finds named cycles. That decides read uncommitted, read
+//     committed, and most levels of lists.
+//   - saturate derives the forced order, in polynomial time. That decides
+//     monotonic atomic view, read atomic and causal.
+//   - solve searches over orders, for snapshot isolation and serializability of
+//     registers.
+//
 // # For contributors: adding a level or an anomaly
 //
 //  1. Write the definition in internal/oracle, as a search over all orders, and

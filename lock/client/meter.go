@@ -23,6 +23,10 @@ import (
 //     the log (this file).
 //   - A client asks a node before it joins a queue in which one of its requests
 //     has given up or waited long (admit.go).
+//
+// A waiter still wastes a turn if the lock reaches it between its giving up and
+// the commit of its release. To skip it even then, the table would need the
+// deadlines of requests in its replicated state.
 
 // paceSamples is about how many turns the pace is averaged over.
 const paceSamples = 32

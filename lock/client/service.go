@@ -52,6 +52,17 @@ type (
 )
 
 // NewService returns an empty service.
+//
+// If it is embedded in another state machine or wrapped, it has no renewals
+// through other nodes, no batches, and no long polls for remote clients. Such a
+// client polls every 100 ms, and a waiter also sends a command every tick.
+// Renewals through other nodes also need a *replicated.Client or
+// *replicated.Node that is not wrapped. A hot lock refuses requests only if the
+// outer state machine passes commands and queries on unchanged.
+//
+// Batches are version 1 of the service's state machine, and a wrapper does not
+// inherit that version. If you add a wrapper to a cluster that has committed a
+// batch, it must implement rsm.Versioned with version 1 or higher.
 func NewService() *Service {
 	s := &Service{Table: lock.NewTable()}
 	s.clock = tick.NewKeeper(s, lock.Tick, func(seen uint64) string {

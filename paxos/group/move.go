@@ -39,6 +39,12 @@ func (r *Register[T]) Nodes(ctx context.Context) (quorum.System, error) {
 // node that is in both the old and the new set. ErrConflict means that another
 // move interfered; call Nodes to get the current nodes. After any other error,
 // the call had no effect.
+//
+// Any request that finds an unfinished move continues it. A node that has
+// missed a move cannot read or write through its old list of nodes. At its next
+// request, it learns the new list from any node that knows of the move, and
+// drops the value if it was removed. The register can move back to such a node
+// without another Join.
 func (r *Register[T]) Move(ctx context.Context, to quorum.System, addresses map[machine.NodeID]string) error {
 	if id := r.host.Identity().Node; !to.Has(id) {
 		return outcome.NotApplied(fmt.Errorf("group: move: this is node %d, expected one of %v: call Move at a node that stays", id, to.Members()))

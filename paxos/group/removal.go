@@ -19,6 +19,12 @@ import (
 //
 // Other nodes keep the value on disk until they learn of the deletion. Once all
 // nodes know, they remove their data; see [Register.Removed].
+//
+// That cleanup does not wait for a node that has never joined. If that node
+// joins later, its requests return ErrDeleted if some node's process has kept
+// running since the deletion, and block otherwise. Nor does it wait for the
+// nodes that the last move has removed. Those keep their data if they miss the
+// notification, as do nodes that were removed earlier.
 func (r *Register[T]) Delete(ctx context.Context) error {
 	if err := r.begin(ctx); err != nil {
 		return err
@@ -66,7 +72,8 @@ func (r *Register[T]) awaitDurable(ctx context.Context) error {
 // Removed also returns when the register has moved away and this node has
 // dropped the value. This node then still stores the list of the nodes that the
 // register moved to. While it waits, the node asks the others whether it has missed
-// a move, with pauses of up to a minute.
+// a move, with pauses of up to a minute. Nodes of earlier releases do not
+// report moves.
 func (r *Register[T]) Removed(ctx context.Context) error {
 	var removed chan struct{}
 	if err := r.group.Look(ctx, func(machine.Machine) {

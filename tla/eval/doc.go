@@ -7,7 +7,9 @@
 // positions in a State, and bound names are slots in a frame. Operators are
 // expanded where they are used, and only recursive ones are called. Constant
 // expressions are evaluated once. Arguments and LET definitions are evaluated
-// when they are first needed, and only once.
+// when they are first needed, and only once. Because operators are expanded,
+// instances, higher-order operators and primed parameters need no mechanism at
+// run time.
 //
 // Next-state relations are compiled in continuation-passing style, by the rules
 // of TLC. Conjuncts are evaluated from left to right: the first x' = e or x'

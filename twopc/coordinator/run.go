@@ -100,6 +100,9 @@ func (tx *Tx) Branch(resource string) (string, error) {
 // outcome is unknown if the log or the first branch does not commit in time.
 //
 // Under overload, calls queue, or fail with [ErrOverloaded] before f is called.
+// Admission control stops counting a transaction after a second in which none
+// has committed. If all your transactions take longer than that, limit their
+// concurrency yourself.
 func (c *Coordinator) Run(ctx context.Context, f func(ctx context.Context, tx *Tx) error) (err error) {
 	ctx, cancel := c.bound(ctx, c.config.Timeout)
 	defer cancel()

@@ -42,6 +42,17 @@
 // [twopc.Forget]), results, commands and errors are those of package twopc,
 // plus [Resolve]. One pure state machine, [Node], has all roles.
 //
+// The host has the same duties as for twopc, with these differences:
+//
+//   - It must deliver the messages that a node sends to itself.
+//   - Begin is never rejected. Instead, the first response in each epoch of the
+//     coordinator waits for a disk write.
+//   - Abort is rejected after Commit, because the acceptors then decide the
+//     outcome.
+//
+// The core also supports read-only branches, which package group does not
+// expose.
+//
 // # Transactions
 //
 // On Commit, the coordinator stores the list of voters, which are the

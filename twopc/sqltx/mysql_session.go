@@ -149,7 +149,8 @@ func (*mysql) terminate(ctx context.Context, conn *sql.Conn, x xid, isPreparing 
 //
 // MariaDB releases the XID of a closing session before InnoDB releases its
 // transaction. In between, XA COMMIT succeeds and commits nothing: the branch
-// keeps its locks, and XA RECOVER omits it until the server restarts.
+// keeps its locks, and XA RECOVER omits it until the server restarts. That was
+// seen in version 10.11.
 func (m *mysql) adopt(ctx context.Context, conn *sql.Conn, x xid) error {
 	alive, err := isAlive(ctx, conn, x)
 	if err != nil {

@@ -6,6 +6,10 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
+// A node keeps its counters in the order of their last change, and one position
+// for each peer. The stream to that peer is what follows the position.
+// Replicated updates and requests for rights go ahead of it.
+
 // maxSilence is the number of ticks without a round trip after which a peer is unreachable.
 const maxSilence = 6
 

@@ -2,7 +2,8 @@
 //
 // A host remembers such a peer, to refuse the reuse of its node ID and to reach it if it
 // returns. Node IDs are arbitrary, so that takes an entry for each peer, and only the
-// latest are kept.
+// latest are kept. The host removes the others every 30 s, provided that all
+// groups in its log run.
 package former
 
 import (

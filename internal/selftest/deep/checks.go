@@ -27,6 +27,31 @@ type catalog struct {
 }
 
 // checks returns all checks. The members of a batch are neighbors.
+//
+// The first part of a name is the kind of the check:
+//
+//	gate        the sections of .ci/run that have recorded results
+//	full        a package's tests with TENET_FULL=1
+//	race        the same under the race detector
+//	model       one large model
+//	large       Raft's code in a system that has no TLA+ model
+//	rules, schedules, simulation
+//	            the random checks of tenet verify --deep
+//	cluster     simulations of whole nodes, and the service contract
+//	processes   real processes under faults
+//	long        differential tests and simulated clusters
+//	fuzz        one fuzz target
+//	tlc, engine TLC, or the Go engine, on one model
+//	proof       tests of the prover and the code verifier, and proofs that
+//	            must fail without a guard, or with a bug
+//	mutants     one injected bug that is kept as a patch
+//	syntax      mutants of the syntax tree
+//	corpus      the checkers on public specifications and histories
+//	browser     the pictures of counterexamples, in Chromium
+//	cross       compilation for other systems
+//	emulated    some tests under Wine or qemu-aarch64
+//	install     installation from outside
+//	peers       the benchmarks, and etcd's clients and tests
 func (c *catalog) checks() ([]check, error) {
 	all, err := models.Read(os.DirFS(filepath.Join(c.root, "spec")))
 	if err != nil {

@@ -13,6 +13,22 @@ import (
 
 // gate returns the checks that .ci/run runs whenever they are due. Their names
 // begin with "gate/" and a section of that script.
+//
+// The sections are:
+//
+//	cross      a type check for Windows, macOS and 32-bit Linux
+//	extended   the extended tests of a package
+//	manual     the tenet commands in the pages
+//	nested     the tests of a nested module
+//	race       a package of .ci/race-packages under the race detector
+//	verify     tenet verify, for one protocol or for whole nodes
+//	databases  transactions on real databases (examples/transfer)
+//	servers    real servers under faults (examples/faults); pages in Chromium
+//	deploy     the Kubernetes manifests
+//	upgrade    rolling upgrades from the releases, and a move to names
+//	install    go get of every module, and a dry run of go install, from outside
+//	prove      the proofs of the rules
+//	code       the proofs of the Go code
 func (c *catalog) gate() []check {
 	cross := check{name: "gate/cross", command: ".ci/cross", expect: `[1-9]\d* packages type-check`}
 	cross.inputs = append(c.publishedCode(), files(".ci/cross"))

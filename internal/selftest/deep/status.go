@@ -17,6 +17,8 @@ const (
 	isFailed
 	// isOutdated means that the inputs have changed since the result.
 	isOutdated
+	// isPartial means that TLC has found no violation in today's model before
+	// its time limit. A run with -full tries again.
 	isPartial
 	// isCurrent means that the check has passed with today's inputs.
 	isCurrent

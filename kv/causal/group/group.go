@@ -88,7 +88,8 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 
 // SetPeers replaces Config.Nodes until the node restarts. The addresses may be
 // ""; a host configured as Dynamic uses them to reach the peers. Nodes need not
-// update their lists at the same time.
+// update their lists at the same time. If the node gets more than 8 peers, and
+// more than it started with, its timers grow in proportion.
 func (s *Store) SetPeers(ctx context.Context, peers map[machine.NodeID]string) error {
 	if _, err := s.runner.Do(ctx, host.Request{Op: causal.SetPeers{Nodes: slices.Sorted(maps.Keys(peers))}}); err != nil {
 		return fmt.Errorf("causal: set the peers of node %d: %w", s.id, err)

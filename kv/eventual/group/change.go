@@ -100,7 +100,8 @@ func (s *Store) HasLeft(ctx context.Context) (bool, error) {
 
 // Change replaces the ring's members while the store keeps serving. Start the
 // new nodes first, with the same Config as the others, and call Change on a
-// member of the current ring.
+// member of the current ring. Reads that are in flight when their node adopts
+// the new ring are retried.
 //
 // Change waits until all the given nodes are reachable, the previous change has
 // finished, and every moving partition has enough available owners. It then

@@ -11,7 +11,9 @@ import (
 )
 
 // cleanupDelay is how long the cleanup after a commit waits for the next write to
-// its shard, to share that write's messages and disk sync.
+// its shard, to share that write's messages and disk sync. It does not wait if
+// a call on this node waits for the shard, if the transaction was retried, or
+// if the node has no replica of the shard.
 const cleanupDelay = 2 * time.Millisecond
 
 // cleanup holds the requests for one shard that finished transactions have left.

@@ -5,6 +5,8 @@
 // nothing until its log has a snapshot. The leader sends none to a node that has all
 // entries, so the node fetches one itself (action Refetch in spec/resume/Resume.tla).
 // That needs no quorum: the state of any member is the result of committed entries.
+//
+// An interrupted transfer starts over.
 package refetch
 
 import (

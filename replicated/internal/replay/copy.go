@@ -46,7 +46,8 @@ const (
 
 // copyLeader copies from the leader's record, from an index on, which commands were
 // executed and which were skipped. The leader may not have replayed them yet. It gives up
-// if there is no leader or no response.
+// if there is no leader, or if maxMissed inquiries get no response within an
+// election timeout each. A leader on an earlier release never responds.
 func (p *Peers) copyLeader(j *Journal, index uint64) {
 	var retry backoff.Delay
 	for range leaderAttempts {

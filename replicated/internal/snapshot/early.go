@@ -4,6 +4,8 @@ import "time"
 
 // The log since the last snapshot is in memory. If the state is small, a snapshot costs
 // much less than that, and is taken early: before the log has its usual size.
+// That is not done for state on disk, which may be of any size, nor for the
+// logs of package recovery, which keep no entries before a snapshot.
 const (
 	// A log with earlyEntries entries or earlyBytes bytes is worth compacting. A shorter
 	// one is not, because the log keeps 10,000 entries or 16 MiB before each snapshot

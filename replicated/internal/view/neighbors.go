@@ -12,7 +12,9 @@ const fewLearners = 4
 //
 // In a group with many learners, only the leader's traffic grows with their number:
 // a learner keeps a connection to, and compares its results with, no other member.
-// It still reaches the others on demand.
+// It still reaches the others on demand. For example, it contacts the voters
+// when it finds a difference in its results, or has no leader. Connections that
+// it no longer uses close after 30 s.
 type Neighborhood struct {
 	// Sparse means that not all members are neighbors.
 	Sparse bool

@@ -147,6 +147,8 @@ func Start(h *host.Host, c Config) (_ *Node, err error) {
 	n.patience, _ = protocol.Timeout(paxoscommit.Timer{Kind: paxoscommit.WorkTimer})
 	_, n.durable = c.Manager.(DurableManager)
 	takeover, _ := protocol.Timeout(paxoscommit.Timer{Kind: paxoscommit.RetryTimer})
+	// A Commit whose deadline is beyond four times the time to a takeover
+	// starts slowly, because it can time out in flight but not in the queue.
 	n.commits = admission.ForWrites(h, g, 2*takeover)
 	peers := map[machine.NodeID]string{}
 	for _, id := range n.nodes {

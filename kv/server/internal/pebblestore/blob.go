@@ -19,6 +19,9 @@ import (
 
 func isBlob(name string) bool { return strings.HasSuffix(name, ".blob") }
 
+// blobPolicy puts values into blob files from 8 KiB on, with the default write
+// buffer. Pebble rewrites those files when a fifth of their total size is
+// garbage.
 func (db *DB) blobPolicy() pebble.ValueSeparationPolicy {
 	p := pebble.ValueSeparationPolicy{
 		Enabled: db.defragmenting.Load() == 0, MinimumSize: max(int(db.options.MemTable>>10), maxInline),

@@ -5,6 +5,10 @@
 // In all other cases the list may be outdated, so the other scheme is tried too. That
 // weakens nothing: one peer port without TLS already gives full access to the cluster.
 // The listener is not affected: it has either TLS or none.
+//
+// A member that does not listen as it is listed logs a warning. If it listens
+// with https, it dials only with TLS once it has caught up. If it listens with
+// http, it accepts plaintext.
 package peertls
 
 import (
