@@ -15,11 +15,6 @@
 // No value may be written to a key twice. For registers, snapshot isolation and
 // serializability are NP-complete, and may stay undecided.
 //
-// A search for cycles in a graph decides read uncommitted and read committed.
-// Saturation decides monotonic atomic view, read atomic and causal consistency.
-// The stronger levels take the graph, in linear time, if lists reveal the
-// version order, and otherwise the solver.
-//
 // A history passes through the subpackages in this order: txn decodes it,
 // execution finds what transactions observed, version orders the versions, and
 // dependency, saturate and solve decide the levels. Packages explain and page
