@@ -21,6 +21,12 @@
 // spec/balance/Balance.tla. A pool counts only its own requests, and does not
 // retry them.
 //
+// A pick takes constant time with RoundRobin, PowerOfTwo and Maglev. So does
+// one with WeightedRoundRobin, for total weights up to 1,024 and outside slow
+// start, and one with BoundedHash while backends have spare capacity. It is
+// logarithmic with LeastRequests, and linear with Rendezvous. With PeakEWMA it
+// is bounded, but reads the clock.
+//
 // [docs/build/balance.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/balance.md
 // [ExamplePool_Pick]: https://github.com/tenet-go/tenet/blob/main/balance/example_test.go
 package balance

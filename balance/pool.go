@@ -13,6 +13,13 @@ import (
 
 // Pool is a set of backends. It is safe for concurrent use, has no goroutines,
 // and need not be closed.
+//
+// One mutex guards a pool, and [Pool.Update] holds it while it builds the hash
+// ring or Maglev's table. The ring has 160 points per unit of weight, so keep
+// weights small.
+//
+// A failing backend that the ejection limit keeps in the pool gets no more than
+// its share. Ejected backends serve if all others are down.
 type Pool struct {
 	start time.Time
 	keyed bool

@@ -43,6 +43,7 @@ type Node struct {
 
 // Port returns a TCP port of 127.0.0.1 for the server to listen on. Each name,
 // such as "client", gets its own port for the whole run.
+// Another process can take the port while the server starts.
 func (n *Node) Port(name string) string {
 	return n.allocate(n.ports, name, func() (string, error) {
 		addresses, err := loopback.Addresses(1)

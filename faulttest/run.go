@@ -32,6 +32,10 @@ func CheckWith(t testing.TB, c Config, o Options) {
 // Run runs the workload under the faults, and checks the history. The error is
 // nil only if the run passes, and its text includes the report. When Run returns,
 // all processes have ended and their directories are removed.
+//
+// A run also fails if a read succeeds before the first server has started,
+// because the client then uses some other server. So does one in which a call
+// hangs, or no write succeeds for [Config.Recovery] without a fault.
 func Run(ctx context.Context, c Config) (Report, error) { return RunWith(ctx, c, Options{}) }
 
 // RunWith is [Run] with further settings.

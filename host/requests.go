@@ -10,6 +10,18 @@ import (
 
 // RequestStats describes the requests that all groups of a host have finished
 // since it started.
+//
+// What counts as one request depends on the service:
+//
+//   - A replicated log: a call of Do or Read, or an attempt of a remote client.
+//   - The hashicorp adapter: a batch of Apply calls, without their wait in the
+//     queue.
+//   - A counter and Ben-Or: an update, Value or Propose.
+//   - A register: a request to the protocol, without the wait for earlier
+//     calls. Update has a read and a write.
+//   - Paxos Commit: Begin as a read, and Commit or Resolve as a write.
+//   - The coordinator: a call of Run, as a write.
+//   - BFT: a client's batch that gets a response, as a write.
 type RequestStats struct {
 	// Reads and Writes have the durations of the requests, failed or not.
 	Reads  wal.Histogram `json:"reads"`

@@ -141,6 +141,12 @@ func TestRevisionsAgreesWithBruteForceAndPorcupine(t *testing.T) {
 
 // TENET_ETCD_REPORTS is a pattern for the directories of reports that etcd's own
 // tests have accepted. Each must be valid, and invalid with a forged result.
+//
+// The history of etcd-io/etcd has two such reports in
+// tests/robustness/testdata, at commits 11da84a1d (1,144 operations) and
+// 9aad6700d (8,620):
+//
+//	TENET_ETCD_REPORTS='/path/to/testdata/*' go test ./linearizability -run EtcdReports -v
 func TestEtcdReports(t *testing.T) {
 	pattern := os.Getenv("TENET_ETCD_REPORTS")
 	if pattern == "" {

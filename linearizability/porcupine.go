@@ -32,6 +32,9 @@ import (
 // ends when a limit is reached, and a result returned after that is discarded.
 // A Step cannot be interrupted: CheckPorcupine returns without waiting for it,
 // and its goroutine ends when the Step returns.
+//
+// The page of a violation shows up to 400 operations of its partition, those
+// nearest to the failing one.
 func CheckPorcupine(ctx context.Context, m porcupine.Model, ops []porcupine.Operation, o Options) (*Verdict, error) {
 	a, err := newAdapter(m, len(ops))
 	if err != nil {

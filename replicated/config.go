@@ -76,6 +76,7 @@ type Config struct {
 	// unreachable or stalled for that long with a learner that has caught up. The
 	// dead voter becomes a learner in the same membership change. Without such a
 	// spare, nothing changes. Set it on all nodes, well above the time of a reboot.
+	// Unless it is 0, it must be between 100 µs and 2 years.
 	ReplaceDead time.Duration
 	// Priority makes this node a preferred leader. A voter takes over from a
 	// leader with a lower priority once it has been healthy and caught up for ten
@@ -105,6 +106,7 @@ type Config struct {
 	// value selects DefaultLimits. Limits.Idle is in milliseconds, and
 	// Dial and Lead need a Limits.Outstanding of at most 2^47. A node rejects
 	// a data directory or peer with other limits; only Restore can change them.
+	// An Idle below 100 causes a warning.
 	Limits rsm.Limits
 	// Application is the application's name. A node rejects a data directory or
 	// peer with another name. If it is empty, the application in group 1
@@ -135,6 +137,7 @@ type Config struct {
 	Logger *slog.Logger
 	// Tracer, if not nil, records the spans of commands. A trace ends at a node
 	// that has no Tracer.
+	// It may also end at a follower's first forward to a new leader.
 	Tracer Tracer
 
 	// Folder replaces Dir, and Network replaces TCP, if they are not nil.

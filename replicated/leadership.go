@@ -58,6 +58,9 @@ func (n *Node) Leadership(ctx context.Context) iter.Seq2[Leadership, error] {
 // ends; the node then remains the leader. Later errors are only logged. Call
 // Lead on every node. Concurrent calls on one node share each Term. A panic in f
 // continues in the caller, and the node remains the leader.
+//
+// context.Cause of f's context is ErrNotLeader after a loss of leadership, and
+// ErrClosed after Close.
 func (n *Node) Lead(ctx context.Context, f func(ctx context.Context, term *Term) error) error {
 	// With a higher limit, the entries that fence a term would be applied as commands.
 	if limit := n.config.Limits.Outstanding; limit > session.MaxOutstanding {

@@ -49,6 +49,9 @@ func (n *Node) Members() []Member { return peers.Locate(n.host, n.views.Current(
 //
 // Change overwrites concurrent membership changes. Add, Remove, Promote, Demote
 // and SetAddress do not, because each affects only one member.
+//
+// A change beyond 64 members waits until every member has announced its version
+// to the leader.
 func (n *Node) Change(ctx context.Context, members ...Member) error {
 	return n.editor().Change(ctx, members)
 }

@@ -14,6 +14,8 @@ var ErrNotLeader = term.ErrNotLeader
 
 // Term is one period in which a node is the leader. See [Node.Lead]. It is safe
 // for concurrent use.
+//
+// With Multi-Paxos, each membership change also ends a term.
 type Term struct {
 	node *Node
 	term *term.Term

@@ -162,6 +162,11 @@ func (t Typed[C, R]) decode(result string, err error) (none R, _ error) {
 // decoded, f is not called, and the caller gets ErrUndecodable. If an earlier
 // build has executed that command, the node stops: see [UndecodableError]. For
 // that, the application must return the result unchanged.
+//
+// A command that could not be decoded at first is skipped in every replay too,
+// even by a build that can decode it, because its caller got ErrUndecodable. If
+// the application passes a copy of the command, as after unpacking it, such a
+// build executes it, and the node reports a changed result.
 func (t Typed[C, R]) Apply(command string, f func(C) (R, error)) string {
 	c, err := t.decodeCommand(command)
 	if err != nil {

@@ -54,6 +54,9 @@ func (v Verification) err() error {
 // A node hashes one view at a time, so Verify first waits for earlier calls.
 // When ctx ends, Verify returns, but the members finish hashing. On a witness,
 // it fails with ErrWitness.
+//
+// A node does not hash again when it replays its log, and a cold standby does
+// not take part.
 func (n *Node) Verify(ctx context.Context) (v Verification, err error) {
 	result, err := n.verifier.Verify(ctx)
 	v.Index = result.Index

@@ -29,6 +29,10 @@ var ErrVersion = appversion.ErrVersion
 // The first successful check is recorded in the log, even if the command then
 // fails. From then on, DoVersion costs no more than Do, and a node with a lower
 // version stops instead of applying further entries.
+//
+// A member that is down and has announced no version makes the call wait two
+// election timeouts, and fail. In a cluster that d16ed477 or an earlier release
+// has founded, no initial member is exempt.
 func (n *Node) DoVersion(ctx context.Context, version uint64, command string) (string, error) {
 	if err := n.versions.Require(ctx, version); err != nil {
 		return "", session.GaveUp(rsm.NotApplied, err)

@@ -13,6 +13,9 @@
 // gRPC's health checks if they are enabled. The codes Unavailable,
 // DeadlineExceeded, Internal and DataLoss count as backend failures. Set a
 // request's key with [balance.WithKey].
+//
+// gRPC requires a balancer to ignore unknown fields in its service config, so a
+// misspelled field only logs a warning.
 package grpcbalance
 
 import (

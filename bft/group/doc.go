@@ -29,6 +29,18 @@
 // in memory, and equal states must write equal snapshots. A client may sign any
 // command, so the state machine must handle malformed ones.
 //
+// A node skips a command that replicated.Typed cannot decode, unless it or f+1
+// peers have executed that command before: then it stops. This evidence has
+// limits:
+//
+//   - A node's own record survives a kill. A power loss can take its latest
+//     part, or all of it.
+//   - Peers respond within about two Config.Timeout, and only about the
+//     commands that they have executed since they last started or installed a
+//     snapshot. Until then, the node counts as faulty, and f+1 such nodes can
+//     certify a snapshot without the command.
+//   - Both reach back over at most 1,024 separate runs of undecodable commands.
+//
 // [docs/build/bft-group.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/bft-group.md
 package group
 

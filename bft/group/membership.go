@@ -30,6 +30,8 @@ type Membership struct {
 	Clients []ed25519.PublicKey `json:"clients"`
 	// CheckpointBlocks is the number of blocks after which nodes take a
 	// snapshot. They also take one after 64 MiB of commands. 0 means 1,024.
+	//
+	// A node truncates its log once f+1 nodes have signed the snapshot.
 	CheckpointBlocks uint32 `json:"checkpoint_blocks,omitempty"`
 }
 

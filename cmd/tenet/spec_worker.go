@@ -54,6 +54,7 @@ var printedState = regexp.MustCompile(`(?m)^(?:State \d+: <.*|.*the initial stat
 // diagnose returns the violation that the last states of a distributed run show,
 // or nil. TLC 2.18 prints these states without naming the property, so the Go
 // engine evaluates the properties on them.
+// If it finds no violation, the command exits with 255.
 func (f *specCheckFlags) diagnose(config, output string) *tlc.Violation {
 	m, err := tla.Load(disk{}, filepath.ToSlash(config), tla.WithLibrary(f.beside(config)...), tla.WithModule(filepath.ToSlash(f.rootModule(config))))
 	if err != nil {

@@ -11,6 +11,14 @@
 // Reads are local and may be stale. If a node loses its disk, updates that had
 // not reached another node are lost. See [docs/build/counter.md].
 //
+// # Limits
+//
+// With n nodes, an update reaches another node after about n/2 times
+// Config.Interval. Updates can fail with tenet.ErrOverloaded, which protects
+// the node that is called, but not a slower peer. Anyone who can send to a node
+// can change the value. The host's log grows to files of 64 MiB even for one
+// counter, unless host.Config.SegmentBytes keeps them small.
+//
 // [docs/build/counter.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/counter.md
 package group
 

@@ -41,6 +41,8 @@ func (c *Counter) Err() error { return c.runner.Err() }
 
 // Health reports the node's readiness, problems and metrics. The node is ready
 // while it accepts updates, for which it needs no peer.
+// It is not ready once it is retired, has detected an old copy of its disk, or
+// if a majority has another Config.Bounded.
 func (c *Counter) Health(ctx context.Context) host.Health {
 	health := c.group.Health(ctx, func(m machine.Machine) error {
 		if c.stopping.Load() {

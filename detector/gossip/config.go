@@ -33,6 +33,17 @@ type Config struct {
 	// the member runs. [Node.SetSeeds] replaces them.
 	Seeds []string
 	// Cluster is a label that keeps clusters apart. All members need the same.
+	//
+	// A process of another cluster with the same label may get the address of a
+	// failed member. It ignores what is sent to that member, with three
+	// exceptions:
+	//
+	//   - The address is a seed's. A seed is trusted, so the clusters merge.
+	//   - No seed of the process has responded for 15 intervals. It then looks
+	//     like a restart of the failed member, and joins. If its own seeds
+	//     return, the clusters merge.
+	//   - A member runs 234cdcbd or an earlier release, which treats the
+	//     addresses of failed members as seeds for a day.
 	Cluster string
 	// Keys switches on AES-GCM. It has up to 8 keys of 16, 24 or 32 bytes. The first
 	// one encrypts, and all decrypt.

@@ -55,6 +55,9 @@ func (n *Node) recent(kind warningKind) error {
 
 // Health reports whether the member is [Node.Ready], and its problems: that it is
 // alone, or has dropped datagrams or broadcasts in the last 30 seconds.
+//
+// A member is alone if no seed responds, if a seed has another label or key, or
+// if all others have failed.
 func (n *Node) Health(context.Context) host.Health {
 	n.mu.Lock()
 	defer n.mu.Unlock()

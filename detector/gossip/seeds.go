@@ -40,6 +40,11 @@ func (n *Node) newSeedList(names []string, now time.Duration) seedList {
 // merge for good. A removed seed is no longer greeted as a seed, but removing it
 // does not remove a member. A member that is ready stays ready, and an empty
 // list does not make a member ready.
+//
+// The member greets up to 16 seeds that are not members every 15 intervals, or
+// every 3 while it is alone. A handshake with a removed seed may still
+// complete, and a removed seed that has failed is still sought, like any failed
+// member.
 func (n *Node) SetSeeds(seeds ...string) error {
 	if err := checkSeeds(seeds); err != nil {
 		return fmt.Errorf("gossip: %w", err)
@@ -108,6 +113,9 @@ type joinAttempt struct {
 // The attempt outlasts ctx, and a call shares an attempt that is in progress.
 // Each time that [Node.SetSeeds] changes the seeds, the attempt starts again, so
 // give ctx a deadline if they change often.
+//
+// Each DNS name can delay it by 5 s more. A wrong [Config.Advertise] keeps the
+// seeds' member lists from arriving.
 func (n *Node) Join(ctx context.Context) (reached int, err error) {
 	var attempt *joinAttempt
 	err = n.call(func(now time.Duration) error {

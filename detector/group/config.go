@@ -41,6 +41,10 @@ type Config struct {
 	Peers map[machine.NodeID]string
 	// Group is the name of the group. "" means "detector". Connections from
 	// members of other groups are rejected.
+	//
+	// Two open groups with one name merge if a seed of one runs in the other,
+	// and their node IDs differ. The reused address of any other member merges
+	// nothing: the node there must have that member's ID and data directory.
 	Group string
 	// TLS enables mutual TLS on all connections. Nil means plaintext, in which
 	// case anyone who can reach Listen is trusted.

@@ -33,7 +33,9 @@ var register = evidence.Protocol{
 	}},
 }
 
-// All checks, as tenet verify runs them.
+// All checks, as tenet verify runs them. To see their results:
+//
+//	go test -tags extended -v -run TestEvidence ./examples/ownprotocol
 func TestEvidence(t *testing.T) {
 	ladder := register.Climb(t.Context(), evidence.Options{Seed: 1, Report: func(r evidence.Rung) {
 		t.Logf("%d %s: %s, %s", r.Rung, r.Name, r.Outcome, r.Result)

@@ -1,6 +1,19 @@
 // Command shop is an example for applications: it keeps strong stock, eventual
-// carts and causal comments in one store. [docs/build/consistency.md] shows how
-// to run three nodes.
+// carts and causal comments in one store. See [docs/build/consistency.md].
+//
+// To run three nodes:
+//
+//	go build -o /tmp/shop ./examples/shop
+//	for i in 1 2 3; do
+//		/tmp/shop -id $i -dir /tmp/shop-data/$i -http 127.0.0.1:808$i \
+//			-peers 1=127.0.0.1:7001,2=127.0.0.1:7002,3=127.0.0.1:7003 &
+//	done
+//	sleep 3                                         # wait for leader elections
+//	curl -X PUT 127.0.0.1:8081/stock/hat/1          # 1
+//	curl -X PUT 127.0.0.1:8082/orders/7/hat         # sold
+//	curl -X PUT 127.0.0.1:8083/orders/8/hat         # sold out
+//	curl -i -X PUT 127.0.0.1:8081/comments/1/hello  # shows the Tenet-Session header
+//	kill $(jobs -p)
 //
 // [docs/build/consistency.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/consistency.md
 package main

@@ -47,6 +47,8 @@
 // Without flags that set bounds, "tenet explore --serve" lets nodes crash, except
 // in handoff and textbook-2pc. Raft then has three nodes, whose messages arrive at
 // most once.
+// With flags that set bounds, or with --model, the bounds are those of a
+// search, and there are no tours.
 //
 // # Security
 //

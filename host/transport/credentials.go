@@ -46,6 +46,9 @@ type TLS struct {
 	// that it has reached a node. Each end decides for itself, so a cluster can
 	// switch one node at a time. See
 	// https://github.com/tenet-go/tenet/blob/main/docs/operate/certificates.md.
+	//
+	// A node checks its peers' IDs both when it accepts a connection and when
+	// it dials.
 	Roles bool
 	// ClientCert and ClientKey, if set, are the PEM files that this end presents
 	// when it dials, also with Load. Cert then needs to be valid only for server

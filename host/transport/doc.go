@@ -28,6 +28,10 @@
 // causes a warning in the log after 15 to 30 s, or when it has lost three
 // connections in a row within a minute each. Other failures cause one at once.
 //
+// Three lost connections that carry snapshots cause a warning too. A connected
+// peer that falls silent, as after a power loss, counts as failed after 4 s, and
+// causes one then.
+//
 // With a [Directory], the set of nodes can change. A node advertises its
 // address when it connects, so even a peer that does not know it can respond.
 //

@@ -22,6 +22,9 @@ const (
 // Watch implements [kv.Store]. A watcher reads from the store's history at its
 // own pace, and the store queues no changes for the watcher. A slow watcher
 // therefore blocks no one, and a watch survives leader changes.
+//
+// A remote watch also fails with kv.ErrCompacted, but without a CompactedError,
+// if the cluster was founded again on empty disks.
 func (s *Store) Watch(ctx context.Context, span kv.Span, from uint64) iter.Seq2[kv.Change, error] {
 	return func(yield func(kv.Change, error) bool) {
 		if err := s.watch(ctx, span, from, func(c kv.Change) bool { return yield(c, nil) }); err != nil {

@@ -134,6 +134,9 @@ func (l *Locks) TryLock(ctx context.Context, name string) (*Held, error) {
 
 // RLock acquires a shared lock. Any number of readers can hold it, but not
 // while a writer holds it through Lock. A waiting writer blocks later readers.
+//
+// After a restore, a holder from before the backup keeps its old token, which a
+// guard rejects once it has seen a reader's token from after the restore.
 func (l *Locks) RLock(ctx context.Context, name string) (*Held, error) {
 	return l.Request(ctx, Request{Name: name, Limit: lock.Unlimited})
 }

@@ -71,6 +71,22 @@ var ErrUndecided = errors.New("machinetest: undecided")
 // transport, or code that is specific to one protocol.
 // [docs/build/own-host.md] has the duties and the limits.
 //
+// These are the typical causes of its errors:
+//
+//   - "message", "command" or "reply before its sync": After is ignored, or a
+//     sync is taken to cover later writes.
+//   - "acknowledgment before its sync", or "out of order": Persisted follows
+//     the write, or comes once for several batches.
+//   - "lost record", "records out of order", "failed recovery": an unflushed
+//     buffer, a bad compaction, an unsynced rename, or an append after an
+//     incomplete write.
+//   - "stopped timer fired", "timer fired twice": an expiry was already queued
+//     when a step changed the timer.
+//   - "dropped request", "wrong reply", "invalid request ID": a full queue, an
+//     ignored refusal, no Flush, a reused ID, or the ID 0.
+//   - "skipped command", "repeated command": the output of Recover or Persisted
+//     is ignored, or executed twice.
+//
 // [docs/build/own-host.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/own-host.md
 func CheckHost(dir string, start func(HostEnv) (Host, error)) error {
 	if start == nil {

@@ -95,6 +95,8 @@ type Register[T any] struct {
 // Open opens a register on a host, which runs it until the host is closed.
 // Values are stored with encoding/json. The initial value is the zero value of
 // T.
+//
+// A register has no logger of its own, so its warnings go to slog.Default().
 func Open[T any](h *host.Host, c Config) (_ *Register[T], err error) {
 	defer func() { err = h.Retract(err) }()
 	if c.MaxValue < 0 || c.MaxValue > maxValue {

@@ -63,6 +63,9 @@ func (f *applyFuture) finish(err error) *applyFuture {
 // After raft.ErrLeadershipLost or raft.ErrRaftShutdown it is applied at most
 // once. A positive timeout limits only the wait for room in the queue. See also
 // Config.ShedLoad.
+//
+// Index, Term, Extensions and AppendedAt of the raft.Log are the same on all
+// servers.
 func (r *Raft) Apply(cmd []byte, timeout time.Duration) raft.ApplyFuture {
 	return r.ApplyLog(raft.Log{Data: cmd}, timeout)
 }

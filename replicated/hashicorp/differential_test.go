@@ -30,6 +30,9 @@ var sequences = flag.Uint64("sequences", 5, "the number of seeds of TestBothLibr
 //
 // It avoids or masks the differences that docs/build/hashicorp.md lists. Each such
 // place has a comment that begins with "Differs".
+//
+// Each cluster has five servers. There are no partitions, and servers stop by
+// Shutdown.
 func TestBothLibrariesAgree(t *testing.T) {
 	for seed := range *sequences {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {

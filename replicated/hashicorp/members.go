@@ -90,6 +90,19 @@ func (f configurationFuture) Configuration() raft.Configuration { return raft.Co
 // positive timeout limits the whole call. After raft.ErrEnqueueTimeout the change
 // has no effect; after another timeout it may still complete, and the call can be
 // repeated. prevIndex must be 0.
+//
+// A change that has run for 30 s fails if another one waits, but may still take
+// effect. AddVoter instead stages the server then, and also if it is
+// unreachable for five election timeouts or half of the remaining timeout.
+// While a staged server catches up, other changes can wait for five election
+// timeouts. A server that restarts may show a staged server as a nonvoter until
+// it has a quorum.
+//
+// Servers of 234cdcbd or older promote no staged server, and their snapshots
+// omit that it is staged.
+//
+// The call fails if a server that returns has not started its new node within
+// 20 s. The future's Index is 0.
 func (r *Raft) AddVoter(id raft.ServerID, address raft.ServerAddress, prevIndex uint64, timeout time.Duration) raft.IndexFuture {
 	return r.add(raft.Server{ID: id, Address: address}, prevIndex, timeout)
 }

@@ -28,6 +28,9 @@ type Observer struct {
 // Observation.Raft is nil. Observation.Data is a raft.RaftState or
 // raft.LeaderObservation, and on the leader also a raft.PeerObservation,
 // raft.FailedHeartbeatObservation or raft.ResumedHeartbeatObservation.
+//
+// Changes of other servers are sampled 10 times per election timeout, and a
+// failed heartbeat is a lost connection.
 func NewObserver(channel chan raft.Observation, blocking bool, filter raft.FilterFn) *Observer {
 	return &Observer{channel: channel, blocking: blocking, filter: filter}
 }

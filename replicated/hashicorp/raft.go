@@ -35,6 +35,8 @@ import (
 type Config struct {
 	// LocalID is this server's ID. An ID such as "3" is also the server's first
 	// node ID in Tenet's logs and commands; other IDs are hashed.
+	// The numbers range from 1 to 2^31-1. The hash is the ID's CRC-32 with the
+	// top bit set, and collisions are refused.
 	LocalID raft.ServerID
 	// Address is where the other servers reach this one, if Servers is empty. A
 	// server without data then waits for BootstrapCluster, or until a leader adds it.
@@ -55,6 +57,9 @@ type Config struct {
 	// given up. Apply and Barrier then wait while the FSM needs more than a quarter
 	// of their timeout for the pending commands. If calls keep piling up, those
 	// whose timeout passes fail with raft.ErrEnqueueTimeout.
+	//
+	// A burst of less than a second that fits into the queue is still applied
+	// in full. Only the FSM's time is measured, and not that of a disk or link.
 	ShedLoad bool
 	// NotifyCh receives true when this server becomes the leader, and false when
 	// that ends. Until a value is received, the server does not become the
@@ -67,6 +72,19 @@ type Config struct {
 	// FSM persists only to its sinks, and restores only what it opens. An FSM with
 	// incremental snapshots needs that. The node keeps a copy of the whole state for
 	// other servers. The store must be empty at first, and belong to this server alone.
+	//
+	// The store may rename snapshots, and may refuse to open a new one for up
+	// to a minute. Their ConfigurationIndex identifies the cluster and the data
+	// directory. NewRaft refuses a store whose latest snapshot:
+	//
+	//   - is of hashicorp/raft, or was taken while this option was off;
+	//   - is of another cluster, or precedes Restore or replicated.Recover;
+	//   - belongs to another data directory, or stands beside an empty one. A
+	//     server that has returned after its removal keeps its store, so it
+	//     checks only the cluster's name and founders.
+	//
+	// A server stops if it becomes the leader with more commands in its store
+	// than in its log, as when its data directory is an old copy.
 	UseSnapshotStore bool
 	// NoSnapshotRestoreOnStart means that the FSM starts with exactly the state of
 	// the latest snapshot in Snapshots, or empty if there is none. It needs
@@ -379,6 +397,9 @@ func (r *Raft) CommitIndex() uint64 { return max(r.AppliedIndex(), r.machine.com
 
 // LastContact returns when this server last received a message from a leader, or
 // the zero time. It is meaningful only on a follower.
+//
+// With Node.Quiet, it grows old while the group is idle, because no heartbeats
+// arrive.
 func (r *Raft) LastContact() time.Time {
 	if n := r.Node(); n != nil {
 		return n.LastContact()
@@ -398,6 +419,9 @@ func (r *Raft) CurrentTerm() uint64 {
 // LastIndex returns CommitIndex, because a command gets its index only when it is
 // committed. It is 0 before the first command. After a restart it begins at the
 // latest snapshot, so it does not show how much of the log is left to replay.
+//
+// raft-autopilot considers no server healthy while LastIndex or last_log_term
+// is 0.
 func (r *Raft) LastIndex() uint64 { return r.CommitIndex() }
 
 // Stats returns state, term, last_log_index, last_log_term, commit_index,

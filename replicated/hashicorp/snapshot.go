@@ -131,6 +131,9 @@ func (n *incarnation) sendsSnapshot() bool {
 // and add no server until it has succeeded. It writes 16 MiB to the log, and a copy
 // of the whole state. With a custom Node.Log, the log may keep earlier entries. It
 // fails if FSM.Snapshot does, even if only because nothing has changed.
+//
+// The 16 MiB are padding, which displaces the entries that the log keeps for
+// slow followers.
 func (r *Raft) Compact() raft.Future {
 	t, err := r.leading()
 	if err != nil {

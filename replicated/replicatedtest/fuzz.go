@@ -49,6 +49,8 @@ import (
 // replays it. Go's own minimizer is off unless -fuzzminimizetime is given. See
 // [docs/check/simulation.md].
 //
+// Shrinking stops after 5 s, and a replay continues it.
+//
 // [docs/check/simulation.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/simulation.md
 func Fuzz[A rsm.StateMachine](f *testing.F, s Simulation[A]) {
 	f.Helper()

@@ -71,6 +71,9 @@ type Simulation[A rsm.StateMachine] struct {
 // saved plans first. The environment variable TENET_SEED is the first seed, by
 // default 1. See [docs/check/simulation.md].
 //
+// A final check restores one snapshot into both a used instance and a new one,
+// and compares the two. A failure of this check saves no plan.
+//
 // [docs/check/simulation.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/simulation.md
 func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	t.Helper()

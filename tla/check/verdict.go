@@ -57,6 +57,13 @@ var verdicts = [...]struct {
 }
 
 // ExitCode returns the exit code for a command whose check ends with this verdict.
+//
+// Among the errors of the command tenet, 75 includes a missing next-state
+// relation. 76 is for an invariant that cannot be evaluated in a non-initial
+// state, or is not a state predicate. 150 includes syntax, name and level
+// errors, and 151 a constant without a value or an undefined name. 255 includes
+// a configuration that cannot be read, and a model that only one of two engines
+// can check. A search that TLCSet("exit", TRUE) ends has 16.
 func (v Verdict) ExitCode() int { return verdicts[v].code }
 
 func (v Verdict) String() string { return verdicts[v].name }

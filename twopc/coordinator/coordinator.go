@@ -345,6 +345,8 @@ func (c *Coordinator) Node() *replicated.Node { return c.node }
 // Health implements monitor.Service. The coordinator is ready if it can log
 // decisions. Resources that are down and transactions that stay in doubt are
 // problems, as are calls that ignore their deadline. Requests counts the calls of Run.
+// It is not ready while it shuts down, or while its replicated log is not
+// ready.
 func (c *Coordinator) Health(ctx context.Context) host.Health {
 	h := c.store.health(ctx)
 	c.mu.Lock()

@@ -20,6 +20,8 @@
 //
 // Open also accepts a pool of [sql.Open]. To lend its connections, each branch
 // then overwrites unexported fields of database/sql through unsafe pointers.
+// If a later version of Go lacks those fields, statements that were prepared on
+// the pool fail, and [Manager.Health] reports it. Such a pool has no [Options].
 //
 // [docs/build/transactions.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/transactions.md
 package sqltx
@@ -163,6 +165,12 @@ func (m *Manager) release() {
 // The statements of f are canceled when its context ends, and f must then
 // return. Run closes the Rows and Stmts that f leaves open. f should neither
 // call Run nor use the pools, which may have no connection left.
+//
+// In PostgreSQL, a query that would end the transaction is not sent, and the
+// transaction aborts. That check assumes standard_conforming_strings = on, and
+// also refuses the END of a BEGIN ATOMIC body. After SET LOCAL ROLE, deferred
+// triggers use that role, but the branch is prepared under the role that
+// connections had at Open.
 func (m *Manager) Run(ctx context.Context, f func(ctx context.Context, tx *Tx) error, databases ...string) error {
 	return m.RunTx(ctx, sql.TxOptions{}, f, databases...)
 }

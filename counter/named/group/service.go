@@ -53,6 +53,8 @@ func (c *Counters) Err() error { return c.runner.Err() }
 
 // Health reports the node's readiness, problems and metrics. The node is ready
 // while it accepts updates of unbounded counters, for which it needs no peer.
+// For that, it must be an active member, and must not have detected an old copy
+// of its disk.
 func (c *Counters) Health(ctx context.Context) host.Health {
 	var problems atomic.Pointer[[]string] // the check may run after a timeout
 	health := c.group.Health(ctx, func(m machine.Machine) error {

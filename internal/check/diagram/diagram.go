@@ -1,6 +1,15 @@
 // Package diagram is the model of Tenet's pictures of runs, and writes one as
 // a self-contained HTML page. It knows no checker: packages rundiagram,
 // sim and specdiagram produce the diagrams.
+//
+// These commands take the screenshots of docs/check/pictures.md:
+//
+//	git apply raft/rafttest/testdata/bugs/R01-entries-of-older-terms-are-committed-by-counting.patch
+//	go run ./cmd/tenet replay --page figure-8.html raft/rafttest/testdata/bugs/entries-of-older-terms-are-committed-by-counting.schedule
+//	git restore raft/commit.go
+//	chromium --headless --hide-scrollbars --window-size=1340,880 --screenshot=figure-8.png figure-8.html
+//	go run ./cmd/tenet spec check --page lasso.html docs/pictures/Retry.tla
+//	chromium --headless --hide-scrollbars --window-size=1100,640 --screenshot=lasso.png lasso.html
 package diagram
 
 import (

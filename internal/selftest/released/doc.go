@@ -2,6 +2,19 @@
 // 20c9781, d16ed477, 81f45b62 and 234cdcbd, for Tenet's own tests. They need the
 // build tag extended.
 //
+// # Format versions
+//
+// Each release defines a version of the stored formats as a whole. A single
+// format, such as the write-ahead log, has its own version number.
+//
+//   - 1, 5532a5b: records, snapshots, schedules and certificates.
+//   - 2, 20c9781: also data directories, backups, tokens and the wire protocol.
+//   - 3, d16ed477: also Pebble stores, placed shards, bft, proof certificates
+//     and saved plans.
+//   - 4, 81f45b62: also named nodes, the coordinator's log, counters by name
+//     and gossip.
+//   - 5, 234cdcbd: also history mappings.
+//
 // # Fixtures
 //
 // The files in testdata were written by 5532a5b, and those in testdata/RELEASE

@@ -34,6 +34,8 @@ func (s *Store) Err() error { return s.runner.Err() }
 
 // Health reports the node's readiness, problems and metrics. The node is ready while it
 // accepts writes, for which it needs no peer.
+// It is not ready while it shuts down, or once it has detected an old copy of
+// its disk.
 func (s *Store) Health(ctx context.Context) host.Health {
 	h := s.group.Health(ctx, nil)
 	_, halted := s.try(clock.Vector{}, func() {})

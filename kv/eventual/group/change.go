@@ -115,6 +115,8 @@ func (s *Store) HasLeft(ctx context.Context) (bool, error) {
 //
 // After an error, call Change again to resume or undo it. Of two concurrent changes
 // one wins, and some keys may be unavailable for a while.
+// That can last 10 s or more. During any change, writes that are in flight can
+// fail with rsm.ErrUnknown.
 func (s *Store) Change(ctx context.Context, nodes []ring.Node) error {
 	if err := s.change(ctx, slices.Clone(nodes)); err != nil {
 		return fmt.Errorf("eventual: change membership: %w", err)

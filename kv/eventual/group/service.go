@@ -44,6 +44,9 @@ func (s *Store) Err() error { return s.runner.Err() }
 // Health reports the node's readiness, problems and metrics. The node is ready while it
 // reaches a quorum for at least one partition. The problems include the partitions
 // without a quorum, and those that have lost all owners since the node started.
+//
+// With Sloppy, any nodes can form that quorum. The node is not ready while it
+// shuts down, or if a majority has other quorum settings.
 func (s *Store) Health(ctx context.Context) host.Health {
 	var joining atomic.Int64
 	h := s.group.Health(ctx, func(m machine.Machine) error {

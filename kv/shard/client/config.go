@@ -39,6 +39,12 @@ type Config struct {
 // Placement configures how shards are spread over the nodes. Except for Zone and
 // Region, set the same values on all nodes. See [docs/operate/placement.md].
 //
+// A node whose disk hangs, or that cannot reach the leader of the shard map,
+// loses its replicas after DeadAfter. If one replica stops or cannot be
+// created, a handoff gives its shard new replicas after that time. While the
+// shard map has no majority, no handoff begins or ends. If nodes restart at new
+// addresses, a remote client needs one address that still works.
+//
 // [docs/operate/placement.md]: https://github.com/tenet-go/tenet/blob/main/docs/operate/placement.md
 type Placement struct {
 	// ReplicationFactor is the number of nodes that hold each strong key. With 0,

@@ -5,6 +5,23 @@
 // The protocol is in the deterministic type comparer. A [Monitor] runs it for a
 // node. Every message also announces its sender's version and the digest of its
 // state, which packages appversion and verify read from a [Survey].
+//
+// Each node keeps a hash of each result in the last 262,144 log entries, about
+// 2 MiB. Once per election timeout, it compares the new ones with those of the
+// other voters and learners. In a group with many learners, a learner compares
+// only with the leader. On a mismatch, a node finds the first index that
+// differs, and asks the other members for their hash at that index. The
+// comparison pauses while a quiet group is idle.
+//
+// A node with state on disk stores the hashes with each transaction, so they
+// survive a restart. Other nodes store those that a peer has not confirmed
+// beside each snapshot: the latest 65,536, or as few as 1,024 if SnapshotBytes
+// is below 1 MiB.
+//
+// Two nodes compare only the results that both have. That excludes those that
+// are older than the window, covered by a snapshot that a node has received, or
+// not stored with the snapshot from which it has restarted. So the index in an
+// error is the first one that was compared.
 package compare
 
 import "errors"

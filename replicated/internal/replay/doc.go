@@ -21,4 +21,9 @@
 //
 // The record also keeps a skipped command from taking effect in a later build. So a node
 // that catches up after its start first copies the leader's record.
+//
+// The record is in the file blobs-N/RESULTS. A kill loses about its last 10 ms,
+// on the leader only under load. If Apply is slow, a follower loses the results
+// of up to 63 commands. A power loss takes the last second, and more in a
+// process with several groups, which records less often.
 package replay

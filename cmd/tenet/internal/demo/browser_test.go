@@ -66,6 +66,10 @@ func (b tab) screenshot(name string) {
 	require.NoError(b.t, os.WriteFile(filepath.Join(*screenshots, name), picture, 0o644))
 }
 
+// TestBrowser drives the page in Chromium. This command also takes the pictures
+// of docs/start/demo.md:
+//
+//	go test -tags extended ./cmd/tenet/internal/demo -run TestBrowser -browser -screenshots "$PWD/docs/pictures"
 func TestBrowser(t *testing.T) {
 	b := tab{browsertest.New(t), t}
 	b.Call("Emulation.setDeviceMetricsOverride", map[string]any{"width": 1280, "height": 1100, "deviceScaleFactor": 1, "mobile": false})

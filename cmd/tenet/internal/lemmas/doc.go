@@ -19,4 +19,17 @@
 //     cube (exclude.go, cube.go, learn.go). Then it repeats step 4.
 //  6. It keeps a minimal subset of the lemmas (minimal.go), and has the prover
 //     try them. A failed proof leads back to step 3 or 4 (prove.go).
+//
+// The larger instances remove lemmas that hold only because a set is small. If
+// the search fails, the model checker looks for a violation in 200,000 states
+// of the user's model. Sampling is seeded, so runs give the same lemmas unless
+// a prover reaches a time limit.
+//
+// The search keeps at most 2,000 predicates, 8 instances and 8,000
+// counterexamples, and samples some thousands of states in each instance. The
+// minimality of the result is judged with the model's replacements of
+// definitions.
+//
+// A lemma has at most 6 predicates and 7 variables, which range over constant
+// sets of at most 64 elements.
 package lemmas

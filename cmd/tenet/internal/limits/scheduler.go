@@ -1,5 +1,15 @@
 // Package limits runs the demonstrations of docs/start/limits.md, and the adversarial
 // scheduler of docs/internals/benor.md.
+//
+// Each picture of docs/start/limits.md is a screenshot of the page that its
+// command writes, with fewer colors:
+//
+//	shot() { chromium --headless --hide-scrollbars --window-size="$1" --screenshot="$2" "file://$PWD/$3"; }
+//	shot 1340,390 cap-strong.png strong.html
+//	shot 1340,475 cap-eventual.png eventual.html
+//	shot 1400,1030 flp-paxos.png paxos.html
+//	shot 1200,800 flp-benor.png 'benor.html#84'
+//	shot 1400,600 generals.png generals.html
 package limits
 
 import (

@@ -1,6 +1,21 @@
 // Package specdiagram draws the counterexamples of TLA+ specs. A spec does not
 // declare its nodes and messages, so they are inferred from the values in the
-// trace, by the rules in docs/check/pictures.md.
+// trace. The page names the variables that were used.
+//
+//   - Messages are records in a variable that is a set or a bag. They have a
+//     sender (from, src, source, sender or msource) and a receiver (to, dst,
+//     dest, destination, receiver or mdest). Messages in sequences, and
+//     broadcasts without a receiver, get no arrows.
+//   - Lanes are the senders and receivers, and the domain that most variables
+//     share, if it contains one of them. Without messages, two variables must
+//     share the domain, or it must have model values.
+//   - A message is delivered in a step that changes the receiver's variables or
+//     sends a new message from the receiver, if the step removes the message or
+//     is impossible without it. So specs that never remove messages from a set
+//     get arrows too. For a bag, only removal counts.
+//   - A message that another step removes is drawn as lost, or as "received or
+//     lost" if that step also changes a variable that belongs to no lane.
+//   - Crashes are ordinary steps.
 package specdiagram
 
 import (
