@@ -25,8 +25,8 @@ var rows = []string{
 }
 
 // TestSideBySide gives each strategy the same clients, network and crashes, and prints
-// the table of docs/build/recovery.md. Time is virtual: a message takes 1 to 2 ms, and a disk
-// no time.
+// the table of bench/recovery/README.md. Time is virtual: a message takes 1 to 2 ms,
+// and a disk no time.
 func TestSideBySide(t *testing.T) {
 	all := map[recovery.Strategy]figures{}
 	for _, s := range strategies {
@@ -68,7 +68,7 @@ func TestSideBySide(t *testing.T) {
 // do not depend on how many commands share a batch. The tolerance covers rounding,
 // and the heartbeats that happen to fall into the measurement.
 func requirePageHasCounts(t *testing.T, all map[recovery.Strategy]figures) {
-	page, err := os.ReadFile("../docs/build/recovery.md")
+	page, err := os.ReadFile("../bench/recovery/README.md")
 	require.NoError(t, err)
 	for _, row := range []string{survived, lost, messages, ofPrimary, syncs, applies} {
 		_, rest, found := strings.Cut(string(page), "| "+row+" |")

@@ -111,7 +111,7 @@ func TestPicturesAreWellFormed(t *testing.T) {
 	}
 }
 
-var report = flag.Bool("report", false, "print and check the table of docs/build/scale.md")
+var report = flag.Bool("report", false, "print and check the table of bench/scale/README.md")
 
 // TestFewerMinutesAtNoMoreCost replays each public trace with a decision each
 // minute, or with -report each 15 seconds as tenet scale simulate does.
@@ -159,7 +159,7 @@ func checkRow(t *testing.T, name string, s *simulate.Service, p scale.Policy, hp
 	row := fmt.Sprintf("| %s | %s | %s | **%s** (%.0f%%) | %s (%.0f min) | %d, %d |",
 		name, cell(hpa), cell(plain), cell(ours), 100*ours.Target/s.Capacity, cell(tuned), window.Minutes(), len(hpa.Changes), len(ours.Changes))
 	fmt.Println(row)
-	page, err := os.ReadFile("../../docs/build/scale.md")
+	page, err := os.ReadFile("../../bench/scale/README.md")
 	require.NoError(t, err)
 	require.Contains(t, string(page), row)
 }
