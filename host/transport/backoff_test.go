@@ -41,22 +41,27 @@ func TestAStoppedPeerIsReportedAtOnceEvenIfItHasJustReturned(t *testing.T) {
 	}
 }
 
-func TestAPeerThatEndsEachConnectionAtOnceIsDialedLessAndLessOften(t *testing.T) {
-	simulate(t, 2, func(t *testing.T, c *cluster) {
-		// Node 2 accepts node 1 but cannot dial it, which would end node 1's pauses.
-		config := c.config(2)
-		config.Peers[1] = "nowhere:7000"
-		c.run(config)
-		c.run(c.config(1))
-		const duration = 20 * time.Second
-		const interval = leastBackOff / 5
-		for range duration / interval {
-			time.Sleep(interval)
-			c.net.Reset("n1", "n2")
-		}
-		// It takes six pauses to reach mostBackOff, and each then lasts half of that or more.
-		connections := c.log.count("transport: connected", "node=2")
-		require.Greater(t, connections, 6)
-		require.LessOrEqual(t, connections, 7+int(duration/(mostBackOff/2)))
-	})
+func TestAPeerThatEndsEachConnectionIsDialedLessAndLessOften(t *testing.T) {
+	// On a distant link, even a peer that hangs up at the first message has kept
+	// the connection for longer than leastBackOff.
+	for _, interval := range []time.Duration{leastBackOff / 5, 3 * leastBackOff, 10 * leastBackOff} {
+		t.Run(fmt.Sprintf("every %v", interval), func(t *testing.T) {
+			simulate(t, 2, func(t *testing.T, c *cluster) {
+				// Node 2 accepts node 1 but cannot dial it, which would end node 1's pauses.
+				config := c.config(2)
+				config.Peers[1] = "nowhere:7000"
+				c.run(config)
+				c.run(c.config(1))
+				const duration = 20 * time.Second
+				for range duration / interval {
+					time.Sleep(interval)
+					c.net.Reset("n1", "n2")
+				}
+				// It takes six pauses to reach mostBackOff, and each then lasts half of that or more.
+				connections := c.log.count("transport: connected", "node=2")
+				require.Greater(t, connections, 6)
+				require.LessOrEqual(t, connections, 7+int(duration/(mostBackOff/2)))
+			})
+		})
+	}
 }

@@ -16,6 +16,9 @@ type sender struct {
 	backOff  time.Duration
 	// opened is when the current attempt completed its handshake, or zero.
 	opened time.Time
+	// unreachable means that a dial or handshake has failed, and that no
+	// connection has worked since.
+	unreachable bool
 }
 
 // need requests a connection. The caller has a hold on the peer, and has not
@@ -82,12 +85,10 @@ func (p *peer) attempt(why purpose) {
 		return
 	}
 	p.failed(why, err)
-	// A connection that has worked ends the outage, and so the back-off. The next
-	// dial is urgent: it finds out whether the peer has stopped, and a failover
-	// waits for that. A peer that hangs up at once does not count, or it would be
-	// dialed 20 times a second.
-	worked := !s.opened.IsZero() && p.t.rt.Since(s.opened) > leastBackOff
-	if worked || s.attempts == 0 || p.t.rt.Since(began) > mostBackOff {
+	// The back-off of an outage ends with it. The next dial is urgent: it finds
+	// out whether the peer has stopped again, and a failover waits for that.
+	returned := s.recordAttempt(p.t.rt.Now())
+	if returned || s.attempts == 0 || p.t.rt.Since(began) > mostBackOff {
 		s.backOff = leastBackOff
 	}
 	if errors.As(err, new(*RefusedError)) {
@@ -97,4 +98,21 @@ func (p *peer) attempt(why purpose) {
 	}
 	p.pause(why, s.backOff)
 	s.attempts, s.backOff = s.attempts+1, min(2*s.backOff, mostBackOff)
+}
+
+// recordAttempt records how the current attempt has ended. It reports whether
+// that was the first connection that has worked after an outage. Later ones do
+// not count, or a peer that keeps dropping connections would never get a longer
+// pause.
+func (s *sender) recordAttempt(now time.Time) (returned bool) {
+	if s.opened.IsZero() {
+		s.unreachable = true
+		return false
+	}
+	if now.Sub(s.opened) <= leastBackOff {
+		return false // a peer that hangs up at once has not returned
+	}
+	returned = s.unreachable
+	s.unreachable = false
+	return returned
 }
