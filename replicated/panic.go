@@ -8,6 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/callback"
 	"github.com/tenet-go/tenet/replicated/internal/remote"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 // ErrQueryPanicked means that the application's Query has panicked. The client does
@@ -29,6 +30,9 @@ type PanicError struct {
 	Stack string
 	// Callback is the function's name, such as "Restore", or "" for Apply and ApplyBatch.
 	Callback string
+
+	// batched means that Index is only the beginning of a batch.
+	batched bool
 }
 
 func panicError(group uint64, p *callback.Panic) *PanicError {
@@ -39,8 +43,14 @@ func (e *PanicError) Error() string {
 	if e.Callback != "" {
 		return fmt.Sprintf("the application's %s panicked: %v\n%s", e.Callback, e.Value, e.Stack)
 	}
-	return fmt.Sprintf("replicated: Apply panicked at log index %d of group %d: %v; the node has stopped, and applies this command again at each start: "+
-		"see \"A panic in Apply\" in docs/build/replicated.md\n%s", e.Index, e.Group, e.Value, e.Stack)
+	place := "at"
+	if e.batched {
+		// The manual's remedy is to skip the command. The first one of a batch may
+		// have been acknowledged, so the message must not blame it.
+		place = "on some command of the batch that begins at"
+	}
+	return fmt.Sprintf("replicated: Apply panicked %s log index %d of group %d: %v; the node has stopped, and applies this command again at each start: "+
+		"see \"A panic in Apply\" in docs/build/replicated.md\n%s", place, e.Index, e.Group, e.Value, e.Stack)
 }
 
 // describedPanic is how a callback other than Apply continues its panic in the applier.
@@ -52,7 +62,8 @@ func (n applierOwner) Panicked(index uint64, value any) error {
 		e.Index = index
 		return n.Failed(e.PanicError)
 	}
-	return n.report(&PanicError{Group: n.number, Index: index, Value: value, Stack: string(debug.Stack())})
+	_, batched := n.app.(rsm.Batcher)
+	return n.report(&PanicError{Group: n.number, Index: index, Value: value, Stack: string(debug.Stack()), batched: batched})
 }
 
 // Failed reports an error of the application.

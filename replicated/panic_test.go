@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 // fragile panics at the command "bad", unless that has the index skip.
@@ -78,5 +80,43 @@ func TestPanicInApplyIsReportedAndCanBeSkipped(t *testing.T) {
 		_, err = n.Do(t.Context(), "good")
 		require.NoError(t, err)
 		require.NoError(t, n.Close(t.Context()))
+	})
+}
+
+// fragileBatcher is fragile as an rsm.Batcher.
+type fragileBatcher struct{ fragile }
+
+func (f fragileBatcher) ApplyBatch(batch []rsm.Call) error {
+	for i, c := range batch {
+		batch[i].Result = f.Apply(c.Index, c.Command)
+	}
+	return nil
+}
+
+// After a restart, the batch of the bad command has acknowledged ones too. An
+// operator who skipped the index in the message would lose one of those.
+func TestPanicInApplyBatchBlamesNoSingleCommand(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		disk, network := disktest.New(1), transporttest.New(1)
+		start := func() *Node {
+			n, err := Start(t.Context(), fragileBatcher{}, Config{
+				ID: 1, Peers: Peers{1: "host1:1"}, Folder: disk.Folder(), Network: network.Host("host1"), SegmentBytes: 1 << 16,
+			})
+			require.NoError(t, err)
+			return n
+		}
+		n := start()
+		acknowledged, err := n.Do(t.Context(), "good")
+		require.NoError(t, err)
+		_, err = n.Do(t.Context(), "bad")
+		require.ErrorIs(t, err, ErrUnknown)
+		require.Error(t, n.Wait(t.Context()))
+
+		var p *PanicError
+		require.ErrorAs(t, start().Wait(t.Context()), &p)
+		good, err := strconv.ParseUint(acknowledged, 10, 64)
+		require.NoError(t, err)
+		require.LessOrEqual(t, p.Index, good)
+		require.ErrorContains(t, p, fmt.Sprintf("on some command of the batch that begins at log index %d", p.Index))
 	})
 }
