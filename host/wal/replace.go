@@ -86,14 +86,7 @@ func (l *Log) Reclaimable(id uint64) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	g := l.groups[id]
-	if g == nil || g.home == nil || g.pending > 0 {
-		return false
-	}
-	// This rounds to the nearest segment. Rounding down would let a summary of almost
-	// half a segment be written into every segment, which nearly doubles the writes.
-	segment := l.o.SegmentBytes
-	worth := (2*l.summaryBytes() + segment/2) / segment
-	return int64(l.behind(g.home)) > worth
+	return g != nil && g.home != nil && g.pending == 0 && l.behind(g.home) > l.summarySegments()
 }
 
 // summarySegments returns how many segments twice the last summaries fill.

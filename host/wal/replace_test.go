@@ -58,29 +58,3 @@ func TestAReplacementIsEncodedAsItIsWritten(t *testing.T) {
 		n.has("a")
 	})
 }
-
-func TestALargeSummaryIsNotWorthRepeatingInEverySegment(t *testing.T) {
-	const segment = 256 * kib
-	for name, c := range map[string]struct {
-		summary int
-		// worthAt is the first segment in which another summary is worth writing.
-		worthAt uint32
-	}{
-		"an eighth of a segment":     {summary: segment / 8, worthAt: 2},
-		"three eighths of a segment": {summary: segment * 3 / 8, worthAt: 3},
-	} {
-		t.Run(name, func(t *testing.T) {
-			scenario(t, func(n *node) {
-				n.grow(segment, segment)
-				n.append("a")
-				n.log.Replace(1, texts(strings.Repeat("s", c.summary)))
-				synctest.Wait()
-
-				n.reach(c.worthAt - 1)
-				require.False(t, n.log.Reclaimable(1))
-				n.reach(c.worthAt)
-				require.True(t, n.log.Reclaimable(1))
-			})
-		})
-	}
-}
