@@ -4,7 +4,7 @@
 //   - cluster.go: what a system must provide for the benchmarks
 //   - store.go: the application that is replicated
 //   - tenet.go, hashicorp.go, dragonboat.go, etcd.go: the systems
-//   - floor.go: the least work that a system must do for a command
+//   - floor.go: only the work that every system has for a command
 //   - network.go: addresses and network delay
 //   - load.go: clients, and their measurements
 package bench

@@ -11,10 +11,12 @@ import (
 	"github.com/tenet-go/tenet/bench/internal/drive"
 )
 
-// floor is no replicated system, but shows how fast one could be. It does only
-// what all of them must do for a command: it parks the caller, syncs each batch
-// to three files, and applies it to three states. It has no network, no
-// sessions and no recovery.
+// floor is no replicated system. It does only what all of them must do for a
+// command: it parks the caller, syncs each batch to three files, and applies it
+// to three states. It has no network, no sessions and no recovery.
+//
+// Its rate is no upper bound, least of all with few clients: it waits for all
+// three files, which grow, and applies nothing while it syncs.
 type floor struct {
 	files  [3]*os.File
 	states [3]store
