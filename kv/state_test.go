@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/tenet-go/tenet/internal/selftest/kvdraw"
 	"github.com/tenet-go/tenet/kv"
 )
 
@@ -25,85 +26,13 @@ func image(t require.TestingT, s io.WriterTo) []byte {
 	return b.Bytes()
 }
 
-var keys = rapid.StringOfN(rapid.RuneFrom([]rune("abcd")), 1, 3, -1)
+func drawSpan(t *rapid.T) kv.Span { return kvdraw.Span(t) }
 
-func drawSpan(t *rapid.T) kv.Span {
-	from := keys.Draw(t, "key")
-	return kv.Span{from, rapid.SampledFrom([]string{"", "", kv.Last, from + "~", "c", "a"}).Draw(t, "end")}
-}
+func drawOp(t *rapid.T, m *reference) kv.Op { return kvdraw.Op(t, m.revision) }
 
-func drawOp(t *rapid.T, m *reference) kv.Op {
-	switch rapid.SampledFrom([]kv.Kind{kv.KindGet, kv.KindPut, kv.KindPut, kv.KindPut, kv.KindDelete, kv.KindTxn}).Draw(t, "kind") {
-	case kv.KindTxn:
-		return kv.Nested(*drawTxn(t, m))
-	case kv.KindGet:
-		o := kv.Get(drawSpan(t))
-		o.Limit, o.Without = rapid.Uint64Range(0, 2).Draw(t, "limit"), rapid.SampledFrom([]kv.Without{0, 0, 1, 2}).Draw(t, "without")
-		if rapid.Bool().Draw(t, "old") {
-			o.Revision = rapid.Uint64Range(0, m.revision+1).Draw(t, "revision")
-		}
-		return o
-	case kv.KindPut:
-		o := kv.Put(keys.Draw(t, "key"), rapid.StringN(0, 3, -1).Draw(t, "value"))
-		o.Lease, o.Previous = rapid.SampledFrom([]uint64{0, 0, 0, 1, 2, 3}).Draw(t, "lease"), rapid.Bool().Draw(t, "previous")
-		switch o.Keep = rapid.SampledFrom([]kv.Keep{0, 0, 0, 1, 2, 3}).Draw(t, "keep"); o.Keep {
-		case kv.KeepValue:
-			o.Value = ""
-		case kv.KeepLease:
-			o.Lease = 0
-		case kv.KeepBoth:
-			o.Value, o.Lease = "", 0
-		}
-		return o
-	}
-	o := kv.Delete(drawSpan(t))
-	o.Previous = rapid.Bool().Draw(t, "previous")
-	return o
-}
+func drawTxn(t *rapid.T, m *reference) *kv.Txn { return kvdraw.Txn(t, m.revision) }
 
-func drawCondition(t *rapid.T, m *reference) kv.Condition {
-	c := kv.Condition{Span: drawSpan(t), Target: kv.Target(rapid.IntRange(1, 5).Draw(t, "target")), Relation: kv.Relation(rapid.IntRange(1, 4).Draw(t, "relation"))}
-	if c.Target == kv.Value {
-		c.Text = rapid.StringN(0, 1, -1).Draw(t, "value")
-	} else {
-		c.Number = rapid.Uint64Range(0, m.revision).Draw(t, "number")
-	}
-	return c
-}
-
-func drawTxn(t *rapid.T, m *reference) *kv.Txn {
-	txn := &kv.Txn{}
-	for range rapid.IntRange(0, 2).Draw(t, "conditions") {
-		txn.If = append(txn.If, drawCondition(t, m))
-	}
-	for range rapid.IntRange(0, 3).Draw(t, "then") {
-		txn.Then = append(txn.Then, drawOp(t, m))
-	}
-	for range rapid.IntRange(0, 2).Draw(t, "else") {
-		txn.Else = append(txn.Else, drawOp(t, m))
-	}
-	return txn
-}
-
-func drawCommand(t *rapid.T, m *reference) kv.Command {
-	c := kv.Command{Seen: rapid.Uint64Range(m.tick-1, m.tick+1).Draw(t, "seen"), User: rapid.SampledFrom([]string{"", "ann", "bob"}).Draw(t, "user")}
-	lease := rapid.Uint64Range(1, 4).Draw(t, "lease")
-	switch rapid.SampledFrom([]string{"txn", "txn", "txn", "txn", "grant", "renew", "revoke", "compact", "pass"}).Draw(t, "command") {
-	case "txn":
-		c.Do = drawTxn(t, m)
-	case "grant":
-		c.Do = kv.Grant{lease, rapid.Uint64Range(1, 3).Draw(t, "ttl")}
-	case "renew":
-		c.Do = kv.Renew{lease}
-	case "revoke":
-		c.Do = kv.Revoke{lease}
-	case "compact":
-		c.Do = kv.Compact{rapid.Uint64Range(0, m.revision+1).Draw(t, "revision")}
-	case "pass":
-		c.Do = kv.Pass{}
-	}
-	return c
-}
+func drawCommand(t *rapid.T, m *reference) kv.Command { return kvdraw.Command(t, m.tick, m.revision) }
 
 // audit compares a state's usage with a count of its private data. Only the
 // extended tier sets it: a test file in package kv makes go test compile kv, and

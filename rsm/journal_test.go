@@ -5,21 +5,28 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"pgregory.net/rapid"
 
+	"github.com/tenet-go/tenet/internal/selftest/agreetest"
 	"github.com/tenet-go/tenet/rsm"
 )
+
+const largeCommand = "large"
 
 // memo keeps its commands. A result depends on all of them, and some are large.
 type memo struct{ text string }
 
 func (a *memo) Apply(index uint64, command string) string {
 	a.text += fmt.Sprint(index, command, ";")
-	return fmt.Sprint(len(a.text), strings.Repeat(".", 700*len(command)))
+	size := 700 * len(command)
+	if command == largeCommand {
+		size = agreetest.LargeResult
+	}
+	return strconv.Itoa(len(a.text)) + strings.Repeat(".", size)
 }
 
 func (a *memo) Snapshot() io.WriterTo { return strings.NewReader(a.text) }
@@ -34,7 +41,9 @@ func (a *memo) Restore(r io.Reader) error {
 type storedMemo struct {
 	memo
 	commits []commit
-	fail    error
+	// synced is the position of the oldest commit that a crash can leave.
+	synced int
+	fail   error
 }
 
 type commit struct {
@@ -62,12 +71,20 @@ func (a *storedMemo) Commit(records []rsm.Record) error {
 }
 
 func (a *storedMemo) Record(key uint32) (string, error) { return a.last().records[key], nil }
-func (*storedMemo) Sync() error                         { return nil }
+
+func (a *storedMemo) Sync() error {
+	a.synced = len(a.commits) - 1
+	return nil
+}
 
 var smallLimits = rsm.Limits{Sessions: 3, Outstanding: 6, Idle: 20}
 
+func openMemo(c commit) *storedMemo {
+	return &storedMemo{memo: memo{c.text}, commits: []commit{c}}
+}
+
 func resumeFrom(t require.TestingT, c commit) (*rsm.Replica, *storedMemo, error) {
-	app := &storedMemo{memo: memo{c.text}, commits: []commit{c}}
+	app := openMemo(c)
 	r, err := rsm.NewReplica(app, smallLimits)
 	require.NoError(t, err)
 	return r, app, r.Resume("owner")
@@ -78,68 +95,6 @@ func bytesOf(t require.TestingT, r *rsm.Replica) string {
 	_, err := r.Snapshot().WriteTo(&b)
 	require.NoError(t, err)
 	return b.String()
-}
-
-func drawLog(t *rapid.T) (log []rsm.Logged) {
-	sessions, now := []uint64{1}, uint64(0)
-	for index := range uint64(rapid.IntRange(1, 80).Draw(t, "length")) {
-		now += rapid.SampledFrom([]uint64{0, 0, 0, 0, 0, 1, 1, 9}).Draw(t, "time")
-		var data []byte
-		switch kind := rapid.IntRange(0, 11).Draw(t, "kind"); {
-		case index == 0 || kind == 11:
-			sessions, data = append(sessions, index+1), rsm.Register{Now: now}.AppendTo(nil)
-		case kind == 10:
-			data = []byte("malformed")
-		default:
-			seq := rapid.Uint64Range(1, 8).Draw(t, "seq")
-			data = rsm.Command{
-				Session: rapid.SampledFrom(sessions[max(len(sessions)-3, 0):]).Draw(t, "session"), Seq: seq, Now: now,
-				Acknowledged: rapid.SampledFrom([]uint64{0, 0, 0, seq / 2, seq - 1}).Draw(t, "acknowledged"),
-				Data:         rapid.SampledFrom([]string{"", "a", "bbb"}).Draw(t, "data"),
-			}.AppendTo(nil)
-		}
-		log = append(log, rsm.Logged{Index: index + 1, Data: string(data)})
-	}
-	return log
-}
-
-// Batches, transactions, crashes and restores change neither an outcome nor the
-// state.
-func TestPersistentReplicaEqualsAPlainOne(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		log := drawLog(t)
-		plain, err := rsm.NewReplica(new(memo), smallLimits)
-		require.NoError(t, err)
-		outcomes, states, sizes := []rsm.Outcome{{}}, []string{bytesOf(t, plain)}, []uint64{0}
-		for _, e := range log {
-			outcomes = append(outcomes, plain.Apply(e.Index, e.Data))
-			states, sizes = append(states, bytesOf(t, plain)), append(sizes, plain.ResultBytes())
-		}
-		r, app, err := resumeFrom(t, commit{})
-		require.NoError(t, err)
-		for at := r.Applied(); at < uint64(len(log)); at = r.Applied() {
-			batch := log[at:min(at+rapid.Uint64Range(1, 8).Draw(t, "batch"), uint64(len(log)))]
-			require.NoError(t, r.ApplyBatch(batch))
-			for _, e := range batch {
-				require.Equal(t, outcomes[e.Index], e.Outcome)
-			}
-			require.Equal(t, sizes[r.Applied()], r.ResultBytes())
-			switch step := rapid.IntRange(0, 11).Draw(t, "step"); {
-			case step < 7:
-				require.NoError(t, r.Commit())
-			case step == 10:
-				r, app, err = resumeFrom(t, rapid.SampledFrom(app.commits).Draw(t, "surviving commit"))
-				require.NoError(t, err)
-				require.Equal(t, states[r.Applied()], bytesOf(t, r))
-			case step == 11:
-				require.NoError(t, r.Restore(strings.NewReader(states[rapid.IntRange(int(r.Applied()), len(log)).Draw(t, "snapshot")])))
-			}
-		}
-		require.Equal(t, states[len(log)], bytesOf(t, r))
-		r, _, err = resumeFrom(t, app.last())
-		require.NoError(t, err)
-		require.Equal(t, states[len(log)], bytesOf(t, r))
-	})
 }
 
 func TestCorruptRecordsAreDetected(t *testing.T) {

@@ -7,6 +7,7 @@ require (
 	github.com/tenet-go/tenet v0.0.0-20270103113623-8b5ea6470b11
 	go.etcd.io/bbolt v1.5.0
 	go.uber.org/goleak v1.3.0
+	pgregory.net/rapid v1.3.0
 )
 
 require (

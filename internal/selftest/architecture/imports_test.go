@@ -49,6 +49,8 @@ var thirdParty = map[string][]string{
 	"explore/evidence/evidencetest":          {"github.com/stretchr/testify"},
 	"rsm/replog/logtest":                     {"github.com/stretchr/testify"},
 	"internal/harness/faultrun/faultruntest": {"github.com/stretchr/testify", "go.uber.org/goleak"},
+	"internal/selftest/agreetest":            {"github.com/stretchr/testify", "pgregory.net/rapid"},
+	"internal/selftest/kvdraw":               {"pgregory.net/rapid"},
 	"internal/selftest/fuzzing/checkfuzz":    {"github.com/stretchr/testify"},
 	"machine/machinetest":                    {"github.com/stretchr/testify", "pgregory.net/rapid"},
 	"cmd/tenet/...":                          {"github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/term"},
