@@ -10,8 +10,12 @@ import (
 
 // This file says exactly how a table answers a command, and when a session ends.
 // It reads only the command, and the sessions and queues that a snapshot has. So
-// nothing that differs between replicas can change a decision, such as Handed,
-// Changed, or the capacity of a slice.
+// two tables that agree on those decide alike, whatever else differs, such as
+// Handed, Changed, or the capacity of a slice.
+//
+// That the tables agree again after the command is not proved. The theorems do not
+// fix which waiters are granted, the new tokens, permits and session IDs, or when
+// session.last is set. TestReplicasAgree tests that.
 
 // decision is what a command must lead to, after it has advanced the time.
 type decision struct {

@@ -93,7 +93,8 @@ func (w *watcher) followAttempt() Kind {
 
 // decideEviction sets isEvicted for a Register with a clock reading, after the idle
 // sessions have expired. An eviction depends on all sessions, and the model has
-// only one. So this reads the table, whose sessions are those of all the models.
+// only one. So this reads the table. Its sessions are those of all the models,
+// because the watched one is arbitrary. The verifier does not check that step.
 func (w *watcher) decideEviction(s *Sessions, now uint64) {
 	mine := s.byID[w.session]
 	proof.Assert("the log alone decides when a session ends", (mine != nil) == w.model.livesAt(now))
