@@ -122,6 +122,10 @@
 //		})
 //	}
 //
+// A range over a function has no loop of its own. Its invariant belongs to the
+// loop in the iterator, and applies wherever its parameters can be bound (see
+// kv/proof_steps.go).
+//
 // # Contracts
 //
 // A contract calls its function once. What it asserts before the call is the
@@ -145,10 +149,12 @@
 // change of a map's length. Of an arbitrary map's length, it knows only that a
 // map with a key is not empty.
 //
-// Channels, goroutines, defer, floating-point numbers, and standard functions
+// Channels, goroutines, recover, floating-point numbers, and standard functions
 // without a model are refused unless they are unreachable. The verifier also
 // refuses what it does not model exactly:
 //
+//   - a defer in a loop or of a builtin, and a return that may or may not follow
+//     a defer
 //   - a range over a map, because Go leaves its order open
 //   - a map literal whose keys may be equal, for the same reason
 //   - an access through a pointer to an array that may overlap a slice, such as

@@ -235,7 +235,7 @@ var setters = exact(
 
 var statements = slices.Concat(
 	arithmetic, comparisons, conversions, memory, interfaces, control, unordered, libraryCalls, vocabulary, declared,
-	mapStatements,
+	mapStatements, deferredCalls,
 )
 
 // subjects are the statements around which the programs of a batch are built.

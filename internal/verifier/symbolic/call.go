@@ -9,17 +9,17 @@ import (
 	"github.com/tenet-go/tenet/internal/verifier/term"
 )
 
-func (x *executor) callInstruction(v *ssa.Call) value {
-	args := x.values(v.Call.Args)
-	if b, ok := v.Call.Value.(*ssa.Builtin); ok && len(args) > 0 {
-		return x.builtin(b, &v.Call, args)
+func (x *executor) callInstruction(call *ssa.CallCommon) value {
+	args := x.values(call.Args)
+	if b, ok := call.Value.(*ssa.Builtin); ok && len(args) > 0 {
+		return x.builtin(b, call, args)
 	} else if ok {
 		panic(refuse("%s", b.Name()))
 	}
-	if v.Call.IsInvoke() {
-		return x.invoke(as[choice](x.value(v.Call.Value)), v.Call.Method, v.Call.Value.Type(), args)
+	if call.IsInvoke() {
+		return x.invoke(as[choice](x.value(call.Value)), call.Method, call.Value.Type(), args)
 	}
-	return x.apply(v.Call.Value.Type(), x.value(v.Call.Value), args...)
+	return x.apply(call.Value.Type(), x.value(call.Value), args...)
 }
 
 // apply calls a function value of type t.

@@ -39,7 +39,7 @@ func acceptedConstructs() map[string]bool {
 		}
 	}
 	add(packageVariable, unrolledLoop, inductiveLoop, loopInvariant, lemmaCall, contractCall, aroundCall)
-	add("DebugRef", "Jump", "If", "Phi", "Return", "Panic", "Extract")
+	add("DebugRef", "Jump", "If", "Phi", "Return", "Panic", "Extract", "Defer", "RunDefers")
 	add("Alloc", "Load", "Store", "Field", "FieldAddr", "MakeSlice", "MakeClosure")
 	add("Index of array", "IndexAddr of slice", "IndexAddr of pointer", "Slice of slice", "Slice of pointer")
 	add("MakeInterface", "ChangeInterface")

@@ -33,6 +33,10 @@ func (x *executor) instruction(instr ssa.Instruction) value {
 		x.jump(1, x.given(term.Not(c)))
 	case *ssa.Return:
 		x.frame.returns = append(x.frame.returns, edge{x.state, results(x.values(instr.Results))})
+	case *ssa.Defer:
+		x.deferCall(instr)
+	case *ssa.RunDefers:
+		x.runDeferred(instr.Block())
 	case *ssa.Panic:
 		x.safe("the panic is unreachable", term.False)
 	default:
@@ -46,7 +50,7 @@ func (x *executor) expression(v ssa.Value) value {
 	case *ssa.Phi:
 		return x.frame.values[v]
 	case *ssa.Call:
-		return x.callInstruction(v)
+		return x.callInstruction(&v.Call)
 	case *ssa.BinOp:
 		return x.binary(v.Op, v.X.Type(), x.value(v.X), x.value(v.Y))
 	case *ssa.UnOp:

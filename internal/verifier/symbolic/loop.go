@@ -38,6 +38,7 @@ func (x *executor) loop(l *loop, entry edge) {
 	x.loops = append(x.loops, x.now())
 	defer func() { x.loops = x.loops[:len(x.loops)-1] }()
 	x.invariant(l, invariants, "on entry")
+	ranges := x.rangeStates()
 
 	// What an iteration writes is found by trying: an iteration that stays within the
 	// footprint, from any content of the footprint, shows that all do.
@@ -53,6 +54,7 @@ func (x *executor) loop(l *loop, entry edge) {
 		head = x.forget(l, p, entry)
 		x.enter(l.header, head)
 		x.bounds(l, entry)
+		x.assume(x.rangesGoOn(ranges))
 		x.invariant(l, invariants, "")
 		f.incoming[l.header] = []edge{{x.state, head.value}}
 		written := len(x.changes)
@@ -65,6 +67,7 @@ func (x *executor) loop(l *loop, entry edge) {
 	}
 	if back := f.incoming[l.header]; len(back) > 0 {
 		x.enter(l.header, x.join(back))
+		x.demand("an iterator stops when the body of its range has ended the loop", x.rangesGoOn(ranges))
 		x.invariant(l, invariants, "after an iteration")
 		x.endIteration(it)
 		x.assume(term.False) // these executions go on as the arbitrary iteration

@@ -68,14 +68,14 @@ func (p *Program) ends(fn *ssa.Function, callers []*ssa.Function) bool {
 		}
 	}
 	for _, instr := range instructionsOf(fn.Blocks) {
-		call, ok := instr.(*ssa.Call)
+		call, ok := instr.(ssa.CallInstruction) // also a deferred one
 		if !ok {
 			continue
 		}
-		if _, isBuiltin := call.Call.Value.(*ssa.Builtin); isBuiltin {
+		if _, isBuiltin := call.Common().Value.(*ssa.Builtin); isBuiltin {
 			continue
 		}
-		callee := call.Call.StaticCallee()
+		callee := call.Common().StaticCallee()
 		if callee == nil || !p.ends(callee, append(callers, fn)) {
 			return false
 		}
