@@ -104,13 +104,18 @@ func (s *State) pass(seen uint64) {
 		return
 	}
 	for removed := 0; !s.rules.PacedExpiry || removed < expiryBatch; {
-		l, found := s.leases.First(kvindex.Everything, kvindex.DueBefore(s.tick+1))
+		l, found := s.dueLease()
 		if !found {
 			s.tick++
 			return
 		}
 		removed += 1 + s.removeLease(l)
 	}
+}
+
+// dueLease returns the first lease that expires with the current tick.
+func (s *State) dueLease() (lease, bool) {
+	return s.leases.First(kvindex.Everything, kvindex.DueBefore(s.tick+1))
 }
 
 func (s *State) grant(g Grant, user string) Outcome {

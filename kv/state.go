@@ -51,8 +51,10 @@ type State struct {
 }
 
 // NewState returns an empty state.
-func NewState() *State {
-	return &State{tick: 1, revision: 1, before: 1, limits: DefaultLimits, storage: newMemory()}
+func NewState() *State { return newState(newMemory(), DefaultLimits) }
+
+func newState(storage Storage, limits Limits) *State {
+	return &State{tick: 1, revision: 1, before: 1, limits: limits, storage: storage}
 }
 
 // Revision returns the latest revision.
@@ -112,10 +114,7 @@ func (s *State) finish(result string) string {
 }
 
 func (s *State) execute(command string) string {
-	if _, retains := s.storage.(*memory); retains {
-		command = strings.Clone(command) // it may be part of a larger buffer
-	}
-	c, err := decodeCommand(wire.OfString(command), &s.txn)
+	c, err := s.decode(command)
 	if err != nil {
 		return s.answer(Malformed).Encode()
 	}
@@ -124,6 +123,14 @@ func (s *State) execute(command string) string {
 		return s.transact(c.User, len(command))
 	}
 	return s.answer(s.apply(c.Do, c.User)).Encode()
+}
+
+// decode decodes and checks a command. A transaction is decoded into s.txn.
+func (s *State) decode(command string) (Command, error) {
+	if _, retains := s.storage.(*memory); retains {
+		command = strings.Clone(command) // it may be part of a larger buffer
+	}
+	return decodeCommand(wire.OfString(command), &s.txn)
 }
 
 func (s *State) apply(a Action, user string) Outcome {
@@ -190,11 +197,17 @@ func (s *State) transact(user string, size int) string {
 	for i := range ops {
 		s.run(&ops[i], size)
 	}
+	result := s.response()
+	s.trim()
+	return result
+}
+
+// response returns a copy of s.out.
+func (s *State) response() string {
 	result := string(s.out)
 	if cap(s.out) > maxKept {
 		s.out = nil
 	}
-	s.trim()
 	return result
 }
 
@@ -218,7 +231,11 @@ func (s *State) choose(t *Txn) (Outcome, []Op) {
 	if !slices.ContainsFunc(ops, func(o Op) bool { return o.Kind == KindTxn }) {
 		return outcome, ops
 	}
-	var flat []Op
+	return outcome, s.flatten(ops)
+}
+
+// flatten replaces each nested transaction with the operations that it chooses.
+func (s *State) flatten(ops []Op) (flat []Op) {
 	for _, o := range ops {
 		if o.Kind != KindTxn {
 			flat = append(flat, o)
@@ -228,7 +245,7 @@ func (s *State) choose(t *Txn) (Outcome, []Op) {
 			flat = append(append(flat, Op{Kind: kindElse}), inner...)
 		}
 	}
-	return outcome, flat
+	return flat
 }
 
 // hold reports whether all conditions hold.

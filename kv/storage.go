@@ -100,7 +100,7 @@ const latest = math.MaxUint64
 // OpenState returns the state that storage holds. It is for kv/server; others
 // use [NewState].
 func OpenState(storage Storage) (*State, error) {
-	s := &State{tick: 1, revision: 1, before: 1, limits: DefaultLimits, storage: storage}
+	s := newState(storage, DefaultLimits)
 	head, usage, leases := storage.Load()
 	if head.Tick != 0 {
 		s.setHeader(head)
