@@ -6,11 +6,13 @@ import "strings"
 // reports them, and the manual lists their assumptions.
 var Proved = []string{
 	"paxos", "twopc", "raft", "multipaxos", "rsm", "lock", "counter/internal/named", "paxos/register",
-	"twopc/coordinator/internal/decision", "machine/internal/queueproof",
+	"twopc/coordinator/internal/decision", "machine/internal/queueproof", "kv",
 }
 
 // WithoutNodes lists those of Proved whose proofs declare no Kind.
-var WithoutNodes = []string{"rsm", "lock", "counter/internal/named", "twopc/coordinator/internal/decision", "machine/internal/queueproof"}
+var WithoutNodes = []string{
+	"rsm", "lock", "counter/internal/named", "twopc/coordinator/internal/decision", "machine/internal/queueproof", "kv",
+}
 
 // BugsOf returns the directory with the injected bugs of a proved package.
 func BugsOf(core string) string {

@@ -267,6 +267,15 @@ func (c *catalog) checksOfProofs() []check {
 			inputs:  []input{tests(dir), code(dir), code(core)},
 		})
 	}
+
+	// The proof of kv assumes a contract of its storage, and one storage is in another module.
+	const pebble = "kv/server/internal/pebblestore"
+	theorems = append(theorems, check{
+		name:    "gate/code/theorems/" + pebble,
+		command: "go test -tags proof,extended -count=1 -v -timeout 0 -run TestTheoremsHoldInRuns ./" + pebble,
+		expect:  `(?m)^--- PASS: TestTheoremsHoldInRuns`,
+		inputs:  []input{tests(pebble), code(pebble), code("kv")},
+	})
 	return append(theorems, verifier, lint)
 }
 

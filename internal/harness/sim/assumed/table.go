@@ -9,6 +9,7 @@ const (
 	MultiPaxos  = "multipaxos"
 	Sessions    = "rsm"
 	Lock        = "lock"
+	Store       = "kv"
 	Register    = "paxos/register"
 	Counters    = "counter/internal/named"
 	TwoPC       = "twopc"
@@ -38,6 +39,7 @@ const (
 	noEffects    = "no event shows that a function has no effects"
 	definition   = "it defines a constant of the rules, which is no fact about a run"
 	stockOnly    = "only the proof of the stock needs it, and no service is called proved by that; runs of the core evaluate it"
+	storeRuns    = "no event shows the state or its storage; the runs of the proof evaluate it, in memory and on Pebble"
 	appState     = "the state of the application is compared by the checks of its system"
 )
 
@@ -137,6 +139,19 @@ var Table = map[string][]Assumption{
 		{Text: "outside the proof: `(*Table).Snapshot`, which only reads the table", Unchecked: ownCode},
 		{Text: "the lock of any request has a queue, as it is proved for an arbitrary request", Unchecked: ownCode},
 		{Text: "by definition, the lock of an entry of `Handed` is the one for which `handOn` appends it", Unchecked: ownCode},
+	},
+
+	Store: {
+		{Text: "revisions stay below 2^62", Unchecked: storeRuns},
+		{Text: "fewer than 2^62 leases end in one command", Unchecked: storeRuns},
+		{Text: "the storage ...", Unchecked: storeRuns},
+		{Text: "`Edit`, and `Find` ...", Unchecked: storeRuns},
+		{Text: "`LeaseKeys` ...", Unchecked: storeRuns},
+		{Text: "`Live` ...", Unchecked: storeRuns},
+		{Text: "`Middle` ...", Unchecked: storeRuns},
+		{Text: "outside the proof: `(*State).Restore`, ...", Unchecked: appState},
+		{Text: "outside the proof: `OpenState`, ...", Unchecked: appState},
+		{Text: "outside the proof: ...", Unchecked: ownCode},
 	},
 
 	Queue: {

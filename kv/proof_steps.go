@@ -1,0 +1,353 @@
+//go:build proof
+
+package kv
+
+//lint:file-ignore SA4006 only the verifier executes a contract beyond proof.Modifies
+
+import "github.com/tenet-go/tenet/internal/proof"
+
+// This file has the contracts that are proved, and the loop invariants.
+
+// mayWrite lists what a change of any key may modify.
+//
+//nolint:unparam // it takes proof.Modifies for a panic
+func (w *watcher) mayWrite(s *State) {
+	proof.ModifiesAll([]string(nil))
+	proof.Modifies(&s.size, &s.recent, &s.versions, &s.touched)
+	proof.Modifies(&w.stored.last, &w.stored.attachedTo, &w.stored.newest, &w.stored.edited)
+}
+
+// mayEndLeases lists what the end of a lease may modify.
+func (w *watcher) mayEndLeases(s *State) {
+	w.mayWrite(s)
+	proof.Modifies(&s.revision, &w.stored.sealed, &w.stored.lease, &w.stored.ends, &w.isListed, &w.keyAt)
+}
+
+// mayCompact lists what a compaction may modify.
+func (w *watcher) mayCompact(s *State) {
+	proof.Modifies(&s.size, &s.recent, &s.versions, &s.lastTally, &s.compacted, &w.stored.compacted)
+}
+
+// Leases.
+
+//proof:contract (*State).removeLease
+//nolint:unparam // it takes proof.Modifies for a panic
+func removesLease(s *State, l lease, w *watcher) {
+	invariant(s, w)
+	proof.Assert("there is a next revision", s.revision <= 2*maxRevision)
+	w.mayEndLeases(s)
+	old, revision := w.stored, s.revision
+
+	s.removeLease(l)
+
+	invariant(s, w)
+	c := w.stored
+	proof.Assert("a lease ends in one revision", s.revision == revision || s.revision == revision+1)
+	proof.Assert("the end is counted", old.ends.count < maxRevision && c.ends.count == old.ends.count+1)
+	if l.id != 0 && old.last.Lease == l.id {
+		proof.Assert("each key of the lease is deleted", c.last == Pair{Key: w.key, ModRevision: revision + 1})
+	} else {
+		proof.Assert("no other key is deleted", c.last == old.last)
+	}
+	if l.id == w.lease && old.lease.TTL != 0 {
+		proof.Assert("the lease is gone", !w.isListed && c.ends.isWatched && c.ends.revision == c.newest)
+	} else {
+		proof.Assert("no other lease ends", c.lease.TTL == old.lease.TTL && c.ends.isWatched == old.ends.isWatched && c.ends.revision == old.ends.revision)
+	}
+}
+
+// The model's LeaseKeys returns slices.Values.
+//
+//proof:loop slices.Values$1 1
+func leaseKeysSoFar(s *State, old contents, revision uint64, done int, w *watcher) {
+	w.isConsistent(s)
+	proof.Assert("the first key makes the revision", s.revision == revision || s.revision == revision+1 && w.stored.newest == s.revision)
+	proof.Assert("no revision is begun yet", s.revision > revision || w.stored.newest == old.newest)
+	if 0 <= w.keyAt && w.keyAt < done {
+		proof.Assert("each key so far is deleted", w.stored.last == Pair{Key: w.key, ModRevision: revision + 1})
+	} else {
+		proof.Assert("the other keys are unchanged", w.stored.last == old.last)
+	}
+}
+
+//proof:contract (*State).pass
+//nolint:unparam // it takes proof.Modifies for a panic
+func passes(s *State, seen uint64, w *watcher) {
+	invariant(s, w)
+	proof.Assert("the command begins", s.revision < maxRevision && w.stored.ends == ends{})
+	w.mayEndLeases(s)
+	proof.Modifies(&s.tick)
+	old, revision, tick := w.stored, s.revision, s.tick
+
+	s.pass(seen)
+
+	expiredSoFar(s, old, revision, w)
+	proof.Assert("leases expire only at the end of a tick", seen == tick || !w.stored.ends.isWatched)
+}
+
+//proof:loop (*State).pass 1
+func expiredSoFar(s *State, old contents, revision uint64, w *watcher) {
+	invariant(s, w)
+	c := w.stored
+	proof.Assert("each lease makes at most one revision", c.ends.count <= maxRevision && revision <= s.revision && s.revision <= revision+c.ends.count)
+	proof.Assert("an expired lease is gone", !c.ends.isWatched || !w.isListed)
+	proof.Assert("an expiry only deletes", c.last == old.last || c.last.Version == 0 && c.last.ModRevision > revision)
+	if old.last.Lease == 0 || old.last.Lease == w.lease {
+		proof.Assert("the key ends with its lease", c.last == w.afterEnds(old.last))
+	}
+}
+
+// Scans. An invariant applies only where its parameters are variables of the
+// callers, so each caller of scan has one of its own besides this.
+
+//proof:loop (*State).scan 1
+func scannedSoFar(c Cursor, p *Pair) {
+	if m := c.(*modelCursor); m.isExact {
+		proof.Assert("the next pair is from the scan", m.mayReturn(p) && (m.hasMet || !m.isWatched(p)))
+	}
+}
+
+// hasPassed reports whether a scan has yielded the key. p is its next pair.
+func hasPassed(c Cursor, p *Pair) bool {
+	m := c.(*modelCursor)
+	return m.hasMet && !m.isWatched(p)
+}
+
+// Transactions.
+
+//proof:contract (*State).transact
+//nolint:unparam // it takes proof.Modifies for a panic
+func transacts(s *State, user string, size int, m meaning, w *watcher) {
+	invariant(s, w)
+	w.isTxn(m, s)
+	proof.Assert("there is a next revision", s.revision <= 2*maxRevision)
+	w.mayRun(s)
+	w.mayCompact(s)
+	proof.ModifiesAll([]Op(nil), []Condition(nil))
+	proof.Modifies(&s.revision, &w.executed, &w.flattened, &w.written)
+	old, revision, compacted := w.stored.last, s.revision, s.compacted
+
+	result := s.transact(user, size)
+
+	w.isConsistent(s)
+	a := w.answers(result)
+	w.hasTransacted(m, old, a)
+	proof.Assert("a transaction makes at most one revision", s.revision == revision || s.revision == revision+1 && a.isExecuted())
+	proof.Assert("a transaction writes in a new revision", w.stored.last == old || s.revision > revision)
+	proof.Assert("the response has the revision", a.revision == s.revision && s.compacted >= compacted)
+}
+
+//proof:around (*State).choose
+func chooses(s *State, t *Txn, m meaning, w *watcher) {
+	outcome, ops := s.choose(t)
+	w.executed = w.branchOf(m, outcome)
+	w.isList(w.executed, ops)
+}
+
+//proof:loop (*State).transact 1
+func operationsSoFar(s *State, old Pair, done int, w *watcher) {
+	w.isConsistent(s)
+	if 0 <= w.executed.at && w.executed.at < done {
+		proof.Assert("each operation so far is applied", w.stored.last == w.executed.effect.keeping(old).after(old, s.revision))
+	} else {
+		proof.Assert("the key is unchanged until its write", w.stored.last == old)
+	}
+}
+
+//proof:contract (*State).hold
+func testsConditions(s *State, all []Condition, w *watcher) {
+	w.hasStorage(s)
+	hold := s.hold(all)
+	w.hasChosen(len(all), w.conditionOf(all), w.stored.last, hold)
+}
+
+//proof:loop (*State).hold 1
+func conditionsSoFar(all []Condition, done int, w *watcher) {
+	c, p := w.conditionOf(all), w.stored.last
+	proof.Assert("each condition so far holds", w.position < 0 || w.position >= done || !w.isTested(c, p) || w.meets(c, p))
+}
+
+//proof:loop (*State).scan 1
+func testedSoFar(c Cursor, p *Pair, all []Condition, i int, w *watcher) {
+	last := w.stored.last
+	proof.Assert("each key so far meets the condition", !hasPassed(c, p) || last.Version == 0 || w.meets(all[i], last))
+}
+
+//proof:contract (*State).prepare
+//nolint:unparam // it takes proof.Modifies for a panic
+func prepares(s *State, ops []Op, user string, w *watcher) {
+	invariant(s, w)
+	var example Op
+	proof.ModifiesFields(&example.Value, &example.Lease)
+	w.mayCompact(s)
+	at, compacted := w.executed.at, s.compacted
+	proof.Assert("the watched operation is in the list", at == -1 || 0 <= at && at < len(ops) && w.isUnprepared(ops[at]))
+
+	changes, refused := s.prepare(ops, user)
+
+	w.hasCompacted(s, compacted)
+	proof.Assert("a refusal is not taken for Else", refused != Otherwise)
+	proof.Assert("the watched operation is prepared", refused != Done || at == -1 || w.isPrepared(ops[at], changes))
+}
+
+//proof:loop (*State).prepare 1
+func preparedSoFar(ops []Op, at int, changes bool, done int, w *watcher) {
+	if at >= done {
+		proof.Assert("an operation is unchanged until its turn", w.isUnprepared(ops[at]))
+	} else if at >= 0 {
+		proof.Assert("each operation so far is prepared", w.isPrepared(ops[at], changes))
+	}
+}
+
+func (w *watcher) isUnprepared(o Op) bool {
+	return w.isWrittenBy(o) && effectOf(o) == w.executed.effect
+}
+
+// isPrepared reports whether the operation that writes the key can be executed.
+func (w *watcher) isPrepared(o Op, changes bool) bool {
+	p := w.stored.last
+	if o.Kind == KindDelete {
+		return changes || p.Version == 0
+	}
+	return changes && effectOf(o) == w.executed.effect.keeping(p) && w.mayHave(o.Lease)
+}
+
+//proof:contract (*State).any
+func findsAny(s *State, span Span, w *watcher) {
+	w.hasStorage(s)
+	exists := w.isIn(span) && w.stored.last.Version != 0
+	found := s.any(span)
+	proof.Assert("a span with a key is not empty", found || !exists)
+}
+
+//proof:loop (*State).scan 1
+func emptySoFar(c Cursor, p *Pair, exists bool) {
+	proof.Assert("the scan has passed no key", !exists || !hasPassed(c, p))
+}
+
+//proof:contract (*State).answerFits
+func measuresAnswer(s *State, ops []Op, w *watcher) {
+	w.hasStorage(s)
+	s.answerFits(ops)
+}
+
+// mayRun lists what an operation may modify.
+func (w *watcher) mayRun(s *State) {
+	w.mayWrite(s)
+	proof.ModifiesAll([]byte(nil), []*Pair(nil))
+	proof.Modifies(&s.puts, &s.found, &s.out)
+}
+
+//proof:contract (*State).run
+//nolint:unparam // it takes proof.Modifies for a panic
+func runsOperation(s *State, o *Op, size int, w *watcher) {
+	w.isConsistent(s)
+	w.mayRun(s)
+	proof.Assert("there is an operation", o != nil)
+	previous := w.stored.last
+	want := previous
+	if w.isWrittenBy(*o) {
+		want = effectOf(*o).after(previous, s.revision)
+	}
+	if w.isWrittenBy(*o) && (o.Kind == KindPut || previous.Version != 0) {
+		proof.Assert("a write has a new revision", previous.ModRevision <= w.stored.sealed && w.stored.sealed < s.revision)
+		proof.Assert("the lease of a put exists", o.Kind != KindPut || w.mayHave(o.Lease))
+	}
+
+	s.run(o, size)
+
+	w.isConsistent(s)
+	proof.Assert("an operation writes exactly its keys", w.stored.last == want)
+}
+
+//proof:loop (*State).scan 1
+func deletedSoFar(s *State, c Cursor, p *Pair, previous, want Pair, w *watcher) {
+	w.isConsistent(s)
+	if hasPassed(c, p) {
+		proof.Assert("each key so far is deleted", w.stored.last == want)
+	} else {
+		proof.Assert("the other keys are unchanged", w.stored.last == previous)
+	}
+}
+
+//proof:contract (*State).read
+//nolint:unparam // it takes proof.Modifies for a panic
+func readsPairs(s *State, o *Op, found []*Pair, w *watcher) {
+	w.hasStorage(s)
+	proof.Assert("there is an operation", o != nil)
+	proof.ModifiesAll([]*Pair(nil))
+	s.read(o, found)
+}
+
+// Compactions.
+
+//proof:contract (*State).makeRoom
+//nolint:unparam // it takes proof.Modifies for a panic
+func makesRoom(s *State, size uint64, w *watcher) {
+	w.canCompact(s)
+	w.mayCompact(s)
+	compacted := s.compacted
+	s.makeRoom(size)
+	w.hasCompacted(s, compacted)
+}
+
+//proof:contract (*State).trim
+func trims(s *State, w *watcher) {
+	w.canCompact(s)
+	w.mayCompact(s)
+	compacted := s.compacted
+	s.trim()
+	w.hasCompacted(s, compacted)
+}
+
+// This keeps the arithmetic of sizes out of the other formulas.
+//
+//proof:contract (*State).counted
+func counts(s *State, size, versions, leases uint64) {
+	proof.Assert("there is a state", s != nil)
+	s.counted(size, versions, leases)
+}
+
+func (w *watcher) hasCompacted(s *State, compacted uint64) {
+	w.canCompact(s)
+	proof.Assert("a compaction goes forward", s.compacted >= compacted)
+}
+
+//proof:loop (*State).makeRoom 1
+//proof:loop (*State).trim 1
+func forgottenSoFar(s *State, compacted uint64, w *watcher) { w.hasCompacted(s, compacted) }
+
+// Sizes, counts and ticks may wrap around: no claim depends on them. For the
+// revisions and versions in these functions, the claims hold all the same.
+//
+//proof:wraps keep
+//proof:wraps (*Pair).size
+//proof:wraps (lease).size
+//proof:wraps (*State).Usage
+//proof:wraps (*State).add
+//proof:wraps (*State).addLease
+//proof:wraps (*State).answerFits
+//proof:wraps (*State).answerFits$1
+//proof:wraps (*State).compact
+//proof:wraps (*State).counted
+//proof:wraps (*State).countVersions
+//proof:wraps (*State).fits
+//proof:wraps (*State).leastUsage
+//proof:wraps (*State).makeRoom
+//proof:wraps (*State).pass
+//proof:wraps (*State).prepare
+//proof:wraps (*State).put
+//proof:wraps (*State).read
+//proof:wraps (*State).read$1
+//proof:wraps (*State).removeLease
+//proof:wraps (*State).removeLease$1
+//proof:wraps (*State).roomFor
+//proof:wraps (*State).run$1
+//proof:wraps (*State).tally$1
+//proof:contract (*State).tally
+//nolint:unparam // it takes proof.Modifies for a panic
+func tallies(s *State, revision uint64, w *watcher) {
+	w.hasStorage(s)
+	proof.Modifies(&s.lastTally)
+	s.tally(revision)
+}

@@ -1,0 +1,296 @@
+//go:build proof
+
+package kv
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/tenet-go/tenet/internal/kvsnapshot"
+	"github.com/tenet-go/tenet/internal/proof"
+)
+
+// This file is the assumed contract of a Storage. A model records what a State
+// writes, and asserts what a storage requires of its caller; those assertions
+// are proved. The axioms say what reads then return; they are assumed. In
+// compiled code, a model wraps a real storage, and so checks the axioms.
+
+// contents is what a storage has of the watched key and lease.
+type contents struct {
+	// last is the last version of the key. Its Version is 0 if the key does not
+	// exist.
+	last       Pair
+	attachedTo uint64
+	lease      kvsnapshot.Lease
+	// newest is the revision of the last change of any key, and sealed is that
+	// at the last Seal or Save.
+	newest, sealed uint64
+	// compacted and saved are the revisions of the last Compact and Save.
+	compacted, saved uint64
+	// edited is the key of the last Edit.
+	edited string
+	ends   ends
+}
+
+// ends describes the leases that the current command has removed.
+type ends struct {
+	count uint64
+	// isWatched says that the watched lease is among them. revision is then that
+	// of the last change before its removal.
+	isWatched bool
+	revision  uint64
+}
+
+type indexedStorage interface {
+	Storage
+	indexed
+}
+
+// model stands for any storage with the contract. The verifier refuses a call
+// of a method that only the embedded storage has.
+type model struct {
+	indexedStorage
+	w *watcher
+}
+
+func (w *watcher) isModel(storage Storage) bool {
+	m, _ := storage.(*model)
+	return m != nil && m.w == w
+}
+
+// reply has the results of any method of a storage.
+type reply struct {
+	err    error
+	pair   *Pair
+	number uint64
+	freed  Limits
+	cursor Cursor
+	keys   []string
+}
+
+// callStorage makes a call of the real storage. The verifier knows nothing about
+// the reply, except what an axiom says.
+func callStorage(call func() reply) reply { return call() }
+
+//proof:trusted callStorage no method of the storage changes the state or a pair
+func callsStorage(call func() reply) { callStorage(call) }
+
+// update is callStorage for a method without a result.
+func update(call func()) {
+	callStorage(func() reply {
+		call()
+		return reply{}
+	})
+}
+
+func (m *model) Err() error {
+	err := callStorage(func() reply { return reply{err: m.indexedStorage.Err()} }).err
+	neverFails(err)
+	return err
+}
+
+// After a failure, the replica stops.
+//
+//proof:unreachable (*State).finish s.Err() != nil
+//proof:axiom the storage does not fail
+func neverFails(err error) { proof.Assert("there is no error", err == nil) }
+
+func (m *model) Find(key string, revision uint64, values bool) *Pair {
+	m.w.mayRead(revision)
+	p := callStorage(func() reply { return reply{pair: m.indexedStorage.Find(key, revision, values)} }).pair
+	if revision == latest {
+		findsLast(m.w, key, values, p)
+	}
+	return p
+}
+
+func (w *watcher) mayRead(revision uint64) {
+	proof.Assert("no read is below the compaction", revision >= w.stored.compacted)
+}
+
+func (m *model) Edit(key string, values bool) *Pair {
+	p := callStorage(func() reply { return reply{pair: m.indexedStorage.Edit(key, values)} }).pair
+	findsLast(m.w, key, values, p)
+	m.w.stored.edited = key
+	return p
+}
+
+//proof:axiom `Edit`, and `Find` at the latest revision, return the last version of a key, or may return nil if it is deleted
+func findsLast(w *watcher, key string, values bool, p *Pair) {
+	proof.Assert("the pair has the key", p == nil || p.Key == key)
+	proof.Assert("the pair is the last version", key != w.key || isVersion(p, w.stored.last, values))
+}
+
+// isVersion reports whether a read may return p for a key whose last version is
+// want.
+func isVersion(p *Pair, want Pair, values bool) bool {
+	if want.Version == 0 {
+		return p == nil || p.Version == 0
+	}
+	if p != nil && !values {
+		want.Value = p.Value
+	}
+	return p != nil && *p == want
+}
+
+// Only the storage of an older kv/server has no Live.
+//
+//proof:unreachable (*State).scan !(is)
+func (m *model) Live(span Span, revision, limit uint64, values bool) Cursor {
+	m.w.mayRead(revision)
+	inner := callStorage(func() reply { return reply{cursor: m.indexedStorage.Live(span, revision, limit, values)} }).cursor
+	return &modelCursor{inner: inner, w: m.w, span: span, isExact: revision == latest && limit == 0, values: values, opened: m.w.stored.last}
+}
+
+func (m *model) Changes(from uint64, values Span) Cursor {
+	inner := callStorage(func() reply { return reply{cursor: m.indexedStorage.Changes(from, values)} }).cursor
+	return &modelCursor{inner: inner, w: m.w}
+}
+
+// modelCursor stands for any Cursor.
+type modelCursor struct {
+	inner Cursor
+	w     *watcher
+	span  Span
+	// isExact is set for a scan of the latest revision without a limit. Any other
+	// cursor may return anything.
+	isExact, values bool
+	// opened is the version of the key when the scan began, and hasMet says that
+	// the scan has returned the key.
+	opened Pair
+	hasMet bool
+}
+
+func (c *modelCursor) Next() *Pair {
+	p := callStorage(func() reply { return reply{pair: c.inner.Next()} }).pair
+	if c.isExact {
+		proof.Assert("a key does not change before a scan reaches it", c.hasMet || c.w.stored.last == c.opened)
+		scansLast(c, p)
+		c.hasMet = c.hasMet || c.isWatched(p)
+	}
+	return p
+}
+
+func (c *modelCursor) Close() { update(func() { c.inner.Close() }) }
+
+//proof:axiom `Live` at the latest revision returns the last version of each key of its span once, and may omit deletions
+func scansLast(c *modelCursor, p *Pair) {
+	proof.Assert("a scan has exactly the keys of its span", c.mayReturn(p))
+	proof.Assert("a scan has no key twice", !c.hasMet || !c.isWatched(p))
+}
+
+func (c *modelCursor) isWatched(p *Pair) bool { return p != nil && p.Key == c.w.key }
+
+func (c *modelCursor) mayReturn(p *Pair) bool {
+	isIn := c.w.isIn(c.span)
+	if p == nil {
+		return c.hasMet || !isIn || c.opened.Version == 0
+	}
+	return !c.isWatched(p) || isIn && isVersion(p, c.opened, c.values)
+}
+
+func (m *model) LeaseKeys(id uint64) iter.Seq[string] {
+	keys := callStorage(func() reply { return reply{keys: slices.Collect(m.indexedStorage.LeaseKeys(id))} }).keys
+	m.w.keyAt = slices.Index(keys, m.w.key)
+	listsAttached(m.w, id, keys)
+	// The copy tells the verifier that the list shares no memory with the state.
+	return slices.Values(append([]string(nil), keys...))
+}
+
+//proof:axiom `LeaseKeys` yields exactly the keys that are attached to the lease, each once, also while the caller detaches them
+func listsAttached(w *watcher, id uint64, keys []string) {
+	proof.Assert("the key is listed if it is attached", (w.keyAt >= 0) == (id != 0 && w.stored.attachedTo == id))
+	proof.Assert("the key is listed once", proof.Forall(0, len(keys), func(i int) bool { return i == w.keyAt || keys[i] != w.key }))
+}
+
+func (m *model) Add(p *Pair, size uint64) {
+	c := &m.w.stored
+	proof.Assert("Add follows the Edit of its key", p.Key == c.edited)
+	proof.Assert("changes are added in the order of their revisions, with a Seal between two revisions",
+		p.ModRevision == c.newest || p.ModRevision > c.newest && c.newest == c.sealed)
+	if p.Key == m.w.key {
+		proof.Assert("a key changes at most once in a revision, and never in a sealed one", c.last.ModRevision <= c.sealed && c.sealed < p.ModRevision)
+		c.last = *p
+	}
+	c.newest = p.ModRevision
+	update(func() { m.indexedStorage.Add(p, size) })
+}
+
+func (m *model) Seal() {
+	m.w.stored.sealed = m.w.stored.newest
+	update(func() { m.indexedStorage.Seal() })
+}
+
+func (m *model) Save(h kvsnapshot.Header, usage Limits) {
+	m.w.stored.sealed = m.w.stored.newest
+	m.w.stored.saved = h.Revision
+	update(func() { m.indexedStorage.Save(h, usage) })
+}
+
+func (m *model) Attach(id uint64, key string) {
+	if key == m.w.key {
+		proof.Assert("a key is attached to one lease at a time", m.w.stored.attachedTo == 0 && id != 0)
+		m.w.stored.attachedTo = id
+	}
+	update(func() { m.indexedStorage.Attach(id, key) })
+}
+
+func (m *model) Detach(id uint64, key string) {
+	if key == m.w.key {
+		proof.Assert("a key is detached from its own lease", m.w.stored.attachedTo == id)
+		m.w.stored.attachedTo = 0
+	}
+	update(func() { m.indexedStorage.Detach(id, key) })
+}
+
+func (m *model) SetLease(l kvsnapshot.Lease) {
+	c := &m.w.stored
+	if l.TTL == 0 {
+		endsFewLeases(c.ends.count)
+		c.ends.count++
+	}
+	if l.ID == m.w.lease {
+		if l.TTL == 0 && c.lease.TTL != 0 {
+			c.ends.isWatched = true
+			c.ends.revision = c.newest
+		}
+		c.lease = l
+	}
+	update(func() { m.indexedStorage.SetLease(l) })
+}
+
+//proof:axiom fewer than 2^62 leases end in one command
+func endsFewLeases(count uint64) { proof.Assert("few leases have ended", count < maxRevision) }
+
+// A compaction changes neither the last version of a key that exists, nor the
+// leases.
+func (m *model) Compact(from, to uint64) Limits {
+	proof.Assert("a compaction goes forward from the last one", from == m.w.stored.compacted && from <= to)
+	m.w.stored.compacted = to
+	return callStorage(func() reply { return reply{freed: m.indexedStorage.Compact(from, to)} }).freed
+}
+
+func (m *model) Middle(compacted uint64) uint64 {
+	revision := callStorage(func() reply { return reply{number: m.indexedStorage.Middle(compacted)} }).number
+	isOfAChange(m.w, revision)
+	return revision
+}
+
+//proof:axiom `Middle` returns no revision after that of the last change
+func isOfAChange(w *watcher, revision uint64) {
+	proof.Assert("the revision is not after the last change", revision <= w.stored.newest)
+}
+
+// The remaining reads may return anything.
+
+func (m *model) Count(span Span, revision uint64) uint64 {
+	return callStorage(func() reply { return reply{number: m.indexedStorage.Count(span, revision)} }).number
+}
+
+func (m *model) Position(revision uint64) uint64 {
+	return callStorage(func() reply { return reply{number: m.indexedStorage.Position(revision)} }).number
+}
+
+func (m *model) Garbage(compacted uint64) uint64 {
+	return callStorage(func() reply { return reply{number: m.indexedStorage.Garbage(compacted)} }).number
+}
