@@ -79,6 +79,9 @@ func TestEveryPropertyCatchesAMutant(t *testing.T) {
 		if strings.HasSuffix(config, "Proof.cfg") {
 			continue // tenet spec prove --weaken shows that proofs can fail
 		}
+		if strings.HasSuffix(config, "Inductive.cfg") {
+			continue // see TestTLCRefutesWeakenedInvariants
+		}
 		if config == filepath.Join("bft", "Simplex.cfg") {
 			continue // it checks two invariants of the proof
 		}

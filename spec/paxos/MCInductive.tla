@@ -1,9 +1,9 @@
----------------------------- MODULE MCInductive ----------------------------
-\* Paxos from all states in which the invariant holds, reachable or not.  If the invariant also holds in all states
-\* after them, it is inductive.
-EXTENDS Paxos
+---------------------------- MODULE MCInductive -----------------------------
+\* Checks that the invariants of Proof.cfg are inductive at one small size: it
+\* starts in every state that satisfies them.
+EXTENDS Proof
 
-Majorities == {{1, 2}, {1, 3}, {2, 3}}
+AnyState == TypeOK /\ VotesAreProposed /\ ProposalsAreSafe /\ Agreement
 
-FromAnywhere == TypeOK /\ Inductive /\ [][Next]_vars
+FromAnywhere == (Init \/ AnyState) /\ [][Next]_vars
 =============================================================================
