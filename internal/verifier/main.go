@@ -4,7 +4,8 @@
 //	go run -C internal/verifier . [flags] [./paxos ...]
 //
 // Packages are relative to the root of the checkout. The default is all that have
-// a complete proof. The exit code is 1 if a proof fails, and 2 for bad input.
+// a complete proof. The exit code is 1 if a proof fails or cvc5 does not
+// confirm it, and 2 for bad input.
 package main
 
 import (
@@ -23,6 +24,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/proof"
+	"github.com/tenet-go/tenet/internal/verifier/smt"
 	"github.com/tenet-go/tenet/internal/verifier/symbolic"
 )
 
@@ -48,6 +50,11 @@ type command struct {
 	cache           string
 	verbose, replay bool
 	packages        []string
+
+	queries     string // a directory
+	cvc5        bool
+	cvc5Replay  smt.Replay
+	cvc5Version string
 }
 
 func parse(args []string, stderr io.Writer) (c command, err error) {
@@ -66,12 +73,20 @@ func parse(args []string, stderr io.Writer) (c command, err error) {
 	flags.StringVar(&c.patch, "patch", "", "prove the code as the patch in `file` would change it")
 	flags.StringVar(&c.script, "script", "", "write what the solver is asked to `file`")
 	flags.StringVar(&c.cache, "cache", "", "while writing a proof, skip the queries that `file` remembers as proved")
+	flags.BoolVar(&c.cvc5, "cvc5", false, "replay in cvc5 each query that Z3 answers with unsat")
+	flags.IntVar(&c.cvc5Replay.Every, "cvc5-every", 1, "replay only one query in `n`")
+	flags.IntVar(&c.cvc5Replay.Limit, "cvc5-limit", smt.DefaultCVC5Limit, "cvc5's limit for one query, in its `units` of work")
+	flags.StringVar(&c.queries, "queries", "", "save those queries in `dir`; -cvc5 does not run Z3 if they are there")
 	flags.BoolVar(&c.Examples, "example", true, "print a counterexample for each failure")
 	flags.BoolVar(&c.replay, "replay", true, "replay each counterexample on the compiled code")
 	flags.BoolVar(&c.verbose, "v", false, "list the cases, slow obligations and functions")
 	err = flags.Parse(args)
-	if err == nil && (c.Limit < 1 || c.Failures < 1) {
-		err = errors.New("-limit and -failures must be 1 or more")
+	if err == nil && min(c.Limit, c.Failures, c.cvc5Replay.Limit, c.cvc5Replay.Every) < 1 {
+		err = errors.New("-limit, -failures, -cvc5-limit and -cvc5-every must be 1 or more")
+		fmt.Fprintln(stderr, "verifier:", err)
+	}
+	if err == nil && c.cache != "" && (c.cvc5 || c.queries != "") {
+		err = errors.New("-cache skips queries, so it cannot be combined with -cvc5 or -queries")
 		fmt.Fprintln(stderr, "verifier:", err)
 	}
 	for _, name := range flags.Args() {
@@ -111,6 +126,11 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 }
 
 func (c command) run(ctx context.Context, out io.Writer) (ok bool, err error) {
+	if c.cvc5 { // a missing cvc5 is reported before the proof, which takes minutes
+		if c.cvc5Version, err = smt.CVC5Version(ctx); err != nil {
+			return false, err
+		}
+	}
 	source := symbolic.Source{}
 	if source.Dir, err = findRoot(); err != nil {
 		return false, err
@@ -138,34 +158,68 @@ func (c command) run(ctx context.Context, out io.Writer) (ok bool, err error) {
 		}
 		defer func() { err = errors.Join(err, c.Cache.Close()) }()
 	}
+	if c.cvc5 && c.queries == "" {
+		if c.queries, err = os.MkdirTemp("", "queries"); err != nil {
+			return false, err
+		}
+		defer func() { err = errors.Join(err, os.RemoveAll(c.queries)) }()
+	}
 	ok = true
 	for _, source.Package = range c.packages {
-		program, err := symbolic.Load(ctx, source)
+		holds, err := c.check(ctx, out, source)
 		if err != nil {
 			return false, err
 		}
-		if c.patch != "" && !program.IsPatched() {
-			fmt.Fprintf(out, "%s changes no file that %s depends on\n", c.patch, source.Package)
-		}
-		report, err := program.Prove(ctx, c.Options)
-		if err != nil {
-			return false, err
-		}
-		for _, f := range report.Failures {
-			fmt.Fprintf(out, "\n%v\n", f)
-			if f.Example == nil || f.Example.Call == nil || !c.replay {
-				continue
-			}
-			text, err := replayed(ctx, source, f.Example.Call)
-			if err != nil {
-				text = "  cannot be replayed: " + err.Error()
-			}
-			fmt.Fprintln(out, text)
-		}
-		c.print(out, source.Package, report)
-		ok = ok && len(report.Failures) == 0
+		ok = ok && holds
 	}
 	return ok, nil
+}
+
+// check proves a package, and with -cvc5 replays the queries of the proof.
+func (c command) check(ctx context.Context, out io.Writer, source symbolic.Source) (ok bool, err error) {
+	var file string
+	if c.queries != "" {
+		if file, err = queriesFile(ctx, c.queries, source, c.Options); err != nil {
+			return false, err
+		}
+	}
+	if !c.cvc5 {
+		return c.prove(ctx, out, source, file)
+	}
+	if _, err := os.Stat(file); err == nil {
+		fmt.Fprintf(out, "%s: Z3 does not run, because %s has the queries of this proof\n", source.Package, file)
+	} else if ok, err := c.prove(ctx, out, source, file); !ok {
+		return false, err
+	}
+	return c.secondOpinion(ctx, out, source.Package, file)
+}
+
+// prove proves a package, and saves the queries in file, unless that is "".
+func (c command) prove(ctx context.Context, out io.Writer, source symbolic.Source, file string) (ok bool, err error) {
+	program, err := symbolic.Load(ctx, source)
+	if err != nil {
+		return false, err
+	}
+	if c.patch != "" && !program.IsPatched() {
+		fmt.Fprintf(out, "%s changes no file that %s depends on\n", c.patch, source.Package)
+	}
+	report, err := proveAndSave(ctx, program, c.Options, file)
+	if err != nil {
+		return false, err
+	}
+	for _, f := range report.Failures {
+		fmt.Fprintf(out, "\n%v\n", f)
+		if f.Example == nil || f.Example.Call == nil || !c.replay {
+			continue
+		}
+		text, err := replayed(ctx, source, f.Example.Call)
+		if err != nil {
+			text = "  cannot be replayed: " + err.Error()
+		}
+		fmt.Fprintln(out, text)
+	}
+	c.print(out, source.Package, report)
+	return len(report.Failures) == 0, nil
 }
 
 // findRoot returns the checkout that the current directory is in.

@@ -21,6 +21,7 @@ var (
 )
 
 // TestProofs is what CI counts as the proof of the code. It uses no cache.
+// If $TENET_QUERIES names a directory, it saves the queries there, as -queries does.
 func TestProofs(t *testing.T) {
 	if !*proofs {
 		t.Skip("this takes minutes: add -proofs")
@@ -32,7 +33,15 @@ func TestProofs(t *testing.T) {
 	}
 	for _, core := range cores {
 		t.Run(core, func(t *testing.T) {
-			report, err := load(t, symbolic.Source{Package: "./" + core}).Prove(t.Context(), symbolic.Options{Limit: symbolic.DefaultLimit, Progress: t.Output()})
+			source := symbolic.Source{Dir: root(t), Package: "./" + core, Specs: os.DirFS(filepath.Join(root(t), "spec"))}
+			options := symbolic.Options{Limit: symbolic.DefaultLimit, Progress: t.Output()}
+			var queries string
+			if dir := os.Getenv("TENET_QUERIES"); dir != "" {
+				var err error
+				queries, err = queriesFile(t.Context(), dir, source, options)
+				require.NoError(t, err)
+			}
+			report, err := proveAndSave(t.Context(), load(t, source), options, queries)
 			require.NoError(t, err)
 			require.Empty(t, report.Failures)
 			command{}.print(t.Output(), core, report)
@@ -53,6 +62,8 @@ func TestBadInput(t *testing.T) {
 	for _, test := range []struct{ args, complaint string }{
 		{"-run ( ./paxos", "missing closing )"},
 		{"-limit 0 ./paxos", "must be 1 or more"},
+		{"-cvc5 -cvc5-limit 0 ./paxos", "must be 1 or more"},
+		{"-cvc5 -cache cache ./paxos", "cannot be combined"},
 		{"-patch go.mod ./paxos", "go.mod does not apply"},
 		{"-patch missing.patch ./paxos", "missing.patch"},
 		{"-run misspelled ./paxos", "./paxos has no such theorem"},

@@ -221,13 +221,8 @@ func proofs() []check {
 		return fmt.Sprintf("echo %s | xargs -P 2 -n 1 %s", joined(members, ""), prove)
 	}}
 	for _, core := range proof.Proved {
-		protocol, _, _ := strings.Cut(core, "/")
-		inputs := []input{code(core)}
-		if protocol != "machine" { // machine is no protocol, and has no spec
-			inputs = append(inputs, files("spec/"+protocol), files("spec/abstract"))
-		}
-		one := b.check("gate/code/proof/"+core, core, inputs...)
-		one.inputs = append(one.inputs, code(verifierDir), files(verifierDir+"/proofs_test.go"), files(verifierDir+"/cases_test.go"))
+		one := b.check("gate/code/proof/"+core, core, codeProofInputs(core)...)
+		one.inputs = append(one.inputs, files(verifierDir+"/proofs_test.go"), files(verifierDir+"/cases_test.go"))
 		one.inputs = append(one.inputs, files(verifierDir+"/testdata/assumptions/"+core+".txt"))
 		one.needs = []string{"z3"}
 		one.isProof = true
@@ -236,10 +231,20 @@ func proofs() []check {
 	return all
 }
 
+// codeProofInputs returns what the proof of a package depends on.
+func codeProofInputs(core string) []input {
+	protocol, _, _ := strings.Cut(core, "/")
+	inputs := []input{code(core)}
+	if protocol != "machine" { // machine is no protocol, and has no spec
+		inputs = append(inputs, files("spec/"+protocol), files("spec/abstract"))
+	}
+	return append(inputs, code(verifierDir))
+}
+
 // checksOfProofs lints and tests the verifier and the proofs, and evaluates the
 // theorems in runs of the code.
 func (c *catalog) checksOfProofs() []check {
-	verifier := check{name: "gate/code/verifier", command: ".ci/run module " + verifierDir, expect: packagePassed, needs: []string{"z3"}}
+	verifier := check{name: "gate/code/verifier", command: ".ci/run module " + verifierDir, expect: packagePassed, needs: []string{"z3", "cvc5"}}
 	verifier.inputs = slices.Concat(c.below(verifierDir), lintInputs)
 	lint := check{name: "gate/code/lint", command: ".ci/run lint-proofs", expect: "passed in", inputs: lintInputs}
 	for _, name := range c.names {

@@ -27,7 +27,8 @@ type outcome string
 const (
 	pass outcome = "pass"
 	fail outcome = "fail"
-	// partial means that a search found no violation before its cutoff.
+	// partial means that a search found no violation before its cutoff, or
+	// that only a sample was checked.
 	partial outcome = "partial"
 )
 

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"os"
 	"path"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -49,6 +50,25 @@ func TestListedCountsAreThoseThatTLCFound(t *testing.T) {
 		if r := d.results["tlc/"+m.Name]; r.outcome == pass {
 			require.Equal(t, tlcCounts(m), r.note, "if the model has changed, run %s", repeat("tlc/"+m.Name, 1, shortLength))
 		}
+	}
+}
+
+func TestVerdictsOnCVC5(t *testing.T) {
+	const counts = "cvc5 1.0.3 confirmed 98 of 99 queries, left 1 unanswered, and contradicted 0"
+	replay := named(t, ours(t).checks, "proof/code-cvc5/raft")
+	for _, c := range []struct {
+		output string
+		err    error
+		want   outcome
+	}{
+		{counts, nil, pass},
+		{counts + "\nthis is a sample: 1 query in 20", nil, partial},
+		{counts + "\nthis is a sample: 1 query in 20", errors.New("exit status 1"), fail},
+		{"./raft: proved 40 theorems", nil, fail},
+	} {
+		got, note := replay.verdict([]byte(c.output), c.err)
+		require.Equal(t, c.want, got, c.output)
+		require.Equal(t, strings.Contains(c.output, counts), strings.Contains(note, counts), note)
 	}
 }
 

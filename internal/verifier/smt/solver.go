@@ -67,6 +67,7 @@ type Solver struct {
 	in      *bufio.Writer
 	out     *bufio.Reader
 	err     error
+	record  *record
 
 	defined map[any]string // what the solver has been told, and its name there
 	order   []any          // the keys of defined
@@ -83,6 +84,7 @@ func Start(ctx context.Context, o Options) (*Solver, error) {
 	// Z3 frees and allocates much for each check. Without this, the C library gives
 	// the memory back to the system each time, which costs a third of the time.
 	s.cmd.Env = append(os.Environ(), "GLIBC_TUNABLES=glibc.malloc.trim_threshold=1073741824:glibc.malloc.mmap_threshold=33554432")
+	s.record = newRecord(ctx)
 	var err error
 	if s.pipe, err = s.cmd.StdinPipe(); err != nil {
 		return nil, err
@@ -95,9 +97,9 @@ func Start(ctx context.Context, o Options) (*Solver, error) {
 	if o.Log != nil {
 		s.in = bufio.NewWriter(io.MultiWriter(s.pipe, o.Log))
 	}
-	s.send("(set-option :auto_config false)\n(set-option :smt.mbqi %t)", o.Quantifiers == Models)
-	s.send("(set-option :smt.random_seed %d)\n(set-option :smt.arith.solver 2)", o.Seed)
-	s.send("(set-option :smt.qi.eager_threshold 10)\n(set-option :smt.qi.lazy_threshold 20)")
+	s.control("(set-option :auto_config false)\n(set-option :smt.mbqi %t)", o.Quantifiers == Models)
+	s.control("(set-option :smt.random_seed %d)\n(set-option :smt.arith.solver 2)", o.Seed)
+	s.control("(set-option :smt.qi.eager_threshold 10)\n(set-option :smt.qi.lazy_threshold 20)")
 	s.Push() // selects the incremental solver
 	return s, s.cmd.Start()
 }
@@ -105,10 +107,18 @@ func Start(ctx context.Context, o Options) (*Solver, error) {
 // Close ends the process.
 func (s *Solver) Close() error {
 	s.ask("") // reads the errors of the last commands
-	return errors.Join(s.err, s.pipe.Close(), s.cmd.Wait())
+	return errors.Join(s.err, s.pipe.Close(), s.cmd.Wait(), s.record.write())
 }
 
-func (s *Solver) send(format string, args ...any) { fmt.Fprintf(s.in, format+"\n", args...) }
+// send sends a declaration or an assertion, and records it.
+func (s *Solver) send(format string, args ...any) {
+	command := fmt.Sprintf(format, args...)
+	fmt.Fprintln(s.in, command)
+	s.record.add(command)
+}
+
+// control sends a command without recording it.
+func (s *Solver) control(format string, args ...any) { fmt.Fprintf(s.in, format+"\n", args...) }
 
 // ask sends a command and returns the response. An error in any earlier command
 // shows up here.
@@ -116,7 +126,7 @@ func (s *Solver) ask(command string) string {
 	if s.err != nil {
 		return ""
 	}
-	s.send("%s\n(echo \"end\")", command)
+	s.control("%s\n(echo \"end\")", command)
 	s.err = s.in.Flush()
 	var response string
 	for s.err == nil {
@@ -135,14 +145,16 @@ func (s *Solver) ask(command string) string {
 
 // Push opens a scope, and returns what PopTo needs to close it.
 func (s *Solver) Push() int {
-	s.send("(push)")
+	s.control("(push)")
+	s.record.push()
 	s.scopes = append(s.scopes, len(s.order))
 	return len(s.scopes) - 1
 }
 
 // PopTo takes back what was asserted since a Push.
 func (s *Solver) PopTo(scope int) {
-	s.send("(pop %d)", len(s.scopes)-scope)
+	s.control("(pop %d)", len(s.scopes)-scope)
+	s.record.popTo(scope)
 	for _, key := range s.order[s.scopes[scope]:] {
 		delete(s.defined, key)
 	}
@@ -180,8 +192,11 @@ func (s *Solver) Check() Answer { return s.CheckWithin(s.options.Limit) }
 // CheckWithin is Check with another limit.
 func (s *Solver) CheckWithin(limit int) Answer {
 	// The limit also counts for the other commands, so it is set only here.
-	s.send("(set-option :rlimit %d)\n(set-option :timeout %d)", limit, s.options.Timeout.Milliseconds())
+	s.control("(set-option :rlimit %d)\n(set-option :timeout %d)", limit, s.options.Timeout.Milliseconds())
 	answer := Answer(s.ask("(check-sat)\n(set-option :rlimit 0)\n(set-option :timeout 0)"))
+	if answer == Unsat {
+		s.record.unsat()
+	}
 	switch {
 	case answer == Sat || answer == Unsat:
 		return answer
