@@ -11,7 +11,8 @@ OneQuorum == {<<2, 1>>}
 
 \* The sets that satisfy OneProposal.
 ProposalSets == UNION {
-    {{<<k[1], k[2], f[k][1], f[k][2]>> : k \in S} : f \in [S -> States \X Sequels]} :
+    {{<<k[1], k[2], f[k][1], f[k][2]>> : k \in S} :
+        f \in [S -> States \X Sequels]} :
     S \in SUBSET (Epochs \X Ballots)}
 
 Used == {k \in Epochs \X Ballots : ~Unused(k[1], k[2])}
