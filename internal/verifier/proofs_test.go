@@ -21,7 +21,8 @@ var (
 )
 
 // TestProofs is what CI counts as the proof of the code. It uses no cache.
-// If $TENET_QUERIES names a directory, it saves the queries there, as -queries does.
+// If $TENET_QUERIES is the absolute path of a directory, it saves the queries
+// there, as -queries does.
 func TestProofs(t *testing.T) {
 	if !*proofs {
 		t.Skip("this takes minutes: add -proofs")

@@ -21,8 +21,8 @@ import (
 	"github.com/tenet-go/tenet/internal/verifier/symbolic"
 )
 
-// queriesFile returns the file in dir for the queries of a proof. Its name has a
-// hash of all that the queries depend on, so those of other code are never
+// queriesFile returns the file in dir for the queries of a proof. Its name has
+// a hash of all that the queries depend on, so those of other code are never
 // mistaken for them.
 func queriesFile(ctx context.Context, dir string, source symbolic.Source, o symbolic.Options) (string, error) {
 	files, err := proofInputs(ctx, source)
@@ -45,8 +45,8 @@ func queriesFile(ctx context.Context, dir string, source symbolic.Source, o symb
 	return filepath.Join(dir, fmt.Sprintf("%s-%x.smt2.gz", name, hash.Sum(nil)[:8])), nil
 }
 
-// proofInputs returns the Go files of the package and of the verifier, each with
-// its dependencies, and the specs with their configurations.
+// proofInputs returns the Go files of the package and of the verifier, each
+// with its dependencies, and the specs with their configurations.
 func proofInputs(ctx context.Context, source symbolic.Source) ([]string, error) {
 	files, err := goFiles(ctx, source.Dir, source.Package)
 	if err != nil {

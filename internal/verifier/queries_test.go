@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -69,7 +70,7 @@ func TestSavedQueriesAreReplayedWithoutZ3(t *testing.T) {
 	dir := t.TempDir()
 	verify := func(flags ...string) (code int, output string) {
 		var out bytes.Buffer
-		args := append(flags, "-queries", dir, "-run", "^inserts$", "./machine/internal/queueproof")
+		args := slices.Concat(flags, []string{"-queries", dir, "-run", "^inserts$", "./machine/internal/queueproof"})
 		return run(t.Context(), args, &out, &out), out.String()
 	}
 	code, output := verify()

@@ -19,9 +19,9 @@ var (
 // smallProofs are those that cvc5 replays in a few minutes.
 var smallProofs = []string{"paxos", "rsm", "counter/internal/named", "twopc/coordinator/internal/decision", "machine/internal/queueproof"}
 
-// cvc5Replays has cvc5 answer the queries of each code proof. The short form of a
-// large proof takes a sample. If the proofs have run with $TENET_QUERIES set to a
-// directory, Z3 does not run again.
+// cvc5Replays has cvc5 answer the queries of each code proof. The short form of
+// a large proof takes a sample. If the proofs have run with $TENET_QUERIES set
+// to a directory, Z3 does not run again.
 func (c *catalog) cvc5Replays() (all []check) {
 	for _, core := range proof.Proved {
 		every := 1
@@ -40,8 +40,8 @@ func (c *catalog) cvc5Replays() (all []check) {
 	return all
 }
 
-// cvc5Verdict notes the counts, so that the results show the unanswered queries.
-// A sample is only a partial result.
+// cvc5Verdict notes the counts, so that the results show the unanswered
+// queries. A sample is only a partial result.
 func cvc5Verdict(c *check, output []byte, err error) (outcome, string) {
 	verdict, why := plainVerdict(c, output, err)
 	note := strings.TrimSpace(why + " " + string(cvc5Counts.Find(output)))

@@ -132,8 +132,8 @@ func runCVC5(ctx context.Context, script io.Reader, limit int) ([]string, error)
 	return strings.FieldsFunc(string(output), func(r rune) bool { return r == '\n' || r == '\r' }), nil
 }
 
-// ask adds cvc5's answers to the queries of one script. Each script gets its own
-// process, as it did with Z3.
+// ask adds cvc5's answers to the queries of one script. Each script gets its
+// own process, as it did with Z3.
 func (o *Opinion) ask(ctx context.Context, script io.Reader, queries []int, limit int) error {
 	if len(queries) == 0 {
 		return nil

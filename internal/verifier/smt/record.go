@@ -23,9 +23,9 @@ type recordKey struct{}
 // its queries to w as a script in standard SMT-LIB. Solvers must not be closed
 // concurrently.
 //
-// A script has only the queries that Z3 has answered with unsat, because no proof
-// rests on another answer. The writer travels in the context so that the record
-// misses no solver, whoever starts it.
+// A script has only the queries that Z3 has answered with unsat, because no
+// proof rests on another answer. The writer travels in the context so that the
+// record misses no solver, whoever starts it.
 func WithRecord(ctx context.Context, w io.Writer) context.Context {
 	return context.WithValue(ctx, recordKey{}, w)
 }
