@@ -159,6 +159,9 @@
 //   - a map literal whose keys may be equal, for the same reason
 //   - an access through a pointer to an array that may overlap a slice, such as
 //     a parameter of the theorem
+//   - using both an unknown pointer or slice and a field or array that it may
+//     point to, such as *p and c.n, if one of them is written or their
+//     addresses are compared
 //   - clear, a map in a package variable, and a map in the machine of a node
 //   - an output, other than an error, whose type contains an interface
 //   - a statement in which a call may change an operand, if Go leaves their

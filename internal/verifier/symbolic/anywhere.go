@@ -69,6 +69,7 @@ func (w *wrapping) modifiesAnywhere(p *place) {
 func (x *executor) writeAnywhere(a area) {
 	x.checkFrame(a, true)
 	x.checkWrite(a)
+	a.leaf.noteWrite(a.ref)
 	c := change{leaf: a.leaf, ref: anywhere(), plain: true}
 	x.changes = append(x.changes, c)
 	x.forgetChange(c, x.memory)

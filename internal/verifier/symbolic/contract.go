@@ -131,6 +131,11 @@ func (x *executor) separate(w *wrapping, argument int) {
 			panic(refuse("a field that is passed to the contract %s may lead to the object around it; pass that object", w.directive.fn.Name()))
 		}
 		for _, a := range targetOf(o).areas(element(params[argument].Type())) {
+			if mayBePrivate(a.ref) {
+				// A result may point inside the variable, although it is private.
+				// Object 1 stands for it: that is in the range of each unknown reference.
+				a.leaf.noteWrite(term.Int(1))
+			}
 			if mayBePrivate(a.ref) && !x.plain(a.leaf.typ, x.read(x.memory, a.leaf, a.ref, a.from)) {
 				panic(refuse("a local variable that is passed to the contract %s holds a pointer to a field; pass the object around that field", w.directive.fn.Name()))
 			}

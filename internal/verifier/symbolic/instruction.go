@@ -122,7 +122,7 @@ func (x *executor) needKnownArray(t types.Type, pointer value) {
 	}
 }
 
-const unknownArray refusal = "a pointer to an array that may overlap a slice; use a slice, or a pointer to a struct with the array"
+const unknownArray refusal = "a pointer to an array that may overlap a slice; use a slice, or a copy of the array"
 
 // variable returns a pointer to a new variable.
 func (x *executor) variable(t types.Type, private bool) choice {

@@ -44,12 +44,14 @@ func (x *executor) referent(t types.Type) *place {
 	// No type of a program has these field names. The last field has no content,
 	// and only tells maps with different keys apart.
 	part := func(name string, t types.Type) *types.Var { return types.NewField(token.NoPos, nil, name, t, false) }
-	return x.root(types.NewStruct([]*types.Var{
+	p := x.root(types.NewStruct([]*types.Var{
 		presentPart: part("has key", types.Typ[types.Bool]),
 		elementPart: part("map element", m.Elem()),
 		sizePart:    part("map size", types.Typ[types.Int]),
 		part("map key", types.NewArray(m.Key(), 0)),
 	}, nil))
+	p.isMap = true
+	return p
 }
 
 // keyIndex returns the index that stands for a key.

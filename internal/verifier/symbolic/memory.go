@@ -28,6 +28,8 @@ type place struct {
 	number int      // of a leaf in a memory
 	// constant is the content of a leaf of a package variable.
 	constant value
+	isMap    bool
+	usage
 }
 
 // root returns the place of the objects of a type. Types that pointers can be
@@ -163,6 +165,7 @@ func either(c *term.Term, a, b func() value) value {
 // read returns the content of a place in m.
 func (x *executor) read(m memory, p *place, ref, index *term.Term) value {
 	if p.isLeaf() {
+		p.noteRead(ref)
 		if v := x.content(p, m.of(p), ref, index); v != nil {
 			return v
 		}
@@ -232,6 +235,7 @@ func (x *executor) write(a area, content func(index *term.Term) value) {
 	}
 	x.checkFrame(a, c.plain)
 	x.checkWrite(a)
+	a.leaf.noteWrite(a.ref)
 	x.changes = append(x.changes, c)
 	x.overlay(a.leaf, a.has, func(_, index *term.Term) value { return content(index) })
 }

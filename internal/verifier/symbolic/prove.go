@@ -147,8 +147,25 @@ func (pr *prover) oneCase(d claim, picks script, end site) (others []script, err
 	}
 	pr.Cases++
 	err = pr.discharge(x, label, args)
+	pr.refuseInnerAliases(x, label)
 	logf(pr.Details, "     case %q: %d events, executed in %.1f s, solved in %.1f s", label, len(x.events), executed.Seconds(), (time.Since(began) - executed).Seconds())
 	return x.others, err
+}
+
+// refuseInnerAliases adds the failures of innerAliases. They are no obligations:
+// the facts from which the solver would prove those may be false.
+func (pr *prover) refuseInnerAliases(x *executor, label string) {
+	for _, reason := range x.innerAliases() {
+		if pr.enough() {
+			return
+		}
+		pr.Report.Failures = append(pr.Report.Failures, Failure{
+			Theorem: pr.name,
+			Case:    label,
+			Name:    "the verifier cannot execute this: " + reason,
+			Stack:   pr.program.describe(pr.Report.theorem.Pos()),
+		})
+	}
 }
 
 // commonPrefix returns a text with which all that a pattern matches begins.

@@ -257,7 +257,9 @@ func (x *executor) unknown(t types.Type, s source) value {
 			capacity := term.Add(length, number(".spare", lengths))
 			return slice{s.reference(path), number(".offset", naturals), length, capacity, term.Or(made(), term.Lt(term.Int(0), capacity))}
 		case *types.Pointer:
-			return choice{{made(), x.root(u.Elem()), tuple{s.reference(path), number(".index", naturals)}}}
+			isMade, object, ref := made(), x.root(u.Elem()), s.reference(path)
+			object.notePointer(ref)
+			return choice{{isMade, object, tuple{ref, number(".index", naturals)}}}
 		case *types.Map:
 			return choice{{made(), x.referent(u), tuple{s.reference(path), term.Int(0)}}}
 		case *types.Interface, *types.Signature:
@@ -326,8 +328,12 @@ func (x *executor) equal(t types.Type, a, b value) *term.Term {
 		return term.And(term.Not(a.made), term.Not(b.(slice).made))
 	case choice:
 		_, isPointer := t.Underlying().(*types.Pointer)
-		if isPointer && len(a) > 0 && len(b.(choice)) > 0 && sizes.Sizeof(element(t)) == 0 {
-			panic(refuse("a comparison of pointers to values of size 0, whose result Go leaves open; give the type a field"))
+		if isPointer && len(a) > 0 && len(b.(choice)) > 0 {
+			if sizes.Sizeof(element(t)) == 0 {
+				panic(refuse("a comparison of pointers to values of size 0, whose result Go leaves open; give the type a field"))
+			}
+			x.needKnownArray(t, a)
+			x.needKnownArray(t, b)
 		}
 		return x.equalChoices(a, b.(choice))
 	}
@@ -350,6 +356,7 @@ func (x *executor) equalOptions(o, p option) *term.Term {
 	}
 	switch kind := o.kind.(type) {
 	case *place:
+		noteComparison(targetOf(o), targetOf(p))
 		a, b := o.value.(tuple), p.value.(tuple)
 		return term.And(term.Bool(o.kind == p.kind), term.Eq(scalar(a[0]), scalar(b[0])), term.Eq(scalar(a[1]), scalar(b[1])))
 	case *dynamic:

@@ -395,6 +395,8 @@ func setInside(c *cell, around any) {
 	}
 }
 
+// fails: the verifier cannot execute this: an unknown pointer to generated.cell
+//
 //proof:contract setInside
 func setsInside(c *cell, around any) {
 	proof.Assert("not nil", c != nil)

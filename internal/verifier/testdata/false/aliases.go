@@ -65,6 +65,9 @@ type (
 	box    struct{ content any }
 )
 
+// fails: may point to generated.holder.cell, and both are used
+// false for: h := &holder{}; twoWrites(h, &box{&h.cell})
+//
 //proof:lemma
 func twoWrites(h *holder, b *box) {
 	if h == nil || b == nil {
@@ -88,6 +91,9 @@ func boxedField(alias bool) {
 	}
 }
 
+// fails: may point to generated.holder.cell, and both are used
+// false for: h := &holder{}; twoWritesThroughList(h, []any{&h.cell})
+//
 //proof:lemma
 func twoWritesThroughList(h *holder, list []any) {
 	if len(list) > 0 {
@@ -119,6 +125,8 @@ type reference struct{ to *cell }
 
 func writeBoth(r *reference, h *holder) { h.cell.value, r.to.value = 1, 2 }
 
+// fails: may point to generated.holder.cell, and both are used
+//
 //proof:contract writeBoth
 func writesBoth(r *reference, h *holder) {
 	proof.Assert("not nil", r != nil && r.to != nil && h != nil)
@@ -151,6 +159,8 @@ type (
 
 func writeUp(c *child) { c.value, c.parent.child.value = 1, 2 }
 
+// fails: may point to generated.parent.child, and both are used
+//
 //proof:contract writeUp
 func writesUp(c *child) {
 	proof.Assert("not nil", c != nil && c.parent != nil)
