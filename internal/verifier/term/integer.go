@@ -11,10 +11,17 @@ var (
 )
 
 // Int returns a constant.
-func Int(n int64) *Term { return Big(big.NewInt(n)) }
+func Int(n int64) *Term {
+	t := all.ints[n]
+	if t == nil {
+		t = Big(big.NewInt(n))
+		all.ints[n] = t
+	}
+	return t
+}
 
 // Big returns a constant. n must not change afterwards.
-func Big(n *big.Int) *Term { return intern(Term{Op: OpSum, Num: n, Range: Range{n, n}}) }
+func Big(n *big.Int) *Term { return intern(Term{Op: OpSum, Num: n}) }
 
 // Constant reports whether t is the integer t.Num.
 func (t *Term) Constant() bool { return t.Op == OpSum && len(t.Args) == 0 }
@@ -28,10 +35,28 @@ func (t *Term) Linear() (args []*Term, coefs []*big.Int, num *big.Int) {
 }
 
 // Add returns a + b.
-func Add(a, b *Term) *Term { return addScaled(a, one, b) }
+func Add(a, b *Term) *Term { return addition{a, one, b}.sum() }
 
 // Sub returns a - b.
-func Sub(a, b *Term) *Term { return addScaled(a, minusOne, b) }
+func Sub(a, b *Term) *Term { return addition{a, minusOne, b}.sum() }
+
+// addition has the arguments of addScaled.
+type addition struct {
+	a *Term
+	k *big.Int
+	b *Term
+}
+
+// sum computes each addition only once. Every access to memory compares
+// addresses, so the same differences are needed again and again.
+func (s addition) sum() *Term {
+	t := all.sums[s]
+	if t == nil {
+		t = addScaled(s.a, s.k, s.b)
+		all.sums[s] = t
+	}
+	return t
+}
 
 // addScaled returns a + k*b, with the summands in the order of their IDs.
 func addScaled(a *Term, k *big.Int, b *Term) *Term {
@@ -53,15 +78,19 @@ func addScaled(a *Term, k *big.Int, b *Term) *Term {
 	if len(args) == 1 && num.Sign() == 0 && coefs[0].Cmp(one) == 0 {
 		return args[0]
 	}
-	r := Range{num, num}
-	for i, x := range args {
+	return intern(Term{Op: OpSum, Args: args, Coefs: coefs, Num: num})
+}
+
+func (t *Term) rangeOfSum() Range {
+	r := Range{t.Num, t.Num}
+	for i, x := range t.Args {
 		lo, hi := x.Range.Lo, x.Range.Hi
-		if coefs[i].Sign() < 0 {
+		if t.Coefs[i].Sign() < 0 {
 			lo, hi = hi, lo
 		}
-		r = Range{addBound(r.Lo, coefs[i], lo), addBound(r.Hi, coefs[i], hi)}
+		r = Range{addBound(r.Lo, t.Coefs[i], lo), addBound(r.Hi, t.Coefs[i], hi)}
 	}
-	return intern(Term{Op: OpSum, Args: args, Coefs: coefs, Num: num, Range: r})
+	return r
 }
 
 func addBound(a, k, b *big.Int) *big.Int {

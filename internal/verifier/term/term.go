@@ -79,6 +79,10 @@ type table struct {
 	named  map[string]int // how many functions Fresh has made of each name
 	serial int
 	depth  int
+
+	key  []byte             // a buffer for intern
+	ints map[int64]*Term    // the results of Int
+	sums map[addition]*Term // the results of Add and Sub
 }
 
 var all table
@@ -88,6 +92,8 @@ func init() { Reset() }
 // Reset forgets all terms, so that a problem does not depend on earlier ones.
 func Reset() {
 	all = table{terms: map[string]*Term{}, funcs: map[string]*Func{}, texts: map[int64]string{0: ""}, named: map[string]int{}}
+	all.ints = map[int64]*Term{}
+	all.sums = map[addition]*Term{}
 }
 
 // Serial returns the serial number of the newest function that Fresh has made.
@@ -145,23 +151,45 @@ func Text(n *big.Int) (string, bool) {
 	return text, known && n.IsInt64()
 }
 
+// intern returns the one term that is like t. Most calls find a known term, and
+// allocate nothing.
 func intern(t Term) *Term {
-	key := []byte{byte(t.Op), byte(t.Level)}
+	key := append(all.key[:0], byte(t.Op), byte(t.Level))
 	key = binary.AppendUvarint(key, uint64(len(t.Args)))
 	for _, a := range t.Args {
 		key = binary.AppendUvarint(key, uint64(a.ID))
 	}
+	key = binary.AppendUvarint(key, uint64(len(t.Coefs)))
 	for _, c := range t.Coefs {
-		key = append(c.Append(key, 32), ',')
+		key = appendNumber(key, c)
 	}
 	if t.Num != nil {
-		key = t.Num.Append(key, 32)
+		key = appendNumber(key, t.Num)
 	}
 	if t.Func != nil {
 		key = append(key, t.Func.Name...)
 	}
+	all.key = key
 	if known := all.terms[string(key)]; known != nil {
 		return known
+	}
+	return insert(string(key), t)
+}
+
+// appendNumber appends the sign and the number of words of n, and then the words.
+func appendNumber(key []byte, n *big.Int) []byte {
+	words := n.Bits()
+	key = binary.AppendVarint(key, int64(n.Sign()*len(words)))
+	for _, w := range words {
+		key = binary.AppendUvarint(key, uint64(w))
+	}
+	return key
+}
+
+// insert completes a new term, and adds it to the table.
+func insert(key string, t Term) *Term {
+	if t.Op == OpSum {
+		t.Range = t.rangeOfSum()
 	}
 	for _, a := range t.Args {
 		t.Free |= a.Free
@@ -173,7 +201,7 @@ func intern(t Term) *Term {
 		t.Quantified = true
 	}
 	t.ID = len(all.terms) + 2
-	all.terms[string(key)] = &t
+	all.terms[key] = &t
 	return &t
 }
 
