@@ -46,7 +46,8 @@ type member struct {
 	// durable is the future after the last durable batch. No step changes it, so that
 	// the facts about the disk need no new proof.
 	durable ballots
-	was     past // before the current transition
+	was     past      // before the current transition
+	had     snapshots // before the current step
 }
 
 // The key of the invariant is any batch.

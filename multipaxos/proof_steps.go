@@ -31,6 +31,8 @@ func (n *member) beforeStep(in machine.Input) {
 		leads: m.lead != nil, promised: m.promised, chosen: m.chosen, written: m.writtenEnd(), end: m.log.end(),
 		readRound: m.readRound(), proposed: n.withProposals(in),
 	}
+	n.had.newest = m.snapshot
+	n.had.incoming = m.incoming
 }
 
 //proof:around (*Node).Step
@@ -55,6 +57,7 @@ func (n *member) stepped(in machine.Input, out *machine.Output) {
 	proof.Assert("a node begins the next round, or adopts a limited one", m.promised.Round <= max(was.promised.Round+1, paxos.MaxRound))
 	proof.Assert("a step begins at most the next round of reads", m.readRound() <= was.readRound+1)
 	proof.Assert("a promise and the chosen slot only grow", !isBelow(m.promised, was.promised) && m.chosen >= was.chosen)
+	m.labelsSnapshots(&n.had, in, out)
 	inherits(was.promised, m.promised)
 	if was.leads && m.lead != nil {
 		m.hasAppended(in, was.end)

@@ -182,6 +182,7 @@ func (n *member) beforeStep(in machine.Input) {
 func (n *member) stepped(in machine.Input, out *machine.Output) {
 	m, was := n.Machine, n.was
 	proof.Separately(func() {
+		m.labelsSnapshots(&n.was.image, in, out)
 		m.keepsTransfer(was.transfer, in)
 		m.keepsChange(was.change, in)
 		m.countsTerms(was.view.term, in, out)

@@ -32,6 +32,7 @@ func ProofOptions(nodes int, lists [][]replog.Member, bounds map[string]string) 
 			return prooftest.NewNode(node(), n, func(n *member) []machine.Seq { return []machine.Seq{n.Issued} })
 		},
 		Finish: func(s *explore.Step) {
+			checkRecords(s.After.Durable.(*Storage))
 			if s.After.Up() {
 				checkContracts(s.After.Innermost().(*Node).members)
 			}
@@ -96,6 +97,13 @@ func groupOf(members []replog.Member) string {
 		}
 	}
 	return "{" + strings.Join(ids, ", ") + "}"
+}
+
+// checkRecords runs the theorems about a storage, whose conditions must hold.
+func checkRecords(s *Storage) {
+	proof.Assert("a node's storage is consistent and tidy", s.isConsistent() && s.image().isTidy())
+	recordsRebuild(s)
+	bytesAreNamed(SnapshotRequest{Snapshot: s.snapshot}, *s)
 }
 
 // checkContracts evaluates the assumed contracts, which only the verifier calls.

@@ -1,0 +1,103 @@
+//go:build proof
+
+package raft
+
+// A snapshot is labeled with the index of the state that it holds.
+//
+// Only the application knows which state some bytes hold. It reports the index
+// with their size and handle, and these three are the snapshot's label. This
+// file shows that a node gets a label only from that report, or from a leader's
+// message. The rest of the proof shows that the node's snapshot is the one that
+// it writes (leadsTo), recovers (recovered), sends (leads) and tells the
+// application to restore (mayApply). So each label in a cluster is one that an
+// application has reported.
+
+import (
+	"github.com/tenet-go/tenet/internal/proof"
+	"github.com/tenet-go/tenet/machine"
+)
+
+func (s SnapshotMeta) label() machine.Blob {
+	return machine.Blob{Index: s.Index, Size: s.Size, Handle: s.Handle}
+}
+
+// labelsSnapshots says how a step may change the snapshots of the image was.
+func (n *Node) labelsSnapshots(was *image, in machine.Input, out *machine.Output) {
+	if m, ok := messageOf(in).(SnapshotRequest); ok {
+		n.hasReceived(was, m)
+		return
+	}
+	switch op := opOf(in).(type) {
+	case TakeSnapshot:
+		n.hasTaken(was, op, out)
+	case ReplaceSnapshot:
+		n.hasTaken(was, TakeSnapshot(op), out)
+	default:
+		if n.snapshot != was.snapshot || n.incoming != was.incoming {
+			proof.Assert("no other input changes a snapshot", false)
+		}
+	}
+}
+
+// messageOf returns the message of an input, or nil.
+func messageOf(in machine.Input) machine.Message {
+	if !is[machine.Receive](in) {
+		return nil
+	}
+	return in.(machine.Receive).Message
+}
+
+// opOf returns the operation of an input, or nil.
+func opOf(in machine.Input) machine.Op {
+	if !is[machine.Request](in) {
+		return nil
+	}
+	return in.(machine.Request).Op
+}
+
+func (n *Node) hasTaken(was *image, op TakeSnapshot, out *machine.Output) {
+	proof.Assert("a request leaves the incoming snapshot unchanged", n.incoming == was.incoming)
+	if len(out.Replies) == 0 {
+		proof.Assert("a refused snapshot is not taken", n.snapshot == was.snapshot)
+		return
+	}
+	reported := machine.Blob{Index: op.Index, Size: op.Size, Handle: op.Handle}
+	proof.Assert("a snapshot has the label that the application has reported", n.snapshot.label() == reported)
+	taken, ok := out.Replies[0].Result.(SnapshotTaken)
+	proof.Assert("SnapshotTaken has the reported index", len(out.Replies) == 1 && ok && taken.Index == op.Index)
+}
+
+// hasReceived says that a label covers only the bytes that were sent with it.
+func (n *Node) hasReceived(was *image, m SnapshotRequest) {
+	if n.snapshot == was.snapshot && n.incoming == was.incoming {
+		return
+	}
+	var arrived uint64
+	if was.incoming.Snapshot == m.Snapshot {
+		arrived = was.incoming.Offset
+	}
+	proof.Assert("a chunk follows the bytes of its own snapshot", m.Offset == arrived)
+	if n.snapshot == was.snapshot {
+		proof.Assert("a chunk keeps its label", n.incoming == Incoming{m.Snapshot, m.Offset + m.Length})
+		return
+	}
+	proof.Assert("an installed snapshot keeps its label", n.snapshot == m.Snapshot)
+	proof.Assert("an installed snapshot has all of its bytes", m.Offset+m.Length == m.Snapshot.Size)
+}
+
+// The host finds the bytes of a snapshot by its label. It sends those that Part
+// names, and may delete those that Blobs does not list.
+//
+//proof:theorem
+func bytesAreNamed(m SnapshotRequest, s Storage) {
+	part := machine.Part{Blob: m.Snapshot.label(), Offset: m.Offset, Length: m.Length}
+	proof.Assert("a message names the bytes of its chunk", m.Part() == part)
+
+	blobs := s.Blobs()
+	if s.snapshot.Index > 0 && !s.snapshot.Bare {
+		proof.Assert("the host keeps the bytes of the snapshot", len(blobs) > 0 && blobs[0] == s.snapshot.label())
+	}
+	if s.incoming.Offset > 0 {
+		proof.Assert("the host keeps the bytes that have arrived", len(blobs) > 0 && blobs[len(blobs)-1] == s.incoming.Snapshot.label())
+	}
+}
