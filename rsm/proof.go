@@ -4,7 +4,6 @@ package rsm
 
 import (
 	"errors"
-	"io"
 	"slices"
 
 	"github.com/tenet-go/tenet/internal/private"
@@ -13,8 +12,9 @@ import (
 
 // This is the proof that a Replica passes a command to its application at most
 // once, and answers each retry with the result of that execution. This file has
-// the claims, proof_decisions.go the exact outcome of each entry, and
-// proof_order.go and proof_steps.go what the verifier needs to show them.
+// the claims, proof_decisions.go the exact outcome of each entry,
+// proof_snapshots.go the claims about snapshots, and proof_order.go and
+// proof_steps.go what the verifier needs to show them.
 // docs/check/code-proofs.md explains the method.
 
 // watcher is the ghost state. It follows one command, whose session and number
@@ -34,6 +34,8 @@ type watcher struct {
 	// that the current entry evicts the session.
 	decided   Kind
 	isEvicted bool
+
+	saved saved
 
 	// These arbitrary functions name what the replica gets from others: the data at
 	// each log index, the meaning of data, and the application's response at each index.
@@ -114,12 +116,7 @@ func setResults(calls []Call, w *watcher) {
 	}
 }
 
-// The proof shows that a transition calls none of these.
-
-func (*plainApp) Snapshot() io.WriterTo       { panic("not in the proof") }
-func (*plainApp) Restore(io.Reader) error     { panic("not in the proof") }
-func (*batchApp) Snapshot() io.WriterTo       { panic("not in the proof") }
-func (*batchApp) Restore(io.Reader) error     { panic("not in the proof") }
+// The proof shows that no transition calls this.
 func (*batchApp) Apply(uint64, string) string { panic("not in the proof") }
 
 // isApp reports whether app is one of the two models.
@@ -267,20 +264,25 @@ func (w *watcher) explains(s *Sessions, e Logged, first uint64) {
 // The verifier finds the other functions that may change a replica, or return
 // memory of its types. They are taken for granted.
 //
-//proof:outside (*Replica).Restore which must yield the state that a replica had at the snapshot's index
 //proof:outside (*Replica).Resume which must yield the state that a replica had at the last `Commit`
 //proof:outside (*Replica).Reset after which only `Restore` is called
 //proof:outside (*Replica).Commit which changes only the journal, or stops the replica
-//proof:outside (*Replica).Snapshot which changes the replica only by `Commit`
 //proof:outside (*Replica).Clone which returns a copy
 //proof:outside (*Replica).Sessions which returns a copy
 //proof:invariant
 func invariant(r *Replica, w *watcher) {
-	if r.broken != nil {
-		return // only Restore may follow
-	}
 	proof.Assert("the replica has its application and its sessions", w.isApp(r.app) && r.sessions != nil && r.sessions.byID != nil)
 	proof.Assert("no call is pending", r.pending != nil && len(r.pending.calls) == 0 && len(r.pending.places) == 0)
+	if r.broken != nil {
+		// Only Restore may follow, which compares the limits.
+		proof.Assert("a stopped replica keeps its limits", r.sessions.limits == w.model.limits)
+		return
+	}
+	w.hasSessions(r)
+}
+
+// hasSessions is the part of the invariant that a snapshot carries.
+func (w *watcher) hasSessions(r *Replica) {
 	w.isRemembered(r, w.executed)
 	w.hasResult(r.sessions)
 	w.agreesWithModel(r, w.executed)

@@ -20,8 +20,8 @@ import (
 var tightLimits = Limits{Sessions: 3, Outstanding: 3, Idle: 30}
 
 // The steps of the proof run on logs that real clients have written, once for each
-// of their commands. Between batches, the functions that are outside the proof
-// replace the replica, and must keep the invariant too.
+// of their commands. Between batches, Restore and Resume replace the replica's
+// state. Resume is outside the proof, and must keep the invariant too.
 func TestTheoremsHoldInRuns(t *testing.T) {
 	calls := &prooftest.Calls{}
 	for seed := range uint64(20) {
@@ -110,7 +110,7 @@ func replay(t *testing.T, random *rand.Rand, log []string, app StateMachine, w *
 			require.NoError(t, r.Commit())
 			r = resumed(t, db, app)
 		case 2:
-			restore(t, r, db)
+			restore(t, r, db, w)
 		case 3:
 			replicaReportsExpiry(r, private.Key{}, w.session, w)
 		case 4:
@@ -160,15 +160,22 @@ func resumed(t *testing.T, db *database, app StateMachine) *Replica {
 }
 
 // restore replaces the state with a snapshot of its copy.
-func restore(t *testing.T, r *Replica, db *database) {
+func restore(t *testing.T, r *Replica, db *database, w *watcher) {
 	var snapshot bytes.Buffer
-	_, err := r.Clone(db).Snapshot().WriteTo(&snapshot)
+	_, err := replicaSaves(r.Clone(r.app), w).WriteTo(&snapshot)
 	require.NoError(t, err)
+	w.saved = saved{executed: w.executed, model: w.model}
+	readsHead(&frameReader{in: bytes.NewReader(snapshot.Bytes())}, w)
+
+	truncated := bytes.NewReader(snapshot.Bytes()[:snapshot.Len()-1])
+	require.ErrorIs(t, replicaRestores(r, truncated, w), ErrDamaged)
+	invariant(r, w)
+
 	app := r.app
 	r.app = db
 	r.Reset("owner")
-	require.NoError(t, r.Restore(&snapshot))
 	r.app = app
+	require.NoError(t, replicaRestores(r, &snapshot, w))
 }
 
 // database keeps the replica's records. The application's state is in the watcher.

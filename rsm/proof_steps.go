@@ -30,6 +30,7 @@ func appliesBatch(r *Replica, entries []Logged, w *watcher) {
 	proof.Modifies(&w.executed, &w.waitsAt, &w.model, &w.decided, &w.isEvicted)
 	base, wasOver := r.applied, w.isOver(r)
 	if err := r.applyBatch(entries); err != nil {
+		proof.Assert("a failed batch keeps the table and its limits", r.sessions.byID != nil && r.sessions.limits == w.model.limits)
 		return
 	}
 	proof.Separately(func() {
