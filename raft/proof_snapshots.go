@@ -23,36 +23,25 @@ func (s SnapshotMeta) label() machine.Blob {
 
 // labelsSnapshots says how a step may change the snapshots of the image was.
 func (n *Node) labelsSnapshots(was *image, in machine.Input, out *machine.Output) {
-	if m, ok := messageOf(in).(SnapshotRequest); ok {
-		n.hasReceived(was, m)
-		return
-	}
-	switch op := opOf(in).(type) {
-	case TakeSnapshot:
-		n.hasTaken(was, op, out)
-	case ReplaceSnapshot:
-		n.hasTaken(was, TakeSnapshot(op), out)
-	default:
-		if n.snapshot != was.snapshot || n.incoming != was.incoming {
-			proof.Assert("no other input changes a snapshot", false)
+	switch in := in.(type) {
+	case machine.Receive:
+		if m, ok := in.Message.(SnapshotRequest); ok {
+			n.hasReceived(was, m)
+			return
+		}
+	case machine.Request:
+		switch op := in.Op.(type) {
+		case TakeSnapshot:
+			n.hasTaken(was, op, out)
+			return
+		case ReplaceSnapshot:
+			n.hasTaken(was, TakeSnapshot(op), out)
+			return
 		}
 	}
-}
-
-// messageOf returns the message of an input, or nil.
-func messageOf(in machine.Input) machine.Message {
-	if !is[machine.Receive](in) {
-		return nil
+	if n.snapshot != was.snapshot || n.incoming != was.incoming {
+		proof.Assert("no other input changes a snapshot", false)
 	}
-	return in.(machine.Receive).Message
-}
-
-// opOf returns the operation of an input, or nil.
-func opOf(in machine.Input) machine.Op {
-	if !is[machine.Request](in) {
-		return nil
-	}
-	return in.(machine.Request).Op
 }
 
 func (n *Node) hasTaken(was *image, op TakeSnapshot, out *machine.Output) {
