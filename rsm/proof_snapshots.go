@@ -95,7 +95,6 @@ func encodesSessions(s *Sessions, b []byte) {
 }
 
 //proof:trusted (*Replica).Commit it changes only the journal, or stops the replica and returns the error
-//nolint:unparam // it takes proof.Modifies for a panic
 func commits(r *Replica) {
 	proof.Assert("a running replica commits", r.broken == nil)
 	proof.ModifiesAll(r.journal, []byte(nil), []uint32(nil))
