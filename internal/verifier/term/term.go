@@ -154,7 +154,8 @@ func Text(n *big.Int) (string, bool) {
 // intern returns the one term that is like t. Most calls find a known term, and
 // allocate nothing.
 func intern(t Term) *Term {
-	key := append(all.key[:0], byte(t.Op), byte(t.Level))
+	key := all.key[:0]
+	key = append(key, byte(t.Op), byte(t.Level))
 	key = binary.AppendUvarint(key, uint64(len(t.Args)))
 	for _, a := range t.Args {
 		key = binary.AppendUvarint(key, uint64(a.ID))
