@@ -57,7 +57,8 @@ func TestEachStateMachineRunsAgreetest(t *testing.T) {
 	for name, test := range agreeTests {
 		source, err := os.ReadFile(path.Join(root, test))
 		require.NoError(t, err)
-		assert.True(t, strings.Contains(string(source), "agreetest.Check("), "%s does not check %s", test, name)
+		checks := strings.Contains(string(source), "agreetest.Check(")
+		assert.True(t, checks, "%s does not check %s", test, name)
 	}
 }
 
