@@ -110,7 +110,7 @@ var Table = map[string][]Assumption{
 		},
 		{Text: "outside the proof: `(*Replica).Reset`, after which only `Restore` is called", Checks: []Check{RestoresReset}},
 		{
-			Text:   "outside the proof: `(*Replica).Restore`, which must yield the state that a replica had at the snapshot's index",
+			Text:   "assumed contract of `readHead`: it only reads, and returns an error, or the index and the sessions of a `Snapshot` of this log",
 			Checks: []Check{TrueRestore}, Unchecked: appState,
 		},
 		{
@@ -120,7 +120,6 @@ var Table = map[string][]Assumption{
 		{Text: "outside the proof: `(*Replica).Clone`, which returns a copy", Unchecked: ownCode},
 		{Text: "outside the proof: `(*Replica).Sessions`, which returns a copy", Unchecked: ownCode},
 		{Text: "outside the proof: `(*Replica).Commit`, which changes only the journal, or stops the replica", Unchecked: ownCode},
-		{Text: "outside the proof: `(*Replica).Snapshot`, which changes the replica only by `Commit`", Unchecked: ownCode},
 		{Text: "a full table has a least recently used session; otherwise `ApplyBatch` panics", Unchecked: ownCode},
 		{Text: "any session has its place in the order of last uses, as it is proved for an arbitrary one", Unchecked: ownCode},
 		{Text: "a retry finds its stored result a second time in any session, as it is proved for an arbitrary one", Unchecked: ownCode},
