@@ -15,7 +15,7 @@
 // If one of them shows an execution, the node refuses to continue. If none has a result,
 // the command is skipped as earlier releases did, and reported.
 //
-// By rule 2, the leader waits for nobody before it skips a command that it has
+// By rule 2, the leader waits for no node before it skips a command that it has
 // proposed. If the followers run a build that executes that command, the
 // comparison of results stops whichever side is the minority.
 //
