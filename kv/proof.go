@@ -260,9 +260,11 @@ func stateRenumbers(s *State, origin string, now time.Time, w *watcher) {
 	proof.Assume(fewRevisions, s.revision < maxRevision)
 	old, revision, compacted := w.stored, s.revision, s.compacted
 	isNew := origin != "" && origin != s.origin
+	leases := s.leases
 
 	s.Renumber(origin, now)
 
+	proof.Assert("a restore keeps the tree of leases", s.leases == leases)
 	proof.Assert("a restore changes no key and no lease", w.stored.last == old.last && w.stored.lease == old.lease)
 	proof.Assert("a restore stays far from the assumed limit", s.revision <= max(revision, 1<<61)+1<<37)
 	if !isNew {

@@ -109,6 +109,7 @@ func encodes(a Answer, w *watcher) {
 //proof:trusted appendHead it writes only to its buffer
 //nolint:unparam // it takes proof.Modifies for a panic
 func encodesHead(b []byte, a Answer, w *watcher) {
+	proof.Assert("a head begins its buffer", len(b) == 0)
 	proof.Modifies(b)
 	appendHead(b, a)
 	w.written = head{a.Outcome, a.Revision}
@@ -128,7 +129,7 @@ func encodesPairs(b []byte, pairs []*Pair, without Without) {
 	appendPairs(b, pairs, without)
 }
 
-//proof:trusted (*State).response it writes only `State.out`, and its result begins with the last `appendHead`
+//proof:trusted (*State).response it writes only `State.out`, and its result begins with the last `appendHead`, since nothing in between shortens `State.out`
 //nolint:unparam // it takes proof.Modifies for a panic
 func responds(s *State, w *watcher) {
 	proof.Modifies(&s.out)
@@ -137,9 +138,10 @@ func responds(s *State, w *watcher) {
 }
 
 // The tree of leases is assumed to be a map. The ghost state stands for its
-// memory, which the code reaches only through these methods.
+// memory, which the code reaches only through these methods. So the contract of
+// Get also assumes that Apply never assigns another tree to State.leases.
 
-//proof:trusted (*kvindex.Tree).Get it has no effects, and returns the lease that `Set` has stored under an ID
+//proof:trusted (*kvindex.Tree).Get it has no effects, and returns the lease that `Set` has stored under an ID, since `Apply` never replaces the tree
 func getsLease(t *kvindex.Tree[lease], k kvindex.Key, w *watcher) {
 	l, found := t.Get(k)
 	proof.Assert("the lease has the ID", !found || l.id == k.Lease)

@@ -36,6 +36,8 @@ type watcher struct {
 	isEvicted bool
 
 	saved saved
+	// encoded has the sessions of the last AppendTo.
+	encoded *Sessions
 
 	// These arbitrary functions name what the replica gets from others: the data at
 	// each log index, the meaning of data, and the application's response at each index.

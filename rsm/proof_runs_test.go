@@ -162,7 +162,9 @@ func resumed(t *testing.T, db *database, app StateMachine) *Replica {
 // restore replaces the state with a snapshot of its copy.
 func restore(t *testing.T, r *Replica, db *database, w *watcher) {
 	var snapshot bytes.Buffer
-	_, err := replicaSaves(r.Clone(r.app), w).WriteTo(&snapshot)
+	clone := r.Clone(r.app)
+	w.encoded = clone.sessions // compiled code does not run the contract of AppendTo
+	_, err := replicaSaves(clone, w).WriteTo(&snapshot)
 	require.NoError(t, err)
 	w.saved = saved{executed: w.executed, model: w.model}
 	readsHead(&frameReader{in: bytes.NewReader(snapshot.Bytes())}, w)

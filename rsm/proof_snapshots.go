@@ -4,9 +4,9 @@ package rsm
 
 //lint:file-ignore SA4006 only the verifier executes a contract beyond proof.Modifies
 
-// This part of the proof shows that a snapshot has the index of its state, and
-// that Restore replaces the index, the sessions and the application together, or
-// stops the replica. The writer and the reader of the bytes are trusted.
+// This part of the proof shows that a snapshot is made from the replica's index,
+// sessions and application, and that Restore replaces the three together, or stops
+// the replica. The writer and the reader of the bytes are trusted.
 
 import (
 	"errors"
@@ -29,6 +29,11 @@ type saved struct {
 func replicaSaves(r *Replica, w *watcher) *Snapshot {
 	proof.Assume(inOrder, r.broken == nil)
 	s := r.Snapshot()
+	if r.broken == nil {
+		_, hasApp := s.app.(noBytes)
+		proof.Assert("a snapshot has the application's part", hasApp)
+		proof.Assert("a snapshot encodes the replica's sessions", w.encoded == r.sessions)
+	}
 	proof.Assert("a snapshot has the index of its state", s.index == w.model.index)
 	return s
 }
@@ -89,9 +94,10 @@ func readsEnd(frames *frameReader) { _ = frames.end() }
 
 //proof:trusted (*Sessions).AppendTo it writes only to its buffer
 //nolint:unparam // it takes proof.Modifies for a panic
-func encodesSessions(s *Sessions, b []byte) {
+func encodesSessions(s *Sessions, b []byte, w *watcher) {
 	proof.Modifies(b)
 	s.AppendTo(b)
+	w.encoded = s
 }
 
 //proof:trusted (*Replica).Commit it changes only the journal, or stops the replica and returns the error

@@ -51,10 +51,9 @@ type command struct {
 	verbose, replay bool
 	packages        []string
 
-	queries     string // a directory
-	cvc5        bool
-	cvc5Replay  smt.Replay
-	cvc5Version string
+	queries    string // a directory
+	cvc5       bool
+	cvc5Replay smt.Replay
 }
 
 func parse(args []string, stderr io.Writer) (c command, err error) {
@@ -76,7 +75,7 @@ func parse(args []string, stderr io.Writer) (c command, err error) {
 	flags.BoolVar(&c.cvc5, "cvc5", false, "replay in cvc5 each query that Z3 answers with unsat")
 	flags.IntVar(&c.cvc5Replay.Every, "cvc5-every", 1, "replay only one query in `n`")
 	flags.IntVar(&c.cvc5Replay.Limit, "cvc5-limit", smt.DefaultCVC5Limit, "cvc5's limit for one query, in its `units` of work")
-	flags.StringVar(&c.queries, "queries", "", "save those queries in `dir`; -cvc5 does not run Z3 if they are there")
+	flags.StringVar(&c.queries, "queries", "", "save those queries and cvc5's answers in `dir`; -cvc5 does not repeat what is there")
 	flags.BoolVar(&c.Examples, "example", true, "print a counterexample for each failure")
 	flags.BoolVar(&c.replay, "replay", true, "replay each counterexample on the compiled code")
 	flags.BoolVar(&c.verbose, "v", false, "list the cases, slow obligations and functions")
@@ -87,6 +86,10 @@ func parse(args []string, stderr io.Writer) (c command, err error) {
 	}
 	if err == nil && c.cache != "" && (c.cvc5 || c.queries != "") {
 		err = errors.New("-cache skips queries, so it cannot be combined with -cvc5 or -queries")
+		fmt.Fprintln(stderr, "verifier:", err)
+	}
+	if err == nil && slices.Contains(proof.Proved, strings.TrimPrefix(c.queries, "./")) {
+		err = fmt.Errorf("-queries %s: expected a directory for the queries, before the package", c.queries)
 		fmt.Fprintln(stderr, "verifier:", err)
 	}
 	for _, name := range flags.Args() {
@@ -127,7 +130,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 
 func (c command) run(ctx context.Context, out io.Writer) (ok bool, err error) {
 	if c.cvc5 { // a missing cvc5 is reported before the proof, which takes minutes
-		if c.cvc5Version, err = smt.CVC5Version(ctx); err != nil {
+		if c.cvc5Replay.Version, err = smt.CVC5Version(ctx); err != nil {
 			return false, err
 		}
 	}
@@ -188,6 +191,9 @@ func (c command) check(ctx context.Context, out io.Writer, source symbolic.Sourc
 	}
 	if _, err := os.Stat(file); err == nil {
 		fmt.Fprintf(out, "%s: Z3 does not run, because %s has the queries of this proof\n", source.Package, file)
+		if c.Run != nil || c.Case != nil {
+			fmt.Fprintln(out, "this is part of the proof: -run and -case have selected the queries")
+		}
 	} else if ok, err := c.prove(ctx, out, source, file); !ok {
 		return false, err
 	}

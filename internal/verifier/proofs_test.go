@@ -65,6 +65,7 @@ func TestBadInput(t *testing.T) {
 		{"-limit 0 ./paxos", "must be 1 or more"},
 		{"-cvc5 -cvc5-limit 0 ./paxos", "must be 1 or more"},
 		{"-cvc5 -cache cache ./paxos", "cannot be combined"},
+		{"-cvc5 -queries ./paxos", "expected a directory for the queries"},
 		{"-patch go.mod ./paxos", "go.mod does not apply"},
 		{"-patch missing.patch ./paxos", "missing.patch"},
 		{"-run misspelled ./paxos", "./paxos has no such theorem"},

@@ -16,6 +16,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/verifier/smt"
 	"github.com/tenet-go/tenet/internal/verifier/symbolic"
@@ -119,11 +120,17 @@ func (c command) secondOpinion(ctx context.Context, out io.Writer, name, file st
 	if err != nil {
 		return false, fmt.Errorf("%s: %w; remove it to prove the package again", file, err)
 	}
-	opinion, err := smt.AskCVC5(ctx, record, c.cvc5Replay)
+	replay := c.cvc5Replay
+	replay.Dir = c.queries
+	replay.Progress = eachMinute(out)
+	opinion, err := smt.AskCVC5(ctx, record, replay)
 	if err != nil {
 		return false, fmt.Errorf("%s: %w", file, err)
 	}
-	fmt.Fprintf(out, "%s: cvc5 %s %v\n", name, c.cvc5Version, opinion)
+	fmt.Fprintf(out, "%s: cvc5 %s %v\n", name, replay.Version, opinion)
+	if opinion.Recalled > 0 {
+		fmt.Fprintf(out, "%d of these answers were already in %s\n", opinion.Recalled, replay.Dir)
+	}
 	if c.cvc5Replay.Every > 1 {
 		fmt.Fprintf(out, "this is a sample: 1 query in %d\n", c.cvc5Replay.Every)
 	}
@@ -135,4 +142,16 @@ func (c command) secondOpinion(ctx context.Context, out io.Writer, name, file st
 		return false, nil
 	}
 	return true, nil
+}
+
+// eachMinute returns a function that prints the progress of a replay, at most
+// once a minute.
+func eachMinute(out io.Writer) func(smt.Opinion) {
+	last := time.Now()
+	return func(sofar smt.Opinion) {
+		if time.Since(last) >= time.Minute {
+			last = time.Now()
+			fmt.Fprintln(out, "so far, cvc5 has", sofar)
+		}
+	}
 }

@@ -84,6 +84,7 @@ func TestSavedQueriesAreReplayedWithoutZ3(t *testing.T) {
 	code, output = verify("-cvc5")
 	require.Equal(t, proved, code, output)
 	require.Contains(t, output, "confirmed "+goals+" of "+goals+" queries")
+	require.Contains(t, output, "this is part of the proof")
 
 	code, output = verify("-cvc5", "-cvc5-every", goals)
 	require.Equal(t, proved, code, output)
@@ -165,6 +166,35 @@ func TestCVC5MustAnswer(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAReplayContinuesWithItsSavedAnswers(t *testing.T) {
+	const first = "(set-logic UFNIA)\n(check-sat)\n(check-sat)\n(reset)\n"
+	const second = "(set-logic UFNIA)\n(assert false)\n(check-sat)\n(check-sat)\n(reset)\n"
+	replay := smt.Replay{Limit: 1, Every: 1, Dir: t.TempDir(), Version: "1"}
+	ask := func(record string, r smt.Replay) smt.Opinion {
+		opinion, err := smt.AskCVC5(t.Context(), strings.NewReader(record), r)
+		require.NoError(t, err)
+		return opinion
+	}
+	replaceProgram(t, "cvc5", "echo unsat; echo sat")
+	require.Equal(t, smt.Opinion{Confirmed: 1, Contradicted: []int{3}}, ask(first, replay))
+	files, err := filepath.Glob(filepath.Join(replay.Dir, "*"))
+	require.NoError(t, err)
+	require.Len(t, files, 1)
+
+	replaceProgram(t, "cvc5", "echo unsat; echo unsat")
+	require.Equal(t, smt.Opinion{Confirmed: 3, Contradicted: []int{8}, Recalled: 2}, ask(second+first, replay))
+
+	fresh := smt.Opinion{Confirmed: 2}
+	otherVersion, otherLimit := replay, replay
+	otherVersion.Version = "2"
+	otherLimit.Limit = 2
+	require.Equal(t, fresh, ask(first, otherVersion))
+	require.Equal(t, fresh, ask(first, otherLimit))
+
+	require.NoError(t, os.Truncate(files[0], int64(len("unsat\n"))))
+	require.Equal(t, fresh, ask(first, replay), "the file was cut short")
 }
 
 func TestAMissingCVC5IsReported(t *testing.T) {

@@ -17,7 +17,7 @@ var (
 )
 
 // smallProofs are those that cvc5 replays in a few minutes.
-var smallProofs = []string{"paxos", "rsm", "counter/internal/named", "twopc/coordinator/internal/decision", "machine/internal/queueproof"}
+var smallProofs = []string{"paxos", "rsm", "kv", "counter/internal/named", "twopc/coordinator/internal/decision", "machine/internal/queueproof"}
 
 // cvc5Replays has cvc5 answer the queries of each code proof. The short form of
 // a large proof takes a sample. If the proofs have run with $TENET_QUERIES set

@@ -1,13 +1,12 @@
 package smt
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os/exec"
+	"slices"
 	"strings"
 )
 
@@ -30,6 +29,8 @@ type Opinion struct {
 	// Unanswered has the queries on which cvc5 gave up, and Contradicted those
 	// that it found satisfiable.
 	Unanswered, Contradicted []int
+	// Recalled counts the answers, of any kind, that an earlier replay has saved.
+	Recalled int
 }
 
 func (o Opinion) queries() int { return o.Confirmed + len(o.Unanswered) + len(o.Contradicted) }
@@ -70,86 +71,43 @@ func CVC5Version(ctx context.Context) (string, error) {
 	return "", fmt.Errorf("cvc5 --version prints no version: %q", output)
 }
 
-// Replay says how cvc5 replays a record.
-type Replay struct {
-	// Limit bounds each query.
-	Limit int
-	// Every is 1 for all queries, and n for a sample of every nth query.
-	Every int
-}
-
-// AskCVC5 replays a record that was written through [WithRecord]. It returns an
-// error if cvc5 reports one, or skips a query.
-func AskCVC5(ctx context.Context, record io.Reader, r Replay) (Opinion, error) {
-	var (
-		opinion Opinion
-		script  bytes.Buffer
-		queries []int // the lines of the script's queries
-		seen    int   // the queries so far, in the sample or not
-	)
-	in := bufio.NewReader(record)
-	for number := 1; ; number++ {
-		line, err := in.ReadString('\n')
-		if errors.Is(err, io.EOF) && line == "" && script.Len() == 0 {
-			return opinion, nil
-		}
-		if err != nil {
-			return opinion, fmt.Errorf("the queries break off in line %d: %w", number, err)
-		}
-		switch line {
-		case query + "\n":
-			if seen%r.Every == 0 {
-				script.WriteString(line)
-				queries = append(queries, number)
-			}
-			seen++
-		case endScript + "\n":
-			if err := opinion.ask(ctx, &script, queries, r.Limit); err != nil {
-				return opinion, fmt.Errorf("cvc5, in the script that ends in line %d of the queries: %w", number, err)
-			}
-			script.Reset()
-			queries = nil
-		default:
-			script.WriteString(line)
-		}
-	}
-}
-
-// runCVC5 returns the lines that cvc5 prints for a script.
-func runCVC5(ctx context.Context, script io.Reader, limit int) ([]string, error) {
-	cmd := exec.CommandContext(ctx, "cvc5", "--lang=smt2", "--incremental",
+// cvc5Flags returns the flags for a replay with a limit for each query.
+func cvc5Flags(limit int) []string {
+	return []string{
+		"--lang=smt2", "--incremental",
 		// Only the verifier's triggers give instances, as in Z3.
 		"--user-pat=strict",
 		// Substituting equations would remove the terms that the triggers match.
 		"--simplification=none",
-		fmt.Sprint("--rlimit-per=", limit))
-	cmd.Stdin = script
+		fmt.Sprint("--rlimit-per=", limit),
+	}
+}
+
+// runCVC5 returns what cvc5 prints for a script. Each script gets its own
+// process, as it did with Z3.
+func runCVC5(ctx context.Context, text []byte, flags []string) ([]byte, error) {
+	cmd := exec.CommandContext(ctx, "cvc5", flags...)
+	cmd.Stdin = bytes.NewReader(text)
 	output, err := cmd.CombinedOutput()
 	if err != nil {
 		const shown = 500 // the answers come first, and the complaint last
 		return nil, fmt.Errorf("%w: %s", err, bytes.TrimSpace(output[max(0, len(output)-shown):]))
 	}
-	return strings.FieldsFunc(string(output), func(r rune) bool { return r == '\n' || r == '\r' }), nil
+	return output, nil
 }
 
-// ask adds cvc5's answers to the queries of one script. Each script gets its
-// own process, as it did with Z3.
-func (o *Opinion) ask(ctx context.Context, script io.Reader, queries []int, limit int) error {
-	if len(queries) == 0 {
-		return nil
-	}
-	answers, err := runCVC5(ctx, script, limit)
-	if err != nil {
-		return err
-	}
+// opinionOf reads the output of cvc5, which must be one answer for each query.
+func opinionOf(output []byte, queries []int) (Opinion, error) {
+	answers := strings.FieldsFunc(string(output), func(r rune) bool { return r == '\n' || r == '\r' })
 	for _, answer := range answers {
 		if a := Answer(answer); a != Unsat && a != Sat && a != Unknown {
-			return fmt.Errorf("unexpected output: %s", answer)
+			return Opinion{}, fmt.Errorf("unexpected output: %s", answer)
 		}
 	}
 	if len(answers) != len(queries) {
-		return fmt.Errorf("%d answers to %d queries", len(answers), len(queries))
+		return Opinion{}, fmt.Errorf("%d answers to %d queries", len(answers), len(queries))
 	}
+	var o Opinion
 	for i, line := range queries {
 		switch Answer(answers[i]) {
 		case Unsat:
@@ -160,5 +118,16 @@ func (o *Opinion) ask(ctx context.Context, script io.Reader, queries []int, limi
 			o.Unanswered = append(o.Unanswered, line)
 		}
 	}
-	return nil
+	return o, nil
+}
+
+// add adds the answers to other queries.
+func (o *Opinion) add(other Opinion) {
+	o.Confirmed += other.Confirmed
+	o.Recalled += other.Recalled
+	o.Unanswered = append(o.Unanswered, other.Unanswered...)
+	o.Contradicted = append(o.Contradicted, other.Contradicted...)
+	// Scripts end in any order.
+	slices.Sort(o.Unanswered)
+	slices.Sort(o.Contradicted)
 }

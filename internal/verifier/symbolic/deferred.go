@@ -6,9 +6,9 @@ import (
 	"golang.org/x/tools/go/ssa"
 )
 
-// Each panic is proved unreachable, and recover is refused. So a deferred call runs
-// only when its function returns. The verifier accepts a defer statement if the
-// control flow alone decides, for each return, whether the statement has run.
+// Each panic is proved unreachable or ends the program, since recover is refused. So
+// only the deferred calls at a return matter. The verifier accepts a defer statement
+// if the control flow alone decides, for each return, whether the statement has run.
 
 // deferCall executes a defer statement. The operands of its call are values of the
 // frame, which keep until runDeferred needs them.
@@ -27,6 +27,25 @@ func (x *executor) deferCall(d *ssa.Defer) {
 	if d.Call.IsInvoke() {
 		x.safe("the interface is not nil", as[choice](x.value(d.Call.Value)).present())
 	}
+}
+
+// recovers reports whether fn calls recover on any path. It is not enough to
+// refuse that call where it is reached: an assumed contract may exclude the panic
+// that leads there.
+func recovers(fn *ssa.Function) bool {
+	for _, block := range fn.Blocks {
+		for _, instr := range block.Instrs {
+			call, isCall := instr.(*ssa.Call)
+			if !isCall {
+				continue
+			}
+			builtin, isBuiltin := call.Call.Value.(*ssa.Builtin)
+			if isBuiltin && builtin.Name() == "recover" {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // runDeferred makes the deferred calls before a return, the last one first.

@@ -99,6 +99,8 @@ func (x *executor) inline(fn *ssa.Function, args, captured []value, w *wrapping)
 		panic(refuse("a call of %s, which has neither source nor model", f.fn.name))
 	case f.fn.irreducible:
 		panic(refuse("a goto into a loop"))
+	case recovers(fn):
+		panic(refuse("a function that calls recover"))
 	case len(x.stack()) > maxDepth:
 		panic(refuse("recursion"))
 	}

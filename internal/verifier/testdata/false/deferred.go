@@ -89,3 +89,36 @@ func searchUsesDeferredLoop(s []int) {
 	_ = slices.IndexFunc(s, waitsLate)
 	proof.Assert("the second element is not 5", len(s) < 2 || s[1] != 5)
 }
+
+func insist(ok bool) {
+	if !ok {
+		panic("not ok")
+	}
+}
+
+//proof:trusted insist it panics unless ok
+func insists(ok bool) {
+	insist(ok)
+	proof.Assert("it returns only if ok", ok)
+}
+
+// survives returns 0 after a panic. On the path without one, it does not call recover.
+func survives(ok bool) int {
+	done := false
+	defer func() {
+		if !done {
+			_ = recover()
+		}
+	}()
+	insist(ok)
+	done = true
+	return 1
+}
+
+// fails: a function that calls recover
+// false for: assumedPanicIsRecovered(false)
+//
+//proof:theorem
+func assumedPanicIsRecovered(ok bool) {
+	proof.Assert("the function reaches its end", survives(ok) == 1)
+}
