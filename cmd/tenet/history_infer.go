@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/model"
+	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
 	"github.com/tenet-go/tenet/linearizability/workload"
 )
 
@@ -81,6 +82,9 @@ func suggestedModel(info format.Info) string {
 func knownModel(name string) error {
 	if slices.Contains(checkNames(), name) || isModule(name) {
 		return nil
+	}
+	if _, err := isolation.Parse(name); err == nil || slices.Contains(objectConsistencies(), name) {
+		return fmt.Errorf("--model %q is a consistency level: use --consistency %[1]s; --model names the kind of data, and is inferred if you omit it", name)
 	}
 	return fmt.Errorf("--model %q: expected one of %s, or a .tla file", name, strings.Join(checkNames(), ", "))
 }

@@ -44,6 +44,8 @@ var aliases = map[string]Level{
 	"strict-1SR":                 {Serializable, RealTime},
 	"strong-strict-serializable": {Serializable, RealTime},
 	"linearizable":               {Serializable, RealTime}, // of transactions
+	"serializability":            {Serializable, Unordered},
+	"strict-serializability":     {Serializable, RealTime},
 	"mav":                        {MonotonicAtomicView, Unordered},
 	"psi":                        {ParallelSnapshotIsolation, Unordered},
 	"si":                         {SnapshotIsolation, Unordered},
