@@ -43,7 +43,7 @@ func requireRejection(m model.Model, h *history.History) error {
 	actions := map[history.Value][]model.Action{}
 	for i := range h.Operations {
 		op := &h.Operations[i]
-		action, err := m.Decode(op)
+		action, err := model.Decode(m, op)
 		if err == nil && action.Op != model.Skip {
 			actions[op.Key] = append(actions[op.Key], action)
 		}

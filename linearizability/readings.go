@@ -41,6 +41,9 @@ func checkReadings(ctx context.Context, m model.Model, h *history.History, o Opt
 	if h.Anonymous && !standsWithoutClients(ctx, v.Outcome, usual, a.HasOwner(), o) {
 		return nil, account.NoClients(h, "a "+o.Consistency.String()+" "+m.Name())
 	}
+	if v.Why == account.NothingSucceeded("operation") {
+		v.Why = a.NothingKnown()
+	}
 	v.Assumptions = a.Assumptions(usual)
 	outcome := v.Outcome
 	v.doubt(a.Compare(outcome, check))

@@ -91,7 +91,7 @@ func read(m model.Model, h *history.History, i int32, cut int64) (Op, error) {
 		pending.Status, pending.Return, pending.Output = history.Info, history.Never, history.Nil
 		op = &pending
 	}
-	action, err := m.Decode(op)
+	action, err := model.Decode(m, op)
 	if err != nil {
 		return Op{}, fmt.Errorf("operation %d: %w", i, err)
 	}

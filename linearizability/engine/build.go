@@ -28,7 +28,7 @@ func NewPart(m model.Model, h *history.History, index []int32) (*Problem, error)
 	classes := newClasses()
 	for _, i := range index {
 		op := &h.Operations[i]
-		action, err := m.Decode(op)
+		action, err := model.Decode(m, op)
 		if err != nil {
 			return nil, &history.Error{Name: h.Name, Line: int(op.CallLine), Msg: fmt.Sprintf("model %s: %v", m.Name(), err)}
 		}

@@ -73,7 +73,7 @@ func derive(p *engine.Problem, ops []int32, pending func(i int32) bool) (*engine
 
 func decodePending(p *engine.Problem, i int32) (model.Action, error) {
 	op := asPending(*p.Operation(i))
-	action, err := p.Model.Decode(&op)
+	action, err := model.Decode(p.Model, &op)
 	if err != nil {
 		return action, &history.Error{
 			Name: p.History.Name, Line: int(op.CallLine),

@@ -217,12 +217,12 @@ func (c *Checker) unknown(op *operation) error {
 
 // settle decides that op is checked as if it were the operation as.
 func (c *Checker) settle(op *operation, as *history.Operation) error {
-	action, err := c.model.Decode(as)
+	action, err := model.Decode(c.model, as)
 	if err != nil {
 		return &history.Error{Name: c.options.Name, Line: int(op.CallLine), Msg: fmt.Sprintf("model %s: %v", c.model.Name(), err)}
 	}
 	op.action, op.settled = action, true
-	c.anyKnown = c.anyKnown || action.Known
+	c.anyKnown = c.anyKnown || action.Known && action.Op != model.Skip
 	op.object.advance()
 	return nil
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
-	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/model"
 )
 
@@ -83,7 +82,7 @@ func (c *Checker) Status() Status {
 			"or were too many at once: violations may be missed", s.Late, c.options.Window)
 	}
 	if !c.anyKnown {
-		s.doubt("%s", account.NothingSucceeded("operation"))
+		s.doubt("%s", c.account.NothingKnown())
 	}
 	if len(s.Violations) > 0 {
 		s.Outcome, s.Why = engine.Invalid, ""

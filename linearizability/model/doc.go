@@ -5,8 +5,9 @@
 //	m, err := model.New("cas-register", model.Options{})
 //
 // [Catalog] lists the built-in models and their operations. To check another
-// kind of object, implement [Model] and [State]. Optional interfaces such as
-// [Partitioner] and [ValueRemover] make checks faster and explanations smaller.
+// kind of object, implement [Model] and [State], as in the example of a wallet
+// in package linearizability. Optional interfaces such as [Partitioner] and
+// [ValueRemover] make checks faster and explanations smaller.
 //
 // Models must be deterministic. States are persistent: Step shares structure
 // with the previous state and costs O(1) or O(log n), unless its comment gives

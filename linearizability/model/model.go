@@ -16,9 +16,32 @@ type Model interface {
 	Init() State
 	// Decode translates an operation to an action. An error describes what the
 	// model expected; the caller adds the position in the history.
+	//
+	// Set Action.Op for every operation that counts, because its zero value is
+	// Skip. Other suits any operation of an Opaque model. The rest depends on
+	// the operation's Status:
+	//
+	//   - OK: set Known.
+	//   - Info: leave Known false. The action may happen at any time after its
+	//     call, or never. A read can be skipped.
+	//   - Fail: return the zero Action. Any action with Known false is skipped
+	//     too: see [Decode]. Set Known only if the failure itself shows something
+	//     about the state, as with CASFailed. Step must then change nothing.
 	Decode(op *history.Operation) (Action, error)
 	// Shape returns the family of the model, which selects the engines.
 	Shape() Shape
+}
+
+// Decode returns the action of op under m. Checkers call it instead of
+// m.Decode, because it skips a failed operation whose action is not Known. Such
+// an operation has no effect and observes nothing, but Step cannot tell it from
+// one of unknown outcome, and would apply it.
+func Decode(m Model, op *history.Operation) (Action, error) {
+	action, err := m.Decode(op)
+	if op.Status == history.Fail && !action.Known {
+		return Action{}, err
+	}
+	return action, err
 }
 
 // State is a state of an object. States are immutable: Step returns another.

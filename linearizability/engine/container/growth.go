@@ -146,7 +146,7 @@ func startsEmpty(p *engine.Problem) (why string) {
 		read := *p.Operation(i)
 		for _, empty := range []history.Value{history.List(), history.Set(), history.Nil} {
 			read.Output = empty
-			a, err := p.Model.Decode(&read)
+			a, err := model.Decode(p.Model, &read)
 			if err != nil || a.Op != model.ReadAll || a.A.Len() > 0 {
 				continue
 			}

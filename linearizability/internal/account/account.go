@@ -173,7 +173,7 @@ func (a *Account) writesValue(op *history.Operation) bool {
 	if a.builtIn == "" {
 		return op.Status == history.OK && slices.Contains(a.subject.Updates, op.F)
 	}
-	action, _ := a.subject.Model.Decode(op)
+	action, _ := model.Decode(a.subject.Model, op)
 	return (action.Op == model.Write || action.Op == model.Append) && !deletes(op.F)
 }
 
@@ -229,6 +229,31 @@ func (a *Account) readsResults(f *function, answers *Answers) bool {
 // NothingSucceeded is the reason why a history without an observation is undecided.
 func NothingSucceeded(what string) string {
 	return "no " + what + " succeeded, so there is nothing to check"
+}
+
+// allSkipped is the reason why a history is undecided if a model of the user's
+// makes no use of the operations that succeeded.
+const allSkipped = "the model ignores every operation that succeeded, so there is nothing to check: " +
+	"its Decode must set Action.Op, for example to model.Other, and Action.Known"
+
+// NothingKnown is the reason why a history is undecided if none of its actions
+// has a known outcome.
+func (a *Account) NothingKnown() string {
+	// A built-in model skips only calls that did nothing, such as a refused acquire.
+	if a.statuses[history.OK] > 0 && !isOfPackageModel(a.subject.Model) {
+		return allSkipped
+	}
+	return NothingSucceeded("operation")
+}
+
+// isOfPackageModel reports whether m is a built-in model, with any options. Its name
+// cannot tell: a user may call a model "counter" too.
+func isOfPackageModel(m model.Model) bool {
+	t := reflect.TypeOf(m)
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	return t.PkgPath() == reflect.TypeFor[model.Action]().PkgPath()
 }
 
 // NoClients is the error of a check whose verdict could be different if the input

@@ -103,7 +103,7 @@ func (a *Account) triesToWrite(op *history.Operation) bool {
 // isAddition reports whether a successful operation of a counter is an addition.
 // That includes an addition of 0, which the model skips.
 func (a *Account) isAddition(op *history.Operation) bool {
-	action, err := a.subject.Model.Decode(op)
+	action, err := model.Decode(a.subject.Model, op)
 	return err == nil && action.Op != model.Read
 }
 
@@ -217,8 +217,11 @@ func (a *Account) unobserved() string {
 	return ""
 }
 
-// IsVacuous reports whether a reason comes from NothingSucceeded.
+// IsVacuous reports whether a reason comes from NothingSucceeded or NothingKnown.
 func IsVacuous(why string) bool {
+	if why == allSkipped {
+		return true
+	}
 	return slices.ContainsFunc([]string{"operation", "read", "write"}, func(what string) bool { return why == NothingSucceeded(what) })
 }
 

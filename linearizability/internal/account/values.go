@@ -62,11 +62,11 @@ func (a *Account) ignores(op *history.Operation, input, output history.Value) bo
 	}
 	a.scratch = *op
 	a.scratch.Input, a.scratch.Output = input, output
-	other, err := a.subject.Model.Decode(&a.scratch)
+	other, err := model.Decode(a.subject.Model, &a.scratch)
 	if err != nil {
 		return false
 	}
-	action, err := a.subject.Model.Decode(op)
+	action, err := model.Decode(a.subject.Model, op)
 	return err == nil && action == other
 }
 
@@ -75,7 +75,7 @@ func (a *Account) action(op *history.Operation) model.Action {
 	if a.subject.Model == nil {
 		return model.Action{Op: model.Other}
 	}
-	action, _ := a.subject.Model.Decode(op)
+	action, _ := model.Decode(a.subject.Model, op)
 	return action
 }
 
@@ -201,12 +201,12 @@ func (a *Account) repaired(op *history.Operation) history.Value {
 	default:
 		return op.Output
 	}
-	if _, err := a.subject.Model.Decode(op); err == nil {
+	if _, err := model.Decode(a.subject.Model, op); err == nil {
 		return op.Output
 	}
 	a.scratch = *op
 	a.scratch.Output = v
-	if _, err := a.subject.Model.Decode(&a.scratch); err != nil {
+	if _, err := model.Decode(a.subject.Model, &a.scratch); err != nil {
 		return op.Output
 	}
 	return v
