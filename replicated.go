@@ -34,7 +34,7 @@ type KV struct {
 func StartKV(ctx context.Context, node Config) (*KV, error) {
 	service := kv.NewService()
 	node.Shared = shared("kv", node)
-	n, err := replicated.Start(ctx, service, node)
+	n, err := replicated.Start(ctx, verifiableKV{service}, node)
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func StartLocks(ctx context.Context, node Config, c lock.Config) (*Locks, error)
 	}
 	service := lock.NewService()
 	node.Shared = shared("lock", node)
-	n, err := replicated.Start(ctx, service, node)
+	n, err := replicated.Start(ctx, newVerifiableLocks(service), node)
 	if err != nil {
 		return nil, err
 	}

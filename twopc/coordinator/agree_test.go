@@ -9,7 +9,11 @@ import (
 
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/internal/selftest/agreetest"
+	"github.com/tenet-go/tenet/rsm"
 )
+
+// So agreetest compares the digests, as tenet node verify does.
+var _ rsm.Digester = (*replica)(nil)
 
 func TestReplicasAgree(t *testing.T) {
 	m := agreetest.Machine[*replica]{

@@ -39,6 +39,9 @@ func (r *replica) Apply(_ uint64, command string) string {
 
 func (r *replica) Snapshot() io.WriterTo { return bytes.NewReader(r.ledger.AppendTo(nil)) }
 
+// Digest implements rsm.Digester. Equal ledgers have equal encodings.
+func (r *replica) Digest() io.WriterTo { return r.Snapshot() }
+
 func (r *replica) Restore(from io.Reader) error {
 	b, err := io.ReadAll(from)
 	if err == nil {
