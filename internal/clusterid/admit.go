@@ -256,14 +256,27 @@ func (v view) giveWay(to reports) Decision {
 func (v view) remedy(r Report) string {
 	join := fmt.Sprintf(`start it with Join (flag -join), and run "tenet node add %d=%s %s"`, v.Self.ID, v.Self.Address, r.Address)
 	if v.Empty {
-		return "To add this node to their cluster, " + join
+		return v.restoreRemedy(r) + "To add this node to their cluster, " + join
 	}
 	remedy := "Both clusters may have accepted writes, and nothing was erased. See " + seeTwoClusters
 	// The node may have been meant as an addition, and its ID is still free for that.
 	if v.Dynamic && r.Cluster.Exists() && !r.Cluster.knows(v.Self.ID) && slices.Contains(v.Self.Cluster.Nodes, r.ID) {
-		remedy += ". To add this node to their cluster, move its data directory away, " + join
+		remedy += ". " + v.restoreRemedy(r) + "To add this node to their cluster, move its data directory away, " + join
 	}
 	return remedy
+}
+
+// restoreRemedy returns a sentence for an initial member of a restored cluster that was
+// started without the restore, or "". That cluster may have no quorum to add the node.
+func (v view) restoreRemedy(r Report) string {
+	restoredWithout := r.Cluster.Origin != "" && v.Self.Cluster.Origin == ""
+	// A node that has run in their cluster would forget its votes.
+	awaited := slices.Contains(r.Cluster.Nodes, v.Self.ID) && !r.Cluster.knows(v.Self.ID)
+	if !restoredWithout || !awaited {
+		return ""
+	}
+	return "If this node was left out of a restore, move its data directory away, " +
+		`and restore the same backup there with "tenet node restore". `
 }
 
 // difference describes why a node is no ally.

@@ -73,6 +73,14 @@ func TestAHostWithNothingToServe(t *testing.T) {
 			empty(s)
 			s.add(peer(2, cluster("b", 2)))
 		}, "Stop: gives way", "tenet node add"},
+		{"it is empty, and was left out of a restore", func(s *situation) {
+			empty(s)
+			s.add(peer(2, knowing(restored("b", 1, 2, 3), 2)))
+		}, "Stop: gives way", "restore the same backup"},
+		{"it has started, and was left out of a restore", func(s *situation) {
+			s.Dynamic = true
+			s.add(peer(2, knowing(restored("b", 1, 2, 3), 2)))
+		}, "Stop: gives way", "restore the same backup"},
 		{"it is empty, and late", func(s *situation) {
 			empty(s)
 			s.add(peer(2, knowing(data, 2, 3)))
