@@ -11,6 +11,8 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/spf13/cobra"
+
 	"github.com/tenet-go/tenet/cmd/tenet/internal/demo"
 	"github.com/tenet-go/tenet/internal/terminal"
 	"github.com/tenet-go/tenet/replicated/processes"
@@ -54,7 +56,9 @@ func run(args []string, in io.Reader, out, errs io.Writer) int {
 	}
 	if err == nil {
 		command.SetArgs(args)
-		err = command.ExecuteContext(ctx)
+		var executed *cobra.Command
+		executed, err = command.ExecuteContextC(ctx)
+		err = withClusterHint(executed, err)
 	}
 	var code exitCode
 	switch {

@@ -2,10 +2,12 @@ package main
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -59,4 +61,13 @@ func (c *connection) client() replicated.ClientConfig {
 		c.config.TLS = &c.tls
 	}
 	return c.config
+}
+
+// withClusterHint adds the remedy to the error of a command whose cluster name a
+// node has refused.
+func withClusterHint(command *cobra.Command, err error) error {
+	if !errors.Is(err, transport.OtherCluster) || command.Flags().Lookup("cluster") == nil {
+		return err
+	}
+	return fmt.Errorf("%w; check the address, or pass the cluster's name with --cluster", err)
 }

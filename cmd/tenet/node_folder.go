@@ -27,6 +27,10 @@ func newNodeInspect() *cobra.Command {
 		Example: `  tenet node inspect data/1`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
+			if info, err := os.Stat(args[0]); err == nil && info.Mode().IsRegular() {
+				return fmt.Errorf("%s is a file, expected a data directory; to check a backup, restore it into a scratch directory:\n"+
+					"  tenet node restore --id 1 --peers 1=localhost:7001 --dir scratch %s", args[0], quote(args[0]))
+			}
 			if err := refuseStore(args[0], "start the node, which checks its log, and use tenet node status"); err != nil {
 				return err
 			}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -24,6 +25,9 @@ type nodeStatus struct {
 	Error   string             `json:"error,omitempty"`
 	// Store is set for a node of a kv/cluster.
 	Store *cluster.Status `json:"store,omitempty"`
+
+	// otherCluster means that the node has refused the cluster name.
+	otherCluster bool
 }
 
 func newNodeStatus() *cobra.Command {
@@ -63,23 +67,34 @@ in one cluster are not an error: during an election, the old one may not yet kno
 					return err
 				}
 			}
-			silent := 0
-			for _, a := range answers {
-				if a.Status == nil {
-					silent++
-				}
-			}
-			err := checkOneCluster(answers)
-			if silent > 0 {
-				err = errors.Join(err, fmt.Errorf("%d of %d nodes did not respond", silent, len(answers)))
-			}
-			return err
+			return errors.Join(checkOneCluster(answers), checkAllResponded(answers))
 		},
 	}
 	to.register(command)
 	command.Flags().BoolVar(&asJSON, "json", false, "print the full status as JSON")
 	command.Flags().DurationVar(&timeout, "timeout", 5*time.Second, "time limit for the responses")
 	return command
+}
+
+// checkAllResponded returns an error unless each node has sent its status.
+func checkAllResponded(answers []nodeStatus) error {
+	silent, refusing := 0, 0
+	for _, a := range answers {
+		switch {
+		case a.otherCluster:
+			refusing++
+		case a.Status == nil:
+			silent++
+		}
+	}
+	var errs []error
+	if silent > 0 {
+		errs = append(errs, fmt.Errorf("%d of %d nodes did not respond", silent, len(answers)))
+	}
+	if refusing > 0 {
+		errs = append(errs, fmt.Errorf("%d of %d nodes belong to %w", refusing, len(answers), transport.OtherCluster))
+	}
+	return errors.Join(errs...)
 }
 
 // checkOneCluster returns an error if the nodes are of different clusters.
@@ -125,6 +140,7 @@ func askNodes(ctx context.Context, addresses []string, c replicated.ClientConfig
 			s, err := replicated.FetchStatus(ctx, address, c)
 			if err != nil {
 				answers[i].Error = err.Error()
+				answers[i].otherCluster = errors.Is(err, transport.OtherCluster)
 				return
 			}
 			answers[i].Status = &s
@@ -146,7 +162,11 @@ func writeNodes(w io.Writer, answers []nodeStatus) error {
 	for _, a := range answers {
 		s := a.Status
 		if s == nil {
-			fmt.Fprintf(table, "%s\t?\tno response\t\t\t\t\t\t\t\t\t\n", a.Address)
+			why := "no response"
+			if a.otherCluster {
+				why = "another cluster"
+			}
+			fmt.Fprintf(table, "%s\t?\t%s\t\t\t\t\t\t\t\t\t\n", a.Address, why)
 			continue
 		}
 		leader := "?"

@@ -68,6 +68,31 @@ func TestNodeVerify(t *testing.T) {
 	require.NoError(t, n.Close(t.Context()))
 }
 
+func TestNodeWithoutTheClusterName(t *testing.T) {
+	n, address := startNode(t, t.TempDir())
+	for _, name := range []string{"status", "members", "verify", "backup"} {
+		code, out, errs := tenet(t, "", "node", name, "--timeout", "2s", address)
+		require.Equal(t, exitUsage, code, name)
+		require.Contains(t, out+errs, `belongs to cluster "sums"`, name)
+		require.Contains(t, errs, "pass the cluster's name with --cluster", name)
+		require.NotContains(t, out, "no response", name)
+	}
+	require.NoError(t, n.Close(t.Context()))
+
+	code, out, errs := tenet(t, "", "node", "status", "--timeout", "200ms", address)
+	require.Equal(t, exitUsage, code)
+	require.Contains(t, out, "no response")
+	require.Equal(t, "tenet: 1 of 1 nodes did not respond\n", errs)
+}
+
+func TestNodeInspectOfAFile(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "monday.backup")
+	require.NoError(t, os.WriteFile(file, nil, 0o600))
+	code, _, errs := tenet(t, "", "node", "inspect", file)
+	require.Equal(t, exitUsage, code)
+	require.Contains(t, errs, "to check a backup")
+}
+
 func TestNode(t *testing.T) {
 	sample.Deep(t)
 	folder := t.TempDir()
@@ -89,7 +114,7 @@ func TestNode(t *testing.T) {
 
 	damaged := filepath.Join(folder, "cut")
 	for _, bad := range []struct{ args, errors string }{
-		{"status --cluster others " + address, "1 of 1 nodes did not respond"},
+		{"status --cluster others " + address, "1 of 1 nodes belong to another cluster"},
 		{"status --cert x " + address, "[cert key ca]"},
 		{"status", "requires at least 1 arg"},
 		{"backup --cluster others " + address, `node 1 belongs to cluster "sums", but the connecting program to "others"`},
