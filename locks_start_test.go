@@ -11,6 +11,8 @@ import (
 	"github.com/tenet-go/tenet"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/kv"
+	kvclient "github.com/tenet-go/tenet/kv/client"
 	lock "github.com/tenet-go/tenet/lock/client"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -58,4 +60,24 @@ func TestAWrongIDIsReportedBeforeTheWait(t *testing.T) {
 	node := tenet.Config{ID: 2, Peers: tenet.Peers{1: "server:1"}, Folder: disktest.New(1).Folder()}
 	_, err := tenet.StartLocks(t.Context(), node, lock.Config{LongestTTL: time.Hour})
 	require.ErrorContains(t, err, "no address for this node (ID 2)")
+}
+
+func TestAKVClientOfALockServerIsToldSo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		network := transporttest.New(1)
+		node := tenet.Config{ID: 1, Peers: tenet.Peers{1: "server:1"}, Folder: disktest.New(1).Folder(), Network: network.Host("server")}
+		server, err := tenet.StartLocks(background, node, lock.Config{})
+		require.NoError(t, err)
+		conn := replicated.NewClient([]string{"server:1"}, replicated.ClientConfig{Network: network.Host("client")})
+		keys := kv.In[int](kvclient.New(conn), "")
+
+		_, err = keys.Put(background, "k", 1)
+		require.ErrorContains(t, err, "or another service")
+		require.ErrorIs(t, err, tenet.ErrNotApplied)
+		_, err = keys.Get(background, "k")
+		require.ErrorContains(t, err, "or another service")
+
+		require.NoError(t, conn.Close())
+		require.NoError(t, server.Shutdown(background))
+	})
 }

@@ -46,7 +46,7 @@ func (s *Store) Do(ctx context.Context, action kv.Action) (kv.Answer, error) {
 	if err != nil {
 		return refused(a, outcome.Unknown(fmt.Errorf("the cluster runs another application; connect to a kv/cluster with cluster.Dial: %w", err)))
 	}
-	return refused(a, outcome.NotApplied(a.Err()))
+	return refused(a, outcome.NotApplied(errorOf(a)))
 }
 
 // answered decodes a response.
@@ -60,12 +60,21 @@ func answered(result string, err error) (kv.Answer, error) {
 
 func refused(a kv.Answer, err error) (kv.Answer, error) {
 	if err == nil {
-		err = a.Err()
+		err = errorOf(a)
 	}
 	if err != nil {
 		return a, fmt.Errorf("kv: %w", err)
 	}
 	return a, nil
+}
+
+// errorOf is a.Err, with one more cause of a rejection: the rejection of a
+// lock service decodes as that of a store.
+func errorOf(a kv.Answer) error {
+	if a.Outcome == kv.Malformed {
+		return fmt.Errorf("%w, or another service", a.Err())
+	}
+	return a.Err()
 }
 
 // Get implements [kv.Store]. With a nonzero age, a client in a node's process

@@ -124,7 +124,7 @@ func (s *session) sendBy(ctx context.Context, r route, op lock.Op) (lock.Answer,
 	}
 	a, err := lock.DecodeAnswer(result)
 	if err == nil && a.Outcome == lock.Malformed {
-		err = errors.New("the service rejected the command as malformed: it may be running an older version")
+		err = errors.New("the service rejected the command as malformed: it may be running an older version, or another service")
 	}
 	if err != nil {
 		return a, err
