@@ -42,9 +42,13 @@ type DivergedError struct {
 	noRepair string
 }
 
-// repairRemedy is the remedy for a node that can be repaired. Quarantine files
-// of earlier releases contain this text for every kind of node.
-const repairRemedy = `delete the application's database on this node, and run "tenet node repair"`
+const (
+	// repairRemedy is the remedy for a node that can be repaired.
+	repairRemedy = `delete the application's database on this node if it has one, and run "tenet node repair"`
+	// earlierRemedy is in the quarantine files of earlier releases, for every kind
+	// of node.
+	earlierRemedy = `delete the application's database on this node, and run "tenet node repair"`
+)
 
 func (e *DivergedError) Error() string {
 	if e.Log {
@@ -165,7 +169,7 @@ func (n *Node) checkQuarantine() error {
 	}
 	if remedy := n.config.insteadOfRepair(n.log); remedy != "" {
 		// An earlier release may have stored the reason.
-		reason = strings.Replace(reason, repairRemedy, remedy, 1)
+		reason = strings.Replace(reason, earlierRemedy, remedy, 1)
 	}
 	return fmt.Errorf("%w, so this node does not start: %s", ErrDiverged, reason)
 }

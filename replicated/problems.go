@@ -27,7 +27,7 @@ func (s Status) Problems() []string {
 	case s.Leader == 0:
 		add(noLeader)
 	}
-	if s.Slow {
+	if s.Slow && s.Undecodable == 0 { // otherwise a warning has the cause of the lag
 		add("the application is slow: it is %d entries and %.0f s behind the log", s.Committed-min(s.Applied, s.Committed), s.ApplyLag.Seconds())
 	}
 	problems = append(problems, s.Blocked...)

@@ -143,8 +143,9 @@ func (n *Node) describeReplay(s *Status) {
 	s.ReplayDiffers = report.Differs
 	s.Skipped = report.Skipped
 	s.Warnings = append(s.Warnings, report.Problems()...)
-	if err := n.refusal(); err != nil {
-		s.Warnings = append(s.Warnings, err.Error())
+	if refusal := n.refused.Load(); refusal != nil {
+		s.Undecodable = refusal.Index
+		s.Warnings = append(s.Warnings, refusal.Error())
 	}
 	if index := n.checker.Awaited(); index != 0 && s.Slow {
 		s.Warnings = append(s.Warnings, fmt.Sprintf(

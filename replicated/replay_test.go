@@ -193,6 +193,8 @@ func TestAnAddedFieldWithoutAVersionCostsNeitherDataNorTheCluster(t *testing.T) 
 			s, err := b.nodes[id].Status()
 			require.NoError(t, err, "the node still votes")
 			require.Contains(t, strings.Join(s.Problems(), "\n"), `unknown field "Trace"`)
+			require.Positive(t, s.Undecodable)
+			require.NotContains(t, strings.Join(s.Problems(), "\n"), "the application is slow")
 		}
 		require.Contains(t, b.log.String(), "cannot decode the command at log index")
 

@@ -73,6 +73,9 @@ type Status struct {
 	// Skipped counts the commands that [Typed] could not decode since the start, and of
 	// which no node could tell whether an earlier build has executed them.
 	Skipped uint64 `json:"skipped,omitempty"`
+	// Undecodable is the index of an executed command that this build cannot decode,
+	// or 0. The node applies nothing after it. See [UndecodableError].
+	Undecodable uint64 `json:"undecodable,omitempty"`
 	// Snapshot is the index of the newest snapshot, and SnapshotBytes its size.
 	Snapshot      uint64 `json:"snapshot"`
 	SnapshotBytes uint64 `json:"snapshot_bytes"`

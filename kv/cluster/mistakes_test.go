@@ -117,8 +117,9 @@ func TestMistakesAreRefused(t *testing.T) {
 func TestANodeThatHasDivergedIsNotSentToRepair(t *testing.T) {
 	simulate(t, 1, small, func(t *testing.T, w *world) {
 		// Earlier releases have stored this text, which suggests a repair.
-		stored := &replicated.DivergedError{Node: 3, Group: 1, Index: 7}
-		require.NoError(t, w.at(3).server.Host().Quarantine(1, stored.Error()))
+		const stored = `replicated: node 3 has diverged: its result at log index 7 of group 1 differs from that of nodes [1 2]; ` +
+			`fix the cause, delete the application's database on this node, and run "tenet node repair" (see docs/operate/failures.md)`
+		require.NoError(t, w.at(3).server.Host().Quarantine(1, stored))
 		w.crash(3)
 
 		_, err := Start(t.Context(), w.config(3))

@@ -107,6 +107,7 @@ func TestNodeThatAppliesTheLogTwiceStopsUntilItIsRepaired(t *testing.T) {
 		c.restart(2, 1, 5)
 		e := c.diverged(t, 2)
 		require.Equal(t, &replicated.DivergedError{Node: 2, Group: 1, Index: s.Applied - 4, Peers: []machine.NodeID{1, 3}}, e)
+		require.ErrorContains(t, e, "database on this node if it has one")
 		_, problems = c.settled(t, 1)
 		require.Contains(t, problems, "node 2 has diverged")
 
