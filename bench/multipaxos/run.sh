@@ -8,8 +8,8 @@ set -euo pipefail
 cd "$(dirname "$0")"
 if ! command -v cargo >/dev/null; then
   echo "without the Rust crates: they are built by cargo, which is not installed (https://rustup.rs)" >&2
-  exec go run -C ../raft36 ./multipaxos "$@"
+  exec go run -C ../raft ./multipaxos "$@"
 fi
 dir=${PEERS_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tenet-paxos-peers}
 cargo build --quiet --locked --release --manifest-path peers/Cargo.toml --target-dir "$dir"
-exec go run -C ../raft36 ./multipaxos -peers "$(cd "$dir" && pwd)/release/peers" "$@"
+exec go run -C ../raft ./multipaxos -peers "$(cd "$dir" && pwd)/release/peers" "$@"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the core of package raft beside go.etcd.io/raft/v3, v3.7.0 and v3.6.0, and prints a table. Takes about two minutes.
+# Measures the core of package raft beside go.etcd.io/raft/v3 v3.7.0, and prints a table. Takes about two minutes.
 #
 #   bench/raft/run.sh [output]
 #
@@ -11,7 +11,6 @@ output=$(realpath "${1:-$work/output}")
 : >"$output"
 
 go test -C "$here" -c -o "$work/raft" .
-go test -C "$here/../raft36" -c -o "$work/raft36" .
 go build -C "$here" -o "$work/table" ./table
 
 # measure PROGRAM BENCHMARK LOAD
@@ -30,7 +29,6 @@ for ((count = 0; count < ${COUNT:-5}; count++)); do
         [[ $load =~ ${LOADS:-.} ]] || continue
         measure ./raft Tenet "$load"
         measure ./raft Etcd "$load"
-        measure ./raft36 Etcd "$load"
       done
     done
   done

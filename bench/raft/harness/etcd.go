@@ -6,8 +6,8 @@ import (
 	"math/rand/v2"
 )
 
-// SeedCryptoRand makes crypto/rand read from o.Random, if that is set. Both
-// versions of etcd's core draw their election timeouts from crypto/rand.
+// SeedCryptoRand makes crypto/rand read from o.Random, if that is set.
+// etcd's core draws its election timeouts from crypto/rand.
 func (o *Options) SeedCryptoRand() {
 	if o.Random != nil {
 		cryptorand.Reader = source{o.Random}

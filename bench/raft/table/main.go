@@ -37,9 +37,8 @@ type table struct {
 type key struct{ load, core, window string }
 
 const (
-	ours   = "tenet"
-	newest = "etcd-3.7.0"
-	rival  = "etcd-3.6.0"
+	ours = "tenet"
+	peer = "etcd-3.7.0"
 )
 
 func read(r io.Reader) (*table, error) {
@@ -128,15 +127,13 @@ func (t *table) of(load, core string) (best cost, window string) {
 func (t *table) print(w io.Writer) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "Thousands of proposals per CPU-second; allocations / bytes per proposal. In brackets the window in which the peer is fastest.\n\n")
-	fmt.Fprintf(b, "| load | %s | %s | %s | vs %s | vs %s | %s | %s | %s |\n", ours, newest, rival, newest, rival, ours, newest, rival)
-	fmt.Fprintf(b, "|---|---|---|---|---|---|---|---|---|\n")
+	fmt.Fprintf(b, "| load | %s | %s | vs %s | %s | %s |\n", ours, peer, peer, ours, peer)
+	fmt.Fprintf(b, "|---|---|---|---|---|---|\n")
 	for _, load := range t.loads {
 		a, _ := t.of(load, ours)
-		n, nWindow := t.of(load, newest)
-		o, oWindow := t.of(load, rival)
-		fmt.Fprintf(b, "| %s | %.0f | %.0f (%s) | %.0f (%s) | %.1fx | %.1fx | %s | %s | %s |\n", load,
-			1e6/a.nanoseconds, 1e6/n.nanoseconds, nWindow, 1e6/o.nanoseconds, oWindow,
-			n.nanoseconds/a.nanoseconds, o.nanoseconds/a.nanoseconds, memory(a), memory(n), memory(o))
+		p, window := t.of(load, peer)
+		fmt.Fprintf(b, "| %s | %.0f | %.0f (%s) | %.1fx | %s | %s |\n", load,
+			1e6/a.nanoseconds, 1e6/p.nanoseconds, window, p.nanoseconds/a.nanoseconds, memory(a), memory(p))
 	}
 	return b.Flush()
 }

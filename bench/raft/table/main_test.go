@@ -10,9 +10,8 @@ import (
 const results = `goos: linux
 BenchmarkTenet/core=tenet/passed=memory/bytes=16/inflight=64/proposed=batch 	 100	 210 ns/op	 0.5 allocs/proposal	 200 cpu-ns/op	 5000000 proposals/cpu-s	 300 B/op	 0 allocs/op
 BenchmarkTenet/core=tenet/passed=memory/bytes=16/inflight=64/proposed=batch 	 100	 410 ns/op	 0.5 allocs/proposal	 400 cpu-ns/op	 2500000 proposals/cpu-s	 300 B/op	 0 allocs/op
-BenchmarkEtcd/core=etcd-3.7.0/passed=memory/bytes=16/inflight=64/proposed=batch/window=2 	 100	 900 ns/op	 6 allocs/proposal	 1000 cpu-ns/op	 1 proposals/cpu-s	 400 B/op	 5 allocs/op
-BenchmarkEtcd/core=etcd-3.6.0/passed=memory/bytes=16/inflight=64/proposed=batch/window=2 	 100	 900 ns/op	 0.6 allocs/proposal	 500 cpu-ns/op	 1 proposals/cpu-s	 800 B/op	 5 allocs/op
-BenchmarkEtcd/core=etcd-3.6.0/passed=memory/bytes=16/inflight=64/proposed=batch/window=256 	 100	 900 ns/op	 0.6 allocs/proposal	 450 cpu-ns/op	 1 proposals/cpu-s	 800 B/op	 5 allocs/op
+BenchmarkEtcd/core=etcd-3.7.0/passed=memory/bytes=16/inflight=64/proposed=batch/window=2 	 100	 900 ns/op	 0.6 allocs/proposal	 500 cpu-ns/op	 1 proposals/cpu-s	 800 B/op	 5 allocs/op
+BenchmarkEtcd/core=etcd-3.7.0/passed=memory/bytes=16/inflight=64/proposed=batch/window=256 	 100	 900 ns/op	 0.6 allocs/proposal	 450 cpu-ns/op	 1 proposals/cpu-s	 800 B/op	 5 allocs/op
 `
 
 func printed(t *testing.T, results string) string {
@@ -26,7 +25,7 @@ func printed(t *testing.T, results string) string {
 
 func TestTableTakesTheLeastOfRunsAndWindows(t *testing.T) {
 	require.Contains(t, printed(t, results),
-		"| memory, 16 bytes, 64 in flight, batch | 5000 | 1000 (2) | 2222 (256) | 5.0x | 2.2x | 0.5 / 300 | 6 / 400 | 0.6 / 800 |\n")
+		"| memory, 16 bytes, 64 in flight, batch | 5000 | 2222 (256) | 2.2x | 0.5 / 300 | 0.6 / 800 |\n")
 }
 
 func TestTableRefusesWhatIsNoResult(t *testing.T) {

@@ -1,5 +1,5 @@
 // Multipaxos measures the core of package multipaxos beside that of package raft,
-// go.etcd.io/raft/v3 and two Rust crates, and prints a table. See run.sh.
+// go.etcd.io/raft/v3 and two Rust crates, and prints a table. See bench/multipaxos.
 package main
 
 import (
@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/bench/raft/harness"
-	"github.com/tenet-go/tenet/bench/raft36/etcd"
+	"github.com/tenet-go/tenet/bench/raft/etcd"
 )
 
 var (
@@ -31,7 +31,7 @@ func main() {
 		log.Fatal("expected -runs and -time above 0, and no arguments")
 	}
 	runtime.GOMAXPROCS(1)
-	fmt.Println("| messages | bytes | in flight | Multi-Paxos | our Raft | etcd v3.6.0 | omnipaxos 0.2.4 | quepaxa 0.5.0 |")
+	fmt.Println("| messages | bytes | in flight | Multi-Paxos | our Raft | etcd v3.7.0 | omnipaxos 0.2.4 | quepaxa 0.5.0 |")
 	fmt.Println("|---|--:|--:|--:|--:|--:|--:|--:|")
 	for _, load := range harness.Loads(paxosCore) {
 		if load.Batch == (load.InFlight == 1024) {
