@@ -49,9 +49,16 @@ func runIn(m *testing.M) int {
 	return m.Run()
 }
 
-// tenet returns the path of the command. The first call builds it.
+// tenetVariable may hold the path of a built command tenet, such as a release.
+const tenetVariable = "TENET_BENCH_COMMAND"
+
+// tenet returns the path of the command. Unless tenetVariable is set, the first
+// call builds it.
 func tenet(tb testing.TB) string {
 	tb.Helper()
+	if path := os.Getenv(tenetVariable); path != "" {
+		return path
+	}
 	path := filepath.Join(scratch, "tenet")
 	if _, err := os.Stat(path); err == nil {
 		return path

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures the core of package multipaxos beside four others, and prints a table. Takes about a minute.
 #
-#   bench/multipaxos/run.sh [-runs n] [-time duration]
+#   bench/multipaxos/run.sh [-runs n] [-time duration] [-loads regexp]
 #
 # The Rust crates are built by cargo, and kept in $PEERS_DIR.
 set -euo pipefail

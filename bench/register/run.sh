@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures registers beside transactions of etcd, and prints a table, in about a minute.
 #
-#   bench/register/run.sh [-turns 5] [-turn 1.5s]
+#   bench/register/run.sh [-turns 5] [-turn 1.5s] [-systems tenet,tenet-spread,etcd]
 #
 # The data are below $TMPDIR (/tmp), which must be on the disk that is to be measured.
 . "$(dirname "$0")/../scratch.sh"

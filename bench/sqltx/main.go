@@ -15,12 +15,12 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/go-sql-driver/mysql"
 	"github.com/lib/pq"
 
+	"github.com/tenet-go/tenet/bench/internal/turns"
 	"github.com/tenet-go/tenet/internal/sqlserver"
 	"github.com/tenet-go/tenet/twopc/coordinator"
 	"github.com/tenet-go/tenet/twopc/sqltx"
@@ -30,19 +30,46 @@ import (
 // variant has that many.
 const connections = 50
 
+// accounts is the number of rows in each database. Each caller needs its own.
+const accounts = 200
+
 var (
 	rounds   = flag.Int("rounds", 7, "measurements of each variant")
 	duration = flag.Duration("duration", 2*time.Second, "length of a measurement")
+	loads    = flag.String("callers", "16,200", "the numbers of callers")
 )
+
+const (
+	baseline = "without a log"
+	plain    = "sqltx"
+	marked   = "sqltx with markers"
+)
+
+// job is a row of the table. A child process measures it.
+type job struct {
+	Variant           string
+	Callers           int
+	Postgres, MariaDB string // the DSNs
+}
 
 func main() {
 	flag.Parse()
-	if err := run(); err != nil {
+	var err error
+	if j, isChild := turns.Job[job](); isChild {
+		err = serve(j)
+	} else {
+		err = run()
+	}
+	if err != nil {
 		log.Fatal(err)
 	}
 }
 
 func run() (err error) {
+	counts, err := turns.Counts(*loads, accounts)
+	if err != nil {
+		return fmt.Errorf("-callers %w", err)
+	}
 	closing := func(f func() error) { err = errors.Join(err, f()) }
 	postgres, err := sqlserver.Postgres("postgres", "max_prepared_transactions=100", "max_connections=200")
 	if err != nil {
@@ -54,34 +81,61 @@ func run() (err error) {
 		return err
 	}
 	defer closing(mariadb.Close)
+	if err := create(postgres, fmt.Sprintf("generate_series(0, %d) seq", accounts-1)); err != nil {
+		return err
+	}
+	if err := create(mariadb, fmt.Sprintf("seq_0_to_%d", accounts-1)); err != nil {
+		return err
+	}
+
+	fmt.Printf("| callers | variant | %s |\n|--:|---|%s|\n", turns.Headings, turns.Rule)
+	for _, callers := range counts {
+		var jobs []job
+		for _, variant := range []string{baseline, plain, marked} {
+			jobs = append(jobs, job{variant, callers, postgres.DSN, mariadb.DSN})
+		}
+		all, err := turns.Alternate(context.Background(), turns.Plan{Rounds: max(*rounds, 1), Length: *duration}, jobs)
+		if err != nil {
+			return err
+		}
+		for i, j := range jobs {
+			fmt.Printf("| %d | %s | %s |\n", callers, j.Variant, all[i].Cells(all[0]))
+		}
+	}
+	return nil
+}
+
+// serve runs the callers of a job, in a child process.
+func serve(j job) (err error) {
+	closing := func(f func() error) { err = errors.Join(err, f()) }
+	pgConnector, err := pq.NewConnector(j.Postgres)
+	if err != nil {
+		return err
+	}
+	myConnector, err := mysql.MySQLDriver{}.OpenConnector(j.MariaDB)
+	if err != nil {
+		return err
+	}
+	b := bank{pg: limit(sql.OpenDB(pgConnector)), my: limit(sql.OpenDB(myConnector))}
+	if j.Variant == baseline {
+		return b.serve(j.Callers, b.withoutLog)
+	}
+
 	dir, err := os.MkdirTemp("", "tenet-bench-")
 	if err != nil {
 		return err
 	}
 	defer closing(func() error { return os.RemoveAll(dir) })
-
-	pgConnector, err := pq.NewConnector(postgres.DSN)
+	var options sqltx.Options
+	if j.Variant == marked {
+		options.MarkerTable = "markers"
+	}
+	manager, err := open(filepath.Join(dir, "log"), pgConnector, myConnector, options)
 	if err != nil {
 		return err
 	}
-	myConnector, err := mysql.MySQLDriver{}.OpenConnector(mariadb.DSN)
-	if err != nil {
-		return err
-	}
-	b := bank{pg: limit(sql.OpenDB(pgConnector)), my: limit(sql.OpenDB(myConnector))}
-	if err := errors.Join(create(b.pg, "generate_series(0, 199) seq"), create(b.my, "seq_0_to_199")); err != nil {
-		return err
-	}
-	if b.plain, err = open(filepath.Join(dir, "plain"), pgConnector, myConnector, sqltx.Options{}); err != nil {
-		return err
-	}
-	defer closing(b.plain.Close)
-	if b.marked, err = open(filepath.Join(dir, "marked"), pgConnector, myConnector, sqltx.Options{MarkerTable: "markers"}); err != nil {
-		return err
-	}
-	defer closing(b.marked.Close)
-	fmt.Println("| callers | without a log, transfers/s | sqltx | ratio (range) | sqltx with markers | ratio (range) |\n|---|---|---|---|---|---|")
-	return errors.Join(b.compare(16), b.compare(200))
+	defer closing(manager.Close)
+	return b.serve(j.Callers, func(account int) error { return withLog(manager, account) })
 }
 
 func limit(db *sql.DB) *sql.DB {
@@ -90,7 +144,12 @@ func limit(db *sql.DB) *sql.DB {
 	return db
 }
 
-func create(db *sql.DB, ids string) error {
+func create(server *sqlserver.Server, ids string) error {
+	db, err := sql.Open(server.Driver, server.DSN)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = db.Close() }()
 	for _, statement := range []string{
 		"CREATE TABLE markers (branch VARCHAR(64) PRIMARY KEY)",
 		"CREATE TABLE accounts (id INT PRIMARY KEY, balance BIGINT)",
@@ -108,11 +167,8 @@ func open(dir string, pg, my driver.Connector, options sqltx.Options) (*sqltx.Ma
 	return sqltx.Open(context.Background(), coordinator.Config{Dir: dir, Name: dir}, pools)
 }
 
-type bank struct {
-	pg, my *sql.DB
-	// The managers have pools of their own.
-	plain, marked *sqltx.Manager
-}
+// bank has plain pools of both databases. A manager has pools of its own.
+type bank struct{ pg, my *sql.DB }
 
 func update(account, amount int) string {
 	return fmt.Sprintf("UPDATE accounts SET balance = balance + %d WHERE id = %d", amount, account)
@@ -158,38 +214,15 @@ func (b bank) withoutLog(account int) error {
 	return nil
 }
 
-// compare alternates between the variants, and prints medians. Round 0 warms up.
-func (b bank) compare(callers int) error {
-	variants := []func(account int) error{
-		b.withoutLog,
-		func(account int) error { return withLog(b.plain, account) },
-		func(account int) error { return withLog(b.marked, account) },
-	}
-	rates := make([][]float64, len(variants))
-	for round := range max(*rounds, 1) + 1 {
-		for i, variant := range variants {
-			r, err := rate(callers, variant)
-			if err != nil {
-				return err
-			}
-			if round > 0 {
-				rates[i] = append(rates[i], r)
-			}
+// serve measures the turns of one variant.
+func (b bank) serve(callers int, transfer func(account int) error) error {
+	return turns.Serve(func(length time.Duration) (turns.Sample, error) {
+		sample, err := turns.Measure(func() ([]time.Duration, error) { return load(callers, length, transfer) })
+		if err != nil {
+			return sample, err
 		}
-		if err := b.awaitSweep(); err != nil {
-			return err
-		}
-	}
-	fmt.Printf("| %d | %.0f |", callers, median(rates[0]))
-	for _, measured := range rates[1:] {
-		var ratios []float64
-		for round, r := range measured {
-			ratios = append(ratios, r/rates[0][round])
-		}
-		fmt.Printf(" %.0f | %.2f (%.2f to %.2f) |", median(measured), median(ratios), slices.Min(ratios), slices.Max(ratios))
-	}
-	fmt.Println()
-	return nil
+		return sample, b.awaitSweep()
+	})
 }
 
 // awaitSweep keeps the deletion of the last markers from slowing the baseline.
@@ -206,25 +239,25 @@ func (b bank) awaitSweep() error {
 	return nil
 }
 
-func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
-
-// rate returns transfers per second. Each caller has its own account.
-func rate(callers int, transfer func(account int) error) (float64, error) {
-	var count atomic.Int64
+// load makes transfers for a time, and returns the latency of each. Each caller
+// has its own account.
+func load(callers int, length time.Duration, transfer func(account int) error) ([]time.Duration, error) {
 	var calls sync.WaitGroup
+	latencies := make([][]time.Duration, callers)
 	errs, start := make([]error, callers), time.Now()
 	for i := range callers {
 		calls.Go(func() {
-			for errs[i] == nil && time.Since(start) < *duration {
+			for errs[i] == nil && time.Since(start) < length {
+				called := time.Now()
 				if err := transfer(i); errors.Is(err, coordinator.ErrOverloaded) {
 					time.Sleep(100 * time.Millisecond)
 				} else {
 					errs[i] = err
-					count.Add(1)
+					latencies[i] = append(latencies[i], time.Since(called))
 				}
 			}
 		})
 	}
 	calls.Wait()
-	return float64(count.Load()) / time.Since(start).Seconds(), cmp.Or(errs...)
+	return slices.Concat(latencies...), cmp.Or(errs...)
 }

@@ -1,5 +1,5 @@
-//! Prints the proposals per CPU-second of a crate, in the loop of bench/raft/harness: three nodes run
-//! in turns. Each gets its messages, the leader also new proposals, and then it writes and sends.
+//! Prints the proposals per CPU-second of a crate and the peak memory in KiB, in the loop of bench/raft/harness:
+//! three nodes run in turns. Each gets its messages, the leader also new proposals, and then it writes and sends.
 //!
 //!     peers omnipaxos|quepaxa BYTES IN-FLIGHT SECONDS
 
@@ -10,6 +10,7 @@ const PAYLOADS: usize = 4096;
 const COMPACT_EVERY: usize = 4096;
 const TRAILING: usize = 1024;
 const CHUNK: usize = 8192;
+const TRIAL_SECONDS: f64 = 0.15;
 
 /// Shared and never copied or counted, like a string in Go.
 type Payload = &'static [u8];
@@ -76,6 +77,19 @@ fn measure(mut cluster: impl Cluster, payloads: &[Payload], in_flight: usize, se
     done as f64 / (cpu() - start)
 }
 
+/// Measures the better of two settings, which a short trial of each selects.
+fn with_better<S: Copy>(settings: [S; 2], seconds: f64, rate: impl Fn(S, f64) -> f64) -> f64 {
+    let [a, b] = settings.map(|setting| rate(setting, seconds.min(TRIAL_SECONDS)));
+    rate(if a >= b { settings[0] } else { settings[1] }, seconds)
+}
+
+/// Returns the largest resident size in KiB, or 0 if the system is not Linux. getrusage would include the parent's.
+fn peak() -> u64 {
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let size = status.split_whitespace().skip_while(|word| *word != "VmHWM:").nth(1);
+    size.and_then(|word| word.parse().ok()).unwrap_or(0)
+}
+
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     let args: Vec<String> = std::env::args().collect();
     let [_, name, bytes, in_flight, seconds] = &args[..] else {
@@ -90,11 +104,11 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         })
         .collect();
     // Each crate has the better of two settings for its batches.
-    let [a, b] = match name.as_str() {
-        "omnipaxos" => [1, in_flight].map(|batch| measure(omni::Omni::new(batch), &payloads, in_flight, seconds)),
-        "quepaxa" => [8, 1].map(|slots| measure(que::Que::new(slots), &payloads, in_flight, seconds)),
+    let rate = match name.as_str() {
+        "omnipaxos" => with_better([1, in_flight], seconds, |batch, time| measure(omni::Omni::new(batch), &payloads, in_flight, time)),
+        "quepaxa" => with_better([8, 1], seconds, |slots, time| measure(que::Que::new(slots), &payloads, in_flight, time)),
         _ => return Err(format!("{name}: expected omnipaxos or quepaxa").into()),
     };
-    println!("{}", a.max(b));
+    println!("{rate} {}", peak());
     Ok(())
 }
