@@ -37,6 +37,10 @@ var stores = []store{
 // BenchmarkAWDIT checks a million operations of transactions for the levels
 // that AWDIT supports. Each level and file has its own process. As AWDIT does,
 // Tenet decides only the level in question; engine=tenet-all decides all levels.
+//
+// AWDIT lets a session read a key's initial state after it has seen a write to
+// that key, and Tenet does not. If AWDIT's optional dependency dbcop is
+// unavailable, remove it from its Cargo.toml.
 func BenchmarkAWDIT(b *testing.B) {
 	for _, s := range stores {
 		for _, level := range []string{"read-committed", "read-atomic", "causal"} {

@@ -32,6 +32,15 @@ func elle(b *testing.B) []string {
 
 // BenchmarkElle checks list-append and rw-register for the levels that Elle
 // decides by cycles of dependencies. Each level and file has its own process.
+//
+//	ELLE=.../elle-cli go test -C bench -run '^$' -bench Elle -benchtime 1x -timeout 60m .
+//
+// Elle 0.2.8-SNAPSHOT runs through https://github.com/ligurio/elle-cli. Its time
+// includes starting the JVM, which needs a heap of 8 GB. Its verdicts can differ
+// from Tenet's in three ways: it knows fewer anomalies for the levels between
+// read committed and parallel snapshot isolation, it does not search unknown
+// version orders, and it forbids an incompatible order only from read committed
+// upward.
 func BenchmarkElle(b *testing.B) {
 	const level = "strict-serializable"
 	for _, w := range []workload{

@@ -29,7 +29,10 @@ func timed(call func(i int)) string {
 	return fmt.Sprintf("%d (%d)", times[len(times)/2], times[0])
 }
 
-// TestPick measures the time of a pick.
+// TestPick measures the time of a pick. It omits three slower cases.
+// WeightedRoundRobin scans all backends during slow start, or if the weights sum
+// to more than 1,024. Every policy reads the clock while a backend is ejected or
+// in slow start. BoundedHash walks the ring when backends are full.
 func TestPick(t *testing.T) {
 	if !*report {
 		t.Skip("run.sh measures")

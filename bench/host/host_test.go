@@ -68,7 +68,8 @@ func BenchmarkRead(b *testing.B) {
 
 // BenchmarkSnapshot measures commands of 1 KB, by 16 clients. The state has 205
 // MB. The benchmark first runs without snapshots, and then while one node
-// writes one snapshot after the other.
+// writes one snapshot after the other. hashicorp/raft and dragonboat also
+// compact their logs, while Tenet and etcd write a backup and do not.
 func BenchmarkSnapshot(b *testing.B) {
 	const keys = 200_000
 	for _, s := range systems {

@@ -6,6 +6,7 @@
 # The output of the benchmarks, for benchstat, goes to the file, or to one that is deleted. For each load in turn the systems are run one after the other, each
 # in a process of its own, $COUNT times (5), for $BENCHTIME (5s) each. $LOADS is a regular expression of loads, such as clients=16 or Read, and $SYSTEMS
 # names the systems. Their data are below $TMPDIR (/tmp), which must be on the disk that is to be measured.
+# Without $LOADS and $SYSTEMS, it also measures etcd, larger commands and snapshots. That takes two hours, and needs 4 GB of disk.
 . "$(dirname "$0")/../scratch.sh"
 need_disk
 output=$(realpath "${1:-$work/output}")

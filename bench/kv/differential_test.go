@@ -65,7 +65,9 @@ func startBoth(t *testing.T) (toEtcd, toOurs *grpc.ClientConn) {
 }
 
 // TestDifferential sends the same random requests to etcd and to our server.
-// Responses, errors and what watchers are told must be the same.
+// Responses, errors and what watchers are told must be the same, except for the
+// server's identity, remaining lease times and the order of sets. The requests
+// include invalid ones, and the watchers begin at past revisions.
 func TestDifferential(t *testing.T) {
 	toEtcd, toOurs := startBoth(t)
 	d, seen := &dice{rand.New(rand.NewPCG(*seed, 0)), 1}, map[string]int{}

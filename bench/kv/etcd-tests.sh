@@ -5,6 +5,7 @@
 #
 # The tests come unchanged from Go's module cache into a temporary directory. Only the package that starts their servers is replaced, by
 # testdata/cluster.go. The exit code is 1 if an outcome is not the expected one: pass, or what testdata/different.txt lists.
+# Tests that configure JWT run with Tenet's tokens. Some tests have short deadlines, so use an idle machine.
 set -euo pipefail
 
 cd "$(dirname "$0")"

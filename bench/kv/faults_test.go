@@ -75,6 +75,11 @@ func (n node) Err() error                                        { return n.Node
 // TestFaults runs three servers as processes under faults. The clients of etcd's
 // robustness tests record what they see. Our checker judges that, and so do those
 // tests: by Porcupine with their model, and by their rules for watches.
+//
+// The faults are kills, pauses, partitions, power loss and full disks, on Raft and
+// on Multi-Paxos. No lease expires, because etcd's model has no time. Both checkers
+// must also detect three injected anomalies, and etcd's rules for reads of old
+// revisions must hold.
 func TestFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("left out with -short: it runs processes for some seconds")

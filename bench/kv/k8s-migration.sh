@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Moves a running kube-apiserver from etcd to tenet-kv and back, by snapshot. It fails if an object or an event differs.
+# It compares whole objects, with their resource versions, and a watch from before the first write. The watch cache is off for that resource.
 # Both servers get the certificates and the flags that kubeadm generates. It needs Go, micromamba, curl and jq.
 #
 #   bench/kv/k8s-migration.sh     # it listens at the four ports after PORT (19380)

@@ -5,6 +5,7 @@
 #
 # The tests are those of the package etcd3, and those of the watch cache that call the shared suite in pkg/storage/testing. They come
 # unchanged from Go's module cache. Only the package that starts their server is replaced, by testdata/kubernetes/server.go.
+# Together they call all 63 Run* functions of that suite. Four subtests skip themselves whenever the watch cache is on.
 # The exit code is 1 if a test fails.
 set -euo pipefail
 

@@ -1,5 +1,15 @@
 // Command kv measures three servers of Tenet beside three of etcd, and prints a
 // table. Its tests hold the server against etcd. See README.md.
+//
+// The rows run on a fresh, an aged and a large store. The store is aged by 200,000
+// overwrites, 100,000 keys that are put and deleted, and a compaction. Those rows
+// begin while both systems may still be removing that history.
+//
+// These flags select other measurements:
+//
+//	-size 0.3 -value 50000 -stores pebble -ranges   ten concurrent ranges without a limit
+//	-fill 1000                                      the longest pause while 1 GB is put
+//	-system Tenet -soak 30m                         the RSS over time, under constant load
 package main
 
 import (

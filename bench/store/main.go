@@ -1,6 +1,24 @@
 // Command store measures the ring, the three consistencies, transactions over
 // two shards and the placement of shards, and prints tables. With the build tag
 // "peers" it measures etcd and TiKV's client too. See README.md.
+//
+// The arguments select tables:
+//
+//   - ring compares how evenly keys are placed, and how many of them move.
+//   - keys measures puts and gets of 10,000 keys with 256-byte values, at each
+//     level, from 1, 16 and 256 clients on 3 and 9 nodes. A causal round ends only
+//     when all puts are visible on all nodes. Much of the time of a causal get is
+//     measurement overhead.
+//   - idle measures a node's traffic without calls.
+//   - txn transfers between two accounts, on one shard and on two, with and without
+//     contention. A final audit checks that each transaction took effect once.
+//   - reads times a transaction that reads 100, 1,000 or 10,000 keys of two shards,
+//     one by one.
+//   - growth puts random strong keys on 3 and 9 processes, with a replication factor
+//     of 3 and without one. At a fixed rate, its latencies leave out the time for
+//     which a put waited for an earlier one.
+//   - handoff prints the longest put of one client while a shard of 32 MiB moves to
+//     three other nodes, and while it splits.
 package main
 
 import (
