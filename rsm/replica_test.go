@@ -66,6 +66,33 @@ func TestSnapshotsRestore(t *testing.T) {
 	}
 }
 
+// silentMemo is a memo whose commands return nothing.
+type silentMemo struct{ memo }
+
+func (a *silentMemo) Apply(index uint64, command string) string {
+	a.memo.Apply(index, command)
+	return ""
+}
+
+// An empty result is the only record that its command was executed.
+func TestSnapshotsKeepEmptyResults(t *testing.T) {
+	first, err := rsm.NewReplica(new(silentMemo), small)
+	require.NoError(t, err)
+	first.Apply(1, string(rsm.Register{}.AppendTo(nil)))
+	retried := string(command(1, 1, 0, 0, "a").AppendTo(nil))
+	require.Equal(t, rsm.Applied, first.Apply(2, retried).Kind)
+	var snapshot bytes.Buffer
+	_, err = first.Snapshot().WriteTo(&snapshot)
+	require.NoError(t, err)
+
+	app := new(silentMemo)
+	restored, err := rsm.NewReplica(app, small)
+	require.NoError(t, err)
+	require.NoError(t, restored.Restore(&snapshot))
+	require.Equal(t, first.Apply(3, retried), restored.Apply(3, retried))
+	require.Equal(t, "2a;", app.text, "the retry was executed")
+}
+
 // TestFullFramesAreNotTheLast: if the content ends with a full frame, an empty
 // frame follows as the last one.
 func TestFullFramesAreNotTheLast(t *testing.T) {
