@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -92,9 +93,19 @@ func specErrorCode(err error) int {
 	return exitSpecOther
 }
 
+// withoutGoNames returns the text of an error of package tla. Its hints name both
+// a Go option and a flag, and only the flag helps on the command line.
+func withoutGoNames(err error) string {
+	return strings.NewReplacer(
+		"pass it (WithModule, --module)", "pass it with --module NAME",
+		"(WithTemporal, --temporal)", "with --temporal",
+		"(LeaveOutTemporal, --leave-out-temporal)", "with --leave-out-temporal",
+	).Replace(err.Error())
+}
+
 // specFailure prints an error about a specification, and returns its exit code
 // as an error.
 func specFailure(command *cobra.Command, err error) error {
-	fmt.Fprintf(command.ErrOrStderr(), "tenet: %v\n", err)
+	fmt.Fprintf(command.ErrOrStderr(), "tenet: %v\n", withoutGoNames(err))
 	return exitCode(specErrorCode(err))
 }

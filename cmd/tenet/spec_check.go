@@ -315,9 +315,9 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 	var temporal *tla.TemporalError
 	switch {
 	case f.engine == engineBoth && (errors.As(err, &temporal) || errors.As(err, &load) && load.Part == tla.Support):
-		r.single("only TLC: " + err.Error())
+		r.single("only TLC: " + withoutGoNames(err))
 	case errors.As(err, &load), errors.As(err, &temporal):
-		r.Outcome, r.Text, r.ExitCode = outcomeFailed, err.Error(), specErrorCode(err)
+		r.Outcome, r.Text, r.ExitCode = outcomeFailed, withoutGoNames(err), specErrorCode(err)
 	case err != nil:
 		return err
 	default:

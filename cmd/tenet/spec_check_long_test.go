@@ -100,7 +100,8 @@ func TestSpecCheckFlags(t *testing.T) {
 		want string
 	}{
 		{"testdata/spec/none.cfg", 255, "open testdata/spec/none.cfg: no such file"},
-		{"testdata/spec/holds.cfg", 150, "if the root module has another name, pass it (WithModule, --module)"},
+		{"testdata/spec/holds.cfg", 150, "if the root module has another name, pass it with --module NAME"},
+		{counter + "temporal.cfg", 255, "check it too with --temporal, or leave it out with --leave-out-temporal"},
 		{"testdata/spec/Counter.txt", exitUsage, "expected an existing module (.tla) or a configuration (.cfg)"},
 		{"--engine java" + counter + "holds.cfg", exitUsage, `--engine "java": expected go, tlc or both`},
 		{"--workers -1" + counter + "holds.cfg", exitUsage, "--workers -1: expected 0 to"},
