@@ -2,7 +2,7 @@
 // own tests. The first command fuzzes the main protocols in turn, and the second
 // runs another target:
 //
-//	go test -fuzz Fuzz ./fuzz
+//	go test -run '^$' -fuzz Fuzz ./fuzz
 //	go test -run '^$' -fuzz FuzzCheck -fuzztime 1m ./fuzz
 //
 // Each target starts from the seeds in its source and in testdata/fuzz. "make
@@ -10,7 +10,7 @@
 //
 // # Protocols
 //
-// To fuzz one protocol, use its own package, as in "go test ./raft -fuzz .". See
+// To fuzz one protocol, use its own package, as in "go test ./raft -run '^$' -fuzz .". See
 // https://github.com/tenet-go/tenet/blob/main/docs/check/fuzzing.md.
 //
 // The targets of raft, multipaxos, paxos, twopc and lock are also in the

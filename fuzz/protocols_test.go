@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/internal/check/feedback"
+	"github.com/tenet-go/tenet/internal/check/rerun"
 	"github.com/tenet-go/tenet/internal/check/steps"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/internal/selftest/fuzzing"
@@ -65,6 +66,9 @@ func drawnTarget(f *testing.F, p *evidence.Protocol) fuzztest.Target {
 	}
 }
 
+// onlyProtocols is the pattern of the command that repeats a failure.
+const onlyProtocols = "^FuzzProtocols$"
+
 // FuzzProtocols fuzzes the main protocols in turn. An input is the number of a
 // protocol, and the steps that fuzztest.Steps would run on it.
 func FuzzProtocols(f *testing.F) {
@@ -72,13 +76,17 @@ func FuzzProtocols(f *testing.F) {
 	feedback.NoMinimizing()
 
 	// The fuzzer takes its inputs in turn, so equal numbers of seeds give each
-	// protocol its share. An ordinary go test runs one seed of each.
+	// protocol its share. An ordinary go test runs one seed of each, and
+	// the command that repeats a failure needs them all.
 	rounds := 1
 	if flag.Lookup("test.fuzz").Value.String() != "" {
 		rounds = 32
 		announce(protocols)
+	} else if flag.Lookup("test.run").Value.String() == onlyProtocols {
+		rounds = 32
 	}
-	random := rand.New(rand.NewPCG(sample.Seed(f), 1))
+	seed := sample.Seed(f)
+	random := rand.New(rand.NewPCG(seed, 1))
 	for range rounds {
 		for number := range protocols {
 			f.Add(uint8(number), steps.Random(random))
@@ -96,7 +104,7 @@ func FuzzProtocols(f *testing.F) {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 		defer cancel()
 		failure.Shrink(ctx)
-		t.Fatalf("%s: %s", p.dir, failure.Report())
+		t.Fatalf("%s: %s\nTo re-run:\nTENET_SEED=%d %s", p.dir, failure.Report(), seed, rerun.Command(onlyProtocols))
 	})
 }
 
@@ -106,5 +114,5 @@ func announce(protocols []mainProtocol) {
 	for _, p := range protocols {
 		fmt.Print(" ", p.dir)
 	}
-	fmt.Println(". To fuzz one: go test ./raft -fuzz .")
+	fmt.Println(". To fuzz one: go test ./raft -run '^$' -fuzz .")
 }

@@ -6,7 +6,7 @@
 //	}
 //
 // Its input chooses the system, and then steps such as "isolate the leader".
-// [docs/check/fuzzing.md] has a complete example.
+// [docs/check/fuzzing.md] has an example.
 //
 // [Fuzz] works on single events instead, and can check them against a spec.
 // Each byte of the input selects one of the enabled events, or two bytes if

@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/schedule"
 	"github.com/tenet-go/tenet/internal/check/feedback"
+	"github.com/tenet-go/tenet/internal/check/rerun"
 	"github.com/tenet-go/tenet/internal/check/rundiagram"
 )
 
@@ -130,11 +131,12 @@ func Fuzz(f *testing.F, system *explore.System, options Options) {
 	for _, seed := range seeds() {
 		f.Add(seed)
 	}
+	command := rerun.Command("^" + f.Name() + "$")
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if v := Run(system, data, options); v != nil {
 			v = schedule.Shorten(system, options.Spec, v)
 			rundiagram.Log(t, system, v)
-			t.Fatal(report(system, v, options))
+			t.Fatal(report(system, v, options) + "\nTo re-run:\n" + command)
 		}
 	})
 }

@@ -1,6 +1,7 @@
 package fuzztest
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/internal/check/feedback"
+	"github.com/tenet-go/tenet/internal/check/rerun"
 	"github.com/tenet-go/tenet/internal/check/steps"
 	"github.com/tenet-go/tenet/internal/sample"
 )
@@ -49,14 +51,17 @@ const shrinkTime = 3 * time.Second
 func Steps(f *testing.F, target Target) {
 	f.Helper()
 	feedback.NoMinimizing()
-	// The fuzzer prints the command for any input but a seed.
+	// The fuzzer saves a failing input unless it is a seed. The command that it
+	// prints for a saved one lacks the package.
+	saved := rerun.Command("^" + f.Name() + "$")
 	commands := map[string]string{}
 	seed := sample.Seed(f)
 	random := rand.New(rand.NewPCG(seed, 1))
 	for i := range seedCount() {
 		data := steps.Random(random)
 		f.Add(data)
-		commands[string(data)] = fmt.Sprintf("\nTo re-run:\nTENET_SEED=%d go test -run='^%s$/^seed#%d$'", seed, f.Name(), i)
+		pattern := fmt.Sprintf("^%s$/^seed#%d$", f.Name(), i)
+		commands[string(data)] = fmt.Sprintf("TENET_SEED=%d %s", seed, rerun.Command(pattern))
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		failure, err := steps.Target(target).Run(steps.Decode(data))
@@ -67,7 +72,7 @@ func Steps(f *testing.F, target Target) {
 			ctx, cancel := context.WithTimeout(t.Context(), shrinkTime)
 			defer cancel()
 			failure.Shrink(ctx)
-			t.Fatal(failure.Report() + commands[string(data)])
+			t.Fatal(failure.Report() + "\nTo re-run:\n" + cmp.Or(commands[string(data)], saved))
 		}
 	})
 }

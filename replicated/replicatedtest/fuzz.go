@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/check/feedback"
+	"github.com/tenet-go/tenet/internal/check/rerun"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/internal/harness/sim/script"
 	"github.com/tenet-go/tenet/rsm"
@@ -106,7 +107,7 @@ func saveInput(target string, input []byte) string {
 	if err := cmp.Or(os.MkdirAll(dir, 0o777), os.WriteFile(filepath.Join(dir, name), text, 0o666)); err != nil {
 		return fmt.Sprint("not saved: ", err)
 	}
-	return fmt.Sprintf("go test -run=%s/%s", target, name)
+	return rerun.Command(target + "/" + name)
 }
 
 // savePicture returns the path of a failure's picture, or why there is none.

@@ -79,7 +79,7 @@ func TestFuzzReportsAShrunkFailure(t *testing.T) {
 	text := report(t.Context(), "FuzzShop", failure)
 	require.Regexp(t, `(?s)^violated: snapshots are complete.*\n  1\. .*"order .*"pay .*"ship .*"refund .*snapshot.*"refund `, text)
 	require.Less(t, strings.Count(text, `"`), strings.Count(before, `"`), "it has fewer commands")
-	paths := regexp.MustCompile(`\nreplay:  go test -run=(.*)\npicture: (.*)$`).FindStringSubmatch(text)
+	paths := regexp.MustCompile(`\nreplay:  go test \S+/replicatedtest (?:-tags=\S+ )?-run='(.*)'\npicture: (.*)$`).FindStringSubmatch(text)
 	require.NotNil(t, paths, text)
 
 	saved, err := os.ReadFile(filepath.Join("testdata", "fuzz", paths[1]))

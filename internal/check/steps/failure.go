@@ -89,7 +89,7 @@ func (f *Failure) Report() string {
 	}
 	b.WriteString("\nsteps, of which only the events above are needed:\n")
 	for _, s := range f.steps {
-		fmt.Fprintf(&b, "  %#v\n", s)
+		fmt.Fprintf(&b, "  %v\n", s.Kind) // the events show what Node and Variant have selected
 	}
 	fmt.Fprintf(&b, "property: %s\n", f.Violation.Property)
 	if path, err := f.draw(); err != nil {

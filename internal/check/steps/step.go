@@ -94,7 +94,7 @@ type Step struct {
 	Variant int
 }
 
-// GoString is how reports and rapid print a step.
+// GoString is how rapid prints a step.
 func (s Step) GoString() string {
-	return fmt.Sprintf("%v (operands %d, %d)", s.Kind, s.Node, s.Variant)
+	return fmt.Sprintf("%v (node choice %d, variant %d)", s.Kind, s.Node, s.Variant)
 }
