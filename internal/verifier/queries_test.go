@@ -152,6 +152,8 @@ func TestCVC5MustAnswer(t *testing.T) {
 		{"a missing answer", "echo unsat", record, "1 answers to 2 queries"},
 		{"an error", `echo unsat; echo '(error "oops")'; echo unsat`, record, "oops"},
 		{"a crash", "echo unsat; echo unsat; exit 3", record, "exit status 3"},
+		{"the reason of a crash", "echo unsat; echo out of memory >&2; exit 3", record, "out of memory"},
+		{"a warning in place of an answer", "echo unsat; echo unsat >&2", record, "1 answers to 2 queries"},
 		{"only unknown", "echo unknown; echo unknown", record, "confirmed less than"},
 		{"no queries", "echo unsat", "", "there are no queries"},
 		{"half a script", "echo unsat", "(set-logic UFNIA)\n(check-sat)\n", "break off in line 3"},
@@ -166,6 +168,14 @@ func TestCVC5MustAnswer(t *testing.T) {
 			}
 		})
 	}
+}
+
+// cvc5 1.0.3 prints this warning in the replay of Multi-Paxos, and then answers.
+func TestAWarningOfCVC5DoesNotStopTheReplay(t *testing.T) {
+	replaceProgram(t, "cvc5", "echo TheoryArithPrivate generated a bad model value >&2; echo unsat")
+	opinion, err := smt.AskCVC5(t.Context(), strings.NewReader("(set-logic UFNIA)\n(check-sat)\n(reset)\n"), allQueries)
+	require.NoError(t, err)
+	require.Equal(t, smt.Opinion{Confirmed: 1}, opinion)
 }
 
 func TestAReplayContinuesWithItsSavedAnswers(t *testing.T) {

@@ -88,8 +88,12 @@ func cvc5Flags(limit int) []string {
 func runCVC5(ctx context.Context, text []byte, flags []string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, "cvc5", flags...)
 	cmd.Stdin = bytes.NewReader(text)
-	output, err := cmd.CombinedOutput()
+	// cvc5 also prints warnings about problems from which it recovers. They are no answers.
+	var warnings bytes.Buffer
+	cmd.Stderr = &warnings
+	output, err := cmd.Output()
 	if err != nil {
+		output = append(output, warnings.Bytes()...)
 		const shown = 500 // the answers come first, and the complaint last
 		return nil, fmt.Errorf("%w: %s", err, bytes.TrimSpace(output[max(0, len(output)-shown):]))
 	}
