@@ -12,8 +12,9 @@ import (
 // This is the proof that a Table gives no lock more holders than their limits
 // allow, takes a lock only from a holder that has released it or has expired, and
 // issues tokens that only rise. This file has the claims, proof_decisions.go the
-// exact outcome of each command, and proof_requests.go and proof_steps.go what the
-// verifier needs to show them. docs/check/code-proofs.md explains the method.
+// exact outcome of each command, and proof_waiters.go the exact changes of a queue.
+// proof_requests.go and proof_steps.go have what the verifier needs to show them.
+// docs/check/code-proofs.md explains the method.
 
 // watcher is the ghost state. It follows one lock, and one holder that the lock
 // may have. Both are arbitrary, so the theorems hold for all.
@@ -28,6 +29,8 @@ type watcher struct {
 	// Each call replaces it with the holder at position, which is arbitrary each time.
 	earlier  request
 	position int
+	// turn is an arbitrary index of the waiters.
+	turn int
 
 	// held says that the holder had the lock before the current call, and mayEnd that
 	// the call may take it away.

@@ -13,9 +13,8 @@ import (
 // two tables that agree on those decide alike, whatever else differs, such as
 // Handed, Changed, or the capacity of a slice.
 //
-// That the tables agree again after the command is not proved. The theorems do not
-// fix which waiters are granted, the new tokens, permits and session IDs, or when
-// session.last is set. TestReplicasAgree tests that.
+// proof_waiters.go says the same of each step that changes a queue. No theorem
+// compares two tables after a whole command. TestReplicasAgree does that.
 
 // decision is what a command must lead to, after it has advanced the time.
 type decision struct {
@@ -37,9 +36,12 @@ func decides(t *Table, c Command, mine *session, expires bool, w *watcher) {
 	}
 	w.follow(t, living)
 	before := proof.Now()
+	inDetail := false // for grantsToWaiters
+	_ = inDetail
 
 	t.apply(c)
 
+	w.hasUpdated(t, c.Op, living, before)
 	// Each case of the proof knows the type of the operation only from here on.
 	w.decision = proof.At(before, func() decision { return w.decide(t, c.Op, living) })
 	switch c.Op.(type) {
@@ -53,6 +55,26 @@ func decides(t *Table, c Command, mine *session, expires bool, w *watcher) {
 	}
 	if _, opens := c.Op.(Open); opens && t.last == w.holder.session {
 		w.live = t.sessions[len(t.sessions)-1]
+	}
+}
+
+// hasUpdated says how a command changes what later decisions depend on. It gets the
+// watched session as s, or nil.
+func (w *watcher) hasUpdated(t *Table, op Op, s *session, before proof.Moment) {
+	if _, opens := op.(Open); opens {
+		id := proof.At(before, func() uint64 { return t.last }) + 1
+		opened := t.sessions[len(t.sessions)-1]
+		proof.Assert("a new session has the next number, and no requests", t.last == id && opened.id == id && !opened.last && len(opened.requests) == 0)
+	}
+	if s == nil {
+		return
+	}
+	release, releases := op.(Release)
+	isLast := releases && release.Session == s.id && release.Last
+	wasLast := proof.At(before, func() bool { return s.last })
+	proof.Assert("only its last Release stops a session's requests", s.last == (wasLast || isLast))
+	if releases {
+		w.hasReleased(t, release, proof.At(before, func() bool { return w.isListedIn(s.requests) }))
 	}
 }
 

@@ -136,7 +136,9 @@ func findsRequest(s *session, number uint64, t *Table, w *watcher) {
 
 //proof:around (*Table).acquire
 func queuesRequest(t *Table, op Acquire, w *watcher) {
+	before := w.stageOf(t)
 	a := t.acquire(op)
+	w.hasAdded(t, op, a, before)
 	if q := t.locks[w.name]; q != nil && a.Outcome == Waiting {
 		proof.Aside(func() { endsWithRequest(q.waiting, w) })
 	}

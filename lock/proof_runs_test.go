@@ -76,6 +76,7 @@ func replay(t *testing.T, random *rand.Rand, log []string, w *watcher) {
 	for i, command := range log {
 		invariant(table, w)
 		w.position = random.IntN(4)
+		w.turn = random.IntN(4)
 		w.handedAt = random.IntN(2)
 		w.handedBy = locksOfHanded(table)
 		decodes(command, w)

@@ -70,12 +70,24 @@ func hasGranted(t *Table, w *watcher, before issued) {
 	w.listsOnlyGrants(t)
 }
 
+// The contract is proved with and without inDetail. Its callers set that to false,
+// because they do not need the details, which would slow the solver down.
+//
 //proof:contract (*Table).handOn
 //nolint:unparam // it takes proof.Modifies for a panic
-func grantsToWaiters(t *Table, lock string, w *watcher) {
+func grantsToWaiters(t *Table, lock string, inDetail bool, w *watcher) {
 	proof.Assert("the arguments are valid", t != nil && w != nil)
 	before, wasQueued := mayGrant(t, w), w.isQueued(t)
+	isFollowed := proof.Split(inDetail) && proof.Split(lock == w.name)
+	start, began := w.stageOf(t), proof.Now()
 	t.handOn(lock)
+	if isFollowed {
+		w.hasHandedOn(t, start)
+	}
+	if inDetail && lock != w.name {
+		w.keepsQueue(t, began)
+	}
+	w.settles(t, lock == w.name || w.wasSettled(t, began))
 	assertAside("a request stays in its queue when the lock is handed on", !wasQueued || w.isQueued(t))
 	if before.handed <= w.handedAt && w.handedAt < len(t.handed) {
 		definesHandedBy(w, lock)
@@ -100,7 +112,10 @@ func leaves(t *Table, ended []*session, w *watcher) {
 	proof.Aside(func() { w.endsOnce(ended, w.live) })
 	w.hasSoundRequests(t, w.live)
 	stays := w.isQueued(t) && !w.isAmong(ended)
+	inDetail := false // for grantsToWaiters
+	_ = inDetail
 	t.leave(ended)
+	w.settles(t, w.isLeftBy(ended))
 	assertAside("only the requests of ended sessions leave their queues", !stays || w.isQueued(t))
 	hasGranted(t, w, before)
 }
@@ -179,7 +194,7 @@ func onlyRenews(t *Table, op RenewAll, done int, mine *session) {
 
 //proof:loop (*queue).hold 1
 func permitsInUse(q *queue, at int) {
-	proof.Assert("the permit before is in use", at <= len(q.holding) && (at == 0 || q.holding[at-1].grant.Permit == uint64(at-1)))
+	usesPermits(q.holding, at)
 }
 
 //proof:loop slices.BinarySearchFunc 1
@@ -226,16 +241,21 @@ func addsHolder(old []request, at int, more []request, q *queue, t *Table, w *wa
 			areCompatible(old[i], added)
 		})
 		permit := added.grant.Permit
+		usesPermits(old, at)
+		proof.Assert("a new holder has the lowest free permit", permit == uint64(at))
 		proof.Assert("the permit is free", (at == 0 || old[at-1].grant.Permit < permit) && (at == len(old) || permit < old[at].grant.Permit))
 	}
+	others := sampleOf(old, w.position, nowhere)
 	proof.Modifies(old)
 	all := slices.Insert(old, at, more...)
-	proof.Assert("one holder is added", len(all) == len(old)+1 && all[at] == added)
+	proof.Assert("one holder is added", len(all) == len(old)+1 && all[at] == added && (at == 0 || all[0] == others.first))
+	proof.Assert("the holders with lower permits do not move", w.position >= at || requestAt(all, w.position) == others.watched)
 	proof.Assert("the holders stay in their memory, or get new memory", proof.Same(all[:0], old[:0]) || proof.Fresh(before, all))
 	proof.Separately(func() {
 		if isWatched {
 			w.mayHold(all, t.last)
 			proof.Assert("the other holders stay", slices.Contains(all, w.holder) == (held || added == w.holder))
+			usesPermits(all, at+1)
 			proof.Assert("a Handover stays true", !wasTold || isAmong(all, handoverOf(w.holder)))
 		}
 		assertAside("no request is dropped", w.isIn(all) || !wasIn && !w.isRequest(added))
@@ -256,6 +276,7 @@ func removes(q *queue, session, number uint64, t *Table, w *watcher) {
 		w.areAsked(q.waiting)
 		w.mayHold(q.holding, t.last)
 	}
+	began := proof.Now()
 	proof.Modifies(q, q.holding, q.waiting)
 	q.remove(session, number)
 	proof.Assert("the requests stay in their memory", proof.Same(q.holding[:0], old.holding[:0]) && proof.Same(q.waiting[:0], old.waiting[:0]))
@@ -271,6 +292,11 @@ func removes(q *queue, session, number uint64, t *Table, w *watcher) {
 		proof.Assert("the Handover of another request stays true", !wasTold || isNamed || isAmong(q.holding, handoverOf(w.holder)))
 		assertAside("another holder stays in the queue", !wasHolding || isNamed || w.isIn(q.holding))
 		assertAside("another waiter stays in the queue", !wasWaiting || isNamed || w.isIn(q.waiting))
+	})
+	// This comes last and aside, because its searches slow the solver down for other claims.
+	proof.Aside(func() {
+		rest := proof.At(began, func() queueSample { return w.sampleWithout(q, session, number) })
+		proof.Assert("the named request is removed, and the others keep their order", w.sampleOf(q) == rest)
 	})
 }
 
