@@ -12,7 +12,7 @@ import (
 // This is the proof that a Table gives no lock more holders than their limits
 // allow, takes a lock only from a holder that has released it or has expired, and
 // issues tokens that only rise. This file has the claims, proof_decisions.go the
-// exact outcome of each command, and proof_waiters.go the exact changes of a queue.
+// exact outcome of each command, and proof_waiters.go how the queues change.
 // proof_requests.go and proof_steps.go have what the verifier needs to show them.
 // docs/check/code-proofs.md explains the method.
 
@@ -170,7 +170,7 @@ func tableRenumbers(t *Table, origin string, now time.Time, w *watcher) {
 		proof.Assert("a restore takes no lock away", at < len(holders) && w.isLikeHolder(holders[at]))
 	}
 	proof.Assert("a restore changes neither the time nor a session",
-		t.tick == tick && w.sessionIn(t) == mine && (mine == nil || mine.ttl == before.ttl && mine.renewed == before.renewed))
+		t.tick == tick && w.sessionIn(t) == mine && (mine == nil || mine.ttl == before.ttl && mine.renewed == before.renewed && mine.last == before.last))
 	proof.Assert("later tokens exceed all earlier ones", t.last >= last)
 	proof.Assert("a restore stays far from the assumed limit", t.last <= max(last, 1<<61)+1<<37)
 	proof.Assert("after a restore, shared holders have a new token", !isNew || t.last > last && w.sharesLast(t))

@@ -13,7 +13,7 @@ import (
 // two tables that agree on those decide alike, whatever else differs, such as
 // Handed, Changed, or the capacity of a slice.
 //
-// proof_waiters.go says the same of each step that changes a queue. No theorem
+// proof_waiters.go says the same of the steps that change a queue. No theorem
 // compares two tables after a whole command. TestReplicasAgree does that.
 
 // decision is what a command must lead to, after it has advanced the time.
@@ -36,7 +36,7 @@ func decides(t *Table, c Command, mine *session, expires bool, w *watcher) {
 	}
 	w.follow(t, living)
 	before := proof.Now()
-	inDetail := false // for grantsToWaiters
+	inDetail := false // the verifier binds it to the parameter of grantsToWaiters
 	_ = inDetail
 
 	t.apply(c)
@@ -66,15 +66,24 @@ func (w *watcher) hasUpdated(t *Table, op Op, s *session, before proof.Moment) {
 		opened := t.sessions[len(t.sessions)-1]
 		proof.Assert("a new session has the next number, and no requests", t.last == id && opened.id == id && !opened.last && len(opened.requests) == 0)
 	}
+	switch op.(type) {
+	case Open:
+		w.keepsQueue(t, before)
+	case Renew, RenewAll:
+		w.keepsQueue(t, before)
+		proof.Assert("a renewal uses up no number", t.last == proof.At(before, func() uint64 { return t.last }))
+	}
 	if s == nil {
 		return
 	}
 	release, releases := op.(Release)
 	isLast := releases && release.Session == s.id && release.Last
 	wasLast := proof.At(before, func() bool { return s.last })
-	proof.Assert("only its last Release stops a session's requests", s.last == (wasLast || isLast))
-	if releases {
-		w.hasReleased(t, release, proof.At(before, func() bool { return w.isListedIn(s.requests) }))
+	proof.Assert("only a Release with Last stops a session's requests", s.last == (wasLast || isLast))
+	switch op.(type) {
+	case Release, Close:
+		wasListed := proof.At(before, func() bool { return w.isListedIn(s.requests) })
+		w.hasLeft(t, before, wasListed && w.isGivenUpBy(op))
 	}
 }
 

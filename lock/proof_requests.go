@@ -137,8 +137,11 @@ func findsRequest(s *session, number uint64, t *Table, w *watcher) {
 //proof:around (*Table).acquire
 func queuesRequest(t *Table, op Acquire, w *watcher) {
 	before := w.stageOf(t)
+	isNew := w.live != nil && !hasRequest(w.live, op.Request)
 	a := t.acquire(op)
-	w.hasAdded(t, op, a, before)
+	if op.Session == w.holder.session {
+		proof.Aside(func() { w.hasAdded(t, op, a, isNew, before) })
+	}
 	if q := t.locks[w.name]; q != nil && a.Outcome == Waiting {
 		proof.Aside(func() { endsWithRequest(q.waiting, w) })
 	}

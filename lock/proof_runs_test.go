@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/tenet-go/tenet/internal/proof"
 	"github.com/tenet-go/tenet/internal/proof/prooftest"
 )
 
@@ -112,6 +113,31 @@ func decideOnCopy(t *testing.T, table *Table, c Command, w *watcher) {
 	restored.last = max(restored.last, c.Wall)
 	restored.pass(c.Seen)
 	w.decision = w.decide(restored, c.Op, w.sessionIn(restored))
+	changeQueue(restored, c.Op, *w)
+}
+
+// changeQueue checks the claims about the steps inside an Acquire or a Release. It
+// gets copies of the table and the watcher.
+func changeQueue(table *Table, op Op, w watcher) {
+	w.live = w.sessionIn(table)
+	switch op := op.(type) {
+	case Acquire:
+		queuesRequest(table, op, &w)
+	case Release:
+		q := table.locks[w.name]
+		if q == nil {
+			return
+		}
+		rest := w.sampleWithout(q, op.Session, op.Request)
+		q.remove(op.Session, op.Request)
+		proof.Assert("only the named request is removed", w.queueSampleOf(q) == rest)
+
+		w.begin(table, false)
+		before := w.stageOf(table)
+		table.handOn(w.name)
+		w.hasHandedOn(table, before)
+		w.settles(table, true)
+	}
 }
 
 // locksOfHanded returns the lock of each entry that the next command adds to Handed.

@@ -87,6 +87,7 @@ func grantsToWaiters(t *Table, lock string, inDetail bool, w *watcher) {
 	if inDetail && lock != w.name {
 		w.keepsQueue(t, began)
 	}
+	w.keepsRequests(t, began)
 	w.settles(t, lock == w.name || w.wasSettled(t, began))
 	assertAside("a request stays in its queue when the lock is handed on", !wasQueued || w.isQueued(t))
 	if before.handed <= w.handedAt && w.handedAt < len(t.handed) {
@@ -112,10 +113,11 @@ func leaves(t *Table, ended []*session, w *watcher) {
 	proof.Aside(func() { w.endsOnce(ended, w.live) })
 	w.hasSoundRequests(t, w.live)
 	stays := w.isQueued(t) && !w.isAmong(ended)
-	inDetail := false // for grantsToWaiters
+	inDetail := false // the verifier binds it to the parameter of grantsToWaiters
 	_ = inDetail
+	began := proof.Now()
 	t.leave(ended)
-	w.settles(t, w.isLeftBy(ended))
+	w.hasLeft(t, began, w.isLeftBy(ended))
 	assertAside("only the requests of ended sessions leave their queues", !stays || w.isQueued(t))
 	hasGranted(t, w, before)
 }
@@ -137,7 +139,10 @@ func passes(t *Table, seen uint64, mine *session, w *watcher) {
 	w.hasSoundRequests(t, mine)
 	// As a precondition, this would slow the solver down for all other claims.
 	ownedRequests := w.ownsRequests(t, mine)
+	leaves := mine != nil && slices.Contains(t.sessions, mine) && !lives && mine.id == w.holder.session && w.isListedIn(mine.requests)
+	began := proof.Now()
 	t.pass(seen)
+	w.hasLeft(t, began, leaves)
 	proof.Assert("only expired sessions end", len(t.sessions) <= sessions && (!lives || slices.Contains(t.sessions, mine)))
 	proof.Assert("only the current tick is passed", seen == tick && t.tick == tick+1 || seen != tick && t.tick == tick)
 	hasGranted(t, w, before)
@@ -293,10 +298,11 @@ func removes(q *queue, session, number uint64, t *Table, w *watcher) {
 		assertAside("another holder stays in the queue", !wasHolding || isNamed || w.isIn(q.holding))
 		assertAside("another waiter stays in the queue", !wasWaiting || isNamed || w.isIn(q.waiting))
 	})
+	w.shrinks(t, began, session == w.holder.session && number == w.holder.number && (wasHolding || wasWaiting))
 	// This comes last and aside, because its searches slow the solver down for other claims.
 	proof.Aside(func() {
 		rest := proof.At(began, func() queueSample { return w.sampleWithout(q, session, number) })
-		proof.Assert("the named request is removed, and the others keep their order", w.sampleOf(q) == rest)
+		proof.Assert("the named request is removed, and the others keep their order", w.queueSampleOf(q) == rest)
 	})
 }
 

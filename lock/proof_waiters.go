@@ -8,8 +8,9 @@ import (
 	"github.com/tenet-go/tenet/internal/proof"
 )
 
-// This file says exactly how a queue changes: where a request is added or removed,
-// which waiters are granted, and with which permits and tokens.
+// This file says exactly how acquire, remove and handOn change a queue: where a request
+// is added or removed, which waiters are granted, and with which permits and tokens. Of a
+// Release and the end of a session, it says that they remove a request and hand the lock on.
 
 // sample is a list of requests, seen at one index. That index is arbitrary, so a
 // claim about a sample is about the whole list, and needs no quantifier.
@@ -55,7 +56,7 @@ func sampleOf(requests []request, watched, removed int) sample {
 	return sample{length, remaining(0), remaining(watched)}
 }
 
-func (w *watcher) sampleOf(q *queue) queueSample {
+func (w *watcher) queueSampleOf(q *queue) queueSample {
 	if q == nil {
 		return queueSample{}
 	}
@@ -73,7 +74,7 @@ func (w *watcher) sampleWithout(q *queue, session, number uint64) queueSample {
 }
 
 func (w *watcher) stageOf(t *Table) stage {
-	return stage{w.sampleOf(t.locks[w.name]), t.last, len(t.handed)}
+	return stage{w.queueSampleOf(t.locks[w.name]), t.last, len(t.handed)}
 }
 
 // token returns that of the nth new holder, counted from 1, and the table's last
@@ -104,22 +105,23 @@ func usesPermits(holders []request, n int) {
 	proof.Each(0, n, func(i int) { proof.Assert("the lower permits are in use", holders[i].grant.Permit == uint64(i)) })
 }
 
-// hasAdded says what an Acquire does to the watched queue. Whether it adds a request
-// follows from its outcome, which is in proof_decisions.go.
-func (w *watcher) hasAdded(t *Table, op Acquire, a Answer, before stage) {
+// hasAdded says what an Acquire of the watched session does to the watched queue. Its
+// outcome is decided in proof_decisions.go. isNew says that it is no retry.
+func (w *watcher) hasAdded(t *Table, op Acquire, a Answer, isNew bool, before stage) {
+	now := w.stageOf(t)
 	if op.Name != w.name {
+		proof.Assert("the queue of another lock does not change", now.queueSample == before.queueSample)
 		return
 	}
-	now := w.stageOf(t)
 	added := request{session: op.Session, number: op.Request, limit: op.Limit, note: op.Note}
 	switch {
-	case now.holding.length != before.holding.length:
+	case isNew && a.Outcome == Granted:
 		token, last := before.token(isShared(added), 1)
 		added.grant = Grant{Token: token, Permit: a.Grant.Permit}
 		proof.Assert("an Acquire adds one holder, with the next token",
 			a.Grant == added.grant && now.last == last && now.holding.length == before.holding.length+1 && now.waiting == before.waiting)
 		w.hasLowestPermit(now.holding, added)
-	case now.waiting.length != before.waiting.length:
+	case isNew && a.Outcome == Waiting:
 		end := before.waiting.length
 		proof.Assert("an Acquire adds one waiter, at the end", now.waiting.length == end+1 && t.locks[w.name].waiting[end] == added)
 		proof.Assert("a new waiter changes nothing else",
@@ -163,6 +165,7 @@ func (w *watcher) hasHandedOn(t *Table, before stage) {
 //proof:loop (*Table).handOn 1
 func grantsInOrder(t *Table, lock string, q *queue, inDetail bool, w *watcher) {
 	before := proof.At(proof.Entry(), func() stage { return w.stageOf(t) })
+	w.keepsRequests(t, proof.Entry())
 	if lock != w.name {
 		w.keepsQueue(t, proof.Entry())
 		w.settles(t, w.wasSettled(t, proof.Entry()))
@@ -207,28 +210,67 @@ func (w *watcher) keepsQueue(t *Table, since proof.Moment) {
 	proof.Assert("the queue of another lock does not change", w.stageOf(t).queueSample == before.queueSample)
 }
 
-// hasReleased says that the lock of a released request is handed on.
-func (w *watcher) hasReleased(t *Table, op Release, wasListed bool) {
-	w.settles(t, wasListed && op.Session == w.holder.session && op.Request == w.holder.number)
+// count returns the number of requests for the watched lock.
+func (w *watcher) count(t *Table) int {
+	q := t.locks[w.name]
+	if q == nil {
+		return 0
+	}
+	return len(q.holding) + len(q.waiting)
 }
 
-// isAmongLocksOf reports whether one of some requests is for the watched lock.
-func (w *watcher) isAmongLocksOf(listed []place) bool {
-	return slices.ContainsFunc(listed, func(p place) bool { return p.lock == w.name })
+// removedSince returns by how many requests the watched queue has become shorter.
+func (w *watcher) removedSince(t *Table, then proof.Moment) int {
+	return proof.At(then, func() int { return w.count(t) }) - w.count(t)
 }
 
-// isLeftBy reports whether the watched session is one of some sessions, and has a request
-// for the watched lock.
+func (w *watcher) keepsRequests(t *Table, since proof.Moment) {
+	proof.Assert("handing a lock on neither adds nor drops a request", w.removedSince(t, since) == 0)
+}
+
+// shrinks says that the watched queue has gained no request, and lost one if it must.
+func (w *watcher) shrinks(t *Table, since proof.Moment, must bool) {
+	removed := w.removedSince(t, since)
+	proof.Assert("a queue gains no request when others leave", removed >= 0)
+	assertAside("a request that is given up leaves its queue", !must || removed > 0)
+}
+
+// hasLeft says what happens to the watched lock, if the watched request was given up.
+func (w *watcher) hasLeft(t *Table, since proof.Moment, wasGivenUp bool) {
+	w.shrinks(t, since, wasGivenUp)
+	w.settles(t, wasGivenUp)
+}
+
+// isLeftBy reports whether the watched session is one of some sessions, and lists the
+// watched request.
 func (w *watcher) isLeftBy(ended []*session) bool {
-	return w.live != nil && slices.Contains(ended, w.live) && w.isAmongLocksOf(w.live.requests)
+	return w.live != nil && w.live.id == w.holder.session && slices.Contains(ended, w.live) && w.isListedIn(w.live.requests)
+}
+
+//proof:loop (*Table).leave 1
+func shrinksForSessions(t *Table, ended []*session, done int, w *watcher) {
+	w.shrinks(t, proof.Entry(), w.isLeftBy(ended[:done]))
+}
+
+//proof:loop (*Table).leave 2
+func shrinksForRequests(t *Table, s *session, done int, w *watcher) {
+	w.shrinks(t, proof.Entry(), s.id == w.holder.session && w.wasQueued(t) && w.isListedIn(s.requests[:done]))
 }
 
 //proof:loop (*Table).leave 3
 func settlesForSessions(t *Table, ended []*session, done int, w *watcher) {
+	w.keepsRequests(t, proof.Entry())
 	w.settles(t, w.isLeftBy(ended[:done]))
 }
 
 //proof:loop (*Table).leave 4
 func settlesForRequests(t *Table, s *session, done int, w *watcher) {
-	w.settles(t, w.wasSettled(t, proof.Entry()) || w.isAmongLocksOf(s.requests[:done]))
+	w.keepsRequests(t, proof.Entry())
+	w.settles(t, w.wasSettled(t, proof.Entry()) || w.isListedIn(s.requests[:done]))
+}
+
+//proof:loop (*Table).pass 1
+func listsExpired(t *Table, over []*session, done int, mine *session) {
+	isDue := mine != nil && slices.Contains(t.sessions[:done], mine) && t.tick-mine.renewed > mine.ttl
+	assertAside("each expired session gives up its requests", !isDue || slices.Contains(over, mine))
 }
