@@ -18,7 +18,7 @@ import (
 // maxEnvelopeBytes has room for a snapshot or 1 MiB of entries, in base64.
 const maxEnvelopeBytes = 4 << 20
 
-// envelope is the body of a POST to /raft.
+// envelope is one message. The body of a POST to /raft is a batch of them.
 type envelope struct {
 	// Cluster and To expose a message that has reached the wrong node.
 	Cluster           string
@@ -56,7 +56,7 @@ func (p peer) deliver(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case e := <-p.queue:
-			err := p.post(client, e)
+			err := p.post(client, p.batch(e))
 			if err != nil && !failing {
 				log.Printf("dropping messages to node %d: %v", e.To, err)
 			}
@@ -65,9 +65,20 @@ func (p peer) deliver(ctx context.Context) {
 	}
 }
 
-func (p peer) post(client *http.Client, e envelope) error {
-	body, _ := json.Marshal(e) // numbers, strings and bytes cannot fail
-	r, err := client.Post("http://"+p.address+"/raft", "application/json", bytes.NewReader(body))
+// batch encodes a message, and those that wait behind it. With a round trip for
+// each message, the queue of a slow link would stay full and delay every call.
+func (p peer) batch(first envelope) *bytes.Buffer {
+	var body bytes.Buffer
+	encoder := json.NewEncoder(&body)
+	_ = encoder.Encode(first) // numbers, strings and bytes cannot fail
+	for len(p.queue) > 0 && body.Len() < maxEnvelopeBytes {
+		_ = encoder.Encode(<-p.queue)
+	}
+	return &body
+}
+
+func (p peer) post(client *http.Client, body io.Reader) error {
+	r, err := client.Post("http://"+p.address+"/raft", "application/json", body)
 	if err != nil {
 		return err
 	}
@@ -82,23 +93,39 @@ func (p peer) post(client *http.Client, e envelope) error {
 // receiver returns the handler for messages to the node id.
 func (s *store) receiver(id machine.NodeID) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		var e envelope
-		readErr := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxEnvelopeBytes)).Decode(&e)
-		m, decodeErr := raft.Codec{}.DecodeMessage(e.Message)
-		request, isSnapshot := m.(raft.SnapshotRequest)
-		switch err := errors.Join(readErr, decodeErr); {
-		case err != nil:
-			http.Error(w, err.Error(), http.StatusBadRequest)
-		case e.Cluster != s.cluster || e.To != id || s.peers[e.From].address == "":
-			http.Error(w, "this is "+identity(id, s.cluster)+": give all nodes the same -peers", http.StatusMisdirectedRequest)
-		case isSnapshot && handleOf(string(e.Snapshot)) != request.Snapshot.Handle:
-			http.Error(w, fmt.Sprint("the bytes are not those of ", request.Snapshot), http.StatusBadRequest)
-		default:
-			in := machine.Receive{From: e.From, Message: m}
-			select {
-			case s.host.events <- func() { s.stepWithSnapshot(in, string(e.Snapshot)) }:
-			case <-r.Context().Done():
+		// The last envelope of a batch may begin just below maxEnvelopeBytes.
+		batch := json.NewDecoder(http.MaxBytesReader(w, r.Body, 2*maxEnvelopeBytes))
+		for {
+			if status, err := s.receive(r.Context(), id, batch); err != nil {
+				http.Error(w, err.Error(), status)
+				return
+			}
+			if !batch.More() {
+				return
 			}
 		}
+	}
+}
+
+// receive passes the next message of a batch to the loop. An error comes with its HTTP status.
+func (s *store) receive(ctx context.Context, id machine.NodeID, batch *json.Decoder) (status int, err error) {
+	var e envelope
+	readErr := batch.Decode(&e)
+	m, decodeErr := raft.Codec{}.DecodeMessage(e.Message)
+	request, isSnapshot := m.(raft.SnapshotRequest)
+	switch err := errors.Join(readErr, decodeErr); {
+	case err != nil:
+		return http.StatusBadRequest, err
+	case e.Cluster != s.cluster || e.To != id || s.peers[e.From].address == "":
+		return http.StatusMisdirectedRequest, fmt.Errorf("this is %s: give all nodes the same -peers", identity(id, s.cluster))
+	case isSnapshot && handleOf(string(e.Snapshot)) != request.Snapshot.Handle:
+		return http.StatusBadRequest, fmt.Errorf("the bytes are not those of %v", request.Snapshot)
+	}
+	in := machine.Receive{From: e.From, Message: m}
+	select {
+	case s.host.events <- func() { s.stepWithSnapshot(in, string(e.Snapshot)) }:
+		return http.StatusOK, nil
+	case <-ctx.Done():
+		return http.StatusServiceUnavailable, ctx.Err()
 	}
 }
