@@ -15,4 +15,11 @@ fi
 mkdir -p "$dir/bin"
 (cd .. && go build -o "$dir/bin/tenet-2pc" ./stateright)
 [ $# -gt 0 ] || set -- 7
-exec "$dir/bin/tenet-2pc" beside "$dir/bin/2pc" "$@"
+# Stateright starts a thread for each processor that it may use, and they cost it CPU time.
+pin=
+if command -v taskset >/dev/null; then
+	pin="taskset -c $(taskset -cp $$ | sed 's/.*[ ,-]//')"
+else
+	echo "without taskset, Stateright uses all processors, and its figures are higher" >&2
+fi
+exec $pin "$dir/bin/tenet-2pc" beside "$dir/bin/2pc" "$@"
