@@ -10,9 +10,10 @@ import (
 	"github.com/tenet-go/tenet/internal/proof"
 )
 
-// These match what the verifier prints after it has replayed a proof.
+// These match what the verifier prints after it has replayed a proof. The lines
+// about its progress have counts too, but no version of cvc5.
 var (
-	cvc5Counts = regexp.MustCompile(`cvc5 \S+ confirmed \d+ of \d+ queries, left \d+ unanswered, and contradicted \d+`)
+	cvc5Counts = regexp.MustCompile(`cvc5 \d\S* confirmed \d+ of \d+ queries, left \d+ unanswered, and contradicted \d+`)
 	cvc5Sample = regexp.MustCompile(`this is a sample: 1 query in \d+`)
 )
 

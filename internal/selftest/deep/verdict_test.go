@@ -55,6 +55,7 @@ func TestListedCountsAreThoseThatTLCFound(t *testing.T) {
 
 func TestVerdictsOnCVC5(t *testing.T) {
 	const counts = "cvc5 1.0.3 confirmed 98 of 99 queries, left 1 unanswered, and contradicted 0"
+	const progress = "so far, cvc5 has confirmed 7 of 7 queries, left 0 unanswered, and contradicted 0\n"
 	replay := named(t, ours(t).checks, "proof/code-cvc5/raft")
 	for _, c := range []struct {
 		output string
@@ -62,6 +63,8 @@ func TestVerdictsOnCVC5(t *testing.T) {
 		want   outcome
 	}{
 		{counts, nil, pass},
+		{progress + counts, nil, pass},
+		{progress, nil, fail},
 		{counts + "\nthis is a sample: 1 query in 20", nil, partial},
 		{counts + "\nthis is a sample: 1 query in 20", errors.New("exit status 1"), fail},
 		{"./raft: proved 40 theorems", nil, fail},
