@@ -62,9 +62,10 @@ func decides(t *Table, c Command, mine *session, expires bool, w *watcher) {
 // watched session as s, or nil.
 func (w *watcher) hasUpdated(t *Table, op Op, s *session, before proof.Moment) {
 	if _, opens := op.(Open); opens {
-		id := proof.At(before, func() uint64 { return t.last }) + 1
+		last := proof.At(before, func() uint64 { return t.last })
+		proof.Assert("Open takes the next number", t.last > last && t.last-last == 1)
 		opened := t.sessions[len(t.sessions)-1]
-		proof.Assert("a new session has the next number, and no requests", t.last == id && opened.id == id && !opened.last && len(opened.requests) == 0)
+		proof.Assert("a new session has that number, and no requests", opened.id == t.last && !opened.last && len(opened.requests) == 0)
 	}
 	switch op.(type) {
 	case Open:
