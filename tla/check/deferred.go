@@ -16,12 +16,13 @@ const batchSize = 32
 
 // candidate is a successor in a batch.
 type candidate struct {
-	action  int
-	fp      uint64
-	known   bool // it was seen or excluded before; otherwise it is in saved
-	cut     int  // if it is known: the constraint that excludes it, or -1
-	changed eval.Variables
-	saved   eval.Saved
+	action    int
+	fp        uint64
+	known     bool // it was seen or excluded before; otherwise it is in saved
+	cut       int  // if it is known: the constraint that excludes it, or -1
+	changed   eval.Variables
+	differing eval.Variables // those of its variables that have another value than before the step
+	saved     eval.Saved
 }
 
 // deferring is an Evaluator that yields states before all their values are
@@ -39,6 +40,7 @@ type shortcut struct {
 	recent         recent
 	excluded       *excluded      // nil if formulas must be evaluated each time
 	changed        eval.Variables // that the state which is judged has changed
+	moving         eval.Variables // that were seen to change in a step to a known state
 	cut            int            // the constraint that the last state violates, or -1
 	batch          []candidate    // its capacity is 1 if the order of evaluations matters
 	made           eval.State     // the candidate that is being checked
@@ -118,6 +120,7 @@ func (w *worker) deferred(action int, x *eval.Successor) bool {
 	w.batch = w.batch[:len(w.batch)+1]
 	c := &w.batch[len(w.batch)-1]
 	c.action, c.fp, c.known, c.cut = action, fp, true, -1
+	c.differing = w.fps.differing
 	if !w.recent.has(fp) {
 		if c.cut, c.known = w.excluded.find(fp); !c.known {
 			c.changed = w.fps.changed
@@ -147,6 +150,10 @@ func (w *worker) flush() bool {
 		case c.known || w.s.seen.has(c.fp):
 			if w.recent.add(c.fp); w.graph != nil {
 				w.graph.again(c)
+			}
+			if c.differing&^w.moving != 0 { // rare, so the workers seldom touch what they share
+				w.moving |= c.differing
+				w.s.vacuity.movedAll(c.differing)
 			}
 		default:
 			ok = w.unseen(c)

@@ -25,8 +25,9 @@ type fingerprinter struct {
 	terms []uint64
 	sum   uint64
 	// changed are the variables that the last state given to after has changed.
-	changed eval.Variables
-	keys    []uint64 // an odd number for each variable
+	changed   eval.Variables
+	differing eval.Variables // those among them whose new value is another one
+	keys      []uint64       // an odd number for each variable
 }
 
 // maxPermuted is the number of values for which a fingerprinter remembers the
@@ -118,11 +119,15 @@ func (f *fingerprinter) before(s eval.State) {
 func (f *fingerprinter) after(x *eval.Successor) (fp uint64, err error) {
 	defer recovered(&err)
 	sum := f.sum
-	f.changed = 0
+	f.changed, f.differing = 0, 0
 	for i, term := range f.terms {
 		if x.Changed(i) {
 			f.changed = f.changed.With(i)
-			sum += f.term(i, x.Hash(i)) - term
+			difference := f.term(i, x.Hash(i)) - term
+			if difference != 0 {
+				f.differing = f.differing.With(i)
+			}
+			sum += difference
 		}
 	}
 	return finish(sum), nil

@@ -34,3 +34,28 @@ Next == x' = IF \A a, b, c, d \in 1..1000 : a + b + c + d < 5000 THEN 1 ELSE 0
 	require.NoError(t, err)
 	require.Contains(t, walked.Limit, "interrupted")
 }
+
+// Each of these loops would take hours, and has no inner loop or call that could
+// notice the time limit for it.
+func TestOneLongLoopIsInterrupted(t *testing.T) {
+	for name, condition := range map[string]string{
+		"interval":      `\A i \in 1..(2^50) : i > x`,
+		"subsets":       `\A s \in SUBSET (1..50) : s # {x}`,
+		"functions":     `\A f \in [1..20 -> 1..5] : f[1] > x`,
+		"tuples":        `\A <<a, b>> \in (1..(2^19)) \X (1..(2^19)) : a + b > x`,
+		"choose":        `x < CHOOSE i \in 1..(2^50) : i > x + 2^49`,
+		"fold":          `FoldSet(LAMBDA i, count : count + 1, x, 1..(2^50)) > 0`,
+		"comprehension": `{(i + x) % 2 : i \in 1..(2^50)} # {}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			body := "EXTENDS Naturals, FiniteSetsExt\nVARIABLE x\nInit == x = 0\nNext == x' = x /\\ " + condition
+			m := load(t, moduleFiles(body, "INIT Init NEXT Next"))
+
+			result, err := m.check(check.Options{MaxDuration: 20 * time.Millisecond}, 0)
+
+			require.NoError(t, err)
+			require.Equal(t, check.Undecided, result.Verdict)
+			require.Contains(t, result.Limit, "time limit")
+		})
+	}
+}

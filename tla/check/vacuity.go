@@ -81,13 +81,22 @@ func meet(all []antecedent, pending *atomic.Int32, e Evaluator, s, t eval.State)
 	}
 }
 
-// moved marks the variables that change in a step to a distinct state.
+// moved marks the variables that change in a step.
 func (v *vacuity) moved(s, t eval.State) {
 	if v.still.Load() == 0 {
 		return
 	}
 	for i := range s {
 		if !v.changed[i].Load() && changes(s[i], t[i]) && v.changed[i].CompareAndSwap(false, true) {
+			v.still.Add(-1)
+		}
+	}
+}
+
+// movedAll marks a set of variables as changed.
+func (v *vacuity) movedAll(moved eval.Variables) {
+	for i := range v.changed {
+		if moved.With(i) == moved && v.changed[i].CompareAndSwap(false, true) {
 			v.still.Add(-1)
 		}
 	}

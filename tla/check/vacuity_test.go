@@ -46,6 +46,22 @@ func TestWhatIsCheckedInVainIsSaid(t *testing.T) {
 	require.Equal(t, []string{"The variable constant never changes."}, warnings(t, y))
 }
 
+func TestAVariableMayChangeOnlyBetweenInitialStates(t *testing.T) {
+	const body = `EXTENDS Naturals
+VARIABLES flips, stays
+Init == flips \in {0, 1} /\ stays \in {0, 1}
+Next == flips' = 1 - flips /\ stays' = stays + 0
+View == <<flips, stays>>`
+
+	// With a view, the search makes each successor. Without one, it passes over those that it knows.
+	for _, config := range []string{"INIT Init NEXT Next", "INIT Init NEXT Next VIEW View"} {
+		r, err := load(t, moduleFiles(body, config)).check(check.Options{}, 0)
+
+		require.NoError(t, err)
+		require.Equal(t, []string{"The variable stays never changes."}, r.Warnings, config)
+	}
+}
+
 func TestVacuousFormulasAreSaid(t *testing.T) {
 	y := grid(2, 5)
 	implies := y.less(100)

@@ -209,8 +209,11 @@ func (w *worker) successor(action int, t eval.State) bool {
 	if !ok || !w.steps(t, action) {
 		return false
 	}
-	if in && fresh {
+	if in {
+		// Also if t is known: a variable may change only in steps between initial states.
 		w.s.vacuity.moved(w.from, t)
+	}
+	if in && fresh {
 		w.enqueue(t, n)
 	}
 	return !w.s.stopped.Load()

@@ -249,6 +249,7 @@ func (c *compiler) assign(op string, v int, right argument, at site, k then) act
 			more = next(f)
 		} else {
 			more = datum.Each(x, func(element datum.Datum) bool {
+				f.evaluator.poll(at)
 				target[v] = element
 				return next(f)
 			})

@@ -153,10 +153,11 @@ func (g generator) loop(body func(f *frame) bool) func(f *frame) bool {
 				return true
 			}
 			if low, high, ok := datum.Bounds(s); ok {
-				return f.interval(low, high, slot, body)
+				return f.interval(low, high, slot, at, body)
 			}
 			f.evaluator.at = at
 			return datum.Each(s, func(x datum.Datum) bool {
+				f.evaluator.poll(at) // a set that is not in memory may have any size
 				f.slots[slot] = x
 				return body(f)
 			})
@@ -166,6 +167,7 @@ func (g generator) loop(body func(f *frame) bool) func(f *frame) bool {
 		s := set(f)
 		f.evaluator.at = at
 		return datum.Each(s, func(x datum.Datum) bool {
+			f.evaluator.poll(at)
 			bind(f, x)
 			return body(f)
 		})
@@ -173,8 +175,9 @@ func (g generator) loop(body func(f *frame) bool) func(f *frame) bool {
 }
 
 // interval runs the body for all integers from low to high.
-func (f *frame) interval(low, high int64, slot int, body func(f *frame) bool) bool {
+func (f *frame) interval(low, high int64, slot int, at site, body func(f *frame) bool) bool {
 	for n := low; n <= high; n++ {
+		f.evaluator.poll(at)
 		f.slots[slot] = datum.Int(n)
 		if !body(f) {
 			return false
@@ -237,6 +240,7 @@ func (c *compiler) choose(e *syntax.Choose, sc *scope, primed bool) code {
 		var chosen datum.Datum
 		f.evaluator.at = at
 		none := datum.EachInOrder(s, func(x datum.Datum) bool {
+			f.evaluator.poll(at)
 			bind(f, x)
 			if holds(f) {
 				chosen = x

@@ -32,6 +32,14 @@ type call struct {
 	ahead     int64 // 1 under a prime, where TLCGet("level") is that of the next state
 }
 
+// eachInOrder is datum.EachInOrder, but the host can interrupt it.
+func (c *call) eachInOrder(set datum.Datum, yield func(datum.Datum) bool) {
+	datum.EachInOrder(set, func(x datum.Datum) bool {
+		c.evaluator.poll(c.at)
+		return yield(x)
+	})
+}
+
 // arg evaluates the i-th argument.
 func (c *call) arg(i int) datum.Datum {
 	v := c.args[i](c.frame)

@@ -62,7 +62,7 @@ func foldFunctionOnSet(c *call) datum.Datum {
 	if !f.IsFunction() {
 		refuseArgument(2, "FoldFunctionOnSet", "a function", f)
 	}
-	datum.EachInOrder(setArgument(3, "FoldFunctionOnSet", c.arg(3)), func(x datum.Datum) bool {
+	c.eachInOrder(setArgument(3, "FoldFunctionOnSet", c.arg(3)), func(x datum.Datum) bool {
 		value = c.op(0, applied(f, x), value)
 		return true
 	})

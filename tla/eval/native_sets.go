@@ -45,7 +45,7 @@ func isFiniteSet(s datum.Datum) datum.Datum {
 // The elements of the set are the first operands of this operator.
 func (c *call) foldSet(operator string, base, set datum.Datum) datum.Datum {
 	value := base
-	datum.EachInOrder(setArgument(2, operator, set), func(x datum.Datum) bool {
+	c.eachInOrder(setArgument(2, operator, set), func(x datum.Datum) bool {
 		value = c.op(0, x, value)
 		return true
 	})
@@ -63,7 +63,7 @@ func reduceSet(operator string, set, base datum.Datum, combine func(a, b datum.D
 
 func mapThenSumSet(c *call) datum.Datum {
 	sum := datum.Int(0)
-	datum.EachInOrder(setArgument(1, "MapThenSumSet", c.arg(1)), func(x datum.Datum) bool {
+	c.eachInOrder(setArgument(1, "MapThenSumSet", c.arg(1)), func(x datum.Datum) bool {
 		sum = plus(c.op(0, x), sum)
 		return true
 	})
@@ -91,7 +91,7 @@ func mapThenFoldSet(c *call) datum.Datum {
 
 func quantify(c *call) datum.Datum {
 	count := int64(0)
-	datum.EachInOrder(setArgument(0, "Quantify", c.arg(0)), func(x datum.Datum) bool {
+	c.eachInOrder(setArgument(0, "Quantify", c.arg(0)), func(x datum.Datum) bool {
 		if c.holds("Quantify", x) {
 			count++
 		}

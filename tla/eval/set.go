@@ -204,6 +204,7 @@ func forEachOf(gens []generator) func(f *frame, do func()) {
 		s := set(f)
 		f.evaluator.at = at
 		datum.Each(s, func(x datum.Datum) bool {
+			f.evaluator.poll(at)
 			bind(f, x)
 			rest(f, do)
 			return true
