@@ -115,6 +115,34 @@ func TestScenarioH38_CloseHandsTheLeadOver(t *testing.T) {
 	})
 }
 
+// A restarted node requests the leader's record of results before it applies new entries.
+// In a rolling restart, that leader is the next to stop.
+func TestARestartedNodeDoesNotWaitForALeaderThatHasGone(t *testing.T) {
+	run(t, nil, func(t *testing.T, c *replicatedtest.Cluster) {
+		leader := c.Leader()
+		restarted := leader%3 + 1
+		c.Stop(restarted)
+		_, err := c.Node(leader).Do(t.Context(), "1")
+		require.NoError(t, err)
+		written, err := c.Node(leader).Status()
+		require.NoError(t, err)
+
+		// The request is still on its way when the leader stops.
+		const delay = 100 * time.Millisecond
+		c.Network.Delay(replicatedtest.Host(restarted), replicatedtest.Host(leader), delay, delay)
+		c.Start(restarted)
+		require.Eventually(t, func() bool {
+			s, err := c.Node(restarted).Status()
+			return err == nil && s.Committed >= written.Committed
+		}, 10*time.Second, time.Millisecond)
+		c.Stop(leader)
+
+		begin := time.Now()
+		require.NoError(t, c.Node(restarted).Read(t.Context(), func() {}))
+		require.Less(t, time.Since(begin), 500*time.Millisecond, "in virtual time, and well below an election timeout")
+	})
+}
+
 func TestScenarioH38_CloseAnswersAll(t *testing.T) {
 	run(t, nil, func(t *testing.T, c *replicatedtest.Cluster) {
 		_, err := c.Node(1).Do(t.Context(), "1")

@@ -68,8 +68,20 @@ type inquiry struct {
 // Inquire requests the hashes of the results from index on. It returns the answers that
 // arrive within an election timeout. The nodes need not be known members.
 func (m *Monitor) Inquire(ids []machine.NodeID, index uint64) map[machine.NodeID]Answer {
-	q := m.beginInquiry(ids, index)
-	m.awaitAnswers(q)
+	return m.finishInquiry(m.beginInquiry(ids, index), 0)
+}
+
+// InquireLeader is Inquire for one node, but stops waiting once another one leads. The
+// former leader has often stopped by then, and will never respond.
+func (m *Monitor) InquireLeader(leader machine.NodeID, index uint64) (_ Answer, responded bool) {
+	q := m.beginInquiry([]machine.NodeID{leader}, index)
+	answer, responded := m.finishInquiry(q, leader)[leader]
+	return answer, responded
+}
+
+// finishInquiry waits for the answers. If leader is not 0, a successor ends the wait.
+func (m *Monitor) finishInquiry(q *inquiry, leader machine.NodeID) map[machine.NodeID]Answer {
+	m.awaitAnswers(q, leader)
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -90,19 +102,23 @@ func (m *Monitor) beginInquiry(ids []machine.NodeID, index uint64) *inquiry {
 	return q
 }
 
-func (m *Monitor) awaitAnswers(q *inquiry) {
+func (m *Monitor) awaitAnswers(q *inquiry, leader machine.NodeID) {
 	timeout := m.rt.NewTimer(m.config.ElectionTimeout)
 	defer timeout.Stop()
 	for {
 		m.mu.Lock()
 		complete := len(q.answers) == len(q.serials)
 		changed := m.changed.Next(m.rt)
+		v := m.config.View()
 		m.mu.Unlock()
-		if complete {
+		// During an election there is no one else to ask, so the wait goes on.
+		replaced := leader != 0 && v.Leader != 0 && v.Leader != leader
+		if complete || replaced {
 			return
 		}
 		select {
 		case <-sched.Case(m.rt, changed):
+		case <-sched.Case(m.rt, v.Changed):
 		case <-sched.Case(m.rt, timeout.C):
 			return
 		case <-sched.Wait(m.rt, m.config.Stopped):

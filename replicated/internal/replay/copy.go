@@ -29,7 +29,7 @@ func CopyWhileCold(rt *sched.Scheduler, j *Journal, c PeersConfig, interval time
 
 // copyFrom copies the hashes of one answer, and reports whether the leader may have more.
 func copyFrom(j *Journal, inquirer Inquirer, leader machine.NodeID) (more bool) {
-	answer, _ := inquireOne(inquirer, leader, j.Last()+1) // without one, there are no hashes
+	answer, _ := inquirer.InquireLeader(leader, j.Last()+1) // without one, there are no hashes
 	for index := answer.From + 1; index <= answer.End(); index++ {
 		j.add(index, answer.Hash(index))
 	}
@@ -47,7 +47,7 @@ const (
 // copyLeader copies from the leader's record, from an index on, which commands were
 // executed and which were skipped. The leader may not have replayed them yet. It gives up
 // if there is no leader, or if maxMissed inquiries get no response within an
-// election timeout each. A leader on an earlier release never responds.
+// election timeout each, or before another node leads. A leader on an earlier release never responds.
 func (p *Peers) copyLeader(j *Journal, index uint64) {
 	var retry backoff.Delay
 	for range leaderAttempts {
@@ -61,7 +61,7 @@ func (p *Peers) copyLeader(j *Journal, index uint64) {
 		if !v.Follows() {
 			return
 		}
-		answer, responded := inquireOne(p.config.Inquirer, v.Leader, index)
+		answer, responded := p.config.Inquirer.InquireLeader(v.Leader, index)
 		if !responded {
 			missed++
 			continue

@@ -68,12 +68,8 @@ func (c command) findIn(a compare.Answer) finding {
 // Inquirer is the part of a compare.Monitor that requests results from peers.
 type Inquirer interface {
 	Inquire(ids []machine.NodeID, index uint64) map[machine.NodeID]compare.Answer
+	InquireLeader(leader machine.NodeID, index uint64) (_ compare.Answer, responded bool)
 	Unannounced(machine.NodeID) bool
-}
-
-func inquireOne(inquirer Inquirer, id machine.NodeID, index uint64) (_ compare.Answer, responded bool) {
-	answer, responded := inquirer.Inquire([]machine.NodeID{id}, index)[id]
-	return answer, responded
 }
 
 // PeersConfig connects Peers to its node.

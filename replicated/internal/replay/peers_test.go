@@ -44,6 +44,11 @@ func (s scripted) Inquire(ids []machine.NodeID, index uint64) map[machine.NodeID
 	return answers
 }
 
+func (s scripted) InquireLeader(leader machine.NodeID, index uint64) (compare.Answer, bool) {
+	answer, responded := s.Inquire([]machine.NodeID{leader}, index)[leader]
+	return answer, responded
+}
+
 func (s scripted) Unannounced(id machine.NodeID) bool { return slices.Contains(s.old, id) }
 
 func TestWhatNode1Finds(t *testing.T) {
