@@ -71,15 +71,14 @@ func (m *Monitor) Inquire(ids []machine.NodeID, index uint64) map[machine.NodeID
 	return m.finishInquiry(m.beginInquiry(ids, index), 0)
 }
 
-// InquireLeader is Inquire for one node, but stops waiting once another one leads. The
-// former leader has often stopped by then, and will never respond.
+// InquireLeader is Inquire for one node, but stops waiting once that leader has left.
 func (m *Monitor) InquireLeader(leader machine.NodeID, index uint64) (_ Answer, responded bool) {
 	q := m.beginInquiry([]machine.NodeID{leader}, index)
 	answer, responded := m.finishInquiry(q, leader)[leader]
 	return answer, responded
 }
 
-// finishInquiry waits for the answers. If leader is not 0, a successor ends the wait.
+// finishInquiry waits for the answers. If leader is not 0, its leaving ends the wait.
 func (m *Monitor) finishInquiry(q *inquiry, leader machine.NodeID) map[machine.NodeID]Answer {
 	m.awaitAnswers(q, leader)
 
@@ -111,9 +110,7 @@ func (m *Monitor) awaitAnswers(q *inquiry, leader machine.NodeID) {
 		changed := m.changed.Next(m.rt)
 		v := m.config.View()
 		m.mu.Unlock()
-		// During an election there is no one else to ask, so the wait goes on.
-		replaced := leader != 0 && v.Leader != 0 && v.Leader != leader
-		if complete || replaced {
+		if complete || leader != 0 && m.hasLeft(leader, v) {
 			return
 		}
 		select {
@@ -125,6 +122,14 @@ func (m *Monitor) awaitAnswers(q *inquiry, leader machine.NodeID) {
 			return
 		}
 	}
+}
+
+// hasLeft reports whether a leader has a successor, and is disconnected. During an election
+// there is no one else to ask. And if this node is the successor, a former leader that can
+// still respond is its only source.
+func (m *Monitor) hasLeft(leader machine.NodeID, v View) bool {
+	replaced := v.Leader != 0 && v.Leader != leader
+	return replaced && !m.config.Connections()[leader].Connected
 }
 
 // receiveAnswer records a message if it is the response to an inquiry.

@@ -70,7 +70,7 @@ type Monitor struct {
 	comparer *comparer
 	// leader is the one for which the comparer has the neighbors.
 	leader machine.NodeID
-	// changed is notified after each message, and each new digest of the own state.
+	// changed is notified after each message, each new digest of the own state, and by Hurry.
 	changed sched.Notifier
 	// unrequested counts the results since the last requests.
 	unrequested uint64
@@ -203,9 +203,14 @@ func (m *Monitor) Hashing() bool {
 	return m.comparer.self.State.Hashing()
 }
 
-// Hurry makes Run send its open requests at once, as it should when a connection has
-// changed. It does not block.
-func (m *Monitor) Hurry() { signal(m.urgent) }
+// Hurry makes Run send its open requests at once, and wakes those who wait for a peer.
+// It is for when a connection has changed.
+func (m *Monitor) Hurry() {
+	signal(m.urgent)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.changed.Notify()
+}
 
 // Run begins a round in each election timeout, until the node stops or has
 // diverged. A quiet node begins one only after news.

@@ -47,6 +47,41 @@ func TestAPeerBecomesUnreachableAfterThreeSilentTimeouts(t *testing.T) {
 	})
 }
 
+func TestHowLongAnInquiryWaitsForALeader(t *testing.T) {
+	const change = 100 * time.Millisecond
+	for name, c := range map[string]struct {
+		successor machine.NodeID
+		connected bool
+		want      time.Duration
+	}{
+		"it has left":             {successor: 1, connected: false, want: change},
+		"it may still respond":    {successor: 1, connected: true, want: time.Second},
+		"it has no successor yet": {successor: 0, connected: false, want: time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				begun := time.Now()
+				m := newMonitor()
+				m.config.View = func() View {
+					if time.Since(begun) < change {
+						return View{Leader: 2}
+					}
+					return View{Leader: c.successor}
+				}
+				m.config.Connections = func() map[machine.NodeID]transport.PeerStats {
+					return map[machine.NodeID]transport.PeerStats{2: {Connected: c.connected}}
+				}
+				time.AfterFunc(change, m.Hurry)
+
+				_, responded := m.InquireLeader(2, 5)
+
+				require.False(t, responded)
+				require.Equal(t, c.want, time.Since(begun))
+			})
+		})
+	}
+}
+
 func TestWhomPollWaitsFor(t *testing.T) {
 	current := Announcement{Epoch: 1, Version: 2}
 	for name, c := range map[string]struct {
