@@ -26,8 +26,8 @@
 //   - Enumerating an infinite set, or holding more than 1,048,576 elements of a
 //     set such as SUBSET S. RandomSubset and RandomElement draw from SUBSET S,
 //     [S -> T], products and sets of records without enumerating them.
-//   - A \A with more than 8,388,608 bindings in an action or an initial
-//     predicate, while a variable still has no value.
+//   - More than 8,388,608 bindings of \A in an action or an initial predicate,
+//     while a variable still has no value.
 //   - Filters, unions, intersections and differences of infinite sets, such as
 //     {n \in Nat : n > 5}, as values of variables. Membership tests on such
 //     sets work. Comparing such a set or taking its size is refused unless the

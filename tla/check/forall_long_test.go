@@ -25,6 +25,7 @@ func TestALargeForAllInAnActionDoesNotOverflowTheStack(t *testing.T) {
 	defer debug.SetMaxStack(debug.SetMaxStack(128 << 20))
 
 	require.Equal(t, check.OK, checkGuarded(t, `\A i \in 1..800000 : i > x`).Verdict)
+	require.Equal(t, check.OK, checkGuarded(t, `\A i \in 1..900 : \A j \in 1..900 : i + j > x`).Verdict)
 	require.Equal(t, check.Deadlock, checkGuarded(t, `\A i \in 1..800000 : i # 200000 + x`).Verdict)
 	require.ErrorContains(t, checkGuarded(t, `\A i \in 1..800000 : 1 \div (200000 + x - i) >= 0`).Err, "\\div")
 }

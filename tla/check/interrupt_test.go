@@ -45,6 +45,8 @@ func TestOneLongLoopIsInterrupted(t *testing.T) {
 		"tuples":        `\A <<a, b>> \in (1..(2^19)) \X (1..(2^19)) : a + b > x`,
 		"choose":        `x < CHOOSE i \in 1..(2^50) : i > x + 2^49`,
 		"fold":          `FoldSet(LAMBDA i, count : count + 1, x, 1..(2^50)) > 0`,
+		"product":       `ProductSet(x..(2^50)) = 0`,
+		"filter":        `\E i \in {j \in 1..(2^50) : j < x} : TRUE`,
 		"comprehension": `{(i + x) % 2 : i \in 1..(2^50)} # {}`,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -58,4 +60,20 @@ func TestOneLongLoopIsInterrupted(t *testing.T) {
 			require.Contains(t, result.Limit, "time limit")
 		})
 	}
+}
+
+func TestAnInterruptedPostconditionDecidesNothing(t *testing.T) {
+	const body = `EXTENDS Naturals, TLC
+VARIABLE x
+Init == x = 0
+Next == x' = x + 1
+Quit == TLCSet("exit", x = 2)
+Endless == \A i \in 1..(2^50) : i > TLCGet("distinct") - 100`
+	m := load(t, moduleFiles(body, "INIT Init NEXT Next INVARIANT Quit POSTCONDITION Endless"))
+
+	result, err := m.check(check.Options{MaxDuration: 50 * time.Millisecond}, 0)
+
+	require.NoError(t, err)
+	require.Equal(t, check.Undecided, result.Verdict)
+	require.Contains(t, result.Limit, "interrupted")
 }

@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"runtime"
 	"sync"
@@ -318,6 +319,11 @@ func (s *search) expand() {
 func (s *search) note(f *finding) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if failed, ok := errors.AsType[*eval.Error](f.err); ok && failed.Kind == eval.Interrupted && s.exit && s.alone {
+		// The specification had ended the search, so end has ignored the interrupt.
+		s.limit, s.exit = "interrupted in the postcondition", false
+		return
+	}
 	if s.found == nil && s.limit == "" && s.err == nil || s.exit && s.alone {
 		s.found = f
 		s.stopped.Store(true)

@@ -93,7 +93,8 @@ func (v *vacuity) moved(s, t eval.State) {
 	}
 }
 
-// movedAll marks a set of variables as changed.
+// movedAll marks a set of variables as changed. The set cannot tell the variables
+// from the 64th on apart, so a warning about one of those may be lost.
 func (v *vacuity) movedAll(moved eval.Variables) {
 	for i := range v.changed {
 		if moved.With(i) == moved && v.changed[i].CompareAndSwap(false, true) {

@@ -31,6 +31,7 @@ type Evaluator struct {
 	// unit.
 	returned    [][]*frame
 	chains      []*chainState // not in use
+	nested      int           // runs of universal quantifiers in actions that have not returned
 	saved       []datum.Datum // slots of universal quantifiers in actions
 	keepsFrames bool          // a value may need any of the frames
 	yield       func(action int, s State) bool
@@ -71,6 +72,7 @@ func (e *Evaluator) frame(u *unit) *frame {
 		e.frames[u] = f
 	}
 	f.depth, f.chains, e.saved, e.kept = 0, nil, e.saved[:0], e.kept[:0]
+	e.nested = 0
 	f.forget(*f.lasting)
 	*f.lasting = (*f.lasting)[:0]
 	clear(f.active)

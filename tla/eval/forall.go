@@ -31,7 +31,7 @@ const (
 	// maxBindings limits the memory of a conjunctChain, which needs a few hundred
 	// bytes for each binding.
 	maxBindings = 1 << 23
-	// bindingsPerStack is how many nested runs of a conjunctChain share a stack.
+	// bindingsPerStack is how many nested runs share a stack.
 	// Go ends the process if one stack exceeds 1 GB.
 	bindingsPerStack = 1 << 16
 )
@@ -70,7 +70,7 @@ func (c *conjunctChain) collect(f *frame, state *chainState) {
 	}
 	c.each(f, func() {
 		if state.count == maxBindings {
-			panic(&failure{Limit, c.at, fmt.Sprintf(tooManyBindings, maxBindings)})
+			c.refuse()
 		}
 		for _, s := range c.slots {
 			state.own = append(state.own, f.slots[s])
@@ -80,8 +80,11 @@ func (c *conjunctChain) collect(f *frame, state *chainState) {
 	state.values = state.own
 }
 
-const tooManyBindings = `this \A in an action or an initial predicate has more than %d bindings; ` +
-	`if it is only a condition, write (\A ...) = TRUE`
+func (c *conjunctChain) refuse() {
+	const format = `an action or an initial predicate has more than %d bindings of \A; ` +
+		`if this one is only a condition, write (\A ...) = TRUE`
+	panic(&failure{Limit, c.at, fmt.Sprintf(format, maxBindings)})
+}
 
 // chainState is the position in the bindings of a \A, for one frame.
 type chainState struct {
@@ -106,11 +109,21 @@ func (e *Evaluator) chain(c *conjunctChain, outer *chainState) *chainState {
 func (e *Evaluator) endChain(state *chainState) { e.chains = append(e.chains, state) }
 
 // run runs the body for binding i and all later ones, and then what follows the \A.
-func (c *conjunctChain) run(f *frame, i int) bool {
-	if i > 0 && i%bindingsPerStack == 0 {
-		return onNewStack(func() bool { return c.runHere(f, i) })
+func (c *conjunctChain) run(f *frame, i int) (more bool) {
+	// The evaluator counts, because the runs of all chains of an action nest in each other.
+	e := f.evaluator
+	outer := e.nested
+	if outer >= maxBindings {
+		c.refuse()
 	}
-	return c.runHere(f, i)
+	e.nested = outer + 1
+	if e.nested%bindingsPerStack == 0 {
+		more = onNewStack(func() bool { return c.runHere(f, i) })
+	} else {
+		more = c.runHere(f, i)
+	}
+	e.nested = outer
+	return more
 }
 
 // onNewStack calls do in another goroutine and waits for it. A panic of do

@@ -9,7 +9,7 @@ var _ = register("Functions", map[string]native{
 	"FoldFunction":      {call: func(c *call) datum.Datum { return c.foldFunction("FoldFunction", c.arg(2)) }},
 	"FoldFunctionOnSet": {call: foldFunctionOnSet},
 	"SumFunction":       {unary: sumFunction},
-	"SumFunctionOnSet":  {binary: sumFunctionOnSet},
+	"SumFunctionOnSet":  {call: sumFunctionOnSet},
 })
 
 // valuesOf returns the set of the values of a function.
@@ -87,9 +87,10 @@ func sumFunction(f datum.Datum) datum.Datum {
 	return sum
 }
 
-func sumFunctionOnSet(f, set datum.Datum) datum.Datum {
+func sumFunctionOnSet(c *call) datum.Datum {
+	f, set := c.arg(0), c.arg(1)
 	if !f.IsFunction() {
 		refuseArgument(0, "SumFunctionOnSet", "a function", f)
 	}
-	return reduceSet("SumFunctionOnSet", set, datum.Int(0), func(x, sum datum.Datum) datum.Datum { return plus(applied(f, x), sum) })
+	return c.reduceSet("SumFunctionOnSet", set, datum.Int(0), func(x, sum datum.Datum) datum.Datum { return plus(applied(f, x), sum) })
 }

@@ -12,8 +12,8 @@ var _ = register("FiniteSets", map[string]native{
 var _ = register("FiniteSetsExt", map[string]native{
 	"FoldSet":       {call: func(c *call) datum.Datum { return c.foldSet("FoldSet", c.arg(1), c.arg(2)) }},
 	"ReduceSet":     {call: func(c *call) datum.Datum { return c.foldSet("ReduceSet", c.arg(2), c.arg(1)) }},
-	"SumSet":        {unary: func(s datum.Datum) datum.Datum { return reduceSet("SumSet", s, datum.Int(0), plus) }},
-	"ProductSet":    {unary: func(s datum.Datum) datum.Datum { return reduceSet("ProductSet", s, datum.Int(1), times) }},
+	"SumSet":        {call: func(c *call) datum.Datum { return c.reduceSet("SumSet", c.arg(0), datum.Int(0), plus) }},
+	"ProductSet":    {call: func(c *call) datum.Datum { return c.reduceSet("ProductSet", c.arg(0), datum.Int(1), times) }},
 	"MapThenSumSet": {call: mapThenSumSet},
 	"FlattenSet":    {unary: datum.UnionAll},
 	"Quantify":      {call: quantify},
@@ -52,9 +52,9 @@ func (c *call) foldSet(operator string, base, set datum.Datum) datum.Datum {
 	return value
 }
 
-func reduceSet(operator string, set, base datum.Datum, combine func(a, b datum.Datum) datum.Datum) datum.Datum {
+func (c *call) reduceSet(operator string, set, base datum.Datum, combine func(a, b datum.Datum) datum.Datum) datum.Datum {
 	value := base
-	datum.EachInOrder(setArgument(0, operator, set), func(x datum.Datum) bool {
+	c.eachInOrder(setArgument(0, operator, set), func(x datum.Datum) bool {
 		value = combine(x, value)
 		return true
 	})

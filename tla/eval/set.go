@@ -99,6 +99,7 @@ func (c *compiler) filter(e *syntax.SetFilter, sc *scope, primed bool) code {
 			kept := f.copy()
 			return datum.Filter(s, func(x datum.Datum) bool {
 				g := kept.copy()
+				g.evaluator.poll(at)
 				bind(g, x)
 				return holds(g)
 			})

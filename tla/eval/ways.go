@@ -28,7 +28,7 @@ func (c *compiler) counted(e syntax.Expr, sc *scope, k then) (a act, ok bool) {
 		return entered, true
 	}
 	c.heeds(x.deps)
-	ways, next := c.reused(x).asValue(), k.act
+	ways, next, at := c.reused(x).asValue(), k.act, c.site(e, sc)
 	return func(f *frame) bool {
 		if f.evaluator.missing == 0 { // then parts of the condition are only tested
 			return entered(f)
@@ -38,6 +38,7 @@ func (c *compiler) counted(e syntax.Expr, sc *scope, k then) (a act, ok bool) {
 			return entered(f)
 		}
 		for range n {
+			f.evaluator.poll(at)
 			if !next(f) {
 				return false
 			}
