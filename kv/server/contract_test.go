@@ -66,8 +66,10 @@ func startDescribed(p *service.Process, all *volumes) (service.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	address := listener.Addr().String()
-	config := Config{Node: p.Config, Listener: listener, Endpoints: replicated.Peers{p.Config.ID: address}, MaxOps: kv.MaxOps}
+	config := Config{Node: service.NodeConfig(p.Config), Listener: listener, MaxOps: kv.MaxOps}
+	if !config.named() { // a named node refuses Endpoints
+		config.Endpoints = replicated.Peers{p.Config.ID: listener.Addr().String()}
+	}
 	config.Node.CommitDelay = p.Settings.Duration("commit-delay")
 	config.GRPC = []grpc.ServerOption{grpc.NumStreamWorkers(4)} // for cheap restarts
 	s, err := startWith(context.Background(), config, func(s *Server, ctx context.Context) error { return startOnVolume(ctx, s, p, v) })
