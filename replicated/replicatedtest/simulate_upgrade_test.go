@@ -23,7 +23,7 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// faultyUpgrades have the stage in which the rehearsal finds them, and the rest of the report.
+// faultyUpgrades have the stage in which the rehearsal of seed 1 finds them, and the rest of the report.
 var faultyUpgrades = map[string]struct {
 	change
 	stage, report string
@@ -64,7 +64,7 @@ var faultyUpgrades = map[string]struct {
 	},
 	"another error text": {
 		building(func(d *depot) { d.soldOut = "sold out!" }),
-		"in the (whole restart|rolling upgrade|rollback)", `the old build returns .*sold out., but the new build returns .*sold out!.\. .*text of an error`,
+		"in the (whole restart|rolling upgrade|rollback)", `the old build returns .*sold out., but the new build returns .*sold out!.\. `,
 	},
 	"another effect with the same result": {
 		building(func(d *depot) {
@@ -157,10 +157,28 @@ func TestSimulateUpgradeFinds(t *testing.T) {
 	for name, c := range faultyUpgrades {
 		t.Run(name, func(t *testing.T) {
 			message := tryUpgrade(t, c.upgrade()).message
-			require.Regexp(t, "^violated: .*: ("+c.stage+"): .*"+c.report, message)
+			require.Regexp(t, "^violated: .*"+c.report, message)
 			require.Regexp(t, `TENET_SEED=\d+$`, message)
 		})
 	}
+}
+
+// The seed is fixed, because the commands that it draws decide in which stage a fault shows first.
+func TestSimulateUpgradeNamesTheStage(t *testing.T) {
+	t.Setenv(sample.SeedVariable, "1")
+	for name, c := range faultyUpgrades {
+		t.Run(name, func(t *testing.T) {
+			message := tryUpgrade(t, c.upgrade()).message
+			require.Regexp(t, "^violated: .*: ("+c.stage+"): .*"+c.report, message)
+		})
+	}
+}
+
+// The seed is fixed, so that an old client's command shows the fault. That of a new client gets another remedy.
+func TestSimulateUpgradeSaysThatTheTextOfAnErrorCounts(t *testing.T) {
+	t.Setenv(sample.SeedVariable, "1")
+	message := tryUpgrade(t, faultyUpgrades["another error text"].upgrade()).message
+	require.Contains(t, message, "text of an error")
 }
 
 // The rehearsal would hide a cluster that checks nothing.
@@ -250,7 +268,8 @@ func TestAnUpgradeMeetsEachKindOfSnapshot(t *testing.T) {
 	var system *sim.System
 	for _, name := range []string{"a new field with a version", "a new format and no rollback"} {
 		system = replicatedtest.ClusterOf(correctUpgrades[name].upgrade())
-		search := sim.Search{Systems: []*sim.System{system}, Seed: 1, Runs: 12}
+		// An old node stops at a new snapshot in only about one run of ten.
+		search := sim.Search{Systems: []*sim.System{system}, Seed: 1, Runs: 100}
 		totals := search.Run(t.Context())
 		require.Nil(t, totals.Violation)
 		for mark := range totals.Reached {
