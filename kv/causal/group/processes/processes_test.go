@@ -42,7 +42,10 @@ var (
 
 func TestPlantedBugsAreFound(t *testing.T) {
 	sample.Deep(t)
+	// A forgetful read keeps its context. So the next write may replace a value that its client
+	// never saw, and Values may be the first call to lack it.
+	const forgotten = `has the values \[\], and lacks|Values: key \w+ has the values \[.*\], and lacks`
 	faultruntest.Finds(t, config, sample.Seed(t),
-		faultruntest.Bug{Program: forgetful, Time: time.Hour, Violation: `has the values \[\], and lacks`},
+		faultruntest.Bug{Program: forgetful, Time: time.Hour, Violation: forgotten},
 		faultruntest.Bug{Program: divided, Time: time.Hour, Violation: "was not written"})
 }
