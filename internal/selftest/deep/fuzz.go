@@ -16,10 +16,16 @@ var shortFuzzInputs = map[string]int{
 	"FuzzLock": 1000, "FuzzKV": 1000, "FuzzCounter": 1000, "FuzzDetector": 1000,
 }
 
+// failingTarget is no search: it has a wrong protocol, and a test runs it to see what it prints.
+var failingTarget = target{dir: "explore/fuzztest", name: "FuzzWrongElection"}
+
 // fuzzTargets runs each fuzz target. Go's fuzzer takes no seed: it saves a
 // failing input under testdata, and the output says how to rerun it.
 func (c *catalog) fuzzTargets() (all []check) {
 	for _, t := range c.targets {
+		if t == failingTarget {
+			continue
+		}
 		one := check{name: "fuzz/" + path.Join(t.dir, t.name), expect: "now fuzzing with", inputs: []input{tests(t.dir)}, interpret: fuzzVerdict}
 		seconds := 120 / c.shorten(30)
 		// Each input takes seconds. On a busy machine, a short run may compare only the seeds.
