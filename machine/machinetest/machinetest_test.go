@@ -77,6 +77,9 @@ func setFlag(t *testing.T, name, value string) {
 func breach(t *testing.T, s *explore.System, codec machine.Codec) string {
 	t.Helper()
 	setFlag(t, "rapid.seed", "1")
+	if testing.Short() { // rapid then runs a fifth of its checks, and some breaches need the usual 100
+		setFlag(t, "rapid.checks", "500")
+	}
 	setFlag(t, "rapid.nofailfile", "true")
 	setFlag(t, "rapid.shrinktime", "0s")
 	r := &recorder{TB: t}
