@@ -62,6 +62,8 @@ func (t *TLC) serve(ctx context.Context, work string, local []string, o Options)
 		args = append(args, "-deadlock")
 	}
 	args[slices.Index(args, "tlc2.TLC")] = "tlc2.tool.distributed.TLCServer"
+	// TLC names its directory after the current second, and fails if the local run has left one of that name.
+	args[slices.Index(args, "-metadir")+1] = filepath.Join(work, "server")
 	for _, option := range []string{"-workers", "-lncheck"} {
 		i := slices.Index(args, option)
 		args = slices.Delete(args, i, i+2)
