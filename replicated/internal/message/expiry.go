@@ -41,16 +41,18 @@ func (q Query) Respond(o rsm.Outcome) machine.Data {
 
 // Respond returns the response to f for a send queue.
 func (f Forward) Respond(received time.Time, o rsm.Outcome) machine.Data {
-	return expiringResponse(Response{ID: f.ID, Outcome: o}, deadline.Expiry(received, f.Timeout))
+	return expiringResponse(Response{ID: f.ID, Outcome: o}, resultExpiry(o, received, f.Timeout))
 }
 
 // Respond prepares a Response or ResponseBatch for a send queue. A batch expires with the
 // last of the callers of its large results.
 func (f ForwardBatch) Respond(received time.Time, response machine.Data) machine.Data {
-	expiryOf := func(id machine.RequestID) time.Time { return deadline.Expiry(received, f.Timeouts[id-f.ID]) }
+	expiryOf := func(id machine.RequestID, o rsm.Outcome) time.Time {
+		return resultExpiry(o, received, f.Timeouts[id-f.ID])
+	}
 	switch r := response.(type) {
 	case Response:
-		return expiringResponse(r, expiryOf(r.ID))
+		return expiringResponse(r, expiryOf(r.ID, r.Outcome))
 	case ResponseBatch:
 		if slices.ContainsFunc(r.Outcomes, mayExpire) {
 			return expiringBatch(r, expiryOf)
@@ -66,11 +68,11 @@ func expiringResponse(r Response, expiry time.Time) machine.Data {
 	return deadline.Expiring{Data: r, At: expiry, Instead: Response{ID: r.ID, Outcome: rsm.Outcome{Kind: rsm.Unknown}}}
 }
 
-func expiringBatch(r ResponseBatch, expiryOf func(machine.RequestID) time.Time) machine.Data {
+func expiringBatch(r ResponseBatch, expiryOf func(machine.RequestID, rsm.Outcome) time.Time) machine.Data {
 	var latest time.Time
 	instead := ResponseBatch{ID: r.ID, Outcomes: slices.Clone(r.Outcomes)}
 	for i, o := range r.Outcomes {
-		expiry := expiryOf(r.ID + machine.RequestID(i))
+		expiry := expiryOf(r.ID+machine.RequestID(i), o)
 		if expiry.IsZero() || !mayExpire(o) {
 			continue
 		}
@@ -82,8 +84,19 @@ func expiringBatch(r ResponseBatch, expiryOf func(machine.RequestID) time.Time) 
 	return deadline.Expiring{Data: r, At: latest, Instead: instead}
 }
 
-// mayExpire is false for the result of a retry, which shows that its caller has waited
-// for longer than a node assumed. A node assumes a timeout for a client that sends none.
+// leastRetryTimeout is how long the result of a retry is kept at least. Its timeout may be
+// one that a node has assumed, and the retry shows that the caller waits for longer. But the
+// result must expire too: a lost leader makes all calls retry, whose callers may then leave.
+const leastRetryTimeout = 3 * assumedTimeout
+
+// resultExpiry returns when the caller of a command has left, or zero if it has no timeout.
+func resultExpiry(o rsm.Outcome, received time.Time, timeout time.Duration) time.Time {
+	if o.Cached && timeout > 0 {
+		timeout = max(timeout, leastRetryTimeout)
+	}
+	return deadline.Expiry(received, timeout)
+}
+
 func mayExpire(o rsm.Outcome) bool {
-	return o.Kind == rsm.Applied && !o.Cached && len(o.Result) > deadline.SmallResponse
+	return o.Kind == rsm.Applied && len(o.Result) > deadline.SmallResponse
 }

@@ -16,6 +16,8 @@ import (
 var (
 	largeResult = rsm.Outcome{Kind: rsm.Applied, Result: strings.Repeat("r", deadline.SmallResponse+1)}
 	smallResult = rsm.Outcome{Kind: rsm.Applied, Result: "r"}
+	// retriedResult is one that the session has stored.
+	retriedResult = rsm.Outcome{Kind: rsm.Applied, Result: largeResult.Result, Cached: true}
 )
 
 func TestABatchExpiresWithItsLastCaller(t *testing.T) {
@@ -29,12 +31,35 @@ func TestABatchExpiresWithItsLastCaller(t *testing.T) {
 	}, f.Respond(now, r))
 }
 
+func TestTheResultOfARetryOutlastsAnAssumedTimeout(t *testing.T) {
+	now := time.Now()
+	for timeout, expiry := range map[time.Duration]time.Duration{
+		time.Millisecond: 3375 * time.Millisecond,
+		assumedTimeout:   3375 * time.Millisecond,
+		8 * time.Second:  9 * time.Second,
+	} {
+		single := Forward{ID: 7, Timed: true, Timeout: timeout}.Respond(now, retriedResult)
+		require.Equal(t, deadline.Expiring{
+			Data:    Response{ID: 7, Outcome: retriedResult},
+			At:      now.Add(expiry),
+			Instead: Response{ID: 7, Outcome: rsm.Outcome{Kind: rsm.Unknown}},
+		}, single)
+
+		r := ResponseBatch{ID: 7, Outcomes: []rsm.Outcome{retriedResult}}
+		batched := ForwardBatch{ID: 7, Timeouts: []time.Duration{timeout}}.Respond(now, r)
+		require.Equal(t, deadline.Expiring{
+			Data:    r,
+			At:      now.Add(expiry),
+			Instead: ResponseBatch{ID: 7, Outcomes: []rsm.Outcome{{Kind: rsm.Unknown}}},
+		}, batched)
+	}
+}
+
 func TestSomeResultsNeverExpire(t *testing.T) {
-	timed, retried := Forward{ID: 7, Timed: true, Timeout: time.Second}, largeResult
-	retried.Cached = true
+	timed := Forward{ID: 7, Timed: true, Timeout: time.Second}
 	require.IsType(t, deadline.Expiring{}, timed.Respond(time.Now(), largeResult))
 	require.IsType(t, Response{}, timed.Respond(time.Now(), smallResult))
-	require.IsType(t, Response{}, timed.Respond(time.Now(), retried))
+	require.IsType(t, Response{}, Forward{ID: 7, Timed: true}.Respond(time.Now(), retriedResult), "a retry without a deadline")
 	require.IsType(t, Response{}, Forward{ID: 7, Timed: true}.Respond(time.Now(), largeResult), "no deadline")
 	require.IsType(t, Response{}, Forward{ID: 7}.Respond(time.Now(), largeResult), "an older client")
 	require.IsType(t, Response{}, Query{ID: 7}.Respond(largeResult), "an older client")
