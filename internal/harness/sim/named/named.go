@@ -46,6 +46,9 @@ type fleet struct {
 	outages []*outage
 	// backup is the latest one, or nil.
 	backup *backup
+	// formerID is the ID that a pod of Neighbors had before it lost its volume, or 0. That
+	// member is no neighbor, and it stays a learner for a moment after it was replaced.
+	formerID machine.NodeID
 
 	// seed, founders and joinOnly configure the nodes at their next start. If numbered
 	// is set, the nodes have ID and Peers instead of names.

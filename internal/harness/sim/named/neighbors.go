@@ -102,6 +102,7 @@ func (n *neighbors) run() {
 		// Only the neighbor's stale DNS leads here. An empty node would join any cluster
 		// to which its own seeds lead.
 		w.Logf("supervisor: %s of %s restarts on an empty volume", ourMover.name, n.ours.seed)
+		n.ours.formerID = ourMover.identity.Node
 		ourMover.mount(n.ours.emptyVolume())
 		n.ours.awaitServiceAmidCalls()
 	}
@@ -185,7 +186,8 @@ func (f *fleet) awaitServiceWithout(mover *pod) {
 			return nil
 		})
 		for _, m := range p.node.Members() {
-			if !slices.ContainsFunc(f.pods, func(own *pod) bool { return own.identity.Node == m.ID }) {
+			isPod := slices.ContainsFunc(f.pods, func(own *pod) bool { return own.identity.Node == m.ID })
+			if !isPod && m.ID != f.formerID {
 				f.w.Failf("no neighbor becomes a member", "%s of %s has the member %v", p.name, f.seed, m)
 			}
 		}
