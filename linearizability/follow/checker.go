@@ -318,7 +318,10 @@ func (c *Checker) Close(ctx context.Context) error {
 		if err := c.Flush(ctx); err != nil {
 			return err
 		}
-		if c.pairing == before { // else the initial state was inferred, and operations are open again
+		if c.pairing != before { // the initial state was inferred, and operations are open again
+			continue
+		}
+		if !c.replaceDoubtfulStart(ctx) {
 			break
 		}
 	}

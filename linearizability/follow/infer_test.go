@@ -69,3 +69,26 @@ func TestRecordedHistories(t *testing.T) {
 	require.Positive(t, verdicts[engine.Valid])
 	require.Positive(t, verdicts[engine.Invalid])
 }
+
+// Key 1 shows that it starts as 0. A write may explain the read of key 0, so that key
+// shows nothing, and the inferred values alone would raise a question.
+func TestADefaultReplacesDoubtfulValuesIfItFits(t *testing.T) {
+	const zeros = `{:process 0 :type :invoke :f :txn :value [[:read 1 nil]]}
+{:process 0 :type :ok :f :txn :value [[:read 1 0]]}
+{:process 1 :type :invoke :f :txn :value [[:write 0 0]]}
+{:process 2 :type :invoke :f :txn :value [[:read 0 nil]]}
+{:process 2 :type :ok :f :txn :value [[:read 0 0]]}
+{:process 1 :type :ok :f :txn :value [[:write 0 0]]}
+`
+	const emptyKey = `{:process 0 :type :invoke :f :txn :value [[:read 2 nil]]}
+{:process 0 :type :ok :f :txn :value [[:read 2 nil]]}
+`
+	for text, want := range map[string]engine.Outcome{zeros: engine.Valid, zeros + emptyKey: engine.Undecided} {
+		checker := newChecker(t, newModel(t, "multi-register", model.Options{}), Options{Batch: 1})
+		events, err := format.NewReader(t.Context(), strings.NewReader(text), "h", format.Options{})
+		require.NoError(t, err)
+		require.NoError(t, Follow(t.Context(), checker, events, Loop{}))
+		s := checker.Status()
+		require.Equal(t, want, s.Outcome, s.Why)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/tenet-go/tenet/linearizability/engine"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/internal/initial"
@@ -104,6 +105,34 @@ func (c *Checker) infer() bool {
 		}
 	}
 	return false
+}
+
+// replaceDoubtfulStart begins again with a default that explains the whole history, if
+// the review objects to the inferred values. A check without a stream does the same.
+func (c *Checker) replaceDoubtfulStart(ctx context.Context) bool {
+	if c.review == nil || len(c.status.Violations) > 0 || c.review.Objection() == "" {
+		return false
+	}
+	s := c.suggest()
+	if s == nil {
+		return false
+	}
+	for _, r := range s.defaults {
+		// A default that does not fit must leave the doubt, and not turn it into a violation.
+		if c.isValidFrom(ctx, r) && c.try(r, r.InitWhy) {
+			return true
+		}
+	}
+	return false
+}
+
+// isValidFrom reports whether the kept events are valid with the initial values of r.
+func (c *Checker) isValidFrom(ctx context.Context, r account.Reading) bool {
+	trial := c.fromStart(c.answers)
+	trial.mayInfer = false
+	trial.restart(r.Model, r.InitWhy)
+	err := trial.Close(ctx)
+	return err == nil && trial.Status().Outcome == engine.Valid
 }
 
 // loosen begins again with any initial value for the keys that do not show theirs,
