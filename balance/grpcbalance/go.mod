@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270104053546-92c0bc7351d0
+	github.com/tenet-go/tenet v0.0.0-20270104112902-b2ab288ce717
 	google.golang.org/grpc v1.83.2
 	google.golang.org/protobuf v1.36.12
 )
