@@ -58,7 +58,7 @@ func (n application) Tell(from machine.NodeID, encoded []byte) {
 		n.admitForward(from, m)
 	case message.ForwardBatch:
 		received := n.rt.Now()
-		respond := message.Responder(&n.reconnects, func(r machine.Data) { n.group.Tell(from, m.Respond(received, r)) })
+		respond := message.Responder(&n.reconnects, func(r machine.Data) { n.group.Tell(from, m.Respond(received, n.rt.Now(), r)) })
 		n.intake.Admit(m.Batch(received, respond))
 	case message.Edit:
 		n.editForwarder.Serve(from, m)
@@ -88,7 +88,7 @@ func (n application) admitForward(from machine.NodeID, f message.Forward) {
 		Options:   proposal.Options{Trace: trace.Context},
 		Receive: func(_ int, outcomes []rsm.Outcome) {
 			trace.Finish(outcomes[0])
-			n.group.Tell(from, f.Respond(received, outcomes[0]))
+			n.group.Tell(from, f.Respond(received, n.rt.Now(), outcomes[0]))
 		},
 	})
 }

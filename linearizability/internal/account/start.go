@@ -32,9 +32,9 @@ type loosener interface {
 // history and of a stream use it in the same way:
 //
 //  1. They check the reading, whose model has the values that the history shows.
-//  2. If it is valid, but [Start.Doubt] objects, the outcome is undecided.
-//  3. If it is not valid, they try the [Start.Defaults]. One that fits is
-//     accepted, unless [Start.DoubtOfDefault] objects.
+//  2. If it is valid, but [Start.Doubt] objects, the outcome is undecided so far.
+//  3. In that case, or if it is not valid, they try the [Start.Defaults]. One
+//     that fits is accepted, unless [Start.DoubtOfDefault] objects.
 //  4. A violation must also hold for [Start.Loosened]. Otherwise it is undecided.
 type Start struct {
 	account *Account

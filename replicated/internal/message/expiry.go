@@ -10,7 +10,8 @@ import (
 )
 
 // An expired result is replaced by an outcome after which a caller retries. So the caller
-// gets back the permit of its command, and one that still waits gets its result after all.
+// gets back the permit of its command, and one that still waits gets its result after all,
+// once the send queue is shorter than retryGrace.
 
 // Remaining is how long the caller of the next Query on a connection still waits. It is
 // a notification, so that it can be sent before the node has announced any format.
@@ -40,15 +41,15 @@ func (q Query) Respond(o rsm.Outcome) machine.Data {
 }
 
 // Respond returns the response to f for a send queue.
-func (f Forward) Respond(received time.Time, o rsm.Outcome) machine.Data {
-	return expiringResponse(Response{ID: f.ID, Outcome: o}, resultExpiry(o, received, f.Timeout))
+func (f Forward) Respond(received, now time.Time, o rsm.Outcome) machine.Data {
+	return expiringResponse(Response{ID: f.ID, Outcome: o}, resultExpiry(o, received, now, f.Timeout))
 }
 
 // Respond prepares a Response or ResponseBatch for a send queue. A batch expires with the
 // last of the callers of its large results.
-func (f ForwardBatch) Respond(received time.Time, response machine.Data) machine.Data {
+func (f ForwardBatch) Respond(received, now time.Time, response machine.Data) machine.Data {
 	expiryOf := func(id machine.RequestID, o rsm.Outcome) time.Time {
-		return resultExpiry(o, received, f.Timeouts[id-f.ID])
+		return resultExpiry(o, received, now, f.Timeouts[id-f.ID])
 	}
 	switch r := response.(type) {
 	case Response:
@@ -84,17 +85,22 @@ func expiringBatch(r ResponseBatch, expiryOf func(machine.RequestID, rsm.Outcome
 	return deadline.Expiring{Data: r, At: latest, Instead: instead}
 }
 
-// leastRetryTimeout is how long the result of a retry is kept at least. Its timeout may be
-// one that a node has assumed, and the retry shows that the caller waits for longer. But the
-// result must expire too: a lost leader makes all calls retry, whose callers may then leave.
-const leastRetryTimeout = 3 * assumedTimeout
+// retryGrace is how long the result of a retry may at least wait in a send queue. Its timeout
+// may be one that a node has assumed, and the retry shows that the caller waits for longer. But
+// the result must expire too: a lost leader makes all calls retry, whose callers may then leave.
+const retryGrace = 3 * time.Second
 
-// resultExpiry returns when the caller of a command has left, or zero if it has no timeout.
-func resultExpiry(o rsm.Outcome, received time.Time, timeout time.Duration) time.Time {
-	if o.Cached && timeout > 0 {
-		timeout = max(timeout, leastRetryTimeout)
+// resultExpiry returns when a result that is ready now expires, or zero if it has no timeout.
+func resultExpiry(o rsm.Outcome, received, now time.Time, timeout time.Duration) time.Time {
+	expiry := deadline.Expiry(received, timeout)
+	if !o.Cached || expiry.IsZero() {
+		return expiry
 	}
-	return deadline.Expiry(received, timeout)
+	// The grace begins now, so that a slow commit cannot make every retry expire.
+	if earliest := now.Add(retryGrace); expiry.Before(earliest) {
+		return earliest
+	}
+	return expiry
 }
 
 func mayExpire(o rsm.Outcome) bool {

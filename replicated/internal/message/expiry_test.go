@@ -28,39 +28,41 @@ func TestABatchExpiresWithItsLastCaller(t *testing.T) {
 		Data:    r,
 		At:      now.Add(18 * time.Second),
 		Instead: ResponseBatch{ID: 8, Outcomes: []rsm.Outcome{unknown, unknown, largeResult, smallResult}},
-	}, f.Respond(now, r))
+	}, f.Respond(now, now, r))
 }
 
 func TestTheResultOfARetryOutlastsAnAssumedTimeout(t *testing.T) {
-	now := time.Now()
+	received := time.Now()
+	ready := received.Add(5 * time.Second) // after a slow commit
 	for timeout, expiry := range map[time.Duration]time.Duration{
-		time.Millisecond: 3375 * time.Millisecond,
-		assumedTimeout:   3375 * time.Millisecond,
+		time.Millisecond: 8 * time.Second,
+		assumedTimeout:   8 * time.Second,
 		8 * time.Second:  9 * time.Second,
 	} {
-		single := Forward{ID: 7, Timed: true, Timeout: timeout}.Respond(now, retriedResult)
+		single := Forward{ID: 7, Timed: true, Timeout: timeout}.Respond(received, ready, retriedResult)
 		require.Equal(t, deadline.Expiring{
 			Data:    Response{ID: 7, Outcome: retriedResult},
-			At:      now.Add(expiry),
+			At:      received.Add(expiry),
 			Instead: Response{ID: 7, Outcome: rsm.Outcome{Kind: rsm.Unknown}},
 		}, single)
 
 		r := ResponseBatch{ID: 7, Outcomes: []rsm.Outcome{retriedResult}}
-		batched := ForwardBatch{ID: 7, Timeouts: []time.Duration{timeout}}.Respond(now, r)
+		batched := ForwardBatch{ID: 7, Timeouts: []time.Duration{timeout}}.Respond(received, ready, r)
 		require.Equal(t, deadline.Expiring{
 			Data:    r,
-			At:      now.Add(expiry),
+			At:      received.Add(expiry),
 			Instead: ResponseBatch{ID: 7, Outcomes: []rsm.Outcome{{Kind: rsm.Unknown}}},
 		}, batched)
 	}
 }
 
 func TestSomeResultsNeverExpire(t *testing.T) {
+	now := time.Now()
 	timed := Forward{ID: 7, Timed: true, Timeout: time.Second}
-	require.IsType(t, deadline.Expiring{}, timed.Respond(time.Now(), largeResult))
-	require.IsType(t, Response{}, timed.Respond(time.Now(), smallResult))
-	require.IsType(t, Response{}, Forward{ID: 7, Timed: true}.Respond(time.Now(), retriedResult), "a retry without a deadline")
-	require.IsType(t, Response{}, Forward{ID: 7, Timed: true}.Respond(time.Now(), largeResult), "no deadline")
-	require.IsType(t, Response{}, Forward{ID: 7}.Respond(time.Now(), largeResult), "an older client")
+	require.IsType(t, deadline.Expiring{}, timed.Respond(now, now, largeResult))
+	require.IsType(t, Response{}, timed.Respond(now, now, smallResult))
+	require.IsType(t, Response{}, Forward{ID: 7, Timed: true}.Respond(now, now, retriedResult), "a retry without a deadline")
+	require.IsType(t, Response{}, Forward{ID: 7, Timed: true}.Respond(now, now, largeResult), "no deadline")
+	require.IsType(t, Response{}, Forward{ID: 7}.Respond(now, now, largeResult), "an older client")
 	require.IsType(t, Response{}, Query{ID: 7}.Respond(largeResult), "an older client")
 }

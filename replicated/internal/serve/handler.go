@@ -73,7 +73,7 @@ func (h *Handler) Handle(connected context.Context, c *Conn, request any) {
 	case message.Forward:
 		received := h.rt.Now()
 		o := h.forward(connected, limited, m)
-		c.respond(m.Respond(received, o))
+		c.respond(m.Respond(received, h.rt.Now(), o))
 	case message.ForwardBatch:
 		h.forwardBatch(connected, c, m)
 	case message.Query:
@@ -178,7 +178,7 @@ func (h *Handler) forwardBatch(connected context.Context, c *Conn, m message.For
 			for _, o := range r.Outcomes {
 				h.observe(begun, o)
 			}
-			c.respond(m.Respond(begun, r))
+			c.respond(m.Respond(begun, h.rt.Now(), r))
 		case <-sched.Wait(h.rt, connected.Done()):
 			// Nobody waits for the commands that are still queued at the gate.
 			for i := range m.Entries {
