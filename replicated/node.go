@@ -291,7 +291,7 @@ func (n *Node) startUpkeep() {
 		defer n.life.EndRunning()
 		n.watchdog.Run()
 		// The node has stopped, so the batches in flight get no response.
-		n.router.Observe(0, 0)
+		n.router.Stop()
 	})
 	n.life.Go(n.scrubber.Run)
 	if n.checkpoints != nil {

@@ -117,6 +117,7 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 		Forward:    n.forward,
 		Wake:       func() { n.wake(n.views.Current()) },
 		ProbeAfter: c.responseTimeout(),
+		Patience:   c.ElectionTimeout,
 	})
 	n.proposer = propose.New(n.rt, propose.Config{
 		Life:   n.life,

@@ -25,6 +25,12 @@ func newProbing(sent time.Time, first time.Duration) *probing {
 	return &probing{due: sent.Add(first), interval: first, longest: 4 * first}
 }
 
+// hurry makes a probe due at once, and begins the back-off again.
+func (p *probing) hurry(now time.Time, first time.Duration) {
+	p.due = now
+	p.interval = first / 2 // next doubles it
+}
+
 // next reports whether a probe is due. Probes back off too.
 func (p *probing) next(now time.Time) bool {
 	if now.Before(p.due) {

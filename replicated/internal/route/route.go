@@ -36,10 +36,11 @@ type Config struct {
 	Wake func()
 	// ProbeAfter is how long a forwarded batch waits before it is first probed.
 	ProbeAfter time.Duration
+	// Patience is how long forwarded batches wait for a lost leader to come back.
+	Patience time.Duration
 }
 
-// Router has no goroutine and no timer: Observe drives it. It is safe for
-// concurrent use.
+// Router has no goroutine: Observe drives it. It is safe for concurrent use.
 type Router struct {
 	rt      *sched.Scheduler
 	config  Config
@@ -51,6 +52,8 @@ type Router struct {
 	reads  Features // of leader in term
 	// forwarded has the batches in pending that went to another node.
 	forwarded map[machine.RequestID]*probing
+	// absence is nil unless the forwarded batches wait for a lost leader.
+	absence *absence
 }
 
 // New returns a Router that knows no leader.
@@ -123,8 +126,8 @@ func (r *Router) Forget(id machine.NodeID) {
 	}
 }
 
-// Observe takes the leader, which is 0 if there is none or the node has stopped. It
-// must be called for each change, and regularly while batches are pending.
+// Observe takes the leader, which is 0 if there is none. It must be called for each
+// change, and regularly while batches are pending.
 func (r *Router) Observe(leader machine.NodeID, term uint64) {
 	var lost []machine.RequestID
 	r.mu.Lock()
@@ -132,8 +135,7 @@ func (r *Router) Observe(leader machine.NodeID, term uint64) {
 		r.reads = 0
 	}
 	if leader != r.leader {
-		lost = r.pending.IDs()
-		clear(r.forwarded)
+		lost = r.changeLeader(leader)
 	}
 	r.leader, r.term = leader, term
 	due, reads := r.due(), r.reads
@@ -145,8 +147,20 @@ func (r *Router) Observe(leader machine.NodeID, term uint64) {
 	}
 }
 
+// Stop ends the batches of a node that has stopped, and refuses further ones.
+func (r *Router) Stop() {
+	r.mu.Lock()
+	r.leader = 0
+	lost := r.giveUp()
+	r.mu.Unlock()
+	r.pending.Abandon(lost...)
+}
+
 // due returns the batches that need a probe. mu is held.
 func (r *Router) due() (ids []machine.RequestID) {
+	if r.leader == 0 {
+		return nil
+	}
 	for _, id := range r.pending.IDs() {
 		if p := r.forwarded[id]; p != nil && p.next(r.rt.Now()) {
 			ids = append(ids, id)

@@ -28,10 +28,13 @@ type node struct {
 	outcomes  []rsm.Kind
 }
 
+const patience = 300 * time.Millisecond
+
 func newNode() *node {
 	n := new(node)
 	n.Router = New(nil, Config{
-		Self: 1, IDs: proposal.NewIDs(0), ProbeAfter: time.Second, Wake: func() {}, Admit: func(*proposal.Batch) { n.admitted++ },
+		Self: 1, IDs: proposal.NewIDs(0), ProbeAfter: time.Second, Patience: patience,
+		Wake: func() {}, Admit: func(*proposal.Batch) { n.admitted++ },
 		Forward: func(to machine.NodeID, reads Features, id machine.RequestID, _ *proposal.Batch) {
 			n.forwarded = append(n.forwarded, forward{to, reads, id})
 		},
