@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/message"
@@ -58,7 +59,7 @@ func (n application) Tell(from machine.NodeID, encoded []byte) {
 		n.admitForward(from, m)
 	case message.ForwardBatch:
 		received := n.rt.Now()
-		respond := message.Responder(&n.reconnects, func(r machine.Data) { n.group.Tell(from, m.Respond(received, n.rt.Now(), r)) })
+		respond := message.Responder(&n.reconnects, func(r machine.Data) { n.respond(from, m.Respond(received, r)) })
 		n.intake.Admit(m.Batch(received, respond))
 	case message.Edit:
 		n.editForwarder.Serve(from, m)
@@ -79,7 +80,8 @@ func (n application) admitForward(from machine.NodeID, f message.Forward) {
 	received := n.rt.Now()
 	if !f.Timed {
 		// After each change of leader, a follower's first commands come without a timeout.
-		// If such a caller waits for longer than assumed, its retry gets the result.
+		// If such a caller waits for longer than assumed, it retries. The announcements have
+		// arrived by then, so the retry has its true timeout.
 		f.Timeout = f.Deadline(received).Sub(received)
 	}
 	n.intake.Admit(&proposal.Batch{
@@ -88,9 +90,19 @@ func (n application) admitForward(from machine.NodeID, f message.Forward) {
 		Options:   proposal.Options{Trace: trace.Context},
 		Receive: func(_ int, outcomes []rsm.Outcome) {
 			trace.Finish(outcomes[0])
-			n.group.Tell(from, f.Respond(received, n.rt.Now(), outcomes[0]))
+			n.respond(from, f.Respond(received, outcomes[0]))
 		},
 	})
+}
+
+// respond sends the outcomes of forwarded commands. They do not expire on the way to an
+// older node, whose caller may wait for longer than the timeout of each of its attempts.
+func (n application) respond(to machine.NodeID, response machine.Data) {
+	e, expires := response.(deadline.Expiring)
+	if expires && n.host.Peer(to).Version < deadline.ProtocolVersion {
+		response = e.Data
+	}
+	n.group.Tell(to, response)
 }
 
 func (n application) deliverResponse(from machine.NodeID, r message.Response) {

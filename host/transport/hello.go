@@ -7,6 +7,7 @@ import (
 	"hash/crc32"
 	"io"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -14,7 +15,7 @@ import (
 // itself can only grow: fields are added at its end, and unknown ones ignored.
 type versions struct{ least, most uint16 }
 
-var ours = versions{1, fragmentVersion}
+var ours = versions{1, deadline.ProtocolVersion}
 
 func (v versions) String() string {
 	if v.least == v.most {

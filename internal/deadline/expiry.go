@@ -20,6 +20,10 @@ const (
 	// SmallResponse is the size in bytes up to which a result is sent even if it has
 	// expired. It costs little more than its request did.
 	SmallResponse = 256
+	// ProtocolVersion is the first version of package transport's protocol in which a node
+	// forwards only timeouts that a caller has set. Release 20c9781 sends none, and the
+	// later releases up to 234cdcbd assume one for its clients.
+	ProtocolVersion = 5
 )
 
 // Remaining converts a deadline for a request. Zero means none in both forms.

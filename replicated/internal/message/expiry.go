@@ -10,8 +10,7 @@ import (
 )
 
 // An expired result is replaced by an outcome after which a caller retries. So the caller
-// gets back the permit of its command, and one that still waits gets its result after all,
-// once the send queue is shorter than retryGrace.
+// gets back the permit of its command, and one that still waits gets its result after all.
 
 // Remaining is how long the caller of the next Query on a connection still waits. It is
 // a notification, so that it can be sent before the node has announced any format.
@@ -41,19 +40,17 @@ func (q Query) Respond(o rsm.Outcome) machine.Data {
 }
 
 // Respond returns the response to f for a send queue.
-func (f Forward) Respond(received, now time.Time, o rsm.Outcome) machine.Data {
-	return expiringResponse(Response{ID: f.ID, Outcome: o}, resultExpiry(o, received, now, f.Timeout))
+func (f Forward) Respond(received time.Time, o rsm.Outcome) machine.Data {
+	return expiringResponse(Response{ID: f.ID, Outcome: o}, deadline.Expiry(received, f.Timeout))
 }
 
 // Respond prepares a Response or ResponseBatch for a send queue. A batch expires with the
 // last of the callers of its large results.
-func (f ForwardBatch) Respond(received, now time.Time, response machine.Data) machine.Data {
-	expiryOf := func(id machine.RequestID, o rsm.Outcome) time.Time {
-		return resultExpiry(o, received, now, f.Timeouts[id-f.ID])
-	}
+func (f ForwardBatch) Respond(received time.Time, response machine.Data) machine.Data {
+	expiryOf := func(id machine.RequestID) time.Time { return deadline.Expiry(received, f.Timeouts[id-f.ID]) }
 	switch r := response.(type) {
 	case Response:
-		return expiringResponse(r, expiryOf(r.ID, r.Outcome))
+		return expiringResponse(r, expiryOf(r.ID))
 	case ResponseBatch:
 		if slices.ContainsFunc(r.Outcomes, mayExpire) {
 			return expiringBatch(r, expiryOf)
@@ -69,11 +66,11 @@ func expiringResponse(r Response, expiry time.Time) machine.Data {
 	return deadline.Expiring{Data: r, At: expiry, Instead: Response{ID: r.ID, Outcome: rsm.Outcome{Kind: rsm.Unknown}}}
 }
 
-func expiringBatch(r ResponseBatch, expiryOf func(machine.RequestID, rsm.Outcome) time.Time) machine.Data {
+func expiringBatch(r ResponseBatch, expiryOf func(machine.RequestID) time.Time) machine.Data {
 	var latest time.Time
 	instead := ResponseBatch{ID: r.ID, Outcomes: slices.Clone(r.Outcomes)}
 	for i, o := range r.Outcomes {
-		expiry := expiryOf(r.ID+machine.RequestID(i), o)
+		expiry := expiryOf(r.ID + machine.RequestID(i))
 		if expiry.IsZero() || !mayExpire(o) {
 			continue
 		}
@@ -85,24 +82,8 @@ func expiringBatch(r ResponseBatch, expiryOf func(machine.RequestID, rsm.Outcome
 	return deadline.Expiring{Data: r, At: latest, Instead: instead}
 }
 
-// retryGrace is how long the result of a retry may at least wait in a send queue. Its timeout
-// may be one that a node has assumed, and the retry shows that the caller waits for longer. But
-// the result must expire too: a lost leader makes all calls retry, whose callers may then leave.
-const retryGrace = 3 * time.Second
-
-// resultExpiry returns when a result that is ready now expires, or zero if it has no timeout.
-func resultExpiry(o rsm.Outcome, received, now time.Time, timeout time.Duration) time.Time {
-	expiry := deadline.Expiry(received, timeout)
-	if !o.Cached || expiry.IsZero() {
-		return expiry
-	}
-	// The grace begins now, so that a slow commit cannot make every retry expire.
-	if earliest := now.Add(retryGrace); expiry.Before(earliest) {
-		return earliest
-	}
-	return expiry
-}
-
+// mayExpire holds for the result of a retry too. A change of leader makes all calls
+// retry, and their callers may then leave.
 func mayExpire(o rsm.Outcome) bool {
 	return o.Kind == rsm.Applied && len(o.Result) > deadline.SmallResponse
 }

@@ -28,41 +28,26 @@ func TestABatchExpiresWithItsLastCaller(t *testing.T) {
 		Data:    r,
 		At:      now.Add(18 * time.Second),
 		Instead: ResponseBatch{ID: 8, Outcomes: []rsm.Outcome{unknown, unknown, largeResult, smallResult}},
-	}, f.Respond(now, now, r))
+	}, f.Respond(now, r))
 }
 
-func TestTheResultOfARetryOutlastsAnAssumedTimeout(t *testing.T) {
-	received := time.Now()
-	ready := received.Add(5 * time.Second) // after a slow commit
-	for timeout, expiry := range map[time.Duration]time.Duration{
-		time.Millisecond: 8 * time.Second,
-		assumedTimeout:   8 * time.Second,
-		8 * time.Second:  9 * time.Second,
-	} {
-		single := Forward{ID: 7, Timed: true, Timeout: timeout}.Respond(received, ready, retriedResult)
-		require.Equal(t, deadline.Expiring{
-			Data:    Response{ID: 7, Outcome: retriedResult},
-			At:      received.Add(expiry),
-			Instead: Response{ID: 7, Outcome: rsm.Outcome{Kind: rsm.Unknown}},
-		}, single)
-
-		r := ResponseBatch{ID: 7, Outcomes: []rsm.Outcome{retriedResult}}
-		batched := ForwardBatch{ID: 7, Timeouts: []time.Duration{timeout}}.Respond(received, ready, r)
-		require.Equal(t, deadline.Expiring{
-			Data:    r,
-			At:      received.Add(expiry),
-			Instead: ResponseBatch{ID: 7, Outcomes: []rsm.Outcome{{Kind: rsm.Unknown}}},
-		}, batched)
-	}
+func TestTheResultOfARetryExpiresWithItsCaller(t *testing.T) {
+	now := time.Now()
+	retry := Forward{ID: 7, Timed: true, Timeout: 8 * time.Second}
+	require.Equal(t, deadline.Expiring{
+		Data:    Response{ID: 7, Outcome: retriedResult},
+		At:      now.Add(9 * time.Second),
+		Instead: Response{ID: 7, Outcome: rsm.Outcome{Kind: rsm.Unknown}},
+	}, retry.Respond(now, retriedResult))
 }
 
 func TestSomeResultsNeverExpire(t *testing.T) {
 	now := time.Now()
 	timed := Forward{ID: 7, Timed: true, Timeout: time.Second}
-	require.IsType(t, deadline.Expiring{}, timed.Respond(now, now, largeResult))
-	require.IsType(t, Response{}, timed.Respond(now, now, smallResult))
-	require.IsType(t, Response{}, Forward{ID: 7, Timed: true}.Respond(now, now, retriedResult), "a retry without a deadline")
-	require.IsType(t, Response{}, Forward{ID: 7, Timed: true}.Respond(now, now, largeResult), "no deadline")
-	require.IsType(t, Response{}, Forward{ID: 7}.Respond(now, now, largeResult), "an older client")
+	require.IsType(t, deadline.Expiring{}, timed.Respond(now, largeResult))
+	require.IsType(t, Response{}, timed.Respond(now, smallResult))
+	require.IsType(t, Response{}, Forward{ID: 7, Timed: true}.Respond(now, retriedResult), "a retry without a deadline")
+	require.IsType(t, Response{}, Forward{ID: 7, Timed: true}.Respond(now, largeResult), "no deadline")
+	require.IsType(t, Response{}, Forward{ID: 7}.Respond(now, largeResult), "an older client")
 	require.IsType(t, Response{}, Query{ID: 7}.Respond(largeResult), "an older client")
 }

@@ -13,11 +13,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/fake"
 	"github.com/tenet-go/tenet/replicated/internal/frame"
 	"github.com/tenet-go/tenet/replicated/internal/heartbeat"
 	"github.com/tenet-go/tenet/replicated/internal/message"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/propose"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -62,4 +65,36 @@ func TestOnlyTheResultsOfCallersThatHaveLeftAreDropped(t *testing.T) {
 		// After NotApplied, a caller that still waits retries.
 		require.Equal(t, map[machine.RequestID]rsm.Kind{1: rsm.Applied, 2: rsm.NotApplied, 3: rsm.Applied, 4: rsm.Applied}, got)
 	})
+}
+
+func TestAFollowerPassesOnNoAssumedTimeout(t *testing.T) {
+	for name, test := range map[string]struct {
+		leader  machine.NodeID
+		request message.Forward
+		want    time.Duration // 0 for no deadline
+	}{
+		"an old client of the leader": {1, message.Forward{}, time.Second},
+		"an old client of a follower": {2, message.Forward{}, 0},
+		"a new client of a follower":  {2, message.Forward{Timed: true, Timeout: time.Minute}, time.Minute},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			n := fake.NewNode()
+			n.Elect(test.leader, 1)
+			var until time.Time
+			send := func(b *proposal.Batch) {
+				until = b.Deadlines[0]
+				b.Settle(0, rsm.Outcome{Kind: rsm.Applied})
+			}
+			h := NewHandler(nil, HandlerConfig{
+				Views:    n.Views,
+				Observe:  func(time.Time, bool, error) {},
+				Proposer: propose.New(nil, propose.Config{Life: n.Life, Views: n.Views, Large: new(proposal.LargeCommands), Send: send}),
+			})
+			test.request.Entry = proposal.Encode(rsm.Command{Session: 1, Seq: 1, Data: "c"})
+
+			o := h.forward(t.Context(), t.Context(), test.request)
+			require.Equal(t, rsm.Applied, o.Kind, name)
+			require.Equal(t, test.want, deadline.Remaining(time.Now(), until), name)
+		})
+	}
 }

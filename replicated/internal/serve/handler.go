@@ -73,7 +73,7 @@ func (h *Handler) Handle(connected context.Context, c *Conn, request any) {
 	case message.Forward:
 		received := h.rt.Now()
 		o := h.forward(connected, limited, m)
-		c.respond(m.Respond(received, h.rt.Now(), o))
+		c.respond(m.Respond(received, o))
 	case message.ForwardBatch:
 		h.forwardBatch(connected, c, m)
 	case message.Query:
@@ -98,11 +98,20 @@ func (h *Handler) forward(connected, limited context.Context, m message.Forward)
 	}
 	o := notApplied
 	if v, err := h.config.Views.AwaitLeader(limited); err == nil {
-		o = h.propose(connected, v, m.Entry, m.Deadline(begun))
+		o = h.propose(connected, v, m.Entry, deadlineIn(v, m, begun))
 	}
 	trace.Finish(o)
 	h.observe(begun, o)
 	return o
+}
+
+// deadlineIn returns the deadline with which a client's entry is proposed. A follower passes
+// on none that it has only assumed, because the leader would drop the result after it.
+func deadlineIn(v *view.View, m message.Forward, received time.Time) time.Time {
+	if !m.Timed && !v.Leads() {
+		return time.Time{}
+	}
+	return m.Deadline(received)
 }
 
 func (h *Handler) propose(ctx context.Context, v *view.View, entry string, until time.Time) rsm.Outcome {
@@ -178,7 +187,7 @@ func (h *Handler) forwardBatch(connected context.Context, c *Conn, m message.For
 			for _, o := range r.Outcomes {
 				h.observe(begun, o)
 			}
-			c.respond(m.Respond(begun, h.rt.Now(), r))
+			c.respond(m.Respond(begun, r))
 		case <-sched.Wait(h.rt, connected.Done()):
 			// Nobody waits for the commands that are still queued at the gate.
 			for i := range m.Entries {
