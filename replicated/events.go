@@ -71,19 +71,13 @@ func (n application) Tell(from machine.NodeID, encoded []byte) {
 }
 
 func (n application) admitForward(from machine.NodeID, f message.Forward) {
-	if !f.Timed { // the sender does not know yet which formats this node reads
+	if !f.Timed { // the sender may not know yet which formats this node reads
 		for _, a := range message.Announcements(n.tracer.Enabled()) {
 			n.group.Tell(from, a)
 		}
 	}
 	trace := n.tracer.Resume(context.Background(), f.Span, tracing.Propose)
 	received := n.rt.Now()
-	if !f.Timed {
-		// After each change of leader, a follower's first commands come without a timeout.
-		// If such a caller waits for longer than assumed, it retries. The announcements have
-		// arrived by then, so the retry has its true timeout.
-		f.Timeout = f.Deadline(received).Sub(received)
-	}
 	n.intake.Admit(&proposal.Batch{
 		Entries:   []string{n.large.Strip(f.Entry)},
 		Deadlines: []time.Time{f.Deadline(received)},
@@ -96,7 +90,7 @@ func (n application) admitForward(from machine.NodeID, f message.Forward) {
 }
 
 // respond sends the outcomes of forwarded commands. They do not expire on the way to an
-// older node, whose caller may wait for longer than the timeout of each of its attempts.
+// older node, which may have assumed the timeout of a caller that waits for longer.
 func (n application) respond(to machine.NodeID, response machine.Data) {
 	e, expires := response.(deadline.Expiring)
 	if expires && n.host.Peer(to).Version < deadline.ProtocolVersion {

@@ -70,7 +70,7 @@ func TestALateResultIsDroppedOnlyForAFollowerOfThisRelease(t *testing.T) {
 	}{
 		"this release": {version: 5, dropped: 1},
 		"234cdcbd":     {version: 4, dropped: 0},
-		"20c9781":      {version: 2, dropped: 0},
+		"d16ed477":     {version: 2, dropped: 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T, s sums) {
@@ -85,8 +85,11 @@ func TestALateResultIsDroppedOnlyForAFollowerOfThisRelease(t *testing.T) {
 				defer s.close(nodes...)
 				leader, follower := nodes[0], nodes[1]
 				s.add(leader, "1", "1")
-				require.NoError(t, leader.Transfer(t.Context(), 1))
+				// The follower opens its session first, so that the late result is that of its
+				// first command for this leader, which has announced nothing yet.
+				require.NoError(t, leader.Transfer(t.Context(), 2))
 				s.add(follower, "1", "2")
+				require.NoError(t, leader.Transfer(t.Context(), 1))
 				dropped := func() uint64 {
 					status, err := leader.Status()
 					require.NoError(t, err)

@@ -21,8 +21,8 @@ const (
 	// expired. It costs little more than its request did.
 	SmallResponse = 256
 	// ProtocolVersion is the first version of package transport's protocol in which a node
-	// forwards only timeouts that a caller has set. Release 20c9781 sends none, and the
-	// later releases up to 234cdcbd assume one for its clients.
+	// forwards only timeouts that a caller has set. The releases from d16ed477 to 234cdcbd
+	// also forward one that they have assumed for a client of 20c9781.
 	ProtocolVersion = 5
 )
 

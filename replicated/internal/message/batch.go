@@ -47,6 +47,9 @@ type ResponseBatch struct {
 func Forwards(
 	now time.Time, id machine.RequestID, b *proposal.Batch, reads route.Features, span string,
 ) []machine.Data {
+	if b.Assumed {
+		reads = 0 // the plainest format has no timeout, so the leader assumes one itself
+	}
 	if len(b.Entries) > 1 && reads&route.Batches != 0 {
 		return forwardBatches(now, id, b)
 	}

@@ -1,9 +1,15 @@
 package route
 
 import (
+	"time"
+
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
+
+// MaxPatience bounds Config.Patience. The transport aims at 100 ms of queueing on a slow
+// link, so a heartbeat that is only delayed arrives well within this time.
+const MaxPatience = 250 * time.Millisecond
 
 // absence is a time in which a follower has lost its leader, but still waits for that
 // node's responses.

@@ -13,7 +13,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/fake"
 	"github.com/tenet-go/tenet/replicated/internal/frame"
@@ -21,6 +20,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/propose"
+	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -67,34 +67,32 @@ func TestOnlyTheResultsOfCallersThatHaveLeftAreDropped(t *testing.T) {
 	})
 }
 
+// The leader needs a deadline to shed an old client's load. But the result must not expire
+// with a guess, so the follower passes on a request without a timeout as it came.
 func TestAFollowerPassesOnNoAssumedTimeout(t *testing.T) {
 	for name, test := range map[string]struct {
-		leader  machine.NodeID
 		request message.Forward
-		want    time.Duration // 0 for no deadline
+		atGate  time.Duration
 	}{
-		"an old client of the leader": {1, message.Forward{}, time.Second},
-		"an old client of a follower": {2, message.Forward{}, 0},
-		"a new client of a follower":  {2, message.Forward{Timed: true, Timeout: time.Minute}, time.Minute},
+		"an old client": {message.Forward{}, time.Second},
+		"a new client":  {message.Forward{Timed: true, Timeout: time.Minute}, time.Minute},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			n := fake.NewNode()
-			n.Elect(test.leader, 1)
-			var until time.Time
+			n.Elect(2, 1)
+			var sent message.Forward
 			send := func(b *proposal.Batch) {
-				until = b.Deadlines[0]
+				sent = message.Forwards(time.Now(), 0, b, route.Timeouts, "")[0].(message.Forward)
 				b.Settle(0, rsm.Outcome{Kind: rsm.Applied})
 			}
-			h := NewHandler(nil, HandlerConfig{
-				Views:    n.Views,
-				Observe:  func(time.Time, bool, error) {},
-				Proposer: propose.New(nil, propose.Config{Life: n.Life, Views: n.Views, Large: new(proposal.LargeCommands), Send: send}),
-			})
+			proposer := propose.New(nil, propose.Config{Life: n.Life, Views: n.Views, Large: new(proposal.LargeCommands), Send: send})
+			h := NewHandler(nil, HandlerConfig{Views: n.Views, Observe: func(time.Time, bool, error) {}, Proposer: proposer})
 			test.request.Entry = proposal.Encode(rsm.Command{Session: 1, Seq: 1, Data: "c"})
 
 			o := h.forward(t.Context(), t.Context(), test.request)
 			require.Equal(t, rsm.Applied, o.Kind, name)
-			require.Equal(t, test.want, deadline.Remaining(time.Now(), until), name)
+			require.Equal(t, test.request.Timed, sent.Timed, name)
+			require.Equal(t, test.atGate, time.Until(sent.Deadline(time.Now())), name)
 		})
 	}
 }

@@ -98,23 +98,15 @@ func (h *Handler) forward(connected, limited context.Context, m message.Forward)
 	}
 	o := notApplied
 	if v, err := h.config.Views.AwaitLeader(limited); err == nil {
-		o = h.propose(connected, v, m.Entry, deadlineIn(v, m, begun))
+		priority := proposal.Priority{Deadline: m.Deadline(begun), Assumed: !m.Timed}
+		o = h.propose(connected, v, m.Entry, priority)
 	}
 	trace.Finish(o)
 	h.observe(begun, o)
 	return o
 }
 
-// deadlineIn returns the deadline with which a client's entry is proposed. A follower passes
-// on none that it has only assumed, because the leader would drop the result after it.
-func deadlineIn(v *view.View, m message.Forward, received time.Time) time.Time {
-	if !m.Timed && !v.Leads() {
-		return time.Time{}
-	}
-	return m.Deadline(received)
-}
-
-func (h *Handler) propose(ctx context.Context, v *view.View, entry string, until time.Time) rsm.Outcome {
+func (h *Handler) propose(ctx context.Context, v *view.View, entry string, p proposal.Priority) rsm.Outcome {
 	e, err := proposal.Decode(entry)
 	if err != nil {
 		return malformed
@@ -124,7 +116,7 @@ func (h *Handler) propose(ctx context.Context, v *view.View, entry string, until
 	}
 	entry = string(restamp(e, session.Now(h.rt)).AppendTo(nil))
 	// The client needs only the outcome: it knows its own limits.
-	o, _ := h.config.Proposer.ProposeIn(ctx, v, entry, proposal.Priority{Deadline: until}, nil)
+	o, _ := h.config.Proposer.ProposeIn(ctx, v, entry, p, nil)
 	return o
 }
 
