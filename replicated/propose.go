@@ -118,7 +118,7 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 		Forward:    n.forward,
 		Wake:       func() { n.wake(n.views.Current()) },
 		ProbeAfter: c.responseTimeout(),
-		Patience:   min(c.ElectionTimeout, route.MaxPatience),
+		Patience:   route.Patience(c.ElectionTimeout),
 	})
 	n.proposer = propose.New(n.rt, propose.Config{
 		Life:   n.life,

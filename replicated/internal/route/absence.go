@@ -7,9 +7,17 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// MaxPatience bounds Config.Patience. The transport aims at 100 ms of queueing on a slow
-// link, so a heartbeat that is only delayed arrives well within this time.
-const MaxPatience = 250 * time.Millisecond
+// longestDelay is how long a slow link may keep heartbeats away. The transport aims at 100 ms
+// of queueing. But it measures that with two clocks, and if their rates differ by 8 %, it
+// adds 800 ms before it corrects itself.
+const longestDelay = 1250 * time.Millisecond
+
+// Patience returns Config.Patience for an election timeout, which is how long a lost leader
+// has been silent already. A short timeout asks for a quick failover, and so limits it too.
+func Patience(electionTimeout time.Duration) time.Duration {
+	rest := max(longestDelay-electionTimeout, 0)
+	return min(rest, 3*electionTimeout)
+}
 
 // absence is a time in which a follower has lost its leader, but still waits for that
 // node's responses.

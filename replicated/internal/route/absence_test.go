@@ -106,3 +106,15 @@ func TestAStoppedNodeRefusesBatches(t *testing.T) {
 	n.send(1, nil)
 	require.Equal(t, []rsm.Kind{rsm.NotApplied}, n.outcomes)
 }
+
+func TestPatience(t *testing.T) {
+	const ms = time.Millisecond
+	for electionTimeout, want := range map[time.Duration]time.Duration{
+		50 * ms:   150 * ms,
+		300 * ms:  900 * ms,
+		1000 * ms: 250 * ms,
+		5000 * ms: 0,
+	} {
+		require.Equal(t, want, Patience(electionTimeout), electionTimeout)
+	}
+}
