@@ -151,7 +151,9 @@ func (w *full) checkEdits(ctx context.Context, c *service.Client) error {
 		{"Remove of a stranger", func() error { return e.Remove(ctx, stranger) }, nil, voter},
 		{"SetAddress", func() error { return n.groups[0].SetAddress(ctx, voter.ID, voter.Address) }, nil, voter},
 	}
-	if len(all) >= 3 && n.config.ReplaceDead == 0 {
+	// A cluster with names or with ReplaceDead may promote the learner by itself.
+	staysLearner := n.config.Naming.Name == "" && n.config.ReplaceDead == 0
+	if len(all) >= 3 && staysLearner {
 		steps = append(steps,
 			step{"Demote", func() error { return e.Demote(ctx, voter.ID) }, nil, learner},
 			step{"Transfer to a learner", func() error { return e.Transfer(ctx, voter.ID) }, replicated.ErrMembers, learner},
