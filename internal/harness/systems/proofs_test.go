@@ -37,9 +37,12 @@ func TestRunsAtDefaultSettingsEvaluateEachAssumption(t *testing.T) {
 		{"replicated", "operators", "", nil},
 		{"persistent", "turmoil", "", nil},
 		{"lock", "restore", "", []assumed.Check{assumed.NoRestore}},
-		{"replicated", "wrong-disk", "", []assumed.Check{assumed.NoLostDisk, assumed.NoRepair, assumed.OneLog}},
+		// This scenario also restarts a node with a wrong setting, which may be Leases.
+		{"replicated", "wrong-disk", "", []assumed.Check{assumed.NoLostDisk, assumed.NoRepair, assumed.OneLog, assumed.NoLeases}},
 		{"replicated", "turmoil", "multipaxos", []assumed.Check{assumed.NoChange, assumed.NoJoin}},
-		{"replicated", "wrong-disk", "multipaxos", []assumed.Check{assumed.NoLostDisk, assumed.NoRepair, assumed.NoJoin, assumed.NoChange, assumed.OneLog}},
+		{"replicated", "wrong-disk", "multipaxos", []assumed.Check{
+			assumed.NoLostDisk, assumed.NoRepair, assumed.NoJoin, assumed.NoChange, assumed.OneLog, assumed.NoLeases,
+		}},
 		{"register", "turmoil", "", nil},
 		{"counters", "turmoil", "", nil},
 		{"coordinator", "restore", "", []assumed.Check{assumed.NoRestore, assumed.NoResolve, assumed.NoLostBranch}},
