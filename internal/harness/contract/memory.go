@@ -17,7 +17,8 @@ var windows = []string{
 	"host/wal.Log.segments", "recovery/vr.Storage.log", "bft.Block.Commands", // until the next snapshot
 	"host/internal/unopened.Copier.copied", // until the application opens their group
 	"multipaxos.Roster.Members", "twopc/paxoscommit.Horizon.Open",
-	"kv.State.touched", // of the last command
+	"kv.State.touched",                         // of the last command
+	"replicated/internal/applier.batch.hashes", // of the last batch
 }
 
 // residueMargin is how many elements a field may have beyond twice those after a
