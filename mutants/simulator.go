@@ -16,9 +16,11 @@ const simulatorBugs = "internal/harness/testdata/bugs"
 
 // searches are the systems that look for bugs. Each bug belongs to the most
 // relevant system that runs its file, and a bug of the runtime also to the system host.
+// Any change to the runtime changes what a seed does, so a limit is well above the seeds
+// that its rarest bug needs: about 5,000 for replicated.
 var searches = []search{
 	{"placement", 200}, {"lock", 600}, {"shard", 600}, {"kv-cluster", 100}, {"kv", 200},
-	{"paxoscommit", 200}, {"bft", 200}, {"persistent", 1000}, {"host", 100}, {"named", 2000}, {"replicated", 3000},
+	{"paxoscommit", 200}, {"bft", 200}, {"persistent", 1000}, {"host", 100}, {"named", 2000}, {"replicated", 10000},
 	{"counter", 200}, {"detector", 200}, {"register", 200}, {"causal", 200}, {"eventual", 200}, {"benor", 200},
 }
 
