@@ -15,8 +15,8 @@ import (
 
 // A batch needs no new kind of log entry, so only the two ends of a link must know
 // its messages. A ForwardBatch goes only to a node that has announced ReadsBatches,
-// and a ResponseBatch only in response to one. Both hold only for the present
-// connection.
+// or whose protocol version implies it, and a ResponseBatch only in response to one.
+// Both hold only for the present connection.
 
 const (
 	// maxBatchBytes bounds the entries of a ForwardBatch.

@@ -2,8 +2,8 @@
 // the log: between clients and nodes, and among the nodes of a group.
 //
 // A message begins with a tag byte. Numbers are uvarints, and strings are preceded
-// by their length. A later format is sent only to a receiver that has announced it:
-// see [Announcements].
+// by their length. A later format is sent only to a receiver that has announced it
+// (see [Announcements]), or to a leader whose protocol version implies it.
 package message
 
 import (
