@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270104124642-a6b103a18f84
+	github.com/tenet-go/tenet v0.0.0-20270104142249-e15bdd8c18a2
 	google.golang.org/grpc v1.83.2
 	google.golang.org/protobuf v1.36.12
 )
