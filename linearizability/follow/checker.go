@@ -321,7 +321,11 @@ func (c *Checker) Close(ctx context.Context) error {
 		if c.pairing != before { // the initial state was inferred, and operations are open again
 			continue
 		}
-		if !c.replaceDoubtfulStart(ctx) {
+		replaced, err := c.replaceDoubtfulStart(ctx)
+		if err != nil {
+			return err
+		}
+		if !replaced {
 			break
 		}
 	}

@@ -1,6 +1,7 @@
 package follow
 
 import (
+	"context"
 	"os"
 	"strings"
 	"testing"
@@ -70,16 +71,17 @@ func TestRecordedHistories(t *testing.T) {
 	require.Positive(t, verdicts[engine.Invalid])
 }
 
-// Key 1 shows that it starts as 0. A write may explain the read of key 0, so that key
-// shows nothing, and the inferred values alone would raise a question.
-func TestADefaultReplacesDoubtfulValuesIfItFits(t *testing.T) {
-	const zeros = `{:process 0 :type :invoke :f :txn :value [[:read 1 nil]]}
+// In zeros, key 1 shows that it starts as 0. A write may explain the read of key 0, so that
+// key shows nothing, and the inferred values alone would raise a question.
+const zeros = `{:process 0 :type :invoke :f :txn :value [[:read 1 nil]]}
 {:process 0 :type :ok :f :txn :value [[:read 1 0]]}
 {:process 1 :type :invoke :f :txn :value [[:write 0 0]]}
 {:process 2 :type :invoke :f :txn :value [[:read 0 nil]]}
 {:process 2 :type :ok :f :txn :value [[:read 0 0]]}
 {:process 1 :type :ok :f :txn :value [[:write 0 0]]}
 `
+
+func TestADefaultReplacesDoubtfulValuesIfItFits(t *testing.T) {
 	const emptyKey = `{:process 0 :type :invoke :f :txn :value [[:read 2 nil]]}
 {:process 0 :type :ok :f :txn :value [[:read 2 nil]]}
 `
@@ -91,4 +93,23 @@ func TestADefaultReplacesDoubtfulValuesIfItFits(t *testing.T) {
 		s := checker.Status()
 		require.Equal(t, want, s.Outcome, s.Why)
 	}
+}
+
+func TestCloseReportsThatTheTrialOfADefaultWasInterrupted(t *testing.T) {
+	checker := newChecker(t, newModel(t, "multi-register", model.Options{}), Options{Batch: 1})
+	events, err := format.NewReader(t.Context(), strings.NewReader(zeros), "h", format.Options{})
+	require.NoError(t, err)
+	for range strings.Lines(zeros) {
+		e, err := events.Read()
+		require.NoError(t, err)
+		require.NoError(t, checker.Add(t.Context(), e))
+	}
+	require.NoError(t, checker.Flush(t.Context())) // so that only the trial is left
+
+	canceled, cancel := context.WithCancel(t.Context())
+	cancel()
+	require.ErrorIs(t, checker.Close(canceled), context.Canceled)
+
+	require.NoError(t, checker.Close(t.Context()))
+	require.Equal(t, engine.Valid, checker.Status().Outcome)
 }

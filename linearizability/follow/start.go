@@ -109,21 +109,26 @@ func (c *Checker) infer() bool {
 
 // replaceDoubtfulStart begins again with a default that explains the whole history, if
 // the review objects to the inferred values. A check without a stream does the same.
-func (c *Checker) replaceDoubtfulStart(ctx context.Context) bool {
+func (c *Checker) replaceDoubtfulStart(ctx context.Context) (replaced bool, _ error) {
 	if c.review == nil || len(c.status.Violations) > 0 || c.review.Objection() == "" {
-		return false
+		return false, nil
 	}
 	s := c.suggest()
 	if s == nil {
-		return false
+		return false, nil
 	}
 	for _, r := range s.defaults {
 		// A default that does not fit must leave the doubt, and not turn it into a violation.
-		if c.isValidFrom(ctx, r) && c.try(r, r.InitWhy) {
-			return true
+		fits := c.isValidFrom(ctx, r)
+		if fits && c.try(r, r.InitWhy) {
+			return true, nil
+		}
+		// An interrupted trial says nothing about the default.
+		if err := ctx.Err(); err != nil {
+			return false, err
 		}
 	}
-	return false
+	return false, nil
 }
 
 // isValidFrom reports whether the kept events are valid with the initial values of r.
