@@ -73,14 +73,13 @@ func ExampleStartLocks_fencing() {
 	}
 	// A paused holder can lose the lock, so the resource checks the token.
 	var guard lock.Guard
-	err = guard.Do(held.Token(), func() error {
+	write := func(context.Context) error {
 		fmt.Println("writing the report")
 		return nil
-	})
-	if err != nil {
-		log.Panic(err)
 	}
-	err = held.Unlock(ctx)
+	err = held.Run(ctx, func(ctx context.Context) error { // unlocks at its end
+		return guard.DoContext(ctx, held.Token(), write)
+	})
 	if err != nil {
 		log.Panic(err)
 	}

@@ -58,10 +58,13 @@ func ExampleStartLocks() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	// Work until held.Context() ends, and send held.Token() with every write.
-	_, err = locks.TryLock(ctx, "nightly-report")
-	fmt.Println(errors.Is(err, lock.ErrBusy))
-	fmt.Println(held.Unlock(ctx), locks.Shutdown(ctx))
+	err = held.Run(ctx, func(ctx context.Context) error {
+		// Work until ctx ends, and send held.Token() with every write.
+		_, err := locks.TryLock(ctx, "nightly-report")
+		fmt.Println(errors.Is(err, lock.ErrBusy))
+		return nil
+	})
+	fmt.Println(err, locks.Shutdown(ctx))
 	remove()
 	// Output:
 	// true

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	kv "github.com/tenet-go/tenet/kv/client"
 	lock "github.com/tenet-go/tenet/lock/client"
 	"github.com/tenet-go/tenet/replicated"
@@ -77,11 +78,17 @@ func StartLocks(ctx context.Context, node Config, c lock.Config) (*Locks, error)
 // cluster to stop have no majority, and would otherwise wait forever.
 const releaseTimeout = 5 * time.Second
 
-// Shutdown releases this client's locks, fails its waiting requests, and then
-// stops the node gracefully: see [Service]. It gives up releasing the locks 2
-// seconds after ctx ends, or after about 7 seconds. It then returns an error, and
-// the locks stay held until their TTL expires.
+// Shutdown fails this client's waiting requests, cancels the functions of
+// [lock.Held.Run], and waits for them. It then releases the client's locks, and
+// stops the node gracefully: see [Service].
+//
+// If ctx ends while such a function runs, the node stops without releasing its
+// lock. Shutdown also gives up a release 2 seconds after ctx ends, or after about
+// 7 seconds. In both cases it returns an error, and the locks stay held until their
+// TTL expires.
 func (s *Locks) Shutdown(ctx context.Context) error {
+	// The node keeps running meanwhile, because the locks are renewed through it.
+	s.StopWork(ctx, private.Key{})
 	release, cancel := context.WithTimeout(ctx, releaseTimeout)
 	defer cancel()
 	return errors.Join(s.Locks.Close(release), s.node.Close(ctx))

@@ -29,8 +29,9 @@ type Service interface {
 const shutdownTimeout = 10 * time.Second
 
 // Wait blocks until ctx ends or the service stops, and then shuts it down, with
-// 10 seconds for requests in flight. It returns the failure that stopped the
-// service, or else the result of Shutdown. Call it at the end of main.
+// 10 seconds for requests in flight and for work under a lock. It returns the
+// failure that stopped the service, or else the result of Shutdown. Call it at the
+// end of main.
 func Wait(ctx context.Context, s Service) error {
 	select {
 	case <-ctx.Done():

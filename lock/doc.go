@@ -19,11 +19,13 @@
 //	held, err := locks.Lock(ctx, "nightly-report") // waits for its turn
 //	// A paused holder can lose the lock, so the resource checks the token.
 //	var guard lock.Guard
-//	err = guard.Do(held.Token(), func() error {
+//	write := func(context.Context) error {
 //		fmt.Println("writing the report")
 //		return nil
+//	}
+//	err = held.Run(ctx, func(ctx context.Context) error { // unlocks at its end
+//		return guard.DoContext(ctx, held.Token(), write)
 //	})
-//	err = held.Unlock(ctx)
 //	err = locks.Shutdown(ctx)
 //
 // The complete program is [ExampleStartLocks_fencing].

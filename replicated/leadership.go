@@ -4,8 +4,10 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/deadline"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/election"
 	"github.com/tenet-go/tenet/replicated/internal/handover"
@@ -49,8 +51,10 @@ func (n *Node) Leadership(ctx context.Context) iter.Seq2[Leadership, error] {
 // previous call of f has returned. Its context ends when the node learns that
 // it has lost leadership, when Close is called, or when ctx ends.
 //
-// A partitioned leader learns of its successor late, so f can briefly run on
-// two nodes at once. [Term.Do] is safe in that case. Other effects of f need
+// [Node.Close] waits for f before it transfers leadership, so f must not wait
+// for Close. Any other change of leader does not wait, and a partitioned leader
+// learns of its successor late. So f can briefly run on two nodes at once.
+// [Term.Do] is safe in that case. Other effects of f need
 // [Term.Index] as a fencing token.
 //
 // Lead blocks until ctx ends or the node stops, and returns the reason after f
@@ -74,6 +78,10 @@ func (n *Node) Lead(ctx context.Context, f func(ctx context.Context, term *Term)
 			return err
 		}
 		err = t.term.Run(ctx, deadline.Of(ctx), func(ctx context.Context) error {
+			if !n.leadWork.Begin() {
+				return nil // Close would not wait for it
+			}
+			defer n.leadWork.End()
 			defer n.watchLead(ctx)()
 			return f(ctx, t)
 		})
@@ -81,6 +89,32 @@ func (n *Node) Lead(ctx context.Context, f func(ctx context.Context, term *Term)
 			return err
 		}
 		last = t
+	}
+}
+
+// awaitLeadWork keeps a closing node the leader until the functions of Lead have
+// returned. Otherwise the next leader's would start while they clean up.
+func (n *Node) awaitLeadWork(ctx context.Context) error {
+	ended := n.leadWork.Stop()
+	if ended == nil || !n.views.Current().Leads() {
+		return nil
+	}
+	begun := n.rt.Now()
+	// Without a limit, a function that itself calls Close would never return.
+	if _, limited := ctx.Deadline(); !limited {
+		var cancel context.CancelFunc
+		ctx, cancel = n.rt.WithTimeout(ctx, closeTimeout)
+		defer cancel()
+	}
+	select {
+	case <-sched.Case(n.rt, ended):
+		return nil
+	case <-sched.Case(n.rt, n.Done()):
+		return nil // a node that has failed cannot keep its leadership
+	case <-sched.Wait(n.rt, ctx.Done()):
+		return fmt.Errorf("replicated: the application's function for Lead has not returned for %v, so that of the next "+
+			"leader may overlap it: make it return when its context ends, or allow more time for the shutdown: %w",
+			n.rt.Since(begun).Round(time.Millisecond), ctx.Err())
 	}
 }
 

@@ -74,6 +74,7 @@ type Node struct {
 
 	// Leadership: see connectLeadership.
 	leaders   *leadership.History[Term]
+	leadWork  leadership.Work
 	elections *election.Starter
 	handover  *handover.Handover
 	watchdog  *watchdog.Watchdog
@@ -335,6 +336,9 @@ func (n *Node) stopCause() error {
 // the node stops immediately and pending commands fail. A second Close waits
 // for the first, or until its own ctx ends.
 //
+// Before the transfer, a leader waits for the function of [Node.Lead] to return: until
+// ctx ends, or for 10 s if ctx has no deadline. If it has not, Close returns an error.
+//
 // Close waits at most 10 s more for a call of the application that does not return.
 // Its error then names the call.
 func (n *Node) Close(ctx context.Context) error {
@@ -370,6 +374,10 @@ func (n *Node) drain(ctx context.Context) error {
 		}
 		return nil
 	}
+	unfinished := n.awaitLeadWork(ctx)
+	if unfinished != nil && ctx.Err() != nil {
+		return unfinished
+	}
 	select {
 	case <-sched.Case(n.rt, n.life.CallsEnded()):
 	case <-sched.Case(n.rt, n.Done()):
@@ -381,7 +389,7 @@ func (n *Node) drain(ctx context.Context) error {
 	if n.managesRoster() {
 		n.leaveRoster(ctx)
 	}
-	return nil
+	return unfinished
 }
 
 // Shutdown is [Node.Close], under the name that all services share.

@@ -22,13 +22,17 @@ func (l lines) Write(b []byte) (int, error) {
 
 func TestTheNextCandidateTakesOver(t *testing.T) {
 	replicatedtest.Run(t, replicatedtest.Config{App: func() rsm.StateMachine { return client.NewService() }}, func(t *testing.T, c *replicatedtest.Cluster) {
+		work := func(ctx context.Context) error {
+			<-ctx.Done()
+			return nil
+		}
 		start := func(name string) (out lines, stop func()) {
 			ctx, cancel := context.WithCancel(t.Context())
 			conn, out, ended := c.Dial(), make(lines, 4), make(chan error)
-			go func() { ended <- run(ctx, conn, name, out) }()
+			go func() { ended <- run(ctx, conn, name, work, out) }()
 			return out, func() {
 				cancel()
-				require.ErrorIs(t, <-ended, context.Canceled)
+				require.NoError(t, <-ended)
 			}
 		}
 		ann, stopAnn := start("ann")

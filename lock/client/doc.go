@@ -15,8 +15,9 @@
 // To work under a lock:
 //
 //	held, err := locks.Lock(ctx, "orders/42")
-//	err = guard.Do(held.Token(), write) // a lock.Guard
-//	err = held.Unlock(ctx)
+//	err = held.Run(ctx, func(ctx context.Context) error { // unlocks at its end
+//		return guard.DoContext(ctx, held.Token(), write) // a lock.Guard
+//	})
 //
 // For an election, use [Locks.Lead] and [Locks.Observe].
 //

@@ -47,12 +47,11 @@ func run(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		err = guard.DoContext(held.Context(), held.Token(), write)
+		err = held.Run(ctx, func(ctx context.Context) error { // unlocks at its end
+			return guard.DoContext(ctx, held.Token(), write)
+		})
 		fmt.Println(holder, err)
 		tokens = append(tokens, held.Token())
-		if err := held.Unlock(ctx); err != nil {
-			return err
-		}
 	}
 	err = guard.DoContext(ctx, tokens[0], write)
 	fmt.Println("late write rejected:", errors.Is(err, lock.ErrOldToken))

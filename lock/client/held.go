@@ -13,10 +13,12 @@ import (
 // Held is an acquired lock. It is safe for concurrent use.
 type Held struct {
 	session  *session
+	name     string
 	number   uint64
 	grant    lock.Grant
 	ctx      heldContext
 	released atomic.Bool
+	ran      atomic.Bool // Run was called
 }
 
 // newHeld returns the lock granted to a request made with ctx, or an error if

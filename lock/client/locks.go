@@ -93,6 +93,7 @@ type Locks struct {
 	opening chan struct{}
 
 	contended contendedLocks
+	works     works
 
 	mu sync.Mutex
 	// sessions are in the order in which they were opened. Only the last one takes
@@ -114,6 +115,7 @@ func New(log Log, c Config) (*Locks, error) {
 
 // Lock acquires an exclusive lock, waiting in FIFO order. ctx bounds only the
 // wait: the lock is held until Unlock is called or [Held.Context] is canceled.
+// Do the work in [Held.Run], so that a shutdown waits for it.
 //
 // If the client loses its place in the queue, Lock returns ErrLost or
 // ErrExpired and can be retried. If ctx is done first, Lock returns ctx's
@@ -183,6 +185,7 @@ func (l *Locks) Request(ctx context.Context, r Request) (*Held, error) {
 		}
 		var held *Held
 		if held, err = s.acquire(ctx, ask); err == nil {
+			held.name = r.Name
 			return held, nil
 		} else if errors.Is(err, errAgain) {
 			err = nil
@@ -233,6 +236,7 @@ func (l *Locks) enter(ctx context.Context) (*session, error) {
 			return nil, fmt.Errorf("open a session: %w", err)
 		}
 		s.contended = &l.contended
+		s.works = &l.works
 		l.mu.Lock()
 		l.sessions = append(slices.DeleteFunc(l.sessions, (*session).unused), s)
 		l.mu.Unlock()
@@ -256,18 +260,33 @@ func (l *Locks) join() (*session, error) {
 // locks may stay held until their TTL expires. So may a lock whose context has ended
 // with ErrLost, which is no error of Close. Like Unlock, Close keeps trying
 // after ctx is done, for up to 2 s per session.
+//
+// Close first cancels the functions of [Held.Run], and waits until they have
+// returned. If ctx ends before that, Close returns an error and releases nothing.
+// The client then keeps renewing its locks, and releases them when the last
+// function has returned. If the process exits first, they expire after their TTL.
+// Close does not wait for work outside Run.
 func (l *Locks) Close(ctx context.Context) error {
-	l.mu.Lock()
-	sessions := l.sessions
-	l.sessions = nil
-	l.shut()
-	l.mu.Unlock()
+	l.StopWork(ctx, private.Key{})
 	var err error
-	for _, s := range sessions {
-		err = errors.Join(err, s.close(ctx))
+	if running, ended := l.works.stop(); len(running) > 0 {
+		err = l.closeAfterWork(ctx, running, ended)
+	} else {
+		err = l.closeSessions(ctx)
 	}
 	if err != nil {
 		return fmt.Errorf("lock: close: %w", err)
 	}
 	return nil
+}
+
+func (l *Locks) closeSessions(ctx context.Context) (err error) {
+	l.mu.Lock()
+	sessions := l.sessions
+	l.sessions = nil
+	l.mu.Unlock()
+	for _, s := range sessions {
+		err = errors.Join(err, s.close(ctx))
+	}
+	return err
 }

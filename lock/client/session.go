@@ -34,8 +34,9 @@ type session struct {
 	cluster context.Context
 	// renewing counts the goroutines of the timers and of withdrawals.
 	renewing sched.WaitGroup
-	// contended belongs to the client, and outlives the session.
+	// contended and works belong to the client, and outlive the session.
 	contended *contendedLocks
+	works     *works
 
 	mu    sync.Mutex
 	lease lock.Lease

@@ -1,0 +1,173 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/lock"
+)
+
+// Run calls work, and releases the lock when work has returned or panicked. Until
+// then the lock is renewed, and [Locks.Close] waits instead of releasing it. So at
+// a shutdown, the next holder starts only after this one has cleaned up.
+//
+// The context of work carries the fencing token. It ends when ctx does, when the
+// lock is lost, or when Close is called. context.Cause then returns the cause of
+// ctx, that of [Held.Context], or ErrClosed. If one of these has happened already,
+// Run does not call work.
+//
+// Run returns the errors of work and of [Held.Unlock], joined. So the error matches
+// ErrLost or ErrExpired if the lock was lost before work returned.
+//
+// Run can be called once for each Held. work must not wait for Close.
+func (h *Held) Run(ctx context.Context, work func(ctx context.Context) error) (err error) {
+	if !h.ran.CompareAndSwap(false, true) {
+		return errors.New("lock: Run was called twice for one Held: acquire the lock again")
+	}
+	s := h.session
+	inner, cancel := context.WithCancelCause(lock.WithToken(ctx, h.Token()))
+	defer cancel(nil)
+	w := &workContext{Context: inner, cancel: cancel, held: h}
+	defer s.rt.OnDone(h.ctx, w.check)()
+
+	// The work ends after its release. Otherwise Close would end the session first, and
+	// the release would fail.
+	s.works.begin(w)
+	defer s.works.end(w)
+	defer func() {
+		// With this context, Close also limits a release that gets no response.
+		if failure := h.Unlock(inner); failure != nil {
+			err = errors.Join(err, failure)
+		}
+	}()
+	if w.Err() != nil {
+		return fmt.Errorf("lock: the work was not started: %w", context.Cause(w))
+	}
+	return work(w)
+}
+
+// workContext is the context of one function of Run. Like that of the lock, it reads
+// the clock, so that a process that was paused notices the loss at once.
+type workContext struct {
+	context.Context
+	cancel context.CancelCauseFunc
+	held   *Held
+}
+
+// Err implements context.Context.
+func (w *workContext) Err() error {
+	w.check()
+	return w.Context.Err()
+}
+
+// Done implements context.Context.
+func (w *workContext) Done() <-chan struct{} {
+	w.check()
+	return w.Context.Done()
+}
+
+func (w *workContext) check() {
+	if w.held.ctx.Err() != nil {
+		w.cancel(context.Cause(w.held.ctx))
+	}
+}
+
+// works has the calls of Run that are in progress in one client. There is at most one
+// for each lock that the client has acquired. It is safe for concurrent use.
+type works struct {
+	mu sync.Mutex
+	// running is a slice, so that a simulation cancels them in a fixed order.
+	running []*workContext
+	// stopping means that no further work may start.
+	stopping bool
+	// ended is nil unless stop has found work. It is closed when that has ended.
+	ended chan struct{}
+}
+
+// begin adds a work, or cancels it if the client is closing.
+func (all *works) begin(w *workContext) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if all.stopping {
+		w.cancel(ErrClosed)
+		return
+	}
+	all.running = append(all.running, w)
+}
+
+func (all *works) end(w *workContext) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	i := slices.Index(all.running, w)
+	if i < 0 {
+		return // begin has refused it
+	}
+	all.running = slices.Delete(all.running, i, i+1)
+	if all.stopping && len(all.running) == 0 {
+		close(all.ended)
+	}
+}
+
+// stop refuses further work, and returns the work in progress. Unless there is none,
+// the channel is closed when all of it has ended.
+func (all *works) stop() ([]*workContext, <-chan struct{}) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	all.stopping = true
+	if all.ended == nil && len(all.running) > 0 {
+		all.ended = make(chan struct{})
+	}
+	return slices.Clone(all.running), all.ended
+}
+
+// StopWork is for Tenet's own services, which give the work more time than the release.
+// It is the first step of [Locks.Close]: it cancels the functions of [Held.Run], and
+// waits until they have returned or ctx ends.
+func (l *Locks) StopWork(ctx context.Context, _ private.Key) {
+	l.mu.Lock()
+	l.shut()
+	sessions := slices.Clone(l.sessions)
+	l.mu.Unlock()
+
+	running, ended := l.works.stop()
+	if len(running) == 0 {
+		return
+	}
+	// The sessions go on for now, so the waiting requests need their own end. A work
+	// may be blocked in one of them, and none should get a lock that a work releases.
+	for _, s := range sessions {
+		s.failWaiting()
+	}
+	for _, w := range running {
+		w.cancel(ErrClosed)
+	}
+	select {
+	case <-sched.Case(l.rt, ended):
+	case <-sched.Wait(l.rt, ctx.Done()):
+	}
+}
+
+// failWaiting fails the calls in progress as close would, but keeps the session.
+func (s *session) failWaiting() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.failCalls(ErrReleased)
+	s.calls, s.failCalls = context.WithCancelCause(s.ctx)
+}
+
+// closeAfterWork leaves the sessions open for work that has outlasted the context of
+// Close, and returns the error of that Close.
+func (l *Locks) closeAfterWork(ctx context.Context, running []*workContext, ended <-chan struct{}) error {
+	l.rt.Go(func() {
+		<-sched.Wait(l.rt, ended)
+		_ = l.closeSessions(ctx) // after an error, the TTL frees the locks
+	})
+	return fmt.Errorf("the work under %.100q has not ended, so the client's locks stay held "+
+		"until it does or their TTL expires: make it return when its context ends, "+
+		"or allow more time for the shutdown: %w", running[0].held.name, ctx.Err())
+}
