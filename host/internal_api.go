@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/host/internal/layout"
 	"github.com/tenet-go/tenet/internal/hostapi"
 	"github.com/tenet-go/tenet/internal/private"
@@ -37,6 +38,10 @@ func (a internalAPI) GroupDir(group uint64) (disk.Folder, error) {
 }
 
 func (a internalAPI) Hold(task func()) { a.host.life.Hold(task) }
+
+func (a internalAPI) Receive(group uint64, from machine.NodeID, message machine.Message) {
+	receiver{a.host}.Message(from, control.MachineChannel(group), message.AppendTo(nil))
+}
 
 func (a internalAPI) Fail(err error) { a.host.life.Stop(err) }
 

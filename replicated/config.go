@@ -76,7 +76,8 @@ type Config struct {
 	// unreachable or stalled for that long with a learner that has caught up. The
 	// dead voter becomes a learner in the same membership change. Without such a
 	// spare, nothing changes. Set it on all nodes, well above the time of a reboot.
-	// Unless it is 0, it must be between 100 µs and 2 years.
+	// Unless it is 0, it must be between 100 µs and 2 years. With Naming, a voter that
+	// is silent for that long is removed, and 0 means 5 minutes.
 	ReplaceDead time.Duration
 	// Priority makes this node a preferred leader. A voter takes over from a
 	// leader with a lower priority once it has been healthy and caught up for ten
@@ -275,7 +276,7 @@ func Flags(set *flag.FlagSet) *Config {
 	set.Var(&c.Peers, "peers", "initial members as `1=host:port,2=host:port,...`; with -join, this node and at least one running node")
 	set.BoolVar(&c.Join, "join", false, "join a running cluster, and wait to be added as a member")
 	set.BoolVar(&c.Leases, "leases", false, "serve reads from a leader lease, which relies on clocks; must be the same on all nodes")
-	set.DurationVar(&c.ReplaceDead, "replace-dead", 0, "replace a voter that is unreachable for this `duration` with a caught-up learner; 0, the default, means never")
+	set.DurationVar(&c.ReplaceDead, "replace-dead", 0, "replace a voter that is unreachable for this `duration`; 0, the default, means 5m with names or a replication factor, else never")
 	set.Func("log", "consensus `protocol`, raft or multipaxos; must be the same on all nodes and across restarts (default raft)", func(s string) (err error) {
 		c.Log, err = LogNamed(s)
 		return err

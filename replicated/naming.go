@@ -70,9 +70,16 @@ func (n *Naming) Flags(set *flag.FlagSet) {
 // close with its only node, as after [Start].
 func (s *Server) CloseWithNode(private.Key) { s.owned = true }
 
-// OpenNamed is for Tenet's own services with several groups. It is [Open] for a node
-// that may have a name. Without a name, the roster is nil.
-func OpenNamed(ctx context.Context, _ private.Key, c Config) (*Server, *roster.Roster, error) {
+// OpenNamed is for Tenet's own services. It is [Open] for a node that may have a name,
+// and runs only group 1. Without a name, the roster is nil.
+func OpenNamed(ctx context.Context, key private.Key, c Config) (*Server, *roster.Roster, error) {
+	isOnlyLog := func(group uint64) bool { return group == 1 }
+	return OpenNamedWith(ctx, key, c, roster.Data{IsLog: isOnlyLog})
+}
+
+// OpenNamedWith is for Tenet's own services with several groups. It is [OpenNamed] with
+// a description of those groups, which a removed node needs to erase them.
+func OpenNamedWith(ctx context.Context, _ private.Key, c Config, data roster.Data) (*Server, *roster.Roster, error) {
 	naming := roster.Naming(c.Naming)
 	if !naming.Set() {
 		s, err := Open(c)
@@ -95,6 +102,7 @@ func OpenNamed(ctx context.Context, _ private.Key, c Config) (*Server, *roster.R
 	for rt := sched.Of(c.Folder, c.Network); ; {
 		s, r, err := enterCluster(ctx, c, roster.Config{
 			Naming: naming, Cluster: trial.Cluster, Dir: c.Dir, Listen: c.Listen, TLS: c.TLS, Logger: trial.Logger, Folder: c.Folder, Network: c.Network,
+			Data: data,
 		})
 		if !errors.Is(err, host.ErrNoResponse) {
 			return s, r, err
@@ -115,6 +123,12 @@ func enterCluster(ctx context.Context, c Config, names roster.Config) (*Server, 
 		return nil, nil, fmt.Errorf("replicated: %w", err)
 	}
 	c.ID, c.Peers, c.Join, c.PeersAreHints = start.ID, start.Peers, start.Join, true
+	if start.HandOver {
+		if names.Receipt, err = handOverData(ctx, c, r); err != nil {
+			return nil, nil, fmt.Errorf("replicated: %w", err)
+		}
+		return enterCluster(ctx, c, names) // with the receipt, so this happens once
+	}
 	s, err := Open(c)
 	if errors.Is(err, clusterid.ErrUsedID) {
 		return nil, nil, fmt.Errorf("replicated: %w", r.GiveUpID())
@@ -127,6 +141,20 @@ func enterCluster(ctx context.Context, c Config, names roster.Config) (*Server, 
 	}
 	s.roster = r
 	return s, r, nil
+}
+
+// handOverData runs the host of a removed node until the members have its data.
+func handOverData(ctx context.Context, c Config, r *roster.Roster) (roster.Receipt, error) {
+	s, err := Open(c)
+	if err != nil {
+		return roster.Receipt{}, r.Undelivered(err)
+	}
+	// Nothing that the host has yet to write is needed, whether the data is erased or not.
+	defer func() { _ = s.Close() }()
+	if err := r.Opened(s.host); err != nil {
+		return roster.Receipt{}, err
+	}
+	return r.HandOver(ctx, s.host)
 }
 
 // joinInterval is the time between two attempts to join.

@@ -40,6 +40,9 @@ const (
 	SetAside
 	// Erase removes the node's files. It then starts as an empty node.
 	Erase
+	// HandOver runs the groups of a removed node only to deliver their data to the
+	// members. The node then decides again.
+	HandOver
 )
 
 // Stage is the point in a node's life at which it decides.
@@ -79,6 +82,11 @@ type Facts struct {
 	// Removed means that the node's removal is committed, and Outdated that its data
 	// directory is known to be an old copy.
 	Removed, Outdated bool
+	// Unconfirmed has the groups of a removed node that may hold the last copy of a write:
+	// the removal does not cover them, and the members have not acknowledged their data.
+	// Deliverable means that the node can hand over one of them.
+	Unconfirmed []uint64
+	Deliverable bool
 	// Yielded means that the host has stored YieldedTo.
 	Yielded bool
 	// Log is nil if it is not available.

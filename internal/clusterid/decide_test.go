@@ -205,6 +205,20 @@ func TestANamedNodeWithData(t *testing.T) {
 			s.Removed = true
 			s.add(member)
 		}, "Erase", ""},
+		{"it was removed, and has data outside the log", func(s *situation) {
+			s.Removed = true
+			s.Unconfirmed, s.Deliverable = []uint64{7}, true
+			s.add(member)
+		}, "HandOver", "hands over"},
+		{"it was removed, and has data that nothing hands over", func(s *situation) {
+			s.Removed = true
+			s.Unconfirmed = []uint64{7}
+			s.add(member)
+		}, "SetAside", "groups [7]"},
+		{"it was removed, and has data outside the log, and nobody responds", func(s *situation) {
+			s.Removed = true
+			s.Unconfirmed, s.Deliverable = []uint64{7}, true
+		}, "Wait", "keeps its data"},
 		{"it was removed, and the leader is behind", func(s *situation) {
 			s.Removed = true
 			s.Self.Committed.Index = 5

@@ -23,6 +23,10 @@ func (v view) enter() Decision {
 	switch {
 	case v.Outdated && led:
 		return decide(SetAside, "a peer has shown that the data directory is an old copy")
+	case v.Removed && led && v.Deliverable:
+		return decide(HandOver, "the node was removed from the cluster, so it hands over its data")
+	case v.Removed && led && len(v.Unconfirmed) > 0:
+		return decide(SetAside, "the node was removed, but nothing shows that the members have the data of its groups %v", v.Unconfirmed)
 	case v.Removed && current:
 		return decide(Erase, "the node was removed from the cluster, so it erases its data and joins with a new node ID")
 	case v.Removed && led:

@@ -98,6 +98,7 @@ var (
 		clusterid.Stop:     "Stop",
 		clusterid.SetAside: "SetAside",
 		clusterid.Erase:    "Erase",
+		clusterid.HandOver: "HandOver",
 	}
 	origins = []string{"", "backup", datadir.RecoveredOrigin("", "random")}
 )

@@ -49,6 +49,9 @@ type Host interface {
 	// when the host stops.
 	Hold(task func())
 
+	// Receive gives a message to the machine of a running group, as if a peer had sent it.
+	Receive(group uint64, from machine.NodeID, message machine.Message)
+
 	// Fail stops the host with an error.
 	Fail(err error)
 

@@ -19,6 +19,8 @@ type card struct {
 	// shutting down.
 	Joining bool `json:"joining,omitempty"`
 	Leaving bool `json:"leaving,omitempty"`
+	// Undelivered means that the node was removed, and that its hand-over is slow.
+	Undelivered bool `json:"undelivered,omitempty"`
 	// Released are the leaving nodes that are not active, and that this node is no
 	// longer trying to admit.
 	Released []machine.NodeID `json:"released,omitempty"`

@@ -36,6 +36,9 @@ type Config struct {
 	Logger               *slog.Logger
 	Folder               disk.Folder
 	Network              transport.Network
+	// Data describes the service's groups, and Receipt is that of the last HandOver.
+	Data    Data
+	Receipt Receipt
 }
 
 const (

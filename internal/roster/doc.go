@@ -9,5 +9,6 @@
 //
 // A service calls [Enter] before it opens its host, [Roster.Opened] and
 // [Roster.CheckLog] before it starts a group, [Roster.Run] while it serves, and
-// [Roster.Leave] before it stops. The protocol is specified in spec/roster.
+// [Roster.Leave] before it stops. A removed node may have to call [Roster.HandOver]
+// before it erases its data. The protocol is specified in spec/roster.
 package roster

@@ -34,6 +34,9 @@ type Start struct {
 	ID    machine.NodeID
 	Peers map[machine.NodeID]string
 	Join  bool
+	// HandOver means that the node was removed, and opens its host only for
+	// [Roster.HandOver].
+	HandOver bool
 }
 
 // unknownAddress stands for that of an initial member which does not respond.
@@ -116,6 +119,12 @@ func (r *Roster) decide(s survey, patient bool) (clusterid.Decision, error) {
 		Outdated: r.stored.Overtaken || r.outdated(),
 		Yielded:  datadir.HasRivals(r.config.Folder),
 	}
+	if facts.Removed {
+		var err error
+		if facts.Unconfirmed, facts.Deliverable, err = r.unconfirmed(); err != nil {
+			return clusterid.Decision{}, err
+		}
+	}
 	d := clusterid.Decide(facts, reports(s.cards))
 
 	if d.Action == clusterid.SetAside || d.Action == clusterid.Erase {
@@ -165,7 +174,10 @@ func (r *Roster) start(d clusterid.Decision, s survey) (Start, error) {
 	}
 	start.Peers[next.ID] = r.config.Advertise
 
-	if d.Action != clusterid.Serve {
+	if d.Action == clusterid.HandOver {
+		r.config.Logger.Info(d.Reason.Error(), "node", next.ID)
+		start.HandOver = true
+	} else if d.Action != clusterid.Serve {
 		// A founder may lose its disk before the next survey, and only its name lets a
 		// successor replace it.
 		next.registry = registry{}.with(others)

@@ -42,12 +42,14 @@ type Roster struct {
 	rival    card
 	rivalAt  time.Time
 	problems []string
+	// undelivered is for the card.
+	undelivered bool
 }
 
 // card returns this node's card.
 func (r *Roster) card() card {
 	r.mu.Lock()
-	c := card{Leaving: r.leaving, registry: r.stored.registry}
+	c := card{Leaving: r.leaving, Undelivered: r.undelivered, registry: r.stored.registry}
 	c.Report = clusterid.Report{
 		ID: r.stored.ID, Name: r.config.Name, Address: r.config.Advertise, Founders: r.config.Founders, Seeds: r.config.Seeds,
 		Cluster: r.stored.Cluster, Proposal: r.proposal, Met: r.stored.Met, Untried: r.stored.Untried,

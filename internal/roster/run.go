@@ -70,6 +70,7 @@ func (k *keeper) round(ctx context.Context) time.Duration {
 	k.checkStanding(ctx, self, last)
 	s := k.observe(append(within(self.Cluster, last.cards), self))
 	problems := k.conflicts(self, last.cards)
+	problems = append(problems, undeliveredProblems(within(self.Cluster, last.cards))...)
 	if err := k.act(ctx, s); err != nil && k.rt.Since(k.failingSince) >= reportInterval {
 		problems = append(problems, k.describe(err))
 	}
@@ -108,6 +109,12 @@ func (k *keeper) observe(cards []card) situation {
 	v, present := k.service.View(), addresses(cards)
 	k.host.Locate(present)
 	k.remember(k.stored.merge(cards, v))
+	// A removed node may reach none of the members of its log, and then learns it from a card.
+	for _, id := range v.Gone {
+		if !k.stored.removed(id) {
+			k.remember(k.stored.without(id))
+		}
+	}
 
 	peers, since, silent := k.host.Peers(), map[machine.NodeID]time.Time{}, map[machine.NodeID]time.Duration{}
 	awaited := map[machine.NodeID]bool{}

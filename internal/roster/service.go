@@ -35,6 +35,9 @@ type View struct {
 	// Joining means that this node may never have been admitted, and Removed that its
 	// removal is committed.
 	Joining, Removed bool
+	// Gone are the nodes that the last complete change has removed. A service whose
+	// removals can outlast a call of Take must set it.
+	Gone []machine.NodeID
 	// MinSize is how many active members the service needs, whatever its founding size.
 	MinSize int
 	// Demotes means that a retired member stays a passive one, and keeps its data.

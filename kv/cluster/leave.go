@@ -157,9 +157,18 @@ func (s *Store) awaitLeft(ctx context.Context, c *Client, id machine.NodeID) (bo
 		case s.rt.Since(responded) < leaveTimeout:
 			continue
 		case !old:
-			s.server.Config().Logger.Warn("removing a node that does not respond: causal and eventual writes that only it has are lost, so keep it stopped",
-				"removed", id, "error", err)
+			s.warnOfSilentLeaver(id, err)
 		}
 		return false, nil
 	}
+}
+
+// warnOfSilentLeaver logs what becomes of the writes that only a silent node has.
+func (s *Store) warnOfSilentLeaver(id machine.NodeID, err error) {
+	fate := "are lost, so keep it stopped"
+	if s.named != nil {
+		fate = "are missing until it restarts with its name and data"
+	}
+	s.server.Config().Logger.Warn("removing a node that does not respond: causal and eventual writes that only it has "+fate,
+		"removed", id, "error", err)
 }

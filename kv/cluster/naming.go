@@ -54,6 +54,7 @@ func (n *named) View() roster.View {
 	v := roster.View{Zone: n.zone, Changing: p.Members != nil || !member, Removed: errors.Is(n.first.Err(), replicated.ErrRemoved)}
 	v.Joining = !n.admitted.Load() && !v.Removed && n.server.Host().Identity().Joined()
 	v.Leader, _ = n.first.Leader()
+	v.Gone = p.gone()
 	v.MinSize = max(n.replicas, n.shards.Layout().ReplicationFactor)
 	zones := zonesOf(p.Ring, p.Dead)
 	for _, m := range p.Members {
@@ -163,7 +164,7 @@ func (n *named) checkStep(ctx context.Context, step roster.Step, changing bool, 
 }
 
 // checkDispensable returns an error unless all keys have a quorum without the silent
-// nodes. A removed node erases its data when it returns.
+// nodes. The writes that only those have arrive if they return: see Config.data.
 func (n *named) checkDispensable(ctx context.Context, silent []machine.NodeID) error {
 	status, err := n.eventual.Status(ctx)
 	if err != nil {

@@ -131,6 +131,15 @@ func (p *plan) retarget(present []machine.NodeID, members []Member, replicas int
 // removes reports whether the change in progress leaves a node out.
 func (p *plan) removes(id machine.NodeID) bool { return p.Members != nil && !isMember(p.Members, id) }
 
+// gone returns the nodes that the last change has removed, if it is complete.
+func (p *plan) gone() []machine.NodeID {
+	if p.Members != nil {
+		return nil
+	}
+	// Leaving also has the nodes of an addition that was undone before they were members.
+	return slices.DeleteFunc(slices.Clone(p.Leaving), func(id machine.NodeID) bool { return !slices.Contains(p.Removed, id) })
+}
+
 // awaits reports whether the store must not give up a node's eventual keys.
 func (p *plan) awaits(id machine.NodeID) bool {
 	return inRing(p.Ring, id) || id == p.Awaited && !slices.Contains(p.Removed, id)

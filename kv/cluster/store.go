@@ -107,7 +107,7 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	node.NoRepair = `leave the node stopped, and replace it under a new node ID with "tenet node add --replace"`
 	node.Application, node.Check = cmp.Or(c.Application, "kv/shard"), c.check
 	node.NoBackup = "this group is one shard of a kv/cluster: back up the whole store with cluster.Client.Backup, or with tenet node backup without --group"
-	server, names, err := replicated.OpenNamed(ctx, private.Key{}, node)
+	server, names, err := replicated.OpenNamedWith(ctx, private.Key{}, node, c.data())
 	if err != nil {
 		return nil, err
 	}
@@ -171,6 +171,14 @@ func (c *Config) check(id host.Identity) error {
 	return errors.Join(wrong...)
 }
 
+// eventual returns the configuration of the eventual keys' group.
+func (c *Config) eventual() eventual.Config {
+	config := c.Eventual
+	config.ID = eventualGroup
+	config.Logger = cmp.Or(config.Logger, c.Logger)
+	return config
+}
+
 func (c *Config) placement() shard.Placement {
 	return shard.Placement{
 		ReplicationFactor: c.ReplicationFactor, Zone: c.Zone, Region: c.Region, LeaderRegion: c.LeaderRegion,
@@ -187,10 +195,7 @@ func (s *Store) start(ctx context.Context, c *Config) (err error) {
 	if s.causal, err = causal.Start(h, causal.Config{ID: causalGroup, Logger: c.Logger}); err != nil {
 		return err
 	}
-	if c.Eventual.ID = eventualGroup; c.Eventual.Logger == nil {
-		c.Eventual.Logger = c.Logger
-	}
-	if s.eventual, err = eventual.Start(h, c.Eventual); err != nil {
+	if s.eventual, err = eventual.Start(h, c.eventual()); err != nil {
 		return err
 	}
 	s.replicas = cmp.Or(c.Eventual.Replicas, min(ring.DefaultReplicas, cmp.Or(len(c.Eventual.Nodes), len(h.Identity().Nodes))))

@@ -58,7 +58,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 	if c.Nodes == nil {
 		c.Nodes = h.Identity().Nodes
 	}
-	s := &Store{rt: sched.Of(h), id: h.Identity().Node, planned: max(len(c.Nodes)-1, plannedPeers)}
+	s := &Store{rt: sched.Of(h), id: h.Identity().Node, number: c.ID, planned: max(len(c.Nodes)-1, plannedPeers)}
 	s.host, s.logger, s.receipts.self = h, cmp.Or(c.Logger, slog.Default()).With("group", c.ID), uint64(s.id)
 	n := &node{store: s}
 	p, err := causal.NewProtocol(causal.Config{

@@ -34,8 +34,8 @@ func (s *Store) handOver(ctx context.Context, leave, stay []machine.NodeID) erro
 	var all clock.Vector
 	patient, cancel := s.rt.WithTimeout(ctx, s.patience)
 	defer cancel()
-	err := s.survey(patient, leave, func(shown clock.Vector) bool {
-		all.Merge(shown)
+	err := s.survey(patient, leave, func(r report) bool {
+		all.Merge(r.shown)
 		return true
 	})
 	if silent := ctx.Err() == nil && errors.Is(err, context.DeadlineExceeded); err != nil && !silent {
@@ -44,7 +44,7 @@ func (s *Store) handOver(ctx context.Context, leave, stay []machine.NodeID) erro
 	if err := s.await(ctx, all, func() { all = s.shown.Seen().Clone() }); err != nil {
 		return err
 	}
-	return s.survey(ctx, stay, func(shown clock.Vector) bool { return causal.Covers(shown, all) })
+	return s.survey(ctx, stay, func(r report) bool { return causal.Covers(r.shown, all) })
 }
 
 // surveyPause is the interval between queries to one node.
@@ -52,7 +52,7 @@ const surveyPause = 100 * time.Millisecond
 
 // survey polls other nodes for their version vectors, each until enough accepts
 // its response.
-func (s *Store) survey(ctx context.Context, nodes []machine.NodeID, enough func(clock.Vector) bool) error {
+func (s *Store) survey(ctx context.Context, nodes []machine.NodeID, enough func(report) bool) error {
 	// The ID is random, so that a response to an earlier incarnation does not
 	// match.
 	question, answers := note{survey: s.rt.Rand().Uint64()}, make(chan report, len(nodes))
@@ -67,7 +67,7 @@ func (s *Store) survey(ctx context.Context, nodes []machine.NodeID, enough func(
 			}
 			again = s.rt.After(surveyPause)
 		case r := <-sched.Case(s.rt, answers):
-			if enough(r.shown) {
+			if slices.Contains(nodes, r.from) && enough(r) { // a node may respond twice
 				nodes = slices.DeleteFunc(nodes, func(id machine.NodeID) bool { return id == r.from })
 			}
 		case <-sched.Case(s.rt, s.group.Stopped()):

@@ -31,6 +31,7 @@ import (
 type Store struct {
 	rt     *sched.Scheduler
 	id     machine.NodeID
+	number uint64 // of the group
 	group  *host.Group
 	runner *host.Runner
 	writes admission.Writes

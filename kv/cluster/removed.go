@@ -1,0 +1,61 @@
+package cluster
+
+import (
+	"context"
+
+	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/internal/roster"
+	causal "github.com/tenet-go/tenet/kv/causal/group"
+	eventual "github.com/tenet-go/tenet/kv/eventual/group"
+	sharding "github.com/tenet-go/tenet/kv/shard"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// data describes how the members come to have each kind of data of a named node that
+// was removed. If its data directory has a group that is missing here, the node sets its
+// files aside, and does not erase them.
+func (c *Config) data() roster.Data {
+	return roster.Data{
+		// The first shard is the last to remove a node: see Store.reconfigure.
+		IsLog: isShardGroup,
+		Couriers: map[uint64]func(*host.Host) (roster.Courier, error){
+			causalGroup:   c.causalCourier,
+			eventualGroup: c.eventualCourier,
+		},
+	}
+}
+
+func isShardGroup(group uint64) bool {
+	return group >= 1 && group <= sharding.MaxNumber
+}
+
+func (c *Config) causalCourier(h *host.Host) (roster.Courier, error) {
+	// Without peers, the node does not fetch the writes that it has missed.
+	alone := []machine.NodeID{h.Identity().Node}
+	store, err := causal.Start(h, causal.Config{ID: causalGroup, Nodes: alone, Logger: c.Logger})
+	return courier{store}, err
+}
+
+func (c *Config) eventualCourier(h *host.Host) (roster.Courier, error) {
+	store, err := eventual.Start(h, c.eventual())
+	if err != nil {
+		return nil, err
+	}
+	// Its ring is outdated, so the node must give up nobody's data.
+	store.SetApprover(private.Key{}, func([]machine.NodeID) bool { return false })
+	return courier{store}, nil
+}
+
+// deliverer is the causal or the eventual store.
+type deliverer interface {
+	Deliver(context.Context, private.Key, []machine.NodeID) error
+	Close()
+}
+
+// courier implements roster.Courier.
+type courier struct{ deliverer }
+
+func (c courier) Deliver(ctx context.Context, members []machine.NodeID) error {
+	return c.deliverer.Deliver(ctx, private.Key{}, members)
+}
