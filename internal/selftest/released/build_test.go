@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -113,42 +114,43 @@ func (r release) fingerprint(t *testing.T, p target) []byte {
 }
 
 func (s tree) build(t *testing.T, p target) program {
-	if p == etcdClient { // it has none of Tenet's code, which compile looks for
-		return program{s.name, s.goCommand(t, p.module, "build", p.args()...)}
-	}
 	return s.compile(t, p.module, "build", p.args()...)
 }
 
 // compile runs go build or go test -c in a module, and checks that the program
 // has this tree's root module.
 func (s tree) compile(t *testing.T, module, verb string, args ...string) program {
-	p := program{s.name, s.goCommand(t, module, verb, args...)}
-	executable := must(os.ReadFile(p.path))
-	hasCodeOf := func(dir string) bool {
-		return bytes.Contains(executable, []byte(filepath.ToSlash(filepath.Join(s.dir, dir))+"/"))
-	}
-	// The linker keeps only the files that a program uses, and gossip needs no host.
-	require.True(t, hasCodeOf("host") || hasCodeOf("detector"), "%v was not compiled from %s", args, s.dir)
-	return p
+	hostDir := strings.TrimSpace(s.runGo(t, module, "list", "-f", "{{.Dir}}", modulePath+"/host"))
+	isOwn := os.SameFile(must(os.Stat(hostDir)), must(os.Stat(filepath.Join(s.dir, "host"))))
+	require.True(t, isOwn, "%v would be compiled with %s, which is not in %s", args, hostDir, s.dir)
+	return program{s.name, s.goCommand(t, module, verb, args...)}
 }
 
 // buildFlags change only the link step, so the programs share compiled packages
-// with ordinary builds.
-var buildFlags = []string{"-trimpath=false", "-buildvcs=false", "-ldflags=-s -w"}
+// with ordinary builds. With -trimpath in GOFLAGS, the releases and the checkout
+// also share the packages that have not changed.
+var buildFlags = []string{"-buildvcs=false", "-ldflags=-s -w"}
 
 // goCommand returns the path of the executable that the go command has built.
 func (s tree) goCommand(t *testing.T, module, verb string, args ...string) string {
 	output := filepath.Join(t.TempDir(), "program.exe")
-	flags := slices.Concat([]string{verb, "-o", output}, buildFlags)
+	s.runGo(t, module, verb, slices.Concat([]string{"-o", output}, buildFlags, args)...)
+	return output
+}
+
+// runGo runs the go command in a module, and returns its standard output.
+func (s tree) runGo(t *testing.T, module, verb string, args ...string) string {
+	flags := []string{verb}
 	if module != "." {
 		flags = append(flags, "-mod=mod", "-modfile", s.modfile(t, module))
 	}
 	cmd := exec.Command("go", append(flags, args...)...)
 	cmd.Dir = filepath.Join(s.dir, module)
 	cmd.Env = append(cmd.Environ(), "GOWORK=off")
-	out, err := cmd.CombinedOutput()
-	require.NoError(t, err, "build %v in %s: %s", args, cmd.Dir, out)
-	return output
+	cmd.Stderr = t.Output()
+	out, err := cmd.Output()
+	require.NoError(t, err, "go %s %v in %s: %s", verb, args, cmd.Dir, out)
+	return string(out)
 }
 
 // modfile returns a go.mod for a nested module, in which the tree replaces the

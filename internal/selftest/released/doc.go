@@ -1,6 +1,6 @@
 // Package released checks compatibility with the released commits 5532a5b,
-// 20c9781, d16ed477, 81f45b62 and 234cdcbd, for Tenet's own tests. They need the
-// build tag extended.
+// 20c9781, d16ed477, 81f45b62, 234cdcbd and dd5ee4ed, for Tenet's own tests. They
+// need the build tag extended.
 //
 // # Format versions
 //
@@ -14,6 +14,9 @@
 //   - 4, 81f45b62: also named nodes, the coordinator's log, counters by name
 //     and gossip.
 //   - 5, 234cdcbd: also history mappings.
+//   - 6, dd5ee4ed: also the record of results, detached and refused copies of a
+//     data directory, growing segments, the coordinator's receipts, alarms of
+//     clients, and the hashicorp adapter's staged servers and snapshot store.
 //
 // # Fixtures
 //
@@ -35,7 +38,7 @@
 // This command writes a release's fixtures in all modules. It compiles the files
 // in testdata/writer with the code of that release:
 //
-//	go test -tags extended ./internal/selftest/released -run TestWriteFixtures -write 234cdcbd
+//	go test -tags extended ./internal/selftest/released -run TestWriteFixtures -write dd5ee4ed
 //
 // The bytes differ between runs, because IDs, salts and timeouts are random.
 //
@@ -47,7 +50,7 @@
 //
 //	go test -tags extended ./internal/selftest/released -run TestRollingUpgrade -upgrade -v
 //
-// With -run TestRollingUpgrade/./234cdcbd, it builds and runs only that release.
+// With -run TestRollingUpgrade/./dd5ee4ed, it builds and runs only that release.
 //
 // Both commands need git and the released commits, which they export to the
 // directory tenet in os.UserCacheDir. Its subdirectory programs keeps the
@@ -59,7 +62,8 @@
 // No fixture has a witness, a repair in progress, a shard that is being copied,
 // or a named node that is setting its files aside. A saved plan must load and
 // run, but need not repeat the same steps. Counters by name are not updated
-// while a node stops.
+// while a node stops. A bft node opens its record of decoded commands, but no
+// fixture has a command that it has skipped.
 //
 // The API is checked by .ci/api, and command lines by released_test.go in
 // cmd/tenet and in tenet-kv. Their recordings omit:

@@ -2,8 +2,8 @@
 
 package released
 
-// These tests open what a node has stored about other clusters, and what a
-// coordinator has stored about its branches.
+// These tests open what a node has stored about other clusters and about copies,
+// and what a coordinator has stored about its branches.
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/twopc/coordinator"
 )
 
@@ -40,6 +41,44 @@ func TestNamedNodeFoundsNoSecondCluster(t *testing.T) {
 		n, err := e.startLoneFounder(2)
 		require.NoError(e, err)
 		require.NoError(e, n.Close(e.ctx()))
+	})
+}
+
+// The copy has seen its original run. All nodes of that cluster are down now.
+func TestCloneStaysRefused(t *testing.T) {
+	forEachDirectory(t, "clone", func(e *env) {
+		_, err := e.openClone()
+		require.ErrorContains(e, err, "is a clone")
+
+		original, err := e.openHost(1, peers)
+		require.NoError(e, err)
+		require.NoError(e, original.Close())
+	})
+}
+
+// The copy serves without the two other nodes of its original.
+func TestDetachedCopyServesAlone(t *testing.T) {
+	forEachDirectory(t, "detached", func(e *env) {
+		require.NoError(e, replicated.Detach(e.stagingConfig(), originalCluster), "a repeated call does nothing")
+		n := must(replicated.Start(e.ctx(), &journal{}, e.stagingConfig()))
+		defer func() { require.NoError(e, n.Close(e.ctx())) }()
+		require.Equal(e, "original;staging;", must(n.Do(e.ctx(), "staging")))
+		require.Len(e, n.Members(), 1)
+	})
+}
+
+// Recovery hands each resource the receipt that the release has logged.
+func TestCoordinatorReceipts(t *testing.T) {
+	forEachDirectory(t, "coordinator-receipts", func(e *env) {
+		all := loadBranches(e)
+		require.Equal(e, e.read(e.name+".txt"), all.describe())
+		c := must(coordinator.Open(e.ctx(), e.receiptsConfig(all)))
+		defer func() { require.NoError(e, c.Close()) }()
+		settle()
+
+		require.Contains(e, all.describe(), "the first branch is committed with the first receipt")
+		require.Contains(e, all.describe(), "the second branch is committed with the second receipt")
+		require.Empty(e, must(c.InDoubt(e.ctx())))
 	})
 }
 

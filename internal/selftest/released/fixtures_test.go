@@ -120,6 +120,16 @@ func TestNamedNodeReplacesItsPredecessor(t *testing.T) {
 	})
 }
 
+// The store keeps all three kinds of keys that its former member has written.
+func TestStoreWithAReplacedNode(t *testing.T) {
+	forEachReleaseWith(t, replacedStore.name+".zip", func(t *testing.T, release string) {
+		synctest.Test(t, func(t *testing.T) {
+			e := newEnv(t, release, replacedStore)
+			require.Equal(e, e.read(e.name+".txt"), e.openReplacedStore())
+		})
+	})
+}
+
 func TestNamedNodeKeepsItsName(t *testing.T) {
 	forEach(t, "named-journal", func(e *env) {
 		e.unpack(e.path(e.name + ".zip"))

@@ -33,7 +33,7 @@ type writer struct {
 }
 
 var (
-	releases = []release{release20c9781, releaseD16ed477, release81f45b62, release234cdcbd}
+	releases = []release{release20c9781, releaseD16ed477, release81f45b62, release234cdcbd, releaseDd5ee4ed}
 
 	release20c9781 = release{
 		name: "20c9781", commit: "20c9781858779bb43e62259d94118f27bdbd3abb",
@@ -88,6 +88,29 @@ var (
 				"testdata/writer/write_test.go", "testdata/writer/blob_test.go", "testdata/writer/schemes_test.go",
 			}},
 			{"replicated/hashicorp", "replicated/hashicorp", []string{"released_test.go", "testdata/writer/write_test.go"}},
+		},
+	}
+	releaseDd5ee4ed = release{
+		name: "dd5ee4ed", commit: "dd5ee4ed071b2312eeecc1e86f415075bfbc436f",
+		fixtures: release234cdcbd.fixtures,
+		writers: []writer{
+			{".", "internal/selftest/released", []string{
+				"transcript_test.go", "services_test.go", "services_d16ed477_test.go", "journal_test.go",
+				"services_81f45b62_test.go", "transactions_test.go", "services_234cdcbd_test.go", "mappings_test.go",
+				"services_dd5ee4ed_test.go",
+				"testdata/writer/write_test.go", "testdata/writer/since_d16ed477_test.go",
+				"testdata/writer/since_81f45b62_test.go", "testdata/writer/since_234cdcbd_test.go",
+				"testdata/writer/segments_test.go", "testdata/writer/since_dd5ee4ed_test.go",
+				"testdata/writer/dd5ee4ed_test.go",
+			}},
+			{"kv/server", "kv/server", []string{
+				"released_test.go", "released_blob_test.go",
+				"testdata/writer/write_test.go", "testdata/writer/blob_test.go", "testdata/writer/schemes_test.go",
+				"testdata/writer/alarm_test.go",
+			}},
+			{"replicated/hashicorp", "replicated/hashicorp", []string{
+				"released_test.go", "released_store_test.go", "testdata/writer/write_test.go", "testdata/writer/store_test.go",
+			}},
 		},
 	}
 )

@@ -55,7 +55,8 @@ func continueLog(e *env) {
 	want := e.read(e.name + ".txt")
 	released := e.segments(1)
 	isReleased := func(segment string) bool { return slices.Contains(released, segment) }
-	step := len(e.logFiles("*.wal")[0]) / 16
+	segments := e.logFiles("*.wal")
+	step := len(segments[len(segments)-1]) / 16 // the last one is the largest
 	restart := func(write func(loneNode)) {
 		e.runLoneNode(func(n loneNode) {
 			require.False(e, must(n.Status()).Log.Corrupt)
@@ -121,15 +122,18 @@ func checkUnfinishedLog(e *env) {
 	requireLastCommandIsStaged(e, current)
 }
 
-// checkDefaultLog expects a killed node with two segments of 64 MiB, which are
-// nearly empty.
+// checkDefaultLog expects a killed node with two segments, which are nearly empty.
 func checkDefaultLog(e *env) {
 	var sizes []int
 	segments := e.logFiles("*.wal")
 	for _, segment := range segments {
 		sizes = append(sizes, len(segment))
 	}
-	require.Equal(e, []int{64 << 20, 64 << 20}, sizes)
+	if e.release == release234cdcbd.name {
+		require.Equal(e, []int{64 << 20, 64 << 20}, sizes)
+	} else {
+		require.Equal(e, []int{512 << 10, 1 << 20}, sizes) // they grow
+	}
 	requireLastCommandIsStaged(e, segments[0])
 }
 

@@ -36,7 +36,7 @@ func newServers(t *testing.T) *servers {
 
 func (c *servers) startWithLoad(old program) {
 	// Any tree would do for etcd's client, and that of a release is cached.
-	etcd := release234cdcbd.program(c.T, etcdClient)
+	etcd := releaseDd5ee4ed.program(c.T, etcdClient)
 	c.startAll(old)
 	address := must(loopback.Addresses(1))[0]
 	startProcess(c.T, etcd, "--http", address, c.endpoints[1], c.endpoints[2], c.endpoints[3])

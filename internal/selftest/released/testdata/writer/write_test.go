@@ -8,6 +8,7 @@ import (
 	"bytes"
 	"io/fs"
 	"os"
+	"slices"
 	"testing"
 	"testing/synctest"
 
@@ -58,7 +59,25 @@ func (e *env) saveArchive(name string, files fs.FS) {
 }
 
 // write fills the data directories, and calls last before the nodes stop.
+// Random timeouts decide where a segment ends, so it may need several attempts.
 func write(e *env, last func(service)) {
+	token := e.token
+	for range 20 {
+		miss := tryWrite(e, last)
+		if miss == "" {
+			return
+		}
+		e.Log("starting again:", miss)
+		e.dir = e.TempDir()
+		e.token = token
+		e.committed.Clear()
+	}
+	e.Fatal("no attempt has left the logs in the intended state")
+}
+
+// tryWrite returns how the logs differ from the intended state, or "" if it has
+// called last.
+func tryWrite(e *env, last func(service)) (miss string) {
 	pad := func(s service) {
 		for range 60 {
 			s.pad()
@@ -93,13 +112,25 @@ func write(e *env, last func(service)) {
 		before := segments()
 		for i, old := range written {
 			// Node 3 of Paxos Commit has stopped, so its writes stay in the log.
-			if e.compacted && (e.name != "paxoscommit" || i != 2) {
-				require.GreaterOrEqual(e, before[i][0], old[len(old)-1], "a summary covers the first writes")
+			mustBeCovered := e.compacted && (e.name != "paxoscommit" || i != 2)
+			if mustBeCovered && before[i][0] < old[len(old)-1] {
+				miss = "no summary covers the first writes"
+				return
 			}
 		}
 		s.write(inTail)
 		settle()
-		require.Equal(e, before, segments(), "no summary covers the tail")
+		if !slices.EqualFunc(before, segments(), slices.Equal) {
+			miss = "a summary may cover the tail"
+			return
+		}
+		for _, n := range s.nodes {
+			if status := must(n.Status()); status.Last == status.Snapshot {
+				miss = "a snapshot covers the tail"
+				return
+			}
+		}
 		last(s)
 	})
+	return miss
 }
