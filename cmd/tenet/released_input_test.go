@@ -26,6 +26,9 @@ func TestReleasedBugNames(t *testing.T) {
 	}
 	for _, release := range append([]string{"5532a5b"}, releases...) {
 		for _, line := range releasedLines(t, release+"/bugs.txt") {
+			if line == "" {
+				continue // the release has added none
+			}
 			columns := strings.Split(line, "\t")
 			kind, subject, name := columns[0], columns[1], columns[2]
 			if kind == "planted" { // as in the header of a saved schedule

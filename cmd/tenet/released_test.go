@@ -34,7 +34,7 @@ import (
 // releases are the directories in testdata that record a release, oldest first.
 // To add one, copy the last commands.txt, add lines for new commands, and run the
 // tests named TestRecorded... with -record at the commit of the release.
-var releases = []string{"20c9781", "d16ed477", "81f45b62", "234cdcbd"}
+var releases = []string{"20c9781", "d16ed477", "81f45b62", "234cdcbd", "dd5ee4ed"}
 
 var record = flag.String("record", "", "rewrite the files of this `release` in testdata")
 

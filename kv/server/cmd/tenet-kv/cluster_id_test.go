@@ -15,7 +15,7 @@ import (
 
 // Each member.zip is the data directory that a release's program has written with
 // these flags, after a put of "key". cluster-id.txt is the ID that it
-// reported. That of 234cdcbd was killed. TestReleasedData of package server
+// reported. Those since 234cdcbd were killed. TestReleasedData of package server
 // covers "serve" of d16ed477 and 234cdcbd.
 func TestClusterIDSurvivesAnUpgrade(t *testing.T) {
 	for release, flags := range map[string]string{
@@ -23,6 +23,7 @@ func TestClusterIDSurvivesAnUpgrade(t *testing.T) {
 		"d16ed477": "--listen-peer-urls http://127.0.0.1:0 --initial-advertise-peer-urls http://127.0.0.1:0 --listen-client-urls http://127.0.0.1:0 --election-timeout 100 --data-dir",
 		"81f45b62": "serve --listen 127.0.0.1:0 --client-listen 127.0.0.1:0 --election-timeout 100ms --dir",
 		"234cdcbd": "--listen-peer-urls http://127.0.0.1:0 --initial-advertise-peer-urls http://127.0.0.1:0 --listen-client-urls http://127.0.0.1:0 --election-timeout 100 --data-dir",
+		"dd5ee4ed": "serve --listen 127.0.0.1:0 --client-listen 127.0.0.1:0 --election-timeout 100ms --dir",
 	} {
 		dir := t.TempDir()
 		archive, err := zip.OpenReader(filepath.Join("testdata", release, "member.zip"))

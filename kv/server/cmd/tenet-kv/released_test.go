@@ -18,7 +18,7 @@ import (
 )
 
 // releases are the directories in testdata that record a release, oldest first.
-var releases = []string{"20c9781", "d16ed477", "81f45b62", "234cdcbd"}
+var releases = []string{"20c9781", "d16ed477", "81f45b62", "234cdcbd", "dd5ee4ed"}
 
 var record = flag.Bool("record", false, "rewrite the files of the last release; run this at its commit")
 
