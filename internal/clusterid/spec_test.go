@@ -50,7 +50,7 @@ func TestDecideMatchesTheSpec(t *testing.T) {
 		return // a model has failed, or -run has left it out
 	}
 	want := []string{
-		"Serve", "Wait", "Found", "Join", "Withdraw", "SetAside", "Erase",
+		"Serve", "Wait", "Found", "Join", "Withdraw", "SetAside", "Erase", "HandOver",
 		"Stop: clone", "Stop: used ID", "Stop: gives way", "Stop: still yields",
 		"Stop: rejected", "Stop: defects", "Stop: old copy",
 	}

@@ -31,6 +31,8 @@ type specFacts struct {
 	Seeds                 int
 	Blind                 bool
 	Removed, Outdated     bool
+	Unconfirmed           bool
+	Deliverable           bool
 	Log                   specLog
 	Empty, Founding       bool
 	Created               int64
@@ -115,6 +117,10 @@ func text(prefix string, n int) string {
 func sorted[T cmp.Ordered](set []T) []T { return slices.Sorted(slices.Values(set)) }
 
 func (f specFacts) real() clusterid.Facts {
+	var unconfirmed []uint64
+	if f.Unconfirmed {
+		unconfirmed = []uint64{2}
+	}
 	return clusterid.Facts{
 		Stage:    stages[f.Stage],
 		Self:     f.Self.real(),
@@ -131,6 +137,9 @@ func (f specFacts) real() clusterid.Facts {
 			Membership: f.Log.Index,
 			OnlyVoter:  slices.Equal(f.Log.Voters, []machine.NodeID{f.Self.ID}),
 		},
+		Unconfirmed: unconfirmed,
+		Deliverable: f.Deliverable,
+
 		Empty:      f.Empty,
 		Founding:   f.Founding,
 		Created:    time.Unix(f.Created, 0),

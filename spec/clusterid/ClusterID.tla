@@ -211,6 +211,8 @@ Facts(n, at, self, answer, R) ==
      named |-> Machine(n).named, dynamic |-> Machine(n).dynamic,
      seeds |-> Cardinality(answer), blind |-> Machine(n).named /\ answer = {} /\ R = {},
      removed |-> disk[n].removed, outdated |-> disk[n].outdated, log |-> disk[n].log,
+     unconfirmed |-> disk[n].outside \in {"deliverable", "unknown"},
+     deliverable |-> disk[n].outside = "deliverable",
      empty |-> ~HasIdentity(n), founding |-> at = "Founding", created |-> disk[n].created,
      members |-> {ID(n)} \cup IF HasIdentity(n) THEN disk[n].log.voters ELSE self.cluster.nodes,
      presumed |-> Machine(n).dynamic /\ at = "Opening", copyOf |-> disk[n].copyOf,
@@ -323,7 +325,7 @@ NextDisk(n, R, d) ==
 IsLoneFounder(n) == DOMAIN Machine(n).peers = {ID(n)} /\ (~HasIdentity(n) \/ disk[n].yieldedTo # {})
 
 NextStage(n, action) ==
-    IF action \in {"Wait", "Stop", "SetAside", "Erase"} THEN FirstStage(n)
+    IF action \in {"Wait", "Stop", "SetAside", "Erase", "HandOver"} THEN FirstStage(n)
     ELSE IF stage[n] = "Entering" THEN "Opening"
     ELSE IF stage[n] = "Opening" /\ IsLoneFounder(n) THEN "Founding"
     ELSE "Running"
@@ -334,9 +336,20 @@ Notify(n, f, d) ==
         stale(m) == [Describe(m, n, {}) EXCEPT !.stale = TRUE, !.expects = TRUE, !.quorum = f.self.quorum]
     IN left' = [m \in Nodes |-> IF m = n THEN {} ELSE IF notified(m) THEN Fill({stale(m)}, left[m]) ELSE left[m]]
 
+\* The disks after an attempt to hand over. A report may be old, so only a node that is
+\* still a member with a quorum acknowledges. The code forgets a receipt in a crash, and
+\* then repeats this step.
+HandedOver(n, R) ==
+    LET members == {r.machine : r \in {r \in Of(R, disk[n].cluster) : r.quorum /\ r.id = ID(r.machine)}}
+        takers == {m \in members : HasQuorum(m)}
+    IN [m \in Nodes |->
+         IF m \in takers THEN [disk[m] EXCEPT !.data = @ \cup (disk[n].data \cap {OutsideWrite})]
+         ELSE IF m = n /\ takers # {} THEN [disk[m] EXCEPT !.outside = "delivered"]
+         ELSE disk[m]]
+
 Execute(n, f, R, d) ==
     /\ Vacates(d) => calm \/ serial[n] < 2 \* a bound: missed reports can cause this again and again
-    /\ disk' = [disk EXCEPT ![n] = NextDisk(n, R, d)]
+    /\ disk' = IF d.action = "HandOver" THEN HandedOver(n, R) ELSE [disk EXCEPT ![n] = NextDisk(n, R, d)]
     /\ serial' = [serial EXCEPT ![n] = IF Vacates(d) THEN @ + 1 ELSE @]
     /\ stage' = [stage EXCEPT ![n] = NextStage(n, d.action)]
     /\ withdrawn' = [withdrawn EXCEPT ![n] = d.action = "Withdraw"]
@@ -375,9 +388,9 @@ Crash(n) ==
     /\ UNCHANGED <<story, setup, disk, serial, history>>
 
 \* The fault may destroy the last copy. If it does so in the middle of a survey,
-\* that survey may still report the copy.
+\* that survey may still report the copy. So does the receipt of a hand-over.
 LoseDisk(n) ==
-    LET surveying == {m \in Nodes : heard[m] # {}} IN
+    LET surveying == {m \in Nodes : heard[m] # {} \/ disk[m].outside = "delivered"} IN
     /\ Strikes("lose", n)
     /\ Restart(n, FirstStage(n))
     /\ disk' = [disk EXCEPT ![n] = EmptyDisk]
@@ -386,6 +399,15 @@ LoseDisk(n) ==
     /\ stoppedFor' = [stoppedFor EXCEPT ![n] = {}]
     /\ kept' = kept \cap UNION {disk[m].data : m \in Nodes \ ({n} \cup surveying)}
     /\ UNCHANGED <<story, setup, wronged>>
+
+\* A node acknowledges a write by itself, as it does for a causal key. This counts as
+\* a fault, because no other node need ever get it.
+WriteOutside(n) ==
+    /\ Strikes("write", n)
+    /\ stage[n] = "Running" /\ disk[n].outside # "none"
+    /\ disk' = [disk EXCEPT ![n].data = @ \cup {OutsideWrite}]
+    /\ kept' = kept \cup {OutsideWrite}
+    /\ UNCHANGED <<story, setup, serial, volatile, seen, stoppedFor, wronged>>
 
 \* A leader commits the removal of n, which learns of it and stops.
 Remove(n) ==
@@ -406,7 +428,7 @@ Next ==
     /\ ~calm
     /\ \E n \in Nodes :
          \/ Hear(n) \/ Survey(n) \/ ReadLog(n) \/ Handshake(n) \/ Replicate(n)
-         \/ Crash(n) \/ LoseDisk(n) \/ Remove(n)
+         \/ Crash(n) \/ LoseDisk(n) \/ Remove(n) \/ WriteOutside(n)
     /\ UNCHANGED turn
 
 Spec == Init /\ [][Next]_vars

@@ -11,6 +11,10 @@ Current(n) == [Grown(NamedDisk(n, Pair, 2)) EXCEPT !.data = @ \cup {1}]
 Removed ==
     [Story([n \in Pair |-> Member(n, Current(n))]) EXCEPT !.faults = {<<"remove", 12>>, <<"lose", 11>>}, !.delays = 1]
 
+\* The removed node has a group outside the log, which acknowledges a write.
+Outside(kind) ==
+    [Removed EXCEPT !.machines[12].disk.outside = kind, !.faults = @ \cup {<<"write", 12>>}]
+
 \* The founder runs on a copy from the time when it was the only voter.
 OldCopy == [Stopped(Member(11, NamedDisk(11, {11}, 2))) EXCEPT !.genuine = FALSE]
 
@@ -25,5 +29,7 @@ Overtaken ==
         member(n) == [Member(n, Grown(NamedDisk(n, all, 2))) EXCEPT !.dns = all]
     IN Story([n \in all |-> IF n = 11 THEN [OldCopy EXCEPT !.dns = all] ELSE member(n)])
 
-MCStories == [removed |-> Removed, reverted |-> Reverted, overtaken |-> Overtaken]
+MCStories ==
+    [removed |-> Removed, reverted |-> Reverted, overtaken |-> Overtaken,
+     causal |-> Outside("deliverable"), forgotten |-> Outside("unknown")]
 =============================================================================

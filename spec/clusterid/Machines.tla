@@ -24,10 +24,16 @@ NoLog == [index |-> 0, voters |-> {}]
 
 \* home and data are history: the cluster to which the disk really belongs, or 0,
 \* and the acknowledged writes that it holds. The rules never see them.
+\* outside describes a group that acknowledges writes without the log: "none",
+\* "deliverable", "delivered", or "unknown" if its service cannot hand it over.
 EmptyDisk ==
     [id |-> 0, cluster |-> NoCluster, log |-> NoLog, founded |-> Now, created |-> Now,
      met |-> NoCluster, untried |-> FALSE, removed |-> FALSE, outdated |-> FALSE,
-     copyOf |-> 0, rejectedBy |-> {}, yieldedTo |-> {}, home |-> 0, data |-> {}]
+     copyOf |-> 0, rejectedBy |-> {}, yieldedTo |-> {}, home |-> 0, data |-> {},
+     outside |-> "none"]
+
+\* The write that such a group acknowledges.
+OutsideWrite == 2
 
 \* The first disk of machine n, in a cluster that the machines S have founded at
 \* some time. ID(m) is the node ID of a machine.

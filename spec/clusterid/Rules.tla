@@ -120,6 +120,8 @@ Enter(f, R) ==
     IN
     IF ~Exists(f.self.cluster) THEN Enroll(f, R)
     ELSE IF f.outdated /\ led THEN Do("SetAside")
+    ELSE IF f.removed /\ led /\ f.deliverable THEN Do("HandOver")
+    ELSE IF f.removed /\ led /\ f.unconfirmed THEN Do("SetAside")
     ELSE IF f.removed /\ current THEN Do("Erase")
     ELSE IF f.removed /\ led THEN Do("SetAside")
     ELSE IF f.removed THEN Do("Wait")
