@@ -72,6 +72,8 @@ type link struct {
 	// Client.mu guards these. idle is the time since the last call has ended.
 	calls map[uint64]chan frame
 	idle  time.Duration
+	// retired means that later calls use another connection. See Redial.
+	retired bool
 }
 
 // NewClient returns a client, which connects to a server at its first call.
@@ -199,11 +201,33 @@ func (c *Client) take(l *link, id uint64) chan frame {
 	return response
 }
 
+// Redial makes later calls to an address use a new connection, which a load balancer
+// may lead to another node. The old one is closed within a second after its last call.
+// A connection that is still being made is kept.
+func (c *Client) Redial(address string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	l := c.links[address]
+	if l == nil {
+		return
+	}
+	select {
+	case <-l.ready:
+		l.retired = true
+		delete(c.links, address)
+	default:
+	}
+}
+
 // drop makes later calls use a new connection. With onlyIdle, it counts one
-// keep-alive interval, and drops l only once that has been idle for maxIdle.
+// keep-alive interval, and drops l only once that has been idle for maxIdle, or is
+// retired and has no calls.
 func (c *Client) drop(address string, l *link, onlyIdle bool) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if l.retired {
+		return len(l.calls) == 0
+	}
 	if len(l.calls) == 0 {
 		l.idle += keepAlive
 	}

@@ -218,3 +218,29 @@ func TestSimulatedCallsRunAtMostOnce(t *testing.T) {
 		"failed true, not sent false, executed 0": true, "failed true, not sent false, executed 1": true,
 	}, outcomes)
 }
+
+func TestRedialKeepsTheOldConnectionForItsCalls(t *testing.T) {
+	run(t, func(t *testing.T, p *pair) {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		ended := make(chan error, 1)
+		go func() {
+			_, err := p.client.Call(ctx, address, []byte("wait"))
+			ended <- err
+		}()
+		<-p.waiting
+		old := p.client.links[address]
+
+		p.client.Redial(address)
+		p.echo(t, []byte("next"))
+		require.NotSame(t, old, p.client.links[address])
+		time.Sleep(5 * keepAlive)
+		require.Empty(t, ended)
+
+		cancel()
+		require.ErrorIs(t, <-ended, context.Canceled)
+		time.Sleep(2 * keepAlive)
+		require.Error(t, old.ctx.Err())
+		require.NoError(t, p.client.links[address].ctx.Err())
+	})
+}

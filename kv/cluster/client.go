@@ -79,10 +79,14 @@ func newCalls(c replicated.ClientConfig, guard *pinning.Guard) *rpc.Client {
 	return rpc.NewClient(rpc.Config{Kind: callKind, Network: c.Network, Dial: guard.Dial})
 }
 
+// direct reports whether the client is known to reach the members' own addresses.
+// Otherwise those of Dial may belong to a load balancer, and be the only ones that work.
+func (c *Client) direct() bool { return c.shards != nil && !c.shards.UsesProxies(private.Key{}) }
+
 // addresses returns those of Dial and of the known members, beginning with first.
 func (c *Client) addresses(first string) []string {
 	all := append([]string{first}, c.seeds...)
-	if c.shards != nil {
+	if c.direct() {
 		for _, m := range c.shards.Layout().Members {
 			all = append(all, m.Address)
 		}
@@ -152,6 +156,9 @@ func (c *Client) tryAt(ctx context.Context, address string, kind byte, body []by
 	if onKeys := kind == callRead || kind == callKeys || kind == callWrite; onKeys && timedOut {
 		all := c.addresses(address)
 		c.address.CompareAndSwap(current, &all[1%len(all)]) // unless another call has chosen a node meanwhile
+	}
+	if (timedOut || errors.Is(err, errElsewhere)) && !c.direct() {
+		c.calls.Redial(address) // a load balancer may choose another node
 	}
 	return r, err
 }

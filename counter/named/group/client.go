@@ -20,7 +20,8 @@ import (
 // ClientConfig configures a client.
 type ClientConfig struct {
 	// Addresses are those of some members. The client uses the first until a call
-	// fails there, and then the next.
+	// fails there, and then the next. For a load balancer, repeat its address once
+	// for each attempt that a call may make.
 	Addresses []string
 	// Cluster is the cluster name; "" means "tenet".
 	Cluster string
@@ -87,7 +88,11 @@ func (c *Client) do(ctx context.Context, call named.Call) (int64, error) {
 		if err == nil || conclusive(err) {
 			return value, err
 		}
-		c.current.CompareAndSwap(at, (at+1)%count)
+		next := (at + 1) % count
+		c.current.CompareAndSwap(at, next)
+		if c.addresses[next] == c.addresses[at] {
+			c.rpc.Redial(c.addresses[at]) // a load balancer may choose another node
+		}
 		if errors.Is(err, machine.ErrUnknown) {
 			return 0, err
 		}

@@ -45,11 +45,15 @@ func (s *Store) followAddresses() {
 			return
 		}
 		last = now
-		t := s.table.Load()
-		for _, sh := range t.Shards() {
-			t.routes[sh.Number].readdress()
-		}
+		s.readdressRoutes()
 	})
+}
+
+func (s *Store) readdressRoutes() {
+	t := s.table.Load()
+	for _, sh := range t.Shards() {
+		t.routes[sh.Number].readdress()
+	}
 }
 
 func (r *route) readdress() {

@@ -61,7 +61,8 @@ func decodeLayout(b []byte) (*layout, error) {
 // ctx ends, or when all nodes reject the client. c.Group is Config.FirstGroup.
 //
 // The client has no replicas. It follows the store's map and membership, and
-// sends each request to the nodes of its shard. It stays with its store as a
+// sends each request to the nodes of its shard, or through the given addresses if
+// it reaches no node directly, as behind a load balancer. It stays with its store as a
 // [replicated.Client] does. If the store is recovered, or restored at most of its
 // addresses, the client stops, and calls fail with replicated.ErrClosed.
 func Dial(ctx context.Context, addresses []string, c replicated.ClientConfig) (*Store, error) {
@@ -105,12 +106,16 @@ func newClient(addresses []string, c replicated.ClientConfig, guard *pinning.Gua
 		if s.openErr = err; err != nil {
 			return
 		}
+		s.findProxies(ctx, addresses, slices.Clone(l.members))
 		members.Store(&l.members)
 		s.timeout, s.interval = l.timeout, l.interval
 		s.publish(l.directory)
 		s.spawn(&s.loops, func() { s.followLayout(addresses, &members) })
 		s.spawn(&s.loops, s.sweep)
 		s.spawn(&s.loops, s.followAddresses)
+		if s.proxies.Load() != nil {
+			s.spawn(&s.loops, s.probeMembers)
+		}
 	}
 }
 
@@ -153,6 +158,7 @@ func (s *Store) firstLayout(ctx context.Context, addresses []string) (*layout, e
 			if err == nil && l.directory != nil {
 				return l, nil
 			}
+			s.calls.Redial(address) // it may be that of a load balancer
 			if ctx.Err() == nil && !pinning.Refused(last) {
 				last = err
 			}
@@ -175,10 +181,20 @@ func (s *Store) firstLayout(ctx context.Context, addresses []string) (*layout, e
 // the client for only one call. The client's directory never goes back (S12).
 func (s *Store) followLayout(seeds []string, members *atomic.Pointer[[]replicated.Member]) {
 	for turn, failures := s.rt.Rand().IntN(1<<20), 0; s.life.Err() == nil; turn++ {
-		addresses := slices.Concat(seeds, addressesOf(*members.Load()))
+		proxied := s.proxies.Load() != nil
+		addresses := seeds
+		if !proxied {
+			addresses = slices.Concat(seeds, addressesOf(*members.Load()))
+		}
+		address := addresses[turn%len(addresses)]
 		t := s.table.Load()
 		attempt, cancel := s.attempt(s.life, failures/len(addresses))
-		l, err := s.fetchLayout(attempt, addresses[turn%len(addresses)], t.Version+1)
+		l, err := s.fetchLayout(attempt, address, t.Version+1)
+		// Behind a proxy, only a new connection leads to the next node. An idle client
+		// does not pay for one in each turn.
+		if proxied && (err != nil || turn%proxyTurns == 0) {
+			s.calls.Redial(address)
+		}
 		if cancel(); err != nil {
 			if errors.Is(err, pinning.ErrReplaced) {
 				s.fail(errRestored)

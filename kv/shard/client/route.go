@@ -38,6 +38,8 @@ type route struct {
 	client       *replicated.Client
 	users        int
 	used, closed bool
+	// proxyCalls is nil before the first read through a proxy.
+	proxyCalls *rpc.Client
 }
 
 // progress is what a process knows about a shard's counters.
@@ -191,6 +193,9 @@ func encode(c shard.Command) string {
 // holders returns the members that have a replica, the last known leader first,
 // and those that have been silent or await the copy last.
 func (r *route) holders() ([]replicated.Member, error) {
+	if proxies := r.store.proxyHolders(); proxies != nil {
+		return proxies, nil
+	}
 	holders := slices.DeleteFunc(r.store.contacts(), func(m replicated.Member) bool { return !r.On(m.ID) || m.Address == "" })
 	if len(holders) == 0 {
 		return nil, fmt.Errorf("shard %d is on the nodes %v, none of which is a member", r.Number, r.Nodes)
@@ -251,7 +256,11 @@ func (r *route) sweep() {
 func (r *route) close() {
 	r.mu.Lock()
 	r.closed = true
+	proxyCalls := r.proxyCalls
 	r.mu.Unlock()
+	if proxyCalls != nil {
+		proxyCalls.Close()
+	}
 	r.sweep()
 }
 
@@ -324,7 +333,13 @@ func (r *route) askAt(ctx context.Context, m replicated.Member, q shard.Question
 }
 
 func (r *route) call(ctx context.Context, m replicated.Member, request []byte) (shard.Answer, error) {
-	response, err := r.store.calls.Call(ctx, m.Address, request)
+	var response []byte
+	var err error
+	if m.ID == 0 { // see proxyHolders
+		response, err = r.callProxy(ctx, m.Address, request)
+	} else {
+		response, err = r.store.calls.Call(ctx, m.Address, request)
+	}
 	if err != nil {
 		return shard.Answer{}, err
 	}

@@ -35,6 +35,8 @@ type Store struct {
 	calls   *rpc.Client
 	// guard opens all connections, those of calls and those of the routes.
 	guard *pinning.Guard
+	// proxies is nil unless the client reaches no member directly. See proxy.go.
+	proxies atomic.Pointer[[]string]
 	// silent has the IDs of the nodes at which a read timed out since the last sweep.
 	silent syncmap.Map
 
@@ -72,12 +74,16 @@ type Store struct {
 func newStore(rt *sched.Scheduler, c replicated.ClientConfig, guard *pinning.Guard) *Store {
 	s := &Store{rt: rt, dial: c, guard: guard, untidy: map[int]*cleanup{}, opened: make(chan struct{}), done: make(chan struct{})}
 	s.number.Store(rt.Rand().Uint64())
-	s.calls = rpc.NewClient(rpc.Config{Kind: callKind(c.Group), Network: c.Network, Dial: guard.Dial})
+	s.calls = s.newCalls()
 	s.life, s.fail = context.WithCancelCause(context.Background())
 	s.tap, _ = c.Network.(tap)
 	rt.Track("shards with queued cleanup", s.life.Done(), func() int { return len(s.untidy) })
 	rt.Track("writes to remote shards", s.life.Done(), s.remoteWrites)
 	return s
+}
+
+func (s *Store) newCalls() *rpc.Client {
+	return rpc.NewClient(rpc.Config{Kind: callKind(s.dial.Group), Network: s.dial.Network, Dial: s.guard.Dial})
 }
 
 func (s *Store) end() { s.fail(nil) }

@@ -14,6 +14,31 @@ type addressBook struct {
 	// a membership change.
 	members []string
 	version uint64
+	// proxies are the given addresses, as long as the client may be unable to reach any
+	// other: none of them is a member's, and no other address has responded. Behind a
+	// load balancer, the members' addresses often do not even refuse a connection.
+	proxies []string
+}
+
+func newAddressBook(given []string) addressBook {
+	return addressBook{addresses: slices.Clone(given), proxies: slices.Clone(given)}
+}
+
+// next returns the address that is most likely to respond.
+func (b *addressBook) next() string {
+	for _, address := range b.addresses {
+		if slices.Contains(b.proxies, address) {
+			return address
+		}
+	}
+	return b.addresses[0]
+}
+
+// reached records that a node of the cluster has responded at an address.
+func (b *addressBook) reached(address string) {
+	if !slices.Contains(b.proxies, address) {
+		b.proxies = nil
+	}
 }
 
 // postpone lets all other addresses be tried before this one.
@@ -44,6 +69,9 @@ func (b *addressBook) learn(version uint64, members []replog.Member) {
 		b.version = version
 	}
 	for _, a := range reported {
+		if slices.Contains(b.proxies, a) {
+			b.proxies = nil
+		}
 		if !slices.Contains(b.addresses, a) {
 			b.addresses = append(b.addresses, a)
 		}

@@ -101,7 +101,13 @@ func (f *Finder) nextCandidate(s search) (candidate, error) {
 	if f.closed {
 		return candidate{}, lifecycle.ErrClosed
 	}
-	return candidate{current: f.current, address: f.book.addresses[0], known: len(f.book.addresses)}, nil
+	c := candidate{current: f.current, address: f.book.addresses[0], known: len(f.book.addresses)}
+	// A call must not wait for addresses that may be out of reach, so those are left to
+	// monitor, once that runs. But only all addresses together can reject the client.
+	if f.opened && s.refusals == 0 {
+		c.address = f.book.next()
+	}
+	return c, nil
 }
 
 // dial connects to a candidate, and makes that the current connection unless another
@@ -218,12 +224,19 @@ func (f *Finder) handshake(l *link.Link) error {
 		return err
 	}
 	l.Establish(first)
+	f.noteReached(l.Address())
 	// Even a removed node may know members that the client does not.
 	f.learnMembers(first)
 	if first.Removed {
 		return fmt.Errorf("replicated: the node at %s was removed from the cluster", l.Address())
 	}
 	return nil
+}
+
+func (f *Finder) noteReached(address string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.book.reached(address)
 }
 
 func (f *Finder) learnMembers(h message.Hello) {

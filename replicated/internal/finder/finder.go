@@ -74,7 +74,7 @@ func New(rt *sched.Scheduler, c Config) *Finder {
 		config:     c,
 		doubt:      make(chan struct{}, 1),
 		connecting: make(chan struct{}, 1),
-		book:       addressBook{addresses: slices.Clone(c.Addresses)},
+		book:       newAddressBook(c.Addresses),
 		origin:     c.Origin,
 	}
 	f.ctx, f.cancel = context.WithCancel(context.Background())
@@ -121,7 +121,7 @@ func (f *Finder) SetAddresses(addresses []string) {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.book = addressBook{addresses: slices.Clone(addresses)}
+	f.book = newAddressBook(addresses)
 }
 
 // nextID returns a request ID. monitor takes a new ID as a sign that the client is not

@@ -93,3 +93,18 @@ func TestConnected(t *testing.T) {
 		})
 	}
 }
+
+func TestAProxyComesFirstUntilAMemberIsReached(t *testing.T) {
+	members := []replog.Member{{Address: "a"}, {Address: "b"}}
+	for name, test := range map[string]struct{ given, reached, want string }{
+		"only the proxy has responded": {given: "proxy", reached: "proxy", want: "proxy"},
+		"a member has responded":       {given: "proxy", reached: "b", want: "a"},
+		"a member's address was given": {given: "a", reached: "a", want: "b"},
+	} {
+		book := newAddressBook([]string{test.given})
+		book.learn(1, members)
+		book.reached(test.reached)
+		book.postpone(test.given)
+		require.Equal(t, test.want, book.next(), name)
+	}
+}

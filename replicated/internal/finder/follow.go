@@ -151,9 +151,22 @@ func (f *Finder) tryAnother(l *link.Link) {
 		f.book.postpone(l.Address())
 	}
 	address := f.book.addresses[0]
+	// That of a load balancer may be the address of l, and still lead to another node.
+	likely := f.book.next()
 	f.book.postpone(address)
+	if likely != address {
+		f.book.postpone(likely)
+	}
 	f.mu.Unlock()
 
+	f.tryInstead(l, address)
+	if likely != address {
+		f.tryInstead(l, likely)
+	}
+}
+
+// tryInstead is tryAnother for one address.
+func (f *Finder) tryInstead(l *link.Link, address string) {
 	f.start(func() {
 		ctx, cancel := f.rt.WithTimeout(f.ctx, message.MaxSilence)
 		defer cancel()
