@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,6 +26,8 @@ type namedProcess struct {
 	name, dir              string
 	peer, clients, monitor string // addresses
 	founders, seeds        string
+	// listen is where the peer port listens, if a relay has the address peer.
+	listen string
 }
 
 // planNamed describes servers of which the first few are the founders, and starts nothing.
@@ -58,7 +61,7 @@ func (n *namedProcess) launch() {
 		"--founders="+n.founders,
 		"--seeds="+n.seeds,
 		"--advertise="+n.peer,
-		"--listen="+n.peer,
+		"--listen="+cmp.Or(n.listen, n.peer),
 		"--dir="+n.dir,
 		"--cluster=tenet-kv",
 		"--insecure-join",
