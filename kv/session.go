@@ -19,7 +19,8 @@ type Session struct {
 	seen clock.Vector
 }
 
-// ErrToken means that a string is not a valid session token.
+// ErrToken means that a string is not a valid session token, or that a session has
+// seen writes that are lost. No retry helps: start a new session.
 var ErrToken = errors.New("not a valid session token")
 
 // MaxToken is the maximum length of a session token, in bytes.
@@ -64,6 +65,17 @@ func (s *Session) Resume(token string) error {
 	}
 	s.See(seen)
 	return nil
+}
+
+// Reset empties the session, as after [ErrToken]. Later reads may then return an
+// older state than earlier ones. It does nothing on a nil session.
+func (s *Session) Reset() {
+	if s == nil {
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.seen = clock.Vector{}
 }
 
 // Seen returns a copy of the session's version vector, which is empty for a nil

@@ -227,7 +227,7 @@ func (c *Client) Weak(level kv.Consistency) kv.Weak {
 	if level != kv.Causal && level != kv.Eventual {
 		return nil
 	}
-	return remoteWeak{c, level}
+	return restartingWeak{remoteWeak{c, level}}
 }
 
 // Shards returns the client of the strong keys, for setting limits and reading

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"strings"
@@ -11,11 +12,20 @@ import (
 // SessionHeader is the HTTP header that carries a [kv.Session] token.
 const SessionHeader = "Tenet-Session"
 
+// RestartHeader is set in a response whose [SessionHeader] is that of a new session.
+// A client that merges tokens must drop those that it has had before.
+const RestartHeader = "Tenet-Session-Restart"
+
 // Sessions is middleware that resumes a [kv.Session] from the request's
 // [SessionHeader] and adds it to the request context. The response carries the
 // same header, with the session's token as of the start of the response. A
 // client that always sends back its latest token keeps its session guarantees
 // across servers. A malformed token gets status 400.
+//
+// A token may have seen writes that are lost, after a restore or with a removed
+// node. The first call of a [Store] or [Client] that refuses it fails with
+// kv.ErrToken, and starts a new session. The handler's further calls and the
+// response use that one, and the response has a [RestartHeader].
 func Sessions(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		session := &kv.Session{}
@@ -23,8 +33,9 @@ func Sessions(next http.Handler) http.Handler {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		with := &response{w, session}
-		next.ServeHTTP(with, r.WithContext(kv.WithSession(r.Context(), session)))
+		with := &response{w, session, resumedNow(session)}
+		ctx := context.WithValue(kv.WithSession(r.Context(), session), resumedKey{}, with.resumed)
+		next.ServeHTTP(with, r.WithContext(ctx))
 		with.tell() // if the handler has written nothing
 	})
 }
@@ -46,10 +57,17 @@ type response struct {
 	http.ResponseWriter
 	// session is nil when the header is sent.
 	session *kv.Session
+	resumed resumed
 }
 
 func (r *response) tell() {
 	if r.session != nil {
+		if r.Header().Get(RestartHeader) != "" { // from the server behind a proxy
+			r.resumed.restart()
+		}
+		if r.resumed.restarted() {
+			r.Header().Set(RestartHeader, "true")
+		}
 		// A proxy copies the token of the server behind it. One that is malformed
 		// is dropped.
 		_ = resume(r.session, r.Header())
@@ -82,8 +100,9 @@ func (r *response) Unwrap() http.ResponseWriter { return r.ResponseWriter }
 
 // Transport is an [http.RoundTripper] for clients of a server that uses
 // [Sessions]. It sends the token of the [kv.Session] in the request's context,
-// and merges the response's token into that session. Requests without a session
-// pass unchanged.
+// and merges the response's token into that session. If the server has started
+// a new session, it resets the session first. Requests without a session pass
+// unchanged.
 type Transport struct {
 	// Base sends the requests. nil means http.DefaultTransport.
 	Base http.RoundTripper
@@ -100,10 +119,14 @@ func (t Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		return t.Base.RoundTrip(r)
 	}
 	r = r.Clone(r.Context())
+	sent := resumedNow(session)
 	r.Header.Add(SessionHeader, session.Token())
 	answer, err := t.Base.RoundTrip(r)
 	if err != nil {
 		return nil, err
+	}
+	if answer.Header.Get(RestartHeader) != "" {
+		sent.restart()
 	}
 	if err := resume(session, answer.Header); err != nil {
 		_ = answer.Body.Close() // it is not read

@@ -5,6 +5,8 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -91,4 +93,32 @@ func TestTokensAreJoinedOrRefused(t *testing.T) {
 
 	_, _, err = get(t, &kv.Session{}, serving(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set(SessionHeader, "?") })))
 	require.ErrorIs(t, err, kv.ErrToken)
+}
+
+func TestARestartOfASessionReachesTheClient(t *testing.T) {
+	// Two calls are refused, and the new session sees a write between them.
+	refusing := Sessions(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		restartRefused(r.Context(), kv.ErrToken)
+		see(kv.SessionOf(r.Context()), 2)
+		restartRefused(r.Context(), kv.ErrToken)
+	}))
+	backend, err := url.Parse(serving(t, refusing))
+	require.NoError(t, err)
+	proxy := func(transport http.RoundTripper) http.Handler {
+		p := httputil.NewSingleHostReverseProxy(backend)
+		p.Transport = transport
+		return Sessions(p)
+	}
+	unpooled := &http.Transport{DisableKeepAlives: true}
+	for name, handler := range map[string]http.Handler{
+		"directly":                 refusing,
+		"through a proxy":          proxy(unpooled),
+		"through a Transport, too": proxy(Transport{Base: unpooled}),
+	} {
+		session := &kv.Session{}
+		see(session, 1)
+		_, _, err := get(t, session, serving(t, handler))
+		require.NoError(t, err)
+		require.Equal(t, "{2:1}", session.Seen().String(), name)
+	}
 }

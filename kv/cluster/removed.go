@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"context"
+	"errors"
+	"fmt"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/private"
@@ -10,6 +12,7 @@ import (
 	eventual "github.com/tenet-go/tenet/kv/eventual/group"
 	sharding "github.com/tenet-go/tenet/kv/shard"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated"
 )
 
 // data describes how the members come to have each kind of data of a named node that
@@ -24,6 +27,16 @@ func (c *Config) data() roster.Data {
 			eventualGroup: c.eventualCourier,
 		},
 	}
+}
+
+// explainRemoval replaces the remedy in the error of a named node that was removed. That of
+// a log is to empty the data directory, which may have the only copy of a write here.
+func (s *Store) explainRemoval(err error) error {
+	if s.named == nil || !errors.Is(err, replicated.ErrRemoved) {
+		return err
+	}
+	return fmt.Errorf("cluster: node %d was %w: restart it on its data directory, "+
+		"and it hands over its writes and joins with a new node ID", s.id, replicated.ErrRemoved)
 }
 
 func isShardGroup(group uint64) bool {

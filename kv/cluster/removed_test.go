@@ -57,6 +57,8 @@ func (f *fleet) heal(hosts ...machine.NodeID) {
 	f.between(hosts, f.net.Heal)
 }
 
+// awaitRemoval waits until the members have removed some nodes, and have dropped their
+// queues for them. A digest in such a queue would fetch the writes without a hand-over.
 func (f *fleet) awaitRemoval(hosts ...machine.NodeID) {
 	f.t.Helper()
 	for _, host := range hosts {
@@ -65,13 +67,16 @@ func (f *fleet) awaitRemoval(hosts ...machine.NodeID) {
 			return !slices.Contains(f.at(1).memberIDs(), id) && f.at(1).plan().Members == nil
 		})
 	}
+	time.Sleep(time.Minute) // virtual
 }
 
 // stopRemoved waits until nodes have learned of their removal.
 func (f *fleet) stopRemoved(hosts ...machine.NodeID) {
 	f.t.Helper()
 	for _, host := range hosts {
-		require.ErrorIs(f.t, f.at(host).Wait(within(f.t, 5*time.Minute)), replicated.ErrRemoved)
+		err := f.at(host).Wait(within(f.t, 5*time.Minute))
+		require.ErrorIs(f.t, err, replicated.ErrRemoved)
+		require.ErrorContains(f.t, err, "restart it on its data directory")
 		delete(f.nodes, host)
 	}
 }
@@ -170,7 +175,6 @@ func TestARemovedNodeHandsOverItsWrites(t *testing.T) {
 		"it is down until the partition ends": func(_ *testing.T, f *fleet, _ weakKeys) {
 			f.awaitRemoval(4)
 			f.kill(4)
-			time.Sleep(time.Minute) // virtual
 			f.heal(4)
 			f.launch(4)
 		},
@@ -200,6 +204,7 @@ func TestARemovedNodeHandsOverItsWrites(t *testing.T) {
 			require.NoError(t, err)
 			stay := slices.DeleteFunc(all, func(m Member) bool { return m.ID == f.at(4).id })
 			require.NoError(t, f.at(1).Change(within(t, 15*time.Second), stay...))
+			f.awaitRemoval(4)
 			f.heal(4)
 			f.restartRemoved(4)
 		},
@@ -346,7 +351,7 @@ func TestARemovedNodeKeepsWhatNoMemberAcknowledges(t *testing.T) {
 		for _, founder := range f.running() {
 			f.at(founder).causal.Close()
 		}
-		failed := make(chan error)
+		failed := make(chan error, 1)
 		c := f.namedConfig(4)
 		go func() { failed <- failure(Start(within(t, time.Minute), c)) }()
 		until(t, "a member reports it", func() bool { return strings.Contains(f.problems(1), `the removed node "node4"`) })
@@ -378,16 +383,48 @@ func TestARemovedNodeErasesNoUnknownGroup(t *testing.T) {
 }
 
 func TestAGracefulLeaverErasesItsDataAtOnce(t *testing.T) {
-	withFleet(t, alwaysWritable, func(t *testing.T, f *fleet) {
-		f.launch(4)
-		f.converge()
+	for kind, factor := range map[string]int{"static": 0, "placed": 3} {
+		t.Run(kind, func(t *testing.T) {
+			configure := func(c *Config) {
+				alwaysWritable(c)
+				c.Splits, c.ReplicationFactor = []string{"b", "c"}, factor
+			}
+			withFleet(t, configure, func(t *testing.T, f *fleet) {
+				f.launch(4)
+				f.converge()
+				until(t, "node 4 has several shards", func() bool { return len(f.at(4).Status().Replicas) > 1 })
+				want := weakKeys{}
+				want.put(f, 4, "before leaving")
+				f.stop(4)
+				began := time.Now()
+				f.launch(4)
+				require.Less(t, time.Since(began), 2*time.Second) // virtual
+				f.requireWeak(want)
+			})
+		})
+	}
+}
+
+// The context of a read stands for all writes of its node in that partition. So the members
+// know of writes that they do not have.
+func TestAContextFromARemovedNodeDeletesNoOtherKey(t *testing.T) {
+	withStrays(t, alwaysWritable, []machine.NodeID{4}, func(t *testing.T, f *fleet) {
 		want := weakKeys{}
-		want.put(f, 4, "before leaving")
-		f.stop(4)
-		began := time.Now()
-		f.launch(4)
-		t.Log("the next start takes", time.Since(began))
-		require.Less(t, time.Since(began), 2*time.Second) // virtual
+		want.put(f, 4, "alone")
+		for i := range 16 {
+			key := fmt.Sprint("moved", i)
+			ctx := within(t, 10*time.Second)
+			require.NoError(t, f.at(4).Weak(kv.Eventual).Write(ctx, kv.Write{Key: key, Value: "old"}))
+			found, err := f.at(4).Weak(kv.Eventual).Read(ctx, key)
+			require.NoError(t, err)
+			require.NoError(t, f.at(1).Weak(kv.Eventual).Write(ctx, kv.Write{Key: key, Value: "new", Context: found.Context}))
+		}
+		f.awaitRemoval(4) // which is longer than a salvage takes
+		f.heal(4)
+		f.restartRemoved(4)
 		f.requireWeak(want)
+		for i := range 16 {
+			require.Equal(t, []string{"new"}, siblings(within(t, time.Minute), t, f.at(2), kv.Eventual, fmt.Sprint("moved", i)))
+		}
 	})
 }

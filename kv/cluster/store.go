@@ -85,6 +85,9 @@ type Store struct {
 	// obstacle is what the change that this node executes is waiting for, if anything.
 	obstacle atomic.Pointer[string]
 
+	// censuses find the causal writes that are lost.
+	censuses censuses
+
 	// done is closed when the nodes of all shards have stopped, and then the rest.
 	done       chan struct{}
 	background sched.WaitGroup
@@ -126,7 +129,11 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	}
 	s.first = s.shards.Nodes()[0]
 	s.eventual.SetApprover(private.Key{}, s.approveSalvage)
+	if s.deadAfter > 0 {
+		s.eventual.ExpectReturns(private.Key{})
+	}
 	s.background.Go(s.rt, s.followMembers)
+	s.watchLosses()
 	stopped := s.shards.Done()
 	if s.named != nil {
 		stopped = s.first.Done() // a node that is removed while it joins may be in no other shard
@@ -231,6 +238,13 @@ func (s *Store) Strong() kv.Store { return s.shards.Strong() }
 
 // Weak implements kv.Mixed.
 func (s *Store) Weak(c kv.Consistency) kv.Weak {
+	if weak := s.weak(c); weak != nil {
+		return restartingWeak{weak}
+	}
+	return nil
+}
+
+func (s *Store) weak(c kv.Consistency) kv.Weak {
 	switch restored := s.generation != 0; {
 	case c == kv.Causal && restored:
 		return restoredWeak{fencedWeak{s.causal, s}, s.generation, causal.ErrContext}
@@ -259,7 +273,7 @@ func (s *Store) Done() <-chan struct{} { return s.done }
 func (s *Store) Err() error {
 	select {
 	case <-s.done:
-		return s.shards.Nodes()[0].Err()
+		return s.explainRemoval(s.shards.Nodes()[0].Err())
 	default:
 		return nil
 	}

@@ -50,6 +50,8 @@ type Store struct {
 	stopping atomic.Bool
 	writers  atomic.Int64
 	receipts receipts
+	// lossCheck is nil in a store that is not part of a kv/cluster.
+	lossCheck atomic.Pointer[lossCheck]
 
 	// mu guards shown and lost. The group's goroutine holds it while it changes them.
 	mu    sync.RWMutex
@@ -117,10 +119,13 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 			return outcome.NotApplied(err)
 		}
 	}
-	op.Session.Merge(op.Context)
-	if err := s.await(ctx, op.Session, func() {}); err != nil {
+	if err := s.awaitUnlessLost(ctx, op.Session, lostSession, func() {}); err != nil {
 		return err
 	}
+	if err := s.awaitUnlessLost(ctx, op.Context, lostContext, func() {}); err != nil {
+		return err
+	}
+	op.Session.Merge(op.Context)
 	s.writers.Add(1) // first, so that Shutdown sees the write or the write sees Shutdown
 	defer s.writers.Add(-1)
 	if s.stopping.Load() {
@@ -138,7 +143,7 @@ func (s *Store) write(ctx context.Context, w kv.Write) (err error) {
 // the node shows to the session.
 func (s *Store) look(ctx context.Context, f func()) error {
 	session := kv.SessionOf(ctx)
-	return s.await(ctx, session.Seen(), func() {
+	return s.awaitUnlessLost(ctx, session.Seen(), lostSession, func() {
 		f()
 		session.See(s.shown.Seen())
 	})

@@ -45,6 +45,27 @@ type approval struct{ granted, refused atomic.Bool }
 // gives up the data of silent nodes.
 func (s *Store) SetApprover(_ private.Key, approve approver) { s.approver.Store(&approve) }
 
+// ExpectReturns is for Tenet's own kv/cluster, which takes silent nodes out of the ring by
+// itself, and only while all keys have a quorum. If such a node can have the only copy of
+// an acknowledged write, the store then starts no salvage merely to drop tombstones.
+//
+// A salvage covers all writes of the absent nodes that an entry has seen, and a context
+// also stands for writes to other keys. If the node returned with those, the owners would
+// take them for deleted.
+func (s *Store) ExpectReturns(private.Key) {
+	c := &s.config
+	mayBeAbsent := c.Replicas - max(c.ReadQuorum, c.WriteQuorum)
+	s.keepsTombstones.Store(c.Sloppy || c.WriteQuorum <= mayBeAbsent)
+}
+
+// needsSalvage reports whether a partition is stranded, and must not stay so.
+func (s *Store) needsSalvage(n *eventual.Node, partition int, survivors []machine.NodeID) bool {
+	if s.keepsTombstones.Load() {
+		return n.Joins(partition)
+	}
+	return n.Stranded(partition, survivors)
+}
+
 // seekApproval reports whether the stall may end with a salvage. It does not block.
 func (s *Store) seekApproval(r eventual.Ring) bool {
 	st, approve := &s.stall, s.approver.Load()
@@ -93,7 +114,7 @@ func (s *Store) heal(m machine.Machine) machine.Op {
 	}
 	var stranded []int
 	for p := range s.config.Partitions {
-		if n.Stranded(p, survivors) {
+		if s.needsSalvage(n, p, survivors) {
 			stranded = append(stranded, p)
 		}
 	}

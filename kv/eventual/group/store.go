@@ -52,6 +52,8 @@ type Store struct {
 	stall   stall
 	// approver is nil in a store that decides by itself when to salvage.
 	approver atomic.Pointer[approver]
+	// keepsTombstones is set by ExpectReturns.
+	keepsTombstones atomic.Bool
 	// lost has a []int of the partitions that were salvaged without any previous owner.
 	lost atomic.Value
 
