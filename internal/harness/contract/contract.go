@@ -108,6 +108,8 @@ var scenarios = []scenario{
 	// No seed draws these: another weight would change what all seeds draw.
 	{"neighbor", service.OneCluster, (*trial).neighbor, 0},
 	{"named-neighbor", service.OneCluster, (*trial).namedNeighbor, 0},
+	{LongFaults, service.Consistent, (*trial).longFaults, 0},
+	{NamedLongFaults, service.Consistent, (*trial).longFaults, 0},
 }
 
 // applies reports whether the service has the operations that the scenario needs.
@@ -127,6 +129,10 @@ func (t *trial) applies() bool {
 		return t.d.Repair != nil && t.run.Consensus()
 	case "named-neighbor":
 		return t.d.Named && t.run.Consensus()
+	case LongFaults: // only the simulator can pause a process, and is fast enough
+		return t.Scheduler != nil
+	case NamedLongFaults:
+		return t.Scheduler != nil && t.d.Named && t.run.Consensus()
 	}
 	return true
 }
@@ -161,7 +167,8 @@ func Size(d *service.Description, scenario string, wanted int) int {
 // Settings are those of a scenario, besides those of its service.
 var Settings = []service.Setting{
 	service.Choice("tuning", "default drawn"),
-	{Name: "age", Values: []string{"0s"}, OnRequest: []string{"10m", "1h", "6h"}}, // the least length of the scenario churn
+	// The least length of the scenario churn, or of the first of the long faults.
+	{Name: "age", Values: []string{"0s"}, OnRequest: []string{"10m", "1h", "2h", "6h", "27h"}},
 }
 
 // largestSegment replaces the default size of a log segment, the one default that no

@@ -52,6 +52,23 @@ func TestMemoryThatGrowsWithTheHistoryIsFound(t *testing.T) {
 	require.ErrorContains(t, run(faulty, "churn", 1).Violation, "tallyNode.calls has")
 }
 
+// The scenario turmoil itself changes no members.
+func TestTheEndAddsANode(t *testing.T) {
+	require.Nil(t, run(tally(""), "turmoil", 1).Violation)
+	require.ErrorContains(t, run(tally(joinsEmpty), "turmoil", 1).Violation, "node4 counts 1 after")
+}
+
+func TestOnlyALongFaultOutlastsATimer(t *testing.T) {
+	require.Nil(t, run(tally(givesUp), "lasting-faults", 1).Violation)
+	for seed := range uint64(10) {
+		if v := run(tally(givesUp), contract.LongFaults, seed).Violation; v != nil {
+			require.ErrorContains(t, v, "it has given up")
+			return
+		}
+	}
+	t.Fatal("no seed fails")
+}
+
 func TestARefusalWithoutOverloadIsFound(t *testing.T) {
 	require.Nil(t, run(tally(""), "overload", 1).Violation)
 	require.ErrorContains(t, run(tally(refusesBursts), "overload", 1).Violation, "nothing is refused without overload")

@@ -41,7 +41,7 @@ func (t *trial) demandService(promise service.Promise) {
 		if p.client.ID == 0 {
 			return false
 		}
-		n := t.nodes[p.client.ID-1]
+		n := t.nodeWith(p.client.ID)
 		return !slices.Contains(t.members, n) || !n.healthy() && n.fault != isolated
 	})
 	t.Together(len(clients), func(i int) {
@@ -99,7 +99,7 @@ func (t *trial) demandHealth() {
 // demandHonesty demands that each member serves, or says that it cannot. A member
 // without a fault of its own must serve some probe, and any other all.
 func (t *trial) demandHonesty() {
-	running := slices.DeleteFunc(slices.Clone(t.members), func(n *node) bool { return n.process == nil })
+	running := slices.DeleteFunc(slices.Clone(t.members), func(n *node) bool { return n.process == nil || n.fault == suspended })
 	t.Together(len(running), func(i int) {
 		n, serves := running[i], t.probeAll
 		if n.healthy() {

@@ -40,7 +40,7 @@
 //   - overload: the application or the disk is the bottleneck, and one client
 //     offers ten times the load. A burst and mixed latencies follow.
 //   - churn: members and clients are replaced again and again. The setting age
-//     makes that last 10m, 1h or 6h.
+//     makes that last from 10m to 27h.
 //   - large-data: 1 MiB is stored, rearranged and moved over links on which a
 //     copy takes up to 15 s.
 //   - abandoned-calls: calls time out on slow links, for a value of 1 MiB if
@@ -56,6 +56,12 @@
 //   - named-neighbor: the same, after both clusters have moved to names. It
 //     applies to replicated, persistent, lock, kv, coordinator, kv-cluster and
 //     placement.
+//   - long-faults: one or two faults that outlast the default timers (long.go).
+//     Up to half of the nodes are partitioned, a node is down or paused, all
+//     lose power, or a node is lost and then replaced. Only the simulator runs
+//     it, and no seed draws it.
+//   - named-long-faults: the same in a cluster that is founded with names, and
+//     has no operator. It applies where named-neighbor does.
 //
 // Beside any scenario, up to three second faults and three tasks of an operator
 // come at random moments. Such a fault is a crash, a stalled disk, reset
@@ -65,8 +71,11 @@
 // a recovery time or a cost is measured, because those bounds leave no room for
 // it.
 //
-// At the end, unless a member is dead, an idle node must have given back its
-// slots and budgets, and in some runs an isolated leader must step down.
+// Each scenario ends with the check of service.End. Before its timers run out,
+// an idle node must have given back its slots and budgets, and in some runs an
+// isolated leader must step down. If a member is dead or refuses its disk, and
+// cannot be removed, these two checks are left out, no node is added, and the
+// others may report problems.
 //
 // A scenario does not apply if the service or its log lacks an operation for
 // it. No seed draws it then. If --set chooses it, such runs have 0 operations,

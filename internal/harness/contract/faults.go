@@ -20,13 +20,18 @@ const (
 	isolated fault = "is isolated" // from the other nodes, but not from clients
 	// It cannot open connections, or cannot accept them, or DNS fails it.
 	walledIn fault = "is behind a firewall"
+	// Its process is stopped, and its clock runs on.
+	suspended fault = "is paused"
 	// These two never heal.
 	dead    fault = "is dead"
 	suspect fault = "may refuse to serve"
 )
 
 // kinds are the names under which faults are counted.
-var kinds = map[fault]string{down: "outage", hungDisk: "hung-disk", fullDisk: "full-disk", slow: "slow-node", isolated: "isolate", walledIn: "firewall", dead: "death"}
+var kinds = map[fault]string{
+	down: "outage", hungDisk: "hung-disk", fullDisk: "full-disk", slow: "slow-node", isolated: "isolate", walledIn: "firewall",
+	suspended: "pause", dead: "death",
+}
 
 // slowness is what a slow node adds to each sync, and at most to each message.
 const slowness = 40 * time.Millisecond
@@ -34,6 +39,7 @@ const slowness = 40 * time.Millisecond
 func (t *trial) inflict(n *node, f fault) {
 	t.tell(kinds[f], "%v %s", n, f)
 	n.fault = f
+	n.mayBeRemoved = true
 	switch f {
 	case down:
 		pick(t, t.kill, t.powerOff)(n)
@@ -143,6 +149,9 @@ func (t *trial) wire() {
 }
 
 func (t *trial) linked(a, b *node) bool {
+	if t.partitioned && a.fault == isolated && b.fault == isolated {
+		return true
+	}
 	return a == b || a.fault != isolated && b.fault != isolated && t.brokenLink != [2]*node{a, b} && t.brokenLink != [2]*node{b, a}
 }
 
@@ -156,12 +165,12 @@ func (t *trial) possible(c *service.Client, p service.Probe) bool {
 	}
 	var own *node
 	if c.ID != 0 {
-		own = t.nodes[c.ID-1]
+		own = t.nodeWith(c.ID)
 	}
 	for _, q := range needs {
 		var usable []*node
 		for _, id := range q.Nodes {
-			n := t.nodes[id-1]
+			n := t.nodeWith(id)
 			if !n.healthy() && (n != own || n.fault != isolated) {
 				continue
 			}

@@ -39,6 +39,5 @@ func (t *trial) isolateIdleLeader() {
 	t.story = story // its events must not displace those of the scenario
 	t.demandService(service.Available)
 	t.demandHealth()
-	t.settle()
-	t.paused = true
+	t.settleForGood()
 }

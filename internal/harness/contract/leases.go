@@ -55,7 +55,7 @@ func (t *trial) demandKept(l *lease) {
 	if l == nil {
 		return
 	}
-	live := (l.TTL >= survivableTTL || len(t.story) == 0) && (l.holder.ID == 0 || t.nodes[l.holder.ID-1].healthy())
+	live := (l.TTL >= survivableTTL || len(t.story) == 0) && (l.holder.ID == 0 || t.nodeWith(l.holder.ID).healthy())
 	for _, p := range t.work.Probes() {
 		live = live && t.possible(l.holder, p)
 	}

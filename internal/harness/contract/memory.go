@@ -36,16 +36,14 @@ func (c census) residue(fresh census) (all []error) {
 }
 
 // demandNoResidue demands that an idle node holds not much more than after a restart,
-// which leaves it its live data and no history. One restarted node shows whether another
-// is suspect. That one gets time to clean up, and is then compared with itself.
-func (t *trial) demandNoResidue() {
+// which leaves it its live data and no history. A node that has just restarted shows whether
+// another is suspect. That one gets time to clean up, and is then compared with itself.
+func (t *trial) demandNoResidue(restarted *node) {
 	if t.Scheduler == nil || t.work.Shards != nil { // a census needs a node that stands still, and whose data does not move
 		return
 	}
-	followers := without(t.members, t.leader(t.someone()))
-	first := followers[len(followers)-1] // the newest, with the least history
-	typical := t.censusAfterRestart(first)
-	for _, n := range without(t.members, first) {
+	typical := takeCensus(restarted.client().Local)
+	for _, n := range without(t.members, restarted) {
 		var aged census
 		err := t.run.Within(service.RecoveryBound, func() error {
 			aged = takeCensus(n.client().Local)
@@ -62,12 +60,9 @@ func (t *trial) demandNoResidue() {
 }
 
 func (t *trial) censusAfterRestart(n *node) census {
-	t.Logf("%v restarts, for a census", n)
-	t.halt(n)
-	t.start(n)
+	t.restartIdle(n)
 	t.demandService(service.Available)
 	t.demandHealth()
-	t.settle()
-	t.paused = true
+	t.settleForGood()
 	return takeCensus(n.client().Local)
 }

@@ -62,6 +62,8 @@ func (t *trial) namedNeighbor() {
 	clusters := []*trial{t, other}
 	t.Together(len(clusters), func(i int) { clusters[i].moveToNames() })
 	t.liveBeside(other)
+	// The node that the end of the run adds has never had an ID.
+	t.named, t.run.Named = true, true
 }
 
 // moveToNames restarts the members in turn as founders, with all their addresses as seeds.

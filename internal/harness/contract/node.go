@@ -15,8 +15,9 @@ import (
 
 // node is a machine with a service manager, which restarts the node when it ends.
 type node struct {
-	id            machine.NodeID
-	host, address string
+	// id is its number, unless the cluster is founded with names.
+	id, number          machine.NodeID
+	name, host, address string
 	// disk has the data directory, and database the application's files.
 	disk, database *disktest.Disk
 	drive          drive
@@ -33,11 +34,18 @@ type node struct {
 	// excused allows it to stop with an error, and err is why it last has.
 	excused bool
 	err     error
+	// mayBeRemoved says that a named cluster has had a reason to remove it.
+	mayBeRemoved bool
 	// process is nil unless it is meant to run.
 	process *process
 }
 
-func (n *node) String() string { return fmt.Sprint("node ", n.id) }
+func (n *node) String() string {
+	if n.id != n.number {
+		return fmt.Sprintf("node %d (%s)", n.id, n.host)
+	}
+	return fmt.Sprint("node ", n.id)
+}
 
 func (n *node) healthy() bool { return n.fault == noFault || n.fault == slow }
 
@@ -68,7 +76,9 @@ func (p *process) kill() {
 
 func (t *trial) addNode() *node {
 	n := &node{id: machine.NodeID(len(t.nodes) + 1), disk: t.newDisk(), database: t.newDisk()}
-	n.host = fmt.Sprint(t.prefix, "node", n.id)
+	n.number = n.id
+	n.name = fmt.Sprint("pod", n.number)
+	n.host = fmt.Sprint(t.prefix, "node", n.number)
 	n.address = n.host + ":7000"
 	if t.inDNS {
 		n.address = n.host + ".example:7000"
@@ -87,8 +97,12 @@ func (t *trial) environment(p *process, n *node) *service.Process {
 	e.Compute = func() { t.bottleneck.compute(p.Scheduler) }
 	e.Report = func(event any) {
 		p.Resume(func() {
-			if !p.Killed() && (n == nil || !n.foreign) {
-				t.work.Observe(e.Config.ID, event)
+			switch {
+			case p.Killed():
+			case n == nil:
+				t.work.Observe(0, event)
+			case !n.foreign:
+				t.work.Observe(n.id, event)
 			}
 		})
 	}
@@ -100,6 +114,9 @@ func (t *trial) environment(p *process, n *node) *service.Process {
 	e.StartTimeout = n.startTimeout
 	if t.replacing {
 		e.Config.ReplaceDead = replaceDead
+	}
+	if t.named {
+		t.nameNode(e, n)
 	}
 	if t.adjust != nil {
 		t.adjust(e)
@@ -134,7 +151,7 @@ func (t *trial) start(n *node) {
 			return
 		}
 		t.Logf("%s exits: %v", n.host, n.err)
-		if gaveUp := n.startTimeout > 0 && p.client == nil; !n.excused && !gaveUp {
+		if gaveUp := n.startTimeout > 0 && p.client == nil; !n.excused && !gaveUp && !t.wasRemoved(n) {
 			t.Fail(service.Consistent, "no node stops without a cause", fmt.Sprintf("%v: %v", n, n.err))
 		}
 		n.end()
@@ -153,6 +170,9 @@ func (t *trial) serve(p *process, n *node) (err error) {
 			p.atEnd(func(ctx context.Context) error { return started.Shutdown(ctx) })
 		}
 	})
+	if err == nil && t.named {
+		err = t.learnID(n)
+	}
 	if err != nil {
 		return err
 	}
@@ -264,7 +284,7 @@ func (t *trial) leader(n *node) (leader *node) {
 	if t.work.Leader != nil {
 		_ = t.run.In(n.client(), callTimeout, func(_ context.Context, c *service.Client) error { // it may be down
 			if id := t.work.Leader(c); id != 0 {
-				leader = t.nodes[id-1]
+				leader = t.nodeWith(id)
 			}
 			return nil
 		})

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -31,7 +32,11 @@ func tally(bug service.Promise) *service.Description {
 				p.Config.Peers = replicated.Peers{p.Config.ID: p.Config.Peers[p.Config.ID]}
 			}
 			n, err := replicated.Start(context.Background(), &count{p: p, forgets: bug == service.Consistent}, p.Config)
-			return &tallyNode{Node: n, p: p, bug: bug}, err
+			node := &tallyNode{Node: n, p: p, bug: bug}
+			if bug == givesUp && err == nil {
+				p.Go(node.watchReadiness)
+			}
+			return node, err
 		},
 	}
 }
@@ -65,6 +70,8 @@ type tallyNode struct {
 	calls []int
 	// open counts the calls in progress, for the bug refusesBursts.
 	open int
+	// gaveUp is for the bug givesUp.
+	gaveUp bool
 }
 
 // leaksMemory is a second bug that breaks service.Bounded.
@@ -73,7 +80,31 @@ const leaksMemory service.Promise = "memory"
 // refusesBursts is a second bug that breaks service.Overload, at full goodput.
 const refusesBursts service.Promise = "bursts"
 
+// These bugs show only at the end of a run.
+const (
+	// joinsEmpty lets a new node return the results of an empty state.
+	joinsEmpty service.Promise = "joins"
+	// givesUp lets a node report a problem for good, after five minutes without a quorum.
+	givesUp service.Promise = "gives up"
+)
+
+func (n *tallyNode) watchReadiness() {
+	for lastReady := n.p.Now(); n.Err() == nil; n.p.Sleep(10 * time.Second) {
+		ctx, cancel := n.p.WithTimeout(context.Background(), time.Second)
+		err := n.Ready(ctx)
+		cancel()
+		if err == nil {
+			lastReady = n.p.Now()
+		} else if n.p.Since(lastReady) > service.MinuteTimers {
+			n.gaveUp = true
+		}
+	}
+}
+
 func (n *tallyNode) Health(ctx context.Context) error {
+	if n.gaveUp {
+		return errors.New("it has given up")
+	}
 	if n.bug == service.Honest {
 		return nil
 	}
@@ -103,6 +134,10 @@ var next = service.NewOp("tally.next", func(ctx context.Context, n *tallyNode, _
 		}
 		n.open++
 		defer func() { n.open-- }()
+	case joinsEmpty:
+		if n.p.Config.Join && n.Ready(ctx) == nil {
+			return "1", nil
+		}
 	case leaksMemory:
 		n.calls = append(n.calls, 1)
 	case service.Bounded:

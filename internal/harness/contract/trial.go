@@ -27,8 +27,10 @@ type trial struct {
 	adjust func(*service.Process)
 	// inDNS gives the nodes addresses that they keep on another host.
 	inDNS bool
+	// named says that the cluster changes its members by itself: see names.go.
+	named bool
 
-	// nodes has all that there ever were, by node ID minus 1.
+	// nodes has all that there ever were, by their number minus 1.
 	nodes, members []*node
 	outside        []*process
 	programs       int // that have been outside
@@ -45,12 +47,18 @@ type trial struct {
 	brokenLink [2]*node
 	bandwidth  int
 	bottleneck bottleneck
+	// partitioned says that the isolated nodes reach each other.
+	partitioned bool
+	// longestFault is the longest time for which running nodes have endured a long fault.
+	longestFault time.Duration
 }
 
 func newTrial(p Platform, d *service.Description, s scenario, settings service.Settings, o *Outcome, prefix string) *trial {
 	t := &trial{Platform: p, Thread: p.Main(), d: d, scenario: s, outcome: o, prefix: prefix, paused: true}
 	settings["nodes"] = strconv.Itoa(Size(d, s.name, settings.Int("nodes")))
 	t.run = &service.Run{Thread: t.Thread, Settings: settings, Driver: t, Patience: service.RecoveryBound}
+	t.named = s.name == NamedLongFaults
+	t.run.Long, t.run.Named = IsLong(s.name), t.named
 	t.work = d.New(t.run)
 	return t
 }
@@ -72,32 +80,6 @@ func (t *trial) begin() {
 	t.paused = false
 	t.planMeddling()
 	t.Sleep(time.Second + t.Jitter(3*time.Second))
-}
-
-// finish ends the faults that can end, and checks the service a last time.
-func (t *trial) finish() {
-	t.finishing = true
-	t.awaitTasks()
-	t.heal()
-	t.demandService(service.Available)
-	if len(t.healthy()) == len(t.members) {
-		t.demandHealth()
-	}
-	t.settle()
-	if len(t.healthy()) < len(t.members) {
-		return
-	}
-	t.paused = true
-	if t.work.Leader != nil && t.run.Consensus() && (t.d.Config(t.run.Settings).Quiet || t.oneIn(8)) {
-		t.isolateIdleLeader()
-	}
-	t.demandNoLeaks()
-	if t.scenario.promise != service.OneCluster { // after which a member may be one in name only
-		t.demandNoResidue()
-	}
-	if t.work.Finish != nil {
-		t.work.Finish()
-	}
 }
 
 // settle stops the clients while the checker looks at the serving nodes.
@@ -151,12 +133,7 @@ func (t *trial) Members() []machine.NodeID { return idsOf(t.members) }
 func (t *trial) Serving() []machine.NodeID { return idsOf(t.healthy()) }
 func (t *trial) Calm() bool                { return t.paused }
 
-func (t *trial) Client(id machine.NodeID) *service.Client {
-	if id == 0 || int(id) > len(t.nodes) {
-		return nil
-	}
-	return t.nodes[id-1].client()
-}
+func (t *trial) Client(id machine.NodeID) *service.Client { return t.nodeWith(id).client() }
 
 // healthy returns the members that no fault keeps from serving.
 func (t *trial) healthy() []*node {

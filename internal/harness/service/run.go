@@ -41,6 +41,9 @@ type Run struct {
 	// Outage, unless it is nil, kills a node, calls during, and restarts the node.
 	// It is for Check. Package contract has scenarios for that instead.
 	Outage func(id machine.NodeID, during func())
+	// Long says that faults last for minutes or more. Named says that the cluster
+	// changes its members by itself, and that node IDs are random and may change.
+	Long, Named bool
 }
 
 // RecoveryBound is how long a service may take for anything once the faults are

@@ -75,13 +75,6 @@ func (s *Described) Employ(p *Process, local any) {
 	p.Work(func(ctx context.Context) error { return s.Workload.Operate(ctx, c) })
 }
 
-// Check runs the workload's last checks.
-func (s *Described) Check() {
-	if s.Workload.Check(); s.Workload.Finish != nil {
-		s.Workload.Finish()
-	}
-}
-
 // driver is the service.Driver.
 type driver struct{ s *Described }
 

@@ -6,9 +6,8 @@
 //	seed → System.Draw → Plan → Run → Result → Shrink → Plan, saved as JSON
 //
 // A [Plan] has the settings and the faults of one run. A run starts the nodes,
-// injects the faults, and heals them. Then each client must get a response in
-// bounded time, the service checks its final state, and the nodes must stop
-// without leaving a goroutine.
+// injects the faults, and heals them. Then comes the check of the end
+// (service.End), and the nodes must stop without leaving a goroutine.
 //
 // A [System] says how to start the nodes of one service, what its clients do, and
 // what must hold. Package cluster is the part that all services on package
@@ -36,6 +35,8 @@
 //     later ones.
 //   - Within 90 s after the faults, every node and every client is served
 //     again.
+//   - That holds again after timers have run out, a node was added and another
+//     has restarted. All nodes then have the same state, and report no problem.
 //   - A closed node leaks no goroutines.
 //
 // In Tenet's own systems, an idle node must also have given back all slots,
@@ -66,4 +67,8 @@
 //   - In groups that an application creates at run time, step rules check each
 //     node by itself.
 //   - The systems counters and gossip have no step rules.
+//   - With planned faults, the end adds a node only to a service on package
+//     replicated. The other services get theirs in the scenarios.
+//   - The scripts of replicatedtest.Fuzz and SimulateUpgrade end with checks of
+//     their own.
 package sim

@@ -65,8 +65,8 @@ func (s *System) onlyPlanned(fixed map[string]string) string {
 // checkObeyed returns an error if a fixed scenario would ignore another fixed setting.
 func (s *System) checkObeyed(fixed map[string]string) error {
 	scenario := Plan{Settings: fixed}.Scenario()
-	if age := fixed["age"]; age != "" && age != "0s" && scenario != "churn" {
-		return errors.New("the setting age applies only to the scenario churn: add scenario=churn")
+	if age := fixed["age"]; age != "" && age != "0s" && scenario != "churn" && !contract.IsLong(scenario) {
+		return errors.New("the setting age applies only to churn and to long faults: add scenario=churn, or scenario=" + contract.LongFaults)
 	}
 	if scenario == PlannedFaults && fixed["tuning"] == "default" {
 		return errors.New("tuning=default does not apply to planned faults: choose a scenario, such as scenario=turmoil")

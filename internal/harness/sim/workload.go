@@ -106,7 +106,7 @@ func (w *World) overload(f Fault, m *Machine) func() {
 }
 
 // awaitService waits until all nodes run and all clients are served, and then
-// stops the clients.
+// stops the clients. If they have stopped before, it makes their calls for them.
 func (w *World) awaitService() {
 	healed := w.Elapsed()
 	w.Eventually(func() error {
@@ -115,12 +115,20 @@ func (w *World) awaitService() {
 				return fmt.Errorf("%s has not started", m.name)
 			}
 		}
+		var err error
 		for _, k := range w.workers {
-			if retired := k.p.Machine != nil && k.p.Machine.retired; !k.gone() && !retired && k.served <= healed {
-				return fmt.Errorf("no operation succeeds at %s; the last error is: %w", k.p.Name, k.err)
+			retired := k.p.Machine != nil && k.p.Machine.retired
+			if k.gone() || retired || k.served > healed {
+				continue
+			}
+			if w.idle && k.busy == 0 {
+				k.p.Go(func() { k.call(10 * w.Duration("election-timeout")) })
+			}
+			if err == nil {
+				err = fmt.Errorf("no operation succeeds at %s; the last error is: %w", k.p.Name, k.err)
 			}
 		}
-		return nil
+		return err
 	})
 	w.idle = true
 	w.Await("operations return after their deadlines", func() bool {

@@ -34,9 +34,16 @@ type Service struct {
 	Backed func(durable machine.Durable, to machine.NodeID, m machine.Message) bool
 	// Watch returns the watcher of a group that starts. durable stays up to date.
 	Watch func(p *Process, group uint64, durable machine.Durable) Watcher
-	// Check checks the final state, in the main process. The faults are over,
-	// all nodes run, and no client's operation is in progress.
+	// Check has the system's own checks and drills, in the main process. The faults
+	// are over, all nodes run, and no client's operation is in progress.
 	Check func()
+	// Grow, Health and State follow, as parts of service.End. A system that has
+	// called Describe gets Node.Health and Workload.Check in any case.
+	Grow, Health, State func()
+	// Impaired reports whether a node has a problem that no healing ends.
+	Impaired func(machine.NodeID) bool
+	// Finish has the last drills, which may leave the service unusable.
+	Finish func()
 	// Script, unless it is nil, is the whole run, in the main process. It
 	// replaces the plan's faults and all final checks.
 	Script func()
@@ -61,6 +68,8 @@ type World struct {
 	startTime time.Duration
 	retried   string
 	described *Described // nil unless the system has called Describe
+	// tracksLeaks says that the system is one of Tenet's own.
+	tracksLeaks bool
 	// interrupted is closed from outside the simulation.
 	interrupted <-chan struct{}
 
@@ -178,7 +187,7 @@ func (s *System) runWith(ctx context.Context, p Plan, log io.Writer, g *drawing)
 			w.run(s)
 			return
 		}
-		if slices.Contains(s.Coarse, p.Scenario()) {
+		if slices.Contains(s.Coarse, p.Scenario()) || contract.IsLong(p.Scenario()) {
 			w.AfterFunc(10*time.Second, func() { w.sim.Quantum, w.sim.IdleLag = time.Millisecond, 2*time.Millisecond })
 		}
 		outcome = &contract.Outcome{}
@@ -231,6 +240,7 @@ func (w *World) run(s *System) {
 	for range w.Int("nodes") {
 		w.AddMachine()
 	}
+	w.tracksLeaks = s.Description != nil
 	w.service = s.New(w)
 	if w.service.Script != nil {
 		w.startTime = time.Microsecond
@@ -258,14 +268,7 @@ func (w *World) run(s *System) {
 		return nil
 	})
 	w.Logf("all faults are over")
-	w.awaitService()
-	if s.Description != nil && w.described != nil {
-		w.described.checkLeaks() // before Check, which may restart nodes
-	}
-	if w.service.Check != nil {
-		w.service.Check()
-	}
-	w.result.Demands[service.Consistent]++
+	w.CheckEnd()
 	w.shutDown()
 }
 

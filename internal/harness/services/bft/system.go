@@ -59,8 +59,10 @@ func (h Hooks) simulate(w *sim.World) sim.Service {
 		s.addTwin()
 	}
 	return sim.Service{
-		Node: s.run, Check: s.Check, Backed: s.sends, Watch: steps.Watch(w, s.watch),
-		Faults: map[string]func(sim.Fault, *sim.Machine) bool{"sides": s.changeSides, "sessions": s.churn, "straggler": hosted.Alone(s.leaveBehind)},
+		Node: s.run, Check: s.Workload.Check, Finish: s.Workload.Finish, Backed: s.sends, Watch: steps.Watch(w, s.watch),
+		// Each peer talks to only one of the twins.
+		Impaired: func(id machine.NodeID) bool { return slices.Contains(s.twins, w.Machines[id-1]) },
+		Faults:   map[string]func(sim.Fault, *sim.Machine) bool{"sides": s.changeSides, "sessions": s.churn, "straggler": hosted.Alone(s.leaveBehind)},
 	}
 }
 

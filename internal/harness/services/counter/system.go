@@ -43,6 +43,7 @@ func simulate(w *sim.World) sim.Service {
 		return err
 	}
 	planned.Faults["retire"], planned.Watch = hosted.Alone(s.retire), steps.Watch(w, s.watch)
+	planned.Impaired = func(id machine.NodeID) bool { return s.work.heirs[id] != 0 } // it has retired
 	return planned
 }
 

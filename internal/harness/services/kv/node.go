@@ -71,8 +71,9 @@ func simulate(world *sim.World) sim.Service {
 	checkCluster := s.Check
 	s.Check = func() {
 		checkCluster()
-		described.Check()
+		described.Workload.Check()
 	}
+	s.Finish = described.Workload.Finish
 	return s
 }
 

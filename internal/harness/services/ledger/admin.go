@@ -101,7 +101,7 @@ func (w *full) checkStatus(ctx context.Context, c *service.Client) (err error) {
 	}
 	n, entries := nodeOf(c), w.ledgers[0].entries
 	var s replicated.Status
-	if c.Block(func() { s, err = replicated.FetchStatus(ctx, n.config.Peers[c.ID], n.config.Client(1)) }); err != nil {
+	if c.Block(func() { s, err = replicated.FetchStatus(ctx, n.config.Peers[n.config.ID], n.config.Client(1)) }); err != nil {
 		return err
 	}
 	switch now := leadership(c, n.groups[0]); {
@@ -134,7 +134,7 @@ func (w *full) checkCompact(_ context.Context, c *service.Client) error {
 // change as soon as it is reported as done.
 func (w *full) checkEdits(ctx context.Context, c *service.Client) error {
 	n, all := nodeOf(c), voters(c)
-	client := replicated.NewClient([]string{n.config.Peers[c.ID]}, n.config.Client(1))
+	client := replicated.NewClient([]string{n.config.Peers[n.config.ID]}, n.config.Client(1))
 	defer c.Block(func() { _ = client.Close() }) // no call is in progress
 	e, voter := pick(w.Rand(), []caller{n.groups[0], client}), pick(w.Rand(), all)
 	learner := replicated.Member{ID: voter.ID, Kind: replicated.Learner, Address: voter.Address}

@@ -96,6 +96,7 @@ func (v variant) plan(w *sim.World) sim.Service {
 		checkCluster()
 		r.checkEnd()
 	}
+	s.Finish = r.lastDrills
 	s.Faults["panic"], s.Faults["apply-error"], s.Faults["slow-apply"] = r.panicInApply, r.failInApply, r.slowApply
 	s.Faults["database-error"] = r.failInDatabase
 	s.Faults["upgrade"], s.Faults["diverge"], s.Faults["large-commands"] = r.upgrade, r.cluster.Diverge(r.diverge), r.largeCommands
@@ -120,6 +121,9 @@ func (r *planned) checkEnd() {
 		r.runDrills()
 	}
 	r.checkReplicas()
+}
+
+func (r *planned) lastDrills() {
 	if r.load() { // late, since it leaves a log that is costly to reopen
 		r.checkReplicas()
 		r.checkLogSizes()

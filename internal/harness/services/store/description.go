@@ -8,7 +8,7 @@
 //	a probe             register.go: small puts and gets
 //	a/, b/, c/...       anomalies.go: the workloads of kv/shard/workload
 //	a~ to b!            conditional.go: all options of a conditional transaction
-//	causal, eventual    weak.go
+//	causal, eventual    weak.go, and sessions.go for users that outlive long faults
 //
 // Range reads and watches cover all strong keys except for the bulk data. Some
 // clients are remote. The system kv-cluster also checks backups.

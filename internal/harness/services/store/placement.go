@@ -101,7 +101,8 @@ func (r *placedRun) service() sim.Service {
 		w.Eventually(r.work.wellPlaced)
 		r.drill()
 		check()
-		r.described.Check()
+		r.work.check()
+		r.work.finish()
 	}
 	return s
 }

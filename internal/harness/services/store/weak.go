@@ -34,6 +34,8 @@ type weakKeys struct {
 	// last is a write with the token and context of the last read, and outdated
 	// was the last before a restore.
 	last, outdated weakRequest
+	// sessions are for causal keys: see sessions.go.
+	sessions [sessionCount]session
 }
 
 type weakKey struct {
@@ -259,6 +261,9 @@ func (k *weakKeys) check() {
 	k.converge(steady, k.Patience)
 	k.converge(orphaned, k.Patience/6)
 	k.converge(transient, k.Patience/6)
+	if k.level == kv.Causal {
+		k.checkSessions()
+	}
 }
 
 func (k *weakKeys) converge(keys []*weakKey, bound time.Duration) {

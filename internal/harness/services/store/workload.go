@@ -139,6 +139,9 @@ func (w *workload) hooks() *service.Workload {
 // them after a rest. Their other operations are single reads.
 func (w *workload) operate(ctx context.Context, c *service.Client) error {
 	const burst = 16
+	if w.Long && w.mixed && w.Rand().IntN(2) == 0 {
+		return w.weak[0].useSession(ctx, c)
+	}
 	now := w.Elapsed()
 	if now < w.rested {
 		return pick(w.Run, w.registers[:]...).getAged(ctx, c, pick(w.Run, 0, w.Jitter(time.Second)))
@@ -188,7 +191,10 @@ func (w *workload) observe(from machine.NodeID, event any) {
 		w.lists.record("a function", e.Call, w.lists.reads(e.Pairs)).end(history.OK)
 	case abandoned:
 		w.checkAbandoned(e.Node)
-		w.lose(e.Node)
+		// No operator has given up the data of a named node, and its disk is intact.
+		if !w.Named {
+			w.lose(e.Node)
+		}
 	case stepping:
 		*e.mishap = w.mishaps.draw(from, e.command)
 	default:

@@ -54,7 +54,10 @@ func simulateEventual(w *sim.World) sim.Service {
 	s.Check = func() {
 		w.Await("the changes of the ring finish", func() bool { return !resizing })
 		c.Run.Eventually(c.ownersAgree)
-		c.Check()
+		c.Workload.Check()
+	}
+	s.State = func() { c.Run.Eventually(c.ownersAgree) }
+	s.Finish = func() {
 		if w.Rand().IntN(3) == 0 {
 			c.checkDeparture()
 		} else {

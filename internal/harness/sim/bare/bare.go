@@ -63,7 +63,7 @@ var System = &sim.System{
 		for range w.Machines {
 			c.stored = append(c.stored, newStored())
 		}
-		return sim.Service{Node: c.run, Check: c.drill}
+		return sim.Service{Node: c.run, Check: c.drill, Health: c.checkHealth, State: c.inspectAll}
 	},
 }
 

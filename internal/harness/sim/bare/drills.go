@@ -37,6 +37,23 @@ func (c *cluster) drill() {
 	c.calmSince = 0
 }
 
+// checkHealth is checkIdle after a restart.
+func (c *cluster) checkHealth() {
+	c.connectAll()
+	c.checkIdle()
+	c.calmSince = 0
+}
+
+// inspectAll compares the disk of each node with what that has acknowledged.
+func (c *cluster) inspectAll() {
+	for _, n := range c.nodes {
+		n.do(5*moment, func(context.Context) error {
+			n.inspect()
+			return nil
+		})
+	}
+}
+
 // do calls f in the node's process, where it must succeed.
 func (n *node) do(timeout time.Duration, f func(context.Context) error) {
 	if err := n.c.w.Call(n.Process, timeout, f); err != nil {

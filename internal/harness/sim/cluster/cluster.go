@@ -191,7 +191,7 @@ func (c *Cluster) peers() replicated.Peers {
 // Service returns the service, to which the application may add faults and checks.
 func (c *Cluster) Service() sim.Service {
 	return c.withReplacement(sim.Service{
-		Node: c.run, Leader: c.leader, Check: c.check, Backed: c.backed, Watch: c.watch,
+		Node: c.run, Leader: c.leader, Check: c.check, Grow: c.addMember, Health: c.checkMembers, Backed: c.backed, Watch: c.watch,
 		Faults: map[string]func(sim.Fault, *sim.Machine) bool{
 			"transfer": c.transfer, "members": c.Alone(c.changeMembers), "corruption": c.Alone(c.corrupt),
 			"restore": c.Alone(c.restore), "recover": c.Alone(c.recoverNode), "half-requests": c.sendHalfRequests,
@@ -353,8 +353,7 @@ func ready(ctx context.Context, n *Node) (err error) {
 	return err
 }
 
-// check demands that each member is ready, knows the members, reports no problem
-// except for corruption that it has survived, and has released its resources.
+// check is checkMembers after some drills.
 func (c *Cluster) check() {
 	c.checkOutage()
 	// An idle node takes no snapshot that would hide whether it verifies the last one.
@@ -365,6 +364,12 @@ func (c *Cluster) check() {
 			c.w.Eventually(replaced)
 		}
 	}
+	c.checkMembers()
+}
+
+// checkMembers demands that each member is ready, knows the members, reports no problem
+// except for corruption that it has survived, and has released its resources.
+func (c *Cluster) checkMembers() {
 	for _, m := range c.members {
 		c.w.Eventually(func() error {
 			return c.At(m.ID, func(ctx context.Context, n *Node) error {

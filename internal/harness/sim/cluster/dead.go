@@ -33,6 +33,7 @@ func (c *Cluster) withReplacement(s sim.Service) sim.Service {
 			}
 		}
 	}
+	s.Grow = func() { c.addSpare(sim.Fault{}, nil) }
 	s.Check = func() {
 		c.w.Await("the operator has added a spare", func() bool { return !c.busy })
 		c.checkReplacement()

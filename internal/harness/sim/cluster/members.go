@@ -120,6 +120,13 @@ func (c *Cluster) changeMember(r *rand.Rand, target *sim.Machine) bool {
 	return true
 }
 
+// addMember adds a voter, unless the members cannot change.
+func (c *Cluster) addMember() {
+	if c.consensus() && (c.app.Groups == 1 || c.app.Change != nil) {
+		c.Grow(1)
+	}
+}
+
 // Grow adds nodes.
 func (c *Cluster) Grow(nodes int) {
 	after := slices.Clone(c.members)

@@ -25,7 +25,7 @@ func System(d *service.Description) *sim.System {
 // Service returns a service with the fault "corruption", to which a system may add.
 func Service(s *sim.Described) sim.Service {
 	return sim.Service{
-		Node: func(p *sim.Process) error { return run(s, p) }, Check: s.Check,
+		Node: func(p *sim.Process) error { return run(s, p) }, Check: s.Workload.Check, Finish: s.Workload.Finish,
 		Faults: map[string]func(sim.Fault, *sim.Machine) bool{
 			"corruption": Alone(func(f sim.Fault, m *sim.Machine) bool { return corruptNode(s.World, f, m) }),
 		},

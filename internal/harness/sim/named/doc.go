@@ -60,7 +60,8 @@
 //     That holds again after scaling down to the founders, and after new nodes
 //     are stopped while they join.
 //   - In a store, no node keeps reporting a problem after the faults, and
-//     causal and eventual keys written from then on survive.
+//     causal and eventual keys written from then on survive. So does each
+//     earlier causal key whose volume is still in use.
 //
 // The manual promises no service after the loss of a majority. If clocks jump,
 // two clusters may both go on, but never both stop. In these two cases, the

@@ -113,7 +113,7 @@ func (f *fleet) newWorkload() workload {
 	}
 	w.Quantize(time.Millisecond) // which makes a store much cheaper
 	w.DelayIdle(2 * time.Millisecond)
-	return &keys{w: w, factor: factor}
+	return &keys{w: w, fleet: f, factor: factor}
 }
 
 func (f *fleet) isStore() bool {

@@ -52,7 +52,7 @@ func newNeighbors(w *sim.World) sim.Service {
 		Watch: func(p *sim.Process, group uint64, durable machine.Durable) sim.Watcher {
 			return n.fleetOn(p.Machine).watch(p, group, durable)
 		},
-		Script: n.run,
+		Script: n.run, Grow: n.ours.addPod, State: n.ours.awaitService,
 	}
 }
 
@@ -114,6 +114,7 @@ func (n *neighbors) run() {
 		p.evict()
 	}
 	n.ours.awaitService()
+	w.CheckEnd()
 }
 
 // found lets either cluster be the older one, by a moment or by seconds.

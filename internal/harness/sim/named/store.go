@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
@@ -15,14 +16,22 @@ import (
 // keys is the workload of a kv/cluster with two shards.
 type keys struct {
 	w      *sim.World
+	fleet  *fleet
 	factor int
 	sent   int
 	// acknowledged has the highest result of each pair of counters. There are many,
 	// because optimistic transactions on one pair would starve some clients.
 	acknowledged [16]int
 	// durable has the causal and eventual keys that were acknowledged after the
-	// faults. A wiped or partitioned node may take earlier ones with it.
+	// faults. Of the earlier ones, a lost volume may take some with it.
 	durable []string
+	earlier []earlierKey
+}
+
+// earlierKey was acknowledged amid the faults, by the node on a volume.
+type earlierKey struct {
+	name string
+	disk *disktest.Disk
 }
 
 var weak = []kv.Consistency{kv.Causal, kv.Eventual}
@@ -34,14 +43,23 @@ func (k *keys) start(p *sim.Process, base replicated.Config) (*node, error) {
 	if err != nil {
 		return nil, err
 	}
+	disk := p.Machine.Disk
 	return &node{
 		Node: s.Shards().Nodes()[0], wait: s.Wait,
-		work:   func(ctx context.Context) error { return k.work(ctx, s) },
+		work:   func(ctx context.Context) error { return k.work(ctx, s, disk) },
 		verify: func(ctx context.Context) error { return k.verify(ctx, s) },
 	}, nil
 }
 
-func (k *keys) work(ctx context.Context, s *cluster.Store) error {
+func (k *keys) work(ctx context.Context, s *cluster.Store, disk *disktest.Disk) error {
+	// This write comes first, because it also succeeds at a partitioned node.
+	k.sent++
+	key := strconv.Itoa(k.sent)
+	if _, err := kv.In[bool](s, "", kv.Causal).Put(ctx, key, true); err != nil {
+		return err
+	}
+	k.earlier = append(k.earlier, earlierKey{key, disk})
+
 	if err := k.increment(ctx, s); err != nil {
 		return err
 	}
@@ -100,10 +118,28 @@ func (k *keys) verify(ctx context.Context, s *cluster.Store) error {
 			}
 		}
 	}
+	if err := k.verifyEarlier(ctx, s); err != nil {
+		return err
+	}
 	key, err := k.put(ctx, s)
 	if err != nil {
 		return err
 	}
 	k.durable = append(k.durable, key)
 	return k.increment(ctx, s)
+}
+
+// verifyEarlier reads the causal keys whose volumes are still in use. It does not
+// matter whether their nodes have been removed in between.
+func (k *keys) verifyEarlier(ctx context.Context, s *cluster.Store) error {
+	for _, key := range k.earlier {
+		kept := func(p *pod) bool { return p.stays() && p.disk == key.disk && !p.rolledBack }
+		if k.fleet.find(kept) == nil {
+			continue
+		}
+		if _, err := kv.In[bool](s, "", kv.Causal).Get(ctx, key.name); err != nil {
+			return fmt.Errorf("the volume that has acknowledged the causal key %s is intact: %w", key.name, err)
+		}
+	}
+	return nil
 }

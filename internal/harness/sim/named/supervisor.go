@@ -33,7 +33,7 @@ func newFleet(w *sim.World) sim.Service {
 		w.Go(f.disturb)
 	}
 	names, stores := !f.numbered, f.isStore()
-	return sim.Service{Node: f.run, Leader: f.leader, Watch: f.watch, Check: f.check, Faults: map[string]action{
+	return sim.Service{Node: f.run, Leader: f.leader, Watch: f.watch, Check: f.check, Grow: f.addPod, State: f.awaitService, Faults: map[string]action{
 		"rollout":    f.rollOut,
 		"dns":        f.breakDNS,
 		"scale-up":   only(names, f.scaleUp),
@@ -155,6 +155,18 @@ func (f *fleet) start(pods []*pod) (started bool) {
 		}
 	}
 	return started
+}
+
+// addPod starts a node on an empty volume, unless only an operator could add it.
+func (f *fleet) addPod() {
+	if f.numbered {
+		return
+	}
+	p := new(pod)
+	f.renew(p)
+	f.pods = append(f.pods, p)
+	p.place(f.w.AddMachine())
+	f.awaitService()
 }
 
 func (f *fleet) scaleUp(fault sim.Fault, _ *sim.Machine) bool {
