@@ -55,10 +55,11 @@ func TestEachCheckCanFail(t *testing.T) {
 }
 
 // unsynced writes a file at its first start without a sync, and expects it later.
+// It overlooks the restart at the end of each run, so that a violation needs a fault.
 func unsynced() *System {
 	return toy(func(w *World, p *Process) error {
 		if _, err := p.Folder.Create("file"); err == nil {
-			if w.result.Reached["created "+sched.Mark(p.Name)] > 0 {
+			if w.result.Reached["created "+sched.Mark(p.Name)] > 0 && !w.idle {
 				w.Failf("durability", "%s has lost its file", p.Name)
 			}
 			p.Reach("created " + sched.Mark(p.Name))

@@ -212,7 +212,7 @@ func (p *program) release(ctx context.Context, id int) (ending, error) {
 	}
 	h.claim.unwatch()
 	if h.locks == p.shared || h.locks == p.unreliable {
-		err := h.Unlock(ctx)
+		err := h.unlock(ctx, id)
 		h.claim.over = true
 		return ending{Valid: h.Context().Err() == nil || h.Remaining() > 0, Usable: !ended(h.Unlock(ctx))}, err
 	}
@@ -225,6 +225,15 @@ func (p *program) release(ctx context.Context, id int) (ending, error) {
 	}
 	_, refusal := h.locks.TryLock(ctx, readWrite)
 	return ending{Valid: h.Context().Err() == nil, Usable: !errors.Is(refusal, client.ErrClosed)}, err
+}
+
+// unlock releases the lock of a request. Every fourth does that at the end of Held.Run.
+func (h holding) unlock(ctx context.Context, id int) error {
+	// With a context that has ended, Run would report an error although it releases the lock.
+	if id%4 != 0 || ctx.Err() != nil {
+		return h.Unlock(ctx)
+	}
+	return h.Run(ctx, func(context.Context) error { return nil })
 }
 
 // ended reports whether err says why a lock is no longer held.

@@ -178,9 +178,11 @@ func (s *scale) run(nodes int) {
 	if l := s.layout(1); l.Handoffs > 0 || !sameShards(l, before) {
 		s.w.Failf("an even load moves no shard", "the map is %+v, expected %+v", l, before)
 	}
+}
 
-	// The directory's second leader is stopped while it first meets all nodes. The
-	// run ends by stopping the others in turn, which would take long for all.
+// stop stops the directory's second leader while it first meets all nodes. The
+// run ends by stopping the others in turn, which would take long for all.
+func (s *scale) stop(nodes int) {
 	for range 2 {
 		m := s.w.Machines[max(s.c.Service().Leader(), 1)-1]
 		m.Retire()
@@ -222,8 +224,8 @@ func TestScaling(t *testing.T) {
 		s := new(scale)
 		scenario(t, sample.Seed(t), "quiet=on election-timeout=500ms shard-bytes=6000 snapshot-bytes=1048576", func(r *placedRun) sim.Service {
 			s.placedRun, r.mixed = r, false
-			r.described.Workload = &service.Workload{Operate: doNothing, Observe: func(machine.NodeID, any) {}, Change: addLearners}
-			return sim.Service{Node: r.c.Service().Node, Check: func() { s.run(nodes) }}
+			r.described.Workload = &service.Workload{Operate: doNothing, Check: func() {}, Observe: func(machine.NodeID, any) {}, Change: addLearners}
+			return sim.Service{Node: r.c.Service().Node, Check: func() { s.run(nodes) }, Finish: func() { s.stop(nodes) }}
 		})
 		t.Logf("| %d | %d | %v | %v | %v | %v | %v | %v | %v | %.2f | %.2f |", nodes, s.shards, s.stored, s.idle.messages, s.idle.keepAlives,
 			s.busy.messages, s.busy.keepAlives, s.busy.kilobytes, s.busy.syncs, s.gained, s.copied)
