@@ -1,5 +1,3 @@
-//go:build extended
-
 package clusterid_test
 
 import (

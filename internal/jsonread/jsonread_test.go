@@ -1,5 +1,3 @@
-//go:build extended
-
 package jsonread_test
 
 import (

@@ -1,5 +1,3 @@
-//go:build extended
-
 package textbook_test
 
 import (

@@ -1,5 +1,3 @@
-//go:build extended
-
 package expiry
 
 import (

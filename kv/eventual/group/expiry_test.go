@@ -1,5 +1,3 @@
-//go:build extended
-
 package group_test
 
 import (
