@@ -30,6 +30,8 @@ func (h *Host) describe() *survey.Description {
 	d.Progress = past.Progress
 	d.Former = past.Former
 	d.Age = h.history.Age(h.rt.Now())
+	h.recordSightings()
+	d.Silences = h.history.Silences(h.rt.Now())
 	d.Connected = control.Connected(&h.network)
 	voters, quorum := h.quorum(d)
 	d.Voters = voters

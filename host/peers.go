@@ -100,6 +100,7 @@ type StopWatcher interface {
 func (h *Host) peerChanged(id machine.NodeID) {
 	h.agreement.Announce(id)
 	h.progress.PeerChanged(id)
+	h.recordSighting(id) // the transport may forget the peer before the next maintenance
 	for _, g := range h.groups.Running() {
 		if w, ok := g.app.(Watcher); ok {
 			w.PeerChanged(id)

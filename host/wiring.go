@@ -24,7 +24,8 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// maintenanceInterval is how often a host looks for clock jumps and former peers.
+// maintenanceInterval is how often a host looks for clock jumps and former peers, and
+// stores which peers it has seen.
 const maintenanceInterval = 30 * time.Second
 
 // network is the host's transport. The parts are created before it, and its handlers may
@@ -250,6 +251,7 @@ func (h *Host) startBackgroundTasks() {
 			Members:      h.members.All,
 		}
 		h.life.Every(maintenanceInterval, func() {
+			h.recordSightings()
 			pruner.Prune()
 			h.history.FlushSoon() // which also records a jump of the clock
 		})

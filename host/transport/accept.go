@@ -55,8 +55,14 @@ func (t *Transport) welcome(raw net.Conn) {
 	version, refused := t.judge(conn, theirs, isNode)
 	if refused != nil {
 		t.refusals.report(t.config.Logger, host, theirs.from, refused)
-		t.answer(conn, theirs, 0, refused) //nolint:errcheck // the connection ends anyway
-		if isNode && theirs.to == t.config.Self && (refused.Reason == OtherOrigin || refused.Reason == OtherSettings) {
+		response := t.response(theirs, 0, refused)
+		rival := isNode && theirs.to == t.config.Self && refused.Reason.showsOtherCluster()
+		if rival {
+			response.introduction = t.introduction(theirs.from)
+		}
+		response.write(conn) //nolint:errcheck // the connection ends anyway
+		if rival {
+			t.introduce(theirs)
 			t.config.Refused(theirs.from, theirs.address)
 		}
 		return
@@ -113,11 +119,16 @@ func (t *Transport) countClient(kind string, by int) int {
 
 // answer sends the response to a hello.
 func (t *Transport) answer(conn net.Conn, to *hello, version uint16, refused *RefusedError) error {
+	return t.response(to, version, refused).write(conn)
+}
+
+// response returns the response to a hello.
+func (t *Transport) response(to *hello, version uint16, refused *RefusedError) *hello {
 	h := &hello{versions: t.versions, from: t.config.Self, to: to.from, folder: t.config.Folder, cluster: t.config.Cluster, origin: t.config.Origin, version: version}
 	if refused != nil {
 		h.refusal, h.text = refused.Reason, refused.Detail
 	}
-	return h.write(conn)
+	return h
 }
 
 // judge decides whether to accept the sender of a hello.

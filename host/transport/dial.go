@@ -21,7 +21,8 @@ func Dial(ctx context.Context, network Network, address, cluster, kind string, t
 	return conn, err
 }
 
-// greet does TLS and the handshake on a connection that this end has made.
+// greet does TLS and the handshake on a connection that this end has made. If the other
+// end refuses, it returns that response with the error.
 func greet(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Conn, *hello, error) {
 	stop := sched.Of(raw).OnDone(ctx, func() {
 		raw.SetDeadline(time.Unix(1, 0)) //nolint:errcheck // then reading fails by itself
@@ -32,7 +33,7 @@ func greet(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Conn, 
 		if ctx.Err() != nil && !errors.As(err, new(*RefusedError)) {
 			err = errors.Join(ctx.Err(), err)
 		}
-		return nil, nil, fmt.Errorf("handshake with %v: %w", raw.RemoteAddr(), err)
+		return nil, theirs, fmt.Errorf("handshake with %v: %w", raw.RemoteAddr(), err)
 	}
 	if !stop() {
 		return nil, nil, fmt.Errorf("handshake with %v: %w", raw.RemoteAddr(), ctx.Err())
@@ -61,7 +62,7 @@ func exchange(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Con
 		return nil, nil, refused
 	}
 	if theirs.refusal != 0 {
-		return nil, nil, &RefusedError{theirs.refusal, theirs.text}
+		return nil, theirs, &RefusedError{theirs.refusal, theirs.text}
 	}
 	// A response means that the node has accepted this end. Its identity is
 	// still checked here, because it may accept everyone.

@@ -57,6 +57,8 @@ type hello struct {
 	// expects is the hexadecimal directory ID with which the node that connects knows
 	// the other, or "". Releases up to 234cdcbd do not send it.
 	expects string
+	// introduction is the text of an introducer. Releases up to dd5ee4ed do not send it.
+	introduction string
 
 	version uint16
 	refusal Reason
@@ -84,7 +86,7 @@ func (h *hello) write(w io.Writer) error {
 	b = append(b, h.folder[:]...)
 	b = binary.LittleEndian.AppendUint16(b, h.version)
 	b = append(b, byte(h.refusal))
-	for _, s := range []string{h.cluster, h.kind, h.text, h.origin, h.settings, h.address, h.shared, h.expects} {
+	for _, s := range []string{h.cluster, h.kind, h.text, h.origin, h.settings, h.address, h.shared, h.expects, h.introduction} {
 		s = s[:min(len(s), maxName)]
 		b = append(binary.LittleEndian.AppendUint16(b, uint16(len(s))), s...)
 	}
@@ -146,8 +148,8 @@ func decodeHello(b []byte) (*hello, error) {
 		refusal:  Reason(b[31]),
 	}
 	b = b[helloFixed:]
-	for _, s := range []*string{&h.cluster, &h.kind, &h.text, &h.origin, &h.settings, &h.address, &h.shared, &h.expects} {
-		if len(b) == 0 && (s == &h.settings || s == &h.shared || s == &h.expects) {
+	for _, s := range []*string{&h.cluster, &h.kind, &h.text, &h.origin, &h.settings, &h.address, &h.shared, &h.expects, &h.introduction} {
+		if len(b) == 0 && (s == &h.settings || s == &h.shared || s == &h.expects || s == &h.introduction) {
 			break
 		}
 		if len(b) < 2 || len(b)-2 < int(binary.LittleEndian.Uint16(b)) {

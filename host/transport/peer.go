@@ -42,6 +42,7 @@ type peer struct {
 	messagesUp, expressUp atomic.Bool
 	// inboundUp is true while the peer's connection for messages is open.
 	inboundUp atomic.Bool
+	sighting  sighting
 
 	mu      sync.Mutex
 	folder  [16]byte // of the process at the other end of open connections
@@ -80,6 +81,7 @@ func newPeer(t *Transport, id machine.NodeID, address string) *peer {
 		parts:    newPartQueue(t.rt, t.config.QueueBytes, t.config.Logger),
 		express:  newQueue(t.rt, t.expressLimit()),
 		stats:    PeerStats{Since: t.rt.Now()},
+		sighting: sighting{epoch: t.rt.Now()},
 		random:   rand.New(rand.NewPCG(seed, uint64(t.config.Self)<<32|uint64(id))),
 	}
 	p.senders[forMessages].from, p.senders[forParts].from, p.senders[forExpress].from = p.messages, p.parts, p.express
@@ -193,6 +195,9 @@ func (p *peer) connect(why purpose, from source, address string) error {
 	conn, answer, err := p.greet(ctx, raw, why)
 	if err != nil {
 		from.discard()
+		if answer != nil && answer.from == p.id && answer.refusal.showsOtherCluster() {
+			p.t.introduce(answer)
+		}
 		if errors.Is(err, context.DeadlineExceeded) {
 			return noResponse{err}
 		}
@@ -228,6 +233,9 @@ func (p *peer) connect(why purpose, from source, address string) error {
 		p.need(forExpress)
 	}
 	s := p.t.newStream(conn)
+	if why == forMessages {
+		s.sighting = &p.sighting
+	}
 	if why == forExpress {
 		defer p.openExpress()()
 		handle = func(b []byte) error { return p.t.message(p.id, b) }
@@ -280,6 +288,7 @@ func (p *peer) greet(ctx context.Context, raw net.Conn, why purpose) (net.Conn, 
 	return greet(ctx, raw, c.TLS, &hello{
 		versions: p.t.versions, purpose: why, from: c.Self, to: p.id, folder: c.Folder, cluster: c.Cluster, origin: c.Origin,
 		settings: c.Settings, shared: c.Shared, address: p.t.lookUp(c.Self), expects: expects,
+		introduction: p.t.introduction(p.id),
 	})
 }
 

@@ -36,6 +36,8 @@ type File struct {
 	CopyOf string `json:"copy_of,omitempty"`
 	// Progress has the last report of each peer.
 	Progress map[machine.NodeID]control.Progress `json:"progress,omitempty"`
+	// Seen has the time, on this node's wall clock, at which each peer was last seen.
+	Seen map[machine.NodeID]time.Time `json:"seen,omitempty"`
 	datadir.Verdict
 	// Former lists the peers that have left, the earliest first.
 	Former []machine.NodeID `json:"former,omitempty"`
@@ -82,6 +84,7 @@ func (h *History) Read() File {
 	defer h.mu.Unlock()
 	f := h.file
 	f.Progress = maps.Clone(f.Progress)
+	f.Seen = maps.Clone(f.Seen)
 	return f
 }
 
@@ -111,6 +114,7 @@ func (h *History) DatesAt(now time.Time) Dates {
 	jump := h.clock.advance(now)
 	if jump != 0 {
 		h.file.Dates = h.file.widened(jump, h.clock.wall)
+		h.shiftSightings(jump)
 		h.dirty = true
 	}
 	// The age is at least the uptime. That bound is not stored: it would overstate
@@ -184,9 +188,12 @@ func supersedes(report, last control.Progress) bool {
 	return report.End > last.End
 }
 
-// ForgetProgress drops the reports of these peers.
+// ForgetProgress drops the reports and the sightings of these peers.
 func (h *History) ForgetProgress(peers []machine.NodeID) {
-	h.update(func(f *File) { nodeset.Delete(f.Progress, peers) })
+	h.update(func(f *File) {
+		nodeset.Delete(f.Progress, peers)
+		nodeset.Delete(f.Seen, peers)
+	})
 }
 
 // Start starts the goroutine that serves FlushSoon.

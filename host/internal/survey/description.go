@@ -58,6 +58,10 @@ type Description struct {
 	// Withdrawn means that the sender is about to give way. It then claims no quorum, so
 	// that older releases do not give way to it either.
 	Withdrawn bool `json:"withdrawn,omitempty"`
+
+	// Silences has the time since the sender last saw each of its present and former
+	// peers. Releases up to dd5ee4ed do not send it.
+	Silences map[machine.NodeID]time.Duration `json:"silences,omitempty"`
 }
 
 // Describe returns the description of a node that knows no peer.
