@@ -147,7 +147,7 @@ func TestAMajorityOnEmptyDisksGivesWay(t *testing.T) {
 	})
 }
 
-func TestALoneFounderGivesWayToCallersOnlyBeforeItServes(t *testing.T) {
+func TestALoneFounderGivesWayToOneCallerOnlyBeforeItServes(t *testing.T) {
 	onSite(t, func(s *site) {
 		s.found(1, 1)
 		require.NoError(s, s.open(dynamic(s.network, 2, 1)))
@@ -160,15 +160,15 @@ func TestALoneFounderGivesWayToCallersOnlyBeforeItServes(t *testing.T) {
 		s.stop(2)
 		require.ErrorIs(s, s.open(s.configs[1]), host.ErrTwoClusters, "their silence changes nothing")
 	})
-	// Once it serves, it cannot tell them from strangers that dial a reused address.
+	// Once it serves, a caller without a quorum is only reported.
 	onSite(t, func(s *site) {
 		s.found(3, 1, 2, 3)
 		s.stop(1, 2, 3)
 		s.found(1, 1)
-		s.restart(2, 3)
-		require.Contains(s, s.problems(1), "nodes [2 3] belong to another cluster")
+		s.restart(2)
+		require.Contains(s, s.problems(1), "nodes [2] belong to another cluster")
 		require.Contains(s, s.problems(2), "nodes [1] belong to another cluster")
-		s.stop(1, 2, 3)
+		s.stop(1, 2)
 	})
 }
 

@@ -101,5 +101,20 @@ func (r receiver) Serve(kind string, conn net.Conn) {
 	serve(conn)
 }
 
+// Introduction lets the transport describe this node in a handshake.
+func (r receiver) Introduction(peer machine.NodeID) string {
+	if !r.host.config.trustsPeers() {
+		return ""
+	}
+	return r.host.admission.Introduction(peer)
+}
+
+// Introduced receives the Introduction of a node whose handshake has failed.
+func (r receiver) Introduced(from machine.NodeID, text string) {
+	if r.host.config.trustsPeers() {
+		r.host.admission.IntroducedBy(from, text)
+	}
+}
+
 // DirectoryOf lets the transport tell a peer which data directory it expects there.
 func (r receiver) DirectoryOf(peer machine.NodeID) string { return r.host.directoryIDs.Of(peer) }

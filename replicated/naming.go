@@ -135,7 +135,11 @@ func enterCluster(ctx context.Context, c Config, names roster.Config) (*Server, 
 	} else if err != nil {
 		return nil, nil, err
 	}
-	if err := r.Opened(s.host); err != nil {
+	err = r.Opened(s.host)
+	if err == nil {
+		err = r.Arrive(ctx, s.host)
+	}
+	if err != nil {
 		_ = s.Close() // it may return the same error again
 		return nil, nil, fmt.Errorf("replicated: %w", err)
 	}

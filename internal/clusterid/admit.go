@@ -26,6 +26,10 @@ func (v view) admit() Decision {
 		d.CopyOf = original
 		return d
 	}
+	if v.Wiped {
+		// Those nodes may lack a quorum now, or have removed the member. It stays what it is.
+		return Decision{Action: Stop, Reason: v.wipedError(v.YieldedTo)}
+	}
 	foreign := v.reports.where(v.isForeign)
 	if earlier := foreign.where(v.precedes); len(earlier) > 0 {
 		return v.giveWay(earlier)
@@ -212,7 +216,10 @@ func (v view) stillYields() error {
 	// The other rules judge a node that still has that data.
 	judged := responding.any(func(r Report) bool { return !v.IsAlly(r) && r.Cluster.Established() })
 	// If its cluster runs without it, this node would not start a second one.
-	ownClusterRuns := func(r Report) bool { return v.IsAlly(r) && (r.Quorum || v.Empty && r.Cluster.Established()) }
+	ownClusterRuns := func(r Report) bool {
+		serves := r.Quorum && !r.Withdrawn // one that has withdrawn may have stopped by now
+		return v.IsAlly(r) && (serves || v.Empty && r.Cluster.Established())
+	}
 	if len(silent) == 0 || judged || v.reports.any(ownClusterRuns) {
 		return nil
 	}

@@ -121,6 +121,11 @@ func TestAHostWithNothingToServe(t *testing.T) {
 			yielded(s)
 			s.add(clusterid.Report{ID: 7, Address: "host2", Cluster: cluster("b", 7)})
 		}, "Stop: gives way", ""},
+		{"its own cluster is giving way too", func(s *situation) {
+			yielded(s)
+			s.add(peer(3, cluster("a", 1, 2, 3)))
+			s.reports[0].Withdrawn = true
+		}, "Stop: still yields", ""},
 		{"its own cluster runs", func(s *situation) {
 			yielded(s)
 			s.add(peer(3, cluster("a", 1, 2, 3)))

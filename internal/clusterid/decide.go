@@ -58,6 +58,8 @@ const (
 	Joining
 	// Running is that of a host that listens.
 	Running
+	// Arriving is that of a named node whose host listens, but runs no group yet.
+	Arriving
 	// Replicating is that of a named node that has read its log.
 	Replicating
 )
@@ -70,8 +72,13 @@ type Facts struct {
 
 	// These are the settings of the same names in host.Config and replicated.Naming.
 	Named, Dynamic, MembersChange, JoinOnly bool
-	// Seeds is the number of addresses for which the seeds stand.
-	Seeds int
+	// Seeds is the number of places for which the seeds stand. A node that responds at
+	// several addresses is one place. SelfSeeded means that this node is among them.
+	Seeds      int
+	SelfSeeded bool
+	// Moved means that the node has another address than when it last served, and none
+	// of the seeds that it had then.
+	Moved bool
 
 	// Blind means that no lookup of a seed has had an answer, and no node has responded.
 	Blind bool
@@ -104,6 +111,9 @@ type Facts struct {
 	Presumed bool
 	// CopyOf is the address at which the original of this data directory has run, or "".
 	CopyOf string
+	// Wiped means that the nodes of YieldedTo have shown that this one was their member
+	// until it lost its disk.
+	Wiped bool
 	// RejectedBy and YieldedTo have the nodes that have stopped this one before, with
 	// ErrRejected and otherwise. Only the IDs and addresses are set.
 	RejectedBy, YieldedTo []Report
@@ -140,6 +150,7 @@ type Decision struct {
 	Proposal              []machine.NodeID
 	Outdated              bool
 	CopyOf                string
+	Wiped                 bool
 	RejectedBy, YieldedTo []Report
 }
 
@@ -152,6 +163,8 @@ func Decide(facts Facts, survey []Report) Decision {
 		return v.enter()
 	case Joining:
 		return v.join()
+	case Arriving:
+		return v.arrive()
 	case Replicating:
 		return v.checkLog()
 	}

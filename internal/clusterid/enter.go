@@ -121,14 +121,21 @@ func (v view) enroll() Decision {
 	return d
 }
 
-// enoughSeedsLeadTo reports whether an empty node may join a cluster with other seeds. A
-// founder may be at its first deployment, with a stale address among few.
+// enoughSeedsLeadTo reports whether an empty node may join a cluster with other seeds.
 func (v view) enoughSeedsLeadTo(members reports) bool {
 	seeded := len(members.where(func(r Report) bool { return r.Listed }))
-	if slices.Contains(v.Self.Founders, v.Self.Name) {
+	if v.Self.isFounder() {
+		// It may be at its first deployment, with a stale address among few.
 		return 2*seeded > v.Seeds
 	}
-	return 2*seeded >= v.Seeds
+	// Any other node can only join. So the seeds that lead to itself, or to other nodes
+	// that wait to join, say nothing about its cluster.
+	waitsToJoin := func(r Report) bool { return r.Listed && !r.Cluster.Exists() && !r.isFounder() }
+	others := v.Seeds - len(v.reports.where(waitsToJoin))
+	if v.SelfSeeded {
+		others--
+	}
+	return seeded > 0 && 2*seeded >= others
 }
 
 // candidates returns the nodes of the clusters that an empty named node could join. Leftovers

@@ -99,6 +99,9 @@ type Report struct {
 	// Untried means that the node has never served under its name: it waits for its
 	// admission, or was restored and has not started.
 	Untried bool `json:"untried,omitempty"`
+	// Entering means that the node's host has not accepted its data directory yet.
+	// Releases up to dd5ee4ed do not send it.
+	Entering bool `json:"entering,omitempty"`
 	// Lost is Log.Lost, if the node leads a quorum without those members.
 	Lost map[machine.NodeID]uint64 `json:"lost,omitempty"`
 	// Committed is the last membership that the node knows to be committed.
@@ -112,6 +115,12 @@ type Report struct {
 	Founded time.Time `json:"-"`
 	// Withdrawn means that the node is about to give way. See Withdraw.
 	Withdrawn bool `json:"-"`
+	// Predecessor is the node ID under which the sender knew the name of this node, if
+	// that is the only founder of both. Otherwise it is 0.
+	Predecessor machine.NodeID `json:"-"`
+	// LastSeen is when the sender last saw Predecessor, or else the node with this one's
+	// ID. It is on this node's clock, errs on the late side, and is zero if it is unknown.
+	LastSeen time.Time `json:"-"`
 
 	// Sought means that this node had the sender's address, and Listed that it is among
 	// its Peers or seeds. Otherwise the sender has merely called.
@@ -132,6 +141,8 @@ type Membership struct {
 func (r Report) IsRelated(member Report) bool {
 	return r.sharesSeed(member) || slices.Contains(member.Cluster.Nodes, r.ID)
 }
+
+func (r Report) isFounder() bool { return slices.Contains(r.Founders, r.Name) }
 
 // sharesSeed reports whether two named nodes may have been configured for one cluster.
 func (r Report) sharesSeed(other Report) bool {

@@ -19,26 +19,45 @@ func (v view) contest(foreign reports) Decision {
 		// be about to be replaced.
 		return Decision{Action: Serve}
 	}
-	running := foreign.where(func(r Report) bool { return r.Listed && r.Quorum && !r.Stale })
+	running := foreign.where(func(r Report) bool { return r.Quorum && !r.Stale })
+	if former := v.formerCluster(running); len(former) > 0 {
+		return v.yield(former[0], former, v.giveWayAsWiped)
+	}
+
+	// Any other cluster counts only if this node's own configuration leads to it.
+	listed := running.where(func(r Report) bool { return r.Listed })
 	result := Decision{Action: Serve}
-	for _, r := range running {
-		rival := running.of(r.Cluster)
+	for _, r := range listed {
+		rival := listed.of(r.Cluster)
 		if !isMajority(r.Voters, rival.has) || !v.losesTo(r, rival) {
 			continue
 		}
-		standing := rival.where(func(r Report) bool { return !r.Withdrawn })
-		stands := isMajority(r.Voters, standing.has)
-		// A node that does not listen yet has never claimed a quorum.
-		withdrawn := v.Self.Withdrawn || v.Stage == Opening
-		if stands && withdrawn {
-			return v.giveWay(standing)
+		d := v.yield(r, rival, v.giveWay)
+		if d.Action == Stop {
+			return d
 		}
-		// If both have withdrawn, one must stand again.
-		if stands || r.Cluster.key() < v.Self.Cluster.key() {
-			result.Action = Withdraw
+		if d.Action == Withdraw {
+			result = d
 		}
 	}
 	return result
+}
+
+// yield returns the next step of a node whose cluster loses to that of winner. rival has
+// the reports of that cluster, and stop returns the decision of the last step.
+func (v view) yield(winner Report, rival reports, stop func(reports) Decision) Decision {
+	standing := rival.where(func(r Report) bool { return !r.Withdrawn })
+	stands := isMajority(winner.Voters, standing.has)
+	// A node that does not listen yet has never claimed a quorum.
+	withdrawn := v.Self.Withdrawn || v.Stage == Opening
+	if stands && withdrawn {
+		return stop(standing)
+	}
+	// If both have withdrawn, one must stand again.
+	if stands || winner.Cluster.key() < v.Self.Cluster.key() {
+		return Decision{Action: Withdraw}
+	}
+	return Decision{Action: Serve}
 }
 
 // losesTo reports whether this node's cluster should give way to that of a node. rival

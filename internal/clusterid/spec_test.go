@@ -52,7 +52,7 @@ func TestDecideMatchesTheSpec(t *testing.T) {
 	want := []string{
 		"Serve", "Wait", "Found", "Join", "Withdraw", "SetAside", "Erase", "HandOver",
 		"Stop: clone", "Stop: used ID", "Stop: gives way", "Stop: still yields",
-		"Stop: rejected", "Stop: defects", "Stop: old copy",
+		"Stop: rejected", "Stop: defects", "Stop: old copy", "Stop: wiped",
 	}
 	assert.ElementsMatch(t, want, slices.Collect(maps.Keys(reached)))
 }

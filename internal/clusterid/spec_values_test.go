@@ -27,6 +27,8 @@ type specFacts struct {
 	Self                  specReport
 	Named, Dynamic        bool
 	Seeds                 int
+	SelfSeeded, Moved     bool
+	Wiped                 bool
 	Blind                 bool
 	Removed, Outdated     bool
 	Unconfirmed           bool
@@ -50,7 +52,9 @@ type specReport struct {
 	Seeds                          []string
 	Proposal, Voters               []machine.NodeID
 	Committed                      specLog
-	Founded                        int64
+	Founded, LastSeen              int64
+	Entering                       bool
+	Predecessor                    machine.NodeID
 	Sought, Listed, Expects, Stale bool
 	// Machine and Home are history, which Decide does not get.
 	Machine, Home int
@@ -76,7 +80,7 @@ type specDecision struct {
 	Action, Reason        string
 	Met                   specCluster
 	Proposal              []machine.NodeID
-	Outdated              bool
+	Outdated, Wiped       bool
 	CopyOf                int
 	Peers, Notify         []specPlace
 	RejectedBy, YieldedTo []specPlace
@@ -87,6 +91,7 @@ var (
 		"Entering":    clusterid.Entering,
 		"Opening":     clusterid.Opening,
 		"Running":     clusterid.Running,
+		"Arriving":    clusterid.Arriving,
 		"Replicating": clusterid.Replicating,
 	}
 	actionNames = map[clusterid.Action]string{
@@ -138,6 +143,9 @@ func (f specFacts) real() clusterid.Facts {
 		Unconfirmed: unconfirmed,
 		Deliverable: f.Deliverable,
 
+		SelfSeeded: f.SelfSeeded,
+		Moved:      f.Moved,
+		Wiped:      f.Wiped,
 		Empty:      f.Empty,
 		Founding:   f.Founding,
 		Created:    time.Unix(f.Created, 0),
@@ -153,6 +161,10 @@ func (r specReport) real() clusterid.Report {
 	var founders []string
 	for _, name := range sorted(r.Founders) {
 		founders = append(founders, text("name", name))
+	}
+	var lastSeen time.Time
+	if r.LastSeen != 0 {
+		lastSeen = time.Unix(r.LastSeen, 0)
 	}
 	return clusterid.Report{
 		ID:        r.ID,
@@ -173,6 +185,10 @@ func (r specReport) real() clusterid.Report {
 		Listed:    r.Listed,
 		Expects:   r.Expects,
 		Stale:     r.Stale,
+
+		Entering:    r.Entering,
+		Predecessor: r.Predecessor,
+		LastSeen:    lastSeen,
 	}
 }
 
@@ -212,7 +228,7 @@ type summary struct {
 	outcome               string
 	met                   clusterid.Cluster
 	proposal              []machine.NodeID
-	outdated              bool
+	outdated, wiped       bool
 	copyOf                string
 	peers, notify         []clusterid.Report
 	rejectedBy, yieldedTo []clusterid.Report
@@ -231,6 +247,7 @@ func (d specDecision) real() summary {
 		met:        d.Met.real(),
 		proposal:   sorted(d.Proposal),
 		outdated:   d.Outdated,
+		wiped:      d.Wiped,
 		copyOf:     text("host", d.CopyOf),
 		peers:      realPlaces(d.Peers),
 		notify:     realPlaces(d.Notify),
@@ -249,6 +266,7 @@ func summarize(d clusterid.Decision) summary {
 		met:        d.Met,
 		proposal:   d.Proposal,
 		outdated:   d.Outdated,
+		wiped:      d.Wiped,
 		copyOf:     d.CopyOf,
 		peers:      places(d.Peers),
 		notify:     places(d.Notify),
@@ -273,6 +291,7 @@ func kindOfStop(reason error) string {
 	}{
 		{clusterid.ErrUsedID, "", "used ID"},
 		{clusterid.ErrTwoClusters, "do not respond now", "still yields"},
+		{clusterid.ErrTwoClusters, "was their member before", "wiped"},
 		{clusterid.ErrTwoClusters, "never admitted", "defects"},
 		{clusterid.ErrTwoClusters, "", "gives way"},
 		{clusterid.ErrRejected, "is a clone", "clone"},

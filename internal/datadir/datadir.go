@@ -23,6 +23,9 @@ const (
 	// RivalsFile is in RivalsFolder. It lists the nodes of another cluster that have
 	// stopped this one.
 	RivalsFile = "ADDRESSES"
+	// WipedFile is in RivalsFolder if those nodes have shown that this one was their
+	// member until it lost its disk.
+	WipedFile = "WIPED"
 )
 
 // HistoryFile has the host's evidence of wrong data directories, as JSON.
@@ -64,7 +67,7 @@ func ForgetRivals(folder disk.Folder) error {
 	if err != nil {
 		return err
 	}
-	if err := dispose(sub, topFile, disk.Folder.Remove); err != nil {
+	if err := dispose(sub, rivalsFile, disk.Folder.Remove); err != nil {
 		return err
 	}
 	_ = folder.Remove(RivalsFolder) // an empty one has no effect
@@ -77,6 +80,7 @@ func ForgetRivals(folder disk.Folder) error {
 var (
 	identityFile = regexp.MustCompile(`^IDENTITY(\.copy)?(\.new)?$`)
 	topFile      = regexp.MustCompile(`^((IDENTITY|PEERS|ADDRESSES|NODE-(SETTINGS|GROUPS|HISTORY))(\.copy)?|LEGACY-CLUSTER-ID|FORCED-NEW-CLUSTER|(QUARANTINE|DISCARDED)-\d+)(\.new)?$`)
+	rivalsFile   = regexp.MustCompile(`^(ADDRESSES|WIPED)(\.copy)?(\.new)?$`)
 	logFile      = regexp.MustCompile(`^([0-9a-f]{8}\.(wal|spare)|new)$`)
 	blobFile     = regexp.MustCompile(`^([0-9a-f]{16}-[0-9a-f]{16}-[0-9a-f]+\.(blob|part|note|note\.new)|\d+\.writing|RESULTS(\.new)?)$`)
 	blobFolder   = regexp.MustCompile(`^blobs-\d+$`)

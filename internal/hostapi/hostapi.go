@@ -13,10 +13,11 @@ import (
 
 // Seeds describes where the seeds of a named node lead.
 type Seeds struct {
-	// Names are the configured seeds, and Addresses is the number of their addresses.
+	// Names are the configured seeds, and Addresses is clusterid.Facts.Seeds.
 	Names     []string
 	Addresses int
-	// Rivals are the nodes of other clusters at those addresses.
+	// Rivals are the nodes of other clusters at those addresses, and the callers that
+	// knew another node with this one's name.
 	Rivals []clusterid.Report
 }
 

@@ -27,6 +27,8 @@ type card struct {
 	// Neighbors are the addresses of the nodes that have just responded to it,
 	// except for those of other clusters.
 	Neighbors []string `json:"neighbors,omitempty"`
+	// Founder is record.Founder.
+	Founder machine.NodeID `json:"founder,omitempty"`
 	registry
 }
 
@@ -72,8 +74,9 @@ type survey struct {
 	failures []string
 	// blind means that no lookup of a seed has had an answer, and no node has responded.
 	blind bool
-	// seeds is the number of the seeds' addresses.
-	seeds int
+	// seeds and selfSeeded are the clusterid.Facts of the same names.
+	seeds      int
+	selfSeeded bool
 	// leaving means that the requests have announced that this node is leaving.
 	leaving bool
 }

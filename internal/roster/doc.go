@@ -7,8 +7,9 @@
 // membership. A [Service] makes those changes by consensus, so a wrong or stale
 // card can delay a change, but cannot force a quorum.
 //
-// A service calls [Enter] before it opens its host, [Roster.Opened] and
-// [Roster.CheckLog] before it starts a group, [Roster.Run] while it serves, and
-// [Roster.Leave] before it stops. A removed node may have to call [Roster.HandOver]
-// before it erases its data. The protocol is specified in spec/roster.
+// A service calls [Enter] before it opens its host, [Roster.Opened],
+// [Roster.Arrive] and [Roster.CheckLog] before it starts a group, [Roster.Run] while
+// it serves, and [Roster.Leave] before it stops. A removed node may have to call
+// [Roster.HandOver] before it erases its data. The protocol is specified in
+// spec/roster.
 package roster

@@ -108,16 +108,17 @@ func (r *Roster) enter(ctx context.Context) (Start, error) {
 func (r *Roster) decide(s survey, patient bool) (clusterid.Decision, error) {
 	self := r.card()
 	facts := clusterid.Facts{
-		Stage:    clusterid.Entering,
-		Self:     self.Report,
-		JoinOnly: r.config.JoinOnly,
-		Seeds:    s.seeds,
-		Blind:    s.blind,
-		Mute:     s.mute,
-		Patient:  patient,
-		Removed:  self.with(within(self.Cluster, s.cards)).removed(self.ID),
-		Outdated: r.stored.Overtaken || r.outdated(),
-		Yielded:  datadir.HasRivals(r.config.Folder),
+		Stage:      clusterid.Entering,
+		Self:       self.Report,
+		JoinOnly:   r.config.JoinOnly,
+		Seeds:      s.seeds,
+		SelfSeeded: s.selfSeeded,
+		Blind:      s.blind,
+		Mute:       s.mute,
+		Patient:    patient,
+		Removed:    self.with(within(self.Cluster, s.cards)).removed(self.ID),
+		Outdated:   r.stored.Overtaken || r.outdated(),
+		Yielded:    datadir.HasRivals(r.config.Folder),
 	}
 	if facts.Removed {
 		var err error
@@ -202,6 +203,9 @@ func (r *Roster) Opened(h *host.Host) error {
 	if err := r.store(next); err != nil {
 		return err
 	}
+	r.mu.Lock()
+	r.opened = true
+	r.mu.Unlock()
 	h.Serve(cardKind, r.answer)
 	return nil
 }

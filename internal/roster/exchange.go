@@ -45,7 +45,14 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 	asking.Wait(r.rt)
 
 	seeds = slices.Compact(slices.Sorted(slices.Values(seeds)))
-	s := survey{leaving: self.Leaving, seeds: len(seeds)}
+	responses := map[string]card{r.config.Advertise: self}
+	for i, address := range targets {
+		if failed[i] == nil {
+			responses[address] = cards[i]
+		}
+	}
+	s := survey{leaving: self.Leaving}
+	s.seeds, s.selfSeeded = countSeeds(seeds, responses, self)
 	for _, err := range unresolved {
 		s.failures = append(s.failures, err.Error())
 	}
@@ -196,8 +203,9 @@ func (r *Roster) answer(conn net.Conn) {
 	if rival {
 		r.rival, r.rivalAt = theirs, r.rt.Now()
 	}
+	newSeeker := rival && r.noteSeeker(theirs)
 	r.mu.Unlock()
-	if !known && !rival && !stranger {
+	if newSeeker || !known && !rival && !stranger {
 		r.hurry()
 	}
 	_ = json.NewEncoder(conn).Encode(self) // the caller reports it

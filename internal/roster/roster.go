@@ -33,6 +33,7 @@ type Roster struct {
 	stored   record
 	proposal []machine.NodeID
 	service  Service
+	opened   bool
 	leaving  bool
 	last     survey
 	lost     map[machine.NodeID]uint64 // for the card
@@ -44,16 +45,18 @@ type Roster struct {
 	problems []string
 	// undelivered is for the card.
 	undelivered bool
+	// seekers are the callers from other clusters that may be looking for this node.
+	seekers []call
 }
 
 // card returns this node's card.
 func (r *Roster) card() card {
 	r.mu.Lock()
-	c := card{Leaving: r.leaving, Undelivered: r.undelivered, registry: r.stored.registry}
+	c := card{Leaving: r.leaving, Undelivered: r.undelivered, Founder: r.stored.Founder, registry: r.stored.registry}
 	c.Report = clusterid.Report{
 		ID: r.stored.ID, Name: r.config.Name, Address: r.config.Advertise, Founders: r.config.Founders, Seeds: r.config.Seeds,
 		Cluster: r.stored.Cluster, Proposal: r.proposal, Met: r.stored.Met, Untried: r.stored.Untried,
-		Lost: r.lost, Committed: r.stored.Committed,
+		Lost: r.lost, Committed: r.stored.Committed, Entering: !r.opened,
 	}
 	for _, other := range r.last.cards {
 		if !other.Cluster.Rivals(c.Cluster) {

@@ -46,6 +46,9 @@ func (r *Roster) Run(h *host.Host, service Service, deadAfter time.Duration) {
 		<-sched.Wait(r.rt, service.Done())
 		cancel()
 	})
+	if r.followsFounder() {
+		r.rt.Go(func() { r.watchFounder(ctx, h) })
+	}
 	k := &keeper{Roster: r, host: h, deadAfter: deadAfter}
 	for ctx.Err() == nil {
 		r.pause(ctx, k.round(ctx))
@@ -75,7 +78,7 @@ func (k *keeper) round(ctx context.Context) time.Duration {
 		problems = append(problems, k.describe(err))
 	}
 	k.report(problems)
-	if self.Leaving || self.Untried || s.Leader == 0 || len(s.steps()) > 0 {
+	if self.Leaving || self.Untried || s.Leader == 0 || len(s.steps()) > 0 || k.missesFounder(self, last) {
 		return busyInterval
 	}
 	return idleInterval
@@ -88,6 +91,7 @@ func (k *keeper) storeProgress() {
 	next := k.stored
 	next.Untried = next.Untried && view.Joining
 	next.Committed = committed(next.Committed, view)
+	next.Founder = k.founderID(within(next.Cluster, k.last.cards))
 	next.Cluster = clusterOf(k.host.Identity(), k.host.Internal(private.Key{}).DirectoryIDs())
 	if err := k.store(next); err != nil {
 		k.config.Logger.Warn("the admission of the node cannot be stored", "error", err)
@@ -192,7 +196,7 @@ func (k *keeper) conflicts(self card, others []card) (problems []string) {
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if len(problems) == 0 && k.rt.Since(k.rivalAt) < 3*idleInterval { // it still calls
+	if len(problems) == 0 && k.rt.Since(k.rivalAt) < callLifetime { // it still calls
 		return []string{clusterid.DifferentClusters(self.Report, k.rival.Report).Error()}
 	}
 	return problems

@@ -50,10 +50,14 @@ func (r *Roster) checkLog(self card, log *Log, others []card) error {
 	return d.Reason
 }
 
-// compareClusters tells the host where the seeds lead. The host applies the rule for two
-// clusters, and stops if it returns an error.
+// compareClusters tells the host where the seeds lead, and which nodes look for this one.
+// The host applies the rule for two clusters, and stops if it returns an error.
 func (r *Roster) compareClusters(h *host.Host, own clusterid.Cluster, s survey) error {
 	rivals := where(s.cards, func(c card) bool { return c.Listed && c.Cluster.Rivals(own) })
+	rivals = r.withSeekers(rivals)
+	for i, c := range rivals {
+		rivals[i].Predecessor = r.predecessor(c)
+	}
 	seeds := hostapi.Seeds{Names: r.config.Seeds, Addresses: s.seeds, Rivals: reports(rivals[:min(len(rivals), maxRivals)])}
 	return h.Internal(private.Key{}).CompareClusters(seeds)
 }

@@ -44,7 +44,17 @@ type record struct {
 	Aside string `json:"aside,omitempty"`
 	// Erasing means that the node was removed, and some of its files may be gone.
 	Erasing bool `json:"erasing,omitempty"`
+	// Founder is the node ID that the only founder had when it last responded, or 0.
+	Founder machine.NodeID `json:"founder,omitempty"`
+	// Place is where the node has last served. Releases up to dd5ee4ed store none.
+	Place place `json:"place,omitzero"`
 	registry
+}
+
+// place has the settings that tie a node to one deployment.
+type place struct {
+	Address string   `json:"address"`
+	Seeds   []string `json:"seeds"`
 }
 
 // vacating reports whether the node's files are being erased or set aside.

@@ -19,7 +19,7 @@ Old == OldStory # ""
 VARIABLES
     story,      \* the name of a story; it never changes
     setup,      \* Stories[story], which TLC would evaluate again at each use
-    stage,      \* "Entering", "Opening", "Founding", "Running" or "Gone"
+    stage,      \* "Entering", "Opening", "Founding", "Arriving", "Running" or "Gone"
     disk,       \* see EmptyDisk
     serial,     \* how often the disk was emptied
     withdrawn,  \* whether the node is about to give way; volatile
@@ -45,7 +45,7 @@ Nodes == DOMAIN stage
 Address(n) == Machine(n).address
 Home(n) == disk[n].home
 FirstStage(n) == IF Machine(n).named THEN "Entering" ELSE "Opening"
-Listens(n) == stage[n] \in {"Founding", "Running"}
+Listens(n) == stage[n] \in {"Founding", "Arriving", "Running"}
 HasIdentity(n) == Exists(disk[n].cluster)
 
 NewDirectory(n) == DirectoryAt(n, serial[n])
@@ -137,6 +137,7 @@ Report(n) ==
      seeds |-> Machine(n).seeds, proposal |-> proposal[n], met |-> disk[n].met,
      untried |-> disk[n].untried, committed |-> disk[n].log, voters |-> disk[n].log.voters,
      founded |-> disk[n].founded, withdrawn |-> withdrawn[n],
+     entering |-> stage[n] = "Entering", predecessor |-> 0, lastSeen |-> 0,
      sought |-> FALSE, listed |-> FALSE, expects |-> FALSE, stale |-> FALSE,
      machine |-> n, home |-> Home(n)]
 
@@ -145,7 +146,7 @@ Calls(m, n) == Address(n) \in Machine(m).dns
 \* Named nodes exchange cards with their seeds, with the neighbors of those, and
 \* with callers, unless these have the data and the seeds of another cluster.
 Cards(n, answer) ==
-    LET responding == {m \in Nodes \ {n} : stage[m] \in {"Entering", "Running"}}
+    LET responding == {m \in Nodes \ {n} : stage[m] \in {"Entering", "Arriving", "Running"}}
         seeded == {m \in responding : Address(m) \in answer}
         stranger(m) == /\ HasIdentity(m)
                        /\ ~Equal(disk[m].cluster, disk[n].cluster)
@@ -163,15 +164,36 @@ AmongPeers(n, m) ==
     /\ \/ Has(Machine(n).peers, m)
        \/ ~HasIdentity(n) /\ \E id \in DOMAIN Machine(n).peers : Machine(n).peers[id] = Address(m)
 
+\* The node ID under which m knows the name of n, if that is the only founder of both.
+\* The caller m has it from its seeds or its stored addresses.
+Predecessor(n, m) ==
+    LET known == disk[m].cluster.directories
+        namesakes == {id \in DOMAIN known : Digit(known[id] \div 10) = Digit(n)}
+        calls == Calls(m, n) \/ \E id \in DOMAIN Machine(m).peers : Machine(m).peers[id] = Address(n)
+    IN IF calls /\ namesakes # {} /\ Machine(n).founders = {Digit(n)} /\ Machine(m).founders = {Digit(n)}
+       THEN CHOOSE id \in namesakes : \A other \in namesakes : other <= id
+       ELSE 0
+
+\* When a data directory was last seen, as n is told. A directory that n has lost, or
+\* whose machine is not in the story, was gone before any new one was created.
+LastSeen(n, directory) ==
+    LET machine == directory \div 10 IN
+    IF directory = 0 THEN 0
+    ELSE IF machine \notin Nodes \/ (machine = n /\ directory # Presents(n)) THEN Now - 1
+    ELSE Now
+
 \* What the host n learns from the host m. Only a rival has a name and seeds.
 Describe(n, m, answer) ==
     LET rival == Machine(n).named /\ Rivals(disk[m].cluster, disk[n].cluster)
         seeded == rival /\ Address(m) \in answer
-        byName == seeded \/ (Old /\ rival /\ Calls(m, n))
+        predecessor == IF rival /\ ~Old THEN Predecessor(n, m) ELSE 0
+        byName == seeded \/ predecessor # 0 \/ (Old /\ rival /\ Calls(m, n))
     IN [Report(m) EXCEPT
           !.sought = AmongPeers(n, m) \/ Dials(n, m),
           !.listed = AmongPeers(n, m) \/ seeded,
           !.expects = Has(Machine(m).peers, n),
+          !.predecessor = predecessor,
+          !.lastSeen = LastSeen(n, Directory(disk[m].cluster, IF predecessor # 0 THEN predecessor ELSE ID(n))),
           !.name = IF byName THEN @ ELSE 0,
           !.seeds = IF byName THEN @ ELSE {}]
 
@@ -187,7 +209,8 @@ Descriptions(n, answer) ==
                       \/ namesake(r.machine)
     IN {r \in {Describe(n, m, answer) : m \in listening} : reached(r)}
 
-Reports(n, at, answer) == IF at \in {"Entering", "Replicating"} THEN Cards(n, answer) ELSE Descriptions(n, answer)
+Reports(n, at, answer) ==
+    IF at \in {"Entering", "Arriving", "Replicating"} THEN Cards(n, answer) ELSE Descriptions(n, answer)
 
 \* A wrong clock makes the other clusters older or younger than all.
 Dated(n, R) ==
@@ -210,6 +233,7 @@ Facts(n, at, self, answer, R) ==
      self |-> [self EXCEPT !.quorum = @ \/ (at = "Opening" /\ disk[n].log.voters = {ID(n)})],
      named |-> Machine(n).named, dynamic |-> Machine(n).dynamic,
      seeds |-> Cardinality(answer), blind |-> Machine(n).named /\ answer = {} /\ R = {},
+     selfSeeded |-> Address(n) \in answer, moved |-> disk[n].moved, wiped |-> disk[n].wiped,
      removed |-> disk[n].removed, outdated |-> disk[n].outdated, log |-> disk[n].log,
      unconfirmed |-> disk[n].outside \in {"deliverable", "unknown"},
      deliverable |-> disk[n].outside = "deliverable",
@@ -251,22 +275,32 @@ Hear(n) ==
 SameOwner(n, m) == Machine(n).owner = Machine(m).owner
 Others(n, R) == {r \in R : r.home # Home(n) \/ ~SameOwner(n, r.machine)}
 
+\* The cluster of m has had a member on machine n, with a disk that is lost now.
+WasMember(n, m) ==
+    /\ SameOwner(n, m)
+    /\ \E id \in DOMAIN disk[m].cluster.directories :
+         disk[m].cluster.directories[id] \in DirectoryAt(n, 0) .. NewDirectory(n) - 1
+
+AlwaysAlone(n) == disk[n].cluster.nodes = {ID(n)} /\ DOMAIN disk[n].cluster.directories = {ID(n)}
+
 \* The node's own configuration leads to a cluster of the same deployment, or most
-\* of its addresses lead to other clusters.
+\* of its addresses lead to other clusters. Or it is alone, and its former cluster runs.
 HasCause(n, R) ==
     LET listed == {r \in Others(n, R) : r.listed}
         addresses == IF Machine(n).named THEN Machine(n).dns ELSE DOMAIN Machine(n).peers
     IN \/ \E r \in listed : SameOwner(n, r.machine)
        \/ 2 * Cardinality(listed) > Cardinality(addresses)
+       \/ AlwaysAlone(n) /\ \E r \in Others(n, R) : r.quorum /\ WasMember(n, r.machine)
 
 \* The clusters of its deployment that a node meets before it has connected to most
-\* initial members. Later, those whose member it was until it lost its disk, unless
-\* the sender has lost its own since.
+\* initial members, or that introduce themselves to a new cluster. Later, those whose
+\* member it was until it lost its disk, unless the sender has lost its own since.
 Meets(n, R) ==
     {r.home : r \in {r \in Others(n, R) :
         /\ r.home # 0
         /\ SameOwner(n, r.machine)
         /\ \/ ~IsMajority(disk[n].cluster.nodes, DOMAIN disk[n].cluster.directories)
+           \/ r.stale /\ r.cluster.nodes = {r.id} /\ disk[n].founded = Now
            \/ /\ serial[n] > 0
               /\ Directory(r.cluster, ID(n)) \notin {0, Presents(n)}
               /\ Home(r.machine) = r.home}}
@@ -295,6 +329,7 @@ Store(n, d) ==
     [disk[n] EXCEPT
        !.met = IF Exists(d.met) THEN d.met ELSE @,
        !.outdated = @ \/ d.outdated,
+       !.wiped = @ \/ d.wiped,
        !.copyOf = IF d.copyOf # 0 /\ ~Machine(n).genuine THEN d.copyOf ELSE @,
        !.rejectedBy = IF d.rejectedBy # {} THEN d.rejectedBy ELSE @,
        !.yieldedTo = IF d.yieldedTo # {} THEN Locate(n, d.yieldedTo) ELSE @]
@@ -319,22 +354,39 @@ NextDisk(n, R, d) ==
       [] d.action \in {"Serve", "Withdraw"} /\ stage[n] = "Opening" ->
             IF HasIdentity(n) THEN [stored EXCEPT !.yieldedTo = {}, !.rejectedBy = {}]
             ELSE FoundWith(n, DOMAIN Machine(n).peers, R)
+      [] d.action = "Serve" /\ stage[n] = "Arriving" -> [stored EXCEPT !.moved = FALSE]
       [] OTHER -> stored
 
 \* A founder without peers listens for callers before it runs a group.
 IsLoneFounder(n) == DOMAIN Machine(n).peers = {ID(n)} /\ (~HasIdentity(n) \/ disk[n].yieldedTo # {})
 
+\* A node that has not moved passes the stage "Arriving" at once.
 NextStage(n, action) ==
-    IF action \in {"Wait", "Stop", "SetAside", "Erase", "HandOver"} THEN FirstStage(n)
+    IF stage[n] = "Arriving" /\ action = "Wait" THEN "Arriving"
+    ELSE IF action \in {"Wait", "Stop", "SetAside", "Erase", "HandOver"} THEN FirstStage(n)
     ELSE IF stage[n] = "Entering" THEN "Opening"
     ELSE IF stage[n] = "Opening" /\ IsLoneFounder(n) THEN "Founding"
+    ELSE IF stage[n] = "Opening" /\ disk[n].moved THEN "Arriving"
     ELSE "Running"
 
-\* A host leaves its report with others, which use it if the host then does not respond.
+\* The report that n leaves at m, which uses it if n then does not respond.
+Left(n, m) == [Describe(m, n, {}) EXCEPT !.stale = TRUE, !.expects = TRUE]
+
+\* A node that was always alone leaves its report in a handshake that a new cluster refuses.
+Introduce(n) == \E m \in Nodes \ {n} :
+    /\ Machine(n).dynamic /\ AlwaysAlone(n) /\ HasQuorum(n) /\ ~withdrawn[n]
+    /\ Has(Machine(n).peers, m) /\ Listens(m)
+    /\ disk[m].founded = Now /\ disk[m].cluster.nodes # disk[n].cluster.nodes
+    /\ left' = [left EXCEPT ![m] = Fill({Left(n, m)}, @)]
+    /\ UNCHANGED <<story, setup, disk, serial, faults, stage, withdrawn, proposal, heard, history>>
+
+\* A host also leaves its report after a survey. One that withdraws keeps the reports
+\* that it has got, for its next survey.
 Notify(n, f, d) ==
     LET notified(m) == d.action = "Serve" /\ Listens(m) /\ HasIdentity(n) /\ \E p \in d.notify : p.address = Address(m)
-        stale(m) == [Describe(m, n, {}) EXCEPT !.stale = TRUE, !.expects = TRUE, !.quorum = f.self.quorum]
-    IN left' = [m \in Nodes |-> IF m = n THEN {} ELSE IF notified(m) THEN Fill({stale(m)}, left[m]) ELSE left[m]]
+        stale(m) == [Left(n, m) EXCEPT !.quorum = f.self.quorum]
+        own == IF d.action = "Withdraw" /\ ~withdrawn[n] THEN left[n] ELSE {}
+    IN left' = [m \in Nodes |-> IF m = n THEN own ELSE IF notified(m) THEN Fill({stale(m)}, left[m]) ELSE left[m]]
 
 \* The disks after an attempt to hand over. A report may be old, so only a node that is
 \* still a member with a quorum acknowledges. The code forgets a receipt in a crash, and
@@ -373,7 +425,10 @@ ReadLog(n) == \E x \in LogVerdicts(n) : Execute(n, x.facts, x.reports, x.decisio
 -----------------------------------------------------------------------------
 \* Faults
 
-Strikes(kind, n) == <<kind, n>> \in faults /\ stage[n] # "Gone" /\ faults' = faults \ {<<kind, n>>}
+Strikes(kind, n) ==
+    LET free == {fault \in faults : fault[1] = "any"}
+        fault == IF <<kind, n>> \in faults THEN <<kind, n>> ELSE <<"any", Cardinality(free)>>
+    IN fault \in faults /\ stage[n] # "Gone" /\ faults' = faults \ {fault}
 
 Restart(n, next) ==
     /\ stage' = [stage EXCEPT ![n] = next]
@@ -411,6 +466,7 @@ WriteOutside(n) ==
 
 \* A leader commits the removal of n, which learns of it and stops.
 Remove(n) ==
+    /\ Machine(n).named
     /\ Strikes("remove", n)
     /\ \E leader \in Group(n) \ {n} :
          LET log == [index |-> disk[leader].log.index + 1, voters |-> disk[leader].log.voters \ {ID(n)}]
@@ -427,7 +483,7 @@ Remove(n) ==
 Next ==
     /\ ~calm
     /\ \E n \in Nodes :
-         \/ Hear(n) \/ Survey(n) \/ ReadLog(n) \/ Handshake(n) \/ Replicate(n)
+         \/ Hear(n) \/ Survey(n) \/ ReadLog(n) \/ Handshake(n) \/ Introduce(n) \/ Replicate(n)
          \/ Crash(n) \/ LoseDisk(n) \/ Remove(n) \/ WriteOutside(n)
     /\ UNCHANGED turn
 
@@ -488,6 +544,16 @@ SameConfiguration(n, m) ==
 OneCluster == \A n, m \in Nodes : (SameConfiguration(n, m) /\ Home(n) # Home(m)) => ~(HasQuorum(n) /\ HasQuorum(m))
 
 EndAsOne == <>[](calm => OneCluster)
+
+\* No node that was always alone serves beside a cluster whose member it was, if a
+\* majority of that cluster calls it.
+NoWipedFounderServes ==
+    \A n, m \in Nodes :
+        LET callers == {c \in Group(m) : WasMember(n, c) /\ (Calls(c, n) \/ Has(Machine(c).peers, n))}
+        IN (AlwaysAlone(n) /\ HasQuorum(n) /\ Home(m) # Home(n) /\ HasQuorum(m)) =>
+               ~IsMajority(disk[m].log.voters, {ID(c) : c \in callers})
+
+WipedFounderStops == <>[](calm => NoWipedFounderServes)
 
 \* Property 5
 

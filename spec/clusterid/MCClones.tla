@@ -10,13 +10,13 @@ Clones ==
     LET snapshot(n) == NamedDisk(10 + Digit(n), Production, 2)
         machine(owner, n, dns) == [WithName(owner, n, dns, snapshot(n)) EXCEPT !.peers = StoredBy(snapshot(n))]
         original(n) == machine("production", n, Production)
-        clone(n) == [Stopped(machine("staging", n, Staging)) EXCEPT !.genuine = FALSE]
+        clone(n) == [Stopped(machine("staging", n, Staging)) EXCEPT !.genuine = FALSE, !.disk.moved = TRUE]
     IN [Story([n \in Production \cup Staging |-> IF n \in Staging THEN clone(n) ELSE original(n)])
            EXCEPT !.faults = {<<"crash", 11>>, <<"crash", 12>>}]
 
 MCStories == [clones |-> Clones]
 
-\* At its first start, a clone reaches its original. Otherwise nothing tells it from
-\* a node that has moved.
-MCAssumed(n, R) == (n \in Staging /\ stage[n] = "Opening" /\ stoppedFor[n] = {}) => \E r \in R : r.machine = n - 10
+\* One clone may miss its original. The other reaches it at its first start, or else
+\* nothing tells the two from a cluster that moves.
+MCAssumed(n, R) == (n = 22 /\ stage[n] = "Opening" /\ stoppedFor[n] = {}) => \E r \in R : r.machine = 12
 =============================================================================

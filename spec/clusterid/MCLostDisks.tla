@@ -15,6 +15,13 @@ Extended ==
         machine(n) == Numbered("production", n, PeersAt(All), IF n = 11 THEN NumberedDisk(n, {11}, 2) ELSE second(n))
     IN [Story([n \in All |-> [machine(n) EXCEPT !.dynamic = TRUE]]) EXCEPT !.delays = 1]
 
+\* The same, but all three start together.
+ExtendedAtOnce ==
+    [Extended EXCEPT
+       !.machines = [n \in All |-> Stopped([Extended.machines[n] EXCEPT !.disk = IF n = 11 THEN @ ELSE EmptyDisk])],
+       !.delays = 0,
+       !.faults = {<<"vanish", 11>>}]
+
 \* Nodes 2 and 3 have joined node 1, whose Peers list only itself. It loses its disk.
 LoneFounder ==
     LET peers(n) == PeersAt(IF n = 11 THEN {11} ELSE All)
@@ -24,10 +31,11 @@ LoneFounder ==
 MCStories ==
     [refused |-> Refused,
      extended |-> [Extended EXCEPT !.faults = {<<"vanish", 11>>}],
+     extendedAtOnce |-> ExtendedAtOnce,
      \* The clocks are wrong, but do not jump. See README.md.
      extendedWithWrongClocks |-> [Extended EXCEPT !.clocks = {Older}],
      loneFounder |-> LoneFounder]
 
-\* A member calls the lone founder while it listens. Later, a caller is only reported.
+\* A member calls the lone founder while it listens. MCFree does not assume that.
 MCAssumed(n, R) == stage[n] = "Founding" => R # {}
 =============================================================================

@@ -46,7 +46,22 @@ Fresh(machines) == [machines EXCEPT ![23].disk = EmptyDisk, ![23].running = FALS
 
 \* Production is a single node, at the former address of staging's first.
 Lone(machines) ==
-    (11 :> [Numbered("production", 11, <<21>>, NumberedDisk(11, {11}, 2)) EXCEPT !.address = 21]) @@ machines
+    (11 :> [Numbered("production", 11, <<21>>, NumberedDisk(11, {11}, 2))
+               EXCEPT !.address = 21, !.dynamic = TRUE]) @@ machines
+
+\* The same, but it is founded now, while the first node of staging runs elsewhere.
+FreshLone ==
+    LET staging == WithoutNames({21, 22, 23}, LAMBDA n : IF n = 21 THEN 24 ELSE n)
+        fresh == [Numbered("production", 11, <<21>>, NumberedDisk(11, {11}, Now)) EXCEPT !.address = 21]
+    IN [n \in {11, 21, 22, 23} |-> [(IF n = 11 THEN fresh ELSE staging[n]) EXCEPT !.dynamic = TRUE]]
+
+\* Both have one founder with the same name. That of production is founded now, at the
+\* address of that of staging, which is down for good.
+FreshLoneWithNames ==
+    LET grown(n) == Grown(NamedDisk(n, Staging, 2))
+        member(n) == [WithName("staging", n, {22, 23}, grown(n)) EXCEPT !.peers = StoredBy(grown(n))]
+        fresh == [WithName("production", 11, {21}, NamedDisk(11, {11}, Now)) EXCEPT !.address = 21]
+    IN [n \in {11, 22, 23} |-> [(IF n = 11 THEN fresh ELSE member(n)) EXCEPT !.founders = {1}]]
 
 MCStories ==
     [reused |-> Neighbors(WithoutNames(Bare, Moved)),
@@ -54,6 +69,8 @@ MCStories ==
      unmet |-> Neighbors(Unmet(WithoutNames(Bare, Moved))),
      fresh |-> Neighbors(Fresh(WithoutNames(Bare, Moved))),
      lone |-> Neighbors(Lone(WithoutNames({22, 23}, Moved))),
+     freshLone |-> Neighbors(FreshLone),
+     freshLoneWithNames |-> Neighbors(FreshLoneWithNames),
      named |-> Neighbors(WithNames(Bare, NamedDisk)),
      equalIDs |-> Neighbors(WithNames(Bare, NumberedDisk)),
      unmetWithNames |-> Neighbors(Unmet(WithNames(Bare, NumberedDisk)))]

@@ -30,7 +30,7 @@ EmptyDisk ==
     [id |-> 0, cluster |-> NoCluster, log |-> NoLog, founded |-> Now, created |-> Now,
      met |-> NoCluster, untried |-> FALSE, removed |-> FALSE, outdated |-> FALSE,
      copyOf |-> 0, rejectedBy |-> {}, yieldedTo |-> {}, home |-> 0, data |-> {},
-     outside |-> "none"]
+     moved |-> FALSE, wiped |-> FALSE, outside |-> "none"]
 
 \* The write that such a group acknowledges.
 OutsideWrite == 2
@@ -88,4 +88,7 @@ Stopped(machine) == [machine EXCEPT !.running = FALSE]
 \* at most once. delays is how many old reports may be in flight at a time, and
 \* clocks has the errors of clocks. If it is calm from the start, every survey is complete.
 Story(machines) == [machines |-> machines, faults |-> {}, delays |-> 0, clocks |-> {}, calm |-> FALSE]
+
+\* AnyFaults(k) lets the environment choose k faults: any kind, at any node and time.
+AnyFaults(k) == {<<"any", i>> : i \in 1 .. k}
 =============================================================================

@@ -64,6 +64,7 @@ OldAdmit(f, all) ==
 
 OldDecide(f, R) ==
     CASE f.stage = "Entering" -> OldEnter(f, R)
+      [] f.stage = "Arriving" -> Do("Serve")
       [] f.stage = "Replicating" -> CheckLog(f, Relevant(f, R))
       [] OTHER -> OldAdmit(f, R)
 =============================================================================

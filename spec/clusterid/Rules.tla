@@ -56,7 +56,8 @@ First(R) == CHOOSE r \in R : \A s \in R : r.id < s.id \/ (r.id = s.id /\ r.addre
 \* A decision. Only a stop has a reason.
 Do(action) ==
     [action |-> action, reason |-> "", peers |-> {}, notify |-> {}, met |-> NoCluster,
-     proposal |-> {}, outdated |-> FALSE, copyOf |-> 0, rejectedBy |-> {}, yieldedTo |-> {}]
+     proposal |-> {}, outdated |-> FALSE, copyOf |-> 0, rejectedBy |-> {}, yieldedTo |-> {},
+     wiped |-> FALSE]
 Stop(reason) == [Do("Stop") EXCEPT !.reason = reason]
 
 -----------------------------------------------------------------------------
@@ -96,9 +97,12 @@ Found(f, R) ==
             THEN [Do("Wait") EXCEPT !.proposal = IDs(founders)]
        ELSE [Do("Found") EXCEPT !.peers = Places(founders)]
 
-EnoughSeedsLeadTo(f, members) ==
+EnoughSeedsLeadTo(f, R, members) ==
     LET seeded == Cardinality({r \in members : r.listed})
-    IN IF f.self.name \in f.self.founders THEN 2 * seeded > f.seeds ELSE 2 * seeded >= f.seeds
+        waiting == {r \in R : r.listed /\ ~Exists(r.cluster) /\ r.name \notin r.founders}
+        joiners == Cardinality(waiting) + IF f.selfSeeded THEN 1 ELSE 0
+    IN IF f.self.name \in f.self.founders THEN 2 * seeded > f.seeds
+       ELSE seeded > 0 /\ 2 * seeded + joiners >= f.seeds
 
 Enroll(f, R) ==
     LET members == Candidates(f, R)
@@ -106,7 +110,7 @@ Enroll(f, R) ==
         founded == f.self.id \in cluster.nodes
         met == First(Prefer(members, {r \in members : f.self.id \notin r.cluster.nodes})).cluster
     IN IF members = {} THEN Found(f, R)
-       ELSE IF (\A r \in members : ~IsRelated(f.self, r)) /\ ~EnoughSeedsLeadTo(f, members) THEN Do("Wait")
+       ELSE IF (\A r \in members : ~IsRelated(f.self, r)) /\ ~EnoughSeedsLeadTo(f, R, members) THEN Do("Wait")
        ELSE IF founded /\ Rivals(f.self.met, cluster) /\ ~\E r \in members : r.quorum THEN Do("Wait")
        ELSE IF \/ \E r \in R : r.name = f.self.name /\ ~Rivals(r.cluster, cluster)
                \/ \E r \in members : Rivals(r.cluster, cluster)
@@ -132,7 +136,15 @@ Enter(f, R) ==
     ELSE Do("Serve")
 
 -----------------------------------------------------------------------------
-\* admit.go and rivals.go: a host
+\* arrive.go: a named node whose host listens, but runs no group yet
+
+Arrive(f, R) ==
+    IF ~f.moved \/ f.members = {f.self.id} \/ f.self.committed.voters = {f.self.id} THEN Do("Serve")
+    ELSE IF \E r \in Of(R, f.self.cluster) : ~r.entering THEN Do("Serve")
+    ELSE Do("Wait")
+
+-----------------------------------------------------------------------------
+\* admit.go, rivals.go and wiped.go: a host
 
 FoundedApart(f, r) ==
     \/ r.cluster.origin # f.self.cluster.origin
@@ -216,7 +228,7 @@ Rejecting(f, R, foreign) ==
 StillYields(f, R) ==
     /\ \E p \in f.yieldedTo : \A r \in R : r.address # p.address
     /\ ~\E r \in R : Remembers(f, r) /\ ~IsAlly(f, r) /\ Established(r.cluster)
-    /\ ~\E r \in R : IsAlly(f, r) /\ (r.quorum \/ (f.empty /\ Established(r.cluster)))
+    /\ ~\E r \in R : IsAlly(f, r) /\ ((r.quorum /\ ~r.withdrawn) \/ (f.empty /\ Established(r.cluster)))
 
 \* After the loss of a disk, any other member may have the data too.
 GiveWay(f, to) ==
@@ -240,16 +252,50 @@ LosesTo(f, r, rival) ==
        ELSE IF Recoveries(r) # Recoveries(f.self) THEN Recoveries(r) > Recoveries(f.self)
        ELSE older
 
-Contest(f, foreign) ==
-    LET running == {r \in foreign : r.listed /\ r.quorum /\ ~r.stale}
-        rival(r) == Of(running, r.cluster)
-        standing(r) == {s \in rival(r) : ~s.withdrawn}
-        winners == {r \in running : IsMajority(r.voters, IDs(rival(r))) /\ LosesTo(f, r, rival(r))}
-        firm == {r \in winners : IsMajority(r.voters, IDs(standing(r)))}
+FoundedAlone(f) ==
+    /\ f.dynamic
+    /\ f.self.cluster.origin = Founded
+    /\ f.self.cluster.nodes = {f.self.id}
+    /\ DOMAIN f.self.cluster.directories = {f.self.id}
+
+SawMemberSince(f, r) == r.lastSeen >= f.created
+
+MissesThisNode(f, R, r) ==
+    /\ r.lastSeen # 0
+    /\ ~SawMemberSince(f, r)
+    /\ IF r.predecessor # 0 THEN SharesSeed(r, f.self)
+       ELSE f.self.id \in r.voters /\ r.expects /\ KnewOtherDirectory(r, f.self) /\ ~Misdirected(f, R, r)
+
+\* The nodes which show that this one was their member until it lost its disk.
+FormerCluster(f, R, running) ==
+    LET witnesses == {r \in running : MissesThisNode(f, R, r)}
+        convincing == {r \in witnesses : /\ IsMajority(r.voters, IDs(Of(witnesses, r.cluster)))
+                                         /\ ~\E s \in Of(R, r.cluster) : SawMemberSince(f, s)}
+    IN IF FoundedAlone(f) /\ convincing # {} THEN Of(witnesses, First(convincing).cluster) ELSE {}
+
+GiveWayAsWiped(to) == [Stop("wiped") EXCEPT !.yieldedTo = Places(to), !.wiped = TRUE]
+
+\* The next step of a node whose cluster loses to that of winner.
+Yield(f, winner, rival, GiveUp(_)) ==
+    LET standing == {r \in rival : ~r.withdrawn}
+        stands == IsMajority(winner.voters, IDs(standing))
+    IN IF stands /\ (f.self.withdrawn \/ f.stage = "Opening") THEN GiveUp(standing)
+       ELSE IF stands \/ KeyBefore(winner.cluster, f.self.cluster) THEN Do("Withdraw")
+       ELSE Do("Serve")
+
+Contest(f, R, foreign) ==
+    LET running == {r \in foreign : r.quorum /\ ~r.stale}
+        former == FormerCluster(f, R, running)
+        listed == {r \in running : r.listed}
+        rival(r) == Of(listed, r.cluster)
+        winners == {r \in listed : IsMajority(r.voters, IDs(rival(r))) /\ LosesTo(f, r, rival(r))}
+        step(r) == Yield(f, r, rival(r), LAMBDA to : GiveWay(f, to))
+        firm == {r \in winners : step(r).action = "Stop"}
         own == f.self.cluster
     IN IF own.origin # Founded /\ ~IsMajority(own.nodes, DOMAIN own.directories) THEN Do("Serve")
-       ELSE IF firm # {} /\ (f.self.withdrawn \/ f.stage = "Opening") THEN GiveWay(f, standing(First(firm)))
-       ELSE IF firm # {} \/ \E r \in winners : KeyBefore(r.cluster, f.self.cluster) THEN Do("Withdraw")
+       ELSE IF former # {} THEN Yield(f, First(former), former, GiveWayAsWiped)
+       ELSE IF firm # {} THEN step(First(firm))
+       ELSE IF \E r \in winners : step(r).action = "Withdraw" THEN Do("Withdraw")
        ELSE Do("Serve")
 
 Admit(f, R) ==
@@ -258,8 +304,9 @@ Admit(f, R) ==
         earlier == {r \in foreign : Precedes(f, R, r)}
         rejecting == Rejecting(f, R, foreign)
         reported == {r \in foreign : r.name = 0 /\ (IsMember(f, r) \/ r.expects)}
-        outcome == Contest(f, foreign)
+        outcome == Contest(f, R, foreign)
     IN IF original # 0 THEN [Stop("clone") EXCEPT !.copyOf = original]
+       ELSE IF f.wiped THEN Stop("wiped")
        ELSE IF earlier # {} THEN GiveWay(f, earlier)
        ELSE IF IsMajority(f.members, IDs(rejecting)) THEN [Stop("rejected") EXCEPT !.rejectedBy = rejecting]
        ELSE IF StillYields(f, R) THEN Stop("still yields")
@@ -278,6 +325,7 @@ CheckLog(f, R) ==
 
 Decide(f, R) ==
     CASE f.stage = "Entering" -> Enter(f, R)
+      [] f.stage = "Arriving" -> Arrive(f, R)
       [] f.stage = "Replicating" -> CheckLog(f, R)
       [] OTHER -> Admit(f, R)
 =============================================================================

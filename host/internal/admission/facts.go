@@ -60,6 +60,9 @@ func (l Local) reports(result survey.Result) (all []clusterid.Report) {
 	for _, response := range result.Responses {
 		r := response.Report()
 		r.Expects = r.Expects || own != "" && response.Addresses[l.Node.ID] == own
+		if silence, known := response.Silences[cmp.Or(r.Predecessor, l.Node.ID)]; known {
+			r.LastSeen = response.Received.Add(-silence)
+		}
 		all = append(all, r)
 	}
 	slices.SortFunc(all, func(a, b clusterid.Report) int {

@@ -32,8 +32,15 @@ type Local struct {
 // FirstSurvey is the survey of a host that opens, for Monitor.Admit.
 type FirstSurvey struct {
 	result survey.Result
+	lastStop
+}
+
+// lastStop is what the data directory has stored about the last time that it gave way.
+type lastStop struct {
 	// yieldedTo has the nodes that stopped this one before this start.
 	yieldedTo map[machine.NodeID]string
+	// wiped is clusterid.Facts.Wiped.
+	wiped bool
 }
 
 // SurveyFirst loads the history, and surveys the peers of a host that opens. It fails if
@@ -50,6 +57,10 @@ func (l Local) SurveyFirst(ctx context.Context) (FirstSurvey, error) {
 		return FirstSurvey{}, err
 	}
 	yieldedTo, err := l.readYielded(false)
+	if err != nil {
+		return FirstSurvey{}, err
+	}
+	wiped, err := l.readWiped()
 	if err != nil {
 		return FirstSurvey{}, err
 	}
@@ -72,7 +83,8 @@ func (l Local) SurveyFirst(ctx context.Context) (FirstSurvey, error) {
 
 	own := &survey.Description{Node: id.Node, DirectoryIDs: map[machine.NodeID]string{id.Node: id.DirectoryID()}}
 	targets := l.targets(l.Node.Peers, stored, yieldedTo, excludedBy)
-	return FirstSurvey{result: l.Client.Survey(ctx, own, targets, moved), yieldedTo: yieldedTo}, nil
+	result := l.Client.Survey(ctx, own, targets, moved)
+	return FirstSurvey{result: result, lastStop: lastStop{yieldedTo: yieldedTo, wiped: wiped}}, nil
 }
 
 // surveyAsEmpty is SurveyFirst for an empty data directory. It applies the rules at once,
@@ -119,10 +131,26 @@ func (l Local) execute(d clusterid.Decision) error {
 	if err == nil {
 		err = metafile.WriteJSON(sub, datadir.RivalsFile, l.addresses(d.YieldedTo))
 	}
+	if err == nil && d.Wiped {
+		err = metafile.WriteJSON(sub, datadir.WipedFile, true)
+	}
 	if err != nil {
 		return errors.Join(stop, fmt.Errorf("host: store the nodes of the other cluster: %w", err))
 	}
 	return stop
+}
+
+// readWiped returns whether execute has stored that the node has lost its disk.
+func (l Local) readWiped() (wiped bool, _ error) {
+	if !datadir.HasRivals(l.Dir) {
+		return false, nil
+	}
+	sub, err := l.Dir.Sub(datadir.RivalsFolder)
+	if err != nil {
+		return false, err
+	}
+	err = layout.ReadJSON(sub, datadir.WipedFile, &wiped)
+	return wiped, err
 }
 
 // readYielded returns the addresses of the nodes to which this one has given way, except

@@ -104,7 +104,7 @@ func (m *Monitor) Admit(first FirstSurvey, hasRecords, alone bool) error {
 	defer c.History.Flush()
 
 	m.founding.Store(alone && (created || len(first.yieldedTo) > 0))
-	if err := m.decide(clusterid.Opening, first.result, first.yieldedTo); err != nil {
+	if err := m.decide(clusterid.Opening, first.result, first.lastStop); err != nil {
 		return err
 	}
 	c.History.SetAddress(c.Node.Address())
@@ -177,9 +177,11 @@ func (m *Monitor) Problems() []string {
 func (m *Monitor) resurvey() {
 	sched.Acquire(m.rt, m.turn)
 	hadWithdrawn := m.withdrawn.Load()
-	err := m.decide(clusterid.Running, m.survey(), nil)
+	// Both surveys get the reports that callers have left, since one may exit in between.
+	callers := m.callers.take(m.rt.Now())
+	err := m.decide(clusterid.Running, m.survey(callers), lastStop{})
 	if err == nil && m.withdrawn.Load() && !hadWithdrawn {
-		err = m.decide(clusterid.Running, m.survey(), nil)
+		err = m.decide(clusterid.Running, m.survey(callers), lastStop{})
 	}
 	if err != nil {
 		m.config.Life.Stop(err)
@@ -188,7 +190,7 @@ func (m *Monitor) resurvey() {
 }
 
 // survey surveys the members, the callers, and the nodes that the configuration leads to.
-func (m *Monitor) survey() survey.Result {
+func (m *Monitor) survey(callers []survey.Response) survey.Result {
 	c := &m.config
 	members := map[machine.NodeID]string{}
 	neighbors, _ := c.Members.Neighbors()
@@ -201,7 +203,6 @@ func (m *Monitor) survey() survey.Result {
 	if !c.Node.PeersAreHints {
 		targets = c.targets(members, c.Node.Peers)
 	}
-	callers := m.callers.take(m.rt.Now())
 	for _, caller := range callers {
 		if i := indexOf(targets, caller.Target); i >= 0 {
 			targets[i].Expects = true
@@ -239,7 +240,7 @@ func (m *Monitor) survey() survey.Result {
 }
 
 // decide applies the rules to a survey. It returns an error if the host must stop.
-func (m *Monitor) decide(stage clusterid.Stage, result survey.Result, yieldedTo map[machine.NodeID]string) error {
+func (m *Monitor) decide(stage clusterid.Stage, result survey.Result, last lastStop) error {
 	c := &m.config
 	own := c.Describe()
 	peers := allies(c.facts(stage, own), result)
@@ -251,7 +252,8 @@ func (m *Monitor) decide(stage clusterid.Stage, result survey.Result, yieldedTo 
 	}
 
 	facts := m.hostFacts(stage, result)
-	facts.YieldedTo = survey.Sought(yieldedTo)
+	facts.YieldedTo = survey.Sought(last.yieldedTo)
+	facts.Wiped = last.wiped
 	d := clusterid.Decide(facts, c.reports(result))
 	if err := c.execute(d); err != nil {
 		return err // the node stays withdrawn until it has stopped

@@ -1,0 +1,37 @@
+------------------------------- MODULE MCFree -------------------------------
+\* No story is fixed here. Three nodes are deployed in each usual way, and the
+\* environment chooses the faults: a crash, a machine that is gone for good, a lost
+\* disk, a removal or a write outside the log, at any node and at any time.
+EXTENDS ClusterID
+
+CONSTANT MaxFaults
+
+All == {11, 12, 13}
+
+\* All three have founded the cluster, and have equal Peers.
+WithPeers(n) == [Numbered("production", n, PeersAt(All), NumberedDisk(n, All, 2)) EXCEPT !.dynamic = TRUE]
+
+\* Nodes 2 and 3 have joined node 1, whose Peers list only itself.
+GrownWithPeers(n) == [WithPeers(n) EXCEPT !.disk = Grown(@), !.peers = IF n = 11 THEN PeersAt({11}) ELSE @]
+
+\* All three are founders, and the seeds lead to all.
+WithNames(n) == WithName("production", n, All, NamedDisk(n, All, 2))
+
+\* The first node is the only founder.
+GrownWithNames(n) == [WithNames(n) EXCEPT !.disk = Grown(@), !.founders = {1}]
+
+\* It is also the only seed.
+FirstIsSeed(n) == [GrownWithNames(n) EXCEPT !.dns = {11}, !.peers = StoredBy(NamedDisk(n, All, 2))]
+
+\* Three founders of a store, which has data outside its log.
+StoreWithNames(n) == [WithNames(n) EXCEPT !.disk.outside = "deliverable"]
+
+Free(Deploy(_)) == [Story([n \in All |-> Deploy(n)]) EXCEPT !.faults = AnyFaults(MaxFaults)]
+
+MCStories ==
+    [withPeers |-> Free(WithPeers),
+     grownWithPeers |-> Free(GrownWithPeers),
+     storeWithNames |-> Free(StoreWithNames),
+     grownWithNames |-> Free(GrownWithNames),
+     firstIsSeed |-> Free(FirstIsSeed)]
+=============================================================================
