@@ -52,6 +52,7 @@ func TestChangeOnARemovedNodeReportsTheRemoval(t *testing.T) {
 		ctx := within(t, time.Minute)
 		require.NoError(t, w.at(1).Change(ctx, members(1, 2)...))
 		<-w.at(3).Done()
+		require.ErrorContains(t, w.at(3).Err(), "move its data directory away")
 		require.ErrorIs(t, w.at(3).Change(ctx, members(1, 2)...), replicated.ErrMembers)
 		require.ErrorIs(t, w.at(3).Change(ctx, members(1, 2, 3)...), replicated.ErrRemoved)
 	})

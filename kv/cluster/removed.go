@@ -29,11 +29,16 @@ func (c *Config) data() roster.Data {
 	}
 }
 
-// explainRemoval replaces the remedy in the error of a named node that was removed. That of
+// explainRemoval replaces the remedy in the error of a node that was removed. That of
 // a log is to empty the data directory, which may have the only copy of a write here.
 func (s *Store) explainRemoval(err error) error {
-	if s.named == nil || !errors.Is(err, replicated.ErrRemoved) {
+	if !errors.Is(err, replicated.ErrRemoved) {
 		return err
+	}
+	if s.named == nil {
+		return fmt.Errorf("cluster: node %d was %w: to reuse this machine, move its data directory away, "+
+			"and join with a new node ID. If the node was unreachable during its removal, "+
+			"that directory may have the only copy of causal and eventual writes", s.id, replicated.ErrRemoved)
 	}
 	return fmt.Errorf("cluster: node %d was %w: restart it on its data directory, "+
 		"and it hands over its writes and joins with a new node ID", s.id, replicated.ErrRemoved)

@@ -12,6 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/harness/corrupt"
 	"github.com/tenet-go/tenet/kv"
 	causal "github.com/tenet-go/tenet/kv/causal/group"
 	"github.com/tenet-go/tenet/machine"
@@ -360,6 +362,40 @@ func TestARemovedNodeKeepsWhatNoMemberAcknowledges(t *testing.T) {
 		f.kill(1, 2, 3)
 		f.launch(1, 2, 3, 4)
 		f.requireWeak(want)
+	})
+}
+
+// "I could not read it" is no acknowledgment.
+func TestARemovedNodeKeepsALogThatItCannotRead(t *testing.T) {
+	withStrays(t, alwaysWritable, []machine.NodeID{4}, func(t *testing.T, f *fleet) {
+		weakKeys{}.put(f, 4, "alone")
+		f.awaitRemoval(4)
+		f.heal(4)
+		f.stopRemoved(4)
+		before, err := corrupt.Read(f.disks[4].Folder())
+		require.NoError(t, err)
+		var segments []string
+		for path, content := range before {
+			if strings.HasSuffix(path, ".wal") {
+				segments = append(segments, path)
+				clear(content[:len(content)/2])
+			}
+		}
+		require.NotEmpty(t, segments)
+		f.disks[4] = disktest.New(1)
+		require.NoError(t, before.Write(f.disks[4].Folder()))
+
+		err = failure(Start(within(t, time.Minute), f.namedConfig(4)))
+		require.ErrorContains(t, err, "empty its data directory")
+		after, err := corrupt.Read(f.disks[4].Folder())
+		require.NoError(t, err)
+		for _, path := range segments {
+			require.Equal(t, before[path], after[path])
+		}
+
+		delete(f.disks, 4) // as the error says
+		f.launch(4)
+		f.converge()
 	})
 }
 
