@@ -41,6 +41,7 @@ func (n *Node) DoBatch(ctx context.Context, commands []string) []Result[string] 
 	for _, r := range results {
 		n.host.Observe(begun, false, r.Err)
 	}
+	n.observeBatch(ctx, begun, results)
 	return results
 }
 
@@ -60,6 +61,7 @@ func (c *Client) DoBatch(ctx context.Context, commands []string) []Result[string
 
 // DoBatch is like [Node.DoBatch], with the guarantees of [Term.Do] for each command.
 func (t *Term) DoBatch(ctx context.Context, commands []string) []Result[string] {
+	begun := t.node.rt.Now()
 	results := make([]Result[string], len(commands))
 	err := t.term.DoAll(ctx, deadline.Of(ctx), commands, func(i int, result string, err error) {
 		results[i] = Result[string]{Value: result, Err: err}
@@ -67,6 +69,7 @@ func (t *Term) DoBatch(ctx context.Context, commands []string) []Result[string] 
 	if err != nil {
 		return refuseAll(commands, err)
 	}
+	t.node.observeBatch(ctx, begun, results)
 	return results
 }
 

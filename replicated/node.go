@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/lateness"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -80,6 +81,9 @@ type Node struct {
 	watchdog  *watchdog.Watchdog
 
 	clients *serve.Server
+
+	// See connectLateness.
+	lateCommands, lateReads *lateness.Meter
 
 	stateParts
 
@@ -228,6 +232,7 @@ func (s *Server) recoverNode(ctx context.Context, group uint64, app rsm.StateMac
 
 	// Each step uses parts of the steps before it.
 	n.connectBase()
+	n.connectLateness()
 	n.connectCommands(replica)
 	n.connectReads()
 	n.connectMembership()

@@ -2,6 +2,7 @@ package replicated
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/tenet-go/tenet/replicated/internal/peers"
@@ -55,7 +56,8 @@ func (s Status) Problems() []string {
 			add("%s", peers.NoConnection(p.ID, p.Problem))
 		}
 	}
-	return append(append(problems, s.replicaProblems()...), s.Warnings...)
+	// Late calls come last, because any other problem may be their cause.
+	return slices.Concat(problems, s.replicaProblems(), s.Warnings, s.Late)
 }
 
 const noLeader = "no leader is known"
@@ -63,6 +65,7 @@ const noLeader = "no leader is known"
 // reasons returns the problems that may explain why no leader is known, each
 // after a semicolon.
 func (s Status) reasons() string {
+	s.Late = nil // an effect, and no reason
 	var text strings.Builder
 	for _, p := range s.Problems() {
 		if p != noLeader {

@@ -59,7 +59,10 @@ func (n *Node) Do(ctx context.Context, command string) (_ string, err error) {
 		}
 	}
 	begun := n.rt.Now()
-	defer func() { n.host.Observe(begun, false, err) }()
+	defer func() {
+		n.host.Observe(begun, false, err)
+		n.observeCall(ctx, n.lateCommands, begun, err == nil)
+	}()
 	if n.tracer.Enabled() {
 		var end func(error)
 		ctx, end = n.tracer.Start(ctx, tracing.Span{Step: tracing.Do})

@@ -23,6 +23,29 @@ import (
 func (n *Node) Read(ctx context.Context, f func()) (err error) {
 	begun := n.rt.Now()
 	defer func() { n.host.Observe(begun, true, err) }()
+	err = n.awaitReadIndex(ctx)
+	// The deadline does not limit f, so a slow f makes no call late.
+	n.observeCall(ctx, n.lateReads, begun, err == nil)
+	if err != nil {
+		return err
+	}
+	return n.readFor(f)
+}
+
+// readForClient is serve.HandlerConfig.Read. It is Read, except that the deadline of ctx
+// is the node's own. The handler reports whether the client's was missed.
+func (n *Node) readForClient(ctx context.Context, f func()) (err error) {
+	begun := n.rt.Now()
+	defer func() { n.host.Observe(begun, true, err) }()
+	if err := n.awaitReadIndex(ctx); err != nil {
+		return err
+	}
+	return n.readFor(f)
+}
+
+// awaitReadIndex waits until the application has all commands that were acknowledged
+// before the call.
+func (n *Node) awaitReadIndex(ctx context.Context) error {
 	if err := n.refusal(); err != nil {
 		return err // also without a leader
 	}
@@ -30,10 +53,7 @@ func (n *Node) Read(ctx context.Context, f func()) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := n.applier.Await(ctx, index); err != nil {
-		return err
-	}
-	return n.readFor(f)
+	return n.applier.Await(ctx, index)
 }
 
 func (n *Node) connectReads() {

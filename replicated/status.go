@@ -50,6 +50,10 @@ type Status struct {
 	// minute, or for an election timeout while the node is Slow or Paused. The result
 	// of Status.Problems includes them.
 	Blocked []string `json:"blocked,omitempty"`
+	// Late describes the commands and the reads at this node if most of them have
+	// recently missed their deadlines, with the likely cause. The result of
+	// Status.Problems includes it. It does not affect readiness.
+	Late []string `json:"late,omitempty"`
 	// Panics counts the panics that the node has survived since it started, in
 	// callbacks that change no state, such as Query. The log has their stacks.
 	Panics uint64 `json:"panics,omitempty"`
@@ -202,6 +206,7 @@ func (n *Node) Status() (Status, error) {
 	n.describeReplay(&s)
 	s.Peers, s.Log = peerStatus(n.host.Peers()), logStatus(n.host.Log())
 	s.Requests = n.host.Requests()
+	n.describeLateness(&s)
 	return s, err
 }
 

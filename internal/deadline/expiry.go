@@ -53,6 +53,13 @@ func Expiry(received time.Time, remaining time.Duration) time.Time {
 	return received.Add(remaining + remaining/8)
 }
 
+// Until returns about how much of its time a caller has left. It removes the allowance
+// of an [Expiry].
+func Until(now, expiry time.Time) time.Duration {
+	left := expiry.Sub(now)
+	return left - left/9
+}
+
 // Passed reports whether an expiry has passed. The zero time never does.
 func Passed(expiry, now time.Time) bool { return !expiry.IsZero() && now.After(expiry) }
 

@@ -47,6 +47,7 @@ type Link struct {
 	leader     atomic.Pointer[string] // the address in the last hello
 	leaderless atomic.Int64           // how many hellos in a row have named no leader
 	active     atomic.Bool            // see TakeActivity
+	returning  atomic.Bool            // see returnPing
 	features   atomic.Uint32          // the route.Features of the node
 
 	mu      sync.Mutex

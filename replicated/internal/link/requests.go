@@ -131,6 +131,10 @@ func (l *Link) Deliver(r message.Response) {
 		l.setRunning(running)
 		return
 	}
+	if _, ok := r.Ping(); ok {
+		l.returnPing(r)
+		return
+	}
 	if r.ID == 0 {
 		l.features.Or(uint32(r.Feature()))
 		return
@@ -146,6 +150,18 @@ func (l *Link) Deliver(r message.Response) {
 		delete(l.calls, r.ID)
 		outcome <- r.Outcome
 	}
+}
+
+// returnPing sends a ping back, unless the last one is still being written. The write may
+// block until the connection is closed, so it must not hold up the reader.
+func (l *Link) returnPing(ping message.Response) {
+	if l.returning.Swap(true) {
+		return
+	}
+	l.rt.Go(func() {
+		defer l.returning.Store(false)
+		l.frames.Post(context.Background(), ping)
+	})
 }
 
 // DeliverBatch takes the responses to a part of a batch.

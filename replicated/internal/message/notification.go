@@ -2,7 +2,9 @@ package message
 
 import (
 	"maps"
+	"math"
 	"slices"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
@@ -22,6 +24,7 @@ const (
 	kindBatches   = 3
 	kindRunning   = 4          // only to a client
 	kindAbandoned = 5          // only from a client
+	kindPing      = 0x70696e67 // to a client, and back
 	kindRemaining = 0x6c656674 // only from a client
 	kindFounders  = 0x666f756e64
 )
@@ -64,6 +67,23 @@ func (r Response) Feature() route.Features {
 		return route.Batches
 	}
 	return 0
+}
+
+// Ping is a time on a node's clock, which is not negative. A client sends it back, so that
+// the node learns the round-trip time.
+type Ping time.Duration
+
+// Notification returns the message that carries p.
+func (p Ping) Notification() Response {
+	return Response{Outcome: rsm.Outcome{Seq: kindPing, Session: uint64(p)}}
+}
+
+// Ping returns the ping that a notification carries, and whether it is of that kind.
+func (r Response) Ping() (_ Ping, ok bool) {
+	if r.ID != 0 || r.Outcome.Seq != kindPing || r.Outcome.Session > math.MaxInt64 {
+		return 0, false
+	}
+	return Ping(r.Outcome.Session), true
 }
 
 // Running has the queries of a client that a node's application is running, and that the

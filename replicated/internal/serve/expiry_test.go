@@ -29,6 +29,7 @@ func TestOnlyTheResultsOfCallersThatHaveLeftAreDropped(t *testing.T) {
 		h := NewHandler(nil, HandlerConfig{
 			Views:   n.Views,
 			Timeout: time.Second,
+			Ended:   func(time.Time, time.Duration, bool, bool) {},
 			Read:    func(context.Context, func()) error { return nil },
 			Look:    func(f func()) error { f(); return nil },
 			Query:   func(string) (string, error) { return strings.Repeat("r", 1000), nil },

@@ -42,6 +42,9 @@ type HandlerConfig struct {
 	Require func(ctx context.Context, version uint64) rsm.Outcome
 	// Observe adds a write to the node's statistics.
 	Observe func(begun time.Time, readOnly bool, err error)
+	// Ended is called at the end of each request for which its client has a timeout.
+	// begun is earlier than the request's arrival by the round-trip time to that client.
+	Ended func(begun time.Time, timeout time.Duration, readOnly, succeeded bool)
 
 	// Read performs a linearizable read.
 	Read func(ctx context.Context, f func()) error
@@ -73,6 +76,7 @@ func (h *Handler) Handle(connected context.Context, c *Conn, request any) {
 	case message.Forward:
 		received := h.rt.Now()
 		o := h.forward(connected, limited, m)
+		h.ended(c, received, m.Timeout, false, o)
 		c.respond(m.Respond(received, o))
 	case message.ForwardBatch:
 		h.forwardBatch(connected, c, m)
@@ -176,8 +180,10 @@ func (h *Handler) forwardBatch(connected context.Context, c *Conn, m message.For
 		select {
 		case r := <-sched.Case(h.rt, responses):
 			pending -= len(r.Outcomes)
-			for _, o := range r.Outcomes {
+			timeouts := m.Timeouts[r.ID-m.ID:]
+			for i, o := range r.Outcomes {
 				h.observe(begun, o)
+				h.ended(c, begun, timeouts[i], false, o)
 			}
 			c.respond(m.Respond(begun, r))
 		case <-sched.Wait(h.rt, connected.Done()):
@@ -200,12 +206,26 @@ func (h *Handler) observe(begun time.Time, o rsm.Outcome) {
 	}
 }
 
+// ended reports how long a request has taken for its client. Unlike observe, it includes
+// the steps that open a session, because a client without one sends nothing else.
+func (h *Handler) ended(c *Conn, received time.Time, timeout time.Duration, readOnly bool, o rsm.Outcome) {
+	if timeout <= 0 {
+		return
+	}
+	begun := received.Add(-time.Duration(c.roundTrip.last.Load()))
+	h.config.Ended(begun, timeout, readOnly, o.Kind == rsm.Applied)
+	if c.roundTrip.due(received) {
+		c.respond(c.roundTrip.ping(h.rt.Now()).Notification())
+	}
+}
+
 func (h *Handler) query(connected, limited context.Context, c *Conn, m message.Query) {
 	if v := h.config.Views.Current(); v.Witness {
 		_ = h.config.Views.Pause(limited, v) // the connection is closed in any case
 		c.frames.Close()                     // the client tries another node
 		return
 	}
+	received := h.rt.Now()
 	// The slot is taken after the wait for the log, so that any number of queries can
 	// share that wait. A write ends when the client stops reading, which frees a slot.
 	err := h.config.Read(limited, func() {})
@@ -220,6 +240,9 @@ func (h *Handler) query(connected, limited context.Context, c *Conn, m message.Q
 		o = notApplied
 	default:
 		o = h.runQuery(connected, c, m)
+	}
+	if !m.Expiry.IsZero() {
+		h.ended(c, received, deadline.Until(received, m.Expiry), true, o)
 	}
 	c.respond(m.Respond(o))
 }

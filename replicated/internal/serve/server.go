@@ -78,6 +78,7 @@ type Conn struct {
 	running *heartbeat.Queries
 	// paused means that the client needs no heartbeats.
 	paused     atomic.Bool
+	roundTrip  roundTrip
 	goroutines sched.WaitGroup
 }
 
@@ -128,11 +129,12 @@ func (s *Server) newConn(conn net.Conn) *Conn {
 	frames.ReadTimeout = message.MaxSilence
 	frames.WriteTimeout = message.MaxSilence
 	return &Conn{
-		raw:      conn,
-		frames:   frames,
-		requests: make(chan struct{}, maxRequests),
-		results:  make(chan struct{}, MaxResults),
-		running:  heartbeat.NewQueries(),
+		raw:       conn,
+		frames:    frames,
+		requests:  make(chan struct{}, maxRequests),
+		results:   make(chan struct{}, MaxResults),
+		running:   heartbeat.NewQueries(),
+		roundTrip: roundTrip{connected: s.rt.Now()},
 	}
 }
 
@@ -169,6 +171,10 @@ func (s *Server) readRequests(connected context.Context, c *Conn) error {
 		}
 		switch next := m.(type) {
 		case message.Response:
+			if ping, ok := next.Ping(); ok {
+				c.roundTrip.returned(s.rt.Now(), ping)
+				continue
+			}
 			if remaining, ok := next.Remaining(); ok {
 				expiry = deadline.Expiry(s.rt.Now(), remaining)
 				continue
