@@ -20,6 +20,10 @@ import (
 
 var markRetry = sched.NewMark("replicated: a read is retried")
 
+// maxTimeouts bounds the wait for one request, in units of Config.Timeout. A follower's
+// request takes two round trips, and a leader lasts only if one takes about that unit.
+const maxTimeouts = 4
+
 // Config connects a Batcher to its node.
 type Config struct {
 	Life  *lifecycle.Life
@@ -167,6 +171,7 @@ func (b *Batcher) retry(r *round) {
 // requestUntilDone repeats ReadIndex until it succeeds. It belongs to no single
 // caller, so only the end of the node cancels it.
 func (b *Batcher) requestUntilDone() (uint64, error) {
+	timeout := b.config.Timeout
 	for {
 		v, err := b.config.Views.AwaitLeader(context.Background())
 		if err != nil {
@@ -176,11 +181,19 @@ func (b *Batcher) requestUntilDone() (uint64, error) {
 			return 0, nil // the applier rejects the reads
 		}
 		// This response can be lost too, and all later rounds wait behind it.
-		ctx, cancel := b.rt.WithTimeout(context.Background(), b.config.Timeout)
+		ctx, cancel := b.rt.WithTimeout(context.Background(), timeout)
 		answer, err := b.config.Calls.Request(ctx, b.config.ReadIndex())
 		cancel()
 		if err == nil && answer.Outcome == replog.Done {
 			return answer.Index, nil
+		}
+		// A leader that has failed is given up by now. One that is still there may be
+		// behind slow links, and would never respond within the same timeout.
+		now := b.config.Views.Current()
+		if err != nil && now.Leader == v.Leader && now.Term == v.Term {
+			timeout = min(2*timeout, maxTimeouts*b.config.Timeout)
+		} else {
+			timeout = b.config.Timeout
 		}
 		if err := b.config.Views.Pause(context.Background(), v); err != nil {
 			return 0, err
