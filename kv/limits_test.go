@@ -40,7 +40,7 @@ func TestAFullStateRefuses(t *testing.T) {
 	for i := range n {
 		require.NoError(t, put(s, fmt.Sprint(i), value))
 	}
-	audit(t, s)
+	kv.Audit(t, s)
 }
 
 // TestHistoryIsBounded: with many changes of few keys, the state stays small, and
@@ -53,7 +53,7 @@ func TestHistoryIsBounded(t *testing.T) {
 		require.LessOrEqual(t, s.Usage().History, uint64(50_000))
 		require.Less(t, s.Usage().Total, uint64(60_000))
 	}
-	audit(t, s)
+	kv.Audit(t, s)
 	a := s.Changes(kv.Changes{Span: kv.Prefix(""), From: s.Revision() - 100})
 	require.Len(t, a.Results[0].Pairs, 101)
 	a = s.Changes(kv.Changes{Span: kv.Prefix(""), From: 2})

@@ -11,8 +11,6 @@ import (
 	"github.com/tenet-go/tenet/kv"
 )
 
-func init() { audit = kv.Audit }
-
 // A write that needs a compaction may also read the history. Without CleanRejections
 // it is tried, as in the logs that earlier releases wrote.
 func TestOnlyCleanRejectionsRefuseToCompactForAReadOfHistory(t *testing.T) {

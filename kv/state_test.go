@@ -34,11 +34,6 @@ func drawTxn(t *rapid.T, m *reference) *kv.Txn { return kvdraw.Txn(t, m.revision
 
 func drawCommand(t *rapid.T, m *reference) kv.Command { return kvdraw.Command(t, m.tick, m.revision) }
 
-// audit compares a state's usage with a count of its private data. Only the
-// extended tier sets it: a test file in package kv makes go test compile kv, and
-// all that FuzzKV needs above it, a second time.
-var audit = func(require.TestingT, *kv.State) {}
-
 // TestStateIsTheReference also has snapshots that are written later than they were
 // taken, and a state that is replaced by a restored one.
 func TestStateIsTheReference(t *testing.T) {
@@ -67,7 +62,7 @@ func TestStateIsTheReference(t *testing.T) {
 			if txn, is := c.Do.(*kv.Txn); is && txn.ReadOnly() {
 				require.Equal(t, want, s.Look(txn))
 			}
-			audit(t, s)
+			kv.Audit(t, s)
 			switch rapid.IntRange(0, 9).Draw(t, "snapshot") {
 			case 0:
 				then, snapshot = image(t, s.Snapshot()), s.Snapshot()
@@ -77,7 +72,7 @@ func TestStateIsTheReference(t *testing.T) {
 				require.Equal(t, image(t, s.Snapshot()), image(t, restored.Snapshot()))
 				require.Equal(t, s.Usage(), restored.Usage(), "all replicas refuse the same")
 				s = restored
-				audit(t, s)
+				kv.Audit(t, s)
 			}
 			if o := drawOp(t, m); o.Kind == kv.KindGet {
 				got := decoded(t, s.Query(o.Question()))
