@@ -16,7 +16,7 @@ import (
 // root is where the module begins, seen from this package.
 const root = "../../.."
 
-var rules = slices.Concat(importRules, layerRules, machineRules, purityRules, scheduledRules, sizeRules)
+var rules = slices.Concat(importRules, layerRules, machineRules, purityRules, scheduledRules, sizeRules, tierRules)
 
 func TestArchitecture(t *testing.T) {
 	source, err := load(os.DirFS(root))
@@ -204,7 +204,7 @@ var sizeFixtures = []fixture{
 
 func TestRulesCanFail(t *testing.T) {
 	failed := map[string]bool{}
-	for _, f := range slices.Concat(importFixtures, layerFixtures, machineFixtures, purityFixtures, scheduledFixtures, sizeFixtures) {
+	for _, f := range slices.Concat(importFixtures, layerFixtures, machineFixtures, purityFixtures, scheduledFixtures, sizeFixtures, tierFixtures) {
 		t.Run(path.Join(f.rule, f.name), func(t *testing.T) {
 			at := slices.IndexFunc(rules, func(r rule) bool { return r.name == f.rule })
 			require.GreaterOrEqual(t, at, 0, "no rule is called %q", f.rule)

@@ -6,6 +6,7 @@
 //   - purity_test.go: protocols do not read clocks, draw random numbers, start
 //     goroutines, select, or depend on the order of maps;
 //   - size_test.go: sizes and names of files and packages;
+//   - tiers_test.go: every production package has tests without a build tag;
 //   - checkout_test.go: a clone on Windows has the same files and bytes;
 //   - architecture_test.go: runs all rules over the module, one subtest each,
 //     and every rule over small trees that break it, which shows that every
