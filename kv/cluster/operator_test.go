@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -136,7 +137,15 @@ func TestARemovalAndNewZonesAtOnce(t *testing.T) {
 		for i := range zoned {
 			zoned[i].Zone = fmt.Sprint("zone", i%3)
 		}
-		first, second := w.client(nil, 2), w.client(nil, 3)
+		// With equal delays, the calls at two followers proceed in step.
+		for from := range w.disks {
+			for to := range w.disks {
+				w.net.Delay(name(from), name(to), 5*time.Millisecond, 5*time.Millisecond)
+			}
+		}
+		leader, _ := w.at(1).Shards().Nodes()[0].Leader()
+		followers := slices.DeleteFunc([]machine.NodeID{1, 2, 3}, func(id machine.NodeID) bool { return id == leader })
+		first, second := w.client(nil, followers[0]), w.client(nil, followers[1])
 
 		ctx := within(t, time.Minute)
 		removal := make(chan error)

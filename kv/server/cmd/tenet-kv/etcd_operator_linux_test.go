@@ -3,15 +3,19 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	etcdtransport "go.etcd.io/etcd/client/pkg/v3/transport"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -27,6 +31,8 @@ type etcdProcess struct {
 	// metrics is the address of the probes and metrics.
 	metrics        string
 	initialCluster string
+	// listenURL is where the peer port listens, if a relay has peerURL.
+	listenURL string
 }
 
 // planMembers describes a new cluster, and starts nothing.
@@ -69,7 +75,7 @@ func (m *etcdProcess) identity() []string {
 
 func (m *etcdProcess) launch(flags ...string) {
 	args := append(m.identity(),
-		"--listen-peer-urls="+m.peerURL,
+		"--listen-peer-urls="+cmp.Or(m.listenURL, m.peerURL),
 		"--listen-client-urls="+m.clientURL,
 		"--advertise-client-urls="+m.clientURL,
 		"--listen-metrics-urls=http://"+m.metrics,
@@ -138,29 +144,53 @@ func TestForceNewClusterAfterTheLossOfAMajority(t *testing.T) {
 	putKey(t, survivor.client(), "b")
 }
 
-// The first member dies as soon as the third is ready.
-func TestAMemberThatIsReadyCountsAsAVoter(t *testing.T) {
+// The leader dies as soon as the third member lists itself as a voter.
+func TestAMemberThatIsListedAsAVoterCounts(t *testing.T) {
 	t.Parallel()
-	const lenient = "--strict-reconfig-check=false" // so that no addition waits for a healthy period
+	const lenient = "--strict-reconfig-check=false" // so that the addition waits for no healthy period
 	all := planMembers(t, 3)
-	first := all[0]
-	first.initialCluster = initialClusterOf(first)
-	first.launch(lenient)
-	first.awaitReady()
-
-	client := first.client()
-	for size := 2; size <= 3; size++ {
-		added := all[size-1]
-		retryUntil(t, added.name+" is added", func(ctx context.Context) error {
-			_, err := client.MemberAdd(ctx, []string{added.peerURL})
-			return err
-		})
-		added.initialCluster = initialClusterOf(all[:size]...)
-		added.launch(lenient, "--initial-cluster-state=existing")
-		added.awaitReady()
+	founders, third := all[:2], all[2]
+	// Slow links prolong the promotion, so that a report that comes too early is seen.
+	for _, m := range all {
+		inner := unusedAddress(t)
+		m.listenURL = "http://" + inner
+		relaySlowly(t, strings.TrimPrefix(m.peerURL, "http://"), inner, 50*time.Millisecond)
 	}
-	first.kill()
-	putKey(t, all[1].client(), "a")
+	for _, m := range founders {
+		m.initialCluster = initialClusterOf(founders...)
+		m.launch(lenient)
+	}
+	client := founders[0].client()
+	putKey(t, client, "a")
+	retryUntil(t, "the third member is added", func(ctx context.Context) error {
+		_, err := client.MemberAdd(ctx, []string{third.peerURL})
+		return err
+	})
+	status, err := client.Status(t.Context(), founders[0].clientURL)
+	require.NoError(t, err)
+	leader := founders[0]
+	if status.Leader != status.Header.MemberId {
+		leader = founders[1]
+	}
+
+	third.launch(lenient, "--initial-cluster-state=existing")
+	retryUntil(t, "the third member listens", func(ctx context.Context) error {
+		_, err := fetchPage(ctx, third.metrics, "/livez")
+		return err
+	})
+	client = third.client()
+	retryUntil(t, "it lists three voters", func(ctx context.Context) error {
+		list, err := client.MemberList(ctx, clientv3.WithSerializable())
+		if err != nil {
+			return err
+		}
+		if len(list.Members) != 3 || slices.ContainsFunc(list.Members, (*pb.Member).GetIsLearner) {
+			return fmt.Errorf("the members are %v", list.Members)
+		}
+		return nil
+	})
+	leader.kill()
+	putKey(t, client, "b")
 }
 
 func TestSettingsThatEtcdStartsWith(t *testing.T) {

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"strings"
 	"testing"
@@ -60,22 +59,18 @@ func TestTheMonitoringPortReportsCertificatesBeforeTheyExpire(t *testing.T) {
 	})
 }
 
+// If the port served its connections in turn, the probe would wait until all idle
+// ones had timed out. There are so many that this would outlast longestWait.
 func TestTheMonitoringPortServesProbesBesideIdleConnections(t *testing.T) {
 	t.Parallel()
 	n := startAlone(t)
-	var newest net.Conn
-	for range monitorConns {
+	for range monitorConns * (longestWait/monitorTimeout + 1) {
 		conn, err := net.Dial("tcp", n.monitor)
 		require.NoError(t, err)
 		t.Cleanup(func() { _ = conn.Close() })
-		newest = conn
 	}
-	_, err := fetchPage(t.Context(), n.monitor, "/live")
+	ctx, cancel := context.WithTimeout(t.Context(), longestWait)
+	defer cancel()
+	_, err := fetchPage(ctx, n.monitor, "/live")
 	require.NoError(t, err)
-
-	// The probe has not waited until the idle connections timed out: this one still works.
-	fmt.Fprint(newest, "GET /live HTTP/1.0\r\n\r\n")
-	response, err := io.ReadAll(newest)
-	require.NoError(t, err)
-	require.Contains(t, string(response), "200 OK")
 }
