@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/lateness"
 )
 
@@ -52,7 +53,7 @@ func (n *Node) describeLateness(s *Status) {
 			return
 		}
 		s.Late = append(s.Late, fmt.Sprintf("%d of %d recent %s of group %d have missed or almost missed their deadlines of about %v: %s",
-			f.Late, f.Calls, calls, n.number, f.Timeout.Round(10*time.Millisecond), s.causeOfLateness(f)))
+			f.Late, f.Calls, calls, n.number, durations.Rounded(f.Timeout, 10*time.Millisecond), s.causeOfLateness(f)))
 	}
 	describe("commands", n.lateCommands)
 	describe("reads", n.lateReads)
@@ -68,10 +69,10 @@ func (s *Status) causeOfLateness(f lateness.Failure) string {
 	switch {
 	case write >= significant:
 		return fmt.Sprintf("this node's disk takes %v for a write; check the disk, or stop the node if a majority remains",
-			write.Round(time.Millisecond))
+			durations.Rounded(write, time.Millisecond))
 	case s.ApplyLag >= significant:
 		return fmt.Sprintf("this node's application is %v behind the log; make Apply faster, or reduce the load",
-			s.ApplyLag.Round(time.Millisecond))
+			durations.Rounded(s.ApplyLag, time.Millisecond))
 	case s.Leader == 0:
 		return "the node has no leader; check that a majority of the members runs, and that they reach each other"
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/deadline"
+	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/election"
@@ -114,7 +115,7 @@ func (n *Node) awaitLeadWork(ctx context.Context) error {
 	case <-sched.Wait(n.rt, ctx.Done()):
 		return fmt.Errorf("replicated: the application's function for Lead has not returned for %v, so that of the next "+
 			"leader may overlap it: make it return when its context ends, or allow more time for the shutdown: %w",
-			n.rt.Since(begun).Round(time.Millisecond), ctx.Err())
+			durations.Rounded(n.rt.Since(begun), time.Millisecond), ctx.Err())
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"os"
 	"os/exec"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -54,9 +53,12 @@ func TestLeadersDoNotOverlapInADeploy(t *testing.T) {
 	awaitWorkLines := func(n int) {
 		for len(work) < n {
 			require.True(t, output.Scan(), "after %q: %v", work, output.Err())
-			if strings.HasPrefix(output.Text(), "the work") {
-				work = append(work, output.Text())
+			if !strings.HasPrefix(output.Text(), "the work") {
+				continue
 			}
+			inTurn := []string{"the work begins", "the work has ended"}[len(work)%2]
+			require.Equal(t, inTurn, output.Text(), "after %q", work)
+			work = append(work, output.Text())
 		}
 	}
 	start := func() *exec.Cmd {
@@ -87,5 +89,4 @@ func TestLeadersDoNotOverlapInADeploy(t *testing.T) {
 	}
 	terminate(leader)
 	awaitWorkLines(2 * leaders)
-	require.Equal(t, slices.Repeat([]string{"the work begins", "the work has ended"}, leaders), work)
 }

@@ -37,3 +37,7 @@ func Clamp(logger *slog.Logger, name string, d time.Duration) time.Duration {
 	}
 	return used
 }
+
+// Rounded is [time.Duration.Round], for a duration in a message. The services
+// call no method of that name, because that of a time drops its monotonic reading.
+func Rounded(d, unit time.Duration) time.Duration { return d.Round(unit) }
