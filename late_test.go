@@ -338,6 +338,41 @@ func TestACallOfAnyServiceIsReportedIfLate(t *testing.T) {
 	}
 }
 
+func TestLateWritesOfWeakKeysAreReported(t *testing.T) {
+	for _, level := range []kv.Consistency{kv.Causal, kv.Eventual} {
+		for _, caller := range []string{"local", "remote"} {
+			t.Run(fmt.Sprint(level, "/", caller), func(t *testing.T) {
+				runWatched(t, watchedServices["kv/cluster"], func(t *testing.T, c *watchedCluster) {
+					var source kv.Source = c.nodes[0].Service.(*cluster.Store)
+					if caller == "remote" {
+						remote, err := cluster.Dial(background, c.addresses(), replicated.ClientConfig{Network: c.net.Host("app")})
+						require.NoError(t, err)
+						t.Cleanup(func() { _ = remote.Close(t.Context()) }) // the context has ended
+						source = remote
+					}
+					load := c.every(100*time.Millisecond, time.Second, func(ctx context.Context) error {
+						return source.(kv.Mixed).Weak(level).Write(ctx, kv.Write{Key: "key", Value: "value", Blind: true})
+					})
+					require.Zero(t, load.failureRate(func() { c.requireFor(10*time.Second, false) }))
+
+					for i := range c.syncs {
+						c.syncs[i].Store(int64(1200 * time.Millisecond))
+					}
+					time.Sleep(20 * time.Second)
+					require.InDelta(t, 1, load.failureRate(func() { c.requireFor(10*time.Second, true) }), 0)
+					require.Regexp(t, fmt.Sprint("recent ", level, " writes .* this node's disk"), c.reports())
+
+					for i := range c.syncs {
+						c.syncs[i].Store(0)
+					}
+					time.Sleep(25 * time.Second)
+					require.Zero(t, load.failureRate(func() { c.requireFor(5*time.Second, false) }))
+				})
+			})
+		}
+	}
+}
+
 // The tests of causes also follow the advice.
 
 func TestAChainWithASlowDiskNamesIt(t *testing.T) {

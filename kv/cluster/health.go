@@ -84,6 +84,7 @@ func (s *Store) ownHealth(ctx context.Context) host.Health {
 		h.Problems = append(h.Problems, fmt.Sprintf("node %d is presumed dead, and owns no eventual keys: restart or remove it", n.ID))
 	}
 	h.Problems = append(h.Problems, s.shardsWithoutMajority()...)
+	h.Problems = append(h.Problems, s.lateProblems()...)
 	h.Fail(s.checkMember())
 	h.Fail(s.fence(ctx))
 	h.Fail(s.checkSplits(ctx))

@@ -60,7 +60,9 @@ type fencedWeak struct {
 	store *Store
 }
 
-func (w fencedWeak) Write(ctx context.Context, op kv.Write) error {
+func (w fencedWeak) Write(ctx context.Context, op kv.Write) (err error) {
+	begun := w.store.rt.Now()
+	defer func() { w.store.observeWrite(ctx, w.Weak, begun, err) }()
 	if err := w.store.fence(ctx); err != nil {
 		return outcome.NotApplied(err)
 	}

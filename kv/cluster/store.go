@@ -85,6 +85,8 @@ type Store struct {
 	// obstacle is what the change that this node executes is waiting for, if anything.
 	obstacle atomic.Pointer[string]
 
+	late lateWrites
+
 	// censuses find the causal writes that are lost.
 	censuses censuses
 
@@ -116,6 +118,7 @@ func Start(ctx context.Context, c Config) (*Store, error) {
 	}
 	c.ID, c.Peers = server.Config().ID, server.Config().Peers
 	s := &Store{rt: sched.Of(server.Host()), server: server, done: make(chan struct{}), id: c.ID, zone: c.Zone, region: c.Region}
+	s.late = s.newLateWrites()
 	if names != nil {
 		s.named = &named{Store: s, roster: names, firstRing: c.Eventual.Nodes}
 	}
