@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet"
@@ -91,13 +92,12 @@ func TestWaitHandsALockOverAfterTheWork(t *testing.T) {
 func TestShutdownHandsLeadershipOverAfterTheWork(t *testing.T) {
 	for name, test := range map[string]struct {
 		cleanup, timeout, waits time.Duration
-		problem                 string
 	}{
-		"no cleanup":         {0, 10 * time.Second, 0, ""},
-		"a short one":        {2 * time.Second, 10 * time.Second, 2 * time.Second, ""},
-		"a long one":         {30 * time.Second, time.Minute, 30 * time.Second, ""},
-		"past the deadline":  {time.Minute, 5 * time.Second, 5 * time.Second, "function for Lead"},
-		"without a deadline": {time.Minute, 0, 10 * time.Second, "function for Lead"},
+		"no cleanup":         {0, 10 * time.Second, 0},
+		"a short one":        {2 * time.Second, 10 * time.Second, 2 * time.Second},
+		"a long one":         {30 * time.Second, time.Minute, 30 * time.Second},
+		"past the deadline":  {time.Minute, 5 * time.Second, 4 * time.Second},
+		"without a deadline": {time.Minute, 0, 10 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -129,13 +129,20 @@ func TestShutdownHandsLeadershipOverAfterTheWork(t *testing.T) {
 				err := leader.Shutdown(ctx)
 				require.WithinDuration(t, ends, time.Now(), 100*time.Millisecond)
 				require.WithinRange(t, <-successor, ends, ends.Add(3*time.Second))
-				if test.problem == "" {
-					require.NoError(t, err)
-				} else {
-					require.ErrorContains(t, err, test.problem)
-				}
+				require.NoError(t, err)
 				require.ErrorIs(t, <-led, tenet.ErrClosed)
 			})
 		})
 	}
+}
+
+func TestTheFunctionOfLeadMayShutItsNodeDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		leader, _ := startThreeLockNodes(t)
+		err := leader.Node().Lead(t.Context(), func(context.Context, *replicated.Term) error {
+			assert.NoError(t, leader.Shutdown(background))
+			return nil
+		})
+		require.ErrorIs(t, err, tenet.ErrClosed)
+	})
 }

@@ -49,6 +49,8 @@ type callbackCase struct {
 	trigger func(*trappedNode) error
 	panics  afterPanic
 	blocks  afterBlock
+	// ignoredByClose means that Close does not wait for the callback.
+	ignoredByClose bool
 }
 
 // callbackCases backs the table in docs/reference/callbacks.md.
@@ -92,7 +94,7 @@ func callbackCases() map[string]callbackCase {
 
 		"the function of Read": {trap: "Read", blamed: "function for Read", trigger: (*n).read, panics: continuesInTheCaller},
 		"the function of Lead": {
-			trap: "Lead", blamed: "function for Lead", trigger: (*n).lead, panics: continuesInTheCaller, blocks: isReported,
+			trap: "Lead", blamed: "function for Lead", trigger: (*n).lead, panics: continuesInTheCaller, blocks: isReported, ignoredByClose: true,
 		},
 		"the codec of a caller":  {trap: "Encode", trigger: (*n).query, panics: continuesInTheCaller, blocks: holdsUpTheCaller},
 		"the writer of a backup": {trap: "Write", trigger: (*n).backup, panics: continuesInTheCaller, blocks: holdsUpTheCaller},
@@ -206,6 +208,10 @@ func (c callbackCase) testBlock(t *testing.T, n *trappedNode) {
 	assert.Equal(t, 1, strings.Count(n.log.String(), message), "lines in the log")
 
 	err := n.close()
+	if c.ignoredByClose {
+		require.NoError(t, err)
+		return
+	}
 	require.ErrorContains(t, err, message)
 	if _, hasDatabase := n.app.(rsm.Persistent); !hasDatabase {
 		assert.NotContains(t, err.Error(), "disk")

@@ -4,10 +4,8 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"time"
 
 	"github.com/tenet-go/tenet/internal/deadline"
-	"github.com/tenet-go/tenet/internal/durations"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/election"
@@ -52,11 +50,10 @@ func (n *Node) Leadership(ctx context.Context) iter.Seq2[Leadership, error] {
 // previous call of f has returned. Its context ends when the node learns that
 // it has lost leadership, when Close is called, or when ctx ends.
 //
-// [Node.Close] waits for f before it transfers leadership, so f must not wait
-// for Close. Any other change of leader does not wait, and a partitioned leader
-// learns of its successor late. So f can briefly run on two nodes at once.
-// [Term.Do] is safe in that case. Other effects of f need
-// [Term.Index] as a fencing token.
+// [Node.Close] waits for f, within a limit, before it transfers leadership. Any
+// other change of leader does not wait, and a partitioned leader learns of its
+// successor late. So f can briefly run on two nodes at once. [Term.Do] is safe
+// in that case. Other effects of f need [Term.Index] as a fencing token.
 //
 // Lead blocks until ctx ends or the node stops, and returns the reason after f
 // has returned. It also returns an error that f returns before its context
@@ -95,27 +92,27 @@ func (n *Node) Lead(ctx context.Context, f func(ctx context.Context, term *Term)
 
 // awaitLeadWork keeps a closing node the leader until the functions of Lead have
 // returned. Otherwise the next leader's would start while they clean up.
-func (n *Node) awaitLeadWork(ctx context.Context) error {
+//
+// Such a function may itself have called Close, or ignore its context. So the wait has a
+// limit, and leaves a fifth of the time for the transfer.
+func (n *Node) awaitLeadWork(ctx context.Context) {
 	ended := n.leadWork.Stop()
 	if ended == nil || !n.views.Current().Leads() {
-		return nil
+		return
 	}
-	begun := n.rt.Now()
-	// Without a limit, a function that itself calls Close would never return.
-	if _, limited := ctx.Deadline(); !limited {
-		var cancel context.CancelFunc
-		ctx, cancel = n.rt.WithTimeout(ctx, closeTimeout)
-		defer cancel()
+	limit := closeTimeout
+	if end, ok := ctx.Deadline(); ok {
+		limit = n.rt.Until(end) / 5 * 4
 	}
+	timer := n.rt.NewTimer(limit)
+	defer timer.Stop()
 	select {
 	case <-sched.Case(n.rt, ended):
-		return nil
-	case <-sched.Case(n.rt, n.Done()):
-		return nil // a node that has failed cannot keep its leadership
-	case <-sched.Wait(n.rt, ctx.Done()):
-		return fmt.Errorf("replicated: the application's function for Lead has not returned for %v, so that of the next "+
-			"leader may overlap it: make it return when its context ends, or allow more time for the shutdown: %w",
-			durations.Rounded(n.rt.Since(begun), time.Millisecond), ctx.Err())
+	case <-sched.Case(n.rt, n.Done()): // a node that has failed cannot keep its leadership
+	case <-sched.Case(n.rt, ctx.Done()):
+	case <-sched.Wait(n.rt, timer.C):
+		n.config.Logger.Warn("the node closes before the function of Lead has returned, so that of the next leader may "+
+			"overlap it: make it return when its context ends, or allow more time for the shutdown", "waited", limit)
 	}
 }
 

@@ -341,8 +341,9 @@ func (n *Node) stopCause() error {
 // the node stops immediately and pending commands fail. A second Close waits
 // for the first, or until its own ctx ends.
 //
-// Before the transfer, a leader waits for the function of [Node.Lead] to return: until
-// ctx ends, or for 10 s if ctx has no deadline. If it has not, Close returns an error.
+// Before the transfer, a leader waits for the function of [Node.Lead] to return: for
+// four fifths of the time until ctx's deadline, or for 10 s without one. If it has not
+// returned by then, Close logs a warning, and goes on.
 //
 // Close waits at most 10 s more for a call of the application that does not return.
 // Its error then names the call.
@@ -379,10 +380,7 @@ func (n *Node) drain(ctx context.Context) error {
 		}
 		return nil
 	}
-	unfinished := n.awaitLeadWork(ctx)
-	if unfinished != nil && ctx.Err() != nil {
-		return unfinished
-	}
+	n.awaitLeadWork(ctx)
 	select {
 	case <-sched.Case(n.rt, n.life.CallsEnded()):
 	case <-sched.Case(n.rt, n.Done()):
@@ -394,7 +392,7 @@ func (n *Node) drain(ctx context.Context) error {
 	if n.managesRoster() {
 		n.leaveRoster(ctx)
 	}
-	return unfinished
+	return nil
 }
 
 // Shutdown is [Node.Close], under the name that all services share.
