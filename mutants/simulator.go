@@ -1,6 +1,7 @@
 package mutants
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/harness/bugsearch"
+	"github.com/tenet-go/tenet/internal/harness/contract"
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/mutants/matrix"
 )
@@ -19,9 +21,24 @@ const simulatorBugs = "internal/harness/testdata/bugs"
 // Any change to the runtime changes what a seed does, so a limit is well above the seeds
 // that its rarest bug needs: about 5,000 for replicated.
 var searches = []search{
-	{"placement", 200}, {"lock", 600}, {"shard", 600}, {"kv-cluster", 100}, {"kv", 200},
-	{"paxoscommit", 200}, {"bft", 200}, {"persistent", 1000}, {"host", 100}, {"named", 2000}, {"replicated", 10000},
-	{"counter", 200}, {"detector", 200}, {"register", 200}, {"causal", 200}, {"eventual", 200}, {"benor", 200},
+	{system: "placement", runs: 200},
+	{system: "lock", runs: 600},
+	{system: "shard", runs: 600},
+	{system: "kv-cluster", runs: 100},
+	{system: "kv", runs: 200},
+	{system: "paxoscommit", runs: 200},
+	{system: "bft", runs: 200},
+	{system: "persistent", runs: 1000},
+	{system: "host", runs: 100},
+	{system: "named", runs: 2000},
+	{system: "replicated", runs: 10000},
+	{system: "counter", runs: 200},
+	{system: "detector", runs: 200},
+	{system: "register", runs: 200},
+	{system: "causal", runs: 200},
+	{system: "eventual", runs: 200},
+	{system: "benor", runs: 200},
+	{system: "kv-cluster", scenario: contract.NamedLongFaults, runs: 60},
 }
 
 // simulator returns faults that the running system once had, and the bugs of a
@@ -30,7 +47,7 @@ var searches = []search{
 func simulator() *matrix.Subject {
 	return &matrix.Subject{Name: "simulator", Bugs: simulatorBugs, Rungs: func(string) (rungs []matrix.Rung) {
 		for _, s := range searches {
-			rungs = append(rungs, matrix.Rung{Name: s.system, Groups: []string{matrix.Scenario}, Checks: []matrix.Check{s}, OneBuild: true})
+			rungs = append(rungs, matrix.Rung{Name: cmp.Or(s.scenario, s.system), Groups: []string{matrix.Scenario}, Checks: []matrix.Check{s}, OneBuild: true})
 		}
 		return append(rungs, matrix.Rung{Name: "kv-server", Groups: []string{matrix.Scenario}, Checks: []matrix.Check{serverSearch{}}, OneBuild: true})
 	}}
@@ -39,16 +56,26 @@ func simulator() *matrix.Subject {
 // search is the check "tenet simulate cluster --system system --runs runs".
 type search struct {
 	system string
-	runs   int
+	// scenario, unless it is "", is one that no seed draws.
+	scenario string
+	runs     int
 }
 
 // Run implements matrix.Check. The unchanged code does not run all seeds, only
 // the first one and each that has found a bug.
 func (s search) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result, error) {
 	test := func(seed uint64, runs int) matrix.GoTest {
-		return bugsearch.Test([]string{s.system}, seed, runs)
+		check := bugsearch.Test([]string{s.system}, seed, runs)
+		if s.scenario != "" {
+			check.Args = append(check.Args, "-scenario="+s.scenario)
+		}
+		return check
 	}
-	w.Limit = max(w.Limit, time.Duration(s.runs)*5*time.Second) // a timeout counts as caught
+	perRun := 5 * time.Second
+	if contract.IsLong(s.scenario) {
+		perRun = time.Minute
+	}
+	w.Limit = max(w.Limit, time.Duration(s.runs)*perRun) // a timeout counts as caught
 	switch {
 	case w.Mutant == nil || w.Mutant.Patched == "":
 		return test(1, 1).Run(ctx, w)
@@ -77,7 +104,16 @@ func (s search) Run(ctx context.Context, w *matrix.Workspace) (matrix.Result, er
 // showsOnlyIn has the bugs that do harm only in another system than that of their file.
 var showsOnlyIn = map[string]string{"a backup of kv/cluster has one shard": "kv-cluster"}
 
+// needsScenario has the bugs that need a scenario which no seed draws.
+var needsScenario = map[string]string{
+	"a removed node erases its causal writes": contract.NamedLongFaults,
+	"a session waits for a lost write":        contract.NamedLongFaults,
+}
+
 func (s search) covers(bug *matrix.Mutant) bool {
+	if needsScenario[bug.Name] != s.scenario {
+		return false
+	}
 	if system, ok := showsOnlyIn[bug.Name]; ok {
 		return s.system == system
 	}
