@@ -35,18 +35,26 @@ func (c census) residue(fresh census) (all []error) {
 	return all
 }
 
+// keepLeast lowers each field to its count in a later census. A single census can meet
+// a queue just after a burst of heartbeats, whereas residue is in all of them.
+func (c census) keepLeast(later census) {
+	for field, count := range c {
+		c[field] = min(count, later[field])
+	}
+}
+
 // demandNoResidue demands that an idle node holds not much more than after a restart,
-// which leaves it its live data and no history. A node that has just restarted shows whether
-// another is suspect. That one gets time to clean up, and is then compared with itself.
+// which leaves it its live data and no history. A node that has just restarted shows
+// whether another is suspect. That one gets time to clean up, and is then compared with itself.
 func (t *trial) demandNoResidue(restarted *node) {
 	if t.Scheduler == nil || t.work.Shards != nil { // a census needs a node that stands still, and whose data does not move
 		return
 	}
 	typical := takeCensus(restarted.client().Local)
 	for _, n := range without(t.members, restarted) {
-		var aged census
+		aged := takeCensus(n.client().Local)
 		err := t.run.Within(service.RecoveryBound, func() error {
-			aged = takeCensus(n.client().Local)
+			aged.keepLeast(takeCensus(n.client().Local))
 			return errors.Join(aged.residue(typical)...)
 		})
 		if t.outcome.Demands[service.Bounded]++; err == nil {
