@@ -118,9 +118,10 @@ func eachServiceBehindABalancer(t *testing.T, story func(*testing.T, *world)) {
 
 // tally is the result of a client's calls.
 type tally struct {
-	calls   int
-	failed  []error
-	slowest time.Duration
+	calls  int
+	failed []error
+	// slowestKnown leaves out the writes whose outcome is unknown.
+	slowest, slowestKnown time.Duration
 }
 
 // callDuring writes and reads a key ten times a second, until event returns.
@@ -132,13 +133,17 @@ func (w *world) callDuring(c client, event func()) (result tally) {
 			limited, cancel := context.WithTimeout(context.Background(), 20*time.Second)
 			key := fmt.Sprint(result.calls%8, "/", result.calls)
 			begun := time.Now()
-			if err := c.add(limited, key); err != nil {
+			err := c.add(limited, key)
+			if err != nil {
 				result.failed = append(result.failed, err)
 			}
 			c.has(limited, key) // a weak read may miss the key, so only its time counts
 			cancel()
 			result.calls++
 			result.slowest = max(result.slowest, time.Since(begun))
+			if !errors.Is(err, tenet.ErrUnknown) {
+				result.slowestKnown = max(result.slowestKnown, time.Since(begun))
+			}
 		}
 	})
 	defer caller.Wait()
@@ -172,7 +177,14 @@ func TestARolloutBehindALoadBalancer(t *testing.T) {
 					time.Sleep(5 * time.Second)
 				})
 				t.Logf("%d calls, %d failed, the slowest took %v", result.calls, len(result.failed), result.slowest)
-				require.Less(t, result.slowest, time.Second)
+				require.Less(t, result.slowestKnown, time.Second)
+				// With or without a balancer, an eventual write waits for its timeout of 2 s
+				// if the owner that was to store it first stops at that moment.
+				if w.name == "eventual keys" {
+					require.LessOrEqual(t, result.slowest, 2100*time.Millisecond)
+				} else {
+					require.Less(t, result.slowest, time.Second)
+				}
 				// Without a session, a write that is in flight when its node stops cannot be retried.
 				if slices.Contains([]string{"eventual keys", "causal keys", "counters"}, w.name) {
 					require.LessOrEqual(t, len(result.failed), len(fiveHosts))
@@ -211,6 +223,38 @@ func TestAClientOfALoadBalancerLeavesAFaultyNode(t *testing.T) {
 				later := w.callDuring(c, func() { time.Sleep(2 * time.Second) })
 				require.Empty(t, later.failed)
 				require.Less(t, later.slowest, time.Second)
+			})
+		})
+	}
+}
+
+// The deadline leaves room for a few round trips, but not for a handshake as well.
+func TestOneLateCallCausesNoOthers(t *testing.T) {
+	const oneWay = 20 * time.Millisecond
+	for _, s := range []service{
+		{name: "counters", start: startCounters, dial: dialCounters},
+		{name: "causal keys", start: startStore, dial: dialStore(kv.Causal)},
+		{name: "strong keys", start: startStore, dial: dialStore(kv.Strong)},
+	} {
+		t.Run(s.name, func(t *testing.T) {
+			simulate(t, s, func(t *testing.T, w *world) {
+				w.found("p0")
+				network := &balancer{Network: w.net.Host("app"), backends: []string{"p0"}}
+				w.net.Delay("app", "p0", oneWay, oneWay)
+				w.net.Delay("p0", "app", oneWay, oneWay)
+				c, err := w.dial(w, []string{balancerAddress}, network)
+				require.NoError(t, err)
+				require.NoError(t, c.add(w.soon(), "first"))
+				hasWithin := func(timeout time.Duration) bool {
+					ctx, cancel := context.WithTimeout(t.Context(), timeout)
+					defer cancel()
+					return c.has(ctx, "first")
+				}
+
+				require.False(t, hasWithin(oneWay))
+				for i := range 20 {
+					require.True(t, hasWithin(5*oneWay), "call %d", i)
+				}
 			})
 		})
 	}

@@ -68,6 +68,9 @@ type link struct {
 	ready chan struct{}
 	*stream
 	err error
+	// opened is when the connection was made, and handshake how long that took.
+	opened    time.Time
+	handshake time.Duration
 
 	// Client.mu guards these. idle is the time since the last call has ended.
 	calls map[uint64]chan frame
@@ -201,24 +204,6 @@ func (c *Client) take(l *link, id uint64) chan frame {
 	return response
 }
 
-// Redial makes later calls to an address use a new connection, which a load balancer
-// may lead to another node. The old one is closed within a second after its last call.
-// A connection that is still being made is kept.
-func (c *Client) Redial(address string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	l := c.links[address]
-	if l == nil {
-		return
-	}
-	select {
-	case <-l.ready:
-		l.retired = true
-		delete(c.links, address)
-	default:
-	}
-}
-
 // drop makes later calls use a new connection. With onlyIdle, it counts one
 // keep-alive interval, and drops l only once that has been idle for maxIdle, or is
 // retired and has no calls.
@@ -240,11 +225,14 @@ func (c *Client) drop(address string, l *link, onlyIdle bool) bool {
 
 // run connects, and delivers responses until the connection ends.
 func (c *Client) run(address string, l *link) {
+	begun := c.rt.Now()
 	if l.stream, l.err = c.connect(address); l.err != nil {
 		c.drop(address, l, false)
 		close(l.ready)
 		return
 	}
+	l.opened = c.rt.Now()
+	l.handshake = l.opened.Sub(begun)
 	close(l.ready)
 	defer l.conn.Close()
 	c.background.Go(c.rt, func() {

@@ -145,7 +145,7 @@ func (c *Client) call(ctx context.Context, kind byte, body []byte) (*wire.Reader
 
 // suspiciousWait is how long a call must have waited for its timeout to count
 // against the node. Changing nodes can make causal reads go back in time.
-const suspiciousWait = 500 * time.Millisecond
+const suspiciousWait = rpc.SuspiciousWait
 
 // tryAt is callAt, and makes later calls begin at the next node if a call on keys
 // times out. Otherwise a node that cannot serve would use up the time of every call.
@@ -158,7 +158,7 @@ func (c *Client) tryAt(ctx context.Context, address string, kind byte, body []by
 		c.address.CompareAndSwap(current, &all[1%len(all)]) // unless another call has chosen a node meanwhile
 	}
 	if (timedOut || errors.Is(err, errElsewhere)) && !c.direct() {
-		c.calls.Redial(address) // a load balancer may choose another node
+		c.calls.RedialAfter(ctx, address, begun, err) // a load balancer may choose another node
 	}
 	return r, err
 }

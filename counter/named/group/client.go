@@ -84,6 +84,7 @@ func (c *Client) do(ctx context.Context, call named.Call) (int64, error) {
 	first, count := c.current.Load(), int64(len(c.addresses))
 	for i := int64(0); i == 0 || i < count && ctx.Err() == nil; i++ {
 		at := (first + i) % count
+		begun := c.rt.Now()
 		value, err := c.attempt(ctx, c.addresses[at], call)
 		if err == nil || conclusive(err) {
 			return value, err
@@ -91,7 +92,7 @@ func (c *Client) do(ctx context.Context, call named.Call) (int64, error) {
 		next := (at + 1) % count
 		c.current.CompareAndSwap(at, next)
 		if c.addresses[next] == c.addresses[at] {
-			c.rpc.Redial(c.addresses[at]) // a load balancer may choose another node
+			c.rpc.RedialAfter(ctx, c.addresses[at], begun, err) // a load balancer may choose another node
 		}
 		if errors.Is(err, machine.ErrUnknown) {
 			return 0, err

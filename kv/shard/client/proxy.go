@@ -100,9 +100,10 @@ func (r *route) callProxy(ctx context.Context, address string, request []byte) (
 	if calls == nil {
 		return nil, rpc.ErrClosed
 	}
+	begun := r.store.rt.Now()
 	response, err := calls.Call(ctx, address, request)
 	if err != nil && !errors.Is(err, context.Canceled) {
-		calls.Redial(address)
+		calls.RedialAfter(ctx, address, begun, err)
 	}
 	return response, err
 }
