@@ -50,6 +50,11 @@ func (r *Roster) hasMoved() bool {
 	if last.Address == "" || last.Address == r.config.Advertise {
 		return false
 	}
+	// Such a founder has to change its seed with its address.
+	wasOwnSeed := slices.Equal(last.Seeds, []string{last.Address})
+	if wasOwnSeed && slices.Equal(r.config.Seeds, []string{r.config.Advertise}) {
+		return false
+	}
 	kept := func(seed string) bool { return slices.Contains(r.config.Seeds, seed) }
 	return !slices.ContainsFunc(last.Seeds, kept)
 }

@@ -67,6 +67,8 @@ func clusterOf(id host.Identity, directories map[machine.NodeID]string) clusteri
 type survey struct {
 	// cards are those of the other nodes, sorted by node ID.
 	cards []card
+	// members are the addresses at which nodes of this one's cluster have responded.
+	members []string
 	// mute are the addresses of nodes that have accepted a connection, but sent
 	// no card. They have no name, or are starting.
 	mute []string

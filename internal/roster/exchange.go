@@ -45,13 +45,17 @@ func (r *Roster) survey(ctx context.Context, more ...string) survey {
 	asking.Wait(r.rt)
 
 	seeds = slices.Compact(slices.Sorted(slices.Values(seeds)))
+	s := survey{leaving: self.Leaving}
 	responses := map[string]card{r.config.Advertise: self}
 	for i, address := range targets {
-		if failed[i] == nil {
-			responses[address] = cards[i]
+		if failed[i] != nil {
+			continue
+		}
+		responses[address] = cards[i]
+		if cards[i].Cluster.Equal(self.Cluster) {
+			s.members = append(s.members, address)
 		}
 	}
-	s := survey{leaving: self.Leaving}
 	s.seeds, s.selfSeeded = countSeeds(seeds, responses, self)
 	for _, err := range unresolved {
 		s.failures = append(s.failures, err.Error())

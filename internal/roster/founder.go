@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/clusterid"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -26,33 +28,51 @@ func (r *Roster) followsFounder() bool {
 	return r.loneFounder() != "" && r.loneFounder() != r.config.Name
 }
 
+// watchFounder calls the only founder while it is missing. On an empty disk, it looks for
+// a cluster for loneTime, which is shorter than the time between two surveys.
+func (r *Roster) watchFounder(ctx context.Context, h *host.Host) {
+	wasConnected := false
+	for ctx.Err() == nil {
+		r.mu.Lock()
+		stored, last := r.stored, r.last
+		r.mu.Unlock()
+
+		connected := h.Peer(stored.Founder).Connected
+		if wasConnected && !connected {
+			r.hurry() // the last survey has found it
+		}
+		wasConnected = connected
+		if r.missesFounder(stored.Cluster, last) {
+			r.callOtherSeeds(ctx, last.members)
+		}
+		r.sleep(ctx, busyInterval, nil)
+	}
+}
+
 // missesFounder reports whether the only founder may be about to start on an empty disk.
-// It looks for a cluster for loneTime, so the next survey must come sooner.
-func (r *Roster) missesFounder(self card, s survey) bool {
-	members := within(self.Cluster, s.cards)
-	isFounder := func(c card) bool { return c.Name == r.loneFounder() }
-	if !r.followsFounder() || slices.ContainsFunc(members, isFounder) {
+func (r *Roster) missesFounder(own clusterid.Cluster, s survey) bool {
+	members := within(own, s.cards)
+	if slices.ContainsFunc(members, func(c card) bool { return c.Name == r.loneFounder() }) {
 		return false
 	}
 	// If all seeds lead to members, the founder has no address there, and would find those.
 	return len(s.failures) > 0 || len(members) < len(s.cards)
 }
 
-// watchFounder causes a survey whenever the connection to the only founder is lost. That
-// node may restart and found a cluster between two regular surveys.
-func (r *Roster) watchFounder(ctx context.Context, h *host.Host) {
-	wasConnected := false
-	for ctx.Err() == nil {
-		r.mu.Lock()
-		founder := r.stored.Founder
-		r.mu.Unlock()
-		connected := h.Peer(founder).Connected
-		if wasConnected && !connected {
-			r.hurry()
+// callOtherSeeds sends this node's card to the seeds, except for some addresses. A founder
+// may be gone for good, so this must cost less than a survey of all members.
+func (r *Roster) callOtherSeeds(ctx context.Context, except []string) {
+	seeds, _ := r.resolve(ctx) // the surveys report failures
+	self := r.card()
+	var calls sched.WaitGroup
+	for _, address := range seeds {
+		if address == r.config.Advertise || slices.Contains(except, address) {
+			continue
 		}
-		wasConnected = connected
-		r.sleep(ctx, busyInterval, nil)
+		// A node that gets the card surveys this one, so the response is not needed.
+		calls.Go(r.rt, func() { _, _ = r.ask(ctx, address, self) })
 	}
+	calls.Wait(r.rt)
 }
 
 // founderID returns record.Founder after a survey.

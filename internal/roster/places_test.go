@@ -95,6 +95,19 @@ func TestAClusterMovesToNewAddressesAndSeeds(t *testing.T) {
 	}
 }
 
+func TestAFounderThatIsItsOwnSeedGetsANewAddress(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.template.Naming.Seeds = []string{"first:1"}
+		f.growFromFirst()
+		f.stop("a")
+
+		f.template.Naming.Seeds = []string{"second:1"}
+		f.listHosts("second")
+		require.NoError(t, f.startAt('a', "second"))
+		f.settle()
+	})
+}
+
 func TestAJoinerWhoseSeedsMixNamesAndAddresses(t *testing.T) {
 	// The name "one" stands for a's host, and "self" for the joiner's.
 	layouts := [][]string{

@@ -78,7 +78,7 @@ func (k *keeper) round(ctx context.Context) time.Duration {
 		problems = append(problems, k.describe(err))
 	}
 	k.report(problems)
-	if self.Leaving || self.Untried || s.Leader == 0 || len(s.steps()) > 0 || k.missesFounder(self, last) {
+	if self.Leaving || self.Untried || s.Leader == 0 || len(s.steps()) > 0 {
 		return busyInterval
 	}
 	return idleInterval
