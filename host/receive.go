@@ -116,5 +116,12 @@ func (r receiver) Introduced(from machine.NodeID, text string) {
 	}
 }
 
+// Mistaken reports a node that has dialed this one for another node ID.
+func (r receiver) Mistaken(from machine.NodeID, address string, sought machine.NodeID) {
+	if r.host.config.trustsPeers() {
+		r.host.admission.Mistaken(from, address, sought)
+	}
+}
+
 // DirectoryOf lets the transport tell a peer which data directory it expects there.
 func (r receiver) DirectoryOf(peer machine.NodeID) string { return r.host.directoryIDs.Of(peer) }

@@ -65,6 +65,11 @@ func (t *Transport) welcome(raw net.Conn) {
 			t.introduce(theirs)
 			t.config.Refused(theirs.from, theirs.address)
 		}
+		// The origins are compared first, and so can hide the other node ID.
+		mistaken := refused.Reason == OtherNode || refused.Reason == OtherOrigin && theirs.to != t.config.Self
+		if isNode && mistaken {
+			t.reportMistake(theirs)
+		}
 		return
 	}
 	if theirs.purpose == forClient {

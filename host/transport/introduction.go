@@ -2,14 +2,16 @@ package transport
 
 import "github.com/tenet-go/tenet/machine"
 
-// introducer is a Handler that sends a short text in the handshakes between nodes. The
-// text arrives even if the handshake is refused, and its sender exits at once.
+// introducer is a Handler that learns from refused handshakes. It sends a short text in
+// those between nodes, which arrives even if its sender exits at once.
 type introducer interface {
 	// Introduction returns the text for a handshake with a peer, or "".
 	Introduction(peer machine.NodeID) string
 	// Introduced receives the text of a node whose handshake has failed, because the two
 	// have other settings or another origin.
 	Introduced(from machine.NodeID, text string)
+	// Mistaken reports a node at an address that has dialed this one for another node ID.
+	Mistaken(from machine.NodeID, address string, sought machine.NodeID)
 }
 
 // introduction returns the Handler's text, if it has one that fits into a hello.
@@ -29,6 +31,14 @@ func (t *Transport) introduction(peer machine.NodeID) string {
 func (t *Transport) introduce(theirs *hello) {
 	if h, ok := t.config.Handler.(introducer); ok && theirs.introduction != "" {
 		h.Introduced(theirs.from, theirs.introduction)
+	}
+}
+
+// reportMistake passes the hello of an authenticated node that means another one to the
+// Handler.
+func (t *Transport) reportMistake(theirs *hello) {
+	if h, ok := t.config.Handler.(introducer); ok {
+		h.Mistaken(theirs.from, theirs.address, theirs.to)
 	}
 }
 

@@ -77,7 +77,7 @@ type Facts struct {
 	Seeds      int
 	SelfSeeded bool
 	// Moved means that the node has another address than when it last served, and none
-	// of the seeds that it had then.
+	// of the seeds that it had then, unless its only seed was and is its own address.
 	Moved bool
 
 	// Blind means that no lookup of a seed has had an answer, and no node has responded.

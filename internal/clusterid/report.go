@@ -115,10 +115,11 @@ type Report struct {
 	Founded time.Time `json:"-"`
 	// Withdrawn means that the node is about to give way. See Withdraw.
 	Withdrawn bool `json:"-"`
-	// Predecessor is the node ID under which the sender knew the name of this node, if
-	// that is the only founder of both. Otherwise it is 0.
+	// Predecessor is another node ID under which the sender looks for this node, or 0.
+	// With names, that ID had this node's name, which is the only founder of both.
+	// Without names, the sender dials this node's address for it.
 	Predecessor machine.NodeID `json:"-"`
-	// LastSeen is when the sender last saw Predecessor, or else the node with this one's
+	// LastSeen is when the sender last saw Predecessor or the node with this one's
 	// ID. It is on this node's clock, errs on the late side, and is zero if it is unknown.
 	LastSeen time.Time `json:"-"`
 

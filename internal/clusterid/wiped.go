@@ -47,13 +47,14 @@ func (v view) missesThisNode(r Report) bool {
 	if r.LastSeen.IsZero() || v.sawMemberSince(r) {
 		return false
 	}
-	if r.Predecessor != 0 {
+	if r.Name != "" {
 		// Unrelated clusters often use the same names, but not the same seeds.
-		return r.sharesSeed(v.Self)
+		return r.Predecessor != 0 && r.sharesSeed(v.Self)
 	}
-	// An operator who has removed the member may use its ID and address for anything.
-	stillVotes := slices.Contains(r.Voters, v.Self.ID)
-	return stillVotes && r.Expects && r.knewOtherDirectory(v.Self) && !v.misdirected(r)
+	// An operator who has removed the member may use its ID and address for anything,
+	// unless its replacement has that address.
+	stillSought := slices.Contains(r.Voters, v.Self.ID) || r.Predecessor != 0
+	return stillSought && r.Expects && r.knewOtherDirectory(v.Self) && !v.misdirected(r)
 }
 
 // sawMemberSince reports whether a node may have seen the member that it takes this one
@@ -69,7 +70,8 @@ func (v view) giveWayAsWiped(to reports) Decision {
 func (v view) wipedError(members reports) error {
 	return fmt.Errorf("%w: this node has founded one on an empty disk, and nodes %v have shown that it was their member before. "+
 		"It keeps its files, with any writes that it has accepted. "+
-		"To return it to their cluster, move its data directory away, and replace the node: see %s. "+
-		"To continue it as a separate cluster, give it an address and seeds that they do not use, and delete %s in its data directory",
-		ErrTwoClusters, members.ids(), seeLostDisk, datadir.RivalsFolder)
+		"To return it to their cluster, move its data directory away: a named node then joins at its next start, and any other must be replaced. "+
+		"To continue it as a separate cluster, give it an address and seeds that they do not use, and delete %s in its data directory. "+
+		`See "A wiped founder" in docs/operate/failures.md`,
+		ErrTwoClusters, members.ids(), datadir.RivalsFolder)
 }

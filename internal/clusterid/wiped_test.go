@@ -59,6 +59,18 @@ func TestAWipedFounderThatHasStarted(t *testing.T) {
 		{"they have removed the member", func(s *situation) {
 			s.each(func(r *clusterid.Report) { r.Voters = ids(2, 3) })
 		}, "Serve", "another cluster"},
+		{"they dial its address for the member's replacement", func(s *situation) {
+			s.each(func(r *clusterid.Report) {
+				r.Voters = ids(2, 3, 4)
+				r.Predecessor = 4
+			})
+		}, "Stop: wiped", ""},
+		{"they dial its address for a member, and never knew its ID there", func(s *situation) {
+			s.each(func(r *clusterid.Report) {
+				r.Predecessor = 4
+				r.Expects = false
+			})
+		}, "Serve", ""},
 		{"they look for it elsewhere", func(s *situation) { s.reports[0].Expects = false }, "Serve", "another cluster"},
 
 		{"its own age is unknown", func(s *situation) { s.Created = time.Time{} }, "Serve", "another cluster"},

@@ -24,7 +24,8 @@ import (
 // Run returns the errors of work and of [Held.Unlock], joined. So the error matches
 // ErrLost or ErrExpired if the lock was lost before work returned.
 //
-// Run can be called once for each Held. work must not wait for Close.
+// Run can be called once for each Held. work must not wait for Close. To end the
+// work early, cancel ctx: [Held.Unlock] would release the lock while work still runs.
 func (h *Held) Run(ctx context.Context, work func(ctx context.Context) error) (err error) {
 	if !h.ran.CompareAndSwap(false, true) {
 		return errors.New("lock: Run was called twice for one Held: acquire the lock again")

@@ -174,6 +174,12 @@ Predecessor(n, m) ==
        THEN CHOOSE id \in namesakes : \A other \in namesakes : other <= id
        ELSE 0
 
+\* The other node ID for which m dials n, which has no name and has never had a peer.
+Mistaken(n, m) ==
+    LET dialed == {id \in disk[m].log.voters \cap DOMAIN Machine(m).peers : Machine(m).peers[id] = Address(n)}
+        alone == Machine(n).dynamic /\ Listens(n) /\ DOMAIN disk[n].cluster.directories = {ID(n)}
+    IN IF ~Machine(n).named /\ alone /\ dialed \ {ID(n)} # {} THEN Min(dialed \ {ID(n)}) ELSE 0
+
 \* When a data directory was last seen, as n is told. A directory that n has lost, or
 \* whose machine is not in the story, was gone before any new one was created.
 LastSeen(n, directory) ==
@@ -186,14 +192,15 @@ LastSeen(n, directory) ==
 Describe(n, m, answer) ==
     LET rival == Machine(n).named /\ Rivals(disk[m].cluster, disk[n].cluster)
         seeded == rival /\ Address(m) \in answer
-        predecessor == IF rival /\ ~Old THEN Predecessor(n, m) ELSE 0
-        byName == seeded \/ predecessor # 0 \/ (Old /\ rival /\ Calls(m, n))
+        predecessor == IF Old THEN 0 ELSE IF rival THEN Predecessor(n, m) ELSE Mistaken(n, m)
+        byName == seeded \/ (rival /\ (predecessor # 0 \/ (Old /\ Calls(m, n))))
+        sighting(id) == LastSeen(n, Directory(disk[m].cluster, id))
     IN [Report(m) EXCEPT
           !.sought = AmongPeers(n, m) \/ Dials(n, m),
           !.listed = AmongPeers(n, m) \/ seeded,
           !.expects = Has(Machine(m).peers, n),
           !.predecessor = predecessor,
-          !.lastSeen = LastSeen(n, Directory(disk[m].cluster, IF predecessor # 0 THEN predecessor ELSE ID(n))),
+          !.lastSeen = IF sighting(predecessor) > sighting(ID(n)) THEN sighting(predecessor) ELSE sighting(ID(n)),
           !.name = IF byName THEN @ ELSE 0,
           !.seeds = IF byName THEN @ ELSE {}]
 
@@ -203,7 +210,7 @@ Descriptions(n, answer) ==
     LET listening == {m \in Nodes \ {n} : Listens(m)}
         namesake(m) == /\ ID(m) = ID(n)
                        /\ \E p \in listening : Dials(n, p) /\ (Dials(p, m) \/ Connected(p, m))
-        reached(r) == \/ r.sought \/ r.listed \/ r.name # 0
+        reached(r) == \/ r.sought \/ r.listed \/ r.name # 0 \/ r.predecessor # 0
                       \/ r.expects /\ Listens(n)
                       \/ HasStopped(r.machine, n)
                       \/ namesake(r.machine)

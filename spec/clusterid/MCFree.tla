@@ -14,6 +14,13 @@ WithPeers(n) == [Numbered("production", n, PeersAt(All), NumberedDisk(n, All, 2)
 \* Nodes 2 and 3 have joined node 1, whose Peers list only itself.
 GrownWithPeers(n) == [WithPeers(n) EXCEPT !.disk = Grown(@), !.peers = IF n = 11 THEN PeersAt({11}) ELSE @]
 
+\* Node 4 has replaced node 1 on its machine, which has kept the Peers of node 1.
+Replaced(n) ==
+    LET id(m) == IF m = 11 THEN 4 ELSE Digit(m)
+        current == DiskOf(n, All, 2, id)
+        joined == [current EXCEPT !.cluster.nodes = {1}, !.cluster.directories = (1 :> DirectoryAt(10, 0)) @@ @]
+    IN [WithPeers(n) EXCEPT !.disk = joined, !.peers = IF n = 11 THEN PeersAt({11}) ELSE (4 :> 11) @@ @]
+
 \* All three are founders, and the seeds lead to all.
 WithNames(n) == WithName("production", n, All, NamedDisk(n, All, 2))
 
@@ -31,6 +38,7 @@ Free(Deploy(_)) == [Story([n \in All |-> Deploy(n)]) EXCEPT !.faults = AnyFaults
 MCStories ==
     [withPeers |-> Free(WithPeers),
      grownWithPeers |-> Free(GrownWithPeers),
+     replaced |-> Free(Replaced),
      storeWithNames |-> Free(StoreWithNames),
      grownWithNames |-> Free(GrownWithNames),
      firstIsSeed |-> Free(FirstIsSeed)]

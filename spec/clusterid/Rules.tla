@@ -263,8 +263,9 @@ SawMemberSince(f, r) == r.lastSeen >= f.created
 MissesThisNode(f, R, r) ==
     /\ r.lastSeen # 0
     /\ ~SawMemberSince(f, r)
-    /\ IF r.predecessor # 0 THEN SharesSeed(r, f.self)
-       ELSE f.self.id \in r.voters /\ r.expects /\ KnewOtherDirectory(r, f.self) /\ ~Misdirected(f, R, r)
+    /\ IF r.name # 0 THEN r.predecessor # 0 /\ SharesSeed(r, f.self)
+       ELSE /\ f.self.id \in r.voters \/ r.predecessor # 0
+            /\ r.expects /\ KnewOtherDirectory(r, f.self) /\ ~Misdirected(f, R, r)
 
 \* The nodes which show that this one was their member until it lost its disk.
 FormerCluster(f, R, running) ==

@@ -60,15 +60,24 @@ func (l Local) reports(result survey.Result) (all []clusterid.Report) {
 	for _, response := range result.Responses {
 		r := response.Report()
 		r.Expects = r.Expects || own != "" && response.Addresses[l.Node.ID] == own
-		if silence, known := response.Silences[cmp.Or(r.Predecessor, l.Node.ID)]; known {
-			r.LastSeen = response.Received.Add(-silence)
-		}
+		r.LastSeen = lastSeen(response, l.Node.ID, r.Predecessor)
 		all = append(all, r)
 	}
 	slices.SortFunc(all, func(a, b clusterid.Report) int {
 		return cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Address, b.Address))
 	})
 	return all
+}
+
+// lastSeen returns when the sender of a response last saw any of some nodes, or zero.
+func lastSeen(response survey.Response, nodes ...machine.NodeID) (latest time.Time) {
+	for _, id := range nodes {
+		silence, known := response.Silences[id]
+		if seen := response.Received.Add(-silence); known && seen.After(latest) {
+			latest = seen
+		}
+	}
+	return latest
 }
 
 // facts returns those that the configuration and a description have.

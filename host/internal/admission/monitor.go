@@ -134,6 +134,21 @@ func (m *Monitor) Refused(id machine.NodeID, address string) { m.called(id, addr
 // Introduced requests a survey, because a node has left its description here.
 func (m *Monitor) Introduced(d *survey.Description) { m.called(d.Node, d.Addresses[d.Node], d) }
 
+// Mistaken requests a survey, because a node has dialed this one for another node ID.
+// That may be the ID of the member that has replaced this node before it lost its disk.
+func (m *Monitor) Mistaken(id machine.NodeID, address string, sought machine.NodeID) {
+	c := &m.config
+	// The roster reports the callers of a named node. Only a node without peers can be wiped.
+	named := len(m.seeds.Load().Names) > 0
+	if named || !c.Node.Dynamic || address == "" || id == c.Node.ID || len(c.Describe().DirectoryIDs) > 1 {
+		return
+	}
+	now := m.rt.Now()
+	caller := survey.Target{ID: id, Address: address, Predecessor: sought}
+	m.callers.add(survey.Response{Target: caller, Requested: now, Received: now})
+	m.due.Request()
+}
+
 func (m *Monitor) called(id machine.NodeID, address string, left *survey.Description) {
 	if address != "" && id != m.config.Node.ID {
 		now := m.rt.Now()
@@ -205,7 +220,8 @@ func (m *Monitor) survey(callers []survey.Response) survey.Result {
 	}
 	for _, caller := range callers {
 		if i := indexOf(targets, caller.Target); i >= 0 {
-			targets[i].Expects = true
+			targets[i].Expects = caller.Target.Expects
+			targets[i].Predecessor = caller.Target.Predecessor
 			continue
 		}
 		target := caller.Target

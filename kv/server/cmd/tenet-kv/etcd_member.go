@@ -259,7 +259,8 @@ func (e *etcdFlags) withRemedy(err error) error {
 		return err
 	}
 	return fmt.Errorf("%w\nIf this member has lost its data, run \"etcdctl member remove %x\" and \"etcdctl member add %s --peer-urls %s\" at another member, "+
-		"and start with an empty --data-dir and the settings that the last command prints", err, uint64(e.config.Node.ID), e.name, strings.Join(e.config.PeerURLs, ","))
+		"and start with an empty --data-dir and the settings that the last command prints. Keep those settings. "+
+		"If the member was replaced before, remove the ID that \"etcdctl member list\" shows for its peer URL instead", err, uint64(e.config.Node.ID), e.name, strings.Join(e.config.PeerURLs, ","))
 }
 
 // severalAddresses is a network whose listener has more than one address.

@@ -66,18 +66,37 @@ func TestTheFirstMemberReturnsWithAnEmptyDisk(t *testing.T) {
 
 	stopFirst()
 	require.NoError(t, os.RemoveAll(filepath.Join(c.dir, "a")))
-	remove := fmt.Sprintf("etcdctl member remove %x", put.Header.MemberId)
+	command := fmt.Sprintf("etcdctl member remove %x", put.Header.MemberId)
 	for range 2 { // a supervisor restarts it
 		code, out := output(ctx, strings.Fields(firstFlags+" --listen-client-urls http://127.0.0.1:0")...)
 		require.NotZero(t, code, out)
-		require.Contains(t, out, remove)
+		require.Contains(t, out, command)
 	}
 
 	// The rest follows the error, and then restarts a member.
-	require.Eventually(t, func() bool {
-		_, err := second.MemberRemove(ctx, put.Header.MemberId)
-		return err == nil
-	}, time.Minute, 50*time.Millisecond)
+	remove := func(id uint64) {
+		require.Eventually(t, func() bool {
+			_, err := second.MemberRemove(ctx, id)
+			return err == nil
+		}, time.Minute, 50*time.Millisecond)
+	}
+	remove(put.Header.MemberId)
+	require.NoError(t, os.RemoveAll(filepath.Join(c.dir, "a")))
+	_, stopFirst = c.add(second, "a")
+
+	// Its unit file still has the first flags, and it loses its disk again.
+	stopFirst()
+	require.NoError(t, os.RemoveAll(filepath.Join(c.dir, "a")))
+	code, out := output(ctx, strings.Fields(firstFlags+" --listen-client-urls http://127.0.0.1:0")...)
+	require.NotZero(t, code, out)
+	require.Contains(t, out, "etcdctl member list")
+	list, err := second.MemberList(ctx)
+	require.NoError(t, err)
+	for _, member := range list.Members {
+		if member.PeerURLs[0] == c.urls["a"] {
+			remove(member.ID)
+		}
+	}
 	require.NoError(t, os.RemoveAll(filepath.Join(c.dir, "a")))
 	first, _ = c.add(second, "a")
 	stopSecond()
