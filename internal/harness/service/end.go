@@ -50,7 +50,7 @@ func (e End) Check() {
 
 // patientRuns is the n for which one simulated run in n waits for MinuteTimers,
 // although its faults were short. That wait costs as much as ten such runs.
-const patientRuns = 32
+const patientRuns = 128
 
 // runOutTime returns how long the idle cluster is left alone. That outlasts each
 // timer that a fault has outlasted, up to that of sessions.

@@ -51,7 +51,7 @@ func TestARunWithoutFaultsFindsHarmThatComesLater(t *testing.T) {
 func TestSomeRunsWaitForTheTimersOfMinutes(t *testing.T) {
 	s := brokenIf(func(w *World, _ *Process, _ int) bool { return w.Elapsed() > service.MinuteTimers })
 	found := 0
-	for seed := range uint64(200) {
+	for seed := range uint64(600) {
 		if s.Run(Plan{Seed: seed, Duration: time.Second}, nil).Violation != nil {
 			found++
 		}
