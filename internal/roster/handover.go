@@ -37,8 +37,9 @@ type Data struct {
 // Courier is a group of a removed node. It accepts no writes.
 type Courier interface {
 	// Deliver returns nil once members have acknowledged that all of the group's data
-	// is durable on their disks. It is called again after an error.
-	Deliver(ctx context.Context, members []machine.NodeID) error
+	// is durable on their disks. It is called again after an error. A doubt says why
+	// the acknowledgments are no evidence, and makes the node set its files aside.
+	Deliver(ctx context.Context, members []machine.NodeID) (doubt string, _ error)
 	// Close stops the group.
 	Close()
 }
@@ -48,6 +49,8 @@ type Courier interface {
 type Receipt struct {
 	node   machine.NodeID
 	groups []uint64
+	// doubted has those of the groups whose hand-over has ended with a doubt.
+	doubted []uint64
 }
 
 // unconfirmed returns clusterid.Facts.Unconfirmed and Deliverable.
@@ -60,11 +63,11 @@ func (r *Roster) unconfirmed() (groups []uint64, deliverable bool, _ error) {
 	for _, group := range all {
 		isLog := data.IsLog != nil && data.IsLog(group)
 		delivered := receipt.node == r.stored.ID && slices.Contains(receipt.groups, group)
-		if isLog || delivered {
+		if isLog || delivered && !slices.Contains(receipt.doubted, group) {
 			continue
 		}
 		groups = append(groups, group)
-		if data.Couriers[group] != nil {
+		if data.Couriers[group] != nil && !delivered {
 			deliverable = true
 		}
 	}
@@ -88,9 +91,9 @@ func (r *Roster) HandOver(ctx context.Context, h *host.Host) (Receipt, error) {
 
 	reported := r.rt.Now()
 	for s := r.last; ; s = r.survey(ctx) {
-		err := r.deliver(ctx, h, couriers, s)
+		doubts, err := r.deliver(ctx, h, couriers, s)
 		if err == nil {
-			return Receipt{node: r.stored.ID, groups: groups}, nil
+			return r.receipt(groups, doubts), nil
 		}
 		if r.rt.Since(reported) >= reportInterval {
 			r.reportUndelivered(err)
@@ -103,8 +106,21 @@ func (r *Roster) HandOver(ctx context.Context, h *host.Host) (Receipt, error) {
 	}
 }
 
+// receipt logs the doubts of a complete hand-over, of which each group has one or "".
+func (r *Roster) receipt(groups []uint64, doubts []string) Receipt {
+	receipt := Receipt{node: r.stored.ID, groups: groups}
+	for i, doubt := range doubts {
+		if doubt != "" {
+			receipt.doubted = append(receipt.doubted, groups[i])
+			r.config.Logger.Error("this node was removed, and keeps its files because they may have the only copy of acknowledged writes",
+				"reason", doubt, "dir", r.config.Dir)
+		}
+	}
+	return receipt
+}
+
 // deliver makes one attempt, with the members that have responded to a survey.
-func (r *Roster) deliver(ctx context.Context, h *host.Host, couriers []Courier, s survey) error {
+func (r *Roster) deliver(ctx context.Context, h *host.Host, couriers []Courier, s survey) (doubts []string, _ error) {
 	cards := within(r.stored.Cluster, s.cards)
 	h.Locate(addresses(cards))
 	var members []machine.NodeID
@@ -115,18 +131,19 @@ func (r *Roster) deliver(ctx context.Context, h *host.Host, couriers []Courier, 
 		}
 	}
 	if len(members) == 0 {
-		return errors.New("no member that has a leader responds")
+		return nil, errors.New("no member that has a leader responds")
 	}
 
 	ctx, cancel := r.rt.WithTimeout(ctx, deliveryTime)
 	defer cancel()
+	doubts = make([]string, len(couriers))
 	failures := make([]error, len(couriers))
 	var all sched.WaitGroup
 	for i, courier := range couriers {
-		all.Go(r.rt, func() { failures[i] = courier.Deliver(ctx, members) })
+		all.Go(r.rt, func() { doubts[i], failures[i] = courier.Deliver(ctx, members) })
 	}
 	all.Wait(r.rt)
-	return errors.Join(failures...)
+	return doubts, errors.Join(failures...)
 }
 
 // reportUndelivered logs why the hand-over is not complete. The node serves no health

@@ -52,28 +52,30 @@ func (c *Config) causalCourier(h *host.Host) (roster.Courier, error) {
 	// Without peers, the node does not fetch the writes that it has missed.
 	alone := []machine.NodeID{h.Identity().Node}
 	store, err := causal.Start(h, causal.Config{ID: causalGroup, Nodes: alone, Logger: c.Logger})
-	return courier{store}, err
+	return causalCourier{store}, err
 }
 
 func (c *Config) eventualCourier(h *host.Host) (roster.Courier, error) {
-	store, err := eventual.Start(h, c.eventual())
+	store, err := eventual.StartNamed(private.Key{}, h, c.eventual())
 	if err != nil {
 		return nil, err
 	}
 	// Its ring is outdated, so the node must give up nobody's data.
 	store.SetApprover(private.Key{}, func([]machine.NodeID) bool { return false })
-	return courier{store}, nil
+	return eventualCourier{store}, nil
 }
 
-// deliverer is the causal or the eventual store.
-type deliverer interface {
-	Deliver(context.Context, private.Key, []machine.NodeID) error
-	Close()
+// causalCourier implements roster.Courier. It has no doubts, because a member shows a causal
+// write in its vector only after it has applied that write, and all earlier ones.
+type causalCourier struct{ *causal.Store }
+
+func (c causalCourier) Deliver(ctx context.Context, members []machine.NodeID) (doubt string, _ error) {
+	return "", c.Store.Deliver(ctx, private.Key{}, members)
 }
 
-// courier implements roster.Courier.
-type courier struct{ deliverer }
+// eventualCourier implements roster.Courier.
+type eventualCourier struct{ *eventual.Store }
 
-func (c courier) Deliver(ctx context.Context, members []machine.NodeID) error {
-	return c.deliverer.Deliver(ctx, private.Key{}, members)
+func (c eventualCourier) Deliver(ctx context.Context, members []machine.NodeID) (doubt string, _ error) {
+	return c.Store.Deliver(ctx, private.Key{}, members)
 }

@@ -111,7 +111,8 @@ func (f *fleet) writeWeak(host machine.NodeID, w kv.Write) {
 }
 
 // requireWeak checks that all nodes end as members, with exactly the expected keys.
-func (f *fleet) requireWeak(want weakKeys) {
+// Only the hosts in aside have set files aside.
+func (f *fleet) requireWeak(want weakKeys, aside ...machine.NodeID) {
 	f.t.Helper()
 	f.converge()
 	time.Sleep(10 * time.Second) // virtual, for anti-entropy
@@ -128,7 +129,7 @@ func (f *fleet) requireWeak(want weakKeys) {
 			require.Equal(f.t, want, got, "%v keys at %s", level, name(host))
 		}
 		require.Empty(f.t, f.problems(host))
-		require.False(f.t, f.hasSetAside(host))
+		require.Equal(f.t, slices.Contains(aside, host), f.hasSetAside(host), "files aside at %s", name(host))
 	}
 	strong, _, err := f.set(1, kv.Strong).All(within(f.t, time.Minute))
 	require.NoError(f.t, err)
@@ -220,12 +221,6 @@ func TestARemovedNodeHandsOverItsWrites(t *testing.T) {
 			f.heal(4)
 			f.restartRemoved(4)
 		},
-		"an owner is dead, and only the successor can take its place": func(_ *testing.T, f *fleet, _ weakKeys) {
-			f.awaitRemoval(4)
-			f.kill(3)
-			f.heal(4)
-			f.restartRemoved(4)
-		},
 	} {
 		t.Run(story, func(t *testing.T) {
 			withStrays(t, alwaysWritable, []machine.NodeID{4}, func(t *testing.T, f *fleet) {
@@ -236,6 +231,19 @@ func TestARemovedNodeHandsOverItsWrites(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Only the successor can take the place of the dead owner, which cannot show what it covers.
+func TestAHandOverDoesNotWaitForADeadOwner(t *testing.T) {
+	withStrays(t, alwaysWritable, []machine.NodeID{4}, func(t *testing.T, f *fleet) {
+		want := weakKeys{}
+		want.put(f, 4, "alone")
+		f.awaitRemoval(4)
+		f.kill(3)
+		f.heal(4)
+		f.restartRemoved(4)
+		f.requireWeak(want, 4)
+	})
 }
 
 // startsWithin starts a node, and cuts its power unless Start returns in time.
@@ -320,7 +328,7 @@ func TestAHandOverBringsNoOldValueBack(t *testing.T) {
 		time.Sleep(time.Minute) // virtual, until the members have dropped their tombstones
 		f.heal(4)
 		f.restartRemoved(4)
-		f.requireWeak(want)
+		f.requireWeak(want, 4) // with these quorums, a deleted value looks like one that was given up
 	})
 }
 
@@ -458,7 +466,7 @@ func TestAContextFromARemovedNodeDeletesNoOtherKey(t *testing.T) {
 		f.awaitRemoval(4) // which is longer than a salvage takes
 		f.heal(4)
 		f.restartRemoved(4)
-		f.requireWeak(want)
+		f.requireWeak(want, 4) // nothing shows it why the owners lack the old values
 		for i := range 16 {
 			require.Equal(t, []string{"new"}, siblings(within(t, time.Minute), t, f.at(2), kv.Eventual, fmt.Sprint("moved", i)))
 		}

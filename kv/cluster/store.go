@@ -205,7 +205,12 @@ func (s *Store) start(ctx context.Context, c *Config) (err error) {
 	if s.causal, err = causal.Start(h, causal.Config{ID: causalGroup, Logger: c.Logger}); err != nil {
 		return err
 	}
-	if s.eventual, err = eventual.Start(h, c.eventual()); err != nil {
+	if s.named != nil {
+		s.eventual, err = eventual.StartNamed(private.Key{}, h, c.eventual())
+	} else {
+		s.eventual, err = eventual.Start(h, c.eventual())
+	}
+	if err != nil {
 		return err
 	}
 	s.replicas = cmp.Or(c.Eventual.Replicas, min(ring.DefaultReplicas, cmp.Or(len(c.Eventual.Nodes), len(h.Identity().Nodes))))

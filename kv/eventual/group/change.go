@@ -62,7 +62,7 @@ func (s *Store) status(n *eventual.Node) Status {
 		if n.Joins(p) {
 			status.Joining++
 		}
-		if n.Holds(p) {
+		if s.owes(n, p) {
 			status.Holding++
 		}
 	}
@@ -92,7 +92,7 @@ func (s *Store) RingHas(id machine.NodeID) bool { return s.peers.view.Load().rin
 // the node again.
 func (s *Store) HasLeft(ctx context.Context) (bool, error) {
 	var left bool
-	if err := s.group.Look(ctx, func(m machine.Machine) { left = m.(*eventual.Node).HasLeft() }); err != nil {
+	if err := s.group.Look(ctx, func(m machine.Machine) { left = s.hasLeft(m.(*eventual.Node)) }); err != nil {
 		return false, fmt.Errorf("eventual: status: %w", err)
 	}
 	return left, nil

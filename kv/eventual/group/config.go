@@ -118,7 +118,9 @@ func quorums(c eventual.Config) []host.Setting {
 }
 
 // Start starts the store on h, recovering any stored state.
-func Start(h *host.Host, c Config) (_ *Store, err error) {
+func Start(h *host.Host, c Config) (*Store, error) { return start(h, c, nil) }
+
+func start(h *host.Host, c Config, keeps *custody) (_ *Store, err error) {
 	defer func() { err = h.Retract(err) }()
 	identity := h.Identity()
 	if identity.Repaired {
@@ -151,6 +153,7 @@ func Start(h *host.Host, c Config) (_ *Store, err error) {
 		peers:    peers{rt: rt, method: method, ticked: rt.Now(), all: map[machine.NodeID]*peer{}, heard: map[machine.NodeID]time.Time{}},
 		writes:   admission.ForWrites(h, g, timeout),
 		sizes:    sizes,
+		custody:  keeps,
 		started:  rt.Now(),
 		clock:    hybrid,
 		stopped:  make(chan struct{}),

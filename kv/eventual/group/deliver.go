@@ -18,20 +18,34 @@ var errInRing = errors.New(`the node is still in the ring: if that lasts, run "t
 
 // Deliver is for Tenet's own kv/cluster. A node that has been removed calls it to wait
 // until the owners have its keys, tombstones and hints. From then on, the node
-// coordinates no writes.
+// coordinates no writes. The store must be one of [StartNamed].
+//
+// A doubt is the reason why the node must keep its files nevertheless: the owners may
+// have dropped values, and no further call would change that.
 //
 // Unlike [Store.HasLeft], it does not wait for suspects if a write quorum has the data.
 // The successor of this node may be the spare without which those cannot be replaced.
-func (s *Store) Deliver(ctx context.Context, _ private.Key, members []machine.NodeID) error {
+func (s *Store) Deliver(ctx context.Context, _ private.Key, members []machine.NodeID) (doubt string, _ error) {
 	s.stopping.Store(true)
 	s.requestRing(members)
+	err := s.awaitAcknowledgments(ctx)
+	if err == nil {
+		doubt, err = s.audit(ctx)
+	}
+	if err != nil {
+		return "", fmt.Errorf("eventual: deliver the keys of node %d: %w", s.id, err)
+	}
+	return doubt, nil
+}
+
+func (s *Store) awaitAcknowledgments(ctx context.Context) error {
 	var pending error
 	for {
 		// The result is passed on a channel, since the function may run after Look has failed.
 		result := make(chan error, 1)
 		err := s.group.Look(ctx, func(m machine.Machine) { result <- s.undelivered(m.(*eventual.Node)) })
 		if err != nil {
-			return fmt.Errorf("eventual: deliver the keys of node %d: %w", s.id, errors.Join(pending, err))
+			return errors.Join(pending, err)
 		}
 		pending = <-sched.Wait(s.rt, result)
 		if pending == nil {
@@ -39,7 +53,7 @@ func (s *Store) Deliver(ctx context.Context, _ private.Key, members []machine.No
 		}
 		select {
 		case <-sched.Case(s.rt, ctx.Done()):
-			return fmt.Errorf("eventual: deliver the keys of node %d: %w: %w", s.id, pending, outcome.ContextErr(ctx))
+			return fmt.Errorf("%w: %w", pending, outcome.ContextErr(ctx))
 		case <-sched.Wait(s.rt, s.rt.After(settlePause)):
 		}
 	}
@@ -69,7 +83,7 @@ func (s *Store) undelivered(n *eventual.Node) error {
 		if !n.Holds(p) { // it had no data, or all owners have acknowledged it
 			continue
 		}
-		handed := n.Move(p).Handed
+		handed := s.handed(n, p)
 		var lacking []machine.NodeID
 		onlySuspects := true
 		for _, id := range n.Data().Placement().Owners(p) {

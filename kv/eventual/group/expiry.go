@@ -116,7 +116,10 @@ func (a application) Outgoing(to machine.NodeID, m machine.Message) machine.Mess
 }
 
 // Incoming is called by the host with each message for the machine.
-func (application) Incoming(_ machine.NodeID, m machine.Message) (received, response machine.Message) {
+func (a application) Incoming(from machine.NodeID, m machine.Message) (received, response machine.Message) {
+	if packet, ok := m.(eventual.Packet); ok && a.custody != nil {
+		return a.screen(from, packet), nil
+	}
 	return m, nil
 }
 

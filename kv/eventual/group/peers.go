@@ -128,6 +128,7 @@ func (p *peers) publish(v view) {
 func (s *Store) follow(data *eventual.Storage) {
 	s.peers.mu.Lock()
 	defer s.peers.mu.Unlock()
+	s.noteRing(data.Ring())
 	for _, n := range data.Ring().Nodes {
 		if n.ID != s.id {
 			s.peers.watch(n.ID)
@@ -174,6 +175,7 @@ func (s *Store) heard(from machine.NodeID, h heartbeat) {
 		s.logger.Error("a peer has a different ring of the same version, so no data is exchanged with it; check that both started with the same Nodes, Replicas and Partitions, and that only one Change ran at a time",
 			"peer", from, "version", v.epoch.Version)
 	}
+	s.noteContact(v)
 	peer.last, s.peers.heard[from] = h, s.rt.Now()
 	peer.beats++
 	if s.cannotSendTo(from) { // so it stays a suspect, and calls do not wait for it

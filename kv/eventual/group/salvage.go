@@ -52,10 +52,14 @@ func (s *Store) SetApprover(_ private.Key, approve approver) { s.approver.Store(
 // A salvage covers all writes of the absent nodes that an entry has seen, and a context
 // also stands for writes to other keys. If the node returned with those, the owners would
 // take them for deleted.
-func (s *Store) ExpectReturns(private.Key) {
+func (s *Store) ExpectReturns(private.Key) { s.keepsTombstones.Store(s.quorumMayBeAbsent()) }
+
+// quorumMayBeAbsent reports whether a key can have its quorums without any of the nodes
+// that have acknowledged one of its writes.
+func (s *Store) quorumMayBeAbsent() bool {
 	c := &s.config
 	mayBeAbsent := c.Replicas - max(c.ReadQuorum, c.WriteQuorum)
-	s.keepsTombstones.Store(c.Sloppy || c.WriteQuorum <= mayBeAbsent)
+	return c.Sloppy || c.WriteQuorum <= mayBeAbsent
 }
 
 // needsSalvage reports whether a partition is stranded, and must not stay so.

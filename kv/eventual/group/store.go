@@ -54,6 +54,8 @@ type Store struct {
 	approver atomic.Pointer[approver]
 	// keepsTombstones is set by ExpectReturns.
 	keepsTombstones atomic.Bool
+	// custody is nil unless the store was started by StartNamed.
+	custody *custody
 	// lost has a []int of the partitions that were salvaged without any previous owner.
 	lost atomic.Value
 
