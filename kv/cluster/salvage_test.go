@@ -126,18 +126,15 @@ func (f *fleet) keysAside(host, id machine.NodeID, keys []string) (kept []string
 	return kept
 }
 
-// handOffUnaware runs the eventual keys of a node as if it had not learned of its removal.
-func (f *fleet) handOffUnaware(host, id machine.NodeID) {
+// runUnaware runs the eventual keys of a node as if it had not learned of its removal.
+func (f *fleet) runUnaware(host, id machine.NodeID, while func(*eventual.Store)) {
 	server := f.openHost(host, id, f.disks[host])
 	defer func() { require.NoError(f.t, server.Close()) }()
 	c := f.namedConfig(host)
 	store, err := eventual.StartNamed(private.Key{}, server.Host(), c.eventual())
 	require.NoError(f.t, err)
 	defer store.Close()
-	until(f.t, "it has handed off its keys", func() bool {
-		left, err := store.HasLeft(f.t.Context())
-		return err == nil && left
-	})
+	while(store)
 }
 
 func TestARemovedNodeKeepsWhatASalvageHasCovered(t *testing.T) {
@@ -164,10 +161,18 @@ func TestARemovedNodeKeepsWhatASalvageHasCovered(t *testing.T) {
 				require.Empty(t, f.replace(refused))
 				time.Sleep(time.Minute) // virtual, for a salvage of tombstones
 
-				f.kill(c.strays...)
-				f.heal(c.strays...)
 				if c.unaware {
-					f.handOffUnaware(4, ids[4])
+					f.kill(4)
+					f.heal(4)
+					f.runUnaware(4, ids[4], func(s *eventual.Store) {
+						until(t, "it has handed off its keys", func() bool {
+							left, err := s.HasLeft(t.Context())
+							return err == nil && left
+						})
+					})
+				} else {
+					f.heal(c.strays...)
+					f.stopRemoved(c.strays...)
 				}
 				f.launch(c.strays...)
 				f.converge()
@@ -195,8 +200,17 @@ func TestAtTheDefaultsAReplacedValueLeavesNoFiles(t *testing.T) {
 			f.launch(5)
 			until(f.t, "node 5 has keys", func() bool { return f.at(1).eventual.RingHas(f.at(5).id) })
 			time.Sleep(time.Minute) // virtual
+			id := f.at(4).id
+			f.kill(4)
 			f.heal(4)
-			f.restartRemoved(4)
+			// It stops as soon as it has another ring, which is before any handoff.
+			f.runUnaware(4, id, func(s *eventual.Store) {
+				for began := time.Now(); s.InRing() && time.Since(began) < 3*time.Second; {
+					time.Sleep(time.Millisecond) // virtual
+				}
+				time.Sleep(20 * time.Millisecond) // virtual, until that ring is durable
+			})
+			f.launch(4)
 		},
 	} {
 		t.Run(story, func(t *testing.T) {
