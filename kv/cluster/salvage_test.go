@@ -24,7 +24,7 @@ import (
 func withQuorums(replicas, quorum int, sloppy bool) func(*Config) {
 	return func(c *Config) {
 		slowPaced(c)
-		c.Eventual.Partitions = 32 // so that the strays own some of them alone, whatever their IDs
+		c.Eventual.Partitions = 128 // so that the strays own some of them alone, whatever their IDs
 		c.Eventual.Replicas, c.Eventual.Sloppy = replicas, sloppy
 		c.Eventual.ReadQuorum, c.Eventual.WriteQuorum = quorum, quorum
 	}
@@ -44,7 +44,7 @@ func (f *fleet) writeSome(prefix string, count int) (keys []string) {
 
 // replacements returns writes whose contexts are from node 4, and stand for its other writes too.
 func (f *fleet) replacements() (writes []kv.Write) {
-	for _, key := range f.writeSome("moved", 40) {
+	for _, key := range f.writeSome("moved", 160) {
 		found, err := f.at(4).Weak(kv.Eventual).Read(within(f.t, time.Second), key)
 		require.NoError(f.t, err)
 		writes = append(writes, kv.Write{Key: key, Value: "new", Context: found.Context})
