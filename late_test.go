@@ -474,7 +474,7 @@ func TestHealthyClustersReportNoLateCalls(t *testing.T) {
 			return c.every(often, time.Millisecond, append(c.writes(), doing(c.dial(), ""))...)
 		}, 1},
 		"one hasty caller among others": {"raft", func(c *watchedCluster) *traffic {
-			c.every(often, time.Second, doing(c.nodes[0].log, ""), doing(c.nodes[0].log, ""))
+			c.every(often, time.Second, slices.Repeat([]call{doing(c.nodes[0].log, "")}, 2)...)
 			c.delayLinks(c.leader(), 100*time.Millisecond)
 			return c.every(often, 150*time.Millisecond, c.nodes[0].write)
 		}, 1},
@@ -531,7 +531,8 @@ func TestHealthyClustersReportNoLateCalls(t *testing.T) {
 			return c.every(10*time.Millisecond, time.Second, doing(c.nodes[0].log, "50ms"), doing(c.dial(), "50ms"))
 		}, 0.8},
 		"such a load from remote clients": {"raft", func(c *watchedCluster) *traffic {
-			return c.every(10*time.Millisecond, time.Second, doing(c.dial(), "50ms"), doing(c.dial(), "50ms"))
+			first, second := c.dial(), c.dial()
+			return c.every(10*time.Millisecond, time.Second, doing(first, "50ms"), doing(second, "50ms"))
 		}, 0.8},
 		"such a load with short deadlines": {"raft", func(c *watchedCluster) *traffic {
 			return c.every(5*time.Millisecond, 250*time.Millisecond, doing(c.nodes[0].log, "10ms"), doing(c.nodes[1].log, "10ms"), doing(c.dial(), "10ms"))

@@ -40,7 +40,7 @@ func (a internalAPI) GroupDir(group uint64) (disk.Folder, error) {
 func (a internalAPI) Hold(task func()) { a.host.life.Hold(task) }
 
 func (a internalAPI) Receive(group uint64, from machine.NodeID, message machine.Message) {
-	receiver{a.host}.Message(from, control.MachineChannel(group), message.AppendTo(nil))
+	receiver(a).Message(from, control.MachineChannel(group), message.AppendTo(nil))
 }
 
 func (a internalAPI) Fail(err error) { a.host.life.Stop(err) }

@@ -80,12 +80,16 @@ func (r *Roster) unconfirmed() (groups []uint64, deliverable bool, _ error) {
 func (r *Roster) HandOver(ctx context.Context, h *host.Host) (Receipt, error) {
 	groups := slices.Sorted(maps.Keys(r.config.Data.Couriers))
 	var couriers []Courier
+	defer func() {
+		for _, courier := range couriers {
+			courier.Close()
+		}
+	}()
 	for _, group := range groups {
 		courier, err := r.config.Data.Couriers[group](h)
 		if err != nil {
 			return Receipt{}, r.Undelivered(err)
 		}
-		defer courier.Close()
 		couriers = append(couriers, courier)
 	}
 

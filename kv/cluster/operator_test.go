@@ -198,7 +198,7 @@ func TestStrongCallsAndWatchesOfAClientNoticeARestore(t *testing.T) {
 
 		yielded := make(chan struct{})
 		go func() {
-			for range kv.In[string](c, "k").Watch(t.Context(), 0) {
+			for range kv.In[string](c, "k").Watch(t.Context(), 0) { //nolint:errcheck // an event or an error ends the wait
 				close(yielded)
 				return
 			}

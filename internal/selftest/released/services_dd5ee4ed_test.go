@@ -49,10 +49,6 @@ func (e *env) openReplacedStore() string {
 // A deposit is the command type of the build that has written results.zip.
 type deposit struct{ Amount int }
 
-// deposits is the log of results.zip. That build has skipped the second command,
-// because of its unknown field.
-var deposits = []string{`{"Amount":1}`, `{"Amount":2,"Currency":"EUR"}`, `{"Amount":3}`}
-
 // An account is a journal whose commands have the type C.
 type account[C any] struct {
 	journal

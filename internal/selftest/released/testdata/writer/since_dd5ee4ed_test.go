@@ -85,3 +85,7 @@ func writeReceipts(e *env) {
 	e.save(e.name+".txt", all.describe())
 	e.saveDirectories()
 }
+
+// deposits is the log of results.zip. That build has skipped the second command,
+// because of its unknown field.
+var deposits = []string{`{"Amount":1}`, `{"Amount":2,"Currency":"EUR"}`, `{"Amount":3}`}
