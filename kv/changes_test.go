@@ -1,5 +1,3 @@
-//go:build extended
-
 package kv_test
 
 import (

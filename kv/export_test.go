@@ -1,5 +1,3 @@
-//go:build extended
-
 package kv
 
 import (
