@@ -13,6 +13,21 @@ func (h *Host) recordSightings() {
 	}
 }
 
+// maintainSightings keeps the stored sightings true in case of a crash.
+//
+// That of a connected peer must be stored again and again, or not at all. It is worth the
+// writes only in a cluster with a single founder, which can found it again by itself.
+func (h *Host) maintainSightings() {
+	peers := h.network.Stats()
+	for _, id := range nodeset.Sorted(peers) {
+		if peers[id].Connected && len(h.identity.Nodes) > 1 {
+			h.history.ForgetSighting(id)
+			continue
+		}
+		h.recordSighting(id)
+	}
+}
+
 // recordSighting is recordSightings for one peer. Only a Dynamic host can be founded in
 // the place of a member, so no other needs them.
 func (h *Host) recordSighting(id machine.NodeID) {

@@ -58,11 +58,10 @@ func TestAWipedFounderStopsWhenItsClusterReachesIt(t *testing.T) {
 			s.stop(2, 3)
 			s.restart(2, 3)
 		},
-		"all machines lose power, and it is the first to return": func(s *site) {
-			time.Sleep(time.Minute) // the members store whom they see only now and then
-			s.crash(2)
-			s.crash(3)
-			s.stop(1)
+		"all nodes are stopped, and it is the first to return": func(s *site) {
+			time.Sleep(time.Minute)
+			s.stop(2, 3, 1)
+			time.Sleep(time.Second)
 			s.foundBehindAPartition()
 			s.restart(2, 3)
 		},
@@ -84,6 +83,21 @@ func TestAWipedFounderStopsWhenItsClusterReachesIt(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A cluster of several founders does not store that it still sees a member.
+func TestMembersThatHaveCrashedDoNotKnowWhenTheyLastSawANode(t *testing.T) {
+	onSite(t, func(s *site) {
+		s.found(3, 1, 2, 3)
+		time.Sleep(time.Minute)
+		s.crash(2)
+		s.crash(3)
+		s.stop(1)
+		s.found(1, 1)
+		s.restart(2, 3)
+		require.Contains(s, s.problems(1), "nodes [2 3] belong to another cluster")
+		s.stop(1, 2, 3)
+	})
 }
 
 func TestAWipedFounderContinuesAsItsErrorSays(t *testing.T) {

@@ -251,7 +251,7 @@ func (h *Host) startBackgroundTasks() {
 			Members:      h.members.All,
 		}
 		h.life.Every(maintenanceInterval, func() {
-			h.recordSightings()
+			h.maintainSightings()
 			pruner.Prune()
 			h.history.FlushSoon() // which also records a jump of the clock
 		})

@@ -3,10 +3,12 @@
 package roster_test
 
 import (
+	"maps"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host"
@@ -73,6 +75,24 @@ func TestAWipedFounderThatHasFoundedStopsAndReturns(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAWipedFounderIsTheFirstToReturnFromAPowerLoss(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.growFromFirst()
+		time.Sleep(time.Minute) // virtual: the members store whom they see only now and then
+		homes := maps.Clone(f.hosts)
+		f.crash("bc")
+		f.wipe("a")
+		require.NoError(t, f.startAt('a', "first"))
+
+		for _, name := range "abc" {
+			f.net.Rejoin(homes[name])
+		}
+		f.each("bc", func(name rune) { assert.NoError(t, f.startAt(name, homes[name])) })
+		f.await("a stops", time.Minute, func() bool { return f.nodes['a'].Err() != nil })
+		require.ErrorContains(t, f.nodes['a'].Err(), "was their member before")
+	})
 }
 
 func TestAWipedFounderContinuesAsASeparateCluster(t *testing.T) {

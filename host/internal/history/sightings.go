@@ -28,6 +28,16 @@ func (h *History) RecordSighting(peer machine.NodeID, now time.Time, silence tim
 	h.dirty = true
 }
 
+// ForgetSighting makes it unknown when a peer was last seen.
+func (h *History) ForgetSighting(peer machine.NodeID) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if _, known := h.file.Seen[peer]; known {
+		delete(h.file.Seen, peer)
+		h.dirty = true
+	}
+}
+
 // Silences returns the time since the last sighting of each peer.
 func (h *History) Silences(now time.Time) map[machine.NodeID]time.Duration {
 	h.DatesAt(now) // a jump of the clock is no silence
