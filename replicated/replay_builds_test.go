@@ -240,7 +240,6 @@ func (b *builds) submitGarbage(at machine.NodeID) {
 	b.t.Helper()
 	_, err := replicated.Typed[string, int]{}.Do(b.ctx(), b.nodes[at], "garbage")
 	require.ErrorIs(b.t, err, replicated.ErrUndecodable)
-	synctest.Wait() // or else a node may first execute it after its restart
 }
 
 // leader waits for one.

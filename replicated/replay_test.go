@@ -387,6 +387,7 @@ func TestAFormerTypeKeepsAllJobs(t *testing.T) {
 		for i, id := range b.founded.IDs() {
 			b.submit(3, 1)
 			b.submitGarbage(3)
+			b.allServe(i + 1) // or else the node may first execute the garbage after its restart
 			b.stop(id)
 			b.start(id, &jobQueue[jobWithoutTrace]{typed: typed})
 			b.allServe(i + 1)
