@@ -7,7 +7,7 @@ import (
 	"hash/crc32"
 	"io"
 
-	"github.com/tenet-go/tenet/internal/deadline"
+	"github.com/tenet-go/tenet/internal/peerversion"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -15,7 +15,7 @@ import (
 // itself can only grow: fields are added at its end, and unknown ones ignored.
 type versions struct{ least, most uint16 }
 
-var ours = versions{1, deadline.ProtocolVersion}
+var ours = versions{1, peerversion.Latest}
 
 func (v versions) String() string {
 	if v.least == v.most {
