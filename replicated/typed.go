@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/typedresult"
 	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -83,8 +84,8 @@ var ErrUndecodable = errors.New("the application cannot decode the command: chec
 // The first byte of a result. A codec's error is not part of the result, because
 // its text may differ between builds.
 const (
-	resultValue       = "=" // then the encoded value
-	resultRejected    = "!" // then the sentinel's quoted text, and the message
+	resultValue       = typedresult.Value
+	resultRejected    = typedresult.Rejected
 	resultUndecodable = undecoded.Result
 	resultUnencodable = "#"
 )
@@ -179,13 +180,20 @@ func (t Typed[C, R]) Apply(command string, f func(C) (R, error)) string {
 		if sentinel := t.matching(err); sentinel != nil {
 			text = sentinel.Error()
 		}
-		return resultRejected + strconv.QuoteToASCII(text) + err.Error()
+		result := resultRejected + strconv.QuoteToASCII(text) + err.Error()
+		typedresult.Note(result)
+		return result
 	}
 	encoded, err := t.results().Encode(value)
 	if err != nil {
 		return resultUnencodable
 	}
-	return resultValue + encoded
+	result := resultValue + encoded
+	// In the output of another codec, the order of fields may have a meaning.
+	if t.Results == nil {
+		typedresult.Note(result)
+	}
+	return result
 }
 
 // decodeCommand returns the error of the current codec if no decoder accepts the command.
