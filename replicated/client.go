@@ -139,6 +139,9 @@ func (c *Client) Do(ctx context.Context, command string) (_ string, err error) {
 // acknowledged before the call. The application must implement [Querier].
 // If that panics, the error matches [ErrQueryPanicked].
 //
+// After a command of this client has ended with [ErrUnknown], the result either reflects
+// that command, or the command is never applied. See [Node.Read].
+//
 // Once a node runs the query, the client waits for that node unless it fails, so
 // that a query that never returns does not hold up the other nodes too.
 func (c *Client) Query(ctx context.Context, question string) (string, error) {

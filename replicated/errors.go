@@ -16,7 +16,9 @@ var (
 	// is safe to retry.
 	ErrNotApplied = rsm.ErrNotApplied
 	// ErrUnknown means that the command may have taken effect, or may still do
-	// so. Read the affected state before you retry.
+	// so. Read the affected state before you retry, with [Node.Read] or [Client.Query]
+	// of the same node or client: the command cannot be applied after that read. Or
+	// pass the error to [Await].
 	ErrUnknown = rsm.ErrUnknown
 	// ErrClosed means that the node or client was closed. With errors.Is, it
 	// matches the ErrClosed of every other Tenet service.

@@ -81,7 +81,7 @@ func (n application) admitForward(from machine.NodeID, f message.Forward) {
 	n.intake.Admit(&proposal.Batch{
 		Entries:   []string{n.large.Strip(f.Entry)},
 		Deadlines: []time.Time{f.Deadline(received)},
-		Options:   proposal.Options{Trace: trace.Context},
+		Options:   proposal.Options{Trace: trace.Context, Urgent: proposal.IsFence(f.Entry)},
 		Receive: func(_ int, outcomes []rsm.Outcome) {
 			trace.Finish(outcomes[0])
 			n.respond(from, f.Respond(received, outcomes[0]))

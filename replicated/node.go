@@ -68,6 +68,8 @@ type Node struct {
 	large    proposal.LargeCommands
 
 	reads *reads.Batcher
+	// doubts has the commands of the node and of its terms that a read must wait for.
+	doubts *session.Doubts
 
 	// Membership: see connectMembership.
 	editExecutor  *membership.Executor

@@ -130,12 +130,14 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 		Tracer: n.tracer,
 		Send:   n.router.Send,
 	})
+	n.doubts = session.NewDoubts(n.rt, n.proposer.Propose)
 	n.session = session.New(n.rt, session.Config{
 		Limits:  c.Limits,
 		Propose: n.proposer.Propose,
 		Send:    func(_ uint64, b *proposal.Batch) { n.send(b) },
 		Traced:  n.tracer.Records,
 		Closed:  stopped,
+		Doubts:  n.doubts,
 	})
 }
 

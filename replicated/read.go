@@ -18,18 +18,41 @@ import (
 // the node stops first, or if the node is a witness, Read returns an error
 // without calling f.
 //
+// After a command of this node or of one of its terms has ended with [ErrUnknown],
+// f either sees that command, or the command is never applied. For that, Read may
+// have to wait for a commit, which concurrent reads share. It fails if there is none
+// before ctx ends.
+//
 // A Read that already waits for the lock of the state does not notice the end
 // of ctx.
 func (n *Node) Read(ctx context.Context, f func()) (err error) {
 	begun := n.rt.Now()
 	defer func() { n.host.Observe(begun, true, err) }()
-	err = n.awaitReadIndex(ctx)
+	err = n.settleDoubts(ctx)
+	if err == nil {
+		err = n.awaitReadIndex(ctx)
+	}
 	// The deadline does not limit f, so a slow f makes no call late.
 	n.observeCall(ctx, n.lateReads, begun, err == nil)
 	if err != nil {
 		return err
 	}
 	return n.readFor(f)
+}
+
+// settleDoubts waits until no command that has ended with ErrUnknown can be applied
+// after this read. A client does that for its own commands.
+func (n *Node) settleDoubts(ctx context.Context) error {
+	if !n.doubts.Pending() {
+		return nil
+	}
+	if err := n.refusal(); err != nil {
+		return err
+	}
+	if n.views.Current().Witness {
+		return ErrWitness
+	}
+	return n.doubts.Settle(ctx)
 }
 
 // readForClient is serve.HandlerConfig.Read. It is Read, except that the deadline of ctx

@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync/atomic"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/appversion"
@@ -96,7 +97,7 @@ func (n *Node) logNow() (replog.State, bool) {
 }
 
 // catchUp waits until the node has applied all that was committed before the call.
-func (n *Node) catchUp(ctx context.Context) error { return n.Read(ctx, func() {}) }
+func (n *Node) catchUp(ctx context.Context) error { return n.Read(outcome.Background(ctx), func() {}) }
 
 // proposeOnce makes one attempt to commit an entry. The leader's gate never sheds it.
 func (n *Node) proposeOnce(ctx context.Context, entry string) (rsm.Outcome, error) {

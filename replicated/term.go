@@ -32,6 +32,7 @@ func (n *Node) beginTerm(number uint64) (_ *Term, end func()) {
 		Limits:   n.config.Limits,
 		Send:     n.send,
 		Traced:   n.tracer.Records,
+		Doubts:   n.doubts,
 		SessionsBetween: func(from, to uint64) (ids []uint64, err error) {
 			err = n.applier.Look(func() { ids = n.applier.Replica.SessionsBetween(from, to) })
 			return ids, err

@@ -48,12 +48,13 @@ func (l *Link) Call(ctx context.Context, build func(machine.RequestID) machine.D
 
 	// The command keeps its permit at the session's gate until it has an outcome.
 	done := make(chan struct{})
+	late := new(rsm.Outcome)
 	l.rt.Go(func() {
 		defer close(done)
-		l.await(context.Background(), outcome)
+		*late, _ = l.await(context.Background(), outcome)
 		l.removeCall(id)
 	})
-	return o, proposal.InFlightError{Cause: ctx.Err(), Ended: done}
+	return o, proposal.InFlightError{Cause: ctx.Err(), Ended: done, Outcome: late}
 }
 
 // withRemaining adds the caller's remaining time to a query. A Forward has a field for it.

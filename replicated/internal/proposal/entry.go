@@ -27,7 +27,8 @@ var (
 	// MarkOverloaded is reached when a session or the leader rejects a command.
 	MarkOverloaded = sched.NewMark("replicated: a command is rejected under overload")
 
-	registerTag = string(rsm.Register{}.AppendTo(nil)[:1])
+	registerTag     = string(rsm.Register{}.AppendTo(nil)[:1])
+	encodedFenceSeq = string(binary.AppendUvarint(nil, fenceSeq))
 )
 
 // Encode encodes a command with one allocation.
@@ -37,6 +38,26 @@ func Encode(c rsm.Command) string {
 	head := c.AppendTo(make([]byte, 0, 1+5*binary.MaxVarintLen64))
 	head = binary.AppendUvarint(head[:len(head)-1], uint64(len(data))) // in place of the length 0
 	return string(head) + data
+}
+
+// fenceSeq tells a Fence from the entries that reclaim results or mark a term's session,
+// whose number is the highest of all.
+const fenceSeq = math.MaxUint64 - 1
+
+// Fence returns an entry whose only effect is to acknowledge a number of a session. Its
+// own number is too far ahead, so its outcome is Crowded, with replicas of every release.
+func Fence(session, acknowledged, now uint64) string {
+	return Encode(rsm.Command{Session: session, Seq: fenceSeq, Acknowledged: acknowledged, Now: now})
+}
+
+// IsFence reports whether an entry is a result of Fence. A fence bypasses the leader's
+// gate: reads wait for it, and it takes no time in Apply.
+func IsFence(entry string) bool {
+	if len(entry) > Overhead || !strings.Contains(entry, encodedFenceSeq) { // most entries are not decoded
+		return false
+	}
+	c, ok := Command(entry)
+	return ok && c.Seq == fenceSeq && c.Data == ""
 }
 
 // IsRegistration reports whether an entry is an rsm.Register.

@@ -36,7 +36,7 @@ func (s *Single) Wait(ctx context.Context, rt *sched.Scheduler) (rsm.Outcome, er
 	if s.Withdraw(0) {
 		return rsm.Outcome{Kind: rsm.NotApplied}, ctx.Err()
 	}
-	return rsm.Outcome{Kind: rsm.Unknown}, InFlightError{ctx.Err(), s.done}
+	return rsm.Outcome{Kind: rsm.Unknown}, InFlightError{Cause: ctx.Err(), Ended: s.done, Outcome: &s.outcome}
 }
 
 // InFlightError is the error of a context that ended while an attempt was in
@@ -44,6 +44,8 @@ func (s *Single) Wait(ctx context.Context, rt *sched.Scheduler) (rsm.Outcome, er
 type InFlightError struct {
 	Cause error
 	Ended <-chan struct{}
+	// Outcome may be read once Ended is closed.
+	Outcome *rsm.Outcome
 }
 
 func (e InFlightError) Error() string { return e.Cause.Error() }

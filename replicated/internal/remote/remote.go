@@ -32,6 +32,8 @@ type Client struct {
 	tracer tracing.Tracer
 	// session is nil before the first connection, which reports the log's limits.
 	session atomic.Pointer[session.Batcher]
+	// doubts has the commands that a query must wait for.
+	doubts *session.Doubts
 	// base is a random offset for all sequence numbers. See session.go.
 	base uint64
 }
@@ -39,6 +41,7 @@ type Client struct {
 // New returns a Client that connects at its first call. It sets connections.Opened.
 func New(rt *sched.Scheduler, tracer tracing.Tracer, connections finder.Config) *Client {
 	c := &Client{rt: rt, tracer: tracer, base: randomBase(rt)}
+	c.doubts = session.NewDoubts(rt, c.propose)
 	connections.Opened = c.open
 	c.Finder = finder.New(rt, connections)
 	return c
@@ -49,6 +52,9 @@ func (c *Client) Query(ctx context.Context, text string) (string, error) {
 	if len(text) > message.MaxQuery {
 		return "", fmt.Errorf("replicated: the query has %d bytes, expected at most %d",
 			len(text), message.MaxQuery)
+	}
+	if err := c.doubts.Settle(ctx); err != nil {
+		return "", err
 	}
 	var delay backoff.Delay
 	for {

@@ -51,6 +51,7 @@ func (c *Client) open(limits rsm.Limits) error {
 		Send:    c.send,
 		Traced:  c.tracer.Records,
 		Closed:  c.Finder.Context().Done(),
+		Doubts:  c.doubts,
 	})
 	s.Track()
 	c.session.Store(s)

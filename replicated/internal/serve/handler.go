@@ -102,7 +102,7 @@ func (h *Handler) forward(connected, limited context.Context, m message.Forward)
 	}
 	o := notApplied
 	if v, err := h.config.Views.AwaitLeader(limited); err == nil {
-		priority := proposal.Priority{Deadline: m.Deadline(begun), Assumed: !m.Timed}
+		priority := proposal.Priority{Deadline: m.Deadline(begun), Assumed: !m.Timed, Urgent: proposal.IsFence(m.Entry)}
 		o = h.propose(connected, v, m.Entry, priority)
 	}
 	trace.Finish(o)

@@ -184,7 +184,12 @@ func (b *Batcher) cancel(w *caller) {
 	w.retained = true
 	b.queue = slices.DeleteFunc(b.queue, func(c *call) bool { return c.caller == w })
 	for i := range w.calls {
-		stages[i], w.calls[i].stage = w.calls[i].stage, detached
+		c := &w.calls[i]
+		stages[i] = c.stage
+		c.stage = detached
+		if stages[i] == sent { // with the lock, because the outcome may arrive at any time
+			b.doubt(w.ctx, &c.command, true)
+		}
 	}
 	b.mu.Unlock()
 	for i, stage := range slices.Backward(stages) { // so that a freed permit admits none of them
@@ -201,7 +206,7 @@ func (b *Batcher) withdraw(c *call, at stage, cause error) error {
 	case at == sent: // the permit is in use until the batch has the outcome
 		b.giveUp(&c.command)
 		if !c.batch.Withdraw(c.index) {
-			return GaveUp(rsm.Unknown, cause)
+			return c.doubt.GaveUp(cause)
 		}
 	case at == gated:
 		if c.dequeue != nil {

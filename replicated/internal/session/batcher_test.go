@@ -37,7 +37,7 @@ func newManual() manual {
 			return rsm.Outcome{Kind: rsm.Applied, Result: fmt.Sprint("alone as ", c.Seq)}, nil
 		},
 	})
-	m.client = rsm.NewClient(1, rsm.DefaultLimits)
+	m.client = m.newRegistration(1)
 	return m
 }
 

@@ -136,7 +136,7 @@ func (b *Batcher) seal(calls []*call) (session uint64, _ *proposal.Batch) {
 			b.detach(c)
 			continue
 		}
-		e, _ := c.client.Attempt(c.seq, now) // it has just begun
+		e, _ := c.client.attempt(&c.command, now) // it has just begun
 		c.stage, c.batch, c.index = sent, batch, len(shared)
 		batch.Entries, batch.Deadlines = append(batch.Entries, proposal.Encode(b.rebase(e))), append(batch.Deadlines, c.caller.deadline)
 		batch.Continues = append(batch.Continues, len(shared) > 0 && shared[len(shared)-1].caller == c.caller)
@@ -158,7 +158,10 @@ func (b *Batcher) receive(calls []*call, outcomes []rsm.Outcome) {
 	b.mu.Lock()
 	for i, c := range calls {
 		if c.stage != sent {
-			c.known, canceled = outcomes[i], append(canceled, c)
+			// The caller has left, but its permit is held until the outcome is known.
+			c.known = outcomes[i]
+			c.doubt.settle(outcomes[i])
+			canceled = append(canceled, c)
 		} else if b.settleSent(c, outcomes[i]) {
 			applied = append(applied, c)
 		}

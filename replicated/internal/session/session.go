@@ -42,6 +42,9 @@ type Config struct {
 	Traced func(context.Context) bool
 	// Closed is closed when the owner has stopped.
 	Closed <-chan struct{}
+	// Doubts gets the commands that reads must wait for. If it is nil, the Session has
+	// one of its own.
+	Doubts *Doubts
 }
 
 // Session numbers and retries the commands of a node, a remote client or a term. It
@@ -52,10 +55,10 @@ type Session struct {
 	config Config
 
 	mu     sync.Mutex
-	client *rsm.Client // nil before the first command
+	client *registration // nil before the first command
 	// registering has a value while no goroutine registers.
 	registering chan struct{}
-	// answered is closed when a command completes while others wait for room.
+	// answered is closed when a command or a fence completes while others wait for that.
 	answered chan struct{}
 }
 
@@ -63,13 +66,22 @@ type Session struct {
 type command struct {
 	data string
 	// client is nil while the command has no sequence number.
-	client *rsm.Client
+	client *registration
 	seq    uint64
+	// acknowledges is the acknowledgment in the last attempt.
+	acknowledges uint64
 	// known combines the outcomes of the attempts with that number.
 	known rsm.Outcome
+	// lost means that one of them has ended without an outcome.
+	lost bool
+	// doubt is nil unless the caller has left without an outcome.
+	doubt *Doubt
 }
 
 func newSession(rt *sched.Scheduler, c Config) *Session {
+	if c.Doubts == nil {
+		c.Doubts = NewDoubts(rt, c.Propose)
+	}
 	s := &Session{rt: rt, config: c, registering: make(chan struct{}, 1)}
 	s.registering <- struct{}{}
 	return s
@@ -101,8 +113,10 @@ func (s *Session) apply(ctx context.Context, c *command, p proposal.Priority) (s
 			return "", err
 		}
 		err := s.attempts(ctx, c, p, &sent)
-		s.giveUp(c)
+		s.leave(ctx, c)
 		switch {
+		case err != nil && c.doubt != nil:
+			return "", c.doubt.GaveUp(err)
 		case err != nil:
 			return "", GaveUp(c.known.Kind, err)
 		case c.known.Kind == rsm.Applied:
@@ -117,12 +131,19 @@ func (s *Session) apply(ctx context.Context, c *command, p proposal.Priority) (s
 func (s *Session) attempts(ctx context.Context, c *command, p proposal.Priority, sent *upload) error {
 	for retry := (backoff.Delay{}); ; {
 		s.mu.Lock()
-		e, ok := c.client.Attempt(c.seq, Now(s.rt))
+		e, ok := c.client.attempt(c, Now(s.rt))
 		s.mu.Unlock()
 		if !ok {
 			return nil
 		}
 		outcome, err := s.config.Propose(ctx, sent.encode(s.rebase(e)), p)
+		if _, inFlight := stillInFlight(outcome, err); inFlight {
+			s.mu.Lock()
+			s.doubt(ctx, c, true)
+			s.mu.Unlock()
+			s.afterAttempt(outcome, err, c.doubt.settle)
+			return err
+		}
 		s.mu.Lock()
 		over := s.settle(c, sent.settle(outcome))
 		s.mu.Unlock()
@@ -166,16 +187,28 @@ func (s *Session) settle(c *command, o rsm.Outcome) (over bool) {
 	if o.Seq != 0 {
 		o.Seq -= s.config.Base
 	}
+	c.client.observe(c.acknowledges, o)
 	// A session never acknowledges a command that waits. So Freed means that the
 	// leader has reclaimed its results, or that its ID is another client's.
 	if o.Kind == rsm.Freed {
 		o.Kind = rsm.Expired
 	}
 	c.known = c.client.Settle(c.seq, o)
+	c.lost = c.known.Kind == rsm.Unknown || c.known.Kind == rsm.Expired
 	if over = c.client.Over(); over {
 		s.rt.Reach(markExpired)
 	}
 	return over
+}
+
+// leave ends the attempts of a command, of which none is in flight unless c.doubt is set.
+func (s *Session) leave(ctx context.Context, c *command) {
+	if c.lost && c.doubt == nil {
+		s.mu.Lock()
+		s.doubt(ctx, c, false)
+		s.mu.Unlock()
+	}
+	s.giveUp(c)
 }
 
 // giveUp releases the number of a command.
@@ -187,7 +220,26 @@ func (s *Session) giveUp(c *command) {
 	s.madeRoom()
 }
 
-// madeRoom wakes the commands that wait in begin. mu is held.
+// changed returns a channel that the next call of madeRoom closes. mu is held.
+func (s *Session) changed() <-chan struct{} {
+	if s.answered == nil {
+		s.answered = make(chan struct{})
+	}
+	return s.answered
+}
+
+// await waits for a result of changed.
+func (s *Session) await(ctx context.Context, changed <-chan struct{}) error {
+	select {
+	case <-sched.Case(s.rt, changed):
+		return nil
+	case <-sched.Wait(s.rt, ctx.Done()):
+		return ctx.Err()
+	}
+}
+
+// madeRoom wakes the commands that wait in begin, and those who wait for a command in
+// doubt. mu is held.
 func (s *Session) madeRoom() {
 	if s.answered != nil {
 		close(s.answered)
@@ -219,10 +271,8 @@ func (s *Session) begin(ctx context.Context, c *command, p proposal.Priority) er
 			return err
 		}
 		if room := s.numberOrRoom(c); room != nil {
-			select {
-			case <-sched.Case(s.rt, room):
-			case <-sched.Wait(s.rt, ctx.Done()):
-				return GaveUp(rsm.NotApplied, ctx.Err())
+			if err := s.await(ctx, room); err != nil {
+				return GaveUp(rsm.NotApplied, err)
 			}
 		}
 	}
@@ -237,10 +287,7 @@ func (s *Session) numberOrRoom(c *command) <-chan struct{} {
 	if s.number(c) || !s.open() {
 		return nil
 	}
-	if s.answered == nil {
-		s.answered = make(chan struct{})
-	}
-	return s.answered
+	return s.changed()
 }
 
 func (s *Session) registered() bool {
@@ -268,7 +315,7 @@ func (s *Session) Register(ctx context.Context, p proposal.Priority) error {
 		switch {
 		case outcome.Kind == rsm.Registered:
 			s.mu.Lock()
-			s.client = rsm.NewClient(outcome.Session, s.config.Limits)
+			s.client = s.newRegistration(outcome.Session)
 			s.mu.Unlock()
 			return nil
 		case err != nil:

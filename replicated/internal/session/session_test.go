@@ -55,7 +55,7 @@ func TestOverloadFailsFastWithFewOutstandingCommands(t *testing.T) {
 			<-applying
 			return rsm.Outcome{Kind: rsm.Applied}, nil
 		})
-		s.client = rsm.NewClient(1, limits)
+		s.client = s.newRegistration(1)
 		var calls sync.WaitGroup
 		for i := range 750 {
 			calls.Go(func() {

@@ -12,6 +12,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated/internal/lifecycle"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
@@ -32,10 +33,11 @@ type Config struct {
 	Logger   *slog.Logger
 	Group    uint64
 
-	// Limits, Send and Traced are as in session.Config.
+	// Limits, Send, Traced and Doubts are as in session.Config.
 	Limits rsm.Limits
 	Send   func(*proposal.Batch)
 	Traced func(context.Context) bool
+	Doubts *session.Doubts
 
 	// SessionsBetween is that of the node's rsm.Replica. It fails if the node stops.
 	SessionsBetween func(from, to uint64) ([]uint64, error)
@@ -67,6 +69,7 @@ func New(rt *sched.Scheduler, number uint64, c Config) *Term {
 		Send:    t.send,
 		Traced:  c.Traced,
 		Closed:  t.leading.Done(),
+		Doubts:  c.Doubts,
 	})
 	return t
 }
@@ -131,7 +134,7 @@ func (t *Term) commandError(err error) error {
 		return err
 	}
 	if errors.Is(err, rsm.ErrUnknown) {
-		return session.GaveUp(rsm.Unknown, ErrNotLeader)
+		return session.DoubtOf(err).GaveUp(ErrNotLeader)
 	}
 	return session.GaveUp(rsm.NotApplied, ErrNotLeader)
 }
@@ -176,7 +179,7 @@ func (t *Term) prepare(ctx context.Context, deadline time.Time) error {
 	if err := t.session.Register(ctx, proposal.Priority{Deadline: deadline}); err != nil {
 		return err
 	}
-	return t.config.Read(ctx, func() {}) // a Persistent application commits its transaction
+	return t.config.Read(outcome.Background(ctx), func() {}) // a Persistent application commits its transaction
 }
 
 // over reports whether the context of Run has ended, or is about to: its causes reach
