@@ -16,8 +16,9 @@ import (
 // Config describes one node: its ID, data directory, peers and TLS files.
 // [replicated.Flags] reads it from a command line.
 //
-// Naming, Log, ElectionTimeout, Leases, Quiet, SnapshotBytes, Limits, NoBackup and
-// NoRepair configure a replicated log. A service without one rejects them.
+// Naming, Log, ElectionTimeout, Leases, Quiet, SnapshotBytes, Limits, NoBackup,
+// NoRepair and AutoActivate configure a replicated log. A service without one
+// rejects them.
 type Config = replicated.Config
 
 // Peers maps node IDs to addresses, such as {1: "10.0.0.1:7001"}.
@@ -38,6 +39,7 @@ func check(service string, c Config, more ...setting) error {
 		setting{"Leases", c.Leases}, setting{"Quiet", c.Quiet},
 		setting{"SnapshotBytes", c.SnapshotBytes != 0}, setting{"Limits", c.Limits != rsm.Limits{}},
 		setting{"NoBackup", c.NoBackup != ""}, setting{"NoRepair", c.NoRepair != ""},
+		setting{"AutoActivate", c.AutoActivate},
 		setting{"Naming", roster.Naming(c.Naming).Set()},
 	) {
 		if s.set {

@@ -67,7 +67,7 @@ func (n applierOwner) Settle(first machine.RequestID, outcomes []rsm.Outcome) {
 }
 
 func (n applierOwner) Applied(entries []rsm.Logged, hashes []uint64) {
-	n.observeVersion()
+	n.observeLog()
 	for i := range entries {
 		e := &entries[i]
 		if proposal.IsControl(e.Data) {
@@ -138,7 +138,7 @@ func (s storedSnapshot) finish(applied uint64) error {
 		n.snapshotTaker.Restored(applied, int64(s.blob.Size))
 	}
 	hashes := n.comparison.ReadSnapshotHashes(s.in, applied)
-	n.observeVersion()
+	n.observeLog()
 	n.comparison.Restored(applied, hashes)
 	return nil
 }

@@ -46,8 +46,8 @@ func (c *Client) require(ctx context.Context, version uint64) error {
 			return nil
 		case o.Kind == rsm.Malformed && o.Result == "":
 			// A node of 20c9781 cannot decode the entry, and so does not propose it.
-			return appversion.Error(fmt.Sprintf("the command needs version %d of the application "+
-				"on all members, but the node at %s runs an older Tenet", version, l.Address()))
+			return appversion.Error(fmt.Sprintf("version %d of the application is not active: "+
+				"all members must run it, but the node at %s runs an older Tenet", version, l.Address()))
 		case o.Kind == rsm.Malformed:
 			return appversion.Error(o.Result)
 		}

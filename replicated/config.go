@@ -133,6 +133,10 @@ type Config struct {
 	// result after a restart than when the node first executed it. By default,
 	// the node only reports that, so that a build with a new error text starts.
 	StrictReplay bool
+	// AutoActivate makes the leader activate the version of its application as soon
+	// as all members run it, so that no operator has to. The earlier build then cannot
+	// return once the last node is upgraded. See Node.Activate.
+	AutoActivate bool
 	// Logger receives log messages. With nil, warnings and errors go to
 	// slog.Default().
 	Logger *slog.Logger

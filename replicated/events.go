@@ -106,6 +106,8 @@ func (n application) deliverResponse(from machine.NodeID, r message.Response) {
 		if !forEdit {
 			n.router.Answer(r.ID, r.Outcome)
 		}
+	case r.IsClock():
+		n.receiveClock(from, r.Clock())
 	case r.Feature() != 0:
 		n.router.Announce(from, r.Feature())
 	default:

@@ -289,7 +289,7 @@ func (s *Server) prepareState(n *Node) error {
 	if err := n.resume(recovered); err != nil {
 		return err
 	}
-	n.observeVersion() // a database may have applied a requirement already
+	n.observeLog() // a database may have applied a requirement already
 	return nil
 }
 
@@ -312,6 +312,10 @@ func (n *Node) startUpkeep() {
 		n.life.Go(n.seekLeadership)
 	}
 	n.life.Go(n.comparison.Run)
+	n.startActivator()
+	if n.clock != nil {
+		n.life.Go(n.clock.Run)
+	}
 }
 
 // Scheduler is for Tenet's own services. It returns nil outside a simulation.

@@ -107,8 +107,9 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 	n.intake = intake.New(n.rt, intake.Config{
 		IDs: n.ids,
 		Append: func(id machine.RequestID, b *proposal.Batch) {
-			n.appendToLog(id, proposeAll(b.Entries), b.Term)
+			n.appendToLog(id, proposeAll(n.stamp(b.Entries)), b.Term)
 		},
+		HoldsBack: n.holdsBack,
 		MaxAppend: maxAppend,
 		Expired:   n.applier.Expired,
 		Timeout:   c.responseTimeout(),

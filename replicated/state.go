@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/checkpoint"
 	"github.com/tenet-go/tenet/replicated/internal/compare"
 	"github.com/tenet-go/tenet/replicated/internal/database"
+	"github.com/tenet-go/tenet/replicated/internal/logclock"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/reclaim"
 	"github.com/tenet-go/tenet/replicated/internal/refetch"
@@ -32,6 +33,10 @@ type stateParts struct {
 	// versions checks the application's version on all members.
 	versions      *appversion.Checker
 	versionFilter *appversion.Filter
+	// activator activates a version without an operator.
+	activator *appversion.Activator
+	// clock gives the entries their time. It is nil unless the application has an rsm.LogView.
+	clock *logclock.Clock
 	// journal has the results of earlier starts, and checker compares a replay with them.
 	// refused is set once the application has failed to decode an executed command.
 	journal *replay.Journal
@@ -68,6 +73,8 @@ func (n *Node) connectState() {
 	n.verifier = n.newVerifier()
 	n.versions = n.newVersionChecker()
 	n.versionFilter = n.newVersionFilter()
+	n.activator = n.newActivator()
+	n.clock = n.newClock()
 
 	n.snapshotStore = n.newSnapshotStore()
 	n.snapshotTaker = n.newSnapshotTaker()
@@ -107,7 +114,8 @@ func (n *Node) proposeOnce(ctx context.Context, entry string) (rsm.Outcome, erro
 // proposeIfLeader proposes an entry if this node leads. No caller waits for the outcome.
 func (n *Node) proposeIfLeader(entry string) {
 	if leader, _ := n.Leader(); leader == n.config.ID {
-		n.requests.Post(n.log.Propose(entry))
+		stamped := n.stamp([]string{entry})
+		n.requests.Post(n.log.Propose(stamped[0]))
 	}
 }
 

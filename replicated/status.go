@@ -61,7 +61,7 @@ type Status struct {
 	// ErrOverloaded since it started.
 	Overloaded uint64 `json:"overloaded,omitempty"`
 	// Version is the version of this node's application, and RequiredVersion is
-	// the version that the log requires of all members. See Node.DoVersion.
+	// the active version, which the log requires of all members. See Node.Activate.
 	Version         uint64 `json:"version"`
 	RequiredVersion uint64 `json:"required_version"`
 	// Compared is the index of the last result that has matched those of a
@@ -204,6 +204,7 @@ func (n *Node) Status() (Status, error) {
 	n.describe(&s)
 	n.describeReplicas(&s)
 	n.describeReplay(&s)
+	n.describeClocks(&s)
 	s.Peers, s.Log = peerStatus(n.host.Peers()), logStatus(n.host.Log())
 	s.Requests = n.host.Requests()
 	n.describeLateness(&s)

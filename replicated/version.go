@@ -13,8 +13,8 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// ErrVersion means that a member is not known to run the version of the
-// application that a command requires. The error names the members, and also
+// ErrVersion means that a version of the application cannot be activated, because a
+// member is not known to run it. The error names the members. That of a command also
 // matches ErrNotApplied.
 var ErrVersion = appversion.ErrVersion
 
@@ -26,9 +26,9 @@ var ErrVersion = appversion.ErrVersion
 // initial member that has never started is exempt after that wait, if all other
 // voters confirm that they have never met it.
 //
-// The first successful check is recorded in the log, even if the command then
-// fails. From then on, DoVersion costs no more than Do, and a node with a lower
-// version stops instead of applying further entries.
+// The first successful check activates the version, as [Node.Activate] does, even if
+// the command then fails. From then on, DoVersion costs no more than Do, and a node
+// with a lower version stops instead of applying further entries.
 //
 // A member that is down and has announced no version makes the call wait two
 // election timeouts, and fail. In a cluster that d16ed477 or an earlier release
@@ -87,8 +87,14 @@ func (n *Node) catchUpOnMembers(ctx context.Context) error {
 	}
 }
 
-// observeVersion records the version that the applied entries require.
-func (n *Node) observeVersion() { n.versions.Observe(n.applier.Replica.Version()) }
+// observeLog records the active version and the time of the applied entries.
+func (n *Node) observeLog() {
+	replica := n.applier.Replica
+	n.versions.Observe(replica.Version())
+	if n.clock != nil {
+		n.clock.Observe(replica.Time())
+	}
+}
 
 // Ignores implements host.Filter.
 func (n application) Ignores(from machine.NodeID) bool {

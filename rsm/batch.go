@@ -17,6 +17,7 @@ type Logged struct {
 // The error wraps that of the application, or ErrOutdated. The outcomes are
 // then invalid, and the only valid call is Restore.
 func (r *Replica) ApplyBatch(entries []Logged) error {
+	showLog(r.app, r.sessions, entries)
 	if err := r.applyBatch(entries); err != nil {
 		r.broken, *r.pending = err, pending{}
 		return err

@@ -40,8 +40,8 @@ type (
 		// Data is the command for the application.
 		Data string
 	}
-	// RequireVersion records that all replicas need at least this version of a
-	// [Versioned] application from now on. Release 20c9781 ignores the entry,
+	// RequireVersion activates a version of a [Versioned] application: all replicas
+	// need at least this version from now on. Release 20c9781 ignores the entry,
 	// and rejects later snapshots, so a host must not propose it before all
 	// replicas have announced that version.
 	RequireVersion struct{ Version uint64 }

@@ -94,11 +94,11 @@ type ConcurrentReader interface {
 	ConcurrentReads()
 }
 
-// Versioned is a StateMachine whose set of commands grows from version to
+// Versioned is a StateMachine whose commands or behavior change from version to
 // version. An application without this method has version 0.
 type Versioned interface {
-	// ApplicationVersion returns the version of this build. A build must apply
-	// the commands of all lower versions exactly as those versions did.
+	// ApplicationVersion returns the version of this build. While a lower version
+	// is active, a build must apply each command as that version did. See [LogView].
 	ApplicationVersion() uint64
 }
 

@@ -261,5 +261,8 @@ func encodesCommand(c Command, b []byte) {
 //proof:trusted private.VersionOf it has no effects
 func readsVersion(app any) { private.VersionOf(app) }
 
+//proof:trusted showLog it changes only the application's `LogView`
+func showsLog(app StateMachine, s *Sessions, entries []Logged) { showLog(app, s, entries) }
+
 //proof:trusted errors.Join it has no effects
 func joinsErrors(all ...error) { _ = errors.Join(all...) }

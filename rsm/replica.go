@@ -71,6 +71,9 @@ func mustBeNil(err error) {
 // Version returns the highest version of the RequireVersion entries so far.
 func (r *Replica) Version() uint64 { return r.sessions.version }
 
+// Time returns the log's time: the highest Now of the entries so far.
+func (r *Replica) Time() uint64 { return r.sessions.time }
+
 // checkVersion returns an error if the application is older than required.
 func (r *Replica) checkVersion(required uint64) error {
 	if required == 0 {

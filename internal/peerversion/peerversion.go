@@ -9,6 +9,8 @@ const (
 	// AppliedReports is the first version in which a learner tells the leader
 	// whether it has applied the log. Release dd5ee4ed has the version before it.
 	AppliedReports = 6
+	// Clocks is the first version in which a node tells the leader its time on request.
+	Clocks = 6
 
 	// Latest is the highest version that this build speaks.
 	Latest = AppliedReports

@@ -27,7 +27,7 @@ type replica[A rsm.StateMachine] struct {
 func start[A rsm.StateMachine](t *rapid.T, m Machine[A], app A, limits rsm.Limits, asBatcher bool) *replica[A] {
 	var hosted rsm.StateMachine = app
 	if _, isBatcher := hosted.(rsm.Batcher); asBatcher && !isBatcher {
-		hosted = batcher{app}
+		hosted = batcher{StateMachine: app, LogView: rsm.LogViewOf(app)}
 	}
 	r, err := rsm.NewReplica(hosted, limits)
 	require.NoError(t, err)
@@ -39,7 +39,10 @@ func start[A rsm.StateMachine](t *rapid.T, m Machine[A], app A, limits rsm.Limit
 
 // batcher makes an application an rsm.Batcher. The sessions then decide about a
 // whole batch before they know any of its results.
-type batcher struct{ rsm.StateMachine }
+type batcher struct {
+	rsm.StateMachine
+	*rsm.LogView
+}
 
 func (b batcher) ApplyBatch(batch []rsm.Call) error {
 	for i, call := range batch {

@@ -1,7 +1,8 @@
 // Package appversion keeps a command from reaching a member whose application is
 // too old for it. A [Checker] records a required version in the log once all members
-// have announced it. A [Filter] keeps later entries from members that would not stop
-// at that record.
+// have announced it, which activates that version. An [Activator] has that done
+// without a caller. A [Filter] keeps later entries from members that would not
+// stop at that record.
 package appversion
 
 import (
@@ -129,7 +130,7 @@ func (c *Checker) check(ctx context.Context, version uint64) error {
 	if len(reasons) == 0 {
 		return pollErr
 	}
-	err := Error(fmt.Sprintf("the command needs version %d of the application on all members, but %s",
+	err := Error(fmt.Sprintf("version %d of the application is not active: all members must run it, but %s",
 		version, strings.Join(reasons, ", and ")))
 	if pollErr != nil {
 		return fmt.Errorf("%w: %w", err, pollErr)

@@ -74,7 +74,7 @@ type Database struct {
 // New returns a Database. Resume must be the first call.
 func New(rt *sched.Scheduler, c Config) *Database {
 	d := &Database{rt: rt, config: c}
-	d.app = &recordingApp{Persistent: c.App, config: &d.config}
+	d.app = &recordingApp{Persistent: c.App, LogView: rsm.LogViewOf(c.App), config: &d.config}
 	return d
 }
 
@@ -108,6 +108,8 @@ func (d *Database) FinishRestore() error {
 // a restart: that a Restore has begun, and the hashes of the results.
 type recordingApp struct {
 	rsm.Persistent
+	// LogView is that of the application, or nil.
+	*rsm.LogView
 	config *Config
 	// saved is the index up to which the records have the hashes.
 	saved uint64

@@ -13,14 +13,15 @@ import (
 // A panic in Apply or ApplyBatch continues, because the applier knows its log index.
 func (g *Guard) StateMachine(app rsm.StateMachine) rsm.StateMachine {
 	if b, ok := app.(rsm.Batcher); ok {
-		return &batcher{stateMachine{g, app}, b}
+		return &batcher{g.wrap(app), b}
 	}
-	return &stateMachine{g, app}
+	plain := g.wrap(app)
+	return &plain
 }
 
 // Persistent is StateMachine for an application with a database.
 func (g *Guard) Persistent(app rsm.Persistent) rsm.Persistent {
-	return &persistent{batcher{stateMachine{g, app}, app}, app}
+	return &persistent{batcher{g.wrap(app), app}, app}
 }
 
 // Digester returns nil unless app is an rsm.Digester.
@@ -34,6 +35,12 @@ func (g *Guard) Digester(app rsm.StateMachine) rsm.Digester {
 type stateMachine struct {
 	guard *Guard
 	app   rsm.StateMachine
+	// LogView is that of app, or nil.
+	*rsm.LogView
+}
+
+func (g *Guard) wrap(app rsm.StateMachine) stateMachine {
+	return stateMachine{guard: g, app: app, LogView: rsm.LogViewOf(app)}
 }
 
 func (m *stateMachine) ApplicationVersion() uint64 { return private.VersionOf(m.app) }

@@ -20,6 +20,9 @@ type Config struct {
 	// not block. The responses go to Intake.Settle or Intake.Refuse.
 	Append    func(id machine.RequestID, b *proposal.Batch)
 	MaxAppend int
+	// HoldsBack, unless it is nil, reports whether the log must not get an entry yet. Its
+	// batch is refused, so the proposer retries.
+	HoldsBack func(entry string) bool
 	// Expired reports whether a session is known to have ended. Unless wait is set,
 	// it returns false instead of waiting for Apply.
 	Expired func(session uint64, wait bool) bool
@@ -50,6 +53,11 @@ func New(rt *sched.Scheduler, c Config) *Intake {
 // Admit proposes the entries of a batch, and does not block. Those for which the
 // gate has room go together. Each of the others waits with its own deadline.
 func (in *Intake) Admit(b *proposal.Batch) {
+	// Only commands share a batch, so the first entry stands for all.
+	if holdsBack := in.config.HoldsBack; holdsBack != nil && len(b.Entries) > 0 && holdsBack(b.Entries[0]) {
+		b.Refuse()
+		return
+	}
 	entries, ok := in.held.resolve(b.Entries)
 	if !ok {
 		b.Settle(0, rsm.Outcome{Kind: rsm.Malformed})

@@ -27,6 +27,7 @@ const (
 	kindPing      = 0x70696e67 // to a client, and back
 	kindRemaining = 0x6c656674 // only from a client
 	kindFounders  = 0x666f756e64
+	kindClock     = 0x636c6f636b // only between nodes
 )
 
 // The notifications without content.

@@ -1,0 +1,232 @@
+// Package logclock gives the entries of a log their time, for an application that reads
+// it with rsm.LogView.
+//
+// The log's time is the highest in any entry, so a single entry from a wrong clock would
+// move it for good. The leader therefore replaces the time that a caller has put into an
+// entry by the latest time that a majority of the voters' clocks has reached. It reads those
+// clocks once per election timeout, and adds what its own monotonic clock has counted since.
+package logclock
+
+import (
+	"fmt"
+	"log/slog"
+	"maps"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/view"
+	"github.com/tenet-go/tenet/rsm"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// maxSkew is by how many milliseconds a voter's clock may differ from the majority's before
+// it is reported.
+const maxSkew = 60_000
+
+// Config connects a Clock to its node.
+type Config struct {
+	GroupID uint64
+	Logger  *slog.Logger
+	View    func() *view.View
+	// Own reads this node's wall clock.
+	Own func() uint64
+	// Ask requests a reading from a node, which goes to Clock.Receive. It may be lost.
+	Ask func(machine.NodeID)
+	// IsOlder reports whether a node is known to run a release that does not respond to Ask.
+	IsOlder func(machine.NodeID) bool
+	// Retry is how soon Ask is repeated while too few voters have responded.
+	Retry   time.Duration
+	Stopped <-chan struct{}
+}
+
+// Clock is safe for concurrent use.
+type Clock struct {
+	rt     *sched.Scheduler
+	config Config
+	// logTime is the time of the applied entries.
+	logTime atomic.Uint64
+
+	mu sync.Mutex
+	// readings has the latest of each other voter.
+	readings map[machine.NodeID]reading
+	pace     pace
+}
+
+// New returns a Clock without readings.
+func New(rt *sched.Scheduler, c Config) *Clock {
+	return &Clock{rt: rt, config: c, readings: map[machine.NodeID]reading{}}
+}
+
+// Observe records the time of the applied entries.
+func (c *Clock) Observe(logTime uint64) { c.logTime.Store(logTime) }
+
+// Observed returns that time. It is 0 until the first client has registered.
+func (c *Clock) Observed() uint64 { return c.logTime.Load() }
+
+// Receive records a reading of another node's clock. It is a little old when it
+// arrives, which errs on the side that can be made up for.
+func (c *Clock) Receive(from machine.NodeID, clock uint64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.readings[from] = reading{time: clock, at: c.rt.Now()}
+}
+
+// Run reads the voters' clocks while this node leads, until it stops.
+func (c *Clock) Run() {
+	reported := false
+	for {
+		// Unless the group is quiet, the view changes once per election timeout.
+		v := c.config.View()
+		var retry <-chan time.Time
+		if v.Leads() {
+			c.ask(v)
+			if c.Now() == 0 {
+				retry = c.rt.After(c.config.Retry)
+			}
+			reported = reported || c.reportIfAhead()
+		}
+		select {
+		case <-sched.Case(c.rt, v.Changed()):
+		case <-sched.Case(c.rt, retry):
+		case <-sched.Wait(c.rt, c.config.Stopped):
+			return
+		}
+	}
+}
+
+// ask requests a reading from each other voter, and forgets those of former members.
+func (c *Clock) ask(v *view.View) {
+	for _, m := range v.Members {
+		if m.Kind != replog.Learner && m.ID != v.Self {
+			c.config.Ask(m.ID)
+		}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	maps.DeleteFunc(c.readings, func(id machine.NodeID, _ reading) bool {
+		_, isMember := replog.Find(v.Members, id)
+		return !isMember
+	})
+}
+
+// Now returns the time for new entries, or 0 if too few clocks are known.
+func (c *Clock) Now() uint64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	now := c.rt.Now()
+	majority := c.majority(c.config.View(), now)
+	if majority == 0 {
+		return 0
+	}
+	return c.pace.next(majority, c.Observed(), now)
+}
+
+// majority returns the time that a majority of the voters has reached. mu is held.
+func (c *Clock) majority(v *view.View, now time.Time) uint64 {
+	clocks := make([]uint64, 0, 8) // enough for the usual cluster, without an allocation
+	for _, m := range v.Members {
+		if m.Kind != replog.Learner {
+			clocks = append(clocks, c.clockOf(m.ID, v, now))
+		}
+	}
+	return reachedByMajority(clocks)
+}
+
+// clockOf returns what a node's clock shows now, or 0 if that is not known. mu is held.
+func (c *Clock) clockOf(id machine.NodeID, v *view.View, now time.Time) uint64 {
+	if r, known := c.readings[id]; known {
+		return r.time + r.elapsed(now)
+	}
+	// The cluster must keep serving in a rolling upgrade, so the leader's clock stands in
+	// for that of an older release.
+	if id == v.Self || c.config.IsOlder(id) {
+		return c.config.Own()
+	}
+	return 0
+}
+
+// Stamp returns the entries with the time of Now in place of their own.
+func (c *Clock) Stamp(entries []string) []string {
+	now := c.Now()
+	// The caller may need the slice for a retry.
+	stamped := make([]string, len(entries))
+	for i, entry := range entries {
+		stamped[i] = withTime(entry, now)
+	}
+	return stamped
+}
+
+// withTime replaces the time of an entry, if it has one.
+func withTime(entry string, now uint64) string {
+	decoded, _ := rsm.DecodeEntry(entry) // nil for a node's own entries
+	switch e := decoded.(type) {
+	case rsm.Register:
+		e.Now = now
+		return string(e.AppendTo(nil))
+	case rsm.Command:
+		e.Now = now
+		return proposal.Encode(e)
+	}
+	return entry
+}
+
+// reportIfAhead logs if the log's time is far ahead of the clocks, and returns whether it
+// has. That is no problem of the status, because there is nothing that an operator could do.
+func (c *Clock) reportIfAhead() bool {
+	c.mu.Lock()
+	majority := c.majority(c.config.View(), c.rt.Now())
+	c.mu.Unlock()
+	logTime := c.Observed()
+	if majority == 0 || distance(logTime, majority) <= maxSkew || logTime < majority {
+		return false
+	}
+	c.config.Logger.Warn("the log's time is ahead of the voters' clocks, so it runs a tenth slower until they have caught up",
+		"group", c.config.GroupID, "ahead", describe(logTime-majority))
+	return true
+}
+
+// Problems names the voters whose clocks are far from that of the majority. Only the
+// leader knows them.
+func (c *Clock) Problems() (problems []string) {
+	v := c.config.View()
+	if !v.Leads() {
+		return nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	now := c.rt.Now()
+	majority := c.majority(v, now)
+	if majority == 0 {
+		return []string{"commands wait, because the leader has not read the clocks of a majority of the voters"}
+	}
+	for _, m := range v.Members {
+		clock := c.clockOf(m.ID, v, now)
+		if m.Kind == replog.Learner || clock == 0 || distance(clock, majority) <= maxSkew {
+			continue
+		}
+		side := "behind"
+		if clock > majority {
+			side = "ahead of"
+		}
+		problems = append(problems, fmt.Sprintf(
+			"the clock of node %d is %s %s the time that a majority of the voters has reached: synchronize the clocks",
+			m.ID, describe(distance(clock, majority)), side))
+	}
+	return problems
+}
+
+func distance(a, b uint64) uint64 { return max(a, b) - min(a, b) }
+
+// describe formats milliseconds in whole seconds.
+func describe(milliseconds uint64) string {
+	const century = 100 * 365 * 24 * 3600 // a Duration holds little more
+	seconds := milliseconds / 1000
+	if seconds > century {
+		return "more than 100 years"
+	}
+	return (time.Duration(seconds) * time.Second).String()
+}

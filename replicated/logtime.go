@@ -1,0 +1,81 @@
+package replicated
+
+import (
+	"github.com/tenet-go/tenet/internal/peerversion"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/logclock"
+	"github.com/tenet-go/tenet/replicated/internal/message"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/session"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// This file connects the clock of an application that embeds rsm.LogView. The entries of
+// any other application keep the time of their callers, which only expires idle sessions.
+
+// clockRetries is how often in an election timeout a leader asks for the clocks that it lacks.
+const clockRetries = 10
+
+// newClock returns nil for an application without an rsm.LogView.
+func (n *Node) newClock() *logclock.Clock {
+	if rsm.LogViewOf(n.app) == nil {
+		return nil
+	}
+	return logclock.New(n.rt, logclock.Config{
+		GroupID: n.number,
+		Logger:  n.config.Logger,
+		View:    n.views.Current,
+		Own:     n.wallClock,
+		Ask:     func(id machine.NodeID) { n.group.Tell(id, message.AskClock.Notification()) },
+		IsOlder: func(id machine.NodeID) bool {
+			version := n.host.Peer(id).Version // 0 before the first handshake
+			return version != 0 && version < peerversion.Clocks
+		},
+		Retry:   n.config.ElectionTimeout / clockRetries,
+		Stopped: n.group.Stopped(),
+	})
+}
+
+// wallClock returns the milliseconds since 1970. It is at least 1, because 0 stands for an
+// unknown time, and an earlier one would wrap around.
+func (n *Node) wallClock() uint64 { return uint64(max(int64(session.Now(n.rt)), 1)) }
+
+// receiveClock handles a request for this node's clock, or a reading of another's. Every
+// node responds, because in a rolling deploy only the leader's build may have a view.
+func (n *Node) receiveClock(from machine.NodeID, c message.Clock) {
+	switch {
+	case c == message.AskClock:
+		n.group.Tell(from, message.Clock(n.wallClock()).Notification())
+	case n.clock != nil:
+		n.clock.Receive(from, uint64(c))
+	}
+}
+
+// holdsBack is intake.Config.HoldsBack.
+func (n *Node) holdsBack(entry string) bool {
+	if n.clock == nil {
+		return false
+	}
+	// No command precedes the first registration.
+	if proposal.IsRegistration(entry) && n.activator.IsFounding() {
+		return true
+	}
+	// A new leader needs a round trip to read the clocks. Meanwhile a command would get the
+	// time of the last one, which may be days old.
+	return n.clock.Now() == 0
+}
+
+// stamp returns the entries as this node, the leader, appends them to the log.
+func (n *Node) stamp(entries []string) []string {
+	if n.clock == nil {
+		return entries
+	}
+	return n.clock.Stamp(entries)
+}
+
+// describeClocks adds the wrong clocks to a status.
+func (n *Node) describeClocks(s *Status) {
+	if n.clock != nil {
+		s.Warnings = append(s.Warnings, n.clock.Problems()...)
+	}
+}
