@@ -196,6 +196,9 @@ func (s *Server) recoverNode(ctx context.Context, group uint64, app rsm.StateMac
 	if err := checkVersionMethod(group, app); err != nil {
 		return nil, err
 	}
+	if err := private.PrepareState(app); err != nil {
+		return nil, err
+	}
 	id, _ := s.host.GroupIdentity(group)
 	callbacks := s.newGuard(group, app)
 	replica, err := rsm.NewReplica(callbacks.StateMachine(app), s.config.Limits)

@@ -17,6 +17,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/running"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/warnings"
@@ -160,6 +161,7 @@ func newNode(app rsm.StateMachine, c *Config) (*Node, machine.Protocol, error) {
 	if _, persistent := app.(rsm.Persistent); persistent || app == nil {
 		wrong = append(wrong, errors.New("bft: the state machine is nil or an rsm.Persistent, expected one that keeps its state in memory"))
 	}
+	wrong = append(wrong, private.PrepareState(app))
 	if c.Timeout = cmp.Or(c.Timeout, 500*time.Millisecond); c.Timeout < time.Millisecond || c.Timeout > time.Hour {
 		wrong = append(wrong, fmt.Errorf("bft: Timeout is %v, expected 0 or 1ms to 1h", c.Timeout))
 	}

@@ -80,6 +80,7 @@ func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	if s.App == nil || s.Command == nil || s.Runs < 0 {
 		t.Fatal("replicatedtest: expected a Simulation with App, Command, and 0 or more Runs")
 	}
+	s.App = prepared(t, s.App)
 	if err := s.check(); err != nil {
 		t.Fatalf("replicatedtest: %v", err)
 	}

@@ -82,6 +82,7 @@ func (u *Upgrade[Old, New]) check(t testing.TB, seed uint64) error {
 	if u.Old == nil || u.New == nil || u.OldCommand == nil || u.OldState == nil || u.NewState == nil || u.Runs < 0 {
 		return errors.New("expected an Upgrade with Old, New, OldCommand, OldState, NewState, and 0 or more Runs")
 	}
+	u.Old, u.New = prepared(t, u.Old), prepared(t, u.New)
 	before := Simulation[Old]{App: u.Old, Command: u.OldCommand, State: u.OldState}
 	after := Simulation[New]{App: u.New, Command: u.OldCommand, State: u.NewState}
 	if u.NewCommand != nil {

@@ -41,11 +41,12 @@ var withoutAgreeTest = map[string]string{
 	"bft/group.stateMachine":                      "it passes calls on to the user's application",
 	"replicated/internal/database.recordingApp":   "it passes calls on to the user's application",
 	"replicated/internal/guard.stateMachine":      "it passes calls on to the user's application",
+	"replicated.Value[T]":                         "it applies no commands",
 	"replicated/internal/applier.poisoned":        "it has no state",
 	"replicated/internal/backupfile.snapshotOnly": "it applies no commands",
-	"rsm.batchApp":             "it is a model in a proof",
-	"rsm.plainApp":             "it is a model in a proof",
-	"rsm/replog/logtest.store": "it is test equipment",
+	"rsm.batchApp":                                "it is a model in a proof",
+	"rsm.plainApp":                                "it is a model in a proof",
+	"rsm/replog/logtest.store":                    "it is test equipment",
 }
 
 // A state machine is recognized by its method Restore(io.Reader). So this misses one

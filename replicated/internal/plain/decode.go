@@ -1,0 +1,299 @@
+package plain
+
+import (
+	"cmp"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+const retypeRemedy = "if the type has changed, change it back, or add the former type to Value.Former"
+
+// errMismatch means that the next value is not one of the Go type. decoder.value replaces it.
+var errMismatch = errors.New("the value has another type")
+
+// Decode returns the state of a snapshot. It fails rather than drop any of its data.
+func Decode[T any](snapshot string) (state T, _ error) {
+	r := rootOf(reflect.TypeFor[T]())
+	if r.err != nil {
+		return state, r.err
+	}
+	d := decoder{scanner: scanner{text: snapshot}}
+	// Most snapshots have no references, and need no table of their targets.
+	if strings.Contains(snapshot, "&") {
+		d.targets = map[int]reflect.Value{}
+	}
+	v := reflect.ValueOf(&state).Elem()
+	makeMaps(r.shape, v)
+
+	var err error
+	if r.shape.kind == structKind && d.accept("{") {
+		err = d.fields(r.shape, v, true)
+	} else {
+		err = d.value(r.shape, v)
+	}
+	if err == nil {
+		err = d.end()
+	}
+	if err != nil {
+		var none T
+		return none, within(rootName, err)
+	}
+	return state, nil
+}
+
+// decoder reads one state. It counts depth as the encoder does, so that it can read
+// all that the encoder writes.
+type decoder struct {
+	scanner
+	depth int
+	// targets has the pointers and maps by offset. They enter when they are complete,
+	// so that no reference can make a cycle.
+	targets map[int]reflect.Value
+}
+
+// value reads the next value into v, which is addressable.
+func (d *decoder) value(s *shape, v reflect.Value) error {
+	d.skipSpace()
+	start := d.offset
+	var err error
+	switch s.kind {
+	case boolKind, intKind, uintKind, floatKind:
+		err = setScalar(s, v, d.token())
+	case stringKind, textKind:
+		err = d.quoted(s, v)
+	case timeKind, jsonKind:
+		err = d.unmarshaled(s, v)
+	default:
+		if d.depth == maxDepth {
+			return errTooDeep
+		}
+		d.depth++
+		err = d.composite(s, v)
+		d.depth--
+	}
+	if errors.Is(err, errMismatch) {
+		d.offset = start
+		return fmt.Errorf("%w: %s", d.expected("a value of type "+s.goType.String()), retypeRemedy)
+	}
+	return err
+}
+
+func setScalar(s *shape, v reflect.Value, text string) error {
+	var ok bool
+	switch s.kind {
+	case boolKind:
+		ok = text == "true" || text == "false"
+		v.SetBool(text == "true")
+	case intKind:
+		n, err := strconv.ParseInt(text, 10, s.goType.Bits())
+		ok = err == nil
+		v.SetInt(n)
+	case uintKind:
+		n, err := strconv.ParseUint(text, 10, s.goType.Bits())
+		ok = err == nil
+		v.SetUint(n)
+	default:
+		var f float64
+		f, ok = parseFloat(text, s.goType.Bits())
+		v.SetFloat(f)
+	}
+	if !ok {
+		return errMismatch
+	}
+	return nil
+}
+
+// quoted reads a value that is written as a string.
+func (d *decoder) quoted(s *shape, v reflect.Value) error {
+	if !d.accept(`"`) {
+		return errMismatch
+	}
+	text, err := d.unquote()
+	if err != nil {
+		return err
+	}
+	switch s.kind {
+	case stringKind:
+		v.SetString(text)
+	case bytesKind:
+		data, err := base64.StdEncoding.Strict().DecodeString(text)
+		if err != nil {
+			return errMismatch
+		}
+		v.SetBytes(data)
+	default:
+		return unmarshalStored(s, v, text)
+	}
+	return nil
+}
+
+func (d *decoder) unmarshaled(s *shape, v reflect.Value) error {
+	text, err := d.raw()
+	if err != nil {
+		return err
+	}
+	return unmarshalStored(s, v, text)
+}
+
+func unmarshalStored(s *shape, v reflect.Value, text string) error {
+	if err := unmarshal(s, v, []byte(text)); err != nil {
+		return fmt.Errorf("%v cannot read the stored value: %w: %s", s.goType, err, retypeRemedy)
+	}
+	return nil
+}
+
+func (d *decoder) composite(s *shape, v reflect.Value) error {
+	switch {
+	case canBeNil(s.goType) && d.accept("null"):
+		v.SetZero()
+		return nil
+	case s.kind == pointerKind || s.kind == mapKind:
+		return d.shared(s, v)
+	case s.kind == bytesKind:
+		return d.quoted(s, v)
+	case s.kind == structKind && d.accept("{"):
+		return d.fields(s, v, false)
+	case s.kind == sliceKind && d.accept("["):
+		return d.slice(s, v)
+	case s.kind == arrayKind && d.accept("["):
+		return d.array(s, v)
+	default:
+		return errMismatch
+	}
+}
+
+// shared reads a pointer or a map that is not nil.
+func (d *decoder) shared(s *shape, v reflect.Value) error {
+	if d.accept("&") {
+		return d.reference(s, v)
+	}
+	offset := d.offset
+	var made reflect.Value
+	var err error
+	switch {
+	case s.kind == pointerKind:
+		made = reflect.New(s.elem.goType)
+		err = d.value(s.elem, made.Elem())
+	case d.accept("{"):
+		made = reflect.MakeMap(s.goType)
+		err = d.entries(s, made)
+	default:
+		return errMismatch
+	}
+	v.Set(made)
+	if d.targets != nil {
+		d.targets[offset] = made
+	}
+	return err
+}
+
+// fields reads a struct after its opening brace. isOuter is as for encoder.fields.
+func (d *decoder) fields(s *shape, v reflect.Value, isOuter bool) error {
+	seen := make([]bool, len(s.fields))
+	return d.members(func(name string) error {
+		i, isKnown := slices.BinarySearchFunc(s.fields, name, func(f field, name string) int { return cmp.Compare(f.name, name) })
+		if !isKnown {
+			return d.unknownField(s, name)
+		}
+		if seen[i] {
+			return fmt.Errorf("the snapshot has the field %q twice, before offset %d", name, d.offset)
+		}
+		seen[i] = true
+
+		f := s.fields[i]
+		var err error
+		if isOuter && f.shape.kind == structKind && d.accept("{") {
+			err = d.fields(f.shape, v.FieldByIndex(f.index), true)
+		} else {
+			err = d.value(f.shape, v.FieldByIndex(f.index))
+		}
+		if err != nil {
+			return within("."+f.goName, err)
+		}
+		return nil
+	})
+}
+
+// unknownField consumes the value of a field that the struct lacks, if it holds no data.
+func (d *decoder) unknownField(s *shape, name string) error {
+	if d.accept("null") || d.accept("[]") || d.accept("{}") {
+		return nil
+	}
+	return fmt.Errorf("the snapshot has data in the field %.60[1]q, which %[2]v lacks: start the build that wrote the snapshot, "+
+		"tag a renamed field json:%.60[1]q, or add the former type to Value.Former", name, s.goType)
+}
+
+func (d *decoder) slice(s *shape, v reflect.Value) error {
+	v.Set(reflect.MakeSlice(s.goType, 0, 0))
+	return d.list("]", func() error {
+		i := v.Len()
+		v.Grow(1)
+		v.SetLen(i + 1)
+		return d.element(s, v, i)
+	})
+}
+
+func (d *decoder) array(s *shape, v reflect.Value) error {
+	count := 0
+	err := d.list("]", func() error {
+		if count == v.Len() {
+			return errMismatch
+		}
+		count++
+		return d.element(s, v, count-1)
+	})
+	if err == nil && count < v.Len() {
+		return errMismatch
+	}
+	return err
+}
+
+func (d *decoder) element(s *shape, v reflect.Value, i int) error {
+	if err := d.value(s.elem, v.Index(i)); err != nil {
+		return within(indexStep(i), err)
+	}
+	return nil
+}
+
+func (d *decoder) entries(s *shape, v reflect.Value) error {
+	key := reflect.New(s.key.goType).Elem()
+	elem := reflect.New(s.elem.goType).Elem()
+	return d.members(func(name string) error {
+		key.SetZero()
+		if err := decodeKey(s.key, key, name); err != nil {
+			return within(keyStep(name), err)
+		}
+		elem.SetZero()
+		if err := d.value(s.elem, elem); err != nil {
+			return within(keyStep(name), err)
+		}
+		size := v.Len()
+		v.SetMapIndex(key, elem)
+		if v.Len() == size {
+			return fmt.Errorf("the snapshot has the key %.40q twice, before offset %d", name, d.offset)
+		}
+		return nil
+	})
+}
+
+// decodeKey is the inverse of encodeKey.
+func decodeKey(s *shape, key reflect.Value, text string) error {
+	switch s.kind {
+	case stringKind:
+		key.SetString(text)
+		return nil
+	case textKind:
+		return unmarshalStored(s, key, text)
+	default:
+		d := decoder{scanner: scanner{text: text}}
+		if err := d.value(s, key); err != nil {
+			return err
+		}
+		return d.end()
+	}
+}

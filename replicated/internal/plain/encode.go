@@ -1,0 +1,286 @@
+package plain
+
+import (
+	"cmp"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"time"
+)
+
+// Encode returns the snapshot of a state.
+func Encode[T any](state *T) ([]byte, error) {
+	v := reflect.ValueOf(state).Elem()
+	out, err := new(encoder).state(v)
+	if errors.Is(err, errOmittedIsShared) {
+		// A reference needs a first occurrence. This is too rare to plan for in one pass.
+		return (&encoder{keepsEmptyMaps: true}).state(v)
+	}
+	return out, err
+}
+
+// Digest is Encode without what a harmless change of the application can alter: whether
+// an empty field is nil, which values are shared, and the zones of times.
+func Digest[T any](state *T) ([]byte, error) {
+	return (&encoder{forDigest: true}).state(reflect.ValueOf(state).Elem())
+}
+
+// encoder writes one state. All values that it is given are addressable.
+type encoder struct {
+	forDigest      bool
+	keepsEmptyMaps bool
+	checksRegions  bool
+
+	out     []byte
+	depth   int
+	visits  map[target]visit
+	regions []region
+}
+
+func (e *encoder) state(v reflect.Value) ([]byte, error) {
+	r := rootOf(v.Type())
+	if r.err != nil {
+		return nil, r.err
+	}
+	e.visits = map[target]visit{}
+	e.checksRegions = r.hasPointers && !e.forDigest
+	e.noteRegion(region{start: v.Addr().Pointer(), size: v.Type().Size(), goType: v.Type()})
+
+	var err error
+	if r.shape.kind == structKind {
+		_, err = e.fields(r.shape, v, true)
+	} else {
+		_, err = e.value(r.shape, v)
+	}
+	if err == nil {
+		err = checkRegions(e.regions)
+	}
+	if err != nil {
+		return nil, within(rootName, err)
+	}
+	return e.out, nil
+}
+
+// value writes v, and reports whether it is zero, so that a field with it can be omitted.
+func (e *encoder) value(s *shape, v reflect.Value) (isZero bool, _ error) {
+	switch s.kind {
+	case boolKind:
+		e.out = strconv.AppendBool(e.out, v.Bool())
+	case intKind:
+		e.out = strconv.AppendInt(e.out, v.Int(), 10)
+	case uintKind:
+		e.out = strconv.AppendUint(e.out, v.Uint(), 10)
+	case stringKind:
+		e.out = appendString(e.out, v.String())
+	case floatKind:
+		e.out = appendFloat(e.out, v.Float(), s.goType.Bits())
+		return math.Float64bits(v.Float()) == 0, nil // IsZero would lose the sign of -0
+	case timeKind:
+		return e.time(*v.Addr().Interface().(*time.Time))
+	case jsonKind, textKind:
+		return e.marshaled(s, v)
+	default:
+		if e.depth == maxDepth {
+			return false, errTooDeep
+		}
+		e.depth++
+		isZero, err := e.composite(s, v)
+		e.depth--
+		return isZero, err
+	}
+	return v.IsZero(), nil
+}
+
+func (e *encoder) composite(s *shape, v reflect.Value) (isZero bool, err error) {
+	switch {
+	case s.kind == structKind:
+		return e.fields(s, v, false)
+	case s.kind == arrayKind:
+		return e.elements(s, v)
+	case v.IsNil():
+		e.out = append(e.out, "null"...)
+		return true, nil
+	case s.kind == pointerKind:
+		return false, e.shared(s, v)
+	case s.kind == mapKind:
+		err = e.shared(s, v)
+	default:
+		err = e.slice(s, v)
+	}
+	return e.forDigest && v.Len() == 0, err
+}
+
+func (e *encoder) time(t time.Time) (isZero bool, err error) {
+	if e.forDigest {
+		t = t.UTC()
+	}
+	e.out, err = appendTime(e.out, t)
+	return t.IsZero() && t.Location() == time.UTC, err
+}
+
+func (e *encoder) marshaled(s *shape, v reflect.Value) (isZero bool, _ error) {
+	text, err := marshalChecked(s, v)
+	if err != nil {
+		return false, err
+	}
+	if s.kind == textKind {
+		e.out = appendString(e.out, string(text))
+	} else {
+		e.out = append(e.out, text...)
+	}
+	return v.IsZero() || s.zeroText != "" && s.zeroText == string(text), nil
+}
+
+// fields writes a struct. isOuter means that its maps are outer maps.
+func (e *encoder) fields(s *shape, v reflect.Value, isOuter bool) (isZero bool, _ error) {
+	e.out = append(e.out, '{')
+	isZero = true
+	for _, f := range s.fields {
+		start := len(e.out)
+		if !isZero {
+			e.out = append(e.out, ',')
+		}
+		e.out = append(appendString(e.out, f.name), ':')
+		omit, err := e.field(f.shape, v.FieldByIndex(f.index), isOuter)
+		if err != nil {
+			return false, within("."+f.goName, err)
+		}
+		if omit {
+			e.out = e.out[:start]
+			continue
+		}
+		isZero = false
+	}
+	e.out = append(e.out, '}')
+	return isZero, nil
+}
+
+// field writes the value of a field, and reports whether Decode needs no such field.
+func (e *encoder) field(s *shape, v reflect.Value, isOuter bool) (omit bool, _ error) {
+	switch {
+	case s.kind == structKind && isOuter:
+		return e.fields(s, v, true)
+	case s.kind == mapKind && isOuter && !e.forDigest:
+		if e.omitOuterMap(s, v) {
+			return true, nil
+		}
+		_, err := e.value(s, v)
+		return false, err
+	case (s.kind == jsonKind || s.kind == textKind) && v.IsZero():
+		return true, nil // its marshaler may reject the zero value
+	default:
+		return e.value(s, v)
+	}
+}
+
+func (e *encoder) pointee(s *shape, v reflect.Value) error {
+	start := len(e.out)
+	if _, err := e.value(s.elem, v.Elem()); err != nil {
+		return err
+	}
+	switch written := e.out[start:]; {
+	case string(written) == "null":
+		return fmt.Errorf("the %v is written as null, so Restore would make the pointer nil: remove the pointer", s.elem.goType)
+	case string(written) == "{}" && s.elem.kind == structKind:
+		// A build that lacks the field would take {} for an empty map, and drop it.
+		e.out = append(e.out[:start], "{ }"...)
+	}
+	return nil
+}
+
+func (e *encoder) slice(s *shape, v reflect.Value) error {
+	e.noteRegion(region{start: v.Pointer(), size: uintptr(v.Len()) * s.elem.goType.Size(), goType: s.goType})
+	if s.kind == sliceKind {
+		_, err := e.elements(s, v)
+		return err
+	}
+	e.out = append(e.out, '"')
+	e.out = base64.StdEncoding.AppendEncode(e.out, v.Bytes())
+	e.out = append(e.out, '"')
+	return nil
+}
+
+func (e *encoder) elements(s *shape, v reflect.Value) (allZero bool, _ error) {
+	e.out = append(e.out, '[')
+	allZero = true
+	for i := range v.Len() {
+		if i > 0 {
+			e.out = append(e.out, ',')
+		}
+		isZero, err := e.value(s.elem, v.Index(i))
+		if err != nil {
+			return false, within(indexStep(i), err)
+		}
+		allZero = allZero && isZero
+	}
+	e.out = append(e.out, ']')
+	return allZero, nil
+}
+
+// entries writes a map, sorted by the texts of its keys.
+func (e *encoder) entries(s *shape, v reflect.Value) error {
+	type entry struct {
+		key   string
+		index int // in values
+	}
+	entries := make([]entry, 0, v.Len())
+	// The values are copied, because those in a map are not addressable.
+	values := reflect.MakeSlice(reflect.SliceOf(s.elem.goType), v.Len(), v.Len())
+	key := reflect.New(s.key.goType).Elem()
+	for iterator := v.MapRange(); iterator.Next(); {
+		key.SetIterKey(iterator)
+		text, err := encodeKey(s.key, key)
+		if err != nil {
+			return err
+		}
+		values.Index(len(entries)).SetIterValue(iterator)
+		entries = append(entries, entry{text, len(entries)})
+	}
+	slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.key, b.key) })
+
+	e.out = append(e.out, '{')
+	for i, entry := range entries {
+		if i > 0 {
+			e.out = append(e.out, ',')
+		}
+		e.out = append(appendString(e.out, entry.key), ':')
+		if _, err := e.value(s.elem, values.Index(entry.index)); err != nil {
+			return within(keyStep(entry.key), err)
+		}
+	}
+	e.out = append(e.out, '}')
+	return nil
+}
+
+// encodeKey returns the text of a map key, without quotes.
+func encodeKey(s *shape, key reflect.Value) (string, error) {
+	var text []byte
+	var err error
+	switch s.kind {
+	case stringKind:
+		return key.String(), nil
+	case intKind:
+		return strconv.FormatInt(key.Int(), 10), nil
+	case uintKind:
+		return strconv.FormatUint(key.Uint(), 10), nil
+	case textKind:
+		text, err = marshal(s, key)
+	default:
+		var e encoder
+		_, err = e.value(s, key)
+		text = e.out
+	}
+	if err != nil {
+		return "", fmt.Errorf("a key cannot be written: %w", err)
+	}
+	// A marshaler may write two keys alike, or read one back as another.
+	restored := reflect.New(s.goType).Elem()
+	if err := decodeKey(s, restored, string(text)); err != nil || !key.Equal(restored) {
+		return "", fmt.Errorf("the key %.40q would be another %v after Restore: correct its marshalers, or use a string", text, s.goType)
+	}
+	return string(text), nil
+}

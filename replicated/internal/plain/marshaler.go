@@ -1,0 +1,123 @@
+package plain
+
+import (
+	"bytes"
+	"encoding"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"time"
+
+	"github.com/tenet-go/tenet/internal/callback"
+)
+
+type jsonMarshalers interface {
+	json.Marshaler
+	json.Unmarshaler
+}
+
+type textMarshalers interface {
+	encoding.TextMarshaler
+	encoding.TextUnmarshaler
+}
+
+// hasMarshalers reports whether a type can both write and read itself. A marshaler
+// without its counterpart is meant for display, and is ignored.
+func hasMarshalers(t reflect.Type) bool { return hasJSONMarshalers(t) || hasTextMarshalers(t) }
+
+func hasJSONMarshalers(t reflect.Type) bool {
+	return reflect.PointerTo(t).Implements(reflect.TypeFor[jsonMarshalers]())
+}
+
+func hasTextMarshalers(t reflect.Type) bool {
+	return reflect.PointerTo(t).Implements(reflect.TypeFor[textMarshalers]())
+}
+
+// promotesMarshaler reports whether a struct inherits a marshaler by embedding t.
+func promotesMarshaler(t reflect.Type) bool {
+	if t.Kind() != reflect.Pointer && t.Kind() != reflect.Interface {
+		t = reflect.PointerTo(t)
+	}
+	return t.Implements(reflect.TypeFor[json.Marshaler]()) || t.Implements(reflect.TypeFor[encoding.TextMarshaler]())
+}
+
+func (c *checker) describeMarshaler(s *shape, path string) {
+	t := s.goType
+	s.kind = textKind
+	if hasJSONMarshalers(t) {
+		s.kind = jsonKind
+	}
+	if t.Kind() != reflect.Struct {
+		return
+	}
+	for f := range t.Fields() {
+		// Reflection cannot tell a promoted method from one that the struct declares.
+		if f.Anonymous && t.NumField() > 1 && promotesMarshaler(f.Type) {
+			c.refuse(path, "embeds %v, whose marshaler would store only that field: give the field a name", f.Type)
+		}
+	}
+	// A struct can have several forms of zero, as a big.Int has. They must all be omitted.
+	// A marshaler that fails or panics on the zero value just has no such text.
+	_ = callback.Run("a marshaler", func() error {
+		text, err := marshal(s, reflect.New(t).Elem())
+		if err == nil {
+			s.zeroText = string(text)
+		}
+		return err
+	})
+}
+
+// marshal calls the marshaler of v, which must be addressable.
+func marshal(s *shape, v reflect.Value) ([]byte, error) {
+	if s.kind == textKind {
+		return v.Addr().Interface().(textMarshalers).MarshalText()
+	}
+	return v.Addr().Interface().(jsonMarshalers).MarshalJSON()
+}
+
+func unmarshal(s *shape, v reflect.Value, text []byte) error {
+	if s.kind == textKind {
+		return v.Addr().Interface().(textMarshalers).UnmarshalText(text)
+	}
+	if !json.Valid(text) {
+		return fmt.Errorf("%.40q is not JSON", text)
+	}
+	return v.Addr().Interface().(jsonMarshalers).UnmarshalJSON(bytes.TrimSpace(text))
+}
+
+// marshalChecked is marshal, and fails unless the text can be read back. The log is
+// dropped after a snapshot, so Restore would find that out too late.
+func marshalChecked(s *shape, v reflect.Value) ([]byte, error) {
+	text, err := marshal(s, v)
+	if err != nil {
+		return nil, fmt.Errorf("the marshaler of %v failed: %w", s.goType, err)
+	}
+	restored := reflect.New(s.goType).Elem()
+	if err := unmarshal(s, restored, bytes.Clone(text)); err != nil {
+		return nil, fmt.Errorf("%v cannot read what its marshaler wrote: %w: correct its marshalers", s.goType, err)
+	}
+	again, err := marshal(s, restored)
+	// Other types can be equal without ==, so only their texts are compared.
+	_, isScalar := scalarKind(s.goType)
+	if err != nil || !bytes.Equal(text, again) || isScalar && !v.Equal(restored) {
+		return nil, fmt.Errorf("%v reads %.40q as another value than it wrote: correct its marshalers", s.goType, text)
+	}
+	return text, nil
+}
+
+// appendTime appends a time as encoding/json does, unless Restore would get another time.
+func appendTime(b []byte, t time.Time) ([]byte, error) {
+	zone := t.Location()
+	if zone != time.Local && zone.String() != "UTC" && zone.String() != "" {
+		return b, fmt.Errorf("the time is in the zone %v, of which only the offset would be stored: store its UTC()", zone)
+	}
+	if _, offset := t.Zone(); offset%60 != 0 {
+		return b, errors.New("the offset of the time's zone is not in whole minutes: store its UTC()")
+	}
+	quoted, err := t.AppendText(append(b, '"'))
+	if err != nil {
+		return b, fmt.Errorf("%w: store such a time as an integer", err)
+	}
+	return append(quoted, '"'), nil
+}

@@ -1,0 +1,21 @@
+package replicatedtest
+
+import (
+	"testing"
+
+	"github.com/tenet-go/tenet/internal/private"
+)
+
+// prepared returns a constructor whose applications are as replicated.Start leaves them.
+// A simulation also runs instances without a node, and its nodes see only a wrapper.
+func prepared[A any](t testing.TB, newApp func() A) func() A {
+	t.Helper()
+	if err := private.PrepareState(newApp()); err != nil {
+		t.Fatalf("replicatedtest: %v", err)
+	}
+	return func() A {
+		app := newApp()
+		_ = private.PrepareState(app) // it has passed for the first instance
+		return app
+	}
+}

@@ -1,0 +1,116 @@
+package replicated
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/replicated/internal/plain"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+// Value holds an application's state as a plain Go value, and provides Snapshot,
+// Restore and Digest for it. Embed it, keep all replicated data in State, and
+// write only Apply. It also serves an application of package bft/group.
+//
+// T may consist of booleans, integers, floats, strings, slices, arrays, maps,
+// pointers, structs with exported fields, and types with a pair of JSON or text
+// marshalers, such as time.Time and big.Int. [Start] fails for any other type,
+// and names each field that a snapshot would lose.
+//
+// A snapshot is JSON, with the names of the json tags. Unlike encoding/json, it
+// preserves invalid UTF-8, NaN, the difference between nil and empty, and
+// pointers and maps that are shared. It omits fields that are zero, so an earlier
+// build can read it until a command sets a new field.
+//
+// A snapshot fails if the value has a cycle, a pointer to a field or an element,
+// or a time in a named zone other than UTC and Local. The node reports that, and
+// keeps its log. Slices that share an array are restored as separate copies.
+//
+// See [docs/build/state.md] for the cost, and for how to change T.
+//
+// [docs/build/state.md]: https://github.com/tenet-go/tenet/blob/main/docs/build/state.md
+type Value[T any] struct {
+	// State is changed only by Apply. It must be zero at the start, apart from empty
+	// maps. Start and Restore make the maps that are not inside a map, a slice, an
+	// array or a pointer, so the application needs no constructor.
+	State T
+
+	// Former reads the snapshots of earlier builds that T cannot hold. Its decoders are
+	// tried in order, and only if a snapshot fails to decode as T. See [FromValue].
+	// An earlier build may be unable to read the snapshots of the converted state.
+	Former []Decoder[T]
+}
+
+// FromValue returns a decoder for [Value.Former]. It reads a snapshot as a
+// Value[F] would, and converts the state.
+func FromValue[F, T any](convert func(F) T) Decoder[T] {
+	return func(snapshot string) (none T, _ error) {
+		former, err := plain.Decode[F](snapshot)
+		if err != nil {
+			return none, err
+		}
+		return convert(former), nil
+	}
+}
+
+// Snapshot implements [rsm.StateMachine]. It encodes State before it returns,
+// so commands wait for a time that is proportional to the state's size.
+func (v *Value[T]) Snapshot() io.WriterTo { return encodedState(plain.Encode(&v.State)) }
+
+// Digest implements [rsm.Digester]. A build that reorders the fields of T, or
+// adds fields that are still empty, has the same digest.
+func (v *Value[T]) Digest() io.WriterTo { return encodedState(plain.Digest(&v.State)) }
+
+func encodedState(encoded []byte, err error) io.WriterTo {
+	if err != nil {
+		return rsm.FailedSnapshot(fmt.Errorf("replicated: cannot encode the state: %w", err))
+	}
+	return bytes.NewReader(encoded)
+}
+
+// Restore implements [rsm.StateMachine]. It replaces State. If the snapshot has
+// data that T cannot hold, such as that of a renamed field, Restore fails and
+// changes nothing.
+func (v *Value[T]) Restore(r io.Reader) error {
+	var snapshot strings.Builder
+	if _, err := io.Copy(&snapshot, r); err != nil {
+		return fmt.Errorf("replicated: cannot read the state: %w", err)
+	}
+	state, err := v.decode(snapshot.String())
+	if err != nil {
+		return fmt.Errorf("replicated: cannot decode the state: %w", err)
+	}
+	v.State = state
+	return nil
+}
+
+func (v *Value[T]) decode(snapshot string) (T, error) {
+	state, err := plain.Decode[T](snapshot)
+	if err == nil {
+		return state, nil
+	}
+	for i, decode := range v.Former {
+		converted, formerErr := decode(snapshot)
+		if formerErr == nil {
+			plain.MakeMaps(&converted)
+			return converted, nil
+		}
+		err = fmt.Errorf("%w; Former[%d]: %w", err, i, formerErr)
+	}
+	return state, err
+}
+
+// PrepareState is for Tenet's own use. A node calls it when it starts.
+func (v *Value[T]) PrepareState(private.Key) error {
+	if v == nil {
+		return errors.New("replicated: the application embeds a nil *Value: embed Value without a pointer")
+	}
+	if err := plain.Prepare(&v.State); err != nil {
+		return fmt.Errorf("replicated: cannot use the application's Value: %w", err)
+	}
+	return nil
+}
