@@ -26,7 +26,7 @@ import (
 // ErrUnknown means that no response arrived in time, so the update may or may
 // not take effect, now or later. An update that fails with any other error has
 // no effect. Such an error either matches machine.ErrNotApplied or was returned
-// by the update function.
+// by the update function. [Register.Update] says how to settle the outcome.
 var ErrUnknown = machine.ErrUnknown
 
 // ErrConflict means that a concurrent move won, so the register does not have
@@ -179,6 +179,11 @@ func (r *Register[T]) Read(ctx context.Context) (value T, err error) {
 //
 // Under contention f may be called several times, and only its last call is
 // guaranteed to see the current value. f must not modify its argument.
+//
+// After ErrUnknown, this node keeps trying to write the value. The update is
+// settled once a later Read on this node, or a later Update on any node, has
+// returned nil: it took effect before that call, or never will. A Read on another
+// node settles nothing. To retry on any node, store a request ID in the value.
 //
 // Like encoding/json, Update drops the stored fields that T lacks. The first time
 // that happens to a type, it logs a warning to slog.Default().

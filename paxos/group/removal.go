@@ -15,7 +15,7 @@ import (
 
 // Delete deletes the register permanently. After it returns nil, other requests
 // return ErrDeleted. Deleting a deleted register returns nil. After ErrUnknown,
-// the deletion may or may not take effect, now or later.
+// the deletion may or may not take effect, now or later: repeat it on any node.
 //
 // Other nodes keep the value on disk until they learn of the deletion. Once all
 // nodes know, they remove their data; see [Register.Removed].

@@ -45,7 +45,8 @@ func (r *Register[T]) end(ctx context.Context) {
 // request may still change the register, and machine.ErrNotApplied otherwise.
 //
 // The machine serves one request at a time, which is the runner's limit. So a
-// request waits for an earlier one whose caller has given up.
+// request waits for an earlier one whose caller has given up. That is why a Read
+// settles an Update of the same node that has returned ErrUnknown.
 func (r *Register[T]) ask(ctx context.Context, op machine.Op) (machine.Result, error) {
 	reads := op == register.Read{} || op == register.Change{} || op == register.Move{}
 	result, err := r.app.request(ctx, host.Request{Op: op, ReadOnly: reads})
