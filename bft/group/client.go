@@ -112,6 +112,11 @@ func NewClient(config ClientConfig) (*Client, error) {
 // Do applies a command at most once, and exactly once if it returns nil. The
 // result is one that f+1 nodes have returned, so at least one correct node. Do
 // retries until ctx ends. Every error matches ErrNotApplied or ErrUnknown.
+//
+// After ErrUnknown, the next call of this Client that returns nil settles the
+// command: it was applied before that call, or never will be. So a Query shows
+// whether to retry. A call of another Client settles nothing, even with the same
+// key. To retry from there, put a request ID in the command.
 func (c *Client) Do(ctx context.Context, command string) (string, error) {
 	return c.call(ctx, format.Op{Text: command})
 }
@@ -190,6 +195,8 @@ func (c *Client) run(index uint32) {
 				continue
 			}
 		}
+		// Nodes skip a batch once they have executed a later one of its session.
+		// That settles the commands of an abandoned batch, as Do promises.
 		id.Seq++
 		begun := c.rt.Now()
 		r, err := c.exchange(id, ops, calls)
@@ -268,7 +275,7 @@ func (c *Client) deliver(calls []*call, results []format.Result) {
 		k := calls[i]
 		switch k.result = r.Text; r.Status {
 		case format.TooLarge:
-			k.err = outcome.Unknown(fmt.Errorf("bft: the result has more than %d bytes, and was discarded", MaxResult))
+			k.err = tooLarge(k.Op)
 		case format.NoQuerier:
 			k.err = errors.New("bft: the state machine serves no queries: implement group.Querier")
 			if r == format.QueryPanicked {
@@ -282,6 +289,15 @@ func (c *Client) deliver(calls []*call, results []format.Result) {
 	defer c.mu.Unlock()
 	rest := slices.DeleteFunc(calls[len(results):], func(k *call) bool { k.sent = false; return k.gone })
 	c.queue = slices.Insert(c.queue, 0, rest...)
+}
+
+// tooLarge returns the error for a result that the nodes have discarded.
+func tooLarge(op format.Op) error {
+	if op.Query {
+		return fmt.Errorf("bft: the query's result has more than %d bytes, and was discarded: query a smaller part", MaxResult)
+	}
+	return outcome.Unknown(fmt.Errorf("bft: the command was applied, but its result has more than %d bytes, and was discarded: "+
+		"do not retry it, and let Apply return less", MaxResult))
 }
 
 // exchange sends a batch to all nodes until f+1 have sent the same response.

@@ -63,6 +63,7 @@ var (
 	// ErrNotApplied means that the call has had no effect and never will.
 	ErrNotApplied = machine.ErrNotApplied
 	// ErrUnknown means that the command may have taken effect, or may still do so.
+	// [Client.Do] says how to find out.
 	ErrUnknown = machine.ErrUnknown
 	// ErrClosed means that the node or the client was closed.
 	ErrClosed = outcome.Closed("bft: closed")
