@@ -120,7 +120,12 @@ func Start(h *host.Host, c Config) (_ *Counter, err error) {
 }
 
 // Add adds n, which may be negative, and returns once the update is durable on
-// this node. After ErrUnknown, the update may or may not have been applied.
+// this node.
+//
+// After ErrUnknown, the update may take effect, now or later. Value does not show
+// whether it will, and a retry may count twice. To keep a stock from being
+// oversold, retry only decrements.
+//
 // Every other error matches machine.ErrNotApplied and wraps its cause:
 // host.ErrClosed, tenet.ErrOverloaded, the context's error or an error of package
 // counter.
@@ -128,14 +133,16 @@ func (c *Counter) Add(ctx context.Context, n int64) error {
 	return c.ask(ctx, counter.Add{Amount: n})
 }
 
-// Give transfers decrement rights of a bounded counter to another node.
+// Give transfers decrement rights of a bounded counter to another node. A retry
+// after ErrUnknown may transfer them twice, which does not change the value.
 func (c *Counter) Give(ctx context.Context, to machine.NodeID, amount int64) error {
 	return c.ask(ctx, counter.Give{To: to, Amount: amount})
 }
 
 // Retire stops this node from accepting updates and passes its total (its
 // contribution to the value) to the node heir. The node can be removed once
-// [Counter.Retired] returns true.
+// [Counter.Retired] returns true. After ErrUnknown, repeat the call. It fails with
+// counter.ErrRetired if the first one has taken effect.
 func (c *Counter) Retire(ctx context.Context, heir machine.NodeID) error {
 	return c.ask(ctx, counter.Retire{Heir: heir})
 }

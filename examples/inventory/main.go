@@ -62,7 +62,7 @@ func shop(counters *group.Counters) http.Handler {
 			http.Error(w, "sold out", http.StatusConflict)
 		case errors.Is(err, tenet.ErrNotApplied): // safe to retry
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
-		default: // it may have been counted
+		default: // it may have been counted, and no read can tell
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 		}
 	})

@@ -110,7 +110,8 @@ func (c *Counters) awaitContact() {
 // once the update is durable there. For a bounded counter it is AddReplicated.
 //
 // An error matches machine.ErrNotApplied or machine.ErrUnknown. After the latter,
-// a retry may count twice.
+// Value does not show whether the update will take effect, and a retry may count
+// twice. To keep a stock from being oversold, retry only decrements.
 func (c *Counters) Add(ctx context.Context, k Key, n int64) (int64, error) {
 	return k.describe(c.do(ctx, k.call(n, false)))
 }

@@ -18,7 +18,7 @@ const maxAddress = 512
 
 // AddMember adds a node that was started with Join, and waits until it has all
 // counters. That needs every member, so evict dead ones first. After
-// machine.ErrUnknown the change continues, and the call can be repeated.
+// machine.ErrUnknown the change may continue: repeat the call at any member.
 func (c *Counters) AddMember(ctx context.Context, id machine.NodeID, address string) error {
 	if _, _, err := net.SplitHostPort(address); err != nil || id == 0 || len(address) > maxAddress {
 		return outcome.NotApplied(fmt.Errorf("counters: add node %d at %.64q: expected an ID of at least 1, and host:port", id, address))
