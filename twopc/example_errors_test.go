@@ -22,13 +22,13 @@ func ExampleEnded_Err() {
 		case errors.Is(err, twopc.ErrNotApplied):
 			fmt.Println("run it again, in another transaction")
 		case errors.Is(err, twopc.ErrUnknown):
-			fmt.Println("read what it would have changed")
+			fmt.Println("read what it would have changed, under the same locks")
 		}
 	}
 	// Output:
 	// committed
 	// run it again, in another transaction
-	// read what it would have changed
+	// read what it would have changed, under the same locks
 }
 
 // If a machine refuses a request, its host answers with the reason.

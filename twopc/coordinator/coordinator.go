@@ -28,7 +28,9 @@ var (
 	// The error also matches the ErrNotApplied of all Tenet services.
 	ErrAborted = twopc.ErrAborted
 	// ErrUnknown means that the transaction takes effect at all of its resources
-	// or at none, possibly later. Do not retry it unless it is idempotent.
+	// or at none, possibly later. A read that does not show it settles nothing,
+	// because a prepared branch shows no changes. Do not retry it unless it is
+	// idempotent, as it is if it inserts a request ID under a unique key.
 	ErrUnknown = twopc.ErrUnknown
 	// ErrOverloaded means that the transaction would have queued too long to meet
 	// its deadline.

@@ -13,6 +13,13 @@
 // transaction), twopc.ErrUnknown (call [Node.Resolve] on any node) and
 // twopc.ErrCommitted.
 //
+// Nodes forget outcomes, so Resolve can return ErrUnknown for good. A look at a
+// manager's data then settles nothing, because the manager may not have applied
+// the commit yet. To retry safely in any case, put a request ID in the work. Let
+// Manager.Enlist lock that ID and report whether it is stored, and let
+// Manager.Commit store it. Repeat the transaction until it commits or finds the
+// ID.
+//
 // Isolation is up to the [Manager]. The acceptors are fixed, and a node that
 // has lost its data cannot rejoin. [docs/internals/twopc.md] has the details.
 //
@@ -191,7 +198,8 @@ func (n *Node) run(orphans []twopc.Txn) {
 //
 // The error matches twopc.ErrUnknown if no majority of the acceptors responds
 // before ctx ends, or if the transaction has been forgotten. Only the
-// coordinator remembers an outcome for longer than about TakeoverTimeout.
+// coordinator remembers an outcome for longer than about TakeoverTimeout, and
+// only until it restarts. The package comment says how to retry without it.
 func (n *Node) Resolve(ctx context.Context, t twopc.Txn) error {
 	if err := n.confirm(ctx); err != nil {
 		return fmt.Errorf("paxoscommit: resolve %v: %w, so resolve it at another node: %w", t, twopc.ErrUnknown, err)
@@ -216,13 +224,15 @@ func (n *Node) decide(ctx context.Context, t twopc.Txn, op machine.Op) error {
 	return fmt.Errorf("paxoscommit: %v: %w; resolve it at any node", op, outcome.Unknown(ownErr(ctx, err)))
 }
 
-// errorOf returns the error for the response to op. That of Ended.Err is about a
-// Commit, and its advice does not hold for a Resolve.
+// errorOf returns the error for the response to op. For a forgotten outcome, it
+// replaces the advice of Ended.Err. That is about a Commit, and omits the locks:
+// the nodes can forget a commit before a manager has applied it.
 func errorOf(op machine.Op, ended twopc.Ended) error {
 	err := ended.Err()
-	_, resolves := op.(paxoscommit.Resolve)
-	if e, is := errors.AsType[*twopc.Error](err); is && resolves && ended.Outcome == twopc.OutcomeUnknown {
-		e.Doing, e.Why = op, "this node no longer knows how the transaction has ended; read what it would have changed"
+	if e, is := errors.AsType[*twopc.Error](err); is && ended.Outcome == twopc.OutcomeUnknown {
+		e.Doing = op
+		e.Why = "this node no longer knows how the transaction has ended; " +
+			"read what it would have changed, in a transaction that takes the same locks"
 	}
 	return err
 }

@@ -45,7 +45,10 @@ func main() {
 	must(savings.Exec("INSERT IGNORE INTO accounts VALUES (1, 100)"))
 
 	err = transfer.Move(ctx, m, 1, *amount)
-	fmt.Println("checking", must(balance(checking)), "savings", must(balance(savings)))
+	// After ErrUnknown, the balances would not show a transfer that commits later.
+	if !errors.Is(err, coordinator.ErrUnknown) {
+		fmt.Println("checking", must(balance(checking)), "savings", must(balance(savings)))
+	}
 	if err := errors.Join(err, m.Shutdown(ctx)); err != nil {
 		log.Fatal(err)
 	}
