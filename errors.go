@@ -11,7 +11,9 @@ var (
 	// is safe, but is useless if the cause is permanent, such as kv.ErrChanged.
 	ErrNotApplied = machine.ErrNotApplied
 	// ErrUnknown means that the call may have taken effect, or may do so later.
-	// Retry it only if it is idempotent.
+	// In general, a read that does not show the call is no proof that it has
+	// failed. Retry it only if it is idempotent, or if you have settled its outcome
+	// as the service's documentation says. A counter has no way to do that.
 	ErrUnknown = machine.ErrUnknown
 	// ErrClosed means that the service was shut down. It matches the ErrClosed of
 	// every service's package.
