@@ -100,6 +100,20 @@ func TestAReadDoesNotSettleAnUnknownUpdate(t *testing.T) {
 	})
 }
 
+func TestARetriedIncrementCountsAtLeastOnce(t *testing.T) {
+	inEachOutage(t, func(ctx context.Context, c *cluster, o outage) {
+		client := c.doubt(o, views, 1)
+		require.NoError(c, failure(client.AddReplicated(ctx, views, 1)))
+		c.settle(o)
+
+		want := int64(1)
+		if o.applies {
+			want++
+		}
+		c.awaitValue(3, views, want)
+	})
+}
+
 func TestARetriedDecrementOversellsNothing(t *testing.T) {
 	inEachOutage(t, func(ctx context.Context, c *cluster, o outage) {
 		client := c.doubt(o, lamps, -3)

@@ -129,11 +129,11 @@ type outage struct {
 	after  func(c *cluster)
 }
 
-func stall(ids ...machine.NodeID) func(*cluster) {
+func stall(d time.Duration, ids ...machine.NodeID) func(*cluster) {
 	return func(c *cluster) {
 		for _, id := range ids {
 			c.at[id].disk.Stall("*.wal")
-			time.AfterFunc(3*time.Second, c.at[id].disk.Resume)
+			time.AfterFunc(d, c.at[id].disk.Resume)
 		}
 	}
 }
@@ -142,9 +142,10 @@ func loseCoordinator(c *cluster) { c.crash(1) }
 func nothing(*cluster)           {}
 
 var outages = []outage{
-	{name: "slow disk of the coordinator", before: stall(1), after: nothing},
-	{name: "slow disks of the participants", before: stall(2, 3), after: nothing},
-	{name: "coordinator lost before it votes", before: stall(1), after: loseCoordinator},
+	{name: "slow disk of the coordinator", before: stall(3*time.Second, 1), after: nothing},
+	{name: "slow disks of the participants", before: stall(3*time.Second, 2, 3), after: nothing},
+	{name: "slow disks without a takeover", before: stall(100*time.Millisecond, 2, 3), after: nothing},
+	{name: "coordinator lost before it votes", before: stall(3*time.Second, 1), after: loseCoordinator},
 	{name: "coordinator lost after it votes", before: nothing, after: loseCoordinator},
 }
 
