@@ -92,9 +92,10 @@ func (l *log) compact(base Index) {
 
 // before returns the base of a log that keeps at most the given number of
 // entries up to i. Unless bytes is 0, these entries have at most that many
-// bytes.
+// bytes. It never keeps the first entry, so that a node with an empty log needs
+// the snapshot. i must not be 0.
 func (l *log) before(i Index, entries uint64, bytes int) Index {
-	base := max(l.base, i-min(i, entries))
+	base := max(l.base, i-min(i-1, entries))
 	if bytes == 0 {
 		return base
 	}

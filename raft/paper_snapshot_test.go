@@ -38,9 +38,9 @@ func (s *stage) follower(leader, id machine.NodeID) progress.Follower {
 }
 
 // TestPaper_7_SnapshotsTakeThePlaceOfTheLog: the index and term of the last
-// entry stay known.
+// entry stay known. The first entry is dropped, however many may stay.
 func TestPaper_7_SnapshotsTakeThePlaceOfTheLog(t *testing.T) {
-	for trailing, log := range map[uint64][]string{0: {"1:b"}, 1: {"1:a", "1:b"}, 2: {"1:-", "1:a", "1:b"}, 9: {"1:-", "1:a", "1:b"}} {
+	for trailing, log := range map[uint64][]string{0: {"1:b"}, 1: {"1:a", "1:b"}, 2: {"1:a", "1:b"}, 9: {"1:a", "1:b"}} {
 		s := start(t, stageOptions{nodes: 3, config: func(_ machine.NodeID, c *raft.Config) { c.TrailingEntries = trailing }})
 		s.elect(t, 1)
 		s.must(t, ask(1, 1, raft.ProposeAll{Data: []string{"a", "b"}}))

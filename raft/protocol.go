@@ -65,7 +65,8 @@ type Config struct {
 	// TrailingEntries is how many entries before a snapshot the log keeps for
 	// followers that lag a little. 0 means 10,000 entries, and at most 16 MiB
 	// of them. Without such entries, a follower that lags by one entry needs
-	// the whole snapshot.
+	// the whole snapshot. The entry at index 1 is never kept, so a node with an
+	// empty log gets the snapshot, and executes no command that it covers.
 	TrailingEntries uint64
 	// NoTrailingEntries makes the log keep no entries before a snapshot,
 	// whatever TrailingEntries says.

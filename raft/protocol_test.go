@@ -155,7 +155,7 @@ func TestTrailingEntriesByDefault(t *testing.T) {
 		at, _ := n.Base()
 		return at
 	}
-	require.Zero(t, base(raft.Config{}, 9_999, "a"))
+	require.EqualValues(t, 1, base(raft.Config{}, 9_999, "a"), "the first entry is never kept")
 	require.EqualValues(t, 5, base(raft.Config{}, 10_004, "a"))
 	mebibyte := strings.Repeat("x", 1<<20-16)
 	require.EqualValues(t, 5, base(raft.Config{}, 20, mebibyte), "16 MiB")

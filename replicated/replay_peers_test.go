@@ -105,20 +105,25 @@ func TestFollowersRememberWhatTheLeaderHasExecuted(t *testing.T) {
 	})
 }
 
-// A log keeps some entries before its snapshot, and sends those to a new node.
-func TestANewNodeRefusesCommandsFromBeforeTheSnapshot(t *testing.T) {
+// A log keeps some entries before its snapshot, and sends those to a follower that lags.
+// A new node gets the snapshot instead.
+func TestAFollowerRefusesCommandsFromBeforeTheSnapshot(t *testing.T) {
 	withBuilds(t, 3, func(t *testing.T, b *builds) {
 		startAllWith[firstJob](b)
+		b.serves(3, 0)
+		b.stop(3)
 		b.settle()
 		for _, n := range b.nodes {
 			require.NoError(t, n.Compact())
 		}
 		b.stopAll()
-		startAllWith[jobWithoutTrace](b)
+		b.start(1, new(jobQueue[jobWithoutTrace]))
+		b.start(2, new(jobQueue[jobWithoutTrace]))
+		b.add(4, replicated.Member{Kind: replicated.Learner}, new(jobQueue[jobWithoutTrace]))
 		b.allServe(10)
 
-		b.add(4, replicated.Member{Kind: replicated.Learner}, new(jobQueue[jobWithoutTrace]))
-		require.ErrorContains(b.t, b.refuses(4), `unknown field "Trace"`)
+		b.start(3, new(jobQueue[jobWithoutTrace]))
+		require.ErrorContains(b.t, b.refuses(3), `unknown field "Trace"`)
 	})
 }
 

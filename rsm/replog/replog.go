@@ -12,7 +12,9 @@
 // Order: entries are numbered 1, 2, 3... Every node delivers the same entry at
 // each index, in order and once. After a crash, delivery restarts from the
 // snapshot, or from index 1 if there is none. A snapshot also replaces missed
-// entries that the other nodes have compacted.
+// entries that the other nodes have compacted. A node with an empty log gets the
+// snapshot of the node that it catches up from, if there is one, and none of the
+// entries that it covers.
 //
 // Concurrent proposals from one client may be committed in any order, and a
 // later one may be committed without an earlier one. A client that needs an

@@ -6,12 +6,13 @@
 EXTENDS MultiPaxosReplication
 
 \* The application has made a snapshot of what it has applied.  Votes that it covers are dropped, but for the last few.
+\* The vote for slot 1 is always dropped, so a node with an empty log needs the snapshot.
 \* Followers that a leader sends an older one are sent the new one, from its beginning.
 \* Go: takeSnapshot
 TakeSnapshot(i) ==
     LET n == node[i]
         snapshot == [index |-> n.chosen, handle |-> i]
-        base == Max(n.base, n.chosen - TrailingEntries)
+        base == Max(n.base, Max(1, n.chosen - TrailingEntries))
         m == [n EXCEPT !.snapshot = snapshot, !.base = base, !.log = After(n, base), !.snapshotRoster = RosterAt(n, n.chosen, @)]
     IN
     /\ i \in Snapshotting

@@ -6,12 +6,13 @@
 EXTENDS RaftReplication
 
 \* The application has made a snapshot of what it has applied.  Entries that it covers are dropped, but for the last few.
+\* The first entry is always dropped, so a node with an empty log needs the snapshot.
 \* Followers that a leader sends an older one are sent the new one, from its beginning.
 \* Go: takeSnapshot
 TakeSnapshot(i) ==
     LET n == node[i]
         snapshot == SnapshotAt(n, n.commit, i)
-        record == Compacting(snapshot, Max(n.base.index, n.commit - TrailingEntries))
+        record == Compacting(snapshot, Max(n.base.index, Max(1, n.commit - TrailingEntries)))
         m == Add(n, record)
     IN
     /\ i \in Snapshotting

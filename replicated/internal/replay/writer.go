@@ -20,7 +20,7 @@ const (
 	// groups share it, because each has a file of its own.
 	groupsAtFullRate = 10
 	// trailing is how many hashes are kept from before the snapshot. It exceeds the 10,000
-	// entries that a log keeps there, which a new node gets instead of the snapshot.
+	// entries that a log keeps there, which a follower that lags gets instead of the snapshot.
 	trailing = 1 << 14
 	// trimEvery is how many hashes are added between two attempts to drop old ones.
 	trimEvery = 1 << 13
