@@ -91,7 +91,7 @@ func (s *Server) Destroy(ctx context.Context, group uint64) error {
 			return fmt.Errorf("replicated: group %d is stopped, but not destroyed: %w", group, ctx.Err())
 		}
 		n.group.SetPeers(nil)
-		for _, kind := range []func(uint64) string{clientKind, statusKind, backupKind, verifyKind, stateKind} {
+		for _, kind := range []func(uint64) string{clientKind, statusKind, backupKind, verifyKind, compactKind, stateKind} {
 			s.host.Serve(kind(group), nil)
 		}
 		s.mu.Lock()

@@ -292,6 +292,7 @@ func (s *Server) prepareState(n *Node) error {
 	if err := n.resume(recovered); err != nil {
 		return err
 	}
+	n.dropFirstEntry(recovered.State().Snapshot)
 	n.observeLog() // a database may have applied a requirement already
 	return nil
 }

@@ -21,6 +21,7 @@ func backupKind(group uint64) string { return fmt.Sprintf("backup of group %d", 
 // serveTools accepts those connections.
 func (n *Node) serveTools() {
 	n.host.Serve(verifyKind(n.number), n.serveVerify)
+	n.host.Serve(compactKind(n.number), n.serveCompact)
 	n.host.Serve(stateKind(n.number), n.serveState)
 	n.host.Serve(statusKind(n.number), n.serveStatus)
 	n.host.Serve(backupKind(n.number), n.serveBackup)

@@ -38,6 +38,7 @@ func (s sums) actions(ctx context.Context, as *replicated.TLS) (names []string, 
 	dialed("command", func(c *replicated.Client) error { return second(c.Do(ctx, "1")) })
 	dialed("members", func(c *replicated.Client) error { return second(c.Members(ctx)) })
 	add("backup", func() error { return second(replicated.FetchBackup(ctx, "host1:1", config, io.Discard)) })
+	dialed("compact", func(c *replicated.Client) error { return second(c.Compact(ctx)) })
 	dialed("add", func(c *replicated.Client) error {
 		return c.Add(ctx, replicated.Member{ID: 3, Kind: replicated.Learner, Address: "host3:1"})
 	})
@@ -63,7 +64,7 @@ func second[T any](_ T, err error) error { return err }
 
 func TestWhatEachRoleMayDo(t *testing.T) {
 	client := []string{"status", "command", "members"}
-	admin := slices.Concat(client, []string{"backup", "add", "remove", "promote", "change", "transfer"})
+	admin := slices.Concat(client, []string{"backup", "compact", "add", "remove", "promote", "change", "transfer"})
 	for _, test := range []struct {
 		role  string
 		roles bool
@@ -71,7 +72,7 @@ func TestWhatEachRoleMayDo(t *testing.T) {
 	}{
 		{"sums/client", true, client},
 		{"sums/admin", true, admin},
-		{"sums/node/2", true, slices.Concat(client, []string{"join"})},
+		{"sums/node/2", true, slices.Concat(client, []string{"compact", "join"})},
 		{"other/admin", true, nil},
 		{"", true, nil},
 		{"", false, slices.Concat(admin, []string{"join"})},

@@ -12,29 +12,6 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Compact takes a snapshot on this node now. That frees the disk space of a
-// state that has shrunk, without waiting for the log to grow by
-// Config.SnapshotBytes. It does nothing if a snapshot is being written, or if no
-// entry was applied since the last one.
-func (n *Node) Compact() error {
-	if n.storesNoState() {
-		return ErrWitness
-	}
-	joined := n.life.BeginTask() // so that Close waits for the snapshot
-	if !joined {
-		return ErrClosed
-	}
-	defer n.life.EndTask()
-	log, running := n.logNow()
-	if !running {
-		return ErrClosed
-	}
-	if min(n.applier.Reached(), log.Committed) <= log.Snapshot.Index {
-		return nil // the log would refuse the snapshot
-	}
-	return n.compactor.CompactNow()
-}
-
 func (n *Node) newSnapshotStore() *snapshot.Store {
 	_, persistent := n.app.(rsm.Persistent)
 	return snapshot.NewStore(snapshot.StoreConfig{

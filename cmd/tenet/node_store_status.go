@@ -142,20 +142,10 @@ func (v *storeView) writeShards(w io.Writer) error {
 
 // verify compares the replicas of each shard, and those of the map.
 func (v *storeView) verify(ctx context.Context, w io.Writer, c replicated.ClientConfig) (all error) {
-	shards := v.Shards
-	if len(shards) == 0 || shards[0].Number != 0 {
-		shards = append([]cluster.ShardStatus{{Nodes: v.Members.IDs()}}, shards...)
-	}
-	for _, sh := range shards {
-		var addresses []string
-		for _, id := range sh.Nodes {
-			if address := v.Members[id]; address != "" {
-				addresses = append(addresses, address)
-			}
-		}
+	for _, sh := range v.groups() {
 		c.Group = 1 + uint64(sh.Number)
 		soon, cancel := context.WithTimeout(ctx, 10*time.Second)
-		client, err := replicated.Dial(soon, addresses, c)
+		client, err := replicated.Dial(soon, v.addressesOf(sh), c)
 		if err == nil {
 			_, err = client.Members(soon) // Verify would wait for a majority
 			var result replicated.Verification
@@ -171,4 +161,23 @@ func (v *storeView) verify(ctx context.Context, w io.Writer, c replicated.Client
 		}
 	}
 	return all
+}
+
+// groups returns the shards, and with them shard 0, whose group runs even if the map
+// gives it no keys.
+func (v *storeView) groups() []cluster.ShardStatus {
+	if len(v.Shards) > 0 && v.Shards[0].Number == 0 {
+		return v.Shards
+	}
+	return append([]cluster.ShardStatus{{Nodes: v.Members.IDs()}}, v.Shards...)
+}
+
+// addressesOf returns the known addresses of a shard's nodes.
+func (v *storeView) addressesOf(sh cluster.ShardStatus) (addresses []string) {
+	for _, id := range sh.Nodes {
+		if address := v.Members[id]; address != "" {
+			addresses = append(addresses, address)
+		}
+	}
+	return addresses
 }

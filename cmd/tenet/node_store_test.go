@@ -159,6 +159,7 @@ func TestNodeOnAStore(t *testing.T) {
 	require.Contains(t, do(t, "node", "status", peers[1]), "replication factor 1")
 	require.Contains(t, do(t, "node", "status", "--json", peers[1]), `"replication_factor": 1`)
 	require.Contains(t, do(t, "node", "verify", peers[1]), "shard 0: 1 replicas have the digest")
+	require.Regexp(t, `^shard 0: 1 replicas are compacted\nshard \d+: 1 replicas`, do(t, "node", "compact", peers[1]))
 	do(t, "node", "backup", peers[1], "-o", file)
 	start(2, "joined")
 	require.Contains(t, do(t, "node", "add", "--zone", "b", "2="+peers[2], peers[1]), peers[2])
