@@ -44,7 +44,7 @@ var description = &service.Description{
 	},
 	API: []any{(*Raft)(nil)},
 	Uncalled: map[string]string{
-		"Raft.Compact": "each call writes 16 MiB; see TestCompactPassesALoadedStateToLaterServers",
+		"Raft.Compact": "it is for data that was loaded outside the log; see TestCompactPassesALoadedStateToLaterServers",
 	},
 }
 

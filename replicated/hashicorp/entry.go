@@ -47,10 +47,9 @@ func stageEntry(name raft.ServerID, staged bool) string {
 	return string(appendItem(newHeader(0, 0, time.Now()), itemName, []byte(name), []byte(mark)))
 }
 
-// blankEntry returns an entry without effect that has more than padding bytes. All
-// releases ignore an empty name.
-func blankEntry(padding int) string {
-	return string(appendItem(newHeader(0, 0, time.Now()), itemName, nil, make([]byte, padding)))
+// blankEntry returns an entry without effect. All releases ignore an empty name.
+func blankEntry() string {
+	return string(appendItem(newHeader(0, 0, time.Now()), itemName, nil, nil))
 }
 
 // markedName is a decoded itemName.

@@ -10,13 +10,8 @@ import (
 	"github.com/tenet-go/tenet/internal/callback"
 )
 
-const (
-	// trailingBytes is the most that Raft and Multi-Paxos keep of the entries before a
-	// snapshot, for followers that lag.
-	trailingBytes = 16 << 20
-	// compactInterval is the time between two attempts to compact the log.
-	compactInterval = 5 * time.Millisecond
-)
+// compactInterval is the time between two attempts to compact the log.
+const compactInterval = 5 * time.Millisecond
 
 // Snapshot writes the FSM's state to Config.Snapshots, in the FSM's own format. A
 // restart of this server then begins from that state. It fails with
@@ -95,7 +90,7 @@ func (r *Raft) snapshotNode() error {
 		if t.node.sendsSnapshot() {
 			return nil
 		}
-		err := r.compactAsLeader(t, 0)
+		err := r.compactAsLeader(t)
 		if !errors.Is(err, raft.ErrLeadershipLost) {
 			return err
 		}
@@ -123,17 +118,14 @@ func (n *incarnation) sendsSnapshot() bool {
 	return false
 }
 
-// Compact takes a snapshot on the leader, and discards all of its log before the
-// call. So every server that joins later begins from a snapshot. It replaces a
-// Snapshot with a TrailingLogs of 0 or 1.
+// Compact makes the leader's node take a snapshot of the FSM's current state. Every
+// server that joins later begins from that snapshot, or from a later one. It
+// replaces a Snapshot with a TrailingLogs of 0 or 1.
 //
 // Call it after you have loaded data into the FSM of a single server without Apply,
-// and add no server until it has succeeded. It writes 16 MiB to the log, and a copy
-// of the whole state. With a custom Node.Log, the log may keep earlier entries. It
-// fails if FSM.Snapshot does, even if only because nothing has changed.
-//
-// The 16 MiB are padding, which displaces the entries that the log keeps for
-// slow followers.
+// and add no server until it has succeeded. It writes a copy of the whole state. It
+// fails if FSM.Snapshot does, even if only because nothing has changed. Servers
+// that are members already do not get the snapshot.
 func (r *Raft) Compact() raft.Future {
 	t, err := r.leading()
 	if err != nil {
@@ -143,17 +135,16 @@ func (r *Raft) Compact() raft.Future {
 		if r.machine.store != nil {
 			r.machine.store.outdate()
 		}
-		// The padding displaces the entries that the log would keep.
-		return r.compactAsLeader(t, trailingBytes)
+		return r.compactAsLeader(t)
 	})
 }
 
 // compactAsLeader returns when the node has a durable snapshot that was begun after
 // the call.
-func (r *Raft) compactAsLeader(t *term, padding int) error {
+func (r *Raft) compactAsLeader(t *term) error {
 	// The log accepts a snapshot only at a new index. That index also tells this
 	// snapshot from one that is being written.
-	if _, err := t.Do(t.ctx, blankEntry(padding)); err != nil {
+	if _, err := t.Do(t.ctx, blankEntry()); err != nil {
 		return r.lost()
 	}
 	if err := r.compact(t.node); err != nil {
@@ -161,7 +152,7 @@ func (r *Raft) compactAsLeader(t *term, padding int) error {
 	}
 	// The node shows a snapshot that it has taken by itself before that is durable.
 	// Its disk stores this entry later.
-	if _, err := t.Do(t.ctx, blankEntry(0)); err != nil {
+	if _, err := t.Do(t.ctx, blankEntry()); err != nil {
 		return r.lost()
 	}
 	return nil

@@ -55,7 +55,10 @@ func TestALeaderWhoseStoreIsAheadOfItsLogStops(t *testing.T) {
 // No command is applied meanwhile, so the old state of b has the index of the new one.
 func TestCompactPassesALoadedStateToAServerThatReturns(t *testing.T) {
 	for _, restart := range []bool{false, true} {
-		runDiarists(t, func(t *testing.T, a, b *diarist) {
+		synctest.Test(t, func(t *testing.T) {
+			// The default log keeps entries before a snapshot, which b must not get.
+			net := transporttest.New(1)
+			a, b := planDiarist(t, net, "a").start().found(), planDiarist(t, net, "b")
 			b.start()
 			require.NoError(t, a.AddNonvoter(b.ID, b.Address, 0, 0).Error())
 			a.write(2)

@@ -234,13 +234,15 @@ func TestCompactPassesALoadedStateToLaterServers(t *testing.T) {
 				net := transporttest.New(1)
 				a, b := planDiarist(t, net, "a"), planDiarist(t, net, "b")
 				a.config.Node.Log, b.config.Node.Log = log, log
-				a.config.Node.SegmentBytes = 0
 				a.start().found().write(1)
 				require.NoError(t, a.Snapshot().Error())
 				for _, dump := range []string{"earlier", "dump"} { // with no command in between
 					a.fsm.load(dump)
 					require.NoError(t, a.Compact().Error())
 				}
+				status, err := a.Node().Status()
+				require.NoError(t, err)
+				require.Less(t, status.Log.Bytes, uint64(1<<20), "the log has no padding")
 				a.restart()
 
 				require.Same(t, raft.ErrNotLeader, b.start().Compact().Error())
