@@ -55,6 +55,7 @@ func (n *Node) apply() {
 			return
 		}
 	}
+	n.announceFailure(err) // first, because the program may close the node as soon as it stops
 	n.group.Fail(err)
 }
 

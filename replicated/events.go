@@ -111,7 +111,10 @@ func (n application) deliverResponse(from machine.NodeID, r message.Response) {
 	case r.Feature() != 0:
 		n.router.Announce(from, r.Feature())
 	default:
-		n.receiveComparison(from, r.Outcome)
+		forPromotion := n.receivePromotion(from, r)
+		if !forPromotion {
+			n.receiveComparison(from, r.Outcome)
+		}
 	}
 }
 

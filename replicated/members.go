@@ -39,13 +39,18 @@ func (n *Node) Members() []Member { return peers.Locate(n.host, n.views.Current(
 
 // Change replaces the membership with members, and returns when the change is
 // committed. Each new node must be running with Config.Join, and needs an
-// Address. A new node counts toward quorums only after it has caught up. Any
-// member can call Change, including one that the change removes.
+// Address. Any member can call Change, including one that the change removes.
+//
+// A new voter is first added as a learner. It gets its vote, and the rest of the
+// change takes effect, only when it has applied what was committed when the leader
+// began to wait for it. If it or the leader runs dd5ee4ed or an earlier release, it
+// only has to store the log.
 //
 // The error matches ErrMembers if the change is invalid. Otherwise it matches
 // ErrNotApplied or ErrUnknown, and reports what the change was waiting for.
 // After ErrUnknown, new nodes may be learners and the change may still
-// complete. It is safe to repeat the call.
+// complete. It is safe to repeat the call. If a new voter reports that it cannot
+// apply the log, the call ends before ctx does, with [ErrCannotApply].
 //
 // Change overwrites concurrent membership changes. Add, Remove, Promote, Demote
 // and SetAddress do not, because each affects only one member.
@@ -57,8 +62,9 @@ func (n *Node) Change(ctx context.Context, members ...Member) error {
 }
 
 // Add adds a node that is running with Config.Join. A voter starts as a
-// learner, and is promoted when it has caught up. While it is a learner,
-// calling Add again corrects its address. See [Node.Change] for the errors.
+// learner, and is promoted when it has applied the log up to its addition. While
+// it is a learner, calling Add again corrects its address. See [Node.Change] for
+// the errors.
 func (n *Node) Add(ctx context.Context, m Member) error { return n.editor().Add(ctx, m) }
 
 // Remove removes a node, which then stops with ErrRemoved. Remove does nothing
@@ -72,8 +78,8 @@ func (n *Node) Remove(ctx context.Context, id machine.NodeID) error {
 	return err
 }
 
-// Promote makes a learner a voter once it has caught up. See [Node.Change] for
-// the errors.
+// Promote makes a learner a voter once it has applied the log up to the call. See
+// [Node.Change] for the errors.
 func (n *Node) Promote(ctx context.Context, id machine.NodeID) error {
 	return n.editor().Promote(ctx, id)
 }
@@ -147,6 +153,7 @@ func (n *Node) connectMembership() {
 			s, err := FetchStatus(ctx, address, c.Client(n.number))
 			return s.ID, err
 		},
+		Send: n.group.Tell,
 		// Together they are the time for which a forwarding node waits.
 		QueueTimeout: c.responseTimeout() - c.ElectionTimeout,
 		RunTimeout:   c.ElectionTimeout,
@@ -177,6 +184,7 @@ func (n *Node) replaceDead() {
 		LogState:        n.logNow,
 		Lagging:         n.comparison.Lagging,
 		Ready:           n.isReadySpare,
+		Waiting:         n.editExecutor.Waiting,
 		Execute:         n.editExecutor.ExecuteUnlessChanging,
 	}
 	var last *Term

@@ -74,6 +74,8 @@ type Node struct {
 	// Membership: see connectMembership.
 	editExecutor  *membership.Executor
 	editForwarder *membership.Forwarder
+	// failureAnnounced is for announceFailure.
+	failureAnnounced atomic.Bool
 
 	// Leadership: see connectLeadership.
 	leaders   *leadership.History[Term]
@@ -304,6 +306,7 @@ func (n *Node) startUpkeep() {
 		n.watchdog.Run()
 		// The node has stopped, so the batches in flight get no response.
 		n.router.Stop()
+		n.announceFailure(n.hostFailure())
 	})
 	n.life.Go(n.scrubber.Run)
 	if n.checkpoints != nil {

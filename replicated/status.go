@@ -193,7 +193,7 @@ func (n *Node) Status() (Status, error) {
 	s.Panics = n.guard.Panics()
 	s.Overloaded = n.intake.Gate.Rejected() + n.session.Gate.Rejected()
 	v := n.views.Current()
-	s.Changing = v.Changing
+	s.Changing = v.Changing || n.editExecutor.Waiting()
 	s.Removed = v.Removed
 	s.Quiet = v.Quiet
 	s.Members = memberStatus(peers.Locate(n.host, v.Members))

@@ -174,8 +174,9 @@ func newNodeAdd() *cobra.Command {
 		Use:   "add ID=HOST:PORT ADDRESS...",
 		Short: "Add a node to a running cluster",
 		Long: `Start the new node first, with -join, an empty data directory and a node ID that the cluster has
-never used. ADDRESS is the address of any member. The node is a learner until it has caught up, and
-then a voter. If the command times out, the node may remain a learner: add it again, or remove it.
+never used. ADDRESS is the address of any member. The node is a learner until it has applied the log,
+and then a voter. If it cannot apply the log, the command fails with the node's reason. After that
+or a timeout, the node may remain a learner: fix the cause and add it again, or remove it.
 
 A kv/cluster also moves its keys, unless --group selects one shard. With --replace, it removes
 other nodes in the same change, which may be down. It takes several new nodes, separated by commas.`,
@@ -251,7 +252,7 @@ all nodes that stay: list every dead node. Other clusters remove them one at a t
 func newNodePromote() *cobra.Command {
 	return onMember(&cobra.Command{
 		Use:     "promote ID ADDRESS...",
-		Short:   "Make a learner a voter once it has caught up",
+		Short:   "Make a learner a voter once it has applied the log",
 		Example: `  tenet node promote 4 10.0.0.1:7001`,
 	}, (*replicated.Client).Promote, func(machine.NodeID) *storeChange { return &storeChange{ofKind: true} })
 }

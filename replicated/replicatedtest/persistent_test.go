@@ -423,10 +423,13 @@ func TestANewNodeOverwritesItsPredecessorsDatabase(t *testing.T) {
 			}
 		}
 		setBroken("Snapshot")
-		require.NoError(t, c.Node(1).Add(soon(t), c.Join()))
+		four := c.Join()
+		err := c.Node(1).Add(limited(t, 5*time.Second), four)
+		require.ErrorContains(t, err, "node 4 applies nothing yet: the application's database is unusable")
 		c.Crash(4) // with entries in its log, and still the old database
 		setBroken("")
 		c.Start(4)
+		require.NoError(t, c.Node(1).Add(soon(t), four))
 		requireCount(t, c, 4, 2)
 		c.Crash(4)
 		c.Start(4)

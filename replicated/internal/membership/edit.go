@@ -3,7 +3,9 @@
 //
 // A change is a message.Edit. An [Editor] retries it for a node or a client. On a
 // node, a [Forwarder] takes each attempt to the leader, whose [Executor] applies it
-// to the current members and submits the result to the log.
+// to the current members and submits the result to the log. If the result has a new
+// voter, the Executor first adds that node as a learner, and waits until the node
+// confirms that it has applied the log.
 package membership
 
 import (
@@ -21,6 +23,9 @@ import (
 // ErrFixed is the reason why a log that is not replog.Changeable rejects an edit.
 var ErrFixed = errors.New("this log does not support membership changes")
 
+// ErrCannotApply is replicated.ErrCannotApply.
+var ErrCannotApply = errors.New("a learner cannot apply the log")
+
 var (
 	applied    = rsm.Outcome{Kind: rsm.Applied}
 	notApplied = rsm.Outcome{Kind: rsm.NotApplied}
@@ -33,6 +38,21 @@ type invalidError string
 
 func (e invalidError) Error() string { return string(e) }
 func (invalidError) Unwrap() error   { return replog.ErrMembers }
+
+// cannotApplyError is why a learner is not promoted. It matches ErrCannotApply, without
+// adding to the text.
+type cannotApplyError string
+
+func (e cannotApplyError) Error() string { return string(e) }
+func (cannotApplyError) Unwrap() error   { return ErrCannotApply }
+
+// cannotApply returns the outcome of an edit that a learner's failure has ended. It is
+// not Malformed, which would tell the callers of all releases that nothing has changed.
+func cannotApply(reason string) rsm.Outcome {
+	return rsm.Outcome{Kind: rsm.Unknown, Cached: true, Result: reason}
+}
+
+func isCannotApply(o rsm.Outcome) bool { return o.Kind == rsm.Unknown && o.Cached }
 
 // Invalidf returns the error for an edit that must not be retried.
 func Invalidf(format string, args ...any) error { return invalidError(fmt.Sprintf(format, args...)) }

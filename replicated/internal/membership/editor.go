@@ -52,6 +52,9 @@ func (attempt Editor) Add(ctx context.Context, m replog.Member) error {
 	}
 	// The first edit has taken effect, so no failure of the second is ErrNotApplied.
 	e := message.Edit{Verb: message.PromoteMember, Members: []replog.Member{m}}
+	// Version 0 would begin another call, and the leader would take a failure since the
+	// first edit for an old one. That edit has outdated version 1.
+	e.Version = 1
 	_, err := attempt.retry(ctx, e, rsm.ErrUnknown)
 	return err
 }
@@ -139,6 +142,9 @@ func (attempt Editor) retry(ctx context.Context, e message.Edit, effect error) (
 		}
 		if o.Kind == rsm.Malformed {
 			return "", fmt.Errorf("replicated: %v: %w", e, invalidError(o.Result))
+		}
+		if isCannotApply(o) {
+			return "", fmt.Errorf("replicated: %v: %w: %w", e, cannotApplyError(o.Result), rsm.ErrUnknown)
 		}
 		// No leader has version 0, so an attempt without a version changes nothing. It
 		// only learns the version.

@@ -35,6 +35,8 @@ type ExecutorConfig struct {
 	CatchingUpTo func(machine.Machine) []replog.Member
 	// NodeAt returns the ID of the node that runs at an address.
 	NodeAt func(ctx context.Context, address string) (machine.NodeID, error)
+	// Send sends a message to another node. Delivery is not guaranteed.
+	Send func(to machine.NodeID, m machine.Data)
 
 	// An edit waits for up to QueueTimeout, and then runs for up to RunTimeout. So
 	// one that waits for a node does not block the others.
@@ -47,45 +49,92 @@ type Executor struct {
 	config ExecutorConfig
 	// running has a value while an edit runs.
 	running chan struct{}
+
+	learners *learners
+	waiting  waitingSlot
 }
 
 // NewExecutor returns an idle Executor.
 func NewExecutor(rt *sched.Scheduler, c ExecutorConfig) *Executor {
-	return &Executor{rt: rt, config: c, running: make(chan struct{}, 1)}
+	return &Executor{
+		rt:       rt,
+		config:   c,
+		running:  make(chan struct{}, 1),
+		learners: &learners{rt: rt, config: c, records: map[machine.NodeID]progress{}},
+	}
+}
+
+// Receive takes the report of a learner. It does not block.
+func (x *Executor) Receive(from machine.NodeID, report message.AppliedReport) {
+	x.learners.receive(from, report)
 }
 
 // Execute makes one attempt at an edit. It replaces a change that still waits for
 // nodes to catch up.
 func (x *Executor) Execute(ctx context.Context, e message.Edit) rsm.Outcome {
+	if e.Version == 0 { // the first attempt of a call
+		x.learners.beginCall(e.Members)
+	}
 	return x.execute(ctx, request{Edit: e})
 }
 
 // ExecuteUnlessChanging is Execute for an edit that must not replace a change in
-// progress.
+// progress. Its caller makes no second attempt, and the leader does not resume it.
 func (x *Executor) ExecuteUnlessChanging(ctx context.Context, e message.Edit) rsm.Outcome {
-	return x.execute(ctx, request{Edit: e, yields: true})
+	r := request{Edit: e, yields: true}
+	o := x.execute(ctx, r)
+	if o == learnersEligible {
+		return x.execute(ctx, r)
+	}
+	return o
 }
 
 func (x *Executor) execute(ctx context.Context, r request) rsm.Outcome {
+	// The wait for learners comes after the edit's turn, so that it delays no other edit.
+	o, waiting := x.takeTurn(ctx, r)
+	if waiting != nil {
+		return x.awaitLearners(ctx, waiting)
+	}
+	return o
+}
+
+// awaitLearners waits for the learners of an edit, for up to RunTimeout.
+func (x *Executor) awaitLearners(ctx context.Context, w *waitingEdit) rsm.Outcome {
+	ctx, cancel := x.rt.WithTimeout(ctx, x.config.RunTimeout)
+	defer cancel()
+	if x.learners.await(ctx, w.learners) {
+		return learnersEligible
+	}
+	o := x.learners.outcome(w.learners)
+	if isCannotApply(o) {
+		x.waiting.drop(w)
+	}
+	return o
+}
+
+// takeTurn runs an edit once no other one does. It returns the edit as a waitingEdit if it
+// must wait for learners.
+func (x *Executor) takeTurn(ctx context.Context, r request) (rsm.Outcome, *waitingEdit) {
 	queued, cancelQueued := x.rt.WithTimeout(ctx, x.config.QueueTimeout)
 	defer cancelQueued()
 	if err := x.checkWitnesses(queued, r.Members); err != nil {
-		return Refusal(err)
+		return Refusal(err), nil
 	}
 	select {
 	case sched.Slot(x.rt, x.running) <- struct{}{}:
 		defer func() { <-sched.Wait(x.rt, x.running) }()
 	case <-sched.Wait(x.rt, queued.Done()):
-		return notApplied
+		return notApplied, nil
 	}
 
 	ctx, cancel := x.rt.WithTimeout(ctx, x.config.RunTimeout)
 	defer cancel()
 	// A deposed leader would use stale members.
-	if _, err := x.config.ReadIndex(ctx); err != nil {
-		return notApplied
+	committed, err := x.config.ReadIndex(ctx)
+	if err != nil {
+		return notApplied, nil
 	}
-	return x.submit(ctx, r)
+	return x.submit(ctx, r, committed)
 }
 
 // checkWitnesses checks that the new witnesses among members are running. A witness
@@ -110,54 +159,85 @@ func (x *Executor) checkWitnesses(ctx context.Context, members []replog.Member) 
 	return nil
 }
 
+// decision is the plan for an edit, apart from its request.
+type decision struct {
+	outcome rsm.Outcome
+	// earlierGoal is set if an earlier attempt has begun the same change.
+	earlierGoal []replog.Member
+	// waiting is set if the edit must wait for learners.
+	waiting *waitingEdit
+}
+
 // submit plans an edit in the group's goroutine, so that the members cannot change
 // between the plan and its request. Then it waits for the outcome.
-func (x *Executor) submit(ctx context.Context, r request) rsm.Outcome {
-	planned := make(chan rsm.Outcome, 1)
-	// earlierGoal gets a value, before planned, if an earlier attempt has begun the
-	// same change.
-	earlierGoal := make(chan []replog.Member, 1)
+func (x *Executor) submit(ctx context.Context, r request, committed uint64) (rsm.Outcome, *waitingEdit) {
+	planned := make(chan decision, 1)
 	responses := calls.NewFuture()
 	id := x.config.Calls.Add(responses)
 	defer x.config.Calls.Cancel(id)
 	x.config.Calls.Decide(id, func(m machine.Machine) machine.Op {
-		x.config.UpdateView(m) // the view lags within a burst of inputs
-		p := planner{
-			log:        x.config.Log,
-			peers:      x.config.Peers,
-			view:       x.config.Views.Current(),
-			catchingUp: x.config.CatchingUpTo(m),
-		}
-		op, o := p.plan(r)
-		if op == nil && o.Kind == rsm.Unknown {
-			earlierGoal <- p.catchingUp
-		}
-		planned <- o
+		op, d := x.decide(m, r, committed)
+		planned <- d
 		return op
 	})
 	x.rt.Reach(markEditing)
 
 	// Without a request, the plan is the outcome. With one, the plan is Unknown with
 	// a reason, and stays the outcome unless the log completes the request in time.
-	o := unknown
-	for o.Kind == rsm.Unknown {
+	d := decision{outcome: unknown}
+	for d.outcome.Kind == rsm.Unknown && d.waiting == nil {
 		select {
-		case o = <-sched.Case(x.rt, planned):
-			if len(earlierGoal) > 0 {
-				return x.awaitGoal(ctx, <-sched.Wait(x.rt, earlierGoal), o)
+		case d = <-sched.Case(x.rt, planned):
+			if d.earlierGoal != nil {
+				return x.awaitGoal(ctx, d.earlierGoal, d.outcome), nil
 			}
 		case response := <-sched.Case(x.rt, (<-chan calls.Response)(responses)):
 			if len(planned) > 0 { // both were ready
-				o = <-sched.Wait(x.rt, planned)
+				d = <-sched.Wait(x.rt, planned)
 			}
-			return conclude(r.Verb, o, response)
+			return conclude(r.Verb, d.outcome, response), nil
 		case <-sched.Case(x.rt, ctx.Done()):
-			return o
+			return d.outcome, nil
 		case <-sched.Wait(x.rt, x.config.Life.Stopped()):
-			return o
+			return d.outcome, nil
 		}
 	}
-	return o
+	return d.outcome, d.waiting
+}
+
+// decide plans an edit, and makes it the waiting one if it needs learners that are not
+// eligible. It runs in the group's goroutine.
+func (x *Executor) decide(m machine.Machine, r request, committed uint64) (machine.Op, decision) {
+	x.config.UpdateView(m) // the view lags within a burst of inputs
+	if w := r.resumes; w != nil && (w != x.waiting.get() || !x.isCurrent(w)) {
+		return nil, decision{outcome: notApplied}
+	}
+	p := planner{
+		log:        x.config.Log,
+		peers:      x.config.Peers,
+		view:       x.config.Views.Current(),
+		catchingUp: x.config.CatchingUpTo(m),
+		waiting:    x.Waiting(),
+		standingOf: x.learners.standingOf,
+		check:      m.(replog.Node).Check,
+	}
+	op, o := p.plan(r)
+
+	d := decision{outcome: o}
+	switch {
+	case o == learnersBehind:
+		d.waiting = &waitingEdit{edit: r.Edit, learners: p.promotedBy(r.Edit), term: p.view.Term}
+		x.learners.setTargets(d.waiting.learners, p.view, committed)
+	case op == nil && o.Kind == rsm.Unknown:
+		d.earlierGoal = p.catchingUp
+	}
+	// Even an edit that changes nothing replaces the waiting one: that is how Demote
+	// cancels a promotion.
+	accepted := o.Kind == rsm.Applied || o.Kind == rsm.Unknown
+	if accepted && r.changesMembers() && !r.yields {
+		x.setWaiting(d.waiting)
+	}
+	return op, d
 }
 
 // conclude returns the outcome of an edit whose request the log has responded to.
@@ -169,7 +249,7 @@ func conclude(verb message.Verb, planned rsm.Outcome, response calls.Response) r
 		return planned
 	case verb == message.TransferLeadership:
 		return planned // the next attempt confirms that the right node leads
-	case planned.Result == correctingAddresses:
+	case planned.Result == correctingAddresses, planned.Result == addingLearners:
 		return planned // the next attempt makes the change itself
 	}
 	return applied

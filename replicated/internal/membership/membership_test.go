@@ -85,7 +85,10 @@ func TestPlan(t *testing.T) {
 	} {
 		v := fake.View(1, 1, voter(1), voter(2), voter(3), learner(4))
 		v.Changing = test.catchingUp != nil
-		op, o := planner{log: log, peers: fake.Host{3: {}}, view: v, catchingUp: test.catchingUp}.plan(test.request)
+		p := planner{log: log, peers: fake.Host{3: {}}, view: v, catchingUp: test.catchingUp}
+		p.standingOf = func(machine.NodeID) standing { return eligible }
+		p.check = func(machine.Op) error { return nil }
+		op, o := p.plan(test.request)
 		require.Equal(t, test.submits, op != nil, name)
 		require.Equal(t, test.want, o.Kind, name)
 	}

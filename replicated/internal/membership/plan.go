@@ -14,14 +14,34 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// correctingAddresses is the result of an attempt that only corrects addresses.
-const correctingAddresses = "the addresses of learners are being corrected"
+// The results of attempts that only prepare a change.
+const (
+	correctingAddresses = "the addresses of learners are being corrected"
+	addingLearners      = "the new voters are being added as learners"
+)
+
+// waitsForNodes begins the result of an attempt that has waited for other nodes.
+const waitsForNodes = "the change waits for nodes to catch up"
+
+var (
+	// learnersBehind is the plan for an edit that promotes a learner that is not eligible.
+	learnersBehind = rsm.Outcome{Kind: rsm.Unknown, Result: "the change waits for learners to apply the log"}
+	// learnersEligible ends the wait for them. The next attempt makes the change.
+	learnersEligible = rsm.Outcome{Kind: rsm.Unknown, Result: "the learners have applied the log, and are being promoted"}
+)
 
 // request is an edit at the leader.
 type request struct {
 	message.Edit
 	// yields means that the edit must not replace a change in progress.
 	yields bool
+	// resumes is set if the leader repeats the edit for a caller that has left.
+	resumes *waitingEdit
+}
+
+// changesMembers reports whether the edit is meant to.
+func (r request) changesMembers() bool {
+	return r.Verb != message.ListMembers && r.Verb != message.TransferLeadership
 }
 
 // planner decides about one edit. It has no side effects.
@@ -31,6 +51,12 @@ type planner struct {
 	view  *view.View
 	// catchingUp is the result of ExecutorConfig.CatchingUpTo.
 	catchingUp []replog.Member
+	// waiting is the result of Executor.Waiting.
+	waiting bool
+	// standingOf returns the standing of a learner.
+	standingOf func(machine.NodeID) standing
+	// check returns why the log would refuse a request.
+	check func(machine.Op) error
 }
 
 // plan returns either the outcome of an edit, or the request that executes it and the
@@ -45,7 +71,7 @@ func (p planner) plan(r request) (machine.Op, rsm.Outcome) {
 		return nil, rsm.Outcome{Kind: rsm.Applied, Result: string(replog.AppendMembers(nil, before))}
 	case r.Version != v.Version:
 		return nil, rsm.Outcome{Kind: rsm.NotApplied, Seq: v.Version}
-	case r.yields && v.Changing:
+	case r.yields && (v.Changing || p.waiting):
 		return nil, Refusal(replog.ErrChanging)
 	case r.Verb == message.TransferLeadership:
 		return p.planTransfer(before, r.Members[0].ID)
@@ -70,9 +96,19 @@ func (p planner) planChange(before []replog.Member, e message.Edit) (machine.Op,
 	if !p.view.Changing && slices.Equal(before, after) {
 		return nil, applied
 	}
+	// An invalid edit must have no effect, so it is refused before any preparation.
+	if err := p.check(log.Change(after)); errors.Is(err, replog.ErrMembers) {
+		return nil, Refusal(err)
+	}
 	// This precedes the check of the connections, which a mistyped address fails.
 	if corrected := correctAddresses(before, after); corrected != nil {
 		return log.Change(corrected), rsm.Outcome{Kind: rsm.Unknown, Result: correctingAddresses}
+	}
+
+	// This precedes it too: a learner that has failed is often down, but its reason says more.
+	promoted := p.promoted(before, after)
+	if p.hasStanding(promoted, failed, failedEarlier) {
+		return nil, learnersBehind
 	}
 
 	// The log waits for new voters to catch up, but not for existing ones. If
@@ -86,14 +122,64 @@ func (p planner) planChange(before []replog.Member, e message.Edit) (machine.Op,
 		return nil, Refusal(err)
 	}
 
-	reasons := append([]string{"the change waits for nodes to catch up"}, unreachable...)
+	reasons := append([]string{waitsForNodes}, unreachable...)
 	waiting := rsm.Outcome{Kind: rsm.Unknown, Result: strings.Join(reasons, "; ")}
 	// A repeated change would discard the progress of the new nodes, and move the
 	// index that they must reach. Over a slow link they might never catch up.
 	if slices.Equal(p.catchingUp, after) {
 		return nil, waiting
 	}
+	if extended := withNewVotersAsLearners(before, after); extended != nil {
+		return log.Change(extended), rsm.Outcome{Kind: rsm.Unknown, Result: addingLearners}
+	}
+	if p.hasStanding(promoted, behind, failed, failedEarlier) {
+		return nil, learnersBehind
+	}
 	return log.Change(after), waiting
+}
+
+// promoted returns the learners that become voters. That leaves out a leader that takes
+// back its own demotion.
+func (p planner) promoted(before, after []replog.Member) []machine.NodeID {
+	var ids []machine.NodeID
+	for _, m := range after {
+		if m.Kind == replog.Voter && m.ID != p.view.Self && isLearner(before, m.ID) {
+			ids = append(ids, m.ID)
+		}
+	}
+	return ids
+}
+
+// promotedBy returns the learners that a valid edit makes voters.
+func (p planner) promotedBy(e message.Edit) []machine.NodeID {
+	before := peers.Locate(p.peers, p.view.Members)
+	after, _ := Apply(e, before) // plan has checked it
+	return p.promoted(before, after)
+}
+
+// hasStanding reports whether one of the learners has one of the standings.
+func (p planner) hasStanding(learners []machine.NodeID, standings ...standing) bool {
+	return slices.ContainsFunc(learners, func(id machine.NodeID) bool {
+		return slices.Contains(standings, p.standingOf(id))
+	})
+}
+
+// withNewVotersAsLearners returns before with the voters that only after has, as learners,
+// or nil if there are none. That is a change of its own, because the log would promote
+// them as soon as they have stored the entries.
+func withNewVotersAsLearners(before, after []replog.Member) []replog.Member {
+	extended := slices.Clone(before)
+	for _, m := range after {
+		if _, known := replog.Find(before, m.ID); !known && m.Kind == replog.Voter {
+			m.Kind = replog.Learner
+			extended = append(extended, m)
+		}
+	}
+	if len(extended) == len(before) {
+		return nil
+	}
+	slices.SortFunc(extended, byID)
+	return extended
 }
 
 // checkGrowth refuses to exceed replog.MostMembers while a member may run release

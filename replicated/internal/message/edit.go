@@ -14,7 +14,9 @@ import (
 //
 // The response is an rsm.Outcome. Applied means done, and Malformed means
 // invalid. After NotApplied or Unknown, the caller retries. Result holds the
-// reason for a failure, and Seq the leader's membership version, or 0.
+// reason for a failure, and Seq the leader's membership version, or 0. Unknown
+// with Cached means that a learner cannot apply the log, so a retry is useless.
+// Callers of dd5ee4ed and earlier releases retry nevertheless.
 type Edit struct {
 	ID   machine.RequestID
 	Verb Verb

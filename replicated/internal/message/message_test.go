@@ -36,6 +36,7 @@ func FuzzMessage(f *testing.F) {
 		f.Add(message.Edit{ID: 1, Verb: v, Version: 2, Members: members}.AppendTo(nil))
 		f.Add(message.Edit{Verb: v}.AppendTo(nil))
 	}
+	f.Add(message.AppliedReport{Confirmed: 1, Applied: 2, Reason: "r", Failed: true}.Notification().AppendTo(nil))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		m, err := message.Decode(b)
 		if err != nil {
@@ -44,6 +45,11 @@ func FuzzMessage(f *testing.F) {
 		again, err := message.Decode(m.(machine.Data).AppendTo(nil))
 		require.NoError(t, err)
 		require.Equal(t, m, again)
+		response, _ := m.(message.Response)
+		if report, ok := response.AppliedReport(); ok {
+			reportAgain, _ := report.Notification().AppliedReport()
+			require.Equal(t, report, reportAgain)
+		}
 		if e, ok := m.(message.Edit); ok && e.Verb != message.ListMembers && e.Verb != message.TransferLeadership {
 			if after, err := membership.Apply(e, replog.Voters(1, 2, 3)); err != nil {
 				require.ErrorIs(t, err, replog.ErrMembers)

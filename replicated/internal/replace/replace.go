@@ -44,6 +44,8 @@ type Config struct {
 	// Ready requests the status of a member, and reports whether it is healthy and
 	// has applied the log up to index.
 	Ready func(id machine.NodeID, index uint64) bool
+	// Waiting reports whether a change waits for learners, which the view does not show.
+	Waiting func() bool
 	// Execute makes one attempt at an edit, unless another change is in progress.
 	Execute func(context.Context, message.Edit) rsm.Outcome
 }
@@ -95,7 +97,7 @@ func (r *replacer) check(earlier replog.State) {
 	v := r.config.Views.Current()
 	// Finding spares costs a request to each learner, so it waits for a dead voter.
 	dead, _ := r.policy.choose(r.observe(v, nil))
-	if dead == 0 || v.Changing {
+	if dead == 0 || v.Changing || r.config.Waiting() {
 		r.reported = 0
 		return
 	}
