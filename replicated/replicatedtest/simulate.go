@@ -71,6 +71,9 @@ type Simulation[A rsm.StateMachine] struct {
 // saved plans first. The environment variable TENET_SEED is the first seed, by
 // default 1. See [docs/check/simulation.md].
 //
+// An [rsm.LogView] reports the application's own version, and a made-up time that takes
+// steps from a second to a day, so that deadlines pass.
+//
 // A final check restores one snapshot into both a used instance and a new one,
 // and compares the two. A failure of this check saves no plan.
 //

@@ -36,7 +36,7 @@ type Upgrade[Old, New rsm.StateMachine] struct {
 	// NoRollback means that the old build never replaces the new one. Its Restore
 	// may then fail on a new snapshot, but must not misread it: a rolling upgrade
 	// sends one to an old node that has fallen behind. Without NoRollback, a
-	// rollback must work until a command requires the new version.
+	// rollback must work until the new version is activated.
 	NoRollback bool
 	// NoRolling means that all nodes stop before the first one changes its build.
 	NoRolling bool
@@ -52,6 +52,9 @@ type Upgrade[Old, New rsm.StateMachine] struct {
 //   - the builds have different results or states after the same commands;
 //   - a snapshot of either build cannot be restored, or loses data;
 //   - a node stops, or no generated command can be decoded.
+//
+// If a build embeds [rsm.LogView], the new version is activated after the last upgrade.
+// Until then the builds must agree, and afterwards the new one must agree with itself.
 //
 // A failure names the seed that repeats it, as the environment variable
 // TENET_SEED. Each instance of an [rsm.Persistent] application begins with an

@@ -25,6 +25,8 @@ type Machine struct {
 	// Writes that begin a file or fill it with zeros do not count.
 	LastWrite int64
 	Usage     Usage
+	// Skew is how far the clock is ahead, from the next process on. It may be negative.
+	Skew time.Duration
 
 	world *World
 	name  string

@@ -45,7 +45,12 @@ type Process struct {
 	checked bool
 }
 
-func (w *World) newProcess(name string, m *Machine) *Process { return w.newSkewed(name, m, 0) }
+func (w *World) newProcess(name string, m *Machine) *Process {
+	if m == nil {
+		return w.newSkewed(name, nil, 0)
+	}
+	return w.newSkewed(name, m, m.Skew)
+}
 
 func (w *World) newSkewed(name string, m *Machine, skew time.Duration) *Process {
 	clock := sched.Clock{}

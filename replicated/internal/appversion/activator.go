@@ -6,7 +6,10 @@ import (
 	"log/slog"
 	"sync/atomic"
 
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/compare"
 	"github.com/tenet-go/tenet/replicated/internal/view"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 // ActivatorConfig connects an Activator to its node.
@@ -62,18 +65,45 @@ func (a *Activator) Found(ctx context.Context) {
 }
 
 func (a *Activator) foundAsLeader(ctx context.Context) {
+	checker := a.config.Checker
 	// After a restart, a log looks unused until it is applied again.
-	err := a.config.Checker.config.CatchUp(ctx)
+	err := checker.config.CatchUp(ctx)
 	if err != nil || !a.IsFounding() {
 		return
 	}
-	err = a.config.Checker.Require(ctx, a.config.Version)
+	err = checker.require(ctx, a.config.Version, func(context.Context) []machine.NodeID {
+		return silentMinority(checker.config.Replicas.Survey())
+	})
 	// Founders with different builds must still serve. Any other error means that the
 	// node stops.
 	if errors.Is(err, ErrVersion) {
 		a.config.Logger.Warn(`the new cluster begins with an earlier version of the application: `+
 			`run "tenet node activate" when all members run this one`, "group", a.config.GroupID, "error", err)
 	}
+}
+
+// silentMinority returns the members that have announced no version, if the other voters
+// are a majority. An unused log need not wait for them: they have nothing to lose, and one
+// with a lower version stops before the first command.
+func silentMinority(s compare.Survey) (silent []machine.NodeID) {
+	voters, silentVoters := 0, 0
+	for _, m := range s.Members.Members {
+		isSilent := unannounced(s, m.ID)
+		if isSilent {
+			silent = append(silent, m.ID)
+		}
+		if m.Kind == replog.Learner {
+			continue
+		}
+		voters++
+		if isSilent {
+			silentVoters++
+		}
+	}
+	if 2*silentVoters >= voters {
+		return nil
+	}
+	return silent
 }
 
 // Follow tries once per election timeout to activate this version, until it is active.

@@ -93,6 +93,13 @@ func (c *Checker) Observe(version uint64) { Raise(&c.required, version) }
 // Require returns nil once a committed entry requires at least this version. The
 // error wraps an [Error] if a member is not known to run the version.
 func (c *Checker) Require(ctx context.Context, version uint64) error {
+	return c.require(ctx, version, c.absentFounders)
+}
+
+// exemption returns the members that need not have announced a version.
+type exemption func(context.Context) []machine.NodeID
+
+func (c *Checker) require(ctx context.Context, version uint64, exempt exemption) error {
 	var retry backoff.Delay
 	for c.Required() < version {
 		// This node may be behind, and know neither the requirement nor the members.
@@ -102,7 +109,7 @@ func (c *Checker) Require(ctx context.Context, version uint64) error {
 		if c.Required() >= version {
 			return nil
 		}
-		if err := c.check(ctx, version); err != nil {
+		if err := c.check(ctx, version, exempt); err != nil {
 			return err
 		}
 		outcome, err := c.config.Propose(ctx, Entry(version))
@@ -122,10 +129,10 @@ func (c *Checker) Require(ctx context.Context, version uint64) error {
 }
 
 // check returns an error unless all members run at least this version.
-func (c *Checker) check(ctx context.Context, version uint64) error {
+func (c *Checker) check(ctx context.Context, version uint64, exemptions exemption) error {
 	// Even if the poll is cut short, the error names the members that are behind.
 	_, pollErr := c.config.Replicas.Poll(ctx, version)
-	exempt := c.absentFounders(ctx)
+	exempt := exemptions(ctx)
 	reasons := obstacles(c.config.Replicas.Survey(), version, c.config.Witness(), exempt)
 	if len(reasons) == 0 {
 		return pollErr

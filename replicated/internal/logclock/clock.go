@@ -221,10 +221,10 @@ func (c *Clock) Problems() (problems []string) {
 
 func distance(a, b uint64) uint64 { return max(a, b) - min(a, b) }
 
-// describe formats milliseconds in whole seconds.
+// describe formats milliseconds, rounded to seconds.
 func describe(milliseconds uint64) string {
 	const century = 100 * 365 * 24 * 3600 // a Duration holds little more
-	seconds := milliseconds / 1000
+	seconds := (milliseconds + 500) / 1000
 	if seconds > century {
 		return "more than 100 years"
 	}

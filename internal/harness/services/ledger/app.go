@@ -8,7 +8,9 @@ import (
 	"io"
 	"math/rand/v2"
 	"strings"
+	"time"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -46,8 +48,28 @@ func (a *App) text(app rsm.StateMachine) string {
 	return text.String()
 }
 
-// Apply applies one command to an application of any kind, and commits it.
+// Apply applies one command to an application of any kind, and commits it. The
+// application's own version is active, as in a new cluster, and the time is TimeAt(index).
 func Apply(app rsm.StateMachine, index uint64, command string) string {
+	if view := rsm.LogViewOf(app); view != nil {
+		view.SetLogView(index, private.VersionOf(app), TimeAt(index))
+	}
+	return ApplyAsViewed(app, index, command)
+}
+
+// TimeAt makes up the log's time at an index. A run lasts only minutes, so the real time
+// would let few of an application's deadlines pass. This one stands still, and takes steps
+// of a second, a minute, an hour and a day.
+func TimeAt(index uint64) time.Time {
+	begin := time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
+	passed := time.Duration(index/2) * time.Second
+	passed += time.Duration(index/8) * time.Minute
+	passed += time.Duration(index/32) * time.Hour
+	return begin.Add(passed).AddDate(0, 0, int(index/128))
+}
+
+// ApplyAsViewed is Apply for a caller that has set the application's rsm.LogView.
+func ApplyAsViewed(app rsm.StateMachine, index uint64, command string) string {
 	batcher, ok := app.(rsm.Batcher)
 	if !ok {
 		return app.Apply(index, command)

@@ -65,6 +65,7 @@ func (c *cluster) play() {
 	c.upgrade(!rolling)
 
 	c.begin(afterUpgrade)
+	c.activate()
 	c.commit(c.w.Machines)
 	c.lag()
 	c.join(newBuild)
@@ -83,6 +84,18 @@ func (c *cluster) upgrade(rolling bool) {
 		c.begin(wholeRestart)
 	}
 	c.deploy(newBuild, rolling)
+}
+
+// activate activates the new version amid commands, as an operator does after a deploy.
+// Without an rsm.LogView that would change no behavior, so it is left to DoVersion.
+func (c *cluster) activate() {
+	if !c.history.viewsLog {
+		return
+	}
+	c.send()
+	c.insist(pick(c, c.w.Machines...), "activate its version", func(ctx context.Context, n *node) error {
+		return n.running.Activate(ctx, c.history.versions[newBuild])
+	})
 }
 
 func (c *cluster) deploy(b build, rolling bool) {

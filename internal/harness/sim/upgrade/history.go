@@ -3,9 +3,11 @@ package upgrade
 import (
 	"fmt"
 	"math/rand/v2"
+	"time"
 
 	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 // history is the one order of the commands, and what each build makes of it. A
@@ -20,6 +22,8 @@ type history struct {
 	log        []entry
 	references [2]reference // by build
 	versions   [2]uint64    // by build
+	// viewsLog means that one of the builds embeds an rsm.LogView.
+	viewsLog bool
 	// newCommands has the versions that the commands of new clients require, and
 	// oldCommands the commands of old clients.
 	newCommands map[string]uint64
@@ -29,6 +33,10 @@ type history struct {
 type entry struct {
 	index   uint64
 	command string
+	// version and time are what an rsm.LogView reports for the command. In a cluster, they
+	// are zero unless one of the builds has a view.
+	version uint64
+	time    time.Time
 }
 
 func (e entry) String() string {
@@ -45,6 +53,7 @@ func newHistory(p *Pair, logf func(string, ...any)) *history {
 	for _, b := range []build{oldBuild, newBuild} {
 		h.references[b].instance = p.newInstance(b)
 		h.versions[b] = private.VersionOf(h.references[b].app)
+		h.viewsLog = h.viewsLog || rsm.LogViewOf(h.references[b].app) != nil
 	}
 	return h
 }
@@ -81,8 +90,16 @@ func (h *history) record(position int, e entry) *finding {
 		h.log = append(h.log, e)
 		h.logf("log index %d: %#.200q", e.index, e.command)
 	}
-	if known := h.log[position-1]; known != e {
+	known := h.log[position-1]
+	if known.index != e.index || known.command != e.command {
 		return found(oneLog, "its command number %d is %v, but that of another replica is %v", position, e, known)
+	}
+	if known.version != e.version || !known.time.Equal(e.time) {
+		return found(oneLog, "it applies %v with version %d at %v, but another replica with version %d at %v",
+			e, e.version, e.time, known.version, known.time)
+	}
+	if position > 1 && e.time.Before(h.log[position-2].time) {
+		return found(oneLog, "the log's time falls from %v to %v at %v", h.log[position-2].time, e.time, e)
 	}
 	return nil
 }
@@ -189,8 +206,8 @@ func (h *history) compareBuilds(position int) *finding {
 // remedy is for a command that the builds apply differently.
 func (h *history) remedy(e entry) string {
 	if h.oldCommands[e.command] {
-		return "The new build must apply an old command exactly as before, down to the text of an error. " +
-			"To change its effect, add a command or field that requires a version"
+		return "Until its version is active, the new build must apply an old command as before. " +
+			"Raise ApplicationVersion, embed rsm.LogView, and let the change depend on ActiveVersion"
 	}
 	return fmt.Sprintf("NewCommand returns it with version %d, and the old build has version %d, so it reaches old nodes. "+
 		"Raise ApplicationVersion, and let Typed.Version return that for each new command or field", h.newCommands[e.command], h.versions[oldBuild])

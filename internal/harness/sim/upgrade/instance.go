@@ -41,8 +41,11 @@ var hashSeed = maphash.MakeSeed()
 
 // apply returns an outcome without the state.
 func (in instance) apply(e entry) (o outcome, _ *finding) {
+	if view := rsm.LogViewOf(in.app); view != nil {
+		view.SetLogView(e.index, e.version, e.time)
+	}
 	mark := undecoded.Now()
-	if err := guard(func() { o.result = ledger.Apply(in.app, e.index, e.command) }); err != nil {
+	if err := guard(func() { o.result = ledger.ApplyAsViewed(in.app, e.index, e.command) }); err != nil {
 		return o, found(noPanic, "%v fails on %v: %v", in.build, e, err)
 	}
 	if mark.Failed(o.result) {

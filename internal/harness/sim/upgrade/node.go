@@ -15,6 +15,10 @@ import (
 
 // node is one process of a machine. It is the state machine of its replicated.Node.
 type node struct {
+	// LogView is nil unless one of the builds has one. The nodes of both builds then have
+	// it, so that the history gets a version and a time from any of them.
+	*rsm.LogView
+
 	cluster *cluster
 	process *sim.Process
 	replica *replica
@@ -27,6 +31,9 @@ type node struct {
 // their stage.
 func (c *cluster) runNode(p *sim.Process) error {
 	n := &node{cluster: c, process: p, replica: c.history.newReplica(c.builds[p.Machine])}
+	if c.history.viewsLog {
+		n.LogView = new(rsm.LogView)
+	}
 	err := n.serve()
 	switch {
 	case n.outdated:
@@ -86,7 +93,12 @@ func (n *node) check(f *finding) {
 }
 
 func (n *node) Apply(index uint64, command string) string {
-	result, f := n.replica.step(entry{index, command})
+	e := entry{index: index, command: command}
+	if n.LogView != nil {
+		e.version = n.ActiveVersion(index)
+		e.time = n.LogTime(index)
+	}
+	result, f := n.replica.step(e)
 	if f != nil {
 		n.check(f)
 		n.process.Yield() // the history must not be used after a finding

@@ -3,6 +3,7 @@ package upgrade
 import (
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/harness/services/ledger"
 	"github.com/tenet-go/tenet/internal/harness/sim"
 )
 
@@ -95,12 +96,21 @@ func (r *rehearsal) replay(b build, position int) *replica {
 	return one
 }
 
+// activeVersion returns that of the old build, until no rollback can follow.
+func (r *rehearsal) activeVersion() uint64 {
+	if r.stage == afterUpgrade {
+		return r.history.versions[newBuild]
+	}
+	return r.history.versions[oldBuild]
+}
+
 // send has all replicas apply commands of a client.
 func (r *rehearsal) send(client build) {
 	for range r.commands {
 		q, f := r.history.draw(r.w.Rand(), client, r.stage == afterUpgrade)
 		r.check(f)
-		e := entry{index: uint64(len(r.history.log) + 1), command: q.command}
+		index := uint64(len(r.history.log) + 1)
+		e := entry{index: index, command: q.command, version: r.activeVersion(), time: ledger.TimeAt(index)}
 		for _, one := range r.replicas {
 			_, f := one.step(e)
 			r.check(f)
