@@ -3,6 +3,7 @@ package replicatedtest_test
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -164,17 +165,35 @@ func TestNewNodeAfterAFix(t *testing.T) {
 // The steps are those of "A panic in Apply" in docs/build/replicated.md.
 func TestNewNodeAfterASkippedCommand(t *testing.T) {
 	onShelves(t, func(t *testing.T, s *shelves) {
-		s.deploy(shelfBuild{panics: true}, founders...)
-		s.do("5")
-		_, err := s.Node(s.Leader()).Do(limited(t, 10*time.Second), "0")
-		require.ErrorIs(t, err, replicated.ErrUnknown)
-
-		s.deploy(shelfBuild{}, founders...) // this build gives the command no effect
-		s.do("1")
+		s.skipACommand(founders...)
 		s.compact()
 		s.deploy(shelfBuild{panics: true}, founders...)
 		s.requireRestored(6, 1, 2, 3, s.add(s.Join()))
 	}, changeableLogs)
+}
+
+func TestALateFounderAfterASkippedCommand(t *testing.T) {
+	onShelves(t, func(t *testing.T, s *shelves) {
+		s.Stop(3) // before the first election, so its log is empty
+		s.skipACommand(1, 2)
+		require.NoError(t, s.Node(1).Compact())
+		require.NoError(t, s.Node(2).Compact())
+		s.deploy(shelfBuild{panics: true}, 1, 2)
+		s.Start(3)
+		s.requireRestored(6, founders...)
+	}, changeableLogs, fixedLogs)
+}
+
+// skipACommand commits a command that panics, and then runs a build that gives it no
+// effect. That leaves 6 items.
+func (s *shelves) skipACommand(nodes ...machine.NodeID) {
+	s.t.Helper()
+	s.deploy(shelfBuild{panics: true}, nodes...)
+	s.do("5")
+	_, err := s.Node(s.Leader()).Do(limited(s.t, 10*time.Second), "0")
+	require.ErrorIs(s.t, err, replicated.ErrUnknown)
+	s.deploy(shelfBuild{}, nodes...)
+	s.do("1")
 }
 
 func TestALateFounderGetsTheSnapshot(t *testing.T) {
@@ -214,8 +233,15 @@ func TestNoRestartExecutesACompactedCommand(t *testing.T) {
 			onShelves(t, func(t *testing.T, s *shelves) {
 				s.oversell()
 				compact(s)
-				s.deploy(shelfBuild{fixed: true}, founders...)
-				s.requireRestored(7, founders...)
+
+				// The old leader stays down, so that no follower gets its snapshot later.
+				leader := s.Leader()
+				followers := slices.DeleteFunc(slices.Clone(founders), func(id machine.NodeID) bool { return id == leader })
+				s.Crash(leader)
+				s.deploy(shelfBuild{fixed: true}, followers...)
+				s.requireRestored(7, followers...)
+				s.Start(leader)
+				s.requireRestored(7, leader)
 			}, changeableLogs, fixedLogs)
 		})
 	}

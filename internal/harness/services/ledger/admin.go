@@ -87,6 +87,7 @@ func (w *full) finish() {
 	}
 	w.insist(id, func(ctx context.Context, c *service.Client) error { return w.verify(ctx, c, 0) })
 	w.insist(id, w.checkCompact)
+	w.insist(id, w.checkCompactAll)
 	w.insist(id, w.checkEdits)
 	if err := w.At(id, w.checkGroups); err != nil {
 		w.Fail(service.Operable, "groups are created and destroyed", err.Error())
@@ -128,6 +129,32 @@ func (w *full) checkCompact(_ context.Context, c *service.Client) error {
 		return fmt.Errorf("after Compact, the snapshot of index %d lacks %v", s.Snapshot, l.entries[l.floor])
 	}
 	return err
+}
+
+// checkCompactAll compacts all members through a client. Each must then show a snapshot
+// of all that had completed.
+func (w *full) checkCompactAll(ctx context.Context, c *service.Client) (err error) {
+	n, l := nodeOf(c), w.ledgers[0]
+	completed := l.entries[l.floor]
+	client := replicated.NewClient([]string{n.config.Peers[n.config.ID]}, n.config.Client(1))
+	defer c.Block(func() { _ = client.Close() }) // no call is in progress
+	var all []replicated.MemberSnapshot
+	c.Block(func() { all, err = client.Compact(ctx) })
+	if err != nil {
+		return err
+	}
+	for _, m := range all {
+		var s replicated.Status
+		c.Block(func() { s, err = replicated.FetchStatus(ctx, m.Address, n.config.Client(1)) })
+		if err != nil {
+			return err
+		}
+		if !s.Paused && s.Snapshot < completed.index {
+			w.Fail(service.Honest, reportsAreTrue,
+				fmt.Sprintf("Client.Compact succeeds, but node %d has a snapshot of index %d, without %v", m.ID, s.Snapshot, completed))
+		}
+	}
+	return nil
 }
 
 // checkEdits edits one voter, at a node or through a client. The leader must know each
