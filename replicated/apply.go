@@ -67,7 +67,7 @@ func (n applierOwner) Settle(first machine.RequestID, outcomes []rsm.Outcome) {
 	n.intake.Settle(first, outcomes...)
 }
 
-func (n applierOwner) Applied(entries []rsm.Logged, hashes []uint64) {
+func (n applierOwner) Applied(entries []rsm.Logged, hashes, loose []uint64) {
 	n.observeLog()
 	for i := range entries {
 		e := &entries[i]
@@ -77,7 +77,7 @@ func (n applierOwner) Applied(entries []rsm.Logged, hashes []uint64) {
 		}
 		n.large.Observe(e)
 	}
-	n.comparison.Observe(entries[0].Index, hashes)
+	n.comparison.Observe(entries[0].Index, hashes, loose)
 }
 
 func (n applierOwner) Publishing() { n.reclaimer.Check() }

@@ -3,6 +3,7 @@ package replicated
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"strings"
 
 	"github.com/tenet-go/tenet/host"
@@ -20,9 +21,13 @@ import (
 var ErrDiverged = compare.ErrDiverged
 
 // DivergedError reports that a node differs from a majority of the voters, which
-// agree with each other. The node stops, Node.Err and Node.Wait return this
-// error, and Start fails with ErrDiverged until the node is repaired.
-// If the node cannot be repaired, the message names what to do instead.
+// agree with each other. The node stops, and Node.Err and Node.Wait return this
+// error. The message names the remedy.
+//
+// Unless Quarantined is set, the node needs no repair: start the earlier build, or
+// remove another cause and restart it. The node then executes the command again.
+// If the result is still not the majority's, it stops with this error before it
+// serves that state.
 type DivergedError struct {
 	// Node has diverged in the application with this group ID.
 	Node  machine.NodeID
@@ -35,8 +40,12 @@ type DivergedError struct {
 	// node may have the only copy of acknowledged ones. The error then matches
 	// host.ErrDiverged instead of ErrDiverged, and the node must not be repaired.
 	Log bool
-	// Peers are the nodes that agree with each other.
+	// Peers are the nodes that agree with each other. It is empty if the node has
+	// repeated the result for which it was stopped before.
 	Peers []machine.NodeID
+	// Quarantined means that the node's snapshot or database may have the wrong
+	// state. Start then fails with ErrDiverged until the node is repaired.
+	Quarantined bool
 
 	// noRepair is the remedy for a node that cannot be repaired, or empty.
 	noRepair string
@@ -59,9 +68,18 @@ func (e *DivergedError) Error() string {
 	if e.State {
 		what = "state"
 	}
-	return fmt.Sprintf("replicated: node %d has diverged: its %s at log index %d of group %d differs from that of nodes %v; "+
-		"fix the cause, %s (see docs/operate/failures.md)",
-		e.Node, what, e.Index, e.Group, e.Peers, cmp.Or(e.noRepair, repairRemedy))
+	others := "a majority"
+	if len(e.Peers) > 0 {
+		others = fmt.Sprint("nodes ", e.Peers)
+	}
+	remedy := "the node has not stored that result, so start the earlier build, or fix the cause and restart; " +
+		"only if a correct build stops too, "
+	if e.Quarantined {
+		remedy = "fix the cause, "
+	}
+	remedy += cmp.Or(e.noRepair, repairRemedy)
+	return fmt.Sprintf("replicated: node %d has diverged: its %s at log index %d of group %d differs from that of %s; "+
+		"%s (see docs/operate/failures.md)", e.Node, what, e.Index, e.Group, others, remedy)
 }
 
 // Unwrap returns ErrDiverged, or host.ErrDiverged if Log is set.
@@ -114,7 +132,7 @@ func (n *Node) newMonitor() *compare.Monitor {
 		Err:             n.Err,
 	}
 	if !n.config.TolerateDivergence {
-		c.Diverged = n.quarantine
+		c.Diverged = n.stopDiverged
 	}
 	return compare.New(n.rt, c)
 }
@@ -137,22 +155,67 @@ func (n *Node) receiveComparison(from machine.NodeID, o rsm.Outcome) {
 	n.comparison.Receive(from, o.Result)
 }
 
-// quarantine stops the node, and keeps it from starting again.
-func (n *Node) quarantine(v compare.Verdict) {
-	e := &DivergedError{
-		Node: n.config.ID, Group: n.number, Index: v.Index, State: v.State, Log: v.Log, Peers: v.Peers,
+// divergedAt returns the error of a node whose result at an index is not the majority's.
+func (n *Node) divergedAt(index uint64) *DivergedError {
+	return &DivergedError{Node: n.config.ID, Group: n.number, Index: index, noRepair: n.config.insteadOfRepair(n.log)}
+}
+
+// stopDiverged stops a node that a majority has contradicted. It first makes sure that a
+// restart does not serve the wrong state again.
+func (n *Node) stopDiverged(v compare.Verdict) {
+	e := n.divergedAt(v.Index)
+	e.State = v.State
+	e.Log = v.Log
+	e.Peers = v.Peers
+	switch {
+	case v.Log:
+		// This node may be the one to recover.
+	case n.mayHaveStored(v):
+		n.quarantine(e)
+	default:
+		if err := n.journal.Contradict(v.First, v.Index, v.Hash); err != nil {
+			n.config.Logger.Error("cannot record the result of the majority, so the node needs a repair", "error", err)
+			n.quarantine(e)
+		}
 	}
-	// If the logs differ, this node may be the one to recover.
-	if e.Log {
-		n.group.Fail(e)
-		return
+	n.group.Fail(e)
+}
+
+// mayHaveStored reports whether there is a reason to think that a wrong state would
+// survive a restart.
+func (n *Node) mayHaveStored(v compare.Verdict) bool {
+	// No result shows since when the state is wrong.
+	if v.State {
+		return true
 	}
-	e.noRepair = n.config.insteadOfRepair(n.log)
+	// A database commits each command, at the latest when the node stops.
+	if n.database != nil {
+		return true
+	}
+	// The replay may have differed earlier, at a result that the peers no longer have.
+	first := v.First
+	if replayed := n.checker.Report().Differs; replayed != 0 {
+		first = min(first, replayed)
+	}
+	return first <= v.Stored
+}
+
+// quarantine keeps the node from starting again.
+func (n *Node) quarantine(e *DivergedError) {
+	e.Quarantined = true
 	if err := n.host.Quarantine(n.number, e.Error()); err != nil {
 		n.config.Logger.Error(
 			"cannot record that the node has diverged: do not restart it before it is repaired", "error", err)
 	}
-	n.group.Fail(e)
+}
+
+// writeOwnSnapshot is writeSnapshot for one from which the node may restart.
+func (n *Node) writeOwnSnapshot(w io.Writer, s *rsm.Snapshot) error {
+	// The snapshot is written first, so that no view of the state stays open during a wait.
+	if err := n.writeSnapshot(w, s); err != nil {
+		return err
+	}
+	return n.comparison.BeginStoring(s.Index())
 }
 
 // checkQuarantine fails if the node has diverged before. It is called before the

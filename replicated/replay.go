@@ -68,9 +68,14 @@ func (s *Server) openJournal(n *Node, snapshot uint64) error {
 		GroupID:    n.number,
 		Logger:     n.config.Logger,
 		Strict:     n.config.StrictReplay,
+		Tolerant:   n.config.TolerateDivergence,
 		Journal:    n.journal,
 		Suspend:    n.applier.Suspend,
 	})
+	// A node that has run before may have another build now.
+	if snapshot > 0 || n.journal.Last() > 0 {
+		n.comparison.HoldFirstSnapshot()
+	}
 	return nil
 }
 
@@ -128,6 +133,9 @@ func (n *Node) checkResults(results applier.Results) error {
 		// The node may keep voting for long, and its stop is logged only then.
 		n.config.Logger.Error("the node does not serve", "error", e)
 		return applierOwner{n}.report(e)
+	}
+	if contradiction, ok := errors.AsType[*replay.Contradiction](err); ok {
+		return applierOwner{n}.report(n.divergedAt(contradiction.Index))
 	}
 	if difference, ok := errors.AsType[*replay.Difference](err); ok {
 		return applierOwner{n}.report(fmt.Errorf("replicated: %w in group %d: %w; "+

@@ -161,9 +161,8 @@ func (b *builds) ctx() context.Context {
 	return ctx
 }
 
-// start starts a node. One that is no founder joins.
-func (b *builds) start(id machine.NodeID, app jobCounter) *replicated.Node {
-	b.t.Helper()
+// configOf returns the configuration of a node's next start. One that is no founder joins.
+func (b *builds) configOf(id machine.NodeID) replicated.Config {
 	if b.disks[id] == nil {
 		b.disks[id] = disktest.New(uint64(id))
 	}
@@ -176,6 +175,12 @@ func (b *builds) start(id machine.NodeID, app jobCounter) *replicated.Node {
 	c.Logger = slog.New(slog.NewTextHandler(&b.log, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	c.Folder = b.disks[id].Folder()
 	c.Network = b.network.Host(buildsHost(id))
+	return c
+}
+
+func (b *builds) start(id machine.NodeID, app jobCounter) *replicated.Node {
+	b.t.Helper()
+	c := b.configOf(id)
 	var n *replicated.Node
 	var err error
 	if b.strategy == "" {

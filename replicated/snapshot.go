@@ -37,7 +37,7 @@ func (n *Node) newSnapshotTaker() *snapshot.Taker {
 		Store:           n.snapshotStore,
 		Applied:         n.applier.Reached,
 		Capture:         n.snapshot,
-		Write:           n.writeSnapshot,
+		Write:           n.writeOwnSnapshot,
 		Sending:         n.group.SendingSnapshot,
 		Background:      n.life.Tasks(),
 		Sleep:           n.life.Sleep,

@@ -68,7 +68,8 @@ func FromJSON[F, C any](convert func(F) C) Decoder[C] {
 // RejectedError is an error that the application returned as the result of a
 // command or query. It matches neither ErrNotApplied nor ErrUnknown.
 type RejectedError struct {
-	// Message is the text of the error. It must be the same on all replicas.
+	// Message is the text of the error. Replicas do not compare it, so a new build
+	// may change it.
 	Message string
 	// Err is the first of Typed.Errors that the error matched, or nil.
 	Err error
@@ -168,6 +169,10 @@ func (t Typed[C, R]) decode(result string, err error) (none R, _ error) {
 // even by a build that can decode it, because its caller got ErrUndecodable. If
 // the application passes a copy of the command, as after unpacking it, such a
 // build executes it, and the node reports a changed result.
+//
+// If the application returns the result unchanged, replicas and replays compare
+// JSON without the order of its fields, and a rejection only by the first of
+// Errors that it matches. The values of another codec are compared as bytes.
 func (t Typed[C, R]) Apply(command string, f func(C) (R, error)) string {
 	c, err := t.decodeCommand(command)
 	if err != nil {

@@ -19,6 +19,7 @@ var windows = []string{
 	"multipaxos.Roster.Members", "twopc/paxoscommit.Horizon.Open",
 	"kv.State.touched",                         // of the last command
 	"replicated/internal/applier.batch.hashes", // of the last batch
+	"replicated/internal/applier.batch.loose",
 }
 
 // residueMargin is how many elements a field may have beyond twice those after a

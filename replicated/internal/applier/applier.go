@@ -31,9 +31,9 @@ type Owner interface {
 
 	// The other methods are called while the State is locked.
 
-	// Applied takes consecutive entries with their outcomes, and the hashes of those. A
-	// control entry comes alone, after all earlier commands were committed.
-	Applied(entries []rsm.Logged, hashes []uint64)
+	// Applied takes consecutive entries with their outcomes, and their hashes as in
+	// Results. A control entry comes alone, after all earlier commands were committed.
+	Applied(entries []rsm.Logged, hashes, loose []uint64)
 	// Publishing precedes the commit that Published follows.
 	Publishing()
 	// Failed and Panicked return the error with which the node stops.

@@ -47,7 +47,7 @@ func (n *node) Settle(_ machine.RequestID, outcomes []rsm.Outcome) {
 	n.deliveries <- results
 }
 
-func (n *node) Applied(_ []rsm.Logged, hashes []uint64) {
+func (n *node) Applied(_ []rsm.Logged, hashes, _ []uint64) {
 	n.runs = append(n.runs, slices.Clone(hashes))
 }
 

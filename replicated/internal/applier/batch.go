@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tap"
+	"github.com/tenet-go/tenet/internal/typedresult"
 	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
@@ -49,9 +50,11 @@ type batch struct {
 	// have been passed on. mark precedes the last call of the replica.
 	applied, finished int
 	mark              undecoded.Mark
-	// hasher and hashes are scratch space of finishRun.
-	hasher resulthash.Hasher
-	hashes []uint64
+	// typed precedes the current run.
+	typed typedresult.Mark
+	// hasher, hashes and loose are scratch space of finishRun.
+	hasher        resulthash.Hasher
+	hashes, loose []uint64
 
 	// last is the last index that is applied or among the entries.
 	last uint64

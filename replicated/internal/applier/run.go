@@ -4,7 +4,10 @@ import (
 	"errors"
 
 	"github.com/tenet-go/tenet/internal/tap"
+	"github.com/tenet-go/tenet/internal/typedresult"
 	"github.com/tenet-go/tenet/internal/undecoded"
+	"github.com/tenet-go/tenet/replicated/internal/resulthash"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 // A run is consecutive entries that share their bookkeeping: the replica
@@ -36,6 +39,7 @@ func (a *Applier) applyRun() error {
 	}
 	a.outbox.expect(b.requests[b.applied])
 
+	b.typed = typedresult.Now()
 	var failure error
 	if b.plain {
 		failure = a.applyOneByOne()
@@ -134,13 +138,30 @@ func (a *Applier) finishRun() error {
 	for i := range entries {
 		b.hashes = append(b.hashes, b.hasher.Hash(entries[i].Index, entries[i].Outcome))
 	}
+	loose := b.looseHashes(entries)
 	if check := a.config.Check; check != nil {
-		err := check(Results{Entries: entries, Hashes: b.hashes, Requests: requests, Mark: b.mark})
+		err := check(Results{Entries: entries, Hashes: b.hashes, Loose: loose, Requests: requests, Mark: b.mark})
 		if err != nil {
 			return a.poison(err)
 		}
 	}
-	a.config.Owner.Applied(entries, b.hashes)
+	a.config.Owner.Applied(entries, b.hashes, loose)
 	a.outbox.addAll(requests, entries)
 	return nil
+}
+
+// looseHashes returns the loose hashes of a run whose exact ones are in hashes.
+func (b *batch) looseHashes(entries []rsm.Logged) []uint64 {
+	notes := b.typed.Since()
+	if notes.Empty() {
+		return b.hashes
+	}
+	b.loose = append(b.loose[:0], b.hashes...)
+	for i, exact := range b.hashes {
+		e := &entries[i]
+		if exact != 0 && notes.Has(e.Outcome.Result) {
+			b.loose[i] = resulthash.Loose(e.Index, exact, e.Outcome.Result)
+		}
+	}
+	return b.loose
 }

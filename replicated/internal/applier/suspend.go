@@ -14,8 +14,9 @@ import (
 type Results struct {
 	// Entries have consecutive indexes.
 	Entries []rsm.Logged
-	// Hashes has the hash of each outcome: see resulthash.Hasher.
-	Hashes []uint64
+	// Hashes has the exact hash of each outcome, and Loose the loose one: see package
+	// resulthash.
+	Hashes, Loose []uint64
 	// Requests has this node's request for each entry, or 0.
 	Requests []machine.RequestID
 	// Mark precedes any call of the application that has returned undecoded.Result.

@@ -28,6 +28,12 @@ type comparer struct {
 	// serial is that of the last message sent. roundStart and epochStart are what
 	// it was when the current round and the current epoch began.
 	serial, roundStart, epochStart uint64
+	// stored is the index up to which the state is in a snapshot, or is about to be.
+	stored uint64
+	// inherited is the last index with a loose hash that an earlier process has stored. The
+	// bytes up to there may be those of another build, so they are not compared with a
+	// peer that knows only exact hashes.
+	inherited uint64
 	// verdict is set once a majority has contradicted this node.
 	verdict  *Verdict
 	transmit func(to machine.NodeID, text string)
@@ -67,7 +73,7 @@ type comparison struct {
 	// logsDiffer means that the commands differ at some index.
 	logsDiffer bool
 	// votes has the peer's hashes of disputed indexes, from the current round.
-	votes map[uint64]uint64
+	votes map[uint64]resulthash.Pair
 }
 
 // newComparer returns a comparer. random must differ from start to start.
@@ -78,7 +84,7 @@ func newComparer(
 	first := random>>2 | 1
 	return &comparer{
 		id:         id,
-		self:       Announcement{Epoch: first, Version: version},
+		self:       Announcement{Epoch: first | looseEpoch, Version: version},
 		hashes:     resulthash.NewWindow(window),
 		serial:     first,
 		roundStart: first,
@@ -133,6 +139,8 @@ func (c *comparer) restored(index uint64) {
 	c.self.Epoch++
 	c.self.Passed = index
 	c.epochStart = c.serial
+	c.stored = max(c.stored, index)
+	c.inherited = 0
 	c.hashes.Clear()
 	for _, p := range c.peers {
 		p.comparison = comparison{}
@@ -242,9 +250,18 @@ func (c *comparer) receive(from machine.NodeID, m message) (news bool) {
 	news = p.Announcement != m.Announcement
 	p.Announcement = m.Announcement
 	p.serial = m.serial
+	p.next = max(p.next, c.comparableAfter(m.Announcement))
 	c.checkState()
 	c.receiveResponse(p, m)
 	return news
+}
+
+// comparableAfter returns the index after which results may be compared with a peer.
+func (c *comparer) comparableAfter(peer Announcement) uint64 {
+	if peer.knowsLoose() {
+		return 0
+	}
+	return c.inherited
 }
 
 func (c *comparer) respond(requester machine.NodeID, request message) {
@@ -253,14 +270,23 @@ func (c *comparer) respond(requester machine.NodeID, request message) {
 	}
 	m := message{echo: request.serial, vote: request.vote}
 	from := max(request.from, c.hashes.Base())
+	// An inquiry is about whether a command was executed, which any hash shows.
+	if !request.isInquiry() {
+		from = max(from, c.comparableAfter(request.Announcement))
+	}
 	to := min(request.to, c.hashes.Last())
 	if from < to {
 		m.from = from
 		m.to = to
 		m.digests = make([]uint64, min(to-from, maxParts))
 		for i := range m.digests {
-			m.digests[i] = c.hashes.Digest(m.part(i))
+			pair := c.hashes.Pair(m.part(i))
+			m.digests[i] = pair.Exact
+			m.loose = append(m.loose, pair.Loose)
 		}
+	}
+	if !request.knowsLoose() || slices.Equal(m.loose, m.digests) {
+		m.loose = nil
 	}
 	c.send(requester, m)
 }
@@ -283,8 +309,9 @@ func (c *comparer) receiveResponse(p *peer, m message) {
 // compareDigests compares the digests of a response with this node's, up to the
 // first that differs.
 func (c *comparer) compareDigests(p *peer, m message) {
+	narrowed := p.limit != 0
 	p.limit = 0
-	for i, digest := range m.digests {
+	for i := range m.digests {
 		from, to := m.part(i)
 		if to <= p.next {
 			continue // compared before
@@ -292,8 +319,8 @@ func (c *comparer) compareDigests(p *peer, m message) {
 		if !c.hashes.Has(from, to) {
 			continue // the window has moved on since the request
 		}
-		own := c.hashes.Digest(from, to)
-		if digest == own {
+		digest, own := m.pair(i), c.hashes.Pair(from, to)
+		if digest.Same(own) {
 			p.next = to
 			p.matched = to
 			continue
@@ -305,7 +332,7 @@ func (c *comparer) compareDigests(p *peer, m message) {
 			c.requestRange(p)
 			return
 		}
-		if resulthash.CommandsDiffer(digest, own) {
+		if resulthash.CommandsDiffer(digest.Exact, own.Exact) {
 			p.logsDiffer = true
 		}
 		p.first = cmp.Or(p.first, to)
@@ -313,6 +340,12 @@ func (c *comparer) compareDigests(p *peer, m message) {
 		// Many of the following results differ too. One in each round is enough.
 		p.next = c.hashes.Last()
 		c.requestVotes(to)
+		return
+	}
+	// A range differs in both digests if some of its results agree only in their exact
+	// hashes, and others only in their loose ones. The results after it are still open.
+	if narrowed {
+		c.requestRange(p)
 		return
 	}
 	p.finished = m.echo

@@ -137,7 +137,8 @@ func TestComparerFindsTheFirstIndex(t *testing.T) {
 			w.apply(i, 0, 10_000)
 		}
 		require.Less(t, w.round(), 100)
-		require.Equal(t, &Verdict{Index: first, Peers: []machine.NodeID{1, 2}}, w.nodes[2].verdict)
+		right := w.nodes[0].hashes.Digest(first-1, first)
+		require.Equal(t, &Verdict{Index: first, Peers: []machine.NodeID{1, 2}, First: first, Hash: right}, w.nodes[2].verdict)
 		require.Equal(t, first, w.nodes[0].peer(3).Diverged)
 		require.Equal(t, first-1, w.nodes[2].compared())
 	}
@@ -168,6 +169,7 @@ func BenchmarkObserve(b *testing.B) {
 	o := rsm.Outcome{Kind: rsm.Applied, Result: string(make([]byte, 64))}
 	b.ReportAllocs()
 	for index := uint64(1); b.Loop(); index++ {
-		m.Observe(index, []uint64{hasher.Hash(index, o)})
+		hashes := []uint64{hasher.Hash(index, o)}
+		m.Observe(index, hashes, hashes)
 	}
 }

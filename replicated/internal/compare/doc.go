@@ -13,6 +13,11 @@
 // differs, and asks the other members for their hash at that index. The
 // comparison pauses while a quiet group is idle.
 //
+// A result of Typed also has a loose hash, which ignores the order of JSON fields and
+// the message of a rejection. That doubles the memory, and halves the most hashes
+// beside a snapshot. Two results agree if either hash does, so nodes need no common
+// switch: one of an earlier release, or a record that it has stored, compares bytes.
+//
 // A node with state on disk stores the hashes with each transaction, so they
 // survive a restart. Other nodes store those that a peer has not confirmed
 // beside each snapshot: the latest 65,536, or as few as 1,024 if SnapshotBytes

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/resulthash"
 )
 
 // An inquiry requests the hashes of results that the requester does not have yet. It is
@@ -17,13 +18,15 @@ import (
 
 const maxRecalled = 4096
 
+func (m *message) isInquiry() bool { return m.request && len(m.digests) > 0 }
+
 // Answer is a node's response to an inquiry. The zero value covers no index.
 type Answer struct {
 	// Reached is an index up to which the node has applied the log.
 	Reached uint64
 	// Index is the first that was requested.
 	Index uint64
-	// Hashes are those of the results after the index From.
+	// Hashes are those of the results after the index From. They may be loose ones.
 	From   uint64
 	Hashes []uint64
 }
@@ -68,12 +71,18 @@ type inquiry struct {
 // Inquire requests the hashes of the results from index on. It returns the answers that
 // arrive within an election timeout. The nodes need not be known members.
 func (m *Monitor) Inquire(ids []machine.NodeID, index uint64) map[machine.NodeID]Answer {
-	return m.finishInquiry(m.beginInquiry(ids, index), 0)
+	return m.finishInquiry(m.beginInquiry(ids, index, true), 0)
+}
+
+// InquireCurrent is Inquire for the results that have led to the nodes' current states.
+// Those differ from the recorded ones after a change of the build.
+func (m *Monitor) InquireCurrent(ids []machine.NodeID, index uint64) map[machine.NodeID]Answer {
+	return m.finishInquiry(m.beginInquiry(ids, index, false), 0)
 }
 
 // InquireLeader is Inquire for one node, but stops waiting once that leader has left.
 func (m *Monitor) InquireLeader(leader machine.NodeID, index uint64) (_ Answer, responded bool) {
-	q := m.beginInquiry([]machine.NodeID{leader}, index)
+	q := m.beginInquiry([]machine.NodeID{leader}, index, true)
 	answer, responded := m.finishInquiry(q, leader)[leader]
 	return answer, responded
 }
@@ -88,14 +97,18 @@ func (m *Monitor) finishInquiry(q *inquiry, leader machine.NodeID) map[machine.N
 	return q.answers
 }
 
-func (m *Monitor) beginInquiry(ids []machine.NodeID, index uint64) *inquiry {
+func (m *Monitor) beginInquiry(ids []machine.NodeID, index uint64, recorded bool) *inquiry {
 	q := &inquiry{index: index, serials: map[machine.NodeID]uint64{}, answers: map[machine.NodeID]Answer{}}
 	c := m.lock()
 	defer m.mu.Unlock()
 	c.inquiries = append(c.inquiries, q)
+	// With at most maxParts indexes, each digest from a window is one hash.
+	request := message{request: true, vote: true, from: index - 1, to: index - 1 + maxParts}
+	if recorded {
+		request.digests = []uint64{0}
+	}
 	for _, id := range ids {
-		// With at most maxParts indexes, each digest from a window is one hash.
-		c.send(id, message{request: true, vote: true, from: index - 1, to: index - 1 + maxParts, digests: []uint64{0}})
+		c.send(id, request)
 		q.serials[id] = c.serial
 	}
 	return q
@@ -136,15 +149,14 @@ func (m *Monitor) hasLeft(leader machine.NodeID, v View) bool {
 func (c *comparer) receiveAnswer(from machine.NodeID, m message) {
 	for _, q := range c.inquiries {
 		if m.echo != 0 && q.serials[from] == m.echo {
-			q.answers[from] = Answer{Reached: max(m.last, m.Passed), Index: q.index, From: m.from, Hashes: m.digests}
+			q.answers[from] = Answer{Reached: max(m.last, m.Passed), Index: q.index, From: m.from, Hashes: m.looseDigests()}
 		}
 	}
 }
 
 // answerFromRecord responds to an inquiry, unless the window is the better source.
 func (c *comparer) answerFromRecord(requester machine.NodeID, request message) bool {
-	isInquiry := len(request.digests) > 0
-	if !isInquiry || c.recall == nil {
+	if !request.isInquiry() || c.recall == nil {
 		return false
 	}
 	from, hashes := c.recall(request.from, maxRecalled)
@@ -154,6 +166,11 @@ func (c *comparer) answerFromRecord(requester machine.NodeID, request message) b
 	// A database may have hashes from before the record began.
 	if from > request.from && c.hashes.Has(request.from, request.from+1) {
 		return false
+	}
+	if !request.knowsLoose() {
+		for i, hash := range hashes {
+			hashes[i] = resulthash.ForEarlierRelease(hash)
+		}
 	}
 	// A single digest would count as a vote, but these need not be the current results.
 	if len(hashes) == 1 {

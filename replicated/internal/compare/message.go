@@ -14,6 +14,10 @@ const Format = resulthash.Format
 // maxParts is how many digests a response has at most, unless it is one to an inquiry.
 const maxParts = 16
 
+// looseEpoch is set in the epochs of a node that knows loose hashes. Releases up to dd5ee4ed
+// never set it, and reject a message with any further field.
+const looseEpoch = 1 << 63
+
 // message is how nodes announce their versions and compare their results and
 // states.
 type message struct {
@@ -26,6 +30,9 @@ type message struct {
 	// the part of that range that its sender knows, divided into equal parts.
 	from, to uint64
 	digests  []uint64
+	// loose has the digests of the loose hashes. It is nil if it would equal digests, or if
+	// the recipient does not know them.
+	loose []uint64
 	// vote means that the range is one index at which two nodes are known to differ.
 	vote bool
 }
@@ -54,6 +61,9 @@ type Announcement struct {
 // Announced is false for a peer from which no message has arrived.
 func (a Announcement) Announced() bool { return a.Epoch != 0 }
 
+// knowsLoose reports whether the sender's release knows loose hashes.
+func (a Announcement) knowsLoose() bool { return a.Epoch&looseEpoch != 0 }
+
 // StateDigest is the result of hashing the state at an index. While the node is
 // hashing, Digest and Problem are empty.
 type StateDigest struct {
@@ -73,6 +83,18 @@ func (m *message) part(i int) (from, to uint64) {
 	return from, to
 }
 
+// pair returns both digests of a part.
+func (m *message) pair(i int) resulthash.Pair {
+	return resulthash.Pair{Exact: m.digests[i], Loose: m.looseDigests()[i]}
+}
+
+func (m *message) looseDigests() []uint64 {
+	if m.loose == nil {
+		return m.digests
+	}
+	return m.loose
+}
+
 func (m *message) encode() string {
 	b := wire.AppendUints(nil,
 		m.Epoch, m.Version, m.voters, m.last, m.Diverged, m.Passed, m.State.Index,
@@ -81,6 +103,7 @@ func (m *message) encode() string {
 	b = wire.AppendString(b, m.State.Digest)
 	b = wire.AppendString(b, m.State.Problem)
 	b = wire.AppendUintList(b, m.digests)
+	b = wire.AppendUints(b, m.loose...)
 	return string(b)
 }
 
@@ -101,6 +124,11 @@ func decode(text string) (message, error) {
 	m.State.Problem = r.String("the problem")
 	for range r.AtMost("the number of digests", maxRecalled) {
 		m.digests = append(m.digests, r.Uvarint("a digest"))
+	}
+	if r.More() {
+		for range m.digests {
+			m.loose = append(m.loose, r.Uvarint("a loose digest"))
+		}
 	}
 	m, err := wire.Finish(r, "replicated: note", m)
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
@@ -35,7 +36,8 @@ type Config struct {
 	// RequiredVersion returns the version that the log is known to require.
 	RequiredVersion func() uint64
 	// Recall, unless it is nil, returns the recorded hashes of up to limit results that
-	// follow from, which is at least after. A hash is 0 if it is not known.
+	// follow from, which is at least after. A hash is 0 if it is not known. The caller
+	// may change the slice.
 	Recall func(after uint64, limit int) (from uint64, hashes []uint64)
 	// Diverged stops a node that a majority has contradicted. If it is nil, the node
 	// continues, and only reports the difference.
@@ -65,6 +67,8 @@ type Monitor struct {
 	config Config
 	// urgent makes Run act at once, and news in the next round.
 	urgent, news chan struct{}
+	// holds means that the next snapshot waits for a comparison.
+	holds atomic.Bool
 
 	mu       sync.Mutex
 	comparer *comparer
@@ -110,21 +114,21 @@ func (m *Monitor) lock() *comparer {
 	return c
 }
 
-// Observe records the hashes of the outcomes of consecutive entries, from the index
-// first on.
-func (m *Monitor) Observe(first uint64, hashes []uint64) {
+// Observe records the exact and the loose hashes of the outcomes of consecutive entries,
+// from the index first on.
+func (m *Monitor) Observe(first uint64, exact, loose []uint64) {
 	// This is on the path of each command, and does not depend on the view.
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for i, hash := range hashes {
-		m.record(first+uint64(i), hash)
+	for i, hash := range exact {
+		m.record(first+uint64(i), resulthash.Pair{Exact: hash, Loose: loose[i]})
 	}
 }
 
-// record records one hash. mu is held.
-func (m *Monitor) record(index, hash uint64) {
+// record records the hashes of one result. mu is held.
+func (m *Monitor) record(index uint64, pair resulthash.Pair) {
 	hashes := &m.comparer.hashes
-	hashes.Add(index, hash)
+	hashes.AddPair(index, pair)
 	m.unrequested++
 	switch m.unrequested {
 	case 1:
@@ -142,6 +146,7 @@ func (m *Monitor) Restored(index uint64, own resulthash.Page) {
 	defer m.mu.Unlock()
 	c.restored(index)
 	c.hashes.AddPage(own)
+	c.inherited = c.hashes.LastLoose()
 	signal(m.news)
 }
 

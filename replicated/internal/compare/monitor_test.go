@@ -98,7 +98,7 @@ func TestWhomPollWaitsFor(t *testing.T) {
 
 func TestLaggingNeedsAReportedResult(t *testing.T) {
 	m := newMonitor()
-	m.Observe(9, []uint64{0})
+	m.Observe(9, []uint64{0}, []uint64{0})
 	announce(m, 2, Announcement{Epoch: 1, last: 5})
 	announce(m, 3, Announcement{Epoch: 1})
 	require.Equal(t, map[machine.NodeID]uint64{2: 5}, m.Lagging())

@@ -26,12 +26,15 @@ type firstComparison struct {
 // Settle waits until the results that the node had at the first call are compared with
 // those of the other voters. It returns nil once a majority agrees with them, or no
 // voter that is connected disagrees. From then on, it returns nil at once.
-func (m *Monitor) Settle(ctx context.Context) error {
+func (m *Monitor) Settle(ctx context.Context) error { return m.settle(ctx, &m.first) }
+
+// settle is Settle with the state in first, which mu guards.
+func (m *Monitor) settle(ctx context.Context, first *firstComparison) error {
 	ticker := m.rt.NewTicker(m.config.ElectionTimeout / pollsPerTimeout)
 	defer ticker.Stop()
 	due := true
 	for {
-		pending, changed, err := m.trySettle(due)
+		pending, changed, err := m.trySettle(first, due)
 		if pending == 0 {
 			return err
 		}
@@ -50,11 +53,10 @@ func (m *Monitor) Settle(ctx context.Context) error {
 
 // trySettle returns the result of Settle, or else a peer to wait for, and a channel that
 // is closed when there is news. It sends the open requests if that is due.
-func (m *Monitor) trySettle(due bool) (pending machine.NodeID, changed <-chan struct{}, err error) {
+func (m *Monitor) trySettle(first *firstComparison, due bool) (pending machine.NodeID, changed <-chan struct{}, err error) {
 	connections := m.config.Connections()
 	c := m.lock()
 	defer m.mu.Unlock()
-	first := &m.first
 	if first.begun.IsZero() {
 		first.last = c.hashes.Last()
 		first.serial = c.serial

@@ -24,6 +24,10 @@ func (m *Monitor) SnapshotHashes(index uint64, interval int64) []byte {
 	// With this bound, a peer that is down adds little to the cost of frequent snapshots.
 	room := uint64(min(max(interval, minSnapshotHashes), resulthash.MaxPage))
 	c := m.lock()
+	if c.hashes.LastLoose() != 0 {
+		// Each result then has two hashes, and a note has at most 1 MiB.
+		room = min(room, resulthash.MaxPage/2)
+	}
 	to := min(index, c.hashes.Last())
 	from := max(c.confirmed(), to-min(to, room))
 	page := c.hashes.Page(from, to, index)
@@ -65,5 +69,6 @@ func (m *Monitor) LoadRecords(record func(uint32) (string, error), applied uint6
 	c := m.comparer
 	c.self.Passed = applied
 	err = c.hashes.Load(record, applied)
+	c.inherited = c.hashes.LastLoose()
 	return c.hashes.Last(), err
 }

@@ -8,13 +8,20 @@ import (
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
-// Verdict means that a majority of the voters has contradicted this node. Its
-// fields are those of replicated.DivergedError.
+// Verdict means that a majority of the voters has contradicted this node.
 type Verdict struct {
+	// These fields are those of replicated.DivergedError.
 	Index uint64
 	State bool
 	Log   bool
 	Peers []machine.NodeID
+
+	// First is the first index at which one of Peers is known to differ, at most Index.
+	First uint64
+	// Stored is the index up to which a snapshot may have the node's state.
+	Stored uint64
+	// Hash is the loose hash of the majority's result at Index. It is 0 if State is set.
+	Hash uint64
 }
 
 // receiveVote counts a peer's hash of a disputed result.
@@ -26,18 +33,30 @@ func (c *comparer) receiveVote(voter *peer, m message) {
 	if !c.hashes.Has(index-1, index) {
 		return // the window has moved on since the request
 	}
-	if voter.votes == nil {
-		voter.votes = map[uint64]uint64{}
+	if index <= c.comparableAfter(m.Announcement) {
+		return
 	}
-	voter.votes[index] = m.digests[0]
-	own := c.hashes.Digest(index-1, index)
-	if resulthash.CommandsDiffer(own, m.digests[0]) {
+	if voter.votes == nil {
+		voter.votes = map[uint64]resulthash.Pair{}
+	}
+	voter.votes[index] = m.pair(0)
+	own := c.hashes.Pair(index-1, index)
+	if resulthash.CommandsDiffer(own.Exact, m.digests[0]) {
 		voter.logsDiffer = true
 	}
-	countVotes(c, Verdict{Index: index}, own, func(p *peer) (uint64, bool) {
-		hash, voted := p.votes[index]
-		return hash, voted
-	})
+	// A voter of an earlier release disagrees with any other bytes, and those that have its
+	// bytes support it. So a new order of fields stops the first node that has it, and not
+	// the last one that knows no loose hashes.
+	for _, candidate := range c.peers {
+		value, voted := candidate.votes[index]
+		if !voted || value.Same(own) {
+			continue
+		}
+		c.countVotes(Verdict{Index: index, Hash: value.Loose}, func(p *peer) bool {
+			vote, voted := p.votes[index]
+			return voted && vote.Same(value)
+		})
+	}
 }
 
 // checkState compares the digests of the state. A node hashes its state at an
@@ -47,9 +66,15 @@ func (c *comparer) checkState() {
 	if own.Digest == "" {
 		return
 	}
-	countVotes(c, Verdict{Index: own.Index, State: true}, own.Digest, func(p *peer) (string, bool) {
-		return p.State.Digest, c.canCompareState(p)
-	})
+	for _, candidate := range c.peers {
+		value := candidate.State.Digest
+		if !c.canCompareState(candidate) || value == own.Digest {
+			continue
+		}
+		c.countVotes(Verdict{Index: own.Index, State: true}, func(p *peer) bool {
+			return c.canCompareState(p) && p.State.Digest == value
+		})
+	}
 }
 
 // canCompareState reports whether a peer's digest of the state must equal this node's.
@@ -62,26 +87,24 @@ func (c *comparer) canCompareState(p *peer) bool {
 	return p.State.Index == own.Index && p.Version == c.self.Version
 }
 
-// countVotes completes v and makes it the verdict, if a majority of the voters
-// agrees on a value other than own.
-func countVotes[V comparable](c *comparer, v Verdict, own V, voteOf func(*peer) (V, bool)) {
+// countVotes completes v and makes it the verdict, if a majority of the voters votes for
+// a value that is not this node's.
+func (c *comparer) countVotes(v Verdict, votesFor func(*peer) bool) {
 	if c.verdict != nil {
 		return
 	}
-	for _, candidate := range c.peers {
-		value, voted := voteOf(candidate)
-		if !voted || value == own {
-			continue
-		}
-		v.Peers, v.Log = c.supporters(func(p *peer) bool {
-			vote, voted := voteOf(p)
-			return voted && vote == value
-		})
-		if Majority(c.members, func(id machine.NodeID) bool { return slices.Contains(v.Peers, id) }) {
-			c.setVerdict(v)
-			return
+	v.Peers, v.Log = c.supporters(votesFor)
+	if !Majority(c.members, func(id machine.NodeID) bool { return slices.Contains(v.Peers, id) }) {
+		return
+	}
+	v.Stored = c.stored
+	v.First = v.Index
+	for _, id := range v.Peers {
+		if first := c.peer(id).first; first != 0 {
+			v.First = min(v.First, first)
 		}
 	}
+	c.setVerdict(v)
 }
 
 // supporters returns the peers whose votes count for a value, and whether one of

@@ -50,6 +50,8 @@ type Config struct {
 	Logger  *slog.Logger
 	// Strict makes a Difference an error.
 	Strict bool
+	// Tolerant lets a node pass the index at which a majority has contradicted it.
+	Tolerant bool
 	// Persistent means that the application commits each result to a database.
 	Persistent bool
 	Journal    *Journal
@@ -131,24 +133,31 @@ func (c *Checker) Release() {
 	c.rejected = nil
 }
 
-// Check is applier.Config.Check. The error is a *Refusal, a *Difference or ErrStopped.
+// Check is applier.Config.Check. The error is a *Refusal, a *Difference, a
+// *Contradiction or ErrStopped.
 func (c *Checker) Check(results applier.Results) error {
 	c.Release()
 	// Usually all commands were decoded, and there are no earlier results to compare.
 	decoded := results.Mark == undecoded.Now()
-	if decoded && c.config.Journal.extend(results.Entries[0].Index, results.Hashes) {
+	if decoded && c.config.Journal.extend(results.Entries[0].Index, results.Loose) {
 		return nil
 	}
+	contradicted := c.config.Journal.contradicted()
 	for i, hash := range results.Hashes {
 		e := &results.Entries[i]
+		r := result{index: e.Index, text: e.Outcome.Result, Pair: resulthash.Pair{Exact: hash, Loose: results.Loose[i]}}
+		if e.Index == contradicted && !c.config.Tolerant {
+			if err := c.checkContradicted(r); err != nil {
+				return err
+			}
+		}
 		var err error
 		// The hash is 0 unless the application was called.
-		if hash != 0 && results.Mark.Failed(e.Outcome.Result) {
-			reason := results.Mark.Reason(e.Data)
-			err = c.checkUndecodable(command{index: e.Index, hash: hash}, reason, results.Requests[i] != 0)
+		if hash != 0 && results.Mark.Failed(r.text) {
+			err = c.checkUndecodable(r, results.Mark.Reason(e.Data), results.Requests[i] != 0)
 		} else {
-			first := c.config.Journal.add(e.Index, hash)
-			err = c.compare(e.Index, first, hash)
+			first := c.config.Journal.add(e.Index, r.Loose)
+			err = c.compare(r, first)
 		}
 		if err != nil {
 			return err
@@ -157,15 +166,20 @@ func (c *Checker) Check(results applier.Results) error {
 	return nil
 }
 
-// compare compares the hash of a result with that of the first one.
-func (c *Checker) compare(index, first, hash uint64) error {
-	if !resulthash.HasResult(first) || hash == 0 || first == hash {
+// compare compares a result with the hash of the first one.
+func (c *Checker) compare(r result, first uint64) error {
+	if !resulthash.HasResult(first) || r.Exact == 0 || r.matches(first) {
 		return nil
 	}
 	// The record is that of another log, such as the one before a recovery.
-	if resulthash.CommandsDiffer(first, hash) {
+	if resulthash.CommandsDiffer(first, r.Exact) {
 		return nil
 	}
+	// Once the build is known to differ, asking the peers would only slow down the replay.
+	if c.Report().Differs == 0 && c.isOverruled(r) {
+		return nil
+	}
+	index := r.index
 	difference := Difference{Index: index, WasSkipped: isSkip(index, first)}
 	if c.config.Strict {
 		return &difference
@@ -199,8 +213,12 @@ func (c *Checker) note(d Difference) (_ Report, isNews bool) {
 
 // checkUndecodable applies the rule of the package comment. proposed means that this
 // process has proposed the command.
-func (c *Checker) checkUndecodable(cmd command, reason string, proposed bool) error {
+func (c *Checker) checkUndecodable(r result, reason string, proposed bool) error {
+	cmd := command{index: r.index, hash: r.Exact}
 	found := cmd.compareWith(c.config.Journal.get(cmd.index))
+	if found == executed && c.isOverruled(r) {
+		return nil
+	}
 	var by machine.NodeID
 	var err error
 	switch {

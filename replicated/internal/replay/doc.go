@@ -22,6 +22,12 @@
 // The record also keeps a skipped command from taking effect in a later build. So a node
 // that catches up after its start first copies the leader's record.
 //
+// A faulty build may have been the first to execute a command on this node. So a result
+// that differs from the node's record is accepted if the records of a majority have it.
+// And a node that a majority stops replaces its record from the wrong result on by the
+// majority's hash. After a restart, it passes that command only with this result, or with
+// one that a majority has by then.
+//
 // The record is in the file blobs-N/RESULTS. A kill loses about its last 10 ms,
 // on the leader only under load. If Apply is slow, a follower loses the results
 // of up to 63 commands. A power loss takes the last second, and more in a

@@ -22,13 +22,21 @@ import (
 //	8 bytes   for each hash
 //	4 bytes   a CRC-32C of the format, the owner and all of the above
 //
+// The hashes of a frame are exact ones, or have no result. A frame without hashes is a
+// remark about the last one with hashes, and earlier releases ignore it. In place of the
+// index, it has:
+//
+//	6 bytes   the result in the loose hash of a command, or 0 if it is the contradicted one
+//	2 bytes   the position of that command in its frame
+//
 // Writes are not synced at once, so a crash can tear the end. Reading stops at the first
 // invalid frame, and the next write overwrites it.
 const (
 	headerSize   = 12
 	hashSize     = 8
 	checksumSize = 4
-	// maxFrame is how many hashes a frame has at most.
+	remarkSize   = headerSize + checksumSize
+	// maxFrame is how many hashes a frame has at most. A remark has room for their positions.
 	maxFrame = 1 << 16
 	// newName is the file that replaces the current one.
 	newName = datadir.ResultsFile + ".new"
@@ -44,6 +52,8 @@ type file struct {
 	seed uint32
 	// size is where the valid frames end.
 	size int64
+	// hasLoose means that the record has had a loose hash, each of which needs a remark.
+	hasLoose atomic.Bool
 	// named means that the name of the file is durable. A sync may run beside an append.
 	named atomic.Bool
 }
@@ -68,18 +78,35 @@ func (f *file) load(r *record) (invalid int64, err error) {
 		return 0, err
 	}
 	in := bufio.NewReader(io.NewSectionReader(stored, 0, size))
+	var begin uint64 // the index that precedes the last frame with hashes
 	for {
 		frame, err := f.readFrame(in, size-f.size)
 		if frame == nil {
 			return size - f.size, err
 		}
 		f.size += int64(len(frame))
-		index := binary.BigEndian.Uint64(frame)
+		if len(frame) == remarkSize {
+			f.loadRemark(r, begin, binary.BigEndian.Uint64(frame))
+			continue
+		}
+		begin = binary.BigEndian.Uint64(frame)
+		index := begin
 		for hash := range slices.Chunk(frame[headerSize:len(frame)-checksumSize], hashSize) {
 			index++
 			r.add(index, binary.BigEndian.Uint64(hash))
 		}
 	}
+}
+
+// loadRemark applies a remark about the frame that follows the index begin.
+func (f *file) loadRemark(r *record, begin, remark uint64) {
+	index := begin + remark%maxFrame + 1
+	if !resulthash.HasResult(remark) {
+		r.contradicted = index
+		return
+	}
+	f.hasLoose.Store(true)
+	r.add(index, resulthash.WithMeaning(r.get(index), remark))
 }
 
 // readFrame returns the next frame, or nil if the bytes that are left begin with none.
@@ -107,20 +134,45 @@ func (f *file) readFrame(in *bufio.Reader, left int64) ([]byte, error) {
 	return frame, nil
 }
 
-// encode returns the frames for the hashes that follow an index.
-func (f *file) encode(index uint64, hashes []uint64) []byte {
+// encode returns the frames for the part of a record that follows an index.
+func (f *file) encode(r *record, index uint64) []byte {
+	hashes := r.after(index)
 	b := make([]byte, 0, headerSize+len(hashes)*hashSize+checksumSize)
 	for part := range slices.Chunk(hashes, maxFrame) {
 		begin := len(b)
 		b = binary.BigEndian.AppendUint64(b, index)
 		b = binary.BigEndian.AppendUint32(b, uint32(len(part)))
 		for _, hash := range part {
-			b = binary.BigEndian.AppendUint64(b, hash)
+			b = binary.BigEndian.AppendUint64(b, resulthash.ForEarlierRelease(hash))
 		}
 		b = binary.BigEndian.AppendUint32(b, crc32.Update(f.seed, castagnoli, b[begin:]))
-		index += uint64(len(part))
+		for position, hash := range part {
+			index++
+			if resulthash.IsLoose(hash) {
+				f.hasLoose.Store(true)
+				b = f.appendRemark(b, hash, position)
+			}
+			if index == r.contradicted {
+				b = f.appendRemark(b, 0, position)
+			}
+		}
 	}
 	return b
+}
+
+func (f *file) appendRemark(b []byte, hash uint64, position int) []byte {
+	begin := len(b)
+	b = binary.BigEndian.AppendUint64(b, hash&^(maxFrame-1)|uint64(position))
+	b = binary.BigEndian.AppendUint32(b, 0)
+	return binary.BigEndian.AppendUint32(b, crc32.Update(f.seed, castagnoli, b[begin:]))
+}
+
+// needs returns about how many bytes a record of this length needs at most.
+func (f *file) needs(hashes int) int64 {
+	if f.hasLoose.Load() {
+		return int64(hashes) * (hashSize + remarkSize)
+	}
+	return int64(hashes) * hashSize
 }
 
 // append writes frames behind the valid ones.

@@ -33,11 +33,19 @@ type Journal struct {
 	rt     *sched.Scheduler
 	config JournalConfig
 	added  chan struct{}
+	// urgent makes Run sync at once, and send the result to synced. That happens only once.
+	urgent chan struct{}
+	synced chan error
 
 	mu     sync.Mutex
 	record record
 	// written is the index up to which the file has the record.
 	written uint64
+	// outdated means that the file has hashes that were corrected. Appending the new ones
+	// would not do, because the first result of an index stays.
+	outdated bool
+	// frozen means that the record no longer changes: see Contradict.
+	frozen bool
 
 	// writing is held during an append, but not while a sync is in progress. It guards
 	// the other fields, and is taken before mu.
@@ -60,6 +68,8 @@ func OpenJournal(rt *sched.Scheduler, c JournalConfig) (*Journal, error) {
 		rt:     rt,
 		config: c,
 		added:  make(chan struct{}, 1),
+		urgent: make(chan struct{}, 1),
+		synced: make(chan error, 1),
 		record: record{base: lastUnneeded(rt, c.Snapshot)},
 		file:   newFile(c.Dir, c.Owner),
 	}
@@ -105,7 +115,7 @@ func (j *Journal) add(index, hash uint64) (earlier uint64) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	earlier = j.record.get(index)
-	if !j.record.add(index, hash) {
+	if j.frozen || !j.record.add(index, hash) {
 		return earlier
 	}
 	j.changed(index)
@@ -117,7 +127,7 @@ func (j *Journal) add(index, hash uint64) (earlier uint64) {
 func (j *Journal) extend(first uint64, hashes []uint64) bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if first != j.record.last()+1 {
+	if j.frozen || first != j.record.last()+1 {
 		return false
 	}
 	j.record.hashes = append(j.record.hashes, hashes...)
@@ -125,11 +135,44 @@ func (j *Journal) extend(first uint64, hashes []uint64) bool {
 	return true
 }
 
+// contradicted returns the index that Contradict has recorded, or 0.
+func (j *Journal) contradicted() uint64 {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.record.contradicted
+}
+
+// correct replaces the hash of an index, and ends a contradiction there.
+func (j *Journal) correct(index, hash uint64) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	r := &j.record
+	if j.frozen || r.get(index) == 0 {
+		return
+	}
+	r.hashes[index-r.base-1] = hash
+	if index == r.contradicted {
+		r.contradicted = 0
+	}
+	j.rewrite()
+}
+
+// rewrite makes the next sync replace the file. mu is held.
+func (j *Journal) rewrite() {
+	j.outdated = true
+	signal(j.added)
+}
+
 // changed makes Run write the record from an index on. mu is held.
 func (j *Journal) changed(index uint64) {
 	j.written = min(j.written, index-1)
+	signal(j.added)
+}
+
+// signal fills a channel of capacity 1, unless it is full.
+func signal(c chan struct{}) {
 	select {
-	case j.added <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }

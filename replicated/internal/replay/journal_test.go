@@ -1,7 +1,9 @@
 package replay
 
 import (
+	"encoding/binary"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -18,7 +20,9 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-func hashOf(index uint64) uint64 { return index*31 + 1 }
+func hashOf(index uint64) uint64 { return index<<16 | 7 }
+
+func looseHashOf(index uint64) uint64 { return resulthash.WithMeaning(hashOf(index), ^hashOf(index)) }
 
 func openOn(t require.TestingT, d *disktest.Disk, c JournalConfig) *Journal {
 	c.Logger = slog.New(slog.DiscardHandler)
@@ -65,6 +69,50 @@ func TestACrashLosesOnlyUnsyncedHashes(t *testing.T) {
 				}
 			},
 		})
+	})
+}
+
+// Release dd5ee4ed passes each hash of each valid frame to record.add.
+func TestAnEarlierReleaseReadsLooseHashesAsExecutions(t *testing.T) {
+	d := disktest.New(1)
+	j := openOn(t, d, JournalConfig{})
+	recorded := []uint64{hashOf(1), looseHashOf(2), 0, looseHashOf(4), hashOf(5)}
+	require.True(t, j.extend(1, recorded))
+	j.write()
+	_, hashes := openOn(t, d, JournalConfig{}).Recall(0, 16)
+	require.Equal(t, recorded, hashes)
+
+	var earlier record
+	for frames := j.takeFrames(true); len(frames) > 0; {
+		index := binary.BigEndian.Uint64(frames)
+		end := headerSize + hashSize*binary.BigEndian.Uint32(frames[8:])
+		for hash := range slices.Chunk(frames[headerSize:end], hashSize) {
+			index++
+			earlier.add(index, binary.BigEndian.Uint64(hash))
+		}
+		frames = frames[end+checksumSize:]
+	}
+	executed := resulthash.WithoutResult(hashOf(2))
+	require.Equal(t, []uint64{hashOf(1), executed, 0, executed, hashOf(5)}, earlier.hashes)
+}
+
+func TestAContradictionSurvivesAPowerLoss(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := disktest.New(1)
+		stopped := make(chan struct{})
+		defer close(stopped)
+		j := openOn(t, d, JournalConfig{Stopped: stopped})
+		go j.Run()
+		require.True(t, j.extend(1, []uint64{hashOf(1), hashOf(2), hashOf(3), hashOf(4)}))
+		time.Sleep(2 * syncDelay) // virtual
+
+		require.NoError(t, j.Contradict(2, 3, looseHashOf(3)))
+		j.add(4, hashOf(4)) // the applier runs until the node stops
+		j.Flush()
+		d.Crash()
+
+		again := openOn(t, d, JournalConfig{})
+		require.Equal(t, record{hashes: []uint64{hashOf(1), 0, looseHashOf(3)}, contradicted: 3}, again.record)
 	})
 }
 

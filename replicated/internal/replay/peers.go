@@ -68,6 +68,7 @@ func (c command) findIn(a compare.Answer) finding {
 // Inquirer is the part of a compare.Monitor that requests results from peers.
 type Inquirer interface {
 	Inquire(ids []machine.NodeID, index uint64) map[machine.NodeID]compare.Answer
+	InquireCurrent(ids []machine.NodeID, index uint64) map[machine.NodeID]compare.Answer
 	InquireLeader(leader machine.NodeID, index uint64) (_ compare.Answer, responded bool)
 	Unannounced(machine.NodeID) bool
 }

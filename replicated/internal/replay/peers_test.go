@@ -42,6 +42,10 @@ func (s scripted) Inquire(ids []machine.NodeID, index uint64) map[machine.NodeID
 	return answers
 }
 
+func (s scripted) InquireCurrent(ids []machine.NodeID, index uint64) map[machine.NodeID]compare.Answer {
+	return s.Inquire(ids, index)
+}
+
 func (s scripted) InquireLeader(leader machine.NodeID, index uint64) (compare.Answer, bool) {
 	answer, responded := s.Inquire([]machine.NodeID{leader}, index)[leader]
 	return answer, responded

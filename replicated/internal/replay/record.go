@@ -13,10 +13,14 @@ const maxGap = 1 << 16
 
 // record has the hashes of the first results that this node has computed for the indexes
 // after base. A hash is 0 if there is no such result. A hash without a result only shows
-// that another node has executed the command.
+// that another node has executed the command. The hashes are the loose ones, except those
+// that an earlier release has recorded.
 type record struct {
 	base   uint64
 	hashes []uint64
+	// contradicted is the index at which a majority has stopped the node, or 0. Its hash is
+	// the majority's.
+	contradicted uint64
 }
 
 func (r *record) last() uint64 { return r.base + uint64(len(r.hashes)) }
@@ -66,6 +70,12 @@ func (r *record) dropThrough(index uint64) {
 		r.hashes = append([]uint64(nil), r.hashes[dropped:]...)
 	}
 	r.base = index
+}
+
+// dropAfter forgets the hashes that follow an index.
+func (r *record) dropAfter(index uint64) {
+	dropped := len(r.after(max(index, r.base)))
+	r.hashes = r.hashes[:len(r.hashes)-dropped]
 }
 
 // after returns the hashes that follow an index, which must not be below base. The

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"time"
 
@@ -60,6 +61,9 @@ func (j *Journal) Run() {
 		case <-sched.Case(j.rt, syncDue):
 			j.sync()
 			syncDue = nil
+		case <-sched.Case(j.rt, j.urgent):
+			j.sync()
+			j.synced <- j.lastFailure()
 		case <-sched.Wait(j.rt, j.config.Stopped):
 			j.sync()
 			j.withhold()
@@ -118,10 +122,11 @@ func (j *Journal) takeFrames(whole bool) []byte {
 		from = max(from, j.written)
 	}
 	j.written = j.record.last()
-	return j.file.encode(from, j.record.after(from))
+	return j.file.encode(&j.record, from)
 }
 
-// sync makes the record durable. It replaces a file that has failed, or is mostly waste.
+// sync makes the record durable. It replaces a file that has failed, is outdated, or is
+// mostly waste.
 func (j *Journal) sync() {
 	j.write()
 	changed, replace := j.beginSync()
@@ -154,8 +159,20 @@ func (j *Journal) beginSync() (changed, replace bool) {
 	j.flushes = 0
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	needed := int64(len(j.record.hashes)) * hashSize
-	return changed, j.failed || j.file.size > 2*needed+int64(j.rt.Scale(maxWaste))
+	wasteful := j.file.size > 2*j.file.needs(len(j.record.hashes))+int64(j.rt.Scale(maxWaste))
+	replace = j.failed || j.outdated || wasteful
+	j.outdated = false
+	return changed, replace
+}
+
+// lastFailure returns an error if the file may lack hashes. report has logged the cause.
+func (j *Journal) lastFailure() error {
+	j.rt.Lock(&j.writing)
+	defer j.writing.Unlock()
+	if j.failed {
+		return errors.New("cannot write the record of results")
+	}
+	return nil
 }
 
 func (j *Journal) withhold() {

@@ -9,27 +9,30 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Format stands for the hash functions and for the encoding of a Page.
+// Format stands for the exact hash, and for the encoding of a Page without loose ones.
 const Format = 1
 
 // commandBits are the bits of a hash that identify the command.
 const commandBits = 1<<16 - 1
+
+// exactBit is set in the exact hash of a command, which distinguishes it from a loose one,
+// and from an entry without a result.
+const exactBit = 1
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // Hasher is a buffer that saves Hash an allocation for each result.
 type Hasher [256]byte
 
-// Hash returns the hash of an outcome. It is 0 unless the application has just
-// applied a command: a retry only repeats a result.
+// Hash returns the exact hash of an outcome. It is 0 unless the application has
+// just applied a command: a retry only repeats a result.
 func (h *Hasher) Hash(index uint64, o rsm.Outcome) uint64 {
 	if o.Kind != rsm.Applied || o.Cached {
 		return 0
 	}
 	length := uint64(len(o.Result))
 	result := Mix(Mix(index) ^ length<<32 ^ uint64(h.checksum(o.Result)))
-	// The lowest bit distinguishes every command from an entry without a result.
-	command := Mix(Mix(o.Session)^o.Seq) | 1
+	command := Mix(Mix(o.Session)^o.Seq) | exactBit
 	return result&^commandBits | command&commandBits
 }
 
@@ -44,17 +47,22 @@ func (h *Hasher) checksum(text string) (crc uint32) {
 
 // CommandsDiffer reports whether two hashes of one index belong to different
 // commands. If so, the logs differ, and not only the results.
-func CommandsDiffer(a, b uint64) bool { return (a^b)&commandBits != 0 }
+func CommandsDiffer(a, b uint64) bool { return WithoutResult(a) != WithoutResult(b) }
 
 // ResultsDiffer reports whether two hashes of one index have different results, whatever
 // their commands.
 func ResultsDiffer(a, b uint64) bool { return (a^b)&^commandBits != 0 }
 
 // WithoutResult returns a hash that identifies the command of another, and no result.
-func WithoutResult(hash uint64) uint64 { return hash & commandBits }
+func WithoutResult(hash uint64) uint64 {
+	if hash == 0 {
+		return 0
+	}
+	return hash&commandBits | exactBit
+}
 
 // HasResult is false for 0, and for what WithoutResult returns.
-func HasResult(hash uint64) bool { return hash != WithoutResult(hash) }
+func HasResult(hash uint64) bool { return hash&^commandBits != 0 }
 
 // Mix is the output function of SplitMix64, a bijection. It keeps two wrong
 // results from canceling each other in a sum.

@@ -22,7 +22,13 @@ func TestStoredHashesEqualThoseInMemory(t *testing.T) {
 		}
 		for range 1 + r.IntN(1<<r.IntN(9)) {
 			index += 1 + r.Uint64N(2)
-			h.Add(index, r.Uint64())
+			pair := Pair{Exact: r.Uint64()}
+			pair.Loose = pair.Exact
+			if r.IntN(50) == 0 {
+				pair.Loose = r.Uint64()
+			}
+			h.AddPair(index, pair)
+			require.Equal(t, pair, h.Pair(index-1, index))
 		}
 		for _, record := range h.AppendRecords(nil, saved, index) {
 			records[record.Key] = record.Value
@@ -34,4 +40,15 @@ func TestStoredHashesEqualThoseInMemory(t *testing.T) {
 	require.Zero(t, load(index+1).last, "a later transaction has stored no hashes")
 	records[tailKey] += "."
 	require.Zero(t, load(index).last, "the tail is corrupt")
+}
+
+// Earlier releases accept only a page that begins with Format.
+func TestOnlyAPageWithLooseHashesHasAnotherFormat(t *testing.T) {
+	w := NewWindow(10)
+	w.Add(1, 10)
+	w.AddPair(2, Pair{Exact: 20, Loose: 21})
+	w.Add(3, 30)
+	require.EqualValues(t, Format, w.Page(0, 1, 3).Encode()[0])
+	require.EqualValues(t, Format, w.Page(2, 3, 3).Encode()[0])
+	require.EqualValues(t, looseFormat, w.Page(0, 3, 3).Encode()[0])
 }

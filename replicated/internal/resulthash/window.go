@@ -1,6 +1,7 @@
 package resulthash
 
-// WindowSize is how many log entries a node can compare. Each takes 8 bytes.
+// WindowSize is how many log entries a node can compare. Each takes 8 bytes, and
+// twice that once a result has a loose hash of its own.
 const WindowSize = 1 << 18
 
 // Window has the hashes of the results in the index range (Base, Last], as prefix
@@ -13,6 +14,9 @@ type Window struct {
 	// no division. Before the first result it is empty.
 	sums          []uint64
 	origin, limit uint64
+	// offsets has each loose hash minus the exact one. It is nil while all of those are 0,
+	// and ends at the last one that is not.
+	offsets *Window
 }
 
 // NewWindow returns a Window for the latest limit indexes.
@@ -29,6 +33,26 @@ func (w *Window) Limit() uint64 { return w.limit }
 
 // Clear forgets all results. The next index may be any.
 func (w *Window) Clear() { *w = Window{limit: w.limit, sums: w.sums[:0]} }
+
+// AddPair is Add for both hashes of a result.
+func (w *Window) AddPair(index uint64, p Pair) {
+	w.Add(index, p.Exact)
+	if p.Loose == p.Exact {
+		return
+	}
+	if w.offsets == nil {
+		w.offsets = &Window{limit: w.limit}
+	}
+	w.offsets.Add(index, p.Loose-p.Exact)
+}
+
+// LastLoose returns the last index whose two hashes differ, or 0.
+func (w *Window) LastLoose() uint64 {
+	if w.offsets == nil {
+		return 0
+	}
+	return w.offsets.last
+}
 
 // Add records the hash of a result. The indexes between Last and index have none.
 func (w *Window) Add(index, hash uint64) {
@@ -85,3 +109,18 @@ func (w *Window) Has(from, to uint64) bool { return w.base <= from && from < to 
 
 // Digest returns the digest of (from, to], which must be known.
 func (w *Window) Digest(from, to uint64) uint64 { return *w.sumAt(to) - *w.sumAt(from) }
+
+// Pair is Digest for both kinds of hashes.
+func (w *Window) Pair(from, to uint64) Pair {
+	exact := w.Digest(from, to)
+	p := Pair{Exact: exact, Loose: exact}
+	if w.offsets == nil {
+		return p
+	}
+	from = max(from, w.offsets.base)
+	to = min(to, w.offsets.last)
+	if from < to {
+		p.Loose += w.offsets.Digest(from, to)
+	}
+	return p
+}
