@@ -92,6 +92,9 @@ func TestValueAgreesWithEncodingJSON(t *testing.T) {
 		earlier := jsonState{ByName: map[string]oneField[map[int16]struct{}]{}}
 		earlier.Nested.F = map[uint8]string{}
 		require.NoError(t, json.Unmarshal([]byte(snapshotOfState(t, state)), &earlier))
+		if state.Nested.F == nil {
+			earlier.Nested.F = nil // encoding/json ignores the null of a struct
+		}
 		require.Equal(t, state, earlier)
 	})
 }

@@ -173,6 +173,7 @@ func TestValueKeepsWhatJSONLoses(t *testing.T) {
 	assertKept(t, oneField[big.Int]{*big.NewInt(-7)}, `{"F":-7}`)
 	assertKept(t, oneField[*int]{new(0)}, `{"F":0}`)
 	assertKept(t, oneField[map[int]int]{}, `{"F":null}`)
+	assertKept(t, oneField[oneField[map[int]int]]{}, `{"F":null}`)
 
 	type optional struct {
 		List []int       `json:"list,omitempty"`
@@ -326,6 +327,7 @@ func TestValueOfAHarmlessBuildIsTheSame(t *testing.T) {
 	state.Topics[0].Tags = map[string]int{}
 	state.Topics[0].Acks = []int{}
 	state.Owners = nil
+	state.Nested = oneField[map[string]int]{}
 	assert.Equal(t, old, restoredState[before](t, snapshotOfState(t, state)))
 	assert.Equal(t, digestOfState(t, old), digestOfState(t, state))
 

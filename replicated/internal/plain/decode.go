@@ -207,10 +207,14 @@ func (d *decoder) fields(s *shape, v reflect.Value, isOuter bool) error {
 
 		f := s.fields[i]
 		var err error
-		if isOuter && f.shape.kind == structKind && d.accept("{") {
-			err = d.fields(f.shape, v.FieldByIndex(f.index), true)
-		} else {
-			err = d.value(f.shape, v.FieldByIndex(f.index))
+		isOuterStruct := isOuter && f.shape.kind == structKind
+		switch part := v.FieldByIndex(f.index); {
+		case isOuterStruct && d.accept("{"):
+			err = d.fields(f.shape, part, true)
+		case isOuterStruct && d.accept("null"):
+			part.SetZero()
+		default:
+			err = d.value(f.shape, part)
 		}
 		if err != nil {
 			return within("."+f.goName, err)

@@ -24,4 +24,5 @@
 // alone. [Prepare] and [Decode] make these maps, so that a map which a new build
 // adds is equal on a node that replays the log and on one that restores an older
 // snapshot. An outer map is therefore omitted if it is empty, and null if it is nil.
+// A zero struct with such maps is null too.
 package plain

@@ -67,6 +67,7 @@ func (e *encoder) state(v reflect.Value) ([]byte, error) {
 
 // value writes v, and reports whether it is zero, so that a field with it can be omitted.
 func (e *encoder) value(s *shape, v reflect.Value) (isZero bool, _ error) {
+	e.reserve()
 	switch s.kind {
 	case boolKind:
 		e.out = strconv.AppendBool(e.out, v.Bool())
@@ -93,6 +94,14 @@ func (e *encoder) value(s *shape, v reflect.Value) (isZero bool, _ error) {
 		return isZero, err
 	}
 	return v.IsZero(), nil
+}
+
+// reserve doubles the buffer when it is nearly full. append alone would grow a large
+// one by a quarter at a time, and so copy it five times over while Apply waits.
+func (e *encoder) reserve() {
+	if free := cap(e.out) - len(e.out); free < len(e.out)/16 {
+		e.out = slices.Grow(e.out, len(e.out))
+	}
 }
 
 func (e *encoder) composite(s *shape, v reflect.Value) (isZero bool, err error) {
@@ -163,7 +172,7 @@ func (e *encoder) fields(s *shape, v reflect.Value, isOuter bool) (isZero bool, 
 func (e *encoder) field(s *shape, v reflect.Value, isOuter bool) (omit bool, _ error) {
 	switch {
 	case s.kind == structKind && isOuter:
-		return e.fields(s, v, true)
+		return e.outerStruct(s, v)
 	case s.kind == mapKind && isOuter && !e.forDigest:
 		if e.omitOuterMap(s, v) {
 			return true, nil
@@ -175,6 +184,21 @@ func (e *encoder) field(s *shape, v reflect.Value, isOuter bool) (omit bool, _ e
 	default:
 		return e.value(s, v)
 	}
+}
+
+// outerStruct is field for a struct whose maps are outer maps.
+func (e *encoder) outerStruct(s *shape, v reflect.Value) (omit bool, _ error) {
+	start := len(e.out)
+	omit, err := e.fields(s, v, true)
+	if omit || err != nil || !v.IsZero() {
+		return omit, err
+	}
+	// IsZero is also true of -0, so the encoder has the last word.
+	if isZero, _ := new(encoder).fields(s, v, false); isZero {
+		// Only nil maps were written. A build that lacks the struct must see that it is empty.
+		e.out = append(e.out[:start], "null"...)
+	}
+	return false, nil
 }
 
 func (e *encoder) pointee(s *shape, v reflect.Value) error {
