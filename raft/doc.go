@@ -15,7 +15,7 @@
 //
 //	sum, err := node.Do(ctx, "5") // applied once, on every node
 //	fmt.Println(sum) // 5
-//	err = node.Read(ctx, func() { fmt.Println(app.total) }) // linearizable
+//	err = node.Read(ctx, func() { fmt.Println(app.State) }) // linearizable
 //	err = node.Shutdown(ctx)
 //
 // The complete program is [ExampleStart].

@@ -3,8 +3,9 @@
 // or Multi-Paxos. The package provides the write-ahead log, snapshots and
 // transport, and depends only on the standard library.
 //
-// Implement [rsm.StateMachine], and call [Start] on each node (error checks
-// omitted):
+// An application is an [rsm.StateMachine]. If it embeds [Value], as in
+// "type adder struct{ replicated.Value[int] }", it needs only the method Apply.
+// Call [Start] on each node (error checks omitted):
 //
 //	import "github.com/tenet-go/tenet/replicated"
 //
@@ -16,7 +17,7 @@
 //
 //	sum, err := node.Do(ctx, "5") // applied once, on every node
 //	fmt.Println(sum) // 5
-//	err = node.Read(ctx, func() { fmt.Println(app.total) }) // linearizable
+//	err = node.Read(ctx, func() { fmt.Println(app.State) }) // linearizable
 //	err = node.Shutdown(ctx)
 //
 // The complete program is [ExampleStart].

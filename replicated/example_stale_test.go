@@ -20,7 +20,7 @@ func ExampleNode_WaitForChange() {
 
 	var total int
 	for {
-		index, err := node.ReadStale(ctx, func() { total = app.total })
+		index, err := node.ReadStale(ctx, func() { total = app.State })
 		if err != nil {
 			log.Panic(err)
 		}

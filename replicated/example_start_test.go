@@ -32,7 +32,7 @@ func ExampleStart() {
 		log.Panic(err)
 	}
 	fmt.Println(sum)                                        // 5
-	err = node.Read(ctx, func() { fmt.Println(app.total) }) // linearizable
+	err = node.Read(ctx, func() { fmt.Println(app.State) }) // linearizable
 	if err != nil {
 		log.Panic(err)
 	}

@@ -3,10 +3,8 @@ package replicated_test
 import (
 	"context"
 	"fmt"
-	"io"
 	"os"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -19,26 +17,17 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// adder is a state machine that adds up its commands.
-type adder struct{ total int }
+// adder is a state machine that adds up its commands. Value holds the sum, and
+// provides the snapshots.
+type adder struct{ replicated.Value[int] }
 
-func (s *adder) Apply(_ uint64, command string) string {
+func (a *adder) Apply(_ uint64, command string) string {
 	n, err := strconv.Atoi(command)
 	if err != nil {
 		return "not a number"
 	}
-	s.total += n
-	return strconv.Itoa(s.total)
-}
-
-func (s *adder) Snapshot() io.WriterTo { return strings.NewReader(strconv.Itoa(s.total)) }
-
-func (s *adder) Restore(r io.Reader) error {
-	text, err := io.ReadAll(r)
-	if err == nil {
-		s.total, err = strconv.Atoi(string(text))
-	}
-	return err
+	a.State += n
+	return strconv.Itoa(a.State)
 }
 
 func Example() {
@@ -65,7 +54,7 @@ func Example() {
 	}
 	fmt.Println("result:", result)
 
-	err = node.Read(ctx, func() { fmt.Println("read:", app.total) }) // linearizable
+	err = node.Read(ctx, func() { fmt.Println("read:", app.State) }) // linearizable
 	if err != nil {
 		panic(err)
 	}
@@ -120,6 +109,6 @@ func TestAdderSurvivesLeaderCrash(t *testing.T) {
 		result, err := c.Node(c.Leader()).Do(t.Context(), "2")
 		require.NoError(t, err)
 		require.Equal(t, "7", result)
-		require.NoError(t, c.Agree(t.Context(), func(app rsm.StateMachine) any { return app.(*adder).total }))
+		require.NoError(t, c.Agree(t.Context(), func(app rsm.StateMachine) any { return app.(*adder).State }))
 	})
 }

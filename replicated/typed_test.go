@@ -28,16 +28,16 @@ type account struct{ adder }
 
 func (a *account) Apply(_ uint64, command string) string {
 	return bookings.Apply(command, func(b Booking) (int, error) {
-		if a.total+b.Amount < 0 {
-			return 0, fmt.Errorf("%w: the balance is %d", errOverdrawn, a.total)
+		if a.State+b.Amount < 0 {
+			return 0, fmt.Errorf("%w: the balance is %d", errOverdrawn, a.State)
 		}
-		a.total += b.Amount
-		return a.total, nil
+		a.State += b.Amount
+		return a.State, nil
 	})
 }
 
 func (a *account) Query(query string) string {
-	return bookings.Apply(query, func(b Booking) (int, error) { return a.total + b.Amount, nil })
+	return bookings.Apply(query, func(b Booking) (int, error) { return a.State + b.Amount, nil })
 }
 
 func ExampleTyped() {

@@ -11,7 +11,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"io"
 	"log"
 	"log/slog"
 	"net"
@@ -19,7 +18,6 @@ import (
 	"os"
 	"os/signal"
 	"strconv"
-	"strings"
 	"syscall"
 	"time"
 
@@ -27,20 +25,14 @@ import (
 	"github.com/tenet-go/tenet/replicated/monitor"
 )
 
-// counter is the state machine. Each command is a number to add.
-type counter struct{ value int }
+// counter is the state machine. Each command is a number to add. Value holds
+// the sum, and provides the snapshots.
+type counter struct{ replicated.Value[int] }
 
 func (c *counter) Apply(_ uint64, command string) string {
 	n, _ := strconv.Atoi(command) // it was checked
-	c.value += n
-	return strconv.Itoa(c.value)
-}
-
-func (c *counter) Snapshot() io.WriterTo { return strings.NewReader(strconv.Itoa(c.value)) }
-
-func (c *counter) Restore(r io.Reader) error {
-	_, err := fmt.Fscan(r, &c.value)
-	return err
+	c.State += n
+	return strconv.Itoa(c.State)
 }
 
 // patience is the request timeout, which expires if there is no quorum.
@@ -77,7 +69,7 @@ func main() {
 		ctx, cancel := context.WithTimeout(r.Context(), patience)
 		defer cancel()
 		var value int
-		err := node.Read(ctx, func() { value = c.value })
+		err := node.Read(ctx, func() { value = c.State })
 		answer(w, value, err)
 	})
 	http.Handle("GET /node/", http.StripPrefix("/node", monitor.Handler(node)))

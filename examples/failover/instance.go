@@ -3,9 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/tenet-go/tenet/detector"
@@ -18,18 +16,11 @@ import (
 )
 
 // counter is the application: it counts commands.
-type counter struct{ value int }
+type counter struct{ replicated.Value[int] }
 
 func (c *counter) Apply(uint64, string) string {
-	c.value++
-	return strconv.Itoa(c.value)
-}
-
-func (c *counter) Snapshot() io.WriterTo { return strings.NewReader(strconv.Itoa(c.value)) }
-
-func (c *counter) Restore(r io.Reader) error {
-	_, err := fmt.Fscan(r, &c.value)
-	return err
+	c.State++
+	return strconv.Itoa(c.State)
 }
 
 // front is the load balancer's machine. It belongs only to the failure
@@ -79,7 +70,7 @@ func (i *instance) join() (*group.Detector, error) {
 }
 
 func (i *instance) count(ctx context.Context) (n int, err error) {
-	err = i.node.Read(ctx, func() { n = i.app.value })
+	err = i.node.Read(ctx, func() { n = i.app.State })
 	return n, err
 }
 

@@ -20,8 +20,6 @@ import (
 // agreeTests has each replicated state machine, with the test that passes it to
 // agreetest.Check, directly or as a part of another one.
 var agreeTests = map[string]string{
-	"examples/counter.counter":          "examples/counter/agree_test.go",
-	"examples/failover.counter":         "examples/failover/agree_test.go",
 	"examples/ledger.Ledger":            "examples/ledger/agree_test.go",
 	"kv.State":                          "kv/client/agree_test.go",
 	"kv/client.Service":                 "kv/client/agree_test.go",
@@ -31,6 +29,7 @@ var agreeTests = map[string]string{
 	"kv/shard/client.replica":           "kv/shard/client/agree_test.go",
 	"lock.Table":                        "lock/agree_test.go",
 	"lock/client.Service":               "lock/agree_service_test.go",
+	"replicated.Value[T]":               "examples/counter/agree_test.go",
 	"replicated/hashicorp.stateMachine": "replicated/hashicorp/agree_test.go",
 	"rsm.Replica":                       "rsm/agree_test.go",
 	"twopc/coordinator.replica":         "twopc/coordinator/agree_test.go",
@@ -41,12 +40,11 @@ var withoutAgreeTest = map[string]string{
 	"bft/group.stateMachine":                      "it passes calls on to the user's application",
 	"replicated/internal/database.recordingApp":   "it passes calls on to the user's application",
 	"replicated/internal/guard.stateMachine":      "it passes calls on to the user's application",
-	"replicated.Value[T]":                         "it applies no commands",
 	"replicated/internal/applier.poisoned":        "it has no state",
 	"replicated/internal/backupfile.snapshotOnly": "it applies no commands",
-	"rsm.batchApp":                                "it is a model in a proof",
-	"rsm.plainApp":                                "it is a model in a proof",
-	"rsm/replog/logtest.store":                    "it is test equipment",
+	"rsm.batchApp":             "it is a model in a proof",
+	"rsm.plainApp":             "it is a model in a proof",
+	"rsm/replog/logtest.store": "it is test equipment",
 }
 
 // A state machine is recognized by its method Restore(io.Reader). So this misses one
