@@ -137,7 +137,8 @@ func (c *Client) Do(ctx context.Context, command string) (_ string, err error) {
 
 // Query runs a linearizable query: the result reflects every command
 // acknowledged before the call. The application must implement [Querier].
-// If that panics, the error matches [ErrQueryPanicked].
+// If that panics, the error matches [ErrQueryPanicked]. If the result exceeds
+// [MaxResult], it matches [ErrResultTooLarge]. Neither is retried.
 //
 // After a command of this client has ended with [ErrUnknown], the result either reflects
 // that command, or the command is never applied. See [Node.Read].

@@ -4,6 +4,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/finder"
 	"github.com/tenet-go/tenet/replicated/internal/lifecycle"
 	"github.com/tenet-go/tenet/replicated/internal/membership"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/view"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -20,6 +21,10 @@ var (
 	// of the same node or client: the command cannot be applied after that read. Or
 	// pass the error to [Await].
 	ErrUnknown = rsm.ErrUnknown
+	// ErrResultTooLarge means that the result of a command or a query exceeds
+	// [MaxResult] or [MaxForwardedResult]. Do not retry. A command was applied, and
+	// its error also matches ErrUnknown.
+	ErrResultTooLarge = proposal.ErrResultTooLarge
 	// ErrClosed means that the node or client was closed. With errors.Is, it
 	// matches the ErrClosed of every other Tenet service.
 	ErrClosed = lifecycle.ErrClosed

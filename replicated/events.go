@@ -60,7 +60,7 @@ func (n application) Tell(from machine.NodeID, encoded []byte) {
 	case message.ForwardBatch:
 		received := n.rt.Now()
 		respond := message.Responder(&n.reconnects, func(r machine.Data) { n.respond(from, m.Respond(received, r)) })
-		n.intake.Admit(m.Batch(received, respond))
+		n.intake.Admit(m.Batch(received, func(r message.ResponseBatch) { respond(r.Bound(proposal.ToNode)) }))
 	case message.Edit:
 		n.editForwarder.Serve(from, m)
 	case message.Response:
@@ -84,7 +84,7 @@ func (n application) admitForward(from machine.NodeID, f message.Forward) {
 		Options:   proposal.Options{Trace: trace.Context, Urgent: proposal.IsFence(f.Entry)},
 		Receive: func(_ int, outcomes []rsm.Outcome) {
 			trace.Finish(outcomes[0])
-			n.respond(from, f.Respond(received, outcomes[0]))
+			n.respond(from, f.Respond(received, proposal.ToNode.Bound(outcomes[0])))
 		},
 	})
 }

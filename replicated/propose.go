@@ -32,9 +32,18 @@ import (
 // argument.
 
 // MaxCommand is the maximum size of a command in bytes. Results should be no
-// larger, because a result that exceeds one message cannot reach a caller on
-// another node.
+// larger: see [MaxResult].
 const MaxCommand = proposal.MaxCommand
+
+// The maximum sizes of a result in bytes, each 64 less than a power of two. A call with a
+// larger result fails with [ErrResultTooLarge]. There is no limit for Do at the leader.
+const (
+	// MaxResult is for a command or a query of a [Client]: just under 256 MiB.
+	MaxResult = proposal.MaxResult
+	// MaxForwardedResult is for a command that a follower forwards to the leader, for
+	// its own caller or for a client: just under 64 MiB.
+	MaxForwardedResult = proposal.MaxForwardedResult
+)
 
 // Do applies a command exactly once, and returns the application's result. Do
 // can be called on any node: it forwards the command to the leader, and retries

@@ -93,7 +93,7 @@ type endpoint struct {
 }
 
 func (c doubting) at(id machine.NodeID) endpoint {
-	node, app := c.Node(id), c.App(id).(*tally)
+	node, app := c.Node(id), c.App(id).(replicated.Querier)
 	return endpoint{node, func(ctx context.Context, command string) (count string, err error) {
 		err = node.Read(ctx, func() { count = app.Query(command) })
 		return count, err

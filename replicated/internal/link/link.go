@@ -4,6 +4,7 @@ package link
 
 import (
 	"context"
+	"errors"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -125,11 +126,25 @@ func (l *Link) Read() (any, error) {
 		}
 	}
 	b, err := l.frames.Read()
+	if errors.Is(err, frame.ErrTooLarge) {
+		return l.readOversized()
+	}
 	if err != nil {
 		return nil, err
 	}
 	l.active.Store(true)
 	return message.Decode(b)
+}
+
+// readOversized reads past a result above the limit, which an older node sends. If the
+// connection were closed instead, the request would be retried at each node.
+func (l *Link) readOversized() (r message.Response, _ error) {
+	err := l.frames.Skip(message.HeadSize, func(head []byte) (ok bool) {
+		r, ok = message.DecodeOversized(head)
+		return ok
+	})
+	l.active.Store(true)
+	return r, err
 }
 
 // setIdleDeadline sets the timeout between two messages. A paused link has none. The

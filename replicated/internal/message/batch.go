@@ -112,7 +112,8 @@ func (f ForwardBatch) Batch(now time.Time, respond func(ResponseBatch)) *proposa
 		for i := range outcomes {
 			bytes += len(outcomes[i].Result)
 			next := i + 1
-			if bytes < responseBytes && next < len(outcomes) {
+			// A result near a limit leaves no room in its message for earlier ones.
+			if bytes < responseBytes && next < len(outcomes) && len(outcomes[next].Result) < proposal.MaxForwardedResult/2 {
 				continue
 			}
 			respond(ResponseBatch{ID: f.ID + machine.RequestID(offset+first), Outcomes: outcomes[first:next]})

@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/backoff"
 	"github.com/tenet-go/tenet/replicated/internal/finder"
 	"github.com/tenet-go/tenet/replicated/internal/message"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/replicated/internal/tracing"
 	"github.com/tenet-go/tenet/rsm"
@@ -64,6 +65,8 @@ func (c *Client) Query(ctx context.Context, text string) (string, error) {
 			return "", err
 		case o.Kind == rsm.Applied:
 			return o.Result, nil
+		case proposal.IsTooLarge(o):
+			return "", fmt.Errorf("replicated: the query has failed: %w", proposal.TooLargeError(o))
 		case o.Kind == rsm.Malformed && o.Result != "":
 			// Every other node would panic too.
 			return "", fmt.Errorf("%w: %s; the node's log has the stack", ErrQueryPanicked, o.Result)

@@ -77,7 +77,7 @@ func (h *Handler) Handle(connected context.Context, c *Conn, request any) {
 		received := h.rt.Now()
 		o := h.forward(connected, limited, m)
 		h.ended(c, received, m.Timeout, false, o)
-		c.respond(m.Respond(received, o))
+		c.respond(m.Respond(received, proposal.ToClient.Bound(o)))
 	case message.ForwardBatch:
 		h.forwardBatch(connected, c, m)
 	case message.Query:
@@ -185,7 +185,7 @@ func (h *Handler) forwardBatch(connected context.Context, c *Conn, m message.For
 				h.observe(begun, o)
 				h.ended(c, begun, timeouts[i], false, o)
 			}
-			c.respond(m.Respond(begun, r))
+			c.respond(m.Respond(begun, r.Bound(proposal.ToClient)))
 		case <-sched.Wait(h.rt, connected.Done()):
 			// Nobody waits for the commands that are still queued at the gate.
 			for i := range m.Entries {
@@ -269,7 +269,11 @@ func queryOutcome(result string, err error) rsm.Outcome {
 	if err != nil {
 		return notApplied
 	}
-	return rsm.Outcome{Kind: rsm.Applied, Result: result}
+	o := proposal.ToClient.Bound(rsm.Outcome{Kind: rsm.Applied, Result: result})
+	if proposal.IsTooLarge(o) {
+		o.Kind = rsm.Malformed // as above
+	}
+	return o
 }
 
 // edit lets every client list the members, and administrators change them.

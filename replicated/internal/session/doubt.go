@@ -110,7 +110,7 @@ func (d *Doubt) settle(o rsm.Outcome) {
 	d.inFlight = false
 	d.registration.observe(0, o)
 	switch {
-	case o.Kind == rsm.Applied:
+	case o.Kind == rsm.Applied || proposal.IsTooLarge(o):
 		d.end(o)
 	case o.Kind == rsm.Unknown:
 		d.lost = true
@@ -211,10 +211,12 @@ func (d *Doubt) propose(ctx context.Context, e rsm.Command, retry *backoff.Delay
 }
 
 func finalResult(o rsm.Outcome) (string, error) {
-	switch o.Kind {
-	case rsm.Applied:
+	switch {
+	case o.Kind == rsm.Applied:
 		return o.Result, nil
-	case rsm.NotApplied:
+	case proposal.IsTooLarge(o):
+		return "", appliedButTooLarge(o)
+	case o.Kind == rsm.NotApplied:
 		return "", GaveUp(rsm.NotApplied, errors.New("the command was dropped after its caller had left"))
 	}
 	return "", fmt.Errorf("replicated: %w", outcome.Unknown(ErrForgotten))

@@ -180,7 +180,8 @@ func (b *Batcher) receive(calls []*call, outcomes []rsm.Outcome) {
 func (b *Batcher) settleSent(c *call, o rsm.Outcome) bool {
 	b.settle(&c.command, o)
 	if c.known.Kind == rsm.Applied {
-		c.stage, c.result = detached, c.known.Result
+		c.stage = detached
+		c.result, c.err = c.known.Result, c.tooLarge
 		return true
 	}
 	if len(c.batch.Entries) > 1 {

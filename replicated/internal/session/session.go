@@ -74,6 +74,8 @@ type command struct {
 	known rsm.Outcome
 	// lost means that one of them has ended without an outcome.
 	lost bool
+	// tooLarge is not nil if the command was applied, but its result cannot be sent.
+	tooLarge error
 	// doubt is nil unless the caller has left without an outcome.
 	doubt *Doubt
 }
@@ -99,6 +101,12 @@ func GaveUp(known rsm.Kind, cause error) error {
 	return fmt.Errorf("replicated: %w; it may have taken effect, or may yet", outcome.Unknown(cause))
 }
 
+// appliedButTooLarge returns the error for an outcome that proposal.IsTooLarge. Of the two
+// errors that a command may have, only ErrUnknown keeps a caller from retrying.
+func appliedButTooLarge(o rsm.Outcome) error {
+	return fmt.Errorf("replicated: the command was applied, but its result cannot be sent: %w", outcome.Unknown(proposal.TooLargeError(o)))
+}
+
 // DoUrgent applies a command by itself. It bypasses the session's gate, and that of
 // the leader if this node leads.
 func (s *Session) DoUrgent(ctx context.Context, data string) (string, error) {
@@ -119,6 +127,8 @@ func (s *Session) apply(ctx context.Context, c *command, p proposal.Priority) (s
 			return "", c.doubt.GaveUp(err)
 		case err != nil:
 			return "", GaveUp(c.known.Kind, err)
+		case c.tooLarge != nil:
+			return "", c.tooLarge
 		case c.known.Kind == rsm.Applied:
 			return c.known.Result, nil
 		case c.known.Kind != rsm.NotApplied:
@@ -186,6 +196,10 @@ func (s *Session) rebase(e rsm.Command) rsm.Command {
 func (s *Session) settle(c *command, o rsm.Outcome) (over bool) {
 	if o.Seq != 0 {
 		o.Seq -= s.config.Base
+	}
+	if proposal.IsTooLarge(o) {
+		c.tooLarge = appliedButTooLarge(o)
+		o = rsm.Outcome{Kind: rsm.Applied}
 	}
 	c.client.observe(c.acknowledges, o)
 	// A session never acknowledges a command that waits. So Freed means that the
