@@ -98,6 +98,8 @@ func (w *full) do(ctx context.Context, c *service.Client, cmd command) error {
 		return w.sendBy(c, cmd, func(encoded string) (string, error) { return do(ctx, to, version, encoded) })
 	case version > 0:
 		return w.sendBy(c, cmd, func(encoded string) (string, error) { return to.DoVersion(ctx, version, encoded) })
+	case !w.Calm() && cmd.ID%7 == 0:
+		return w.doAndAwait(ctx, c, cmd)
 	}
 	return w.send(ctx, c, cmd)
 }

@@ -47,6 +47,7 @@ type ledger struct {
 	// origins has the value of restores when each header.Origin was first seen.
 	origins map[uint32]int
 	terms   terms
+	doubts  doubts
 	// sessions is nil unless the driver shows the log.
 	sessions *sessionModel
 }
@@ -62,6 +63,7 @@ type entry struct {
 func newLedger(w *service.Run, app *App) *ledger {
 	l := &ledger{w: w, app: app, reference: app.New(), positions: map[int]int{}, refused: map[int]error{}, versioned: map[int]bool{}}
 	l.origins, l.terms.of = map[uint32]int{0: 0}, map[int]*term{}
+	l.doubts = newDoubts()
 	l.entries = []entry{{state: app.hash(l.reference)}}
 	return l
 }
@@ -81,6 +83,7 @@ func (l *ledger) entryAt(position int, e entry, who string) entry {
 	if err := l.refused[e.id]; err != nil {
 		l.w.Failf(notApplied, "%s applies %v, whose caller was told: %v", who, e, err)
 	}
+	l.checkMissed(e)
 	l.checkTerm(e)
 	if l.sessions != nil {
 		if err := l.sessions.expect(e.index); err != nil {
@@ -150,6 +153,7 @@ func (l *ledger) rollBack(index uint64, floor int) {
 	}
 	l.reference, _ = l.replay(l.floor)
 	l.sessions = nil
+	l.doubts = newDoubts()
 	l.restores++
 }
 

@@ -163,6 +163,7 @@ func (w *Workload) end(c *service.Client, cmd command, response string, err erro
 		l.refused[cmd.ID] = err
 	default:
 		w.unknown++
+		l.recordDoubt(c, cmd.ID)
 	}
 }
 
@@ -177,6 +178,7 @@ func (w *Workload) query(ctx context.Context, c *service.Client, q question) (s 
 	floor, begun := l.floor, w.Elapsed()
 	w.reads++
 	record := w.recordRead()
+	checkDoubts := l.beginRead(c)
 	response, err := queryOp.Call(ctx, c, q)
 	switch {
 	case err != nil:
@@ -186,6 +188,7 @@ func (w *Workload) query(ctx context.Context, c *service.Client, q question) (s 
 		w.Failf(linearizable, "a stale read at %s: it has seen %d commands, but operations that had seen %d completed before it began at %v", c.Name, s.position(), floor, begun)
 	case l.compare(c.Name, s):
 		l.checkRenumbered(c.Name, s)
+		checkDoubts(s.position())
 		l.floor = max(l.floor, s.position())
 	}
 	record(s, err)
