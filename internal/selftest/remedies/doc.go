@@ -1,0 +1,15 @@
+// Package remedies tests the advice that Tenet gives in errors, problems, log
+// lines and the operator's pages. It has only tests, with the tag extended.
+//
+// A remedy is one row of a table. For each row and service, the driver starts a
+// cluster in virtual time, causes the condition, waits until a node gives the
+// advice, and does what the advice says. Then it checks that the operator has
+// arrived: every call completes, a restarted node and a new node have the state
+// of the others, nothing acknowledged is missing, and no problem is reported.
+// A second run causes the nearest harmless condition, which must not get that
+// advice.
+//
+// To add a remedy, pass a row to register in the file of its subject. To run one:
+//
+//	go test -tags extended ./internal/selftest/remedies -run 'TestRemedies/a_corrupt_log/raft'
+package remedies
