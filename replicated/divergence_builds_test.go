@@ -15,7 +15,7 @@ import (
 
 // The result of a job in two builds.
 type (
-	receipt struct {
+	jobReceipt struct {
 		Jobs   int
 		Queues []string
 	}
@@ -65,14 +65,14 @@ func typedAnswer[R any](codec replicated.Codec[R], f func(n int) (R, error)) ans
 	}
 }
 
-func inOrder(n int) (receipt, error) { return receipt{Jobs: n, Queues: []string{"a", "b"}}, nil }
+func inOrder(n int) (jobReceipt, error) { return jobReceipt{Jobs: n, Queues: []string{"a", "b"}}, nil }
 
 func reordered(n int) (reorderedReceipt, error) {
 	return reorderedReceipt{Jobs: n, Queues: []string{"a", "b"}}, nil
 }
 
 func rejecting(err error) answer {
-	return typedAnswer(nil, func(int) (receipt, error) { return receipt{}, err })
+	return typedAnswer(nil, func(int) (jobReceipt, error) { return jobReceipt{}, err })
 }
 
 // untyped returns the bytes of another answer, as an application without Typed might.

@@ -79,16 +79,16 @@ func TestStoredHashesIgnoreTheOrderOfFields(t *testing.T) {
 
 func TestAChangedResultIsUndoneByTheEarlierBuild(t *testing.T) {
 	first := typedAnswer(nil, inOrder)
-	another := func(r receipt) answer {
-		return typedAnswer(nil, func(n int) (receipt, error) { return receipt{Jobs: r.Jobs + n, Queues: r.Queues}, nil })
+	another := func(r jobReceipt) answer {
+		return typedAnswer(nil, func(n int) (jobReceipt, error) { return jobReceipt{Jobs: r.Jobs + n, Queues: r.Queues}, nil })
 	}
 	for name, change := range map[string]resultChange{
-		"a value":               {first, another(receipt{Jobs: 1, Queues: []string{"a", "b"}})},
-		"the order of an array": {first, another(receipt{Queues: []string{"b", "a"}})},
+		"a value":               {first, another(jobReceipt{Jobs: 1, Queues: []string{"a", "b"}})},
+		"the order of an array": {first, another(jobReceipt{Queues: []string{"b", "a"}})},
 		"the outcome":           {first, rejecting(errBusy)},
 		"the sentinel":          {rejecting(errBusy), rejecting(errClosed)},
 		"a lost sentinel":       {rejecting(errBusy), rejecting(errors.New(errBusy.Error()))},
-		"fields, own codec":     {typedAnswer(ownCodec[receipt]{}, inOrder), typedAnswer(ownCodec[reorderedReceipt]{}, reordered)},
+		"fields, own codec":     {typedAnswer(ownCodec[jobReceipt]{}, inOrder), typedAnswer(ownCodec[reorderedReceipt]{}, reordered)},
 		"fields, untyped":       {untyped(first), untyped(typedAnswer(nil, reordered))},
 		"a text, untyped":       {untyped(rejecting(errors.New("no"))), untyped(rejecting(errors.New("never")))},
 	} {

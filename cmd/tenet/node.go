@@ -25,6 +25,7 @@ operate the whole store: see docs/operate/cluster.md.`,
 	command.AddCommand(newNodeStatus(), newNodeBackup(), newNodeRestore(), newNodeInspect(), newNodeRecover(), newNodeRepair(), newNodeForget())
 	command.AddCommand(newNodeMembers(), newNodeAdd(), newNodeRemove(), newNodePromote(), newNodeTransfer(), newNodeVerify())
 	command.AddCommand(newNodeSplit(), newNodeMerge(), newNodeMove(), newNodeLog(), newNodeDetach(), newNodeCompact())
+	command.AddCommand(newNodeActivate())
 	return command
 }
 

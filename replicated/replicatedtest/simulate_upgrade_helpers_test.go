@@ -41,6 +41,7 @@ type depot struct {
 	books
 	name, soldOut string
 	version       uint64
+	overbooks     bool
 	// decode decodes a command, and passes it to f.
 	decode func(command string, f func(rushBooking) (int, error)) string
 	write  func(books) string
@@ -70,7 +71,7 @@ func readBooks(snapshot string, to *books) error {
 
 func (d *depot) Apply(_ uint64, command string) string {
 	return d.decode(command, func(b rushBooking) (int, error) {
-		if d.Stock[b.Item]+b.Count < 0 {
+		if d.Stock[b.Item]+b.Count < 0 && !d.overbooks {
 			return 0, errors.New(d.soldOut)
 		}
 		if d.Stock == nil {

@@ -62,9 +62,9 @@ var faultyUpgrades = map[string]struct {
 		}),
 		"in the whole restart", `at log index \d+, the old build returns .+, but the new build returns "=0"`,
 	},
-	"another error text": {
-		building(func(d *depot) { d.soldOut = "sold out!" }),
-		"in the (whole restart|rolling upgrade|rollback)", `the old build returns .*sold out., but the new build returns .*sold out!.\. `,
+	"another outcome": {
+		building(func(d *depot) { d.overbooks = true }),
+		"in the (whole restart|rolling upgrade|rollback)", `the old build returns .*sold out., but the new build returns "=-\d+"\. `,
 	},
 	"another effect with the same result": {
 		building(func(d *depot) {
@@ -175,10 +175,10 @@ func TestSimulateUpgradeNamesTheStage(t *testing.T) {
 }
 
 // The seed is fixed, so that an old client's command shows the fault. That of a new client gets another remedy.
-func TestSimulateUpgradeSaysThatTheTextOfAnErrorCounts(t *testing.T) {
+func TestSimulateUpgradeAdvisesAVersionForAChangedOutcome(t *testing.T) {
 	t.Setenv(sample.SeedVariable, "1")
-	message := tryUpgrade(t, faultyUpgrades["another error text"].upgrade()).message
-	require.Contains(t, message, "text of an error")
+	message := tryUpgrade(t, faultyUpgrades["another outcome"].upgrade()).message
+	require.Contains(t, message, "let the change depend on ActiveVersion")
 }
 
 // The rehearsal would hide a cluster that checks nothing.
@@ -223,6 +223,7 @@ func TestThePrintedSeedRepeatsAFailure(t *testing.T) {
 
 var correctUpgrades = map[string]change{
 	"no change":                    building(),
+	"another error text":           building(func(d *depot) { d.soldOut = "sold out!" }),
 	"a new field with a version":   building(knowsRush, version1).with(sendsRush(1)),
 	"a new format and no rollback": building(secondFormat(always)).with(noRollback),
 	"a new format once the version is required": building(knowsRush, version1, secondFormat(func(b books) bool { return b.Rushed > 0 })).

@@ -159,8 +159,8 @@ func (h *history) varies(b build, position int, one, other outcome) *finding {
 
 // contrast says how two outcomes at a position differ.
 func (h *history) contrast(position int, nameA string, a outcome, nameB string, b outcome) string {
-	if a.result != b.result {
-		resultA, resultB := difference.Texts(a.result, b.result)
+	if !a.result.Equal(b.result) {
+		resultA, resultB := difference.Texts(a.result.Text, b.result.Text)
 		return fmt.Sprintf("for %v, %s returns %s, but %s returns %s", h.log[position-1], nameA, resultA, nameB, resultB)
 	}
 	when := "before the first command"
@@ -197,7 +197,7 @@ func (h *history) compareBuilds(position int) *finding {
 			"Logs keep old commands, so the new build must still decode them: see docs/build/upgrades.md", e, after.complaint)
 	case before.complaint != "" && after.complaint == "":
 		return found(decodable, "the old build cannot decode %v, which the new build executes: %s. %s", e, before.complaint, h.remedy(e))
-	case before.result != after.result:
+	case !before.result.Equal(after.result):
 		return found(equalResults, "%s. %s", contrast, h.remedy(e))
 	}
 	return found(equalStates, "%s. %s", contrast, h.remedy(e))

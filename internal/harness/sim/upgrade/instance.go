@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/harness/services/ledger"
+	"github.com/tenet-go/tenet/internal/typedresult"
 	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/rsm"
 )
@@ -27,7 +28,7 @@ func (p *Pair) newInstance(b build) instance {
 
 // outcome is what an instance shows after a command, or after Restore.
 type outcome struct {
-	result string
+	result typedresult.Result
 	// complaint is the decoder's, if the command was undecodable.
 	complaint string
 	// state is empty in a reference, which would otherwise keep each state of a run.
@@ -35,7 +36,8 @@ type outcome struct {
 	hash  uint64
 }
 
-func (o outcome) equal(other outcome) bool { return o.result == other.result && o.hash == other.hash }
+// equal compares the results as nodes do.
+func (o outcome) equal(other outcome) bool { return o.result.Equal(other.result) && o.hash == other.hash }
 
 var hashSeed = maphash.MakeSeed()
 
@@ -45,10 +47,13 @@ func (in instance) apply(e entry) (o outcome, _ *finding) {
 		view.SetLogView(e.index, e.version, e.time)
 	}
 	mark := undecoded.Now()
-	if err := guard(func() { o.result = ledger.ApplyAsViewed(in.app, e.index, e.command) }); err != nil {
+	notes := typedresult.Now()
+	var result string
+	if err := guard(func() { result = ledger.ApplyAsViewed(in.app, e.index, e.command) }); err != nil {
 		return o, found(noPanic, "%v fails on %v: %v", in.build, e, err)
 	}
-	if mark.Failed(o.result) {
+	o.result = notes.Result(result)
+	if mark.Failed(result) {
 		o.complaint = mark.Reason(e.command)
 	}
 	return o, nil
