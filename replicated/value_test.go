@@ -124,7 +124,7 @@ func TestValueRefusesAtStart(t *testing.T) {
 		indirect struct{ *left }
 	)
 	for want, err := range map[string]error{
-		"State[].cursor is unexported, so a snapshot would lose it: export it": startError(map[string]topic(nil)),
+		"State[].cursor is unexported, so a snapshot would lose it: export it": startError(map[string]topic{"a": {cursor: 1}}),
 
 		`State.left.ID and State.right.ID are both stored as "ID"`: startError(both{}),
 		`State.left.ID and State.ID are both stored as "ID"`:       startError(shadowing{}),
@@ -150,7 +150,7 @@ func TestValueRefusesAtStart(t *testing.T) {
 		assert.ErrorContains(t, err, want)
 	}
 
-	err := startError(struct{ first, second int }{})
+	err := startError(struct{ first, second int }{1, 2})
 	assert.ErrorContains(t, err, "State.first")
 	assert.ErrorContains(t, err, "State.second", "all problems are listed")
 	assert.NoError(t, startError(oneField[map[string]int]{map[string]int{}}), "a constructor may make maps")
