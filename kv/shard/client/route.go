@@ -117,6 +117,9 @@ func (r *route) awaitsCopy() bool {
 func (r *route) carryOut(ctx context.Context, c shard.Command) (shard.Answer, error) {
 	r.waitForCopy(ctx)
 	if look, ok := c.(shard.Look); ok {
+		if err := r.settleRemoteCommits(ctx); err != nil {
+			return shard.Answer{}, err
+		}
 		if peek, worthwhile := look.Peek(); worthwhile {
 			a, err := r.carryOut(ctx, peek)
 			if a, confirmed := look.Confirm(a); confirmed || err != nil {
@@ -172,6 +175,7 @@ type shardLog interface {
 }
 
 func (r *route) doAt(ctx context.Context, log shardLog, c shard.Command) (shard.Answer, error) {
+	ctx = contextFor(ctx, c)
 	if r.needsVersion(c) {
 		return r.doVersion(ctx, log, c)
 	}
@@ -238,11 +242,12 @@ func (r *route) release() {
 	r.users--
 }
 
-// sweep closes the connection if it has been idle since the last sweep.
+// sweep closes the connection if it has been idle since the last sweep. One with a
+// commit in doubt stays open, because the next read needs it.
 func (r *route) sweep() {
 	r.mu.Lock()
 	client := r.client
-	idle := client != nil && (r.closed || !r.used && r.users == 0)
+	idle := client != nil && (r.closed || !r.used && r.users == 0 && !client.InDoubt(private.Key{}))
 	if r.used = false; idle {
 		r.client = nil
 	}

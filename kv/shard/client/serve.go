@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/rpc"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
@@ -112,8 +113,8 @@ func (n *node) respond(ctx context.Context, number int, q shard.Question) ([]byt
 		return nil, fmt.Errorf("node %d has no replica of shard %d", n.id, number)
 	}
 	// Even a question that a stale replica could answer must not wait at one that
-	// is cut off.
-	if err := local.catchUp(ctx); err != nil {
+	// is cut off. This node's commits in doubt are not those of the caller.
+	if err := local.catchUp(outcome.Background(ctx)); err != nil {
 		return nil, err
 	}
 	a, err := local.ask(ctx, q)
@@ -123,6 +124,16 @@ func (n *node) respond(ctx context.Context, number int, q shard.Question) ([]byt
 	leader, _ := local.node.Leader()
 	return encodeResponse(leader, a), nil // after a timeout it is Blocked, or has no changes
 }
+
+// responseTooLargeError is the error of a read that encodeResponse has refused. It
+// matches kv.ErrTooLarge, whose text names the limit and the remedy of a transaction.
+type responseTooLargeError struct{}
+
+func (responseTooLargeError) Error() string {
+	return fmt.Sprintf("the response from another process exceeds %d MiB: read the range in parts, with Op.Limit", rpc.MaxResponse>>20)
+}
+
+func (responseTooLargeError) Is(target error) bool { return target == kv.ErrTooLarge }
 
 func encodeResponse(leader machine.NodeID, a shard.Answer) []byte {
 	result := a.AppendTo(nil)

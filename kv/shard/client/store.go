@@ -168,7 +168,7 @@ func (s *Store) Nodes() (nodes []*replicated.Node) {
 }
 
 // Resize sets the memory limits of every shard. After replicated.ErrUnknown,
-// some shards may have the new limits and others the old ones.
+// some shards may have the new limits and others the old ones, so repeat the call.
 func (s *Store) Resize(ctx context.Context, limits kv.Limits) error {
 	if err := s.ready(ctx); err != nil {
 		return err

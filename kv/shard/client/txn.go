@@ -26,7 +26,9 @@ var ErrReadOnly = errors.New("a view cannot put or delete: use Txn")
 //
 // If f fails, Txn writes nothing and returns f's error. Any other error matches
 // replicated.ErrUnknown if the writes may have taken effect or may do so later,
-// and replicated.ErrNotApplied otherwise.
+// and replicated.ErrNotApplied otherwise. After ErrUnknown, a Get of one written key
+// through this Store either shows the writes, or they never take effect. A View
+// does not decide that, and neither does a node whose replica has stopped.
 //
 // A panic in f continues in the caller, and nothing is written. If f blocks in
 // a retry, the transaction keeps its claims until ctx ends.

@@ -229,6 +229,8 @@ func (w *watch) poll(ctx context.Context, c cursor) polled {
 		return polled{next: []cursor{c}}
 	case a.Outcome != shard.Done:
 		return polled{err: fmt.Errorf("shard %d: %v: %w", c.shard, a.Outcome, shard.ErrForeign)}
+	case a.Keys.Outcome == kv.TooLarge:
+		return polled{err: responseTooLargeError{}}
 	case a.Keys.Err() != nil:
 		return polled{err: a.Keys.Err()}
 	case len(a.Keys.Results) == 0:
