@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/emptypb"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
 	"github.com/tenet-go/tenet/replicated"
@@ -195,7 +196,9 @@ func (s *Server) propose(ctx context.Context, u *user, c kv.Command) (string, er
 		if len(command) > replicated.MaxCommand {
 			return "", rpctypes.ErrGRPCRequestTooLarge
 		}
-		result, err := s.node.Do(ctx, command)
+		// A client's next read may reach any server, so it cannot rely on that read to
+		// settle this write. The reads of other clients need not wait for it then.
+		result, err := s.node.Do(outcome.Background(ctx), command)
 		if err != nil || result != meta.Stale {
 			return result, err
 		}
