@@ -9,7 +9,8 @@ type Weak interface {
 	// Read returns the values of a key. A missing key has no values.
 	Read(ctx context.Context, key string) (Siblings, error)
 	// Write replaces values of a key. Every error matches rsm.ErrNotApplied or
-	// rsm.ErrUnknown.
+	// rsm.ErrUnknown. After the latter, the write can appear even after a read
+	// that does not show it, and a retry can leave two values.
 	Write(ctx context.Context, w Write) error
 	// Keys returns the existing keys under a prefix, in order. The result is not
 	// a consistent snapshot.

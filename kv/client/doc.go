@@ -19,7 +19,8 @@
 //
 // Reads and transactions are linearizable, and watches deliver every revision
 // in order. A write that fails with replicated.ErrUnknown may still take
-// effect. Every node holds all keys in memory.
+// effect, but not after a read through the same store. Every node holds all keys
+// in memory.
 //
 // # Memory
 //

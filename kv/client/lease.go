@@ -128,7 +128,8 @@ func (l *Lease) check() {
 	}
 }
 
-// Revoke ends the lease and deletes its keys.
+// Revoke ends the lease and deletes its keys. After replicated.ErrUnknown, call it
+// again: kv.ErrNoLease then means that the keys are deleted.
 func (l *Lease) Revoke(ctx context.Context) error {
 	l.cancel(context.Canceled)
 	<-sched.Wait(l.rt, l.ended)

@@ -28,8 +28,9 @@ func New(log Log) *Store {
 }
 
 // Txn implements [kv.Store]. If the error matches replicated.ErrUnknown, the
-// transaction may have taken effect or may do so later; see replicated.Node.Do.
-// Every other error matches replicated.ErrNotApplied.
+// transaction may have taken effect or may do so later. A [Store.Get] without an
+// age then either shows it, or it never takes effect. Every other error matches
+// replicated.ErrNotApplied.
 func (s *Store) Txn(ctx context.Context, t kv.Txn) (kv.Answer, error) { return s.Do(ctx, &t) }
 
 // Do executes any action, such as [kv.Compact] or [kv.Resize].

@@ -228,7 +228,8 @@ func (s *Store) start(ctx context.Context, c *Config) (err error) {
 // through t. If f returns an error, Txn writes nothing and returns that error.
 //
 // After replicated.ErrUnknown, the transaction may have taken effect or may do
-// so later. After any other error it has no effect.
+// so later; [shard.Store.Txn] says how to find out. After any other error it has
+// no effect.
 func (s *Store) Txn(ctx context.Context, f func(t *kv.Txn) error) error { return s.shards.Txn(ctx, f) }
 
 // View is like Txn for a read-only function. It takes no locks.

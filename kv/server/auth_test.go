@@ -27,7 +27,6 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
-	"github.com/tenet-go/tenet/host/transport/transporttest"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
@@ -289,7 +288,7 @@ func TestMetadataUpdatesAreAtomicAndOutsideTheKeySpace(t *testing.T) {
 // The third member runs the application of the versions without the table.
 func TestUsersNeedAllMembersToHaveTheTable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		ctx, c, config := t.Context(), &three{t: t, net: transporttest.New(1)}, Config{}
+		ctx, c, config := t.Context(), newThree(t), Config{}
 		config.Node.Peers = replicated.Peers{1: "node1:2380", 2: "node2:2380", 3: "node3:2380"}
 		config.Endpoints = replicated.Peers{1: "node1:2379", 2: "node2:2379"}
 		conn, service := c.dial(c.add(1, config), c.add(2, config)), client.NewService()

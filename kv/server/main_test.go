@@ -36,9 +36,14 @@ func failure[T any](_ T, err error) error { return err }
 type three struct {
 	t                *testing.T
 	net              *transporttest.Net
+	disks            map[string]*disktest.Disk // by host
 	servers          []*Server
 	leader, follower *Server
 	failed           *Server // is expected to end with an error
+}
+
+func newThree(t *testing.T) *three {
+	return &three{t: t, net: transporttest.New(1), disks: map[string]*disktest.Disk{}}
 }
 
 func hostOf(s *Server) string { return fmt.Sprint("node", uint64(s.config.Node.ID)) }
@@ -47,7 +52,7 @@ func hostOf(s *Server) string { return fmt.Sprint("node", uint64(s.config.Node.I
 func unstarted(t *testing.T, config Config) (*three, Config) {
 	config.Node.Peers = replicated.Peers{1: "node1:2380", 2: "node2:2380", 3: "node3:2380"}
 	config.Endpoints = replicated.Peers{1: "node1:2379", 2: "node2:2379", 3: "node3:2379"}
-	return &three{t: t, net: transporttest.New(1)}, config
+	return newThree(t), config
 }
 
 func start(t *testing.T, config Config) *three {
@@ -66,8 +71,10 @@ func start(t *testing.T, config Config) *three {
 
 func (c *three) add(id uint64, config Config) *Server {
 	t := c.t
-	host := c.net.Host(fmt.Sprint("node", id))
-	config.Node.ID, config.Node.Folder, config.Node.Network, config.Node.SegmentBytes = machine.NodeID(id), disktest.New(id).Folder(), host, 1<<20
+	name := fmt.Sprint("node", id)
+	host := c.net.Host(name)
+	c.disks[name] = disktest.New(id)
+	config.Node.ID, config.Node.Folder, config.Node.Network, config.Node.SegmentBytes = machine.NodeID(id), c.disks[name].Folder(), host, 1<<20
 	config.Listener = must(host.Listen(":2379"))
 	s := must(Start(t.Context(), config))
 	t.Cleanup(func() {

@@ -119,7 +119,8 @@ func New(log Log, c Config) (*Locks, error) {
 //
 // If the client loses its place in the queue, Lock returns ErrLost or
 // ErrExpired and can be retried. If ctx is done first, Lock returns ctx's
-// error.
+// error. If that also matches replicated.ErrUnknown, the client withdraws the
+// request in the background, and Lock can be retried too.
 //
 // If the lock is overloaded and its queue is too long for the deadline of ctx,
 // Lock fails early. That error matches replicated.ErrOverloaded,

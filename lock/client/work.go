@@ -22,7 +22,8 @@ import (
 // Run does not call work.
 //
 // Run returns the errors of work and of [Held.Unlock], joined. So the error matches
-// ErrLost or ErrExpired if the lock was lost before work returned.
+// ErrLost or ErrExpired if the lock was lost before work returned. An ErrUnknown
+// from Unlock concerns only the release, and is no reason to repeat the work.
 //
 // Run can be called once for each Held. work must not wait for Close. To end the
 // work early, cancel ctx: [Held.Unlock] would release the lock while work still runs.

@@ -51,6 +51,7 @@ var thirdParty = map[string][]string{
 	"internal/harness/faultrun/faultruntest": {"github.com/stretchr/testify", "go.uber.org/goleak"},
 	"internal/selftest/agreetest":            {"github.com/stretchr/testify", "pgregory.net/rapid"},
 	"internal/selftest/kvdraw":               {"pgregory.net/rapid"},
+	"internal/selftest/indoubt":              {"github.com/stretchr/testify"},
 	"internal/selftest/fuzzing/checkfuzz":    {"github.com/stretchr/testify"},
 	"machine/machinetest":                    {"github.com/stretchr/testify", "pgregory.net/rapid"},
 	"cmd/tenet/...":                          {"github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/term"},

@@ -37,8 +37,9 @@ var _ kv.Store = (*Store)(nil)
 func New(conn *clientv3.Client) *Store { return &Store{conn} }
 
 // Txn implements [kv.Store]. If the error matches rsm.ErrUnknown, the
-// transaction may have taken effect or may do so later. Every other error
-// matches rsm.ErrNotApplied.
+// transaction may have taken effect or may do so later, even after a read that
+// does not show it. Repeat it only if its conditions fail once it has taken
+// effect. Every other error matches rsm.ErrNotApplied.
 func (s *Store) Txn(ctx context.Context, t kv.Txn) (kv.Answer, error) {
 	if err := (kv.Command{Do: &t}).Check(); err != nil {
 		return kv.Answer{}, fmt.Errorf("%w: %w", rsm.ErrNotApplied, err)
