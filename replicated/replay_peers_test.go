@@ -307,3 +307,21 @@ func TestTwoNodesBecomeReadyWithANewResultAfterAWholeRestart(t *testing.T) {
 		b.serves(2, 10)
 	})
 }
+
+func TestANodeThatCannotDecodeTheLogGetsNoVote(t *testing.T) {
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		startAllWith[firstJob](b)
+		b.settle()
+		b.start(4, new(jobQueue[jobWithoutTrace]))
+		four := replicated.Member{ID: 4, Address: buildsAddress(4)}
+		err := b.nodes[1].Add(b.ctx(), four)
+		require.ErrorIs(t, err, replicated.ErrCannotApply)
+		require.ErrorContains(t, err, `unknown field "Trace"`)
+		require.Equal(t, replicated.Learner, b.nodes[1].Members()[3].Kind)
+
+		b.stop(4)
+		b.start(4, new(jobQueue[firstJob]))
+		require.NoError(t, b.nodes[1].Add(b.ctx(), four))
+		b.allServe(10)
+	})
+}

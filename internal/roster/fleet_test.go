@@ -31,9 +31,15 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // counter counts its commands.
-type counter struct{ value int }
+type counter struct {
+	value  int
+	panics bool
+}
 
 func (c *counter) Apply(uint64, string) string {
+	if c.panics {
+		panic("a faulty build")
+	}
 	c.value++
 	return strconv.Itoa(c.value)
 }
@@ -51,7 +57,8 @@ type fleet struct {
 	t        *testing.T
 	template replicated.Config
 	net      *transporttest.Net
-	count    int // of the commands
+	count    int  // of the commands
+	faulty   bool // Apply panics on the nodes that start
 
 	mu     sync.Mutex
 	starts int
@@ -124,7 +131,7 @@ func (f *fleet) config(name rune) replicated.Config {
 func (f *fleet) try(name rune, c replicated.Config) error {
 	ctx, cancel := context.WithTimeout(f.t.Context(), 30*time.Second)
 	defer cancel()
-	n, err := replicated.Start(ctx, new(counter), c)
+	n, err := replicated.Start(ctx, &counter{panics: f.faulty}, c)
 	if err == nil {
 		f.mu.Lock()
 		defer f.mu.Unlock()

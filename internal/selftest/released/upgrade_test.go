@@ -61,6 +61,8 @@ var upgradeCases = []upgradeCase{
 	{"kv-multipaxos", release81f45b62, kvNode, upgradeKV("multipaxos", replaceWithSnapshotsAndLogs)},
 	{"kv-multipaxos", release234cdcbd, kvNode, upgradeKV("multipaxos", replaceWithSnapshotsAndLogs)},
 	{"kv-multipaxos", releaseDd5ee4ed, kvNode, upgradeKV("multipaxos", replaceWithSnapshotsAndLogs)},
+	{"join-raft", releaseDd5ee4ed, kvNode, mixJoiners("raft")},
+	{"join-multipaxos", releaseDd5ee4ed, kvNode, mixJoiners("multipaxos")},
 	{"counters", release81f45b62, countersNode, upgradeCounters},
 	{"counters", release234cdcbd, countersNode, upgradeCounters},
 	{"counters", releaseDd5ee4ed, countersNode, upgradeCounters},
