@@ -97,6 +97,7 @@ func TestAChangedResultIsUndoneByTheEarlierBuild(t *testing.T) {
 				earlier := func() jobCounter { return &answeringQueue{answer: change.before} }
 				b.startAllAnswering(change.before)
 				b.offer(2, 5)
+				b.serves(2, 5)
 				b.stop(2)
 				// The new build is the first to execute these on its node.
 				b.offer(1, 5)
@@ -240,6 +241,7 @@ func TestAFreshlyDeployedNodeStoresNoSnapshotBeforeTheComparison(t *testing.T) {
 	withBuilds(t, 3, func(t *testing.T, b *builds) {
 		startAllWith[firstJob](b)
 		b.submit(2, 50)
+		b.serves(2, 50)
 		b.stop(2)
 
 		// The replay alone makes a snapshot due.
