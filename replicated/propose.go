@@ -50,6 +50,8 @@ const (
 // if leadership changes. Every error matches ErrNotApplied or ErrUnknown, and
 // wraps its cause.
 //
+// After ErrUnknown, pass the error to [Await], or check with [Node.Read] before a retry.
+//
 // Concurrent calls are batched, without waiting for a batch to fill. Each keeps its
 // own deadline, result and log index. See also [Node.DoBatch].
 //

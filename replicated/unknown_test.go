@@ -176,7 +176,7 @@ func TestReadAfterUnknownIsFinal(t *testing.T) {
 	}
 }
 
-func TestReadAfterUnknownIsFinalIfTheLeaderCrashes(t *testing.T) {
+func TestReadAfterUnknownContinuesAtTheNextLeader(t *testing.T) {
 	for _, name := range []string{"follower", "client"} {
 		t.Run(name, func(t *testing.T) {
 			runDoubting(t, nil, func(t *testing.T, c doubting) {

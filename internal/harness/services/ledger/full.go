@@ -71,7 +71,11 @@ func (w *full) operate(ctx context.Context, c *service.Client) error {
 		ctx, cancel = context.WithCancel(ctx)
 		w.cancels[c] = append(w.cancels[c], cancel)
 	}
-	err := w.do(ctx, c, w.newCommand(group, w.padding()))
+	cmd, do := w.newCommand(group, w.padding()), w.do
+	if !w.Calm() && cmd.ID%7 == 0 {
+		do = w.doAndAwait
+	}
+	err := do(ctx, c, cmd)
 	for _, cancel := range w.cancels[c] {
 		cancel()
 	}
@@ -98,8 +102,6 @@ func (w *full) do(ctx context.Context, c *service.Client, cmd command) error {
 		return w.sendBy(c, cmd, func(encoded string) (string, error) { return do(ctx, to, version, encoded) })
 	case version > 0:
 		return w.sendBy(c, cmd, func(encoded string) (string, error) { return to.DoVersion(ctx, version, encoded) })
-	case !w.Calm() && cmd.ID%7 == 0:
-		return w.doAndAwait(ctx, c, cmd)
 	}
 	return w.send(ctx, c, cmd)
 }

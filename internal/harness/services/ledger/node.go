@@ -9,6 +9,7 @@
 // # Further checks
 //
 //   - Exactly-once execution is checked by a model of the sessions.
+//   - A read after ErrUnknown shows the command, unless that is never applied.
 //   - Backups equal the replicas, and goodput holds under overload.
 //   - ReadStale shows exactly the state of its index, which never decreases
 //     within a process.
