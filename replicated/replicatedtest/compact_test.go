@@ -301,6 +301,49 @@ func TestCompactFailsForAMemberThatCannotCatchUp(t *testing.T) {
 	}, changeableLogs)
 }
 
+// A node that has some entries gets the others too, so it must be compacted like any member.
+func TestCompactNeedsANewNodeThatHasCrashed(t *testing.T) {
+	onShelves(t, func(t *testing.T, s *shelves) {
+		learner := s.Join()
+		learner.Kind = replicated.Learner
+		s.read(s.add(learner))
+		s.Crash(learner.ID)
+		s.oversell()
+		_, err := s.Dial().Compact(soon(t))
+		require.ErrorContains(t, err, "node 4 at "+learner.Address)
+
+		s.Start(learner.ID)
+		s.compact()
+		s.deploy(shelfBuild{fixed: true}, 1, 2, 3, 4)
+		s.requireRestored(7, 1, 2, 3, 4)
+	}, changeableLogs)
+}
+
+func TestCompactIncludesANodeThatIsAddedMeanwhile(t *testing.T) {
+	onShelves(t, func(t *testing.T, s *shelves) {
+		s.oversell()
+		learner := s.Join()
+		learner.Kind = replicated.Learner
+		client := s.Dial()
+		// One follower delays the call until the learner is a member.
+		slow := s.Disk(s.Leader()%3 + 1)
+		slow.Stall("*")
+		var members []replicated.MemberSnapshot
+		done := make(chan error)
+		go func() {
+			var err error
+			members, err = client.Compact(soon(t))
+			done <- err
+		}()
+		time.Sleep(100 * time.Millisecond) // virtual
+		s.add(learner)
+		slow.Resume()
+
+		require.NoError(t, <-done)
+		require.Len(t, members, 4)
+	}, changeableLogs)
+}
+
 func TestARepairedNodeGetsTheSnapshot(t *testing.T) {
 	onShelves(t, func(t *testing.T, s *shelves) {
 		s.oversell()
