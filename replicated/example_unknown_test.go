@@ -18,10 +18,10 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// startOn starts a cluster of one node, on this disk and network.
-func startOn(ctx context.Context, app rsm.StateMachine, disk *disktest.Disk, network *transporttest.Net) *replicated.Node {
+// startOn starts a cluster of one node, on a simulated network and disk.
+func startOn(ctx context.Context, app rsm.StateMachine, network *transporttest.Net) *replicated.Node {
 	node, err := replicated.Start(ctx, app, replicated.Config{
-		ID: 1, Peers: replicated.Peers{1: "node1:7000"}, Folder: disk.Folder(), Network: network.Host("node1"),
+		ID: 1, Peers: replicated.Peers{1: "node1:7000"}, Folder: disktest.New(1).Folder(), Network: network.Host("node1"),
 		SegmentBytes: 1 << 20, ElectionTimeout: 100 * time.Millisecond, // for a quick start
 	})
 	if err != nil {
@@ -30,32 +30,32 @@ func startOn(ctx context.Context, app rsm.StateMachine, disk *disktest.Disk, net
 	return node
 }
 
+// tardyAdder is an adder that lets its caller run out of time.
+type tardyAdder struct {
+	adder
+	expire func()
+}
+
+func (s *tardyAdder) Apply(index uint64, command string) string {
+	s.expire()
+	time.Sleep(20 * time.Millisecond)
+	return s.adder.Apply(index, command)
+}
+
 func ExampleAwait() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	disk := disktest.New(1)
-	node := startOn(ctx, new(adder), disk, transporttest.New(1))
-	defer func() { _ = node.Close(ctx) }()
-	if _, err := node.Do(ctx, "2"); err != nil {
-		panic(err)
-	}
-
-	// The next call runs out of time while the disk writes its command.
-	short, expire := context.WithCancel(ctx)
+	short, expire := context.WithCancel(ctx) // it stands for a deadline
 	defer expire()
-	writing := disk.Stall("*")
-	go func() {
-		<-writing
-		expire()
-		time.AfterFunc(20*time.Millisecond, disk.Resume)
-	}()
+	node := startOn(ctx, &tardyAdder{expire: expire}, transporttest.New(1))
+	defer func() { _ = node.Close(ctx) }()
 
 	result, err := node.Do(short, "5")
 	if errors.Is(err, replicated.ErrUnknown) {
 		result, err = replicated.Await(ctx, err) // the same command, applied at most once
 	}
 	fmt.Println(result, err)
-	// Output: 7 <nil>
+	// Output: 5 <nil>
 }
 
 // maxRecent bounds the request IDs that a till remembers. With thousands of them, keep
@@ -108,7 +108,7 @@ func Example_requestIDs() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	network := transporttest.New(1)
-	node := startOn(ctx, new(till), disktest.New(1), network)
+	node := startOn(ctx, new(till), network)
 	defer func() { _ = node.Close(ctx) }()
 
 	// Each call stands for a process of its own.
