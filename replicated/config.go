@@ -131,7 +131,8 @@ type Config struct {
 	TolerateDivergence bool
 	// StrictReplay stops a node with ErrReplayDiffers if a command has another
 	// result after a restart than when the node first executed it. By default,
-	// the node only reports that, so that a build with a new error text starts.
+	// the node only reports that, so that a build with an intended change starts.
+	// See Typed.Apply for the changes that do not count.
 	StrictReplay bool
 	// AutoActivate makes the leader activate the version of its application as soon
 	// as all members run it, so that no operator has to. The earlier build then cannot

@@ -173,6 +173,22 @@ func TestARollbackOfTheMajorityReleasesTheCorrectNode(t *testing.T) {
 	})
 }
 
+func TestTheClusterCanBeRecoveredFromTheCorrectNode(t *testing.T) {
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		b.start(1, correctQueue())
+		b.start(2, &faultyQueue{twice: 3})
+		b.start(3, &faultyQueue{twice: 3})
+		b.submit(2, 5)
+		b.diverges(1)
+		b.stopAll()
+
+		b.founded = replicated.Peers{1: buildsAddress(1)}
+		require.NoError(t, replicated.Recover(b.configOf(1)))
+		b.start(1, correctQueue())
+		b.endsWell(5, 1, correctQueue)
+	})
+}
+
 // Node 3 is down, so the faulty build ends without a verdict.
 func TestTheRecordsOfAMajorityOverruleThatOfAFaultyBuild(t *testing.T) {
 	withBuilds(t, 3, func(t *testing.T, b *builds) {
@@ -224,7 +240,8 @@ func TestACommandThatOnlyTheNewBuildHasSkippedIsExecuted(t *testing.T) {
 		b.start(1, new(jobQueue[jobWithoutTrace]))
 		b.start(2, correctQueue())
 		b.start(3, correctQueue())
-		b.leader()
+		b.offer(1, 1)
+		b.allServe(1) // or else a node may copy the leader's skips as it catches up
 		require.NoError(t, b.nodes[1].Transfer(b.ctx(), 1))
 		for range 2 {
 			_, err := replicated.Typed[firstJob, int]{}.Do(b.ctx(), b.nodes[1], firstJob{Trace: 1})
@@ -233,7 +250,7 @@ func TestACommandThatOnlyTheNewBuildHasSkippedIsExecuted(t *testing.T) {
 		require.False(t, b.diverges(1).Quarantined)
 
 		b.restart(1, correctQueue())
-		b.endsWell(2, 1, correctQueue)
+		b.endsWell(3, 1, correctQueue)
 	})
 }
 
@@ -252,6 +269,21 @@ func TestAFreshlyDeployedNodeStoresNoSnapshotBeforeTheComparison(t *testing.T) {
 		b.restart(2, correctQueue())
 		b.endsWell(50, 2, correctQueue)
 		require.NotZero(t, b.serves(2, 51).Snapshot, "a correct build takes it")
+	})
+}
+
+func TestTheFirstSnapshotDoesNotWaitForANodeThatIsDown(t *testing.T) {
+	withBuilds(t, 3, func(t *testing.T, b *builds) {
+		startAllWith[firstJob](b)
+		b.submit(2, 5)
+		b.stop(3)
+		b.restart(2, correctQueue())
+		require.NoError(t, b.nodes[2].Read(b.ctx(), func() {}))
+
+		begun := time.Now()
+		require.NoError(t, b.nodes[2].Compact())
+		require.Less(t, time.Since(begun), 100*time.Millisecond)
+		require.NotZero(t, b.serves(2, 5).Snapshot)
 	})
 }
 

@@ -111,11 +111,16 @@ func TestNodeThatAppliesTheLogTwiceStopsUntilItIsRepaired(t *testing.T) {
 		_, problems = c.settled(t, 1)
 		require.Contains(t, problems, "node 2 has diverged")
 
-		c.config.Folder, c.config.Network = c.Disk(2).Folder(), c.Network.Host(replicatedtest.Host(2))
-		_, err := replicated.Start(t.Context(), &release{}, c.config)
-		require.ErrorIs(t, err, replicated.ErrDiverged)
-		require.ErrorContains(t, err, e.Error())
-		require.NoError(t, replicated.Repair(c.config))
+		// The node cannot know of the application's own storage, so it starts, and stops again.
+		c.next.value = 10
+		c.Start(2)
+		c.next.value = 0
+		require.Error(t, c.Node(2).Read(soon(t), t.Fail))
+		again := c.diverged(t, 2)
+		require.Equal(t, e.Index, again.Index)
+		require.ErrorContains(t, again, "tenet node repair")
+
+		require.NoError(t, replicated.Repair(c.ConfigOf(2)))
 		c.Start(2)
 		countTo(t, c.Node(2), 6)
 		_, problems = c.settled(t, 1)
