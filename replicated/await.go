@@ -15,7 +15,8 @@ var ErrForgotten = session.ErrForgotten
 // Await continues to wait for the command whose Do or DoVersion has returned err. It
 // returns what that call would have returned: the result, or an error that matches
 // ErrNotApplied or ErrUnknown. If err does not leave a command in doubt, Await returns
-// err. If ctx ends first, the new error can be passed to Await again.
+// err. It also does that for an error of a lock or a sharded store, whose calls consist
+// of several commands. If ctx ends first, the new error can be passed to Await again.
 //
 // If the command or its response was lost, Await sends the command again. It is still
 // applied at most once, and never after a read that has missed it. A command of a

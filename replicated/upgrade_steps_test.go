@@ -31,14 +31,14 @@ var upgradeSteps = map[string]func(*deployment){
 		d.activate(1)
 		require.ErrorContains(d.t, d.send(1, -1000), "sold out")
 	},
-	"reword an error, or reorder the fields of a result": func(d *deployment) {
+	"reword an error, or reorder a result's fields": func(d *deployment) {
 		d.deploy(stockWithOtherWording())
 	},
 	"add a field to a result": func(d *deployment) {
 		d.deploy(stockWithAResultField())
 		d.activate(1)
 	},
-	"add a kind of command, or a field of one": func(d *deployment) {
+	"add a kind of command, or a field": func(d *deployment) {
 		d.deploy(stockWithACommandField())
 		d.activate(1)
 	},
@@ -61,7 +61,11 @@ var upgradeSteps = map[string]func(*deployment){
 		d.deploy(stockWithAStateField())
 		d.activate(1)
 	},
-	"remove, rename or retype a field of the state": func(d *deployment) {
+	"move data to another field of the state": func(d *deployment) {
+		d.deploy(stockThatMovesItsState())
+		d.activate(1)
+	},
+	"remove a field of the state": func(d *deployment) {
 		d.deploy(stockThatMovesItsState())
 		d.activate(1)
 		d.compact()

@@ -63,7 +63,7 @@ func (r Ended) Err() error {
 		return &Error{Commit{Txn: r.Txn}, "the transaction was aborted and has no effect; retry it as a new transaction", []error{ErrAborted, ErrNotApplied}}
 	}
 	return &Error{Commit{Txn: r.Txn}, "the coordinator no longer knows how the transaction has ended. " +
-		"If this was the first commit request, it is aborted; otherwise read what it would have changed", []error{ErrUnknown}}
+		"If this was the first commit request, it is aborted; otherwise read what it would have changed, under the same locks", []error{ErrUnknown}}
 }
 
 // Unknown returns the ErrUnknown for a commit of t that got no answer. Servers
@@ -71,7 +71,7 @@ func (r Ended) Err() error {
 // want to wait any longer.
 func Unknown(t Txn) error {
 	return &Error{Commit{Txn: t}, "no response; the transaction may be committed or aborted. " +
-		"Retry the commit, which returns the outcome if the coordinator knows it, or read what it would have changed", []error{ErrUnknown}}
+		"Retry the commit, which returns the outcome if the coordinator knows it, or read what it would have changed, under the same locks", []error{ErrUnknown}}
 }
 
 // refused returns the error for a request that is refused. The kinds say what is

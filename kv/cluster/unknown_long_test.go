@@ -75,6 +75,8 @@ func (d doubtful) leaveInDoubt(t *testing.T, prefix string, before func()) trans
 			return tr.run(ctx, txn)
 		})
 		if errors.Is(err, replicated.ErrUnknown) {
+			_, awaited := replicated.Await(indoubt.Patient(t), err)
+			require.Equal(t, err, awaited, "Await must not report the outcome of one command as that of the transaction")
 			return tr
 		}
 		if err == nil {

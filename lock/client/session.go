@@ -121,7 +121,7 @@ func (s *session) sendBy(ctx context.Context, r route, op lock.Op) (lock.Answer,
 	}
 	result, err := s.do(ctx, r, c.Encode())
 	if err != nil {
-		return lock.Answer{}, err
+		return lock.Answer{}, outcome.Step(err)
 	}
 	a, err := lock.DecodeAnswer(result)
 	if err == nil && a.Outcome == lock.Malformed {

@@ -75,6 +75,8 @@ func (d doubtful) abandon(t *testing.T, r Request) (earlier *Held) {
 	d.beginFault()
 	_, err := d.Request(indoubt.Hasty(t), r)
 	require.ErrorIs(t, err, replicated.ErrUnknown, r.Name)
+	_, awaited := replicated.Await(indoubt.Patient(t), err)
+	require.Equal(t, err, awaited, "Await must not report the outcome of one command as that of the request")
 	return earlier
 }
 

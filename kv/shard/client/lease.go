@@ -216,7 +216,7 @@ type versioned interface {
 func (r *route) doVersion(ctx context.Context, log versioned, c shard.Command) (shard.Answer, error) {
 	result, err := log.DoVersion(ctx, version, encode(c))
 	if err != nil {
-		return shard.Answer{}, err
+		return shard.Answer{}, outcome.Step(err)
 	}
 	return r.hear(result)
 }

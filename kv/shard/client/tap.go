@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 
+	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/private"
 	events "github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/kv/shard"
@@ -38,10 +39,14 @@ type proposer interface {
 // propose applies a command of a shard or of the directory, exactly once.
 func propose(ctx context.Context, t tap, log proposer, c shard.Command) (string, error) {
 	command := encode(c)
-	if t == nil {
-		return log.Do(ctx, command)
+	do := func(ctx context.Context) (string, error) {
+		result, err := log.Do(ctx, command)
+		return result, outcome.Step(err)
 	}
-	return t.Propose(ctx, c, func(ctx context.Context) (string, error) { return log.Do(ctx, command) })
+	if t == nil {
+		return do(ctx)
+	}
+	return t.Propose(ctx, c, do)
 }
 
 // remoteWrites counts the writes to remote shards that are in progress. It takes

@@ -47,7 +47,7 @@ func (e *doubtError) Unwrap() error { return e.error }
 // DoubtOf returns the command that err leaves in doubt, or nil.
 func DoubtOf(err error) *Doubt {
 	e, ok := errors.AsType[*doubtError](err)
-	if !ok || !errors.Is(err, rsm.ErrUnknown) {
+	if !ok || !errors.Is(err, rsm.ErrUnknown) || outcome.IsStep(err) {
 		return nil
 	}
 	return e.doubt

@@ -225,8 +225,8 @@ func (n *Node) decide(ctx context.Context, t twopc.Txn, op machine.Op) error {
 }
 
 // errorOf returns the error for the response to op. For a forgotten outcome, it
-// replaces the advice of Ended.Err. That is about a Commit, and omits the locks:
-// the nodes can forget a commit before a manager has applied it.
+// replaces the advice of Ended.Err. That is about a Commit. The locks matter,
+// because the nodes can forget a commit before a manager has applied it.
 func errorOf(op machine.Op, ended twopc.Ended) error {
 	err := ended.Err()
 	if e, is := errors.AsType[*twopc.Error](err); is && ended.Outcome == twopc.OutcomeUnknown {
