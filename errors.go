@@ -21,4 +21,7 @@ var (
 	// ErrOverloaded means that admission control rejected the call
 	// because it would have missed its deadline. Retry with backoff.
 	ErrOverloaded = replicated.ErrOverloaded
+	// ErrLogFull means that a write was refused for lack of disk space or file
+	// descriptors. It has had no effect. Writes resume when the shortage ends.
+	ErrLogFull = replicated.ErrLogFull
 )

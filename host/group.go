@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/inbox"
 	"github.com/tenet-go/tenet/host/internal/loop"
 	"github.com/tenet-go/tenet/host/internal/members"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
@@ -209,6 +210,7 @@ func (g *Group) newInbound(app Application) *inbound.Receiver {
 		Network:   g.host.network.Transport,
 		Logger:    g.host.config.Logger,
 		Destroyed: g.host.Destroyed,
+		HasRoom:   func(bytes int) bool { return g.host.log.AdmitReserved(private.Key{}, bytes) == nil },
 	}
 	if f, ok := app.(Filter); ok {
 		c.Ignores = f.Ignores

@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/nodeset"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/wal"
+	"github.com/tenet-go/tenet/internal/shortage"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -47,7 +48,7 @@ const healthTimeout = 400 * time.Millisecond
 // Problems lists the configuration errors that the running host has detected,
 // peers that reject it or belong to another cluster, and a disk that has stalled.
 func (h *Host) Problems() (problems []string) {
-	if h.stalled() {
+	if h.stalled() && h.Log().Full == nil { // a full log has its own problem and remedy
 		problems = append(problems, fmt.Sprintf("a write has waited for the disk for more than %v: "+
 			"check the disk, or replace the node", h.config.StallTimeout))
 	}
@@ -159,8 +160,7 @@ func (g *Group) disconnected(stats map[machine.NodeID]transport.PeerStats) (prob
 
 func logProblems(s wal.Stats) (problems []string) {
 	if s.Ahead != nil {
-		problems = append(problems,
-			fmt.Sprintf("the node will stop soon, because it cannot allocate the next log segment: %v", s.Ahead))
+		problems = append(problems, shortage.Describe(s.Ahead.Error(), shortage.Remedy(s.Ahead), s.Full != nil))
 	}
 	if s.Corrupt || s.Truncated {
 		problems = append(problems, fmt.Sprintf("the disk has corrupted the log: %s; check the disk", s.Recovery))

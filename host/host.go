@@ -21,6 +21,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/members"
 	"github.com/tenet-go/tenet/host/internal/poll"
 	"github.com/tenet-go/tenet/host/internal/progress"
+	"github.com/tenet-go/tenet/host/internal/room"
 	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/host/internal/unopened"
 	"github.com/tenet-go/tenet/host/transport"
@@ -47,6 +48,7 @@ type Host struct {
 	groups   groupTable
 	unopened *unopened.Copier
 	catalog  *catalog.Catalog
+	room     *room.Reporter
 
 	// The peers.
 	network      network

@@ -43,6 +43,16 @@ func (a internalAPI) Receive(group uint64, from machine.NodeID, message machine.
 	receiver(a).Message(from, control.MachineChannel(group), message.AppendTo(nil))
 }
 
+func (a internalAPI) LogFull() error { return a.host.log.Full(private.Key{}) }
+
+func (a internalAPI) AdmitCommand(bytes int) error { return a.host.log.Admit(private.Key{}, bytes) }
+
+func (a internalAPI) AdmitReserved(bytes int) error {
+	return a.host.log.AdmitReserved(private.Key{}, bytes)
+}
+
+func (a internalAPI) FullPeers() map[machine.NodeID]string { return a.host.room.FullPeers() }
+
 func (a internalAPI) Fail(err error) { a.host.life.Stop(err) }
 
 func (a internalAPI) CertificateExpiry() (time.Time, string) {

@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/internal/layout"
 	"github.com/tenet-go/tenet/host/internal/lifecycle"
+	"github.com/tenet-go/tenet/host/internal/room"
 	"github.com/tenet-go/tenet/host/internal/unopened"
 	"github.com/tenet-go/tenet/host/wal"
 	"github.com/tenet-go/tenet/internal/datadir"
@@ -188,12 +189,18 @@ func (h *Host) openLog() error {
 			defer opening.Unlock()
 			h.groups.Summarize(group)
 		},
+		Shortage: func() {
+			opening.Lock()
+			defer opening.Unlock()
+			h.room.Update()
+		},
 	})
 	if err != nil {
 		return err
 	}
 	h.logRecovery()
 
+	h.room = room.New(h.rt, room.Config{Life: h.life, Log: h.log.Stats, Network: &h.network, Logger: h.config.Logger})
 	h.unopened = unopened.New(h.rt, unopened.Config{
 		Log:       h.log,
 		Destroyed: h.Destroyed,

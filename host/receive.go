@@ -63,6 +63,9 @@ func (r receiver) control(from machine.NodeID, b []byte) {
 	if m.Groups != nil {
 		h.agreement.Receive(from, m.Groups)
 	}
+	if m.Room != nil {
+		h.room.Receive(from, *m.Room)
+	}
 	// The response to a poll needs the transport.
 	if m.Poll != nil && h.network.online.Load() {
 		h.poller.Receive(from, *m.Poll)

@@ -23,7 +23,10 @@ func (n application) Apply(c machine.Command) {
 		if checkpoint.Is(c.Restored()) {
 			return // only at startup, where resume has checked it
 		}
-		s, err := n.openSnapshot(c.Restored())
+		s, err := n.awaitSnapshot(c.Restored())
+		if errors.Is(err, ErrClosed) {
+			return
+		}
 		if err != nil {
 			n.group.Fail(fmt.Errorf(
 				"replicated: cannot read the application's snapshot, so the node has stopped: %w", err))

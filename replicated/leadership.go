@@ -143,8 +143,9 @@ func (n *Node) connectLeadership() {
 		Transfer: func(ctx context.Context, to machine.NodeID) (replog.Answer, error) {
 			return n.requests.Request(ctx, n.log.TransferLeadership(to))
 		},
-		Applied:   n.applier.Reached,
-		AppliedBy: n.appliedBy,
+		Applied:        n.applier.Reached,
+		AppliedBy:      n.appliedBy,
+		RoomyAppliedBy: n.roomyAppliedBy,
 	})
 	n.watchdog = watchdog.New(n.rt, watchdog.Config{
 		Life:            n.life,
@@ -157,6 +158,7 @@ func (n *Node) connectLeadership() {
 		ElectionTimeout: c.ElectionTimeout,
 		MaxLag:          c.responseTimeout(),
 		LogBlocked:      func(slow bool) { n.guard.Log(n.blockedAfter(slow)) },
+		CheckRoom:       n.room.Check,
 		RenewView:       func() { n.publishView(*n.views.Current()) },
 	})
 }

@@ -28,6 +28,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/propose"
 	"github.com/tenet-go/tenet/replicated/internal/reads"
+	"github.com/tenet-go/tenet/replicated/internal/room"
 	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/replicated/internal/serve"
 	"github.com/tenet-go/tenet/replicated/internal/session"
@@ -64,6 +65,7 @@ type Node struct {
 	proposer *propose.Proposer
 	router   *route.Router
 	intake   *intake.Intake
+	room     *room.Guard
 	applier  *applier.Applier
 	large    proposal.LargeCommands
 

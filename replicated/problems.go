@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/shortage"
 	"github.com/tenet-go/tenet/replicated/internal/peers"
 	"github.com/tenet-go/tenet/replicated/internal/view"
 )
@@ -36,7 +37,7 @@ func (s Status) Problems() []string {
 		add("a membership change is in progress")
 	}
 	if s.Log.Problem != "" {
-		add("the node will stop soon, because it cannot allocate the next log segment: %s", s.Log.Problem)
+		add("%s", shortage.Describe(s.Log.Problem, s.Log.Remedy, s.Log.Full))
 	}
 	if s.Log.Truncated {
 		add("the disk has corrupted the log, and the latest commands are lost: %s; check the disk", s.Log.Recovery)

@@ -58,7 +58,7 @@ const (
 // If commands arrive faster than they are applied, calls queue in order. A call
 // that would queue too long to meet the deadline of ctx fails early, with
 // an error that matches both ErrNotApplied and ErrOverloaded. A call without a
-// deadline always waits.
+// deadline always waits. The same holds for [ErrLogFull], while disks are full.
 func (n *Node) Do(ctx context.Context, command string) (_ string, err error) {
 	// A tick may come through a user's wrapper of the node, so only its context can
 	// mark it. The stages below get priority and deadline as arguments.
@@ -115,12 +115,14 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 		Listener:      n.newListener(),
 	})
 	proposeAll, maxAppend := batchProposer(n.log)
+	n.room = n.newRoomGuard()
 	n.intake = intake.New(n.rt, intake.Config{
 		IDs: n.ids,
 		Append: func(id machine.RequestID, b *proposal.Batch) {
 			n.appendToLog(id, proposeAll(n.stamp(b.Entries)), b.Term)
 		},
 		HoldsBack: n.holdsBack,
+		Refuses:   n.room.Refuses,
 		MaxAppend: maxAppend,
 		Expired:   n.applier.Expired,
 		Timeout:   c.responseTimeout(),

@@ -70,6 +70,9 @@ func (n *Node) describe(s *Status) {
 	if err := n.serviceProblem(); err != nil {
 		s.Warnings = append(s.Warnings, err.Error())
 	}
+	if err := n.room.Problem(); err != nil {
+		s.Warnings = append(s.Warnings, err.Error())
+	}
 	if full, err := n.storeProblem(); err != nil {
 		s.Warnings = append(s.Warnings, err.Error())
 		s.StoreFull = full

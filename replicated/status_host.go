@@ -6,6 +6,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/wal"
+	"github.com/tenet-go/tenet/internal/shortage"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/peers"
 )
@@ -44,8 +45,14 @@ type LogStatus struct {
 	// 0.
 	Writing time.Duration `json:"writing_nanoseconds"`
 	// Problem is the reason why the next segment cannot be allocated, such as a
-	// full disk, or "". The node stops when the current segment is full.
+	// full disk, or "".
 	Problem string `json:"problem,omitempty"`
+	// Remedy is set if Problem is a lack of space or of file descriptors, which the
+	// node outlasts. Otherwise the node stops when the current segment is full.
+	Remedy string `json:"remedy,omitempty"`
+	// Full means that the log has only its reserve left, so that the node accepts
+	// no writes as the leader. See [ErrLogFull].
+	Full bool `json:"full,omitempty"`
 	// Recovery describes the frames at the end of the log that the node dropped
 	// or restored from a copy at startup. It is "" if there were none. Corrupt
 	// reports that the disk was at fault, and not a crash. Truncated reports
@@ -73,6 +80,8 @@ func logStatus(s wal.Stats) LogStatus {
 	l.FrameTimes = s.FrameTimes
 	if s.Ahead != nil {
 		l.Problem = s.Ahead.Error()
+		l.Remedy = shortage.Remedy(s.Ahead)
+		l.Full = s.Full != nil
 	}
 	return l
 }

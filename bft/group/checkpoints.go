@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/bft/group/internal/format"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/shortage"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -54,7 +55,7 @@ type checkpoints struct {
 
 	// The remaining fields are guarded by Node.mu.
 	job     *job
-	failure error                // of the application, in the last job
+	failure error                // of the application or for a shortage, in the last job
 	stable  format.Certificate   // of the stored snapshot
 	votes   []format.Certificate // the latest of each node
 	offers  []format.Certificate // what each peer claims to store, unverified
@@ -182,7 +183,12 @@ func (c *checkpoints) run() {
 		} else if err == nil {
 			err = c.fetch()
 		}
-		if err != nil && n.ctx.Err() == nil {
+		if shortage.Is(err) {
+			// The state is intact, and the next checkpoint brings another attempt.
+			n.mu.Lock()
+			c.failure = fmt.Errorf("the log keeps growing until a snapshot can be stored: %w; %s", err, shortage.Remedy(err))
+			n.mu.Unlock()
+		} else if err != nil && n.ctx.Err() == nil {
 			n.group.Fail(fmt.Errorf("bft: snapshot: %w", err))
 		}
 	}
@@ -261,6 +267,9 @@ func (c *checkpoints) publish(f *snapshotFile, certificate format.Certificate) e
 	c.n.mu.Lock()
 	defer c.n.mu.Unlock()
 	c.stable, c.uncertified = certificate, 0
+	if shortage.Is(c.failure) {
+		c.failure = nil
+	}
 	c.consider(certificate)
 	return nil
 }

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"os"
 	"syscall"
+
+	"github.com/tenet-go/tenet/internal/private"
 )
 
 func openFile(path string, flags int) (*os.File, error) { return os.OpenFile(path, flags, 0o640) }
@@ -23,6 +25,9 @@ func syncFolder(path string) error {
 	}
 	return err
 }
+
+// OpenDirectory is for the log, which keeps its directory open for its syncs.
+func (f folder) OpenDirectory(private.Key) (*os.File, error) { return os.Open(string(f)) }
 
 // lockFile locks an open file until it is closed or the process ends.
 func lockFile(f *os.File) error {

@@ -114,7 +114,8 @@ func TestAGrowingLogRecyclesItsSegmentsOnAFullDisk(t *testing.T) {
 			require.Equal(t, []uint64{1}, n.asked)
 			n.log.Replace(1, texts("summary"))
 			synctest.Wait()
-			require.NoError(t, n.log.Stats().Ahead, "the old segment is the next one")
+			require.True(t, n.log.pool.isReady(), "the old segment is the next one")
+			require.ErrorIs(t, n.log.Stats().Ahead, syscall.ENOSPC, "the disk is still full")
 		}
 
 		n.disk.Limit(0)

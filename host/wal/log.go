@@ -43,6 +43,9 @@ type Options struct {
 	// segments. It runs in the log's goroutine and must not block. It is called
 	// again if Replace does not follow.
 	Summarize func(group uint64)
+	// Shortage is called by the log's goroutine when a lack of space or of file
+	// descriptors has begun or ended, or Stats.Full has. It must not block.
+	Shortage func()
 }
 
 const (
@@ -76,6 +79,9 @@ func (o *Options) complete() error {
 	if o.Summarize == nil {
 		o.Summarize = func(uint64) {}
 	}
+	if o.Shortage == nil {
+		o.Shortage = func() {}
+	}
 	return errors.Join(wrong...)
 }
 
@@ -90,6 +96,8 @@ type Log struct {
 	done   chan struct{} // closed when the log's goroutine has ended
 
 	durable atomic.Uint64 // see Position
+	// waiting is the shortage that blocks the log's goroutine, or nil.
+	waiting atomic.Pointer[error]
 
 	mu     sync.Mutex
 	wake   sched.Cond // of the log's goroutine
@@ -102,11 +110,11 @@ type Log struct {
 	free   []*frame // for later, at most two: one fills while the other is written
 	// segments are those in use, the oldest first. The last one is written.
 	segments []*segment
+	space    space
 	stats    Stats
 	writing  time.Time // when the current write began, or zero
 	// advanced and short trigger summaries. advanced means that the log has
-	// moved to another segment, and short that the next segment could not be
-	// prepared.
+	// moved to another segment, and short that there is news of a shortage.
 	advanced, short bool
 	partBytes       int // the constant, except in tests
 
@@ -114,6 +122,7 @@ type Log struct {
 	end, synced position
 	summaries   []*summary
 	pacer       pacer
+	reported    severity
 	slot        int    // has the newest copy of a frame
 	scratch     []byte // the contents of that slot
 	staged      []byte // the frames before end that are not written in place yet
@@ -134,6 +143,8 @@ type group struct {
 	// summarizedAt is Stats.Bytes when the last summary was begun, or 0 if none
 	// was since Open.
 	summarizedAt uint64
+	// askedIn is the last segment in which an exhausted log has requested a summary.
+	askedIn uint32
 	// recovered locates the records, until the first Append.
 	recovered *recovered
 }
@@ -152,9 +163,14 @@ type Stats struct {
 	// that hangs shows here.
 	Writing time.Duration
 	// Ahead is the error from allocating the next segment, such as a full disk.
-	// The log fails when the current segment is full, unless space is available
-	// by then.
+	// A lack of space or of file descriptors is reported until it has ended, even
+	// if the log can recycle a segment. After any other error, the log fails when
+	// the current segment is full, unless another attempt succeeds.
 	Ahead error
+	// Full is the lack of space or of file descriptors for which the log has only
+	// its reserve left: half of the current segment. New commands should then be
+	// refused. If the reserve runs out too, writes wait until the shortage ends.
+	Full error
 	// Recovery describes the frames that Open restored from their copies or
 	// dropped, or is "". Corrupt reports that one of them is known to have been
 	// durable, so the disk is at fault and not a crash. Truncated reports that
@@ -170,6 +186,10 @@ func (l *Log) Stats() Stats {
 	defer l.mu.Unlock()
 	s := l.stats
 	s.Segments, s.Ahead = len(l.segments), ahead
+	s.Full = l.full()
+	if s.Ahead == nil {
+		s.Ahead = s.Full // a write can lack space although the next segment is ready
+	}
 	if !l.writing.IsZero() {
 		s.Writing = l.rt.Since(l.writing)
 	}
@@ -301,7 +321,8 @@ func (l *Log) fail(err error) {
 }
 
 // Close waits until all appended records are durable, and closes the log. It
-// returns the log's failure, if any. It blocks for as long as the disk stalls.
+// returns the log's failure, if any. It blocks for as long as the disk stalls,
+// but fails instead of waiting for space or a file descriptor.
 func (l *Log) Close() error {
 	l.mu.Lock()
 	l.closed = true

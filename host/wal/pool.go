@@ -5,13 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/shortage"
 )
 
 const (
@@ -25,9 +28,6 @@ const (
 	// zeroBytes is how many zeros are written and synced at once. It is small,
 	// because the log's own syncs wait for them.
 	zeroBytes = 256 << 10
-	// retryInterval is how long the pool waits after an error, unless it has a
-	// reason to try earlier.
-	retryInterval = 30 * time.Second
 )
 
 // pool prepares the next segment in its own goroutine, while the current one is
@@ -40,12 +40,18 @@ type pool struct {
 	salt   uint32
 	growth growth
 	bytes  int64  // of a file of the full size
-	short  func() // is called when no segment could be prepared
+	short  func() // is called after each step during and at the end of a failure
 	done   chan struct{}
+	// directory is the folder, kept open for its syncs, or nil.
+	directory *os.File
+	// lack is nil unless failing is a shortage.
+	lack atomic.Pointer[lack]
 
 	// Only the pool's goroutine uses these.
 	next        int64 // the size of the next segment that is created
 	hasOutgrown bool  // the file outgrownName exists
+	refused     error // of the last attempt to create a file
+	unsynced    bool  // the directory could not be opened for a sync
 
 	mu      sync.Mutex
 	changed sched.Cond
@@ -53,10 +59,11 @@ type pool struct {
 	number  uint32     // of the segment that is prepared next
 	ready   []*segment // by number; more than one only after a crash
 	err     error      // why none is ready; it is tried again when something has changed
-	failing error      // the last err, until a segment is ready
+	failing error      // the last err, until a segment is ready and a shortage has ended
 	broken  error      // a sync of the directory has failed, after which nothing is known about its names
 	old     []*segment
 	spares  []string
+	pause   time.Duration // before the next attempt
 }
 
 // newPool returns a pool whose next segment has the given number and the first
@@ -78,7 +85,7 @@ func newPool(folder disk.Folder, names []string, salt, number uint32, g growth) 
 // run is the goroutine of the pool.
 func (p *pool) run() {
 	defer close(p.done)
-	retry := p.rt.AfterFunc(retryInterval, p.retry)
+	retry := p.rt.AfterFunc(maxRetryPause, p.retry)
 	defer retry.Stop()
 	retry.Stop()
 	p.mu.Lock()
@@ -89,47 +96,65 @@ func (p *pool) run() {
 			return
 		case p.broken != nil:
 			p.changed.Wait(p.rt)
-		case len(p.old) > 0 && p.err == nil:
-			// One after the other, each durably: no crash leaves a gap.
-			s, spare := p.old[0], len(p.spares) < mostSpares
-			name, err := "", error(nil)
-			unlocked(&p.mu, func() { name, err = p.retire(s, spare) })
-			if err != nil {
-				p.err, p.failing = err, err
-				p.changed.Broadcast()
-				continue
-			}
-			p.old = p.old[1:]
-			if len(p.ready) > 0 {
-				p.failing = nil
-			}
-			if name != "" {
-				p.spares = append(p.spares, name)
-			}
-		case len(p.ready) == 0 && p.err == nil:
-			spare := ""
-			if n := len(p.spares); n > 0 {
-				spare, p.spares = p.spares[n-1], p.spares[:n-1]
-			}
-			number := p.number
-			s, err := (*segment)(nil), error(nil)
-			unlocked(&p.mu, func() { s, err = p.prepare(number, spare) })
-			p.err, p.failing = err, err
-			if err == nil {
-				p.ready = append(p.ready, s)
-				p.number++
-			}
-			p.changed.Broadcast()
-			if err != nil {
-				unlocked(&p.mu, p.short)
-			}
+		case p.err != nil:
+			retry.Reset(p.pause)
+			p.changed.Wait(p.rt)
+		case p.unsynced:
+			p.step(p.syncFolder)
+		case len(p.old) > 0:
+			p.retireOldest()
+		case len(p.ready) == 0:
+			p.prepareNext()
+		case p.failing != nil:
+			p.step(p.probe)
 		default:
-			if p.err != nil {
-				retry.Reset(retryInterval)
-			}
 			p.changed.Wait(p.rt)
 		}
 	}
+}
+
+// step calls f without the mutex, and records its result.
+func (p *pool) step(f func() error) {
+	begun := p.rt.Now()
+	var err error
+	unlocked(&p.mu, func() { err = f() })
+	p.conclude(begun, err)
+}
+
+// retireOldest gives up the segments one after the other, each durably, so that no
+// crash leaves a gap. mu is held.
+func (p *pool) retireOldest() {
+	begun := p.rt.Now()
+	s, spare := p.old[0], len(p.spares) < mostSpares
+	name, err := "", error(nil)
+	unlocked(&p.mu, func() { name, err = p.retire(s, spare) })
+	if err == nil || p.unsynced { // then only the sync must be repeated
+		p.old = p.old[1:]
+		if name != "" {
+			p.spares = append(p.spares, name)
+		}
+	}
+	p.conclude(begun, err)
+}
+
+// prepareNext makes a segment ready. mu is held.
+func (p *pool) prepareNext() {
+	begun := p.rt.Now()
+	spare := ""
+	if n := len(p.spares); n > 0 {
+		spare, p.spares = p.spares[n-1], p.spares[:n-1]
+	}
+	number := p.number
+	s, err := (*segment)(nil), error(nil)
+	unlocked(&p.mu, func() { s, err = p.prepare(number, spare) })
+	switch {
+	case err == nil:
+		p.ready = append(p.ready, s)
+		p.number++
+	case spare != "" && shortage.Is(err):
+		p.spares = append(p.spares, spare) // it may only have failed to open
+	}
+	p.conclude(begun, err)
 }
 
 // retry lets the pool try again, so that a disk that has space again is no
@@ -196,7 +221,7 @@ func (p *pool) obtain(spare string) (file disk.File, name string, size int64, er
 		return file, spare, p.growth.full, err
 	}
 	file, err = p.create()
-	if err == nil || !p.hasOutgrown {
+	if err == nil || !p.hasOutgrown || shortage.OfDescriptors(err) {
 		return file, unfinished, p.next, err
 	}
 	file, size, reuseErr := p.reuseOutgrown()
@@ -219,8 +244,15 @@ func (p *pool) name(s *segment, from string) error {
 }
 
 func (p *pool) syncFolder() error {
-	err := p.folder.Sync()
-	if err != nil {
+	var err error
+	if p.directory != nil {
+		err = p.directory.Sync()
+	} else {
+		err = p.folder.Sync()
+	}
+	// Without a descriptor, the sync has not begun, so it can be repeated.
+	p.unsynced = shortage.OfDescriptors(err)
+	if err != nil && !p.unsynced {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		p.broken = fmt.Errorf("sync the log directory: %w", err)
@@ -234,6 +266,9 @@ func (p *pool) reuse(spare string) (disk.File, error) {
 		return nil, nil
 	}
 	file, err := p.folder.Open(spare)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil // an earlier attempt has renamed or removed it
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -250,7 +285,8 @@ func (p *pool) reuse(spare string) (disk.File, error) {
 
 // create makes a file of zeros. It removes what it has made if the disk is
 // full.
-func (p *pool) create() (disk.File, error) {
+func (p *pool) create() (_ disk.File, err error) {
+	defer func() { p.refused = err }()
 	if err := p.folder.Remove(unfinished); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
@@ -305,6 +341,7 @@ func (p *pool) take() (*segment, error) {
 	}
 	s := p.ready[0]
 	p.ready = p.ready[1:]
+	p.publish()
 	p.changed.Broadcast()
 	return s, nil
 }
@@ -318,8 +355,7 @@ func (p *pool) release(s *segment) {
 	p.changed.Broadcast()
 }
 
-// problem reports why the next segment is not ready, if it could not be
-// prepared.
+// problem returns Stats.Ahead.
 func (p *pool) problem() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -333,7 +369,11 @@ func (p *pool) close() {
 	p.changed.Broadcast()
 	p.mu.Unlock()
 	<-sched.Wait(p.rt, p.done)
+	p.lack.Store(nil)
 	for _, s := range slices.Concat(p.ready, p.old) {
 		_ = s.file.Close()
+	}
+	if p.directory != nil {
+		_ = p.directory.Close() // nothing is written through it
 	}
 }

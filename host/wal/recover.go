@@ -38,6 +38,13 @@ func open(folder disk.Folder, o Options, first int64) (*Log, error) {
 		l.closeFiles()
 		return nil, err
 	}
+	if err := l.pool.keepDirectoryOpen(); err != nil {
+		l.segments = append(l.segments, l.pool.ready...) // to be closed
+		l.closeFiles()
+		return nil, fmt.Errorf("wal: open the log directory: %w", err)
+	}
+	l.bePatient(l.segments[len(l.segments)-1])
+	l.measure()
 	l.durable.Store(uint64(l.synced))
 	l.pool.short = l.runShort
 	l.trackResources()

@@ -18,6 +18,8 @@ type summary struct {
 	optional bool
 	size     int64
 	home     *segment // where it was begun
+	// total is what size will be in the end. It is 0 until the log is exhausted.
+	total int64
 }
 
 // encoded is a record that was encoded in advance.
@@ -46,8 +48,9 @@ func (l *Log) Replace(id uint64, records []machine.Record) {
 //
 // Any goroutine may call finish, once. The log takes over the slice, and encodes
 // each record when it writes it, so the records must not change. Close abandons
-// an unfinished replacement, which leaves the old records. On a slow disk,
-// appends have priority, but wait for at least one whole record: keep them small.
+// an unfinished replacement, which leaves the old records. So does a log that has
+// no room for it. On a slow disk, appends have priority, but wait for at least one
+// whole record: keep them small.
 func (l *Log) BeginReplace(id uint64) (finish func([]machine.Record)) {
 	s := &summary{optional: true}
 	l.begin(id, s)
@@ -86,7 +89,13 @@ func (l *Log) Reclaimable(id uint64) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	g := l.groups[id]
-	return g != nil && g.home != nil && g.pending == 0 && l.behind(g.home) > l.summarySegments()
+	if g == nil || g.home == nil || g.pending > 0 {
+		return false
+	}
+	if l.pool.exhausted() != nil {
+		return l.behind(g.home) > 0 // any segment is worth it
+	}
+	return l.behind(g.home) > l.summarySegments()
 }
 
 // summarySegments returns how many segments twice the last summaries fill.
@@ -135,6 +144,7 @@ func (l *Log) writeWithParts(f *frame) error {
 	if len(l.summaries) == 0 {
 		l.pacer.rest()
 	} else {
+		l.fitSummaries()
 		quota := max(l.partBytes, len(f.buf))
 		if !l.urgent() {
 			quota = min(quota, l.pacer.quota(begun, appends))
@@ -159,6 +169,9 @@ func (l *Log) addParts(f *frame, room int) error {
 		if s == nil {
 			return nil
 		}
+		if s.total == 0 && l.pool.exhausted() != nil {
+			return nil // it has just become ready, and the next frame checks whether it fits
+		}
 		for len(s.records) > 0 && len(f.buf) < room {
 			start := len(f.buf)
 			f.buf = s.records[0].AppendTo(beginEntry(f.buf, kindPart, s.group.id))
@@ -176,4 +189,19 @@ func (l *Log) addParts(f *frame, room int) error {
 		f.ends = append(f.ends, s)
 		l.summaries = slices.DeleteFunc(l.summaries, func(o *summary) bool { return o == s })
 	}
+}
+
+// encodedSize returns how many bytes the rest of a summary takes. It stops counting
+// above limit.
+func encodedSize(records []machine.Record, limit int64) int64 {
+	size := int64(entryHeader) // of its end
+	var scratch []byte
+	for _, r := range records {
+		if size > limit {
+			break
+		}
+		scratch = r.AppendTo(scratch[:0])
+		size += entryHeader + int64(len(scratch))
+	}
+	return size
 }

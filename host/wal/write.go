@@ -82,6 +82,7 @@ func (l *Log) run() {
 	defer close(l.done)
 	for {
 		l.summarize()
+		l.review()
 		f, err := l.next()
 		if errors.Is(err, errLookAgain) {
 			continue
@@ -178,6 +179,7 @@ func (l *Log) next() (*frame, error) {
 	n := copy(l.frames, l.frames[1:])
 	l.frames[n] = nil
 	l.frames = l.frames[:n]
+	l.space.writing = int64(len(f.buf))
 	for _, c := range f.changes {
 		l.drop(c.group)
 		if c.summary != nil {
@@ -249,21 +251,23 @@ func (l *Log) advance(s *segment) (*segment, error) {
 	if err := l.unstage(s); err != nil {
 		return nil, err
 	}
-	next, err := l.pool.take()
+	next, err := l.awaitSegment()
 	if err != nil {
 		return nil, err
 	}
+	l.bePatient(next)
 	if next.legacy() {
 		err = next.format(l.salt, next.size)
 	}
 	l.mu.Lock()
 	l.advanced = true
 	l.segments = append(l.segments, next) // even after an error, to be closed
+	l.end = at(next.number, framesBegin)
+	l.measure()
 	l.mu.Unlock()
 	if err != nil {
 		return nil, err
 	}
-	l.end = at(next.number, framesBegin)
 	if err := l.writeMark(s, l.progress()); err != nil {
 		return nil, err
 	}
@@ -274,14 +278,20 @@ func (l *Log) advance(s *segment) (*segment, error) {
 // picks the groups whose records start so far back that the log is more than
 // twice the size of all summaries. So a summary follows at least as many bytes
 // of records, and the amortized cost per record is constant. On a full disk it
-// picks the groups that pin the oldest segment, which can then be recycled.
+// picks the groups that pin the oldest segment, which can then be recycled. It
+// picks each once in a segment, because a summary that did not fit will not fit later,
+// unless the state shrinks: see Reclaimable.
 func (l *Log) summarize() {
 	l.mu.Lock()
 	if !l.advanced && !l.short {
 		l.mu.Unlock()
 		return
 	}
-	short := l.short
+	short := l.short && l.pool.problem() != nil && !l.pool.isReady()
+	if l.short && len(l.frames) == 0 {
+		l.space.admitted = 0 // not everything that is admitted is appended
+	}
+	advanced := l.advanced
 	l.advanced, l.short = false, false
 	var asked []uint64
 	last := l.segments[len(l.segments)-1]
@@ -293,10 +303,16 @@ func (l *Log) summarize() {
 		if g.home == nil || g.pending > 0 {
 			continue
 		}
+		if !advanced && (!short || g.askedIn == last.number) {
+			continue
+		}
 		recent := g.summarizedAt > 0 && l.stats.Bytes-g.summarizedAt < least
 		due := l.behind(g.home) >= keep && !recent
 		if due || short && l.isOldest(g.home) && g.home != last {
 			asked = append(asked, g.id)
+			if short {
+				g.askedIn = last.number
+			}
 		}
 	}
 	l.mu.Unlock()
@@ -306,7 +322,7 @@ func (l *Log) summarize() {
 	}
 }
 
-// runShort is called by the pool when it cannot prepare a segment.
+// runShort is called by the pool when it cannot prepare a segment, or can again.
 func (l *Log) runShort() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -334,6 +350,9 @@ func (l *Log) finish(f *frame) {
 		e.group.summary = e.size
 		l.settle(e.group, e.home)
 	}
+	l.measure()
+	l.space.writing = 0
+	l.space.admitted = max(l.space.admitted-int64(len(f.buf)), 0)
 	l.stats.Frames++
 	l.stats.Syncs++
 	l.stats.Bytes += uint64(len(f.buf))

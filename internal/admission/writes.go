@@ -2,11 +2,14 @@ package admission
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/shortage"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -41,7 +44,7 @@ type Write struct {
 }
 
 // Enter blocks until a write is admitted. Its error matches machine.ErrNotApplied.
-// deadline is as in [Controller.Enter].
+// deadline is as in [Controller.Enter]. Enter fails while this node's log is full.
 func (w Writes) Enter(ctx context.Context, deadline time.Time, bytes int) (Write, error) {
 	begun := sched.Of(w.host).Now()
 	controller := w.usual
@@ -49,11 +52,26 @@ func (w Writes) Enter(ctx context.Context, deadline time.Time, bytes int) (Write
 		controller = w.patient
 	}
 	p, err := controller.Enter(ctx, deadline, bytes)
+	if err == nil {
+		// Only now, because the log may have filled during the wait.
+		if err = CheckRoom(w.host, bytes); err != nil {
+			controller.Leave(p, false)
+		}
+	}
 	if err != nil {
 		err = outcome.NotApplied(err)
 		w.host.Observe(begun, false, err)
 	}
 	return Write{p, controller}, err
+}
+
+// CheckRoom returns an error if a host's log has no room for a write of this size.
+func CheckRoom(h *host.Host, bytes int) error {
+	cause := h.Internal(private.Key{}).AdmitCommand(bytes)
+	if cause == nil {
+		return nil
+	}
+	return fmt.Errorf("%w: node %d: %w", shortage.ErrLogFull, h.Identity().Node, cause)
 }
 
 // Leave frees the slot of a write that has returned err.

@@ -53,6 +53,16 @@ type Host interface {
 	// Receive gives a message to the machine of a running group, as if a peer had sent it.
 	Receive(group uint64, from machine.NodeID, message machine.Message)
 
+	// LogFull, AdmitCommand and AdmitReserved are Full, Admit and AdmitReserved of the
+	// host's wal.Log.
+	LogFull() error
+	AdmitCommand(bytes int) error
+	AdmitReserved(bytes int) error
+
+	// FullPeers returns the peers that have announced a full log, with their causes, or
+	// nil. Release dd5ee4ed announces nothing.
+	FullPeers() map[machine.NodeID]string
+
 	// Fail stops the host with an error.
 	Fail(err error)
 

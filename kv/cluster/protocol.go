@@ -53,7 +53,7 @@ var causes = [...]error{
 	errFailed, errElsewhere, replicated.ErrNotApplied, replicated.ErrUnknown, replicated.ErrMembers, context.DeadlineExceeded,
 	shard.ErrStatic, causal.ErrBehind, eventualgroup.ErrUnavailable,
 	kv.ErrToken, causal.ErrTooLarge, causalgroup.ErrContext, eventual.ErrTooLarge, eventual.ErrContext, eventual.ErrSiblings,
-	replicated.ErrOverloaded,
+	replicated.ErrOverloaded, replicated.ErrLogFull,
 }
 
 // remoteError is an error with the causes that have a bit in set.

@@ -196,6 +196,10 @@ func (r *Register[T]) Update(ctx context.Context, f func(old T) (T, error)) erro
 		return err
 	}
 	defer r.end(ctx)
+	// The log's reserve is left to reads, which store promises.
+	if err := admission.CheckRoom(r.host, 0); err != nil {
+		return outcome.NotApplied(err)
+	}
 	for {
 		answer, err := r.ask(ctx, register.Change{})
 		if err != nil {

@@ -57,13 +57,12 @@ func TestScenarioH12_FullDisk(t *testing.T) {
 		c.Disk(1).Limit(c.Disk(1).Used())
 		large := strings.Repeat(" ", 100_000) + "1"
 		for range 100 {
-			if _, err = c.Node(2).Do(t.Context(), large); err != nil || c.Node(1).Err() != nil {
-				break
-			}
+			_, err = c.Node(2).Do(t.Context(), large)
+			require.NoError(t, err, "two nodes are enough")
 		}
-		require.NoError(t, err, "two nodes are enough")
-		<-c.Node(1).Done()
-		require.ErrorContains(t, c.Node(1).Err(), "no space left on device")
+		s, err := c.Node(1).Status()
+		require.NoError(t, err)
+		require.Contains(t, s.Log.Problem, "no space left on device")
 		c.Crash(1)
 		c.Start(1) // it needs no space to recover
 		c.Crash(1)

@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/shortage"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -118,7 +119,7 @@ func (s *localStore) read(context.Context) (*ledger, error) {
 func (s *localStore) health(context.Context) host.Health {
 	h := host.Health{Ready: true, Log: s.wal.Stats()}
 	if h.Log.Ahead != nil {
-		h.Problems = append(h.Problems, fmt.Sprintf("cannot allocate the next log segment: %v", h.Log.Ahead))
+		h.Problems = append(h.Problems, shortage.Describe(h.Log.Ahead.Error(), shortage.Remedy(h.Log.Ahead), h.Log.Full != nil))
 	}
 	if h.Log.Corrupt {
 		h.Problems = append(h.Problems, "the disk has corrupted the log: "+h.Log.Recovery)

@@ -114,6 +114,9 @@ func (s *replicatedStore) health(ctx context.Context) host.Health {
 	if l.Problem != "" {
 		h.Log.Ahead = errors.New(l.Problem)
 	}
+	if l.Full {
+		h.Log.Full = h.Log.Ahead
+	}
 	for _, p := range status.Peers {
 		h.Peers[p.ID] = transport.PeerStats{Connected: p.Connected, Since: p.Since, Queued: int(p.QueuedBytes), Sent: p.Sent, Dropped: p.Dropped}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/counter/internal/named"
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/outcome"
+	"github.com/tenet-go/tenet/internal/shortage"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -20,7 +21,7 @@ import (
 // sentinels are the errors that cross the network. Their order is part of the format.
 var sentinels = []error{
 	machine.ErrNotApplied, machine.ErrUnknown, context.DeadlineExceeded, admission.ErrOverloaded,
-	ErrSoldOut, ErrUnreachable, ErrExpired, ErrLimit, ErrNotMember,
+	ErrSoldOut, ErrUnreachable, ErrExpired, ErrLimit, ErrNotMember, shortage.ErrLogFull,
 }
 
 func kind(group uint64) string { return fmt.Sprint("counters ", group) }

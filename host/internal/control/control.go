@@ -62,6 +62,14 @@ type Message struct {
 	Group    uint64       `json:"group,omitempty"`
 	// Seen is the last progress that the recipient has reported to the sender.
 	Seen Progress `json:"seen,omitzero"`
+	// Room announces whether the sender's log is full.
+	Room *Room `json:"room,omitempty"`
+}
+
+// Room is the state of a node's log.
+type Room struct {
+	// Full is the text of wal.Stats.Full, or "".
+	Full string `json:"full,omitempty"`
 }
 
 // DecodeMessage is the inverse of Message.AppendTo.

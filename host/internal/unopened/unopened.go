@@ -5,6 +5,7 @@ package unopened
 
 import (
 	"log/slog"
+	"slices"
 	"sync"
 
 	"github.com/tenet-go/tenet/host/internal/summary"
@@ -15,7 +16,7 @@ import (
 // Log is the part of wal.Log that a Copier uses.
 type Log interface {
 	Replay(group uint64, record func([]byte) error) error
-	Replace(group uint64, records []machine.Record)
+	BeginReplace(group uint64) (finish func([]machine.Record))
 	Remove(group uint64)
 }
 
@@ -72,7 +73,10 @@ func (c *Copier) Copy(group uint64) {
 		}
 		return
 	}
-	c.config.Log.Replace(group, records)
+	// Unlike after Replace, the log may abandon the copy, as it must on a full disk. It
+	// takes over the slice.
+	finish := c.config.Log.BeginReplace(group)
+	finish(slices.Clone(records))
 }
 
 // read returns the records of a group, from the log at the first call. The caller holds

@@ -12,8 +12,11 @@ import (
 // fakeLog has one record, which it cannot read again after a replacement.
 type fakeLog struct{ replacements int }
 
-func (l *fakeLog) Replace(uint64, []machine.Record) { l.replacements++ }
-func (*fakeLog) Remove(uint64)                      {}
+func (l *fakeLog) BeginReplace(uint64) func([]machine.Record) {
+	return func([]machine.Record) { l.replacements++ }
+}
+
+func (*fakeLog) Remove(uint64) {}
 
 func (l *fakeLog) Replay(_ uint64, f func([]byte) error) error {
 	if l.replacements > 0 {

@@ -1,5 +1,5 @@
-// Package handover transfers leadership away from a node that is closing, or whose
-// application cannot keep up.
+// Package handover transfers leadership away from a node that is closing, whose
+// application cannot keep up, or whose log is full.
 package handover
 
 import (
@@ -29,6 +29,8 @@ type Config struct {
 	// AppliedBy requests that of another member. It returns 0 if that member does not
 	// respond or is paused.
 	AppliedBy func(machine.NodeID) uint64
+	// RoomyAppliedBy is AppliedBy, but also returns 0 if that member lacks disk space.
+	RoomyAppliedBy func(machine.NodeID) uint64
 }
 
 // Handover is safe for concurrent use.
@@ -59,7 +61,7 @@ func (h *Handover) ToAny(ctx context.Context) {
 // ToFaster transfers leadership to the voter that has applied most, if that is
 // clearly ahead of this node. The caller retries after a failure.
 func (h *Handover) ToFaster(ctx context.Context, committed uint64) {
-	best, theirs := h.fastestVoter()
+	best, theirs := h.fastestVoter(h.config.AppliedBy)
 	own := h.config.Applied() // only now, because the search takes time
 	if !clearlyAhead(theirs, own, committed) {
 		return
@@ -70,8 +72,20 @@ func (h *Handover) ToFaster(ctx context.Context, committed uint64) {
 	_, _ = h.config.Transfer(ctx, best)
 }
 
+// ToRoomier transfers leadership to a voter that confirms that it has room, and reports
+// whether it has. Without such a voter, this node stays the leader, and serves reads.
+func (h *Handover) ToRoomier(ctx context.Context) bool {
+	best, _ := h.fastestVoter(h.config.RoomyAppliedBy)
+	if best == 0 {
+		return false
+	}
+	h.config.Logger.Warn("the leader's log is full, so leadership is transferred", "group", h.config.Group, "to", best)
+	answer, err := h.config.Transfer(ctx, best)
+	return err == nil && answer.Outcome == replog.Done
+}
+
 // fastestVoter returns the other voter with the highest applied index, or 0.
-func (h *Handover) fastestVoter() (best machine.NodeID, highest uint64) {
+func (h *Handover) fastestVoter(appliedBy func(machine.NodeID) uint64) (best machine.NodeID, highest uint64) {
 	v := h.config.Views.Current()
 	for _, m := range v.Members {
 		if m.Kind != replog.Voter || m.ID == v.Self {
@@ -80,7 +94,7 @@ func (h *Handover) fastestVoter() (best machine.NodeID, highest uint64) {
 		if !peers.Reachable(h.config.Peers, m) {
 			continue
 		}
-		if applied := h.config.AppliedBy(m.ID); applied > highest {
+		if applied := appliedBy(m.ID); applied > highest {
 			best = m.ID
 			highest = applied
 		}

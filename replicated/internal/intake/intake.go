@@ -4,6 +4,7 @@ package intake
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/admission"
@@ -23,6 +24,9 @@ type Config struct {
 	// HoldsBack, unless it is nil, reports whether the log must not get an entry yet. Its
 	// batch is refused, so the proposer retries.
 	HoldsBack func(entry string) bool
+	// Refuses, unless it is nil, reports whether the log has no room for entries that have
+	// passed the gate, and with which outcome they end.
+	Refuses func(entries []string) (rsm.Outcome, bool)
 	// Expired reports whether a session is known to have ended. Unless wait is set,
 	// it returns false instead of waiting for Apply.
 	Expired func(session uint64, wait bool) bool
@@ -121,6 +125,12 @@ func isLarge(b *proposal.Batch) bool {
 }
 
 func (in *Intake) append(b *proposal.Batch) {
+	if in.config.Refuses != nil {
+		if o, refused := in.config.Refuses(b.Entries); refused {
+			b.Settle(0, slices.Repeat([]rsm.Outcome{o}, len(b.Entries))...)
+			return
+		}
+	}
 	id := in.config.IDs.Next()
 	in.appended.Add(id, b)
 	in.config.Append(id, b)

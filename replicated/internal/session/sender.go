@@ -211,10 +211,11 @@ func (b *Batcher) detach(c *call) {
 }
 
 func (b *Batcher) applyAlone(c *call) (string, error) {
-	if !c.rejected(c.caller.deadline) {
+	rejection := c.rejection(c.caller.deadline)
+	if rejection == nil {
 		return b.apply(c.caller.ctx, &c.command, proposal.Priority{Deadline: c.caller.deadline})
 	}
 	b.giveUp(&c.command)
 	_ = backoff.Sleep(c.caller.ctx, b.rt, b.config.Closed, backoff.Pause) // slows down callers that retry at once
-	return "", GaveUp(rsm.NotApplied, admission.ErrOverloaded)
+	return "", GaveUp(rsm.NotApplied, rejection)
 }

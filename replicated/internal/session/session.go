@@ -13,7 +13,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated/internal/backoff"
@@ -160,8 +159,8 @@ func (s *Session) attempts(ctx context.Context, c *command, p proposal.Priority,
 		if err != nil || c.known.Kind == rsm.Applied || over {
 			return err
 		}
-		if c.rejected(p.Deadline) {
-			return admission.ErrOverloaded
+		if err := c.rejection(p.Deadline); err != nil {
+			return err
 		}
 		if err := retry.Wait(ctx, s.rt, s.config.Closed); err != nil {
 			return err
@@ -178,11 +177,14 @@ func (s *Session) attempts(ctx context.Context, c *command, p proposal.Priority,
 	}
 }
 
-// rejected reports whether the leader's rejection is final. known is the last
+// rejection returns the leader's rejection if it is final. known is the last
 // attempt's outcome only if no attempt is in doubt. Otherwise only another attempt
 // can determine whether the command was applied.
-func (c *command) rejected(deadline time.Time) bool {
-	return c.known == proposal.Overloaded && !deadline.IsZero()
+func (c *command) rejection(deadline time.Time) error {
+	if deadline.IsZero() {
+		return nil
+	}
+	return proposal.Rejection(c.known)
 }
 
 func (s *Session) rebase(e rsm.Command) rsm.Command {
@@ -333,8 +335,8 @@ func (s *Session) Register(ctx context.Context, p proposal.Priority) error {
 			s.mu.Unlock()
 			return nil
 		case err != nil:
-		case outcome == proposal.Overloaded && !p.Deadline.IsZero():
-			err = admission.ErrOverloaded
+		case proposal.Rejection(outcome) != nil && !p.Deadline.IsZero():
+			err = proposal.Rejection(outcome)
 		default:
 			err = retry.Wait(ctx, s.rt, s.config.Closed)
 		}

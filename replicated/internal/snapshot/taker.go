@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/shortage"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -139,7 +140,7 @@ func (t *Taker) finish(state captured) {
 	}
 	t.last.Store(&cost{bytes: t.LastSize(), failed: true})
 	t.config.Logger.Warn("snapshot failed, so the log keeps growing", "error", err)
-	if errors.Is(err, rsm.ErrSnapshot) {
+	if errors.Is(err, rsm.ErrSnapshot) || shortage.Is(err) {
 		t.retry(state.Index(), err)
 	}
 }

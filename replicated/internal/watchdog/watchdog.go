@@ -53,6 +53,8 @@ type Config struct {
 	MaxLag time.Duration
 	// LogBlocked logs the calls of the application that do not return.
 	LogBlocked func(slow bool)
+	// CheckRoom, unless it is nil, reacts to a log that is full.
+	CheckRoom func()
 	// RenewView publishes the current view again, so that waiting goroutines see
 	// that time has passed. It is called in the group's goroutine.
 	RenewView func()
@@ -91,6 +93,9 @@ func (w *Watchdog) Run() {
 		committed := w.checkLog()
 		w.checkProgress(committed)
 		w.checkLag(committed)
+		if w.config.CheckRoom != nil {
+			w.config.CheckRoom()
+		}
 
 		v := w.config.Views.Current()
 		caughtUp := v.Witness || w.applied >= committed // a witness applies nothing

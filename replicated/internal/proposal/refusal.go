@@ -1,0 +1,29 @@
+package proposal
+
+import (
+	"strings"
+
+	"github.com/tenet-go/tenet/internal/admission"
+	"github.com/tenet-go/tenet/internal/shortage"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+const logFullPrefix = "log full: "
+
+// LogFull returns the outcome of an attempt that the leader refuses for lack of room in
+// the logs. Released nodes and clients ignore the result, and retry.
+func LogFull(why string) rsm.Outcome {
+	return rsm.Outcome{Kind: rsm.NotApplied, Result: logFullPrefix + why}
+}
+
+// Rejection returns the error with which an outcome ends a call that has a deadline, or
+// nil if that call should retry. A call without a deadline always retries.
+func Rejection(o rsm.Outcome) error {
+	if o == Overloaded {
+		return admission.ErrOverloaded
+	}
+	if why, full := strings.CutPrefix(o.Result, logFullPrefix); full && o.Kind == rsm.NotApplied {
+		return shortage.Refusal(why)
+	}
+	return nil
+}

@@ -1,0 +1,78 @@
+package replicated
+
+import (
+	"context"
+
+	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/internal/shortage"
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/applier"
+	"github.com/tenet-go/tenet/replicated/internal/backoff"
+	"github.com/tenet-go/tenet/replicated/internal/room"
+)
+
+// This file has what a node does while it lacks disk space or file descriptors.
+
+// ErrLogFull means that a write was refused, because the leader or too many voters lack
+// the disk space or the file descriptors to store it. The error names those nodes, and
+// also matches ErrNotApplied. Reads continue, and writes resume by themselves when the
+// shortage ends. A call without a deadline waits for that instead of failing.
+var ErrLogFull = shortage.ErrLogFull
+
+func (n *Node) newRoomGuard() *room.Guard {
+	return room.New(n.rt, room.Config{
+		Life:            n.life,
+		Views:           n.views,
+		Host:            n.host.Internal(private.Key{}),
+		Logger:          n.config.Logger,
+		Group:           n.number,
+		ElectionTimeout: n.config.ElectionTimeout,
+		Majority:        sparesFollowers(n.log.Codec()), // those are Raft and Multi-Paxos
+		Connected:       func(id machine.NodeID) bool { return n.host.Peer(id).Connected },
+		HandOver:        func(ctx context.Context) bool { return n.handover.ToRoomier(ctx) }, // which is created later
+		Compact:         n.compactForRoom,
+	})
+}
+
+// roomyAppliedBy is handover.Config.RoomyAppliedBy.
+func (n *Node) roomyAppliedBy(id machine.NodeID) uint64 {
+	s, err := n.statusOf(id)
+	// Replicas fill together, so a node that only lacks its next segment is full soon.
+	if err != nil || s.Paused || s.Log.Problem != "" || s.StoreFull {
+		return 0
+	}
+	return s.Applied
+}
+
+// compactForRoom is room.Config.Compact.
+func (n *Node) compactForRoom() error {
+	// A database is on the full disk too, and a commit that fails would stop the node. A new
+	// snapshot would restart the transfer of the current one.
+	if n.database != nil || n.storesNoState() || n.group.SendingSnapshot() {
+		return nil
+	}
+	log, running := n.logNow()
+	if !running || n.applier.Reached() <= log.Snapshot.Index {
+		return nil
+	}
+	return n.compactor.CompactNow()
+}
+
+// awaitSnapshot is openSnapshot, but waits for a file descriptor. That pauses the group, as
+// a stalled disk would: its next step might remove the snapshot.
+func (n *Node) awaitSnapshot(b machine.Blob) (applier.Snapshot, error) {
+	for warned := false; ; warned = true {
+		s, err := n.openSnapshot(b)
+		if !shortage.OfDescriptors(err) {
+			return s, err
+		}
+		if stopping := n.group.Err(); stopping != nil {
+			return nil, stopping
+		}
+		if !warned {
+			n.config.Logger.Warn("the node is paused until it can open its snapshot: "+shortage.Remedy(err),
+				"group", n.number, "error", err)
+		}
+		n.rt.Sleep(backoff.Pause)
+	}
+}
