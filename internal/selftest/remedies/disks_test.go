@@ -2,34 +2,214 @@
 
 package remedies
 
-import "github.com/tenet-go/tenet/replicated"
+import (
+	"slices"
+	"time"
 
-const failures = "operate/failures.md"
+	"github.com/tenet-go/tenet/replicated"
+)
 
-// The remedies for a disk that is corrupt, lost or old.
+const (
+	failures      = "operate/failures.md"
+	storeFailures = "operate/store-failures.md"
+	members       = "operate/membership.md"
+	backups       = "operate/backup.md"
+	names         = "operate/names.md"
+)
+
+const corruptLogAdvice = "Do not delete the file: the node would forget its votes. See docs/operate/failures.md"
+
+// withoutRepair has the services whose nodes are replaced after any damage.
+var withoutRepair = []service{onCounter, onCounters, onCausal, onEventual, onRegister}
+
+// The remedies for a corrupt log.
 var _ = register(
 	remedy{
-		name:   "a corrupt log",
-		advice: []string{"Do not delete the file: the node would forget its votes. See docs/operate/failures.md"},
-		manual: []quote{{failures, "Run `repair`, which renames the files."}},
-		on:     bothLogs,
-		cause:  corruptLog,
+		name:     "a corrupt log",
+		advice:   []string{corruptLogAdvice},
+		manual:   []quote{{failures, "Run `repair`, which renames the files."}},
+		on:       append([]service{onNames}, repairable...),
+		cause:    corruptLog,
+		follow:   repairAndStart,
+		harmless: losePower,
+	},
+	remedy{
+		name:   "a corrupt log without repair",
+		advice: []string{corruptLogAdvice},
+		manual: []quote{
+			{failures, "[replace the node](membership.md) under a new ID"},
+			{storeFailures, "Leave it stopped, move its data directory away, and start a node with `-join` and a new ID."},
+			{members, "Choose a new node ID, and put it in `Peers` on all hosts in place of the old one."},
+			{members, "Then remove the departing node from the peer lists."},
+			{members, "On a current member, call `store.Change(ctx, nodes)` with the full list"},
+			{members, "This example replaces node 3 with node 4"},
+		},
+		on:       slices.Concat(stores, withoutRepair),
+		cause:    corruptLog,
+		follow:   replaceNode,
+		harmless: losePower,
+	},
+	remedy{
+		name:   "a corrupt log with fixed members",
+		advice: []string{"leave the node stopped, and create a new cluster with Node.Backup and replicated.Restore"},
+		manual: []quote{{failures, "set `Config.Log`, and create a new cluster with `replicated.Recover` or `replicated.Restore`"}},
+		on:     strategies,
+		cause: func(w *world) {
+			corruptLog(w)
+			w.refused(replicated.Repair(w.config(2)))
+		},
 		follow: func(w *world) {
-			w.must(replicated.Repair(w.config(2)))
-			w.start(2)
-			w.await("the node is ready", w.replica(2).Ready)
-			w.remove(2, "log/*.damaged")
+			w.takeBackup(1)
+			w.stop(1, 3)
+			w.restore(1, 2, 3)
+			w.start(1, 2, 3)
 		},
 		harmless: losePower,
 	},
 	remedy{
-		name:     "a lost disk",
-		advice:   []string{"an empty data directory needs a new one. See %s"},
-		manual:   []quote{{failures, "Remove the node first, and then add one with a new node ID."}},
-		on:       bothLogs,
-		cause:    loseDisk,
-		follow:   func(w *world) { w.replace(2) },
+		name:   "a corrupt log of the only node",
+		advice: []string{"has never had a peer, so no other node has its data: restore a backup"},
+		manual: []quote{{failures, "If it does not start, restore a backup."}},
+		on:     repairable,
+		nodes:  1,
+		cause: func(w *world) {
+			w.takeBackup(1)
+			w.stop(1)
+			w.corrupt(1, "log/*.wal")
+			w.failToStart(1)
+			w.refused(replicated.Repair(w.config(1)))
+		},
+		follow: func(w *world) {
+			w.restore(1)
+			w.start(1)
+		},
+		harmless: func(w *world) {
+			w.crash(1)
+			w.start(1)
+		},
+	},
+	remedy{
+		name:   "a repaired node of a store",
+		advice: []string{"was repaired, which is unsafe for causal and eventual keys: replace it"},
+		on:     stores,
+		cause: func(w *world) {
+			corruptLog(w)
+			w.must(replicated.Repair(w.config(2)))
+			w.failToStart(2)
+		},
+		follow:   replaceNode,
 		harmless: losePower,
+	},
+	remedy{
+		name:   "a repaired node of an eventual store",
+		advice: []string{"was repaired and may have lost writes: replace it"},
+		on:     []service{onEventual},
+		cause: func(w *world) {
+			corruptLog(w)
+			w.must(replicated.Repair(w.config(2)))
+			w.failToStart(2)
+		},
+		follow:   replaceNode,
+		harmless: losePower,
+	},
+	remedy{
+		name:   "a repair of a copy without empty directories",
+		advice: []string{"create an empty one for each group, and repeat the repair"},
+		on:     bothLogs,
+		cause: func(w *world) {
+			corruptLog(w)
+			w.removeDirectory(2, "blobs-1")
+			w.refused(replicated.Repair(w.config(2)))
+		},
+		follow: func(w *world) {
+			w.folder(2, "blobs-1")
+			repairAndStart(w)
+		},
+		harmless: func(w *world) {
+			corruptLog(w)
+			repairAndStart(w)
+		},
+	},
+	remedy{
+		name:   "an interrupted repair",
+		advice: []string{"a restore, repair or detach did not finish: run it again"},
+		on:     bothLogs,
+		cause: func(w *world) {
+			corruptLog(w)
+			w.servers[2].disk.FailSync("log/*")
+			w.refused(replicated.Repair(w.config(2)))
+			w.failToStart(2)
+		},
+		follow: repairAndStart,
+		harmless: func(w *world) {
+			corruptLog(w)
+			w.must(replicated.Repair(w.config(2)))
+			w.servers[2].disk.Crash()
+			w.start(2)
+		},
+	},
+)
+
+// The remedies for a disk that is lost or has stalled.
+var _ = register(
+	remedy{
+		name:   "a lost disk",
+		advice: []string{"an empty data directory needs a new one. See %s"},
+		manual: []quote{
+			{failures, "Remove the node first, and then add one with a new node ID."},
+			{failures, "| an empty directory, under a used node ID |"},
+			{members, "After [a lost disk](failures.md#a-lost-disk), remove the old one first."},
+			{members, "To replace a node that is down, use [`add --replace`]"},
+			{"build/counter.md", "Instead, `Evict` it at another member."},
+		},
+		on:       slices.Concat(repairable, stores, withoutRepair),
+		cause:    loseDisk,
+		follow:   replaceNode,
+		harmless: losePower,
+	},
+	remedy{
+		name:   "a lost disk, and a start with Join",
+		advice: []string{"%w; an empty data directory needs a new one"},
+		on:     []service{onRaft, onStore, onCounters},
+		cause: func(w *world) {
+			w.servers[2].join = true
+			loseDisk(w)
+		},
+		follow:   replaceNode,
+		harmless: losePower,
+	},
+	remedy{
+		name:     "a lost disk of a detector",
+		advice:   []string{"start it on that one, or on an empty one with a new node ID"},
+		manual:   []quote{{failures, "let the member join with a new ID, and remove the old ID from `Peers`"}},
+		on:       []service{onDetector},
+		cause:    loseDisk,
+		follow:   replaceNode,
+		harmless: losePower,
+	},
+	remedy{
+		name:   "a lost disk of a named node",
+		manual: []quote{{names, "| replace a disk | start the node on an empty disk |"}},
+		on:     []service{onNames, onNamedStore},
+		cause:  func(w *world) { w.crash(2) },
+		follow: func(w *world) {
+			w.emptyDisk(2)
+			w.start(2)
+		},
+	},
+	remedy{
+		name:   "a stalled disk",
+		advice: []string{"a write has waited for the disk for more than %v: check the disk, or replace the node"},
+		on:     withoutRepair,
+		cause:  func(w *world) { stallDisk(w, time.Minute) },
+		follow: func(w *world) {
+			w.crash(2)
+			replaceNode(w)
+		},
+		harmless: func(w *world) {
+			stallDisk(w, time.Second)
+			w.servers[2].disk.Resume()
+		},
 	},
 )
 
@@ -38,6 +218,19 @@ func corruptLog(w *world) {
 	w.stop(2)
 	w.corrupt(2, "log/*.wal")
 	w.failToStart(2)
+}
+
+// repairAndStart does what "tenet node repair" does and prints, for node 2.
+func repairAndStart(w *world) {
+	w.must(replicated.Repair(w.config(2)))
+	w.start(2)
+	w.await("the node is ready", w.replica(2).Ready)
+	w.remove(2, "log/*.damaged")
+}
+
+func replaceNode(w *world) {
+	w.stop(2)
+	w.replace(2)
 }
 
 // loseDisk leaves node 2 stopped, after a start on an empty disk.
@@ -52,4 +245,11 @@ func losePower(w *world) {
 	w.crash(2)
 	w.write(1)
 	w.start(2)
+}
+
+// stallDisk blocks the next write to the log of node 2, and lets some time pass.
+func stallDisk(w *world, d time.Duration) {
+	w.servers[2].disk.Stall("log/*")
+	w.write(1)
+	w.pass(d)
 }

@@ -77,7 +77,12 @@ func (r remedy) run(t *testing.T, s service, story func(*world)) {
 			r.prepare(w)
 		}
 		w.start(w.founders...)
+		if s.found != nil {
+			s.found(w)
+		}
 		w.write(w.founders...)
+		// Some services acknowledge a write that only one disk has.
+		w.await("all nodes have the first writes", w.compareStates)
 		story(w)
 	})
 }

@@ -102,6 +102,12 @@ func (w *world) removeDirectory(id nodeID, name string) {
 	subs, err := top.Subs()
 	w.must(err)
 	require.True(w.t, slices.Contains(subs, name), "node %d has no subdirectory %s", id, name)
-	w.remove(id, name+"/*")
+	sub := w.folder(id, name)
+	files, err := sub.Names()
+	w.must(err)
+	for _, file := range files {
+		w.must(sub.Remove(file))
+	}
+	w.must(sub.Sync())
 	w.must(top.Remove(name))
 }

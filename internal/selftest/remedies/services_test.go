@@ -21,7 +21,11 @@ type service struct {
 	// log is Config.Log.
 	log   replicated.Log
 	named bool
-	start func(context.Context, replicated.Config) (node, error)
+	start func(context.Context, *world, replicated.Config) (node, error)
+	// found, if set, completes a new cluster whose nodes have started.
+	found func(*world)
+	// stateless means that the service stores no writes. Its nodes must still agree.
+	stateless bool
 	// change starts a new node, and puts it in the place of the lost ones, if any.
 	// It is nil if the members are fixed.
 	change func(w *world, lost []nodeID, added nodeID)
@@ -40,9 +44,16 @@ var (
 	onRaft       = service{name: "raft", log: replicated.Raft, start: startList, change: changeMembers}
 	onMultiPaxos = service{name: "multipaxos", log: replicated.MultiPaxos, start: startList, change: changeMembers}
 	onNames      = service{name: "named", named: true, start: startList, change: changeByName}
-	onChain      = service{name: "chain", log: recovery.Chain.Log(nil), start: startList}
+	onKV         = service{name: "kv", start: startKV, change: changeMembers}
+	onLocks      = service{name: "locks", start: startLocks, change: changeMembers}
+
+	onChain         = service{name: "chain", log: recovery.Chain.Log(nil), start: startList}
+	onPrimaryBackup = service{name: "primary-backup", log: recovery.PrimaryBackup.Log(nil), start: startList}
 
 	bothLogs = []service{onRaft, onMultiPaxos}
+	// repairable has the services to which "tenet node repair" and "recover" apply.
+	repairable = []service{onRaft, onMultiPaxos, onKV, onLocks}
+	strategies = []service{onChain, onPrimaryBackup}
 )
 
 // list is an application that keeps its commands in order.
@@ -88,7 +99,7 @@ type listNode struct {
 	list *list
 }
 
-func startList(ctx context.Context, c replicated.Config) (node, error) {
+func startList(ctx context.Context, _ *world, c replicated.Config) (node, error) {
 	app := new(list)
 	n, err := replicated.Start(ctx, app, c)
 	return listNode{replica{n}, app}, err

@@ -44,6 +44,7 @@ type world struct {
 
 	realFiles bool
 	dns       dns
+	tokens    tokens
 }
 
 // A server is one machine. A story may change its fields while it is stopped.
@@ -159,7 +160,7 @@ func (w *world) launch(ids ...nodeID) {
 		w.servers[id].process = p
 		go func() {
 			defer close(p.started)
-			p.node, p.err = w.service.start(ctx, config)
+			p.node, p.err = w.service.start(ctx, w, config)
 			w.said.note(p.err)
 		}()
 	}
@@ -274,7 +275,7 @@ func (w *world) tryWrite(id nodeID) error {
 	w.t.Helper()
 	w.writes++
 	err := w.node(id).write(w.ctx(), w.writes)
-	if err == nil {
+	if err == nil && !w.service.stateless {
 		w.acknowledged = append(w.acknowledged, w.writes)
 	}
 	w.said.note(err)

@@ -1,0 +1,134 @@
+//go:build extended
+
+package remedies
+
+import (
+	"time"
+
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// The remedies for an old copy of a data directory.
+var _ = register(
+	remedy{
+		name:   "an old copy that has not started",
+		manual: []quote{{failures, "such as a disk snapshot, without [repairing](#a-corrupt-log) it first."}},
+		on:     repairable,
+		cause:  rollBackDisk,
+		follow: repairAndStart,
+	},
+	remedy{
+		name:   "an old copy that the leader reports",
+		advice: []string{`a node has lost acknowledged data: stop it, and see "An old copy of a data directory"`},
+		manual: []quote{{failures, "If the leader reports such a node, stop it and repair it."}},
+		on:     []service{onRaft},
+		cause: func(w *world) {
+			w.must(w.replica(1).Transfer(w.ctx(), 1))
+			rollBackDisk(w)
+			w.start(2)
+		},
+		follow: func(w *world) {
+			w.stop(2)
+			repairAndStart(w)
+		},
+		harmless: losePower,
+	},
+	remedy{
+		name:   "an old copy that its peers reject",
+		advice: []string{"it runs on an old copy of its data directory, and lacks records that it had reported"},
+		manual: []quote{{failures, "Start it on its current directory, or replace it."}},
+		on:     []service{onStore, onPlacedStore, onCounter, onCounters, onCausal, onEventual, onRegister},
+		cause: func(w *world) {
+			rollBackDisk(w)
+			w.failToStart(2)
+		},
+		follow:   replaceNode,
+		harmless: moveDisk,
+	},
+	remedy{
+		name:   "an old copy of a named node",
+		advice: []string{"so its data directory is an old copy: restart it, and it joins with a new node ID"},
+		manual: []quote{{names, "Delete those files once it is ready."}},
+		on:     []service{onNames},
+		cause: func(w *world) {
+			w.must(w.replica(1).Transfer(w.ctx(), w.idOf(1)))
+			rollBackDisk(w)
+			w.failToStart(2)
+		},
+		follow: func(w *world) {
+			w.start(2)
+			w.await("the node is ready", w.replica(2).Ready)
+			w.remove(2, "*.aside")
+			w.remove(2, "log/*.aside")
+		},
+		harmless: moveDisk,
+	},
+	remedy{
+		name:   "a whole cluster on disk snapshots",
+		manual: []quote{{failures, "To return a whole cluster to disk snapshots that were not taken at one instant"}},
+		on:     []service{onStore, onRegister, onEventual, onCounter, onCausal, onCounters},
+		cause: func(w *world) {
+			// Only the writes before the first snapshot are sure to survive.
+			kept := len(w.acknowledged)
+			copies := map[nodeID]*disktest.Disk{}
+			for _, id := range w.founders {
+				copies[id] = w.copyDisk(id)
+				w.write(w.founders...)
+				w.pass(10 * time.Second)
+			}
+			w.crash(w.founders...)
+			for id, disk := range copies {
+				w.servers[id].disk = disk
+			}
+			w.acknowledged = w.acknowledged[:kept]
+		},
+		follow: func(w *world) {
+			for _, id := range w.founders {
+				w.remove(id, "NODE-HISTORY*")
+			}
+			w.start(w.founders...)
+		},
+	},
+	remedy{
+		name:   "a staging copy",
+		manual: []quote{{backups, "Detach the copy of one node first"}},
+		on:     repairable,
+		cause: func(w *world) {
+			w.stop(w.founders...)
+			w.servers[1].disk = w.copyDisk(1)
+			w.servers[1].host = "staging"
+		},
+		follow: func(w *world) {
+			w.edit = func(c *replicated.Config) { c.Cluster = "staging" }
+			w.servers[1].peers = w.peersOf(1)
+			w.must(replicated.Detach(w.config(1), "tenet"))
+			w.start(1)
+		},
+	},
+)
+
+// rollBackDisk leaves node 2 stopped, on a snapshot of its disk that lacks acknowledged writes.
+func rollBackDisk(w *world) {
+	old := w.copyDisk(2)
+	w.write(1, 2, 3)
+	w.pass(10 * time.Second) // its peers learn how long its log is
+	w.crash(2)
+	w.servers[2].disk = old
+}
+
+// moveDisk starts node 2 on a copy that was made after it had stopped.
+func moveDisk(w *world) {
+	w.write(1, 2, 3)
+	w.pass(10 * time.Second)
+	w.crash(2)
+	w.servers[2].disk = w.copyDisk(2)
+	w.start(2)
+}
+
+// idOf returns the node ID of a machine. That of a named node is random.
+func (w *world) idOf(machine nodeID) nodeID {
+	status, err := w.replica(machine).Status()
+	w.must(err)
+	return status.ID
+}
