@@ -53,7 +53,7 @@ func TestNodesThatFoundedOnSilenceStayStopped(t *testing.T) {
 		s.stopped(host.ErrTwoClusters, 2, 3)
 		s.stop(1)
 		for _, id := range []machine.NodeID{2, 3} {
-			require.ErrorContains(s, s.open(s.configs[id]), "delete NODE-RIVALS")
+			require.ErrorContains(s, s.open(s.configs[id]), "tenet node unblock --dir DIR rivals")
 			require.NoError(s, datadir.ForgetRivals(s.configs[id].Folder))
 		}
 		s.restart(2, 3)

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-
-	"github.com/tenet-go/tenet/internal/datadir"
 )
 
 // This file has the rules by which a host refuses a wrong data directory. rivals.go has
@@ -228,8 +226,8 @@ func (v view) stillYields() error {
 		cause = fmt.Errorf("%w, or node %d is %w", ErrTwoClusters, v.Self.ID, ErrRejected)
 	}
 	return fmt.Errorf("%w: this node was stopped for the cluster of nodes %v before, and they do not respond now. %s. "+
-		"If their cluster is gone for good, delete %s in the data directory",
-		cause, silent.ids(), v.remedy(silent[0]), datadir.RivalsFolder)
+		`If their cluster is gone for good, run "tenet node unblock --dir DIR rivals"`,
+		cause, silent.ids(), v.remedy(silent[0]))
 }
 
 // giveWay stops the node for the nodes of another cluster.

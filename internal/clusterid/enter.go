@@ -41,7 +41,7 @@ func (v view) enter() Decision {
 			`that has a leader: start the other nodes, or see "An old copy of a disk" in docs/operate/names.md`)
 	case v.Yielded && v.Seeds == 0:
 		return decide(Wait, "this node has given way to another cluster, and its seeds have no address now: "+
-			"repair the lookup, or delete %s in the data directory", datadir.RivalsFolder)
+			`repair the lookup or, if that cluster is gone for good, stop the node and run "tenet node unblock --dir DIR rivals"`)
 	case v.Self.Untried && v.Self.restoredAlone() && datadir.Recoveries(v.Self.Cluster.Origin) == 0:
 		return v.startRestored()
 	}
@@ -74,7 +74,7 @@ func (v view) startRestored() Decision {
 	}
 	if met.Exists() {
 		d := decide(Wait, "another node has restored the same backup, and this one will join it: "+
-			"if it is gone, delete the subdirectory roster")
+			`if it is gone for good, stop this node and run "tenet node unblock --dir DIR twin"`)
 		d.Met = met
 		return d
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -71,7 +70,7 @@ func (v view) wipedError(members reports) error {
 	return fmt.Errorf("%w: this node has founded one on an empty disk, and nodes %v have shown that it was their member before. "+
 		"It keeps its files, with any writes that it has accepted. "+
 		"To return it to their cluster, move its data directory away: a named node then joins at its next start, and any other must be replaced. "+
-		"To continue it as a separate cluster, give it an address and seeds that they do not use, and delete %s in its data directory. "+
+		`To continue it as a separate cluster, give it an address and seeds that they do not use, and run "tenet node unblock --dir DIR wiped". `+
 		`See "A wiped founder" in docs/operate/failures.md`,
-		ErrTwoClusters, members.ids(), datadir.RivalsFolder)
+		ErrTwoClusters, members.ids())
 }

@@ -82,8 +82,11 @@ func ownCluster(id host.Identity) clusterid.Cluster {
 // readRecord returns the record in recordFolder, which is zero if there is none.
 func readRecord(folder disk.Folder) (record, error) {
 	var stored record
-	if err := metafile.ReadJSON(folder, recordFile, &stored); err != nil {
-		return record{}, fmt.Errorf("%w: delete the subdirectory %s, and the node will learn its content again", err, recordFolder)
+	err := metafile.ReadJSON(folder, recordFile, &stored)
+	if errors.Is(err, metafile.ErrCorrupt) {
+		return record{}, fmt.Errorf(`in the subdirectory %s, %w: run "tenet node unblock --dir DIR corrupt"`, recordFolder, err)
+	} else if err != nil {
+		return record{}, fmt.Errorf("in the subdirectory %s: %w", recordFolder, err)
 	}
 	return stored, nil
 }

@@ -149,8 +149,20 @@ func (l Local) readWiped() (wiped bool, _ error) {
 	if err != nil {
 		return false, err
 	}
-	err = layout.ReadJSON(sub, datadir.WipedFile, &wiped)
+	err = readRivalsFile(sub, datadir.WipedFile, &wiped)
 	return wiped, err
+}
+
+// readRivalsFile decodes a file of the subdirectory in which execute records another
+// cluster. Unlike other metadata, it cannot be learned again while that cluster is down.
+func readRivalsFile(sub disk.Folder, name string, v any) error {
+	err := metafile.ReadJSON(sub, name, v)
+	if errors.Is(err, metafile.ErrCorrupt) {
+		return fmt.Errorf("host: this node was stopped for another cluster, and in the subdirectory %s, %w: "+
+			`if that cluster is gone for good, run "tenet node unblock --dir DIR rivals", and otherwise see `+
+			`"Two clusters with one name" in docs/operate/failures.md`, datadir.RivalsFolder, err)
+	}
+	return err
 }
 
 // readYielded returns the addresses of the nodes to which this one has given way, except
@@ -166,8 +178,8 @@ func (l Local) readYielded(empty bool) (map[machine.NodeID]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	yieldedTo, err := layout.ReadTable(sub, datadir.RivalsFile)
-	if err != nil {
+	var yieldedTo map[machine.NodeID]string
+	if err := readRivalsFile(sub, datadir.RivalsFile, &yieldedTo); err != nil {
 		return nil, err
 	}
 	c := l.Node

@@ -92,7 +92,7 @@ func withRemedy(name string, err error) error {
 	if !errors.Is(err, metafile.ErrCorrupt) {
 		return err
 	}
-	remedy := "delete both files, and the node will learn their content again"
+	remedy := `run "tenet node unblock --dir DIR corrupt", and the node will learn its content again`
 	if name == IdentityFile || name == CatalogFile {
 		remedy = "replace the node by one with a new node ID, " +
 			`or, if the members are fixed, see "Other services" in docs/operate/failures.md`

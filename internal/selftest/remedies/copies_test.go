@@ -48,7 +48,7 @@ var _ = register(
 	},
 	remedy{
 		name:   "an old copy of a named node",
-		advice: []string{"so its data directory is an old copy: restart it, and it joins with a new node ID"},
+		advice: []string{"restart it, and it sets its data aside and joins with a new node ID"},
 		manual: []quote{{names, "Delete those files once it is ready."}},
 		on:     []service{onNames},
 		cause: func(w *world) {
@@ -66,29 +66,88 @@ var _ = register(
 	},
 	remedy{
 		name:   "a whole cluster on disk snapshots",
-		manual: []quote{{failures, "To return a whole cluster to disk snapshots that were not taken at one instant"}},
-		on:     []service{onStore, onRegister, onEventual, onCounter, onCausal, onCounters},
-		cause: func(w *world) {
-			// Only the writes before the first snapshot are sure to survive.
-			kept := len(w.acknowledged)
-			copies := map[nodeID]*disktest.Disk{}
-			for _, id := range w.founders {
-				copies[id] = w.copyDisk(id)
-				w.write(w.founders...)
-				w.pass(10 * time.Second)
-			}
-			w.crash(w.founders...)
-			for id, disk := range copies {
-				w.servers[id].disk = disk
-			}
-			w.acknowledged = w.acknowledged[:kept]
-		},
+		manual: []quote{{failures, "[unblock](#unblock-a-node) all nodes with the reason `history`"}},
+		on:     []service{onRaft, onMultiPaxos, onRegister, onEventual},
+		cause:  rollBackCluster,
 		follow: func(w *world) {
 			for _, id := range w.founders {
-				w.remove(id, "NODE-HISTORY*")
+				w.must(w.unblock(id, "history"))
 			}
 			w.start(w.founders...)
 		},
+	},
+	remedy{
+		name:   "a whole store on disk snapshots",
+		advice: []string{"a counter, a causal store and a kv/cluster cannot return to disk snapshots"},
+		manual: []quote{{failures, "Restore a backup of the store, and start the others empty."}},
+		on:     []service{onStore, onCounter, onCounters, onCausal},
+		cause: func(w *world) {
+			if w.service.name == onStore.name {
+				backUpStore(w)
+			}
+			rollBackCluster(w)
+			w.refused(w.unblock(1, "history"))
+		},
+		follow: func(w *world) {
+			if w.service.name == onStore.name {
+				restoreStore(w, w.founders...)
+				return
+			}
+			w.emptyDisk(w.founders...)
+			w.acknowledged = nil
+			w.start(w.founders...)
+		},
+		harmless: func(w *world) {
+			w.crash(w.founders...)
+			w.start(w.founders...)
+		},
+	},
+	remedy{
+		name:   "an old copy of a former only voter",
+		advice: []string{"the data directory is an old copy, and this node keeps it until it reaches a member"},
+		manual: []quote{{names, "[unblock](failures.md#unblock-a-node) the copy with the reason `overtaken`"}},
+		on:     []service{onNames},
+		nodes:  1,
+		cause: func(w *world) {
+			old := w.copyDisk(1)
+			other := w.add()
+			w.await("both nodes vote", w.replica(other).Ready)
+			w.pass(10 * time.Second) // both store the membership
+			w.crash(1, other)
+			w.servers[1].disk = old
+			w.start(other)
+			w.failToStart(1)
+			w.launch(1)
+		},
+		follow: func(w *world) {
+			w.stop(1, 2)
+			w.emptyDisk(2)
+			w.must(w.unblock(1, "overtaken"))
+			w.start(1, 2)
+		},
+		harmless: func(w *world) {
+			w.write(w.add())
+			w.crash(1, 2)
+			w.refused(w.unblock(1, "overtaken"))
+			w.start(1, 2)
+		},
+	},
+	remedy{
+		name:     "an old copy that only its lost writes reveal",
+		advice:   []string{"a peer has an update of this node that the node lacks"},
+		on:       []service{onCounter},
+		cause:    rollBackUnseen,
+		follow:   replaceNode,
+		harmless: moveDisk,
+	},
+	remedy{
+		name:     "an old copy that only its lost causal writes reveal",
+		advice:   []string{"a peer has writes of node %d that the node itself lacks; restart it with empty storage and a new node ID"},
+		manual:   []quote{{failures, "The node halts with `causal.ErrLost` once a message reveals that"}},
+		on:       []service{onCausal, onStore},
+		cause:    rollBackUnseen,
+		follow:   replaceNode,
+		harmless: moveDisk,
 	},
 	remedy{
 		name:   "a staging copy",
@@ -131,4 +190,29 @@ func (w *world) idOf(machine nodeID) nodeID {
 	status, err := w.replica(machine).Status()
 	w.must(err)
 	return status.ID
+}
+
+// rollBackCluster leaves all nodes stopped, on snapshots from different times.
+func rollBackCluster(w *world) {
+	kept := len(w.acknowledged) // only these writes are sure to survive
+	copies := map[nodeID]*disktest.Disk{}
+	for _, id := range w.founders {
+		w.pass(10 * time.Second)
+		copies[id] = w.copyDisk(id)
+		w.write(w.founders...)
+	}
+	w.crash(w.founders...)
+	for id, disk := range copies {
+		w.servers[id].disk = disk
+	}
+	w.acknowledged = w.acknowledged[:kept]
+}
+
+// rollBackUnseen starts node 2 on an old copy, after its peers have forgotten how long its log was.
+func rollBackUnseen(w *world) {
+	rollBackDisk(w)
+	w.stop(1, 3)
+	w.remove(1, "NODE-HISTORY*")
+	w.remove(3, "NODE-HISTORY*")
+	w.start(1, 2, 3)
 }

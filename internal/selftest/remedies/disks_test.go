@@ -153,6 +153,20 @@ var _ = register(
 // The remedies for a disk that is lost or has stalled.
 var _ = register(
 	remedy{
+		name:   "a lost disk that only the transport notices",
+		advice: []string{"A node that has lost its data has also lost its votes, so it must not rejoin"},
+		on:     []service{onRaft, onCounter},
+		cause: func(w *world) {
+			w.crash(2)
+			w.emptyDisk(2)
+			w.isolate(2) // so that its first survey finds no peer
+			w.start(2)
+			w.rejoin(2)
+		},
+		follow:   replaceNode,
+		harmless: losePower,
+	},
+	remedy{
 		name:   "a lost disk",
 		advice: []string{"an empty data directory needs a new one. See %s"},
 		manual: []quote{
@@ -161,8 +175,9 @@ var _ = register(
 			{members, "After [a lost disk](failures.md#a-lost-disk), remove the old one first."},
 			{members, "To replace a node that is down, use [`add --replace`]"},
 			{"build/counter.md", "Instead, `Evict` it at another member."},
+			{failures, "let the member join with a new ID, and remove the old ID from `Peers`"},
 		},
-		on:       slices.Concat(repairable, stores, withoutRepair),
+		on:       slices.Concat(repairable, stores, withoutRepair, []service{onDetector}),
 		cause:    loseDisk,
 		follow:   replaceNode,
 		harmless: losePower,
@@ -179,10 +194,9 @@ var _ = register(
 		harmless: losePower,
 	},
 	remedy{
-		name:     "a lost disk of a detector",
-		advice:   []string{"start it on that one, or on an empty one with a new node ID"},
-		manual:   []quote{{failures, "let the member join with a new ID, and remove the old ID from `Peers`"}},
-		on:       []service{onDetector},
+		name:     "a lost disk of a member that has joined by seeds",
+		advice:   []string{"the group has already used this node ID; an empty data directory needs a new one"},
+		on:       []service{onSeededDetector},
 		cause:    loseDisk,
 		follow:   replaceNode,
 		harmless: losePower,

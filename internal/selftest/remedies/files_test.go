@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/internal/unblock"
 )
 
 // emptyDisk gives a stopped machine an empty data directory. It stands for a lost
@@ -93,6 +94,15 @@ func (w *world) remove(id nodeID, pattern string) {
 		w.must(folder.Remove(path.Base(name)))
 	}
 	w.must(folder.Sync())
+}
+
+// unblock is "tenet node unblock --yes".
+func (w *world) unblock(id nodeID, reason string) error {
+	return unblock.Run(w.ctx(), unblock.Config{
+		Folder:  w.folder(id, "."),
+		Dial:    w.net.Host("operator").Dial,
+		Confirm: func(string) error { return nil },
+	}, reason)
 }
 
 // removeDirectory deletes a subdirectory of the data directory, with its files.

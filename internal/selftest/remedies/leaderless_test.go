@@ -28,6 +28,8 @@ var (
 	onEventual = service{name: "eventual", start: startEventual, change: changeRing}
 	onRegister = service{name: "register", start: startRegister, found: joinRegisters, change: moveRegister}
 	onDetector = service{name: "detector", start: startDetector, stateless: true, change: changePeers}
+
+	onSeededDetector = service{name: "seeded-detector", start: startSeededDetector, stateless: true, change: changeByName}
 )
 
 // A counter stores the number n as the bit 1<<n, so that a sum shows what is missing.
@@ -178,6 +180,18 @@ type detectorNode struct{ *membership.Detector }
 func startDetector(ctx context.Context, _ *world, c replicated.Config) (node, error) {
 	c.SegmentBytes = 0 // it has no log
 	n, err := tenet.StartDetector(ctx, c, detector.Config{})
+	return detectorNode{n}, err
+}
+
+// startSeededDetector starts a member of a group that grows through its seeds.
+func startSeededDetector(_ context.Context, w *world, c replicated.Config) (node, error) {
+	config := membership.Config{
+		ID: c.ID, Dir: c.Dir, Folder: c.Folder, Address: c.Peers[c.ID], Network: c.Network, Logger: c.Logger,
+	}
+	if c.ID != w.founders[0] {
+		config.Seeds = []string{c.Peers[w.founders[0]]}
+	}
+	n, err := membership.Join(config)
 	return detectorNode{n}, err
 }
 

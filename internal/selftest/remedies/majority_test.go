@@ -114,11 +114,12 @@ var _ = register(
 			{storeFailures, "If a shard or the shard map has lost a majority of its replicas for good"},
 			{backups, "Run `restore` for each new node, with the same file and `--peers`."},
 		},
-		on: []service{onStore},
+		on: stores,
 		cause: func(w *world) {
 			backUpStore(w)
 			w.crash(2, 3)
-			w.refused(w.changeStoreThroughClient(1))
+			_, err := w.node(1).(storeNode).Members(w.ctx())
+			w.refused(err)
 		},
 		follow: func(w *world) {
 			w.stop(1)
@@ -126,7 +127,10 @@ var _ = register(
 		},
 		harmless: func(w *world) {
 			w.crash(3)
-			w.must(w.changeStoreThroughClient(1, 2))
+			w.pass(time.Minute)
+			_, err := w.node(1).(storeNode).Members(w.ctx())
+			w.must(err)
+			w.start(3)
 		},
 	},
 )
@@ -253,19 +257,4 @@ func restoreStore(w *world, ids ...nodeID) {
 	}
 	w.acknowledged = slices.Clone(w.backedUp)
 	w.start(ids...)
-}
-
-// changeStoreThroughClient is "tenet node remove" for all other nodes.
-func (w *world) changeStoreThroughClient(ids ...nodeID) error {
-	config := replicated.ClientConfig{Network: w.net.Host("operator")}
-	client, err := cluster.Dial(w.ctx(), []string{w.address(ids[0])}, config)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = client.Close(w.ctx()) }() // it has no leases to release
-	var stay []cluster.Member
-	for _, id := range ids {
-		stay = append(stay, cluster.Member{ID: id})
-	}
-	return client.Change(w.ctx(), stay...)
 }

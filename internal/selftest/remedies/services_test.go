@@ -160,7 +160,9 @@ func (w *world) recoverFrom(id nodeID, beside ...nodeID) error {
 	for _, other := range beside {
 		others = append(others, w.config(other))
 	}
-	if err := replicated.Recover(w.config(id), others...); err != nil {
+	config := w.config(id)
+	config.ID = 0 // the command reads it from the data directory
+	if err := replicated.Recover(config, others...); err != nil {
 		return err
 	}
 	w.servers[id].peers = w.peersOf(id)

@@ -1,0 +1,299 @@
+//go:build extended
+
+package remedies
+
+import (
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/unblock"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+const (
+	twoClustersAdvice = "Both clusters may have accepted writes, and nothing was erased."
+	wipedAdvice       = "To return it to their cluster, move its data directory away"
+)
+
+// The remedies for two clusters with one name.
+var _ = register(
+	remedy{
+		name:   "two clusters, and the running one is kept",
+		advice: []string{twoClustersAdvice},
+		manual: []quote{{failures, "Move the data directories of that other cluster away."}},
+		on:     bothLogs,
+		cause:  meetRecoveredNode,
+		follow: func(w *world) {
+			w.emptyDisk(2, 3)
+			reuseMachine(w)
+		},
+		harmless: partitionAndHeal,
+	},
+	remedy{
+		name:   "two clusters, and the stopped one is kept",
+		advice: []string{`If their cluster is gone for good, run "tenet node unblock --dir DIR rivals"`},
+		manual: []quote{
+			{failures, "[unblock](#unblock-a-node) its nodes with the reason `rivals`"},
+			{failures, "stop the node and remove the record"},
+		},
+		on: bothLogs,
+		cause: func(w *world) {
+			meetRecoveredNode(w)
+			require.ErrorIs(w.t, w.unblock(2, "rivals"), unblock.ErrResponds)
+			w.stop(1)
+			w.failToStart(2)
+		},
+		follow:   keepStoppedCluster,
+		harmless: partitionAndHeal,
+	},
+	remedy{
+		name:   "two clusters, and a corrupt record of the other one",
+		advice: []string{`if that cluster is gone for good, run "tenet node unblock --dir DIR rivals", and otherwise see`},
+		on:     []service{onRaft},
+		cause: func(w *world) {
+			meetRecoveredNode(w)
+			w.stop(1)
+			w.corrupt(2, "NODE-RIVALS/ADDRESSES*")
+			w.failToStart(2)
+		},
+		follow: keepStoppedCluster,
+		harmless: func(w *world) {
+			meetRecoveredNode(w)
+			w.stop(1)
+			w.corrupt(2, "NODE-RIVALS/ADDRESSES")
+			w.failToStart(2)
+			keepStoppedCluster(w)
+		},
+	},
+	remedy{
+		name:   "a new node that was started without Join",
+		advice: []string{`start it with Join (flag -join), and run "tenet node add`},
+		on:     bothLogs,
+		cause: func(w *world) {
+			id := w.newJoiner()
+			w.servers[id].join = false
+			w.failToStart(id)
+		},
+		follow: func(w *world) {
+			w.servers[4].join = true
+			w.service.change(w, nil, 4)
+		},
+		harmless: func(w *world) { w.add() },
+	},
+	remedy{
+		name:   "a new node that has founded a cluster",
+		advice: []string{"To add this node to their cluster, move its data directory away"},
+		on:     bothLogs,
+		cause: func(w *world) {
+			id := w.newJoiner()
+			w.servers[id].join = false
+			w.isolate(id)
+			w.start(id)
+			w.rejoin(id)
+			w.refused(w.awaitFailure(id))
+		},
+		follow: func(w *world) {
+			w.emptyDisk(4)
+			w.servers[4].join = true
+			w.service.change(w, nil, 4)
+		},
+		harmless: func(w *world) { w.add() },
+	},
+	remedy{
+		name:   "a wiped founder that returns",
+		advice: []string{wipedAdvice},
+		manual: []quote{{failures, "Move its data directory away. A named node then joins at its next start."}},
+		on:     []service{onRaft, onMultiPaxos, onNames},
+		nodes:  1,
+		cause:  wipeFounder,
+		follow: func(w *world) {
+			w.emptyDisk(1)
+			if w.service.named {
+				w.start(1)
+			} else {
+				w.replace(1)
+			}
+		},
+		harmless: partitionFounder,
+	},
+	remedy{
+		name:   "a wiped founder that continues alone",
+		advice: []string{`give it an address and seeds that they do not use, and run "tenet node unblock --dir DIR wiped"`},
+		manual: []quote{{failures, "[unblock](#unblock-a-node) it with the reason `wiped`"}},
+		on:     []service{onRaft, onNames},
+		nodes:  1,
+		cause:  wipeFounder,
+		follow: func(w *world) {
+			w.servers[1].host = "separate"
+			w.servers[1].peers = w.peersOf(1)
+			w.edit = func(c *replicated.Config) {
+				if w.service.named {
+					c.Naming.Seeds = []string{"separate:1"}
+				}
+			}
+			w.must(w.unblock(1, "wiped"))
+			w.start(1)
+			w.pass(time.Minute)
+			// From here on, the story is about the separate cluster and its one write.
+			w.crash(2, 3)
+			w.acknowledged = []int{w.writes}
+		},
+		harmless: partitionFounder,
+	},
+)
+
+// The remedies for named nodes that wait.
+var _ = register(
+	remedy{
+		name:   "a named node whose twin is gone",
+		advice: []string{`if it is gone for good, stop this node and run "tenet node unblock --dir DIR twin"`},
+		manual: []quote{{names, "If several nodes have restored the same backup in that way, one starts."}},
+		on:     []service{onNames},
+		cause: func(w *world) {
+			restoreTwins(w)
+			w.launch(1, 2) // both wait for the third founder
+			w.pass(2 * time.Second)
+			w.crash(1)
+		},
+		follow: func(w *world) {
+			w.stop(2)
+			w.must(w.unblock(2, "twin"))
+			w.emptyDisk(1)
+			w.start(1, 2, 3)
+		},
+		harmless: func(w *world) {
+			restoreTwins(w)
+			w.emptyDisk(1)
+			w.refused(w.unblock(2, "twin"))
+			w.start(1, 2, 3)
+		},
+	},
+	remedy{
+		name:   "a named node that has met a lost cluster",
+		advice: []string{"start a member, or empty that node's data directory to found a new cluster"},
+		manual: []quote{{names, "To found a cluster again, stop all nodes, empty all data directories"}},
+		on:     []service{onNames},
+		cause: func(w *world) {
+			// The node erases its data after its removal, but remembers the cluster.
+			w.must(w.replica(1).Remove(w.ctx(), w.idOf(2)))
+			w.refused(w.awaitFailure(2))
+			w.start(2)
+			w.stop(1, 2, 3)
+			w.remove(2, "IDENTITY*")
+			w.emptyDisk(1, 3)
+			w.launch(1, 2, 3)
+		},
+		follow: func(w *world) {
+			w.stop(2)
+			w.emptyDisk(2)
+			w.start(2)
+			w.acknowledged = nil
+		},
+		harmless: func(w *world) {
+			w.crash(1, 2, 3)
+			w.start(1, 2, 3)
+		},
+	},
+	remedy{
+		name:   "named members of a cluster that was recovered",
+		manual: []quote{{names, "Empty their data directories to let them join."}},
+		on:     []service{onNames},
+		cause:  meetRecoveredNode,
+		follow: func(w *world) {
+			w.emptyDisk(2, 3)
+			w.start(2, 3)
+		},
+	},
+	remedy{
+		name:   "a named node that has given way, and finds no seed",
+		advice: []string{`if that cluster is gone for good, stop the node and run "tenet node unblock --dir DIR rivals"`},
+		on:     []service{onNames},
+		cause: func(w *world) {
+			meetRecoveredNode(w)
+			w.stop(1)
+			w.dns.setBlank(true)
+			w.launch(2)
+		},
+		follow: func(w *world) {
+			w.stop(2)
+			w.must(w.unblock(2, "rivals"))
+			w.must(w.unblock(3, "rivals"))
+			w.start(2, 3)
+			w.dns.setBlank(false)
+			w.emptyDisk(1)
+			w.start(1)
+		},
+		harmless: func(w *world) {
+			w.dns.setBlank(true)
+			w.restart(2)
+			w.pass(time.Minute)
+			w.dns.setBlank(false)
+		},
+	},
+)
+
+// meetRecoveredNode recovers node 1 although the others run. They stop when they meet it.
+func meetRecoveredNode(w *world) {
+	w.stop(1)
+	w.must(w.recoverFrom(1))
+	w.start(1)
+	w.refused(w.awaitFailure(2))
+	w.refused(w.awaitFailure(3))
+}
+
+// keepStoppedCluster follows "Two clusters with one name" for nodes 2 and 3.
+func keepStoppedCluster(w *world) {
+	w.emptyDisk(1)
+	w.must(w.unblock(2, "rivals"))
+	w.must(w.unblock(3, "rivals"))
+	w.start(2, 3)
+	w.replace(1)
+}
+
+func partitionAndHeal(w *world) {
+	w.isolate(1)
+	w.write(2)
+	w.pass(time.Minute)
+	w.rejoin(1)
+}
+
+// growFromFounder adds nodes 2 and 3 to a cluster of one.
+func growFromFounder(w *world) {
+	w.write(w.add())
+	w.write(w.add())
+	w.pass(time.Minute) // the members store whom they see only now and then
+}
+
+// wipeFounder lets node 1 found a second cluster behind a partition, and write to it.
+func wipeFounder(w *world) {
+	growFromFounder(w)
+	w.crash(1)
+	w.pass(10 * time.Second) // the members must have last seen it before its new disk existed
+	w.emptyDisk(1)
+	w.isolate(1)
+	w.start(1)
+	w.writes++
+	w.must(w.node(1).write(w.ctx(), w.writes)) // the members will never have it
+	w.rejoin(1)
+	w.refused(w.awaitFailure(1))
+}
+
+func partitionFounder(w *world) {
+	growFromFounder(w)
+	w.crash(1)
+	w.isolate(1)
+	w.start(1)
+	w.pass(time.Minute)
+	w.rejoin(1)
+}
+
+// restoreTwins leaves all nodes stopped. Nodes 1 and 2 have each restored one backup
+// as a cluster of one.
+func restoreTwins(w *world) {
+	w.takeBackup(1)
+	w.crash(1, 2, 3)
+	w.restore(1)
+	w.restore(2)
+	w.emptyDisk(3)
+}
