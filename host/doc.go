@@ -27,6 +27,8 @@
 //     batch is durable.
 //   - A failed write stops the host, and [Host.Err] returns the cause. After a
 //     restart, the machine recovers from its durable records.
+//   - A write that only lacks space or a file descriptor waits, as if the disk had
+//     stalled. Before that, [Host.Log] reports the log as full.
 //   - A disk that stalls for [Config.StallTimeout] pauses all groups, as if the
 //     process were stopped, so that other nodes can take over.
 //   - The monotonic clock drives timers, and supplies the clock readings of a

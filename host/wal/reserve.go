@@ -12,12 +12,13 @@ import (
 const (
 	// New commands end where the reserve begins. The log is then full.
 	commandsLeave = 2
-	// A summary gives segments back. In a segment of 64 MiB, this leaves it room for the
-	// 16 MiB of entries that a replicated log keeps before a snapshot.
-	summariesLeave = 8
-	// Entries that a leader has accepted, or that reads wait for, must not take the rest,
-	// which is for votes and terms.
-	entriesLeave = 16
+	// One large command may reach into the reserve. So may a summary that frees a segment
+	// only together with those of other groups, which may not fit.
+	largeLeaves = 4
+	// Entries that a leader has accepted, or that reads wait for, come next.
+	entriesLeave = 8
+	// A summary that frees a segment ends the exhaustion. The rest is for votes and terms.
+	freeingLeaves = 16
 )
 
 // recordOverhead is about what a protocol and the log add to the bytes of a command.
@@ -59,7 +60,7 @@ func (l *Log) Admit(_ private.Key, bytes int) error {
 	if cause := l.full(); cause != nil {
 		return cause
 	}
-	return l.admit(bytes, summariesLeave)
+	return l.admit(bytes, largeLeaves)
 }
 
 // AdmitReserved is for Tenet's own services. It is Admit for entries that may use the
@@ -142,12 +143,12 @@ func (l *Log) fitSummaries() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	last := l.segments[len(l.segments)-1]
-	room := l.space.left - l.queued() - l.space.size/summariesLeave
 	var needed int64
 	for _, s := range slices.Clone(l.summaries) {
 		if !s.ready {
 			continue
 		}
+		room := l.roomFor(s)
 		if s.total == 0 {
 			unlocked(&l.mu, func() { s.total = s.size + encodedSize(s.records, room) })
 		}
@@ -159,6 +160,15 @@ func (l *Log) fitSummaries() {
 		needed += max(rest, 0) // the total of a summary that is too large is a lower bound
 	}
 	l.space.summarizing = needed
+}
+
+// roomFor returns how many bytes an exhausted log can spend on a summary. The mutex is held.
+func (l *Log) roomFor(s *summary) int64 {
+	leave := int64(largeLeaves)
+	if oldest := l.segments[0]; s.group.home == oldest && oldest.holders == 1 {
+		leave = freeingLeaves
+	}
+	return l.space.left - l.queued() - l.space.size/leave
 }
 
 // severity is how much a log lacks.

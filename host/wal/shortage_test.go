@@ -263,3 +263,23 @@ func TestTheLogKeepsItsDirectoryOpen(t *testing.T) {
 	require.NoError(t, l.Close())
 	require.ErrorIs(t, l.pool.directory.Sync(), os.ErrClosed)
 }
+
+func TestSummariesThatFreeNothingLeaveRoomForEntries(t *testing.T) {
+	scenario(t, func(n *node) {
+		n.segmentBytes = 64 * kib
+		n.load(nil)
+		const groups = 40
+		for id := range uint64(groups) {
+			n.log.Append(2+id, 1, texts("first"))
+		}
+		synctest.Wait()
+		n.disk.Limit(n.disk.Used())
+		n.reach(2)
+		for id := range uint64(groups) {
+			n.log.BeginReplace(2 + id)(texts(strings.Repeat("x", 2000)))
+		}
+		synctest.Wait()
+		require.Equal(t, 2, n.log.Stats().Segments)
+		require.NoError(t, n.log.AdmitReserved(private.Key{}, 2*kib))
+	})
+}

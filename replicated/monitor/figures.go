@@ -121,7 +121,7 @@ func hostFigures(problems func(*replicated.Status) []string) []Figure {
 		one("tenet.log.segments", "", "Segment files of the write-ahead log in use.", func(s *replicated.Status) float64 { return float64(s.Log.Segments) }),
 		one("tenet.log.write.duration", "s", "Duration of the current write and sync so far, or 0 if there is none.",
 			func(s *replicated.Status) float64 { return s.Log.Writing.Seconds() }),
-		one("tenet.log.space.missing", "", "1 if the disk has no room for the next log segment, or for the database of tenet-kv. The node may stop.",
+		one("tenet.log.space.missing", "", "1 if the disk has no room for the next log segment, or for the database of tenet-kv. Writes may be refused.",
 			func(s *replicated.Status) float64 { return truth(s.Log.Problem != "" || s.StoreFull) }),
 		{Name: "tenet.certificate.expiry.timestamp", Unit: "s", Help: "When the certificate that the node presents to its peers expires, in Unix time. Absent without TLS.",
 			read: func(s *replicated.Status, value func(string, float64)) {

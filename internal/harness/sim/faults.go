@@ -38,11 +38,15 @@ var commonFaults = map[string]func(*World, Fault, *Machine) (end func()){
 		m.StallDisk(f.For)
 		return m.failDisk() // Close reports a disk that hangs
 	},
-	"full-disk": func(_ *World, f Fault, m *Machine) func() {
-		d := m.Disk
-		d.Limit(d.Used() + 1 + f.Rand().Int64N(64<<10))
-		m.noFiles = f.Seed%2 == 0
-		return all([]func(){m.failDisk(), func() { d.Limit(0); m.noFiles = false }})
+	"full-disk": func(w *World, f Fault, m *Machine) func() {
+		if f.Seed%3 != 0 {
+			return m.fillDisk(f)
+		}
+		var ends []func()
+		for _, m := range w.InUse() { // replicas fill together
+			ends = append(ends, m.fillDisk(f))
+		}
+		return all(ends)
 	},
 	"disk-error": func(_ *World, f Fault, m *Machine) func() {
 		if m.Process == nil {

@@ -115,6 +115,28 @@ func (m *Machine) failDisk() (end func()) {
 	return func() { m.diskFaults-- }
 }
 
+// fillDisk leaves the disk little space. A start or a Close may then fail, but a node that
+// runs must not stop: see stoppedByFullDisk.
+func (m *Machine) fillDisk(f Fault) (end func()) {
+	d := m.Disk
+	d.Limit(d.Used() + 1 + f.Rand().Int64N(64<<10))
+	m.noFiles = f.Seed%2 == 0
+	endFailure := m.failDisk()
+	return func() {
+		endFailure()
+		d.Limit(0)
+		m.noFiles = false
+	}
+}
+
+// stoppedByFullDisk reports whether a running node has stopped because its log or a
+// snapshot lacked space.
+func stoppedByFullDisk(err error) bool {
+	return err != nil && stopsForSpace.MatchString(err.Error())
+}
+
+var stopsForSpace = regexp.MustCompile(`(the disk failed, so the node has stopped|bft: snapshot:).*` + syscall.ENOSPC.Error())
+
 // DiskError reports whether err names a disk that is full, fails or hangs.
 func DiskError(err error) bool {
 	return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EIO) || hangs.MatchString(err.Error())
@@ -173,6 +195,9 @@ func (m *Machine) supervise() {
 			w.Logf("%s exits: %v", m.name, err)
 			if err != nil && m.excuses == 0 && (!p.diskFailed || !DiskError(err)) {
 				w.Failf("no node stops without a cause", "%s: %v", m.name, err)
+			}
+			if stoppedByFullDisk(err) {
+				w.Failf("a full disk stops no node", "%s: %v", m.name, err)
 			}
 			if m.Process == p && !p.checked {
 				m.Kill()

@@ -217,7 +217,9 @@ type warnings struct {
 func (w warnings) Enabled(_ context.Context, level slog.Level) bool { return level >= slog.LevelWarn }
 
 func (w warnings) Handle(ctx context.Context, r slog.Record) error {
-	w.n.demand(!w.n.c.calm(), trueReports, "without a fault, the host logs: %s", r.Message)
+	// checkFullDisk fills the log's directory while there is no other fault.
+	filled := w.n.injected && strings.Contains(r.Message, syscall.ENOSPC.Error())
+	w.n.demand(filled || !w.n.c.calm(), trueReports, "without a fault, the host logs: %s", r.Message)
 	if strings.Contains(r.Message, "could not be rewritten") || strings.Contains(r.Message, "cannot store a node's address") {
 		w.n.stored.degraded = true
 	}

@@ -75,7 +75,7 @@ func (n *node) checkFullDisk(size int) {
 		n.grow(size/4 - 200)
 	}
 	n.failing = append(n.failing, "rename in "+logDir)
-	for n.host.Log().Ahead == nil { // or else the log fails
+	for n.host.Log().Ahead == nil { // or else the log stalls
 		n.grow(size/4 - 200)
 	}
 	n.failing = nil

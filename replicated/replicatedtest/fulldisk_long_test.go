@@ -1,14 +1,22 @@
+//go:build extended
+
 package replicatedtest_test
 
 import (
 	"context"
+	"io/fs"
+	"path"
+	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
@@ -48,11 +56,11 @@ func runFilling(t *testing.T, change func(*replicated.Config), f func(*filling))
 	}
 }
 
-type doer interface {
+type proposer interface {
 	Do(ctx context.Context, command string) (string, error)
 }
 
-func (c *filling) add(d doer) error {
+func (c *filling) add(d proposer) error {
 	_, err := d.Do(limited(c.T, 10*time.Second), addOne)
 	if err == nil {
 		c.sum++
@@ -67,7 +75,7 @@ func (c *filling) fill(ids ...machine.NodeID) {
 }
 
 // addUntilRefused checks that the first failure is a prompt refusal.
-func (c *filling) addUntilRefused(d doer) error {
+func (c *filling) addUntilRefused(d proposer) error {
 	for range 200 {
 		begun := time.Now()
 		if err := c.add(d); err != nil {
@@ -244,5 +252,102 @@ func TestAReadSettlesACommandInDoubtWhileWritesAreRefused(t *testing.T) {
 		after, err := c.Node(leader).Status()
 		require.NoError(c, err)
 		require.Greater(c, after.Committed, before.Committed, "the read has needed a commit")
+	})
+}
+
+func TestASnapshotMakesRoomInAFullLog(t *testing.T) {
+	config := replicatedtest.Config{Nodes: 1, App: newCounter, Change: func(c *replicated.Config) {
+		c.SegmentBytes = 2 << 20
+		c.SnapshotBytes = 1 << 30 // so that no snapshot is due
+	}}
+	replicatedtest.Run(t, config, func(t *testing.T, cluster *replicatedtest.Cluster) {
+		c := &filling{T: t, Cluster: cluster}
+		node := c.Node(c.Leader())
+		time.Sleep(time.Second)
+		c.Disk(1).Limit(c.Disk(1).Used() + 1<<20) // enough for a snapshot, but not for a segment
+		for c.problems(1) == "" {
+			require.NoError(t, c.add(node))
+		}
+		// The log keeps the last 10,000 entries, so those must be small.
+		batch := slices.Repeat([]string{"0"}, 500)
+		for !strings.Contains(c.problems(1), "the log is full") {
+			node.DoBatch(limited(t, time.Second), batch)
+		}
+		c.addUntilRefused(node)
+
+		time.Sleep(3 * time.Second)
+		require.NoError(t, c.add(node))
+		c.Crash(1)
+		c.Start(1)
+		c.requireSum(1)
+	})
+}
+
+func TestASnapshotThatLacksSpaceIsReportedAndRetried(t *testing.T) {
+	run(t, func(c *replicated.Config) { c.SnapshotBytes = 20_000 }, func(t *testing.T, cluster *replicatedtest.Cluster) {
+		c := &filling{T: t, Cluster: cluster}
+		require.NoError(t, c.add(c.Node(1)))
+		time.Sleep(time.Second)
+		c.fill(1)
+		for range 10 {
+			require.NoError(t, c.add(c.Node(1)))
+		}
+		time.Sleep(time.Minute)
+		require.Contains(t, c.problems(1), "until a snapshot succeeds")
+
+		c.Disk(1).Limit(0)
+		time.Sleep(20 * time.Second)
+		require.Empty(t, c.problems(1))
+		s, err := c.Node(1).Status()
+		require.NoError(t, err)
+		require.Positive(t, s.Snapshot)
+	})
+}
+
+// noDescriptors is a directory in which no snapshot can be opened while lacking is set.
+type noDescriptors struct {
+	disk.Folder
+	lacking *atomic.Bool
+}
+
+func (f noDescriptors) Sub(name string) (disk.Folder, error) {
+	sub, err := f.Folder.Sub(name)
+	return noDescriptors{sub, f.lacking}, err
+}
+
+// Rename completes a snapshot. The last descriptor is taken just then.
+func (f noDescriptors) Rename(from, to string) error {
+	if path.Ext(from) == ".part" {
+		f.lacking.Store(true)
+	}
+	return f.Folder.Rename(from, to)
+}
+
+func (f noDescriptors) Open(name string) (disk.File, error) {
+	if f.lacking.Load() {
+		return nil, &fs.PathError{Op: "open", Path: name, Err: syscall.EMFILE}
+	}
+	return f.Folder.Open(name)
+}
+
+func TestANodeWaitsForTheDescriptorOfASnapshot(t *testing.T) {
+	var lacking atomic.Bool
+	change := func(c *replicated.Config) {
+		if c.ID == 4 {
+			c.Folder = noDescriptors{c.Folder, &lacking}
+		}
+	}
+	run(t, change, func(t *testing.T, cluster *replicatedtest.Cluster) {
+		c := &filling{T: t, Cluster: cluster}
+		leader := c.Node(c.Leader())
+		require.NoError(t, c.add(leader))
+		require.NoError(t, leader.Compact())
+		joined := c.Join()
+		added := make(chan error)
+		go func() { added <- leader.Add(limited(t, time.Minute), joined) }()
+		time.Sleep(10 * time.Second)
+		require.True(t, lacking.Swap(false))
+		require.NoError(t, <-added)
+		c.requireSum(joined.ID)
 	})
 }
