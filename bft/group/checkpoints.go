@@ -184,14 +184,30 @@ func (c *checkpoints) run() {
 			err = c.fetch()
 		}
 		if shortage.Is(err) {
-			// The state is intact, and the next checkpoint brings another attempt.
-			n.mu.Lock()
-			c.failure = fmt.Errorf("the log keeps growing until a snapshot can be stored: %w; %s", err, shortage.Remedy(err))
-			n.mu.Unlock()
+			c.outlast(err)
 		} else if err != nil && n.ctx.Err() == nil {
 			n.group.Fail(fmt.Errorf("bft: snapshot: %w", err))
 		}
 	}
+}
+
+// The names of the snapshots that are not certified yet.
+const (
+	takenFile   = "taken"
+	fetchedFile = "fetched"
+)
+
+// outlast reports a lack of space or descriptors, and gives back the space of unfinished
+// files. The state is intact, and the next checkpoint brings another attempt.
+func (c *checkpoints) outlast(cause error) {
+	// A file that remains is removed before the next attempt.
+	_ = c.store.folder.Remove(fetchedFile)
+	if c.pending == nil {
+		_ = c.store.folder.Remove(takenFile)
+	}
+	c.n.mu.Lock()
+	defer c.n.mu.Unlock()
+	c.failure = fmt.Errorf("the log keeps growing until a snapshot can be stored: %w; %s", cause, shortage.Remedy(cause))
 }
 
 // take writes a snapshot, and announces its hash.
@@ -207,7 +223,7 @@ func (c *checkpoints) take(j *job) error {
 	}
 	c.pending.close()
 	c.pending = nil
-	f, err := c.store.create(n.ctx, "taken")
+	f, err := c.store.create(n.ctx, takenFile)
 	if err != nil {
 		return err
 	}
@@ -430,7 +446,7 @@ func (c *checkpoints) needs(certificate format.Certificate) bool {
 func (c *checkpoints) transfer(certificate format.Certificate) error {
 	n := c.n
 	mean, most := c.pace.limits(certificate.Size)
-	f, err := c.store.create(n.ctx, "fetched")
+	f, err := c.store.create(n.ctx, fetchedFile)
 	if err != nil {
 		return err
 	}

@@ -163,6 +163,7 @@ func WritePlain(folder disk.Folder, name string, content []byte) error {
 		err = f.Sync()
 	}
 	if err := errors.Join(err, f.Close()); err != nil {
+		_ = folder.Remove(unfinished) // it would hold the last space of a full disk
 		return err
 	}
 	return folder.Rename(unfinished, name)

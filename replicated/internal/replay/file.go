@@ -208,6 +208,7 @@ func (f *file) replace(frames []byte) error {
 		err = out.Sync() // before it has its name
 	}
 	if err := errors.Join(err, out.Close()); err != nil {
+		_ = f.dir.Remove(newName) // it would hold the last space of a full disk
 		return err
 	}
 	if err := f.dir.Rename(newName, datadir.ResultsFile); err != nil {

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/replicated/internal/resulthash"
 )
 
@@ -214,4 +216,14 @@ func TestMemoryAndFileFollowTheSnapshot(t *testing.T) {
 			require.Equal(t, hashOf(index), again.get(index))
 		}
 	})
+}
+
+func TestFilesThatDoNotFitLeaveNothingBehind(t *testing.T) {
+	d := disktest.New(1)
+	d.Limit(8 << 10)
+	large := make([]byte, 64<<10)
+	require.ErrorIs(t, newFile(d.Folder(), nil).replace(large), syscall.ENOSPC)
+	require.Zero(t, d.Used())
+	require.ErrorIs(t, metafile.WritePlain(d.Folder(), datadir.ResultsFile, large), syscall.ENOSPC)
+	require.Zero(t, d.Used())
 }
