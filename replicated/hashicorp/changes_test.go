@@ -1,6 +1,7 @@
 package hashicorp_test
 
 import (
+	"bytes"
 	"testing"
 	"time"
 
@@ -88,7 +89,8 @@ func TestABlockedChangeGivesWay(t *testing.T) {
 func TestASlowVoterIsStagedOnlyIfOthersWait(t *testing.T) {
 	for _, othersWait := range []bool{false, true} {
 		runFleet(t, false, func(f *fleet) {
-			require.NoError(f, f.a.Apply(make([]byte, 3<<20), 0).Error())
+			// These are letters, because the FSM's snapshot has six bytes for a zero.
+			require.NoError(f, f.a.Apply(bytes.Repeat([]byte("x"), 4<<20), 0).Error())
 			d := f.start("d", "d")
 			f.net.Slow("a", "d", 100<<10) // the snapshot takes 40 s
 			added := f.a.AddVoter("d", d.Address, 0, 0)
