@@ -13,6 +13,7 @@ import (
 	"github.com/tenet-go/tenet/detector"
 	membership "github.com/tenet-go/tenet/detector/group"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/private"
 	causal "github.com/tenet-go/tenet/kv/causal/group"
 	eventual "github.com/tenet-go/tenet/kv/eventual/group"
 	register "github.com/tenet-go/tenet/paxos/group"
@@ -139,7 +140,7 @@ func start[C, S any](ctx context.Context, config host.Config, run func(*host.Hos
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	h, err := host.Open(config)
+	h, err := host.OpenWithin(ctx, private.Key{}, config)
 	if err != nil {
 		return nil, err
 	}

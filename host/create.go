@@ -1,6 +1,7 @@
 package host
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -46,7 +47,7 @@ func build(c Config, begin func(*Host) (identity.Identity, error), fill func(*Ho
 	}
 	c.Folder = dir
 	c.Offline = true
-	h, err := open(c, begin)
+	h, err := open(context.Background(), c, begin)
 	if err != nil {
 		return err
 	}

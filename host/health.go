@@ -24,7 +24,8 @@ type Health struct {
 	// Problems lists what needs an operator's attention, beginning with the reasons
 	// why the node is not ready. A ready node can have problems too.
 	Problems []string `json:"problems,omitempty"`
-	// CertificateExpires is the end of the node's certificate, or zero without TLS.
+	// CertificateExpires is the earliest end in the chain of the node's certificate,
+	// including its CA, or zero without TLS.
 	CertificateExpires time.Time `json:"certificate_expires,omitzero"`
 	// Requests, Log and Peers are the statistics of the node's host.
 	Requests RequestStats                           `json:"requests"`
@@ -52,6 +53,7 @@ func (h *Host) Problems() (problems []string) {
 		problems = append(problems, fmt.Sprintf("a write has waited for the disk for more than %v: "+
 			"check the disk, or replace the node", h.config.StallTimeout))
 	}
+	problems = append(problems, h.binding.Problems()...)
 	problems = append(problems, h.admission.Problems()...)
 	return append(problems, h.agreement.Problems()...)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/addresses"
 	"github.com/tenet-go/tenet/host/internal/admission"
 	"github.com/tenet-go/tenet/host/internal/agreement"
+	"github.com/tenet-go/tenet/host/internal/binding"
 	"github.com/tenet-go/tenet/host/internal/catalog"
 	"github.com/tenet-go/tenet/host/internal/directoryid"
 	"github.com/tenet-go/tenet/host/internal/expiry"
@@ -57,6 +58,7 @@ type Host struct {
 	members      *members.Tracker
 	poller       *poll.Poller
 	certificate  expiry.Watcher
+	binding      binding.Watcher
 
 	// The checks that this node belongs to its peers' cluster.
 	settings  *settings.Store

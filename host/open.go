@@ -1,6 +1,7 @@
 package host
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -15,9 +16,12 @@ import (
 	"github.com/tenet-go/tenet/host/internal/layout"
 	"github.com/tenet-go/tenet/host/internal/lifecycle"
 	"github.com/tenet-go/tenet/host/internal/room"
+	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/host/internal/unopened"
 	"github.com/tenet-go/tenet/host/wal"
 	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/lookup"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -33,11 +37,18 @@ var markRecovered = sched.NewMark("host: the end of the log is recovered")
 // Open first asks the peers about their cluster, for at most 3 s, and fails with
 // ErrTwoClusters or ErrRejected if this node does not belong to it. The peers
 // need not run. A Dynamic host that founds a cluster alone listens for 300 ms
-// instead, unless it has no address, port 0 or a loopback address.
-func Open(c Config) (*Host, error) { return open(c, (*Host).identify) }
+// instead, unless it has no address, port 0 or a loopback address. A slow
+// lookup of a peer's name adds up to 35 s.
+func Open(c Config) (*Host, error) { return open(context.Background(), c, (*Host).identify) }
+
+// OpenWithin is for Tenet's own services. It is [Open] for a caller that has a
+// context, which limits the wait for slow lookups.
+func OpenWithin(ctx context.Context, _ private.Key, c Config) (*Host, error) {
+	return open(ctx, c, (*Host).identify)
+}
 
 // open is Open with a function that returns the identity of the locked directory.
-func open(c Config, identify func(*Host) (identity.Identity, error)) (*Host, error) {
+func open(ctx context.Context, c Config, identify func(*Host) (identity.Identity, error)) (*Host, error) {
 	if err := c.complete(c.checkListen()); err != nil {
 		return nil, err
 	}
@@ -52,7 +63,7 @@ func open(c Config, identify func(*Host) (identity.Identity, error)) (*Host, err
 	}
 	h.history = history.New(h.rt, h.dir, h.config.Logger)
 	// The survey comes first, so that a node that is refused stores no identity.
-	first, err := h.surveyFirst()
+	first, err := h.surveyFirst(ctx)
 	if err == nil {
 		h.identity, err = identify(h)
 	}
@@ -93,11 +104,23 @@ func (h *Host) lockDir() error {
 	return nil
 }
 
-func (h *Host) surveyFirst() (admission.FirstSurvey, error) {
+func (h *Host) surveyFirst(caller context.Context) (admission.FirstSurvey, error) {
 	if !h.config.trustsPeers() {
 		return admission.FirstSurvey{}, nil
 	}
-	return h.local().SurveyFirst(h.life.Context())
+	// The caller may cut short only the wait for slow lookups. Otherwise a start with
+	// a short deadline would skip the survey.
+	const least = 2 * survey.Timeout // a survey may be followed by a second one
+	ctx, cancel := context.WithCancel(h.life.Context())
+	defer cancel()
+	patient, giveUp := lookup.Half(caller, h.rt, least)
+	defer giveUp()
+	timer := h.rt.AfterFunc(least, func() {
+		<-sched.Wait(h.rt, patient.Done())
+		cancel()
+	})
+	defer timer.Stop()
+	return h.local().SurveyFirst(ctx)
 }
 
 // local returns what admission needs even before the node has an identity.

@@ -1,26 +1,30 @@
 package host
 
 import (
-	"crypto/x509"
+	"cmp"
 	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/host/internal/addresses"
 	"github.com/tenet-go/tenet/host/internal/admission"
 	"github.com/tenet-go/tenet/host/internal/agreement"
+	"github.com/tenet-go/tenet/host/internal/binding"
 	"github.com/tenet-go/tenet/host/internal/directoryid"
 	"github.com/tenet-go/tenet/host/internal/expiry"
 	"github.com/tenet-go/tenet/host/internal/fitness"
 	"github.com/tenet-go/tenet/host/internal/former"
 	"github.com/tenet-go/tenet/host/internal/layout"
 	"github.com/tenet-go/tenet/host/internal/members"
+	"github.com/tenet-go/tenet/host/internal/nodeset"
 	"github.com/tenet-go/tenet/host/internal/poll"
 	"github.com/tenet-go/tenet/host/internal/progress"
 	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/internal/tlsfiles"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -256,11 +260,33 @@ func (h *Host) startBackgroundTasks() {
 			h.history.FlushSoon() // which also records a jump of the clock
 		})
 	}
-	if c.TLS != nil && !c.Offline {
-		h.certificate.Start(h.life, expiry.Config{
-			Read:   func() *x509.Certificate { return c.TLS.FirstToExpire(private.Key{}) },
-			Now:    h.rt.Now,
-			Logger: c.Logger,
-		})
+	if c.Offline {
+		return
 	}
+	h.binding.Start(h.life, binding.Config{
+		Listener: lookup.Listener{Listen: c.Listen, Advertised: c.node().Address(), Bound: h.Address()},
+		Peers:    h.listPeers,
+		Logger:   c.Logger,
+	})
+	if c.TLS != nil {
+		h.certificate.Start(h.life, expiry.Config{Read: h.inspectTLS, Now: h.rt.Now, Logger: c.Logger})
+	}
+}
+
+// listPeers returns the peers that the transport keeps. A node that joins has none
+// yet, so its configured ones are added.
+func (h *Host) listPeers() (peers []binding.Peer) {
+	stats := h.Peers()
+	for _, id := range nodeset.Union(nodeset.Sorted(stats), nodeset.Sorted(h.config.Peers)) {
+		if id != h.config.ID {
+			inbound := h.network.StatsOf(private.Key{}, id).Inbound
+			peers = append(peers, binding.Peer{Address: cmp.Or(h.AddressOf(id), h.config.Peers[id]), Inbound: inbound})
+		}
+	}
+	return peers
+}
+
+func (h *Host) inspectTLS() tlsfiles.Inspection {
+	c := &h.config
+	return c.TLS.Inspect(private.Key{}, c.Cluster, c.ID, len(h.Peers()) > 0)
 }

@@ -82,7 +82,7 @@ func OpenNamed(ctx context.Context, key private.Key, c Config) (*Server, *roster
 func OpenNamedWith(ctx context.Context, _ private.Key, c Config, data roster.Data) (*Server, *roster.Roster, error) {
 	naming := roster.Naming(c.Naming)
 	if !naming.Set() {
-		s, err := Open(c)
+		s, err := openServer(ctx, c)
 		return s, nil, err
 	}
 	if c.ID != 0 || len(c.Peers) > 0 || c.Join {
@@ -129,7 +129,7 @@ func enterCluster(ctx context.Context, c Config, names roster.Config) (*Server, 
 		}
 		return enterCluster(ctx, c, names) // with the receipt, so this happens once
 	}
-	s, err := Open(c)
+	s, err := openServer(ctx, c)
 	if errors.Is(err, clusterid.ErrUsedID) {
 		return nil, nil, fmt.Errorf("replicated: %w", r.GiveUpID())
 	} else if err != nil {
@@ -149,7 +149,7 @@ func enterCluster(ctx context.Context, c Config, names roster.Config) (*Server, 
 
 // handOverData runs the host of a removed node until the members have its data.
 func handOverData(ctx context.Context, c Config, r *roster.Roster) (roster.Receipt, error) {
-	s, err := Open(c)
+	s, err := openServer(ctx, c)
 	if err != nil {
 		return roster.Receipt{}, r.Undelivered(err)
 	}

@@ -1,10 +1,12 @@
 package replicated
 
 import (
+	"context"
 	"fmt"
 	"sync"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -31,7 +33,10 @@ type Server struct {
 
 // Open opens a data directory and listens for peers. Call [Server.Start] for
 // each application.
-func Open(c Config) (*Server, error) {
+func Open(c Config) (*Server, error) { return openServer(context.Background(), c) }
+
+// openServer is Open with a context, which limits the wait for slow lookups.
+func openServer(ctx context.Context, c Config) (*Server, error) {
 	if err := c.complete(); err != nil {
 		return nil, err
 	}
@@ -47,7 +52,7 @@ func Open(c Config) (*Server, error) {
 	if _, config.Dynamic = log.(replog.Changeable); c.Join && !config.Dynamic {
 		return nil, fmt.Errorf("replicated: node %d cannot join: %w", c.ID, errFixed)
 	}
-	h, err := host.Open(config)
+	h, err := host.OpenWithin(ctx, private.Key{}, config)
 	if err != nil {
 		return nil, err
 	}

@@ -116,8 +116,9 @@ type Status struct {
 	// StoreFull means that the application's database cannot write for lack of
 	// disk space. Warnings has the details. Only Tenet's own stores report it.
 	StoreFull bool `json:"store_full,omitempty"`
-	// CertificateExpires is the end of the node's certificate, or zero without TLS.
-	// CertificateProblem describes it once it is near.
+	// CertificateExpires is the earliest end in the chain of the node's certificate,
+	// including its CA, or zero without TLS. CertificateProblem describes it once it
+	// is near, or else why the node's TLS files could open no new connection.
 	CertificateExpires time.Time `json:"certificate_expires,omitzero"`
 	CertificateProblem string    `json:"certificate_problem,omitempty"`
 	// SnapshotsReplaced counts the corrupt or missing snapshots that the node has

@@ -17,6 +17,7 @@ import (
 	"github.com/tenet-go/tenet/bft/group/internal/format"
 	"github.com/tenet-go/tenet/bft/group/internal/hook"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -107,12 +108,16 @@ func (a abrupt) Close() error { return a.raw.Close() }
 // is what keeps a faulty node from responding in the name of others.
 func (e *endpoint) dial(ctx context.Context, id machine.NodeID) (net.Conn, error) {
 	address := e.addresses[id-1]
-	ctx, cancel := e.rt.WithTimeout(ctx, ioTimeout)
-	defer cancel()
-	raw, err := e.network.Dial(ctx, address)
+	var raw net.Conn
+	err := lookup.Within(ctx, e.rt, ioTimeout, func(ctx context.Context) (err error) {
+		raw, err = e.network.Dial(ctx, address)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
+	ctx, cancel := e.rt.WithTimeout(ctx, ioTimeout)
+	defer cancel()
 	defer e.rt.OnDone(ctx, func() { raw.Close() })()
 	conn, key, err := e.handshake(raw, true)
 	if err == nil && !key.Equal(e.keys.Nodes[id-1]) {

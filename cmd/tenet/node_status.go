@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -44,11 +45,13 @@ in one cluster are not an error: during an election, the old one may not yet kno
 		Example: `  tenet node status 10.0.0.1:7001 10.0.0.2:7001 10.0.0.3:7001`,
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(command *cobra.Command, addresses []string) error {
-			ctx, cancel := context.WithTimeout(command.Context(), timeout)
-			defer cancel()
-			config, stores := to.client(), make(chan *storeView, 1)
-			go func() { stores <- askStore(ctx, addresses, config) }()
-			answers, store := askNodes(ctx, addresses, config), <-stores
+			ctx := command.Context()
+			if command.Flags().Changed("timeout") { // then it also limits slow lookups
+				var cancel context.CancelFunc
+				ctx, cancel = context.WithTimeout(ctx, timeout)
+				defer cancel()
+			}
+			answers, store := askAll(ctx, timeout, addresses, to.client())
 			for i := range answers {
 				answers[i].Store = store.byAddress[answers[i].Address]
 			}
@@ -74,6 +77,19 @@ in one cluster are not an error: during an election, the old one may not yet kno
 	command.Flags().BoolVar(&asJSON, "json", false, "print the full status as JSON")
 	command.Flags().DurationVar(&timeout, "timeout", 5*time.Second, "time limit for the responses")
 	return command
+}
+
+// askAll fetches the status of the nodes, and of their store if they have one. timeout
+// does not count a slow lookup.
+func askAll(ctx context.Context, timeout time.Duration, addresses []string, c replicated.ClientConfig) (answers []nodeStatus, store *storeView) {
+	_ = lookup.Within(ctx, nil, timeout, func(ctx context.Context) error { // answers has the errors
+		stores := make(chan *storeView, 1)
+		go func() { stores <- askStore(ctx, addresses, c) }()
+		answers = askNodes(ctx, addresses, c)
+		store = <-stores
+		return errors.Join(checkAllResponded(answers), ctx.Err())
+	})
+	return answers, store
 }
 
 // checkAllResponded returns an error unless each node has sent its status.

@@ -1,18 +1,22 @@
 package gossip
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
+	"slices"
 	"time"
 
+	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
 const (
 	// maxKnocks limits the concurrent tests for closed ports.
 	maxKnocks = 8
-	// resolveTimeout limits the lookup of one seed.
+	// resolveTimeout is how long a slow lookup may delay the other seeds.
 	resolveTimeout = 5 * time.Second
 	// receiveBackoff is the pause after a socket error.
 	receiveBackoff = 10 * time.Millisecond
@@ -156,20 +160,47 @@ func (n *Node) startResolving() {
 	n.workers.Go(n.rt, func() { n.resolve(seeds) })
 }
 
-func (n *Node) resolve(seeds seedList) {
-	var all []string
-	var failure error
-	for _, seed := range seeds.names {
-		if seeds.current.Err() != nil {
-			break
-		}
-		ctx, cancel := n.rt.WithTimeout(seeds.current, resolveTimeout)
-		addrs, err := n.config.Socket.Resolve(ctx, seed)
-		cancel()
-		if all = append(all, addrs...); err != nil {
-			failure = fmt.Errorf("cannot resolve the seed %s: %w", seed, err)
+// lookUp returns the addresses of the seeds, and the last failure. It waits for slow
+// lookups only while the others have found no other machine.
+func (n *Node) lookUp(seeds seedList) (all []string, failure error) {
+	// A lookup that is given up goes on, for the next round.
+	ctx, cancel := context.WithCancel(lookup.Keep(seeds.current, seeds.current))
+	defer cancel()
+	deadline := n.rt.Now().Add(resolveTimeout)
+	timer := n.rt.AfterFunc(resolveTimeout+lookup.Timeout, cancel)
+	defer timer.Stop()
+	found := make([][]string, len(seeds.names))
+	failures := make([]error, len(seeds.names))
+	var lookups sched.WaitGroup
+	for i, seed := range seeds.names {
+		lookups.Go(n.rt, func() {
+			failures[i] = lookup.Within(ctx, n.rt, resolveTimeout, func(ctx context.Context) (err error) {
+				found[i], err = n.config.Socket.Resolve(ctx, seed)
+				return err
+			})
+			if slices.ContainsFunc(found[i], n.isOtherMachine) {
+				timer.Reset(max(n.rt.Until(deadline), 0))
+			}
+		})
+	}
+	lookups.Wait(n.rt)
+	for i, err := range failures {
+		if err != nil {
+			failure = fmt.Errorf("cannot resolve the seed %s: %w", seeds.names[i], err)
 		}
 	}
+	return slices.Concat(found...), failure
+}
+
+// isOtherMachine excludes the addresses that /etc/hosts has for this machine's name,
+// which say nothing about DNS.
+func (n *Node) isOtherMachine(addr string) bool {
+	ip, _ := netip.ParseAddrPort(addr)
+	return addr != n.config.Socket.Addr() && !ip.Addr().IsLoopback()
+}
+
+func (n *Node) resolve(seeds seedList) {
+	all, failure := n.lookUp(seeds)
 	n.step(func(now time.Duration) {
 		n.resolving = false
 		if seeds.current.Err() != nil {

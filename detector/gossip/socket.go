@@ -8,6 +8,8 @@ import (
 	"net/netip"
 	"slices"
 	"syscall"
+
+	"github.com/tenet-go/tenet/internal/lookup"
 )
 
 // Socket is a member's access to the network. It must be safe for concurrent use.
@@ -101,8 +103,9 @@ func (*udpSocket) Resolve(ctx context.Context, seed string) (addrs []string, err
 	if err != nil {
 		return nil, err
 	}
-	ips, err := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
-	for _, ip := range ips {
+	ips, err := lookup.Host(ctx, host)
+	for _, text := range ips {
+		ip, _ := netip.ParseAddr(text) // the resolver has formatted it
 		addrs = append(addrs, formatAddr(ip, port))
 	}
 	return addrs, err

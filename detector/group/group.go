@@ -58,7 +58,8 @@ var ErrClosed = outcome.Closed("group: closed")
 
 // Join starts a member. Its error lists every invalid field of c, or describes
 // the problem with the data directory or the seeds. Join waits up to 5 s for a
-// seed, and about as long again until that seed lists the member.
+// seed, and about as long again until that seed lists the member. A slow
+// lookup of a name adds up to 35 s.
 func Join(c Config) (*Detector, error) {
 	configured, err := c.complete()
 	if err != nil {

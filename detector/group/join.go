@@ -11,6 +11,7 @@ import (
 
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -133,7 +134,7 @@ func (b *addressBook) bootstrap(c *Config, first bool) (*memberList, error) {
 func (b *addressBook) consult(c *Config, self applicant, seeds []string) ([]*memberList, []error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	timeout := b.rt.AfterFunc(2*seedTimeout, cancel)
+	timeout := b.rt.AfterFunc(lookup.Timeout+2*seedTimeout, cancel)
 	defer timeout.Stop()
 	hurry := sync.OnceFunc(func() { timeout.Reset(seedGrace) })
 	return askSeeds(ctx, b.rt, c, seeds, func(l *memberList) {

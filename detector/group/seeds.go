@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/detector"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/jsonread"
+	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -73,14 +74,16 @@ func (d *Detector) serveSeed(conn net.Conn) {
 // askSeeds returns the responses that arrive before ctx ends, and the errors of the
 // other seeds. It passes each response to responded, concurrently.
 func askSeeds(ctx context.Context, rt *sched.Scheduler, c *Config, seeds []string, responded func(*memberList)) ([]*memberList, []error) {
-	ctx, cancel := rt.WithTimeout(ctx, seedTimeout)
-	defer cancel()
 	lists, errs := make([]*memberList, len(seeds)), make([]error, len(seeds))
 	var asking sched.WaitGroup
 	for i, seed := range seeds {
 		if seed != c.Address {
 			asking.Go(rt, func() {
-				if lists[i], errs[i] = askSeed(ctx, rt, c, seed); errs[i] == nil {
+				errs[i] = lookup.Within(ctx, rt, seedTimeout, func(ctx context.Context) (err error) {
+					lists[i], err = askSeed(ctx, rt, c, seed)
+					return err
+				})
+				if errs[i] == nil {
 					responded(lists[i])
 				}
 			})

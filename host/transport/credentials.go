@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"sync"
+	"sync/atomic"
 
 	"github.com/tenet-go/tenet/internal/tlsfiles"
 )
@@ -22,6 +23,9 @@ import (
 // are unreadable or do not match, as during a replacement, the last good
 // credentials are used. If there are none yet, the first use waits up to 3 s
 // for files that exist to become valid. Existing connections stay open.
+//
+// Every 10 s, a host checks its own credentials as a peer would. It reports a fault
+// or an approaching expiry as a problem, and keeps running.
 type TLS struct {
 	// Cert, Key and CA are PEM files: this end's certificate with any
 	// intermediates, its private key, and the trusted CA certificates. A node's
@@ -59,6 +63,8 @@ type TLS struct {
 	last *credentials
 	// reads counts the reads that have begun, and lastRead is the one of last.
 	reads, lastRead uint64
+	// accepted has what this end has used when it last dialed a node with success.
+	accepted atomic.Pointer[credentials]
 }
 
 type credentials struct {
@@ -106,6 +112,15 @@ func (c *TLS) await(ctx context.Context) (now *credentials, err error) {
 
 // load returns the current credentials, or the last good ones.
 func (c *TLS) load() (*credentials, error) {
+	now, err := c.reload()
+	if now == nil {
+		return nil, err
+	}
+	return now, nil
+}
+
+// reload is like load, but also returns an error together with the last good credentials.
+func (c *TLS) reload() (*credentials, error) {
 	c.mu.Lock()
 	c.reads++
 	read := c.reads
@@ -116,10 +131,7 @@ func (c *TLS) load() (*credentials, error) {
 	if err == nil && read > c.lastRead { // a slow read must not bring old files back
 		c.last, c.lastRead = &credentials{own, authorities}, read
 	}
-	if c.last == nil {
-		return nil, err
-	}
-	return c.last, nil
+	return c.last, err
 }
 
 func (c *TLS) read() (own tls.Certificate, authorities *x509.CertPool, err error) {
@@ -141,18 +153,18 @@ func (c *TLS) read() (own tls.Certificate, authorities *x509.CertPool, err error
 }
 
 // client does the handshake of TLS as the end that connects. If c is nil, it
-// does nothing.
-func (c *TLS) client(ctx context.Context, raw net.Conn) (net.Conn, error) {
+// does nothing. used is nil then.
+func (c *TLS) client(ctx context.Context, raw net.Conn) (_ net.Conn, used *credentials, _ error) {
 	if c == nil {
-		return raw, nil
+		return raw, nil, nil
 	}
 	now, err := c.await(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	own, err := c.clientCertificate(now)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	conn := tls.Client(raw, &tls.Config{
 		MinVersion:   tls.VersionTLS13,
@@ -164,7 +176,7 @@ func (c *TLS) client(ctx context.Context, raw net.Conn) (net.Conn, error) {
 			return verify(s.PeerCertificates, now.authorities, c.NodeName)
 		},
 	})
-	return conn, conn.HandshakeContext(ctx)
+	return conn, &credentials{own, now.authorities}, conn.HandshakeContext(ctx)
 }
 
 // server does the handshake of TLS as the end that is connected to. isNode
@@ -194,10 +206,7 @@ func (c *TLS) server(raw net.Conn) (conn net.Conn, isNode bool, err error) {
 // verify checks the certificates that a node shows to the end that connects. An
 // empty name is not checked.
 func verify(shown []*x509.Certificate, authorities *x509.CertPool, name string) error {
-	between := x509.NewCertPool()
-	for _, c := range shown[1:] { // a server shows at least one
-		between.AddCert(c)
-	}
+	between := poolOf(shown[1:]) // a server shows at least one
 	_, err := shown[0].Verify(x509.VerifyOptions{Roots: authorities, Intermediates: between, DNSName: name})
 	return err
 }

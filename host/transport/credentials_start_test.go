@@ -41,7 +41,7 @@ func TestFirstLoadWaitsForAReplacement(t *testing.T) {
 		begin := time.Now()
 		ended, end := context.WithCancel(t.Context())
 		end()
-		_, err = halfway(time.Hour).client(ended, nil)
+		_, _, err = halfway(time.Hour).client(ended, nil)
 		require.ErrorContains(t, err, "private key does not match")
 		require.ErrorIs(t, start(&TLS{Cert: "missing", Key: "missing", CA: "missing"}), os.ErrNotExist)
 		require.Zero(t, time.Since(begin), "virtual time")

@@ -42,7 +42,7 @@ func greet(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Conn, 
 }
 
 func exchange(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Conn, *hello, error) {
-	conn, err := tls.client(ctx, raw)
+	conn, used, err := tls.client(ctx, raw)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -55,6 +55,9 @@ func exchange(ctx context.Context, raw net.Conn, tls *TLS, ours *hello) (net.Con
 	}
 	if err != nil {
 		return nil, nil, err
+	}
+	if used != nil { // in TLS 1.3, only a response shows that the other end has accepted
+		tls.accepted.Store(used)
 	}
 	// Only a node of this cluster is trusted, also with a refusal. A node of
 	// another cluster can only report that.

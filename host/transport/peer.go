@@ -176,13 +176,11 @@ func (p *peer) pause(why purpose, d time.Duration) {
 
 // connect makes a connection, and uses it until it breaks.
 func (p *peer) connect(why purpose, from source, address string) error {
-	ctx, cancel := p.t.rt.WithTimeout(p.t.closing, handshakeTimeout)
-	defer cancel()
 	if address == "" {
 		from.discard()
 		return noResponse{errors.New("its address is not known")}
 	}
-	raw, err := p.t.config.Network.Dial(ctx, address)
+	raw, err := dialWithin(p.t.closing, p.t.config.Network, address)
 	if err != nil {
 		from.discard() // it would be old when there is a connection
 		if why == forMessages && connectionRefused(err) && p.vacated(address) {
@@ -192,6 +190,8 @@ func (p *peer) connect(why purpose, from source, address string) error {
 	}
 	p.t.open(raw)
 	defer p.t.forget(raw)
+	ctx, cancel := p.t.rt.WithTimeout(p.t.closing, handshakeTimeout)
+	defer cancel()
 	conn, answer, err := p.greet(ctx, raw, why)
 	if err != nil {
 		from.discard()

@@ -29,12 +29,12 @@ func DialResponder(
 	if len(cluster) > maxName || len(kind) > maxName {
 		return nil, Responder{}, fmt.Errorf("transport: the cluster name and the kind may have at most %d bytes each", maxName)
 	}
-	ctx, cancel := sched.Of(network).WithTimeout(ctx, handshakeTimeout)
-	defer cancel()
-	raw, err := network.Dial(ctx, address)
+	raw, err := dialWithin(ctx, network, address)
 	if err != nil {
 		return nil, Responder{}, fmt.Errorf("transport: connecting to %s: %w", address, err)
 	}
+	ctx, cancel := sched.Of(network).WithTimeout(ctx, handshakeTimeout)
+	defer cancel()
 	conn, theirs, err := greet(ctx, raw, tls, &hello{versions: ours, purpose: forClient, cluster: cluster, kind: kind})
 	if err != nil {
 		raw.Close() // it is not used

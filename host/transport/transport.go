@@ -116,7 +116,7 @@ const (
 	// silentIntervals is the number of silent intervals after which a peer
 	// counts as vanished.
 	silentIntervals = 4
-	// handshakeTimeout bounds connecting, with TLS and handshake.
+	// handshakeTimeout bounds a dial, and then TLS and the handshake.
 	handshakeTimeout = 5 * time.Second
 	// writeTimeout bounds the write of a piece of at most 128 KiB.
 	writeTimeout = 10 * time.Second

@@ -66,8 +66,8 @@ type Host interface {
 	// Fail stops the host with an error.
 	Fail(err error)
 
-	// CertificateExpiry returns when the node's certificate expires, or zero without
-	// TLS. problem is "" unless the renewal is overdue.
+	// CertificateExpiry returns when the node's certificate chain expires, or zero without
+	// TLS. problem is "" unless a renewal is overdue, or the files are faulty.
 	CertificateExpiry() (end time.Time, problem string)
 
 	// Shared returns a value that the groups of a service share for as long as the

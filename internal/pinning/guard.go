@@ -123,6 +123,9 @@ func (g *Guard) Moves() int {
 // Dial is transport.Dial, but only to a node of the client's cluster. A node that it
 // refuses has got no request.
 func (g *Guard) Dial(ctx context.Context, address, kind string) (net.Conn, error) {
+	if g.cluster() == nil {
+		defer g.lookUpAhead(ctx)()
+	}
 	fetch := func() (Report, error) { return g.fetch(ctx, address) }
 	if g.needsReports() {
 		// One after the other, two handshakes would not fit into a deadline that is

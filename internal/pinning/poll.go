@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
@@ -37,8 +38,22 @@ func (g *Guard) pollAbout(ctx context.Context, own *Report, address string, node
 		Reports:    map[string]Report{address: node},
 	}
 	// This begins after the lookups, so that a slow one does not make all nodes seem silent.
-	ctx, cancel := g.rt.WithTimeout(ctx, g.timeout(ctx, own))
+	timeout := g.timeout(ctx, own)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	fetch := func(address string) (r Report, err error) {
+		if own == nil { // see lookUpAhead
+			ctx, cancel := g.rt.WithTimeout(ctx, timeout)
+			defer cancel()
+			return g.fetch(ctx, address)
+		}
+		// A client must not leave its cluster because the members' names are slow.
+		err = lookup.Within(ctx, g.rt, timeout, func(ctx context.Context) error {
+			r, err = g.fetch(ctx, address)
+			return err
+		})
+		return r, err
+	}
 	decided := func() bool {
 		if own == nil {
 			return p.hasMajority(node, p.Given)
@@ -56,7 +71,7 @@ func (g *Guard) pollAbout(ctx context.Context, own *Report, address string, node
 	var requests sched.WaitGroup
 	for _, other := range others {
 		requests.Go(g.rt, func() {
-			r, err := g.fetch(ctx, other)
+			r, err := fetch(other)
 			responses <- response{other, r, err}
 		})
 	}
@@ -113,6 +128,21 @@ func (g *Guard) resolveAll(ctx context.Context, timeout time.Duration, members [
 	return all, unresolved
 }
 
+// lookUpAhead begins the lookups of all given names, for the first poll. That poll does
+// not wait for them, because one may never end. But if DNS is slow, they end together
+// with that of the first connection. The caller must call stop.
+func (g *Guard) lookUpAhead(ctx context.Context) (stop func()) {
+	ctx, stop = context.WithCancel(ctx)
+	if g.usesTCP() {
+		for _, address := range sample(g.config.Addresses) {
+			lookup.Start(ctx, address)
+		}
+	}
+	return stop
+}
+
+func (g *Guard) usesTCP() bool { return g.config.Network == nil || g.config.Network == transport.TCP }
+
 // resolver is a transport.Network that has its own DNS.
 type resolver interface {
 	LookupHost(ctx context.Context, host string) ([]string, error)
@@ -122,8 +152,8 @@ type resolver interface {
 // without a name, and on a network without DNS.
 func (g *Guard) lookup(ctx context.Context, address string) ([]string, error) {
 	dns, resolves := g.config.Network.(resolver)
-	if g.config.Network == nil || g.config.Network == transport.TCP {
-		dns, resolves = net.DefaultResolver, true
+	if g.usesTCP() {
+		dns, resolves = lookup.Resolver{}, true
 	}
 	name, port, _ := net.SplitHostPort(address) // another form of address has no name
 	if name == "" || !resolves {

@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
@@ -96,11 +97,27 @@ func (r *Roster) enter(ctx context.Context) (Start, error) {
 		why = strings.Join(append([]string{d.Reason.Error()}, s.failures[:min(len(s.failures), 3)]...), "; ")
 		if r.rt.Since(reported) >= reportInterval {
 			c.Logger.Warn("the node is waiting for its cluster", "reason", why)
+			r.warnOfLoopback(ctx, listener.Address())
 			reported = r.rt.Now()
 		}
 		r.pause(ctx, busyInterval)
 	}
 	return Start{}, fmt.Errorf("the node %q was waiting for its cluster: %s: %w", c.Name, why, ctx.Err())
+}
+
+// warnOfLoopback explains why nodes that wait for each other may never meet. A node
+// that has started gets this report from its host.
+func (r *Roster) warnOfLoopback(ctx context.Context, bound net.Addr) {
+	l := lookup.Listener{Listen: r.config.Listen, Advertised: r.config.Advertise, Bound: bound}
+	if !l.LoopbackByName() {
+		return
+	}
+	for _, seed := range r.config.Seeds {
+		if lookup.Elsewhere(ctx, seed) {
+			r.config.Logger.Warn(l.Problem(seed))
+			return
+		}
+	}
 }
 
 // decide acts on one survey of a node that has not started, until it can start or must

@@ -13,13 +13,14 @@ import (
 
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/jsonread"
+	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
 const (
 	// cardKind is the kind of connection on which two nodes exchange their cards.
 	cardKind = "roster: card"
-	// requestTimeout limits an exchange, and a DNS lookup.
+	// requestTimeout limits an exchange, not counting a slow lookup.
 	requestTimeout = 2 * time.Second
 	maxCardBytes   = 1 << 20
 )
@@ -131,17 +132,22 @@ func noSuchName(err error) bool {
 func (r *Roster) resolve(ctx context.Context) (addresses []string, failures []error) {
 	dns, ok := r.config.Network.(resolver)
 	if r.config.Network == nil || r.config.Network == transport.TCP {
-		dns = net.DefaultResolver
+		dns = lookup.Resolver{}
 	} else if !ok {
 		return r.config.Seeds, nil
 	}
-	ctx, cancel := r.rt.WithTimeout(ctx, requestTimeout)
+	ctx, cancel := lookup.Half(ctx, r.rt, requestTimeout) // a member can start without DNS
 	defer cancel()
 	found, failed := make([][]string, len(r.config.Seeds)), make([]error, len(r.config.Seeds))
 	var looking sched.WaitGroup
 	for i, seed := range r.config.Seeds {
 		name, _, _ := net.SplitHostPort(seed) // it was checked
-		looking.Go(r.rt, func() { found[i], failed[i] = dns.LookupHost(ctx, name) })
+		looking.Go(r.rt, func() {
+			failed[i] = lookup.Within(ctx, r.rt, requestTimeout, func(ctx context.Context) (err error) {
+				found[i], err = dns.LookupHost(ctx, name)
+				return err
+			})
+		})
 	}
 	looking.Wait(r.rt)
 	for i, hosts := range found {
@@ -157,9 +163,18 @@ func (r *Roster) resolve(ctx context.Context) (addresses []string, failures []er
 }
 
 // ask sends this node's card to an address, and returns the response.
-func (r *Roster) ask(ctx context.Context, address string, self card) (theirs card, _ error) {
-	ctx, cancel := r.rt.WithTimeout(ctx, requestTimeout)
+func (r *Roster) ask(ctx context.Context, address string, self card) (theirs card, err error) {
+	ctx, cancel := lookup.Half(ctx, r.rt, requestTimeout) // as in resolve
 	defer cancel()
+	err = lookup.Within(ctx, r.rt, requestTimeout, func(ctx context.Context) error {
+		theirs, err = r.exchange(ctx, address, self)
+		return err
+	})
+	return theirs, err
+}
+
+// exchange is ask, until ctx ends.
+func (r *Roster) exchange(ctx context.Context, address string, self card) (theirs card, _ error) {
 	conn, err := transport.Dial(ctx, r.config.Network, address, r.config.Cluster, cardKind, r.config.TLS)
 	if err != nil {
 		return card{}, err

@@ -52,11 +52,10 @@ func wasRemoved(err error, id machine.NodeID) bool {
 // identify returns the name under which a server runs, and invites it if it has no
 // node. A server that is down can be added too, so most of the time is left for that.
 func (r *Raft) identify(ctx context.Context, n *incarnation, s raft.Server) (raft.ServerID, error) {
-	timeout := greetingTimeout
+	limited, cancel := ctx, func() {} // greet has its own limit, which allows for slow lookups
 	if deadline, ok := ctx.Deadline(); ok {
-		timeout = time.Until(deadline) / 3
+		limited, cancel = context.WithTimeout(ctx, time.Until(deadline)/3)
 	}
-	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	switch name, err := n.greet(limited, s, greeting{}); {
 	case errors.Is(err, errRefused):

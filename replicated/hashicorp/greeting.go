@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -57,9 +58,16 @@ type greeted struct {
 var errRefused = errors.New("the server refuses")
 
 // greet returns the name of the server at an address, or "" if it has no node.
-func (n *incarnation) greet(ctx context.Context, to raft.Server, g greeting) (raft.ServerID, error) {
-	ctx, cancel := context.WithTimeout(ctx, greetingTimeout)
-	defer cancel()
+func (n *incarnation) greet(ctx context.Context, to raft.Server, g greeting) (name raft.ServerID, err error) {
+	err = lookup.Within(ctx, nil, greetingTimeout, func(ctx context.Context) error {
+		name, err = n.greetOnce(ctx, to, g)
+		return err
+	})
+	return name, err
+}
+
+// greetOnce is greet, until ctx ends.
+func (n *incarnation) greetOnce(ctx context.Context, to raft.Server, g greeting) (raft.ServerID, error) {
 	conn, err := transport.Dial(ctx, n.config.Network, string(to.Address), n.config.Cluster, greetingKind, n.config.TLS)
 	if err != nil {
 		return "", err

@@ -36,7 +36,8 @@ func (n *streamNetwork) Dial(ctx context.Context, address string) (net.Conn, err
 	}
 	timeout := dialTimeout
 	if deadline, ok := ctx.Deadline(); ok {
-		timeout = max(time.Until(deadline), time.Millisecond) // 0 would mean no limit
+		// The layer gives up first, because only its error shows that DNS is slow.
+		timeout = max(time.Until(deadline)*19/20, time.Millisecond) // 0 would mean no limit
 	}
 	type dialed struct {
 		conn net.Conn

@@ -123,7 +123,7 @@ func hostFigures(problems func(*replicated.Status) []string) []Figure {
 			func(s *replicated.Status) float64 { return s.Log.Writing.Seconds() }),
 		one("tenet.log.space.missing", "", "1 if the disk has no room for the next log segment, or for the database of tenet-kv. Writes may be refused.",
 			func(s *replicated.Status) float64 { return truth(s.Log.Problem != "" || s.StoreFull) }),
-		{Name: "tenet.certificate.expiry.timestamp", Unit: "s", Help: "When the certificate that the node presents to its peers expires, in Unix time. Absent without TLS.",
+		{Name: "tenet.certificate.expiry.timestamp", Unit: "s", Help: "When the node's certificate for its peers or its CA expires, in Unix time. Absent without TLS.",
 			read: func(s *replicated.Status, value func(string, float64)) {
 				if !s.CertificateExpires.IsZero() {
 					value("", float64(s.CertificateExpires.Unix()))

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/tlsfiles"
 )
 
 func TestWhenAnExpiryIsAProblem(t *testing.T) {
@@ -22,7 +24,7 @@ func TestWhenAnExpiryIsAProblem(t *testing.T) {
 		{100 * day, -day, "expired at"},
 	} {
 		var w Watcher
-		w.certificate.Store(&x509.Certificate{NotBefore: end.Add(-c.lifetime), NotAfter: end})
+		w.note(tlsfiles.Inspection{Chains: [][]*x509.Certificate{{{NotBefore: end.Add(-c.lifetime), NotAfter: end}}}})
 		_, problem := w.Status(end.Add(-c.left))
 		require.Regexp(t, c.want, problem)
 	}

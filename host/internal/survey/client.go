@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/internal/clusterid"
+	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -94,14 +95,21 @@ func (c Client) fetch(ctx context.Context, target Target, own *Description) (Res
 	return r, nil
 }
 
+// fetchInTime is fetch, limited to Timeout.
+func (c Client) fetchInTime(ctx context.Context, target Target, own *Description) (r Response, err error) {
+	err = lookup.Within(ctx, c.Scheduler, Timeout, func(ctx context.Context) error {
+		r, err = c.fetch(ctx, target, own)
+		return err
+	})
+	return r, err
+}
+
 // Notify leaves this node's description with the targets. It takes at most Timeout.
 func (c Client) Notify(ctx context.Context, own *Description, targets []Target) {
-	ctx, cancel := c.Scheduler.WithTimeout(ctx, Timeout)
-	defer cancel()
 	var requests sched.WaitGroup
 	for _, target := range targets {
 		// A target that fails is notified after the next survey.
-		requests.Go(c.Scheduler, func() { _, _ = c.fetch(ctx, target, own) })
+		requests.Go(c.Scheduler, func() { _, _ = c.fetchInTime(ctx, target, own) })
 	}
 	requests.Wait(c.Scheduler)
 }

@@ -13,7 +13,8 @@ import (
 )
 
 const (
-	// Timeout bounds the wait for the responses of a survey.
+	// Timeout bounds the wait for the responses of a survey. A slow lookup does not
+	// count, or a node would miss its cluster while one name server is down.
 	Timeout = time.Second
 	// grace is how long a survey waits for the other peers once half of them have
 	// recognized this node.
@@ -38,19 +39,16 @@ func (c Client) Survey(parent context.Context, own *Description, targets []Targe
 	rt := c.Scheduler
 	result := Result{Targets: targets, Errors: map[machine.NodeID]error{}}
 
-	// A timer cancels the requests, because a context's deadline could not be shortened.
 	ctx, cancel := context.WithCancel(parent)
 	defer cancel()
-	deadline := rt.Now().Add(Timeout)
-	timer := rt.AfterFunc(Timeout, cancel)
-	defer timer.Stop()
+	stopGrace := func() bool { return false }
 
-	var mu sync.Mutex // guards result and recognizing
+	var mu sync.Mutex // guards result, recognizing and stopGrace
 	recognizing := 0
 	var requests sched.WaitGroup
 	for _, target := range targets {
 		requests.Go(rt, func() {
-			r, err := c.fetch(ctx, target, nil)
+			r, err := c.fetchInTime(ctx, target, nil)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
@@ -68,11 +66,12 @@ func (c Client) Survey(parent context.Context, own *Description, targets []Targe
 			}
 			recognizing++
 			if recognizing == (len(targets)+1)/2 {
-				timer.Reset(min(grace, rt.Until(deadline)))
+				stopGrace = rt.AfterFunc(grace, cancel).Stop
 			}
 		})
 	}
 	requests.Wait(rt)
+	stopGrace()
 	result.Responses = append(result.Responses, c.findNamesakes(parent, own, result.Responses)...)
 	return result
 }

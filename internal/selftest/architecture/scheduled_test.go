@@ -25,7 +25,7 @@ var simulated = []string{
 }
 
 // unsimulated are their files that the simulator never enters.
-var unsimulated = []string{"host/transport/credentials.go", "host/transport/share.go", "detector/gossip/socket.go"}
+var unsimulated = []string{"host/transport/credentials.go", "host/transport/inspect.go", "host/transport/share.go", "detector/gossip/socket.go"}
 
 // unscheduled are the names that package sched replaces, by import path.
 var unscheduled = map[string][]string{

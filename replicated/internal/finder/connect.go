@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/pinning"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated/internal/lifecycle"
@@ -175,7 +176,8 @@ func (f *Finder) Connect(ctx context.Context, address string) (*link.Link, error
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer f.rt.OnDone(f.ctx, cancel)()
-	conn, err := f.config.Dial(ctx, address)
+	// A slow lookup goes on while the client tries other nodes.
+	conn, err := f.config.Dial(lookup.Keep(ctx, f.ctx), address)
 	if err != nil {
 		return nil, err
 	}
