@@ -396,9 +396,9 @@ func sizeLoop(i, i0 Index) { proof.Assert("the slot grows", i0 <= i) }
 //proof:contract (*log).before
 func beforeContract(l *log, i Index, entries uint64, bytes int) Index {
 	bounded(l.base)
-	proof.Assert("the slot is in the log", l.base <= i && i <= l.end())
+	proof.Assert("the slot is in the log", 0 < i && l.base <= i && i <= l.end())
 	base := l.before(i, entries, bytes)
-	proof.Assert("the new base is between the old one and the slot", l.base <= base && base <= i)
+	proof.Assert("the new base is between the old one and the slot, and is not 0", l.base <= base && base <= i && 0 < base)
 	return base
 }
 
