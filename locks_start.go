@@ -9,6 +9,8 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/fileerr"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/lock"
@@ -54,9 +56,13 @@ func lacksIdentity(node Config) (_ bool, err error) {
 	}
 	if folder == nil {
 		if folder, err = disk.OS(node.Dir); err != nil {
-			return false, fmt.Errorf("lock: open the data directory: %w", err)
+			return false, fmt.Errorf("lock: open the data directory: %w", fileerr.Explain(err))
 		}
 	}
-	_, err = host.ReadIdentity(folder) // replicated.Start reports any other error
-	return errors.Is(err, fs.ErrNotExist), nil
+	_, err = host.ReadIdentity(folder)
+	if errors.Is(err, metafile.ErrUnreadable) {
+		// The cause may pass, and a first start would then skip its wait.
+		return false, fmt.Errorf("lock: %w", err)
+	}
+	return errors.Is(err, fs.ErrNotExist), nil // replicated.Start reports any other error
 }

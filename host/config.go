@@ -21,7 +21,9 @@ import (
 	"github.com/tenet-go/tenet/host/internal/settings"
 	"github.com/tenet-go/tenet/host/internal/survey"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/durations"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/warnings"
@@ -248,7 +250,8 @@ func (c *Config) releaseAddress() {
 }
 
 // openDir opens the data directory. It creates one that is missing, unless c is Offline.
-func (c *Config) openDir() (disk.Folder, error) {
+// With keepOwner, new files belong to the directory's user, and not to that of the process.
+func (c *Config) openDir(keepOwner bool) (dir disk.Folder, err error) {
 	if c.Folder != nil {
 		return c.Folder, nil
 	}
@@ -256,11 +259,15 @@ func (c *Config) openDir() (disk.Folder, error) {
 		path := filepath.Join(c.Dir, layout.IdentityFile)
 		_, err := os.Stat(path)
 		_, copyErr := os.Stat(path + metafile.CopySuffix)
-		if err != nil && copyErr != nil {
+		if isAbsent(err) && isAbsent(copyErr) {
 			return nil, fmt.Errorf("host: %s is not the data directory of a node: %w", c.Dir, err)
 		}
 	}
-	dir, err := disk.OS(c.Dir)
+	if keepOwner {
+		dir, err = datadir.OpenAsOwner(c.Dir, c.Logger)
+	} else {
+		dir, err = disk.OS(c.Dir)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("host: open the data directory: %w", err)
 	}
@@ -271,8 +278,12 @@ func (c *Config) openDir() (disk.Folder, error) {
 	return dir, nil
 }
 
-// inDir adds the data directory's path to an error.
+// isAbsent reports whether the error of a stat shows that there is no such file.
+func isAbsent(err error) bool { return err != nil && fileerr.CauseOf(err) == fileerr.Other }
+
+// inDir adds the data directory's path to an error, and the remedy if a file is the cause.
 func (c *Config) inDir(err error) error {
+	err = fileerr.Explain(err)
 	if c.Dir == "" {
 		return err
 	}

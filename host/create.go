@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/history"
 	"github.com/tenet-go/tenet/host/internal/identity"
 	"github.com/tenet-go/tenet/host/internal/repair"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -41,9 +42,9 @@ func Create(c Config, origin string, fill func(*Host) error) error {
 // removes the mark when that is durable.
 func build(c Config, begin func(*Host) (identity.Identity, error), fill func(*Host) error) error {
 	// The directory is opened first, because an offline host would not create it.
-	dir, err := c.openDir()
+	dir, err := c.openDir(true)
 	if err != nil {
-		return err
+		return fileerr.Explain(err)
 	}
 	c.Folder = dir
 	c.Offline = true
@@ -57,7 +58,7 @@ func build(c Config, begin func(*Host) (identity.Identity, error), fill func(*Ho
 	}
 	if err != nil {
 		_ = h.Close() // it may return the same error again
-		return err
+		return fileerr.Explain(err)
 	}
 	return h.Close()
 }
@@ -96,7 +97,7 @@ func Adopt(c Config) error {
 	}
 	err = founding.MoveToNewCluster(h.rt, h.dir, c.node(), h.identity)
 	h.beginHistory()
-	return errors.Join(err, h.Close())
+	return errors.Join(fileerr.Explain(err), h.Close())
 }
 
 // Detach is for Tenet's own services. It makes a copy of a data directory of the

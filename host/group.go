@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/inbox"
 	"github.com/tenet-go/tenet/host/internal/loop"
 	"github.com/tenet-go/tenet/host/internal/members"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tap"
@@ -89,7 +90,7 @@ func (h *Host) Recover(c GroupConfig) (*Group, error) {
 	if err == nil {
 		return g, nil
 	}
-	err = fmt.Errorf("host: group %d: %w", c.ID, err)
+	err = fmt.Errorf("host: group %d: %w", c.ID, fileerr.Explain(err))
 	if _, created := h.GroupIdentity(c.ID); created {
 		return nil, err
 	}

@@ -70,7 +70,8 @@ var ErrIdentity = identity.ErrMismatch
 var ErrUnfinished = founding.ErrUnfinished
 
 // ErrMetadata means that a metadata file of the data directory, such as
-// IDENTITY, is corrupt and has no intact copy.
+// IDENTITY, is corrupt and has no intact copy. A file that cannot be read is not
+// corrupt: that error matches its cause, such as fs.ErrPermission.
 var ErrMetadata = metafile.ErrCorrupt
 
 // ErrNoResponse means that a node with Config.Join has reached no running node.

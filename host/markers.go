@@ -2,6 +2,7 @@ package host
 
 import (
 	"github.com/tenet-go/tenet/host/internal/markers"
+	"github.com/tenet-go/tenet/internal/private"
 )
 
 func (h *Host) markers(group uint64) markers.Group { return markers.Group{Dir: h.dir, ID: group} }
@@ -15,7 +16,16 @@ func (h *Host) SetIncomplete(group uint64, incomplete bool) error {
 
 // Incomplete returns what SetIncomplete has recorded. An unreadable record counts
 // as true.
-func (h *Host) Incomplete(group uint64) bool { return h.markers(group).Incomplete() }
+func (h *Host) Incomplete(group uint64) bool {
+	incomplete, err := h.markers(group).Incomplete()
+	return incomplete || err != nil
+}
+
+// ReadIncomplete is for Tenet's own services. It is Incomplete, but fails if the data
+// directory cannot be read.
+func (h *Host) ReadIncomplete(_ private.Key, group uint64) (bool, error) {
+	return h.markers(group).Incomplete()
+}
 
 // Quarantine durably records why a group's data must not be used again. The
 // host does not enforce that: a service checks Quarantined before it starts the

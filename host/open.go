@@ -20,6 +20,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/unopened"
 	"github.com/tenet-go/tenet/host/wal"
 	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -75,7 +76,7 @@ func open(ctx context.Context, c Config, identify func(*Host) (identity.Identity
 	}
 
 	if err := h.connect(first); err != nil {
-		return nil, errors.Join(err, h.log.Close(), h.unlock())
+		return nil, errors.Join(fileerr.Explain(err), h.log.Close(), h.unlock())
 	}
 	if h.foundsAlone() {
 		h.admission.AwaitDialers()
@@ -88,7 +89,7 @@ func open(ctx context.Context, c Config, identify func(*Host) (identity.Identity
 
 func (h *Host) lockDir() error {
 	var err error
-	h.dir, err = h.config.openDir()
+	h.dir, err = h.config.openDir(h.config.Offline)
 	if err != nil {
 		return err
 	}

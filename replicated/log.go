@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
@@ -167,6 +168,9 @@ func handshakeName(codec machine.Codec) string {
 // explain improves the error for a group that cannot be read, if its data was
 // written by another log.
 func (s *Server) explain(group uint64, err error) error {
+	if fileerr.CauseOf(err) != fileerr.Other {
+		return err // a second attempt may succeed, also with the same log
+	}
 	for _, l := range logs {
 		log, wrong := l.log(new(Config).logConfig(s.host.Identity()))
 		if wrong != nil {

@@ -38,9 +38,10 @@ type GroupLeft struct {
 }
 
 // Inspect reads the data directory of a stopped node. Set c.Dir or c.Folder,
-// and c.Log if the log is neither Raft nor MultiPaxos.
+// and c.Log if the log is neither Raft nor MultiPaxos. It changes nothing, and with
+// c.Dir it needs no permission to write.
 func Inspect(c Config) (Left, error) {
-	d, err := offline.Open(c.offline())
+	d, err := offline.Look(c.offline())
 	if err != nil {
 		return Left{}, fmt.Errorf("replicated: inspect a data directory: %w", err)
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/recovery/vr"
 	"github.com/tenet-go/tenet/replicated/internal/applier"
@@ -44,7 +45,7 @@ func (e *UndecodableError) Error() string {
 func (s *Server) openJournal(n *Node, snapshot uint64) error {
 	dir, err := n.host.Internal(private.Key{}).GroupDir(n.number)
 	if err != nil {
-		return fmt.Errorf("replicated: open the directory of group %d: %w", n.number, err)
+		return fmt.Errorf("replicated: open the directory of group %d: %w", n.number, fileerr.Explain(err))
 	}
 	directoryID := n.host.Identity().Folder
 	n.journal, err = replay.OpenJournal(n.rt, replay.JournalConfig{

@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/bft"
 	"github.com/tenet-go/tenet/bft/group/internal/format"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/shortage"
 	"github.com/tenet-go/tenet/machine"
@@ -129,7 +130,7 @@ func (c *checkpoints) open(config *Config) (err error) {
 		c.n.logger.Error("the stored snapshot is corrupt: the node will fetch one from its peers", "error", err)
 		return nil
 	} else if err != nil {
-		return fmt.Errorf("bft: read the snapshot: %w", err)
+		return fmt.Errorf("bft: read the snapshot: %w", fileerr.Explain(err))
 	}
 	c.stable, c.best = certificate, certificate
 	return c.n.restore(certificate.Snapshot, file)

@@ -14,6 +14,7 @@ import (
 	"github.com/tenet-go/tenet/bft"
 	"github.com/tenet-go/tenet/bft/group/internal/format"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/wire"
 )
 
@@ -43,7 +44,7 @@ func openStore(c *Config) (s store, err error) {
 		err = s.folder.Sync() // the last process may have ended before it did
 	}
 	if err != nil {
-		return s, fmt.Errorf("bft: open the directory for snapshots: %w", err)
+		return s, fmt.Errorf("bft: open the directory for snapshots: %w", fileerr.Explain(err))
 	}
 	return s, nil
 }
@@ -55,7 +56,7 @@ func (s store) load() (c format.Certificate, _ disk.File, _ error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return c, nil, nil
 	} else if err != nil {
-		return c, nil, err
+		return c, nil, fileerr.Explain(err)
 	}
 	size, err := file.Size()
 	if err != nil {

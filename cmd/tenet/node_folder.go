@@ -21,9 +21,10 @@ import (
 func newNodeInspect() *cobra.Command {
 	var asJSON bool
 	command := &cobra.Command{
-		Use:     "inspect DIR",
-		Short:   "Show the contents of a stopped node's data directory",
-		Long:    `Inspect reads the data directory as the node would at startup, so it also detects a corrupt log.`,
+		Use:   "inspect DIR",
+		Short: "Show the contents of a stopped node's data directory",
+		Long: `Inspect reads the data directory as the node would at startup, so it also detects a corrupt log.
+It changes nothing in the directory.`,
 		Example: `  tenet node inspect data/1`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
@@ -176,7 +177,11 @@ func newNodeRepair() *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("--log: %w", err)
 			}
-			if isStore(dir) {
+			store, err := isStore(dir)
+			if err != nil {
+				return err
+			}
+			if store {
 				return refuseRepair(dir)
 			}
 			if !yes {

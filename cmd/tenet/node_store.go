@@ -17,6 +17,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	hostdisk "github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/cluster"
 	shard "github.com/tenet-go/tenet/kv/shard/client"
@@ -265,15 +266,18 @@ func restoreStore(command *cobra.Command, c replicated.Config, file *os.File) er
 
 // isStore reports whether dir is the data directory of a kv/cluster, which has a
 // subdirectory for the group of the causal keys.
-func isStore(dir string) bool {
+func isStore(dir string) (bool, error) {
 	_, err := os.Stat(filepath.Join(dir, fmt.Sprintf("blobs-%d", 1<<30)))
-	return err == nil
+	if fileerr.CauseOf(err) != fileerr.Other {
+		return false, fmt.Errorf("nothing was done: %w", fileerr.Explain(err))
+	}
+	return err == nil, nil
 }
 
 // refuseStore returns an error with a remedy if dir belongs to a kv/cluster.
 func refuseStore(dir, remedy string) error {
-	if !isStore(dir) {
-		return nil
+	if store, err := isStore(dir); !store {
+		return err
 	}
 	return fmt.Errorf("nothing was done: %s belongs to a kv/cluster: %s; see docs/operate/failures.md", dir, remedy)
 }
@@ -281,7 +285,7 @@ func refuseStore(dir, remedy string) error {
 // refuseRepair returns the steps that replace the node of a kv/cluster in dir.
 func refuseRepair(dir string) error {
 	old, name := "OLD_ID", ""
-	if folder, err := hostdisk.OS(dir); err == nil {
+	if folder, err := hostdisk.ReadOnly(dir); err == nil {
 		if id, err := host.ReadIdentity(folder); err == nil { // it may be corrupt too
 			if old = fmt.Sprint(id.Node); id.Cluster != "tenet" {
 				name = " --cluster " + quote(id.Cluster)

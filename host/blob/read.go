@@ -8,6 +8,7 @@ import (
 	"io"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/machine"
 )
 
@@ -26,7 +27,7 @@ type Reader struct {
 func (s *Store) Open(b machine.Blob) (*Reader, error) {
 	file, err := s.folder.Open(nameOf(b) + wholeSuffix)
 	if err != nil {
-		return nil, fmt.Errorf("blob: open %v: %w", b, err)
+		return nil, fmt.Errorf("blob: open %v: %w", b, fileerr.Explain(err))
 	}
 	size, err := file.Size()
 	if err == nil && uint64(size) != b.Size {
@@ -57,7 +58,10 @@ func (r *Reader) Read(b []byte) (int, error) {
 			err = io.ErrUnexpectedEOF
 		}
 	}
-	return n, err
+	if err != nil {
+		return n, fileerr.Explain(err)
+	}
+	return n, nil
 }
 
 // ReadAt implements io.ReaderAt. It does not verify the content.

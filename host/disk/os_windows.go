@@ -19,7 +19,11 @@ func openFile(path string, flags int) (*os.File, error) {
 		how = syscall.CREATE_NEW
 	}
 	const shared = syscall.FILE_SHARE_READ | syscall.FILE_SHARE_WRITE | syscall.FILE_SHARE_DELETE
-	handle, err := syscall.CreateFile(name, syscall.GENERIC_READ|syscall.GENERIC_WRITE, shared, nil, how, syscall.FILE_ATTRIBUTE_NORMAL, 0)
+	access := uint32(syscall.GENERIC_READ)
+	if flags&os.O_RDWR != 0 {
+		access |= syscall.GENERIC_WRITE
+	}
+	handle, err := syscall.CreateFile(name, access, shared, nil, how, syscall.FILE_ATTRIBUTE_NORMAL, 0)
 	if err != nil {
 		return nil, &os.PathError{Op: "open", Path: path, Err: err}
 	}

@@ -1,5 +1,6 @@
 // Package datadir tells the host's files in a data directory from those of the
-// application, and erases the former.
+// application, and erases the former. It also opens a data directory for offline
+// commands.
 package datadir
 
 import (
@@ -41,20 +42,19 @@ type Verdict struct {
 	OutdatedBy machine.NodeID `json:"outdated_by,omitempty"`
 }
 
-// HasRivals reports whether RivalsFolder has files. The host reports a directory that
-// cannot be read.
-func HasRivals(folder disk.Folder) bool {
+// HasRivals reports whether RivalsFolder has files.
+func HasRivals(folder disk.Folder) (bool, error) {
 	// Sub would create the directory, so look for it first.
 	subs, err := folder.Subs()
 	if err != nil || !slices.Contains(subs, RivalsFolder) {
-		return false
+		return false, err
 	}
 	sub, err := folder.Sub(RivalsFolder)
 	if err != nil {
-		return false
+		return false, err
 	}
-	names, _ := sub.Names()
-	return len(names) > 0
+	names, err := sub.Names()
+	return len(names) > 0, err
 }
 
 // ForgetRivals removes RivalsFolder, if it exists.

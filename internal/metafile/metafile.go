@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/fileerr"
 )
 
 const (
@@ -27,8 +28,15 @@ const (
 	maxMetadataSize = 1 << 20
 )
 
-// ErrCorrupt means that neither a file nor its copy is intact.
+// ErrCorrupt means that neither a file nor its copy is intact: each was read, or is
+// missing.
 var ErrCorrupt = errors.New("corrupt, and no intact copy exists")
+
+// ErrUnreadable means that a file or its copy could not be read, so it may be intact. The
+// error has its remedy. Callers must add none that discards data.
+var ErrUnreadable = errors.New("cannot be read")
+
+var errChecksum = errors.New("checksum mismatch")
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
@@ -44,7 +52,7 @@ func verify(content []byte) (text []byte, protected bool, err error) {
 	}
 	text = content[:max(0, bytes.LastIndex(content, []byte(checksumLabel)))]
 	if !bytes.Equal(content, withChecksum(text)) || len(text) == 0 {
-		return nil, false, errors.New("checksum mismatch")
+		return nil, false, errChecksum
 	}
 	return text, true, nil
 }
@@ -67,6 +75,11 @@ func Read(folder disk.Folder, name string) ([]byte, error) {
 		return spare, nil
 	case err == nil, errors.Is(err, fs.ErrNotExist) && errors.Is(spareErr, fs.ErrNotExist):
 		return text, err
+	}
+	for _, cause := range []error{err, spareErr} {
+		if !errors.Is(cause, errChecksum) && !errors.Is(cause, fs.ErrNotExist) && cause != nil {
+			return nil, fileerr.Explain(fmt.Errorf("the file %s %w: %w", name, ErrUnreadable, cause))
+		}
 	}
 	// The causes are not wrapped: one of them may be fs.ErrNotExist.
 	return nil, fmt.Errorf("the file %s is %w (%v; %s: %v)", name, ErrCorrupt, err, name+CopySuffix, spareErr) //nolint:errorlint // see above
@@ -122,11 +135,14 @@ func Heal(folder disk.Folder, names []string, logger *slog.Logger) {
 		want := withChecksum(text)
 		original, _ := ReadPlain(folder, name)
 		for _, file := range []string{name, name + CopySuffix} {
-			if content, _ := ReadPlain(folder, file); bytes.Equal(content, want) {
+			content, readErr := ReadPlain(folder, file)
+			if bytes.Equal(content, want) {
 				continue
 			}
 			if err := errors.Join(WritePlain(folder, file, want), folder.Sync()); err != nil {
-				logger.Warn("a metadata file could not be rewritten", "file", file, "error", err)
+				logger.Warn("a metadata file could not be rewritten", "file", file, "error", fileerr.Explain(err))
+			} else if readErr != nil && !errors.Is(readErr, fs.ErrNotExist) {
+				logger.Warn("a metadata file could not be read, and was restored from its counterpart", "file", file, "error", readErr)
 			} else if !bytes.Equal(original, text) { // which is an upgrade
 				logger.Warn("a metadata file was corrupt, missing or outdated, and was restored from its counterpart", "file", file)
 			}

@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/internal/clusterid"
 	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/lookup"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -47,6 +48,7 @@ const unknownAddress = "0.0.0.0:0"
 // Enter finds out how the node's host must start. A node without data waits
 // until it can found or join a cluster, or until ctx ends.
 func Enter(ctx context.Context, c Config) (_ *Roster, _ Start, err error) {
+	defer func() { err = fileerr.Explain(err) }()
 	if err := c.complete(); err != nil {
 		return nil, Start{}, err
 	}
@@ -123,6 +125,10 @@ func (r *Roster) warnOfLoopback(ctx context.Context, bound net.Addr) {
 // decide acts on one survey of a node that has not started, until it can start or must
 // wait.
 func (r *Roster) decide(s survey, patient bool) (clusterid.Decision, error) {
+	yielded, err := datadir.HasRivals(r.config.Folder)
+	if err != nil {
+		return clusterid.Decision{}, err
+	}
 	self := r.card()
 	facts := clusterid.Facts{
 		Stage:      clusterid.Entering,
@@ -135,7 +141,7 @@ func (r *Roster) decide(s survey, patient bool) (clusterid.Decision, error) {
 		Patient:    patient,
 		Removed:    self.with(within(self.Cluster, s.cards)).removed(self.ID),
 		Outdated:   r.stored.Overtaken || r.outdated(),
-		Yielded:    datadir.HasRivals(r.config.Folder),
+		Yielded:    yielded,
 	}
 	if facts.Removed {
 		var err error

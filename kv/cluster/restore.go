@@ -15,6 +15,8 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/kv"
@@ -56,7 +58,7 @@ const (
 func Restore(c Config, backup io.Reader) (BackupInfo, error) {
 	info, err := restore(c.Config, backup)
 	if err != nil {
-		return info, fmt.Errorf("cluster: restore: %w", err)
+		return info, fmt.Errorf("cluster: restore: %w", fileerr.Explain(err))
 	}
 	return info, nil
 }
@@ -65,9 +67,11 @@ func restore(c replicated.Config, backup io.Reader) (info BackupInfo, err error)
 	if c.Peers[c.ID] == "" || c.Join || c.Dir == "" && c.Folder == nil {
 		return info, errors.New("expected a Dir, an ID that is in Peers, and no Join")
 	}
-	folder, err := dataFolder(&c)
-	if err != nil {
-		return info, err
+	folder := c.Folder
+	if folder == nil {
+		if folder, err = datadir.OpenAsOwner(c.Dir, c.Logger); err != nil {
+			return info, err
+		}
 	}
 	if id, err := host.ReadIdentity(folder); err == nil && !id.Unfinished {
 		return info, fmt.Errorf("the data directory already holds node %d of cluster %q, expected an empty directory", id.Node, id.Cluster)
@@ -166,7 +170,7 @@ func (s *Store) completeRestore(ctx context.Context, c *replicated.Config) error
 		err = errors.Join(folder.Sync(), folder.Remove(backupFile))
 	}
 	if err != nil {
-		return fmt.Errorf("cluster: the restore is not complete, and continues at the next start: %w", err)
+		return fmt.Errorf("cluster: the restore is not complete, and continues at the next start: %w", fileerr.Explain(err))
 	}
 	return nil
 }

@@ -5,10 +5,11 @@ import (
 	"fmt"
 	"hash/crc64"
 	"os"
-	"path/filepath"
+	"slices"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/kv/server/internal/member"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
 	"github.com/tenet-go/tenet/replicated"
@@ -53,12 +54,18 @@ func (s *Server) clusterID() uint64 {
 // keepLegacyID reports whether the data directory has the legacy ID. It marks a
 // directory of 20c9781, which the node's start will make unrecognizable.
 func (c *Config) keepLegacyID() (bool, error) {
+	if c.Node.Dir == "" {
+		return false, nil
+	}
+	entries, err := os.ReadDir(c.Node.Dir)
+	if fileerr.CauseOf(err) != fileerr.Other {
+		return false, err // the start reports any other error
+	}
 	has := func(name string) bool {
-		_, err := os.Stat(filepath.Join(c.Node.Dir, name))
-		return err == nil
+		return slices.ContainsFunc(entries, func(e os.DirEntry) bool { return e.Name() == name })
 	}
 	switch {
-	case c.Node.Dir == "" || !has("IDENTITY"):
+	case !has("IDENTITY"):
 		return false, nil
 	case has(legacyIDFile):
 		return true, nil

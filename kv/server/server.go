@@ -23,6 +23,7 @@ import (
 	"google.golang.org/grpc/keepalive"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/kv/server/internal/descriptors"
@@ -126,7 +127,7 @@ func startWith(ctx context.Context, c Config, startNode func(*Server, context.Co
 	s.config.Node.Network = peerNetwork{cmp.Or(c.Node.Network, transport.TCP), &s.conns, &s.metrics.peers}
 	legacy, err := c.keepLegacyID()
 	if err != nil {
-		return nil, fmt.Errorf("kv server: %w", err)
+		return nil, fmt.Errorf("kv server: %w", fileerr.Explain(err))
 	}
 	if err := startNode(s, ctx); err != nil {
 		return nil, err

@@ -17,6 +17,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
@@ -75,7 +76,7 @@ func (s *Server) startNode(ctx context.Context) (err error) {
 	}
 	c.Node.SnapshotBytes = cmp.Or(c.Node.SnapshotBytes, checkpointBytes)
 	if err := c.setStoreAside(); err != nil {
-		return fmt.Errorf("kv server: the data directory %s: %w", c.Node.Dir, err)
+		return fmt.Errorf("kv server: the data directory %s: %w", c.Node.Dir, fileerr.Explain(err))
 	}
 	dir := filepath.Join(c.Node.Dir, storeDir)
 	_, missing := os.Stat(dir)
@@ -88,8 +89,8 @@ func (s *Server) startNode(ctx context.Context) (err error) {
 		Recent:      4 << 20,
 		IndexValues: indexValues,
 	})
-	if errors.Is(err, disk.ErrLocked) || errors.Is(err, fs.ErrPermission) {
-		return fmt.Errorf("kv server: %w", err)
+	if errors.Is(err, disk.ErrLocked) || errors.Is(err, fs.ErrPermission) || fileerr.CauseOf(err) != fileerr.Other {
+		return fmt.Errorf("kv server: %w", fileerr.Explain(err))
 	} else if err != nil {
 		return fmt.Errorf("kv server: %w; see docs/etcd/storage.md#crashes-and-disk-failures", err)
 	}

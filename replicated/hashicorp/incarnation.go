@@ -16,6 +16,8 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/fileerr"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/roster"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -53,14 +55,19 @@ func (r *Raft) folder() (disk.Folder, error) {
 }
 
 // begin starts the server from its data directory.
-func (r *Raft) begin() error {
+func (r *Raft) begin() (err error) {
+	defer func() { err = fileerr.Explain(err) }()
 	folder, err := r.folder()
 	if err != nil {
 		return err
 	}
 	r.loadNames(folder)
 	c := r.config
-	if identity, err := host.ReadIdentity(folder); !errors.Is(err, fs.ErrNotExist) { // the node reports other errors
+	identity, err := host.ReadIdentity(folder)
+	if errors.Is(err, metafile.ErrUnreadable) {
+		return err // the cause may pass, and the node would then start under a wrong name
+	}
+	if !errors.Is(err, fs.ErrNotExist) { // the node reports other errors
 		return r.launch(findName(c.LocalID, identity.Node), c.Node, c.Servers)
 	}
 	subs, err := folder.Subs()

@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/wal"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
@@ -39,6 +40,7 @@ type localStore struct {
 
 // openLocal opens the log in the data directory. With existing, it creates none.
 func openLocal(c Config, existing bool) (_ *localStore, err error) {
+	defer func() { err = fileerr.Explain(err) }()
 	folder := c.Folder
 	if folder == nil {
 		if folder, err = disk.OS(c.Dir); err != nil {

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"os"
 	"slices"
 
+	"github.com/tenet-go/tenet/internal/datadir"
 	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/twopc/coordinator/internal/decision"
 )
@@ -108,8 +108,8 @@ func (s *survey) list() ([]Transaction, error) {
 }
 
 // Inspect is InDoubt for a stopped application with a local log. It finishes no
-// transaction. While the application runs, it fails with disk.ErrLocked: use
-// [Coordinator.Handler] then.
+// transaction, and changes no file. While the application runs, it fails with
+// disk.ErrLocked: use [Coordinator.Handler] then.
 func Inspect(ctx context.Context, config Config) ([]Transaction, error) {
 	config, err := config.complete()
 	if err != nil {
@@ -118,14 +118,14 @@ func Inspect(ctx context.Context, config Config) ([]Transaction, error) {
 	if config.Replicated != nil {
 		return nil, errors.New("coordinator: one replica may lack decisions: start a majority of the nodes, and query one of them")
 	}
-	if config.Folder == nil {
-		if _, err := os.Stat(config.Dir); err != nil {
-			return nil, fmt.Errorf("coordinator: data directory: %w", err)
-		}
-	}
-	store, err := openLocal(config, true)
+	view, err := datadir.Look(config.Dir, config.Folder)
 	if err != nil {
 		return nil, fmt.Errorf("coordinator: data directory %q: %w", config.Dir, err)
+	}
+	config.Folder = view
+	store, err := openLocal(config, true)
+	if err != nil {
+		return nil, fmt.Errorf("coordinator: data directory %q: %w", config.Dir, errors.Join(err, view.Close()))
 	}
 	s := &survey{ledger: store.ledger}
 	for id := range s.ledger.incarnations {
@@ -134,7 +134,7 @@ func Inspect(ctx context.Context, config Config) ([]Transaction, error) {
 	guardResources(store.rt, config, func(error) {}) // a scan stops nothing
 	s.scan(ctx, store.rt, config)
 	list, err := s.list()
-	return list, errors.Join(err, store.Close(ctx))
+	return list, errors.Join(err, store.Close(ctx), view.Close())
 }
 
 // Resolve commits or aborts a transaction that is Unvouched, or that waits for a

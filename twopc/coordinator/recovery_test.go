@@ -185,7 +185,9 @@ func TestAMissingResource(t *testing.T) {
 func TestInspectAndHandler(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		id := w.start().dieHalfway()
-		list, err := Inspect(t.Context(), w.process().config)
+		inspected := w.process().config
+		w.disk.FailWrite("*") // Inspect writes nothing
+		list, err := Inspect(t.Context(), inspected)
 		require.NoError(t, err)
 		require.Equal(t, []Transaction{{id, Committing, "the log has a commit record", map[string]string{id + "-0001": "b"}}}, list)
 

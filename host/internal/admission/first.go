@@ -142,8 +142,8 @@ func (l Local) execute(d clusterid.Decision) error {
 
 // readWiped returns whether execute has stored that the node has lost its disk.
 func (l Local) readWiped() (wiped bool, _ error) {
-	if !datadir.HasRivals(l.Dir) {
-		return false, nil
+	if has, err := datadir.HasRivals(l.Dir); !has {
+		return false, err
 	}
 	sub, err := l.Dir.Sub(datadir.RivalsFolder)
 	if err != nil {

@@ -29,8 +29,15 @@ func CheckEmpty(dir disk.Folder, joins bool) error {
 	if err != nil {
 		return fmt.Errorf("host: read the data directory: %w", err)
 	}
+	if erased {
+		subs = nil // Files has listed the host's files in them
+	}
 	for _, name := range subs {
-		if !erased && hasData(dir, name) {
+		found, err := hasData(dir, name)
+		if err != nil {
+			return fmt.Errorf("host: read the data directory: %w", err)
+		}
+		if found {
 			names = append(names, name+"/")
 		}
 	}
@@ -60,19 +67,19 @@ func precedesIdentity(name string, joins bool) bool {
 }
 
 // hasData reports whether a subdirectory has the data of a node or of etcd.
-func hasData(parent disk.Folder, name string) bool {
+func hasData(parent disk.Folder, name string) (bool, error) {
 	const etcdDir = "member"
 	if name != LogDir && name != etcdDir {
-		return strings.HasPrefix(name, blobsPrefix)
+		return strings.HasPrefix(name, blobsPrefix), nil
 	}
 	dir, err := parent.Sub(name)
 	if err != nil {
-		return true
+		return false, err
 	}
 	if name == etcdDir {
-		subs, _ := dir.Subs() // after an error, the directory is not recognized
-		return slices.Contains(subs, "wal") || slices.Contains(subs, "snap")
+		subs, err := dir.Subs()
+		return slices.Contains(subs, "wal") || slices.Contains(subs, "snap"), err
 	}
 	segments, err := dir.Names()
-	return err != nil || len(segments) > 0
+	return len(segments) > 0, err
 }

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/internal/layout"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/sched"
 )
@@ -28,11 +30,20 @@ func (g Group) SetIncomplete(incomplete bool) error {
 	return errors.Join(metafile.Remove(g.Dir, name), g.Dir.Sync())
 }
 
-// Incomplete returns what SetIncomplete has recorded. An unreadable marker counts as
-// true.
-func (g Group) Incomplete() bool {
-	_, err := layout.Read(g.Dir, layout.IncompleteFile(g.ID))
-	return !errors.Is(err, fs.ErrNotExist)
+// Incomplete returns what SetIncomplete has recorded. A marker that exists counts, even if
+// it is corrupt or cannot be read.
+func (g Group) Incomplete() (bool, error) {
+	name := layout.IncompleteFile(g.ID)
+	_, err := layout.Read(g.Dir, name)
+	if !errors.Is(err, metafile.ErrUnreadable) {
+		return !errors.Is(err, fs.ErrNotExist), nil
+	}
+	// Without a free descriptor, the open of a missing file fails in that way too.
+	names, err := g.Dir.Names()
+	if err != nil {
+		return false, fmt.Errorf("host: look for the file %s: %w", name, fileerr.Explain(err))
+	}
+	return slices.Contains(names, name) || slices.Contains(names, name+metafile.CopySuffix), nil
 }
 
 // Quarantine durably records why the group's data must not be used again.
@@ -52,7 +63,7 @@ func (g Group) Quarantined() (string, error) {
 		return "", nil
 	}
 	if err != nil {
-		return "", fmt.Errorf("host: the file %s: %w", name, err)
+		return "", fmt.Errorf("host: the file %s: %w", name, fileerr.Explain(err))
 	}
 	return fmt.Sprintf("the file %s reports: %s", name, reason), nil
 }
@@ -82,7 +93,7 @@ func (g Group) Discarded() (string, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", nil
 	}
-	return string(reason), err
+	return string(reason), fileerr.Explain(err)
 }
 
 // RemoveAll removes the group's markers. It does not sync the directory.

@@ -25,7 +25,7 @@ var ErrMismatch = errors.New("the application's database does not match the data
 // in the data directory.
 type Directory interface {
 	SetIncomplete(group uint64, incomplete bool) error
-	Incomplete(group uint64) bool
+	ReadIncomplete(_ private.Key, group uint64) (bool, error)
 	Discarded(group uint64) (string, error)
 }
 

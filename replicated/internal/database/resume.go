@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/replicated/internal/checkpoint"
 	"github.com/tenet-go/tenet/replicated/internal/storedlog"
@@ -62,7 +63,10 @@ func (d *Database) Resume(s *Startup) error {
 // checkReadable returns an error unless the database is complete and its records can
 // be read. readErr is the result of reading its owner.
 func (d *Database) checkReadable(readErr error) error {
-	incomplete := d.config.Directory.Incomplete(d.config.GroupID)
+	incomplete, err := d.config.Directory.ReadIncomplete(private.Key{}, d.config.GroupID)
+	if err != nil {
+		return err
+	}
 	// An interrupted Restore explains invalid records, but not a failed read.
 	if incomplete && (readErr == nil || errors.Is(readErr, rsm.ErrRecords)) {
 		return fmt.Errorf("%w: its replacement was interrupted", ErrMismatch)

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/applier"
 	"github.com/tenet-go/tenet/replicated/internal/compare"
@@ -23,7 +24,6 @@ type memory struct {
 }
 
 func (m *memory) Record(key uint32) (string, error) { return m.records[key], nil }
-func (m *memory) Incomplete(uint64) bool            { return m.incomplete }
 func (*memory) Discarded(uint64) (string, error)    { return "", nil }
 
 func (m *memory) Commit(records []rsm.Record) error {
@@ -32,6 +32,8 @@ func (m *memory) Commit(records []rsm.Record) error {
 	}
 	return nil
 }
+
+func (m *memory) ReadIncomplete(private.Key, uint64) (bool, error) { return m.incomplete, nil }
 
 func (m *memory) SetIncomplete(_ uint64, incomplete bool) error {
 	m.incomplete = incomplete

@@ -3,13 +3,17 @@
 package offline
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"log/slog"
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/warnings"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -42,6 +46,8 @@ type Directory struct {
 	Groups []Group
 
 	logger *slog.Logger
+	// view is set if the directory is only read.
+	view *datadir.View
 	// log is the protocol for the groups that the directory does not have.
 	log replog.Protocol
 }
@@ -68,8 +74,50 @@ func Open(c Config) (*Directory, error) {
 	return d, nil
 }
 
+// Look is Open for a caller that only reads. It changes nothing in the directory, and
+// needs no permission to write there.
+func Look(c Config) (*Directory, error) {
+	d, err := LookAtHost(c)
+	if err != nil {
+		return nil, err
+	}
+	if err := d.readWithAny(c.Logs); err != nil {
+		return nil, errors.Join(err, d.Close())
+	}
+	return d, nil
+}
+
+// LookAtHost is Look, but reads no group.
+func LookAtHost(c Config) (_ *Directory, err error) {
+	if c.Dir == "" && c.Folder == nil {
+		return nil, errors.New("configuration: the field Dir is not set, expected a data directory")
+	}
+	name := cmp.Or(c.Dir, "the directory")
+	view, err := datadir.Look(c.Dir, c.Folder)
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrExist) {
+		return nil, fmt.Errorf("%s is not the data directory of a node: %w", name, err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if _, err := host.ReadIdentity(view); errors.Is(err, fs.ErrNotExist) {
+		return nil, errors.Join(fmt.Errorf("%s is not the data directory of a node: %w", name, err), view.Close())
+	}
+	h, err := host.Open(host.Config{Folder: view, Logger: c.Logger, Offline: true})
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("in %s: %w", name, err), view.Close())
+	}
+	return &Directory{Host: h, logger: warnings.Logger(c.Logger), view: view}, nil
+}
+
 // Close closes the directory.
-func (d *Directory) Close() error { return d.Host.Close() }
+func (d *Directory) Close() error {
+	err := d.Host.Close()
+	if d.view == nil {
+		return err
+	}
+	return errors.Join(err, d.view.Close())
+}
 
 func (d *Directory) readWithAny(logs []Log) error {
 	var failures []error
@@ -77,6 +125,9 @@ func (d *Directory) readWithAny(logs []Log) error {
 		err := d.read(log)
 		if err == nil {
 			return nil
+		}
+		if fileerr.CauseOf(err) != fileerr.Other {
+			return fileerr.Explain(err) // it is no sign of another protocol
 		}
 		if log.Name != "" {
 			err = fmt.Errorf("as %s: %w", log.Name, err)

@@ -69,7 +69,7 @@ func (d *Directory) planRecovery(configs []Config) (records groupRecords, err er
 		}
 	}()
 	for _, c := range configs {
-		other, err := Open(c)
+		other, err := Look(c)
 		if err != nil {
 			return nil, err
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/sched"
 )
 
@@ -74,6 +75,10 @@ func OpenJournal(rt *sched.Scheduler, c JournalConfig) (*Journal, error) {
 		file:   newFile(c.Dir, c.Owner),
 	}
 	invalid, err := j.file.load(&j.record)
+	// Only a failing disk can keep the file from being read for good.
+	if cause := fileerr.CauseOf(err); cause != fileerr.Other && cause != fileerr.Device {
+		return nil, fmt.Errorf("replicated: read the file %s of group %d: %w", datadir.ResultsFile, c.GroupID, fileerr.Explain(err))
+	}
 	if err != nil {
 		return nil, fmt.Errorf("replicated: read the file %s of group %d: %w; "+
 			"remove the cause, or delete the file to start without checking the replay",

@@ -16,6 +16,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/blob"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
@@ -145,7 +146,12 @@ func (s *Scrubber) check(b machine.Blob, rejectedBy machine.NodeID) {
 	if b.Size == 0 || s.config.Witness() {
 		return // the node has stored no state
 	}
-	if err := s.verify(b); err != nil {
+	err := s.verify(b)
+	if fileerr.CauseOf(err) == fileerr.Shortage {
+		// That says nothing about the file, and a new snapshot would need more of what is short.
+		s.config.Logger.Warn("the snapshot could not be verified, and will be read again later",
+			"group", s.config.GroupID, "index", b.Index, "error", err)
+	} else if err != nil {
 		s.replace(b, err, false)
 		return
 	}

@@ -2,7 +2,9 @@ package scrub
 
 import (
 	"io"
+	"io/fs"
 	"log/slog"
+	"syscall"
 	"testing"
 	"time"
 
@@ -22,13 +24,22 @@ type node struct {
 	newest   machine.Blob
 	applied  uint64
 	reported bool
+	// refusal, if set, is why the next OpenBlob fails.
+	refusal error
 }
 
-func (n *node) OpenBlob(b machine.Blob) (*blob.Reader, error) { return n.blobs.Open(b) }
-func (n *node) LogState() (replog.State, bool)                { return replog.State{Snapshot: n.newest}, true }
-func (n *node) SetProblem(string)                             { n.reported = true }
-func (*node) ClearProblem()                                   {}
-func (*node) Err() error                                      { return nil }
+func (n *node) OpenBlob(b machine.Blob) (*blob.Reader, error) {
+	if cause := n.refusal; cause != nil {
+		n.refusal = nil
+		return nil, &fs.PathError{Op: "open", Path: "snapshot", Err: cause}
+	}
+	return n.blobs.Open(b)
+}
+
+func (n *node) LogState() (replog.State, bool) { return replog.State{Snapshot: n.newest}, true }
+func (n *node) SetProblem(string)              { n.reported = true }
+func (*node) ClearProblem()                    {}
+func (*node) Err() error                       { return nil }
 
 func (n *node) compact() error {
 	w, err := n.blobs.Create()
@@ -45,19 +56,22 @@ func (n *node) compact() error {
 func TestCheckReplacesAnUnusableSnapshot(t *testing.T) {
 	for name, c := range map[string]struct {
 		deleted    bool
+		refusal    error
 		rejectedBy machine.NodeID
 		applied    uint64
 		replaced   uint64
 		newest     uint64
 	}{
 		"it is intact":                 {applied: 7, newest: 5},
+		"descriptors are short":        {refusal: syscall.EMFILE, applied: 7, newest: 5},
+		"the disk cannot read it":      {refusal: syscall.EIO, applied: 7, replaced: 1, newest: 7},
 		"a later one replaces it":      {deleted: true, applied: 7, replaced: 1, newest: 7},
 		"it is written again":          {deleted: true, applied: 5, replaced: 1, newest: 5},
 		"a follower needs a later one": {rejectedBy: 2, applied: 5, replaced: 1, newest: 6},
 	} {
 		blobs, err := blob.Open(disktest.New(1).Folder())
 		require.NoError(t, err)
-		n := &node{blobs: blobs, applied: 5}
+		n := &node{blobs: blobs, applied: 5, refusal: c.refusal}
 		require.NoError(t, n.compact())
 		n.applied = c.applied
 		if c.deleted {

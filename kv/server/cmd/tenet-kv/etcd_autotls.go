@@ -13,6 +13,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/fileerr"
 )
 
 // selfSigned returns the files of a certificate for the hosts of urls. It creates
@@ -30,9 +31,13 @@ func (e *etcdFlags) selfSigned(port string, urls []string) (cert, key string, er
 	}
 	files, err := etcdtransport.SelfCert(zap.NewNop(), filepath.Join(e.dir(), "fixtures", port), hosts, uint(years))
 	if err != nil {
-		return "", "", fmt.Errorf("create a self-signed %s certificate: %w", port, err)
+		return "", "", fmt.Errorf("create a self-signed %s certificate: %w", port, fileerr.Explain(err))
 	}
-	if _, err := tls.LoadX509KeyPair(files.CertFile, files.KeyFile); err != nil { // a crash may have truncated them
+	_, err = tls.LoadX509KeyPair(files.CertFile, files.KeyFile)
+	if fileerr.CauseOf(err) != fileerr.Other {
+		return "", "", fmt.Errorf("read the self-signed %s certificate: %w", port, fileerr.Explain(err))
+	}
+	if err != nil { // a crash may have truncated them
 		return "", "", fmt.Errorf("read the self-signed %s certificate: %w: delete %s to get a new one", port, err, filepath.Dir(files.CertFile))
 	}
 	return files.CertFile, files.KeyFile, nil

@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/kv/server/internal/etcdsnapshot"
 	"github.com/tenet-go/tenet/kv/server/internal/member"
 	"github.com/tenet-go/tenet/replicated"
@@ -98,7 +99,7 @@ func (e *etcdFlags) prepareDataDir(ctx context.Context) (_ host.Identity, found 
 func (e *etcdFlags) readIdentity() (identity host.Identity, found bool, _ error) {
 	folder, err := disk.OS(e.dir())
 	if err != nil {
-		return identity, false, fmt.Errorf("--data-dir: %w", err)
+		return identity, false, fmt.Errorf("--data-dir: %w", fileerr.Explain(err))
 	}
 	if identity, err = host.ReadIdentity(folder); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return identity, false, fmt.Errorf("--data-dir %s: %w", e.dir(), err)

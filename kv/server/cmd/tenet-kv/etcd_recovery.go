@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/kv/server/internal/etcdsnapshot"
 	"github.com/tenet-go/tenet/replicated"
@@ -19,6 +20,9 @@ import (
 // created it. As in etcd, the members are those that etcdutl was given.
 func (e *etcdFlags) adoptRestored(ctx context.Context) error {
 	members, err := etcdsnapshot.RestoredMembers(e.dir())
+	if fileerr.CauseOf(err) != fileerr.Other {
+		return fmt.Errorf("read etcd's files in --data-dir %s: %w", e.dir(), fileerr.Explain(err))
+	}
 	if err != nil {
 		return errors.Join(e.holdsEtcdData(), err)
 	} else if len(members) == 0 {
@@ -44,7 +48,7 @@ func (e *etcdFlags) adoptRestored(ctx context.Context) error {
 	node.Logger = e.config.Node.Logger
 	summary, err := etcdsnapshot.Adopt(ctx, node)
 	if err != nil {
-		return fmt.Errorf("import etcd's files in --data-dir %s: %w", e.dir(), err)
+		return fmt.Errorf("import etcd's files in --data-dir %s: %w", e.dir(), fileerr.Explain(err))
 	}
 	node.Logger.Info("imported what etcdutl has restored; the subdirectory member.imported can be deleted", "revision", summary.Revision, "keys", summary.Keys)
 	return nil
@@ -94,6 +98,8 @@ func (e *etcdFlags) forceNewCluster() error {
 	path := filepath.Join(e.dir(), forcedFile)
 	last, begun, err := readForcing(dir)
 	switch {
+	case fileerr.CauseOf(err) != fileerr.Other:
+		return fileerr.Explain(err)
 	case err != nil:
 		return fmt.Errorf("read %s: %w: delete the file, and set the flag only to force a new cluster now", path, err)
 	case e.forceNew && last.Done:

@@ -56,6 +56,8 @@ func TestMain(m *testing.M) {
 type program struct {
 	t   *testing.T
 	env []string
+	// user, if set, is the user of the process.
+	user *syscall.Credential
 	// log has the output of all starts. A failed test prints it.
 	log     string
 	process *os.Process
@@ -75,17 +77,16 @@ func newProgram(t *testing.T, name string) *program {
 }
 
 func (p *program) exec(args ...string) {
-	self, err := os.Executable()
-	require.NoError(p.t, err)
 	log, err := os.OpenFile(p.log, os.O_APPEND|os.O_WRONLY, 0)
 	require.NoError(p.t, err)
 
-	command := exec.Command(self, args...)
+	// Another user cannot enter the directory of the test binary.
+	command := exec.Command("/proc/self/exe", args...)
 	command.Env = append([]string{asProgram + "=1"}, p.env...)
 	command.Stdout = log
 	command.Stderr = log
 	// A test that times out runs no cleanup.
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Credential: p.user}
 	require.NoError(p.t, command.Start())
 	require.NoError(p.t, log.Close())
 

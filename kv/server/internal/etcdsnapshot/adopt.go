@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -66,6 +67,9 @@ func RestoredMembers(dir string) (members []Member, err error) {
 	})
 	// etcdutl writes one entry for each member, in term 1. Any leader has a later term.
 	if err != nil || len(members) == 0 || !bytes.Equal(values["term"], bigEndian(1)) || !bytes.Equal(values["consistent_index"], bigEndian(uint64(len(members)))) {
+		if fileerr.CauseOf(err) != fileerr.Other {
+			return nil, err // files that were not read may be unused
+		}
 		return nil, errors.Join(ErrUsed, err)
 	}
 	return members, nil

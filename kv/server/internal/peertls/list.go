@@ -1,6 +1,7 @@
 package peertls
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -53,7 +54,11 @@ func newList(own []string, peers [][]string, before List) List {
 // Load sets the schemes for the start of a member: those in its data directory, or
 // else those of the peer URLs in its flags.
 func (n *Network) Load(dir disk.Folder, own []string, peers [][]string) error {
-	if err := metafile.ReadJSON(dir, file, &n.stored); err != nil {
+	err := metafile.ReadJSON(dir, file, &n.stored)
+	if errors.Is(err, metafile.ErrUnreadable) {
+		return fmt.Errorf("read the schemes of the peer URLs: %w", err)
+	}
+	if err != nil {
 		return fmt.Errorf("read the schemes of the peer URLs: %w: delete %s and its copy to use those of --initial-cluster", err, file)
 	}
 	n.mu.Lock()

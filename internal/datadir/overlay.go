@@ -1,4 +1,4 @@
-package storedlog
+package datadir
 
 import (
 	"errors"
@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // Overlay is a disk.Folder that shows the files of another one, and keeps all
@@ -17,6 +18,7 @@ import (
 // and takes the memory of about two segments.
 type Overlay struct {
 	base disk.Folder // nil for a directory that only exists in memory
+	rt   *sched.Scheduler
 
 	mu    sync.Mutex
 	files map[string]*overlayFile
@@ -35,10 +37,10 @@ func NewOverlay(base disk.Folder) (*Overlay, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := emptyOverlay()
+	o := emptyOverlay(sched.Of(base))
 	o.base = base
 	for _, name := range names {
-		o.files[name] = &overlayFile{unopened: name}
+		o.files[name] = &overlayFile{rt: o.rt, unopened: name}
 	}
 	for _, name := range subs {
 		o.subs[name] = nil
@@ -46,19 +48,22 @@ func NewOverlay(base disk.Folder) (*Overlay, error) {
 	return o, nil
 }
 
-func emptyOverlay() *Overlay {
-	return &Overlay{files: map[string]*overlayFile{}, subs: map[string]*Overlay{}}
+func emptyOverlay(rt *sched.Scheduler) *Overlay {
+	return &Overlay{rt: rt, files: map[string]*overlayFile{}, subs: map[string]*Overlay{}}
 }
+
+// Scheduler returns that of the underlying directory: see sched.Of.
+func (o *Overlay) Scheduler() *sched.Scheduler { return o.rt }
 
 // Close closes the files of the underlying directory.
 func (o *Overlay) Close() {
-	o.mu.Lock()
+	o.rt.Lock(&o.mu)
 	defer o.mu.Unlock()
 	for _, file := range o.opened {
 		_ = file.Close() // it was only read
 	}
-	for _, sub := range o.subs {
-		if sub != nil {
+	for _, name := range slices.Sorted(maps.Keys(o.subs)) {
+		if sub := o.subs[name]; sub != nil {
 			sub.Close()
 		}
 	}
@@ -66,18 +71,18 @@ func (o *Overlay) Close() {
 
 // Create implements disk.Folder.
 func (o *Overlay) Create(name string) (disk.File, error) {
-	o.mu.Lock()
+	o.rt.Lock(&o.mu)
 	defer o.mu.Unlock()
 	if o.files[name] != nil {
 		return nil, &fs.PathError{Op: "create", Path: name, Err: fs.ErrExist}
 	}
-	o.files[name] = new(overlayFile)
+	o.files[name] = &overlayFile{rt: o.rt}
 	return o.files[name], nil
 }
 
 // Open implements disk.Folder.
 func (o *Overlay) Open(name string) (disk.File, error) {
-	o.mu.Lock()
+	o.rt.Lock(&o.mu)
 	defer o.mu.Unlock()
 	file := o.files[name]
 	if file == nil {
@@ -101,7 +106,7 @@ func (o *Overlay) Open(name string) (disk.File, error) {
 
 // Rename implements disk.Folder.
 func (o *Overlay) Rename(from, to string) error {
-	o.mu.Lock()
+	o.rt.Lock(&o.mu)
 	defer o.mu.Unlock()
 	file := o.files[from]
 	if file == nil {
@@ -114,7 +119,7 @@ func (o *Overlay) Rename(from, to string) error {
 
 // Remove implements disk.Folder, but only for files.
 func (o *Overlay) Remove(name string) error {
-	o.mu.Lock()
+	o.rt.Lock(&o.mu)
 	defer o.mu.Unlock()
 	if o.files[name] == nil {
 		return &fs.PathError{Op: "remove", Path: name, Err: fs.ErrNotExist}
@@ -125,26 +130,28 @@ func (o *Overlay) Remove(name string) error {
 
 // Names implements disk.Folder.
 func (o *Overlay) Names() ([]string, error) {
-	o.mu.Lock()
+	o.rt.Lock(&o.mu)
 	defer o.mu.Unlock()
 	return slices.Sorted(maps.Keys(o.files)), nil
 }
 
 // Subs implements disk.Folder.
 func (o *Overlay) Subs() ([]string, error) {
-	o.mu.Lock()
+	o.rt.Lock(&o.mu)
 	defer o.mu.Unlock()
 	return slices.Sorted(maps.Keys(o.subs)), nil
 }
 
 // Sub implements disk.Folder.
 func (o *Overlay) Sub(name string) (disk.Folder, error) {
-	o.mu.Lock()
+	o.rt.Lock(&o.mu)
 	defer o.mu.Unlock()
 	sub, exists := o.subs[name]
+	// A symbolic link to a directory is listed as a file.
+	mayBeLink := o.files[name] != nil && o.base != nil
 	switch {
-	case !exists:
-		sub = emptyOverlay()
+	case !exists && !mayBeLink:
+		sub = emptyOverlay(o.rt)
 	case sub == nil:
 		base, err := o.base.Sub(name)
 		if err != nil {
@@ -168,6 +175,7 @@ func (*Overlay) Lock() (unlock func() error, err error) { return func() error { 
 
 // overlayFile is a file of an Overlay.
 type overlayFile struct {
+	rt *sched.Scheduler
 	// unopened is the file's name in the underlying directory, until base is set.
 	unopened string
 	base     disk.File // nil for a file that only exists in memory
@@ -183,7 +191,7 @@ type write struct {
 }
 
 func (f *overlayFile) ReadAt(b []byte, offset int64) (int, error) {
-	f.mu.Lock()
+	f.rt.Lock(&f.mu)
 	defer f.mu.Unlock()
 	wanted := len(b)
 	b = b[:max(0, min(int64(wanted), f.size-offset))]
@@ -213,7 +221,7 @@ func (f *overlayFile) ReadAt(b []byte, offset int64) (int, error) {
 }
 
 func (f *overlayFile) WriteAt(b []byte, offset int64) (int, error) {
-	f.mu.Lock()
+	f.rt.Lock(&f.mu)
 	defer f.mu.Unlock()
 	f.writes = append(f.writes, write{offset: offset, data: slices.Clone(b)})
 	f.size = max(f.size, offset+int64(len(b)))
@@ -221,7 +229,7 @@ func (f *overlayFile) WriteAt(b []byte, offset int64) (int, error) {
 }
 
 func (f *overlayFile) Size() (int64, error) {
-	f.mu.Lock()
+	f.rt.Lock(&f.mu)
 	defer f.mu.Unlock()
 	return f.size, nil
 }

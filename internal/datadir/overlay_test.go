@@ -1,4 +1,4 @@
-package storedlog
+package datadir
 
 import (
 	"io"
