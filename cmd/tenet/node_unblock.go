@@ -10,7 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	hostdisk "github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/unblock"
 )
 
@@ -26,9 +27,9 @@ func newNodeUnblock() *cobra.Command {
 		RunE: func(command *cobra.Command, args []string) error {
 			// Opening the directory would create it.
 			if _, err := os.Stat(dir); err != nil {
-				return fmt.Errorf("--dir: %w", err)
+				return fmt.Errorf("--dir: %w", fileerr.Explain(err))
 			}
-			folder, err := hostdisk.OS(dir)
+			folder, err := datadir.OpenAsOwner(dir, nil)
 			if err != nil {
 				return err
 			}
@@ -50,7 +51,7 @@ func newNodeUnblock() *cobra.Command {
 			if errors.Is(err, unblock.ErrResponds) {
 				return fmt.Errorf("%w, or pass --force if another node has that address now", err)
 			} else if err != nil {
-				return err
+				return fileerr.Explain(err)
 			}
 			fmt.Fprintf(out, "%s: removed\n", dir)
 			return nil

@@ -1,10 +1,13 @@
 package markers
 
 import (
+	"io/fs"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/internal/metafile"
 )
@@ -32,9 +35,31 @@ func TestEachEndedQuarantineHasItsOwnText(t *testing.T) {
 
 func TestAnUnreadableMarkerCountsAsIncomplete(t *testing.T) {
 	g := Group{Dir: disktest.New(1).Folder(), ID: 7}
-	require.False(t, g.Incomplete())
+	require.False(t, isIncomplete(t, g))
 	require.NoError(t, metafile.WritePlain(g.Dir, "INCOMPLETE-7", []byte("{")))
-	require.True(t, g.Incomplete())
+	require.True(t, isIncomplete(t, g))
 	require.NoError(t, g.RemoveAll())
-	require.False(t, g.Incomplete())
+	require.False(t, isIncomplete(t, g))
+}
+
+func isIncomplete(t *testing.T, g Group) bool {
+	t.Helper()
+	incomplete, err := g.Incomplete()
+	require.NoError(t, err)
+	return incomplete
+}
+
+// unopenable is a directory in which each open fails, even that of a missing file.
+type unopenable struct{ disk.Folder }
+
+func (unopenable) Open(name string) (disk.File, error) {
+	return nil, &fs.PathError{Op: "open", Path: name, Err: syscall.EMFILE}
+}
+
+// A node overwrites a database that is marked as incomplete.
+func TestAFailedOpenIsNoMarker(t *testing.T) {
+	g := Group{Dir: unopenable{disktest.New(1).Folder()}, ID: 1}
+	require.False(t, isIncomplete(t, g))
+	require.NoError(t, g.SetIncomplete(true))
+	require.True(t, isIncomplete(t, g))
 }
