@@ -17,9 +17,9 @@ import (
 // applied the log, or why it cannot. Package membership has the leader's part.
 
 // ErrCannotApply means that a node has not become a voter, because it cannot apply the
-// log: for example, Apply panics there, or its build is too old. The error has the node's
-// reason, and also matches ErrUnknown. The node stays a learner. Fix the cause, restart
-// the node and repeat the call, or remove the node.
+// log: for example, Apply panics there or has other results, or its build is too old. The
+// error has the node's reason, and also matches ErrUnknown. The node stays a learner. Fix
+// the cause, restart the node and repeat the call, or remove the node.
 var ErrCannotApply = membership.ErrCannotApply
 
 // receivePromotion handles a notification that is about a promotion, and reports whether
@@ -36,7 +36,8 @@ func (n *Node) receivePromotion(from machine.NodeID, r message.Response) bool {
 	return false
 }
 
-// appliedReport tells whether the node has applied the log up to index. It does not block.
+// appliedReport tells whether the node has applied the log up to index, with the results of
+// the voters. It does not block.
 func (n *Node) appliedReport(index uint64) message.AppliedReport {
 	// A failed node stays connected until it is closed.
 	if failure := n.hostFailure(); failure != nil {
@@ -54,11 +55,19 @@ func (n *Node) appliedReport(index uint64) message.AppliedReport {
 	}
 	switch {
 	case n.group.Err() != nil, errors.Is(err, context.Canceled):
-		// The node is closing, or is not there yet.
+		return report // the node is closing, or is not there yet
 	case err != nil:
 		return failureReport(err)
-	default:
+	}
+
+	compared, err := n.comparison.Vouch(index)
+	switch {
+	case err != nil:
+		return failureReport(err)
+	case compared:
 		report.Confirmed = index
+	default:
+		report.Reason = "its results are not compared with those of the voters"
 	}
 	return report
 }

@@ -46,13 +46,9 @@ var upgradeSteps = map[string]func(*deployment){
 		d.deploy(stockWithoutTrace(true))
 	},
 	"rename or retype a field of a command": func(d *deployment) {
-		// These callers are deployed with their nodes. The first command after the last
-		// restart activates the version, so no rollback follows.
-		d.fallsBack = true
-		d.restartInTurn(stockWithARetypedCommand())
-		d.current = stockWithARetypedCommand()
-		d.fallsBack = false
-		d.callers = d.current
+		d.callersInNodes = true
+		d.deploy(stockWithARetypedCommand())
+		d.activate(1)
 	},
 	"rename any field only in Go": func(d *deployment) {
 		d.deploy(stockWithOtherGoNames())
@@ -134,9 +130,9 @@ type deployment struct {
 	// was deployed, and callers the one whose commands are sent.
 	builds           map[machine.NodeID]stockBuild
 	current, callers stockBuild
-	// fallsBack makes each node first try the commands of its own build.
-	fallsBack     bool
-	withSnapshots bool
+	// callersInNodes makes each node send the commands of its own build, once it may.
+	callersInNodes bool
+	withSnapshots  bool
 	// items is the sum of the acknowledged commands.
 	items int
 }
@@ -167,19 +163,27 @@ func (d *deployment) soon() context.Context {
 
 // send returns a rejection by the application. Any other error fails the test.
 func (d *deployment) send(id machine.NodeID, n int) error {
-	err := replicated.ErrVersion
-	if d.fallsBack {
-		err = d.builds[id].send(d.soon(), d.Node(id), n)
+	caller := d.callers
+	if d.callersInNodes {
+		caller = formOfCommands(d.t, d.Node(id), 1, firstStock(), d.builds[id])
 	}
-	if errors.Is(err, replicated.ErrVersion) {
-		err = d.callers.send(d.soon(), d.Node(id), n)
-	}
+	err := caller.send(d.soon(), d.Node(id), n)
 	if _, rejected := errors.AsType[*replicated.RejectedError](err); rejected {
 		return err
 	}
 	require.NoError(d.t, err)
 	d.items += n
 	return nil
+}
+
+// formOfCommands chooses as a caller does that is deployed with its node.
+func formOfCommands(t *testing.T, node *replicated.Node, version uint64, oldForm, newForm stockBuild) stockBuild {
+	status, err := node.Status()
+	require.NoError(t, err)
+	if status.RequiredVersion >= version {
+		return newForm
+	}
+	return oldForm
 }
 
 // work sends commands with each kind of outcome through each node.

@@ -425,7 +425,7 @@ func TestANewNodeOverwritesItsPredecessorsDatabase(t *testing.T) {
 		setBroken("Snapshot")
 		four := c.Join()
 		err := c.Node(1).Add(limited(t, 5*time.Second), four)
-		require.ErrorContains(t, err, "node 4 applies nothing yet: the application's database is unusable")
+		require.ErrorContains(t, err, "node 4 is not ready for a vote yet: the application's database is unusable")
 		c.Crash(4) // with entries in its log, and still the old database
 		setBroken("")
 		c.Start(4)

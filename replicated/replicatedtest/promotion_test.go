@@ -19,7 +19,7 @@ import (
 // joiner is a build of the counter. Its zero value is correct, and has version 2.
 type joiner struct {
 	counter
-	panics, cannotRestore, outdated bool
+	panics, cannotRestore, outdated, miscounts bool
 	// applyTime and restoreTime are how long those calls take.
 	applyTime, restoreTime time.Duration
 }
@@ -35,6 +35,9 @@ func (j *joiner) Apply(index uint64, command string) string {
 	time.Sleep(j.applyTime) // virtual
 	if j.panics {
 		panic("no such account")
+	}
+	if j.miscounts {
+		j.value++
 	}
 	return j.counter.Apply(index, command)
 }
@@ -121,6 +124,7 @@ func TestNodeThatCannotApplyStaysALearnerUntilItIsFixed(t *testing.T) {
 		reason  string
 	}{
 		"panic":    {joiner{panics: true}, func(*testing.T, *growing) {}, "no such account"},
+		"results":  {joiner{miscounts: true}, func(*testing.T, *growing) {}, "differs from that of"},
 		"version":  {joiner{outdated: true}, requireVersion, "version 2"},
 		"snapshot": {joiner{cannotRestore: true}, compactAll, "unknown snapshot format"},
 	} {
@@ -145,6 +149,27 @@ func TestNodeThatCannotApplyStaysALearnerUntilItIsFixed(t *testing.T) {
 			})
 		})
 	}
+}
+
+// With a fourth voter that stops, the two others would have no quorum.
+func TestNodeWithOtherResultsDoesNotCostTheQuorum(t *testing.T) {
+	onGrowing(t, 3, func(t *testing.T, c *growing) {
+		c.Crash(3)
+		c.Leader()
+		requireCannotApply(t, c.Node(1).Add(soon(t), c.join(joiner{miscounts: true})), "differs from that of")
+		time.Sleep(time.Minute) // virtual
+		countTo(t, c.Node(1), 2)
+	})
+}
+
+func TestNodeThatSidesWithOneOfTwoVotersGetsItsVote(t *testing.T) {
+	onGrowing(t, 2, func(t *testing.T, c *growing) {
+		c.Crash(2)
+		c.next = joiner{miscounts: true}
+		c.Start(2)
+		c.Leader()
+		require.NoError(t, c.Node(1).Add(soon(t), c.join(joiner{})))
+	})
 }
 
 // compactAll makes a new node need a snapshot.

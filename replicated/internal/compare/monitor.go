@@ -81,6 +81,8 @@ type Monitor struct {
 	// logged has the problems that the log already reports.
 	logged []string
 	first  firstComparison
+	// promotion is that of a learner.
+	promotion promotionComparison
 }
 
 // New returns a Monitor that has no results.

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
+	"os"
 	"slices"
 	"time"
 
@@ -213,6 +215,10 @@ func (f *Finder) handshake(l *link.Link) error {
 	if errors.Is(err, io.EOF) {
 		return fmt.Errorf("replicated: the node at %s does not run group %d: %w",
 			l.Address(), f.config.Group, err)
+	}
+	// The caller has left, or the node is slow. That says nothing about what it is.
+	if errors.Is(err, net.ErrClosed) || errors.Is(err, os.ErrDeadlineExceeded) {
+		return fmt.Errorf("replicated: no response from %s in time: %w", l.Address(), err)
 	}
 	first, isHello := m.(message.Hello)
 	if err == nil && !isHello {

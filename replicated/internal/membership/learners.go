@@ -191,7 +191,7 @@ func (l *learners) describeLag(id machine.NodeID, p progress) string {
 		return fmt.Sprintf("node %d has not reported what it has applied", id)
 	}
 	if p.report.Reason != "" {
-		return fmt.Sprintf("node %d applies nothing yet: %s", id, p.report.Reason)
+		return fmt.Sprintf("node %d is not ready for a vote yet: %s", id, p.report.Reason)
 	}
 	return fmt.Sprintf("node %d has applied the log up to index %d, and needs %d", id, p.report.Applied, p.target)
 }
