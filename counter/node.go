@@ -68,7 +68,7 @@ func (n *Node) Check(op machine.Op) error {
 func (n *Node) after(op machine.Op) (next Share, action machine.Action, err error) {
 	if n.lost {
 		return next, action, fmt.Errorf("counter: node %d: %w: a peer has an update of this node that the node lacks, so its storage was lost or is an old copy: "+
-			"restart it with empty storage and a new node ID", n.id, ErrConflict)
+			"restart it with empty storage and a new node ID, which the other nodes must list in place of the old one", n.id, ErrConflict)
 	}
 	switch op := op.(type) {
 	case Add:

@@ -44,7 +44,7 @@ func (n *Node) Err() error {
 		return nil
 	}
 	return fmt.Errorf("%w or runs on an old copy: a peer has writes of node %d that the node itself lacks; "+
-		"restart it with empty storage and a new node ID", ErrLost, n.id)
+		"restart it with empty storage and a new node ID, and make that a member in place of the old one", ErrLost, n.id)
 }
 
 // Behind returns nil if the replica covers v. Otherwise it returns ErrBehind,

@@ -62,8 +62,10 @@ func findGroups(dir disk.Folder, id identity.Identity) ([]uint64, error) {
 		return nil, err
 	}
 	if len(peers) == 0 {
-		return nil, fmt.Errorf("host: node %d has never had a peer, so no other node has its data: "+
-			"restore a backup", id.Node)
+		// An operator may have removed a corrupt list, so this does not show that the node is alone.
+		return nil, fmt.Errorf("host: node %d has never had a peer, or has lost the file %s, so it cannot be repaired: "+
+			"if it is the only member, restore a backup, and otherwise replace it by a node with a new node ID",
+			id.Node, layout.PeersFile)
 	}
 	listed, err := catalog.Read(dir, id)
 	if err != nil {

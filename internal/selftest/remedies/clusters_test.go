@@ -35,6 +35,7 @@ var _ = register(
 		advice: []string{`If their cluster is gone for good, run "tenet node unblock --dir DIR rivals"`},
 		manual: []quote{
 			{failures, "[unblock](#unblock-a-node) its nodes with the reason `rivals`"},
+			{failures, "remove those that are still members, and add nodes with new node IDs"},
 			{failures, "stop the node and remove the record"},
 		},
 		on: bothLogs,
@@ -193,6 +194,36 @@ var _ = register(
 		harmless: func(w *world) {
 			w.crash(1, 2, 3)
 			w.start(1, 2, 3)
+		},
+	},
+	remedy{
+		name:   "seeds that lead to two named clusters",
+		advice: []string{"correct the seeds, or empty the data directories of the wrong cluster"},
+		on:     []service{onNames},
+		cause: func(w *world) {
+			// Neither cluster has a leader, so the new node cannot choose.
+			w.crash(1, 2, 3)
+			kept := w.servers[1].disk
+			second := w.servers[2].disk
+			w.emptyDisk(1, 2, 3)
+			w.start(1, 2, 3)
+			w.must(w.node(3).write(w.ctx(), 0))
+			w.crash(1, 2, 3)
+			w.servers[1].disk = kept
+			w.servers[2].disk = second
+			w.launch(1, 3, w.newServer())
+		},
+		follow: func(w *world) {
+			w.stop(3)
+			w.emptyDisk(3)
+			w.stop(1) // it may have given way
+			w.start(1, 2, 3)
+		},
+		harmless: func(w *world) {
+			w.crash(2, 3)
+			w.launch(w.newServer())
+			w.pass(time.Minute)
+			w.start(2, 3)
 		},
 	},
 	remedy{

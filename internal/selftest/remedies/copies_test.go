@@ -65,6 +65,19 @@ var _ = register(
 		harmless: moveDisk,
 	},
 	remedy{
+		name:   "a copy of a named node from before it has joined",
+		advice: []string{"so its data directory is an old copy: restart it, and it joins with a new node ID"},
+		on:     []service{onNames},
+		cause: func(w *world) {
+			old := joinLate(w)
+			w.crash(4)
+			w.servers[4].disk = old
+			w.failToStart(4)
+		},
+		follow:   func(w *world) { w.start(4) },
+		harmless: func(w *world) { joinLate(w) },
+	},
+	remedy{
 		name:   "a whole cluster on disk snapshots",
 		manual: []quote{{failures, "[unblock](#unblock-a-node) all nodes with the reason `history`"}},
 		on:     []service{onRaft, onMultiPaxos, onRegister, onEventual},
@@ -134,7 +147,7 @@ var _ = register(
 	},
 	remedy{
 		name:     "an old copy that only its lost writes reveal",
-		advice:   []string{"a peer has an update of this node that the node lacks"},
+		advice:   []string{"restart it with empty storage and a new node ID, which the other nodes must list in place of the old one"},
 		on:       []service{onCounter},
 		cause:    rollBackUnseen,
 		follow:   replaceNode,
@@ -142,7 +155,7 @@ var _ = register(
 	},
 	remedy{
 		name:     "an old copy that only its lost causal writes reveal",
-		advice:   []string{"a peer has writes of node %d that the node itself lacks; restart it with empty storage and a new node ID"},
+		advice:   []string{"restart it with empty storage and a new node ID, and make that a member in place of the old one"},
 		manual:   []quote{{failures, "The node halts with `causal.ErrLost` once a message reveals that"}},
 		on:       []service{onCausal, onStore},
 		cause:    rollBackUnseen,
@@ -185,6 +198,18 @@ func moveDisk(w *world) {
 	w.start(2)
 }
 
+// joinLate adds node 4, and returns a copy of its disk from the time that it has waited.
+func joinLate(w *world) *disktest.Disk {
+	id := w.newServer()
+	w.isolate(id)
+	w.launch(id)
+	w.pass(10 * time.Second)
+	old := w.copyDisk(id)
+	w.rejoin(id)
+	w.write(id)
+	return old
+}
+
 // idOf returns the node ID of a machine. That of a named node is random.
 func (w *world) idOf(machine nodeID) nodeID {
 	status, err := w.replica(machine).Status()
@@ -211,6 +236,10 @@ func rollBackCluster(w *world) {
 // rollBackUnseen starts node 2 on an old copy, after its peers have forgotten how long its log was.
 func rollBackUnseen(w *world) {
 	rollBackDisk(w)
+	startUnseen(w)
+}
+
+func startUnseen(w *world) {
 	w.stop(1, 3)
 	w.remove(1, "NODE-HISTORY*")
 	w.remove(3, "NODE-HISTORY*")

@@ -25,9 +25,13 @@ var withoutRepair = []service{onCounter, onCounters, onCausal, onEventual, onReg
 // The remedies for a corrupt log.
 var _ = register(
 	remedy{
-		name:     "a corrupt log",
-		advice:   []string{corruptLogAdvice},
-		manual:   []quote{{failures, "Run `repair`, which renames the files."}},
+		name:   "a corrupt log",
+		advice: []string{corruptLogAdvice},
+		manual: []quote{
+			{failures, "Run `repair`, which renames the files."},
+			{failures, "| `wal.DamageError` | [repair the node](#a-corrupt-log) |"},
+			{backups, "[repair or replace that node](failures.md) instead."},
+		},
 		on:       append([]service{onNames}, repairable...),
 		cause:    corruptLog,
 		follow:   repairAndStart,
@@ -68,7 +72,7 @@ var _ = register(
 	},
 	remedy{
 		name:   "a corrupt log of the only node",
-		advice: []string{"has never had a peer, so no other node has its data: restore a backup"},
+		advice: []string{"if it is the only member, restore a backup"},
 		manual: []quote{{failures, "If it does not start, restore a backup."}},
 		on:     repairable,
 		nodes:  1,
@@ -86,6 +90,23 @@ var _ = register(
 		harmless: func(w *world) {
 			w.crash(1)
 			w.start(1)
+		},
+	},
+	remedy{
+		name:   "a corrupt log and a corrupt PEERS",
+		advice: []string{"and otherwise replace it by a node with a new node ID"},
+		on:     bothLogs,
+		cause: func(w *world) {
+			corruptBoth("PEERS")(w)
+			w.corrupt(2, "log/*.wal")
+			w.must(w.unblock(2, "corrupt"))
+			w.failToStart(2)
+			w.refused(replicated.Repair(w.config(2)))
+		},
+		follow: replaceNode,
+		harmless: func(w *world) {
+			corruptLog(w)
+			repairAndStart(w)
 		},
 	},
 	remedy{

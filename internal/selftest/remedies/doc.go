@@ -12,4 +12,7 @@
 // To add a remedy, pass a row to register in the file of its subject. To run one:
 //
 //	go test -tags extended ./internal/selftest/remedies -run 'TestRemedies/a_corrupt_log/raft'
+//
+// A row quotes its messages and pages, and fails when they change. Advice that
+// discards data or identity needs a row, or a line in testdata/exceptions.txt.
 package remedies

@@ -111,6 +111,8 @@ func (w *world) checkArrival() {
 	w.t.Helper()
 	w.pass(timersRunOut())
 	w.write(w.running()...)
+	// The steps below could complete a remedy that has left something undone.
+	w.checkHealth()
 
 	for _, id := range w.running() {
 		w.restart(id)
@@ -119,7 +121,11 @@ func (w *world) checkArrival() {
 	if w.service.change != nil {
 		w.write(w.add())
 	}
+	w.checkHealth()
+}
 
+func (w *world) checkHealth() {
+	w.t.Helper()
 	w.await("all nodes have the same state, with every acknowledged write", w.compareStates)
 	w.await("no node reports a problem", w.noProblems)
 }

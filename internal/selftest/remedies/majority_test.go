@@ -33,6 +33,35 @@ var _ = register(
 		},
 	},
 	remedy{
+		name:   "a lost disk in a cluster of two",
+		manual: []quote{{failures, "That needs a majority of the members. Without one, as in a cluster of two"}},
+		on:     bothLogs,
+		nodes:  2,
+		cause: func(w *world) {
+			w.crash(2)
+			w.refused(w.replica(1).Remove(w.ctx(), 2))
+		},
+		follow: func(w *world) {
+			w.stop(1)
+			w.must(w.recoverFrom(1))
+			w.start(1)
+		},
+	},
+	remedy{
+		name:   "an interrupted recovery",
+		manual: []quote{{failures, "If `recover` is interrupted, repeat it on the copy that you made first"}},
+		on:     bothLogs,
+		cause:  func(w *world) { w.crash(1, 2, 3) },
+		follow: func(w *world) {
+			before := w.copyDisk(1)
+			w.servers[1].disk.FailSync("log/*")
+			w.refused(w.recoverFrom(1))
+			w.servers[1].disk = before
+			w.must(w.recoverFrom(1))
+			w.start(1)
+		},
+	},
+	remedy{
 		name:   "a recovery from the shorter log",
 		advice: []string{"recover the former, and pass the latter as another survivor (flag --beside)"},
 		on:     []service{onRaft},
@@ -175,16 +204,17 @@ var _ = register(
 		harmless: losePower,
 	},
 	remedy{
-		name:   "a removed named node of a store",
-		advice: []string{"restart it on its data directory, and it hands over its writes and joins with a new node ID"},
-		manual: []quote{{names, "**Restart it on its volume.**"}},
-		on:     []service{onNamedStore},
+		name:    "a removed named node of a store",
+		advice:  []string{"restart it on its data directory, and it hands over its writes and joins with a new node ID"},
+		manual:  []quote{{names, "**Restart it on its volume.**"}},
+		on:      []service{onNamedStore},
+		prepare: replaceDeadSoon,
 		cause: func(w *world) {
 			extra := w.add()
 			w.write(extra)
 			w.await("the node is a member", w.noProblems)
 			w.isolate(extra)
-			w.pass(6 * time.Minute)
+			w.pass(2 * time.Minute)
 			w.rejoin(extra)
 			w.refused(w.awaitFailure(extra))
 		},
@@ -192,14 +222,12 @@ var _ = register(
 		harmless: losePower,
 	},
 	remedy{
-		name:   "a dead node of a store",
-		advice: []string{"is presumed dead, and owns no eventual keys: restart or remove it"},
-		manual: []quote{{members, "A node without a name stays a member until you remove it"}},
-		on:     []service{onPlacedStore},
-		nodes:  4,
-		prepare: func(w *world) {
-			w.edit = func(c *replicated.Config) { c.ReplaceDead = time.Minute }
-		},
+		name:     "a dead node of a store",
+		advice:   []string{"is presumed dead, and owns no eventual keys: restart or remove it"},
+		manual:   []quote{{members, "A node without a name stays a member until you remove it"}},
+		on:       []service{onPlacedStore},
+		nodes:    4,
+		prepare:  replaceDeadSoon,
 		cause:    func(w *world) { w.crash(2) },
 		follow:   func(w *world) { w.must(w.changeStoreTo(1, 3, 4)) },
 		harmless: losePower,
@@ -213,6 +241,65 @@ var _ = register(
 		harmless: func(w *world) { w.restart(2) },
 	},
 )
+
+// The remedies for a store that waits.
+var _ = register(
+	remedy{
+		name:   "an interrupted restore of a store",
+		advice: []string{"%w, or empty the directory"},
+		on:     []service{onStore},
+		cause: func(w *world) {
+			backUpStore(w)
+			w.stop(1, 2, 3)
+			w.emptyDisk(1)
+			w.servers[1].disk.FailSync("*/*")
+			_, err := cluster.Restore(storeConfig(w.config(1), 0), bytes.NewReader(w.backup))
+			w.refused(err)
+			w.failToStart(1)
+		},
+		follow: func(w *world) { restoreStore(w, 1, 2, 3) },
+		harmless: func(w *world) {
+			backUpStore(w)
+			w.stop(1, 2, 3)
+			restoreStore(w, 1, 2, 3)
+		},
+	},
+	remedy{
+		name:    "dead named nodes with the quorum of some keys",
+		advice:  []string{"restart the nodes that are down, or give up their data with Store.Change"},
+		manual:  []quote{{names, "[give up its data](membership.md#dead-nodes-of-a-store) with `tenet node remove`"}},
+		on:      []service{onNamedStore},
+		prepare: replaceDeadSoon,
+		cause: func(w *world) {
+			growStore(w)
+			w.crash(4, 5)
+		},
+		follow: func(w *world) {
+			var stay []cluster.Member
+			for _, id := range w.running() {
+				stay = append(stay, cluster.Member{ID: w.node(id).(storeNode).Health(w.ctx()).ID})
+			}
+			w.must(w.node(1).(storeNode).Change(w.ctx(), stay...))
+		},
+		harmless: func(w *world) {
+			growStore(w)
+			w.crash(5)
+			w.pass(2 * time.Minute)
+		},
+	},
+)
+
+func replaceDeadSoon(w *world) {
+	w.edit = func(c *replicated.Config) { c.ReplaceDead = time.Minute }
+}
+
+// growStore adds nodes 4 and 5.
+func growStore(w *world) {
+	for range 2 {
+		w.add()
+		w.await("the node is a member", w.noProblems)
+	}
+}
 
 // leaveTwoSurvivors stops all five nodes. Node 2 lacks a write that node 1 has.
 func leaveTwoSurvivors(w *world) {
@@ -237,6 +324,7 @@ func restoreAll(w *world) {
 func reuseMachine(w *world) {
 	id := w.newJoiner()
 	w.servers[id].host = w.servers[2].host
+	w.servers[id].database = w.servers[2].database // the advice does not say to delete it
 	w.servers[id].peers[id] = w.address(id)
 	w.service.change(w, nil, id)
 }

@@ -52,18 +52,44 @@ var (
 
 	bothLogs = []service{onRaft, onMultiPaxos}
 	// repairable has the services to which "tenet node repair" and "recover" apply.
-	repairable = []service{onRaft, onMultiPaxos, onKV, onLocks}
+	repairable = []service{onRaft, onMultiPaxos, onKV, onLocks, onDatabase}
 	strategies = []service{onChain, onPrimaryBackup}
 )
 
 // list is an application that keeps its commands in order.
-type list struct{ numbers []int }
+type list struct {
+	numbers []int
+	bug     bug
+}
+
+// A bug is a fault in a build of the list.
+type bug int
+
+const (
+	noBug bug = iota
+	// wrongResults shows in the result of each command.
+	wrongResults
+	// wrongState shows in no result.
+	wrongState
+	panics
+)
 
 func (l *list) Apply(_ uint64, command string) string {
 	n, _ := strconv.Atoi(command) // only write proposes commands
-	l.numbers = append(l.numbers, n)
+	switch l.bug {
+	case wrongResults:
+		l.numbers = append(l.numbers, n, n)
+	case wrongState:
+		l.numbers = append(l.numbers, -n)
+	case panics:
+		panic("a bug in Apply")
+	default:
+		l.numbers = append(l.numbers, n)
+	}
 	return strconv.Itoa(len(l.numbers))
 }
+
+func (l *list) Digest() io.WriterTo { return l.Snapshot() }
 
 func (l *list) Snapshot() io.WriterTo {
 	text, _ := json.Marshal(l.numbers) // numbers always encode
@@ -100,7 +126,7 @@ type listNode struct {
 }
 
 func startList(ctx context.Context, _ *world, c replicated.Config) (node, error) {
-	app := new(list)
+	app := &list{bug: serverOf(ctx).bug}
 	n, err := replicated.Start(ctx, app, c)
 	return listNode{replica{n}, app}, err
 }

@@ -45,6 +45,7 @@ type world struct {
 	realFiles bool
 	dns       dns
 	tokens    tokens
+	resources resources
 }
 
 // A server is one machine. A story may change its fields while it is stopped.
@@ -57,6 +58,9 @@ type server struct {
 	dir  string
 	// edit, if set, changes the configuration of this machine.
 	edit func(*replicated.Config)
+	// bug is the fault of this machine's build, and database its state on disk.
+	bug      bug
+	database *database
 
 	process *process
 }
@@ -134,7 +138,7 @@ func (w *world) startConfig(id nodeID) replicated.Config {
 	}
 	c.ID, c.Peers, c.Join = 0, nil, false
 	c.Listen = w.address(id)
-	c.Naming.Name = fmt.Sprint("n", id)
+	c.Naming.Name = cmp.Or(c.Naming.Name, fmt.Sprint("n", id))
 	c.Naming.Insecure = true
 	if c.Naming.Seeds == nil {
 		c.Naming.Seeds = []string{everyNode + ":1"}
@@ -155,7 +159,7 @@ func (w *world) launch(ids ...nodeID) {
 	}
 	for _, id := range ids {
 		config := w.startConfig(id)
-		ctx, cancel := context.WithCancel(context.Background())
+		ctx, cancel := context.WithCancel(context.WithValue(context.Background(), serverKey{}, w.servers[id]))
 		p := &process{cancel: cancel, started: make(chan struct{})}
 		w.servers[id].process = p
 		go func() {
@@ -165,6 +169,11 @@ func (w *world) launch(ids ...nodeID) {
 		}()
 	}
 }
+
+type serverKey struct{}
+
+// serverOf returns the machine on which a service's start runs.
+func serverOf(ctx context.Context) *server { return ctx.Value(serverKey{}).(*server) }
 
 // start starts nodes at once, and requires that to succeed.
 func (w *world) start(ids ...nodeID) {
