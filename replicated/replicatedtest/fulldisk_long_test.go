@@ -351,3 +351,53 @@ func TestANodeWaitsForTheDescriptorOfASnapshot(t *testing.T) {
 		c.requireSum(joined.ID)
 	})
 }
+
+// One group fills the log that it shares with many quiet ones.
+func TestQuietGroupsOutlastFullDisks(t *testing.T) {
+	runFarm(t, replicated.Raft, 3, func(t *testing.T, f *farm) {
+		f.change = func(c *replicated.Config) {
+			c.Quiet = true
+			c.SegmentBytes = 256 << 10
+		}
+		var groups []*replicated.Node
+		for _, id := range allThree {
+			require.NoError(t, f.servers[id].Close())
+			f.open(id)
+			for group := range uint64(30) {
+				if node := f.start(id, 2+group); id == 1 {
+					groups = append(groups, node)
+				}
+			}
+		}
+		for _, g := range groups {
+			f.add(g, 1)
+		}
+		time.Sleep(time.Minute)
+
+		for _, id := range allThree {
+			f.disks[id].Limit(f.disks[id].Used())
+		}
+		c := &filling{T: t}
+		c.addUntilRefused(f.first[1])
+		time.Sleep(time.Minute)
+		for _, g := range groups {
+			require.ErrorIs(t, c.add(g), replicated.ErrLogFull)
+			require.NoError(t, g.Read(f.within(time.Second), func() {}))
+		}
+
+		for _, id := range allThree {
+			f.disks[id].Limit(0)
+		}
+		time.Sleep(2 * time.Second)
+		for _, g := range groups {
+			f.add(g, 2)
+		}
+		time.Sleep(time.Minute)
+		for _, g := range append(groups, f.first[1]) {
+			s, err := g.Status()
+			require.NoError(t, err)
+			require.Empty(t, s.Problems())
+			require.True(t, s.Quiet)
+		}
+	})
+}
