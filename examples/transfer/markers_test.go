@@ -82,6 +82,47 @@ func TestMarkersInAnySession(t *testing.T) {
 	})
 }
 
+// Markers are written, read and deleted under each setting, and the application's
+// sessions keep it.
+func TestMarkersUnderSettingsOfMySQL(t *testing.T) {
+	for _, c := range []struct{ settings, table, kept string }{
+		{settings: "&sql_safe_updates=1", kept: "@@sql_safe_updates"},
+		{settings: "&sql_safe_updates=1&sql_select_limit=1000&max_join_size=1000000", kept: "@@sql_safe_updates"}, // mysql --safe-updates
+		{settings: "&max_join_size=50", kept: "NOT @@sql_big_selects"},
+		{settings: "&charset=utf8mb4&collation=utf8mb4_unicode_ci"},
+		{settings: "&charset=latin1"},
+		{table: " CHARACTER SET latin1"},
+		{table: " CHARACTER SET ascii COLLATE ascii_bin"},
+		{table: " COLLATE utf8mb4_unicode_ci"},
+		{settings: "&sql_mode='ANSI,TRADITIONAL,NO_BACKSLASH_ESCAPES'"},
+	} {
+		t.Run(c.settings+c.table, func(t *testing.T) {
+			b := newBank(t)
+			b.createMarkers()
+			b.exec(b.my, "DROP TABLE "+markerTable, markerSchema+c.table)
+			b.sources[1].DSN += c.settings
+			// A deletion that scanned the table would wait for this row.
+			open, err := b.my.Begin()
+			require.NoError(t, err)
+			defer func() { _ = open.Rollback() }() // for a test that fails
+			_, err = open.Exec("INSERT INTO " + markerTable + " VALUES ('the last')")
+			require.NoError(t, err)
+
+			pools := b.ownPools(withMarkers)
+			pools["b"].SetMaxOpenConns(1)
+			m := b.open(b.config(""), pools)
+			for id := range 100 {
+				require.NoError(t, move(m, id))
+			}
+			b.await("the markers are deleted", func() bool { return b.markers() == 0 })
+			require.Empty(t, m.Health(t.Context()).Problems)
+			if c.kept != "" {
+				require.Equal(t, []int{1}, b.ints(pools["b"], "SELECT "+c.kept))
+			}
+		})
+	}
+}
+
 // A table that outlasts a rollback, or not a crash, would be false evidence. So
 // would a column that pads its values. With another key, InnoDB would make recovery
 // wait for the branches that it has to finish.

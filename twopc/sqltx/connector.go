@@ -134,6 +134,9 @@ func (c *lendable) PrepareContext(ctx context.Context, query string) (driver.Stm
 		if err := c.loan.admit(query); err != nil {
 			return nil, err
 		}
+		if err := c.loan.watchCopy(query); err != nil {
+			return nil, err
+		}
 		ctx = c.loan.bound(ctx)
 	}
 	stmt, err := c.statements.PrepareContext(ctx, query)

@@ -26,6 +26,7 @@ func (d *database) lend(ctx context.Context, b *branch, f func(*sql.Tx) error) (
 	defer func() {
 		endedByF := tx.Rollback() != nil
 		undo()
+		l.endWatch()
 		if (endedByF || l.refused) && result == nil {
 			result = errEnded
 		}
@@ -121,6 +122,7 @@ type loan struct {
 	counted counted
 	// undid means that a statement may have rolled back to a savepoint.
 	undid bool
+	watch driver.Rows // see watchCopy
 }
 
 func (l *loan) Connect(context.Context) (driver.Conn, error) { return l, nil }
@@ -130,20 +132,6 @@ func (l *loan) Commit() error                                { return errEnded }
 func (l *loan) Rollback() error                              { return nil }
 func (l *loan) Close() error                                 { return nil }
 
-// bound makes a statement end with the distributed transaction at the latest,
-// whichever context the function passes.
-func (l *loan) bound(ctx context.Context) context.Context {
-	switch {
-	case l.ended || ctx.Done() == l.ctx.Done():
-		return ctx
-	case ctx == context.Background():
-		return l.ctx
-	}
-	ctx, cancel := context.WithCancel(ctx)
-	context.AfterFunc(l.ctx, cancel)
-	return ctx
-}
-
 func (l *loan) admit(query string) error {
 	if l.dialect.endsTransaction(query) {
 		l.refused = true
@@ -152,7 +140,7 @@ func (l *loan) admit(query string) error {
 	if strings.Contains(strings.ToLower(query), "rollback") {
 		l.undid = true
 	}
-	return nil
+	return l.expired()
 }
 
 // observe notes the count of rows of a statement that has succeeded.
@@ -180,13 +168,16 @@ func (l *loan) QueryContext(ctx context.Context, query string, args []driver.Nam
 	if err := l.admit(query); err != nil {
 		return nil, err
 	}
-	return l.inner.QueryContext(l.bound(ctx), query, args)
+	return boundRows(l.inner.QueryContext(l.bound(ctx), query, args))
 }
 
 func (l *loan) Prepare(query string) (driver.Stmt, error) { return l.PrepareContext(l.ctx, query) }
 
 func (l *loan) PrepareContext(ctx context.Context, query string) (driver.Stmt, error) {
 	if err := l.admit(query); err != nil {
+		return nil, err
+	}
+	if err := l.watchCopy(query); err != nil {
 		return nil, err
 	}
 	stmt, err := l.inner.PrepareContext(l.bound(ctx), query)
@@ -217,6 +208,9 @@ type boundStmt struct {
 }
 
 func (s boundStmt) ExecContext(ctx context.Context, args []driver.NamedValue) (driver.Result, error) {
+	if err := s.loan.expired(); err != nil {
+		return nil, err
+	}
 	result, err := s.contextStmt.ExecContext(s.loan.bound(ctx), args)
 	if err == nil {
 		s.loan.observe(s.query, result)
@@ -225,5 +219,8 @@ func (s boundStmt) ExecContext(ctx context.Context, args []driver.NamedValue) (d
 }
 
 func (s boundStmt) QueryContext(ctx context.Context, args []driver.NamedValue) (driver.Rows, error) {
-	return s.contextStmt.QueryContext(s.loan.bound(ctx), args)
+	if err := s.loan.expired(); err != nil {
+		return nil, err
+	}
+	return boundRows(s.contextStmt.QueryContext(s.loan.bound(ctx), args))
 }

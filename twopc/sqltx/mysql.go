@@ -11,6 +11,8 @@ import (
 
 const formatID = 0x544e54 // "TNT"
 
+const mysqlDriver = "github.com/go-sql-driver/mysql"
+
 // mysql is the dialect of MySQL and MariaDB. A prepared XA branch can stay
 // attached to its session, so its qualifier names that session: see adopt.
 type mysql struct {
@@ -228,7 +230,23 @@ func (m *mysql) prepared(ctx context.Context, conn *sql.Conn) (xids []xid, err e
 // mysqlEnd overrides the session's completion_type.
 func mysqlEnd(v verb) string { return string(v) + " AND NO CHAIN NO RELEASE" }
 
+// A session can guard against statements that may touch too many rows. The guards
+// take the join of deleteMarkers for one, although it looks up each key.
+const (
+	liftGuards = "SET @tenet_safe_updates = @@sql_safe_updates, @tenet_big_selects = @@sql_big_selects, " +
+		"sql_safe_updates = 0, sql_big_selects = 1"
+	restoreGuards = "SET sql_safe_updates = @tenet_safe_updates, sql_big_selects = @tenet_big_selects"
+)
+
 func (*mysql) transact(ctx context.Context, conn *sql.Conn, level string, end verb, f func() error) error {
+	if err := exec(ctx, conn, liftGuards); err != nil {
+		return err
+	}
+	defer func() {
+		if exec(ctx, conn, restoreGuards) != nil {
+			discard(conn) // the application must not get it without its guards
+		}
+	}()
 	// Without autocommit, the application may have left a transaction open.
 	if err := exec(ctx, conn, mysqlEnd(rollback), "SET TRANSACTION ISOLATION LEVEL "+level, "START TRANSACTION"); err != nil {
 		return err

@@ -35,7 +35,7 @@ func (r replication) isOn(key string) bool { return r[key].value != "" && isOn(r
 func (r replication) isSemiSync() bool { return r.isOn("log_bin") && r.isOn(semiSync+"enabled") }
 
 // readReplication reads tables that need no privilege. LIMIT overrides the
-// session's sql_select_limit.
+// session's sql_select_limit, and in MySQL the hint overrides its max_join_size.
 func (m *mysql) readReplication(ctx context.Context, conn *sql.Conn) (replication, error) {
 	schema := "performance_schema"
 	if m.isMariaDB {
@@ -43,7 +43,7 @@ func (m *mysql) readReplication(ctx context.Context, conn *sql.Conn) (replicatio
 	}
 	r := replication{}
 	read := func(table string) error {
-		query := "SELECT variable_name, COALESCE(variable_value, '') FROM " + schema + "." + table +
+		query := "SELECT /*+ SET_VAR(sql_big_selects = ON) */ variable_name, COALESCE(variable_value, '') FROM " + schema + "." + table +
 			" WHERE variable_name LIKE 'rpl_semi_sync%' OR variable_name IN ('log_bin', 'sync_binlog') LIMIT 1000"
 		var name, value string
 		return forEachRow(ctx, conn, query, []any{&name, &value}, func() { r.set(name, value) })

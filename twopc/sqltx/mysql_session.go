@@ -73,7 +73,7 @@ func (m *mysql) session(ctx context.Context, conn *sql.Conn) (session, error) {
 // does not show that flag, so this reads the driver's configuration. With another
 // driver or a wrapper, forgets queries the server instead.
 func countsChanges(conn *sql.Conn) bool {
-	v := structOf(conn, "github.com/go-sql-driver/mysql")
+	v := structOf(conn, mysqlDriver)
 	for _, name := range []string{"cfg", "ClientFoundRows"} {
 		if v.Kind() != reflect.Struct {
 			return false
