@@ -34,7 +34,7 @@ func Check(ctx context.Context, m model.Model, h *history.History, o Options) (*
 		return nil, err
 	}
 	if h.Untimed && o.Consistency != Sequential {
-		return nil, &history.Error{Name: h.Name, Msg: "the history has no times, which linearizability needs: expected invocations and completions, or a --consistency that needs only the order of each process, such as sequential"}
+		return nil, &history.Error{Name: h.Name, Msg: "the history has no times, which linearizability needs: expected invocations and completions, or a level that needs only the order of each process (tenet history check --consistency sequential)"}
 	}
 	start := time.Now()
 	if o.Timeout > 0 {

@@ -85,7 +85,8 @@ TLC's options work too: -config, -workers N|auto, -deadlock, -simulate [num=N], 
 -coverage, -dump, -checkpoint, -recover, -metadir, -lncheck, -DTLA-Library and -Dtlc2.TLC.stopAfter.
 Any other option of TLC or Java gets a warning or an error.
 
-Liveness is checked during the search too, and on an interrupt or a --timeout.
+Liveness is checked during the search too, and on an interrupt or a --timeout. --simulate skips
+liveness properties, with a warning for each.
 
 What exceeds --memory goes to disk. With --checkpoint, a check that is interrupted or killed can be
 resumed: repeat its command with --recover and the directory that it printed.
@@ -297,7 +298,7 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 	if f.temporal {
 		options = append(options, tla.WithTemporal())
 	}
-	if f.leaveOut {
+	if f.leaveOut || f.simulate > 0 { // a random walk ends, so it shows nothing about them
 		options = append(options, tla.LeaveOutTemporal())
 	}
 	begin := time.Now()
@@ -315,7 +316,8 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 	var temporal *tla.TemporalError
 	switch {
 	case f.engine == engineBoth && (errors.As(err, &temporal) || errors.As(err, &load) && load.Part == tla.Support):
-		r.single("only TLC: " + withoutGoNames(err))
+		// This mode refuses --leave-out-temporal, since TLC cannot do that.
+		r.single("only TLC: " + strings.TrimSuffix(withoutGoNames(err), ", or leave it out with --leave-out-temporal"))
 	case errors.As(err, &load), errors.As(err, &temporal):
 		r.Outcome, r.Text, r.ExitCode = outcomeFailed, withoutGoNames(err), specErrorCode(err)
 	case err != nil:

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"regexp"
@@ -50,6 +51,10 @@ func (n *Numbers) Parse(text string) (float64, error) {
 	return strconv.ParseFloat(text, 64)
 }
 
+// ErrDecimalMark ends the error for a number whose value depends on the decimal
+// mark. A command without that flag gives its own remedy.
+var ErrDecimalMark = errors.New(`use --decimal "." or --decimal ","`)
+
 // normalize returns a number in Go's syntax.
 func (n *Numbers) normalize(text string) (string, error) {
 	n.Learn(text)
@@ -61,7 +66,7 @@ func (n *Numbers) normalize(text string) (string, error) {
 		if other, _ := plain(text, ","); other != s {
 			x, _ := strconv.ParseFloat(s, 64)
 			y, _ := strconv.ParseFloat(other, 64)
-			return "", fmt.Errorf(`%q may be %v or %v: use --decimal "." or --decimal ","`, text, x, y)
+			return "", fmt.Errorf("%q may be %v or %v: %w", text, x, y, ErrDecimalMark)
 		}
 	}
 	return s, nil

@@ -174,6 +174,9 @@ func timeCell(text string, numbers *table.Numbers, layout string) (history.Value
 		return history.Nil, fmt.Errorf("%.40q looks rounded by a spreadsheet: expected a time with all its digits", text)
 	}
 	x, err := numbers.Parse(text)
+	if errors.Is(err, table.ErrDecimalMark) {
+		return history.Nil, fmt.Errorf("%.40q may have a decimal mark or a thousands separator: write the times as whole numbers, in a smaller unit if needed", text)
+	}
 	return history.Float(x), err
 }
 

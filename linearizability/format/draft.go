@@ -464,5 +464,5 @@ func (d *draft) writeReadings() {
 		}
 	}
 	d.blankReadings = len(lines)
-	d.writeSection(inReadings, "The answers of --reading, for the whole history.", lines)
+	d.writeSection(inReadings, "The answers of tenet history check --reading, for the whole history.", lines)
 }

@@ -33,7 +33,7 @@ func Text(file string, content []byte) ([]byte, error) {
 	end := moduleEnd.FindIndex(text)
 	all := slices.DeleteFunc(section.FindAllSubmatchIndex(text, -1), func(at []int) bool { return len(end) == 0 || at[1] <= end[1] })
 	if len(all) == 0 {
-		return nil, fmt.Errorf("%s has no configuration: write %s.cfg, name one with --config, or add a ---- CONFIG section after the module", file, name)
+		return nil, fmt.Errorf("%s has no configuration: write %s.cfg and pass it in place of the module (or use tenet spec check --config FILE), or add a ---- CONFIG section after the module", file, name)
 	}
 	if len(all) > 1 {
 		name = filepath.Base(name)

@@ -332,7 +332,7 @@ func goTest(name, args string, needs ...string) check {
 // outsideTests are tests that need other software or data than Go.
 func (c *catalog) outsideTests() []check {
 	return []check{
-		goTest("tlc/exit-codes", "./cmd/tenet -run 'AreTLCs|TestSpecCheckDistributed|TestBothEnginesOnAnEarlyViolation' -tlc", needsTLC),
+		goTest("tlc/exit-codes", "./cmd/tenet -run 'AreTLCs|TestSpecCheckDistributed|TestBothEngines' -tlc", needsTLC),
 		goTest("tlc/driver", "./tla/tlc ./tla/modules ./tla/graph -run 'TestCheck|TLC'", needsTLC),
 		goTest("tlc/temporal", "./tla -run TestTemporalProperties -temporal.tlc", needsTLC),
 		dumpedGraph("raft", "MCRestriction"),
