@@ -83,6 +83,7 @@ func TestTenetCommands(t *testing.T) {
 	t.Run("exist", func(t *testing.T) {
 		check(t, unknownCommands, "`tenet verify --no-such-flag`", "```sh\ntenet spec nothing\n```", "`tenet nothing`")
 	})
+	t.Run("in messages", checkFlagsOfMessages)
 	t.Run("run", func(t *testing.T) {
 		if _, err := exec.LookPath("bash"); err != nil {
 			t.Skip("install bash to run the commands of the docs")

@@ -2,6 +2,9 @@
 //
 //   - Relative links and their anchors resolve, and so do the pages and headings
 //     that Go code cites.
+//   - The pages, headings, Go names, commands and flags that a string of
+//     production code names exist. A flag without a command must exist on each
+//     command that prints the string.
 //   - Every page of the manual is in its index.
 //   - The reference of settings and metrics matches the code; -update rewrites it.
 //   - A go block is an excerpt of one Go file of the repository. Whitespace and
@@ -22,6 +25,6 @@
 //   - No line outside a code block is wider than 160 columns, and the words that
 //     docs/start/glossary.md replaces do not occur.
 //
-// The tenet commands and the "sh run" blocks are checked only with TENET_FULL=1,
-// as in .ci/run manual.
+// The tenet commands and their flags, and the "sh run" blocks, are checked only
+// with TENET_FULL=1, as in .ci/run manual.
 package docs
