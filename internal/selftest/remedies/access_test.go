@@ -73,8 +73,12 @@ func failEachRead(w *world, lasts bool) {
 	w.must(w.replica(1).Compact())
 	w.write(1)
 	w.stop(1)
+	stopped := w.servers[1].disk
 	refused := 0
 	for first := 1; ; first++ {
+		// Each start adds to the log, so each gets a copy of one disk.
+		w.servers[1].disk = stopped
+		w.servers[1].disk = w.copyDisk(1)
 		reads := 0
 		w.failReads(1, syscall.EMFILE, func(string) bool {
 			reads++
@@ -89,13 +93,17 @@ func failEachRead(w *world, lasts bool) {
 			refused++
 			require.ErrorContains(w.t, p.err, "raise its limits")
 		}
+
+		w.servers[1].edit = nil
+		w.start(1)
+		w.must(w.compareStates(w.ctx()))
 		if reads < first {
 			break
 		}
+		require.Less(w.t, first, 1000, "the node does not stop reading")
+		w.stop(1)
 	}
 	require.Greater(w.t, refused, 10)
-	w.servers[1].edit = nil
-	w.start(1)
 	w.checkArrival()
 }
 
