@@ -103,7 +103,7 @@ func (e *etcdFlags) forceNewCluster() error {
 	case err != nil:
 		return fmt.Errorf("read %s: %w: delete the file, and set the flag only to force a new cluster now", path, err)
 	case e.forceNew && last.Done:
-		e.ignore("--force-new-cluster", "it took effect at an earlier start: remove the flag or, to force a new cluster again, delete "+path)
+		e.ignore("--force-new-cluster", "it took effect at an earlier start: remove the flag; to force a new cluster again, start once without it")
 		return nil
 	case e.forceNew && begun:
 		return e.recoverAlone(dir, last)
