@@ -41,7 +41,7 @@ type Poll struct {
 //  3. It follows a cluster that was founded again only if its own responds
 //     nowhere within pollTimeout, and the new one has most of the members' or
 //     of the given addresses. One given address is not enough for that if it
-//     was a member's.
+//     was a member's. A slow lookup does not count against pollTimeout.
 //  4. It never follows a restored or recovered cluster: see Replaced.
 func Decide(own *Report, node Report, p Poll) Verdict {
 	switch {

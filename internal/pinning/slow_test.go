@@ -5,6 +5,8 @@ package pinning_test
 import (
 	"context"
 	"errors"
+	"net"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -75,5 +77,43 @@ func TestASlowLookupDoesNotHideTheMembers(t *testing.T) {
 		w.stop("p0", "p1", "p2")
 		w.found("p0", "p1", "p2")
 		w.requireWritesTo(c, "second", "p0", "p1", "p2")
+	})
+}
+
+// slowName is a network whose lookups of one name take 6 s, once slow is set.
+type slowName struct {
+	*dns
+	address string
+	slow    atomic.Bool
+}
+
+func (n *slowName) Dial(ctx context.Context, address string) (net.Conn, error) {
+	if address == n.address && n.slow.Load() {
+		select {
+		case <-time.After(6 * time.Second):
+		case <-ctx.Done():
+			return nil, &net.DNSError{Err: "i/o timeout", Name: address, IsTimeout: true}
+		}
+	}
+	return n.dns.Dial(ctx, address)
+}
+
+// A member whose name is slow is not gone.
+func TestASlowNameDoesNotMoveAClient(t *testing.T) {
+	simulate(t, services[0], func(t *testing.T, w *world) {
+		w.found("p0", "p1", "p2")
+		network := &slowName{dns: w.dns, address: "p2:7000"}
+		c, err := w.dial(w, addressesOf("p0", "p1", "p2"), network)
+		require.NoError(t, err)
+		network.slow.Store(true)
+		w.stop("p0", "p1")
+		// Only the client reaches the last member, and it needs a new connection.
+		for _, host := range []string{"p0", "p1"} {
+			w.net.Cut("p2", host)
+			w.net.Cut(host, "p2")
+		}
+		w.net.Reset("app", "p2")
+		w.found("p0", "p1", "s2")
+		require.Error(t, c.add(w.soon(), "refused"))
 	})
 }

@@ -11,8 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
-
 	"github.com/tenet-go/tenet/host/transport"
 )
 
@@ -57,7 +55,7 @@ func sign(t testing.TB, template *x509.Certificate, key ed25519.PrivateKey, issu
 	var err error
 	if key == nil {
 		_, key, err = ed25519.GenerateKey(nil)
-		require.NoError(t, err)
+		check(t, err)
 	}
 	template.NotBefore = time.Now().AddDate(-1, 0, 0)
 	template.NotAfter = time.Now().AddDate(1, 0, 0)
@@ -68,9 +66,9 @@ func sign(t testing.TB, template *x509.Certificate, key ed25519.PrivateKey, issu
 		issuer = &Certificate{template, key}
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, issuer.Certificate, key.Public(), issuer.key)
-	require.NoError(t, err)
+	check(t, err)
 	cert, err := x509.ParseCertificate(der)
-	require.NoError(t, err)
+	check(t, err)
 	return &Certificate{cert, key}
 }
 
@@ -82,7 +80,7 @@ func Files(dir string) *transport.TLS {
 // Install writes a certificate with its intermediates, and its key.
 func Install(t testing.TB, files *transport.TLS, chain ...*Certificate) {
 	key, err := x509.MarshalPKCS8PrivateKey(chain[0].key)
-	require.NoError(t, err)
+	check(t, err)
 	replace(t, files.Key, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}))
 	Write(t, files.Cert, chain...)
 }
@@ -97,6 +95,13 @@ func Write(t testing.TB, path string, certificates ...*Certificate) {
 }
 
 func replace(t testing.TB, path string, text []byte) {
-	require.NoError(t, os.WriteFile(path+".new", text, 0o600))
-	require.NoError(t, os.Rename(path+".new", path))
+	check(t, os.WriteFile(path+".new", text, 0o600))
+	check(t, os.Rename(path+".new", path))
+}
+
+func check(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }

@@ -22,6 +22,9 @@ func New(t testing.TB) func(role string, roles bool) *transport.TLS {
 	}
 	sign := func(template, parent *x509.Certificate) *x509.Certificate {
 		template.NotAfter = time.Now().AddDate(1, 0, 0)
+		if template.IsCA { // it must outlast a renewal
+			template.NotAfter = time.Now().AddDate(10, 0, 0)
+		}
 		der, err := x509.CreateCertificate(rand.Reader, template, parent, public, key)
 		if err != nil {
 			t.Fatal(err)
