@@ -13,8 +13,13 @@ import (
 // This file connects the clock of an application that embeds rsm.LogView. The entries of
 // any other application keep the time of their callers, which only expires idle sessions.
 
-// clockRetries is how often in an election timeout a leader asks for the clocks that it lacks.
-const clockRetries = 10
+const (
+	// clockRetries is how often in an election timeout a leader asks for the clocks that it lacks.
+	clockRetries = 10
+	// clockTimeouts is for how many election timeouts a reading counts. One is taken in each,
+	// so a few may be lost or late.
+	clockTimeouts = 5
+)
 
 // newClock returns nil for an application without an rsm.LogView.
 func (n *Node) newClock() *logclock.Clock {
@@ -32,6 +37,7 @@ func (n *Node) newClock() *logclock.Clock {
 			return version != 0 && version < peerversion.Clocks
 		},
 		Retry:   n.config.ElectionTimeout / clockRetries,
+		MaxAge:  clockTimeouts * n.config.ElectionTimeout,
 		Stopped: n.group.Stopped(),
 	})
 }

@@ -4,9 +4,11 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"maps"
 	"math"
 	"math/big"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -184,6 +186,34 @@ func TestValueKeepsWhatJSONLoses(t *testing.T) {
 	floats := restoredState[[]oneField[float64]](t, snapshotOfState(t, []oneField[float64]{{math.NaN()}, {math.Copysign(0, -1)}}))
 	assert.True(t, math.IsNaN(floats[0].F))
 	assert.True(t, math.Signbit(floats[1].F))
+}
+
+// nameSet can be added to only if its map is made, which its unmarshaler does.
+type nameSet struct{ names map[string]bool }
+
+func (s nameSet) MarshalJSON() ([]byte, error) {
+	return json.Marshal(slices.Sorted(maps.Keys(s.names)))
+}
+
+func (s *nameSet) UnmarshalJSON(text []byte) error {
+	var names []string
+	err := json.Unmarshal(text, &names)
+	s.names = map[string]bool{}
+	for _, name := range names {
+		s.names[name] = true
+	}
+	return err
+}
+
+func TestValueKeepsNilAndEmptyWithMarshalers(t *testing.T) {
+	assertKept(t, oneField[nameSet]{}, `{}`)
+	assertKept(t, oneField[nameSet]{nameSet{map[string]bool{}}}, `{"F":null}`)
+	assertKept(t, []json.RawMessage{nil, json.RawMessage("null")}, `[nil,null]`)
+	assert.NotEqual(t, digestOfState(t, []json.RawMessage{nil}), digestOfState(t, []json.RawMessage{json.RawMessage("null")}))
+
+	var computed big.Int
+	computed.Sub(big.NewInt(1), big.NewInt(1))
+	assert.Equal(t, `{}`, snapshotOfState(t, oneField[big.Int]{computed}), "another form of zero")
 }
 
 func TestValueKeepsSharing(t *testing.T) {

@@ -39,7 +39,10 @@ type Config struct {
 	// IsOlder reports whether a node is known to run a release that does not respond to Ask.
 	IsOlder func(machine.NodeID) bool
 	// Retry is how soon Ask is repeated while too few voters have responded.
-	Retry   time.Duration
+	Retry time.Duration
+	// MaxAge is for how long a reading counts. With each second, it says more about this
+	// node's clock and less about the other's, so it must not pass for a second opinion.
+	MaxAge  time.Duration
 	Stopped <-chan struct{}
 }
 
@@ -138,7 +141,7 @@ func (c *Clock) majority(v *view.View, now time.Time) uint64 {
 
 // clockOf returns what a node's clock shows now, or 0 if that is not known. mu is held.
 func (c *Clock) clockOf(id machine.NodeID, v *view.View, now time.Time) uint64 {
-	if r, known := c.readings[id]; known {
+	if r, known := c.readings[id]; known && now.Sub(r.at) <= c.config.MaxAge {
 		return r.time + r.elapsed(now)
 	}
 	// The cluster must keep serving in a rolling upgrade, so the leader's clock stands in
@@ -189,11 +192,12 @@ func (c *Clock) reportIfAhead() bool {
 	return true
 }
 
-// Problems names the voters whose clocks are far from that of the majority. Only the
-// leader knows them.
+// Problems names the voters whose clocks are far from that of the majority. Only a
+// leader that is awake knows them.
 func (c *Clock) Problems() (problems []string) {
 	v := c.config.View()
-	if !v.Leads() {
+	// A quiet group reads the clocks when a command wakes it.
+	if !v.Leads() || v.Quiet {
 		return nil
 	}
 	c.mu.Lock()

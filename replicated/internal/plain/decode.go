@@ -60,6 +60,11 @@ type decoder struct {
 func (d *decoder) value(s *shape, v reflect.Value) error {
 	d.skipSpace()
 	start := d.offset
+	isMarshaled := s.kind == textKind || s.kind == jsonKind
+	if isMarshaled && canBeNil(s.goType) && d.accept(nilMarker) {
+		v.SetZero()
+		return nil
+	}
 	var err error
 	switch s.kind {
 	case boolKind, intKind, uintKind, floatKind:

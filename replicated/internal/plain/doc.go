@@ -17,6 +17,8 @@
 //   - A pointer or map that was written before is "&" and the offset of its first
 //     occurrence. That is not JSON on purpose: another decoder must fail, because
 //     it would lose the sharing.
+//   - A nil slice or map is nil, which is not JSON either, if its unmarshaler would make
+//     another value of what its marshaler writes.
 //
 // # Outer maps
 //

@@ -136,12 +136,17 @@ func (e *encoder) marshaled(s *shape, v reflect.Value) (isZero bool, _ error) {
 	if err != nil {
 		return false, err
 	}
-	if s.kind == textKind {
+	switch {
+	case losesNil(s, v, text):
+		e.out = append(e.out, nilMarker...)
+	case s.kind == textKind:
 		e.out = appendString(e.out, string(text))
-	} else {
+	default:
 		e.out = append(e.out, text...)
 	}
-	return v.IsZero() || s.zeroText != "" && s.zeroText == string(text), nil
+	// Decode leaves an omitted field zero. A digest is not decoded.
+	mayOmit := s.zeroTextIsZero || e.forDigest
+	return v.IsZero() || mayOmit && s.zeroText != "" && s.zeroText == string(text), nil
 }
 
 // fields writes a struct. isOuter means that its maps are outer maps.

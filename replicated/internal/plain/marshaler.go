@@ -61,10 +61,13 @@ func (c *checker) describeMarshaler(s *shape, path string) {
 	// A marshaler that fails or panics on the zero value just has no such text.
 	_ = callback.Run("a marshaler", func() error {
 		text, err := marshal(s, reflect.New(t).Elem())
-		if err == nil {
-			s.zeroText = string(text)
+		if err != nil {
+			return err
 		}
-		return err
+		s.zeroText = string(text)
+		restored := reflect.New(t).Elem()
+		s.zeroTextIsZero = unmarshal(s, restored, text) == nil && restored.IsZero()
+		return nil
 	})
 }
 
@@ -84,6 +87,19 @@ func unmarshal(s *shape, v reflect.Value, text []byte) error {
 		return fmt.Errorf("%.40q is not JSON", text)
 	}
 	return v.Addr().Interface().(jsonMarshalers).UnmarshalJSON(bytes.TrimSpace(text))
+}
+
+// nilMarker stands for a nil slice or map whose unmarshaler would make another value of its
+// text, as that of json.RawMessage makes the four bytes "null".
+const nilMarker = "nil"
+
+// losesNil reports whether v is nil, and would not be nil after its text is read.
+func losesNil(s *shape, v reflect.Value, text []byte) bool {
+	if !canBeNil(s.goType) || !v.IsNil() {
+		return false
+	}
+	restored := reflect.New(s.goType).Elem()
+	return unmarshal(s, restored, bytes.Clone(text)) != nil || !restored.IsNil()
 }
 
 // marshalChecked is marshal, and fails unless the text can be read back. The log is

@@ -41,6 +41,9 @@ type shape struct {
 	fields []field
 	// zeroText is what the marshaler of a struct writes for the zero value, if known.
 	zeroText string
+	// zeroTextIsZero means that the unmarshaler makes the zero value of that text. That of
+	// a set may make an empty map instead, to which the application can add.
+	zeroTextIsZero bool
 }
 
 type field struct {

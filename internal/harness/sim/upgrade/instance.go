@@ -37,7 +37,9 @@ type outcome struct {
 }
 
 // equal compares the results as nodes do.
-func (o outcome) equal(other outcome) bool { return o.result.Equal(other.result) && o.hash == other.hash }
+func (o outcome) equal(other outcome) bool {
+	return o.result.Equal(other.result) && o.hash == other.hash
+}
 
 var hashSeed = maphash.MakeSeed()
 

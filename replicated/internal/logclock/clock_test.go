@@ -1,0 +1,66 @@
+package logclock
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/view"
+	"github.com/tenet-go/tenet/rsm/replog"
+)
+
+// fastLeader is the clock of node 1, which runs a tenth too fast. The test's time is its own.
+type fastLeader struct {
+	*Clock
+	begun time.Time
+	older bool
+}
+
+const beginning = 1_000_000
+
+func newFastLeader() *fastLeader {
+	l := &fastLeader{begun: time.Now()}
+	v := &view.View{Self: 1, Leader: 1}
+	v.Members = replog.Voters(1, 2, 3)
+	l.Clock = New(nil, Config{
+		View:    func() *view.View { return v },
+		Own:     func() uint64 { return beginning + uint64(time.Since(l.begun).Milliseconds()) },
+		IsOlder: func(machine.NodeID) bool { return l.older },
+		MaxAge:  5 * time.Second,
+	})
+	return l
+}
+
+func (l *fastLeader) rightTime() uint64 {
+	return beginning + uint64(time.Since(l.begun).Milliseconds())*10/11
+}
+
+func TestAnOldReadingIsNoSecondOpinion(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newFastLeader()
+		require.Zero(t, l.Now())
+		l.Receive(2, l.rightTime())
+		l.Receive(3, l.rightTime())
+		require.Equal(t, l.rightTime(), l.Now())
+
+		time.Sleep(24 * time.Hour)
+		require.Zero(t, l.Now(), "as when the node leads again")
+		require.Contains(t, l.Problems()[0], "has not read the clocks")
+
+		l.Receive(2, l.rightTime()) // node 3 is down
+		require.Equal(t, l.rightTime(), l.Now())
+		require.Len(t, l.Problems(), 1)
+		require.Contains(t, l.Problems()[0], "the clock of node 1 is 2h10m55s ahead")
+	})
+}
+
+func TestOlderReleasesDoNotHoldCommandsBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newFastLeader()
+		l.older = true
+		require.Equal(t, uint64(beginning), l.Now())
+	})
+}
