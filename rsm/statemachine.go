@@ -12,8 +12,8 @@ type Applier interface {
 // StateMachine is an application that is replicated by a log. It must be
 // deterministic: its state and its results may depend only on the commands that
 // were applied, their order and their indexes. So it must not read clocks, draw
-// random numbers or depend on the iteration order of a map. If it needs a time
-// or a random number, the command must contain it.
+// random numbers or depend on the iteration order of a map. It gets the time
+// from a [LogView]. If it needs a random number, the command must contain it.
 type StateMachine interface {
 	Applier
 	// Snapshot returns the current state. The result's WriteTo is called once,
