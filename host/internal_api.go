@@ -53,6 +53,8 @@ func (a internalAPI) AdmitReserved(bytes int) error {
 
 func (a internalAPI) FullPeers() map[machine.NodeID]string { return a.host.room.FullPeers() }
 
+func (a internalAPI) AnnounceFull(cause func() error) { a.host.room.Announce(cause) }
+
 func (a internalAPI) Fail(err error) { a.host.life.Stop(err) }
 
 func (a internalAPI) CertificateExpiry() (time.Time, string) {

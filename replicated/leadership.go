@@ -158,7 +158,7 @@ func (n *Node) connectLeadership() {
 		ElectionTimeout: c.ElectionTimeout,
 		MaxLag:          c.responseTimeout(),
 		LogBlocked:      func(slow bool) { n.guard.Log(n.blockedAfter(slow)) },
-		CheckRoom:       n.room.Check,
+		CheckRoom:       n.checkRoom,
 		RenewView:       func() { n.publishView(*n.views.Current()) },
 	})
 }

@@ -23,7 +23,7 @@ func (n *Node) newRoomGuard() *room.Guard {
 	return room.New(n.rt, room.Config{
 		Life:            n.life,
 		Views:           n.views,
-		Host:            n.host.Internal(private.Key{}),
+		Host:            n.roomHost(),
 		Logger:          n.config.Logger,
 		Group:           n.number,
 		ElectionTimeout: n.config.ElectionTimeout,
@@ -32,6 +32,57 @@ func (n *Node) newRoomGuard() *room.Guard {
 		HandOver:        func(ctx context.Context) bool { return n.handover.ToRoomier(ctx) }, // which is created later
 		Compact:         n.compactForRoom,
 	})
+}
+
+// shortStore is an application of Tenet whose database outlasts a shortage.
+type shortStore interface {
+	// StoreShortage returns the shortage for which the database should get no new commands,
+	// or nil. It is called for each batch, and must not block.
+	StoreShortage() error
+}
+
+// roomHost returns the host, whose log also counts as full while the database is.
+func (n *Node) roomHost() room.Host {
+	host := n.host.Internal(private.Key{})
+	if store, ok := n.app.(shortStore); ok {
+		return hostWithStore{host, store}
+	}
+	return host
+}
+
+type hostWithStore struct {
+	room.Host
+	store shortStore
+}
+
+func (h hostWithStore) LogFull() error {
+	if cause := h.store.StoreShortage(); cause != nil {
+		return cause
+	}
+	return h.Host.LogFull()
+}
+
+func (h hostWithStore) AdmitCommand(bytes int) error {
+	if cause := h.store.StoreShortage(); cause != nil {
+		return cause
+	}
+	return h.Host.AdmitCommand(bytes)
+}
+
+// checkRoom is watchdog.Config.CheckRoom.
+func (n *Node) checkRoom() {
+	// The host announces a full log by itself, but knows nothing of the database.
+	if store, ok := n.app.(shortStore); ok && store.StoreShortage() != nil {
+		n.host.Internal(private.Key{}).AnnounceFull(store.StoreShortage)
+	}
+	n.room.Check()
+}
+
+// LacksRoom is for Tenet's own services. It reports whether this node or a peer is full,
+// so that a command may fail with [ErrLogFull].
+func (n *Node) LacksRoom(private.Key) bool {
+	host := n.roomHost()
+	return host.LogFull() != nil || host.FullPeers() != nil
 }
 
 // roomyAppliedBy is handover.Config.RoomyAppliedBy.

@@ -63,6 +63,10 @@ type Host interface {
 	// nil. Release dd5ee4ed announces nothing.
 	FullPeers() map[machine.NodeID]string
 
+	// AnnounceFull tells the peers that this node is full, as if its log were, until cause
+	// returns nil. cause must not block.
+	AnnounceFull(cause func() error)
+
 	// Fail stops the host with an error.
 	Fail(err error)
 

@@ -42,6 +42,9 @@ func (s cluster) Status(context.Context, *pb.StatusRequest) (*pb.StatusResponse,
 	for _, a := range s.alarms(node) {
 		response.Errors = append(response.Errors, fmt.Sprintf("memberID:%d alarm:%v", a.MemberID, a.Alarm))
 	}
+	if problem := s.fullDisk(node); problem != "" {
+		response.Errors = append(response.Errors, problem)
+	}
 	if node.Leader == 0 {
 		response.Errors = append(response.Errors, "no leader is known")
 	}

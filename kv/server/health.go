@@ -62,6 +62,10 @@ func (s *Server) unhealthy(r *http.Request) string {
 			return "ALARM " + a.Alarm.String()
 		}
 	}
+	// It is no alarm, but a probe that excludes a full store does not want a restart for this.
+	if problem := s.fullDisk(node); problem != "" && !slices.Contains(query["exclude"], pb.AlarmType_NOSPACE.String()) {
+		return "NOSPACE: " + problem
+	}
 	check := s.checkQuorum
 	if query.Get("serializable") == "true" {
 		check = s.checkAlive

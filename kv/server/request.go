@@ -226,6 +226,9 @@ func (s *Server) read(ctx context.Context, serializable bool, f func(*kv.State))
 		s.service.View(f)
 		return s.storeErr()
 	}
+	if err := s.pausedForSpace(); err != nil {
+		return err
+	}
 	ctx, cancel := s.limited(ctx)
 	defer cancel()
 	if err := s.node.Read(ctx, func() { s.service.View(f) }); err != nil {
@@ -263,6 +266,7 @@ var etcdErrors = []struct{ ours, theirs error }{
 	{kv.ErrNoLease, rpctypes.ErrGRPCLeaseNotFound},
 	{kv.ErrLeaseExists, rpctypes.ErrGRPCLeaseExist},
 	{kv.ErrFull, rpctypes.ErrGRPCNoSpace},
+	{replicated.ErrLogFull, diskFull{}},
 	{kv.ErrNotFound, rpctypes.ErrGRPCKeyNotFound},
 	{kv.ErrTwice, rpctypes.ErrGRPCDuplicateKey},
 	{kv.ErrNotOwner, rpctypes.ErrGRPCPermissionDenied},

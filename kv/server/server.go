@@ -237,7 +237,9 @@ func (s *Server) prepare() {
 			if used, _ := s.usage(); s.config.EtcdSizes && used > limits.Total {
 				_ = s.tryEnableRules() // imported data may fit only with them; enableRules retries
 			}
-			_, err = s.store.Do(s.running, kv.Resize{Limits: limits})
+			if !s.mayKeepLimits(limits) {
+				_, err = s.store.Do(s.running, kv.Resize{Limits: limits})
+			}
 		}
 		if err == nil {
 			close(s.ready)
@@ -331,7 +333,7 @@ func (s *Server) Close(ctx context.Context) error {
 	<-grace.Done()
 	stopping.Go(s.grpc.Stop)
 	_ = s.http.Close() // its listener cannot fail
-	err := s.node.Close(ctx)
+	err := s.closeNode(ctx)
 	stopping.Wait()
 	s.background.Wait()
 	s.metrics.wait()

@@ -18,6 +18,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/fileerr"
+	"github.com/tenet-go/tenet/internal/shortage"
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
@@ -38,6 +39,10 @@ const checkpointBytes = 16 << 20
 // indexValues is how many bytes of small values the store's index holds. That is
 // enough for all such values of 130,000 keys.
 const indexValues = 16 << 20
+
+// metadataReserve is the disk space that lets the store start on a full disk. It holds
+// a manifest of thousands of files.
+const metadataReserve = 1 << 20
 
 // storeDir is the subdirectory of the data directory that holds the database.
 const storeDir = "kv"
@@ -88,8 +93,11 @@ func (s *Server) startNode(ctx context.Context) (err error) {
 		MemTable:    8 << 20,
 		Recent:      4 << 20,
 		IndexValues: indexValues,
+		Reserve:     metadataReserve,
 	})
-	if errors.Is(err, disk.ErrLocked) || errors.Is(err, fs.ErrPermission) || fileerr.CauseOf(err) != fileerr.Other {
+	if shortage.Is(err) {
+		return fmt.Errorf("kv server: %w; %s, and start again", err, shortage.Remedy(err))
+	} else if errors.Is(err, disk.ErrLocked) || errors.Is(err, fs.ErrPermission) || fileerr.CauseOf(err) != fileerr.Other {
 		return fmt.Errorf("kv server: %w", fileerr.Explain(err))
 	} else if err != nil {
 		return fmt.Errorf("kv server: %w; see docs/etcd/storage.md#crashes-and-disk-failures", err)
@@ -174,6 +182,7 @@ func (s *Server) dbSize(usage uint64) (size, inUse int64) {
 
 func (a *onDisk) ApplyBatch(batch []rsm.Call) error {
 	for i := range batch {
+		a.db.AwaitSpace()
 		batch[i].Result = a.Apply(batch[i].Index, batch[i].Command)
 	}
 	return a.db.Err()
@@ -191,8 +200,11 @@ func (a *onDisk) Sync() error { return a.db.Sync() }
 // StoreProblem adds the failures that the store retries to the node's status.
 func (a *onDisk) StoreProblem() (full bool, err error) {
 	err = a.db.Problem()
-	return pebblestore.IsFull(err), err
+	return shortage.OfSpace(err), err
 }
+
+// StoreShortage makes the node treat a store that cannot write like a full log.
+func (a *onDisk) StoreShortage() error { return a.db.Full() }
 
 // Restore also migrates a data directory that has a snapshot but no database.
 func (a *onDisk) Restore(snapshot io.Reader) error {

@@ -58,12 +58,12 @@ func (s *Server) submit(ctx context.Context, u *user, c kv.Command) (result stri
 	switch _, renews := c.Do.(kv.Renew); {
 	case renews: // a rejection or a long wait could cost the client its lease
 		result, err = s.propose(deadline.Renewal(ctx), u, c)
-	case size >= largeWrite:
+	case size >= largeWrite && !s.lacksRoom(): // from the queue, it would wait for disk space
 		result, err = s.proposeInTurn(ctx, u, c, size)
 	default:
 		result, err = s.propose(ctx, u, c)
 		if patient && errors.Is(err, replicated.ErrOverloaded) && errors.Is(err, replicated.ErrNotApplied) {
-			result, err = s.proposeInTurn(ctx, u, c, largeWrite)
+			result, err = s.proposeInTurn(ctx, u, c, max(size, largeWrite))
 		}
 	}
 	if errors.Is(err, replicated.ErrUnknown) || errors.Is(err, replicated.ErrNotApplied) || errors.Is(err, rpctypes.ErrGRPCRequestTooManyRequests) {

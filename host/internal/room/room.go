@@ -43,9 +43,12 @@ type Reporter struct {
 
 	mu   sync.Mutex
 	full map[machine.NodeID]announcement
-	// lacking and announced are the last Stats.Ahead and Stats.Full, as booleans.
-	lacking, announced bool
-	repeating          bool // a goroutine runs repeat
+	// lacking and logFull are the last Stats.Ahead and Stats.Full, as booleans.
+	lacking, logFull bool
+	announced        bool // the last announcement had a cause
+	repeating        bool // a goroutine runs repeat
+	// other is the argument of Announce, or nil.
+	other func() error
 }
 
 type announcement struct {
@@ -69,6 +72,15 @@ func (r *Reporter) Update() {
 	}
 }
 
+// Announce tells the peers that this node is full, for as long as cause returns an error.
+// It is for a shortage outside the log. cause must not block.
+func (r *Reporter) Announce(cause func() error) {
+	r.mu.Lock()
+	r.other = cause
+	r.mu.Unlock()
+	r.Update()
+}
+
 func (r *Reporter) repeat() {
 	for more := true; more && r.config.Life.Sleep(interval); {
 		r.mu.Lock()
@@ -86,24 +98,29 @@ func (r *Reporter) update() {
 	lacking := shortage.Is(s.Ahead)
 	full := s.Full != nil
 	switch {
-	case lacking == r.lacking && full == r.announced:
+	case lacking == r.lacking && full == r.logFull:
 	case lacking:
 		r.config.Logger.Warn(shortage.Describe(s.Ahead.Error(), shortage.Remedy(s.Ahead), full))
 	case s.Ahead == nil:
 		r.config.Logger.Info("the log has room again")
 	}
 
-	if full || r.announced {
+	cause := s.Full
+	if cause == nil && r.other != nil {
+		cause = r.other()
+	}
+	if cause != nil || r.announced {
 		var room control.Room
-		if full {
-			room.Full = s.Full.Error()
+		if cause != nil {
+			room.Full = cause.Error()
 		}
 		for _, id := range control.Connected(r.config.Network) {
 			r.config.Network.Send(id, control.Channel, control.Message{Room: &room})
 		}
 	}
 	r.lacking = lacking
-	r.announced = full
+	r.logFull = full
+	r.announced = cause != nil
 }
 
 // Receive records a peer's announcement.

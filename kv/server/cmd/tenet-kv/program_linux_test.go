@@ -49,6 +49,10 @@ func TestMain(m *testing.M) {
 			return nil, errors.New("the name server is down")
 		},
 	}
+	if os.Getenv(asLibrary) != "" {
+		serveLibrary(os.Args[2:]) // after "serve"
+		return
+	}
 	main()
 }
 

@@ -30,7 +30,8 @@ type backlog struct {
 	unchecked atomic.Int64
 
 	mu sync.Mutex
-	// changed, unless it is nil, is closed when a flush or compaction ends.
+	// changed, unless it is nil, is closed when a flush, a compaction or a
+	// shortage ends.
 	changed chan struct{}
 	// stalled is when writes began to wait, or zero.
 	stalled time.Time
@@ -40,6 +41,9 @@ type backlog struct {
 func (db *DB) awaitRoom(batch *pebble.Batch) {
 	b := &db.backlog
 	size := int64(batch.Len()) + entryOverhead*int64(batch.Count())
+	if db.shortage(0) != nil {
+		db.shortages.written.Add(size)
+	}
 	if b.unchecked.Add(size) < db.options.MemTable/checksPerMemTable {
 		return
 	}
@@ -59,7 +63,14 @@ func (db *DB) awaitRoom(batch *pebble.Batch) {
 }
 
 func (db *DB) isBehind() bool {
-	m := db.pebble.Metrics()
+	// A shortage has its own limit, so that reads can continue.
+	if db.shortage(0) != nil {
+		return db.shortage(blockAfter) != nil
+	}
+	m := db.metrics()
+	if m == nil {
+		return false // a shortage has just begun
+	}
 	return int64(m.MemTable.Size) >= maxMemTables*db.options.MemTable || m.Levels[0].Sublevels >= maxSublevels
 }
 

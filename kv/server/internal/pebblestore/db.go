@@ -23,7 +23,7 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Options configures a DB. All fields but FS are required.
+// Options configures a DB. All fields but FS and Reserve are required.
 type Options struct {
 	Dir    string
 	FS     vfs.FS
@@ -35,6 +35,9 @@ type Options struct {
 	// IndexValues is how many bytes of small values the index may hold. The others
 	// are read from Pebble.
 	IndexValues int
+	// Reserve is how many bytes of disk space are set aside for Pebble's next manifest,
+	// and as many for its options.
+	Reserve int64
 }
 
 // DB is an open database. Commit must not run concurrently with the commands of
@@ -64,6 +67,18 @@ type DB struct {
 	hurry      chan struct{} // see store.pace
 	closing    chan struct{}
 	background sync.WaitGroup
+
+	shortages shortages
+	// stopWaiting closes closing.
+	stopWaiting sync.Once
+	// opened means that Open has returned.
+	opened atomic.Bool
+	// metadataWaits counts the running operations on metadata that wait for a shortage to end.
+	metadataWaits atomic.Int32
+	// measuring has the calls of Pebble's Metrics.
+	measuring sync.WaitGroup
+	// size is the last result of Size.
+	size atomic.Int64
 	// defragmenting counts the running calls of Defragment.
 	defragmenting atomic.Int32
 
@@ -76,6 +91,7 @@ type DB struct {
 func Open(o Options) (*DB, *kv.State, error) {
 	o.FS = cmp.Or[vfs.FS](o.FS, dataFS{vfs.Default})
 	db := &DB{options: o, wake: make(chan struct{}, 1), closing: make(chan struct{}), failed: make(chan struct{})}
+	db.shortages.blocked = map[any]error{}
 	// Pebble takes the write buffers out of the cache.
 	db.cache = pebble.NewCache(o.Cache + 2*o.MemTable)
 	defer db.cache.Unref() // an open database has a reference of its own
@@ -109,6 +125,8 @@ func Open(o Options) (*DB, *kv.State, error) {
 	if err != nil {
 		return nil, nil, errors.Join(err, db.pebble.Close())
 	}
+	_ = db.keepReserve() // Pebble may have used it; the next flush tries again
+	db.opened.Store(true)
 	db.background.Go(db.sweepInBackground)
 	return db, state, nil
 }
@@ -171,7 +189,8 @@ func (l logger) Errorf(format string, args ...any) {
 	l.Error("pebble: " + fmt.Sprintf(format, args...))
 }
 
-// Fatalf must not return. Pebble calls it if it cannot write its manifest.
+// Fatalf must not return. Pebble calls it if it cannot write its manifest,
+// for another reason than a shortage.
 func (l logger) Fatalf(format string, args ...any) {
 	l.Errorf(format, args...)
 	panic("pebble: " + fmt.Sprintf(format, args...))
@@ -257,8 +276,10 @@ func (db *DB) Size() int64 {
 	if db.Err() != nil {
 		return 0
 	}
-	m := db.pebble.Metrics()
-	return int64(m.Table.Local.LiveSize + m.BlobFiles.LiveSize)
+	if m := db.metrics(); m != nil {
+		db.size.Store(int64(m.Table.Local.LiveSize + m.BlobFiles.LiveSize))
+	}
+	return db.size.Load()
 }
 
 // Cached returns how many bytes the block cache holds.
@@ -266,9 +287,10 @@ func (db *DB) Cached() int64 { return db.cache.Size() }
 
 // Close syncs and closes the database. The next Open undoes uncommitted commands.
 func (db *DB) Close() error {
-	close(db.closing)
+	db.StopWaiting()
 	db.background.Wait()
 	err := db.Sync()
+	db.measuring.Wait()
 	db.writing.Lock()
 	defer db.writing.Unlock()
 	db.ok(pebble.ErrClosed) // so that a late call gets an error, not Pebble's panic

@@ -101,7 +101,7 @@ func overfill(db *DB, state *kv.State) error {
 }
 
 func TestAWriteStallEnds(t *testing.T) {
-	for lasts, want := range map[time.Duration]error{retryTimeout / 2: nil, time.Hour: syscall.ENOSPC} {
+	for lasts, want := range map[time.Duration]error{2 * retryTimeout: nil, time.Hour: syscall.ENOSPC} {
 		t.Run(lasts.String(), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				disk := newFullDisk(writesOutput)
@@ -110,6 +110,8 @@ func TestAWriteStallEnds(t *testing.T) {
 				synctest.Wait()
 				disk.full.Store(true)
 				defer time.AfterFunc(lasts, func() { disk.full.Store(false) }).Stop()
+
+				defer time.AfterFunc(3*retryTimeout, db.StopWaiting).Stop()
 
 				written := make(chan error, 1)
 				go func() { written <- overfill(db, state) }()

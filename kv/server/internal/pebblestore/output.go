@@ -1,11 +1,11 @@
 package pebblestore
 
 import (
-	"errors"
 	"strings"
-	"syscall"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/tenet-go/tenet/internal/shortage"
 )
 
 // isOutput reports whether flushes and compactions write files of this kind.
@@ -47,14 +47,11 @@ func (o *output) reserveTail() error {
 		return nil
 	}
 	o.reserved = o.size + reserveStep
-	if err := o.File.Preallocate(o.size, reserveStep); IsFull(err) {
+	if err := o.File.Preallocate(o.size, reserveStep); shortage.OfSpace(err) {
 		return err
 	}
 	return nil // not every file system can preallocate
 }
-
-// IsFull reports whether an error is due to a lack of disk space.
-func IsFull(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) }
 
 // do runs an operation on the file, unless an earlier one has failed.
 func (o *output) do(operation func() error) error {

@@ -2,21 +2,21 @@ package pebblestore
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/tenet-go/tenet/internal/shortage"
 )
 
 const (
 	// retryPause is the time between two attempts.
 	retryPause = 100 * time.Millisecond
 	// retryTimeout is how long errors may block reads or writes. The DB then fails,
-	// so that clients and the leadership move to other members.
+	// so that clients and the leadership move to other members. A shortage has no limit.
 	retryTimeout = time.Minute
 	// retryGap is the time without errors that ends a series of them.
 	retryGap = 10 * time.Second
@@ -39,7 +39,7 @@ func (db *DB) listener() *pebble.EventListener {
 	return &pebble.EventListener{
 		BackgroundError:    db.backgroundError,
 		BlobFileRewriteEnd: db.blobRewritten,
-		CompactionEnd:      func(pebble.CompactionInfo) { db.backlog.notify() },
+		CompactionEnd:      db.compactionEnded,
 		DataCorruption:     func(info pebble.DataCorruptionInfo) { db.ok(info.Details) },
 		FlushEnd:           db.flushEnded,
 	}
@@ -49,8 +49,26 @@ func (db *DB) listener() *pebble.EventListener {
 // successful flush that had no output.
 const emptyFlush = "pebble: empty table"
 
+func (db *DB) compactionEnded(info pebble.CompactionInfo) {
+	switch {
+	case !shortage.Is(info.Err):
+		db.setBlocked(compactions, nil)
+	case !db.backlog.stalledSince().IsZero() && db.shortage(0) == nil:
+		// Failed compactions block nothing until a write waits for them.
+		db.setBlocked(compactions, info.Err)
+	}
+}
+
 func (db *DB) flushEnded(info pebble.FlushInfo) {
-	db.backlog.notify()
+	if shortage.Is(info.Err) {
+		db.setBlocked(flushes, info.Err)
+	} else {
+		db.setBlocked(flushes, nil)
+	}
+	if info.Err == nil && db.opened.Load() {
+		_ = db.keepReserve() // the next flush tries again
+	}
+
 	r := &db.retries
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -62,25 +80,34 @@ func (db *DB) flushEnded(info pebble.FlushInfo) {
 	}
 }
 
-func (db *DB) backgroundError(err error) {
+// noteRetry records an error that will be retried, and logs the first of a series.
+func (db *DB) noteRetry(err error) {
 	r := &db.retries
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if time.Since(r.last) > retryGap {
 		r.first = time.Now()
-		db.options.Logger.Warn("a flush or compaction of the store failed, and will be retried", "dir", db.options.Dir, "error", err)
+		db.options.Logger.Warn(db.describe(err).Error())
 	}
 	r.last = time.Now()
 	r.err = err
+}
+
+func (db *DB) backgroundError(err error) {
+	db.noteRetry(err)
+	r := &db.retries
+	r.mu.Lock()
+	defer r.mu.Unlock()
 
 	// Failed compactions alone block nothing, however long they have failed.
 	blocked := cmp.Or(r.flushFailed, db.backlog.stalledSince())
 	switch {
 	case pebble.IsCorruptionError(err):
 		db.ok(err)
-	case blocked.IsZero():
+	case blocked.IsZero() && db.Paused() == nil:
 	case db.isClosing():
 		db.ok(err)
+	case shortage.Is(err):
 	case min(time.Since(blocked), time.Since(r.first)) > retryTimeout:
 		db.ok(fmt.Errorf("writes have failed for %v: %w", retryTimeout, err))
 	}
@@ -95,7 +122,19 @@ func (db *DB) Problem() error {
 	if r.err == nil || r.flushFailed.IsZero() && time.Since(r.last) > retryGap {
 		return nil
 	}
-	return fmt.Errorf("the store cannot write to the disk of %s: %w", db.options.Dir, r.err)
+	return db.describe(r.err)
+}
+
+// describe returns the problem for an error that is being retried.
+func (db *DB) describe(err error) error {
+	dir := db.options.Dir
+	switch {
+	case !shortage.Is(err):
+		return fmt.Errorf("the store cannot write to the disk of %s: %w", dir, err)
+	case db.shortage(refuseAfter) == nil:
+		return fmt.Errorf("the store cannot write to the disk of %s: %w; it may soon refuse writes: %s", dir, err, shortage.Remedy(err))
+	}
+	return fmt.Errorf("the store cannot write to the disk of %s: %w; it accepts no new writes until you %s", dir, err, shortage.Remedy(err))
 }
 
 // backOff pauses after an error. Pebble itself retries at once.
@@ -116,7 +155,7 @@ func (db *DB) isClosing() bool {
 }
 
 // retryingFS paces Pebble's retries. It also waits for a free file descriptor,
-// because Pebble retries neither a read nor the creation of a manifest.
+// because Pebble does not retry a read.
 type retryingFS struct {
 	vfs.FS
 	db *DB
@@ -125,6 +164,9 @@ type retryingFS struct {
 func (fs retryingFS) Unwrap() vfs.FS { return fs.FS }
 
 func (fs retryingFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if isMetadata(fs.PathBase(name)) {
+		return fs.db.createMetadata(name, category)
+	}
 	fs.db.retries.backOff()
 	file, err := fs.retry(func() (vfs.File, error) { return fs.FS.Create(name, category) })
 	if err != nil || !isOutput(name) {
@@ -138,17 +180,22 @@ func (fs retryingFS) Open(name string, options ...vfs.OpenOption) (vfs.File, err
 }
 
 func (fs retryingFS) retry(open func() (vfs.File, error)) (vfs.File, error) {
-	for waited := time.Duration(0); ; waited += retryPause {
-		file, err := open()
-		switch {
-		case !errors.Is(err, syscall.EMFILE) && !errors.Is(err, syscall.ENFILE):
-			return file, err
-		case waited >= retryTimeout || fs.db.isClosing():
-			fs.db.ok(err)
-			return nil, err
-		case waited == 0:
-			fs.db.options.Logger.Warn("the store is waiting for a file descriptor: raise the limit on open files", "error", err)
-		}
-		time.Sleep(retryPause)
+	file, err := open()
+	if !shortage.OfDescriptors(err) {
+		return file, err
 	}
+	db, key := fs.db, new(byte)
+	defer db.setBlocked(key, nil)
+	for waited := time.Duration(0); shortage.OfDescriptors(err); waited += retryPause {
+		// Nothing could report or end a wait of Open.
+		if db.isClosing() || !db.opened.Load() && waited >= retryTimeout {
+			db.ok(err)
+			return nil, err
+		}
+		db.noteRetry(err)
+		db.setBlocked(key, err)
+		time.Sleep(retryPause)
+		file, err = open()
+	}
+	return file, err
 }

@@ -12,10 +12,11 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/shortage"
 	"github.com/tenet-go/tenet/kv"
 )
 
-func TestErrorsAreRetriedForAMinute(t *testing.T) {
+func TestShortagesAreOutlastedAndOtherErrorsRetriedForAMinute(t *testing.T) {
 	for name, c := range map[string]struct {
 		failing errorfs.OpKind
 		err     error
@@ -24,7 +25,9 @@ func TestErrorsAreRetriedForAMinute(t *testing.T) {
 		"full disk":              {errorfs.OpCreate, syscall.ENOSPC, 3 * time.Second},
 		"failed write":           {errorfs.OpFileWrite, syscall.EIO, 3 * time.Second},
 		"no descriptor to write": {errorfs.OpCreate, syscall.EMFILE, 3 * time.Second},
-		"disk stays full":        {errorfs.OpCreate, syscall.ENOSPC, time.Hour},
+		"disk stays full":        {errorfs.OpCreate, syscall.ENOSPC, 2 * retryTimeout},
+		"descriptors stay short": {errorfs.OpCreate, syscall.EMFILE, 2 * retryTimeout},
+		"writes keep failing":    {errorfs.OpFileWrite, syscall.EIO, time.Hour},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -40,7 +43,8 @@ func TestErrorsAreRetriedForAMinute(t *testing.T) {
 				fill(t, state, 10, 200)
 				require.NoError(t, db.Commit(nil, ""))
 				want := image(t, state)
-				if err := db.Sync(); c.lasts < retryTimeout {
+				retried := c.lasts
+				if err := db.Sync(); c.lasts < retryTimeout || shortage.Is(c.err) {
 					require.NoError(t, err)
 					require.NoError(t, db.Close())
 				} else {
@@ -48,8 +52,9 @@ func TestErrorsAreRetriedForAMinute(t *testing.T) {
 					require.Equal(t, kv.Malformed, do(t, state, kv.Pass{}).Outcome)
 					require.ErrorIs(t, db.Close(), c.err)
 					want = image(t, kv.NewState())
+					retried = retryTimeout
 				}
-				require.InEpsilon(t, int64(min(c.lasts, retryTimeout)/retryPause), failures.Load(), 0.5, "retries are paced")
+				require.InEpsilon(t, int64(retried/retryPause), failures.Load(), 0.5, "retries are paced")
 				db, state = open(t, fs, 0)
 				require.Equal(t, want, image(t, state))
 				require.NoError(t, db.Close())

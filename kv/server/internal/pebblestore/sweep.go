@@ -94,7 +94,10 @@ func (db *DB) sweepInBackground() {
 	for {
 		began, wake := time.Now(), db.wake
 		var pause <-chan time.Time
-		if db.sweep() {
+		if db.shortage(0) != nil {
+			// Its deletions would fill the write buffers, and free nothing without a flush.
+			wake, pause = nil, time.After(maxPause)
+		} else if db.sweep() {
 			wake, pause = db.hurry, time.After(min(pauseFactor*time.Since(began), maxPause))
 		}
 		select {
