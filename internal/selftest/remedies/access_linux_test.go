@@ -42,7 +42,7 @@ func asService(t *testing.T, s service, story func(w *world, top string)) {
 	if os.Geteuid() != rootUser {
 		t.Skip("changing the user needs root: run go test -exec sudo")
 	}
-	top, err := os.MkdirTemp("", "tenet-access") //nolint:usetesting // only root can enter the parent of t.TempDir
+	top, err := os.MkdirTemp("", "tenet-access") // only root can enter the parent of t.TempDir
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, os.RemoveAll(top)) })
 	if err := os.Chown(top, serviceUser, serviceUser); err != nil {
