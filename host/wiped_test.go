@@ -113,7 +113,7 @@ func TestAWipedFounderContinuesAsItsErrorSays(t *testing.T) {
 		c := s.configs[1]
 		c.Listen = "node1:2"
 		c.Peers[1] = c.Listen
-		require.ErrorContains(s, s.open(c), "delete "+datadir.RivalsFolder)
+		require.ErrorContains(s, s.open(c), "tenet node unblock --dir DIR wiped")
 		require.NoError(s, datadir.ForgetRivals(c.Folder))
 		s.restart(1)
 		s.stop(1)
