@@ -19,7 +19,8 @@ func (d *Database) Resume(s *Startup) error {
 
 	discarded, err := c.Directory.Discarded(c.GroupID)
 	if err != nil {
-		return fmt.Errorf("replicated: %w; repair the node again", err)
+		// The file was not read, so nothing is known to be corrupt. err has the remedy.
+		return fmt.Errorf("replicated: %w", err)
 	}
 	expected := newOwner(s.Identity, c.GroupID, discarded)
 	text, readErr := rsm.Owner(c.App)
