@@ -22,7 +22,7 @@ const settingsFile = "NODE-SETTINGS"
 // the list of groups are not among them, because nothing can replace those.
 func checkCorrupt(_ context.Context, c Config) (removal, error) {
 	var corrupt []string
-	for _, name := range []string{datadir.PeersFile, "ADDRESSES", settingsFile, datadir.HistoryFile} {
+	for _, name := range []string{datadir.PeersFile, "ADDRESSES", settingsFile, datadir.HistoryFile, "PEER-SCHEMES"} {
 		_, err := metafile.Read(c.Folder, name)
 		if errors.Is(err, metafile.ErrCorrupt) {
 			corrupt = append(corrupt, name)

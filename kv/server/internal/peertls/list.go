@@ -55,11 +55,12 @@ func newList(own []string, peers [][]string, before List) List {
 // else those of the peer URLs in its flags.
 func (n *Network) Load(dir disk.Folder, own []string, peers [][]string) error {
 	err := metafile.ReadJSON(dir, file, &n.stored)
-	if errors.Is(err, metafile.ErrUnreadable) {
-		return fmt.Errorf("read the schemes of the peer URLs: %w", err)
+	if errors.Is(err, metafile.ErrCorrupt) {
+		return fmt.Errorf("read the schemes of the peer URLs: %w: "+
+			`run "tenet node unblock --dir DIR corrupt", and start with the current URLs in --initial-cluster`, err)
 	}
 	if err != nil {
-		return fmt.Errorf("read the schemes of the peer URLs: %w: delete %s and its copy to use those of --initial-cluster", err, file)
+		return fmt.Errorf("read the schemes of the peer URLs: %w", err)
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -96,5 +96,5 @@ func TestCorruptSchemesAreAnError(t *testing.T) {
 	dir := disktest.New(1).Folder()
 	require.NoError(t, metafile.WritePlain(dir, file, []byte("{")))
 	err := New(rejecting{}, true, nil).Load(dir, own("https"), peer("http"))
-	require.ErrorContains(t, err, "delete PEER-SCHEMES")
+	require.ErrorContains(t, err, "tenet node unblock --dir DIR corrupt")
 }
