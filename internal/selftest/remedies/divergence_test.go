@@ -85,39 +85,13 @@ var _ = register(
 		},
 	},
 	remedy{
-		name:   "logs that differ",
-		advice: []string{"A node has lost acknowledged data, so this node has stopped. Copy all data directories before any restart"},
-		manual: []quote{{failures, "Create a new cluster from the chosen node"}},
-		on:     []service{onRaft},
-		cause: func(w *world) {
-			// Only nodes 1 and 2 have some writes, and node 2 forgets them.
-			w.must(w.replica(1).Transfer(w.ctx(), 1))
-			w.crash(3)
-			old := w.copyDisk(2)
-			w.write(1, 1, 1)
-			kept := slices.Clone(w.acknowledged)
-			w.isolate(1)
-			w.crash(2)
-			w.isolate(1)
-			w.servers[2].disk = old
-			w.start(2, 3)
-			w.write(2)
-			w.rejoin(1)
-			w.acknowledged = kept // the operator will choose the history of node 1
-		},
-		follow: func(w *world) {
-			w.stop(1, 2, 3)
-			w.must(w.recoverFrom(1))
-			w.start(1)
-		},
-		// An isolated leader has entries that differ too, but has committed none of them.
-		harmless: func(w *world) {
-			w.must(w.replica(1).Transfer(w.ctx(), 1))
-			w.isolate(1)
-			w.refused(w.tryWrite(1))
-			w.write(2)
-			w.rejoin(1)
-		},
+		name:     "logs that differ",
+		advice:   []string{"A node has lost acknowledged data, so this node has stopped. Copy all data directories before any restart"},
+		manual:   []quote{{failures, "Create a new cluster from the chosen node"}},
+		on:       []service{onRaft},
+		cause:    forgetCommittedWrites,
+		follow:   keepFirstHistory,
+		harmless: loseUncommittedWrite,
 	},
 )
 
@@ -160,4 +134,36 @@ func verify(w *world) {
 	w.await("all nodes are connected", w.noProblems)
 	_, err := w.replica(1).Verify(w.ctx())
 	w.must(err)
+}
+
+func forgetCommittedWrites(w *world) {
+	// Only nodes 1 and 2 have some writes, and node 2 forgets them.
+	w.must(w.replica(1).Transfer(w.ctx(), 1))
+	w.crash(3)
+	old := w.copyDisk(2)
+	w.write(1, 1, 1)
+	kept := slices.Clone(w.acknowledged)
+	w.isolate(1)
+	w.crash(2)
+	w.isolate(1)
+	w.servers[2].disk = old
+	w.start(2, 3)
+	w.write(2)
+	w.rejoin(1)
+	w.acknowledged = kept // the operator will choose the history of node 1
+}
+
+func keepFirstHistory(w *world) {
+	w.stop(1, 2, 3)
+	w.must(w.recoverFrom(1))
+	w.start(1)
+}
+
+// loseUncommittedWrite isolates a leader. Its entries differ too, but it has committed none of them.
+func loseUncommittedWrite(w *world) {
+	w.must(w.replica(1).Transfer(w.ctx(), 1))
+	w.isolate(1)
+	w.refused(w.tryWrite(1))
+	w.write(2)
+	w.rejoin(1)
 }

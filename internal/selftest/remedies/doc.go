@@ -13,6 +13,9 @@
 //
 //	go test -tags extended ./internal/selftest/remedies -run 'TestRemedies/a_corrupt_log/raft'
 //
+// tenet-kv is a nested module. Its rows and their driver are in kv/server/cmd/tenet-kv,
+// and the scan of this package counts them.
+//
 // A row quotes its messages and pages, and fails when they change. Advice that
 // discards data or identity needs a row, or a line in testdata/exceptions.txt.
 package remedies

@@ -45,7 +45,7 @@ func TestEveryDestructiveRemedyIsFollowedOrListed(t *testing.T) {
 		inManual.passages = append(inManual.passages, sections(t, page)...)
 	}
 
-	for _, r := range table {
+	for _, r := range slices.Concat(table, serverRows(t)) {
 		assert.NotZero(t, len(r.advice)+len(r.manual), "the row %q quotes nothing", r.name)
 		for _, advice := range r.advice {
 			inSource.mark(inSource.passages, "", advice, followed)

@@ -204,20 +204,12 @@ var _ = register(
 		harmless: losePower,
 	},
 	remedy{
-		name:    "a removed named node of a store",
-		advice:  []string{"restart it on its data directory, and it hands over its writes and joins with a new node ID"},
-		manual:  []quote{{names, "**Restart it on its volume.**"}},
-		on:      []service{onNamedStore},
-		prepare: replaceDeadSoon,
-		cause: func(w *world) {
-			extra := w.add()
-			w.write(extra)
-			w.await("the node is a member", w.noProblems)
-			w.isolate(extra)
-			w.pass(2 * time.Minute)
-			w.rejoin(extra)
-			w.refused(w.awaitFailure(extra))
-		},
+		name:     "a removed named node of a store",
+		advice:   []string{"restart it on its data directory, and it hands over its writes and joins with a new node ID"},
+		manual:   []quote{{names, "**Restart it on its volume.**"}},
+		on:       []service{onNamedStore},
+		prepare:  replaceDeadSoon,
+		cause:    removeFourthNode,
 		follow:   func(w *world) { w.start(4) },
 		harmless: losePower,
 	},
@@ -253,7 +245,7 @@ var _ = register(
 			w.stop(1, 2, 3)
 			w.emptyDisk(1)
 			w.servers[1].disk.FailSync("*/*")
-			_, err := cluster.Restore(storeConfig(w.config(1), 0), bytes.NewReader(w.backup))
+			_, err := cluster.Restore(w.storeConfig(w.config(1), 0), bytes.NewReader(w.backup))
 			w.refused(err)
 			w.failToStart(1)
 		},
@@ -340,7 +332,7 @@ func backUpStore(w *world) {
 func restoreStore(w *world, ids ...nodeID) {
 	w.emptyDisk(ids...)
 	for _, id := range ids {
-		_, err := cluster.Restore(storeConfig(w.config(id), 0), bytes.NewReader(w.backup))
+		_, err := cluster.Restore(w.storeConfig(w.config(id), 0), bytes.NewReader(w.backup))
 		w.must(err)
 	}
 	w.acknowledged = slices.Clone(w.backedUp)

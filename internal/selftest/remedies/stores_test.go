@@ -57,14 +57,17 @@ func readValues(ctx context.Context, keys *kv.Map[int]) ([]int, error) {
 // storeNode writes each number with all three consistencies.
 type storeNode struct{ *cluster.Store }
 
-func storeConfig(c replicated.Config, factor int) cluster.Config {
-	// The split gives each shard some of the numbers.
-	return cluster.Config{Config: c, Splits: []string{"3"}, ReplicationFactor: factor}
+func (w *world) storeConfig(c replicated.Config, factor int) cluster.Config {
+	splits := w.splits
+	if splits == nil {
+		splits = []string{"3"} // each shard gets some of the numbers
+	}
+	return cluster.Config{Config: c, Splits: splits, ReplicationFactor: factor}
 }
 
 func startStore(factor int) func(context.Context, *world, replicated.Config) (node, error) {
-	return func(ctx context.Context, _ *world, c replicated.Config) (node, error) {
-		store, err := cluster.Start(ctx, storeConfig(c, factor))
+	return func(ctx context.Context, w *world, c replicated.Config) (node, error) {
+		store, err := cluster.Start(ctx, w.storeConfig(c, factor))
 		return storeNode{store}, err
 	}
 }

@@ -42,6 +42,11 @@ type world struct {
 	backup   []byte
 	backedUp []int
 
+	// spareDisk is a disk that a story has taken out of its machine.
+	spareDisk *disktest.Disk
+	// splits, if set, replaces the shard boundaries of a store.
+	splits []string
+
 	realFiles bool
 	dns       dns
 	tokens    tokens
