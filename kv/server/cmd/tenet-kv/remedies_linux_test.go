@@ -28,6 +28,7 @@ var remedies = []remedy{
 	{
 		name:   "a full store",
 		advice: []string{"the store is full and rejects writes: delete keys or raise its limit, then run etcdctl alarm disarm"},
+		manual: []quote{{"etcd/runbooks.md", "delete keys or raise the limit, then run `etcdctl alarm disarm`"}},
 		flags:  []string{"--quota-backend-bytes=8000000"},
 		cause:  func(s *site) { fillStore(s.t, s.m[0].client()) },
 		follow: func(s *site) {
