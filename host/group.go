@@ -276,6 +276,9 @@ func (g *Group) Reseed(records []machine.Record) error {
 
 // awaitRewrite polls the log, which has no callback for the end of a replacement.
 func (g *Group) awaitRewrite() error {
+	// A full log waits for space, but the caller of Start must learn why it waits.
+	const patience = 10 * time.Second
+	begun := g.rt.Now()
 	for {
 		done, logErr := g.host.log.Replaced(g.config.ID)
 		if err := errors.Join(logErr, g.host.Err()); err != nil {
@@ -283,6 +286,9 @@ func (g *Group) awaitRewrite() error {
 		}
 		if done {
 			return nil
+		}
+		if full := g.host.log.Full(private.Key{}); full != nil && g.rt.Since(begun) >= patience {
+			return fmt.Errorf("host: rewrite the log of group %d: %w", g.config.ID, fileerr.Explain(full))
 		}
 		g.rt.Sleep(time.Millisecond)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -28,6 +29,10 @@ func newNodeUnblock() *cobra.Command {
 			// Opening the directory would create it.
 			if _, err := os.Stat(dir); err != nil {
 				return fmt.Errorf("--dir: %w", fileerr.Explain(err))
+			}
+			// Any other directory would get a lock file, and the verdict that nothing blocks it.
+			if _, err := os.Lstat(filepath.Join(dir, "LOCK")); errors.Is(err, os.ErrNotExist) {
+				return fmt.Errorf("--dir: no node has run in %s, since it has no file LOCK: pass the node's own data directory", dir)
 			}
 			folder, err := datadir.OpenAsOwner(dir, nil)
 			if err != nil {

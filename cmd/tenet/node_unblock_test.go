@@ -20,6 +20,7 @@ func TestNodeUnblock(t *testing.T) {
 		require.NotEqual(t, exitHolds, code)
 		require.Contains(t, errs, want)
 	}
+	refuses("rivals --yes", "no node has run in")
 	n, _ := startNode(t, dir)
 	refuses("rivals --yes", "stop the node first")
 	require.NoError(t, n.Close(t.Context()))

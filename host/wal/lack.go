@@ -66,6 +66,36 @@ func (p *pool) conclude(begun time.Time, err error) {
 	}
 }
 
+// attempt describes the last time that the pool has tried to create a file.
+type attempt struct {
+	ended time.Time
+	// hadRoom means that the file system showed enough free space afterwards.
+	hadRoom bool
+}
+
+// noteAttempt records the result of an attempt to create a file of this size.
+func (p *pool) noteAttempt(bytes int64, err error) {
+	p.refused = err
+	p.attempt = attempt{ended: p.rt.Now()}
+	if p.directory != nil && shortage.OfSpace(err) {
+		free, known := freeBytes(p.directory)
+		p.attempt.hadRoom = known && free >= bytes
+	}
+}
+
+// cannotFit reports whether to skip an attempt that would fail again. It would fill the
+// disk for a moment, and so could make a write of the application's database fail.
+//
+// The file system's figure can be wrong in both directions, as with a quota or with blocks
+// that are reserved for root. So it never postpones an attempt beyond maxRetryPause.
+func (p *pool) cannotFit(bytes int64) bool {
+	if p.directory == nil || !shortage.OfSpace(p.refused) || p.rt.Since(p.attempt.ended) >= maxRetryPause {
+		return false
+	}
+	free, known := freeBytes(p.directory)
+	return !known || free < bytes || p.attempt.hadRoom
+}
+
 // probe finds out whether a segment could be created again.
 func (p *pool) probe() error {
 	file, err := p.create()

@@ -52,6 +52,7 @@ type pool struct {
 	hasOutgrown bool  // the file outgrownName exists
 	refused     error // of the last attempt to create a file
 	unsynced    bool  // the directory could not be opened for a sync
+	attempt     attempt
 
 	mu      sync.Mutex
 	changed sched.Cond
@@ -286,7 +287,11 @@ func (p *pool) reuse(spare string) (disk.File, error) {
 // create makes a file of zeros. It removes what it has made if the disk is
 // full.
 func (p *pool) create() (_ disk.File, err error) {
-	defer func() { p.refused = err }()
+	_, _, fileBytes := layout(p.next)
+	if p.cannotFit(fileBytes) {
+		return nil, p.refused
+	}
+	defer func() { p.noteAttempt(fileBytes, err) }()
 	if err := p.folder.Remove(unfinished); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
@@ -294,7 +299,6 @@ func (p *pool) create() (_ disk.File, err error) {
 	if err != nil {
 		return nil, err
 	}
-	_, _, fileBytes := layout(p.next)
 	zeros := make([]byte, min(zeroBytes, fileBytes))
 	for at := int64(0); at < fileBytes && err == nil; at += int64(len(zeros)) {
 		if p.isClosing() {

@@ -146,6 +146,38 @@ func (f ownedFolder) Create(name string) (disk.File, error) {
 	return file, nil
 }
 
+// Open refuses a link to another user's file, which root would otherwise read or change
+// on the owner's behalf.
+func (f ownedFolder) Open(name string) (disk.File, error) {
+	file, err := f.Folder.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	opened, err := file.(osFile).Stat()
+	if err == nil {
+		err = f.checkLink(name, opened)
+	}
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return file, nil
+}
+
+// checkLink fails unless the target of a name is the entry itself, or belongs to the owner.
+// target is nil if there is none.
+func (f ownedFolder) checkLink(name string, target fs.FileInfo) error {
+	path := filepath.Join(f.path, name)
+	if target != nil {
+		if uid, _ := ownerOf(target); uid == f.owner.uid {
+			return nil
+		}
+		if entry, err := os.Lstat(path); err == nil && os.SameFile(entry, target) {
+			return nil
+		}
+	}
+	return fmt.Errorf("%s is a link that leads to no file of user %d: run the command as that user", path, f.owner.uid)
+}
+
 func (f ownedFolder) Sub(name string) (disk.Folder, error) {
 	folder, err := f.Folder.Sub(name)
 	if err != nil {
@@ -185,6 +217,16 @@ func (f ownedFolder) Lock() (unlock func() error, err error) {
 	file, err := os.OpenFile(filepath.Join(f.path, lockFile), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o640)
 	if err == nil {
 		f.owner.warnOf(errors.Join(f.give(lockFile, file), file.Close()))
+	}
+	// Through a link, the embedded Lock would create a file anywhere.
+	if errors.Is(err, fs.ErrExist) {
+		target, err := os.Stat(filepath.Join(f.path, lockFile))
+		if err != nil {
+			target = nil
+		}
+		if err := f.checkLink(lockFile, target); err != nil {
+			return nil, err
+		}
 	}
 	return f.Folder.Lock()
 }
