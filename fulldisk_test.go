@@ -138,7 +138,8 @@ func TestARegisterOutlastsFullDisks(t *testing.T) {
 		require.NoError(t, grow(0))
 		value, err := nodes[1].Read(inTenSeconds(t))
 		require.NoError(t, err)
-		require.Equal(t, (written+1)*len(kilobyte), len(value))
+		size := len(value) // a failure would print the value
+		require.Equal(t, (written+1)*len(kilobyte), size)
 	})
 }
 

@@ -1,6 +1,7 @@
 package replicated_test
 
 import (
+	"context"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -15,10 +16,10 @@ func TestCompactNamesANodeOfAnEarlierRelease(t *testing.T) {
 		for _, id := range []machine.NodeID{1, 2} {
 			server, err := replicated.Open(s.config(id, 1, 2))
 			require.NoError(t, err)
-			defer func() { require.NoError(t, server.Close()) }()
+			t.Cleanup(func() { require.NoError(t, server.Close()) })
 			n, err := server.Start(t.Context(), 1, &sum{})
 			require.NoError(t, err)
-			defer func() { require.NoError(t, n.Close(t.Context())) }()
+			t.Cleanup(func() { require.NoError(t, n.Close(context.Background())) })
 			nodes = append(nodes, n)
 			if id == 2 {
 				server.Host().Serve("compaction of group 1", nil) // as in release dd5ee4ed

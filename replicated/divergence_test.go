@@ -179,7 +179,7 @@ func TestTheClusterCanBeRecoveredFromTheCorrectNode(t *testing.T) {
 		b.start(2, &faultyQueue{twice: 3})
 		b.start(3, &faultyQueue{twice: 3})
 		b.submit(2, 5)
-		b.diverges(1)
+		_ = b.diverges(1)
 		b.stopAll()
 
 		b.founded = replicated.Peers{1: buildsAddress(1)}

@@ -108,6 +108,7 @@ func TestLargestForwardedResultArrives(t *testing.T) {
 		c.do(e, "registers the session")
 		results := e.DoBatch(c.within(time.Minute), []string{"1000", strconv.Itoa(replicated.MaxForwardedResult)})
 		require.NoError(t, results[1].Err)
-		require.Equal(t, replicated.MaxForwardedResult, len(results[1].Value)) // Len would print it
+		size := len(results[1].Value) // a failure would print the value
+		require.Equal(t, replicated.MaxForwardedResult, size)
 	})
 }

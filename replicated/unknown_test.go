@@ -199,8 +199,9 @@ func TestReadWaitsForAnEarlierCommandWithoutHarmingIt(t *testing.T) {
 		var earlier sync.WaitGroup
 		earlier.Go(func() {
 			result, err := e.Do(t.Context(), "patient")
-			assert.NoError(t, err)
-			assert.Equal(t, "1", result)
+			if assert.NoError(t, err) {
+				assert.Equal(t, "1", result)
+			}
 		})
 		time.Sleep(time.Millisecond)
 		_ = c.doubt(e, "x")
@@ -324,8 +325,9 @@ func TestAwaitSendsALostCommandOnce(t *testing.T) {
 		for range 3 {
 			waits.Go(func() {
 				result, err := replicated.Await(t.Context(), unknown)
-				assert.NoError(t, err)
-				assert.Equal(t, "1", result)
+				if assert.NoError(t, err) {
+					assert.Equal(t, "1", result)
+				}
 			})
 		}
 		waits.Wait()

@@ -149,12 +149,12 @@ func TestValueRefusesAtStart(t *testing.T) {
 		"State is not zero at the start":                           startError(map[string]int{"ann": 1}),
 		"embeds a nil *Value":                                      private.PrepareState(struct{ *replicated.Value[int] }{}),
 	} {
-		assert.ErrorContains(t, err, want)
+		require.ErrorContains(t, err, want)
 	}
 
 	err := startError(struct{ first, second int }{1, 2})
-	assert.ErrorContains(t, err, "State.first")
-	assert.ErrorContains(t, err, "State.second", "all problems are listed")
+	require.ErrorContains(t, err, "State.first")
+	require.ErrorContains(t, err, "State.second", "all problems are listed")
 	assert.NoError(t, startError(oneField[map[string]int]{map[string]int{}}), "a constructor may make maps")
 }
 
@@ -170,7 +170,7 @@ func TestValueKeepsWhatJSONLoses(t *testing.T) {
 	assertKept(t, map[oneField[int]]bool{{1}: true}, `{"{\"F\":1}":true}`)
 	assertKept(t, map[[2]byte]bool{{1, 2}: false}, `{"[1,2]":false}`)
 	assertKept(t, map[netip.Addr]shade{netip.MustParseAddr("10.0.0.1"): 1}, `{"10.0.0.1":"dark"}`)
-	assertKept(t, struct{ ID, Id int }{1, 2}, `{"ID":1,"Id":2}`)
+	assertKept(t, struct{ AB, Ab int }{1, 2}, `{"AB":1,"Ab":2}`)
 	assertKept(t, masked{"x"}, `{"Secret":"x"}`)
 	assertKept(t, oneField[big.Int]{*big.NewInt(-7)}, `{"F":-7}`)
 	assertKept(t, oneField[*int]{new(0)}, `{"F":0}`)
@@ -268,8 +268,8 @@ func TestValueRestoresTheDeepestSnapshot(t *testing.T) {
 		deepest = &chain{Next: deepest}
 	}
 	snapshot := snapshotOfState(t, deepest)
-	assert.NoError(t, restoreError[*chain](snapshot))
-	assert.ErrorContains(t, snapshotError(&chain{Next: deepest}), "nested more than 10000 levels")
+	require.NoError(t, restoreError[*chain](snapshot))
+	require.ErrorContains(t, snapshotError(&chain{Next: deepest}), "nested more than 10000 levels")
 	assert.ErrorContains(t, restoreError[*chain](`{"Next":{"Next":`+snapshot+"}}"), "nested more than 10000 levels")
 }
 

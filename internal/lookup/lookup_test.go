@@ -2,7 +2,6 @@ package lookup
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -235,7 +234,7 @@ func TestANameWithSeveralAddresses(t *testing.T) {
 		run(t, 0, records, func(t *testing.T, _ *world) {
 			began := time.Now()
 			conn, err := Dial(within(t, 5*time.Second), "node:1")
-			require.True(t, errors.Is(err, c.err), "%s: %v", records, err)
+			require.ErrorIs(t, err, c.err, records)
 			require.Equal(t, c.takes, time.Since(began), records)
 			if err == nil {
 				require.Equal(t, c.reached, conn.(dialed).address, records)

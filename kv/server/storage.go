@@ -95,11 +95,12 @@ func (s *Server) startNode(ctx context.Context) (err error) {
 		IndexValues: indexValues,
 		Reserve:     metadataReserve,
 	})
-	if shortage.Is(err) {
+	switch {
+	case shortage.Is(err):
 		return fmt.Errorf("kv server: %w; %s, and start again", err, shortage.Remedy(err))
-	} else if errors.Is(err, disk.ErrLocked) || errors.Is(err, fs.ErrPermission) || fileerr.CauseOf(err) != fileerr.Other {
+	case errors.Is(err, disk.ErrLocked) || errors.Is(err, fs.ErrPermission) || fileerr.CauseOf(err) != fileerr.Other:
 		return fmt.Errorf("kv server: %w", fileerr.Explain(err))
-	} else if err != nil {
+	case err != nil:
 		return fmt.Errorf("kv server: %w; see docs/etcd/storage.md#crashes-and-disk-failures", err)
 	}
 	if err = s.useStore(db, state); err == nil {

@@ -34,8 +34,12 @@ func TestAWriteInDoubtDelaysNoRead(t *testing.T) {
 		must(conn.Put(t.Context(), "a", "1"))
 		for _, disk := range c.disks {
 			disk.Stall("*")
-			defer disk.Resume()
 		}
+		defer func() {
+			for _, disk := range c.disks {
+				disk.Resume()
+			}
+		}()
 		require.Error(t, failure(conn.Put(indoubt.Hasty(t), "a", "2")))
 		require.Equal(t, "1", string(must(conn.Get(indoubt.Hasty(t), "a")).Kvs[0].Value))
 	})

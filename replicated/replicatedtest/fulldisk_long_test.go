@@ -136,12 +136,12 @@ func TestAllDisksFill(t *testing.T) {
 		require.NoError(c, c.add(client))
 
 		c.fill(allThree...)
-		c.addUntilRefused(c.Node(leader))
+		_ = c.addUntilRefused(c.Node(leader))
 		time.Sleep(5 * time.Minute)
 		require.Equal(c, leader, c.Leader())
-		c.addUntilRefused(client)
+		_ = c.addUntilRefused(client)
 		for _, id := range allThree {
-			c.addUntilRefused(c.Node(id))
+			_ = c.addUntilRefused(c.Node(id))
 			c.requireSum(id)
 			require.Contains(c, c.problems(id), "the log is full")
 			require.NoError(c, c.Node(id).Ready(limited(c.T, time.Second)))
@@ -157,7 +157,7 @@ func TestAllDisksFill(t *testing.T) {
 			c.requireSum(crashed%3 + 1)
 			c.Start(crashed)
 			c.requireSum(crashed)
-			c.addUntilRefused(c.Node(crashed))
+			_ = c.addUntilRefused(c.Node(crashed))
 		}
 
 		waited := make(chan error)
@@ -206,7 +206,7 @@ func TestALeaderRefusesWritesWithoutAQuorumThatHasRoom(t *testing.T) {
 			err := c.addUntilRefused(c.Node(leader))
 			require.ErrorContains(c, err, "node "+strconv.Itoa(int(a)))
 			time.Sleep(time.Minute)
-			c.addUntilRefused(c.Node(a))
+			_ = c.addUntilRefused(c.Node(a))
 			c.requireSum(b)
 			require.Contains(c, c.problems(leader), "writes are refused")
 
@@ -222,7 +222,7 @@ func TestALeaderRefusesWritesWithoutAQuorumThatHasRoom(t *testing.T) {
 			c.Crash(b)
 			time.Sleep(time.Minute)
 			c.fill(a)
-			c.addUntilRefused(c.Node(leader))
+			_ = c.addUntilRefused(c.Node(leader))
 			c.requireSum(leader)
 			c.Start(b)
 		})
@@ -242,7 +242,7 @@ func TestAReadSettlesACommandInDoubtWhileWritesAreRefused(t *testing.T) {
 		_, err := c.Node(follower).Do(limited(c.T, 100*time.Millisecond), "0")
 		require.ErrorIs(c, err, replicated.ErrUnknown)
 		c.Network.Reset(from, to)
-		c.addUntilRefused(c.Node(leader))
+		_ = c.addUntilRefused(c.Node(leader))
 		c.Network.Heal(from, to)
 		time.Sleep(2 * time.Second)
 
@@ -273,7 +273,7 @@ func TestASnapshotMakesRoomInAFullLog(t *testing.T) {
 		for !strings.Contains(c.problems(1), "the log is full") {
 			node.DoBatch(limited(t, time.Second), batch)
 		}
-		c.addUntilRefused(node)
+		_ = c.addUntilRefused(node)
 
 		time.Sleep(3 * time.Second)
 		require.NoError(t, c.add(node))
@@ -378,7 +378,7 @@ func TestQuietGroupsOutlastFullDisks(t *testing.T) {
 			f.disks[id].Limit(f.disks[id].Used())
 		}
 		c := &filling{T: t}
-		c.addUntilRefused(f.first[1])
+		_ = c.addUntilRefused(f.first[1])
 		time.Sleep(time.Minute)
 		for _, g := range groups {
 			require.ErrorIs(t, c.add(g), replicated.ErrLogFull)

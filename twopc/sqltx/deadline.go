@@ -112,7 +112,8 @@ func (r drainingRows) drain() (err error) {
 		if !errors.Is(err, io.EOF) || !r.HasNextResultSet() {
 			return err
 		}
-		if err = r.NextResultSet(); err != nil {
+		err = r.NextResultSet()
+		if err != nil {
 			return err
 		}
 	}

@@ -243,7 +243,7 @@ var remedies = []remedy{
 			s.kill(s.m[1])
 			s.overwrite(s.m[1], "fixtures/peer/cert.pem")
 			s.failToStart(s.m[1])
-			require.Contains(s.t, s.transcript(), "delete "+filepath.Join(s.m[1].dir, "fixtures/peer")+" ")
+			require.Contains(s.t, s.transcript(), "delete "+filepath.Join(s.m[1].dir, "fixtures", "peer")+" ")
 		},
 		follow: func(s *site) {
 			s.delete(s.m[1], "fixtures/peer")
