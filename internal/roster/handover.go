@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/host"
 	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -162,6 +163,10 @@ func (r *Roster) reportUndelivered(err error) {
 
 // Undelivered returns the error with which a node ends whose hand-over has failed.
 func (r *Roster) Undelivered(cause error) error {
+	// A file that cannot be opened has a remedy that loses nothing.
+	if fileerr.CauseOf(cause) != fileerr.Other {
+		return fmt.Errorf("the node %q was removed, and has not handed over its data: %w", r.config.Name, fileerr.Explain(cause))
+	}
 	return fmt.Errorf("the node %q was removed, and has not handed over its data: %w; restart it or, %s",
 		r.config.Name, cause, giveUpData)
 }

@@ -86,6 +86,7 @@ func (v variant) describe(name string, settings ...service.Setting) *service.Des
 		API: []any{(*replicated.Node)(nil), (*replicated.Client)(nil), (*replicated.Term)(nil), (*replicated.Server)(nil), (*replicated.Typed[int, int])(nil)},
 		Uncalled: map[string]string{
 			"Node.Scheduler": ownServices, "Client.Scheduler": ownServices, "Node.LastContact": "the workload of replicated/hashicorp calls it",
+			"Node.Activate": "package sim/upgrade calls it", "Client.Activate": "it is the first step of Client.DoVersion",
 		},
 	}
 }
