@@ -149,7 +149,7 @@ func (c *calls) setValues(op *history.Operation, r *record) (wrong string) {
 	op.Input, op.Output = r.cells[roleInput], r.cells[roleOutput]
 	if word, isText := op.Output.Text(); isText && !r.literal && op.Status == history.OK && c.opts.Fields["output"] == "" && !slices.Contains(readers, op.F) && op.Output != cmp.Or(op.Input, value) {
 		if status, known := statuses[canonical(word)]; known && status != history.OK {
-			return fmt.Sprintf("%s has the result %s, which looks like a status: expected it in a status field; if it is a result, confirm with --field output=%s, and check it with tenet history check --reading results=ignored", op.F, opfield.Short(op.Output), c.column[roleOutput])
+			return fmt.Sprintf("%s has the result %s, which looks like a status: expected it in a status field; if it is a result, confirm that with tenet history check --field output=%s --reading results=ignored", op.F, opfield.Short(op.Output), c.column[roleOutput])
 		}
 	}
 	switch {

@@ -143,9 +143,11 @@ func TestAllDisksFill(t *testing.T) {
 		for _, id := range allThree {
 			_ = c.addUntilRefused(c.Node(id))
 			c.requireSum(id)
-			require.Contains(c, c.problems(id), "the log is full")
+			require.Contains(c, c.problems(id), "no space left on device")
 			require.NoError(c, c.Node(id).Ready(limited(c.T, time.Second)))
 		}
+		// The logs differ by a few bytes, so the refusals may begin before the last one is full.
+		require.Regexp(c, "the log is full|writes are refused", c.problems(leader))
 		value, err := client.Query(limited(c.T, time.Second), "")
 		require.NoError(c, err)
 		require.Equal(c, strconv.Itoa(c.sum), value)
@@ -242,8 +244,11 @@ func TestAReadSettlesACommandInDoubtWhileWritesAreRefused(t *testing.T) {
 		_, err := c.Node(follower).Do(limited(c.T, 100*time.Millisecond), "0")
 		require.ErrorIs(c, err, replicated.ErrUnknown)
 		c.Network.Reset(from, to)
-		_ = c.addUntilRefused(c.Node(leader))
 		c.Network.Heal(from, to)
+		// Without its acknowledgments, the follower would get all entries again in one
+		// message, for which it has no room.
+		time.Sleep(2 * time.Second)
+		_ = c.addUntilRefused(c.Node(leader))
 		time.Sleep(2 * time.Second)
 
 		before, err := c.Node(leader).Status()

@@ -94,7 +94,7 @@ func TestWhatAChangeSelects(t *testing.T) {
 	d := ours(t)
 	for _, c := range []struct{ file, selects, leaves string }{
 		{"host/internal/loop/loop.go", "cluster/replicated processes/raft race/kv/server", "tlc/raft/MCWindow engine/raft/MCWindow long/histories"},
-		{"counter/named/group/group.go", "cluster/counters full/cmd/tenet", "processes/raft race/kv/server"},
+		{"counter/named/group/group.go", "cluster/counters full/cmd/tenet", "processes/raft race/replicated/otel"},
 		{"counter/counter.go", "model/counter/MCAway syntax/counter cluster/counter", "model/raft/MCTerms"},
 		{"bft/group/client.go", "simulation/bft processes/bft", "rules/bft"},
 		{"kv/server/members.go", "peers/bench/kv race/kv/server", "cluster/kv"},
