@@ -51,11 +51,13 @@ func TestTheReserveIsGivenOutByImportance(t *testing.T) {
 		last := strings.Repeat("y", 10*kib)
 		n.append(last)
 		time.Sleep(time.Hour)
+		synctest.Wait()
 		require.Equal(t, n.seq-1, n.acked, "a log that has nothing left waits")
 		require.Empty(t, n.failed)
 
 		n.disk.Limit(0)
 		time.Sleep(2 * time.Second)
+		synctest.Wait()
 		require.Equal(t, n.seq, n.acked)
 		require.NoError(t, n.log.Stats().Ahead)
 		require.NoError(t, n.log.Admit(private.Key{}, 50*kib))
@@ -71,6 +73,7 @@ func TestASummaryNeverUsesUpTheReserve(t *testing.T) {
 		written := n.log.Stats().Bytes
 		n.log.BeginReplace(1)(texts(want...))
 		time.Sleep(time.Hour)
+		synctest.Wait()
 		require.Less(t, n.log.Stats().Bytes-written, uint64(kib), "it is abandoned before its first part")
 		require.Equal(t, []uint64{1}, n.asked, "and not requested again")
 		require.NoError(t, n.log.Stats().Full)
@@ -88,6 +91,7 @@ func TestASummaryNeverUsesUpTheReserve(t *testing.T) {
 
 		n.disk.Limit(0)
 		time.Sleep(2 * time.Second)
+		synctest.Wait()
 		require.NoError(t, n.log.Stats().Ahead)
 		require.NotContains(t, n.files(), unfinished)
 	})
@@ -100,9 +104,11 @@ func TestAFrameThatExtendsItsSegmentWaitsForSpace(t *testing.T) {
 		large := strings.Repeat("b", 20_000)
 		n.append(large)
 		time.Sleep(time.Minute)
+		synctest.Wait()
 		require.Equal(t, n.seq-1, n.acked)
 		n.disk.Limit(0)
 		time.Sleep(2 * time.Second)
+		synctest.Wait()
 		require.Equal(t, n.seq, n.acked)
 		require.NoError(t, n.log.Stats().Full)
 		n.restart(n.disk.Crash)
@@ -224,6 +230,7 @@ func TestWhichFailuresTheLogOutlasts(t *testing.T) {
 					n.append("small")
 				}
 				time.Sleep(time.Minute)
+				synctest.Wait()
 				require.Less(t, n.acked, n.seq)
 				if c.passes {
 					require.ErrorIs(t, n.log.Stats().Full, c.err)
@@ -231,6 +238,7 @@ func TestWhichFailuresTheLogOutlasts(t *testing.T) {
 
 				fault.Store(nil)
 				time.Sleep(2 * time.Second)
+				synctest.Wait()
 				if !c.passes {
 					require.Len(t, n.failed, 1)
 					require.Less(t, n.acked, n.seq)

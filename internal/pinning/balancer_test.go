@@ -251,6 +251,9 @@ func TestOneLateCallCausesNoOthers(t *testing.T) {
 					return c.has(ctx, "first")
 				}
 
+				// Reads of strong keys have their own connection, whose first handshake would
+				// end exactly at the next deadline.
+				require.True(t, c.has(w.soon(), "first"))
 				require.False(t, hasWithin(oneWay))
 				for i := range 20 {
 					require.True(t, hasWithin(5*oneWay), "call %d", i)
