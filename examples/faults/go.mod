@@ -8,8 +8,8 @@ require (
 	github.com/hashicorp/raft-boltdb/v2 v2.3.1
 	github.com/jackc/pgx/v5 v5.13.0
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270104222119-f3a97e5b1300
-	github.com/tenet-go/tenet/replicated/hashicorp v0.0.0-20270104222119-f3a97e5b1300
+	github.com/tenet-go/tenet v0.0.0-20270104224403-1c3fdf754b3f
+	github.com/tenet-go/tenet/replicated/hashicorp v0.0.0-20270104224403-1c3fdf754b3f
 	go.etcd.io/etcd/client/v3 v3.7.4
 	go.uber.org/zap v1.27.1
 )
