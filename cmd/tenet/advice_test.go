@@ -32,8 +32,14 @@ var (
 func refusedAdvice(t *testing.T, mode, input string) (advised int, refusals []string) {
 	args := strings.Fields(mode + " " + input)
 	_, out, errs := tenet(t, "", args...)
+	var previous, previousCommand string
 	for _, advice := range advisedFlag.FindAllStringSubmatch(out+errs, -1) {
 		other, name, next := advice[1], advice[2], advice[3]
+		// A flag that directly follows another one belongs to the same command line.
+		if other == "" && previous != "" && strings.Contains(out+errs, previous+" "+advice[0]) {
+			other = previousCommand
+		}
+		previous, previousCommand = advice[0], other
 		again := args
 		if other != "" {
 			again = strings.Fields(other + " " + input)
