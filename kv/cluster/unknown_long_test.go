@@ -60,7 +60,14 @@ func (tr transfer) run(ctx context.Context, txn *kv.Txn) error {
 func (d doubtful) leaveInDoubt(t *testing.T, prefix string, before func()) transfer {
 	t.Helper()
 	const step, maxDelay = 3 * time.Millisecond, 60 * time.Millisecond
-	for delay := time.Duration(0); delay < maxDelay; delay += step {
+	// The delays of the network are random, so one pass can miss. Each further one is shifted.
+	var delays []time.Duration
+	for shift := time.Duration(0); shift < step; shift += step / 6 {
+		for delay := shift; delay < maxDelay; delay += step {
+			delays = append(delays, delay)
+		}
+	}
+	for _, delay := range delays {
 		tr := transfer{fmt.Sprint("a/", prefix, delay), fmt.Sprint("c/", prefix, delay)}
 		warmUp := transfer{"a/warm", "c/warm"} // opens the sessions
 		require.NoError(t, d.Txn(indoubt.Patient(t), func(txn *kv.Txn) error { return warmUp.run(indoubt.Patient(t), txn) }))
@@ -250,8 +257,14 @@ func TestAfterErrUnknownAChangeCanBeRepeated(t *testing.T) {
 				store := d.caller.(*Store)
 				d.start(4)
 				// A read from the leader comes first, and must not be what fails.
-				time.AfterFunc(30*time.Millisecond, d.beginFault)
-				require.ErrorIs(t, store.Change(indoubt.Hasty(t), memberList(1, 2, 3, 4)...), replicated.ErrUnknown)
+				// If it is, the next attempt gives it more time.
+				err := replicated.ErrNotApplied
+				for delay := 30 * time.Millisecond; errors.Is(err, replicated.ErrNotApplied) && delay < indoubt.Timeout; delay += 10 * time.Millisecond {
+					indoubt.Settle()
+					time.AfterFunc(delay, d.beginFault)
+					err = store.Change(indoubt.Hasty(t), memberList(1, 2, 3, 4)...)
+				}
+				require.ErrorIs(t, err, replicated.ErrUnknown)
 				require.NoError(t, store.Change(indoubt.Patient(t), memberList(1, 2, 3, 4)...))
 
 				indoubt.Settle()
