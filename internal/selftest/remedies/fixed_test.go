@@ -5,6 +5,7 @@ package remedies
 import (
 	"bytes"
 	"context"
+	"time"
 	"crypto/ed25519"
 	"errors"
 	"strconv"
@@ -32,6 +33,7 @@ var _ = register(
 		cause:  corruptLog,
 		follow: func(w *world) {
 			w.write(1)
+			time.Sleep(time.Second) // virtual: other nodes may have acknowledged it before node 1 has applied it
 			state, err := w.node(1).read(w.ctx())
 			w.must(err)
 			startAnew(w)
