@@ -5,10 +5,10 @@ package remedies
 import (
 	"bytes"
 	"context"
-	"time"
 	"crypto/ed25519"
 	"errors"
 	"strconv"
+	"time"
 
 	"github.com/tenet-go/tenet"
 	bft "github.com/tenet-go/tenet/bft/group"
