@@ -149,7 +149,7 @@ func (r *Roster) decide(s survey, patient bool) (clusterid.Decision, error) {
 			return clusterid.Decision{}, err
 		}
 	}
-	d := clusterid.Decide(facts, reports(s.cards))
+	d := postponeJoin(clusterid.Decide(facts, reports(s.cards)))
 
 	if d.Action == clusterid.SetAside || d.Action == clusterid.Erase {
 		r.config.Logger.Warn(d.Reason.Error(), "node", self.ID)
@@ -172,6 +172,18 @@ func (r *Roster) decide(s survey, patient bool) (clusterid.Decision, error) {
 		next.Met = d.Met
 	}
 	return d, r.store(next)
+}
+
+// postponeJoin turns a Join into a Wait while all peers are in their lobbies, which accept
+// no new node. The attempt would fail, and close this node's lobby until the next one. A
+// restored peer may need that lobby to start: it waits for all founders in one survey.
+func postponeJoin(d clusterid.Decision) clusterid.Decision {
+	opened := func(peer clusterid.Report) bool { return !peer.Entering }
+	if d.Action != clusterid.Join || slices.ContainsFunc(d.Peers, opened) {
+		return d
+	}
+	reason := fmt.Errorf("the node %q has data, but has not started: its log says what it waits for", d.Peers[0].Name)
+	return clusterid.Decision{Action: clusterid.Wait, Reason: reason, Met: d.Met}
 }
 
 // start returns how the host starts after a decision.
