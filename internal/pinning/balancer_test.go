@@ -314,3 +314,61 @@ func TestAClientOfALoadBalancerStaysWithItsCluster(t *testing.T) {
 		}
 	})
 }
+
+// The client cannot reach its members directly, so only the balancer can show that they run.
+func TestAClientOfALoadBalancerDoesNotFollowAStranger(t *testing.T) {
+	own, strangers := []string{"p0", "p1", "p2"}, []string{"s0", "s1", "s2"}
+	for name, backends := range map[string][]string{
+		"one stranger gets all connections":   {"s0"},
+		"its whole cluster gets most of them": slices.Concat(slices.Repeat(strangers, 2), []string{"p1"}),
+	} {
+		t.Run(name, func(t *testing.T) {
+			eachServiceBehindABalancer(t, func(t *testing.T, w *world) {
+				if w.name == "locks" {
+					t.Skip("it has no keys that would show which cluster was called")
+				}
+				disks := w.found(own...)
+				w.found(strangers...)
+				network := &balancer{Network: w.net.Host("app"), backends: own[:1]}
+				c, err := w.dial(w, []string{balancerAddress}, network)
+				require.NoError(t, err)
+				require.NoError(t, c.add(w.soon(), "first"))
+
+				network.set(backends...)
+				w.stop("p0") // so that the client has to connect again
+				result := w.callDuring(c, func() { time.Sleep(30 * time.Second) })
+				other := w.connect(strangers...)
+				for i := range result.calls {
+					require.False(t, other.has(w.soon(), fmt.Sprint(i%8, "/", i)), "call %d", i)
+				}
+
+				w.running["p0"], err = w.start(w.soon(), w.config(0, disks[0], own))
+				require.NoError(t, err)
+				network.set(own...)
+				time.Sleep(10 * time.Second) // virtual: the client connects again
+				w.requireWritesTo(c, "second", own...)
+			})
+		})
+	}
+}
+
+func TestAClientOfALoadBalancerFollowsAClusterThatIsFoundedAgain(t *testing.T) {
+	for _, size := range []int{1, 3} {
+		t.Run(fmt.Sprint("nodes=", size), func(t *testing.T) {
+			eachService(t, func(t *testing.T, w *world) {
+				old, next := fiveHosts[:size], []string{"q0", "q1", "q2"}[:size]
+				w.found(old...)
+				network := &balancer{Network: w.net.Host("app"), backends: old}
+				c, err := w.dial(w, []string{balancerAddress}, network)
+				require.NoError(t, err)
+				require.NoError(t, c.add(w.soon(), "first"))
+
+				w.stop(old...)
+				w.found(next...)
+				network.set(next...)
+				time.Sleep(10 * time.Second)
+				w.requireWritesTo(c, "second", next...)
+			})
+		})
+	}
+}

@@ -1,6 +1,10 @@
 package pinning
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/tenet-go/tenet/machine"
+)
 
 // Verdict is what a client does with a node.
 type Verdict int
@@ -29,6 +33,9 @@ type Poll struct {
 	WasMember bool
 	// Reports has an entry for each address that has responded.
 	Reports map[string]Report
+	// Repeats are the reports from further connections to the given addresses that are no
+	// member's. At a load balancer, each may reach another node.
+	Repeats []Report
 }
 
 // Decide is the rule. own is nil until the client has a cluster.
@@ -42,7 +49,10 @@ type Poll struct {
 //     nowhere within pollTimeout, and the new one has most of the members' or
 //     of the given addresses. One given address is not enough for that if it
 //     was a member's. A slow lookup does not count against pollTimeout.
-//  4. It never follows a restored or recovered cluster: see Replaced.
+//  4. A given address that is no member's may be a load balancer, so the client
+//     looks for its cluster there with maxRepeats connections. It does not follow
+//     given addresses to a single node, unless its own cluster had only one.
+//  5. It never follows a restored or recovered cluster: see Replaced.
 func Decide(own *Report, node Report, p Poll) Verdict {
 	switch {
 	case own == nil && p.prevails(node):
@@ -59,6 +69,10 @@ func Decide(own *Report, node Report, p Poll) Verdict {
 		return Refuse
 	case node.Origin != own.Origin:
 		return Replaced
+	case !p.hasMajority(node, p.Members) && p.nodesAtGiven(node) < min(2, len(p.Members)):
+		// A balancer may send all connections to one stray backend: it has the fewest,
+		// or the client's cluster is down.
+		return Refuse
 	}
 	return Follow
 }
@@ -76,7 +90,24 @@ func (p Poll) count(cluster Report, addresses []string) int {
 
 // finds reports whether a cluster has responded at any address.
 func (p Poll) finds(cluster Report) bool {
-	return p.count(cluster, p.Given) > 0 || p.count(cluster, p.Members) > 0
+	return p.nodesAtGiven(cluster) > 0 || p.count(cluster, p.Members) > 0
+}
+
+// nodesAtGiven returns how many nodes of a cluster have responded at the given addresses.
+func (p Poll) nodesAtGiven(cluster Report) int {
+	reports := slices.Clone(p.Repeats)
+	for _, address := range p.Given {
+		if r, responded := p.Reports[address]; responded {
+			reports = append(reports, r)
+		}
+	}
+	nodes := map[machine.NodeID]bool{}
+	for _, r := range reports {
+		if cluster.includes(r) {
+			nodes[r.Node] = true
+		}
+	}
+	return len(nodes)
 }
 
 // hasMajority reports whether a cluster has responded at more than half of the addresses.

@@ -55,6 +55,15 @@ func TestDecide(t *testing.T) {
 	)
 	moved := found("s", at{"s": other})
 	moved.WasMember = true
+	// balanced returns a poll whose connections to one given address have reached these nodes.
+	balanced := func(first Report, repeats ...Report) Poll {
+		p := found("s", at{"s": first})
+		p.Repeats = repeats
+		return p
+	}
+	second := numbered(2, "xyz")
+	single := balanced(alone(1, "x", ""))
+	single.Members = []string{"p"}
 
 	for name, test := range map[string]struct {
 		own  *Report
@@ -78,8 +87,14 @@ func TestDecide(t *testing.T) {
 		"two strangers":                     {&own, other, found("pqr", at{"p": other, "q": numbered(1, "uvw")}), Refuse},
 		"an empty disk behind a balancer":   {&own, empty, found("s", at{"s": empty}), Refuse},
 		"founded again at the members":      {&own, other, found("p", at{"pq": other}), Follow},
-		"founded again at the given":        {&own, other, found("stu", at{"st": other}), Follow},
-		"founded again behind a balancer":   {&own, other, found("s", at{"s": other}), Follow},
+		"founded again at the given":        {&own, other, found("stu", at{"s": other, "t": second}), Follow},
+		"founded again behind a balancer":   {&own, other, balanced(other, other, second), Follow},
+		"one node, founded again behind it": {new(alone(1, "a", "")), alone(1, "x", ""), single, Follow},
+		"one stranger behind a balancer":    {&own, other, balanced(other, other), Refuse},
+		"one stranger behind two balancers": {&own, other, found("st", at{"st": other}), Refuse},
+		"both clusters behind a balancer":   {&own, other, balanced(other, second, own), Refuse},
+		"restored behind a balancer":        {&own, restored, balanced(restored), Replaced},
+		"restored beside the own one there": {&own, restored, balanced(restored, own), Refuse},
 		"restored at most addresses":        {&own, restored, found("pqr", at{"pq": restored}), Replaced},
 		"restored at one address":           {&own, restored, found("pqr", at{"p": restored}), Refuse},
 		"recovered from one member":         {&own, recovered, found("pqr", at{"q": recovered}), Replaced},
