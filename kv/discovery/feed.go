@@ -15,7 +15,8 @@ import (
 
 // Feed keeps the backends of a pool equal to the [balance.Backend] values under
 // a prefix, until stop is called or [Follow] ends. It returns after the first
-// update; ctx applies only until then.
+// update; ctx applies only until then. If the prefix is too large for that update,
+// Feed fails at once with [kv.ErrTooLarge].
 //
 // Feed passes the errors of [Follow] to report, one at a time. A backend without
 // an address is an invalid value. While the store is unreachable, the pool keeps
@@ -38,6 +39,9 @@ func Feed(ctx context.Context, store kv.Source, prefix string, pool *balance.Poo
 			if err != nil {
 				if last = err; life.Err() == nil {
 					tell(err)
+				}
+				if first && tooLarge(err) {
+					return // waiting would not help the caller
 				}
 				continue
 			}

@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/internal/outcome"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/replicated"
 )
 
 // ValueError reports a stored value that cannot be used.
@@ -27,6 +28,25 @@ func (e *ValueError) Error() string {
 // Unwrap returns Err.
 func (e *ValueError) Unwrap() error { return e.Err }
 
+// tooLargeError replaces the text of a store's error, whose remedy is to read in
+// parts. A follower cannot do that.
+type tooLargeError struct{ cause error }
+
+func (tooLargeError) Error() string {
+	return fmt.Sprintf("the keys and values exceed the %d MiB of one response from another process: "+
+		"follow a longer prefix, or store smaller values", maxResponseMiB)
+}
+
+func (e tooLargeError) Unwrap() []error { return []error{kv.ErrTooLarge, e.cause} }
+
+// maxResponseMiB is the limit of both stores, rounded up.
+const maxResponseMiB = (replicated.MaxResult + 1<<20 - 1) >> 20
+
+// tooLarge reports whether err means that a response exceeds the limit of either store.
+func tooLarge(err error) bool {
+	return errors.Is(err, kv.ErrTooLarge) || errors.Is(err, replicated.ErrResultTooLarge)
+}
+
 // Follow yields the values under a prefix, at once and then after each change.
 // Each map belongs to the caller, and its keys omit the prefix. A follower that
 // falls behind the store's history skips to the current content.
@@ -35,6 +55,10 @@ func (e *ValueError) Unwrap() error { return e.Err }
 // cannot be decoded yields a [*ValueError] and is left out of the maps. The
 // sequence ends when ctx is done, when the store is closed, or when a remote
 // store was restored (replicated.ErrReplaced). It yields that error last.
+//
+// If the content of the prefix exceeds one response from another process, about
+// 256 MiB, the error matches [kv.ErrTooLarge]. Follow then tries again only about
+// every 30 s, and yields that error each time until the content fits.
 func Follow[T any](ctx context.Context, store kv.Source, prefix string) iter.Seq2[map[string]T, error] {
 	return followPrefix(ctx, store, prefix, kv.JSON[T]{}.Decode)
 }
@@ -89,12 +113,16 @@ func follow(ctx context.Context, store kv.Source, span kv.Span, update func(pair
 		fail(err)
 		return
 	}
-	for again := true; again; again = pause(ctx, sched.Of(store)) {
+	for again := true; again; {
 		whole := true
+		delay := retryDelay
 		for change, err := range kv.Follow(ctx, store, span) {
 			switch {
 			case err == nil:
 				again, whole = update(change.Pairs, whole), false
+			case tooLarge(err):
+				again = fail(tooLargeError{err})
+				delay = tooLargeDelay
 			case ctx.Err() == nil && !errors.Is(err, kv.ErrCompacted):
 				again = fail(err) && !closed(err)
 			}
@@ -102,6 +130,7 @@ func follow(ctx context.Context, store kv.Source, span kv.Span, update func(pair
 				return
 			}
 		}
+		again = pause(ctx, sched.Of(store), delay)
 	}
 	fail(ctx.Err())
 }
@@ -109,13 +138,18 @@ func follow(ctx context.Context, store kv.Source, span kv.Span, update func(pair
 // closed reports whether err means that the store has stopped for good.
 func closed(err error) bool { return errors.Is(err, outcome.Closed("closed")) }
 
-// retryDelay is the mean delay before a retry.
-const retryDelay = 200 * time.Millisecond
+const (
+	// retryDelay is the mean delay before a retry.
+	retryDelay = 200 * time.Millisecond
+	// tooLargeDelay takes its place after a tooLargeError, because the store encodes
+	// the whole content for each attempt.
+	tooLargeDelay = 30 * time.Second
+)
 
-// pause waits before a retry, and reports whether ctx is still active.
-func pause(ctx context.Context, rt *sched.Scheduler) bool {
+// pause waits for about delay, and reports whether ctx is still active.
+func pause(ctx context.Context, rt *sched.Scheduler, delay time.Duration) bool {
 	select {
-	case <-sched.Case(rt, rt.After(retryDelay/2+rt.Jitter(retryDelay))):
+	case <-sched.Case(rt, rt.After(delay/2+rt.Jitter(delay))):
 	case <-sched.Wait(rt, ctx.Done()):
 	}
 	return ctx.Err() == nil

@@ -97,7 +97,7 @@ func (r *Registration) keep(life context.Context) {
 	for {
 		<-sched.Wait(r.rt, r.lease.Context().Done())
 		for err := context.Cause(r.lease.Context()); err != nil; err = r.register(life) {
-			if r.report(err); closed(err) || !pause(life, r.rt) {
+			if r.report(err); closed(err) || !pause(life, r.rt, retryDelay) {
 				return
 			}
 		}
