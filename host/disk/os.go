@@ -151,9 +151,14 @@ func (f folder) Lock() (unlock func() error, err error) {
 	if err != nil {
 		return nil, err
 	}
+	return lockOpened(file)
+}
+
+// lockOpened locks a file, which it closes at the end or after an error.
+func lockOpened(file *os.File) (unlock func() error, err error) {
 	if err := lockFile(file); err != nil {
 		_ = file.Close()
-		return nil, &fs.PathError{Op: "lock", Path: path, Err: err}
+		return nil, &fs.PathError{Op: "lock", Path: file.Name(), Err: err}
 	}
 	return file.Close, nil
 }

@@ -29,6 +29,11 @@ func syncFolder(path string) error {
 // OpenDirectory is for the log, which keeps its directory open for its syncs.
 func (f folder) OpenDirectory(private.Key) (*os.File, error) { return os.Open(string(f)) }
 
+// LockOpened is Lock for a caller that has opened the lock file itself, and gives it up.
+func (folder) LockOpened(_ private.Key, file *os.File) (unlock func() error, err error) {
+	return lockOpened(file)
+}
+
 // lockFile locks an open file until it is closed or the process ends.
 func lockFile(f *os.File) error {
 	err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)

@@ -14,6 +14,7 @@ import (
 	"syscall"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/warnings"
 )
 
@@ -211,22 +212,56 @@ func (f ownedFolder) adoptSub(name string) (fs.FileInfo, error) {
 	return entry, f.give(name, dir)
 }
 
+// locker is the part of the folders of disk.OS that locks an open file.
+type locker interface {
+	LockOpened(private.Key, *os.File) (unlock func() error, err error)
+}
+
+// Lock locks the very file that it has checked. The embedded Lock would open the name
+// again, and create the target of a link that has replaced it meanwhile.
 func (f ownedFolder) Lock() (unlock func() error, err error) {
-	// The embedded Lock creates the file too, but does not return it. It reports why
-	// the file cannot be created.
-	file, err := os.OpenFile(filepath.Join(f.path, lockFile), os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o640)
+	file, err := f.openLock()
+	if err != nil {
+		return nil, err
+	}
+	return f.Folder.(locker).LockOpened(private.Key{}, file)
+}
+
+// openLock creates or opens the lock file. It creates nothing through a link.
+func (f ownedFolder) openLock() (*os.File, error) {
+	path := filepath.Join(f.path, lockFile)
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o640) // O_EXCL follows no link
 	if err == nil {
-		f.owner.warnOf(errors.Join(f.give(lockFile, file), file.Close()))
+		f.owner.warnOf(f.give(lockFile, file))
+		return file, nil
 	}
-	// Through a link, the embedded Lock would create a file anywhere.
-	if errors.Is(err, fs.ErrExist) {
-		target, err := os.Stat(filepath.Join(f.path, lockFile))
-		if err != nil {
-			target = nil
-		}
-		if err := f.checkLink(lockFile, target); err != nil {
-			return nil, err
-		}
+	if !errors.Is(err, fs.ErrExist) {
+		return nil, err
 	}
-	return f.Folder.Lock()
+	file, err = os.OpenFile(path, os.O_RDWR|syscall.O_NOFOLLOW, 0)
+	if errors.Is(err, syscall.ELOOP) || errors.Is(err, syscall.EMLINK) { // the latter on FreeBSD
+		return f.openLinkedLock(path)
+	}
+	return file, err
+}
+
+// openLinkedLock opens a lock file that the owner keeps elsewhere.
+func (f ownedFolder) openLinkedLock(path string) (*os.File, error) {
+	// Opening another user's device could have an effect. Only the second check is free of races.
+	target, _ := os.Stat(path) // nil after an error
+	if err := f.checkLink(lockFile, target); err != nil {
+		return nil, err
+	}
+	file, err := os.OpenFile(path, os.O_RDWR, 0)
+	if err != nil {
+		return nil, err
+	}
+	opened, err := file.Stat()
+	if err == nil {
+		err = f.checkLink(lockFile, opened)
+	}
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return file, nil
 }
