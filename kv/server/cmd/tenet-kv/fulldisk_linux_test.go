@@ -124,9 +124,11 @@ func (s *fullDiskStory) fillAll() {
 	s.requireUnhealthy()
 
 	// One follower is stopped and the other is killed, and both start on their full disks.
+	// Then the same follows with their roles swapped, and again.
 	leader := s.leader()
-	for i, signal := range []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL} {
-		follower := (leader + 1 + i) % 3
+	const stop, kill = syscall.SIGTERM, syscall.SIGKILL
+	for i, signal := range []syscall.Signal{stop, kill, kill, stop, stop, kill} {
+		follower := (leader + 1 + i%2) % 3
 		began := time.Now()
 		s.nodes[follower].end(signal)
 		s.nodes[follower].launch()

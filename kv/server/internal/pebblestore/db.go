@@ -69,6 +69,8 @@ type DB struct {
 	background sync.WaitGroup
 
 	shortages shortages
+	// reserving guards the files of the spares.
+	reserving sync.Mutex
 	// stopWaiting closes closing.
 	stopWaiting sync.Once
 	// opened means that Open has returned.

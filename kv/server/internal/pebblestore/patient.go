@@ -1,8 +1,6 @@
 package pebblestore
 
 import (
-	"errors"
-	"io"
 	"strings"
 	"time"
 
@@ -16,13 +14,6 @@ import (
 // unless it can write its options. Those files are small, so the DB keeps a reserve for
 // them. If that is not enough, their writes wait. A sync is never repeated.
 
-// spares are empty files with preallocated space, each for the next file with its prefix.
-// They are renamed and not removed, because whatever fills the disk would take freed space.
-var spares = []struct{ name, prefix string }{
-	{"RESERVE-MANIFEST", "MANIFEST-"},
-	{"RESERVE-OPTIONS", "temporary."},
-}
-
 // isMetadata reports whether a file is one without which Pebble cannot continue.
 func isMetadata(base string) bool {
 	for _, prefix := range []string{"MANIFEST-", "marker.", "temporary."} {
@@ -31,61 +22,6 @@ func isMetadata(base string) bool {
 		}
 	}
 	return false
-}
-
-// isSpare reports whether a spare can be used. After a power loss, a file that has been
-// used can have its old name again.
-func (db *DB) isSpare(path string) bool {
-	info, err := db.options.FS.Stat(path)
-	return err == nil && info.Size() == 0
-}
-
-// keepReserve creates the spares that are missing.
-func (db *DB) keepReserve() error {
-	fs := db.options.FS
-	for _, spare := range spares {
-		path := fs.PathJoin(db.options.Dir, spare.name)
-		if db.options.Reserve == 0 || db.isSpare(path) {
-			continue
-		}
-		file, err := fs.Create(path, vfs.WriteCategoryUnspecified)
-		if err != nil {
-			return err
-		}
-		err = file.Preallocate(0, db.options.Reserve)
-		_ = file.Close() // it is empty
-
-		// Other errors mean that the file system cannot preallocate.
-		if shortage.OfSpace(err) {
-			return errors.Join(err, fs.Remove(path))
-		}
-	}
-	return nil
-}
-
-// createFromSpare creates a file, in the space of its spare if there is one.
-func (db *DB) createFromSpare(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
-	fs := db.options.FS
-	for _, spare := range spares {
-		path := fs.PathJoin(db.options.Dir, spare.name)
-		if strings.HasPrefix(fs.PathBase(name), spare.prefix) && db.isSpare(path) {
-			return fs.ReuseForWrite(path, name, category)
-		}
-	}
-	return fs.Create(name, category)
-}
-
-// Lock makes Open fail early if the disk has no room for metadata. Later, Open could only
-// wait, and the server has no port yet that would report it.
-func (fs retryingFS) Lock(name string) (io.Closer, error) {
-	lock, err := fs.FS.Lock(name)
-	if err != nil {
-		return nil, err
-	}
-	if err := fs.db.keepReserve(); shortage.OfSpace(err) {
-		return nil, errors.Join(err, lock.Close())
-	}
-	return lock, nil
 }
 
 // outlast repeats an operation on metadata for as long as it fails with a shortage.

@@ -72,32 +72,108 @@ func TestAShortageRefusesThenPausesCommandsAndLeavesReads(t *testing.T) {
 	}
 }
 
-// sparingDisk is a full disk on which only the files that come from a spare have space.
-type sparingDisk struct{ *fullDisk }
+// sparingDisk is a full disk on which only the files that come from a spare have space. What
+// is freed there is taken by others at once.
+type sparingDisk struct {
+	*fullDisk
+	// copiesOnWrite means that only space that was never written can be used.
+	copiesOnWrite bool
+}
 
 func (d sparingDisk) ReuseForWrite(from, to string, category vfs.DiskWriteCategory) (vfs.File, error) {
+	if info, err := d.Stat(from); err == nil && info.Size() > 0 && d.copiesOnWrite {
+		if err := d.Rename(from, to); err != nil {
+			return nil, err
+		}
+		return d.OpenReadWrite(to, category) // unlike ReuseForWrite, it injects the errors
+	}
 	return d.Unwrap().ReuseForWrite(from, to, category)
 }
 
-func TestTheReserveLetsTheStoreOpenOnceOnAFullDisk(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		disk := sparingDisk{newFullDisk(func(op errorfs.Op) bool {
-			allocates := op.Kind == errorfs.OpFileWrite || op.Kind == errorfs.OpFilePreallocate
-			return allocates && !isOutput(op.Path) && !strings.HasSuffix(op.Path, ".log") // so that Close succeeds
-		})}
-		restart := func() error {
-			db, _, err := Open(Options{Dir: "kv", FS: disk, Logger: discard, Cache: 1 << 20, MemTable: 256 << 10, Reserve: 4096})
-			if err != nil {
-				return err
-			}
-			return db.Close()
+func TestTheStoreOpensAgainAndAgainOnAFullDisk(t *testing.T) {
+	for name, copiesOnWrite := range map[string]bool{"in place": false, "copy on write": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				disk := sparingDisk{copiesOnWrite: copiesOnWrite}
+				disk.fullDisk = newFullDisk(func(op errorfs.Op) bool {
+					allocates := op.Kind == errorfs.OpFileWrite || op.Kind == errorfs.OpFilePreallocate
+					return allocates && !strings.HasSuffix(op.Path, ".log")
+				})
+				cache := int64(1 << 40) // it shrinks, and so does the file with the options
+				restart := func(use func(*DB, *kv.State)) error {
+					cache = max(cache/100, 1<<20)
+					db, state, err := Open(Options{Dir: "kv", FS: disk, Logger: discard, Cache: cache, MemTable: 256 << 10, Reserve: 4096})
+					if err != nil {
+						return err
+					}
+					use(db, state)
+					if err := db.Close(); !disk.full.Load() { // or else its flush fails
+						require.NoError(t, err)
+					}
+					return nil
+				}
+				var want string
+				check := func(_ *DB, state *kv.State) { require.Equal(t, want, fmt.Sprint(image(t, state))) }
+				for round := range 2 { // the reserve returns with the space
+					require.NoError(t, restart(func(db *DB, state *kv.State) {
+						for i := range 5 { // so that this manifest is longer than the next ones
+							do(t, state, then(kv.Put(fmt.Sprint(round, i), noise(1000))))
+							require.NoError(t, db.Commit(nil, ""))
+							require.NoError(t, db.Sync())
+						}
+						want = fmt.Sprint(image(t, state))
+					}))
+					disk.full.Store(true)
+					require.NoError(t, restart(check))
+					for range 5 {
+						if err := restart(check); copiesOnWrite {
+							require.ErrorIs(t, err, syscall.ENOSPC, "it fails, and does not wait")
+						} else {
+							require.NoError(t, err)
+						}
+					}
+					disk.full.Store(false)
+					require.NoError(t, restart(check))
+				}
+			})
+		})
+	}
+}
+
+func TestASpareWithContentIsNotUsed(t *testing.T) {
+	disk := vfs.NewMem()
+	options := Options{Dir: "kv", FS: disk, Logger: discard, Cache: 1 << 20, MemTable: 256 << 10, Reserve: 4096}
+	for range 3 {
+		db, _, err := Open(options)
+		require.NoError(t, err)
+		require.NoError(t, db.Close())
+		for _, s := range spares { // as after a crash while it was recycled
+			file, err := disk.Create("kv/"+s.name, vfs.WriteCategoryUnspecified)
+			require.NoError(t, err)
+			require.NoError(t, overwrite(file, s.blank, 10_000))
+			require.NoError(t, overwrite(file, 'x', 10))
+			require.NoError(t, file.Close())
 		}
-		for range 2 { // the reserve returns with the space
-			disk.full.Store(false)
-			require.NoError(t, restart())
-			disk.full.Store(true)
-			require.NoError(t, restart())
-			require.ErrorIs(t, restart(), syscall.ENOSPC)
+	}
+}
+
+func TestOnlyReplacedFilesAreRecycled(t *testing.T) {
+	for files, want := range map[string]string{
+		"MANIFEST-000001 marker.manifest.000001.MANIFEST-000001":                                                        "",
+		"MANIFEST-000001 MANIFEST-000005 marker.manifest.000001.MANIFEST-000001":                                        "",
+		"MANIFEST-000001 MANIFEST-000005 marker.manifest.000001.MANIFEST-000001 marker.manifest.000002.MANIFEST-000005": "",
+		"MANIFEST-000001 MANIFEST-000005":                                                                               "",
+		"MANIFEST-999999 MANIFEST-1000000 marker.manifest.000002.MANIFEST-1000000":                                      "MANIFEST-999999",
+		"OPTIONS-000003":                "",
+		"OPTIONS-000003 OPTIONS-000007": "OPTIONS-000003",
+	} {
+		db := &DB{options: Options{FS: vfs.NewMem(), Dir: "kv"}}
+		require.NoError(t, db.options.FS.MkdirAll("kv", 0o700))
+		for name := range strings.FieldsSeq(files) {
+			file, err := db.options.FS.Create(db.pathOf(name), vfs.WriteCategoryUnspecified)
+			require.NoError(t, err)
+			require.NoError(t, file.Close())
 		}
-	})
+		require.Equal(t, want, db.obsolete(spares[0])+db.obsolete(spares[1]), files)
+	}
 }
