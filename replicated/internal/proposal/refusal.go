@@ -16,14 +16,19 @@ func LogFull(why string) rsm.Outcome {
 	return rsm.Outcome{Kind: rsm.NotApplied, Result: logFullPrefix + why}
 }
 
+// IsLogFull reports whether an outcome is a result of LogFull.
+func IsLogFull(o rsm.Outcome) bool {
+	return o.Kind == rsm.NotApplied && strings.HasPrefix(o.Result, logFullPrefix)
+}
+
 // Rejection returns the error with which an outcome ends a call that has a deadline, or
 // nil if that call should retry. A call without a deadline always retries.
 func Rejection(o rsm.Outcome) error {
 	if o == Overloaded {
 		return admission.ErrOverloaded
 	}
-	if why, full := strings.CutPrefix(o.Result, logFullPrefix); full && o.Kind == rsm.NotApplied {
-		return shortage.Refusal(why)
+	if IsLogFull(o) {
+		return shortage.Refusal(strings.TrimPrefix(o.Result, logFullPrefix))
 	}
 	return nil
 }

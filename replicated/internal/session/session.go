@@ -115,6 +115,7 @@ func (s *Session) DoUrgent(ctx context.Context, data string) (string, error) {
 // apply completes a command, which may have had an attempt.
 func (s *Session) apply(ctx context.Context, c *command, p proposal.Priority) (string, error) {
 	var sent upload
+	var whileFull backoff.Delay
 	for {
 		if err := s.begin(ctx, c, p); err != nil {
 			return "", err
@@ -128,6 +129,12 @@ func (s *Session) apply(ctx context.Context, c *command, p proposal.Priority) (s
 			return "", GaveUp(c.known.Kind, err)
 		case c.tooLarge != nil:
 			return "", c.tooLarge
+		case proposal.IsLogFull(c.known):
+			// A call without a deadline waits for room without its number. That could take
+			// hours, and the session's later commands would wait for a number meanwhile.
+			if err := whileFull.Wait(ctx, s.rt, s.config.Closed); err != nil {
+				return "", GaveUp(rsm.NotApplied, c.explain(err))
+			}
 		case c.known.Kind == rsm.Applied:
 			return c.known.Result, nil
 		case c.known.Kind != rsm.NotApplied:
@@ -136,7 +143,7 @@ func (s *Session) apply(ctx context.Context, c *command, p proposal.Priority) (s
 	}
 }
 
-// attempts proposes a command until it is applied, or its session has ended.
+// attempts proposes a command until it is applied or rejected, or its session has ended.
 func (s *Session) attempts(ctx context.Context, c *command, p proposal.Priority, sent *upload) error {
 	for retry := (backoff.Delay{}); ; {
 		s.mu.Lock()
@@ -157,9 +164,9 @@ func (s *Session) attempts(ctx context.Context, c *command, p proposal.Priority,
 		over := s.settle(c, sent.settle(outcome))
 		s.mu.Unlock()
 		if err != nil || c.known.Kind == rsm.Applied || over {
-			return err
+			return c.explain(err)
 		}
-		if err := c.rejection(p.Deadline); err != nil {
+		if err := c.rejection(p.Deadline); err != nil || proposal.IsLogFull(c.known) {
 			return err
 		}
 		if err := retry.Wait(ctx, s.rt, s.config.Closed); err != nil {
@@ -185,6 +192,14 @@ func (c *command) rejection(deadline time.Time) error {
 		return nil
 	}
 	return proposal.Rejection(c.known)
+}
+
+// explain adds the shortage for which the last attempt was refused to an error, if any.
+func (c *command) explain(err error) error {
+	if err == nil || !proposal.IsLogFull(c.known) {
+		return err
+	}
+	return fmt.Errorf("%w; %w", err, proposal.Rejection(c.known))
 }
 
 func (s *Session) rebase(e rsm.Command) rsm.Command {
