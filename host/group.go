@@ -211,7 +211,6 @@ func (g *Group) newInbound(app Application) *inbound.Receiver {
 		Network:   g.host.network.Transport,
 		Logger:    g.host.config.Logger,
 		Destroyed: g.host.Destroyed,
-		HasRoom:   func(bytes int) bool { return g.host.log.AdmitReserved(private.Key{}, bytes) == nil },
 	}
 	if f, ok := app.(Filter); ok {
 		c.Ignores = f.Ignores

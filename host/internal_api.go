@@ -53,6 +53,12 @@ func (a internalAPI) AdmitReserved(bytes int) error {
 
 func (a internalAPI) FullPeers() map[machine.NodeID]string { return a.host.room.FullPeers() }
 
+func (a internalAPI) AdmitAtPeers(bytes int) map[machine.NodeID]string {
+	return a.host.room.AdmitAtPeers(bytes)
+}
+
+func (a internalAPI) LogDeclined() error { return a.host.log.Declined(private.Key{}) }
+
 func (a internalAPI) AnnounceFull(cause func() error) { a.host.room.Announce(cause) }
 
 func (a internalAPI) Fail(err error) { a.host.life.Stop(err) }

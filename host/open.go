@@ -224,7 +224,13 @@ func (h *Host) openLog() error {
 	}
 	h.logRecovery()
 
-	h.room = room.New(h.rt, room.Config{Life: h.life, Log: h.log.Stats, Network: &h.network, Logger: h.config.Logger})
+	h.room = room.New(h.rt, room.Config{
+		Life:    h.life,
+		Log:     h.log.Stats,
+		Left:    func() (int64, error) { return h.log.Left(private.Key{}) },
+		Network: &h.network,
+		Logger:  h.config.Logger,
+	})
 	h.unopened = unopened.New(h.rt, unopened.Config{
 		Log:       h.log,
 		Destroyed: h.Destroyed,

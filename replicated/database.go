@@ -33,6 +33,7 @@ func (n *Node) newDatabase(app rsm.Persistent) *database.Database {
 		Group:        n.group,
 		Hashes:       n.comparison,
 		RequestState: n.fetcher.MarkMissing,
+		Sleep:        n.life.Sleep,
 		Resumed:      markResumed,
 	})
 }

@@ -76,7 +76,7 @@ func (n *Node) awaitReadIndex(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return n.applier.Await(ctx, index)
+	return n.explainLag(n.applier.Await(ctx, index))
 }
 
 func (n *Node) connectReads() {

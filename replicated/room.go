@@ -2,6 +2,9 @@ package replicated
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"math"
 
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/shortage"
@@ -16,7 +19,8 @@ import (
 // ErrLogFull means that a write was refused, because the leader or too many voters lack
 // the disk space or the file descriptors to store it. The error names those nodes, and
 // also matches ErrNotApplied. Reads continue, and writes resume by themselves when the
-// shortage ends. A call without a deadline waits for that instead of failing.
+// shortage ends. A call without a deadline waits for that instead of failing, as it waits
+// for a quorum. If it is canceled meanwhile, its error can match ErrLogFull too.
 var ErrLogFull = shortage.ErrLogFull
 
 func (n *Node) newRoomGuard() *room.Guard {
@@ -78,11 +82,40 @@ func (n *Node) checkRoom() {
 	n.room.Check()
 }
 
-// LacksRoom is for Tenet's own services. It reports whether this node or a peer is full,
-// so that a command may fail with [ErrLogFull].
+// LacksRoom is for Tenet's own services. It reports whether this node or a peer is full or
+// nearly so, so that a command may fail with [ErrLogFull].
 func (n *Node) LacksRoom(private.Key) bool {
 	host := n.roomHost()
-	return host.LogFull() != nil || host.FullPeers() != nil
+	return host.LogFull() != nil || n.host.Log().Ahead != nil || host.AdmitAtPeers(math.MaxInt) != nil
+}
+
+// Unstored lets a full follower acknowledge entries that the leader sends again.
+func (application) Unstored(_ private.Key, m machine.Machine, message machine.Message, bytes int) int {
+	return unstored(m, message, bytes)
+}
+
+// droppedEntries returns an error if the log has had no room for entries of the leader. The
+// node then stays behind until there is room.
+func (n *Node) droppedEntries() error {
+	cause := n.host.Internal(private.Key{}).LogDeclined()
+	if cause == nil {
+		return nil
+	}
+	return fmt.Errorf("replicated: node %d is behind until you %s: %w", n.config.ID, shortage.Remedy(cause), cause)
+}
+
+// explainLag adds a shortage that keeps the node behind to an error of applier.Await.
+func (n *Node) explainLag(err error) error {
+	if err == nil || errors.Is(err, ErrWitness) {
+		return err
+	}
+	if cause := n.droppedEntries(); cause != nil {
+		return fmt.Errorf("%w; %w", err, cause)
+	}
+	if why := n.applier.Lacking.Load(); why != nil {
+		return fmt.Errorf("%w; %s", err, *why)
+	}
+	return err
 }
 
 // roomyAppliedBy is handover.Config.RoomyAppliedBy.

@@ -247,8 +247,11 @@ func (n *Node) Ready(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("replicated: node %d gets no response from the leader, node %d: %w", s.ID, s.Leader, err)
 	}
+	if err := n.droppedEntries(); err != nil && s.Last < index {
+		return err
+	}
 	if err := n.applier.Await(ctx, index); err != nil && !errors.Is(err, ErrWitness) {
-		return fmt.Errorf("replicated: node %d has applied %d of %d entries: %w", s.ID, s.Applied, index, err)
+		return fmt.Errorf("replicated: node %d has applied %d of %d entries: %w", s.ID, s.Applied, index, n.explainLag(err))
 	}
 	if err := n.comparison.Settle(ctx); err != nil {
 		return fmt.Errorf("replicated: node %d is not ready: %w", s.ID, err)

@@ -80,6 +80,32 @@ func (l *Log) AdmitReserved(_ private.Key, bytes int) error {
 	return cause
 }
 
+// Short is for Tenet's own services. It reports whether Admit or AdmitReserved may fail. It
+// takes no lock.
+func (l *Log) Short(private.Key) bool { return l.isShort() }
+
+// Declined is for Tenet's own services. It returns the shortage for which AdmitReserved has
+// failed, until the log has another segment.
+func (l *Log) Declined(private.Key) error {
+	if !l.isShort() {
+		return nil
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if !l.space.declined {
+		return nil
+	}
+	return l.full()
+}
+
+// Left is for Tenet's own services. It returns how many bytes of new commands an exhausted
+// log can take, and the shortage. The shortage is nil if the log is not exhausted.
+func (l *Log) Left(private.Key) (bytes int64, cause error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.space.left - l.space.summarizing - l.queued() - l.space.size/largeLeaves, l.pool.exhausted()
+}
+
 func (l *Log) isShort() bool { return l.pool.lack.Load() != nil || l.waiting.Load() != nil }
 
 // admit counts bytes that will be appended, unless they would leave less than the fraction
@@ -177,6 +203,7 @@ type severity uint8
 const (
 	lacksNothing severity = iota
 	lacksSegment          // Stats.Ahead
+	lacksSpare            // the log is exhausted
 	lacksRoom             // Stats.Full
 )
 
@@ -198,6 +225,8 @@ func (l *Log) review() {
 	switch {
 	case l.full() != nil:
 		now = lacksRoom
+	case l.pool.exhausted() != nil:
+		now = lacksSpare
 	case l.isShort():
 		now = lacksSegment
 	}

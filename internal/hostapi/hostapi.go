@@ -63,6 +63,13 @@ type Host interface {
 	// nil. Release dd5ee4ed announces nothing.
 	FullPeers() map[machine.NodeID]string
 
+	// AdmitAtPeers is FullPeers, and also returns the peers that have no room for commands
+	// of this size. It counts the bytes against the room of the others.
+	AdmitAtPeers(bytes int) map[machine.NodeID]string
+
+	// LogDeclined is Declined of the host's wal.Log.
+	LogDeclined() error
+
 	// AnnounceFull tells the peers that this node is full, as if its log were, until cause
 	// returns nil. cause must not block.
 	AnnounceFull(cause func() error)

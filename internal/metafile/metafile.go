@@ -16,6 +16,7 @@ import (
 
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/fileerr"
+	"github.com/tenet-go/tenet/internal/shortage"
 )
 
 const (
@@ -35,6 +36,10 @@ var ErrCorrupt = errors.New("corrupt, and no intact copy exists")
 // ErrUnreadable means that a file or its copy could not be read, so it may be intact. The
 // error has its remedy. Callers must add none that discards data.
 var ErrUnreadable = errors.New("cannot be read")
+
+// ErrSync means that the sync of a directory has failed. Changes of its names may be lost,
+// also if a later sync succeeds. After any other error, a write can be repeated.
+var ErrSync = errors.New("sync the directory")
 
 var errChecksum = errors.New("checksum mismatch")
 
@@ -121,7 +126,17 @@ func WriteJSON(folder disk.Folder, name string, v any) error {
 	if err := errors.Join(WritePlain(folder, name, content), WritePlain(folder, name+CopySuffix, content)); err != nil {
 		return err
 	}
-	return folder.Sync()
+	return SyncDirectory(folder)
+}
+
+// SyncDirectory is folder.Sync. Its error matches ErrSync, unless the directory could not be
+// opened for lack of descriptors.
+func SyncDirectory(folder disk.Folder) error {
+	err := folder.Sync()
+	if err == nil || shortage.OfDescriptors(err) {
+		return err
+	}
+	return fmt.Errorf("%w: %w", ErrSync, err)
 }
 
 // Heal makes metadata files and their copies intact and equal. A

@@ -20,6 +20,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 // filling is a cluster of counters whose disks fill up.
@@ -245,8 +246,7 @@ func TestAReadSettlesACommandInDoubtWhileWritesAreRefused(t *testing.T) {
 		require.ErrorIs(c, err, replicated.ErrUnknown)
 		c.Network.Reset(from, to)
 		c.Network.Heal(from, to)
-		// Without its acknowledgments, the follower would get all entries again in one
-		// message, for which it has no room.
+		// The follower reconnects first. Its log could otherwise fill before it has all entries.
 		time.Sleep(2 * time.Second)
 		_ = c.addUntilRefused(c.Node(leader))
 		time.Sleep(2 * time.Second)
@@ -257,6 +257,92 @@ func TestAReadSettlesACommandInDoubtWhileWritesAreRefused(t *testing.T) {
 		after, err := c.Node(leader).Status()
 		require.NoError(c, err)
 		require.Greater(c, after.Committed, before.Committed, "the read has needed a commit")
+	})
+}
+
+// addOneLarge is a command that an empty segment could hold, but not its reserve.
+var addOneLarge = strings.Repeat("0", 120_000) + "1"
+
+func TestWritesWithoutADeadlineWaitBesideRefusedOnes(t *testing.T) {
+	runFilling(t, func(c *replicated.Config) {
+		c.Limits = rsm.DefaultLimits
+		c.Limits.Outstanding = 8
+	}, func(c *filling) {
+		node := c.Node(c.Leader())
+		c.fill(allThree...)
+		_ = c.addUntilRefused(node)
+		time.Sleep(time.Minute)
+		_ = c.addUntilRefused(node)
+
+		ctx, cancel := context.WithCancel(c.Context())
+		waited := make(chan error, 1)
+		go func() {
+			_, err := node.Do(ctx, "1")
+			waited <- err
+		}()
+		time.Sleep(time.Minute)
+		for range 20 { // more than the session has numbers
+			_ = c.addUntilRefused(node)
+		}
+
+		require.Empty(c, waited)
+		cancel()
+		err := <-waited
+		require.ErrorIs(c, err, context.Canceled)
+		require.ErrorIs(c, err, replicated.ErrNotApplied)
+		require.ErrorIs(c, err, replicated.ErrLogFull)
+	})
+}
+
+func TestALeaderRefusesACommandThatItsFollowersWouldDrop(t *testing.T) {
+	runFilling(t, nil, func(c *filling) {
+		leader := c.Node(c.Leader())
+		a, b := c.followers()
+		c.fill(a, b)
+		for c.problems(a) == "" || c.problems(b) == "" {
+			require.NoError(c, c.add(leader))
+		}
+		time.Sleep(time.Minute)
+
+		for _, id := range allThree {
+			_, err := c.Node(id).Do(limited(c.T, 10*time.Second), addOneLarge)
+			require.ErrorIs(c, err, replicated.ErrLogFull)
+			require.ErrorIs(c, err, replicated.ErrNotApplied)
+			require.NoError(c, c.add(c.Node(id)), "a smaller command fits")
+			c.requireSum(id)
+		}
+
+		c.Disk(a).Limit(0)
+		time.Sleep(2 * time.Second)
+		_, err := leader.Do(limited(c.T, 10*time.Second), addOneLarge)
+		require.NoError(c, err, "a quorum is enough")
+		c.sum++
+	})
+}
+
+func TestAFollowerThatDropsACommandReportsItAndCatchesUp(t *testing.T) {
+	runFilling(t, nil, func(c *filling) {
+		full, _ := c.followers()
+		c.fill(full)
+		for c.problems(full) == "" {
+			require.NoError(c, c.add(c.Node(full)))
+		}
+		_, err := c.Node(full).Do(limited(c.T, 10*time.Second), addOneLarge)
+		require.NoError(c, err)
+		c.sum++
+
+		for range 2 {
+			time.Sleep(5 * time.Minute)
+			require.Contains(c, c.problems(full), "the log is full")
+			ctx := limited(c.T, time.Minute)
+			require.ErrorContains(c, c.Node(full).Ready(ctx), "no space left on device")
+			require.NoError(c, ctx.Err(), "Ready does not wait for space")
+			err := c.Node(full).Read(limited(c.T, time.Second), func() {})
+			require.ErrorContains(c, err, "no space left on device")
+			require.NoError(c, c.add(c.Node(full)), "it forwards writes")
+			c.Crash(full)
+			c.Start(full)
+		}
 	})
 }
 
@@ -405,4 +491,82 @@ func TestQuietGroupsOutlastFullDisks(t *testing.T) {
 			require.True(t, s.Quiet)
 		}
 	})
+}
+
+// noMarker is a directory in which the marker of an incomplete database fails.
+type noMarker struct {
+	disk.Folder
+	create, sync *atomic.Bool // fail while they are set
+	marked       *atomic.Bool
+}
+
+func (f noMarker) Create(name string) (disk.File, error) {
+	if strings.HasPrefix(name, "INCOMPLETE") {
+		f.marked.Store(true)
+		if f.create.Load() {
+			return nil, &fs.PathError{Op: "create", Path: name, Err: syscall.ENOSPC}
+		}
+	}
+	return f.Folder.Create(name)
+}
+
+func (f noMarker) Sync() error {
+	if f.marked.Load() && f.sync.Load() {
+		return &fs.PathError{Op: "sync", Path: ".", Err: syscall.ENOSPC}
+	}
+	return f.Folder.Sync()
+}
+
+func TestADiskFillsBeforeASnapshotReplacesTheDatabase(t *testing.T) {
+	for _, story := range []string{"space returns", "the node restarts", "a sync fails"} {
+		t.Run(story, func(t *testing.T) {
+			all := databases{1: {}, 2: {}, 3: {}, 4: {}}
+			folder := noMarker{create: new(atomic.Bool), sync: new(atomic.Bool), marked: new(atomic.Bool)}
+			config := replicatedtest.Config{
+				AppOf: func(id machine.NodeID) rsm.StateMachine { return all[id] },
+				Change: func(c *replicated.Config) {
+					if c.ID == 4 {
+						folder.Folder = c.Folder
+						c.Folder = folder
+					}
+				},
+			}
+			replicatedtest.Run(t, config, func(t *testing.T, cluster *replicatedtest.Cluster) {
+				c := &filling{T: t, Cluster: cluster}
+				leader := c.Node(c.Leader())
+				count(t, leader, 3, "")
+				require.NoError(t, leader.Compact())
+				folder.create.Store(story != "a sync fails")
+				folder.sync.Store(story == "a sync fails")
+				joined := c.Join()
+				_ = leader.Add(limited(t, time.Minute), joined) // its promotion may wait for the state
+				time.Sleep(time.Minute)
+
+				switch story {
+				case "a sync fails":
+					require.ErrorIs(t, c.Node(4).Err(), syscall.ENOSPC)
+					c.Crash(4)
+					return
+				case "the node restarts":
+					require.NoError(t, c.Node(4).Close(limited(t, 10*time.Second)))
+					c.Crash(4)
+					c.Start(4)
+					time.Sleep(time.Minute)
+				}
+				require.Regexp(t, "no space left on device.*free space", c.problems(4))
+				require.ErrorContains(t, c.Node(4).Ready(limited(t, time.Second)), "no space left on device")
+				require.Zero(t, all[4].get(&all[4].restores), "the marker comes first")
+				count(t, c.Node(4), 1, "")
+
+				folder.create.Store(false)
+				requireCount(t, cluster, 4, 4)
+				time.Sleep(time.Minute)
+				require.Empty(t, c.problems(4))
+				c.Crash(4)
+				c.Start(4)
+				requireCount(t, cluster, 4, 4)
+				require.Equal(t, 1, all[4].get(&all[4].restores))
+			})
+		})
+	}
 }

@@ -70,6 +70,10 @@ type Message struct {
 type Room struct {
 	// Full is the text of wal.Stats.Full, or "".
 	Full string `json:"full,omitempty"`
+	// Short is the shortage of a log that is not full, but can take only Left more bytes of
+	// commands, or "".
+	Short string `json:"short,omitempty"`
+	Left  int64  `json:"left,omitempty"`
 }
 
 // DecodeMessage is the inverse of Message.AppendTo.

@@ -41,8 +41,6 @@ type Config struct {
 	// Ignores and Throttled are the methods of host.Filter and host.Throttler, or nil.
 	Ignores   func(from machine.NodeID) bool
 	Throttled func() bool
-	// HasRoom, unless it is nil, reports whether the log can store this many more bytes.
-	HasRoom func(bytes int) bool
 }
 
 // Receiver is safe for concurrent use.
@@ -70,17 +68,10 @@ func (r *Receiver) Message(from machine.NodeID, b []byte) {
 		return
 	}
 	m = r.throttle(m)
-	if m == nil || r.lacksRoom(m, len(b)) {
+	if m == nil {
 		return
 	}
 	r.config.Inbox.Put(inbox.Event{Kind: inbox.Receive, From: from, Message: m, Size: len(b)})
-}
-
-// lacksRoom reports whether a message brings entries that the log cannot store. They would
-// stall the log and pause the node. Without them, it still votes and follows its leader.
-func (r *Receiver) lacksRoom(m machine.Message, bytes int) bool {
-	_, bulk := m.(machine.Bulk)
-	return bulk && r.config.HasRoom != nil && !r.config.HasRoom(bytes)
 }
 
 // throttle returns what the machine receives of a message, or nil.

@@ -45,3 +45,9 @@ type waker interface {
 	// Wake reports whether the machine is quiet, and if so queues an input that wakes it.
 	Wake(_ private.Key, m machine.Machine) (wasQuiet bool)
 }
+
+// sizer is an Application that knows which entries of a message its machine has already.
+type sizer interface {
+	// Unstored returns how many of the bytes of a message the machine may have to store.
+	Unstored(_ private.Key, m machine.Machine, message machine.Message, bytes int) int
+}

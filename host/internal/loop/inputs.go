@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/blobs"
 	"github.com/tenet-go/tenet/host/internal/control"
 	"github.com/tenet-go/tenet/host/internal/inbox"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -68,7 +69,9 @@ func (l *Loop) acknowledge(durable machine.Seq) {
 func (l *Loop) handle(e *inbox.Event) {
 	switch e.Kind {
 	case inbox.Receive:
-		l.receive(e.From, e.Message)
+		if !l.lacksRoom(e) {
+			l.receive(e.From, e.Message)
+		}
 	case inbox.ReceivePart:
 		l.receivePart(e)
 	case inbox.Request:
@@ -93,6 +96,21 @@ func (l *Loop) request(id machine.RequestID, op machine.Op) {
 	if !accepted {
 		l.app.Refused(id, op, l.machine)
 	}
+}
+
+// lacksRoom reports whether a message brings entries that the log cannot store. They would
+// stall the log and pause the node. Without them, it still votes and follows its leader.
+func (l *Loop) lacksRoom(e *inbox.Event) bool {
+	log := l.config.Log
+	if _, bulk := e.Message.(machine.Bulk); !bulk || !log.Short(private.Key{}) {
+		return false
+	}
+	bytes := e.Size
+	// A leader repeats entries until they are acknowledged, and sends no others meanwhile.
+	if l.sizer != nil {
+		bytes = l.sizer.Unstored(private.Key{}, l.machine, e.Message, bytes)
+	}
+	return bytes > 0 && log.AdmitReserved(private.Key{}, bytes) != nil
 }
 
 // receive passes a message through the mediator and the pacer to the machine.

@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/pacing"
 	"github.com/tenet-go/tenet/host/internal/summary"
 	"github.com/tenet-go/tenet/host/internal/timers"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
@@ -26,6 +27,8 @@ var markPaused = sched.NewMark("host: a group is paused by its disk")
 type Log interface {
 	summary.Log
 	Append(group uint64, seq machine.Seq, records []machine.Record)
+	Short(private.Key) bool
+	AdmitReserved(_ private.Key, bytes int) error
 }
 
 // Network is the part of transport.Transport that a Loop uses.
@@ -81,6 +84,7 @@ type Loop struct {
 	postponer  postponer
 	withholder withholder
 	waker      waker
+	sizer      sizer
 
 	summarizer *summary.Summarizer
 	timers     *timers.Set
@@ -136,6 +140,7 @@ func (l *Loop) Run(app Application) {
 	l.postponer, _ = app.(postponer)
 	l.withholder, _ = app.(withholder)
 	l.waker, _ = app.(waker)
+	l.sizer, _ = app.(sizer)
 
 	defer l.stop()
 	if l.tap != nil {

@@ -3,6 +3,7 @@ package loop
 import (
 	"fmt"
 	"log/slog"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -15,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/host/internal/inbox"
 	"github.com/tenet-go/tenet/host/internal/lifecycle"
 	"github.com/tenet-go/tenet/host/internal/timers"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/selftest/register"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -117,4 +119,38 @@ func TestTimersAreDelayedOnlyByThePause(t *testing.T) {
 		_, due = l.timers.TakeDue(time.Now().Add(time.Second))
 		require.True(t, due)
 	})
+}
+
+// entries is a message that brings this many new bytes.
+type entries struct {
+	machine.Message
+	fresh int
+}
+
+func (entries) Bulk() {}
+
+// shortLog has room for 100 bytes. It is also the application.
+type shortLog struct{ Log }
+
+func (shortLog) Short(private.Key) bool { return true }
+
+func (shortLog) AdmitReserved(_ private.Key, bytes int) error {
+	if bytes > 100 {
+		return syscall.ENOSPC
+	}
+	return nil
+}
+
+func (shortLog) Unstored(_ private.Key, _ machine.Machine, m machine.Message, _ int) int {
+	return m.(entries).fresh
+}
+
+func TestAShortLogDropsOnlyEntriesThatItWouldHaveToStore(t *testing.T) {
+	l := &Loop{config: Config{Log: shortLog{}}, sizer: shortLog{}}
+	for fresh, dropped := range map[int]bool{0: false, 100: false, 101: true} {
+		require.Equal(t, dropped, l.lacksRoom(&inbox.Event{Message: entries{fresh: fresh}, Size: 1000}), fresh)
+	}
+	require.False(t, l.lacksRoom(&inbox.Event{Size: 1000}), "a message without entries")
+	l.sizer = nil
+	require.True(t, l.lacksRoom(&inbox.Event{Message: entries{}, Size: 1000}), "all bytes count")
 }

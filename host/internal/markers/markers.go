@@ -27,7 +27,7 @@ func (g Group) SetIncomplete(incomplete bool) error {
 	if incomplete {
 		return metafile.WriteJSON(g.Dir, name, "the application's database is being replaced")
 	}
-	return errors.Join(metafile.Remove(g.Dir, name), g.Dir.Sync())
+	return errors.Join(metafile.Remove(g.Dir, name), metafile.SyncDirectory(g.Dir))
 }
 
 // Incomplete returns what SetIncomplete has recorded. A marker that exists counts, even if

@@ -1,9 +1,10 @@
 // Package room reports that a host's log lacks space or file descriptors, to the operator
-// and to the peers. A leader must know which logs are full, so that it accepts no command
-// that it cannot commit.
+// and to the peers. A leader must know which logs are full or nearly so, so that it accepts
+// no command that it cannot commit.
 package room
 
 import (
+	"cmp"
 	"log/slog"
 	"maps"
 	"sync"
@@ -18,7 +19,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// A node repeats that its log is full after each interval, and its peers believe that for
+// A node repeats that its log is short of room after each interval, and its peers believe that for
 // validity. So neither a lost message nor a restart leaves a wrong belief for long.
 const (
 	interval = time.Second
@@ -27,8 +28,10 @@ const (
 
 // Config connects a Reporter to its host.
 type Config struct {
-	Life    *lifecycle.Lifecycle
-	Log     func() wal.Stats
+	Life *lifecycle.Lifecycle
+	Log  func() wal.Stats
+	// Left is wal.Log.Left.
+	Left    func() (bytes int64, cause error)
 	Network control.Network
 	Logger  *slog.Logger
 }
@@ -38,11 +41,12 @@ type Reporter struct {
 	rt     *sched.Scheduler
 	config Config
 
-	// anyFull is len(full) > 0. It is all that a command costs otherwise.
-	anyFull atomic.Bool
+	// anyShort is len(short) > 0. It is all that a command costs otherwise.
+	anyShort atomic.Bool
 
-	mu   sync.Mutex
-	full map[machine.NodeID]announcement
+	mu sync.Mutex
+	// short has the peers that have announced a shortage.
+	short map[machine.NodeID]*announcement
 	// lacking and logFull are the last Stats.Ahead and Stats.Full, as booleans.
 	lacking, logFull bool
 	announced        bool // the last announcement had a cause
@@ -52,13 +56,14 @@ type Reporter struct {
 }
 
 type announcement struct {
-	cause    string
+	// Room.Left shrinks by what this node has admitted since.
+	control.Room
 	received time.Time
 }
 
 // New returns a Reporter that knows of no shortage.
 func New(rt *sched.Scheduler, c Config) *Reporter {
-	return &Reporter{rt: rt, config: c, full: map[machine.NodeID]announcement{}}
+	return &Reporter{rt: rt, config: c, short: map[machine.NodeID]*announcement{}}
 }
 
 // Update reports the state of this node's log. Call it after each change. It never blocks.
@@ -105,50 +110,68 @@ func (r *Reporter) update() {
 		r.config.Logger.Info("the log has room again")
 	}
 
-	cause := s.Full
-	if cause == nil && r.other != nil {
-		cause = r.other()
-	}
-	if cause != nil || r.announced {
-		var room control.Room
-		if cause != nil {
-			room.Full = cause.Error()
-		}
+	room := r.measure(s)
+	short := room != control.Room{}
+	if short || r.announced {
 		for _, id := range control.Connected(r.config.Network) {
 			r.config.Network.Send(id, control.Channel, control.Message{Room: &room})
 		}
 	}
 	r.lacking = lacking
 	r.logFull = full
-	r.announced = cause != nil
+	r.announced = short
+}
+
+// measure returns this node's announcement, which is empty if it has room. mu is held.
+func (r *Reporter) measure(s wal.Stats) control.Room {
+	full := s.Full
+	if full == nil && r.other != nil {
+		full = r.other()
+	}
+	if full != nil {
+		return control.Room{Full: full.Error()}
+	}
+	if left, cause := r.config.Left(); cause != nil {
+		return control.Room{Short: cause.Error(), Left: left}
+	}
+	return control.Room{}
 }
 
 // Receive records a peer's announcement.
 func (r *Reporter) Receive(from machine.NodeID, room control.Room) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if room.Full == "" {
-		delete(r.full, from)
+	if room == (control.Room{}) {
+		delete(r.short, from)
 	} else {
-		r.full[from] = announcement{cause: room.Full, received: r.rt.Now()}
+		r.short[from] = &announcement{Room: room, received: r.rt.Now()}
 	}
 	r.expire()
 }
 
 // FullPeers returns the causes of the peers whose logs are full, or nil.
-func (r *Reporter) FullPeers() map[machine.NodeID]string {
-	if !r.anyFull.Load() {
+func (r *Reporter) FullPeers() map[machine.NodeID]string { return r.AdmitAtPeers(0) }
+
+// AdmitAtPeers returns the causes of the peers that are full or have no room for commands of
+// this size, or nil. It counts the bytes against the room of the others, because a burst of
+// commands can use that up before their next announcement.
+func (r *Reporter) AdmitAtPeers(bytes int) map[machine.NodeID]string {
+	if !r.anyShort.Load() {
 		return nil
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.expire()
-	if len(r.full) == 0 {
-		return nil
-	}
-	causes := make(map[machine.NodeID]string, len(r.full))
-	for id, a := range r.full { // the order does not matter
-		causes[id] = a.cause
+	var causes map[machine.NodeID]string
+	for id, a := range r.short { // the order does not matter
+		if a.Full == "" && a.Left >= int64(bytes) {
+			a.Left -= int64(bytes)
+			continue
+		}
+		if causes == nil {
+			causes = map[machine.NodeID]string{}
+		}
+		causes[id] = cmp.Or(a.Full, a.Short)
 	}
 	return causes
 }
@@ -156,6 +179,6 @@ func (r *Reporter) FullPeers() map[machine.NodeID]string {
 // expire forgets the announcements that were not repeated. mu is held.
 func (r *Reporter) expire() {
 	now := r.rt.Now()
-	maps.DeleteFunc(r.full, func(_ machine.NodeID, a announcement) bool { return now.Sub(a.received) > validity })
-	r.anyFull.Store(len(r.full) > 0)
+	maps.DeleteFunc(r.short, func(_ machine.NodeID, a *announcement) bool { return now.Sub(a.received) > validity })
+	r.anyShort.Store(len(r.short) > 0)
 }

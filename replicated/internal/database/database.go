@@ -8,15 +8,22 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"strings"
+	"time"
 
 	"github.com/tenet-go/tenet/host/blob"
+	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/internal/shortage"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/applier"
 	"github.com/tenet-go/tenet/replicated/internal/resulthash"
 	"github.com/tenet-go/tenet/rsm"
 )
+
+// retryPause is the time between two attempts to write a marker.
+const retryPause = time.Second
 
 // ErrMismatch is replicated.ErrDatabase.
 var ErrMismatch = errors.New("the application's database does not match the data directory")
@@ -60,6 +67,8 @@ type Config struct {
 	// RequestState keeps the node from using the database until a snapshot has
 	// replaced it.
 	RequestState func(why error)
+	// Sleep returns false once the node stops.
+	Sleep func(time.Duration) bool
 	// Resumed is reached when the node continues from the database.
 	Resumed sched.Mark
 }
@@ -101,7 +110,31 @@ func (d *Database) FinishRestore() error {
 	if err := d.config.App.Sync(); err != nil {
 		return err
 	}
-	return d.config.Directory.SetIncomplete(d.config.GroupID, false)
+	return d.config.setIncomplete(false)
+}
+
+// setIncomplete sets or removes the marker of a restore. It waits while the node lacks disk
+// space or descriptors, unless the node stops. The applier's lock is held.
+func (c *Config) setIncomplete(incomplete bool) error {
+	// Lacking reports the wait, and keeps new reads from waiting for the lock.
+	lacking := &c.Applier.Lacking
+	defer lacking.Store(lacking.Load())
+	for warned := false; ; warned = true {
+		err := c.Directory.SetIncomplete(c.GroupID, incomplete)
+		if !shortage.Is(err) || errors.Is(err, metafile.ErrSync) {
+			return err
+		}
+		cause, _, _ := strings.Cut(err.Error(), "\n") // the marker's copy has failed likewise
+		problem := fmt.Sprintf("the node cannot restore a snapshot, so it applies no commands and serves no reads: %s; %s",
+			cause, shortage.Remedy(err))
+		lacking.Store(&problem)
+		if !warned {
+			c.Logger.Warn(problem, "group", c.GroupID)
+		}
+		if !c.Sleep(retryPause) {
+			return err
+		}
+	}
 }
 
 // recordingApp is the application as the replica sees it. It makes two facts survive
@@ -123,7 +156,7 @@ func (a *recordingApp) ApplicationVersion() uint64 { return private.VersionOf(a.
 // Restore marks the database as incomplete, until [Database.FinishRestore].
 func (a *recordingApp) Restore(in io.Reader) error {
 	// The mark cannot be a record, because the application may delete those.
-	if err := a.config.Directory.SetIncomplete(a.config.GroupID, true); err != nil {
+	if err := a.config.setIncomplete(true); err != nil {
 		return err
 	}
 	a.restored = true

@@ -1,8 +1,9 @@
 // Package room keeps a leader from accepting commands that the logs cannot store, for lack
 // of disk space or file descriptors.
 //
-// The leader refuses a command if its own log is full, or if the voters with room are no
-// quorum. A refusal is final, unless the leader is about to hand over to a voter with room.
+// The leader refuses a command if its own log is full, or if the voters with room for it
+// are no quorum. A refusal is final, unless the leader is about to hand over to a voter
+// with room.
 // Entries without data for the application may use the logs' reserves, because reads wait
 // for some of them.
 package room
@@ -35,6 +36,7 @@ type Host interface {
 	AdmitCommand(bytes int) error
 	AdmitReserved(bytes int) error
 	FullPeers() map[machine.NodeID]string
+	AdmitAtPeers(bytes int) map[machine.NodeID]string
 }
 
 // Config connects a Guard to its node.
@@ -82,7 +84,7 @@ func (g *Guard) Refuses(entries []string) (_ rsm.Outcome, refused bool) {
 		bytes += len(e)
 	}
 	own := host.LogFull()
-	peers := host.FullPeers()
+	peers := host.AdmitAtPeers(bytes)
 	if own == nil && peers == nil {
 		own = host.AdmitCommand(bytes) // a large command may not fit although the log is not full
 		if own == nil {
