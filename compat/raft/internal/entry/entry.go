@@ -1,0 +1,109 @@
+// Package entry translates between the logs and configurations of
+// hashicorp/raft and the entries and members of the core.
+//
+// The translation has no state, and keeps each index and term. Stores and
+// transports see only the types of hashicorp/raft, and the core only its own.
+package entry
+
+import (
+	"encoding/binary"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	core "github.com/tenet-go/tenet/raft"
+)
+
+// Position is the index and the term of an entry.
+type Position struct{ Index, Term uint64 }
+
+// A command of the core holds a whole log: a header, the extensions, and then
+// the data. The header has the type, the time and the length of the extensions.
+// Commands exist only in memory, so this layout is no stored format.
+const (
+	timeOffset   = 1
+	lengthOffset = timeOffset + 8
+	headerBytes  = lengthOffset + 4
+)
+
+// Command returns the data with which the core proposes a log.
+func Command(log *raft.Log) string {
+	var header [headerBytes]byte
+	header[0] = byte(log.Type)
+	if !log.AppendedAt.IsZero() {
+		binary.BigEndian.PutUint64(header[timeOffset:], uint64(log.AppendedAt.UnixNano()))
+	}
+	binary.BigEndian.PutUint32(header[lengthOffset:], uint32(len(log.Extensions)))
+
+	var command strings.Builder
+	command.Grow(headerBytes + len(log.Extensions) + len(log.Data))
+	command.Write(header[:])
+	command.Write(log.Extensions)
+	command.Write(log.Data)
+	return command.String()
+}
+
+// readCommand is the inverse of Command. The log gets its own copy of the bytes.
+func readCommand(command string, log *raft.Log) {
+	header := []byte(command[:headerBytes])
+	log.Type = raft.LogType(header[0])
+	if nanoseconds := binary.BigEndian.Uint64(header[timeOffset:]); nanoseconds != 0 {
+		log.AppendedAt = time.Unix(0, int64(nanoseconds))
+	}
+	dataOffset := headerBytes + int(binary.BigEndian.Uint32(header[lengthOffset:]))
+	log.Extensions = bytesOrNil(command[headerBytes:dataOffset])
+	log.Data = bytesOrNil(command[dataOffset:])
+}
+
+// bytesOrNil exists because FSMs compare the extensions with nil.
+func bytesOrNil(s string) []byte {
+	if s == "" {
+		return nil
+	}
+	return []byte(s)
+}
+
+// FromLog returns the entry for a log that either library has written.
+func FromLog(log *raft.Log) (core.Entry, error) {
+	term := core.Term(log.Term)
+	switch {
+	case IsConfiguration(log):
+		data, err := membersData(log)
+		if err != nil {
+			return core.Entry{}, fmt.Errorf("the configuration at index %d: %w", log.Index, err)
+		}
+		return core.Entry{Term: term, Kind: core.Members, Data: data}, nil
+	case log.Type == raft.LogNoop && len(log.Data) == 0:
+		return core.Entry{Term: term, Kind: core.NoOp}, nil
+	case log.Type == raft.LogCommand, log.Type == raft.LogBarrier, log.Type == raft.LogNoop:
+		return core.Entry{Term: term, Kind: core.Command, Data: Command(log)}, nil
+	default:
+		return core.Entry{}, fmt.Errorf("the log at index %d has the unknown type %d", log.Index, log.Type)
+	}
+}
+
+// ToLogs returns the logs for the entries that follow the index prev.
+func ToLogs(prev uint64, entries []core.Entry) []*raft.Log {
+	logs := make([]*raft.Log, len(entries))
+	for i, e := range entries {
+		log := &raft.Log{Index: prev + 1 + uint64(i), Term: uint64(e.Term)}
+		switch e.Kind {
+		case core.Command:
+			readCommand(e.Data, log)
+		case core.Members:
+			writeMembers(e.Data, log)
+		default:
+			log.Type = raft.LogNoop
+		}
+		logs[i] = log
+	}
+	return logs
+}
+
+// Size returns about how many bytes of memory an entry takes.
+func Size(e core.Entry) int {
+	const overhead = 48
+	return overhead + len(e.Data)
+}

@@ -1,0 +1,133 @@
+package node
+
+import (
+	"time"
+
+	metrics "github.com/hashicorp/go-metrics/compat"
+
+	"github.com/tenet-go/tenet/compat/raft/internal/driver"
+	"github.com/tenet-go/tenet/compat/raft/internal/entry"
+	"github.com/tenet-go/tenet/compat/raft/internal/storage"
+	core "github.com/tenet-go/tenet/raft"
+)
+
+// keptBytes is how much of the committed log stays in memory after a checkpoint,
+// for followers that lag a little. The next one is due at twice that.
+const keptBytes = 1 << 20
+
+// logState is what the host knows of the log.
+type logState struct {
+	// stored is the end of the log in the store.
+	stored entry.Position
+	// writingSince is when the running write began, or zero.
+	writingSince time.Time
+	// commit is the index up to which the log is both committed and stored. An FSM
+	// may read its log store up to there.
+	commit uint64
+	// informed says that a leader has reported a commit index since the start.
+	// Programs take the first one that they see for the end of their replay.
+	informed bool
+	// heldBytes is the size of the committed entries in the core.
+	heldBytes int
+	// seal is the index of a committed seal, or 0. The entries from there on are
+	// void: see restore.go.
+	seal uint64
+}
+
+func (l *logState) recovered(last entry.Position) {
+	*l = logState{stored: last, commit: l.commit, informed: l.informed}
+}
+
+func (n *Node) startWrite(job driver.Job) {
+	n.log.writingSince = n.now
+	n.disk.Go(job)
+}
+
+func (n *Node) written(writer *storage.Writer, err error) {
+	if err != nil {
+		n.storesFailed(err)
+		return
+	}
+	if n.lead != nil {
+		metrics.MeasureSince([]string{"raft", "leader", "dispatchLog"}, n.log.writingSince)
+		metrics.SetGauge([]string{"raft", "leader", "dispatchNumLogs"}, float32(writer.Last().Index-n.log.stored.Index))
+	} else {
+		metrics.MeasureSince([]string{"raft", "rpc", "appendEntries", "storeLogs"}, n.log.writingSince)
+	}
+	n.log.stored = writer.Last()
+	n.log.writingSince = time.Time{}
+}
+
+// committed takes note of entries that the core has committed.
+func (n *Node) committed(c core.ApplyEntries) {
+	n.log.informed = true
+	for i, e := range c.Entries {
+		n.log.heldBytes += entry.Size(e)
+		if n.log.seal == 0 && entry.IsSeal(e) {
+			n.log.seal = c.First + uint64(i)
+		}
+	}
+	if n.lead != nil {
+		n.proposalsCommitted(c.Requests)
+	}
+}
+
+func (n *Node) advanceCommit() {
+	if n.core.Snapshot().Index > n.log.seal {
+		n.log.seal = 0 // the snapshot of the backup has arrived, or a later one
+	}
+	if !n.log.informed {
+		return
+	}
+	commit := min(n.core.Commit(), n.storedIndex())
+	if n.log.seal != 0 {
+		commit = min(commit, n.log.seal-1)
+	}
+	n.log.commit = max(n.log.commit, commit)
+}
+
+// storedIndex returns the index up to which the store has the core's log. It
+// returns 0 while the end of the stored log waits to be replaced.
+func (n *Node) storedIndex() uint64 {
+	stored := n.log.stored
+	base, term := n.core.Base()
+	entries := n.core.Entries()
+	if stored.Index < base || stored.Index > base+uint64(len(entries)) {
+		return 0
+	}
+	if stored.Index > base {
+		term = entries[stored.Index-base-1].Term
+	}
+	if uint64(term) != stored.Term {
+		return 0
+	}
+	return stored.Index
+}
+
+// checkpoint bounds the log in memory, whether or not the FSM takes snapshots.
+// The core takes the checkpoint for a snapshot. Its content is the FSM's last
+// snapshot together with the logs after it, which stay in the store.
+func (n *Node) checkpoint() {
+	base, _ := n.core.Base()
+	if n.log.heldBytes < 2*keptBytes || n.log.commit <= base {
+		return
+	}
+	entries := n.core.Entries()
+	index := n.core.Commit()
+	kept := 0
+	for index > base {
+		size := entry.Size(entries[index-base-1])
+		if index <= n.log.commit && kept+size > keptBytes {
+			break
+		}
+		kept += size
+		index--
+	}
+	n.log.heldBytes = kept
+	if index > base {
+		// It is after the last one and is committed, so the core takes it.
+		_, _ = n.submit(core.TakeSnapshot{Index: index})
+		// The next Flush writes the record, and tells it to followers that lag.
+		n.wakeBy(n.now)
+	}
+}

@@ -1,0 +1,126 @@
+package node
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/tenet-go/tenet/compat/raft/internal/applier"
+	"github.com/tenet-go/tenet/compat/raft/internal/driver"
+	"github.com/tenet-go/tenet/compat/raft/internal/future"
+)
+
+// maxLogsPerJob lets a snapshot have its turn while the FSM is far behind.
+const maxLogsPerJob = 1024
+
+// fsmRetryPause is the time until a failed read or restore is tried again.
+const fsmRetryPause = 5 * time.Second
+
+// fsmState schedules the jobs that call the FSM.
+type fsmState struct {
+	lane    *driver.Lane
+	applier *applier.Applier
+	// futures are those of committed logs that no job has yet, in order.
+	futures []*future.Future
+	// failure is set while the FSM cannot go on, and retryAt is the next attempt.
+	failure error
+	retryAt time.Time
+	// unrestored is a snapshot that the FSM has refused, so its state is unknown.
+	unrestored *raft.SnapshotMeta
+}
+
+// applyCommitted starts the next job for the FSM.
+func (n *Node) applyCommitted() {
+	f := &n.fsm
+	if !f.lane.Idle() {
+		return
+	}
+	if f.failure != nil {
+		n.failWhileFSMIsStuck()
+		if !n.due(f.retryAt) {
+			return
+		}
+	}
+	if f.unrestored != nil {
+		n.restoreFSM(*f.unrestored, func(error) {})
+		return
+	}
+
+	applied := n.Applied()
+	// A snapshot has replaced these logs, so their results are unknown.
+	for _, skipped := range f.take(applied) {
+		skipped.Finish(raft.ErrLeadershipLost)
+	}
+	upTo := min(n.log.commit, applied+maxLogsPerJob)
+	if upTo <= applied {
+		return
+	}
+	futures := f.take(upTo)
+	a := f.applier
+	f.lane.Go(func() func() {
+		err := a.Apply(upTo, futures)
+		return func() { n.fsmReturned(err) }
+	})
+}
+
+// take removes and returns the futures up to an index.
+func (f *fsmState) take(upTo uint64) []*future.Future {
+	count := 0
+	for count < len(f.futures) && f.futures[count].Log.Index <= upTo {
+		count++
+	}
+	taken := slices.Clone(f.futures[:count])
+	f.futures = slices.Delete(f.futures, 0, count)
+	return taken
+}
+
+func (n *Node) fsmReturned(err error) {
+	n.fsm.failure = err
+	if err != nil && !n.stopped {
+		n.complain("the FSM cannot go on, and will be tried again", "error", err)
+		n.fsm.retryAt = n.env.Now().Add(fsmRetryPause)
+	}
+}
+
+// failWhileFSMIsStuck spares callers an endless wait. The chunks of a backup
+// succeed, since that backup may be the remedy.
+func (n *Node) failWhileFSMIsStuck() {
+	for _, f := range n.fsm.take(n.log.commit) {
+		if f.Log.Type == raft.LogNoop {
+			f.Finish(nil)
+		} else {
+			f.Finish(fmt.Errorf("the log is committed, but the FSM cannot apply it now: %w", n.fsm.failure))
+		}
+	}
+}
+
+// restoreFSM has the FSM restore a stored snapshot, unless it is past that.
+func (n *Node) restoreFSM(meta raft.SnapshotMeta, done func(error)) {
+	f := &n.fsm
+	a := f.applier
+	f.lane.Go(func() func() {
+		err := a.Restore(meta)
+		return func() {
+			f.unrestored = nil
+			if err != nil {
+				f.unrestored = &meta
+			}
+			n.fsmReturned(err)
+			done(err)
+		}
+	})
+}
+
+// failUnstored fails the committed logs that only a dropped core had.
+func (n *Node) failUnstored(cause error) {
+	stored := n.fsm.take(n.log.commit)
+	n.finishAll(n.fsm.futures, cause)
+	n.fsm.futures = stored
+}
+
+func (n *Node) failCommitted(cause error) {
+	n.finishAll(n.fsm.futures, cause)
+	n.fsm.futures = nil
+}

@@ -1,0 +1,181 @@
+package node
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	metrics "github.com/hashicorp/go-metrics/compat"
+	"github.com/hashicorp/raft"
+
+	"github.com/tenet-go/tenet/compat/raft/internal/entry"
+	"github.com/tenet-go/tenet/compat/raft/internal/wire"
+	"github.com/tenet-go/tenet/machine"
+	core "github.com/tenet-go/tenet/raft"
+	"github.com/tenet-go/tenet/raft/progress"
+)
+
+// emptyAppendDelay is how long a request without entries waits for some. Most
+// carry only a commit index, and would hold up the caller's next command.
+const emptyAppendDelay = time.Millisecond
+
+// repairInterval is the time between heartbeats while a follower asks for
+// repair. Each of them moves the repair one step on.
+const repairInterval = 10 * time.Millisecond
+
+// sendCalls starts a call on each free line that has something to send.
+func (n *Node) sendCalls() {
+	n.peers = slices.DeleteFunc(n.peers, func(p *peer) bool { return !p.dropAt.IsZero() && n.due(p.dropAt) })
+	for _, p := range n.peers {
+		if len(p.small) > 0 && n.isFree(&p.express) {
+			n.sendSmall(p)
+		}
+	}
+	for f := range n.core.Followers() {
+		p := n.peer(f.ID)
+		if p == nil {
+			continue
+		}
+		if f.State != progress.Snapshot {
+			p.cursor = nil
+		}
+		switch {
+		case !n.isFree(&p.bulk):
+		case len(p.appends) > 0:
+			n.sendAppend(p, f.Match)
+		case f.State == progress.Snapshot:
+			n.catchUp(p, f.Match)
+		}
+	}
+}
+
+func (n *Node) isFree(l *line) bool { return !l.busy && n.due(l.pausedUntil) }
+
+func (n *Node) newCall(p *peer, acknowledged uint64) wire.Call {
+	return wire.Call{
+		Transport: n.env.Transport,
+		Envelope:  wire.Envelope{From: n.self.ID, To: p.ID, Acknowledged: acknowledged, Pair: n.isPair(p.ID)},
+		Own:       n.self.Address,
+		Target:    p.Address,
+	}
+}
+
+// call makes a call on a line. It gives the response to the core, and then calls
+// done, unless the core has been dropped.
+func (n *Node) call(p *peer, l *line, send func() (machine.Message, error), done func(machine.Message, error)) {
+	l.busy = true
+	n.env.Go(func() func() {
+		response, err := send()
+		return func() {
+			l.busy = false
+			if err != nil {
+				l.pausedUntil = n.env.Now().Add(n.heartbeatInterval())
+			}
+			if n.core == nil {
+				return
+			}
+			if response != nil {
+				n.deliverResponse(p, response)
+			}
+			done(response, err)
+		}
+	})
+}
+
+func (n *Node) deliverResponse(p *peer, response machine.Message) {
+	p.contact = n.env.Now()
+	n.driver.Step(machine.Receive{From: p.id, Message: response})
+	if _, ok := response.(core.RepairRequest); ok {
+		n.driver.Hasten(core.HeartbeatTimer, p.contact.Add(repairInterval))
+	}
+}
+
+func (n *Node) sendSmall(p *peer) {
+	m := p.small[0]
+	p.small = slices.Delete(p.small, 0, 1)
+	call := n.newCall(p, 0)
+	start := n.now
+	send := func() (machine.Message, error) { return call.Send(m) }
+	n.call(p, &p.express, send, func(_ machine.Message, err error) {
+		if _, ok := m.(core.Heartbeat); ok {
+			n.heartbeatReturned(p, start, err)
+		} else if err != nil {
+			n.complain("failed to make an RPC", "peer", p.ID, "address", p.Address, "message", m, "error", err)
+		}
+	})
+}
+
+func (n *Node) heartbeatReturned(p *peer, start time.Time, err error) {
+	if n.lead == nil || !p.dropAt.IsZero() {
+		return
+	}
+	if err != nil {
+		if !p.failing || errors.Is(err, wire.ErrMixedCluster) {
+			n.logFailedHeartbeat(p, err)
+		}
+		p.failing = true
+		n.env.Observe(raft.FailedHeartbeatObservation{PeerID: p.ID, LastContact: p.contact})
+		return
+	}
+	if p.failing {
+		n.env.Logger.Info("heartbeats have resumed", "peer", p.ID)
+		n.env.Observe(raft.ResumedHeartbeatObservation{PeerID: p.ID})
+	}
+	p.failing = false
+	n.measurePeer(p, start, "heartbeat")
+}
+
+func (n *Node) logFailedHeartbeat(p *peer, err error) {
+	const problem = "failed to heartbeat to"
+	if p.failing {
+		n.complain(problem, "peer", p.ID, "address", p.Address, "error", err)
+		return
+	}
+	n.env.Logger.Error(problem, "peer", p.ID, "address", p.Address, "error", err)
+}
+
+func (n *Node) sendAppend(p *peer, acknowledged uint64) {
+	m := p.appends[0]
+	mayWait := len(m.Entries) == 0 && len(p.appends) == 1 && p.dropAt.IsZero()
+	if mayWait && !n.due(m.since.Add(emptyAppendDelay)) {
+		return
+	}
+	p.appends = slices.Delete(p.appends, 0, 1)
+	call := n.newCall(p, acknowledged)
+	start := n.now
+	send := func() (machine.Message, error) {
+		prev := entry.Position{Index: m.PrevIndex, Term: uint64(m.PrevTerm)}
+		return call.SendLogs(m.Term, prev, entry.ToLogs(m.PrevIndex, m.Entries), m.Commit)
+	}
+	n.call(p, &p.bulk, send, func(response machine.Message, err error) {
+		if err != nil {
+			n.complain("failed to appendEntries to", "peer", p.ID, "address", p.Address, "error", err)
+			// The later requests would be rejected. The next heartbeat finds the loss.
+			p.appends = nil
+			return
+		}
+		n.measureAppend(p, start, len(m.Entries))
+		r, ok := response.(core.AppendResponse)
+		knowsMembers := ok && !r.Rejected && min(r.Index, m.Commit) >= n.members.index
+		if knowsMembers && !p.dropAt.IsZero() {
+			p.dropAt = n.env.Now()
+		}
+	})
+}
+
+func (n *Node) measureAppend(p *peer, start time.Time, logs int) {
+	n.measurePeer(p, start, "appendEntries", "rpc")
+	key := []string{"raft", "replication", "appendEntries", "logs"}
+	metrics.IncrCounterWithLabels(key, float32(logs), []metrics.Label{{Name: "peer_id", Value: string(p.ID)}})
+	if !n.env.Config.NoLegacyTelemetry {
+		metrics.IncrCounter(append(key, string(p.ID)), float32(logs))
+	}
+}
+
+func (n *Node) measurePeer(p *peer, start time.Time, name ...string) {
+	key := append([]string{"raft", "replication"}, name...)
+	metrics.MeasureSinceWithLabels(key, start, []metrics.Label{{Name: "peer_id", Value: string(p.ID)}})
+	if !n.env.Config.NoLegacyTelemetry {
+		metrics.MeasureSince(append(key, string(p.ID)), start)
+	}
+}

@@ -1,0 +1,139 @@
+package storage
+
+import (
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/tenet-go/tenet/compat/raft/internal/entry"
+)
+
+// ListSnapshots returns the snapshots, the newest first.
+func (s Stores) ListSnapshots() ([]raft.SnapshotMeta, error) {
+	listed, err := s.Snapshots.List()
+	if err != nil {
+		return nil, fmt.Errorf("list the snapshots: %w", err)
+	}
+	var snapshots []raft.SnapshotMeta
+	for _, meta := range listed {
+		upgraded, err := entry.Upgrade(meta)
+		if err != nil {
+			return nil, err
+		}
+		// A store that is a view of the FSM lists a snapshot of the empty state.
+		if upgraded.Index > 0 {
+			snapshots = append(snapshots, upgraded)
+		}
+	}
+	return snapshots, nil
+}
+
+// NewestSnapshot returns the zero value if there is no snapshot.
+func (s Stores) NewestSnapshot() (raft.SnapshotMeta, error) {
+	snapshots, err := s.ListSnapshots()
+	if err != nil || len(snapshots) == 0 {
+		return raft.SnapshotMeta{}, err
+	}
+	return snapshots[0], nil
+}
+
+// OpenSnapshot opens a snapshot. A store that is a view of the FSM may return a
+// newer one than it has listed.
+func (s Stores) OpenSnapshot(id string) (raft.SnapshotMeta, io.ReadCloser, error) {
+	meta, source, err := s.Snapshots.Open(id)
+	if err != nil {
+		return raft.SnapshotMeta{}, nil, fmt.Errorf("open snapshot %s: %w", id, err)
+	}
+	upgraded, err := entry.Upgrade(meta)
+	if err != nil {
+		return raft.SnapshotMeta{}, nil, errors.Join(err, source.Close())
+	}
+	return upgraded, source, nil
+}
+
+// SaveSnapshot stores the bytes that fill writes, and returns the snapshot's ID.
+// fill gets the store's own sink, because FSMs assert its type.
+func (s Stores) SaveSnapshot(meta raft.SnapshotMeta, fill func(raft.SnapshotSink) error) (string, error) {
+	sink, err := s.Snapshots.Create(raft.SnapshotVersionMax, meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex, s.Transport)
+	if err != nil {
+		return "", fmt.Errorf("failed to create snapshot: %w", err)
+	}
+	if err := fill(sink); err != nil {
+		_ = sink.Cancel() // the first error is the cause
+		return "", fmt.Errorf("failed to persist snapshot: %w", err)
+	}
+	if err := sink.Close(); err != nil {
+		return "", fmt.Errorf("failed to close snapshot: %w", err)
+	}
+	return sink.ID(), nil
+}
+
+// ReceiveSnapshot stores meta.Size bytes of a stream, and returns the ID.
+func (s Stores) ReceiveSnapshot(meta raft.SnapshotMeta, stream io.Reader) (string, error) {
+	return s.SaveSnapshot(meta, func(sink raft.SnapshotSink) error {
+		received, err := io.Copy(sink, stream)
+		if err == nil && received != meta.Size {
+			return fmt.Errorf("received %d bytes, expected %d", received, meta.Size)
+		}
+		return err
+	})
+}
+
+// SaveBackup makes a snapshot of the backup that ends with the committed seal at
+// an index. meta has the configuration. Each server gets the same result.
+func (s Stores) SaveBackup(sealIndex uint64, meta raft.SnapshotMeta) (raft.SnapshotMeta, error) {
+	log, err := s.Log(sealIndex)
+	if err != nil {
+		return meta, err
+	}
+	seal, err := entry.ReadSeal(log)
+	if err != nil {
+		return meta, err
+	}
+	meta.Index = seal.SnapshotIndex(sealIndex)
+	meta.Term = log.Term
+	meta.Size = int64(seal.Size)
+	meta.ID, err = s.SaveSnapshot(meta, func(sink raft.SnapshotSink) error {
+		return s.copyChunks(sink, seal, sealIndex)
+	})
+	return meta, err
+}
+
+func (s Stores) copyChunks(sink io.Writer, seal entry.Seal, sealIndex uint64) error {
+	var copied uint64
+	for index := seal.Start + 1; index < sealIndex; index++ {
+		log, err := s.Log(index)
+		if err != nil {
+			return err
+		}
+		data := entry.ChunkData(log)
+		if len(data) == 0 {
+			continue // the core may have appended a no-op
+		}
+		if _, err := sink.Write(data); err != nil {
+			return err
+		}
+		copied += uint64(len(data))
+	}
+	if copied != seal.Size {
+		return fmt.Errorf("the log has %d bytes of the backup, expected %d", copied, seal.Size)
+	}
+	return nil
+}
+
+// TrialSink returns a sink whose bytes are discarded by end. Some stores parse what
+// they get, and must refuse a bad backup before it is committed.
+func (s Stores) TrialSink() (trial io.Writer, end func()) {
+	// This store parses nothing, and would lose its only snapshot.
+	if _, inMemory := s.Snapshots.(*raft.InmemSnapshotStore); inMemory {
+		return io.Discard, func() {}
+	}
+	// If a store keeps the sink all the same, index 0 makes it count as no snapshot.
+	sink, err := s.Snapshots.Create(raft.SnapshotVersionMax, 0, 0, raft.Configuration{}, 0, s.Transport)
+	if err != nil {
+		return io.Discard, func() {} // it may refuse that index, and take the real one
+	}
+	return sink, func() { _ = sink.Cancel() }
+}
