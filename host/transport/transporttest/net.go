@@ -120,6 +120,7 @@ func (n *Net) around(name string, do func(from, to string)) {
 		}
 	}
 	n.mu.Unlock()
+	slices.Sort(others) // so that a simulation repeats
 	for _, other := range others {
 		do(name, other)
 		do(other, name)
