@@ -69,7 +69,7 @@ func (a applicant) withoutStrangers(c *Config, lists []*memberList) []*memberLis
 // objection returns why the member does not belong to a seed's group, or nil.
 func (a applicant) objection(l *memberList) error {
 	var why error
-	replaced := l.Folders[a.id] != "" && l.Folders[a.id] != a.folder
+	replaced := a.replaces(l)
 	switch {
 	case a.first && (replaced || slices.Contains(l.Used, a.id) && l.Folders[a.id] == ""):
 		why = errors.New("the group has already used this node ID; an empty data directory needs a new one")
@@ -83,6 +83,11 @@ func (a applicant) objection(l *memberList) error {
 	return fmt.Errorf("member %d cannot join: %w (%s): %w", a.id, host.ErrRejected, l.seed, why)
 }
 
+// replaces reports whether a seed has met this member's ID with another data directory.
+func (a applicant) replaces(l *memberList) bool {
+	return l.Folders[a.id] != "" && l.Folders[a.id] != a.folder
+}
+
 func (a applicant) recognized(l *memberList) bool {
 	return l.Folders[a.id] == a.folder && a.objection(l) == nil
 }
@@ -90,6 +95,11 @@ func (a applicant) recognized(l *memberList) bool {
 // choose returns the response to start with, or nil if there is none. A seed that
 // recognizes the member overrules an objection, and one that has never met it does not.
 func (a applicant) choose(lists []*memberList) (*memberList, error) {
+	// The host already listens. So a node that had never met the lost directory may
+	// recognize an empty one, only because it has just dialed this address.
+	if at := slices.IndexFunc(lists, a.replaces); at >= 0 && a.first {
+		return nil, a.objection(lists[at])
+	}
 	if at := slices.IndexFunc(lists, a.recognized); at >= 0 {
 		return lists[at], nil
 	}
@@ -130,7 +140,7 @@ func (b *addressBook) bootstrap(c *Config, first bool) (*memberList, error) {
 	return self.choose(lists)
 }
 
-// consult asks seeds until one recognizes the member, or seedGrace has passed.
+// consult asks seeds until one recognizes a member that restarts, or seedGrace has passed.
 func (b *addressBook) consult(c *Config, self applicant, seeds []string) ([]*memberList, []error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -138,7 +148,7 @@ func (b *addressBook) consult(c *Config, self applicant, seeds []string) ([]*mem
 	defer timeout.Stop()
 	hurry := sync.OnceFunc(func() { timeout.Reset(seedGrace) })
 	return askSeeds(ctx, b.rt, c, seeds, func(l *memberList) {
-		if hurry(); self.recognized(l) {
+		if hurry(); self.recognized(l) && !self.first { // see choose
 			cancel()
 		}
 	})
