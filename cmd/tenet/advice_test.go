@@ -113,7 +113,7 @@ func TestSpecAcceptsItsAdvice(t *testing.T) {
 func TestBothEnginesAcceptTheirAdvice(t *testing.T) {
 	sample.Deep(t)
 	if _, err := tlc.Find(t.Context()); err != nil {
-		t.Skip(err)
+		t.Skipf("the second engine needs Java 11 or later, and Maven or $%s: %v", tlc.JarVariable, err)
 	}
 	followAdvice(t, spinFiles, []string{"spec check --engine both"}, []string{"Spin.cfg"})
 }

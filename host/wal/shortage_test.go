@@ -263,7 +263,7 @@ func TestTheLogKeepsItsDirectoryOpen(t *testing.T) {
 	if _, ok := folder.(interface {
 		OpenDirectory(private.Key) (*os.File, error)
 	}); !ok {
-		t.Skip("this system does not sync directories through a descriptor")
+		t.Skip("this system does not sync directories through a descriptor: run the test on Linux or macOS")
 	}
 	l, err := Open(folder, Options{SegmentBytes: 4096})
 	require.NoError(t, err)
