@@ -33,6 +33,17 @@ var (
 // TestMigration moves a random history from etcd to three Tenet servers, extends
 // it, and moves it back. Every revision, event, lease, user and role must survive.
 func TestMigration(t *testing.T) {
+	m := buildMigration(t)
+	for trip := range *trips {
+		t.Run(fmt.Sprint(trip), func(t *testing.T) {
+			m.t, m.dice, m.password = t, &dice{rand.New(rand.NewPCG(*seed, uint64(trip))), 1}, ""
+			m.roundTrip(trip)
+		})
+	}
+}
+
+// buildMigration builds the programs.
+func buildMigration(t *testing.T) migration {
 	bin := t.TempDir()
 	build := []string{"build", "-o", bin, "github.com/tenet-go/tenet/kv/server/cmd/tenet-kv", "go.etcd.io/etcd/etcdctl/v3"}
 	m := migration{tenet: bin + "/tenet-kv", etcdctl: bin + "/etcdctl", etcd: *otherEtcd + "/etcd", etcdutl: *otherEtcd + "/etcdutl"}
@@ -41,12 +52,7 @@ func TestMigration(t *testing.T) {
 	}
 	execute(t, "go", build...)
 	t.Log(strings.Split(execute(t, m.etcd, "--version"), "\n")[0])
-	for trip := range *trips {
-		t.Run(fmt.Sprint(trip), func(t *testing.T) {
-			m.t, m.dice, m.password = t, &dice{rand.New(rand.NewPCG(*seed, uint64(trip))), 1}, ""
-			m.roundTrip(trip)
-		})
-	}
+	return m
 }
 
 func execute(t *testing.T, program string, args ...string) string {

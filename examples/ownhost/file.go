@@ -35,8 +35,10 @@ type fileContent struct {
 // load adds the file's records to the storage, which must be empty.
 func (f *stateFile) load(codec machine.Codec) error {
 	data, err := os.ReadFile(f.path)
-	if err != nil {
+	if errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("%w: use -init for a new node, and replace a node that has lost its file", err)
+	} else if err != nil {
+		return err // a file that cannot be read may be intact
 	}
 	checksum, body, _ := bytes.Cut(data, []byte("\n"))
 	var content fileContent

@@ -102,7 +102,7 @@ func (v view) enroll() Decision {
 	}
 	if founded(members[0]) && v.Self.Met.Rivals(cluster) && !members.any(hasQuorum) {
 		return decide(Wait, "this node has met the data of another cluster while it was founding one: "+
-			"start a member, or empty its data directory to found a new cluster")
+			"start a member or, to give up the data of both clusters, stop all nodes and empty all data directories")
 	}
 
 	d := Decision{Action: Join, Peers: members}

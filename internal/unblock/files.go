@@ -2,14 +2,18 @@ package unblock
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/datadir"
+	"github.com/tenet-go/tenet/internal/fileerr"
 	"github.com/tenet-go/tenet/internal/metafile"
 	"github.com/tenet-go/tenet/internal/roster"
 )
@@ -18,11 +22,17 @@ import (
 
 const settingsFile = "NODE-SETTINGS"
 
+// The files of tenet-kv, which is a nested module.
+const (
+	schemesFile = "PEER-SCHEMES"
+	forcedFile  = "FORCED-NEW-CLUSTER"
+)
+
 // checkCorrupt finds the metadata files that were read, and are corrupt. The identity and
 // the list of groups are not among them, because nothing can replace those.
 func checkCorrupt(_ context.Context, c Config) (removal, error) {
 	var corrupt []string
-	for _, name := range []string{datadir.PeersFile, "ADDRESSES", settingsFile, datadir.HistoryFile, "PEER-SCHEMES"} {
+	for _, name := range []string{datadir.PeersFile, "ADDRESSES", settingsFile, datadir.HistoryFile, schemesFile} {
 		_, err := metafile.Read(c.Folder, name)
 		if errors.Is(err, metafile.ErrCorrupt) {
 			corrupt = append(corrupt, name)
@@ -35,6 +45,10 @@ func checkCorrupt(_ context.Context, c Config) (removal, error) {
 	if err != nil && !corruptRoster {
 		return removal{}, err
 	}
+	corruptForcing, err := hasCorruptForcing(c)
+	if err != nil {
+		return removal{}, err
+	}
 
 	var what []string
 	for _, name := range corrupt {
@@ -42,6 +56,11 @@ func checkCorrupt(_ context.Context, c Config) (removal, error) {
 	}
 	if corruptRoster {
 		what = append(what, rosterRecord)
+	}
+	risk := "The node learns their content again, so start it with the correct name, peers and settings. Check the disk."
+	if corruptForcing {
+		what = append(what, forcedFile)
+		risk += "\nThe next start with --force-new-cluster then removes all other members, so remove that flag unless you want this."
 	}
 	if len(what) == 0 {
 		return removal{}, errors.New("none of the files that the node can learn again is corrupt")
@@ -53,13 +72,96 @@ func checkCorrupt(_ context.Context, c Config) (removal, error) {
 		if corruptRoster {
 			err = errors.Join(err, roster.Forget(c.Folder))
 		}
+		if corruptForcing {
+			err = errors.Join(err, metafile.RemovePlain(c.Folder, forcedFile))
+		}
+		return err
+	}
+	return removal{what: strings.Join(what, ", "), risk: risk, remove: remove}, nil
+}
+
+// hasCorruptForcing reports whether tenet-kv cannot decode its record of --force-new-cluster.
+func hasCorruptForcing(c Config) (bool, error) {
+	text, err := metafile.ReadPlain(c.Folder, forcedFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
+	var forcing struct {
+		Origin string `json:"origin"`
+		Done   bool   `json:"done"`
+	}
+	return json.Unmarshal(text, &forcing) != nil, nil
+}
+
+func checkSchemes(_ context.Context, c Config) (removal, error) {
+	_, err := metafile.Read(c.Folder, schemesFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return removal{}, errors.New("the node has stored no schemes of its peers")
+	} else if err != nil {
+		return removal{}, err
+	}
+	return removal{
+		what:   schemesFile + " and its copy",
+		risk:   "The member then trusts --initial-cluster, and dials without TLS where that has http. Give it the current URLs.",
+		remove: func() error { return metafile.Remove(c.Folder, schemesFile) },
+	}, nil
+}
+
+// checkResults finds the records of results that the disk fails to read. A corrupt one
+// does not keep a node from starting.
+func checkResults(_ context.Context, c Config) (removal, error) {
+	groups, err := datadir.Groups(c.Folder)
+	if err != nil {
+		return removal{}, err
+	}
+	var paths []string
+	var dirs []disk.Folder
+	for _, group := range groups {
+		name := fmt.Sprint("blobs-", group)
+		dir, err := c.Folder.Sub(name)
+		if err != nil {
+			return removal{}, err
+		}
+		switch err := readThrough(dir, datadir.ResultsFile); {
+		case err == nil, errors.Is(err, fs.ErrNotExist):
+		case fileerr.CauseOf(err) == fileerr.Device, fileerr.CauseOf(err) == fileerr.Other:
+			paths = append(paths, name+"/"+datadir.ResultsFile)
+			dirs = append(dirs, dir)
+		default: // such as a missing permission, whose remedy loses nothing
+			return removal{}, err
+		}
+	}
+	if len(paths) == 0 {
+		return removal{}, errors.New("the node can read all its records of results")
+	}
+	remove := func() (err error) {
+		for _, dir := range dirs {
+			err = errors.Join(err, dir.Remove(datadir.ResultsFile), dir.Sync())
+		}
 		return err
 	}
 	return removal{
-		what:   strings.Join(what, ", "),
-		risk:   "The node learns their content again, so start it with the correct name, peers and settings. Check the disk.",
+		what:   strings.Join(paths, ", "),
+		risk:   "The next start cannot notice that a replay has other results, so start the build that ran last. Check the disk.",
 		remove: remove,
 	}, nil
+}
+
+// readThrough reads a whole file, and keeps none of it in memory.
+func readThrough(dir disk.Folder, name string) (err error) {
+	file, err := dir.Open(name)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, file.Close()) }()
+	size, err := file.Size()
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(io.Discard, io.NewSectionReader(file, 0, size))
+	return err
 }
 
 func checkHistory(_ context.Context, c Config) (removal, error) {
@@ -75,8 +177,9 @@ func checkHistory(_ context.Context, c Config) (removal, error) {
 			`because a node would reuse the IDs of its lost writes: see "An old copy of a data directory" in docs/operate/failures.md`)
 	}
 	return removal{
-		what:   datadir.HistoryFile + " and its copy",
-		risk:   "Writes since the earliest snapshot may be lost. Do this on all nodes, before any of them starts.",
+		what: datadir.HistoryFile + " and its copy",
+		risk: "Start the nodes only to read their data: a new write can be lost, or make the replicas diverge.\n" +
+			`A service with a log needs "tenet node recover" instead.`,
 		remove: func() error { return metafile.Remove(c.Folder, datadir.HistoryFile) },
 	}, nil
 }

@@ -54,9 +54,11 @@ func Reasons() []Reason {
 		{"wiped", "a wiped founder is to continue as a separate cluster", checkWiped},
 		{"twin", "the node waits for another restore of its backup, which is gone for good", checkTwin},
 		{"overtaken", "an old copy of a former only voter is to run all the same", checkOvertaken},
-		{"history", "the whole cluster returns to disk snapshots", checkHistory},
+		{"history", "a cluster on disk snapshots is to start, only so that its data can be read", checkHistory},
 		{"corrupt", "a metadata file that the node can learn again is corrupt, and so is its copy", checkCorrupt},
 		{"quarantine", "a quarantined node has the only correct state, and is to be recovered", checkQuarantine},
+		{"results", "a disk error keeps the node from reading its record of results", checkResults},
+		{"schemes", "a member of tenet-kv has missed a peer's change from https to http", checkSchemes},
 	}
 }
 

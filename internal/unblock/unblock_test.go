@@ -2,6 +2,8 @@ package unblock_test
 
 import (
 	"errors"
+	"io/fs"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -62,4 +64,55 @@ func TestTheOperatorSeesTheReasonOfAQuarantineAndCanDecline(t *testing.T) {
 	}}
 	require.ErrorIs(t, unblock.Run(t.Context(), config, "quarantine"), declined)
 	require.Equal(t, []string{"QUARANTINE-7"}, namesOf(t, folder))
+}
+
+func TestAnIntactRecordOfAForcedClusterStays(t *testing.T) {
+	_, folder := withFiles(t)
+	require.NoError(t, metafile.WritePlain(folder, "FORCED-NEW-CLUSTER", []byte(`{"origin":"","done":true}`)))
+	require.ErrorContains(t, unblock.Run(t.Context(), confirmed(folder), "corrupt"), "nothing was done")
+
+	require.NoError(t, metafile.WritePlain(folder, "FORCED-NEW-CLUSTER", []byte(`{"origin":"","do`)))
+	require.NoError(t, unblock.Run(t.Context(), confirmed(folder), "corrupt"))
+	require.Empty(t, namesOf(t, folder))
+}
+
+// unreadable is a data directory in which the files of one subdirectory cannot be opened.
+type unreadable struct {
+	disk.Folder
+	failing, name string
+	cause         error
+}
+
+func (u unreadable) Sub(name string) (disk.Folder, error) {
+	sub, err := u.Folder.Sub(name)
+	return unreadable{sub, u.failing, name, u.cause}, err
+}
+
+func (u unreadable) Open(name string) (disk.File, error) {
+	if u.name == u.failing {
+		return nil, &fs.PathError{Op: "open", Path: name, Err: u.cause}
+	}
+	return u.Folder.Open(name)
+}
+
+func TestResultsRemovesOnlyTheRecordThatTheDiskCannotRead(t *testing.T) {
+	d, folder := withFiles(t)
+	group := func(name string) disk.Folder {
+		sub, err := d.Folder().Sub(name)
+		require.NoError(t, err)
+		return sub
+	}
+	for _, name := range []string{"blobs-1", "blobs-2"} {
+		require.NoError(t, metafile.WritePlain(group(name), "RESULTS", []byte("hashes")))
+		require.NoError(t, group(name).Sync())
+	}
+	require.ErrorContains(t, unblock.Run(t.Context(), confirmed(folder), "results"), "can read all")
+	denied := unreadable{Folder: folder, failing: "blobs-2", cause: fs.ErrPermission}
+	require.ErrorIs(t, unblock.Run(t.Context(), confirmed(denied), "results"), fs.ErrPermission)
+
+	broken := unreadable{Folder: folder, failing: "blobs-2", cause: syscall.EIO}
+	require.NoError(t, unblock.Run(t.Context(), confirmed(broken), "results"))
+	d.Crash()
+	require.Equal(t, []string{"RESULTS"}, namesOf(t, group("blobs-1")))
+	require.Empty(t, namesOf(t, group("blobs-2")))
 }

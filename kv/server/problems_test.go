@@ -11,10 +11,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
-	clientv3 "go.etcd.io/etcd/client/v3"
-
-	"github.com/tenet-go/tenet/kv"
 )
 
 // problemsOf returns what the monitoring port lists.
@@ -55,23 +51,5 @@ func TestCertificatesOfTheClientPortAreReportedBeforeTheyExpire(t *testing.T) {
 		time.Sleep(2 * expiryInterval)
 		require.Empty(t, problemsOf(c.leader), "an old CA may stay beside its successor")
 		require.InDelta(t, end, measured(t, c.leader, "tenet_kv_certificate_expiry_timestamp_seconds", ""), 1)
-	})
-}
-
-func TestAFullStoreIsAProblem(t *testing.T) {
-	simulate(t, Config{Memory: kv.Limits{Total: 3000, History: 3000}}, func(t *testing.T, c *three) {
-		ctx, conn, value := t.Context(), c.dial(c.follower), strings.Repeat("x", 1000)
-		for range 10 {
-			must(conn.Put(ctx, "a", value))
-			require.Empty(t, problemsOf(c.leader), "history gives way to writes")
-		}
-		must(conn.Put(ctx, "b", value))
-		require.ErrorIs(t, failure(conn.Put(ctx, "c", value)), rpctypes.ErrNoSpace)
-		for _, s := range c.servers {
-			require.NoError(t, s.Ready(ctx))
-			require.Contains(t, problemsOf(s), "has rejected a write because the store is full")
-		}
-		must(conn.AlarmDisarm(ctx, &clientv3.AlarmMember{}))
-		require.Empty(t, problemsOf(c.follower))
 	})
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -85,7 +86,7 @@ func failEachRead(w *world, lasts bool) {
 			return reads == first || lasts && reads > first
 		})
 		w.launch(1)
-		time.Sleep(time.Second)
+		w.rt.Sleep(time.Second)
 		p := w.servers[1].process
 		w.stop(1)
 		w.requireNothingCondemned()
@@ -145,6 +146,8 @@ type failingFolder struct {
 	fault *readFault
 	path  string
 }
+
+func (f failingFolder) Scheduler() *sched.Scheduler { return sched.Of(f.Folder) }
 
 func (f failingFolder) Open(name string) (disk.File, error) {
 	full := path.Join(f.path, name)

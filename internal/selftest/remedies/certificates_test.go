@@ -20,11 +20,12 @@ const twoChecks = 25 * time.Second
 // The remedies for TLS files that the open connections hide.
 var _ = register(
 	remedy{
-		name:    "a certificate that cannot dial",
-		advice:  []string{"issue it with the extended key usage %s, by a CA that allows that"},
-		manual:  []quote{{certificatesPage, "Issue the certificate with both `serverAuth` and `clientAuth`."}},
-		on:      []service{onRaft, onNames, onChain},
-		prepare: secure,
+		name:     "a certificate that cannot dial",
+		advice:   []string{"issue it with the extended key usage %s, by a CA that allows that"},
+		manual:   []quote{{certificatesPage, "Issue the certificate with both `serverAuth` and `clientAuth`."}},
+		on:       []service{onRaft, onNames, onChain},
+		prepare:  secure,
+		unseeded: true,
 		cause: renew(func(c *x509.Certificate) {
 			c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
 		}),
@@ -37,18 +38,20 @@ var _ = register(
 		manual:   []quote{{certificatesPage, "install a certificate that is valid now"}},
 		on:       []service{onRaft},
 		prepare:  secure,
+		unseeded: true,
 		cause:    renew(beginsIn(time.Hour)),
 		follow:   renew(),
 		harmless: renew(beginsIn(5 * time.Second)),
 	},
 	remedy{
-		name:    "a certificate without its key",
-		advice:  []string{"correct the files before the next restart"},
-		manual:  []quote{{certificatesPage, "Correct the files before the next restart."}},
-		on:      []service{onRaft},
-		prepare: secure,
-		cause:   replaceOnlyTheCertificate,
-		follow:  renew(),
+		name:     "a certificate without its key",
+		advice:   []string{"correct the files before the next restart"},
+		manual:   []quote{{certificatesPage, "Correct the files before the next restart."}},
+		on:       []service{onRaft},
+		prepare:  secure,
+		unseeded: true,
+		cause:    replaceOnlyTheCertificate,
+		follow:   renew(),
 		harmless: func(w *world) {
 			replaceOnlyTheCertificate(w)
 			w.pass(8 * time.Second)
@@ -56,11 +59,12 @@ var _ = register(
 		},
 	},
 	remedy{
-		name:    "a missing intermediate",
-		advice:  []string{"append its intermediates to the certificate file, or add its CA to the CA file of every node"},
-		manual:  []quote{{certificatesPage, "Append the intermediates to the certificate file"}},
-		on:      []service{onRaft},
-		prepare: secure,
+		name:     "a missing intermediate",
+		advice:   []string{"append its intermediates to the certificate file, or add its CA to the CA file of every node"},
+		manual:   []quote{{certificatesPage, "Append the intermediates to the certificate file"}},
+		on:       []service{onRaft},
+		prepare:  secure,
+		unseeded: true,
 		cause: func(w *world) {
 			p := pkiOf(w)
 			p.ca = testca.CA(w.t, p.ca, "intermediate")
@@ -73,11 +77,12 @@ var _ = register(
 		harmless: trustOnlyThePeers,
 	},
 	remedy{
-		name:    "a CA that expires",
-		advice:  []string{"rotate the CA, as docs/operate/certificates.md describes"},
-		manual:  []quote{{certificatesPage, "To rotate the CA, trust both CAs for a while."}},
-		on:      []service{onRaft, onNames},
-		prepare: secure,
+		name:     "a CA that expires",
+		advice:   []string{"rotate the CA, as docs/operate/certificates.md describes"},
+		manual:   []quote{{certificatesPage, "To rotate the CA, trust both CAs for a while."}},
+		on:       []service{onRaft, onNames},
+		prepare:  secure,
+		unseeded: true,
 		cause: func(w *world) {
 			p := pkiOf(w)
 			p.trust(p.ca.Renewed(w.t, testca.EndsIn(time.Hour)))

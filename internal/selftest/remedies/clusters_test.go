@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/internal/unblock"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -197,34 +198,51 @@ var _ = register(
 		},
 	},
 	remedy{
+		name:     "a founder that has met another cluster, and a member returns",
+		advice:   []string{"while it was founding one: start a member"},
+		on:       []service{onNames},
+		cause:    meetDataWhileFounding,
+		follow:   func(w *world) { w.start(2) },
+		harmless: resumeFounding,
+	},
+	remedy{
+		name:   "a founder that has met another cluster, and no member returns",
+		advice: []string{"to give up the data of both clusters, stop all nodes and empty all data directories"},
+		on:     []service{onNames},
+		cause:  meetDataWhileFounding,
+		// Node 1 cannot keep its data: it would wait for the node IDs that the others had.
+		follow:   startAnew,
+		harmless: resumeFounding,
+	},
+	remedy{
 		name:   "seeds that lead to two named clusters",
 		advice: []string{"correct the seeds, or empty the data directories of the wrong cluster"},
 		on:     []service{onNames},
 		cause: func(w *world) {
-			// Neither cluster has a leader, so the new node cannot choose.
-			w.crash(1, 2, 3)
-			kept := w.servers[1].disk
-			second := w.servers[2].disk
-			w.emptyDisk(1, 2, 3)
-			w.start(1, 2, 3)
-			w.must(w.node(3).write(w.ctx(), 0))
-			w.crash(1, 2, 3)
-			w.servers[1].disk = kept
-			w.servers[2].disk = second
-			w.launch(1, 3, w.newServer())
-		},
-		follow: func(w *world) {
-			w.stop(3)
-			w.emptyDisk(3)
-			w.stop(1) // it may have given way
-			w.start(1, 2, 3)
-		},
-		harmless: func(w *world) {
-			w.crash(2, 3)
+			leaveTwoNamedClusters(w)
+			// Neither cluster has a leader, so a new node that sees both cannot choose.
+			w.launch(1, 3)
+			w.pass(10 * time.Second)
 			w.launch(w.newServer())
-			w.pass(time.Minute)
-			w.start(2, 3)
+			w.pass(10 * time.Second)
 		},
+		follow:   func(w *world) { keepFirstNamedCluster(w, 3) },
+		harmless: joinWithoutLeader,
+	},
+	remedy{
+		name:   "seeds that have led a new node to the wrong cluster",
+		advice: []string{"correct the seeds, or empty the data directories of the wrong cluster"},
+		on:     []service{onNames},
+		cause: func(w *world) {
+			leaveTwoNamedClusters(w)
+			// The new node sees only node 3, and takes the identity of its cluster.
+			w.launch(3, w.newServer())
+			w.pass(10 * time.Second)
+			w.launch(1)
+			w.awaitAdvice(`"n1" at n1:1 and "n4" at n4:1 have the data of different clusters`)
+		},
+		follow:   func(w *world) { keepFirstNamedCluster(w, 3, 4) },
+		harmless: joinWithoutLeader,
 	},
 	remedy{
 		name:   "named members of a cluster that was recovered",
@@ -327,4 +345,69 @@ func restoreTwins(w *world) {
 	w.restore(1)
 	w.restore(2)
 	w.emptyDisk(3)
+}
+
+// interruptFounding begins the story again. All three nodes agree to found a cluster, but
+// only node 1 runs afterwards, and node 3 has not stored that cluster's identity. It
+// returns the disk that node 2 had in the earlier cluster.
+func interruptFounding(w *world) *disktest.Disk {
+	w.crash(1, 2, 3)
+	leftover := w.servers[2].disk
+	w.emptyDisk(1, 2, 3)
+	w.acknowledged = nil
+	w.servers[3].disk.FailSync("IDENTITY*")
+	w.launch(1, 2, 3)
+	w.refused(w.awaitFailure(3))
+	w.remove(3, "IDENTITY*") // the start has written a part of it
+	w.node(1)
+	w.crash(2)
+	return leftover
+}
+
+// meetDataWhileFounding shows node 3 a node of the earlier cluster, which then disappears.
+func meetDataWhileFounding(w *world) {
+	leftover := interruptFounding(w)
+	current := w.servers[2].disk
+	w.servers[2].disk = leftover
+	// Node 1 must not meet that node, or it may give way.
+	w.net.Cut("n1", "n2")
+	w.net.Cut("n2", "n1")
+	w.start(2)
+	w.launch(3)
+	w.pass(10 * time.Second)
+	w.crash(2)
+	w.servers[2].disk = current
+}
+
+func resumeFounding(w *world) {
+	interruptFounding(w)
+	w.start(3)
+	w.start(2)
+}
+
+// leaveTwoNamedClusters leaves all nodes stopped. Node 3 has the data of a second cluster.
+func leaveTwoNamedClusters(w *world) {
+	w.crash(1, 2, 3)
+	first, second := w.servers[1].disk, w.servers[2].disk
+	w.emptyDisk(1, 2, 3)
+	w.start(1, 2, 3)
+	w.must(w.node(3).write(w.ctx(), 0))
+	w.crash(1, 2, 3)
+	w.servers[1].disk = first
+	w.servers[2].disk = second
+}
+
+// keepFirstNamedCluster empties the data directories of the nodes of the second cluster.
+func keepFirstNamedCluster(w *world, wrong ...nodeID) {
+	w.stop(wrong...)
+	w.emptyDisk(wrong...)
+	w.stop(1) // it may have given way
+	w.start(append([]nodeID{1, 2}, wrong...)...)
+}
+
+func joinWithoutLeader(w *world) {
+	w.crash(2, 3)
+	w.launch(w.newServer())
+	w.pass(time.Minute)
+	w.start(2, 3)
 }

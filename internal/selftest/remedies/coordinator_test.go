@@ -44,13 +44,73 @@ var _ = register(
 	},
 )
 
+// The remedies for a resource that cannot vouch for its commit.
+var _ = register(
+	remedy{
+		name:   "a commit that a replica has not confirmed",
+		advice: []string{"wait, or check the data there and resolve it with commit"},
+		on:     []service{onCoordinator},
+		nodes:  1,
+		cause:  func(w *world) { commitWithResult(w, coordinator.ErrCommitUnconfirmed) },
+		follow: func(w *world) {
+			require.Contains(w.t, w.resources.second.numbers(), w.writes)
+			resolveWithCommit(w)
+		},
+		harmless: func(w *world) { commitWithResult(w, coordinator.ErrCommitAssumed) },
+	},
+	remedy{
+		name:   "a branch that its resource has lost",
+		advice: []string{"check and repair their data, and then resolve it with commit"},
+		on:     []service{onCoordinator},
+		nodes:  1,
+		cause:  func(w *world) { commitWithResult(w, coordinator.ErrBranchLost) },
+		follow: func(w *world) {
+			damaged := &w.resources.second
+			require.NotContains(w.t, damaged.numbers(), w.writes)
+			damaged.begin("repair", w.writes)
+			w.must(damaged.Commit(w.ctx(), "repair"))
+			resolveWithCommit(w)
+		},
+		harmless: func(w *world) {
+			restartCoordinator(w, &w.resources.second)
+			listInDoubt(w)
+		},
+	},
+)
+
+// commitWithResult runs a transaction whose second branch always gets this result from Commit.
+func commitWithResult(w *world, result error) {
+	w.resources.second.setResult(w.writes+1, result)
+	if err := w.tryWrite(1); !errors.Is(err, coordinator.ErrBranchLost) {
+		w.must(err)
+	}
+	w.pass(time.Minute)
+	listInDoubt(w)
+}
+
+// listInDoubt shows the operator the transactions that need attention.
+func listInDoubt(w *world) []coordinator.Transaction {
+	inDoubt, err := w.node(1).(coordinatorNode).InDoubt(w.ctx())
+	w.must(err)
+	for _, txn := range inDoubt {
+		w.said.add(txn.Reason)
+	}
+	return inDoubt
+}
+
+func resolveWithCommit(w *world) {
+	inDoubt := listInDoubt(w)
+	require.Len(w.t, inDoubt, 1)
+	w.must(w.node(1).(coordinatorNode).Resolve(w.ctx(), inDoubt[0].ID, true))
+}
+
 // interruptCommit crashes the coordinator while some resources do not commit a transaction.
 func interruptCommit(w *world, down ...*resource) {
 	for _, r := range down {
 		r.setDown(true)
 	}
 	w.writes++
-	ctx, cancel := context.WithTimeout(w.ctx(), time.Second)
+	ctx, cancel := w.rt.WithTimeout(w.ctx(), time.Second)
 	defer cancel()
 	_ = w.node(1).write(ctx, w.writes) // either outcome is right, if both resources have it
 	w.crash(1)
@@ -142,6 +202,18 @@ type resource struct {
 	committed []int
 	// down makes commits fail.
 	down bool
+	// Each Commit of the branch that adds the number odd returns result. With
+	// ErrBranchLost, it adds nothing.
+	odd       int
+	oddBranch string
+	result    error
+}
+
+func (r *resource) setResult(n int, result error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.odd = n
+	r.result = result
 }
 
 func (r *resource) begin(branch string, n int) {
@@ -151,6 +223,9 @@ func (r *resource) begin(branch string, n int) {
 		r.open = map[string]int{}
 	}
 	r.open[branch] = n
+	if n == r.odd && r.oddBranch == "" {
+		r.oddBranch = branch
+	}
 }
 
 func (r *resource) setDown(down bool) {
@@ -173,11 +248,15 @@ func (r *resource) Commit(_ context.Context, branch string) error {
 	if r.down {
 		return errors.New("the resource is down")
 	}
-	if n, open := r.open[branch]; open {
+	var result error
+	if branch == r.oddBranch {
+		result = r.result
+	}
+	if n, open := r.open[branch]; open && !errors.Is(result, coordinator.ErrBranchLost) {
 		r.committed = append(r.committed, n)
 	}
 	delete(r.open, branch)
-	return nil
+	return result
 }
 
 func (r *resource) Abort(_ context.Context, branch string) error {

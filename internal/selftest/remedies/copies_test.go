@@ -3,6 +3,7 @@
 package remedies
 
 import (
+	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/host/disk/disktest"
@@ -79,14 +80,42 @@ var _ = register(
 	},
 	remedy{
 		name:   "a whole cluster on disk snapshots",
-		manual: []quote{{failures, "[unblock](#unblock-a-node) all nodes with the reason `history`"}},
-		on:     []service{onRaft, onMultiPaxos, onRegister, onEventual},
+		advice: []string{`A service with a log needs "tenet node recover" instead.`},
+		manual: []quote{{failures, "[Recover](#a-lost-majority) from the latest snapshot, with the others as `--beside`"}},
+		on:     slices.Concat(bothLogs, []service{onKV, onLocks}, strategies),
+		cause: func(w *world) {
+			rollBackCluster(w)
+			w.must(w.unblock(1, "history")) // the operator tries the remedy of other services
+		},
+		follow: func(w *world) {
+			w.must(w.recoverFrom(3, 1, 2))
+			w.start(3)
+		},
+		// The snapshots are of one instant.
+		harmless: func(w *world) {
+			w.crash(w.founders...)
+			for _, id := range w.founders {
+				w.servers[id].disk = w.copyDisk(id)
+			}
+			w.start(w.founders...)
+		},
+	},
+	remedy{
+		name:   "a whole cluster without a log on disk snapshots",
+		manual: []quote{{failures, "[Unblock](#unblock-a-node) all nodes with the reason `history`, and start them **only to read**."}},
+		on:     []service{onRegister, onEventual},
 		cause:  rollBackCluster,
 		follow: func(w *world) {
 			for _, id := range w.founders {
 				w.must(w.unblock(id, "history"))
 			}
 			w.start(w.founders...)
+			state, err := w.node(1).read(w.ctx())
+			w.must(err)
+			startAnew(w)
+			for _, n := range state {
+				w.must(w.node(1).write(w.ctx(), n))
+			}
 		},
 	},
 	remedy{

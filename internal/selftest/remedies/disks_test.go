@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 const (
@@ -68,6 +69,17 @@ var _ = register(
 			w.restore(1, 2, 3)
 			w.start(1, 2, 3)
 		},
+		harmless: losePower,
+	},
+	remedy{
+		name:   "a corrupt log of a user's own protocol",
+		advice: []string{"remove the node, and add one with a new node ID"},
+		on:     []service{{name: "own-log", log: logWithoutRepair, start: startList, change: changeMembers}},
+		cause: func(w *world) {
+			corruptLog(w)
+			w.refused(replicated.Repair(w.config(2)))
+		},
+		follow:   replaceNode,
 		harmless: losePower,
 	},
 	remedy{
@@ -204,6 +216,24 @@ var _ = register(
 		harmless: losePower,
 	},
 	remedy{
+		name:   "a lost disk that only one peer has known",
+		advice: []string{twoClustersAdvice},
+		on:     []service{onDetector},
+		cause: func(w *world) {
+			crashBeforeMeeting(w, "n1")
+			w.emptyDisk(2)
+			w.failToStart(2)
+		},
+		follow: func(w *world) {
+			w.emptyDisk(2)
+			w.replace(2)
+		},
+		harmless: func(w *world) {
+			crashBeforeMeeting(w, "n1")
+			w.start(2)
+		},
+	},
+	remedy{
 		name:   "a lost disk, and a start with Join",
 		advice: []string{"%w; an empty data directory needs a new one"},
 		on:     []service{onRaft, onStore, onCounters},
@@ -223,6 +253,22 @@ var _ = register(
 		harmless: losePower,
 	},
 	remedy{
+		name:   "a lost disk of a member that another meets before its seed responds",
+		advice: []string{"the group has already used this node ID; an empty data directory needs a new one"},
+		on:     []service{onSeededDetector},
+		cause: func(w *world) {
+			crashBeforeMeeting(w, "n3")
+			w.emptyDisk(2)
+			w.net.Delay("n1", "n2", 700*time.Millisecond, 700*time.Millisecond)
+			w.failToStart(2)
+		},
+		follow: replaceNode,
+		harmless: func(w *world) {
+			crashBeforeMeeting(w, "n3")
+			w.start(2)
+		},
+	},
+	remedy{
 		name:   "a lost disk of a named node",
 		manual: []quote{{names, "| replace a disk | start the node on an empty disk |"}},
 		on:     []service{onNames, onNamedStore},
@@ -233,10 +279,11 @@ var _ = register(
 		},
 	},
 	remedy{
-		name:   "a stalled disk",
-		advice: []string{"a write has waited for the disk for more than %v: check the disk, or replace the node"},
-		on:     withoutRepair,
-		cause:  func(w *world) { stallDisk(w, time.Minute) },
+		name:     "a stalled disk",
+		unseeded: true,
+		advice:   []string{"a write has waited for the disk for more than %v: check the disk, or replace the node"},
+		on:       withoutRepair,
+		cause:    func(w *world) { stallDisk(w, time.Minute) },
 		follow: func(w *world) {
 			w.crash(2)
 			replaceNode(w)
@@ -247,6 +294,15 @@ var _ = register(
 		},
 	},
 )
+
+// logWithoutRepair is Raft with only the methods that a log needs to change its members.
+func logWithoutRepair(c replicated.LogConfig) (replog.Protocol, error) {
+	log, err := replicated.Raft(c)
+	if err != nil {
+		return nil, err
+	}
+	return struct{ replog.Changeable }{log.(replog.Changeable)}, nil
+}
 
 // corruptLog leaves node 2 stopped, with a corrupt log.
 func corruptLog(w *world) {
@@ -273,6 +329,18 @@ func loseDisk(w *world) {
 	w.crash(2)
 	w.emptyDisk(2)
 	w.failToStart(2)
+}
+
+// crashBeforeMeeting begins the story again. Node 2 crashes before it has met a host.
+func crashBeforeMeeting(w *world, host string) {
+	w.stop(1, 2, 3)
+	w.emptyDisk(1, 2, 3)
+	w.net.Cut(host, "n2")
+	w.net.Cut("n2", host)
+	w.start(1, 3)
+	w.start(2)              // a node that joined later would learn its directory from the seed
+	w.pass(6 * time.Second) // until that host has heard of node 2, and keeps dialing it
+	w.crash(2)              // which also ends the partition
 }
 
 // losePower crashes node 2, which misses a write and then returns on its disk.

@@ -13,9 +13,14 @@
 //
 //	go test -tags extended ./internal/selftest/remedies -run 'TestRemedies/a_corrupt_log/raft'
 //
+// A story runs in the deterministic simulator, so a failure repeats. TENET_SEED chooses
+// another schedule, and a new row should pass under many. No seed repeats the rows with
+// real files, TLS or a stalled disk.
+//
 // tenet-kv is a nested module. Its rows and their driver are in kv/server/cmd/tenet-kv,
 // and the scan of this package counts them.
 //
 // A row quotes its messages and pages, and fails when they change. Advice that
-// discards data or identity needs a row, or a line in testdata/exceptions.txt.
+// discards data or identity needs a row, or a line in testdata/exceptions.txt. Where
+// this driver cannot reach the code, that line names a test beside the code.
 package remedies

@@ -6,7 +6,6 @@ import (
 	"context"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -30,6 +29,9 @@ type remedy struct {
 	// realFiles gives each machine a directory of the operating system, in place
 	// of a simulated disk. Time and network stay simulated.
 	realFiles bool
+	// unseeded keeps the story on Go's scheduler, so that no seed repeats it. TLS and a
+	// stalled disk need that, as real files do: they wait outside the simulator.
+	unseeded bool
 	// prepare, if set, runs before the first start.
 	prepare func(*world)
 
@@ -70,21 +72,26 @@ func TestRemedies(t *testing.T) {
 // run plays a story in a new cluster.
 func (r remedy) run(t *testing.T, s service, story func(*world)) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, s, r)
-		defer w.end()
-		if r.prepare != nil {
-			r.prepare(w)
-		}
-		w.start(w.founders...)
-		if s.found != nil {
-			s.found(w)
-		}
-		w.write(w.founders...)
-		// Some services acknowledge a write that only one disk has.
-		w.await("all nodes have the first writes", w.compareStates)
-		story(w)
-	})
+	if r.realFiles || r.unseeded {
+		r.runUnseeded(t, s, story)
+		return
+	}
+	r.simulate(t, s, sample.Seed(t), story)
+}
+
+func (r remedy) play(w *world, story func(*world)) {
+	if r.prepare != nil {
+		r.prepare(w)
+	}
+	w.start(w.founders...)
+	if w.service.found != nil {
+		w.service.found(w)
+	}
+	w.write(w.founders...)
+	// Some services acknowledge a write that only one disk has, and some before all nodes
+	// have met. Only a peer that has met a node can tell that its disk has changed.
+	w.checkHealth()
+	story(w)
 }
 
 func (r remedy) followed(w *world) {

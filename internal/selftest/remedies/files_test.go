@@ -3,6 +3,8 @@
 package remedies
 
 import (
+	"context"
+	"net"
 	"path"
 	"slices"
 	"strings"
@@ -41,7 +43,7 @@ func (w *world) folder(id nodeID, name string) disk.Folder {
 		folder, err = disk.OS(s.dir)
 		w.must(err)
 	} else {
-		folder = s.disk.Folder()
+		folder = scheduledFolder{s.disk.Folder(), w.rt}
 	}
 	if name == "." {
 		return folder
@@ -98,10 +100,19 @@ func (w *world) remove(id nodeID, pattern string) {
 
 // unblock is "tenet node unblock --yes".
 func (w *world) unblock(id nodeID, reason string) error {
-	return unblock.Run(w.ctx(), unblock.Config{
-		Folder:  w.folder(id, "."),
-		Dial:    w.net.Host("operator").Dial,
-		Confirm: func(string) error { return nil },
+	folder := w.config(id).Folder // it has the faults of the machine's disk
+	if folder == nil {
+		folder = w.folder(id, ".")
+	}
+	return unblock.Run(context.Background(), unblock.Config{
+		Folder: folder,
+		Dial: func(_ context.Context, address string) (net.Conn, error) {
+			return w.network("operator").Dial(w.ctx(), address) // the command's timeout is in real time
+		},
+		Confirm: func(description string) error {
+			w.said.add(description)
+			return nil
+		},
 	}, reason)
 }
 

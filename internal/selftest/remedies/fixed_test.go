@@ -33,7 +33,7 @@ var _ = register(
 		cause:  corruptLog,
 		follow: func(w *world) {
 			w.write(1)
-			time.Sleep(time.Second) // virtual: other nodes may have acknowledged it before node 1 has applied it
+			w.rt.Sleep(time.Second) // other nodes may have acknowledged it before node 1 has applied it
 			state, err := w.node(1).read(w.ctx())
 			w.must(err)
 			startAnew(w)
@@ -63,6 +63,9 @@ func startAnew(w *world) {
 	w.stop(w.founders...)
 	w.emptyDisk(w.founders...)
 	w.start(w.founders...)
+	if w.service.found != nil {
+		w.service.found(w)
+	}
 }
 
 type bftNode struct {

@@ -5,6 +5,7 @@ package remedies
 import (
 	"flag"
 	"fmt"
+	"io/fs"
 	"os"
 	"slices"
 	"strings"
@@ -23,10 +24,11 @@ const exceptionsFile = "testdata/exceptions.txt"
 type standing string
 
 const (
-	followed   standing = "followed"   // a row obeys it
-	unfollowed standing = "unfollowed" // it is listed, with the reason
-	noRemedy   standing = "no-remedy"  // it is listed, because the scan has misread it
-	harmless   standing = "harmless"   // it discards nothing, and has no row
+	followed   standing = "followed"    // a row obeys it
+	followedBy standing = "followed-by" // it is listed, with a test elsewhere that obeys it
+	unfollowed standing = "unfollowed"  // it is listed, with the reason
+	noRemedy   standing = "no-remedy"   // it is listed, because the scan has misread it
+	harmless   standing = "harmless"    // it discards nothing, and has no row
 )
 
 // An inventory has the standing of each passage that gives advice.
@@ -91,7 +93,29 @@ func (v inventory) mark(among []passage, place, text string, s standing) {
 	v.standing[p] = s
 }
 
-func (v inventory) except(e exception) { v.mark(v.passages, e.place, e.text, e.standing) }
+func (v inventory) except(e exception) {
+	if e.standing == followedBy {
+		requireTest(v.t, e)
+	}
+	v.mark(v.passages, e.place, e.text, e.standing)
+}
+
+// requireTest checks that the test of a followed-by group exists. Its file must quote
+// each message, as a row does.
+func requireTest(t *testing.T, e exception) {
+	dir, name, _ := strings.Cut(e.reason, " ")
+	files, err := fs.Glob(repository, dir+"/*_test.go")
+	require.NoError(t, err)
+	for _, file := range files {
+		source, err := fs.ReadFile(repository, file)
+		require.NoError(t, err)
+		if strings.Contains(string(source), "\nfunc "+name+"(t *testing.T) {") {
+			assert.True(t, strings.Contains(string(source), e.text), "%s does not quote %q", file, e.text)
+			return
+		}
+	}
+	t.Errorf("%s: the directory %s has no test %q", exceptionsFile, dir, name)
+}
 
 // report fails for each destructive remedy without a standing, and logs the counts.
 func (v inventory) report(what string) {
@@ -111,17 +135,18 @@ func (v inventory) report(what string) {
 		if p.discardsData() {
 			destructive++
 		}
-		if s == followed {
+		isFollowed := s == followed || s == followedBy
+		if isFollowed {
 			allFollowed++
 		}
-		if s == followed && p.discardsData() {
+		if isFollowed && p.discardsData() {
 			destructiveFollowed++
 		}
 		if *listAll {
 			fmt.Printf("%s\t%s\t%.300q\n", s, p.place, p.text)
 		}
 	}
-	v.t.Logf("%s: %d give advice, and rows follow %d; %d discard data or identity, and rows follow %d of those",
+	v.t.Logf("%s: %d give advice, and tests follow %d; %d discard data or identity, and tests follow %d of those",
 		what, all, allFollowed, destructive, destructiveFollowed)
 }
 
@@ -133,7 +158,9 @@ func excerpt(p passage) string {
 
 // An exception is a line of exceptionsFile.
 type exception struct {
-	standing    standing
+	standing standing
+	// reason is "DIRECTORY TestName" for followedBy.
+	reason      string
 	place, text string
 }
 
@@ -143,19 +170,19 @@ func exceptions(t *testing.T) []exception {
 	content, err := os.ReadFile(exceptionsFile)
 	require.NoError(t, err)
 	var found []exception
-	var group standing
+	var group exception
 	for line := range strings.Lines(string(content)) {
 		trimmed := strings.TrimSpace(line)
 		switch {
 		case trimmed == "" || line[0] == '#':
 		case line[0] == '\t':
-			require.NotEmpty(t, group, "%s: %q is in no group", exceptionsFile, trimmed)
+			require.NotEmpty(t, group.standing, "%s: %q is in no group", exceptionsFile, trimmed)
 			place, text, _ := strings.Cut(trimmed, " | ")
-			found = append(found, exception{group, place, text})
+			found = append(found, exception{group.standing, group.reason, place, text})
 		default:
 			name, reason, _ := strings.Cut(trimmed, ": ")
-			group = standing(name)
-			require.Contains(t, []standing{unfollowed, noRemedy}, group, "%s: %q", exceptionsFile, trimmed)
+			group = exception{standing: standing(name), reason: reason}
+			require.Contains(t, []standing{followedBy, unfollowed, noRemedy}, group.standing, "%s: %q", exceptionsFile, trimmed)
 			require.NotEmpty(t, reason, "%s: %q has no reason", exceptionsFile, trimmed)
 		}
 	}

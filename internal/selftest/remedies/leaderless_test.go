@@ -191,7 +191,7 @@ func startSeededDetector(_ context.Context, w *world, c replicated.Config) (node
 	}
 	if c.ID != w.founders[0] {
 		config.Seeds = []string{c.Peers[w.founders[0]]}
-		time.Sleep(time.Second) // virtual: a first start fails unless its seed runs
+		w.rt.Sleep(time.Second) // a first start fails unless its seed runs
 	}
 	n, err := membership.Join(config)
 	return detectorNode{n}, err

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/internal/sched"
 )
 
 // patience bounds every wait, in virtual time. It exceeds the default ReplaceDead.
@@ -96,7 +98,7 @@ func (w *world) listen(ctx context.Context) {
 // pass lets time pass, while the operator watches.
 func (w *world) pass(d time.Duration) {
 	ctx := w.ctx()
-	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(2 * time.Second) {
+	for end := w.rt.Now().Add(d); w.rt.Now().Before(end); w.rt.Sleep(2 * time.Second) {
 		w.listen(ctx)
 	}
 }
@@ -104,19 +106,19 @@ func (w *world) pass(d time.Duration) {
 // await waits until check returns nil.
 func (w *world) await(what string, check func(context.Context) error) {
 	w.t.Helper()
-	deadline := time.Now().Add(patience)
+	deadline := w.rt.Now().Add(patience)
 	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 5*time.Second) {
-		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
+		ctx, cancel := w.rt.WithTimeout(context.Background(), 30*time.Second)
 		w.listen(ctx)
 		err := check(ctx)
 		cancel()
 		if err == nil {
 			return
 		}
-		if time.Now().After(deadline) {
+		if w.rt.Now().After(deadline) {
 			require.NoError(w.t, err, "expected that %s", what)
 		}
-		time.Sleep(pause)
+		w.rt.Sleep(pause)
 	}
 }
 
@@ -137,17 +139,17 @@ func (w *world) awaitAdvice(advice string) string {
 func (w *world) awaitFailure(id nodeID) error {
 	w.t.Helper()
 	p := w.servers[id].process
-	timeout := time.After(patience)
+	timeout := w.rt.After(patience)
 	select {
-	case <-p.started:
-	case <-timeout:
+	case <-sched.Case(w.rt, p.started):
+	case <-sched.Wait(w.rt, timeout):
 		require.FailNow(w.t, "a start neither fails nor succeeds", "node %d", id)
 	}
 	reason := p.err
 	if reason == nil {
 		select {
-		case <-p.node.Done():
-		case <-timeout:
+		case <-sched.Case(w.rt, p.node.Done()):
+		case <-sched.Wait(w.rt, timeout):
 			require.FailNow(w.t, "a node keeps running", "node %d", id)
 		}
 		reason = p.node.Err()

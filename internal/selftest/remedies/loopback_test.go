@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/host/transport"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -54,6 +55,8 @@ type debian struct {
 	transport.Network
 	proxied bool
 }
+
+func (d debian) Scheduler() *sched.Scheduler { return sched.Of(d.Network) }
 
 func (d debian) Listen(address string) (net.Listener, error) {
 	if address == ":1" {

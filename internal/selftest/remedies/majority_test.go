@@ -168,7 +168,7 @@ var _ = register(
 var _ = register(
 	remedy{
 		name:   "a removed node",
-		advice: []string{"to reuse this machine, join with an empty data directory and a new node ID"},
+		advice: []string{"to reuse this machine, join with a new node ID and a new data directory"},
 		on:     repairable,
 		cause: func(w *world) {
 			w.must(w.replica(1).Remove(w.ctx(), 2))

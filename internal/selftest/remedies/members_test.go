@@ -3,10 +3,14 @@
 package remedies
 
 import (
-	"context"
+	"fmt"
+	"slices"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"github.com/tenet-go/tenet/kv"
+	"github.com/tenet-go/tenet/kv/cluster"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
@@ -59,6 +63,48 @@ var _ = register(
 		harmless: func(w *world) {
 			losePower(w)
 			w.must(compactThroughClient(w))
+		},
+	},
+	remedy{
+		name:   "a dead member that prevents a large group",
+		advice: []string{"start, upgrade or remove it"},
+		on:     bothLogs,
+		cause: func(w *world) {
+			w.crash(2)
+			w.restart(1, 3) // they forget which version node 2 has announced
+			w.write(1)
+			w.refused(exceedSmallGroup(w))
+		},
+		follow: func(w *world) {
+			w.must(w.replica(1).Remove(w.ctx(), 2))
+			w.must(exceedSmallGroup(w))
+		},
+		harmless: func(w *world) {
+			w.crash(2)
+			w.write(1)
+			w.must(exceedSmallGroup(w))
+			w.start(2)
+		},
+	},
+	remedy{
+		name:   "a named node that only the first shard has removed",
+		advice: []string{`if that lasts, complete its removal by running "tenet node add" for a current member`},
+		on:     []service{onNamedStore},
+		nodes:  4,
+		cause: func(w *world) {
+			// This is "tenet node remove --group 1".
+			first := w.node(1).(storeNode).Shards().Nodes()[0]
+			w.must(first.Remove(w.ctx(), w.node(4).(storeNode).Status().ID))
+			w.refused(w.awaitFailure(4))
+			w.launch(4)
+		},
+		follow: func(w *world) { changeWholeStore(w) },
+		harmless: func(w *world) {
+			id := w.node(4).(storeNode).Status().ID
+			w.crash(4)
+			changeWholeStore(w, id)
+			w.pass(time.Minute) // the members record the removal, so the node learns of it at its start
+			w.start(4)
 		},
 	},
 	remedy{
@@ -186,9 +232,10 @@ var _ = register(
 		harmless: moveDisk,
 	},
 	remedy{
-		name:   "a stalled disk of a store",
-		advice: []string{"this node's disk takes %v for a write; check the disk, or replace the node"},
-		on:     []service{onStore},
+		name:     "a stalled disk of a store",
+		unseeded: true,
+		advice:   []string{"this node's disk takes %v for a write; check the disk, or replace the node"},
+		on:       []service{onStore},
 		cause: func(w *world) {
 			w.servers[2].disk.Stall("log/*")
 			writeCausally(w)
@@ -208,11 +255,37 @@ func addMember(w *world, kind replog.Kind) {
 	w.must(w.replica(1).Add(w.ctx(), replicated.Member{ID: id, Address: w.address(id), Kind: kind}))
 }
 
+// exceedSmallGroup adds replog.MostMembers learners in one change. They do not run, since
+// that would take minutes, so it removes them again.
+func exceedSmallGroup(w *world) error {
+	before := w.replica(1).Members()
+	larger := slices.Clone(before)
+	for i := range nodeID(replog.MostMembers) {
+		larger = append(larger, replicated.Member{ID: 100 + i, Address: fmt.Sprintf("learner%d:1", i), Kind: replicated.Learner})
+	}
+	if err := w.replica(1).Change(w.ctx(), larger...); err != nil {
+		return err
+	}
+	require.Len(w.t, w.replica(1).Members(), len(larger))
+	return w.replica(1).Change(w.ctx(), before...)
+}
+
+// changeWholeStore is "tenet node remove". Without nodes, it is "tenet node add" for a member.
+func changeWholeStore(w *world, remove ...nodeID) {
+	client, err := cluster.Dial(w.ctx(), []string{w.address(1)}, replicated.ClientConfig{Network: w.network("operator")})
+	w.must(err)
+	all, err := client.Members(w.ctx())
+	w.must(err)
+	all = slices.DeleteFunc(all, func(m cluster.Member) bool { return slices.Contains(remove, m.ID) })
+	w.must(client.Change(w.ctx(), all...))
+	w.must(client.Close(w.ctx()))
+}
+
 // compactThroughClient is "tenet node compact".
 func compactThroughClient(w *world) error {
-	ctx, cancel := context.WithTimeout(w.ctx(), 30*time.Second)
+	ctx, cancel := w.rt.WithTimeout(w.ctx(), 30*time.Second)
 	defer cancel()
-	client, err := replicated.Dial(ctx, []string{w.address(1)}, replicated.ClientConfig{Network: w.net.Host("operator")})
+	client, err := replicated.Dial(ctx, []string{w.address(1)}, replicated.ClientConfig{Network: w.network("operator")})
 	if err != nil {
 		return err
 	}
@@ -255,7 +328,7 @@ func moveNode(w *world) {
 func writeCausally(w *world) {
 	keys := w.node(2).(storeNode).Weak(kv.Causal)
 	for range 30 {
-		ctx, cancel := context.WithTimeout(w.ctx(), time.Second)
+		ctx, cancel := w.rt.WithTimeout(w.ctx(), time.Second)
 		_ = writeWeak(ctx, keys, 0) // the problems tell whether it was late
 		cancel()
 		w.listen(w.ctx())

@@ -25,7 +25,7 @@ import (
 var _ = register(
 	remedy{
 		name:   "a record of results that cannot be read",
-		advice: []string{"remove the cause, or delete the file to start without checking the replay"},
+		advice: []string{`remove the cause, or run "tenet node unblock --dir DIR results" to start without checking the replay`},
 		on:     bothLogs,
 		cause: func(w *world) {
 			w.stop(2)
@@ -34,7 +34,7 @@ var _ = register(
 			w.failToStart(2)
 		},
 		follow: func(w *world) {
-			w.remove(2, "blobs-1/RESULTS")
+			w.must(w.unblock(2, "results"))
 			w.servers[2].edit = nil
 			w.start(2)
 		},
@@ -42,6 +42,7 @@ var _ = register(
 			w.stop(2)
 			w.failReads(2, syscall.EACCES, isResults)
 			w.failToStart(2)
+			w.refused(w.unblock(2, "results"))
 			w.servers[2].edit = nil
 			w.start(2)
 		},
@@ -238,7 +239,7 @@ func swapDetectorDisk(w *world) {
 	w.spareDisk = w.servers[2].disk
 	w.servers[2].disk = earlier
 	w.servers[2].edit = func(c *replicated.Config) {
-		c.Network = w.net.Host("n2")
+		c.Network = w.network("n2")
 		c.Peers[2] = "n2:1"
 	}
 	w.failToStart(2)
@@ -273,7 +274,7 @@ func restoreWithOutstanding(w *world, commands uint64) {
 }
 
 func callAsClient(w *world) error {
-	client, err := replicated.Dial(w.ctx(), []string{w.address(1)}, replicated.ClientConfig{Network: w.net.Host("client")})
+	client, err := replicated.Dial(w.ctx(), []string{w.address(1)}, replicated.ClientConfig{Network: w.network("client")})
 	if err != nil {
 		return err
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/host/transport"
 	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 )
@@ -27,7 +28,9 @@ type nodeID = machine.NodeID
 
 // A world is the machines of one story, and the operator's view of them.
 type world struct {
-	t        *testing.T
+	t *testing.T
+	// rt is the simulator, or nil in an unseeded story.
+	rt       *sched.Scheduler
 	service  service
 	net      *transporttest.Net
 	founders []nodeID
@@ -121,11 +124,11 @@ func (w *world) config(id nodeID) replicated.Config {
 	c := replicated.Config{
 		ID: id, Peers: maps.Clone(s.peers), Join: s.join, Dir: s.dir,
 		Log: w.service.log, SegmentBytes: 1 << 16,
-		Network: resolver{w.net.Host(s.host), &w.dns},
-		Logger:  slog.New(slog.NewTextHandler(&w.said, nil)).With("machine", id),
+		Network: w.network(s.host),
+		Logger:  slog.New(slog.NewTextHandler(&w.said, &slog.HandlerOptions{ReplaceAttr: w.virtualTime})).With("machine", id),
 	}
 	if s.dir == "" {
-		c.Folder = s.disk.Folder()
+		c.Folder = scheduledFolder{s.disk.Folder(), w.rt}
 	}
 	for _, edit := range []func(*replicated.Config){w.edit, s.edit} {
 		if edit != nil {
@@ -133,6 +136,14 @@ func (w *world) config(id nodeID) replicated.Config {
 		}
 	}
 	return c
+}
+
+// virtualTime gives a log line the time of the story. Package slog reads the machine's clock.
+func (w *world) virtualTime(_ []string, a slog.Attr) slog.Attr {
+	if a.Key == slog.TimeKey {
+		return slog.Time(a.Key, w.rt.Now())
+	}
+	return a
 }
 
 // startConfig is config, with a name in place of the node ID if the service has names.
@@ -167,11 +178,11 @@ func (w *world) launch(ids ...nodeID) {
 		ctx, cancel := context.WithCancel(context.WithValue(context.Background(), serverKey{}, w.servers[id]))
 		p := &process{cancel: cancel, started: make(chan struct{})}
 		w.servers[id].process = p
-		go func() {
+		w.rt.Go(func() {
 			defer close(p.started)
 			p.node, p.err = w.service.start(ctx, w, config)
 			w.said.note(p.err)
-		}()
+		})
 	}
 }
 
@@ -195,8 +206,8 @@ func (w *world) node(id nodeID) node {
 	p := w.servers[id].process
 	require.NotNil(w.t, p, "node %d does not run", id)
 	select {
-	case <-p.started:
-	case <-time.After(patience):
+	case <-sched.Case(w.rt, p.started):
+	case <-sched.Wait(w.rt, w.rt.After(patience)):
 		require.FailNow(w.t, "a start does not end", "node %d", id)
 	}
 	require.NoError(w.t, p.err, "start node %d", id)
@@ -212,10 +223,10 @@ func (w *world) stop(ids ...nodeID) {
 			continue
 		}
 		p.cancel()
-		<-p.started
+		<-sched.Wait(w.rt, p.started)
 		if p.err == nil {
 			w.said.note(p.node.Err())
-			ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+			ctx, cancel := w.rt.WithTimeout(context.Background(), 10*time.Second)
 			_ = p.node.Shutdown(ctx) // the node may have failed, or lack a quorum
 			cancel()
 		}
@@ -298,7 +309,7 @@ func (w *world) tryWrite(id nodeID) error {
 
 // ctx returns the context for one call.
 func (w *world) ctx() context.Context {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := w.rt.WithTimeout(context.Background(), patience)
 	w.t.Cleanup(cancel)
 	return ctx
 }
@@ -316,9 +327,12 @@ func (w *world) refused(err error) {
 	w.said.note(err)
 }
 
+func (w *world) logTranscript() { w.t.Log("the nodes have said:\n" + w.said.tail(40)) }
+
+// end stops the nodes of an unseeded story.
 func (w *world) end() {
 	if w.t.Failed() {
-		w.t.Log("the nodes have said:\n" + w.said.tail(40))
+		w.logTranscript()
 	}
 	for _, s := range w.servers {
 		if s.dir == "" {
@@ -359,6 +373,8 @@ type resolver struct {
 	transport.Network
 	dns *dns
 }
+
+func (r resolver) Scheduler() *sched.Scheduler { return sched.Of(r.Network) }
 
 func (r resolver) LookupHost(_ context.Context, name string) ([]string, error) {
 	r.dns.mu.Lock()

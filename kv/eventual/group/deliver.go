@@ -14,7 +14,10 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-var errInRing = errors.New(`the node is still in the ring: if that lasts, run "tenet node remove" for it`)
+// The first shard has removed the node, so "tenet node remove" would not find it. Any
+// change of the whole store makes its other parts follow the first shard.
+var errInRing = errors.New("the node is still in the ring: " +
+	`if that lasts, complete its removal by running "tenet node add" for a current member`)
 
 // Deliver is for Tenet's own kv/cluster. A node that has been removed calls it to wait
 // until the owners have its keys, tombstones and hints. From then on, the node

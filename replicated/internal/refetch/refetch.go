@@ -131,13 +131,16 @@ func (f *Fetcher) report(err error, failures int) {
 		f.config.Logger.Warn("the state could not be fetched from another member yet",
 			"group", f.config.GroupID, "error", err)
 	}
-	f.MarkMissing(err)
+	// The error may advise a restore, which a connection that is about to open makes needless.
+	if failures >= firstWarning {
+		f.MarkMissing(err)
+	}
 }
 
 // fetchFromAny tries each member that has applied the log up to index.
 func (f *Fetcher) fetchFromAny(index uint64, silence time.Duration) (applier.Snapshot, error) {
 	failure := fmt.Errorf("no reachable member has applied the log up to index %d: "+
-		"start one, or restore a backup", index)
+		"start one or, if none has its database, restore a backup", index)
 	for _, m := range f.config.Members() {
 		if !f.hasState(m, index) {
 			continue

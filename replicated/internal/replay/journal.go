@@ -81,7 +81,7 @@ func OpenJournal(rt *sched.Scheduler, c JournalConfig) (*Journal, error) {
 	}
 	if err != nil {
 		return nil, fmt.Errorf("replicated: read the file %s of group %d: %w; "+
-			"remove the cause, or delete the file to start without checking the replay",
+			`remove the cause, or run "tenet node unblock --dir DIR results" to start without checking the replay`,
 			datadir.ResultsFile, c.GroupID, err)
 	}
 	j.written = j.record.last()

@@ -22,7 +22,7 @@ var (
 // RemovedError returns the error of a node that was removed.
 func RemovedError(id machine.NodeID) error {
 	return fmt.Errorf("replicated: node %d was %w; "+
-		"to reuse this machine, join with an empty data directory and a new node ID", id, ErrRemoved)
+		"to reuse this machine, join with a new node ID and a new data directory", id, ErrRemoved)
 }
 
 // Config connects a Tracker to its node.

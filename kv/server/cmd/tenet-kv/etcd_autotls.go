@@ -3,9 +3,12 @@ package main
 import (
 	"cmp"
 	"crypto/tls"
+	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"net/url"
+	"os"
 	"path/filepath"
 	"strconv"
 
@@ -29,18 +32,37 @@ func (e *etcdFlags) selfSigned(port string, urls []string) (cert, key string, er
 			hosts = append(hosts, u.Host)
 		}
 	}
-	files, err := etcdtransport.SelfCert(zap.NewNop(), filepath.Join(e.dir(), "fixtures", port), hosts, uint(years))
+	dir := filepath.Join(e.dir(), "fixtures", port)
+	if err := e.setUnusableAside(dir); err != nil {
+		return "", "", fmt.Errorf("read the self-signed %s certificate: %w", port, fileerr.Explain(err))
+	}
+	files, err := etcdtransport.SelfCert(zap.NewNop(), dir, hosts, uint(years))
 	if err != nil {
 		return "", "", fmt.Errorf("create a self-signed %s certificate: %w", port, fileerr.Explain(err))
 	}
-	_, err = tls.LoadX509KeyPair(files.CertFile, files.KeyFile)
-	if fileerr.CauseOf(err) != fileerr.Other {
-		return "", "", fmt.Errorf("read the self-signed %s certificate: %w", port, fileerr.Explain(err))
-	}
-	if err != nil { // a crash may have truncated them
-		return "", "", fmt.Errorf("read the self-signed %s certificate: %w: delete %s to get a new one", port, err, filepath.Dir(files.CertFile))
-	}
 	return files.CertFile, files.KeyFile, nil
+}
+
+// setUnusableAside renames a certificate and its key if they were read, and are no
+// pair. A crash may have truncated them, since they are written without a sync.
+func (e *etcdFlags) setUnusableAside(dir string) error {
+	certFile, keyFile := filepath.Join(dir, "cert.pem"), filepath.Join(dir, "key.pem")
+	cert, certErr := os.ReadFile(certFile)
+	key, keyErr := os.ReadFile(keyFile)
+	for _, err := range []error{certErr, keyErr} {
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	if certErr != nil || keyErr != nil {
+		return nil // both are created if one is missing
+	}
+	_, err := tls.X509KeyPair(cert, key)
+	if err == nil {
+		return nil
+	}
+	e.config.Node.Logger.Warn("the self-signed certificate is unusable, so a new one replaces it", "dir", dir, "error", err)
+	return errors.Join(os.Rename(certFile, certFile+".damaged"), os.Rename(keyFile, keyFile+".damaged"))
 }
 
 // encryptPeerPort implements --peer-auto-tls for the listener.

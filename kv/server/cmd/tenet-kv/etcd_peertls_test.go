@@ -4,6 +4,8 @@ import (
 	"context"
 	"crypto/x509"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +15,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
+	"github.com/tenet-go/tenet/host/disk"
+	"github.com/tenet-go/tenet/internal/unblock"
 	"github.com/tenet-go/tenet/replicated"
 )
 
@@ -183,4 +187,27 @@ func TestUsersAreAddedBeforeTheLastFounderStarts(t *testing.T) {
 	startFounders(all[2])
 	_, err = all[2].client.UserGet(t.Context(), "ann")
 	require.NoError(t, err)
+}
+
+// The last member is down while its peers return to http. The runbook has the remedy.
+func TestAMemberMissesItsPeersReturnToHTTP(t *testing.T) {
+	all := planFounders(t, peerCertificate(t), "https", "https", "https")
+	startFounders(all...)
+	last := all[2]
+	_, dir, _ := strings.Cut(last.flags, "--data-dir ")
+	require.Eventually(t, func() bool {
+		_, err := os.Stat(filepath.Join(dir, "PEER-SCHEMES"))
+		return err == nil
+	}, time.Minute, 50*time.Millisecond)
+	last.stop()
+	all[0].move("http")
+	all[1].move("http")
+
+	folder, err := disk.OS(dir)
+	require.NoError(t, err)
+	require.NoError(t, unblock.Run(t.Context(), unblock.Config{Folder: folder, Confirm: func(string) error { return nil }}, "schemes"))
+	last.initial = fmt.Sprintf("m0=%s,m1=%s,m2=%s", all[0].url(), all[1].url(), last.url())
+	startFounders(last)
+	last.stop()
+	startFounders(last)
 }

@@ -101,7 +101,7 @@ func (e *etcdFlags) forceNewCluster() error {
 	case fileerr.CauseOf(err) != fileerr.Other:
 		return fileerr.Explain(err)
 	case err != nil:
-		return fmt.Errorf("read %s: %w: delete the file, and set the flag only to force a new cluster now", path, err)
+		return fmt.Errorf(`read %s: %w: run "tenet node unblock --dir DIR corrupt", and set the flag only to force a new cluster now`, path, err)
 	case e.forceNew && last.Done:
 		e.ignore("--force-new-cluster", "it took effect at an earlier start: remove the flag; to force a new cluster again, start once without it")
 		return nil

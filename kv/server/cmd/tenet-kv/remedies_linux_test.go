@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"testing"
 
 	"github.com/stretchr/testify/require"
 	"go.etcd.io/bbolt"
@@ -135,19 +136,20 @@ var remedies = []remedy{
 	},
 	{
 		name:   "a corrupt record of a forced cluster",
-		advice: []string{"delete the file, and set the flag only to force a new cluster now"},
+		advice: []string{`run "tenet node unblock --dir DIR corrupt", and set the flag only to force a new cluster now`},
 		cause: func(s *site) {
 			forceAndGrow(s)
 			s.overwrite(s.m[0], forcedFile)
 			s.failToStart(s.m[0], "--force-new-cluster")
 		},
 		follow: func(s *site) {
-			s.delete(s.m[0], forcedFile)
+			require.NoError(s.t, unblockCorrupt(s, s.m[0]))
 			s.start(s.m[0])
 		},
 		// The flag has stayed in a unit file.
 		harmless: func(s *site) {
 			forceAndGrow(s)
+			s.refused(unblockCorrupt(s, s.m[0]))
 			s.launch(s.m[0], "--force-new-cluster")
 			s.m[0].awaitReady()
 		},
@@ -234,28 +236,18 @@ var remedies = []remedy{
 			s.start(s.m[1])
 		},
 	},
-	{
-		name:   "a truncated automatic certificate",
-		advice: []string{"to get a new one"},
-		flags:  []string{"--peer-auto-tls"},
-		https:  true,
-		cause: func(s *site) {
-			s.kill(s.m[1])
-			s.overwrite(s.m[1], "fixtures/peer/cert.pem")
-			s.failToStart(s.m[1])
-			require.Contains(s.t, s.transcript(), "delete "+filepath.Join(s.m[1].dir, "fixtures", "peer")+" ")
-		},
-		follow: func(s *site) {
-			s.delete(s.m[1], "fixtures/peer")
-			s.start(s.m[1])
-		},
-		// A crash came between the two files.
-		harmless: func(s *site) {
-			s.kill(s.m[1])
-			s.delete(s.m[1], "fixtures/peer/key.pem")
-			s.start(s.m[1])
-		},
-	},
+}
+
+// A crash can leave the files of --peer-auto-tls in either state. Neither needs an operator.
+func TestAnUnusableAutomaticCertificateIsReplaced(t *testing.T) {
+	s := newSite(t, remedy{flags: []string{"--peer-auto-tls"}, https: true})
+	s.kill(s.m...)
+	s.overwrite(s.m[1], "fixtures/peer/cert.pem")
+	s.delete(s.m[2], "fixtures/peer/key.pem")
+	s.start(s.m...)
+	s.checkArrival()
+	require.FileExists(t, filepath.Join(s.m[1].dir, "fixtures", "peer", "cert.pem.damaged"))
+	require.NotContains(t, s.m[0].logged(), "is unusable", "an intact certificate stays")
 }
 
 func overwriteLargeKey(s *site, times int) {
