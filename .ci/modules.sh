@@ -7,7 +7,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 root=$PWD
 module=github.com/tenet-go/tenet
 # Directories of the published modules other than the root module.
-nested=(balance/grpcbalance examples/conformance examples/faults examples/ledger examples/transfer kv/server replicated/hashicorp replicated/otel)
+nested=(balance/grpcbalance compat/raft examples/conformance examples/faults examples/ledger examples/transfer kv/server replicated/hashicorp replicated/otel)
 # The released commits, oldest first.
 releases=(5532a5b 20c9781 d16ed477 81f45b62 234cdcbd dd5ee4ed)
 # What the scripts keep between runs, and share between clones.

@@ -36,7 +36,7 @@ require (
 	github.com/pingcap/log v1.1.1-0.20221015072633-39906604fb81
 	github.com/redis/go-redis/v9 v9.24.1
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270104224403-1c3fdf754b3f
+	github.com/tenet-go/tenet v0.0.0-20270105041251-6b89a44b1261
 	github.com/tenet-go/tenet/examples/ledger v0.0.0-00010101000000-000000000000
 	github.com/tenet-go/tenet/kv/server v0.0.0-00010101000000-000000000000
 	github.com/tikv/client-go/v2 v2.0.4

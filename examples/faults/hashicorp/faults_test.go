@@ -1,5 +1,5 @@
-// Package hashicorp runs one key-value server on hashicorp/raft and on Tenet's
-// adapter, under the same faults. See README.md.
+// Package hashicorp runs one key-value server on hashicorp/raft, on compat/raft
+// and on Tenet's adapter, under the same faults. See README.md.
 package hashicorp
 
 import (
@@ -19,11 +19,14 @@ import (
 	"github.com/tenet-go/tenet/faulttest"
 )
 
-var rounds = flag.Int("rounds", 0, "how often to inject each kind of fault; 0 skips the tests")
+var (
+	rounds    = flag.Int("rounds", 0, "how often to inject each kind of fault; 0 skips the tests")
+	snapshots = flag.Bool("snapshots", false, "take a snapshot every second or two, and keep only 32 older logs; the adapter ignores this")
+)
 
 var options = faulttest.Options{Leader: isLeader, Overlap: 2, Failover: 30 * time.Second}
 
-func cluster(t *testing.T, onTenet bool) faulttest.Config {
+func cluster(t *testing.T, on stack) faulttest.Config {
 	if *rounds <= 0 {
 		t.Skip("pass -rounds 20; this takes minutes")
 	}
@@ -34,7 +37,7 @@ func cluster(t *testing.T, onTenet bool) faulttest.Config {
 	}
 	return faulttest.Config{
 		Nodes:    3,
-		Command:  func(n *faulttest.Node) []string { return commandLine(n, onTenet) },
+		Command:  func(n *faulttest.Node) []string { return commandLine(n, on) },
 		Workload: faulttest.CompareAndSet(connect),
 		Faults:   slices.Repeat(faults, *rounds),
 		Recovery: 30 * time.Second,
@@ -42,8 +45,8 @@ func cluster(t *testing.T, onTenet bool) faulttest.Config {
 	}
 }
 
-func commandLine(n *faulttest.Node, onTenet bool) []string {
-	s := settings{OnTenet: onTenet, Listen: loopback(n.Port("raft")), HTTP: loopback(n.Port("http"))}
+func commandLine(n *faulttest.Node, on stack) []string {
+	s := settings{Stack: on, Snapshots: *snapshots, Listen: loopback(n.Port("raft")), HTTP: loopback(n.Port("http"))}
 	for _, member := range n.Cluster {
 		id := raft.ServerID(strconv.Itoa(member.ID))
 		s.Servers = append(s.Servers, raft.Server{ID: id, Address: raft.ServerAddress(loopback(member.ProxyPort("raft")))})
@@ -56,7 +59,7 @@ func commandLine(n *faulttest.Node, onTenet bool) []string {
 // TestHashicorpStalls passes only if the run fails in the way that
 // https://github.com/hashicorp/raft/issues/696 reports.
 func TestHashicorpStalls(t *testing.T) {
-	report, err := faulttest.RunWith(t.Context(), cluster(t, false), options)
+	report, err := faulttest.RunWith(t.Context(), cluster(t, hashicorpOnBolt), options)
 	require.Error(t, err, "no stall in this run: try more -rounds\n%v", report)
 	t.Log(err)
 	require.ErrorContains(t, err, "with no fault active")
@@ -74,4 +77,8 @@ func TestHashicorpStalls(t *testing.T) {
 	t.Fatal("the cluster has stalled, but no log shows a stuck leadership transfer")
 }
 
-func TestTenet(t *testing.T) { faulttest.CheckWith(t, cluster(t, true), options) }
+func TestTenet(t *testing.T) { faulttest.CheckWith(t, cluster(t, tenetAdapter), options) }
+
+func TestCompatOnBolt(t *testing.T) { faulttest.CheckWith(t, cluster(t, compatOnBolt), options) }
+
+func TestCompatOnWAL(t *testing.T) { faulttest.CheckWith(t, cluster(t, compatOnWAL), options) }

@@ -1,18 +1,21 @@
 package hashicorp
 
 import (
+	"fmt"
 	"net"
 	"os"
 	"time"
 
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+	wal "github.com/hashicorp/raft-wal"
 
+	compat "github.com/tenet-go/tenet/compat/raft"
 	"github.com/tenet-go/tenet/replicated"
 	adapter "github.com/tenet-go/tenet/replicated/hashicorp"
 )
 
-// library has the methods that the server uses. Both Raft types have them.
+// library has the methods that the server uses. All three Raft types have them.
 type library interface {
 	Apply(cmd []byte, timeout time.Duration) raft.ApplyFuture
 	State() raft.RaftState
@@ -20,17 +23,37 @@ type library interface {
 	LeadershipTransferToServer(raft.ServerID, raft.ServerAddress) raft.Future
 }
 
+// stack names a library and its log store.
+type stack string
+
+const (
+	hashicorpOnBolt stack = "hashicorp/raft on raft-boltdb"
+	compatOnBolt    stack = "compat/raft on raft-boltdb"
+	compatOnWAL     stack = "compat/raft on raft-wal"
+	tenetAdapter    stack = "replicated/hashicorp"
+)
+
 // electionTimeout is below the default of one second only to shorten the test.
 const electionTimeout = 300 * time.Millisecond
 
-func startHashicorp(s settings, f raft.FSM) (library, error) {
+func start(s settings, f raft.FSM) (library, error) {
+	if s.Stack == tenetAdapter {
+		node := replicated.Config{Dir: "data", Listen: s.Listen, ElectionTimeout: electionTimeout}
+		return adapter.NewRaft(adapter.Config{LocalID: s.Self.ID, Servers: s.Servers, Node: node}, f)
+	}
+
 	config := raft.DefaultConfig()
 	config.LocalID = s.Self.ID
 	config.ElectionTimeout = electionTimeout
 	config.HeartbeatTimeout = electionTimeout
 	config.LeaderLeaseTimeout = electionTimeout / 2 // the ratio of the defaults
+	if s.Snapshots {
+		config.SnapshotInterval = time.Second
+		config.SnapshotThreshold = 64
+		config.TrailingLogs = 32
+	}
 
-	store, err := raftboltdb.NewBoltStore("raft.db")
+	store, err := openStore(s.Stack)
 	if err != nil {
 		return nil, err
 	}
@@ -46,19 +69,42 @@ func startHashicorp(s settings, f raft.FSM) (library, error) {
 	if err != nil {
 		return nil, err
 	}
-	restarted, err := raft.HasExistingState(store, store, snapshots)
+
+	hasState, bootstrap := compat.HasExistingState, compat.BootstrapCluster
+	if s.Stack == hashicorpOnBolt {
+		hasState, bootstrap = raft.HasExistingState, raft.BootstrapCluster
+	}
+	restarted, err := hasState(store, store, snapshots)
 	if err != nil {
 		return nil, err
 	}
 	if !restarted {
-		if err := raft.BootstrapCluster(config, store, store, snapshots, transport, raft.Configuration{Servers: s.Servers}); err != nil {
+		if err := bootstrap(config, store, store, snapshots, transport, raft.Configuration{Servers: s.Servers}); err != nil {
 			return nil, err
 		}
 	}
-	return raft.NewRaft(config, f, store, store, snapshots, transport)
+	if s.Stack == hashicorpOnBolt {
+		return raft.NewRaft(config, f, store, store, snapshots, transport)
+	}
+	return compat.NewRaft(config, f, store, store, snapshots, transport)
 }
 
-func startTenet(s settings, f raft.FSM) (library, error) {
-	node := replicated.Config{Dir: "data", Listen: s.Listen, ElectionTimeout: electionTimeout}
-	return adapter.NewRaft(adapter.Config{LocalID: s.Self.ID, Servers: s.Servers, Node: node}, f)
+// store holds the log, the term and the vote.
+type store interface {
+	raft.LogStore
+	raft.StableStore
+}
+
+// openStore opens a store in the working directory, which is the server's own.
+func openStore(of stack) (store, error) {
+	switch of {
+	case hashicorpOnBolt, compatOnBolt:
+		return raftboltdb.NewBoltStore("raft.db")
+	case compatOnWAL:
+		if err := os.MkdirAll("wal", 0o750); err != nil {
+			return nil, err
+		}
+		return wal.Open("wal")
+	}
+	return nil, fmt.Errorf("%q has no log store", of)
 }

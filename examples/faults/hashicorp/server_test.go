@@ -27,11 +27,13 @@ func TestMain(m *testing.M) {
 
 // settings is the argument of a server, in JSON.
 type settings struct {
-	OnTenet bool
+	Stack   stack
 	Self    raft.Server
 	Servers []raft.Server
 	// Listen is the address for peers behind Self.Address, and HTTP that for clients.
 	Listen, HTTP string
+	// Snapshots makes snapshots so frequent that a lagging server needs one.
+	Snapshots bool
 }
 
 // server is a key-value store with an HTTP API.
@@ -45,10 +47,6 @@ func serve(argument string) (err error) {
 	s := &server{fsm: newFSM()}
 	if err := json.Unmarshal([]byte(argument), &s.settings); err != nil {
 		return err
-	}
-	start := startHashicorp
-	if s.OnTenet {
-		start = startTenet
 	}
 	if s.raft, err = start(s.settings, s.fsm); err != nil {
 		return err

@@ -158,7 +158,7 @@ func (c *catalog) realServers() []check {
 		return check{name: "gate/" + name, command: ".ci/servers " + path.Base(name), expect: packagePassed, inputs: inputs, needs: needs}
 	}
 	sql := slices.Concat(c.below("examples/transfer"), c.codeBelow("twopc/sqltx"), c.codeBelow("twopc/coordinator"), c.codeBelow("internal/sqlserver"))
-	faults := slices.Concat(c.below("examples/faults"), c.codeBelow("faulttest"), c.codeBelow("kv/server"))
+	faults := slices.Concat(c.below("examples/faults"), c.codeBelow("faulttest"), c.codeBelow("kv/server"), c.codeBelow("compat/raft"))
 	kubernetes := append(c.below("internal/selftest/kubetest"), files("deploy"), code("examples/counter"), code("kv/server/cmd/tenet-kv"))
 	// A test runs the commands of that page.
 	kubernetes = append(kubernetes, files("docs/operate/kubernetes.md"), code("cmd/tenet"))
