@@ -25,11 +25,12 @@ func (n *Node) catchUp(p *peer, acknowledged uint64) {
 		p.cursor = &cursor
 	}
 	transfer := &catchUpCall{
-		call:   n.newCall(p, acknowledged),
-		stores: n.env.Stores,
-		term:   n.core.Term(),
-		cursor: *p.cursor,
-		commit: max(base, n.log.commit),
+		call:     n.newCall(p, acknowledged),
+		stores:   n.env.Stores,
+		term:     n.core.Term(),
+		cursor:   *p.cursor,
+		commit:   max(base, n.log.commit),
+		maxBytes: n.env.Limits.MessageBytes,
 	}
 	start := n.now
 	n.call(p, &p.bulk, transfer.send, func(response machine.Message, err error) {
@@ -65,11 +66,12 @@ func (n *Node) moveCursor(p *peer, response machine.Message) {
 
 // catchUpCall is the job of catchUp.
 type catchUpCall struct {
-	call   wire.Call
-	stores storage.Stores
-	term   core.Term
-	cursor storage.Cursor
-	commit uint64
+	call     wire.Call
+	stores   storage.Stores
+	term     core.Term
+	cursor   storage.Cursor
+	commit   uint64
+	maxBytes int
 
 	// What send has sent.
 	logs       int
@@ -77,7 +79,7 @@ type catchUpCall struct {
 }
 
 func (c *catchUpCall) send() (machine.Message, error) {
-	prev, logs, err := c.stores.ReadAfter(c.cursor, c.commit, maxMessageBytes)
+	prev, logs, err := c.stores.ReadAfter(c.cursor, c.commit, c.maxBytes)
 	if errors.Is(err, raft.ErrLogNotFound) {
 		return c.sendSnapshot()
 	}

@@ -11,10 +11,6 @@ import (
 	core "github.com/tenet-go/tenet/raft"
 )
 
-// keptBytes is how much of the committed log stays in memory after a checkpoint,
-// for followers that lag a little. The next one is due at twice that.
-const keptBytes = 1 << 20
-
 // logState is what the host knows of the log.
 type logState struct {
 	// stored is the end of the log in the store.
@@ -109,7 +105,7 @@ func (n *Node) storedIndex() uint64 {
 // snapshot together with the logs after it, which stay in the store.
 func (n *Node) checkpoint() {
 	base, _ := n.core.Base()
-	if n.log.heldBytes < 2*keptBytes || n.log.commit <= base {
+	if n.log.heldBytes < 2*n.env.Limits.KeptBytes || n.log.commit <= base {
 		return
 	}
 	entries := n.core.Entries()
@@ -117,7 +113,7 @@ func (n *Node) checkpoint() {
 	kept := 0
 	for index > base {
 		size := entry.Size(entries[index-base-1])
-		if index <= n.log.commit && kept+size > keptBytes {
+		if index <= n.log.commit && kept+size > n.env.Limits.KeptBytes {
 			break
 		}
 		kept += size

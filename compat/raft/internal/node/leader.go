@@ -141,13 +141,10 @@ func (n *Node) mustStepDown() bool {
 	return false
 }
 
-// maxFormerMembers limits the removed servers that a core keeps as learners.
-const maxFormerMembers = 128
-
 // mustForgetFollowers reports whether the core must be restarted, because it
 // keeps too many former members, or an acknowledgment that no repair can undo.
 func (n *Node) mustForgetFollowers() bool {
-	if n.lead.change == nil && entry.CountFormer(n.members.step.New) > maxFormerMembers {
+	if n.lead.change == nil && entry.CountFormer(n.members.step.New) > n.env.Limits.FormerMembers {
 		return true
 	}
 	for f := range n.core.Followers() {

@@ -8,6 +8,7 @@
 package node
 
 import (
+	"cmp"
 	"math/rand/v2"
 	"time"
 
@@ -31,6 +32,8 @@ type Env struct {
 	// Transport makes the calls. The RPCs that arrive are given to Receive.
 	Transport raft.Transport
 	Logger    hclog.Logger
+	// Limits is the zero value for the defaults.
+	Limits Limits
 
 	Now  func() time.Time
 	Rand *rand.Rand
@@ -81,6 +84,7 @@ type outcome struct {
 // Start reads the stores, and restores the FSM. It blocks, starts no job, and
 // writes nothing to empty stores.
 func Start(env Env) (*Node, error) {
+	env.Limits = cmp.Or(env.Limits, defaultLimits)
 	n := &Node{
 		env:        env,
 		self:       raft.Server{ID: env.Config.LocalID, Address: env.Transport.LocalAddr()},

@@ -92,7 +92,7 @@ func (n *Node) enqueue(to machine.NodeID, m machine.Message) {
 		return // a former member
 	}
 	if request, ok := m.(core.AppendRequest); ok {
-		p.addAppend(request, n.now)
+		p.addAppend(request, n.now, n.env.Limits.MessageBytes)
 		return
 	}
 	// The others are calls, which only quiet groups need, and snapshots, which
@@ -109,7 +109,7 @@ func (p *peer) addSmall(m machine.Message) {
 
 // addAppend joins a request to the previous one if it continues that. The result
 // is a request that the core could have sent, and it shares one sync.
-func (p *peer) addAppend(m core.AppendRequest, now time.Time) {
+func (p *peer) addAppend(m core.AppendRequest, now time.Time, maxBytes int) {
 	bytes := 0
 	for _, e := range m.Entries {
 		bytes += entry.Size(e)
@@ -117,7 +117,7 @@ func (p *peer) addAppend(m core.AppendRequest, now time.Time) {
 	if len(p.appends) > 0 {
 		last := &p.appends[len(p.appends)-1]
 		continues := last.Term == m.Term && last.PrevIndex+uint64(len(last.Entries)) == m.PrevIndex
-		fits := last.bytes+bytes <= maxMessageBytes || last.bytes == 0 || bytes == 0
+		fits := last.bytes+bytes <= maxBytes || last.bytes == 0 || bytes == 0
 		if continues && fits {
 			// The core's slices are clipped, so this overwrites nothing of its log.
 			last.Entries = append(last.Entries, m.Entries...)

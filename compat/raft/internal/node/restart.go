@@ -20,14 +20,6 @@ import (
 // restartPause is the time until stores that have failed are loaded again.
 const restartPause = time.Second
 
-// The limits of the core. The host sets its timers.
-const (
-	// maxMessageBytes is what every transport must carry anyway.
-	maxMessageBytes     = raft.SuggestedMaxDataSize
-	maxInflightBytes    = 8 << 20
-	maxUncommittedBytes = 16 << 20
-)
-
 type restartState struct {
 	// loading says that a job reads the stores.
 	loading bool
@@ -46,9 +38,9 @@ func (n *Node) recoverCore(loaded storage.Loaded) {
 		Join:                1,
 		PreVote:             !n.env.Config.PreVoteDisabled,
 		CheckQuorum:         true,
-		MaxMessageBytes:     maxMessageBytes,
-		MaxInflightBytes:    maxInflightBytes,
-		MaxUncommittedBytes: maxUncommittedBytes,
+		MaxMessageBytes:     n.env.Limits.MessageBytes,
+		MaxInflightBytes:    n.env.Limits.InflightBytes,
+		MaxUncommittedBytes: n.env.Limits.UncommittedBytes,
 		// A checkpoint leaves enough entries itself.
 		NoTrailingEntries: true,
 	})
@@ -56,6 +48,7 @@ func (n *Node) recoverCore(loaded storage.Loaded) {
 		panic(fmt.Sprintf("raft: the constant settings of the core are valid, but: %v", err))
 	}
 
+	loaded.Writer.CheckpointBytes = n.env.Limits.ReloadedBytes
 	var d *driver.Driver
 	d = driver.Recover(protocol, n.id(), loaded.Storage, driver.Host{
 		Timing:  timing{n},

@@ -10,16 +10,15 @@ import (
 	core "github.com/tenet-go/tenet/raft"
 )
 
-// checkpointBytes is how much is appended before a checkpoint is stored again.
-// It limits what a restart reads into memory.
-const checkpointBytes = 16 << 20
-
 // anyCandidate is stored in place of the candidate's address. It differs from
 // every address, so hashicorp/raft gives no second vote in that term either.
 const anyCandidate = "a vote of Tenet"
 
 // Writer stores the records of one recovery of the core.
 type Writer struct {
+	// CheckpointBytes is how much is appended before a checkpoint is stored again.
+	CheckpointBytes int
+
 	stores Stores
 	term   uint64
 	last   entry.Position
@@ -127,7 +126,7 @@ func (w *Writer) writeHardState(r core.HardState) error {
 // writeCheckpoint notes that the core has dropped entries from memory. The logs
 // stay in the store, so a checkpoint that is not stored loses nothing.
 func (w *Writer) writeCheckpoint(at core.SnapshotMeta) error {
-	if w.sinceCheckpoint < checkpointBytes {
+	if w.sinceCheckpoint < w.CheckpointBytes {
 		return nil
 	}
 	w.sinceCheckpoint = 0
