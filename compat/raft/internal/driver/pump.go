@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"runtime"
 	"sync"
 	"time"
 )
@@ -128,6 +129,9 @@ func (p *Pump) serve(settle func() time.Time) {
 		case event := <-p.events:
 			event()
 		}
+		// Callers that are ready to post an event run first. Otherwise each of them
+		// would wake the loop in turn, and get a write and messages of its own.
+		runtime.Gosched()
 		// Waiting events go before the timers: one of them may be a heartbeat.
 		for range len(p.events) {
 			event := <-p.events
