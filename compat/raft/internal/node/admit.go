@@ -3,7 +3,9 @@ package node
 import (
 	"github.com/hashicorp/raft"
 
+	"github.com/tenet-go/tenet/compat/raft/internal/entry"
 	"github.com/tenet-go/tenet/compat/raft/internal/wire"
+	"github.com/tenet-go/tenet/machine"
 	core "github.com/tenet-go/tenet/raft"
 )
 
@@ -14,31 +16,29 @@ import (
 //   - It votes only in the first election of a cluster.
 //   - If a leader finds it, it goes through the core's repair.
 //
-// One of two voters is exempt. The other has every committed entry and has taken
-// part in every election, and a repair could not commit without both.
+// One of two voters cannot wait for the other to commit without it. But the other
+// has every committed entry, and has taken part in every election. So it gets each
+// vote, and readmits at once. The repair is still needed: until it ends, the log
+// may name voters that were removed. See spec/compat/Members.tla.
 
 // admit applies these rules to a request.
 func (n *Node) admit(rpc raft.RPC, request wire.Request) {
 	if n.core.VotedFor() != core.None {
 		n.inbound.voted = true
 	}
-	mayHaveForgotten := n.isBlank() && !request.Pair
+	n.readmitInPair(request)
 
 	switch m := request.Message.(type) {
 	case core.VoteRequest:
-		if mayHaveForgotten && m.LastIndex > 1 || n.core.Repairing() {
-			n.complain("this server cannot vote until a leader has sent it the log, since it may have lost its stores: "+
-				"start a majority of the other voters, or use RecoverCluster if they are lost", "candidate", request.From)
-			n.respond(rpc, nil, nil)
-			return
-		}
+		n.admitCandidate(rpc, request, m)
+		return
 	case core.AppendRequest:
-		if m.Term >= n.core.Term() && (mayHaveForgotten || n.lacksAcknowledged(request)) {
+		if m.Term >= n.core.Term() && (n.isBlank() || n.lacksAcknowledged(request)) {
 			n.beginRepair(rpc, request)
 			return
 		}
 	case core.SnapshotRequest:
-		if mayHaveForgotten {
+		if n.isBlank() {
 			n.respond(rpc, nil, nil) // the next AppendRequest begins the repair
 			return
 		}
@@ -46,6 +46,42 @@ func (n *Node) admit(rpc raft.RPC, request wire.Request) {
 		return
 	}
 	n.deliver(rpc, request)
+}
+
+func (n *Node) admitCandidate(rpc raft.RPC, request wire.Request, m core.VoteRequest) {
+	mayHaveForgotten := n.isBlank() && m.LastIndex > 1 || n.core.Repairing()
+	switch {
+	case !mayHaveForgotten:
+		n.deliverVoteRequest(rpc, request, m)
+	case request.Pair:
+		// No other server can get this vote, so it need not be stored.
+		n.respond(rpc, core.VoteResponse{Term: m.Term, Pre: m.Pre, Granted: true}, nil)
+	default:
+		n.complain("this server cannot vote until a leader has sent it the log, since it may have lost its stores: "+
+			"start a majority of the other voters, or use RecoverCluster if they are lost", "candidate", request.From)
+		n.respond(rpc, nil, nil)
+	}
+}
+
+// readmitInPair lets a server in repair follow the other of two voters. The repair
+// ends once the log has the configuration that made them a pair.
+func (n *Node) readmitInPair(request wire.Request) {
+	if !request.Pair || !n.core.Repairing() || n.core.Readmitted() != 0 {
+		return
+	}
+	var term core.Term
+	switch m := request.Message.(type) {
+	case core.AppendRequest:
+		term = m.Term
+	case core.Heartbeat:
+		term = m.Term
+	case core.SnapshotRequest:
+		term = m.Term
+	default:
+		return // the sender need not be a leader
+	}
+	readmission := core.RepairResponse{Term: term, Nonce: n.core.Standing().Repair, Index: max(request.MembersIndex, request.Acknowledged)}
+	n.driver.Step(machine.Receive{From: entry.NodeID(request.From), Message: readmission})
 }
 
 // isBlank reports whether the server has at most a first configuration, which
@@ -59,7 +95,7 @@ func (n *Node) isBlank() bool {
 // that the server lacks, as after its disk was replaced by an old copy.
 func (n *Node) lacksAcknowledged(request wire.Request) bool {
 	last, _ := n.core.Last()
-	return last < request.Acknowledged && !request.Pair && !n.core.Repairing()
+	return last < request.Acknowledged && !n.core.Repairing()
 }
 
 func (n *Node) beginRepair(rpc raft.RPC, request wire.Request) {
@@ -76,6 +112,7 @@ func (n *Node) beginRepair(rpc raft.RPC, request wire.Request) {
 				n.respond(rpc, nil, err)
 				return
 			}
+			n.readmitInPair(request)
 			n.deliver(rpc, request)
 		},
 	)

@@ -7,6 +7,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/tenet-go/tenet/compat/raft/internal/future"
+	"github.com/tenet-go/tenet/compat/raft/internal/wire"
+	core "github.com/tenet-go/tenet/raft"
 )
 
 // Restore needs no new rule in the core:
@@ -17,7 +19,8 @@ import (
 //     after the seal. Any later leader would make the same one.
 //  3. The leader restarts from that snapshot, and the followers get it as usual.
 //
-// So a backup replaces the state of all servers, or of none.
+// So a backup replaces the state of all servers, or of none. Elections need care
+// meanwhile: see deliverVoteRequest, and spec/compat/Seal.tla.
 
 type backupState struct {
 	// open says that the start of a backup is in the log, and its caller goes on.
@@ -130,6 +133,27 @@ func (n *Node) backupSaved(lead *leadership, err error) {
 		n.finish(f, n.refusalOfBackup())
 	}
 	n.reelect()
+}
+
+// deliverVoteRequest lets the index decide if one log ends before the other's
+// snapshot, which is committed.
+//
+// The core compares the last terms first. But the snapshot of a backup replaces
+// void entries of later terms, which may be what has committed the seal. A server
+// with that snapshot would elect one that lacks the seal, and be refused by one
+// that has only void entries.
+func (n *Node) deliverVoteRequest(rpc raft.RPC, request wire.Request, m core.VoteRequest) {
+	last, lastTerm := n.core.Last()
+	switch {
+	case m.LastIndex < n.core.Snapshot().Index:
+		n.respond(rpc, nil, nil)
+		return
+	// The envelope is younger than the request, and may have a later snapshot.
+	case last < min(request.SnapshotIndex, m.LastIndex):
+		m.LastTerm = max(m.LastTerm, lastTerm)
+		request.Message = m
+	}
+	n.deliver(rpc, request)
 }
 
 func (n *Node) refusalOfBackup() error {

@@ -54,9 +54,16 @@ func (n *Node) isFree(l *line) bool { return !l.busy && n.due(l.pausedUntil) }
 func (n *Node) newCall(p *peer, acknowledged uint64) wire.Call {
 	return wire.Call{
 		Transport: n.env.Transport,
-		Envelope:  wire.Envelope{From: n.self.ID, To: p.ID, Acknowledged: acknowledged, Pair: n.isPair(p.ID)},
-		Own:       n.self.Address,
-		Target:    p.Address,
+		Envelope: wire.Envelope{
+			From:          n.self.ID,
+			To:            p.ID,
+			Acknowledged:  acknowledged,
+			SnapshotIndex: n.core.Snapshot().Index,
+			MembersIndex:  n.members.index,
+			Pair:          n.isPair(p.ID),
+		},
+		Own:    n.self.Address,
+		Target: p.Address,
 	}
 }
 

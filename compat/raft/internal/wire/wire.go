@@ -37,16 +37,24 @@ type Envelope struct {
 	// Acknowledged is the last index that the receiver has acknowledged to the
 	// sender in this term, or 0.
 	Acknowledged uint64
+	// SnapshotIndex is that of the sender's snapshot or checkpoint, and
+	// MembersIndex that of its configuration.
+	SnapshotIndex, MembersIndex uint64
 	// Pair says that the sender and the receiver are the only voters.
 	Pair bool
 }
 
+// fixedBytes is the size of an envelope after its IDs.
+const fixedBytes = 3*8 + 1
+
 // encode returns the envelope, followed by m unless that is nil.
 func (e Envelope) encode(m machine.Message) []byte {
-	b := make([]byte, 0, 64+len(e.From)+len(e.To))
+	b := make([]byte, 0, 80+len(e.From)+len(e.To))
 	b = appendID(b, e.From)
 	b = appendID(b, e.To)
 	b = binary.BigEndian.AppendUint64(b, e.Acknowledged)
+	b = binary.BigEndian.AppendUint64(b, e.SnapshotIndex)
+	b = binary.BigEndian.AppendUint64(b, e.MembersIndex)
 	if e.Pair {
 		b = append(b, 1)
 	} else {
@@ -63,12 +71,14 @@ func decodeEnvelope(b []byte) (e Envelope, message []byte, err error) {
 	var hasFrom, hasTo bool
 	e.From, b, hasFrom = cutID(b)
 	e.To, b, hasTo = cutID(b)
-	if !hasFrom || !hasTo || len(b) < 9 {
+	if !hasFrom || !hasTo || len(b) < fixedBytes {
 		return Envelope{}, nil, errors.New("the request is incomplete: the transport must carry the fields Leader and Candidate unchanged")
 	}
 	e.Acknowledged = binary.BigEndian.Uint64(b)
-	e.Pair = b[8] == 1
-	return e, b[9:], nil
+	e.SnapshotIndex = binary.BigEndian.Uint64(b[8:])
+	e.MembersIndex = binary.BigEndian.Uint64(b[16:])
+	e.Pair = b[24] == 1
+	return e, b[fixedBytes:], nil
 }
 
 func appendID(b []byte, id raft.ServerID) []byte {
