@@ -24,8 +24,13 @@ func BootstrapCluster(conf *Config, logs LogStore, stable StableStore, snaps Sna
 // has lost its quorum for good. It applies the whole log to fsm, also logs that were
 // never committed, and replaces the log with a snapshot. Discard fsm afterwards.
 //
-// Call it with the same configuration on each server that has data, and list only
-// those. Add empty servers with [Raft.AddVoter] once there is a leader.
+// Call it on the server with the newest log, with itself as the only voter. Once it
+// leads, add the others with empty stores through [Raft.AddVoter].
+//
+// Programs may also call it with the same configuration on each server that has data,
+// and list only those. Of two, the newer log wins. Of more, a majority may elect a
+// leader that lacks the end of another server's log. That server then logs an error
+// and takes no logs, until it is started with empty stores.
 func RecoverCluster(conf *Config, fsm FSM, logs LogStore, stable StableStore, snaps SnapshotStore, trans Transport, configuration Configuration) error {
 	if err := hashicorp.RecoverCluster(conf, fsm, logs, stable, snaps, trans, configuration); err != nil {
 		return err

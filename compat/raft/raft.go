@@ -86,6 +86,8 @@ func NewRaft(conf *Config, fsm FSM, logs LogStore, stable StableStore, snaps Sna
 	trans.SetHeartbeatHandler(r.receive)
 	r.goroutines.Go(func() { r.consume(rpcs) })
 	r.goroutines.Go(r.notifier.run)
+	r.goroutines.Go(r.measureSaturation)
+	r.goroutines.Go(r.measureLogAge)
 	r.goroutines.Go(func() {
 		r.pump.Run(r.node.Settle, r.node.Stop)
 		r.notifier.close()

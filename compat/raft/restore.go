@@ -27,8 +27,9 @@ const backupChunkBytes = 256 << 10
 // or a size other than meta.Size, changes nothing. After [ErrLeadershipLost], the
 // next leader may complete the restore.
 //
-// If FSM.Restore refuses the backup, Restore returns that error. The servers then
-// apply nothing until Restore is called with a valid backup.
+// If FSM.Restore refuses the backup, Restore returns that error. The old state is
+// gone then, and the servers apply nothing until Restore is called with a valid backup.
+// That holds over restarts. So check a backup first if FSM.Restore may refuse it.
 func (r *Raft) Restore(meta *SnapshotMeta, reader io.Reader, timeout time.Duration) error {
 	metrics.IncrCounter([]string{"raft", "restore"}, 1)
 	if err := checkBackup(meta, reader); err != nil {

@@ -11,6 +11,9 @@ const maxEvents = 1024
 
 // Pump is an event loop with goroutines for its jobs. It makes no decision.
 type Pump struct {
+	// Load is that of the loop.
+	Load Load
+
 	events chan func()
 	// idle hands a job to a worker that waits for one.
 	idle    chan Job
@@ -122,13 +125,16 @@ func (p *Pump) serve(settle func() time.Time) {
 			armed = deadline
 			timer.Reset(time.Until(deadline))
 		}
+		event := func() {}
+		p.Load.SetBusy(false)
 		select {
 		case <-p.stopping:
 		case <-timer.C:
 			armed = time.Time{}
-		case event := <-p.events:
-			event()
+		case event = <-p.events:
 		}
+		p.Load.SetBusy(true)
+		event()
 		// Callers that are ready to post an event run first. Otherwise each of them
 		// would wake the loop in turn, and get a write and messages of its own.
 		runtime.Gosched()

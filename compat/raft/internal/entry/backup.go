@@ -49,6 +49,10 @@ type Seal struct {
 // in between appends a void entry, and none of those may reach the snapshot.
 const voidIndexes = 1 << 20
 
+// MayBeVoid reports whether an index is so far before a snapshot that it may be
+// that of a void entry.
+func MayBeVoid(index, snapshot uint64) bool { return index+voidIndexes/2 <= snapshot }
+
 // SnapshotIndex returns the index of the snapshot for the seal at an index. It
 // is above the backup's, because programs keep indexes in their state.
 func (s Seal) SnapshotIndex(sealIndex uint64) uint64 {

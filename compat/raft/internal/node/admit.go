@@ -33,6 +33,12 @@ func (n *Node) admit(rpc raft.RPC, request wire.Request) {
 		n.admitCandidate(rpc, request, m)
 		return
 	case core.AppendRequest:
+		if m.Term >= n.core.Term() && n.contradictsSnapshot(m) {
+			n.complain("refused logs that contradict this server's snapshot: the sender belongs to another cluster, "+
+				"or RecoverCluster has left this server with logs that the leader lacks", "sender", request.From, "term", m.Term)
+			n.respond(rpc, nil, nil)
+			return
+		}
 		if m.Term >= n.core.Term() && (n.isBlank() || n.lacksAcknowledged(request)) {
 			n.beginRepair(rpc, request)
 			return
@@ -82,6 +88,23 @@ func (n *Node) readmitInPair(request wire.Request) {
 	}
 	readmission := core.RepairResponse{Term: term, Nonce: n.core.Standing().Repair, Index: max(request.MembersIndex, request.Acknowledged)}
 	n.driver.Step(machine.Receive{From: entry.NodeID(request.From), Message: readmission})
+}
+
+// contradictsSnapshot reports whether the leader has an entry within the core's
+// snapshot, but of a later term. The core takes a snapshot to be committed, and would
+// acknowledge that entry without having it. RecoverCluster makes such snapshots.
+func (n *Node) contradictsSnapshot(m core.AppendRequest) bool {
+	base, baseTerm := n.core.Base()
+	if m.PrevIndex > base {
+		return false
+	}
+	// Terms ascend, so the last entry within the snapshot has the highest.
+	within := min(base-m.PrevIndex, uint64(len(m.Entries)))
+	term := m.PrevTerm
+	if within > 0 {
+		term = m.Entries[within-1].Term
+	}
+	return term > baseTerm && !entry.MayBeVoid(m.PrevIndex+within, base)
 }
 
 // isBlank reports whether the server has at most a first configuration, which

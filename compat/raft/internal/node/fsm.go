@@ -21,6 +21,7 @@ const fsmRetryPause = 5 * time.Second
 // fsmState schedules the jobs that call the FSM.
 type fsmState struct {
 	lane    *driver.Lane
+	load    driver.Load
 	applier *applier.Applier
 	// futures are those of committed logs that no job has yet, in order.
 	futures []*future.Future
@@ -29,6 +30,23 @@ type fsmState struct {
 	retryAt time.Time
 	// unrestored is a snapshot that the FSM has refused, so its state is unknown.
 	unrestored *raft.SnapshotMeta
+}
+
+// resumeFSM restores the FSM at the start.
+//
+// A backup that the FSM refuses is the newest snapshot of every server. They must
+// start all the same, because only a running cluster takes a valid backup.
+func (n *Node) resumeFSM() error {
+	refusal := n.fsm.applier.Resume(n.env.Config.NoSnapshotRestoreOnStart)
+	if refusal == nil {
+		return nil
+	}
+	newest, err := n.env.Stores.NewestSnapshot()
+	if err != nil || !n.env.Stores.WasRefused(newest.Index) {
+		return refusal
+	}
+	n.fsm.unrestored = &newest
+	return nil
 }
 
 // applyCommitted starts the next job for the FSM.
@@ -113,7 +131,7 @@ func (n *Node) restoreFSM(meta raft.SnapshotMeta, done func(error)) {
 	})
 }
 
-// failUnstored fails the committed logs that only a dropped core had.
+// failUnstored fails the committed logs that are not in the store.
 func (n *Node) failUnstored(cause error) {
 	stored := n.fsm.take(n.log.commit)
 	n.finishAll(n.fsm.futures, cause)

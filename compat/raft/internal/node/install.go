@@ -78,9 +78,9 @@ func (n *Node) adoptSnapshot(meta raft.SnapshotMeta, done func(error)) {
 			adopted()
 			return
 		}
-		n.env.Go(func() func() {
+		n.disk.Go(func() func() {
 			newest, err := stores.NewestSnapshot()
-			if err != nil || newest.Index < meta.Index {
+			if err != nil || newest.Index < meta.Index || stores.NoteRefused(meta.Index) != nil {
 				return func() { done(refusal) }
 			}
 			return adopted

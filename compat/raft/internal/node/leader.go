@@ -98,6 +98,8 @@ func (n *Node) govern() {
 		n.driver.Expire(core.QuorumTimer)
 		n.driver.Expire(core.QuorumTimer)
 		n.followCore()
+		// The followers may have committed logs that a stalled store holds up.
+		n.failUnstored(raft.ErrLeadershipLost)
 		return
 	}
 	if n.mustForgetFollowers() {

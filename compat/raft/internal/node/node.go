@@ -96,9 +96,9 @@ func Start(env Env) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	n.fsm.lane = driver.NewLane(env.Go)
+	n.fsm.lane = driver.NewLane(n.fsm.load.Measure(env.Go))
 	n.fsm.applier = applier.New(env.Config, env.FSM, env.Stores, env.Logger)
-	if err := n.fsm.applier.Resume(env.Config.NoSnapshotRestoreOnStart); err != nil {
+	if err := n.resumeFSM(); err != nil {
 		return nil, err
 	}
 	n.recoverCore(loaded)
@@ -216,6 +216,9 @@ func (n *Node) Reload(config raft.Config) {
 
 // Applied returns the index of the last applied log. Any goroutine may call it.
 func (n *Node) Applied() uint64 { return n.fsm.applier.Applied() }
+
+// FSMLoad returns the load of the FSM. Any goroutine may call it.
+func (n *Node) FSMLoad() *driver.Load { return &n.fsm.load }
 
 // finish completes a future at the end of this Settle.
 func (n *Node) finish(f *future.Future, err error) {

@@ -90,6 +90,9 @@ func (n *Node) call(p *peer, l *line, send func() (machine.Message, error), done
 }
 
 func (n *Node) deliverResponse(p *peer, response machine.Message) {
+	if _, ok := response.(core.HeartbeatResponse); ok && p.Suffrage == raft.Voter {
+		metrics.AddSample([]string{"raft", "leader", "lastContact"}, float32(n.env.Now().Sub(p.contact).Milliseconds()))
+	}
 	p.contact = n.env.Now()
 	n.driver.Step(machine.Receive{From: p.id, Message: response})
 	if _, ok := response.(core.RepairRequest); ok {
@@ -104,6 +107,9 @@ func (n *Node) sendSmall(p *peer) {
 	start := n.now
 	send := func() (machine.Message, error) { return call.Send(m) }
 	n.call(p, &p.express, send, func(_ machine.Message, err error) {
+		if vote, ok := m.(core.VoteRequest); ok {
+			measureVoteRequest(vote, start)
+		}
 		if _, ok := m.(core.Heartbeat); ok {
 			n.heartbeatReturned(p, start, err)
 		} else if err != nil {
@@ -168,6 +174,14 @@ func (n *Node) sendAppend(p *peer, acknowledged uint64) {
 			p.dropAt = n.env.Now()
 		}
 	})
+}
+
+func measureVoteRequest(m core.VoteRequest, start time.Time) {
+	name := "electSelf"
+	if m.Pre {
+		name = "preElectSelf"
+	}
+	metrics.MeasureSince([]string{"raft", "candidate", name}, start)
 }
 
 func (n *Node) measureAppend(p *peer, start time.Time, logs int) {

@@ -4,7 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
+	metrics "github.com/hashicorp/go-metrics/compat"
 	"github.com/hashicorp/raft"
 
 	"github.com/tenet-go/tenet/compat/raft/internal/entry"
@@ -56,10 +58,12 @@ func (s Stores) OpenSnapshot(id string) (raft.SnapshotMeta, io.ReadCloser, error
 // SaveSnapshot stores the bytes that fill writes, and returns the snapshot's ID.
 // fill gets the store's own sink, because FSMs assert its type.
 func (s Stores) SaveSnapshot(meta raft.SnapshotMeta, fill func(raft.SnapshotSink) error) (string, error) {
+	start := time.Now()
 	sink, err := s.Snapshots.Create(raft.SnapshotVersionMax, meta.Index, meta.Term, meta.Configuration, meta.ConfigurationIndex, s.Transport)
 	if err != nil {
 		return "", fmt.Errorf("failed to create snapshot: %w", err)
 	}
+	metrics.MeasureSince([]string{"raft", "snapshot", "create"}, start)
 	if err := fill(sink); err != nil {
 		_ = sink.Cancel() // the first error is the cause
 		return "", fmt.Errorf("failed to persist snapshot: %w", err)

@@ -37,6 +37,8 @@ const (
 	repairKey = "TenetRepair"
 	// checkpointKey has the index and the term of a committed entry.
 	checkpointKey = "TenetCheckpoint"
+	// refusedKey has the index of the last snapshot that a running FSM has refused.
+	refusedKey = "TenetRefusedSnapshot"
 )
 
 // isMissing reports whether a stable store lacks a key. The interface has no
@@ -153,6 +155,15 @@ func (s Stores) Bootstrap(c raft.Configuration) error {
 // BeginRepair marks the server as one that may have lost votes or entries. The
 // nonce must be random, and not 0.
 func (s Stores) BeginRepair(nonce uint64) error { return s.setNumber(repairKey, nonce) }
+
+// NoteRefused notes that the FSM has refused the snapshot at an index.
+func (s Stores) NoteRefused(index uint64) error { return s.setNumber(refusedKey, index) }
+
+// WasRefused reports whether NoteRefused has noted the snapshot at an index.
+func (s Stores) WasRefused(index uint64) bool {
+	refused, err := s.getNumber(refusedKey)
+	return err == nil && refused != 0 && refused == index
+}
 
 // ForgetRepair lets the server vote with what it has.
 func (s Stores) ForgetRepair() error {

@@ -1,0 +1,240 @@
+package raft_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/compat/raft"
+)
+
+func TestBootstrapWithANonvoter(t *testing.T) {
+	runOnBoth(t, func(c *cluster) {
+		voter, replica := c.plan("a"), c.plan("b")
+		replica.Suffrage = raft.Nonvoter
+		c.start(voter, replica)
+		c.must(voter.BootstrapCluster(configurationOf(voter, replica)))
+		c.write(c.settle(), "a")
+		c.requireState(c.servers, "a")
+	})
+}
+
+func TestBootstrapOfOneServerOfThree(t *testing.T) {
+	runOnBoth(t, func(c *cluster) {
+		first := c.plan("a")
+		configuration := configurationOf(first, c.plan("b"), c.plan("c"))
+		require.NoError(c, raft.BootstrapCluster(c.config(first), first.store, first.store, first.snapshots, nil, configuration))
+		c.start(c.servers...)
+		c.write(c.settle(), "a")
+		c.requireState(c.servers, "a")
+		c.requireUsefulVote(c.servers[2])
+	})
+}
+
+func TestShutdownOnRemove(t *testing.T) {
+	for shutdown, want := range map[bool]raft.RaftState{true: raft.Shutdown, false: raft.Follower} {
+		for _, call := range []string{"RemoveServer", "DemoteVoter"} {
+			t.Run(fmt.Sprint(shutdown, "/", call), func(t *testing.T) {
+				runOnBoth(t, func(c *cluster) {
+					c.configure = func(config *raft.Config) { config.ShutdownOnRemove = shutdown }
+					leader, followers := c.found(4)
+					retire := leader.RemoveServer
+					if call == "DemoteVoter" {
+						retire = leader.DemoteVoter
+					}
+					// The setting concerns only a leader.
+					c.must(retire(followers[0].ID, 0, 0))
+					c.must(retire(leader.ID, 0, 0))
+					c.write(c.settle(), "a")
+					require.Equal(c, raft.Follower, followers[0].State())
+					require.Equal(c, want, leader.State())
+					require.Equal(c, []bool{true, false}, drain(leader.notified))
+					c.requireState(followers[1:], "a")
+				})
+			})
+		}
+	}
+}
+
+func TestRemoveAndAddAgain(t *testing.T) {
+	for name, meanwhile := range map[string]func(*cluster, *server){
+		"running":   func(*cluster, *server) {},
+		"restarted": func(c *cluster, s *server) { c.restart(s) },
+		"at another address": func(c *cluster, s *server) {
+			c.stop(s)
+			s.Address = "elsewhere"
+			c.start(s)
+		},
+		"wiped": func(c *cluster, s *server) {
+			c.stop(s)
+			s.wipe()
+			c.start(s)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runOnBoth(t, func(c *cluster) {
+				leader, followers := c.found(3)
+				s := followers[0]
+				c.write(leader, "a")
+				c.must(leader.RemoveServer(s.ID, 0, 0))
+				c.write(leader, "b")
+				pass(settleTime)
+				meanwhile(c, s)
+				c.must(leader.AddVoter(s.ID, s.Address, 0, 0))
+				require.Contains(c, leader.GetConfiguration().Configuration().Servers, s.Server)
+				c.requireState(c.servers, "a b")
+				c.requireUsefulVote(s)
+			})
+		})
+	}
+}
+
+func TestManyRemovalsLeaveTheLeaderInPlace(t *testing.T) {
+	run(t, func(c *cluster) {
+		leader, followers := c.found(3)
+		first := followers[0]
+		c.must(leader.RemoveServer(first.ID, 0, 0))
+		term := leader.CurrentTerm()
+		for i := range 140 {
+			id := fmt.Sprint("passing", i)
+			c.must(leader.AddNonvoter(raft.ServerID(id), raft.ServerAddress(id), 0, 0))
+			c.must(leader.RemoveServer(raft.ServerID(id), 0, 0))
+		}
+		require.Equal(c, term+1, leader.CurrentTerm(), "the leader forgets its former members once")
+		require.Equal(c, []bool{true}, drain(leader.notified))
+		c.must(leader.AddVoter(first.ID, first.Address, 0, 0))
+		c.write(leader, "a")
+		c.requireState(c.servers, "a")
+		c.requireVoters(c.servers...)
+	})
+}
+
+func TestVoterThatIsDownStaysStaging(t *testing.T) {
+	run(t, func(c *cluster) {
+		leader, _ := c.found(1)
+		late := c.plan("b")
+		c.must(leader.AddVoter(late.ID, late.Address, 0, 0))
+		require.Equal(c, raft.Staging, leader.GetConfiguration().Configuration().Servers[1].Suffrage)
+		c.write(leader, "a")
+		c.start(late)
+		c.requireState(c.servers, "a")
+		c.requireVoters(c.servers...)
+	})
+}
+
+func TestRemovalThatWouldLoseTheQuorumIsRefused(t *testing.T) {
+	run(t, func(c *cluster) {
+		leader, followers := c.found(3)
+		c.stop(followers[0])
+		require.ErrorContains(c, c.wait(leader.RemoveServer(followers[1].ID, 0, 0)), "first remove those that are down")
+		c.must(leader.RemoveServer(followers[0].ID, 0, 0))
+		c.must(leader.RemoveServer(followers[1].ID, 0, 0))
+		c.requireVoters(leader)
+	})
+}
+
+func TestWipedVoterReturns(t *testing.T) {
+	for _, voters := range []int{2, 3} {
+		for _, role := range []string{"leader", "follower"} {
+			for _, bootstraps := range []bool{false, true} {
+				t.Run(fmt.Sprintf("%s of %d, bootstraps %v", role, voters, bootstraps), func(t *testing.T) {
+					run(t, func(c *cluster) {
+						wiped, followers := c.found(voters)
+						c.write(wiped, "a")
+						if role == "follower" {
+							wiped = followers[0]
+						}
+						c.stop(wiped)
+						wiped.wipe()
+						if bootstraps {
+							require.NoError(c, raft.BootstrapCluster(c.config(wiped), wiped.store, wiped.store, wiped.snapshots, nil, configurationOf(c.servers...)))
+						}
+						c.start(wiped)
+						c.write(c.settle(), "b")
+						c.requireState(c.servers, "a b")
+						if voters == 3 {
+							c.requireUsefulVote(wiped)
+						}
+					})
+				})
+			}
+		}
+	}
+}
+
+// Only the leader and the wiped server had "b". With a vote, the latter would lose it.
+func TestAdviceOfAServerThatCannotVote(t *testing.T) {
+	prepare := func(c *cluster) (leader, stale, wiped *server) {
+		leader, followers := c.found(3)
+		stale, wiped = followers[0], followers[1]
+		c.write(leader, "a")
+		pass(electionTimeout)
+		c.stop(stale)
+		c.write(leader, "b")
+		c.stop(leader, wiped)
+		wiped.wipe()
+		c.start(stale, wiped)
+		pass(3 * settleTime)
+		require.Empty(c, c.leaders())
+		require.True(c, c.logged(wiped, "start a majority of the other voters, or use RecoverCluster if they are lost"))
+		return leader, stale, wiped
+	}
+	t.Run("start the others", func(t *testing.T) {
+		run(t, func(c *cluster) {
+			leader, _, _ := prepare(c)
+			c.start(leader)
+			c.requireState(c.servers, "a b")
+		})
+	})
+	t.Run("RecoverCluster", func(t *testing.T) {
+		run(t, func(c *cluster) {
+			_, stale, wiped := prepare(c)
+			c.stop(stale)
+			c.recoverCluster(stale)
+			c.must(c.settle().AddVoter(wiped.ID, wiped.Address, 0, 0))
+			c.requireState(c.running(), "a")
+			c.requireVoters(stale, wiped)
+		})
+	})
+}
+
+func TestAdviceOfAServerWithAnotherID(t *testing.T) {
+	run(t, func(c *cluster) {
+		leader, _ := c.found(1)
+		s := c.plan("b")
+		c.start(s)
+		c.must(leader.AddVoter("typo", s.Address, 0, 0))
+		require.True(c, c.logged(leader, "correct the ID or the address in the configuration"))
+		require.Zero(c, s.LastIndex())
+
+		c.must(leader.RemoveServer("typo", 0, 0))
+		c.must(leader.AddVoter(s.ID, s.Address, 0, 0))
+		c.settle()
+		c.requireVoters(leader, s)
+	})
+}
+
+// hashicorp/raft would merge the two logs, and the FSMs would differ for good.
+func TestServerOfAnotherClusterGetsNoVote(t *testing.T) {
+	run(t, func(c *cluster) {
+		stranger, _ := c.found(1)
+		c.write(stranger, "theirs")
+		c.stop(stranger)
+		leader, _ := c.found(1)
+		c.restart(leader)
+		c.write(c.settle(), "a", "b")
+		c.start(stranger)
+		pass(settleTime)
+		c.must(leader.AddVoter(stranger.ID, stranger.Address, 0, 0))
+		pass(settleTime)
+		require.Equal(c, raft.Staging, leader.GetConfiguration().Configuration().Servers[1].Suffrage)
+		require.True(c, c.logged(stranger, "the sender belongs to another cluster"))
+
+		c.stop(stranger)
+		stranger.wipe()
+		c.start(stranger)
+		c.requireState(c.servers, "a b")
+		c.requireVoters(c.servers...)
+	})
+}
