@@ -47,6 +47,12 @@ func (a *Applier) Restore(meta raft.SnapshotMeta) error {
 	if a.refusal == nil && meta.Index <= a.Applied() {
 		return nil
 	}
+	if a.refusal != nil {
+		// The store may have replaced the snapshot since, or given it another ID.
+		if newest, err := a.stores.NewestSnapshot(); err == nil && newest.Index >= meta.Index {
+			meta = newest
+		}
+	}
 	if a.refusal = a.restore(meta); a.refusal != nil {
 		return a.refusal
 	}

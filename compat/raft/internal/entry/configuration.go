@@ -80,6 +80,8 @@ func stepData(phase core.Phase, from, to raft.Configuration) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	// Otherwise a leader that completes this change would remove a node for good.
+	newMembers = KeepFormer(newMembers, oldMembers)
 	return core.Configuration{Phase: phase, Old: oldMembers, New: newMembers}.Data(), nil
 }
 

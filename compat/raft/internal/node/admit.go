@@ -13,7 +13,7 @@ import (
 // never done so. But it looks the same as a new server. So these rules hold for
 // each blank server:
 //
-//   - It votes only in the first election of a cluster.
+//   - It votes only in the first election of a cluster, and confirms no leader.
 //   - If a leader finds it, it goes through the core's repair.
 //
 // One of two voters cannot wait for the other to commit without it. But the other
@@ -32,6 +32,11 @@ func (n *Node) admit(rpc raft.RPC, request wire.Request) {
 	case core.VoteRequest:
 		n.admitCandidate(rpc, request, m)
 		return
+	case core.Heartbeat:
+		if n.isBlank() && !request.Pair {
+			n.respond(rpc, nil, nil) // it may have voted for the sender's successor
+			return
+		}
 	case core.AppendRequest:
 		if m.Term >= n.core.Term() && n.contradictsSnapshot(m) {
 			n.complain("refused logs that contradict this server's snapshot: the sender belongs to another cluster, "+

@@ -146,7 +146,9 @@ func (n *Node) mustStepDown() bool {
 // mustForgetFollowers reports whether the core must be restarted, because it
 // keeps too many former members, or an acknowledgment that no repair can undo.
 func (n *Node) mustForgetFollowers() bool {
-	if n.lead.change == nil && entry.CountFormer(n.members.step.New) > n.env.Limits.FormerMembers {
+	// During a change, this server may be unable to win the next election.
+	idle := n.lead.change == nil && n.isConfigurationSettled()
+	if idle && entry.CountFormer(n.members.step.New) > n.env.Limits.FormerMembers {
 		return true
 	}
 	for f := range n.core.Followers() {

@@ -42,7 +42,8 @@ func (n *Node) currentStatus() Status {
 		Configuration:      n.members.visible,
 		ConfigurationIndex: n.members.index,
 	}
-	if n.core != nil && !n.isEmpty() {
+	// A leader that restarts has not won its next term, and another server may.
+	if n.core != nil && !n.isEmpty() && !n.restart.hidden {
 		s.Term = uint64(n.core.Term())
 	}
 	switch {

@@ -65,6 +65,10 @@ func (s Stores) Load() (Loaded, error) {
 		}
 	}
 	writer := &Writer{stores: s, term: stable.term, last: last}
+	for _, e := range entries {
+		// Otherwise a server that restarts often would never store a checkpoint.
+		writer.sinceCheckpoint += entry.Size(e)
+	}
 	return Loaded{Storage: storage, Writer: writer, Snapshot: snapshot, Voted: stable.voteTerm > 0}, nil
 }
 
