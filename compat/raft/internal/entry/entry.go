@@ -87,8 +87,12 @@ func FromLog(log *raft.Log) (core.Entry, error) {
 // ToLogs returns the logs for the entries that follow the index prev.
 func ToLogs(prev uint64, entries []core.Entry) []*raft.Log {
 	logs := make([]*raft.Log, len(entries))
+	// The logs share one allocation. Their data does not, since an FSM may keep some.
+	all := make([]raft.Log, len(entries))
 	for i, e := range entries {
-		log := &raft.Log{Index: prev + 1 + uint64(i), Term: uint64(e.Term)}
+		log := &all[i]
+		log.Index = prev + 1 + uint64(i)
+		log.Term = uint64(e.Term)
 		switch e.Kind {
 		case core.Command:
 			readCommand(e.Data, log)

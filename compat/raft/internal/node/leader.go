@@ -151,6 +151,10 @@ func (n *Node) mustForgetFollowers() bool {
 	if idle && entry.CountFormer(n.members.step.New) > n.env.Limits.FormerMembers {
 		return true
 	}
+	// Followers copies what is in flight, which is much for a follower that lags.
+	if !slices.ContainsFunc(n.peers, func(p *peer) bool { return n.isPair(p.ID) }) {
+		return false
+	}
 	for f := range n.core.Followers() {
 		if !f.Lost {
 			continue
