@@ -165,7 +165,8 @@ func checkMajority(c raft.Configuration, servers []Stores) error {
 		}
 	}
 	if 2*given <= len(voters) {
-		return fmt.Errorf("got the stores of %d of the voters %q, expected a majority; if that is lost, use raft.RecoverCluster first", given, voters)
+		return fmt.Errorf("got the stores of %d of the voters %q, expected a majority; "+
+			"if that is lost, first call raft.RecoverCluster on each surviving server, with only those as voters", given, voters)
 	}
 	return nil
 }
