@@ -120,10 +120,16 @@ func (n *Node) checkpoint() {
 		index--
 	}
 	n.log.heldBytes = kept
-	if index > base {
-		// It is after the last one and is committed, so the core takes it.
-		_, _ = n.submit(core.TakeSnapshot{Index: index})
-		// The next Flush writes the record, and tells it to followers that lag.
-		n.wakeBy(n.now)
+	n.checkpointAt(index)
+}
+
+// checkpointAt drops the entries up to a committed and stored index from the core.
+func (n *Node) checkpointAt(index uint64) {
+	if n.core == nil {
+		return
+	}
+	// The core refuses an index up to which it holds no entries anyway.
+	if _, err := n.submit(core.TakeSnapshot{Index: index}); err == nil {
+		n.wakeBy(n.now) // the next Flush writes the record
 	}
 }

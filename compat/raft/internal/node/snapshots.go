@@ -142,6 +142,9 @@ func (n *Node) refuseSnapshot(meta raft.SnapshotMeta) error {
 func (n *Node) trimLog(snapshot uint64, done func(error)) {
 	// Beyond the commit index, the stored log may be another than the snapshot's.
 	upTo := min(snapshot, n.log.commit)
+	// A program may trim its log so that followers get the snapshot, which has data
+	// that no log has. So the core must not keep what the store has lost.
+	n.checkpointAt(upTo)
 	trailing := n.env.Config.TrailingLogs
 	stores := n.env.Stores
 	start := n.env.Now()
