@@ -181,6 +181,7 @@ func (c *cluster) startWith(s *server, fsm raft.FSM) {
 	c.Helper()
 	s.notified = make(chan bool, 1024)
 	_, s.transport = raft.NewInmemTransport(s.Address)
+	s.store.gapless = c.library == ours
 	transport := unpipelined{s.transport}
 	if c.library == theirs {
 		r, err := hashicorp.NewRaft(c.config(s), fsm, s.store, s.store, s.snapshots, transport)

@@ -84,6 +84,8 @@ type store struct {
 	*raft.InmemStore
 	failing atomic.Bool
 	stall   gate
+	// gapless refuses a log that does not follow the last one, as raft-wal does.
+	gapless bool
 	// refuses, unless it is nil, makes the writes of some logs fail.
 	refuses atomic.Pointer[func(*raft.Log) bool]
 }
@@ -104,6 +106,9 @@ func (s *store) StoreLogs(logs []*raft.Log) error {
 	}
 	if refuses := s.refuses.Load(); refuses != nil && slices.ContainsFunc(logs, *refuses) {
 		return errInjected
+	}
+	if last, _ := s.LastIndex(); s.gapless && last > 0 && logs[0].Index != last+1 {
+		panic(fmt.Sprintf("the log at index %d follows that at %d", logs[0].Index, last))
 	}
 	return s.InmemStore.StoreLogs(logs)
 }
