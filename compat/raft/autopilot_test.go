@@ -59,7 +59,7 @@ func (in *inventory) KnownServers() map[raft.ServerID]*autopilot.Server {
 	known := map[raft.ServerID]*autopilot.Server{}
 	for id, s := range in.servers {
 		known[id] = &autopilot.Server{ID: id, Address: s.Address, NodeStatus: autopilot.NodeAlive, NodeType: autopilot.NodeVoter}
-		if !s.runs() {
+		if s.State() == raft.Shutdown {
 			known[id].NodeStatus = autopilot.NodeFailed
 		}
 	}
@@ -72,7 +72,7 @@ func (in *inventory) FetchServerStats(context.Context, map[raft.ServerID]*autopi
 	all := map[raft.ServerID]*autopilot.ServerStats{}
 	for id, s := range in.servers {
 		stats := s.Stats()
-		if s.runs() && stats["last_contact"] != "never" {
+		if s.State() != raft.Shutdown && stats["last_contact"] != "never" {
 			all[id] = &autopilot.ServerStats{
 				LastContact: parsed(in.t, time.ParseDuration, stats["last_contact"]),
 				LastIndex:   uint64(parsed(in.t, strconv.Atoi, stats["last_log_index"])),

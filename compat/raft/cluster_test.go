@@ -98,6 +98,8 @@ type server struct {
 	notified  chan bool
 	observed  journal[any]
 	isolated  bool
+	// stopped exists because hashicorp/raft may return to Follower after Shutdown.
+	stopped bool
 }
 
 // run gives a test a cluster without servers.
@@ -181,6 +183,7 @@ func (c *cluster) startWith(s *server, fsm raft.FSM) {
 	c.Helper()
 	s.notified = make(chan bool, 1024)
 	_, s.transport = raft.NewInmemTransport(s.Address)
+	s.stopped = false
 	s.store.gapless = c.library == ours
 	transport := unpipelined{s.transport}
 	if c.library == theirs {
@@ -209,7 +212,7 @@ func (unpipelined) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raf
 	return nil, raft.ErrPipelineReplicationNotSupported
 }
 
-func (s *server) runs() bool { return s.api != nil && s.State() != raft.Shutdown }
+func (s *server) runs() bool { return s.api != nil && !s.stopped && s.State() != raft.Shutdown }
 
 func (c *cluster) running() []*server {
 	return slices.DeleteFunc(slices.Clone(c.servers), func(s *server) bool { return !s.runs() })
@@ -237,6 +240,7 @@ func (c *cluster) stop(servers ...*server) {
 	var futures []raft.Future
 	for _, s := range servers {
 		if s.api != nil {
+			s.stopped = true
 			futures = append(futures, s.Shutdown())
 		}
 	}

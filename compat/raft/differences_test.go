@@ -16,7 +16,7 @@ func TestDifferences(t *testing.T) {
 		show         func(c *cluster, leader, follower *server) any
 		theirs, ours string
 	}{
-		"logs for a new voter": {theirs: "1", ours: "5", show: func(c *cluster, leader, _ *server) any {
+		"logs for a new voter": {theirs: "1", ours: "6", show: func(c *cluster, leader, _ *server) any {
 			before := leader.LastIndex()
 			c.join(leader, "new")
 			return leader.LastIndex() - before

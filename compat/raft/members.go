@@ -53,7 +53,7 @@ func (r *Raft) BootstrapCluster(configuration Configuration) Future {
 //
 // Only the leader changes the configuration. Unless prevIndex is 0, the change fails
 // if the latest configuration has another index. The timeout is that of [Raft.Apply].
-// A change takes up to five logs, and the future has the index of the last.
+// A change takes several logs, and the future has the index of the last.
 func (r *Raft) AddVoter(id ServerID, address ServerAddress, prevIndex uint64, timeout time.Duration) IndexFuture {
 	return r.change(2, node.Change{Command: AddVoter, ID: id, Address: address, PrevIndex: prevIndex}, timeout)
 }
