@@ -4,6 +4,7 @@ go 1.26.0
 
 replace (
 	github.com/tenet-go/tenet => ../
+	github.com/tenet-go/tenet/compat/raft => ../compat/raft
 	github.com/tenet-go/tenet/examples/ledger => ../examples/ledger
 	github.com/tenet-go/tenet/kv/server => ../kv/server
 )
@@ -29,6 +30,7 @@ require (
 	github.com/google/go-cmp v0.7.0
 	github.com/hashicorp/go-hclog v1.6.3
 	github.com/hashicorp/raft v1.7.3
+	github.com/hashicorp/raft-boltdb/v2 v2.3.1
 	github.com/hashicorp/raft-wal v0.4.0
 	github.com/lib/pq v1.12.3
 	github.com/lni/dragonboat/v4 v4.0.0-20221229082114-168790480b9e
@@ -37,6 +39,7 @@ require (
 	github.com/redis/go-redis/v9 v9.24.1
 	github.com/stretchr/testify v1.12.1
 	github.com/tenet-go/tenet v0.0.0-20270105041251-6b89a44b1261
+	github.com/tenet-go/tenet/compat/raft v0.0.0-00010101000000-000000000000
 	github.com/tenet-go/tenet/examples/ledger v0.0.0-00010101000000-000000000000
 	github.com/tenet-go/tenet/kv/server v0.0.0-00010101000000-000000000000
 	github.com/tikv/client-go/v2 v2.0.4
@@ -65,6 +68,7 @@ require (
 	github.com/benbjohnson/immutable v0.4.0 // indirect
 	github.com/beorn7/perks v1.0.1 // indirect
 	github.com/bgentry/speakeasy v0.2.0 // indirect
+	github.com/boltdb/bolt v1.3.1 // indirect
 	github.com/cenkalti/backoff/v5 v5.0.3 // indirect
 	github.com/cheggaaa/pb/v3 v3.1.7 // indirect
 	github.com/clipperhouse/displaywidth v0.11.0 // indirect
@@ -107,7 +111,7 @@ require (
 	github.com/hashicorp/go-metrics v0.5.4 // indirect
 	github.com/hashicorp/go-msgpack v1.1.5 // indirect
 	github.com/hashicorp/go-msgpack/v2 v2.1.5 // indirect
-	github.com/hashicorp/go-multierror v1.0.0 // indirect
+	github.com/hashicorp/go-multierror v1.1.1 // indirect
 	github.com/hashicorp/go-sockaddr v1.0.0 // indirect
 	github.com/hashicorp/golang-lru v1.0.2 // indirect
 	github.com/hashicorp/memberlist v0.3.1 // indirect

@@ -1,0 +1,151 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
+
+	"github.com/tenet-go/tenet/bench/internal/drive"
+	compat "github.com/tenet-go/tenet/compat/raft"
+)
+
+const (
+	onHashicorp = "hashicorp"
+	onTenet     = "Tenet"
+)
+
+// library has the methods that the benchmark uses. Both Raft types have them.
+type library interface {
+	BootstrapCluster(raft.Configuration) raft.Future
+	Apply(cmd []byte, timeout time.Duration) raft.ApplyFuture
+	Barrier(timeout time.Duration) raft.Future
+	State() raft.RaftState
+	Shutdown() raft.Future
+}
+
+type server struct {
+	library
+	storage
+	fsm    *fsm
+	member raft.Server
+}
+
+// cluster is three servers in this process, with TCP on loopback.
+type cluster struct {
+	servers []*server
+	leader  *server
+	// written counts the commands that were acknowledged.
+	written atomic.Uint64
+}
+
+// config returns the settings of both libraries. They are those that make
+// hashicorp/raft fastest in bench/host.
+func config(id raft.ServerID) *raft.Config {
+	c := raft.DefaultConfig()
+	c.LocalID = id
+	c.BatchApplyCh = true
+	c.MaxAppendEntries = 1024
+	c.NoLegacyTelemetry = true
+	c.Logger = hclog.NewNullLogger()
+	// With the default of two minutes, a run would never trim its log, and the
+	// peak memory would only count the commands.
+	c.SnapshotInterval = 500 * time.Millisecond
+	return c
+}
+
+func startCluster(ctx context.Context, dir, name, store string) (*cluster, error) {
+	c := &cluster{}
+	var members raft.Configuration
+	for i := range 3 {
+		id := strconv.Itoa(i + 1)
+		s, err := startServer(filepath.Join(dir, id), raft.ServerID(id), name, store)
+		if err != nil {
+			return nil, errors.Join(err, c.close())
+		}
+		c.servers = append(c.servers, s)
+		members.Servers = append(members.Servers, s.member)
+	}
+	if err := c.elect(ctx, members); err != nil {
+		return nil, errors.Join(err, c.close())
+	}
+	return c, nil
+}
+
+func startServer(dir string, id raft.ServerID, name, store string) (*server, error) {
+	stores, err := openStorage(dir, store)
+	if err != nil {
+		return nil, err
+	}
+	transport, err := raft.NewTCPTransportWithLogger("127.0.0.1:0", nil, 3, 10*time.Second, hclog.NewNullLogger())
+	if err != nil {
+		return nil, errors.Join(err, stores.close())
+	}
+	s := &server{storage: stores, fsm: &fsm{}, member: raft.Server{ID: id, Address: transport.LocalAddr()}}
+	if name == onHashicorp {
+		s.library, err = raft.NewRaft(config(id), s.fsm, s.logs, s.stable, s.snapshots, transport)
+	} else {
+		s.library, err = compat.NewRaft(config(id), s.fsm, s.logs, s.stable, s.snapshots, transport)
+	}
+	if err != nil {
+		return nil, errors.Join(err, transport.Close(), stores.close())
+	}
+	return s, nil
+}
+
+func (c *cluster) elect(ctx context.Context, members raft.Configuration) error {
+	for _, s := range c.servers {
+		if err := s.BootstrapCluster(members).Error(); err != nil {
+			return err
+		}
+	}
+	i, err := drive.Leader(ctx, c.servers, func(s *server) bool { return s.State() == raft.Leader })
+	if err != nil {
+		return err
+	}
+	c.leader = c.servers[i]
+	return c.leader.Barrier(0).Error()
+}
+
+// write sets a random key, and waits until the leader has applied that.
+func (c *cluster) write() error {
+	if err := c.leader.Apply(command(rand.Uint64N(keys), rand.Uint64()), 0).Error(); err != nil {
+		return err
+	}
+	c.written.Add(1)
+	return nil
+}
+
+// checkReplicas waits until each server has applied each command once.
+func (c *cluster) checkReplicas(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	want := c.leader.fsm.current()
+	if written := c.written.Load(); want.Commands != written {
+		return fmt.Errorf("the leader has applied %d commands, expected %d", want.Commands, written)
+	}
+	for _, s := range c.servers {
+		for *s.fsm.current() != *want {
+			if err := drive.Sleep(ctx, 10*time.Millisecond); err != nil {
+				return fmt.Errorf("server %s has not reached the leader's state: %w", s.member.ID, err)
+			}
+		}
+	}
+	return nil
+}
+
+func (c *cluster) close() error {
+	var errs []error
+	for _, s := range c.servers {
+		// Shutdown also closes the transport.
+		errs = append(errs, s.Shutdown().Error(), s.storage.close())
+	}
+	return errors.Join(errs...)
+}
