@@ -136,9 +136,10 @@ func (f *fsm) Restore(reader io.ReadCloser) error {
 	}
 	return f.p.do("FSM.Restore", func() error {
 		kind, restored := decodeState(data)
-		// An FSM that refuses its snapshot at the start fails NewRaft, as it does
-		// with hashicorp/raft. This one stands for a program that was then patched.
-		if kind == badBackup && f.p.node != nil {
+		// After a crash before the refusal is noted, a refusal fails NewRaft, as it does
+		// with hashicorp/raft. This FSM then stands for a program that was patched.
+		patched := f.p.node == nil && f.p.disk.numbers["TenetRefusedSnapshot"] != opened.Index
+		if kind == badBackup && !patched {
 			f.p.w.reach("an FSM refuses a backup")
 			return errBadBackup
 		}

@@ -40,6 +40,7 @@ type process struct {
 	pausedUntil     time.Duration
 	settling        bool
 	wakeAt          time.Time
+	hadFailure      bool
 	restoring       bool
 	// posted are the calls that the node has yet to get.
 	posted []*call
@@ -84,7 +85,7 @@ func (s *server) start() {
 	}
 	w.spawn(func() {
 		started, err := node.Start(env)
-		if errors.Is(err, errInjected) {
+		if err != nil && p.hadFailure {
 			p.end()
 			return
 		}
@@ -253,6 +254,7 @@ func (p *process) cross(b boundary) bool {
 	if fails {
 		w.logf("%s: %+v fails", p.ID, b)
 		w.reach("a call fails")
+		p.hadFailure = true
 	}
 	return fails
 }
