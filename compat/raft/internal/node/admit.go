@@ -14,6 +14,8 @@ import (
 // each blank server:
 //
 //   - It votes only in the first election of a cluster, and confirms no leader.
+//   - It campaigns only after a pre-vote. A vote ends its being blank, so each
+//     vote must show that a quorum was blank.
 //   - If a leader finds it, it goes through the core's repair.
 //
 // One of two voters cannot wait for the other to commit without it. But the other
@@ -32,6 +34,11 @@ func (n *Node) admit(rpc raft.RPC, request wire.Request) {
 	case core.VoteRequest:
 		n.admitCandidate(rpc, request, m)
 		return
+	case core.TimeoutNow:
+		if n.isBlank() {
+			n.respond(rpc, nil, nil) // it would campaign without a pre-vote
+			return
+		}
 	case core.Heartbeat:
 		if n.isBlank() && !request.Pair {
 			n.respond(rpc, nil, nil) // it may have voted for the sender's successor

@@ -33,10 +33,12 @@ type restartState struct {
 
 // recoverCore creates the core from what was loaded.
 func (n *Node) recoverCore(loaded storage.Loaded) {
+	// A blank server must not vote for itself unless a quorum is blank: see admit.go.
+	blank := loaded.Writer.Last().Index <= 1 && !loaded.Voted
 	protocol, err := core.New(core.Config{
 		// The members are in the log. The nonce is never used: see Stores.Load.
 		Join:                1,
-		PreVote:             !n.env.Config.PreVoteDisabled,
+		PreVote:             !n.env.Config.PreVoteDisabled || blank,
 		CheckQuorum:         true,
 		MaxMessageBytes:     n.env.Limits.MessageBytes,
 		MaxInflightBytes:    n.env.Limits.InflightBytes,

@@ -70,7 +70,14 @@ func exchange[R any](p *process, address raft.ServerAddress, request any, stream
 				wake()
 			})
 		}
-		w.transmit(link{p.server, target}, func() { target.receive(request, stream, respond) })
+		// The host assumes that no request of a first election outlasts a wipe.
+		isFirstElection := isBlank(p.server)
+		addressee := target.disk
+		w.transmit(link{p.server, target}, func() {
+			if !isFirstElection || target.disk == addressee {
+				target.receive(request, stream, respond)
+			}
+		})
 	})
 	if result.Error != nil {
 		return result.Error

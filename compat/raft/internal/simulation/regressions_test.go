@@ -6,6 +6,9 @@ import (
 
 	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/compat/raft/internal/wire"
+	core "github.com/tenet-go/tenet/raft"
 )
 
 // These schedules are too narrow for random runs to find often.
@@ -86,4 +89,34 @@ func TestRestartingLeaderClaimsNoTermThatItHasNotWon(t *testing.T) {
 		_ = leader.restore(goodBackup, true) // another leader completes it
 		w.until("another server leads", func() bool { return w.leader() != nil && w.leader() != leader })
 	})
+}
+
+// A wiped voter that has voted for itself would no longer look blank.
+func TestBootstrappedWipedVoterDoesNotVoteForItself(t *testing.T) {
+	campaigns := map[string]func(w *world, leader *process, wiped *server){
+		"timeout": func(w *world, _ *process, wiped *server) { w.isolate([]*server{wiped}, true, true) },
+		"transfer": func(_ *world, leader *process, wiped *server) {
+			call := wire.Call{Transport: &transport{p: leader}, Envelope: wire.Envelope{From: leader.ID, To: wiped.ID}, Target: wiped.Address}
+			_, _ = call.Send(core.TimeoutNow{Term: core.Term(leader.status.Term)}) // it has no response
+		},
+	}
+	for name, campaign := range campaigns {
+		t.Run(name, func(t *testing.T) {
+			runScript(t, 3, func(w *world) {
+				w.noPreVote = true
+				s := w.follower()
+				w.until("a follower is wiped", func() bool { return w.wipe(s, false) })
+				s.disk.bootstrap(w.first)
+				// A refused pre-vote tells it the term.
+				s.disk.numbers["CurrentTerm"] = w.leader().status.Term
+				s.start()
+				w.until("it runs", func() bool { return s.running() != nil })
+				campaign(w, w.leader(), s)
+				w.sleep(5 * time.Second)
+				if s.disk.numbers["LastVoteTerm"] != 0 {
+					fail("the wiped voter has voted")
+				}
+			})
+		})
+	}
 }
