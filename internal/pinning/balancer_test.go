@@ -372,3 +372,20 @@ func TestAClientOfALoadBalancerFollowsAClusterThatIsFoundedAgain(t *testing.T) {
 		})
 	}
 }
+
+// The proxy is like a forwarded port. The client cannot reach the members' own addresses.
+func TestAClientOfAProxyToOneNodeFollowsAClusterThatIsFoundedAgain(t *testing.T) {
+	eachService(t, func(t *testing.T, w *world) {
+		hosts := fiveHosts[:3]
+		w.found(hosts...)
+		network := &balancer{Network: w.net.Host("app"), backends: hosts[:1]}
+		c, err := w.dial(w, []string{balancerAddress}, network)
+		require.NoError(t, err)
+		require.NoError(t, c.add(w.soon(), "first"))
+
+		w.stop(hosts...)
+		w.found(hosts...)
+		time.Sleep(10 * time.Second)
+		w.requireWritesTo(c, "second", hosts...)
+	})
+}

@@ -51,7 +51,8 @@ type Poll struct {
 //     was a member's. A slow lookup does not count against pollTimeout.
 //  4. A given address that is no member's may be a load balancer, so the client
 //     looks for its cluster there with maxRepeats connections. It does not follow
-//     given addresses to a single node, unless its own cluster had only one.
+//     given addresses to a single node, unless its own cluster had only one, or
+//     that node's cluster reports most of the members' addresses as its own.
 //  5. It never follows a restored or recovered cluster: see Replaced.
 func Decide(own *Report, node Report, p Poll) Verdict {
 	switch {
@@ -69,7 +70,9 @@ func Decide(own *Report, node Report, p Poll) Verdict {
 		return Refuse
 	case node.Origin != own.Origin:
 		return Replaced
-	case !p.hasMajority(node, p.Members) && p.nodesAtGiven(node) < min(2, len(p.Members)):
+	case p.hasMajority(node, p.Members) || p.isAtMembers(node):
+		return Follow
+	case p.nodesAtGiven(node) < min(2, len(p.Members)):
 		// A balancer may send all connections to one stray backend: it has the fewest,
 		// or the client's cluster is down.
 		return Refuse
@@ -113,6 +116,18 @@ func (p Poll) nodesAtGiven(cluster Report) int {
 // hasMajority reports whether a cluster has responded at more than half of the addresses.
 func (p Poll) hasMajority(cluster Report, addresses []string) bool {
 	return 2*p.count(cluster, addresses) > len(addresses)
+}
+
+// isAtMembers reports whether a cluster's own members have more than half of the members'
+// addresses. That shows a new founding to a client which reaches one node through a proxy.
+func (p Poll) isAtMembers(cluster Report) bool {
+	shared := 0
+	for _, address := range p.Members {
+		if slices.Contains(cluster.Members, address) {
+			shared++
+		}
+	}
+	return 2*shared > len(p.Members)
 }
 
 // takenOverBy reports whether a cluster has most of the members' or the given addresses.

@@ -64,6 +64,9 @@ func TestDecide(t *testing.T) {
 	second := numbered(2, "xyz")
 	single := balanced(alone(1, "x", ""))
 	single.Members = []string{"p"}
+	successor, neighbor := other, other
+	successor.Members = []string{"p", "q", "t"}
+	neighbor.Members = []string{"p", "t", "u"}
 
 	for name, test := range map[string]struct {
 		own  *Report
@@ -91,6 +94,9 @@ func TestDecide(t *testing.T) {
 		"founded again behind a balancer":   {&own, other, balanced(other, other, second), Follow},
 		"one node, founded again behind it": {new(alone(1, "a", "")), alone(1, "x", ""), single, Follow},
 		"one stranger behind a balancer":    {&own, other, balanced(other, other), Refuse},
+		"founded again behind a proxy":      {&own, successor, balanced(successor, successor), Follow},
+		"one reused address behind a proxy": {&own, neighbor, balanced(neighbor, neighbor), Refuse},
+		"a copy with the same addresses":    {&own, successor, balanced(successor, own), Refuse},
 		"one stranger behind two balancers": {&own, other, found("st", at{"st": other}), Refuse},
 		"both clusters behind a balancer":   {&own, other, balanced(other, second, own), Refuse},
 		"restored behind a balancer":        {&own, restored, balanced(restored), Replaced},
