@@ -136,11 +136,15 @@ func (g *Guard) lacksQuorum(v *view.View, own error, peers map[machine.NodeID]st
 			continue
 		}
 		voters++
+		cause := peers[m.ID]
+		if m.Kind == replog.Witness { // it stores no data, so the size of a command does not matter
+			cause = g.config.Host.FullPeers()[m.ID]
+		}
 		switch {
 		case m.ID == v.Self && own != nil:
 			causes = append(causes, describe(m.ID, own.Error()))
-		case peers[m.ID] != "":
-			causes = append(causes, describe(m.ID, peers[m.ID]))
+		case cause != "":
+			causes = append(causes, describe(m.ID, cause))
 		case m.ID == v.Self || g.config.Connected(m.ID):
 			withRoom++
 		}
