@@ -12,7 +12,8 @@ type Limits struct {
 	// MessageBytes, InflightBytes and UncommittedBytes are those of the core.
 	MessageBytes, InflightBytes, UncommittedBytes int
 	// KeptBytes is how much of the committed log stays in memory after a
-	// checkpoint, for followers that lag a little. The next one is due at twice that.
+	// checkpoint. The next one is due at twice that. It can be small, because it
+	// only serves to repeat a lost message: those for a slow follower are queued.
 	KeptBytes int
 	// ReloadedBytes is how much is appended before a checkpoint is stored again. It
 	// limits what a restart reads into memory.
@@ -26,7 +27,7 @@ var defaultLimits = Limits{
 	MessageBytes:     raft.SuggestedMaxDataSize,
 	InflightBytes:    8 << 20,
 	UncommittedBytes: 16 << 20,
-	KeptBytes:        1 << 20,
+	KeptBytes:        128 << 10,
 	ReloadedBytes:    16 << 20,
 	FormerMembers:    128,
 }
