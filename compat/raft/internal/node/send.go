@@ -15,10 +15,6 @@ import (
 	"github.com/tenet-go/tenet/raft/progress"
 )
 
-// emptyAppendDelay is how long a request without entries waits for some. Most
-// carry only a commit index, and would hold up the caller's next command.
-const emptyAppendDelay = time.Millisecond
-
 // repairInterval is the time between heartbeats while a follower asks for
 // repair. Each of them moves the repair one step on.
 const repairInterval = 10 * time.Millisecond
@@ -42,7 +38,9 @@ func (n *Node) sendCalls() {
 		switch {
 		case !n.isFree(&p.bulk):
 		case len(p.appends) > 0:
-			n.sendAppend(p, f.Match)
+			if !n.waitsForEntries(p, f) {
+				n.sendAppend(p, f.Match)
+			}
 		case f.State == progress.Snapshot:
 			n.catchUp(p, f.Match)
 		}
@@ -147,12 +145,19 @@ func (n *Node) logFailedHeartbeat(p *peer, err error) {
 	n.env.Logger.Error(problem, "peer", p.ID, "address", p.Address, "error", err)
 }
 
+// waitsForEntries reports whether a request that only has a commit index is held
+// back, for up to CommitTimeout. It would delay the caller's next command. And some
+// programs rely on the leader's FSM being that far ahead of the followers'.
+func (n *Node) waitsForEntries(p *peer, f progress.Follower) bool {
+	m := p.appends[0]
+	isEmpty := len(m.Entries) == 0 && len(p.appends) == 1
+	_, transferring := n.core.Transferring()
+	needsResponse := f.State != progress.Replicate || transferring || !p.dropAt.IsZero()
+	return isEmpty && !needsResponse && !n.due(m.since.Add(n.env.Config.CommitTimeout))
+}
+
 func (n *Node) sendAppend(p *peer, acknowledged uint64) {
 	m := p.appends[0]
-	mayWait := len(m.Entries) == 0 && len(p.appends) == 1 && p.dropAt.IsZero()
-	if mayWait && !n.due(m.since.Add(emptyAppendDelay)) {
-		return
-	}
 	p.appends = slices.Delete(p.appends, 0, 1)
 	call := n.newCall(p, acknowledged)
 	start := n.now
