@@ -64,6 +64,7 @@ func TestMemoryIsBoundedWithoutSnapshots(t *testing.T) {
 			r, err := raft.NewRaft(c.config(s), fsms[s], diskStore{s.store.InmemStore}, s.store, s.snapshots, s.transport)
 			require.NoError(c, err)
 			s.api = r
+			s.stopped = false
 			c.connect()
 		}
 		for _, id := range []string{"a", "b", "c"} {
