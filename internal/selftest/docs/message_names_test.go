@@ -134,7 +134,10 @@ var goName = regexp.MustCompile(`(?:^|[\s("\x60*\[])([A-Za-z]\w+(?:\.[A-Z][a-zA-
 
 // foreignNames begin with the name of one of our packages or types, but mean
 // another's, a variable or a file.
-var foreignNames = []string{"runtime.Goexit", "Tx.Stmt", "driver.Replay", "file.ID", "raft.RecoverCluster", "raft.ConfigurationStore"}
+var foreignNames = []string{
+	"runtime.Goexit", "Tx.Stmt", "driver.Replay", "file.ID", "raft.RecoverCluster", "raft.ConfigurationStore",
+	"FSM.Snapshot", "FSMSnapshot.Release", "RPCHeader.Addr", // compat/raft has only aliases of these types
+}
 
 func TestMessagesUseRealGoNames(t *testing.T) {
 	c := readCodebase(t)
