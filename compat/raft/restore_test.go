@@ -143,25 +143,30 @@ func TestRestoreHoldsOtherCallsBack(t *testing.T) {
 	})
 }
 
-// The next leader's log has a later term within the snapshot of the first.
-func TestServerThatHasRestoredHelpsTheNextLeader(t *testing.T) {
+// The next leader's log has a later term within the snapshot of the first, which is
+// no contradiction: that entry is void.
+func TestServerThatHasRestoredFollowsALeaderThatHasNot(t *testing.T) {
 	run(t, func(c *cluster) {
 		first, others := c.found(3)
 		for _, s := range others {
-			s.snapshots.failing.Store(true)
+			s.snapshots.stall.close()
 		}
 		restored := async(func() error { return first.Restore(backup(1, "restored")) })
 		pass(electionTimeout)
 		require.Equal(c, "restored", first.fsm.state())
-		c.stop(first)
-		require.Error(c, <-restored)
+		c.isolate(first, true)
+		require.Same(c, raft.ErrLeadershipLost, <-restored)
+		next := c.settle()
+		c.isolate(first, false)
 		pass(settleTime)
+		require.Equal(c, next.Address, first.Leader())
+		require.False(c, c.logged(first, "contradict"))
 
-		c.stop(others...)
-		others[0].snapshots.failing.Store(false)
-		c.start(first, others[0])
+		for _, s := range others {
+			s.snapshots.stall.open()
+		}
 		c.write(c.settle(), "a")
-		c.requireState(c.running(), "restored a")
+		c.requireState(c.servers, "restored a")
 	})
 }
 
