@@ -1,0 +1,4 @@
+---------------------------- MODULE MCCheckpoints ---------------------------
+\* Ordinary snapshots, before and after a restore.
+EXTENDS Seal
+=============================================================================
