@@ -82,6 +82,9 @@ func ReadSeal(log *raft.Log) (Seal, error) {
 
 // IsSeal reports whether an entry is a seal.
 func IsSeal(e core.Entry) bool {
-	isBackup := e.Kind == core.Command && raft.LogType(e.Data[0]) == raft.LogNoop
-	return isBackup && e.Data[headerBytes] == sealPart
+	if e.Kind != core.Command || raft.LogType(e.Data[0]) != raft.LogNoop {
+		return false
+	}
+	data := e.Data[dataOffset(e.Data):]
+	return len(data) > binary.Size(Seal{}) && data[0] == sealPart
 }

@@ -52,9 +52,14 @@ func readCommand(command string, log *raft.Log) {
 	if nanoseconds := binary.BigEndian.Uint64(header[timeOffset:]); nanoseconds != 0 {
 		log.AppendedAt = time.Unix(0, int64(nanoseconds))
 	}
-	dataOffset := headerBytes + int(binary.BigEndian.Uint32(header[lengthOffset:]))
-	log.Extensions = bytesOrNil(command[headerBytes:dataOffset])
-	log.Data = bytesOrNil(command[dataOffset:])
+	offset := dataOffset(command)
+	log.Extensions = bytesOrNil(command[headerBytes:offset])
+	log.Data = bytesOrNil(command[offset:])
+}
+
+// dataOffset returns where the extensions of a command end.
+func dataOffset(command string) int {
+	return headerBytes + int(binary.BigEndian.Uint32([]byte(command[lengthOffset:headerBytes])))
 }
 
 // bytesOrNil exists because FSMs compare the extensions with nil.
