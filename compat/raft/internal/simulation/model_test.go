@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/compat/raft/internal/entry"
 	"github.com/tenet-go/tenet/compat/raft/internal/node"
+	"github.com/tenet-go/tenet/compat/raft/internal/wire"
 	core "github.com/tenet-go/tenet/raft"
 )
 
@@ -152,6 +154,24 @@ func (p *process) published(status node.Status) {
 			fail("%s reports the commit index %d, but its log lacks %d", p.ID, status.Commit, index)
 		}
 		m.checkCommitted(p.ID, &log)
+	}
+}
+
+// checkVote checks that a vote is stored before it is sent. Two leaders in a term
+// would show the same, but need a crash within one election.
+func (p *process) checkVote(command any, response raft.RPCResponse) {
+	small, ok := response.Response.(*raft.RequestVoteResponse)
+	if !ok {
+		return
+	}
+	m, _ := core.Codec{}.DecodeMessage(bytes.TrimPrefix(small.Addr, []byte("tenet"))) // it may have none
+	vote, ok := m.(core.VoteResponse)
+	if !ok || vote.Pre || !vote.Granted || p.disk.numbers["LastVoteTerm"] >= uint64(vote.Term) {
+		return
+	}
+	// In a pair, no other server can get the vote.
+	if request, err := wire.Decode(command); err != nil || !request.Pair {
+		fail("%s sends a vote in term %d that it has not stored", p.ID, vote.Term)
 	}
 }
 

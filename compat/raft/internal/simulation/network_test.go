@@ -102,6 +102,7 @@ func (w *world) transmit(l link, arrive func()) {
 }
 
 type inboundRPC struct {
+	request   any
 	responses chan raft.RPCResponse
 	respond   func(raft.RPCResponse)
 }
@@ -122,7 +123,7 @@ func (s *server) receive(request any, data []byte, respond func(raft.RPCResponse
 		rpc.Reader = stream{p, bytes.NewReader(data)}
 	}
 	p.post(func() {
-		p.rpcs = append(p.rpcs, inboundRPC{responses, respond})
+		p.rpcs = append(p.rpcs, inboundRPC{request, responses, respond})
 		p.node.Receive(rpc)
 	})
 }
@@ -135,7 +136,9 @@ func (p *process) sendResponses() {
 		if len(rpc.responses) == 0 {
 			return false
 		}
-		rpc.respond(<-rpc.responses)
+		response := <-rpc.responses
+		p.checkVote(rpc.request, response)
+		rpc.respond(response)
 		return true
 	})
 }
