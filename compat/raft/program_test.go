@@ -126,7 +126,9 @@ type snapshotStore struct {
 	closed  journal[*sink]
 	created atomic.Int64
 	failing atomic.Bool
-	stall   gate
+	// keepsOne lets only the snapshot that was closed last be opened.
+	keepsOne atomic.Bool
+	stall    gate
 }
 
 func (s *snapshotStore) Create(
@@ -153,7 +155,11 @@ func (s *snapshotStore) List() ([]*raft.SnapshotMeta, error) {
 }
 
 func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
-	for _, closed := range s.closed.all() {
+	kept := s.closed.all()
+	if s.keepsOne.Load() && len(kept) > 0 {
+		kept = kept[len(kept)-1:]
+	}
+	for _, closed := range kept {
 		if closed.meta.ID == id {
 			return new(closed.meta), io.NopCloser(bytes.NewReader(closed.data)), nil
 		}

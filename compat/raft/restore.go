@@ -27,9 +27,10 @@ const backupChunkBytes = 256 << 10
 // or a size other than meta.Size, changes nothing. After [ErrLeadershipLost], the
 // next leader may complete the restore.
 //
-// If FSM.Restore refuses the backup, Restore returns that error. The old state is
-// gone then, and the servers apply nothing until Restore is called with a valid backup.
-// That holds over restarts. So check a backup first if FSM.Restore may refuse it.
+// If FSM.Restore refuses the backup, Restore returns that error, and puts the earlier
+// state back from a snapshot that it has taken. That needs a store that retains two
+// snapshots, and a leader that lasts. Otherwise the error says that the state is gone,
+// and the servers apply nothing until Restore is called with a valid backup.
 func (r *Raft) Restore(meta *SnapshotMeta, reader io.Reader, timeout time.Duration) error {
 	metrics.IncrCounter([]string{"raft", "restore"}, 1)
 	if err := checkBackup(meta, reader); err != nil {
@@ -41,7 +42,24 @@ func (r *Raft) Restore(meta *SnapshotMeta, reader io.Reader, timeout time.Durati
 	defer func() { <-r.restoring }()
 	defer metrics.MeasureSince([]string{"raft", "restoreUserSnapshot"}, time.Now())
 
-	if err := r.commitBackup(meta, reader); err != nil {
+	var before earlierState
+	err := r.replaceState(meta, reader, func(term uint64) error {
+		before = r.saveState(term)
+		return nil
+	})
+	if !errors.Is(err, node.ErrBackupRefused) {
+		return err
+	}
+	if undoErr := r.undoRestore(before); undoErr != nil {
+		return fmt.Errorf("%w; the earlier state cannot be put back (%v), so nothing is applied until Restore is called with a valid backup", err, undoErr)
+	}
+	return fmt.Errorf("%w; the earlier state is back", err)
+}
+
+// replaceState makes one attempt. It calls beforeSeal when the backup is in the log,
+// with the term of that, and while the FSM still has the state that it will replace.
+func (r *Raft) replaceState(meta *SnapshotMeta, reader io.Reader, beforeSeal func(term uint64) error) error {
+	if err := r.commitBackup(meta, reader, beforeSeal); err != nil {
 		return err
 	}
 	// A log after the snapshot is committed only once a quorum has restored that.
@@ -65,7 +83,7 @@ func checkBackup(meta *SnapshotMeta, reader io.Reader) error {
 	}
 }
 
-func (r *Raft) commitBackup(meta *SnapshotMeta, reader io.Reader) error {
+func (r *Raft) commitBackup(meta *SnapshotMeta, reader io.Reader, beforeSeal func(term uint64) error) error {
 	defer r.pump.Do(r.node.CloseBackup)
 	start, err := r.addToBackup(node.BackupPart{Start: true}, entry.Start())
 	if err != nil {
@@ -78,7 +96,10 @@ func (r *Raft) commitBackup(meta *SnapshotMeta, reader io.Reader) error {
 	if size != meta.Size {
 		return fmt.Errorf("failed to write snapshot, size didn't match: read %d bytes, expected %d", size, meta.Size)
 	}
-	seal := entry.Seal{Start: start, Index: meta.Index, Size: uint64(size)}
+	if err := beforeSeal(start.Term); err != nil {
+		return err
+	}
+	seal := entry.Seal{Start: start.Index, Index: meta.Index, Size: uint64(size)}
 	_, err = r.addToBackup(node.BackupPart{Seal: true}, seal.Log())
 	return err
 }
@@ -106,11 +127,12 @@ func (r *Raft) commitChunks(reader io.Reader) (int64, error) {
 	}
 }
 
-// addToBackup waits for a part, and returns its index. It takes no permit, since the
-// calls that wait for the backup may have them all.
-func (r *Raft) addToBackup(part node.BackupPart, log Log) (uint64, error) {
+// addToBackup waits for a part, and returns its position. It takes no permit, since
+// the calls that wait for the backup may have them all.
+func (r *Raft) addToBackup(part node.BackupPart, log Log) (entry.Position, error) {
 	part.Future = future.New(nil)
 	part.Future.Log = log
 	r.post(part.Future, func(*future.Future) { r.node.AddToBackup(part) })
-	return part.Future.Index(), part.Future.Error()
+	err := part.Future.Error()
+	return entry.Position{Index: part.Future.Log.Index, Term: part.Future.Log.Term}, err
 }

@@ -91,9 +91,27 @@ func TestRestoreOfABadBackupChangesNothing(t *testing.T) {
 	})
 }
 
+func TestABackupThatTheFSMRefusesIsUndone(t *testing.T) {
+	runSizes(t, func(c *cluster, leader *server) {
+		err := leader.Restore(backup(1, "corrupt"))
+		require.ErrorIs(c, err, errInjected)
+		require.ErrorContains(c, err, "the earlier state is back")
+		c.requireSteadyLeader(leader, "old")
+	})
+}
+
+// loseState restores a backup that the FSM refuses, on a leader that cannot undo that.
+func (c *cluster) loseState(leader *server) {
+	c.Helper()
+	leader.snapshots.keepsOne.Store(true)
+	err := leader.Restore(backup(1, "corrupt"))
+	require.ErrorIs(c, err, errInjected)
+	require.ErrorContains(c, err, "until Restore is called with a valid backup")
+}
+
 func TestRestoreAfterABackupThatTheFSMRefuses(t *testing.T) {
 	runSizes(t, func(c *cluster, leader *server) {
-		require.ErrorIs(c, leader.Restore(backup(1, "corrupt")), errInjected)
+		c.loseState(leader)
 		require.ErrorIs(c, c.wait(leader.Apply([]byte("void"), 0)), errInjected)
 		require.Error(c, c.wait(leader.Snapshot()))
 		pass(settleTime)
@@ -106,7 +124,7 @@ func TestRestoreAfterABackupThatTheFSMRefuses(t *testing.T) {
 // An operator's first reaction to the error may be a restart.
 func TestRestartAfterABackupThatTheFSMRefuses(t *testing.T) {
 	runSizes(t, func(c *cluster, leader *server) {
-		require.ErrorIs(c, leader.Restore(backup(1, "corrupt")), errInjected)
+		c.loseState(leader)
 		pass(settleTime)
 		c.restart(c.servers...)
 		require.NoError(c, c.settle().Restore(backup(1, "good")))

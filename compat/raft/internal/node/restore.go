@@ -22,6 +22,9 @@ import (
 // So a backup replaces the state of all servers, or of none. Elections need care
 // meanwhile: see deliverVoteRequest, and spec/compat/Seal.tla.
 
+// ErrBackupRefused means that a backup is committed, but the FSM cannot restore it.
+var ErrBackupRefused = errors.New("the FSM has refused the backup")
+
 type backupState struct {
 	// open says that the start of a backup is in the log, and its caller goes on.
 	open bool
@@ -120,7 +123,7 @@ func (n *Node) backupSaved(lead *leadership, err error) {
 		return // the restart that is under way or due reads the stores
 	}
 	if err != nil {
-		n.storesFailed(fmt.Errorf("save the backup that Restore has committed: %w", err))
+		n.storesFailed(fmt.Errorf("save the backup that Restore has committed: %w; if no server can, RecoverCluster continues without the backup", err))
 		return
 	}
 	n.env.Logger.Info("restored user snapshot", "index", n.snapshots.newest.Index)
@@ -160,6 +163,5 @@ func (n *Node) refusalOfBackup() error {
 	if n.fsm.failure == nil {
 		return nil
 	}
-	remedy := errors.New("the backup is committed, but the FSM has refused it, and applies nothing until Restore is called with a valid one")
-	return errors.Join(remedy, n.fsm.failure)
+	return fmt.Errorf("%w: %w", ErrBackupRefused, n.fsm.failure)
 }

@@ -1,0 +1,68 @@
+package raft
+
+import (
+	"errors"
+	"io"
+
+	"github.com/tenet-go/tenet/compat/raft/internal/future"
+)
+
+// earlierState is the state of the FSM just before a backup replaces it. The backup
+// is committed before any FSM can refuse it, so only a second restore undoes it.
+type earlierState struct {
+	// term is that in which the backup was appended.
+	term uint64
+	open func() (SnapshotMeta, io.ReadCloser, error)
+}
+
+// saveState takes a snapshot while a backup holds all other logs back. A failure does
+// not stop the restore, which may be the remedy for a broken FSM.
+func (r *Raft) saveState(term uint64) earlierState {
+	id, err := r.currentSnapshot()
+	open := func() (SnapshotMeta, io.ReadCloser, error) {
+		if err != nil {
+			return SnapshotMeta{}, nil, err
+		}
+		return r.stores.OpenSnapshot(id)
+	}
+	// This store keeps only one snapshot. With others, an open one may block the FSM.
+	if _, inMemory := r.stores.Snapshots.(*InmemSnapshotStore); inMemory {
+		meta, data, err := open()
+		open = func() (SnapshotMeta, io.ReadCloser, error) { return meta, data, err }
+	}
+	return earlierState{term: term, open: open}
+}
+
+// currentSnapshot returns the ID of a snapshot that has the FSM's current state.
+func (r *Raft) currentSnapshot() (string, error) {
+	// It takes no permit, for the same reason as addToBackup.
+	taken := r.post(future.New(nil), r.node.Snapshot)
+	err := taken.Error()
+	if err == nil {
+		return taken.Result.(string), nil
+	}
+	if !errors.Is(err, ErrNothingNewToSnapshot) {
+		return "", err
+	}
+	newest, err := r.stores.NewestSnapshot()
+	if err == nil && newest.Index == 0 {
+		return "", errors.New("it was empty, and has no snapshot")
+	}
+	return newest.ID, err
+}
+
+func (r *Raft) undoRestore(before earlierState) error {
+	meta, data, err := before.open()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = data.Close() }() // it was only read
+	return r.replaceState(&meta, data, func(term uint64) error {
+		// A restore ends with one election. After more, another server may have led,
+		// whose FSM has taken the backup, and has acknowledged later commands.
+		if term != before.term+1 {
+			return ErrLeadershipLost
+		}
+		return nil
+	})
+}
