@@ -8,10 +8,12 @@ import (
 	"github.com/tenet-go/tenet/replicated/replicatedtest"
 )
 
-func TestCounterUnderFaults(t *testing.T) {
-	replicatedtest.Simulate(t, replicatedtest.Simulation[*counter]{
-		App:     func() *counter { return new(counter) },
-		Command: func(r *rand.Rand) string { return strconv.Itoa(r.IntN(10)) },
-		Runs:    3,
-	})
+var simulation = replicatedtest.Simulation[*counter]{
+	App:     func() *counter { return new(counter) },
+	Command: func(r *rand.Rand) string { return strconv.Itoa(r.IntN(10)) },
+	Runs:    3,
 }
+
+func TestCounterAlone(t *testing.T) { replicatedtest.Check(t, simulation) }
+
+func TestCounterUnderFaults(t *testing.T) { replicatedtest.Simulate(t, simulation) }

@@ -3,7 +3,8 @@
 // virtual, so elections take no real time. A node can crash, lose its unsynced
 // writes, and restart. [Run] gives the test control over faults, [Simulate]
 // injects random ones, and [Fuzz] lets Go's fuzzer choose them. [SimulateUpgrade]
-// tests a new build against the deployed one.
+// tests a new build against the deployed one. [Check] tests the state machine
+// alone, and is the quickest: begin with it.
 //
 //	func TestCounter(t *testing.T) {
 //		replicatedtest.Run(t, replicatedtest.Config{App: newCounter}, func(t *testing.T, c *replicatedtest.Cluster) {

@@ -44,7 +44,7 @@ import (
 // them and the input. With limits-divisor=1, which large commands need, a node
 // that falls behind catches up from the log and not from a snapshot. The
 // settings groups, density, lead, replace-dead, first-start and load have no
-// effect, and neither have those of the workload.
+// effect, and neither have those of the workload, or the fields for [Check].
 //
 // A failing input is shrunk and saved in testdata/fuzz/TESTNAME, where go test
 // replays it. Go's own minimizer is off unless -fuzzminimizetime is given. See

@@ -13,6 +13,11 @@ func prepared[A any](t testing.TB, newApp func() A) func() A {
 	if err := private.PrepareState(newApp()); err != nil {
 		t.Fatalf("replicatedtest: %v", err)
 	}
+	return preparing(newApp)
+}
+
+// preparing is prepared for a constructor that has been checked.
+func preparing[A any](newApp func() A) func() A {
 	return func() A {
 		app := newApp()
 		_ = private.PrepareState(app) // it has passed for the first instance

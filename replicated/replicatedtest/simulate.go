@@ -17,12 +17,14 @@ import (
 	"github.com/tenet-go/tenet/internal/check/difference"
 	"github.com/tenet-go/tenet/internal/harness/services/ledger"
 	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/standalone"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Simulation describes an application for [Simulate] and [Fuzz]. App and
-// Command are required. Runs execute concurrently, so the functions must not
+// Simulation describes an application for [Check], [Simulate] and [Fuzz]. App
+// and Command are required. Runs execute concurrently, so the functions must not
 // share mutable state. They must not block, start goroutines, or call
 // t.FailNow.
 type Simulation[A rsm.StateMachine] struct {
@@ -35,14 +37,31 @@ type Simulation[A rsm.StateMachine] struct {
 	// Invariant, unless it is nil, must return nil after each command.
 	Invariant func(A) error
 	// State returns the state as text. Equal states must give equal text. If
-	// State is nil, replicas are compared by the bytes of their snapshots.
+	// State is nil, replicas are compared by the bytes of their snapshots. Check
+	// prefers the digest of an rsm.Digester.
 	State func(A) string
 	// Runs is the number of seeds to try, by default 20. A run takes about 0.1
-	// s. Fuzz ignores it.
+	// s. Only Simulate uses it.
 	Runs int
 	// Settings pins values that the seed would otherwise choose, such as
-	// {"log": "raft", "nodes": "3"}.
+	// {"log": "raft", "nodes": "3"}. Check ignores it.
 	Settings map[string]string
+
+	// The remaining fields are for Check, with which Simulate ends. No cluster
+	// uses them.
+
+	// EdgeValues changes a field in a third of the commands: to 0, -1, a huge
+	// number, an empty value, or a duplicate. Commands must be JSON or text.
+	EdgeValues bool
+	// Valid, unless it is nil, is the validation that precedes a proposal. If it
+	// refuses a command that EdgeValues has changed, the original is used.
+	Valid func(command string) bool
+	// Rejected, unless it is nil, reports whether a result is a rejection. Such a
+	// command must not change the state. See [TypedRejection].
+	Rejected func(result string) bool
+	// Steps is the number of commands to try. The default is 8,000, or 150 for an
+	// rsm.Persistent application, and fewer if their snapshots exceed 4 MiB in all.
+	Steps int
 }
 
 // Simulate runs an application on whole clusters in Tenet's deterministic
@@ -69,24 +88,25 @@ type Simulation[A rsm.StateMachine] struct {
 // When a run fails, Simulate shrinks its plan (the input that reproduces the
 // run) and saves it in testdata/simulation/TESTNAME. Later calls replay the
 // saved plans first. The environment variable TENET_SEED is the first seed, by
-// default 1. See [docs/check/simulation.md].
+// default 1. If the run's commands also fail without a cluster, the report ends
+// with a shrunk list of them, as a call of [Replay]. See [docs/check/simulation.md].
 //
 // An [rsm.LogView] reports the application's own version, and a made-up time that takes
 // steps from a second to a day, so that deadlines pass.
 //
-// A final check restores one snapshot into both a used instance and a new one,
-// and compares the two. A failure of this check saves no plan.
+// After the runs, Simulate makes the checks of [Check], but closes no instance. A
+// failure of those saves no plan.
 //
 // [docs/check/simulation.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/simulation.md
 func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	t.Helper()
-	if s.App == nil || s.Command == nil || s.Runs < 0 {
-		t.Fatal("replicatedtest: expected a Simulation with App, Command, and 0 or more Runs")
+	if s.App == nil || s.Command == nil || s.Runs < 0 || s.Steps < 0 {
+		t.Fatal("replicatedtest: expected a Simulation with App, Command, and 0 or more Runs and Steps")
 	}
-	s.App = prepared(t, s.App)
 	if err := s.check(); err != nil {
 		t.Fatalf("replicatedtest: %v", err)
 	}
+	s.App = preparing(s.App)
 	system := s.system()
 	dir := filepath.Join("testdata", "simulation", regexp.MustCompile(`[^\w-]`).ReplaceAllString(t.Name(), "_"))
 	saved, err := os.ReadDir(dir)
@@ -104,7 +124,7 @@ func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 				t.Logf("%s: %v", name, err)
 			}
 			if v := result.Violation; v != nil {
-				t.Fatalf("%s\nreplayed from %s", explain(system, plan, v), name)
+				t.Fatalf("%s", s.explain(plan, v, "replayed from "+name))
 			}
 		}
 	}
@@ -114,9 +134,8 @@ func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	}
 	totals := search.Run(t.Context())
 	if totals.Violation == nil {
-		if err := s.checkRestore(search.Seed); err != nil {
-			t.Fatalf("violated: snapshots are complete: %v", err)
-		}
+		// Runs restore too rarely to show a Restore that merges, for example.
+		s.search(t, s.keptOpen(), search.Seed)
 		// A test may send only invalid commands on purpose, so this is no failure.
 		if err := s.checkEffect(search.Seed); err != nil {
 			warn(t, err)
@@ -127,9 +146,9 @@ func Simulate[A rsm.StateMachine](t testing.TB, s Simulation[A]) {
 	plan, v := system.Shrink(t.Context(), totals.Plan, totals.Violation)
 	name := filepath.Join(dir, fmt.Sprintf("seed-%d.json", plan.Seed))
 	if err := cmp.Or(os.MkdirAll(dir, 0o777), plan.Showing(v).Save(name)); err != nil {
-		t.Fatalf("%s\nthe plan is not saved: %v", explain(system, plan, v), err)
+		t.Fatalf("%s", s.explain(plan, v, "the plan is not saved: "+err.Error()))
 	}
-	t.Fatalf("%s\nsaved as %s, which this test replays from now on", explain(system, plan, v), name)
+	t.Fatalf("%s", s.explain(plan, v, "saved as "+name+", which this test replays from now on"))
 }
 
 // maxAverageCommand bounds the memory of a run, which can be a thousand times that.
@@ -137,9 +156,8 @@ const maxAverageCommand = 256 << 10
 
 // check finds the mistakes that runs would blame on Apply, or would not survive.
 func (s *Simulation[A]) check() error {
-	a, b := reflect.ValueOf(s.App()), reflect.ValueOf(s.App())
-	if a.Kind() == reflect.Pointer && !a.IsNil() && a.Type().Elem().Size() > 0 && a.Equal(b) {
-		return errors.New("two calls of App return the same pointer, but each node needs its own instance: allocate it within App")
+	if err := s.checkApp(); err != nil {
+		return err
 	}
 	const samples = 100
 	one, other, size := rand.New(rand.NewPCG(1, 1)), rand.New(rand.NewPCG(1, 1)), 0
@@ -157,36 +175,23 @@ func (s *Simulation[A]) check() error {
 	return nil
 }
 
-// checkRestore restores snapshots into instances that have an earlier state, as
-// at a node that has fallen behind. Runs do so too rarely to show a Restore
-// that merges.
-func (s *Simulation[A]) checkRestore(seed uint64) error {
-	r := rand.New(rand.NewPCG(seed, 2))
-	for range 50 {
-		leader, behind, fresh := s.App(), s.App(), s.App()
-		applied := 1 + r.Uint64N(50)
-		all := applied + 1 + r.Uint64N(50)
-		for index := uint64(1); index <= all; index++ {
-			command := s.Command(r)
-			if ledger.Apply(leader, index, command); index <= applied {
-				ledger.Apply(behind, index, command)
-			}
-		}
-		snapshot, err := snapshotOf(leader)
-		if err == nil {
-			err = errors.Join(behind.Restore(bytes.NewReader(snapshot)), fresh.Restore(bytes.NewReader(snapshot)))
-		}
-		if err != nil {
-			return fmt.Errorf("a snapshot after %d commands cannot be written and restored: %w", all, err)
-		}
-		if got, want := s.state(behind), s.state(fresh); got != want {
-			got, want = difference.Texts(got, want)
-			return fmt.Errorf("after Restore of the same snapshot, an instance that had applied %d commands has the state %s, but a new one has %s. "+
-				"So Restore does not replace the whole state: decoders such as json and gob keep the old keys of a map, and fields that the snapshot omits",
-				applied, got, want)
-		}
+// checkApp finds the mistakes of App.
+func (s *Simulation[A]) checkApp() error {
+	app := s.App()
+	if isNil(app) {
+		return errors.New("the function App returns nil, expected a new instance of the application")
 	}
-	return nil
+	a, b := reflect.ValueOf(app), reflect.ValueOf(s.App())
+	if a.Kind() == reflect.Pointer && a.Type().Elem().Size() > 0 && a.Equal(b) {
+		return errors.New("two calls of App return the same pointer, but each node needs its own instance: allocate it within App")
+	}
+	return private.PrepareState(app)
+}
+
+// isNil is false for a nil pointer to a type without state, whose methods may well work.
+func isNil(app any) bool {
+	v := reflect.ValueOf(app)
+	return !v.IsValid() || v.Kind() == reflect.Pointer && v.IsNil() && v.Type().Elem().Size() > 0
 }
 
 func (s *Simulation[A]) state(app A) string {
@@ -221,6 +226,31 @@ func (s *Simulation[A]) app() ledger.App {
 		app.State = func(a rsm.StateMachine) string { return s.State(a.(A)) }
 	}
 	return app
+}
+
+// keptOpen is alone for Simulate, whose callers close their instances themselves.
+func (s *Simulation[A]) keptOpen() standalone.App {
+	app := s.alone()
+	app.KeepOpen = true
+	return app
+}
+
+// explain describes a violation and where its plan is. It adds a shrunk list of commands, if
+// those of the run also fail without a cluster.
+func (s *Simulation[A]) explain(plan sim.Plan, v *sim.Violation, where string) string {
+	app := s.app()
+	app.Transcript = new(ledger.Transcript)
+	text := explain(ledger.SystemOf("application", app), plan, v) + "\n" + where
+
+	alone := s.keptOpen()
+	alone.Rejected = nil // the run has not checked it
+	checker := standalone.New(alone, func(error) {})
+	for _, steps := range app.Transcript.Logs() {
+		if failure := checker.Reduce(steps); failure != nil {
+			return fmt.Sprintf("%s\nwithout a cluster, its commands fail too:\n%v", text, failure)
+		}
+	}
+	return text
 }
 
 // shownEvents is how many of the last events a failure shows without -v.
