@@ -54,7 +54,7 @@ func TestSimulateShowsWhereValuesDiffer(t *testing.T) {
 		"restored states": {simulation{
 			App: func() rsm.StateMachine { return new(merging) }, Command: order,
 			State: func(app rsm.StateMachine) string { return late(app.(*merging).stock) },
-		}, "has the state " + excerpt + ", but a new one has " + excerpt},
+		}, `has the state\s+` + excerpt + ` instead of\s+` + excerpt},
 		"commands": {simulation{
 			App: func() rsm.StateMachine { return new(stock) }, Command: func(*rand.Rand) string { return late(serial.Add(1)) },
 		}, "Command returns " + excerpt + " and " + excerpt},

@@ -1,6 +1,7 @@
 package standalone
 
 import (
+	"hash/crc32"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -81,7 +82,7 @@ func (c *Checker) draw(r *rand.Rand) Step {
 // stepBytes is how many bytes of a fuzzer's input make a step.
 const stepBytes = 16
 
-// maxInputSteps returns the length of the longest list that an input stands for. Go's
+// maxInputSteps returns how many steps an input can choose. Go's
 // fuzzer takes an input that needs 10 s for a hang.
 func (c *Checker) maxInputSteps() int {
 	if c.persistent {
@@ -114,6 +115,12 @@ func (c *Checker) Decode(input []byte) []Step {
 		var s source
 		copy(s.bytes[:], chunk)
 		steps = append(steps, c.draw(rand.New(&s)))
+	}
+	// A mutation changes few commands, so a fuzzer alone tries new ones much more slowly
+	// than Search does. A random tail tries them in the state that the input has reached.
+	r := rand.New(rand.NewPCG(uint64(crc32.ChecksumIEEE(input)), 6))
+	for range c.maxInputSteps() / 4 {
+		steps = append(steps, c.draw(r))
 	}
 	return steps
 }
