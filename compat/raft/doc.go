@@ -1,5 +1,5 @@
 // Package raft has the API of github.com/hashicorp/raft v1.7.3, on Tenet's proved
-// Raft core. It is for applications. A program moves by changing its import:
+// Raft core. It is for applications, which move by changing their import:
 //
 //	import "github.com/tenet-go/tenet/compat/raft"
 //
