@@ -1,5 +1,5 @@
-// Package raft has the API of github.com/hashicorp/raft v1.7.3, on Tenet's proved
-// Raft core. It is for applications, which move by changing their import:
+// Package raft is for applications that were written for hashicorp/raft v1.7.3. It
+// has the same API, on Tenet's proved Raft core. A program changes only its import:
 //
 //	import "github.com/tenet-go/tenet/compat/raft"
 //
