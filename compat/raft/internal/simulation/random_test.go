@@ -51,8 +51,8 @@ func TestRandomRuns(t *testing.T) {
 	for _, feature := range slices.Sorted(maps.Keys(runsWith)) {
 		t.Logf("%6d runs: %s", runsWith[feature], feature)
 	}
-	if *seeds < defaultSeeds {
-		return // too few for statistics
+	if *seeds < 400 {
+		return // with fewer, any change of the host could miss a feature by chance
 	}
 	for _, feature := range features {
 		assert.GreaterOrEqual(t, runsWith[feature], *seeds/20, "few runs reach: %s", feature)

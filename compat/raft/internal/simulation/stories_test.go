@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -148,7 +149,15 @@ func commands(count int) func(*world) {
 	}
 }
 
-func takeSnapshot(w *world) { w.atLeader("a snapshot is taken", (*process).snapshot) }
+func takeSnapshot(w *world) {
+	w.atLeader("a snapshot is taken", func(p *process) error {
+		// After a crash, the snapshot may be there already.
+		if err := p.snapshot(); !errors.Is(err, raft.ErrNothingNewToSnapshot) {
+			return err
+		}
+		return nil
+	})
+}
 
 func transfer(w *world) {
 	w.atLeader("leadership is transferred", func(p *process) error { return p.transfer("") })
