@@ -12,6 +12,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/applier"
 	"github.com/tenet-go/tenet/replicated/internal/backoff"
 	"github.com/tenet-go/tenet/replicated/internal/room"
+	"github.com/tenet-go/tenet/replicated/internal/storedlog"
 )
 
 // This file has what a node does while it lacks disk space or file descriptors.
@@ -91,7 +92,7 @@ func (n *Node) LacksRoom(private.Key) bool {
 
 // Unstored lets a full follower acknowledge entries that the leader sends again.
 func (application) Unstored(_ private.Key, m machine.Machine, message machine.Message, bytes int) int {
-	return unstored(m, message, bytes)
+	return storedlog.Unstored(m, message, bytes)
 }
 
 // droppedEntries returns an error if the log has had no room for entries of the leader. The

@@ -1,4 +1,4 @@
-// Package storedlog reads the entries in the storage of a log that has not started.
+// Package storedlog reads the entries that a log has stored.
 package storedlog
 
 import (

@@ -1,17 +1,17 @@
-package replicated
+package storedlog_test
 
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/paxos"
+	"github.com/tenet-go/tenet/quorum"
 	"github.com/tenet-go/tenet/raft"
+	"github.com/tenet-go/tenet/replicated/internal/storedlog"
 )
 
 func TestOnlyNewEntriesNeedRoom(t *testing.T) {
@@ -33,14 +33,19 @@ func TestOnlyNewEntriesNeedRoom(t *testing.T) {
 		}
 		return m
 	}
+	nodes := []machine.NodeID{1, 2, 3}
+	raftLog, err := raft.New(raft.Config{Voters: nodes})
+	require.NoError(t, err)
+	majority, err := quorum.Majority(nodes...)
+	require.NoError(t, err)
+	paxosLog, err := multipaxos.New(multipaxos.Config{Nodes: majority})
+	require.NoError(t, err)
 	for name, l := range map[string]struct {
-		log     Log
+		log     machine.Protocol
 		message func(term, first, last uint64) machine.Message
-	}{"raft": {Raft, appendRequest}, "multipaxos": {MultiPaxos, accept}} {
+	}{"raft": {raftLog, appendRequest}, "multipaxos": {paxosLog, accept}} {
 		t.Run(name, func(t *testing.T) {
-			protocol, err := l.log(LogConfig{Nodes: []machine.NodeID{1, 2, 3}, ElectionTimeout: time.Second})
-			require.NoError(t, err)
-			follower := protocol.Recover(2, protocol.Empty(2), new(machine.Output))
+			follower := l.log.Recover(2, l.log.Empty(2), new(machine.Output))
 			for _, step := range []struct {
 				what              string
 				term, first, last uint64
@@ -55,7 +60,7 @@ func TestOnlyNewEntriesNeedRoom(t *testing.T) {
 				{"repeated by that leader", 2, 6, 7, 0},
 			} {
 				m := l.message(step.term, step.first, step.last)
-				estimate := application{}.Unstored(private.Key{}, follower, m, len(m.AppendTo(nil)))
+				estimate := storedlog.Unstored(follower, m, len(m.AppendTo(nil)))
 
 				var out machine.Output
 				follower.Step(machine.Receive{From: 1, Message: m}, &out)
