@@ -15,4 +15,4 @@ func TestMain(m *testing.M) {
 
 // FuzzCounter lets the fuzzer choose the requests and faults of a cluster. The
 // safety properties are checked after every event.
-func FuzzCounter(f *testing.F) { drawntest.Fuzz(f, countertest.Evidence().Drawn) }
+func FuzzCounter(f *testing.F) { drawntest.FuzzProgress(f, countertest.Evidence().Drawn) }

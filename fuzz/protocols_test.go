@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/internal/check/feedback"
+	"github.com/tenet-go/tenet/internal/check/protocols/drawntest"
 	"github.com/tenet-go/tenet/internal/check/rerun"
 	"github.com/tenet-go/tenet/internal/check/steps"
 	"github.com/tenet-go/tenet/internal/sample"
@@ -50,19 +51,20 @@ func mainProtocols(f *testing.F) []mainProtocol {
 		{"multipaxos", multipaxosfuzz.Target},
 		{"twopc", twopcfuzz.Target},
 		{"lock", lockfuzz.Target},
-		{"counter", drawnTarget(f, countertest.Evidence())},
-		{"kv", drawnTarget(f, kvtest.Evidence())},
-		{"detector", drawnTarget(f, detectortest.Evidence())},
+		{"counter", drawnTarget(f, countertest.Evidence(), drawntest.Timeouts)},
+		{"kv", drawnTarget(f, kvtest.Evidence(), 0)},
+		{"detector", drawnTarget(f, detectortest.Evidence(), 0)},
 	}
 }
 
 // drawnTarget returns the target of a protocol that has one fixed cluster.
-func drawnTarget(f *testing.F, p *evidence.Protocol) fuzztest.Target {
+func drawnTarget(f *testing.F, p *evidence.Protocol, timeouts int) fuzztest.Target {
 	f.Helper()
 	system, err := p.Drawn()
 	require.NoError(f, err)
 	return fuzztest.Target{
-		System: func(func(int) int) (*explore.System, error) { return system, nil },
+		System:   func(func(int) int) (*explore.System, error) { return system, nil },
+		Timeouts: timeouts,
 	}
 }
 
@@ -76,7 +78,7 @@ func FuzzProtocols(f *testing.F) {
 	feedback.NoMinimizing()
 
 	// The fuzzer takes its inputs in turn, so equal numbers of seeds give each
-	// protocol its share. An ordinary go test runs one seed of each, and
+	// protocol its share. An ordinary go test runs two seeds of each, and
 	// the command that repeats a failure needs them all.
 	rounds := 1
 	if flag.Lookup("test.fuzz").Value.String() != "" {
@@ -90,6 +92,12 @@ func FuzzProtocols(f *testing.F) {
 	for range rounds {
 		for number := range protocols {
 			f.Add(uint8(number), steps.Random(random))
+		}
+	}
+	random = rand.New(rand.NewPCG(seed, 2))
+	for range rounds {
+		for number := range protocols {
+			f.Add(uint8(number), steps.RandomExtended(random))
 		}
 	}
 

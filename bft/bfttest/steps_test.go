@@ -6,4 +6,4 @@ import (
 	"github.com/tenet-go/tenet/internal/check/protocols/drawntest"
 )
 
-func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, Evidence().Drawn) }
+func FuzzSteps(f *testing.F) { drawntest.FuzzProgress(f, Evidence().Drawn) }

@@ -7,4 +7,4 @@ import (
 	"github.com/tenet-go/tenet/internal/check/protocols/drawntest"
 )
 
-func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, countertest.Evidence().Drawn) }
+func FuzzSteps(f *testing.F) { drawntest.FuzzProgress(f, countertest.Evidence().Drawn) }

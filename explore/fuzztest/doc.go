@@ -31,10 +31,22 @@
 //     let a node fall behind, heal.
 //   - Disks: stall, crash and restart, crash before the next sync.
 //
+// An extended input, which half of the seeds are, begins with a mark of four bytes,
+// four more bytes for choose, and a byte that selects the nodes that stay partitioned
+// in the calm phase. A basic input follows, which may also have these steps:
+//
+//   - Time: let up to four timeouts pass; serve up to 16 requests while the clocks
+//     advance.
+//   - Faults that last until a step heals them: a node stays down, a disk stays
+//     stalled, a link loses messages in one direction or in both.
+//
 // Nodes are counted from the leader. Without elections, that is the node with the
 // latest request or timeout. A step skips the events that are not possible, such
 // as a crash beyond the bound. A failure is shrunk first by steps, and then by
 // events.
+//
+// Each run ends with a calm phase, which checks the liveness properties. See
+// [Target.Timeouts].
 //
 // Besides new branches, the fuzzer keeps an input that reaches a new reachability
 // goal, a new pair of consecutive actions at a node, or a new value of

@@ -14,13 +14,15 @@ import (
 	"github.com/tenet-go/tenet/internal/check/rerun"
 	"github.com/tenet-go/tenet/internal/check/steps"
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // Target is a protocol for [Steps]. Only System is required.
 type Target struct {
 	// System builds the system of one run. To let the input select the cluster
 	// size and the features, it calls choose, which returns a number below n. n is
-	// at most 256, and all choices together have 32 bits.
+	// at most 256, and all choices together have 64 bits. Choices after the first
+	// 32 bits are 0 in a basic input.
 	System func(choose func(n int) int) (*explore.System, error)
 
 	// Leads reports whether a running node considers itself the leader.
@@ -35,6 +37,28 @@ type Target struct {
 	// input that reaches a new abstract state counts as new coverage. Aim for some
 	// hundred values: with too many, every input is new.
 	State func(*explore.World) uint64
+
+	// Timeouts is the bound of the calm phase that ends each run: within that many
+	// timeouts after the last fault, each liveness property must hold, and new
+	// requests must complete. In one timeout, every pending timer fires unless it is
+	// restarted first, and clocks advance by two units. Lost messages stay lost.
+	//
+	// With 0, a run fails only if all faults have healed, nothing can happen any
+	// more, and a liveness property is false. A negative value skips the calm phase.
+	Timeouts int
+	// Tolerates reports whether the protocol must make progress from state w while
+	// the lost nodes stay partitioned. Liveness properties and NewRequests see such
+	// nodes as down. It is asked again before a run fails, and the partition heals
+	// if it then says no. If it is nil, all faults heal. It requires Timeouts.
+	Tolerates func(w *explore.World, lost []machine.NodeID) bool
+	// NewRequests selects those of w.Ghost.Offers that clients make in the calm
+	// phase, once the liveness properties have held. One request of each Go type of
+	// operation must complete, in at most four attempts that nodes accept. A type
+	// whose offers run out before that is not checked. It requires Timeouts.
+	NewRequests func(w *explore.World) []explore.Offer
+	// Completes reports whether a step of the node that has accepted a new request
+	// completes it. If it is nil, any reply to the request does.
+	Completes func(machine.Request, *explore.Step) bool
 }
 
 // shrinkTime is well below the 10 s after which the fuzzer kills a worker.
@@ -42,9 +66,10 @@ const shrinkTime = 3 * time.Second
 
 // Steps fuzzes a protocol in steps such as "elect this node" or "crash before the
 // sync". It checks the safety properties after each event, and keeps to the system's
-// bounds. A run has at most 40 steps and 600 events. The fuzzer starts from 256
-// random inputs, which the environment variable TENET_SEED selects. Without -fuzz or
-// -run, the test runs 32 of them.
+// bounds. A run has at most 40 steps and 600 events. Then a calm phase checks the
+// liveness properties: see [Target.Timeouts]. The fuzzer starts from 512 random
+// inputs, which the environment variable TENET_SEED selects. Without -fuzz or -run,
+// the test runs 64 of them.
 //
 // A failure is shrunk for up to 3 seconds. It prints the run, the property, the path
 // of a picture in the temporary directory, and the command that replays it.
@@ -56,12 +81,15 @@ func Steps(f *testing.F, target Target) {
 	saved := rerun.Command("^" + f.Name() + "$")
 	commands := map[string]string{}
 	seed := sample.Seed(f)
-	random := rand.New(rand.NewPCG(seed, 1))
-	for i := range seedCount() {
-		data := steps.Random(random)
-		f.Add(data)
-		pattern := fmt.Sprintf("^%s$/^seed#%d$", f.Name(), i)
-		commands[string(data)] = fmt.Sprintf("TENET_SEED=%d %s", seed, rerun.Command(pattern))
+	// Users replay seeds by their numbers, so the basic ones keep theirs.
+	for format, generate := range []func(*rand.Rand) []byte{steps.Random, steps.RandomExtended} {
+		random := rand.New(rand.NewPCG(seed, uint64(1+format)))
+		for i := range seedCount() {
+			data := generate(random)
+			f.Add(data)
+			pattern := fmt.Sprintf("^%s$/^seed#%d$", f.Name(), format*allSeeds+i)
+			commands[string(data)] = fmt.Sprintf("TENET_SEED=%d %s", seed, rerun.Command(pattern))
+		}
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		failure, err := steps.Target(target).Run(steps.Decode(data))
@@ -77,11 +105,14 @@ func Steps(f *testing.F, target Target) {
 	})
 }
 
-// seedCount keeps an ordinary go test short.
+// allSeeds is the number of seeds of each format.
+const allSeeds = 256
+
+// seedCount returns how many of them run. It keeps an ordinary go test short.
 func seedCount() int {
 	for _, name := range []string{"test.fuzz", "test.run"} {
 		if flag.Lookup(name).Value.String() != "" {
-			return 256
+			return allSeeds
 		}
 	}
 	return 32

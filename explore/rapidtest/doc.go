@@ -15,5 +15,6 @@
 // (-rapid.seed), and a failure to rerun (-rapid.failfile). [Options.Weights]
 // sets how often each kind of event is chosen.
 //
-// [Steps] draws larger steps, which reach deeper states than single events.
+// [Steps] draws larger steps, which reach deeper states than single events. It
+// also checks liveness properties, in a calm phase at the end of each run.
 package rapidtest

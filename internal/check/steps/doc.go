@@ -5,4 +5,6 @@
 // A step stands for any number of events. It does nothing where it is not possible,
 // so every list of steps is a run, and keeps most of its meaning when a step is
 // added or removed. The events obey all bounds of the system.
+//
+// After the steps comes a calm phase, in which the system must show progress.
 package steps

@@ -18,29 +18,50 @@ type Failure struct {
 	System    *explore.System
 	Violation *explore.Violation
 
-	target Target
-	steps  []Step
+	run   *run // the one that ends with Violation
+	input Input
 }
 
 // Shrink removes steps, and then single events, as long as the same property is
 // violated. When ctx ends, it keeps the best result so far.
 func (f *Failure) Shrink(ctx context.Context) {
-	f.steps = reduce(ctx, f.steps, func(steps []Step) bool {
-		return f.adopt(f.target.play(f.System, steps, newObserver(f.System, nil)).violation)
-	})
+	target := f.run.target
+	fails := func(in Input) bool {
+		return ctx.Err() == nil && f.adopt(target.playToEnd(f.System, in, newObserver(f.System, nil)))
+	}
+	if f.input.Lost != 0 && fails(Input{Steps: f.input.Steps}) {
+		f.input.Lost = 0
+	}
+	f.input.Steps = reduce(ctx, f.input.Steps, func(steps []Step) bool { return fails(Input{Steps: steps, Lost: f.input.Lost}) })
+
 	var events []explore.Event
-	for _, t := range f.Violation.Run.Transitions {
+	for _, t := range f.Violation.Run.Transitions[:f.run.length()] {
 		events = append(events, t.Event)
 	}
-	reduce(ctx, events, func(events []explore.Event) bool { return f.adopt(replay(f.System, events)) })
+	reduce(ctx, events, func(events []explore.Event) bool {
+		// Without some of its events, a calm phase would not be fair. So it runs anew.
+		if f.run.isStall() {
+			return f.adopt(target.replayStall(f.System, events, f.run.calm))
+		}
+		return f.adopt(target.replay(f.System, events))
+	})
 }
 
-// adopt keeps v if it violates the same property and is no longer, and reports that.
-func (f *Failure) adopt(v *explore.Violation) bool {
-	if v == nil || v.Property != f.Violation.Property || len(v.Run.Transitions) > len(f.Violation.Run.Transitions) {
+// length is the number of events that lead to the violation or the stall.
+func (r *run) length() int {
+	if r.isStall() {
+		return r.calm.start
+	}
+	return r.events
+}
+
+// adopt keeps r if it violates the same property and is no longer, and reports that.
+func (f *Failure) adopt(r *run) bool {
+	if r.violation == nil || r.violation.Property != f.Violation.Property || r.length() > f.run.length() {
 		return false
 	}
-	f.Violation = v
+	f.run = r
+	f.Violation = r.violation
 	return true
 }
 
@@ -61,34 +82,41 @@ func reduce[T any](ctx context.Context, list []T, fails func([]T) bool) []T {
 }
 
 // replay lets those of the events happen that are possible.
-func replay(system *explore.System, events []explore.Event) *explore.Violation {
-	course, v := schedule.Begin(system, nil)
+func (t Target) replay(system *explore.System, events []explore.Event) *run {
+	r := begin(t, system, newObserver(system, nil))
+	r.limit = len(events)
 	for _, e := range events {
-		if v != nil {
-			break
-		}
 		possible := true
 		if e.Kind == explore.Ask {
-			e, possible = offered(course.World(), e)
+			e, possible = offered(r.world(), e)
 		}
-		if possible && enabled(system, course.World(), e) {
-			v, _ = course.Try(e)
+		place := system.Place(e.Node)
+		if !possible || r.do(place, e) == nil || e.Kind != explore.Deliver && e.Kind != explore.Drop {
+			continue
+		}
+		h := &r.hosts[place]
+		if at := indexOf(h.inFlight, e.Envelope); at >= 0 {
+			h.inFlight = slices.Delete(h.inFlight, at, at+1)
 		}
 	}
-	return v
+	return r
 }
 
 // Report writes a picture to a temporary file, and returns the text of the failure.
 // The summary comes last, where a terminal leaves it visible.
 func (f *Failure) Report() string {
 	var b strings.Builder
-	_ = schedule.Report(&b, f.Violation, "") // a Builder has no errors
+	if f.run.isStall() {
+		f.run.reportStall(&b)
+	} else {
+		_ = schedule.Report(&b, f.Violation, "") // a Builder has no errors
+	}
 	fmt.Fprintf(&b, "\nsystem:   %s", f.System.Name)
 	if f.System.Bounds != nil {
 		fmt.Fprintf(&b, " (%v)", f.System.Bounds)
 	}
 	b.WriteString("\nsteps, of which only the events above are needed:\n")
-	for _, s := range f.steps {
+	for _, s := range f.input.Steps {
 		fmt.Fprintf(&b, "  %v\n", s.Kind) // the events show what Node and Variant have selected
 	}
 	fmt.Fprintf(&b, "property: %s\n", f.Violation.Property)

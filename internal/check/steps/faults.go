@@ -4,9 +4,57 @@ import "github.com/tenet-go/tenet/explore"
 
 // This file has the steps that start and end faults.
 
+// heal ends partitions and stalls. Several steps do that on their way.
 func (r *run) heal(Step) {
 	for i := range r.hosts {
 		r.hosts[i].side, r.hosts[i].stalled = false, false
+	}
+}
+
+// repair also ends the faults that last: stopped nodes, jammed disks and broken links.
+func (r *run) repair(s Step) {
+	r.heal(s)
+	for place := range r.hosts {
+		h := &r.hosts[place]
+		h.deafTo = nil
+		h.jammed = false
+		if h.stopped {
+			r.do(place, explore.Event{Kind: explore.Recover})
+			h.stopped = false
+		}
+	}
+}
+
+// stop crashes a node, which stays down. The node that was stopped before restarts,
+// because few protocols do anything without a majority.
+func (r *run) stop(s Step) {
+	place := r.place(s.Node)
+	for other := range r.hosts {
+		if r.hosts[other].stopped && other != place {
+			r.crash(other, 0)
+		}
+	}
+	kept := s.Variant % (r.node(place).UnsyncedRecords() + 1)
+	if r.do(place, explore.Event{Kind: explore.Crash, Kept: kept}) != nil {
+		r.hosts[place].stopped = true
+	}
+}
+
+// jam replaces any earlier jam.
+func (r *run) jam(s Step) {
+	for i := range r.hosts {
+		r.hosts[i].jammed = i == r.place(s.Node)
+	}
+}
+
+// breakLink loses the messages from one node to another. With an odd variant, it
+// also loses those in the other direction.
+func (r *run) breakLink(s Step) {
+	from := r.place(s.Node)
+	to := r.place(s.Node + 1 + s.Variant/2%max(1, len(r.hosts)-1))
+	r.hosts[to].deafTo = append(r.hosts[to].deafTo, from)
+	if s.Variant%2 == 1 {
+		r.hosts[from].deafTo = append(r.hosts[from].deafTo, to)
 	}
 }
 
@@ -100,4 +148,5 @@ func (r *run) crash(place, variant int) {
 	r.do(place, explore.Event{Kind: explore.Crash, Kept: variant % (r.node(place).UnsyncedRecords() + 1)})
 	r.do(place, explore.Event{Kind: explore.Recover})
 	r.hosts[place].stalled = false
+	r.hosts[place].stopped = false
 }

@@ -25,8 +25,12 @@ func TestInputsKeepTheirMeaning(t *testing.T) {
 		target := targets[d.CmdArgs[0].Key]
 		if d.Cmd == "checksum" {
 			sum, random := crc32.NewIEEE(), rand.New(rand.NewPCG(1, 1))
+			generate := Random
+			if d.HasArg("extended") {
+				generate = RandomExtended
+			}
 			for range 32 {
-				_, err := io.WriteString(sum, transcript(t, target, Random(random)))
+				_, err := io.WriteString(sum, transcript(t, target, generate(random)))
 				require.NoError(t, err)
 			}
 			return fmt.Sprintf("%08x", sum.Sum32())

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/internal/check/feedback"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // observer reports the features of a run to Go's fuzzer: reachability goals, abstract
@@ -15,6 +16,8 @@ type observer struct {
 	unreached []explore.Property
 	// last has the hash of each node's last action.
 	last []uint64
+	// refused, if not nil, is called for each request that a node refuses.
+	refused func(*explore.Node, machine.Op)
 }
 
 func newObserver(system *explore.System, abstract func(*explore.World) uint64) *observer {
@@ -27,6 +30,13 @@ func (o *observer) event(place int, step *explore.Step) {
 	action := feedback.Text(string(step.Action))
 	o.feedback.Report(feedback.Combine(o.last[place], action))
 	o.last[place] = action
+}
+
+// refusal is called for each event that a node refuses.
+func (o *observer) refusal(n *explore.Node, e explore.Event) {
+	if o.refused != nil && e.Kind == explore.Ask {
+		o.refused(n, e.Request.Op)
+	}
 }
 
 // state is called after each step.

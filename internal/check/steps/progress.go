@@ -116,7 +116,7 @@ func (r *run) turn(place, from int, done condition) bool {
 func (r *run) next(place, from int) *explore.Step {
 	h := &r.hosts[place]
 	step := r.receive(place, from)
-	if step == nil && !h.stalled && len(r.node(place).Unsynced) > 0 {
+	if step == nil && !h.stalled && !h.jammed && len(r.node(place).Unsynced) > 0 {
 		step = r.do(place, explore.Event{Kind: explore.Persist})
 	}
 	if step == nil && h.unflushed {
@@ -138,10 +138,14 @@ func (r *run) receive(place, from int) *explore.Step {
 			continue
 		}
 		var step *explore.Step
-		if r.hosts[sender].side == h.side {
-			step = r.do(place, explore.Event{Kind: explore.Deliver, Envelope: e})
+		delivery := explore.Event{Kind: explore.Deliver, Node: e.To, Envelope: e}
+		connected := r.hosts[sender].side == h.side && !slices.Contains(h.deafTo, sender)
+		if connected {
+			step = r.do(place, delivery)
 		}
-		if step == nil && r.system.Network == explore.Ordered {
+		// The calm phase loses no message because a guard puts it off.
+		putOff := step == nil && r.calm != nil && connected && !enabled(r.system, r.world(), delivery)
+		if putOff || step == nil && r.system.Network == explore.Ordered {
 			i++
 			continue
 		}

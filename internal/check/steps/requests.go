@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/internal/check/feedback"
 )
 
 // This file has the steps of clients.
@@ -15,6 +16,18 @@ const maxAttempts = 4
 func (r *run) serve(s Step) {
 	r.request(s)
 	r.settle(s)
+}
+
+// load serves up to 16 requests while the clocks advance and no timer fires, so that
+// a sequence such as begin, enlist, commit gets far. It stops within the last one.
+func (r *run) load(s Step) {
+	for i := range 1 + s.Variant {
+		r.drain()
+		r.tickAll()
+		operands := int(feedback.Combine(uint64(s.Node), uint64(r.events+i)) % (Nodes * Variants))
+		r.request(Step{Node: operands / Variants, Variant: operands % Variants})
+	}
+	r.advance(Step{Variant: s.Node})
 }
 
 // request goes to the leader, which it elects if there is none. In a protocol without

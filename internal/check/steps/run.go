@@ -3,9 +3,10 @@ package steps
 import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/schedule"
+	"github.com/tenet-go/tenet/machine"
 )
 
-// maxEvents ends a run.
+// maxEvents ends the steps of a run.
 const maxEvents = 600
 
 // run is a run in progress. It names nodes by their places in the system.
@@ -15,7 +16,10 @@ type run struct {
 	course    *schedule.Course
 	observer  *observer
 	violation *explore.Violation
-	events    int
+	// events counts the events, and limit ends them.
+	events, limit int
+	// calm is nil before the calm phase.
+	calm *calm
 
 	hosts []host
 	// leader is the node that was elected last. Without elections, it is the node
@@ -34,10 +38,17 @@ type host struct {
 	stalled bool
 	// unflushed means that the node had input since its last flush.
 	unflushed bool
+	// stopped and jammed mean that the node stays down, and that its disk stays
+	// stalled, even if another step heals the network on its way.
+	stopped, jammed bool
+	// deafTo are the places of the nodes whose messages do not arrive.
+	deafTo []int
+	// due are the timers that have yet to fire in the current timeout.
+	due []machine.Timer
 }
 
 func begin(t Target, system *explore.System, o *observer) *run {
-	r := &run{target: t, system: system, observer: o, hosts: make([]host, len(system.Nodes))}
+	r := &run{target: t, system: system, observer: o, limit: maxEvents, hosts: make([]host, len(system.Nodes))}
 	r.course, r.violation = schedule.Begin(system, nil)
 	for place, inbox := range r.world().Inboxes {
 		for i := range inbox.Len() {
@@ -47,7 +58,7 @@ func begin(t Target, system *explore.System, o *observer) *run {
 	return r
 }
 
-func (r *run) over() bool                   { return r.violation != nil || r.events >= maxEvents }
+func (r *run) over() bool                   { return r.violation != nil || r.events >= r.limit }
 func (r *run) world() *explore.World        { return r.course.World() }
 func (r *run) node(place int) *explore.Node { return r.world().Nodes[place] }
 
@@ -69,6 +80,7 @@ func (r *run) do(place int, e explore.Event) *explore.Step {
 	}
 	t, ok := r.system.Try(r.world(), e)
 	if !ok {
+		r.observer.refusal(r.node(place), e)
 		return nil
 	}
 	r.events++
@@ -76,6 +88,10 @@ func (r *run) do(place int, e explore.Event) *explore.Step {
 		return nil
 	}
 	r.observer.event(place, t.Step)
+	r.hosts[place].noteTimers(t.Step)
+	if r.calm != nil {
+		r.noteResults(t.Step)
+	}
 	for _, sent := range t.Sends {
 		if to := r.system.Place(sent.To); to >= 0 {
 			r.hosts[to].inFlight = append(r.hosts[to].inFlight, sent)

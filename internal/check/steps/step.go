@@ -29,9 +29,17 @@ const (
 	Stall
 	Restart
 	CrashBeforeSync
+
+	// Only extended inputs have the following kinds.
+
+	Wait
+	Stop
+	BreakLink
+	Jam
+	Load
 )
 
-// kinds describes each kind. The weights add up to Codes. They are part of the
+// kinds describes each kind. The weights add up to AllCodes. They are part of the
 // encoding: changing one changes the meaning of saved inputs.
 var kinds = [...]struct {
 	name   string
@@ -48,7 +56,7 @@ var kinds = [...]struct {
 	AwaitResult:     {"deliver until the next result", 3, (*run).awaitResult},
 	Fire:            {"fire a timer", 4, (*run).fire},
 	Tick:            {"advance the clocks", 2, (*run).tick},
-	Heal:            {"heal the network and the disks", 3, (*run).heal},
+	Heal:            {"heal the network and the disks", 3, (*run).repair},
 	Isolate:         {"isolate a node", 2, (*run).isolate},
 	FallBehind:      {"let a node fall behind", 2, (*run).fallBehind},
 	Partition:       {"move a node across the partition", 1, (*run).partition},
@@ -57,30 +65,38 @@ var kinds = [...]struct {
 	Stall:           {"stall a disk", 1, (*run).stall},
 	Restart:         {"crash and restart a node", 2, (*run).restart},
 	CrashBeforeSync: {"crash a node before its next sync", 2, (*run).crashBeforeSync},
+	Wait:            {"let timeouts pass", 4, (*run).wait},
+	Stop:            {"crash a node, and leave it down", 2, (*run).stop},
+	BreakLink:       {"break a link", 2, (*run).breakLink},
+	Jam:             {"stall a disk, and leave it stalled", 1, (*run).jam},
+	Load:            {"serve several requests", 3, (*run).load},
 }
 
 func (k Kind) String() string { return kinds[k].name }
 
-// The numbers of values of the parts of a step.
+// The numbers of values of the parts of a step. The codes from Codes to AllCodes
+// are those of extended inputs.
 const (
 	Codes    = 64
+	AllCodes = 76
 	Nodes    = 12
 	Variants = 16
 )
 
-// KindOf returns the kind for a number below Codes. Useful kinds have more numbers.
+// KindOf returns the kind for a number below AllCodes. Useful kinds have more numbers.
 func KindOf(code int) Kind { return byCode[code] }
 
-var byCode = func() (all [Codes]Kind) {
+var byCode = func() (all [AllCodes]Kind) {
 	var list []Kind
 	for k := range kinds {
 		list = append(list, slices.Repeat([]Kind{Kind(k)}, kinds[k].weight)...)
 	}
 	// Generators prefer the lowest and highest numbers, so spread the kinds.
 	const stride = 25
-	for code := range all {
+	for code := range Codes {
 		all[code] = list[code*stride%Codes]
 	}
+	copy(all[Codes:], list[Codes:])
 	return all
 }()
 

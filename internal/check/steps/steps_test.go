@@ -42,7 +42,7 @@ func find(t *testing.T, target Target) *Failure {
 // pass runs an input that must not violate a property.
 func pass(t *testing.T, target Target, in Input) *run {
 	t.Helper()
-	system, err := target.build(in.Choices)
+	system, err := target.Build(in.Choices)
 	require.NoError(t, err)
 	r := target.play(system, in.Steps, newObserver(system, nil))
 	require.Nil(t, r.violation)
@@ -116,7 +116,7 @@ func TestAnInsertedByteChangesAtMostTwoSteps(t *testing.T) {
 
 func TestTheWeightsUseAllCodes(t *testing.T) {
 	var codes [len(kinds)]int
-	for code := range Codes {
+	for code := range AllCodes {
 		codes[KindOf(code)]++
 	}
 	for k := range kinds {
@@ -138,8 +138,9 @@ func TestWrongTargets(t *testing.T) {
 		"set both or neither": {System: choosing(nil).System, Leads: func(*explore.Node) bool { return false }},
 		"choose(0)":           choosing(nil, 0),
 		"choose(257)":         choosing(nil, 257),
-		"more than 32 bits":   choosing(nil, 256, 256, 256, 256, 2),
-		"returns no nodes":    choosing(nil, 256, 256, 256, 256, 1),
+		"set it to a bound":   {System: choosing(nil).System, NewRequests: func(*explore.World) []explore.Offer { return nil }},
+		"more than 64 bits":   choosing(nil, 256, 256, 256, 256, 256, 256, 256, 256, 2),
+		"returns no nodes":    choosing(nil, 256, 256, 256, 256, 256, 256, 256, 256, 1),
 		"System: broken":      choosing(errors.New("broken")),
 	} {
 		_, err := target.Run(Input{})

@@ -6,6 +6,7 @@ import (
 	"math/bits"
 
 	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // Target has the fields of fuzztest.Target.
@@ -14,38 +15,66 @@ type Target struct {
 	Leads                      func(*explore.Node) bool
 	ElectionTimer, LeaderTimer string
 	State                      func(*explore.World) uint64
+	Timeouts                   int
+	Tolerates                  func(w *explore.World, lost []machine.NodeID) bool
+	NewRequests                func(*explore.World) []explore.Offer
+	Completes                  func(machine.Request, *explore.Step) bool
 }
 
 // Run runs an input, and reports the states of the run to Go's fuzzer. It returns nil
 // if all properties hold. An error means that the target is wrong.
 func (t Target) Run(in Input) (*Failure, error) {
-	system, err := t.build(in.Choices)
-	if err != nil {
-		return nil, err
-	}
-	v := t.play(system, in.Steps, newObserver(system, t.State)).violation
-	if v == nil {
-		return nil, nil
-	}
-	return &Failure{System: system, Violation: v, target: t, steps: in.Steps}, nil
+	_, failure, err := t.Trace(in, nil)
+	return failure, err
 }
 
-// build returns the system that the choices select.
-func (t Target) build(choices uint32) (*explore.System, error) {
+// Trace is a run and its system.
+type Trace struct {
+	System *explore.System
+	Run    explore.Run
+	// Lost are the nodes that stayed partitioned in the calm phase.
+	Lost []machine.NodeID
+}
+
+// Trace is like Run, but also returns the run. It calls refused, unless that is
+// nil, for each request that a node refuses.
+func (t Target) Trace(in Input, refused func(*explore.Node, machine.Op)) (Trace, *Failure, error) {
+	system, err := t.Build(in.Choices)
+	if err != nil {
+		return Trace{}, nil, err
+	}
+	o := newObserver(system, t.State)
+	o.refused = refused
+	r := t.playToEnd(system, in, o)
+	trace := Trace{System: system, Run: r.course.Run()}
+	if r.calm != nil {
+		trace.Lost = r.calm.lost
+	}
+	if r.violation == nil {
+		return trace, nil, nil
+	}
+	return trace, &Failure{System: system, Violation: r.violation, run: r, input: in}, nil
+}
+
+// Build returns the system that the choices select.
+func (t Target) Build(choices uint64) (*explore.System, error) {
 	if t.System == nil {
 		return nil, errors.New("the target has no System")
 	}
 	if (t.Leads == nil) != (t.ElectionTimer == "") {
 		return nil, errors.New("the target has only one of Leads and ElectionTimer: set both or neither")
 	}
+	if t.Timeouts <= 0 && (t.Tolerates != nil || t.NewRequests != nil) {
+		return nil, fmt.Errorf("the target has Tolerates or NewRequests, but Timeouts is %d: set it to a bound such as 20", t.Timeouts)
+	}
 	var misuse error
-	left := 32
+	left := 64
 	system, err := t.System(func(n int) (choice int) {
 		switch width := bits.Len(uint(n - 1)); {
 		case n < 1 || n > 256:
 			misuse = fmt.Errorf("it calls choose(%d), expected 1 to 256", n)
 		case width > left:
-			misuse = errors.New("its choices need more than 32 bits: make fewer")
+			misuse = errors.New("its choices need more than 64 bits: make fewer")
 		default:
 			choice = int(choices%(1<<width)) % n
 			choices, left = choices>>width, left-width
@@ -59,6 +88,19 @@ func (t Target) build(choices uint32) (*explore.System, error) {
 		return nil, errors.New("the target's System returns no nodes")
 	}
 	return system, nil
+}
+
+// playToEnd takes the steps, and then runs the calm phase.
+func (t Target) playToEnd(system *explore.System, in Input, o *observer) *run {
+	r := t.play(system, in.Steps, o)
+	var lost []machine.NodeID
+	for n := range system.Nodes {
+		if in.Lost>>n&1 == 1 {
+			lost = append(lost, system.Nodes[r.place(n)])
+		}
+	}
+	r.finish(lost)
+	return r
 }
 
 // play takes the steps until one violates a property.

@@ -7,4 +7,4 @@ import (
 	"github.com/tenet-go/tenet/kv/eventual/eventualtest"
 )
 
-func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, eventualtest.Evidence().Drawn) }
+func FuzzSteps(f *testing.F) { drawntest.FuzzProgress(f, eventualtest.Evidence().Drawn) }

@@ -7,4 +7,4 @@ import (
 	"github.com/tenet-go/tenet/twopc/paxoscommit/paxoscommittest"
 )
 
-func FuzzSteps(f *testing.F) { drawntest.Fuzz(f, paxoscommittest.Evidence().Drawn) }
+func FuzzSteps(f *testing.F) { drawntest.FuzzProgress(f, paxoscommittest.Evidence().Drawn) }

@@ -66,6 +66,10 @@ type Config struct {
 	// MaxInflight limits the entries in flight to a follower, MaxEntries those
 	// of one message. 0 means the default of multipaxos.Config.
 	MaxInflight, MaxEntries int
+	// MaxInflightSize and MaxWaiting set MaxInflightBytes and MaxWaitingBytes to
+	// the size of that many commands. 0 means the default. The specification has
+	// neither limit.
+	MaxInflightSize, MaxWaiting int
 	// TrailingEntries is how many votes before a snapshot the log keeps.
 	TrailingEntries uint64
 
@@ -163,6 +167,7 @@ func (c *Config) life(id machine.NodeID) uint64 {
 func (c *Config) newProtocol(nodes quorum.System, join uint64) (*multipaxos.Protocol, error) {
 	config := multipaxos.Config{
 		Nodes: nodes, Join: join, MaxMessageBytes: c.MaxEntries * entryBytes, MaxInflightEntries: uint64(c.MaxInflight),
+		MaxInflightBytes: c.MaxInflightSize * entryBytes, MaxWaitingBytes: c.MaxWaiting * entryBytes,
 		ChunkBytes: 1, TrailingEntries: c.TrailingEntries, NoTrailingEntries: c.TrailingEntries == 0,
 	}
 	if c.Lease == 0 {
@@ -285,6 +290,8 @@ func (c Config) String() string {
 	t.Addf(c.Heartbeats, "heartbeats")
 	t.Addf(c.LeaderTimeouts, "leader timeouts")
 	t.Addf(c.QuorumTimeouts, "quorum timeouts")
+	t.Addf(c.MaxInflightSize > 0, "%d bytes in flight", c.MaxInflightSize*entryBytes)
+	t.Addf(c.MaxWaiting > 0, "%d bytes waiting", c.MaxWaiting*entryBytes)
 	t.Count(c.Commands, "command")
 	t.Addf(c.Attempts > 1, "%d attempts each", c.Attempts)
 	t.Count(c.Reads, "read")

@@ -131,6 +131,9 @@ func Register(c RegisterConfig) (*explore.System, error) {
 	return s, nil
 }
 
+// RegisterConfigOf returns the configuration of a register's system.
+func RegisterConfigOf(w *explore.World) *RegisterConfig { return w.Ghost.(*writers).config }
+
 // first returns the nodes that keep the register at first.
 func (c RegisterConfig) first() (quorum.System, error) {
 	if c.Weights == nil {

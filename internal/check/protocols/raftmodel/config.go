@@ -79,6 +79,10 @@ type Config struct {
 	// MaxInflight limits the entries in flight to a follower, MaxEntries those
 	// of one message. 0 means the default of raft.Config.
 	MaxInflight, MaxEntries int
+	// MaxInflightSize and MaxUncommitted set MaxInflightBytes and
+	// MaxUncommittedBytes to the size of that many commands. 0 means the default.
+	// The specification has neither limit.
+	MaxInflightSize, MaxUncommitted int
 	// TrailingEntries is how many entries before a snapshot the log keeps.
 	TrailingEntries uint64
 
@@ -295,6 +299,8 @@ func (c Config) String() string {
 	t.Addf(c.Witnesses > 0, "%d of the members witnesses", c.Witnesses)
 	t.Addf(c.Changes != nil, "changes to %v", c.Changes)
 	t.Addf(c.Quiet, "quiet")
+	t.Addf(c.MaxInflightSize > 0, "%d bytes in flight", c.MaxInflightSize*entryBytes)
+	t.Addf(c.MaxUncommitted > 0, "%d bytes uncommitted", c.MaxUncommitted*entryBytes)
 	t.Addf(c.Lease > 0, "lease %d, drift %d, clocks to %d and %d apart", c.Lease, c.Drift, c.Until, c.Apart)
 	t.Addf(c.Sides != nil, "terms among %v", c.Sides)
 	t.Addf(c.Prompt, "no stale requests, no delivery during a write")

@@ -78,6 +78,9 @@ func relation(s, leader *replog.State) (hash uint64) {
 	return hash
 }
 
+// Limit chooses a limit of one, two or five commands, or 0 for the default.
+func Limit(choose func(int) int) int { return []int{0, 1, 2, 5}[choose(4)] }
+
 // Changes returns memberships among at least three nodes. For each of the kinds, one
 // has the last node as a member of that kind.
 func Changes(nodes int, kinds ...replog.Kind) [][]replog.Member {

@@ -18,6 +18,10 @@ var Target = fuzztest.Target{
 	ElectionTimer: multipaxos.ElectionTimer.String(),
 	LeaderTimer:   multipaxos.LeaderTimer.String(),
 	State:         logstate.Abstract,
+	Timeouts:      logstate.Timeouts,
+	Tolerates:     tolerates,
+	NewRequests:   newRequests,
+	Completes:     logstate.Completes,
 }
 
 // plenty is a bound that no run reaches.
@@ -43,11 +47,15 @@ func system(choose func(int) int) (*explore.System, error) {
 	if choose(4) == 1 {
 		c.Lease, c.Drift, c.ClocksApart, c.MaxClock = 3, 2, 1, plenty
 	}
+	// The choices above have 26 bits. Those after 32 bits are 0 in basic inputs.
+	choose(1 << 6)
+	c.MaxWaiting, c.MaxInflightSize = logstate.Limit(choose), logstate.Limit(choose)
 	s, err := multipaxosmodel.System(c)
 	if err != nil {
 		return nil, err
 	}
 	s.Properties = append(s.Properties, invariants...)
+	s.Properties = append(s.Properties, logstate.Progress(progress))
 	return s, nil
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 // Target lets an input choose the cluster and its features.
-var Target = fuzztest.Target{System: system}
+var Target = fuzztest.Target{System: system, Timeouts: 20, Tolerates: tolerates, NewRequests: newRequests}
 
 // plenty is a bound that no run reaches.
 const plenty = 1000
@@ -23,10 +23,15 @@ func system(choose func(int) int) (*explore.System, error) {
 	if choose(3) != 0 {
 		return register(paxosmodel.RegisterConfig{Nodes: nodes, Phase1: phase1, Phase2: phase2}, choose)
 	}
-	return paxosmodel.System(paxosmodel.Config{
+	s, err := paxosmodel.System(paxosmodel.Config{
 		Acceptors: nodes, Phase1: phase1, Phase2: phase2, Proposers: 1 + choose(3), Clients: 4,
 		Losing: bounds.Nodes(1, choose(2)), Crashes: plenty,
 	})
+	if err != nil {
+		return nil, err
+	}
+	excuse(s, paxosmodel.ClientsAreTold, func(w *explore.World) bool { return !canDecide(w, nil) })
+	return s, nil
 }
 
 // register selects whether a register is deleted, has a node that joins late, and moves.
@@ -43,5 +48,11 @@ func register(c paxosmodel.RegisterConfig, choose func(int) int) (*explore.Syste
 			c.Moves[id] = []quorum.System{bounds.Must(quorum.Majority(all[i:]...)), bounds.Must(quorum.Majority(all[:i+1]...))}
 		}
 	}
-	return paxosmodel.Register(c)
+	s, err := paxosmodel.Register(c)
+	if err != nil {
+		return nil, err
+	}
+	excuse(s, paxosmodel.Answered, lacksNodes)
+	excuse(s, paxosmodel.Forgotten, lacksNodes)
+	return s, nil
 }

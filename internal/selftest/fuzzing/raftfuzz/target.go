@@ -17,6 +17,10 @@ var Target = fuzztest.Target{
 	ElectionTimer: raft.ElectionTimer.String(),
 	LeaderTimer:   raft.LeaderTimer.String(),
 	State:         logstate.Abstract,
+	Timeouts:      logstate.Timeouts,
+	Tolerates:     tolerates,
+	NewRequests:   logstate.NewRequests[raft.Propose, raft.Read],
+	Completes:     logstate.Completes,
 }
 
 // plenty is a bound that no run reaches.
@@ -54,11 +58,19 @@ func system(choose func(int) int) (*explore.System, error) {
 	if choose(4) == 1 {
 		c.Lease, c.Drift, c.Apart, c.Until = 2, 2, 1, plenty
 	}
+	// The choices above have 21 bits. Those after 32 bits are 0 in basic inputs.
+	choose(1 << 8)
+	choose(1 << 3)
+	c.MaxUncommitted, c.MaxInflightSize = logstate.Limit(choose), logstate.Limit(choose)
+	if choose(4) == 1 { // a quiet group has many states of its own
+		c.PreVote, c.CheckQuorum, c.Quiet = all, all, true
+	}
 	s, err := raftmodel.System(c)
 	if err != nil {
 		return nil, err
 	}
 	s.Properties = append(s.Properties, invariants(&c)...)
+	s.Properties = append(s.Properties, logstate.Progress(progress))
 	return s, nil
 }
 

@@ -1,0 +1,144 @@
+package steps
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tenet-go/tenet/explore"
+	"github.com/tenet-go/tenet/explore/schedule"
+	"github.com/tenet-go/tenet/machine"
+)
+
+// This file replays and reports a run whose calm phase shows no progress.
+
+// replayStall lets those of the events happen that are possible, and then runs a
+// calm phase like the given one: with the same lost nodes and messages.
+func (t Target) replayStall(system *explore.System, events []explore.Event, like *calm) *run {
+	r := t.replay(system, events)
+	for place := range r.hosts {
+		h := &r.hosts[place]
+		undelivered := h.inFlight
+		h.inFlight = nil
+		for _, e := range undelivered {
+			if system.Network == explore.Ordered || indexOf(like.inFlight, e) >= 0 {
+				h.inFlight = append(h.inFlight, e)
+			} else {
+				h.old = append(h.old, e)
+			}
+		}
+	}
+	r.finish(like.lost)
+	return r
+}
+
+func indexOf(list []explore.Envelope, e explore.Envelope) int {
+	want := e.AppendTo(nil)
+	return slices.IndexFunc(list, func(o explore.Envelope) bool {
+		return o.From == e.From && o.To == e.To && bytes.Equal(o.AppendTo(nil), want)
+	})
+}
+
+// isStall reports whether the run has ended for lack of progress.
+func (r *run) isStall() bool { return r.violation != nil && r.violation.Kind == explore.Eventually }
+
+// maxShown is how many events of a calm phase a report lists.
+const maxShown = 24
+
+// reportStall prints the events that lead to a stall, the end of the calm phase,
+// and the nodes. Most of a calm phase repeats itself.
+func (r *run) reportStall(b *strings.Builder) {
+	v := r.violation
+	fmt.Fprintf(b, "The property %q (%v) is violated:\n  %v\n\n", v.Property, v.Kind, v.Why)
+	before := explore.Run{Initial: v.Run.Initial, Transitions: v.Run.Transitions[:r.calm.start]}
+	_ = schedule.Transcript(b, &before) // a Builder has no errors
+
+	b.WriteString("\nThe calm phase begins. All faults end")
+	if r.calm.lost != nil {
+		fmt.Fprintf(b, ", but the nodes %v stay partitioned", r.calm.lost)
+	}
+	b.WriteString(".\n")
+	all := v.Run.Transitions
+	first := max(r.calm.start, len(all)-maxShown)
+	if first > r.calm.start {
+		fmt.Fprintf(b, "     (%d events, which the picture shows)\n", first-r.calm.start)
+	}
+	for i := first; i < len(all); i++ {
+		fmt.Fprintf(b, "%3d. %v\n", i+1, all[i].Step)
+	}
+
+	b.WriteString("\nWhat each node waits for, and its state:\n")
+	for place := range r.hosts {
+		for _, cause := range r.waitsFor(place) {
+			fmt.Fprintf(b, "  node %d waits for %s\n", r.system.Nodes[place], cause)
+		}
+		for _, line := range schedule.Describe(r.node(place)) {
+			fmt.Fprintf(b, "       %s\n", line)
+		}
+	}
+}
+
+// waitsFor returns what could make a node move, and what it owes its clients.
+func (r *run) waitsFor(place int) (all []string) {
+	n := r.node(place)
+	switch {
+	case r.isLost(place):
+		return []string{"the end of its partition"}
+	case !n.Up():
+		return []string{"a restart, which the guard forbids"}
+	}
+	for _, timer := range n.Timers {
+		if r.system.Allows(n, explore.Event{Kind: explore.Fire, Node: n.ID, Timer: timer}) {
+			all = append(all, fmt.Sprintf("the timer %q", timer))
+		} else {
+			all = append(all, fmt.Sprintf("the timer %q, which the guard forbids", timer))
+		}
+	}
+	if len(n.Unsynced) > 0 {
+		all = append(all, "its disk")
+	}
+	if all == nil {
+		all = append(all, "a message or a request: it has no timer")
+	}
+	for _, peer := range r.system.Nodes {
+		if sent, at := r.lastUnanswered(n.ID, peer); at >= 0 && peer != n.ID {
+			all = append(all, fmt.Sprintf("node %d, which has been silent since it was sent %v in event %d", peer, sent, at+1))
+		}
+	}
+	for _, q := range r.calm.requests {
+		for _, o := range q.attempts {
+			if !q.done && o.Node == n.ID {
+				all = append(all, fmt.Sprintf("the result of %v, request %d", o.Request.Op, o.Request.ID))
+			}
+		}
+	}
+	return all
+}
+
+// lastUnanswered returns a node's latest message to a peer, and the index of its
+// event. The index is -1 if the peer has sent anything since. A response expects
+// nothing, so it does not count.
+func (r *run) lastUnanswered(id, peer machine.NodeID) (last machine.Message, at int) {
+	at = -1
+	var cause explore.Event // a message that waits for the disk is sent in a later event
+	for i, t := range r.violation.Run.Transitions {
+		e := t.Event
+		if e.Node != id || e.Kind == explore.Drop || e.Kind == explore.Tick {
+			continue
+		}
+		if e.Kind != explore.Persist && e.Kind != explore.Flush {
+			cause = e
+		}
+		if e.Kind == explore.Crash || e.Kind == explore.Deliver && e.Envelope.From == peer {
+			at = -1
+		}
+		for _, sent := range t.Sends {
+			responds := cause.Kind == explore.Deliver && cause.Envelope.From == sent.To
+			if sent.To == peer && !responds {
+				last, at = sent.Message, i
+			}
+		}
+	}
+	return last, at
+}
