@@ -12,8 +12,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stretchr/testify/require"
-
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/internal/check/steps"
@@ -72,9 +70,16 @@ func Reach(t *testing.T, target fuzztest.Target, goals Goals) {
 		}
 	}
 	t.Logf("the rarest of %d goals, and how many of %d inputs reach them:%s", len(names), reachInputs, &rarest)
-	require.Subset(t, names, goals.Gaps, "a known gap is no goal")
-	rare := slices.DeleteFunc(names, func(name string) bool { return counts[name] >= reachInputs/oneIn || slices.Contains(goals.Gaps, name) })
-	require.Empty(t, rare, "these goals are too rare: add a step, or a choice of the target, that leads there")
+	for _, gap := range goals.Gaps {
+		if !slices.Contains(names, gap) {
+			t.Errorf("the known gap %q is no goal: remove it", gap)
+		}
+	}
+	for _, name := range names {
+		if counts[name] < reachInputs/oneIn && !slices.Contains(goals.Gaps, name) {
+			t.Errorf("%q is too rare: add a step, or a choice of the target, that leads there", name)
+		}
+	}
 }
 
 var actionPattern = regexp.MustCompile(`machine\.Action = "(\w+)"`)
@@ -84,9 +89,13 @@ func (g *Goals) names(t *testing.T) []string {
 	names := slices.Collect(maps.Keys(g.Features))
 	for _, file := range g.Actions {
 		source, err := os.ReadFile(file)
-		require.NoError(t, err)
+		if err != nil {
+			t.Fatal(err)
+		}
 		declared := actionPattern.FindAllSubmatch(source, -1)
-		require.NotEmpty(t, declared, "%s declares no actions", file)
+		if declared == nil {
+			t.Fatalf("%s declares no actions", file)
+		}
 		for _, match := range declared {
 			names = append(names, "action "+string(match[1]))
 		}

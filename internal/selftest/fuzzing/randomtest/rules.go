@@ -10,8 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
-
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence"
 	"github.com/tenet-go/tenet/explore/fuzztest"
@@ -34,9 +32,13 @@ func Rules(t *testing.T, target fuzztest.Target, proved []evidence.Rules, inputs
 	random := rand.New(rand.NewPCG(sample.Seed(t), 3))
 	var checked uint64
 	for tries, done := 0, 0; done < inputs; tries++ {
-		require.Less(t, tries, 20*inputs, "the rules cover too few of the target's systems")
+		if tries == 20*inputs {
+			t.Fatalf("the rules cover too few of the target's systems: %d inputs ran in %d tries", done, tries)
+		}
 		system, err := steps.Target(target).Build(random.Uint64())
-		require.NoError(t, err)
+		if err != nil {
+			t.Fatal(err)
+		}
 		monitor := monitorOf(t, proved, system)
 		if monitor == nil {
 			continue
@@ -51,7 +53,9 @@ func Rules(t *testing.T, target fuzztest.Target, proved []evidence.Rules, inputs
 		}
 		checked += monitor.Steps()
 	}
-	require.Positive(t, checked)
+	if checked == 0 {
+		t.Fatal("the rules have checked no step")
+	}
 	t.Logf("the rules allow all %d steps", checked)
 }
 
@@ -60,17 +64,22 @@ func monitorOf(t *testing.T, proved []evidence.Rules, system *explore.System) *r
 	t.Helper()
 	for i := range proved {
 		monitor, err := proved[i].Monitor(system)
-		if !errors.Is(err, rules.ErrOutside) {
-			require.NoError(t, err)
-			return monitor
+		if errors.Is(err, rules.ErrOutside) {
+			continue
 		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return monitor
 	}
 	return nil
 }
 
 func requireNoFailure(t *testing.T, failure *steps.Failure, err error) {
 	t.Helper()
-	require.NoError(t, err)
+	if err != nil {
+		t.Fatal(err)
+	}
 	if failure != nil {
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 		defer cancel()
