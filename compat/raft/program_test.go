@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/tenet-go/tenet/compat/raft"
 )
@@ -39,6 +40,8 @@ func (g *gate) pass() {
 type fsm struct {
 	words journal[string]
 	stall gate
+	// refusesOnce makes the next Restore fail.
+	refusesOnce atomic.Bool
 	// lastIndex is that of the last command.
 	lastIndex     atomic.Uint64
 	restores      atomic.Int64
@@ -64,7 +67,7 @@ func (f *fsm) Restore(source io.ReadCloser) error {
 	f.restores.Add(1)
 	data, err := io.ReadAll(source)
 	f.words.replace(strings.Fields(string(data)))
-	if bytes.Contains(data, []byte("corrupt")) {
+	if bytes.Contains(data, []byte("corrupt")) || f.refusesOnce.Swap(false) {
 		return errInjected
 	}
 	return err
@@ -84,6 +87,8 @@ type store struct {
 	*raft.InmemStore
 	failing atomic.Bool
 	stall   gate
+	// syncTime is how long each write of logs takes, as a time.Duration.
+	syncTime atomic.Int64
 	// gapless refuses a log that does not follow the last one, as raft-wal does.
 	gapless bool
 	// refuses, unless it is nil, makes the writes of some logs fail.
@@ -104,6 +109,7 @@ func (s *store) StoreLogs(logs []*raft.Log) error {
 	if err := s.check(); err != nil {
 		return err
 	}
+	time.Sleep(time.Duration(s.syncTime.Load()))
 	if refuses := s.refuses.Load(); refuses != nil && slices.ContainsFunc(logs, *refuses) {
 		return errInjected
 	}
@@ -128,7 +134,10 @@ type snapshotStore struct {
 	failing atomic.Bool
 	// keepsOne lets only the snapshot that was closed last be opened.
 	keepsOne atomic.Bool
-	stall    gate
+	// failsAfterClose, unless it is 0, makes Close fail for this index and later ones,
+	// although the snapshot is stored. So does a FileSnapshotStore that cannot delete an old one.
+	failsAfterClose atomic.Uint64
+	stall           gate
 }
 
 func (s *snapshotStore) Create(
@@ -187,6 +196,9 @@ func (s *sink) Write(data []byte) (int, error) {
 
 func (s *sink) Close() error {
 	s.end.Do(func() { s.store.closed.add(s) })
+	if from := s.store.failsAfterClose.Load(); from != 0 && s.meta.Index >= from {
+		return errInjected
+	}
 	return nil
 }
 

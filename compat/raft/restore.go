@@ -30,7 +30,8 @@ const backupChunkBytes = 256 << 10
 // If FSM.Restore refuses the backup, Restore returns that error, and puts the earlier
 // state back from a snapshot that it has taken. That needs a store that retains two
 // snapshots, and a leader that lasts. Otherwise the error says that the state is gone,
-// and the servers apply nothing until Restore is called with a valid backup.
+// and the servers apply nothing until Restore is called with a valid backup. Meanwhile
+// the FSM is tried again each 5 s. If it takes the backup before the undo, that stays.
 func (r *Raft) Restore(meta *SnapshotMeta, reader io.Reader, timeout time.Duration) error {
 	metrics.IncrCounter([]string{"raft", "restore"}, 1)
 	if err := checkBackup(meta, reader); err != nil {
@@ -43,26 +44,37 @@ func (r *Raft) Restore(meta *SnapshotMeta, reader io.Reader, timeout time.Durati
 	defer metrics.MeasureSince([]string{"raft", "restoreUserSnapshot"}, time.Now())
 
 	var before earlierState
-	err := r.replaceState(meta, reader, func(term uint64) error {
+	seal, err := r.replaceState(meta, reader, func(term uint64) error {
 		before = r.saveState(term)
 		return nil
 	})
 	if !errors.Is(err, node.ErrBackupRefused) {
 		return err
 	}
-	if undoErr := r.undoRestore(before); undoErr != nil {
+	switch undoErr := r.undoRestore(before, seal); {
+	case undoErr == nil:
+		return fmt.Errorf("%w; the earlier state is back", err)
+	case errors.Is(undoErr, errRestoredAfterAll):
+		return r.awaitQuorum()
+	default:
 		return fmt.Errorf("%w; the earlier state cannot be put back (%v), so nothing is applied until Restore is called with a valid backup", err, undoErr)
 	}
-	return fmt.Errorf("%w; the earlier state is back", err)
 }
 
 // replaceState makes one attempt. It calls beforeSeal when the backup is in the log,
 // with the term of that, and while the FSM still has the state that it will replace.
-func (r *Raft) replaceState(meta *SnapshotMeta, reader io.Reader, beforeSeal func(term uint64) error) error {
-	if err := r.commitBackup(meta, reader, beforeSeal); err != nil {
-		return err
+// It returns the index of the seal, if that is committed.
+func (r *Raft) replaceState(meta *SnapshotMeta, reader io.Reader, beforeSeal func(term uint64) error) (seal uint64, err error) {
+	seal, err = r.commitBackup(meta, reader, beforeSeal)
+	if err != nil {
+		return seal, err
 	}
-	// A log after the snapshot is committed only once a quorum has restored that.
+	return seal, r.awaitQuorum()
+}
+
+// awaitQuorum waits until a quorum has restored the snapshot of a backup. Only then
+// can a log after it be committed.
+func (r *Raft) awaitQuorum() error {
 	err := r.Barrier(0).Error()
 	if errors.Is(err, ErrNotLeader) || errors.Is(err, ErrLeadershipTransferInProgress) {
 		return ErrLeadershipLost // the other two would mean that nothing has changed
@@ -83,25 +95,25 @@ func checkBackup(meta *SnapshotMeta, reader io.Reader) error {
 	}
 }
 
-func (r *Raft) commitBackup(meta *SnapshotMeta, reader io.Reader, beforeSeal func(term uint64) error) error {
+func (r *Raft) commitBackup(meta *SnapshotMeta, reader io.Reader, beforeSeal func(term uint64) error) (uint64, error) {
 	defer r.pump.Do(r.node.CloseBackup)
 	start, err := r.addToBackup(node.BackupPart{Start: true}, entry.Start())
 	if err != nil {
-		return err
+		return 0, err
 	}
 	size, err := r.commitChunks(reader)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	if size != meta.Size {
-		return fmt.Errorf("failed to write snapshot, size didn't match: read %d bytes, expected %d", size, meta.Size)
+		return 0, fmt.Errorf("failed to write snapshot, size didn't match: read %d bytes, expected %d", size, meta.Size)
 	}
 	if err := beforeSeal(start.Term); err != nil {
-		return err
+		return 0, err
 	}
 	seal := entry.Seal{Start: start.Index, Index: meta.Index, Size: uint64(size)}
-	_, err = r.addToBackup(node.BackupPart{Seal: true}, seal.Log())
-	return err
+	at, err := r.addToBackup(node.BackupPart{Seal: true}, seal.Log())
+	return at.Index, err
 }
 
 // commitChunks returns the number of bytes that it has read.

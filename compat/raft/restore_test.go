@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -199,5 +200,44 @@ func TestNextLeaderCompletesARestore(t *testing.T) {
 		leader.snapshots.failing.Store(false)
 		c.start(leader)
 		c.requireState(c.servers, "restored a")
+	})
+}
+
+// The FSM is tried again while the backup is still on its way to the followers.
+func TestABackupThatTheFSMTakesAtASecondAttemptIsNotUndone(t *testing.T) {
+	run(t, func(c *cluster) {
+		leader, followers := c.found(3)
+		c.write(leader, "old")
+		leader.fsm.refusesOnce.Store(true)
+		for _, s := range followers {
+			s.snapshots.stall.close()
+		}
+		leader.fsm.stall.close()
+		leader.Apply([]byte("older"), 0)
+		pass(0)
+		restored := async(func() error { return leader.Restore(backup(1, "backup")) })
+		pass(time.Second)
+		waiting := leader.Apply([]byte("acknowledged"), 0)
+		leader.fsm.stall.open()
+		pass(settleTime)
+		for _, s := range followers {
+			s.snapshots.stall.open()
+		}
+
+		c.must(waiting)
+		err := <-restored
+		c.requireState(c.servers, "backup acknowledged")
+		require.NoError(c, err)
+	})
+}
+
+func TestFSMGetsABackupThatWasStoredDespiteAnError(t *testing.T) {
+	run(t, func(c *cluster) {
+		leader, _ := c.found(3)
+		c.write(leader, "old")
+		leader.snapshots.failsAfterClose.Store(1000)
+		require.ErrorIs(c, leader.Restore(backup(1000, "backup")), raft.ErrLeadershipLost)
+		c.write(c.settle(), "new")
+		c.requireState(c.servers, "backup new")
 	})
 }

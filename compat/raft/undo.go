@@ -51,13 +51,21 @@ func (r *Raft) currentSnapshot() (string, error) {
 	return newest.ID, err
 }
 
-func (r *Raft) undoRestore(before earlierState) error {
+var errRestoredAfterAll = errors.New("the FSM has restored the backup at a later attempt")
+
+// undoRestore undoes the backup whose seal is at an index.
+func (r *Raft) undoRestore(before earlierState, seal uint64) error {
 	meta, data, err := before.open()
 	if err != nil {
 		return err
 	}
 	defer func() { _ = data.Close() }() // it was only read
-	return r.replaceState(&meta, data, func(term uint64) error {
+	_, err = r.replaceState(&meta, data, func(term uint64) error {
+		// Only the backup's snapshot takes an FSM past the seal. It may then have
+		// acknowledged the commands that had waited. Later ones wait for this undo.
+		if r.AppliedIndex() > seal {
+			return errRestoredAfterAll
+		}
 		// A restore ends with one election. After more, another server may have led,
 		// whose FSM has taken the backup, and has acknowledged later commands.
 		if term != before.term+1 {
@@ -65,4 +73,5 @@ func (r *Raft) undoRestore(before earlierState) error {
 		}
 		return nil
 	})
+	return err
 }

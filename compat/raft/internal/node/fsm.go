@@ -1,6 +1,7 @@
 package node
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -28,7 +29,8 @@ type fsmState struct {
 	// failure is set while the FSM cannot go on, and retryAt is the next attempt.
 	failure error
 	retryAt time.Time
-	// unrestored is a snapshot that the FSM has refused, so its state is unknown.
+	// unrestored is a snapshot that the FSM needs before any log: it has refused
+	// it, or has missed it.
 	unrestored *raft.SnapshotMeta
 }
 
@@ -77,8 +79,16 @@ func (n *Node) applyCommitted() {
 	}
 	futures := f.take(upTo)
 	a := f.applier
+	stores := n.env.Stores
 	f.lane.Go(func() func() {
 		err := a.Apply(upTo, futures)
+		if errors.Is(err, raft.ErrLogNotFound) {
+			// A store may keep a snapshot although Close has failed. The next core then
+			// begins after it, but the FSM has not got it.
+			if newest, _ := stores.NewestSnapshot(); newest.Index > a.Applied() {
+				return func() { f.unrestored = &newest }
+			}
+		}
 		return func() { n.fsmReturned(err) }
 	})
 }
