@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -83,7 +84,9 @@ type cluster struct {
 	library   library
 	configure func(*raft.Config)
 	servers   []*server
-	log       journal[string]
+	// planned has the same servers, for other goroutines.
+	planned journal[*server]
+	log     journal[string]
 }
 
 // server keeps its stores over restarts. Each start replaces the other fields.
@@ -92,6 +95,8 @@ type server struct {
 	raft.Server
 	store     *store
 	snapshots *snapshotStore
+	// distance is the time that each RPC to this server takes, as a time.Duration.
+	distance atomic.Int64
 
 	fsm       *fsm
 	transport *raft.InmemTransport
@@ -149,6 +154,7 @@ func (c *cluster) plan(id string) *server {
 	}
 	s.wipe()
 	c.servers = append(c.servers, s)
+	c.planned.add(s)
 	return s
 }
 
@@ -185,7 +191,7 @@ func (c *cluster) startWith(s *server, fsm raft.FSM) {
 	_, s.transport = raft.NewInmemTransport(s.Address)
 	s.stopped = false
 	s.store.gapless = c.library == ours
-	transport := unpipelined{s.transport}
+	transport := delayed{unpipelined{s.transport}, c}
 	if c.library == theirs {
 		r, err := hashicorp.NewRaft(c.config(s), fsm, s.store, s.store, s.snapshots, transport)
 		require.NoError(c, err)
@@ -210,6 +216,37 @@ type unpipelined struct{ *raft.InmemTransport }
 
 func (unpipelined) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) {
 	return nil, raft.ErrPipelineReplicationNotSupported
+}
+
+// delayed makes each RPC wait for the distance of its receiver.
+type delayed struct {
+	unpipelined
+	cluster *cluster
+}
+
+func (t delayed) travel(to raft.ServerID) {
+	for _, s := range t.cluster.planned.all() {
+		if s.ID == to {
+			time.Sleep(time.Duration(s.distance.Load()))
+		}
+	}
+}
+
+func (t delayed) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	t.travel(id)
+	return t.unpipelined.AppendEntries(id, target, args, resp)
+}
+
+func (t delayed) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
+	t.travel(id)
+	return t.unpipelined.RequestVote(id, target, args, resp)
+}
+
+func (t delayed) InstallSnapshot(
+	id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader,
+) error {
+	t.travel(id)
+	return t.unpipelined.InstallSnapshot(id, target, args, resp, data)
 }
 
 func (s *server) runs() bool { return s.api != nil && !s.stopped && s.State() != raft.Shutdown }

@@ -32,7 +32,8 @@ type Observer struct {
 
 // NewObserver returns an observer for [Raft.RegisterObserver]. The filter may be
 // nil. If the channel is full, a blocking observer waits, and any other drops the
-// observation. The server stalls while 1,024 observations wait.
+// observation. The server stalls while 1,024 observations wait. A failed heartbeat
+// is not reported while the previous one of that peer still waits.
 func NewObserver(channel chan Observation, blocking bool, filter FilterFn) *Observer {
 	return &Observer{channel: channel, blocking: blocking, filter: filter}
 }
@@ -76,6 +77,8 @@ type notifier struct {
 	events   chan any
 	leaderCh chan bool
 	notifyCh chan<- bool
+	// failing has the ID of each peer for which a FailedHeartbeatObservation waits.
+	failing sync.Map
 
 	// mu is held for reading during a delivery.
 	mu        sync.RWMutex
@@ -96,6 +99,16 @@ func (n *notifier) post(data any) {
 		}
 		n.leaderCh <- bool(leading)
 	}
+	// These repeat with each heartbeat. They would fill the queue of a slow receiver,
+	// and stall the loop, for which that receiver may be waiting.
+	if failed, ok := data.(FailedHeartbeatObservation); ok {
+		if _, waits := n.failing.LoadOrStore(failed.PeerID, nil); waits {
+			return
+		}
+	}
+	if resumed, ok := data.(ResumedHeartbeatObservation); ok {
+		n.failing.Delete(resumed.PeerID) // a later failure is news
+	}
 	n.events <- data
 }
 
@@ -103,6 +116,9 @@ func (n *notifier) close() { close(n.events) }
 
 func (n *notifier) run() {
 	for data := range n.events {
+		if failed, ok := data.(FailedHeartbeatObservation); ok {
+			n.failing.Delete(failed.PeerID)
+		}
 		leading, ok := data.(node.Leading)
 		switch {
 		case !ok:

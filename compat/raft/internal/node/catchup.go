@@ -10,7 +10,24 @@ import (
 	"github.com/tenet-go/tenet/compat/raft/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	core "github.com/tenet-go/tenet/raft"
+	"github.com/tenet-go/tenet/raft/progress"
 )
+
+// IsCatchingUpFollower reports whether a follower that responds needs catchUp.
+func (n *Node) IsCatchingUpFollower() bool {
+	if n.core == nil {
+		return false
+	}
+	for f := range n.core.Followers() {
+		if f.State != progress.Snapshot {
+			continue
+		}
+		if p := n.peer(f.ID); p != nil && !p.failing {
+			return true
+		}
+	}
+	return false
+}
 
 // catchUp makes the next call to a follower that needs entries from before the
 // core's checkpoint. It sends them from the log store, or else the snapshot that

@@ -20,8 +20,8 @@ import (
 // leader promotes it once it has caught up. So a server that is down never counts
 // toward a quorum, and holds up no other change.
 
-// maxStagingWait is how long AddVoter waits for a server that is catching up.
-const maxStagingWait = 10 * time.Second
+// maxCatchUpWait is how long a change waits for servers that respond, but are behind.
+const maxCatchUpWait = 10 * time.Second
 
 var errNoQuorumAfterChange = errors.New("the change was withdrawn, because no majority of the voters that would remain is up to date: " +
 	"start them, or first remove those that are down")
@@ -83,7 +83,7 @@ func (n *Node) submitChanges() {
 		n.requests.changes = nil
 		return
 	}
-	if n.members.step.Phase == core.CatchingUp && n.due(n.members.since.Add(n.responseTimeout())) {
+	if n.isChangeStuck() {
 		n.withdrawChange()
 		return
 	}
@@ -137,12 +137,30 @@ func (n *Node) submitConfiguration(goal raft.Configuration) (machine.RequestID, 
 	return id, err
 }
 
+// isChangeStuck reports whether a change has waited long enough for the voters
+// that it needs. The time counts from the commit of its first step, which may be
+// slow in a healthy cluster.
+func (n *Node) isChangeStuck() bool {
+	m := &n.members
+	if m.step.Phase != core.CatchingUp || n.core.Commit() < max(m.index, n.core.Start()) {
+		return false
+	}
+	if m.committedAt.IsZero() {
+		m.committedAt = n.now
+	}
+	if !n.due(m.committedAt.Add(n.responseTimeout())) {
+		return false
+	}
+	voters, responsive := n.countVoters(entry.Servers(m.step.New), n.responseTimeout())
+	return responsive <= voters/2 || n.due(m.committedAt.Add(maxCatchUpWait))
+}
+
 // withdrawChange replaces a change that waits for servers that are down. It would
 // block all others, and take effect at a time that nobody expects.
 func (n *Node) withdrawChange() {
 	id, err := n.submitConfiguration(n.members.visible)
 	if err != nil {
-		return // its own entry is not committed yet
+		return // the next Settle tries again
 	}
 	// A withdrawn promotion leaves the server staging, which is no failure.
 	if change := n.lead.change; change != nil && change.request != 0 {
@@ -187,7 +205,7 @@ func (n *Node) hasCaughtUp(id raft.ServerID) bool {
 // still staging. Some programs start the server only after that.
 func (n *Node) hasWaitedForPromotion(change *Change) bool {
 	p := n.peer(entry.NodeID(change.ID))
-	return p.failing || n.due(p.contact.Add(n.responseTimeout())) || n.due(change.stagedAt.Add(maxStagingWait))
+	return p.failing || n.due(p.contact.Add(n.responseTimeout())) || n.due(change.stagedAt.Add(maxCatchUpWait))
 }
 
 // membersChanged follows when the core has committed a final configuration.

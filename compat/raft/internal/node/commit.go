@@ -108,6 +108,11 @@ func (n *Node) checkpoint() {
 	if n.log.heldBytes < 2*n.env.Limits.KeptBytes || n.log.commit <= base {
 		return
 	}
+	// A follower catches up when it reaches the checkpoint. If that moved on during
+	// each call, a distant server would never become a voter while clients write.
+	if n.log.heldBytes < n.env.Limits.InflightBytes && n.IsCatchingUpFollower() {
+		return
+	}
 	entries := n.core.Entries()
 	index := n.core.Commit()
 	kept := 0

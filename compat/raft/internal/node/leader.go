@@ -54,7 +54,7 @@ func (n *Node) followLeadership() {
 func (n *Node) beginLeadership() {
 	n.lead = &leadership{term: n.core.Term()}
 	n.lead.backup.sealed = slices.ContainsFunc(n.core.Entries(), entry.IsSeal)
-	n.members.since = n.env.Now()
+	n.members.committedAt = time.Time{}
 	for _, p := range n.peers {
 		p.contact = n.env.Now()
 		p.failing = false
@@ -117,17 +117,7 @@ func (n *Node) govern() {
 
 // mustStepDown reports whether the leader's lease has ended, or its store stalls.
 func (n *Node) mustStepDown() bool {
-	lease := n.env.Config.LeaderLeaseTimeout
-	voters, responsive := 0, 0
-	for _, server := range n.members.visible.Servers {
-		if server.Suffrage != raft.Voter {
-			continue
-		}
-		voters++
-		if server.ID == n.self.ID || !n.due(n.peer(entry.NodeID(server.ID)).contact.Add(lease)) {
-			responsive++
-		}
-	}
+	voters, responsive := n.countVoters(n.members.visible, n.env.Config.LeaderLeaseTimeout)
 	if responsive <= voters/2 {
 		n.env.Logger.Warn("failed to contact quorum of nodes, stepping down")
 		metrics.IncrCounter([]string{"raft", "transition", "leader_lease_timeout"}, 1)
@@ -141,6 +131,20 @@ func (n *Node) mustStepDown() bool {
 		return true
 	}
 	return false
+}
+
+// countVoters also counts those that have responded within a time, and this server.
+func (n *Node) countVoters(c raft.Configuration, within time.Duration) (voters, responsive int) {
+	for _, server := range c.Servers {
+		if server.Suffrage != raft.Voter {
+			continue
+		}
+		voters++
+		if server.ID == n.self.ID || !n.due(n.peer(entry.NodeID(server.ID)).contact.Add(within)) {
+			responsive++
+		}
+	}
+	return voters, responsive
 }
 
 // mustForgetFollowers reports whether the core must be restarted, because it

@@ -12,8 +12,9 @@ type Limits struct {
 	// MessageBytes, InflightBytes and UncommittedBytes are those of the core.
 	MessageBytes, InflightBytes, UncommittedBytes int
 	// KeptBytes is how much of the committed log stays in memory after a
-	// checkpoint. The next one is due at twice that. It can be small, because it
-	// only serves to repeat a lost message: those for a slow follower are queued.
+	// checkpoint. The next one is due at twice that, or at InflightBytes while a
+	// follower catches up. It can be small, because it only serves to repeat a lost
+	// message: those for a slow follower are queued.
 	KeptBytes int
 	// ReloadedBytes is how much is appended before a checkpoint is stored again. It
 	// limits what a restart reads into memory.

@@ -16,7 +16,8 @@ type membership struct {
 	step    core.Configuration
 	index   uint64
 	visible raft.Configuration
-	since   time.Time
+	// committedAt is when this leader found the step committed, or zero.
+	committedAt time.Time
 	// reported are the peers that observers know of, and reportedIndex is the
 	// index of their configuration. Only a leader reports peers.
 	reported      raft.Configuration
@@ -33,7 +34,7 @@ func (n *Node) followMembers() {
 	m.step = step
 	m.index = index
 	m.visible = entry.Visible(step)
-	m.since = n.env.Now()
+	m.committedAt = time.Time{}
 
 	// The new list goes last, since it has the newer addresses.
 	servers := entry.Servers(step.New).Servers

@@ -144,8 +144,8 @@ func (n *Node) stepCore() {
 	n.driver.Flush()
 	n.followCore()
 	n.advanceCommit()
-	n.checkpoint()
 	n.sendCalls()
+	n.checkpoint()
 	n.wakeBy(n.driver.NextTimer())
 }
 

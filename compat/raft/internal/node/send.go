@@ -34,6 +34,10 @@ func (n *Node) sendCalls() {
 		}
 		if f.State != progress.Snapshot {
 			p.cursor = nil
+		} else {
+			// Each heartbeat queues an empty request. If a call takes longer than the
+			// time between two, these would keep the line from catchUp for ever.
+			p.appends = slices.DeleteFunc(p.appends, func(m queuedAppend) bool { return len(m.Entries) == 0 })
 		}
 		switch {
 		case !n.isFree(&p.bulk):

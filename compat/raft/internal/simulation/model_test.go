@@ -176,7 +176,11 @@ func (p *process) checkVote(command any, response raft.RPCResponse) {
 }
 
 func (p *process) checkMemory() {
-	if _, committed := p.node.HeldBytes(); committed > 2*limits.KeptBytes {
+	limit := 2 * limits.KeptBytes
+	if p.node.IsCatchingUpFollower() {
+		limit = limits.InflightBytes
+	}
+	if _, committed := p.node.HeldBytes(); committed > limit {
 		fail("the core of %s holds %d bytes of committed entries", p.ID, committed)
 	}
 }
