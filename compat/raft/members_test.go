@@ -199,6 +199,25 @@ func TestAdviceOfAServerThatCannotVote(t *testing.T) {
 	})
 }
 
+func TestAdviceOfAServerWithoutItsSnapshots(t *testing.T) {
+	run(t, func(c *cluster) {
+		leader, followers := c.found(3)
+		s := followers[0]
+		c.write(leader, "a", "b", "c", "d")
+		c.settle()
+		c.must(s.Snapshot())
+		c.stop(s)
+		s.snapshots = new(snapshotStore)
+		_, err := raft.NewRaft(c.config(s), new(fsm), s.store, s.store, s.snapshots, s.transport)
+		require.ErrorContains(c, err, "empty all stores of this server")
+
+		s.wipe()
+		c.start(s)
+		c.requireState(c.servers, "a b c d")
+		c.requireUsefulVote(s)
+	})
+}
+
 func TestAdviceOfAServerWithAnotherID(t *testing.T) {
 	run(t, func(c *cluster) {
 		leader, _ := c.found(1)
@@ -230,6 +249,7 @@ func TestServerOfAnotherClusterGetsNoVote(t *testing.T) {
 		pass(settleTime)
 		require.Equal(c, raft.Staging, leader.GetConfiguration().Configuration().Servers[1].Suffrage)
 		require.True(c, c.logged(stranger, "the sender belongs to another cluster"))
+		require.True(c, c.logged(stranger, "empty all its stores before it starts again"))
 
 		c.stop(stranger)
 		stranger.wipe()

@@ -262,6 +262,7 @@ func TestRecoveredServerWithALongerLogAcknowledgesNothing(t *testing.T) {
 		pass(settleTime)
 		require.Equal(c, "a b c d e a b c d e", leader.fsm.state(), "only the leader has the command")
 		require.True(c, c.logged(longest, "RecoverCluster has left this server with logs that the leader lacks"))
+		require.True(c, c.logged(longest, "empty all its stores before it starts again"))
 
 		c.start(shortest)
 		c.must(command)

@@ -47,7 +47,7 @@ func (n *Node) admit(rpc raft.RPC, request wire.Request) {
 	case core.AppendRequest:
 		if m.Term >= n.core.Term() && n.contradictsSnapshot(m) {
 			n.complain("refused logs that contradict this server's snapshot: the sender belongs to another cluster, "+
-				"or RecoverCluster has left this server with logs that the leader lacks", "sender", request.From, "term", m.Term)
+				"or RecoverCluster has left this server with logs that the leader lacks: "+keepOneHistory, "sender", request.From, "term", m.Term)
 			n.respond(rpc, nil, nil)
 			return
 		}

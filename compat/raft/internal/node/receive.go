@@ -40,6 +40,11 @@ type openRPC struct {
 // the same records as the message would have.
 type rpcResponse struct{ machine.Message }
 
+// keepOneHistory is the remedy for logs that contradict each other. It names no
+// server, because the one with the right data may log it too. A restart alone is
+// harmful: logs whose terms happen to be equal are then merged.
+const keepOneHistory = "decide which data to keep, stop each server that has the other data, and empty all its stores before it starts again"
+
 // Receive handles an RPC, and responds to it sooner or later.
 func (n *Node) Receive(rpc raft.RPC) {
 	request, err := wire.Decode(rpc.Command)
@@ -97,7 +102,8 @@ func (n *Node) deliver(rpc raft.RPC, request wire.Request) {
 			n.log.informed = true
 		}
 		if !taken {
-			n.complain("ignored logs that contradict this server's own: the sender belongs to another cluster, perhaps because both were bootstrapped",
+			n.complain("ignored logs that contradict this server's own: the sender belongs to another cluster, "+
+				"perhaps because both were bootstrapped, or RecoverCluster has left one out: "+keepOneHistory,
 				"sender", request.From, "term", m.Term)
 		}
 	}

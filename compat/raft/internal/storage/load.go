@@ -110,7 +110,9 @@ func (s Stores) readLog(snapshot raft.SnapshotMeta) (core.SnapshotMeta, []core.E
 		return base, nil, err
 	}
 	if last > 0 && first > snapshot.Index+1 {
-		return base, nil, fmt.Errorf("the log begins at index %d, but the newest snapshot ends at %d: check that the snapshot store is this server's, and is readable",
+		return base, nil, fmt.Errorf("the log begins at index %d, but the newest snapshot ends at %d: "+
+			"check that the snapshot store is this server's, and is readable; "+
+			"if the snapshots are lost and a majority of the voters has its data, empty all stores of this server",
 			first, snapshot.Index)
 	}
 	checkpoint, err := s.validCheckpoint()
