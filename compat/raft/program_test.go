@@ -87,7 +87,7 @@ type store struct {
 	*raft.InmemStore
 	failing atomic.Bool
 	stall   gate
-	// syncTime is how long each write of logs takes, as a time.Duration.
+	// syncTime is how long each write takes, as a time.Duration.
 	syncTime atomic.Int64
 	// gapless refuses a log that does not follow the last one, as raft-wal does.
 	gapless bool
@@ -97,6 +97,7 @@ type store struct {
 
 func (s *store) check() error {
 	s.stall.pass()
+	time.Sleep(time.Duration(s.syncTime.Load()))
 	if s.failing.Load() {
 		return errInjected
 	}
@@ -109,7 +110,6 @@ func (s *store) StoreLogs(logs []*raft.Log) error {
 	if err := s.check(); err != nil {
 		return err
 	}
-	time.Sleep(time.Duration(s.syncTime.Load()))
 	if refuses := s.refuses.Load(); refuses != nil && slices.ContainsFunc(logs, *refuses) {
 		return errInjected
 	}
@@ -126,12 +126,24 @@ func (s *store) SetUint64(key []byte, value uint64) error {
 	return s.InmemStore.SetUint64(key, value)
 }
 
+func (s *store) Set(key, value []byte) error {
+	time.Sleep(time.Duration(s.syncTime.Load()))
+	return s.InmemStore.Set(key, value)
+}
+
+func (s *store) DeleteRange(first, last uint64) error {
+	time.Sleep(time.Duration(s.syncTime.Load()))
+	return s.InmemStore.DeleteRange(first, last)
+}
+
 // snapshotStore behaves as a FileSnapshotStore, in memory. Its sinks refuse the
 // word "unparsable", as those of stores that parse a snapshot would.
 type snapshotStore struct {
 	closed  journal[*sink]
 	created atomic.Int64
 	failing atomic.Bool
+	// failures counts the calls that failing has made fail.
+	failures atomic.Int64
 	// keepsOne lets only the snapshot that was closed last be opened.
 	keepsOne atomic.Bool
 	// failsAfterClose, unless it is 0, makes Close fail for this index and later ones,
@@ -145,6 +157,7 @@ func (s *snapshotStore) Create(
 ) (raft.SnapshotSink, error) {
 	s.stall.pass()
 	if s.failing.Load() {
+		s.failures.Add(1)
 		return nil, errInjected
 	}
 	meta := raft.SnapshotMeta{Version: version, Index: index, Term: term, Configuration: configuration, ConfigurationIndex: configurationIndex}

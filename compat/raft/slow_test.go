@@ -108,3 +108,77 @@ func TestSlowObserverOfFailedHeartbeatsMayCallTheServer(t *testing.T) {
 		}
 	})
 }
+
+// Many programs set short timeouts in their tests, and run them on real disks.
+func TestElectionOnSlowDisks(t *testing.T) {
+	const timeout = 50 * time.Millisecond
+	elect := func(c *cluster, voters int, syncTime time.Duration) {
+		c.configure = func(config *raft.Config) {
+			config.HeartbeatTimeout = timeout
+			config.ElectionTimeout = timeout
+			config.LeaderLeaseTimeout = timeout
+		}
+		c.found(voters)
+		c.stop(c.servers...)
+		for _, s := range c.servers {
+			s.store.syncTime.Store(int64(syncTime))
+		}
+		c.start(c.servers...)
+		c.write(c.settle(), "a")
+	}
+	runOnBoth(t, func(c *cluster) { elect(c, 1, 2*timeout) })
+	run(t, func(c *cluster) { elect(c, 3, timeout*7/10) })
+}
+
+func TestRollingRestartOfDistantServersWithStoresInMemory(t *testing.T) {
+	for _, voters := range []int{2, 3, 5} {
+		run(t, func(c *cluster) {
+			leader, _ := c.found(voters)
+			c.write(leader, "a")
+			for _, s := range c.servers {
+				s.distance.Store(int64(farAway))
+				c.stop(s)
+				s.wipe()
+				c.start(s)
+				// The leader may find it first.
+				if err := c.wait(s.BootstrapCluster(configurationOf(c.servers...))); err != nil {
+					require.ErrorIs(c, err, raft.ErrCantBootstrap)
+				}
+				c.settle()
+				c.requireState(c.servers, "a")
+			}
+		})
+	}
+}
+
+func TestLeadershipTransferToADistantServer(t *testing.T) {
+	for distance := 110 * time.Millisecond; distance <= farAway; distance += 35 * time.Millisecond {
+		run(t, func(c *cluster) {
+			leader, followers := c.found(3)
+			distant := followers[0]
+			distant.distance.Store(int64(distance))
+			pass(time.Second)
+			c.must(leader.LeadershipTransferToServer(distant.ID, distant.Address))
+			require.Same(c, distant, c.settle())
+		})
+	}
+}
+
+func TestSnapshotThatAServerCannotStoreIsRarelyRepeated(t *testing.T) {
+	run(t, func(c *cluster) {
+		leader, followers := c.found(3)
+		full := followers[0]
+		c.stop(full)
+		c.write(leader, "a", "b", "c", "d")
+		c.must(leader.Snapshot())
+		full.snapshots.failing.Store(true)
+		c.start(full)
+		pass(time.Minute)
+		require.Positive(c, full.snapshots.failures.Load())
+		require.Less(c, full.snapshots.failures.Load(), int64(20))
+
+		full.snapshots.failing.Store(false)
+		pass(settleTime)
+		c.requireState(c.servers, "a b c d")
+	})
+}

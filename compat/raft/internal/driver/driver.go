@@ -167,6 +167,13 @@ func (d *Driver) Hasten(name machine.Timer, deadline time.Time) {
 	}
 }
 
+// Restart gives a timer its whole time again, if it is pending.
+func (d *Driver) Restart(name machine.Timer) {
+	if d.stopTimer(name) {
+		d.timers = append(d.timers, timer{name, d.draw(name)})
+	}
+}
+
 // Retime applies timeouts that have become shorter to the pending timers.
 func (d *Driver) Retime() {
 	for _, t := range d.timers {

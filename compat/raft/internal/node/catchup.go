@@ -2,6 +2,7 @@ package node
 
 import (
 	"errors"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -12,6 +13,10 @@ import (
 	core "github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/raft/progress"
 )
+
+// maxSnapshotPause ends the backoff after failed snapshots. Each attempt sends all
+// bytes again, also to a server whose disk is full.
+const maxSnapshotPause = 10 * time.Second
 
 // IsCatchingUpFollower reports whether a follower that responds needs catchUp.
 func (n *Node) IsCatchingUpFollower() bool {
@@ -55,9 +60,14 @@ func (n *Node) catchUp(p *peer, acknowledged uint64) {
 			n.complain("failed to send old logs or a snapshot to", "peer", p.ID, "address", p.Address, "error", err)
 			// It may have arrived all the same, so search again from the end.
 			p.cursor = nil
+			if transfer.snapshotID != "" {
+				p.snapshotPause = min(max(2*p.snapshotPause, n.heartbeatInterval()), maxSnapshotPause)
+				p.bulk.pausedUntil = n.env.Now().Add(p.snapshotPause)
+			}
 			return
 		}
 		if transfer.snapshotID != "" {
+			p.snapshotPause = 0
 			n.env.Logger.Info("sent snapshot", "peer", p.ID, "id", transfer.snapshotID)
 			n.measurePeer(p, start, "installSnapshot")
 		} else {

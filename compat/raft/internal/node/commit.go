@@ -50,6 +50,7 @@ func (n *Node) written(writer *storage.Writer, err error) {
 	} else {
 		metrics.MeasureSince([]string{"raft", "rpc", "appendEntries", "storeLogs"}, n.log.writingSince)
 	}
+	n.holdElectionTimer()
 	n.log.stored = writer.Last()
 	n.log.writingSince = time.Time{}
 }

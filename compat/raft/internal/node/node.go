@@ -133,6 +133,7 @@ func (n *Node) Settle() time.Time {
 
 // stepCore gives the core its timers and requests, and executes its effects.
 func (n *Node) stepCore() {
+	n.holdElectionTimer()
 	n.driver.FireTimers()
 	n.followCore()
 	if n.lead != nil {

@@ -27,6 +27,8 @@ type peer struct {
 	appends []queuedAppend
 	// cursor is set while the peer gets entries that the core no longer has.
 	cursor *storage.Cursor
+	// snapshotPause has followed the last snapshot, if that has failed.
+	snapshotPause time.Duration
 
 	express line
 	// small has at most one message of each type: the newest.
@@ -102,9 +104,15 @@ func (n *Node) enqueue(to machine.NodeID, m machine.Message) {
 	}
 }
 
+// addSmall lets a message take the place of an older one of its type. At the end of
+// the queue, one that is repeated during each call would never be sent.
 func (p *peer) addSmall(m machine.Message) {
-	p.small = slices.DeleteFunc(p.small, func(old machine.Message) bool { return reflect.TypeOf(old) == reflect.TypeOf(m) })
-	p.small = append(p.small, m)
+	at := slices.IndexFunc(p.small, func(old machine.Message) bool { return reflect.TypeOf(old) == reflect.TypeOf(m) })
+	if at < 0 {
+		p.small = append(p.small, m)
+		return
+	}
+	p.small[at] = m
 }
 
 // addAppend joins a request to the previous one if it continues that. The result

@@ -28,6 +28,16 @@ func (t timing) Timeout(timer machine.Timer) (least, most time.Duration) {
 	}
 }
 
+// holdElectionTimer keeps the time of this server's own writes out of an election.
+// A vote takes up to three of them. On a slow disk, each election would otherwise
+// time out before its first request is sent.
+func (n *Node) holdElectionTimer() {
+	inElection := n.core.Leader() == core.None && n.core.VotedFor() != core.None
+	if inElection && !n.log.writingSince.IsZero() {
+		n.driver.Restart(core.ElectionTimer)
+	}
+}
+
 func (n *Node) isCandidate() bool {
 	return n.core != nil && (n.core.Role() == core.Candidate || n.core.Role() == core.PreCandidate)
 }
