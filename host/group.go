@@ -73,10 +73,15 @@ type Group struct {
 // ErrRunning means that a group with the same ID is running on the host.
 var ErrRunning = groups.ErrRunning
 
-// ErrDiverged means that the host stopped because a peer contradicted a
-// committed entry. That happens only if a node has lost data without noticing,
-// for example by starting from an old copy of its data directory.
-var ErrDiverged = loop.ErrDiverged
+// ErrLogsDiffer means that the node stopped because its committed entries differ
+// from a peer's. That happens only if a node has lost data without noticing, for
+// example by starting from an old copy of its data directory. The stopped node may
+// have the only copy of acknowledged commands, so do not restart or repair it.
+var ErrLogsDiffer = loop.ErrDiverged
+
+// ErrDiverged is the same value as [ErrLogsDiffer]. Prefer that name, because
+// replicated.ErrDiverged is another error, with the opposite remedy.
+var ErrDiverged = ErrLogsDiffer
 
 // Recover reads a group's records from the log. The group does not run until
 // Group.Start. The error matches ErrRunning if the group is already running,

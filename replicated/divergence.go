@@ -17,7 +17,8 @@ import (
 )
 
 // ErrDiverged means that the application's results or state differ between
-// nodes. See [DivergedError] and [Node.Verify].
+// nodes. See [DivergedError] and [Node.Verify]. If their logs differ, the error is
+// [host.ErrLogsDiffer] instead, which has the opposite remedy.
 var ErrDiverged = compare.ErrDiverged
 
 // DivergedError reports that a node differs from a majority of the voters, which
@@ -38,7 +39,7 @@ type DivergedError struct {
 	State bool
 	// Log means that the nodes have applied different commands, so this
 	// node may have the only copy of acknowledged ones. The error then matches
-	// host.ErrDiverged instead of ErrDiverged, and the node must not be repaired.
+	// host.ErrLogsDiffer instead of ErrDiverged, and the node must not be repaired.
 	Log bool
 	// Peers are the nodes that agree with each other. It is empty if the node has
 	// repeated the result for which it was stopped before.
@@ -62,7 +63,7 @@ const (
 func (e *DivergedError) Error() string {
 	if e.Log {
 		return fmt.Sprintf("replicated: %v: node %d has applied other commands, up to log index %d of group %d, than nodes %v; "+
-			"do not restart or repair any node: see \"Diverged replicas\" in docs/operate/failures.md", host.ErrDiverged, e.Node, e.Index, e.Group, e.Peers)
+			"do not restart or repair any node: see \"Diverged replicas\" in docs/operate/failures.md", host.ErrLogsDiffer, e.Node, e.Index, e.Group, e.Peers)
 	}
 	what := "result"
 	if e.State {
@@ -82,10 +83,10 @@ func (e *DivergedError) Error() string {
 		"%s (see docs/operate/failures.md)", e.Node, what, e.Index, e.Group, others, remedy)
 }
 
-// Unwrap returns ErrDiverged, or host.ErrDiverged if Log is set.
+// Unwrap returns ErrDiverged, or host.ErrLogsDiffer if Log is set.
 func (e *DivergedError) Unwrap() error {
 	if e.Log {
-		return host.ErrDiverged
+		return host.ErrLogsDiffer
 	}
 	return ErrDiverged
 }

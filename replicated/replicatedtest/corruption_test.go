@@ -231,7 +231,8 @@ func (r *revived) diverge(commands int) {
 		r.t.Logf("node %d follows node %d; the first leader was node %d", id, leader, r.leader)
 		errs = append(errs, n.Err())
 	}
-	require.ErrorIs(r.t, errors.Join(errs...), host.ErrDiverged)
+	require.ErrorIs(r.t, errors.Join(errs...), host.ErrLogsDiffer)
+	require.ErrorIs(r.t, errors.Join(errs...), host.ErrDiverged, "the earlier name")
 	require.Equal(r.t, r.total, r.apps[r.leader].value, "it has applied nothing of the other history")
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// ErrDiverged is host.ErrDiverged.
+// ErrDiverged is host.ErrLogsDiffer.
 var ErrDiverged = errors.New("host: the replicas have diverged")
 
 var markGap = sched.NewMark("host: a part of a snapshot leaves a gap")
