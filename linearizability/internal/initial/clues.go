@@ -1,5 +1,5 @@
 // Package initial collects what a history shows about the initial values of
-// registers, keys and counters. docs/check/checking-histories.md states the rule
+// registers, keys and counters. docs/reference/history-formats.md states the rule
 // by which checks use it.
 //
 // These are the edge cases of the rule's steps:
