@@ -80,6 +80,7 @@ func (e *RejectedError) Unwrap() error { return e.Err }
 
 // ErrUndecodable means that the application could not decode a command or
 // query, which therefore had no effect. The error also matches ErrNotApplied.
+// It fails one call, whereas an [UndecodableError] stops the node.
 var ErrUndecodable = errors.New("the application cannot decode the command: check that it has the caller's type and codec, and set Typed.Version for new commands")
 
 // The first byte of a result. A codec's error is not part of the result, because

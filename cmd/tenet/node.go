@@ -18,9 +18,9 @@ func newNode() *cobra.Command {
 		RunE:  func(command *cobra.Command, _ []string) error { return command.Help() },
 		Short: "Operate the nodes of a replicated state machine",
 		Long: `These commands operate clusters built on package replicated. The commands restore, inspect, log,
-repair, recover, forget and unblock work on the data directory of a stopped node. The others connect to
-running nodes at their peer addresses. See docs/operate for the procedures. On a kv/cluster, they
-operate the whole store: see docs/operate/cluster.md.`,
+repair, recover, forget, detach and unblock work on the data directory of a stopped node. The others
+connect to running nodes at their peer addresses. See docs/operate for the procedures. On a
+kv/cluster, they operate the whole store: see docs/operate/cluster.md.`,
 	}
 	command.AddCommand(newNodeStatus(), newNodeBackup(), newNodeRestore(), newNodeInspect(), newNodeRecover(), newNodeRepair(), newNodeForget())
 	command.AddCommand(newNodeMembers(), newNodeAdd(), newNodeRemove(), newNodePromote(), newNodeTransfer(), newNodeVerify())
