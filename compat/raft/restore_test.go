@@ -144,6 +144,18 @@ func TestNewRaftFailsOnAnyOtherSnapshotThatTheFSMRefuses(t *testing.T) {
 	})
 }
 
+func TestRestoreReplacesEarlierCallsThatHaveNotFinished(t *testing.T) {
+	runSizes(t, func(c *cluster, leader *server) {
+		var last raft.Future
+		for range 100 {
+			last = leader.Apply([]byte("earlier"), 0)
+		}
+		require.NoError(c, leader.Restore(backup(1, "restored")))
+		c.must(last)
+		c.requireSteadyLeader(leader, "restored")
+	})
+}
+
 func TestRestoreHoldsOtherCallsBack(t *testing.T) {
 	runSizes(t, func(c *cluster, leader *server) {
 		meta, _, _ := backup(1, "restored")

@@ -107,11 +107,13 @@ func (n *Node) govern() {
 		return
 	}
 	n.submitReads()
-	n.submitBackup()
 	if !n.lead.backup.holdsLog() {
 		n.submitProposals()
 		n.submitChanges()
 	}
+	// A backup replaces the commands that were submitted before it, and a transfer
+	// refuses those that come after it. So both go last.
+	n.submitBackup()
 	n.submitTransfers()
 }
 
