@@ -3,6 +3,8 @@ package raft
 import hashicorp "github.com/hashicorp/raft"
 
 // The types of hashicorp/raft, so that existing stores, transports and FSMs fit.
+//
+//nolint:revive // their names and documentation are those of hashicorp/raft
 type (
 	AppendEntriesRequest        = hashicorp.AppendEntriesRequest
 	AppendEntriesResponse       = hashicorp.AppendEntriesResponse

@@ -57,7 +57,9 @@ func (r *Raft) Restore(meta *SnapshotMeta, reader io.Reader, timeout time.Durati
 	case errors.Is(undoErr, errRestoredAfterAll):
 		return r.awaitQuorum()
 	default:
-		return fmt.Errorf("%w; the earlier state cannot be put back (%v), so nothing is applied until Restore is called with a valid backup", err, undoErr)
+		// Wrapping undoErr could match an error that means that nothing has changed.
+		const format = "%w; the earlier state cannot be put back (%s), so nothing is applied until Restore is called with a valid backup"
+		return fmt.Errorf(format, err, undoErr.Error())
 	}
 }
 

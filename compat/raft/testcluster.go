@@ -13,18 +13,18 @@ import (
 
 // MakeCluster starts n voters in memory, each with a [MockFSM], for tests of
 // middleware. If conf is nil, the timeouts are 50 ms. Call Close on the result.
-func MakeCluster(n int, t *testing.T, conf *Config) *cluster {
+func MakeCluster(n int, t *testing.T, conf *Config) *cluster { //nolint:revive // as in hashicorp/raft
 	return MakeClusterCustom(t, &MakeClusterOpts{Peers: n, Bootstrap: true, Conf: conf})
 }
 
 // MakeClusterNoBootstrap is [MakeCluster] with servers that have no configuration.
-func MakeClusterNoBootstrap(n int, t *testing.T, conf *Config) *cluster {
+func MakeClusterNoBootstrap(n int, t *testing.T, conf *Config) *cluster { //nolint:revive // as in hashicorp/raft
 	return MakeClusterCustom(t, &MakeClusterOpts{Peers: n, Conf: conf})
 }
 
 // MakeClusterCustom is [MakeCluster] with options. WaitForReplication and EnsureSame
 // need each FSM to be a [MockFSM], or to lead to one through [WrappingFSM].
-func MakeClusterCustom(t *testing.T, opts *MakeClusterOpts) *cluster {
+func MakeClusterCustom(t *testing.T, opts *MakeClusterOpts) *cluster { //nolint:revive // as in hashicorp/raft
 	t.Helper()
 	c := &cluster{t: t, config: testConfig(opts.Conf), timeout: opts.LongstopTimeout, events: make(chan Observation, maxObservations)}
 	if c.timeout <= 0 {

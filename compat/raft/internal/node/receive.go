@@ -116,8 +116,9 @@ func (n *Node) observeVoteRequest(request wire.Request, m core.VoteRequest) {
 		return
 	}
 	n.env.Observe(raft.RequestVoteRequest{
-		RPCHeader:          header,
-		Term:               uint64(m.Term),
+		RPCHeader: header,
+		Term:      uint64(m.Term),
+		//lint:ignore SA1019 hashicorp/raft still sets it, so observers may read it.
 		Candidate:          request.Address,
 		LastLogIndex:       m.LastIndex,
 		LastLogTerm:        uint64(m.LastTerm),

@@ -1,5 +1,7 @@
 package wire
 
+//lint:file-ignore SA1019 The fields Leader and Candidate are free for an envelope because they are deprecated.
+
 import (
 	"io"
 
