@@ -113,6 +113,39 @@ func TestScenarioP20_ALeftOverRosterHasNoEffect(t *testing.T) {
 	require.Equal(t, replog.Membership{Index: 1, Members: replog.Voters(1, 2)}, n.Membership())
 }
 
+// Node 1 has missed a change, and is elected by node 2, which knows that the next voters
+// have chosen a slot. Node 2 responds to heartbeats, so node 1 would lead for ever if it
+// did not end its ballot.
+func TestALeaderThatHasMissedAChangeEndsItsBallot(t *testing.T) {
+	b := ballot(2, 1)
+	n := start(three, 1, folded(t, multipaxos.Promised{Ballot: ballot(1, 2)}))
+	ahead := start(three, 2, knowing(t, roster(1, 0, 1, 2), multipaxos.Entry{}))
+	n.do(machine.Fire{Timer: multipaxos.ElectionTimer})
+	// The support is from before the change.
+	n.hear(2, multipaxos.Support{Ballot: b})
+	n.hear(2, ahead.hear(1, multipaxos.Prepare{Ballot: b}).Sends[0].Message)
+	require.Equal(t, multipaxos.Leader, n.Role())
+	require.EqualValues(t, 1, n.Stop())
+
+	accepted := ahead.hear(1, multipaxos.Heartbeat{Ballot: b, Ask: true}).Sends[1].Message
+	require.Equal(t, multipaxos.Accepted{Ballot: b, Last: 2}, accepted)
+	out := n.hear(2, accepted)
+	require.EqualValues(t, 1, n.Chosen(), "the slot after the roster is not for this ballot to choose")
+	require.Equal(t, []machine.Send{{To: 2, Message: multipaxos.Prepare{Ballot: ballot(3, 1), After: 1, Succeeds: b}, After: out.Seq}}, out.Sends)
+
+	// The ballot of the next voters brings it up to date.
+	n.hear(2, ahead.hear(1, out.Sends[0].Message).Sends[0].Message)
+	n.hear(2, ahead.hear(1, multipaxos.Heartbeat{Ballot: n.Promised(), Ask: true}).Sends[1].Message)
+	require.EqualValues(t, 2, n.Chosen())
+	require.NoError(t, n.Check(three.Propose("x")))
+}
+
+func TestALeaderIgnoresVotesForSlotsThatItHasNotProposed(t *testing.T) {
+	n := start(three, 1, three.Empty(1))
+	n.elect(t, 2)
+	require.Empty(t, n.hear(2, multipaxos.Accepted{Ballot: n.Promised(), Last: 1}).Action)
+}
+
 func TestScenarioP20_ASnapshotHasTheRosterOfItsSlot(t *testing.T) {
 	first, snapshot := roster(1, 0, 1, 2), machine.Blob{Index: 2, Size: 1}
 	s := knowing(t, first, multipaxos.Entry{}, roster(3, 1, 1))

@@ -45,6 +45,7 @@ func _() {}
 //proof:unreachable (*Node).proposeRoster n.readmits()
 //proof:unreachable (*Node).answerChange n.changed != 0
 //proof:unreachable (*Node).request !(case TransferLeadership:)
+//proof:unreachable (*Node).handleAccepted n.lead.stop != 0
 //proof:unreachable (*Node).advance n.chosen == l.stop
 //proof:unreachable (*Node).advance changing
 //proof:unreachable (*Roster).next err == nil

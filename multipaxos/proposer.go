@@ -120,11 +120,16 @@ func (n *Node) sendAll(m machine.Message, after machine.Seq, out *machine.Output
 // roster, so that the old voters are not needed once a later slot is chosen (P09 in
 // mutants/scenarios.md).
 func (n *Node) handleAccepted(from machine.NodeID, m Accepted, out *machine.Output) {
-	if n.role != Leader || m.Ballot != n.promised || m.Last > n.lead.written {
+	if n.role != Leader || m.Ballot != n.promised {
 		return
 	}
+	if n.lead.stop != 0 {
+		// A leader that has missed a change can hear of slots that the next voters
+		// have chosen. It needs the part up to its roster to end its ballot.
+		m.Last = min(m.Last, n.lead.stop)
+	}
 	f := n.lead.follower(from)
-	if f == nil {
+	if f == nil || m.Last > n.lead.written {
 		return
 	}
 	out.Action = ActionHandleAccepted

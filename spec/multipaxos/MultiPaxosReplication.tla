@@ -173,22 +173,24 @@ Matched(n, f, last, all) ==
 
 \* A leader counts votes, of voters that have the log up to the roster.
 \* If the follower is to lead next and has accepted everything, it is told to begin.
+\* A leader that has missed a change may hear of slots after its stop, which the next voters have chosen.
 \* Go: handleAccepted
 AcceptedArrives(m) ==
     LET i == m.to
         n == node[i]
         f == IF n.progress[m.from].life = m.life THEN [n.progress[m.from] EXCEPT !.active = TRUE] ELSE Unknown(n, m.from, m.life)
+        last == IF n.stop = 0 THEN m.last ELSE Min(m.last, n.stop)
         votes == Counts(n.roster, m.from, m.life)
         voters == IF votes /\ (m.after <= f.match \/ f.match >= n.roster.index) THEN {m.from} ELSE {}
     IN
     /\ MayArrive(m)
     /\ n.role = "leader"
     /\ m.ballot = n.promised
-    /\ m.last <= n.written
+    /\ last <= n.written
     /\ m.from \in Followers(n)
-    /\ \E g \in {IF m.after <= f.match THEN Matched(n, f, m.last, m.after = 0) ELSE f} :
+    /\ \E g \in {IF m.after <= f.match THEN Matched(n, f, last, m.after = 0) ELSE f} :
        \E next \in {n.transfer.on /\ votes /\ n.transfer.to \in {None, m.from} /\ g.match >= Last(n)} :
-       \E counted \in {[Count(n, voters, Max(m.after, f.match), m.last) EXCEPT !.progress[m.from] = g,
+       \E counted \in {[Count(n, voters, Max(m.after, f.match), last) EXCEPT !.progress[m.from] = g,
                            !.transfer.to = IF next THEN m.from ELSE @, !.lease.released = @ \/ (next /\ Lease > 0)]} :
        \E o \in {Advance(i, counted)} :
        Step(i, o.node, << >>, o.sent \cup (IF next THEN {TakeOver(i, m.from, n.promised)} ELSE {}), o.responses)
