@@ -30,7 +30,7 @@ func Evidence() *evidence.Protocol {
 			Files: spec.Files, Folder: "multipaxos", Library: "abstract", Liveness: []string{"MCLiveness"},
 			Large: []string{
 				"MCPipeline", "MCGap", "MCRivals", "MCSnapshot", "MCTransfer", "MCLease", "MCReject", "MCSingle", "MCReplace",
-				"MCHighest", "MCStop", "MCRemove", "MCRead", "MCStepDown", "MCCrash",
+				"MCHighest", "MCStop", "MCMissedChange", "MCRemove", "MCRead", "MCStepDown", "MCCrash",
 			},
 		},
 		Explored:  declare.Systems(exploredFlags),

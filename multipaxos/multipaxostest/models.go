@@ -128,6 +128,15 @@ var Models = []Model{
 		Disks:     disks{1: votedFor(Ballot(1, 1), 1, without2), 2: votedFor(Ballot(1, 1), 0, without2, Gone(Ballot(1, 1)))},
 		Committed: []logtest.Entry{{Internal: true}}, Reaches: []Situation{StoppedSeen, RemovedSeen},
 	}),
+	modelOf("MCMissedChange", Config{
+		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 3, Campaigning: ids(2),
+		Disks: disks{
+			1: append(votedFor(Ballot(1, 1), 1, without2), multipaxos.Promised{Ballot: Ballot(2, 1), Chosen: 1},
+				multipaxos.Voted{Votes: multipaxos.Votes{Ballot: Ballot(2, 1), First: 2, Entries: []multipaxos.Entry{{}}}, Chosen: 2}),
+			2: votedFor(Ballot(1, 1), 0, without2),
+		},
+		Committed: []logtest.Entry{{Internal: true}, {Internal: true}}, Reaches: []Situation{RemovedSeen},
+	}),
 	modelOf("MCRemove", Config{
 		Nodes: 2, Phase1: 1, Phase2: 2, MaxRound: 1, Campaigning: ids(1), Changes: []multipaxos.Change{to(1)}, Snapshotting: ids(1),
 		Reaches: []Situation{ChangedSeen, RemovedSeen},
