@@ -110,7 +110,8 @@ func requireTest(t *testing.T, e exception) {
 		source, err := fs.ReadFile(repository, file)
 		require.NoError(t, err)
 		if strings.Contains(string(source), "\nfunc "+name+"(t *testing.T) {") {
-			assert.True(t, strings.Contains(string(source), e.text), "%s does not quote %q", file, e.text)
+			quoted := strings.Contains(string(source), e.text) // a failure of Contains would print the whole file
+			assert.True(t, quoted, "%s does not quote %q", file, e.text)
 			return
 		}
 	}

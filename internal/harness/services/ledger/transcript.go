@@ -38,7 +38,8 @@ func (t *Transcript) add(id logID, position int, index uint64, command string) {
 	}
 	// Another command at a known position means that a backup has been restored.
 	if position > len(l.steps) || l.steps[position-1] != step {
-		l.steps = append(earlier, step)
+		l.steps = earlier
+		l.steps = append(l.steps, step)
 	}
 }
 
