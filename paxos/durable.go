@@ -85,7 +85,7 @@ func (s *AcceptorStorage) Add(r machine.Record) error {
 		legal = s.standing == Voting && r.Vote.Ballot.Compare(s.promised) >= 0 && r.Vote.Ballot.Compare(s.vote.Ballot) > 0
 		next.promised, next.vote = r.Vote.Ballot, r.Vote
 	case DecisionRecord:
-		legal = s.standing == Silent
+		legal = s.standing != Informed
 		next = AcceptorStorage{standing: Informed, vote: Vote{Value: r.Value}}
 	default:
 		return fmt.Errorf("paxos: storage of an acceptor: a record of type %T (%v)", r, r)

@@ -91,7 +91,6 @@ func TestStorageRefusesWhatCannotFollow(t *testing.T) {
 		{1, []machine.Record{founded, promised(2), promised(2)}, "cannot follow"},
 		{1, []machine.Record{founded, promised(2), voted(1)}, "cannot follow"},
 		{1, []machine.Record{founded, promised(2), voted(2), voted(2)}, "cannot follow"},
-		{1, []machine.Record{founded, decided}, "cannot follow"},
 		{1, []machine.Record{decided, decided}, "cannot follow"},
 		{1, []machine.Record{decided, founded}, "cannot follow"},
 		{1, []machine.Record{founded, again, voted(1)}, "cannot follow"},

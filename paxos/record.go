@@ -19,8 +19,8 @@ type (
 	// VoteRecord is a vote of the acceptor. It promises the same as a
 	// PromiseRecord of its ballot.
 	VoteRecord struct{ Vote Vote }
-	// DecisionRecord says which value is chosen. Only acceptors that cannot vote
-	// write it.
+	// DecisionRecord says which value is chosen. The acceptor no longer votes
+	// after it.
 	DecisionRecord struct{ Value string }
 )
 

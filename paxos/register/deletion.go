@@ -62,9 +62,11 @@ var reminder = paxos.RetryTimer{Failed: 6}
 var confirmed = paxos.Accepted{}
 
 // end makes the node stop voting, because the register has this last state.
+// One record does both: a node that had stopped voting without storing the last
+// state would never respond, and the others may have no quorum without it.
 func (n *Node) end(last string, out *machine.Output) {
 	n.next = nextBallot{}
-	n.record(out, paxos.JoinRecord{}, paxos.DecisionRecord{Value: last})
+	n.record(out, paxos.DecisionRecord{Value: last})
 }
 
 // tell tells all other nodes that the register is deleted. This node no longer votes,

@@ -153,3 +153,45 @@ func TestANodeIsDurableOnlyWhenItsWritesAreAcknowledged(t *testing.T) {
 	w, _ = happen(t, s, w, `persist 1`)
 	require.True(t, durable(w))
 }
+
+// A quorum of phase 2 needs both nodes, and only node 1 knows that they have accepted the
+// deletion. Whatever its crash keeps, it must respond to a ballot of node 2.
+func TestANodeThatCrashesInADeletionStillResponds(t *testing.T) {
+	s := must(paxostest.Register(paxostest.RegisterConfig{Nodes: 2, Phase1: 2, Phase2: 2, Reads: 1, Deleters: 1, Crashes: 1}))
+	w, _ := s.Initial()
+	w, results := happen(t, s, w, `
+		ask delete at 1
+		persist 1
+		deliver prepare 1.1 at 2
+		persist 2
+		deliver promise 1.1
+		persist 1
+		deliver accept ...in 1.1 at 2
+		persist 2
+		deliver accepted in 1.1`)
+	require.Equal(t, []machine.Result{register.Deleted{}}, results)
+	var kept []paxos.Standing
+	for _, e := range s.Candidates(w) {
+		if e.Kind != explore.Crash || e.Node != 1 {
+			continue
+		}
+		crashed, err := s.Do(w, e)
+		require.NoError(t, err)
+		kept = append(kept, standings(crashed.World)[0])
+		happen(t, s, crashed.World, `
+			recover 1
+			ask read at 2
+			persist 2
+			deliver prepare 2.2 at 1`)
+	}
+	require.ElementsMatch(t, []paxos.Standing{paxos.Voting, paxos.Informed}, kept)
+}
+
+// Releases wrote two records for a deletion.
+func TestADeletionOfTwoRecordsIsRead(t *testing.T) {
+	var storage paxos.AcceptorStorage
+	for _, r := range []machine.Record{paxos.JoinRecord{New: true}, paxos.JoinRecord{}, paxos.DecisionRecord{Value: "last"}} {
+		require.NoError(t, storage.Add(r))
+	}
+	require.Equal(t, paxos.Informed, storage.Standing())
+}

@@ -26,11 +26,7 @@ func contentOf(s paxos.AcceptorStorage) storage {
 // fitsDisk ties the disk to the rules.
 func (n *provedNode) fitsDisk() {
 	disk := contentOf(*n.Storage)
-	if n.Partial == 0 {
-		proof.Assert("the disk has the state after its last batch", disk == n.after(n.Synced))
-	} else {
-		proof.Assert("the disk is empty between the two records of a deletion", n.Partial == 1 && disk == storage{})
-	}
+	proof.Assert("the disk has the state after its last batch", n.Partial == 0 && disk == n.after(n.Synced))
 	proof.Assert("the disk has a proposal, a referral, a chosen deletion or nothing", n.isSound(disk))
 	if disk.standing != paxos.Voting {
 		return
@@ -112,14 +108,11 @@ func (n *provedNode) writes(w proof.Write, _ none) {
 	var legal bool
 	switch r := w.Record.(type) {
 	case paxos.JoinRecord:
-		legal = w.Index == 0 && r.New == (s.standing == paxos.Silent)
+		legal = r.New == (s.standing == paxos.Silent)
 		s = storage{}
 		if r.New {
 			proof.Assert("a node that joins has never promised", w.Seq-1 == n.Synced && proof.Holds(`promised[$1] = 0`, n.ID))
 			s.standing = paxos.Voting
-		} else if w.Count == 2 {
-			proof.Assert("the first record of a deletion may follow the earlier ones", legal)
-			return
 		}
 	case paxos.PromiseRecord:
 		legal = s.standing == paxos.Voting && isBelow(s.promised, r.Ballot) && epochOf(r.Ballot) == epochOf(s.promised)
@@ -131,14 +124,10 @@ func (n *provedNode) writes(w proof.Write, _ none) {
 		s.vote = r.Vote
 	case paxos.DecisionRecord:
 		proof.Assert("a record has a chosen deletion", isLastState(r.Value))
-		legal = true
+		legal = s.standing == paxos.Voting
 		s = storage{standing: paxos.Informed, vote: paxos.Vote{Value: r.Value}}
 	}
-	count := 1
-	if _, isDeletion := w.Record.(paxos.DecisionRecord); isDeletion {
-		count = 2
-	}
-	proof.Assert("a record may follow the earlier ones, and ends its batch", legal && w.Count == count && w.Index == count-1)
+	proof.Assert("a record may follow the earlier ones, and is alone in its batch", legal && w.Count == 1)
 	proof.Assert("each batch leads to the next state", s == n.after(w.Seq))
 }
 

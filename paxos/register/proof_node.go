@@ -55,7 +55,7 @@ func node() proof.Kind[*provedNode, none] {
 		BeforeSync:    (*provedNode).beforeSync,
 		Synced:        (*provedNode).synced,
 
-		MaxRecords: 2,
+		MaxRecords: 1,
 		Records: proof.Outputs[*provedNode, none, proof.Write]{
 			Ruled: proof.List(paxos.JoinRecord{}, paxos.PromiseRecord{}, paxos.VoteRecord{}, paxos.DecisionRecord{}),
 			Rule:  (*provedNode).writes,

@@ -78,9 +78,9 @@ NoVote == [bal |-> 0, cell |-> Empty]
 Letter(n, change) == 5 * (n - 1) + change
 NoValue == <<0>>    \* is no beginning of a value
 
-\* What storage holds.  more says that the next record is written in the same batch.  A node that has learned the last state of a deleted register is informed, and no longer votes.
+\* What storage holds.  A node that has learned the last state of a deleted register is informed, and no longer votes.
 \* One with empty storage is silent.
-Silent == [standing |-> "silent", promised |-> 0, vote |-> NoVote, more |-> FALSE]
+Silent == [standing |-> "silent", promised |-> 0, vote |-> NoVote]
 New == [Silent EXCEPT !.standing = "voting"]
 Informed(cell) == [Silent EXCEPT !.standing = "informed", !.vote.cell = cell]
 
@@ -157,9 +157,6 @@ Answer(n, p) ==
          [] p.kind = "move" /\ ~p.found.cell.deleted -> UNCHANGED <<longest, lost, deleted, wrong>>
          [] OTHER -> Saw(n, p.found.cell.val)
 
-\* What is written when a node learns the last state of a deleted register: two records, in one batch.
-Ends(cell) == <<[Silent EXCEPT !.more = TRUE], Informed(cell)>>
-
 \* The client of node n is sent away, because cell is a state of a later epoch without n.
 Dismiss(n, cell) ==
     /\ prop' = [prop EXCEPT ![n] = Idle]
@@ -187,7 +184,7 @@ Finish(n, p, records, sent) ==
     IN IF cell.at.epoch > Epoch(n) THEN Advance(n, [bal |-> Opening(cell.at.epoch), cell |-> cell], records, sent)
        ELSE /\ Answer(n, p)
             /\ prop' = [prop EXCEPT ![n] = [Idle EXCEPT !.next = IF cell.deleted THEN NoNext ELSE p.next]]
-            /\ acc' = [acc EXCEPT ![n] = IF cell.deleted THEN records \o Ends(cell) ELSE records]
+            /\ acc' = [acc EXCEPT ![n] = IF cell.deleted THEN Append(records, Informed(cell)) ELSE records]
             /\ messages' = messages \cup sent \cup {Referral(n, q, Signpost(n, cell)) : q \in released}
 
 \* Node n asks for votes for the next state.  records is acc[n] before its own vote, and sent what else is sent.
@@ -364,7 +361,7 @@ Persist(n) ==
     /\ n \notin down
     /\ Len(acc[n]) > 1
     /\ CASE acc[n][2].standing = "voting" /\ acc[n][1].standing # "silent" -> PersistOne(n)
-         [] acc[n][2].standing = "silent" /\ acc[n][2].more -> Tell(n, Tail(Tail(acc[n])))
+         [] acc[n][2].standing = "informed" -> Tell(n, Tail(acc[n]))
          [] OTHER ->
               /\ acc' = [acc EXCEPT ![n] = Tail(@)]
               /\ UNCHANGED <<prop, messages, ghosts>>
@@ -482,7 +479,7 @@ LearnDeletion == \E m \in Arriving :
            has == p.kind = "write" /\ m.cell.last[m.to] = p.change
        IN IF Waits(m.to) THEN Answer(m.to, [p EXCEPT !.found.cell = m.cell, !.in = has]) ELSE UNCHANGED ghosts
     /\ prop' = [prop EXCEPT ![m.to] = IF m.to \in Keepers(m.cell) THEN [Idle EXCEPT !.answers = {m.from}] ELSE [Idle EXCEPT !.ended = Remembered(m.cell)]]
-    /\ acc' = [acc EXCEPT ![m.to] = IF m.to \in Keepers(m.cell) THEN @ \o Ends(m.cell) ELSE Append(@, Silent)]
+    /\ acc' = [acc EXCEPT ![m.to] = Append(@, IF m.to \in Keepers(m.cell) THEN Informed(m.cell) ELSE Silent)]
     /\ UNCHANGED <<down, messages, crashes>>
 
 \* A node that no longer votes says so.
@@ -515,7 +512,7 @@ Crash(n) ==
     /\ n \notin down
     /\ down' = down \cup {n}
     /\ crashes' = crashes + 1
-    /\ \E i \in 1..Len(acc[n]) : acc' = [acc EXCEPT ![n] = <<[@[i] EXCEPT !.more = FALSE]>>]
+    /\ \E i \in 1..Len(acc[n]) : acc' = [acc EXCEPT ![n] = <<@[i]>>]
     /\ prop' = [prop EXCEPT ![n] = Idle]
     /\ client' = [client EXCEPT ![n].least = << >>]
     /\ UNCHANGED <<messages, longest, lost, deleted, wrong>>

@@ -71,23 +71,23 @@ func (c *Config) proposer(n *explore.Node, storage *paxos.ProposerStorage) value
 }
 
 // statesOf returns what the storage of an acceptor holds, and will hold after each
-// record in flight. more means that the next record is in the same batch.
-func statesOf(n *explore.Node, of func(s *paxos.AcceptorStorage, more bool) value.Value) value.Value {
+// record in flight.
+func statesOf(n *explore.Node, of func(s *paxos.AcceptorStorage) value.Value) value.Value {
 	storage := StorageOf(n)
-	states := []value.Value{of(storage, false)}
+	states := []value.Value{of(storage)}
 	for _, batch := range n.Unsynced {
-		for i, r := range batch.Records {
+		for _, r := range batch.Records {
 			storage = storage.Clone().(*paxos.AcceptorStorage)
 			if err := storage.Add(r); err != nil {
 				return value.String(err.Error()) // no state of the specification
 			}
-			states = append(states, of(storage, i < len(batch.Records)-1))
+			states = append(states, of(storage))
 		}
 	}
 	return value.Tuple(states...)
 }
 
-func (c *Config) storage(s *paxos.AcceptorStorage, _ bool) value.Value {
+func (c *Config) storage(s *paxos.AcceptorStorage) value.Value {
 	return value.RecordOf("standing", value.String(s.Standing().String()), "promised", c.ballot(s.Promised()), "vote", c.vote(s.Vote()))
 }
 

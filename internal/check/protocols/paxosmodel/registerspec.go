@@ -52,10 +52,9 @@ func (c *RegisterConfig) proposer(n *explore.Node) value.Value {
 		"next", value.RecordOf("bal", c.ballot(v.Next), "found", c.vote(v.NextFound), "answers", value.Numbers(v.NextAnswers)))
 }
 
-// storage returns what storage holds. more says that the next record is written in the
-// same batch.
-func (c *RegisterConfig) storage(s *paxos.AcceptorStorage, more bool) value.Value {
-	return value.RecordOf("more", value.Bool(more), "standing", value.String(s.Standing().String()), "promised", c.ballot(s.Promised()), "vote", c.vote(s.Vote()))
+// storage returns what storage holds.
+func (c *RegisterConfig) storage(s *paxos.AcceptorStorage) value.Value {
+	return value.RecordOf("standing", value.String(s.Standing().String()), "promised", c.ballot(s.Promised()), "vote", c.vote(s.Vote()))
 }
 
 func (c *RegisterConfig) message(e explore.Envelope) value.Value {
