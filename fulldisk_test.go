@@ -121,26 +121,52 @@ func TestWeakStoresOutlastFullDisks(t *testing.T) {
 }
 
 func TestARegisterOutlastsFullDisks(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		nodes, disks := startOnDisks(t, func(c tenet.Config) (*register.Register[string], error) {
-			return tenet.StartRegister[string](background, c, register.Config{})
-		})
-		for _, n := range nodes {
-			require.NoError(t, n.Join(inTenSeconds(t)))
-		}
-		grow := func(int) error {
-			return nodes[0].Update(inTenSeconds(t), func(old string) (string, error) { return old + kilobyte, nil })
-		}
-		disks.fill()
-		written := writeUntilRefused(t, grow)
+	for name, places := range map[string][]int{"all": {0, 1, 2}, "the writer's": {0}, "the others": {1, 2}} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				nodes, all := startRegister(t)
+				grow := func(int) error {
+					return nodes[0].Update(inTenSeconds(t), func(old string) (string, error) { return old + kilobyte, nil })
+				}
+				var full disks
+				for _, place := range places {
+					full = append(full, all[place])
+				}
+				full.fill()
+				written := writeUntilRefused(t, grow)
 
-		disks.free()
-		require.NoError(t, grow(0))
-		value, err := nodes[1].Read(inTenSeconds(t))
-		require.NoError(t, err)
-		size := len(value) // a failure would print the value
-		require.Equal(t, (written+1)*len(kilobyte), size)
+				full.free()
+				require.NoError(t, grow(0))
+				value, err := nodes[1].Read(inTenSeconds(t))
+				require.NoError(t, err)
+				size := len(value) // a failure would print the value
+				require.Equal(t, (written+1)*len(kilobyte), size)
+			})
+		})
+	}
+}
+
+func TestARegisterNeedsRoomOnlyAtAQuorum(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		nodes, all := startRegister(t)
+		all[2:].fill()
+		for range 150 {
+			err := nodes[0].Update(inTenSeconds(t), func(old string) (string, error) { return old + kilobyte, nil })
+			require.NoError(t, err)
+		}
+		require.Contains(t, fmt.Sprint(nodes[2].Health(background).Problems), "no space left on device")
+		all.free()
 	})
+}
+
+func startRegister(t *testing.T) ([]*register.Register[string], disks) {
+	nodes, all := startOnDisks(t, func(c tenet.Config) (*register.Register[string], error) {
+		return tenet.StartRegister[string](background, c, register.Config{})
+	})
+	for _, n := range nodes {
+		require.NoError(t, n.Join(inTenSeconds(t)))
+	}
+	return nodes, all
 }
 
 // Its state is so small that the log can recycle its two segments forever.

@@ -197,7 +197,7 @@ func (r *Register[T]) Update(ctx context.Context, f func(old T) (T, error)) erro
 	}
 	defer r.end(ctx)
 	// The log's reserve is left to reads, which store promises.
-	if err := admission.CheckRoom(r.host, 0); err != nil {
+	if err := r.checkRoom(ctx, 0); err != nil {
 		return outcome.NotApplied(err)
 	}
 	for {
@@ -213,6 +213,9 @@ func (r *Register[T]) Update(ctx context.Context, f func(old T) (T, error)) erro
 				return cmp.Or(err, refused)
 			}
 			continue
+		}
+		if err := r.checkRoom(ctx, len(next)); err != nil {
+			return outcome.NotApplied(err)
 		}
 		answer, err = r.ask(ctx, register.Write{Ballot: held.Ballot, Value: next})
 		switch {
