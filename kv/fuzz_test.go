@@ -3,9 +3,9 @@ package kv_test
 import (
 	"testing"
 
-	"github.com/tenet-go/tenet/internal/check/protocols/drawntest"
+	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/internal/selftest/fuzzing"
-	"github.com/tenet-go/tenet/kv/kvtest"
+	"github.com/tenet-go/tenet/internal/selftest/fuzzing/kvfuzz"
 )
 
 func TestMain(m *testing.M) {
@@ -13,6 +13,6 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// FuzzKV lets the fuzzer choose the requests and faults of a cluster. The
+// FuzzKV lets the fuzzer choose a cluster, its requests and its faults. The
 // safety properties are checked after every event.
-func FuzzKV(f *testing.F) { drawntest.Fuzz(f, kvtest.Evidence().Drawn) }
+func FuzzKV(f *testing.F) { fuzztest.Steps(f, kvfuzz.Target) }

@@ -85,6 +85,12 @@ func (r *replica) written(index int) Snapshot {
 	return Snapshot{index, data.String()}
 }
 
+// Copy returns a state like the replica's, and its index. The fuzz target applies
+// further commands to it.
+func (r *replica) Copy() (state *kv.State, applied uint64) {
+	return r.after().state, uint64(r.applied)
+}
+
 // get reads all keys as they were in a revision, 0 for the present one.
 func (r *replica) get(revision uint64) kv.Answer {
 	return r.state.Get(kv.Op{Kind: kv.KindGet, Span: everything, Revision: revision})

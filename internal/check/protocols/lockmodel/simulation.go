@@ -40,7 +40,14 @@ func (c call) AppendTo(b []byte) []byte { return append(b, c.String()...) }
 
 // Contention returns a system in which clients compete for two locks, as mutexes,
 // read locks and semaphores. They make guarded calls even after a grant has ended.
-func Contention(clients int) *explore.System {
+func Contention(clients int) *explore.System { return contend(clients, moves) }
+
+// FullContention is Contention with the remaining commands of the service.
+func FullContention(clients int) *explore.System {
+	return contend(clients, slices.Concat(moves, []move{"try", "release last", "renew all"}))
+}
+
+func contend(clients int, moves []move) *explore.System {
 	g := &Ghost{}
 	s := &explore.System{
 		Name: "lock", Protocol: contention(clients), Nodes: []machine.NodeID{ServiceNode}, Network: explore.Ordered, Ghost: g,
@@ -120,7 +127,7 @@ func (c *contender) Step(in machine.Input, out *machine.Output) {
 }
 
 func (c *contender) command(m move) (next lock.Command) {
-	limit := map[move]uint64{"lock": 1, "rlock": lock.Unlimited, "semaphore": permits}[m]
+	limit := map[move]uint64{"lock": 1, "try": 1, "rlock": lock.Unlimited, "semaphore": permits}[m]
 	switch {
 	case c.session == 0:
 		next.Op, next.Wall = lock.Open{TTL: 1}, 10*c.tick
@@ -128,6 +135,10 @@ func (c *contender) command(m move) (next lock.Command) {
 		next.Op = lock.Close{Session: c.session}
 	case m == "release" && c.request.Request != 0:
 		next.Op, c.request = lock.Release{Session: c.session, Request: c.request.Request}, lock.Acquire{}
+	case m == "release last" && c.request.Request != 0:
+		next.Op, c.request = lock.Release{Session: c.session, Request: c.request.Request, Last: true}, lock.Acquire{}
+	case m == "renew all":
+		next.Op = lock.RenewAll{Sessions: []uint64{c.session}}
 	case c.request.Request != 0:
 		next.Op = c.request // a retry, whose response has the grant
 	case limit == 0:
@@ -135,7 +146,7 @@ func (c *contender) command(m move) (next lock.Command) {
 	default:
 		c.request = lock.Acquire{
 			Session: c.session, Request: uint64(c.next/c.stride + 1), Name: names[c.next/c.stride%len(names)], Limit: limit,
-			Note: fmt.Sprint(c.next, limit == lock.Unlimited),
+			Note: fmt.Sprint(c.next, limit == lock.Unlimited), Try: m == "try",
 		}
 		next.Op, c.next = c.request, c.next+c.stride
 	}

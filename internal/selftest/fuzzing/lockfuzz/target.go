@@ -11,14 +11,26 @@ import (
 )
 
 // Target lets an input choose the cluster and its features.
-var Target = fuzztest.Target{System: system}
+var Target = fuzztest.Target{System: systemWithProgress, Timeouts: 1}
 
 // plenty is a bound that no run reaches.
 const plenty = 1000
 
+func systemWithProgress(choose func(int) int) (*explore.System, error) {
+	s, err := system(choose)
+	if err != nil {
+		return nil, err
+	}
+	s.Properties = append(s.Properties, progress...)
+	return s, nil
+}
+
 func system(choose func(int) int) (*explore.System, error) {
 	clients := 2 + choose(2)
 	if choose(2) == 1 {
+		if choose(2) == 1 {
+			return lockmodel.FullContention(clients + 1), nil
+		}
 		return lockmodel.Contention(clients), nil
 	}
 	all := bounds.Nodes(1, clients)
