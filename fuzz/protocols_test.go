@@ -21,12 +21,12 @@ import (
 	"github.com/tenet-go/tenet/internal/check/steps"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/internal/selftest/fuzzing"
+	"github.com/tenet-go/tenet/internal/selftest/fuzzing/kvfuzz"
 	"github.com/tenet-go/tenet/internal/selftest/fuzzing/lockfuzz"
 	"github.com/tenet-go/tenet/internal/selftest/fuzzing/multipaxosfuzz"
 	"github.com/tenet-go/tenet/internal/selftest/fuzzing/paxosfuzz"
 	"github.com/tenet-go/tenet/internal/selftest/fuzzing/raftfuzz"
 	"github.com/tenet-go/tenet/internal/selftest/fuzzing/twopcfuzz"
-	"github.com/tenet-go/tenet/kv/kvtest"
 )
 
 func TestMain(m *testing.M) {
@@ -52,7 +52,7 @@ func mainProtocols(f *testing.F) []mainProtocol {
 		{"twopc", twopcfuzz.Target},
 		{"lock", lockfuzz.Target},
 		{"counter", drawnTarget(f, countertest.Evidence(), drawntest.Timeouts)},
-		{"kv", drawnTarget(f, kvtest.Evidence(), 0)},
+		{"kv", kvfuzz.Target},
 		{"detector", drawnTarget(f, detectortest.Evidence(), 0)},
 	}
 }
@@ -78,7 +78,7 @@ func FuzzProtocols(f *testing.F) {
 	feedback.NoMinimizing()
 
 	// The fuzzer takes its inputs in turn, so equal numbers of seeds give each
-	// protocol its share. An ordinary go test runs two seeds of each, and
+	// protocol its share. An ordinary go test runs one seed of each, and
 	// the command that repeats a failure needs them all.
 	rounds := 1
 	if flag.Lookup("test.fuzz").Value.String() != "" {
@@ -94,25 +94,22 @@ func FuzzProtocols(f *testing.F) {
 			f.Add(uint8(number), steps.Random(random))
 		}
 	}
-	random = rand.New(rand.NewPCG(seed, 2))
-	for range rounds {
-		for number := range protocols {
-			f.Add(uint8(number), steps.RandomExtended(random))
-		}
-	}
 
+	var reader steps.Reader
 	f.Fuzz(func(t *testing.T, number uint8, data []byte) {
 		p := protocols[int(number)%len(protocols)]
-		failure, err := steps.Target(p.target).Run(steps.Decode(data))
-		require.NoError(t, err, p.dir)
-		if failure == nil {
-			return
+		for _, in := range reader.Inputs(data) {
+			failure, err := steps.Target(p.target).Run(in)
+			require.NoError(t, err, p.dir)
+			if failure == nil {
+				continue
+			}
+			// The fuzzer kills a worker after 10 s.
+			ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+			failure.Shrink(ctx)
+			cancel()
+			t.Fatalf("%s: %s\nTo re-run:\nTENET_SEED=%d %s", p.dir, failure.Report(), seed, rerun.Command(onlyProtocols))
 		}
-		// The fuzzer kills a worker after 10 s.
-		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
-		defer cancel()
-		failure.Shrink(ctx)
-		t.Fatalf("%s: %s\nTo re-run:\nTENET_SEED=%d %s", p.dir, failure.Report(), seed, rerun.Command(onlyProtocols))
 	})
 }
 

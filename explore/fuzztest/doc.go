@@ -16,10 +16,10 @@
 //
 // # The input of Steps
 //
-// The first four bytes feed the function choose of [Target.System]. The fifth
-// selects a few kinds of step that the input favors. Each further byte is one
-// step, so a mutation there changes that step and the operands of the next. The
-// steps are:
+// An input is the seed of a random run: it selects the results of choose in
+// [Target.System], a few kinds of step that the run favors, and the steps. A small
+// change of the input gives an unrelated run, so the fuzzer's coverage does not
+// guide the search. The steps are:
 //
 //   - Requests: at the leader or at any node, with or without waiting for the
 //     result.
@@ -30,15 +30,12 @@
 //   - Network: isolate a node, partition, hold messages back, deliver old ones,
 //     let a node fall behind, heal.
 //   - Disks: stall, crash and restart, crash before the next sync.
-//
-// An extended input, which half of the seeds are, begins with a mark of four bytes,
-// four more bytes for choose, and a byte that selects the nodes that stay partitioned
-// in the calm phase. A basic input follows, which may also have these steps:
-//
 //   - Time: let up to four timeouts pass; serve up to 16 requests while the clocks
 //     advance.
-//   - Faults that last until a step heals them: a node stays down, a disk stays
-//     stalled, a link loses messages in one direction or in both.
+//   - Faults that last: a node stays down, a disk stays stalled, a link loses
+//     messages in one direction or in both, single messages arrive late.
+//   - Incidents: a split brain with requests on both sides, a burst of requests, a
+//     node that catches up while its backlog arrives.
 //
 // Nodes are counted from the leader. Without elections, that is the node with the
 // latest request or timeout. A step skips the events that are not possible, such
@@ -48,9 +45,8 @@
 // Each run ends with a calm phase, which checks the liveness properties. See
 // [Target.Timeouts].
 //
-// Besides new branches, the fuzzer keeps an input that reaches a new reachability
-// goal, a new pair of consecutive actions at a node, or a new value of
-// [Target.State]. These features share 4,096 coverage counters.
+// Releases up to dd5ee4ed read an input as five bytes of choices and a byte for each
+// step. Seeds and saved inputs also run with that meaning.
 //
 // [docs/check/fuzzing.md]: https://github.com/tenet-go/tenet/blob/main/docs/check/fuzzing.md
 package fuzztest

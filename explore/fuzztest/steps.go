@@ -21,8 +21,7 @@ import (
 type Target struct {
 	// System builds the system of one run. To let the input select the cluster
 	// size and the features, it calls choose, which returns a number below n. n is
-	// at most 256, and all choices together have 64 bits. Choices after the first
-	// 32 bits are 0 in a basic input.
+	// at most 256, and all choices together have 64 bits.
 	System func(choose func(n int) int) (*explore.System, error)
 
 	// Leads reports whether a running node considers itself the leader.
@@ -33,9 +32,8 @@ type Target struct {
 	// method, or the argument of plain.Context.SetTimer.
 	ElectionTimer, LeaderTimer string
 
-	// State maps a global state to an abstract one, such as a set of flags. An
-	// input that reaches a new abstract state counts as new coverage. Aim for some
-	// hundred values: with too many, every input is new.
+	// State has no effect. It used to guide the fuzzer, which found no more bugs
+	// for it.
 	State func(*explore.World) uint64
 
 	// Timeouts is the bound of the calm phase that ends each run: within that many
@@ -67,9 +65,9 @@ const shrinkTime = 3 * time.Second
 // Steps fuzzes a protocol in steps such as "elect this node" or "crash before the
 // sync". It checks the safety properties after each event, and keeps to the system's
 // bounds. A run has at most 40 steps and 600 events. Then a calm phase checks the
-// liveness properties: see [Target.Timeouts]. The fuzzer starts from 512 random
+// liveness properties: see [Target.Timeouts]. The fuzzer starts from 256 random
 // inputs, which the environment variable TENET_SEED selects. Without -fuzz or -run,
-// the test runs 64 of them.
+// the test runs 32 of them.
 //
 // A failure is shrunk for up to 3 seconds. It prints the run, the property, the path
 // of a picture in the temporary directory, and the command that replays it.
@@ -81,38 +79,36 @@ func Steps(f *testing.F, target Target) {
 	saved := rerun.Command("^" + f.Name() + "$")
 	commands := map[string]string{}
 	seed := sample.Seed(f)
-	// Users replay seeds by their numbers, so the basic ones keep theirs.
-	for format, generate := range []func(*rand.Rand) []byte{steps.Random, steps.RandomExtended} {
-		random := rand.New(rand.NewPCG(seed, uint64(1+format)))
-		for i := range seedCount() {
-			data := generate(random)
-			f.Add(data)
-			pattern := fmt.Sprintf("^%s$/^seed#%d$", f.Name(), format*allSeeds+i)
-			commands[string(data)] = fmt.Sprintf("TENET_SEED=%d %s", seed, rerun.Command(pattern))
-		}
+	random := rand.New(rand.NewPCG(seed, 1))
+	for i := range seedCount() {
+		data := steps.Random(random)
+		f.Add(data)
+		pattern := fmt.Sprintf("^%s$/^seed#%d$", f.Name(), i)
+		commands[string(data)] = fmt.Sprintf("TENET_SEED=%d %s", seed, rerun.Command(pattern))
 	}
+	var reader steps.Reader
 	f.Fuzz(func(t *testing.T, data []byte) {
-		failure, err := steps.Target(target).Run(steps.Decode(data))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if failure != nil {
+		for _, in := range reader.Inputs(data) {
+			failure, err := steps.Target(target).Run(in)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if failure == nil {
+				continue
+			}
 			ctx, cancel := context.WithTimeout(t.Context(), shrinkTime)
-			defer cancel()
 			failure.Shrink(ctx)
+			cancel()
 			t.Fatal(failure.Report() + "\nTo re-run:\n" + cmp.Or(commands[string(data)], saved))
 		}
 	})
 }
 
-// allSeeds is the number of seeds of each format.
-const allSeeds = 256
-
-// seedCount returns how many of them run. It keeps an ordinary go test short.
+// seedCount keeps an ordinary go test short.
 func seedCount() int {
 	for _, name := range []string{"test.fuzz", "test.run"} {
 		if flag.Lookup(name).Value.String() != "" {
-			return allSeeds
+			return 256
 		}
 	}
 	return 32

@@ -44,7 +44,7 @@ func Steps(t rapid.TB, target fuzztest.Target) {
 	})
 }
 
-// drawExtension adds what only extended inputs have.
+// drawExtension adds the later kinds of step, more choices, and lasting partitions.
 func drawExtension(t *rapid.T, in steps.Input) steps.Input {
 	in.Choices |= uint64(drawChoices(t, "further choices")) << 32
 	in.Lost = uint8(below(t, 256))

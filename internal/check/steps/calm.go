@@ -59,6 +59,7 @@ func (r *run) liveness() []explore.Property {
 
 // endFaults repairs everything. Messages that were held back are lost.
 func (r *run) endFaults() {
+	r.endLag()
 	r.repair(Step{})
 	for place := range r.hosts {
 		h := &r.hosts[place]

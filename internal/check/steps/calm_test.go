@@ -191,11 +191,11 @@ func TestShrinkingAStallKeepsItsLoss(t *testing.T) {
 	require.Equal(t, explore.Drop, failure.Violation.Run.Transitions[0].Event.Kind)
 }
 
-func TestEveryExtendedInputIsARunOfTheSystem(t *testing.T) {
+func TestEveryDrawnInputIsARunOfTheSystem(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for range 100 {
 		for _, target := range []Target{registers(register.Bugs{}), electing(1)} {
-			trace, failure, err := target.Trace(Decode(RandomExtended(random)), nil)
+			trace, failure, err := target.Trace(Draw(random), nil)
 			require.NoError(t, err)
 			require.Nil(t, failure)
 			requireRunOf(t, trace.System, trace.Run)
@@ -203,7 +203,7 @@ func TestEveryExtendedInputIsARunOfTheSystem(t *testing.T) {
 	}
 }
 
-func TestBasicInputsHaveNothingNew(t *testing.T) {
+func TestDecodedInputsHaveNothingNew(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for range 1000 {
 		in := Decode(Random(random))

@@ -26,13 +26,18 @@ type Failure struct {
 // violated. When ctx ends, it keeps the best result so far.
 func (f *Failure) Shrink(ctx context.Context) {
 	target := f.run.target
-	fails := func(in Input) bool {
-		return ctx.Err() == nil && f.adopt(target.playToEnd(f.System, in, newObserver(f.System, nil)))
+	fails := func(steps []Step, lost uint8) bool {
+		if ctx.Err() != nil {
+			return false
+		}
+		r := begin(target, f.System)
+		r.playToEnd(Input{Choices: f.input.Choices, Steps: steps, Lost: lost})
+		return f.adopt(r)
 	}
-	if f.input.Lost != 0 && fails(Input{Steps: f.input.Steps}) {
+	if f.input.Lost != 0 && fails(f.input.Steps, 0) {
 		f.input.Lost = 0
 	}
-	f.input.Steps = reduce(ctx, f.input.Steps, func(steps []Step) bool { return fails(Input{Steps: steps, Lost: f.input.Lost}) })
+	f.input.Steps = reduce(ctx, f.input.Steps, func(steps []Step) bool { return fails(steps, f.input.Lost) })
 
 	var events []explore.Event
 	for _, t := range f.Violation.Run.Transitions[:f.run.length()] {
@@ -83,7 +88,7 @@ func reduce[T any](ctx context.Context, list []T, fails func([]T) bool) []T {
 
 // replay lets those of the events happen that are possible.
 func (t Target) replay(system *explore.System, events []explore.Event) *run {
-	r := begin(t, system, newObserver(system, nil))
+	r := begin(t, system)
 	r.limit = len(events)
 	for _, e := range events {
 		possible := true

@@ -118,9 +118,19 @@ func (r *run) redeliver(s Step) {
 	case s.Variant < single:
 		old = old[len(old)-1-s.Variant%len(old):][:1]
 	default:
-		old = old[max(0, len(old)-4<<(s.Variant-single)):]
+		old = r.lastOld(place, 4<<(s.Variant-single))
 	}
-	for _, e := range old {
+	r.deliverAll(place, old)
+}
+
+// lastOld returns up to n of the old messages to a node.
+func (r *run) lastOld(place, n int) []explore.Envelope {
+	old := r.hosts[place].old
+	return old[max(0, len(old)-n):]
+}
+
+func (r *run) deliverAll(place int, messages []explore.Envelope) {
+	for _, e := range messages {
 		r.do(place, explore.Event{Kind: explore.Deliver, Envelope: e})
 	}
 }

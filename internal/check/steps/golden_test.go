@@ -25,26 +25,25 @@ func TestInputsKeepTheirMeaning(t *testing.T) {
 		target := targets[d.CmdArgs[0].Key]
 		if d.Cmd == "checksum" {
 			sum, random := crc32.NewIEEE(), rand.New(rand.NewPCG(1, 1))
-			generate := Random
-			if d.HasArg("extended") {
-				generate = RandomExtended
+			meaning := Decode
+			if d.HasArg("scrambled") {
+				meaning = Scramble
 			}
 			for range 32 {
-				_, err := io.WriteString(sum, transcript(t, target, generate(random)))
+				_, err := io.WriteString(sum, transcript(t, target, meaning(Random(random))))
 				require.NoError(t, err)
 			}
 			return fmt.Sprintf("%08x", sum.Sum32())
 		}
 		data, err := hex.DecodeString(strings.ReplaceAll(d.Input, " ", ""))
 		require.NoError(t, err)
-		return transcript(t, target, data)
+		return transcript(t, target, Decode(data))
 	})
 }
 
 // transcript returns the system, the steps and the events of an input.
-func transcript(t *testing.T, target Target, data []byte) string {
+func transcript(t *testing.T, target Target, in Input) string {
 	t.Helper()
-	in := Decode(data)
 	r := pass(t, target, in)
 	var b strings.Builder
 	fmt.Fprintf(&b, "%d nodes, %v network\n", len(r.system.Nodes), r.system.Network)

@@ -115,7 +115,10 @@ func (r *run) turn(place, from int, done condition) bool {
 // next lets the next event of a turn happen, or returns nil.
 func (r *run) next(place, from int) *explore.Step {
 	h := &r.hosts[place]
-	step := r.receive(place, from)
+	step := r.receiveLate(place)
+	if step == nil {
+		step = r.receive(place, from)
+	}
 	if step == nil && !h.stalled && !h.jammed && len(r.node(place).Unsynced) > 0 {
 		step = r.do(place, explore.Event{Kind: explore.Persist})
 	}

@@ -14,12 +14,16 @@ type run struct {
 	target    Target
 	system    *explore.System
 	course    *schedule.Course
-	observer  *observer
 	violation *explore.Violation
 	// events counts the events, and limit ends them.
 	events, limit int
 	// calm is nil before the calm phase.
 	calm *calm
+	lag  lag
+	// seed selects the late messages.
+	seed uint64
+	// refused, if not nil, is called for each request that a node refuses.
+	refused func(*explore.Node, machine.Op)
 
 	hosts []host
 	// leader is the node that was elected last. Without elections, it is the node
@@ -32,6 +36,8 @@ type host struct {
 	// inFlight are the messages to the node, oldest first. old are those that were
 	// held back, or that the network may duplicate.
 	inFlight, old []explore.Envelope
+	// late are the messages that the lag holds back.
+	late []lateMessage
 	// side is the node's side of the partition.
 	side bool
 	// stalled means that the disk syncs nothing.
@@ -47,8 +53,8 @@ type host struct {
 	due []machine.Timer
 }
 
-func begin(t Target, system *explore.System, o *observer) *run {
-	r := &run{target: t, system: system, observer: o, limit: maxEvents, hosts: make([]host, len(system.Nodes))}
+func begin(t Target, system *explore.System) *run {
+	r := &run{target: t, system: system, limit: maxEvents, hosts: make([]host, len(system.Nodes))}
 	r.course, r.violation = schedule.Begin(system, nil)
 	for place, inbox := range r.world().Inboxes {
 		for i := range inbox.Len() {
@@ -80,21 +86,22 @@ func (r *run) do(place int, e explore.Event) *explore.Step {
 	}
 	t, ok := r.system.Try(r.world(), e)
 	if !ok {
-		r.observer.refusal(r.node(place), e)
+		if r.refused != nil && e.Kind == explore.Ask {
+			r.refused(r.node(place), e.Request.Op)
+		}
 		return nil
 	}
 	r.events++
 	if r.violation = r.course.Take(t); r.violation != nil {
 		return nil
 	}
-	r.observer.event(place, t.Step)
 	r.hosts[place].noteTimers(t.Step)
 	if r.calm != nil {
 		r.noteResults(t.Step)
 	}
 	for _, sent := range t.Sends {
 		if to := r.system.Place(sent.To); to >= 0 {
-			r.hosts[to].inFlight = append(r.hosts[to].inFlight, sent)
+			r.send(to, sent)
 		}
 	}
 	if e.Kind != explore.Tick {

@@ -30,13 +30,17 @@ const (
 	Restart
 	CrashBeforeSync
 
-	// Only extended inputs have the following kinds.
+	// Decode returns none of the following kinds.
 
 	Wait
 	Stop
 	BreakLink
 	Jam
 	Load
+	SlowDown
+	SplitBrain
+	Burst
+	Backlog
 )
 
 // kinds describes each kind. The weights add up to AllCodes. They are part of the
@@ -70,15 +74,19 @@ var kinds = [...]struct {
 	BreakLink:       {"break a link", 2, (*run).breakLink},
 	Jam:             {"stall a disk, and leave it stalled", 1, (*run).jam},
 	Load:            {"serve several requests", 3, (*run).load},
+	SlowDown:        {"let single messages arrive late from now on", 1, (*run).slowDown},
+	SplitBrain:      {"split the network, and ask both sides", 3, (*run).splitBrain},
+	Burst:           {"send several requests at once", 3, (*run).burst},
+	Backlog:         {"let a node catch up while its backlog arrives", 2, (*run).backlog},
 }
 
 func (k Kind) String() string { return kinds[k].name }
 
 // The numbers of values of the parts of a step. The codes from Codes to AllCodes
-// are those of extended inputs.
+// are those that Decode does not use.
 const (
 	Codes    = 64
-	AllCodes = 76
+	AllCodes = 85
 	Nodes    = 12
 	Variants = 16
 )

@@ -44,7 +44,8 @@ func pass(t *testing.T, target Target, in Input) *run {
 	t.Helper()
 	system, err := target.Build(in.Choices)
 	require.NoError(t, err)
-	r := target.play(system, in.Steps, newObserver(system, nil))
+	r := begin(target, system)
+	r.play(in)
 	require.Nil(t, r.violation)
 	return r
 }

@@ -21,8 +21,8 @@ type Target struct {
 	Completes                  func(machine.Request, *explore.Step) bool
 }
 
-// Run runs an input, and reports the states of the run to Go's fuzzer. It returns nil
-// if all properties hold. An error means that the target is wrong.
+// Run runs an input. It returns nil if all properties hold. An error means that the
+// target is wrong.
 func (t Target) Run(in Input) (*Failure, error) {
 	_, failure, err := t.Trace(in, nil)
 	return failure, err
@@ -43,9 +43,9 @@ func (t Target) Trace(in Input, refused func(*explore.Node, machine.Op)) (Trace,
 	if err != nil {
 		return Trace{}, nil, err
 	}
-	o := newObserver(system, t.State)
-	o.refused = refused
-	r := t.playToEnd(system, in, o)
+	r := begin(t, system)
+	r.refused = refused
+	r.playToEnd(in)
 	trace := Trace{System: system, Run: r.course.Run()}
 	if r.calm != nil {
 		trace.Lost = r.calm.lost
@@ -91,30 +91,24 @@ func (t Target) Build(choices uint64) (*explore.System, error) {
 }
 
 // playToEnd takes the steps, and then runs the calm phase.
-func (t Target) playToEnd(system *explore.System, in Input, o *observer) *run {
-	r := t.play(system, in.Steps, o)
+func (r *run) playToEnd(in Input) {
+	r.play(in)
 	var lost []machine.NodeID
-	for n := range system.Nodes {
+	for n := range r.system.Nodes {
 		if in.Lost>>n&1 == 1 {
-			lost = append(lost, system.Nodes[r.place(n)])
+			lost = append(lost, r.system.Nodes[r.place(n)])
 		}
 	}
 	r.finish(lost)
-	return r
 }
 
 // play takes the steps until one violates a property.
-func (t Target) play(system *explore.System, steps []Step, o *observer) *run {
-	r := begin(t, system, o)
-	for _, s := range steps {
+func (r *run) play(in Input) {
+	r.seed = in.Choices
+	for _, s := range in.Steps {
 		if r.over() {
 			break
 		}
-		before := r.world()
 		kinds[s.Kind].do(r, s)
-		if r.violation == nil && r.world() != before {
-			o.state(r.world())
-		}
 	}
-	return r
 }

@@ -17,7 +17,6 @@ var Target = fuzztest.Target{
 	Leads:         logstate.Leads,
 	ElectionTimer: multipaxos.ElectionTimer.String(),
 	LeaderTimer:   multipaxos.LeaderTimer.String(),
-	State:         logstate.Abstract,
 	Timeouts:      logstate.Timeouts,
 	Tolerates:     tolerates,
 	NewRequests:   newRequests,
@@ -47,9 +46,12 @@ func system(choose func(int) int) (*explore.System, error) {
 	if choose(4) == 1 {
 		c.Lease, c.Drift, c.ClocksApart, c.MaxClock = 3, 2, 1, plenty
 	}
-	// The choices above have 26 bits. Those after 32 bits are 0 in basic inputs.
+	// The choices above have 26 bits. Those after 32 bits are 0 in the inputs of steps.Decode.
 	choose(1 << 6)
 	c.MaxWaiting, c.MaxInflightSize = logstate.Limit(choose), logstate.Limit(choose)
+	if c.Changes != nil && choose(2) == 1 {
+		c.Changes = []multipaxos.Change{{Members: logstate.AnyMembers(c.Nodes, choose)}, {Members: logstate.AnyMembers(c.Nodes, choose)}}
+	}
 	s, err := multipaxosmodel.System(c)
 	if err != nil {
 		return nil, err

@@ -16,7 +16,6 @@ var Target = fuzztest.Target{
 	Leads:         logstate.Leads,
 	ElectionTimer: raft.ElectionTimer.String(),
 	LeaderTimer:   raft.LeaderTimer.String(),
-	State:         logstate.Abstract,
 	Timeouts:      logstate.Timeouts,
 	Tolerates:     tolerates,
 	NewRequests:   logstate.NewRequests[raft.Propose, raft.Read],
@@ -58,12 +57,15 @@ func system(choose func(int) int) (*explore.System, error) {
 	if choose(4) == 1 {
 		c.Lease, c.Drift, c.Apart, c.Until = 2, 2, 1, plenty
 	}
-	// The choices above have 21 bits. Those after 32 bits are 0 in basic inputs.
+	// The choices above have 21 bits. Those after 32 bits are 0 in the inputs of steps.Decode.
 	choose(1 << 8)
 	choose(1 << 3)
 	c.MaxUncommitted, c.MaxInflightSize = logstate.Limit(choose), logstate.Limit(choose)
 	if choose(4) == 1 { // a quiet group has many states of its own
 		c.PreVote, c.CheckQuorum, c.Quiet = all, all, true
+	}
+	if c.Changes != nil && choose(2) == 1 { // with few choices, a membership stays for a while
+		c.Changes = [][]replog.Member{logstate.AnyMembers(c.Nodes, choose), logstate.AnyMembers(c.Nodes, choose)}
 	}
 	s, err := raftmodel.System(c)
 	if err != nil {

@@ -54,7 +54,7 @@ func Reach(t *testing.T, target fuzztest.Target, goals Goals) {
 	// The seed is fixed, so that the counts change only with the code.
 	random := rand.New(rand.NewPCG(1, 4))
 	for range reachInputs {
-		for name, reached := range goals.run(t, target, steps.Decode(steps.RandomExtended(random))) {
+		for name, reached := range goals.run(t, target, steps.Draw(random)) {
 			count := counts[name]
 			if reached {
 				count++

@@ -47,7 +47,7 @@ func Rules(t *testing.T, target fuzztest.Target, proved []evidence.Rules, inputs
 		fixed := steps.Target(target)
 		fixed.System = func(func(int) int) (*explore.System, error) { return system, nil }
 		for range inputsPerSystem {
-			failure, err := fixed.Run(steps.Decode(steps.RandomExtended(random)))
+			failure, err := fixed.Run(steps.Draw(random))
 			requireNoFailure(t, failure, err)
 			done++
 		}

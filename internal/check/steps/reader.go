@@ -1,0 +1,26 @@
+package steps
+
+import "flag"
+
+// startingInputs covers the seeds and the saved inputs, which Go's fuzzer runs first.
+const startingInputs = 512
+
+// Reader turns the bytes that a fuzz target gets into inputs. The zero value is ready
+// to use.
+type Reader struct{ read int }
+
+// Inputs returns the meanings of data, which all must run. Nobody can tell which of
+// them has failed before it was saved, so there are usually two. But a worker of the
+// fuzzer searches only with [Scramble].
+func (r *Reader) Inputs(data []byte) []Input {
+	r.read++
+	if r.read > startingInputs && isWorker() {
+		return []Input{Scramble(data)}
+	}
+	return []Input{Decode(data), Scramble(data)}
+}
+
+func isWorker() bool {
+	f := flag.Lookup("test.fuzzworker")
+	return f != nil && f.Value.String() == "true"
+}
