@@ -14,8 +14,8 @@ const (
 	// A target that promises no bound gets this many timeouts and events to
 	// come to rest.
 	restTimeouts, restEvents = 16, 600
-	// calmEvents ends the calm phase of any other target without a verdict. It
-	// keeps a run below the 10 s after which the fuzzer kills a worker.
+	// calmEvents ends the calm phase of any other target. It keeps a run
+	// below the 10 s after which the fuzzer kills a worker.
 	calmEvents = 6000
 )
 
@@ -128,24 +128,54 @@ func (r *run) calmTimeout() {
 
 // awaitProgress requires progress within the target's bound.
 func (r *run) awaitProgress() {
-	for !r.progresses() && !r.over() {
-		if r.calm.timeouts < r.target.Timeouts {
+	for !r.progresses() && r.violation == nil {
+		switch {
+		case r.over():
+			r.giveUp()
+			return
+		case r.calm.timeouts < r.target.Timeouts:
 			r.calmTimeout()
-			continue
-		}
-		if r.calm.lost != nil && !r.target.Tolerates(r.world(), r.calm.lost) {
-			// What was under way, such as a membership change, needs the lost nodes.
+		case r.needsLostNodes():
 			r.heal(Step{})
 			r.calm.lost = nil
 			r.calm.timeouts = 0
-			continue
+		case r.isBusy():
+			// Messages are faster than timers, so the last timeout has not ended.
+		default:
+			r.stallAfter(fmt.Sprintf("%d timeouts after the last fault", r.calm.timeouts))
 		}
-		when := fmt.Sprintf("%d timeouts after the last fault", r.calm.timeouts)
-		if len(r.calm.owed) > 0 {
-			r.stallOf(r.calm.owed[0], when)
-		} else {
-			r.stalls(requestCompletes, fmt.Errorf("%s: %w", when, r.unserved()))
-		}
+	}
+}
+
+// needsLostNodes reports whether what was under way, such as a membership change,
+// cannot end without the lost nodes.
+func (r *run) needsLostNodes() bool {
+	return r.calm.lost != nil && !r.target.Tolerates(r.world(), r.calm.lost)
+}
+
+// isBusy delivers what is in flight, and reports whether there was anything.
+func (r *run) isBusy() bool {
+	before := r.events
+	r.drain()
+	return r.events > before
+}
+
+// giveUp ends a calm phase that has used all its events. If that passed, a generous
+// bound or an endless exchange of messages would turn the check off in silence.
+func (r *run) giveUp() {
+	if len(r.calm.owed) == 0 && r.unserved() == nil || r.needsLostNodes() {
+		return
+	}
+	r.stallAfter(fmt.Sprintf("%d events and %d timeouts after the last fault (if the protocol needs more events, make the system smaller)",
+		calmEvents, r.calm.timeouts))
+}
+
+// stallAfter fails the run for a property, or else for a request.
+func (r *run) stallAfter(when string) {
+	if len(r.calm.owed) > 0 {
+		r.stallOf(r.calm.owed[0], when)
+	} else {
+		r.stalls(requestCompletes, fmt.Errorf("%s: %w", when, r.unserved()))
 	}
 }
 

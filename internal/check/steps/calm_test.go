@@ -38,6 +38,28 @@ func (n *dawdler) Timeout(c *plain.Context, _ string) {
 	c.SetTimer("again")
 }
 
+// rally passes a ball between two nodes, up to 100 times.
+type rally struct{ hits int }
+
+func (n *rally) Start(c *plain.Context) {
+	if c.ID == 1 {
+		c.Send(2, 1)
+	}
+}
+
+func (n *rally) Receive(c *plain.Context, from plain.ID, message any) {
+	n.hits = message.(int)
+	if n.hits < 100 {
+		c.Send(from, n.hits+1)
+	}
+}
+
+func rallies() *explore.System {
+	s := plain.System(2, plain.Eventually("done", func(n []rally) bool { return n[0].hits == 100 }))
+	s.Network = explore.Ordered
+	return s
+}
+
 func targetOf(s *explore.System, timeouts int) Target {
 	return Target{System: func(func(int) int) (*explore.System, error) { return s, nil }, Timeouts: timeouts}
 }
@@ -85,6 +107,8 @@ func TestVerdictsOfTheCalmPhase(t *testing.T) {
 		"no client can":                      {targetOf(withFalse(0), 0), nil, "nothing can happen any more"},
 		"the bound is enough":                {targetOf(dawdlers(5), 5), nil, ""},
 		"the bound is too low":               {targetOf(dawdlers(6), 5), nil, "5 timeouts after the last fault"},
+		"a long exchange takes no timeout":   {targetOf(rallies(), 1), nil, ""},
+		"the bound is beyond all events":     {targetOf(dawdlers(100_000), 100_000), nil, "6000 events and"},
 		"timeouts have passed in some steps": {targetOf(dawdlers(9), 5), []Step{{Kind: Wait, Variant: 3}}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -182,6 +206,13 @@ func TestAStallIsShrunkAndExplained(t *testing.T) {
 	require.Contains(t, report, `node 3 waits for the timer "election"`)
 	require.Contains(t, report, "node 3 waits for node 2, which has been silent since it was sent steps.ballot")
 	require.Contains(t, report, "property: a node leads\n")
+}
+
+func TestAStallNamesALostMessage(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	failure, err := targetOf(callers(explore.Unreliable), 3).Run(Input{Steps: []Step{{Kind: Delay}}})
+	require.NoError(t, err)
+	require.Regexp(t, "node 2 has never received .*hello.* from node 1", failure.Report())
 }
 
 func TestShrinkingAStallKeepsItsLoss(t *testing.T) {

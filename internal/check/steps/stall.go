@@ -58,7 +58,7 @@ func (r *run) reportStall(b *strings.Builder) {
 	if r.calm.lost != nil {
 		fmt.Fprintf(b, ", but the nodes %v stay partitioned", r.calm.lost)
 	}
-	b.WriteString(".\n")
+	b.WriteString(". Messages that were held back are lost.\n")
 	all := v.Run.Transitions
 	first := max(r.calm.start, len(all)-maxShown)
 	if first > r.calm.start {
@@ -73,10 +73,36 @@ func (r *run) reportStall(b *strings.Builder) {
 		for _, cause := range r.waitsFor(place) {
 			fmt.Fprintf(b, "  node %d waits for %s\n", r.system.Nodes[place], cause)
 		}
+		if e, lost := r.lastLost(place); lost && !r.isLost(place) {
+			fmt.Fprintf(b, "  node %d has never received %v from node %d\n", e.To, e.Message, e.From)
+		}
 		for _, line := range schedule.Describe(r.node(place)) {
 			fmt.Fprintf(b, "       %s\n", line)
 		}
 	}
+}
+
+// lastLost returns the latest message to a node that no event has delivered.
+func (r *run) lastLost(place int) (explore.Envelope, bool) {
+	run := r.violation.Run
+	var sent, delivered []explore.Envelope
+	for i := range run.Initial.Inboxes[place].Len() {
+		sent = append(sent, run.Initial.Inboxes[place].At(i))
+	}
+	for i, t := range run.Transitions {
+		if i < r.calm.start {
+			sent = append(sent, t.Sends...)
+		}
+		if t.Event.Kind == explore.Deliver {
+			delivered = append(delivered, t.Event.Envelope)
+		}
+	}
+	for _, e := range slices.Backward(sent) {
+		if e.To == r.system.Nodes[place] && indexOf(delivered, e) < 0 {
+			return e, true
+		}
+	}
+	return explore.Envelope{}, false
 }
 
 // waitsFor returns what could make a node move, and what it owes its clients.
