@@ -42,9 +42,12 @@ func (c call) AppendTo(b []byte) []byte { return append(b, c.String()...) }
 // read locks and semaphores. They make guarded calls even after a grant has ended.
 func Contention(clients int) *explore.System { return contend(clients, moves) }
 
-// FullContention is Contention with the remaining commands of the service.
+// FullContention is Contention with the remaining commands of the service, and with
+// two callers that share each session.
 func FullContention(clients int) *explore.System {
-	return contend(clients, slices.Concat(moves, []move{"try", "release last", "renew all"}))
+	s := contend(clients, slices.Concat(moves, []move{"try", "release last", "renew all", "other caller"}))
+	s.Properties = append(s.Properties, explore.Property{Name: "holders are compatible", Holds: holdersAreCompatible})
+	return s
 }
 
 func contend(clients int, moves []move) *explore.System {
@@ -93,6 +96,7 @@ type contender struct {
 	next, stride  int // for IDs of grants that no other client uses
 	session, tick uint64
 	request       lock.Acquire // zero if there is none
+	other         lock.Acquire // the request of a second caller
 	last, calling Grant
 	busy          bool
 }
@@ -106,7 +110,7 @@ func (c *contender) Step(in machine.Input, out *machine.Output) {
 		a := in.Message.(Told).Answer
 		out.Action, c.busy, c.tick, c.session = ActionHandleTold, false, a.Tick, max(c.session, a.Session)
 		if a.Outcome == lock.Gone {
-			c.session, c.request = 0, lock.Acquire{}
+			c.session, c.request, c.other = 0, lock.Acquire{}, lock.Acquire{}
 		} else if a.Outcome == lock.Granted {
 			c.last = grantOf(c.request.Name, lock.Holder{Grant: a.Grant, Note: c.request.Note})
 		}
@@ -137,6 +141,9 @@ func (c *contender) command(m move) (next lock.Command) {
 		next.Op, c.request = lock.Release{Session: c.session, Request: c.request.Request}, lock.Acquire{}
 	case m == "release last" && c.request.Request != 0:
 		next.Op, c.request = lock.Release{Session: c.session, Request: c.request.Request, Last: true}, lock.Acquire{}
+	case m == "other caller":
+		c.request, c.other = c.other, c.request
+		next.Op = lock.Renew{Session: c.session}
 	case m == "renew all":
 		next.Op = lock.RenewAll{Sessions: []uint64{c.session}}
 	case c.request.Request != 0:

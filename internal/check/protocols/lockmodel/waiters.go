@@ -1,6 +1,7 @@
 package lockmodel
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -20,7 +21,7 @@ func NoNeedlessWait(w *explore.World) error {
 	for _, name := range names {
 		var limits []uint64
 		for _, r := range table.Queue(name) {
-			limits = append(limits, limitOf(w, r))
+			limits = append(limits, cmp.Or(limitOf(w, r), 1)) // other clients than contenders use 1
 			if r.Grant.Token != 0 {
 				continue
 			}
@@ -33,18 +34,40 @@ func NoNeedlessWait(w *explore.World) error {
 	return nil
 }
 
-// limitOf returns the limit of a request. Only contenders make others than 1.
+// holdersAreCompatible ignores a holder whose client has sent its release.
+func holdersAreCompatible(w *explore.World) error {
+	table := w.Nodes[0].Innermost().(*Guarded).Table()
+	for _, name := range names {
+		var limits []uint64
+		for _, r := range table.Queue(name) {
+			if limit := limitOf(w, r); r.Grant.Token != 0 && limit != 0 {
+				limits = append(limits, limit)
+			}
+		}
+		if limits != nil && !canShare(limits) {
+			return fmt.Errorf("the holders of the lock %q have the limits %v", name, limits)
+		}
+	}
+	return nil
+}
+
+// limitOf returns the limit of a request, or 0 if no contender has it.
 func limitOf(w *explore.World, r lock.Handover) uint64 {
 	for _, n := range w.Nodes {
 		if !n.Up() {
 			continue
 		}
 		c, contends := n.Innermost().(*contender)
-		if contends && c.request.Session == r.Session && c.request.Request == r.Request {
-			return c.request.Limit
+		if !contends {
+			continue
+		}
+		for _, own := range [...]lock.Acquire{c.request, c.other} {
+			if own.Session == r.Session && own.Request == r.Request {
+				return own.Limit
+			}
 		}
 	}
-	return 1
+	return 0
 }
 
 // canShare reports whether requests with these limits may hold a lock together.

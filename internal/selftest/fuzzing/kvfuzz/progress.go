@@ -15,6 +15,7 @@ import (
 var progress = []explore.Property{
 	atEachReplica("a lease that nobody renews expires", leasesExpire),
 	atEachReplica("a watcher gets a new write", watcherGetsWrite),
+	atEachReplica("an emptied store has its room again", roomReturns),
 }
 
 // replica is a node of kvtest.
@@ -120,4 +121,30 @@ func (s *store) watchToEnd(from uint64) error {
 		}
 	}
 	return fmt.Errorf("it waits for revision %d, although the store has revision %d", next, s.state.Revision())
+}
+
+// roomReturns compares the store with a new one. If it counts any more bytes, then
+// it refuses all writes after enough of the same commands.
+func roomReturns(s *store) error {
+	unused := &store{state: kv.NewState()}
+	if err := errors.Join(s.empty(), unused.empty()); err != nil {
+		return err
+	}
+	if got, want := s.state.Usage(), unused.state.Usage(); got != want {
+		return fmt.Errorf("it counts %+v as used, but a new store counts %+v", got, want)
+	}
+	return nil
+}
+
+// empty leaves one key, because a compaction keeps the changes of its own revision.
+func (s *store) empty() error {
+	var errs []error
+	for _, l := range s.state.Leases() {
+		errs = append(errs, s.apply(kv.Command{Do: kv.Revoke{Lease: l.Lease}}))
+	}
+	for _, op := range []kv.Op{kv.Delete(kv.Prefix("")), kv.Put("new", "")} {
+		errs = append(errs, s.apply(kv.Command{Do: &kv.Txn{Then: []kv.Op{op}}}))
+	}
+	errs = append(errs, s.apply(kv.Command{Do: kv.Compact{Revision: s.state.Revision()}}))
+	return errors.Join(errs...)
 }

@@ -28,6 +28,10 @@ func systemWithProgress(choose func(int) int) (*explore.System, error) {
 func system(choose func(int) int) (*explore.System, error) {
 	clients := 2 + choose(2)
 	if choose(2) == 1 {
+		// Two bits are used. Those after 32 bits are 0 in the inputs of steps.Decode.
+		for range 5 {
+			choose(1 << 6)
+		}
 		if choose(2) == 1 {
 			return lockmodel.FullContention(clients + 1), nil
 		}

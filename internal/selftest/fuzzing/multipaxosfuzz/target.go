@@ -7,6 +7,7 @@ import (
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/internal/check/protocols/multipaxosmodel"
 	"github.com/tenet-go/tenet/internal/selftest/fuzzing/logstate"
+	"github.com/tenet-go/tenet/internal/selftest/fuzzing/summaries"
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -58,6 +59,7 @@ func system(choose func(int) int) (*explore.System, error) {
 	}
 	s.Properties = append(s.Properties, invariants...)
 	s.Properties = append(s.Properties, logstate.Progress(progress))
+	summaries.Check(s, s.Protocol.Empty)
 	return s, nil
 }
 

@@ -6,7 +6,9 @@ import (
 	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/internal/check/protocols/bounds"
 	"github.com/tenet-go/tenet/internal/check/protocols/paxosmodel"
+	"github.com/tenet-go/tenet/internal/selftest/fuzzing/summaries"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/paxos"
 	"github.com/tenet-go/tenet/quorum"
 )
 
@@ -31,6 +33,7 @@ func system(choose func(int) int) (*explore.System, error) {
 		return nil, err
 	}
 	excuse(s, paxosmodel.ClientsAreTold, func(w *explore.World) bool { return !canDecide(w, nil) })
+	checkSummaries(s)
 	return s, nil
 }
 
@@ -54,5 +57,17 @@ func register(c paxosmodel.RegisterConfig, choose func(int) int) (*explore.Syste
 	}
 	excuse(s, paxosmodel.Answered, lacksNodes)
 	excuse(s, paxosmodel.Forgotten, lacksNodes)
+	checkSummaries(s)
 	return s, nil
+}
+
+// checkSummaries starts from an acceptor that has not joined, unlike those of the models.
+func checkSummaries(s *explore.System) {
+	summaries.Check(s, func(id machine.NodeID) machine.Durable {
+		empty := s.Protocol.Empty(id)
+		if _, isAcceptor := empty.(*paxos.AcceptorStorage); isAcceptor {
+			return new(paxos.AcceptorStorage)
+		}
+		return empty
+	})
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/internal/check/protocols/raftmodel"
 	"github.com/tenet-go/tenet/internal/selftest/fuzzing/logstate"
+	"github.com/tenet-go/tenet/internal/selftest/fuzzing/summaries"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -73,6 +74,9 @@ func system(choose func(int) int) (*explore.System, error) {
 	}
 	s.Properties = append(s.Properties, invariants(&c)...)
 	s.Properties = append(s.Properties, logstate.Progress(progress))
+	if c.Losing == nil { // such a storage counts its losses, which no record has
+		summaries.Check(s, s.Protocol.Empty)
+	}
 	return s, nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/fuzztest"
 	"github.com/tenet-go/tenet/internal/check/protocols/twopcmodel"
+	"github.com/tenet-go/tenet/internal/selftest/fuzzing/summaries"
 	"github.com/tenet-go/tenet/twopc"
 )
 
@@ -28,5 +29,10 @@ func system(choose func(int) int) (*explore.System, error) {
 	c := twopcmodel.Workload(clients, participants, coordinators)
 	c.ReadOnly, c.Forget, c.Repeat, c.Abort = choose(2) == 1, choose(2) == 1, choose(3) == 1, choose(3) == 1
 	c.Crashes = 1000 // no run has that many
-	return twopcmodel.System(c)
+	s, err := twopcmodel.System(c)
+	if err != nil {
+		return nil, err
+	}
+	summaries.Check(s, s.Protocol.Empty)
+	return s, nil
 }
