@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	_ "embed"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,11 +12,11 @@ import (
 	"strings"
 )
 
-//go:embed testdata/random.go.txt
-var randomTest string
-
 // program is the instrumented test binary of a target, with a bug.
 type program struct{ path, protocol, bug string }
+
+// freshBugs has a directory for each protocol.
+const freshBugs = "bench/fuzz/testdata/"
 
 var patchedFile = regexp.MustCompile(`(?m)^\+\+\+ b/(.*\.go)$`)
 
@@ -31,35 +30,45 @@ func build(ctx context.Context, dir, patch string) (*program, error) {
 	if err != nil {
 		return nil, err
 	}
-	file := patchedFile.FindStringSubmatch(string(text))
-	if file == nil {
+	files := patchedFile.FindAllStringSubmatch(string(text), -1)
+	if files == nil {
 		return nil, errors.New("it changes no Go file")
 	}
 	p := &program{path: filepath.Join(dir, "target.test")}
-	p.protocol, _, _ = strings.Cut(patch, "/")
 	p.bug, _, _ = strings.Cut(string(text), "\n")
+	p.protocol, _, _ = strings.Cut(strings.TrimPrefix(patch, freshBugs), "/")
 
-	source, err := os.ReadFile(filepath.Join(root, file[1]))
-	if err != nil {
-		return nil, err
-	}
-	patched, test, list := filepath.Join(dir, file[1]), filepath.Join(dir, "random_test.go"), filepath.Join(dir, "overlay.json")
-	overlay, err := json.Marshal(map[string]any{"Replace": map[string]string{file[1]: patched, "fuzz/" + p.protocol + "/random_test.go": test}})
-	if err != nil {
-		return nil, err
-	}
-	if err := errors.Join(
-		os.MkdirAll(filepath.Dir(patched), 0o700),
-		os.WriteFile(patched, source, 0o600),
-		os.WriteFile(test, []byte("package "+p.protocol+"\n"+randomTest), 0o600),
-		os.WriteFile(list, overlay, 0o600),
-	); err != nil {
-		return nil, err
+	replaced := map[string]string{}
+	for _, match := range files {
+		name := match[1]
+		replaced[name] = filepath.Join(dir, name)
+		if err := copyFile(filepath.Join(root, name), replaced[name]); err != nil {
+			return nil, err
+		}
 	}
 	if err := command(ctx, dir, "git", "apply", "--recount", "--unidiff-zero", filepath.Join(root, patch)); err != nil {
 		return nil, err
 	}
-	return p, command(ctx, root, "go", "test", "-c", "-fuzz=.", "-vet=off", "-ldflags=-s -w", "-overlay", list, "-o", p.path, "./fuzz/"+p.protocol)
+	overlay, err := json.Marshal(map[string]any{"Replace": replaced})
+	if err != nil {
+		return nil, err
+	}
+	list := filepath.Join(dir, "overlay.json")
+	if err := os.WriteFile(list, overlay, 0o600); err != nil {
+		return nil, err
+	}
+	return p, command(ctx, root, "go", "test", "-c", "-fuzz=.", "-vet=off", "-ldflags=-s -w", "-overlay", list, "-o", p.path, "./"+p.protocol)
+}
+
+func copyFile(from, to string) error {
+	content, err := os.ReadFile(from)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
+		return err
+	}
+	return os.WriteFile(to, content, 0o600)
 }
 
 func command(ctx context.Context, dir, name string, args ...string) error {

@@ -1,5 +1,5 @@
-// Command fuzz measures the CPU time in which the fuzz targets find injected bugs,
-// with Go's fuzzer and with random input. It prints a Markdown table.
+// Command fuzz measures the CPU time in which the fuzz targets find injected bugs.
+// It prints a Markdown table.
 //
 //	go run -C bench/fuzz . -only '^textbook' -tries 10 -limit 30s
 package main
@@ -22,8 +22,8 @@ import (
 var bugs string
 
 var (
-	only  = flag.String("only", "^held-out", "regular expression for the lines of bugs.txt")
-	tries = flag.Int("tries", 3, "number of searches for each bug and kind of input")
+	only  = flag.String("only", "^fresh", "regular expression for the lines of bugs.txt")
+	tries = flag.Int("tries", 3, "number of searches for each bug")
 	limit = flag.Duration("limit", time.Minute, "CPU time of one search")
 )
 
@@ -44,7 +44,7 @@ func run() error {
 	if *tries < 1 || *limit < time.Second {
 		return errors.New("expected -tries of at least 1, and a -limit of at least 1s")
 	}
-	fmt.Println("| protocol | bug | guided | found | random | found | property |\n|---|---|---|---|---|---|---|")
+	fmt.Println("| protocol | bug | CPU-s | found | property |\n|---|---|---|---|---|")
 	for line := range strings.Lines(bugs) {
 		if strings.HasPrefix(line, "#") || !selected.MatchString(line) {
 			continue
@@ -68,14 +68,10 @@ func measure(ctx context.Context, patch string) (err error) {
 	if err != nil {
 		return err
 	}
-	guided, err := p.searches(ctx, "-test.run=^$", "-test.fuzz=FuzzSteps", "-test.parallel=1", "-test.fuzzcachedir=corpus")
+	all, err := p.searches(ctx, "-test.run=^$", "-test.fuzz=.", "-test.parallel=1", "-test.fuzzcachedir=corpus")
 	if err != nil {
 		return err
 	}
-	random, err := p.searches(ctx, "-test.run=TestRandomInput")
-	if err != nil {
-		return err
-	}
-	fmt.Printf("| %s | %s | %v | %v | %s |\n", p.protocol, p.bug, guided, random, append(guided, random...).property())
+	fmt.Printf("| %s | %s | %v | %s |\n", p.protocol, p.bug, all, all.property())
 	return nil
 }
