@@ -31,13 +31,6 @@ func TestDifferences(t *testing.T) {
 			pass(electionTimeout)
 			return follower.AppliedIndex() - before
 		}},
-		"removed voter after a restart": {theirs: "Follower", ours: "Candidate", show: func(c *cluster, leader, follower *server) any {
-			c.must(leader.RemoveServer(follower.ID, 0, 0))
-			pass(settleTime)
-			c.restart(follower)
-			require.Same(c, leader, c.settle())
-			return follower.State()
-		}},
 		"leaders just after the leader has left": {theirs: "0", ours: "1", show: func(c *cluster, leader, _ *server) any {
 			c.must(leader.RemoveServer(leader.ID, 0, 0))
 			pass(electionTimeout / 4)

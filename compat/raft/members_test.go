@@ -45,6 +45,7 @@ func TestShutdownOnRemove(t *testing.T) {
 					}
 					// The setting concerns only a leader.
 					c.must(retire(followers[0].ID, 0, 0))
+					pass(electionTimeout) // only this leader would tell the follower
 					c.must(retire(leader.ID, 0, 0))
 					c.write(c.settle(), "a")
 					require.Equal(c, raft.Follower, followers[0].State())
@@ -55,6 +56,17 @@ func TestShutdownOnRemove(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestARemovedVoterRestartsAsAFollower(t *testing.T) {
+	runOnBoth(t, func(c *cluster) {
+		leader, followers := c.found(3)
+		c.must(leader.RemoveServer(followers[0].ID, 0, 0))
+		pass(settleTime)
+		c.restart(followers[0])
+		require.Same(c, leader, c.settle())
+		require.Equal(c, raft.Follower, followers[0].State())
+	})
 }
 
 func TestRemoveAndAddAgain(t *testing.T) {

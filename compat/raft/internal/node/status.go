@@ -1,6 +1,7 @@
 package node
 
 import (
+	"slices"
 	"time"
 
 	metrics "github.com/hashicorp/go-metrics/compat"
@@ -52,12 +53,21 @@ func (n *Node) currentStatus() Status {
 	case n.lead != nil || n.restart.hidden:
 		s.State = raft.Leader
 		s.Leader = n.self
-	case n.isCandidate():
+	case n.isCandidate() && !n.probesAfterRemoval():
 		s.State = raft.Candidate
 	case n.core != nil && n.core.Leader() != core.None:
 		s.Leader = n.inbound.leader
 	}
 	return s
+}
+
+// probesAfterRemoval reports whether the server asks for pre-votes only because it does
+// not know that its removal is committed. In hashicorp/raft it would be a follower.
+func (n *Node) probesAfterRemoval() bool {
+	votes := slices.ContainsFunc(n.members.visible.Servers, func(s raft.Server) bool {
+		return s.ID == n.self.ID && s.Suffrage == raft.Voter
+	})
+	return !votes && n.core.Role() == core.PreCandidate
 }
 
 // publish publishes the status, and then reports how it has changed.
