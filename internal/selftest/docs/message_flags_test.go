@@ -111,6 +111,7 @@ var printedBy = map[string][]string{
 	"faulttest/checker.go":             {"history check"},
 	"internal/table/number.go":         {"detector", "scale"},
 	"internal/table/time.go":           readers,
+	"internal/unblock/files.go":        {"kv"}, // they name the flags of the node that is unblocked
 	"kv/server/":                       {"kv"},
 	"linearizability/":                 checkers,
 	"linearizability/follow/":          {"history check"},
@@ -136,7 +137,7 @@ var foreignFlags = []string{
 
 // proseWords has the words that follow a command in a sentence or in the name of a
 // format, and are not meant as its subcommand.
-var proseWords = strings.Fields("all can finds is needs runs uses was  checkpoint gossip service")
+var proseWords = strings.Fields("all can finds has is needs runs uses was  checkpoint gossip service")
 
 // flagChecker checks the commands and flags in messages.
 type flagChecker struct {
