@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270105041251-6b89a44b1261
+	github.com/tenet-go/tenet v0.0.0-20270105102544-ea33883436ac
 	google.golang.org/grpc v1.83.2
 	google.golang.org/protobuf v1.36.12
 )
