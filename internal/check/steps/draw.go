@@ -9,7 +9,8 @@ import (
 // Scramble returns the random input whose seed is data.
 //
 // Go's fuzzer tries many small changes of one input, and with [Decode] most of them
-// repeat much of the same run. Unrelated runs find more bugs: see bench/fuzz.
+// repeat much of the same run. In a minute, that finds no more bugs than unrelated
+// runs: see bench/fuzz.
 func Scramble(data []byte) Input { return Draw(rand.New(rand.NewChaCha8(sha256.Sum256(data)))) }
 
 // Draw returns a random input with steps of all kinds. Users save seeds as regression

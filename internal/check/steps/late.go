@@ -52,7 +52,7 @@ func (l *lag) below(n uint64) uint64 {
 	return l.state % n
 }
 
-// send puts a message on its way to a node.
+// send puts a message in flight, unless the lag holds it back.
 func (r *run) send(place int, e explore.Envelope) {
 	h := &r.hosts[place]
 	if late := r.lag.next(); late > 0 {

@@ -9,9 +9,9 @@ const startingInputs = 512
 // to use.
 type Reader struct{ read int }
 
-// Inputs returns the meanings of data, which all must run. Nobody can tell which of
-// them has failed before it was saved, so there are usually two. But a worker of the
-// fuzzer searches only with [Scramble].
+// Inputs returns the inputs that data stands for. A saved file does not say whether
+// it has failed with [Decode] or with [Scramble], so both must run. After the saved
+// files, a worker of the fuzzer searches with Scramble alone.
 func (r *Reader) Inputs(data []byte) []Input {
 	r.read++
 	if r.read > startingInputs && isWorker() {
