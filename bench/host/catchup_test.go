@@ -25,7 +25,7 @@ func BenchmarkCatchUp(b *testing.B) {
 			b.Run(name, func(b *testing.B) {
 				ctx := b.Context()
 				configure := func(c *replicated.Config) { c.SnapshotBytes = snapshotBytes }
-				c, err := tenetcluster.StartWith(ctx, configure, b.TempDir(), loopback.Addresses, func() *store { return &store{} })
+				c, err := tenetcluster.StartWith(ctx, configure, b.TempDir(), loopback.Addresses, newStore)
 				require.NoError(b, err)
 				put := write(ctx, &tenet{Cluster: c}, load.bytes, load.keys)
 				_, err = run(256, load.keys, put)

@@ -6,5 +6,6 @@
 //   - tenet.go, hashicorp.go, dragonboat.go, etcd.go: the systems
 //   - floor.go: only the work that every system has for a command
 //   - network.go: addresses and network delay
-//   - load.go: clients, and their measurements
+//   - load.go, stream.go: concurrent clients, and one that keeps an order
+//   - disk.go: data directories, and the bytes written to their devices
 package bench

@@ -94,6 +94,22 @@ func (c *boat) Do(_ context.Context, command string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	return boatResult(request)
+}
+
+// Submit begins a command.
+func (c *boat) Submit(_ context.Context, command string) (future, error) {
+	session := c.sessions.Get().(*client.Session)
+	defer c.sessions.Put(session)
+	request, err := c.leader.Propose(session, []byte(command), boatTimeout)
+	if err != nil {
+		return nil, err
+	}
+	return func() (string, error) { return boatResult(request) }, nil
+}
+
+// boatResult waits for the result of a command.
+func boatResult(request *dragonboat.RequestState) (string, error) {
 	defer request.Release()
 	result := <-request.AppliedC()
 	if !result.Completed() {

@@ -30,6 +30,17 @@ func (c *hashicorp) Do(_ context.Context, command string) (string, error) {
 	return future.Response().(string), nil
 }
 
+// Submit begins a command.
+func (c *hashicorp) Submit(_ context.Context, command string) (future, error) {
+	applied := c.Leader.Apply([]byte(command), 0)
+	return func() (string, error) {
+		if err := applied.Error(); err != nil {
+			return "", err
+		}
+		return applied.Response().(string), nil
+	}, nil
+}
+
 // Read asks the leader to verify that it still leads. A leader has applied all
 // commands that it has answered.
 func (c *hashicorp) Read(_ context.Context, key string) (string, error) {

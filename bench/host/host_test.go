@@ -5,28 +5,47 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 )
 
-// Benchmark measures commands.
+// Benchmark measures commands. With 64 KB, the state grows during the run, up
+// to 655 MB.
 func Benchmark(b *testing.B) {
 	loads := []struct{ bytes, clients, keys int }{
 		{16, 1, keys}, {16, 16, keys}, {16, 256, keys}, {16, 2048, keys},
-		{1024, 256, keys}, {100 << 10, 16, 100},
+		{256, 256, keys}, {1024, 256, keys}, {4096, 64, keys}, {64 << 10, 16, keys}, {100 << 10, 16, 100},
 	}
 	for _, s := range slices.Concat(systems, []system{{"floor", startFloor}}) {
-		with(b, s, 0, 16, keys, func(start func(testing.TB) cluster) {
+		with(b, s, setup{bytes: 16, keys: keys}, func(start func(testing.TB) *running) {
 			for _, l := range loads {
 				b.Run(fmt.Sprintf("system=%s/bytes=%d/clients=%d", s.name, l.bytes, l.clients), func(b *testing.B) {
-					measure(b, l.clients, write(b.Context(), start(b), l.bytes, l.keys))
+					measureWrites(b, start(b), l.clients, l.bytes, l.keys)
 				})
 			}
+		})
+	}
+}
+
+// BenchmarkThrottled measures commands of 4 KB, with a disk for each node.
+// throttle.sh provides the disks.
+func BenchmarkThrottled(b *testing.B) {
+	disks := filepath.SplitList(os.Getenv("DISKS"))
+	if len(disks) != 3 {
+		b.Skip("DISKS does not list three directories: run this under throttle.sh")
+	}
+	for _, s := range libraries {
+		with(b, s, setup{bytes: 16, keys: keys, disks: disks}, func(start func(testing.TB) *running) {
+			b.Run(fmt.Sprintf("system=%s/bytes=4096/clients=64", s.name), func(b *testing.B) {
+				measureWrites(b, start(b), 64, 4096, keys)
+			})
 		})
 	}
 }
@@ -35,12 +54,25 @@ func Benchmark(b *testing.B) {
 // between the nodes.
 func BenchmarkDelay(b *testing.B) {
 	for _, s := range libraries {
-		with(b, s, time.Millisecond, 16, keys, func(start func(testing.TB) cluster) {
+		with(b, s, setup{bytes: 16, keys: keys, delay: time.Millisecond}, func(start func(testing.TB) *running) {
 			for _, clients := range []int{1, 256, 2048} {
 				b.Run(fmt.Sprintf("system=%s/clients=%d", s.name, clients), func(b *testing.B) {
-					measure(b, clients, write(b.Context(), start(b), 16, keys))
+					measureWrites(b, start(b), clients, 16, keys)
 				})
 			}
+		})
+	}
+}
+
+// BenchmarkStream measures one goroutine whose commands are applied in order,
+// with the delay of BenchmarkDelay.
+func BenchmarkStream(b *testing.B) {
+	const window = 1024
+	for _, s := range libraries {
+		with(b, s, setup{bytes: 16, keys: keys, delay: time.Millisecond}, func(start func(testing.TB) *running) {
+			b.Run(fmt.Sprintf("system=%s/window=%d", s.name, window), func(b *testing.B) {
+				measure(b, inOrder(b.Context(), start(b).cluster.(streamer), window))
+			})
 		})
 	}
 }
@@ -49,17 +81,17 @@ func BenchmarkDelay(b *testing.B) {
 // at the same time.
 func BenchmarkRead(b *testing.B) {
 	for _, s := range systems {
-		with(b, s, 0, 1024, keys, func(start func(testing.TB) cluster) {
+		with(b, s, setup{bytes: 1024, keys: keys}, func(start func(testing.TB) *running) {
 			for _, clients := range []int{1, 16, 256} {
 				b.Run(fmt.Sprintf("system=%s/clients=%d", s.name, clients), func(b *testing.B) {
 					c := start(b)
-					measure(b, clients, func(i int) error {
+					measure(b, concurrent(clients, func(i int) error {
 						value, err := c.Read(b.Context(), key(i%keys))
 						if err == nil && len(value) != 1024-keyDigits {
 							err = fmt.Errorf("read %d bytes of key %d", len(value), i%keys)
 						}
 						return err
-					})
+					}))
 				})
 			}
 		})
@@ -73,14 +105,14 @@ func BenchmarkRead(b *testing.B) {
 func BenchmarkSnapshot(b *testing.B) {
 	const keys = 200_000
 	for _, s := range systems {
-		with(b, s, 0, 1024, keys, func(start func(testing.TB) cluster) {
+		with(b, s, setup{bytes: 1024, keys: keys}, func(start func(testing.TB) *running) {
 			b.Run(fmt.Sprintf("system=%s/snapshot=none", s.name), func(b *testing.B) {
-				measure(b, 16, write(b.Context(), start(b), 1024, keys))
+				measureWrites(b, start(b), 16, 1024, keys)
 			})
 			b.Run(fmt.Sprintf("system=%s/snapshot=running", s.name), func(b *testing.B) {
 				c := start(b)
 				stop := snapshots(b.Context(), c)
-				measure(b, 16, write(b.Context(), c, 1024, keys))
+				measureWrites(b, c, 16, 1024, keys)
 				count, err := stop()
 				require.NoError(b, err)
 				b.ReportMetric(float64(count), "snapshots")
@@ -92,11 +124,11 @@ func BenchmarkSnapshot(b *testing.B) {
 // snapshots takes snapshots until stop is called. stop returns how many were
 // begun.
 func snapshots(ctx context.Context, c cluster) (stop func() (int, error)) {
-	var running sync.WaitGroup
+	var taking sync.WaitGroup
 	var count int
 	var err error
 	done := make(chan struct{})
-	running.Go(func() {
+	taking.Go(func() {
 		for err == nil {
 			count++
 			err = c.Snapshot(ctx)
@@ -109,35 +141,8 @@ func snapshots(ctx context.Context, c cluster) (stop func() (int, error)) {
 	})
 	return func() (int, error) {
 		close(done)
-		running.Wait()
+		taking.Wait()
 		return count, err
-	}
-}
-
-// with calls f with a function that returns a cluster whose keys have values.
-// Each call of this function returns the same cluster. The first call starts
-// it, because the benchmarks of f may not be among those that are run. The
-// cluster is stopped when f returns.
-func with(b *testing.B, s system, delay time.Duration, bytes, keys int, f func(start func(testing.TB) cluster)) {
-	b.Helper()
-	var c cluster
-	f(func(tb testing.TB) cluster {
-		tb.Helper()
-		if c != nil {
-			return c
-		}
-		dir, err := os.MkdirTemp(b.TempDir(), "")
-		require.NoError(tb, err)
-		net, err := newNetwork(b.Context(), delay)
-		require.NoError(tb, err)
-		c, err = s.start(b.Context(), dir, net)
-		require.NoError(tb, err)
-		_, err = run(256, keys, write(b.Context(), c, bytes, keys))
-		require.NoError(tb, err)
-		return c
-	})
-	if c != nil {
-		require.NoError(b, c.Close())
 	}
 }
 
@@ -147,10 +152,10 @@ func BenchmarkDisk(b *testing.B) {
 	file, err := os.CreateTemp(b.TempDir(), "")
 	require.NoError(b, err)
 	block := make([]byte, 4096)
-	measure(b, 1, func(int) error {
+	measure(b, concurrent(1, func(int) error {
 		_, err := file.Write(block)
 		return errors.Join(err, file.Sync())
-	})
+	}))
 	require.NoError(b, file.Close())
 }
 
@@ -208,6 +213,10 @@ func TestCommandsWaitForARoundTrip(t *testing.T) {
 			c, err := s.start(t.Context(), t.TempDir(), net)
 			require.NoError(t, err)
 			took, err := run(1, 5, write(t.Context(), c, 16, keys))
+			require.NoError(t, err)
+			require.GreaterOrEqual(t, slices.Min(took), 2*delay)
+
+			_, took, err = inOrder(t.Context(), c.(streamer), 4)(limit{count: 10})
 			require.NoError(t, errors.Join(err, c.Close()))
 			require.GreaterOrEqual(t, slices.Min(took), 2*delay)
 		})
@@ -229,4 +238,48 @@ func TestRunMakesEachCallOnce(t *testing.T) {
 
 	_, err = run(4, 100, func(int) error { return os.ErrDeadlineExceeded })
 	require.ErrorIs(t, err, os.ErrDeadlineExceeded)
+}
+
+func TestRunForCountsEachCall(t *testing.T) {
+	var made atomic.Int64
+	calls, took, err := runFor(32, time.Millisecond, func(int) error {
+		made.Add(1)
+		return nil
+	})
+	require.NoError(t, err)
+	require.EqualValues(t, made.Load(), calls)
+	require.Len(t, took, (calls+1)/2)
+
+	_, _, err = runFor(4, time.Hour, func(int) error { return os.ErrDeadlineExceeded })
+	require.ErrorIs(t, err, os.ErrDeadlineExceeded)
+}
+
+// scripted is a streamer with given results.
+type scripted struct {
+	results           []string
+	inFlight, largest int
+}
+
+func (s *scripted) Submit(context.Context, string) (future, error) {
+	result := s.results[0]
+	s.results = s.results[1:]
+	s.inFlight++
+	s.largest = max(s.largest, s.inFlight)
+	return func() (string, error) {
+		s.inFlight--
+		return result, nil
+	}, nil
+}
+
+func TestAStreamFillsItsWindowAndChecksTheOrder(t *testing.T) {
+	s := &scripted{results: []string{"7", "8", "9", "10", "11"}}
+	calls, _, err := inOrder(t.Context(), s, 3)(limit{count: 5})
+	require.NoError(t, err)
+	require.Equal(t, 5, calls)
+	require.Equal(t, 3, s.largest)
+	require.Zero(t, s.inFlight)
+
+	s = &scripted{results: []string{"7", "8", "9", "11", "10"}}
+	_, _, err = inOrder(t.Context(), s, 3)(limit{count: 5})
+	require.ErrorIs(t, err, errOrder)
 }

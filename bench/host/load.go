@@ -2,10 +2,9 @@ package bench
 
 import (
 	"context"
-	"runtime"
-	"slices"
 	"strings"
-	"testing"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/bench/internal/drive"
@@ -35,6 +34,62 @@ func run(clients, count int, do func(i int) error) ([]time.Duration, error) {
 	})
 }
 
+// limit ends a run: after duration, or after count calls if duration is 0.
+type limit struct {
+	count    int
+	duration time.Duration
+}
+
+// workload makes calls up to a limit. It returns their number, and the
+// durations of a sample of them.
+type workload func(limit) (calls int, took []time.Duration, err error)
+
+// concurrent returns the workload of clients that each have one call in flight.
+func concurrent(clients int, do func(i int) error) workload {
+	return func(l limit) (int, []time.Duration, error) {
+		if l.duration > 0 {
+			return runFor(clients, l.duration, do)
+		}
+		took, err := run(clients, l.count, do)
+		return l.count, took, err
+	}
+}
+
+// runFor is like run, but the clients begin calls until duration has passed.
+func runFor(clients int, duration time.Duration, do func(i int) error) (calls int, took []time.Duration, err error) {
+	// The number of calls is not known yet, but it grows with the clients.
+	spacing := max(clients/16, 1)
+	var over atomic.Bool
+	timer := time.AfterFunc(duration, func() { over.Store(true) })
+	defer timer.Stop()
+
+	var mutex sync.Mutex // guards took
+	call := func(i int) error {
+		if i%spacing != 0 {
+			return do(i)
+		}
+		start := time.Now()
+		err := do(i)
+		elapsed := time.Since(start)
+		mutex.Lock()
+		defer mutex.Unlock()
+		took = append(took, elapsed)
+		return err
+	}
+	var begun atomic.Int64
+	err = drive.Together(context.Background(), clients, func(context.Context, int) error {
+		for {
+			if err := call(int(begun.Add(1) - 1)); err != nil {
+				return err
+			}
+			if over.Load() {
+				return nil
+			}
+		}
+	})
+	return int(begun.Load()), took, err
+}
+
 // write returns a function that sets one key after the other, with commands of
 // this number of bytes.
 func write(ctx context.Context, c cluster, bytes, keys int) func(i int) error {
@@ -43,28 +98,6 @@ func write(ctx context.Context, c cluster, bytes, keys int) func(i int) error {
 		_, err := c.Do(ctx, command(i%keys, value))
 		return err
 	}
-}
-
-// measure makes b.N calls and reports their cost. One operation is one call. It
-// includes all work of the three nodes and the clients for this call.
-func measure(b *testing.B, clients int, do func(i int) error) {
-	b.Helper()
-	b.ReportAllocs()
-	runtime.GC()
-	before := drive.CPU()
-	b.ResetTimer()
-	took, err := run(clients, b.N, do)
-	b.StopTimer()
-	if err != nil {
-		b.Fatal(err)
-	}
-	spent := drive.CPU() - before
-	slices.Sort(took)
-	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "ops/s")
-	b.ReportMetric(milliseconds(took[len(took)/2]), "p50-ms")
-	b.ReportMetric(milliseconds(took[len(took)*99/100]), "p99-ms")
-	b.ReportMetric(1000*spent.Seconds()/float64(b.N), "cpu-s/1000-ops")
-	b.ReportMetric(float64(drive.PeakMemory())/1e6, "peak-MB")
 }
 
 func milliseconds(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }

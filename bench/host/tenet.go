@@ -8,23 +8,41 @@ import (
 
 	"github.com/tenet-go/tenet/bench/internal/tenetcluster"
 	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 // tenet is a cluster of package replicated.
 type tenet struct {
-	*tenetcluster.Cluster[*store]
+	*tenetcluster.Cluster[application]
 	dir string
 }
 
-func startTenet(ctx context.Context, dir string, net *network) (cluster, error) {
-	configure := func(c *replicated.Config) { c.Listen = net.listen[c.Peers[c.ID]] }
-	c, err := tenetcluster.StartWith(ctx, configure, dir, net.addresses, func() *store { return &store{} })
-	return &tenet{c, dir}, err
+// application is a store, with or without optional interfaces.
+type application interface {
+	rsm.StateMachine
+	get(key string) string
+}
+
+func newStore() application { return &store{} }
+
+// startTenet returns the start function for an application.
+func startTenet(newApp func() application) func(context.Context, string, *network) (cluster, error) {
+	return func(ctx context.Context, dir string, net *network) (cluster, error) {
+		configure := func(c *replicated.Config) { c.Listen = net.listen[c.Peers[c.ID]] }
+		c, err := tenetcluster.StartWith(ctx, configure, dir, net.addresses, newApp)
+		return &tenet{Cluster: c, dir: dir}, err
+	}
 }
 
 // Do applies a command.
 func (c *tenet) Do(ctx context.Context, command string) (string, error) {
 	return c.Leader.Do(ctx, command)
+}
+
+// Submit waits for the command, since only that keeps the order.
+func (c *tenet) Submit(ctx context.Context, command string) (future, error) {
+	result, err := c.Leader.Do(ctx, command)
+	return func() (string, error) { return result, nil }, err
 }
 
 // Read reads from the leader's application.

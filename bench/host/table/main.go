@@ -1,12 +1,13 @@
 // Command table reads the output of the benchmarks from its standard input, and
 // prints a table for each metric. Of several runs it takes the median, and for
-// the rate also the range.
+// the rate also the range. With -cutoff, it prints a plan for run.sh instead.
 package main
 
 import (
 	"bufio"
 	"cmp"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"math"
@@ -17,14 +18,23 @@ import (
 )
 
 func main() {
-	r, err := read(os.Stdin)
-	if err == nil {
-		err = r.print(os.Stdout)
-	}
-	if err != nil {
+	cutoff := flag.Float64("cutoff", 0, "print a plan without the peers below this `fraction` of the fastest peer's rate")
+	flag.Parse()
+	if err := convert(os.Stdin, os.Stdout, *cutoff); err != nil {
 		fmt.Fprintln(os.Stderr, "table:", err)
 		os.Exit(1)
 	}
+}
+
+func convert(in io.Reader, out io.Writer, cutoff float64) error {
+	r, err := read(in)
+	if err != nil {
+		return err
+	}
+	if cutoff > 0 {
+		return r.plan(out, cutoff)
+	}
+	return r.print(out)
 }
 
 // metrics lists the metrics that are printed for each benchmark.
@@ -34,34 +44,42 @@ var metrics = []struct{ unit, title string }{
 	{"p99-ms", "99th percentile of latency, ms"},
 	{"cpu-s/1000-ops", "CPU-seconds per 1,000 operations, all nodes and clients"},
 	{"B/op", "Bytes allocated for each operation, all nodes and clients"},
+	{"written/byte", "Bytes that one node writes for each byte of a command"},
 	{"peak-MB", "Peak resident memory of the process, MB"},
 }
 
-// order is the order of the columns. Ratios compare the first system with the
-// fastest of its peers.
-var order = []string{"tenet", "hashicorp", "dragonboat_pebble", "dragonboat_tan", "etcd", floor}
+// order is the order of the columns. Ratios compare the first system, and
+// shared, with the fastest of their peers.
+var order = []string{"tenet", shared, "hashicorp", "dragonboat_pebble", "dragonboat_tan", "etcd", floor}
+
+// shared is Tenet with an application that allows shared entries.
+const shared = "tenet_shared"
 
 // floor is no replicated system, and so nobody's peer.
 const floor = "floor"
 
 // names maps benchmarks to their names in the tables.
 var names = map[string]string{
-	"Benchmark":         "commands",
-	"BenchmarkDelay":    "commands, 1 ms of delay",
-	"BenchmarkRead":     "reads",
-	"BenchmarkSnapshot": "commands, 205 MB of state",
+	"Benchmark":          "commands",
+	"BenchmarkDelay":     "commands, 1 ms of delay",
+	"BenchmarkStream":    "commands in order, 1 ms of delay",
+	"BenchmarkThrottled": "commands, throttled disks",
+	"BenchmarkRead":      "reads",
+	"BenchmarkSnapshot":  "commands, 205 MB of state",
 }
 
 // results holds the values of all runs.
 type results struct {
 	loads, systems []string
 	runs           map[run][]float64
+	// paths has the name that run.sh uses for each load.
+	paths map[string]string
 }
 
 type run struct{ load, system, unit string }
 
 func read(r io.Reader) (*results, error) {
-	all := &results{runs: map[run][]float64{}}
+	all := &results{runs: map[run][]float64{}, paths: map[string]string{}}
 	lines := bufio.NewScanner(r)
 	for lines.Scan() {
 		words := strings.Fields(lines.Text())
@@ -71,6 +89,7 @@ func read(r io.Reader) (*results, error) {
 		load, system := split(words[0])
 		if system != "" && !slices.Contains(all.loads, load) {
 			all.loads = append(all.loads, load)
+			all.paths[load] = strings.Replace(withoutProcessors(words[0]), "/system="+system, "", 1)
 		}
 		for i := 2; i+1 < len(words); i += 2 {
 			value, err := strconv.ParseFloat(words[i], 64)
@@ -95,15 +114,14 @@ func read(r io.Reader) (*results, error) {
 // split returns the load and the system of a benchmark from its name. The
 // benchmark of the disk has no system.
 func split(name string) (load, system string) {
-	if i := strings.LastIndex(name, "-"); i > 0 {
-		name = name[:i] // without the number of processors
-	}
-	parts := strings.Split(name, "/")
+	parts := strings.Split(withoutProcessors(name), "/")
 	words := []string{names[parts[0]]}
 	for _, part := range parts[1:] {
 		switch what, value, _ := strings.Cut(part, "="); what {
 		case "system":
 			system = value
+		case "window":
+			words = append(words, "window of "+value)
 		case "snapshot":
 			words = append(words, map[string]string{"none": "no snapshot", "running": "continuous snapshots"}[value])
 		default:
@@ -114,6 +132,35 @@ func split(name string) (load, system string) {
 		}
 	}
 	return strings.Join(words, ", "), system
+}
+
+// withoutProcessors removes the number of processors from a benchmark's name.
+func withoutProcessors(name string) string {
+	if i := strings.LastIndex(name, "-"); i > 0 {
+		return name[:i]
+	}
+	return name
+}
+
+// plan prints a line for each load, with the systems that were measured. It
+// omits the peers whose rate is below cutoff times that of the fastest peer.
+func (r *results) plan(w io.Writer, cutoff float64) error {
+	out := bufio.NewWriter(w)
+	for _, load := range r.loads {
+		fmt.Fprint(out, r.paths[load])
+		for _, system := range r.systems {
+			rate := r.rate(load, system)
+			if math.IsNaN(rate) {
+				continue
+			}
+			if slices.Contains(r.peers(), system) && rate < cutoff*r.rate(load, r.fastestPeer(load)) {
+				continue
+			}
+			fmt.Fprint(out, " ", system)
+		}
+		fmt.Fprintln(out)
+	}
+	return out.Flush()
 }
 
 func (r *results) print(w io.Writer) error {
@@ -130,8 +177,8 @@ func (r *results) print(w io.Writer) error {
 			fmt.Fprintf(out, " %s |", system)
 		}
 		columns := 1 + len(r.systems)
-		if len(r.peers()) > 0 {
-			fmt.Fprintf(out, " %s / fastest peer |", r.systems[0])
+		for _, system := range r.compared() {
+			fmt.Fprintf(out, " %s / fastest peer |", system)
 			columns++
 		}
 		fmt.Fprintf(out, "\n|%s\n", strings.Repeat("---|", columns))
@@ -146,11 +193,32 @@ func (r *results) print(w io.Writer) error {
 // peers returns the systems with which the first is compared.
 func (r *results) peers() (peers []string) {
 	for i, system := range r.systems {
-		if i > 0 && system != floor {
+		if i > 0 && system != shared && system != floor {
 			peers = append(peers, system)
 		}
 	}
 	return peers
+}
+
+// compared returns the systems that have a column of ratios.
+func (r *results) compared() []string {
+	if len(r.peers()) == 0 {
+		return nil
+	}
+	if r.systems[1] == shared {
+		return r.systems[:2]
+	}
+	return r.systems[:1]
+}
+
+// rate returns the median of the operations per second, or NaN without a run.
+func (r *results) rate(load, system string) float64 {
+	return median(r.runs[run{load, system, metrics[0].unit}])
+}
+
+// fastestPeer returns the peer with the highest rate. There must be peers.
+func (r *results) fastestPeer(load string) string {
+	return slices.MaxFunc(r.peers(), func(a, b string) int { return cmp.Compare(r.rate(load, a), r.rate(load, b)) })
 }
 
 // has reports whether any run has reported a metric.
@@ -173,18 +241,16 @@ func (r *results) cell(k run) string {
 	return fmt.Sprintf("%s (%s to %s)", text, number(slices.Min(values)), number(slices.Max(values)))
 }
 
-// row prints the medians of all systems, and the ratio of the first system's
-// median to that of the peer with the most operations per second.
+// row prints the medians of all systems, and the ratio of each compared
+// system's median to that of the peer with the most operations per second.
 func (r *results) row(w io.Writer, load, unit string) {
-	value := func(system, unit string) float64 { return median(r.runs[run{load, system, unit}]) }
+	value := func(system string) float64 { return median(r.runs[run{load, system, unit}]) }
 	fmt.Fprintf(w, "| %s |", load)
 	for _, system := range r.systems {
 		fmt.Fprintf(w, " %s |", r.cell(run{load, system, unit}))
 	}
-	if peers := r.peers(); len(peers) > 0 {
-		rate := metrics[0].unit
-		fastest := slices.MaxFunc(peers, func(a, b string) int { return cmp.Compare(value(a, rate), value(b, rate)) })
-		fmt.Fprintf(w, " %s |", number(value(r.systems[0], unit)/value(fastest, unit)))
+	for _, system := range r.compared() {
+		fmt.Fprintf(w, " %s |", number(value(system)/value(r.fastestPeer(load))))
 	}
 	fmt.Fprintln(w)
 }

@@ -65,3 +65,21 @@ func TestTableRefusesWhatIsNoResult(t *testing.T) {
 		require.Error(t, err)
 	}
 }
+
+func TestSharedEntriesHaveTheirOwnRatioAndAreNoPeer(t *testing.T) {
+	tables := printed(t, output+"Benchmark/system=tenet_shared/bytes=16/clients=1-2 100 8000 ops/s\n")
+	require.Contains(t, tables, "| hashicorp | tenet / fastest peer | tenet_shared / fastest peer |\n")
+	require.Contains(t, tables, "| 5000 | 8000 | 2000 (100 to 2100) | 2.5 | 4 |\n")
+}
+
+func TestAPlanOmitsOnlySlowPeers(t *testing.T) {
+	text := output + `Benchmark/system=dragonboat_pebble/bytes=16/clients=1-2 100 8500 ops/s
+Benchmark/system=dragonboat_tan/bytes=16/clients=1-2 100 9000 ops/s
+BenchmarkStream/system=hashicorp/window=1024-2 100 10 ops/s
+`
+	var plan strings.Builder
+	require.NoError(t, convert(strings.NewReader(text), &plan, 0.9))
+	require.Equal(t, `Benchmark/bytes=16/clients=1 tenet dragonboat_pebble dragonboat_tan
+BenchmarkStream/window=1024 hashicorp
+`, plan.String())
+}
