@@ -15,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/internal/harness/corrupt"
+	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sample"
 	"github.com/tenet-go/tenet/machine"
 )
@@ -48,6 +49,12 @@ func (f hookedFile) WriteAt(b []byte, at int64) (int, error) {
 	return f.File.WriteAt(b, at)
 }
 func (f hookedFile) Sync() error { f.before(); return f.File.Sync() }
+
+// Allocate needs a sync, like a write.
+func (f hookedFile) Allocate(_ private.Key, size int64) error {
+	_, err := f.WriteAt(make([]byte, size), 0)
+	return err
+}
 
 // crashRun appends numbered records to one group, over several processes.
 type crashRun struct {
@@ -87,6 +94,9 @@ func (r *crashRun) process(fault func()) {
 		return
 	}
 	defer func() { _ = l.Close() }()
+	if r.random.IntN(2) == 0 {
+		l.copyOnlyUpTo(500) // as under load
+	}
 	require.False(r.t, l.Stats().Corrupt, l.Stats().Recovery)
 	var records []string
 	if l.Replay(1, func(b []byte) error { records = append(records, string(b)); return nil }) != nil {

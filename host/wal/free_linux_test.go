@@ -7,7 +7,18 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/tenet-go/tenet/host/disk"
 )
+
+func TestFilesOfTheOperatingSystemCanAllocate(t *testing.T) {
+	folder, err := disk.OS(t.TempDir())
+	require.NoError(t, err)
+	file, err := folder.Create(unfinished)
+	require.NoError(t, err)
+	require.Implements(t, (*allocator)(nil), file)
+	require.NoError(t, file.Close())
+}
 
 func TestARetryWritesNothingWhileTheFileCannotFit(t *testing.T) {
 	directory, err := os.Open(t.TempDir())

@@ -9,7 +9,7 @@ import (
 )
 
 // After an error the pool pauses, unless it has a reason to try earlier. An attempt fills
-// what space is left with zeros, so the pause is pauseFactor times as long as the attempt.
+// what space is left, so the pause is pauseFactor times as long as the attempt.
 const (
 	minRetryPause = time.Second
 	maxRetryPause = 30 * time.Second

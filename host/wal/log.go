@@ -122,6 +122,7 @@ type Log struct {
 	end, synced position
 	summaries   []*summary
 	pacer       pacer
+	traffic     traffic
 	reported    severity
 	slot        int    // has the newest copy of a frame
 	scratch     []byte // the contents of that slot
@@ -153,7 +154,7 @@ type group struct {
 type Stats struct {
 	// Records counts the appended records, Frames the frames that held them,
 	// and Bytes their total size. Syncs counts one sync per frame, plus extra
-	// ones for frames too large to copy and for segment changes.
+	// ones for frames without a copy and for segment changes.
 	Records, Frames, Syncs, Bytes uint64
 	// FrameTimes is how long it took to write and sync each frame.
 	FrameTimes Histogram

@@ -61,11 +61,15 @@ func (l *Log) progress() mark {
 }
 
 // writeCopy writes a copy of a frame, for the frame's own sync to cover. It
-// reports false if the frame does not fit into a slot.
+// reports false if the frame does not fit into a slot, or is too large for the load.
 //
 // The slots take turns: a crash that tears this copy must leave the copy of the
 // previous frame, which was acknowledged.
 func (l *Log) writeCopy(s *segment, frame []byte) (bool, error) {
+	now := l.rt.Now()
+	if !l.traffic.affordsCopy(now, len(frame)) {
+		return false, nil
+	}
 	if int64(markBytes+len(frame)) > s.slotBytes {
 		return false, nil
 	}
@@ -74,7 +78,19 @@ func (l *Log) writeCopy(s *segment, frame []byte) (bool, error) {
 	if _, err := s.whole.WriteAt(l.scratch, s.slots()[l.slot]); err != nil {
 		return false, fmt.Errorf("wal: write %s: %w", segmentName(s.number), err)
 	}
+	l.traffic.copied(now, len(frame))
 	return true, nil
+}
+
+// markFrame makes a mark durable for the last frame, which has no copy. One slot is
+// enough: a corruption that reaches both the mark and the frame destroys the guard, and
+// whatever overwrites the mark has a later one.
+func (l *Log) markFrame(s *segment) error {
+	l.countSync()
+	if _, err := s.whole.WriteAt(s.encodeMark(l.progress(), l.salt), s.slots()[0]); err != nil {
+		return fmt.Errorf("wal: write %s: %w", segmentName(s.number), err)
+	}
+	return s.sync()
 }
 
 // writeMark makes m durable in all slots of s. Copies of frames stay.

@@ -18,21 +18,17 @@ import (
 )
 
 const (
-	// unfinished is the name of a segment that is filled with zeros.
+	// unfinished is the name of a segment that is being created.
 	unfinished = "new"
 	// spareSuffix ends the names of files that are ready to be used as segments
 	// again.
 	spareSuffix = ".spare"
 	// mostSpares is how many of them are kept.
 	mostSpares = 2
-	// zeroBytes is how many zeros are written and synced at once. It is small,
-	// because the log's own syncs wait for them.
-	zeroBytes = 256 << 10
 )
 
 // pool prepares the next segment in its own goroutine, while the current one is
-// written. It takes the space and writes all bytes of the segment, so that
-// writing into it later changes nothing else in the file system. It also
+// written. It takes all the space of the segment in advance: see fill. It also
 // recycles segments that are no longer needed.
 type pool struct {
 	rt     *sched.Scheduler
@@ -46,6 +42,8 @@ type pool struct {
 	directory *os.File
 	// lack is nil unless failing is a shortage.
 	lack atomic.Pointer[lack]
+	// loaded means that the last full segment was written under load.
+	loaded atomic.Bool
 
 	// Only the pool's goroutine uses these.
 	next        int64 // the size of the next segment that is created
@@ -299,17 +297,7 @@ func (p *pool) create() (_ disk.File, err error) {
 	if err != nil {
 		return nil, err
 	}
-	zeros := make([]byte, min(zeroBytes, fileBytes))
-	for at := int64(0); at < fileBytes && err == nil; at += int64(len(zeros)) {
-		if p.isClosing() {
-			err = ErrClosed
-			break
-		}
-		if _, err = file.WriteAt(zeros[:min(int64(len(zeros)), fileBytes-at)], at); err == nil {
-			err = file.Sync()
-		}
-	}
-	if err != nil {
+	if err := p.fill(file, fileBytes); err != nil {
 		_ = file.Close()
 		_ = p.folder.Remove(unfinished) // it is removed before the next try too
 		return nil, fmt.Errorf("prepare a file of %d bytes: %w", fileBytes, err)

@@ -89,6 +89,7 @@ func (b *laboratory) open() {
 	log.mu.Lock()
 	log.partBytes = 100 // so that summaries have several frames
 	log.mu.Unlock()
+	log.copyOnlyUpTo(rapid.SampledFrom([]int{alwaysCopied, 500}).Draw(b.T, "always copied"))
 	b.log = log
 	for _, group := range laboratoryGroups {
 		// Records that were read must not be lost later.

@@ -34,6 +34,7 @@ func open(folder disk.Folder, o Options, first int64) (*Log, error) {
 	l := &Log{rt: sched.Of(folder), o: o, done: make(chan struct{}), groups: map[uint64]*group{}, partBytes: partBytes, pages: make([]byte, stageBytes)}
 	l.wake.L = &l.mu
 	l.growth = growth{first, o.SegmentBytes}
+	l.traffic.alwaysCopied = alwaysCopied
 	if err := l.load(folder, names); err != nil {
 		l.closeFiles()
 		return nil, err

@@ -221,7 +221,8 @@ func (l *Log) write(f *frame) error {
 		l.mu.Unlock()
 	}
 	if !protected {
-		return l.protect()
+		l.traffic.marked += size
+		return l.markFrame(s)
 	}
 	return nil
 }
@@ -251,6 +252,8 @@ func (l *Log) advance(s *segment) (*segment, error) {
 	if err := l.unstage(s); err != nil {
 		return nil, err
 	}
+	// Taking a segment makes the pool prepare another, so it must know the load first.
+	l.pool.loaded.Store(l.traffic.endSegment(l.end.offset()))
 	next, err := l.awaitSegment()
 	if err != nil {
 		return nil, err

@@ -5,7 +5,8 @@ EXTENDS Naturals, Sequences, TLC
 
 CONSTANTS
     Frames,     \* the length of the log, at most 9
-    Sizes,      \* "small": two fit the stage; "medium": fits a slot; "large"
+    Sizes,      \* "small": two fit the stage; "medium": is copied to a slot;
+                \* "large": gets a mark, for its size or because of the load
     MaxStops    \* how often the process ends
 
 VARIABLES
@@ -89,7 +90,7 @@ Write ==
           ELSE IF size[n] # "large"
           THEN /\ staged' = 0 /\ slot' = 1 - slot
                /\ todo' = <<inPlace @@ Mark(slot') :> Placed @@ Put(Copy(slot'), NewFrame)>>
-          ELSE /\ todo' = <<inPlace, PutMarks(n)>>
+          ELSE /\ todo' = <<inPlace, Mark(0) :> n>>
                /\ staged' = 0 /\ slot' = slot
     /\ UNCHANGED <<size, disk, cache, status, verdict, acked, corrupted, stops>>
 
