@@ -119,3 +119,28 @@ func TestAppendDoesNotAllocate(t *testing.T) {
 		n.disk.Kill()
 	})
 }
+
+// The group is like Raft with large commands: it takes a snapshot after each segment,
+// and keeps a quarter of that.
+func TestTheEntriesBeforeASnapshotAreRarelyWrittenAgain(t *testing.T) {
+	scenario(t, func(n *node) {
+		const snapshots, between, kept = 7, 16, 4
+		n.segmentBytes = 17 << 20
+		n.load(nil)
+		entries := slices.Repeat([]string{strings.Repeat("e", 1<<20)}, between)
+		rewrites := 0
+		for range snapshots {
+			for _, e := range entries {
+				n.append(e)
+			}
+			require.LessOrEqual(t, n.log.Stats().Segments, 5)
+			if n.log.Reclaimable(1) {
+				n.log.Replace(1, texts(entries[:kept]...))
+				synctest.Wait()
+				rewrites++
+			}
+		}
+		require.Empty(t, n.asked, "a rewrite between two snapshots would be larger")
+		require.Equal(t, 2, rewrites)
+	})
+}

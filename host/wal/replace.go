@@ -98,8 +98,30 @@ func (l *Log) Reclaimable(id uint64) bool {
 	return l.behind(g.home) > l.summarySegments()
 }
 
-// summarySegments returns how many segments twice the last summaries fill.
-func (l *Log) summarySegments() uint32 { return uint32(2 * l.summaryBytes() / l.o.SegmentBytes) }
+const (
+	// leastSpacing is how many times the size of the last summaries the log grows
+	// before the next ones. It bounds their cost.
+	leastSpacing = 2
+	// Summaries of largeSummary bytes or more get wideSpacing instead, as far as that
+	// takes at most wideSegments. For example, Raft keeps 16 MiB of entries before each
+	// snapshot. Those are written again after every third segment, and not after each.
+	// Smaller summaries cost too little to be worth the disk space.
+	largeSummary = 4 << 20
+	wideSpacing  = 16
+	wideSegments = 2
+)
+
+// summarySegments returns by how many segments the size of the last summaries delays
+// the next ones.
+func (l *Log) summarySegments() uint32 {
+	bytes := l.summaryBytes()
+	least := leastSpacing * bytes / l.o.SegmentBytes
+	if bytes < largeSummary {
+		return uint32(least)
+	}
+	wide := min(wideSpacing*bytes/l.o.SegmentBytes, wideSegments)
+	return uint32(max(least, wide))
+}
 
 // summaryBytes returns the size of the last summaries of all groups.
 func (l *Log) summaryBytes() (sum int64) {

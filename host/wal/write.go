@@ -301,7 +301,7 @@ func (l *Log) summarize() {
 	keep := fewSegments + l.summarySegments()
 	// Frames may leave most of a small segment unused. By the count of segments
 	// alone, a summary could then cause the next one.
-	least := 2 * uint64(l.summaryBytes())
+	least := leastSpacing * uint64(l.summaryBytes())
 	for _, g := range l.groups {
 		if g.home == nil || g.pending > 0 {
 			continue
