@@ -20,8 +20,9 @@ import (
 // the version may or may not be active: call Activate again. It does nothing if the
 // version or a higher one is active.
 //
-// A new cluster needs no call if its application embeds [rsm.LogView]: it begins with the
-// version that its first members run. See also Config.AutoActivate.
+// A new cluster needs no call if its application embeds [rsm.LogView] or is an
+// [rsm.EntrySharer]: it begins with the version that its first members run.
+// See also Config.AutoActivate.
 func (n *Node) Activate(ctx context.Context, version uint64) error {
 	return activationError(version, n.versions.Require(ctx, version))
 }
@@ -53,8 +54,8 @@ func (n *Node) newActivator() *appversion.Activator {
 	}
 	// Other applications cannot tell which version is active, and their released builds
 	// may rely on a rollback until the first DoVersion.
-	if rsm.LogViewOf(n.app) != nil {
-		c.IsUnused = func() bool { return n.clock.Observed() == 0 }
+	if rsm.LogViewOf(n.app) != nil || n.sharedSince != 0 {
+		c.IsUnused = func() bool { return !n.used.Load() }
 	}
 	return appversion.NewActivator(c)
 }

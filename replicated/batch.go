@@ -26,9 +26,9 @@ type BatchDoer interface {
 // order. It behaves like one concurrent call of [Node.Do] for each command, without
 // the goroutines.
 //
-// A batch is not a transaction. Each command has its own log index, and succeeds or
-// fails by itself, so check every Err. The commands may be applied in any order, and
-// other commands may come between them.
+// A batch is not a transaction. Each command succeeds or fails by itself, so check
+// every Err. The commands may be applied in any order, and other commands may come
+// between them. [Node.Stream] keeps the order.
 func (n *Node) DoBatch(ctx context.Context, commands []string) []Result[string] {
 	begun := n.rt.Now()
 	results := traceBatch(ctx, n.tracer, func(ctx context.Context) []Result[string] {

@@ -11,15 +11,17 @@ import (
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated/internal/guard"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
 
 // newGuard returns what watches the calls of a group's application.
-func (s *Server) newGuard(group uint64, app rsm.StateMachine) *guard.Guard {
+func (s *Server) newGuard(group uint64, app rsm.StateMachine, runs *shared.Table) *guard.Guard {
 	return guard.New(s.host.Scheduler(), guard.Config{
 		Logger:  s.config.Logger,
 		GroupID: group,
 		App:     app,
+		Runs:    runs,
 		Fatal:   func(p *callback.Panic) error { return panicError(group, p) },
 	})
 }

@@ -243,6 +243,7 @@ func (n *Node) describeReplicas(s *Status) {
 	c := n.comparison.Status()
 	s.Version = c.Version
 	s.RequiredVersion = c.RequiredVersion
+	s.SharesEntries = n.sharesEntries()
 	s.Compared = c.Compared
 	s.Diverged = c.Diverged
 	for _, r := range c.Replicas {

@@ -59,12 +59,12 @@ func (n *Node) receiveClock(from machine.NodeID, c message.Clock) {
 
 // holdsBack is intake.Config.HoldsBack.
 func (n *Node) holdsBack(entry string) bool {
-	if n.clock == nil {
-		return false
-	}
 	// No command precedes the first registration.
 	if proposal.IsRegistration(entry) && n.activator.IsFounding() {
 		return true
+	}
+	if n.clock == nil {
+		return false
 	}
 	// A new leader needs a round trip to read the clocks. Meanwhile a command would get the
 	// time of the last one, which may be days old.

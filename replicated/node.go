@@ -32,6 +32,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/replicated/internal/serve"
 	"github.com/tenet-go/tenet/replicated/internal/session"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/replicated/internal/tracing"
 	"github.com/tenet-go/tenet/replicated/internal/view"
 	"github.com/tenet-go/tenet/replicated/internal/watchdog"
@@ -68,6 +69,12 @@ type Node struct {
 	room     *room.Guard
 	applier  *applier.Applier
 	large    proposal.LargeCommands
+
+	// sharedSince is the version from which the application shares log entries, or 0.
+	// sharing means that they are in use, and runs has those that are being applied.
+	sharedSince uint64
+	sharing     atomic.Bool
+	runs        *shared.Table
 
 	reads *reads.Batcher
 	// doubts has the commands of the node and of its terms that a read must wait for.
@@ -200,11 +207,16 @@ func (s *Server) recoverNode(ctx context.Context, group uint64, app rsm.StateMac
 	if err := checkVersionMethod(group, app); err != nil {
 		return nil, err
 	}
+	sharedSince, err := sharedEntriesVersion(group, app)
+	if err != nil {
+		return nil, err
+	}
 	if err := private.PrepareState(app); err != nil {
 		return nil, err
 	}
 	id, _ := s.host.GroupIdentity(group)
-	callbacks := s.newGuard(group, app)
+	runs := new(shared.Table)
+	callbacks := s.newGuard(group, app, runs)
 	replica, err := rsm.NewReplica(callbacks.StateMachine(app), s.config.Limits)
 	if err != nil {
 		return nil, err
@@ -233,6 +245,9 @@ func (s *Server) recoverNode(ctx context.Context, group uint64, app rsm.StateMac
 		guard:  callbacks,
 		ids:    proposal.NewIDs(rt.Rand().Uint64()),
 		closed: make(chan struct{}),
+
+		sharedSince: sharedSince,
+		runs:        runs,
 	}
 	n.group, err = s.host.Recover(host.GroupConfig{ID: group, Protocol: log, Codec: log.Codec()})
 	if err != nil {

@@ -8,6 +8,8 @@ import (
 
 	"github.com/tenet-go/tenet/internal/callback"
 	"github.com/tenet-go/tenet/replicated/internal/remote"
+	"github.com/tenet-go/tenet/replicated/internal/replay"
+	"github.com/tenet-go/tenet/replicated/internal/resulthash"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -25,6 +27,9 @@ type PanicError struct {
 	// Apply. For an rsm.Batcher, it is the first index of the batch. It is 0 for
 	// a callback that has no log index.
 	Group, Index uint64
+	// Part is 0 unless Apply has panicked within a shared entry. It then counts the
+	// commands of that entry from 1, as in [LogEntry].
+	Part int
 	// Value is the argument of panic, and Stack the stack trace at the panic.
 	Value any
 	Stack string
@@ -33,6 +38,8 @@ type PanicError struct {
 
 	// batched means that Index is only the beginning of a batch.
 	batched bool
+	// afterSkip means that an earlier command of the shared entry was undecodable.
+	afterSkip bool
 }
 
 func panicError(group uint64, p *callback.Panic) *PanicError {
@@ -49,6 +56,15 @@ func (e *PanicError) Error() string {
 		// have been acknowledged, so the message must not blame it.
 		place = "on some command of the batch that begins at"
 	}
+	if e.Part != 0 {
+		place = fmt.Sprintf("on part %d of the shared entry at", e.Part)
+	}
+	if e.afterSkip {
+		// Skipping the command would hide that the state lacks the effect of another.
+		return fmt.Sprintf("replicated: Apply panicked %s log index %d of group %d: %v; the node has stopped; "+
+			"it could not decode an earlier part, which may be the cause: first see %s\n%s",
+			place, e.Index, e.Group, e.Value, replay.Manual, e.Stack)
+	}
 	return fmt.Sprintf("replicated: Apply panicked %s log index %d of group %d: %v; the node has stopped, and applies this command again at each start: "+
 		"see \"A panic in Apply\" in docs/build/replicated.md\n%s", place, e.Index, e.Group, e.Value, e.Stack)
 }
@@ -63,7 +79,12 @@ func (n applierOwner) Panicked(index uint64, value any) error {
 		return n.Failed(e.PanicError)
 	}
 	_, batched := n.app.(rsm.Batcher)
-	return n.report(&PanicError{Group: n.number, Index: index, Value: value, Stack: string(debug.Stack()), batched: batched})
+	e := &PanicError{Group: n.number, Index: index, Value: value, Stack: string(debug.Stack()), batched: batched}
+	if run := n.runs.Find(index); run != nil && !batched {
+		e.Part = len(run.Results) + 1
+		e.afterSkip = resulthash.SkipsIn(run.Results) != 0
+	}
+	return n.report(e)
 }
 
 // Failed reports an error of the application.

@@ -22,7 +22,7 @@ import (
 
 // A command passes these stages, each in a package under internal:
 //
-//	session.Batcher   admits and numbers the commands of concurrent callers
+//	session.Batcher   admits the commands of concurrent callers, and numbers their runs
 //	propose.Proposer  makes an attempt for a command that continues alone
 //	route.Router      sends a batch to the leader
 //	intake.Intake     admits the batches of all sessions to the log
@@ -53,7 +53,8 @@ const (
 // After ErrUnknown, pass the error to [Await], or check with [Node.Read] before a retry.
 //
 // Concurrent calls are batched, without waiting for a batch to fill. Each keeps its
-// own deadline, result and log index. See also [Node.DoBatch].
+// own deadline and result. It has its own log index too, unless the application is an
+// [rsm.EntrySharer]. See also [Node.DoBatch] and [Node.Stream].
 //
 // If commands arrive faster than they are applied, calls queue in order. A call
 // that would queue too long to meet the deadline of ctx fails early, with
@@ -104,6 +105,7 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 		Owner:         applierOwner{n},
 		App:           n.app,
 		Replica:       replica,
+		Runs:          n.runs,
 		Trace:         n.applySpans(),
 		Prepare:       n.prepareEntries,
 		Check:         n.checkResults,
@@ -149,6 +151,7 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 		Limits:  c.Limits,
 		Propose: n.proposer.Propose,
 		Send:    func(_ uint64, b *proposal.Batch) { n.send(b) },
+		Shares:  n.sharesEntries,
 		Traced:  n.tracer.Records,
 		Closed:  stopped,
 		Doubts:  n.doubts,

@@ -62,6 +62,9 @@ type LogEntry struct {
 	Data []byte `json:"data,omitempty"`
 	// Detail describes an entry of the kind version or members.
 	Detail string `json:"detail,omitempty"`
+	// Part is 0 unless commands share the entry. It is then listed once for each, and
+	// Part counts them from 1.
+	Part int `json:"part,omitempty"`
 }
 
 // ReadLog returns entries from the data directory of a stopped node, in which it

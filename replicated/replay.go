@@ -71,6 +71,7 @@ func (s *Server) openJournal(n *Node, snapshot uint64) error {
 		Strict:     n.config.StrictReplay,
 		Tolerant:   n.config.TolerateDivergence,
 		Journal:    n.journal,
+		Runs:       n.runs,
 		Suspend:    n.applier.Suspend,
 	})
 	// A node that has run before may have another build now.

@@ -35,6 +35,8 @@ type stateParts struct {
 	versionFilter *appversion.Filter
 	// activator activates a version without an operator.
 	activator *appversion.Activator
+	// used means that a client has registered in the applied entries.
+	used atomic.Bool
 	// clock gives the entries their time. It is nil unless the application has an rsm.LogView.
 	clock *logclock.Clock
 	// journal has the results of earlier starts, and checker compares a replay with them.

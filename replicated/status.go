@@ -64,6 +64,9 @@ type Status struct {
 	// the active version, which the log requires of all members. See Node.Activate.
 	Version         uint64 `json:"version"`
 	RequiredVersion uint64 `json:"required_version"`
+	// SharesEntries means that the commands of this node and its clients may share log
+	// entries. See [rsm.EntrySharer].
+	SharesEntries bool `json:"shares_entries,omitempty"`
 	// Compared is the index of the last result that has matched those of a
 	// majority of the voters. Diverged is the index at which a majority has
 	// contradicted this node, or 0. Replicas describes the other voters and

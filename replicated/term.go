@@ -31,6 +31,7 @@ func (n *Node) beginTerm(number uint64) (_ *Term, end func()) {
 		Group:    n.number,
 		Limits:   n.config.Limits,
 		Send:     n.send,
+		Shares:   n.sharesEntries,
 		Traced:   n.tracer.Records,
 		Doubts:   n.doubts,
 		SessionsBetween: func(from, to uint64) (ids []uint64, err error) {

@@ -91,6 +91,9 @@ func (n *Node) catchUpOnMembers(ctx context.Context) error {
 func (n *Node) observeLog() {
 	replica := n.applier.Replica
 	n.versions.Observe(replica.Version())
+	if replica.Time() != 0 && !n.used.Load() { // the load is cheaper than a store
+		n.used.Store(true)
+	}
 	if n.clock != nil {
 		n.clock.Observe(replica.Time())
 	}

@@ -1,5 +1,7 @@
 package rsm
 
+import "github.com/tenet-go/tenet/internal/private"
+
 // SessionsBetween returns the IDs of the sessions whose acknowledged sequence
 // number is at least low and less than high, the least recently used first. A
 // host can mark sessions by acknowledging numbers that no client reaches, and
@@ -12,4 +14,10 @@ func (r *Replica) SessionsBetween(low, high uint64) []uint64 {
 		}
 	}
 	return ids
+}
+
+// HasResult is for Tenet's own services. It reports whether a command was applied,
+// and its result is still stored.
+func (r *Replica) HasResult(_ private.Key, session, seq uint64) bool {
+	return r.sessions.result(Outcome{Session: session, Seq: seq}) != nil
 }

@@ -102,6 +102,17 @@ type Versioned interface {
 	ApplicationVersion() uint64
 }
 
+// EntrySharer is a [Versioned] application whose commands need no log index of their
+// own. Commands that wait together may then share one entry, which is much faster. The
+// application still gets them one at a time, in order, but with the same index.
+type EntrySharer interface {
+	Versioned
+	// SharedEntriesVersion returns the first version of the application that has had
+	// this method: at least 1, and at most ApplicationVersion. Entries are shared once
+	// that version is active, so that a build which cannot read them stops instead.
+	SharedEntriesVersion() uint64
+}
+
 // Digester is a StateMachine whose state can be compared with that of other
 // replicas on request.
 type Digester interface {

@@ -88,7 +88,11 @@ func writeLogEntries(w io.Writer, log *replicated.StoredLog) {
 		if e.Committed {
 			committed = "yes"
 		}
-		row(e.Index, e.Term, committed, e.Kind, numberOrDash(e.Session), numberOrDash(e.Seq), escapedData(e))
+		kind := e.Kind
+		if e.Part != 0 {
+			kind = fmt.Sprint("part ", e.Part)
+		}
+		row(e.Index, e.Term, committed, kind, numberOrDash(e.Session), numberOrDash(e.Seq), escapedData(e))
 	}
 }
 

@@ -11,6 +11,9 @@ const (
 	AppliedReports = 6
 	// Clocks is the first version in which a node tells the leader its time on request.
 	Clocks = 6
+	// SharedEntries is the first version in which a node can apply an entry that several
+	// commands share.
+	SharedEntries = 6
 
 	// Latest is the highest version that this build speaks.
 	Latest = AppliedReports

@@ -13,9 +13,9 @@ const (
 	Rejected = "!"
 )
 
-// hasVariants reports whether another text may have the meaning of this one. A value
+// HasVariants reports whether another text may have the meaning of this one. A value
 // without an object has no fields to reorder.
-func hasVariants(result string) bool {
+func HasVariants(result string) bool {
 	if strings.HasPrefix(result, Value) {
 		return strings.Contains(result, "{")
 	}

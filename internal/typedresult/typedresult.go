@@ -28,7 +28,7 @@ var (
 
 // Note records that a result is a rejection, or a value in the default encoding.
 func Note(result string) {
-	if !hasVariants(result) {
+	if !HasVariants(result) {
 		return
 	}
 	mu.Lock()
@@ -66,7 +66,7 @@ func (n *Notes) Empty() bool { return n.length == 0 }
 // If other goroutines have overwritten the notes, the text alone decides. Overlooking
 // another order of fields does less harm than stopping a healthy node.
 func (n *Notes) Has(result string) bool {
-	if n.Empty() || !hasVariants(result) {
+	if n.Empty() || !HasVariants(result) {
 		return false
 	}
 	address := addressOf(result)

@@ -7,11 +7,13 @@ package applier
 import (
 	"fmt"
 	"io"
+	"sync/atomic"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/machine"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
@@ -55,6 +57,8 @@ type Config struct {
 	Owner   Owner
 	App     rsm.StateMachine
 	Replica *rsm.Replica
+	// Runs gets the shared entries. The application of Replica must divide them with it.
+	Runs *shared.Table
 	// SnapshotBytes and CommitDelay are as in replicated.Config.
 	SnapshotBytes int64
 	CommitDelay   time.Duration
@@ -79,7 +83,7 @@ type Config struct {
 }
 
 // Applier applies entries. Its own methods are for one goroutine, except for Look,
-// Snapshot and HasStopped.
+// Snapshot, HasStopped and SawSharedEntry.
 type Applier struct {
 	Queue
 	State
@@ -89,12 +93,17 @@ type Applier struct {
 	config Config
 	batch  batch
 	outbox outbox
+	// sawShared is for SawSharedEntry.
+	sawShared atomic.Bool
 	// resumed is nil except during Suspend. It is changed with the State's lock held.
 	resumed chan struct{}
 }
 
 // New returns an Applier that has applied nothing.
 func New(rt *sched.Scheduler, c Config) *Applier {
+	if c.Runs == nil {
+		c.Runs = new(shared.Table)
+	}
 	a := &Applier{
 		Queue:    Queue{rt: rt, backlog: newBacklog(rt, c.SnapshotBytes), wake: make(chan struct{}, 1)},
 		State:    State{rt: rt, Replica: c.Replica},

@@ -13,14 +13,15 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/resulthash"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
 const (
-	// A batch of an rsm.Batcher ends at this many entries or bytes.
+	// A batch of an rsm.Batcher ends at this many commands or bytes.
 	maxBatch, maxBatchBytes = 1024, 4 << 20
-	// maxRun is the most entries that a plain application gets before their results
+	// maxRun is the most commands that a plain application gets before their results
 	// are recorded. Longer runs would save little more.
 	maxRun = 64
 	// A transaction ends once it has this many bytes of entries.
@@ -36,7 +37,7 @@ type batch struct {
 	plain bool
 	// delay is how long a transaction may stay open.
 	delay time.Duration
-	// fit is how many entries probably take no longer than admission.WindowSlack, or than
+	// fit is how many commands probably take no longer than admission.WindowSlack, or than
 	// twice single. That is the time of the last batch of one entry, or of a
 	// later batch that was faster. For a plain application, fit is always maxRun.
 	fit    int
@@ -46,6 +47,8 @@ type batch struct {
 	entries  []rsm.Logged
 	requests []machine.RequestID
 	bytes    int
+	// further counts the commands of shared entries, except for the first of each.
+	further int
 	// During flush, entries[:applied] have their outcomes, and entries[:finished]
 	// have been passed on. mark precedes the last call of the replica.
 	applied, finished int
@@ -84,8 +87,11 @@ func (b *batch) measure(took time.Duration) {
 		b.single = took
 	}
 	target := max(2*b.single, admission.WindowSlack)
-	b.fit = int(min(max(int64(len(b.entries))*int64(target)/int64(max(took, 1)), 1), maxBatch))
+	b.fit = int(min(max(int64(b.commands())*int64(target)/int64(max(took, 1)), 1), maxBatch))
 }
+
+// commands returns how many commands the entries have.
+func (b *batch) commands() int { return len(b.entries) + b.further }
 
 // current returns the index of the entry that is being applied, or else of the last.
 func (b *batch) current() uint64 {
@@ -176,16 +182,28 @@ func (a *Applier) add(e replog.Entry) error {
 		a.pass(e.Index)
 		return nil
 	}
-	b.entries = append(b.entries, rsm.Logged{Index: e.Index, Data: unshared(e.Data)})
+	data, err := a.forReplica(e)
+	if err != nil {
+		return err
+	}
+	b.entries = append(b.entries, rsm.Logged{Index: e.Index, Data: data})
 	b.requests = append(b.requests, e.Request)
 	b.bytes += len(e.Data)
 	// A result must be recorded before its caller gets it, and the next command may
 	// take any time. So the run of a plain application ends where a caller waits.
 	awaited := b.plain && e.Request != 0
-	if control || awaited || len(b.entries) >= b.fit || b.bytes >= maxBatchBytes {
+	if control || awaited || b.commands() >= b.fit || b.bytes >= maxBatchBytes {
 		return a.flush()
 	}
 	return nil
+}
+
+// forReplica returns what the replica gets for the next entry.
+func (a *Applier) forReplica(e replog.Entry) (data string, _ error) {
+	if shared.Is(e.Data) {
+		return a.openShared(e)
+	}
+	return unshared(e.Data), nil
 }
 
 // unshared returns the data of an entry for the application. The entries of one message

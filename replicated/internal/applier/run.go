@@ -28,6 +28,8 @@ func (a *Applier) flush() error {
 	b.entries = b.entries[:0]
 	b.requests = b.requests[:0]
 	b.bytes, b.applied, b.finished = 0, 0, 0
+	b.further = 0
+	a.config.Runs.Clear()
 	return nil
 }
 
@@ -69,7 +71,7 @@ func (a *Applier) applyOneByOne() error {
 		}
 		// Config.Check may find that the command must not be skipped. The
 		// application must not get another one before that is decided.
-		if b.entries[b.applied-1].Outcome.Result == undecoded.Result {
+		if a.mayHaveSkipped(&b.entries[b.applied-1]) {
 			break
 		}
 	}
@@ -136,9 +138,9 @@ func (a *Applier) finishRun() error {
 
 	b.hashes = b.hashes[:0]
 	for i := range entries {
-		b.hashes = append(b.hashes, b.hasher.Hash(entries[i].Index, entries[i].Outcome))
+		b.hashes = append(b.hashes, a.exactHash(&entries[i]))
 	}
-	loose := b.looseHashes(entries)
+	loose := a.looseHashes(entries)
 	if check := a.config.Check; check != nil {
 		err := check(Results{Entries: entries, Hashes: b.hashes, Loose: loose, Requests: requests, Mark: b.mark})
 		if err != nil {
@@ -150,16 +152,39 @@ func (a *Applier) finishRun() error {
 	return nil
 }
 
+// mayHaveSkipped reports whether a command of an applied entry has the result of an
+// undecodable one.
+func (a *Applier) mayHaveSkipped(e *rsm.Logged) bool {
+	if together := a.config.Runs.Find(e.Index); together != nil {
+		return resulthash.SkipsIn(together.Results) != 0
+	}
+	return e.Outcome.Result == undecoded.Result
+}
+
+func (a *Applier) exactHash(e *rsm.Logged) uint64 {
+	hasher := &a.batch.hasher
+	if together := a.config.Runs.Find(e.Index); together != nil {
+		return hasher.HashRun(e.Index, e.Outcome, together.Results)
+	}
+	return hasher.Hash(e.Index, e.Outcome)
+}
+
 // looseHashes returns the loose hashes of a run whose exact ones are in hashes.
-func (b *batch) looseHashes(entries []rsm.Logged) []uint64 {
+func (a *Applier) looseHashes(entries []rsm.Logged) []uint64 {
+	b := &a.batch
 	notes := b.typed.Since()
 	if notes.Empty() {
 		return b.hashes
 	}
 	b.loose = append(b.loose[:0], b.hashes...)
 	for i, exact := range b.hashes {
+		if exact == 0 {
+			continue
+		}
 		e := &entries[i]
-		if exact != 0 && notes.Has(e.Outcome.Result) {
+		if together := a.config.Runs.Find(e.Index); together != nil {
+			b.loose[i] = b.hasher.LooseRun(e.Index, exact, together.Results, notes.Has)
+		} else if notes.Has(e.Outcome.Result) {
 			b.loose[i] = resulthash.Loose(e.Index, exact, e.Outcome.Result)
 		}
 	}

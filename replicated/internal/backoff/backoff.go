@@ -35,6 +35,27 @@ func (b *Delay) Wait(ctx context.Context, rt *sched.Scheduler, closed <-chan str
 	return Sleep(ctx, rt, closed, b.next(rt.Rand().Float64()))
 }
 
+// Relay is a Delay that several callers use in turn. One that gives up leaves the rest of
+// its delay to the next, so even callers with short timeouts get to make an attempt.
+type Relay struct {
+	delay Delay
+	// due is zero unless a delay has begun.
+	due time.Time
+}
+
+// Wait is like Delay.Wait.
+func (r *Relay) Wait(ctx context.Context, rt *sched.Scheduler, closed <-chan struct{}) error {
+	now := rt.Now()
+	if r.due.IsZero() {
+		r.due = now.Add(r.delay.next(rt.Rand().Float64()))
+	}
+	if err := Sleep(ctx, rt, closed, max(r.due.Sub(now), 0)); err != nil {
+		return err
+	}
+	r.due = time.Time{}
+	return nil
+}
+
 // Sleep waits for a delay, or until ctx ends. It also returns when closed is closed:
 // then the next attempt fails, and reports why.
 func Sleep(ctx context.Context, rt *sched.Scheduler, closed <-chan struct{}, delay time.Duration) error {

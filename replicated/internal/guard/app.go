@@ -47,7 +47,7 @@ func (m *stateMachine) ApplicationVersion() uint64 { return private.VersionOf(m.
 
 func (m *stateMachine) Apply(index uint64, command string) string {
 	defer m.guard.Enter(Apply).Leave()
-	return m.app.Apply(index, command)
+	return m.guard.config.Runs.Apply(m.app, index, command)
 }
 
 func (m *stateMachine) Snapshot() io.WriterTo { return m.guard.capture(Snapshot, m.app.Snapshot) }
@@ -64,7 +64,7 @@ type batcher struct {
 
 func (b *batcher) ApplyBatch(batch []rsm.Call) error {
 	defer b.guard.Enter(ApplyBatch).Leave()
-	return b.batches.ApplyBatch(batch)
+	return b.guard.config.Runs.ApplyBatch(b.batches, batch)
 }
 
 type persistent struct {

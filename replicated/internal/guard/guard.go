@@ -9,6 +9,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/callback"
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 )
 
 // Kind is a function that a node calls.
@@ -49,6 +50,8 @@ type Config struct {
 	GroupID uint64
 	// App is the application, or nil in a client.
 	App any
+	// Runs divides the shared entries for App. It may be nil.
+	Runs *shared.Table
 	// Fatal returns the error for a panic that the node must not survive.
 	Fatal func(*callback.Panic) error
 }

@@ -36,6 +36,8 @@ type Config struct {
 	DiskStalled func() bool
 	// Founders returns the initial members that the node knows.
 	Founders func() message.Founders
+	// Shares, unless it is nil, reports whether commands may share log entries.
+	Shares func() bool
 }
 
 // Sender sends the heartbeats of one node. It is safe for concurrent use.
@@ -55,6 +57,7 @@ type client struct {
 	founders message.Founders
 	queries  *Queries
 	running  message.Running
+	shares   bool
 }
 
 // Run sends heartbeats to one client until ctx ends: at once after a change, and
@@ -116,6 +119,10 @@ func (s *Sender) update(ctx context.Context, c *client, v *view.View, due bool) 
 	// A node without a leader may be on an empty disk that its peers will reject.
 	if leader != "" && (due || c.founders == nil) {
 		s.sendFounders(ctx, c)
+	}
+	if !c.shares && s.config.Shares != nil && s.config.Shares() {
+		c.shares = true
+		c.conn.Post(ctx, message.SharesEntries)
 	}
 	return true
 }

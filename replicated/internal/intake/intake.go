@@ -11,6 +11,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -113,6 +114,9 @@ func (in *Intake) submit(b *proposal.Batch, offset int, entries []string, permit
 				permit := permits.At(first+i, len(entries[first+i]))
 				return permit, outcomes[i].Kind == rsm.Applied && !outcomes[i].Cached
 			})
+		}
+		if len(entries) == 1 { // a request for one result of a run travels alone
+			outcomes[0] = shared.Select(entries[0], outcomes[0])
 		}
 		b.Settle(offset+first, outcomes...)
 	}

@@ -19,7 +19,6 @@ import (
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/view"
-	"github.com/tenet-go/tenet/rsm"
 	"github.com/tenet-go/tenet/rsm/replog"
 )
 
@@ -165,14 +164,9 @@ func (c *Clock) Stamp(entries []string) []string {
 
 // withTime replaces the time of an entry, if it has one.
 func withTime(entry string, now uint64) string {
-	decoded, _ := rsm.DecodeEntry(entry) // nil for a node's own entries
-	switch e := decoded.(type) {
-	case rsm.Register:
-		e.Now = now
-		return string(e.AppendTo(nil))
-	case rsm.Command:
-		e.Now = now
-		return proposal.Encode(e)
+	decoded, _ := proposal.Decode(entry) // nil for a node's own entries
+	if stamped, ok := proposal.WithTime(decoded, now); ok {
+		return stamped
 	}
 	return entry
 }

@@ -28,6 +28,7 @@ const (
 	kindRemaining = 0x6c656674 // only from a client
 	kindFounders  = 0x666f756e64
 	kindClock     = 0x636c6f636b // only between nodes
+	kindShared    = 0x7368617265 // only to a client
 )
 
 // The notifications without content.
@@ -39,6 +40,8 @@ var (
 	ReadsTraces = Response{Outcome: rsm.Outcome{Seq: kindTraces}}
 	// ReadsBatches announces that its sender understands a ForwardBatch.
 	ReadsBatches = Response{Outcome: rsm.Outcome{Seq: kindBatches}}
+	// SharesEntries notifies a client that its commands may share log entries.
+	SharesEntries = Response{Outcome: rsm.Outcome{Seq: kindShared}}
 	// PauseHellos notifies a node that a client needs no heartbeats until its next
 	// message. Nodes of release 20c9781 ignore it.
 	PauseHellos = Response{Outcome: rsm.Outcome{Seq: kindPause}}
@@ -66,6 +69,8 @@ func (r Response) Feature() route.Features {
 		return route.Traces
 	case ReadsBatches:
 		return route.Batches
+	case SharesEntries:
+		return route.SharedEntries
 	}
 	return 0
 }

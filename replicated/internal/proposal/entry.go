@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/sched"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -80,8 +81,11 @@ func (r Reference) AppendTo(b []byte) []byte { return r.Command.AppendTo(append(
 // IsReference reports whether an entry claims to be a Reference.
 func IsReference(entry string) bool { return strings.HasPrefix(entry, referenceTag) }
 
-// Decode is rsm.DecodeEntry for an entry that may be a Reference.
+// Decode is rsm.DecodeEntry for an entry that may be a Reference or a shared.Entry.
 func Decode(entry string) (rsm.Entry, error) {
+	if run, _, ok := shared.Decode(entry); ok {
+		return run, nil
+	}
 	if rest, tagged := strings.CutPrefix(entry, referenceTag); tagged {
 		if c, ok := Command(rest); ok {
 			return Reference{c}, nil
@@ -95,4 +99,23 @@ func Command(entry string) (c rsm.Command, ok bool) {
 	e, _ := rsm.DecodeEntry(entry) // nil if it is malformed
 	c, ok = e.(rsm.Command)
 	return c, ok
+}
+
+// WithTime returns a decoded entry with another time. ok is false unless it has one.
+func WithTime(e rsm.Entry, now uint64) (entry string, ok bool) {
+	switch e := e.(type) {
+	case rsm.Register:
+		e.Now = now
+		return string(e.AppendTo(nil)), true
+	case rsm.Command:
+		e.Now = now
+		return Encode(e), true
+	case Reference:
+		e.Now = now
+		return string(e.AppendTo(nil)), true
+	case shared.Entry:
+		e.Now = now
+		return string(e.AppendTo(nil)), true
+	}
+	return "", false
 }

@@ -11,7 +11,9 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/link"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/replicated/internal/session"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -49,6 +51,7 @@ func (c *Client) open(limits rsm.Limits) error {
 		Base:    c.base,
 		Propose: c.propose,
 		Send:    c.send,
+		Shares:  c.shares,
 		Traced:  c.tracer.Records,
 		Closed:  c.Finder.Context().Done(),
 		Doubts:  c.doubts,
@@ -57,6 +60,9 @@ func (c *Client) open(limits rsm.Limits) error {
 	c.session.Store(s)
 	return nil
 }
+
+// shares is session.Config.Shares.
+func (c *Client) shares() bool { return c.Finder.Current().Features()&route.SharedEntries != 0 }
 
 // send is session.Config.Send. The commands of a refused batch continue alone, in
 // propose.
@@ -89,6 +95,8 @@ func (c *Client) propose(ctx context.Context, entry string, priority proposal.Pr
 	case rsm.Command:
 		id = e.Session
 	case proposal.Reference:
+		id = e.Session
+	case shared.Entry:
 		id = e.Session
 	default:
 		return c.register(ctx, l, entry, priority.Deadline)

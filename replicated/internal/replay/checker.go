@@ -10,7 +10,9 @@ import (
 	"github.com/tenet-go/tenet/internal/undecoded"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/applier"
+	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/resulthash"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -55,6 +57,8 @@ type Config struct {
 	// Persistent means that the application commits each result to a database.
 	Persistent bool
 	Journal    *Journal
+	// Runs is applier.Config.Runs.
+	Runs *shared.Table
 	// Suspend is applier.Applier.Suspend.
 	Suspend func(wait func())
 }
@@ -66,7 +70,7 @@ type Checker struct {
 	peers  *Peers // nil before the node runs
 	// copied means that the leader's record was requested after the start.
 	copied bool
-	// rejected has the entries that Prepare has marked.
+	// rejected has the entries and commands that Prepare has marked.
 	rejected []string
 	// awaited is the index about which the peers are being asked, or 0.
 	awaited atomic.Uint64
@@ -117,12 +121,41 @@ func (c *Checker) Prepare(entries []rsm.Logged) {
 	}
 	for i := range entries {
 		e := &entries[i]
-		if e.Index <= recorded && isSkip(e.Index, journal.get(e.Index)) {
+		if e.Index > recorded {
+			break
+		}
+		hash := journal.get(e.Index)
+		if run := c.config.Runs.Find(e.Index); run != nil {
+			c.rejectSkips(run, e.Data, hash)
+		} else if isSkip(e.Index, hash) {
 			e.Data = strings.Clone(e.Data)
-			undecoded.Reject(e.Data)
-			c.rejected = append(c.rejected, e.Data)
+			c.reject(e.Data)
 		}
 	}
+}
+
+// rejectSkips marks the commands of a shared entry that its recorded hash lists.
+func (c *Checker) rejectSkips(run *shared.Run, entry string, hash uint64) {
+	skips := resulthash.SkipsOf(hash)
+	if skips == 0 {
+		return
+	}
+	// The record may be that of another log, such as the one before a recovery.
+	command, _ := proposal.Command(entry)
+	if !resulthash.IsOf(hash, command.Session, command.Seq) {
+		return
+	}
+	for position, text := range run.Commands {
+		// An empty text has no memory that could be marked.
+		if skips.Has(position) && text != "" {
+			c.reject(text)
+		}
+	}
+}
+
+func (c *Checker) reject(text string) {
+	undecoded.Reject(text)
+	c.rejected = append(c.rejected, text)
 }
 
 // Release undoes Prepare. Check calls it, so only an applier that ends must.
@@ -146,6 +179,7 @@ func (c *Checker) Check(results applier.Results) error {
 	for i, hash := range results.Hashes {
 		e := &results.Entries[i]
 		r := result{index: e.Index, text: e.Outcome.Result, Pair: resulthash.Pair{Exact: hash, Loose: results.Loose[i]}}
+		r.run = c.config.Runs.Find(e.Index)
 		if e.Index == contradicted && !c.config.Tolerant {
 			if err := c.checkContradicted(r); err != nil {
 				return err
@@ -153,7 +187,7 @@ func (c *Checker) Check(results applier.Results) error {
 		}
 		var err error
 		// The hash is 0 unless the application was called.
-		if hash != 0 && results.Mark.Failed(r.text) {
+		if hash != 0 && r.hasSkipped(results.Mark) {
 			err = c.checkUndecodable(r, results.Mark.Reason(e.Data), results.Requests[i] != 0)
 		} else {
 			first := c.config.Journal.add(e.Index, r.Loose)
@@ -171,6 +205,10 @@ func (c *Checker) compare(r result, first uint64) error {
 	if !resulthash.HasResult(first) || r.Exact == 0 || r.matches(first) {
 		return nil
 	}
+	// A copy of the leader's record shows only which commands were skipped.
+	if resulthash.IsOnlySkips(first) && !r.revives(first) {
+		return nil
+	}
 	// The record is that of another log, such as the one before a recovery.
 	if resulthash.CommandsDiffer(first, r.Exact) {
 		return nil
@@ -180,7 +218,7 @@ func (c *Checker) compare(r result, first uint64) error {
 		return nil
 	}
 	index := r.index
-	difference := Difference{Index: index, WasSkipped: isSkip(index, first)}
+	difference := Difference{Index: index, WasSkipped: r.revives(first)}
 	if c.config.Strict {
 		return &difference
 	}
@@ -214,7 +252,7 @@ func (c *Checker) note(d Difference) (_ Report, isNews bool) {
 // checkUndecodable applies the rule of the package comment. proposed means that this
 // process has proposed the command.
 func (c *Checker) checkUndecodable(r result, reason string, proposed bool) error {
-	cmd := command{index: r.index, hash: r.Exact}
+	cmd := command{index: r.index, hash: r.Exact, isShared: r.run != nil}
 	found := cmd.compareWith(c.config.Journal.get(cmd.index))
 	if found == executed && c.isOverruled(r) {
 		return nil
@@ -240,11 +278,15 @@ func (c *Checker) checkUndecodable(r result, reason string, proposed bool) error
 		}
 		return &Refusal{Index: cmd.index, Reason: reason, command: cmd}
 	case found == skipped:
-		c.config.Journal.add(cmd.index, cmd.hash)
+		// The other commands of a shared entry may still have other results than at first.
+		first := c.config.Journal.add(cmd.index, r.Loose)
+		return c.compare(r, first)
 	default:
 		// A guess must not become the evidence of the next start, or of a peer.
 		c.config.Journal.add(cmd.index, 0)
-		c.countSkipped(cmd.index, reason)
+		for range cmd.count() {
+			c.countSkipped(cmd.index, reason)
+		}
 	}
 	return nil
 }

@@ -80,7 +80,7 @@ func copyVerdicts(j *Journal, answer compare.Answer) {
 	for index := answer.From + 1; index <= answer.End(); index++ {
 		hash := answer.Hash(index)
 		if !isSkip(index, hash) {
-			hash = resulthash.WithoutResult(hash)
+			hash = resulthash.OnlySkips(hash)
 		}
 		j.add(index, hash)
 	}

@@ -28,22 +28,6 @@ func (c *Contradiction) Error() string {
 	return fmt.Sprintf("the result at log index %d still differs from that of a majority", c.Index)
 }
 
-// result is what the application has just returned for a command.
-type result struct {
-	index uint64
-	text  string
-	resulthash.Pair
-}
-
-// matches reports whether a recorded hash is one of this result.
-func (r result) matches(hash uint64) bool {
-	if hash == r.Exact || hash == r.Loose {
-		return true
-	}
-	// This build may return the same bytes in another way than from Typed.
-	return resulthash.IsLoose(hash) && hash == resulthash.Loose(r.index, r.Exact, r.text)
-}
-
 // Contradict durably replaces the record from the first wrong result on by the hash that a
 // majority has for index. The next start must reproduce that hash, and treats the later
 // commands as new. The Journal records nothing more, because the node is about to stop.

@@ -38,8 +38,19 @@ const (
 )
 
 // command identifies an undecodable command, by its index and the hash of the result
-// that skips it.
-type command struct{ index, hash uint64 }
+// that skips it. For a shared entry, it stands for all that the hash lists.
+type command struct {
+	index, hash uint64
+	isShared    bool
+}
+
+// count returns how many commands are undecodable.
+func (c command) count() int {
+	if c.isShared {
+		return resulthash.SkipsOf(c.hash).Len()
+	}
+	return 1
+}
 
 // compareWith returns what the hash of an earlier result shows.
 func (c command) compareWith(earlier uint64) finding {
@@ -47,6 +58,8 @@ func (c command) compareWith(earlier uint64) finding {
 	case earlier == 0 || resulthash.CommandsDiffer(earlier, c.hash):
 		return unknown
 	case earlier == c.hash:
+		return skipped
+	case c.isShared && resulthash.SkipsOf(c.hash)&^resulthash.SkipsOf(earlier) == 0:
 		return skipped
 	}
 	return executed

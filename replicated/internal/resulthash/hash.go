@@ -32,8 +32,12 @@ func (h *Hasher) Hash(index uint64, o rsm.Outcome) uint64 {
 	}
 	length := uint64(len(o.Result))
 	result := Mix(Mix(index) ^ length<<32 ^ uint64(h.checksum(o.Result)))
-	command := Mix(Mix(o.Session)^o.Seq) | exactBit
-	return result&^commandBits | command&commandBits
+	return result&^commandBits | commandHash(o.Session, o.Seq)
+}
+
+// commandHash returns the commandBits of an exact hash.
+func commandHash(session, seq uint64) uint64 {
+	return Mix(Mix(session)^seq)&commandBits | exactBit
 }
 
 func (h *Hasher) checksum(text string) (crc uint32) {

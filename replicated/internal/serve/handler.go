@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/propose"
 	"github.com/tenet-go/tenet/replicated/internal/session"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/replicated/internal/tracing"
 	"github.com/tenet-go/tenet/replicated/internal/view"
 	"github.com/tenet-go/tenet/rsm"
@@ -106,7 +107,7 @@ func (h *Handler) forward(connected, limited context.Context, m message.Forward)
 		o = h.propose(connected, v, m.Entry, priority)
 	}
 	trace.Finish(o)
-	h.observe(begun, o)
+	h.observe(begun, m.Entry, o)
 	return o
 }
 
@@ -118,40 +119,25 @@ func (h *Handler) propose(ctx context.Context, v *view.View, entry string, p pro
 	if required, ok := e.(rsm.RequireVersion); ok {
 		return h.config.Require(ctx, required.Version)
 	}
-	entry = string(restamp(e, session.Now(h.rt)).AppendTo(nil))
+	// The entry gets the time of this node. Otherwise one client whose clock is ahead
+	// would make the sessions of all others expire.
+	entry, _ = proposal.WithTime(e, session.Now(h.rt)) // all other kinds have a time
 	// The client needs only the outcome: it knows its own limits.
 	o, _ := h.config.Proposer.ProposeIn(ctx, v, entry, p, nil)
 	return o
 }
 
-// restamp returns an entry with the time of this node instead of the client's.
-// Otherwise one client whose clock is ahead would make the sessions of all others
-// expire.
-func restamp(e rsm.Entry, now uint64) rsm.Entry {
-	switch e := e.(type) {
-	case rsm.Register:
-		e.Now = now
-		return e
-	case rsm.Command:
-		e.Now = now
-		return e
-	case proposal.Reference:
-		e.Now = now
-		return e
-	}
-	return e
-}
-
-// restampAll is restamp for a batch, in place. It reports whether all entries are
-// commands. Any other entry could pass for one of the node's own.
+// restampAll gives the entries of a batch the time of this node, in place. It reports
+// whether all are commands or runs. Any other entry could pass for one of the node's own.
 func restampAll(entries []string, now uint64) bool {
 	for i, entry := range entries {
-		c, isCommand := proposal.Command(entry)
-		if !isCommand {
+		e, _ := proposal.Decode(entry) // nil if it is malformed
+		switch e.(type) {
+		case rsm.Command, shared.Entry:
+			entries[i], _ = proposal.WithTime(e, now)
+		default:
 			return false
 		}
-		c.Now = now
-		entries[i] = proposal.Encode(c)
 	}
 	return true
 }
@@ -180,9 +166,10 @@ func (h *Handler) forwardBatch(connected context.Context, c *Conn, m message.For
 		select {
 		case r := <-sched.Case(h.rt, responses):
 			pending -= len(r.Outcomes)
+			entries := m.Entries[r.ID-m.ID:]
 			timeouts := m.Timeouts[r.ID-m.ID:]
 			for i, o := range r.Outcomes {
-				h.observe(begun, o)
+				h.observe(begun, entries[i], o)
 				h.ended(c, begun, timeouts[i], false, o)
 			}
 			c.respond(m.Respond(begun, r.Bound(proposal.ToClient)))
@@ -196,13 +183,16 @@ func (h *Handler) forwardBatch(connected context.Context, c *Conn, m message.For
 	}
 }
 
-// observe counts a write. A step by which a client opens, checks or replaces its
-// session is neither a write nor a failure.
-func (h *Handler) observe(begun time.Time, o rsm.Outcome) {
+// observe counts a write for each command of an entry. A step by which a client opens,
+// checks or replaces its session is neither a write nor a failure.
+func (h *Handler) observe(begun time.Time, entry string, o rsm.Outcome) {
 	switch o.Kind {
 	case rsm.Registered, rsm.Crowded, rsm.Freed, rsm.Expired:
 	default:
-		h.config.Observe(begun, false, o.Err())
+		err := o.Err()
+		for range shared.Count(entry) {
+			h.config.Observe(begun, false, err)
+		}
 	}
 }
 

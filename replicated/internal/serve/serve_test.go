@@ -18,17 +18,18 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/heartbeat"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
 
-func TestEveryKindOfEntryIsRestamped(t *testing.T) {
-	require.Equal(t, rsm.Register{Now: 5}, restamp(rsm.Register{Now: 9}, 5))
-	require.Equal(t, rsm.Command{Now: 5}, restamp(rsm.Command{Now: 9}, 5))
-	require.Equal(t, proposal.Reference{Command: rsm.Command{Now: 5}}, restamp(proposal.Reference{}, 5))
-
-	entries := []string{proposal.Encode(rsm.Command{Session: 1, Seq: 1, Now: 9})}
+func TestABatchIsRestamped(t *testing.T) {
+	batch := func(now uint64) []string {
+		c := rsm.Command{Session: 1, Seq: 2, Now: now}
+		return []string{proposal.Encode(c), shared.Entry{Command: c, Follows: 1}.Encode([]string{"a", "b"})}
+	}
+	entries := batch(9)
 	require.True(t, restampAll(entries, 5))
-	require.Equal(t, proposal.Encode(rsm.Command{Session: 1, Seq: 1, Now: 5}), entries[0])
+	require.Equal(t, batch(5), entries)
 	require.False(t, restampAll([]string{string(rsm.Register{}.AppendTo(nil))}, 5))
 }
 

@@ -14,10 +14,10 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// Batcher queues the commands of concurrent callers. One goroutine, the sender, admits,
-// numbers and proposes all that are queued, and their outcomes wake the callers in
-// one pass. Anything else is rare, such as a registration or a retry: the command
-// then continues alone, in the Session. A Batcher is safe for concurrent use.
+// Batcher queues the commands of concurrent callers. One goroutine, the sender, admits
+// all that are queued, divides them into runs, and proposes those. Their outcomes wake the
+// callers in one pass. Anything else is rare, such as a registration or a retry: the
+// command then continues alone, in the Session. A Batcher is safe for concurrent use.
 //
 // The queue needs no limit, because it has only commands whose callers are blocked.
 type Batcher struct {
@@ -46,15 +46,15 @@ const (
 
 // call is one command of a caller.
 type call struct {
-	command
+	data   string
 	caller *caller
 	stage  stage
 	permit admission.Permit
 	// dequeue takes the call out of the gate's queue.
 	dequeue func() bool
-	// batch has the call as its entry at index.
-	batch *proposal.Batch
-	index int
+	// run has the call at this position, once it is sent.
+	run      *run
+	position int
 
 	result string
 	err    error
@@ -96,7 +96,7 @@ func (b *Batcher) Do(ctx context.Context, deadline time.Time, command string) (s
 	w := b.callers.Get().(*caller)
 	c := &w.calls[0]
 	c.data = command
-	b.run(ctx, deadline, w)
+	b.serve(ctx, deadline, w)
 	result, err := c.result, c.err
 	if !w.retained {
 		*c, w.ctx = call{}, nil
@@ -113,14 +113,14 @@ func (b *Batcher) DoAll(
 	for i, command := range commands {
 		w.calls[i].data = command
 	}
-	b.run(ctx, deadline, w)
+	b.serve(ctx, deadline, w)
 	for i := range w.calls {
 		report(i, w.calls[i].result, w.calls[i].err)
 	}
 }
 
-// run returns when all calls of a caller have completed.
-func (b *Batcher) run(ctx context.Context, deadline time.Time, w *caller) {
+// serve returns when all calls of a caller have completed.
+func (b *Batcher) serve(ctx context.Context, deadline time.Time, w *caller) {
 	w.ctx = ctx
 	w.deadline = deadline
 	w.traced = b.config.Traced != nil && b.config.Traced(ctx)
@@ -148,7 +148,7 @@ func (b *Batcher) enqueue(w *caller) bool {
 	for i := range w.calls {
 		switch c := &w.calls[i]; {
 		case len(c.data) > proposal.MaxCommand:
-			c.stage, c.err = detached, fmt.Errorf("replicated: %w: the command has %d bytes, expected at most %d", rsm.ErrNotApplied, len(c.data), proposal.MaxCommand)
+			c.stage, c.err = detached, errTooLong(c.data)
 		case ended != nil:
 			c.stage, c.err = detached, GaveUp(rsm.NotApplied, ended)
 		default:
@@ -159,6 +159,12 @@ func (b *Batcher) enqueue(w *caller) bool {
 	w.pending.Store(pending)
 	b.startSender()
 	return pending > 0
+}
+
+// errTooLong returns the error for a command above proposal.MaxCommand.
+func errTooLong(command string) error {
+	return fmt.Errorf("replicated: %w: the command has %d bytes, expected at most %d",
+		rsm.ErrNotApplied, len(command), proposal.MaxCommand)
 }
 
 // complete wakes the callers that have waited only for these calls, which must not be
@@ -188,7 +194,7 @@ func (b *Batcher) cancel(w *caller) {
 		stages[i] = c.stage
 		c.stage = detached
 		if stages[i] == sent { // with the lock, because the outcome may arrive at any time
-			b.doubt(w.ctx, &c.command, true)
+			b.desert(w.ctx, c.run)
 		}
 	}
 	b.mu.Unlock()
@@ -204,9 +210,8 @@ func (b *Batcher) cancel(w *caller) {
 func (b *Batcher) withdraw(c *call, at stage, cause error) error {
 	switch {
 	case at == sent: // the permit is in use until the batch has the outcome
-		b.giveUp(&c.command)
-		if !c.batch.Withdraw(c.index) {
-			return c.doubt.GaveUp(cause)
+		if !b.withdrawRun(c.run) {
+			return c.run.doubt.part(c.position).GaveUp(cause)
 		}
 	case at == gated:
 		if c.dequeue != nil {
@@ -229,6 +234,6 @@ func (b *Batcher) Track() {
 		if b.client == nil {
 			return 0
 		}
-		return len(b.client.Waiting())
+		return len(b.client.Waiting()) + len(b.client.awaited)
 	})
 }

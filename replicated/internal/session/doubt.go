@@ -3,7 +3,6 @@ package session
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/tenet-go/tenet/internal/deadline"
@@ -20,13 +19,22 @@ var ErrForgotten = errors.New("the cluster no longer knows whether the command w
 
 // Doubt is a command whose caller has left without an outcome. The session has given
 // up its number, so it takes no room there. Only its error and an attempt in flight
-// refer to it, and nothing is proposed for it unless Wait is called.
+// refer to it, and nothing is proposed for it unless a caller waits for it.
+//
+// The callers of a shared entry have one Doubt. They retry through it, because any of
+// them may leave at any time, while the others still wait.
 type Doubt struct {
 	registration *registration
 	seq          uint64
 
+	// isShared means that the entry is a shared one.
+	isShared bool
+	// retry belongs to the caller that has set inFlight.
+	retry backoff.Relay
+
 	// The mutex of the Session guards the other fields.
-	data string
+	data  string
+	parts []string
 	// counted means that reads wait for the command.
 	counted bool
 	// inFlight means that the outcome of an attempt is still to come. lost means that
@@ -36,45 +44,36 @@ type Doubt struct {
 	final *rsm.Outcome
 }
 
-// doubtError is an error from which DoubtOf gets the command.
-type doubtError struct {
-	error
-	doubt *Doubt
-}
-
-func (e *doubtError) Unwrap() error { return e.error }
-
-// DoubtOf returns the command that err leaves in doubt, or nil.
-func DoubtOf(err error) *Doubt {
-	e, ok := errors.AsType[*doubtError](err)
-	if !ok || !errors.Is(err, rsm.ErrUnknown) || outcome.IsStep(err) {
-		return nil
-	}
-	return e.doubt
-}
-
-// GaveUp returns the error for a caller that has stopped waiting for d, which may be nil.
-func (d *Doubt) GaveUp(cause error) error {
-	err := GaveUp(rsm.Unknown, cause)
-	if d == nil {
-		return err
-	}
-	return &doubtError{error: err, doubt: d}
-}
-
-// Scheduler returns that of the command's session.
-func (d *Doubt) Scheduler() *sched.Scheduler { return d.registration.owner.rt }
-
 // isBackground reports whether a call is a service's own, as in outcome.Background.
 func isBackground(ctx context.Context) bool {
 	return outcome.IsBackground(ctx) || deadline.IsRenewal(ctx) || tick.FromKeeper(ctx)
 }
 
-// doubt records that the caller of a numbered command leaves. mu is held.
+// newDoubt gives a numbered command a Doubt, unless it has one. mu is held.
+func (c *command) newDoubt(inFlight bool) *Doubt {
+	if c.doubt == nil {
+		c.doubt = &Doubt{
+			registration: c.client,
+			seq:          c.seq,
+			isShared:     c.parts != nil,
+			data:         c.data,
+			parts:        c.parts,
+			inFlight:     inFlight,
+			lost:         c.lost,
+		}
+	}
+	return c.doubt
+}
+
+// doubt records that a caller of a numbered command leaves. mu is held.
 func (s *Session) doubt(ctx context.Context, c *command, inFlight bool) {
-	c.doubt = &Doubt{registration: c.client, seq: c.seq, data: c.data, inFlight: inFlight, lost: c.lost}
-	if !isBackground(ctx) {
-		c.client.add(c.doubt)
+	c.newDoubt(inFlight).holdReads(ctx)
+}
+
+// holdReads makes reads wait for the command, because a caller leaves. mu is held.
+func (d *Doubt) holdReads(ctx context.Context) {
+	if d.final == nil && !d.counted && !isBackground(ctx) {
+		d.registration.add(d)
 	}
 }
 
@@ -125,40 +124,37 @@ func (d *Doubt) settle(o rsm.Outcome) {
 func (d *Doubt) end(o rsm.Outcome) {
 	d.final = &o
 	d.data = ""
+	d.parts = nil
 	d.registration.remove(d)
 }
 
-// Wait returns what Do would have returned. If the response is lost, it proposes the
-// command again under the same number, which the log applies at most once, and never
-// after a fence. It is safe for concurrent use.
-func (d *Doubt) Wait(ctx context.Context) (string, error) {
-	s := d.registration.owner
-	defer d.protect()()
-	var retry backoff.Delay
+// wait returns the final outcome. If the response is lost, it proposes the command again
+// under the same number, which the log applies at most once, and never after a fence. It
+// is safe for concurrent use. The caller has called protect.
+func (d *Doubt) wait(ctx context.Context) (rsm.Outcome, error) {
 	for {
-		final, e, changed := d.next()
+		final, attempt, changed := d.next()
 		var err error
 		switch {
 		case final != nil:
-			return finalResult(*final)
+			return *final, nil
 		case changed != nil:
-			err = s.await(ctx, changed)
+			err = d.registration.owner.await(ctx, changed)
 		default:
-			err = d.propose(ctx, e, &retry)
+			err = d.propose(ctx, attempt)
 		}
 		if err != nil {
-			return "", d.GaveUp(err)
+			return rsm.Outcome{Kind: rsm.Unknown}, err
 		}
 	}
 }
 
 // protect keeps further entries from acknowledging the command, until release is called.
+// mu is held for protect, but not for release.
 func (d *Doubt) protect() (release func()) {
 	r := d.registration
 	s := r.owner
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if d.final != nil || d.seq <= r.closed {
+	if d.seq <= r.closed {
 		return func() {}
 	}
 	at, _ := slices.BinarySearch(r.awaited, d.seq)
@@ -172,9 +168,15 @@ func (d *Doubt) protect() (release func()) {
 	}
 }
 
-// next returns the final outcome, or else a channel to wait for, or else an entry that
+// attempt is an entry that is yet to be encoded.
+type attempt struct {
+	rsm.Command
+	parts []string
+}
+
+// next returns the final outcome, or else a channel to wait for, or else an attempt that
 // the caller must propose.
-func (d *Doubt) next() (final *rsm.Outcome, _ rsm.Command, changed <-chan struct{}) {
+func (d *Doubt) next() (final *rsm.Outcome, _ attempt, changed <-chan struct{}) {
 	r := d.registration
 	s := r.owner
 	s.mu.Lock()
@@ -183,41 +185,30 @@ func (d *Doubt) next() (final *rsm.Outcome, _ rsm.Command, changed <-chan struct
 		d.end(rsm.Outcome{Kind: rsm.Freed}) // as the log would respond
 	}
 	if d.final != nil {
-		return d.final, rsm.Command{}, nil
+		return d.final, attempt{}, nil
 	}
 	if d.inFlight {
-		return nil, rsm.Command{}, s.changed()
+		return nil, attempt{}, s.changed()
 	}
 	d.inFlight = true
 	// This is the least that makes room for the command. More could free the results of
 	// earlier commands in doubt.
 	acknowledged := r.spareAwaited(d.seq - min(d.seq, s.config.Limits.Outstanding))
-	return nil, rsm.Command{Session: r.Session(), Seq: d.seq, Acknowledged: acknowledged, Now: Now(s.rt), Data: d.data}, nil
+	e := rsm.Command{Session: r.Session(), Seq: d.seq, Acknowledged: acknowledged, Now: Now(s.rt), Data: d.data}
+	return nil, attempt{Command: e, parts: d.parts}, nil
 }
 
 // propose makes the attempt that next has returned.
-func (d *Doubt) propose(ctx context.Context, e rsm.Command, retry *backoff.Delay) error {
+func (d *Doubt) propose(ctx context.Context, a attempt) error {
 	s := d.registration.owner
-	err := retry.Wait(ctx, s.rt, s.config.Closed)
-	if err == nil && len(e.Data) >= proposal.Large {
-		_, err = s.awaitLog(ctx, e.Session, false) // so that a node can strip the data
+	err := d.retry.Wait(ctx, s.rt, s.config.Closed)
+	if err == nil && len(a.Data) >= proposal.Large {
+		_, err = s.awaitLog(ctx, a.Session, false) // so that a node can strip the data
 	}
 	o := notApplied
 	if err == nil {
-		o, err = s.config.Propose(ctx, proposal.Encode(s.rebase(e)), proposal.Priority{Deadline: deadline.Of(ctx)})
+		o, err = s.config.Propose(ctx, s.encode(a.Command, a.parts, 0), proposal.Priority{Deadline: deadline.Of(ctx)})
 	}
 	s.afterAttempt(o, err, d.settle)
 	return err
-}
-
-func finalResult(o rsm.Outcome) (string, error) {
-	switch {
-	case o.Kind == rsm.Applied:
-		return o.Result, nil
-	case proposal.IsTooLarge(o):
-		return "", appliedButTooLarge(o)
-	case o.Kind == rsm.NotApplied:
-		return "", GaveUp(rsm.NotApplied, errors.New("the command was dropped after its caller had left"))
-	}
-	return "", fmt.Errorf("replicated: %w", outcome.Unknown(ErrForgotten))
 }

@@ -188,7 +188,7 @@ func (d *Doubts) fence(ctx context.Context, r *registration, acknowledged uint64
 
 // settleByWaiting takes the place of a fence, at the price of applying the command.
 func (d *Doubt) settleByWaiting(ctx context.Context) error {
-	_, err := d.Wait(ctx)
+	_, err := d.part(0).Wait(ctx)
 	if DoubtOf(err) == nil {
 		return nil // the outcome is final
 	}

@@ -1,22 +1,17 @@
 package session
 
 import (
-	"errors"
 	"slices"
 	"time"
 
 	"github.com/tenet-go/tenet/internal/admission"
 	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/sched"
-	"github.com/tenet-go/tenet/replicated/internal/backoff"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/rsm"
 )
 
-var (
-	markShared = sched.NewMark("replicated: commands share a batch")
-	markSplit  = sched.NewMark("replicated: a command of a shared batch continues alone")
-)
+var markShared = sched.NewMark("replicated: commands share a batch")
 
 // due reports whether the sender should take the queue. Callers that were just woken
 // probably have further commands, which would otherwise miss this batch's disk sync
@@ -37,13 +32,14 @@ func (b *Batcher) startSender() {
 func (b *Batcher) send() {
 	b.rt.Yield() // so that callers which are ready to run join the first batch
 	for {
+		shares := b.shares() // before the lock, because it takes others
 		b.mu.Lock()
 		if b.sending = b.due(); !b.sending {
 			b.mu.Unlock()
 			return
 		}
 		admitted, waiting := b.admit(b.take())
-		session, batch := b.seal(admitted)
+		session, batch := b.seal(admitted, shares)
 		b.mu.Unlock()
 		for _, c := range waiting {
 			b.wait(c)
@@ -122,100 +118,49 @@ func (b *Batcher) decided(c *call, p admission.Permit, admitted bool) {
 	}
 }
 
-// seal numbers admitted calls, and returns their batch, or nil if all of them continue
-// alone. mu is held.
-func (b *Batcher) seal(calls []*call) (session uint64, _ *proposal.Batch) {
-	batch := &proposal.Batch{
-		Entries:   make([]string, 0, len(calls)),
-		Deadlines: make([]time.Time, 0, len(calls)),
-		Continues: make([]bool, 0, len(calls)),
-	}
-	shared, now := calls[:0], Now(b.rt)
-	for _, c := range calls {
-		if c.caller.traced || len(c.data) >= proposal.Large-proposal.Overhead || !b.number(&c.command) {
-			b.detach(c)
-			continue
+// seal divides admitted calls into runs, and numbers those. It returns their batch, or
+// nil if all calls continue alone. mu is held.
+func (b *Batcher) seal(calls []*call, shares bool) (session uint64, _ *proposal.Batch) {
+	calls = slices.DeleteFunc(calls, func(c *call) bool {
+		alone := c.caller.traced || isLarge(c.data)
+		if alone {
+			b.detach(c, command{data: c.data})
 		}
-		e, _ := c.client.attempt(&c.command, now) // it has just begun
-		c.stage, c.batch, c.index = sent, batch, len(shared)
-		batch.Entries, batch.Deadlines = append(batch.Entries, proposal.Encode(b.rebase(e))), append(batch.Deadlines, c.caller.deadline)
-		batch.Continues = append(batch.Continues, len(shared) > 0 && shared[len(shared)-1].caller == c.caller)
-		shared = append(shared, c)
+		return alone
+	})
+	runs := divide(calls, shares, b.rt.Now())
+	batch := &proposal.Batch{
+		Entries:   make([]string, 0, len(runs)),
+		Deadlines: make([]time.Time, 0, len(runs)),
+		Continues: make([]bool, 0, len(runs)),
 	}
-	if len(shared) == 0 {
+	now := Now(b.rt)
+	var previous *caller
+	for i := range runs {
+		r := &runs[i]
+		if !b.number(&r.command) { // nor will any later run get a number
+			for j := i; j < len(runs); j++ {
+				b.dissolve(&runs[j])
+			}
+			runs = runs[:i]
+			break
+		}
+		r.enter(batch, i)
+		e, _ := r.client.attempt(&r.command, now) // it has just begun
+		batch.Entries = append(batch.Entries, b.encode(e, r.parts, 0))
+		batch.Deadlines = append(batch.Deadlines, r.deadline())
+		batch.Continues = append(batch.Continues, r.calls[0].caller == previous)
+		previous = r.calls[len(r.calls)-1].caller
+	}
+	if len(runs) == 0 {
 		return 0, nil
-	} else if len(shared) > 1 {
+	}
+	if len(calls) > 1 {
 		b.rt.Reach(markShared)
 	}
-	batch.Receive = func(first int, outcomes []rsm.Outcome) { b.receive(shared[first:first+len(outcomes)], outcomes) }
+	batch.Receive = func(first int, outcomes []rsm.Outcome) { b.receive(runs[first:first+len(outcomes)], outcomes) }
 	return b.client.Session(), batch
 }
 
-// receive takes the outcomes of calls that were sent. It overwrites calls.
-func (b *Batcher) receive(calls []*call, outcomes []rsm.Outcome) {
-	applied := calls[:0]
-	var canceled []*call
-	b.mu.Lock()
-	for i, c := range calls {
-		if c.stage != sent {
-			// The caller has left, but its permit is held until the outcome is known.
-			c.known = outcomes[i]
-			c.doubt.settle(outcomes[i])
-			canceled = append(canceled, c)
-		} else if b.settleSent(c, outcomes[i]) {
-			applied = append(applied, c)
-		}
-	}
-	b.madeRoom()
-	b.mu.Unlock()
-	for _, c := range canceled {
-		b.Gate.Leave(c.permit, c.known.Kind != rsm.NotApplied)
-	}
-	b.Gate.LeaveAll(len(applied), func(i int) (admission.Permit, bool) { return applied[i].permit, true })
-	b.complete(applied...)
-}
-
-// settleSent reports whether the outcome of a call's first attempt is its result.
-// Otherwise the call continues alone. mu is held.
-func (b *Batcher) settleSent(c *call, o rsm.Outcome) bool {
-	b.settle(&c.command, o)
-	if c.known.Kind == rsm.Applied {
-		c.stage = detached
-		c.result, c.err = c.known.Result, c.tooLarge
-		return true
-	}
-	if len(c.batch.Entries) > 1 {
-		b.rt.Reach(markSplit)
-	}
-	b.detach(c)
-	return false
-}
-
-// detach lets an admitted call continue alone. So the gate bounds these goroutines.
-// mu is held.
-func (b *Batcher) detach(c *call) {
-	c.stage = detached
-	b.rt.Go(func() {
-		permit := c.permit
-		c.result, c.err = b.applyAlone(c)
-		attempt, inFlight := errors.AsType[proposal.InFlightError](c.err)
-		if !inFlight {
-			b.Gate.Leave(permit, c.err == nil)
-		}
-		b.complete(c)
-		if inFlight {
-			<-sched.Wait(b.rt, attempt.Ended)
-			b.Gate.Leave(permit, true)
-		}
-	})
-}
-
-func (b *Batcher) applyAlone(c *call) (string, error) {
-	rejection := c.rejection(c.caller.deadline)
-	if rejection == nil {
-		return b.apply(c.caller.ctx, &c.command, proposal.Priority{Deadline: c.caller.deadline})
-	}
-	b.giveUp(&c.command)
-	_ = backoff.Sleep(c.caller.ctx, b.rt, b.config.Closed, backoff.Pause) // slows down callers that retry at once
-	return "", GaveUp(rsm.NotApplied, rejection)
-}
+// isLarge reports whether a command travels alone because of its size.
+func isLarge(command string) bool { return len(command) >= proposal.Large-proposal.Overhead }

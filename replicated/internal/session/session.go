@@ -1,6 +1,7 @@
 // Package session is the caller's side of package replicated's command path. A
 // [Session] applies a command exactly once, however often it has to be proposed. A
-// [Batcher] in front of it lets concurrent commands share their first attempt.
+// [Batcher] in front of it lets concurrent commands share their first attempt, or even
+// their log entry. A [Stream] applies the commands of one caller in order.
 //
 // The deadline for load shedding is an argument. A context only cancels a call, or
 // marks it as the renewal of a lease.
@@ -17,6 +18,7 @@ import (
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated/internal/backoff"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -36,6 +38,8 @@ type Config struct {
 	// Send begins one attempt for commands of a session. Where Propose would wait for
 	// a leader or fail, it refuses the batch.
 	Send func(session uint64, b *proposal.Batch)
+	// Shares, unless it is nil, reports whether commands may share a log entry.
+	Shares func() bool
 	// Traced, unless it is nil, reports whether the context of a command must reach
 	// Propose.
 	Traced func(context.Context) bool
@@ -61,9 +65,12 @@ type Session struct {
 	answered chan struct{}
 }
 
-// command is the state of one command.
+// command is the state of one command of the session, which may stand for several of
+// the application.
 type command struct {
 	data string
+	// parts is nil unless the entry is a shared one. It then replaces data.
+	parts []string
 	// client is nil while the command has no sequence number.
 	client *registration
 	seq    uint64
@@ -75,7 +82,8 @@ type command struct {
 	lost bool
 	// tooLarge is not nil if the command was applied, but its result cannot be sent.
 	tooLarge error
-	// doubt is nil unless the caller has left without an outcome.
+	// doubt is nil unless a caller has left without an outcome, or the Doubt makes the
+	// further attempts.
 	doubt *Doubt
 }
 
@@ -124,7 +132,7 @@ func (s *Session) apply(ctx context.Context, c *command, p proposal.Priority) (s
 		s.leave(ctx, c)
 		switch {
 		case err != nil && c.doubt != nil:
-			return "", c.doubt.GaveUp(err)
+			return "", c.doubt.part(0).GaveUp(err)
 		case err != nil:
 			return "", GaveUp(c.known.Kind, err)
 		case c.tooLarge != nil:
@@ -202,6 +210,22 @@ func (c *command) explain(err error) error {
 	return fmt.Errorf("%w; %w", err, proposal.Rejection(c.known))
 }
 
+// shares reports whether commands may share a log entry.
+func (s *Session) shares() bool { return s.config.Shares != nil && s.config.Shares() }
+
+// encode returns the entry for an attempt. parts is as in command, and follows is as in
+// shared.Entry, but without the base.
+func (s *Session) encode(e rsm.Command, parts []string, follows uint64) string {
+	e = s.rebase(e)
+	if parts == nil {
+		return proposal.Encode(e)
+	}
+	if follows != 0 {
+		follows += s.config.Base
+	}
+	return shared.Entry{Command: e, Follows: follows}.Encode(parts)
+}
+
 func (s *Session) rebase(e rsm.Command) rsm.Command {
 	e.Seq += s.config.Base
 	e.Acknowledged += s.config.Base
@@ -246,6 +270,14 @@ func (s *Session) leave(ctx context.Context, c *command) {
 func (s *Session) giveUp(c *command) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.release(c)
+}
+
+// release is giveUp with mu held. The command need not have a number.
+func (s *Session) release(c *command) {
+	if c.client == nil {
+		return
+	}
 	c.client.GiveUp(c.seq)
 	c.client = nil
 	s.madeRoom()

@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/multipaxos"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -19,6 +20,7 @@ type Entry struct {
 	Session, Seq uint64
 	Data         []byte
 	Detail       string
+	Part         int
 }
 
 // Log is the stored log of one group.
@@ -115,10 +117,14 @@ func (l Log) Range(from, to uint64) ([]Entry, error) {
 		if e.Index < from {
 			continue
 		}
+		e.Committed = e.Index <= l.Committed
+		if run, commands, ok := commandsOfRun(data); ok && e.Kind == "" {
+			entries = append(entries, e.divide(run, commands)...)
+			continue
+		}
 		if e.Kind == "" {
 			e.decode(data)
 		}
-		e.Committed = e.Index <= l.Committed
 		entries = append(entries, e)
 	}
 	if len(entries) == 0 && to != 0 {
@@ -151,4 +157,30 @@ func (e *Entry) decode(data string) {
 			e.Kind = "control"
 		}
 	}
+}
+
+// commandsOfRun decodes a shared entry.
+func commandsOfRun(data string) (run shared.Entry, commands []string, ok bool) {
+	run, _, ok = shared.Decode(data)
+	if !ok {
+		return run, nil, false
+	}
+	commands, ok = shared.Split(nil, run.Data)
+	return run, commands, ok
+}
+
+// divide returns a copy of e for each command of a shared entry.
+func (e Entry) divide(run shared.Entry, commands []string) (parts []Entry) {
+	e.Kind = "command"
+	e.Session = run.Session
+	e.Seq = run.Seq
+	if len(commands) == 0 {
+		return []Entry{e} // it only asks for a stored result
+	}
+	for i, command := range commands {
+		e.Data = []byte(command)
+		e.Part = i + 1
+		parts = append(parts, e)
+	}
+	return parts
 }

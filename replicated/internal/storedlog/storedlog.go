@@ -33,16 +33,28 @@ func IsForeign(storage machine.Durable, recognizes func(command string) bool) bo
 	hasCommands := false
 	for _, entries := range Entries(storage) {
 		for e := range entries.Committed() {
-			entry, _ := rsm.DecodeEntry(e.Data) // those of the log itself are no commands
-			command, ok := entry.(rsm.Command)
-			if !ok || command.Data == "" {
-				continue
+			for _, command := range commandsOf(e.Data) {
+				if command == "" {
+					continue
+				}
+				if recognizes(command) {
+					return false
+				}
+				hasCommands = true
 			}
-			if recognizes(command.Data) {
-				return false
-			}
-			hasCommands = true
 		}
 	}
 	return hasCommands
+}
+
+// commandsOf returns the application's commands in an entry.
+func commandsOf(data string) []string {
+	if _, commands, ok := commandsOfRun(data); ok {
+		return commands
+	}
+	entry, _ := rsm.DecodeEntry(data) // those of the log itself are no commands
+	if command, ok := entry.(rsm.Command); ok {
+		return []string{command.Data}
+	}
+	return nil
 }

@@ -33,9 +33,10 @@ type Config struct {
 	Logger   *slog.Logger
 	Group    uint64
 
-	// Limits, Send, Traced and Doubts are as in session.Config.
+	// Limits, Send, Shares, Traced and Doubts are as in session.Config.
 	Limits rsm.Limits
 	Send   func(*proposal.Batch)
+	Shares func() bool
 	Traced func(context.Context) bool
 	Doubts *session.Doubts
 
@@ -67,6 +68,7 @@ func New(rt *sched.Scheduler, number uint64, c Config) *Term {
 		Base:    openMark,
 		Propose: t.propose,
 		Send:    t.send,
+		Shares:  c.Shares,
 		Traced:  c.Traced,
 		Closed:  t.leading.Done(),
 		Doubts:  c.Doubts,

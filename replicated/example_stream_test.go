@@ -1,0 +1,46 @@
+package replicated_test
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"time"
+
+	"github.com/tenet-go/tenet/host/transport/transporttest"
+	"github.com/tenet-go/tenet/replicated"
+)
+
+// feed numbers its events itself, so it needs no log index for each.
+type feed struct{ replicated.Value[[]string] }
+
+func (*feed) ApplicationVersion() uint64   { return 1 }
+func (*feed) SharedEntriesVersion() uint64 { return 1 }
+
+func (f *feed) Apply(_ uint64, event string) string {
+	f.State = append(f.State, event)
+	return fmt.Sprint("offset ", len(f.State))
+}
+
+func ExampleStream() {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	node := startOn(ctx, new(feed), transporttest.New(1))
+	defer func() { _ = node.Close(ctx) }()
+
+	stream := node.Stream()
+	var last replicated.Future[string]
+	for _, event := range []string{"created", "paid", "shipped"} {
+		future, err := stream.Submit(ctx, event) // does not wait for the commit
+		if err != nil {
+			log.Print(err)
+			break
+		}
+		last = future
+	}
+	applied, err := stream.Close(ctx) // waits for all
+	fmt.Println(applied, err)
+	fmt.Println(last.Wait(ctx))
+	// Output:
+	// 3 <nil>
+	// offset 3 <nil>
+}
