@@ -11,13 +11,13 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"google.golang.org/grpc/metadata"
 
 	"github.com/tenet-go/tenet/bench/internal/drive"
 )
 
 const (
 	valueBytes = 256
-	watchers   = 1000
 	// changes is how many puts each watcher is told.
 	changes = 300
 )
@@ -123,9 +123,17 @@ func inRounds(round load) load {
 	}
 }
 
+// events is the load of watchers that are spread over the given number of streams.
+// Each connection has its own streams, so there are never fewer than connections.
+func events(watchers, streams int) load {
+	return inRounds(func(ctx context.Context, conns []connection) (sample, error) {
+		return fanOut(ctx, conns, watchers, streams)
+	})
+}
+
 // fanOut puts one key again and again, and measures from the start of each put
 // until each watcher is told. Watchers are ready when they are told a first put.
-func fanOut(ctx context.Context, conns []connection) (sample, error) {
+func fanOut(ctx context.Context, conns []connection, watchers, streams int) (sample, error) {
 	value := randomValue(valueBytes)
 	first, err := conns[0].put(ctx, "watched", value)
 	if err != nil {
@@ -152,6 +160,8 @@ func fanOut(ctx context.Context, conns []connection) (sample, error) {
 		}
 		ctx, end := context.WithCancel(ctx)
 		defer end()
+		// etcd's client opens one stream for all watchers with equal metadata.
+		ctx = metadata.AppendToOutgoingContext(ctx, "stream", strconv.Itoa(i%streams))
 		err := conns[i%len(conns)].watch(ctx, "watched", first, func(revision int64) {
 			switch n := len(latencies[i]); revision {
 			case first:

@@ -24,7 +24,7 @@ var ordinary = []row{
 	{"put, 1 client", repeat(1, put)}, {"put, 16 clients", repeat(16, put)}, {"put, 256 clients", repeat(256, put)},
 	{"renewal, 1 client", repeat(1, renewOnce)}, {"renewal, 64 clients", repeat(64, renewOnce)}, {"renewal, 256 clients", repeat(256, renewOnce)},
 	{"renewal, streamed", renewStreamed},
-	{"events to 1,000 watchers", inRounds(fanOut)},
+	{"events to 1,000 watchers", events(1000, 1)}, {"events on 300 streams", events(300, 300)},
 }
 
 // stages run in order, on the same clusters.
