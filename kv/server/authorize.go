@@ -118,7 +118,10 @@ func (s *Server) enter(ctx context.Context, n need) (*rules, error) {
 // extendToken counts a request on an open stream as a use of the stream's token, as
 // etcd does. A client that only renews a lease can then reconnect with that token.
 func (s *Server) extendToken(ctx context.Context) {
-	if token := token(ctx); token != "" && s.user(ctx).account != "" {
+	if s.user(ctx).account == "" {
+		return // Auth is disabled, which is faster to find out than that there is no token
+	}
+	if token := token(ctx); token != "" {
 		s.access.tokens.Extend(token, time.Now())
 	}
 }

@@ -1,9 +1,6 @@
 package meta
 
-import (
-	"encoding/binary"
-	"strconv"
-)
+import "encoding/binary"
 
 // FenceKey is the key of the auth generation, a decimal number that increases
 // whenever permissions change. A write that was authorized in one generation
@@ -36,12 +33,7 @@ func (t *Table) fences(command string) bool {
 }
 
 // AuthGeneration returns the value of FenceKey, or 0 if there is none.
-func (t *Table) AuthGeneration() (generation uint64) {
-	if value := t.Get(FenceKey); value != "" {
-		generation, _ = strconv.ParseUint(value, 10, 62)
-	}
-	return generation
-}
+func (t *Table) AuthGeneration() uint64 { return t.authGeneration }
 
 // uvarint returns 0 if s is malformed. The store rejects such a command.
 func uvarint(s string) (value uint64, rest string) {

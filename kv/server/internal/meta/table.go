@@ -11,6 +11,7 @@ import (
 	"iter"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/tenet-go/tenet/internal/wire"
@@ -27,6 +28,8 @@ type Table struct {
 	entries []entry // sorted by key
 	encoded string
 	hash    [sha256.Size]byte // of encoded, or zero if the table is empty
+	// authGeneration is the value of FenceKey, which every request and command needs.
+	authGeneration uint64
 }
 
 type entry struct{ key, value string }
@@ -85,7 +88,9 @@ func Decode(encoded string) (*Table, error) {
 	if err != nil {
 		return nil, fmt.Errorf("decode the metadata table: %w", err)
 	}
-	return &Table{entries, encoded, sha256.Sum256(b)}, nil
+	t := &Table{entries: entries, encoded: encoded, hash: sha256.Sum256(b)}
+	t.authGeneration, _ = strconv.ParseUint(t.Get(FenceKey), 10, 62) // 0 without the key
+	return t, nil
 }
 
 func appendEntries(b []byte, all map[string]string) []byte {
