@@ -127,6 +127,10 @@ func (b *budget) hold(ctx context.Context) *hold { return &hold{budget: b, ctx: 
 // streamHold is hold for a stream, in which even the smallest messages add up.
 func (b *budget) streamHold(ctx context.Context) *hold { return &hold{budget: b, ctx: ctx} }
 
+// sibling is streamHold for the stream of h. It takes the connection from h, since
+// finding that in a stream's long chain of contexts is slow.
+func (h *hold) sibling() *hold { return &hold{budget: h.budget, ctx: h.ctx, conn: h.conn} }
+
 func (h *hold) lock() {
 	if h.conn == nil {
 		h.conn = connectionOf(h.ctx)

@@ -106,10 +106,22 @@ const (
 // encode encodes m into a buffer that takes its part of the reservation along,
 // and that the given number of messages will share.
 func (h *hold) encode(m proto.Message, messages int) (mem.Buffer, error) {
-	data, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(make([]byte, 0, max(proto.Size(m), minBuffer)), m)
+	data, err := marshal(m)
 	if err != nil {
 		return nil, err
 	}
+	return h.buffer(data, messages), nil
+}
+
+// marshal encodes m for hold.buffer.
+func marshal(m proto.Message) ([]byte, error) {
+	room := make([]byte, 0, max(proto.Size(m), minBuffer))
+	return proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(room, m)
+}
+
+// buffer is encode for a result of marshal. Nothing modifies data, so several
+// buffers may have the same.
+func (h *hold) buffer(data []byte, messages int) mem.Buffer {
 	fields := 0
 	if h.fields != nil {
 		fields = h.size
@@ -118,12 +130,12 @@ func (h *hold) encode(m proto.Message, messages int) (mem.Buffer, error) {
 	defer h.unlock()
 	sending := h.budget.sending[h.conn]
 	if sending == nil { // the connection is closed, so gRPC drops the message
-		return mem.SliceBuffer(data), nil
+		return mem.SliceBuffer(data)
 	}
 	part := h.split(fields + cap(data) + min(messages, maxQueued)*queuedCost)
 	sending[part] = time.Now()
 	// gRPC never frees a buffer that it queues just as the stream is canceled.
-	return mem.NewBuffer(&data, releaser{part, runtime.AddCleanup(&data, (*hold).release, part)}), nil
+	return mem.NewBuffer(&data, releaser{part, runtime.AddCleanup(&data, (*hold).release, part)})
 }
 
 // send sends one message of a stream, and releases h.

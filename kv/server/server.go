@@ -65,6 +65,8 @@ type Server struct {
 	lastLease atomic.Uint64
 	// exporting has an element while Snapshot runs.
 	exporting chan struct{}
+	// deliveries has the latest responses to watchers.
+	deliveries deliveries
 
 	// running ends when the server stops, and led also when it has known no
 	// leader for a while. Their causes are errors for clients.

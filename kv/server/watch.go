@@ -87,10 +87,14 @@ type watchStream struct {
 	ctx      context.Context
 	stream   pb.Watch_WatchServer
 	memory   *hold // of the stream and its watchers
+	spare    *spare
 	watchers map[int64]*watcher
 	nextID   int64
 	// asked reports that a progress request for all watchers is pending.
 	asked bool
+	// intervals ticks from the first watcher on that wants progress. Until then it is
+	// nil, since each round would pay for waiting on a timer.
+	intervals <-chan time.Time
 	// copies counts the responses that repeated another one in this round.
 	copies int
 
@@ -111,6 +115,8 @@ func (s watches) Watch(stream pb.Watch_WatchServer) error {
 	ctx, cancel := s.lasting(stream.Context())
 	defer cancel(nil)
 	ws := &watchStream{Server: s.Server, ctx: ctx, stream: stream, memory: s.budget.hold(ctx), watchers: map[int64]*watcher{}, wake: make(chan struct{}, 1)}
+	// It is an object of its own, or a queued response would keep the stream in memory.
+	ws.spare = &spare{}
 	if !ws.memory.keep(streamCost) {
 		return errTooManyWatchers
 	}
@@ -122,8 +128,6 @@ func (s watches) Watch(stream pb.Watch_WatchServer) error {
 		ws.memory.release()
 	}()
 	requests := receive(ctx, cancel, stream.Recv)
-	ticker := time.NewTicker(s.config.Progress)
-	defer ticker.Stop()
 	var err error
 	var paused <-chan time.Time
 	for wake := ws.wake; err == nil; ws.copies = 0 {
@@ -139,7 +143,7 @@ func (s watches) Watch(stream pb.Watch_WatchServer) error {
 			}
 		case <-paused:
 			wake = ws.wake
-		case <-ticker.C:
+		case <-ws.intervals:
 			err = ws.round(true)
 		case <-ctx.Done():
 			err = context.Cause(ctx)
@@ -190,6 +194,9 @@ func (s *watchStream) create(r *pb.WatchCreateRequest) error {
 	}
 	const watchIDField = 2
 	w.field = mem.SliceBuffer(protowire.AppendVarint(protowire.AppendTag(nil, watchIDField, protowire.VarintType), uint64(w.id)))
+	if w.progress && s.intervals == nil {
+		s.intervals = time.Tick(s.config.Progress)
+	}
 	s.watchers[w.id] = w
 	s.metrics.watchers.Add(1)
 	g.add(w)
@@ -222,7 +229,7 @@ func (s *watchStream) cancel(w *watcher, compacted uint64, why string) error {
 
 // report sends a response without events.
 func (s *watchStream) report(r *pb.WatchResponse) error {
-	h := s.budget.streamHold(s.ctx)
+	h := s.memory.sibling()
 	if err := patiently(func() error { return h.reserve(minBuffer + queuedCost) }); err != nil {
 		return err
 	}

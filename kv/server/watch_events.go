@@ -37,12 +37,27 @@ type batch struct {
 // serve sends a group its events up to the revision now at most, and lets it
 // wait for what follows.
 func (s *watchStream) serve(g *group, now uint64) error {
-	h := s.budget.streamHold(s.ctx)
+	key := deliveryKey{g.interest, now, g.separateRevisions()}
+	cached := s.deliveries.find(key)
+	if cached != nil && s.spare.fits(g, cached) {
+		s.advance(g, cached)
+		return s.spare.send(s.stream, g.watchers[0], cached.responses[0])
+	}
+	h := s.memory.sibling()
 	defer h.release()
+	if cached != nil && h.add(cached.size) {
+		s.advance(g, cached)
+		return s.sendAll(h, g, cached.responses)
+	}
+	return s.serveFromStore(h, g, key)
+}
+
+// serveFromStore is serve for events that no other stream has encoded.
+func (s *watchStream) serveFromStore(h *hold, g *group, key deliveryKey) error {
 	var b batch
 	err := patiently(func() error {
 		return h.fit(func() (err error) {
-			b, err = s.look(h, g.interest, now)
+			b, err = s.look(h, key.interest, key.now)
 			return err
 		})
 	})
@@ -62,13 +77,31 @@ func (s *watchStream) serve(g *group, now uint64) error {
 		}
 		return nil
 	}
-	responses := s.respond(g, b.events, now)
-	g.From, g.synced = max(g.From, b.through+1), b.through >= now
+	d, err := newDelivery(key, b.through, s.respond(key, b.events))
+	if err != nil {
+		return err
+	}
+	s.deliveries.offer(d)
+	s.advance(g, d)
+	return s.sendAll(h, g, d.responses)
+}
+
+// separateRevisions returns up to how many revisions of a round get a response each.
+func (g *group) separateRevisions() int {
+	if !g.synced {
+		return 0
+	}
+	return min(syncedRevisions, syncedResponses/len(g.watchers))
+}
+
+// advance lets a group wait for the changes after a delivery.
+func (s *watchStream) advance(g *group, d *delivery) {
+	g.From = max(g.From, d.through+1)
+	g.synced = d.through >= d.key.now
 	s.await(g)
 	for _, w := range g.watchers {
-		w.busy = w.busy || len(responses) > 0 || !g.synced
+		w.busy = w.busy || len(d.responses) > 0 || !g.synced
 	}
-	return s.sendAll(h, g, responses)
 }
 
 // look reads a batch, which ends before the first revision that does not fit into
@@ -110,26 +143,26 @@ func (s *watchStream) look(h *hold, in interest, now uint64) (b batch, err error
 }
 
 // respond divides events into responses, which lack the ID of the watcher.
-func (s *watchStream) respond(g *group, events []*mvccpb.Event, now uint64) (all []*pb.WatchResponse) {
+func (s *watchStream) respond(key deliveryKey, events []*mvccpb.Event) (all []*pb.WatchResponse) {
 	add := func(revision uint64, events []*mvccpb.Event) {
 		for len(events) > 0 {
 			n := len(events)
-			if g.fragment {
+			if key.fragment {
 				n = fitting(events, s.config.MaxRequest, func(e *mvccpb.Event) int { return proto.Size(e) + 64 })
 			}
 			all, events = append(all, &pb.WatchResponse{Header: s.header(revision), Events: events[:n], Fragment: n < len(events)}), events[n:]
 		}
 	}
 	for rest, revisions := events, 1; len(rest) > 0; revisions++ {
-		if !g.synced || revisions > min(syncedRevisions, syncedResponses/len(g.watchers)) {
+		if revisions > key.separate {
 			all = nil
-			add(now, events)
+			add(key.now, events)
 			break
 		}
 		revision := rest[0].Kv.ModRevision
 		n := slices.IndexFunc(rest, func(e *mvccpb.Event) bool { return e.Kv.ModRevision != revision })
 		if n < 0 {
-			add(now, rest)
+			add(key.now, rest)
 			break
 		}
 		add(uint64(revision), rest[:n])
@@ -138,18 +171,14 @@ func (s *watchStream) respond(g *group, events []*mvccpb.Event, now uint64) (all
 	return all
 }
 
-// sendAll sends responses to each watcher of a group, and releases h. It encodes
+// sendAll sends responses to each watcher of a group, and releases h. It counts
 // all of them first, so that a client that blocks holds only memory that
 // budget.stalled sees.
-func (s *watchStream) sendAll(h *hold, g *group, responses []*pb.WatchResponse) error {
+func (s *watchStream) sendAll(h *hold, g *group, responses [][]byte) error {
 	var buffers mem.BufferSlice
 	defer func() { buffers.Free() }()
 	for _, r := range responses {
-		buffer, err := h.encode(r, len(g.watchers))
-		if err != nil {
-			return err
-		}
-		buffers = append(buffers, buffer)
+		buffers = append(buffers, h.buffer(r, len(g.watchers)))
 	}
 	h.release()
 	s.copies += len(buffers) * (len(g.watchers) - 1)
