@@ -4,6 +4,7 @@
 //   - cluster.go: what a system must provide for the benchmarks
 //   - store.go: the application that is replicated
 //   - tenet.go, hashicorp.go, dragonboat.go, etcd.go: the systems
+//   - compacting.go: snapshots of the peers, as often as Tenet takes them
 //   - floor.go: only the work that every system has for a command
 //   - network.go: addresses and network delay
 //   - load.go, stream.go: concurrent clients, and one that keeps an order

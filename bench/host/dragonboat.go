@@ -138,10 +138,17 @@ func boatRead(node *dragonboat.NodeHost, key string) (string, error) {
 }
 
 // Snapshot makes the leader take a snapshot, which also compacts its log.
-func (c *boat) Snapshot(ctx context.Context) error {
+func (c *boat) Snapshot(ctx context.Context) error { return boatSnapshot(ctx, c.leader) }
+
+// SnapshotAll makes all nodes take a snapshot at the same time.
+func (c *boat) SnapshotAll(ctx context.Context) error {
+	return drive.Together(ctx, len(c.nodes), func(ctx context.Context, i int) error { return boatSnapshot(ctx, c.nodes[i]) })
+}
+
+func boatSnapshot(ctx context.Context, node *dragonboat.NodeHost) error {
 	ctx, cancel := context.WithTimeout(ctx, boatTimeout)
 	defer cancel()
-	_, err := c.leader.SyncRequestSnapshot(ctx, boatGroup, dragonboat.DefaultSnapshotOption)
+	_, err := node.SyncRequestSnapshot(ctx, boatGroup, dragonboat.DefaultSnapshotOption)
 	if errors.Is(err, dragonboat.ErrRejected) {
 		return nil // the latest snapshot is current
 	}

@@ -34,6 +34,20 @@ func Benchmark(b *testing.B) {
 	}
 }
 
+// BenchmarkCompacting measures large commands while the peers take as many
+// snapshots as Tenet. For Tenet, it is the same as Benchmark.
+func BenchmarkCompacting(b *testing.B) {
+	for _, s := range libraries {
+		for _, l := range []struct{ bytes, clients int }{{4096, 64}, {64 << 10, 16}} {
+			with(b, likeTenet(s), setup{bytes: 16, keys: keys}, func(start func(testing.TB) *running) {
+				b.Run(fmt.Sprintf("system=%s/bytes=%d/clients=%d", s.name, l.bytes, l.clients), func(b *testing.B) {
+					measureWrites(b, start(b), l.clients, l.bytes, keys)
+				})
+			})
+		}
+	}
+}
+
 // BenchmarkThrottled measures commands of 4 KB, with a disk for each node.
 // throttle.sh provides the disks.
 func BenchmarkThrottled(b *testing.B) {

@@ -42,6 +42,7 @@ measure() {
 default_plan() {
   local load
   for load in Benchmark/bytes={16/clients={1,16,256,2048},{256,1024}/clients=256,4096/clients=64,{65536,102400}/clients=16} \
+    BenchmarkCompacting/bytes={4096/clients=64,65536/clients=16} \
     ${DISKS:+BenchmarkThrottled/bytes=4096/clients=64} BenchmarkDelay/clients={1,256,2048} BenchmarkStream/window=1024 \
     BenchmarkRead/clients={1,16,256} BenchmarkSnapshot; do
     [[ $load =~ ${LOADS:-.} ]] || continue

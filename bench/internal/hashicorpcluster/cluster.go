@@ -149,6 +149,11 @@ func openHashicorpLog(dir string) (*hashicorpLog, error) {
 // Close closes the log.
 func (l *hashicorpLog) Close() error { return errors.Join(l.WAL.Close(), l.meta.Close()) }
 
+// SnapshotAll makes all nodes take a snapshot at the same time.
+func (c *Cluster[A]) SnapshotAll(ctx context.Context) error {
+	return drive.Together(ctx, len(c.nodes), func(_ context.Context, i int) error { return c.nodes[i].Snapshot().Error() })
+}
+
 // Close stops the nodes.
 func (c *Cluster[A]) Close() error {
 	var errs []error
