@@ -271,6 +271,17 @@ func TestDecodersTakeLittleMemory(t *testing.T) {
 	}
 }
 
+// Package replicated relies on this: it passes long entries on without a copy.
+func TestLongEntriesShareNoMemory(t *testing.T) {
+	const entries = 64
+	m := multipaxos.Accept{Votes: multipaxos.Votes{Ballot: paxos.Ballot{Round: 7, Proposer: 1}, First: 1}}
+	for range entries {
+		m.Entries = append(m.Entries, multipaxos.Entry{Ballot: m.Ballot, Data: strings.Repeat("a", 128)})
+	}
+	b := m.AppendTo(nil)
+	require.GreaterOrEqual(t, testing.AllocsPerRun(10, func() { sink, _ = multipaxos.Codec{}.DecodeMessage(b) }), float64(entries))
+}
+
 // TestAcceptsCostFewAllocations: encoding allocates nothing, and decoding once
 // each for the entries, for their data and for the message.
 func TestAcceptsCostFewAllocations(t *testing.T) {

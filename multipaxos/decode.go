@@ -10,8 +10,8 @@ import (
 // AppendTo appends: each value has one encoding. It does not check whether a node
 // of the cluster could have sent or written the value.
 //
-// The entries of one message share one copy of their bytes, which stays in memory
-// as long as one of the entries does.
+// The short entries of one message may share one copy of their bytes, which stays in
+// memory as long as one of these entries does.
 type Codec struct{}
 
 // DecodeMessage decodes a message.
@@ -227,7 +227,7 @@ func beginVotes(r *wire.Reader) (v Votes, count int) {
 	v = Votes{Ballot: readBallot(r), First: readIndex(r)}
 	count = r.CountOf("the number of entries", minEntryBytes)
 	if count > 1 { // the data of a single entry is copied alone, without the few bytes before it
-		r.ShareStrings()
+		r.ShareShortStrings(count)
 	}
 	return v, count
 }

@@ -298,6 +298,13 @@ func manyEntries(n, size int) raft.AppendRequest {
 	return m
 }
 
+// Package replicated relies on this: it passes long entries on without a copy.
+func TestLongEntriesShareNoMemory(t *testing.T) {
+	const entries = 64
+	b := manyEntries(entries, 128).AppendTo(nil)
+	require.GreaterOrEqual(t, testing.AllocsPerRun(10, func() { sink, _ = raft.Codec{}.DecodeMessage(b) }), float64(entries))
+}
+
 // TestAppendRequestsCostFewAllocations: encoding allocates nothing, and
 // decoding once each for the entries, for their data and for the message.
 func TestAppendRequestsCostFewAllocations(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 // what AppendTo appends: each value has one encoding. It does not check whether
 // a node of the cluster could have sent or written the value.
 //
-// The entries of one message share one copy of their bytes, which stays in
-// memory as long as one of the entries does.
+// The short entries of one message may share one copy of their bytes, which
+// stays in memory as long as one of these entries does.
 type Codec struct{}
 
 // DecodeMessage decodes a message.
@@ -183,7 +183,7 @@ func readEntries(r *wire.Reader) []Entry {
 		return nil
 	}
 	if n > 1 { // the data of a single entry is copied alone, without the few bytes before it
-		r.ShareStrings()
+		r.ShareShortStrings(n)
 	}
 	entries := make([]Entry, n)
 	for i := range entries {

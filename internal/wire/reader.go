@@ -32,6 +32,8 @@ type Reader struct {
 	// shared is a copy of the last bytes of all. String returns parts of it. It
 	// is "" if String copies.
 	shared string
+	// copyLong means that String copies a long string although shared has it.
+	copyLong bool
 	// err is the first error, without the sentinel that End adds.
 	err error
 }
@@ -150,11 +152,31 @@ func (r *Reader) ShareStrings() {
 	}
 }
 
+// LongString is the length from which a string costs little more to allocate
+// than to copy.
+const LongString = 128
+
+// ShareShortStrings is like ShareStrings for a list of count strings, but each
+// string of at least LongString bytes gets memory of its own. So whoever keeps
+// a long string need not copy it again to let go of the others.
+func (r *Reader) ShareShortStrings(count int) {
+	if r.shared != "" {
+		return
+	}
+	// The shared copy would consist mostly of long strings, which do not use it.
+	if r.left() >= count*LongString {
+		return
+	}
+	r.ShareStrings()
+	r.copyLong = true
+}
+
 // String reads a length and as many bytes.
 func (r *Reader) String(what string) string {
 	n := r.length(what)
 	var s string
-	if r.shared != "" {
+	alone := r.copyLong && n >= LongString
+	if r.shared != "" && !alone {
 		at := len(r.shared) - r.left()
 		s = r.shared[at : at+n]
 	} else {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"math"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -42,6 +43,38 @@ func TestSharedStringsAreOneCopy(t *testing.T) {
 		}
 	})
 	require.Less(t, allocations, 2.0)
+}
+
+// allocationsFor counts the allocations for reading a list after ShareShortStrings.
+func allocationsFor(t *testing.T, list ...string) float64 {
+	var b []byte
+	for _, s := range list {
+		b = AppendString(b, s)
+	}
+	return testing.AllocsPerRun(10, func() {
+		r := NewReader(b)
+		r.ShareShortStrings(len(list))
+		for _, want := range list {
+			if kept = r.String("a"); kept != want {
+				t.Errorf("read %q, expected %q", kept, want)
+			}
+		}
+	})
+}
+
+func TestLongStringsHaveTheirOwnMemory(t *testing.T) {
+	short, long := strings.Repeat("s", 20), strings.Repeat("l", LongString)
+	require.EqualValues(t, 1, allocationsFor(t, short, long[1:], short))
+	require.EqualValues(t, 2, allocationsFor(t, short, long, short), "a shared copy, and the long string")
+	require.EqualValues(t, 3, allocationsFor(t, long, long, long), "no shared copy")
+
+	b := AppendString(AppendString(nil, short), long)
+	require.Zero(t, testing.AllocsPerRun(10, func() {
+		r := InPlace(b)
+		r.ShareShortStrings(2)
+		kept = r.String("a")
+		kept = r.String("b")
+	}))
 }
 
 // TestStringsInPlaceAreTheInput: nothing is copied, nor allocated.

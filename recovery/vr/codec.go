@@ -164,7 +164,7 @@ func (r reader) chain() []machine.NodeID {
 
 func (r reader) entries() []string {
 	entries := make([]string, r.Count("entries"))
-	r.ShareStrings()
+	r.ShareShortStrings(len(entries))
 	for i := range entries {
 		entries[i] = r.String("entry")
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/raft"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
@@ -107,6 +109,11 @@ func TestACommandSharesNoMemoryWithItsMessage(t *testing.T) {
 		require.Equal(t, "kept", kept)
 		require.NotSame(t, unsafe.StringData(entry[len(entry)-len(kept):]), unsafe.StringData(kept))
 	})
+}
+
+func TestALongCommandIsNotCopied(t *testing.T) {
+	long := strings.Repeat("x", wire.LongString)
+	require.Same(t, unsafe.StringData(long), unsafe.StringData(unshared(long)))
 }
 
 func TestRefuseEndsAWait(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"github.com/tenet-go/tenet/internal/tap"
 	"github.com/tenet-go/tenet/internal/typedresult"
 	"github.com/tenet-go/tenet/internal/undecoded"
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
 	"github.com/tenet-go/tenet/replicated/internal/resulthash"
@@ -206,11 +207,11 @@ func (a *Applier) forReplica(e replog.Entry) (data string, _ error) {
 	return unshared(e.Data), nil
 }
 
-// unshared returns the data of an entry for the application. The entries of one message
-// share their memory, so an application that keeps a key of one command would keep all
-// of them. Large entries are not worth the copy: a message has only a few.
+// unshared returns the data of an entry for the application. The short entries of one
+// message share their memory, so an application that keeps a key of one command would
+// keep all of them. The logs' codecs give each long entry memory of its own.
 func unshared(data string) string {
-	if len(data) >= proposal.Large {
+	if len(data) >= wire.LongString {
 		return data
 	}
 	return strings.Clone(data)
