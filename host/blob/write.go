@@ -10,9 +10,17 @@ import (
 	"github.com/tenet-go/tenet/machine"
 )
 
-// syncBytes is how many bytes are written at most without a sync. One sync of
-// all bytes would delay the syncs of a log on the same disk.
-const syncBytes = 1 << 20
+// A blob goes to the disk in steps. One sync of all bytes would delay the syncs of
+// a log on the same disk.
+const (
+	// syncBytes is how many bytes are written at most without a sync.
+	syncBytes = 1 << 20
+	// A write-back costs much less than a sync, because it needs no commit of the file
+	// system's journal. Where it is available, the steps are smaller, and syncs are rare.
+	// They are still needed, because some file systems, such as ZFS, ignore write-backs.
+	writeBackBytes = 256 << 10
+	rareSyncBytes  = 8 << 20
+)
 
 // errFinished is the error of a Writer after Commit or Abort.
 var errFinished = errors.New("blob: the writer is finished")
@@ -27,7 +35,17 @@ type Writer struct {
 	unsynced int
 	note     string
 	err      error
+
+	// syncEvery is syncBytes or rareSyncBytes.
+	syncEvery int
+	// writeBack is nil if the file has none. writtenBack is where the last one ended.
+	writeBack   writeBack
+	writtenBack int64
 }
+
+// writeBack passes a range of a file to the disk, and waits for it. The range is not
+// durable afterwards.
+type writeBack func(offset, length int64) error
 
 // Create starts a blob, which Commit completes. A crash or Abort removes it.
 func (s *Store) Create() (*Writer, error) {
@@ -36,7 +54,12 @@ func (s *Store) Create() (*Writer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("blob: create: %w", err)
 	}
-	return &Writer{store: s, name: name, file: file, hash: sha256.New()}, nil
+	w := &Writer{store: s, name: name, file: file, hash: sha256.New(), syncEvery: syncBytes}
+	if back := writeBackOf(file); back != nil {
+		w.writeBack = back
+		w.syncEvery = rareSyncBytes
+	}
+	return w, nil
 }
 
 // Write appends bytes. After an error nothing can be written or committed.
@@ -48,14 +71,29 @@ func (w *Writer) Write(b []byte) (int, error) {
 	w.hash.Write(b[:n])
 	w.size += int64(n)
 	w.unsynced += n
-	if err == nil && w.unsynced >= syncBytes {
+	if err == nil && w.unsynced >= w.syncEvery {
 		err = w.file.Sync()
 		w.unsynced = 0
+	}
+	if err == nil {
+		err = w.writeBackSteps()
 	}
 	if err != nil {
 		w.err = fmt.Errorf("blob: write: %w", err)
 	}
 	return n, w.err
+}
+
+// writeBackSteps writes back the steps that are complete. A page that is still being
+// filled would be written twice.
+func (w *Writer) writeBackSteps() error {
+	begin := w.writtenBack
+	end := w.size - w.size%writeBackBytes
+	if w.writeBack == nil || end == begin {
+		return nil
+	}
+	w.writtenBack = end
+	return w.writeBack(begin, end-begin)
 }
 
 // Commit makes the blob durable and gives it its name. The blob stays until
