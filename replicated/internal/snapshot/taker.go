@@ -52,6 +52,8 @@ type Taker struct {
 	grown     int64
 	since     uint64
 	transfers transfers
+	// applied counts the bytes of all entries.
+	applied atomic.Int64
 	// last is never nil.
 	last atomic.Pointer[cost]
 	// busy means that a snapshot or a checkpoint is being written.
@@ -95,6 +97,7 @@ func (t *Taker) Restored(index uint64, size int64) {
 // Grow records that this many bytes of entries were applied, and starts a snapshot
 // if one is due. Only the applier's goroutine calls it.
 func (t *Taker) Grow(bytes int64) {
+	t.applied.Add(bytes)
 	t.grown += bytes
 	// The log grows by the size of the last snapshot, so the cost per command does
 	// not depend on the size of the state.
@@ -192,7 +195,8 @@ func (t *Taker) save(state captured) error {
 		return errors.Join(err, state.Close())
 	}
 	begun := t.rt.Now()
-	if err := t.config.Write(w, state.Snapshot); err != nil {
+	paced := newPacer(t.rt, w, &t.applied, t.config.Sleep)
+	if err := t.config.Write(paced, state.Snapshot); err != nil {
 		w.Abort()
 		return err
 	}
@@ -204,6 +208,7 @@ func (t *Taker) save(state captured) error {
 	if err != nil {
 		return err
 	}
-	t.last.Store(&cost{bytes: int64(b.Size), took: state.took + ended.Sub(begun), ended: ended})
+	took := state.took + ended.Sub(begun) - paced.paused
+	t.last.Store(&cost{bytes: int64(b.Size), took: took, ended: ended})
 	return nil
 }
