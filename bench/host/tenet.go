@@ -61,6 +61,9 @@ func (c *tenet) Snapshot(ctx context.Context) error {
 	return errors.Join(c.Leader.Backup(ctx, &synced{File: file}), file.Sync(), file.Close())
 }
 
+// Close stops the nodes.
+func (c *tenet) Close() error { return c.Stop() }
+
 // synced is a file that is synced after each MiB.
 type synced struct {
 	*os.File

@@ -81,3 +81,17 @@ func (c *Cluster[A]) Close() error {
 	defer cancel()
 	return drive.Together(context.Background(), len(c.nodes), func(_ context.Context, i int) error { return c.nodes[i].Close(ctx) })
 }
+
+// Stop is like Close, but does not wait for a transfer of leadership. That takes an
+// election timeout, because no node is left to take over.
+func (c *Cluster[A]) Stop() error {
+	ctx, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
+	defer cancel()
+	return drive.Together(context.Background(), len(c.nodes), func(_ context.Context, i int) error {
+		err := c.nodes[i].Close(ctx)
+		if errors.Is(err, context.DeadlineExceeded) {
+			return nil // the node has stopped nevertheless
+		}
+		return err
+	})
+}
