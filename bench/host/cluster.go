@@ -35,6 +35,7 @@ type system struct {
 // libraries lists the Raft libraries in the order of the tables.
 var libraries = []system{
 	{"tenet", startTenet(newStore)},
+	{"tenet_shared", startTenet(newSharingStore)},
 	{"hashicorp", startHashicorp},
 	{"dragonboat_pebble", startDragonboat(nil)},
 	{"dragonboat_tan", startDragonboat(tan.Factory)},

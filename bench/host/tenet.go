@@ -14,7 +14,8 @@ import (
 // tenet is a cluster of package replicated.
 type tenet struct {
 	*tenetcluster.Cluster[application]
-	dir string
+	dir    string
+	stream *replicated.Stream[string, string]
 }
 
 // application is a store, with or without optional interfaces.
@@ -25,12 +26,34 @@ type application interface {
 
 func newStore() application { return &store{} }
 
+// sharingStore is a store whose commands may share log entries.
+type sharingStore struct{ store }
+
+var _ rsm.EntrySharer = (*sharingStore)(nil)
+
+func newSharingStore() application { return &sharingStore{} }
+
+// ApplicationVersion returns the only version.
+func (*sharingStore) ApplicationVersion() uint64 { return 1 }
+
+// SharedEntriesVersion returns the only version.
+func (*sharingStore) SharedEntriesVersion() uint64 { return 1 }
+
 // startTenet returns the start function for an application.
 func startTenet(newApp func() application) func(context.Context, string, *network) (cluster, error) {
 	return func(ctx context.Context, dir string, net *network) (cluster, error) {
 		configure := func(c *replicated.Config) { c.Listen = net.listen[c.Peers[c.ID]] }
 		c, err := tenetcluster.StartWith(ctx, configure, dir, net.addresses, newApp)
-		return &tenet{Cluster: c, dir: dir}, err
+		if err != nil {
+			return nil, err
+		}
+		// A new cluster does this by itself, but perhaps only during the run.
+		if sharer, ok := c.App.(rsm.EntrySharer); ok {
+			if err := c.Leader.Activate(ctx, sharer.SharedEntriesVersion()); err != nil {
+				return nil, errors.Join(err, c.Stop())
+			}
+		}
+		return &tenet{Cluster: c, dir: dir, stream: c.Leader.Stream()}, nil
 	}
 }
 
@@ -39,10 +62,10 @@ func (c *tenet) Do(ctx context.Context, command string) (string, error) {
 	return c.Leader.Do(ctx, command)
 }
 
-// Submit waits for the command, since only that keeps the order.
+// Submit begins a command.
 func (c *tenet) Submit(ctx context.Context, command string) (future, error) {
-	result, err := c.Leader.Do(ctx, command)
-	return func() (string, error) { return result, nil }, err
+	applied, err := c.stream.Submit(ctx, command)
+	return func() (string, error) { return applied.Wait(ctx) }, err
 }
 
 // Read reads from the leader's application.
