@@ -1,6 +1,8 @@
 package wal
 
 import (
+	"fmt"
+
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/internal/private"
 	"github.com/tenet-go/tenet/internal/shortage"
@@ -26,10 +28,12 @@ func (p *pool) fill(file disk.File, size int64) error {
 	if a, ok := file.(allocator); ok && p.loaded.Load() {
 		err := a.Allocate(private.Key{}, size)
 		if err == nil || shortage.OfSpace(err) {
+			p.allocated = true
 			return err
 		}
 		// Not every file system can allocate.
 	}
+	p.allocated = false
 	return p.writeZeros(file, size)
 }
 
@@ -45,6 +49,22 @@ func (p *pool) writeZeros(file disk.File, size int64) error {
 		if err := file.Sync(); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// zeroAhead makes up for the zeros of a segment that was only allocated, once the load
+// has ended. It writes them after the next frame, which ends at the given offset. That
+// frame's sync covers them, and so updates the metadata for many later frames.
+//
+// These bytes read as zeros already, so no crash can tell whether they were written.
+func (l *Log) zeroAhead(s *segment, end int64) error {
+	if !s.allocated || !l.traffic.isCalm() || end <= s.zeroed || end >= s.size {
+		return nil
+	}
+	s.zeroed = min(end+zeroBytes, s.size)
+	if _, err := s.file.WriteAt(make([]byte, s.zeroed-end), end); err != nil {
+		return fmt.Errorf("wal: write %s: %w", segmentName(s.number), err)
 	}
 	return nil
 }

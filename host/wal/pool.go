@@ -50,6 +50,7 @@ type pool struct {
 	hasOutgrown bool  // the file outgrownName exists
 	refused     error // of the last attempt to create a file
 	unsynced    bool  // the directory could not be opened for a sync
+	allocated   bool  // fill has not written the last file
 	attempt     attempt
 
 	mu      sync.Mutex
@@ -202,6 +203,7 @@ func (p *pool) prepare(number uint32, spare string) (*segment, error) {
 	}
 	_, _, fileBytes := layout(size)
 	s := &segment{number: number, whole: file, file: file, size: fileBytes, nominal: size}
+	s.allocated = from == unfinished && p.allocated
 	if err := p.name(s, from); err != nil {
 		_ = file.Close()
 		_ = p.folder.Remove(from) // the pool no longer knows it

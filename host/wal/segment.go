@@ -62,6 +62,10 @@ type segment struct {
 	guard, slotBytes int64
 	// header is the encoded header, except in a legacy segment.
 	header []byte
+	// allocated means that this process has created the file without writing it.
+	// zeroed is then the offset in file up to which zeroAhead has written.
+	allocated bool
+	zeroed    int64
 	// holders counts the groups whose records begin here.
 	holders int
 }

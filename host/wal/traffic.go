@@ -12,6 +12,9 @@ const (
 	// copyRate is how many bytes per second the copies of larger frames may take. So a
 	// large frame that comes alone still needs only one sync.
 	copyRate = 2 << 20
+	// calmBytes is how many bytes of small frames in a row end a load. A load has some
+	// small frames too.
+	calmBytes = 8 * alwaysCopied
 )
 
 // traffic decides which writes the log can afford. It is deterministic: methods take the
@@ -23,7 +26,21 @@ type traffic struct {
 	// marked counts the bytes of the frames in the current segment that got a mark
 	// instead of a copy.
 	marked int64
+	// small counts the bytes of the frames since the last large one.
+	small int64
 }
+
+// count records a frame of this size.
+func (t *traffic) count(size int) {
+	if size > t.alwaysCopied {
+		t.small = 0
+		return
+	}
+	t.small += int64(size)
+}
+
+// isCalm reports whether only small frames have come for a while.
+func (t *traffic) isCalm() bool { return t.small >= calmBytes }
 
 // affordsCopy reports whether a frame of this size may get a copy.
 func (t *traffic) affordsCopy(now time.Time, size int) bool {

@@ -104,6 +104,28 @@ func TestSegmentsAreZeroedAgainAfterALoad(t *testing.T) {
 	})
 }
 
+func TestAnAllocatedSegmentGetsItsZerosAfterTheLoad(t *testing.T) {
+	countedScenario(t, nil, func(n *node, work *diskWork) {
+		var want []string
+		for n.log.Stats().Segments < 3 {
+			want = append(want, n.fill(20*kib)...)
+		}
+		zeroings := 0
+		for n.log.Stats().Segments < 4 {
+			before := work.bytes.Load()
+			want = append(want, n.fill(kib)...)
+			if work.bytes.Load()-before > zeroBytes {
+				zeroings++
+			}
+		}
+		// The last one is the pool's, for the fifth segment.
+		require.Equal(t, 6+1, zeroings)
+		require.Equal(t, int64(4*firstSegmentBytes), int64(len(n.image()[segmentName(3)])))
+		n.restart(n.disk.Crash)
+		n.has(want...)
+	})
+}
+
 func TestAFileSystemThatCannotAllocateGetsZeros(t *testing.T) {
 	countedScenario(t, errors.ErrUnsupported, func(n *node, work *diskWork) {
 		for n.log.Stats().Segments < 2 {

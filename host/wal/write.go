@@ -203,6 +203,10 @@ func (l *Log) write(f *frame) error {
 		s = next
 	}
 	f.buf = seal(f.buf, l.salt, l.end, l.synced)
+	l.traffic.count(len(f.buf))
+	if err := l.zeroAhead(s, l.end.offset()+size); err != nil {
+		return err
+	}
 	var err error
 	protected := l.fitsStage(s, size)
 	if protected {
