@@ -12,6 +12,10 @@ const (
 	// for followers that lag.
 	earlyEntries = 1 << 15
 	earlyBytes   = 16 << 20
+	// Entries of medium size, such as shared ones, take much memory long before either
+	// limit. They are worth compacting once they exceed the 10,000 and mediumBytes.
+	mediumEntries = 10_000
+	mediumBytes   = 4 << 20
 	// earlyRatio is how many times larger than the last snapshot the log must be. So
 	// early snapshots add little to the bytes written, and a follower that needs one
 	// gets far fewer bytes than the log that it has replaced.
@@ -27,6 +31,14 @@ type growth struct {
 	bytes   int64
 }
 
+// isLong reports whether the log takes enough memory to be worth compacting.
+func (g growth) isLong() bool {
+	if g.entries >= earlyEntries || g.bytes >= earlyBytes {
+		return true
+	}
+	return g.entries >= mediumEntries && g.bytes >= mediumBytes
+}
+
 // cost is what the last snapshot has cost. It is zero if there was none.
 type cost struct {
 	bytes int64
@@ -40,7 +52,7 @@ type cost struct {
 // worthEarly reports whether a snapshot is cheap compared with the log that it frees.
 // now is called only if the sizes do not decide, since this runs after each batch.
 func worthEarly(grown growth, last cost, now func() time.Time) bool {
-	if grown.entries < earlyEntries && grown.bytes < earlyBytes {
+	if !grown.isLong() {
 		return false
 	}
 	if last.failed || grown.bytes/earlyRatio < last.bytes {

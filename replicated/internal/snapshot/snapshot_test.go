@@ -61,7 +61,9 @@ func TestOnlyACheapSnapshotIsTakenEarly(t *testing.T) {
 		last  cost
 		want  bool
 	}{
-		"a short log":          {growth{earlyEntries - 1, earlyBytes - 1}, cost{}, false},
+		"a short log":          {growth{earlyEntries - 1, mediumBytes - 1}, cost{}, false},
+		"within the tail":      {growth{mediumEntries - 1, earlyBytes - 1}, cost{}, false},
+		"shared entries":       {growth{mediumEntries, mediumBytes}, cost{}, true},
 		"many entries":         {long, cost{}, true},
 		"large entries":        {growth{100, earlyBytes}, cost{}, true},
 		"a small state":        {long, cost{bytes: 256 << 10}, true},
