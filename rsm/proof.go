@@ -209,6 +209,14 @@ func replicaReportsExpiry(r *Replica, key private.Key, id uint64, w *watcher) {
 	}
 }
 
+//proof:transition (*Replica).HasResult
+func replicaReportsResult(r *Replica, key private.Key, session, seq uint64, w *watcher) {
+	hasResult := r.HasResult(key, session, seq)
+	if hasResult && session == w.session && seq == w.seq {
+		proof.Assert("a command that is reported to have a result was executed", w.executed != 0)
+	}
+}
+
 // isOver reports whether the log has passed the index of the watched session, and
 // that session does not exist.
 func (w *watcher) isOver(r *Replica) bool {
