@@ -50,12 +50,25 @@ func BenchmarkCompacting(b *testing.B) {
 
 // BenchmarkThrottled measures commands of 4 KB, with a disk for each node.
 // throttle.sh provides the disks.
-func BenchmarkThrottled(b *testing.B) {
+func BenchmarkThrottled(b *testing.B) { throttled(b, libraries) }
+
+// BenchmarkThrottledCompacting is BenchmarkThrottled with the snapshots of
+// BenchmarkCompacting.
+func BenchmarkThrottledCompacting(b *testing.B) {
+	var all []system
+	for _, s := range libraries {
+		all = append(all, likeTenet(s))
+	}
+	throttled(b, all)
+}
+
+func throttled(b *testing.B, all []system) {
+	b.Helper()
 	disks := filepath.SplitList(os.Getenv("DISKS"))
 	if len(disks) != 3 {
 		b.Skip("DISKS does not list three directories: run this under throttle.sh")
 	}
-	for _, s := range libraries {
+	for _, s := range all {
 		with(b, s, setup{bytes: 16, keys: keys, disks: disks}, func(start func(testing.TB) *running) {
 			b.Run(fmt.Sprintf("system=%s/bytes=4096/clients=64", s.name), func(b *testing.B) {
 				measureWrites(b, start(b), 64, 4096, keys)

@@ -8,7 +8,7 @@
 # names the systems. Their data are below $TMPDIR (/tmp), which must be on the disk that is to be measured.
 # Without $LOADS and $SYSTEMS, it also measures etcd and snapshots. That takes over an hour, and needs 8 GB of disk.
 #
-# $BENCHTIME is a duration, or a number of calls such as 1000x. The load BenchmarkThrottled runs only under throttle.sh.
+# $BENCHTIME is a duration, or a number of calls such as 1000x. The throttled loads run only under throttle.sh.
 # $PLAN replaces $LOADS and $SYSTEMS. Each of its lines has a load and its systems, such as "Benchmark/bytes=16/clients=1 tenet hashicorp".
 # With $CUTOFF, such as 0.85, a later round omits each peer whose median rate for a load is below that fraction of the fastest peer's.
 . "$(dirname "$0")/../scratch.sh"
@@ -43,9 +43,10 @@ default_plan() {
   local load
   for load in Benchmark/bytes={16/clients={1,16,256,2048},{256,1024}/clients=256,4096/clients=64,{65536,102400}/clients=16} \
     BenchmarkCompacting/bytes={4096/clients=64,65536/clients=16} \
-    ${DISKS:+BenchmarkThrottled/bytes=4096/clients=64} BenchmarkDelay/clients={1,256,2048} BenchmarkStream/window=1024 \
+    BenchmarkThrottled{,Compacting}/bytes=4096/clients=64 BenchmarkDelay/clients={1,256,2048} BenchmarkStream/window=1024 \
     BenchmarkRead/clients={1,16,256} BenchmarkSnapshot; do
     [[ $load =~ ${LOADS:-.} ]] || continue
+    [[ $load != BenchmarkThrottled* || -n ${DISKS:-} ]] || continue
     echo "$load ${SYSTEMS:-tenet tenet_shared hashicorp dragonboat_pebble dragonboat_tan etcd floor}"
   done
 }

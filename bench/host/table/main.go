@@ -60,13 +60,14 @@ const floor = "floor"
 
 // names maps benchmarks to their names in the tables.
 var names = map[string]string{
-	"Benchmark":           "commands",
-	"BenchmarkCompacting": "commands, all take snapshots",
-	"BenchmarkDelay":      "commands, 1 ms of delay",
-	"BenchmarkStream":     "commands in order, 1 ms of delay",
-	"BenchmarkThrottled":  "commands, throttled disks",
-	"BenchmarkRead":       "reads",
-	"BenchmarkSnapshot":   "commands, 205 MB of state",
+	"Benchmark":                    "commands",
+	"BenchmarkCompacting":          "commands, all take snapshots",
+	"BenchmarkDelay":               "commands, 1 ms of delay",
+	"BenchmarkStream":              "commands in order, 1 ms of delay",
+	"BenchmarkThrottled":           "commands, throttled disks",
+	"BenchmarkThrottledCompacting": "commands, throttled disks, all take snapshots",
+	"BenchmarkRead":                "reads",
+	"BenchmarkSnapshot":            "commands, 205 MB of state",
 }
 
 // results holds the values of all runs.
