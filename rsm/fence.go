@@ -19,5 +19,10 @@ func (r *Replica) SessionsBetween(low, high uint64) []uint64 {
 // HasResult is for Tenet's own services. It reports whether a command was applied,
 // and its result is still stored.
 func (r *Replica) HasResult(_ private.Key, session, seq uint64) bool {
-	return r.broken == nil && r.sessions.result(Outcome{Session: session, Seq: seq}) != nil
+	x := r.sessions.byID[session]
+	if r.broken != nil || x == nil || seq <= x.acknowledged {
+		return false
+	}
+	_, found := x.place(seq)
+	return found
 }

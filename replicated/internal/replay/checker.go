@@ -128,8 +128,7 @@ func (c *Checker) Prepare(entries []rsm.Logged) {
 		if run := c.config.Runs.Find(e.Index); run != nil {
 			c.rejectSkips(run, e.Data, hash)
 		} else if isSkip(e.Index, hash) {
-			e.Data = strings.Clone(e.Data)
-			c.reject(e.Data)
+			e.Data = c.reject(e.Data)
 		}
 	}
 }
@@ -148,14 +147,17 @@ func (c *Checker) rejectSkips(run *shared.Run, entry string, hash uint64) {
 	for position, text := range run.Commands {
 		// An empty text has no memory that could be marked.
 		if skips.Has(position) && text != "" {
-			c.reject(text)
+			run.Commands[position] = c.reject(text)
 		}
 	}
 }
 
-func (c *Checker) reject(text string) {
-	undecoded.Reject(text)
-	c.rejected = append(c.rejected, text)
+// reject returns a copy of a text that Typed does not decode.
+func (c *Checker) reject(text string) string {
+	marked := strings.Clone(text)
+	undecoded.Reject(marked)
+	c.rejected = append(c.rejected, marked)
+	return marked
 }
 
 // Release undoes Prepare. Check calls it, so only an applier that ends must.

@@ -12,9 +12,10 @@ import (
 	"github.com/tenet-go/tenet/rsm"
 )
 
-// maxRunBytes bounds the commands of a shared entry. It keeps the entry well below
-// proposal.Large, from which an entry has rules of its own.
-const maxRunBytes = proposal.Large / 2
+// aloneBytes is the size from which a command shares no entry. Its bytes then cost more
+// than an entry, and a replica must copy them out of a run. This also keeps a run well
+// below proposal.Large, from which an entry has rules of its own.
+const aloneBytes = 1 << 10
 
 // run is the calls that have one log entry, and so one sequence number. Unless the
 // application shares entries, every run has one call. The mutex of the Session guards it.
@@ -39,7 +40,7 @@ func divide(calls []*call, shares bool, now time.Time) []run {
 	}
 
 	// The leader knows one deadline for an entry. So a hasty call must not share an
-	// entry with a patient one, which would have to wait or be shed with it.
+	// entry with a patient one: it would wait as long, instead of being shed.
 	byUrgency := func(a, b *call) int { return cmp.Compare(a.urgency(now), b.urgency(now)) }
 	if !slices.IsSortedFunc(calls, byUrgency) {
 		slices.SortStableFunc(calls, byUrgency)
@@ -63,13 +64,11 @@ func divide(calls []*call, shares bool, now time.Time) []run {
 
 // runLength returns how many of the first commands fit into one entry, at least one.
 func runLength(commands []string) int {
-	bytes := len(commands[0])
-	n := 1
-	for n < min(len(commands), shared.MaxCommands) && bytes+len(commands[n]) <= maxRunBytes {
-		bytes += len(commands[n])
+	n := 0
+	for n < min(len(commands), shared.MaxCommands) && len(commands[n]) < aloneBytes {
 		n++
 	}
-	return n
+	return max(n, 1)
 }
 
 // urgency is equal for calls whose remaining times differ by less than a factor of two,

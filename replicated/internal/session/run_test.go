@@ -79,9 +79,9 @@ func TestOnlyCallsWithSimilarTimeoutsShareAnEntry(t *testing.T) {
 
 func TestARunIsBoundedInCommandsAndBytes(t *testing.T) {
 	require.Equal(t, shared.MaxCommands, runLength(make([]string, 100)))
-	half := strings.Repeat("x", maxRunBytes/2)
-	require.Equal(t, 2, runLength([]string{half, half, "x"}))
-	require.Equal(t, 1, runLength([]string{half + half + half, ""}))
+	long := strings.Repeat("x", aloneBytes)
+	require.Equal(t, 2, runLength([]string{long[1:], "x", long}))
+	require.Equal(t, 1, runLength([]string{long, "x"}))
 }
 
 func TestTheCallsOfARunThatIsNotAppliedContinueAlone(t *testing.T) {
@@ -170,7 +170,7 @@ func TestAStreamRetriesItsRoundInOrder(t *testing.T) {
 		// Each command needs an entry of its own.
 		var commands []string
 		for _, letter := range []string{"a", "b", "c", "d"} {
-			commands = append(commands, strings.Repeat(letter, maxRunBytes))
+			commands = append(commands, strings.Repeat(letter, aloneBytes))
 			_, err := stream.Submit(t.Context(), commands[len(commands)-1])
 			require.NoError(t, err)
 		}

@@ -5,14 +5,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/rsm"
 )
 
 // Run is a shared entry that a replica is about to get, or has just applied.
 type Run struct {
 	Index uint64
-	// Commands are copies, so that an application which keeps one does not keep its
-	// neighbors in memory. They may be replaced by other copies.
+	// Commands share no memory, so an application that keeps one does not keep its
+	// neighbors. They may be replaced by copies.
 	Commands []string
 	// Results has those of the commands that were executed so far, as the application
 	// has returned them. It stays empty for a retry.
@@ -41,10 +42,13 @@ func (t *Table) Add(index uint64, joined string) (commands int, ok bool) {
 		clear(parts)
 		return 0, false
 	}
-	for i, part := range parts {
-		parts[i] = strings.Clone(part)
-	}
 	count := len(parts)
+	// A long entry has memory of its own, so its only command needs no copy.
+	if count > 1 || len(joined) < wire.LongString {
+		for i, part := range parts {
+			parts[i] = strings.Clone(part)
+		}
+	}
 	t.texts = t.texts[:len(t.texts)+2*count]
 	t.runs = append(t.runs, Run{Index: index, Commands: parts, Results: parts[count : count : 2*count]})
 	return count, true
