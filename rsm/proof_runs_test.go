@@ -113,6 +113,7 @@ func replay(t *testing.T, random *rand.Rand, log []string, app StateMachine, w *
 			restore(t, r, db, w)
 		case 3:
 			replicaReportsExpiry(r, private.Key{}, w.session, w)
+			replicaReportsResult(r, private.Key{}, w.session, w.seq, w)
 		case 4:
 			// Apply panics if the application fails.
 			if index := r.applied + 1; !w.fails(index) {
