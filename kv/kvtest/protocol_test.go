@@ -1,4 +1,4 @@
-package kvtest
+package kvtest_test
 
 import (
 	"testing"
@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/explore"
 	"github.com/tenet-go/tenet/explore/evidence/evidencetest"
 	"github.com/tenet-go/tenet/internal/sample"
+	"github.com/tenet-go/tenet/kv/kvtest"
 )
 
 func long(t *testing.T) {
@@ -18,8 +19,9 @@ func long(t *testing.T) {
 
 func TestCodeRefinesSpec(t *testing.T) {
 	long(t)
-	evidencetest.Refines(t, Evidence(),
-		ActionCommit, ActionApply, ActionSnapshot, ActionInstall, ActionPersist, ActionRecover, ActionReadIndex, ActionRead, ActionWatch)
+	evidencetest.Refines(t, kvtest.Evidence(),
+		kvtest.ActionCommit, kvtest.ActionApply, kvtest.ActionSnapshot, kvtest.ActionInstall, kvtest.ActionPersist,
+		kvtest.ActionRecover, kvtest.ActionReadIndex, kvtest.ActionRead, kvtest.ActionWatch)
 }
 
 // TestRungs draws schedules of a system that is smaller than that of the fuzz
@@ -27,17 +29,17 @@ func TestCodeRefinesSpec(t *testing.T) {
 func TestRungs(t *testing.T) {
 	sample.Deep(t)
 	long(t)
-	p := Evidence()
+	p := kvtest.Evidence()
 	p.Drawn = func() (*explore.System, error) { return p.System("--model=MCSnapshots") }
 	evidencetest.Rungs(t, p)
 }
 
 func TestPropertiesFindPlantedBugs(t *testing.T) {
-	evidencetest.Planted(t, Evidence(), "testdata/planted")
+	evidencetest.Planted(t, kvtest.Evidence(), "testdata/planted")
 }
 
 func TestBadConfigurations(t *testing.T) {
-	_, err := System(Config{Commands: [][]string{{"jump"}}, Situations: []string{"rain"}})
+	_, err := kvtest.System(kvtest.Config{Commands: [][]string{{"jump"}}, Situations: []string{"rain"}})
 	require.ErrorContains(t, err, "there are 0 replicas")
 	require.ErrorContains(t, err, `unknown command "jump"`)
 	require.ErrorContains(t, err, `unknown reachability goal "rain"`)
