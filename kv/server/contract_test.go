@@ -92,7 +92,7 @@ func startOnVolume(ctx context.Context, s *Server, p *service.Process, v *volume
 		return err
 	}
 	if err = s.useStore(db, state); err == nil {
-		s.node, err = replicated.Start(ctx, reporting{s.disk, p, v}, s.config.Node)
+		s.node, err = replicated.Start(ctx, reporting{s.disk, p, v, &kvservice.Commands{Process: p}}, s.config.Node)
 	}
 	if err != nil {
 		return errors.Join(err, db.Close())
@@ -124,20 +124,21 @@ func (n described) Health(ctx context.Context) error {
 // reporting reports the commands of the store, but not those of the metadata table.
 type reporting struct {
 	*onDisk
-	p      *service.Process
-	volume *volume
+	p        *service.Process
+	volume   *volume
+	commands *kvservice.Commands
 }
 
 func (a reporting) ApplyBatch(batch []rsm.Call) error {
 	for i, c := range batch {
 		if !meta.IsSwap(c.Command) {
-			kvservice.ReportCommand(a.p, c.Index, strings.TrimPrefix(c.Command, withTTLTag), rulesOf(a.meta.Table()))
+			a.commands.Report(c.Index, strings.TrimPrefix(c.Command, withTTLTag), rulesOf(a.meta.Table()))
 		}
 		if err := a.onDisk.ApplyBatch(batch[i : i+1]); err != nil {
 			return err
 		}
 		if !meta.IsSwap(c.Command) {
-			kvservice.ReportResult(a.p, c.Index, storeResult(batch[i]))
+			a.commands.ReportResult(storeResult(batch[i]))
 		}
 	}
 	return nil

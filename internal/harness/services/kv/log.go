@@ -20,8 +20,8 @@ const replicasAgree = "replicas agree with the model"
 
 // entry is a step of the model. Its position is its place in workload.log.
 type entry struct {
-	// index is that of the replicated log, and 0 for a step that is no command.
-	index           uint64
+	// place is zero for a step that is no command.
+	place           place
 	command, result string
 	model
 }
@@ -34,9 +34,9 @@ func (w *workload) observe(from machine.NodeID, event any) {
 	case applying:
 		w.observeCommand(from, e)
 	case applied:
-		if known := w.byIndex[e.Index]; known != nil && known.result != e.Result {
-			w.Failf(replicasAgree, "at index %d, node %d responds to %s with %s, expected %s",
-				e.Index, from, showCommand(known.command), showResult(e.Result), showResult(known.result))
+		if known := w.byPlace[e.Place]; known != nil && known.result != e.Result {
+			w.Failf(replicasAgree, "at %v, node %d responds to %s with %s, expected %s",
+				e.Place, from, showCommand(known.command), showResult(e.Result), showResult(known.result))
 		}
 	case renumbering:
 		w.renumber(e)
@@ -48,12 +48,12 @@ func (w *workload) observe(from machine.NodeID, event any) {
 }
 
 func (w *workload) observeCommand(from machine.NodeID, e applying) {
-	known := w.byIndex[e.Index]
+	known := w.byPlace[e.Place]
 	switch {
-	case known == nil && e.Index > w.log[len(w.log)-1].index:
+	case known == nil && e.Place.after(w.log[len(w.log)-1].place):
 		w.extend(from, e)
 	case known == nil || known.command != e.Command:
-		w.Failf("replicas apply the same commands", "at index %d, node %d applies %s, and another node has not", e.Index, from, showCommand(e.Command))
+		w.Failf("replicas apply the same commands", "at %v, node %d applies %s, and another node has not", e.Place, from, showCommand(e.Command))
 	}
 }
 
@@ -61,20 +61,20 @@ func (w *workload) observeCommand(from machine.NodeID, e applying) {
 func (w *workload) extend(from machine.NodeID, e applying) {
 	c, err := kv.DecodeCommand(e.Command)
 	if err != nil {
-		w.Failf(replicasAgree, "at index %d, node %d applies an invalid command: %v", e.Index, from, err)
+		w.Failf(replicasAgree, "at %v, node %d applies an invalid command: %v", e.Place, from, err)
 		return
 	}
 	r := w.requests[kv.Command{Do: c.Do, User: c.User}.Encode()]
 	if r != nil {
 		c.Do = r.action // so that the model does not depend on the encoding
 	} else if !fromLibrary(c.Do) {
-		w.Failf(service.Linearizability, "at index %d, node %d applies %s, which no client has sent", e.Index, from, showCommand(e.Command))
+		w.Failf(service.Linearizability, "at %v, node %d applies %s, which no client has sent", e.Place, from, showCommand(e.Command))
 	}
 	before := w.now()
 	next := execution{model: *before, rules: e.Rules}
 	a := next.execute(c)
-	w.byIndex[e.Index] = &entry{e.Index, e.Command, a.Encode(), next.model}
-	w.log, w.revisions = append(w.log, w.byIndex[e.Index]), append(w.revisions, next.created...)
+	w.byPlace[e.Place] = &entry{e.Place, e.Command, a.Encode(), next.model}
+	w.log, w.revisions = append(w.log, w.byPlace[e.Place]), append(w.revisions, next.created...)
 	w.compacted = max(w.compacted, next.compacted)
 	w.ticks.See(w.Run, next.tick)
 	w.checkEndedLeases(before)
@@ -102,17 +102,17 @@ func (w *workload) beforeBackup() (rewind func(index uint64)) {
 	floor := w.floor()
 	return func(index uint64) {
 		at := len(w.log) - 1
-		for w.log[at].index > index {
+		for w.log[at].place.Index > index {
 			at--
 		}
 		if at < floor {
-			w.Failf("a backup has all acknowledged writes", "the backup ends at index %d, but %d was acknowledged before", index, w.log[floor].index)
+			w.Failf("a backup has all acknowledged writes", "the backup ends at index %d, but %d was acknowledged before", index, w.log[floor].place.Index)
 		}
 		m := w.log[at].model
 		m.history = slices.Clone(m.history)
 		w.log = append(w.log, &entry{model: m})
 		w.lost, w.ticks.Restored = len(w.log), true
-		clear(w.byIndex)
+		clear(w.byPlace)
 		clear(w.leases)
 	}
 }

@@ -15,6 +15,7 @@ package kv
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -107,7 +108,7 @@ func start(p *service.Process) (service.Node, error) {
 	s := client.NewService()
 	ctx, cancel := p.Starting()
 	defer cancel()
-	n, err := replicated.Start(ctx, reporter{s, p}, service.NodeConfig(p.Config))
+	n, err := replicated.Start(ctx, reporter{s, p, &Commands{Process: p}}, service.NodeConfig(p.Config))
 	if err != nil {
 		return nil, err
 	}
@@ -139,12 +140,12 @@ func dial(ctx context.Context, p *service.Process) (service.Remote, error) {
 // process can see it at once.
 type (
 	applying struct {
-		Index   uint64
+		Place   place
 		Command string
 		Rules   kv.Rules
 	}
 	applied struct {
-		Index  uint64
+		Place  place
 		Result string
 	}
 	renumbering struct {
@@ -153,13 +154,42 @@ type (
 	}
 )
 
-// ReportCommand reports that a replica is about to apply a command.
-func ReportCommand(p *service.Process, index uint64, command string, rules kv.Rules) {
-	p.Report(applying{index, command, rules})
+// place is where a command is in the log. Part counts the commands before it in a
+// shared entry.
+type place struct {
+	Index uint64
+	Part  int
 }
 
-// ReportResult reports the result of such a command.
-func ReportResult(p *service.Process, index uint64, result string) { p.Report(applied{index, result}) }
+func (p place) after(o place) bool {
+	return p.Index > o.Index || p.Index == o.Index && p.Part > o.Part
+}
+
+func (p place) String() string {
+	if p.Part == 0 {
+		return fmt.Sprint("index ", p.Index)
+	}
+	return fmt.Sprintf("part %d of index %d", p.Part, p.Index)
+}
+
+// Commands reports the commands of one replica.
+type Commands struct {
+	Process *service.Process
+	last    place
+}
+
+// Report reports that the replica is about to apply a command.
+func (c *Commands) Report(index uint64, command string, rules kv.Rules) {
+	if index == c.last.Index {
+		c.last.Part++
+	} else {
+		c.last = place{Index: index}
+	}
+	c.Process.Report(applying{c.last, command, rules})
+}
+
+// ReportResult reports the result of the last command.
+func (c *Commands) ReportResult(result string) { c.Process.Report(applied{c.last, result}) }
 
 // ReportRenumber reports that a replica is about to call Renumber.
 func ReportRenumber(p *service.Process, origin string, now time.Time) {
@@ -168,16 +198,17 @@ func ReportRenumber(p *service.Process, origin string, now time.Time) {
 
 type reporter struct {
 	*client.Service
-	p *service.Process
+	p        *service.Process
+	commands *Commands
 }
 
 func (r reporter) Apply(index uint64, command string) string {
 	r.p.Compute()
-	ReportCommand(r.p, index, command, kv.Rules{})
+	r.commands.Report(index, command, kv.Rules{})
 	checkSnapshot := r.probeSnapshot(command)
 	result := r.Service.Apply(index, command)
 	checkSnapshot()
-	ReportResult(r.p, index, result)
+	r.commands.ReportResult(result)
 	return result
 }
 

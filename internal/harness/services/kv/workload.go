@@ -20,10 +20,10 @@ type workload struct {
 	// etcd says that the clients in nodes use etcd's API.
 	etcd bool
 
-	// log has all steps of the model, and byIndex the commands since the last
+	// log has all steps of the model, and byPlace the commands since the last
 	// restore. No read may see a position before lost, which a restore sets.
 	log          []*entry
-	byIndex      map[uint64]*entry
+	byPlace      map[place]*entry
 	lost         int
 	acknowledged []acknowledgment
 	// revisions has all that there ever were, and compacted is the highest compaction.
@@ -45,7 +45,7 @@ func newWorkload(r *service.Run) *workload {
 	first := &revision{number: 1}
 	return &workload{
 		Run: r, log: []*entry{{model: model{tick: 1, limits: kv.DefaultLimits, history: []*revision{first}}}}, revisions: []*revision{first},
-		byIndex: map[uint64]*entry{}, requests: map[string]*request{}, leases: map[uint64]func() error{},
+		byPlace: map[place]*entry{}, requests: map[string]*request{}, leases: map[uint64]func() error{},
 	}
 }
 
