@@ -20,6 +20,14 @@ type verifiableKV struct{ *kv.Service }
 // Digest implements rsm.Digester. Equal states have equal snapshots.
 func (s verifiableKV) Digest() io.WriterTo { return s.Snapshot() }
 
+// sharedKVVersion is the version from which the commands of StartKV share log entries.
+// The store counts its own revisions, and ignores the log index.
+const sharedKVVersion = 1
+
+// ApplicationVersion and SharedEntriesVersion implement rsm.EntrySharer.
+func (verifiableKV) ApplicationVersion() uint64   { return sharedKVVersion }
+func (verifiableKV) SharedEntriesVersion() uint64 { return sharedKVVersion }
+
 type verifiableLocks struct{ *lock.Service }
 
 func newVerifiableLocks(service *lock.Service) verifiableLocks {

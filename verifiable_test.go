@@ -2,7 +2,10 @@ package tenet_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
+	"slices"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -96,6 +99,33 @@ func TestVerifyKV(t *testing.T) {
 			time.Sleep(3 * time.Second) // virtual
 			require.ErrorIs(t, second(kv.In[int](s, "").Get(background, "expires")), kv.ErrNotFound, "the clock runs")
 		})
+	})
+}
+
+func TestConcurrentPutsOfKVShareLogEntries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const puts = 200
+		s := runOne(t, services["kv"], disktest.New(1))
+		defer func() { require.NoError(t, s.Shutdown(background)) }()
+		store := s.Service.(*tenet.KV)
+		before, err := store.Node().Status()
+		require.NoError(t, err)
+
+		revisions := make([]uint64, puts)
+		errs := make([]error, puts)
+		var clients sync.WaitGroup
+		for i := range puts {
+			clients.Go(func() { revisions[i], errs[i] = kv.In[int](store, "").Put(background, "a", i) })
+		}
+		clients.Wait()
+		require.NoError(t, errors.Join(errs...))
+
+		after, err := store.Node().Status()
+		require.NoError(t, err)
+		require.True(t, after.SharesEntries)
+		require.Less(t, after.Committed-before.Committed, uint64(puts))
+		slices.Sort(revisions)
+		require.Len(t, slices.Compact(revisions), puts, "each put has its own revision")
 	})
 }
 
