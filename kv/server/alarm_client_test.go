@@ -16,6 +16,7 @@ import (
 	"github.com/tenet-go/tenet/kv/client"
 	"github.com/tenet-go/tenet/kv/server/internal/meta"
 	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 func raise(t *testing.T, conn *clientv3.Client, alarm pb.AlarmType) error {
@@ -43,7 +44,7 @@ func TestAClientsAlarmStopsWritesAtAllMembers(t *testing.T) {
 }
 
 // withoutClientAlarms announces the version of release 234cdcbd.
-type withoutClientAlarms struct{ withMetadata }
+type withoutClientAlarms struct{ rsm.StateMachine }
 
 func (withoutClientAlarms) ApplicationVersion() uint64 { return rulesVersion }
 

@@ -1,0 +1,74 @@
+package server
+
+import (
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/tenet-go/tenet/host/disk/disktest"
+	"github.com/tenet-go/tenet/kv/client"
+	"github.com/tenet-go/tenet/kv/server/internal/meta"
+	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/rsm"
+)
+
+const concurrentPuts = 200
+
+// entriesForPuts returns how many log entries concurrent puts take at a server. It
+// checks that each put has its own revision.
+func entriesForPuts(t *testing.T, s *Server, conn *clientv3.Client) int {
+	before := must(s.node.Status()).Committed
+	revisions := make([]int64, concurrentPuts)
+	var clients sync.WaitGroup
+	for i := range revisions {
+		clients.Go(func() { revisions[i] = must(conn.Put(t.Context(), "a", "")).Header.Revision })
+	}
+	clients.Wait()
+	slices.Sort(revisions)
+	require.Len(t, slices.Compact(revisions), concurrentPuts)
+	require.NoError(t, s.catchUp(t.Context()))
+	return int(must(s.node.Status()).Committed - before)
+}
+
+func TestANewClusterSharesLogEntries(t *testing.T) {
+	simulate(t, Config{}, func(t *testing.T, c *three) {
+		for _, s := range c.servers {
+			require.Less(t, entriesForPuts(t, s, c.dial(s)), concurrentPuts)
+		}
+	})
+}
+
+// withoutSharedEntries announces the version of release dd5ee4ed.
+type withoutSharedEntries struct{ rsm.StateMachine }
+
+func (withoutSharedEntries) ApplicationVersion() uint64 { return clientAlarmsVersion }
+
+func TestAnUpgradedClusterSharesLogEntriesOnlyAfterAnActivation(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, config := unstarted(t, Config{})
+		ctx, first := t.Context(), c.add(1, config)
+		c.add(2, config)
+		conn := c.dial(first)
+		third := replicated.Config{
+			ID: 3, Peers: config.Node.Peers, Folder: disktest.New(3).Folder(), Network: c.net.Host("node3"), SegmentBytes: 1 << 20,
+		}
+		third.Application = client.NewService().ApplicationName()
+		old := must(replicated.Start(ctx, withoutSharedEntries{withMetadata{client.NewService(), meta.NewReplica()}}, third))
+		require.GreaterOrEqual(t, entriesForPuts(t, first, conn), concurrentPuts)
+		require.ErrorIs(t, first.node.Activate(ctx, sharedEntriesVersion), replicated.ErrVersion)
+
+		require.NoError(t, old.Close(ctx))
+		upgraded := must(replicated.Start(ctx, withMetadata{client.NewService(), meta.NewReplica()}, third))
+		defer func() { require.NoError(t, upgraded.Close(ctx)) }()
+		time.Sleep(time.Minute) // virtual
+		require.Less(t, must(first.node.Status()).RequiredVersion, uint64(sharedEntriesVersion), "a rollback is still possible")
+
+		require.NoError(t, first.node.Activate(ctx, sharedEntriesVersion))
+		require.Less(t, entriesForPuts(t, first, conn), concurrentPuts)
+	})
+}
