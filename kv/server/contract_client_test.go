@@ -49,6 +49,7 @@ func (s etcdStore) Do(ctx context.Context, action kv.Action) (_ kv.Answer, err e
 	for theirs, ours := range map[error]error{
 		rpctypes.ErrGRPCCompacted: kv.ErrCompacted, rpctypes.ErrGRPCFutureRev: kv.ErrFuture, rpctypes.ErrGRPCNoSpace: kv.ErrFull,
 		rpctypes.ErrGRPCLeaseNotFound: kv.ErrNoLease, rpctypes.ErrGRPCLeaseExist: kv.ErrLeaseExists,
+		errFullDisk: errFullDisk,
 	} {
 		if errors.Is(err, theirs) {
 			return kv.Answer{}, outcome.NotApplied(ours)

@@ -13,6 +13,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 	kvservice "github.com/tenet-go/tenet/internal/harness/services/kv"
@@ -72,6 +74,7 @@ func startDescribed(p *service.Process, all *volumes) (service.Node, error) {
 	}
 	config.Node.CommitDelay = p.Settings.Duration("commit-delay")
 	config.GRPC = []grpc.ServerOption{grpc.NumStreamWorkers(4)} // for cheap restarts
+	config.GRPC = append(config.GRPC, grpc.ChainUnaryInterceptor(tellFullDiskApart))
 	s, err := startWith(context.Background(), config, func(s *Server, ctx context.Context) error { return startOnVolume(ctx, s, p, v) })
 	if err != nil {
 		listener.Close()
@@ -81,6 +84,19 @@ func startDescribed(p *service.Process, all *volumes) (service.Node, error) {
 		Endpoints: []string{s.Addr().String()}, Logger: zap.NewNop(), DialOptions: []grpc.DialOption{grpc.WithContextDialer(p.Config.Network.Dial)},
 	}))
 	return kvservice.Node{Node: described{s, conn}, Store: etcdStore{remote.New(conn), conn, s.store}, Service: s.service, Log: s.Node()}, nil
+}
+
+// errFullDisk has a code that package remote takes for "not applied".
+var errFullDisk = status.Error(codes.OutOfRange, "a disk is full")
+
+// tellFullDiskApart gives a refusal for a full disk an error of its own. The real one
+// is that of a full store, which the model expects to find in the log.
+func tellFullDiskApart(ctx context.Context, request any, _ *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
+	response, err := handle(ctx, request)
+	if errors.Is(err, diskFull{}) {
+		return nil, errFullDisk
+	}
+	return response, err
 }
 
 func startOnVolume(ctx context.Context, s *Server, p *service.Process, v *volume) error {
