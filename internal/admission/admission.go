@@ -75,6 +75,24 @@ func (a *Controller) Track(owner string, stopped <-chan struct{}) {
 // Rejected returns the number of commands that were Late.
 func (a *Controller) Rejected() uint64 { return a.rejected.Load() }
 
+// MaxTogether returns how many commands its user may tie together, so that they complete
+// at once. It is at least 1.
+//
+// A window takes such a burst for a sync, which costs the same for any number of commands,
+// and keeps room for two. If each command takes its own time instead, that room is a queue,
+// and the next burst is longer still. So during an overload, a burst must be too short to
+// count as a queue.
+func (a *Controller) MaxTogether() int {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	g := a.gate
+	isOverloaded := g.queue.Len() > 0 || g.missed > 0
+	if !isOverloaded || g.window.pace == 0 {
+		return unlimited
+	}
+	return max(int(WindowSlack/g.window.pace), 1)
+}
+
 // Permit is a slot and its gate, which Reset may have replaced since.
 type Permit struct {
 	slot

@@ -147,7 +147,8 @@ func (b *Batcher) sendChain(commands []string) (flights []flight) {
 	now := Now(b.rt)
 	var session, previous uint64
 	for len(commands) > 0 && len(flights) < proposal.MaxEntries {
-		n := runLength(commands)
+		// A simulation scales the window down, and would then never fill a second entry.
+		n := runLength(commands, b.rt.Scale(shared.MaxCommands))
 		c := command{parts: commands[:n]}
 		if n == 1 && previous == 0 {
 			c = command{data: commands[0]} // which every release can read
@@ -191,6 +192,9 @@ func (s *Stream) applyFirst(ctx context.Context, b *Batcher, data string) error 
 	}
 	if c.doubt != nil {
 		s.flights = []flight{{doubt: c.doubt, commands: 1}}
+	}
+	if c.doubt != nil && DoubtOf(err) == nil {
+		return ErrForgotten // the session has expired, so waiting would not help
 	}
 	return err
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
-	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -29,9 +28,9 @@ type run struct {
 	index int
 }
 
-// divide returns the runs for calls, which it may reorder.
-func divide(calls []*call, shares bool, now time.Time) []run {
-	if !shares || len(calls) == 1 {
+// divide returns runs of at most longest calls, which it may reorder.
+func divide(calls []*call, longest int, now time.Time) []run {
+	if longest == 1 || len(calls) == 1 {
 		runs := make([]run, len(calls))
 		for i := range calls {
 			runs[i] = newRun(calls[i:i+1], nil)
@@ -49,9 +48,9 @@ func divide(calls []*call, shares bool, now time.Time) []run {
 	for i, c := range calls {
 		texts[i] = c.data
 	}
-	runs := make([]run, 0, len(calls)/shared.MaxCommands+1)
+	runs := make([]run, 0, len(calls)/longest+1)
 	for len(calls) > 0 {
-		n := runLength(texts)
+		n := runLength(texts, longest)
 		for byUrgency(calls[0], calls[n-1]) != 0 {
 			n--
 		}
@@ -62,10 +61,10 @@ func divide(calls []*call, shares bool, now time.Time) []run {
 	return runs
 }
 
-// runLength returns how many of the first commands fit into one entry, at least one.
-func runLength(commands []string) int {
+// runLength returns how many of the first commands fit into one entry, from 1 to longest.
+func runLength(commands []string, longest int) int {
 	n := 0
-	for n < min(len(commands), shared.MaxCommands) && len(commands[n]) < aloneBytes {
+	for n < min(len(commands), longest) && len(commands[n]) < aloneBytes {
 		n++
 	}
 	return max(n, 1)

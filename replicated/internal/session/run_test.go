@@ -78,10 +78,41 @@ func TestOnlyCallsWithSimilarTimeoutsShareAnEntry(t *testing.T) {
 }
 
 func TestARunIsBoundedInCommandsAndBytes(t *testing.T) {
-	require.Equal(t, shared.MaxCommands, runLength(make([]string, 100)))
+	require.Equal(t, shared.MaxCommands, runLength(make([]string, 100), shared.MaxCommands))
 	long := strings.Repeat("x", aloneBytes)
-	require.Equal(t, 2, runLength([]string{long[1:], "x", long}))
-	require.Equal(t, 1, runLength([]string{long, "x"}))
+	require.Equal(t, 2, runLength([]string{long[1:], "x", long}, shared.MaxCommands))
+	require.Equal(t, 1, runLength([]string{long, "x"}, shared.MaxCommands))
+}
+
+func TestOnlyAnOverloadKeepsSlowCommandsApart(t *testing.T) {
+	const slow, fast = admission.WindowSlack, time.Microsecond
+	for _, test := range []struct {
+		cost       time.Duration
+		overloaded bool
+		entries    []string
+	}{
+		{slow, true, []string{"a", "b", "c"}},
+		{slow / 2, true, []string{"a b", "c"}},
+		{fast, true, []string{"a b c"}},
+		{slow, false, []string{"a b c"}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newSharing()
+			time.Sleep(test.cost) // virtual
+			echo(<-s.batches)
+			synctest.Wait()
+			if test.overloaded {
+				s.Gate.PassAll(window, func(int) int { return 1 })
+				s.Gate.WaitWith(nil, 1, time.Time{}, func(admission.Permit, admission.Verdict) {})
+			}
+
+			w := newCaller(0)
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			_, b := s.seal([]*call{{data: "a", caller: w}, {data: "b", caller: w}, {data: "c", caller: w}}, true)
+			require.Equal(t, test.entries, commandsOf(b.Entries...))
+		})
+	}
 }
 
 func TestTheCallsOfARunThatIsNotAppliedContinueAlone(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -128,7 +129,11 @@ func (b *Batcher) seal(calls []*call, shares bool) (session uint64, _ *proposal.
 		}
 		return alone
 	})
-	runs := divide(calls, shares, b.rt.Now())
+	longest := 1
+	if shares && len(calls) > 1 {
+		longest = min(b.Gate.MaxTogether(), shared.MaxCommands)
+	}
+	runs := divide(calls, longest, b.rt.Now())
 	batch := &proposal.Batch{
 		Entries:   make([]string, 0, len(runs)),
 		Deadlines: make([]time.Time, 0, len(runs)),

@@ -152,6 +152,23 @@ func (s *Stream) startDriver() error {
 // be applied. If ctx ends first, the stream fails. A later Close then waits for the
 // commands in doubt.
 func (s *Stream) Close(ctx context.Context) (applied uint64, _ error) {
+	s.beginClose()
+	for {
+		applied, changed, err := s.pollClose()
+		if changed == nil {
+			return applied, err
+		}
+		if cause := ctx.Err(); cause != nil {
+			s.interrupt(cause)
+			s.await(context.Background(), changed) // the driver ends at once
+			continue
+		}
+		s.await(ctx, changed)
+	}
+}
+
+// beginClose ends the submissions, and lets a driver wait for any commands in doubt.
+func (s *Stream) beginClose() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.closed = true
@@ -159,45 +176,58 @@ func (s *Stream) Close(ctx context.Context) (applied uint64, _ error) {
 	if s.stop == nil && len(s.flights) > 0 {
 		_ = s.startDriver() // if the owner is closed, the commands stay in doubt
 	}
-	for s.stop != nil {
-		waitCtx := ctx
-		if err := ctx.Err(); err != nil {
-			s.fail(err)
-			s.stop()
-			waitCtx = context.Background() // the driver ends at once
-		}
-		changed := s.nextChange()
-		s.mu.Unlock()
-		s.await(waitCtx, changed)
-		s.mu.Lock()
+}
+
+// pollClose returns the results of Close, or else a channel to wait for.
+func (s *Stream) pollClose() (applied uint64, changed <-chan struct{}, _ error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.stop != nil {
+		return 0, s.nextChange(), nil
 	}
 	if len(s.window.Items()) == 0 {
-		return s.applied, nil
+		return s.applied, nil, nil
 	}
-	return s.applied, s.errorOf(s.applied)
+	return s.applied, nil, s.errorOf(s.applied)
+}
+
+// interrupt makes the stream fail, unless its driver has ended.
+func (s *Stream) interrupt(cause error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.stop != nil {
+		s.fail(cause)
+		s.stop()
+	}
 }
 
 // Wait returns the result of the command. If ctx ends first, it returns the error of ctx,
 // and the command continues.
 func (f *Future) Wait(ctx context.Context) (string, error) {
-	s := f.stream
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	for {
-		if f.number < s.applied {
-			return f.result, f.err
-		}
-		if s.stop == nil { // so the stream has failed
-			return "", s.errorOf(f.number)
+		result, changed, err := f.poll()
+		if changed == nil {
+			return result, err
 		}
 		if err := ctx.Err(); err != nil {
 			return "", fmt.Errorf("replicated: the command is still in its stream: %w", err)
 		}
-		changed := s.nextChange()
-		s.mu.Unlock()
-		s.await(ctx, changed)
-		s.mu.Lock()
+		f.stream.await(ctx, changed)
 	}
+}
+
+// poll returns the results of Wait, or else a channel to wait for.
+func (f *Future) poll() (result string, changed <-chan struct{}, _ error) {
+	s := f.stream
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if f.number < s.applied {
+		return f.result, nil, f.err
+	}
+	if s.stop == nil { // so the stream has failed
+		return "", nil, s.errorOf(f.number)
+	}
+	return "", s.nextChange(), nil
 }
 
 // errorOf returns the error for a command in the window of a stream that has failed. mu is
