@@ -59,6 +59,8 @@
 //   - No run has a Tracer, TolerateDivergence, ShardLoad, zones, the detector's
 //     Relays or AckTimeout, or a restore that changes Limits. None reaches
 //     lock/fence, the lock table's limit of sessions, or kv.MaxAnswer.
+//   - No results exceed replicated.MaxResult, so none of a shared entry is
+//     fetched by itself.
 //   - After a restore, or once a session has expired, a call without a deadline
 //     may return ErrUnknown.
 //   - Renewals and ticks need not be on time while a process is starved.

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -52,6 +53,16 @@ var (
 )
 
 func isTyped(encoded string) bool { return strings.HasPrefix(encoded, `"`) }
+
+// idOf returns the ID of a command in the log, or 0 if it has none.
+func idOf(encoded string) int {
+	var inner []byte
+	if isTyped(encoded) && json.Unmarshal([]byte(encoded), &inner) == nil {
+		encoded = string(inner)
+	}
+	c, _ := decodeCommand(encoded)
+	return c.ID
+}
 
 func applyTyped(encoded string, apply func(string) string) string {
 	return typed.Apply(encoded, func(inner []byte) ([]byte, error) {

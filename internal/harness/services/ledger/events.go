@@ -98,8 +98,13 @@ func (l *ledger) checkApplied(from machine.NodeID, who string, e applied) {
 		l.diagnose(e.State, fmt.Sprintf("%v returns %s at %s, but %s at another instance", want, here, who, there))
 	}
 	l.compare(who, e.State)
-	if c := l.w.Client(from); c != nil && l.versioned[id] {
+	isShared := l.checkSharing(who, e)
+	c := l.w.Client(from)
+	if c != nil && l.versioned[id] {
 		c.Scheduler.Reach(markVersion)
+	}
+	if c != nil && isShared {
+		c.Scheduler.Reach(markRun)
 	}
 }
 

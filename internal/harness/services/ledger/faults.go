@@ -9,11 +9,12 @@ import (
 	"github.com/tenet-go/tenet/internal/harness/sim"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
+	"github.com/tenet-go/tenet/rsm"
 )
 
 func (r *planned) healthOf(id machine.NodeID) *health {
 	if r.healths[id] == nil {
-		r.healths[id] = &health{outdated: int(id) <= r.Int("nodes")}
+		r.healths[id] = &health{outdated: int(id) <= r.Int("nodes") && r.w.Settings[sharingSetting.Name] != "on"}
 	}
 	return r.healths[id]
 }
@@ -34,8 +35,9 @@ func (r *planned) panicInApply(f sim.Fault, m *sim.Machine) bool {
 	for len(h.panicked) > before && !h.victim.Killed() {
 		r.w.Sleep(10 * time.Millisecond)
 	}
+	_, batches := n.Local.(*node).apps[0].(rsm.Batcher)
 	if e, ok := errors.AsType[*replicated.PanicError](n.Groups[0].Err()); ok && !slices.ContainsFunc(h.panicked, func(index uint64) bool {
-		return index == e.Index || r.onDisk && index > e.Index // the first of a batch
+		return index == e.Index || batches && index > e.Index // the first of a batch
 	}) {
 		r.w.Failf(api, "Apply panics at the log indexes %v, but %s reports %d", h.panicked, n.Name, e.Index)
 	}
@@ -74,7 +76,7 @@ func (r *planned) failIn(method string, f sim.Fault, m *sim.Machine) bool {
 }
 
 // upgrade upgrades one node, or all of them in turn. The first nodes of a run start
-// with version 0 of the application, and later ones with version 1.
+// with version 0 of the application, unless all share entries, and later ones with version 1.
 func (r *planned) upgrade(f sim.Fault, m *sim.Machine) (hit bool) {
 	machines := []*sim.Machine{m}
 	if f.Rand().IntN(2) == 0 {

@@ -27,6 +27,8 @@ type full struct {
 // caller is what a replicated.Node and a replicated.Client have in common.
 type caller interface {
 	replicated.BatchDoer
+	replicated.Streamer
+	Activate(context.Context, uint64) error
 	Verify(context.Context) (replicated.Verification, error)
 	Change(context.Context, ...replicated.Member) error
 	Add(context.Context, replicated.Member) error
@@ -71,17 +73,32 @@ func (w *full) operate(ctx context.Context, c *service.Client) error {
 		ctx, cancel = context.WithCancel(ctx)
 		w.cancels[c] = append(w.cancels[c], cancel)
 	}
-	cmd, do := w.newCommand(group, w.padding()), w.do
-	if !w.Calm() && cmd.ID%7 == 0 {
-		do = w.doAndAwait
-	}
-	err := do(ctx, c, cmd)
+	err := w.writeAny(ctx, c, group)
 	for _, cancel := range w.cancels[c] {
 		cancel()
 	}
 	delete(w.cancels, c)
 	w.chase(group, err)
 	return err
+}
+
+// writeAny sends one or several commands. Only those of calm clients must succeed.
+func (w *full) writeAny(ctx context.Context, c *service.Client, group int) error {
+	shares := mayShareEntries(w.Settings) && !w.Calm()
+	if shares && w.oneIn(4) {
+		w.activate(ctx, c, group)
+	}
+	if shares && w.oneIn(4) {
+		return w.doTogether(ctx, c, group)
+	}
+	if w.hasStreams() && !w.Calm() && w.oneIn(10) {
+		return w.doStream(ctx, c, group)
+	}
+	cmd := w.newCommand(group, w.padding())
+	if !w.Calm() && cmd.ID%7 == 0 {
+		return w.doAndAwait(ctx, c, cmd)
+	}
+	return w.do(ctx, c, cmd)
 }
 
 // ownApp reports whether the application is that of this package, and not a user's.

@@ -48,6 +48,8 @@ type ledger struct {
 	origins map[uint32]int
 	terms   terms
 	doubts  doubts
+	// predecessors has an element for each command of a stream but the first.
+	predecessors map[int]predecessor
 	// sessions is nil unless the driver shows the log.
 	sessions *sessionModel
 }
@@ -64,6 +66,7 @@ func newLedger(w *service.Run, app *App) *ledger {
 	l := &ledger{w: w, app: app, reference: app.New(), positions: map[int]int{}, refused: map[int]error{}, versioned: map[int]bool{}}
 	l.origins, l.terms.of = map[uint32]int{0: 0}, map[int]*term{}
 	l.doubts = newDoubts()
+	l.predecessors = map[int]predecessor{}
 	l.entries = []entry{{state: app.hash(l.reference)}}
 	return l
 }
@@ -85,8 +88,9 @@ func (l *ledger) entryAt(position int, e entry, who string) entry {
 	}
 	l.checkMissed(e)
 	l.checkTerm(e)
+	l.checkOrder(e)
 	if l.sessions != nil {
-		if err := l.sessions.expect(e.index); err != nil {
+		if err := l.sessions.expect(e.index, e.id); err != nil {
 			l.w.Failf(exactlyOnce, "at %s, %v", who, err)
 		}
 	}

@@ -15,6 +15,9 @@
 //     within a process.
 //   - With the setting lead, terms are fenced, and events have no gaps: see
 //     docs/internals/replicated.md#how-terms-are-fenced.
+//   - With the setting shared-entries, the commands of an entry are applied in
+//     their order, and no such entry precedes the activation of its version.
+//   - A stream is applied in order and without gaps, and Close reports the prefix.
 //   - Each queue is checked against its bound whenever it changes. Retained
 //     results, goroutines and log size are checked at the end, against loose
 //     bounds.
@@ -46,11 +49,11 @@ import (
 )
 
 // Description is package replicated on all logs, those of package recovery too.
-var Description = variant{app: &checksums, groups: 1}.describe("replicated", leadSetting, prioritySetting)
+var Description = variant{app: &checksums, groups: 1}.describe("replicated", leadSetting, prioritySetting, sharingSetting)
 
 // PersistentDescription is package replicated with an application whose state is in
 // a database.
-var PersistentDescription = variant{app: &checksums, groups: 1, onDisk: true}.describe("persistent", leadSetting, prioritySetting,
+var PersistentDescription = variant{app: &checksums, groups: 1, onDisk: true}.describe("persistent", leadSetting, prioritySetting, sharingSetting,
 	service.Tuning("log", "raft raft multipaxos"), service.Tuning("commit-delay", "0s 20ms 20ms 1s"),
 	service.Choice("concurrent-reads", "off on"), service.Choice("in-memory-node", "off off off on"))
 
@@ -83,10 +86,12 @@ func (v variant) describe(name string, settings ...service.Setting) *service.Des
 			},
 			func(p *service.Process) { p.Config.Leases = !p.Config.Leases },
 		},
-		API: []any{(*replicated.Node)(nil), (*replicated.Client)(nil), (*replicated.Term)(nil), (*replicated.Server)(nil), (*replicated.Typed[int, int])(nil)},
+		API: []any{
+			(*replicated.Node)(nil), (*replicated.Client)(nil), (*replicated.Term)(nil), (*replicated.Server)(nil),
+			(*replicated.Typed[int, int])(nil), (*replicated.Stream[int, int])(nil), (*replicated.Future[int])(nil),
+		},
 		Uncalled: map[string]string{
 			"Node.Scheduler": ownServices, "Client.Scheduler": ownServices, "Node.LastContact": "the workload of replicated/hashicorp calls it",
-			"Node.Activate": "package sim/upgrade calls it", "Client.Activate": "it is the first step of Client.DoVersion",
 		},
 	}
 }
@@ -125,6 +130,8 @@ func inMemory(s service.Settings, id machine.NodeID) bool { return s.Bool("in-me
 // store returns the application that a node runs for a replica.
 func (v variant) store(r *replica) Replica {
 	switch settings := r.p.Settings; {
+	case !v.onDisk && mayShareEntries(settings) && r.p.Config.ID%3 == 0:
+		return batcher{r}
 	case !v.onDisk || inMemory(settings, r.p.Config.ID):
 		return r
 	case settings.Bool("concurrent-reads"):

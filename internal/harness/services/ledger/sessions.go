@@ -10,6 +10,7 @@ import (
 
 	"github.com/tenet-go/tenet/internal/harness/service"
 	"github.com/tenet-go/tenet/internal/harness/sim"
+	"github.com/tenet-go/tenet/internal/harness/sim/cluster"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/rsm"
@@ -28,6 +29,10 @@ type sessionModel struct {
 	log        map[uint64]string
 	last, time uint64
 	sessions   []*session // the least recently used first
+	// version is the active one.
+	version uint64
+	// due has the commands at the index last that the application has yet to get.
+	due []string
 	// forgot says that a session has expired, or has lost results.
 	forgot bool
 }
@@ -52,37 +57,77 @@ func (m *sessionModel) record(out *machine.Output) {
 	}
 }
 
-// expect returns an error unless the next command that takes effect is at index.
-func (m *sessionModel) expect(index uint64) error {
-	for m.last < index {
+// expect returns an error unless the next command that takes effect is at index, and has
+// this ID.
+func (m *sessionModel) expect(index uint64, id int) error {
+	for len(m.due) == 0 && m.last < index {
 		m.last++
-		e, _ := rsm.DecodeEntry(m.log[m.last]) // other entries have no effect
+		e := cluster.DecodeEntry(m.log[m.last])
 		delete(m.log, m.last)
-		applies := false
-		switch e := e.(type) {
-		case rsm.Register:
-			m.expire(e.Now, m.limits.Sessions-1)
-			m.sessions = append(m.sessions, &session{id: m.last, active: m.time, appliedAt: map[uint64]uint64{}})
-		case rsm.Command:
-			m.expire(e.Now, m.limits.Sessions)
-			if s := m.use(e.Session); s != nil {
-				if at, ok := s.reclaimedBy(e); ok {
-					if m.time-at < minRetention {
-						return fmt.Errorf("log index %d frees a result of session %d after only %d ms", m.last, s.id, m.time-at)
-					}
-					m.forgot = true
-				}
-				applies = m.apply(s, e)
-			}
+		if err := m.step(e); err != nil {
+			return err
 		}
-		switch {
-		case applies && m.last < index:
-			return fmt.Errorf("%.80v at log index %d is skipped, although its session admits it", e, m.last)
-		case !applies && m.last == index:
-			return fmt.Errorf("%.80v at log index %d is applied, although no session admits it", e, m.last)
+	}
+	switch {
+	case len(m.due) == 0 || m.last > index:
+		return fmt.Errorf("command %d at log index %d is applied, although no session admits it", id, index)
+	case m.last < index || idOf(m.due[0]) != id:
+		return fmt.Errorf("%.80q at log index %d is skipped, although its session admits it", m.due[0], m.last)
+	}
+	m.due = m.due[1:]
+	return nil
+}
+
+// step takes the entry at the index last. Other kinds of entries have no effect.
+func (m *sessionModel) step(e rsm.Entry) error {
+	switch e := e.(type) {
+	case rsm.RequireVersion:
+		m.version = max(m.version, e.Version)
+	case rsm.Register:
+		m.expire(e.Now, m.limits.Sessions-1)
+		m.sessions = append(m.sessions, &session{id: m.last, active: m.time, appliedAt: map[uint64]uint64{}})
+	case rsm.Command:
+		return m.admit(e, []string{e.Data})
+	case cluster.SharedEntry:
+		if m.version == 0 {
+			return fmt.Errorf("log index %d is a shared entry, although the log requires no version yet", m.last)
+		}
+		if e.Follows == 0 || m.hasResult(e.Session, e.Follows) {
+			return m.admit(e.Command, e.Commands)
 		}
 	}
 	return nil
+}
+
+// admit makes the commands of an entry due, unless its session refuses it.
+func (m *sessionModel) admit(e rsm.Command, commands []string) error {
+	m.expire(e.Now, m.limits.Sessions)
+	s := m.use(e.Session)
+	if s == nil {
+		return nil
+	}
+	if at, ok := s.reclaimedBy(e); ok {
+		if m.time-at < minRetention {
+			return fmt.Errorf("log index %d frees a result of session %d after only %d ms", m.last, s.id, m.time-at)
+		}
+		m.forgot = true
+	}
+	if !m.apply(s, e) {
+		return nil
+	}
+	if len(commands) == 0 {
+		return fmt.Errorf("log index %d requests a result of command %d of session %d, which was never applied", m.last, e.Seq, s.id)
+	}
+	m.due = commands
+	return nil
+}
+
+// hasResult reports whether a command was applied, and is not acknowledged yet.
+func (m *sessionModel) hasResult(id, seq uint64) bool {
+	return slices.ContainsFunc(m.sessions, func(s *session) bool {
+		_, applied := s.appliedAt[seq]
+		return s.id == id && applied && seq > s.acknowledged
+	})
 }
 
 // reclaimedBy reports whether e is a leader's entry that frees results, and the log time

@@ -26,6 +26,7 @@ const maxUntimed = 12
 
 // operateUntimed is operate, and sometimes begins a call without a deadline beside it.
 func (r *planned) operateUntimed(ctx context.Context, c *service.Client) error {
+	r.advanceUpgrade()
 	r.untimed = slices.DeleteFunc(r.untimed, r.settled)
 	if r.Calm() || len(r.untimed) >= maxUntimed || !r.oneIn(6) {
 		return r.operate(ctx, c)
@@ -38,6 +39,8 @@ func (r *planned) operateUntimed(ctx context.Context, c *service.Client) error {
 			_ = r.verify(c.Stopping, c, group) // it fails while a member is down
 			return nil
 		})
+	case r.hasStreams() && r.oneIn(6):
+		r.beginUntimed(c, "Stream", group, func() error { return r.doStream(c.Stopping, c, group) })
 	default:
 		r.doUntimed(c, r.newCommand(group, r.padding()))
 	}

@@ -99,7 +99,10 @@ func (r *watcher) checkRetries(in machine.Input) {
 }
 
 func (r *watcher) countRefusal(data string) {
-	entry, _ := rsm.DecodeEntry(data)
+	entry := DecodeEntry(data)
+	if shared, ok := entry.(SharedEntry); ok {
+		entry = shared.Command
+	}
 	if c, ok := entry.(rsm.Command); ok && c.Data != "" { // probes have no data, and share their numbers
 		key, now := [2]uint64{c.Session, c.Seq}, r.c.w.Elapsed()
 		r.refusals[key] = append(slices.DeleteFunc(r.refusals[key], func(at time.Duration) bool { return now-at > time.Second }), now)
