@@ -278,7 +278,7 @@ func TestAnUpgradeMeetsEachKindOfSnapshot(t *testing.T) {
 		}
 	}
 	for _, mark := range system.AllMarks() {
-		if strings.HasPrefix(string(mark), "upgrade:") {
+		if strings.HasPrefix(string(mark), "upgrade:") && mark != markSharedInUpgrade { // which has a test of its own
 			assert.True(t, reached[mark], mark)
 		}
 	}

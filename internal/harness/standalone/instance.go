@@ -51,7 +51,10 @@ func (a *App) release(app rsm.StateMachine) {
 // application's own version is active, as in a new cluster.
 func (r *run) apply(app rsm.StateMachine, entries ...entry) []string {
 	if view := rsm.LogViewOf(app); view != nil {
-		for _, e := range entries {
+		for i, e := range entries {
+			if i > 0 && e.index == entries[i-1].index {
+				continue // or the view would forget the earlier indexes
+			}
 			view.SetLogView(e.index, private.VersionOf(app), e.time)
 		}
 	}

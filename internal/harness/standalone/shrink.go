@@ -39,7 +39,7 @@ func (c *Checker) shrink(f *Failure) *Failure {
 
 // try keeps a list if it fails in the same way.
 func (s *shrinker) try(steps []Step) bool {
-	if s.expired() {
+	if s.expired() || !isLog(steps) {
 		return false
 	}
 	f := s.checker.run(steps, s.twins)

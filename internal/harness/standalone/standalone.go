@@ -43,6 +43,8 @@ type Checker struct {
 	persistent bool
 	// timed applications have an rsm.LogView.
 	timed bool
+	// shares means that commands may have the same index.
+	shares bool
 
 	// resultsOnly is set once equal states have had different snapshots.
 	resultsOnly bool
@@ -69,7 +71,10 @@ func New(app App, warn func(error)) *Checker {
 	probe := app.New()
 	defer app.release(probe)
 	_, persistent := probe.(rsm.Persistent)
-	return &Checker{app: app, warn: warn, persistent: persistent, timed: rsm.LogViewOf(probe) != nil}
+	return &Checker{
+		app: app, warn: warn, persistent: persistent,
+		timed: rsm.LogViewOf(probe) != nil, shares: SharedEntriesVersion(probe) != 0,
+	}
 }
 
 // Totals returns the work so far.

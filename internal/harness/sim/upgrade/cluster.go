@@ -87,9 +87,10 @@ func (c *cluster) upgrade(rolling bool) {
 }
 
 // activate activates the new version amid commands, as an operator does after a deploy.
-// Without an rsm.LogView that would change no behavior, so it is left to DoVersion.
+// Without an rsm.LogView or shared entries that would change no behavior, so it is left
+// to DoVersion.
 func (c *cluster) activate() {
-	if !c.history.viewsLog {
+	if !c.history.viewsLog && c.history.sharedSince[newBuild] == 0 {
 		return
 	}
 	c.send()
@@ -221,6 +222,18 @@ func (c *cluster) commit(machines []*sim.Machine) {
 		q := c.draw(c.builds[m], c.stage == afterUpgrade)
 		c.insist(m, "apply a command", func(ctx context.Context, n *node) error { return n.do(ctx, q) })
 	}
+	if m := machines[0]; c.history.sharedSince[c.builds[m]] != 0 {
+		c.commitTogether(m)
+	}
+}
+
+// commitTogether has a batch of commands applied through a machine.
+func (c *cluster) commitTogether(m *sim.Machine) {
+	var batch []request
+	for range burst {
+		batch = append(batch, c.draw(c.builds[m], c.stage == afterUpgrade))
+	}
+	c.insist(m, "apply a batch", func(ctx context.Context, n *node) error { return n.doBatch(ctx, batch) })
 }
 
 func (c *cluster) draw(client build, mayRequire bool) request {
