@@ -46,7 +46,8 @@
 //
 // TestRollingUpgrade builds tenet-kv and testdata/programs at the releases and
 // from the checkout, and upgrades clusters of processes one node at a time under
-// load. It also mixes members of detector/gossip. It runs only on request:
+// load. It also mixes members of detector/gossip, and lets an application begin to
+// share log entries. It runs only on request:
 //
 //	go test -tags extended ./internal/selftest/released -run TestRollingUpgrade -upgrade -v
 //

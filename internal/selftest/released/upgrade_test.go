@@ -26,6 +26,7 @@ var (
 	storeNode    = target{module: ".", file: "store.go"}
 	countersNode = target{module: ".", file: "counters.go"}
 	gossipMember = target{module: ".", file: "gossip.go"}
+	feedNode     = target{module: ".", file: "feed.go"}
 	tenetKV      = target{module: "kv/server", pkg: "./cmd/tenet-kv"}
 	etcdClient   = target{module: "kv/server", file: "etcd.go"}
 )
@@ -63,6 +64,8 @@ var upgradeCases = []upgradeCase{
 	{"kv-multipaxos", releaseDd5ee4ed, kvNode, upgradeKV("multipaxos", replaceWithSnapshotsAndLogs)},
 	{"join-raft", releaseDd5ee4ed, kvNode, mixJoiners("raft")},
 	{"join-multipaxos", releaseDd5ee4ed, kvNode, mixJoiners("multipaxos")},
+	{"sharing", releaseDd5ee4ed, feedNode, startSharing},
+	{"sharing-reused-version", releaseDd5ee4ed, feedNode, shareInReusedVersion},
 	{"counters", release81f45b62, countersNode, upgradeCounters},
 	{"counters", release234cdcbd, countersNode, upgradeCounters},
 	{"counters", releaseDd5ee4ed, countersNode, upgradeCounters},
