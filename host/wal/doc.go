@@ -23,9 +23,9 @@
 // to one of two slots. If one of the two is valid, the frame is kept. If
 // neither is, a crash tore both, the frame was never acknowledged, and it is
 // dropped. A frame that is too large for a slot gets a mark there instead, with
-// a second sync. Under load, so do most frames of over 16 KiB. Marks also name
-// the oldest and newest segment, so that missing files are detected.
-// [docs/internals/wal.md] has the details and the limits.
+// a second sync. Under load, so do most frames of over 16 KiB, unless syncs are
+// slow. Marks also name the oldest and newest segment, so that missing files are
+// detected. [docs/internals/wal.md] has the details and the limits.
 //
 // [docs/internals/wal.md]: https://github.com/tenet-go/tenet/blob/main/docs/internals/wal.md
 package wal

@@ -87,10 +87,13 @@ func (l *Log) writeCopy(s *segment, frame []byte) (bool, error) {
 // whatever overwrites the mark has a later one.
 func (l *Log) markFrame(s *segment) error {
 	l.countSync()
+	begun := l.rt.Now()
 	if _, err := s.whole.WriteAt(s.encodeMark(l.progress(), l.salt), s.slots()[0]); err != nil {
 		return fmt.Errorf("wal: write %s: %w", segmentName(s.number), err)
 	}
-	return s.sync()
+	err := s.sync()
+	l.traffic.timeMark(l.rt.Since(begun))
+	return err
 }
 
 // writeMark makes m durable in all slots of s. Copies of frames stay.

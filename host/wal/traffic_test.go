@@ -3,6 +3,8 @@ package wal
 import (
 	"errors"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -13,6 +15,7 @@ import (
 	"github.com/tenet-go/tenet/host/disk"
 	"github.com/tenet-go/tenet/host/disk/disktest"
 	"github.com/tenet-go/tenet/internal/private"
+	"github.com/tenet-go/tenet/machine"
 )
 
 // copyOnlyUpTo lowers the size above which frames get marks under load.
@@ -80,6 +83,63 @@ func TestALoneLargeFrameCostsOneSync(t *testing.T) {
 			time.Sleep(20 * time.Millisecond)
 		}
 		require.Equal(t, uint64(3), n.log.Stats().Syncs)
+	})
+}
+
+// timedFolder has files whose syncs take some time.
+type timedFolder struct {
+	disk.Folder
+	syncTime *atomic.Int64
+}
+
+func (f timedFolder) Create(name string) (disk.File, error) {
+	file, err := f.Folder.Create(name)
+	return timedFile{file, f.syncTime}, err
+}
+
+type timedFile struct {
+	disk.File
+	syncTime *atomic.Int64
+}
+
+func (f timedFile) Sync() error {
+	time.Sleep(time.Duration(f.syncTime.Load())) // virtual
+	return f.File.Sync()
+}
+
+func TestTheTimeOfASyncDecidesBetweenCopiesAndMarks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var syncTime atomic.Int64
+		durable := make(chan struct{})
+		l, err := Open(timedFolder{disktest.New(1).Folder(), &syncTime}, Options{
+			SegmentBytes: 16 << 20,
+			Persisted:    func(uint64, machine.Seq) { durable <- struct{}{} },
+		})
+		require.NoError(t, err)
+		defer func() { require.NoError(t, l.Close()) }()
+		synctest.Wait()
+
+		var seq machine.Seq
+		records := texts(strings.Repeat("r", 20*kib))
+		// marks appends frames without a pause, and counts their second syncs.
+		marks := func(frames int, eachSync time.Duration) int {
+			syncTime.Store(int64(eachSync))
+			before := l.Stats().Syncs
+			for range frames {
+				seq++
+				l.Append(1, seq, records)
+				<-durable
+			}
+			synctest.Wait()
+			return int(l.Stats().Syncs-before) - frames
+		}
+		const fast, slow = 50 * time.Microsecond, 2 * time.Millisecond
+		marks(100, slow)
+		require.LessOrEqual(t, marks(100, slow), 2, "slow syncs")
+		marks(100, fast)
+		require.GreaterOrEqual(t, marks(100, fast), 98, "the syncs have become fast")
+		marks(3, slow)
+		require.GreaterOrEqual(t, marks(20, fast), 19, "a few syncs were slow")
 	})
 }
 
