@@ -13,9 +13,9 @@ const (
 	earlyEntries = 1 << 15
 	earlyBytes   = 16 << 20
 	// Entries of medium size, such as shared ones, take much memory long before either
-	// limit. They are worth compacting once they exceed the 10,000 and mediumBytes.
-	mediumEntries = 10_000
-	mediumBytes   = 4 << 20
+	// limit. With both of these, a log takes about as much as earlyEntries short entries.
+	mediumEntries = 1 << 12
+	mediumBytes   = 2 << 20
 	// earlyRatio is how many times larger than the last snapshot the log must be. So
 	// early snapshots add little to the bytes written, and a follower that needs one
 	// gets far fewer bytes than the log that it has replaced.

@@ -62,7 +62,7 @@ func TestOnlyACheapSnapshotIsTakenEarly(t *testing.T) {
 		want  bool
 	}{
 		"a short log":          {growth{earlyEntries - 1, mediumBytes - 1}, cost{}, false},
-		"within the tail":      {growth{mediumEntries - 1, earlyBytes - 1}, cost{}, false},
+		"too few entries":      {growth{mediumEntries - 1, earlyBytes - 1}, cost{}, false},
 		"shared entries":       {growth{mediumEntries, mediumBytes}, cost{}, true},
 		"many entries":         {long, cost{}, true},
 		"large entries":        {growth{100, earlyBytes}, cost{}, true},
