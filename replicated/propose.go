@@ -106,6 +106,7 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 		App:           n.app,
 		Replica:       replica,
 		Runs:          n.runs,
+		Shares:        n.sharedSince != 0,
 		Trace:         n.applySpans(),
 		Prepare:       n.prepareEntries,
 		Check:         n.checkResults,
@@ -127,6 +128,7 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 		Refuses:   n.room.Refuses,
 		MaxAppend: maxAppend,
 		Expired:   n.applier.Expired,
+		RunLength: n.applier.RunLength,
 		Timeout:   c.responseTimeout(),
 		Stopped:   stopped,
 	})
@@ -148,13 +150,13 @@ func (n *Node) connectCommands(replica *rsm.Replica) {
 	})
 	n.doubts = session.NewDoubts(n.rt, n.proposer.Propose)
 	n.session = session.New(n.rt, session.Config{
-		Limits:  c.Limits,
-		Propose: n.proposer.Propose,
-		Send:    func(_ uint64, b *proposal.Batch) { n.send(b) },
-		Shares:  n.sharesEntries,
-		Traced:  n.tracer.Records,
-		Closed:  stopped,
-		Doubts:  n.doubts,
+		Limits:    c.Limits,
+		Propose:   n.proposer.Propose,
+		Send:      func(_ uint64, b *proposal.Batch) { n.send(b) },
+		RunLength: n.runLength,
+		Traced:    n.tracer.Records,
+		Closed:    stopped,
+		Doubts:    n.doubts,
 	})
 }
 

@@ -59,7 +59,7 @@ func (n *Node) serveClients() {
 		Stalled:     n.stalled,
 		DiskStalled: n.diskStalled,
 		Founders:    n.knownFounders,
-		Shares:      n.sharesEntries,
+		RunLength:   n.runLength,
 	})
 	n.clients = serve.NewServer(n.rt, serve.Config{
 		Life:       n.life,

@@ -16,7 +16,8 @@ import (
 // sharedEntriesVersion returns the version from which an application shares entries, or 0
 // if it does not.
 func sharedEntriesVersion(group uint64, app rsm.StateMachine) (since uint64, _ error) {
-	sharer, asks := app.(rsm.EntrySharer)
+	// This is half of rsm.EntrySharer, so that a missing ApplicationVersion is reported.
+	sharer, asks := app.(interface{ SharedEntriesVersion() uint64 })
 	if !asks {
 		return private.SharedEntriesVersionOf(app), nil
 	}
@@ -27,11 +28,19 @@ func sharedEntriesVersion(group uint64, app rsm.StateMachine) (since uint64, _ e
 	if err != nil {
 		return 0, err
 	}
-	if own := sharer.ApplicationVersion(); since == 0 || since > own {
+	if own := private.VersionOf(app); since == 0 || since > own {
 		return 0, fmt.Errorf("replicated: SharedEntriesVersion returns %d, expected at least 1 and at most ApplicationVersion, which is %d: "+
 			"raise the application's version, and return the new one from both methods", since, own)
 	}
 	return since, nil
+}
+
+// runLength is session.Config.RunLength.
+func (n *Node) runLength() int {
+	if !n.sharesEntries() {
+		return 0
+	}
+	return n.applier.RunLength()
 }
 
 // sharesEntries reports whether commands may share log entries. Once true, it stays so.

@@ -191,12 +191,20 @@ type misnumbered struct {
 
 func (m *misnumbered) SharedEntriesVersion() uint64 { return m.since }
 
+// unversioned has forgotten ApplicationVersion.
+type unversioned struct{ diary }
+
+func (*unversioned) SharedEntriesVersion() uint64 { return 1 }
+
 func TestAVersionThatCannotProtectSharedEntriesIsRefused(t *testing.T) {
 	withBuilds(t, 1, func(t *testing.T, b *builds) {
 		for _, since := range []uint64{0, 2} {
 			_, err := replicated.Start(b.ctx(), &misnumbered{since: since}, b.configOf(1))
 			require.ErrorContains(t, err, fmt.Sprint("SharedEntriesVersion returns ", since))
 		}
+		_, err := replicated.Start(b.ctx(), new(unversioned), b.configOf(1))
+		require.ErrorContains(t, err, "ApplicationVersion, which is 0")
+
 		b.start(1, &misnumbered{since: 1})
 		b.submit(1, 1)
 	})

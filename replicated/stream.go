@@ -87,8 +87,10 @@ func (t Typed[C, R]) Stream(to Streamer) *Stream[C, R] {
 
 // Submit appends a command to the stream. It waits only while the window is full, which
 // is at 8,192 commands or 4 MiB that are not applied yet. ctx limits that wait, and not the
-// command. An error matches ErrNotApplied, and means that the command is no part of the
-// stream.
+// command. With [Typed.Version], it also waits for the check of that version.
+//
+// An error matches ErrNotApplied, and means that the command is no part of the stream. The
+// stream goes on, so submit the command again or call Close, unless it may be left out.
 func (s *Stream[C, R]) Submit(ctx context.Context, command C) (Future[R], error) {
 	encoded, err := s.encode(ctx, command)
 	if err != nil {
@@ -108,6 +110,7 @@ func (s *Stream[C, R]) Submit(ctx context.Context, command C) (Future[R], error)
 //   - ErrNotApplied: none was applied, and none ever will be.
 //   - ErrUnknown: some of the next ones may have been applied, or may still be. Call Close
 //     again to wait for those. It sends no further commands. As for [Await], call it at once.
+//     That cannot help if the error also matches [ErrClosed] or [ErrForgotten].
 func (s *Stream[C, R]) Close(ctx context.Context) (n uint64, _ error) { return s.ordered.Close(ctx) }
 
 // Wait returns what Do would return for the command. All earlier commands of the stream

@@ -191,6 +191,33 @@ func TestAStreamEndsWithItsClient(t *testing.T) {
 	})
 }
 
+func TestASecondCloseReportsThatAThirdCannotHelp(t *testing.T) {
+	for name, caller := range diaryCallers {
+		t.Run(name, func(t *testing.T) {
+			withDiaries(t, replicatedtest.Config{App: newSharedDiary}, func(t *testing.T, d diaries) {
+				to := caller(d)
+				d.warmUp(to)
+				d.isolateAll()
+				stream := to.Stream()
+				d.submit(stream, numbered(10))
+				_, err := stream.Close(d.within(time.Millisecond))
+				require.ErrorIs(t, err, context.DeadlineExceeded)
+				_, err = stream.Submit(t.Context(), "late")
+				require.ErrorIs(t, err, replicated.ErrStreamClosed)
+
+				if client, ok := to.(*replicated.Client); ok {
+					require.NoError(t, client.Close())
+				} else {
+					_ = to.(*replicated.Node).Close(d.within(time.Second)) // it cannot hand over
+				}
+				_, err = stream.Close(d.within(time.Minute))
+				require.ErrorIs(t, err, replicated.ErrUnknown)
+				require.ErrorIs(t, err, replicated.ErrClosed)
+			})
+		})
+	}
+}
+
 func TestATypedStreamReportsEachCommandByItself(t *testing.T) {
 	withBuilds(t, 1, func(t *testing.T, b *builds) {
 		n := b.start(1, new(sharedQueue[jobWithoutTrace]))

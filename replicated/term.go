@@ -24,16 +24,16 @@ type Term struct {
 // beginTerm is leadership.Config.Begin.
 func (n *Node) beginTerm(number uint64) (_ *Term, end func()) {
 	t := term.New(n.rt, number, term.Config{
-		Life:     n.life,
-		Views:    n.views,
-		Proposer: n.proposer,
-		Logger:   n.config.Logger,
-		Group:    n.number,
-		Limits:   n.config.Limits,
-		Send:     n.send,
-		Shares:   n.sharesEntries,
-		Traced:   n.tracer.Records,
-		Doubts:   n.doubts,
+		Life:      n.life,
+		Views:     n.views,
+		Proposer:  n.proposer,
+		Logger:    n.config.Logger,
+		Group:     n.number,
+		Limits:    n.config.Limits,
+		Send:      n.send,
+		RunLength: n.runLength,
+		Traced:    n.tracer.Records,
+		Doubts:    n.doubts,
 		SessionsBetween: func(from, to uint64) (ids []uint64, err error) {
 			err = n.applier.Look(func() { ids = n.applier.Replica.SessionsBetween(from, to) })
 			return ids, err

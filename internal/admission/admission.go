@@ -75,24 +75,6 @@ func (a *Controller) Track(owner string, stopped <-chan struct{}) {
 // Rejected returns the number of commands that were Late.
 func (a *Controller) Rejected() uint64 { return a.rejected.Load() }
 
-// MaxTogether returns how many commands its user may tie together, so that they complete
-// at once. It is at least 1.
-//
-// A window takes such a burst for a sync, which costs the same for any number of commands,
-// and keeps room for two. If each command takes its own time instead, that room is a queue,
-// and the next burst is longer still. So during an overload, a burst must be too short to
-// count as a queue.
-func (a *Controller) MaxTogether() int {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	g := a.gate
-	isOverloaded := g.queue.Len() > 0 || g.missed > 0
-	if !isOverloaded || g.window.pace == 0 {
-		return unlimited
-	}
-	return max(int(WindowSlack/g.window.pace), 1)
-}
-
 // Permit is a slot and its gate, which Reset may have replaced since.
 type Permit struct {
 	slot
@@ -109,6 +91,14 @@ func (a *Controller) pass(bytes int, deadline time.Time) (Permit, bool) {
 	return Permit{s, g}, ok
 }
 
+// Size is that of a unit that passes a gate: one command, or several that share a log
+// entry. Such a unit has one permit, but fills the window as its commands would.
+type Size struct {
+	Bytes int
+	// Further counts the commands after the first.
+	Further int
+}
+
 // Permits are the permits of commands that were admitted together. They take the
 // memory of one, because they differ only in their numbers and sizes.
 type Permits struct {
@@ -120,10 +110,14 @@ type Permits struct {
 func (ps Permits) Len() int { return ps.count }
 
 // At returns the permit of command i. bytes must be the size that PassAll was given.
-func (ps Permits) At(i, bytes int) Permit {
+func (ps Permits) At(i, bytes int) Permit { return ps.OfUnit(i, Size{Bytes: bytes}) }
+
+// OfUnit is At for the permits of PassUnits.
+func (ps Permits) OfUnit(i int, size Size) Permit {
 	p := ps.first
 	p.number += i
-	p.bytes = bytes
+	p.bytes = size.Bytes
+	p.further = size.Further
 	return p
 }
 
@@ -139,15 +133,22 @@ func (p Permit) Alone() Permits { return Permits{first: p, count: 1} }
 
 // PassAll admits the first of n commands, up to one that would have to wait.
 func (a *Controller) PassAll(n int, bytes func(i int) int) Permits {
+	return a.PassUnits(n, func(i int) Size { return Size{Bytes: bytes(i)} })
+}
+
+// PassUnits is PassAll for units of any size.
+func (a *Controller) PassUnits(n int, sizeOf func(i int) Size) Permits {
 	now := a.rt.Now()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	var permits Permits
 	for i := range n {
-		s, ok := a.gate.pass(now, bytes(i), time.Time{})
+		size := sizeOf(i)
+		s, ok := a.gate.pass(now, size.Bytes, time.Time{})
 		if !ok {
 			break
 		}
+		s = a.gate.widen(now, s, size.Further)
 		if i == 0 {
 			permits.first = Permit{s, a.gate}
 		}
@@ -168,14 +169,21 @@ type Group struct {
 // WaitWith queues a command of a group, which may be nil. decided is called once,
 // possibly before WaitWith returns, unless cancel succeeds first. It must not block.
 func (a *Controller) WaitWith(group *Group, bytes int, deadline time.Time, decided func(Permit, Verdict)) (cancel func() bool) {
+	return a.WaitUnit(group, Size{Bytes: bytes}, deadline, decided)
+}
+
+// WaitUnit is WaitWith for a unit of any size.
+func (a *Controller) WaitUnit(group *Group, size Size, deadline time.Time, decided func(Permit, Verdict)) (cancel func() bool) {
 	now := a.rt.Now()
 	a.mu.Lock()
 	g := a.gate
-	t := &ticket{bytes: bytes, deadline: deadline, follows: group != nil && group.queued, decided: func(s slot, v Verdict) { decided(Permit{s, g}, v) }}
+	bytes := size.Bytes
+	t := &ticket{bytes: bytes, further: size.Further, deadline: deadline, follows: group != nil && group.queued, decided: func(s slot, v Verdict) { decided(Permit{s, g}, v) }}
 	t.renews = group != nil && group.Renews
 	var ok bool
 	switch t.slot, ok = g.pass(now, bytes, deadline); {
 	case ok:
+		t.slot = g.widen(now, t.slot, t.further)
 		t.verdict = Admitted
 	case a.config.Bounded && (g.queue.Len() >= a.rt.Scale(maxQueued) || g.bytes >= a.rt.Scale(maxQueuedBytes)):
 		t.verdict = Deferred
@@ -323,7 +331,7 @@ func (a *Controller) announce(tickets ...*ticket) {
 			if mark := a.config.Rejection; mark != "" {
 				a.rt.Reach(mark)
 			}
-			a.rejected.Add(1)
+			a.rejected.Add(uint64(1 + t.further))
 		}
 		t.decided(t.slot, t.verdict)
 	}

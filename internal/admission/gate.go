@@ -24,6 +24,8 @@ type gate struct {
 	window window
 	queue  list.List // of *ticket
 	bytes  int       // of the queue
+	// further is the sum of that field of the queued tickets.
+	further int
 	// renewals has those tickets of the queue that may overtake the others.
 	renewals list.List
 	// overtaken reports that the last admitted ticket was not the first of the queue.
@@ -47,6 +49,7 @@ type recent struct {
 // ticket is a command that waits at a gate.
 type ticket struct {
 	bytes    int
+	further  int       // see Size
 	deadline time.Time // zero for none
 	follows  bool      // an earlier command of its Group was queued
 	renews   bool      // see Group.Renews
@@ -130,6 +133,16 @@ func (g *gate) start(now time.Time, bytes int, called, deadline time.Time) slot 
 	return s
 }
 
+// widen counts further commands in a slot that has just started. They may exceed the limit.
+func (g *gate) widen(now time.Time, s slot, further int) slot {
+	for range further {
+		g.window.add(now, 0, s.timeout)
+	}
+	g.recent.peak = max(g.recent.peak, g.window.commands)
+	s.further = further
+	return s
+}
+
 // review forgets, once in each period, what no longer holds.
 func (g *gate) review(now time.Time) {
 	elapsed := now.Sub(g.recent.since)
@@ -156,14 +169,15 @@ func (g *gate) review(now time.Time) {
 func (g *gate) wait(now time.Time, t *ticket) {
 	t.since = now
 	// A short queue lets the service be normal soon after an overload.
-	wait := g.window.pace * time.Duration(g.queue.Len()+1)
+	wait := g.window.pace * time.Duration(g.queue.Len()+g.further+1+t.further)
 	if g.overloadedFor(t) && !t.follows && wait > min(maxWait, t.deadline.Sub(now)/2) {
-		g.recent.rejected++
+		g.recent.rejected += 1 + t.further
 		t.verdict = Late
 		return
 	}
 	t.element = g.queue.PushBack(t)
 	g.bytes += t.bytes
+	g.further += t.further
 	if t.renews {
 		t.renewal = g.renewals.PushBack(t)
 	}
@@ -183,6 +197,7 @@ func (g *gate) remove(t *ticket, v Verdict) bool {
 	}
 	g.queue.Remove(t.element)
 	g.bytes -= t.bytes
+	g.further -= t.further
 	t.element = nil
 	if t.renewal != nil {
 		g.renewals.Remove(t.renewal)
@@ -194,6 +209,28 @@ func (g *gate) remove(t *ticket, v Verdict) bool {
 
 // leave frees a slot, and returns the tickets that this decides.
 func (g *gate) leave(now time.Time, s slot, how ending) (decided []*ticket) {
+	for range s.further {
+		g.end(now, slot{number: s.number, timeout: s.timeout}, how)
+	}
+	g.end(now, s, how)
+
+	for g.queue.Len() > 0 && g.window.open() {
+		t := g.nextTurn()
+		if g.hopeless(now, t) {
+			g.reject(now, t)
+		} else {
+			g.overtaken = t.element != g.queue.Front()
+			g.remove(t, Admitted)
+			t.slot = g.start(now, t.bytes, t.since, t.deadline)
+			t.slot = g.widen(now, t.slot, t.further)
+		}
+		decided = append(decided, t)
+	}
+	return append(decided, g.sweep(now)...)
+}
+
+// end takes one command out of the window.
+func (g *gate) end(now time.Time, s slot, how ending) {
 	w := &g.window
 	w.measure(now, how)
 	g.judge(now) // first, because an empty window knows no pace
@@ -202,19 +239,6 @@ func (g *gate) leave(now time.Time, s slot, how ending) (decided []*ticket) {
 		g.served = now
 		g.recent.served++
 	}
-
-	for g.queue.Len() > 0 && w.open() {
-		t := g.nextTurn()
-		if g.hopeless(now, t) {
-			g.reject(now, t)
-		} else {
-			g.overtaken = t.element != g.queue.Front()
-			g.remove(t, Admitted)
-			t.slot = g.start(now, t.bytes, t.since, t.deadline)
-		}
-		decided = append(decided, t)
-	}
-	return append(decided, g.sweep(now)...)
 }
 
 // nextTurn chooses a ticket from the queue, which is not empty. Renewals overtake on
@@ -245,7 +269,7 @@ func (g *gate) sweep(now time.Time) (decided []*ticket) {
 			g.reject(now, t)
 			decided = append(decided, t)
 		} else {
-			turn = turn.Add(g.window.pace)
+			turn = turn.Add(g.window.pace * time.Duration(1+t.further))
 		}
 	}
 	return decided
@@ -265,7 +289,7 @@ func (g *gate) hopeless(start time.Time, t *ticket) bool {
 func (g *gate) reject(now time.Time, t *ticket) {
 	g.remove(t, Late)
 	g.missed = max(g.missed, now.Sub(t.since))
-	g.recent.rejected++
+	g.recent.rejected += 1 + t.further
 }
 
 // flush defers all tickets.

@@ -60,6 +60,7 @@ type slot struct {
 	taken   bool
 	number  int // in the order of starts
 	bytes   int
+	further int           // see Size
 	timeout time.Duration // of the call, which may have waited for a part of it
 }
 

@@ -59,6 +59,8 @@ type Config struct {
 	Replica *rsm.Replica
 	// Runs gets the shared entries. The application of Replica must divide them with it.
 	Runs *shared.Table
+	// Shares means that the application asks for shared entries, so its speed is measured.
+	Shares bool
 	// SnapshotBytes and CommitDelay are as in replicated.Config.
 	SnapshotBytes int64
 	CommitDelay   time.Duration
@@ -83,7 +85,7 @@ type Config struct {
 }
 
 // Applier applies entries. Its own methods are for one goroutine, except for Look,
-// Snapshot, HasStopped and SawSharedEntry.
+// Snapshot, HasStopped, RunLength and SawSharedEntry.
 type Applier struct {
 	Queue
 	State
@@ -93,6 +95,7 @@ type Applier struct {
 	config Config
 	batch  batch
 	outbox outbox
+	speed  speed
 	// sawShared is for SawSharedEntry.
 	sawShared atomic.Bool
 	// resumed is nil except during Suspend. It is changed with the State's lock held.

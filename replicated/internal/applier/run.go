@@ -42,12 +42,7 @@ func (a *Applier) applyRun() error {
 	a.outbox.expect(b.requests[b.applied])
 
 	b.typed = typedresult.Now()
-	var failure error
-	if b.plain {
-		failure = a.applyOneByOne()
-	} else {
-		failure = a.applyTogether()
-	}
+	failure := a.applyMeasured()
 	// The results before a failure are valid.
 	if err := a.finishRun(); err != nil {
 		return err
@@ -59,6 +54,42 @@ func (a *Applier) applyRun() error {
 		a.settle()
 	}
 	return nil
+}
+
+// applyMeasured is applySome, and observes the speed of an application that shares entries.
+func (a *Applier) applyMeasured() error {
+	if !a.config.Shares {
+		return a.applySome()
+	}
+	b := &a.batch
+	from := b.applied
+	begun := a.rt.Now()
+	err := a.applySome()
+	if commands := a.executed(b.entries[from:b.applied]); commands > 0 {
+		a.speed.observe(commands, a.rt.Since(begun))
+	}
+	return err
+}
+
+// executed returns how many commands of applied entries the application has got.
+func (a *Applier) executed(entries []rsm.Logged) (commands int) {
+	for i := range entries {
+		e := &entries[i]
+		if together := a.config.Runs.Find(e.Index); together != nil {
+			commands += len(together.Results)
+		} else if e.Outcome.Seq != 0 && e.Outcome.Kind == rsm.Applied && !e.Outcome.Cached {
+			commands++
+		}
+	}
+	return commands
+}
+
+// applySome applies at least one more entry.
+func (a *Applier) applySome() error {
+	if a.batch.plain {
+		return a.applyOneByOne()
+	}
+	return a.applyTogether()
 }
 
 // applyOneByOne passes entries to a plain application. It calls the replica for

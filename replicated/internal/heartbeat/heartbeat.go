@@ -36,8 +36,8 @@ type Config struct {
 	DiskStalled func() bool
 	// Founders returns the initial members that the node knows.
 	Founders func() message.Founders
-	// Shares, unless it is nil, reports whether commands may share log entries.
-	Shares func() bool
+	// RunLength, unless it is nil, is as in session.Config.
+	RunLength func() int
 }
 
 // Sender sends the heartbeats of one node. It is safe for concurrent use.
@@ -51,13 +51,13 @@ func New(rt *sched.Scheduler, c Config) *Sender { return &Sender{rt: rt, config:
 
 // client is what one client has been sent.
 type client struct {
-	conn     *frame.Conn
-	hello    message.Hello
-	members  replog.Membership // of hello
-	founders message.Founders
-	queries  *Queries
-	running  message.Running
-	shares   bool
+	conn      *frame.Conn
+	hello     message.Hello
+	members   replog.Membership // of hello
+	founders  message.Founders
+	queries   *Queries
+	running   message.Running
+	runLength message.RunLength
 }
 
 // Run sends heartbeats to one client until ctx ends: at once after a change, and
@@ -120,10 +120,7 @@ func (s *Sender) update(ctx context.Context, c *client, v *view.View, due bool) 
 	if leader != "" && (due || c.founders == nil) {
 		s.sendFounders(ctx, c)
 	}
-	if !c.shares && s.config.Shares != nil && s.config.Shares() {
-		c.shares = true
-		c.conn.Post(ctx, message.SharesEntries)
-	}
+	s.sendRunLength(ctx, c)
 	return true
 }
 
@@ -161,6 +158,16 @@ func (s *Sender) sendRunning(ctx context.Context, c *client) {
 	}
 	c.running = running
 	c.conn.Post(ctx, running.Notification())
+}
+
+func (s *Sender) sendRunLength(ctx context.Context, c *client) {
+	if s.config.RunLength == nil {
+		return
+	}
+	if length := message.RunLength(s.config.RunLength()); length != c.runLength {
+		c.runLength = length
+		c.conn.Post(ctx, length.Notification())
+	}
 }
 
 func (s *Sender) sendFounders(ctx context.Context, c *client) {

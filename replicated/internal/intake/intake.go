@@ -31,6 +31,8 @@ type Config struct {
 	// Expired reports whether a session is known to have ended. Unless wait is set,
 	// it returns false instead of waiting for Apply.
 	Expired func(session uint64, wait bool) bool
+	// RunLength is applier.Applier.RunLength.
+	RunLength func() int
 	// Timeout is how long a large command waits for registrations in flight.
 	Timeout time.Duration
 	Stopped <-chan struct{}
@@ -74,7 +76,7 @@ func (in *Intake) Admit(b *proposal.Batch) {
 		}
 		return
 	}
-	permits := in.Gate.PassAll(len(entries), func(i int) int { return len(entries[i]) })
+	permits := in.Gate.PassUnits(len(entries), func(i int) admission.Size { return sizeOf(entries[i]) })
 	for from := 0; from < permits.Len(); from += in.config.MaxAppend {
 		to := min(from+in.config.MaxAppend, permits.Len())
 		in.submit(b, from, entries[from:to], permits.Part(from, to))
@@ -84,7 +86,7 @@ func (in *Intake) Admit(b *proposal.Batch) {
 		if i > 0 && !b.Deadlines[i].Equal(b.Deadlines[i-1]) { // so it is another call
 			group = admission.Group{}
 		}
-		b.Queued(i, in.Gate.WaitWith(&group, len(entries[i]), b.Deadlines[i], func(p admission.Permit, v admission.Verdict) {
+		b.Queued(i, in.Gate.WaitUnit(&group, sizeOf(entries[i]), b.Deadlines[i], func(p admission.Permit, v admission.Verdict) {
 			switch v {
 			case admission.Admitted:
 				in.submit(b, i, entries[i:i+1], p.Alone())
@@ -95,6 +97,11 @@ func (in *Intake) Admit(b *proposal.Batch) {
 			}
 		}))
 	}
+}
+
+// sizeOf returns what an entry takes at the gate.
+func sizeOf(entry string) admission.Size {
+	return admission.Size{Bytes: len(entry), Further: max(shared.Count(entry)-1, 0)}
 }
 
 // submit proposes the entries of b from offset on. They form a batch of their own,
@@ -108,11 +115,9 @@ func (in *Intake) submit(b *proposal.Batch, offset int, entries []string, permit
 			outcomes = []rsm.Outcome{o}
 		}
 		if permits.Len() > 0 {
-			// Entries that do not reach Apply, such as registrations, are too cheap to
-			// show the capacity.
 			in.Gate.LeaveAll(len(outcomes), func(i int) (admission.Permit, bool) {
-				permit := permits.At(first+i, len(entries[first+i]))
-				return permit, outcomes[i].Kind == rsm.Applied && !outcomes[i].Cached
+				size := sizeOf(entries[first+i])
+				return permits.OfUnit(first+i, size), in.showsCapacity(size, outcomes[i])
 			})
 		}
 		if len(entries) == 1 { // a request for one result of a run travels alone
@@ -121,6 +126,17 @@ func (in *Intake) submit(b *proposal.Batch, offset int, entries []string, permit
 		b.Settle(offset+first, outcomes...)
 	}
 	in.barrier.enter(part)
+}
+
+// showsCapacity reports whether the gate may learn from the latency of an entry.
+func (in *Intake) showsCapacity(size admission.Size, o rsm.Outcome) bool {
+	// Entries that do not reach Apply, such as registrations, are too cheap.
+	if o.Kind != rsm.Applied || o.Cached {
+		return false
+	}
+	// A run may have been formed before Apply became slow. Its commands have then queued
+	// behind each other, which the gate would take for the latency without a queue.
+	return size.Further == 0 || size.Further < 2*in.config.RunLength()
 }
 
 // isLarge reports whether a batch is a command that is held if its session has expired.

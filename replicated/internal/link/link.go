@@ -50,6 +50,7 @@ type Link struct {
 	active     atomic.Bool            // see TakeActivity
 	returning  atomic.Bool            // see returnPing
 	features   atomic.Uint32          // the route.Features of the node
+	runLength  atomic.Int32           // the last message.RunLength
 
 	mu      sync.Mutex
 	calls   map[machine.RequestID]chan rsm.Outcome
@@ -90,6 +91,10 @@ func (l *Link) Limits() rsm.Limits { return l.limits }
 
 // Features returns the message formats that the node has announced.
 func (l *Link) Features() route.Features { return route.Features(l.features.Load()) }
+
+// RunLength returns how many commands may share a log entry, or 0 if the node has not
+// allowed such entries.
+func (l *Link) RunLength() int { return int(l.runLength.Load()) }
 
 // Leader returns the leader's address in the last hello, or "".
 func (l *Link) Leader() string { return *l.leader.Load() }

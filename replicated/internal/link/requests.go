@@ -136,6 +136,10 @@ func (l *Link) Deliver(r message.Response) {
 		l.returnPing(r)
 		return
 	}
+	if length, ok := r.RunLength(); ok {
+		l.runLength.Store(int32(length))
+		return
+	}
 	if r.ID == 0 {
 		l.features.Or(uint32(r.Feature()))
 		return

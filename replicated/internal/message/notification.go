@@ -9,6 +9,7 @@ import (
 	"github.com/tenet-go/tenet/internal/wire"
 	"github.com/tenet-go/tenet/machine"
 	"github.com/tenet-go/tenet/replicated/internal/route"
+	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -40,8 +41,6 @@ var (
 	ReadsTraces = Response{Outcome: rsm.Outcome{Seq: kindTraces}}
 	// ReadsBatches announces that its sender understands a ForwardBatch.
 	ReadsBatches = Response{Outcome: rsm.Outcome{Seq: kindBatches}}
-	// SharesEntries notifies a client that its commands may share log entries.
-	SharesEntries = Response{Outcome: rsm.Outcome{Seq: kindShared}}
 	// PauseHellos notifies a node that a client needs no heartbeats until its next
 	// message. Nodes of release 20c9781 ignore it.
 	PauseHellos = Response{Outcome: rsm.Outcome{Seq: kindPause}}
@@ -69,8 +68,6 @@ func (r Response) Feature() route.Features {
 		return route.Traces
 	case ReadsBatches:
 		return route.Batches
-	case SharesEntries:
-		return route.SharedEntries
 	}
 	return 0
 }
@@ -90,6 +87,23 @@ func (r Response) Ping() (_ Ping, ok bool) {
 		return 0, false
 	}
 	return Ping(r.Outcome.Session), true
+}
+
+// RunLength is how many of a client's commands may share a log entry. It replaces the one
+// before. A client uses no shared entries on a connection until it has got one.
+type RunLength int
+
+// Notification returns the message that carries n to a client.
+func (n RunLength) Notification() Response {
+	return Response{Outcome: rsm.Outcome{Seq: kindShared, Session: uint64(n)}}
+}
+
+// RunLength returns the length that a notification carries, and whether it is of that kind.
+func (r Response) RunLength() (_ RunLength, ok bool) {
+	if r.ID != 0 || r.Outcome.Seq != kindShared {
+		return 0, false
+	}
+	return RunLength(min(r.Outcome.Session, shared.MaxCommands)), true
 }
 
 // Running has the queries of a client that a node's application is running, and that the

@@ -11,7 +11,6 @@ import (
 	"github.com/tenet-go/tenet/replicated/internal/link"
 	"github.com/tenet-go/tenet/replicated/internal/message"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
-	"github.com/tenet-go/tenet/replicated/internal/route"
 	"github.com/tenet-go/tenet/replicated/internal/session"
 	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
@@ -47,22 +46,19 @@ func (c *Client) open(limits rsm.Limits) error {
 			"restore a backup with other limits", limits.Outstanding, uint64(session.MaxOutstanding))
 	}
 	s := session.New(c.rt, session.Config{
-		Limits:  limits,
-		Base:    c.base,
-		Propose: c.propose,
-		Send:    c.send,
-		Shares:  c.shares,
-		Traced:  c.tracer.Records,
-		Closed:  c.Finder.Context().Done(),
-		Doubts:  c.doubts,
+		Limits:    limits,
+		Base:      c.base,
+		Propose:   c.propose,
+		Send:      c.send,
+		RunLength: func() int { return c.Finder.Current().RunLength() },
+		Traced:    c.tracer.Records,
+		Closed:    c.Finder.Context().Done(),
+		Doubts:    c.doubts,
 	})
 	s.Track()
 	c.session.Store(s)
 	return nil
 }
-
-// shares is session.Config.Shares.
-func (c *Client) shares() bool { return c.Finder.Current().Features()&route.SharedEntries != 0 }
 
 // send is session.Config.Send. The commands of a refused batch continue alone, in
 // propose.

@@ -40,7 +40,7 @@ func (r *record) add(index, hash uint64) bool {
 	}
 	if index <= r.last() {
 		old := r.get(index)
-		if hash == 0 || hash == old || resulthash.HasResult(old) {
+		if hash == 0 || hash == old || !resulthash.IsOnlySkips(old) {
 			return false
 		}
 		r.hashes[index-r.base-1] = hash

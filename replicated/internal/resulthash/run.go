@@ -96,6 +96,6 @@ func OnlySkips(hash uint64) uint64 {
 	return hash &^ (restBits | exactBit)
 }
 
-// IsOnlySkips reports whether a hash looks like a result of OnlySkips. So does one in
-// 65,536 other loose hashes.
+// IsOnlySkips reports whether a hash looks like a result of OnlySkips, and so has no
+// result to compare. That is also true for 0, and for one in 65,536 other loose hashes.
 func IsOnlySkips(hash uint64) bool { return hash == OnlySkips(hash) }

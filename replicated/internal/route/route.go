@@ -22,8 +22,6 @@ const (
 	Timeouts Features = 1 << iota
 	Traces
 	Batches
-	// SharedEntries is announced only to clients, once the whole cluster can apply those.
-	SharedEntries
 )
 
 // Config connects a Router to its node. The functions must not block.

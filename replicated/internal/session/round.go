@@ -52,7 +52,7 @@ func (s *Stream) drive(ctx context.Context) {
 func (s *Stream) continues(err error) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err != nil {
+	if err != nil && !s.interrupted {
 		s.fail(err)
 	}
 	if s.failure == nil && len(s.window.Items()) > 0 {
@@ -89,7 +89,8 @@ func (s *Stream) round(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	commands := s.nextCommands(b.shares())
+	maxRun := b.maxRun()
+	commands := s.nextCommands(maxRun > 0)
 	permits, err := b.admitPrefix(ctx, commands)
 	if err != nil {
 		return err
@@ -99,7 +100,7 @@ func (s *Stream) round(ctx context.Context) error {
 	s.sent = s.rt.Now()
 	before := s.applied // only the driver changes it
 	if !isLarge(commands[0]) {
-		s.flights = b.sendChain(commands)
+		s.flights = b.sendChain(commands, maxRun)
 		err = s.land(ctx)
 	}
 	if err == nil && s.applied == before {
@@ -129,9 +130,9 @@ func (b *Batcher) admitPrefix(ctx context.Context, commands []string) ([]admissi
 	return permits, nil
 }
 
-// sendChain sends the first commands as entries that follow each other, as far as the
-// session has numbers. The flights are protected.
-func (b *Batcher) sendChain(commands []string) (flights []flight) {
+// sendChain sends the first commands as entries that follow each other. It sends
+// none unless the session is open, and has room. The flights are protected.
+func (b *Batcher) sendChain(commands []string, maxRun int) (flights []flight) {
 	batch := new(proposal.Batch)
 	var doubts []*Doubt
 	batch.Receive = func(first int, outcomes []rsm.Outcome) {
@@ -148,7 +149,7 @@ func (b *Batcher) sendChain(commands []string) (flights []flight) {
 	var session, previous uint64
 	for len(commands) > 0 && len(flights) < proposal.MaxEntries {
 		// A simulation scales the window down, and would then never fill a second entry.
-		n := runLength(commands, b.rt.Scale(shared.MaxCommands))
+		n := runLength(commands, min(maxRun, b.rt.Scale(shared.MaxCommands)))
 		c := command{parts: commands[:n]}
 		if n == 1 && previous == 0 {
 			c = command{data: commands[0]} // which every release can read

@@ -28,9 +28,9 @@ type run struct {
 	index int
 }
 
-// divide returns runs of at most longest calls, which it may reorder.
-func divide(calls []*call, longest int, now time.Time) []run {
-	if longest == 1 || len(calls) == 1 {
+// divide returns runs of at most maxRun calls, or of one. It may reorder calls.
+func divide(calls []*call, maxRun int, now time.Time) []run {
+	if maxRun <= 1 || len(calls) == 1 {
 		runs := make([]run, len(calls))
 		for i := range calls {
 			runs[i] = newRun(calls[i:i+1], nil)
@@ -48,9 +48,9 @@ func divide(calls []*call, longest int, now time.Time) []run {
 	for i, c := range calls {
 		texts[i] = c.data
 	}
-	runs := make([]run, 0, len(calls)/longest+1)
+	runs := make([]run, 0, len(calls)/maxRun+1)
 	for len(calls) > 0 {
-		n := runLength(texts, longest)
+		n := runLength(texts, maxRun)
 		for byUrgency(calls[0], calls[n-1]) != 0 {
 			n--
 		}
@@ -61,10 +61,10 @@ func divide(calls []*call, longest int, now time.Time) []run {
 	return runs
 }
 
-// runLength returns how many of the first commands fit into one entry, from 1 to longest.
-func runLength(commands []string, longest int) int {
+// runLength returns how many of the first commands fit into one entry, at least one.
+func runLength(commands []string, maxRun int) int {
 	n := 0
-	for n < min(len(commands), longest) && len(commands[n]) < aloneBytes {
+	for n < min(len(commands), maxRun) && len(commands[n]) < aloneBytes {
 		n++
 	}
 	return max(n, 1)

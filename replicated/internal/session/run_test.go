@@ -25,7 +25,7 @@ type sharing struct {
 // newSharing returns a Batcher whose sender is blocked, so that further calls wait together.
 func newSharing() sharing {
 	s := sharing{manual: newManual(), retries: make(chan string, 100)}
-	s.config.Shares = func() bool { return true }
+	s.config.RunLength = func() int { return shared.MaxCommands }
 	s.config.Propose = func(_ context.Context, entry string, _ proposal.Priority) (rsm.Outcome, error) {
 		s.retries <- entry
 		return echoOf(entry), nil
@@ -82,37 +82,6 @@ func TestARunIsBoundedInCommandsAndBytes(t *testing.T) {
 	long := strings.Repeat("x", aloneBytes)
 	require.Equal(t, 2, runLength([]string{long[1:], "x", long}, shared.MaxCommands))
 	require.Equal(t, 1, runLength([]string{long, "x"}, shared.MaxCommands))
-}
-
-func TestOnlyAnOverloadKeepsSlowCommandsApart(t *testing.T) {
-	const slow, fast = admission.WindowSlack, time.Microsecond
-	for _, test := range []struct {
-		cost       time.Duration
-		overloaded bool
-		entries    []string
-	}{
-		{slow, true, []string{"a", "b", "c"}},
-		{slow / 2, true, []string{"a b", "c"}},
-		{fast, true, []string{"a b c"}},
-		{slow, false, []string{"a b c"}},
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			s := newSharing()
-			time.Sleep(test.cost) // virtual
-			echo(<-s.batches)
-			synctest.Wait()
-			if test.overloaded {
-				s.Gate.PassAll(window, func(int) int { return 1 })
-				s.Gate.WaitWith(nil, 1, time.Time{}, func(admission.Permit, admission.Verdict) {})
-			}
-
-			w := newCaller(0)
-			s.mu.Lock()
-			defer s.mu.Unlock()
-			_, b := s.seal([]*call{{data: "a", caller: w}, {data: "b", caller: w}, {data: "c", caller: w}}, true)
-			require.Equal(t, test.entries, commandsOf(b.Entries...))
-		})
-	}
 }
 
 func TestTheCallsOfARunThatIsNotAppliedContinueAlone(t *testing.T) {

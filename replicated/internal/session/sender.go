@@ -8,7 +8,6 @@ import (
 	"github.com/tenet-go/tenet/internal/deadline"
 	"github.com/tenet-go/tenet/internal/sched"
 	"github.com/tenet-go/tenet/replicated/internal/proposal"
-	"github.com/tenet-go/tenet/replicated/internal/shared"
 	"github.com/tenet-go/tenet/rsm"
 )
 
@@ -33,14 +32,14 @@ func (b *Batcher) startSender() {
 func (b *Batcher) send() {
 	b.rt.Yield() // so that callers which are ready to run join the first batch
 	for {
-		shares := b.shares() // before the lock, because it takes others
+		maxRun := b.maxRun()
 		b.mu.Lock()
 		if b.sending = b.due(); !b.sending {
 			b.mu.Unlock()
 			return
 		}
 		admitted, waiting := b.admit(b.take())
-		session, batch := b.seal(admitted, shares)
+		session, batch := b.seal(admitted, maxRun)
 		b.mu.Unlock()
 		for _, c := range waiting {
 			b.wait(c)
@@ -121,7 +120,7 @@ func (b *Batcher) decided(c *call, p admission.Permit, admitted bool) {
 
 // seal divides admitted calls into runs, and numbers those. It returns their batch, or
 // nil if all calls continue alone. mu is held.
-func (b *Batcher) seal(calls []*call, shares bool) (session uint64, _ *proposal.Batch) {
+func (b *Batcher) seal(calls []*call, maxRun int) (session uint64, _ *proposal.Batch) {
 	calls = slices.DeleteFunc(calls, func(c *call) bool {
 		alone := c.caller.traced || isLarge(c.data)
 		if alone {
@@ -129,11 +128,7 @@ func (b *Batcher) seal(calls []*call, shares bool) (session uint64, _ *proposal.
 		}
 		return alone
 	})
-	longest := 1
-	if shares && len(calls) > 1 {
-		longest = min(b.Gate.MaxTogether(), shared.MaxCommands)
-	}
-	runs := divide(calls, longest, b.rt.Now())
+	runs := divide(calls, maxRun, b.rt.Now())
 	batch := &proposal.Batch{
 		Entries:   make([]string, 0, len(runs)),
 		Deadlines: make([]time.Time, 0, len(runs)),

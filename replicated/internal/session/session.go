@@ -38,8 +38,9 @@ type Config struct {
 	// Send begins one attempt for commands of a session. Where Propose would wait for
 	// a leader or fail, it refuses the batch.
 	Send func(session uint64, b *proposal.Batch)
-	// Shares, unless it is nil, reports whether commands may share a log entry.
-	Shares func() bool
+	// RunLength, unless it is nil, returns how many commands may share a log entry. It
+	// returns 0 if the log must get no shared entries at all.
+	RunLength func() int
 	// Traced, unless it is nil, reports whether the context of a command must reach
 	// Propose.
 	Traced func(context.Context) bool
@@ -210,8 +211,13 @@ func (c *command) explain(err error) error {
 	return fmt.Errorf("%w; %w", err, proposal.Rejection(c.known))
 }
 
-// shares reports whether commands may share a log entry.
-func (s *Session) shares() bool { return s.config.Shares != nil && s.config.Shares() }
+// maxRun returns Config.RunLength, or 0. mu is not held, because that takes other locks.
+func (s *Session) maxRun() int {
+	if s.config.RunLength == nil {
+		return 0
+	}
+	return s.config.RunLength()
+}
 
 // encode returns the entry for an attempt. parts is as in command, and follows is as in
 // shared.Entry, but without the base.

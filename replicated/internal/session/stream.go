@@ -54,6 +54,8 @@ type Stream struct {
 	failure error
 	// stop interrupts the driver. It is nil unless that runs.
 	stop context.CancelFunc
+	// interrupted means that stop was called. The driver then knows only that it was canceled.
+	interrupted bool
 	// changed, unless it is nil, is closed when a command is applied or the driver ends.
 	changed chan struct{}
 
@@ -112,10 +114,10 @@ func (s *Stream) append(command string) (_ *Future, room <-chan struct{}, _ erro
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
-	case s.failure != nil:
-		return nil, nil, s.failure
 	case s.closed:
 		return nil, nil, ErrStreamClosed
+	case s.failure != nil:
+		return nil, nil, s.failure
 	case len(s.window.Items()) >= s.rt.Scale(StreamCommands) || s.bytes >= s.rt.Scale(StreamBytes):
 		return nil, s.nextChange(), nil
 	}
@@ -140,6 +142,7 @@ func (s *Stream) startDriver() error {
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	s.stop = stop
+	s.interrupted = false
 	s.rt.Go(func() {
 		defer s.config.End()
 		defer stop()
@@ -174,7 +177,9 @@ func (s *Stream) beginClose() {
 	s.closed = true
 	s.signal() // for a Submit that waits
 	if s.stop == nil && len(s.flights) > 0 {
-		_ = s.startDriver() // if the owner is closed, the commands stay in doubt
+		if err := s.startDriver(); err != nil {
+			s.fail(err) // the owner is closed, so the commands stay in doubt
+		}
 	}
 }
 
@@ -197,6 +202,7 @@ func (s *Stream) interrupt(cause error) {
 	defer s.mu.Unlock()
 	if s.stop != nil {
 		s.fail(cause)
+		s.interrupted = true
 		s.stop()
 	}
 }
@@ -246,13 +252,11 @@ func (s *Stream) errorOf(number uint64) error {
 // refusal returns the error for a command that a stream has not applied, and never will.
 func refusal(cause error) error { return GaveUp(rsm.NotApplied, cause) }
 
-// fail records why the stream ends. The first reason counts, because an interrupted
-// driver knows only that it was canceled. mu is held.
+// fail records why the stream ends. The last reason counts, so that the caller learns
+// whether another Close can help. mu is held.
 func (s *Stream) fail(err error) {
-	if s.failure == nil || errors.Is(err, ErrForgotten) {
-		// The outcome is that of one command. Each of the others gets its own.
-		s.failure = outcome.Cause(err)
-	}
+	// The outcome is that of one command. Each of the others gets its own.
+	s.failure = outcome.Cause(err)
 }
 
 // complete takes the result of the first command of the window. mu is held.

@@ -122,10 +122,10 @@ func Select(entry string, o rsm.Outcome) rsm.Outcome {
 
 // Count returns how many commands an entry has. Any other entry than a run counts as one.
 func Count(entry string) int {
-	e, _, ok := Decode(entry)
-	if !ok {
+	if !Is(entry) {
 		return 1
 	}
+	e, _, _ := Decode(entry) // a malformed one has no commands
 	var scratch [MaxCommands]string
 	commands, _ := Split(scratch[:0], e.Data)
 	return len(commands)

@@ -33,12 +33,12 @@ type Config struct {
 	Logger   *slog.Logger
 	Group    uint64
 
-	// Limits, Send, Shares, Traced and Doubts are as in session.Config.
-	Limits rsm.Limits
-	Send   func(*proposal.Batch)
-	Shares func() bool
-	Traced func(context.Context) bool
-	Doubts *session.Doubts
+	// Limits, Send, RunLength, Traced and Doubts are as in session.Config.
+	Limits    rsm.Limits
+	Send      func(*proposal.Batch)
+	RunLength func() int
+	Traced    func(context.Context) bool
+	Doubts    *session.Doubts
 
 	// SessionsBetween is that of the node's rsm.Replica. It fails if the node stops.
 	SessionsBetween func(from, to uint64) ([]uint64, error)
@@ -64,14 +64,14 @@ func New(rt *sched.Scheduler, number uint64, c Config) *Term {
 	t := &Term{rt: rt, config: c, number: number}
 	t.leading, t.endLeading = context.WithCancelCause(context.Background())
 	t.session = session.New(rt, session.Config{
-		Limits:  c.Limits,
-		Base:    openMark,
-		Propose: t.propose,
-		Send:    t.send,
-		Shares:  c.Shares,
-		Traced:  c.Traced,
-		Closed:  t.leading.Done(),
-		Doubts:  c.Doubts,
+		Limits:    c.Limits,
+		Base:      openMark,
+		Propose:   t.propose,
+		Send:      t.send,
+		RunLength: c.RunLength,
+		Traced:    c.Traced,
+		Closed:    t.leading.Done(),
+		Doubts:    c.Doubts,
 	})
 	return t
 }
