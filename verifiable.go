@@ -28,6 +28,10 @@ const sharedKVVersion = 1
 func (verifiableKV) ApplicationVersion() uint64   { return sharedKVVersion }
 func (verifiableKV) SharedEntriesVersion() uint64 { return sharedKVVersion }
 
+// ActivatedByHand implements private.ActivatedByHand. Programs open the store's data and
+// backups with state machines of their own, which would stop at a required version.
+func (verifiableKV) ActivatedByHand(private.Key) {}
+
 type verifiableLocks struct{ *lock.Service }
 
 func newVerifiableLocks(service *lock.Service) verifiableLocks {

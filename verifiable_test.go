@@ -108,8 +108,12 @@ func TestConcurrentPutsOfKVShareLogEntries(t *testing.T) {
 		s := runOne(t, services["kv"], disktest.New(1))
 		defer func() { require.NoError(t, s.Shutdown(background)) }()
 		store := s.Service.(*tenet.KV)
+		_, err := kv.In[int](store, "").Put(background, "a", -1)
+		require.NoError(t, err)
 		before, err := store.Node().Status()
 		require.NoError(t, err)
+		require.Zero(t, before.RequiredVersion, "any state machine with the store's service can open the data")
+		require.NoError(t, store.Node().Activate(background, 1))
 
 		revisions := make([]uint64, puts)
 		errs := make([]error, puts)

@@ -54,7 +54,8 @@ func (n *Node) newActivator() *appversion.Activator {
 	}
 	// Other applications cannot tell which version is active, and their released builds
 	// may rely on a rollback until the first DoVersion.
-	if rsm.LogViewOf(n.app) != nil || n.sharedSince != 0 {
+	_, byHand := n.app.(private.ActivatedByHand)
+	if rsm.LogViewOf(n.app) != nil || n.sharedSince != 0 && !byHand {
 		c.IsUnused = func() bool { return !n.used.Load() }
 	}
 	return appversion.NewActivator(c)

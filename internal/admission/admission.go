@@ -78,7 +78,15 @@ func (a *Controller) Rejected() uint64 { return a.rejected.Load() }
 // Permit is a slot and its gate, which Reset may have replaced since.
 type Permit struct {
 	slot
-	gate *gate
+	gate    *gate
+	tooLong bool
+}
+
+// TooLong marks the permit of a unit whose commands have queued behind each other. When it
+// leaves, the gate takes its latency for that of an overload, and not for the usual one.
+func (p Permit) TooLong() Permit {
+	p.tooLong = true
+	return p
 }
 
 // pass admits a command that does not have to wait.
@@ -88,7 +96,7 @@ func (a *Controller) pass(bytes int, deadline time.Time) (Permit, bool) {
 	defer a.mu.Unlock()
 	g := a.gate
 	s, ok := g.pass(now, bytes, deadline)
-	return Permit{s, g}, ok
+	return Permit{slot: s, gate: g}, ok
 }
 
 // Size is that of a unit that passes a gate: one command, or several that share a log
@@ -150,7 +158,7 @@ func (a *Controller) PassUnits(n int, sizeOf func(i int) Size) Permits {
 		}
 		s = a.gate.widen(now, s, size.Further)
 		if i == 0 {
-			permits.first = Permit{s, a.gate}
+			permits.first = Permit{slot: s, gate: a.gate}
 		}
 		permits.count++
 	}
@@ -178,7 +186,7 @@ func (a *Controller) WaitUnit(group *Group, size Size, deadline time.Time, decid
 	a.mu.Lock()
 	g := a.gate
 	bytes := size.Bytes
-	t := &ticket{bytes: bytes, further: size.Further, deadline: deadline, follows: group != nil && group.queued, decided: func(s slot, v Verdict) { decided(Permit{s, g}, v) }}
+	t := &ticket{bytes: bytes, further: size.Further, deadline: deadline, follows: group != nil && group.queued, decided: func(s slot, v Verdict) { decided(Permit{slot: s, gate: g}, v) }}
 	t.renews = group != nil && group.Renews
 	var ok bool
 	switch t.slot, ok = g.pass(now, bytes, deadline); {
@@ -245,6 +253,9 @@ func (a *Controller) LeaveAll(n int, command func(i int) (_ Permit, ok bool)) {
 		p, ok := command(i)
 		if !ok {
 			return p, skipped
+		}
+		if p.tooLong {
+			return p, expired
 		}
 		return p, served
 	})

@@ -69,7 +69,8 @@ func TestBurstsOfManyClientsAreShedWithSharedEntries(t *testing.T) {
 				possible := int64(length / cost)
 				t.Logf("%d of %d possible commands succeeded, and %d outcomes are unknown", succeeded.Load(), possible, unknown.Load())
 				require.Greater(t, succeeded.Load(), possible*8/10, "goodput")
-				require.Less(t, unknown.Load(), possible/4, "calls with an unknown outcome")
+				// The clients learn only with their next heartbeat that Apply has become slow.
+				require.Less(t, unknown.Load(), int64(10*burst), "calls with an unknown outcome")
 			})
 		})
 	}

@@ -115,9 +115,11 @@ func (in *Intake) submit(b *proposal.Batch, offset int, entries []string, permit
 			outcomes = []rsm.Outcome{o}
 		}
 		if permits.Len() > 0 {
+			// Entries that do not reach Apply, such as registrations, are too cheap to
+			// show the capacity.
 			in.Gate.LeaveAll(len(outcomes), func(i int) (admission.Permit, bool) {
-				size := sizeOf(entries[first+i])
-				return permits.OfUnit(first+i, size), in.showsCapacity(size, outcomes[i])
+				permit := in.permitOf(permits, first+i, entries[first+i])
+				return permit, outcomes[i].Kind == rsm.Applied && !outcomes[i].Cached
 			})
 		}
 		if len(entries) == 1 { // a request for one result of a run travels alone
@@ -128,15 +130,15 @@ func (in *Intake) submit(b *proposal.Batch, offset int, entries []string, permit
 	in.barrier.enter(part)
 }
 
-// showsCapacity reports whether the gate may learn from the latency of an entry.
-func (in *Intake) showsCapacity(size admission.Size, o rsm.Outcome) bool {
-	// Entries that do not reach Apply, such as registrations, are too cheap.
-	if o.Kind != rsm.Applied || o.Cached {
-		return false
+// permitOf returns the permit of an entry that has its outcome.
+func (in *Intake) permitOf(permits admission.Permits, i int, entry string) admission.Permit {
+	size := sizeOf(entry)
+	permit := permits.OfUnit(i, size)
+	// A run may have been formed before Apply became slow.
+	if size.Further > 0 && size.Further >= 2*in.config.RunLength() {
+		return permit.TooLong()
 	}
-	// A run may have been formed before Apply became slow. Its commands have then queued
-	// behind each other, which the gate would take for the latency without a queue.
-	return size.Further == 0 || size.Further < 2*in.config.RunLength()
+	return permit
 }
 
 // isLarge reports whether a batch is a command that is held if its session has expired.
