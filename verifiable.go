@@ -28,7 +28,7 @@ const sharedKVVersion = 1
 func (verifiableKV) ApplicationVersion() uint64   { return sharedKVVersion }
 func (verifiableKV) SharedEntriesVersion() uint64 { return sharedKVVersion }
 
-// ActivatedByHand implements private.ActivatedByHand. Programs open the store's data and
+// ActivatedByHand keeps a new cluster at version 0. Programs open the store's data and
 // backups with state machines of their own, which would stop at a required version.
 func (verifiableKV) ActivatedByHand(private.Key) {}
 

@@ -43,6 +43,10 @@ func activationError(version uint64, err error) error {
 	return fmt.Errorf("replicated: version %d may or may not be active, so activate it again: %w", version, err)
 }
 
+// activatedByHand is a state machine of Tenet whose new clusters begin with version 0,
+// although it shares entries.
+type activatedByHand interface{ ActivatedByHand(private.Key) }
+
 func (n *Node) newActivator() *appversion.Activator {
 	c := appversion.ActivatorConfig{
 		GroupID: n.number,
@@ -54,7 +58,7 @@ func (n *Node) newActivator() *appversion.Activator {
 	}
 	// Other applications cannot tell which version is active, and their released builds
 	// may rely on a rollback until the first DoVersion.
-	_, byHand := n.app.(private.ActivatedByHand)
+	_, byHand := n.app.(activatedByHand)
 	if rsm.LogViewOf(n.app) != nil || n.sharedSince != 0 && !byHand {
 		c.IsUnused = func() bool { return !n.used.Load() }
 	}

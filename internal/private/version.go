@@ -35,7 +35,3 @@ func SharedEntriesVersionOf(app any) uint64 {
 	}
 	return 0
 }
-
-// ActivatedByHand is a state machine of Tenet whose new clusters begin with version 0,
-// although it shares entries.
-type ActivatedByHand interface{ ActivatedByHand(Key) }

@@ -141,6 +141,22 @@ func TestALostRunIsRetriedOnceAndWhole(t *testing.T) {
 	})
 }
 
+func TestACallerThatLeavesTheRetryOfARunHoldsReads(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSharing()
+		s.config.Propose = func(context.Context, string, proposal.Priority) (rsm.Outcome, error) {
+			return rsm.Outcome{Kind: rsm.Unknown}, nil
+		}
+		responses := s.start(time.Minute, "a", "b")
+		s.next().Abandon()
+		synctest.Wait()
+		require.False(t, s.config.Doubts.Pending(), "no caller has left yet")
+
+		require.ErrorIs(t, (<-responses).err, rsm.ErrUnknown)
+		require.True(t, s.config.Doubts.Pending())
+	})
+}
+
 func TestOnlyTheLastCallerWithdrawsARun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSharing()
