@@ -51,6 +51,7 @@ func (t *trial) overload() {
 	defer t.undisturbed()()
 	t.demandService(service.Available)
 	t.pause()
+	t.awaitPreferredLeader()
 	c, load := t.anyClient(), t.work.Probes()[0]
 	limit, cost, what := &t.bottleneck.perStep, int64(callCost)*int64(max(load.Weight, 1)), "the application"
 	if !t.bottleneck.computes.Load() {
@@ -96,6 +97,16 @@ func (t *trial) overload() {
 	if t.run.Setting("tuning") != "drawn" {
 		t.demandNoRefusal(c, load, limit, max(sustained, 1))
 	}
+}
+
+// awaitPreferredLeader lets leadership move before the load is measured. A move during the
+// measurement would change the client's round trip, and so what it can sustain.
+func (t *trial) awaitPreferredLeader() {
+	if t.run.Settings["priorities"] != "on" { // most services have no such setting
+		return
+	}
+	// Each of two higher priorities takes over after ten election timeouts.
+	t.Sleep(25 * t.run.Election())
 }
 
 // onsetOf returns how long an overload may last before its goodput counts.
