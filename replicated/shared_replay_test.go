@@ -207,7 +207,7 @@ func TestAPanicNamesOneCommandOfASharedEntry(t *testing.T) {
 		require.Len(t, log.Entries, 3)
 		culprit := log.Entries[p.Part-1]
 		require.Equal(t, p.Part, culprit.Part)
-		require.Equal(t, tracedJob, string(culprit.Data))
+		require.JSONEq(t, tracedJob, string(culprit.Data))
 
 		b.start(id, &skipping{index: p.Index, command: string(culprit.Data)})
 		b.allServe(3)

@@ -64,15 +64,15 @@ func allocationsFor(t *testing.T, list ...string) float64 {
 
 func TestLongStringsHaveTheirOwnMemory(t *testing.T) {
 	short, long := strings.Repeat("s", 20), strings.Repeat("l", LongString)
-	require.EqualValues(t, 1, allocationsFor(t, short, long[1:], short))
-	require.EqualValues(t, 2, allocationsFor(t, short, long, short), "a shared copy, and the long string")
-	require.EqualValues(t, 3, allocationsFor(t, long, long, long), "no shared copy")
+	require.InDelta(t, 1, allocationsFor(t, short, long[1:], short), 0)
+	require.InDelta(t, 2, allocationsFor(t, short, long, short), 0, "a shared copy, and the long string")
+	require.InDelta(t, 3, allocationsFor(t, long, long, long), 0, "no shared copy")
 
 	b := AppendString(AppendString(nil, short), long)
 	require.Zero(t, testing.AllocsPerRun(10, func() {
 		r := InPlace(b)
 		r.ShareShortStrings(2)
-		kept = r.String("a")
+		_ = r.String("a")
 		kept = r.String("b")
 	}))
 }
