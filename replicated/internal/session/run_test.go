@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -161,14 +162,11 @@ func TestOnlyTheLastCallerWithdrawsARun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSharing()
 		first, last := s.start(100*time.Second, "a"), s.start(110*time.Second, "b", "c")
-		withdrawals := 0
-		s.next().Queued(0, func() bool {
-			withdrawals++
-			return withdrawals == 1
-		})
+		var withdrawals atomic.Int64
+		s.next().Queued(0, func() bool { return withdrawals.Add(1) == 1 })
 
 		require.ErrorIs(t, (<-first).err, rsm.ErrUnknown)
-		require.Zero(t, withdrawals)
+		require.Zero(t, withdrawals.Load())
 		require.ErrorIs(t, (<-last).err, rsm.ErrNotApplied)
 		require.ErrorIs(t, (<-last).err, rsm.ErrNotApplied)
 	})
