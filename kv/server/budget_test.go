@@ -168,7 +168,7 @@ func TestTheSmallestBudgetServesRangesAndLaggingWatchers(t *testing.T) {
 func TestABufferThatIsNeverFreedIsReleased(t *testing.T) {
 	b := newBudget(DefaultClientMemory, slog.Default())
 	h := &hold{budget: b, conn: b.track(nil)}
-	must(h.encode(&pb.WatchResponse{}, 1))
+	must(h.encode(&pb.WatchResponse{}))
 	require.Eventually(t, func() bool {
 		runtime.GC()
 		h.lock()

@@ -53,7 +53,7 @@ func (c codec) Marshal(v any) (mem.BufferSlice, error) {
 	}
 	h := attached.(*hold)
 	defer h.release()
-	buffer, err := h.encode(v.(proto.Message), 1)
+	buffer, err := h.encode(v.(proto.Message))
 	return append(h.fields, buffer), err // gRPC frees them in this order
 }
 
@@ -103,14 +103,13 @@ const (
 	queuedCost, maxQueued = 256, 1024
 )
 
-// encode encodes m into a buffer that takes its part of the reservation along,
-// and that the given number of messages will share.
-func (h *hold) encode(m proto.Message, messages int) (mem.Buffer, error) {
+// encode encodes m into a buffer that takes its part of the reservation along.
+func (h *hold) encode(m proto.Message) (mem.Buffer, error) {
 	data, err := marshal(m)
 	if err != nil {
 		return nil, err
 	}
-	return h.buffer(data, messages), nil
+	return h.buffer(data, 1), nil
 }
 
 // marshal encodes m for hold.buffer.
@@ -119,8 +118,8 @@ func marshal(m proto.Message) ([]byte, error) {
 	return proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(room, m)
 }
 
-// buffer is encode for a result of marshal. Nothing modifies data, so several
-// buffers may have the same.
+// buffer is encode for a result of marshal, which the given number of messages
+// will share. Nothing modifies data, so several buffers may have the same.
 func (h *hold) buffer(data []byte, messages int) mem.Buffer {
 	fields := 0
 	if h.fields != nil {
@@ -140,7 +139,7 @@ func (h *hold) buffer(data []byte, messages int) mem.Buffer {
 
 // send sends one message of a stream, and releases h.
 func (h *hold) send(stream grpc.ServerStream, m proto.Message) error {
-	buffer, err := h.encode(m, 1)
+	buffer, err := h.encode(m)
 	if h.release(); err != nil {
 		return err
 	}

@@ -198,7 +198,7 @@ func (s keys) streamSorted(r *pb.RangeRequest, get kv.Op, stream pb.KV_RangeStre
 		if pairs = pairs[n:]; len(pairs) == 0 {
 			part.Header, part.More, part.Count = s.header(revision), more, int64(read.Count)
 		}
-		buffer, err := h.encode(&pb.RangeStreamResponse{RangeResponse: part}, 1)
+		buffer, err := h.encode(&pb.RangeStreamResponse{RangeResponse: part})
 		if err != nil {
 			return err
 		}
