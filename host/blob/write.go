@@ -39,7 +39,8 @@ type Writer struct {
 	// syncEvery is syncBytes or rareSyncBytes.
 	syncEvery int
 	// writeBack is nil if the file has none. writtenBack is where the last one ended.
-	writeBack   writeBack
+	// It is a pointer, because a function would keep a Writer from being comparable.
+	writeBack   *writeBack
 	writtenBack int64
 }
 
@@ -56,7 +57,7 @@ func (s *Store) Create() (*Writer, error) {
 	}
 	w := &Writer{store: s, name: name, file: file, hash: sha256.New(), syncEvery: syncBytes}
 	if back := writeBackOf(file); back != nil {
-		w.writeBack = back
+		w.writeBack = &back
 		w.syncEvery = rareSyncBytes
 	}
 	return w, nil
@@ -93,7 +94,7 @@ func (w *Writer) writeBackSteps() error {
 		return nil
 	}
 	w.writtenBack = end
-	return w.writeBack(begin, end-begin)
+	return (*w.writeBack)(begin, end-begin)
 }
 
 // Commit makes the blob durable and gives it its name. The blob stays until

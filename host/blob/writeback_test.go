@@ -40,10 +40,10 @@ func TestOnlyCompleteStepsAreWrittenBack(t *testing.T) {
 	const step = writeBackBytes
 	w := createOnDisk(t)
 	var ranges [][2]int64
-	w.writeBack = func(offset, length int64) error {
+	w.writeBack = new(writeBack(func(offset, length int64) error {
 		ranges = append(ranges, [2]int64{offset, length})
 		return nil
-	}
+	}))
 	for _, size := range []int{step - 1, 2, 10, 2 * step} {
 		_, err := w.Write(make([]byte, size))
 		require.NoError(t, err)
@@ -54,7 +54,7 @@ func TestOnlyCompleteStepsAreWrittenBack(t *testing.T) {
 // The kernel reports a failed write only once, so the sync in Commit would succeed.
 func TestABlobWhoseWriteBackFailedIsNotCommitted(t *testing.T) {
 	w := createOnDisk(t)
-	w.writeBack = func(int64, int64) error { return syscall.EIO }
+	w.writeBack = new(writeBack(func(int64, int64) error { return syscall.EIO }))
 	_, err := w.Write(make([]byte, writeBackBytes))
 	require.ErrorIs(t, err, syscall.EIO)
 	_, err = w.Commit(1)
