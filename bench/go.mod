@@ -38,7 +38,7 @@ require (
 	github.com/pingcap/log v1.1.1-0.20221015072633-39906604fb81
 	github.com/redis/go-redis/v9 v9.24.1
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270105123108-6e53fd1cd3b5
+	github.com/tenet-go/tenet v0.0.0-20270105131550-0d2ab129d16c
 	github.com/tenet-go/tenet/compat/raft v0.0.0-00010101000000-000000000000
 	github.com/tenet-go/tenet/examples/ledger v0.0.0-00010101000000-000000000000
 	github.com/tenet-go/tenet/kv/server v0.0.0-00010101000000-000000000000

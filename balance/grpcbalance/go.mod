@@ -4,7 +4,7 @@ go 1.26.0
 
 require (
 	github.com/stretchr/testify v1.12.1
-	github.com/tenet-go/tenet v0.0.0-20270105123108-6e53fd1cd3b5
+	github.com/tenet-go/tenet v0.0.0-20270105131550-0d2ab129d16c
 	google.golang.org/grpc v1.83.2
 	google.golang.org/protobuf v1.36.12
 )
