@@ -23,7 +23,7 @@ func createOnDisk(t *testing.T) *Writer {
 
 func TestLinuxWritesBackInsteadOfMostSyncs(t *testing.T) {
 	if runtime.GOOS != "linux" || runtime.GOARCH == "arm" {
-		t.Skip("no sync_file_range")
+		t.Skip("sync_file_range is not available: run this on Linux, outside a sandbox that refuses it")
 	}
 	w := createOnDisk(t)
 	_, err := w.Write(make([]byte, syncBytes))

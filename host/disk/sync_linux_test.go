@@ -20,7 +20,7 @@ func TestAllocateTakesTheSpace(t *testing.T) {
 	defer func() { require.NoError(t, created.Close()) }()
 	err = created.(*file).Allocate(private.Key{}, size)
 	if errors.Is(err, errors.ErrUnsupported) {
-		t.Skip("the file system cannot allocate")
+		t.Skip("the file system has no fallocate: set TMPDIR to a directory on ext4, XFS or tmpfs")
 	}
 	require.NoError(t, err)
 
