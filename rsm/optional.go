@@ -103,8 +103,9 @@ type Versioned interface {
 }
 
 // EntrySharer is a [Versioned] application whose commands need no log index of their
-// own. Commands that wait together may then share one entry, which is much faster. The
-// application still gets them one at a time, in order, but with the same index.
+// own. Commands that wait together may then share one entry, which raises the rate of
+// small commands. The application still gets them one at a time, in order, but with the
+// same index.
 type EntrySharer interface {
 	Versioned
 	// SharedEntriesVersion returns the first version of the application that has had

@@ -3,7 +3,7 @@
 //
 // A run is a layer above the sessions. For package rsm it is one command, with one
 // sequence number and one stored result, and so is applied exactly once as a whole. A
-// [Table] divides it on its way to the application, and joins the results.
+// [Table] passes its commands to the application, and joins their results.
 package shared
 
 import (
