@@ -34,6 +34,7 @@ const (
 	Limited      Rule = "limited"       // a rate limit applies
 	NotIdle      Rule = "not idle"      // one replica is kept or started
 	Bounded      Rule = "bounded"       // Min or Max
+	Blocked      Rule = "blocked"       // a Loop postpones a scale-down; Decide never returns it
 )
 
 // Decide returns the desired replica count at the time now. It ignores samples
@@ -67,7 +68,7 @@ func (p Policy) DecideWith(now time.Time, history History, forecast func(History
 	switch {
 	case len(h) == 0:
 		d.set(current, NoData, "all samples are in the future")
-	case !h.latest().known():
+	case !h.latest().hasLoad():
 		d.set(current, NoData, "no ready replica has reported its load")
 	default:
 		p.follow(&d, h.latest())
@@ -116,7 +117,7 @@ func amount(load float64) string {
 	return strconv.FormatFloat(load, 'g', 3, 64)
 }
 
-// recommend returns the replica count that a sample with a known load needs.
+// recommend returns the replica count that a sample with a load needs.
 // Missing data is assumed to oppose a change: when scaling up, starting and
 // silent replicas count as idle; when scaling down, silent ones count as being
 // at the target or at their request.
@@ -150,7 +151,7 @@ func (p *Policy) stabilize(d *Decision, h History) {
 	switch {
 	case n > current:
 		for _, s := range h.window(p.Up.Window) {
-			if s.known() {
+			if s.hasLoad() {
 				n = min(n, max(p.recommend(&s), current))
 			}
 		}
@@ -159,7 +160,7 @@ func (p *Policy) stabilize(d *Decision, h History) {
 		}
 	case n < current:
 		for _, s := range h.window(p.Down.Window) {
-			if s.known() {
+			if s.hasLoad() {
 				n = max(n, min(p.recommend(&s), current))
 			}
 		}

@@ -1,5 +1,5 @@
-// Package scale is an autoscaling policy, for applications. It decides how many
-// replicas a service needs, and explains each decision.
+// Package scale is an autoscaler, for applications. It decides how many replicas
+// a service needs, explains each decision, and can execute it.
 //
 // Record a sample of the load at regular times, and ask for a decision:
 //
@@ -22,13 +22,14 @@
 // scaler that stores its samples can therefore restart at any time, and any
 // decision can be reproduced.
 //
-// The caller collects the metrics and starts the replicas. Package
-// [github.com/tenet-go/tenet/scale/simulate] replays a recorded load.
+// A [Loop] acts on the decisions: it samples the load, and starts, drains and
+// stops replicas. Package [github.com/tenet-go/tenet/scale/simulate] replays a
+// recorded load.
 //
 // # Rules
 //
 // The rules apply in this order, here with the defaults of [New]. The first
-// four and the rate limits are those of the HPA.
+// three, stabilization and the rate limits are those of the HPA.
 //
 //   - Load: divide the load by the target, and round up.
 //   - Tolerance: make no change while the load per replica is within 10% of the
@@ -36,6 +37,8 @@
 //   - Missing and starting replicas: when scaling up, both count as idle. When
 //     scaling down, starting replicas are ignored, and those without a metric
 //     count as being at the target, or at [Policy.Request] if that is higher.
+//   - No ready replica: load that arrives while no replica reports scales up like
+//     any other, and never down. The replicas that are starting count toward it.
 //   - Stabilization: make the smallest change that any sample in the window
 //     recommends. The window is 0 for scaling up, and 5 minutes for scaling
 //     down.

@@ -16,8 +16,10 @@ type Sample struct {
 	Starting, Missing int
 	// Load is the sum of the metric over the replicas that are neither Starting
 	// nor Missing. The metric may be, for example, requests per second or CPU
-	// cores. With zero replicas, it is the load that is waiting to be served. A
-	// negative, infinite or NaN load counts as unknown, like a missed sample.
+	// cores. If no replica reports, it is the load that arrives for the service,
+	// as measured in front of it. While there are replicas, such a load can only
+	// add more. A negative, infinite or NaN load counts as unknown, like a missed
+	// sample.
 	Load float64
 }
 
@@ -25,6 +27,14 @@ type Sample struct {
 func (s *Sample) known() bool {
 	return s.Load >= 0 && finite(s.Load) && s.Starting >= 0 && s.Missing >= 0 && s.Starting <= s.Replicas &&
 		(s.Missing < s.Replicas-s.Starting || s.Replicas == 0 && s.Missing == 0)
+}
+
+// hasLoad reports whether the sample can justify a scale-up. Unlike known, it
+// also holds if no replica reports but load arrives: overload is a common reason
+// why none is ready. A load of 0 is then only a sum over no replicas.
+func (s *Sample) hasLoad() bool {
+	counted := s.Starting >= 0 && s.Missing >= 0 && s.Starting <= s.Replicas && s.Missing <= s.Replicas-s.Starting
+	return s.known() || counted && s.Load > 0 && finite(s.Load)
 }
 
 // whole reports whether the sample has all of the load.
@@ -38,14 +48,18 @@ func (p Policy) Trim(h History) History {
 	if len(h) == 0 {
 		return h
 	}
-	reach := max(p.Up.reach(), p.Down.reach(), p.Idle, p.StartTimeout, p.Predict.reach())
-	kept := h.around(reach)
+	kept := h.around(p.reach())
 	if kept[0].known() {
 		return kept
 	}
 	// An earlier sample may bridge the gap at the beginning of a window.
 	earlier := h[:len(h)-len(kept)+1]
 	return h[len(earlier)-len(earlier.around(p.MaxAge)):]
+}
+
+// reach returns how far a decision looks back.
+func (p *Policy) reach() time.Duration {
+	return max(p.Up.reach(), p.Down.reach(), p.Idle, p.StartTimeout, p.Predict.reach())
 }
 
 func (r *Rules) reach() time.Duration {

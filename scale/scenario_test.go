@@ -108,3 +108,34 @@ func TestFailedScrapesAreAGapBeyondMaxAge(t *testing.T) {
 	require.Equal(t, ShortHistory, l.Rule)
 	require.Equal(t, 1, l.run(tick, Sample{Load: 100}))
 }
+
+func TestOverloadAddsReplicasWhileNoneIsReady(t *testing.T) {
+	for name, ready := range map[string]int{"none is ready": 0, "the ready ones are silent": 2} {
+		l := settled()
+		overload := func(d time.Duration, load float64) int {
+			for range d / tick {
+				l.run(tick, Sample{Load: load, Starting: l.Replicas - ready, Missing: ready})
+			}
+			return l.Replicas
+		}
+		require.Equal(t, 20, overload(tick, 5000), "%s: the rate limit applies", name)
+		require.Equal(t, 50, overload(time.Hour, 5000), "%s: starting replicas count", name)
+		require.Equal(t, 50, overload(time.Hour, 100), "%s: no replica confirms the low load", name)
+		require.Equal(t, 50, overload(time.Hour, 0), name)
+		require.Equal(t, NoData, l.Rule, name)
+
+		l.Up.Window = time.Minute
+		overload(time.Minute, 100)
+		require.Equal(t, 50, overload(time.Minute-tick, 8000), "%s: the window applies", name)
+		require.Equal(t, 80, overload(tick, 8000), name)
+	}
+}
+
+// MaxAge bridges one sample without a ready replica, but its load is not forgotten.
+func TestAPeakWithoutAReadyReplicaBlocksScalingDown(t *testing.T) {
+	l := settled()
+	l.run(4*time.Minute, Sample{Load: 100})
+	l.run(tick, Sample{Load: 1000, Starting: 10})
+	require.Equal(t, 10, l.run(l.Down.Window-tick, Sample{Load: 100}))
+	require.Equal(t, 1, l.run(tick, Sample{Load: 100}))
+}

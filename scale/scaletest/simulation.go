@@ -104,11 +104,10 @@ func (w *watched) Decide(now time.Time, all scale.History) scale.Decision {
 func (w *watched) judge(h scale.History, n int) string {
 	s, window := h[len(h)-1], int(w.policy.Down.Window/every)
 	highest := min(max(2*s.Replicas, s.Replicas+4), mostReplicas)
-	reported := s.Replicas == 0 || s.Replicas > s.Starting+s.Missing
 	switch {
 	case n > highest:
 		return "exceeds the maximum or the rate limit"
-	case reported && s.Load > 1.11*w.policy.Target*float64(s.Replicas) && n < min(w.needed(s), highest):
+	case s.Load > 1.11*w.policy.Target*float64(s.Replicas) && n < min(w.needed(s), highest):
 		return "does not follow a rise of the load"
 	case n >= s.Replicas:
 		return ""

@@ -33,19 +33,21 @@ Samples == {s \in [replicas : {replicas}, starting : 0..Unsure, missing : 0..Uns
                 s.starting + s.missing <= Min({Unsure, replicas})}
 
 Known(s) == s.replicas = 0 \/ s.starting + s.missing < s.replicas
+\* Load that arrives while no replica reports can cause a rise, but never a fall.
+HasLoad(s) == Known(s) \/ s.load > 0
 Needed(load) == (load + 1) \div 2
 
 \* What is not known speaks against a change.
 Recommended(s) ==
     LET most == s.load + 2 * s.missing IN
-    IF ~Known(s) THEN s.replicas
+    IF ~HasLoad(s) THEN s.replicas
     ELSE IF 100 * s.load > 2 * s.replicas * (100 + Tolerance) THEN Needed(s.load)
     ELSE IF 100 * most < 2 * (s.replicas - s.starting) * (100 - Tolerance) THEN Needed(most)
     ELSE s.replicas
 
 Window(h, ticks) == {i \in 1..ticks : h[i] # Gap}
 \* An earlier sample without a load counts as a gap. Decision handles the latest one.
-Measured(h, ticks) == {i \in 1..ticks : i = 1 \/ Known(h[i])}
+Measured(h, ticks) == {i \in 1..ticks : i = 1 \/ HasLoad(h[i])}
 Covers(h, ticks) == \A i \in 1..ticks + 1 : Known(h[i])
 Rose(h, ticks) == \E i, j \in Window(h, ticks) : i < j /\ h[i].replicas > h[j].replicas
 
@@ -69,7 +71,7 @@ SeenIdle(h) == Covers(h, Idle) /\ \A i \in 1..Idle : Known(h[i]) /\ h[i].load = 
 Awake(h) == IF h[1].load > 0 \/ (replicas > 0 /\ ~SeenIdle(h)) THEN 1 ELSE 0
 
 Decision(h, limited) ==
-    IF ~Known(h[1]) THEN replicas
+    IF ~HasLoad(h[1]) THEN replicas
     ELSE Min({Most, Max({Least, Awake(h), limited})})
 
 -----------------------------------------------------------------------------
@@ -125,6 +127,14 @@ SafeFall == Fell => \A i \in 1..DownWindow :
 \* a load, or only restores what there was.
 NeededRise == past[1] # Gap /\ replicas > Max({1, past[1].replicas}) =>
     \A i \in Measured(past, UpWindow) : replicas <= Max({Needed(past[i].load), past[i].replicas})
+
+\* Overload throughout the window adds replicas, whether or not any is ready, unless
+\* the maximum or an earlier rise in the period forbids that.
+RisesUnderLoad ==
+    LET n == past[1].replicas IN
+    (/\ \A i \in 1..UpWindow : past[i].replicas = n /\ 100 * past[i].load > 2 * n * (100 + Tolerance)
+     /\ \A i \in Window(past, Period) : past[i].replicas >= n
+     /\ n \in 0..Most - 1) => replicas > n
 
 \* As in the HPA, a change is measured from the beginning of the period.
 RateLimit == past[1] # Gap /\ past[Period] # Gap =>
