@@ -75,6 +75,8 @@ var importFixtures = []fixture{
 	{protocolImports, "the host", one("balance/choose/a.go", importing("choose", "~/host")), []string{"balance/choose/a.go:3"}},
 	{protocolImports, "the host, to join the protocol to it", one("detector/group/a.go", importing("group", "~/host", "~/detector")), nil},
 	{protocolImports, "a third-party module", one("scale/a.go", importing("scale", "example.com/x")), []string{"a third-party module"}},
+	{protocolImports, "the store, from the scaler's loop", one("scale/loop_store.go", importing("scale", "~/kv")), nil},
+	{protocolImports, "the store, from the scaler's policy", one("scale/decide.go", importing("scale", "~/kv")), []string{"scale/decide.go:3"}},
 	{protocolImports, "its own test package", one("raft/a.go", importing("raft", "~/raft/rafttest")), []string{"raft/a.go:3"}},
 	{protocolImports, "another protocol", one("counter/a.go", importing("counter", "~/raft")), []string{"counter/a.go:3"}},
 	{protocolImports, "consensus, to build on it", one("kv/a.go", importing("kv", "~/raft", "~/paxos/log")), nil},

@@ -75,6 +75,13 @@ func protocolOf(dir string) (protocol string, core bool) {
 	return "", false
 }
 
+// isScalerLoop reports whether a file belongs to scale.Loop, which joins the policy
+// to a clock, the lock service and a store. Users import both under one name, so
+// here the border of the core runs between files.
+func isScalerLoop(f *file) bool {
+	return f.dir() == "scale" && strings.HasPrefix(path.Base(f.path), "loop")
+}
+
 // aroundPart reports whether a folder joins a part of a protocol to its hosts or
 // its checkers, such as kv/causal/group and kv/causal/causaltest.
 func aroundPart(dir string) bool {
@@ -121,7 +128,7 @@ var importRules = []rule{
 		"a protocol is a pure machine, which users take without its checkers and hosts",
 		func(f *file, importPath string) string {
 			protocol, core := protocolOf(f.dir())
-			if !core || isStandard(importPath) {
+			if !core || isScalerLoop(f) || isStandard(importPath) {
 				return ""
 			}
 			dir, isLocal := local(importPath)

@@ -31,7 +31,7 @@ var purityRules = []rule{
 		func(t *tree) []violation {
 			var found []violation
 			for _, f := range t.source() {
-				if mustBePure(f.dir()) {
+				if mustBePure(f.dir()) && !isScalerLoop(f) {
 					found = append(found, impurities(t, f)...)
 				}
 			}
@@ -149,7 +149,7 @@ func mapRanges(t *tree) []violation {
 	c := &typeChecker{tree: t, packages: map[string]*types.Package{}, info: &types.Info{Types: map[ast.Expr]types.TypeAndValue{}}}
 	checked := map[string]bool{}
 	for _, f := range t.source() {
-		if !mustBePure(f.dir()) {
+		if !mustBePure(f.dir()) || isScalerLoop(f) {
 			continue
 		}
 		if !checked[f.dir()] {
