@@ -16,6 +16,11 @@
 // server that has died stays registered until its lease expires. Combine
 // discovery with the pool's health checks.
 //
+// The registrations of healthy servers expire if they are partitioned from the
+// store. With [RegisterWithGrace] and [FeedWithProbe], clients keep using those
+// that still respond, for a bounded time. For gRPC clients, the module
+// balance/grpcbalance has a resolver.
+//
 // A follower starts over about 200 ms after an error of the store. If the store
 // loses its majority for longer than the TTL, servers register again when it
 // returns, and a key can be missing for a moment.

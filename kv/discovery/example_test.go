@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"log"
+	"net/http"
+	"net/http/httptest"
 	"time"
 
 	"github.com/tenet-go/tenet/balance"
@@ -62,4 +64,38 @@ func Example() {
 	// Output:
 	// calling 10.0.0.1:80
 	// rate: 100
+}
+
+// Clients keep using a server for five minutes after its registration has expired,
+// as long as it responds. A server that deregisters leaves at once.
+func ExampleRegisterWithGrace() {
+	ctx := context.Background()
+	store, err := cluster.Start(ctx, cluster.Config{Config: replicated.Config{
+		ID: 1, Peers: replicated.Peers{1: "one:7000"}, ElectionTimeout: 100 * time.Millisecond,
+		Folder: disktest.New(1).Folder(), Network: transporttest.New(1).Host("one"),
+	}})
+	if err != nil {
+		log.Panic(err)
+	}
+	defer func() { _ = store.Close(ctx) }()
+
+	// In each server:
+	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer api.Close()
+	backend := balance.Backend{Address: api.URL}
+	server, err := discovery.RegisterWithGrace(ctx, store, "api/a", backend, 10*time.Second, 5*time.Minute)
+	if err != nil {
+		log.Panic(err)
+	}
+	defer func() { _ = server.Close(ctx) }()
+
+	// In each client:
+	pool := balance.New(nil, balance.RoundRobin)
+	stop, err := discovery.FeedWithProbe(ctx, store, "api/", pool, balance.HTTPProbe(nil, "/healthz"), func(err error) { log.Print(err) })
+	if err != nil {
+		log.Panic(err)
+	}
+	defer stop()
+	fmt.Println(len(pool.Status()), "server")
+	// Output: 1 server
 }

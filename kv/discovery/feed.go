@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"maps"
-	"slices"
 
 	"github.com/tenet-go/tenet/balance"
 	"github.com/tenet-go/tenet/internal/callback"
@@ -24,6 +22,13 @@ import (
 // slog.Default(), and the feed continues.
 // If it blocks, the pool keeps its backends.
 func Feed(ctx context.Context, store kv.Source, prefix string, pool *balance.Pool, report func(error)) (stop func(), err error) {
+	return FeedWithProbe(ctx, store, prefix, pool, nil, report)
+}
+
+// FeedWithProbe is like [Feed], but the pool also keeps the expired servers of
+// [RegisterWithGrace] while they pass the probe, until their grace is over. See
+// [FollowBackends]. A nil probe keeps none.
+func FeedWithProbe(ctx context.Context, store kv.Source, prefix string, pool *balance.Pool, probe Probe, report func(error)) (stop func(), err error) {
 	if pool == nil || report == nil {
 		return nil, errors.New("discovery: feed: pool or report is nil, expected both")
 	}
@@ -35,7 +40,7 @@ func Feed(ctx context.Context, store kv.Source, prefix string, pool *balance.Poo
 	rt.Go(func() {
 		defer close(stopped)
 		first := true
-		for backends, err := range followPrefix(life, store, prefix, decodeBackend) {
+		for backends, err := range FollowBackends(life, store, prefix, probe) {
 			if err != nil {
 				if last = err; life.Err() == nil {
 					tell(err)
@@ -45,11 +50,7 @@ func Feed(ctx context.Context, store kv.Source, prefix string, pool *balance.Poo
 				}
 				continue
 			}
-			list := make([]balance.Backend, 0, len(backends))
-			for _, name := range slices.Sorted(maps.Keys(backends)) {
-				list = append(list, backends[name])
-			}
-			if pool.Update(list); first {
+			if pool.Update(backends); first {
 				close(fed)
 				first = false
 			}
@@ -84,10 +85,12 @@ func withoutPanics(rt *sched.Scheduler, report func(error)) func(error) {
 	}
 }
 
+var errNoAddress = errors.New("the backend has no Address")
+
 func decodeBackend(text string) (balance.Backend, error) {
 	b, err := kv.JSON[balance.Backend]{}.Decode(text)
 	if err == nil && b.Address == "" {
-		err = errors.New("the backend has no Address")
+		err = errNoAddress
 	}
 	return b, err
 }

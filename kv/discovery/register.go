@@ -29,6 +29,8 @@ type Registration struct {
 	ttl        time.Duration
 	stop       context.CancelFunc
 	stopped    chan struct{}
+	// record keeps the grace record of RegisterWithGrace, and is otherwise nil.
+	record *Registration
 
 	mu sync.Mutex
 	// lease is the last lease with which a put was sent, and problem the result
@@ -128,8 +130,19 @@ func (r *Registration) Err() error {
 }
 
 // Close stops the renewals and deletes the key. If it fails, the key is deleted
-// when its lease expires.
+// when its lease expires. After [RegisterWithGrace], clients may then keep using
+// the server, so let it fail their probes before it stops.
 func (r *Registration) Close(ctx context.Context) error {
+	if r.record == nil {
+		return r.deregister(ctx)
+	}
+	// The record goes first: without the key, it would mean that the key has expired.
+	recordErr := r.record.deregister(ctx)
+	keyErr := r.deregister(ctx)
+	return errors.Join(recordErr, keyErr)
+}
+
+func (r *Registration) deregister(ctx context.Context) error {
 	r.stop()
 	<-sched.Wait(r.rt, r.stopped)
 	if err := r.lease.Revoke(ctx); err != nil && !errors.Is(err, kv.ErrNoLease) {
