@@ -18,8 +18,8 @@
 // health checks. See [docs/build/balance.md] to choose a policy.
 //
 // All decisions are made by package [choose], which is checked against
-// spec/balance/Balance.tla. A pool counts only its own requests, and does not
-// retry them.
+// spec/balance/Balance.tla. A pool counts only its own requests. [Transport] and
+// [Proxy] send a request to another backend if it certainly was not sent.
 //
 // A pick takes constant time with RoundRobin, PowerOfTwo and Maglev. So does
 // one with WeightedRoundRobin, for total weights up to 1,024 and outside slow

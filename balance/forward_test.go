@@ -44,9 +44,9 @@ func TestTunnelsKeepTheHostHeader(t *testing.T) {
 		{"http://backend.invalid", "socks5", "service.invalid"},
 		{"https://backend.invalid", "http", "service.invalid"},
 	} {
-		transport := &Transport{Pool: New(Backends(c.backend), RoundRobin), Proxy: http.ProxyURL(&url.URL{Scheme: c.proxy})}
+		transport := &Transport{Proxy: http.ProxyURL(&url.URL{Scheme: c.proxy})}
 		req := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://service.invalid/", http.NoBody)
-		out, err := transport.route(req, &exchange{ctx: t.Context()}) // nothing is sent
+		out, err := transport.route(req, &exchange{ctx: t.Context(), backend: &Backend{Address: c.backend}}) // nothing is sent
 		require.NoError(t, err)
 		require.Equal(t, c.host, out.Host, c)
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptrace"
 	"net/http/httputil"
 	"net/url"
 	"slices"
@@ -25,11 +26,17 @@ var errResponse = errors.New("balance: the response counts as a failure")
 // set the scheme.
 //
 // A request counts as open until its response body is fully read or closed, or
-// its context is done. A failed request ends when the response header arrives.
-// An upgraded connection, such as a WebSocket, counts as open until it is closed
-// or a read fails. Its latency is that of the handshake.
+// its context is done. A failed or declined request ends when the response
+// header arrives. An upgraded connection, such as a WebSocket, counts as open
+// until it is closed or a read fails. Its latency is that of the handshake.
 //
-// A panic in Base, Proxy, Key or Failed continues in the caller, and the
+// If Base cannot connect to a backend, the request goes to another one, within
+// the pool's budget (see Config.RetryPercent). That includes a request that Base
+// itself tries to send again, as net/http does with a GET whose keep-alive
+// connection breaks. Other requests are repeated only if Retry says so. Under
+// Rendezvous and Maglev, no request goes to a second backend.
+//
+// A panic in Base, Proxy, Key, Failed or Retry continues in the caller, and the
 // request no longer counts as open.
 type Transport struct {
 	Pool *Pool
@@ -44,43 +51,108 @@ type Transport struct {
 	// context (see [WithKey]).
 	Key func(*http.Request) string
 	// Failed reports whether a response counts as a backend failure. If it is
-	// nil, the statuses 500, 502, 503 and 504 count as failures.
+	// nil, the statuses 500, 502, 503 and 504 count as failures. Any other
+	// response with a status of 400 or more is declined (see [ErrDeclined]).
 	Failed func(*http.Response) bool
+	// Retry reports whether to repeat a request at another backend, although the
+	// first may have executed it. It gets a failed or declined response, whose body
+	// it must not read, or an error. Nil means never. See [RetryIdempotent].
+	//
+	// A request is repeated at most once. Without a GetBody, it is repeated only if
+	// no more than 64 KiB of its body were read.
+	Retry func(*http.Request, *http.Response, error) bool
+}
+
+// call is the state of one call of RoundTrip.
+type call struct {
+	req        *http.Request
+	stream     *stream   // the request's body, unless it has none or a GetBody
+	x          *exchange // the latest attempt
+	tried      []string  // the addresses of the earlier ones
+	deliveries int       // attempts that may have reached their backends
 }
 
 // RoundTrip implements [http.RoundTripper].
 func (t *Transport) RoundTrip(req *http.Request) (*http.Response, error) {
-	x := &exchange{ctx: req.Context()}
+	c := &call{req: req, x: &exchange{ctx: req.Context(), body: req.Body}}
+	if hasBody(req) && req.GetBody == nil {
+		c.stream = &stream{source: req.Body}
+		c.x.body, _ = c.stream.rewind(c.x) // a new stream is at its beginning
+		defer c.stream.finish()
+	}
 	hasPanicked := true
 	defer func() {
 		if hasPanicked {
-			x.abandon()
+			c.x.abandon()
 		}
 	}()
-	resp, err := t.send(req, x)
+	resp, err := t.attempts(c)
 	hasPanicked = false
 	return resp, err
 }
 
-func (t *Transport) send(req *http.Request, x *exchange) (*http.Response, error) {
+func hasBody(req *http.Request) bool { return req.Body != nil && req.Body != http.NoBody }
+
+// attempts sends a request to one backend after another, and returns the result
+// of the last attempt.
+func (t *Transport) attempts(c *call) (*http.Response, error) {
+	if t.Key != nil {
+		c.x.backend = t.Pool.pickKey(t.Key(c.req), &c.x.request)
+	} else {
+		c.x.backend = t.Pool.pick(c.x.ctx, &c.x.request)
+	}
+	for {
+		x := c.x
+		err := t.send(c.req, x)
+		if !t.shouldRetry(c, x, err) {
+			return x.resp, err
+		}
+		next := t.nextAttempt(c)
+		if next == nil {
+			return x.resp, err
+		}
+		c.x = next
+		if c.stream == nil {
+			x.discard()
+		} else {
+			go x.discard() // with HTTP/2, it waits for a Read of the stream
+		}
+	}
+}
+
+// send makes one attempt. If it returns nil, x has the response.
+func (t *Transport) send(req *http.Request, x *exchange) error {
 	out, err := t.route(req, x)
 	if err != nil {
-		if req.Body != nil {
-			_ = req.Body.Close() // a RoundTripper always does
+		if x.body != nil {
+			_ = x.body.Close() // a RoundTripper always does
 		}
 		x.done(err)
-		return nil, err
+		return err
 	}
 	x.stop = context.AfterFunc(x.ctx, func() { x.done(x.ctx.Err()) })
 	resp, err := t.base().RoundTrip(out)
 	if err != nil {
+		x.delivery = x.progress.delivery(err)
 		x.end(err)
-		return nil, err
+		return err
 	}
-	x.body = resp.Body
+	x.resp = resp
 	switch {
 	case t.failed(resp):
 		x.end(errResponse)
+	case resp.StatusCode >= http.StatusBadRequest:
+		x.end(ErrDeclined)
+	default:
+		x.succeed()
+	}
+	return nil
+}
+
+// succeed ends a request with a successful response, or leaves that to its body.
+func (x *exchange) succeed() {
+	x.isSuccess = true
+	switch resp := x.resp; {
 	case resp.Body == nil, resp.Body == http.NoBody:
 		x.end(nil)
 	case resp.StatusCode == http.StatusSwitchingProtocols:
@@ -88,18 +160,11 @@ func (t *Transport) send(req *http.Request, x *exchange) (*http.Response, error)
 	default:
 		resp.Body = download{resp.Body, x}
 	}
-	return resp, nil
 }
 
-// route picks a backend, and returns a copy of the request that goes there.
+// route returns a copy of the request that goes to the backend of an attempt.
 func (t *Transport) route(req *http.Request, x *exchange) (*http.Request, error) {
-	var b *Backend
-	if t.Key != nil {
-		b = t.Pool.pickKey(t.Key(req), &x.request)
-	} else {
-		b = t.Pool.pick(x.ctx, &x.request)
-	}
-	if b == nil {
+	if x.backend == nil {
 		return nil, ErrNoBackends
 	}
 	if err := x.ctx.Err(); err != nil {
@@ -109,14 +174,16 @@ func (t *Transport) route(req *http.Request, x *exchange) (*http.Request, error)
 	if malformed(req) {
 		x.done(context.Canceled) // Base says what is wrong
 	}
-	to, err := origin(b.Address, cmp.Or(req.URL.Scheme, "http"))
+	to, err := origin(x.backend.Address, cmp.Or(req.URL.Scheme, "http"))
 	if err != nil {
+		x.delivery = notSent
 		return nil, err
 	}
-	out := *req
+	out := req.WithContext(httptrace.WithClientTrace(x.ctx, x.progress.trace()))
+	out.Body = x.body
 	out.Host, out.URL = cmp.Or(req.Host, req.URL.Host), new(*req.URL)
 	out.URL.Scheme, out.URL.Host = to.Scheme, to.Host
-	if t.forwarded(&out) {
+	if t.forwarded(out) {
 		out.Host = to.Host // net/http builds the URL for the proxy from it
 		if opaque := out.URL.Opaque; strings.HasPrefix(opaque, "/") && !strings.HasPrefix(opaque, "//") {
 			out.URL.Opaque = "//" + to.Host + opaque
@@ -125,10 +192,7 @@ func (t *Transport) route(req *http.Request, x *exchange) (*http.Request, error)
 			return nil, fmt.Errorf("balance: the opaque URL %.100q could name another host to the forward proxy, expected a path", opaque)
 		}
 	}
-	if req.Body != nil && req.Body != http.NoBody && req.GetBody == nil { // a stream
-		out.Body = upload{req.Body, x}
-	}
-	return &out, nil
+	return out, nil
 }
 
 // forwarded reports whether a forward proxy reads the request to find its
@@ -199,13 +263,19 @@ func (t *Transport) CloseIdleConnections() {
 	(&http.Client{Transport: t.base()}).CloseIdleConnections()
 }
 
-// exchange is an HTTP request in flight. The first event that ends it decides
-// its outcome.
+// exchange is one attempt of an HTTP request. The first event that ends it
+// decides its outcome.
 type exchange struct {
 	request
-	ctx  context.Context
-	stop func() bool
-	body io.Closer // of the response
+	ctx     context.Context
+	stop    func() bool
+	backend *Backend
+	body    io.ReadCloser // of the request
+
+	progress  progress
+	delivery  delivery
+	resp      *http.Response
+	isSuccess bool
 }
 
 // abandon ends a request after a panic in one of the caller's functions. A server
@@ -217,8 +287,13 @@ func (x *exchange) abandon() {
 	if x.stop != nil {
 		x.stop()
 	}
-	if x.body != nil {
-		_ = x.body.Close() // no one reads it
+	x.discard()
+}
+
+// discard closes the response, which no one will read.
+func (x *exchange) discard() {
+	if x.resp != nil && x.resp.Body != nil {
+		_ = x.resp.Body.Close()
 	}
 }
 
@@ -228,21 +303,6 @@ func (x *exchange) end(err error) {
 		err = x.ctx.Err() // net/http reports the cause, which can be any error
 	}
 	x.done(err)
-}
-
-// upload is the body of a request. If it cannot be read, the backend is not at
-// fault: otherwise the clients of a proxy could eject backends.
-type upload struct {
-	io.ReadCloser
-	x *exchange
-}
-
-func (u upload) Read(p []byte) (int, error) {
-	n, err := u.ReadCloser.Read(p)
-	if err != nil && err != io.EOF {
-		u.x.end(context.Canceled)
-	}
-	return n, err
 }
 
 // download is the body of a response.
@@ -293,7 +353,7 @@ func (c connection) CloseWrite() error {
 
 // Proxy returns a reverse proxy to the backends of a pool. It preserves the
 // Host header as [Transport] does, and sets the X-Forwarded headers. To use
-// hash keys or TLS settings, replace the proxy's Transport.
+// hash keys, TLS settings or [Transport.Retry], replace the proxy's Transport.
 func Proxy(pool *Pool) *httputil.ReverseProxy {
 	return &httputil.ReverseProxy{
 		Transport: &Transport{Pool: pool},

@@ -12,8 +12,8 @@ type (
 	Backend = choose.Backend
 	// Policy is an algorithm that picks a backend.
 	Policy = choose.Policy
-	// Config holds the policy and the settings for slow start, zones and
-	// ejection. See [choose.Config].
+	// Config holds the policy and the settings for slow start, zones, ejection
+	// and retries. See [choose.Config].
 	Config = choose.Config
 	// Status is the state of a backend. See [choose.Status].
 	Status = choose.Status

@@ -11,6 +11,14 @@ import (
 	"github.com/tenet-go/tenet/balance/choose"
 )
 
+// ErrDeclined is the outcome of a request whose response is an error that need
+// not be the backend's fault, such as "not found" or "too many requests". Pass
+// it, or an error that wraps it, to the done function of [Pool.Pick].
+//
+// Such a response never ejects a backend, and gives no latency sample. A backend
+// that declines clearly more requests than the others is held to its share.
+var ErrDeclined = errors.New("balance: the backend declined the request")
+
 // Pool is a set of backends. It is safe for concurrent use, has no goroutines,
 // and need not be closed.
 //
@@ -54,10 +62,10 @@ func NewWithConfig(backends []Backend, c Config) (*Pool, error) {
 // backend is nil only if the pool is empty: if all backends are unhealthy, Pick
 // still returns one.
 //
-// Call done when the request ends, even if it was canceled. Pass nil if the
-// backend handled the request, even with a result such as "not found". Any
-// error except [context.Canceled] counts as a backend failure. Only the first
-// call of done has an effect.
+// Call done when the request ends, even if it was canceled. Pass nil for a
+// success, and [ErrDeclined] for a result such as "not found". Any other error
+// except [context.Canceled] counts as a backend failure. Only the first call of
+// done has an effect.
 //
 // Pick does not allocate unless done outlives the calling function.
 func (p *Pool) Pick(ctx context.Context) (b *Backend, done func(error)) {
@@ -99,11 +107,22 @@ func (p *Pool) begin(key uint64, r *request) *Backend {
 	return r.ticket.Backend
 }
 
+// retry begins another attempt of a request. It returns nil if there is none.
+func (p *Pool) retry(tried []string, r *request) *Backend {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	r.pool = p
+	r.ticket = p.table.Retry(p.now(), tried)
+	return r.ticket.Backend
+}
+
 func (r *request) done(err error) {
 	outcome := choose.Failed
 	switch {
 	case err == nil:
 		outcome = choose.Succeeded
+	case errors.Is(err, ErrDeclined):
+		outcome = choose.Declined
 	case errors.Is(err, context.Canceled):
 		outcome = choose.Canceled
 	}

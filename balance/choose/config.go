@@ -84,6 +84,12 @@ type Config struct {
 	// same time, rounded down. 0 means 50. Even at 100, one backend remains.
 	MaxEjectedPercent int
 
+	// RetryPercent is the budget of retries. Those that do not succeed are limited
+	// to this percentage of the requests, after a reserve of 100 retries. 0 means
+	// 20, and a negative number disables retries. It does not apply to gRPC, which
+	// makes its own retries.
+	RetryPercent int
+
 	// Decay is the time constant of PeakEWMA's average. 0 means 10 seconds.
 	Decay time.Duration
 	// LoadFactor limits a backend's open requests under BoundedHash, as a
@@ -118,11 +124,13 @@ func (c Config) complete() (Config, error) {
 	expect(c.MaxEjectFor <= 0 || c.MaxEjectFor >= c.EjectFor, "MaxEjectFor", c.MaxEjectFor, "at least EjectFor, "+c.EjectFor.String())
 	c.MaxEjectFor = cmp.Or(c.MaxEjectFor, 10*c.EjectFor)
 	c.MaxEjectedPercent = cmp.Or(c.MaxEjectedPercent, 50)
+	c.RetryPercent = cmp.Or(c.RetryPercent, 20)
 	c.Decay = cmp.Or(c.Decay, 10*time.Second)
 	c.LoadFactor = cmp.Or(c.LoadFactor, 1.25)
 
 	expect(c.Policy <= Maglev, "Policy", c.Policy, "one of "+strings.Join(policyNames, ", "))
 	expect(c.MaxEjectedPercent > 0 && c.MaxEjectedPercent <= 100, "MaxEjectedPercent", c.MaxEjectedPercent, "0 to 100")
+	expect(c.RetryPercent <= 100, "RetryPercent", c.RetryPercent, "at most 100")
 	expect(c.LoadFactor >= 1, "LoadFactor", c.LoadFactor, "at least 1")
 	return c, errors.Join(wrong...)
 }

@@ -10,5 +10,5 @@
 //	table.Done(later, ticket, choose.Succeeded)
 //
 // spec/balance/Balance.tla specifies request counts, ejection and health. It
-// does not specify which serving backend a policy picks.
+// does not specify which serving backend a policy picks, nor [Table.Retry].
 package choose

@@ -92,7 +92,7 @@ func (t *Table) bounded(key uint64) int {
 		case !m.takes(key + points[at]>>32):
 		case !m.hasRoom(allowed, t.weight):
 			overflows = true
-		case overflows && m.failures > 0:
+		case overflows && t.isSuspect(m):
 			// A backend that fails at once always has room, and would get all overflow.
 			return t.boundedAmongWorking(key, i)
 		default:
@@ -103,12 +103,12 @@ func (t *Table) bounded(key uint64) int {
 	return t.search() // only a backend in a slow start has room, and it has refused at every point
 }
 
-// boundedAmongWorking is bounded for a pool without the backends whose last
-// request has failed. It returns fallback if no other backend takes the key.
+// boundedAmongWorking is bounded for a pool without the suspects. It returns
+// fallback if no other backend takes the key.
 func (t *Table) boundedAmongWorking(key uint64, fallback int) int {
 	open, weight := 0, 0.0
 	for _, i := range t.serving {
-		if m := &t.members[i]; m.failures == 0 {
+		if m := &t.members[i]; !t.isSuspect(m) {
 			open += m.open
 			weight += m.weight
 		}
@@ -121,7 +121,7 @@ func (t *Table) boundedAmongWorking(key uint64, fallback int) int {
 	for step := range points {
 		point := points[(first+step)%len(points)]
 		i := t.listed[uint32(point)]
-		if m := &t.members[i]; m.failures == 0 && m.takes(key+point>>32) && m.hasRoom(allowed, weight) {
+		if m := &t.members[i]; !t.isSuspect(m) && m.takes(key+point>>32) && m.hasRoom(allowed, weight) {
 			return i
 		}
 	}

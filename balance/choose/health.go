@@ -146,6 +146,7 @@ func (t *Table) weigh() {
 		largest = max(largest, t.members[i].share)
 	}
 	t.weight, t.even, t.open = 0, true, 0
+	t.errorRates = 0
 	for _, i := range t.serving {
 		m := &t.members[i]
 		m.share /= largest
@@ -156,6 +157,7 @@ func (t *Table) weigh() {
 		m.reprice()
 		t.weight += m.weight
 		t.open += m.open
+		t.errorRates += m.errorRate
 		t.even = t.even && m.weight == t.members[t.serving[0]].weight
 	}
 }

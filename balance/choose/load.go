@@ -54,7 +54,7 @@ func (t *Table) next(round []int) int {
 // or that fails at once, has few open requests and would attract them all. It may
 // catch up by one request, so that waiting for its turn does not cost it.
 func (t *Table) pace(m *member) {
-	gap := int64(math.Ceil(t.weight / m.weight))
+	gap := t.gap(m)
 	m.paced = min(max(m.paced+gap, t.picks), t.picks+gap)
 }
 

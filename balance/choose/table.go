@@ -26,6 +26,9 @@ type Table struct {
 	open   int           // their requests that have not ended
 	due    time.Duration // when an ejection ends or a slow start goes on
 
+	errorRates int   // the sum over those that serve
+	budget     int64 // for retries, see retryCost
+
 	chance uint64 // the state of the generator
 	picks  int64  // requests so far
 	turn   int    // whose turn it is, in round or else in serving
@@ -54,7 +57,8 @@ type member struct {
 	hash   uint64  // of the address
 	seat   int     // in the tournaments
 
-	upgraded int // how many of the open requests are upgraded connections
+	upgraded  int // how many of the open requests are upgraded connections
+	errorRate int // of its recent requests that failed or were declined, see always
 
 	backend               *Backend
 	listed, down, ejected bool
@@ -75,7 +79,7 @@ func New(backends []Backend, c Config) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{config: c, chance: c.Seed, due: never}
+	t := &Table{config: c, chance: c.Seed, due: never, budget: fullBudget}
 	t.Update(-c.SlowStart, backends) // so their slow start is over
 	t.Advance(0)
 	return t, nil
@@ -155,6 +159,7 @@ type Ticket struct {
 	admission uint64
 	began     time.Duration
 	upgraded  bool
+	isRetry   bool
 }
 
 // Timed reports whether Pick and Done use the time. If it returns false, the
@@ -170,6 +175,7 @@ func (t *Table) Pick(now time.Duration, key uint64) Ticket {
 		return Ticket{}
 	}
 	t.picks++
+	t.earnRetries()
 	if key == 0 && t.config.Policy.Keyed() {
 		key = t.draw()
 	}
@@ -195,7 +201,7 @@ func (t *Table) Pick(now time.Duration, key uint64) Ticket {
 	m := &t.members[i]
 	m.open++
 	t.open++
-	if m.share < 1 || m.failures > 0 {
+	if m.share < 1 || t.isSuspect(m) {
 		t.pace(m)
 	}
 	t.rebid(i)
@@ -213,6 +219,11 @@ const (
 	// Canceled means that the caller gave up. It is neither a success nor a
 	// failure of the backend.
 	Canceled
+	// Declined means that the backend responded with an error that need not be its
+	// fault, such as "not found" or "too many requests". For ejection, it counts as
+	// a success. It gives no latency sample, and a backend that declines clearly
+	// more requests than the others is held to its share.
+	Declined
 )
 
 // Done ends a request. It must be called once for each ticket.
@@ -228,6 +239,9 @@ func (t *Table) Done(now time.Duration, k Ticket, outcome Outcome) {
 	}
 	if m.share > 0 {
 		t.open--
+	}
+	if k.isRetry && !k.upgraded {
+		t.chargeRetry(outcome)
 	}
 	if t.Counts(k) {
 		t.judge(now, m, now-k.began, outcome)
@@ -256,14 +270,21 @@ func (t *Table) Upgrade(now time.Duration, k Ticket) Ticket {
 
 // judge records the outcome of a request in its backend's state.
 func (t *Table) judge(now time.Duration, m *member, took time.Duration, outcome Outcome) {
-	if t.config.Policy == PeakEWMA {
+	if t.config.Policy == PeakEWMA && outcome != Declined {
 		t.measure(now, m, float64(took), outcome)
 	}
 	switch outcome {
 	case Succeeded:
 		m.failures, m.ejectedFor = 0, 0
+		t.countSuccess(m)
+	case Declined:
+		// The backend is alive. Otherwise rare failures among many "not found" would
+		// count as consecutive.
+		m.failures, m.ejectedFor = 0, 0
+		t.countError(m)
 	case Failed:
 		t.fail(now, m)
+		t.countError(m)
 	case Canceled:
 	}
 }

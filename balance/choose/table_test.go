@@ -257,8 +257,8 @@ func TestBadConfig(t *testing.T) {
 		_, err := New(nil, c)
 		require.ErrorContains(t, err, "expected 0 to a year")
 	}
-	_, err := New(nil, Config{Policy: 8, SlowStart: -1, MaxEjectFor: 1, MaxEjectedPercent: 101, Decay: math.MaxInt64, LoadFactor: math.NaN()})
-	for _, field := range []string{"Policy", "SlowStart", "MaxEjectFor", "MaxEjectedPercent", "Decay", "LoadFactor"} {
+	_, err := New(nil, Config{Policy: 8, SlowStart: -1, MaxEjectFor: 1, MaxEjectedPercent: 101, Decay: math.MaxInt64, LoadFactor: math.NaN(), RetryPercent: 101})
+	for _, field := range []string{"Policy", "SlowStart", "MaxEjectFor", "MaxEjectedPercent", "Decay", "LoadFactor", "RetryPercent"} {
 		require.ErrorContains(t, err, field+" is ")
 	}
 }
@@ -291,9 +291,16 @@ func anyUse(t *rapid.T) {
 	t.Repeat(map[string]func(*rapid.T){
 		"pick": func(t *rapid.T) { open = append(open, pick(t)) },
 		"fail": func(t *rapid.T) { pool.Done(now, pick(t), Failed) },
+		"retry": func(t *rapid.T) {
+			tried := rapid.SliceOfN(address, 1, 3).Draw(t, "tried")
+			if k := pool.Retry(now, tried); k.Backend != nil {
+				require.NotContains(t, tried, k.Backend.Address)
+				open = append(open, k)
+			}
+		},
 		"done": func(t *rapid.T) {
 			if len(open) > 0 {
-				pool.Done(now, open[0], Outcome(rapid.IntRange(0, 2).Draw(t, "outcome")))
+				pool.Done(now, open[0], Outcome(rapid.IntRange(0, int(Declined)).Draw(t, "outcome")))
 				open = open[1:]
 			}
 		},
@@ -305,6 +312,7 @@ func anyUse(t *rapid.T) {
 		"update": func(t *rapid.T) { pool.Update(now, backends.Draw(t, "backends")) },
 		"": func(t *rapid.T) {
 			requireFreshBids(t, pool)
+			requireExactSums(t, pool)
 			listed, ejected, leaked := 0, 0, map[string]int{}
 			for _, s := range pool.Status(now) {
 				require.NotContains(t, leaked, s.Address)

@@ -11,8 +11,13 @@
 //
 // A backend is healthy while its connection is ready, which includes passing
 // gRPC's health checks if they are enabled. The codes Unavailable,
-// DeadlineExceeded, Internal and DataLoss count as backend failures. Set a
-// request's key with [balance.WithKey].
+// DeadlineExceeded, Internal and DataLoss count as backend failures. A call
+// with any other error is declined (see [balance.ErrDeclined]). Set a request's
+// key with [balance.WithKey].
+//
+// Retries are left to gRPC. It picks again for a call that no server has begun
+// to process, and repeats other calls only if the service config has a
+// retryPolicy. Config.RetryPercent has no effect.
 //
 // gRPC requires a balancer to ignore unknown fields in its service config, so a
 // misspelled field only logs a warning.
@@ -124,7 +129,7 @@ func (p picker) Pick(info balancer.PickInfo) (balancer.PickResult, error) {
 	}
 	inner := result.Done
 	result.Done = func(d balancer.DoneInfo) {
-		done(outcome(d))
+		done(outcome(info.Ctx, d))
 		if inner != nil {
 			inner(d)
 		}
@@ -133,12 +138,16 @@ func (p picker) Pick(info balancer.PickInfo) (balancer.PickResult, error) {
 }
 
 // outcome returns the result of a call as it is reported to the pool.
-func outcome(d balancer.DoneInfo) error {
+func outcome(ctx context.Context, d balancer.DoneInfo) error {
 	switch code := status.Code(d.Err); {
-	case code == codes.Canceled, !d.BytesSent && code != codes.DeadlineExceeded:
+	case !d.BytesSent && code != codes.DeadlineExceeded:
+		return context.Canceled
+	case code == codes.OK:
+		return nil
+	case code == codes.Canceled && ctx.Err() != nil: // otherwise it is the server's response
 		return context.Canceled
 	case code == codes.Unavailable, code == codes.DeadlineExceeded, code == codes.Internal, code == codes.DataLoss:
 		return d.Err
 	}
-	return nil
+	return balance.ErrDeclined
 }
