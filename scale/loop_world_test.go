@@ -115,7 +115,9 @@ func (w *world) start(name string, changes ...func(*scale.Loop)) *scaler {
 		assert.NoError(w.t, <-result)
 		disconnect()
 	})
-	time.Sleep(every / 2) // the instance that starts first is elected first
+	// The instance that starts first is elected first. The odd time keeps the steps of a
+	// test from coinciding with a round.
+	time.Sleep(every/2 + 13*time.Millisecond)
 	return s
 }
 
