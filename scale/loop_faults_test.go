@@ -2,11 +2,14 @@ package scale_test
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"log/slog"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/kv"
@@ -45,7 +48,32 @@ func TestLoopScalesUpWithoutAList(t *testing.T) {
 		w.setLoad(300)
 		time.Sleep(window)
 		require.Len(t, w.running(), 3)
+		require.Empty(t, w.reported("api-1"), "a failed list is no evidence that a replica is gone")
 	})
+}
+
+// unreadable is a store in which the reads of some keys fail.
+type unreadable struct {
+	kv.Store
+	prefix string
+}
+
+func (s unreadable) Get(ctx context.Context, get kv.Op, age time.Duration) (kv.Answer, error) {
+	if strings.HasPrefix(get.Key, s.prefix) {
+		return kv.Answer{}, assert.AnError
+	}
+	return s.Store.Get(ctx, get, age)
+}
+
+func TestLoopDoesNotTakeAFailedReadForAnEmptyStore(t *testing.T) {
+	for _, prefix := range []string{"scale/api/state", "scale/api/samples/"} {
+		simulate(t, func(t *testing.T, w *world) {
+			defer w.start("a", func(l *scale.Loop) { l.Store = unreadable{l.Store, prefix} }).stop()
+			time.Sleep(3 * every)
+			require.NotEmpty(t, w.reported("read from the store: assert.AnError"))
+			require.Empty(t, w.decided())
+		})
+	}
 }
 
 func TestLoopLowersItsMaximumOnlyWithData(t *testing.T) {

@@ -40,9 +40,12 @@ func TestLoopFollowsTheLoad(t *testing.T) {
 		w.settle(300, 3)
 		require.Equal(t, []string{"api-1", "api-3", "api-5"}, w.running(), "a retired name does not return")
 
-		stored, err := w.store.Get(t.Context(), kv.Get(kv.Prefix("scale/api/samples/")), 0)
-		require.NoError(t, err)
-		require.Len(t, stored.Results[0].Pairs, int(window/every)+1, "older samples are deleted")
+		for range 2 {
+			time.Sleep(every)
+			stored, err := w.store.Get(t.Context(), kv.Get(kv.Prefix("scale/api/samples/")), 0)
+			require.NoError(t, err)
+			require.Len(t, stored.Results[0].Pairs, int(window/every)+1, "each round deletes the oldest sample")
+		}
 	})
 }
 
