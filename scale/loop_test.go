@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/tenet-go/tenet/kv"
 	"github.com/tenet-go/tenet/lock"
+	"github.com/tenet-go/tenet/replicated"
 	"github.com/tenet-go/tenet/scale"
 )
 
@@ -196,12 +196,15 @@ func (s lateStore) Txn(ctx context.Context, txn kv.Txn) (kv.Answer, error) {
 }
 
 func TestLoopEndsWhenItsClientIsClosed(t *testing.T) {
-	for _, after := range []time.Duration{0, 3 * every} {
+	for _, after := range []time.Duration{0, 3*every + every/2} {
 		simulate(t, func(t *testing.T, w *world) {
 			s := w.prepare("a")
 			defer s.stop()
-			time.AfterFunc(after, func() { assert.NoError(t, s.loop.Locks.Close(t.Context())) })
-			require.ErrorContains(t, s.loop.Run(t.Context()), "closed")
+			result := make(chan error, 1)
+			go func() { result <- s.loop.Run(t.Context()) }()
+			time.Sleep(after)
+			require.NoError(t, s.loop.Locks.Close(t.Context()))
+			require.ErrorIs(t, <-result, replicated.ErrClosed)
 		})
 	}
 }
