@@ -10,6 +10,14 @@ import (
 	"strings"
 )
 
+func init() {
+	// The default of two idle connections for each host makes most concurrent calls
+	// open a new one. That costs most when the machine is busy already.
+	transport := http.DefaultTransport.(*http.Transport)
+	transport.MaxIdleConns = 1000
+	transport.MaxIdleConnsPerHost = 1000
+}
+
 // respond returns a handler that sends the result of f as JSON.
 func respond(f func(*http.Request) (any, error)) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

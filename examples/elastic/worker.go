@@ -54,12 +54,17 @@ type worker struct {
 	broken atomic.Int64
 }
 
-func (w *worker) work(out http.ResponseWriter, _ *http.Request) {
+func (w *worker) work(out http.ResponseWriter, r *http.Request) {
 	if status := w.broken.Load(); status != 0 {
 		out.WriteHeader(int(status))
 		return
 	}
-	w.slots <- struct{}{}
+	// Work for callers that have given up would prolong an overload.
+	select {
+	case w.slots <- struct{}{}:
+	case <-r.Context().Done():
+		return
+	}
 	time.Sleep(30*time.Millisecond + rand.N(20*time.Millisecond))
 	<-w.slots
 }
