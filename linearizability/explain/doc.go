@@ -9,6 +9,10 @@
 // permits. A violation in the part therefore proves one in the whole history.
 // The part is a certificate.Witness, which certificate.CheckWitness verifies.
 //
+// A transaction that writes can seldom be removed, so the part of a bank's history
+// stays large. Explain then looks for two transactions in it that form a known
+// [Anomaly], such as a lost update. That changes only the description.
+//
 // The model of a problem must decode the operations of its history. For a part
 // made by engine.Problem.Split, pass the problem from before its actions were
 // translated.

@@ -32,6 +32,9 @@ type Explanation struct {
 	Pattern string
 	// Sentence says in plain English what is wrong.
 	Sentence string
+	// Anomaly is set if two transactions of Part form a known anomaly. Pattern is
+	// then its name, and Sentence describes it. It need not include Earliest.
+	Anomaly *Anomaly
 	// StatesBefore are the possible states of the object when the last
 	// operation of Part ran, if they are known and not too many. WholeStates is
 	// true if they follow from all operations up to that moment, and false if
@@ -64,6 +67,7 @@ func Explain(ctx context.Context, p *engine.Problem, decide Decide, w *engine.Wi
 	} else {
 		e.Sentence = sentence(p, f.part, failing, states, e.WholeStates)
 	}
+	e.nameAnomaly(ctx, p, f.part, failing)
 	return e, nil
 }
 

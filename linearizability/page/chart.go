@@ -87,12 +87,12 @@ func (p *Page) chart(id string, ops []int32, times clock) *chart {
 		return end(&p.History.Operations[i]) == history.Never || failing && p.Pending[i]
 	}
 	width := maxLabel
-	if failing && p.Explanation != "" {
+	if failing && (p.Explanation != "" || p.Anomaly != nil) {
 		width *= 3 // for transactions
 	}
 	pl.label = func(i int32) string {
 		op := &p.History.Operations[i]
-		s := keys[op.Key] + display.Abbreviate(label(op, pl.open(i), false), width)
+		s := keys[op.Key] + display.Abbreviate(p.label(i, pl.open(i)), width)
 		if i == p.earliest() {
 			s = "✗ " + s
 		}
@@ -118,9 +118,9 @@ func (p *Page) chart(id string, ops []int32, times clock) *chart {
 func (p *Page) chartName(failing bool) string {
 	switch {
 	case failing:
-		return "Timeline of the failing part"
+		return "Timeline of the " + p.partName()
 	case p.Verdict == invalid:
-		return "Timeline of the failing part and its neighbors"
+		return "Timeline of the " + p.partName() + " and its neighbors"
 	case p.Verdict == valid:
 		return "Timeline with the order that explains every result"
 	}

@@ -222,6 +222,9 @@ func (p *Page) notes(failing, drawn []int32) []string {
 		if strings.HasPrefix(p.Certified, "certified") {
 			note += " It fails on its own: the contradiction is not caused by leaving out the others."
 		}
+		if p.Anomaly != nil {
+			note = p.anomalyNote()
+		}
 		notes = append(notes, note)
 		if asked := len(p.part()); asked > len(failing) {
 			notes = append(notes, fmt.Sprintf("It is larger than can be drawn: %s of it are not shown.", display.Plural(asked-len(failing), "operation")))

@@ -55,6 +55,8 @@ type Page struct {
 	Pending map[int32]bool
 	// States describes the states possible just before the failing operation.
 	States []string
+	// Anomaly, if set, is shown in place of Witness and States.
+	Anomaly *Anomaly
 	// Explanation is preformatted text about a violation that is not one of
 	// linearizability, such as a cycle of transactions. Only Write shows it.
 	Explanation string
@@ -99,6 +101,7 @@ type document struct {
 	Reason      string
 	Facts       []Field
 	Caption     string
+	Part        string   // what the failing part is called
 	Explanation []string // lines
 	Latency     *latencyPlot
 	Overview    *overview
@@ -120,6 +123,7 @@ func Write(w io.Writer, p Page) error {
 	if err := p.validate(); err != nil {
 		return err
 	}
+	p.focus()
 	var b bytes.Buffer
 	if err := parsed.Execute(&b, p.document()); err != nil {
 		return fmt.Errorf("page: %w", err)
@@ -137,6 +141,7 @@ func (p *Page) document() *document {
 		Facts:   p.facts(),
 		Command: display.Clean(p.Command),
 		Caption: p.caption(),
+		Part:    p.partName(),
 	}
 	for i, s := range p.States {
 		if i == maxStates {

@@ -40,7 +40,7 @@ func (p *Page) table(ops []int32, times clock) *table {
 		op := &p.History.Operations[i]
 		cut := witness[i] && p.Pending[i]
 		r := row{
-			Op: i, Process: strconv.FormatInt(op.Process, 10), Label: display.Cut(label(op, cut, false), maxValue),
+			Op: i, Process: strconv.FormatInt(op.Process, 10), Label: display.Cut(p.label(i, cut), maxValue),
 			Input: show(op.Input), Outcome: outcome(op, false), Class: op.Status.String(),
 			CallLine: line(op.CallLine), ReturnLine: line(op.ReturnLine),
 			CallTime: times.at(op.CallTime), ReturnTime: times.at(op.ReturnTime),

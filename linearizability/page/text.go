@@ -33,6 +33,7 @@ func Text(w io.Writer, p Page) error {
 	if p.Verdict == unknown {
 		return nil
 	}
+	p.focus()
 	ops := p.failing()
 	if len(ops) == 0 && p.Verdict == valid {
 		ops = p.beginning()
@@ -109,7 +110,7 @@ func (p *Page) textLines(ops []int32) []textLine {
 	for k, i := range ops {
 		op := &p.History.Operations[i]
 		at[i] = k
-		lines[k] = textLine{mark: " ", process: fmt.Sprintf("p%d", op.Process), key: keys[op.Key], label: label(op, pl.open(i), false), lines: lineRange(op), to: -1}
+		lines[k] = textLine{mark: " ", process: fmt.Sprintf("p%d", op.Process), key: keys[op.Key], label: p.label(i, pl.open(i)), lines: lineRange(op), to: -1}
 		if i == p.earliest() {
 			lines[k].mark = "✗"
 		}

@@ -25,7 +25,7 @@ func (p *Page) validate() error {
 	if n := len(p.History.Operations); p.Verdict == invalid && (p.Earliest < -1 || int(p.Earliest) >= n) {
 		return fmt.Errorf("page: Earliest is operation %d of a history of %d: expected -1 or an operation", p.Earliest, n)
 	}
-	return nil
+	return p.validateAnomaly()
 }
 
 // validateOps checks that ops are different operations of the history.
