@@ -72,6 +72,7 @@ func showVerdict(p *page.Page, v *linearizability.Verdict, index func(position i
 	p.Reason = "no order of the operations explains their results"
 	if e := v.Explanation; e != nil {
 		p.Reason, p.States, p.Earliest = e.Sentence, e.StatesBefore, index(e.Earliest)
+		p.Anomaly = (*page.Anomaly)(e.Anomaly)
 	}
 	if w := v.Failed.Witness; w != nil {
 		p.Pending = map[int32]bool{}

@@ -90,6 +90,7 @@ func (v *Verdict) page() page.Page {
 	if e := v.Explanation; e != nil {
 		p.Earliest = index(e.Earliest)
 		p.States = e.StatesBefore
+		p.Anomaly = (*page.Anomaly)(e.Anomaly)
 	}
 	if v.Failed != nil && v.Failed.Witness != nil {
 		witness := v.Failed.Witness

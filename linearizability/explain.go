@@ -81,11 +81,14 @@ func (c *check) findWitness(ctx context.Context, part *Part) (*explain.Explanati
 	if err != nil {
 		return nil, err
 	}
+	part.Witness = &e.Part
+	if e.Anomaly != nil {
+		return e, nil // its sentence is complete
+	}
 	if part.Engine == zones.Engine().Name() {
 		retell(ctx, p, e)
 	}
 	e.Sentence += difference(c.history.Operations[e.Earliest].Output, e.StatesBefore)
-	part.Witness = &e.Part
 	return e, nil
 }
 

@@ -37,6 +37,8 @@ type report struct {
 	// verdicts.
 	Reason string `json:"reason,omitempty"`
 	Why    string `json:"why,omitempty"`
+	// Anomaly names the known anomaly that explains the violation, if one does.
+	Anomaly string `json:"anomaly,omitempty"`
 	// Note qualifies the verdict: it names a flag with which the violation
 	// disappears, or a difference from another checker.
 	Note string `json:"note,omitempty"`
@@ -168,6 +170,9 @@ func (r *report) fill(v *linearizability.Verdict) {
 		r.Reason, r.States, r.earliest = e.Sentence, e.StatesBefore, e.Earliest
 		earliest := r.operation(e.Earliest)
 		r.Earliest = &earliest
+		if e.Anomaly != nil {
+			r.Anomaly = e.Anomaly.Name
+		}
 	}
 	if w := v.Failed.Witness; w != nil {
 		r.evidence, r.pending = w.Ops, map[int32]bool{}
@@ -301,6 +306,9 @@ func (r *report) page() page.Page {
 		File: r.File, Model: r.Model, Engine: r.Engine, Verdict: r.Verdict, Reason: r.Reason,
 		Sequential: r.Consistency == linearizability.Sequential.String(), Certified: r.certification(),
 		History: r.history, Witness: r.evidence, Pending: r.pending, Earliest: r.earliest, States: r.States, Command: r.command,
+	}
+	if r.verdict != nil && r.verdict.Explanation != nil {
+		p.Anomaly = (*page.Anomaly)(r.verdict.Explanation.Anomaly)
 	}
 	if p.Reason == "" {
 		p.Reason = r.Why
