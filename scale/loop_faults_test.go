@@ -236,7 +236,8 @@ func TestLoopTakesOverStoredSamples(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			simulate(t, func(t *testing.T, w *world) {
-				ops := append(c.extra, kv.Put("scale/api/state", `{"leader": 1, "next": 3, "wanted": [1, 2]}`))
+				ops := []kv.Op{kv.Put("scale/api/state", `{"leader": 1, "next": 3, "wanted": [1, 2]}`)}
+				ops = append(ops, c.extra...)
 				for i := range count {
 					at := time.Now().Add(-c.age - time.Duration(i)*every)
 					ops = append(ops, kv.Put(fmt.Sprintf("scale/api/samples/%019d", at.UnixNano()), `{"replicas": 2, "starting": 0, "load": 50}`))

@@ -99,12 +99,16 @@ func TestLoopOnAShardedCluster(t *testing.T) {
 		peers := replicated.Peers{1: "kv1:7000", 2: "kv2:7000", 3: "kv3:7000"}
 		splits := []string{fmt.Sprintf("scale/api/samples/%019d", time.Now().Add(window/2).UnixNano()), "scale/api/state"}
 		var nodes []*cluster.Store
+		defer func() {
+			for _, node := range nodes {
+				assert.NoError(t, node.Close(t.Context()))
+			}
+		}()
 		for id := machine.NodeID(1); id <= 3; id++ {
 			node, err := cluster.Start(t.Context(), cluster.Config{Splits: splits, Config: replicated.Config{
 				ID: id, Peers: peers, Folder: disktest.New(uint64(id)).Folder(), Network: w.cluster.Network.Host(fmt.Sprint("kv", id)),
 			}})
 			require.NoError(t, err)
-			defer func() { assert.NoError(t, node.Close(t.Context())) }()
 			nodes = append(nodes, node)
 		}
 		store, err := cluster.Dial(t.Context(), []string{peers[1], peers[2], peers[3]}, replicated.ClientConfig{Network: w.cluster.Network.Host("client")})

@@ -143,7 +143,8 @@ func (t *term) round(ctx context.Context, at time.Time) error {
 	}
 
 	sample := Sample{At: at, Replicas: len(current.Wanted), Starting: len(current.unready(listed)), Load: load}
-	history := append(t.journal.history, sample)
+	history := t.journal.history
+	history = append(history, sample)
 	decision := t.Policy.Decide(t.now(), history)
 	next, decision := current.follow(decision, listed, t.tasks.unstarted(), troubled)
 

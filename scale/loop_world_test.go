@@ -112,8 +112,9 @@ func (w *world) start(name string, changes ...func(*scale.Loop)) *scaler {
 	disconnect := s.stop
 	s.stop = sync.OnceFunc(func() {
 		cancel()
-		assert.NoError(w.t, <-result)
+		err := <-result
 		disconnect()
+		assert.NoError(w.t, err)
 	})
 	// The instance that starts first is elected first. The odd time keeps the steps of a
 	// test from coinciding with a round.
