@@ -4,6 +4,7 @@ go 1.26.0
 
 replace (
 	github.com/tenet-go/tenet => ../
+	github.com/tenet-go/tenet/balance/grpcbalance => ../balance/grpcbalance
 	github.com/tenet-go/tenet/compat/raft => ../compat/raft
 	github.com/tenet-go/tenet/examples/ledger => ../examples/ledger
 	github.com/tenet-go/tenet/kv/server => ../kv/server
@@ -39,6 +40,7 @@ require (
 	github.com/redis/go-redis/v9 v9.24.1
 	github.com/stretchr/testify v1.12.1
 	github.com/tenet-go/tenet v0.0.0-20270105131550-0d2ab129d16c
+	github.com/tenet-go/tenet/balance/grpcbalance v0.0.0-00010101000000-000000000000
 	github.com/tenet-go/tenet/compat/raft v0.0.0-00010101000000-000000000000
 	github.com/tenet-go/tenet/examples/ledger v0.0.0-00010101000000-000000000000
 	github.com/tenet-go/tenet/kv/server v0.0.0-00010101000000-000000000000
