@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"slices"
 	"sync"
 	"syscall"
 	"testing"
@@ -22,7 +23,7 @@ type fleet struct {
 	mu        sync.Mutex
 	listeners map[string]*pipeListener
 	dials     int
-	received  []string // the bodies of all requests
+	received  []string
 }
 
 func withFleet(t *testing.T, test func(*testing.T, *fleet)) {
@@ -56,6 +57,13 @@ func (f *fleet) startRaw(name string, handle http.HandlerFunc) *http.Server {
 	go func() { _ = server.Serve(listener) }()
 	f.t.Cleanup(func() { require.NoError(f.t, server.Close()) })
 	return server
+}
+
+// bodies returns the bodies of the requests that the servers have received.
+func (f *fleet) bodies() []string {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Clone(f.received)
 }
 
 func (f *fleet) useHTTP2() {

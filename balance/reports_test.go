@@ -53,7 +53,7 @@ func TestReportAProxyLosesTheBodyAfterADialError(t *testing.T) {
 		for range 4 {
 			require.Equal(t, 200, statusOf(t, f.base, "POST", strings.NewReader("an order")))
 		}
-		require.Equal(t, []string{"an order", "an order", "an order", "an order"}, f.received)
+		require.Equal(t, []string{"an order", "an order", "an order", "an order"}, f.bodies())
 	})
 }
 

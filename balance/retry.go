@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
+	"strings"
 	"sync/atomic"
 	"syscall"
 )
@@ -50,8 +51,8 @@ const (
 	// notSent means that the backend has certainly not received it.
 	notSent
 	// notResent means that Base lost a connection, chose to send the request
-	// again, and could not connect. net/http does that if a backend closes a
-	// keep-alive connection, with a GET or with a request that was not processed.
+	// again, and could not. net/http does that if a backend closes a keep-alive
+	// connection, with a GET or with a request that was not processed.
 	notResent
 )
 
@@ -80,6 +81,8 @@ func (p *progress) delivery(err error) delivery {
 		return maybeSent
 	case isClosedWhileIdle(err):
 		return notSent
+	case lacksGetBody(err):
+		return notResent
 	case !p.isConnecting.Load() && !isDialError(err):
 		return maybeSent
 	case p.hasConnected.Load():
@@ -98,6 +101,13 @@ func isDialError(err error) bool {
 // isClosedWhileIdle recognizes an error that net/http does not export. It means
 // that net/http had closed the connection before it began to write the request.
 func isClosedWhileIdle(err error) bool { return err.Error() == "http: server closed idle connection" }
+
+// lacksGetBody recognizes another one. It means that an HTTP/2 server has refused
+// the request, as in a graceful shutdown, and that only the body kept net/http
+// from sending it again.
+func lacksGetBody(err error) bool {
+	return strings.HasPrefix(err.Error(), "http2: Transport: cannot retry err")
+}
 
 // shouldRetry reports whether a request goes to another backend after an attempt.
 func (t *Transport) shouldRetry(c *call, x *exchange, err error) bool {

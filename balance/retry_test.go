@@ -58,8 +58,8 @@ func TestARefusedRequestGoesToAnotherBackend(t *testing.T) {
 				require.EqualValues(t, 1, stream.closes.Load(), policy)
 			}
 			require.Equal(t, policy != Rendezvous && policy != Maglev, succeeded == 20, policy)
-			require.Len(t, f.received, succeeded, policy)
-			for _, body := range f.received {
+			require.Len(t, f.bodies(), succeeded, policy)
+			for _, body := range f.bodies() {
 				require.Len(t, body, len(large), policy)
 			}
 			for _, s := range transport.Pool.Status() {
@@ -97,7 +97,7 @@ func TestBackendsThatStopInOrderCostNoCall(t *testing.T) {
 					time.Sleep(20 * time.Millisecond)
 				}
 				all.Wait()
-				require.Len(t, f.received, calls)
+				require.Len(t, f.bodies(), calls)
 			})
 		}
 	}
@@ -116,7 +116,7 @@ func TestARequestThatMayHaveBeenExecutedIsNotRepeated(t *testing.T) {
 				f.start("a", handle)
 				f.start("b", responds(200))
 				require.NotEqual(t, 200, statusOf(t, f.transport(firstIsFirst, "a", "b"), method, strings.NewReader("pay")), name)
-				require.Equal(t, []string{"pay"}, f.received, name)
+				require.Equal(t, []string{"pay"}, f.bodies(), name)
 			})
 		}
 	}
@@ -143,7 +143,7 @@ func TestARequestThatCrashesItsBackendSparesTheRest(t *testing.T) {
 			synctest.Wait()
 			isDeadly.Store(true)
 			require.Zero(t, statusOf(t, transport, method, nil))
-			require.Len(t, f.received, len(names)+crashes, method)
+			require.Len(t, f.bodies(), len(names)+crashes, method)
 		})
 	}
 }
@@ -165,7 +165,55 @@ func TestAConnectionThatClosesBeforeThePostIsWrittenCostsNoCall(t *testing.T) {
 		req, err := http.NewRequestWithContext(ctx, "POST", "http://service.invalid/", streamOf("pay"))
 		require.NoError(t, err)
 		require.Equal(t, "201 x <nil>", read(transport.RoundTrip(req)))
-		require.Equal(t, []string{"", "pay"}, f.received)
+		require.Equal(t, []string{"", "pay"}, f.bodies())
+	})
+}
+
+func TestAStreamThatAnHTTP2ServerRefusesGoesToAnotherBackend(t *testing.T) {
+	const (
+		emptySettings = "\x00\x00\x00\x04\x00\x00\x00\x00\x00"
+		// No stream was processed, and there is no error.
+		goAway = "\x00\x00\x08\x07\x00\x00\x00\x00\x00" + "\x00\x00\x00\x00" + "\x00\x00\x00\x00"
+	)
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.useHTTP2()
+		f.base.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+			if address != "a:80" {
+				return f.dial(ctx, network, address)
+			}
+			near, far := net.Pipe()
+			t.Cleanup(func() { assert.NoError(t, far.Close()) })
+			go func() { _, _ = io.Copy(io.Discard, far) }()
+			time.AfterFunc(time.Second, func() { fmt.Fprint(far, emptySettings+goAway) })
+			return near, nil
+		}
+		f.start("b", responds(200))
+		require.Equal(t, 200, statusOf(t, f.transport(firstIsFirst, "a", "b"), "POST", streamOf("pay")))
+		require.Equal(t, []string{"pay"}, f.bodies())
+	})
+}
+
+// The manual's order for HTTP/1.1, where a request can cross the closing of its
+// connection: when the backend has left the status, no request can do so.
+func TestABackendThatHasLeftThePoolGetsNoRequest(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		work := func(http.ResponseWriter, *http.Request) { time.Sleep(25 * time.Millisecond) }
+		a := f.start("a", work)
+		f.start("b", work)
+		transport := f.transport(Config{Policy: Maglev}, "a", "b")
+		var calls sync.WaitGroup
+		for i := range 40 {
+			calls.Go(func() { assert.Equal(t, 200, statusOf(t, transport, "POST", streamOf("order"))) })
+			if i == 20 {
+				transport.Pool.Update(Backends("b"))
+			}
+			if len(transport.Pool.Status()) == 1 {
+				require.NoError(t, a.Close())
+			}
+			time.Sleep(10 * time.Millisecond)
+		}
+		calls.Wait()
+		require.Len(t, transport.Pool.Status(), 1)
 	})
 }
 
@@ -177,7 +225,7 @@ func TestARefusalAfterARedirectRepeatsNothing(t *testing.T) {
 		transport.Base = tripper((&http.Client{Transport: f.base}).Do)
 		transport.Proxy = http.ProxyURL(nil)
 		require.Zero(t, statusOf(t, transport, "POST", strings.NewReader("pay")))
-		require.Equal(t, []string{"pay"}, f.received)
+		require.Equal(t, []string{"pay"}, f.bodies())
 	})
 }
 
@@ -197,7 +245,7 @@ func TestOtherWaysOfNotConnecting(t *testing.T) {
 			f.start("b", responds(200))
 			transport := f.transport(firstIsFirst, first, "b")
 			require.Equal(t, 200, statusOf(t, transport, "POST", streamOf("pay")), first)
-			require.Equal(t, []string{"pay"}, f.received)
+			require.Equal(t, []string{"pay"}, f.bodies())
 		})
 	}
 }
@@ -225,8 +273,8 @@ func TestRetryIdempotent(t *testing.T) {
 			transport := f.transport(firstIsFirst, "a", "b")
 			transport.Retry = RetryIdempotent
 			require.Equal(t, c.status, statusOf(t, transport, c.method, c.body), c.method)
-			require.Len(t, f.received, c.sent, c.method)
-			require.Equal(t, len(f.received[0]), len(f.received[c.sent-1]), "the body is whole")
+			require.Len(t, f.bodies(), c.sent, c.method)
+			require.Equal(t, len(f.bodies()[0]), len(f.bodies()[c.sent-1]), "the body is whole")
 			require.Zero(t, transport.Pool.Status()[1].Open)
 		})
 	}
@@ -252,7 +300,7 @@ func TestHowOftenRetryRepeatsARequest(t *testing.T) {
 			transport := f.transport(c.config, "a", "b", "c")
 			transport.Retry = func(*http.Request, *http.Response, error) bool { return true }
 			require.Equal(t, c.status, statusOf(t, transport, "POST", streamOf("pay")))
-			require.Len(t, f.received, c.sent, "%+v", c)
+			require.Len(t, f.bodies(), c.sent, "%+v", c)
 		})
 	}
 }
@@ -277,7 +325,7 @@ func TestARepeatGetsTheRestOfAStream(t *testing.T) {
 			assert.NoError(t, writer.Close())
 		}()
 		require.Equal(t, 200, statusOf(t, transport, "PUT", body))
-		require.Equal(t, []string{"first second"}, f.received)
+		require.Equal(t, []string{"first second"}, f.bodies())
 	})
 }
 
@@ -319,6 +367,6 @@ func TestRetriesHaveABudget(t *testing.T) {
 		for range 500 {
 			require.Equal(t, 429, statusOf(t, transport, "GET", nil))
 		}
-		require.InDelta(t, 500+100+500/5, len(f.received), 1)
+		require.InDelta(t, 500+100+500/5, len(f.bodies()), 1)
 	})
 }
