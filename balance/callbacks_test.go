@@ -70,7 +70,7 @@ func (c *closing) Close() error {
 }
 
 func TestFaultsInATransportLeaveNoRequestOpen(t *testing.T) {
-	for _, name := range []string{"Key", "Proxy", "Base", "Failed"} {
+	for _, name := range []string{"Key", "Proxy", "Base", "Failed", "Retry"} {
 		synctest.Test(t, func(t *testing.T) {
 			var fault faulty.Fault
 			body := &closing{Reader: strings.NewReader("x")}
@@ -91,6 +91,10 @@ func TestFaultsInATransportLeaveNoRequestOpen(t *testing.T) {
 				}),
 				Failed: func(*http.Response) bool {
 					fault.In("Failed")
+					return name == "Retry"
+				},
+				Retry: func(*http.Request, *http.Response, error) bool {
+					fault.In("Retry")
 					return false
 				},
 			}
@@ -99,12 +103,12 @@ func TestFaultsInATransportLeaveNoRequestOpen(t *testing.T) {
 			fault.Panic(name)
 			require.PanicsWithValue(t, faulty.Value, send, name)
 			require.Zero(t, p.Status()[0].Open, name)
-			require.Equal(t, name == "Failed", body.isClosed, name)
+			require.Equal(t, name == "Failed" || name == "Retry", body.isClosed, name)
 
 			fault.Block(name)
 			go send()
 			synctest.Wait()
-			require.Equal(t, name != "Key", p.Status()[0].Open == 1, name)
+			require.Equal(t, name != "Key" && name != "Retry", p.Status()[0].Open == 1, name)
 			fault.Repair()
 			synctest.Wait()
 			require.Zero(t, p.Status()[0].Open, name)

@@ -47,6 +47,29 @@ func ExampleTransport() {
 	// Output: this is users.invalid/42 <nil>
 }
 
+// One backend sheds load, and the other one gets the request.
+func ExampleRetryIdempotent() {
+	busy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusTooManyRequests)
+	}))
+	defer busy.Close()
+	idle := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer idle.Close()
+
+	pool := balance.New(balance.Backends(busy.URL, idle.URL), balance.RoundRobin)
+	client := &http.Client{Transport: &balance.Transport{Pool: pool, Retry: balance.RetryIdempotent}}
+	for range 2 {
+		resp, err := client.Get("http://users.invalid/42")
+		if err != nil {
+			log.Panic(err)
+		}
+		fmt.Println(resp.Status, resp.Body.Close())
+	}
+	// Output:
+	// 200 OK <nil>
+	// 200 OK <nil>
+}
+
 func ExamplePool_Pick() {
 	ctx := context.Background()
 	call := func(context.Context, string) error { return nil }
