@@ -274,7 +274,7 @@ func TestRetryIdempotent(t *testing.T) {
 			transport.Retry = RetryIdempotent
 			require.Equal(t, c.status, statusOf(t, transport, c.method, c.body), c.method)
 			require.Len(t, f.bodies(), c.sent, c.method)
-			require.Equal(t, len(f.bodies()[0]), len(f.bodies()[c.sent-1]), "the body is whole")
+			require.Len(t, f.bodies()[c.sent-1], len(f.bodies()[0]), "the body is whole")
 			require.Zero(t, transport.Pool.Status()[1].Open)
 		})
 	}
