@@ -301,6 +301,7 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 	if f.leaveOut || f.simulate > 0 { // a random walk ends, so it shows nothing about them
 		options = append(options, tla.LeaveOutTemporal())
 	}
+	defer f.limitValues()()
 	begin := time.Now()
 	m, err := tla.Load(disk{}, filepath.ToSlash(config), options...)
 	if err == nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"math"
 	"runtime"
 	"runtime/debug"
@@ -8,13 +9,60 @@ import (
 	"sync"
 
 	"github.com/tenet-go/tenet/cmd/tenet/internal/sysmem"
+	"github.com/tenet-go/tenet/tla/datum"
 )
+
+const (
+	// leastValueMemory keeps a small --memory, which only makes the search spill
+	// early, from refusing ordinary values.
+	leastValueMemory = 64 << 20
+	workerCaches     = 8 << 20
+)
+
+// availableMemory returns how much memory the process may use.
+func availableMemory() int64 {
+	fromEnvironment := debug.SetMemoryLimit(-1)              // GOMEMLIMIT
+	return min(sysmem.Limit(), fromEnvironment, math.MaxInt) // a 32-bit process cannot address more
+}
+
+// valueLimit returns the limit for values, given --memory, which may be 0.
+func valueLimit(memory, available int64, workers int) datum.MemoryLimit {
+	// Building a set takes over twice its size, while its array is copied.
+	l := datum.MemoryLimit{Value: available / 4, Growth: available / 4 * 3}
+	if memory > 0 {
+		l.Value = min(memory, math.MaxInt64/8)
+		l.Growth = max(l.Growth, l.Value+l.Value/4) // the user knows better, as with swap space
+	}
+	l.Value = max(l.Value, leastValueMemory)
+	// The states of the search may grow during an evaluation too, and so may the
+	// values of other workers.
+	generous := 3*l.Value + int64(workers)*workerCaches
+	l.Growth = min(generous, max(l.Growth, 3*leastValueMemory))
+	return l
+}
+
+// limitValues limits the memory of TLA+ values, until restore is called. A check
+// needs that before it loads its model, which evaluates constants.
+func (f *specCheckFlags) limitValues() (restore func()) {
+	l := valueLimit(f.bytes, availableMemory(), cmp.Or(f.workers, runtime.GOMAXPROCS(0)))
+	l.Remedy = "make it smaller, or raise --memory"
+	before := datum.SetMemoryLimit(l)
+	return func() { datum.SetMemoryLimit(before) }
+}
+
+// limitValuesByDefault is limitValues for a command without --memory.
+func limitValuesByDefault() (restore func()) {
+	l := valueLimit(0, availableMemory(), 1)
+	l.Remedy = "make it smaller"
+	before := datum.SetMemoryLimit(l)
+	return func() { datum.SetMemoryLimit(before) }
+}
 
 // limitMemory configures the garbage collector for a search, until restore is
 // called. It returns the memory for states.
 func (f *storageFlags) limitMemory(liveness bool) (states int64, restore func()) {
-	before := debug.SetMemoryLimit(-1)                    // from GOMEMLIMIT
-	available := min(sysmem.Limit(), before, math.MaxInt) // a 32-bit process cannot address more
+	before := debug.SetMemoryLimit(-1) // from GOMEMLIMIT
+	available := availableMemory()
 	p := &pacer{liveness: liveness, wanted: before, most: before}
 	switch states = f.bytes; {
 	case states == 0:

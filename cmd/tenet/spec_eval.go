@@ -54,6 +54,7 @@ func (f *specEvalFlags) run(command *cobra.Command, expr string) error {
 	if len(f.directories) > 0 && f.module == "" && f.config == "" {
 		warn(command, "--library has no effect without --module or --cfg")
 	}
+	defer limitValuesByDefault()()
 	m, err := f.load()
 	if err != nil {
 		return specFailure(command, err)

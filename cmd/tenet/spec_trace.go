@@ -126,6 +126,7 @@ func (f *specTraceFlags) run(command *cobra.Command, paths []string) error {
 	if f.states < 0 {
 		return fmt.Errorf("--max-states %d: expected 0 or more", f.states)
 	}
+	defer limitValuesByDefault()()
 	options := []tla.Option{tla.WithLibrary(f.beside(f.spec)...)}
 	if f.module != "" {
 		options = append(options, tla.WithModule(filepath.ToSlash(f.module)))

@@ -33,9 +33,9 @@ type Options struct {
 	LivenessAtEnd bool
 	// Memory is approximately how many bytes the search may take for
 	// fingerprints, the queue, the parents of states and the graph for liveness;
-	// 0 is no limit. What exceeds it goes to temporary files. The memory of the
-	// evaluation does not count, and nor do states with infinite values, which
-	// cannot be written.
+	// 0 is no limit. What exceeds it goes to temporary files. States with
+	// infinite values do not count, because they cannot be written. Nor does the
+	// memory of the evaluation, which datum.SetMemoryLimit limits.
 	// A counterexample stays in memory too, and so do the fingerprints of one
 	// state's successors until that state is expanded. Except on Windows, the
 	// files have no name, so even a killed process leaves none behind.

@@ -207,6 +207,7 @@ func newNode(kind Kind, rep rep, n int) *Node {
 		node = &with.Node
 		node.elems = with.elems[:n:n]
 	default:
+		noteElements(n)
 		node = &Node{elems: make([]Datum, n)}
 	}
 	node.kind, node.rep = kind, rep

@@ -42,5 +42,6 @@
 //   - print.go, convert.go, encode.go: text as TLC prints it, value.Value, bytes
 //   - dictionary.go: fewer bytes for values that have parts in common
 //   - tables.go: reading these bytes in another process
+//   - memory.go: the limit for the memory of values
 //   - permute.go: replacing model values, for SYMMETRY
 package datum

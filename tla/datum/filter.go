@@ -11,14 +11,14 @@ func Filter(set Datum, keep func(Datum) bool) Datum {
 	if set.node.rep == repElems {
 		return filterElements(set, keep)
 	}
-	var kept []Datum
+	var kept Collector
 	Each(set, func(e Datum) bool {
 		if keep(e) {
-			kept = append(kept, e)
+			kept.Add(e)
 		}
 		return true
 	})
-	return Set(kept)
+	return Set(kept.elems)
 }
 
 // filterElements is Filter for an enumerated set. It returns the set itself if

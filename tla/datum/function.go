@@ -12,6 +12,7 @@ func Tuple(elems []Datum) Datum {
 	if len(elems) == 0 {
 		return EmptyTuple
 	}
+	noteElements(len(elems))
 	return Datum{node: &Node{kind: KindFunction, rep: repTuple, elems: elems}}
 }
 
@@ -30,6 +31,7 @@ func Function(dom Datum, values []Datum) Datum {
 	if len(values) == 0 {
 		return EmptyTuple
 	}
+	noteElements(len(values))
 	node := &Node{kind: KindFunction, rep: repTuple, elems: values, dom: domainOf(dom)}
 	if node.dom != nil {
 		node.rep = repFunction
@@ -295,6 +297,7 @@ func mergePoints(f Datum, a, b *Node) Datum {
 	if len(keys) == len(x) {
 		return f
 	}
+	NeedElements(int64(len(keys)))
 	return functionOf(keys, values)
 }
 

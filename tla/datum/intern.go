@@ -58,6 +58,7 @@ func internSlow(text string) int64 {
 	if n, found := names.fresh[text]; found {
 		return n
 	}
+	noteElements(len(text) / int(elementBytes))
 	table := *names.table.Load()
 	n := int64(prefix(text))<<32 | int64(len(table))
 	hash := hashText(text)

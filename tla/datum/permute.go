@@ -106,12 +106,14 @@ func (p *Permutation) IsIdentity() bool { return len(p.of) == 0 }
 func Group(generators []*Permutation) []*Permutation {
 	group, known := []*Permutation{{}}, map[string]bool{"": true}
 	var needed []*Permutation // each at least doubles the group, so there are few
+	var gauge Gauge
 	for _, generator := range generators {
 		if known[generator.key()] {
 			continue
 		}
 		needed = append(needed, generator)
 		for at := 0; at < len(group); at++ {
+			gauge.Step()
 			for _, g := range needed {
 				next := group[at].Then(g)
 				if key := next.key(); !known[key] {

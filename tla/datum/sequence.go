@@ -49,6 +49,7 @@ func Concat(s, t Datum) Datum {
 	case len(second) == 0:
 		return s
 	}
+	NeedElements(int64(len(first) + len(second)))
 	node := newNode(KindFunction, repTuple, len(first)+len(second))
 	copy(node.elems[copy(node.elems, first):], second)
 	return Datum{node: node}

@@ -40,6 +40,7 @@ func sorted(elems []Datum) Datum {
 	if len(elems) == 0 {
 		return EmptySet
 	}
+	noteElements(cap(elems))
 	return Datum{node: &Node{kind: KindSet, rep: repElems, elems: elems}}
 }
 
@@ -90,21 +91,21 @@ func (n *Node) enumerated() *Node {
 	case count > maxElements && count != unknown:
 		failLimit("attempted to enumerate a set of too many elements: %s", described(Datum{node: n}))
 	}
-	var elems []Datum
+	var all Collector
 	if count != unknown {
-		elems = make([]Datum, 0, count)
+		all.elems = make([]Datum, 0, count)
 	}
 	if !n.lazy().set.each(func(e Datum) bool {
-		elems = append(elems, e)
-		return len(elems) <= maxElements
+		all.Add(e)
+		return len(all.elems) <= maxElements
 	}) {
 		failLimit("attempted to enumerate a set of too many elements: %s", described(Datum{node: n}))
 	}
 	var full *Node
 	if n.lazy().set.inOrder() {
-		full = sorted(elems).node
+		full = sorted(all.elems).node
 	} else {
-		full = Set(elems).node
+		full = Set(all.elems).node
 	}
 	if !n.lazy().full.CompareAndSwap(nil, full) { // only the first enumeration is kept, so that domains are shared
 		full = n.lazy().full.Load()

@@ -99,6 +99,7 @@ func merge(a, b Datum) Datum {
 	if len(all) == len(elements(a)) {
 		return a
 	}
+	NeedElements(int64(len(all)))
 	return sorted(all)
 }
 
@@ -192,15 +193,15 @@ func unmatched(a, b *Node) []Datum {
 // UnionAll returns UNION set.
 func UnionAll(set Datum) Datum {
 	needSet(set)
-	var sets []Datum
+	var sets Collector
 	Each(set, func(s Datum) bool {
 		if s.Kind() != KindSet {
 			fail("attempted to compute UNION of a set that has %s as an element", what(s))
 		}
-		sets = append(sets, s)
+		sets.Add(s)
 		return true
 	})
-	return unionOf(sets)
+	return unionOf(sets.elems, &sets.gauge)
 }
 
 // UnionOf returns UNION {sets[0], sets[1], ...}. It does not compare large sets
@@ -212,11 +213,13 @@ func UnionOf(sets []Datum) Datum {
 	for _, s := range sets {
 		needSet(s)
 	}
-	return unionOf(sets)
+	return unionOf(sets, new(Gauge))
 }
 
-// unionOf returns the union of sets.
-func unionOf(sets []Datum) Datum {
+// unionOf returns the union of sets. It needs the gauge because lazy sets keep
+// their elements once they are enumerated.
+func unionOf(sets []Datum, gauge *Gauge) Datum {
+	gauge.Step()
 	switch len(sets) {
 	case 0:
 		return EmptySet
@@ -233,7 +236,7 @@ func unionOf(sets []Datum) Datum {
 		}
 		if total+n > maxElements {
 			half := len(sets) / 2
-			return Union(unionOf(sets[:half]), unionOf(sets[half:]))
+			return Union(unionOf(sets[:half], gauge), unionOf(sets[half:], gauge))
 		}
 		total += n
 	}

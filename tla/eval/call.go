@@ -120,6 +120,7 @@ func (c *compiler) argumentCode(a argument, primed bool) code {
 // call makes a frame for the call of a routine.
 func (f *frame) call(u *unit, hops int, at site) *frame {
 	f.evaluator.poll(at)
+	f.evaluator.grow(at)
 	if f.depth >= maxCalls {
 		panic(&failure{Limit, at, fmt.Sprintf("recursion is deeper than %d calls", maxCalls)})
 	}

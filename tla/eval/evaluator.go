@@ -47,6 +47,7 @@ type Evaluator struct {
 	// tests counts conjuncts of actions that are only tests because variables
 	// have values already.
 	tests int64
+	gauge datum.Gauge // of the current evaluation
 }
 
 // Evaluator makes an evaluator.
@@ -64,6 +65,15 @@ func (e *Evaluator) poll(at site) {
 	}
 }
 
+// grow ends the evaluation if it has outgrown the memory limit. Calls use it, and
+// so do loops that keep what they compute.
+func (e *Evaluator) grow(at site) {
+	if e.gauge.Due() {
+		e.at = at
+		e.gauge.Measure()
+	}
+}
+
 // frame returns the frame of a unit, which is made once.
 func (e *Evaluator) frame(u *unit) *frame {
 	f, ok := e.frames[u]
@@ -73,6 +83,7 @@ func (e *Evaluator) frame(u *unit) *frame {
 	}
 	f.depth, f.chains, e.saved, e.kept = 0, nil, e.saved[:0], e.kept[:0]
 	e.nested = 0
+	e.gauge = datum.Gauge{}
 	f.forget(*f.lasting)
 	*f.lasting = (*f.lasting)[:0]
 	clear(f.active)

@@ -70,6 +70,7 @@ func (c *compiler) functionMap(bounds []*syntax.Bound, e syntax.Expr, sc *scope,
 		points := datum.Elements(dom)
 		fn, values := datum.NewFunction(dom)
 		for i, x := range points {
+			f.evaluator.grow(at)
 			bind(f, x)
 			values[i] = value(f)
 		}

@@ -311,6 +311,21 @@ func (b *builder) symmetry() {
 		for _, f := range datum.Elements(set) {
 			generators = append(generators, datum.NewPermutation(f))
 		}
-		b.program.Symmetry = append(b.program.Symmetry, datum.Group(generators)...)
+		b.addGroup(b.model.Symmetry[i], generators)
 	}
+}
+
+// addGroup adds the group of some permutations. Two of them can generate more
+// than the memory holds, and that error needs a position.
+func (b *builder) addGroup(at config.Name, generators []*datum.Permutation) {
+	defer func() {
+		switch reason := recover().(type) {
+		case nil:
+		case *datum.Error:
+			b.fail(at, "%v", reason)
+		default:
+			panic(reason)
+		}
+	}()
+	b.program.Symmetry = append(b.program.Symmetry, datum.Group(generators)...)
 }

@@ -49,6 +49,7 @@ func (c *call) arg(i int) datum.Datum {
 
 // op applies the operator that is the i-th argument.
 func (c *call) op(i int, args ...datum.Datum) datum.Datum {
+	c.evaluator.grow(c.at)
 	v := c.ops[i](args...)
 	c.evaluator.at = c.at
 	return v

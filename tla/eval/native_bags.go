@@ -115,7 +115,7 @@ func subBags(b datum.Datum) datum.Datum {
 			refuseLimit("SubBag of %s has more than %d elements", b, maxSubBags)
 		}
 	}
-	all := make([]datum.Datum, 0, total)
+	var all datum.Collector
 	counts := make([]int64, len(keys))
 	for {
 		var some, of []datum.Datum
@@ -124,13 +124,13 @@ func subBags(b datum.Datum) datum.Datum {
 				some, of = append(some, keys[i]), append(of, datum.Int(n))
 			}
 		}
-		all = append(all, datum.Pairs(some, of))
+		all.Add(datum.Pairs(some, of))
 		i := 0
 		for ; i < len(counts) && counts[i] == values[i].Int(); i++ {
 			counts[i] = 0
 		}
 		if i == len(counts) {
-			return datum.Set(all)
+			return datum.Set(all.Elements())
 		}
 		counts[i]++
 	}

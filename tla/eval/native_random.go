@@ -71,6 +71,7 @@ func randomSubset(c *call) datum.Datum {
 	if draw, ok := c.drawer(set); ok && k <= maxRedrawn {
 		var drawn []datum.Datum
 		for seen := map[uint64]bool{}; int64(len(drawn)) < k; {
+			c.evaluator.grow(c.at)
 			if x := draw(); !seen[x.Hash()] {
 				seen[x.Hash()], drawn = true, append(drawn, x)
 			}
@@ -81,10 +82,12 @@ func randomSubset(c *call) datum.Datum {
 	if k > n {
 		refuse("the first argument of RandomSubset is %d, and the set has only %d elements", k, n)
 	}
+	datum.NeedElements(k)
 	numbers := drawNumbers(c.evaluator.random(), k, n)
 	drawn := make([]datum.Datum, 0, k)
 	number := int64(0)
 	datum.EachInOrder(set, func(x datum.Datum) bool {
+		c.evaluator.grow(c.at)
 		if len(drawn) < len(numbers) && numbers[len(drawn)] == number {
 			drawn = append(drawn, x)
 		}
@@ -126,7 +129,7 @@ func (c *call) drawSubsets(operator string) datum.Datum {
 		refuse("the second argument of %s is %d, and the set has only %d elements", operator, n, size)
 	}
 	elems, random := datum.Elements(set), c.evaluator.random()
-	subsets := make([]datum.Datum, 0, min(k, maxDrawn))
+	var subsets datum.Collector
 	for range k {
 		var subset []datum.Datum
 		for _, x := range elems {
@@ -134,9 +137,9 @@ func (c *call) drawSubsets(operator string) datum.Datum {
 				subset = append(subset, x)
 			}
 		}
-		subsets = append(subsets, datum.Set(subset))
+		subsets.Add(datum.Set(subset))
 	}
-	return datum.Set(subsets)
+	return datum.Set(subsets.Elements())
 }
 
 func testRandomSetOfSubsets(c *call) datum.Datum {

@@ -35,6 +35,7 @@ func concatenate(s, t datum.Datum) datum.Datum {
 	if !t.IsString() {
 		refuseArgument(1, `\o`, "a string, as the first is", t)
 	}
+	datum.NeedBytes(int64(len(s.Text()) + len(t.Text())))
 	return datum.String(s.Text() + t.Text())
 }
 

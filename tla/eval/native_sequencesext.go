@@ -44,11 +44,11 @@ func setToSequence(s datum.Datum) datum.Datum {
 }
 
 func setToSequences(s datum.Datum) datum.Datum {
-	var all []datum.Datum
+	var all datum.Collector
 	eachOrder(datum.Elements(setArgument(0, "SetToSeqs", s)), func(order []datum.Datum) {
-		all = append(all, datum.Tuple(slices.Clone(order)))
+		all.Add(datum.Tuple(slices.Clone(order)))
 	})
-	return datum.Set(all)
+	return datum.Set(all.Elements())
 }
 
 // eachOrder calls yield with these elements in all orders, from the smallest

@@ -108,11 +108,11 @@ func merge(f, g datum.Datum) datum.Datum {
 }
 
 func permutations(s datum.Datum) datum.Datum {
-	var all []datum.Datum
+	var all datum.Collector
 	eachOrder(datum.Elements(setArgument(0, "Permutations", s)), func(order []datum.Datum) {
-		all = append(all, datum.Function(s, slices.Clone(order)))
+		all.Add(datum.Function(s, slices.Clone(order)))
 	})
-	return datum.Set(all)
+	return datum.Set(all.Elements())
 }
 
 // sortSequence sorts by insertion as TLC does. This matters for operators that

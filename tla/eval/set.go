@@ -153,10 +153,14 @@ func (c *compiler) mapped(e *syntax.SetMap, sc *scope, primed bool, build func([
 	all := c.enclose(gens, &body)
 	value, at, each := body.asValue(), c.site(e, sc), forEach(gens)
 	return code{deps: all, value: func(f *frame) datum.Datum {
-		var elems []datum.Datum
-		each(f, func() { elems = append(elems, value(f)) })
+		var all datum.Collector
+		each(f, func() {
+			x := value(f)
+			f.evaluator.at = at
+			all.Add(x)
+		})
 		f.evaluator.at = at
-		return build(elems)
+		return build(all.Elements())
 	}}
 }
 
@@ -206,6 +210,7 @@ func forEachOf(gens []generator) func(f *frame, do func()) {
 		f.evaluator.at = at
 		datum.Each(s, func(x datum.Datum) bool {
 			f.evaluator.poll(at)
+			f.evaluator.grow(at)
 			bind(f, x)
 			rest(f, do)
 			return true

@@ -1,0 +1,173 @@
+package datum
+
+import (
+	"runtime"
+	"runtime/metrics"
+	"sync/atomic"
+	"unsafe"
+)
+
+// MemoryLimit bounds the memory of values, in bytes. A limit of 0 is no limit.
+// An operation that exceeds one panics with an *Error whose Limit is set.
+type MemoryLimit struct {
+	// Value limits one string, set or function, without the parts of its
+	// elements. An element takes 16 bytes.
+	Value int64
+	// Growth limits how much the live heap may grow during one computation: see
+	// [Gauge]. It catches large values that consist of small ones. It must leave
+	// room for all that other goroutines allocate meanwhile.
+	Growth int64
+	// Remedy ends the error message, if it is not empty.
+	Remedy string
+}
+
+var memoryLimit atomic.Pointer[MemoryLimit]
+
+// SetMemoryLimit sets the limit for the whole process, as the heap is shared,
+// and returns the previous one. Initially there is no limit.
+func SetMemoryLimit(limit MemoryLimit) (previous MemoryLimit) {
+	if old := memoryLimit.Swap(&limit); old != nil {
+		return *old
+	}
+	return MemoryLimit{}
+}
+
+func (l *MemoryLimit) refuse(what string, bytes int64) {
+	remedy := ""
+	if l.Remedy != "" {
+		remedy = "; " + l.Remedy
+	}
+	failLimit("%s needs more than %d MiB of memory%s", what, bytes>>20, remedy)
+}
+
+const elementBytes = int64(unsafe.Sizeof(Datum{}))
+
+// exceeded returns the limit if a value of this size exceeds it, or else nil.
+func exceeded(bytes int64) *MemoryLimit {
+	if l := memoryLimit.Load(); l != nil && l.Value > 0 && bytes > l.Value {
+		return l
+	}
+	return nil
+}
+
+// NeedBytes panics with an *Error if a value of this size exceeds the memory
+// limit.
+func NeedBytes(bytes int64) {
+	if l := exceeded(bytes); l != nil {
+		l.refuse("this value", l.Value)
+	}
+}
+
+// NeedElements is NeedBytes for a set or a function with n elements.
+func NeedElements(n int64) { NeedBytes(n * elementBytes) }
+
+const (
+	// stepsPerMeasurement makes the cost of reading the size of the heap, about a
+	// microsecond, negligible.
+	stepsPerMeasurement = 1 << 12
+	// bulkyElements is the size from which a value counts in bulk. So a
+	// computation makes at most a few times 64 MiB between two measurements.
+	bulkyElements = 1 << 10
+	// elementsPerStep makes 4 MiB of bulky values cause a measurement.
+	elementsPerStep = 64
+)
+
+// bulk counts the bulky values of all goroutines, in steps. One step of a loop
+// can make megabytes, so a Gauge cannot rely on its own steps. Most models have no
+// such value, and never write to this variable.
+var bulk atomic.Int64
+
+// noteElements notes that a value with n elements was made.
+func noteElements(n int) {
+	if n >= bulkyElements {
+		bulk.Add(int64(n / elementsPerStep))
+	}
+}
+
+// Gauge ends a computation during which the heap outgrows MemoryLimit.Growth. A
+// short computation never reads the size of the heap. The zero value is ready for
+// a new computation. Only one goroutine at a time may use a Gauge.
+type Gauge struct {
+	steps int64
+	due   int64 // the sum of steps and bulk at the next measurement; 0 before the first step
+	base  int64 // the size of the heap at the first measurement; 0 before it
+	fits  int64 // the size of the heap up to which it is not collected
+}
+
+// Due counts a step of a loop or a recursion, and reports whether the caller must
+// call Measure.
+func (g *Gauge) Due() bool {
+	g.steps++
+	return g.steps+bulk.Load() >= g.due
+}
+
+// Step calls Measure if that is due.
+func (g *Gauge) Step() {
+	if g.Due() {
+		g.Measure()
+	}
+}
+
+// Measure panics with an *Error if the heap has grown too much.
+func (g *Gauge) Measure() {
+	first := g.due == 0
+	g.due = g.steps + bulk.Load() + stepsPerMeasurement
+	l := memoryLimit.Load()
+	if first || l == nil || l.Growth == 0 {
+		return
+	}
+	size := heapBytes("/memory/classes/heap/objects:bytes")
+	if g.base == 0 {
+		g.base = size
+		g.fits = size + l.Growth
+	}
+	if size <= g.fits {
+		return
+	}
+	runtime.GC() // garbage is no reason to refuse
+	live := heapBytes("/gc/heap/live:bytes")
+	if live > g.base+l.Growth {
+		l.refuse("evaluating this expression", l.Growth)
+	}
+	// A computation that stays just below the limit must not collect all the time.
+	g.fits = max(g.fits, live+l.Growth/8)
+}
+
+func heapBytes(metric string) int64 {
+	sample := []metrics.Sample{{Name: metric}}
+	metrics.Read(sample)
+	return int64(sample[0].Value.Uint64())
+}
+
+// Collector gathers the elements of a set within the memory limit. The zero value
+// is empty.
+type Collector struct {
+	elems []Datum
+	gauge Gauge
+	// distinct is the number of elements after duplicates were last dropped.
+	distinct int
+}
+
+// Add adds an element. It panics with an *Error if the set exceeds the limit.
+func (c *Collector) Add(x Datum) {
+	if c.gauge.Due() {
+		c.measure()
+	}
+	c.elems = append(c.elems, x)
+}
+
+// Elements returns the elements in any order, possibly with duplicates.
+func (c *Collector) Elements() []Datum { return c.elems }
+
+func (c *Collector) measure() {
+	c.gauge.Measure()
+	// Without the second condition, a set just below the limit would be sorted at
+	// each measurement.
+	if exceeded(int64(len(c.elems))*elementBytes) == nil || len(c.elems) < c.distinct+c.distinct/4 {
+		return
+	}
+	// Duplicates are no reason to refuse: {n % 3 : n \in 1..10^9} is small.
+	c.elems = sortElements(c.elems)
+	c.distinct = len(c.elems)
+	NeedElements(int64(c.distinct))
+}
