@@ -24,7 +24,7 @@ var (
 	translation = regexp.MustCompile(`(?m)^(.*\bBEGIN +TRANSLATION\b.*)\n((?s).*?)^.*\bEND +TRANSLATION\b`) //nolint:gocritic // with (?m), ^ is the start of a line
 	moduleEnd   = regexp.MustCompile(`(?m)^={4,}`)
 	checksums   = regexp.MustCompile(`(?i:ch(?:ec)?ksum\((p|t)[a-z+]+\))\s*=\s*"(\w+)"`)
-	token       = regexp.MustCompile(`"(?:[^"\\\n]|\\.)*"|\\\*.*|\(\*|\*\)|\\?\w+|\S`)
+	token       = regexp.MustCompile(`"(?:[^"\\\n]|\\.)*"|\\\*.*|\(\*|\*\)|\\?\w+|:=|\|\||\|->|->|<<|>>|[<>/=]=|=[<>]|\S`)
 )
 
 // Find returns the module, or nil if the text has no algorithm in a comment
@@ -78,8 +78,8 @@ func (m *Module) checksum(of string) string {
 func (m *Module) Translated() bool { return strings.TrimSpace(m.translation) != "" }
 
 // Problem describes what the text alone shows to be wrong, or returns "": the
-// translation is missing, was edited, or lacks a number or a string of the
-// algorithm. Other changes to the algorithm need [Module.Compare].
+// translation is missing, was edited, or lacks a phrase of the algorithm, such
+// as n + 1. Other changes to the algorithm need [Module.Compare].
 func (m *Module) Problem() string {
 	if !m.Translated() {
 		return m.describe("has no translation")
@@ -88,18 +88,8 @@ func (m *Module) Problem() string {
 	if recorded := m.checksum("t"); recorded != "" && recorded != sum {
 		return m.describe("has a translation that was edited by hand")
 	}
-	algorithm, translated := tokens(m.algorithm), tokens(m.translation)
-	if slices.Contains(algorithm, "macro") {
-		return "" // an unused macro or argument does not reach the translation
-	}
-	depth := 0
-	for _, t := range algorithm {
-		if depth += strings.Count(t[:1], "{") - strings.Count(t[:1], "}"); t == "algorithm" || algorithm[0] == "{" && depth == 0 {
-			break // the rest of the comment is prose
-		}
-		if (t[0] == '"' || strings.Trim(t, "0123456789") == "") && !slices.Contains(translated, t) {
-			return m.describe("has changed since its translation, which lacks " + t)
-		}
+	if phrase := m.missingPhrase(); phrase != "" {
+		return m.describe("has changed since its translation, which lacks " + phrase)
 	}
 	return ""
 }
@@ -127,6 +117,16 @@ func (m *Module) Compare(retranslated string) string {
 
 var fairChecksum = fmt.Sprintf("%x", crc32.ChecksumIEEE([]byte("fair")))
 
+// Uncertain describes a module whose translation could not be compared with a new
+// one, for some reason.
+func (m *Module) Uncertain(reason string) string {
+	return m.describe("was only partly compared with its translation (" + reason + ")")
+}
+
 func (m *Module) describe(problem string) string {
-	return fmt.Sprintf("%s:%d: the PlusCal algorithm %s; translate it with: java -cp tla2tools.jar pcal.trans -nocfg %[1]s", m.file, m.line, problem)
+	argument := m.file
+	if strings.ContainsAny(argument, " ()&;'") {
+		argument = `"` + argument + `"`
+	}
+	return fmt.Sprintf("%s:%d: the PlusCal algorithm %s; translate it with: java -cp tla2tools.jar pcal.trans -nocfg %s", m.file, m.line, problem, argument)
 }
