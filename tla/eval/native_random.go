@@ -65,7 +65,7 @@ func elementAt(set datum.Datum, number int64) (element datum.Datum) {
 	return element
 }
 
-// randomSubset returns k random elements of a set.
+// randomSubset returns k random elements of a set, or all if it has fewer.
 func randomSubset(c *call) datum.Datum {
 	k, set := naturalArgument(0, "RandomSubset", c.arg(0)), c.arg(1)
 	if draw, ok := c.drawer(set); ok && k <= maxRedrawn {
@@ -79,9 +79,7 @@ func randomSubset(c *call) datum.Datum {
 		return datum.Set(drawn)
 	}
 	n := sizeToDraw(1, "RandomSubset", set)
-	if k > n {
-		refuse("the first argument of RandomSubset is %d, and the set has only %d elements", k, n)
-	}
+	k = min(k, n) // as in TLC, on which public smoke tests rely
 	datum.NeedElements(k)
 	numbers := drawNumbers(c.evaluator.random(), k, n)
 	drawn := make([]datum.Datum, 0, k)

@@ -83,7 +83,6 @@ func TestWhatNativesRefuse(t *testing.T) {
 		{"Bags", `{} (-) <<>>`, `the first argument of (-) should be a function`},
 		{"Bags", `BagUnion(1)`, `the first argument of BagUnion should be a finite set`},
 		{"Bags", `SubBag(<<10000, 10000, 10000>>)`, `more than 10000000 elements`},
-		{"Randomization", `RandomSubset(3, {1})`, `the first argument of RandomSubset is 3, and the set has only 1 elements`},
 		{"Randomization", `RandomSubset("a", {1})`, `the first argument of RandomSubset should be a natural number`},
 		{"Randomization", `RandomSetOfSubsets(1, 2, {1})`, `the second argument of RandomSetOfSubsets is 2, and the set has only 1 elements`},
 		{"FiniteSetsExt", `Max({})`, `the argument of Max should be a set with elements, but it is {}`},

@@ -103,6 +103,7 @@ var standard = map[string][]expression{
 	"Randomization": {
 		{`Cardinality(RandomSubset(3, 1..9))`, `3`},
 		{`RandomSubset(2, {4, 5})`, `{4, 5}`},
+		{`RandomSubset(3, {4, 5})`, `{4, 5}`},
 		{`RandomSubset(0, {4, 5})`, `{}`},
 		{`RandomSubset(5, 1..9) \subseteq 1..9`, `TRUE`},
 		{`Cardinality(RandomSubset(4, SUBSET (1..5)))`, `4`},
