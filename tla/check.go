@@ -33,8 +33,13 @@ func (m *Model) Check(ctx context.Context, o check.Options) (*check.Result, erro
 }
 
 // Simulate checks the model on random walks. It returns the same errors as
-// Check, and never checks temporal properties.
+// Check. After WithTemporal, it checks temporal properties on each walk: see
+// [check.SimulateTemporal].
 func (m *Model) Simulate(ctx context.Context, o check.SimulateOptions) (*check.Result, error) {
+	if m.behaviors != nil && m.Program.Missing == nil {
+		r, err := check.SimulateTemporal(ctx, m.spec(), m.behaviors, o)
+		return m.warned(r), err
+	}
 	if err := m.checkable(); err != nil {
 		return nil, err
 	}

@@ -26,6 +26,8 @@
 //   - Enumerating an infinite set, or holding more than 1,048,576 elements of a
 //     set such as SUBSET S. RandomSubset and RandomElement draw from SUBSET S,
 //     [S -> T], products and sets of records without enumerating them.
+//   - A value that exceeds the limit of
+//     [github.com/tenet-go/tenet/tla/datum.SetMemoryLimit], if one is set.
 //   - More than 8,388,608 bindings of \A in an action or an initial predicate,
 //     while a variable still has no value.
 //   - Filters, unions, intersections and differences of infinite sets, such as
@@ -40,7 +42,7 @@
 //     expected one, because the engine's messages differ from TLC's.
 //   - \cdot in an instance, unless the instance only renames variables and the
 //     \cdot is not inside an ENABLED.
-//   - Liveness with SYMMETRY.
+//   - Liveness with SYMMETRY: see [WithoutSymmetry].
 //   - A configuration with brackets that are nested more than 1,001 deep.
 //
 // # Limits of temporal formulas

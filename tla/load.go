@@ -44,6 +44,8 @@ type loading struct {
 	folders  []string
 	leaveOut bool
 	temporal bool
+	// asymmetric is set by WithoutSymmetry.
+	asymmetric bool
 }
 
 // WithModule sets the root module, by name or by file. A name without a
@@ -66,9 +68,15 @@ func LeaveOutTemporal() Option {
 	return func(l *loading) { l.leaveOut = true }
 }
 
-// WithTemporal makes [Model.Check] check temporal properties too, under the
-// specification's fairness conditions. All states and steps are then
-// recorded: see [check.RunTemporal].
+// WithoutSymmetry ignores the SYMMETRY of the configuration, with which temporal
+// properties cannot be checked. A simulation has no use for it.
+func WithoutSymmetry() Option {
+	return func(l *loading) { l.asymmetric = true }
+}
+
+// WithTemporal makes [Model.Check] and [Model.Simulate] check temporal properties
+// too, under the specification's fairness conditions. Check then records all
+// states and steps: see [check.RunTemporal].
 func WithTemporal() Option {
 	return func(l *loading) { l.temporal = true }
 }
@@ -90,6 +98,9 @@ func Load(files fs.FS, cfg string, options ...Option) (*Model, error) {
 	model, err := ParseConfig(cfg, text)
 	if err != nil {
 		return nil, &LoadError{Configuration, err}
+	}
+	if l.asymmetric {
+		model.Symmetry = nil
 	}
 	spec, err := LoadModule(files, l.file(files, cfg), l.folders...)
 	var missing *semantic.NotFoundError

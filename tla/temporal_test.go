@@ -73,6 +73,9 @@ func TestTemporalProperties(t *testing.T) {
 		files := flipper(c.fairness, c.property, "")
 		r, report := checkTemporal(t, files)
 		require.Equal(t, map[bool]check.Verdict{true: check.OK, false: check.TemporalViolated}[c.holds], r.Verdict, "%v\n%s", c, report)
+		// The graph is so small that the walks contain each of its loops.
+		walked, report := simulate(t, files, check.SimulateOptions{Traces: 20})
+		require.Equal(t, r.Verdict, walked.Verdict, "%v\n%s", c, report)
 		if *temporalByTLC {
 			checker, err := tlc.Find(t.Context())
 			require.NoError(t, err)
@@ -88,9 +91,10 @@ func TestTemporalProperties(t *testing.T) {
 func TestTemporalReports(t *testing.T) {
 	for _, c := range []struct{ fairness, property, config, says string }{
 		{"TRUE", `<>(x = 1)`, "", "x = 0\n\nState 2: Stuttering\n"},
-		{weak, `<>(x = 2)`, "", "x = 0\n\nState 3 is state 1: the steps between them repeat forever.\n"},
+		{weak, `<>(x = 2)`, "", "x = 1\n\nBack to state 1: <Flip line 7, col 9 to line 7, col 27 of module M>\n"},
 		{weak, `<>(x = 2) <=> <>[](x > 0)`, "", "No error has been found"},
-		{weak, `<>(x = 2) <=> <>(x > 0)`, "", "Temporal property P is violated"},
+		{weak, `<>(x = 2) <=> <>(x > 0)`, "", "Error: Temporal property P was violated.\nError: Temporal properties were violated.\n\n" +
+			"Error: The following behavior constitutes a counter-example:\n\nState 1: <Initial predicate>\n"},
 		{weak, `Often(Flip) \/ <>(x = 2)`, "", "No error has been found"}, // TLC refuses this form
 		{weak, `<>(x = "a")`, "", "Evaluating P line 12"},
 		{`WF_x(x' > x)`, `<>(x = 1)`, "", "whether the action of a WF or SF is enabled: it gives x' no value"},

@@ -178,9 +178,9 @@ func TestModelsAroundTheVerdicts(t *testing.T) {
 		{"a loop of views that ends late", `N == x' = y \div 2000 /\ y' = y + 1 Spec == Init /\ [][N]_y /\ WF_y(N) P == <>(x = 1) V == x`,
 			live + "VIEW V", check.SpecFailed, "not proved"},
 		{"a violation after a loop of views", `N == x' = x /\ y' = y + 1 Spec == Init /\ [][N]_y P == <>[][FALSE]_y Q == <>(x = 1) V == x`,
-			live + "PROPERTY Q VIEW V", check.TemporalViolated, "property Q is violated"},
+			live + "PROPERTY Q VIEW V", check.TemporalViolated, "property Q was violated"},
 		{"a loop of views that is a loop of states", `N == x' = x /\ y' = (y + 1) % 3 Spec == Init /\ [][N]_y /\ WF_y(N) P == <>(x = 1) V == x`,
-			live + "VIEW V", check.TemporalViolated, "repeat forever"},
+			live + "VIEW V", check.TemporalViolated, "Back to state 1"},
 		{"a loop of views that is no behavior", `N == y' = y + 1 /\ x' = y \div 5 Spec == Init /\ [][N]_y /\ WF_y(N) P == <>(x = 1) V == x`,
 			live + "VIEW V", check.SpecFailed, "cannot be replayed"},
 	} {

@@ -24,7 +24,7 @@ var tlcOptions = map[string]struct {
 	note   string // ends the warning
 }{
 	"aril": {values: 1}, "fp": {values: 1}, "fpbits": {values: 1}, "fpmem": {values: 1}, "maxSetSize": {values: 1},
-	"teSpecOutDir": {values: 1}, "cleanup": {}, "debug": {}, "difftrace": {}, "gzip": {}, "modelcheck": {}, "noTE": {},
+	"teSpecOutDir": {values: 1}, "cleanup": {}, "debug": {}, "difftrace": {}, "gzip": {}, "modelcheck": {}, "noTE": {}, "note": {},
 	"noGenerateSpecTE": {}, "noTEBin": {}, "nowarning": {}, "terse": {}, "view": {}, "suppressMessages": {values: 1},
 	"jar": {values: 1}, "ea": {}, "server": {},
 
@@ -37,7 +37,6 @@ var tlcOptions = map[string]struct {
 	"userFile":       {values: 1, note: "redirect standard error"},
 
 	"dfid":          {remedy: "the search is breadth-first"},
-	"generate":      {remedy: "use -simulate"},
 	"debugger":      {remedy: "run TLC itself"},
 	"inv":           {remedy: "add an INVARIANT to the configuration"},
 	"postCondition": {remedy: "add a POSTCONDITION to the configuration"},
@@ -48,8 +47,13 @@ const classPathNote = "modules and Java overrides on that path are not used"
 var (
 	singleDash     = regexp.MustCompile(`^-[a-zA-Z]\w`)
 	shorthands     = regexp.MustCompile(`^-[qh]+$`)
-	simulateOption = regexp.MustCompile(`^--?simulate(=|$)`)
+	simulateOption = regexp.MustCompile(`^(--?simulate(=|$)|-generate$)`)
 )
+
+// isOfTLC reports whether an argument shows that a command line was written for TLC.
+func isOfTLC(arg string) bool {
+	return arg == "tlc2.TLC" || singleDash.MatchString(arg) && !shorthands.MatchString(arg)
+}
 
 // fromTLC rewrites the single-dash options in a command line of tenet spec check
 // as flags. It prints a warning for each option that has no effect.
@@ -66,6 +70,10 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 		return arg
 	}
 	add := func(flags ...string) { rewritten = append(rewritten, flags...) }
+	if slices.ContainsFunc(args, isOfTLC) {
+		// Elsewhere than after the command's name, it could be taken for a value.
+		args = slices.Insert(slices.Clone(args), slices.Index(args, command.Name())+1, "--tlc-summary")
+	}
 	for len(args) > 0 {
 		arg := next()
 		name := strings.TrimPrefix(arg, "-")
@@ -125,23 +133,23 @@ func fromTLC(root *cobra.Command, args []string) (rewritten []string, err error)
 				return nil, fmt.Errorf("-seed: %w", err)
 			}
 			add("--seed", strconv.FormatUint(uint64(seed), 10))
-		case name == "simulate":
+		case name == "simulate", name == "generate":
 			walks := strconv.FormatInt(math.MaxInt64, 10)
 			if len(args) > 0 && !strings.HasPrefix(args[0], "-") && (strings.Contains(args[0], "=") || strings.Trim(args[0], "0123456789") == "") {
 				if walks = strings.TrimPrefix(next(), "num="); strings.Contains(walks, "=") || strings.Trim(walks, "0") == "" {
-					return nil, fmt.Errorf("-simulate %s: expected only num=N, with N above 0", walks)
+					return nil, fmt.Errorf("%s %s: expected only num=N, with N above 0", arg, walks)
 				}
 			}
 			add("--simulate", walks)
+			if name == "generate" {
+				add("--generate")
+			}
 		case name == "dump":
-			if format := next(); format != "dot" && format != "dot,actionlabels" {
-				return nil, fmt.Errorf("-dump %s: expected -dump dot,actionlabels FILE", format)
+			flags, err := fromDump(root, next)
+			if err != nil {
+				return nil, err
 			}
-			file := next()
-			if file == "" || strings.HasPrefix(file, "-") {
-				return nil, errors.New("-dump needs a file: expected -dump dot,actionlabels FILE")
-			}
-			add("--dump", strings.TrimSuffix(file, ".dot")+".dot")
+			add(flags...)
 		case known && option.remedy != "":
 			return nil, fmt.Errorf("TLC's option %s is not supported: %s", arg, option.remedy)
 		case known, strings.HasPrefix(arg, "-X"):
@@ -208,7 +216,7 @@ func (f *specCheckFlags) model(arg string) (config string, err error) {
 	} else {
 		f.directories = append(f.directories, ".")
 	}
-	f.temporal = f.temporal || !f.leaveOut && f.simulate == 0
+	f.temporal = f.temporal || !f.leaveOut
 	if config = cmp.Or(f.config, strings.TrimSuffix(module, ".tla")); filepath.Ext(config) != ".tla" {
 		config = strings.TrimSuffix(config, ".cfg") + ".cfg"
 	}

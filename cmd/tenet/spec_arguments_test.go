@@ -58,6 +58,17 @@ func TestSpecCheckTakesTheOptionsOfScripts(t *testing.T) {
 		{"-generateSpecTE -config Small", 0, "-generateSpecTE has no effect"},
 		{"-seed -1 -depth 5 -config Small", 0, "-seed -1 has no effect without -simulate"},
 		{"-depth 2 -simulate num=3 -config Small", 0, "the longest of 2 states"},
+		{"-simulate num=10", 13, "Error: Temporal properties were violated."},
+		{"-simulate num=10 --leave-out-temporal", 0, "The property Rests (Retry.tla:7:10) was left out"},
+		{"-generate -depth -1 -seed 3 -note -config Both", 12, "VIOLATION: Young"},
+		{"-generate num=3 -depth 5 -config Endless", 0, "The number of states generated: 13\n"},
+		{"-simulate num=1 -dump states -config Endless", 0, "--dump has no effect with --simulate"},
+		{"--generate", exitUsage, "--generate needs --simulate"},
+		{"-dump dot,color g", exitUsage, "expected actionlabels or colorize"},
+		{"-dump json g", exitUsage, "-dump json is not supported"},
+		{"--dump Retry.tla", exitUsage, "expected FILE.dot"},
+		{"-dump g --engine tlc", exitUsage, "dumps only the state graph"},
+		{"-dump g -recover states", exitUsage, "--dump does not work with --recover"},
 		{"-lncheck off -config Small", 0, "-lncheck off has no effect"},
 		{"-lncheck -deadlock", exitUsage, "-lncheck needs a value"},
 		{"--lncheck never", exitUsage, "expected default or final"},
@@ -75,7 +86,7 @@ func TestSpecCheckTakesTheOptionsOfScripts(t *testing.T) {
 func TestStopAfterIsATimeoutInSeconds(t *testing.T) {
 	args, err := fromTLC(newRoot(), strings.Fields("spec check -Dtlc2.TLC.stopAfter=90 M.tla"))
 	require.NoError(t, err)
-	require.Equal(t, strings.Fields("spec check --timeout=90s M.tla"), args)
+	require.Equal(t, strings.Fields("spec check --tlc-summary --timeout=90s M.tla"), args)
 }
 
 func TestSpecCommandsWarnOfJavaOverrides(t *testing.T) {

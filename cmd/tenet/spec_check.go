@@ -50,6 +50,7 @@ type specCheckFlags struct {
 	config     string
 	serve      string
 	dump       string
+	dumpStyles []string
 	workers    int
 	noDeadlock bool
 	leaveOut   bool
@@ -58,9 +59,11 @@ type specCheckFlags struct {
 	timeout    time.Duration
 	coverage   bool
 	simulate   int64
+	generate   bool
 	depth      int
 	seed       uint64
 	json       bool
+	tlcSummary bool
 	quiet      bool
 	page       pictureFile
 
@@ -81,15 +84,16 @@ assumptions and postconditions that the configuration names, and checks for dead
   MODULE.tla  As in TLC, the configuration is MODULE.cfg, --config, or a "---- CONFIG" section
               after the module, and liveness properties are checked.
 
-TLC's options work too: -config, -workers N|auto, -deadlock, -simulate [num=N], -depth, -seed,
--coverage, -dump, -checkpoint, -recover, -metadir, -lncheck, -DTLA-Library and -Dtlc2.TLC.stopAfter.
-Any other option of TLC or Java gets a warning or an error.
+TLC's options work too: -config, -workers N|auto, -deadlock, -simulate [num=N], -generate [num=N],
+-depth, -seed, -coverage, -dump [dot,actionlabels,colorize] FILE, -checkpoint, -recover, -metadir,
+-lncheck, -DTLA-Library and -Dtlc2.TLC.stopAfter. Any other option gets a warning or an error.
 
-Liveness is checked during the search too, and on an interrupt or a --timeout. --simulate skips
-liveness properties, with a warning for each.
+Liveness is checked during the search too, and on an interrupt or a --timeout. --simulate checks it
+on each walk.
 
-What exceeds --memory goes to disk. With --checkpoint, a check that is interrupted or killed can be
-resumed: repeat its command with --recover and the directory that it printed.
+States that exceed --memory go to disk, and a value that exceeds it is an error. With --checkpoint, a
+check that is interrupted or killed can be resumed: repeat its command with --recover and the
+directory that it printed.
 
 A specification can read JSON, CSV and text files. It cannot write files or start programs.
 
@@ -110,7 +114,7 @@ Exit codes are TLC's, except those marked *:
   tenet spec check --memory 8GiB --checkpoint 30m spec/twopc/MCTwoPhaseCommit.cfg
   tenet spec check --engine both spec/twopc/MCOneParticipant.cfg
   tenet spec check --simulate 1000 --depth 50 spec/twopc/MCTwoPhaseCommit.cfg
-  tenet spec check --engine tlc --dump graph.dot spec/twopc/MCOneTransaction.cfg`,
+  tenet spec check --dump graph.dot spec/twopc/MCOneTransaction.cfg`,
 	}
 	flags := command.Flags()
 	f.register(command)
@@ -126,11 +130,14 @@ Exit codes are TLC's, except those marked *:
 	flags.DurationVar(&f.timeout, "timeout", 0, "stop the search or the random walks after this time (0: no limit)")
 	flags.BoolVar(&f.coverage, "coverage", false, "print how often each action was taken, and each warning in full")
 	flags.Int64Var(&f.simulate, "simulate", 0, "take this many random walks instead of a full search")
-	flags.IntVar(&f.depth, "depth", 0, "maximum number of states in a random walk (default 100)")
+	flags.BoolVar(&f.generate, "generate", false, "in a random walk, build one random successor of each state instead of all")
+	flags.IntVar(&f.depth, "depth", 0, "maximum number of states in a random walk, or -1 for no limit (default 100)")
 	flags.Uint64Var(&f.seed, "seed", 1, "random seed of the walks")
-	flags.StringVar(&f.dump, "dump", "", "write the state graph to this .dot `file`; needs --engine tlc")
+	flags.StringVar(&f.dump, "dump", "", "write the state graph to this .dot `file`, or all states to this .dump file")
+	flags.StringSliceVar(&f.dumpStyles, "dump-style", []string{styleLabels}, "`styles` of the graph's edges: actionlabels, colorize")
 	flags.StringVar(&f.serve, "serve", "", "run TLC's distributed mode at this `HOST:PORT`; see tenet spec worker")
 	flags.BoolVar(&f.json, "json", false, "print the result as JSON")
+	flags.BoolVar(&f.tlcSummary, "tlc-summary", false, "print TLC's last lines also if no error is found; implied by any option of TLC")
 	flags.BoolVarP(&f.quiet, "quiet", "q", false, "do not print progress, the specification's output, or TLC's output")
 	f.page.register(command, "a counterexample")
 	complete(command, "engine", engines)
@@ -147,6 +154,9 @@ func (f *specCheckFlags) validate() error {
 	if err := f.validateStorage(); err != nil {
 		return err
 	}
+	if err := f.validateDump(); err != nil {
+		return err
+	}
 	switch f.engine {
 	case engineGo, engineTLC, engineBoth:
 	default:
@@ -159,15 +169,15 @@ func (f *specCheckFlags) validate() error {
 		return fmt.Errorf("--lncheck %q: expected default or final", f.lncheck)
 	case f.timeout < 0:
 		return fmt.Errorf("--timeout %v: expected 0 or more", f.timeout)
-	case f.dump != "" && f.engine != engineTLC:
-		return errors.New("--dump needs --engine tlc")
 	case f.serve != "" && (f.engine != engineTLC || f.workers != 0):
 		return errors.New("--serve needs --engine tlc; pass --workers to tenet spec worker instead")
-	case f.simulate < 0 || f.depth < 0:
+	case f.simulate < 0 || f.depth < check.AnyDepth:
 		return fmt.Errorf("--simulate %d --depth %d: expected 0 or more", f.simulate, f.depth)
 	case f.simulate > 0 && f.engine != engineGo:
 		return fmt.Errorf("--simulate does not work with --engine %s", f.engine)
-	case f.depth > 0 && f.simulate == 0:
+	case f.generate && f.simulate == 0:
+		return errors.New("--generate needs --simulate")
+	case f.depth != 0 && f.simulate == 0:
 		return errors.New("--depth needs --simulate")
 	case f.seeded && f.simulate == 0:
 		return errors.New("--seed needs --simulate")
@@ -175,8 +185,8 @@ func (f *specCheckFlags) validate() error {
 		return errors.New("--page needs --engine go or both")
 	case f.coverage && f.engine == engineTLC:
 		return errors.New("--coverage needs --engine go or both")
-	case f.temporal && (f.leaveOut || f.simulate > 0):
-		return errors.New("--temporal does not work with --leave-out-temporal or --simulate")
+	case f.temporal && f.leaveOut:
+		return errors.New("--temporal does not work with --leave-out-temporal")
 	case f.leaveOut && f.engine != engineGo:
 		return fmt.Errorf("--leave-out-temporal does not work with --engine %s: remove the properties from the configuration", f.engine)
 	}
@@ -198,6 +208,9 @@ func (f *specCheckFlags) run(command *cobra.Command, arg string) error {
 	}
 	if err != nil {
 		return err
+	}
+	if f.simulate > 0 && f.dump != "" {
+		command.PrintErrln("warning: --dump has no effect with --simulate")
 	}
 	r := &specReport{Model: config, Engine: f.engine}
 	defer func() { f.tidy(r.printed && r.obsolete) }() // a kill before the report must not lose the checkpoint
@@ -276,6 +289,9 @@ func (f *specCheckFlags) print(command *cobra.Command, r *specReport) (err error
 		err = writeIndented(out, r)
 	} else {
 		err = r.write(out, f.coverage)
+		if err == nil && f.tlcSummary {
+			err = r.writeTLCSummary(out)
+		}
 	}
 	if r.printed = err == nil; r.ExitCode != 0 {
 		err = errors.Join(err, exitCode(r.ExitCode))
@@ -295,10 +311,13 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 	if f.module != "" {
 		options = append(options, tla.WithModule(filepath.ToSlash(f.module)))
 	}
-	if f.temporal {
+	if f.temporal || f.simulate > 0 && !f.leaveOut {
 		options = append(options, tla.WithTemporal())
 	}
-	if f.leaveOut || f.simulate > 0 { // a random walk ends, so it shows nothing about them
+	if f.simulate > 0 {
+		options = append(options, tla.WithoutSymmetry())
+	}
+	if f.leaveOut {
 		options = append(options, tla.LeaveOutTemporal())
 	}
 	defer f.limitValues()()
@@ -346,7 +365,7 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 
 // search checks a loaded model, or simulates it.
 func (f *specCheckFlags) search(command *cobra.Command, config string, m *tla.Model) (*check.Result, error) {
-	memory, restore := f.limitMemory(f.temporal && len(m.Program.Temporal) > 0)
+	memory, restore := f.limitMemory(f.temporal && f.simulate == 0 && len(m.Program.Temporal) > 0)
 	defer restore()
 	line := newStatusLine(command)
 	defer line.end()
@@ -359,7 +378,7 @@ func (f *specCheckFlags) search(command *cobra.Command, config string, m *tla.Mo
 		ctx, cancel := f.limited(command.Context())
 		defer cancel()
 		return m.Simulate(ctx, check.SimulateOptions{
-			Traces: f.simulate, Depth: f.depth, Seed: f.seed, Workers: f.workers, Out: out, Progress: progress, Interval: interval,
+			Traces: f.simulate, Depth: f.depth, Generate: f.generate, Seed: f.seed, Workers: f.workers, Out: out, Progress: progress, Interval: interval,
 		})
 	}
 	checkpoints, err := f.checkpoints(config)
@@ -372,10 +391,15 @@ func (f *specCheckFlags) search(command *cobra.Command, config string, m *tla.Mo
 			command.PrintErrln(text)
 		}
 	}
-	return m.Check(command.Context(), check.Options{
+	dump, closeDump, err := f.createDump()
+	if err != nil {
+		return nil, err
+	}
+	result, err := m.Check(command.Context(), check.Options{
 		Workers: f.workers, Memory: memory, Dir: f.metadir, Checkpoints: checkpoints, Out: out, Progress: progress, Interval: interval,
-		MaxDuration: f.timeout, LivenessAtEnd: f.lncheck == lncheckFinal,
+		MaxDuration: f.timeout, LivenessAtEnd: f.lncheck == lncheckFinal, Dump: dump,
 	})
+	return result, errors.Join(err, closeDump())
 }
 
 // progress returns a function that shows the progress of a search. On a
@@ -412,7 +436,10 @@ func (f *specCheckFlags) checkTLC(command *cobra.Command, config string, earlyLi
 	if err := writeModules(community); err != nil {
 		return nil, err
 	}
-	o := tlc.Options{Workers: f.workers, Dump: f.dump, Memory: f.bytes, NoDeadlock: f.noDeadlock, Serve: f.serve, EarlyLiveness: earlyLiveness}
+	o := tlc.Options{Workers: f.workers, Memory: f.bytes, NoDeadlock: f.noDeadlock, Serve: f.serve, EarlyLiveness: earlyLiveness}
+	if f.engine == engineTLC { // otherwise the engine go has written it
+		o.Dump = f.dump
+	}
 	if !f.quiet && !f.json {
 		o.Out = command.ErrOrStderr()
 	}

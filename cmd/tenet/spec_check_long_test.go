@@ -106,7 +106,7 @@ func TestSpecCheckFlags(t *testing.T) {
 		{"--engine java" + counter + "holds.cfg", exitUsage, `--engine "java": expected go, tlc or both`},
 		{"--workers -1" + counter + "holds.cfg", exitUsage, "--workers -1: expected 0 to"},
 		{"--memory lots" + counter + "holds.cfg", exitUsage, `--memory "lots": expected a size`},
-		{"--dump g.dot" + counter + "holds.cfg", exitUsage, "--dump needs --engine tlc"},
+		{"--dump g.txt" + counter + "holds.cfg", exitUsage, "expected FILE.dot for the state graph"},
 		{"--workers 65" + counter + "holds.cfg", exitUsage, "--workers 65: expected 0 to 64"},
 		{"--seed 1" + counter + "holds.cfg", exitUsage, "--seed needs --simulate"},
 		{"--coverage --engine tlc" + counter + "holds.cfg", exitUsage, "--coverage needs --engine go or both"},

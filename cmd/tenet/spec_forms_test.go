@@ -40,6 +40,7 @@ func TestSpecCheckAsTLCUsersCallIt(t *testing.T) {
 		"T3.cfg": passing + "CONSTANT L = 3 PROPERTY Matched VIEW View", "T4.cfg": passing + "CONSTANT L = 4 PROPERTY Matched VIEW View",
 		"log":   `{"n": 1}` + "\n" + `{"n": 2}` + "\n" + `{"n": 4}`,
 		"P.tla": module("P", "(* --algorithm P begin skip end algorithm *)"), "P.cfg": "SPECIFICATION Spec",
+		"Big.tla": module("Big", `Even == n \in {2 * i : i \in 0..6000000}`), "Big.cfg": passing + "INVARIANT Even",
 		"Q.tla": module("Q", "(* --algorithm Q begin n := 5 end algorithm *)\n\\* BEGIN TRANSLATION\nF == 1\n\\* END TRANSLATION"), "Q.cfg": passing,
 	} {
 		require.NoError(t, os.MkdirAll(filepath.Dir(file), 0o700))
@@ -72,6 +73,8 @@ func TestSpecCheckAsTLCUsersCallIt(t *testing.T) {
 		{"-config T4 T", 13, "VIOLATION: Matched"},
 		{"P.tla", 151, "has no translation; translate it with: java -cp tla2tools.jar pcal.trans"},
 		{"Q.tla", 0, "warning: Q.tla:6: the PlusCal algorithm has changed"},
+		{"--memory 64MiB Big.tla", 75, "Big.tla:6:15: this value needs more than 64 MiB of memory; make it smaller, or raise --memory"},
+		{"--memory 1GiB Big.tla", 12, "VIOLATION: Even"},
 		{"m/Bare.tla", 255, "has no configuration"},
 		{"-dfid 5 A.tla", exitUsage, "-dfid is not supported"},
 		{"-simulate file=x,num=1 A.tla", exitUsage, "expected only num=N"},

@@ -128,11 +128,11 @@ func (r *specReport) checkPlusCal(ctx context.Context, file string) {
 	problem := m.Problem()
 	if problem == "" && m.Comparable() {
 		if translator := tlc.Installed(); translator == nil {
-			problem = file + ": the PlusCal translation was only partly checked, because Java or TLC is not installed"
+			problem = m.Uncertain("Java or TLC is not installed")
 		} else if fresh, err := translator.Translate(ctx, file); err == nil {
 			problem = m.Compare(fresh)
 		} else {
-			problem = file + ": the PlusCal translation was only partly checked: " + err.Error()
+			problem = m.Uncertain(err.Error())
 		}
 	}
 	if problem != "" && !slices.Contains(r.Warnings, problem) {
@@ -193,6 +193,17 @@ func (r *specReport) write(w io.Writer, coverage bool) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// writeTLCSummary prints the lines in which TLC reports that it has found no
+// error, because scripts search for them. Other outcomes have TLC's lines in Text.
+func (r *specReport) writeTLCSummary(w io.Writer) error {
+	if r.Result == nil || r.Outcome != outcomeHolds && r.Outcome != outcomeSampled {
+		return nil
+	}
+	quiet := *r.Result
+	quiet.Warnings = nil // they were printed already
+	return check.Report(w, &quiet)
 }
 
 func (r *specReport) headline() string {

@@ -54,6 +54,9 @@ type shortcut struct {
 func (w *worker) takeShortcut() {
 	w.changed = eval.AllVariables
 	s := w.s.spec
+	if w.s.dumper != nil {
+		return // a dump needs the steps to known states too
+	}
 	if w.watch != nil && w.graph == nil || len(s.StepProperties)+len(s.ActionConstraints) > 0 || !w.fps.additive() || !steady(s.Constraints) {
 		return
 	}

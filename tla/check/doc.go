@@ -41,5 +41,6 @@
 // counterexamples. temporal.go has [RunTemporal], which checks properties about
 // whole behaviors too, on the graph of graph.go and recorder.go. partial.go checks
 // them before the search is complete. view.go replays the counterexamples that
-// are found with a VIEW.
+// are found with a VIEW. walkgraph.go checks such properties on random walks.
+// dump.go writes the states to a file.
 package check

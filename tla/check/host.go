@@ -219,8 +219,12 @@ func (s *simulation) statistics() map[string]int64 {
 }
 
 func (s *simulation) configuration() map[string]datum.Datum {
+	mode := "simulate"
+	if s.o.Generate {
+		mode = "generate"
+	}
 	return map[string]datum.Datum{
-		"mode": datum.String("generate"), "deadlock": datum.Bool(s.spec.CheckDeadlock), "worker": datum.Int(int64(len(s.walkers))),
+		"mode": datum.String(mode), "deadlock": datum.Bool(s.spec.CheckDeadlock), "worker": datum.Int(int64(len(s.walkers))),
 		"seed": datum.String(strconv.FormatUint(s.o.Seed, 10)), "depth": datum.Int(int64(s.o.Depth)), "traces": datum.Int(s.o.Traces),
 		"aril": datum.String("0"), "install": datum.String(""),
 	}

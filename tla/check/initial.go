@@ -83,6 +83,9 @@ func (w *worker) initialState(t eval.State) bool {
 		if w.watch != nil {
 			w.watch.Initial(t)
 		}
+		if w.s.dumper != nil {
+			w.dump(0, t, fresh)
+		}
 	}
 	if fresh && in {
 		w.enqueue(t, n)

@@ -58,6 +58,8 @@ type Options struct {
 	// Watch, if it is not nil, makes a watcher for each worker. The watchers
 	// receive all states and steps.
 	Watch func() Watcher
+	// Dump, if its To is set, writes the states that are found.
+	Dump Dump
 }
 
 // Watcher receives the states and steps that a worker finds, except those that
@@ -92,6 +94,9 @@ func (o *Options) validate() error {
 	}
 	if o.Checkpoints.Recover && o.Watch != nil {
 		wrong = append(wrong, errors.New("Checkpoints.Recover and Watch are set: the watchers would miss the states before the checkpoint"))
+	}
+	if o.Checkpoints.Recover && o.Dump.To != nil {
+		wrong = append(wrong, errors.New("Checkpoints.Recover and Dump are set: the dump would miss the states before the checkpoint"))
 	}
 	if len(wrong) > 0 {
 		return fmt.Errorf("check: options: %w", errors.Join(wrong...))

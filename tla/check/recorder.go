@@ -103,7 +103,7 @@ func (r *recorder) label() *atomFailure {
 	for k := range r.ends {
 		label := r.labels[k*atoms : (k+1)*atoms]
 		copy(label, r.labels) // the atoms about the state
-		if failure := r.g.labelStep(r.judge, label, r.state, r.target(k), k == 0); failure != nil {
+		if failure := labelStep(r.g.b, r.judge, label, r.state, r.target(k), k == 0); failure != nil {
 			return failure
 		}
 	}
@@ -112,8 +112,8 @@ func (r *recorder) label() *atomFailure {
 
 // labelStep writes the label of a step. Atoms about states are evaluated only for
 // the stuttering step; for other steps, label must have them already.
-func (g *stateGraph) labelStep(e Evaluator, label []byte, s, t eval.State, stutters bool) *atomFailure {
-	for i, a := range g.b.Atoms {
+func labelStep(b *eval.Behaviors, e Evaluator, label []byte, s, t eval.State, stutters bool) *atomFailure {
+	for i, a := range b.Atoms {
 		if !stutters && !a.OfSteps {
 			continue
 		}

@@ -94,7 +94,9 @@ func reportFinding(w io.Writer, r *Result) {
 			text = fmt.Sprintf("Evaluating postcondition %s failed.", place(r.Property, r.File, r.Span))
 		}
 	case TemporalViolated:
-		text = fmt.Sprintf("Temporal property %s is violated.", r.Property)
+		// Scripts search for the first line, which recent versions of TLC print, or
+		// for the second, which TLC 2.18 prints.
+		text = fmt.Sprintf("Temporal property %s was violated.\nError: Temporal properties were violated.\n", r.Property)
 	case Deadlock:
 		text = "Deadlock reached."
 	case InvariantViolated:
@@ -117,16 +119,32 @@ func reportFinding(w io.Writer, r *Result) {
 	if r.TraceNote != "" {
 		fmt.Fprintln(w, "Note:", r.TraceNote)
 	}
-	if len(r.Trace) > 0 {
+	switch {
+	case len(r.Trace) == 0:
+	case r.Loop > 0:
+		reportLasso(w, r.Trace, r.Loop)
+	default:
 		fmt.Fprintln(w, "Error: The behavior up to this point is:")
-		for i := range r.Trace {
-			fmt.Fprintf(w, "State %d: <%s>\n%s\n", i+1, r.Trace[i].place(), r.Trace[i].text())
-		}
-		if r.Loop == len(r.Trace) {
-			fmt.Fprintf(w, "State %d: Stuttering\n", r.Loop+1)
-		} else if r.Loop > 0 {
-			fmt.Fprintf(w, "State %d is state %d: the steps between them repeat forever.\n", len(r.Trace), r.Loop)
-		}
+		reportStates(w, r.Trace)
+	}
+}
+
+// reportLasso prints a behavior that ends in a loop, or stutters.
+func reportLasso(w io.Writer, trace []Step, loop int) {
+	fmt.Fprint(w, "Error: The following behavior constitutes a counter-example:\n\n")
+	if loop == len(trace) {
+		reportStates(w, trace)
+		fmt.Fprintf(w, "State %d: Stuttering\n", loop+1)
+		return
+	}
+	last := len(trace) - 1 // it repeats the state number loop
+	reportStates(w, trace[:last])
+	fmt.Fprintf(w, "Back to state %d: <%s>\n\n", loop, trace[last].place())
+}
+
+func reportStates(w io.Writer, trace []Step) {
+	for i := range trace {
+		fmt.Fprintf(w, "State %d: <%s>\n%s\n", i+1, trace[i].place(), trace[i].text())
 	}
 }
 

@@ -31,6 +31,7 @@ type search struct {
 	past      paged.File  // of histories
 	graph     *stateGraph // nil if liveness is not checked
 	keeper    *keeper     // nil without checkpoints
+	dumper    *dumper     // nil without a dump
 	level     int         // that is being expanded
 	workers   []*worker
 	out       printer
@@ -113,6 +114,11 @@ func check(ctx context.Context, spec *Spec, b *eval.Behaviors, o Options) (r *Re
 	s.begin(searching)
 	defer tell(o.Progress, o.Interval, s.progress)() // its rates leave out what was recovered
 	s.run(searching)
+	if s.dumper != nil {
+		if err := s.dumper.close(); err != nil {
+			return nil, err
+		}
+	}
 	if r, err = s.result(); err != nil {
 		return nil, err
 	}
@@ -176,6 +182,9 @@ func newSearch(spec *Spec, b *eval.Behaviors, o Options) *search {
 	s.frontier.current, s.frontier.next = newQueue(o.Dir), newQueue(o.Dir)
 	if b != nil {
 		s.graph = newStateGraph(s, b)
+	}
+	if o.Dump.To != nil {
+		s.dumper = newDumper(spec, o.Dump)
 	}
 	s.diameter.Store(1)
 	for id := range workers(o.Workers) {

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tenet-go/tenet/tla/datum"
 	"github.com/tenet-go/tenet/tla/eval"
 )
 
@@ -20,8 +21,13 @@ type SimulateOptions struct {
 	// Workers.
 	Seed uint64
 	// Depth is the greatest number of states in a walk; 0 stands for 100, as in
-	// TLC.
+	// TLC. With AnyDepth, a walk goes on until a state has no successor.
 	Depth int
+	// Generate builds only one random successor of each state, like TLC's option
+	// -generate. That suits a model whose states have too many successors to
+	// enumerate. Invariants are then not checked in the other successors. See
+	// [eval.Program.Shuffled].
+	Generate bool
 	// Traces is the number of walks; 0 means that walks are taken until the
 	// context ends.
 	Traces int64
@@ -32,6 +38,9 @@ type SimulateOptions struct {
 	Interval time.Duration
 	Out      io.Writer
 }
+
+// AnyDepth is the SimulateOptions.Depth of walks without a limit.
+const AnyDepth = -1
 
 // defaultDepth is the default of TLC.
 const defaultDepth = 100
@@ -45,7 +54,7 @@ type SimulationStats struct {
 
 func (o *SimulateOptions) validate() error {
 	var err error
-	if o.Depth < 0 || o.Traces < 0 {
+	if o.Depth < AnyDepth || o.Traces < 0 {
 		err = fmt.Errorf("check: options: Depth is %d and Traces is %d, expected 0 or more", o.Depth, o.Traces)
 	}
 	common := Options{Workers: o.Workers, Interval: o.Interval}
@@ -64,6 +73,10 @@ type simulation struct {
 	yielded  int64 // the number of states that Init yielded
 	alone    bool
 
+	shuffled  *eval.Program   // nil without SimulateOptions.Generate
+	behaviors *eval.Behaviors // nil if liveness is not checked
+	sawFair   atomic.Bool     // some walk contained a fair behavior
+
 	next    atomic.Int64 // the number of the next walk
 	stopped atomic.Bool
 	// canceled is true after the context has ended.
@@ -81,6 +94,7 @@ type ending struct {
 	finding
 	walk  int64
 	trace []Step
+	loop  int // as in Result
 }
 
 // Simulate takes random walks from initial states. In each state it draws one
@@ -93,13 +107,23 @@ type ending struct {
 // Result.Limit then says. If several walks find an error, the result is that of
 // the walk that was begun first.
 func Simulate(ctx context.Context, spec *Spec, o SimulateOptions) (*Result, error) {
+	return simulate(ctx, spec, nil, o)
+}
+
+// simulate is Simulate, and SimulateTemporal if b is not nil.
+func simulate(ctx context.Context, spec *Spec, b *eval.Behaviors, o SimulateOptions) (_ *Result, err error) {
 	if err := o.validate(); err != nil {
 		return nil, err
 	}
 	if o.Depth == 0 {
 		o.Depth = defaultDepth
 	}
-	s := &simulation{spec: spec, o: o, formulas: spec.stateFormulas(), start: time.Now(), out: printer{w: o.Out}}
+	s := &simulation{spec: spec, o: o, formulas: spec.stateFormulas(), start: time.Now(), out: printer{w: o.Out}, behaviors: b}
+	if o.Generate {
+		if s.shuffled, err = spec.Shuffled(); err != nil {
+			return nil, err
+		}
+	}
 	if s.most.Store(o.Traces); o.Traces == 0 {
 		s.most.Store(1<<63 - 1)
 	}
@@ -115,12 +139,12 @@ func Simulate(ctx context.Context, spec *Spec, o SimulateOptions) (*Result, erro
 		interrupt() // AfterFunc uses a goroutine, which the first walks could outrun
 	}
 	stop := tell(o.Progress, o.Interval, s.progress)
-	s.run()
+	s.run(ctx)
 	stop()
 	return s.result(ctx), nil
 }
 
-func (s *simulation) run() {
+func (s *simulation) run(ctx context.Context) {
 	first := s.walkers[0]
 	s.alone = true
 	if !first.prepare() {
@@ -131,7 +155,7 @@ func (s *simulation) run() {
 	if len(s.initial) > 0 {
 		var wg sync.WaitGroup
 		for _, w := range s.walkers {
-			wg.Go(w.work)
+			wg.Go(func() { w.work(ctx) })
 		}
 		wg.Wait()
 	}
@@ -174,7 +198,7 @@ func (s *simulation) taken() (n int64) {
 }
 
 func (s *simulation) progress() Progress {
-	return Progress{Depth: s.o.Depth, Generated: s.generated(), Elapsed: time.Since(s.start)}
+	return Progress{Depth: max(s.o.Depth, 0), Generated: s.generated(), Elapsed: time.Since(s.start)}
 }
 
 func (s *simulation) result(ctx context.Context) *Result {
@@ -195,6 +219,7 @@ func (s *simulation) result(ctx context.Context) *Result {
 	case s.best != nil:
 		f := s.best
 		r.Verdict, r.Property, r.File, r.Span, r.Err, r.Trace = f.verdict, f.name, f.file, f.span, f.err, f.trace
+		r.Loop = f.loop
 		s.spec.alias(r, s.walkers[0].host.replayer())
 	case s.quitting.Load():
 		r.Limit = exitLimit
@@ -204,6 +229,9 @@ func (s *simulation) result(ctx context.Context) *Result {
 		r.Warnings = []string{noInitial}
 	case len(s.initial) == 0:
 		r.Warnings = []string{noneWithin}
+	}
+	if s.best == nil && s.behaviors != nil && len(s.initial) > 0 && !s.sawFair.Load() {
+		r.Warnings = append(r.Warnings, noFairWalk)
 	}
 	return r
 }
@@ -217,6 +245,12 @@ type walker struct {
 	host *host
 	e    Evaluator
 	dice *rand.Rand
+
+	shuffled Evaluator  // yields the successors with SimulateOptions.Generate; otherwise nil
+	graph    *walkGraph // nil if liveness is not checked
+	// gauge limits the memory of the states that are kept: the initial states, and
+	// then those of one walk and the successors of its last state.
+	gauge datum.Gauge
 
 	walk    int64
 	path    []Step
@@ -238,6 +272,12 @@ func newWalker(s *simulation, id int) *walker {
 	w := &walker{s: s, yields: make([]int64, len(s.spec.Actions))}
 	w.host = newHost(s, id)
 	w.e = s.spec.New(w.host.forStates())
+	if s.shuffled != nil {
+		w.shuffled = s.shuffled.Evaluator(w.host.forStates())
+	}
+	if s.behaviors != nil {
+		w.graph = newWalkGraph(s, &w.host.chance)
+	}
 	return w
 }
 
@@ -252,6 +292,7 @@ func (w *walker) prepare() bool {
 	if err := w.e.Initial(func(t eval.State) bool {
 		w.generated.Add(1)
 		w.s.yielded++
+		w.gauge.Step()
 		all = append(all, slices.Clone(t))
 		return !w.s.stopped.Load()
 	}); err != nil {
@@ -271,7 +312,7 @@ func (w *walker) prepare() bool {
 }
 
 // work takes walks until no more are needed.
-func (w *walker) work() {
+func (w *walker) work(ctx context.Context) {
 	for !w.s.stopped.Load() {
 		w.walk = w.s.next.Add(1) - 1
 		if w.walk >= w.s.most.Load() {
@@ -281,15 +322,50 @@ func (w *walker) work() {
 		w.dice = rand.New(rand.NewPCG(w.s.o.Seed, uint64(w.walk)))
 		w.host.chance.Seed(^w.s.o.Seed, uint64(w.walk))
 		w.path = append(w.path[:0], w.s.spec.step(-1, w.s.initial[w.dice.IntN(len(w.s.initial))]))
-		for len(w.path) < w.s.o.Depth && w.walk <= w.s.most.Load() && !w.s.stopped.Load() && w.step() {
+		w.gauge = datum.Gauge{}
+		for len(w.path) != w.s.o.Depth && w.walk <= w.s.most.Load() && !w.s.stopped.Load() && w.step() {
 		}
 		w.longest = max(w.longest, len(w.path))
+		if w.graph != nil && w.walk < w.s.most.Load() { // neither this walk nor an earlier one has a finding
+			w.checkLiveness(ctx)
+		}
 	}
+}
+
+// generate is step with SimulateOptions.Generate. It takes the first successor in
+// a random order that the constraints allow.
+func (w *walker) generate(from eval.State) bool {
+	var taken bool
+	var finished error // a finding has ended the walk
+	w.host.level = len(w.path)
+	err := w.shuffled.Next(from, func(action int, t eval.State) bool {
+		w.generated.Add(1)
+		w.yields[action]++
+		w.gauge.Step()
+		t = slices.Clone(t)
+		taken, finished = w.check(from, successor{action, t})
+		if taken {
+			w.path = append(w.path, w.s.spec.step(action, t))
+		}
+		return !taken && finished == nil && !w.s.stopped.Load()
+	})
+	switch {
+	case err != nil:
+		w.end(finding{verdict: SpecFailed, err: err}, nil)
+	case taken:
+		return true
+	case finished == nil && !w.s.stopped.Load() && w.s.spec.CheckDeadlock:
+		w.end(finding{verdict: Deadlock}, nil)
+	}
+	return false
 }
 
 // step takes one step of a walk, and reports whether there was one.
 func (w *walker) step() bool {
 	from := w.path[len(w.path)-1].State
+	if w.shuffled != nil {
+		return w.generate(from)
+	}
 	if !w.successors(from) {
 		return false
 	}
@@ -330,6 +406,7 @@ func (w *walker) successors(from eval.State) bool {
 	err := w.e.Next(from, func(action int, t eval.State) bool {
 		w.generated.Add(1)
 		w.yields[action]++
+		w.gauge.Step()
 		w.found = append(w.found, successor{action, slices.Clone(t)})
 		if !slices.Contains(w.choices, action) {
 			w.choices = append(w.choices, action)
@@ -415,5 +492,5 @@ func (w *walker) end(f finding, last *successor) {
 	if last != nil {
 		trace = append(trace, w.s.spec.step(last.action, last.state))
 	}
-	w.s.note(&ending{f, w.walk, trace})
+	w.s.note(&ending{finding: f, walk: w.walk, trace: trace})
 }

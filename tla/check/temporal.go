@@ -104,14 +104,9 @@ func (s *search) recordRest() error {
 // judge searches for a behavior that violates a property, and notes it in r. A
 // property that cannot be decided does not hide the violation of a later one.
 func (g *stateGraph) judge(ctx context.Context, r *Result) error {
-	assumed := liveness.And(g.b.Assumed...)
-	var fair []fairpath.Fairness
-	for _, f := range g.b.Fairness {
-		fair = append(fair, fairpath.Fairness(f))
-	}
 	undecided := false
 	for i, property := range g.b.Properties {
-		lasso, err := fairpath.Find(ctx, g.Graph, fair, (*fairpath.Formula)(liveness.And(assumed, liveness.Not(property))))
+		lasso, err := counterexample(ctx, g.Graph, g.b, property)
 		if lasso == nil && err == nil {
 			continue
 		}
@@ -135,12 +130,31 @@ func (g *stateGraph) judge(ctx context.Context, r *Result) error {
 	if g.spec.View != nil {
 		r.Warnings = append(r.Warnings, viewWarning)
 	}
-	if some, err := fairpath.Exists(ctx, g.Graph, fair, (*fairpath.Formula)(assumed)); !some && err == nil {
+	if some, err := someFair(ctx, g.Graph, g.b); !some && err == nil {
 		r.Warnings = append(r.Warnings, NoFairBehavior)
 	} else if len(g.spec.Constraints)+len(g.spec.ActionConstraints) > 0 {
 		r.Warnings = append(r.Warnings, "Properties about whole behaviors were checked only for behaviors that stay within the constraints.")
 	}
 	return nil
+}
+
+// counterexample returns a behavior of the specification in a graph that violates
+// a property, or nil.
+func counterexample(ctx context.Context, g *fairpath.Graph, b *eval.Behaviors, property *liveness.Formula) (*fairpath.Lasso, error) {
+	violated := liveness.And(liveness.And(b.Assumed...), liveness.Not(property))
+	return fairpath.Find(ctx, g, fairness(b), (*fairpath.Formula)(violated))
+}
+
+// someFair reports whether a graph has any behavior of the specification.
+func someFair(ctx context.Context, g *fairpath.Graph, b *eval.Behaviors) (bool, error) {
+	return fairpath.Exists(ctx, g, fairness(b), (*fairpath.Formula)(liveness.And(b.Assumed...)))
+}
+
+func fairness(b *eval.Behaviors) (all []fairpath.Fairness) {
+	for _, f := range b.Fairness {
+		all = append(all, fairpath.Fairness(f))
+	}
+	return all
 }
 
 // hop is a step of a counterexample.

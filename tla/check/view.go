@@ -81,7 +81,7 @@ func (p *replay) follow(steps []hop) error {
 	label := make([]byte, len(p.g.b.Atoms))
 	for _, want := range steps {
 		s := p.trace[len(p.trace)-1].State
-		if failure := p.g.labelStep(p.judge, label, s, s, true); failure != nil {
+		if failure := labelStep(p.g.b, p.judge, label, s, s, true); failure != nil {
 			return failure.err
 		}
 		found := want.action == stutter && bytes.Equal(label, want.label)
@@ -111,5 +111,5 @@ func (p *replay) matches(s, t eval.State, want hop, label []byte) bool {
 	p.level++
 	fp, err := p.fps.of(t, p.judge)
 	p.level--
-	return err == nil && fp == want.fp && p.g.labelStep(p.judge, label, s, t, false) == nil && bytes.Equal(label, want.label)
+	return err == nil && fp == want.fp && labelStep(p.g.b, p.judge, label, s, t, false) == nil && bytes.Equal(label, want.label)
 }

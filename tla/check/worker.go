@@ -34,6 +34,8 @@ type worker struct {
 	parent  number
 	ordinal uint64
 	level   int
+	// fromFingerprint is set only for a dump.
+	fromFingerprint uint64
 
 	composed int64  // the last value of Composed
 	last     uint64 // the fingerprint of the state that remember got last
@@ -114,6 +116,10 @@ func (w *worker) expand(from eval.State, n number, level int) {
 	if w.watch != nil {
 		w.host.level = level
 		w.watch.From(from)
+	}
+	if w.s.dumper != nil {
+		w.host.level = level
+		w.fromFingerprint, _ = w.fps.of(from, w.judge) // the search has computed it without an error
 	}
 	if w.graph != nil {
 		defer w.graph.finish()
@@ -202,6 +208,9 @@ func (w *worker) successor(action int, t eval.State) bool {
 		}
 		if w.watch != nil {
 			w.watch.Step(action, t)
+		}
+		if w.s.dumper != nil {
+			w.dump(action, t, fresh)
 		}
 	}
 	ok = !fresh || w.obeys(t, action)

@@ -139,6 +139,19 @@ func heapBytes(metric string) int64 {
 	return int64(sample[0].Value.Uint64())
 }
 
+// maxUngauged is the number of elements up to which sorting needs no gauge.
+const maxUngauged = 16
+
+// gaugedCompare returns Compare with a gauge. Comparing lazy sets enumerates them,
+// and they keep their elements: {i..(i + 10^6) : i \in 1..1000} takes gigabytes.
+func gaugedCompare() func(a, b Datum) int {
+	var gauge Gauge
+	return func(a, b Datum) int {
+		gauge.Step()
+		return Compare(a, b)
+	}
+}
+
 // Collector gathers the elements of a set within the memory limit. The zero value
 // is empty.
 type Collector struct {

@@ -46,9 +46,13 @@ func sorted(elems []Datum) Datum {
 
 // sortElements sorts elements in place and drops duplicates.
 func sortElements(elems []Datum) []Datum {
+	compare := Compare
+	if len(elems) > maxUngauged && !elems[0].isAtom() {
+		compare = gaugedCompare()
+	}
 	inOrder := true
 	for i := 1; i < len(elems); i++ {
-		if Compare(elems[i-1], elems[i]) >= 0 {
+		if compare(elems[i-1], elems[i]) >= 0 {
 			inOrder = false
 			break
 		}
@@ -56,7 +60,7 @@ func sortElements(elems []Datum) []Datum {
 	if inOrder {
 		return elems
 	}
-	slices.SortFunc(elems, Compare)
+	slices.SortFunc(elems, compare)
 	return slices.CompactFunc(elems, func(a, b Datum) bool { return Compare(a, b) == 0 })
 }
 

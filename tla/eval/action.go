@@ -92,6 +92,9 @@ func (c *compiler) generateJunction(op string, items []argument, k then) act {
 		for i, item := range items {
 			branches[i] = c.generateArgument(item, k)
 		}
+		if c.shuffles() {
+			return shuffledBranches(branches)
+		}
 		return func(f *frame) bool {
 			for _, b := range branches {
 				if !b(f) {
@@ -184,6 +187,9 @@ func (c *compiler) generateExists(e *syntax.Quantifier, sc *scope, k then) act {
 		}
 	}
 	c.heeds(d)
+	if c.shuffles() {
+		return shuffledLoop(gens, body)
+	}
 	return loop(gens, body)
 }
 
@@ -235,6 +241,9 @@ func (c *compiler) generateBox(e *syntax.Box, sc *scope, k then) act {
 		return c.generate(e.Action, sc, then{act: func(f *frame) bool { return same(f) || next(f) }})
 	}
 	action, still := c.generate(e.Action, sc, k), c.generateUnchanged(e.Subscript, sc, k)
+	if c.shuffles() {
+		return shuffledBranches([]act{action, still})
+	}
 	return func(f *frame) bool { return action(f) && still(f) }
 }
 

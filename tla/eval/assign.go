@@ -217,7 +217,7 @@ func (c *compiler) assign(op string, v int, right argument, at site, k then) act
 	c.enabling.assigns(v)
 	x := c.argumentCode(right, false)
 	value, next := c.reused(x).asValue(), k.act
-	starting, outermost := c.unit.mode == starting, c.outermost()
+	starting, outermost, shuffles := c.unit.mode == starting, c.outermost(), c.shuffles()
 	now := func(f *frame) bool {
 		target := f.t
 		if starting {
@@ -248,11 +248,16 @@ func (c *compiler) assign(op string, v int, right argument, at site, k then) act
 			target[v] = x
 			more = next(f)
 		} else {
-			more = datum.Each(x, func(element datum.Datum) bool {
+			try := func(element datum.Datum) bool {
 				f.evaluator.poll(at)
 				target[v] = element
 				return next(f)
-			})
+			}
+			if shuffles {
+				more = f.evaluator.eachShuffled(x, try)
+			} else {
+				more = datum.Each(x, try)
+			}
 		}
 		target[v] = datum.Datum{}
 		f.evaluator.missing++

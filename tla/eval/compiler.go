@@ -14,6 +14,7 @@ type compiler struct {
 	labels     *Labeler  // set while a Labeler is compiled
 	inFairness bool      // the ENABLED of a WF or SF is being compiled
 	enabling   *enabling // nil outside of ENABLED, and in a plain ENABLED of the root module
+	shuffled   bool      // see Program.Shuffled
 
 	program        *Program
 	info           *semantic.Info

@@ -101,7 +101,10 @@ func (c *compiler) enabled(a argument, e syntax.Node, sc *scope, primed bool) co
 	u := newUnit(stepping)
 	u.parent, u.called, u.apart = current, true, true
 	c.unit, c.enabling = u, c.newEnabling(sc, primed)
+	shuffled := c.shuffled
+	c.shuffled = false // any successor will do
 	body := c.generate(a.expr, a.scope, then{act: func(f *frame) bool { return f.resume() }})
+	c.shuffled = shuffled
 	width, missing := len(c.program.Variables), len(c.program.Variables)
 	if c.enabling != nil {
 		width, missing = width+len(c.enabling.bound), len(c.enabling.assigned)

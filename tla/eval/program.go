@@ -75,6 +75,10 @@ func Compile(spec *semantic.Spec, model *config.Config) (*Program, error) {
 // CompileWithFiles is like [Compile], and lets the modules Json, CSV and IOUtils
 // read from a file system.
 func CompileWithFiles(spec *semantic.Spec, model *config.Config, fsys fs.FS) (p *Program, err error) {
+	return compileProgram(spec, model, fsys, false)
+}
+
+func compileProgram(spec *semantic.Spec, model *config.Config, fsys fs.FS, shuffled bool) (p *Program, err error) {
 	defer func() {
 		switch reason := recover().(type) {
 		case nil:
@@ -91,6 +95,7 @@ func CompileWithFiles(spec *semantic.Spec, model *config.Config, fsys fs.FS) (p 
 	p = &Program{CheckDeadlock: true, spec: spec, model: model, sites: []place{{}}, siteNumbers: map[place]site{}}
 	p.files = &files{fsys: fsys, dir: path.Dir(spec.Root.Syntax.File), values: map[string]datum.Datum{}, digests: map[string]string{}}
 	c := newCompiler(p, spec)
+	c.shuffled = shuffled
 	p.compiler = c
 	b := &builder{compiler: c, program: p, spec: spec, model: model}
 	if err := b.build(); err != nil {
