@@ -7,8 +7,12 @@ import (
 	"time"
 )
 
-// load calls the gateway at a given rate, however slowly that responds. It repeats
-// no call, so every failure shows.
+// maxInFlight is about four times what the highest load needs. Without a limit, a
+// machine that lacks the CPU for the example would queue calls until they time out.
+const maxInFlight = 50
+
+// load calls the gateway at a given rate, and leaves calls out while maxInFlight
+// are open. It repeats no call, so every failure shows.
 type load struct {
 	perSecond atomic.Value // a float64
 	isStopped atomic.Bool
@@ -18,7 +22,9 @@ type load struct {
 func startLoad(ctx context.Context, gateway string, rate float64, r *record) *load {
 	l := &load{}
 	l.setRate(rate)
+	inFlight := make(chan struct{}, maxInFlight)
 	call := func() {
+		defer func() { <-inFlight }()
 		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 		defer cancel()
 		began := time.Now()
@@ -27,7 +33,11 @@ func startLoad(ctx context.Context, gateway string, rate float64, r *record) *lo
 	}
 	l.calls.Go(func() {
 		for next := time.Now(); !l.isStopped.Load(); time.Sleep(time.Until(next)) {
-			l.calls.Go(call)
+			select {
+			case inFlight <- struct{}{}:
+				l.calls.Go(call)
+			default:
+			}
 			next = next.Add(time.Duration(float64(time.Second) / l.rate()))
 		}
 	})

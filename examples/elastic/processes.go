@@ -150,12 +150,14 @@ func (ps *processes) kill(name string) {
 	}
 }
 
-// close kills all children, newest first, because they depend on the older ones.
+// close kills all children. Each role goes before those whose loss it would report.
 func (ps *processes) close() {
 	ps.mu.Lock()
 	ps.isClosed = true
 	ps.mu.Unlock()
-	for _, p := range slices.Backward(ps.all()) {
-		ps.kill(p.Name)
+	for _, role := range []string{"scaler", "gateway", "worker", "registry"} {
+		for _, p := range ps.withRole(role) {
+			ps.kill(p.Name)
+		}
 	}
 }
