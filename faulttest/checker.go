@@ -33,6 +33,10 @@ type checker struct {
 // originals has an element for each operation of that history.
 type decider func(ctx context.Context, p *page.Page, originals []*original) error
 
+// startsEmpty says that the servers are new, so that a value which no client wrote is
+// a violation, and no question.
+const startsEmpty = "initial=default"
+
 func linearizable(name string, o model.Options) checker {
 	m, err := model.New(name, o)
 	flags := "--model " + name
@@ -40,8 +44,13 @@ func linearizable(name string, o model.Options) checker {
 		flags += " --init " + o.Init.String()
 	}
 	var readings history.Readings
-	if name == "counter" {
+	switch {
+	case name == "counter":
 		readings = "add-results=new"
+	case !o.HasInit:
+		readings = startsEmpty
+	}
+	if readings != "" {
 		flags += " --reading " + string(readings)
 	}
 	return checker{"linearizable " + name, flags, decideLinearizable(m, readings), err}
@@ -108,6 +117,7 @@ var balanced = checker{
 func isolated(name string) checker {
 	level, err := isolation.Parse(name)
 	decide := func(ctx context.Context, p *page.Page, _ []*original) error {
+		p.History.Readings = startsEmpty
 		v, err := transaction.Check(ctx, p.History, transaction.Options{Model: transaction.ListAppend, Level: &level, OnlyLevel: true})
 		if err != nil {
 			return err

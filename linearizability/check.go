@@ -24,7 +24,9 @@ import (
 // Undecided. It is also Undecided if no operation succeeded, if all reads or all
 // writes failed, or if h supports readings with different outcomes, which
 // [history.Readings] settles. The same holds if the outcome rests on doubtful
-// initial values, which [model.Options] can give.
+// initial values, or if a violation would disappear had the objects been in use.
+// Give the initial value in [model.Options], or set the reading "initial" to
+// "default" for new objects, or to "inferred" for used ones.
 func Check(ctx context.Context, m model.Model, h *history.History, o Options) (*Verdict, error) {
 	o, err := o.withDefaults()
 	if err != nil {
@@ -128,6 +130,8 @@ func (c *check) divide() error {
 func (c *check) whole() error {
 	if slices.ContainsFunc(c.history.Operations, func(op history.Operation) bool { return op.Key != history.Nil }) {
 		c.verdict.Model = model.Product(c.verdict.Model)
+	} else {
+		c.verdict.Model = model.OfKey(c.verdict.Model, history.Nil)
 	}
 	p, err := engine.NewProblem(c.verdict.Model, c.history)
 	if err == nil {

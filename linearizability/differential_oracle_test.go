@@ -302,13 +302,13 @@ func showsNothing(v *Verdict) bool {
 }
 
 // oracleReadings answers the questions that random histories raise as the oracle
-// does. Values often occur under two keys, and the acquisitions of a mutex return
+// does. The model has its initial values, and the acquisitions of a mutex return
 // numbers that look like fencing tokens.
 func oracleReadings(m model.Model) history.Readings {
 	if m.Name() == "mutex" {
-		return "initial=inferred,results=ignored"
+		return "initial=default,results=ignored"
 	}
-	return "initial=inferred"
+	return "initial=default"
 }
 
 // askCheck returns an error unless Check decides correctly and its verdict is

@@ -142,6 +142,7 @@ func TestPeekInLongHistories(t *testing.T) {
 				if repeatsValue(h) {
 					continue
 				}
+				h.Readings = oracleReadings(m)
 				v, err := Check(t.Context(), m, h, Options{Engines: []string{kind}, Memory: -1, Workers: 1})
 				require.NoError(t, err)
 				outcomes[v.Outcome]++

@@ -69,7 +69,7 @@ func TestDifferentialSequential(t *testing.T) {
 // orders gives another result, or if the verdict is not certified though it
 // could be.
 func compareSequential(m model.Model, h *history.History) (consistent bool, err error) {
-	_, whole := objectAndWhole(m, h)
+	m, whole := objectAndWhole(m, h)
 	_, index, err := decode(whole, h, everything(h))
 	if err != nil {
 		return false, err

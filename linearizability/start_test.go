@@ -21,14 +21,9 @@ import (
 // a wrong result. Check and --follow get the history without the values. Porcupine is
 // told them, and has a model of its own.
 //
-// A verdict may differ from Porcupine's only if no reader of the file could avoid it,
-// because an ordinary store for which the verdict is right leaves the very same file:
-//
-//   - A wrong "valid": the file is that of a healthy store whose keys all start empty,
-//     all start as zero, or all hold values that the test never writes.
-//   - A wrong "violation": the file is that of a faulty store whose keys start empty or
-//     as zero. No such start explains it, and no result reveals any other start: each is
-//     blank, or came after the call of an operation that could have produced it.
+// A violation must hold from every start. A "valid" may differ from Porcupine's verdict
+// only if a healthy store leaves the very same file, and its start is either a default
+// or shown by reads.
 //
 // A question is never wrong, but it must be needed: some start explains the history, and
 // the model's default does not. Any other start must show in a read before it gives "valid".
@@ -50,12 +45,12 @@ func TestHiddenInitialValues(t *testing.T) {
 			case v.Outcome == engine.Undecided:
 				require.Contains(t, v.Why, "--init")
 				require.False(t, s.fitsAll(s.blanks()[0]), v.Why)
-				require.True(t, s.fitsSome(func(history.Value) bool { return true }), v.Why)
+				require.True(t, s.fitsSome(), v.Why)
 			case v.Outcome == engine.Valid && !healthy:
-				require.True(t, s.fitsDefault() || s.fitsSome(s.isForeign), "an avoidable valid: %s", v.InitWhy)
-			case v.Outcome == engine.Invalid && healthy:
-				require.False(t, s.fitsDefault() || s.revealsStart(), "an avoidable violation: %s", v.InitWhy)
-				require.Regexp(t, "initial value|missing key", fmt.Sprint(v.Assumptions), "the verdict names its assumption")
+				require.True(t, s.fitsSome(), "a wrong valid: %s", v.InitWhy)
+				require.True(t, s.fitsDefault() || s.revealsStart(), "an avoidable valid: %s", v.InitWhy)
+			case v.Outcome == engine.Invalid:
+				require.False(t, s.fitsSome(), "a violation that rests on a guess: %s", v.InitWhy)
 			}
 			if v.Outcome == engine.Valid && !s.fitsAll(s.blanks()[0]) {
 				require.NotEmpty(t, v.InitWhy, "the verdict names its assumption")
@@ -64,9 +59,6 @@ func TestHiddenInitialValues(t *testing.T) {
 			}
 			followed := followHistory(t, m, h)
 			require.Equal(t, v.Outcome, followed.Outcome, "with --follow: %s; without: %s", followed.Why, v.Why)
-			if v.Outcome == engine.Invalid && healthy {
-				require.Regexp(t, "initial value|missing key", fmt.Sprint(followed.Assumptions), "--follow names its assumption")
-			}
 			seen[fmt.Sprintf("healthy %v, %s", healthy, v.Outcome)]++
 		}))
 	}
@@ -137,10 +129,7 @@ func drawStore(t *rapid.T, name string) *hiddenStore {
 	const maxWritten, firstForeign, garbage = 4, 20, 30
 	s := &hiddenStore{model: name}
 	written := rapid.Map(rapid.IntRange(0, maxWritten), s.value)
-	kinds := []string{"empty", "zero", "constant", "preloaded"}
-	if name != "multi-register" { // which cannot leave the initial value of one register open
-		kinds = append(kinds, "mixed")
-	}
+	kinds := []string{"empty", "zero", "constant", "preloaded", "mixed"}
 	kind := rapid.SampledFrom(kinds).Draw(t, "start")
 	for key := range rapid.IntRange(1, 3).Draw(t, "keys") {
 		starts := map[string]history.Value{
@@ -265,10 +254,10 @@ func (s *hiddenStore) fitsAll(start history.Value) bool {
 
 func (s *hiddenStore) fitsDefault() bool { return slices.ContainsFunc(s.blanks(), s.fitsAll) }
 
-// fitsSome reports whether each key is valid with some allowed initial value.
-func (s *hiddenStore) fitsSome(allowed func(history.Value) bool) bool {
+// fitsSome reports whether each key is valid with some initial value.
+func (s *hiddenStore) fitsSome() bool {
 	starts := s.blanks()
-	for n := -40; n <= 80; n++ { // covers all values and sums of drawStore
+	for n := range 80 { // covers all values and sums of drawStore
 		starts = append(starts, s.value(n))
 	}
 	for _, c := range s.calls {
@@ -278,16 +267,8 @@ func (s *hiddenStore) fitsSome(allowed func(history.Value) bool) bool {
 		}
 	}
 	return s.eachKey(func(key int) bool {
-		return slices.ContainsFunc(starts, func(v history.Value) bool { return allowed(v) && s.accepts(key, v) })
+		return slices.ContainsFunc(starts, func(v history.Value) bool { return s.accepts(key, v) })
 	})
-}
-
-// isForeign reports whether v is neither blank nor a value that some call tried to store.
-func (s *hiddenStore) isForeign(v history.Value) bool {
-	stores := func(c storeCall) bool {
-		return c.value == v && (c.f == "write" || c.f == "append" || c.f == "cas" && c.expected != v)
-	}
-	return !slices.Contains(s.blanks(), v) && !slices.ContainsFunc(s.calls, stores)
 }
 
 // revealsStart reports whether a call found a value that is not blank, and that no
@@ -300,7 +281,8 @@ func (s *hiddenStore) revealsStart() bool {
 		}
 		return !slices.ContainsFunc(s.calls, func(w storeCall) bool {
 			isOwn := w == c
-			produces := w.f == "add" || w.f == "append" || w.f != "read" && w.value == found
+			changes := (w.f == "add" || w.f == "append") && w.value != s.value(0)
+			produces := changes || w.f != "read" && w.value == found
 			return !isOwn && w.key == c.key && w.call <= c.end && produces
 		})
 	})

@@ -17,7 +17,8 @@ type Verdict struct {
 	// Consistency is the property that was checked.
 	Consistency Consistency
 	// Model is the model that was used, with its initial value. If the initial
-	// value was inferred from the history, InitWhy gives the reason.
+	// value was inferred from the history, InitWhy gives the reason. The state of
+	// an object that was in use may be only in InitWhy, and not in Model.
 	Model   model.Model
 	InitWhy string
 	// History is the history as Check read it. Positions in the verdict refer to

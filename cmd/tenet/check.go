@@ -59,9 +59,10 @@ Withdraw(amount, result) for withdraw. docs/check/conformance.md describes the c
 
 On a violation, check prints the reason and the failing operations, and writes an HTML page.
 "Certified" means that an independent checker verified the verdict, under the assumptions that the
-output lists. If the input has two readings with different verdicts, it is undecided until --reading
-chooses one. If the reader cannot go on, or an unused field could change the verdict, check prints
-the draft of a mapping: fill it in, and pass it with --mapping.
+output lists. If the input has two readings with different verdicts, or a violation rests on a guessed
+initial state, it is undecided, and check prints a command for each answer.
+If the reader cannot go on, or an unused field could change the verdict, check prints the draft of a
+mapping: fill it in, and pass it with --mapping.
 
 Exit codes: 0 valid, 1 violation, 2 usage error or bad input, 3 undecided.`,
 		Example: `  tenet history check store/latest
@@ -125,7 +126,7 @@ func (f *checkFlags) run(command *cobra.Command, paths []string) error {
 	case err != nil:
 		return f.input.withDraft(ctx, command, paths, f.withSuggestion(r, err))
 	}
-	err = f.print(command, v)
+	err = f.printWithAnswers(command, paths, v)
 	if why := openQuestion(v); why != "" {
 		fmt.Fprint(command.ErrOrStderr(), f.input.draft(ctx, command, paths, errors.New(why)))
 	}
@@ -153,6 +154,10 @@ func (f *checkFlags) load(ctx context.Context, command *cobra.Command, paths []s
 		h.Unpack()
 	}
 	h.Readings = overriding(f.model.chosenReadings(), h.Readings)
+	if f.model.init != "" {
+		// The options of transaction and causal checks cannot tell --init nil from no flag.
+		h.Readings = overriding(h.Readings, "initial=default")
+	}
 	return r, info, nil
 }
 
@@ -183,6 +188,7 @@ func (f *checkFlags) check(ctx context.Context, command *cobra.Command, r *repor
 // decide checks a history for one consistency. On a violation it tries other
 // readings of the history.
 func (f *checkFlags) decide(ctx context.Context, command *cobra.Command, r *report, info format.Info) (printed, error) {
+	given := r.history // a check replaces it with the history as it was read
 	var t *transactionReport
 	var err error
 	switch f.kind(r.Model) {
@@ -199,12 +205,12 @@ func (f *checkFlags) decide(ctx context.Context, command *cobra.Command, r *repo
 	case err != nil:
 		return nil, err
 	case t != nil:
-		if t.Verdict == "invalid" && !f.isAlternative {
-			t.Note = cmp.Or(t.Note, f.hint(ctx, command, r, info, t.history))
-		}
 		return t, nil
-	case r.Verdict == "invalid" && !f.isAlternative:
-		r.Note = strings.Trim(r.Note+"; "+f.hint(ctx, command, r, info, nil), "; ")
+	case r.Verdict == "invalid":
+		f.doubtModel(ctx, command, r, given, info)
+	}
+	if r.Verdict == "invalid" && !f.isAlternative {
+		r.Note = strings.Trim(r.Note+"; "+f.hint(ctx, command, r, info), "; ")
 	}
 	return r, nil
 }
@@ -302,8 +308,28 @@ func (f *checkFlags) runModel(ctx context.Context, command *cobra.Command, r *re
 	if err != nil {
 		return err
 	}
+	if v.Outcome == engine.Invalid && r.presumesEmptyText {
+		if v, err = f.withoutPresumption(ctx, v, r, o); err != nil {
+			return err
+		}
+	}
 	r.fill(v)
 	return nil
+}
+
+// withoutPresumption returns the violation v, unless it needs keys that start as "".
+func (f *checkFlags) withoutPresumption(ctx context.Context, v *linearizability.Verdict, r *report, o linearizability.Options) (*linearizability.Verdict, error) {
+	values, _ := f.model.options() // newModel has reported errors
+	m, err := model.New(r.Model, values)
+	if err != nil {
+		return nil, err
+	}
+	o.NoExplanation, o.Progress = true, nil
+	other, err := await(ctx, func() (*linearizability.Verdict, error) { return linearizability.Check(ctx, m, r.history, o) })
+	if err != nil || other.Outcome == engine.Undecided {
+		return other, err
+	}
+	return v, nil
 }
 
 // newModel returns the model that the flags ask for. In Porcupine's text
@@ -314,11 +340,17 @@ func (f *checkFlags) newModel(r *report) (model.Model, error) {
 		return nil, err
 	}
 	isPorcupine := r.Format == string(format.KVLog) && r.Model == "kv" && r.history != nil // for a stream, see presumedModel
-	if isPorcupine && !o.HasInit && !findsNil(r.history) && !beginsInUse(r.history) {
+	if isPorcupine && !o.HasInit && !wasInUse(r.history) && !findsNil(r.history) && !beginsInUse(r.history) {
 		o.Init, o.HasInit = history.String(""), true
+		r.presumesEmptyText = true
 		r.assume([]history.Assumption{{Text: `keys start as "", as in Porcupine; --init overrides this`}})
 	}
 	return model.New(r.Model, o)
+}
+
+func wasInUse(h *history.History) bool {
+	answer, _ := h.Readings.Answer("initial")
+	return answer == "inferred"
 }
 
 // findsNil reports whether a call of model kv found nil in a key. In a store that
@@ -409,6 +441,15 @@ func (f *checkFlags) print(command *cobra.Command, r printed) error {
 		return exitCode(exitViolated)
 	}
 	return exitCode(exitUndecided)
+}
+
+// printWithAnswers is like print, and adds the commands that would settle a question.
+func (f *checkFlags) printWithAnswers(command *cobra.Command, paths []string, r printed) error {
+	err := f.print(command, r)
+	if !f.json {
+		printAnswers(command.OutOrStdout(), command, paths, openQuestion(r))
+	}
+	return err
 }
 
 func (r *report) outcome() string { return r.Verdict }

@@ -10,13 +10,11 @@ import (
 
 	"github.com/tenet-go/tenet/linearizability/format"
 	"github.com/tenet-go/tenet/linearizability/history"
-	"github.com/tenet-go/tenet/linearizability/model"
-	"github.com/tenet-go/tenet/linearizability/transaction/txn"
 	"github.com/tenet-go/tenet/linearizability/workload"
 )
 
-// alternative is another plausible reading of a history. If it has no
-// violation, the user may have forgotten a flag.
+// alternative is a weaker check than the one that the user has chosen. If it has no
+// violation, the user may have forgotten a flag. It never changes a verdict.
 type alternative struct {
 	note   string
 	change func(f *checkFlags, r *report) error
@@ -26,12 +24,11 @@ type alternative struct {
 const alternativeTime = 10 * time.Second
 
 // hint returns the note of the first alternative under which the whole history
-// is valid, or "". It is called for a violation; decoded is nil unless the check
-// decoded transactions.
-func (f *checkFlags) hint(ctx context.Context, command *cobra.Command, r *report, info format.Info, decoded *txn.History) string {
+// is valid, or "". It is called for a violation.
+func (f *checkFlags) hint(ctx context.Context, command *cobra.Command, r *report, info format.Info) string {
 	ctx, cancel := context.WithTimeout(ctx, alternativeTime)
 	defer cancel()
-	for _, a := range f.alternatives(r, decoded) {
+	for _, a := range f.alternatives(r) {
 		flags, other := *f, &report{File: r.File, Format: r.Format, Model: r.Model, history: r.history}
 		flags.isAlternative = true
 		if a.change(&flags, other) != nil {
@@ -44,7 +41,7 @@ func (f *checkFlags) hint(ctx context.Context, command *cobra.Command, r *report
 	return ""
 }
 
-func (f *checkFlags) alternatives(r *report, decoded *txn.History) []alternative {
+func (f *checkFlags) alternatives(r *report) []alternative {
 	var all []alternative
 	add := func(when bool, note string, change func(*checkFlags, *report)) {
 		if when {
@@ -52,15 +49,12 @@ func (f *checkFlags) alternatives(r *report, decoded *txn.History) []alternative
 		}
 	}
 	ops := r.history.Operations
-	if len(ops) > 0 && ops[0].Key.IsNil() && ops[0].Input.Len() > 1 && f.kind(r.Model) != kindTransactions {
+	if len(ops) > 0 && ops[0].Key.IsNil() && ops[0].Input.Len() > 1 && f.kind(r.Model) == kindWorkload {
 		all = append(all, alternative{"--independent, which reads each value as a pair [key value]", func(_ *checkFlags, r *report) error {
 			keyed := *r.history
 			keyed.Operations, r.history = slices.Clone(ops), &keyed
 			return history.Independent(&keyed)
 		}})
-	}
-	for _, v := range initialValues(r, decoded) {
-		add(f.model.init != v.String(), "--init "+quote(v.String())+", if that is the initial value", func(f *checkFlags, _ *report) { f.model.init = v.String() })
 	}
 	readsNil := slices.ContainsFunc(r.evidence, func(i int32) bool {
 		return ops[i].Status == history.OK && hasNil(ops[i].Input) && hasNil(ops[i].Output)
@@ -80,52 +74,6 @@ func (f *checkFlags) alternatives(r *report, decoded *txn.History) []alternative
 
 // hasNil reports whether v is nil, or a template that the result fills in.
 func hasNil(v history.Value) bool { return v.IsNil() || slices.ContainsFunc(v.Elems(), hasNil) }
-
-// initialValues returns a few values whose reads an initial value could explain.
-func initialValues(r *report, decoded *txn.History) []history.Value {
-	var values []history.Value
-	add := func(v history.Value) {
-		if !v.IsNil() && len(values) < 3 && !slices.Contains(values, v) {
-			values = append(values, v)
-		}
-	}
-	if decoded != nil {
-		for i := range decoded.Versions {
-			if v := &decoded.Versions[i]; v.Txn == txn.Nobody && decoded.Model == txn.Registers {
-				add(v.Value)
-			}
-		}
-		return values
-	}
-	m, err := model.New(r.Model, model.Options{HasInit: true, Init: history.Int(0)})
-	if err != nil { // the model has no initial value
-		return nil
-	}
-	if r.evidence == nil || m.Shape() != model.Register {
-		add(history.Int(0))
-		add(history.String(""))
-	}
-	for _, i := range r.evidence {
-		a, err := m.Decode(&r.history.Operations[i])
-		if err == nil && (a.Op == model.Read || a.Op == model.CAS) && !overwritten(m, r.history, i) {
-			add(a.A)
-		}
-	}
-	return values
-}
-
-// overwritten reports whether a write to the key of operation i returned before
-// operation i began.
-func overwritten(m model.Model, h *history.History, i int32) bool {
-	for k := range i {
-		if op := &h.Operations[k]; op.Key == h.Operations[i].Key && op.Return < h.Operations[i].Call {
-			if a, _ := m.Decode(op); a.Op == model.Write {
-				return true
-			}
-		}
-	}
-	return false
-}
 
 // workloadDifference returns a note if Jepsen's check of the same name would not
 // report what ours found.

@@ -91,9 +91,9 @@ func (f *checkFlags) runFollow(command *cobra.Command, paths []string) error {
 		return f.follow.doubt
 	}
 	if r.Verdict == engine.Invalid.String() && r.verdict != nil && r.Objects == 1 { // the report has the whole history
-		r.Note = f.hint(ctx, command, r, format.Info{}, nil)
+		r.Note = f.hint(ctx, command, r, format.Info{})
 	}
-	return f.print(command, r)
+	return f.printWithAnswers(command, paths, r)
 }
 
 // followedModel sets the model of a report. It cannot be inferred from

@@ -36,8 +36,12 @@ func TestInitialValueRule(t *testing.T) {
 		{"a read from the future", future, "", exitUndecided, append(asks, "(line 3) writes that value")},
 		{"in a new store", future, "--init nil", exitViolated, nil},
 		{"in a used store", future, "--reading initial=inferred", exitHolds, []string{`initial    the initial value of key "cart"`}},
-		{"in a transaction", recorded("0 invoke txn [[:read 1 nil]]", "0 ok txn [[:read 1 7]]", "0 invoke txn [[:write 2 7]]", "0 ok txn [[:write 2 7]]"),
+		{"in a transaction", recorded("0 invoke txn [[:read 1 nil]]", "0 ok txn [[:read 1 7]]", "0 invoke txn [[:write 1 7]]", "0 ok txn [[:write 1 7]]"),
 			"", exitUndecided, asks},
+		{"another key gets the value later", inTurn("get x 7", "put y 7"), "", exitHolds, nil},
+		{"or has got it before", inTurn("put y 7", "get x 7"), "", exitUndecided, asks},
+		{"accounts that start alike", inTurn("get a 100", "put a 90", "get b 100", "put a 100", "put b 100"), "", exitHolds, nil},
+		{"accounts that were loaded", inTurn("get a 100", "get b 50", "put a 100", "put b 50"), "", exitHolds, nil},
 		{"which sequential consistency allows", recorded("0 invoke read nil", "0 ok read 7", "1 invoke write 7", "1 ok write 7"),
 			"--consistency sequential", exitHolds, nil},
 
@@ -62,9 +66,9 @@ func TestInitialValueRule(t *testing.T) {
 		{"a write of 0 has failed", failedZero, "", exitUndecided, []string{"--init 0 or --init nil"}},
 		{"also in a stream", failedZero, "-m register --follow", exitUndecided, []string{"--init 0 or --init nil"}},
 		{"also without questions", failedZero, "--reading defaults", exitViolated, nil},
-		{"and a later read is stale", failedZero + stale, "", exitViolated, []string{"read -> 1", "the initial value is 0"}},
+		{"and a later read is stale", failedZero + stale, "", exitViolated, []string{"read -> 1", "starts as 0"}},
 		{"a write of another value has failed", recorded("0 invoke write 3", "0 fail write 3", "1 invoke read nil", "1 ok read 3"),
-			"", exitViolated, []string{"assumes    the initial value is nil"}},
+			"", exitUndecided, append(asks, "starts as 3")},
 
 		{"preloaded keys", inTurn("get k1 seed-1", "get k2 seed-2", "put k1 alpha", "get k1 alpha"), "", exitHolds, nil},
 		{"registers that differ", inTurn("read x 5", "read y 9"), "", exitUndecided, asks},
@@ -94,12 +98,16 @@ func TestInitialValueRuleOfLongStreams(t *testing.T) {
 	runVerdicts(t, []verdictCase{
 		{"preloaded", get("x", `"a"`) + busy + get("x", `"a"`), follow + " --format jepsen-edn", exitHolds, nil},
 		{"preloaded, in Porcupine's format", get("x", `"a"`), follow, exitUndecided, []string{`do not start as ""`}},
-		{"a late write of the value", get("x", `"a"`) + busy + put("y", `"a"`), follow, exitUndecided, []string{"writes that value"}},
+		{"a late write of the value", get("x", `"a"`) + busy + put("x", `"a"`), follow, exitUndecided, []string{"writes that value"}},
 		{"a late empty key", get("x", `"a"`) + busy + get("y", "nil"), follow, exitUndecided, []string{`key "y" starts as nil`}},
 		{"a late preloaded key", get("x", `"a"`) + busy + get("y", `"c"`), follow, exitUndecided, []string{"too late"}},
 		{"a late zero", get("x", "0") + busy + get("y", "0"), follow, exitUndecided, []string{"too late"}},
 		{"a late empty text, in Porcupine's format", busy + get("y", `""`), follow, exitHolds, []string{`keys start as ""`}},
 		{"nil, in Porcupine's format", get("x", "nil") + busy + get("y", "nil"), follow, exitHolds, nil},
+		{"a late counter", strings.Repeat(call("add", "n", "1", "1"), 5100) + call("read", "n", "nil", "6100"), "-m counter --follow", exitUndecided, []string{"too late"}},
+		{"a late old element", strings.Repeat(call("add", "s", "1", "1"), 5100) + call("contains", "s", "2", "true"), "-m set --follow", exitUndecided, []string{"too late"}},
+		{"a late lost element", call("add", "s", "2", "2") + strings.Repeat(call("add", "s", "1", "1"), 5100) + call("contains", "s", "2", "false"),
+			"-m set --follow", exitViolated, nil},
 		{"a late stale read", get("x", `"a"`) + busy + put("x", `"c"`) + get("x", `"a"`), follow, exitViolated, nil},
 	})
 }

@@ -58,10 +58,12 @@ func (f *checkFlags) chooseModel(command *cobra.Command, r *report, info format.
 		return inferenceError(fmt.Sprintf("cannot infer a model for the functions %.20q: expected those of one --model (tenet history --help lists them), or a --mapping of their names", functions(r.history)))
 	case 1:
 		r.Model = models[0]
+		r.rivals = rivalModels[r.Model]
 		r.note("inferred --model %s from the operations", r.Model)
 		return nil
 	}
-	return inferenceError(fmt.Sprintf("the operations fit several models (%s), and the choice depends on what the system guarantees; for the strictest, run:\n  %s",
+	return inferenceError(fmt.Sprintf("the operations fit several models (%s), and the choice depends on what the system guarantees; for the strictest, run:\n  %s\n"+
+		"If the store was not empty at the start, add --reading initial=inferred.",
 		strings.Join(models, ", "), commandLine(command, paths, "--model="+models[0])))
 }
 
@@ -184,6 +186,8 @@ func inferModels(h *history.History) []string {
 		return []string{"list-append"}
 	case t.micros["read"] || t.micros["write"]:
 		return []string{"multi-register"}
+	case (t.micros["r"] || t.micros["w"]) && f["txn"] && repeatsWrites(h):
+		return []string{"multi-register"}
 	case (t.micros["r"] || t.micros["w"]) && f["txn"]:
 		return []string{"rw-register"}
 	case t.micros["r"] || t.micros["w"]:
@@ -231,11 +235,39 @@ func inferModels(h *history.History) []string {
 	return models
 }
 
+// repeatsWrites reports whether two transactions that did not fail write the same value
+// to a key, as those of a bank do. The checks of isolation levels refuse that.
+func repeatsWrites(h *history.History) bool {
+	written := map[history.Entry]bool{}
+	for i := range h.Operations {
+		if h.Operations[i].Status == history.Fail {
+			continue
+		}
+		for _, micro := range h.Operations[i].Input.Elems() {
+			parts := micro.Elems()
+			if len(parts) != 3 {
+				continue
+			}
+			name, _ := parts[0].Text()
+			write := history.Entry{Key: parts[1], Value: parts[2]}
+			if name == "w" && written[write] {
+				return true
+			}
+			written[write] = written[write] || name == "w"
+		}
+	}
+	return false
+}
+
 // decodesAll reports whether a model understands every operation of h.
 func decodesAll(name string, h *history.History) bool {
 	m, err := model.New(name, model.Options{})
 	for i := 0; err == nil && i < len(h.Operations); i++ {
-		_, err = m.Decode(&h.Operations[i])
+		op := h.Operations[i]
+		if name == "counter" && op.Output.IsNil() { // the check reads a missing counter as 0
+			op.Output = history.Int(0)
+		}
+		_, err = m.Decode(&op)
 	}
 	return err == nil
 }

@@ -76,15 +76,27 @@ func (f *checkFlags) review(ctx context.Context, command *cobra.Command, paths [
 		loaded.Model = widerModel(r.Model, loaded.history, info)
 		return loaded.history, nil
 	}
-	refusal := format.Review(*f.input.reading, outcomeNamed(v.outcome()), read, func(*history.History) (engine.Outcome, error) {
+	// Results in another encoding look like those of a used store. That is then the better question.
+	isWithdrawn := inUseFlag.MatchString(openQuestion(v))
+	verdict := outcomeNamed(v.outcome())
+	if isWithdrawn {
+		verdict = engine.Invalid
+	}
+	refusal := format.Review(*f.input.reading, verdict, read, func(*history.History) (engine.Outcome, error) {
 		v, err := check(&other, ctx, command, loaded, info)
 		if err != nil {
 			return engine.Undecided, err
+		}
+		if isWithdrawn && v.outcome() != engine.Valid.String() {
+			return engine.Invalid, nil
 		}
 		return outcomeNamed(v.outcome()), nil
 	})
 	if cause := context.Cause(ctx); cause != nil && reads > 1 {
 		return limitError{cause}
+	}
+	if isWithdrawn && refusal != nil && !strings.Contains(refusal.Error(), "(encoding = ") {
+		return nil
 	}
 	return refusal
 }
@@ -159,7 +171,7 @@ func openQuestion(p printed) string {
 	}
 	at := slices.IndexFunc(reasons, func(why string) bool {
 		// If no call succeeded, the word for success may be unfamiliar.
-		return strings.Contains(why, "--reading ") || strings.Contains(why, "nothing to check")
+		return answerFlags.MatchString(why) || strings.Contains(why, "nothing to check")
 	})
 	if at < 0 || p.outcome() != engine.Undecided.String() {
 		return ""

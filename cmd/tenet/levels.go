@@ -18,7 +18,6 @@ import (
 	"github.com/tenet-go/tenet/linearizability/transaction"
 	"github.com/tenet-go/tenet/linearizability/transaction/causal"
 	"github.com/tenet-go/tenet/linearizability/transaction/explain"
-	"github.com/tenet-go/tenet/linearizability/transaction/isolation"
 )
 
 // allLevels stands for every consistency that a model has.
@@ -133,9 +132,6 @@ func (f *checkFlags) transactionLevels(ctx context.Context, command *cobra.Comma
 		row, err := one.transactionLevel(v, name)
 		if err != nil {
 			return nil, err
-		}
-		if row.Anomaly == string(isolation.GarbageRead) && r.Note == "" && len(rows) == 0 {
-			r.Note = forLevel(name, one.hint(ctx, command, r, info, v.History))
 		}
 		one.noteLevel(r, m)
 		rows = append(rows, row)

@@ -168,7 +168,14 @@ func TestRecordedCommands(t *testing.T) {
 			columns := append(strings.Split(line, "\t"), "")
 			at := slices.IndexFunc(rest, func(r commandResult) bool { return r.line == columns[1] })
 			require.NotEqual(t, -1, at, "%s lacks a line of %s: %s", last, release, columns[1])
-			if r := rest[at]; !r.skipped {
+			switch r := rest[at]; {
+			case r.skipped:
+			case r.line == correctedLine:
+				require.Equal(t, exitUndecided, r.code, r.out)
+				stated := s.run(t, r.line+" --reading initial=default")
+				require.Equal(t, columns[0], strconv.Itoa(stated.code), stated.out)
+				require.Subset(t, append(fieldsOf(stated.out), ".note"), strings.Fields(columns[2]), release)
+			default:
 				require.Equal(t, columns[0], strconv.Itoa(r.code), "%s of %s:\n%s%s", r.line, release, r.out, r.errs)
 				require.Subset(t, fieldsOf(r.out), strings.Fields(columns[2]), "%s of %s", r.line, release)
 			}
@@ -176,6 +183,10 @@ func TestRecordedCommands(t *testing.T) {
 		}
 	}
 }
+
+// correctedLine is a healthy store whose keys start as 0. Releases reported a violation,
+// with a note on --init 0. It is a question, and a violation only if keys start empty.
+const correctedLine = "history check --json --consistency cc,sequential testdata/histories/starts-at-zero.edn"
 
 // script runs recorded command lines.
 //

@@ -59,6 +59,11 @@ type report struct {
 	Page     string           `json:"page,omitempty"`
 	Seconds  float64          `json:"seconds"`
 
+	// rivals are the other models that fit the operations, if Model was inferred.
+	rivals []string
+	// presumesEmptyText is true if keys start as "" only because of the format.
+	presumesEmptyText bool
+
 	history  *history.History
 	verdict  *linearizability.Verdict
 	stats    []stat

@@ -72,7 +72,7 @@ func TestTransactionExitCodes(t *testing.T) {
 		{backwards, "-m register --assume session-order", exitUsage, "", "--assume does not apply"},
 		{"w 0 1\n-----\nr 0 1\n", "-m transactions --consistency causal", exitHolds, "valid: causal holds (transactions)", ""},
 		{"w 0 1\n-----\nr 0 1\n", "", exitHolds, "valid: serializable holds (transactions)", ""},
-		{"w 0 1\n-----\nr 0 0\n", "-m transactions --consistency causal", exitViolated, "garbage-read", ""},
+		{"w 0 1\n-----\nr 0 0\n", "-m transactions --consistency causal --reading initial=default", exitViolated, "garbage-read", ""},
 		{"w 0 1\n-----\nr 0 0\n", "-m transactions --consistency causal --init 0", exitViolated, "stale-read-process", ""},
 		{"w 0 1\n-----\nr 0 1\n", "-m transactions --consistency read-atomic --only-level", exitHolds, "undecided  causal, parallel-snapshot-isolation, snapshot-isolation, serializable", ""},
 		{"w 0 1\n", "-m transactions --consistency strict-serializable", exitUsage, "", "the history has no times"},

@@ -126,7 +126,8 @@ func TestDifferencesFromOtherTools(t *testing.T) {
 		{"read atomic of DBCop", fractured, "--consistency atomic-read", exitViolated, []string{"read-atomic does not hold"}},
 		{"reads that do not repeat", fuzzy, "--consistency repeatable-read", exitViolated, []string{"non-repeatable-read (Elle: internal)"}},
 		{"reads that need not repeat", fuzzy, "--consistency committed-read", exitHolds, nil},
-		{"AWDIT's keys have no initial value", unwritten, "--consistency read-committed", exitViolated, []string{"garbage-read", "use --init 0"}},
+		{"AWDIT's keys have no initial value", unwritten, "--consistency read-committed", exitUndecided, []string{"--init 0"}},
+		{"as the user confirms", unwritten, "--consistency read-committed --init nil", exitViolated, []string{"garbage-read"}},
 		{"unless they are given one", unwritten, "--consistency read-committed --init 0", exitHolds, nil},
 	})
 	_, out, _ := tenet(t, twice, "history", "check", "-m", "mutex", "--page", "none", "-")

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/tenet-go/tenet/linearizability/engine"
+	"github.com/tenet-go/tenet/linearizability/engine/frontier"
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/model"
@@ -19,7 +20,8 @@ import (
 type Checker struct {
 	options Options
 	status  Status // without the fields that Status computes
-	model   model.Model
+	// given is the caller's model, and model the one that is checked.
+	given, model model.Model
 	reading
 	start
 	anyKnown bool // the model has used an operation of known outcome
@@ -57,7 +59,7 @@ func New(m model.Model, o Options) (*Checker, error) {
 	if m.Name() == "etcd" {
 		a.Assume(0, "reads of old revisions may not be checked without the whole history")
 	}
-	c := &Checker{options: o, keeps: o.Infer > 0}
+	c := &Checker{options: o, given: m, keeps: o.Infer > 0}
 	c.reading = reading{account: a, owners: map[string]int64{}}
 	c.reread()
 	return c, nil
@@ -66,7 +68,7 @@ func New(m model.Model, o Options) (*Checker, error) {
 // restart begins from the first event, with m.
 func (c *Checker) restart(m model.Model, initWhy string) {
 	c.model, c.status, c.toBeJudged = m, Status{Model: m, InitWhy: initWhy}, c.begin
-	c.review, c.assumed, c.loosened, c.presumption = nil, nil, false, nil
+	c.review, c.assumed, c.excused = nil, nil, nil
 	c.anyKnown, c.compared, c.disagreement = false, engine.Undecided, ""
 	c.pairing, c.objects, c.byKey = newPairing(c.options.Name), nil, map[history.Value]*object{}
 }
@@ -223,6 +225,9 @@ func (c *Checker) settle(op *operation, as *history.Operation) error {
 	}
 	op.action, op.settled = action, true
 	c.anyKnown = c.anyKnown || action.Known && action.Op != model.Skip
+	if as.Status == history.OK && settles(c.model, action) {
+		op.object.settled = min(op.object.settled, as.Return)
+	}
 	op.object.advance()
 	return nil
 }
@@ -240,27 +245,32 @@ func (c *Checker) judge(ctx context.Context, o *object, least int) error {
 		if death == nil {
 			continue
 		}
-		if c.infer() || c.adopt(ctx) || c.loosen(o.key) {
+		if c.infer() || c.adopt(ctx) {
 			return nil
 		}
 		if err := c.unsoundness(); err != nil {
 			return err
 		}
-		v := c.violation(o, death)
-		inUse := v.Complete && !c.keeps && c.released != nil && c.released.MayExcuse(c.model, v.Recent, o.key)
-		if inUse {
-			v.Sentence = of(o.key) + "a first result may show an initial value, too late to infer it: use --init, or check the history without --follow"
-		}
-		if death.Certain && !inUse {
-			c.status.Violations = append(c.status.Violations, v)
-			c.presume(o.key)
-			c.compare(ctx, engine.Invalid)
-		} else {
-			c.status.Doubts = append(c.status.Doubts, v)
-		}
+		c.report(ctx, o, death)
 		o.end()
 	}
 	return nil
+}
+
+// report files the end of an object's search as a violation or a doubt.
+func (c *Checker) report(ctx context.Context, o *object, death *frontier.Death) {
+	v := c.violation(o, death)
+	if !death.Certain {
+		c.status.Doubts = append(c.status.Doubts, v)
+		return
+	}
+	confirmed := c.confirm(ctx, o, v)
+	if confirmed == nil {
+		c.excuse(v)
+		return
+	}
+	c.status.Violations = append(c.status.Violations, confirmed)
+	c.compare(ctx, engine.Invalid)
 }
 
 // Flush checks all events that can be checked, however few. Its errors are those
@@ -328,6 +338,9 @@ func (c *Checker) Close(ctx context.Context) error {
 		if !replaced {
 			break
 		}
+	}
+	if err := c.decideExcused(ctx); err != nil {
+		return err
 	}
 	if len(c.status.Violations) == 0 {
 		c.compare(ctx, engine.Valid)

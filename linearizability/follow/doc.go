@@ -16,6 +16,10 @@
 // operations only, and these prove it only if they are all operations on the
 // key.
 //
+// If another initial state may remove a violation, the checker leaves the decision
+// to linearizability.Check, with the events that it has kept. The key is not checked
+// further, so a longer history is then undecided.
+//
 // # Readings
 //
 // A Checker keeps the first [Options.Infer] events, and within those compares

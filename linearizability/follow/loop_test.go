@@ -201,7 +201,7 @@ func TestTailOfNoFile(t *testing.T) {
 // TestContextEndsSearch checks that an event is judged later if the context
 // ends in between.
 func TestContextEndsSearch(t *testing.T) {
-	c := newChecker(t, newModel(t, "register", model.Options{}), Options{Batch: 1})
+	c := newChecker(t, newModel(t, "register", model.Options{}), Options{Batch: 1, Readings: "initial=default"})
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
 	event := history.Event{Type: history.EventInvoke, HasProcess: true, F: "read", Time: history.NoTime}
@@ -210,7 +210,6 @@ func TestContextEndsSearch(t *testing.T) {
 	require.ErrorIs(t, c.Add(ended, event), context.Canceled)
 	require.Equal(t, engine.Valid, c.Status().Outcome)
 	require.ErrorIs(t, c.Close(ended), context.Canceled)
-	c.mayInfer = false
 	require.NoError(t, c.Close(t.Context()))
 	require.Equal(t, engine.Invalid, c.Status().Outcome)
 }

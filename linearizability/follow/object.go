@@ -25,6 +25,8 @@ type object struct {
 	recent []*operation
 	open   map[int64]*operation // by number: operations whose call was checked, but not their return
 	lostAt int64                // the first event for which the search is not exact; 0 if it is exact
+	// settled is the return after which no operation depends on the initial state.
+	settled int64
 }
 
 // moment is the call or the return of an operation.
@@ -34,7 +36,7 @@ type moment struct {
 }
 
 func newObject(key history.Value, m model.Model, configurations int) *object {
-	return &object{key: key, stream: frontier.NewStream(m, configurations), open: map[int64]*operation{}}
+	return &object{key: key, stream: frontier.NewStream(m, configurations), open: map[int64]*operation{}, settled: history.Never}
 }
 
 func (o *object) add(m moment) {

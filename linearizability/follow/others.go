@@ -94,7 +94,7 @@ func (c *Checker) readingOf(answers account.Answers) reading {
 
 // fromStart returns a Checker of another reading that has yet to check the kept events.
 func (c *Checker) fromStart(answers account.Answers) *Checker {
-	other := &Checker{options: c.options, reading: c.readingOf(answers), begin: c.begin, keeps: true, mayInfer: true}
+	other := &Checker{options: c.options, given: c.given, reading: c.readingOf(answers), begin: c.begin, keeps: true, mayInfer: true}
 	other.restartAsUsual()
 	return other
 }

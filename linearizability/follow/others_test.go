@@ -108,7 +108,7 @@ func TestOpenOperationsShowWhatIsData(t *testing.T) {
 			{Type: history.EventInvoke, F: c.write, Value: c.value},
 		}
 		for _, kept := range []int{-1, 100} {
-			checker := newChecker(t, m, Options{Infer: kept, Batch: 1})
+			checker := newChecker(t, m, Options{Infer: kept, Batch: 1, Readings: "initial=default"})
 			addAndClose(t, checker, readsTheFuture)
 			got := checker.Status()
 			assert.Equal(t, engine.Invalid, got.Outcome, "%s with Infer %d: %s", c.model, kept, got.Why)
@@ -117,7 +117,7 @@ func TestOpenOperationsShowWhatIsData(t *testing.T) {
 }
 
 func TestAnOpenOperationCanRestartTheCheck(t *testing.T) {
-	c := newChecker(t, newModel(t, "queue", model.Options{}), Options{Readings: "replies=decoded", Batch: 1})
+	c := newChecker(t, newModel(t, "queue", model.Options{}), Options{Readings: "replies=decoded,initial=default", Batch: 1})
 	addAndClose(t, c, []history.Event{
 		{Type: history.EventInvoke, F: "dequeue"},
 		{Type: history.EventOK, F: "dequeue", Value: history.Int(0)}, // so far, it stands for "empty"

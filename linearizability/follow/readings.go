@@ -190,7 +190,6 @@ func (c *Checker) qualify(s *Status) {
 		return
 	}
 	s.Assumptions = c.account.Assumptions(account.Reading{Answers: c.answers, InitWhy: s.InitWhy})
-	s.Assumptions = append(slices.Clone(c.presumption), s.Assumptions...)
 	if c.model.Shape() == model.Revisions { // checking them needs the whole history in advance
 		s.Assumptions = append(s.Assumptions, history.Assumption{Text: "results read at old revisions are correct: to check them, omit --follow"})
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/tenet-go/tenet/linearizability/engine"
-	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/account"
 	"github.com/tenet-go/tenet/linearizability/internal/initial"
 )
@@ -21,10 +20,8 @@ type start struct {
 	review *initial.Review
 	// assumed has the initial values with which the check has begun again, or is nil.
 	assumed *account.Reading
-	// loosened is true if some keys may start with any value.
-	loosened bool
-	// presumption names the default on which the first violation may rest.
-	presumption []history.Assumption
+	// excused has the doubts that another initial state may remove.
+	excused []*Violation
 	// released is what the kept events showed, once they are released.
 	released *account.Start
 }
@@ -58,8 +55,6 @@ type suggestions struct {
 	// The other fields are zero unless the model has initial values.
 	rule     *account.Start
 	defaults []account.Reading
-	loosened account.Reading
-	open     map[history.Value]bool // the keys that may start with any value in loosened
 }
 
 // suggest returns the suggestions of the kept events, or nil if nothing may be inferred.
@@ -70,16 +65,9 @@ func (c *Checker) suggest() *suggestions {
 	if c.latest != nil && c.latest.events == len(c.begin) { // many keys may fail at once
 		return c.latest
 	}
-	b := history.Builder{Name: c.options.Name}
-	for _, e := range c.begin {
-		if b.Add(e) != nil {
-			return nil // impossible, since c.pairing accepted the event
-		}
-	}
-	s := &suggestions{events: len(c.begin), inferred: c.account.Read(b.History(), c.answers)}
+	s := &suggestions{events: len(c.begin), inferred: c.account.Read(c.kept(), c.answers)}
 	if s.rule = c.account.Start(s.inferred, false); s.rule != nil {
 		s.defaults = s.rule.Defaults()
-		s.loosened, s.open = s.rule.Loosened()
 	}
 	c.latest = s
 	return s
@@ -140,34 +128,12 @@ func (c *Checker) isValidFrom(ctx context.Context, r account.Reading) bool {
 	return err == nil && trial.Status().Outcome == engine.Valid
 }
 
-// loosen begins again with any initial value for the keys that do not show theirs,
-// so that a violation is certain.
-func (c *Checker) loosen(failed history.Value) bool {
-	s := c.suggest()
-	if s == nil || c.alternative || !s.open[failed] {
-		return false
-	}
-	if !c.try(s.loosened, fmt.Sprintf("%s, and any value for %d keys", s.loosened.InitWhy, len(s.open))) {
-		return false
-	}
-	c.loosened = true
-	return true
-}
-
 // rule returns what the first events show about initial values, or nil.
 func (c *Checker) rule() *account.Start {
 	if s := c.suggest(); s != nil {
 		return s.rule
 	}
 	return c.released
-}
-
-// presume notes whether the first violation may rest on the default initial value
-// of its key.
-func (c *Checker) presume(failed history.Value) {
-	if rule := c.rule(); rule != nil && len(c.status.Violations) == 1 && c.status.InitWhy == "" {
-		c.presumption = rule.Presumption(failed)
-	}
 }
 
 // settleStart checks the kept events while the check can still begin again. It
@@ -187,9 +153,6 @@ func (c *Checker) settleStart(ctx context.Context) bool {
 
 // startDoubt returns why a history without a violation is undecided, or "".
 func (c *Checker) startDoubt() string {
-	if c.loosened {
-		return account.NotShown
-	}
 	if c.assumed == nil {
 		return ""
 	}

@@ -52,7 +52,8 @@ type Status struct {
 	// object is not checked beyond its first.
 	Violations []*Violation
 	// Doubts are like Violations, but of objects whose search did not keep all
-	// configurations, so that the violation is likely, but not proven.
+	// configurations, so that the violation is likely, but not proven, or of
+	// objects whose initial state may explain it.
 	Doubts []*Violation
 }
 

@@ -273,6 +273,9 @@ func (c *calls) history() (*history.History, error) {
 		return nil, fail(c.name, 0, noResults(&c.ignored, "output"))
 	}
 	c.opts.clock = clocks[0].Kind()
+	if c.usesDuration() {
+		c.opts.resolution = max(c.opts.resolution, c.resolution(clocks[0]))
+	}
 	c.info.note(c.ignored.note())
 	if c.info.Anonymous = c.column[roleClient] == "" && c.opts.file == ""; c.info.Anonymous {
 		c.info.note(anonymousNote)

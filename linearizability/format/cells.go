@@ -109,9 +109,20 @@ func isUnset(v history.Value) bool {
 	return v.IsNil() || v == history.String("") || v == history.Bool(false) || v == history.Int(0)
 }
 
+// isRolledBack reports whether an error is one with which PostgreSQL or MySQL says that
+// it has rolled the transaction back.
+func isRolledBack(failure history.Value) bool {
+	phrases := []string{"couldnotserializeaccess", "deadlockdetected", "deadlockfoundwhentryingtogetlock"}
+	return !failure.IsNil() && containsAny(canonical(textOf(failure)), phrases)
+}
+
 func (c *calls) setStatus(op *history.Operation, r *record) (wrong string) {
 	status, failure := r.cells[roleStatus], r.cells[roleError]
 	if r.stated != "" { // see applyStated
+		return ""
+	}
+	if given, _ := statusOf(status); given == history.Info && isRolledBack(failure) && op.ReturnTime != history.NoTime {
+		op.Status = history.Fail
 		return ""
 	}
 	if status.IsNil() || status == history.String("") {

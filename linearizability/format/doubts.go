@@ -161,6 +161,7 @@ func (q *inquiry) mayBeValue(col *column, values []history.Value) {
 	isPart := col.isInValue()
 	switch {
 	case isPart && q.isSettled("replies"):
+	case isPart && col.root().role == roleInput && q.isSettled("scopes"): // the user has said whether it has a key
 	case (isPart && !overlap(written, returned) || q.any(lacksArgument)) && overlap(setOf(values, updates), unexplained):
 		q.likely = q.ask(col, roleInput, anyVerdict)
 		replace(q.arguments, values, updates)

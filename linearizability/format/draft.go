@@ -220,8 +220,7 @@ func (d *draft) writeSettings() {
 	switch {
 	case d.asksEncoding():
 		lines = append(lines, line{left: encodingSetting, right: unanswered, comment: strings.Join(encodingNames(), ", ")})
-	case d.asksSeparator():
-		lines = append(lines, line{left: separatorSetting, right: unanswered, comment: `between the elements that a read returns, such as | or " "; or none`})
+	case d.asksSeparator(): // below
 	case strings.Contains(d.cause, "--model") && d.blankOperations == 0:
 		lines = append(lines, line{left: "model", right: unanswered, comment: "one that tenet history --help lists"})
 	case strings.Contains(d.cause, "--order") && d.hasEvents:
@@ -235,7 +234,10 @@ func (d *draft) writeSettings() {
 		lines = append(lines, line{left: "order", right: unanswered, inactive: d.blanks > 0,
 			comment: "without a start and an end: file if each call ended before the next record, or none"})
 	}
-	if d.column[roleOp] == "" {
+	if d.lacksSeparator() {
+		lines = append(lines, line{left: separatorSetting, right: unanswered, comment: `between the elements that a read returns, such as | or " "; or none`})
+	}
+	if d.column[roleOp] == "" || d.blankOperations > 0 {
 		lines = append(lines, d.optionalSettings()...)
 	}
 	d.writeSection(settings, "", lines)
@@ -244,7 +246,7 @@ func (d *draft) writeSettings() {
 // optionalSettings are those that an input may need once its operations are known.
 func (d *draft) optionalSettings() []line {
 	var lines []line
-	if d.info.Format == CallsCSV && !d.lacksHeader {
+	if d.info.Format == CallsCSV && !d.lacksHeader && d.column[roleOp] == "" {
 		lines = append(lines, line{left: headerSetting, right: noHeader, inactive: true, comment: "if the first line is a call; the fields are then 1, 2 and so on"})
 	}
 	if d.opts.Mapping.setting("model") == "" {
@@ -258,6 +260,12 @@ func (d *draft) asksEncoding() bool { return d.question != nil && d.question.fie
 // asksSeparator reports whether the cause is a read that should have a collection.
 func (d *draft) asksSeparator() bool {
 	return d.opts.Mapping.separator() == "" && lacksCollection.MatchString(d.cause)
+}
+
+// lacksSeparator also reports whether that would be the next cause, once there is a model.
+func (d *draft) lacksSeparator() bool {
+	mayBeNext := strings.Contains(d.cause, "cannot infer a model") && d.opts.Mapping.separator() == "" && d.likelySeparator() != ""
+	return d.asksSeparator() || mayBeNext
 }
 
 var lacksCollection = regexp.MustCompile(`names the separator|returns a collection|or nil for the empty one|expected a set or a list`)
@@ -416,6 +424,8 @@ func (d *draft) outcomeLine(col *column, text string) line {
 		// A meaning that the draft filled in would override the answer under [readings].
 	case col.role == roleStatus && isStatus && s != negative:
 		l.right = strings.Replace(status.String(), "info", "unknown", 1)
+	case col.role == roleError && isRolledBack(v):
+		l.right, l.inactive = "fail", true
 	case col.role == roleError && isUnreached(canonical(text)) && !d.isAskedAbout(text):
 		l.right, l.inactive = "unknown", true // unless a status says more
 	}
@@ -451,7 +461,8 @@ func (d *draft) writeReadings() {
 		return
 	}
 	var asked words
-	for _, flag := range readingFlag.FindAllStringSubmatch(d.cause, -1) {
+	finding, _, _ := strings.Cut(d.cause, "\n") // further lines are advice
+	for _, flag := range readingFlag.FindAllStringSubmatch(finding, -1) {
 		for answer := range strings.SplitSeq(flag[1], ",") {
 			name, _, _ := strings.Cut(answer, "=")
 			asked.add(name)
@@ -464,5 +475,9 @@ func (d *draft) writeReadings() {
 		}
 	}
 	d.blankReadings = len(lines)
+	// Whether the store was in use shows only in a check, which would be a second round.
+	if _, isGiven := d.given.lookup(inReadings, "initial"); d.blanks > 0 && !isGiven && !slices.Contains(asked, "initial") && !d.needsOnlyReadings() {
+		lines = append(lines, line{left: "initial", right: unanswered, inactive: true, comment: "inferred if the store was in use, default if it starts empty"})
+	}
 	d.writeSection(inReadings, "The answers of tenet history check --reading, for the whole history.", lines)
 }

@@ -139,6 +139,8 @@ func (d *draft) fieldLine(col *column) (l line, isShown bool) {
 		return recordsLine(col), true
 	case !isMapped && col.meaning != "": // otherFields stands for it
 		return l, false
+	case isMapped && !isGiven && roleNamed(stated) != noRole && !isJepsen(d.detected):
+		return proposedLine(col, l, stated), true
 	case isMapped && col.meaning != "":
 		l.right = stated
 		mayPair := stated == noMeaning && d.doubtsRoles && d.lacksPairing()
@@ -165,6 +167,9 @@ func (d *draft) fieldLine(col *column) (l line, isShown bool) {
 	case col.role != noRole:
 		l.right = roles[col.role].name
 		l.inactive = d.hasOpenPart(col)
+		if d.mayHoldKey(col) {
+			l.right, l.comment = unanswered, "input if it has no key, with - for its parts; "+l.comment
+		}
 	case col.parts != nil && col.isInValue(): // its parts have lines
 		return l, false
 	case col.parts != nil:
@@ -176,9 +181,24 @@ func (d *draft) fieldLine(col *column) (l line, isShown bool) {
 		l.inactive = true
 		return l, col.parent.samples[0].Kind() == history.KindMap || !isJepsen(d.detected)
 	default:
-		l.right = d.guessRole(col)
+		l.right = d.roleInEffect(col)
+		if l.right == unanswered && d.isNamedLikeRole(col) {
+			d.propose(col.name, roles[col.usual].name) // to see the words that it would bring
+			l = proposedLine(col, l, roles[col.usual].name)
+		}
 	}
 	return l, true
+}
+
+// proposedLine fills in a role only if that is the field's very name. Any other is a
+// guess, which the checks would take for the user's word.
+func proposedLine(col *column, l line, role string) line {
+	if canonical(col.leaf) == role {
+		l.right = role
+	} else {
+		l.comment = "perhaps " + role + "; " + l.comment
+	}
+	return l
 }
 
 // isInRecords reports whether a column is part of a list that may hold records.
@@ -226,6 +246,9 @@ func (d *draft) hasOpenPart(col *column) bool {
 	if d.column[roleOp] == "" && col.parts != nil && len(col.samples) > 0 && col.samples[0].Kind() == history.KindMap {
 		return true // without operations, there are no doubts
 	}
+	if d.mayHoldKey(col) {
+		return true
+	}
 	for _, part := range col.parts {
 		lacksRole := (part.usual == roleOp || part.usual == roleKey) && d.column[part.usual] == ""
 		if lacksRole || slices.ContainsFunc(d.doubts, func(doubt doubt) bool { return doubt.column == part }) || d.hasOpenPart(part) {
@@ -233,6 +256,16 @@ func (d *draft) hasOpenPart(col *column) bool {
 		}
 	}
 	return false
+}
+
+// mayHoldKey reports whether a list of arguments may begin with the key, because no field
+// is the key, and reads have such a list too.
+func (d *draft) mayHoldKey(col *column) bool {
+	isList := len(col.samples) > 0 && col.samples[0].Kind() == history.KindList
+	if col.role != roleInput || !isList || d.column[roleKey] != "" {
+		return false
+	}
+	return slices.ContainsFunc(d.records, func(r record) bool { return isReader(r.cells[roleOp]) && r.cells[roleInput].Len() > 0 })
 }
 
 // isBlamed reports whether the cause is about a value of the column, or proposes to
@@ -252,22 +285,24 @@ func (d *draft) isBlamed(col *column) bool {
 	return hasWrongValue || strings.Contains(d.cause, "--field "+roles[col.role].name+"=")
 }
 
-// guessRole returns the meaning of an unused field if its name shows it, or a ?.
-func (d *draft) guessRole(col *column) string {
+// isNamedLikeRole reports whether an unused field is the only one with the name of a
+// role that no field has.
+func (d *draft) isNamedLikeRole(col *column) bool {
 	r := col.usual
+	// It may be the result, as in {"Ok": 7}.
+	mayBeResult := r == roleStatus && col.parent != nil && slices.ContainsFunc(col.samples, isNoStatus)
 	isRival := func(other *column) bool { return other != col && other.parts == nil && other.usual == r }
+	return r != noRole && d.column[r] == "" && !d.isStrayOperand(r) && !mayBeResult && !slices.ContainsFunc(d.columns, isRival)
+}
+
+// roleInEffect returns the meaning that the reader gives an unused field anyway, or a ?.
+func (d *draft) roleInEffect(col *column) string {
 	switch {
 	case d.usesDuration() && d.column[roleDuration] == "" && col.label == d.ignored.duration:
 		return roles[roleDuration].name
 	case d.hasEvents && col.parent == nil && slices.Contains(idNames, canonical(col.leaf)) && d.pairsByID:
 		return roles[roleID].name
-	case d.isStrayOperand(r):
-		return unanswered
-	case r == roleStatus && col.parent != nil && slices.ContainsFunc(col.samples, isNoStatus):
-		return unanswered // it may be the result, as in {"Ok": 7}
-	case r != noRole && d.column[r] == "" && !slices.ContainsFunc(d.columns, isRival):
-		d.propose(col.name, roles[r].name)
-		return roles[r].name
+	case d.isStrayOperand(col.usual), d.isNamedLikeRole(col), col.usual == roleStatus && col.parent != nil:
 	case slices.Contains(d.outcomeFields, col.name), col.name == logLine, col.leaf == doubtField, col.name == "index" && d.hasEvents:
 		return noMeaning
 	case d.lacksPairing(): // even a field such as node may be the client

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -56,4 +57,48 @@ func (c *calls) durationOf(duration history.Value, known int64, clock *opfield.C
 		return 0, fmt.Sprintf("%s is %s: expected a duration of 0 or more", name, opfield.Short(duration))
 	}
 	return int64(math.Round(nanos)), ""
+}
+
+// resolution returns the nanoseconds of the last digit of the times to which durations
+// are added. A logger cuts a time off there, so the true time may be that much later.
+func (c *calls) resolution(clock *opfield.Clock) int64 {
+	role := roleStart
+	if c.column[roleStart] == "" {
+		role = roleEnd
+	}
+	digits, repeats := 0, false
+	for i := range c.records {
+		at := c.records[i].cells[role]
+		digits = max(digits, fractionDigits(at))
+		repeats = repeats || i > 0 && at == c.records[i-1].cells[role]
+	}
+	resolution := clock.Unit
+	if strings.HasPrefix(clock.Kind(), "dates") {
+		resolution = int64(time.Second)
+	}
+	for range digits {
+		resolution /= 10
+	}
+	// Whole seconds may as well be a schedule. A logger that cuts them repeats them.
+	if resolution >= int64(time.Second) && !repeats {
+		return 0
+	}
+	return resolution
+}
+
+var fractionOfTime = regexp.MustCompile(`(?::\d\d|^\d+)[.,](\d+)`)
+
+// fractionDigits returns the number of digits in the fraction of a time.
+func fractionDigits(v history.Value) int {
+	x, isFloat := v.Float()
+	if isFloat {
+		_, digits, _ := strings.Cut(strconv.FormatFloat(x, 'f', -1, 64), ".")
+		const usual = 3 // a number has lost its last zeros
+		return max(len(digits), usual)
+	}
+	text, _ := v.Text()
+	if found := fractionOfTime.FindStringSubmatch(text); found != nil {
+		return len(found[1])
+	}
+	return 0
 }

@@ -32,7 +32,7 @@ func ExampleReview() {
 		h, _, err := format.Read(ctx, strings.NewReader(calls), "calls.csv", o)
 		return h, err
 	}
-	counter, _ := model.New("counter", model.Options{})
+	counter, _ := model.New("counter", model.Options{Init: history.Int(0), HasInit: true})
 	check := func(h *history.History) (engine.Outcome, error) {
 		v, err := linearizability.Check(ctx, counter, h, linearizability.Options{})
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tenet-go/tenet/linearizability/history"
 	"github.com/tenet-go/tenet/linearizability/internal/display"
@@ -154,6 +155,15 @@ func sortByTime(h *history.History, info *Info, opts *Options) error {
 	if ties > 0 && !ordersTies {
 		info.note(fmt.Sprintf("the times are too coarse to order %s after the client's previous call; treating them as concurrent can hide a violation", display.Plural(ties, "call")))
 	}
+	// A time that was cut off must not order two calls, once a duration is added to it.
+	slack := opts.resolution
+	if ordersTies {
+		slack = 0
+	}
+	if slack > 0 {
+		ordered = nil
+		info.note(fmt.Sprintf("the times are exact to %v, so a call may have ended that much later than its duration says", time.Duration(slack)))
+	}
 	type event struct {
 		time  int64
 		phase int8
@@ -165,9 +175,10 @@ func sortByTime(h *history.History, info *Info, opts *Options) error {
 		if ops[i].Hint != history.NoHint { // in another reading, the outcome is known
 			returned = max(ops[i].CallTime, ops[i].ReturnTime)
 		}
-		for isReturn, time := range []int64{ops[i].CallTime, returned} {
-			e := event{time, int8(2 * isReturn), 2*i + isReturn}
-			if p, some := ordered[time]; some && p == ops[i].Process {
+		returned = min(returned, history.Never-slack) + slack
+		for isReturn, at := range []int64{ops[i].CallTime, returned} {
+			e := event{at, int8(2 * isReturn), 2*i + isReturn}
+			if p, some := ordered[at]; some && p == ops[i].Process {
 				e.phase = 1
 			}
 			if ordersTies && ops[i].CallTime < returned { // calls that take no time lie between

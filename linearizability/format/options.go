@@ -60,6 +60,8 @@ type Options struct {
 	survey *survey
 	// clock is set by reading: the kind of times that the input has.
 	clock string
+	// resolution is set by reading, if calls have a duration: see calls.resolution.
+	resolution int64
 
 	// size is the size of the input in bytes, or 0 if it is unknown. It helps to
 	// allocate memory once.

@@ -45,12 +45,12 @@ func asElement(v history.Value) history.Value {
 	return typedText(strings.TrimSpace(textOf(v)))
 }
 
-// likelySeparator returns a text that a read has between two appended values, and
+// likelySeparator returns a text that a read has between two appended or added values, and
 // that no appended value contains, or "".
 func (s *survey) likelySeparator() string {
 	var appended words
 	for i := range s.ops {
-		if op := &s.ops[i]; isAppend(op.F) && textOf(op.Input) != "" {
+		if op := &s.ops[i]; (isAppend(op.F) || op.F == "add") && textOf(op.Input) != "" {
 			appended.add(textOf(op.Input))
 		}
 	}

@@ -99,10 +99,13 @@ func (m *sumCounter) firstValues(h *history.History) map[history.Value]int64 {
 		if op.Status != history.OK || some && end < op.Call {
 			continue
 		}
+		a, _ := m.Decode(op) // the check reports errors
+		if a.Op != Other {   // a read does not end the first additions
+			continue
+		}
 		if !some || op.Return < end {
 			firstReturn[op.Key] = op.Return
 		}
-		a, _ := m.Decode(op) // the check reports errors
 		n, _ := a.A.Int()
 		found, hasResult := a.B.Int()
 		if other, seen := values[op.Key]; hasResult && (!seen || (found < other) == (n > 0)) {

@@ -49,6 +49,7 @@ func TestAgreesWithBuiltInModels(t *testing.T) {
 				h, err = generate.Random(rng, name, generate.Options{Operations: 40, Clients: 3, Keys: 3, Values: 4, InfoRate: 0.1, FailRate: 0.1, Corrupt: seed % 2})
 			}
 			require.NoError(t, err)
+			h.Readings = "initial=default" // as in the module
 			want, err := linearizability.Check(t.Context(), m, h, linearizability.Options{Consistency: options.Consistency})
 			require.NoError(t, err)
 			got, err := o.Check(t.Context(), h, options)

@@ -47,10 +47,10 @@ func Check(ctx context.Context, h *history.History, o Options) (*Verdict, error)
 }
 
 // checkReading decides one reading of a history.
-func checkReading(ctx context.Context, h *history.History, level isolation.Level, o Options) (*Verdict, error) {
-	c := &check{options: o, table: newTable(o.Model.Levels(!h.Untimed))}
+func checkReading(ctx context.Context, a *account.Account, r account.Reading, level isolation.Level, o Options) (*Verdict, error) {
+	c := &check{options: o, table: newTable(o.Model.Levels(!r.History.Untimed))}
 	c.doing("decoding")
-	decoded, err := txn.Decode(h, txn.Options{Model: o.Model.decoded(), Init: o.Init, InitIfUnwritten: o.InitIfUnwritten})
+	decoded, err := decode(a, r, txn.Options{Model: o.Model.decoded(), Init: o.Init, InitIfUnwritten: o.InitIfUnwritten})
 	if err != nil {
 		return nil, err
 	}

@@ -36,6 +36,7 @@ func TestPlantedAnomaliesAreFoundByName(t *testing.T) {
 		for _, anomaly := range generate.Anomalies(decoded, false) {
 			t.Run(model.String()+"/"+anomaly, func(t *testing.T) {
 				h := generated(t, generate.Options{Model: decoded, Transactions: 300, Anomaly: anomaly})
+				h.Readings = "initial=default"
 				o := transaction.Options{Model: model}
 				if anomaly == "cyclic-versions" {
 					o.Assume.SessionOrder = true

@@ -34,6 +34,7 @@ func TestDifferentialAssumptions(t *testing.T) {
 			rests := map[isolation.Anomaly]int{} // anomalies that depend on the assumption
 			for range *histories / 2 {
 				source := oracle.RandomSource(rng, oracle.Shape{Model: txn.Registers})
+				source.Readings = "initial=default" // as the oracle assumes
 				v, err := transaction.Check(context.Background(), source, transaction.Options{
 					Model: transaction.RWRegister, Init: history.Int(0), Assume: assume,
 				})

@@ -223,6 +223,7 @@ func (s *small) askCheck() error {
 	if o.Model != transaction.ListAppend {
 		o.Init = history.Int(0)
 	}
+	s.source.Readings = "initial=default" // as the oracle assumes
 	v, err := transaction.Check(context.Background(), s.source, o)
 	if err != nil {
 		return err

@@ -28,6 +28,7 @@ func TestDocumentedAnomaliesAreFound(t *testing.T) {
 	for _, b := range blocks {
 		t.Run(b[1], func(t *testing.T) {
 			decoded, m := documentedHistory(t, b[3], b[2] != "")
+			decoded.Source.Readings = "initial=default"
 			v, err := transaction.Check(context.Background(), decoded.Source, transaction.Options{Model: m})
 			require.NoError(t, err)
 			var found []string

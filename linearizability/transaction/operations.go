@@ -68,8 +68,8 @@ func CheckOperations(ctx context.Context, h *history.History, o OperationsOption
 }
 
 // checkOperations decides one reading of a history.
-func checkOperations(ctx context.Context, h *history.History, o OperationsOptions) (*OperationsVerdict, error) {
-	decoded, err := txn.Decode(h, txn.Options{Single: true, Init: o.Init, InitIfUnwritten: o.InitIfUnwritten})
+func checkOperations(ctx context.Context, a *account.Account, reading account.Reading, o OperationsOptions) (*OperationsVerdict, error) {
+	decoded, err := decode(a, reading, txn.Options{Single: true, Init: o.Init, InitIfUnwritten: o.InitIfUnwritten})
 	if err != nil {
 		return nil, err
 	}

@@ -21,7 +21,7 @@ func checkReadings(ctx context.Context, h *history.History, level isolation.Leve
 	}
 	assumeInit(a, o.Init, o.InitIfUnwritten)
 	usual := a.Read(h, a.Default())
-	v, err := checkReading(ctx, usual.History, level, o)
+	v, err := checkReading(ctx, a, usual, level, o)
 	if err != nil {
 		return nil, err
 	}
@@ -30,7 +30,7 @@ func checkReadings(ctx context.Context, h *history.History, level isolation.Leve
 	for i := range v.Levels {
 		v.doubt(i, a.Compare(v.Levels[i].Outcome, func(answers account.Answers) (engine.Outcome, error) {
 			if others[answers] == nil {
-				if others[answers], err = checkReading(ctx, a.Read(h, answers).History, level, o); err != nil {
+				if others[answers], err = checkReading(ctx, a, a.Read(h, answers), level, o); err != nil {
 					return engine.Undecided, err
 				}
 			}
@@ -72,18 +72,21 @@ func checkOperationReadings(ctx context.Context, h *history.History, o Operation
 	}
 	assumeInit(a, o.Init, o.InitIfUnwritten)
 	usual := a.Read(h, a.Default())
-	v, err := checkOperations(ctx, usual.History, o)
+	v, err := checkOperations(ctx, a, usual, o)
 	if err != nil {
 		return nil, err
 	}
 	if h.Anonymous && v.Outcome == engine.Valid { // only linearizability implies the model for any sessions
+		if usual.Answers.InUse() && o.Init.IsNil() {
+			register, _ = model.New("register", model.Options{}) // it has accepted more options above
+		}
 		if l, err := linearizability.Check(ctx, register, h, linearizability.Options{NoExplanation: true}); err != nil || l.Outcome != engine.Valid {
 			return nil, account.NoClients(h, o.Model.String())
 		}
 	}
 	v.assumptions = new(a.Assumptions(usual))
 	why := a.Compare(v.Outcome, func(answers account.Answers) (engine.Outcome, error) {
-		other, err := checkOperations(ctx, a.Read(h, answers).History, o)
+		other, err := checkOperations(ctx, a, a.Read(h, answers), o)
 		if err != nil {
 			return engine.Undecided, err
 		}

@@ -20,6 +20,7 @@ func checkList(ctx context.Context, c *processtest.Cluster, h *history.History) 
 	if err != nil {
 		return "", err
 	}
+	h.Readings = "initial=default" // the list starts empty
 	v, err := linearizability.Check(context.WithoutCancel(ctx), m, h, linearizability.Options{Timeout: time.Minute})
 	if err != nil || (v.Outcome == engine.Valid || v.Vacuous()) && ctx.Err() == nil { // a short round may complete no call
 		return "", err

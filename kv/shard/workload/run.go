@@ -133,6 +133,7 @@ func (w *workload) check(ctx context.Context) (Verdict, error) {
 		case history.Fail:
 		}
 	}
+	v.History.Readings = "initial=default" // a value that no client wrote is a violation
 	found, err := transaction.Check(ctx, v.History, transaction.Options{Model: w.model, OnlyLevel: true, Timeout: time.Minute})
 	if err != nil {
 		return v, err

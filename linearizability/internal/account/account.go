@@ -7,6 +7,9 @@
 // [history.Hint], may raise a question of [history.Questions]. The check then
 // decides the default [Reading], and [Account.Compare] has it decide the others
 // that the history supports.
+//
+// A violation must rest on no guess. So it passes [Account.Compare], which tries other
+// keys and meanings, and [Account.DoubtViolation], which tries other initial states.
 package account
 
 import (
@@ -52,6 +55,9 @@ type Account struct {
 	replies   replyEvidence
 	scopes    scopeEvidence
 	arguments argumentKeys
+	// foundOld and commonInit are set by FoundOld.
+	foundOld   *history.Operation
+	commonInit history.Value
 	// ones is true if a dropped result is 1, so that 0 may be its opposite.
 	ones bool
 	// lastWrite is the key and value of the last write, and swaps is true if a write

@@ -188,3 +188,12 @@ func (a *Account) rewriteSum(f *function, op *history.Operation, answers *Answer
 func (answers Answers) Sums() (returned, before bool) {
 	return answers[addResults] != "ignored", answers[addResults] == "old"
 }
+
+// resultsAreValues reports whether the results of additions count from 0, or are as
+// near to the reads as values of the counter would be.
+func (c *counterEvidence) resultsAreValues() bool {
+	step := max(c.step, 1)
+	countsFromZero := c.results.least <= step && c.results.greatest > c.results.least && c.results.greatest > 1
+	isNear := c.reads.some && c.reads.least-step <= c.results.greatest && c.results.least-step <= c.reads.greatest
+	return countsFromZero || isNear
+}

@@ -47,7 +47,7 @@ var meanings = map[string]string{
 	"add-results=old":      "an addition returns the old value",
 	"add-results=ignored":  "the result of an addition is not the counter's value",
 	"add-results=unit":     "the value of an addition is its result, and its amount is 1",
-	"initial=inferred":     "a first result shows the initial value",
+	"initial=inferred":     "the store was in use, and results show its initial state",
 	"initial=default":      "a first result does not show the initial value",
 	"replies=literal":      "a result that looks like a printed reply is itself the value",
 	"replies=decoded":      "a result that looks like a printed reply stands for a value, nil or an error",
@@ -172,7 +172,12 @@ func (a *Account) initialQuestion(checksSums bool) question {
 		q.offer("inferred", ifInvalid, !a.counter.confirmed)
 		return q
 	}
-	return question{topic: initial, usual: "inferred"} // Start raises it
+	if !a.subject.Infer {
+		q := question{topic: initial, example: a.foundOld, usual: "default"}
+		q.offer("inferred", ifInvalid, true)
+		return q
+	}
+	return question{topic: initial, usual: "inferred"} // Start and DoubtViolation raise it
 }
 
 // Default returns the user's answers, and the default for the other questions.
@@ -197,6 +202,27 @@ func (a *Account) Compare(outcome engine.Outcome, check func(Answers) (engine.Ou
 	if outcome == engine.Undecided {
 		return ""
 	}
+	all := a.combinations(outcome)
+	usual := all[0]
+	if len(all) > maxReadings {
+		return fmt.Sprintf("the history has %d readings, and at most %d are checked: it is %s with %s; %s",
+			len(all), maxReadings, outcome, usual.flag(all[len(all)-1]), remedy)
+	}
+	for _, answers := range all[1:] {
+		if other, err := check(answers); err == nil && other != outcome {
+			return fmt.Sprintf("the history is %s with %s, but %s with %s (%s); %s",
+				outcome, usual.flag(answers), other, answers.flag(usual), answers.meaning(usual), a.remedyFor(answers))
+		}
+	}
+	if outcome == engine.Valid {
+		return a.unobserved()
+	}
+	return a.doubtOfKeys()
+}
+
+// combinations returns the default answers, followed by the others that could
+// overturn an outcome.
+func (a *Account) combinations(outcome engine.Outcome) []Answers {
 	all := []Answers{a.Default()}
 	for _, q := range a.questions() {
 		before := all
@@ -210,24 +236,18 @@ func (a *Account) Compare(outcome engine.Outcome, check func(Answers) (engine.Ou
 			}
 		}
 	}
-	usual := all[0]
-	if len(all) > maxReadings {
-		return fmt.Sprintf("the history has %d readings, and at most %d are checked: it is %s with %s; %s",
-			len(all), maxReadings, outcome, usual.flag(all[len(all)-1]), remedy)
-	}
-	for _, answers := range all[1:] {
-		if other, err := check(answers); err == nil && other != outcome {
-			return fmt.Sprintf("the history is %s with %s, but %s with %s (%s); %s",
-				outcome, usual.flag(answers), other, answers.flag(usual), answers.meaning(usual), remedy)
-		}
-	}
-	if outcome == engine.Valid {
-		return a.unobserved()
-	}
-	return ""
+	return all
 }
 
 const remedy = "choose with that flag (in Go, history.Readings)"
+
+// remedyFor is the remedy if the answers have another outcome than the default ones.
+func (a *Account) remedyFor(answers Answers) string {
+	if a.commonInit.IsNil() || !answers.InUse() {
+		return remedy
+	}
+	return remedy + ", or pass --init " + shellWord(a.commonInit) + " if all keys start so"
+}
 
 // beyond returns the entries of history.Readings in which the answers differ from others.
 func (answers Answers) beyond(others Answers) []string {

@@ -30,8 +30,10 @@ func (a *Account) scopeQuestion() question {
 	case len(a.scopes.function) > 1 && a.scopes.shared != nil:
 		q.example = a.scopes.shared
 	case a.arguments.offered():
-		q.example = a.arguments.ignored
-		if _, _, isPair := splitKey(q.example.Input); !isPair { // it may be a mere placeholder
+		q.example = a.arguments.example()
+		_, _, hasKey := splitKey(q.example.Input)
+		// The argument may be a placeholder, a token or a copy of the result.
+		if !hasKey || !a.arguments.hasPairs || q.example == a.arguments.echo {
 			when = ifInvalid
 		}
 	}

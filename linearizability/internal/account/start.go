@@ -22,20 +22,15 @@ type valued interface {
 	WithInit(value history.Value) model.Model
 }
 
-// loosener is a valued model whose keys are separate objects.
-type loosener interface {
-	// WithUnknownInits returns the model in which the keys may start with any value.
-	WithUnknownInits(keys map[history.Value]bool) model.Model
-}
-
-// Start is the rule for initial values, applied to one reading. Checks of a whole
-// history and of a stream use it in the same way:
+// Start decides when initial values may be inferred without a question. Checks of a
+// whole history and of a stream use it in the same way:
 //
 //  1. They check the reading, whose model has the values that the history shows.
 //  2. If it is valid, but [Start.Doubt] objects, the outcome is undecided so far.
 //  3. In that case, or if it is not valid, they try the [Start.Defaults]. One
 //     that fits is accepted, unless [Start.DoubtOfDefault] objects.
-//  4. A violation must also hold for [Start.Loosened]. Otherwise it is undecided.
+//
+// A violation that remains goes to [Account.DoubtViolation].
 type Start struct {
 	account *Account
 	reading Reading
@@ -43,9 +38,8 @@ type Start struct {
 	clues   *clues.Clues
 	// anyOrder is true if operations need not obey real time.
 	anyOrder bool
-	// answer is the user's answer to the question "initial". settled is also true
-	// if the user accepts all defaults.
-	answer  string
+	// settled is true if the user has answered the question "initial", or accepts
+	// all defaults.
 	settled bool
 }
 
@@ -66,7 +60,7 @@ func (a *Account) Start(r Reading, anyOrder bool) *Start {
 		return nil
 	}
 	s := &Start{account: a, reading: r, model: m, clues: clues.Of(m, r.History), anyOrder: anyOrder}
-	s.answer, s.settled = a.chosen.Answer(topics[initial])
+	_, s.settled = a.chosen.Answer(topics[initial])
 	return s
 }
 
@@ -114,8 +108,7 @@ func (a *Account) DoubtOf(review *clues.Review) string {
 	if objection == "" {
 		return ""
 	}
-	return fmt.Sprintf("the history is valid if %s; pass --init %s if it starts empty, or --reading initial=inferred if it was in use"+
-		" (in Go, model.Options or history.Readings)", objection, a.emptyValue())
+	return a.askAboutUse("valid if "+objection, nil)
 }
 
 // DoubtOfDefault returns why a history is undecided that is valid with the usual initial
@@ -196,61 +189,4 @@ func (s *Start) isWorthTrying(blank history.Value) bool {
 		return usual != blank
 	}
 	return s.anyOrder
-}
-
-// Loosened is for a history with keys that were in use. It returns the reading in which
-// the keys that do not show their initial value may start with any, and these keys.
-// There are none for other histories, whose keys start empty.
-func (s *Start) Loosened() (Reading, map[history.Value]bool) {
-	m, loosens := s.model.(loosener)
-	if !loosens || s.settled || !s.clues.InUse() {
-		return Reading{}, nil
-	}
-	r, open := s.reading, s.clues.Open(s.anyOrder)
-	r.Model = m.WithUnknownInits(open)
-	return r, open
-}
-
-// NotShown is the reason why a history is undecided if only Loosened explains it.
-const NotShown = "the verdict depends on the initial value of a key that changes before it is read, and other keys were in use: " +
-	"pass --init VALUE if all keys start alike, or record a read of each key first"
-
-// Presumption returns the initial value on which a violation in a key may rest,
-// as an assumption. It returns none if the history shows or hides the value.
-func (s *Start) Presumption(key history.Value) []history.Assumption {
-	usual, _ := s.model.UsualInit()
-	if usual != s.account.emptyValue() { // InitWhy names it
-		return nil
-	}
-	open := s.clues.Open(false)
-	isOpen := open[key] || s.model.Shape() == model.Transactions && len(open) > 0
-	if !isOpen {
-		return nil
-	}
-	return []history.Assumption{{Text: fmt.Sprintf("the initial value is %s, which no read shows; --init overrides this", usual)}}
-}
-
-// MayExcuse is for a stream, of which s has seen only the first events. It reports
-// whether the rule might have given a key another initial value than m does. h has
-// all operations of the key up to a violation.
-func (s *Start) MayExcuse(m model.Model, h *history.History, key history.Value) bool {
-	if s.answer == "default" {
-		return false
-	}
-	a, answers := s.account, s.reading.Answers
-	if a.counter.confirmed { // no other reading checks whether the counter was in use
-		answers[initial] = "inferred"
-	}
-	r := a.Read(h, answers)
-	late := a.Start(r, false)
-	differs := func(r Reading) bool {
-		return model.OfKey(r.Model, key).Init().String() != model.OfKey(m, key).Init().String()
-	}
-	switch {
-	case r.InitWhy != "" || len(late.clues.Shown()) > 0:
-		return differs(r)
-	case s.clues.InUse():
-		return late.clues.Open(false)[key] && !s.settled
-	}
-	return len(s.clues.Shown()) == 0 && slices.ContainsFunc(late.Defaults(), differs)
 }

@@ -2,19 +2,20 @@
 // registers, keys and counters. docs/reference/history-formats.md states the rule
 // by which checks use it.
 //
-// These are the edge cases of the rule's steps:
+// These are the edge cases of the rule's first step:
 //
 //   - An operation could have produced a value once it is called, even if it
 //     fails. After an append or addition, that holds for any value.
-//   - Step 3 accepts a read of 0, false, "" or an empty collection even if an
-//     operation writes that value later. If keys of kv start as "", deleted
-//     keys read as "" too.
-//   - Step 3 also applies if registers or counters show different values, if an
-//     addition begins before the first read of any counter ends, and if values
+//   - A read of 0, false, "" or an empty collection counts even if an operation
+//     writes that value later. If keys of kv start as "", deleted keys read as ""
+//     too.
+//   - Other values do not count if each is also written to its key, or was written
+//     to another before. They do if two keys agree, or precede all writes.
+//   - Nor do they count if registers or counters show different values, if an
+//     addition begins before the first read of any counter ends, or if values
 //     show only during a write while some key shows none.
 //   - If all registers or counters that show a value show the same, the others
 //     start with it too.
-//   - Step 4 does not apply to multi-register.
 package initial
 
 import (

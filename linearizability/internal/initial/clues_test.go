@@ -62,8 +62,9 @@ func TestWhatAKeyShows(t *testing.T) {
 
 func TestObjections(t *testing.T) {
 	for want, ops := range map[string][]string{
-		"": {"1-2 x finds 7", "3-4 y finds 8", "5-6 x writes 9"},
-		"key :x starts as 7, but process 0 writes that value":       {"1-2 x finds 7", "3-4 y writes 7"},
+		"": {"1-2 x finds 7", "3-4 y finds 8", "5-6 x writes 7", "7-8 y writes 8"},
+		"key :x starts as 7, but process 0 writes that value":       {"1-2 x finds 7", "3-4 x writes 7"},
+		"key :y starts as 7, but process 0 writes that value":       {"1-2 x writes 7", "3-4 y finds 7"},
 		"key :x starts as 7, but key :y starts as 0":                {"1-2 x finds 7", "3-4 y finds 0"},
 		"key :x starts as 7, but another key seems to start as nil": {"1-2 x finds 7", "3-4 y changes 1", "5-6 y finds 1"},
 	} {

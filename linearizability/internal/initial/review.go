@@ -1,6 +1,7 @@
 package initial
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -12,23 +13,32 @@ type Review struct {
 	// clues has the beginning of each key, including the keys that appear after
 	// the values were inferred.
 	clues *Clues
-	// inferred has a find of each inferred value that is not blank.
-	inferred map[history.Value]Find
-	// usual is the initial value of the keys that show none.
-	usual history.Value
-	alike bool // see Clues.Weakness
-	// rewritten describes the first write of such a value.
-	rewritten string
-	scratch   []Access
+	// inferred has the value of each key that shows one, and usual that of the others.
+	inferred map[history.Value]history.Value
+	usual    history.Value
+	alike    bool // see Clues.Weakness
+
+	// firstWrites has the first write of each inferred value that is not blank, to any
+	// key. It is nil until there is one.
+	firstWrites map[history.Value]*history.Operation
+	// rewrites has, for each key, a write of the value that the key starts with.
+	rewrites map[history.Value]*history.Operation
+	// firstWrite is the earliest call of any write.
+	firstWrite int64
+	scratch    []Access
 }
 
 // Review returns a review of the values that c shows, where other keys start with
 // the usual value. It has seen no operation.
 func (c *Clues) Review(usual history.Value, alike bool) *Review {
-	r := &Review{usual: usual, alike: alike, clues: New(c.source), inferred: map[history.Value]Find{}}
-	for _, f := range slices.Backward(c.Shown()) {
+	r := &Review{
+		usual: usual, alike: alike, clues: New(c.source), inferred: map[history.Value]history.Value{}, firstWrite: history.Never,
+		firstWrites: map[history.Value]*history.Operation{}, rewrites: map[history.Value]*history.Operation{},
+	}
+	for _, f := range c.Shown() {
 		if !IsBlank(f.Value) {
-			r.inferred[f.Value] = f
+			r.inferred[f.Key] = f.Value
+			r.firstWrites[f.Value] = nil
 		}
 	}
 	return r
@@ -37,26 +47,64 @@ func (c *Clues) Review(usual history.Value, alike bool) *Review {
 // Add takes an operation, like [Clues.Add].
 func (r *Review) Add(op *history.Operation) {
 	r.clues.Add(op)
-	if r.rewritten != "" || len(r.inferred) == 0 {
+	if len(r.inferred) == 0 {
 		return
 	}
 	r.scratch = r.clues.source.AppendAccesses(r.scratch[:0], op)
 	for _, a := range r.scratch {
-		if f, isInferred := r.inferred[a.Value]; isInferred && (a.Kind == Writes || a.Kind == Changes) {
-			r.rewritten = fmt.Sprintf("%s, but process %d%s writes that value", f, op.Process, line(op.CallLine))
-			return
+		if a.Kind != Writes && a.Kind != Changes {
+			continue
+		}
+		r.firstWrite = min(r.firstWrite, op.Call)
+		first, isInferred := r.firstWrites[a.Value]
+		if !isInferred {
+			continue
+		}
+		if first == nil || op.Call < first.Call {
+			r.firstWrites[a.Value] = op
+		}
+		if a.Value == cmp.Or(r.inferred[a.Key], r.usual) && r.rewrites[a.Key] == nil {
+			r.rewrites[a.Key] = op
 		}
 	}
 }
 
+// misplacedWrite returns an objection if one bug could have produced all shown values,
+// by returning a written value too early, or for the wrong key. Otherwise it returns "".
+func (r *Review) misplacedWrite(shown []Find) string {
+	objection := ""
+	beforeAllWrites := 0
+	beforeItsWrite := map[history.Value]int{}
+	for _, f := range shown {
+		if IsBlank(f.Value) {
+			continue
+		}
+		write := r.firstWrites[f.Value]
+		if write == nil || f.Op.Return < write.Call {
+			write = r.rewrites[f.Key]
+			beforeItsWrite[f.Value]++
+		}
+		if f.Op.Return < r.firstWrite {
+			beforeAllWrites++
+		}
+		// Two keys that agree, or that precede all writes, are a store that was loaded.
+		if write == nil || beforeItsWrite[f.Value] > 1 || beforeAllWrites > 1 {
+			return ""
+		}
+		if objection == "" {
+			objection = fmt.Sprintf("%s, but process %d%s writes that value", f, write.Process, line(write.CallLine))
+		}
+	}
+	return objection
+}
+
 // Objection returns what speaks against the inferred values, or "".
 func (r *Review) Objection() string {
-	// A bug may have returned the value too early, or for the wrong key.
-	if r.rewritten != "" {
-		return r.rewritten
+	shown := r.clues.Shown()
+	if objection := r.misplacedWrite(shown); objection != "" {
+		return objection
 	}
 	// If one key is new, all may be, and a bug has invented the other values.
-	shown := r.clues.Shown()
 	blank := slices.IndexFunc(shown, func(f Find) bool { return IsBlank(f.Value) })
 	if blank >= 0 && !AllAre(shown, shown[blank].Value) {
 		other := slices.IndexFunc(shown, func(f Find) bool { return f.Value != shown[blank].Value })

@@ -35,6 +35,7 @@ func TestWhatIsFoundIsShown(t *testing.T) {
 			shape.Model = txn.Lists
 		}
 		h := oracle.RandomSource(rng, shape)
+		h.Readings = "initial=default"
 		v, err := transaction.Check(context.Background(), h, transaction.Options{Model: m})
 		require.NoError(t, err, "seed %d, history %d", *seed, n)
 		p := page.Page{Asked: m.LevelName(v.Level), Outcome: v.Outcome, History: v.History}

@@ -307,7 +307,7 @@ func (l *lists) count() tally {
 const strictSerializability = "strict serializability"
 
 func (l *lists) checkHistory() {
-	h := &history.History{Name: "lists"}
+	h := &history.History{Name: "lists", Readings: "initial=default"}
 	for _, op := range l.operations {
 		h.Operations = append(h.Operations, *op)
 	}
