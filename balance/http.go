@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync/atomic"
 )
 
 // ErrNoBackends means that the pool is empty. The request was not sent.
@@ -26,9 +27,9 @@ var errResponse = errors.New("balance: the response counts as a failure")
 // set the scheme.
 //
 // A request counts as open until its response body is fully read or closed, or
-// its context is done. A failed or declined request ends when the response
-// header arrives. An upgraded connection, such as a WebSocket, counts as open
-// until it is closed or a read fails. Its latency is that of the handshake.
+// its context is done. A failed request ends when the response header arrives.
+// An upgraded connection, such as a WebSocket, counts as open until it is closed
+// or a read fails. Its latency is that of the handshake.
 //
 // If Base cannot connect to a backend, the request goes to another one, within
 // the pool's budget (see Config.RetryPercent). That includes a request that Base
@@ -142,16 +143,18 @@ func (t *Transport) send(req *http.Request, x *exchange) error {
 	case t.failed(resp):
 		x.end(errResponse)
 	case resp.StatusCode >= http.StatusBadRequest:
-		x.end(ErrDeclined)
+		x.isDeclined.Store(true)
+		x.awaitBody()
 	default:
-		x.succeed()
+		x.isSuccess = true
+		x.awaitBody()
 	}
 	return nil
 }
 
-// succeed ends a request with a successful response, or leaves that to its body.
-func (x *exchange) succeed() {
-	x.isSuccess = true
+// awaitBody lets the body of the response end the request. Without a body, it
+// ends the request at once.
+func (x *exchange) awaitBody() {
 	switch resp := x.resp; {
 	case resp.Body == nil, resp.Body == http.NoBody:
 		x.end(nil)
@@ -272,10 +275,20 @@ type exchange struct {
 	backend *Backend
 	body    io.ReadCloser // of the request
 
-	progress  progress
-	delivery  delivery
-	resp      *http.Response
-	isSuccess bool
+	progress   progress
+	delivery   delivery
+	resp       *http.Response
+	isSuccess  bool
+	isDeclined atomic.Bool // the end of ctx reads it on another goroutine
+}
+
+// done reports the outcome to the pool. A declined request stays declined, however
+// its body ends: callers often abandon the body of an error.
+func (x *exchange) done(err error) {
+	if x.isDeclined.Load() {
+		err = ErrDeclined
+	}
+	x.request.done(err)
 }
 
 // abandon ends a request after a panic in one of the caller's functions. A server

@@ -48,7 +48,7 @@ type delivery int
 const (
 	// maybeSent means that the backend may have executed the request.
 	maybeSent delivery = iota
-	// notSent means that the backend has certainly not received it.
+	// notSent means that the backend has certainly not processed it.
 	notSent
 	// notResent means that Base lost a connection, chose to send the request
 	// again, and could not. net/http does that if a backend closes a keep-alive
@@ -76,19 +76,20 @@ func (p *progress) trace() *httptrace.ClientTrace {
 // delivery interprets an error of Base. Anything but maybeSent needs positive
 // evidence: a Base that reports nothing may have sent the request.
 func (p *progress) delivery(err error) delivery {
+	isConnecting, hasConnected := p.isConnecting.Load(), p.hasConnected.Load()
 	switch {
 	case p.hasResponse.Load(): // the error is of a later request, as after a redirect
 		return maybeSent
-	case isClosedWhileIdle(err):
+	case isClosedWhileIdle(err), isRefusedStream(err):
 		return notSent
-	case lacksGetBody(err):
+	case isConnecting && hasConnected:
 		return notResent
-	case !p.isConnecting.Load() && !isDialError(err):
-		return maybeSent
-	case p.hasConnected.Load():
-		return notResent
+	case isConnecting:
+		return notSent
+	case !hasConnected && isDialError(err): // of a Base that calls no hooks
+		return notSent
 	}
-	return notSent
+	return maybeSent
 }
 
 func isDialError(err error) bool {
@@ -102,11 +103,16 @@ func isDialError(err error) bool {
 // that net/http had closed the connection before it began to write the request.
 func isClosedWhileIdle(err error) bool { return err.Error() == "http: server closed idle connection" }
 
-// lacksGetBody recognizes another one. It means that an HTTP/2 server has refused
-// the request, as in a graceful shutdown, and that only the body kept net/http
-// from sending it again.
-func lacksGetBody(err error) bool {
-	return strings.HasPrefix(err.Error(), "http2: Transport: cannot retry err")
+// isRefusedStream recognizes another one. It means that an HTTP/2 server has not
+// processed the request (RFC 9113, §8.7), and that only the lack of a GetBody kept
+// net/http from sending it again.
+func isRefusedStream(err error) bool {
+	cause, found := strings.CutPrefix(err.Error(), "http2: Transport: cannot retry err")
+	if !found {
+		return false
+	}
+	// The cause can also be a PROTOCOL_ERROR, which may follow the execution.
+	return strings.Contains(cause, "REFUSED_STREAM") || strings.Contains(cause, "graceful shutdown GOAWAY")
 }
 
 // shouldRetry reports whether a request goes to another backend after an attempt.

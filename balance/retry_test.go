@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"testing/iotest"
 	"testing/synctest"
@@ -169,27 +170,112 @@ func TestAConnectionThatClosesBeforeThePostIsWrittenCostsNoCall(t *testing.T) {
 	})
 }
 
-func TestAStreamThatAnHTTP2ServerRefusesGoesToAnotherBackend(t *testing.T) {
+// Two backends read the whole request, and then send one frame. Only some frames
+// promise that the request was not processed (RFC 9113, §8.7).
+func TestAStreamGoesToAnotherBackendOnlyIfAnHTTP2ServerRefusesIt(t *testing.T) {
 	const (
 		emptySettings = "\x00\x00\x00\x04\x00\x00\x00\x00\x00"
 		// No stream was processed, and there is no error.
 		goAway = "\x00\x00\x08\x07\x00\x00\x00\x00\x00" + "\x00\x00\x00\x00" + "\x00\x00\x00\x00"
+		// A reset of the first stream, without the last byte of its error code.
+		reset = "\x00\x00\x04\x03\x00\x00\x00\x00\x01" + "\x00\x00\x00"
 	)
+	for name, c := range map[string]struct {
+		frame     string
+		isRefusal bool
+	}{
+		"GOAWAY":         {goAway, true},
+		"REFUSED_STREAM": {reset + "\x07", true},
+		"PROTOCOL_ERROR": {reset + "\x01", false},
+		"INTERNAL_ERROR": {reset + "\x02", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withFleet(t, func(t *testing.T, f *fleet) {
+				f.useHTTP2()
+				var readers atomic.Int32
+				f.base.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
+					if address == "working:80" {
+						return f.dial(ctx, network, address)
+					}
+					readers.Add(1)
+					near, far := net.Pipe()
+					t.Cleanup(func() { assert.NoError(t, far.Close()) })
+					go func() { _, _ = io.Copy(io.Discard, far) }()
+					time.AfterFunc(time.Second, func() { fmt.Fprint(far, emptySettings+c.frame) })
+					return near, nil
+				}
+				f.start("working", responds(200))
+				transport := f.transport(firstIsFirst, "a")
+				// The heavier backends are tried first.
+				transport.Pool.Update([]Backend{{Address: "a", Weight: 3}, {Address: "b", Weight: 2}, {Address: "working"}})
+
+				status := statusOf(t, transport, "POST", streamOf("pay"))
+				if !c.isRefusal {
+					require.Zero(t, status)
+					require.EqualValues(t, 1, readers.Load())
+					return
+				}
+				require.Equal(t, 200, status)
+				require.EqualValues(t, 2, readers.Load())
+				require.Equal(t, []string{"pay"}, f.bodies())
+			})
+		})
+	}
+}
+
+// Over UDP, as with HTTP/3, a read fails with ECONNREFUSED if the backend has died.
+func TestARefusalOnAnEstablishedConnectionRepeatsNothing(t *testing.T) {
 	withFleet(t, func(t *testing.T, f *fleet) {
-		f.useHTTP2()
-		f.base.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
-			if address != "a:80" {
-				return f.dial(ctx, network, address)
-			}
-			near, far := net.Pipe()
-			t.Cleanup(func() { assert.NoError(t, far.Close()) })
-			go func() { _, _ = io.Copy(io.Discard, far) }()
-			time.AfterFunc(time.Second, func() { fmt.Fprint(far, emptySettings+goAway) })
-			return near, nil
-		}
-		f.start("b", responds(200))
-		require.Equal(t, 200, statusOf(t, f.transport(firstIsFirst, "a", "b"), "POST", streamOf("pay")))
-		require.Equal(t, []string{"pay"}, f.bodies())
+		transport := f.transport(firstIsFirst, "a", "b")
+		transport.Proxy = http.ProxyURL(nil)
+		sent := 0
+		transport.Base = tripper(func(req *http.Request) (*http.Response, error) {
+			trace := httptrace.ContextClientTrace(req.Context())
+			trace.GetConn(req.URL.Host)
+			trace.GotConn(httptrace.GotConnInfo{})
+			sent++
+			return nil, &net.OpError{Op: "read", Net: "udp", Err: syscall.ECONNREFUSED}
+		})
+		require.Zero(t, statusOf(t, transport, "POST", nil))
+		require.Equal(t, 1, sent)
+	})
+}
+
+// A drain waits for the status, so a response that is still arriving must show in it.
+func TestADeclinedRequestIsOpenUntilItsBodyEnds(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.start("a", func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(http.StatusConflict)
+			assert.NoError(t, http.NewResponseController(w).Flush())
+			time.Sleep(time.Second)
+			fmt.Fprint(w, "details")
+		})
+		transport := f.transport(Config{}, "a")
+		req, err := http.NewRequestWithContext(t.Context(), "GET", "http://service.invalid/", http.NoBody)
+		require.NoError(t, err)
+		resp, err := transport.RoundTrip(req)
+		transport.Pool.Update(nil)
+		require.Len(t, transport.Pool.Status(), 1)
+		require.Equal(t, "409 details <nil>", read(resp, err))
+		require.Empty(t, transport.Pool.Status())
+	})
+}
+
+// A caller often ignores the body of an error, and lets its context end.
+func TestADeclinedRequestStaysSoIfItsBodyIsAbandoned(t *testing.T) {
+	withFleet(t, func(t *testing.T, f *fleet) {
+		f.start("a", responds(404))
+		transport := f.transport(Config{}, "a")
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		req, err := http.NewRequestWithContext(ctx, "GET", "http://service.invalid/", http.NoBody)
+		require.NoError(t, err)
+		resp, err := transport.RoundTrip(req)
+		require.NoError(t, err)
+		time.Sleep(2 * time.Second)
+		require.Zero(t, transport.Pool.Status()[0].Open)
+		require.Zero(t, transport.Pool.Status()[0].Failures)
+		require.NoError(t, resp.Body.Close())
 	})
 }
 

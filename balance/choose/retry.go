@@ -17,8 +17,8 @@ const (
 )
 
 // Retry chooses another backend for a request that has tried the given
-// addresses. The caller decides whether the request is safe to send again, and
-// first passes its previous ticket to Done.
+// addresses. The caller decides whether the request is safe to send again. Each
+// attempt has a ticket of its own, which must be passed to Done.
 //
 // The ticket has no backend if the request has tried 10 backends or all that
 // are up, or if the budget is spent (see Config.RetryPercent). It never has one
