@@ -203,8 +203,11 @@ func (v *Verdict) dropPrologues(h *history.History) {
 			part.Witness.Ops = shift(part.Witness.Ops)
 		}
 	}
-	if v.Explanation != nil {
-		v.Explanation.Earliest -= n
+	if e := v.Explanation; e != nil {
+		e.Earliest -= n
+		if e.Anomaly != nil { // it has no operation of a prologue
+			e.Anomaly.Ops = shift(e.Anomaly.Ops)
+		}
 	}
 }
 

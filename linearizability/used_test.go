@@ -199,6 +199,20 @@ func TestViolationsOfUsedObjects(t *testing.T) {
 	}
 }
 
+func TestAnomalyOfAUsedCounter(t *testing.T) {
+	m, err := model.New("counter", model.Options{})
+	require.NoError(t, err)
+	// A counter that only grows has a model of its own.
+	for _, first := range []string{"dec nil nil", "incr nil nil"} {
+		h := inSequence(t, first, "incr nil 1001", "incr nil 1002", "incr nil 1002")
+		h.Readings = "initial=inferred,add-results=new"
+		v, err := linearizability.Check(t.Context(), m, h, linearizability.Options{})
+		require.NoError(t, err)
+		require.Equal(t, "lost update", v.Explanation.Pattern, v.Explanation.Sentence)
+		require.Equal(t, []int32{2, 3}, v.Explanation.Anomaly.Ops)
+	}
+}
+
 func TestQuestionsAboutUsedObjects(t *testing.T) {
 	for name, c := range map[string]struct {
 		model       string

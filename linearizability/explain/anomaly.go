@@ -138,8 +138,10 @@ func (r *prover) staleRead(reader, writer *transaction) *conflict {
 	if writer.ret > reader.call {
 		return nil
 	}
+	// The model's initial value is not enough: the writer may be an operation that
+	// only stands for the state of a used store.
 	read, found := r.missed(reader, writer)
-	if !found {
+	if !found || !r.wasThereBefore(read, writer) {
 		return nil
 	}
 	sentence := fmt.Sprintf("%s read %s, although %s had changed that to %s and returned before the read began.",

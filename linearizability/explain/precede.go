@@ -36,11 +36,12 @@ func (t *transaction) committed() bool { return t.ret != engine.Never }
 // prover answers questions about the transactions of a problem. An answer of true
 // is certain, and false means that it found no proof.
 type prover struct {
-	p       *engine.Problem
-	all     []transaction
-	initial func(key history.Value) history.Value
-	ofKey   map[history.Value][]*transaction // the writers of each key
-	ofValue map[history.Entry][]*transaction // the writers of each value
+	p   *engine.Problem
+	all []transaction
+	// isInitial reports whether a key may start with a value.
+	isInitial func(history.Entry) bool
+	ofKey     map[history.Value][]*transaction // the writers of each key
+	ofValue   map[history.Entry][]*transaction // the writers of each value
 	// blind are the additions to a counter that have no result. Each may have written
 	// any value.
 	blind []*transaction
@@ -52,15 +53,19 @@ type prover struct {
 // they return its value.
 func newProver(ctx context.Context, p *engine.Problem) *prover {
 	r := &prover{p: p, ofKey: map[history.Value][]*transaction{}, ofValue: map[history.Entry][]*transaction{}}
-	accesses := counterAccesses
-	sum, isCounter := p.Model.Init().(model.Summed)
-	registers, hasRegisters := p.Model.(model.Transactor)
-	switch {
-	case hasRegisters:
-		accesses = registers.Accesses
-		r.initial = registers.InitOf
-	case isCounter && p.Model.Name() == "counter" && p.Model.Shape() == model.Opaque:
-		r.initial = func(history.Value) history.Value { return history.Int(sum.Sum()) }
+	var accesses func(model.Action) (reads, writes []history.Entry)
+	isCounter := false
+	switch m := p.Model.(type) {
+	case model.Transactor:
+		accesses = m.Accesses
+		r.isInitial = func(e history.Entry) bool { return m.InitOf(e.Key) == e.Value }
+	case counter:
+		isCounter = true
+		accesses = func(a model.Action) (reads, writes []history.Entry) { return counterAccesses(m, a) }
+		r.isInitial = func(e history.Entry) bool {
+			_, isPossible := p.Model.Init().Step(model.Action{Op: model.Read, Known: true, ReadOnly: true, A: e.Value})
+			return isPossible
+		}
 	default:
 		return nil
 	}
@@ -73,7 +78,7 @@ func newProver(ctx context.Context, p *engine.Problem) *prover {
 		t, a := &r.all[i], p.Action(i)
 		*t = transaction{op: i, call: p.Call[i], ret: p.Return[i]}
 		t.reads, t.writes = accesses(*a)
-		if !hasRegisters && a.Op == model.Other && t.writes == nil {
+		if isCounter && a.Op == model.Other && t.writes == nil {
 			r.blind = append(r.blind, t)
 		}
 		for _, w := range t.writes {
@@ -84,18 +89,23 @@ func newProver(ctx context.Context, p *engine.Problem) *prover {
 	return r
 }
 
-// counterAccesses is model.Transactor.Accesses for the counter of model.WithSums,
-// whose only key is Nil.
-func counterAccesses(a model.Action) (reads, writes []history.Entry) {
-	if a.Op == model.Read {
-		return []history.Entry{{Value: a.A}}, nil
-	}
-	found, hasResult := a.B.Int()
-	if !hasResult || !a.Known {
+// counter is the model of a counter whose additions return its value.
+type counter interface {
+	// Observed returns the values before and after an action, if it shows them.
+	Observed(a model.Action) (from, to int64, ok bool)
+}
+
+// counterAccesses is model.Transactor.Accesses for a counter, whose only key is Nil.
+func counterAccesses(m counter, a model.Action) (reads, writes []history.Entry) {
+	from, to, ok := m.Observed(a)
+	if !ok {
 		return nil, nil
 	}
-	amount, _ := a.A.Int()
-	return []history.Entry{{Value: a.B}}, []history.Entry{{Value: history.Int(found + amount)}}
+	reads = []history.Entry{{Value: history.Int(from)}}
+	if from == to {
+		return reads, nil
+	}
+	return reads, []history.Entry{{Value: history.Int(to)}}
 }
 
 // spent counts n steps, and reports whether the proofs must stop.
@@ -167,7 +177,7 @@ func (r *prover) readsFrom(reader *transaction, read history.Entry, writer *tran
 			horizon = max(horizon, w.call)
 		}
 	}
-	if horizon < 0 && r.initial(read.Key) == read.Value {
+	if horizon < 0 && r.isInitial(read) {
 		return false
 	}
 	isRival := func(w *transaction) bool {
@@ -179,13 +189,20 @@ func (r *prover) readsFrom(reader *transaction, read history.Entry, writer *tran
 // misses reports whether a read returned a value that is older than the write of
 // another transaction, and so precedes that.
 func (r *prover) misses(reader *transaction, read history.Entry, writer *transaction) bool {
-	if _, wrote := r.lookUp(writer.writes, read.Key); !wrote || r.spent(len(writer.reads)) {
+	if _, wrote := r.lookUp(writer.writes, read.Key); !wrote {
 		return false
 	}
 	// A value that never was in the key is not old, but corrupt.
-	isOld := slices.Contains(writer.reads, read) || r.initial(read.Key) == read.Value ||
-		slices.ContainsFunc(r.ofValue[read], func(w *transaction) bool { return w.ret < writer.call })
+	isOld := r.isInitial(read) || r.wasThereBefore(read, writer)
 	return isOld && r.readsBefore(reader, read, writer, proofDepth)
+}
+
+// wasThereBefore reports whether an operation shows a value in its key before t.
+func (r *prover) wasThereBefore(e history.Entry, t *transaction) bool {
+	if r.spent(len(t.reads) + len(r.ofValue[e])) {
+		return false
+	}
+	return slices.Contains(t.reads, e) || slices.ContainsFunc(r.ofValue[e], func(w *transaction) bool { return w.ret < t.call })
 }
 
 // sees reports whether a read returned the write of another transaction, and so

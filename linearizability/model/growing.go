@@ -61,6 +61,13 @@ func observed(a Action) (from, to int64, ok bool) {
 	return from, from + n, ok && a.Known
 }
 
+// Observed is observed, for package explain, which names a lost update with it.
+func (*sumCounter) Observed(a Action) (from, to int64, ok bool) { return observed(a) }
+
+// Observed is that of the exact counter. None of the skipped operations restores an
+// old value, since the counter only grows.
+func (*growingCounter) Observed(a Action) (from, to int64, ok bool) { return observed(a) }
+
 // conflict returns two operations that overlap in their values, or whose values
 // contradict real time.
 func conflict(rises []rise) (first, second *history.Operation) {
