@@ -23,6 +23,9 @@ import (
 // concurrently, and again after a failure or a failover, so they must be
 // idempotent. Their contexts carry the leader's fencing token, and end with the
 // call: a replica must outlive the context of Start.
+//
+// A panic in Replicas, as in Loop.Load, counts as an error of that call. A panic in
+// one of the other methods ends the process.
 type Platform interface {
 	// Replicas lists each replica from the moment that Start returns until it has
 	// exited. That includes those that are starting or draining.
@@ -33,7 +36,8 @@ type Platform interface {
 	Start(ctx context.Context, name string) error
 	// Drain stops new requests from reaching a replica, and returns nil when those
 	// in flight have finished, or if the replica does not exist. To cut requests
-	// off after a grace period, return nil at its end.
+	// off after a grace period, return nil at its end. That must be before ctx
+	// ends (see Loop.DrainTimeout): a later result does not count.
 	Drain(ctx context.Context, name string) error
 	// Stop ends a replica, and returns nil when it does not exist any more. It is
 	// called only after Drain has returned nil.
