@@ -72,8 +72,8 @@ func failsHalf(f *fault) behavior {
 	}
 }
 
-// flaps is up and down in turn, each time for up to 3 s. A fixed period would
-// resonate with round robin, which would then always or never meet the faults.
+// flaps is up and down in turn, each time for up to 3 s. With a fixed period, the
+// result depends on that period: see TestABackendThatFlapsWithAFixedPeriod.
 func flaps(f *fault, pattern uint64) behavior {
 	return func(now time.Duration, random *rand.Rand) (time.Duration, *fault) {
 		lengths := rand.New(rand.NewPCG(pattern, 2))
@@ -246,6 +246,39 @@ func TestNoPolicyFailsMoreCallsThanRoundRobin(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// Ejection takes five failures in a row. A policy that spares a failing backend
+// needs longer for them, and so may not eject one that round robin just does.
+// bench/balance/README.md states that loss.
+func TestABackendThatFlapsWithAFixedPeriod(t *testing.T) {
+	failed := func(policy balance.Policy, phase time.Duration) int {
+		bad := func(now time.Duration, random *rand.Rand) (time.Duration, *fault) {
+			if now/phase%2 == 1 {
+				return time.Millisecond, serverError
+			}
+			return healthy(now, random)
+		}
+		return failedCalls(t, overHTTP, balance.Config{Policy: policy, Seed: 1}, bad, 20*time.Millisecond)
+	}
+	require.InDelta(t, 10, failed(balance.RoundRobin, time.Second), 2)
+	require.InDelta(t, 32, failed(balance.PowerOfTwo, time.Second), 2)
+	require.InDelta(t, 60, failed(balance.RoundRobin, time.Second/2), 2)
+	require.InDelta(t, 34, failed(balance.PowerOfTwo, time.Second/2), 2)
+
+	const runs = 8
+	total := func(policy balance.Policy) (sum int) {
+		for i := range time.Duration(runs) {
+			sum += failed(policy, (i+1)*250*time.Millisecond)
+		}
+		return sum
+	}
+	roundRobin := total(balance.RoundRobin)
+	for _, policy := range []balance.Policy{balance.LeastRequests, balance.PowerOfTwo, balance.PeakEWMA, balance.BoundedHash} {
+		sum := total(policy)
+		t.Log(policy, sum, "against", roundRobin)
+		require.LessOrEqual(t, sum, allowedFailures(policy, roundRobin, runs), policy)
 	}
 }
 
