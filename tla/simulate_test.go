@@ -52,6 +52,26 @@ func TestSimulationChecksLiveness(t *testing.T) {
 	require.Empty(t, r.Warnings, "a walk that ends in 2 is fair")
 }
 
+func TestWalksSkipLivenessThatTheyCannotDecide(t *testing.T) {
+	for _, c := range []struct{ next, fair, reason string }{
+		{`x' = IF x = 2 THEN 0 ELSE RandomElement({x, 2})`, "Next", "draws random values"},
+		{`TLCGet("level") < 500 /\ x' = (x + 1) % 3`, "Next", `TLCGet("level")`},
+		{`TLCGet(1) = 0 /\ x' = (x + 1) % 3`, "Next", "TLCGet(1)"},
+		{`x' = (x + 1) % 3`, "x' > x", "gives x' no value"},
+	} {
+		body := fmt.Sprintf(`VARIABLE x Next == %s Spec == x = 0 /\ [][Next]_x /\ WF_x(%s) P == []<>(x = 2)`, c.next, c.fair)
+		if strings.Contains(c.next, "TLCGet(1)") {
+			body += " ASSUME TLCSet(1, 0)"
+		}
+		r, report := simulate(t, inline(body, "SPECIFICATION Spec PROPERTY P"), check.SimulateOptions{Traces: 20})
+		require.Equal(t, check.OK, r.Verdict, report)
+		require.Equal(t, int64(20), r.Simulation.Traces)
+		require.Len(t, r.Warnings, 1)
+		require.Contains(t, r.Warnings[0], "left out on some or all walks")
+		require.Contains(t, r.Warnings[0], c.reason)
+	}
+}
+
 func TestWalksDoNotDependOnWorkers(t *testing.T) {
 	files := inline(`VARIABLE x
 Next == x # 77 /\ (x' \in 0..500 \/ \E n \in {1, 2} : x' = x + n)

@@ -76,6 +76,7 @@ type simulation struct {
 	shuffled  *eval.Program   // nil without SimulateOptions.Generate
 	behaviors *eval.Behaviors // nil if liveness is not checked
 	sawFair   atomic.Bool     // some walk contained a fair behavior
+	skipped   *skippedWalk    // guarded by mu
 
 	next    atomic.Int64 // the number of the next walk
 	stopped atomic.Bool
@@ -230,8 +231,8 @@ func (s *simulation) result(ctx context.Context) *Result {
 	case len(s.initial) == 0:
 		r.Warnings = []string{noneWithin}
 	}
-	if s.best == nil && s.behaviors != nil && len(s.initial) > 0 && !s.sawFair.Load() {
-		r.Warnings = append(r.Warnings, noFairWalk)
+	if s.best == nil && s.behaviors != nil && len(s.initial) > 0 {
+		r.Warnings = append(r.Warnings, s.livenessWarnings()...)
 	}
 	return r
 }

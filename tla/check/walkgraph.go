@@ -2,6 +2,7 @@ package check
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
 	"slices"
 
@@ -23,6 +24,10 @@ const noFairWalk = "No walk contained a fair behavior, so none could violate a p
 // behaviors. It finds a violation if a walk reaches a state in which it may
 // stutter forever, or returns to an earlier state in a fair loop. States are
 // compared as a whole: VIEW and SYMMETRY are not used.
+//
+// Liveness is skipped, with a warning, on a walk for which the engine cannot
+// decide it. That happens if a fairness condition or a property depends on more
+// than states, as with RandomElement or TLCGet("level").
 func SimulateTemporal(ctx context.Context, spec *Spec, b *eval.Behaviors, o SimulateOptions) (*Result, error) {
 	return simulate(ctx, spec, b, o)
 }
@@ -33,6 +38,7 @@ type walkGraph struct {
 	spec  *Spec
 	b     *eval.Behaviors
 	judge Evaluator
+	dice  *watchedSource // of judge
 	fps   *fingerprinter
 	pool  *paged.Pool // has no limit, so it cannot fail
 
@@ -48,11 +54,27 @@ func newWalkGraph(s *simulation, chance rand.Source) *walkGraph {
 	whole := *s.spec.Program
 	whole.View = nil
 	whole.Symmetry = nil
+	dice := &watchedSource{Source: chance}
 	return &walkGraph{
-		spec: s.spec, b: s.behaviors, judge: s.spec.New(eval.Host{Stop: s.interrupted(), Random: rand.New(chance)}),
+		spec: s.spec, b: s.behaviors, dice: dice, judge: s.spec.New(eval.Host{Stop: s.interrupted(), Random: rand.New(dice)}),
 		fps: newFingerprinter(&Spec{Program: &whole}), pool: paged.NewPool("", 0), nodes: map[uint64]uint64{},
 	}
 }
+
+// watchedSource notes that a random number was drawn.
+type watchedSource struct {
+	rand.Source
+	drawn bool
+}
+
+func (s *watchedSource) Uint64() uint64 {
+	s.drawn = true
+	return s.Source.Uint64()
+}
+
+// errRandom is the reason for skipping a walk whose labels are random. An action
+// that the walk has taken could seem disabled, which makes an unfair behavior fair.
+var errRandom = errors.New("a fairness condition or a property draws random values, as RandomElement does")
 
 // checkLiveness checks the walk that has just ended.
 func (w *walker) checkLiveness(ctx context.Context) {
@@ -62,6 +84,8 @@ func (w *walker) checkLiveness(ctx context.Context) {
 	switch {
 	case found != nil && found.verdict != TemporalViolated && ctx.Err() != nil:
 		// The interrupt may have caused the error.
+	case found != nil && found.verdict != TemporalViolated && !w.blamesSpec(found.err):
+		w.s.skip(w.walk, found.err)
 	case found != nil:
 		found.walk = w.walk
 		w.s.note(found)
@@ -72,22 +96,66 @@ func (w *walker) checkLiveness(ctx context.Context) {
 	}
 }
 
+// blamesSpec reports whether an error of the check of liveness is a mistake in the
+// specification, and no limit of the engine.
+func (w *walker) blamesSpec(err error) bool {
+	if len(w.host.registers)+len(w.host.named) > 0 {
+		return false // the judge has no registers, so it finds them undefined
+	}
+	failed, ok := errors.AsType[*eval.Error](err)
+	return ok && (failed.Kind == eval.Undefined || failed.Kind == eval.Assertion)
+}
+
+// skippedWalk is a walk on which liveness could not be decided.
+type skippedWalk struct {
+	walk   int64
+	reason error
+}
+
+// skip keeps the reason of the first skipped walk, which does not depend on the
+// workers.
+func (s *simulation) skip(walk int64, reason error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.skipped == nil || walk < s.skipped.walk {
+		s.skipped = &skippedWalk{walk, reason}
+	}
+}
+
+// livenessWarnings returns what limits the check of liveness, if the walks have
+// found no error.
+func (s *simulation) livenessWarnings() []string {
+	switch {
+	case s.skipped != nil:
+		return []string{"Properties about whole behaviors were left out on some or all walks: " + s.skipped.reason.Error() + "."}
+	case !s.sawFair.Load():
+		return []string{noFairWalk}
+	}
+	return nil
+}
+
 // check returns the violation or the error that a walk shows, or nil.
 func (g *walkGraph) check(ctx context.Context, path []Step) *ending {
 	g.Graph = fairpath.NewGraph(g.pool, len(g.b.Atoms))
 	g.number(path)
 	g.AddInitial(0)
+	g.dice.drawn = false
 	for node := range g.visits {
-		if failed := g.addNode(path, uint64(node)); failed != nil {
+		failed := g.addNode(path, uint64(node))
+		if g.dice.drawn {
+			return &ending{finding: finding{verdict: SpecFailed, err: errRandom}}
+		}
+		if failed != nil {
 			return failed
 		}
 	}
+	var undecided *ending // it must not hide the violation of a later property
 	for i, property := range g.b.Properties {
 		lasso, err := counterexample(ctx, g.Graph, g.b, property)
 		f := g.spec.Temporal[i]
 		found := &ending{finding: finding{verdict: SpecFailed, name: f.Property, file: f.File, span: f.Span, err: err}}
-		if err != nil {
-			return found
+		if err != nil && undecided == nil {
+			undecided = found
 		}
 		if lasso != nil {
 			found.verdict = TemporalViolated
@@ -95,7 +163,7 @@ func (g *walkGraph) check(ctx context.Context, path []Step) *ending {
 			return found
 		}
 	}
-	return nil
+	return undecided
 }
 
 // number gives each distinct state of a walk a node.
