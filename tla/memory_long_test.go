@@ -74,6 +74,19 @@ func TestWhatFitsIsNotRefused(t *testing.T) {
 	}
 }
 
+func TestAHopelessSetIsRefusedBeforeItFillsTheMemory(t *testing.T) {
+	before := datum.SetMemoryLimit(datum.MemoryLimit{Forecast: 24 << 20})
+	t.Cleanup(func() { datum.SetMemoryLimit(before) })
+	for _, expr := range []string{`{2 * i : i \in 1..2000000}`, `{2000 * i + j : i \in 1..1000, j \in 1..2000}`} {
+		_, err := evaluate(t, expr)
+		require.ErrorContains(t, err, "the expression:1:1: at the rate of its first million elements, this set needs more than 24 MiB")
+	}
+	for _, expr := range []string{`{2 * i : i \in 1..1500000}`, `{i \div 2 : i \in 1..2000000}`} {
+		_, err := evaluate(t, expr)
+		require.NoError(t, err, expr)
+	}
+}
+
 func TestTheStatesOfASearchAreNoLargeValue(t *testing.T) {
 	limitMemory(t)
 	m, err := tla.Load(inline(`VARIABLE x Init == x = <<0>> Next == x[1] < 400 /\ x' = [i \in 1..5000 |-> x[1] + 1]`,

@@ -91,9 +91,9 @@ TLC's options work too: -config, -workers N|auto, -deadlock, -simulate [num=N], 
 Liveness is checked during the search too, and on an interrupt or a --timeout. --simulate checks it
 on each walk.
 
-States that exceed --memory go to disk, and a value that exceeds it is an error. With --checkpoint, a
-check that is interrupted or killed can be resumed: repeat its command with --recover and the
-directory that it printed.
+States that exceed --memory go to disk. A value that is too large for the machine is an error. With
+--checkpoint, a check that is interrupted or killed can be resumed: repeat its command with --recover
+and the directory that it printed.
 
 A specification can read JSON, CSV and text files. It cannot write files or start programs.
 
@@ -322,7 +322,7 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 	}
 	defer f.limitValues()()
 	begin := time.Now()
-	m, err := tla.Load(disk{}, filepath.ToSlash(config), options...)
+	m, warnings, err := f.load(command, filepath.ToSlash(config), options)
 	if err == nil {
 		if f.noDeadlock {
 			m.Program.CheckDeadlock = false
@@ -343,6 +343,7 @@ func (f *specCheckFlags) checkGo(command *cobra.Command, config string, r *specR
 	case err != nil:
 		return err
 	default:
+		r.Result.Warnings = append(r.Result.Warnings, warnings...)
 		r.fill(r.Result)
 		for _, name := range slices.Sorted(maps.Keys(m.Spec.Modules)) {
 			if module := m.Spec.Modules[name]; !module.Standard {
@@ -377,7 +378,7 @@ func (f *specCheckFlags) search(command *cobra.Command, config string, m *tla.Mo
 	if f.simulate > 0 {
 		ctx, cancel := f.limited(command.Context())
 		defer cancel()
-		return m.Simulate(ctx, check.SimulateOptions{
+		return simulateModel(ctx, m, check.SimulateOptions{
 			Traces: f.simulate, Depth: f.depth, Generate: f.generate, Seed: f.seed, Workers: f.workers, Out: out, Progress: progress, Interval: interval,
 		})
 	}

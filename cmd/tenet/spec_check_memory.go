@@ -13,48 +13,53 @@ import (
 )
 
 const (
-	// leastValueMemory keeps a small --memory, which only makes the search spill
-	// early, from refusing ordinary values.
+	// leastValueMemory keeps a small --memory from refusing ordinary values.
 	leastValueMemory = 64 << 20
 	workerCaches     = 8 << 20
 )
 
-// availableMemory returns how much memory the process may use.
-func availableMemory() int64 {
-	fromEnvironment := debug.SetMemoryLimit(-1)              // GOMEMLIMIT
-	return min(sysmem.Limit(), fromEnvironment, math.MaxInt) // a 32-bit process cannot address more
+// machineMemory returns how much memory the process can get.
+func machineMemory() int64 {
+	return min(sysmem.Limit(), math.MaxInt) // a 32-bit process cannot address more
 }
 
-// valueLimit returns the limit for values, given --memory, which may be 0.
-func valueLimit(memory, available int64, workers int) datum.MemoryLimit {
-	// Building a set takes over twice its size, while its array is copied.
-	l := datum.MemoryLimit{Value: available / 4, Growth: available / 4 * 3}
-	if memory > 0 {
-		l.Value = min(memory, math.MaxInt64/8)
-		l.Growth = max(l.Growth, l.Value+l.Value/4) // the user knows better, as with swap space
+// machineLimit returns the limit for values that stops an evaluation shortly
+// before the system would kill it. --memory and GOMEMLIMIT do not lower it: they
+// are targets, and a check that exceeds them still has a verdict.
+func machineLimit(machine int64) datum.MemoryLimit {
+	// Building a set takes 2.25 times its size, while its array is copied.
+	value := machine / 5 * 2
+	return datum.MemoryLimit{Value: value, Forecast: value, Growth: machine / 8 * 7, Remedy: "make it smaller, or use a machine with more memory"}
+}
+
+// valueLimit returns the limit for the values of a check.
+func (f *storageFlags) valueLimit(machine int64, workers int) datum.MemoryLimit {
+	memory := min(f.bytes, math.MaxInt64/8)
+	l := machineLimit(machine)
+	if memory > machine { // the user knows better, as with swap space
+		l = machineLimit(memory)
 	}
-	l.Value = max(l.Value, leastValueMemory)
+	if !f.strictMemory {
+		return l
+	}
+	l.Value = min(l.Value, max(memory, leastValueMemory))
 	// The states of the search may grow during an evaluation too, and so may the
 	// values of other workers.
-	generous := 3*l.Value + int64(workers)*workerCaches
-	l.Growth = min(generous, max(l.Growth, 3*leastValueMemory))
+	l.Growth = min(l.Growth, 3*l.Value+int64(workers)*workerCaches)
+	l.Remedy = "make it smaller, or raise --memory"
 	return l
 }
 
 // limitValues limits the memory of TLA+ values, until restore is called. A check
 // needs that before it loads its model, which evaluates constants.
 func (f *specCheckFlags) limitValues() (restore func()) {
-	l := valueLimit(f.bytes, availableMemory(), cmp.Or(f.workers, runtime.GOMAXPROCS(0)))
-	l.Remedy = "make it smaller, or raise --memory"
-	before := datum.SetMemoryLimit(l)
+	before := datum.SetMemoryLimit(f.valueLimit(machineMemory(), cmp.Or(f.workers, runtime.GOMAXPROCS(0))))
 	return func() { datum.SetMemoryLimit(before) }
 }
 
 // limitValuesByDefault is limitValues for a command without --memory.
 func limitValuesByDefault() (restore func()) {
-	l := valueLimit(0, availableMemory(), 1)
-	l.Remedy = "make it smaller"
-	before := datum.SetMemoryLimit(l)
+	before := datum.SetMemoryLimit(machineLimit(machineMemory()))
 	return func() { datum.SetMemoryLimit(before) }
 }
 
@@ -62,7 +67,7 @@ func limitValuesByDefault() (restore func()) {
 // called. It returns the memory for states.
 func (f *storageFlags) limitMemory(liveness bool) (states int64, restore func()) {
 	before := debug.SetMemoryLimit(-1) // from GOMEMLIMIT
-	available := availableMemory()
+	available := min(machineMemory(), before)
 	p := &pacer{liveness: liveness, wanted: before, most: before}
 	switch states = f.bytes; {
 	case states == 0:

@@ -36,14 +36,47 @@ func TestOnlyTLCsCommandLineGetsItsSummary(t *testing.T) {
 
 func TestValueLimit(t *testing.T) {
 	const mib, gib = 1 << 20, 1 << 30
-	for _, c := range []struct{ memory, available, value, growth int64 }{
-		{0, 8 * gib, 2 * gib, 6 * gib},
-		{100 * mib, 8 * gib, 100 * mib, 316 * mib},
-		{1, 8 * gib, 64 * mib, 208 * mib},
-		{4 * gib, 8 * gib, 4 * gib, 6 * gib},
-		{16 * gib, 8 * gib, 16 * gib, 20 * gib},
+	for _, c := range []struct {
+		flags         storageFlags
+		value, growth int64
+	}{
+		{storageFlags{}, 16 * gib, 35 * gib},
+		{storageFlags{bytes: 100 * mib}, 16 * gib, 35 * gib},
+		{storageFlags{bytes: 80 * gib}, 32 * gib, 70 * gib},
+		{storageFlags{bytes: 100 * mib, strictMemory: true}, 100 * mib, 316 * mib},
+		{storageFlags{bytes: 1, strictMemory: true}, 64 * mib, 208 * mib},
+		{storageFlags{bytes: 30 * gib, strictMemory: true}, 16 * gib, 35 * gib},
 	} {
-		l := valueLimit(c.memory, c.available, 2)
+		l := c.flags.valueLimit(40*gib, 2)
 		require.Equal(t, []int64{c.value, c.growth}, []int64{l.Value, l.Growth}, c)
+	}
+}
+
+// Release 6 took these walks, and exited with 0.
+func TestSimulationsOfEarlierReleasesStillRun(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for file, text := range map[string]string{
+		"Hidden.tla": `---- MODULE Hidden ---- VARIABLE x Spec == x = 0 /\ [][x' = x]_x P == \EE y : <>(x = y) ====`,
+		"Hidden.cfg": "SPECIFICATION Spec PROPERTY P",
+		"Mode.tla":   `---- MODULE Mode ---- EXTENDS TLC CONSTANT M VARIABLE x ASSUME TLCGet("config").mode = M Spec == x = 0 /\ [][x' = x]_x ====`,
+		"Mode.cfg":   `SPECIFICATION Spec CONSTANT M = "generate"`,
+		"Bfs.cfg":    `SPECIFICATION Spec CONSTANT M = "bfs"`,
+	} {
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+	}
+	for _, c := range []struct {
+		args string
+		code int
+		want string
+	}{
+		{"Hidden.tla", 0, "cannot check a temporal formula of this form"},
+		{"Hidden.cfg", 0, "was left out"},
+		{"Hidden.cfg --temporal", 255, "CANNOT BE CHECKED"},
+		{"Mode.tla", 0, "pass -generate"},
+		{"Mode.tla -config Bfs", 10, "is false"},
+	} {
+		code, out, errs := tenet(t, "", strings.Fields("spec check --simulate 2 "+c.args)...)
+		require.Equal(t, c.code, code, "%s: %s%s", c.args, out, errs)
+		require.Contains(t, out, c.want, c.args)
 	}
 }

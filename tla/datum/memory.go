@@ -17,6 +17,10 @@ type MemoryLimit struct {
 	// [Gauge]. It catches large values that consist of small ones. It must leave
 	// room for all that other goroutines allocate meanwhile.
 	Growth int64
+	// Forecast limits the size for which a set is heading: see
+	// [Collector.Forecast]. It ends a hopeless computation before it fills the
+	// memory.
+	Forecast int64
 	// Remedy ends the error message, if it is not empty.
 	Remedy string
 }
@@ -130,7 +134,8 @@ func (g *Gauge) Measure() {
 		l.refuse("evaluating this expression", l.Growth)
 	}
 	// A computation that stays just below the limit must not collect all the time.
-	g.fits = max(g.fits, live+l.Growth/8)
+	// The margin is small, because the limit may be most of the machine's memory.
+	g.fits = max(g.fits, live+l.Growth/32)
 }
 
 func heapBytes(metric string) int64 {
@@ -167,6 +172,40 @@ func (c *Collector) Add(x Datum) {
 		c.measure()
 	}
 	c.elems = append(c.elems, x)
+}
+
+// ForecastAfter is the number of calls of Collector.Add after which a forecast is
+// due. TLC refuses any set of about this size.
+const ForecastAfter = 1 << 20
+
+// Forecast panics with an *Error if the elements so far are distinct, and one
+// element for each combination of elements of the sets would exceed
+// MemoryLimit.Forecast.
+func (c *Collector) Forecast(sets []Datum) {
+	l := memoryLimit.Load()
+	if l == nil || l.Forecast == 0 {
+		return
+	}
+	bytes := float64(elementBytes) // an int64 could overflow
+	for _, s := range sets {
+		bytes *= float64(s.node.knownCount())
+	}
+	if bytes <= float64(l.Forecast) {
+		return
+	}
+	c.elems = sortElements(c.elems)
+	if len(c.elems) >= ForecastAfter {
+		l.refuse("at the rate of its first million elements, this set", l.Forecast)
+	}
+}
+
+// knownCount returns the number of elements of a set, or 1 if counting them would
+// enumerate the set.
+func (n *Node) knownCount() int64 {
+	if n.rep == repLazy && n.lazy().set.count() == unknown {
+		return 1
+	}
+	return n.count()
 }
 
 // Elements returns the elements in any order, possibly with duplicates.

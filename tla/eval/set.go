@@ -151,17 +151,37 @@ func (c *compiler) mapped(e *syntax.SetMap, sc *scope, primed bool, build func([
 	gens, inner := c.bounds(e.Bounds, sc, primed)
 	body := c.expr(e.Body, inner, primed)
 	all := c.enclose(gens, &body)
-	value, at, each := body.asValue(), c.site(e, sc), forEach(gens)
+	value, at := body.asValue(), c.site(e, sc)
+	prepare, firstSet, each := hold(gens), gens[0].values(), forEachIn(gens)
 	return code{deps: all, value: func(f *frame) datum.Datum {
-		var all datum.Collector
-		each(f, func() {
+		if prepare != nil {
+			prepare(f)
+		}
+		first := firstSet(f)
+		var all struct { // one variable, so that the closure causes one allocation
+			datum.Collector
+			added int
+		}
+		each(f, first, func() {
 			x := value(f)
 			f.evaluator.at = at
 			all.Add(x)
+			all.added++
+			if all.added == datum.ForecastAfter {
+				all.Forecast(append(heldSets(f, gens), first))
+			}
 		})
 		f.evaluator.at = at
 		return build(all.Elements())
 	}}
+}
+
+// heldSets returns the sets that hold has evaluated.
+func heldSets(f *frame, gens []generator) (sets []datum.Datum) {
+	for _, g := range gens[1:] {
+		sets = append(sets, f.slots[g.held])
+	}
+	return sets
 }
 
 // settle evaluates an argument that a value keeps, because the frame of the
@@ -203,10 +223,15 @@ func forEachOf(gens []generator) func(f *frame, do func()) {
 	if len(gens) == 0 {
 		return func(_ *frame, do func()) { do() }
 	}
+	set, each := gens[0].values(), forEachIn(gens)
+	return func(f *frame, do func()) { each(f, set(f), do) }
+}
+
+// forEachIn is forEachOf for a caller that has evaluated the first set.
+func forEachIn(gens []generator) func(f *frame, s datum.Datum, do func()) {
 	rest := forEachOf(gens[1:])
-	set, bind, at := gens[0].values(), gens[0].bind(), gens[0].at
-	return func(f *frame, do func()) {
-		s := set(f)
+	bind, at := gens[0].bind(), gens[0].at
+	return func(f *frame, s datum.Datum, do func()) {
 		f.evaluator.at = at
 		datum.Each(s, func(x datum.Datum) bool {
 			f.evaluator.poll(at)
