@@ -22,7 +22,8 @@ import (
 // such server, and must return when ctx is done, which is after 2 s. A panic is
 // logged to slog.Default(), and counts as a failure.
 //
-// The server's response must not depend on the store or on [Registration.Err].
+// The server's response must not depend on the store or on [Registration.Err]. If
+// another service can get the address of a dead server, check who responds.
 type Probe func(ctx context.Context, b balance.Backend) error
 
 const (
@@ -40,7 +41,7 @@ var ErrExpired = errors.New("the registration has expired")
 // If probe is not nil, the lists also have the expired servers of
 // [RegisterWithGrace] whose last probe succeeded. Their grace begins when this
 // client sees that they have expired. An error that matches [ErrExpired] reports
-// each of them once.
+// each of them once. Another error reports once why a server fails its probes.
 func FollowBackends(ctx context.Context, store kv.Source, prefix string, probe Probe) iter.Seq2[[]balance.Backend, error] {
 	return func(yield func([]balance.Backend, error) bool) {
 		if probe != nil {
@@ -150,7 +151,7 @@ func (p *prober) send(ctx context.Context, e event) {
 }
 
 func (p *prober) followRegistrations(ctx context.Context) {
-	for registered, err := range followPrefix(ctx, p.store, p.prefix, decodeBackend) {
+	for registered, err := range followPrefix(ctx, p.store, p.prefix, decodeRegisteredServer) {
 		// The empty prefix covers the records too.
 		if invalid, ok := errors.AsType[*ValueError](err); ok && strings.HasPrefix(invalid.Key, GracePrefix) {
 			continue
@@ -204,24 +205,37 @@ func (p *prober) keepProbing(ctx context.Context, name string, e *expiredServer)
 		err := callback.Run("Probe", func() error { return p.probe(limited, e.Backend) })
 		cancel()
 		p.panics.Note(slog.Default(), p.rt.Now(), err)
-		p.send(ctx, func() error { return p.probed(name, e, err == nil) })
+		p.send(ctx, func() error { return p.probed(name, e, err) })
 		if !pause(ctx, p.rt, probeInterval) {
 			return
 		}
 	}
 }
 
-// probed records the result of a probe, and reports once that a server is kept.
-func (p *prober) probed(name string, e *expiredServer, responds bool) error {
+// reportedResult is the success, and the failure, of a server's probes that is
+// reported. It is not the first: the two keys have separate watches, so a server
+// that registers or deregisters can seem expired for a moment.
+const reportedResult = 2
+
+// probed records the result of a probe. It reports once that a server is kept, and
+// once that it is not.
+func (p *prober) probed(name string, e *expiredServer, result error) error {
 	e.wasProbed = true
-	e.responds = responds
-	if !responds || e.isOver {
+	e.responds = result == nil
+	if e.isOver {
 		return nil
 	}
-	// The two keys have separate watches, so a server that registers or deregisters
-	// can seem expired for a moment. The report waits for the second response.
+	if result != nil {
+		e.failures++
+		if e.failures != reportedResult {
+			return nil
+		}
+		// The result is not wrapped, or it could be taken for an error of the store.
+		return fmt.Errorf("discovery: %.100q has expired, and is not used while its probe fails: %s: if the server is running, check the probe",
+			p.prefix+name, fmt.Sprint(result))
+	}
 	e.successes++
-	if e.successes != 2 {
+	if e.successes != reportedResult {
 		return nil
 	}
 	return fmt.Errorf("discovery: %.100q: %w, but %.100s responds and stays in use for at most %v: check its connection to the store",

@@ -28,6 +28,15 @@ type graceRecord struct {
 	Grace   time.Duration
 }
 
+// registeredServer is the value of a server's own key. Other readers decode it as a
+// balance.Backend.
+type registeredServer struct {
+	balance.Backend
+	// HasGrace is set by RegisterWithGrace. Without it, a record under the same key
+	// was left by a predecessor.
+	HasGrace bool
+}
+
 // RegisterWithGrace is like [Register] for a server that clients may keep using
 // for the time grace after its registration has expired, as long as it responds.
 // That keeps a service up while its servers are partitioned from the store. Only
@@ -42,7 +51,7 @@ func RegisterWithGrace(ctx context.Context, store Store, key string, backend bal
 		return nil, fmt.Errorf("discovery: register %.100q: %w", key, err)
 	}
 	// The record comes last, so that a failure leaves none without a registration.
-	r, err := Register(ctx, store, key, backend, ttl)
+	r, err := Register(ctx, store, key, registeredServer{Backend: backend, HasGrace: true}, ttl)
 	if err != nil {
 		return nil, err
 	}
@@ -65,6 +74,14 @@ func (r graceRecord) check() error {
 		problems = append(problems, fmt.Errorf("grace is %v, expected more than 0 and at most %v", r.Grace, maxGrace))
 	}
 	return errors.Join(problems...)
+}
+
+func decodeRegisteredServer(text string) (registeredServer, error) {
+	server, err := kv.JSON[registeredServer]{}.Decode(text)
+	if err == nil && server.Address == "" {
+		err = errNoAddress
+	}
+	return server, err
 }
 
 func decodeGraceRecord(text string) (graceRecord, error) {

@@ -152,9 +152,9 @@ func TestPartitionedServersStayForTheirGrace(t *testing.T) {
 
 func TestAnExpiredServerIsUsedOnlyWhileItResponds(t *testing.T) {
 	for name, fault := range map[string]func(context.Context) error{
-		"refused": refuse,
-		"hang":    func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() },
-		"panic":   func(context.Context) error { panic("in the probe") },
+		"refused":           refuse,
+		"deadline exceeded": func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() },
+		"panic":             func(context.Context) error { panic("in the probe") },
 	} {
 		t.Run(name, func(t *testing.T) {
 			logtest.Default(t)
@@ -167,7 +167,11 @@ func TestAnExpiredServerIsUsedOnlyWhileItResponds(t *testing.T) {
 
 				s.network.Isolate("a")
 				s.expect(expiry+2*time.Second, pool, "b")
-				require.Empty(s, s.reports())
+				time.Sleep(10 * time.Second)
+				require.Len(s, s.reports(), 1, "a wrong probe must not stay unnoticed")
+				require.ErrorContains(s, s.reports()[0], `"api/a" has expired, and is not used while its probe fails`)
+				require.ErrorContains(s, s.reports()[0], name)
+				require.NotErrorIs(s, s.reports()[0], discovery.ErrExpired)
 				s.faults.Delete("a")
 				s.expect(4*time.Second, pool, "a", "b")
 			})
@@ -321,6 +325,33 @@ func TestTheRecordOfADeadServerDoesNotKeepItsSuccessor(t *testing.T) {
 		require.NoError(s, second.Close(s.Context()))
 		s.expect(time.Millisecond, pool)
 	})
+}
+
+// A crashed server is rolled back to a version that uses Register.
+func TestTheRecordOfADeadServerGivesNoGraceToItsKey(t *testing.T) {
+	for _, address := range []string{"a", "elsewhere"} {
+		for _, downtime := range []time.Duration{0, expiry} {
+			onSite(t, func(s *site) {
+				s.serve("api/a", "a")
+				pool := s.feed(s.admin, "api/", s.probe)
+				s.network.Isolate("a")
+				time.Sleep(downtime)
+
+				successor, err := discovery.Register(s.Context(), s.admin, "api/a", balance.Backend{Address: address}, ttl)
+				require.NoError(s, err)
+				s.expect(time.Second, pool, address)
+				require.NoError(s, successor.Close(s.Context()))
+				s.expect(time.Second, pool)
+
+				// The next version writes the same record again, and has its own grace.
+				next, err := discovery.RegisterWithGrace(s.Context(), s.dial("next"), "api/a", balance.Backend{Address: "a"}, ttl, grace)
+				require.NoError(s, err)
+				defer func() { _ = next.Close(within(s.T, time.Second)) }() // it is partitioned
+				s.network.Isolate("next")
+				s.expect(expiry, pool, "a")
+			})
+		}
+	}
 }
 
 func TestRemovingAServerByHand(t *testing.T) {

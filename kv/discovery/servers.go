@@ -11,10 +11,10 @@ import (
 // its maps omit the prefix.
 type servers struct {
 	// registered and records are nil until they have been read from the store.
-	registered map[string]balance.Backend
+	registered map[string]registeredServer
 	records    map[string]graceRecord
-	// expired has the servers with a record and no registration. One whose grace is
-	// over stays here, so that its grace does not begin again.
+	// expired has the servers with a record and no registration of their own. One
+	// whose grace is over stays here, so that its grace does not begin again.
 	expired map[string]*expiredServer
 }
 
@@ -27,23 +27,21 @@ type expiredServer struct {
 	// is true only for a server that the client was using.
 	responds  bool
 	wasProbed bool
-	// successes counts the probes that the server has passed.
-	successes int
+	// successes and failures count the results of the probes.
+	successes, failures int
 }
 
 // update brings the expired servers in line with the keys. inUse is the last
 // result of list.
 func (s *servers) update(inUse []balance.Backend) {
 	for name, e := range s.expired {
-		_, isRegistered := s.registered[name]
-		if isRegistered || s.records[name] != e.graceRecord {
+		if s.registered[name].HasGrace || s.records[name] != e.graceRecord {
 			e.isOver = true
 			delete(s.expired, name)
 		}
 	}
 	for name, record := range s.records {
-		_, isRegistered := s.registered[name]
-		if isRegistered || s.expired[name] != nil {
+		if s.registered[name].HasGrace || s.expired[name] != nil {
 			continue
 		}
 		s.expired[name] = &expiredServer{
@@ -55,14 +53,15 @@ func (s *servers) update(inUse []balance.Backend) {
 		return
 	}
 
-	// If another key has registered the address, the server that responds there is
-	// that one. When it deregisters, the old record must not keep it in use.
+	// If a successor has registered the key or the address, the old server is gone.
+	// When the successor deregisters, the old record must not keep it in use.
 	taken := map[string]bool{}
 	for _, b := range s.registered {
 		taken[b.Address] = true
 	}
-	for _, e := range s.expired {
-		if taken[e.Backend.Address] {
+	for name, e := range s.expired {
+		_, isKeyTaken := s.registered[name]
+		if isKeyTaken || taken[e.Backend.Address] {
 			e.isOver = true
 		}
 	}
@@ -70,7 +69,10 @@ func (s *servers) update(inUse []balance.Backend) {
 
 // list returns the servers to use, sorted by key.
 func (s *servers) list() []balance.Backend {
-	usable := maps.Clone(s.registered)
+	usable := map[string]balance.Backend{}
+	for name, server := range s.registered {
+		usable[name] = server.Backend
+	}
 	for name, e := range s.expired {
 		if e.responds && !e.isOver {
 			usable[name] = e.Backend
