@@ -7,6 +7,8 @@ import (
 	"log/slog"
 	"net/url"
 	"strings"
+	"sync"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/balancer"
@@ -24,8 +26,9 @@ import (
 
 // Resolver finds the servers of a service in a registry of package [discovery].
 // The servers of the service "api" are the [balance.Backend] values under the
-// prefix "api/". While the store is unreachable, a client keeps its servers, and
-// the calls of a client that has none yet wait.
+// prefix "api/". While the store is unreachable, a client keeps its servers. A new
+// client waits 5 s for the store. Then its calls fail with Unavailable until the
+// store responds, unless they have grpc.WaitForReady.
 //
 // Use [Resolver.NewClient]. A Resolver is also a [resolver.Builder] for targets
 // such as "tenet:///api".
@@ -90,7 +93,10 @@ func (r Resolver) Build(target resolver.Target, conn resolver.ClientConn, _ reso
 
 // follow passes the servers under a prefix to a client, until ctx is done.
 func (r Resolver) follow(ctx context.Context, prefix string, conn resolver.ClientConn) {
+	endWait := r.reportSilence(prefix, conn)
+	defer endWait()
 	var last error
+	hadServers := false
 	for backends, err := range discovery.FollowBackends(ctx, r.Store, prefix, r.Probe) {
 		if ctx.Err() != nil {
 			return
@@ -100,17 +106,48 @@ func (r Resolver) follow(ctx context.Context, prefix string, conn resolver.Clien
 			r.logger().Warn("grpcbalance: problem with the registry", "error", err)
 			continue
 		}
-		var state resolver.State
-		for _, b := range backends {
-			state.Endpoints = append(state.Endpoints, Endpoint(b))
+		endWait()
+		hasServers := len(backends) > 0
+		// An empty state fails the waiting calls at once, and without the cause below.
+		if hasServers || hadServers {
+			_ = conn.UpdateState(stateOf(backends)) // an error asks to resolve again, and every change arrives anyway
 		}
-		_ = conn.UpdateState(state) // an error asks to resolve again, and every change arrives anyway
-		if len(backends) == 0 {
+		hadServers = hasServers
+		if !hasServers {
 			conn.ReportError(fmt.Errorf("no server is registered under %.100q", prefix))
 		}
 	}
 	// The store has closed. A client without servers would otherwise wait for good.
 	conn.ReportError(last)
+}
+
+func stateOf(backends []balance.Backend) (state resolver.State) {
+	for _, b := range backends {
+		state.Endpoints = append(state.Endpoints, Endpoint(b))
+	}
+	return state
+}
+
+// firstListTimeout leaves time for an election in the store, and for a probe.
+const firstListTimeout = 5 * time.Second
+
+// reportSilence reports an error after firstListTimeout, unless endWait is called
+// first. A client of an unreachable store retries without an error, so calls would
+// only time out, with no cause.
+func (r Resolver) reportSilence(prefix string, conn resolver.ClientConn) (endWait func()) {
+	reported := make(chan struct{})
+	timer := time.AfterFunc(firstListTimeout, func() {
+		defer close(reported)
+		err := fmt.Errorf("the registry has not listed the servers under %.100q within %v: check that it is running and reachable",
+			prefix, firstListTimeout)
+		r.logger().Warn("grpcbalance: problem with the registry", "error", err)
+		conn.ReportError(err)
+	})
+	return sync.OnceFunc(func() {
+		if !timer.Stop() {
+			<-reported // or the error could replace a later result
+		}
+	})
 }
 
 func (r Resolver) logger() *slog.Logger {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net"
+	"net/url"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -14,6 +15,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/health"
 	"google.golang.org/grpc/health/grpc_health_v1"
+	"google.golang.org/grpc/resolver"
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/test/bufconn"
 	"google.golang.org/protobuf/types/known/wrapperspb"
@@ -180,6 +182,53 @@ func TestAClientOutlivesItsRegistry(t *testing.T) {
 		s.expect(time.Hour, conn, map[string]int{"a": 12}) // longer than gRPC's idle timeout
 		err := s.client(r, "api").Invoke(s.Context(), "/test/Name", wrapperspb.String(""), new(wrapperspb.StringValue))
 		require.ErrorContains(s, err, "closed")
+	})
+}
+
+func TestAClientStartsWhileItsRegistryIsDown(t *testing.T) {
+	withRegistry(t, func(s *registrySite) {
+		s.serve("api/a", balance.Backend{Address: "a"}, nil)
+		r := s.resolver()
+		s.network.Isolate("client")
+		conn := s.client(r, "api")
+		call := func(options ...grpc.CallOption) error {
+			ctx, cancel := context.WithTimeout(s.Context(), time.Minute)
+			defer cancel()
+			return conn.Invoke(ctx, "/test/Name", wrapperspb.String(""), new(wrapperspb.StringValue), options...)
+		}
+		err := call()
+		require.Equal(s, codes.Unavailable, status.Code(err))
+		require.ErrorContains(s, err, `the registry has not listed the servers under "api/"`)
+
+		time.AfterFunc(time.Second, func() { s.network.Rejoin("client") })
+		require.NoError(s, call(grpc.WaitForReady(true)))
+		s.expect(0, conn, map[string]int{"a": 12})
+	})
+}
+
+// resolverResults has what a resolver passes to its client: a state or an error.
+type resolverResults struct {
+	resolver.ClientConn
+	results chan any
+}
+
+func (c resolverResults) UpdateState(state resolver.State) error {
+	c.results <- state
+	return nil
+}
+
+func (c resolverResults) ReportError(err error) { c.results <- err.Error() }
+
+// After an empty state, a few first calls would fail with "no children to pick from".
+func TestAnUnknownServiceYieldsOnlyItsError(t *testing.T) {
+	withRegistry(t, func(s *registrySite) {
+		conn := resolverResults{results: make(chan any, 10)}
+		following, err := s.resolver().Build(resolver.Target{URL: url.URL{Path: "/api"}}, conn, resolver.BuildOptions{})
+		require.NoError(s, err)
+		defer following.Close()
+		require.Equal(s, `no server is registered under "api/"`, <-conn.results)
+		time.Sleep(2 * firstListTimeout)
+		require.Empty(s, conn.results)
 	})
 }
 
