@@ -80,15 +80,31 @@ func (p Policy) DecideWith(now time.Time, history History, forecast func(History
 		// The sample shows the replicas from before the decision that it caused. To
 		// stay at those would undo a rise.
 		if age := now.Sub(h.latest().At); age > p.MaxAge {
-			d.set(max(d.Replicas, current), NoData, "the latest sample is %v old, too stale to scale down", age.Round(time.Second))
+			d.setStale(max(d.Replicas, current), current, age.Round(time.Second))
 		}
 	}
 	if d.Replicas > p.Max {
 		d.set(p.Max, Bounded, "that is the maximum; the count would otherwise be %d", d.Replicas)
 	} else if d.Replicas < p.Min {
-		d.set(p.Min, Bounded, "that is the minimum")
+		d.set(p.Min, Bounded, "%s", whyMinimum(p.Min, d.Replicas, current))
 	}
 	return d.from(current)
+}
+
+// setStale sets the count for a sample that is older than MaxAge. A rise keeps its reason.
+func (d *Decision) setStale(replicas, current int, age time.Duration) {
+	if replicas > current {
+		d.set(replicas, NoData, "%s, although the latest sample is %v old", d.Why, age)
+		return
+	}
+	d.set(replicas, NoData, "the latest sample is %v old, too stale to scale down", age)
+}
+
+func whyMinimum(minimum, needed, current int) string {
+	if current > minimum {
+		return fmt.Sprintf("%d would be enough, but the minimum is %d", needed, minimum)
+	}
+	return "that is the minimum"
 }
 
 func (d *Decision) set(replicas int, rule Rule, because string, args ...any) {
@@ -156,7 +172,11 @@ func (p *Policy) stabilize(d *Decision, h History) {
 			}
 		}
 		if n != d.Replicas {
-			d.set(n, Stabilized, "more replicas were not needed throughout the last %v", p.Up.Window)
+			because := "every sample in the last %v needed at least that many"
+			if n == current {
+				because = "more replicas were not needed throughout the last %v"
+			}
+			d.set(n, Stabilized, because, p.Up.Window)
 		}
 	case n < current:
 		for _, s := range h.window(p.Down.Window) {
@@ -165,7 +185,11 @@ func (p *Policy) stabilize(d *Decision, h History) {
 			}
 		}
 		if n != d.Replicas {
-			d.set(n, Stabilized, "a sample in the last %v does not allow fewer", p.Down.Window)
+			because := "no sample in the last %v needed more"
+			if n == current {
+				because = "a sample in the last %v does not allow fewer"
+			}
+			d.set(n, Stabilized, because, p.Down.Window)
 		}
 	}
 }
@@ -191,7 +215,7 @@ func (p *Policy) limit(d *Decision, h History) {
 		rules, sign, way = &p.Down, -1, "down"
 	}
 	if allowed := rules.allowed(h, sign); sign*(d.Replicas-current) > allowed {
-		d.set(current+sign*allowed, Limited, "the scale-%s rate limit does not allow %d yet", way, d.Replicas)
+		d.set(current+sign*allowed, Limited, "the load calls for %d, but the scale-%s rate limit does not allow that yet", d.Replicas, way)
 	}
 }
 
@@ -222,7 +246,7 @@ func (p *Policy) stayAwake(d *Decision, h History) {
 		d.set(1, NotIdle, "there is a load of %s", amount(s.Load))
 	case s.Replicas == 0:
 	case !p.idle(h):
-		d.set(1, NotIdle, "the service is not known to have been idle for %v", p.Idle)
+		d.set(1, NotIdle, "there is no load, but the service is not known to have been idle for %v", p.Idle)
 	default:
 		d.set(0, Loaded, "there was no load for %v", p.Idle)
 	}

@@ -155,12 +155,42 @@ func TestReasons(t *testing.T) {
 	says(after(6*time.Minute, Sample{Starting: 1}), Starting, "Stay at 13, because new replicas are still starting.")
 	says(after(time.Hour, Sample{Load: 12.34}), Tolerated, "Stay at 1, because a load of 12.3 is within tolerance at 100 per replica.")
 	l.Min = 0
-	says(after(l.Idle-tick, Sample{}), NotIdle, "Stay at 1, because the service is not known to have been idle for 15m0s.")
+	says(after(l.Idle-tick, Sample{}), NotIdle, "Stay at 1, because there is no load, but the service is not known to have been idle for 15m0s.")
 	says(after(tick, Sample{}), Loaded, "Go from 1 to 0, because there was no load for 15m0s.")
 	l.Up.Disabled = true
 	says(after(tick, Sample{Load: 5}), NotIdle, "Go from 0 to 1, because there is a load of 5.")
 	l.Predict = Predictive(tick)
 	says(after(3*time.Hour, Sample{Load: 95}), Tolerated, "Stay at 1, because a load of 95 is within tolerance at 100 per replica.")
+}
+
+// A rule that only holds a change back must not read as the reason for that change.
+func TestAReasonExplainsTheDirectionTaken(t *testing.T) {
+	window := Rules{Window: time.Second}
+	slow := Rules{Limits: []Limit{{Replicas: 1, Per: time.Second}}}
+	for _, c := range []struct {
+		policy        Policy
+		earlier, load float64
+		age           time.Duration
+		why           string
+	}{
+		{Policy{Down: window}, 80, 50, 0, "Go from 9 to 8, because no sample in the last 1s needed more."},
+		{Policy{Down: window}, 90, 50, 0, "Stay at 9, because a sample in the last 1s does not allow fewer."},
+		{Policy{Up: window}, 120, 150, 0, "Go from 9 to 12, because every sample in the last 1s needed at least that many."},
+		{Policy{Up: window}, 90, 150, 0, "Stay at 9, because more replicas were not needed throughout the last 1s."},
+		{Policy{Down: slow}, 50, 50, 0, "Go from 9 to 8, because the load calls for 5, but the scale-down rate limit does not allow that yet."},
+		{Policy{}, 90, 150, time.Hour, "Go from 9 to 15, because a load of 150 needs that many at 10 per replica, although the latest sample is 1h0m0s old."},
+		{Policy{Min: 3}, 10, 10, 0, "Go from 9 to 3, because 1 would be enough, but the minimum is 3."},
+		{Policy{Idle: time.Hour}, 0, 0, 0, "Go from 9 to 1, because there is no load, but the service is not known to have been idle for 1h0m0s."},
+	} {
+		p := c.policy
+		p.Target, p.Max, p.MaxAge = 10, 100, time.Minute
+		history := History{
+			{At: time.UnixMilli(0), Replicas: 9, Load: c.earlier},
+			{At: time.UnixMilli(1500), Replicas: 9, Load: c.earlier},
+			{At: time.UnixMilli(2000), Replicas: 9, Load: c.load},
+		}
+		require.Equal(t, c.why, p.Decide(history.latest().At.Add(c.age), history).Why)
+	}
 }
 
 func TestPercentagesAreExact(t *testing.T) {

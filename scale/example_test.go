@@ -22,7 +22,7 @@ func Example() {
 	}
 	// Output:
 	// Stay at 2, because a load of 210 is within tolerance at 100 per replica.
-	// Go from 2 to 6, because the scale-up rate limit does not allow 10 yet.
+	// Go from 2 to 6, because the load calls for 10, but the scale-up rate limit does not allow that yet.
 	// Go from 6 to 10, because a load of 950 needs that many at 100 per replica.
 	// Stay at 10, because a sample in the last 2m0s does not allow fewer.
 	// Go from 10 to 3, because a load of 300 needs that many at 100 per replica.
