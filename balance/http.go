@@ -367,6 +367,9 @@ func (c connection) CloseWrite() error {
 // Proxy returns a reverse proxy to the backends of a pool. It preserves the
 // Host header as [Transport] does, and sets the X-Forwarded headers. To use
 // hash keys, TLS settings or [Transport.Retry], replace the proxy's Transport.
+//
+// The proxy sends through [http.DefaultTransport], which keeps two idle connections
+// to each backend. Under load, use a Transport.Base with a higher MaxIdleConnsPerHost.
 func Proxy(pool *Pool) *httputil.ReverseProxy {
 	return &httputil.ReverseProxy{
 		Transport: &Transport{Pool: pool},

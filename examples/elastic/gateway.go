@@ -17,12 +17,21 @@ import (
 func runGateway(ctx context.Context, c config) error {
 	store := kv.New(replicated.NewClient(c.Stores, replicated.ClientConfig{}))
 	pool := balance.New(nil, balance.PeakEWMA)
-	stop, err := discovery.FeedWithProbe(ctx, store, "workers/", pool, balance.HTTPProbe(nil, "/healthz"), func(err error) { log.Print(err) })
+	// The probe keeps a worker in use if it responds, but has lost the registry.
+	probe := balance.HTTPProbe(nil, "/healthz")
+	report := func(err error) { log.Print(err) }
+	stop, err := discovery.FeedWithProbe(ctx, store, "workers/", pool, probe, report)
 	if err != nil {
 		return err
 	}
 	defer stop()
+
+	// By default, net/http keeps only two idle connections to each worker.
+	base := http.DefaultTransport.(*http.Transport).Clone()
+	base.MaxIdleConns = 0 // no limit for all backends together
+	base.MaxIdleConnsPerHost = 100
 	proxy := balance.Proxy(pool)
+	proxy.Transport = &balance.Transport{Pool: pool, Base: base}
 
 	// The load is measured here, so it includes requests that no worker serves.
 	var load meter

@@ -10,13 +10,8 @@ import (
 	"strings"
 )
 
-func init() {
-	// The default of two idle connections for each host makes most concurrent calls
-	// open a new one. That costs most when the machine is busy already.
-	transport := http.DefaultTransport.(*http.Transport)
-	transport.MaxIdleConns = 1000
-	transport.MaxIdleConnsPerHost = 1000
-}
+// client keeps a connection for each call that the load can have in flight.
+var client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: maxInFlight}}
 
 // respond returns a handler that sends the result of f as JSON.
 func respond(f func(*http.Request) (any, error)) http.Handler {
@@ -49,7 +44,7 @@ func send(ctx context.Context, method, address, path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	response, err := http.DefaultClient.Do(request)
+	response, err := client.Do(request)
 	if err != nil {
 		return nil, err
 	}

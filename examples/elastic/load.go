@@ -32,13 +32,17 @@ func startLoad(ctx context.Context, gateway string, rate float64, r *record) *lo
 		r.addCall(time.Since(began), err)
 	}
 	l.calls.Go(func() {
-		for next := time.Now(); !l.isStopped.Load(); time.Sleep(time.Until(next)) {
+		next := time.Now()
+		for !l.isStopped.Load() {
 			select {
 			case inFlight <- struct{}{}:
 				l.calls.Go(call)
-			default:
+			default: // too many are open, so this call is left out
 			}
-			next = next.Add(time.Duration(float64(time.Second) / l.rate()))
+			// The pause counts from the planned time, so a late call does not lower the rate.
+			pause := time.Duration(float64(time.Second) / l.rate())
+			next = next.Add(pause)
+			time.Sleep(time.Until(next))
 		}
 	})
 	return l

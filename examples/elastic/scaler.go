@@ -14,7 +14,9 @@ import (
 // policy aims at 30 requests a second for each of 2 to 10 workers. It reacts in
 // seconds, to keep the example short. In production, start from scale.New.
 var policy = scale.Policy{
-	Target: 30, Min: 2, Max: 10,
+	Target:       30,
+	Min:          2,
+	Max:          10,
 	Down:         scale.Rules{Window: 3 * time.Second},
 	MaxAge:       10 * time.Second,
 	StartTimeout: 10 * time.Second,
