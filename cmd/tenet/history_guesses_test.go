@@ -77,6 +77,7 @@ func TestInitialValueRule(t *testing.T) {
 		{"a counter is read after another has changed", inTurn("add x 1", "read y 5"), "-m counter", exitUndecided, []string{"--init 0"}},
 		{"or while it changes", inTurn("read x 5", "read y 5") + "b,add,x,1,5,8\n", "-m counter", exitUndecided, []string{"--init 0"}},
 		{"one key of two is read, during a write", duringWrite + "a,write,y,1,50,60\n", "", exitUndecided, asks},
+		{"of a key-value store", duringWrite + "a,write,y,1,50,60\n", "-m kv", exitHolds, nil},
 		{"the only key is", duringWrite, "", exitHolds, nil},
 		{"that start alike", inTurn("read x 5", "add y 1", "read y 6"), "-m counter", exitHolds, nil},
 		{"one changes before it is read", inTurn("read x 5", "add y 1", "read y 10"), "-m counter", exitUndecided, []string{"--init"}},

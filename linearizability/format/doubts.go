@@ -66,7 +66,7 @@ func (s *survey) doubts() []doubt {
 		q.results = append(q.results, result)
 	}
 	unused := slices.DeleteFunc(slices.Clone(s.columns), func(col *column) bool {
-		return !s.isUnused(col) || col.parts != nil || col.holdsRecords || s.isExempt(col)
+		return !s.isUnused(col) || col.parts != nil || col.holdsRecords || s.isExempt(col) || col.isInCollection()
 	})
 	// The parts of values may be very many, and matter least.
 	slices.SortStableFunc(unused, func(a, b *column) int { return cmp.Compare(a.depthInValue(), b.depthInValue()) })
@@ -89,6 +89,21 @@ func (s *survey) doubts() []doubt {
 
 // isInValue reports whether a column is a part of a field that is read as a whole.
 func (col *column) isInValue() bool { return col.hidden && col.root().role != noRole }
+
+// isInCollection reports whether a column is an element of results that are lists of
+// different lengths. Their positions have no meaning.
+func (col *column) isInCollection() bool {
+	if col.parent == nil || col.parent.role != roleOutput {
+		return false
+	}
+	lengths := map[int]bool{}
+	for _, v := range col.parent.samples {
+		if v.Kind() == history.KindList {
+			lengths[v.Len()] = true
+		}
+	}
+	return len(lengths) > 1
+}
 
 func (col *column) depthInValue() int {
 	if !col.isInValue() {

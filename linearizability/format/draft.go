@@ -476,7 +476,7 @@ func (d *draft) writeReadings() {
 	}
 	d.blankReadings = len(lines)
 	// Whether the store was in use shows only in a check, which would be a second round.
-	if _, isGiven := d.given.lookup(inReadings, "initial"); d.blanks > 0 && !isGiven && !slices.Contains(asked, "initial") && !d.needsOnlyReadings() {
+	if _, isGiven := d.given.lookup(inReadings, "initial"); !isGiven && !slices.Contains(asked, "initial") {
 		lines = append(lines, line{left: "initial", right: unanswered, inactive: true, comment: "inferred if the store was in use, default if it starts empty"})
 	}
 	d.writeSection(inReadings, "The answers of tenet history check --reading, for the whole history.", lines)

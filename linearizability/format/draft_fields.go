@@ -259,13 +259,16 @@ func (d *draft) hasOpenPart(col *column) bool {
 }
 
 // mayHoldKey reports whether a list of arguments may begin with the key, because no field
-// is the key, and reads have such a list too.
+// is the key, and some call has only one argument, or is a read.
 func (d *draft) mayHoldKey(col *column) bool {
-	isList := len(col.samples) > 0 && col.samples[0].Kind() == history.KindList
-	if col.role != roleInput || !isList || d.column[roleKey] != "" {
+	if col.role != roleInput || d.column[roleKey] != "" {
 		return false
 	}
-	return slices.ContainsFunc(d.records, func(r record) bool { return isReader(r.cells[roleOp]) && r.cells[roleInput].Len() > 0 })
+	return slices.ContainsFunc(d.records, func(r record) bool {
+		arguments := r.cells[roleInput]
+		isList := arguments.Kind() == history.KindList && !opfield.IsTransaction(arguments)
+		return isList && (arguments.Len() == 1 || arguments.Len() > 1 && isReader(r.cells[roleOp]))
+	})
 }
 
 // isBlamed reports whether the cause is about a value of the column, or proposes to

@@ -12,7 +12,7 @@
 //   - Other values do not count if each is also written to its key, or was written
 //     to another before. They do if two keys agree, or precede all writes.
 //   - Nor do they count if registers or counters show different values, if an
-//     addition begins before the first read of any counter ends, or if values
+//     addition begins before the first read of any counter ends, or if their values
 //     show only during a write while some key shows none.
 //   - If all registers or counters that show a value show the same, the others
 //     start with it too.

@@ -114,8 +114,8 @@ func (r *Review) Objection() string {
 		return fmt.Sprintf("%s, but another key seems to start as %s", shown[0], r.usual)
 	}
 	// A read that overlaps a write may be torn. That is as likely as a used store,
-	// if there are keys that show nothing.
-	if r.clues.InUse() && len(shown) < len(r.clues.keys) && !r.clues.findsBeforeWrites() {
+	// if there are keys that show nothing and that would get the same value.
+	if r.alike && r.clues.InUse() && len(shown) < len(r.clues.keys) && !r.clues.findsBeforeWrites() {
 		return fmt.Sprintf("%s, which only a read during a write shows", shown[0])
 	}
 	return r.clues.Weakness(r.usual, r.alike)
