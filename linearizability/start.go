@@ -89,6 +89,11 @@ func (s *starts) choose(ctx context.Context, ops []int32, v *Verdict) error {
 			return err
 		}
 	}
+	if blind := prologue.Blind(r.Model, r.History.Operations); blind != nil {
+		if outcome, err := s.outcome(ctx, r, &history.History{Operations: blind}); err != nil || outcome == engine.Invalid {
+			return err
+		}
+	}
 	for _, p := range candidates {
 		outcome, err := s.outcome(ctx, r, prologue.Prepend(r.History, p))
 		if err != nil {

@@ -238,3 +238,16 @@ func TestQuestionsAboutUsedObjects(t *testing.T) {
 		})
 	}
 }
+
+// A first read beside its write must not take the history from the engine for unique values.
+func TestAnEarlyReadKeepsTheFastEngine(t *testing.T) {
+	m, err := model.New("multi-register", model.Options{})
+	require.NoError(t, err)
+	txn := func(steps string) string { return "txn [" + steps + "] [" + steps + "]" }
+	h := inSequence(t, txn("[:write :x 1] [:write :y 1]"), txn("[:read :x 1]"),
+		txn("[:write :x 2] [:write :y 2]"), txn("[:write :x 3] [:write :y 3]"), txn("[:read :x 3] [:read :y 2]"))
+	h.Operations[1].Call = h.Operations[0].Return
+	v, err := linearizability.Check(t.Context(), m, h, linearizability.Options{Engines: []string{"transactions"}})
+	require.NoError(t, err)
+	require.Equal(t, engine.Invalid, v.Outcome, v.Why)
+}

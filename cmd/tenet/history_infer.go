@@ -225,6 +225,8 @@ func inferModels(h *history.History) []string {
 		}
 	}
 	switch {
+	case len(models) == 0 && fitsCounter(h):
+		return []string{"counter"}
 	case f["put"] && len(models) > 0 && slices.Contains(groups[0], models[0]):
 		return models[:1]
 	case f["enqueue"] && slices.Contains(models, "queue"):
@@ -259,15 +261,20 @@ func repeatsWrites(h *history.History) bool {
 	return false
 }
 
+// fitsCounter is like decodesAll. It allows a read of nil, which the check counts as 0.
+func fitsCounter(h *history.History) bool {
+	others := slices.Clone(h.Operations)
+	for i := range others {
+		others[i].Output = cmp.Or(others[i].Output, history.Int(0))
+	}
+	return decodesAll("counter", &history.History{Operations: others})
+}
+
 // decodesAll reports whether a model understands every operation of h.
 func decodesAll(name string, h *history.History) bool {
 	m, err := model.New(name, model.Options{})
 	for i := 0; err == nil && i < len(h.Operations); i++ {
-		op := h.Operations[i]
-		if name == "counter" && op.Output.IsNil() { // the check reads a missing counter as 0
-			op.Output = history.Int(0)
-		}
-		_, err = m.Decode(&op)
+		_, err = m.Decode(&h.Operations[i])
 	}
 	return err == nil
 }

@@ -75,6 +75,11 @@ func Of(m model.Model, ops []history.Operation, anyOrder bool) (_ []Prologue, is
 	if len(ops) == 0 || !Exists(m.Name()) {
 		return nil, true
 	}
+	all := finders[m.Name()](newObject(m, ops, anyOrder))
+	return all[:min(len(all), limit)], len(all) <= limit
+}
+
+func newObject(m model.Model, ops []history.Operation, anyOrder bool) *object {
 	o := &object{model: model.OfKey(m, ops[0].Key), key: ops[0].Key, anyOrder: anyOrder}
 	for i := range ops {
 		// The check reports errors.
@@ -84,8 +89,7 @@ func Of(m model.Model, ops []history.Operation, anyOrder bool) (_ []Prologue, is
 			o.failed = append(o.failed, &ops[i])
 		}
 	}
-	all := finders[m.Name()](o)
-	return all[:min(len(all), limit)], len(all) <= limit
+	return o
 }
 
 // prologue returns an empty prologue. The predicate describes the object's state.

@@ -108,12 +108,9 @@ func (o *object) foundInRegisters() (names []history.Value, found map[history.Va
 	found = map[history.Value][]history.Value{}
 	settled := map[history.Value]int64{}
 	accesses := o.model.(model.Transactor).Accesses
-	written := map[history.Entry]bool{} // see Of
-	for i := 0; o.anyOrder && i < len(o.calls); i++ {
-		_, writes := accesses(o.calls[i].action)
-		for _, e := range writes {
-			written[e] = true
-		}
+	var written map[history.Entry]bool
+	if o.anyOrder { // see Of
+		written = o.writtenToRegisters()
 	}
 	for _, c := range o.calls {
 		if c.Status != history.OK {
@@ -138,6 +135,65 @@ func (o *object) foundInRegisters() (names []history.Value, found map[history.Va
 		}
 	}
 	return names, found
+}
+
+// Blind is for a multi-register whose prologue would only write values that ops write
+// too. It returns ops without the reads of these values, and otherwise nil.
+//
+// A violation that remains holds from every initial state. That is quicker to check
+// than the prologue, because the fast engine needs each value to be written once.
+func Blind(m model.Model, ops []history.Operation) []history.Operation {
+	if m.Name() != "multi-register" {
+		return nil
+	}
+	o := newObject(m, ops, false)
+	transactor := o.model.(model.Transactor)
+	written, doubtful := o.writtenToRegisters(), map[history.Entry]bool{}
+	names, found := o.foundInRegisters()
+	for _, name := range names {
+		for _, v := range found[name] {
+			switch e := (history.Entry{Key: name, Value: v}); {
+			case v == transactor.InitOf(name):
+			case written[e]:
+				doubtful[e] = true
+			default:
+				return nil
+			}
+		}
+	}
+	var blind []history.Operation
+	for _, c := range o.calls {
+		op := *c.Operation
+		reads, writes := transactor.Accesses(c.action)
+		if kept := slices.DeleteFunc(slices.Clone(reads), func(e history.Entry) bool { return doubtful[e] }); len(kept) < len(reads) {
+			op.F = "txn"
+			op.Input = history.List(append(steps("read", kept), steps("write", writes)...)...)
+			op.Output = op.Input
+		}
+		blind = append(blind, op)
+	}
+	return blind
+}
+
+// steps returns reads or writes as a transaction lists them.
+func steps(f string, entries []history.Entry) []history.Value {
+	var list []history.Value
+	for _, e := range entries {
+		list = append(list, history.List(history.Keyword(f), e.Key, e.Value))
+	}
+	return list
+}
+
+// writtenToRegisters returns the values that transactions may have written.
+func (o *object) writtenToRegisters() map[history.Entry]bool {
+	written := map[history.Entry]bool{}
+	for _, c := range o.calls {
+		_, writes := o.model.(model.Transactor).Accesses(c.action)
+		for _, e := range writes {
+			written[e] = true
+		}
+	}
+	return written
 }
 
 // sums returns an addition for each initial value of a counter that all results allow.
