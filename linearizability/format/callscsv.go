@@ -212,10 +212,36 @@ func valueCell(text string) history.Value {
 			}
 		}
 		if v, err := edn.Decode([]byte(text)); err == nil {
-			return v
+			return withoutSymbols(v)
 		}
 	}
 	return history.String(text)
+}
+
+// withoutSymbols turns the bare words of a collection into text, which a bare word
+// in a cell of its own is too. Go prints a slice of strings as [a b].
+func withoutSymbols(v history.Value) history.Value {
+	switch v.Kind() {
+	case history.KindSymbol:
+		word, _ := v.Text()
+		return history.String(word)
+	case history.KindList, history.KindSet:
+		elements := v.Elems()
+		for i := range elements {
+			elements[i] = withoutSymbols(elements[i])
+		}
+		if v.Kind() == history.KindSet {
+			return history.Set(elements...)
+		}
+		return history.List(elements...)
+	case history.KindMap:
+		entries := v.Entries()
+		for i, e := range entries {
+			entries[i] = history.Entry{Key: withoutSymbols(e.Key), Value: withoutSymbols(e.Value)}
+		}
+		return history.Map(entries...)
+	}
+	return v
 }
 
 // typeValues gives the values of a table their types. They remain text if the

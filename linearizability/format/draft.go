@@ -237,10 +237,17 @@ func (d *draft) writeSettings() {
 	if d.lacksSeparator() {
 		lines = append(lines, line{left: separatorSetting, right: unanswered, comment: `between the elements that a read returns, such as | or " "; or none`})
 	}
-	if d.column[roleOp] == "" || d.blankOperations > 0 {
+	if d.column[roleOp] == "" || d.blankOperations > 0 || d.mayLackModel() {
 		lines = append(lines, d.optionalSettings()...)
 	}
 	d.writeSection(settings, "", lines)
+}
+
+// mayLackModel reports whether a word such as pop fits several containers, and no check
+// has run that could have asked for the model.
+func (d *draft) mayLackModel() bool {
+	isRemoval := func(r record) bool { return slices.Contains(removals, strings.ToLower(textOf(r.cells[roleOp]))) }
+	return strings.Contains(d.cause, noFieldFor) && slices.ContainsFunc(d.records, isRemoval)
 }
 
 // optionalSettings are those that an input may need once its operations are known.

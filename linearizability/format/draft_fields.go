@@ -174,7 +174,8 @@ func (d *draft) fieldLine(col *column) (l line, isShown bool) {
 		return l, false
 	case col.parts != nil:
 		// A list is as likely one value as a tuple. A map mostly just groups fields.
-		l.inactive = col.samples[0].Kind() != history.KindList && len(col.parts) <= maxPartLines
+		hasList := slices.ContainsFunc(col.samples, func(v history.Value) bool { return v.Kind() == history.KindList })
+		l.inactive = !hasList && len(col.parts) <= maxPartLines
 		l.comment = "a role if it is one value, with - for its parts; or -; " + l.comment
 	case col.isInValue() && !d.hasOpenPart(col.root()) && !d.isBlamed(col.root()):
 		// A line about a part would take the role from the whole.

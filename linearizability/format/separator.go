@@ -60,8 +60,9 @@ func (s *survey) likelySeparator() string {
 			continue
 		}
 		for i := range s.ops {
-			first, _, found := strings.Cut(textOf(s.ops[i].Output), separator)
-			if found && isAppended(first) && s.ops[i].Output.Kind() == history.KindString {
+			// In a used store, the first elements may be older than the history.
+			elements := strings.Split(textOf(s.ops[i].Output), separator)
+			if len(elements) > 1 && slices.ContainsFunc(elements, isAppended) && s.ops[i].Output.Kind() == history.KindString {
 				return separator
 			}
 		}
