@@ -23,7 +23,7 @@ import (
 //	race       a package of .ci/race-packages under the race detector
 //	verify     tenet verify, for one protocol or for whole nodes
 //	databases  transactions on real databases (examples/transfer)
-//	servers    real servers under faults (examples/faults); pages in Chromium
+//	servers    real servers under faults, and their logs (examples/faults); pages in Chromium
 //	deploy     the Kubernetes manifests
 //	upgrade    rolling upgrades from the releases, and a move to names
 //	install    go get of every module, and a dry run of go install, from outside
@@ -165,6 +165,7 @@ func (c *catalog) realServers() []check {
 	// The pages are embedded, and so are no part of the code.
 	page := []input{files("linearizability/page"), tests("linearizability/page"), files("internal/check/pageshell")}
 	demo := []input{files("cmd/tenet/internal/demo"), tests("cmd/tenet/internal/demo")}
+	logs := slices.Concat(c.below("examples/faults/logs"), c.codeBelow("linearizability"), []input{code("cmd/tenet")})
 	return []check{
 		server("databases/postgresql", sql, needsLinux, needsPostgres, needsMariaDB, "pgbouncer"),
 		server("databases/mysql", sql, needsLinux, needsPostgres, needsMariaDB, "pgbouncer", "micromamba"),
@@ -173,6 +174,7 @@ func (c *catalog) realServers() []check {
 		server("servers/page", page, "chromium"),
 		server("servers/demo", demo, "chromium"),
 		server("servers/examples", faults, needsLinux, needsPostgres, "redis-server", "chromium", "micromamba"),
+		server("servers/logs", logs, needsLinux, needsPostgres, "redis-server", "sqlite3", "micromamba"),
 		server("deploy", kubernetes, needsLinux, "openssl", "micromamba"),
 	}
 }
