@@ -165,7 +165,7 @@ func (c *catalog) realServers() []check {
 	// The pages are embedded, and so are no part of the code.
 	page := []input{files("linearizability/page"), tests("linearizability/page"), files("internal/check/pageshell")}
 	demo := []input{files("cmd/tenet/internal/demo"), tests("cmd/tenet/internal/demo")}
-	logs := slices.Concat(c.below("examples/faults/logs"), c.codeBelow("linearizability"), []input{code("cmd/tenet")})
+	logs := slices.Concat(c.below("examples/faults/internal/logs"), c.codeBelow("linearizability"), []input{code("cmd/tenet")})
 	return []check{
 		server("databases/postgresql", sql, needsLinux, needsPostgres, needsMariaDB, "pgbouncer"),
 		server("databases/mysql", sql, needsLinux, needsPostgres, needsMariaDB, "pgbouncer", "micromamba"),
